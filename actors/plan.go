@@ -115,7 +115,7 @@ func (s *System) plan(ev *event.Event) *plan {
 	}
 	for _, match := range s.cfg.Registry.Resolve(ev) {
 		d, skipped, err := s.router.Route(match, ev, now)
-		if routing.Reason(err) == event.ReasonMisconfigured { // it waits until somebody completes the settings
+		if err != nil && routing.Reason(err) == event.ReasonMisconfigured { // it waits until somebody completes the settings
 			d.Unencoded, err = true, nil
 		}
 		d.TraceParent = p.span.TraceParent()

@@ -19,7 +19,7 @@ var errNoObject = &EncodeError{Field: "", Reason: "the payload is not a JSON obj
 
 func readPayload(ev *event.Event) (payload, error) {
 	var p payload
-	if err := json.Unmarshal(ev.Payload, &p); err != nil || p == nil {
+	if err := event.Decode(ev.Payload, &p); err != nil || p == nil {
 		return nil, errNoObject
 	}
 	return p, nil

@@ -130,7 +130,9 @@ func (c *anyConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
 // Classify is signedConn's, without the secrets that the system may repeat.
 func (c *anyConn) Classify(d *event.Delivery, a *event.Answer) Verdict {
 	v := c.signedConn.Classify(d, a)
-	v.Detail = detail(v.Detail, c.credentials.secrets()...)
+	if v.Detail != "" {
+		v.Detail = detail(v.Detail, c.credentials.secrets()...)
+	}
 	return v
 }
 

@@ -144,7 +144,7 @@ func payloadID(payload json.RawMessage, name string) string {
 		return "" // which is most of them, and costs less than reading them
 	}
 	var fields map[string]json.RawMessage
-	if json.Unmarshal(payload, &fields) != nil {
+	if event.Decode(payload, &fields) != nil {
 		return ""
 	}
 	var id string

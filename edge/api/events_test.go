@@ -76,6 +76,19 @@ func TestPublishAListOfEvents(t *testing.T) {
 	}
 }
 
+// Programs in Go or C# write names with capitals unless they are told otherwise.
+func TestPublishNamesInAnyCase(t *testing.T) {
+	t.Parallel()
+	n := start(t, nil)
+	a := n.do(t, "POST", "/api/events", `{"Events":[
+		{"channels":["a:1"],"Type":"a.b","PAYLOAD":{"n":1},"ID":"taken"},
+		{"channels":["a:1"],"chanel":1,"type":"a.b","payload":{},"id":"refused"}]}`)
+	items := into[placedItems](t, a).Items
+	if a.status != 207 || len(items) != 2 || items[0].ID != "taken" || items[0].Error != nil || items[1].ID != "refused" || items[1].Error == nil {
+		t.Errorf("%d %s", a.status, a.body)
+	}
+}
+
 func TestPublishEventsRefused(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"time"
 
+	jsonv2 "github.com/go-json-experiment/json"
+
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -137,6 +139,10 @@ func decodePublication(body []byte, limits ingest.Limits) (*Publication, error) 
 
 // decodeStrictly reads a publication, which may have these fields beside its own, out of an object that is well-formed.
 func decodeStrictly(body []byte, into any, others string) error {
+	if jsonv2.Unmarshal(body, into, jsonv2.RejectUnknownMembers(true)) == nil {
+		return nil
+	}
+	// This decoder takes three times as long. It accepts names in any case, and reads on after a mistake, so that a refusal has its id.
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.DisallowUnknownFields()
 	err := d.Decode(into)
