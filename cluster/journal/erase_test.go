@@ -190,6 +190,37 @@ func TestEraseFromRecordsWrittenTogether(t *testing.T) {
 	})
 }
 
+// An erasure writes other couples' records anew, behind what vendors said of them. Their own erasure finds that all the same.
+func TestEraseWhatWasSaidBeforeItsRecord(t *testing.T) {
+	t.Parallel()
+	j := open(t)
+	of := func(wedding string) *event.Record {
+		return &event.Record{V: event.Version, Delivery: &event.DeliveryRecord{ID: "to " + wedding, WeddingID: wedding, Result: &event.Result{}}}
+	}
+	recordAll(t, j, of("c1"), of("c2"), of("c3"))
+	for _, id := range []string{"to c2", "to c3"} {
+		must(t, j.Record(t.Context(), "", &event.Record{V: event.Version, Receipt: &event.Receipt{DeliveryID: id}}))
+	}
+	for _, c := range []struct {
+		wedding      string
+		erased, left int
+	}{{"c1", 1, 4}, {"c2", 2, 2}, {"c3", 2, 0}} {
+		ids := map[string]bool{}
+		e, err := j.Erase(t.Context(), journal.Selection{Record: func(r *event.Record) bool {
+			if d := r.Delivery; d != nil {
+				ids[d.ID] = d.WeddingID == c.wedding
+				return ids[d.ID]
+			}
+			return ids[r.Receipt.DeliveryID]
+		}}, false)
+		must(t, err)
+		left, err := j.Records(t.Context(), 0, 100, 0)
+		if err != nil || e.Records != c.erased || len(left) != c.left {
+			t.Errorf("of %s, %d records are erased and %d left, %v; want %d and %d", c.wedding, e.Records, len(left), err, c.erased, c.left)
+		}
+	}
+}
+
 // Wherever an erasure of records is broken off, no record is there twice, and the next one finds the rest: what a
 // vendor said goes before the delivery that tells whose it is.
 func TestErasingRecordsIsBrokenOff(t *testing.T) {

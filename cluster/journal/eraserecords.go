@@ -14,27 +14,10 @@ import (
 // eraseRecords is erase for records. Of those that were written together, the others are written anew first: if the
 // node is killed in between, they may be there twice.
 func (j *Journal) eraseRecords(ctx context.Context, s Selection, only bool) (count int, err error) {
-	type theirs struct {
-		seq     uint64
-		indexes []int
-		of      int
+	found, err := j.selectRecords(ctx, s)
+	for _, in := range found {
+		count += len(in.indexes)
 	}
-	var found []theirs
-	_, err = j.erase(ctx, streamRecords, recordSubject, func(m *jetstream.RawStreamMsg) bool {
-		entries := recordsOf(m)
-		in := theirs{seq: m.Sequence, of: len(entries)}
-		for i, entry := range entries {
-			if entry.Record != nil && s.Record(entry.Record) {
-				in.indexes = append(in.indexes, i)
-			}
-		}
-		if len(in.indexes) > 0 {
-			found = append(found, in)
-			count += len(in.indexes)
-			s.tellRecords(entries, in.indexes)
-		}
-		return false
-	}, true)
 	if err != nil || only {
 		return count, err
 	}
@@ -52,6 +35,53 @@ func (j *Journal) eraseRecords(ctx context.Context, s Selection, only bool) (cou
 		erased += len(in.indexes)
 	}
 	return erased, nil
+}
+
+// selected are records of one message.
+type selected struct {
+	seq     uint64
+	indexes []int
+	of      int // how many the message has
+}
+
+// selectRecords returns the selected records, each receipt behind the delivery that it is of. In the log it may stand before,
+// where that was written anew: then the selection is asked about it again.
+func (j *Journal) selectRecords(ctx context.Context, s Selection) (found []selected, err error) {
+	passed := map[string][]uint64{} // receipts that were not selected, by their deliveries
+	var again []uint64
+	ask := func(m *jetstream.RawStreamMsg) {
+		entries := recordsOf(m)
+		in := selected{seq: m.Sequence, of: len(entries)}
+		for i, entry := range entries {
+			switch r := entry.Record; {
+			case r == nil:
+			case s.Record(r):
+				in.indexes = append(in.indexes, i)
+				if r.Delivery != nil {
+					again = append(again, passed[r.Delivery.ID]...)
+					delete(passed, r.Delivery.ID)
+				}
+			case r.Receipt != nil:
+				passed[r.Receipt.DeliveryID] = append(passed[r.Receipt.DeliveryID], m.Sequence)
+			}
+		}
+		if len(in.indexes) > 0 {
+			found = append(found, in)
+			s.tellRecords(entries, in.indexes)
+		}
+	}
+	if err := j.scan(ctx, streamRecords, recordSubject, 0, 1<<62, ask); err != nil {
+		return found, err
+	}
+	for _, seq := range again {
+		switch m, err := j.get(ctx, streamRecords, seq); {
+		case err == nil:
+			ask(m)
+		case !errors.Is(err, ErrNotFound): // else it was removed meanwhile
+			return found, err
+		}
+	}
+	return found, nil
 }
 
 func (s Selection) tellRecords(entries []event.RecordEntry, indexes []int) {
