@@ -47,11 +47,10 @@ func streamConfigs(cfg Config, s sizes) []jetstream.StreamConfig {
 
 	events.Name, events.Subjects = streamEvents, []string{"ev.*.>"}
 	events.MaxAge, events.MaxBytes = cfg.EventAge, s.events
-	// The shard is dropped: who listens to a channel need not know it.
-	events.RePublish = &jetstream.RePublish{Source: "ev.*.>", Destination: "live.>"}
-
-	if cfg.alone() { // see known, and ended
+	if cfg.alone() { // see known, ended and acknowledged
 		events.Duplicates, records.Duplicates = cfg.retryWindow(), cfg.retryWindow()
+	} else { // the shard is dropped: who listens to a channel need not know it
+		events.RePublish = &jetstream.RePublish{Source: "ev.*.>", Destination: "live.>"}
 	}
 
 	work.Name, work.Subjects = streamWork, []string{"dl.*.*", "park.*.*", "wait.*.*.*.*.*.*"}

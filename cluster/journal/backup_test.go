@@ -408,6 +408,8 @@ func TestRestoreIntoACluster(t *testing.T) {
 		}
 	}
 	u.check(t, n.nodes[2])
+	next := hear(t, n.nodes[1], "new:one") // a lone node's log republishes nothing
+	next(mustAppend(t, n.nodes[0], newEvent("new:one")).Seq, 0)
 	if err := backup.restore(t, n.cfgs[0]); !errors.Is(err, journal.ErrLocked) {
 		t.Errorf("restoring beside a node that runs: %v", err)
 	}

@@ -61,16 +61,12 @@ func (j *Journal) connect() error {
 		batched = streamOfSubject
 	}
 	var stored func(*nats.Msg, stream.Ack)
-	if j.mode == modeStandalone {
-		stored = func(m *nats.Msg, at stream.Ack) {
-			j.recent.stored(m, at)
-			j.known.stored(m, at)
-		}
+	if j.Alone() {
+		j.acked, stored = newAcknowledged(j), j.stored
 		back := j.pub.ReconnectHandler()
 		j.pub.SetReconnectHandler(func(nc *nats.Conn) {
 			back(nc)
-			j.recent.missed()
-			j.known.missed()
+			j.stored(nil, stream.Ack{})
 		})
 	}
 	if j.writer, err = stream.NewPublisher(j.pub, j.cfg.ackTimeout, batched, stored); err != nil {
@@ -83,7 +79,11 @@ func (j *Journal) connect() error {
 	for _, name := range append(backedUp(), streamOf(bucketShards)) {
 		j.moves[name] = new(atomic.Uint64)
 	}
-	j.live = newLive(j.sub, j.retrier, j.log)
+	if j.Alone() {
+		j.live = j.acked
+	} else {
+		j.live = newRepublished(j.sub, j.retrier, j.log)
+	}
 	if j.cfg.Replicas == 1 {
 		return nil // nobody elects leaders
 	}
@@ -93,6 +93,13 @@ func (j *Journal) connect() error {
 		}
 	}
 	return j.watchElections()
+}
+
+// stored takes every acknowledgement of a log that only this process writes to, in order; nil: one may be missing.
+func (j *Journal) stored(m *nats.Msg, at stream.Ack) {
+	j.recent.stored(m, at)
+	j.known.stored(m, at)
+	j.acked.stored(m, at)
 }
 
 // watchElections tells who is concerned of new leaders.

@@ -4,7 +4,7 @@
 //
 // # Assets
 //
-//	EV    ev.<shard>.<channel>           events: limits, 72 h; republished to live.<channel>
+//	EV    ev.<shard>.<channel>           events: limits, 72 h; republished to live.<channel> where nodes share the log
 //	DL    dl.<shard>.<integration>       deliveries to do, deleted when they are done
 //	      park.<shard>.<integration>     deliveries that wait in the log, read and deleted by sequence
 //	      wait.<shard>.<integration>...  deliveries that are not due yet, moved to dl when they are
@@ -13,8 +13,9 @@
 //	KV    config, secrets, seen, answers, clients, syncs; shards has the leases, and routed how far each
 //	      shard's events are routed
 //
-// The owner of a shard reads EV and DL (reader.go); the events of a log of one node it gets as they are appended (recent.go). Every node follows the buckets that it works by (follow.go). Both read
-// from the server that leads the stream (consumer.go), since other copies may be behind.
+// The owner of a shard reads EV and DL (reader.go); every node follows the buckets that it works by (follow.go). Both read
+// from the server that leads the stream (consumer.go), since other copies may be behind. Where only this process writes to the log, new
+// events are not read back: owners (recent.go) and listeners (acknowledged.go) get them as the log acknowledges them.
 //
 // After a take-over, the new owner repeats the events that are not noted in routed, and the deliveries that are still in DL, but for
 // what REC has of them (ended.go).
@@ -47,8 +48,8 @@
 // # Goroutines
 //
 // Open starts the embedded server and four connections, each with the goroutines of its library, one goroutine that receives
-// acknowledgements, one that keeps the ids of events where no other process appends any, and one to four that call the functions
-// given to Live. One more exists while events wait for the log, two for each topic that was joined, and those of package lease from
+// acknowledgements, and one to four that call the functions given to Live. Where no other process appends events, one keeps their
+// ids and one reads those that listeners missed. One more exists while events wait for the log, two for each topic that was joined, and those of package lease from
 // the first call of Leases on. A shard has two that acknowledge.
 // Close ends and waits for all of them. NextEvents, NextDeliveries, Release, Records and Watch run in their
 // caller's goroutine. Every method is safe for concurrent use.

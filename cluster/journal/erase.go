@@ -16,7 +16,7 @@ type Selection struct {
 	Event    func(*event.Event) bool    // called with its sequence
 	Delivery func(*event.Delivery) bool // also of dead letters, beside their events
 	Client   func(id string, at time.Time) bool
-	Record   func(*event.Record) bool // called in the order of the log; nil: records stay
+	Record   func(*event.Record) bool // called in the order of the log, and again with a receipt that came before its delivery; nil: records stay
 	// Found is told of all that is selected, as the log has it. The kinds are those of Erased. nil: nobody is.
 	Found func(kind string, data []byte)
 }
@@ -127,6 +127,9 @@ func (j *Journal) erase(ctx context.Context, name, subject string, selects func(
 	})
 	if err != nil || only {
 		return len(found), err
+	}
+	if name == streamEvents && j.Alone() {
+		j.acked.erased(found)
 	}
 	for i := range found {
 		if err := j.removeAs(ctx, name, found[len(found)-1-i], overwrite); err != nil {

@@ -135,10 +135,7 @@ func GiveLead(ctx context.Context, j *Journal, next string) { j.giveLead(ctx, ne
 const RecentBytes = recentBytes
 
 // MissAcknowledgement has the log believe that one came too late.
-func (j *Journal) MissAcknowledgement() {
-	j.recent.stored(nil, stream.Ack{})
-	j.known.stored(nil, stream.Ack{})
-}
+func (j *Journal) MissAcknowledgement() { j.stored(nil, stream.Ack{}) }
 
 // ForgetIDs has JetStream forget the ids of events after a tenth of a second.
 func (j *Journal) ForgetIDs(ctx context.Context) error {
@@ -168,6 +165,18 @@ func KnownFor(d time.Duration) bool {
 	k.stored(stream.NewMessage("ev.0.a:b", "id", nil), stream.Ack{Seq: 1})
 	seq, _ := k.find("id", now.Add(d))
 	return seq == 1
+}
+
+// PreviousKnownFor reports whether a channel's event of some hour is known so many hours later, while another channel has one every hour.
+func PreviousKnownFor(kept time.Duration, begun, hours int) bool {
+	p := previous{kept: kept}
+	at := func(hour int) time.Time { return time.Unix(0, 0).Add(time.Duration(hour) * time.Hour) }
+	for hour := range begun + hours {
+		if p.swap("busy", 1, at(hour)); hour == begun {
+			p.swap("quiet", 2, at(hour))
+		}
+	}
+	return p.swap("quiet", 3, at(begun+hours)) == 2
 }
 
 // ReadsEvents reports whether a shard's events are read from the log.

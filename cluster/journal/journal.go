@@ -48,7 +48,7 @@ type Journal struct {
 	retrier *stream.Retrier
 	room    *room
 	fills   fills
-	live    *live
+	live    live
 	streams map[string]jetstream.Stream // written by Open only
 	buckets map[string]*Bucket          // written by Open only
 
@@ -66,6 +66,7 @@ type Journal struct {
 	leases  *Leases // nil: not asked for
 	shards  []place
 	recent  *recent
+	acked   *acknowledged // live, where only this process writes
 	known   known
 	ended   ended
 	closed  chan struct{}
@@ -103,6 +104,9 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 	}
 	if err == nil && j.cfg.Cluster != nil && j.server != nil {
 		err = j.tellCores()
+	}
+	if err == nil && j.Alone() {
+		err = j.acked.start(ctx)
 	}
 	if err != nil {
 		return nil, err

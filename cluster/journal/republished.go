@@ -1,0 +1,145 @@
+package journal
+
+import (
+	"context"
+	"fmt"
+	"hash/maphash"
+	"runtime"
+	"strconv"
+	"sync"
+
+	"github.com/nats-io/nats.go"
+	"github.com/rs/zerolog"
+
+	"github.com/wedsync/wedsync/cluster/stream"
+)
+
+// republished hands the events that JetStream republishes to their listeners. A subscription's events go through one of a
+// few lanes, each a goroutine, so that ten thousand subscriptions need no ten thousand goroutines.
+type republished struct {
+	nc      *nats.Conn
+	retrier *stream.Retrier
+	log     zerolog.Logger
+	lanes   []chan *nats.Msg
+	seed    maphash.Seed
+	quit    chan struct{}
+	running sync.WaitGroup
+
+	mu      sync.RWMutex
+	subs    map[*nats.Subscription]*listener
+	dropped uint64 // by those that are gone
+}
+
+var _ live = (*republished)(nil)
+
+func newRepublished(nc *nats.Conn, retrier *stream.Retrier, log zerolog.Logger) *republished {
+	l := &republished{nc: nc, retrier: retrier, log: log, seed: maphash.MakeSeed(), quit: make(chan struct{}), subs: make(map[*nats.Subscription]*listener)}
+	for range min(runtime.GOMAXPROCS(0), 4) {
+		lane := make(chan *nats.Msg, laneSize)
+		l.lanes = append(l.lanes, lane)
+		l.running.Go(func() { l.run(lane) })
+	}
+	return l
+}
+
+func (l *republished) listen(subject string, fn func(Entry)) (func(), error) {
+	lane := l.lanes[maphash.String(l.seed, subject)%uint64(len(l.lanes))]
+	entry := &listener{fn: fn}
+	sub, err := l.nc.ChanSubscribe(subject, lane)
+	if err != nil {
+		return nil, err
+	}
+	l.mu.Lock()
+	l.subs[sub] = entry
+	l.mu.Unlock()
+	stop := func() {
+		if entry.stopped.CompareAndSwap(false, true) {
+			l.drop(sub)
+		}
+	}
+	// Until then the server may not know of it.
+	if err := l.retrier.Read(context.Background(), stream.TryTimeout, l.nc.FlushWithContext); err != nil {
+		stop()
+		return nil, err
+	}
+	return stop, nil
+}
+
+func (l *republished) drop(sub *nats.Subscription) {
+	missed := missedBy(sub)
+	_ = sub.Unsubscribe()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.dropped += missed
+	delete(l.subs, sub)
+}
+
+func (l *republished) run(lane <-chan *nats.Msg) {
+	for {
+		select {
+		case m := <-lane:
+			l.deliver(m)
+		case <-l.quit:
+			return
+		}
+	}
+}
+
+func (l *republished) deliver(m *nats.Msg) {
+	l.mu.RLock()
+	to := l.subs[m.Sub]
+	l.mu.RUnlock()
+	if to == nil || to.stopped.Load() {
+		return
+	}
+	e, err := entryOf(m)
+	if err != nil {
+		l.log.Error().Err(err).Str("subject", m.Subject).Msg("a republished event cannot be read and is passed over")
+		return
+	}
+	to.fn(e)
+}
+
+func entryOf(m *nats.Msg) (Entry, error) {
+	seq, err := headerNumber(m.Header, "Nats-Sequence")
+	if err != nil {
+		return Entry{}, err
+	}
+	prev, err := headerNumber(m.Header, "Nats-Last-Sequence")
+	if err != nil {
+		return Entry{}, err
+	}
+	return Entry{Seq: seq, Prev: prev, Channel: channelOfLive(m.Subject), Data: m.Data}, nil
+}
+
+func headerNumber(h nats.Header, name string) (uint64, error) {
+	n, err := strconv.ParseUint(h.Get(name), 10, 64)
+	if err != nil {
+		return 0, fmt.Errorf("header %s: %w", name, err)
+	}
+	return n, nil
+}
+
+// close ends the lanes; the connection must be closed before.
+func (l *republished) close() {
+	close(l.quit)
+	l.running.Wait()
+}
+
+func (l *republished) missed() uint64 {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	n := l.dropped
+	for sub := range l.subs {
+		n += missedBy(sub)
+	}
+	return n
+}
+
+func missedBy(sub *nats.Subscription) uint64 {
+	n, err := sub.Dropped()
+	if err != nil || n < 0 {
+		return 0
+	}
+	return uint64(n)
+}
