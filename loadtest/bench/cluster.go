@@ -97,6 +97,18 @@ func clustered(ctx context.Context, b *bench) ([]row, error) {
 	), nil
 }
 
+// clusterDeliveries compares three nodes with one under the load of deliveries: one integration, and 1,000 events under way.
+func clusterDeliveries(ctx context.Context, b *bench) ([]row, error) {
+	runs, err := inTurns(ctx, 1000, b.one(1), b.three)
+	if err != nil {
+		return nil, err
+	}
+	return []row{
+		{"one node, 1 integration, 1000 under way", runs[0].String(), ""},
+		{"three nodes, likewise", fmt.Sprintf("%v; %.2f of one node's rate", runs[1], runs[1].rate/runs[0].rate), ">= 0.6"},
+	}, nil
+}
+
 // median is the one with the rate in the middle.
 func median(all []sustained) sustained {
 	slices.SortFunc(all, func(a, b sustained) int { return cmp.Compare(a.rate, b.rate) })
@@ -153,13 +165,9 @@ func (t trio) idle(ctx context.Context) ([]row, error) {
 	if err != nil {
 		return nil, err
 	}
-	var most float64
-	for _, n := range t {
-		mb, err := n.rss()
-		if err != nil {
-			return nil, err
-		}
-		most = max(most, mb)
+	most, err := largest(t)
+	if err != nil {
+		return nil, err
 	}
 	return []row{
 		{"idle cluster node: resident memory, the largest of three", fmt.Sprintf("%.0f MB", most), "< 100 MB"},

@@ -107,17 +107,6 @@ func sustain(ctx context.Context, v *vendor, l load, events int64, nodes ...*nod
 	}, err
 }
 
-func allCPU(nodes []*node) (sum time.Duration, err error) {
-	for _, n := range nodes {
-		used, err := n.cpu()
-		if err != nil {
-			return 0, err
-		}
-		sum += used
-	}
-	return sum, nil
-}
-
 // flood publishes count events on the suppliers' channels in turn.
 func (l load) flood(ctx context.Context, nodes []*node, prefix string, count int64) error {
 	return floodTo(ctx, l.clients, nodes, prefix, count, func(_ context.Context, i int64) (supplier, lane string) {
@@ -237,71 +226,56 @@ func pace(ctx context.Context, t target, v *vendor, prefix string, rate int, len
 	return p, nil
 }
 
-// latency runs at 1,000 events a second, as does the bare server before; then once more on one processor.
+// latency runs at 1,000 events a second: a node, one that may use one processor only, and the bare server.
 func latency(ctx context.Context, b *bench) ([]row, error) {
-	_, bareUses, err := steadyBare(ctx)
+	confined := &bench{binary: b.binary, env: []string{"GOMAXPROCS=1"}}
+	sides, stop, err := startSides(ctx, true, b.one(1), confined.one(1), bareSide)
+	defer stop()
+	if err != nil {
+		return nil, err
+	}
+	runs, err := steadily(ctx, sides...)
 	if err != nil {
 		return nil, err
 	}
 	var rows []row
-	for _, with := range []struct {
-		what string
-		env  []string
-	}{{"at 1,000/s", nil}, {"with GOMAXPROCS=1", []string{"GOMAXPROCS=1"}}} {
-		p, uses, err := (&bench{binary: b.binary, env: with.env}).steady(ctx)
-		if err != nil {
-			return nil, err
-		}
+	bare := runs[2].processors()
+	for i, what := range []string{"at 1,000/s", "with GOMAXPROCS=1"} {
+		r := runs[i]
 		rows = append(rows,
-			row{with.what + ": intended to delivered, p50", quantile(p.deliver, 50).String(), "< 3 ms"},
-			row{with.what + ": intended to delivered, p99", quantile(p.deliver, 99).String(), "< 5 ms"},
-			row{with.what + ": intended to accepted, p99", quantile(p.accept, 99).String(), "< 5 ms"},
-			row{with.what + ": processors that the node uses", fmt.Sprintf("%.2f, %.1f times the %.2f of a bare server with a synced log", uses, uses/bareUses, bareUses), ""},
+			row{what + ": intended to delivered, p50", quantile(r.deliver, 50).String(), "< 3 ms"},
+			row{what + ": intended to delivered, p99", quantile(r.deliver, 99).String(), "< 5 ms"},
+			row{what + ": intended to accepted, p99", quantile(r.accept, 99).String(), "< 5 ms"},
+			row{what + ": processors that the node uses", fmt.Sprintf("%.2f, %.1f times the %.2f of a bare server with a synced log", r.processors(), r.processors()/bare, bare), ""},
 		)
 	}
 	return rows, nil
 }
 
-func (b *bench) steady(ctx context.Context) (*paced, float64, error) {
-	n, v, err := b.webhooked(ctx, 1, true)
-	if err != nil {
-		return nil, 0, err
-	}
-	defer v.close()
-	defer func() { _ = n.stop(context.WithoutCancel(ctx)) }()
-	return steadily(ctx, n, v)
+// steadyRun is what a side's turns at a steady rate measured.
+type steadyRun struct {
+	paced
+	use
 }
 
-func steadyBare(ctx context.Context) (*paced, float64, error) {
-	v, err := startVendor(ctx, true)
-	if err != nil {
-		return nil, 0, err
+// steadily publishes 1,000 events a second on servers in turns.
+func steadily(ctx context.Context, sides ...*side) ([]steadyRun, error) {
+	runs := make([]steadyRun, len(sides))
+	for i := range runs {
+		runs[i].paced = paced{newHistogram(), newHistogram()}
 	}
-	defer v.close()
-	s, err := startBare(ctx, v.url)
-	if err != nil {
-		return nil, 0, err
+	uses, err := takeTurns(sides, func(i, turn int) error {
+		p, err := pace(ctx, sides[i].targets[0], sides[i].vendor, prefixOf(turn), 1000, 3*time.Second)
+		if err == nil && turn > 0 {
+			runs[i].accept.Merge(p.accept)
+			runs[i].deliver.Merge(p.deliver)
+		}
+		return err
+	})
+	for i, u := range uses {
+		runs[i].use = u
 	}
-	defer func() { _ = s.stop(context.WithoutCancel(ctx)) }()
-	return steadily(ctx, s, v)
-}
-
-// steadily publishes 1,000 events a second for a while, after a warm-up, and tells how many processors the target used.
-func steadily(ctx context.Context, t target, v *vendor) (p *paced, processors float64, err error) {
-	if _, err := pace(ctx, t, v, "w", 1000, 3*time.Second); err != nil {
-		return nil, 0, err
-	}
-	before, err := t.cpu()
-	if err != nil {
-		return nil, 0, err
-	}
-	begun := time.Now()
-	if p, err = pace(ctx, t, v, "e", 1000, 15*time.Second); err != nil {
-		return nil, 0, err
-	}
-	took := time.Since(begun)
-	after, err := t.cpu()
-	return p, (after - before).Seconds() / took.Seconds(), err
+	return runs, err
 }
 
 // stuck compares the latency of vendors at 500/s on a node that has 100,000 deliveries waiting for one

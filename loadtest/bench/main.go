@@ -74,6 +74,8 @@ func run() error {
 		{"health", onNode(health)},
 		{"admin", onNode(adminPages)},
 		{"cluster", clustered},
+		{"cluster-deliveries", clusterDeliveries},
+		{"kills", kills},
 	}
 	var rows []row
 	for _, m := range all {

@@ -127,11 +127,13 @@ func (n *node) mapAll(ctx context.Context) error {
 	})
 }
 
-// eventBody is an event of some 300 bytes.
+// eventBody is an event whose payload has 512 bytes.
 func eventBody(id string) string {
 	return fmt.Sprintf(`{"id":%q,"type":"timeline.updated","payload":{"coupleId":"cpl_7Qm2x","coupleName":"Amélie & Jonas",`+
 		`"venue":"Château de Vaux, Orangerie","ceremonyTime":"2027-06-19T16:00:00+02:00","previousCeremonyTime":"2027-06-19T15:00:00+02:00",`+
-		`"notes":"Grandmother Odile needs step-free access."}}`, id)
+		`"guests":140,"timezone":"Europe/Paris","notes":"Grandmother Odile needs step-free access. The ceremony begins an hour later, since the `+
+		`registrar is held up. Portraits move to the rose garden and are taken before it, at three. Dinner stays at seven; please tell the `+
+		`kitchen and the band. Call Jonas if anything is uncertain."}}`, id)
 }
 
 // publish appends an event for a supplier.

@@ -20,9 +20,10 @@ type vendor struct {
 	url      string
 	listener net.Listener
 	taken    atomic.Int64
-	broken   atomic.Bool // paths under /stuck are answered 503
+	repeated atomic.Int64 // where arrivals are noted; these are not counted as taken
+	broken   atomic.Bool  // paths under /stuck are answered 503
 	mu       sync.Mutex
-	arrived  map[string]time.Time // by event id; nil: not noted
+	arrived  map[string]time.Time // first, by event id; nil: not noted
 	conns    map[net.Conn]struct{}
 	serving  sync.WaitGroup
 	wake     chan struct{}
@@ -102,10 +103,9 @@ func (v *vendor) answer(m message) []byte {
 		return unknown
 	case bytes.HasPrefix(m.start, []byte("POST /stuck")) && v.broken.Load():
 		return stuckUp
-	case v.arrived != nil:
-		v.mu.Lock()
-		v.arrived[m.fields[1]] = now
-		v.mu.Unlock()
+	case v.arrived != nil && !v.note(m.fields[1], now):
+		v.repeated.Add(1)
+		return taken
 	}
 	v.taken.Add(1)
 	if room := v.release.Load(); room != nil {
@@ -116,6 +116,17 @@ func (v *vendor) answer(m message) []byte {
 	default:
 	}
 	return taken
+}
+
+// note notes when an event came, and reports whether it is new.
+func (v *vendor) note(id string, now time.Time) bool {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	_, known := v.arrived[id]
+	if !known {
+		v.arrived[id] = now
+	}
+	return !known
 }
 
 // message is an HTTP/1.1 request or answer with a length, as far as these measurements need it. It is good
@@ -209,7 +220,7 @@ func (p *publisher) publish(supplier, lane, id string) error {
 	if errors.Is(err, io.EOF) {
 		err = io.ErrUnexpectedEOF
 	}
-	if err == nil && !bytes.HasPrefix(m.start, []byte("HTTP/1.1 202 ")) {
+	if err == nil && !bytes.HasPrefix(m.start, []byte("HTTP/1.1 20")) { // 202, or 200 for one that the log has
 		err = fmt.Errorf("publishing %s: %s", id, m.start)
 	}
 	return err

@@ -17,21 +17,13 @@ import (
 const (
 	windowChannels    = 512
 	windowConnections = 64
-	windowEvents      = 40_000
+	windowEvents      = 50_000
 )
-
-// target takes events by HTTP and delivers them to a vendor.
-type target interface {
-	publisher() (*publisher, error)
-	cpu() (time.Duration, error)
-	rss() (float64, error)
-	stop(ctx context.Context) error
-}
 
 // through is what came of a run with a window.
 type through struct {
 	rate, cpu float64 // events a second; processor seconds of the target for 1,000
-	rss       float64 // MB, at the end
+	rss       float64 // MB, the most after any turn
 }
 
 func (t through) String() string {
@@ -40,21 +32,19 @@ func (t through) String() string {
 
 // deliveries compares a node with the bare server: one integration and 200, with 200 and 1,000 events under way.
 func deliveries(ctx context.Context, b *bench) ([]row, error) {
-	bareRuns, err := measureBare(ctx)
-	if err != nil {
-		return nil, err
-	}
-	rows := []row{{"bare server with a synced log, 1,000 under way: a second, processor time per 1,000, memory", bareRuns.String(), ""}}
+	var rows []row
 	for _, integrations := range []int{1, 200} {
 		for _, under := range []int{200, 1000} {
-			run, err := b.window(ctx, integrations, under)
+			runs, err := inTurns(ctx, under, b.one(integrations), bareSide)
 			if err != nil {
 				return nil, err
 			}
-			rows = append(rows, row{
-				fmt.Sprintf("%d integrations, %d under way", integrations, under),
-				fmt.Sprintf("%v; %.2f of the bare server's rate, %.1f times its processor time", run, run.rate/bareRuns.rate, run.cpu/bareRuns.cpu), "",
-			})
+			run, bare := runs[0], runs[1]
+			rows = append(rows,
+				row{fmt.Sprintf("%d integrations, %d under way: a second, processor time per 1,000, memory", integrations, under), run.String(), "< 200 MB"},
+				row{"  a bare server with a synced log", bare.String(), ""},
+				row{"  the node's rate and processor time by the bare server's", fmt.Sprintf("%.2f, %.1f", run.rate/bare.rate, run.cpu/bare.cpu), ">= 0.7, <= 2"},
+			)
 		}
 	}
 	return rows, nil
@@ -71,53 +61,19 @@ func lasting(ctx context.Context, b *bench) ([]row, error) {
 	if _, err := pace(ctx, n, v, "b", 1000, 11*time.Minute); err != nil {
 		return nil, err
 	}
-	p, uses, err := steadily(ctx, n, v)
+	runs, err := steadily(ctx, &side{[]target{n}, v})
 	if err != nil {
 		return nil, err
 	}
-	rss, err := n.rss()
 	return []row{
-		{"at 1,000/s for eleven minutes: memory", fmt.Sprintf("%.0f MB", rss), "< 200 MB"},
-		{"then, intended to delivered, p99", quantile(p.deliver, 99).String(), "< 5 ms"},
-		{"processors that the node uses", fmt.Sprintf("%.2f", uses), ""},
-	}, err
+		{"at 1,000/s for eleven minutes: memory", fmt.Sprintf("%.0f MB", runs[0].rss), "< 200 MB"},
+		{"then, intended to delivered, p99", quantile(runs[0].deliver, 99).String(), "< 5 ms"},
+		{"processors that the node uses", fmt.Sprintf("%.2f", runs[0].processors()), ""},
+	}, nil
 }
 
-func measureBare(ctx context.Context) (through, error) {
-	v, err := startVendor(ctx, false)
-	if err != nil {
-		return through{}, err
-	}
-	defer v.close()
-	s, err := startBare(ctx, v.url)
-	if err != nil {
-		return through{}, err
-	}
-	defer func() { _ = s.stop(context.WithoutCancel(ctx)) }()
-	return measure(ctx, s, v, 1000)
-}
-
-// window measures a node of its own.
-func (b *bench) window(ctx context.Context, integrations, under int) (through, error) {
-	n, v, err := b.webhooked(ctx, integrations, false)
-	if err != nil {
-		return through{}, err
-	}
-	defer v.close()
-	defer func() { _ = n.stop(context.WithoutCancel(ctx)) }()
-	return measure(ctx, n, v, under)
-}
-
-// webhooked starts a node whose channels' events go to so many integrations, each to one of them.
-func (b *bench) webhooked(ctx context.Context, integrations int, note bool) (*node, *vendor, error) {
-	v, err := startVendor(ctx, note)
-	if err != nil {
-		return nil, nil, err
-	}
-	n, err := b.start(ctx)
-	if err != nil {
-		return nil, nil, err
-	}
+// connectWebhooks adds so many integrations of the vendor webhook, each with the channels of a supplier.
+func (n *node) connectWebhooks(ctx context.Context, v *vendor, integrations int) error {
 	for i := range integrations {
 		id := "s" + strconv.Itoa(i)
 		err := n.api.Connect(ctx, event.Integration{
@@ -125,45 +81,43 @@ func (b *bench) webhooked(ctx context.Context, integrations int, note bool) (*no
 			Limits: event.Limits{PerSecond: 1_000_000, Burst: 1_000_000},
 		}, event.Secrets{"signing": {event.SecretOf(signing)}})
 		if err != nil {
-			return nil, nil, err
+			return err
 		}
 		if err := n.api.Map(ctx, event.Mapping{ID: id, Pattern: "supplier:dashboard:" + id + ":**", Targets: []event.Target{{Integration: id}}}); err != nil {
-			return nil, nil, err
+			return err
 		}
 	}
 	v.integrations = integrations
-	return n, v, nil
+	return nil
 }
 
-// measure publishes with so many events under way, after a warm-up.
-func measure(ctx context.Context, t target, v *vendor, under int) (through, error) {
-	if err := flow(ctx, t, v, "w", windowEvents/4, under); err != nil {
-		return through{}, err
-	}
-	before, err := t.cpu()
+// inTurns measures sides with so many events under way, after a warm-up.
+func inTurns(ctx context.Context, under int, starts ...startSide) ([]through, error) {
+	sides, stop, err := startSides(ctx, false, starts...)
+	defer stop()
 	if err != nil {
-		return through{}, err
+		return nil, err
 	}
-	begun := time.Now()
-	if err := flow(ctx, t, v, "e", windowEvents, under); err != nil {
-		return through{}, err
-	}
-	took := time.Since(begun)
-	after, err := t.cpu()
+	uses, err := takeTurns(sides, func(i, turn int) error {
+		return flow(ctx, sides[i].targets, sides[i].vendor, prefixOf(turn), windowEvents/turns, under)
+	})
 	if err != nil {
-		return through{}, err
+		return nil, err
 	}
-	rss, err := t.rss()
-	return through{rate: windowEvents / took.Seconds(), cpu: (after - before).Seconds() * 1000 / windowEvents, rss: rss}, err
+	runs := make([]through, len(sides))
+	for i, u := range uses {
+		runs[i] = through{rate: windowEvents / u.took.Seconds(), cpu: u.cpu.Seconds() * 1000 / windowEvents, rss: u.rss}
+	}
+	return runs, nil
 }
 
 // flow publishes events and returns when the vendor has all of them.
-func flow(ctx context.Context, t target, v *vendor, prefix string, count int64, under int) error {
+func flow(ctx context.Context, targets []target, v *vendor, prefix string, count int64, under int) error {
 	room := make(chan struct{}, under)
 	v.release.Store(&room)
 	defer v.release.Store(nil)
 	end := v.taken.Load() + count
-	err := floodTo(ctx, windowConnections, []target{t}, prefix, count, func(ctx context.Context, i int64) (supplier, lane string) {
+	err := floodTo(ctx, windowConnections, targets, prefix, count, func(ctx context.Context, i int64) (supplier, lane string) {
 		select {
 		case room <- struct{}{}:
 		case <-ctx.Done():
