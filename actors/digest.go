@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/routing"
@@ -67,14 +69,18 @@ func (g digests) encode(ctx context.Context, ds []*event.Delivery) (_ json.RawMe
 
 // Joined implements journal.Joiner: it records those that another one tells.
 func (g digests) Joined(ctx context.Context, ds []*event.Delivery) error {
+	var all errgroup.Group // one after the other, each would wait for the copies of the log
 	for _, d := range ds {
-		r := event.RecordOf(d)
-		r.Result = &event.Result{Outcome: event.Skipped, Reason: event.ReasonDigested, FinishedAt: g.sys.cfg.Now().UTC()}
-		if err := g.sys.record(ctx, r); err != nil {
-			return fmt.Errorf("record what a digest tells: %w", err)
-		}
-		g.sys.metrics.deliveries.WithLabelValues(d.Vendor, string(event.Skipped)).Inc()
-		g.sys.ended(r)
+		all.Go(func() error {
+			r := event.RecordOf(d)
+			r.Result = &event.Result{Outcome: event.Skipped, Reason: event.ReasonDigested, FinishedAt: g.sys.cfg.Now().UTC()}
+			if err := g.sys.record(ctx, r); err != nil {
+				return fmt.Errorf("record what a digest tells: %w", err)
+			}
+			g.sys.metrics.deliveries.WithLabelValues(d.Vendor, string(event.Skipped)).Inc()
+			g.sys.ended(r)
+			return nil
+		})
 	}
-	return nil
+	return all.Wait()
 }

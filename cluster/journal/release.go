@@ -175,7 +175,9 @@ func (s *Shard) tell(ctx context.Context, digests []Parked, open string, joiner 
 		}
 		members = slices.DeleteFunc(members, func(h Parked) bool { return !slices.Contains(digest.Delivery.Digest, h.Delivery.EventSeq) })
 		var joined []*event.Delivery
-		for _, h := range members {
+		seqs := make([]uint64, len(members))
+		for i, h := range members {
+			seqs[i] = h.Seq
 			if h.Delivery.EventSeq != digest.Delivery.EventSeq {
 				joined = append(joined, h.Delivery)
 			}
@@ -185,7 +187,7 @@ func (s *Shard) tell(ctx context.Context, digests []Parked, open string, joiner 
 				return err
 			}
 		}
-		if err := s.unhold(ctx, members); err != nil {
+		if _, err := s.j.removeWork(ctx, seqs); err != nil { // in any order: the digest stands for all
 			return err
 		}
 		if _, err := s.j.putWork(ctx, "releasing", heldPrefix, s.j.workSubject, []*event.Delivery{digest.Delivery}); err != nil {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"sync"
 
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -16,6 +17,30 @@ import (
 // the error's code, which is what tells the two apart.
 func (j *Journal) remove(ctx context.Context, name string, seq uint64) error {
 	return j.removeAs(ctx, name, seq, `"no_erase":true,`)
+}
+
+const removeAtOnce = 64
+
+// removeWork deletes deliveries, removeAtOnce at a time, and returns those that may still be there.
+func (j *Journal) removeWork(ctx context.Context, seqs []uint64) (left []uint64, err error) {
+	for len(seqs) > 0 {
+		some := seqs[:min(len(seqs), removeAtOnce)]
+		errs := make([]error, len(some))
+		var asked sync.WaitGroup
+		for i, seq := range some {
+			asked.Go(func() { errs[i] = j.remove(ctx, streamWork, seq) })
+		}
+		asked.Wait()
+		for i, e := range errs {
+			if e != nil {
+				left, err = append(left, some[i]), e
+			}
+		}
+		if seqs = seqs[len(some):]; err != nil {
+			return append(left, seqs...), err
+		}
+	}
+	return nil, nil
 }
 
 // overwrite is how removeAs leaves nothing of the message's bytes in the store.

@@ -15,9 +15,8 @@ const (
 	// out is made again.
 	removeEvery = 50 * time.Millisecond
 	// removeAfter is how long one that is done waits for those before it, to leave with them in one request; then
-	// it is taken out by itself, of these so many at once.
-	removeAfter  = 100 * time.Millisecond
-	removeAtOnce = 64
+	// it is taken out by itself.
+	removeAfter = 100 * time.Millisecond
 )
 
 // remover takes deliveries that are done out of the log: what of the work queue is there is to be made. It goes by
@@ -109,7 +108,7 @@ func (r *remover) flush(ctx context.Context, all bool) {
 				}
 				before = false
 			}
-			alone, err = r.remove(ctx, alone)
+			alone, err = r.s.j.removeWork(ctx, alone)
 			return err
 		})
 		if err == nil {
@@ -129,28 +128,6 @@ func (r *remover) purge(ctx context.Context, before uint64) error {
 		return err
 	}
 	return refused(answer)
-}
-
-// remove takes out some one by one, and returns those that may still be there.
-func (r *remover) remove(ctx context.Context, seqs []uint64) (left []uint64, err error) {
-	for len(seqs) > 0 {
-		some := seqs[:min(len(seqs), removeAtOnce)]
-		errs := make([]error, len(some))
-		var asked sync.WaitGroup
-		for i, seq := range some {
-			asked.Go(func() { errs[i] = r.s.j.remove(ctx, streamWork, seq) })
-		}
-		asked.Wait()
-		for i, e := range errs {
-			if e != nil {
-				left, err = append(left, some[i]), e
-			}
-		}
-		if seqs = seqs[len(some):]; err != nil {
-			return append(left, seqs...), err
-		}
-	}
-	return nil, nil
 }
 
 // close takes out what is done, for a while, and ends.
