@@ -69,7 +69,7 @@ func (g digests) encode(ctx context.Context, ds []*event.Delivery) (_ json.RawMe
 
 // Joined implements journal.Joiner: it records those that another one tells.
 func (g digests) Joined(ctx context.Context, ds []*event.Delivery) error {
-	var all errgroup.Group // one after the other, each would wait for the copies of the log
+	var all errgroup.Group // side by side, since each write waits for the copies of the log
 	for _, d := range ds {
 		all.Go(func() error {
 			r := event.RecordOf(d)

@@ -151,7 +151,7 @@ func (a *acknowledged) handOn(seq uint64, subject string, data []byte) {
 	})
 }
 
-// erased has no entry point to these events any more: who reads a history does not get to them. They are in order.
+// erased forgets events, given in order. A client would take an entry whose Prev is an erased event for a gap.
 func (a *acknowledged) erased(seqs []uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -142,7 +142,7 @@ func decodeStrictly(body []byte, into any, others string) error {
 	if jsonv2.Unmarshal(body, into, jsonv2.RejectUnknownMembers(true)) == nil {
 		return nil
 	}
-	// This decoder takes three times as long. It accepts names in any case, and reads on after a mistake, so that a refusal has its id.
+	// The slower decoder accepts names in any case, and reads on after a mistake, so that a refusal has its id.
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.DisallowUnknownFields()
 	err := d.Decode(into)
