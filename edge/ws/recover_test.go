@@ -122,9 +122,7 @@ func TestForgottenWhileCatchingUp(t *testing.T) {
 // Who asks for it gets the newest event at once, and after a recovery what was missed instead.
 func TestLatestAtOnce(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, openJournal(t))
-	seqs := publishN(n, channel, 1, 3)
-	elsewhere := n.publish("elsewhere", `{}`)
+	const elsewhere = 4 // the events 1 to 3 are those of the channel
 	for name, tt := range map[string]struct {
 		request string
 		want    []int
@@ -132,12 +130,16 @@ func TestLatestAtOnce(t *testing.T) {
 	}{
 		"asked":            {`"data":{"latest":true}`, []int{3}, elsewhere},
 		"not asked":        {`"data":"anything"`, nil, elsewhere},
-		"recovers":         {fmt.Sprintf(`"data":{"latest":true},"recover":true,"offset":%d`, seqs[0]), []int{2, 3}, seqs[0]},
-		"missed nothing":   {fmt.Sprintf(`"data":{"latest":true},"recover":true,"offset":%d`, seqs[2]), nil, elsewhere},
+		"recovers":         {`"data":{"latest":true},"recover":true,"offset":1`, []int{2, 3}, 1},
+		"missed nothing":   {`"data":{"latest":true},"recover":true,"offset":3`, nil, elsewhere},
 		"cannot recover":   {`"data":{"latest":true},"recover":true,"epoch":"another"`, []int{3}, elsewhere},
 		"an empty channel": {`"data":{"latest":true}`, nil, elsewhere},
 	} {
-		t.Run(name, func(t *testing.T) { // one after the other: who shares a reading may be told an earlier position
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			n := startNode(t, openJournal(t)) // one each: who shares a reading with another may be told an earlier position
+			publishN(n, channel, 1, 3)
+			n.publish("elsewhere", `{}`)
 			on := channel
 			if name == "an empty channel" {
 				on = "empty"
