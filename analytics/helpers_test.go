@@ -47,28 +47,43 @@ var _ analytics.Source = (*memoryLog)(nil)
 
 func newLog() *memoryLog { return &memoryLog{epoch: "epoch-" + name(), grown: make(chan struct{})} }
 
+// append adds records, each with its own sequence. A reader finds all of them or none, so tests know where batches begin.
 func (l *memoryLog) append(records ...*event.Record) {
-	for _, r := range records {
-		l.together(r)
+	all := make([][]event.RecordEntry, len(records))
+	for i, r := range records {
+		all[i] = entriesOf(r)
 	}
+	l.add(all...)
 }
 
 // together appends records as those are that were written together.
-func (l *memoryLog) together(records ...*event.Record) {
+func (l *memoryLog) together(records ...*event.Record) { l.add(entriesOf(records...)) }
+
+func (l *memoryLog) appendRaw(data []byte) { l.add([]event.RecordEntry{{Data: data}}) }
+
+// entriesOf returns records as the log has those of one sequence.
+func entriesOf(records ...*event.Record) []event.RecordEntry {
 	data, err := json.Marshal(records[0])
 	if err != nil {
 		panic(err)
 	}
-	l.appendRaw(data, records[1:]...)
+	entries := []event.RecordEntry{{Data: data}}
+	for _, r := range records[1:] {
+		entries = append(entries, event.RecordEntry{Record: r})
+	}
+	return entries
 }
 
-func (l *memoryLog) appendRaw(data []byte, more ...*event.Record) {
+// add gives each list of entries the next sequence.
+func (l *memoryLog) add(all ...[]event.RecordEntry) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.last++
-	l.entries = append(l.entries, event.RecordEntry{Seq: l.last, Data: data})
-	for _, r := range more {
-		l.entries = append(l.entries, event.RecordEntry{Seq: l.last, Record: r})
+	for _, entries := range all {
+		l.last++
+		for _, e := range entries {
+			e.Seq = l.last
+			l.entries = append(l.entries, e)
+		}
 	}
 	close(l.grown)
 	l.grown = make(chan struct{})
