@@ -83,7 +83,7 @@ func TestLeave(t *testing.T) {
 		says    string
 	}{
 		"clean":                   {results: []*result{clean}},
-		"clean, and kept":         {results: []*result{clean}, keep: true, files: "results.json"},
+		"clean, and kept":         {results: []*result{clean}, keep: true, files: "history-0.json results.json"},
 		"not clean":               {results: []*result{clean, lossy}, files: "history-1.json results.json", says: "something was lost"},
 		"not finished":            {results: []*result{clean, broken}, err: stopped, files: "history-1.json results.json", says: stopped.Error()},
 		"not clean, not finished": {results: []*result{lossy, broken}, err: stopped, files: "history-0.json history-1.json results.json", says: "something was lost"},

@@ -39,7 +39,7 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 	flags.IntVar(&c.rounds, "rounds", 1, "how often each")
 	flags.DurationVar(&c.soak, "soak", 0, "break something at random, every 20 s, for so long; instead of rounds")
 	flags.BoolVar(&c.lenient, "lenient", false, "excuse publishes and repeated deliveries that took longer than a node waits for its log, as on a slow machine")
-	keepLogs := flags.Bool("keep", false, "keep the nodes' logs of a clean run too")
+	keepAll := flags.Bool("keep", false, "keep the nodes' logs and the histories of clean rounds too")
 	asJSON := flags.Bool("json", false, "print JSON")
 	if err := flags.Parse(args); err != nil {
 		return err
@@ -78,5 +78,5 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 	} else {
 		err = errors.Join(err, writeTable(out, results))
 	}
-	return c.leave(results, *keepLogs, err)
+	return c.leave(results, *keepAll, err)
 }

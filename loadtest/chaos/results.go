@@ -53,9 +53,9 @@ func writeTable(out io.Writer, results []*result) error {
 	return err
 }
 
-// leave removes the campaign's folder when all was well and the nodes' logs are not to be kept. Otherwise it writes
+// leave removes the campaign's folder when all was well and nothing is to be kept. Otherwise it writes
 // down what was found, and says where.
-func (c *campaign) leave(results []*result, keepLogs bool, err error) error {
+func (c *campaign) leave(results []*result, keepAll bool, err error) error {
 	clean := true
 	for _, r := range results {
 		clean = clean && (r.Report == nil || r.Report.Clean())
@@ -63,12 +63,12 @@ func (c *campaign) leave(results []*result, keepLogs bool, err error) error {
 	if !clean {
 		err = errors.Join(err, errors.New("something was lost, reordered, wrong or not allowed"))
 	}
-	if err == nil && !keepLogs {
+	if err == nil && !keepAll {
 		return os.RemoveAll(c.dir)
 	}
 	kept := keep(filepath.Join(c.dir, "results.json"), results)
 	for i, r := range results {
-		if r.Report == nil || !r.Report.Clean() {
+		if keepAll || r.Report == nil || !r.Report.Clean() {
 			kept = errors.Join(kept, keep(filepath.Join(c.dir, fmt.Sprintf("history-%d.json", i)), r.history))
 		}
 	}
