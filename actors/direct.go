@@ -2,8 +2,6 @@ package actors
 
 import (
 	"cmp"
-	"context"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,8 +13,6 @@ import (
 const (
 	// directFor is how long a delivery may be in memory only. After a crash, events whose deliveries were are routed again.
 	directFor = time.Second
-	// directGrace is how long a delivery that must go through the work queue waits for direct ones before it to end.
-	directGrace = 20 * time.Millisecond
 	// maxDirect bounds how many are in memory only, on a node.
 	maxDirect = 8192
 )
@@ -31,7 +27,7 @@ const (
 //   - and it uses the work queue only when what went through the door before has ended, or is in the work queue.
 type directs struct {
 	sys     *System
-	writing sync.Mutex // held while some are put into the work queue, so that they come there in order
+	writing chan struct{} // holds one while some are put into the work queue, so that they come there in order
 
 	mu          sync.Mutex
 	doors       map[string]*door // the open ones, by integration
@@ -58,7 +54,7 @@ type direct struct {
 	position      uint64        // in the work queue, or somewhat later; 0: it is not there, as far as is known
 	refused       bool          // by the integration's actor: it is made when it comes from the work queue
 	over          bool          // it has ended
-	left          bool          // to the next owner of its event's shard, who routes that again: nothing may follow it here
+	left          bool          // to whoever has its event now, who puts it into the work queue: nothing may follow it here
 	work          *journal.Work // as it came from the work queue
 }
 
@@ -72,7 +68,7 @@ type openEvent struct {
 }
 
 func newDirects(sys *System) *directs {
-	return &directs{sys: sys, doors: map[string]*door{}, queued: map[string]*direct{}, away: newAway()}
+	return &directs{sys: sys, writing: make(chan struct{}, 1), doors: map[string]*door{}, queued: map[string]*direct{}, away: newAway()}
 }
 
 // enter hands a delivery to its integration's actor, and returns nil where it must go through the work queue: something may
@@ -280,135 +276,4 @@ func (l *directs) claim(o *ownership, w *journal.Work) bool {
 func (l *directs) forget(id string) {
 	delete(l.queued, id)
 	l.some.Store(len(l.queued) > 0)
-}
-
-// await returns when a delivery has ended or is in the work queue, where it is put after a moment. It fails where that is left to the
-// next owner of the event's shard.
-func (l *directs) await(ctx context.Context, d *direct) error {
-	if err := l.awaitSettled(ctx, d); err != nil {
-		return err
-	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if d.left {
-		return journal.ErrLost
-	}
-	return nil
-}
-
-func (l *directs) awaitSettled(ctx context.Context, d *direct) error {
-	l.mu.Lock()
-	if d.settled {
-		l.mu.Unlock()
-		return nil
-	}
-	if d.done == nil {
-		d.done = make(chan struct{})
-	}
-	done := d.done
-	l.mu.Unlock()
-	grace := time.NewTimer(directGrace)
-	defer grace.Stop()
-	select {
-	case <-done:
-		return nil
-	case <-grace.C:
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-	if d.at == nil {
-		l.mu.Lock()
-		d.takeBack()
-		l.mu.Unlock()
-		return l.enqueue(ctx, refusedAway)
-	}
-	return l.enqueue(ctx, func(o *direct) bool { return o.at == d.at })
-}
-
-// enqueue puts those deliveries into the work queue that which selects, in order, also those that are being made.
-func (l *directs) enqueue(ctx context.Context, which func(*direct) bool) error {
-	l.writing.Lock()
-	defer l.writing.Unlock()
-	for {
-		some, left := l.pick(which)
-		if len(some) == 0 {
-			return nil
-		}
-		left = slices.DeleteFunc(left, l.sys.isErased)
-		var last uint64
-		err := l.sys.persist(ctx, "queuing deliveries that wait", func(ctx context.Context) error {
-			n, at, err := l.sys.cfg.Journal.EnqueueInOrder(ctx, left...)
-			left, last = left[n:], max(last, at)
-			return err
-		})
-		if err != nil {
-			return err // this node stops: their events come again
-		}
-		l.mu.Lock()
-		for _, d := range some {
-			d.position = last
-			l.settle(d)
-		}
-		l.mu.Unlock()
-	}
-}
-
-// pick returns the oldest deliveries that are in memory only and that which selects, and notes that they may be in the work
-// queue from now on.
-func (l *directs) pick(which func(*direct) bool) (some []*direct, of []*event.Delivery) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	var next *direct
-	for d := l.first; d != nil && len(some) < parkBatch; d = next {
-		if next = d.after; !which(d) {
-			continue
-		}
-		if d.event.own != nil && d.event.own.over() {
-			d.left = true
-			l.drop(d)
-		} else {
-			some, of = append(some, d), append(of, d.delivery)
-		}
-		if d.at != nil {
-			l.queued[d.delivery.ID] = d
-			l.some.Store(true)
-		}
-	}
-	return some, of
-}
-
-// release puts what the actors of a shard have left into the work queue, where its next owner finds it, and takes out what
-// has ended.
-func (l *directs) release(ctx context.Context, o *ownership) {
-	_ = l.enqueue(ctx, func(d *direct) bool { return d.at != nil && d.at.own == o }) // else their events come again
-	var ended []*event.Delivery
-	l.mu.Lock()
-	for id, d := range l.queued {
-		if d.at.own == o {
-			if d.over {
-				ended = append(ended, d.delivery)
-			}
-			l.forget(id)
-		}
-	}
-	l.mu.Unlock()
-	if err := l.sys.cfg.Journal.Withdraw(ctx, ended...); err != nil {
-		l.sys.log.Warn().Err(err).Int("shard", o.shard).Msg("deliveries that were made stay in the work queue and are made again")
-	}
-}
-
-// sweep puts what takes long into the work queue, until ctx ends.
-func (l *directs) sweep(ctx context.Context) {
-	tick := time.NewTicker(directFor / 4)
-	defer tick.Stop()
-	for {
-		select {
-		case now := <-tick.C:
-			_ = l.enqueue(ctx, func(d *direct) bool { // fails with ctx only
-				return now.Sub(d.since) >= directFor && (d.at != nil || now.Sub(d.since) >= awayFor)
-			})
-		case <-ctx.Done():
-			return
-		}
-	}
 }

@@ -12,7 +12,7 @@
 //
 // A delivery gets to its integration in one of two ways. While nothing waits for the integration, the channel's actor hands
 // it over in memory, or in a message to the integration's node, and its event stays open in the log until it has ended (direct.go,
-// away.go). Otherwise it is written into the work queue, from where the shard reads it. Both keep the order of a lane.
+// away.go, queuing.go). Otherwise it is written into the work queue, from where the shard reads it. Both keep the order of a lane.
 //
 // An integration's life:
 //

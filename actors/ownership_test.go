@@ -1,0 +1,57 @@
+package actors_test
+
+import (
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// hoarded is how many deliveries hoard publishes: several times as many as the log has room for.
+const hoarded = 400
+
+// hoard fills the work queue with deliveries of a lane, for a paused integration that it adds, until resume is called.
+func (n *node) hoard(lane string, s *sink) (resume func()) {
+	n.t.Helper()
+	n.connect("hoarder", s, func(in *event.Integration) { in.Paused = &event.Pause{Reason: "test", By: "test", At: time.Now()} })
+	n.publish("hoarder", lane, 0, hoarded)
+	n.full("DL")
+	return func() {
+		if err := n.registry.Resume(n.t.Context(), "hoarder"); err != nil {
+			n.t.Fatal(err)
+		}
+	}
+}
+
+// A node whose log refuses the deliveries that it has in memory, as with a full disk, hands its shards over all the same. It does not
+// write them when there is room again: by then they may have been made long ago.
+func TestFullLogKeepsNoShard(t *testing.T) {
+	t.Parallel()
+	n, s := startSmall(t, 100_000, func(c *actors.Config) {
+		c.Timeout = time.Second
+		c.Retry.Waits = []time.Duration{time.Hour}
+	}), newSink(t)
+	n.connect("studio", s, func(in *event.Integration) { in.Limits.Timeout = event.Duration(time.Minute) })
+	sent := 0
+	for ; sent == 0 || n.Entered("studio") == 0; sent++ {
+		n.publish("studio", "a", sent, 1)
+		s.wait(t, sent+1)
+	}
+	n.results(sent)
+	resume := n.hoard("h", s)
+	s.answers(always(http.StatusServiceUnavailable))
+	const waiting = 10
+	n.publish("studio", "a", sent, waiting)
+	waitFor(t, func() bool { return n.Directs() > waiting }) // they are on their way into the work queue, too
+
+	n.placement.set("")
+	waitFor(t, holdsNone(n))
+	waitFor(t, func() bool { return n.Directs() == 0 })
+	s.answers(always(http.StatusOK))
+	n.placement.set(n.name)
+	waitFor(t, holds(n))
+	resume()
+	inOrder(t, s.wait(t, sent+waiting+hoarded))
+}
