@@ -78,6 +78,11 @@ func (ch *channel) Receive(c actor.Context) {
 // route works on the oldest event until one needs the log.
 func (ch *channel) route() {
 	for len(ch.kept.queue) > 0 && !ch.committing && ch.own.routes() {
+		if ch.own.closing.Load() { // the shard's integrations stand still until its next owner has it, who routes the rest
+			ch.own.events.give(len(ch.kept.queue))
+			ch.kept.queue = nil
+			return
+		}
 		head := ch.kept.queue[0]
 		plan := ch.own.sys.plan(head.Event)
 		plan.leaveOut(head)

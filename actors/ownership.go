@@ -235,7 +235,7 @@ func pause(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// end stops reading, waits until ctx ends for channels to route their events and for calls in flight, and then stops the
+// end stops reading, waits until ctx ends for the events that are being routed and for calls in flight, and then stops the
 // shard's actors. Unfinished work stays in the log for the next owner.
 func (o *ownership) end(ctx context.Context) {
 	o.closing.Store(true)

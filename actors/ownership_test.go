@@ -1,6 +1,7 @@
 package actors_test
 
 import (
+	"fmt"
 	"net/http"
 	"testing"
 	"time"
@@ -54,4 +55,28 @@ func TestFullLogKeepsNoShard(t *testing.T) {
 	waitFor(t, holds(n))
 	resume()
 	inOrder(t, s.wait(t, sent+waiting+hoarded))
+}
+
+// A shard's integrations stand still while it is handed over, so its events that wait to be routed are left to the next owner.
+func TestHandOverLeavesWhatIsNotRouted(t *testing.T) {
+	t.Parallel()
+	n, s := startSmall(t, 100_000), newSink(t)
+	stays, lane := n.journal.ShardOf("hoarder"), "l"
+	for i := 0; n.journal.ShardOf("supplier:dashboard:hoarder:"+lane) == stays; i++ {
+		lane = fmt.Sprint("l", i)
+	}
+	resume := n.hoard(lane, s)
+	n.placement.place(func(shard int) string { return map[int]string{stays: n.name}[shard] })
+	waitFor(t, holds(n))
+	before := n.counts("wedsync_events_routed_total")
+	resume()
+	s.wait(t, int(before))
+	n.shut()
+	if routed := n.counts("wedsync_events_routed_total"); routed > before+10 {
+		t.Errorf("%v events were routed before the hand-over began, and %v when it had ended", before, routed)
+	}
+	n.placement.set(n.name)
+	n.boot()
+	inOrder(t, s.wait(t, hoarded))
+	n.results(hoarded)
 }
