@@ -166,13 +166,14 @@ func (j *Journal) pageOnce(ctx context.Context, name, subject string, after uint
 }
 
 // info returns the state of a stream, with the subjects that are asked for. A leader that was lost answers nobody, but
-// one that has many subjects to tell of takes its time: each try may take twice as long as the one before.
+// one that has many subjects to tell of takes its time: a try that was not given enough is followed by one with twice as much.
 func (j *Journal) info(ctx context.Context, name string, subjects ...jetstream.StreamInfoOpt) (info *jetstream.StreamInfo, err error) {
-	within := stream.TryTimeout / 2
+	within := stream.TryTimeout
 	err = j.retrier.Read(ctx, apiTimeout, func(ctx context.Context) error {
-		within *= 2
 		return stream.Bounded(ctx, within, func(ctx context.Context) (err error) {
-			info, err = j.streams[name].Info(ctx, subjects...)
+			if info, err = j.streams[name].Info(ctx, subjects...); errors.Is(ctx.Err(), context.DeadlineExceeded) {
+				within *= 2
+			}
 			return err
 		})
 	})
