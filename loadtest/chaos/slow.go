@@ -100,6 +100,11 @@ func filling(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	if err == nil && s.nodes[i].CheckReady(ctx) == nil {
 		err = fmt.Errorf("%s says that it is ready, and its disk is full", nodeName(i))
 	}
+	for other := range nodes {
+		if err == nil && other != i {
+			err = s.ready(ctx, other) // which it is when it has taken its part of the shards over
+		}
+	}
 	if again := s.disks[i].unfill(); again != nil {
 		return nil, again
 	}
