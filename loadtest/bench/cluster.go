@@ -97,15 +97,18 @@ func clustered(ctx context.Context, b *bench) ([]row, error) {
 	), nil
 }
 
-// clusterDeliveries compares three nodes with one under the load of deliveries: one integration, and 1,000 events under way.
+// clusterDeliveries compares three nodes with one under the load of deliveries: one integration, and 1,000 events under way. Three
+// that have no integration, and only store the events, show what is left for deliveries to reach.
 func clusterDeliveries(ctx context.Context, b *bench) ([]row, error) {
-	runs, err := inTurns(ctx, 1000, b.one(1), b.three)
+	runs, err := inTurns(ctx, 1000, b.one(1), b.three(1), b.three(0))
 	if err != nil {
 		return nil, err
 	}
+	compared := func(t through) string { return fmt.Sprintf("%v; %.2f of one node's rate", t, t.rate/runs[0].rate) }
 	return []row{
 		{"one node, 1 integration, 1000 under way", runs[0].String(), ""},
-		{"three nodes, likewise", fmt.Sprintf("%v; %.2f of one node's rate", runs[1], runs[1].rate/runs[0].rate), ">= 0.6"},
+		{"three nodes, likewise", compared(runs[1]), ">= 0.6"},
+		{"three nodes that store the events and deliver none", compared(runs[2]), ""},
 	}, nil
 }
 

@@ -62,14 +62,16 @@ func (b *bench) one(integrations int) startSide {
 	}
 }
 
-// three is a cluster with one integration.
-func (b *bench) three(ctx context.Context, s *side) error {
-	t, err := b.startTrio(ctx)
-	if err != nil {
-		return err
+// three is a cluster, likewise.
+func (b *bench) three(integrations int) startSide {
+	return func(ctx context.Context, s *side) error {
+		t, err := b.startTrio(ctx)
+		if err != nil {
+			return err
+		}
+		s.targets = []target{t[0], t[1], t[2]}
+		return t[0].connectWebhooks(ctx, s.vendor, integrations)
 	}
-	s.targets = []target{t[0], t[1], t[2]}
-	return t[0].connectWebhooks(ctx, s.vendor, 1)
 }
 
 func bareSide(ctx context.Context, s *side) error {

@@ -111,8 +111,13 @@ func inTurns(ctx context.Context, under int, starts ...startSide) ([]through, er
 	return runs, nil
 }
 
-// flow publishes events and returns when the vendor has all of them.
+// flow publishes events and returns when the vendor has all of them or, if no integration leads there, when they are accepted.
 func flow(ctx context.Context, targets []target, v *vendor, prefix string, count int64, under int) error {
+	if v.integrations == 0 {
+		return floodTo(ctx, windowConnections, targets, prefix, count, func(_ context.Context, i int64) (supplier, lane string) {
+			return "nobody", "x" + strconv.FormatInt(i%windowChannels, 10)
+		})
+	}
 	room := make(chan struct{}, under)
 	v.release.Store(&room)
 	defer v.release.Store(nil)
