@@ -3,10 +3,12 @@ package actors
 import (
 	"cmp"
 	"context"
+	"errors"
 	"sync"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 const (
@@ -85,12 +87,15 @@ func (l *endings) write(ctx context.Context) {
 	l.mu.Unlock()
 	for len(all) > 0 {
 		some := all[:cmp.Or(tried, min(len(all), endingsAtOnce))]
-		if l.record(ctx, some) != nil {
+		err := l.record(ctx, some)
+		if err != nil && !errors.Is(err, journal.ErrLost) {
 			l.again(all, len(some))
 			return
 		}
 		tried = 0
-		all = all[len(some):]
+		if all = all[len(some):]; err != nil {
+			continue
+		}
 		for _, e := range some {
 			_ = l.sys.persist(ctx, "ending a delivery", func(context.Context) error { return l.sys.directs.end(e.direct) })
 			l.sys.ended(e.record)
@@ -98,6 +103,8 @@ func (l *endings) write(ctx context.Context) {
 	}
 }
 
+// record fails with ctx, or with journal.ErrLost where the log refuses the records and their shards have moved. The next owners make
+// these deliveries again and record them: written later than the log knows repetitions, they would count twice.
 func (l *endings) record(ctx context.Context, some []ending) error {
 	records := make([]*event.Record, len(some))
 	for i, e := range some {
@@ -106,10 +113,16 @@ func (l *endings) record(ctx context.Context, some []ending) error {
 	}
 	return l.sys.persist(ctx, "recording deliveries", func(ctx context.Context) error {
 		var err error
-		if records, err = l.sys.cfg.Journal.RecordDeliveries(ctx, records); err != nil {
-			for _, e := range some {
-				l.sys.noteFull(e.delivery.Integration, err)
-			}
+		if records, err = l.sys.cfg.Journal.RecordDeliveries(ctx, records); err == nil || ctx.Err() != nil {
+			return err
+		}
+		moved := true
+		for _, e := range some {
+			l.sys.noteFull(e.delivery.Integration, err)
+			moved = moved && e.direct.at.own.over()
+		}
+		if moved {
+			return journal.ErrLost
 		}
 		return err
 	})

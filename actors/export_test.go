@@ -54,6 +54,9 @@ func (s *System) held(shard int) *actor.PID {
 // WriteEndings writes the records of what was delivered, until ctx ends.
 func (s *System) WriteEndings(ctx context.Context) { s.endings.write(ctx) }
 
+// Recording reports whether records of direct deliveries are being written.
+func (s *System) Recording() bool { return len(s.endings.writing) > 0 }
+
 // TellFailuresOnce looks once for what was given up.
 func (s *System) TellFailuresOnce(ctx context.Context) (told bool, err error) {
 	return s.tellFailures(ctx)
