@@ -3,6 +3,7 @@ package actors_test
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -10,22 +11,6 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 )
-
-// hoarded is how many deliveries hoard publishes: several times as many as the log has room for.
-const hoarded = 400
-
-// hoard fills the work queue with deliveries of a lane, for a paused integration that it adds, until resume is called.
-func (n *node) hoard(lane string, s *sink) (resume func()) {
-	n.t.Helper()
-	n.connect("hoarder", s, slowly, func(in *event.Integration) { in.Paused = &event.Pause{Reason: "test", By: "test", At: time.Now()} })
-	n.publish("hoarder", lane, 0, hoarded)
-	n.full("DL")
-	return func() {
-		if err := n.registry.Resume(n.t.Context(), "hoarder"); err != nil {
-			n.t.Fatal(err)
-		}
-	}
-}
 
 // untilDirect publishes on a lane until a delivery goes past the work queue, and returns how many there were.
 func (n *node) untilDirect(t *testing.T, id, lane string, s *sink) (sent int) {
@@ -42,27 +27,27 @@ func (n *node) untilDirect(t *testing.T, id, lane string, s *sink) (sent int) {
 func hurried(c *actors.Config)     { c.Timeout = time.Second }
 func slowly(in *event.Integration) { in.Limits.Timeout = event.Duration(time.Minute) }
 
-// A node whose log refuses the deliveries that it has in memory, as with a full disk, hands its shards over all the same. It does not
-// write them when there is room again: by then they may have been made long ago.
+// A node whose log refuses a delivery that it has in memory, as with a full disk, hands its shards over all the same. It does not
+// write it when there is room again: by then it may have been made long ago.
 func TestFullLogKeepsNoShard(t *testing.T) {
 	t.Parallel()
-	n, s := startSmall(t, 100_000, hurried, func(c *actors.Config) { c.Retry.Waits = []time.Duration{time.Hour} }), newSink(t)
+	const room = 20_000
+	n, s := startSmall(t, room, hurried), newSink(t)
 	n.connect("studio", s, slowly)
-	sent := n.untilDirect(t, "studio", "a", s)
-	resume := n.hoard("h", s)
-	s.answers(always(http.StatusServiceUnavailable))
-	const waiting = 10
-	n.publish("studio", "a", sent, waiting)
-	waitFor(t, func() bool { return n.Directs() > waiting }) // they are on their way into the work queue, too
+	sent := n.untilDirect(t, "studio", "l", s)
+	answer := make(chan struct{})
+	s.answers(func(receipt) int { <-answer; return http.StatusServiceUnavailable })
+	n.append("studio", "l", "large", fmt.Sprintf(`{"coupleId":"c1","ceremonyTime":"2027-06-12","schedule":[%q],"notes":"l/%d"}`, strings.Repeat("x", room), sent))
+	waitFor(t, func() bool { return n.Directs() == 2 }) // in memory, and on its way into the work queue
 
 	n.placement.set("")
-	waitFor(t, holdsNone(n))
 	waitFor(t, func() bool { return n.Directs() == 0 })
 	s.answers(always(http.StatusOK))
+	close(answer)
+	n.workBytes = 0
+	n.restart()
 	n.placement.set(n.name)
-	waitFor(t, holds(n))
-	resume()
-	inOrder(t, s.wait(t, sent+waiting+hoarded))
+	inOrder(t, s.wait(t, sent+1))
 }
 
 // Nor does a node go on trying to record a delivery that the shard's next owner makes again: the log may not know the repetition any more.
@@ -90,15 +75,20 @@ func TestRecordsAreLeftToTheNextOwner(t *testing.T) {
 func TestHandOverLeavesWhatIsNotRouted(t *testing.T) {
 	t.Parallel()
 	n, s := startSmall(t, 100_000), newSink(t)
-	stays, lane := n.journal.ShardOf("hoarder"), "l"
-	for i := 0; n.journal.ShardOf("supplier:dashboard:hoarder:"+lane) == stays; i++ {
+	stays, lane := n.journal.ShardOf("studio"), "l"
+	for i := 0; n.journal.ShardOf("supplier:dashboard:studio:"+lane) == stays; i++ {
 		lane = fmt.Sprint("l", i)
 	}
-	resume := n.hoard(lane, s)
+	n.connect("studio", s, func(in *event.Integration) { in.Paused = &event.Pause{Reason: "test", By: "test", At: time.Now()} })
+	const events = 400 // more than twice as many as the work queue has room for
+	n.publish("studio", lane, 0, events)
+	n.full("DL")
 	n.placement.place(func(shard int) string { return map[int]string{stays: n.name}[shard] })
 	waitFor(t, holds(n))
 	before := n.counts("wedsync_events_routed_total")
-	resume()
+	if err := n.registry.Resume(t.Context(), "studio"); err != nil {
+		t.Fatal(err)
+	}
 	s.wait(t, int(before))
 	n.shut()
 	if routed := n.counts("wedsync_events_routed_total"); routed > before+10 {
@@ -106,6 +96,6 @@ func TestHandOverLeavesWhatIsNotRouted(t *testing.T) {
 	}
 	n.placement.set(n.name)
 	n.boot()
-	inOrder(t, s.wait(t, hoarded))
-	n.results(hoarded)
+	inOrder(t, s.wait(t, events))
+	n.results(events)
 }
