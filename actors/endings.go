@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -85,22 +86,32 @@ func (l *endings) write(ctx context.Context) {
 	all, tried := l.waiting, l.tried
 	l.waiting, l.tried = nil, 0
 	l.mu.Unlock()
-	for len(all) > 0 {
+	for all = stillOurs(all); len(all) > 0; tried = 0 {
 		some := all[:cmp.Or(tried, min(len(all), endingsAtOnce))]
 		err := l.record(ctx, some)
-		if err != nil && !errors.Is(err, journal.ErrLost) {
+		if errors.Is(err, journal.ErrLost) {
+			for _, e := range some {
+				e.direct.at.own.unrecorded.Store(true)
+			}
+			all = stillOurs(all)
+			continue
+		}
+		if err != nil {
 			l.again(all, len(some))
 			return
 		}
-		tried = 0
-		if all = all[len(some):]; err != nil {
-			continue
-		}
+		all = all[len(some):]
 		for _, e := range some {
 			_ = l.sys.persist(ctx, "ending a delivery", func(context.Context) error { return l.sys.directs.end(e.direct) })
 			l.sys.ended(e.record)
 		}
 	}
+}
+
+// stillOurs leaves out the endings of shards whose records were given up. If a later one of a lane were recorded, the next owner would
+// repeat only the earlier one, and the vendor would end with that.
+func stillOurs(all []ending) []ending {
+	return slices.DeleteFunc(all, func(e ending) bool { return e.direct.at.own.unrecorded.Load() })
 }
 
 // record fails with ctx, or with journal.ErrLost where the log refuses the records and their shards have moved. The next owners make
