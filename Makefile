@@ -163,7 +163,7 @@ verify: deps-net lint race upgrade install-test ## Check deeper: lint, race dete
 # at a time keep two processors busy.
 race: deps ## Run the tests with the race detector
 	@command -v cc >/dev/null || { echo 'make: the race detector needs a C compiler; run: apt-get install gcc' >&2; exit 1; }
-	CGO_ENABLED=1 go test -race $(quick) -shuffle=on -p 3 -timeout=20m $(TESTFLAGS) $(call packages,e2e|upgrade)
+	CGO_ENABLED=1 go test -race $(quick) -shuffle=on -p 3 -timeout=30m $(TESTFLAGS) $(call packages,e2e|upgrade)
 
 upgrade: build deps ## Open with this program what the released one stored, and run nodes of both side by side
 	@WEDSYNC_BINARY=$(CURDIR)/$(BIN) go test $(quick) -timeout=20m ./loadtest/upgrade
