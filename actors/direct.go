@@ -54,7 +54,7 @@ type direct struct {
 	position      uint64        // in the work queue, or somewhat later; 0: it is not there, as far as is known
 	refused       bool          // by the integration's actor: it is made when it comes from the work queue
 	over          bool          // it has ended
-	left          bool          // to whoever has its event now, who puts it into the work queue: nothing may follow it here
+	left          bool          // given up, since its shard has moved: nothing may follow it here
 	work          *journal.Work // as it came from the work queue
 }
 

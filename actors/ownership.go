@@ -42,7 +42,7 @@ type ownership struct {
 	arrived    atomic.Uint64 // position in the work queue up to which its actors have what is there of the shard
 	confirmed  atomic.Uint64 // likewise, though it may be of other shards
 	confirming atomic.Bool
-	unrecorded atomic.Bool // it is over, and how its last direct deliveries ended is left for the next owner to record
+	unrecorded atomic.Bool // a record was given up after the shard had moved; all later ones are, too
 
 	past *past
 }

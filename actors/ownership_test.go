@@ -27,8 +27,8 @@ func (n *node) untilDirect(t *testing.T, id, lane string, s *sink) (sent int) {
 func hurried(c *actors.Config)     { c.Timeout = time.Second }
 func slowly(in *event.Integration) { in.Limits.Timeout = event.Duration(time.Minute) }
 
-// A node whose log refuses a delivery that it has in memory, as with a full disk, hands its shards over all the same. It does not
-// write it when there is room again: by then it may have been made long ago.
+// A node whose log refuses a delivery that it has in memory, as with a full disk, hands its shards over all the same. It forgets
+// the delivery, which the next owner makes.
 func TestFullLogKeepsNoShard(t *testing.T) {
 	t.Parallel()
 	const room = 20_000
@@ -50,7 +50,7 @@ func TestFullLogKeepsNoShard(t *testing.T) {
 	inOrder(t, s.wait(t, sent+1))
 }
 
-// Nor does a node go on trying to record a delivery that the shard's next owner makes again: the log may not know the repetition any more.
+// A node stops trying to record a delivery once its shard has moved. The next owner makes and records it again.
 func TestRecordsAreLeftToTheNextOwner(t *testing.T) {
 	t.Parallel()
 	c, s := newNodes(t), newSink(t)

@@ -64,7 +64,7 @@ func (l *directs) enqueue(ctx context.Context, which func(*direct) bool) error {
 	select {
 	case l.writing <- struct{}{}:
 		defer func() { <-l.writing }()
-	case <-ctx.Done(): // whoever writes may be refused for as long as the log is full
+	case <-ctx.Done(): // the holder retries for as long as the log is full
 		return ctx.Err()
 	}
 	for {
@@ -135,7 +135,7 @@ func (l *directs) write(ctx context.Context, left []picked) (last uint64, err er
 // leaves gives a delivery up if its shard is this node's no more, and reports whether it did. It waits until that is known, or ctx ends:
 // written much later, a delivery that another node has made meanwhile would be made again, behind newer ones.
 func (l *directs) leaves(ctx context.Context, p picked) bool {
-	_ = p.own.lease.Wait(ctx) // over tells
+	_ = p.own.lease.Wait(ctx) // a lost lease shows in over, an ended ctx in write
 	if !p.own.over() {
 		return false
 	}

@@ -166,7 +166,7 @@ func (j *Journal) pageOnce(ctx context.Context, name, subject string, after uint
 }
 
 // info returns the state of a stream, with the subjects that are asked for. A leader that was lost answers nobody, but
-// one that has many subjects to tell of takes its time: a try that was not given enough is followed by one with twice as much.
+// one that has many subjects to tell of takes its time: after a try that timed out, the next may take twice as long.
 func (j *Journal) info(ctx context.Context, name string, subjects ...jetstream.StreamInfoOpt) (info *jetstream.StreamInfo, err error) {
 	within := stream.TryTimeout
 	err = j.retrier.Read(ctx, apiTimeout, func(ctx context.Context) error {

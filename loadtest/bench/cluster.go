@@ -98,7 +98,7 @@ func clustered(ctx context.Context, b *bench) ([]row, error) {
 }
 
 // clusterDeliveries compares three nodes with one under the load of deliveries: one integration, and 1,000 events under way. Three
-// that have no integration, and only store the events, show what is left for deliveries to reach.
+// that have no integration, and only store the events, show the most that quicker deliveries could reach.
 func clusterDeliveries(ctx context.Context, b *bench) ([]row, error) {
 	runs, err := inTurns(ctx, 1000, b.one(1), b.three(1), b.three(0))
 	if err != nil {

@@ -62,7 +62,7 @@ func (b *bench) one(integrations int) startSide {
 	}
 }
 
-// three is a cluster, likewise.
+// three is a cluster of three nodes with so many integrations.
 func (b *bench) three(integrations int) startSide {
 	return func(ctx context.Context, s *side) error {
 		t, err := b.startTrio(ctx)
