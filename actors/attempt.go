@@ -173,7 +173,7 @@ func (s *System) encoded(ctx context.Context, d *event.Delivery) (*event.Deliver
 	}
 	var ev *event.Event
 	var missing error
-	_ = s.persist(ctx, "reading an event that waited", func(ctx context.Context) error {
+	_ = s.persist(ctx, "reading the event of a pending delivery", func(ctx context.Context) error {
 		if ev, missing = s.cfg.Journal.EventAt(ctx, d.EventSeq); errors.Is(missing, journal.ErrUnavailable) {
 			return missing
 		}
@@ -222,7 +222,7 @@ func timely(v adapter.Verdict, a *event.Answer, now time.Time) adapter.Verdict {
 	}
 	return adapter.Verdict{
 		Kind: adapter.KindRetry, Fault: true, Reason: event.ReasonClock,
-		Detail: fmt.Sprintf("set this node's clock right, it is %v %s the vendor's; %s: %s", skew.Abs(), said, v.Reason, v.Detail),
+		Detail: fmt.Sprintf("fix this node's clock: it is %v %s the vendor's clock; %s: %s", skew.Abs(), said, v.Reason, v.Detail),
 	}
 }
 

@@ -151,7 +151,7 @@ func (l *directs) send(node string, p *post) {
 		err = l.sys.cfg.Journal.Post(node, data)
 	}
 	if err != nil {
-		l.sys.log.Warn().Err(err).Str("peer", node).Msg("deliveries could not be handed to another node; they go through the work queue")
+		l.sys.log.Warn().Err(err).Str("peer", node).Msg("cannot hand deliveries to another node; using the work queue instead")
 		l.takesNone(node)
 	}
 }
@@ -160,7 +160,7 @@ func (l *directs) send(node string, p *post) {
 func (l *directs) receive(data []byte) {
 	var p post
 	if err := event.Decode(data, &p); err != nil || p.From == "" {
-		l.sys.log.Warn().Err(err).Msg("what another node told of deliveries could not be read")
+		l.sys.log.Warn().Err(err).Msg("cannot decode a delivery handover message from another node")
 		return
 	}
 	for _, h := range p.Make {

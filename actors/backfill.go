@@ -21,11 +21,11 @@ type Backfill struct {
 
 // BackfillPart is what came of a part of a run.
 type BackfillPart struct {
-	Events     []BackfillCount `json:"events" nullable:"false" doc:"What is sent, by channel and type."`
-	Sent       int             `json:"sent" doc:"Deliveries; of an event there is one to each recipient."`
-	Superseded int             `json:"superseded" doc:"Left out: the recipient was told something newer of the same thing since, which this would undo."`
-	Dead       int             `json:"dead" doc:"Events of which the vendor's body cannot be made; they are among the dead letters."`
-	Next       uint64          `json:"next,omitempty" doc:"Ask again with after=next, and the same run, since and until; without it the run is complete."`
+	Events     []BackfillCount `json:"events" nullable:"false" doc:"Number of events sent, by channel and type."`
+	Sent       int             `json:"sent" doc:"Number of deliveries. An event has one delivery for each recipient."`
+	Superseded int             `json:"superseded" doc:"Number of deliveries skipped because the recipient already has a newer update on the same subject."`
+	Dead       int             `json:"dead" doc:"Number of events that could not be encoded for the vendor. They became dead letters."`
+	Next       uint64          `json:"next,omitempty" doc:"To continue, repeat the request with after set to this value and the same run, since and until. Absent when the run is complete."`
 }
 
 // BackfillCount is how many events of a type on a channel are sent.

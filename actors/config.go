@@ -106,7 +106,7 @@ func (c *Config) Validate() error {
 		"ProbeEvery": c.ProbeEvery,
 	} {
 		if d <= 0 {
-			return fmt.Errorf("actors: %s is %v; it must be above zero", name, d)
+			return fmt.Errorf("actors: %s is %v; it must be greater than zero", name, d)
 		}
 	}
 	if err := c.Breaker.Validate(); err != nil {

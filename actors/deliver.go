@@ -17,7 +17,7 @@ import (
 // the event, such as adapter.ErrUnsupported.
 func (s *System) Deliver(ctx context.Context, id string, ev *event.Event) (*event.Delivery, error) {
 	if ev.Seq == 0 {
-		return nil, errors.New("actors: deliver: the event has no place in the log; append it first")
+		return nil, errors.New("actors: deliver: the event has no sequence number; append it to the log first")
 	}
 	entry, ok := s.cfg.Registry.Lookup(id)
 	if !ok {

@@ -29,7 +29,7 @@ func (g digests) Join(ctx context.Context, ds []*event.Delivery) (*event.Deliver
 			return nil, err
 		}
 		g.sys.log.Warn().Err(err).Str("integration", ds[0].Integration).Str("channel", ds[0].Channel).
-			Msg("updates cannot be told in one message; each is told by itself")
+			Msg("cannot combine updates into a digest; sending them separately")
 		return nil, nil
 	}
 	joined := *ds[len(ds)-1]
@@ -52,7 +52,7 @@ func (g digests) encode(ctx context.Context, ds []*event.Delivery) (_ json.RawMe
 	}
 	digester, ok := conn.(adapter.Digester)
 	if !ok {
-		return nil, errors.New("its vendor tells one event at a time")
+		return nil, errors.New("the vendor does not support digests")
 	}
 	events := make([]*event.Event, len(ds))
 	for i, d := range ds {
@@ -75,7 +75,7 @@ func (g digests) Joined(ctx context.Context, ds []*event.Delivery) error {
 			r := event.RecordOf(d)
 			r.Result = &event.Result{Outcome: event.Skipped, Reason: event.ReasonDigested, FinishedAt: g.sys.cfg.Now().UTC()}
 			if err := g.sys.record(ctx, r); err != nil {
-				return fmt.Errorf("record what a digest tells: %w", err)
+				return fmt.Errorf("record the deliveries in a digest: %w", err)
 			}
 			g.sys.metrics.deliveries.WithLabelValues(d.Vendor, string(event.Skipped)).Inc()
 			g.sys.ended(r)

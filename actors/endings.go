@@ -102,7 +102,7 @@ func (l *endings) write(ctx context.Context) {
 		}
 		all = all[len(some):]
 		for _, e := range some {
-			_ = l.sys.persist(ctx, "ending a delivery", func(context.Context) error { return l.sys.directs.end(e.direct) })
+			_ = l.sys.persist(ctx, "finishing a delivery", func(context.Context) error { return l.sys.directs.end(e.direct) })
 			l.sys.ended(e.record)
 		}
 	}

@@ -63,7 +63,7 @@ func halve(first, last uint64, next func(after uint64) (seq uint64, early bool, 
 }
 
 // ErrTooFar means that an event was not found among as many as are looked through.
-var ErrTooFar = errors.New("actors: the event was not found in time")
+var ErrTooFar = errors.New("actors: the search for the event timed out")
 
 // FindEvent returns the events of an id on all channels that the pattern selects: an event that was published on several
 // has a copy on each. The newest are looked through first. It fails with ErrTooFar where it has not got to the oldest

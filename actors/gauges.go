@@ -14,8 +14,8 @@ import (
 type healthMetrics struct{ sys *System }
 
 var (
-	lateCount  = prometheus.NewDesc("wedsync_deliveries_late", "Deliveries that have not ended and have missed the latency objective already, by vendor.", []string{"vendor"}, nil)
-	stateCount = prometheus.NewDesc("wedsync_integrations", "Integrations that this node has something to do for, by vendor and state.", []string{"vendor", "state"}, nil)
+	lateCount  = prometheus.NewDesc("wedsync_deliveries_late", "Pending deliveries that have already missed the latency objective, by vendor.", []string{"vendor"}, nil)
+	stateCount = prometheus.NewDesc("wedsync_integrations", "Active integrations on this node, by vendor and state.", []string{"vendor", "state"}, nil)
 )
 
 // Describe implements prometheus.Collector.
@@ -44,8 +44,8 @@ func (h healthMetrics) Collect(out chan<- prometheus.Metric) {
 type heldMetrics struct{ sys *System }
 
 var (
-	heldCount = prometheus.NewDesc("wedsync_deliveries_held", "Deliveries that quiet hours or a digest hold in the log, by vendor.", []string{"vendor"}, nil)
-	heldNext  = prometheus.NewDesc("wedsync_deliveries_held_until_seconds", "When the next of the held deliveries is released, in Unix seconds, by vendor.", []string{"vendor"}, nil)
+	heldCount = prometheus.NewDesc("wedsync_deliveries_held", "Deliveries held in the log for quiet hours or a digest, by vendor.", []string{"vendor"}, nil)
+	heldNext  = prometheus.NewDesc("wedsync_deliveries_held_until_seconds", "Time at which the next held delivery is released, in Unix seconds, by vendor.", []string{"vendor"}, nil)
 )
 
 // Describe implements prometheus.Collector.

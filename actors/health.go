@@ -115,22 +115,22 @@ func (in *integration) stateNow() (event.State, string) {
 		return state, why
 	}
 	if why := in.sys.logFull(in.id); why != "" {
-		return event.Degraded, "the log cannot store how its deliveries ended: " + why
+		return event.Degraded, "the log cannot store delivery results: " + why
 	}
 	if in.breaker.State() != delivery.Closed {
 		return event.Open, "the vendor failed: " + in.lastError
 	}
 	if in.rest.After(in.sys.cfg.Now()) {
-		return event.Degraded, "the vendor takes no calls until " + in.rest.UTC().Format(time.RFC3339) + ": " + in.lastError
+		return event.Degraded, "the vendor accepts no calls until " + in.rest.UTC().Format(time.RFC3339) + ": " + in.lastError
 	}
 	if in.failing() {
 		return event.Degraded, "last error: " + in.lastError
 	}
 	if p := in.lastProbe; p != nil && !p.OK {
-		return event.Degraded, "the last probe of the vendor failed: " + p.Reason
+		return event.Degraded, "the last health probe failed: " + p.Reason
 	}
 	if _, tries := in.rate.Rate(in.sys.cfg.Now()); tries == 0 && in.late(in.sys.cfg.Now()) > 0 {
-		return event.Unknown, "not known yet: deliveries are late, and no call has ended since they came"
+		return event.Unknown, "not known yet: deliveries are late and no call to the vendor has finished"
 	}
 	return event.Healthy, ""
 }
@@ -158,16 +158,16 @@ func (in *integration) announce() {
 	h := in.health()
 	in.telling = in.work(func(ctx context.Context) any {
 		if err := in.sys.keepHealth(ctx, &h); err != nil {
-			in.log.Warn().Err(err).Str("state", string(h.State)).Msg("the change of state was not kept; after a restart it is found out anew")
+			in.log.Warn().Err(err).Str("state", string(h.State)).Msg("cannot store the integration's new state; it will be detected again after a restart")
 		}
 		change := event.HealthChange{Integration: h.Integration, Vendor: h.Vendor, Before: before, State: h.State, Reason: h.Reason, At: h.Since}
 		if err := in.sys.cfg.Journal.Record(ctx, "", &event.Record{V: event.Version, Node: in.sys.cfg.Node, Health: &change}); err != nil {
-			in.log.Warn().Err(err).Str("state", string(h.State)).Msg("the change of state was not recorded")
+			in.log.Warn().Err(err).Str("state", string(h.State)).Msg("cannot record the integration's state change")
 		}
 		held := in.sys.heldBack(ctx, h.Integration)[h.Integration]
 		h.AddHeld(held.Count, held.Next)
 		if err := in.sys.publishHealth(ctx, h); err != nil {
-			in.log.Warn().Err(err).Str("state", string(h.State)).Msg("the change of state was not published")
+			in.log.Warn().Err(err).Str("state", string(h.State)).Msg("cannot publish the integration's state change")
 		}
 		return announced{in.incarnation}
 	})
@@ -201,7 +201,7 @@ func (s *System) surveyHere(ctx context.Context) map[string]event.Health {
 	collector.done()
 	found, silent := collector.wait(ctx, time.Second)
 	for _, id := range silent {
-		h := event.Health{Integration: id, State: event.Unknown, Reason: "not known yet: its actor does not answer", SuccessRate: 1}
+		h := event.Health{Integration: id, State: event.Unknown, Reason: "not known yet: the integration's actor is not responding", SuccessRate: 1}
 		if entry, ok := s.cfg.Registry.Lookup(id); ok {
 			h.Vendor = entry.Integration.Vendor
 		}
@@ -225,7 +225,7 @@ func (s *System) Healths(ctx context.Context) []event.Health {
 		if !ok {
 			h = atRest(&all[i])
 			if owner := s.cfg.Placement.Owner(s.cfg.Journal.ShardOf(h.Integration)); h.State == event.Idle && silent[owner] {
-				h.State, h.Reason = event.Unknown, "node "+owner+" does not answer"
+				h.State, h.Reason = event.Unknown, "node "+owner+" is not responding"
 			}
 			if k := kept[h.Integration]; h.State == event.Idle && k != nil && k.State == event.Open { // its next actor has yet to begin
 				h.State, h.Reason, h.LastError, h.LastErrorAt, h.Since = k.State, k.Reason, k.LastError, k.LastErrorAt, k.Since
@@ -246,7 +246,7 @@ func (s *System) checkSettings(h *event.Health) {
 		return
 	}
 	if _, err := entry.Connection(); err != nil {
-		h.State, h.Reason = event.Degraded, "it cannot work: "+err.Error()
+		h.State, h.Reason = event.Degraded, "the integration is misconfigured: "+err.Error()
 	}
 }
 
@@ -254,7 +254,7 @@ func (s *System) checkSettings(h *event.Health) {
 func (s *System) heldBack(ctx context.Context, integration string) map[string]journal.HeldCount {
 	counts, err := s.cfg.Journal.HeldFor(ctx, integration)
 	if err != nil && ctx.Err() == nil {
-		s.log.Warn().Err(err).Msg("what is held was not counted; health goes without it")
+		s.log.Warn().Err(err).Msg("cannot count held deliveries; health reports omit them")
 	}
 	return counts
 }
@@ -272,7 +272,7 @@ func (s *System) heard(ctx context.Context, integration string) map[string]*even
 		all[integration], err = inboxes.Get(ctx, integration)
 	}
 	if err != nil && ctx.Err() == nil {
-		s.log.Warn().Err(err).Msg("what came of webhooks was not read; health goes without it")
+		s.log.Warn().Err(err).Msg("cannot read the status of recent webhooks; health reports omit it")
 	}
 	return all
 }

@@ -67,7 +67,7 @@ func (h *host) reconcile(self *actor.PID) {
 		case mine && o == nil:
 			h.claim(self, shard)
 		case o != nil && o.over():
-			h.log.Warn().Int("shard", shard).Bool("lost", o.lease.Lost()).Msg("the shard's actors are stopped; it is taken over again if it is still this node's")
+			h.log.Warn().Int("shard", shard).Bool("lost", o.lease.Lost()).Msg("stopping the shard's actors; this node will claim the shard again if it is still assigned here")
 			h.end(self, o, time.Now().Add(faultGrace))
 		case o != nil && !mine && h.sys.cfg.Journal.Failed() != nil: // nothing can be finished here
 			h.end(self, o, time.Now().Add(faultGrace))
@@ -100,7 +100,7 @@ func (h *host) takeOver(wanted context.Context, shard int) (*ownership, error) {
 			return newOwnership(h.sys, shard, lease, queue), nil
 		}
 		if wanted.Err() == nil {
-			h.log.Warn().Err(err).Int("shard", shard).Msg("taking the shard over failed; trying again")
+			h.log.Warn().Err(err).Int("shard", shard).Msg("shard takeover failed; retrying")
 		}
 		if !pause(wanted, takeOverPause) || lease.Wait(wanted) != nil {
 			h.release(shard, lease)
@@ -151,7 +151,7 @@ func (h *host) end(self *actor.PID, o *ownership, deadline time.Time) {
 
 func (h *host) release(shard int, lease *journal.Lease) {
 	if err := lease.Release(context.Background()); err != nil {
-		h.log.Warn().Err(err).Int("shard", shard).Msg("the lease was not given back; it is when the log answers, or ends by itself")
+		h.log.Warn().Err(err).Int("shard", shard).Msg("cannot release the shard's lease; it will be released when the log responds, or it will expire")
 	}
 }
 

@@ -113,7 +113,7 @@ func (in *integration) returned() bool {
 func (in *integration) askForMore(behind uint64) bool {
 	return in.work(func(ctx context.Context) any {
 		m := comingBack{incarnation: in.incarnation}
-		if in.sys.persist(ctx, "looking for deliveries that come back", func(ctx context.Context) (err error) {
+		if in.sys.persist(ctx, "looking for redelivered work", func(ctx context.Context) (err error) {
 			m.next, err = in.sys.cfg.Journal.NextWork(ctx, in.id, behind)
 			return err
 		}) != nil {
@@ -206,7 +206,7 @@ func (in *integration) parked(m parked) {
 		return
 	}
 	in.sys.metrics.retries.Inc()
-	in.log.Warn().Err(m.err).Dur("again_in", pause).Msg("parking deliveries: the log refused it; trying again")
+	in.log.Warn().Err(m.err).Dur("again_in", pause).Msg("parking deliveries: the log request failed; retrying")
 }
 
 // load reads the oldest parked deliveries when memory has room again. The first time it finds out whether there are any.
@@ -230,7 +230,7 @@ func (in *integration) load() {
 	}
 	in.park.Read(in.work(func(ctx context.Context) any {
 		m := unparked{incarnation: in.incarnation, limit: limit}
-		m.err = in.sys.persist(ctx, "reading the park", func(ctx context.Context) (err error) {
+		m.err = in.sys.persist(ctx, "reading parked deliveries", func(ctx context.Context) (err error) {
 			if first {
 				m.before, _ = in.sys.keptHealth(ctx, in.id) // without it, the next call tells
 				if m.newest, err = in.sys.cfg.Journal.LastWork(ctx, in.id); err != nil {

@@ -244,7 +244,7 @@ func (in *integration) configure() {
 	in.forgetProbe()
 	in.conn, in.connErr = entry.Callable()
 	if in.connErr != nil {
-		in.log.Warn().Err(in.connErr).Msg("the integration is not configured as its vendor needs; its deliveries wait")
+		in.log.Warn().Err(in.connErr).Msg("the integration is misconfigured; its deliveries stay pending until it is fixed")
 	}
 	in.sys.tellPlain(entry)
 	after := entry.Integration.Paused
@@ -266,7 +266,7 @@ func (s *System) tellPlain(entry *registry.Entry) {
 		return
 	}
 	if was, told := s.plain.Swap(entry.Integration.ID, entry.Revision); !told || was != entry.Revision {
-		s.log.Warn().Str("integration", entry.Integration.ID).Strs("to", to).Msg("events leave without TLS: whoever is on the way can read them")
+		s.log.Warn().Str("integration", entry.Integration.ID).Strs("to", to).Msg("events are sent without TLS and can be read in transit")
 	}
 }
 
@@ -297,7 +297,7 @@ func (in *integration) resting() (state event.State, why string) {
 	case in.entry == nil && in.deleted:
 		return event.DisabledState, event.ReasonDeleted
 	case in.entry == nil:
-		return event.Paused, "this node does not know its configuration, and has not seen that it was deleted"
+		return event.Paused, "this node cannot find the integration's configuration, and has no record of its deletion"
 	case in.entry.Integration.Disabled:
 		return event.DisabledState, event.ReasonDisabled
 	case in.paused != nil:

@@ -28,7 +28,7 @@ func (s *System) failedLater(ctx context.Context, r *event.Receipt, ref *adapter
 	}
 	lost := func(why string) error {
 		s.log.Warn().Str("integration", r.Integration).Str("delivery_id", r.DeliveryID).Str("reason", r.Reason).
-			Msg("a message did not arrive and is not sent again: " + why)
+			Msg("the vendor reported a failed message that will not be resent: " + why)
 		return nil
 	}
 	ev, err := s.cfg.Journal.EventAt(ctx, ref.Events[len(ref.Events)-1])
@@ -40,7 +40,7 @@ func (s *System) failedLater(ctx context.Context, r *event.Receipt, ref *adapter
 	}
 	match, ok := s.matchOf(entry, ev, r.DeliveryID)
 	if !ok {
-		return lost("no mapping leads from its event to its recipient any more")
+		return lost("no mapping routes its event to its recipient any more")
 	}
 	if reason := s.router.PassOver(match, ev); reason != "" {
 		return lost(reason)

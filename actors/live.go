@@ -31,7 +31,7 @@ func (s *System) Live(ctx context.Context, q live.Query) (sum live.Report, silen
 			}
 			if err != nil {
 				silent = append(silent, node)
-				s.log.Warn().Err(err).Str("peer", node).Msg("a node did not tell its live numbers; they are missing in the sum")
+				s.log.Warn().Err(err).Str("peer", node).Msg("a node did not report its live statistics; the totals omit them")
 			}
 		})
 	}

@@ -27,32 +27,32 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 	m := &metrics{
 		routed:     prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_events_routed_total", Help: "Events routed to their integrations."}),
 		restarts:   prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_actor_restarts_total", Help: "Actors restarted after a panic."}),
-		deliveries: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_deliveries_total", Help: "Deliveries ended, by vendor and outcome."}, []string{"vendor", "outcome"}),
+		deliveries: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_deliveries_total", Help: "Finished deliveries, by vendor and outcome."}, []string{"vendor", "outcome"}),
 		attempts:   prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_attempts_total", Help: "Calls to vendors, by vendor and verdict."}, []string{"vendor", "verdict"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "wedsync_attempt_seconds", Help: "Duration of calls to vendors.",
 			Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30},
 		}, []string{"vendor"}),
-		ends: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_slo_deliveries_total", Help: "Deliveries ended as the objectives count them, by vendor: in_time, late, dead, or excluded, which counts for nothing."}, []string{"vendor", "end"}),
+		ends: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_slo_deliveries_total", Help: "Finished deliveries by vendor and SLO result: in_time, late, dead, or excluded (not counted toward the SLO)."}, []string{"vendor", "end"}),
 		latency: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "wedsync_delivery_seconds", Help: "From accepting an event to the vendor's answer, of what was delivered as the objectives count it.",
+			Name: "wedsync_delivery_seconds", Help: "Time from accepting an event to the vendor's response, for successful deliveries that count toward the SLO.",
 			// One bound is the objective's.
 			Buckets: []float64{.01, .05, .1, .5, 1, 2.5, analytics.LatencyLimit.Seconds(), 10, 30, 60, 300, 3600, 86400},
 		}, []string{"vendor"}),
-		parked:   prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_deliveries_parked_total", Help: "Deliveries set aside in the log while their vendor was slow or away."}),
-		breakers: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_breaker_opened_total", Help: "Breakers opened, by vendor."}, []string{"vendor"}),
-		retries:  prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_log_write_retries_total", Help: "Writes of the actors that the log refused and that were tried again."}),
+		parked:   prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_deliveries_parked_total", Help: "Deliveries parked in the log because their vendor was slow or down."}),
+		breakers: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_breaker_opened_total", Help: "Number of times a circuit breaker opened, by vendor."}, []string{"vendor"}),
+		retries:  prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_log_write_retries_total", Help: "Log operations by actors that failed and were retried."}),
 	}
-	inFlight := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "wedsync_calls_in_flight", Help: "Calls to vendors under way."},
+	inFlight := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "wedsync_calls_in_flight", Help: "Calls to vendors in flight."},
 		func() float64 { return float64(s.gate.InUse()) })
-	queued := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "wedsync_integrations_queued", Help: "Integrations with something to send that wait for a free call."},
+	queued := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "wedsync_integrations_queued", Help: "Integrations that have a delivery ready and are waiting for a free call slot."},
 		func() float64 { return float64(s.gate.Waiting()) })
-	direct := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "wedsync_deliveries_direct", Help: "Deliveries under way that are not in the work queue."},
+	direct := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "wedsync_deliveries_direct", Help: "Deliveries in progress that bypass the work queue."},
 		func() float64 { return float64(s.directs.open()) })
-	shards := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "wedsync_shards_held", Help: "Shards that this node works on."},
+	shards := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "wedsync_shards_held", Help: "Shards that this node owns."},
 		func() float64 { held, _ := s.Ready(); return float64(held) })
 	limits := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "wedsync_delivery_limits_total", Help: "Deliveries that ended, and calls that were cut off, at a limit; by the reason that is recorded.",
+		Name: "wedsync_delivery_limits_total", Help: "Deliveries that ended and calls that were aborted because they reached a limit, by reason.",
 	}, []string{"reason"})
 	m.limits = map[string]prometheus.Counter{}
 	for _, reason := range []string{event.ReasonExhausted, event.ReasonExpired, event.ReasonExpression, event.ReasonHops, event.ReasonTimeout} {

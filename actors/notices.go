@@ -36,7 +36,7 @@ func (s *System) TellFailures(ctx context.Context) error {
 			wait = failuresPause
 		}
 		if err != nil && ctx.Err() == nil {
-			s.log.Warn().Err(err).Msg("nobody is told which deliveries were given up; trying again")
+			s.log.Warn().Err(err).Msg("cannot publish notifications about new dead letters; retrying")
 		}
 		if !pause(ctx, wait) {
 			return nil

@@ -96,7 +96,7 @@ func works(h *event.Health, now time.Time) bool {
 func (s *System) TellOutages(ctx context.Context) error {
 	for {
 		if err := s.tellOutages(ctx); err != nil && ctx.Err() == nil {
-			s.log.Warn().Err(err).Msg("not every owner is told of the outage of a system; trying again")
+			s.log.Warn().Err(err).Msg("cannot notify all owners of their integrations' outages; retrying")
 		}
 		if !pause(ctx, outagesEvery) {
 			return nil

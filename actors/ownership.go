@@ -170,7 +170,7 @@ func feed[T any](o *ownership, c *credit, next func(context.Context, int) ([]T, 
 			return
 		}
 		if err != nil {
-			o.sys.log.Warn().Err(err).Int("shard", o.shard).Msg("pulling from the log failed; trying again")
+			o.sys.log.Warn().Err(err).Int("shard", o.shard).Msg("cannot read from the log; retrying")
 			if !pause(o.pull, time.Second) {
 				return
 			}
@@ -212,7 +212,7 @@ func (o *ownership) release() {
 			case err == nil:
 				wait = min(next.Sub(now), releaseLook)
 			case o.pull.Err() == nil:
-				o.sys.log.Warn().Err(err).Int("shard", o.shard).Msg("deliveries that are due were not all released; trying again")
+				o.sys.log.Warn().Err(err).Int("shard", o.shard).Msg("cannot release all held deliveries that are due; retrying")
 				pause(o.pull, releaseRetry) // also where something else is due before
 				wait = 0
 			}

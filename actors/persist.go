@@ -24,7 +24,7 @@ func (s *System) persist(ctx context.Context, what string, write func(context.Co
 			return err
 		}
 		s.metrics.retries.Inc()
-		s.log.Warn().Err(err).Dur("again_in", wait).Msgf("%s: the log refused it; trying again", what)
+		s.log.Warn().Err(err).Dur("again_in", wait).Msgf("%s: the log request failed; retrying", what)
 		if !pause(ctx, wait) {
 			return ctx.Err()
 		}

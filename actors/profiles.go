@@ -24,9 +24,9 @@ import (
 // Errors of syncing profiles.
 var (
 	// ErrNoProfiles means that the integration's vendor keeps no profiles of clients.
-	ErrNoProfiles = errors.New("actors: the vendor takes no profiles of clients")
+	ErrNoProfiles = errors.New("actors: the vendor does not support client profiles")
 	// ErrSyncReused means that the sync has another profile of a client already.
-	ErrSyncReused = errors.New("actors: the sync has another profile of the client; give what has changed a sync of its own")
+	ErrSyncReused = errors.New("actors: this sync already has a different profile for the client; use a new sync ID for changed profiles")
 )
 
 // SyncClientProfiles has an integration's vendor told of clients, and returns once that is durable, with how the
@@ -91,10 +91,10 @@ func (s *System) ClientProfileSync(ctx context.Context, id, syncID string) (even
 // checkProfiles parts the profiles that are right from what is wrong with the others. It fails where none is.
 func checkProfiles(syncID string, profiles []event.Profile) (right []event.Profile, wrong []event.ProfileResult, err error) {
 	if event.CheckID(syncID) != nil {
-		return nil, nil, &event.FieldError{Field: "syncId", Reason: "must have 1 to 64 of A-Z a-z 0-9 _ and -"}
+		return nil, nil, &event.FieldError{Field: "syncId", Reason: "must be 1 to 64 characters from A-Z a-z 0-9 _ and -"}
 	}
 	if n := len(profiles); n == 0 || n > event.MaxProfiles {
-		return nil, nil, &event.FieldError{Field: "profiles", Reason: fmt.Sprintf("%d, where 1 to %d are allowed; more can follow under the same syncId", n, event.MaxProfiles)}
+		return nil, nil, &event.FieldError{Field: "profiles", Reason: fmt.Sprintf("has %d items; send 1 to %d per request, and reuse the syncId to send more", n, event.MaxProfiles)}
 	}
 	given := make(map[string]*event.Profile, len(profiles))
 	for i := range profiles {
@@ -104,7 +104,7 @@ func checkProfiles(syncID string, profiles []event.Profile) (right []event.Profi
 			if *first == *p {
 				continue
 			}
-			bad = &event.FieldError{Field: "clientId", Reason: "is given twice, with different profiles; the first was taken"}
+			bad = &event.FieldError{Field: "clientId", Reason: "appears twice with different profiles; the first profile was used"}
 		}
 		if bad == nil {
 			given[p.ClientID] = p

@@ -19,11 +19,11 @@ type Progress struct {
 	Integration string         `json:"integration"`
 	Vendor      string         `json:"vendor"`
 	Recipient   string         `json:"recipient,omitempty"` // whom the mapping names
-	Outcome     event.Outcome  `json:"outcome" enum:"waiting,delivered,dead,skipped,unknown" doc:"Unknown: it ended so long ago that the log does not know how."`
-	Reason      string         `json:"reason,omitempty" doc:"Why it waits, was given up or was skipped."`
-	Attempts    int            `json:"attempts" doc:"Calls that were made."`
+	Outcome     event.Outcome  `json:"outcome" enum:"waiting,delivered,dead,skipped,unknown" doc:"The delivery's status. It is unknown if the delivery finished so long ago that its record has expired."`
+	Reason      string         `json:"reason,omitempty" doc:"Why the delivery is pending, dead-lettered or skipped."`
+	Attempts    int            `json:"attempts" doc:"Number of calls made to the vendor."`
 	LastError   *event.Attempt `json:"lastError,omitempty" doc:"The last attempt that failed."`
-	NextAttempt time.Time      `json:"nextAttempt,omitzero" doc:"When it is tried next, where that is known; until then nothing happens by itself."`
+	NextAttempt time.Time      `json:"nextAttempt,omitzero" doc:"Time of the next attempt, if known. No automatic retry happens before then."`
 	FinishedAt  time.Time      `json:"finishedAt,omitzero"`
 
 	replay int

@@ -131,7 +131,7 @@ func (in *integration) expire() {
 	in.nextExpiry = now.Add(min(max(limit/20, 100*time.Millisecond), time.Minute))
 	for _, t := range in.lanes.Expire(func(t **task) bool { return in.waited((*t).d, now) > limit }) {
 		t.out = true
-		in.settle(t, event.Dead, event.ReasonExpired, "it waited longer than the integration's limit of "+limit.String())
+		in.settle(t, event.Dead, event.ReasonExpired, "the delivery was pending for longer than the integration's limit of "+limit.String())
 	}
 }
 

@@ -116,7 +116,7 @@ func (l *directs) pick(which func(*direct) bool) (some []picked) {
 
 // write puts deliveries into the work queue, and returns the last one's position.
 func (l *directs) write(ctx context.Context, left []picked) (last uint64, err error) {
-	err = l.sys.persist(ctx, "queuing deliveries that wait", func(ctx context.Context) error {
+	err = l.sys.persist(ctx, "moving direct deliveries to the work queue", func(ctx context.Context) error {
 		left = slices.DeleteFunc(left, func(p picked) bool { return l.leaves(ctx, p) || l.sys.isErased(p.delivery) })
 		if err := ctx.Err(); err != nil {
 			return err
@@ -164,7 +164,7 @@ func (l *directs) release(ctx context.Context, o *ownership) {
 	}
 	l.mu.Unlock()
 	if err := l.sys.cfg.Journal.Withdraw(ctx, ended...); err != nil {
-		l.sys.log.Warn().Err(err).Int("shard", o.shard).Msg("deliveries that were made stay in the work queue and are made again")
+		l.sys.log.Warn().Err(err).Int("shard", o.shard).Msg("cannot remove finished deliveries from the work queue; they will be sent again")
 	}
 }
 

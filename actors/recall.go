@@ -51,7 +51,7 @@ func (s *System) keptHealths(ctx context.Context) map[string]*event.Health {
 		stored, err = bucket.List(ctx, healthPrefix+"*")
 	}
 	if err != nil && ctx.Err() == nil {
-		s.log.Warn().Err(err).Msg("how integrations were before was not read; health goes without it")
+		s.log.Warn().Err(err).Msg("cannot read the last stored state of integrations; health reports omit it")
 	}
 	all := map[string]*event.Health{}
 	for _, v := range stored {

@@ -203,7 +203,7 @@ func (s *System) surveyRemote(ctx context.Context, live map[string]event.Health)
 			}
 			if err != nil {
 				silent[node] = true
-				s.log.Warn().Err(err).Str("peer", node).Msg("a node did not say how its integrations do; they go as unknown")
+				s.log.Warn().Err(err).Str("peer", node).Msg("a node did not report the health of its integrations; their state is unknown")
 			}
 		})
 	}
@@ -244,7 +244,7 @@ func (s *System) noteErasureRemote(ctx context.Context, e erasure) error {
 	var errs []error
 	for _, node := range s.others() {
 		if _, err := s.cfg.Peers.Ask(ctx, node, kindErase, body); err != nil {
-			errs = append(errs, fmt.Errorf("node %s may still deliver what it holds; erase it again: %w", node, err))
+			errs = append(errs, fmt.Errorf("node %s may still send deliveries that it has in memory; repeat the erasure: %w", node, err))
 		}
 	}
 	return errors.Join(errs...)

@@ -24,7 +24,7 @@ func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error
 	letter := stored.Letter
 	entry, ok := s.cfg.Registry.Lookup(letter.Delivery.Integration)
 	if !ok {
-		return nil, fmt.Errorf("%w: %q, to which dead letter %d belongs", ErrUnknown, letter.Delivery.Integration, seq)
+		return nil, fmt.Errorf("%w: %q (the integration of dead letter %d)", ErrUnknown, letter.Delivery.Integration, seq)
 	}
 	d := letter.Delivery
 	d.Replay++
@@ -35,7 +35,7 @@ func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error
 		letter.Event.Seq = letter.EventSeq
 		match := s.match(entry, d.Recipient, &letter.Event)
 		if of := s.cfg.Registry.NotFor(&letter.Event, &entry.Integration, match.Vars); of != "" {
-			return nil, fmt.Errorf("%w: %q: %s: dead letter %d is about %s", ErrPassedOver, entry.Integration.ID, event.ReasonOther, seq, of)
+			return nil, fmt.Errorf("%w: %q: %s: dead letter %d belongs to %s", ErrPassedOver, entry.Integration.ID, event.ReasonOther, seq, of)
 		}
 		told, err := s.toldBetween(ctx, &letter.Event, &d, letter.EventSeq, newest)
 		if err != nil {
@@ -58,7 +58,7 @@ func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error
 	}
 	s.cameFirst(ctx, d.Integration)
 	if err := s.cfg.Journal.RemoveDeadLetter(ctx, seq); err != nil {
-		return nil, fmt.Errorf("actors: dead letter %d was replayed and is still listed: %w", seq, err)
+		return nil, fmt.Errorf("actors: dead letter %d was replayed but could not be removed from the list: %w", seq, err)
 	}
 	return &d, nil
 }

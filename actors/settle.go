@@ -78,7 +78,7 @@ func (in *integration) attempted(m attempted) {
 func (in *integration) judge(now time.Time, fault, probe bool) {
 	if !fault {
 		if in.breaker.Success(now, probe) {
-			in.log.Info().Msg("breaker closed; what waited is delivered in order")
+			in.log.Info().Msg("circuit breaker closed; sending pending deliveries in order")
 			in.forgetProbe()
 			in.resumeItself()
 		}
@@ -87,7 +87,7 @@ func (in *integration) judge(now time.Time, fault, probe bool) {
 	wasClosed := in.breaker.State() == delivery.Closed
 	if in.breaker.Failure(now, probe) && wasClosed {
 		in.sys.metrics.breakers.WithLabelValues(in.entryVendor()).Inc()
-		in.log.Warn().Str("reason", in.lastError).Time("next_probe", in.breaker.NextProbe()).Msg("breaker open; deliveries wait")
+		in.log.Warn().Str("reason", in.lastError).Time("next_probe", in.breaker.NextProbe()).Msg("circuit breaker open; deliveries stay pending")
 		for _, t := range in.kept.tasks {
 			t.spent = 0 // what the outage cost them is given back
 		}
@@ -156,7 +156,7 @@ func (in *integration) pauseItself(v adapter.Verdict) {
 	}
 	in.paused = &p
 	in.log.Error().Str("reason", p.Reason).Time("next_probe", in.breaker.NextProbe()).
-		Msg("paused: the vendor refuses every call; deliveries wait, and one is tried now and then")
+		Msg("integration paused: the vendor rejects every call; deliveries stay pending and one is retried periodically")
 	in.work(func(ctx context.Context) any {
 		_ = in.sys.persist(ctx, "pausing the integration", func(ctx context.Context) error {
 			return in.sys.cfg.Registry.Pause(ctx, in.id, p)
@@ -208,7 +208,7 @@ func (in *integration) settle(t *task, outcome event.Outcome, reason, detail str
 	var letter *event.DeadLetter
 	if outcome == event.Dead {
 		in.log.Warn().Str("event_id", t.d.EventID).Str("channel", t.d.Channel).Str("vendor", t.d.Vendor).
-			Str("reason", reason).EmbedObject(tracing.Log(t.d.TraceParent)).Msg("delivery is dead; replay it when the cause is mended")
+			Str("reason", reason).EmbedObject(tracing.Log(t.d.TraceParent)).Msg("delivery dead-lettered; fix the cause, then replay it")
 		letter = &event.DeadLetter{
 			V: event.Version, Delivery: *t.d, EventSeq: t.d.EventSeq, Attempts: append([]event.Attempt(nil), t.attempts...),
 			Reason: reason, Detail: detail[:min(len(detail), maxDetail)], DiedAt: now,
@@ -268,7 +268,7 @@ func (o *ownership) finish(ctx context.Context, e ending) error {
 	if e.record.Result.Outcome == event.Delivered {
 		persist = s.persist
 	}
-	err := persist(ctx, "ending a delivery", func(ctx context.Context) (err error) {
+	err := persist(ctx, "finishing a delivery", func(ctx context.Context) (err error) {
 		defer func() { s.noteFull(e.delivery.Integration, err) }()
 		if e.letter != nil {
 			if err := s.completeLetter(ctx, e.letter); err != nil {
@@ -311,7 +311,7 @@ func (s *System) completeLetter(ctx context.Context, letter *event.DeadLetter) e
 	ev, err := s.cfg.Journal.EventAt(ctx, letter.EventSeq)
 	if errors.Is(err, journal.ErrNotFound) {
 		s.log.Warn().Str("event_id", letter.Delivery.EventID).EmbedObject(tracing.Log(letter.Delivery.TraceParent)).
-			Msg("the event is no longer in the log; its dead letter can be replayed only as it was encoded")
+			Msg("the event is no longer in the log; a replay of its dead letter will use the original request body")
 		return nil
 	}
 	if err != nil {

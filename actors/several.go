@@ -57,7 +57,7 @@ func (s *System) keep(ctx context.Context, id string, conn adapter.Connection) {
 			id = e.Integration.Account
 		}
 		if err := s.cfg.Registry.SetSecrets(ctx, id, renewed); err != nil {
-			s.log.Warn().Err(err).Str("integration", id).Msg("the vendor gave a secret a new value, which was not stored")
+			s.log.Warn().Err(err).Str("integration", id).Msg("cannot store a secret that the vendor renewed")
 		}
 	}
 }

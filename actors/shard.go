@@ -138,7 +138,7 @@ func (s *shard) findParked(self *actor.PID) {
 func (s *shard) parkedFound(c actor.Context, m parkedFound) {
 	s.finding = false
 	if m.err != nil {
-		s.own.sys.log.Warn().Err(m.err).Int("shard", s.own.shard).Msg("looking for waiting deliveries failed; trying again")
+		s.own.sys.log.Warn().Err(m.err).Int("shard", s.own.shard).Msg("cannot list parked deliveries; retrying")
 		s.findParked(c.Self())
 		return
 	}
@@ -189,9 +189,9 @@ func (s *shard) HandleFailure(_ *actor.ActorSystem, supervisor actor.Supervisor,
 	}
 	s.own.sys.metrics.restarts.Inc()
 	if spent && ch.delivery != nil {
-		why := fmt.Sprintf("its actor failed %d times within %v, last with: %.200v", s.own.sys.cfg.Restart.Budget+1, s.own.sys.cfg.Restart.Window, reason)
+		why := fmt.Sprintf("the integration's actor crashed %d times within %v; last panic: %.200v", s.own.sys.cfg.Restart.Budget+1, s.own.sys.cfg.Restart.Window, reason)
 		ch.delivery.suspended.Store(&why)
-		s.own.sys.log.Error().Str("integration", ch.id).Str("reason", why).Msg("integration suspended; reinstate it when the cause is mended")
+		s.own.sys.log.Error().Str("integration", ch.id).Str("reason", why).Msg("integration suspended; fix the cause, then reinstate it")
 	}
 	restartAfter(supervisor, pid, wait)
 }

@@ -90,7 +90,7 @@ func (s *subscription) run(ctx context.Context) {
 		}
 		err := s.catchUp(ctx)
 		if err != nil && !failing && ctx.Err() == nil {
-			s.sys.log.Warn().Err(err).Stringer("pattern", s.pattern).Msg("a subscription cannot read the log and tries again")
+			s.sys.log.Warn().Err(err).Stringer("pattern", s.pattern).Msg("a subscription cannot read the log; retrying")
 		}
 		failing = err != nil
 	}
@@ -119,7 +119,7 @@ func (s *subscription) catchUp(ctx context.Context) error {
 func (s *subscription) handOn(ctx context.Context, e journal.Entry) {
 	ev := &event.Event{}
 	if err := json.Unmarshal(e.Data, ev); err != nil {
-		s.sys.log.Error().Err(err).Str("channel", e.Channel).Uint64("seq", e.Seq).Msg("an entry of the log is not an event and is passed over")
+		s.sys.log.Error().Err(err).Str("channel", e.Channel).Uint64("seq", e.Seq).Msg("skipping a log entry that is not a valid event")
 		return
 	}
 	ev.Seq = e.Seq

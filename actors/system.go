@@ -21,13 +21,13 @@ import (
 // Errors of a System.
 var (
 	// ErrNotOwned means that no node that can be reached holds the shard of what was asked for, at present.
-	ErrNotOwned = errors.New("actors: the shard is held by no node that can be reached at the moment; try again")
+	ErrNotOwned = errors.New("actors: no reachable node owns the shard right now; try again")
 	// ErrUnknown means that there is no such integration.
 	ErrUnknown = routing.ErrUnknown
 	// ErrPassedOver means that the event is not for that integration, though somebody sends it there.
-	ErrPassedOver = errors.New("actors: the integration is passed over")
+	ErrPassedOver = errors.New("actors: the integration cannot receive this event")
 	// ErrSuperseded means that the recipient is told something newer of the same thing, which a dead letter would undo.
-	ErrSuperseded = errors.New("actors: the recipient is told something newer of the same thing")
+	ErrSuperseded = errors.New("actors: the recipient already has a newer update on the same subject")
 )
 
 // System is the supervision tree of one node. Its methods may be called concurrently.
@@ -90,7 +90,7 @@ func (s *System) Start() {
 	s.workers.Go(s.directs.sweep)
 	if !s.cfg.Journal.Alone() {
 		if err := s.cfg.Journal.HandlePosts(s.directs.receive, s.directs.takesNone); err != nil {
-			s.log.Warn().Err(err).Msg("deliveries do not go to other nodes directly")
+			s.log.Warn().Err(err).Msg("cannot hand deliveries directly to other nodes; using the work queue instead")
 		}
 		s.workers.Go(s.directs.sendPosts)
 	}
@@ -119,7 +119,7 @@ func (s *System) Stop(ctx context.Context) error {
 	// A little more than the deadline, for the actors to stop once the calls were called off.
 	err := s.root.RequestFuture(s.host, handOver{deadline}, time.Until(deadline)+5*time.Second).Wait()
 	if err != nil {
-		err = fmt.Errorf("actors: not every shard was handed over in time; its work returns with its lease: %w", err)
+		err = fmt.Errorf("actors: shard handover timed out; the remaining work resumes when the leases expire: %w", err)
 	}
 	done, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -162,7 +162,7 @@ func (s *System) Health(ctx context.Context, id string) (event.Health, error) {
 	}
 	h, ok := answer.(event.Health)
 	if !ok {
-		return event.Health{}, fmt.Errorf("actors: integration %s answered %T", id, answer)
+		return event.Health{}, fmt.Errorf("actors: integration %s returned an unexpected %T", id, answer)
 	}
 	held := s.heldBack(ctx, id)[id]
 	h.AddHeld(held.Count, held.Next)
@@ -211,7 +211,7 @@ func (s *System) askHere(ctx context.Context, id string, message any) (any, erro
 	}
 	answer, err := s.root.RequestFuture(pid, toIntegration{id, message}, limit).Result()
 	if err != nil {
-		return nil, fmt.Errorf("actors: integration %s did not answer: %w", id, err)
+		return nil, fmt.Errorf("actors: integration %s did not respond: %w", id, err)
 	}
 	return answer, nil
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // ErrUntestable means that there is no vendor to send a test to.
-var ErrUntestable = errors.New("actors: nothing can be tested")
+var ErrUntestable = errors.New("actors: cannot send a test message")
 
 // Test sends an integration's vendor one of its adapter's samples, at once and outside the log, and
 // returns what came of it: the vendor receives a real message. Neither breaker nor limits nor a pause are
@@ -82,7 +82,7 @@ func address(ev *event.Event, owner map[string]string) {
 
 func sampleOf(vendor adapter.Description, eventType string) (event.Event, error) {
 	if vendor.Internal {
-		return event.Event{}, fmt.Errorf("%w: %s is a channel of our own, and a sample would be shown there; preview it instead", ErrUntestable, vendor.Vendor)
+		return event.Event{}, fmt.Errorf("%w: %s publishes to a wedsync channel, where users would see the sample; use a preview instead", ErrUntestable, vendor.Vendor)
 	}
 	for _, ev := range vendor.Samples {
 		if eventType == "" || ev.Type == eventType {
@@ -93,5 +93,5 @@ func sampleOf(vendor adapter.Description, eventType string) (event.Event, error)
 	for _, ev := range vendor.Samples {
 		types = append(types, ev.Type)
 	}
-	return event.Event{}, fmt.Errorf("%w: %s has no sample of %.80q; it has %v", ErrUntestable, vendor.Vendor, eventType, types)
+	return event.Event{}, fmt.Errorf("%w: %s has no sample of type %.80q; available types: %v", ErrUntestable, vendor.Vendor, eventType, types)
 }

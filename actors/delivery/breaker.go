@@ -32,7 +32,7 @@ func (c BreakerConfig) Validate() error {
 	case c.Threshold < 1:
 		return fmt.Errorf("breaker: threshold is %d; it must be at least 1", c.Threshold)
 	case c.OpenFor <= 0:
-		return fmt.Errorf("breaker: openFor is %s; it must be above 0", c.OpenFor)
+		return fmt.Errorf("breaker: openFor is %s; it must be greater than 0", c.OpenFor)
 	case c.MaxOpenFor < c.OpenFor:
 		return fmt.Errorf("breaker: maxOpenFor is %s; it must be at least openFor, which is %s", c.MaxOpenFor, c.OpenFor)
 	}

@@ -77,8 +77,8 @@ type BlockedError struct {
 }
 
 func (e *BlockedError) Error() string {
-	return fmt.Sprintf("address %s is not allowed: %s; vendors are called at public addresses only, "+
-		"unless the address is on the allow-list", e.Address, e.Range)
+	return fmt.Sprintf("address %s is not allowed: %s; a vendor's address must be public "+
+		"or on the allow-list", e.Address, e.Range)
 }
 
 // Guard refuses connections to addresses that no vendor can have. It sees the address that is

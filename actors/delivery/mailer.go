@@ -166,7 +166,7 @@ func isLoopback(addr net.Addr) bool {
 	return err == nil && ap.Addr().Unmap().IsLoopback()
 }
 
-var errNoPassword = &CallError{Field: "tls", Reason: "a password is not sent without TLS; use starttls or implicit"}
+var errNoPassword = &CallError{Field: "tls", Reason: "refusing to send a password without TLS; use starttls or implicit"}
 
 // chooseAuth picks the best of the mechanisms that the server offers. PLAIN and LOGIN refuse by
 // themselves to show the password without TLS, except on loopback.
@@ -192,7 +192,7 @@ func chooseAuth(client *smtp.Client, m *event.Mail) (smtp.Auth, error) {
 		}
 	}
 	return nil, &CallError{Field: "username", Reason: fmt.Sprintf(
-		"the server offers no way to sign in that is known here (%q); leave it out if none is needed", offered)}
+		"the server offers no supported authentication mechanism (it offers %q); remove the username if none is needed", offered)}
 }
 
 // begin names the sender. SMTPUTF8 is asked for only where an address needs it (RFC 6531 section 3.4): some servers that
@@ -252,7 +252,7 @@ func transmit(conn net.Conn, client *smtp.Client, m *event.Mail, msg *mail.Msg) 
 // name names a recipient, and returns the server's refusal if it is about that one.
 func name(client *smtp.Client, to string) (refused *textproto.Error, err error) {
 	if able, _ := client.Extension("SMTPUTF8"); !able && !isASCII(to) {
-		return &textproto.Error{Code: 553, Msg: "the server takes only ASCII before the @ (it has no SMTPUTF8)"}, nil
+		return &textproto.Error{Code: 553, Msg: "the server does not support non-ASCII addresses (no SMTPUTF8)"}, nil
 	}
 	err = client.Rcpt("<" + to + ">")
 	if errors.As(err, &refused) && refused.Code != 421 { // which is about the connection

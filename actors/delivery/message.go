@@ -65,22 +65,22 @@ func checkMail(m *event.Mail) error {
 	switch m.TLS {
 	case "", "starttls", "implicit", "none":
 	default:
-		return &CallError{Field: "tls", Reason: fmt.Sprintf("%q is none of starttls, implicit and none", m.TLS)}
+		return &CallError{Field: "tls", Reason: fmt.Sprintf("must be starttls, implicit or none; got %q", m.TLS)}
 	}
 	switch m.CalMethod {
 	case "", "REQUEST", "CANCEL":
 	default:
-		return &CallError{Field: "calendar method", Reason: fmt.Sprintf("%q is neither REQUEST nor CANCEL", m.CalMethod)}
+		return &CallError{Field: "calendar method", Reason: fmt.Sprintf("must be REQUEST or CANCEL; got %q", m.CalMethod)}
 	}
 	if m.Host == "" {
-		return &CallError{Field: "host", Reason: "it is missing"}
+		return &CallError{Field: "host", Reason: "is required"}
 	}
 	if len(m.To) == 0 {
-		return &CallError{Field: "to", Reason: "there is no recipient"}
+		return &CallError{Field: "to", Reason: "at least one recipient is required"}
 	}
 	for field, id := range map[string]string{"message id": m.MessageID, "references": m.References} {
 		if strings.ContainsFunc(id, func(r rune) bool { return r <= ' ' || r >= 0x7f || r == '<' || r == '>' }) {
-			return &CallError{Field: field, Reason: fmt.Sprintf("%q has a character that a message id cannot have", id)}
+			return &CallError{Field: field, Reason: fmt.Sprintf("%q contains a character that is not allowed in a message ID", id)}
 		}
 	}
 	return nil

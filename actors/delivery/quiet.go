@@ -29,16 +29,16 @@ func NewQuiet(q event.QuietHours) (Quiet, error) {
 	}{{"from", q.From, &out.from}, {"to", q.To, &out.to}} {
 		at, err := time.Parse(wallClock, t.text)
 		if err != nil || len(t.text) != len(wallClock) {
-			return Quiet{}, &event.FieldError{Field: t.name, Reason: fmt.Sprintf("%.40q is no time of day; write it like 22:00", t.text)}
+			return Quiet{}, &event.FieldError{Field: t.name, Reason: fmt.Sprintf("%.40q is not a valid time of day; use a value such as 22:00", t.text)}
 		}
 		*t.into = time.Duration(at.Hour())*time.Hour + time.Duration(at.Minute())*time.Minute
 	}
 	if out.from == out.to {
-		return Quiet{}, &event.FieldError{Field: "to", Reason: "is the same as from; quiet hours end at another time than they begin"}
+		return Quiet{}, &event.FieldError{Field: "to", Reason: "must be different from the start time (from)"}
 	}
 	var err error
 	if out.zone, err = time.LoadLocation(q.TimeZone); err != nil || q.TimeZone == "" || q.TimeZone == "Local" {
-		return Quiet{}, &event.FieldError{Field: "timeZone", Reason: fmt.Sprintf("%.80q is no time zone; write the recipient's like Europe/Paris", q.TimeZone)}
+		return Quiet{}, &event.FieldError{Field: "timeZone", Reason: fmt.Sprintf("%.80q is not a valid time zone; use the recipient's IANA time zone, such as Europe/Paris", q.TimeZone)}
 	}
 	return out, nil
 }

@@ -28,7 +28,7 @@ type CallError struct {
 	Reason string
 }
 
-func (e *CallError) Error() string { return fmt.Sprintf("the call's %s: %s", e.Field, e.Reason) }
+func (e *CallError) Error() string { return fmt.Sprintf("invalid %s in the call: %s", e.Field, e.Reason) }
 
 // Reason gives the short reason for an Answer's Err: event.ReasonTimeout, event.ReasonBlocked,
 // event.ReasonMisconfigured (a *CallError), ReasonDNS, ReasonTLS, ReasonCanceled, or
@@ -72,22 +72,22 @@ func Why(h *event.Health) string {
 func inWords(reason string) string {
 	if code, ok := strings.CutPrefix(reason, "http_"); ok {
 		status, _ := strconv.Atoi(code)
-		return strings.TrimSpace("it answers " + code + " " + http.StatusText(status))
+		return strings.TrimSpace("it responded with " + code + " " + http.StatusText(status))
 	}
 	words := map[string]string{
-		event.ReasonTimeout:    "it does not answer in time",
-		event.ReasonConnection: "the connection is refused or breaks",
-		event.ReasonBlocked:    "its address is a private one, which is not called",
-		event.ReasonClock:      "it takes nothing that is signed at our time",
-		ReasonDNS:              "the name in its address is not known",
-		ReasonTLS:              "no secure connection can be made",
-		ReasonCanceled:         "the call was cut off when a node stopped",
+		event.ReasonTimeout:    "the request timed out",
+		event.ReasonConnection: "the connection was refused or dropped",
+		event.ReasonBlocked:    "its address is private and therefore blocked",
+		event.ReasonClock:      "it rejected the signature because this node's clock is wrong",
+		ReasonDNS:              "its host name could not be resolved",
+		ReasonTLS:              "the TLS connection failed",
+		ReasonCanceled:         "the call was cancelled because a node stopped",
 	}[reason]
 	return cmp.Or(words, reason)
 }
 
 // errNoTLS is a TLS failure of our own making: the server offers none.
-var errNoTLS = errors.New("tls: the server does not offer STARTTLS; use implicit TLS, or none where the network is trusted")
+var errNoTLS = errors.New("tls: the server does not offer STARTTLS; use implicit TLS, or none on a trusted network")
 
 func isTLS(err error) bool {
 	var (

@@ -28,10 +28,10 @@ func (p RetryPolicy) WithDefaults() RetryPolicy {
 // Validate returns an error that names the first bad field, its value and what is allowed.
 func (p RetryPolicy) Validate() error {
 	if i := slices.IndexFunc(p.Waits, func(d time.Duration) bool { return d <= 0 }); i >= 0 {
-		return fmt.Errorf("retry: waits[%d] is %s; it must be above 0", i, p.Waits[i])
+		return fmt.Errorf("retry: waits[%d] is %s; it must be greater than 0", i, p.Waits[i])
 	}
 	if !(p.Jitter >= 0 && p.Jitter <= 1) { // NaN too
-		return fmt.Errorf("retry: jitter is %v; it must be from 0 to 1", p.Jitter)
+		return fmt.Errorf("retry: jitter is %v; it must be between 0 and 1", p.Jitter)
 	}
 	return nil
 }

@@ -68,11 +68,11 @@ func (c SenderConfig) Validate() error {
 	case c.MaxIdlePerHost < 0:
 		return fmt.Errorf("sender: maxIdlePerHost is %d; it must be at least 1", c.MaxIdlePerHost)
 	case c.IdleTimeout < 0:
-		return fmt.Errorf("sender: idleTimeout is %s; it must be above 0", c.IdleTimeout)
+		return fmt.Errorf("sender: idleTimeout is %s; it must be greater than 0", c.IdleTimeout)
 	case c.DialTimeout < 0:
-		return fmt.Errorf("sender: dialTimeout is %s; it must be above 0", c.DialTimeout)
+		return fmt.Errorf("sender: dialTimeout is %s; it must be greater than 0", c.DialTimeout)
 	case c.CallTimeout < 0:
-		return fmt.Errorf("sender: callTimeout is %s; it must be above 0", c.CallTimeout)
+		return fmt.Errorf("sender: callTimeout is %s; it must be greater than 0", c.CallTimeout)
 	}
 	return nil
 }
@@ -127,7 +127,7 @@ func (s *Sender) Do(ctx context.Context, call *event.Call) *event.Answer {
 	case call.Mail != nil && call.HTTP == nil:
 		return s.doMail(ctx, call.Mail)
 	}
-	return &event.Answer{Err: &CallError{Field: "kind", Reason: "exactly one of HTTP and Mail must be set; events are not sent from here"}}
+	return &event.Answer{Err: &CallError{Field: "kind", Reason: "exactly one of HTTP and Mail must be set; the sender does not publish events"}}
 }
 
 func (s *Sender) doHTTP(ctx context.Context, call *event.HTTPCall) *event.Answer {
@@ -146,7 +146,7 @@ func (s *Sender) doHTTP(ctx context.Context, call *event.HTTPCall) *event.Answer
 	defer func() { _ = resp.Body.Close() }()
 	a := &event.Answer{Status: resp.StatusCode, Header: resp.Header}
 	if a.Body, err = readBody(resp); err != nil {
-		a.Err = failure(ctx, fmt.Errorf("read the answer's body: %w", err))
+		a.Err = failure(ctx, fmt.Errorf("read the response body: %w", err))
 	}
 	return a
 }
@@ -158,7 +158,7 @@ func (s *Sender) request(ctx context.Context, call *event.HTTPCall) (*http.Reque
 		return nil, &CallError{Field: "url", Reason: errors.Unwrap(err).Error()} // without the URL, which may be a secret
 	}
 	if u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" {
-		return nil, &CallError{Field: "url", Reason: "it must be http:// or https:// and a host"}
+		return nil, &CallError{Field: "url", Reason: "must start with http:// or https:// and include a host"}
 	}
 	req, err := http.NewRequestWithContext(ctx, call.Method, "", bytes.NewReader(call.Body))
 	if err != nil {

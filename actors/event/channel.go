@@ -38,10 +38,10 @@ func checkSegment(s string) string {
 	case s == "":
 		return "a segment is empty"
 	case len(s) > MaxSegmentBytes:
-		return fmt.Sprintf("a segment has %d bytes, at most %d are allowed", len(s), MaxSegmentBytes)
+		return fmt.Sprintf("a segment has %d bytes; the maximum is %d", len(s), MaxSegmentBytes)
 	}
 	if bad := firstOther(s, segmentByte); bad != "" {
-		return fmt.Sprintf("%q is not allowed; a segment is made of A-Z a-z 0-9 _ - and .", bad)
+		return fmt.Sprintf("%q is not allowed; a segment may contain only A-Z a-z 0-9 _ - and .", bad)
 	}
 	return ""
 }
@@ -70,10 +70,10 @@ func eachSegment(name string, check func(string) string) error {
 		return fail("the name is empty")
 	}
 	if len(name) > MaxChannelBytes {
-		return fail(fmt.Sprintf("the name has %d bytes, at most %d are allowed", len(name), MaxChannelBytes))
+		return fail(fmt.Sprintf("the name has %d bytes; the maximum is %d", len(name), MaxChannelBytes))
 	}
 	if n := strings.Count(name, ":") + 1; n > MaxChannelSegments {
-		return fail(fmt.Sprintf("the name has %d segments, at most %d are allowed", n, MaxChannelSegments))
+		return fail(fmt.Sprintf("the name has %d segments; the maximum is %d", n, MaxChannelSegments))
 	}
 	for segment := range strings.SplitSeq(name, ":") {
 		if reason := check(segment); reason != "" {

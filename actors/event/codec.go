@@ -30,7 +30,7 @@ func DecodeRecord(data []byte) (*Record, error) {
 		return nil, err
 	}
 	if r.Empty() {
-		return nil, errors.New("it tells of nothing that this release knows")
+		return nil, errors.New("the record has no content that this release recognizes")
 	}
 	return r, nil
 }

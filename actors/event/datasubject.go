@@ -65,7 +65,7 @@ func CoupleOf(channel string) string {
 // Couple returns the data subject that a wedding's id names.
 func Couple(id string) (*DataSubject, error) {
 	if id == "" || len(id) > MaxIDBytes {
-		return nil, fmt.Errorf("wedding %.80q: its id has 1 to %d bytes", id, MaxIDBytes)
+		return nil, fmt.Errorf("wedding %.80q: the ID must be 1 to %d bytes long", id, MaxIDBytes)
 	}
 	s := &DataSubject{Wedding: id, Name: id, Ignored: blank, Pattern: distinctID}
 	letters := strings.ContainsFunc(id, func(r rune) bool { return r < '0' || r > '9' })
@@ -84,7 +84,7 @@ func Person(address string) (*DataSubject, error) {
 	address = strings.TrimSpace(address)
 	if strings.Contains(address, "@") {
 		if s.compiled().pattern.FindString(address) != address {
-			return nil, fmt.Errorf("%.80q is no e-mail address such as amelie@example.com", s.Person)
+			return nil, fmt.Errorf("%.80q is not a valid email address; use a form such as amelie@example.com", s.Person)
 		}
 		s.Name = strings.ToLower(address)
 		return s, nil
@@ -92,7 +92,7 @@ func Person(address string) (*DataSubject, error) {
 	s.Pattern, s.Ignored = phone, phoneSigns
 	s.Name = s.compiled().ignored.ReplaceAllString(address, "")
 	if !phoneNumber(address) || len(s.Name) < leastDigits || len(s.Name) > mostDigits {
-		return nil, errors.New("a person is named by an e-mail address, or by a phone number with its country's code, such as +33 6 12 34 56 78; got " + fmt.Sprintf("%.80q", s.Person))
+		return nil, errors.New("identify a person by an email address or by a phone number with a country code, such as +33 6 12 34 56 78; got " + fmt.Sprintf("%.80q", s.Person))
 	}
 	s.number = regexp.MustCompile(`(?:^|[^0-9])(?:00)?` + strings.Join(strings.Split(s.Name, ""), `[ ().\x{A0}/-]{0,3}`) + `(?:[^0-9]|$)`)
 	return s, nil

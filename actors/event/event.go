@@ -60,13 +60,13 @@ func (ev *Event) DedupKey() string {
 // with a letter.
 func CheckType(t string) error {
 	if t == "" || len(t) > MaxTypeBytes {
-		return fmt.Errorf("event type %.80q: must have 1 to %d bytes", t, MaxTypeBytes)
+		return fmt.Errorf("event type %.80q: must be 1 to %d bytes long", t, MaxTypeBytes)
 	}
 	for i := range len(t) {
 		c := t[i]
 		letter := c >= 'a' && c <= 'z'
 		if !letter && (i == 0 || (c < '0' || c > '9') && c != '.' && c != '_' && c != '-') {
-			return fmt.Errorf("event type %q: write it like timeline.updated, with a-z 0-9 . _ and -, beginning with a letter", t)
+			return fmt.Errorf("event type %q: must start with a letter and contain only a-z 0-9 . _ and -, as in timeline.updated", t)
 		}
 	}
 	return nil

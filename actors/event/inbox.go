@@ -46,7 +46,7 @@ func (h *Health) Hear(b *Inbox, now time.Time) {
 	}
 	for _, r := range b.Refused {
 		if r.Verified && r.At.After(b.TakenAt) && now.Sub(r.At) < inboxTellsFor {
-			h.State, h.Since, h.Reason = Degraded, r.At, "its last webhook was refused: "+r.Code
+			h.State, h.Since, h.Reason = Degraded, r.At, "its last webhook was rejected: "+r.Code
 			if r.Detail != "" {
 				h.Reason += ", " + r.Detail
 			}

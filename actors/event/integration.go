@@ -135,7 +135,7 @@ func (d Duration) MarshalText() ([]byte, error) {
 func (d *Duration) UnmarshalText(text []byte) error {
 	v, err := time.ParseDuration(string(text))
 	if err != nil || v < 0 {
-		return fmt.Errorf("duration %.40q: write it like 500ms, 30s or 24h", text)
+		return fmt.Errorf("invalid duration %.40q: use a value such as 500ms, 30s or 24h", text)
 	}
 	*d = Duration(v)
 	return nil
@@ -154,10 +154,10 @@ func ParseSpan(text string) (time.Duration, error) {
 // CheckID returns an error unless id can name an integration or a mapping: 1 to 64 of A-Za-z0-9_-.
 func CheckID(id string) error {
 	if id == "" || len(id) > MaxSegmentBytes {
-		return fmt.Errorf("id %.80q: must have 1 to %d bytes", id, MaxSegmentBytes)
+		return fmt.Errorf("id %.80q: must be 1 to %d bytes long", id, MaxSegmentBytes)
 	}
 	if bad := firstOther(id, func(c byte) bool { return segmentByte(c) && c != '.' }); bad != "" {
-		return fmt.Errorf("id %q: %q is not allowed; an id is made of A-Z a-z 0-9 _ and -", id, bad)
+		return fmt.Errorf("id %q: %q is not allowed; an id may contain only A-Z a-z 0-9 _ and -", id, bad)
 	}
 	return nil
 }
@@ -203,7 +203,7 @@ func (m *Mapping) Validate() error {
 		return fmt.Errorf("mapping %s: pattern: %w", m.ID, err)
 	}
 	if len(m.Types) > MaxMappingTypes {
-		return fmt.Errorf("mapping %s: types: %d, at most %d are allowed; without any, all are meant", m.ID, len(m.Types), MaxMappingTypes)
+		return fmt.Errorf("mapping %s: types: has %d items; the maximum is %d, or omit types to match all events", m.ID, len(m.Types), MaxMappingTypes)
 	}
 	for _, t := range m.Types {
 		if err := CheckType(t); err != nil {
@@ -214,7 +214,7 @@ func (m *Mapping) Validate() error {
 		return fmt.Errorf("mapping %s: targets: name at least one category or integration", m.ID)
 	}
 	if len(m.Targets) > MaxTargets {
-		return fmt.Errorf("mapping %s: targets: %d, at most %d are allowed; make another mapping of the rest", m.ID, len(m.Targets), MaxTargets)
+		return fmt.Errorf("mapping %s: targets: has %d items; the maximum is %d, so move the rest to another mapping", m.ID, len(m.Targets), MaxTargets)
 	}
 	for i := range m.Targets {
 		if err := m.Targets[i].check(m.Types); err != nil {
@@ -227,19 +227,19 @@ func (m *Mapping) Validate() error {
 // checkExpressions checks what can be checked without understanding them.
 func (m *Mapping) checkExpressions() error {
 	if len(m.When) > MaxExpressionBytes {
-		return fmt.Errorf("mapping %s: when: %d bytes, at most %d are allowed", m.ID, len(m.When), MaxExpressionBytes)
+		return fmt.Errorf("mapping %s: when: has %d bytes; the maximum is %d", m.ID, len(m.When), MaxExpressionBytes)
 	}
 	if len(m.Fields) > MaxMappingFields {
-		return fmt.Errorf("mapping %s: fields: %d, at most %d are allowed", m.ID, len(m.Fields), MaxMappingFields)
+		return fmt.Errorf("mapping %s: fields: has %d items; the maximum is %d", m.ID, len(m.Fields), MaxMappingFields)
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.Fields)) {
 		switch source := m.Fields[name]; {
 		case name == "" || len(name) > MaxMappingFieldBytes || !printable(name):
-			return fmt.Errorf("mapping %s: fields: %.80q: a name has 1 to %d bytes of printable UTF-8", m.ID, name, MaxMappingFieldBytes)
+			return fmt.Errorf("mapping %s: fields: %.80q: a name must be 1 to %d bytes of printable UTF-8", m.ID, name, MaxMappingFieldBytes)
 		case strings.TrimSpace(source) == "":
 			return fmt.Errorf("mapping %s: fields.%s: the expression is empty", m.ID, name)
 		case len(source) > MaxExpressionBytes:
-			return fmt.Errorf("mapping %s: fields.%s: %d bytes, at most %d are allowed", m.ID, name, len(source), MaxExpressionBytes)
+			return fmt.Errorf("mapping %s: fields.%s: has %d bytes; the maximum is %d", m.ID, name, len(source), MaxExpressionBytes)
 		}
 	}
 	return nil

@@ -45,12 +45,12 @@ func ReadMoment(s string) (Moment, *FieldError) {
 			return Moment{Time: t, Text: t.Format(time.RFC3339Nano)}, nil
 		}
 	}
-	const write = "a time with its offset, such as 2026-06-20T16:00:00+02:00, or a date such as 2026-06-20"
+	const write = "a time with a UTC offset, such as 2026-06-20T16:00:00+02:00, or a date such as 2026-06-20"
 	if slashed.MatchString(s) {
-		return Moment{}, wrong("", "has a form that does not say which is the day and which the month; write %s", write)
+		return Moment{}, wrong("", "is ambiguous because day and month could be in either order; use %s", write)
 	}
 	if _, err := time.Parse("2006-01-02T15:04", iso[:min(len(iso), 16)]); err == nil {
-		return Moment{}, wrong("", "has no offset, so it may be any of 24 hours; write %s", write)
+		return Moment{}, wrong("", "has no UTC offset; use %s", write)
 	}
 	return Moment{}, wrong("", "must be %s", write)
 }

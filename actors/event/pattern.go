@@ -34,7 +34,7 @@ func ParsePattern(text string) (Pattern, error) {
 	rest := false
 	err := eachSegment(text, func(s string) string {
 		if rest {
-			return `"**" stands only at the end of a pattern`
+			return `"**" is allowed only at the end of a pattern`
 		}
 		switch {
 		case s == "*":
@@ -45,7 +45,7 @@ func ParsePattern(text string) (Pattern, error) {
 		case strings.HasPrefix(s, "{") && strings.HasSuffix(s, "}"):
 			name := s[1 : len(s)-1]
 			if !validName(name) {
-				return fmt.Sprintf("%q is not a capture; write {name} with a name of letters, digits and _", s)
+				return fmt.Sprintf("%q is not a valid capture; use {name}, where the name contains only letters, digits and _", s)
 			}
 			if seen[name] {
 				return fmt.Sprintf("{%s} is captured twice", name)
@@ -54,7 +54,7 @@ func ParsePattern(text string) (Pattern, error) {
 			p.segments = append(p.segments, segment{kind: capture, text: name})
 		default:
 			if reason := checkSegment(s); reason != "" {
-				return reason + `; a pattern also takes *, ** and {name} as whole segments`
+				return reason + `; a pattern may also use *, ** and {name} as whole segments`
 			}
 			p.segments = append(p.segments, segment{kind: literal, text: s})
 		}
@@ -149,7 +149,7 @@ func ParseTemplate(text string) (Template, error) {
 	}
 	for _, s := range p.segments {
 		if s.kind == anyOne || s.kind == anyRest {
-			return Template{}, &ChannelError{Name: text, Reason: "a template takes {name}, not * or **"}
+			return Template{}, &ChannelError{Name: text, Reason: "a template may contain {name}, but not * or **"}
 		}
 	}
 	if err := CheckNotSystem(text); err != nil {
@@ -175,7 +175,7 @@ func (t Template) Fill(lookup func(name string) (string, bool)) (string, error) 
 			return "", &ChannelError{Name: t.pattern.text, Reason: fmt.Sprintf("there is no value for {%s}", s.text)}
 		}
 		if reason := checkSegment(v); reason != "" {
-			return "", &ChannelError{Name: t.pattern.text, Reason: fmt.Sprintf("the value of {%s} does not fit: %s", s.text, reason)}
+			return "", &ChannelError{Name: t.pattern.text, Reason: fmt.Sprintf("the value of {%s} is invalid: %s", s.text, reason)}
 		}
 		b.WriteString(v)
 	}

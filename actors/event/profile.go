@@ -22,7 +22,7 @@ const (
 // Profile is what the planning product knows of a client and a vendor may know too. All but ClientID and
 // Name may be left out.
 type Profile struct {
-	ClientID    string `json:"clientId" doc:"The couple, as coupleId in events; 1 to 64 of A-Za-z0-9_-."`
+	ClientID    string `json:"clientId" doc:"The couple's ID, which events call coupleId. 1 to 64 characters from A-Za-z0-9_-."`
 	Name        string `json:"name" required:"false" doc:"Required; at most 255 characters." example:"Amélie & Jonas"`
 	Email       string `json:"email,omitempty" doc:"At most 254 characters."`
 	Phone       string `json:"phone,omitempty" doc:"At most 32 characters." example:"+33 6 12 34 56 78"`
@@ -42,20 +42,20 @@ func (p *Profile) Check() *FieldError {
 		{"notes", p.Notes, MaxProfileNotes},
 	} {
 		if n := utf8.RuneCountInString(f.text); n > f.most {
-			return wrong(f.name, "has %d characters, at most %d are allowed", n, f.most)
+			return wrong(f.name, "has %d characters; the maximum is %d", n, f.most)
 		}
 	}
 	switch {
 	case checkSegment(p.ClientID) != "":
-		return wrong("clientId", "must have 1 to %d of A-Z a-z 0-9 _ - and .", MaxSegmentBytes)
+		return wrong("clientId", "must be 1 to %d characters from A-Z a-z 0-9 _ - and .", MaxSegmentBytes)
 	case strings.TrimSpace(p.Name) == "":
 		return wrong("name", "is missing")
 	case !plainAddress(p.Email):
-		return wrong("email", "is no address such as amelie@example.com")
+		return wrong("email", "must be an email address such as amelie@example.com")
 	case !phoneNumber(p.Phone):
-		return wrong("phone", "must have at most %d of digits, spaces and + - . ( ) /", maxPhoneCharacters)
+		return wrong("phone", "must be at most %d characters and contain only digits, spaces and + - . ( ) /", maxPhoneCharacters)
 	case !dateOrTime(p.WeddingDate):
-		return wrong("weddingDate", "must be a date such as 2027-06-12, or a time with its offset")
+		return wrong("weddingDate", "must be a date such as 2027-06-12, or a time with a UTC offset")
 	}
 	return nil
 }
@@ -102,7 +102,7 @@ const (
 type ProfileResult struct {
 	ClientID string         `json:"clientId"`
 	Outcome  ProfileOutcome `json:"outcome" enum:"pending,created,updated,unchanged,failed"`
-	Reason   string         `json:"reason,omitempty" doc:"Why it failed: the field of the profile and what is wrong with it, or a code; a dead letter tells more where there is one."`
+	Reason   string         `json:"reason,omitempty" doc:"Why the profile failed: the invalid field and its problem, or an error code. If there is a dead letter, it has more detail."`
 }
 
 // ProfileSync is how a sync stands.
@@ -114,7 +114,7 @@ type ProfileSync struct {
 	Updated   int             `json:"updated"`
 	Unchanged int             `json:"unchanged"`
 	Failed    int             `json:"failed"`
-	Results   []ProfileResult `json:"results" nullable:"false" doc:"By client."`
+	Results   []ProfileResult `json:"results" nullable:"false" doc:"One result for each client."`
 }
 
 // Add counts a result.

@@ -20,7 +20,7 @@ const SystemSource = "system"
 // CheckNotSystem returns a *ChannelError where nobody but the system may publish on a channel.
 func CheckNotSystem(name string) error {
 	if strings.HasPrefix(name, HealthChannel) || strings.HasPrefix(name, BurnChannel) || name == IncidentsChannel || name == ErasedChannel {
-		return &ChannelError{Name: name, Reason: "on it the system tells how it does, and nobody else publishes there"}
+		return &ChannelError{Name: name, Reason: "this channel is reserved for system events"}
 	}
 	return nil
 }

@@ -71,9 +71,9 @@ func wrong(field, format string, args ...any) *FieldError {
 func (t *Target) check(types []string) *FieldError {
 	switch {
 	case (t.Category == "") == (t.Integration == ""):
-		return wrong("", "give either a category or an integration")
+		return wrong("", "set exactly one of category and integration")
 	case t.Category != "" && !slices.Contains(Categories(), t.Category):
-		return wrong("", "%q is no category; use one of %v", t.Category, Categories())
+		return wrong("", "%q is not a valid category; use one of %v", t.Category, Categories())
 	case t.Integration != "":
 		if err := CheckID(t.Integration); err != nil {
 			return wrong("", "%v", err)
@@ -81,7 +81,7 @@ func (t *Target) check(types []string) *FieldError {
 	}
 	for field, types := range map[string][]string{"types": t.Types, "critical": t.Critical} {
 		if len(types) > MaxMappingTypes {
-			return wrong(field, "%d, at most %d are allowed", len(types), MaxMappingTypes)
+			return wrong(field, "has %d items; the maximum is %d", len(types), MaxMappingTypes)
 		}
 	}
 	for i, name := range t.Types {
@@ -90,14 +90,14 @@ func (t *Target) check(types []string) *FieldError {
 			return wrong(field, "%v", err)
 		}
 		if len(types) > 0 && !slices.Contains(types, name) {
-			return wrong(field, "%s is none of the mapping's types %v, so it would never go there", name, types)
+			return wrong(field, "%s is not one of the mapping's types %v, so this target would never receive it", name, types)
 		}
 	}
 	if t.Digest != nil && (time.Duration(t.Digest.Window) < MinDigest || time.Duration(t.Digest.Window) > MaxDigest) {
-		return wrong("digest.window", "%v; allowed are %v to %v", time.Duration(t.Digest.Window), MinDigest, MaxDigest)
+		return wrong("digest.window", "is %v; it must be between %v and %v", time.Duration(t.Digest.Window), MinDigest, MaxDigest)
 	}
 	if len(t.Critical) > 0 && t.QuietHours == nil && t.Digest == nil {
-		return wrong("critical", "there is nothing that these types would pass; give quietHours or digest")
+		return wrong("critical", "has no effect unless quietHours or digest is set")
 	}
 	for i, name := range t.Critical {
 		if err := CheckType(name); err != nil {
@@ -110,15 +110,15 @@ func (t *Target) check(types []string) *FieldError {
 // checkRecipients checks what can be checked without knowing the service.
 func (t *Target) checkRecipients() *FieldError {
 	if len(t.Recipients) > MaxRecipients {
-		return wrong("recipients", "%d, at most %d are allowed", len(t.Recipients), MaxRecipients)
+		return wrong("recipients", "has %d items; the maximum is %d", len(t.Recipients), MaxRecipients)
 	}
 	for i, r := range t.Recipients {
 		field := fmt.Sprintf("recipients[%d]", i)
 		switch {
 		case r == "" || len(r) > MaxRecipientBytes || !printable(r):
-			return wrong(field, "%.80q: an address has 1 to %d bytes of printable UTF-8", r, MaxRecipientBytes)
+			return wrong(field, "%.80q: an address must be 1 to %d bytes of printable UTF-8", r, MaxRecipientBytes)
 		case slices.Contains(t.Recipients[:i], r):
-			return wrong(field, "%s is there twice", r)
+			return wrong(field, "%s is listed twice", r)
 		}
 	}
 	return nil

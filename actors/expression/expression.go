@@ -45,7 +45,7 @@ func Compile(source string, names Names) (e *Expression, err error) {
 	e = &Expression{source: source}
 	defer func() {
 		if broke := recover(); broke != nil { // the compiler's own mistake, whatever it was given
-			err = e.fail(file.Location{}, fmt.Sprintf("it cannot be compiled: %.200v", broke))
+			err = e.fail(file.Location{}, fmt.Sprintf("cannot compile the expression: %.200v", broke))
 		}
 	}()
 	m := &meter{}
@@ -66,7 +66,7 @@ func Condition(source string, names Names) (*Expression, error) {
 		return nil, err
 	}
 	if kind := e.program.Node().Type().Kind(); kind != reflect.Bool && kind != reflect.Interface {
-		return nil, e.Fail(fmt.Errorf("it comes to a %s; a condition is true or false", kind))
+		return nil, e.Fail(fmt.Errorf("the result is a %s, but a condition must be true or false", kind))
 	}
 	return e, nil
 }
@@ -84,7 +84,7 @@ func (e *Expression) Holds(values Values) (bool, error) {
 	case bool:
 		return out, nil
 	}
-	return false, e.Fail(fmt.Errorf("it comes to %s; a condition is true or false", kindOf(out)))
+	return false, e.Fail(fmt.Errorf("the result is %s, but a condition must be true or false", kindOf(out)))
 }
 
 // JSON evaluates the expression and writes what it comes to, at most as large as a payload may be. It fails with an
@@ -96,7 +96,7 @@ func (e *Expression) JSON(values Values) (json.RawMessage, error) {
 	}
 	size := &work{left: event.MaxPayloadBytes} // it may hold one part many times, so it is measured first
 	if size.look(out, 1) != nil {
-		return nil, e.Fail(fmt.Errorf("the value is larger than a payload may be, %d bytes", event.MaxPayloadBytes))
+		return nil, e.Fail(fmt.Errorf("the value exceeds the payload limit of %d bytes", event.MaxPayloadBytes))
 	}
 	raw, err := json.Marshal(out)
 	if err != nil {

@@ -42,8 +42,8 @@ const (
 )
 
 var (
-	errWork = errors.New("it takes more work than an expression may; look at less of the payload, or in fewer loops")
-	errText = fmt.Errorf("it makes a text of more than %d bytes", maxText)
+	errWork = errors.New("the expression exceeds its work limit; read less of the payload or use fewer loops")
+	errText = fmt.Errorf("the expression builds a string of more than %d bytes", maxText)
 )
 
 // work is what is left of an evaluation's budget.
@@ -174,7 +174,7 @@ func (m *meter) binary(n *ast.BinaryNode) {
 	case "matches":
 		pattern, ok := n.Right.(*ast.StringNode)
 		if !ok {
-			m.refuse(n.Right, "the pattern of matches must stand there as a text, so that it can be checked")
+			m.refuse(n.Right, "the pattern after matches must be a string literal, so that it can be validated")
 			return
 		}
 		size, err := regexpSize(pattern.Value)
@@ -200,12 +200,12 @@ func (m *meter) builtin(node *ast.Node, n *ast.BuiltinNode) {
 	case "timezone":
 		name, ok := n.Arguments[0].(*ast.StringNode)
 		if !ok {
-			m.refuse(n, `the time zone must stand there as a text, such as timezone("Europe/Paris")`)
+			m.refuse(n, `the time zone must be a string literal, as in timezone("Europe/Paris")`)
 			return
 		}
 		place, err := time.LoadLocation(name.Value)
 		if err != nil || name.Value == "Local" {
-			m.refuse(name, "there is no time zone %q; write it like Europe/Paris", name.Value)
+			m.refuse(name, "unknown time zone %q; use an IANA name such as Europe/Paris", name.Value)
 			return
 		}
 		constant := &ast.ConstantNode{Value: place}
@@ -214,14 +214,14 @@ func (m *meter) builtin(node *ast.Node, n *ast.BuiltinNode) {
 		return
 	case "date":
 		if _, zoned := n.Arguments[0].(*ast.ConstantNode); !zoned && len(n.Arguments) > 2 {
-			m.refuse(n, `write date(timezone("Europe/Paris"), text, layout)`)
+			m.refuse(n, `pass the time zone first, as in date(timezone("Europe/Paris"), text, layout)`)
 			return
 		}
 	case "trim":
 		if len(n.Arguments) > 1 {
 			characters, ok := n.Arguments[1].(*ast.StringNode)
 			if !ok {
-				m.refuse(n.Arguments[1], "the characters to trim must stand there as a text")
+				m.refuse(n.Arguments[1], "the characters to trim must be a string literal")
 				return
 			}
 			each += len(characters.Value) // each byte is looked for among them
@@ -235,7 +235,7 @@ func (m *meter) builtin(node *ast.Node, n *ast.BuiltinNode) {
 func (m *meter) call(n *ast.CallNode) {
 	if method, ok := n.Callee.(*ast.MemberNode); ok {
 		if name, ok := method.Property.(*ast.StringNode); ok && name.Value == "Local" {
-			m.refuse(name, `every node has its own local time; write In(timezone("Europe/Paris"))`)
+			m.refuse(name, `local time differs between nodes; use In(timezone("Europe/Paris")) instead`)
 		}
 	}
 	for i := range n.Arguments {
@@ -294,7 +294,7 @@ func regexpSize(pattern string) (int, error) {
 		return 0, err
 	}
 	if len(program.Inst) > maxRegexp {
-		return 0, fmt.Errorf("the pattern comes to %d instructions, at most %d are allowed; repeat less", len(program.Inst), maxRegexp)
+		return 0, fmt.Errorf("the pattern compiles to %d instructions; the maximum is %d, so use less repetition", len(program.Inst), maxRegexp)
 	}
 	return len(program.Inst), nil
 }

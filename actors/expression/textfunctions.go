@@ -24,7 +24,7 @@ func repeat(args ...any) (any, error) {
 	case err != nil:
 		return nil, err
 	case n < 0:
-		return nil, fmt.Errorf("a text cannot be repeated %d times", n)
+		return nil, fmt.Errorf("cannot repeat a string %d times", n)
 	case len(s) > 0 && n > maxText/len(s):
 		return nil, errText
 	}
@@ -69,7 +69,7 @@ func join(args ...any) (any, error) {
 	if !ok {
 		items, ok := args[0].([]any)
 		if !ok {
-			return nil, fmt.Errorf("%s is no array", kindOf(args[0]))
+			return nil, fmt.Errorf("expected an array, got %s", kindOf(args[0]))
 		}
 		parts = make([]string, len(items))
 		for i := range items {
@@ -92,7 +92,7 @@ func join(args ...any) (any, error) {
 func textArg(args []any, i int) (string, error) {
 	s, ok := args[i].(string)
 	if !ok {
-		return "", fmt.Errorf("%s is no text; string() makes one of it", kindOf(args[i]))
+		return "", fmt.Errorf("expected a string, got %s; convert it with string()", kindOf(args[i]))
 	}
 	return s, nil
 }
@@ -100,7 +100,7 @@ func textArg(args []any, i int) (string, error) {
 func numberArg(args []any, i int) (int, error) {
 	n, ok := args[i].(int)
 	if !ok {
-		return 0, fmt.Errorf("%s is no whole number; int() makes one of it", kindOf(args[i]))
+		return 0, fmt.Errorf("expected an integer, got %s; convert it with int()", kindOf(args[i]))
 	}
 	return n, nil
 }
@@ -111,11 +111,11 @@ func kindOf(v any) string {
 	case nil:
 		return "nil"
 	case bool:
-		return "true or false"
+		return "a boolean"
 	case int, float64:
 		return "a number"
 	case string:
-		return "a text"
+		return "a string"
 	case []any, []string, []int:
 		return "an array"
 	case map[string]any:

@@ -28,7 +28,7 @@ func (r *Registry) Draft(in event.Integration) *Entry {
 func (e *Entry) borrow(account *Entry) {
 	if account == nil || !lends(&account.Integration, &e.Integration) {
 		e.refused = &adapter.SettingsError{Vendor: e.Integration.Vendor, Problems: []adapter.Problem{{
-			Field: "account", Reason: "there is no integration " + e.Integration.Account + " that it could use; name another one, or make that one",
+			Field: "account", Reason: e.Integration.Account + " is not an integration with the same vendor and its own account; create it, or name another one",
 		}}}
 		return
 	}
@@ -68,14 +68,14 @@ func (r *Registry) checkAccount(in *event.Integration) error {
 		return nil
 	}
 	if e, ok := r.Lookup(in.Account); ok && !lends(&e.Integration, in) {
-		return fmt.Errorf("account: %s is no integration with %s that has an account of its own", in.Account, in.Vendor)
+		return fmt.Errorf("account: %s must be an integration with vendor %s that has its own account", in.Account, in.Vendor)
 	}
 	var own map[string]json.RawMessage
 	_ = json.Unmarshal(in.Settings, &own) // the adapter says what is wrong with them
 	refused := &adapter.SettingsError{Vendor: in.Vendor}
 	for _, name := range slices.Sorted(maps.Keys(own)) {
 		if !slices.Contains(ownSettings(), name) {
-			refused.Problems = append(refused.Problems, adapter.Problem{Field: fmt.Sprintf("settings.%.64s", name), Reason: "is that of " + in.Account + ", whose account it uses; leave it out"})
+			refused.Problems = append(refused.Problems, adapter.Problem{Field: fmt.Sprintf("settings.%.64s", name), Reason: "comes from the shared account " + in.Account + "; remove it here"})
 		}
 	}
 	if len(refused.Problems) > 0 {

@@ -29,7 +29,7 @@ func (e *Entry) Callable() (adapter.Connection, error) {
 	refused := &adapter.SettingsError{Vendor: e.Integration.Vendor}
 	if e.requireTLS {
 		for _, to := range e.Plain() {
-			refused.Problems = append(refused.Problems, adapter.Problem{Field: "settings", Reason: "have it called at " + to + ", without TLS, which delivery.requireTLS refuses"})
+			refused.Problems = append(refused.Problems, adapter.Problem{Field: "settings", Reason: "point to " + to + ", which does not use TLS; delivery.requireTLS forbids that"})
 		}
 	}
 	called := e.complete(e.Integration)
@@ -41,7 +41,7 @@ func (e *Entry) Callable() (adapter.Connection, error) {
 		for _, name := range slices.Sorted(maps.Keys(secrets)) {
 			if sent(e.Integration.Vendor, name) {
 				refused.Problems = append(refused.Problems, adapter.Problem{
-					Field: secretField + name, Reason: fmt.Sprintf("was entered for %s, and not for %s; enter it again",
+					Field: secretField + name, Reason: fmt.Sprintf("was entered for %s, not for %s; enter it again",
 						strings.Join(entered, " and "), strings.Join(addresses(&called), " and ")),
 				})
 			}

@@ -57,7 +57,7 @@ func (r *Registry) read(bucket string, c journal.Change) (apply func() bool, int
 			if r.problems[key] != p {
 				r.problems[key] = p
 				r.log.Error().Str("bucket", bucket).Str("key", c.Key).Uint64("revision", c.Revision).
-					Str("reason", p.Reason).Msg("a stored configuration record cannot be read and is ignored")
+					Str("reason", p.Reason).Msg("ignoring a stored configuration record that cannot be read")
 			}
 			return false
 		}

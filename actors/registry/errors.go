@@ -13,7 +13,7 @@ var (
 	// ErrNotFound: no integration or mapping has that id.
 	ErrNotFound = errors.New("not found")
 	// ErrConflict: it was changed since the revision that was given; read it again.
-	ErrConflict = errors.New("changed by somebody else meanwhile")
+	ErrConflict = errors.New("modified by another request since it was read")
 	// ErrClosed: the registry is closed.
 	ErrClosed = errors.New("the registry is closed")
 )
@@ -48,7 +48,7 @@ func storeError(key string, err error) error {
 // unseenError words a write that is stored, but whose coming back was not waited for to the end.
 func unseenError(key string, cause error) error {
 	if errors.Is(cause, context.DeadlineExceeded) || errors.Is(cause, context.Canceled) {
-		return fmt.Errorf("%s: stored, but not yet seen by this node: %w", key, cause)
+		return fmt.Errorf("%s: stored, but not yet visible on this node: %w", key, cause)
 	}
 	return fmt.Errorf("%s: %w", key, cause)
 }

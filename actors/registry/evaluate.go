@@ -102,7 +102,7 @@ func (o *outcome) apply(ev *event.Event) {
 	}
 	payload, err := json.Marshal(fields)
 	if err == nil && len(payload) > event.MaxPayloadBytes {
-		err = fmt.Errorf("the payload comes to %d bytes, at most %d are allowed", len(payload), event.MaxPayloadBytes)
+		err = fmt.Errorf("the resulting payload has %d bytes; the maximum is %d", len(payload), event.MaxPayloadBytes)
 	}
 	if err != nil {
 		last := len(o.formulas.fields) - 1

@@ -49,7 +49,7 @@ func (r *Registry) check(in *event.Integration) error {
 	}
 	held := r.secretsOf(in.ID)
 	if held.entry != nil && held.entry.Integration.Vendor != in.Vendor {
-		return fmt.Errorf("vendor: it is an integration with %s; delete it first, or take another id", held.entry.Integration.Vendor)
+		return fmt.Errorf("vendor: cannot be changed from %s; delete the integration first, or use another id", held.entry.Integration.Vendor)
 	}
 	if err := r.checkAccount(in); err != nil {
 		return err
@@ -66,11 +66,11 @@ func (r *Registry) check(in *event.Integration) error {
 func categoryOf(vendor adapter.Description, given event.Category) (event.Category, error) {
 	switch {
 	case vendor.Category == "" && !slices.Contains(event.Categories(), given):
-		return "", fmt.Errorf("category: %.80q; %s can be anything, so give one of %v", given, vendor.Vendor, event.Categories())
+		return "", fmt.Errorf("category: got %.80q; %s has no default category, so set one of %v", given, vendor.Vendor, event.Categories())
 	case vendor.Category == "" || given == "" || given == vendor.Category:
 		return cmp.Or(vendor.Category, given), nil
 	}
-	return "", fmt.Errorf("category: %s is of %q, not %q; leave it out", vendor.Vendor, vendor.Category, given)
+	return "", fmt.Errorf("category: %s belongs to %q, not %q; omit the category", vendor.Vendor, vendor.Category, given)
 }
 
 // settingsProblems returns what the adapter finds wrong with the settings, leaving out what it finds
@@ -134,7 +134,7 @@ func (r *Registry) Delete(ctx context.Context, id string) error {
 // given; a zero At is now. What the system pauses does not replace a pause that an admin wants.
 func (r *Registry) Pause(ctx context.Context, id string, p event.Pause) error {
 	if p.Reason == "" || p.By == "" {
-		return &InvalidError{What: "integration", ID: id, Err: errors.New("pause: a reason and who paused it must be given")}
+		return &InvalidError{What: "integration", ID: id, Err: errors.New("pause: a reason and the name of who paused it are required")}
 	}
 	if p.At.IsZero() {
 		p.At = r.config.Now()

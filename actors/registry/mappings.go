@@ -63,7 +63,7 @@ func checkRecipient(vendor, address string) error {
 	}
 	to, ok := a.(adapter.Addresser)
 	if !ok {
-		return fmt.Errorf("%s sends to nobody but whom its settings name; leave recipients out", vendor)
+		return fmt.Errorf("%s sends only to the destination in its settings; remove recipients", vendor)
 	}
 	return to.CheckRecipient(address)
 }

@@ -29,9 +29,9 @@ const closeTimeout = 5 * time.Second
 // KeyHolder is what a node on the log says of its master key, by the ids of the keys in it.
 type KeyHolder struct {
 	Node    string    `json:"node"`
-	Primary uint32    `json:"primary" doc:"Seals."`
-	Keys    []uint32  `json:"keys" doc:"Open, the newest last."`
-	SaidAt  time.Time `json:"saidAt" doc:"A node says it every minute. One that has not for five is taken to be gone."`
+	Primary uint32    `json:"primary" doc:"ID of the key that the node encrypts with."`
+	Keys    []uint32  `json:"keys" doc:"IDs of the keys that the node can decrypt with, newest last."`
+	SaidAt  time.Time `json:"saidAt" doc:"Time of the node's last report. Nodes report every minute and are considered gone after five minutes without a report."`
 }
 
 // keyRecord is a KeyHolder as it is stored.
@@ -42,14 +42,14 @@ type keyRecord struct {
 
 // SealedBy counts the integrations whose secrets a key sealed.
 type SealedBy struct {
-	Key          uint32 `json:"key" doc:"Id of a key; 0: what is sealed does not tell."`
+	Key          uint32 `json:"key" doc:"ID of the key, or 0 if the encrypted data does not identify its key."`
 	Integrations int    `json:"integrations"`
 }
 
 // MasterKeys is how the log and the nodes on it stand to the master key.
 type MasterKeys struct {
-	Sealed []SealedBy  `json:"sealed" nullable:"false" doc:"What the log holds, by key."`
-	Nodes  []KeyHolder `json:"nodes" nullable:"false" doc:"The nodes on the log, by name."`
+	Sealed []SealedBy  `json:"sealed" nullable:"false" doc:"Number of integrations with stored secrets, by encryption key."`
+	Nodes  []KeyHolder `json:"nodes" nullable:"false" doc:"Nodes connected to the log, sorted by name."`
 }
 
 // MasterKeys reads the log: what it answers does not depend on what this node knows.
@@ -66,7 +66,7 @@ func (r *Registry) MasterKeys(ctx context.Context) (MasterKeys, error) {
 		}
 		var said keyRecord
 		if err := decodeRecord(v.Data, &said, &said.V); err != nil {
-			bad = errors.Join(bad, fmt.Errorf("what node %.64s says of its master key: %w", name, err))
+			bad = errors.Join(bad, fmt.Errorf("master key report of node %.64s: %w", name, err))
 		} else if r.config.Now().Sub(said.SaidAt) < SaidFor {
 			out.Nodes = append(out.Nodes, said.KeyHolder)
 		}
@@ -147,14 +147,14 @@ func (r *Registry) keepSealed(ctx context.Context) {
 
 func (r *Registry) sayAndSeal(ctx context.Context) {
 	if err := r.say(ctx); err != nil {
-		r.log.Warn().Err(err).Msg("the other nodes do not know which master key this one has")
+		r.log.Warn().Err(err).Msg("cannot report this node's master key IDs to the other nodes")
 	}
 	sealed, err := r.Reseal(ctx)
 	if sealed > 0 {
-		r.log.Info().Int("integrations", sealed).Uint32("key", r.config.Sealer.primary).Msg("secrets are sealed with the new master key")
+		r.log.Info().Int("integrations", sealed).Uint32("key", r.config.Sealer.primary).Msg("secrets re-encrypted with the new master key")
 	}
 	if err != nil {
-		r.log.Error().Err(err).Msg("secrets are not sealed with the new master key; the old one is still needed")
+		r.log.Error().Err(err).Msg("cannot re-encrypt secrets with the new master key; the old key is still needed")
 	}
 }
 
@@ -173,7 +173,7 @@ func (r *Registry) unsay() {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
 	if err := r.config.Store.Secrets.Delete(ctx, nodePrefix+r.config.Node); err != nil {
-		r.log.Warn().Err(err).Dur("for", SaidFor).Msg("the other nodes take this one to be there for a while")
+		r.log.Warn().Err(err).Dur("for", SaidFor).Msg("cannot remove this node's master key report; other nodes will count this node until the report expires")
 	}
 }
 
@@ -190,7 +190,7 @@ func (r *Registry) Reseal(ctx context.Context) (int, error) {
 		return 0, err
 	}
 	if nodes := all.Without(r.config.Sealer.primary); len(nodes) > 0 {
-		return 0, fmt.Errorf("nodes %s do not have the key %d; give them the file and restart them", strings.Join(nodes, ", "), r.config.Sealer.primary)
+		return 0, fmt.Errorf("nodes %s do not have key %d; copy the master key file to them and restart them", strings.Join(nodes, ", "), r.config.Sealer.primary)
 	}
 	done := 0
 	for _, id := range ids {

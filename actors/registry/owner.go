@@ -90,7 +90,7 @@ func (r *Registry) Unreachable(m *event.Mapping) (all []*event.FieldError) {
 			if named := r.named(name, segments); len(named) > 0 && !slices.Contains(named, own) {
 				all = append(all, &event.FieldError{
 					Field: fmt.Sprintf("targets[%d]", i),
-					Reason: fmt.Sprintf("%s gets no events of these channels: it belongs to %s %s, and they to %s. Name an integration of theirs, or one for everybody",
+					Reason: fmt.Sprintf("%s receives no events from these channels: it belongs to %s %s, but the channels belong to %s. Choose an integration of that owner, or one for everybody",
 						t.Integration, name, own, named[0]),
 				})
 			}

@@ -33,7 +33,7 @@ func decodeIntegration(id string, data []byte, revision uint64) (event.Integrati
 		return event.Integration{}, err
 	}
 	if in.ID != id {
-		return event.Integration{}, fmt.Errorf("it holds the id %.80q", in.ID)
+		return event.Integration{}, fmt.Errorf("the record has a different id, %.80q", in.ID)
 	}
 	if err := checkIntegration(in); err != nil {
 		return event.Integration{}, err
@@ -48,7 +48,7 @@ func decodeMapping(id string, data []byte, revision uint64) (event.Mapping, erro
 		return event.Mapping{}, err
 	}
 	if m.ID != id {
-		return event.Mapping{}, fmt.Errorf("it holds the id %.80q", m.ID)
+		return event.Mapping{}, fmt.Errorf("the record has a different id, %.80q", m.ID)
 	}
 	if err := m.Validate(); err != nil {
 		return event.Mapping{}, err
@@ -66,17 +66,17 @@ func decodeRecord(data []byte, into any, version *int) error {
 			V int `json:"v"`
 		}
 		if json.Unmarshal(data, &only) != nil {
-			return fmt.Errorf("not a record in JSON: %w", err)
+			return fmt.Errorf("invalid JSON record: %w", err)
 		}
 		*version = only.V
 	}
 	switch {
 	case *version > event.Version:
-		return fmt.Errorf("written by a newer release (version %d, this one reads up to %d)", *version, event.Version)
+		return fmt.Errorf("written by a newer release (version %d; this release reads up to version %d)", *version, event.Version)
 	case *version < 1:
-		return fmt.Errorf("version %d is not one", *version)
+		return fmt.Errorf("invalid record version %d", *version)
 	case err != nil:
-		return fmt.Errorf("not as this release writes it: %w", err)
+		return fmt.Errorf("unexpected record format: %w", err)
 	}
 	return nil
 }
@@ -88,24 +88,24 @@ func checkIntegration(in event.Integration) error {
 	}
 	switch {
 	case in.Vendor == "":
-		return errors.New("vendor: must be given")
+		return errors.New("vendor: is required")
 	case !event.ValidSegment(string(in.Category)):
-		return fmt.Errorf("category: %.80q is none", in.Category)
+		return fmt.Errorf("category: %.80q is not a valid category", in.Category)
 	case len(in.Name) > MaxNameBytes || !utf8.ValidString(in.Name):
 		return fmt.Errorf("name: must be UTF-8 of at most %d bytes", MaxNameBytes)
 	case len(in.Settings) > MaxSettingsBytes:
-		return fmt.Errorf("settings: %d bytes, at most %d are allowed", len(in.Settings), MaxSettingsBytes)
+		return fmt.Errorf("settings: has %d bytes; the maximum is %d", len(in.Settings), MaxSettingsBytes)
 	case in.Everybody && len(in.Owner) > 0:
-		return errors.New("everybody: it has an owner; leave one of the two out")
+		return errors.New("everybody: cannot be combined with an owner; remove one of the two")
 	case len(in.Owner) > MaxOwnerVars:
-		return fmt.Errorf("owner: %d variables, at most %d are allowed, as a channel has no more segments", len(in.Owner), MaxOwnerVars)
+		return fmt.Errorf("owner: has %d variables; the maximum is %d, the number of segments in a channel", len(in.Owner), MaxOwnerVars)
 	}
 	for name, value := range in.Owner {
 		if !validVar(name) {
-			return fmt.Errorf("owner: %.80q is no variable name; use letters, digits and _, as in supplierId", name)
+			return fmt.Errorf("owner: %.80q is not a valid variable name; use letters, digits and _, as in supplierId", name)
 		}
 		if !event.ValidSegment(value) {
-			return fmt.Errorf("owner: %s=%.80q can never be captured, as it cannot be a segment of a channel", name, value)
+			return fmt.Errorf("owner: %s=%.80q can never match, because the value is not a valid channel segment", name, value)
 		}
 	}
 	if in.Channel != "" {
@@ -119,17 +119,17 @@ func checkIntegration(in event.Integration) error {
 func checkLimits(l event.Limits) error {
 	switch {
 	case l.PerSecond < 0 || math.IsNaN(l.PerSecond) || math.IsInf(l.PerSecond, 0):
-		return fmt.Errorf("limits.perSecond: %v; use 0 for the vendor's default, or more", l.PerSecond)
+		return fmt.Errorf("limits.perSecond: is %v; use a positive number, or 0 for the vendor's default", l.PerSecond)
 	case l.Burst < 0:
-		return fmt.Errorf("limits.burst: %d; use 0 for the vendor's default, or more", l.Burst)
+		return fmt.Errorf("limits.burst: is %d; use a positive number, or 0 for the vendor's default", l.Burst)
 	case l.RecipientBurst < 0:
-		return fmt.Errorf("limits.recipientBurst: %d; use 0 for the vendor's default, or more", l.RecipientBurst)
+		return fmt.Errorf("limits.recipientBurst: is %d; use a positive number, or 0 for the vendor's default", l.RecipientBurst)
 	case l.MaxInFlight < 0:
-		return fmt.Errorf("limits.maxInFlight: %d; use 0 for a fair share, or more", l.MaxInFlight)
+		return fmt.Errorf("limits.maxInFlight: is %d; use a positive number, or 0 for a fair share", l.MaxInFlight)
 	case l.WebhooksPerHour < 0:
-		return fmt.Errorf("limits.webhooksPerHour: %d; use 0 for the default, or more", l.WebhooksPerHour)
+		return fmt.Errorf("limits.webhooksPerHour: is %d; use a positive number, or 0 for the default", l.WebhooksPerHour)
 	case l.PerRecipient < 0 || l.Timeout < 0 || l.ParkLimit < 0:
-		return errors.New("limits: a duration is negative; use 0 for the default, or more")
+		return errors.New("limits: a duration is negative; use a positive duration, or 0 for the default")
 	}
 	return nil
 }

@@ -62,11 +62,11 @@ func (c Config) WithDefaults() Config {
 func (c Config) Validate() error {
 	switch {
 	case c.Store.Config == nil:
-		return errors.New("registry: Store.Config must be given")
+		return errors.New("registry: Store.Config is required")
 	case c.Store.Secrets == nil:
-		return errors.New("registry: Store.Secrets must be given")
+		return errors.New("registry: Store.Secrets is required")
 	case c.Sealer == nil:
-		return errors.New("registry: Sealer must be given")
+		return errors.New("registry: Sealer is required")
 	}
 	return nil
 }

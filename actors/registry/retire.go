@@ -79,9 +79,9 @@ func (r *Registry) RetireDue(ctx context.Context) {
 	r.mu.RUnlock()
 	for _, id := range due {
 		if err := r.RetireSecrets(ctx, id); err != nil {
-			r.log.Warn().Err(err).Str("integration", id).Msg("old secrets whose time is over are not ended yet; it is tried again in a minute")
+			r.log.Warn().Err(err).Str("integration", id).Msg("cannot retire expired secrets; retrying in a minute")
 			continue
 		}
-		r.log.Info().Str("integration", id).Msg("old secrets are ended, as their time is over")
+		r.log.Info().Str("integration", id).Msg("expired secrets retired")
 	}
 }

@@ -61,10 +61,10 @@ func (m Match) Quiet(eventType string) *event.QuietHours {
 func (m Match) When(eventType string) string {
 	var all []string
 	if m.Digests(eventType) {
-		all = append(all, "together with others of "+m.rules.window.String())
+		all = append(all, "combined into a digest over "+m.rules.window.String())
 	}
 	if q := m.Quiet(eventType); q != nil {
-		all = append(all, fmt.Sprintf("not from %s to %s in %s", q.From, q.To, q.TimeZone))
+		all = append(all, fmt.Sprintf("not sent from %s to %s in %s", q.From, q.To, q.TimeZone))
 	}
 	return strings.Join(all, ", ")
 }

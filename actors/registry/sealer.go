@@ -22,7 +22,7 @@ const sealedV1 = 1
 
 // ErrSeal is returned where sealed secrets cannot be opened: they were sealed with another key, for
 // another integration, or are damaged.
-var ErrSeal = errors.New("the sealed secrets do not open with this node's key; start it with the key that sealed them")
+var ErrSeal = errors.New("cannot decrypt the secrets with this node's master key; start the node with the key that encrypted them")
 
 // Sealer seals integrations' secrets with the master key. It is safe for concurrent use.
 type Sealer struct {
@@ -65,7 +65,7 @@ func AddKey(keysetJSON []byte) ([]byte, error) {
 		handle, err = m.Handle()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("add to the master key: %w", err)
+		return nil, fmt.Errorf("add a key to the master key: %w", err)
 	}
 	return writeKeyset(handle)
 }
@@ -129,7 +129,7 @@ func readKeyset(keysetJSON []byte) (*keyset.Handle, error) {
 	handle, err := insecurecleartextkeyset.Read(keyset.NewJSONReader(bytes.NewReader(keysetJSON)))
 	if err != nil {
 		// The parser's own words may quote the key.
-		return nil, errors.New("master key: not a tink keyset in JSON; generate one, or check the file or variable it comes from")
+		return nil, errors.New("master key: not a Tink keyset in JSON; generate one, or check the file or variable it comes from")
 	}
 	return handle, nil
 }
@@ -143,13 +143,13 @@ func NewSealer(keysetJSON []byte) (*Sealer, error) {
 	}
 	a, err := aead.New(handle)
 	if err != nil {
-		return nil, errors.New("master key: the keyset has no usable AEAD key; it must be of AES256-GCM or another AEAD type")
+		return nil, errors.New("master key: the keyset has no usable AEAD key; use AES256-GCM or another AEAD key type")
 	}
 	s := &Sealer{aead: a, primary: handle.KeysetInfo().GetPrimaryKeyId()}
 	for _, k := range handle.KeysetInfo().GetKeyInfo() {
 		s.keys = append(s.keys, k.GetKeyId())
 		if k.GetKeyId() == s.primary && k.GetOutputPrefixType() != tinkpb.OutputPrefixType_TINK {
-			return nil, errors.New("master key: the primary key has not the output prefix TINK, so that what it seals does not tell by which key")
+			return nil, errors.New("master key: the primary key must use the output prefix TINK, so that encrypted data identifies its key")
 		}
 	}
 	return s, nil
@@ -177,12 +177,12 @@ func (s *Sealer) Seal(id string, secrets event.Secrets) ([]byte, error) {
 	}
 	plain, err := json.Marshal(open)
 	if err != nil {
-		return nil, fmt.Errorf("integration %s: seal secrets: %w", id, err)
+		return nil, fmt.Errorf("integration %s: encrypt secrets: %w", id, err)
 	}
 	defer clear(plain)
 	sealed, err := s.aead.Encrypt(plain, associated(id))
 	if err != nil {
-		return nil, fmt.Errorf("integration %s: seal secrets: %w", id, err)
+		return nil, fmt.Errorf("integration %s: encrypt secrets: %w", id, err)
 	}
 	return append([]byte{sealedV1}, sealed...), nil
 }
@@ -215,11 +215,11 @@ func associated(id string) []byte { return []byte("integration/" + id) }
 func checkSealed(sealed []byte) error {
 	switch {
 	case len(sealed) == 0:
-		return errors.New("sealed secrets: the value is empty")
+		return errors.New("encrypted secrets: the value is empty")
 	case sealed[0] > sealedV1:
-		return fmt.Errorf("sealed secrets: written by a newer release (version %d, this one reads %d)", sealed[0], sealedV1)
+		return fmt.Errorf("encrypted secrets: written by a newer release (version %d; this release reads version %d)", sealed[0], sealedV1)
 	case sealed[0] < sealedV1:
-		return fmt.Errorf("sealed secrets: version %d is not one", sealed[0])
+		return fmt.Errorf("encrypted secrets: invalid version %d", sealed[0])
 	}
 	return nil
 }

@@ -70,15 +70,15 @@ func setSecrets(in event.Integration, secrets event.Secrets, values map[string]e
 		return err
 	}
 	if in.Account != "" && len(values) > 0 {
-		return fmt.Errorf("account: it uses the secrets of %s; set them there", in.Account)
+		return fmt.Errorf("account: the integration uses the secrets of %s; set them there", in.Account)
 	}
 	known := a.Describe().Secrets
 	for name, v := range values {
 		if n := len(v.Reveal()); n > MaxSecretBytes {
-			return fmt.Errorf("%s%.80s: %d bytes, at most %d are allowed", secretField, name, n, MaxSecretBytes)
+			return fmt.Errorf("%s%.80s: has %d bytes; the maximum is %d", secretField, name, n, MaxSecretBytes)
 		}
 		if !slices.ContainsFunc(known, func(f adapter.Field) bool { return f.Name == name }) {
-			return fmt.Errorf("%s%.80s: %s has no such secret; it has %s", secretField, name, in.Vendor, names(known))
+			return fmt.Errorf("%s%.80s: %s has no such secret; its secrets are: %s", secretField, name, in.Vendor, names(known))
 		}
 		rotate(secrets, name, v)
 	}

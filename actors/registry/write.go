@@ -114,7 +114,7 @@ func (r *Registry) awaitRevision(ctx context.Context, key recordKey, revision ui
 // come by.
 func (r *Registry) awaitOther(ctx context.Context, key recordKey, was uint64) error {
 	if err := r.await(ctx, key, func() bool { return r.revision(key) != was }); err != nil {
-		return fmt.Errorf("%s: %w: waiting for what they wrote: %w", key.key, ErrConflict, err)
+		return fmt.Errorf("%s: %w: waiting for the other write: %w", key.key, ErrConflict, err)
 	}
 	return nil
 }

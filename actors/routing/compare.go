@@ -23,23 +23,23 @@ const (
 
 // Comparison is what a changed mapping would do otherwise than what is stored.
 type Comparison struct {
-	Events       int          `json:"events" doc:"So many events were looked at."`
-	FirstSeq     uint64       `json:"firstSeq,omitempty" doc:"Of the oldest of them."`
-	LastSeq      uint64       `json:"lastSeq,omitempty" doc:"Of the newest of them."`
-	Unchanged    int          `json:"unchanged" doc:"Deliveries that stay as they are."`
-	Integrations []Changes    `json:"integrations" nullable:"false" doc:"Those for which something changes."`
-	Differences  []Difference `json:"differences" nullable:"false" doc:"The oldest first, at most 100 deliveries."`
-	More         int          `json:"more,omitempty" doc:"So many differences are counted and not shown."`
+	Events       int          `json:"events" doc:"Number of events compared."`
+	FirstSeq     uint64       `json:"firstSeq,omitempty" doc:"Sequence number of the oldest event compared."`
+	LastSeq      uint64       `json:"lastSeq,omitempty" doc:"Sequence number of the newest event compared."`
+	Unchanged    int          `json:"unchanged" doc:"Number of deliveries that would not change."`
+	Integrations []Changes    `json:"integrations" nullable:"false" doc:"Integrations whose deliveries would change."`
+	Differences  []Difference `json:"differences" nullable:"false" doc:"The first 100 deliveries that would change, oldest first."`
+	More         int          `json:"more,omitempty" doc:"Number of further differences that are counted but not listed."`
 }
 
 // Changes counts what changes for one integration.
 type Changes struct {
 	Integration string `json:"integration"`
-	More        int    `json:"more" doc:"Events that it would get, and does not."`
-	Fewer       int    `json:"fewer" doc:"Events that it gets, and would not."`
-	Other       int    `json:"other" doc:"Events that it would get with another body."`
-	Dead        int    `json:"dead" doc:"Events that would become dead letters, and do not."`
-	Later       int    `json:"later,omitempty" doc:"Events that quiet hours or a digest would hold otherwise than now."`
+	More        int    `json:"more" doc:"Number of events that the integration would start to receive."`
+	Fewer       int    `json:"fewer" doc:"Number of events that the integration would no longer receive."`
+	Other       int    `json:"other" doc:"Number of events that the integration would receive with a different body."`
+	Dead        int    `json:"dead" doc:"Number of additional events that would become dead letters."`
+	Later       int    `json:"later,omitempty" doc:"Number of events whose quiet hours or digest would change."`
 }
 
 // Difference is what changes of one event for one integration.
@@ -49,17 +49,17 @@ type Difference struct {
 	Channel     string          `json:"channel"`
 	Type        string          `json:"type"`
 	Integration string          `json:"integration"`
-	Recipient   string          `json:"recipient,omitempty" doc:"Whom the mapping names."`
+	Recipient   string          `json:"recipient,omitempty" doc:"The recipient that the mapping names."`
 	Change      string          `json:"change" enum:"more,fewer,other,dead,later"`
 	Before      Fate            `json:"before"`
 	After       Fate            `json:"after"`
-	Patch       json.RawMessage `json:"patch,omitempty" doc:"From the body before to the one after, as RFC 6902 says, with tests of what was there."`
-	PatchBytes  int             `json:"patchBytes,omitempty" doc:"Size of a patch that is too large to be shown."`
+	Patch       json.RawMessage `json:"patch,omitempty" doc:"JSON Patch (RFC 6902) from the old body to the new one, with test operations that show the old values."`
+	PatchBytes  int             `json:"patchBytes,omitempty" doc:"Size of the patch in bytes, if it is too large to include."`
 }
 
 // Fate is what becomes of an event for an integration.
 type Fate struct {
-	Mapping string `json:"mapping,omitempty" doc:"The mapping that chooses it."`
+	Mapping string `json:"mapping,omitempty" doc:"The mapping that selects the integration."`
 	Outcome string `json:"outcome" enum:"sent,skipped,dead,none"`
 	Reason  string `json:"reason,omitempty"`
 	Detail  string `json:"detail,omitempty"`

@@ -19,13 +19,13 @@ const (
 // Preview is what an event would become for one integration.
 type Preview struct {
 	Integration string          `json:"integration"`
-	Mapping     string          `json:"mapping,omitempty" doc:"The mapping that chooses the integration, or the first whose condition is false."`
+	Mapping     string          `json:"mapping,omitempty" doc:"The mapping that selects the integration or, if none does, the first mapping whose condition is false."`
 	Sends       bool            `json:"sends" doc:"Whether the event would be sent."`
-	Reason      string          `json:"reason,omitempty" doc:"Why it would not be sent, or not at once."`
-	Detail      string          `json:"detail,omitempty" doc:"The same in words."`
-	Payload     json.RawMessage `json:"payload,omitempty" doc:"As the mapping's fields make it; left out where they change nothing."`
-	Request     *PreviewRequest `json:"request,omitempty" doc:"The request, if it goes by HTTP."`
-	Mail        *PreviewMail    `json:"mail,omitempty" doc:"The message, if it goes by mail."`
+	Reason      string          `json:"reason,omitempty" doc:"Code for why the event would be delayed or not sent."`
+	Detail      string          `json:"detail,omitempty" doc:"Human-readable explanation of the reason."`
+	Payload     json.RawMessage `json:"payload,omitempty" doc:"The payload after the mapping's fields are applied. Absent if the mapping has no fields."`
+	Request     *PreviewRequest `json:"request,omitempty" doc:"The request, for an integration that uses HTTP."`
+	Mail        *PreviewMail    `json:"mail,omitempty" doc:"The message, for an integration that uses email."`
 }
 
 // PreviewRequest is an HTTP request without its secrets.
@@ -55,9 +55,9 @@ func (r *Router) Preview(ev *event.Event, id string) (Preview, error) {
 	chosen, passed := r.Registry.Explain(ev)
 	match, found := matchOf(chosen, id)
 	if !found {
-		p.Reason, p.Detail = ReasonNoMapping, "no mapping leads from events of this type on this channel to the integration"
+		p.Reason, p.Detail = ReasonNoMapping, "no mapping routes events of this type on this channel to the integration"
 		if match, found = matchOf(passed, id); found {
-			p.Mapping, p.Reason, p.Detail = match.Mapping, ReasonCondition, "the condition of the mapping is false for the event"
+			p.Mapping, p.Reason, p.Detail = match.Mapping, ReasonCondition, "the mapping's condition is false for this event"
 		}
 		return p, nil
 	}
@@ -97,10 +97,10 @@ func (r *Router) preview(p *Preview, match registry.Match, ev *event.Event) erro
 	}
 	p.Sends = true
 	if until := match.Held(ev.Type, now); !until.IsZero() {
-		p.Reason, p.Detail = ReasonHeld, "it would wait until "+until.Format(time.RFC3339)+", as the rules of the mapping's target say"
+		p.Reason, p.Detail = ReasonHeld, "the delivery would be held until "+until.Format(time.RFC3339)+" by the quiet hours or digest of the mapping's target"
 	}
 	if pause := entry.Integration.Paused; pause != nil {
-		p.Reason, p.Detail = "integration_paused", "it would wait: the integration is paused: "+pause.Reason
+		p.Reason, p.Detail = "integration_paused", "the delivery would stay pending because the integration is paused: "+pause.Reason
 	}
 	return nil
 }
@@ -110,11 +110,11 @@ func inWords(skipped string) string {
 	case event.ReasonDisabled:
 		return "the integration is disabled"
 	case event.ReasonEcho:
-		return "the event came from this very integration"
+		return "the event came from this integration"
 	case event.ReasonOther:
-		return "the event's channel or payload names another owner than the integration's"
+		return "the event's channel or payload belongs to a different owner than the integration"
 	}
-	return "the vendor takes no events of this type"
+	return "the vendor does not accept events of this type"
 }
 
 // show builds the delivery's call and takes its secrets out.
