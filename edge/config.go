@@ -90,17 +90,17 @@ var ErrPublic = errors.New("the address is reachable from other machines")
 func (c Config) Validate() error {
 	host, _, err := net.SplitHostPort(c.Addr)
 	if err != nil {
-		return fmt.Errorf("edge: Addr %q: write it like 127.0.0.1:8080: %w", c.Addr, err)
+		return fmt.Errorf("edge: invalid Addr %q; use host:port, such as 127.0.0.1:8080: %w", c.Addr, err)
 	}
 	if !c.AllowPublic && !loopback(host) {
-		return fmt.Errorf("edge: Addr %q: %w; listen on 127.0.0.1, or allow it explicitly", c.Addr, ErrPublic)
+		return fmt.Errorf("edge: Addr %q: %w; listen on 127.0.0.1, or set AllowPublic", c.Addr, ErrPublic)
 	}
 	if c.MaxConns < 1 || c.MaxHeaderBytes < 1024 {
-		return fmt.Errorf("edge: MaxConns is %d and MaxHeaderBytes %d; at least 1 and 1024 are needed", c.MaxConns, c.MaxHeaderBytes)
+		return fmt.Errorf("edge: MaxConns is %d and MaxHeaderBytes is %d; they must be at least 1 and 1024", c.MaxConns, c.MaxHeaderBytes)
 	}
 	for i, check := range c.Checks {
 		if check.Name == "" || check.State == nil {
-			return fmt.Errorf("edge: Checks[%d] needs a name and a State", i)
+			return fmt.Errorf("edge: Checks[%d] needs a Name and a State", i)
 		}
 	}
 	return nil

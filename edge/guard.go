@@ -58,12 +58,12 @@ func (g *guard) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 	defer g.finish(w, r, start)
 	if isExcess(r.Context()) {
 		h.Set("Connection", "close")
-		problem.Write(w, r, problem.New(problem.TooManyConnections, "this node has as many connections as it takes").After(5*time.Second))
+		problem.Write(w, r, problem.New(problem.TooManyConnections, "this node has reached its connection limit").After(5*time.Second))
 		return
 	}
 	if n := headerBytes(r); n > g.headers {
 		h.Set("Connection", "close")
-		problem.Write(w, r, problem.New(problem.HeadersTooLarge, "the headers and the address have %d bytes, at most %d are allowed", n, g.headers))
+		problem.Write(w, r, problem.New(problem.HeadersTooLarge, "the headers and URL are %d bytes; the limit is %d", n, g.headers))
 		return
 	}
 	if g.strangers != nil && (r.ContentLength != 0 || r.Header["Upgrade"] != nil) {
@@ -113,7 +113,7 @@ func (g *guard) finish(w *writer, r *http.Request, start time.Time) {
 		g.metrics.panics.Inc()
 		if w.status == 0 && !w.hijacked {
 			w.quiet = true
-			problem.Write(w, r, problem.New(problem.Internal, "this is not your fault; the request id leads to the cause in our log"))
+			problem.Write(w, r, problem.New(problem.Internal, "an internal error occurred; search the server log for the request id to find the cause"))
 		}
 	}
 	if w.hijacked {
@@ -192,11 +192,11 @@ func (w *writer) inner(status int) *writer {
 // refusal is what the mux, which found no route, would say in plain text.
 func (g *guard) refusal(w *writer, status int) *problem.Problem {
 	if status == http.StatusMethodNotAllowed {
-		p := problem.New(problem.MethodNotAllowed, "%.16q is not taken here; allowed: %s", w.r.Method, w.Header().Get("Allow"))
+		p := problem.New(problem.MethodNotAllowed, "method %.16q is not allowed; allowed: %s", w.r.Method, w.Header().Get("Allow"))
 		p.Allow = w.Header().Get("Allow")
 		return p
 	}
-	return problem.New(problem.NotFound, "there is nothing at %.200q; the addresses are in /api/openapi.json", w.r.URL.Path)
+	return problem.New(problem.NotFound, "no endpoint at %.200q; see /api/openapi.json for the list of endpoints", w.r.URL.Path)
 }
 
 func (w *writer) Write(b []byte) (int, error) {

@@ -106,7 +106,7 @@ type readinessMetric struct {
 
 func newReadinessMetric(s *Server) *readinessMetric {
 	return &readinessMetric{s, prometheus.NewDesc("wedsync_component_trouble",
-		"How a component of /readyz is: 0 ok, 1 degraded, 2 down.", []string{"component"}, nil)}
+		"Status of each component of /readyz: 0 ok, 1 degraded, 2 down.", []string{"component"}, nil)}
 }
 
 // Describe implements prometheus.Collector.

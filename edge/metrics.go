@@ -19,20 +19,20 @@ type metrics struct {
 func newMetrics(reg prometheus.Registerer) (metrics, error) {
 	m := metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "wedsync_http_requests_total", Help: "Requests answered, by route and status.",
+			Name: "wedsync_http_requests_total", Help: "HTTP requests served, by route and status.",
 		}, []string{"route", "status"}),
 		latency: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "wedsync_http_request_seconds", Help: "Time from a request's header to the end of its answer.",
+			Name: "wedsync_http_request_seconds", Help: "Time from reading a request's headers to the end of its response.",
 			Buckets: prometheus.ExponentialBuckets(0.0002, 2.5, 13),
 		}, []string{"route"}),
 		problems: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "wedsync_http_problems_total", Help: "Requests refused, by the code of the problem.",
+			Name: "wedsync_http_problems_total", Help: "Error responses, by problem code.",
 		}, []string{"code"}),
 		panics: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "wedsync_http_panics_total", Help: "Handlers that panicked.",
 		}),
 		conns: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "wedsync_http_connections", Help: "Connections that are open, WebSockets included.",
+			Name: "wedsync_http_connections", Help: "Open connections, including WebSockets.",
 		}),
 	}
 	if reg == nil {

@@ -82,18 +82,18 @@ func (s *Server) Start(ctx context.Context) (net.Addr, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.started {
-		return nil, errors.New("edge: the server was started before")
+		return nil, errors.New("edge: the server has already been started")
 	}
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", s.cfg.Addr)
 	if err != nil {
-		return nil, fmt.Errorf("edge: %w; choose another Addr, or stop what listens there", err)
+		return nil, fmt.Errorf("edge: %w; choose another Addr, or stop the process that is using it", err)
 	}
 	s.started, s.listens = true, l
 	go func() {
 		defer close(s.done)
 		err := s.http.Serve(newLimited(l, s.cfg.MaxConns, s.metrics))
 		if !errors.Is(err, http.ErrServerClosed) && !errors.Is(err, net.ErrClosed) { // which Shutdown does
-			s.err = fmt.Errorf("edge: serving ended: %w", err)
+			s.err = fmt.Errorf("edge: the server stopped unexpectedly: %w", err)
 		}
 	}()
 	return l.Addr(), nil

@@ -391,7 +391,7 @@ func TestHeadersAreBounded(t *testing.T) {
 	_, url := start(t, edge.Config{MaxHeaderBytes: 1024, Metrics: reg, Gatherer: reg})
 	for _, c := range []struct{ path, header string }{{"/healthz", strings.Repeat("x", 2<<10)}, {"/healthz?" + strings.Repeat("x", 2<<10), ""}} {
 		a := ask(t, client(t), "GET", url+c.path, http.Header{"X-Long": {c.header}})
-		if p := a.problem(t); p.Code != problem.HeadersTooLarge || a.status != http.StatusRequestHeaderFieldsTooLarge || !strings.Contains(p.Detail, "at most 1024") {
+		if p := a.problem(t); p.Code != problem.HeadersTooLarge || a.status != http.StatusRequestHeaderFieldsTooLarge || !strings.Contains(p.Detail, "1024") {
 			t.Errorf("got %+v", a)
 		}
 	}

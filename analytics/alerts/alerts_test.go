@@ -184,7 +184,7 @@ func TestATenthFails(t *testing.T) {
 		t.Fatal(err)
 	}
 	if told.Vendor != "slack" || told.Severity != "page" || told.Objective != "success" || told.Goal != "99.5 % are delivered" ||
-		!strings.Contains(told.Lately, "were not delivered in 1 min") || !strings.Contains(told.Before, "in 2 min") {
+		!strings.Contains(told.Lately, "deliveries failed in 1 min") || !strings.Contains(told.Before, "in 2 min") {
 		t.Errorf("it says %+v", told)
 	}
 	if w.pass(e, 20*time.Minute, map[string]int{"slack": 10, "email": 0}); len(w.told) != 1 {
@@ -301,7 +301,7 @@ func TestSeverities(t *testing.T) {
 	e := w.evaluator()
 	w.deliver("slack", 980, 20, 0) // rate 4
 	w.evaluate(e)
-	if len(w.told) != 1 || !strings.Contains(w.last(), `"severity":"ticket"`) || !strings.Contains(w.last(), `"before":"20 of 1000 were not delivered in 1 h"`) {
+	if len(w.told) != 1 || !strings.Contains(w.last(), `"severity":"ticket"`) || !strings.Contains(w.last(), `"before":"20 of 1000 deliveries failed in 1 h"`) {
 		t.Fatalf("%s", w.last())
 	}
 	w.deliver("slack", 0, 100, 0)
@@ -322,7 +322,7 @@ func TestSeverities(t *testing.T) {
 	}
 	w.deliver("email", 0, 0, 1)
 	w.evaluate(e)
-	if len(w.told) != 3 || !strings.Contains(w.last(), `"lately":"5 of 5 were late or not delivered in 5 min"`) || !strings.Contains(w.last(), `"goal":"99 % are delivered within 5s"`) {
+	if len(w.told) != 3 || !strings.Contains(w.last(), `"lately":"5 of 5 deliveries were late or failed in 5 min"`) || !strings.Contains(w.last(), `"goal":"99 % are delivered within 5s"`) {
 		t.Fatalf("%s", w.last())
 	}
 }
@@ -444,7 +444,7 @@ func TestWhatCannotBeEvaluated(t *testing.T) {
 		if _, err := w.bucket.Put(t.Context(), stateKey, []byte(bad)); err != nil {
 			t.Fatal(err)
 		}
-		if err := e.Evaluate(t.Context()); err == nil || !strings.Contains(err.Error(), "the state of the burn alerts") {
+		if err := e.Evaluate(t.Context()); err == nil || !strings.Contains(err.Error(), "burn alert state") {
 			t.Errorf("%s: %v", bad, err)
 		}
 	}

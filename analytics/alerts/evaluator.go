@@ -80,7 +80,7 @@ func New(cfg Config) (*Evaluator, error) {
 		cfg.Incidents = func(context.Context, []Burning) []Incident { return nil }
 	}
 	if cfg.Every < 0 || cfg.ResolveAfter < 0 {
-		return nil, fmt.Errorf("alerts: Every %v and ResolveAfter %v must be above zero", cfg.Every, cfg.ResolveAfter)
+		return nil, fmt.Errorf("alerts: Every (%v) and ResolveAfter (%v) must be positive", cfg.Every, cfg.ResolveAfter)
 	}
 	m, err := newMetrics(cfg.Metrics)
 	if err != nil {
@@ -122,7 +122,7 @@ func (e *Evaluator) Run(ctx context.Context) error {
 			return nil
 		}
 		if err != nil && !failing {
-			e.cfg.Logger.Warn().Err(err).Msg("burn alerts are not evaluated; trying again")
+			e.cfg.Logger.Warn().Err(err).Msg("cannot evaluate burn rate alerts; retrying")
 		}
 		failing = err != nil
 		e.metrics.evaluated(err)
@@ -142,7 +142,7 @@ func (e *Evaluator) Run(ctx context.Context) error {
 func (e *Evaluator) Evaluate(ctx context.Context) error {
 	data, revision, err := e.cfg.Ledger.Load(ctx)
 	if err != nil {
-		return fmt.Errorf("the state of the burn alerts: %w", err)
+		return fmt.Errorf("load burn alert state: %w", err)
 	}
 	before, err := decodeState(data)
 	if err != nil {
@@ -150,7 +150,7 @@ func (e *Evaluator) Evaluate(ctx context.Context) error {
 	}
 	rows, since, err := e.cfg.Source.Burn(ctx)
 	if err != nil {
-		return fmt.Errorf("how budgets burn: %w", err)
+		return fmt.Errorf("read burn rates: %w", err)
 	}
 	cfg := e.config()
 	s, changed := before.next(rows, func(burning []Burning) []Incident { return cfg.Incidents(ctx, burning) }, since, cfg.Now().UTC(), &cfg)
@@ -166,7 +166,7 @@ func save(ctx context.Context, to Ledger, state any, revision uint64) (uint64, e
 		return 0, err
 	}
 	if revision, err = to.Save(ctx, data, revision); err != nil {
-		return 0, fmt.Errorf("the state of the alerts: %w", err)
+		return 0, fmt.Errorf("save alert state: %w", err)
 	}
 	return revision, nil
 }

@@ -28,17 +28,17 @@ const (
 // Incident is something that is wrong now. The page, the API, the command line and alerts tell of the same ones, in the
 // same words. There is one of a vendor at most.
 type Incident struct {
-	ID           string    `json:"id" doc:"The same for as long as it lasts."`
-	Kind         Kind      `json:"kind" enum:"log,down,refused,failing,late,node,full" doc:"log: nothing can be stored. down: a vendor does not answer. refused: it does not let us in. failing: its error budget burns. late: its deliveries wait for too long. node: a node is gone, stores nothing, or does not do all of its work. full: a part of the log, or a node's disk, is nearly full."`
-	Vendor       string    `json:"vendor,omitempty" doc:"Whose deliveries it is about."`
-	Text         string    `json:"text" doc:"All of it, in one sentence."`
-	What         string    `json:"what" doc:"The sentence up to the time."`
+	ID           string    `json:"id" doc:"Stays the same for the duration of the incident."`
+	Kind         Kind      `json:"kind" enum:"log,down,refused,failing,late,node,full" doc:"log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full."`
+	Vendor       string    `json:"vendor,omitempty" doc:"The affected vendor."`
+	Text         string    `json:"text" doc:"A one-sentence description of the incident."`
+	What         string    `json:"what" doc:"The part of text before the start time."`
 	Since        time.Time `json:"since"`
-	Effect       string    `json:"effect,omitempty" doc:"The sentence behind the time: whom it hurts."`
-	Integrations int       `json:"integrations" doc:"That fail."`
-	Waiting      uint64    `json:"waiting" doc:"Events that wait for them."`
-	Weddings     int       `json:"weddings" doc:"That these are about, as far as they were counted."`
-	Next         string    `json:"next,omitempty" doc:"When the next of these weddings is, as its events say: a date, or a time with its offset."`
+	Effect       string    `json:"effect,omitempty" doc:"The part of text after the start time, which describes the impact."`
+	Integrations int       `json:"integrations" doc:"The number of affected integrations."`
+	Waiting      uint64    `json:"waiting" doc:"The number of events pending for the affected integrations."`
+	Weddings     int       `json:"weddings" doc:"The number of weddings with pending events. It may be too low if the backlog is large."`
+	Next         string    `json:"next,omitempty" doc:"The day of the next affected wedding, according to its events: a date, or a time with its UTC offset."`
 
 	vendorName string
 	was        string // what is said of it when it is over, up to the times; none of vendors
@@ -109,28 +109,28 @@ type Filling struct {
 }
 
 // wasLost is what is said of a log that works again.
-const wasLost = "nothing could be stored"
+const wasLost = "the log was unable to store events"
 
 // system finds what is wrong with the nodes and the log.
 func (f *Facts) system() (all []Incident) {
 	if f.Lost != nil {
-		return []Incident{{ID: string(LogDown), Kind: LogDown, What: "Nothing can be stored", Since: *f.Lost, Effect: f.why(), was: wasLost}}
+		return []Incident{{ID: string(LogDown), Kind: LogDown, What: "The log has been unable to store events", Since: *f.Lost, Effect: f.why(), was: wasLost}}
 	}
 	for _, g := range f.Gone {
-		i := Incident{ID: string(NodeDown) + ":" + g.Name, Kind: NodeDown, What: "The node " + g.Name + " is gone", Since: g.Since, Effect: "the others do its work", was: "the node " + g.Name + " was gone"}
+		i := Incident{ID: string(NodeDown) + ":" + g.Name, Kind: NodeDown, What: "The node " + g.Name + " has been down", Since: g.Since, Effect: "the other nodes have taken over", was: "the node " + g.Name + " was down"}
 		if g.Why != "" {
-			i.What, i.Effect, i.was = "The node "+g.Name+" has stored nothing", "the others do its work; "+g.Why, "the node "+g.Name+" stored nothing"
+			i.What, i.Effect, i.was = "The node "+g.Name+" has been unable to store data", "the other nodes have taken over; "+g.Why, "the node "+g.Name+" was unable to store data"
 		}
 		all = append(all, i)
 	}
 	for _, g := range f.Idle {
 		all = append(all, Incident{
-			ID: "work:" + g.Name, Kind: NodeDown, What: "The node " + g.Name + " has not done all of its work", Since: g.Since,
-			Effect: "of its shards " + g.Why + ", and events and deliveries of the others wait", was: "the node " + g.Name + " did not do all of its work",
+			ID: "work:" + g.Name, Kind: NodeDown, What: "The node " + g.Name + " has been missing some of its shards", Since: g.Since,
+			Effect: g.Why + "; events and deliveries on the missing shards are delayed", was: "the node " + g.Name + " was missing some of its shards",
 		})
 	}
 	for _, p := range f.Filling {
-		all = append(all, Incident{ID: p.ID, Kind: Full, What: strings.ToUpper(p.What[:1]) + p.What[1:] + " is nearly full", Effect: p.How, was: p.What + " was nearly full"})
+		all = append(all, Incident{ID: p.ID, Kind: Full, What: strings.ToUpper(p.What[:1]) + p.What[1:] + " has been nearly full", Effect: p.How, was: p.What + " was nearly full"})
 	}
 	for i := range all {
 		if began, ok := f.Began[all[i].ID]; ok {
@@ -188,7 +188,7 @@ func (f *Facts) why() string {
 	var names, all []string
 	for _, g := range f.Gone {
 		if g.Why != "" {
-			all = append(all, "the node "+g.Name+" stores nothing, "+g.Why)
+			all = append(all, "the node "+g.Name+" cannot store data: "+g.Why)
 			continue
 		}
 		names = append(names, g.Name)
@@ -196,11 +196,11 @@ func (f *Facts) why() string {
 	last := len(names) - 1
 	switch {
 	case last == 0:
-		all = append(all, "the node "+names[0]+" is gone")
+		all = append(all, "the node "+names[0]+" is down")
 	case last > 0:
-		all = append(all, "the nodes "+strings.Join(names[:last], ", ")+" and "+names[last]+" are gone")
+		all = append(all, "the nodes "+strings.Join(names[:last], ", ")+" and "+names[last]+" are down")
 	}
-	return cmp.Or(strings.Join(all, "; "), "the log does not answer")
+	return cmp.Or(strings.Join(all, "; "), "the log does not respond")
 }
 
 // vendor finds what is wrong with one, if anything is.
@@ -227,19 +227,19 @@ func (f *Facts) vendor(vendor string, all []Subject) (Incident, bool) {
 	switch {
 	case len(down) > 0:
 		whom, several := whose(name, down, len(all), works || len(late) > 0)
-		i.Kind, i.What = Down, whom+" is down"
+		i.Kind, i.What = Down, whom+" has been down"
 		if several {
-			i.What = whom + " are down"
+			i.What = whom + " have been down"
 		}
 		f.hurt(&i, down)
 	case len(refused) > 0:
-		i.Kind, i.What = Refused, name+" has refused "+refused[0].Name
+		i.Kind, i.What = Refused, name+" has been rejecting requests from "+refused[0].Name
 		if n := len(refused); n > 1 {
-			i.What = name + " has refused " + number(uint64(n)) + " integrations"
+			i.What = name + " has been rejecting requests from " + number(uint64(n)) + " integrations"
 		}
 		f.hurt(&i, refused)
 	case burns >= 0:
-		i.Kind, i.What, i.Since = Failing, "Deliveries to "+name+" have failed", f.Burning[burns].Since
+		i.Kind, i.What, i.Since = Failing, "Deliveries to "+name+" have been failing", f.Burning[burns].Since
 		if f.Burning[burns].Late {
 			i.Kind, i.What = Late, "Deliveries to "+name+" have been late"
 		}
@@ -307,11 +307,11 @@ func (f *Facts) hurt(i *Incident, subjects []Subject) {
 		add(uint64(i.Integrations), "", "integrations")
 	}
 	add(i.Waiting, "event waiting", "events waiting")
-	add(uint64(i.Weddings), "wedding", "weddings")
+	add(uint64(i.Weddings), "wedding affected", "weddings affected")
 	if !next.IsZero() {
 		text := dayText(next, f.Now)
 		if i.Weddings > 1 {
-			text = "the next " + text
+			text = "the next one " + text
 		}
 		parts = append(parts, text)
 	}

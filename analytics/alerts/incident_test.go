@@ -40,50 +40,50 @@ func TestIncidents(t *testing.T) {
 		want  []string
 	}{
 		"nothing":               {alerts.Facts{Integrations: []alerts.Subject{subject("a", event.Healthy, 2, 1)}}, nil},
-		"an outage of a vendor": {alerts.Facts{Integrations: many}, []string{"Studio Cloud is down since 04:10 UTC: 23 integrations, 2,300 events waiting"}},
+		"an outage of a vendor": {alerts.Facts{Integrations: many}, []string{"Studio Cloud has been down since 04:10 UTC: 23 integrations, 2,300 events waiting"}},
 		"its weddings": {alerts.Facts{Integrations: many[:2], Waits: []alerts.Wait{
 			{Integration: "a", Wedding: "1", Day: day("2027-06-12T16:00:00+02:00")},
 			{Integration: "b", Wedding: "2", Day: day("2027-06-19")},
 			{Integration: "b", Wedding: "1", Day: day("2027-06-12T16:00:00+02:00")},
 			{Integration: "b", Wedding: "3", Day: day("2027-06-08")},
 			{Integration: "z", Wedding: "4", Day: day("2027-06-09")},
-		}}, []string{"Studio Cloud is down since 04:10 UTC: 2 integrations, 200 events waiting, 3 weddings, the next on Saturday"}},
+		}}, []string{"Studio Cloud has been down since 04:10 UTC: 2 integrations, 200 events waiting, 3 weddings affected, the next one on Saturday"}},
 		"one of several": {
 			alerts.Facts{Integrations: []alerts.Subject{subject("Alice's CRM", event.Open, 1, 1), subject("b", event.Healthy, 0, 0)}, Waits: []alerts.Wait{{Integration: "Alice's CRM", Wedding: "1", Day: day("2027-06-10")}}},
-			[]string{"Alice's CRM is down since 04:10 UTC: 1 event waiting, 1 wedding, tomorrow"},
+			[]string{"Alice's CRM has been down since 04:10 UTC: 1 event waiting, 1 wedding affected, tomorrow"},
 		},
-		"some of several":    {alerts.Facts{Integrations: append([]alerts.Subject{subject("z", event.Healthy, 0, 0)}, many[:2]...)}, []string{"2 Studio Cloud integrations are down since 04:10 UTC: 200 events waiting"}},
+		"some of several":    {alerts.Facts{Integrations: append([]alerts.Subject{subject("z", event.Healthy, 0, 0)}, many[:2]...)}, []string{"2 Studio Cloud integrations have been down since 04:10 UTC: 200 events waiting"}},
 		"whom nobody misses": {alerts.Facts{Integrations: []alerts.Subject{subject("a", event.Open, 0, 0)}}, nil},
 		"paused by somebody": {alerts.Facts{Integrations: []alerts.Subject{subject("a", event.Paused, 9, 9)}}, nil},
-		"refused":            {alerts.Facts{Integrations: []alerts.Subject{refused}}, []string{"Studio Cloud has refused Alice's CRM since 04:10 UTC: 3 events waiting"}},
+		"refused":            {alerts.Facts{Integrations: []alerts.Subject{refused}}, []string{"Studio Cloud has been rejecting requests from Alice's CRM since 04:10 UTC: 3 events waiting"}},
 		"late":               {alerts.Facts{Integrations: []alerts.Subject{subject("a", event.Healthy, 7, 7)}}, []string{"Deliveries to Studio Cloud have been late since 04:10 UTC: 7 events waiting"}},
 		"a budget that burns": {
-			alerts.Facts{Integrations: []alerts.Subject{subject("a", event.Healthy, 0, 0)}, Burning: []alerts.Burning{{Vendor: "studiocloud", Since: began.AddDate(0, 0, -1), At: now, Lately: "31 of 300 were not delivered in 5 min"}}},
-			[]string{"Deliveries to Studio Cloud have failed since 8 June, 04:10 UTC: 31 of 300 were not delivered in 5 min"},
+			alerts.Facts{Integrations: []alerts.Subject{subject("a", event.Healthy, 0, 0)}, Burning: []alerts.Burning{{Vendor: "studiocloud", Since: began.AddDate(0, 0, -1), At: now, Lately: "31 of 300 deliveries failed in 5 min"}}},
+			[]string{"Deliveries to Studio Cloud have been failing since 8 June, 04:10 UTC: 31 of 300 deliveries failed in 5 min"},
 		},
 		"a budget that late deliveries burn": {
-			alerts.Facts{Integrations: []alerts.Subject{subject("a", event.Healthy, 7, 7)}, Burning: []alerts.Burning{{Vendor: "studiocloud", Since: began, At: now, Lately: "9 of 9 were late or not delivered in 5 min", Late: true}}},
-			[]string{"Deliveries to Studio Cloud have been late since 04:10 UTC: 9 of 9 were late or not delivered in 5 min, 7 events waiting"},
+			alerts.Facts{Integrations: []alerts.Subject{subject("a", event.Healthy, 7, 7)}, Burning: []alerts.Burning{{Vendor: "studiocloud", Since: began, At: now, Lately: "9 of 9 deliveries were late or failed in 5 min", Late: true}}},
+			[]string{"Deliveries to Studio Cloud have been late since 04:10 UTC: 9 of 9 deliveries were late or failed in 5 min, 7 events waiting"},
 		},
 		"one of which nobody has looked for a while": {
-			alerts.Facts{Integrations: []alerts.Subject{subject("a", event.Healthy, 0, 0)}, Burning: []alerts.Burning{{Vendor: "studiocloud", Since: began, At: began.Add(2 * time.Minute), Lately: "8 of 81 were not delivered in 5 min"}}},
-			[]string{"Deliveries to Studio Cloud have failed since 04:10 UTC: 8 of 81 were not delivered in 5 min until 04:12 UTC"},
+			alerts.Facts{Integrations: []alerts.Subject{subject("a", event.Healthy, 0, 0)}, Burning: []alerts.Burning{{Vendor: "studiocloud", Since: began, At: began.Add(2 * time.Minute), Lately: "8 of 81 deliveries failed in 5 min"}}},
+			[]string{"Deliveries to Studio Cloud have been failing since 04:10 UTC: 8 of 81 deliveries failed in 5 min until 04:12 UTC"},
 		},
 		"nodes": {alerts.Facts{Gone: []alerts.Gone{{Name: "n3", Since: began}}, Integrations: many[:1]}, []string{
-			"Studio Cloud is down since 04:10 UTC: 100 events waiting", "The node n3 is gone since 04:10 UTC: the others do its work",
+			"Studio Cloud has been down since 04:10 UTC: 100 events waiting", "The node n3 has been down since 04:10 UTC: the other nodes have taken over",
 		}},
 		"a node with a full disk": {alerts.Facts{Gone: []alerts.Gone{{Name: "n3", Why: "its disk is full"}}, Began: map[string]time.Time{"node:n3": began}}, []string{
-			"The node n3 has stored nothing since 04:10 UTC: the others do its work; its disk is full",
+			"The node n3 has been unable to store data since 04:10 UTC: the other nodes have taken over; its disk is full",
 		}},
-		"a node that lacks shards": {alerts.Facts{Idle: []alerts.Gone{{Name: "n2", Since: began, Why: "9 of 12 are held"}}}, []string{
-			"The node n2 has not done all of its work since 04:10 UTC: of its shards 9 of 12 are held, and events and deliveries of the others wait",
+		"a node that lacks shards": {alerts.Facts{Idle: []alerts.Gone{{Name: "n2", Since: began, Why: "it owns 9 of 12 shards"}}}, []string{
+			"The node n2 has been missing some of its shards since 04:10 UTC: it owns 9 of 12 shards; events and deliveries on the missing shards are delayed",
 		}},
-		"what is nearly full": {alerts.Facts{Filling: []alerts.Filling{{ID: "disk:n1", What: "the disk of n1", How: "900 MiB are left"}}}, []string{"The disk of n1 is nearly full since 05:00 UTC: 900 MiB are left"}},
-		"a full log":          {alerts.Facts{Lost: &began, Why: "the log's part for events is full", Gone: []alerts.Gone{{Name: "n2"}}}, []string{"Nothing can be stored since 04:10 UTC: the log's part for events is full"}},
-		"the log":             {alerts.Facts{Lost: &began}, []string{"Nothing can be stored since 04:10 UTC: the log does not answer"}},
-		"most of its nodes":   {alerts.Facts{Lost: &began, Gone: []alerts.Gone{{Name: "n2"}, {Name: "n3"}}}, []string{"Nothing can be stored since 04:10 UTC: the nodes n2 and n3 are gone"}},
+		"what is nearly full": {alerts.Facts{Filling: []alerts.Filling{{ID: "disk:n1", What: "the disk of n1", How: "900 MiB are left"}}}, []string{"The disk of n1 has been nearly full since 05:00 UTC: 900 MiB are left"}},
+		"a full log":          {alerts.Facts{Lost: &began, Why: "the log's part for events is full", Gone: []alerts.Gone{{Name: "n2"}}}, []string{"The log has been unable to store events since 04:10 UTC: the log's part for events is full"}},
+		"the log":             {alerts.Facts{Lost: &began}, []string{"The log has been unable to store events since 04:10 UTC: the log does not respond"}},
+		"most of its nodes":   {alerts.Facts{Lost: &began, Gone: []alerts.Gone{{Name: "n2"}, {Name: "n3"}}}, []string{"The log has been unable to store events since 04:10 UTC: the nodes n2 and n3 are down"}},
 		"its nodes, each in its way": {alerts.Facts{Lost: &began, Gone: []alerts.Gone{{Name: "n2", Why: "its disk is full"}, {Name: "n3"}}}, []string{
-			"Nothing can be stored since 04:10 UTC: the node n2 stores nothing, its disk is full; the node n3 is gone",
+			"The log has been unable to store events since 04:10 UTC: the node n2 cannot store data: its disk is full; the node n3 is down",
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -132,16 +132,16 @@ func TestOneIncidentIsToldOnce(t *testing.T) {
 	}
 	w.deliver("slack", 0, 0, 10)
 	w.evaluate(e)
-	if got := now(); got != "10 of 10 were late or not delivered in 5 min" {
+	if got := now(); got != "10 of 10 deliveries were late or failed in 5 min" {
 		t.Errorf("at first its numbers are %s", got)
 	}
 	w.now = w.now.Add(time.Minute)
 	w.deliver("slack", 0, 10, 0)
 	w.evaluate(e)
-	if got := now(); got != "10 of 20 were not delivered in 5 min" {
+	if got := now(); got != "10 of 20 deliveries failed in 5 min" {
 		t.Errorf("then its numbers are %s", got)
 	}
-	const began = `{"status":"Deliveries to Slack have been late since 14:00 UTC: 10 of 10 were late or not delivered in 5 min","vendor":"slack","severity":"page","objective":"latency"`
+	const began = `{"status":"Deliveries to Slack have been late since 14:00 UTC: 10 of 10 deliveries were late or failed in 5 min","vendor":"slack","severity":"page","objective":"latency"`
 	if len(w.told) != 1 || !strings.Contains(w.last(), began) {
 		t.Fatalf("told %d times: %s", len(w.told), w.last())
 	}
@@ -151,8 +151,8 @@ func TestOneIncidentIsToldOnce(t *testing.T) {
 		w.deliver("slack", 1, 0, 0)
 		w.evaluate(e)
 	}
-	if len(w.told) != 2 || !strings.Contains(w.last(), `{"status":"Most deliveries to Slack arrive in time again since 14:11 UTC; they had not since 14:00 UTC"`) ||
-		!strings.Contains(w.last(), `"notes":"Alice's is down since 14:01 UTC: 2 events waiting. `) {
+	if len(w.told) != 2 || !strings.Contains(w.last(), `{"status":"Most deliveries to Slack have been on time again since 14:11 UTC; the problem began at 14:00 UTC"`) ||
+		!strings.Contains(w.last(), `"notes":"Alice's has been down since 14:01 UTC: 2 events waiting. `) {
 		t.Errorf("its end is told as %s", w.last())
 	}
 }

@@ -27,7 +27,7 @@ func recallLoss(m Memory) (*toldLoss, error) {
 	}
 	var t toldLoss
 	if err := json.Unmarshal(data, &t); err != nil || t.Told == nil {
-		return nil, fmt.Errorf("%.100q cannot be read: %w", data, err)
+		return nil, fmt.Errorf("cannot decode %.100q: %w", data, err)
 	}
 	t.kept = true
 	return &t, nil
@@ -69,7 +69,7 @@ func (w *Watch) tellLoss(ctx context.Context, i *Incident, now time.Time, after 
 	before := len(t.Told)
 	err := w.cfg.Direct(ctx, startedNotice(i, t.Since, now, directly), t.Told)
 	if len(t.Told) > before {
-		w.cfg.Logger.Error().Str("incident", i.Text).Int("told", len(t.Told)).Msg("people are told without the log")
+		w.cfg.Logger.Error().Str("incident", i.Text).Int("told", len(t.Told)).Msg("sent an alert directly because the log is unavailable")
 	}
 	if len(t.Told) > before || !t.over.IsZero() { // it is noted, and went on before it was over
 		t.kept, t.over = false, time.Time{}
@@ -82,13 +82,13 @@ func (w *Watch) tellLoss(ctx context.Context, i *Incident, now time.Time, after 
 		failed = w.cfg.Memory.Write(data)
 	}
 	if t.kept = failed == nil; !t.kept {
-		return fmt.Errorf("if this node ends now, nobody is told when it is over: %w", failed)
+		return fmt.Errorf("cannot record the direct alert, so no recovery notice will be sent if this node stops: %w", failed)
 	}
 	return err
 }
 
 // directly is what is said with an alert that comes without the log.
-const directly = "This comes directly from a node, since the log takes no events. You are told when it works again."
+const directly = "A node sent this alert directly because the log is not accepting events. You will be notified when it recovers."
 
 // noteLoss writes into the log that people know of the loss, so that its end is told.
 func (w *Watch) noteLoss(ctx context.Context, now time.Time) error {
@@ -100,7 +100,7 @@ func (w *Watch) noteLoss(ctx context.Context, now time.Time) error {
 	defer w.writing.Unlock()
 	data, revision, err := w.cfg.Ledger.Load(ctx)
 	if err != nil {
-		return fmt.Errorf("the state of the incidents: %w", err)
+		return fmt.Errorf("load incident state: %w", err)
 	}
 	s, err := decodeWatched(data)
 	if err != nil {

@@ -18,8 +18,8 @@ const (
 
 func newMetrics(reg prometheus.Registerer) (metrics, error) {
 	m := metrics{
-		alerts:      prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "wedsync_burn_alerts", Help: "Budgets that burn, by severity; on the node that evaluates them."}, []string{"severity"}),
-		evaluations: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_burn_evaluations_total", Help: "Looks at what burns, and whether they failed."}, []string{"outcome"}),
+		alerts:      prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "wedsync_burn_alerts", Help: "Active burn rate alerts, by severity. Reported by the node that evaluates them."}, []string{"severity"}),
+		evaluations: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_burn_evaluations_total", Help: "Burn rate evaluations, by outcome."}, []string{"outcome"}),
 	}
 	m.open(nil)
 	for _, outcome := range []string{evaluated, failed} {

@@ -46,7 +46,7 @@ func started(a *alert, b analytics.Burn, i *Incident) burnStarted {
 		Status: status, Vendor: a.Vendor, Severity: b.Severity, Objective: b.Objective, Goal: goal(b.Objective),
 		Lately: share(b.Objective, b.Short), Before: share(b.Objective, b.Long),
 		BurnRate: math.Round(10*b.Long.Rate) / 10, Threshold: b.Threshold, Since: a.Since,
-		Notes: "wedsync incidents shows how it stands now, wedsync integrations health whose deliveries these are, and why they fail.",
+		Notes: `Run "wedsync incidents" for the current status, and "wedsync integrations health" to see which integrations are failing and why.`,
 	}
 }
 
@@ -54,13 +54,13 @@ func started(a *alert, b analytics.Burn, i *Incident) burnStarted {
 func ended(a *alert, left *Incident, now time.Time) burnEnded {
 	e := burnEnded{
 		Vendor: a.Vendor, Severity: a.Severity, Objective: a.Objective, Goal: goal(a.Objective), Since: a.Since, Until: a.CalmSince,
-		Notes: fmt.Sprintf("wedsync dead --vendor=%s shows what was given up, and can be sent again.", a.Vendor),
+		Notes: fmt.Sprintf(`Run "wedsync dead --vendor=%s" to list failed deliveries that you can replay.`, a.Vendor),
 	}
 	began := a.Since
 	if !a.Began.IsZero() && a.Began.Before(began) {
 		began = a.Began
 	}
-	e.Status = fmt.Sprintf("Deliveries to %s arrive in time again since %s; they had not since %s", cmp.Or(a.Name, a.Vendor), clock(a.CalmSince, now), clock(began, now))
+	e.Status = fmt.Sprintf("Deliveries to %s have been on time again since %s; the problem began at %s", cmp.Or(a.Name, a.Vendor), clock(a.CalmSince, now), clock(began, now))
 	if left != nil {
 		e.Status, e.Notes = "Most d"+strings.TrimPrefix(e.Status, "D"), left.Text+". "+e.Notes
 	}
@@ -75,9 +75,9 @@ func goal(o analytics.Objective) string {
 }
 
 func share(o analytics.Objective, w analytics.BurnWindow) string {
-	what := "were not delivered"
+	what := "deliveries failed"
 	if o == analytics.ForLatency {
-		what = "were late or not delivered"
+		what = "deliveries were late or failed"
 	}
 	return fmt.Sprintf("%d of %d %s in %s", w.Bad, w.Total, what, short(time.Duration(w.Window)))
 }

@@ -50,14 +50,14 @@ func decodeState(data []byte) (state, error) {
 		return s, nil
 	}
 	if err := json.Unmarshal(data, &s); err != nil {
-		return s, fmt.Errorf("the state of the burn alerts cannot be read: %w", err)
+		return s, fmt.Errorf("decode burn alert state: %w", err)
 	}
 	if s.V != stateVersion {
-		return s, fmt.Errorf("the state of the burn alerts has version %d, this release reads %d", s.V, stateVersion)
+		return s, fmt.Errorf("the burn alert state has version %d, but this release reads version %d", s.V, stateVersion)
 	}
 	for key, a := range s.Alerts {
 		if a == nil {
-			return s, fmt.Errorf("the state of the burn alerts has nothing under %.100q", key)
+			return s, fmt.Errorf("the burn alert state has an empty entry for %.100q", key)
 		}
 	}
 	return s, nil

@@ -63,7 +63,7 @@ func NewWatch(cfg WatchConfig) (*Watch, error) {
 	}
 	told, err := recallLoss(cfg.Memory)
 	if err != nil { // people may be told again
-		cfg.Logger.Warn().Err(err).Msg("it is not known whether people were told that nothing could be stored")
+		cfg.Logger.Warn().Err(err).Msg("cannot read the record of direct alerts; an alert may be sent twice")
 	}
 	return &Watch{cfg: cfg, told: told}, nil
 }
@@ -83,12 +83,12 @@ func (w *Watch) config() WatchConfig {
 
 // Lead tells people by the log, until ctx ends. One node should do so at a time; two do no harm.
 func (w *Watch) Lead(ctx context.Context) error {
-	return w.repeat(ctx, w.Look, "nobody is told how the nodes do; trying again")
+	return w.repeat(ctx, w.Look, "cannot evaluate or send node alerts; retrying")
 }
 
 // Run tells people that nothing can be stored, until ctx ends. All nodes do so at any time.
 func (w *Watch) Run(ctx context.Context) error {
-	return w.repeat(ctx, w.LookAtLog, "not everybody is told that nothing can be stored; trying again")
+	return w.repeat(ctx, w.LookAtLog, "cannot send the log outage alert to every recipient; retrying")
 }
 
 // repeat calls look again and again, and logs the first failure of several.
@@ -119,7 +119,7 @@ func (w *Watch) Look(ctx context.Context) error {
 	defer w.writing.Unlock()
 	data, revision, err := w.cfg.Ledger.Load(ctx)
 	if err != nil {
-		return fmt.Errorf("the state of the incidents: %w", err)
+		return fmt.Errorf("load incident state: %w", err)
 	}
 	before, err := decodeWatched(data)
 	if err != nil {
@@ -127,7 +127,7 @@ func (w *Watch) Look(ctx context.Context) error {
 	}
 	found, err := w.cfg.Find(ctx)
 	if err != nil {
-		return fmt.Errorf("how the nodes do: %w", err)
+		return fmt.Errorf("check node health: %w", err)
 	}
 	cfg := w.config()
 	s, changed := before.next(found, cfg.Now().UTC(), &cfg)

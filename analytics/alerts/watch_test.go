@@ -89,7 +89,7 @@ func TestWhatIsWrongWithNodesIsToldOnce(t *testing.T) {
 	o.facts.Gone = []alerts.Gone{{Name: "n3", Since: o.now}}
 	o.after(time.Second, w, 0, 0)
 	o.after(time.Minute, w, 0, 1)
-	if got := o.last(); !strings.HasPrefix(got, `wedsync:incidents incident.started {"status":"The node n3 is gone since 15:00 UTC: the others do its work","incident":"node:n3","kind":"node"`) {
+	if got := o.last(); !strings.HasPrefix(got, `wedsync:incidents incident.started {"status":"The node n3 has been down since 15:00 UTC: the other nodes have taken over","incident":"node:n3","kind":"node"`) {
 		t.Errorf("it is told as %s", got)
 	}
 	o.facts.Filling = []alerts.Filling{{ID: "space:dead", What: "the log's part for failed deliveries", How: "83 % full"}}
@@ -103,7 +103,7 @@ func TestWhatIsWrongWithNodesIsToldOnce(t *testing.T) {
 	}
 	w = o.node()
 	o.after(time.Minute, w, 0, 2)
-	if got := o.last(); !strings.Contains(got, `"The log's part for failed deliveries is nearly full since 15:01 UTC: 83 % full"`) {
+	if got := o.last(); !strings.Contains(got, `"The log's part for failed deliveries has been nearly full since 15:01 UTC: 83 % full"`) {
 		t.Errorf("it is told as %s", got)
 	}
 	o.facts.Gone = nil
@@ -116,7 +116,7 @@ func TestWhatIsWrongWithNodesIsToldOnce(t *testing.T) {
 	o.facts.Gone = nil
 	o.after(time.Minute, w, 0, 2)
 	o.after(2*time.Minute, w, 0, 3)
-	if got := o.last(); !strings.Contains(got, `incident.ended {"status":"Over: the node n3 was gone from 15:00 UTC to 16:03 UTC"`) {
+	if got := o.last(); !strings.Contains(got, `incident.ended {"status":"Resolved: the node n3 was down from 15:00 UTC to 16:03 UTC"`) {
 		t.Errorf("its end is told as %s", got)
 	}
 	o.after(time.Hour, w, 0, 3)
@@ -137,7 +137,7 @@ func TestThatNothingCanBeStoredIsToldWithoutTheLog(t *testing.T) {
 			o.after(time.Second, w, 0, 0)
 			o.refused = nil
 			o.after(time.Second, w, 1, 0)
-			if n := o.directly[0]; n.Channel != "wedsync:incidents" || n.Type != "incident.started" || !strings.Contains(string(n.Payload), `"Nothing can be stored since 14:00 UTC: the log does not answer"`) {
+			if n := o.directly[0]; n.Channel != "wedsync:incidents" || n.Type != "incident.started" || !strings.Contains(string(n.Payload), `"The log has been unable to store events since 14:00 UTC: the log does not respond"`) {
 				t.Errorf("it is told as %+v %s", n, n.Payload)
 			}
 			if restarts {
@@ -155,7 +155,7 @@ func TestThatNothingCanBeStoredIsToldWithoutTheLog(t *testing.T) {
 			o.facts.Lost = nil
 			o.after(time.Second, w, 1, 0)
 			o.after(2*time.Minute, w, 1, 1)
-			if got := o.last(); !strings.Contains(got, `incident.ended {"status":"Over: nothing could be stored from 14:00 UTC to 16:02 UTC"`) {
+			if got := o.last(); !strings.Contains(got, `incident.ended {"status":"Resolved: the log was unable to store events from 14:00 UTC to 16:02 UTC"`) {
 				t.Errorf("its end is told as %s", got)
 			}
 			o.after(time.Hour, w, 1, 1)

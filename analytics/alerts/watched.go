@@ -34,10 +34,10 @@ func decodeWatched(data []byte) (watched, error) {
 		return s, nil
 	}
 	if err := json.Unmarshal(data, &s); err != nil {
-		return s, fmt.Errorf("the state of the incidents cannot be read: %w", err)
+		return s, fmt.Errorf("decode incident state: %w", err)
 	}
 	if s.V != stateVersion {
-		return s, fmt.Errorf("the state of the incidents has version %d, this release reads %d", s.V, stateVersion)
+		return s, fmt.Errorf("the incident state has version %d, but this release reads version %d", s.V, stateVersion)
 	}
 	return s, nil
 }
@@ -75,7 +75,7 @@ func (s *watched) next(found []Incident, now time.Time, cfg *WatchConfig) (watch
 		o.CalmSince = time.Time{}
 		if !o.Told && now.Sub(o.Seen) >= cfg.TellAfter {
 			o.Told = true
-			n.Untold = append(n.Untold, startedNotice(f, o.Since, now, "wedsync incidents shows how it stands now, and wedsync members what each node says."))
+			n.Untold = append(n.Untold, startedNotice(f, o.Since, now, `Run "wedsync incidents" for the current status, and "wedsync members" for the status of each node.`))
 		}
 		n.Open[f.ID], seen[f.ID] = o, true
 	}
@@ -128,9 +128,9 @@ func startedNotice(i *Incident, since, now time.Time, notes string) Notice {
 
 func endedNotice(id string, o lasts, now time.Time) Notice {
 	return incidentNotice(id, o.Since, now, event.IncidentEnded, incidentEnded{
-		Status:   fmt.Sprintf("Over: %s from %s to %s", o.Was, clock(o.Since, now), clock(o.CalmSince, now)),
+		Status:   fmt.Sprintf("Resolved: %s from %s to %s", o.Was, clock(o.Since, now), clock(o.CalmSince, now)),
 		Incident: id, Kind: o.Kind, Since: o.Since, Until: o.CalmSince,
-		Notes: "wedsync incidents shows whether anything else is wrong.",
+		Notes: `Run "wedsync incidents" to check for other active incidents.`,
 	})
 }
 

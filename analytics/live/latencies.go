@@ -38,7 +38,7 @@ type Latencies []byte
 // histogram counts in all bins.
 type histogram [numBins]uint64
 
-var errLatencies = errors.New("latencies cannot be read")
+var errLatencies = errors.New("invalid latency histogram")
 
 // add counts what l holds; nothing of it, where that cannot be read.
 func (h *histogram) add(l Latencies) error {
@@ -46,13 +46,13 @@ func (h *histogram) add(l Latencies) error {
 	for bin := -1; len(l) > 0; {
 		step, n := binary.Uvarint(l)
 		if n <= 0 || step == 0 || step >= uint64(numBins-bin) { // #nosec G115 -- bin is below numBins
-			return fmt.Errorf("%w: no bin lies %d after the %dth", errLatencies, step, bin)
+			return fmt.Errorf("%w: step %d after bin %d is out of range", errLatencies, step, bin)
 		}
 		bin += int(step) // #nosec G115 -- below numBins
 		l = l[n:]
 		count, n := binary.Uvarint(l)
 		if n <= 0 || count > maxCount {
-			return fmt.Errorf("%w: the %dth bin counts %d", errLatencies, bin, count)
+			return fmt.Errorf("%w: bin %d has the invalid count %d", errLatencies, bin, count)
 		}
 		sum[bin] += count
 		l = l[n:]

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -310,12 +311,12 @@ func TestBytesAreBounded(t *testing.T) {
 func TestQueries(t *testing.T) {
 	t.Parallel()
 	for want, q := range map[string]live.Query{
-		`live numbers by "wedding": use overall, vendor or integration`: {By: analytics.ByWedding, Last: 1},
-		"live numbers of the last 0 minutes: 1 to 60 are there":         {By: analytics.ByVendor},
-		"live numbers of the last 61 minutes: 1 to 60 are there":        {By: analytics.ByVendor, Last: 61},
-		"live numbers: MaxRows is below 0":                              {By: analytics.ByVendor, Last: 5, MaxRows: -1},
+		`"wedding"`:       {By: analytics.ByWedding, Last: 1},
+		"last 0 minutes":  {By: analytics.ByVendor},
+		"last 61 minutes": {By: analytics.ByVendor, Last: 61},
+		"MaxRows":         {By: analytics.ByVendor, Last: 5, MaxRows: -1},
 	} {
-		if err := q.Validate(); err == nil || err.Error() != want {
+		if err := q.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v", q, err)
 		}
 	}

@@ -24,11 +24,11 @@ type Query struct {
 func (q Query) Validate() error {
 	switch {
 	case q.By != analytics.ByOverall && q.By != analytics.ByVendor && q.By != analytics.ByIntegration:
-		return fmt.Errorf("live numbers by %.40q: use %s, %s or %s", q.By, analytics.ByOverall, analytics.ByVendor, analytics.ByIntegration)
+		return fmt.Errorf("cannot group live counts by %.40q; use %s, %s or %s", q.By, analytics.ByOverall, analytics.ByVendor, analytics.ByIntegration)
 	case q.Last < 1 || q.Last > int(minutes):
-		return fmt.Errorf("live numbers of the last %d minutes: 1 to %d are there", q.Last, minutes)
+		return fmt.Errorf("cannot report live counts for the last %d minutes; use 1 to %d", q.Last, minutes)
 	case q.MaxRows < 0:
-		return errors.New("live numbers: MaxRows is below 0")
+		return errors.New("live counts: MaxRows must not be negative")
 	}
 	return nil
 }

@@ -73,7 +73,7 @@ func (s *Sessions) Invite(ctx context.Context, by *Caller, i Invitation) (token 
 	}
 	k, now := i.key(), s.cfg.Now()
 	if len(i.Owner) == 0 {
-		return token, until, &InvalidError{errors.New("owner: say whose page it is, such as supplierId=42")}
+		return token, until, &InvalidError{errors.New("owner: required; for example, supplierId=42")}
 	}
 	if err := k.check(now); err != nil {
 		return token, until, &InvalidError{err}
@@ -109,7 +109,7 @@ func (s *Sessions) Accept(ctx context.Context, link string) (token event.Secret,
 	}
 	if _, err := s.cfg.Bucket.Update(ctx, sessionPrefix+name, data, one.revision); err != nil {
 		if errors.Is(err, journal.ErrConflict) {
-			err = fmt.Errorf("%w: the link was used meanwhile", ErrUnknown)
+			err = fmt.Errorf("%w: the link has already been used", ErrUnknown)
 		}
 		return token, err
 	}
@@ -140,7 +140,7 @@ func (s *Sessions) Guest(token string) (*Caller, *Invitation, error) {
 // with an *ExceedsError where the caller does not reach what is that owner's.
 func (s *Sessions) Dismiss(ctx context.Context, by *Caller, owner map[string]string) (ended int, err error) {
 	if !by.Owns(owner) {
-		return 0, exceeds("owner: the key that asks for this does not reach what is that owner's")
+		return 0, exceeds("owner: the calling API key has no access to this owner")
 	}
 	for name, one := range *s.open.Load() {
 		if one.Guest == nil || !maps.Equal(one.Guest.Owner, owner) {

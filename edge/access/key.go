@@ -26,16 +26,16 @@ const (
 
 // Key is an API key without its text.
 type Key struct {
-	ID        string            `json:"id,omitempty" doc:"Chosen by the node; it stands in the key's text."`
-	Name      string            `json:"name" doc:"Who holds it: 1 to 64 printable characters without spaces."`
-	Scopes    []Scope           `json:"scopes" nullable:"false" doc:"What it may do."`
-	Owner     map[string]string `json:"owner,omitempty" doc:"Such as supplierId=42: it reaches only what is that owner's."`
-	Channels  []string          `json:"channels,omitempty" doc:"Patterns of the channels that it reaches, in which {supplierId} stands for the owner's. Without any: all, or none if it has an owner. With some and no owner it reaches nothing of any owner, and changes no integration."`
+	ID        string            `json:"id,omitempty" doc:"Assigned by the server. It is part of the key itself and is not secret."`
+	Name      string            `json:"name" doc:"Who uses the key: 1 to 64 printable characters without spaces."`
+	Scopes    []Scope           `json:"scopes" nullable:"false" doc:"The operations that the key may perform."`
+	Owner     map[string]string `json:"owner,omitempty" doc:"Restricts the key to one owner's data, such as supplierId=42."`
+	Channels  []string          `json:"channels,omitempty" doc:"Patterns of the channels that the key can access. {supplierId} is replaced with the owner's value. Default: all channels, or none if the key has an owner. A key with channels and no owner cannot access any owner's data or change integrations."`
 	ExpiresAt time.Time         `json:"expiresAt,omitzero" doc:"Default: never."`
 	CreatedBy string            `json:"createdBy,omitempty"`
 	CreatedAt time.Time         `json:"createdAt,omitzero"`
 
-	LastUsedAt time.Time `json:"lastUsedAt,omitzero" doc:"To the minute; left out: never. Requests that were refused for their scope count too."`
+	LastUsedAt time.Time `json:"lastUsedAt,omitzero" doc:"Accurate to the minute. Omitted if the key was never used. Requests rejected for a missing scope count as use."`
 }
 
 // stored is a key as the bucket has it.
@@ -99,21 +99,21 @@ func (k *Key) check(now time.Time) error {
 		return err
 	}
 	if len(k.Owner) > event.MaxChannelSegments {
-		return fmt.Errorf("owner: %d variables, at most %d are allowed", len(k.Owner), event.MaxChannelSegments)
+		return fmt.Errorf("owner: has %d variables; the limit is %d", len(k.Owner), event.MaxChannelSegments)
 	}
 	for name, v := range k.Owner {
 		if _, err := event.ParseTemplate("{" + name + "}"); err != nil {
-			return fmt.Errorf("owner: %.80q is no variable name; use letters, digits and _, as in supplierId", name)
+			return fmt.Errorf("owner: %.80q is not a valid variable name; use letters, digits and _, as in supplierId", name)
 		}
 		if !event.ValidSegment(v) {
-			return fmt.Errorf("owner: %s=%.80q cannot be a segment of a channel", name, v)
+			return fmt.Errorf("owner: %s=%.80q is not a valid channel segment", name, v)
 		}
 	}
 	if err := checkScopes(k.Scopes, len(k.Owner) > 0, len(k.Channels) > 0); err != nil {
 		return err
 	}
 	if len(k.Channels) > maxChannels {
-		return fmt.Errorf("channels: %d patterns, at most %d are allowed", len(k.Channels), maxChannels)
+		return fmt.Errorf("channels: has %d patterns; the limit is %d", len(k.Channels), maxChannels)
 	}
 	for i, text := range k.Channels {
 		if err := checkChannel(text, k.Owner); err != nil {
@@ -142,7 +142,7 @@ func checkChannel(text string, owner map[string]string) error {
 			}
 		}
 	}
-	return fmt.Errorf("%q selects channels of other owners; write the owner's variable or value into it, as in supplier:dashboard:{supplierId}", text)
+	return fmt.Errorf("%q matches other owners' channels; include the owner's variable or value, as in supplier:dashboard:{supplierId}", text)
 }
 
 // exceeds returns an *ExceedsError with the first thing that the key may and the caller may not.
@@ -152,18 +152,18 @@ func exceeds(format string, args ...any) error { return &ExceedsError{fmt.Sprint
 func (k *Key) within(by *Caller) error {
 	for _, s := range k.Scopes {
 		if !by.Has(s) {
-			return exceeds("scopes: %s is not among those of the key that asks for this, %s", s, by.Scopes())
+			return exceeds("scopes: the calling API key does not have %s; it has %s", s, by.Scopes())
 		}
 	}
 	if !by.Owns(k.Owner) {
-		return exceeds("owner: the key that asks for this does not reach what is that owner's")
+		return exceeds("owner: the calling API key has no access to this owner")
 	}
 	if len(k.Channels) == 0 && len(k.Owner) == 0 && by.Limited() {
-		return exceeds("channels: the key that asks for this does not reach all channels; name those that the new one should reach")
+		return exceeds("channels: required, because the calling API key cannot access all channels")
 	}
 	for i, text := range k.Channels {
 		if !by.Covers(text, k.Owner) {
-			return exceeds("channels[%d]: the key that asks for this does not reach all of %q", i, text)
+			return exceeds("channels[%d]: the calling API key cannot access all channels that match %q", i, text)
 		}
 	}
 	return nil
@@ -172,7 +172,7 @@ func (k *Key) within(by *Caller) error {
 // outlasts returns an *ExceedsError where a new key would outlive the one that makes it.
 func (k *Key) outlasts(by *Caller) error {
 	if !by.expires.IsZero() && (k.ExpiresAt.IsZero() || k.ExpiresAt.After(by.expires)) {
-		return exceeds("expiresAt: it must not be later than %s, when the key that makes it expires", by.expires.Format(time.RFC3339))
+		return exceeds("expiresAt: must not be later than %s, when the calling API key expires", by.expires.Format(time.RFC3339))
 	}
 	return nil
 }
@@ -207,16 +207,16 @@ type held struct {
 func decode(id string, data []byte) (*held, error) {
 	var s stored
 	if err := json.Unmarshal(data, &s); err != nil {
-		return nil, fmt.Errorf("not a key in JSON: %w", err)
+		return nil, fmt.Errorf("invalid JSON: %w", err)
 	}
 	hash, err := hex.DecodeString(s.Hash)
 	switch {
 	case s.V != event.Version:
-		return nil, fmt.Errorf("version %d, this release reads %d", s.V, event.Version)
+		return nil, fmt.Errorf("the record has version %d, but this release reads version %d", s.V, event.Version)
 	case s.ID != id:
-		return nil, fmt.Errorf("it holds the id %.80q", s.ID)
+		return nil, fmt.Errorf("the record has a different id, %.80q", s.ID)
 	case err != nil || len(hash) != sha256.Size:
-		return nil, errors.New("its hash is none")
+		return nil, errors.New("the record's hash is not a valid SHA-256")
 	}
 	k := &held{s.Key, [sha256.Size]byte(hash), s.caller(), &usage{}}
 	k.caller.shown(id, k.hash)

@@ -57,7 +57,7 @@ func NewConfigured(name string, secret event.Secret) (Configured, error) {
 		return Configured{}, fmt.Errorf("api key: %w", err)
 	}
 	if n := len(secret.Reveal()); n < MinKeyBytes {
-		return Configured{}, fmt.Errorf("api key %s: it has %d bytes; at least %d are needed, and random ones", name, n, MinKeyBytes)
+		return Configured{}, fmt.Errorf("api key %s: is %d bytes long; use at least %d random bytes", name, n, MinKeyBytes)
 	}
 	c := Configured{sha256.Sum256([]byte(secret.Reveal())), Everybody(name)}
 	c.caller.shown("", c.hash)
@@ -92,7 +92,7 @@ func Open(ctx context.Context, cfg Config) (*Keyring, error) {
 		return nil, errors.New("access: Config.Bucket is missing")
 	}
 	if slices.ContainsFunc(cfg.Configured, func(c Configured) bool { return c.caller == nil }) {
-		return nil, errors.New("access: a configured key is the zero one")
+		return nil, errors.New("access: Config.Configured has a zero value; use NewConfigured")
 	}
 	if cfg.Now == nil {
 		cfg.Now = time.Now
@@ -102,7 +102,7 @@ func Open(ctx context.Context, cfg Config) (*Keyring, error) {
 	r.readers = r.seen.readers(cfg.Nodes, "access.keys", cfg.Logger)
 	r.held.Store(&map[string]*held{})
 	r.unnoted = prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "wedsync_api_key_uses_unnoted_total", Help: "Uses of API keys that the log was too slow or unable to take: the key's last use is known from before.",
+		Name: "wedsync_api_key_uses_unnoted_total", Help: "API key uses that were not recorded because the log was slow or unavailable. The key's last-used time may be out of date.",
 	})
 	if cfg.Metrics != nil {
 		if err := cfg.Metrics.Register(r.unnoted); err != nil {

@@ -90,19 +90,19 @@ func TestKeysThatAreRefused(t *testing.T) {
 		many[fmt.Sprintf("v%d", i)] = "x"
 	}
 	for says, change := range map[string]func(*access.Key){
-		"name":                      func(k *access.Key) { k.Name = "a b" },
-		"scopes: name at least one": func(k *access.Key) { k.Scopes = nil },
-		`"fly" is none; there are admin, channels:publish`: func(k *access.Key) { k.Scopes = all("fly") },
-		"is there twice":          func(k *access.Key) { k.Scopes = all(access.AuditRead, access.AuditRead) },
+		"name":                 func(k *access.Key) { k.Name = "a b" },
+		"scopes: at least one": func(k *access.Key) { k.Scopes = nil },
+		`scope "fly"; choose from admin, channels:publish`: func(k *access.Key) { k.Scopes = all("fly") },
+		"listed twice":            func(k *access.Key) { k.Scopes = all(access.AuditRead, access.AuditRead) },
 		"cannot have admin":       func(k *access.Key) { k.Scopes = all(access.Admin) },
 		"cannot have status:read": func(k *access.Key) { k.Scopes = all(access.StatusRead) },
 		"9 variables":             func(k *access.Key) { k.Owner = many },
-		"is no variable name":     func(k *access.Key) { k.Owner = map[string]string{"a-b": "x"} },
-		"cannot be a segment":     func(k *access.Key) { k.Owner = map[string]string{"a": "x:y"} },
+		`"a-b"`:                   func(k *access.Key) { k.Owner = map[string]string{"a-b": "x"} },
+		`"x:y"`:                   func(k *access.Key) { k.Owner = map[string]string{"a": "x:y"} },
 		"33 patterns":             func(k *access.Key) { k.Channels = make([]string, 33) },
 		"a segment is empty":      func(k *access.Key) { k.Channels = []string{"a::b"} },
-		"of other owners":         func(k *access.Key) { k.Channels = []string{"a:*"} },
-		`"a:**" selects`:          func(k *access.Key) { k.Channels = []string{"a:42", "a:**"} },
+		`"a:*" matches`:           func(k *access.Key) { k.Channels = []string{"a:*"} },
+		`"a:**" matches`:          func(k *access.Key) { k.Channels = []string{"a:42", "a:**"} },
 		"is not in the future":    func(k *access.Key) { k.ExpiresAt = time.Now().Add(-time.Hour) },
 	} {
 		k := good
@@ -131,13 +131,13 @@ func TestNoKeyGivesWhatItLacks(t *testing.T) {
 		k    access.Key
 		says string
 	}{
-		{bound, access.Key{Scopes: all(access.ChannelsPublish), ExpiresAt: soon}, "channels:publish is not among"},
-		{bound, access.Key{Scopes: all(access.ChannelsRead), ExpiresAt: soon, Owner: map[string]string{"supplierId": "43"}}, "that owner's"},
-		{bound, access.Key{Scopes: all(access.ChannelsRead), ExpiresAt: soon, Channels: []string{"b:42"}}, `not reach all of "b:42"`},
+		{bound, access.Key{Scopes: all(access.ChannelsPublish), ExpiresAt: soon}, "not have channels:publish"},
+		{bound, access.Key{Scopes: all(access.ChannelsRead), ExpiresAt: soon, Owner: map[string]string{"supplierId": "43"}}, "owner: "},
+		{bound, access.Key{Scopes: all(access.ChannelsRead), ExpiresAt: soon, Channels: []string{"b:42"}}, `match "b:42"`},
 		{bound, access.Key{Scopes: all(access.ChannelsRead)}, "must not be later"},
 		{bound, access.Key{Scopes: all(access.ChannelsRead), ExpiresAt: soon.Add(time.Second)}, "must not be later"},
-		{limited, access.Key{Scopes: all(access.StatusRead)}, "does not reach all channels"},
-		{limited, access.Key{Scopes: all(access.StatusRead), Channels: []string{"**"}}, `not reach all of "**"`},
+		{limited, access.Key{Scopes: all(access.StatusRead)}, "channels: required"},
+		{limited, access.Key{Scopes: all(access.StatusRead), Channels: []string{"**"}}, `match "**"`},
 	} {
 		c.k.Name = "new"
 		_, _, err := r.Create(t.Context(), c.by, c.k)
@@ -202,7 +202,7 @@ func TestNoKeyRevokesWhatItLacks(t *testing.T) {
 	_, reading := make1(t, r, admin, access.Key{Name: "all", Scopes: all(access.KeysWrite)})
 	_, own := make1(t, r, admin, access.Key{Name: "own", Scopes: all(access.KeysWrite), Channels: []string{"shop:orders"}, ExpiresAt: time.Now().Add(time.Hour)})
 	clerk, _ := make1(t, r, admin, access.Key{Name: "clerk", Scopes: all(access.KeysWrite), Channels: []string{"shop:*"}, ExpiresAt: time.Now().Add(time.Minute)})
-	for says, k := range map[string]access.Key{"admin is not among": everything, "channels:publish is not": publishing, "all channels": reading, "": own} {
+	for says, k := range map[string]access.Key{"not have admin": everything, "not have channels:publish": publishing, "all channels": reading, "": own} {
 		_, err := r.Revoke(t.Context(), clerk, k.ID)
 		var exceeds *access.ExceedsError
 		if says == "" && err != nil || says != "" && (!errors.As(err, &exceeds) || !strings.Contains(err.Error(), says)) {

@@ -105,7 +105,7 @@ func (r *Revocations) follow(ctx context.Context, loaded func()) error {
 		user := strings.TrimPrefix(c.Key, revokedPrefix)
 		var v revocation
 		if !c.Deleted && (json.Unmarshal(c.Data, &v) != nil || v.V != event.Version) {
-			r.cfg.Logger.Error().Str("key", c.Key).Uint64("revision", c.Revision).Msg("a stored revocation of tokens cannot be read and is ignored")
+			r.cfg.Logger.Error().Str("key", c.Key).Uint64("revision", c.Revision).Msg("ignoring an unreadable token revocation")
 		}
 		r.seen.reach(c.Revision, func() {
 			r.mu.Lock()

@@ -45,26 +45,26 @@ func Scopes() []ScopeKind { return slices.Clone(table) }
 
 // table is never written to. A scope's place in it is its bit in a set.
 var table = []ScopeKind{
-	{Admin, "everything", true},
+	{Admin, "do everything", true},
 	{ChannelsPublish, "publish events", false},
-	{ChannelsRead, "read the history of channels", false},
-	{IntegrationsRead, "see integrations and their health", false},
-	{IntegrationsWrite, "make, change, delete, pause and resume integrations", false},
-	{SecretsWrite, "set the secrets of integrations", false},
-	{MappingsRead, "see mappings", false},
-	{MappingsWrite, "make, change and delete mappings", false},
-	{DeliveriesRead, "find deliveries, and read what the numbers say of them", false},
-	{DeadRead, "see dead letters, with what was sent", false},
+	{ChannelsRead, "read channel history", false},
+	{IntegrationsRead, "view integrations and their health", false},
+	{IntegrationsWrite, "create, change, delete, pause and resume integrations", false},
+	{SecretsWrite, "set integration secrets", false},
+	{MappingsRead, "view mappings", false},
+	{MappingsWrite, "create, change and delete mappings", false},
+	{DeliveriesRead, "view deliveries and statistics", false},
+	{DeadRead, "view dead letters, including request bodies", false},
 	{DeadReplay, "replay and discard dead letters", false},
-	{AuditRead, "read who did what", false},
-	{KeysRead, "see keys, without their texts", false},
-	{KeysWrite, "make and revoke keys that may do no more than this one", false},
-	{StatusRead, "see how the node and its log stand", true},
-	{WeddingsErase, "remove a couple's personal data", true},
-	{ProfilesSync, "tell vendors of clients, and see how that goes", false},
-	{ClusterWrite, "drain and remove nodes, and replace the keys that they share", true},
-	{WeddingsExport, "read all that is kept of a couple or a person", true},
-	{PortalsWrite, "let suppliers and couples into the page of their own, and end their visits", false},
+	{AuditRead, "read the audit log", false},
+	{KeysRead, "view API keys, but not their secret values", false},
+	{KeysWrite, "create and revoke API keys with the same or less access", false},
+	{StatusRead, "view the status of nodes and the log", true},
+	{WeddingsErase, "erase a couple's personal data", true},
+	{ProfilesSync, "sync client profiles to vendors and view the progress", false},
+	{ClusterWrite, "drain and remove nodes, and rotate cluster keys", true},
+	{WeddingsExport, "export all stored data about a couple or a person", true},
+	{PortalsWrite, "create portal links for suppliers and couples, and end their sessions", false},
 }
 
 // set is a set of scopes.
@@ -107,19 +107,19 @@ func (s set) ofSome() set {
 // reaches some channels only, cannot have all.
 func checkScopes(scopes []Scope, bound, some bool) error {
 	if len(scopes) == 0 {
-		return fmt.Errorf("scopes: name at least one of %s", names())
+		return fmt.Errorf("scopes: at least one is required; choose from %s", names())
 	}
 	for i, s := range scopes {
 		at := slices.IndexFunc(table, func(k ScopeKind) bool { return k.Scope == s })
 		switch {
 		case at < 0:
-			return fmt.Errorf("scopes[%d]: %.40q is none; there are %s", i, s, names())
+			return fmt.Errorf("scopes[%d]: unknown scope %.40q; choose from %s", i, s, names())
 		case slices.Contains(scopes[:i], s):
-			return fmt.Errorf("scopes[%d]: %s is there twice", i, s)
+			return fmt.Errorf("scopes[%d]: %s is listed twice", i, s)
 		case bound && table[at].Unbound:
-			return fmt.Errorf("scopes[%d]: a key that is bound to an owner cannot have %s, which is about all owners", i, s)
+			return fmt.Errorf("scopes[%d]: a key that is bound to an owner cannot have %s, which applies to all owners", i, s)
 		case some && whole&bit(s) != 0:
-			return fmt.Errorf("scopes[%d]: a key for some channels cannot have %s, which is about all channels", i, s)
+			return fmt.Errorf("scopes[%d]: a key that is restricted to some channels cannot have %s, which applies to all channels", i, s)
 		}
 	}
 	return nil

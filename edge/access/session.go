@@ -231,7 +231,7 @@ func (s *Sessions) note(ctx context.Context) {
 				_, err = s.cfg.Bucket.Update(ctx, sessionPrefix+u.name, data, u.revision)
 			}
 			if err != nil && !errors.Is(err, journal.ErrConflict) && ctx.Err() == nil {
-				s.cfg.Logger.Warn().Err(err).Msg("the other nodes do not know that a session is used; it may end early there")
+				s.cfg.Logger.Warn().Err(err).Msg("cannot store a session's extended expiry; it may expire early on other nodes")
 			}
 		case <-ctx.Done():
 			return

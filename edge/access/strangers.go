@@ -33,13 +33,13 @@ type Strangers struct {
 // NewStrangers returns a bound that goes by where requests come from; see Source. Its metrics go to reg, if there is one.
 func NewStrangers(source func(*http.Request) netip.Addr, reg prometheus.Registerer) (*Strangers, error) {
 	s := &Strangers{source: source, each: map[netip.Addr]int{}, refused: prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "wedsync_strangers_refused_total", Help: "Requests and connections that were refused since too much was held of senders who had not shown a key, token or signature.",
+		Name: "wedsync_strangers_refused_total", Help: "Requests and connections rejected because too much data was buffered for unauthenticated senders.",
 	})}
 	if reg == nil {
 		return s, nil
 	}
 	return s, errors.Join(reg.Register(s.refused), reg.Register(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "wedsync_strangers_bytes", Help: "Bytes held of senders who have not shown a key, token or signature.",
+		Name: "wedsync_strangers_bytes", Help: "Bytes buffered for senders that have not yet presented a key, token or signature.",
 	}, func() float64 {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -97,7 +97,7 @@ func (st *Stranger) Take(n int) error {
 	}
 	if s.held+n > maxStrange || s.each[st.from]+n > maxStrangeEach {
 		s.refused.Inc()
-		return problem.New(problem.StrangersLimited, "too much is being received from senders who have not shown who they are; try again").After(time.Second)
+		return problem.New(problem.StrangersLimited, "the node is receiving too much unauthenticated traffic; try again").After(time.Second)
 	}
 	if n > 0 {
 		st.held, s.held, s.each[st.from] = st.held+n, s.held+n, s.each[st.from]+n

@@ -85,7 +85,7 @@ func (r *Keyring) noteOne(ctx context.Context, k *held) {
 	}
 	if err != nil && ctx.Err() == nil {
 		r.unnoted.Inc()
-		r.cfg.Logger.Warn().Err(err).Str("key", k.key.ID).Msg("the other nodes do not know that an API key was used")
+		r.cfg.Logger.Warn().Err(err).Str("key", k.key.ID).Msg("cannot store the time an API key was last used")
 	}
 }
 

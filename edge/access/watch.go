@@ -49,7 +49,7 @@ func (r *Keyring) take(all map[string]*held, c journal.Change) {
 	}
 	k, err := decode(id, c.Data)
 	if err != nil {
-		r.cfg.Logger.Error().Err(err).Str("key", c.Key).Uint64("revision", c.Revision).Msg("a stored API key cannot be read and lets nobody in")
+		r.cfg.Logger.Error().Err(err).Str("key", c.Key).Uint64("revision", c.Revision).Msg("a stored API key is unreadable; requests that use it are rejected")
 		return
 	}
 	if was != nil {
@@ -93,7 +93,7 @@ func (p *progress) await(ctx context.Context, done func(revision uint64) bool) (
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return 0, fmt.Errorf("stored, but not yet seen by this node: %w", context.Cause(ctx))
+			return 0, fmt.Errorf("the change is stored, but this node has not applied it yet: %w", context.Cause(ctx))
 		case <-p.closed:
 			return 0, ErrClosed
 		}

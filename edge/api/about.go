@@ -16,26 +16,26 @@ import (
 type nodeStatus struct {
 	Node      string         `json:"node"`
 	Version   string         `json:"version"`
-	Analytics bool           `json:"analytics" doc:"Whether there is a ClickHouse."`
+	Analytics bool           `json:"analytics" doc:"Whether ClickHouse is available."`
 	Log       journal.Status `json:"log"`
 }
 
 func (a *API) routeAbout(h huma.API) {
 	tags := []string{"about"}
 	handle(h, huma.Operation{
-		OperationID: "status", Method: http.MethodGet, Path: "/api/status", Tags: tags, Summary: "How the node and its log stand",
+		OperationID: "status", Method: http.MethodGet, Path: "/api/status", Tags: tags, Summary: "Get the status of the node and its log",
 		Security: needs(access.StatusRead),
 	}, a.status)
 	handle(h, huma.Operation{
 		OperationID: "master-key", Method: http.MethodGet, Path: "/api/master-key", Tags: tags, Security: needs(access.StatusRead),
-		Summary: "By which keys the secrets in the log are sealed, and which keys the nodes have; not the keys",
+		Summary: "List the ids of the master keys that encrypt stored secrets, and which nodes have them",
 	}, a.masterKey)
 	handle(h, huma.Operation{
 		OperationID: "vendors", Method: http.MethodGet, Path: "/api/vendors", Tags: []string{"integrations"},
-		Summary: "List the vendors, and what must be entered for each", Security: needs(),
+		Summary: "List vendors and the settings that each requires", Security: needs(),
 	}, a.vendors)
 	handle(h, huma.Operation{
-		OperationID: "problems", Method: http.MethodGet, Path: "/api/problems", Tags: tags, Summary: "List the problems' codes",
+		OperationID: "problems", Method: http.MethodGet, Path: "/api/problems", Tags: tags, Summary: "List error codes",
 		Security: free(),
 	}, problems)
 }

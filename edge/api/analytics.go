@@ -16,37 +16,37 @@ import (
 )
 
 type sloInput struct {
-	By    string `query:"by" default:"overall" enum:"overall,vendor,category,integration,event_type,wedding" doc:"What to break it down by."`
-	Since string `query:"since" doc:"An RFC 3339 time, or how long ago, such as 24h or 7d. Default: 30 days."`
-	Limit int    `query:"limit" minimum:"-1" maximum:"1000" doc:"At most so many groups: those of which the least is left of a budget; -1: all. Default: 100 by wedding, else all."`
+	By    string `query:"by" default:"overall" enum:"overall,vendor,category,integration,event_type,wedding" doc:"The dimension to group by."`
+	Since string `query:"since" doc:"An RFC 3339 time, or a duration before now, such as 24h or 7d. Default: 30 days."`
+	Limit int    `query:"limit" minimum:"-1" maximum:"1000" doc:"The maximum number of groups. Those with the least error budget left are returned. -1 returns all. Default: 100 when grouped by wedding, otherwise all."`
 }
 
 // worstWeddings are as many as somebody reads, where nobody says how many; a season has tens of thousands.
 const worstWeddings = 100
 
 type seriesInput struct {
-	By    string `query:"by" default:"overall" enum:"overall,vendor,category,integration,event_type,wedding" doc:"What to break it down by."`
-	Since string `query:"since" doc:"An RFC 3339 time, or how long ago, such as 24h or 7d. Default: 30 days."`
-	Key   string `query:"key" doc:"Which one of what it is broken down by; overall there is one, with an empty key."`
+	By    string `query:"by" default:"overall" enum:"overall,vendor,category,integration,event_type,wedding" doc:"The dimension to group by."`
+	Since string `query:"since" doc:"An RFC 3339 time, or a duration before now, such as 24h or 7d. Default: 30 days."`
+	Key   string `query:"key" doc:"The group to return, such as a vendor id. Leave it empty with by=overall."`
 }
 
 type summaryInput struct {
-	Since string `query:"since" doc:"An RFC 3339 time, or how long ago, such as 24h or 7d. Default: all that is kept."`
+	Since string `query:"since" doc:"An RFC 3339 time, or a duration before now, such as 24h or 7d. Default: all stored data."`
 }
 
 func (a *API) routeAnalytics(h huma.API) {
 	tags := []string{"analytics"}
 	handle(h, huma.Operation{
-		OperationID: "slo", Method: http.MethodGet, Path: "/api/slo", Tags: tags, Summary: "How the objectives are met",
+		OperationID: "slo", Method: http.MethodGet, Path: "/api/slo", Tags: tags, Summary: "Get the SLO report",
 		Security:    needs(access.DeliveriesRead),
-		Description: "To an API key that does not reach all owners, by integration alone. Where ClickHouse does not answer, by overall, vendor and integration the nodes tell what they have counted in the last hour; source says so.",
+		Description: "An API key without access to all owners must use by=integration. If ClickHouse is unavailable, reports by overall, vendor and integration fall back to the nodes' counts for the last hour. The source field shows which data was used.",
 	}, a.slo)
 	handle(h, huma.Operation{
-		OperationID: "slo-series", Method: http.MethodGet, Path: "/api/slo/series", Tags: tags, Summary: "How the objectives were met over time",
-		Security: needs(access.DeliveriesRead), Description: "Of one group. To an API key that does not reach all owners, of the integrations that it reaches.",
+		OperationID: "slo-series", Method: http.MethodGet, Path: "/api/slo/series", Tags: tags, Summary: "Get SLO results over time",
+		Security: needs(access.DeliveriesRead), Description: "Returns the series for one group. An API key without access to all owners can query only its own integrations.",
 	}, a.series)
 	handle(h, huma.Operation{
-		OperationID: "summary", Method: http.MethodGet, Path: "/api/summary", Tags: tags, Summary: "Deliveries by integration",
+		OperationID: "summary", Method: http.MethodGet, Path: "/api/summary", Tags: tags, Summary: "Summarize deliveries by integration",
 		Security: needs(access.DeliveriesRead),
 	}, a.summary)
 }
@@ -57,13 +57,13 @@ func (a *API) store() (Analytics, error) {
 		return s, nil
 	}
 	if a.cfg.AnalyticsStarts() {
-		return nil, problem.New(problem.AnalyticsMissing, "ClickHouse is being started; ask again in a moment").After(time.Second)
+		return nil, problem.New(problem.AnalyticsMissing, "ClickHouse is starting; try again in a moment").After(time.Second)
 	}
-	return nil, problem.New(problem.AnalyticsMissing, "this node has no ClickHouse; records wait in the log until it has. GET /api/live has the last hour")
+	return nil, problem.New(problem.AnalyticsMissing, "this node has no ClickHouse; records stay in the log until it has one. Use GET /api/live for the last hour")
 }
 
 func analyticsFailed(err error) error {
-	return problem.New(problem.AnalyticsFailed, "ClickHouse did not answer; the node's log says more").Because(err)
+	return problem.New(problem.AnalyticsFailed, "ClickHouse did not respond; see the node's log for details").Because(err)
 }
 
 func (a *API) slo(ctx context.Context, in *sloInput) (*body[analytics.SLOReport], error) {
@@ -83,12 +83,12 @@ func (a *API) slo(ctx context.Context, in *sloInput) (*body[analytics.SLOReport]
 	report, err := s.SLO(ctx, q)
 	if err != nil {
 		if ctx.Err() == nil && !a.numbersAway.Swap(true) {
-			a.cfg.Logger.Warn().Err(err).Msg("ClickHouse does not say how the objectives are met; the last hour's live numbers stand in until it does")
+			a.cfg.Logger.Warn().Err(err).Msg("SLO query to ClickHouse failed; using the last hour's live counts until it recovers")
 		}
-		return a.sloLive(ctx, q, problem.AnalyticsFailed, "ClickHouse did not answer")
+		return a.sloLive(ctx, q, problem.AnalyticsFailed, "ClickHouse did not respond")
 	}
 	if a.numbersAway.Swap(false) {
-		a.cfg.Logger.Info().Msg("ClickHouse says how the objectives are met again")
+		a.cfg.Logger.Info().Msg("SLO queries to ClickHouse have recovered")
 	}
 	return &body[analytics.SLOReport]{report}, nil
 }
@@ -97,7 +97,7 @@ func (a *API) slo(ctx context.Context, in *sloInput) (*body[analytics.SLOReport]
 func (a *API) sloQuery(ctx context.Context, by, since string) (q analytics.SLOQuery, err error) {
 	q = analytics.SLOQuery{By: analytics.Dimension(by), Now: a.cfg.Now().UTC()}
 	if q.By != analytics.ByIntegration {
-		if err := allOwners(ctx, "by "+by+" is about all owners; ask by integration"); err != nil {
+		if err := allOwners(ctx, "by="+by+" covers all owners (use by=integration)"); err != nil {
 			return q, err
 		}
 	}
@@ -165,7 +165,7 @@ func (a *API) since(field, text string) (time.Time, error) {
 	}
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
-		return time.Time{}, problem.New(problem.FieldInvalid, "%s %.60q is neither an RFC 3339 time nor how long ago, such as 24h or 7d", field, text)
+		return time.Time{}, problem.New(problem.FieldInvalid, "%s %.60q must be an RFC 3339 time or a duration such as 24h or 7d", field, text)
 	}
 	return at, nil
 }

@@ -100,7 +100,7 @@ type tagged[T any] struct {
 // page is one page of a list.
 type page[T any] struct {
 	Items []T    `json:"items" nullable:"false"`
-	Next  string `json:"next,omitempty" doc:"Cursor of the next page, for the parameter after. Without it there is none."`
+	Next  string `json:"next,omitempty" doc:"Pass this as after to get the next page. Omitted on the last page."`
 }
 
 var _ huma.StatusError = (*problem.Problem)(nil)

@@ -13,28 +13,28 @@ import (
 
 // Paging is the part of what was found that is wanted. It is exported as huma sees nothing else.
 type Paging struct {
-	Since string `query:"since" doc:"An RFC 3339 time, or how long ago, such as 24h or 7d. Default: all that is kept."`
-	Until string `query:"until" doc:"The same, for where it ends. Default: now."`
-	After string `query:"after" doc:"Cursor: the next of the page before."`
-	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"At most so many."`
+	Since string `query:"since" doc:"An RFC 3339 time, or a duration before now, such as 24h or 7d. Default: all stored data."`
+	Until string `query:"until" doc:"The end of the period, in the same format as since. Default: now."`
+	After string `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
+	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
 }
 
 type auditInput struct {
-	Actor   string `query:"actor" doc:"Who: admin:NAME, key:NAME, key:NAME/ID, webhook:INTEGRATION or system."`
-	Action  string `query:"action" doc:"What: such as integration.put, or integration for all that is done to integrations."`
-	Target  string `query:"target" doc:"The id acted upon."`
-	Outcome string `query:"outcome" doc:"ok, or a problem's code."`
+	Actor   string `query:"actor" doc:"Who acted: admin:NAME, key:NAME, key:NAME/ID, webhook:INTEGRATION or system."`
+	Action  string `query:"action" doc:"An action such as integration.put, or a prefix such as integration for all actions on integrations."`
+	Target  string `query:"target" doc:"The id of the affected object."`
+	Outcome string `query:"outcome" doc:"ok, or an error code."`
 	Paging
 }
 
 func (a *API) routeAudit(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "find-audit", Method: http.MethodGet, Path: "/api/audit", Tags: []string{"audit"}, Security: needs(access.AuditRead),
-		Summary: "Find who did what, when, from where and with which outcome; the newest first", Description: lagging + " An API key for some channels without an owner cannot read it.",
+		Summary: "Search the audit log, newest first", Description: lagging + " Not available to API keys that are restricted to some channels and have no owner.",
 	}, a.findAudit)
 }
 
-const lagging = "From ClickHouse: what was done in the last second or two may not be there yet."
+const lagging = "The data comes from ClickHouse and may lag by a second or two."
 
 // pageOf reads where a page begins and ends.
 func (a *API) pageOf(in Paging) (p analytics.Page, err error) {
@@ -53,7 +53,7 @@ func (a *API) pageOf(in Paging) (p analytics.Page, err error) {
 
 func (a *API) findAudit(ctx context.Context, in *auditInput) (*body[page[analytics.AuditRow]], error) {
 	if callerOf(ctx).SomeChannels() { // records have an owner, and no channel
-		return nil, allOwners(ctx, "the audit is about all channels")
+		return nil, allOwners(ctx, "the audit log covers all channels")
 	}
 	s, err := a.store()
 	if err != nil {

@@ -52,7 +52,7 @@ func (d doors) Handle(op *huma.Operation, h func(huma.Context)) {
 		return
 	case path == openAPIPath+".json", path == openAPIPath+".yaml":
 	case op.Security == nil:
-		panic("api: the operation " + op.OperationID + " does not say who may call it: set Security")
+		panic("api: the operation " + op.OperationID + " has no Security; set it with needs or free")
 	case len(op.Security) > 0:
 		serve = d.api.guarded(op, serve)
 		d.api.operations[op.OperationID] = op
@@ -99,7 +99,7 @@ func allow(c *access.Caller, s access.Scope) error {
 	if c.Has(s) {
 		return nil
 	}
-	return problem.New(problem.ScopeMissing, "this needs the scope %s; the API key has %s", s, c.Scopes())
+	return problem.New(problem.ScopeMissing, "the scope %s is required; the API key has %s", s, c.Scopes())
 }
 
 // maxWork is how long a request of a guarded handler may take, where the operation's Metadata has no

@@ -20,11 +20,11 @@ import (
 type backfillInput struct {
 	ID   string `path:"id" doc:"The integration."`
 	Body struct {
-		Since  string `json:"since" doc:"Events that were accepted then or later: an RFC 3339 time, or how long ago, such as 24h or 7d."`
-		Until  string `json:"until,omitempty" doc:"And before that, likewise. Default: now."`
-		Run    string `json:"run,omitempty" maxLength:"64" doc:"1 to 64 of A-Za-z0-9_-. The same one again makes the same deliveries. Default: a new one."`
-		After  uint64 `json:"after,omitempty" doc:"Goes on: the next of the part before."`
-		DryRun bool   `json:"dryRun,omitempty" doc:"Only counts, and sends nothing."`
+		Since  string `json:"since" doc:"Includes events accepted at or after this time: an RFC 3339 time, or a duration before now, such as 24h or 7d."`
+		Until  string `json:"until,omitempty" doc:"Includes events accepted before this time, in the same format as since. Default: now."`
+		Run    string `json:"run,omitempty" maxLength:"64" doc:"Identifies the backfill: 1 to 64 characters from A-Za-z0-9_-. Reusing a value produces the same deliveries. Default: a new id."`
+		After  uint64 `json:"after,omitempty" doc:"Continues a backfill: the value of next from the previous response."`
+		DryRun bool   `json:"dryRun,omitempty" doc:"Counts the deliveries without sending them."`
 	}
 }
 
@@ -38,10 +38,10 @@ type backfilled struct {
 func (a *API) routeBackfill(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "backfill-integration", Method: http.MethodPost, Path: "/api/integrations/{id}/backfill", Tags: []string{"integrations"},
-		Security: needs(access.IntegrationsWrite), Summary: "Send the events of the last days again",
-		Description: "To an integration that is new or was mended: the events that the mappings lead to it now, in order, also those that it was sent before. " +
-			"It answers when a part of them is durable; ask again with next, and the run, since and until of the answer, for the rest. An event is left out where " +
-			"the recipient was told something newer of the same thing after until. A part that is asked for again within ten minutes sends nothing twice, with an Idempotency-Key within a day.",
+		Security: needs(access.IntegrationsWrite), Summary: "Resend recent events to an integration",
+		Description: "Use this for a new or repaired integration. It sends, in order, the events that the current mappings route to the integration, including those already sent. " +
+			"The response is returned once one batch is stored. To continue, repeat the request with run, since and until from the response, and after set to next. An event is skipped if " +
+			"the recipient was sent a newer update on the same subject after until. Repeating a batch within ten minutes, or within a day with an Idempotency-Key, sends no duplicates.",
 	}, a.backfill)
 }
 
@@ -70,7 +70,7 @@ func (a *API) backfill(ctx context.Context, in *backfillInput) (_ *body[backfill
 		out.Until = now
 	}
 	if out.Since.IsZero() || !out.Since.Before(out.Until) {
-		return nil, problem.New(problem.FieldInvalid, "since %.40q is not before until; write how long ago, such as 24h, or an earlier time", in.Body.Since)
+		return nil, problem.New(problem.FieldInvalid, "since %.40q must be earlier than until; use a duration such as 24h, or an earlier time", in.Body.Since)
 	}
 	out.BackfillPart, err = a.cfg.Engine.Backfill(ctx, in.ID, actors.Backfill{
 		Run: out.Run, Since: out.Since, Until: out.Until, After: in.Body.After, DryRun: in.Body.DryRun,

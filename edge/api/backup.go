@@ -24,9 +24,9 @@ const backupProblem = "problem.json"
 func (a *API) routeBackup(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "backup-log", Method: http.MethodGet, Path: "/api/log/backup", Tags: []string{"about"}, Security: needs(access.Admin),
-		Summary: "Read a backup of the log, while the node goes on", Metadata: map[string]any{takes: backupTakes},
-		Description: `Answers with multipart/mixed, a part for each file, the last of them manifest.json. Where it could not be finished the last is ` +
-			backupProblem + `, a problem. "wedsync log backup" makes a folder of it. Secrets are in it as they are stored: sealed.`,
+		Summary: "Download a backup of the log while the node is running", Metadata: map[string]any{takes: backupTakes},
+		Description: "Returns multipart/mixed with one part per file. The last part is manifest.json. If the backup fails, the last part is " +
+			backupProblem + `, which describes the error. "wedsync log backup" saves the parts to a directory. Secrets stay encrypted.`,
 	}, a.backupLog)
 }
 

@@ -28,7 +28,7 @@ func TestBodiesAreReadAsPeopleSaveThem(t *testing.T) {
 		}
 	}
 	for body, want := range map[string]string{
-		"{\"vendor\":\"slack\",\n\"name\":\"a\",}":           "line 2: take out the comma",
+		"{\"vendor\":\"slack\",\n\"name\":\"a\",}":           "line 2: remove the comma",
 		"{\"vendor\":\"slack\",\"limits\":{\"burst\":1e40}}": "line 1: limits.burst: must be a whole number",
 	} {
 		if got := n.do(t, http.MethodPut, "/api/integrations/other", body); !strings.Contains(got.body, want) || strings.Contains(got.body, "Go ") {

@@ -15,14 +15,14 @@ import (
 
 type historyInput struct {
 	Name  string `path:"name" doc:"The channel, such as supplier:dashboard:42."`
-	After uint64 `query:"after" doc:"Only events behind this sequence. Without it, the newest ones."`
-	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"At most so many; fewer where they have more than 4 MiB."`
+	After uint64 `query:"after" doc:"Returns only events after this sequence number. Default: the newest events."`
+	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of events. Fewer are returned if they exceed 4 MiB."`
 }
 
 type history struct {
-	Epoch  string   `json:"epoch" doc:"Identity of the log: sequences are comparable within one epoch only."`
-	Events []logged `json:"events" nullable:"false" doc:"In order."`
-	Next   uint64   `json:"next,omitempty" doc:"Ask again with after=next; without it the end is reached."`
+	Epoch  string   `json:"epoch" doc:"Identifies the log. Sequence numbers are comparable only within one epoch."`
+	Events []logged `json:"events" nullable:"false" doc:"Oldest first."`
+	Next   uint64   `json:"next,omitempty" doc:"Pass this as after to get the next page. Omitted on the last page."`
 }
 
 type logged struct {

@@ -13,9 +13,9 @@ import (
 
 type checkInput struct {
 	Body struct {
-		Integrations []integration                      `json:"integrations,omitempty" doc:"As they would be put."`
-		Secrets      map[string]map[string]event.Secret `json:"secrets,omitempty" doc:"As they would be set, by integration."`
-		Mappings     []mapping                          `json:"mappings,omitempty" doc:"As they would be put, once the integrations are."`
+		Integrations []integration                      `json:"integrations,omitempty" doc:"Integrations to validate, in the format for PUT."`
+		Secrets      map[string]map[string]event.Secret `json:"secrets,omitempty" doc:"Secrets to validate, by integration id."`
+		Mappings     []mapping                          `json:"mappings,omitempty" doc:"Mappings to validate, as if the integrations above were already stored."`
 	}
 }
 
@@ -29,7 +29,7 @@ type refused struct {
 }
 
 type checkReport struct {
-	Refused []refused `json:"refused" nullable:"false" doc:"Empty: all would be taken."`
+	Refused []refused `json:"refused" nullable:"false" doc:"Empty if everything is valid."`
 }
 
 func (a *API) routeCheck(h huma.API) {
@@ -37,8 +37,8 @@ func (a *API) routeCheck(h huma.API) {
 		OperationID: "check-configuration", Method: http.MethodPost, Path: "/api/check", Tags: []string{"integrations"},
 		Security:     needs(access.IntegrationsRead, access.MappingsRead),
 		Metadata:     map[string]any{changesNothing: true},
-		Summary:      "Tell which integrations and mappings would be refused",
-		Description:  "With the errors that putting each of them would be answered, and setting its secrets. Nothing is stored.",
+		Summary:      "Validate integrations and mappings",
+		Description:  "Returns the errors that storing each integration, its secrets and each mapping would produce. Nothing is stored.",
 		MaxBodyBytes: 16 << 20,
 	}, a.checkConfiguration)
 }

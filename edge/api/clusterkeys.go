@@ -30,15 +30,15 @@ func (a *API) routeClusterKeys(h huma.API) {
 			Description: description, Security: needs(scope),
 		}
 	}
-	const again = " Where a node does not answer it is answered 409 " + problem.NodesDiffer + ", which names it, and can be asked again."
-	handle(h, op("cluster-keys", http.MethodGet, "", "List the cluster keys that each node has, by their ids",
-		"A node without keys has not answered.", access.StatusRead), a.clusterKeys)
-	handle(h, op("add-cluster-key", http.MethodPost, "", "Give all nodes a cluster key, which they do not use yet",
-		"First of three steps in which the key is replaced while nodes run."+again, access.ClusterWrite), a.addClusterKey)
-	handle(h, op("use-cluster-key", http.MethodPost, "/{id}/use", "Have all nodes use a cluster key",
-		"Second step: refused while a node does not have it."+again, access.ClusterWrite), a.useClusterKey)
-	handle(h, op("remove-cluster-key", http.MethodDelete, "/{id}", "Take a cluster key away from all nodes",
-		"Third step: refused while a node uses it."+again, access.ClusterWrite), a.removeClusterKey)
+	const again = " If a node does not respond, the response is 409 " + problem.NodesDiffer + " and names that node. The request is safe to retry."
+	handle(h, op("cluster-keys", http.MethodGet, "", "List the ids of the cluster keys on each node",
+		"A node that is listed without keys did not respond.", access.StatusRead), a.clusterKeys)
+	handle(h, op("add-cluster-key", http.MethodPost, "", "Add a cluster key to all nodes without using it yet",
+		"Step 1 of 3 in rotating the cluster key without downtime."+again, access.ClusterWrite), a.addClusterKey)
+	handle(h, op("use-cluster-key", http.MethodPost, "/{id}/use", "Switch all nodes to a cluster key",
+		"Step 2 of 3. Fails if any node does not have the key."+again, access.ClusterWrite), a.useClusterKey)
+	handle(h, op("remove-cluster-key", http.MethodDelete, "/{id}", "Remove a cluster key from all nodes",
+		"Step 3 of 3. Fails if any node still uses the key."+again, access.ClusterWrite), a.removeClusterKey)
 }
 
 func (a *API) clusterKeys(ctx context.Context, _ *struct{}) (*body[page[cluster.NodeKeys]], error) {
@@ -75,7 +75,7 @@ func (a *API) removeClusterKey(ctx context.Context, in *clusterKeyInput) (_ *bod
 // onClusterKeys does it, and says what its error means.
 func (a *API) onClusterKeys(do func(ClusterKeys) ([]cluster.NodeKeys, error)) (*body[page[cluster.NodeKeys]], error) {
 	if a.cfg.ClusterKeys == nil {
-		return nil, problem.New(problem.NodeAlone, "the node %s is alone, and has no cluster key", a.cfg.Node)
+		return nil, problem.New(problem.NodeAlone, "node %s is not part of a cluster, so it has no cluster key", a.cfg.Node)
 	}
 	nodes, err := do(a.cfg.ClusterKeys)
 	var uneven *cluster.UnevenError

@@ -22,21 +22,21 @@ import (
 type pauseInput struct {
 	ID   string `path:"id" doc:"The integration."`
 	Body struct {
-		Reason string `json:"reason" minLength:"1" maxLength:"500" doc:"Why, for others to read."`
+		Reason string `json:"reason" minLength:"1" maxLength:"500" doc:"The reason for the pause, shown to other admins."`
 	}
 }
 
 type testInput struct {
 	ID   string `path:"id" doc:"The integration."`
 	Body struct {
-		Type string `json:"type,omitempty" doc:"Of the sample, see /api/vendors. Default: the vendor's first."`
+		Type string `json:"type,omitempty" doc:"The event type of the sample; see /api/vendors. Default: the vendor's first sample."`
 	}
 }
 
 type secretsInput struct {
 	ID string `path:"id" doc:"The integration."`
 	Overlap
-	Body map[string]event.Secret `doc:"New values by name. Names left out keep theirs; an empty value removes the secret."`
+	Body map[string]event.Secret `doc:"New values by name. Omitted secrets are unchanged. An empty value removes the secret."`
 }
 
 type rotateInput struct {
@@ -47,7 +47,7 @@ type rotateInput struct {
 
 // Overlap is how long an old secret works beside a new one. It is exported as huma sees nothing else.
 type Overlap struct {
-	Overlap string `query:"overlap" doc:"How long the old value goes on working beside the new one, such as 7d; now ends it at once, as after a leak. Default: until somebody retires it."`
+	Overlap string `query:"overlap" doc:"How long the old value stays valid alongside the new one, such as 7d. Use now to invalidate it immediately, for example after a leak. Default: until it is retired."`
 }
 
 // over ends what a secret was before it was replaced, or says when.
@@ -69,20 +69,20 @@ func (o Overlap) until(now time.Time) (time.Time, error) {
 	}
 	d, err := event.ParseSpan(o.Overlap)
 	if err != nil || d <= 0 {
-		return time.Time{}, problem.New(problem.FieldInvalid, "overlap %.40q is neither how long the old secret works, such as 7d or 12h, nor now", o.Overlap)
+		return time.Time{}, problem.New(problem.FieldInvalid, "overlap %.40q must be a duration such as 7d or 12h, or now", o.Overlap)
 	}
 	return now.Add(d).UTC().Truncate(time.Second), nil
 }
 
 type madeSecret struct {
 	Name   string `json:"name"`
-	Secret string `json:"secret" doc:"To be entered at the vendor's. It cannot be read again."`
+	Secret string `json:"secret" doc:"Enter this value in the vendor's system. It is shown only once."`
 }
 
 type healthsInput struct {
-	After string      `query:"after" doc:"Cursor: the next of the page before."`
-	Limit int         `query:"limit" default:"1000" minimum:"1" maximum:"20000" doc:"At most so many."`
-	State event.State `query:"state" doc:"Only those in this state."`
+	After string      `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
+	Limit int         `query:"limit" default:"1000" minimum:"1" maximum:"20000" doc:"The maximum number of items to return."`
+	State event.State `query:"state" doc:"Filters by state."`
 }
 
 func (a *API) routeControls(h huma.API) {
@@ -92,24 +92,24 @@ func (a *API) routeControls(h huma.API) {
 			Security: needs(scope),
 		}
 	}
-	handle(h, op("pause-integration", http.MethodPost, "{id}/pause", "Send nothing for now; deliveries wait", access.IntegrationsWrite), a.pause)
-	handle(h, op("resume-integration", http.MethodPost, "{id}/resume", "Send again, what waited first", access.IntegrationsWrite), a.resume)
-	handle(h, op("reset-breaker", http.MethodPost, "{id}/reset-breaker", "Close the breaker: try at once what waits", access.IntegrationsWrite), a.resetBreaker)
-	handle(h, op("reinstate-integration", http.MethodPost, "{id}/reinstate", "Let one that was suspended work again", access.IntegrationsWrite), a.reinstate)
-	test := op("test-integration", http.MethodPost, "{id}/test", "Send the vendor a sample now, and tell what came of it", access.IntegrationsWrite)
-	test.Description = "The vendor receives a real message, with an event id that begins with test-. It goes past breaker, limits and a pause, and is not recorded among the deliveries."
+	handle(h, op("pause-integration", http.MethodPost, "{id}/pause", "Pause an integration and queue its deliveries", access.IntegrationsWrite), a.pause)
+	handle(h, op("resume-integration", http.MethodPost, "{id}/resume", "Resume an integration, starting with its pending deliveries", access.IntegrationsWrite), a.resume)
+	handle(h, op("reset-breaker", http.MethodPost, "{id}/reset-breaker", "Close the circuit breaker and retry pending deliveries now", access.IntegrationsWrite), a.resetBreaker)
+	handle(h, op("reinstate-integration", http.MethodPost, "{id}/reinstate", "Reinstate a suspended integration", access.IntegrationsWrite), a.reinstate)
+	test := op("test-integration", http.MethodPost, "{id}/test", "Send a sample event to the vendor and return the result", access.IntegrationsWrite)
+	test.Description = "The vendor receives a real message whose event id begins with test-. The message bypasses the circuit breaker, rate limits and any pause, and is not recorded as a delivery."
 	handle(h, test, a.test)
 	secrets := op("set-secrets", http.MethodPut, "{id}/secrets", "Set secrets", access.SecretsWrite)
-	secrets.Description = "They cannot be read again. What was in force until now goes on verifying what comes in, for the overlap, or until the next change."
+	secrets.Description = "Secrets cannot be read back. The previous values still verify incoming webhooks until the overlap ends or the secrets change again."
 	handle(h, secrets, a.setSecrets)
-	rotate := op("rotate-secret", http.MethodPost, "{id}/secrets/{name}/rotate", "Make a new secret, and show it once", access.SecretsWrite)
-	rotate.Description = "For secrets that are makeable, see /api/vendors. What is sent is signed with the new and the old one, and both verify what comes in, " +
-		"for the overlap, or until the next change or until the old ones are retired."
+	rotate := op("rotate-secret", http.MethodPost, "{id}/secrets/{name}/rotate", "Generate a new secret and show it once", access.SecretsWrite)
+	rotate.Description = "Applies to secrets marked makeable in /api/vendors. Outgoing requests are signed with both the new and the old secret, and both verify incoming webhooks, " +
+		"until the overlap ends, the secrets change again or the old ones are retired."
 	rotate.Metadata = map[string]any{shownOnce: true}
 	handle(h, rotate, a.rotateSecret)
-	handle(h, op("retire-secrets", http.MethodPost, "{id}/secrets/retire", "End a rotation: secrets from before neither sign nor verify any more", access.SecretsWrite), a.retireSecrets)
-	handle(h, op("integration-health", http.MethodGet, "{id}/health", "How an integration does", access.IntegrationsRead), a.health)
-	handle(h, op("integrations-health", http.MethodGet, "health", "How all integrations do", access.IntegrationsRead), a.healths)
+	handle(h, op("retire-secrets", http.MethodPost, "{id}/secrets/retire", "Finish a rotation by invalidating the old secrets", access.SecretsWrite), a.retireSecrets)
+	handle(h, op("integration-health", http.MethodGet, "{id}/health", "Get an integration's health", access.IntegrationsRead), a.health)
+	handle(h, op("integrations-health", http.MethodGet, "health", "List the health of all integrations", access.IntegrationsRead), a.healths)
 }
 
 func (a *API) pause(ctx context.Context, in *pauseInput) (_ *tagged[integration], err error) {
@@ -184,7 +184,7 @@ func (a *API) setSecrets(ctx context.Context, in *secretsInput) (_ *tagged[integ
 		return nil, err
 	}
 	if len(names) == 0 {
-		return nil, problem.New(problem.SecretsInvalid, "name at least one secret")
+		return nil, problem.New(problem.SecretsInvalid, "at least one secret is required")
 	}
 	if _, err := in.until(a.cfg.Now()); err != nil {
 		return nil, err
@@ -216,7 +216,7 @@ func (a *API) rotateSecret(ctx context.Context, in *rotateInput) (_ *body[madeSe
 		return nil, err
 	}
 	if !slices.ContainsFunc(vendor.Describe().Secrets, func(f adapter.Field) bool { return f.Name == in.Name && f.Makeable }) {
-		return nil, problem.New(problem.SecretsInvalid, "%s has no secret %.80q that can be made here; the vendor gives it, so set it", e.Integration.Vendor, in.Name)
+		return nil, problem.New(problem.SecretsInvalid, "%s has no secret %.80q that wedsync can generate; get the value from the vendor and set it", e.Integration.Vendor, in.Name)
 	}
 	if _, err := in.until(a.cfg.Now()); err != nil {
 		return nil, err

@@ -39,22 +39,22 @@ func (a *API) settingsOf(ctx context.Context, who *event.DataSubject) []named {
 // elsewhere is a place that an erasure does not reach.
 type elsewhere struct {
 	What  string `json:"what"`
-	Until string `json:"until" doc:"A time (RFC 3339), or what ends it."`
+	Until string `json:"until" doc:"An RFC 3339 time, or the condition under which the data is removed."`
 }
 
 // outOfReach says where data of somebody may be after an erasure, and until when.
 func outOfReach(now time.Time, analytics bool) []elsewhere {
 	in := func(d time.Duration) string { return now.Add(d).UTC().Format(time.RFC3339) }
 	all := []elsewhere{
-		{"backups of the log and of ClickHouse that were made before", "you delete them; erase again after you restore one"},
-		{"lines of the nodes' logs, and traces, which name channels", "whoever collects them deletes them"},
-		{"the log's files: settings before they were changed or deleted, and what had been delivered or had expired", "JetStream writes these files anew, or a log restored from a backup takes their place"},
-		{"answers that are kept for writes with an Idempotency-Key, which name clients and events", in(answersFor)},
-		{"what vendors were sent", "they erase it"},
+		{"earlier backups of the log and of ClickHouse", "you delete them; erase again after you restore one"},
+		{"node logs and traces, which contain channel names", "the system that collects them deletes them"},
+		{"the log's files on disk, which may contain old settings and delivered or expired data", "JetStream rewrites these files, or you replace them by restoring a backup"},
+		{"stored responses to requests with an Idempotency-Key, which identify clients and events", in(answersFor)},
+		{"data already sent to vendors", "the vendors erase it"},
 	}
 	if analytics {
-		all = append(all, elsewhere{"records in the log, which ClickHouse has already", in(10 * time.Minute)},
-			elsewhere{"ClickHouse's files of before", "it removes them, after some minutes (old_parts_lifetime, 8 by default)"})
+		all = append(all, elsewhere{"records in the log that were already copied to ClickHouse", in(10 * time.Minute)},
+			elsewhere{"ClickHouse's old data files", "ClickHouse removes them (old_parts_lifetime, 8 minutes by default)"})
 	}
 	return all
 }

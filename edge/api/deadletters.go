@@ -24,42 +24,42 @@ import (
 )
 
 type buriedLetter struct {
-	Seq    uint64           `json:"seq" doc:"Its number."`
+	Seq    uint64           `json:"seq" doc:"The dead letter's sequence number."`
 	Letter event.DeadLetter `json:"letter"`
 }
 
 type buriedLetters struct {
 	Items []buriedLetter `json:"items" nullable:"false"`
-	Next  uint64         `json:"next,omitempty" doc:"Ask again with after=next; without it there are no more."`
+	Next  uint64         `json:"next,omitempty" doc:"Pass this as after to get the next page. Omitted on the last page."`
 }
 
 // DeadFilter says which dead letters are meant: all that is given must hold. It is exported as huma sees nothing else.
 type DeadFilter struct {
-	Integration string `query:"integration" json:"integration,omitempty" doc:"Only those of this integration."`
-	Vendor      string `query:"vendor" json:"vendor,omitempty" doc:"Only those to integrations with this vendor."`
-	Reason      string `query:"reason" json:"reason,omitempty" doc:"Only those that died of this, such as attempts_exhausted."`
-	Type        string `query:"type" json:"type,omitempty" doc:"Only those of events of this type."`
-	Channel     string `query:"channel" json:"channel,omitempty" doc:"Only those of events on this channel, or on those that a pattern such as supplier:dashboard:* selects."`
-	Since       string `query:"since" json:"since,omitempty" doc:"Only those that died then or later: an RFC 3339 time, or how long ago, such as 24h or 7d."`
-	Until       string `query:"until" json:"until,omitempty" doc:"Only those that died before, likewise."`
+	Integration string `query:"integration" json:"integration,omitempty" doc:"Filters by integration."`
+	Vendor      string `query:"vendor" json:"vendor,omitempty" doc:"Filters by vendor."`
+	Reason      string `query:"reason" json:"reason,omitempty" doc:"Filters by failure reason, such as attempts_exhausted."`
+	Type        string `query:"type" json:"type,omitempty" doc:"Filters by event type."`
+	Channel     string `query:"channel" json:"channel,omitempty" doc:"Filters by channel, or by a pattern such as supplier:dashboard:*."`
+	Since       string `query:"since" json:"since,omitempty" doc:"Includes deliveries dead-lettered at or after this time: an RFC 3339 time, or a duration before now, such as 24h or 7d."`
+	Until       string `query:"until" json:"until,omitempty" doc:"Includes deliveries dead-lettered before this time, in the same format as since."`
 }
 
 type deadListInput struct {
 	DeadFilter
-	After uint64 `query:"after" doc:"Only those behind this number."`
-	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"At most so many."`
+	After uint64 `query:"after" doc:"Includes only dead letters after this sequence number."`
+	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
 }
 
 type deadInput struct {
-	Seq uint64 `path:"seq" doc:"Its number, as listed."`
+	Seq uint64 `path:"seq" doc:"The dead letter's sequence number."`
 }
 
 type replayed struct {
-	Seq      uint64 `json:"seq" doc:"Of the dead letter, which is gone now."`
-	Delivery string `json:"delivery" doc:"Id of the delivery, the same as before."`
-	Replay   int    `json:"replay" doc:"How often it has come back."`
+	Seq      uint64 `json:"seq" doc:"The sequence number of the dead letter, which has now been removed."`
+	Delivery string `json:"delivery" doc:"The delivery id, which a replay does not change."`
+	Replay   int    `json:"replay" doc:"How many times the delivery has been replayed."`
 	// Superseded is of one that is not sent.
-	Superseded bool `json:"superseded,omitempty" doc:"It is not sent, since the recipient is told something newer of the same thing."`
+	Superseded bool `json:"superseded,omitempty" doc:"True if the delivery is not sent because the recipient gets a newer update on the same subject."`
 }
 
 func (a *API) routeDead(h huma.API) {
@@ -67,21 +67,21 @@ func (a *API) routeDead(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "list-dead-letters", Method: http.MethodGet, Path: "/api/dead-letters", Tags: tags,
 		Security: needs(access.DeadRead),
-		Summary:  "List dead letters, the oldest first", Description: "Without what was sent and the event's payload: show one for these.",
+		Summary:  "List dead letters, oldest first", Description: "Request bodies and event payloads are omitted. Get a single dead letter to see them.",
 	}, a.listDead)
 	handle(h, huma.Operation{
 		OperationID: "get-dead-letter", Method: http.MethodGet, Path: "/api/dead-letters/{seq}", Tags: tags, Security: needs(access.DeadRead),
-		Summary: "Show a dead letter with its event, what was sent, and every attempt", Description: "The integration's secrets are masked.",
+		Summary: "Get a dead letter with its event, request body and attempts", Description: "The integration's secrets are masked.",
 	}, a.getDead)
 	handle(h, huma.Operation{
 		OperationID: "replay-dead-letter", Method: http.MethodPost, Path: "/api/dead-letters/{seq}/replay", Tags: tags, Security: needs(access.DeadReplay),
-		Summary:       "Deliver it again, in order and with the same idempotency id",
+		Summary:       "Replay a dead letter, in order and with the same idempotency id",
 		DefaultStatus: http.StatusAccepted,
 	}, a.replayDead)
 	handle(h, huma.Operation{
 		OperationID: "replay-dead-letters", Method: http.MethodPost, Path: "/api/dead-letters/replay", Tags: tags, Security: needs(access.DeadReplay),
-		Summary:       "Deliver many again, the oldest first",
-		Description:   "Through the same lanes, breakers and limits. Of several that tell the same recipient how the same thing stands, the newest is sent, and the others are superseded. What cannot be encoded stays, with its problem.",
+		Summary:       "Replay multiple dead letters, oldest first",
+		Description:   "Replays use the same lanes, circuit breakers and rate limits as other deliveries. If several dead letters update the same recipient on the same subject, only the newest is sent and the others are superseded. A dead letter that cannot be encoded is kept and reported with its problem.",
 		DefaultStatus: http.StatusAccepted,
 	}, a.replayMany)
 	handle(h, huma.Operation{
@@ -93,9 +93,9 @@ func (a *API) routeDead(h huma.API) {
 type replayManyInput struct {
 	Body struct {
 		DeadFilter
-		After  uint64 `json:"after,omitempty" doc:"Only those behind this number."`
-		Limit  int    `json:"limit,omitempty" default:"100" minimum:"1" maximum:"1000" doc:"At most so many."`
-		DryRun bool   `json:"dryRun,omitempty" doc:"Only tell which."`
+		After  uint64 `json:"after,omitempty" doc:"Includes only dead letters after this sequence number."`
+		Limit  int    `json:"limit,omitempty" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of dead letters to replay."`
+		DryRun bool   `json:"dryRun,omitempty" doc:"Lists the matching dead letters without replaying them."`
 	}
 }
 
@@ -104,21 +104,21 @@ type replayedOne struct {
 	Seq         uint64 `json:"seq"`
 	Integration string `json:"integration"`
 	Delivery    string `json:"delivery"`
-	Reason      string `json:"reason" doc:"What it died of."`
-	Problem     string `json:"problem,omitempty" doc:"Why it cannot be replayed; it stays a dead letter."`
-	Superseded  bool   `json:"superseded,omitempty" doc:"It is not sent, since the recipient is told something newer of the same thing. It is no dead letter any more."`
+	Reason      string `json:"reason" doc:"Why the delivery was dead-lettered."`
+	Problem     string `json:"problem,omitempty" doc:"Why the dead letter cannot be replayed. It is kept."`
+	Superseded  bool   `json:"superseded,omitempty" doc:"True if the delivery is not sent because the recipient gets a newer update on the same subject. The dead letter is removed."`
 }
 
 type replayedMany struct {
 	DryRun bool          `json:"dryRun"`
-	Items  []replayedOne `json:"items" nullable:"false" doc:"In order."`
+	Items  []replayedOne `json:"items" nullable:"false" doc:"Oldest first."`
 	// Superseded is how many of the items are.
-	Superseded int    `json:"superseded,omitempty" doc:"How many of them are superseded, and not sent."`
-	Next       uint64 `json:"next,omitempty" doc:"Ask again with after=next; without it there are no more."`
+	Superseded int    `json:"superseded,omitempty" doc:"How many items were superseded and not sent."`
+	Next       uint64 `json:"next,omitempty" doc:"Pass this as after to continue. Omitted when there are no more."`
 }
 
 func noLetter(seq uint64) error {
-	return problem.New(problem.DeadLetterUnknown, "there is no dead letter %d; it may have been replayed, discarded or older than 30 days", seq)
+	return problem.New(problem.DeadLetterUnknown, "there is no dead letter %d; it may have been replayed or discarded, or expired after 30 days", seq)
 }
 
 func (a *API) listDead(ctx context.Context, in *deadListInput) (*body[buriedLetters], error) {
@@ -323,7 +323,7 @@ func (a *API) replay(ctx context.Context, seq uint64) (*replayed, error) {
 		return nil, noLetter(seq)
 	case errors.As(err, &encode), errors.As(err, &settings), errors.Is(err, adapter.ErrUnsupported),
 		errors.Is(err, actors.ErrUnknown), errors.Is(err, actors.ErrPassedOver):
-		return nil, problem.New(problem.ReplayImpossible, "%s; mend that first, or discard it", strings.TrimPrefix(err.Error(), "actors: "))
+		return nil, problem.New(problem.ReplayImpossible, "%s; fix that first, or discard the dead letter", strings.TrimPrefix(err.Error(), "actors: "))
 	}
 	return nil, err
 }

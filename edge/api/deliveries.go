@@ -15,40 +15,40 @@ import (
 )
 
 type deliveriesInput struct {
-	Channel     string        `query:"channel" doc:"Only those of events on this channel."`
-	Integration string        `query:"integration" doc:"Only those to this integration."`
-	EventID     string        `query:"eventId" doc:"Only those of this event."`
-	WeddingID   string        `query:"weddingId" doc:"Only those about this wedding."`
-	EventType   string        `query:"eventType" doc:"Only those of events of this type."`
-	Vendor      string        `query:"vendor" doc:"Only those to this vendor."`
-	Category    string        `query:"category" doc:"Only those to vendors of this category."`
-	Reason      string        `query:"reason" doc:"Only those that ended with this reason, such as http_422."`
-	SlowerThan  string        `query:"slowerThan" doc:"Only those with a longer latency, such as 5s."`
-	Outcome     event.Outcome `query:"outcome" enum:"delivered,dead,skipped" doc:"Only those that ended so."`
+	Channel     string        `query:"channel" doc:"Filters by channel."`
+	Integration string        `query:"integration" doc:"Filters by integration."`
+	EventID     string        `query:"eventId" doc:"Filters by event id."`
+	WeddingID   string        `query:"weddingId" doc:"Filters by wedding id."`
+	EventType   string        `query:"eventType" doc:"Filters by event type."`
+	Vendor      string        `query:"vendor" doc:"Filters by vendor."`
+	Category    string        `query:"category" doc:"Filters by vendor category."`
+	Reason      string        `query:"reason" doc:"Filters by the reason for the outcome, such as http_422."`
+	SlowerThan  string        `query:"slowerThan" doc:"Includes only deliveries with a latency above this duration, such as 5s."`
+	Outcome     event.Outcome `query:"outcome" enum:"delivered,dead,skipped" doc:"Filters by outcome."`
 	Paging
 }
 
 type deliveryInput struct {
-	ID string `path:"id" doc:"The delivery, dlv_ and 32 hex digits."`
+	ID string `path:"id" doc:"The delivery id: dlv_ followed by 32 hex digits."`
 }
 
 // traced is all that is known of a delivery.
 type traced struct {
 	ID       string                  `json:"id"`
-	Ends     []analytics.DeliveryRow `json:"ends" nullable:"false" doc:"How it ended, the latest replay first; none while it goes on."`
-	Attempts []analytics.AttemptRow  `json:"attempts" nullable:"false" doc:"The calls that were made, in order."`
-	Receipts []analytics.ReceiptRow  `json:"receipts" nullable:"false" doc:"What the vendor says became of the message: sent, delivered, read or failed, each once, in order; none where it says nothing."`
+	Ends     []analytics.DeliveryRow `json:"ends" nullable:"false" doc:"The delivery's outcomes, latest replay first. Empty while the delivery is pending."`
+	Attempts []analytics.AttemptRow  `json:"attempts" nullable:"false" doc:"The requests sent to the vendor, oldest first."`
+	Receipts []analytics.ReceiptRow  `json:"receipts" nullable:"false" doc:"The statuses that the vendor reported for the message, in order and once each: sent, delivered, read or failed. Empty if the vendor reports none."`
 }
 
 func (a *API) routeDeliveries(h huma.API) {
 	tags := []string{"deliveries"}
 	handle(h, huma.Operation{
 		OperationID: "find-deliveries", Method: http.MethodGet, Path: "/api/deliveries", Tags: tags, Security: needs(access.DeliveriesRead),
-		Summary: "Find deliveries that ended, the latest first", Description: lagging + " One that was replayed is there once for each end.",
+		Summary: "Search finished deliveries, newest first", Description: lagging + " A replayed delivery appears once for each outcome.",
 	}, a.findDeliveries)
 	handle(h, huma.Operation{
 		OperationID: "get-delivery", Method: http.MethodGet, Path: "/api/deliveries/{id}", Tags: tags, Security: needs(access.DeliveriesRead),
-		Summary: "Show a delivery with every attempt and receipt", Description: lagging,
+		Summary: "Get a delivery with its attempts and receipts", Description: lagging,
 	}, a.getDelivery)
 }
 
@@ -70,7 +70,7 @@ func (a *API) findDeliveries(ctx context.Context, in *deliveriesInput) (*body[pa
 	}
 	if in.SlowerThan != "" {
 		if q.SlowerThan, err = time.ParseDuration(in.SlowerThan); err != nil || q.SlowerThan <= 0 {
-			return nil, problem.New(problem.FieldInvalid, "slowerThan %.60q is no duration such as 5s", in.SlowerThan)
+			return nil, problem.New(problem.FieldInvalid, "slowerThan %.60q must be a duration such as 5s", in.SlowerThan)
 		}
 	}
 	rows, next, err := s.Deliveries(ctx, q)
@@ -103,7 +103,7 @@ func (a *API) getDelivery(ctx context.Context, in *deliveryInput) (*body[traced]
 		integration = out.Attempts[0].Integration
 	}
 	if integration == "" || !a.sees(callerOf(ctx), integration, channel) {
-		return nil, problem.New(problem.DeliveryUnknown, "nothing is recorded of a delivery %.80q; it may be under way, or a second old", in.ID)
+		return nil, problem.New(problem.DeliveryUnknown, "delivery %.80q was not found; it may still be pending, or too recent to have been recorded", in.ID)
 	}
 	if out.Receipts, err = s.Receipts(ctx, in.ID); err != nil {
 		return nil, analyticsFailed(err)

@@ -29,7 +29,7 @@ func problemOf(err error) *problem.Problem {
 	case errors.As(err, &invalid):
 		return invalidProblem(invalid)
 	case errors.As(err, &settings):
-		p := problem.New(problem.IntegrationBroken, "some of what %s needs is missing or wrong", settings.Vendor)
+		p := problem.New(problem.IntegrationBroken, "some %s settings or secrets are missing or invalid", settings.Vendor)
 		p.Errors = fieldsOf(settings)
 		return p
 	case errors.As(err, &field):
@@ -38,23 +38,23 @@ func problemOf(err error) *problem.Problem {
 		return p
 	case errors.As(err, &channel):
 		if strings.ContainsAny(channel.Name, "*{}") {
-			return problem.New(problem.ChannelWildcard, "%q has wildcards; write the channel's full name", channel.Name)
+			return problem.New(problem.ChannelWildcard, "%q contains wildcards; use the channel's full name", channel.Name)
 		}
 		return problem.New(problem.ChannelInvalid, "%v", channel)
 	case errors.Is(err, actors.ErrUnknown):
 		return problem.New(problem.IntegrationUnknown, "there is no such integration").Because(err)
 	case errors.Is(err, actors.ErrNotOwned):
-		return problem.New(problem.EngineUnavailable, "no node that can be reached holds the integration at the moment; try again").After(time.Second).Because(err)
+		return problem.New(problem.EngineUnavailable, "no reachable node owns the integration right now; try again").After(time.Second).Because(err)
 	case errors.Is(err, registry.ErrConflict), errors.Is(err, journal.ErrConflict):
-		return problem.New(problem.Conflict, "somebody else changed it in the meantime; read it again").Because(err)
+		return problem.New(problem.Conflict, "another request changed this resource; fetch it again and retry").Because(err)
 	case errors.Is(err, registry.ErrSeal):
-		return problem.New(problem.SecretsUnreadable, "the stored secrets do not open with this node's master key; start it with the key that sealed them, or delete the integration").Because(err)
+		return problem.New(problem.SecretsUnreadable, "this node's master key cannot decrypt the stored secrets; start the node with the key that encrypted them, or delete the integration").Because(err)
 	case errors.Is(err, registry.ErrClosed), errors.Is(err, access.ErrClosed), errors.Is(err, journal.ErrClosed):
-		return problem.New(problem.ShuttingDown, "the node is stopping").After(5 * time.Second).Because(err)
+		return problem.New(problem.ShuttingDown, "the node is shutting down").After(5 * time.Second).Because(err)
 	case errors.Is(err, journal.ErrFull):
-		return problem.New(problem.LogFull, "the log has no room").After(30 * time.Second).Because(err)
+		return problem.New(problem.LogFull, "the log is full").After(30 * time.Second).Because(err)
 	case errors.Is(err, journal.ErrUnavailable), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
-		return problem.New(problem.LogUnavailable, "the log did not answer in time; it may have been done all the same").After(time.Second).Because(err)
+		return problem.New(problem.LogUnavailable, "the log did not respond in time; the operation may still have succeeded").After(time.Second).Because(err)
 	}
 	return problem.Of(err)
 }
@@ -67,7 +67,7 @@ func invalidProblem(invalid *registry.InvalidError) *problem.Problem {
 	}
 	p := problem.New(code, "%v", invalid.Err)
 	if expression, ok := errors.AsType[*registry.ExpressionError](invalid); ok {
-		p.Detail = "an expression of the mapping is wrong"
+		p.Detail = "the mapping has an invalid expression"
 		p.Errors = []problem.Field{{
 			Field: expression.Field, Reason: expression.At.Error(), Line: expression.At.Line, Column: expression.At.Column, Text: expression.At.Text,
 		}}
@@ -76,7 +76,7 @@ func invalidProblem(invalid *registry.InvalidError) *problem.Problem {
 		p.Errors = []problem.Field{{Field: field.Field, Reason: field.Reason}}
 	}
 	if settings, ok := errors.AsType[*adapter.SettingsError](invalid); ok {
-		p.Detail = "some of what " + settings.Vendor + " needs is missing or wrong"
+		p.Detail = "some " + settings.Vendor + " settings or secrets are missing or invalid"
 		p.Errors = fieldsOf(settings)
 	}
 	return p

@@ -20,37 +20,37 @@ const maxPublished = 1000
 
 // newEvent is an event for several channels.
 type newEvent struct {
-	Channels []string `json:"channels" minItems:"1" maxItems:"1000" nullable:"false" example:"[\"couple:updates:c1\",\"supplier:dashboard:42\"]" doc:"Where it is published: on all of them or none."`
+	Channels []string `json:"channels" minItems:"1" maxItems:"1000" nullable:"false" example:"[\"couple:updates:c1\",\"supplier:dashboard:42\"]" doc:"The channels to publish on. The event is published on all of them or on none."`
 	Publication
 }
 
 // newEvents is a list of events.
 type newEvents struct {
-	Events []newEvent `json:"events" minItems:"1" maxItems:"1000" nullable:"false" doc:"Each is stored or refused by itself. Those of one channel are stored in this order."`
+	Events []newEvent `json:"events" minItems:"1" maxItems:"1000" nullable:"false" doc:"Each event is accepted or rejected independently. Events on the same channel are stored in this order."`
 }
 
 // publishedEvent is where an event is.
 type publishedEvent struct {
 	ID       string  `json:"id"`
-	Channels []place `json:"channels" nullable:"false" doc:"In the order of the request."`
+	Channels []place `json:"channels" nullable:"false" doc:"In the same order as in the request."`
 	*Settlement
 }
 
 type place struct {
 	Channel   string `json:"channel"`
 	Seq       uint64 `json:"seq"`
-	Duplicate bool   `json:"duplicate,omitempty" doc:"An event of that id was on the channel already."`
+	Duplicate bool   `json:"duplicate,omitempty" doc:"True if the channel already had an event with this id."`
 }
 
 // publishResult is what became of one event of a list.
 type publishResult struct {
 	ID       string           `json:"id,omitempty"`
-	Channels []place          `json:"channels,omitempty" doc:"Where it is."`
-	Error    *problem.Problem `json:"error,omitempty" doc:"Why it is not in the log. With retryAfter, publish it again, with its id where it has one."`
+	Channels []place          `json:"channels,omitempty" doc:"Where the event was stored."`
+	Error    *problem.Problem `json:"error,omitempty" doc:"Why the event was not stored. If retryAfter is set, publish the event again, with the same id if it has one."`
 }
 
 type publishResults struct {
-	Items []publishResult `json:"items" nullable:"false" doc:"One for each event, in their order."`
+	Items []publishResult `json:"items" nullable:"false" doc:"One result per event, in request order."`
 	*Settlement
 }
 
@@ -125,7 +125,7 @@ func (a *API) publishAll(who *access.Caller, w http.ResponseWriter, r *http.Requ
 		return statusOf(placed.Channels), &placed, err
 	}
 	if one.Channels != nil || one.Type != "" || one.Payload != nil {
-		return 0, nil, problem.New(problem.FieldInvalid, "there is an event beside the list events; put it into the list")
+		return 0, nil, problem.New(problem.FieldInvalid, "the body has both an events list and the fields of a single event; move that event into the list")
 	}
 	items, err := a.publishList(who, r, one.Events)
 	if err != nil {
@@ -189,7 +189,7 @@ func (a *API) publishList(who *access.Caller, r *http.Request, events []json.Raw
 }
 
 func tooMany(n int) error {
-	return problem.New(problem.FieldInvalid, "the request publishes %d events, counted once for each channel; at most %d are allowed", n, maxPublished)
+	return problem.New(problem.FieldInvalid, "the request publishes %d events, counting each once per channel; the limit is %d", n, maxPublished)
 }
 
 // broadcastOf returns what a caller publishes as the request's event of that index.

@@ -104,7 +104,7 @@ func TestPublishEventsRefused(t *testing.T) {
 		{"one channel as text", `{"channels":"a:1","type":"a.b","payload":{}}`, problem.FieldInvalid, 422, "channels cannot be a string; it must be a list"},
 		{"no channels", `{"channels":[],"type":"a.b","payload":{}}`, problem.ChannelInvalid, 422, "at least one"},
 		{"one of two wrong", `{"channels":["a:1","b b"],"type":"a.b","payload":{}}`, problem.ChannelInvalid, 422, "b b"},
-		{"an event beside the list", `{"type":"a.b","events":[` + one + `]}`, problem.FieldInvalid, 422, "beside"},
+		{"an event beside the list", `{"type":"a.b","events":[` + one + `]}`, problem.FieldInvalid, 422, "events list"},
 		{"too many channels", `{"channels":[` + many + `],"type":"a.b","payload":{}}`, problem.FieldInvalid, 422, "1001"},
 		{"too many events", `{"events":[` + one + `,{"channels":[` + many[6:] + `],"type":"a.b","payload":{}}]}`, problem.FieldInvalid, 422, "1001"},
 		{"a system channel", `{"channels":["a:1","slo:burn:slack"],"type":"a.b","payload":{}}`, problem.ChannelReserved, 403, "system"},

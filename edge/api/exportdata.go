@@ -14,34 +14,34 @@ import (
 )
 
 type exportInput struct {
-	ID string `path:"id" minLength:"1" maxLength:"128" doc:"The wedding, as events name it."`
+	ID string `path:"id" minLength:"1" maxLength:"128" doc:"The wedding id, as it appears in events."`
 }
 
 type exportPersonInput struct {
 	Body struct {
-		Person string `json:"person" minLength:"1" maxLength:"254" doc:"An e-mail address, or a phone number with its country's code."`
+		Person string `json:"person" minLength:"1" maxLength:"254" doc:"An email address, or a phone number with its country code."`
 	}
 }
 
 // dataOf is all that is kept of a couple or a person.
 type dataOf struct {
-	Of        string                       `json:"of" doc:"The wedding, or the person's address."`
+	Of        string                       `json:"of" doc:"The wedding id, or the person's email address or phone number."`
 	At        time.Time                    `json:"at"`
-	Data      map[string][]json.RawMessage `json:"data" doc:"By kind: events, deliveries (that wait), deadLetters, clients, calendars, records; from ClickHouse calls, outcomes, receipts, audit; integrations, mappings and keys that name them."`
-	Elsewhere []elsewhere                  `json:"elsewhere" doc:"Where more may be, which is not in here."`
+	Data      map[string][]json.RawMessage `json:"data" doc:"The data, by kind. From the log: events, deliveries (pending), deadLetters, clients, calendars, records. From ClickHouse: calls, outcomes, receipts, audit. Settings that mention the subject: integrations, mappings, keys."`
+	Elsewhere []elsewhere                  `json:"elsewhere" doc:"Other places that may have data which this export does not include."`
 }
 
 func (a *API) routeExport(h huma.API) {
-	const once = " It reads all of the log. Secrets are not in it."
+	const once = " The export scans the whole log and never includes secrets."
 	handle(h, huma.Operation{
 		OperationID: "export-wedding", Method: http.MethodGet, Path: "/api/weddings/{id}/data", Tags: []string{"weddings"},
 		Security: needs(access.WeddingsExport), Metadata: map[string]any{takes: erasingTakes},
-		Summary: "Read all that is kept of a couple", Description: "What an erasure would find, whole." + once,
+		Summary: "Export all stored data about a couple", Description: "Returns, in full, all the data that an erasure would find." + once,
 	}, func(ctx context.Context, in *exportInput) (*body[dataOf], error) { return a.export(ctx, in.ID, "") })
 	handle(h, huma.Operation{
 		OperationID: "export-person", Method: http.MethodPost, Path: "/api/people/data", Tags: []string{"weddings"},
 		Security: needs(access.WeddingsExport), Metadata: map[string]any{takes: erasingTakes},
-		Summary: "Read all that is kept of one person", Description: "Of an e-mail address or a phone number, which stands in no address of a page." + once,
+		Summary: "Export all stored data about a person", Description: "The email address or phone number is sent in the body, so that it does not appear in URLs." + once,
 	}, func(ctx context.Context, in *exportPersonInput) (*body[dataOf], error) {
 		return a.export(ctx, "", in.Body.Person)
 	})
@@ -70,7 +70,7 @@ func (a *API) export(ctx context.Context, wedding, person string) (_ *body[dataO
 	}
 	if s != nil {
 		if err := s.DataOf(ctx, who, add); err != nil {
-			return nil, problem.New(problem.AnalyticsFailed, "ClickHouse does not tell what it has; try again").Because(err)
+			return nil, problem.New(problem.AnalyticsFailed, "the ClickHouse query failed; try again").Because(err)
 		}
 	}
 	for _, setting := range a.settingsOf(ctx, who) {

@@ -17,13 +17,13 @@ import (
 )
 
 type weddingsInput struct {
-	Name string `query:"name" required:"true" minLength:"1" maxLength:"120" doc:"Words of the couple's name, in any order."`
+	Name string `query:"name" required:"true" minLength:"1" maxLength:"120" doc:"Words from the couple's name, in any order."`
 }
 
 type foundWedding struct {
 	ID     string `json:"id"`
 	Couple string `json:"couple"`
-	Day    string `json:"day,omitempty" doc:"As its newest event says: a date, or a time with its offset."`
+	Day    string `json:"day,omitempty" doc:"The wedding day according to the newest event: a date, or a time with its UTC offset."`
 }
 
 // A search by name reads the log from its end: nobody keeps an index of names that an erasure would have to find.
@@ -37,7 +37,7 @@ func (a *API) routeFindWeddings(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "weddings-by-name", Method: http.MethodGet, Path: "/api/weddings", Tags: []string{"weddings"}, Security: needs(access.ChannelsRead),
 		Summary:     "Find weddings by the couple's name",
-		Description: "Up to 20, those with the newest events first, as far as these can be read back in two seconds.",
+		Description: "Returns up to 20 weddings, most recently active first. The search reads events from newest to oldest and stops after two seconds.",
 	}, a.findWeddings)
 }
 

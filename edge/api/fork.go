@@ -58,5 +58,5 @@ func (f *fork) serve(w http.ResponseWriter, r *http.Request) {
 		serve(w, r)
 		return
 	}
-	problem.Write(w, r, problem.New(problem.NotFound, "there is nothing at %.200q; the addresses are in /api/openapi.json", r.URL.Path))
+	problem.Write(w, r, problem.New(problem.NotFound, "no endpoint at %.200q; see /api/openapi.json for the list of endpoints", r.URL.Path))
 }

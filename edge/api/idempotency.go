@@ -89,8 +89,8 @@ func idempotencyParam() *huma.Param {
 	n := maxIdempotency
 	return &huma.Param{
 		Name: idempotencyHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeString, MaxLength: &n},
-		Description: "Makes it safe to repeat: for 24 hours the same request is answered the same, with the header " +
-			replayedHeader + ", and not done again.",
+		Description: "Makes the request safe to retry. For 24 hours, repeating the request returns the original response with the header " +
+			replayedHeader + ", and the operation is not performed again.",
 	}
 }
 
@@ -105,7 +105,7 @@ func (a *API) once(w http.ResponseWriter, r *http.Request, t attempt, h http.Han
 
 func (a *API) onceOnly(w http.ResponseWriter, r *http.Request, t attempt, h http.HandlerFunc) error {
 	if t.key == "" || len(t.key) > maxIdempotency || strings.ContainsFunc(t.key, func(c rune) bool { return c < ' ' || c > '~' }) {
-		return problem.New(problem.FieldInvalid, "%s must have 1 to %d printable characters; a UUID will do", idempotencyHeader, maxIdempotency)
+		return problem.New(problem.FieldInvalid, "%s must have 1 to %d printable characters, such as a UUID", idempotencyHeader, maxIdempotency)
 	}
 	body, err := problem.ReadBody(w, r, maxOnceBody)
 	if err != nil {
@@ -123,7 +123,7 @@ func (a *API) onceOnly(w http.ResponseWriter, r *http.Request, t attempt, h http
 		a.serveOnce(w, r, t, h, key, mark, revision)
 		return nil
 	case before.Withheld:
-		return problem.New(problem.AnswerNotKept, "it was done at %s and answered %d; what it answered is shown once", before.At.Format(time.RFC3339), before.Status)
+		return problem.New(problem.AnswerNotKept, "the request was processed at %s with status %d; its response is shown only once", before.At.Format(time.RFC3339), before.Status)
 	}
 	for name, v := range before.Header {
 		w.Header().Set(name, v)
@@ -163,7 +163,7 @@ func (a *API) claim(ctx context.Context, key string, mark kept) (revision uint64
 		}
 		var k kept
 		if err := json.Unmarshal(v.Data, &k); err != nil {
-			return 0, nil, fmt.Errorf("what is kept under an idempotency key cannot be read: %w", err)
+			return 0, nil, fmt.Errorf("decode the record for an idempotency key: %w", err)
 		}
 		if k.Try == mark.Try {
 			return v.Revision, nil, nil // it was noted, and the log's answer was lost
@@ -183,9 +183,9 @@ func (a *API) claim(ctx context.Context, key string, mark kept) (revision uint64
 func (k *kept) answers(mark kept) error {
 	switch {
 	case k.Fingerprint != mark.Fingerprint:
-		return problem.New(problem.IdempotencyReused, "this %s came with another request at %s; take a new one", idempotencyHeader, k.At.Format(time.RFC3339))
+		return problem.New(problem.IdempotencyReused, "this %s was used for a different request at %s; use a new key", idempotencyHeader, k.At.Format(time.RFC3339))
 	case k.Status == 0:
-		return problem.New(problem.IdempotencyBusy, "the same request came at %s and is not answered yet", k.At.Format(time.RFC3339)).After(time.Second)
+		return problem.New(problem.IdempotencyBusy, "the same request was received at %s and is still in progress", k.At.Format(time.RFC3339)).After(time.Second)
 	}
 	return nil
 }

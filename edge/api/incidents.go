@@ -22,8 +22,8 @@ import (
 func (a *API) routeIncidents(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "incidents", Method: http.MethodGet, Path: "/api/incidents", Tags: []string{"about"}, Security: needs(access.IntegrationsRead),
-		Summary:     "Tell what is wrong now, the worst first",
-		Description: "What the admin page shows on top, and alerts tell: one of each vendor at most. What is wrong with the nodes is told to keys with " + string(access.StatusRead) + ".",
+		Summary:     "List active incidents, most severe first",
+		Description: "These are the incidents shown on the admin page and in alerts. Each vendor has at most one. Node incidents require the scope " + string(access.StatusRead) + ".",
 	}, a.incidents)
 }
 
@@ -114,7 +114,7 @@ func (a *API) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 		gone := !here || !n.Online
 		switch {
 		case here && m.Failed:
-			f.Gone = append(f.Gone, alerts.Gone{Name: n.Name, Why: cmp.Or(troubles[n.Name][logComponent], "its part of the log does not work")})
+			f.Gone = append(f.Gone, alerts.Gone{Name: n.Name, Why: cmp.Or(troubles[n.Name][logComponent], "its log replica is not working")})
 		case gone:
 			f.Gone = append(f.Gone, alerts.Gone{Name: n.Name, Since: f.Now.UTC().Add(-n.Active)})
 		}

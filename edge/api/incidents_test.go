@@ -49,9 +49,9 @@ func TestWhatWaitsAndWhomItHurts(t *testing.T) {
 	reader, _ := n.key(t, access.Key{Name: "Alice", Owner: map[string]string{"supplierId": "42"}, Channels: []string{"supplier:dashboard:{supplierId}"}, Scopes: []access.Scope{access.ChannelsRead}})
 	supplier, reader = "Bearer "+supplier, "Bearer "+reader
 	for _, c := range []struct{ path, key, want, hidden string }{
-		{"/api/incidents", "", "Studio Cloud is down since", "Alice"},
-		{"/api/incidents", "", "2 integrations, 2 events waiting, 2 weddings, the next t", "Alice"},
-		{"/api/incidents", supplier, "1 event waiting, 1 wedding, t", "2 weddings"},
+		{"/api/incidents", "", "Studio Cloud has been down since", "Alice"},
+		{"/api/incidents", "", "2 integrations, 2 events waiting, 2 weddings affected, the next one t", "Alice"},
+		{"/api/incidents", supplier, "1 event waiting, 1 wedding affected, t", "2 weddings"},
 		{"/api/deliveries/waiting", "", `"couple":"Amélie & Jonas"`, `"next"`},
 		{"/api/deliveries/waiting?wedding=olga", "", `"weddingId":"c2"`, "c1"},
 		{"/api/deliveries/waiting?wedding=olga&eventType=guests.changed", "", `"couple":"Olga & Ivan","weddingDay":"20`, "c1"},
@@ -89,10 +89,10 @@ func TestIncidentsTellOfNodesThatAreGone(t *testing.T) {
 		want  string
 	}{
 		"none":                     {[]journal.CoreNode{core("n1", true), core("n2", true), core("n3", true)}, nil, `{"items":[]}`},
-		"one":                      {[]journal.CoreNode{core("n1", true), core("n2", true), core("n3", false)}, nil, "The node n3 is gone since"},
-		"the leader":               {[]journal.CoreNode{{Name: "n2"}, {Name: "n3", Online: true}}, journal.ErrUnavailable, "The node n2 is gone since"},
-		"most, and a leader still": {[]journal.CoreNode{core("n1", true), core("n2", false), core("n3", false)}, nil, "the nodes n2 and n3 are gone"},
-		"most":                     {[]journal.CoreNode{{Name: "n2"}, {Name: "n3"}}, journal.ErrUnavailable, "Nothing can be stored since"},
+		"one":                      {[]journal.CoreNode{core("n1", true), core("n2", true), core("n3", false)}, nil, "The node n3 has been down since"},
+		"the leader":               {[]journal.CoreNode{{Name: "n2"}, {Name: "n3", Online: true}}, journal.ErrUnavailable, "The node n2 has been down since"},
+		"most, and a leader still": {[]journal.CoreNode{core("n1", true), core("n2", false), core("n3", false)}, nil, "the nodes n2 and n3 are down"},
+		"most":                     {[]journal.CoreNode{{Name: "n2"}, {Name: "n3"}}, journal.ErrUnavailable, "The log has been unable to store events since"},
 	} {
 		held := manyHeld{shards: 1, peers: c.peers, err: c.err}
 		n := start(t, func(cfg *api.Config) { held.log, cfg.Members = cfg.History, view; cfg.History = held })
@@ -119,10 +119,10 @@ func TestIncidentsTellWhatNodesSay(t *testing.T) {
 		want    string
 		later   string
 	}{
-		"one":        {says{"n1": {"disk": "900 MiB are left"}, "n2": {"log": "the log is full"}}, nil, "The disk of n1 is nearly full since", "The node n2 has stored nothing since"},
-		"an old one": {says{"n1": {}}, nil, "its part of the log does not work", "The node n2 has stored nothing since"},
-		"all":        {says{"n1": {"log": "its disk is full"}, "n2": {"log": "the log is full"}, "n3": {}}, nil, `{"items":[`, "Nothing can be stored since"},
-		"shards":     {says{"n1": {"shards": "2 of 3 are held"}}, nil, `{"items":[`, "The node n1 has not done all of its work since"},
+		"one":        {says{"n1": {"disk": "900 MiB are left"}, "n2": {"log": "the log is full"}}, nil, "The disk of n1 has been nearly full since", "The node n2 has been unable to store data since"},
+		"an old one": {says{"n1": {}}, nil, "its log replica is not working", "The node n2 has been unable to store data since"},
+		"all":        {says{"n1": {"log": "its disk is full"}, "n2": {"log": "the log is full"}, "n3": {}}, nil, `{"items":[`, "The log has been unable to store events since"},
+		"shards":     {says{"n1": {"shards": "it owns 2 of 3 shards"}}, nil, `{"items":[`, "The node n1 has been missing some of its shards since"},
 		"events":     {says{"n1": {}}, []alerts.Filling{{ID: "space:events", What: "the log's part for events", Refuses: true}}, `{"items":[`, "the log's part for events is full"},
 	} {
 		n := start(t, func(cfg *api.Config) {
@@ -132,7 +132,7 @@ func TestIncidentsTellWhatNodesSay(t *testing.T) {
 			cfg.Troubles = func(context.Context) map[string]map[string]string { return c.says }
 			cfg.Filling = func(context.Context) []alerts.Filling { return c.filling }
 		})
-		if got := n.do(t, "GET", "/api/incidents", ""); got.status != 200 || !strings.Contains(got.body, c.want) || strings.Contains(got.body, "Nothing can be") {
+		if got := n.do(t, "GET", "/api/incidents", ""); got.status != 200 || !strings.Contains(got.body, c.want) || strings.Contains(got.body, `"kind":"log"`) {
 			t.Errorf("%s: %d %s, want %s", name, got.status, got.body, c.want)
 		}
 		n.later.Store(int64(31 * time.Second))

@@ -23,25 +23,25 @@ import (
 
 // integration is one as the API shows and takes it: what is shown can be sent back.
 type integration struct {
-	V             int               `json:"v,omitempty" doc:"Version of the record; ignored in requests."`
-	ID            string            `json:"id,omitempty" doc:"1 to 64 of A-Za-z0-9_-; in requests the path's."`
+	V             int               `json:"v,omitempty" doc:"The record's format version. Ignored in requests."`
+	ID            string            `json:"id,omitempty" doc:"1 to 64 characters from A-Za-z0-9_-. In a request, it must match the id in the path."`
 	Name          string            `json:"name,omitempty" maxLength:"128"`
-	Vendor        string            `json:"vendor" doc:"See /api/vendors. Cannot change."`
-	Category      event.Category    `json:"category,omitempty" doc:"The vendor's, and may be left out; required where the vendor has none."`
-	Owner         map[string]string `json:"owner,omitempty" doc:"Such as supplierId=42. It gets no event whose channel or payload names another."`
-	Everybody     bool              `json:"everybody,omitempty" doc:"It has no owner, and gets everybody's events. With api.requireOwner one without an owner must say so."`
-	Account       string            `json:"account,omitempty" doc:"Id of another integration with the same vendor, whose settings and secrets it uses. Its own settings are to and language."`
-	Settings      json.RawMessage   `json:"settings,omitempty" doc:"An object; which fields, /api/vendors tells."`
-	Channel       string            `json:"channel,omitempty" doc:"Where inbound webhooks go, such as couple:{coupleId}."`
+	Vendor        string            `json:"vendor" doc:"See /api/vendors. Cannot be changed."`
+	Category      event.Category    `json:"category,omitempty" doc:"Defaults to the vendor's category. Required if the vendor has none."`
+	Owner         map[string]string `json:"owner,omitempty" doc:"Such as supplierId=42. The integration gets no events whose channel or payload names a different owner."`
+	Everybody     bool              `json:"everybody,omitempty" doc:"True if the integration has no owner and gets all owners' events. With api.requireOwner, an integration without an owner must set this."`
+	Account       string            `json:"account,omitempty" doc:"The id of another integration with the same vendor, whose settings and secrets this one shares. This integration then sets only to and language."`
+	Settings      json.RawMessage   `json:"settings,omitempty" doc:"An object. See /api/vendors for each vendor's fields."`
+	Channel       string            `json:"channel,omitempty" doc:"The channel that incoming webhooks are published on, such as couple:{coupleId}."`
 	Limits        event.Limits      `json:"limits,omitzero"`
-	Disabled      bool              `json:"disabled,omitempty" doc:"Neither sends nor receives; its deliveries are skipped."`
-	Paused        *event.Pause      `json:"paused,omitempty" doc:"Nothing is sent; its deliveries wait. Left out in a request, a pause stays."`
-	Revision      uint64            `json:"revision,omitempty" doc:"In a request: fail unless it is still the stored one."`
-	Problems      []problem.Field   `json:"problems,omitempty" doc:"What is missing or wrong, so that it cannot work; ignored in requests."`
-	Warnings      []problem.Field   `json:"warnings,omitempty" doc:"What works, though perhaps not as expected; ignored in requests."`
-	Secrets       []string          `json:"secretNames,omitempty" doc:"The secrets that are set. In no list, and ignored in requests."`
-	OldSecrets    []string          `json:"oldSecrets,omitempty" doc:"Secrets whose value from before a rotation still works. In no list, and ignored in requests."`
-	OldSecretsEnd time.Time         `json:"oldSecretsEnd,omitzero" doc:"When that ends; left out: when somebody retires them. Ignored in requests."`
+	Disabled      bool              `json:"disabled,omitempty" doc:"A disabled integration neither sends nor receives. Its deliveries are skipped."`
+	Paused        *event.Pause      `json:"paused,omitempty" doc:"Set while the integration is paused and its deliveries are queued. Omitting it in a request keeps an existing pause."`
+	Revision      uint64            `json:"revision,omitempty" doc:"If set in a request, the request fails unless this is still the stored revision."`
+	Problems      []problem.Field   `json:"problems,omitempty" doc:"Missing or invalid settings that prevent the integration from working. Ignored in requests."`
+	Warnings      []problem.Field   `json:"warnings,omitempty" doc:"Settings that work but may not do what you expect. Ignored in requests."`
+	Secrets       []string          `json:"secretNames,omitempty" doc:"The names of the secrets that are set. Omitted from lists and ignored in requests."`
+	OldSecrets    []string          `json:"oldSecrets,omitempty" doc:"The names of rotated secrets whose previous value is still valid. Omitted from lists and ignored in requests."`
+	OldSecretsEnd time.Time         `json:"oldSecretsEnd,omitzero" doc:"When the previous values expire. Omitted if they stay valid until retired. Ignored in requests."`
 }
 
 func view(e *registry.Entry) integration {
@@ -79,7 +79,7 @@ func checked(e *registry.Entry) (problems, warnings []problem.Field) {
 		}
 	}
 	for _, to := range e.Plain() {
-		warnings = append(warnings, problem.Field{Field: "settings", Reason: "have events leave without TLS, to " + to + ": whoever is on the way can read them"})
+		warnings = append(warnings, problem.Field{Field: "settings", Reason: "events are sent to " + to + " without TLS, so anyone on the network path can read them"})
 	}
 	return wrongOf(err), warnings
 }
@@ -101,17 +101,17 @@ type idInput struct {
 
 type putInput struct {
 	ID      string `path:"id" doc:"The integration."`
-	IfMatch string `header:"If-Match" doc:"The ETag of what is to be replaced."`
+	IfMatch string `header:"If-Match" doc:"The ETag of the version to replace."`
 	Body    integration
 }
 
 type createInput struct{ Body integration }
 
 type listInput struct {
-	After    string         `query:"after" doc:"Cursor: the next of the page before."`
-	Limit    int            `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"At most so many."`
-	Vendor   string         `query:"vendor" doc:"Only those with this vendor."`
-	Category event.Category `query:"category" doc:"Only those of this category."`
+	After    string         `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
+	Limit    int            `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
+	Vendor   string         `query:"vendor" doc:"Filters by vendor."`
+	Category event.Category `query:"category" doc:"Filters by category."`
 }
 
 func (a *API) routeIntegrations(h huma.API) {
@@ -121,22 +121,22 @@ func (a *API) routeIntegrations(h huma.API) {
 		Security: needs(access.IntegrationsRead),
 	}, a.listIntegrations)
 	handle(h, huma.Operation{
-		OperationID: "get-integration", Method: http.MethodGet, Path: "/api/integrations/{id}", Tags: tags, Summary: "Show an integration",
+		OperationID: "get-integration", Method: http.MethodGet, Path: "/api/integrations/{id}", Tags: tags, Summary: "Get an integration",
 		Security: needs(access.IntegrationsRead),
 	}, a.getIntegration)
 	handle(h, huma.Operation{
 		OperationID: "create-integration", Method: http.MethodPost, Path: "/api/integrations", Tags: tags, Security: needs(access.IntegrationsWrite),
-		Summary: "Create an integration under an id that the node chooses", DefaultStatus: http.StatusCreated,
+		Summary: "Create an integration with a generated id", DefaultStatus: http.StatusCreated,
 	}, a.createIntegration)
 	handle(h, huma.Operation{
 		OperationID: "put-integration", Method: http.MethodPut, Path: "/api/integrations/{id}", Tags: tags, Security: needs(access.IntegrationsWrite),
 		Summary: "Create or replace an integration",
-		Description: "Its secrets are set apart; until then its problems name what is missing. An API key that is bound to an owner " +
-			"replaces what is there, and creates with POST.",
+		Description: "Secrets are set in a separate request. Until then, the problems field lists the missing ones. An API key that is bound to an owner " +
+			"can only replace existing integrations here, and must use POST to create one.",
 	}, a.putIntegration)
 	handle(h, huma.Operation{
 		OperationID: "delete-integration", Method: http.MethodDelete, Path: "/api/integrations/{id}", Tags: tags, Security: needs(access.IntegrationsWrite),
-		Summary: "Delete an integration with its secrets", Description: "What waits for it is skipped.",
+		Summary: "Delete an integration and its secrets", Description: "Its pending deliveries are skipped.",
 	}, a.deleteIntegration)
 }
 
@@ -209,7 +209,7 @@ func (a *API) createIntegration(ctx context.Context, in *createInput) (_ *tagged
 	done := a.onIntegration(ctx, "integration.put", id)
 	defer func() { done("", err) }()
 	if in.Body.ID != "" || in.Body.Revision != 0 {
-		return nil, problem.New(problem.FieldInvalid, "id and revision are the node's to choose; PUT takes an id of yours")
+		return nil, problem.New(problem.FieldInvalid, "id and revision are assigned by the server; use PUT to choose your own id")
 	}
 	return a.storeIntegration(ctx, id, &in.Body)
 }
@@ -241,7 +241,7 @@ func (a *API) chosen(in *event.Integration) error {
 	if e, ok := a.cfg.Integrations.Lookup(in.ID); ok && len(e.Integration.Owner) == 0 && !e.Integration.Everybody {
 		return nil
 	}
-	return problem.New(problem.IntegrationInvalid, `owner: say whose it is, such as {"supplierId":"42"}, or "everybody":true if it is to get the events of all`)
+	return problem.New(problem.IntegrationInvalid, `owner: required; set it, such as {"supplierId":"42"}, or set "everybody":true to receive all owners' events`)
 }
 
 // admit completes an integration that the caller wants to store, and returns what keeps them from it.
@@ -285,18 +285,18 @@ func (a *API) put(ctx context.Context, in event.Integration) (event.Integration,
 // checkPut compares what the path, the body and the headers say, and takes the revision of If-Match.
 func checkPut(path, body, ifMatch string, revision *uint64) error {
 	if body != "" && body != path {
-		return problem.New(problem.FieldInvalid, "the body has the id %.80q, the path %.80q", body, path)
+		return problem.New(problem.FieldInvalid, "the id %.80q in the body does not match %.80q in the path", body, path)
 	}
 	switch path {
 	case "health", "channel-config":
-		return problem.New(problem.FieldInvalid, "the id %q is an address of the API itself; take another", path)
+		return problem.New(problem.FieldInvalid, "the id %q is reserved by the API; choose another", path)
 	}
 	if ifMatch == "" || ifMatch == "*" {
 		return nil
 	}
 	n, err := strconv.ParseUint(strings.Trim(strings.TrimPrefix(ifMatch, "W/"), `"`), 10, 64)
 	if err != nil || n == 0 {
-		return problem.New(problem.PreconditionFailed, "If-Match %.80q is no ETag of this API", ifMatch)
+		return problem.New(problem.PreconditionFailed, "If-Match %.80q is not an ETag from this API", ifMatch)
 	}
 	*revision = n
 	return nil

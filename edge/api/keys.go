@@ -17,47 +17,47 @@ type keyInput struct {
 }
 
 type listKeysInput struct {
-	After string `query:"after" doc:"Cursor: the next of the page before."`
-	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"At most so many."`
+	After string `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
+	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
 }
 
 type createKeyInput struct{ Body access.Key }
 
 type newKey struct {
 	access.Key
-	Text string `json:"key" doc:"What to send as \"Authorization: Bearer KEY\". It is shown now and never again."`
+	Text string `json:"key" doc:"The secret value to send as \"Authorization: Bearer KEY\". It is shown only once."`
 }
 
 type scopeKind struct {
 	Scope   access.Scope `json:"scope"`
 	Allows  string       `json:"allows"`
-	Unbound bool         `json:"unbound,omitempty" doc:"It is about all owners: a key that is bound to one cannot have it."`
+	Unbound bool         `json:"unbound,omitempty" doc:"True if the scope applies to all owners. A key that is bound to an owner cannot have it."`
 }
 
 func (a *API) routeKeys(h huma.API) {
 	tags := []string{"keys"}
 	handle(h, huma.Operation{
 		OperationID: "list-keys", Method: http.MethodGet, Path: "/api/keys", Tags: tags, Security: needs(access.KeysRead),
-		Summary: "List the API keys that were made, without their texts",
+		Summary: "List API keys, without their secret values",
 	}, a.listKeys)
 	handle(h, huma.Operation{
 		OperationID: "create-key", Method: http.MethodPost, Path: "/api/keys", Tags: tags, Security: needs(access.KeysWrite),
-		Summary: "Make an API key", DefaultStatus: http.StatusCreated, Metadata: map[string]any{shownOnce: true},
-		Description: "It can do no more than the key that makes it. Its text is shown in this answer alone: " +
-			"repeated with the same Idempotency-Key it is answered 409 " + problem.AnswerNotKept + ".",
+		Summary: "Create an API key", DefaultStatus: http.StatusCreated, Metadata: map[string]any{shownOnce: true},
+		Description: "The new key cannot have more access than the calling key. Its secret value is shown only in this response. " +
+			"Repeating the request with the same Idempotency-Key returns 409 " + problem.AnswerNotKept + ".",
 	}, a.createKey)
 	handle(h, huma.Operation{
 		OperationID: "get-key", Method: http.MethodGet, Path: "/api/keys/{id}", Tags: tags, Security: needs(access.KeysRead),
-		Summary: "Show an API key, without its text",
+		Summary: "Get an API key, without its secret value",
 	}, a.getKey)
 	handle(h, huma.Operation{
 		OperationID: "revoke-key", Method: http.MethodDelete, Path: "/api/keys/{id}", Tags: tags, Security: needs(access.KeysWrite),
-		Summary:     "Revoke an API key, at once and on every node",
-		Description: "One that may do no more than the key that revokes it.",
+		Summary:     "Revoke an API key immediately on all nodes",
+		Description: "The revoked key must not have more access than the calling key.",
 	}, a.revokeKey)
 	handle(h, huma.Operation{
 		OperationID: "list-scopes", Method: http.MethodGet, Path: "/api/scopes", Tags: tags, Security: needs(),
-		Summary: "List the scopes that a key can have",
+		Summary: "List the available scopes",
 	}, listScopes)
 }
 

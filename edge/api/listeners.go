@@ -28,10 +28,10 @@ type channelsInput struct {
 
 type foundChannel struct {
 	Name   string    `json:"name"`
-	Events int       `json:"events" doc:"How many of the newest 500 are on it."`
-	Seq    uint64    `json:"seq" doc:"Of its newest event."`
-	Type   string    `json:"type" doc:"The newest event's."`
-	At     time.Time `json:"at" doc:"When that was accepted."`
+	Events int       `json:"events" doc:"How many of the newest 500 events are on this channel."`
+	Seq    uint64    `json:"seq" doc:"The sequence number of the channel's newest event."`
+	Type   string    `json:"type" doc:"The type of the channel's newest event."`
+	At     time.Time `json:"at" doc:"When the channel's newest event was accepted."`
 }
 
 type presenceInput struct {
@@ -42,27 +42,27 @@ func (a *API) routeListeners(h huma.API) {
 	tags := []string{"channels"}
 	handle(h, huma.Operation{
 		OperationID: "recent-channels", Method: http.MethodGet, Path: "/api/channels", Tags: tags, Security: needs(access.ChannelsRead),
-		Summary: "Show the channels of the newest events", Description: "Those of the newest 500 events on channels that the pattern selects, or fewer where they have more than 4 MiB; the latest first.",
+		Summary: "List recently active channels", Description: "Based on the newest 500 events on matching channels, or fewer if they exceed 4 MiB. The most recently active channel is first.",
 	}, a.findChannels)
 	handle(h, huma.Operation{
 		OperationID: "presence", Method: http.MethodGet, Path: "/api/channels/{name}/presence", Tags: tags, Security: needs(access.ChannelsRead),
-		Summary: "Show who listens to a channel", Description: "On all nodes. Who listens to a pattern is present on no channel.",
+		Summary: "List a channel's subscribers", Description: "Covers all nodes. Clients that subscribe to a pattern are not listed.",
 	}, a.presence)
 	handle(h, huma.Operation{
 		OperationID: "disconnect-user", Method: http.MethodPost, Path: "/api/users/{user}/disconnect", Tags: tags, Security: needs(access.Admin),
-		Summary:     "End all connections of a WebSocket user, on all nodes",
-		Description: "The user's tokens stay good until they expire, unless they are revoked. Have your application make no new one first if the user is to stay away.",
+		Summary:     "Disconnect a WebSocket user from all nodes",
+		Description: "The user's tokens stay valid until they expire, unless you revoke them. To keep the user out, first stop your application from issuing new tokens.",
 	}, a.disconnect)
 }
 
 type userInput struct {
-	User      string `path:"user" doc:"The sub of the user's tokens."`
-	Revoke    bool   `query:"revoke" doc:"Refuse the user's tokens that were issued until now, on all nodes."`
-	Reconnect bool   `query:"reconnect" doc:"Have the clients come back by themselves. Without it they stay away until the application connects them."`
+	User      string `path:"user" doc:"The sub claim of the user's tokens."`
+	Revoke    bool   `query:"revoke" doc:"Revokes all tokens issued to the user so far, on all nodes."`
+	Reconnect bool   `query:"reconnect" doc:"Lets the clients reconnect automatically. By default they stay disconnected until the application reconnects them."`
 }
 
 type disconnected struct {
-	Connections int `json:"connections" doc:"So many were ended."`
+	Connections int `json:"connections" doc:"The number of connections closed."`
 }
 
 func (a *API) disconnect(ctx context.Context, in *userInput) (_ *body[disconnected], err error) {
@@ -76,7 +76,7 @@ func (a *API) disconnect(ctx context.Context, in *userInput) (_ *body[disconnect
 	}()
 	c := a.cfg.Clients()
 	if c == nil {
-		return nil, problem.New(problem.EngineUnavailable, "this node serves no clients")
+		return nil, problem.New(problem.EngineUnavailable, "this node does not serve WebSocket clients")
 	}
 	if in.Revoke {
 		if err := c.Revoke(ctx, in.User); err != nil {
@@ -84,7 +84,7 @@ func (a *API) disconnect(ctx context.Context, in *userInput) (_ *body[disconnect
 		}
 	}
 	if out.Connections, err = c.Disconnect(ctx, in.User, in.Reconnect); err != nil {
-		return nil, problem.New(problem.EngineUnavailable, "%d connections were ended, and a node does not answer; ask again", out.Connections).After(time.Second).Because(err)
+		return nil, problem.New(problem.EngineUnavailable, "%d connections were closed, but a node did not respond; try again", out.Connections).After(time.Second).Because(err)
 	}
 	return &body[disconnected]{out}, nil
 }
@@ -125,7 +125,7 @@ func (a *API) presence(ctx context.Context, in *presenceInput) (*body[event.Pres
 	}
 	p, err := clients.Present(ctx, in.Name)
 	if err != nil {
-		return nil, problem.New(problem.EngineUnavailable, "a node does not answer who listens there; ask again").After(time.Second).Because(err)
+		return nil, problem.New(problem.EngineUnavailable, "a node did not respond to the presence query; try again").After(time.Second).Because(err)
 	}
 	return &body[event.Presence]{p}, nil
 }
@@ -141,7 +141,7 @@ func (a *API) listenable(ctx context.Context, channel string) (Clients, error) {
 	if c := a.cfg.Clients(); c != nil {
 		return c, nil
 	}
-	return nil, problem.New(problem.EngineUnavailable, "this node serves no clients")
+	return nil, problem.New(problem.EngineUnavailable, "this node does not serve WebSocket clients")
 }
 
 // listen makes a token for who may read a channel, to hear it through the edge.

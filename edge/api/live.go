@@ -17,20 +17,20 @@ import (
 )
 
 type liveInput struct {
-	By      string `query:"by" default:"overall" enum:"overall,vendor,integration" doc:"What to break it down by."`
-	Key     string `query:"key" doc:"Only this vendor, or this integration."`
-	Last    int    `query:"last" default:"60" minimum:"1" maximum:"60" doc:"Minutes to tell of, with the one that goes on."`
-	Minutes bool   `query:"minutes" doc:"Tell each minute too; of integrations, of the one that key names."`
+	By      string `query:"by" default:"overall" enum:"overall,vendor,integration" doc:"The dimension to group by."`
+	Key     string `query:"key" doc:"Filters by vendor or integration."`
+	Last    int    `query:"last" default:"60" minimum:"1" maximum:"60" doc:"The number of minutes to cover, including the current one."`
+	Minutes bool   `query:"minutes" doc:"Also returns the counts for each minute. With by=integration, key is required."`
 }
 
 // liveReport is like that of /api/slo, as far as the nodes themselves know.
 type liveReport struct {
-	Source string              `json:"source" enum:"live" doc:"From the nodes' memory: what a node counted before it was started last is not there."`
+	Source string              `json:"source" enum:"live" doc:"The counts come from the nodes' memory. A node's counts are lost when it restarts."`
 	By     analytics.Dimension `json:"by"`
-	Since  time.Time           `json:"since" doc:"Nothing from before this is counted."`
+	Since  time.Time           `json:"since" doc:"The start of the period that the counts cover."`
 	Now    time.Time           `json:"now"`
-	Silent []string            `json:"silent" nullable:"false" doc:"Nodes that did not answer; their numbers are missing."`
-	Pace   *live.Pace          `json:"pace,omitempty" doc:"Of the last one to two minutes; by overall alone."`
+	Silent []string            `json:"silent" nullable:"false" doc:"Nodes that did not respond. Their counts are missing."`
+	Pace   *live.Pace          `json:"pace,omitempty" doc:"Throughput over the last one to two minutes. Only with by=overall."`
 	Rows   []liveRow           `json:"rows" nullable:"false"`
 }
 
@@ -49,16 +49,16 @@ type liveMinute struct {
 
 type liveCounts struct {
 	live.Counts
-	P50 event.Duration `json:"p50" doc:"Of what was delivered, up to a sixteenth too high."`
+	P50 event.Duration `json:"p50" doc:"Median latency of successful deliveries. Percentiles may be up to one sixteenth too high."`
 	P95 event.Duration `json:"p95"`
 	P99 event.Duration `json:"p99"`
 }
 
 func (a *API) routeLive(h huma.API) {
 	handle(h, huma.Operation{
-		OperationID: "live", Method: http.MethodGet, Path: "/api/live", Tags: []string{"analytics"}, Summary: "The last hour, as the nodes count it",
+		OperationID: "live", Method: http.MethodGet, Path: "/api/live", Tags: []string{"analytics"}, Summary: "Get live counts for the last hour",
 		Security:    needs(access.DeliveriesRead),
-		Description: "It needs no ClickHouse, and is not exact over restarts. A replay that delivers takes nothing back here. To an API key that does not reach all owners, by integration alone.",
+		Description: "Does not need ClickHouse. Counts are incomplete after a restart, and a successful replay does not cancel the earlier failure. An API key without access to all owners must use by=integration.",
 	}, a.live)
 }
 
@@ -68,10 +68,10 @@ func (a *API) live(ctx context.Context, in *liveInput) (*body[liveReport], error
 		return nil, problem.New(problem.FieldInvalid, "%v", err)
 	}
 	if q.By == analytics.ByIntegration && q.Series && q.Key == "" {
-		return nil, problem.New(problem.FieldInvalid, "the minutes of all integrations are too many; name one by key")
+		return nil, problem.New(problem.FieldInvalid, "minutes=true with by=integration requires key; set it to an integration id")
 	}
 	if q.By != analytics.ByIntegration {
-		if err := allOwners(ctx, "by "+in.By+" is about all owners; ask by integration"); err != nil {
+		if err := allOwners(ctx, "by="+in.By+" covers all owners (use by=integration)"); err != nil {
 			return nil, err
 		}
 	}
@@ -102,7 +102,7 @@ func (a *API) live(ctx context.Context, in *liveInput) (*body[liveReport], error
 // sloLive answers instead of ClickHouse, as far as the nodes know, and says why.
 func (a *API) sloLive(ctx context.Context, q analytics.SLOQuery, code, why string) (*body[analytics.SLOReport], error) {
 	if (live.Query{By: q.By, Last: 1}).Validate() != nil {
-		return nil, problem.New(code, "%s. By %s it alone has numbers; by overall, vendor and integration the nodes have those of the last hour", why, q.By)
+		return nil, problem.New(code, "%s. Reports by %s need ClickHouse; reports by overall, vendor and integration are available for the last hour", why, q.By)
 	}
 	c, silent := callerOf(ctx), map[string]bool{}
 	report := live.Objectives(q, func(q live.Query) live.Report {

@@ -57,12 +57,12 @@ func TestLiveOnlySLO(t *testing.T) {
 		t.Errorf("without ClickHouse: %+v", r)
 	}
 	a := n.do(t, "GET", "/api/slo?by=wedding", "")
-	if a.status != 503 || a.code(t) != problem.AnalyticsMissing || !strings.Contains(a.body, "By wedding it alone has numbers; by overall, vendor and integration") {
+	if a.status != 503 || a.code(t) != problem.AnalyticsMissing || !strings.Contains(a.body, "by wedding need ClickHouse") {
 		t.Errorf("by wedding: %d %s", a.status, a.body)
 	}
 	n.numbers.missing, n.numbers.err = false, errors.New("clickhouse://user:hunter2@host")
 	r = into[analytics.SLOReport](t, n.do(t, "GET", "/api/slo?by=vendor&since=5m", ""))
-	if r.Source != analytics.Live || r.Why != "ClickHouse did not answer" || len(r.Rows) != 1 || r.Rows[0].Key != "email" {
+	if r.Source != analytics.Live || r.Why != "ClickHouse did not respond" || len(r.Rows) != 1 || r.Rows[0].Key != "email" {
 		t.Errorf("while it fails: %+v", r)
 	}
 	logged := func(lines int, last string) {
@@ -77,7 +77,7 @@ func TestLiveOnlySLO(t *testing.T) {
 	logged(1, "hunter2")
 	n.numbers.err = nil
 	n.do(t, "GET", "/api/slo", "")
-	logged(2, "again")
+	logged(2, "recovered")
 	// What waits for too long counts at once, also where nothing has ended.
 	n.engine.late = map[analytics.Dimension]map[string]uint64{analytics.ByVendor: {"email": 3, "slack": 2}}
 	rates := map[string]float64{}

@@ -88,7 +88,7 @@ func checkBody(in any) error {
 		return err
 	}
 	if wrong := huma.NewModelValidator().Validate(field.Type(), value); len(wrong) > 0 {
-		p := problem.New(problem.FieldInvalid, "some of what was entered is missing or wrong")
+		p := problem.New(problem.FieldInvalid, "some fields are missing or invalid")
 		for _, err := range wrong {
 			if d, ok := err.(*huma.ErrorDetail); ok { //nolint:errorlint // huma hands it out as it is
 				p.Errors = append(p.Errors, problem.Field{Field: d.Location, Reason: d.Message})

@@ -90,7 +90,7 @@ func (l Local) StoreTold(ctx context.Context, t Told) (Integration, error) {
 			return nil, err
 		}
 		done := l.api.onIntegration(ctx, "integration.put", in.ID)
-		defer func() { done("told through "+t.Account, err) }()
+		defer func() { done("notified through "+t.Account, err) }()
 		stored, err := l.api.put(ctx, in)
 		if err != nil {
 			return nil, err

@@ -17,17 +17,17 @@ import (
 
 // mapping is one as the API shows and takes it.
 type mapping struct {
-	V        int               `json:"v,omitempty" doc:"Version of the record; ignored in requests."`
-	ID       string            `json:"id,omitempty" doc:"1 to 64 of A-Za-z0-9_-; in requests the path's."`
-	Name     string            `json:"name,omitempty" maxLength:"128" doc:"For people."`
-	Title    string            `json:"title,omitempty" doc:"What to call it: its name, or else what it does; ignored in requests."`
-	Pattern  string            `json:"pattern" doc:"Which channels, such as supplier:dashboard:{supplierId}."`
-	Types    []string          `json:"types,omitempty" doc:"Which event types; without any, all."`
-	Targets  []event.Target    `json:"targets" nullable:"false" doc:"Categories, whose integrations of the captured owner are meant, or integrations; and by which rules they are told. See docs/notifications.md."`
-	When     string            `json:"when,omitempty" doc:"An expression: events for which it is false are not delivered by this mapping. See docs/mappings.md."`
-	Fields   map[string]string `json:"fields,omitempty" doc:"Expressions by the payload field that each makes, or makes anew, in what is delivered."`
-	Revision uint64            `json:"revision,omitempty" doc:"In a request: fail unless it is still the stored one."`
-	Problems []problem.Field   `json:"problems,omitempty" doc:"What of it leads nowhere: targets that do not exist or whose owner is another than the channels', and event types that no target understands; ignored in requests."`
+	V        int               `json:"v,omitempty" doc:"The record's format version. Ignored in requests."`
+	ID       string            `json:"id,omitempty" doc:"1 to 64 characters from A-Za-z0-9_-. In a request, it must match the id in the path."`
+	Name     string            `json:"name,omitempty" maxLength:"128" doc:"A display name."`
+	Title    string            `json:"title,omitempty" doc:"The name, or a generated description if the mapping has none. Ignored in requests."`
+	Pattern  string            `json:"pattern" doc:"The channels to match, such as supplier:dashboard:{supplierId}."`
+	Types    []string          `json:"types,omitempty" doc:"The event types to match. Default: all."`
+	Targets  []event.Target    `json:"targets" nullable:"false" doc:"Where to deliver, with notification rules. A target is an integration, or a category, which selects the matched owner's integrations in that category. See docs/notifications.md."`
+	When     string            `json:"when,omitempty" doc:"A filter expression. The mapping skips events for which it is false. See docs/mappings.md."`
+	Fields   map[string]string `json:"fields,omitempty" doc:"Expressions that add or replace fields in the delivered payload, by field name."`
+	Revision uint64            `json:"revision,omitempty" doc:"If set in a request, the request fails unless this is still the stored revision."`
+	Problems []problem.Field   `json:"problems,omitempty" doc:"Parts of the mapping that have no effect: targets that do not exist or belong to a different owner than the channels, and event types that no target supports. Ignored in requests."`
 }
 
 func (a *API) viewMapping(m event.Mapping) mapping {
@@ -50,15 +50,15 @@ type mappingInput struct {
 
 type putMappingInput struct {
 	ID      string `path:"id" doc:"The mapping."`
-	IfMatch string `header:"If-Match" doc:"The ETag of what is to be replaced."`
+	IfMatch string `header:"If-Match" doc:"The ETag of the version to replace."`
 	Body    mapping
 }
 
 type createMappingInput struct{ Body mapping }
 
 type listMappingsInput struct {
-	After string `query:"after" doc:"Cursor: the next of the page before."`
-	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"At most so many."`
+	After string `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
+	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
 }
 
 // routeMappings serves mappings, and serves them as what they are to who thinks of notifications: a channel
@@ -66,7 +66,7 @@ type listMappingsInput struct {
 func (a *API) routeMappings(h huma.API) {
 	a.routeMappingsAt(h, "/api/mappings", "mapping", "mappings", "a mapping", "")
 	a.routeMappingsAt(h, channelConfig, "channel-config", "channel-configs", "a channel's notifications",
-		"The same as a mapping of that id: what is stored by either is shown by both.")
+		"A channel config is another name for the mapping with the same id. Both paths read and write the same data.")
 }
 
 // routeMappingsAt names the operations after one and many, and speaks of them as what.
@@ -78,12 +78,12 @@ func (a *API) routeMappingsAt(h huma.API, path, one, many, what, about string) {
 	}
 	item := path + "/{id}"
 	handle(h, op("list-"+many, http.MethodGet, path, "List "+strings.ReplaceAll(many, "-", " "), access.MappingsRead), a.listMappings)
-	handle(h, op("get-"+one, http.MethodGet, item, "Show "+what, access.MappingsRead), a.getMapping)
-	create := op("create-"+one, http.MethodPost, path, "Create "+what+" under an id that the node chooses", access.MappingsWrite)
+	handle(h, op("get-"+one, http.MethodGet, item, "Get "+what, access.MappingsRead), a.getMapping)
+	create := op("create-"+one, http.MethodPost, path, "Create "+what+" with a generated id", access.MappingsWrite)
 	create.DefaultStatus = http.StatusCreated
 	handle(h, create, a.createMapping)
 	put := op("put-"+one, http.MethodPut, item, "Create or replace "+what, access.MappingsWrite)
-	put.Description = strings.TrimSpace(about + " An API key that is bound to an owner replaces what is there, and creates with POST.")
+	put.Description = strings.TrimSpace(about + " An API key that is bound to an owner can only replace existing mappings here, and must use POST to create one.")
 	handle(h, put, a.putMapping)
 	handle(h, op("delete-"+one, http.MethodDelete, item, "Delete "+what, access.MappingsWrite), a.deleteMapping)
 }
@@ -163,7 +163,7 @@ func (a *API) createMapping(ctx context.Context, in *createMappingInput) (_ *tag
 	done := a.onMapping(ctx, "mapping.put", id)
 	defer func() { done("", err) }()
 	if in.Body.ID != "" || in.Body.Revision != 0 {
-		return nil, problem.New(problem.FieldInvalid, "id and revision are the node's to choose; PUT takes an id of yours")
+		return nil, problem.New(problem.FieldInvalid, "id and revision are assigned by the server; use PUT to choose your own id")
 	}
 	return a.storeMapping(ctx, id, &in.Body)
 }

@@ -43,41 +43,41 @@ const (
 
 type member struct {
 	Name      string           `json:"name"`
-	Roles     []string         `json:"roles" nullable:"false" doc:"core: holds the log and owns shards; edge: serves clients."`
-	State     string           `json:"state" doc:"joining, up or draining; failed: its part of the log does not work, as with a full disk; missing: the log counts on it, and nothing is heard of it."`
-	Shards    []int            `json:"shards" nullable:"false" doc:"Those that it should own."`
-	Log       string           `json:"log" doc:"leader, replica, behind, offline, alone, none, or unknown where the log did not answer."`
-	Lag       uint64           `json:"lag" doc:"Entries of the event log that it has yet to take over."`
+	Roles     []string         `json:"roles" nullable:"false" doc:"core: stores the log and owns shards. edge: serves clients."`
+	State     string           `json:"state" doc:"joining, up, draining, failed or missing. failed: the node's log replica is not working, for example because its disk is full. missing: the node belongs to the log's cluster but does not respond."`
+	Shards    []int            `json:"shards" nullable:"false" doc:"The shards assigned to the node."`
+	Log       string           `json:"log" doc:"The node's role in the log: leader, replica, behind, offline, alone, none, or unknown if the log did not respond."`
+	Lag       uint64           `json:"lag" doc:"The number of event log entries that the node has not replicated yet."`
 	Version   string           `json:"version,omitempty"`
 	StartedAt time.Time        `json:"startedAt,omitzero"`
-	Troubles  []string         `json:"troubles,omitempty" doc:"Which of its components are not well, and why, as its /readyz says. Only nodes that answer tell."`
-	Addresses *memberAddresses `json:"addresses,omitempty" doc:"Where other nodes and clients reach it, host:port each."`
+	Troubles  []string         `json:"troubles,omitempty" doc:"Unhealthy components and the reasons, as reported by the node's /readyz. Omitted for nodes that do not respond."`
+	Addresses *memberAddresses `json:"addresses,omitempty" doc:"The node's addresses, each as host:port."`
 }
 
 type memberAddresses struct {
 	Gossip     string `json:"gossip"`
-	Log        string `json:"log,omitempty" doc:"For nodes that hold the log."`
-	LogClients string `json:"logClients,omitempty" doc:"For nodes that hold none."`
-	Peers      string `json:"peers,omitempty" doc:"For requests of nodes of the first release."`
+	Log        string `json:"log,omitempty" doc:"Used by nodes that store the log."`
+	LogClients string `json:"logClients,omitempty" doc:"Used by nodes that do not store the log."`
+	Peers      string `json:"peers,omitempty" doc:"Used for requests from nodes that run the first release."`
 	HTTP       string `json:"http,omitempty"`
 }
 
 func (a *API) routeMembers(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "members", Method: http.MethodGet, Path: "/api/cluster/members", Tags: []string{"cluster"}, Security: needs(access.StatusRead),
-		Summary:     "List the nodes, what each does and how it stands",
-		Description: "As this node sees them: after a change the nodes agree within a second. A node that is alone lists itself.",
+		Summary:     "List the nodes with their roles and status",
+		Description: "Returns this node's view. Nodes agree within a second of a change. A standalone node lists only itself.",
 	}, a.listMembers)
 	handle(h, huma.Operation{
 		OperationID: "remove-member", Method: http.MethodDelete, Path: "/api/cluster/members/{name}", Tags: []string{"cluster"}, Security: needs(access.ClusterWrite),
-		Summary: "Have the log count no more on a core node that will not come back", DefaultStatus: http.StatusNoContent,
-		Description: "What it held is copied to another core node that holds no copy. A node that is alive is stopped first.",
+		Summary: "Remove a core node that will not return", DefaultStatus: http.StatusNoContent,
+		Description: "The node's data is replicated to another core node that has no replica yet. Stop the node before you remove it.",
 	}, a.removeMember)
 	handle(h, huma.Operation{
 		OperationID: "drain", Method: http.MethodPost, Path: "/api/cluster/drain", Tags: []string{"cluster"}, Security: needs(access.ClusterWrite),
-		Summary: "Hand the shards of the node that is asked over to the others", DefaultStatus: http.StatusNoContent,
-		Description: "It is answered when they are handed over, or 503 while that goes on; then it can be asked again. " +
-			"The node goes on serving clients until it is stopped, and takes shards again after a restart.",
+		Summary: "Hand over this node's shards to the other nodes", DefaultStatus: http.StatusNoContent,
+		Description: "Returns when the handover is complete, or 503 if it is still in progress. In that case, repeat the request. " +
+			"The node keeps serving clients until it is stopped, and takes shards again after a restart.",
 	}, a.drain)
 }
 
@@ -175,11 +175,11 @@ type memberInput struct {
 func (a *API) removeMember(ctx context.Context, in *memberInput) (_ *struct{}, err error) {
 	defer func() { a.audit(ctx, nil, "member.remove", cutText(in.Name, 100), "", err) }()
 	if m, alive := a.cfg.Members.View().Member(in.Name); alive {
-		return nil, problem.New(problem.MemberAlive, "the node %s is %s, at %s; stop it first", m.Name, m.State, cmp.Or(m.Addr, "this address"))
+		return nil, problem.New(problem.MemberAlive, "node %s is %s at %s; stop it first", m.Name, m.State, cmp.Or(m.Addr, "this address"))
 	}
 	err = a.cfg.History.RemovePeer(ctx, in.Name)
 	if errors.Is(err, journal.ErrNotFound) {
-		return nil, problem.New(problem.MemberUnknown, "the log knows no node %.100q; the list of members has those that it counts on", in.Name).Because(err)
+		return nil, problem.New(problem.MemberUnknown, "the log has no node %.100q; see the list of cluster members", in.Name).Because(err)
 	}
 	return nil, err
 }
@@ -189,12 +189,12 @@ func (a *API) drain(ctx context.Context, _ *struct{}) (_ *struct{}, err error) {
 	if !slices.ContainsFunc(a.cfg.Members.View().Members(), func(m cluster.Member) bool {
 		return m.Name != a.cfg.Node && m.State == cluster.Up && m.Roles.Has(cluster.Core)
 	}) {
-		return nil, problem.New(problem.NoSuccessor, "no other core node is up, so the shards of %s would be nobody's; start one first", a.cfg.Node)
+		return nil, problem.New(problem.NoSuccessor, "no other core node is up to take over the shards of %s; start one first", a.cfg.Node)
 	}
 	wait, cancel := context.WithTimeout(ctx, drainWait)
 	defer cancel()
 	if err = a.cfg.Drain(wait); wait.Err() != nil && ctx.Err() == nil {
-		return nil, problem.New(problem.EngineUnavailable, "the shards of %s are still being handed over; ask again to wait on", a.cfg.Node).After(time.Second).Because(err)
+		return nil, problem.New(problem.EngineUnavailable, "the shards of %s are still being handed over; repeat the request to keep waiting", a.cfg.Node).After(time.Second).Because(err)
 	}
 	return nil, err
 }

@@ -109,7 +109,7 @@ func TestMembers(t *testing.T) {
 		got = append(got, m.Name+" "+m.State+" "+m.Log)
 	}
 	if !slices.Equal(got, []string{"a missing offline", "b up unknown", "c joining unknown", "e up none", "f failed unknown", "h up unknown"}) {
-		t.Errorf("while the log does not answer: %s", got)
+		t.Errorf("while the log does not respond: %s", got)
 	}
 }
 
@@ -139,7 +139,7 @@ func TestRemoveMember(t *testing.T) {
 			t.Errorf("removing %s: the audit has %+v", name, audits)
 		}
 	}
-	remove("a", problem.MemberAlive, "is up, at a:1")
+	remove("a", problem.MemberAlive, "a:1")
 	remove("x", problem.MemberUnknown, "no node \\\"x\\\"")
 	remove("d", "", "")
 	held.err = journal.ErrUnavailable

@@ -30,23 +30,23 @@ func config(version string) huma.Config {
 			Components: &huma.Components{
 				Schemas: huma.NewMapRegistry("#/components/schemas/", schemaName),
 				SecuritySchemes: map[string]*huma.SecurityScheme{
-					securityScheme: {Type: "http", Scheme: "bearer", Description: "An API key. Each operation names the scopes that it needs; " +
-						"/api/scopes lists them, and a key with admin has all. A key that is bound to an owner sees only that owner's data, and one for some channels without an owner sees nothing that has an owner; everything else is \"not found\"."},
+					securityScheme: {Type: "http", Scheme: "bearer", Description: "An API key. Each operation lists the scopes that it requires. " +
+						`/api/scopes lists all scopes, and admin includes them all. A key that is bound to an owner sees only that owner's data. A key that is restricted to some channels and has no owner sees only data without an owner. Everything else is reported as "not found".`},
 				},
 			},
 			Security: needs(),
 			Tags: []*huma.Tag{
 				{Name: "channels", Description: "Publishing and reading events."},
 				{Name: "integrations", Description: "Connections to vendors."},
-				{Name: "mappings", Description: "Which events go to whom."},
-				{Name: "dead letters", Description: "Deliveries that ended, and are kept to be replayed."},
-				{Name: "deliveries", Description: "What became of events at each integration."},
-				{Name: "analytics", Description: "What the numbers say. They lag behind by a second or two."},
+				{Name: "mappings", Description: "Rules that route events to integrations."},
+				{Name: "dead letters", Description: "Failed deliveries, kept so that they can be replayed."},
+				{Name: "deliveries", Description: "The status of each event at each integration."},
+				{Name: "analytics", Description: "Delivery statistics and SLOs. They lag by a second or two."},
 				{Name: "audit", Description: "Who did what."},
-				{Name: "keys", Description: "API keys: who may call, and what."},
-				{Name: "portal", Description: "The page that suppliers and couples have."},
-				{Name: "webhooks", Description: "Where vendors send."},
-				{Name: "about", Description: "The node, and this API."},
+				{Name: "keys", Description: "API keys and their scopes."},
+				{Name: "portal", Description: "The self-service page for suppliers and couples."},
+				{Name: "webhooks", Description: "Endpoints that receive webhooks from vendors."},
+				{Name: "about", Description: "Information about the node and this API."},
 			},
 		},
 		OpenAPIPath:   openAPIPath,
@@ -69,7 +69,7 @@ func schemaName(t reflect.Type, hint string) string {
 
 func problemResponse(doc *huma.OpenAPI) *huma.Response {
 	schema := doc.Components.Schemas.Schema(reflect.TypeFor[problem.Problem](), true, "Problem")
-	return &huma.Response{Description: "A problem", Content: map[string]*huma.MediaType{problem.ContentType: {Schema: schema}}}
+	return &huma.Response{Description: "An error", Content: map[string]*huma.MediaType{problem.ContentType: {Schema: schema}}}
 }
 
 // document adds the operations that plain handlers serve, and takes out the error body that nobody is
@@ -84,20 +84,20 @@ func document(doc *huma.OpenAPI) {
 	}
 	text := &huma.Schema{Type: huma.TypeString}
 	receipt := jsonBody(schema(reflect.TypeFor[followed](), "Receipt"))
-	waiting := &huma.Param{Name: waitParam, In: "query", Schema: text, Description: "Such as 10s, at most " + maxWait.String() +
-		": answer when all deliveries have ended, or after that time, and say how far they are. The API key needs deliveries:read for it."}
+	waiting := &huma.Param{Name: waitParam, In: "query", Schema: text, Description: "A duration such as 10s, at most " + maxWait.String() +
+		". Delays the response until all deliveries have finished or the time is up, and includes their status. Requires the scope deliveries:read."}
 	path := func(name, what string) *huma.Param {
 		return &huma.Param{Name: name, In: "path", Required: true, Schema: text, Description: what}
 	}
 	doc.AddOperation(&huma.Operation{
 		OperationID: "publish", Method: http.MethodPost, Path: "/api/channels/{name}/publish", Tags: []string{"channels"}, Security: needs(access.ChannelsPublish),
 		Summary:     "Publish an event",
-		Description: "Answers once the event is durable in the log. An id makes it safe to repeat: within ten minutes a second event of the same id on the same channel is answered as a duplicate.",
+		Description: "Returns once the event is durably stored. Set an id to make retries safe: for ten minutes, another event with the same id on the same channel is reported as a duplicate.",
 		Parameters:  []*huma.Param{path("name", "The channel, such as supplier:dashboard:42."), waiting, idempotencyParam()},
 		RequestBody: &huma.RequestBody{Required: true, Content: jsonBody(schema(reflect.TypeFor[Publication](), "Publication"))},
 		Responses: map[string]*huma.Response{
-			"202":     {Description: "It is in the log", Content: receipt},
-			"200":     {Description: "An event of that id was in the log already", Content: receipt},
+			"202":     {Description: "The event was stored", Content: receipt},
+			"200":     {Description: "An event with this id was already stored", Content: receipt},
 			"default": problemResponse(doc),
 		},
 	})
@@ -108,33 +108,33 @@ func document(doc *huma.OpenAPI) {
 	doc.AddOperation(&huma.Operation{
 		OperationID: "publish-events", Method: http.MethodPost, Path: "/api/events", Tags: []string{"channels"}, Security: needs(access.ChannelsPublish),
 		Summary: "Publish an event on several channels, or a list of events",
-		Description: "Answers once all is durable in the log. An event is on all of its channels or none, under one id; where the log fails in between (503), " +
-			"publish it again with that id, which completes it. Of a list, each event is answered by itself. " +
-			"A request has at most 1000 events, counted once for each channel, and 1 MiB.",
+		Description: "Returns once all events are durably stored. An event is published under one id on all of its channels or on none. If the log fails partway (503), " +
+			"publish the event again with the same id to complete it. Each event in a list gets its own result. " +
+			"A request is limited to 1 MiB and 1000 events, counting each event once per channel.",
 		Parameters:  []*huma.Param{waiting, idempotencyParam()},
 		RequestBody: &huma.RequestBody{Required: true, Content: either(reflect.TypeFor[newEvent](), reflect.TypeFor[newEvents]())},
 		Responses: map[string]*huma.Response{
-			"202":     {Description: "All is in the log", Content: published},
-			"200":     {Description: "All was in the log already", Content: published},
-			"207":     {Description: "Some events of the list were refused: see the error of each", Content: jsonBody(schema(reflect.TypeFor[publishResults](), ""))},
+			"202":     {Description: "All events were stored", Content: published},
+			"200":     {Description: "All events were already stored", Content: published},
+			"207":     {Description: "Some events were rejected; see each item's error", Content: jsonBody(schema(reflect.TypeFor[publishResults](), ""))},
 			"default": problemResponse(doc),
 		},
 	})
 	object := jsonBody(&huma.Schema{Type: huma.TypeObject})
 	taken := map[string]*huma.Response{
-		"202":     {Description: "Taken: {\"events\":[{\"id\",\"seq\"}]}", Content: object},
-		"200":     {Description: "Known already, or the answer that the vendor expects", Content: object},
+		"202":     {Description: "Accepted: {\"events\":[{\"id\",\"seq\"}]}", Content: object},
+		"200":     {Description: "A duplicate, or the response that the vendor expects", Content: object},
 		"default": problemResponse(doc),
 	}
 	vendor := []*huma.Param{path("vendor", "Such as venuemaster; see /api/vendors."), path("integrationId", "The integration.")}
 	doc.AddOperation(&huma.Operation{
 		OperationID: "receive-webhook", Method: http.MethodPost, Path: "/api/webhooks/{vendor}/{integrationId}", Tags: []string{"webhooks"},
-		Summary: "Take a vendor's webhook, in the vendor's own protocol and signed", Security: free(),
+		Summary: "Receive a signed webhook in the vendor's own format", Security: free(),
 		Parameters: vendor, RequestBody: &huma.RequestBody{Required: true, Content: object}, Responses: taken,
 	})
 	doc.AddOperation(&huma.Operation{
 		OperationID: "webhook-handshake", Method: http.MethodGet, Path: "/api/webhooks/{vendor}/{integrationId}", Tags: []string{"webhooks"},
-		Summary: "Answer a vendor's check that the address is ours", Security: free(), Parameters: vendor,
+		Summary: "Respond to a vendor's URL verification request", Security: free(), Parameters: vendor,
 		Responses: map[string]*huma.Response{
 			"200":     {Description: "The challenge", Content: map[string]*huma.MediaType{"text/plain": {Schema: text}}},
 			"default": problemResponse(doc),
@@ -142,11 +142,11 @@ func document(doc *huma.OpenAPI) {
 	})
 	doc.AddOperation(&huma.Operation{
 		OperationID: "channel-event", Method: http.MethodPost, Path: "/api/webhooks/channel-events", Tags: []string{"webhooks"},
-		Summary: "Take a signed event from any sender", Security: free(),
-		Description: "Signed by Standard Webhooks headers, or with signature: lowercase hex HMAC-SHA256 over " +
-			"{channelName}.{eventType}.{timestamp}.{payload as it stands} with the integration's webhook secret.",
+		Summary: "Receive a signed event from any sender", Security: free(),
+		Description: "Sign the request with Standard Webhooks headers, or set signature to the lowercase hex HMAC-SHA256 of " +
+			"{channelName}.{eventType}.{timestamp}.{raw payload}, using the integration's webhook secret.",
 		Parameters: []*huma.Param{
-			{Name: "X-Integration-Id", In: "header", Schema: text, Description: "Who sends; or in the query parameter integration."},
+			{Name: "X-Integration-Id", In: "header", Schema: text, Description: "The sender's integration id. Alternatively, use the query parameter integration."},
 			{Name: "integration", In: "query", Schema: text},
 		},
 		RequestBody: &huma.RequestBody{Required: true, Content: jsonBody(schema(reflect.TypeFor[channelEvent](), "ChannelEvent"))},
@@ -159,6 +159,6 @@ type channelEvent struct {
 	ChannelName string         `json:"channelName" example:"supplier:dashboard:42"`
 	EventType   string         `json:"eventType" example:"timeline.updated"`
 	Payload     map[string]any `json:"payload"`
-	Timestamp   string         `json:"timestamp,omitempty" doc:"RFC 3339 or Unix seconds, within five minutes."`
+	Timestamp   string         `json:"timestamp,omitempty" doc:"RFC 3339 or Unix seconds, within five minutes of the current time."`
 	Signature   string         `json:"signature,omitempty"`
 }

@@ -92,7 +92,7 @@ func TestDocument(t *testing.T) {
 			}
 			// Whatever is described is there.
 			served := strings.NewReplacer("{name}", "a:b", "{id}", "x", "{seq}", "1").Replace(path)
-			if got := n.do(t, strings.ToUpper(method), served, ""); got.status == http.StatusMethodNotAllowed || strings.Contains(got.body, "there is nothing at") {
+			if got := n.do(t, strings.ToUpper(method), served, ""); got.status == http.StatusMethodNotAllowed || strings.Contains(got.body, "no endpoint at") {
 				t.Errorf("%s %s is not served: %d", method, path, got.status)
 			}
 		}

@@ -52,17 +52,17 @@ func DefaultPortalChannels() []string {
 
 // PortalPage is what the portal is to look like for who comes by a link.
 type PortalPage struct {
-	Name     string   `json:"name,omitempty" maxLength:"80" doc:"Of your product, as it stands on the page."`
-	Logo     string   `json:"logo,omitempty" maxLength:"1000" doc:"Its https address."`
-	Color    string   `json:"color,omitempty" doc:"Of buttons and links, such as #2858b8. What could not be read on it is adjusted."`
-	Language string   `json:"language,omitempty" maxLength:"35" doc:"Such as de or de-AT. There are en and de; others get en."`
-	Accounts []string `json:"accounts,omitempty" maxItems:"10" doc:"Ids of your e-mail, WhatsApp and SMS integrations through which the owner can be told. Default: those of portal.accounts."`
+	Name     string   `json:"name,omitempty" maxLength:"80" doc:"Your product's name, shown on the page."`
+	Logo     string   `json:"logo,omitempty" maxLength:"1000" doc:"The https URL of your logo."`
+	Color    string   `json:"color,omitempty" doc:"The color of buttons and links, such as #2858b8. Colors are adjusted if needed to keep text readable."`
+	Language string   `json:"language,omitempty" maxLength:"35" doc:"A language tag such as de or de-AT. English and German are supported. Other languages fall back to English."`
+	Accounts []string `json:"accounts,omitempty" maxItems:"10" doc:"The ids of your email, WhatsApp and SMS integrations that may be used to notify the owner. Default: portal.accounts."`
 }
 
 type portalLinkInput struct {
 	Body struct {
-		Owner    map[string]string `json:"owner" doc:"Whose page it is, such as supplierId=42."`
-		Channels []string          `json:"channels,omitempty" maxItems:"32" doc:"Patterns of the channels that concern the owner, as for a key. Default: those of portal.channels that name the owner."`
+		Owner    map[string]string `json:"owner" doc:"The owner to sign in, such as supplierId=42."`
+		Channels []string          `json:"channels,omitempty" maxItems:"32" doc:"Patterns of the owner's channels, as for an API key. Default: the patterns in portal.channels that contain one of the owner's variables."`
 		PortalPage
 	}
 	base string
@@ -79,18 +79,18 @@ func (in *portalLinkInput) Resolve(ctx huma.Context) []error {
 }
 
 type portalLink struct {
-	URL       string    `json:"url" doc:"Opens the page once, in a tab or in a frame."`
-	ExpiresAt time.Time `json:"expiresAt" doc:"Until when it can be opened. The visit may last longer."`
+	URL       string    `json:"url" doc:"A single-use URL that opens the portal in a tab or a frame."`
+	ExpiresAt time.Time `json:"expiresAt" doc:"When the link expires. The session that it starts can last longer."`
 }
 
 type endPortalInput struct {
 	Body struct {
-		Owner map[string]string `json:"owner" doc:"Whose visits end, such as supplierId=42."`
+		Owner map[string]string `json:"owner" doc:"The owner whose sessions to end, such as supplierId=42."`
 	}
 }
 
 type endedPortal struct {
-	Ended int `json:"ended" doc:"So many visits and unopened links."`
+	Ended int `json:"ended" doc:"The number of sessions and unused links that were revoked."`
 }
 
 func (a *API) routePortal(h huma.API) {
@@ -100,12 +100,12 @@ func (a *API) routePortal(h huma.API) {
 	tags := []string{"portal"}
 	handle(h, huma.Operation{
 		OperationID: "create-portal-link", Method: http.MethodPost, Path: "/api/portal-links", Tags: tags, Security: needs(access.PortalsWrite),
-		Summary: "Make a link to a supplier's or couple's own page", DefaultStatus: http.StatusCreated, Metadata: map[string]any{shownOnce: true},
-		Description: "It works once, for ten minutes, and needs no API key. The visit ends after twelve hours at the latest, and with the key that made the link.",
+		Summary: "Create a portal link for a supplier or couple", DefaultStatus: http.StatusCreated, Metadata: map[string]any{shownOnce: true},
+		Description: "The link works once, expires after ten minutes and needs no API key. The session lasts at most twelve hours, and ends earlier if the key that created the link is revoked or expires.",
 	}, a.createPortalLink)
 	handle(h, huma.Operation{
 		OperationID: "end-portal-visits", Method: http.MethodPost, Path: "/api/portal-links/revoke", Tags: tags, Security: needs(access.PortalsWrite),
-		Summary: "End an owner's visits, the links that were not opened yet, and the address of their calendar",
+		Summary: "Revoke an owner's portal sessions, unused links and calendar URL",
 	}, a.endPortalVisits)
 }
 
@@ -156,7 +156,7 @@ func (a *API) checkAccounts(ctx context.Context, ids []string) error {
 			return problem.New(problem.FieldInvalid, "accounts[%d]: there is no integration %.80q", i, id)
 		}
 		if !lendable(&e.Integration) {
-			return problem.New(problem.FieldInvalid, "accounts[%d]: %s is with %s; name one for e-mail, WhatsApp or SMS", i, id, e.Integration.Vendor)
+			return problem.New(problem.FieldInvalid, "accounts[%d]: %s uses the vendor %s; choose an email, WhatsApp or SMS integration", i, id, e.Integration.Vendor)
 		}
 	}
 	return nil
@@ -170,7 +170,7 @@ func lendable(in *event.Integration) bool {
 
 func (p *PortalPage) check() error {
 	if p.Color != "" && !isColor(p.Color) {
-		return problem.New(problem.FieldInvalid, "color %.20q is not like #2858b8", p.Color)
+		return problem.New(problem.FieldInvalid, "color %.20q must be a hex color such as #2858b8", p.Color)
 	}
 	if p.Logo == "" {
 		return nil
@@ -178,7 +178,7 @@ func (p *PortalPage) check() error {
 	u, err := url.Parse(p.Logo)
 	safe := err == nil && (u.Scheme == "https" || u.Scheme == "http" && access.Loopback(u.Host))
 	if !safe || u.Host == "" || u.User != nil {
-		return problem.New(problem.FieldInvalid, "logo %.200q is no address that begins with https://", p.Logo)
+		return problem.New(problem.FieldInvalid, "logo %.200q must be a URL that begins with https://", p.Logo)
 	}
 	return nil
 }
@@ -191,7 +191,7 @@ func (a *API) endPortalVisits(ctx context.Context, in *endPortalInput) (_ *body[
 	out, owner := endedPortal{}, in.Body.Owner
 	defer func() { a.audit(ctx, owner, "portal.end", ownerText(owner), fmt.Sprint(out.Ended, " visits"), err) }()
 	if len(owner) == 0 {
-		return nil, problem.New(problem.FieldInvalid, "owner: say whose visits end, such as supplierId=42")
+		return nil, problem.New(problem.FieldInvalid, "owner: required; for example, supplierId=42")
 	}
 	if out.Ended, err = a.cfg.Portal.Guests.Dismiss(ctx, callerOf(ctx).Caller, owner); err != nil {
 		return nil, noGuest(err)
@@ -206,7 +206,7 @@ func noGuest(err error) error {
 	case errors.As(err, &invalid):
 		return problem.New(problem.FieldInvalid, "%v", invalid)
 	case errors.Is(err, access.ErrUnknown):
-		return problem.New(problem.KeyMissing, "a visit ends with the API key that made its link, and there is none")
+		return problem.New(problem.KeyMissing, "an API key is required, because a portal session is tied to the key that created its link")
 	}
 	return noKey(err, "")
 }

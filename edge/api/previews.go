@@ -28,19 +28,19 @@ type previewInput struct {
 // previewedEvent is an event to be previewed: one that is stored, or one as it could be published.
 type previewedEvent struct {
 	Channel    string          `json:"channel" example:"supplier:dashboard:42"`
-	Seq        uint64          `json:"seq,omitempty" doc:"Of an event that is stored; then nothing but the channel is given beside it."`
+	Seq        uint64          `json:"seq,omitempty" doc:"The sequence number of a stored event. If it is set, channel is the only other field allowed."`
 	Type       string          `json:"type,omitempty" example:"timeline.updated"`
-	Payload    json.RawMessage `json:"payload,omitempty" doc:"An object; it is checked and cleaned as if it were published."`
+	Payload    json.RawMessage `json:"payload,omitempty" doc:"An object. It is validated and sanitized as if it were published."`
 	ID         string          `json:"id,omitempty" maxLength:"128" doc:"Default: a new UUIDv7."`
 	OccurredAt time.Time       `json:"occurredAt,omitzero" doc:"Default: now."`
 	WeddingID  string          `json:"weddingId,omitempty" maxLength:"128" doc:"Default: the payload's weddingId or coupleId."`
-	Source     string          `json:"source,omitempty" maxLength:"160" doc:"Default: api. webhook: and an integration's id shows what comes of that one's own events."`
+	Source     string          `json:"source,omitempty" maxLength:"160" doc:"Default: api. Use webhook: followed by an integration id to preview an event from that integration."`
 }
 
 type previewMappingInput struct {
 	Body struct {
-		Mapping mapping `json:"mapping" doc:"As it would be put. In the place of the stored one of its id, if there is one."`
-		Last    int     `json:"last,omitempty" default:"100" minimum:"1" maximum:"1000" doc:"So many of the newest events that the stored and the changed pattern select; fewer where they have more than 4 MiB."`
+		Mapping mapping `json:"mapping" doc:"The mapping, in the format for PUT. It is compared with the stored mapping that has the same id, if any."`
+		Last    int     `json:"last,omitempty" default:"100" minimum:"1" maximum:"1000" doc:"How many recent events to compare, from channels that match the stored or the new pattern. Fewer are used if they exceed 4 MiB."`
 	}
 }
 
@@ -49,15 +49,15 @@ func (a *API) routePreviews(h huma.API) {
 		OperationID: "preview-integration", Method: http.MethodPost, Path: "/api/integrations/{id}/preview", Tags: []string{"integrations"},
 		Security:    needs(access.IntegrationsRead, access.ChannelsRead),
 		Metadata:    map[string]any{changesNothing: true},
-		Summary:     "Show the request that an event would become",
-		Description: "Or why it would not be sent. Secrets, and what is made of them, are masked. Nobody is called and nothing is stored. HTTP itself adds headers such as User-Agent and Content-Length.",
+		Summary:     "Preview the request that an event would produce",
+		Description: "If the event would not be sent, the response gives the reason. Secrets and values derived from them are masked. Nothing is sent or stored. The real request also has HTTP headers such as User-Agent and Content-Length.",
 	}, a.previewIntegration)
 	handle(h, huma.Operation{
 		OperationID: "preview-mapping", Method: http.MethodPost, Path: "/api/mappings/preview", Tags: []string{"mappings"},
 		Security:    needs(access.MappingsRead, access.ChannelsRead),
 		Metadata:    map[string]any{changesNothing: true},
-		Summary:     "Show what a changed mapping would have done otherwise",
-		Description: "With the newest events of the channels that it selects, or that the stored one does. Nobody is called and nothing is stored.",
+		Summary:     "Preview how a mapping change would affect recent events",
+		Description: "Uses the newest events on channels that match the new or the stored mapping. Nothing is sent or stored.",
 	}, a.previewMapping)
 }
 
@@ -88,7 +88,7 @@ func (a *API) previewed(ctx context.Context, b *previewedEvent) (*event.Event, e
 		})
 	}
 	if b.Type != "" || b.Payload != nil || b.ID != "" || !b.OccurredAt.IsZero() || b.WeddingID != "" || b.Source != "" {
-		return nil, problem.New(problem.FieldInvalid, "with seq only the channel is given: the rest is the stored event's")
+		return nil, problem.New(problem.FieldInvalid, "with seq, channel is the only other field allowed; the rest comes from the stored event")
 	}
 	if err := event.CheckChannel(b.Channel); err != nil {
 		return nil, err

@@ -20,14 +20,14 @@ import (
 type syncProfilesInput struct {
 	ID   string `path:"id" doc:"The integration."`
 	Body struct {
-		SyncID   string          `json:"syncId,omitempty" maxLength:"64" doc:"1 to 64 of A-Za-z0-9_-. The same one again goes on with that sync: nothing is told twice, and clients can be added. Default: a new one."`
-		Profiles []event.Profile `json:"profiles" minItems:"1" maxItems:"500" doc:"Each client once. Markup and control characters are taken out, as from events."`
+		SyncID   string          `json:"syncId,omitempty" maxLength:"64" doc:"1 to 64 characters from A-Za-z0-9_-. Reuse an id to continue that sync or add clients to it; no profile is sent twice. Default: a new id."`
+		Profiles []event.Profile `json:"profiles" minItems:"1" maxItems:"500" doc:"One profile per client. Markup and control characters are removed, as they are from events."`
 	}
 }
 
 type profileSyncInput struct {
 	ID     string `path:"id" doc:"The integration."`
-	SyncID string `path:"syncId" doc:"The sync."`
+	SyncID string `path:"syncId" doc:"The sync id."`
 }
 
 func (a *API) routeProfiles(h huma.API) {
@@ -35,14 +35,14 @@ func (a *API) routeProfiles(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "sync-client-profiles", Method: http.MethodPost, Path: path, Tags: []string{"integrations"},
 		Security: needs(access.ProfilesSync), DefaultStatus: http.StatusAccepted,
-		Summary: "Have the vendor told of clients",
-		Description: "Answers once that is durable, with how each client stands; ask for the sync to see it go on. Each profile is delivered by " +
-			"itself: in its client's order, signed, retried, and to the dead letters where the vendor refuses it. One that the vendor has " +
-			"already is unchanged and not sent. One that is wrong fails by itself, with its field, unless all are. To vendors with profiles, see /api/vendors.",
+		Summary: "Sync client profiles to the vendor",
+		Description: "Returns each client's status once the sync is durably stored. Get the sync to follow its progress. Each profile is a separate delivery: " +
+			"it is ordered per client, signed, retried, and dead-lettered if the vendor rejects it. A profile that the vendor already has is reported as unchanged " +
+			"and is not sent. An invalid profile fails individually and names the field; the request fails only if all profiles are invalid. See /api/vendors for the vendors that support profiles.",
 	}, a.syncProfiles)
 	handle(h, huma.Operation{
 		OperationID: "get-client-profile-sync", Method: http.MethodGet, Path: path + "/{syncId}", Tags: []string{"integrations"},
-		Security: needs(access.ProfilesSync), Summary: "Show how a sync of clients stands", Description: "For a week from its last change.",
+		Security: needs(access.ProfilesSync), Summary: "Get the status of a client profile sync", Description: "A sync is kept for a week after its last change.",
 	}, a.profileSync)
 }
 
@@ -99,7 +99,7 @@ func (a *API) profileSync(ctx context.Context, in *profileSyncInput) (*body[even
 }
 
 func noSync(id string) error {
-	return problem.New(problem.SyncUnknown, "there is no sync %.80q with this integration; they are kept for a week", id)
+	return problem.New(problem.SyncUnknown, "this integration has no sync %.80q; syncs are kept for a week", id)
 }
 
 // profilesProblem says what an error of syncing means; others are problemOf's.

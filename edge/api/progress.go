@@ -26,8 +26,8 @@ const (
 
 // Settlement is how far the deliveries of what was published are.
 type Settlement struct {
-	Settled    bool              `json:"settled" doc:"No delivery waits any more."`
-	Deliveries []actors.Progress `json:"deliveries" nullable:"false" doc:"One for each integration and recipient that the event goes to, as far as the API key reaches."`
+	Settled    bool              `json:"settled" doc:"True if no delivery is pending."`
+	Deliveries []actors.Progress `json:"deliveries" nullable:"false" doc:"One entry for each integration and recipient that gets the event, limited to those that the API key can access."`
 }
 
 // followed is the answer to a publish that waits.
@@ -38,24 +38,24 @@ type followed struct {
 
 type progressInput struct {
 	ID      string `path:"id" maxLength:"128" doc:"The event's id."`
-	Channel string `query:"channel" doc:"Look on this channel only, or on those of a pattern such as supplier:dashboard:*. It makes old events faster to find."`
-	Wait    string `query:"wait" doc:"Such as 10s, at most 30s: answer when all deliveries have ended, or after that time."`
+	Channel string `query:"channel" doc:"Searches only this channel, or a pattern such as supplier:dashboard:*. Makes old events faster to find."`
+	Wait    string `query:"wait" doc:"A duration such as 10s, at most 30s. Delays the response until all deliveries have finished or the time is up."`
 }
 
 // eventProgress is an event and what became of it.
 type eventProgress struct {
 	ID       string  `json:"id"`
 	Type     string  `json:"type"`
-	Channels []place `json:"channels" nullable:"false" doc:"Where it was published."`
+	Channels []place `json:"channels" nullable:"false" doc:"The channels that the event was published on."`
 	Settlement
 }
 
 func (a *API) routeProgress(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "event-progress", Method: http.MethodGet, Path: "/api/events/{id}", Tags: []string{"deliveries"}, Security: needs(access.DeliveriesRead),
-		Summary: "Show what became of an event", Metadata: map[string]any{takes: maxWait + maxWork},
-		Description: "For each delivery that is due: whether it waits, with its last error and next attempt, has arrived, or was given up. " +
-			"It comes from the log, and needs ClickHouse only for what ended longer ago than the log tells.",
+		Summary: "Get the delivery status of an event", Metadata: map[string]any{takes: maxWait + maxWork},
+		Description: "Shows whether each delivery is pending (with its last error and next attempt), delivered or dead-lettered. " +
+			"The status comes from the log. ClickHouse is needed only for older deliveries whose results the log no longer has.",
 	}, a.eventProgress)
 }
 
@@ -75,7 +75,7 @@ func (a *API) eventProgress(ctx context.Context, in *progressInput) (*body[event
 	events = slices.DeleteFunc(events, func(ev *event.Event) bool { return !c.Reaches(ev.Channel) })
 	switch {
 	case errors.Is(err, actors.ErrTooFar):
-		return nil, problem.New(problem.EventUnknown, "there is no event %.140q among the newest; say on which channel it is", in.ID)
+		return nil, problem.New(problem.EventUnknown, "event %.140q is not among the most recent events; set the channel parameter to search further back", in.ID)
 	case errors.Is(err, journal.ErrNotFound), err == nil && len(events) == 0:
 		return nil, problem.New(problem.EventUnknown, "there is no event %.140q", in.ID)
 	case err != nil:
@@ -97,7 +97,7 @@ func (a *API) progressOf(ctx context.Context, c caller, seqs []uint64, wait time
 		p, err = a.follow(ctx, c, events, wait)
 	}
 	if err != nil {
-		a.cfg.Logger.Warn().Err(err).Msg("what becomes of a published event is not known; the answer says that it is not settled")
+		a.cfg.Logger.Warn().Err(err).Msg("cannot get the delivery status of a published event; responding with settled=false")
 		return Settlement{Deliveries: []actors.Progress{}}
 	}
 	return p

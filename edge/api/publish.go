@@ -18,12 +18,12 @@ import (
 
 // Publication is the body of a publish.
 type Publication struct {
-	Type          string          `json:"type" example:"timeline.updated" doc:"Event type: a-z 0-9 . _ and -, beginning with a letter."`
-	Payload       json.RawMessage `json:"payload" doc:"An object, at most 256 KiB, 16 deep, with 1000 keys. Markup and control characters are taken out of texts."`
-	ID            string          `json:"id,omitempty" maxLength:"128" doc:"Makes it safe to repeat. Default: a new UUIDv7."`
+	Type          string          `json:"type" example:"timeline.updated" doc:"The event type. It begins with a letter and may contain a-z 0-9 . _ and -."`
+	Payload       json.RawMessage `json:"payload" doc:"An object of at most 256 KiB, 16 levels and 1000 keys. Markup and control characters are removed from strings."`
+	ID            string          `json:"id,omitempty" maxLength:"128" doc:"Makes the request safe to retry. Default: a new UUIDv7."`
 	OccurredAt    string          `json:"occurredAt,omitempty" format:"date-time" doc:"Default: now."`
-	CorrelationID string          `json:"correlationId,omitempty" maxLength:"128" doc:"Follows the event through all it causes. Default: its id."`
-	WeddingID     string          `json:"weddingId,omitempty" maxLength:"128" doc:"The couple it is about. Default: the payload's weddingId or coupleId."`
+	CorrelationID string          `json:"correlationId,omitempty" maxLength:"128" doc:"Links the event to everything that it causes. Default: the event id."`
+	WeddingID     string          `json:"weddingId,omitempty" maxLength:"128" doc:"The wedding that the event belongs to. Default: the payload's weddingId or coupleId."`
 }
 
 // publish takes POST /api/channels/{name}/publish.
@@ -113,7 +113,7 @@ func (p *Publication) draft(r *http.Request, sender string) (ingest.Draft, error
 	if p.OccurredAt != "" {
 		var err error
 		if at, err = time.Parse(time.RFC3339, p.OccurredAt); err != nil {
-			return ingest.Draft{}, problem.New(problem.FieldInvalid, "occurredAt %.60q is no RFC 3339 time", p.OccurredAt)
+			return ingest.Draft{}, problem.New(problem.FieldInvalid, "occurredAt %.60q is not an RFC 3339 time", p.OccurredAt)
 		}
 	}
 	return ingest.Draft{
@@ -153,9 +153,9 @@ func decodeStrictly(body []byte, into any, others string) error {
 	case errors.As(err, &kind) && kind.Type.Kind() == reflect.Slice:
 		return problem.New(problem.FieldInvalid, "%s cannot be a %s; it must be a list", kind.Field, kind.Value)
 	case errors.As(err, &kind):
-		return problem.New(problem.FieldInvalid, "%s cannot be a %s; it must be a text", kind.Field, kind.Value)
+		return problem.New(problem.FieldInvalid, "%s cannot be a %s; it must be a string", kind.Field, kind.Value)
 	}
-	return problem.New(problem.FieldInvalid, "%v; known are %stype, payload, id, occurredAt, correlationId and weddingId", err, others)
+	return problem.New(problem.FieldInvalid, "%v; valid fields are %stype, payload, id, occurredAt, correlationId and weddingId", err, others)
 }
 
 // appendReceipt writes a receipt. Its id is made of characters that JSON takes as they are.

@@ -72,7 +72,7 @@ func TestPublishRefused(t *testing.T) {
 	}{
 		{"wildcard", "/api/channels/supplier:*/publish", ok, problem.ChannelWildcard, 422, "wildcards"},
 		{"bad channel", "/api/channels/a%20b/publish", ok, problem.ChannelInvalid, 422, "not allowed"},
-		{"empty body", publishPath, ``, problem.JSONMalformed, 400, "ends"},
+		{"empty body", publishPath, ``, problem.JSONMalformed, 400, "end of input"},
 		{"malformed", publishPath, `{"type":"a.b","payload":{]}`, problem.JSONMalformed, 400, "byte"},
 		{"not an object", publishPath, `[]`, problem.PayloadNotObject, 422, "array"},
 		{"not UTF-8", publishPath, "{\"type\":\"a.b\",\"payload\":{\"a\":\"\xff\"}}", problem.UTF8Invalid, 400, "0xff"},

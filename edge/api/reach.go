@@ -105,7 +105,7 @@ func (a *API) reachesMapping(c caller, m *event.Mapping) bool {
 func (a *API) changeable(ctx context.Context, id string) (*registry.Entry, error) {
 	e, err := a.entry(ctx, id)
 	if err == nil && callerOf(ctx).SomeChannels() {
-		err = problem.New(problem.OwnerBound, "the integration %s serves all channels, and the API key reaches some only", id)
+		err = problem.New(problem.OwnerBound, "integration %s serves all channels, but the API key is restricted to some channels", id)
 	}
 	return e, err
 }
@@ -114,17 +114,17 @@ func (a *API) changeable(ctx context.Context, id string) (*registry.Entry, error
 // a bound one to say.
 func (a *API) mappingProblem(c caller, m *event.Mapping) error {
 	if !c.Covers(m.Pattern, nil) {
-		return problem.New(problem.MappingInvalid, "pattern: the API key does not reach all of %.300q", m.Pattern)
+		return problem.New(problem.MappingInvalid, "pattern: the API key cannot access all channels that match %.300q", m.Pattern)
 	}
 	for i, t := range m.Targets {
 		switch {
 		case t.Category != "" && !c.Bound():
 		case t.Category != "":
-			return problem.New(problem.MappingInvalid, "targets[%d]: an API key that is bound to an owner names integrations, not categories", i)
+			return problem.New(problem.MappingInvalid, "targets[%d]: an API key that is bound to an owner must target integrations, not categories", i)
 		case !a.reachable(c, t.Integration):
 			return problem.New(problem.MappingInvalid, "targets[%d]: there is no integration %.80q", i, t.Integration)
 		case len(t.Recipients) > 0 && !a.tellsAnybody(c, t.Integration):
-			return problem.New(problem.MappingInvalid, "targets[%d].recipients: %s uses an account of somebody else, who lets it tell the address of its settings alone", i, t.Integration)
+			return problem.New(problem.MappingInvalid, "targets[%d].recipients: %s uses another owner's account, so it can notify only the address in its settings", i, t.Integration)
 		}
 	}
 	return nil
@@ -150,13 +150,13 @@ func settle(c caller, in *event.Integration) error {
 		in.Owner = owner
 	}
 	if c.SomeChannels() {
-		return problem.New(problem.IntegrationInvalid, "owner: the API key reaches some channels only, and an integration can get the events of all; a key that is bound to an owner can store one of this owner's")
+		return problem.New(problem.IntegrationInvalid, "owner: an API key that is restricted to some channels cannot store integrations, because an integration can get events from any channel; use a key that is bound to an owner")
 	}
 	if in.Channel != "" && !c.Covers(in.Channel, in.Owner) {
-		return problem.New(problem.IntegrationInvalid, "channel: the API key does not reach all of %.300q", in.Channel)
+		return problem.New(problem.IntegrationInvalid, "channel: the API key cannot access all channels that match %.300q", in.Channel)
 	}
 	if to := publishesOn(in); to != "" && !c.Covers(to, in.Owner) {
-		return problem.New(problem.IntegrationInvalid, "settings.channel: the API key does not reach all of %.300q", to)
+		return problem.New(problem.IntegrationInvalid, "settings.channel: the API key cannot access all channels that match %.300q", to)
 	}
 	return nil
 }
@@ -198,9 +198,9 @@ func (a *API) leadsOut(c caller, m *event.Mapping) error {
 			switch {
 			case to == "" || c.Covers(to, in.Owner):
 			case !c.Owns(in.Owner):
-				return problem.New(problem.MappingInvalid, "targets[%d]: an integration of %s publishes on channels that the API key does not reach", i, t.Category)
+				return problem.New(problem.MappingInvalid, "targets[%d]: an integration in the category %s publishes on channels that the API key cannot access", i, t.Category)
 			default:
-				return problem.New(problem.MappingInvalid, "targets[%d]: %s publishes on %.300q, and the API key does not reach all of that", i, in.ID, to)
+				return problem.New(problem.MappingInvalid, "targets[%d]: %s publishes on %.300q, and the API key cannot access all of those channels", i, in.ID, to)
 			}
 		}
 	}
@@ -213,16 +213,16 @@ func reachChannel(c *access.Caller, channel string) error {
 	if c.Reaches(channel) {
 		return nil
 	}
-	return problem.New(problem.ChannelOutOfReach, "the API key does not reach the channel %.300q", channel)
+	return problem.New(problem.ChannelOutOfReach, "the API key has no access to the channel %.300q", channel)
 }
 
 // allOwners refuses a caller who does not reach all owners what is about all of them.
 func allOwners(ctx context.Context, what string) error {
 	switch c := callerOf(ctx); {
 	case c.Bound():
-		return problem.New(problem.OwnerBound, "%s, and the API key is bound to an owner", what)
+		return problem.New(problem.OwnerBound, "%s, but the API key is bound to an owner", what)
 	case c.SomeChannels():
-		return problem.New(problem.OwnerBound, "%s, and the API key reaches some channels only", what)
+		return problem.New(problem.OwnerBound, "%s, but the API key is restricted to some channels", what)
 	}
 	return nil
 }

@@ -46,9 +46,9 @@ func (w *wrongKeys) audited(from netip.Addr, now time.Time) bool {
 // RefuseKey returns what somebody is told whose key, or session, does not let them in, for an error of Keys, and
 // records who tried.
 func (a *API) RefuseKey(r *http.Request, key string, err error) *problem.Problem {
-	p := problem.New(problem.KeyInvalid, "this API key is not known; it may have been revoked")
+	p := problem.New(problem.KeyInvalid, "this API key is not valid; it may have been revoked")
 	if errors.Is(err, access.ErrExpired) {
-		p = problem.New(problem.KeyExpired, "this API key has expired; have a new one made")
+		p = problem.New(problem.KeyExpired, "this API key has expired; create a new one or ask an admin for one")
 	}
 	if now, from := a.cfg.Now(), a.cfg.Source(r); a.wrongKeys.audited(from, now) {
 		rec := event.Audit{At: now, Actor: "unknown", Action: "key.refuse", Target: access.KeyID(key), Outcome: p.Code, Detail: cutText(r.Method+" "+r.URL.Path, 200)}

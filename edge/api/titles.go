@@ -115,7 +115,7 @@ func (a *API) targetTitle(t event.Target) string {
 		return integrationTitle(in.ID, in.Name, in.Vendor, in.Owner)
 	}
 	if strings.HasPrefix(t.Integration, integrationIDs) {
-		return "an integration that is gone"
+		return "a deleted integration"
 	}
 	return t.Integration // which may come later
 }

@@ -15,7 +15,7 @@ func TestMappingsAreCalledByWhatTheyDo(t *testing.T) {
 		`"types":["timeline.updated"],"targets":[{"integration":"chat"}]`:                                                            "Timeline changes to Team chat",
 		`"types":["guest_count.changed","cake.chosen"],"targets":[{"integration":"crm"},{"category":"photography-crm"}]`:             "Guest counts and “Cake chosen” to Studio Cloud of supplier 42 and photography CRMs",
 		`"targets":[{"integration":"` + made + `"}],"when":"payload.guestCount > 100"`:                                               "All events to Iris Works, on a condition",
-		`"types":["a","b","c","d"],"targets":[{"integration":"int_gone"}]`:                                                           "“A”, “B” and 2 more to an integration that is gone",
+		`"types":["a","b","c","d"],"targets":[{"integration":"int_gone"}]`:                                                           "“A”, “B” and 2 more to a deleted integration",
 		`"types":["slo.burn_started","slo.burn_ended"],"targets":[{"integration":"chat"},{"integration":"crm"},{"integration":"x"}]`: "Alerts to Team chat, Studio Cloud of supplier 42 and x",
 		`"name":"Big weddings","targets":[{"integration":"chat"}]`:                                                                   "Big weddings",
 	} {

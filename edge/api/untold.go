@@ -17,7 +17,7 @@ func (a *API) untold(m *event.Mapping) (all []problem.Field) {
 		if _, there := a.cfg.Integrations.Lookup(t.Integration); t.Integration != "" && !there {
 			missing[i] = true
 			all = append(all, problem.Field{
-				Field: fmt.Sprintf("targets[%d].integration", i), Reason: fmt.Sprintf("there is no integration %s; until there is, nothing goes there", t.Integration),
+				Field: fmt.Sprintf("targets[%d].integration", i), Reason: fmt.Sprintf("there is no integration %s; nothing is sent to this target until it is created", t.Integration),
 			})
 		}
 	}
@@ -37,7 +37,7 @@ func (a *API) untold(m *event.Mapping) (all []problem.Field) {
 		if !understood {
 			slices.Sort(taken)
 			all = append(all, problem.Field{
-				Field: fmt.Sprintf("types[%d]", i), Reason: fmt.Sprintf("no target understands %s, so its events are skipped; they take %v", name, slices.Compact(taken)),
+				Field: fmt.Sprintf("types[%d]", i), Reason: fmt.Sprintf("no target supports %s, so those events are skipped; the supported types are %v", name, slices.Compact(taken)),
 			})
 		}
 	}

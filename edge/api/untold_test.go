@@ -19,7 +19,7 @@ func TestAMappingSaysWhatOfItLeadsNowhere(t *testing.T) {
 		{`"types":["timeline.updated"],"targets":[{"integration":"studio"}]`, "", ""},
 		{`"targets":[{"integration":"venue"}]`, "", ""},
 		{`"types":["ceremony.moved"],"targets":[{"integration":"venue"}]`, "types[0]", "timeline.updated"},
-		{`"types":["timeline.updated","ceremony.moved"],"targets":[{"category":"photography-crm"}]`, "types[1]", "no target understands ceremony.moved"},
+		{`"types":["timeline.updated","ceremony.moved"],"targets":[{"category":"photography-crm"}]`, "types[1]", "no target supports ceremony.moved"},
 		{`"types":["ceremony.moved"],"targets":[{"integration":"venue"},{"integration":"anything"}]`, "", ""},
 		{`"types":["ceremony.moved"],"targets":[{"integration":"studio-typo"}]`, "targets[0].integration", "there is no integration studio-typo"},
 		{`"types":["timeline.updated"],"targets":[{"integration":"studio-typo"},{"integration":"studio"}]`, "targets[0].integration", "there is no"},

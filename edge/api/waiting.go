@@ -18,12 +18,12 @@ import (
 )
 
 type waitingInput struct {
-	Wedding     string `query:"wedding" doc:"Only those about this wedding: its id, or a part of the couple's name."`
-	Integration string `query:"integration" doc:"Only those to this integration."`
-	Vendor      string `query:"vendor" doc:"Only those to this vendor."`
-	EventID     string `query:"eventId" doc:"Only those of this event."`
-	EventType   string `query:"eventType" doc:"Only those of events of this type."`
-	Channel     string `query:"channel" doc:"Only those of events on this channel."`
+	Wedding     string `query:"wedding" doc:"Filters by wedding id, or by part of the couple's name."`
+	Integration string `query:"integration" doc:"Filters by integration."`
+	Vendor      string `query:"vendor" doc:"Filters by vendor."`
+	EventID     string `query:"eventId" doc:"Filters by event id."`
+	EventType   string `query:"eventType" doc:"Filters by event type."`
+	Channel     string `query:"channel" doc:"Filters by channel."`
 	Paging
 }
 
@@ -37,10 +37,10 @@ type waitingDelivery struct {
 	EventType   string    `json:"eventType"`
 	Channel     string    `json:"channel"`
 	AcceptedAt  time.Time `json:"acceptedAt"`
-	HeldUntil   time.Time `json:"heldUntil,omitzero" doc:"Quiet hours or a digest hold it until then."`
+	HeldUntil   time.Time `json:"heldUntil,omitzero" doc:"The delivery is held until this time because of quiet hours or a digest."`
 	WeddingID   string    `json:"weddingId,omitempty"`
-	Couple      string    `json:"couple,omitempty" doc:"As its events name them, for keys that may read these."`
-	WeddingDay  string    `json:"weddingDay,omitempty" doc:"As its events say: a date, or a time with its offset."`
+	Couple      string    `json:"couple,omitempty" doc:"The couple's name from their events. Included only if the API key can read those events."`
+	WeddingDay  string    `json:"weddingDay,omitempty" doc:"The wedding day from the couple's events: a date, or a time with its UTC offset."`
 
 	seq uint64 // in the work queue
 	day event.Moment
@@ -74,8 +74,8 @@ type wedding struct {
 func (a *API) routeWaiting(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "find-waiting", Method: http.MethodGet, Path: "/api/deliveries/waiting", Tags: []string{"deliveries"}, Security: needs(access.DeliveriesRead),
-		Summary:     "Find deliveries that have not ended, those that wait for longest first",
-		Description: "Those that have waited for a second or more, of the 10,000 that wait for longest; a few seconds old.",
+		Summary:     "Search pending deliveries, oldest first",
+		Description: "Searches the 10,000 oldest pending deliveries, and omits those pending for less than a second. The data may be a few seconds old.",
 	}, a.findWaiting)
 }
 

@@ -19,54 +19,54 @@ import (
 )
 
 type eraseInput struct {
-	ID   string `path:"id" minLength:"1" maxLength:"128" doc:"The wedding, as events name it."`
+	ID   string `path:"id" minLength:"1" maxLength:"128" doc:"The wedding id, as it appears in events."`
 	Body struct {
-		DryRun bool `json:"dryRun,omitempty" doc:"Only count what there is."`
+		DryRun bool `json:"dryRun,omitempty" doc:"Counts the data without erasing it."`
 	}
 }
 
 type erasePersonInput struct {
 	Body struct {
-		Person string `json:"person" minLength:"1" maxLength:"254" doc:"An e-mail address, or a phone number with its country's code." example:"+33 6 12 34 56 78"`
-		DryRun bool   `json:"dryRun,omitempty" doc:"Only count what there is."`
+		Person string `json:"person" minLength:"1" maxLength:"254" doc:"An email address, or a phone number with its country code." example:"+33 6 12 34 56 78"`
+		DryRun bool   `json:"dryRun,omitempty" doc:"Counts the data without erasing it."`
 	}
 }
 
 // ofWedding is what there is of a wedding or a person, or was.
 type ofWedding struct {
 	journal.Erased
-	Calendars int    `json:"calendars,omitempty" doc:"Weddings in the calendars that suppliers and couples have subscribed to."`
-	Rows      uint64 `json:"rows" doc:"Rows in ClickHouse that name it. They stay, without the name."`
+	Calendars int    `json:"calendars,omitempty" doc:"Matching weddings in the calendars that suppliers and couples subscribe to."`
+	Rows      uint64 `json:"rows" doc:"Matching rows in ClickHouse. They are anonymized, not deleted."`
 }
 
 type erasedWedding struct {
 	DryRun    bool        `json:"dryRun"`
-	Analytics bool        `json:"analytics" doc:"Whether there is a ClickHouse. Without it, the wedding's records in the log are removed, too."`
+	Analytics bool        `json:"analytics" doc:"Whether ClickHouse is available. Without it, the wedding's records in the log are also removed."`
 	Removed   ofWedding   `json:"removed"`
-	Left      ofWedding   `json:"left" doc:"What was found when it was looked for again. More than nothing: the wedding is still written to; erase it again."`
-	Settings  []named     `json:"settings" doc:"Settings that name it. They stay until somebody changes or deletes them."`
-	Elsewhere []elsewhere `json:"elsewhere" doc:"Where more may be, which an erasure does not reach."`
+	Left      ofWedding   `json:"left" doc:"The data found by a second search after the erasure. If any count is above zero, new data is still arriving; erase again."`
+	Settings  []named     `json:"settings" doc:"Settings that mention the wedding or person. They are kept until an admin changes or deletes them."`
+	Elsewhere []elsewhere `json:"elsewhere" doc:"Other places that may have data which an erasure cannot remove."`
 }
 
 // erasingTakes bounds an erasure: it reads all of the log.
 const erasingTakes = 10 * time.Minute
 
 func (a *API) routeWeddings(h huma.API) {
-	const looksAgain = " Then it is looked again, and the answer tells what is left, which settings name them, and where else more may be. What vendors were sent is theirs."
+	const looksAgain = " A second search follows. The response lists the remaining data, the settings that mention the subject, and other places that may have data. Data already sent to vendors is not affected."
 	handle(h, huma.Operation{
 		OperationID: "erase-wedding", Method: http.MethodPost, Path: "/api/weddings/{id}/erase", Tags: []string{"weddings"},
 		Security: needs(access.WeddingsErase), Metadata: map[string]any{takes: erasingTakes},
-		Summary: "Remove a couple's personal data",
-		Description: "All events that name them, the deliveries that wait, the dead letters and what is remembered of their profiles are overwritten and deleted; rows in ClickHouse lose what " +
-			"identifies them; without ClickHouse, the records that wait in the log go too." + looksAgain,
+		Summary: "Erase a couple's personal data",
+		Description: "Overwrites and deletes all events that mention the couple, their pending deliveries, dead letters and stored profile state. Rows in ClickHouse are " +
+			"anonymized. Without ClickHouse, the records in the log are deleted too." + looksAgain,
 	}, func(ctx context.Context, in *eraseInput) (*body[erasedWedding], error) {
 		return a.erase(ctx, actors.Erase{Wedding: in.ID, Only: in.Body.DryRun})
 	})
 	handle(h, huma.Operation{
 		OperationID: "erase-person", Method: http.MethodPost, Path: "/api/people/erase", Tags: []string{"weddings"},
 		Security: needs(access.WeddingsErase), Metadata: map[string]any{takes: erasingTakes},
-		Summary:     "Remove one person's data, such as a supplier's contact",
-		Description: "As for a couple: all events whose payload, channel or sender names the address, with what came of them; vendors' words and audit records lose it." + looksAgain,
+		Summary:     "Erase the data of one person, such as a supplier's contact",
+		Description: "Works like erasing a couple. It removes all events whose payload, channel or sender contains the address, with their deliveries. The address is also removed from vendor responses and audit records." + looksAgain,
 	}, func(ctx context.Context, in *erasePersonInput) (*body[erasedWedding], error) {
 		return a.erase(ctx, actors.Erase{Person: in.Body.Person, Only: in.Body.DryRun})
 	})
@@ -113,7 +113,7 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 		out.Removed.Rows, out.Left.Rows, err = s.Erase(ctx, who)
 	}
 	if err != nil {
-		return nil, problem.New(problem.AnalyticsFailed, "the log is done, ClickHouse is not; erase it again").Because(err)
+		return nil, problem.New(problem.AnalyticsFailed, "the data was erased from the log, but not from ClickHouse; run the erasure again").Because(err)
 	}
 	return &body[erasedWedding]{out}, nil
 }

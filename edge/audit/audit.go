@@ -67,7 +67,7 @@ func New(cfg Config) (*Log, error) {
 		cfg.Writers = 4
 	}
 	if cfg.Queue < 0 || cfg.Writers < 0 {
-		return nil, fmt.Errorf("audit: Queue is %d and Writers %d; both must be positive", cfg.Queue, cfg.Writers)
+		return nil, fmt.Errorf("audit: Queue is %d and Writers is %d; both must be positive", cfg.Queue, cfg.Writers)
 	}
 	if cfg.Now == nil {
 		cfg.Now = time.Now
@@ -89,10 +89,10 @@ func (l *Log) register(reg prometheus.Registerer) error {
 		Name: "wedsync_audit_records_total", Help: "Audit records written to the record log.",
 	})
 	l.dropped = prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "wedsync_audit_dropped_total", Help: "Audit records lost because the record log took none and the queue was full. Should be 0.",
+		Name: "wedsync_audit_dropped_total", Help: "Audit records lost because the record log was unavailable and the queue was full. Should be 0.",
 	})
 	l.waiting = prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "wedsync_audit_waiting", Help: "Audit records that wait to be written.",
+		Name: "wedsync_audit_waiting", Help: "Audit records queued for writing.",
 	}, func() float64 { return float64(len(l.queue)) })
 	if reg == nil {
 		return nil
@@ -181,5 +181,5 @@ func (l *Log) Close(ctx context.Context) error {
 	}
 	l.stop()
 	<-done
-	return fmt.Errorf("audit: closing with records unwritten: %w", ctx.Err())
+	return fmt.Errorf("audit: closed before all records were written: %w", ctx.Err())
 }

@@ -91,7 +91,7 @@ func (c *Catalogue) take(change journal.Change) {
 		err = c.keep(t)
 	}
 	if err != nil {
-		c.log.Warn().Err(err).Str("type", name).Msg("the event type cannot be read; payloads are not held to it")
+		c.log.Warn().Err(err).Str("type", name).Msg("cannot read the event type; its payloads are not validated")
 	}
 }
 
@@ -141,7 +141,7 @@ func (c *Catalogue) Put(ctx context.Context, t Type) error {
 		return err
 	}
 	if c.bucket == nil {
-		return errors.New("this catalogue has the built-in types only")
+		return errors.New("this catalog is read-only; it has only the built-in types")
 	}
 	data, err := json.Marshal(t)
 	if err != nil {

@@ -137,7 +137,7 @@ func TestWebhooksOfAnOpenAPIDocument(t *testing.T) {
 		t.Errorf("%s", got)
 	}
 	for doc, want := range map[string]string{
-		`[]`:                           "is an object",
+		`[]`:                           "must be an object",
 		`{"webhooks":{}}`:              "no webhooks",
 		`{"webhooks":{"New seat":{}}}`: "webhooks.New seat: ",
 		`{"webhooks":{"a":{"$ref":"#/webhooks/a"},"b":{"post":{"requestBody":{"content":{"application/json":{"schema":{"type":"seat"}}}}}}}}`: "webhooks.b: ",

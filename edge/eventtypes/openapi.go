@@ -14,7 +14,7 @@ import (
 func FromOpenAPI(document []byte) ([]Type, error) {
 	doc := openAPI{}
 	if err := json.Unmarshal(document, &doc); err != nil {
-		return nil, errors.New("an OpenAPI document is an object")
+		return nil, errors.New("an OpenAPI document must be an object")
 	}
 	var all []Type
 	for _, section := range []string{"webhooks", "x-webhooks"} {
@@ -28,7 +28,7 @@ func FromOpenAPI(document []byte) ([]Type, error) {
 		}
 	}
 	if len(all) == 0 {
-		return nil, errors.New("it has no webhooks")
+		return nil, errors.New("the document has no webhooks")
 	}
 	return all, nil
 }

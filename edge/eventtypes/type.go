@@ -19,13 +19,13 @@ const maxBytes = 64 << 10
 
 // Type is an event type as people and programs know it.
 type Type struct {
-	Name        string          `json:"name,omitempty" doc:"Such as ceremony.moved; in requests the path's."`
-	Title       string          `json:"title,omitempty" maxLength:"200" doc:"What people call it."`
-	Description string          `json:"description,omitempty" maxLength:"4000" doc:"When it is published."`
-	Schema      json.RawMessage `json:"schema,omitempty" doc:"JSON Schema (2020-12) of the payload, at most 64 KiB. It refers to itself only."`
-	Example     json.RawMessage `json:"example,omitempty" doc:"A payload that meets the schema."`
-	Check       bool            `json:"check,omitempty" doc:"Refuse events of clients and of the API whose payload does not meet the schema. Vendors' webhooks are taken as they come."`
-	BuiltIn     bool            `json:"builtIn,omitempty" doc:"Vendors understand it, and nobody has stored anything else of it; ignored in requests."`
+	Name        string          `json:"name,omitempty" doc:"Such as ceremony.moved. In a request, it must match the name in the path."`
+	Title       string          `json:"title,omitempty" maxLength:"200" doc:"A display name."`
+	Description string          `json:"description,omitempty" maxLength:"4000" doc:"Describes when the event is published."`
+	Schema      json.RawMessage `json:"schema,omitempty" doc:"The JSON Schema (2020-12) of the payload, at most 64 KiB. External references are not allowed."`
+	Example     json.RawMessage `json:"example,omitempty" doc:"A payload that matches the schema."`
+	Check       bool            `json:"check,omitempty" doc:"Rejects events from clients and the API whose payload does not match the schema. Vendor webhooks are not validated."`
+	BuiltIn     bool            `json:"builtIn,omitempty" doc:"True if the type is built in and has not been overridden. Ignored in requests."`
 }
 
 // Validate returns an *event.FieldError where the type cannot be stored.
@@ -44,12 +44,12 @@ func (t *Type) compile() (*jsonschema.Schema, error) {
 	}
 	for field, raw := range map[string]json.RawMessage{"schema": t.Schema, "example": t.Example} {
 		if len(raw) > maxBytes {
-			return nil, wrong(field, "%d bytes, at most %d are allowed", len(raw), maxBytes)
+			return nil, wrong(field, "is %d bytes; the limit is %d", len(raw), maxBytes)
 		}
 	}
 	if len(t.Schema) == 0 {
 		if t.Check {
-			return nil, wrong("check", "there is no schema that payloads could be held to")
+			return nil, wrong("check", "requires a schema to validate payloads against")
 		}
 		return nil, nil
 	}
@@ -69,7 +69,7 @@ func (t *Type) compile() (*jsonschema.Schema, error) {
 type noLoader struct{}
 
 func (noLoader) Load(url string) (any, error) {
-	return nil, fmt.Errorf("%s is not in the schema; put it under $defs", url)
+	return nil, fmt.Errorf("the external reference %s is not allowed; put it under $defs", url)
 }
 
 const schemaURL = "https://wedsync.invalid/schema"

@@ -87,7 +87,7 @@ type copyOf struct {
 // acceptFor makes the event that goes to all channels of a broadcast.
 func (in *Ingest) acceptFor(b Broadcast) (*event.Event, *Reject) {
 	if len(b.Channels) == 0 {
-		return nil, reject(problem.ChannelInvalid, "channels is empty; name at least one")
+		return nil, reject(problem.ChannelInvalid, "channels is empty; at least one channel is required")
 	}
 	for _, channel := range b.Channels {
 		if rej := checkChannel(channel); rej != nil {

@@ -153,7 +153,7 @@ func (in *Ingest) accept(d Draft) (*event.Event, *Reject) {
 		return nil, rej
 	}
 	if len(d.Payload) > in.limits.Bytes {
-		return nil, reject(problem.PayloadTooLarge, "the payload has %d bytes, at most %d are allowed", len(d.Payload), in.limits.Bytes)
+		return nil, reject(problem.PayloadTooLarge, "the payload is %d bytes; the limit is %d", len(d.Payload), in.limits.Bytes)
 	}
 	ev := &event.Event{
 		V: event.Version, ID: d.ID, Channel: d.Channel, Type: d.Type, OccurredAt: d.OccurredAt,
@@ -174,11 +174,11 @@ func (in *Ingest) accept(d Draft) (*event.Event, *Reject) {
 		return nil, rej
 	}
 	if ev.Payload = payload; len(payload) > in.limits.Bytes {
-		return nil, reject(problem.PayloadTooLarge, "the payload has %d bytes, at most %d are allowed", len(payload), in.limits.Bytes)
+		return nil, reject(problem.PayloadTooLarge, "the payload is %d bytes; the limit is %d", len(payload), in.limits.Bytes)
 	}
 	if in.check != nil && (d.Source == "api" || strings.HasPrefix(d.Source, "client:")) {
 		if err := in.check(d.Type, payload); err != nil {
-			return nil, reject(problem.PayloadMismatch, "%v; /api/event-types/%s has the schema", err, d.Type)
+			return nil, reject(problem.PayloadMismatch, "%v; see /api/event-types/%s for the schema", err, d.Type)
 		}
 	}
 	if err := fill(ev, now); err != nil {
@@ -192,7 +192,7 @@ func fill(ev *event.Event, now time.Time) *Reject {
 	if ev.ID == "" {
 		id, err := uuid.NewV7()
 		if err != nil {
-			return &Reject{Code: problem.Internal, Status: problem.Status(problem.Internal), Detail: "no event id could be made", Err: err}
+			return &Reject{Code: problem.Internal, Status: problem.Status(problem.Internal), Detail: "cannot generate an event id", Err: err}
 		}
 		ev.ID = id.String()
 	}
@@ -212,7 +212,7 @@ func checkChannel(name string) *Reject {
 	case err == nil:
 		return nil
 	case strings.ContainsAny(name, "*{}"):
-		return reject(problem.ChannelWildcard, "%.300q has wildcards; an event is published on one channel, so write its full name", name)
+		return reject(problem.ChannelWildcard, "%.300q contains wildcards; use the full name of one channel", name)
 	}
 	return reject(problem.ChannelInvalid, "%v", err)
 }
@@ -225,7 +225,7 @@ func checkNames(d Draft) *Reject {
 		return reject(problem.TypeInvalid, "%v", err)
 	}
 	if !validID(d.ID) && d.ID != "" {
-		return reject(problem.IDInvalid, "the id %.140q must have 1 to %d of A-Z a-z 0-9 . _ : and -", d.ID, event.MaxIDBytes)
+		return reject(problem.IDInvalid, "the id %.140q must have 1 to %d characters from A-Z a-z 0-9 . _ : and -", d.ID, event.MaxIDBytes)
 	}
 	for _, f := range []struct{ name, v string }{{"correlationId", d.CorrelationID}, {"weddingId", d.WeddingID}} {
 		if f.v != "" && !plainID(f.v) {
@@ -239,9 +239,9 @@ func checkTime(at, now time.Time) *Reject {
 	switch {
 	case at.IsZero():
 	case at.Before(earliest):
-		return reject(problem.OccurredAtInvalid, "occurredAt %s lies before %s; is it in the right unit?", at.UTC().Format(time.RFC3339), earliest.Format(time.DateOnly))
+		return reject(problem.OccurredAtInvalid, "occurredAt %s is before %s; check the timestamp's unit", at.UTC().Format(time.RFC3339), earliest.Format(time.DateOnly))
 	case at.After(now.Add(maxAhead)):
-		return reject(problem.OccurredAtInvalid, "occurredAt %s lies more than %v ahead; this is the time when it happened, not of what it is about", at.UTC().Format(time.RFC3339), maxAhead)
+		return reject(problem.OccurredAtInvalid, "occurredAt %s is more than %v in the future; use the time when the event occurred, not the time that it refers to", at.UTC().Format(time.RFC3339), maxAhead)
 	}
 	return nil
 }
@@ -282,14 +282,14 @@ func appendFailed(ctx context.Context, ev *event.Event, err error) *Reject {
 	}
 	switch {
 	case errors.Is(err, journal.ErrFull):
-		return rej(problem.LogFull, 30*time.Second, "the event log has no room")
+		return rej(problem.LogFull, 30*time.Second, "the event log is full")
 	case errors.Is(err, journal.ErrTooLarge):
-		return rej(problem.PayloadTooLarge, 0, "the event is larger than the log takes")
+		return rej(problem.PayloadTooLarge, 0, "the event exceeds the log's size limit")
 	case errors.Is(err, journal.ErrClosed):
-		return rej(problem.ShuttingDown, 5*time.Second, "the node is stopping; publish again with the id "+ev.ID)
+		return rej(problem.ShuttingDown, 5*time.Second, "the node is shutting down; publish again with the id "+ev.ID)
 	case errors.Is(err, journal.ErrUnavailable), ctx.Err() != nil:
 		return rej(problem.LogUnavailable, time.Second,
-			"the event log did not confirm in time; publish again with the id "+ev.ID+", which is safe")
+			"the event log did not confirm in time; it is safe to publish again with the id "+ev.ID)
 	}
 	return rej(problem.Internal, 0, "the event could not be appended")
 }

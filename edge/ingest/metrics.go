@@ -17,11 +17,11 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 	m := metrics{
 		events: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_ingest_events_total",
-			Help: `Drafts by what became of them: "appended", "duplicate", or the code of their refusal.`,
+			Help: `Submitted events, by result: "appended", "duplicate", or the error code.`,
 		}, []string{"result"}),
 		latency: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "wedsync_ingest_append_seconds",
-			Help:    "Time until the log had an event durably.",
+			Help:    "Time taken to store an event durably.",
 			Buckets: prometheus.ExponentialBuckets(0.0001, 2.5, 12),
 		}),
 	}

@@ -34,7 +34,7 @@ func (p *pace) take(sender string, now time.Time, n int) *Reject {
 	if wait == 0 {
 		return nil
 	}
-	rej := reject(problem.PublishLimited, "this sender has published the %d events a second that it may; publish it again in %v", p.perSecond, wait.Round(time.Millisecond))
+	rej := reject(problem.PublishLimited, "this sender exceeded its limit of %d events per second; retry in %v", p.perSecond, wait.Round(time.Millisecond))
 	rej.RetryAfter = wait
 	return rej
 }

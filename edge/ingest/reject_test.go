@@ -20,8 +20,8 @@ func TestPayloadsRefused(t *testing.T) {
 	t.Parallel()
 	deep := func(n int) string { return strings.Repeat(`{"a":`, n) + "1" + strings.Repeat("}", n) }
 	for _, c := range []struct{ name, payload, code, says string }{
-		{"empty", ``, problem.JSONMalformed, "ends"},
-		{"white space", ` `, problem.JSONMalformed, "ends"},
+		{"empty", ``, problem.JSONMalformed, "end of input"},
+		{"white space", ` `, problem.JSONMalformed, "end of input"},
 		{"not closed", `{"a":1`, problem.JSONMalformed, `"," or "}"`},
 		{"trailing comma", `{"a":1,}`, problem.JSONMalformed, "key in quotes"},
 		{"no colon", `{"a" 1}`, problem.JSONMalformed, `":"`},
@@ -38,13 +38,13 @@ func TestPayloadsRefused(t *testing.T) {
 		{"only minus", `{"a":-}`, problem.JSONMalformed, "digit"},
 		{"no fraction", `{"a":1.}`, problem.JSONMalformed, "point"},
 		{"no exponent", `{"a":1e}`, problem.JSONMalformed, "exponent"},
-		{"a second value", `{} {}`, problem.JSONMalformed, "more after"},
+		{"a second value", `{} {}`, problem.JSONMalformed, "after the end"},
 		{"byte order mark", "\ufeff{}", problem.JSONMalformed, "value is expected"},
 		{"raw line feed", "{\"a\":\"x\ny\"}", problem.JSONMalformed, "control character"},
 		{"unknown escape", `{"a":"\x41"}`, problem.JSONMalformed, "escape"},
 		{"short unicode escape", `{"a":"\u12g4"}`, problem.JSONMalformed, "escape"},
 		{"cut escape", `{"a":"\`, problem.JSONMalformed, "escape"},
-		{"cut string", `{"a":"x`, problem.JSONMalformed, "within a string"},
+		{"cut string", `{"a":"x`, problem.JSONMalformed, "inside a string"},
 		{"latin 1", "{\"a\":\"caf\xe9\"}", problem.UTF8Invalid, "0xe9"},
 		{"latin 1 in a key", "{\"caf\xe9\":1}", problem.UTF8Invalid, "0xe9"},
 		{"surrogate in UTF-8", "{\"a\":\"\xed\xa0\x80\"}", problem.UTF8Invalid, "UTF-8"},
@@ -59,15 +59,15 @@ func TestPayloadsRefused(t *testing.T) {
 		{"deep arrays", `{"a":` + strings.Repeat("[", 5000), problem.PayloadTooDeep, "more than 16"},
 		{"1001 keys", manyKeys(1001), problem.PayloadTooWide, "1000 keys"},
 		{"10,001 elements", `{"a":[` + strings.Repeat("1,", 10_000) + `1]}`, problem.TooManyElements, "10000 array elements"},
-		{"long key", `{"` + strings.Repeat("k", 257) + `":1}`, problem.KeyTooLong, "a key has 257 bytes"},
-		{"long string", `{"a":"` + strings.Repeat("x", 64<<10+1) + `"}`, problem.StringTooLong, "a string has 65537 bytes"},
+		{"long key", `{"` + strings.Repeat("k", 257) + `":1}`, problem.KeyTooLong, "257 bytes"},
+		{"long string", `{"a":"` + strings.Repeat("x", 64<<10+1) + `"}`, problem.StringTooLong, "65537 bytes"},
 		{"long number", `{"a":1` + strings.Repeat("0", 128) + `}`, problem.NumberTooLong, "a number has 129 characters"},
 		{"same key twice", `{"a":1,"b":{"a":2},"a":3}`, problem.DuplicateKey, `"a"`},
 		{"same key, escaped", `{"a":1,"\u0061":3}`, problem.DuplicateKey, `"a"`},
 		{"same key once cleaned", `{"a":1,"<b>a</b>":3}`, problem.DuplicateKey, `"a"`},
 		{"same key among many", strings.TrimSuffix(manyKeys(200), "}") + `,"keya":1}`, problem.DuplicateKey, `"keya"`},
 		{"key of nothing", `{"<br>":1}`, problem.PayloadKeyInvalid, "<br>"},
-		{"256 KiB and a byte", `{"a":"` + strings.Repeat("x", 256<<10) + `"}`, problem.PayloadTooLarge, "at most 262144"},
+		{"256 KiB and a byte", `{"a":"` + strings.Repeat("x", 256<<10) + `"}`, problem.PayloadTooLarge, "262144"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -100,7 +100,7 @@ func TestDraftsRefused(t *testing.T) {
 		{"bad id", func(d *ingest.Draft) { d.ID = "a b" }, problem.IDInvalid, `"a b"`},
 		{"long id", func(d *ingest.Draft) { d.ID = strings.Repeat("a", 129) }, problem.IDInvalid, "128"},
 		{"long ago", func(d *ingest.Draft) { d.OccurredAt = time.Unix(1_000_000, 0) }, problem.OccurredAtInvalid, "1970-01-12"},
-		{"far ahead", func(d *ingest.Draft) { d.OccurredAt = noon.Add(25 * time.Hour) }, problem.OccurredAtInvalid, "ahead"},
+		{"far ahead", func(d *ingest.Draft) { d.OccurredAt = noon.Add(25 * time.Hour) }, problem.OccurredAtInvalid, "in the future"},
 		{"bad correlation", func(d *ingest.Draft) { d.CorrelationID = "a\nb" }, problem.ContextInvalid, "correlationId"},
 		{"bad wedding", func(d *ingest.Draft) { d.WeddingID = "<b>" }, problem.ContextInvalid, "weddingId"},
 	} {
@@ -232,7 +232,7 @@ func TestPace(t *testing.T) {
 		now = now.Add(c.after)
 		err := publish(c.sender)
 		var rej *ingest.Reject
-		if c.taken && err != nil || !c.taken && (!errors.As(err, &rej) || rej.Code != problem.PublishLimited || rej.Status != 429 || rej.RetryAfter <= 0 || !strings.Contains(rej.Detail, "the 2 events a second")) {
+		if c.taken && err != nil || !c.taken && (!errors.As(err, &rej) || rej.Code != problem.PublishLimited || rej.Status != 429 || rej.RetryAfter <= 0 || !strings.Contains(rej.Detail, "2 events per second")) {
 			t.Errorf("%d, of %q: %v, want taken %v", i, c.sender, err, c.taken)
 		}
 	}

@@ -36,14 +36,14 @@ func (s *scanner) run(in []byte) ([]byte, *Reject) {
 		if _, rej := s.value(); rej != nil {
 			return nil, rej
 		}
-		return nil, reject(problem.PayloadNotObject, "it is %s; it must be a JSON object", kindOf(first))
+		return nil, reject(problem.PayloadNotObject, "the value is %s; it must be a JSON object", kindOf(first))
 	}
 	if rej := s.object(); rej != nil {
 		return nil, rej
 	}
 	s.space()
 	if s.pos != len(in) {
-		return nil, s.malformed("there is more after the end of the object")
+		return nil, s.malformed("unexpected data after the end of the object")
 	}
 	if s.kept == 0 {
 		return in, nil
@@ -124,7 +124,7 @@ func (s *scanner) value() ([]byte, *Reject) {
 	case c == 'n':
 		return nil, s.word("null")
 	case s.pos == len(s.in):
-		return nil, s.malformed("it ends where a value is expected")
+		return nil, s.malformed("unexpected end of input; a value is expected")
 	}
 	return nil, s.malformed("a value is expected, not " + strconv.QuoteRuneToASCII(rune(s.peek())))
 }
@@ -139,7 +139,7 @@ func (s *scanner) word(w string) *Reject {
 
 func (s *scanner) enter() *Reject {
 	if s.depth++; s.depth > s.limits.Depth {
-		return reject(problem.PayloadTooDeep, "it is nested more than %d deep (at byte %d)", s.limits.Depth, s.pos)
+		return reject(problem.PayloadTooDeep, "the JSON is nested more than %d levels deep (at byte %d)", s.limits.Depth, s.pos)
 	}
 	s.pos++
 	s.space()
@@ -162,7 +162,7 @@ func (s *scanner) object() *Reject {
 			return rej
 		}
 		if !names.add(key) {
-			return reject(problem.DuplicateKey, "the key %.80q stands twice in one object (at byte %d)", key, s.pos)
+			return reject(problem.DuplicateKey, "the key %.80q appears twice in one object (at byte %d)", key, s.pos)
 		}
 		v, rej := s.value()
 		if rej != nil {
@@ -193,7 +193,7 @@ func (s *scanner) key() ([]byte, *Reject) {
 		return nil, s.malformed("a key in quotes is expected in an object")
 	}
 	if s.keys++; s.keys > s.limits.Keys {
-		return nil, reject(problem.PayloadTooWide, "it has more than %d keys", s.limits.Keys)
+		return nil, reject(problem.PayloadTooWide, "the JSON has more than %d keys", s.limits.Keys)
 	}
 	key, rej := s.str(true)
 	if rej != nil {
@@ -228,7 +228,7 @@ func (s *scanner) array() *Reject {
 	}
 	for {
 		if s.elements++; s.elements > s.limits.Elements {
-			return reject(problem.TooManyElements, "it has more than %d array elements", s.limits.Elements)
+			return reject(problem.TooManyElements, "the JSON has more than %d array elements", s.limits.Elements)
 		}
 		if _, rej := s.value(); rej != nil {
 			return rej
@@ -272,7 +272,7 @@ func (s *scanner) number() ([]byte, *Reject) {
 	if s.peek() == '.' {
 		s.pos++
 		if !digits() {
-			return nil, s.malformed("a digit is expected after a number's point")
+			return nil, s.malformed("a digit is expected after the decimal point")
 		}
 	}
 	if c := s.peek(); c == 'e' || c == 'E' {
@@ -285,7 +285,7 @@ func (s *scanner) number() ([]byte, *Reject) {
 		}
 	}
 	if n := s.pos - from; n > maxNumberBytes {
-		return nil, reject(problem.NumberTooLong, "a number has %d characters, at most %d are allowed", n, maxNumberBytes)
+		return nil, reject(problem.NumberTooLong, "a number has %d characters; the limit is %d", n, maxNumberBytes)
 	}
 	return s.in[from:s.pos], nil
 }

@@ -35,7 +35,7 @@ func (s *scanner) str(key bool) ([]byte, *Reject) {
 	plain := clean(string(text), key)
 	if broken || plain != string(text) {
 		if key && plain == "" {
-			return nil, reject(problem.PayloadKeyInvalid, "the key %.80q holds no plain text", text)
+			return nil, reject(problem.PayloadKeyInvalid, "the key %.80q contains no plain text", text)
 		}
 		s.replace(from, quote(plain))
 	}
@@ -47,7 +47,7 @@ func (s *scanner) tooLong(raw []byte, key bool) *Reject {
 	if key {
 		code, what, limit = problem.KeyTooLong, "key", s.limits.KeyBytes
 	}
-	return reject(code, "a %s has %d bytes, at most %d are allowed; it begins with %.40q", what, len(raw), limit, raw)
+	return reject(code, "a %s is %d bytes; the limit is %d; it begins with %.40q", what, len(raw), limit, raw)
 }
 
 // plainByte tells the bytes that need no second look within a string.
@@ -73,11 +73,11 @@ func (s *scanner) span(key bool) (escaped, suspect bool, rej *Reject) {
 			escaped = true
 			n := escapeLen(s.in[s.pos:])
 			if n == 0 {
-				return false, false, s.malformed("a string has an escape that JSON does not know")
+				return false, false, s.malformed("a string has an invalid escape sequence")
 			}
 			s.pos += n
 		case c < ' ':
-			return false, false, s.malformed("a string has a control character that is not escaped")
+			return false, false, s.malformed("a string has an unescaped control character")
 		case c < utf8.RuneSelf:
 			suspect = true
 			s.pos++
@@ -90,7 +90,7 @@ func (s *scanner) span(key bool) (escaped, suspect bool, rej *Reject) {
 			s.pos += n
 		}
 	}
-	return false, false, s.malformed("it ends within a string")
+	return false, false, s.malformed("unexpected end of input inside a string")
 }
 
 // suspicious does for decoded text what span does for raw text.

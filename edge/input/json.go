@@ -64,7 +64,7 @@ func Unmarshal(raw []byte, v any) error {
 func wanted(t reflect.Type) string {
 	switch t.Kind() {
 	case reflect.String:
-		return "a text"
+		return "a string"
 	case reflect.Bool:
 		return "true or false"
 	case reflect.Slice, reflect.Array:
@@ -74,7 +74,7 @@ func wanted(t reflect.Type) string {
 	case reflect.Float64, reflect.Float32:
 		return "a number"
 	}
-	return "a whole number that is not too large"
+	return "a whole number within the allowed range"
 }
 
 // jsonNodes reads JSON as the nodes that the same would be in YAML.
@@ -86,7 +86,7 @@ func jsonNodes(text []byte) (*yaml.Node, error) {
 			return root, nil
 		}
 		if err == nil {
-			return nil, wrong(r.here(), "", "there is more after the end of the JSON")
+			return nil, wrong(r.here(), "", "unexpected data after the end of the JSON")
 		}
 	}
 	return nil, r.malformed(err)
@@ -139,7 +139,7 @@ func (r *jsonReader) value() (*yaml.Node, error) {
 func (r *jsonReader) malformed(err error) *Error {
 	var syntax *jsontext.SyntacticError
 	if !errors.As(err, &syntax) { // it is empty
-		return wrong(0, "", "there is nothing in it")
+		return wrong(0, "", "the input is empty")
 	}
 	at := min(int(syntax.ByteOffset), len(r.text))
 	rest := r.text[at:]
@@ -147,15 +147,15 @@ func (r *jsonReader) malformed(err error) *Error {
 	field := fieldOf(syntax.JSONPointer)
 	switch {
 	case errors.Is(err, io.ErrUnexpectedEOF) || len(bytes.TrimSpace(rest)) == 0:
-		return wrong(line, field, "it ends too early: a bracket or a quote is not closed")
+		return wrong(line, field, "unexpected end of input: a bracket or a quote is not closed")
 	case lastComma.Match(rest):
-		return wrong(line, field, "take out the comma after the last entry")
+		return wrong(line, field, "remove the comma after the last entry")
 	case rest[0] == '/' || rest[0] == '#':
-		return wrong(line, field, "JSON has no comments; take this one out")
+		return wrong(line, field, "JSON does not allow comments; remove this one")
 	case bytes.HasPrefix(rest, []byte("```")):
 		return wrong(line, field, fenced)
 	case rest[0] == '\'' || bytes.HasPrefix(rest, []byte("“")):
-		return wrong(line, field, `a text stands between two "`)
+		return wrong(line, field, `strings must be enclosed in straight double quotes (")`)
 	}
 	return wrong(line, field, "%v", syntax.Err)
 }

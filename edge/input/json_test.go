@@ -28,17 +28,17 @@ func TestJSONFilesAreReadAsTheyWereSaved(t *testing.T) {
 func TestWrongJSONIsRefusedWithLineFieldAndRemedy(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"[{\"name\": \"a\",\n}]":              "line 1: [0]: take out the comma after the last entry",
-		"[{\"name\": \"a\"},\n]":              "line 1: take out the comma after the last entry",
-		"[{\"name\":\n 'a'}]":                 `line 2: [0].name: a text stands between two "`,
-		"```json\n[]\n```":                    "line 1: take out the lines with ```",
-		"[\n// guests\n]":                     "line 2: [0]: JSON has no comments; take this one out",
+		"[{\"name\": \"a\",\n}]":              "line 1: [0]: remove the comma after the last entry",
+		"[{\"name\": \"a\"},\n]":              "line 1: remove the comma after the last entry",
+		"[{\"name\":\n 'a'}]":                 `line 2: [0].name: strings must be enclosed`,
+		"```json\n[]\n```":                    "line 1: remove the lines with ```",
+		"[\n// guests\n]":                     "line 2: [0]: JSON does not allow comments; remove this one",
 		"[{\"table\":\nNaN}]":                 "line 2: [0].table: invalid character 'N' at start of value",
-		"[{\"name\": \"a\"}":                  "line 1: it ends too early: a bracket or a quote is not closed",
+		"[{\"name\": \"a\"}":                  "line 1: unexpected end of input: a bracket or a quote is not closed",
 		"[{\"name\": \"a\" \"table\": 1}]":    "line 1: [0]: ",
-		"[]\n[]":                              "line 2: there is more after the end of the JSON",
-		"":                                    "there is nothing in it",
-		"[{\"name\": \"a\",\n\"tabel\": 1}]":  "line 2: [0].tabel: there is no such key; did you mean table?",
+		"[]\n[]":                              "line 2: unexpected data after the end of the JSON",
+		"":                                    "the input is empty",
+		"[{\"name\": \"a\",\n\"tabel\": 1}]":  "line 2: [0].tabel: unknown key; did you mean table?",
 		"[{\"name\": \"a\",\n\"table\": {}}]": "line 2: [0].table: must be a single value, not keys with values",
 		"{\"name\": \"a\"}":                   "line 1: must be a list",
 		"[{\"name\": \"Zo\xeb\"}]":            `line 1: "Zo?" is not UTF-8`,
@@ -57,11 +57,11 @@ func TestBodiesAreRefusedInWordsOfTheBody(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"\uFEFF{\"name\":\"a\"}":  "",
-		"{\"name\":\n1}":          "line 2: name: must be a text, not number",
-		"{\"table\":\"a\"}":       "line 1: table: must be a whole number that is not too large, not string",
-		"{\"table\":1e99}":        "line 1: table: must be a whole number that is not too large, not number 1e99",
+		"{\"name\":\n1}":          "line 2: name: must be a string, not number",
+		"{\"table\":\"a\"}":       "line 1: table: must be a whole number within the allowed range, not string",
+		"{\"table\":1e99}":        "line 1: table: must be a whole number within the allowed range, not number 1e99",
 		"[]":                      "line 1: must be an object, not array",
-		"{\"name\":\"a\",}":       "line 1: take out the comma after the last entry",
+		"{\"name\":\"a\",}":       "line 1: remove the comma after the last entry",
 		"{\"name\":\n\"Zo\xeb\"}": "line 2: this is not UTF-8",
 	} {
 		var g guest

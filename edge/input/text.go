@@ -13,7 +13,7 @@ var (
 )
 
 // errUTF16 is of a text that has half a character.
-var errUTF16 = &Error{Reason: "it begins as UTF-16 and does not go on so; save it again as UTF-8", Encoding: true}
+var errUTF16 = &Error{Reason: "the file begins as UTF-16 but is not valid UTF-16; save it again as UTF-8", Encoding: true}
 
 // Text returns a file's text in UTF-8 without a byte-order mark. Files in UTF-16, which Windows writes, are converted.
 // What is neither is refused with the line: which legacy code page it is in, only its author can know.
@@ -42,7 +42,7 @@ func Body(raw []byte) ([]byte, error) {
 }
 
 func notUTF8(raw []byte, at int, what, do string) *Error {
-	e := wrong(lineAt(raw, at), "", "%s not UTF-8, but of a legacy code page such as Windows-1252; %s it again as UTF-8", what, do)
+	e := wrong(lineAt(raw, at), "", "%s not UTF-8, but probably a legacy encoding such as Windows-1252; %s it again as UTF-8", what, do)
 	e.Encoding = true
 	return e
 }

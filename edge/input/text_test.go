@@ -46,7 +46,7 @@ func TestTextIsReadAsItWasSaved(t *testing.T) {
 	if got, err := input.Body([]byte("\uFEFF{}")); string(got) != "{}" || err != nil {
 		t.Errorf("a body with a mark: %q, %v", got, err)
 	}
-	if _, err := input.Body([]byte("{\n\"a\":\"\xe9\"}")); err == nil || err.Error() != "line 2: this is not UTF-8, but of a legacy code page such as Windows-1252; send it again as UTF-8" {
+	if _, err := input.Body([]byte("{\n\"a\":\"\xe9\"}")); err == nil || err.Error() != "line 2: this is not UTF-8, but probably a legacy encoding such as Windows-1252; send it again as UTF-8" {
 		t.Errorf("a legacy body: %v", err)
 	}
 }

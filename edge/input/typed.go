@@ -78,13 +78,13 @@ func (r *reader) read(n *yaml.Node, t reflect.Type, field string) error {
 }
 
 func tooDeep(n *yaml.Node) error {
-	return wrong(n.Line, "", "this is nested more than %d deep", maxDepth)
+	return wrong(n.Line, "", "this is nested more than %d levels deep", maxDepth)
 }
 
 // follow returns what an alias stands for.
 func (r *reader) follow(n *yaml.Node) (*yaml.Node, error) {
 	if r.repeated > maxRepeated {
-		return nil, wrong(n.Line, "", "aliases (*name) make too much of the file; write out what is meant")
+		return nil, wrong(n.Line, "", "aliases (*name) expand to too much data; write out the values instead")
 	}
 	if n.Kind != yaml.AliasNode {
 		return n, nil
@@ -96,7 +96,7 @@ func (r *reader) follow(n *yaml.Node) (*yaml.Node, error) {
 // object reads a mapping. member returns the name and type of a key's value.
 func (r *reader) object(n *yaml.Node, field string, member func(key *yaml.Node) (string, reflect.Type, error)) error {
 	if n.Kind != yaml.MappingNode {
-		return wrong(n.Line, field, "must have keys with values, not just a value or a list")
+		return wrong(n.Line, field, "must have keys with values, not a single value or a list")
 	}
 	pairs, err := r.pairs(n, field)
 	if err != nil {
@@ -114,7 +114,7 @@ func (r *reader) object(n *yaml.Node, field string, member func(key *yaml.Node) 
 			if p.merged {
 				continue
 			}
-			return wrong(p.key.Line, inner, "stands there twice")
+			return wrong(p.key.Line, inner, "appears twice")
 		}
 		seen[name], r.lines[inner] = true, p.key.Line
 		if i > 0 {
@@ -147,7 +147,7 @@ func (r *reader) pairs(n *yaml.Node, field string) ([]pair, error) {
 		case err != nil:
 			return nil, err
 		case key.Kind != yaml.ScalarNode:
-			return nil, wrong(key.Line, field, "a key must be a text")
+			return nil, wrong(key.Line, field, "a key must be a string")
 		case key.Tag != "!!merge":
 			own = append(own, pair{key: key, value: p[1]})
 			continue
@@ -161,7 +161,7 @@ func (r *reader) pairs(n *yaml.Node, field string) ([]pair, error) {
 				return nil, err
 			}
 			if s.Kind != yaml.MappingNode {
-				return nil, wrong(s.Line, field, "<< takes in what has keys of its own, and not %s", shown(s))
+				return nil, wrong(s.Line, field, "<< can merge only keys with values, not %s", shown(s))
 			}
 			more, err := r.pairs(s, field)
 			if err != nil {
@@ -235,7 +235,7 @@ func (r *reader) scalar(n *yaml.Node, t reflect.Type, field string) error {
 	default:
 		v, err := Number(n.Value)
 		if err == nil && json.Unmarshal([]byte(v), into.Interface()) != nil {
-			err = fmt.Errorf("must be a whole number, or is too large")
+			err = fmt.Errorf("must be a whole number within the allowed range")
 		}
 		if err != nil {
 			return wrong(n.Line, field, "%s: %v", shown(n), err)
@@ -264,7 +264,7 @@ func Number(text string) (string, error) {
 	}
 	f, err := strconv.ParseFloat(plain, 64)
 	if err != nil || math.IsInf(f, 0) || strings.Trim(plain, "0123456789+-.eE") != "" {
-		return "", fmt.Errorf("is no number; write it like 42 or 2.5")
+		return "", fmt.Errorf("is not a number; use a form such as 42 or 2.5")
 	}
 	out, err := json.Marshal(f)
 	return string(out), err
@@ -285,9 +285,9 @@ func member(t reflect.Type, key *yaml.Node, field string) (string, reflect.Type,
 	}
 	inner := strings.TrimPrefix(field+"."+key.Value, ".")
 	if best := Nearest(key.Value, names); best != "" {
-		return "", nil, wrong(key.Line, inner, "there is no such key; did you mean %s?", best)
+		return "", nil, wrong(key.Line, inner, "unknown key; did you mean %s?", best)
 	}
-	return "", nil, wrong(key.Line, inner, "there is no such key; there are %s", strings.Join(names, ", "))
+	return "", nil, wrong(key.Line, inner, "unknown key; valid keys are %s", strings.Join(names, ", "))
 }
 
 // collect notes the fields of a struct by their names in JSON. Those of embedded ones give way to its own.

@@ -103,20 +103,20 @@ var (
 )
 
 // fenced is what to do about a file that is copied with more of a page than the file.
-const fenced = "take out the lines with ```, which are of the page that this is copied from"
+const fenced = "remove the lines with ```, which were copied from the surrounding page"
 
 // remedies are what to do about the parser's errors.
 var remedies = []struct{ says, means string }{
 	{"cannot start any token", "a value cannot begin with this character; put the text in quotes"},
-	{"mapping values are not allowed", `a text with ": " in it needs quotes; or the key is indented further than those beside it`},
-	{"expected node content", "a value is missing, or a bracket does not end"},
-	{"expected key", "this is not indented like the lines that it belongs to"},
-	{"expected '-' indicator", "this is not indented like the list that it belongs to"},
+	{"mapping values are not allowed", `text that contains ": " needs quotes, or this key is indented more than its neighbors`},
+	{"expected node content", "a value is missing, or a bracket is not closed"},
+	{"expected key", "this line is not indented like the other keys at its level"},
+	{"expected '-' indicator", "this line is not indented like the other items in its list"},
 	{"expected ':'", `a ":" is missing after the key`},
-	{"unexpected end of stream", "a quote that begins here does not end"},
-	{"expected ',' or", "a bracket that begins here does not end, or a comma is missing"},
+	{"unexpected end of stream", "a quote that begins here is not closed"},
+	{"expected ',' or", "a bracket that begins here is not closed, or a comma is missing"},
 	{"unknown escape character", `a \ in double quotes begins an escape; write \\, or use single quotes`},
-	{"unknown anchor", "a text that begins with * needs quotes"},
+	{"unknown anchor", "text that begins with * needs quotes"},
 }
 
 // malformed says in which line a text stops being YAML, and why. The parser tells the line of something around it, so
@@ -130,7 +130,7 @@ func malformed(text []byte, err error) *Error {
 	line := sort.Search(len(ends)-1, func(i int) bool { return reason(parse(text[:ends[i]])) == says }) + 1
 	switch at := text[last(ends[:line-1]):]; {
 	case tabIndent.Match(at):
-		return wrong(line, "", "it is indented with a tab; YAML wants spaces")
+		return wrong(line, "", "this line is indented with a tab; YAML requires spaces")
 	case bytes.HasPrefix(at, []byte("```")):
 		return wrong(line, "", fenced)
 	}

@@ -119,7 +119,7 @@ func Of(err error) *Problem {
 	if large, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return New(BodyTooLarge, "the body is larger than %d bytes", large.Limit).Because(err)
 	}
-	return New(Internal, "this is not your fault; the request id leads to the cause in our log").Because(err)
+	return New(Internal, "an internal error occurred; search the server log for the request id to find the cause").Because(err)
 }
 
 // Observer is a ResponseWriter that wants to know the problems written to it: the server logs and
@@ -174,7 +174,7 @@ func SkipBody(w http.ResponseWriter, r *http.Request, limit int64) error {
 
 func receive(w http.ResponseWriter, r *http.Request, limit int64, read func(io.Reader) error) error {
 	if r.ContentLength > limit {
-		return New(BodyTooLarge, "the body has %d bytes, at most %d are allowed", r.ContentLength, limit)
+		return New(BodyTooLarge, "the body is %d bytes; the limit is %d", r.ContentLength, limit)
 	}
 	err := read(http.MaxBytesReader(w, r.Body, limit))
 	if err == nil {
@@ -182,7 +182,7 @@ func receive(w http.ResponseWriter, r *http.Request, limit int64, read func(io.R
 	}
 	p := Of(err)
 	if p.Code == Internal {
-		p = New(BodyUnreadable, "the body ended early or came too slowly").Because(err)
+		p = New(BodyUnreadable, "the body was truncated or arrived too slowly").Because(err)
 	}
 	return p
 }

@@ -78,7 +78,7 @@ func TestWrite(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := map[string]any{
-		"type": "/api/problems#rate_limited", "title": "Too many webhooks within an hour", "status": 429., "code": "rate_limited",
+		"type": "/api/problems#rate_limited", "title": "Hourly webhook limit exceeded", "status": 429., "code": "rate_limited",
 		"detail": "7 so far", "instance": "/api/a%20b", "requestId": "req-1", "traceId": "4bf92f3577b34da6a3ce929d0e0e4736", "retryAfter": 2.,
 	}
 	if fmt.Sprint(got) != fmt.Sprint(want) {
@@ -103,7 +103,7 @@ func TestOf(t *testing.T) {
 		{problem.New(problem.NotFound, "x"), problem.NotFound, "x"},
 		{fmt.Errorf("y: %w", known{}), problem.Conflict, "known"},
 		{&http.MaxBytesError{Limit: 5}, problem.BodyTooLarge, "5 bytes"},
-		{errors.New("secret dsn"), problem.Internal, "not your fault"},
+		{errors.New("secret dsn"), problem.Internal, "request id"},
 	} {
 		if p := problem.Of(c.err); p.Code != c.code || !strings.Contains(p.Detail, c.detail) || strings.Contains(p.Detail, "secret") {
 			t.Errorf("%v became %+v", c.err, p)

@@ -51,14 +51,14 @@ type row struct {
 // Read reads a table of clients. Its error names each line that is wrong, up to some.
 func Read(raw []byte, o Options) (*Table, error) {
 	if len(raw) > MaxBytes {
-		return nil, fmt.Errorf("the file has %d MiB, at most %d are read; split it", len(raw)>>20, MaxBytes>>20)
+		return nil, fmt.Errorf("the file is %d MiB, but the limit is %d MiB; split it", len(raw)>>20, MaxBytes>>20)
 	}
 	if o.Dates != "" && o.Dates != "dmy" && o.Dates != "mdy" {
-		return nil, fmt.Errorf("dates %q: write dmy for 31/12/2027 or mdy for 12/31/2027", o.Dates)
+		return nil, fmt.Errorf("dates %q: use dmy for 31/12/2027 or mdy for 12/31/2027", o.Dates)
 	}
 	for title, field := range o.Columns {
 		if _, ok := titles[field]; !ok && field != "" {
-			return nil, fmt.Errorf("column %q: there is no field %s; there are %s", title, field, strings.Join(fields(), ", "))
+			return nil, fmt.Errorf("column %q: unknown field %s; valid fields are %s", title, field, strings.Join(fields(), ", "))
 		}
 	}
 	var rows []row
@@ -77,7 +77,7 @@ func Read(raw []byte, o Options) (*Table, error) {
 func (o Options) read(rows []row) (*Table, error) {
 	at, _ := o.header(rows)
 	if at < 0 {
-		return nil, errors.New("no row has titles such as Client ID, Name and E-mail; give the table a header, or say which column is which")
+		return nil, errors.New("no header row found with titles such as Client ID, Name and E-mail; add one, or specify the field for each column")
 	}
 	t := &Table{Columns: o.columns(rows[at])}
 	for title := range o.Columns {
@@ -86,7 +86,7 @@ func (o Options) read(rows []row) (*Table, error) {
 		}
 	}
 	if !slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Field == "clientId" }) {
-		return nil, &input.Error{Line: rows[at].line, Reason: "no column has the clientId, by which the product knows a couple; say which one has"}
+		return nil, &input.Error{Line: rows[at].line, Reason: "no column found for clientId, the couple's id in your product; specify which column contains it"}
 	}
 	var wrong []error
 	lines := map[string]int{}
@@ -96,7 +96,7 @@ func (o Options) read(rows []row) (*Table, error) {
 			continue // an empty row
 		}
 		if err == nil && lines[p.ClientID] > 0 {
-			err = &event.FieldError{Field: "clientId", Reason: fmt.Sprintf("%s stands in line %d too", p.ClientID, lines[p.ClientID])}
+			err = &event.FieldError{Field: "clientId", Reason: fmt.Sprintf("%s also appears in line %d", p.ClientID, lines[p.ClientID])}
 		}
 		if err != nil {
 			wrong = append(wrong, &input.Error{Line: r.line, Field: err.Field, Reason: err.Reason})

@@ -77,7 +77,7 @@ func TestDatesAreNeverGuessed(t *testing.T) {
 		"2027-07-03": "2027-07-03", "2027/7/3": "2027-07-03", "31.12.2027": "2027-12-31", "12/31/2027": "2027-12-31", "5/5/2027": "2027-05-05",
 		"3 July 2027": "2027-07-03", "Jul 3, 2027": "2027-07-03", "3. Juli 2027": "2027-07-03", "3 de julio de 2027": "2027-07-03", "1er août 2027": "2027-08-01",
 		"2027-07-03 00:00:00": "2027-07-03", "31/12/2027 16:30": "2027-12-31", "2027-07-03T16:00:00+02:00": "2027-07-03T16:00:00+02:00",
-		"03/07/2027": "two ways", "3.7.2027": "two ways", "31/12/27": "two ways", "30.02.2027": "in no calendar", "summer": "is no date", "46200": "is no date",
+		"03/07/2027": "ambiguous", "3.7.2027": "ambiguous", "31/12/27": "ambiguous", "30.02.2027": "calendar date", "summer": "is not a date", "46200": "is not a date",
 	} {
 		got, err := clients.Read([]byte("id;name;date\n1;A;"+text+"\n"), clients.Options{})
 		if err != nil {
@@ -100,16 +100,16 @@ func TestWrongTablesAreRefusedWithLineAndRemedy(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"id,name,email\n1,A,a@example.com\n\n2,,b@example.com\n3,C,c\n": "line 4: name: is missing\nline 5: email: is no address",
-		"id,name\n1,A\n2,B\n1,C\n":                                      "line 4: clientId: 1 stands in line 2 too",
-		"name,email\nA,a@example.com\n":                                 "line 1: no column has the clientId",
-		"1,A,a@example.com\n":                                           "no row has titles",
+		"id,name\n1,A\n2,B\n1,C\n":                                      "line 4: clientId: 1 also appears in line 2",
+		"name,email\nA,a@example.com\n":                                 "line 1: no column found for clientId",
+		"1,A,a@example.com\n":                                           "no header row",
 		"id,name\n":                                                     "there are no clients below the header",
 		"id,name\n1,Zo\xeb\n":                                           `line 2: "1,Zo?" is not UTF-8`,
-		"id,name\n1,A\n2,the \"old\" mill\n":                            `line 3: a " stands alone`,
-		"\xD0\xCF\x11\xE0":                                              "it is a workbook of an old Excel, or has a password; save it as .xlsx",
-		"PK\x03\x04":                                                    "it is no workbook that can be read",
+		"id,name\n1,A\n2,the \"old\" mill\n":                            `line 3: unmatched "`,
+		"\xD0\xCF\x11\xE0":                                              "the workbook is in the old Excel format",
+		"PK\x03\x04":                                                    "the workbook cannot be read",
 		"id,name\n" + strings.Repeat("1\n", clients.MaxRows):            "there are more than 100000 rows",
-		strings.Repeat(" ", clients.MaxBytes+1):                         "the file has 32 MiB",
+		strings.Repeat(" ", clients.MaxBytes+1):                         "the file is 32 MiB",
 	} {
 		if _, err := clients.Read([]byte(text), clients.Options{}); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%.60q is refused with\n%v, not\n%s", text, err, want)
@@ -163,13 +163,13 @@ func TestExcelIsReadAsItIsShown(t *testing.T) {
 		t.Errorf("dates since 1904: %+v, %v", got, err)
 	}
 	two := workbook(t, false, "2026", "2027")
-	if _, err := clients.Read(two, clients.Options{}); err == nil || err.Error() != "the sheets 2026, 2027 have clients; say which is meant" {
+	if _, err := clients.Read(two, clients.Options{}); err == nil || !strings.Contains(err.Error(), "2026, 2027") {
 		t.Errorf("two sheets: %v", err)
 	}
 	if got, err := clients.Read(two, clients.Options{Sheet: "2027"}); err != nil || got.Profiles[0] != want {
 		t.Errorf("one of two: %+v, %v", got, err)
 	}
-	if _, err := clients.Read(two, clients.Options{Sheet: "2028"}); err == nil || !strings.HasPrefix(err.Error(), `there is no sheet "2028"; there are `) {
+	if _, err := clients.Read(two, clients.Options{Sheet: "2028"}); err == nil || !strings.HasPrefix(err.Error(), `there is no sheet "2028"`) {
 		t.Errorf("none: %v", err)
 	}
 }

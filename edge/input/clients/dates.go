@@ -57,7 +57,7 @@ func (o Options) date(c cell) (string, error) {
 	}
 	m := yearLast.FindStringSubmatch(day)
 	if m == nil {
-		return "", fmt.Errorf("%.40q is no date; write it like 2027-06-12", text)
+		return "", fmt.Errorf("%.40q is not a date; use a form such as 2027-06-12", text)
 	}
 	first, second, year := m[1], m[2], m[3]
 	switch {
@@ -70,7 +70,7 @@ func (o Options) date(c cell) (string, error) {
 	case len(year) == 4 && number(second) > 12:
 		return calendar(text, year, first, second)
 	}
-	return "", fmt.Errorf("%s can be read in two ways; say whether the day (dmy) or the month (mdy) comes first, or write it like 2027-06-12", text)
+	return "", fmt.Errorf("%s is ambiguous; specify whether the day (dmy) or the month (mdy) comes first, or use a form such as 2027-06-12", text)
 }
 
 func number(digits string) int {
@@ -85,7 +85,7 @@ func calendar(text, year, month, day string) (string, error) {
 	}
 	at := time.Date(y, time.Month(number(month)), number(day), 0, 0, 0, 0, time.UTC)
 	if int(at.Month()) != number(month) || at.Day() != number(day) {
-		return "", fmt.Errorf("%.40q is in no calendar", text)
+		return "", fmt.Errorf("%.40q is not a valid calendar date", text)
 	}
 	return at.Format(time.DateOnly), nil
 }

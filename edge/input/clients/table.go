@@ -51,13 +51,13 @@ func (o Options) decode(raw []byte) ([]byte, error) {
 	if o.Encoding != "" {
 		e, err := htmlindex.Get(o.Encoding)
 		if err != nil {
-			return nil, fmt.Errorf("encoding %q is not known; one is windows-1252", o.Encoding)
+			return nil, fmt.Errorf("unknown encoding %q; use a name such as windows-1252", o.Encoding)
 		}
 		return e.NewDecoder().Bytes(raw)
 	}
 	text, err := input.Text(raw)
 	if legacy, ok := errors.AsType[*input.Error](err); ok && legacy.Encoding {
-		return nil, fmt.Errorf(`%w, in Excel "CSV UTF-8", or say which code page it is`, err)
+		return nil, fmt.Errorf(`%w ("CSV UTF-8" in Excel), or specify its encoding`, err)
 	}
 	return text, err
 }
@@ -74,7 +74,7 @@ func parse(text []byte, separator rune, skipped int) ([]row, error) {
 		case errors.Is(err, io.EOF):
 			return rows, nil
 		case errors.As(err, &wrong):
-			return rows, &input.Error{Line: wrong.StartLine + skipped, Reason: `a " stands alone; in a text that has ", the whole is put in quotes, and each " in it written twice`}
+			return rows, &input.Error{Line: wrong.StartLine + skipped, Reason: `unmatched "; if a field contains ", enclose the field in quotes and double each " inside it`}
 		case err != nil:
 			return rows, err
 		case len(rows) == MaxRows:
@@ -92,11 +92,11 @@ func parse(text []byte, separator rune, skipped int) ([]row, error) {
 // readExcel reads the sheet that has clients.
 func readExcel(raw []byte, o Options) (rows []row, err error) {
 	if isOldExcel(raw) {
-		return nil, errors.New("it is a workbook of an old Excel, or has a password; save it as .xlsx without one")
+		return nil, errors.New("the workbook is in the old Excel format or has a password; save it as .xlsx without a password")
 	}
 	f, err := excelize.OpenReader(bytes.NewReader(raw), excelize.Options{UnzipSizeLimit: MaxUnpacked, UnzipXMLSizeLimit: MaxUnpacked})
 	if err != nil {
-		return nil, fmt.Errorf("it is no workbook that can be read, or has more than %d MiB unpacked: %w", MaxUnpacked>>20, err)
+		return nil, fmt.Errorf("the workbook cannot be read, or is larger than %d MiB uncompressed: %w", MaxUnpacked>>20, err)
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
 	var found []string
@@ -114,9 +114,9 @@ func readExcel(raw []byte, o Options) (rows []row, err error) {
 	}
 	switch {
 	case len(found) > 1:
-		return nil, fmt.Errorf("the sheets %s have clients; say which is meant", strings.Join(found, ", "))
+		return nil, fmt.Errorf("several sheets contain clients (%s); specify which one to read", strings.Join(found, ", "))
 	case len(found) == 0 && o.Sheet != "":
-		return nil, fmt.Errorf("there is no sheet %q; there are %s", o.Sheet, strings.Join(f.GetSheetList(), ", "))
+		return nil, fmt.Errorf("there is no sheet %q; the sheets are %s", o.Sheet, strings.Join(f.GetSheetList(), ", "))
 	}
 	return rows, nil
 }
