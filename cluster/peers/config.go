@@ -1,55 +1,53 @@
 package peers
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
-	"fmt"
-	"net"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 )
 
-// Config is what Peers need. Node, Host and Resolve are required.
+// Config configures Peers. Node and Resolve are required.
 type Config struct {
+	// Node is the name of this node.
 	Node string
-	// Host is the address to listen on, at a port that is new with each start: one that was used before by
-	// another incarnation of a node confuses those that remember it.
+	// Host was the address to listen on.
+	//
+	// Deprecated: Host has no effect, because requests travel over the log connection.
 	Host string
-	// Advertise is the host that others reach this node by; default Host.
+	// Advertise was the host at which other nodes reached this node.
+	//
+	// Deprecated: Advertise has no effect, because requests travel over the log connection.
 	Advertise string
-	// Resolve returns where a node listens, or false while it is not there.
+	// Resolve returns the value of [Peers.Addr] on the named node, or false if that node is not a member.
 	Resolve func(node string) (addr string, ok bool)
-	TLS     *tls.Config      // for both sides; nil: none, allowed on loopback alone
-	Errors  map[string]error // by code: those of handlers that Ask returns as what they are
-	// MaxHandled is how many requests are handled at once, further ones fail with ErrBusy, and MaxAsked how many
-	// answers of one node are waited for; default 256 each.
+	// TLS secured direct connections between nodes.
+	//
+	// Deprecated: TLS has no effect. Configure TLS on the log connection instead.
+	TLS *tls.Config
+	// Errors maps wire codes to sentinel errors. If a handler returns one of them, errors.Is finds it in the
+	// error that Ask returns.
+	Errors map[string]error
+	// MaxHandled limits how many incoming requests are handled concurrently. MaxAsked limits the outstanding
+	// requests to each other node. Requests beyond either limit fail with ErrBusy. Both default to 256.
 	MaxHandled, MaxAsked int
-	Metrics              prometheus.Registerer // nil: none
+	Metrics              prometheus.Registerer // nil disables metrics
 	Logger               zerolog.Logger
 }
 
-// WithDefaults returns the configuration with zero fields filled in.
+// WithDefaults returns the configuration with zero fields set to their defaults.
 func (c Config) WithDefaults() Config {
-	if c.Advertise == "" {
-		c.Advertise = c.Host
-	}
-	if c.MaxHandled == 0 {
-		c.MaxHandled = 256
-	}
-	if c.MaxAsked == 0 {
-		c.MaxAsked = 256
-	}
+	c.MaxHandled = cmp.Or(c.MaxHandled, 256)
+	c.MaxAsked = cmp.Or(c.MaxAsked, 256)
 	return c
 }
 
-// Validate returns an error that names what is missing.
+// Validate returns an error if a required field is missing.
 func (c Config) Validate() error {
-	if c.Node == "" || c.Host == "" || c.Resolve == nil {
-		return errors.New("peers: Node, Host and Resolve are required")
-	}
-	if ip := net.ParseIP(c.Host); c.TLS == nil && (ip == nil || !ip.IsLoopback()) {
-		return fmt.Errorf("peers: without TLS only a loopback address is listened on, not %q", c.Host)
+	if c.Node == "" || c.Resolve == nil {
+		return errors.New("peers: Node and Resolve are required")
 	}
 	return nil
 }

@@ -1,11 +1,11 @@
-// Package peers carries requests between the nodes of a cluster: over the connection that each has to the log, and over
-// protoactor's remote with mutual TLS to nodes of the first release, which know nothing else. It knows neither who the
-// nodes are nor what they ask each other.
+// Package peers carries requests between the nodes of a cluster. Requests travel over the connection that every
+// node has to the log, so the package opens no port of its own. It does not track membership or interpret
+// request bodies.
 //
-// A request is answered by the handler of its kind on the node that was asked, within the deadline of whoever
-// asks. It may be repeated, so that it must be idempotent. Nodes of different releases understand each other:
-// unknown fields are ignored, and an unknown kind is answered with ErrUnsupported.
+// Each request has a kind, which selects the handler on the receiving node. The handler runs with the caller's
+// deadline. Callers may retry, so handlers must be idempotent. Nodes of different releases can talk to each
+// other: unknown fields are ignored, and an unknown kind fails with [ErrUnsupported].
 //
-// Goroutines: those of protoactor and gRPC, and one for each request that is handled, bounded by
-// Config.MaxHandled. Close ends and waits for them.
+// The package runs one goroutine for each incoming request, at most Config.MaxHandled at a time. Close cancels
+// these and waits for them. Each call of Ask also runs a goroutine, which pings the other node until Ask returns.
 package peers

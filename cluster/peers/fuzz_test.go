@@ -17,7 +17,7 @@ func FuzzDecode(f *testing.F) {
 		}
 		again, err := peers.Encode(m)
 		if err != nil {
-			return // above the bound
+			return // larger than MaxBody
 		}
 		if back, err := peers.Decode(again); err != nil || back.ID != m.ID || back.Kind != m.Kind {
 			t.Fatalf("%s comes back as %+v, %v", data, back, err)

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// What becomes of a request. Those that failed were refused, or their handler failed.
+// Values of the outcome label. "failed" means that the request was rejected or its handler returned an error.
 const (
 	answered    = "answered"
 	failed      = "failed"
@@ -18,7 +18,7 @@ const (
 	unreachable = "unreachable"
 )
 
-// metrics tell of what this node asks others.
+// metrics describes the requests that this node sends.
 type metrics struct {
 	requests *prometheus.CounterVec
 	seconds  *prometheus.HistogramVec
@@ -27,10 +27,10 @@ type metrics struct {
 func newMetrics(reg prometheus.Registerer) (metrics, error) {
 	m := metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "wedsync_peer_requests_total", Help: "Requests to other nodes, by their kind and by what came of them.",
+			Name: "wedsync_peer_requests_total", Help: "Requests to other nodes, by kind and outcome.",
 		}, []string{"kind", "outcome"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "wedsync_peer_request_seconds", Help: "How long requests to other nodes take, whatever comes of them.",
+			Name: "wedsync_peer_request_seconds", Help: "Duration of requests to other nodes, including failed requests.",
 			Buckets: []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5},
 		}, []string{"kind"}),
 	}
@@ -45,16 +45,16 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 	return m, nil
 }
 
-// begin has a kind told from the start, at 0.
-func (m metrics) begin(kind string) {
+// initKind exports the series of a request kind with the value 0.
+func (m metrics) initKind(kind string) {
 	for _, outcome := range []string{answered, failed, busy, late, unreachable} {
 		m.requests.WithLabelValues(kind, outcome)
 	}
 	m.seconds.WithLabelValues(kind)
 }
 
-// tell counts a request that has ended.
-func (m metrics) tell(kind string, err error, took time.Duration) {
+// observe records a finished request.
+func (m metrics) observe(kind string, err error, took time.Duration) {
 	m.requests.WithLabelValues(kind, outcomeOf(err)).Inc()
 	m.seconds.WithLabelValues(kind).Observe(took.Seconds())
 }

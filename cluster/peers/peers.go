@@ -2,67 +2,40 @@ package peers
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
-	"log/slog"
-	"net"
 	"runtime/debug"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
 
-	"github.com/asynkron/protoactor-go/actor"
-	"github.com/asynkron/protoactor-go/eventstream"
-	"github.com/asynkron/protoactor-go/remote"
 	"github.com/rs/zerolog"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/credentials/insecure"
-	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
-const (
-	actorName = "requests"
-	// batchSize keeps a batch of the largest messages within maxMessage.
-	batchSize  = 64
-	maxMessage = (batchSize + 1) * (MaxBody*4/3 + 4096)
-	queueSize  = 1024
-)
-
-// Handler answers one kind of request. It runs in a goroutine of its own and ends when ctx does.
+// Handler handles one kind of request. It runs in its own goroutine and must return when ctx is done.
 type Handler = func(ctx context.Context, from string, body []byte) ([]byte, error)
 
-// Peers sends requests to other nodes and answers theirs. It is safe for concurrent use.
+// Peers sends requests to other nodes and responds to theirs. It is safe for concurrent use.
 type Peers struct {
-	cfg      Config
-	log      zerolog.Logger
-	metrics  metrics
-	system   *actor.ActorSystem
-	remote   *remote.Remote
-	answers  *actor.PID
-	addr     string
-	watching *eventstream.Subscription
+	cfg     Config
+	log     zerolog.Logger
+	metrics metrics
+	addr    string
 
-	mu       sync.Mutex
-	handlers map[string]Handler
-	last     uint64
-	waiting  map[uint64]waiter
-	overLog  Log // nil: not yet
-	closed   bool
+	mu          sync.Mutex
+	handlers    map[string]Handler
+	outstanding map[string]int // number of outgoing requests, by the receiver's Addr
+	transport   Log            // nil until UseLog is called
+	closed      bool
 
-	places  chan struct{} // one is held for each request that is handled
+	slots   chan struct{} // semaphore that limits concurrent handlers
 	running sync.WaitGroup
 	stop    context.CancelFunc
-	alive   context.Context // of handlers
+	alive   context.Context // cancelled by Close
 }
 
-type waiter struct {
-	addr string
-	done chan *frame // holds one; nil: the node cannot be reached
-}
-
-// New listens. Handle says what is answered.
+// New returns the Peers of one node. Register handlers with Handle, and connect it with UseLog.
 func New(cfg Config) (*Peers, error) {
 	cfg = cfg.WithDefaults()
 	if err := cfg.Validate(); err != nil {
@@ -73,242 +46,100 @@ func New(cfg Config) (*Peers, error) {
 		return nil, err
 	}
 	p := &Peers{
-		cfg: cfg, log: cfg.Logger, metrics: m, handlers: map[string]Handler{}, waiting: map[uint64]waiter{},
-		places: make(chan struct{}, cfg.MaxHandled),
+		cfg: cfg, log: cfg.Logger, metrics: m, addr: newAddr(),
+		handlers: map[string]Handler{}, outstanding: map[string]int{}, slots: make(chan struct{}, cfg.MaxHandled),
 	}
 	p.alive, p.stop = context.WithCancel(context.Background())
-	quiet := slog.New(slog.DiscardHandler)
-	p.system = actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return quiet }))
-	if err := p.listen(); err != nil {
-		p.system.Shutdown()
-		return nil, err
-	}
-	p.watching = p.system.EventStream.Subscribe(func(event any) {
-		if e, ok := event.(*remote.EndpointTerminatedEvent); ok {
-			p.lost(e.Address)
-		}
-	})
-	root := p.system.Root
-	p.answers = root.Spawn(actor.PropsFromFunc(func(c actor.Context) {
-		if m, ok := c.Message().(*wrapperspb.BytesValue); ok {
-			p.answered(m.GetValue())
-		}
-	}))
-	_, err = root.SpawnNamed(actor.PropsFromFunc(func(c actor.Context) {
-		if m, ok := c.Message().(*wrapperspb.BytesValue); ok && c.Sender() != nil {
-			from := c.Sender()
-			p.asked(m.GetValue(), func(answer []byte) { root.Send(from, wrapperspb.Bytes(answer)) })
-		}
-	}), actorName)
-	return p, err
+	return p, nil
 }
 
-// listen starts protoactor's remote on a free port. It takes a number, not a listener, and panics when the
-// port was taken in between.
-func (p *Peers) listen() (err error) {
-	client, server := insecure.NewCredentials(), insecure.NewCredentials()
-	if p.cfg.TLS != nil {
-		client, server = credentials.NewTLS(p.cfg.TLS), credentials.NewTLS(p.cfg.TLS)
-	}
-	for range 5 {
-		var port int
-		if port, err = freePort(p.cfg.Host); err != nil {
-			return err
-		}
-		p.addr = net.JoinHostPort(p.cfg.Advertise, strconv.Itoa(port))
-		config := remote.Configure(bracketed(p.cfg.Host), port,
-			remote.WithAdvertisedHost(p.addr),
-			remote.WithEndpointWriterBatchSize(batchSize), remote.WithEndpointWriterQueueSize(queueSize),
-			remote.WithEndpointManagerBatchSize(batchSize), remote.WithEndpointManagerQueueSize(queueSize),
-			remote.WithDialOptions(grpc.WithTransportCredentials(client), grpc.WithContextDialer(dial), grpc.WithDefaultCallOptions(
-				grpc.MaxCallRecvMsgSize(maxMessage), grpc.MaxCallSendMsgSize(maxMessage))),
-			remote.WithServerOptions(grpc.Creds(server), grpc.MaxRecvMsgSize(maxMessage), grpc.MaxSendMsgSize(maxMessage),
-				grpc.StreamInterceptor(p.recovered)),
-		)
-		config.MaxRetryCount = 1 // whoever asks tries again
-		p.remote = remote.NewRemote(p.system, config)
-		if err = started(p.remote); err == nil {
-			return nil
-		}
-	}
-	return err
-}
+// newAddr returns a value for Addr. It deliberately has no port: nodes of release 5b36841 dial the address if
+// a request over the log fails, and that dial must fail without contacting anything. They then report
+// ErrUnreachable, as they do for a stopped node.
+func newAddr() string { return "log-" + strings.ToLower(rand.Text()[:12]) }
 
-// bracketed is a host as remote wants it, which puts a colon and the port behind it: [::1].
-func bracketed(host string) string {
-	if strings.Contains(host, ":") {
-		return "[" + host + "]"
-	}
-	return host
-}
-
-func freePort(host string) (int, error) {
-	l, err := net.Listen("tcp", net.JoinHostPort(host, "0")) //nolint:noctx // it does not block
-	if err != nil {
-		return 0, fmt.Errorf("peers: %w", err)
-	}
-	defer func() { _ = l.Close() }()
-	addr, ok := l.Addr().(*net.TCPAddr)
-	if !ok {
-		return 0, fmt.Errorf("peers: listening on %v, which is no TCP address", l.Addr())
-	}
-	return addr.Port, nil
-}
-
-func started(r *remote.Remote) (err error) {
-	defer func() {
-		if reason := recover(); reason != nil {
-			err = fmt.Errorf("peers: %v", reason)
-		}
-	}()
-	r.Start()
-	return nil
-}
-
-// recovered ends the stream, and not the process, where what another node sends has remote panic.
-func (p *Peers) recovered(srv any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, handle grpc.StreamHandler) (err error) {
-	defer func() {
-		if reason := recover(); reason != nil {
-			p.log.Error().Any("panic", reason).Bytes("stack", debug.Stack()).Msg("what another node sent could not be read")
-			err = fmt.Errorf("peers: %v", reason)
-		}
-	}()
-	return handle(srv, stream)
-}
-
-// Addr is where other nodes reach this one.
+// Addr returns an opaque, non-empty identifier that changes with every start of the node. It is not a network
+// address. Publish it so that Config.Resolve returns it on other nodes, which use it to detect a restart.
 func (p *Peers) Addr() string { return p.addr }
 
-// Handle has requests of a kind answered by a handler from now on.
+// Handle registers the handler for one kind of request.
 func (p *Peers) Handle(kind string, h Handler) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.handlers[kind] = h
-	p.metrics.begin(kind) // nodes ask what they answer
+	p.metrics.initKind(kind) // every node sends the kinds that it handles
 }
 
-// Ask has a node answer a request. It fails with ErrUnreachable, ErrUnsupported, ErrBusy, ErrTooLarge or
-// ErrClosed, with what the handler failed with, or with the error of ctx, which must have a deadline.
+// Ask sends a request to a node and returns the response. ctx must have a deadline. The error wraps
+// ErrUnreachable, ErrUnsupported, ErrBusy, ErrTooLarge, ErrClosed, the handler's error or the context's error.
 func (p *Peers) Ask(ctx context.Context, node, kind string, body []byte) ([]byte, error) {
 	began := time.Now()
-	answer, err := p.ask(ctx, node, kind, body)
-	p.metrics.tell(kind, err, time.Since(began))
-	return answer, err
+	response, err := p.ask(ctx, node, kind, body)
+	p.metrics.observe(kind, err, time.Since(began))
+	if err != nil {
+		return nil, fmt.Errorf("node %s: %w", node, err)
+	}
+	return response, nil
 }
 
 func (p *Peers) ask(ctx context.Context, node, kind string, body []byte) ([]byte, error) {
 	deadline, ok := ctx.Deadline()
 	if !ok {
-		return nil, errors.New("peers: a request needs a deadline")
+		return nil, errors.New("peers: the request's context must have a deadline")
 	}
 	addr, ok := p.cfg.Resolve(node)
 	if !ok || addr == "" {
-		return nil, fmt.Errorf("node %s: %w: it is not there", node, ErrUnreachable)
+		return nil, fmt.Errorf("%w: it is not a running member of the cluster", ErrUnreachable)
 	}
-	f := &frame{From: p.cfg.Node, Kind: kind, Left: time.Until(deadline), Body: body}
-	done, err := p.expect(f, addr)
+	log, err := p.acquire(addr)
 	if err != nil {
-		return nil, fmt.Errorf("node %s: %w", node, err)
+		return nil, err
 	}
-	defer p.forget(f.ID)
-	request, err := f.encode()
+	defer p.release(addr)
+	request, err := (&frame{From: p.cfg.Node, Kind: kind, Left: time.Until(deadline), Body: body}).encode()
 	if err != nil {
-		return nil, fmt.Errorf("node %s: %w", node, err)
+		return nil, err
 	}
+	response, err := p.roundTrip(ctx, log, node, addr, request)
+	if err != nil {
+		return nil, err
+	}
+	if response.Code != "" {
+		return nil, p.errorOf(response)
+	}
+	return response.Body, nil
+}
+
+// acquire counts an outgoing request and returns the connection to send it over. The limit applies to each node
+// separately, so that a node that hangs does not block requests to the others.
+func (p *Peers) acquire(addr string) (Log, error) {
 	p.mu.Lock()
-	log := p.overLog
-	p.mu.Unlock()
-	if log != nil {
-		a, err := p.askOverLog(ctx, log, node, addr, request)
-		if err != nil {
-			return nil, fmt.Errorf("node %s did not answer: %w", node, err)
-		}
-		if a != nil {
-			return p.bodyOf(node, a)
-		}
-	}
-	p.system.Root.RequestWithCustomSender(actor.NewPID(addr, actorName), wrapperspb.Bytes(request), p.answers)
-	select {
-	case a := <-done:
-		if a == nil {
-			return nil, fmt.Errorf("node %s: %w at %s", node, ErrUnreachable, addr)
-		}
-		return p.bodyOf(node, a)
-	case <-ctx.Done():
-		return nil, fmt.Errorf("node %s did not answer: %w", node, ctx.Err())
-	case <-p.alive.Done():
+	defer p.mu.Unlock()
+	switch {
+	case p.closed:
 		return nil, ErrClosed
+	case p.transport == nil:
+		return nil, fmt.Errorf("%w: this node is not connected to the log yet", ErrUnreachable)
+	case p.outstanding[addr] >= p.cfg.MaxAsked:
+		return nil, fmt.Errorf("%w: %d requests to that node are outstanding", ErrBusy, p.outstanding[addr])
 	}
+	p.outstanding[addr]++
+	return p.transport, nil
 }
 
-// bodyOf returns what an answer carries, or its error.
-func (p *Peers) bodyOf(node string, a *frame) ([]byte, error) {
-	if a.Code != "" {
-		return nil, p.errorOf(node, a)
-	}
-	return a.Body, nil
-}
-
-func (p *Peers) expect(f *frame, addr string) (<-chan *frame, error) {
+func (p *Peers) release(addr string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.closed {
-		return nil, ErrClosed
-	}
-	asked := 0 // of this node: one that hangs must not keep the others from being asked
-	for _, w := range p.waiting {
-		if w.addr == addr {
-			asked++
-		}
-	}
-	if asked >= p.cfg.MaxAsked {
-		return nil, fmt.Errorf("%w: %d are waited for here", ErrBusy, asked)
-	}
-	p.last++
-	f.ID = p.last
-	w := waiter{addr, make(chan *frame, 1)}
-	p.waiting[f.ID] = w
-	return w.done, nil
-}
-
-func (p *Peers) forget(id uint64) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	delete(p.waiting, id)
-}
-
-// answered hands an answer on to whoever waits for it.
-func (p *Peers) answered(data []byte) {
-	f, err := decode(data)
-	if err != nil {
-		p.log.Warn().Err(err).Msg("an answer is dropped")
-		return
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if w, ok := p.waiting[f.ID]; ok {
-		delete(p.waiting, f.ID)
-		w.done <- f
+	if p.outstanding[addr]--; p.outstanding[addr] == 0 {
+		delete(p.outstanding, addr)
 	}
 }
 
-// lost fails what waits for a node that cannot be reached any more.
-func (p *Peers) lost(addr string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for id, w := range p.waiting {
-		if w.addr == addr {
-			delete(p.waiting, id)
-			w.done <- nil
-		}
-	}
-}
-
-// asked has a request handled, and returns at once.
-func (p *Peers) asked(data []byte, answer func([]byte)) {
+// dispatch starts the handler for an incoming request. It does not block.
+func (p *Peers) dispatch(data []byte, respond func([]byte)) {
 	f, err := decode(data)
 	if f == nil {
-		p.log.Warn().Err(err).Msg("a request is dropped")
+		p.log.Warn().Err(err).Msg("dropping a malformed request from another node")
 		return
 	}
 	p.mu.Lock()
@@ -320,21 +151,21 @@ func (p *Peers) asked(data []byte, answer func([]byte)) {
 	p.mu.Unlock()
 	switch {
 	case closed:
-		return // whoever asks finds out
+		return // the caller's next ping fails
 	case err != nil:
-	case f.Kind == ping:
+	case f.Kind == pingKind:
 		defer p.running.Done()
-		p.reply(answer, f, []byte(p.addr), nil)
+		p.reply(respond, f, []byte(p.addr), nil)
 		return
 	case h == nil:
 		err = fmt.Errorf("%w: %q", ErrUnsupported, f.Kind)
 	default:
 		select {
-		case p.places <- struct{}{}:
+		case p.slots <- struct{}{}:
 			go func() {
 				defer p.running.Done()
-				defer func() { <-p.places }()
-				p.handle(answer, f, h)
+				defer func() { <-p.slots }()
+				p.handle(respond, f, h)
 			}()
 			return
 		default:
@@ -342,25 +173,25 @@ func (p *Peers) asked(data []byte, answer func([]byte)) {
 		}
 	}
 	defer p.running.Done()
-	p.reply(answer, f, nil, err)
+	p.reply(respond, f, nil, err)
 }
 
-func (p *Peers) handle(answer func([]byte), f *frame, h Handler) {
+func (p *Peers) handle(respond func([]byte), f *frame, h Handler) {
 	ctx, cancel := context.WithTimeout(p.alive, f.Left)
 	defer cancel()
 	body, err := func() (body []byte, err error) {
 		defer func() {
 			if reason := recover(); reason != nil {
-				p.log.Error().Str("kind", f.Kind).Any("panic", reason).Bytes("stack", debug.Stack()).Msg("a request's handler panicked")
-				err = errors.New("the node failed over it; see its log")
+				p.log.Error().Str("kind", f.Kind).Any("panic", reason).Bytes("stack", debug.Stack()).Msg("request handler panicked")
+				err = errors.New("the request handler panicked; see that node's log output")
 			}
 		}()
 		return h(ctx, f.From, f.Body)
 	}()
-	p.reply(answer, f, body, err)
+	p.reply(respond, f, body, err)
 }
 
-func (p *Peers) reply(answer func([]byte), request *frame, body []byte, err error) {
+func (p *Peers) reply(respond func([]byte), request *frame, body []byte, err error) {
 	f := &frame{ID: request.ID, From: p.cfg.Node, Body: body}
 	if err != nil {
 		f.Code, f.Text, f.Body = p.codeOf(err), err.Error(), nil
@@ -372,10 +203,11 @@ func (p *Peers) reply(answer func([]byte), request *frame, body []byte, err erro
 			return
 		}
 	}
-	answer(data)
+	respond(data)
 }
 
-// Close ends what is under way, with ErrClosed where it is waited for. It can be called more than once.
+// Close cancels running handlers and waits for them to return. Outstanding calls of Ask fail with ErrClosed.
+// Close may be called more than once.
 func (p *Peers) Close(ctx context.Context) error {
 	p.mu.Lock()
 	first := !p.closed
@@ -389,14 +221,11 @@ func (p *Peers) Close(ctx context.Context) error {
 	go func() {
 		defer close(done)
 		p.running.Wait()
-		p.system.EventStream.Unsubscribe(p.watching)
-		p.remote.Shutdown(false) // graceful waits ten seconds for streams that stay open
-		p.system.Shutdown()
 	}()
 	select {
 	case <-done:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("closing the requests between nodes: %w", ctx.Err())
+		return fmt.Errorf("peers: waiting for request handlers to return: %w", ctx.Err())
 	}
 }

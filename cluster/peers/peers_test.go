@@ -1,99 +1,93 @@
 package peers_test
 
 import (
-	"bufio"
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"os"
-	"os/exec"
+	"net"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/rs/zerolog"
 	"go.uber.org/goleak"
 
-	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/peers"
+	"github.com/wedsync/wedsync/loadtest/natstest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// protoactor's remote sets gRPC's logger, one for the process, each time that one starts. So each node of
-// these tests is a process, as in life: the test's own, and this binary again with childKey set.
-const (
-	childKey  = "WEDSYNC_TEST_PEER_KEY" // cluster key, or "none"
-	childName = "WEDSYNC_TEST_PEER_NAME"
-	childLog  = "WEDSYNC_TEST_PEER_LOG" // URL of the log that requests go over; "": none
-	childHost = "WEDSYNC_TEST_PEER_HOST"
-)
-
-// places is how many requests a node handles, and how many answers of one node it waits for.
-const places = 8
+// limit is the value of both MaxHandled and MaxAsked.
+const limit = 8
 
 var errTaken = errors.New("taken")
 
-func TestMain(m *testing.M) {
-	if key := os.Getenv(childKey); key != "" {
-		os.Exit(child(os.Getenv(childName), key))
-	}
-	goleak.VerifyTestMain(m,
-		// protoactor's own.
-		goleak.IgnoreAnyFunction("github.com/asynkron/protoactor-go/actor.(*deadLetterProcess).handleThrottle"),
-	)
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+// network is an in-memory stand-in for the log and for cluster membership.
+type network struct {
+	addrs     sync.Map // node name to Addr
+	receivers sync.Map // node name to receiver
 }
 
-func config(node, key string, find func(string) (string, bool)) peers.Config {
-	cfg := peers.Config{
-		Node: node, Host: "127.0.0.1", Resolve: find, Errors: map[string]error{"taken": errTaken},
-		Logger: zerolog.Nop(), MaxHandled: places, MaxAsked: places,
-	}
-	if key != "none" {
-		k, err := cluster.ParseKey(key)
-		if err != nil {
-			panic(err)
-		}
-		ring, err := cluster.NewKeyring(nil, k)
-		if err != nil {
-			panic(err)
-		}
-		cfg.TLS = ring.TLS(node)
-	}
-	return cfg
+type receiver = func(request []byte, answer func([]byte) error)
+
+// link is one node's connection to a network.
+type link struct {
+	*network
+	node string
+	err  error // returned by every Request, if set
 }
 
-// child is a node that says where it listens, and then, for each address that it reads, whether it is
-// answered there. It ends with its input.
-func child(node, key string) int {
-	cfg := config(node, key, func(addr string) (string, bool) { return addr, true })
-	cfg.Host = cmp.Or(os.Getenv(childHost), cfg.Host)
-	p, err := peers.New(cfg)
+func (l link) HandleRequests(handle receiver) error {
+	l.receivers.Store(l.node, handle)
+	return nil
+}
+
+func (l link) Request(ctx context.Context, node string, request []byte) ([]byte, bool, error) {
+	if l.err != nil {
+		return nil, true, l.err
+	}
+	found, _ := l.receivers.Load(node)
+	handle, ok := found.(receiver)
+	if !ok {
+		return nil, false, nil
+	}
+	responses := make(chan []byte, 1)
+	handle(request, func(data []byte) error { responses <- data; return nil })
+	select {
+	case data := <-responses:
+		return data, true, nil
+	case <-ctx.Done():
+		return nil, true, ctx.Err()
+	}
+}
+
+type testNode struct {
+	*peers.Peers
+	metrics *prometheus.Registry
+}
+
+// add creates a node that is a member but is not connected yet.
+func (n *network) add(tb testing.TB, name string) testNode {
+	tb.Helper()
+	reg := prometheus.NewRegistry()
+	p, err := peers.New(peers.Config{
+		Node: name, Errors: map[string]error{"taken": errTaken}, MaxHandled: limit, MaxAsked: limit, Metrics: reg,
+		Resolve: func(node string) (string, bool) {
+			found, _ := n.addrs.Load(node)
+			addr, ok := found.(string)
+			return addr, ok
+		},
+	})
 	if err != nil {
-		fmt.Println(err)
-		return 1
+		tb.Fatal(err)
 	}
-	handlers(p)
-	if url := os.Getenv(childLog); url != "" {
-		if err := overLog(context.Background(), p, node, url); err != nil {
-			fmt.Println(err)
-			return 1
-		}
-	}
-	fmt.Println(p.Addr())
-	for in := bufio.NewScanner(os.Stdin); in.Scan(); {
-		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
-		got, err := p.Ask(ctx, in.Text(), "echo", []byte("hi"))
-		cancel()
-		fmt.Printf("%s|%v\n", got, err)
-	}
-	return 0
-}
-
-func handlers(p *peers.Peers) {
+	tb.Cleanup(func() { _ = p.Close(context.Background()) })
 	p.Handle("echo", func(_ context.Context, from string, body []byte) ([]byte, error) {
 		return []byte(from + ":" + string(body)), nil
 	})
@@ -101,281 +95,272 @@ func handlers(p *peers.Peers) {
 	p.Handle("taken", func(context.Context, string, []byte) ([]byte, error) { return nil, fmt.Errorf("wrapped: %w", errTaken) })
 	p.Handle("panic", func(context.Context, string, []byte) ([]byte, error) { panic("oh") })
 	p.Handle("large", func(context.Context, string, []byte) ([]byte, error) { return make([]byte, peers.MaxBody+1), nil })
-	p.Handle("hold", func(ctx context.Context, _ string, _ []byte) ([]byte, error) {
+	p.Handle("block", func(ctx context.Context, _ string, _ []byte) ([]byte, error) {
 		<-ctx.Done()
 		return nil, ctx.Err()
 	})
+	n.addrs.Store(name, p.Addr())
+	return testNode{p, reg}
 }
 
-// process is a child.
-type process struct {
-	tb   testing.TB
-	cmd  *exec.Cmd
-	in   io.WriteCloser
-	out  *bufio.Scanner
-	addr string
-}
-
-func startChild(tb testing.TB, node, key string, more ...string) *process {
+// start creates a node and connects it to the network.
+func (n *network) start(tb testing.TB, name string) testNode {
 	tb.Helper()
-	c := &process{tb: tb, cmd: exec.Command(os.Args[0])}
-	c.cmd.Env = append(os.Environ(), append(more, childKey+"="+key, childName+"="+node)...)
-	var err error
-	if c.in, err = c.cmd.StdinPipe(); err != nil {
-		tb.Fatal(err)
-	}
-	out, err := c.cmd.StdoutPipe()
-	if err != nil {
-		tb.Fatal(err)
-	}
-	if err := c.cmd.Start(); err != nil {
-		tb.Fatal(err)
-	}
-	tb.Cleanup(c.kill)
-	c.out = bufio.NewScanner(out)
-	c.addr = c.line()
-	return c
+	return n.add(tb, name).use(tb, link{network: n, node: name})
 }
 
-func (c *process) line() string {
-	c.tb.Helper()
-	if !c.out.Scan() {
-		c.tb.Fatal("the other process ended")
-	}
-	return c.out.Text()
-}
-
-func (c *process) kill() {
-	_ = c.cmd.Process.Kill()
-	_ = c.cmd.Wait()
-}
-
-// asks has the child ask a node.
-func (c *process) asks(addr string) string {
-	c.tb.Helper()
-	if _, err := fmt.Fprintln(c.in, addr); err != nil {
-		c.tb.Fatal(err)
-	}
-	return c.line()
-}
-
-// town is where nodes find each other.
-type town struct {
-	mu sync.Mutex
-	at map[string]string
-}
-
-func (t *town) find(node string) (string, bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	addr, ok := t.at[node]
-	return addr, ok
-}
-
-func (t *town) move(node, addr string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.at[node] = addr
-}
-
-// near is the node of the test's own process.
-type near struct {
-	*peers.Peers
-	t       testing.TB
-	there   *town
-	key     string
-	metrics *prometheus.Registry
-}
-
-func newNear(tb testing.TB) near {
+func (n testNode) use(tb testing.TB, log peers.Log) testNode {
 	tb.Helper()
-	n := near{t: tb, there: &town{at: map[string]string{}}, key: cluster.GenerateKey().Reveal(), metrics: prometheus.NewRegistry()}
-	cfg := config("a", n.key, n.there.find)
-	cfg.Metrics = n.metrics
-	var err error
-	if n.Peers, err = peers.New(cfg); err != nil {
+	if err := n.UseLog(log); err != nil {
 		tb.Fatal(err)
 	}
-	handlers(n.Peers)
-	n.there.move("a", n.Addr())
 	return n
 }
 
-// start starts another node of a name.
-func (n near) start(node string) *process {
-	n.t.Helper()
-	p := startChild(n.t, node, n.key)
-	n.there.move(node, p.addr)
-	return p
-}
-
-// ask asks within a time in which everything is answered, or fails.
-func (n near) ask(node, kind string, body []byte) ([]byte, error) {
-	n.t.Helper()
-	ctx, cancel := context.WithTimeout(n.t.Context(), 2*time.Minute)
+func (n testNode) ask(ctx context.Context, node, kind string, body []byte) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, testkit.Timeout)
 	defer cancel()
 	return n.Ask(ctx, node, kind, body)
 }
 
-// One test for all: a process has one node, since its start sets gRPC's logger.
-func TestPeers(t *testing.T) {
-	t.Parallel()
-	n := newNear(t)
-	n.toldFromTheStart()
-	n.answers()
-	n.strangers()
-	n.plain()
-	n.unreadable()
-	n.restart()
-	n.bounds()
-	n.told()
-	n.overTheLog()
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
-	defer cancel()
-	for range 2 {
-		if err := n.Close(ctx); err != nil {
-			t.Error(err)
+// block starts a request that gets no response, and returns once its handler runs. It needs a synctest bubble.
+func (n testNode) block(ctx context.Context, node string) <-chan error {
+	result := make(chan error, 1)
+	go func() {
+		_, err := n.ask(ctx, node, "block", nil)
+		result <- err
+	}()
+	synctest.Wait()
+	return result
+}
+
+// checkCounts compares the request counters, keyed "kind outcome", and the histogram counts, keyed "kind".
+func (n testNode) checkCounts(t *testing.T, want map[string]float64) {
+	t.Helper()
+	families, err := n.metrics.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	counts := map[string]float64{}
+	for _, f := range families {
+		for _, m := range f.GetMetric() {
+			var labels []string
+			for _, l := range m.GetLabel() {
+				labels = append(labels, l.GetValue())
+			}
+			counts[strings.Join(labels, " ")] = m.GetCounter().GetValue() + float64(m.GetHistogram().GetSampleCount())
 		}
 	}
-	if _, err := n.ask("a", "echo", nil); !errors.Is(err, peers.ErrClosed) {
-		t.Errorf("after Close: %v, want ErrClosed", err)
+	for series, value := range want {
+		if got, ok := counts[series]; !ok || got != value {
+			t.Errorf("series %q = %v (exported: %t), want %v", series, got, ok, value)
+		}
 	}
 }
 
-func (n near) answers() {
-	n.start("b")
-	for _, node := range []string{"a", "b"} { // itself, too
-		if got, err := n.ask(node, "echo", []byte("hello")); err != nil || string(got) != "a:hello" {
-			n.t.Errorf("%s answers %q, %v", node, got, err)
+// startOverJetStream returns node "a" of two nodes, "a" and "b", that share a real log.
+func startOverJetStream(tb testing.TB) testNode {
+	tb.Helper()
+	server := natstest.Serve(tb)
+	server.Stop()
+	server.Options.MaxPayload = 4 << 20 // as in the embedded server
+	server.Start()
+	n := &network{}
+	start := func(name string) testNode {
+		j, err := journal.Open(tb.Context(), journal.Config{URL: server.URL(), Node: name})
+		if err != nil {
+			tb.Fatal(err)
 		}
-		if _, err := n.ask(node, "fail", nil); err == nil || !strings.Contains(err.Error(), "no such thing") || !strings.Contains(err.Error(), "node "+node) {
-			n.t.Errorf("a handler's error comes back as %v", err)
+		tb.Cleanup(func() { _ = j.Close(context.Background()) })
+		return n.add(tb, name).use(tb, j)
+	}
+	start("b")
+	n.add(tb, "disconnected")
+	return start("a")
+}
+
+func TestRequestsOverJetStream(t *testing.T) {
+	t.Parallel()
+	a := startOverJetStream(t)
+	for _, node := range []string{"a", "b"} {
+		if got, err := a.ask(t.Context(), node, "echo", []byte("hello")); err != nil || string(got) != "a:hello" {
+			t.Errorf("echo from %s = %q, %v", node, got, err)
 		}
-		for kind, want := range map[string]error{"taken": errTaken, "unheard of": peers.ErrUnsupported, "large": peers.ErrTooLarge} {
-			if _, err := n.ask(node, kind, nil); !errors.Is(err, want) {
-				n.t.Errorf("%s: %v, want %v", kind, err, want)
+	}
+	if got, err := a.ask(t.Context(), "b", "echo", bytes.Repeat([]byte("x"), peers.MaxBody-2)); err != nil || len(got) != peers.MaxBody {
+		t.Errorf("largest body: got %d bytes, %v", len(got), err)
+	}
+	if _, err := a.ask(t.Context(), "disconnected", "echo", nil); !errors.Is(err, peers.ErrUnreachable) {
+		t.Errorf("disconnected node: %v, want ErrUnreachable", err)
+	}
+}
+
+func TestAskReturnsHandlerErrors(t *testing.T) {
+	t.Parallel()
+	n := &network{}
+	a := n.start(t, "a")
+	n.start(t, "b")
+	a.checkCounts(t, map[string]float64{"echo": 0, "echo answered": 0, "echo failed": 0, "echo busy": 0, "echo late": 0, "echo unreachable": 0})
+	for kind, want := range map[string]error{"taken": errTaken, "unknown": peers.ErrUnsupported, "large": peers.ErrTooLarge} {
+		if _, err := a.ask(t.Context(), "b", kind, nil); !errors.Is(err, want) {
+			t.Errorf("%s: %v, want %v", kind, err, want)
+		}
+	}
+	for kind, want := range map[string]string{"fail": "node b: no such thing", "panic": "panicked"} {
+		if _, err := a.ask(t.Context(), "b", kind, nil); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", kind, err, want)
+		}
+	}
+	if _, err := a.ask(t.Context(), "b", "echo", make([]byte, peers.MaxBody+1)); !errors.Is(err, peers.ErrTooLarge) {
+		t.Errorf("oversized request: %v, want ErrTooLarge", err)
+	}
+	if _, err := a.Ask(context.Background(), "b", "echo", nil); err == nil {
+		t.Error("a request without a deadline succeeded")
+	}
+	a.checkCounts(t, map[string]float64{"taken failed": 1, "unknown failed": 1, "echo failed": 2, "echo": 2})
+}
+
+func TestAskFailsWithoutAConnection(t *testing.T) {
+	t.Parallel()
+	n := &network{}
+	a := n.start(t, "a")
+	for name, c := range map[string]struct {
+		from testNode
+		to   string
+	}{
+		"not a member":  {a, "stranger"},
+		"before UseLog": {n.add(t, "b"), "a"},
+		"log is down":   {n.add(t, "c").use(t, link{n, "c", journal.ErrUnavailable}), "a"},
+	} {
+		if _, err := c.from.ask(t.Context(), c.to, "echo", nil); !errors.Is(err, peers.ErrUnreachable) {
+			t.Errorf("%s: %v, want ErrUnreachable", name, err)
+		}
+		c.from.checkCounts(t, map[string]float64{"echo unreachable": 1})
+	}
+}
+
+func TestOutstandingRequestFailsWhenTheNodeGoesAway(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		n := &network{}
+		a := n.start(t, "a")
+		for name, fault := range map[string]func(){
+			"killed":    func() { n.receivers.Delete("b") },
+			"frozen":    func() { n.receivers.Store("b", func([]byte, func([]byte) error) {}) },
+			"restarted": func() { n.start(t, "b") },
+		} {
+			n.start(t, "b")
+			result := a.block(t.Context(), "b")
+			select {
+			case err := <-result:
+				t.Fatalf("a slow request to a healthy node failed: %v", err)
+			case <-time.After(10 * time.Second):
+			}
+			fault()
+			if err := <-result; !errors.Is(err, peers.ErrUnreachable) {
+				t.Errorf("%s: %v, want ErrUnreachable", name, err)
 			}
 		}
-		if _, err := n.ask(node, "panic", nil); err == nil {
-			n.t.Error("a handler that panics answers")
-		}
-		body := bytes.Repeat([]byte("x"), peers.MaxBody-2)
-		if got, err := n.ask(node, "echo", body); err != nil || len(got) != len(body)+2 {
-			n.t.Errorf("the largest body comes back with %d bytes, %v", len(got), err)
-		}
-	}
-	if _, err := n.ask("b", "echo", make([]byte, peers.MaxBody+1)); !errors.Is(err, peers.ErrTooLarge) {
-		n.t.Errorf("a request above the bound: %v, want ErrTooLarge", err)
-	}
+	})
 }
 
-// Who has another key, or none, is not answered.
-func (n near) strangers() {
-	for name, key := range map[string]string{"another key": cluster.GenerateKey().Reveal(), "no key": "none"} {
-		if got := startChild(n.t, "x", key).asks(n.Addr()); !strings.HasPrefix(got, "|") || !strings.Contains(got, peers.ErrUnreachable.Error()) {
-			n.t.Errorf("%s: %s", name, got)
-		}
-	}
-}
-
-// Without keys, which loopback alone allows, nodes reach each other too.
-func (n near) plain() {
-	b, c := startChild(n.t, "b", "none"), startChild(n.t, "c", "none")
-	if got := b.asks(c.addr); got != "b:hi|<nil>" {
-		n.t.Errorf("without TLS: %s", got)
-	}
-}
-
-// A node that was killed is given up, and reached at its new address as soon as it is known.
-func (n near) restart() {
-	b := n.start("b")
-	if _, err := n.ask("b", "echo", nil); err != nil {
-		n.t.Fatal(err)
-	}
-	failed := make(chan error, 1)
-	go func() {
-		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-		defer cancel()
-		_, err := n.Ask(ctx, "b", "hold", nil)
-		failed <- err
-	}()
-	if _, err := n.ask("b", "echo", nil); err != nil { // goes behind the other
-		n.t.Fatal(err)
-	}
-	b.kill()
-	if err := <-failed; !errors.Is(err, peers.ErrUnreachable) {
-		n.t.Errorf("a request to a node that was killed: %v, want ErrUnreachable", err)
-	}
-	if _, err := n.ask("b", "echo", nil); !errors.Is(err, peers.ErrUnreachable) {
-		n.t.Errorf("a node that was killed: %v, want ErrUnreachable", err)
-	}
-	n.start("b")
-	if got, err := n.ask("b", "echo", []byte("again")); err != nil || string(got) != "a:again" {
-		n.t.Errorf("the restarted node answers %q, %v", got, err)
-	}
-	if _, err := n.ask("nobody", "echo", nil); !errors.Is(err, peers.ErrUnreachable) {
-		n.t.Errorf("a node that nobody knows: %v, want ErrUnreachable", err)
-	}
-}
-
-// A node handles, and waits for, so many requests at once, and fails the rest.
-func (n near) bounds() {
-	if _, err := n.Ask(context.Background(), "a", "hold", nil); err == nil {
-		n.t.Error("a request without a deadline is sent")
-	}
-	ctx, cancel := context.WithTimeout(n.t.Context(), time.Minute)
-	defer cancel()
-	errs := make(chan error)
-	for range places {
-		go func() {
-			_, err := n.Ask(ctx, "a", "hold", nil)
-			errs <- err
-		}()
-	}
-	for b := n.start("b"); ; {
-		got := b.asks(n.Addr())
-		if strings.Contains(got, peers.ErrBusy.Error()) {
-			break // all places are taken
-		}
-		if got != "b:hi|<nil>" {
-			n.t.Fatal(got)
-		}
-	}
-	if _, err := n.ask("a", "echo", nil); !errors.Is(err, peers.ErrBusy) {
-		n.t.Errorf("one more answer of a node is waited for: %v, want ErrBusy", err)
-	}
-	if _, err := n.ask("b", "echo", nil); err != nil {
-		n.t.Errorf("another node is not asked: %v", err)
-	}
-	cancel()
-	for range places {
-		if err := <-errs; !errors.Is(err, context.Canceled) {
-			n.t.Errorf("what was given up ends with %v", err)
-		}
-	}
-}
-
-// This address has colons, as all of IPv6 have, and needs no IPv6.
-func TestAddressWithColons(t *testing.T) {
+func TestConcurrencyLimits(t *testing.T) {
 	t.Parallel()
-	key := cluster.GenerateKey().Reveal()
-	a := startChild(t, "a", key, childHost+"=::ffff:127.0.0.1")
-	b := startChild(t, "b", key, childHost+"=::ffff:127.0.0.1")
-	if got := a.asks(b.addr); got != "a:hi|<nil>" {
-		t.Errorf("b, asked at %s, answers %s", b.addr, got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		n := &network{}
+		a, _, c := n.start(t, "a"), n.start(t, "b"), n.start(t, "c")
+		ctx, cancel := context.WithCancel(t.Context())
+		results := make([]<-chan error, limit)
+		for i := range results {
+			results[i] = a.block(ctx, "b")
+		}
+		for setting, from := range map[string]testNode{"MaxAsked": a, "MaxHandled": c} {
+			if _, err := from.ask(ctx, "b", "echo", nil); !errors.Is(err, peers.ErrBusy) {
+				t.Errorf("beyond %s: %v, want ErrBusy", setting, err)
+			}
+		}
+		if _, err := a.ask(ctx, "c", "echo", nil); err != nil {
+			t.Errorf("request to an idle node: %v", err)
+		}
+		cancel()
+		for _, result := range results {
+			if err := <-result; !errors.Is(err, context.Canceled) {
+				t.Errorf("cancelled request: %v", err)
+			}
+		}
+		a.checkCounts(t, map[string]float64{"block late": limit, "echo busy": 1, "echo answered": 1})
+	})
 }
 
-func TestConfig(t *testing.T) {
+func TestCloseFailsRequests(t *testing.T) {
 	t.Parallel()
-	find := func(string) (string, bool) { return "", false }
-	for name, cfg := range map[string]peers.Config{
-		"no node":           {Host: "127.0.0.1", Resolve: find},
-		"public and no TLS": {Node: "a", Host: "10.0.0.1", Resolve: find},
-		"a name and no TLS": {Node: "a", Host: "localhost", Resolve: find},
-	} {
+	synctest.Test(t, func(t *testing.T) {
+		n := &network{}
+		a, b := n.start(t, "a"), n.start(t, "b")
+		result := a.block(t.Context(), "b")
+		if err := errors.Join(a.Close(t.Context()), a.Close(t.Context())); err != nil {
+			t.Error(err)
+		}
+		if err := <-result; !errors.Is(err, peers.ErrClosed) {
+			t.Errorf("outstanding request: %v, want ErrClosed", err)
+		}
+		if _, err := a.ask(t.Context(), "b", "echo", nil); !errors.Is(err, peers.ErrClosed) {
+			t.Errorf("request after Close: %v, want ErrClosed", err)
+		}
+		if _, err := b.ask(t.Context(), "a", "echo", nil); !errors.Is(err, peers.ErrUnreachable) {
+			t.Errorf("request to a closed node: %v, want ErrUnreachable", err)
+		}
+	})
+}
+
+// Nodes of release 5b36841 send these requests, and expect a ping to return the published Addr.
+func TestWireFormatOfThePreviousRelease(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		n := &network{}
+		a := n.start(t, "a")
+		if _, _, err := net.SplitHostPort(a.Addr()); err == nil || a.Addr() == "" {
+			t.Errorf("Addr = %q, want a non-empty value that cannot be dialed", a.Addr())
+		}
+		send := func(request string) ([]byte, error) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+			data, _, err := link{network: n}.Request(ctx, "a", []byte(request))
+			return data, err
+		}
+		if data, err := send("{"); err == nil {
+			t.Errorf("a malformed request got the response %s", data)
+		}
+		for request, want := range map[string]peers.Frame{
+			`{"v":1,"id":0,"from":"old"}`: {Body: []byte(a.Addr())},
+			`{"v":1,"id":7,"from":"old","kind":"echo","left":1000000000,"body":"aGk="}`: {ID: 7, Body: []byte("old:hi")},
+			`{"v":2,"id":8,"kind":"echo","left":1000000000}`:                            {ID: 8, Code: "unsupported"},
+		} {
+			data, err := send(request)
+			if err != nil {
+				t.Fatalf("%s: %v", request, err)
+			}
+			if got, err := peers.Decode(data); err != nil || got.ID != want.ID || got.Code != want.Code || !bytes.Equal(got.Body, want.Body) {
+				t.Errorf("%s: got %s, %v; want %+v", request, data, err, want)
+			}
+		}
+	})
+}
+
+func TestNewRequiresNodeAndResolve(t *testing.T) {
+	t.Parallel()
+	for _, cfg := range []peers.Config{{Node: "a"}, {Resolve: func(string) (string, bool) { return "", false }}} {
 		if _, err := peers.New(cfg); err == nil {
-			t.Errorf("%s: it starts", name)
+			t.Errorf("New(%+v) succeeded", cfg)
+		}
+	}
+}
+
+func BenchmarkAsk(b *testing.B) {
+	a, body := startOverJetStream(b), make([]byte, 256)
+	for b.Loop() {
+		if _, err := a.ask(b.Context(), "b", "echo", body); err != nil {
+			b.Fatal(err)
 		}
 	}
 }

@@ -8,22 +8,23 @@ import (
 	"time"
 )
 
-// version of the messages. A field that is added does not raise it; what older nodes would misread does.
+// version is the wire format version. Raise it only for a change that older nodes would misread, not for a
+// new field.
 const version = 1
 
-// MaxBody bounds what a request or an answer carries. gRPC drops what is above its own bound without a word.
+// MaxBody is the largest body of a request or response, in bytes.
 const MaxBody = 1 << 20
 
-// frame is what travels, as JSON: by itself over the log's connection, else in a google.protobuf.BytesValue.
+// frame is a request or response. It is sent as JSON.
 type frame struct {
 	V    int    `json:"v"`
-	ID   uint64 `json:"id"` // of the request, to the node that asks
+	ID   uint64 `json:"id"` // copied from the request to the response
 	From string `json:"from"`
 
-	Kind string        `json:"kind,omitempty"` // of a request
-	Left time.Duration `json:"left,omitempty"` // until its deadline
+	Kind string        `json:"kind,omitempty"` // set in requests
+	Left time.Duration `json:"left,omitempty"` // time until the caller's deadline
 
-	Code string `json:"code,omitempty"` // of an answer that is an error
+	Code string `json:"code,omitempty"` // set in error responses
 	Text string `json:"text,omitempty"`
 
 	Body []byte `json:"body,omitempty"`
@@ -31,7 +32,7 @@ type frame struct {
 
 func (f *frame) encode() ([]byte, error) {
 	if len(f.Body) > MaxBody {
-		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrTooLarge, len(f.Body), MaxBody)
+		return nil, fmt.Errorf("%w: %d bytes, the limit is %d", ErrTooLarge, len(f.Body), MaxBody)
 	}
 	f.V = version
 	return json.Marshal(f)
@@ -40,27 +41,27 @@ func (f *frame) encode() ([]byte, error) {
 func decode(data []byte) (*frame, error) {
 	f := &frame{}
 	if err := json.Unmarshal(data, f); err != nil {
-		return nil, fmt.Errorf("a message of another node cannot be read: %w", err)
+		return nil, fmt.Errorf("malformed message from another node: %w", err)
 	}
 	if f.V != version {
-		return f, fmt.Errorf("%w: the message has version %d, this node speaks %d", ErrUnsupported, f.V, version)
+		return f, fmt.Errorf("%w: the message has version %d, but this node supports version %d", ErrUnsupported, f.V, version)
 	}
 	return f, nil
 }
 
-// Errors of requests.
+// Errors returned by Ask.
 var (
-	ErrUnreachable = errors.New("peers: the node cannot be reached")
-	ErrUnsupported = errors.New("peers: the node does not know such requests")
-	ErrBusy        = errors.New("peers: too many requests are under way")
-	ErrTooLarge    = errors.New("peers: the message is too large")
+	ErrUnreachable = errors.New("peers: node is unreachable")
+	ErrUnsupported = errors.New("peers: node does not support this request")
+	ErrBusy        = errors.New("peers: too many concurrent requests")
+	ErrTooLarge    = errors.New("peers: message is too large")
 	ErrClosed      = errors.New("peers: closed")
 )
 
-// codes are how these errors travel.
+// codes maps wire codes to the errors that a response can carry.
 var codes = map[string]error{"unsupported": ErrUnsupported, "busy": ErrBusy, "too_large": ErrTooLarge}
 
-// codeOf returns the code of an error, "failed" for one that has none.
+// codeOf returns the wire code of an error, or "failed" if it has none.
 func (p *Peers) codeOf(err error) string {
 	for _, known := range []map[string]error{codes, p.cfg.Errors} {
 		for code, e := range known {
@@ -72,17 +73,17 @@ func (p *Peers) codeOf(err error) string {
 	return "failed"
 }
 
-// errorOf makes of an answer's error one that errors.Is finds.
-func (p *Peers) errorOf(node string, f *frame) error {
+// errorOf converts an error response to an error that wraps the matching sentinel, if there is one.
+func (p *Peers) errorOf(f *frame) error {
 	err, ok := codes[f.Code]
 	if !ok {
 		err, ok = p.cfg.Errors[f.Code]
 	}
 	if !ok {
-		return fmt.Errorf("node %s: %s", node, f.Text)
+		return errors.New(f.Text)
 	}
 	if strings.HasPrefix(f.Text, err.Error()) {
-		return fmt.Errorf("node %s: %w%s", node, err, f.Text[len(err.Error()):])
+		return fmt.Errorf("%w%s", err, f.Text[len(err.Error()):])
 	}
-	return fmt.Errorf("node %s: %w: %s", node, err, f.Text)
+	return fmt.Errorf("%w: %s", err, f.Text)
 }
