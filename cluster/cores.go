@@ -2,8 +2,8 @@ package cluster
 
 import "fmt"
 
-// CoresMissing says what a node that was started empty waits for, of so many core nodes that are to hold
-// the log; "": nothing.
+// CoresMissing explains why the node named self, which started with an empty data folder, cannot open the log
+// yet. cores is the configured number of core nodes. It returns "" if the node need not wait.
 func CoresMissing(self string, members []Member, cores int) string {
 	var hold, empty int
 	waits := false
@@ -21,8 +21,8 @@ func CoresMissing(self string, members []Member, cores int) string {
 	case !waits, hold > cores/2, hold == 0 && empty >= cores:
 		return ""
 	case hold == 0:
-		return fmt.Sprintf("this node's data folder has nothing of the log, and %d of %d core nodes are there; a log is made when all are", empty, cores)
+		return fmt.Sprintf("this node's data folder is empty, and only %d of %d core nodes are running; a new log is created once all of them are", empty, cores)
 	}
-	return fmt.Sprintf("this node's data folder has nothing of the log; of %d core nodes, %d hold it and are there, and %d have none of it: "+
-		"start those that hold it, more than half, or restore a backup (docs/backup.md)", cores, hold, empty)
+	return fmt.Sprintf("this node's data folder is empty; of %d core nodes, %d are running with log data and %d are running without it: "+
+		"start more than half of the nodes that have log data, or restore a backup (docs/backup.md)", cores, hold, empty)
 }

@@ -20,13 +20,13 @@ func TestCoresMissing(t *testing.T) {
 		{3, "ee", 0, "2 of 3"},
 		{3, "eex", 0, "2 of 3"},
 		{3, "hhe", 2, ""},
-		{3, "he", 1, "1 hold it"},
-		{3, "hee", 1, "1 hold it and are there, and 2 have none"},
+		{3, "he", 1, "1 are running with log data"},
+		{3, "hee", 1, "1 are running with log data and 2 are running without"},
 		{3, "hee", 0, ""}, // it holds it
 		{3, "hhhe", 3, ""},
 		{1, "e", 0, ""},
 		{1, "he", 1, ""},
-		{5, "hheee", 4, "2 hold it"},
+		{5, "hheee", 4, "2 are running with log data"},
 		{5, "hhhee", 4, ""},
 	} {
 		var members []cluster.Member

@@ -1,28 +1,27 @@
-// Package cluster says which nodes there are and which of them should own which shard. It knows
-// nothing of what a shard is for. It decides nothing either: gossip says who should own a shard, the
-// lease in the log says who does.
+// Package cluster tracks which nodes are members of the cluster and computes which node should own each shard.
+// The result is advisory: a node owns a shard only once it has the shard's lease in the log.
 //
 // A node is in one of three states:
 //
 //	joining ──> up ──> draining
 //
-// Only nodes that are up and have the core role own shards. Every node computes the same owner from
-// the same View, by rendezvous hashing: when a node leaves or drains, its shards alone move, and when
-// one joins, shards move to it alone.
+// Only core nodes that are up can own shards. Every node computes the same owner from the same View, using
+// rendezvous hashing. When a node leaves or drains, only its shards move. When a node joins, shards move only to
+// that node.
 //
-// Solo is a node alone. Gossip is a node among others, by hashicorp/memberlist: it finds the others by the
-// seeds that it is given, and goes on joining seeds that are no members, so that a cluster that was cut in
-// two becomes one again. A node's name is its own once others know it by it; of two nodes of one name the
-// second gives in (meta.yieldsTo).
+// Solo is the membership of a single node. Gossip is the membership of a cluster, built on hashicorp/memberlist.
+// It finds other nodes through a list of seed addresses. It keeps trying seeds that are not members, so that a
+// partitioned cluster merges again. A node's name is confirmed once other nodes know the node by that name. If
+// two nodes have the same name, one of them yields (see meta.yieldsTo).
 //
 //	started ──> joining seeds ──> known to others ──> left
 //	               │  ^                │
 //	               v  │                v
-//	           another has the name: waits for it to go ──> refused
+//	           name conflict: waits for the other node ──> refused
 //
-// Nodes of a cluster share keys, of which a Keyring has one or two: gossip is encrypted with them, and
-// connections between nodes are TLS with certificates that follow from them.
+// The nodes of a cluster share one or two keys, stored in a Keyring. The keys encrypt gossip, and the TLS
+// certificates for connections between nodes are derived from them.
 //
-// Gossip has two goroutines of its own, beside memberlist's: one shows what memberlist has told, one joins
-// seeds. Both end with Leave or Close.
+// Gossip runs two goroutines in addition to memberlist's: one publishes membership changes, and one joins seeds.
+// Leave and Close stop both.
 package cluster

@@ -24,10 +24,10 @@ func Yields(mine, theirs []byte) (bool, error) {
 }
 
 // Board holds a view.
-type Board struct{ board }
+type Board struct{ viewPublisher }
 
 // Show is show.
-func (b *Board) Show(v *View) { b.show(v) }
+func (b *Board) Show(v *View) { b.setView(v) }
 
 // Told returns the members after memberlist has told of nodes, one after the other.
 func Told(nodes ...*memberlist.Node) []Member {

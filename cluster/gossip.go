@@ -17,33 +17,35 @@ import (
 
 var _ Membership = (*Gossip)(nil)
 
-// Measured with 8 nodes that start at once: with 4 retransmissions to 3 nodes at a time, every 100 ms, half of the starts
-// need the next exchange, 5 to 10 s later; with these 80 of 80 were done within 0.7 s.
+// These values were tuned by starting 8 nodes at once. With 4 retransmissions to 3 nodes every 100 ms, half of
+// the starts had to wait 5 to 10 s for the next full sync. With these values, all 80 starts converged within 0.7
+// s.
 const (
 	retransmitMult = 8
-	gossipNodes    = 8               // told at once: a small cluster knows in one interval
-	streamTimeout  = 2 * time.Second // of a connection for an exchange, and of its reads and writes
-	leaveTimeout   = time.Second     // of telling the others that this node goes
+	gossipNodes    = 8               // nodes per gossip round, so that a small cluster converges in one interval
+	streamTimeout  = 2 * time.Second // for connecting, reading and writing during a full sync
+	leaveTimeout   = time.Second     // for announcing that this node is leaving
 
-	// How many intervals a node is suspected before it is dead, and how many times that at the most, while no
-	// others suspect it. With intervals of 200 ms, three nodes find a dead one within 0.8 to 1.2 s.
+	// A node is declared dead after it has been suspected for suspicionMult probe intervals, or for up to
+	// suspicionMaxMult times as long if no other node confirms the suspicion. With 200 ms intervals, a
+	// three-node cluster detects a dead node in 0.8 to 1.2 s.
 	suspicionMult, suspicionMaxMult = 3, 2
-	reclaimTime                     = 200 * time.Millisecond // another address may have a dead node's name after it
+	reclaimTime                     = 200 * time.Millisecond // after this long, another address may take a dead node's name
 )
 
-// NameTakenError says that another node has this node's name.
+// NameTakenError reports that another running node has this node's name. Mine and Theirs are their addresses.
 type NameTakenError struct{ Name, Mine, Theirs string }
 
 func (e *NameTakenError) Error() string {
-	return fmt.Sprintf("the node name %q, of this node at %s, is another's, at %s, which is alive; give each node a name of its own, or stop the other one", e.Name, e.Mine, e.Theirs)
+	return fmt.Sprintf("the name %q of this node (%s) is already used by the running node at %s; give each node a unique name, or stop the other node", e.Name, e.Mine, e.Theirs)
 }
 
-// ErrKeyRefused says that this node and those that it joins have no key in common.
-var ErrKeyRefused = errors.New("the cluster does not take this node's cluster key")
+// ErrKeyRefused means that this node has no cluster key in common with the nodes it tried to join.
+var ErrKeyRefused = errors.New("the cluster rejected this node's cluster key")
 
 // Gossip is the membership of a node in a cluster. Its methods are safe for concurrent use.
 type Gossip struct {
-	board
+	viewPublisher
 	cfg    GossipConfig
 	log    zerolog.Logger
 	roster *roster
@@ -51,21 +53,23 @@ type Gossip struct {
 	addr   string
 
 	stop    context.CancelFunc
-	done    sync.WaitGroup // the goroutines that stop ends
-	ended   atomic.Bool    // this node is no member any more
-	over    chan struct{}  // closed when it is noted why
-	err     error          // why
-	leaving sync.Mutex     // memberlist cannot be left once it is shut down
+	done    sync.WaitGroup // background goroutines, cancelled by stop
+	ended   atomic.Bool    // this node is no longer a member
+	over    chan struct{}  // closed once err is set
+	err     error          // why the membership ended
+	leaveMu sync.Mutex     // serializes Leave and Shutdown: memberlist panics on Leave after Shutdown
 
-	showing sync.Mutex // one view after the other
-	telling sync.Mutex // one change after the other; guards self
-	self    meta
+	viewMu sync.Mutex // serializes view updates
+	selfMu sync.Mutex // guards self and serializes changes to it
+	self   meta
 }
 
-// StartGossip makes this node a member: it listens, joins, and returns when the nodes that it has joined
-// know it. Where nobody answers it returns too, and goes on trying. It returns a *NameTakenError when
-// another node of the name is alive and does not go within cfg.NameWait, and ErrKeyRefused when all who
-// answer have other keys. ctx is for the start alone; Leave or Close end the membership.
+// StartGossip starts listening, joins the seeds, and returns once the joined nodes know this node. If no seed
+// responds, it returns successfully and keeps trying in the background.
+//
+// It returns a *NameTakenError if another node with the same name is still alive after cfg.NameWait, and
+// ErrKeyRefused if every node that responds uses different keys. ctx applies only to startup. Call Leave or
+// Close to end the membership.
 func StartGossip(ctx context.Context, cfg GossipConfig) (*Gossip, error) {
 	cfg = cfg.WithDefaults()
 	if err := cfg.Validate(); err != nil {
@@ -80,18 +84,18 @@ func StartGossip(ctx context.Context, cfg GossipConfig) (*Gossip, error) {
 	if err != nil {
 		return nil, fmt.Errorf("gossip: %w", err)
 	}
-	g.roster.tell(data)
+	g.roster.setMeta(data)
 	list, err := g.listen(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("gossip: %w", err)
 	}
 	g.list, g.addr = list, list.LocalNode().Address()
-	g.roster.listens(g.addr)
+	g.roster.setAddr(g.addr)
 	g.publish()
 	running, stop := context.WithCancel(context.Background())
 	g.stop = stop
 	g.done.Go(func() { g.follow(running) })
-	s := seeker{Gossip: g}
+	s := joiner{Gossip: g}
 	if err := s.start(ctx); err != nil {
 		g.end(err)
 		g.Close()
@@ -101,7 +105,7 @@ func StartGossip(ctx context.Context, cfg GossipConfig) (*Gossip, error) {
 	return g, nil
 }
 
-// listen opens memberlist on the addresses of the configuration.
+// listen starts memberlist on the configured addresses.
 func (g *Gossip) listen(ctx context.Context) (*memberlist.Memberlist, error) {
 	c := memberlist.DefaultLANConfig()
 	var err error
@@ -119,13 +123,13 @@ func (g *Gossip) listen(ctx context.Context) (*memberlist.Memberlist, error) {
 	c.SuspicionMult, c.SuspicionMaxTimeoutMult = suspicionMult, suspicionMaxMult
 	c.PushPullInterval, c.DeadNodeReclaimTime = g.cfg.SyncInterval, reclaimTime
 	c.GossipNodes, c.RetransmitMult, c.TCPTimeout = gossipNodes, retransmitMult, streamTimeout
-	c.EnableCompression = false // what is sent is short
+	c.EnableCompression = false // the messages are short
 	c.Delegate, c.Events, c.Conflict, c.Merge = g.roster, g.roster, g.roster, g.roster
 	c.LogOutput = newGossipLog(g.log)
 	return memberlist.Create(c)
 }
 
-// ipPort looks up the first address of a host:port; no host is all addresses.
+// ipPort resolves host:port to its first IP address. An empty host means all interfaces.
 func ipPort(ctx context.Context, hostPort string) (ip string, port int, err error) {
 	if strings.HasPrefix(hostPort, ":") {
 		hostPort = "0.0.0.0" + hostPort
@@ -138,58 +142,60 @@ func ipPort(ctx context.Context, hostPort string) (ip string, port int, err erro
 	return at.Addr().String(), int(at.Port()), err
 }
 
-// Addr returns where others reach this node's gossip.
+// Addr returns the gossip address that this node advertises.
 func (g *Gossip) Addr() string { return g.addr }
 
-// follow shows what the roster has noted.
+// follow publishes a new view whenever the roster changes.
 func (g *Gossip) follow(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-g.roster.woke:
+		case <-g.roster.changed:
 			g.publish()
 		}
 	}
 }
 
 func (g *Gossip) publish() {
-	g.showing.Lock()
-	defer g.showing.Unlock()
+	g.viewMu.Lock()
+	defer g.viewMu.Unlock()
 	v := NewView()
 	if !g.ended.Load() {
 		v = NewView(g.roster.members()...)
 	}
 	if !slices.Equal(v.members, g.View().members) {
-		g.show(v)
+		g.setView(v)
 	}
 }
 
-// SetState changes this node's state. When it returns this node's view has it; the others hear of it within
-// some tenths of a second.
+// SetState changes this node's state. The local view reflects the change when SetState returns, and other nodes
+// learn of it within a few hundred milliseconds.
 func (g *Gossip) SetState(s State) {
-	_ = g.change(func(m *meta) { m.State = s }) // no longer than before: it fits
+	_ = g.change(func(m *meta) { m.State = s }) // cannot fail: the metadata does not grow
 }
 
-// SetHolding says that there is something of the log on this node's disk by now, as SetState does.
+// SetHolding announces that this node now has log data on disk. The change spreads like that of SetState.
 func (g *Gossip) SetHolding() {
-	_ = g.change(func(m *meta) { m.Empty = false }) // no longer than before: it fits
+	_ = g.change(func(m *meta) { m.Empty = false }) // cannot fail: the metadata does not grow
 }
 
-// SetFailed says whether this node's part of the log does not work, as SetState does.
+// SetFailed announces whether this node's replica of the log has failed. The change spreads like that of
+// SetState.
 func (g *Gossip) SetFailed(failed bool) error {
 	return g.change(func(m *meta) { m.Failed = failed })
 }
 
-// SetEndpoints changes where this node is reached, as SetState does. It fails if they are too long.
+// SetEndpoints announces this node's endpoints. The change spreads like that of SetState. It fails if the
+// endpoints do not fit in the gossip metadata.
 func (g *Gossip) SetEndpoints(e Endpoints) error {
 	return g.change(func(m *meta) { m.setEndpoints(e) })
 }
 
-// change changes what this node says of itself.
+// change updates this node's metadata and gossips it.
 func (g *Gossip) change(how func(*meta)) error {
-	g.telling.Lock()
-	defer g.telling.Unlock()
+	g.selfMu.Lock()
+	defer g.selfMu.Unlock()
 	changed := g.self
 	how(&changed)
 	if changed == g.self || g.ended.Load() {
@@ -200,20 +206,20 @@ func (g *Gossip) change(how func(*meta)) error {
 		return err
 	}
 	g.self = changed
-	g.roster.tell(data)
-	_ = g.list.UpdateNode(time.Nanosecond) // it fails because it has not been sent often enough yet: it will be
+	g.roster.setMeta(data)
+	_ = g.list.UpdateNode(time.Nanosecond) // times out by design; the broadcast continues in the background
 	g.publish()
 	return nil
 }
 
-// Wait waits until this node is no member any more, and sees none. It returns nil after Leave or Close, and a
-// *NameTakenError when another node has its name now.
+// Wait blocks until this node is no longer a member, at which point its view is empty. It returns nil after
+// Leave or Close, and a *NameTakenError if another node has taken its name.
 func (g *Gossip) Wait() error {
 	<-g.over
 	return g.err
 }
 
-// end notes that this node is no member any more, and why. It reports whether it was one.
+// end marks the membership as over and records the reason. It returns false if it was already over.
 func (g *Gossip) end(why error) bool {
 	if !g.ended.CompareAndSwap(false, true) {
 		return false
@@ -224,33 +230,33 @@ func (g *Gossip) end(why error) bool {
 	return true
 }
 
-// Leave tells the others that this node goes, as long as ctx allows, and closes. It can be called
-// more than once.
+// Leave announces that this node is leaving and then calls Close. The deadline of ctx limits the announcement.
+// Leave may be called more than once.
 func (g *Gossip) Leave(ctx context.Context) {
-	g.telling.Lock()
+	g.selfMu.Lock()
 	in := g.self.In
-	g.telling.Unlock()
-	g.leaving.Lock()
-	if g.end(nil) && in { // or else the name is not this node's to take out
+	g.selfMu.Unlock()
+	g.leaveMu.Lock()
+	if g.end(nil) && in { // an unconfirmed name may belong to another node
 		timeout := leaveTimeout
 		if until, ok := ctx.Deadline(); ok {
 			timeout = max(time.Millisecond, min(timeout, time.Until(until)))
 		}
 		if err := g.list.Leave(timeout); err != nil {
-			g.log.Debug().Err(err).Msg("telling the other nodes that this one leaves")
+			g.log.Debug().Err(err).Msg("failed to announce that this node is leaving")
 		}
 	}
-	g.leaving.Unlock()
+	g.leaveMu.Unlock()
 	g.Close()
 }
 
-// Close ends the membership at once, as a crash would: others will find this node dead. It can be
-// called more than once, and waits until all has ended.
+// Close ends the membership without an announcement, so other nodes see it as a crash. It waits for all
+// goroutines to exit and may be called more than once.
 func (g *Gossip) Close() {
 	g.end(nil)
 	g.stop()
-	g.leaving.Lock()
+	g.leaveMu.Lock()
 	_ = g.list.Shutdown() // never fails
-	g.leaving.Unlock()
+	g.leaveMu.Unlock()
 	g.done.Wait()
 }

@@ -12,25 +12,26 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// GossipConfig says who this node is and whom it joins. Name, Bind, Roles and Keyring are required.
+// GossipConfig describes this node and the cluster to join. Name, Bind, Roles and Keyring are required.
 type GossipConfig struct {
-	Name      string   // 1 to 64 of A-Z a-z 0-9 _ and -; no other node may have it
-	Bind      string   // host:port to listen on, TCP and UDP; port 0: any that is free
-	Advertise string   // host:port that others reach Bind by; default: Bind, or a private address where that is all addresses
-	Join      []string // host:port of nodes to join, this one may be among them; none: others join this one
+	Name      string   // unique in the cluster; 1 to 64 characters from A-Z a-z 0-9 _ and -
+	Bind      string   // host:port to listen on, for TCP and UDP; port 0 picks a free port
+	Advertise string   // host:port that other nodes connect to; default Bind, or a private address if Bind is a wildcard
+	Join      []string // host:port of the seed nodes, which may include this node; if empty, other nodes must join this one
 	Roles     Roles
 	Endpoints Endpoints
 	Version   string // release of this node
-	Empty     bool   // there is nothing of the log on this node's disk
+	Empty     bool   // this node has no log data on disk
 	Keyring   *Keyring
 
-	// ProbeInterval is how often a node is probed; default 200 ms. It is dead when it has not answered within
-	// half of that, nor a friend on this node's behalf, and then for three to six intervals (times the logarithm
-	// of the number of nodes, from 10 on) has not contradicted.
+	// ProbeInterval is the time between probes; default 200 ms. A node becomes suspect if it answers neither a
+	// direct probe within half the interval nor an indirect probe through another node. It is declared dead
+	// unless it refutes the suspicion within three to six intervals. Above 10 nodes, that time grows with the
+	// logarithm of the cluster size.
 	ProbeInterval time.Duration
-	// SyncInterval is how often all that is known is exchanged with another node; default 5 s.
+	// SyncInterval is the time between full state exchanges with another node; default 5 s.
 	SyncInterval time.Duration
-	// NameWait is how long this node waits for another of its name to go; default 10 s.
+	// NameWait is how long to wait for another node with the same name to leave; default 10 s.
 	NameWait time.Duration
 
 	Logger zerolog.Logger
@@ -46,7 +47,7 @@ func (c GossipConfig) WithDefaults() GossipConfig {
 
 var nodeName = regexp.MustCompile(`^[A-Za-z0-9_-]{1,64}$`)
 
-// Validate returns an error that names every field that is wrong.
+// Validate returns an error that lists every invalid field.
 func (c GossipConfig) Validate() error {
 	var errs []error
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("gossip: "+format, args...)) }
@@ -63,14 +64,14 @@ func (c GossipConfig) Validate() error {
 	}
 	for _, seed := range c.Join {
 		if err := checkHostPort(seed); err != nil {
-			bad("Join has %q: %w", seed, err)
+			bad("Join contains %q: %w", seed, err)
 		}
 	}
 	if c.Roles == 0 || !(Core | Edge).Has(c.Roles) {
 		bad("Roles is %d; use Core, Edge or both", c.Roles)
 	}
 	if c.Keyring == nil {
-		bad("Keyring is missing; nodes of a cluster share a key")
+		bad("Keyring is required, because the nodes of a cluster share a key")
 	}
 	for _, d := range []struct {
 		name  string
@@ -93,7 +94,7 @@ func checkHostPort(addr string) error {
 		return errors.New("use host:port")
 	}
 	if _, err := strconv.ParseUint(port, 10, 16); err != nil {
-		return fmt.Errorf("%q is no port; use a number up to 65535", port)
+		return fmt.Errorf("%q is not a port; use a number up to 65535", port)
 	}
 	return nil
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// gossipLog passes on what memberlist says, warnings and worse: a line a message, in which the level
-// stands in brackets. Who knocks with a wrong key does so again and again: it is bounded.
+// gossipLog forwards memberlist's warnings and errors to zerolog. memberlist writes one line per message, with
+// the level in brackets. The output is rate limited, because a node with the wrong key retries indefinitely.
 type gossipLog struct{ log zerolog.Logger }
 
 func newGossipLog(log zerolog.Logger) gossipLog {

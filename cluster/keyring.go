@@ -11,48 +11,49 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// maxKeys is how many keys a ring has at most: one in force, and the one that comes or goes. (That
-// memberlist removes the last key of a list alone without changing what readers hold is the other reason.)
+// maxKeys is the capacity of a keyring: the primary key, and one key that is being added or removed. A second
+// reason for the limit is that memberlist can remove only the last key of its list without modifying a slice
+// that readers still use.
 const maxKeys = 2
 
-// ErrNoKey says that the ring has no key of that id.
+// ErrNoKey means that the keyring has no key with the given id.
 var ErrNoKey = errors.New("no such cluster key")
 
-// ErrKeyInUse says that a key cannot be removed because it is the primary one.
+// ErrKeyInUse means that a key cannot be removed because it is the primary key.
 var ErrKeyInUse = errors.New("this cluster key is in use")
 
-// ErrKeyringFull says that a ring has as many keys as it may have.
+// ErrKeyringFull means that the keyring already has two keys.
 var ErrKeyringFull = errors.New("the keyring is full")
 
-// KeyInfo tells of a key in a ring.
+// KeyInfo describes a key in a keyring.
 type KeyInfo struct {
 	ID      string `json:"id"`
-	Primary bool   `json:"primary"` // encrypts and signs; the others are only accepted
+	Primary bool   `json:"primary"` // the primary key encrypts and signs; the other key only decrypts and verifies
 }
 
-// Keyring holds the keys that this node takes others' messages and certificates by. The primary one
-// is its own. It is safe for concurrent use; what is changed counts from the next message and the next
-// handshake on.
+// Keyring stores the keys with which this node accepts messages and certificates from other nodes. The node
+// encrypts and signs with the primary key. A Keyring is safe for concurrent use, and changes apply from the next
+// message or handshake.
 //
-// A key is replaced in three steps, each done on all nodes before the next: Add, Use, Remove.
+// To rotate a key, call Add, Use and Remove. Complete each step on all nodes before starting the next.
 type Keyring struct {
 	save   func(text string) error
 	gossip *memberlist.Keyring
 	trust  atomic.Pointer[trust]
 
 	mu   sync.Mutex
-	keys []Key // the first is the primary one
+	keys []Key // the primary key comes first
 }
 
-// NewKeyring returns a ring of one or two keys, of which the first is the primary one. Before each
-// change save is given the ring's text, as ParseKeys reads it, to keep for the next start; nil keeps
-// nothing.
+// NewKeyring returns a keyring with one or two keys, the first of which is primary. Before each change, the
+// keyring calls save with its new contents in the format of ParseKeys, so that they survive a restart. save may
+// be nil.
 func NewKeyring(save func(text string) error, keys ...Key) (*Keyring, error) {
 	if len(keys) == 0 || slices.ContainsFunc(keys, func(k Key) bool { return k.ID() == "" }) {
 		return nil, errors.New("a keyring needs a cluster key")
 	}
 	if len(keys) > maxKeys {
-		return nil, fmt.Errorf("%w: it was given %d keys and has %d at most", ErrKeyringFull, len(keys), maxKeys)
+		return nil, fmt.Errorf("%w: got %d keys, the limit is %d", ErrKeyringFull, len(keys), maxKeys)
 	}
 	if len(keys) == 2 && keys[0].ID() == keys[1].ID() {
 		return nil, fmt.Errorf("the keyring was given the key %s twice", keys[0].ID())
@@ -77,8 +78,8 @@ func NewKeyring(save func(text string) error, keys ...Key) (*Keyring, error) {
 // gossipKey returns the AES-256 key that memberlist encrypts with.
 func gossipKey(k Key) []byte { return k.derive("gossip", KeyBytes) }
 
-// ParseKeys reads a ring's text: a key a line, the primary one first. Empty lines and lines that begin
-// with # are skipped.
+// ParseKeys parses a keyring file: one key per line, with the primary key first. It skips empty lines and lines
+// that begin with #.
 func ParseKeys(text string) ([]Key, error) {
 	var keys []Key
 	for n, line := range strings.Split(text, "\n") {
@@ -105,11 +106,11 @@ func (r *Keyring) List() []KeyInfo {
 	return list
 }
 
-// Add puts a key beside the primary one. A key that is there already is no error. It returns
-// ErrKeyringFull when there is another one beside the primary.
+// Add adds a secondary key. Adding an existing key does nothing. Add returns ErrKeyringFull if there is already
+// a different secondary key.
 func (r *Keyring) Add(k Key) error {
 	if k.ID() == "" {
-		return errors.New("there is no key to add")
+		return errors.New("the key to add is empty")
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -117,12 +118,12 @@ func (r *Keyring) Add(k Key) error {
 		return nil
 	}
 	if len(r.keys) == maxKeys {
-		return fmt.Errorf("%w: it has %s and %s; remove the one that is not in use first", ErrKeyringFull, r.keys[0].ID(), r.keys[1].ID())
+		return fmt.Errorf("%w: it contains %s and %s; remove the unused key first", ErrKeyringFull, r.keys[0].ID(), r.keys[1].ID())
 	}
 	return r.change(append(slices.Clone(r.keys), k), func() error { return r.gossip.AddKey(gossipKey(k)) })
 }
 
-// Use makes the key of that id the primary one.
+// Use makes the key with the given id the primary key.
 func (r *Keyring) Use(id string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -137,8 +138,7 @@ func (r *Keyring) Use(id string) error {
 	return r.change([]Key{k, r.keys[0]}, func() error { return r.gossip.UseKey(gossipKey(k)) })
 }
 
-// Remove removes the key of that id. One that is not there is no error; for the primary one it
-// returns ErrKeyInUse.
+// Remove removes the key with the given id, if it exists. It returns ErrKeyInUse for the primary key.
 func (r *Keyring) Remove(id string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -147,7 +147,7 @@ func (r *Keyring) Remove(id string) error {
 		return nil
 	}
 	if i == 0 {
-		return fmt.Errorf("%w: %s; use another one first", ErrKeyInUse, id)
+		return fmt.Errorf("%w: %s; switch to another key first", ErrKeyInUse, id)
 	}
 	k := r.keys[i]
 	return r.change(r.keys[:1:1], func() error { return r.gossip.RemoveKey(gossipKey(k)) })
@@ -157,7 +157,7 @@ func (r *Keyring) index(id string) int {
 	return slices.IndexFunc(r.keys, func(k Key) bool { return k.ID() == id })
 }
 
-// change makes keys the ring's, if they can be kept.
+// change saves keys and, if that succeeds, makes them the keyring's keys.
 func (r *Keyring) change(keys []Key, gossip func() error) error {
 	t, err := newTrust(keys)
 	if err != nil {
@@ -168,7 +168,7 @@ func (r *Keyring) change(keys []Key, gossip func() error) error {
 		text.WriteString(k.Reveal() + "\n")
 	}
 	if err := r.save(text.String()); err != nil {
-		return fmt.Errorf("keeping the keyring: %w", err)
+		return fmt.Errorf("saving the keyring: %w", err)
 	}
 	r.keys = keys
 	r.trust.Store(t)

@@ -5,14 +5,14 @@ import (
 	"strings"
 )
 
-// State is where a node is in its life.
+// State is a stage in a node's lifecycle.
 type State uint8
 
-// The states, in their order.
+// The states, in lifecycle order.
 const (
 	Joining  State = iota // not ready for work yet
-	Up                    // takes its share
-	Draining              // hands its shards over and leaves
+	Up                    // can own shards
+	Draining              // handing over its shards before it leaves
 )
 
 // String returns the state's name.
@@ -28,16 +28,16 @@ func (s State) String() string {
 	return fmt.Sprintf("State(%d)", uint8(s))
 }
 
-// Roles is a set of what a node does.
+// Roles is a set of node roles.
 type Roles uint8
 
 // The roles.
 const (
-	Core Roles = 1 << iota // holds the log, owns shards
+	Core Roles = 1 << iota // stores the log and owns shards
 	Edge                   // serves clients
 )
 
-// Has reports whether all of other are in the set.
+// Has reports whether r includes every role in other.
 func (r Roles) Has(other Roles) bool { return r&other == other }
 
 // String returns the roles' names separated by commas.
@@ -52,23 +52,24 @@ func (r Roles) String() string {
 	return strings.Join(names, ",")
 }
 
-// Endpoints are where a node is reached for what, each as host:port; "" is nowhere.
+// Endpoints lists a node's addresses as host:port. An empty field means that the node does not offer the
+// service.
 type Endpoints struct {
-	Log        string // by other nodes that hold the log
-	LogClients string // by nodes that hold none
-	Peers      string // by requests between nodes
-	HTTP       string // by clients
+	Log        string // for log replication between core nodes
+	LogClients string // for edge nodes that connect to the log
+	Peers      string // opaque value of peers.Peers.Addr; set once the node accepts requests from other nodes
+	HTTP       string // for clients
 }
 
-// Member is a node as the others see it.
+// Member describes a node as other nodes see it.
 type Member struct {
-	Name        string // unique, and the same after a restart: shards are placed by it
-	Addr        string // where gossip reaches it; "" for a node alone
+	Name        string // unique and stable across restarts, because it determines shard placement
+	Addr        string // gossip address; "" for a single node
 	Roles       Roles
 	State       State
-	Incarnation uint64 // higher after each restart of the node
+	Incarnation uint64 // increases with each restart
 	Endpoints   Endpoints
 	Version     string // release of the node
-	Empty       bool   // has nothing of the log on its disk
-	Failed      bool   // its part of the log does not work: it takes no shards
+	Empty       bool   // has no log data on disk
+	Failed      bool   // its replica of the log has failed, so it gets no shards
 }

@@ -6,17 +6,17 @@ import (
 	"sync/atomic"
 )
 
-// Membership tells who is there. Its methods are safe for concurrent use.
+// Membership reports which nodes are in the cluster. Its methods are safe for concurrent use.
 type Membership interface {
-	// View returns the members as they are now. It never blocks.
+	// View returns the current members. It never blocks.
 	View() *View
-	// Subscribe has changed called after each change of the view, by whoever changed it; changed must
-	// not block. After stop no further call begins.
+	// Subscribe registers changed to be called after each change of the view. changed runs on the goroutine that
+	// made the change and must not block. No new call starts after stop returns.
 	Subscribe(changed func()) (stop func())
 }
 
-// board holds the view and tells of its changes. The zero board has an empty view.
-type board struct {
+// viewPublisher stores the current view and notifies subscribers of changes. Its zero value has an empty view.
+type viewPublisher struct {
 	view atomic.Pointer[View]
 
 	mu          sync.Mutex
@@ -28,19 +28,19 @@ type subscriber struct {
 	stopped atomic.Bool
 }
 
-// View returns the members as they are now.
-func (b *board) View() *View {
+// View returns the current members.
+func (b *viewPublisher) View() *View {
 	if v := b.view.Load(); v != nil {
 		return v
 	}
 	return &View{}
 }
 
-// Owner returns the name of the member that should own a shard now; "" when nobody can.
-func (b *board) Owner(shard int) string { return b.View().Owner(shard) }
+// Owner returns the name of the member that should own a shard, or "" if no member is eligible.
+func (b *viewPublisher) Owner(shard int) string { return b.View().Owner(shard) }
 
-// Subscribe has changed called after each change.
-func (b *board) Subscribe(changed func()) (stop func()) {
+// Subscribe registers changed to be called after each change of the view.
+func (b *viewPublisher) Subscribe(changed func()) (stop func()) {
 	s := &subscriber{changed: changed}
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -53,8 +53,8 @@ func (b *board) Subscribe(changed func()) (stop func()) {
 	}
 }
 
-// show makes v the view and tells everybody.
-func (b *board) show(v *View) {
+// setView replaces the view and notifies the subscribers.
+func (b *viewPublisher) setView(v *View) {
 	b.view.Store(v)
 	b.mu.Lock()
 	subscribers := slices.Clone(b.subscribers)

@@ -7,14 +7,13 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// meta is what a node tells the others of itself, with each of its messages that it is alive. Nodes of
-// different releases read each other's: fields are only ever added, and those that a node does not know
-// it skips.
+// meta is the metadata that a node gossips with its alive messages. It must stay readable across releases, so
+// fields are only ever added and unknown fields are ignored.
 type meta struct {
 	Roles      Roles  `json:"r"`
 	State      State  `json:"s"`
-	Started    uint64 `json:"t"`            // its incarnation
-	In         bool   `json:"in,omitempty"` // others know it: the name is its own
+	Started    uint64 `json:"t"`            // incarnation
+	In         bool   `json:"in,omitempty"` // the name is confirmed: other nodes know this node by it
 	Empty      bool   `json:"e,omitempty"`
 	Failed     bool   `json:"f,omitempty"`
 	Log        string `json:"l,omitempty"`
@@ -27,7 +26,7 @@ type meta struct {
 func (m meta) encode() ([]byte, error) {
 	data, err := json.Marshal(m)
 	if err == nil && len(data) > memberlist.MetaMaxSize {
-		err = fmt.Errorf("endpoints and version are too long for gossip: %d bytes with the rest, at most %d", len(data), memberlist.MetaMaxSize)
+		err = fmt.Errorf("endpoints and version are too long for gossip: the metadata has %d bytes, the limit is %d", len(data), memberlist.MetaMaxSize)
 	}
 	return data, err
 }
@@ -52,9 +51,12 @@ func (m meta) member(name, addr string) Member {
 	}
 }
 
-// yieldsTo reports which of two nodes of one name gives in. One whose name is its own stays, so that a
-// second node disturbs nobody. Where both were cut off from each other and others know both, the one
-// that was started later stays: it was started in the other's place. Where nobody knows either, the first stays.
+// yieldsTo reports whether this node must give up its name to another node with the same name.
+//
+//   - If only one name is confirmed, that node stays, so a duplicate cannot disrupt the cluster.
+//   - If both are confirmed, which happens after a partition, the newer node stays, because it was started as a
+//     replacement.
+//   - If neither is confirmed, the older node stays.
 func (m meta) yieldsTo(other meta) bool {
 	if m.In != other.In {
 		return other.In

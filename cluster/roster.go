@@ -16,54 +16,53 @@ var (
 	_ memberlist.MergeDelegate    = (*roster)(nil)
 )
 
-// roster is what memberlist has told, and what it asks for. It calls under its own lock: these methods
-// note what they are told, wake who works on it, and return.
+// roster implements memberlist's delegate interfaces. memberlist calls them with its own lock held, so the
+// methods only record the information, signal the Gossip goroutine and return.
 type roster struct {
-	name string
-	log  zerolog.Logger
-	woke chan struct{} // of one: something has changed
+	name    string
+	log     zerolog.Logger
+	changed chan struct{} // signals a change; buffered
 
 	mu    sync.Mutex
-	addr  string // of this node
+	addr  string // this node's address
 	self  []byte // this node's metadata, encoded
 	nodes map[string]Member
-	known bool  // somebody said that this name is at this address
-	rival rival // where somebody said that it is instead
+	known bool  // another node has confirmed this node's name and address
+	rival rival // another node that was reported under this node's name
 }
 
-// rival is another node of this node's name.
+// rival is another node with this node's name.
 type rival struct {
 	addr string
 	meta meta
 }
 
 func newRoster(name string, log zerolog.Logger) *roster {
-	return &roster{name: name, log: log, woke: make(chan struct{}, 1), nodes: map[string]Member{}}
+	return &roster{name: name, log: log, changed: make(chan struct{}, 1), nodes: map[string]Member{}}
 }
 
-// members returns the members.
 func (r *roster) members() []Member {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Collect(maps.Values(r.nodes))
 }
 
-// listens notes where this node is.
-func (r *roster) listens(addr string) {
+// setAddr records this node's address.
+func (r *roster) setAddr(addr string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.addr = addr
 }
 
-// tell makes data the metadata that others get.
-func (r *roster) tell(data []byte) {
+// setMeta sets the encoded metadata that other nodes receive.
+func (r *roster) setMeta(data []byte) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.self = data
 }
 
-// heard returns what was said of this node's name since the last call.
-func (r *roster) heard() (known bool, by rival) {
+// takeNameReports returns and clears what other nodes have reported about this node's name.
+func (r *roster) takeNameReports() (known bool, by rival) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	known, by = r.known, r.rival
@@ -73,21 +72,21 @@ func (r *roster) heard() (known bool, by rival) {
 
 func (r *roster) wake() {
 	select {
-	case r.woke <- struct{}{}:
+	case r.changed <- struct{}{}:
 	default:
 	}
 }
 
-// NotifyJoin notes a node that has come, or come back.
+// NotifyJoin records a node that has joined or rejoined.
 func (r *roster) NotifyJoin(n *memberlist.Node) { r.note(n) }
 
-// NotifyUpdate notes a node that says something else of itself.
+// NotifyUpdate records a node's new metadata.
 func (r *roster) NotifyUpdate(n *memberlist.Node) { r.note(n) }
 
 func (r *roster) note(n *memberlist.Node) {
 	m, err := decodeMeta(n.Meta)
 	if err != nil {
-		r.log.Warn().Err(err).Str("member", n.Name).Str("addr", n.Address()).Msg("a node says of itself what this release cannot read; it is no member here")
+		r.log.Warn().Err(err).Str("member", n.Name).Str("addr", n.Address()).Msg("ignoring a node whose gossip metadata this release cannot decode")
 		r.NotifyLeave(n)
 		return
 	}
@@ -97,7 +96,7 @@ func (r *roster) note(n *memberlist.Node) {
 	r.wake()
 }
 
-// NotifyLeave notes a node that has left, or is dead.
+// NotifyLeave removes a node that has left or died.
 func (r *roster) NotifyLeave(n *memberlist.Node) {
 	r.mu.Lock()
 	delete(r.nodes, n.Name)
@@ -105,11 +104,11 @@ func (r *roster) NotifyLeave(n *memberlist.Node) {
 	r.wake()
 }
 
-// NotifyConflict notes another node of this node's name.
+// NotifyConflict records another node with this node's name.
 func (r *roster) NotifyConflict(_, other *memberlist.Node) { r.claim(other, false) }
 
-// NotifyMerge notes what a node that this one joins, or that joins it, knows of this node's name. A list
-// with no other name is this node's own, or another's that nobody knows yet.
+// NotifyMerge records what the other side of a join knows about this node's name. A list that contains no other
+// name confirms nothing: it comes from this node itself or from a duplicate that has not joined yet.
 func (r *roster) NotifyMerge(known []*memberlist.Node) error {
 	alive := slices.DeleteFunc(slices.Clone(known), func(n *memberlist.Node) bool {
 		return n.State != memberlist.StateAlive && n.State != memberlist.StateSuspect
@@ -121,7 +120,7 @@ func (r *roster) NotifyMerge(known []*memberlist.Node) error {
 	return nil
 }
 
-// claim notes who has this node's name, and whether it is others who say so.
+// claim records which address uses this node's name. others is true if the report comes from other nodes.
 func (r *roster) claim(n *memberlist.Node, others bool) {
 	if n.Name != r.name {
 		return
@@ -143,14 +142,14 @@ func (r *roster) NodeMeta(int) []byte {
 	return r.self
 }
 
-// NotifyMsg, GetBroadcasts, LocalState and MergeRemoteState are for messages of a program's own; this one has none.
+// NotifyMsg does nothing, because wedsync sends no application messages over gossip.
 func (r *roster) NotifyMsg([]byte) {}
 
-// GetBroadcasts returns none.
+// GetBroadcasts returns nil.
 func (r *roster) GetBroadcasts(int, int) [][]byte { return nil }
 
-// LocalState returns none.
+// LocalState returns nil.
 func (r *roster) LocalState(bool) []byte { return nil }
 
-// MergeRemoteState takes none.
+// MergeRemoteState does nothing.
 func (r *roster) MergeRemoteState([]byte, bool) {}

@@ -11,23 +11,23 @@ import (
 	"time"
 )
 
-// KeysKind is the kind of the requests by which nodes change each other's keyrings.
+// KeysKind is the request kind with which nodes change each other's keyrings.
 const KeysKind = "cluster.keys"
 
-// askTimeout is how long a node has for a change of its keyring.
+// askTimeout is how long a node may take to change its keyring.
 const askTimeout = 5 * time.Second
 
-// NodeKeys tells of a node's keyring.
+// NodeKeys lists the keys in one node's keyring.
 type NodeKeys struct {
 	Node string    `json:"node"`
 	Keys []KeyInfo `json:"keys" nullable:"false"`
 }
 
-// UnevenError says which nodes have not made a change, or stand in its way. What others have made
-// stays, and it can be asked for again.
+// UnevenError lists the nodes that failed to apply a keyring change or that prevent it. Nodes that did apply the
+// change keep it, and the operation can be retried.
 type UnevenError struct {
-	What  string           // such as "does not have the key 12ab", of each
-	Nodes map[string]error // why, where there is more to say
+	What  string           // the problem, such as "these nodes do not have the key 12ab"
+	Nodes map[string]error // the cause for each node; may be nil
 }
 
 func (e *UnevenError) Error() string {
@@ -42,30 +42,29 @@ func (e *UnevenError) Error() string {
 	return e.What + ": " + strings.Join(all, "; ")
 }
 
-// Rotation changes the keyrings of all nodes. Its fields are set before it is used; it is safe for
-// concurrent use.
+// Rotation changes the keyrings of all nodes. Set its fields before first use. It is safe for concurrent use.
 type Rotation struct {
-	Node    string // this one
+	Node    string // name of this node
 	Ring    *Keyring
 	Members interface{ View() *View }
-	// Ask has another node do what its Serve does. It is called with a deadline.
+	// Ask sends a request to Serve on another node. The context has a deadline.
 	Ask func(ctx context.Context, node, kind string, body []byte) ([]byte, error)
-	// Reseal seals with the primary key what is kept sealed for all nodes. It is called before a key goes.
+	// Reseal re-encrypts the shared secrets with the primary key. It is called before a key is removed.
 	Reseal func(ctx context.Context) error
 }
 
-// keyChange is what a node is asked to do to its ring; nothing: to tell of it.
+// keyChange is a request to change a keyring. The zero value only lists the keys.
 type keyChange struct {
-	Add    string `json:"add,omitempty"` // a key's text
-	Use    string `json:"use,omitempty"` // ids
+	Add    string `json:"add,omitempty"` // the key in base64
+	Use    string `json:"use,omitempty"` // a key id, as is Remove
 	Remove string `json:"remove,omitempty"`
 }
 
-// Serve does to this node's ring what another node asks for, and returns how it stands then.
+// Serve applies a change requested by another node to this node's keyring and returns the resulting key list.
 func (r *Rotation) Serve(_ context.Context, _ string, body []byte) ([]byte, error) {
 	var c keyChange
 	if err := json.Unmarshal(body, &c); err != nil {
-		return nil, errors.New("what is to be done to the keyring cannot be read") // it may hold a key
+		return nil, errors.New("malformed keyring request") // the JSON error could quote a key
 	}
 	if err := c.apply(r.Ring); err != nil {
 		return nil, err
@@ -89,17 +88,17 @@ func (c keyChange) apply(r *Keyring) error {
 	return nil
 }
 
-// List returns the keys of every node. Those that do not answer are in an *UnevenError.
+// List returns the keys of every node. Nodes that do not respond are reported in an *UnevenError.
 func (r *Rotation) List(ctx context.Context) ([]NodeKeys, error) {
-	return r.all(ctx, keyChange{}, "these nodes do not say which keys they have")
+	return r.all(ctx, keyChange{}, "these nodes did not report their keys")
 }
 
-// Add puts a key into every node's ring: they take it from others, and do not use it.
+// Add adds a secondary key to every node's keyring. The nodes then accept the key but do not encrypt with it.
 func (r *Rotation) Add(ctx context.Context, k Key) ([]NodeKeys, error) {
 	return r.all(ctx, keyChange{Add: k.Reveal()}, "these nodes have not added the key "+k.ID())
 }
 
-// Use makes the key of that id every node's primary one. All must have it.
+// Use makes the key with the given id primary on every node. Every node must already have the key.
 func (r *Rotation) Use(ctx context.Context, id string) ([]NodeKeys, error) {
 	err := r.check(ctx, id, "these nodes do not have the key "+id, func(_ []KeyInfo, at int) bool { return at >= 0 })
 	if err != nil {
@@ -108,7 +107,7 @@ func (r *Rotation) Use(ctx context.Context, id string) ([]NodeKeys, error) {
 	return r.all(ctx, keyChange{Use: id}, "these nodes do not use the key "+id)
 }
 
-// Remove takes the key of that id out of every node's ring. None may use it.
+// Remove removes the key with the given id from every node. It must not be the primary key of any node.
 func (r *Rotation) Remove(ctx context.Context, id string) ([]NodeKeys, error) {
 	err := r.check(ctx, id, "these nodes use the key "+id, func(keys []KeyInfo, at int) bool { return at < 0 || !keys[at].Primary })
 	if err != nil {
@@ -120,9 +119,9 @@ func (r *Rotation) Remove(ctx context.Context, id string) ([]NodeKeys, error) {
 	return r.all(ctx, keyChange{Remove: id}, "these nodes have not removed the key "+id)
 }
 
-// check fails unless every node answers, one of them has the key, and all are ready for what is to come.
-// at is where a node has the key, -1 for nowhere.
-func (r *Rotation) check(ctx context.Context, id, otherwise string, ready func(keys []KeyInfo, at int) bool) error {
+// check returns an error unless every node responds, at least one has the key, and ready is true for all of
+// them. at is the key's index in a node's keyring, or -1.
+func (r *Rotation) check(ctx context.Context, id, problem string, ready func(keys []KeyInfo, at int) bool) error {
 	nodes, err := r.List(ctx)
 	if err != nil {
 		return err
@@ -139,13 +138,13 @@ func (r *Rotation) check(ctx context.Context, id, otherwise string, ready func(k
 	case !known:
 		return fmt.Errorf("%w: no node has %q", ErrNoKey, id)
 	case len(unready) > 0:
-		return &UnevenError{otherwise, unready}
+		return &UnevenError{problem, unready}
 	}
 	return nil
 }
 
-// all has every node do it, this one too, and returns how the rings stand then.
-func (r *Rotation) all(ctx context.Context, c keyChange, otherwise string) ([]NodeKeys, error) {
+// all applies a change on every node, including this one, and returns the resulting key lists.
+func (r *Rotation) all(ctx context.Context, c keyChange, problem string) ([]NodeKeys, error) {
 	body, err := json.Marshal(c)
 	if err != nil {
 		return nil, err
@@ -177,7 +176,7 @@ func (r *Rotation) all(ctx context.Context, c keyChange, otherwise string) ([]No
 		}
 	}
 	if len(failed) > 0 {
-		return nodes, &UnevenError{otherwise, failed}
+		return nodes, &UnevenError{problem, failed}
 	}
 	return nodes, nil
 }

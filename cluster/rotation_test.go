@@ -107,7 +107,7 @@ func TestRotationOverAllNodes(t *testing.T) {
 		t.Errorf("told of %+v", nodes)
 	}
 	_, err = b.Use(ctx, two.ID())
-	step("use, and one is deaf", strings.TrimSuffix(all(one, two), " "+two.ID()), err, nil, "do not say which keys they have: c: no answer")
+	step("use, and one is deaf", strings.TrimSuffix(all(one, two), " "+two.ID()), err, nil, "did not report their keys: c: no answer")
 	r.hush("")
 	_, err = b.Use(ctx, two.ID())
 	step("use, and one lacks it", strings.TrimSuffix(all(one, two), " "+two.ID()), err, nil, "do not have the key "+two.ID()+": c")

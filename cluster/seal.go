@@ -8,24 +8,24 @@ import (
 	"slices"
 )
 
-// ErrNotSealed says that no key in the ring opens what was sealed.
-var ErrNotSealed = errors.New("cluster: none of this node's cluster keys opens it")
+// ErrNotSealed means that no key in the keyring can decrypt the data.
+var ErrNotSealed = errors.New("cluster: none of this node's cluster keys can decrypt the data")
 
-// Seal encrypts what nodes of the cluster tell each other by way of the log, with the primary key
-// (AES-256-GCM, random nonce in front). purpose must be the same to open it, and is not secret.
+// Seal encrypts data that nodes share through the log. It uses AES-256-GCM with the primary key and prepends a
+// random nonce. purpose is not secret, but Open must be given the same value.
 func (r *Keyring) Seal(purpose string, plain []byte) ([]byte, error) {
-	box, err := boxOf(r.all()[0])
+	box, err := newAEAD(r.all()[0])
 	if err != nil {
 		return nil, err
 	}
-	return box.Seal(nil, nil, plain, []byte(purpose)), nil // #nosec G407 -- the box makes its nonces
+	return box.Seal(nil, nil, plain, []byte(purpose)), nil // #nosec G407 -- the AEAD generates its own nonces
 }
 
-// Open decrypts what Seal made with any key of the ring; primary tells whether it was the primary one,
-// or is to be sealed again. It fails with ErrNotSealed.
+// Open decrypts the output of Seal with any key in the keyring, or fails with ErrNotSealed. If primary is false,
+// the secondary key was used and the caller should seal the data again.
 func (r *Keyring) Open(purpose string, sealed []byte) (plain []byte, primary bool, err error) {
 	for i, k := range r.all() {
-		box, err := boxOf(k)
+		box, err := newAEAD(k)
 		if err != nil {
 			return nil, false, err
 		}
@@ -42,7 +42,7 @@ func (r *Keyring) all() []Key {
 	return slices.Clone(r.keys)
 }
 
-func boxOf(k Key) (cipher.AEAD, error) {
+func newAEAD(k Key) (cipher.AEAD, error) {
 	block, err := aes.NewCipher(k.derive("seal", KeyBytes))
 	if err != nil {
 		return nil, err

@@ -13,17 +13,17 @@ import (
 	"time"
 )
 
-// Certificates are valid at any time: what ends them is the removal of a key, and a node whose clock is
-// wrong must stay in. RFC 5280, 4.1.2.5: the latter date stands for no end that is well known.
+// Certificates never expire. They are revoked by removing their key, and a node with a wrong clock must still be
+// able to connect. validUntil is the "no well-defined expiration date" of RFC 5280, section 4.1.2.5.
 var (
 	validFrom  = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 	validUntil = time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC)
 	anyTime    = time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC)
 )
 
-// trust is what follows from a ring's keys: whom to believe, and what to sign with.
+// trust holds the certificate authorities derived from a keyring: the trusted roots and the signing key.
 type trust struct {
-	primary string // id of the key
+	primary string // id of the primary key
 	ca      *x509.Certificate
 	signer  ed25519.PrivateKey
 	roots   *x509.CertPool
@@ -44,7 +44,7 @@ func newTrust(keys []Key) (*trust, error) {
 	return t, nil
 }
 
-// authority returns the authority that a key stands for: every node that has the key makes the same.
+// authority derives a certificate authority from a key. Every node with the same key derives the same one.
 func authority(k Key) (*x509.Certificate, ed25519.PrivateKey, error) {
 	signer := ed25519.NewKeyFromSeed(k.derive("certificates", ed25519.SeedSize))
 	template := &x509.Certificate{
@@ -60,7 +60,7 @@ func authority(k Key) (*x509.Certificate, ed25519.PrivateKey, error) {
 	return ca, signer, err
 }
 
-// leaf returns a certificate for a node, with a key of its own that is nowhere but in memory.
+// leaf issues a certificate for a node. Its private key is new and is kept only in memory.
 func (t *trust) leaf(node string) (*tls.Certificate, error) {
 	public, private, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
@@ -78,19 +78,19 @@ func (t *trust) leaf(node string) (*tls.Certificate, error) {
 	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: private}, err
 }
 
-// verify reports whether the peer has a certificate of a key in the ring.
+// verify returns an error unless the remote certificate was signed by a key in the keyring.
 func (t *trust) verify(peer []*x509.Certificate) error {
 	if len(peer) == 0 {
-		return errors.New("the peer shows no certificate of the cluster")
+		return errors.New("the remote node presented no certificate")
 	}
 	_, err := peer[0].Verify(x509.VerifyOptions{Roots: t.roots, CurrentTime: anyTime, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}})
 	if err != nil {
-		return fmt.Errorf("the peer %q (%s) has no certificate of a key of this cluster: %w", peer[0].Subject.CommonName, peer[0].Issuer.CommonName, err)
+		return fmt.Errorf("the certificate of node %q (issuer: %s) was not signed by a key of this cluster: %w", peer[0].Subject.CommonName, peer[0].Issuer.CommonName, err)
 	}
 	return nil
 }
 
-// identity is a node's certificate, made anew when the primary key has changed.
+// identity caches a node's certificate and reissues it when the primary key changes.
 type identity struct {
 	ring *Keyring
 	node string
@@ -114,10 +114,10 @@ func (i *identity) certificate() (*tls.Certificate, error) {
 	return i.cert, nil
 }
 
-// TLS returns what a node speaks with others by, as a server and as a client: TLS 1.3, both sides with a
-// certificate that names the node and is signed by the authority of the primary key, and taken from the
-// other when a key in the ring has signed it. Neither host names nor the time count. The ring is asked at
-// each handshake, so that rotating keys needs no new configuration.
+// TLS returns the server and client configuration for connections between nodes. It requires mutual TLS 1.3.
+// Each side presents a certificate that names its node and is signed with its primary key, and accepts a
+// certificate signed with any key in its keyring. Host names and expiry are not checked. Every handshake uses
+// the current keyring, so the configuration stays valid across key rotations.
 func (r *Keyring) TLS(node string) *tls.Config {
 	id := &identity{ring: r, node: node}
 	return &tls.Config{
@@ -125,9 +125,9 @@ func (r *Keyring) TLS(node string) *tls.Config {
 		GetCertificate:       func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return id.certificate() },
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return id.certificate() },
 		ClientAuth:           tls.RequireAnyClientCert,
-		InsecureSkipVerify:   true, // #nosec G402 -- VerifyConnection asks the ring instead, on both sides
+		InsecureSkipVerify:   true, // #nosec G402 -- VerifyConnection checks against the keyring on both sides
 		VerifyConnection:     func(s tls.ConnectionState) error { return r.trust.Load().verify(s.PeerCertificates) },
-		// A session resumed would be one of a key that may be gone.
+		// A resumed session could outlive the key that authenticated it.
 		SessionTicketsDisabled: true,
 	}
 }

@@ -8,11 +8,10 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// View is the members at one moment. It never changes and is safe for concurrent use. The zero View
-// has no members.
+// View is an immutable snapshot of the cluster's members. It is safe for concurrent use. The zero View is empty.
 type View struct {
-	members []Member    // by name
-	owners  []candidate // those that may own shards
+	members []Member    // sorted by name
+	owners  []candidate // members that are eligible to own shards
 }
 
 type candidate struct {
@@ -20,7 +19,7 @@ type candidate struct {
 	hash uint64
 }
 
-// NewView returns a view of the members. Of several with one name the latest incarnation counts.
+// NewView returns a view of the members. If several have the same name, it keeps the latest incarnation.
 func NewView(members ...Member) *View {
 	sorted := slices.Clone(members)
 	slices.SortStableFunc(sorted, func(a, b Member) int {
@@ -38,7 +37,7 @@ func NewView(members ...Member) *View {
 // Members returns the members, sorted by name. The caller may keep and change the slice.
 func (v *View) Members() []Member { return slices.Clone(v.members) }
 
-// Member returns the member of that name.
+// Member returns the member with the given name.
 func (v *View) Member(name string) (Member, bool) {
 	i, ok := slices.BinarySearchFunc(v.members, name, func(m Member, name string) int { return cmp.Compare(m.Name, name) })
 	if !ok {
@@ -47,13 +46,13 @@ func (v *View) Member(name string) (Member, bool) {
 	return v.members[i], true
 }
 
-// Owner returns the name of the member that should own a shard: of the core members that are up and whose part of
-// the log works, the one with the highest weight for it. It returns "" when there is none.
+// Owner returns the name of the member that should own a shard, or "" if no member is eligible. It picks the
+// highest rendezvous weight among the core members that are up and have not failed.
 func (v *View) Owner(shard int) string {
 	var best candidate
 	var most uint64
 	for _, c := range v.owners {
-		// Names are in order, so that of equal weights the first name wins everywhere.
+		// The names are sorted, so every node breaks a tie in the same way.
 		if w := weight(c.hash, shard); best.name == "" || w > most {
 			best, most = c, w
 		}
@@ -61,9 +60,9 @@ func (v *View) Owner(shard int) string {
 	return best.name
 }
 
-// salt is chosen, of 200,000, so that eight shards spread evenly over three or five nodes with usual names
-// (n1, node-0, wedsync-2): with so few, chance leaves one in eight such clusters with an idle node. All nodes
-// must have the same.
+// salt was picked from 200,000 candidates so that eight shards spread evenly over three or five nodes with
+// common names (n1, node-0, wedsync-2). With a random salt, one in eight such clusters would have an idle node.
+// All nodes must use the same salt.
 const salt = 173_586
 
 func weight(node uint64, shard int) uint64 {

@@ -28,13 +28,13 @@ const (
 	bucketAnswers = "answers"
 	bucketClients = "clients"
 	bucketSyncs   = "syncs"
-	bucketMarker  = "wedsync" // of a log that nodes share
+	bucketMarker  = "wedsync" // only in a log that several nodes share
 
 	dedupWindow = 10 * time.Minute
 	deadAge     = 30 * 24 * time.Hour
 	seenAge     = 8 * 24 * time.Hour
 	answerAge   = 24 * time.Hour
-	clientAge   = 400 * 24 * time.Hour // as long as analytics keeps deliveries
+	clientAge   = 400 * 24 * time.Hour // matches the retention of deliveries in analytics
 	syncAge     = 7 * 24 * time.Hour
 )
 
@@ -47,9 +47,9 @@ func streamConfigs(cfg Config, s sizes) []jetstream.StreamConfig {
 
 	events.Name, events.Subjects = streamEvents, []string{"ev.*.>"}
 	events.MaxAge, events.MaxBytes = cfg.EventAge, s.events
-	if cfg.alone() { // see known, ended and acknowledged
+	if cfg.alone() { // the journal deduplicates older ids itself; see dedupindex.go
 		events.Duplicates, records.Duplicates = cfg.retryWindow(), cfg.retryWindow()
-	} else { // the shard is dropped: who listens to a channel need not know it
+	} else { // drop the shard from the subject, so that listeners need not know it
 		events.RePublish = &jetstream.RePublish{Source: "ev.*.>", Destination: "live.>"}
 	}
 
@@ -62,7 +62,8 @@ func streamConfigs(cfg Config, s sizes) []jetstream.StreamConfig {
 	records.Name, records.Subjects, records.MaxBytes = streamRecords, []string{recordSubject}, s.records
 	records.AllowAtomicPublish = true
 
-	// Buckets, but that what they hold can be overwritten and deleted, which JetStream's own do not allow.
+	// These buckets are created as plain streams, because JetStream's own buckets do not allow erasing a
+	// message.
 	clients, syncs := base, base
 	clients.Name, clients.Subjects, clients.MaxAge, clients.MaxBytes = streamOf(bucketClients), []string{keysOf(bucketClients)}, clientAge, s.clients
 	syncs.Name, syncs.Subjects, syncs.MaxAge, syncs.MaxBytes = streamOf(bucketSyncs), []string{keysOf(bucketSyncs)}, syncAge, s.syncs
@@ -88,7 +89,7 @@ func bucketConfigs(cfg Config, s sizes) []jetstream.KeyValueConfig {
 func eventsOf(shard int) string { return "ev." + strconv.Itoa(shard) + ".>" }
 func workOf(shard int) string   { return "dl." + strconv.Itoa(shard) + ".*" }
 
-// ensureAssets makes what is missing and brings the rest to its configuration.
+// ensureAssets creates the missing streams and buckets, and updates the configuration of the existing ones.
 func (j *Journal) ensureAssets(ctx context.Context, s sizes) error {
 	if j.mode != modeStandalone {
 		if err := j.makeMarkerBucket(ctx); err != nil {
@@ -105,7 +106,7 @@ func (j *Journal) ensureAssets(ctx context.Context, s sizes) error {
 			return j.storeError(fmt.Errorf("bucket %s: %w", c.Bucket, err))
 		}
 	}
-	if err := j.useOverwritten(ctx); err != nil {
+	if err := j.useErasableBuckets(ctx); err != nil {
 		return err
 	}
 	if j.mode == modeCluster {
@@ -114,8 +115,8 @@ func (j *Journal) ensureAssets(ctx context.Context, s sizes) error {
 	return nil
 }
 
-// useOverwritten opens the buckets that are made as streams.
-func (j *Journal) useOverwritten(ctx context.Context) error {
+// useErasableBuckets opens the buckets that are created as plain streams.
+func (j *Journal) useErasableBuckets(ctx context.Context) error {
 	for _, name := range []string{bucketClients, bucketSyncs} {
 		if err := j.useBucket(ctx, name); err != nil {
 			return err
@@ -133,13 +134,13 @@ func (j *Journal) useBucket(ctx context.Context, name string) error {
 	return nil
 }
 
-// epochKey names the event log's identity among what its stream says of itself: so a log that was lost
-// and made anew has another one, and one that was restored has its own.
+// epochKey is the stream metadata key of the event log's identity. Because the identity is stored with the
+// stream, a recreated log gets a new one and a restored log keeps its own.
 const epochKey = "wedsync.epoch"
 
-// assets is the release of what is made here, higher with each change that the log of a cluster is to be
-// brought to. A node of an older release leaves what it finds as it is.
-const assets = 3
+// assetsVersion is the version of the stream and bucket definitions. Raise it with every change that existing
+// clusters must apply. A node of an older release leaves newer definitions unchanged.
+const assetsVersion = 3
 
 func (j *Journal) ensureStream(ctx context.Context, c jetstream.StreamConfig) error {
 	s, err := j.js.Stream(ctx, c.Name)
@@ -149,13 +150,13 @@ func (j *Journal) ensureStream(ctx context.Context, c jetstream.StreamConfig) er
 	switch {
 	case errors.Is(err, jetstream.ErrStreamNotFound):
 		s, err = j.js.CreateStream(ctx, c)
-		if err == nil && c.Name == streamEvents { // how far another log was routed says nothing of this one
+		if err == nil && c.Name == streamEvents { // routing progress from a previous event log does not apply to this one
 			if err = j.js.DeleteStream(ctx, streamOf(bucketRouted)); errors.Is(err, jetstream.ErrStreamNotFound) {
 				err = nil
 			}
 		}
 	case err == nil && s.CachedInfo().Config.Retention != c.Retention:
-		s, err = j.remakeStream(ctx, c, s.CachedInfo())
+		s, err = j.recreateStream(ctx, c, s.CachedInfo())
 	case err == nil:
 		if c.Name == streamEvents {
 			c.Metadata[epochKey] = cmp.Or(s.CachedInfo().Config.Metadata[epochKey], j.marker.Epoch, c.Metadata[epochKey])
@@ -170,10 +171,10 @@ func (j *Journal) ensureStream(ctx context.Context, c jetstream.StreamConfig) er
 	return nil
 }
 
-// remakeStream replaces a stream of an earlier release, which JetStream cannot turn into what this one needs.
-func (j *Journal) remakeStream(ctx context.Context, c jetstream.StreamConfig, old *jetstream.StreamInfo) (jetstream.Stream, error) {
+// recreateStream replaces a stream from an earlier release whose configuration JetStream cannot update in place.
+func (j *Journal) recreateStream(ctx context.Context, c jetstream.StreamConfig, old *jetstream.StreamInfo) (jetstream.Stream, error) {
 	if old.State.Msgs > 0 {
-		return nil, fmt.Errorf("%w: an earlier release has left %d deliveries in it; have that deliver them, or restore a backup of the log into an empty data folder", ErrForeign, old.State.Msgs)
+		return nil, fmt.Errorf("%w: an earlier release left %d pending deliveries in it; run that release until they are sent, or restore a backup of the log into an empty data folder", ErrForeign, old.State.Msgs)
 	}
 	if err := j.js.DeleteStream(ctx, c.Name); err != nil {
 		return nil, err
@@ -181,7 +182,7 @@ func (j *Journal) remakeStream(ctx context.Context, c jetstream.StreamConfig, ol
 	return j.js.CreateStream(ctx, c)
 }
 
-// use takes a stream for what it is from now on.
+// use registers an opened stream.
 func (j *Journal) use(s jetstream.Stream) {
 	c := s.CachedInfo().Config
 	if c.Name == streamEvents {
@@ -190,9 +191,9 @@ func (j *Journal) use(s jetstream.Stream) {
 	j.streams[c.Name] = s
 }
 
-// keepBytes never lets a stream's bound fall below what it holds: JetStream would delete the difference,
-// oldest first. In a cluster the nodes' disks differ, and what the first one chose stays, unless the
-// operator says otherwise.
+// keepBytes returns the size limit to apply to an existing stream. The limit never drops below the stored size,
+// because JetStream would delete the oldest messages. In a cluster, disks differ between nodes, so the existing
+// limit stays unless the operator has configured one.
 func (j *Journal) keepBytes(name string, wanted int64, info *jetstream.StreamInfo) int64 {
 	if j.mode == modeCluster && j.cfg.bytesOf(name) == 0 {
 		wanted = info.Config.MaxBytes
@@ -214,15 +215,15 @@ func (j *Journal) ensureBucket(ctx context.Context, c jetstream.KeyValueConfig) 
 	return nil
 }
 
-// storeError says what to do about an asset that could not be made.
+// storeError wraps a failure to create or open a stream or bucket, and adds a remedy.
 func (j *Journal) storeError(err error) error {
 	kind := stream.KindOf(err)
-	do := "see the log of the NATS server"
+	do := "check the NATS server's log output"
 	switch {
 	case errors.Is(kind, ErrFull):
 		do = "free disk space, raise MaxStore, or lower the sizes of the streams"
 	case errors.Is(kind, ErrUnavailable):
-		do = "check that JetStream is enabled and answers"
+		do = "check that JetStream is enabled and responding"
 	case errors.Is(err, jetstream.ErrStreamNameAlreadyInUse):
 		do = "give wedsync a NATS account of its own"
 	}

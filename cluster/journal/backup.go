@@ -16,26 +16,27 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Of a snapshot on its way. The server sends on when it has heard of what it sent before, and gives up
-// after five seconds without.
+// Snapshot transfer settings. The server sends more once earlier chunks are acknowledged, and aborts after five
+// seconds without an acknowledgement.
 const (
 	snapshotChunk  = 256 << 10
 	snapshotWindow = 8 << 20
 	snapshotStall  = 15 * time.Second
 )
 
-// Progress is how far a backup, or what is restored from one, has come.
+// Progress reports the progress of a backup or restore.
 type Progress struct {
 	File  string
-	Bytes int64 // of the file so far
-	Done  bool  // with this file
+	Bytes int64 // bytes of the file processed so far
+	Done  bool  // the file is complete
 }
 
-// Backup copies the log into files, the manifest as the last of them: create begins the next file, which
-// has what is written until the next call. online says that the log goes on meanwhile, and afterwards. A log
-// that nobody writes to meanwhile is copied as it is; of one that goes on, the copy has what was in it when the
-// backup began, and of what was under way it may have what was done already, and is done again. told, if
-// not nil, hears of progress.
+// Backup writes the log to files, with the manifest last. create starts each file, which is complete when create
+// is next called. If told is not nil, it receives progress reports.
+//
+// Set online if the log stays in use during and after the backup. An idle log is copied exactly. The backup of
+// an active log contains at least everything stored when the backup began. It may list finished work as pending,
+// and that work is repeated after a restore.
 func (j *Journal) Backup(ctx context.Context, online bool, create func(file string) (io.Writer, error), told func(Progress)) error {
 	m := Manifest{
 		Format: backupFormat, Made: time.Now().UTC().Truncate(time.Second), Node: j.cfg.Node, Mode: j.mode, Epoch: j.epoch,
@@ -79,17 +80,17 @@ func (j *Journal) backUp(ctx context.Context, name string, create func(string) (
 	return s, nil
 }
 
-// Tally counts the bytes of a file, which are written to it, and tells of them.
+// Tally is an io.Writer that counts the bytes of one file and reports the progress.
 type Tally struct {
 	file  string
 	bytes int64
 	told  func(Progress)
 }
 
-// NewTally begins a file; told may be nil.
+// NewTally returns a Tally for a file. told receives the progress reports and may be nil.
 func NewTally(file string, told func(Progress)) *Tally { return &Tally{file: file, told: told} }
 
-// Write counts and never fails.
+// Write counts the bytes of p. It never fails.
 func (t *Tally) Write(p []byte) (int, error) {
 	t.bytes += int64(len(p))
 	if t.told != nil {
@@ -98,7 +99,7 @@ func (t *Tally) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Done tells that this is all of the file.
+// Done reports that the file is complete.
 func (t *Tally) Done() {
 	if t.told != nil {
 		t.told(Progress{File: t.file, Bytes: t.bytes, Done: true})
@@ -106,8 +107,7 @@ func (t *Tally) Done() {
 }
 
 // snapshot writes JetStream's snapshot of a stream (NATS documentation, "JetStream wire API reference",
-// STREAM.SNAPSHOT): chunks that are acknowledged one by one, and one without data at the end, whose
-// status says how it went.
+// STREAM.SNAPSHOT). Each chunk must be acknowledged. The last chunk is empty, and its status gives the outcome.
 func (j *Journal) snapshot(ctx context.Context, name string, to io.Writer) (BackedUpStream, error) {
 	out := BackedUpStream{Name: name}
 	chunks, err := j.read.SubscribeSync(nats.NewInbox())
@@ -116,17 +116,17 @@ func (j *Journal) snapshot(ctx context.Context, name string, to io.Writer) (Back
 	}
 	defer func() { _ = chunks.Unsubscribe() }()
 	var begun server.JSApiStreamSnapshotResponse
-	err = ask(ctx, j.read, fmt.Sprintf(server.JSApiStreamSnapshotT, name), server.JSApiStreamSnapshotRequest{
+	err = apiRequest(ctx, j.read, fmt.Sprintf(server.JSApiStreamSnapshotT, name), server.JSApiStreamSnapshotRequest{
 		DeliverSubject: chunks.Subject, ChunkSize: snapshotChunk, WindowSize: snapshotWindow,
 	}, &begun)
 	if err == nil {
-		err = refusal(begun.Error)
+		err = convertAPIError(begun.Error)
 	}
 	if err != nil {
 		return out, err
 	}
 	if begun.Config == nil || begun.State == nil {
-		return out, fmt.Errorf("the log's server says nothing of the stream: %w", ErrForeign)
+		return out, fmt.Errorf("the snapshot response has no stream configuration or state: %w", ErrForeign)
 	}
 	out.Config, out.State = *begun.Config, *begun.State
 	for {
@@ -140,7 +140,7 @@ func (j *Journal) snapshot(ctx context.Context, name string, to io.Writer) (Back
 		}
 		if len(m.Data) == 0 {
 			if status := m.Header.Get("Status"); status != "" && status != "204" {
-				return out, fmt.Errorf("%w: the server gave up: %s %s", ErrUnavailable, status, m.Header.Get("Description"))
+				return out, fmt.Errorf("%w: the server aborted the snapshot: %s %s", ErrUnavailable, status, m.Header.Get("Description"))
 			}
 			return out, nil
 		}
@@ -155,8 +155,8 @@ func (j *Journal) snapshot(ctx context.Context, name string, to io.Writer) (Back
 	}
 }
 
-// ask sends a request of JetStream's API that nats.go has no function for, and reads the answer.
-func ask(ctx context.Context, nc *nats.Conn, subject string, request, answer any) error {
+// apiRequest calls a JetStream API that nats.go does not wrap, and decodes the response.
+func apiRequest(ctx context.Context, nc *nats.Conn, subject string, request, answer any) error {
 	data, err := json.Marshal(request)
 	if err != nil {
 		return err
@@ -170,14 +170,14 @@ func ask(ctx context.Context, nc *nats.Conn, subject string, request, answer any
 	})
 }
 
-func refusal(e *server.ApiError) error {
+func convertAPIError(e *server.ApiError) error {
 	if e == nil {
 		return nil
 	}
 	return &jetstream.APIError{Code: e.Code, ErrorCode: jetstream.ErrorCode(e.ErrCode), Description: e.Description}
 }
 
-// readSharedInto adds what the nodes share beside the marker.
+// readSharedInto adds all entries of the marker bucket to shared, except the marker itself.
 func (j *Journal) readSharedInto(ctx context.Context, shared map[string][]byte) error {
 	b := j.buckets[bucketMarker]
 	if b == nil {
@@ -197,5 +197,5 @@ func (j *Journal) readSharedInto(ctx context.Context, shared map[string][]byte) 
 		}
 		shared[key] = v.Data
 	}
-	return ctx.Err() // the list ends without a word then
+	return ctx.Err() // cancellation ends the listing without an error
 }

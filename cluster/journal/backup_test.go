@@ -269,8 +269,8 @@ func TestRestoreRefusesOtherBackups(t *testing.T) {
 		kind error
 		says string
 	}{
-		"nothing":   {folder{}, journal.ErrForeign, "no whole backup"},
-		"partial":   {backup.without(journal.ManifestFile), journal.ErrForeign, "no whole backup"},
+		"nothing":   {folder{}, journal.ErrForeign, journal.ManifestFile},
+		"partial":   {backup.without(journal.ManifestFile), journal.ErrForeign, journal.ManifestFile},
 		"a file":    {backup.without("DL.snapshot"), journal.ErrForeign, "DL.snapshot"},
 		"damaged":   {backup.with("EV.snapshot", damaged), journal.ErrForeign, "EV.snapshot"},
 		"cut short": {backup.with("EV.snapshot", damaged[:100]), journal.ErrForeign, "100 bytes"},
@@ -322,14 +322,14 @@ func TestRestoreCutShort(t *testing.T) {
 	if !errors.Is(err, broken) {
 		t.Fatalf("%v, want what the file says", err)
 	}
-	refused(t, cfg, journal.ErrRestoring, "restore again")
+	refused(t, cfg, journal.ErrRestoring, "run it again")
 	err = backup.restore(t, cfg, func(r *journal.Restore) {
 		r.Finish = func(context.Context, *journal.Journal) error { return broken }
 	})
 	if !errors.Is(err, broken) {
 		t.Fatalf("%v, want what Finish says", err)
 	}
-	refused(t, cfg, journal.ErrRestoring, "restore again")
+	refused(t, cfg, journal.ErrRestoring, "run it again")
 	must(t, backup.restore(t, cfg))
 	u.check(t, openWith(t, cfg))
 }
@@ -475,7 +475,7 @@ func TestRestoreWaitsForAllNodes(t *testing.T) {
 	waiting.Go(func() { n.start(1) })
 	var missed sync.Once
 	n.cfgs[0].Logger = logger(t).Hook(zerolog.HookFunc(func(_ *zerolog.Event, _ zerolog.Level, said string) {
-		if strings.HasSuffix(said, "to restore the log") {
+		if strings.HasSuffix(said, "before restoring the log") {
 			missed.Do(func() { waiting.Go(func() { n.start(2) }) })
 		}
 	}))

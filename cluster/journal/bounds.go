@@ -11,14 +11,15 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Bounds returns the sequences of the oldest event that the log still holds and of its newest one,
-// over all channels. An empty log has first = last+1.
+// Bounds returns the sequences of the oldest and newest stored event across all channels. In an empty log, first
+// is last+1.
 func (j *Journal) Bounds(ctx context.Context) (first, last uint64, err error) {
 	return j.bounds(ctx, streamEvents)
 }
 
-// SettleRecords returns when the leader of the record log knows of all that was recorded before: one that was just
-// elected may tell less at first. A purge of nothing goes the way of all that is written.
+// SettleRecords waits until the leader of the record stream has applied all earlier writes. A newly elected
+// leader may briefly report fewer records. The barrier is an empty purge, which is replicated like any other
+// write.
 func (j *Journal) SettleRecords(ctx context.Context) error {
 	if !j.replicated() {
 		return nil
@@ -28,7 +29,7 @@ func (j *Journal) SettleRecords(ctx context.Context) error {
 	}))
 }
 
-// RecordBounds is Bounds of the record log.
+// RecordBounds is like Bounds, for the record stream.
 func (j *Journal) RecordBounds(ctx context.Context) (first, last uint64, err error) {
 	return j.bounds(ctx, streamRecords)
 }
@@ -38,13 +39,13 @@ func (j *Journal) bounds(ctx context.Context, name string) (first, last uint64, 
 	if err != nil {
 		return 0, 0, j.fail("reading the bounds of "+name, err)
 	}
-	if info.State.Msgs == 0 { // one that was never written to says 0 and 0
+	if info.State.Msgs == 0 { // a stream that was never written to reports 0 for both
 		return info.State.LastSeq + 1, info.State.LastSeq, nil
 	}
 	return info.State.FirstSeq, info.State.LastSeq, nil
 }
 
-// since returns the sequence of the first message of a subject since a time; 0: there is none.
+// since returns the sequence of a subject's first message at or after a time, or 0 if there is none.
 func (j *Journal) since(ctx context.Context, name, subject string, at time.Time) (first uint64, err error) {
 	err = j.retrier.Read(ctx, apiTimeout, func(ctx context.Context) error {
 		found, err := jetstreamext.GetBatch(ctx, j.reader, name, 1, jetstreamext.GetBatchStartTime(at), jetstreamext.GetBatchSubject(subject))

@@ -13,22 +13,22 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Client is what is remembered of a client at an integration, so that a profile which its vendor has is not
-// sent again. It holds no profile. It is forgotten when nothing has changed for 400 days.
+// Client is the sync state of one client at one integration. It prevents resending a profile that the vendor
+// already has, and does not contain the profile itself. It expires after 400 days without a change.
 type Client struct {
 	V      int       `json:"v"`
 	ID     string    `json:"client"`
-	Had    bool      `json:"had,omitempty"`    // the vendor has taken a profile of the client
-	Hash   string    `json:"hash,omitempty"`   // of the one that it has for sure; "": none
-	Queued string    `json:"queued,omitempty"` // the newest delivery of one that is on its way
+	Had    bool      `json:"had,omitempty"`    // the vendor has accepted a profile for this client
+	Hash   string    `json:"hash,omitempty"`   // hash of the profile that the vendor is known to have, if any
+	Queued string    `json:"queued,omitempty"` // id of the newest pending profile delivery
 	At     time.Time `json:"at"`
 }
 
-// Synced is a client's part in one sync, kept for a week from its last change.
+// Synced is the result for one client in one sync. It expires a week after its last change.
 type Synced struct {
 	V       int                  `json:"v"`
 	ID      string               `json:"client"`
-	Hash    string               `json:"hash"` // of the profile as it was given; "": it was wrong, and another may take its place
+	Hash    string               `json:"hash"` // hash of the submitted profile; "" if it was invalid and may be replaced
 	Outcome event.ProfileOutcome `json:"outcome"`
 	Reason  string               `json:"reason,omitempty"`
 	At      time.Time            `json:"at"`
@@ -39,10 +39,10 @@ func keysOf(bucket string) string   { return subjectOf(bucket, ">") }
 
 func subjectOf(bucket, key string) string { return "$KV." + bucket + "." + key }
 
-// clientKey writes a client's id as one part of a key, in which a "." would make two.
+// clientKey encodes a client id as a single key segment, which must not contain a dot.
 func clientKey(id string) (string, error) {
 	if !event.ValidSegment(id) {
-		return "", fmt.Errorf("client %.80q: an id has 1 to %d of A-Z a-z 0-9 _ . and -", id, event.MaxSegmentBytes)
+		return "", fmt.Errorf("client %.80q: an id must have 1 to %d characters from A-Z a-z 0-9 _ . and -", id, event.MaxSegmentBytes)
 	}
 	return strings.ReplaceAll(id, ".", "="), nil
 }
@@ -51,7 +51,7 @@ func checkIDs(integration, syncID string) error {
 	return errors.Join(event.CheckID(integration), event.CheckID(syncID))
 }
 
-// Client returns what is remembered of a client at an integration; of one that is not known, its id.
+// Client returns the sync state of a client at an integration. An unknown client has an empty state.
 func (j *Journal) Client(ctx context.Context, integration, id string) (Client, error) {
 	c, _, err := j.client(ctx, integration, id)
 	return c, err
@@ -71,13 +71,14 @@ func (j *Journal) client(ctx context.Context, integration, id string) (c Client,
 		return c, 0, err
 	}
 	if err := json.Unmarshal(v.Data, &c); err != nil {
-		j.bad(bucketClients, v.Revision, integration, err) // it is as good as not known, and written anew
+		j.logUndecodable(bucketClients, v.Revision, integration, err) // treat the client as unknown, so that the entry is overwritten
 		return Client{V: event.Version, ID: id}, v.Revision, nil
 	}
 	return c, v.Revision, nil
 }
 
-// ChangeClient changes what is remembered of a client, on top of whatever others change meanwhile.
+// ChangeClient applies change to a client's sync state atomically. After a concurrent update it calls change
+// again.
 func (j *Journal) ChangeClient(ctx context.Context, integration, id string, change func(*Client)) error {
 	for {
 		c, revision, err := j.client(ctx, integration, id)
@@ -90,7 +91,7 @@ func (j *Journal) ChangeClient(ctx context.Context, integration, id string, chan
 			return err
 		}
 		key, _ := clientKey(id)
-		// With revision 0, Update makes it where there is none.
+		// With revision 0, Update creates the key.
 		_, err = j.buckets[bucketClients].Update(ctx, integration+"."+key, data, revision)
 		if !errors.Is(err, ErrConflict) {
 			return err
@@ -98,8 +99,8 @@ func (j *Journal) ChangeClient(ctx context.Context, integration, id string, chan
 	}
 }
 
-// ForgetClient removes what is remembered of a client at an integration, and its part in a sync, and leaves
-// nothing of their bytes in the store.
+// ForgetClient removes a client's sync state at an integration and its result in one sync. The stored bytes are
+// overwritten.
 func (j *Journal) ForgetClient(ctx context.Context, integration, syncID, id string) error {
 	key, err := clientKey(id)
 	if err = errors.Join(err, checkIDs(integration, syncID)); err != nil {
@@ -113,14 +114,14 @@ func (j *Journal) ForgetClient(ctx context.Context, integration, syncID, id stri
 		if err != nil {
 			return err
 		}
-		if err := j.removeAs(ctx, streamOf(bucket), v.Revision, overwrite); err != nil { // a revision is the message's sequence
+		if err := j.removeAs(ctx, streamOf(bucket), v.Revision, overwrite); err != nil { // a revision is a stream sequence
 			return err
 		}
 	}
 	return nil
 }
 
-// AddSynced notes a client's part in a sync, unless there is a note already of a profile that was right.
+// AddSynced stores a client's result in a sync, unless a result for a valid profile is already stored.
 func (j *Journal) AddSynced(ctx context.Context, integration, syncID string, s Synced) error {
 	bucket := j.buckets[bucketSyncs]
 	err := j.putSynced(ctx, integration, syncID, s, func(ctx context.Context, key string, data []byte) (uint64, error) {
@@ -143,7 +144,7 @@ func (j *Journal) AddSynced(ctx context.Context, integration, syncID string, s S
 	return err
 }
 
-// PutSynced notes a client's part in a sync.
+// PutSynced stores a client's result in a sync, replacing any earlier result.
 func (j *Journal) PutSynced(ctx context.Context, integration, syncID string, s Synced) error {
 	return j.putSynced(ctx, integration, syncID, s, j.buckets[bucketSyncs].Put)
 }
@@ -161,7 +162,7 @@ func (j *Journal) putSynced(ctx context.Context, integration, syncID string, s S
 	return err
 }
 
-// SyncedClient returns a client's part in a sync, or ErrNotFound.
+// SyncedClient returns a client's result in a sync, or ErrNotFound.
 func (j *Journal) SyncedClient(ctx context.Context, integration, syncID, id string) (Synced, error) {
 	key, err := clientKey(id)
 	if err = errors.Join(err, checkIDs(integration, syncID)); err != nil {
@@ -174,7 +175,7 @@ func (j *Journal) SyncedClient(ctx context.Context, integration, syncID, id stri
 	return decodeSynced(v.Data)
 }
 
-// Synced returns all clients' parts in a sync, in no order.
+// Synced returns the results of all clients in a sync, in no particular order.
 func (j *Journal) Synced(ctx context.Context, integration, syncID string) ([]Synced, error) {
 	if err := checkIDs(integration, syncID); err != nil {
 		return nil, err
@@ -184,7 +185,7 @@ func (j *Journal) Synced(ctx context.Context, integration, syncID string) ([]Syn
 	err := j.scan(ctx, streamOf(bucketSyncs), subject, 0, 1<<62, func(m *jetstream.RawStreamMsg) {
 		s, err := decodeSynced(m.Data)
 		if err != nil {
-			j.bad(streamOf(bucketSyncs), m.Sequence, m.Subject, err)
+			j.logUndecodable(streamOf(bucketSyncs), m.Sequence, m.Subject, err)
 			return
 		}
 		found = append(found, s)
@@ -198,7 +199,7 @@ func decodeSynced(data []byte) (Synced, error) {
 		return s, err
 	}
 	if s.ID == "" {
-		return s, errors.New("a part in a sync without a client")
+		return s, errors.New("the sync result has no client id")
 	}
 	return s, nil
 }

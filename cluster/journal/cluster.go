@@ -16,24 +16,24 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Cluster is a log that several nodes hold together. A core node runs one of its servers and keeps a
-// copy of every stream; a node without a log of its own connects to theirs.
+// Cluster configures a log that is replicated across nodes. Each core node runs a NATS server and stores a
+// replica of every stream. Edge nodes connect to the core nodes' servers.
 type Cluster struct {
-	// Routes is the host:port at which the log's servers of other nodes connect to this one's; "": this
-	// node holds nothing of the log.
+	// Routes is the host:port on which this node's server accepts connections from the other core nodes. It is
+	// empty on an edge node.
 	Routes string
-	// Peers are the Routes of the core nodes that make the log: three or five. All of them must be
-	// there when it is made, and more than half of them ever after. A node that replaces one of them need
-	// not be among them.
+	// Peers lists the Routes addresses of the three or five core nodes. All of them must be running to create
+	// the log; after that, a majority is enough. A replacement node need not be listed.
 	Peers []string
-	// Clients is the host:port at which nodes without a log connect to this one.
+	// Clients is the host:port on which this node accepts connections from edge nodes.
 	Clients string
-	// Servers are the Clients of the core nodes, for a node that holds nothing of the log.
+	// Servers lists the Clients addresses of the core nodes. Only edge nodes use it.
 	Servers []string
-	// Await has this node make no log where there is none: another one restores it from a backup.
+	// Await prevents this node from creating the log, because another node is restoring it from a backup.
 	Await bool
-	// TLS is for both sides of every connection between nodes: its VerifyConnection says who is let in, by a certificate
-	// whose common name is the node's; nil: none, and whoever reaches the ports is let in.
+	// TLS secures both sides of every connection between nodes. Its VerifyConnection decides which nodes are
+	// admitted, and a certificate's common name must be the node's name. If TLS is nil, anyone who can reach the
+	// ports is admitted.
 	TLS *tls.Config
 }
 
@@ -42,15 +42,15 @@ func (c *Cluster) validate(bad func(format string, args ...any)) {
 	if c.Routes != "" {
 		addresses = map[string][]string{"Cluster.Peers": c.Peers, "Cluster.Routes": {c.Routes}, "Cluster.Clients": {c.Clients}}
 		if n := len(c.Peers); n != 3 && n != 5 {
-			bad("Cluster.Peers has %d core nodes; 3 or 5 can agree on a log", n)
+			bad("Cluster.Peers has %d core nodes; it must have 3 or 5", n)
 		}
 	} else if len(c.Servers) == 0 {
-		bad("Cluster.Servers is empty: a node without a log connects to the core nodes'")
+		bad("Cluster.Servers is empty; an edge node needs the addresses of the core nodes")
 	}
 	for name, list := range addresses {
 		for _, addr := range list {
 			if _, _, err := splitAddr(addr); err != nil {
-				bad("%s: %q is no host:port: %w", name, addr, err)
+				bad("%s: %q is not a valid host:port: %w", name, addr, err)
 			}
 		}
 	}
@@ -65,7 +65,7 @@ func splitAddr(addr string) (host string, port int, err error) {
 	return host, int(n), err
 }
 
-// clustered makes the options of a server those of one among several.
+// clustered adds the cluster settings to a server's options.
 func (c *Cluster) clustered(opts *server.Options, auth *authenticator) error {
 	var err error
 	opts.DontListen = false
@@ -76,22 +76,22 @@ func (c *Cluster) clustered(opts *server.Options, auth *authenticator) error {
 	if opts.Cluster.Host, opts.Cluster.Port, err = splitAddr(c.Routes); err != nil {
 		return err
 	}
-	for _, peer := range c.Peers { // its own too: the number of them is how many are to agree at first
+	for _, peer := range c.Peers { // including this node: the count sets the size of the initial quorum
 		opts.Routes = append(opts.Routes, &url.URL{Scheme: "nats", Host: peer})
 	}
-	opts.Cluster.ConnectBackoff = false // a node that is back should be reached at once
+	opts.Cluster.ConnectBackoff = false // reconnect to a restarted node immediately
 	opts.ConnectErrorReports, opts.ReconnectErrorReports = routeReports, routeReports
 	opts.Cluster.PingInterval, opts.Cluster.MaxPingsOut = routePing, routePingsOut
-	// Raft has a connection of its own besides, and all else is of one account, which goes through one of the pool. The
-	// others would carry nothing but pings.
+	// Raft has a dedicated connection. All other traffic belongs to one account and so uses one pooled
+	// connection. More connections would carry only pings.
 	opts.Cluster.PoolSize = 1
-	// Under Raft, what was answered may be lost in a power failure unless the disk is synced first. There is
-	// nothing left for each store to sync from time to time then, which would keep an idle node busy.
+	// With Raft, an acknowledged write can be lost in a power failure unless it is synced first. That makes the
+	// periodic sync unnecessary, and it would keep an idle node busy.
 	opts.SyncAlways, opts.SyncInterval = true, 0
 	opts.CustomClientAuthentication = auth
 	if c.TLS != nil {
 		opts.TLSConfig, opts.TLSTimeout, opts.TLSVerify = c.TLS, tlsTimeout.Seconds(), true
-		opts.Cluster.TLSConfig, opts.Cluster.TLSTimeout = inTurn(c.TLS, opts.ServerName), tlsTimeout.Seconds()
+		opts.Cluster.TLSConfig, opts.Cluster.TLSTimeout = staggerRoutes(c.TLS, opts.ServerName), tlsTimeout.Seconds()
 	}
 	return nil
 }
@@ -99,17 +99,17 @@ func (c *Cluster) clustered(opts *server.Options, auth *authenticator) error {
 const (
 	clusterName = "wedsync"
 	tlsTimeout  = 5 * time.Second
-	// A route whose other end was cut off is given up when a ping is not answered before the next one is due.
+	// A route is closed if a ping is still unanswered when the next one is due.
 	routePing     = 2 * time.Second
 	routePingsOut = 1
-	// A node that is away is tried every second, and every so many tries it is said.
+	// An unreachable node is retried every second. One in routeReports failures is logged.
 	routeReports = 60
 )
 
-// systemUser may do, from within this process, what concerns the servers themselves.
+// systemUser is the NATS user for server administration. It can connect only from within this process.
 const systemUser = "system"
 
-// authenticator lets in whom TLS let in. It is asked after the handshake.
+// authenticator admits every client that has passed the TLS handshake, but restricts systemUser.
 type authenticator struct{ server *server.Server }
 
 // Check implements server.Authentication.
@@ -124,9 +124,9 @@ func (d *authenticator) Check(c server.ClientAuthentication) bool {
 	return true
 }
 
-// awaitQuorum waits until the log's servers have agreed on who leads them.
+// awaitQuorum waits until the log's servers have elected a leader.
 func (j *Journal) awaitQuorum(ctx context.Context) error {
-	for said := time.Now(); ; {
+	for loggedAt := time.Now(); ; {
 		err := stream.Bounded(ctx, time.Second, func(ctx context.Context) error {
 			_, err := j.js.AccountInfo(ctx)
 			return err
@@ -135,55 +135,55 @@ func (j *Journal) awaitQuorum(ctx context.Context) error {
 			return nil
 		}
 		if ctx.Err() != nil {
-			return &StoreError{j.path, fmt.Errorf("%w: %w", ErrUnavailable, err), "start the other core nodes, and check that they reach each other"}
+			return &StoreError{j.path, fmt.Errorf("%w: %w", ErrUnavailable, err), "start the other core nodes, and check that they can reach each other"}
 		}
-		if time.Since(said) > 5*time.Second {
-			said = time.Now()
+		if time.Since(loggedAt) > 5*time.Second {
+			loggedAt = time.Now()
 			j.log.Warn().Strs("peers", j.cfg.Cluster.Peers).Strs("servers", j.cfg.Cluster.Servers).AnErr("because", err).
-				Msg("waiting for the core nodes, to open the log: for all of them if it is new, else for more than half")
+				Msg("waiting for core nodes: a new log needs all of them, and an existing log needs a majority")
 		}
 		wait(ctx, 200*time.Millisecond)
 	}
 }
 
 const (
-	// overdue is when a node makes the assets though another one is meant to.
-	overdue = 15 * time.Second
-	// useTimeout bounds one try to open them: a server that has no leader yet does not answer.
+	// createFallback is how long a node waits for the leader to create the assets before it creates them itself.
+	createFallback = 15 * time.Second
+	// useTimeout limits one attempt to open the assets, because a server without a leader does not respond.
 	useTimeout = 3 * time.Second
 )
 
-// openTogether opens the assets of a log that several nodes open at the same time. Only the node whose
-// server leads the others makes what is missing: JetStream leaves requests unanswered when several nodes
-// create and update one stream at once (nats-server 2.15.2).
-func (j *Journal) openTogether(ctx context.Context, s sizes) error {
+// openInCluster opens the assets of a log that several nodes may be opening at once. Only the JetStream meta
+// leader creates missing assets, because JetStream leaves requests unanswered when several nodes create and
+// update a stream concurrently (nats-server 2.15.2).
+func (j *Journal) openInCluster(ctx context.Context, s sizes) error {
 	began := time.Now()
-	for said := began; ; {
+	for loggedAt := began; ; {
 		err := stream.Bounded(ctx, useTimeout, j.useAssets)
 		leads := j.server != nil && j.server.JetStreamIsLeader()
 		awaited := j.cfg.Cluster.Await && j.marker.Assets == 0
-		if passing(err) && !awaited && (leads || time.Since(began) > overdue) {
-			err = stream.Bounded(ctx, overdue, func(ctx context.Context) error { return j.ensureAssets(ctx, s) })
+		if isTransient(err) && !awaited && (leads || time.Since(began) > createFallback) {
+			err = stream.Bounded(ctx, createFallback, func(ctx context.Context) error { return j.ensureAssets(ctx, s) })
 		}
-		if err == nil || ctx.Err() != nil || !passing(err) {
+		if err == nil || ctx.Err() != nil || !isTransient(err) {
 			return err
 		}
-		if time.Since(said) > 5*time.Second {
-			said = time.Now()
-			j.log.Warn().AnErr("because", err).Msg("waiting for the other core nodes, to open the log")
+		if time.Since(loggedAt) > 5*time.Second {
+			loggedAt = time.Now()
+			j.log.Warn().AnErr("because", err).Msg("waiting for the other core nodes before opening the log")
 		}
 		wait(ctx, 300*time.Millisecond)
 	}
 }
 
-// useAssets opens the assets as they are, but for sizes that are configured otherwise. It fails with ErrNotFound where one
-// is missing, or where the log was made by an older release than this one and not yet brought to this one's.
+// useAssets opens the existing assets and applies any configured sizes. It fails with ErrNotFound if an asset is
+// missing or has not yet been upgraded to assetsVersion.
 func (j *Journal) useAssets(ctx context.Context) error {
 	if err := j.readMarker(ctx); err != nil {
 		return err
 	}
-	if j.marker.Assets < assets {
-		return fmt.Errorf("assets of release %d: %w", assets, ErrNotFound)
+	if j.marker.Assets < assetsVersion {
+		return fmt.Errorf("streams and buckets of version %d: %w", assetsVersion, ErrNotFound)
 	}
 	for _, c := range streamConfigs(j.cfg, sizes{}) {
 		s, err := j.js.Stream(ctx, c.Name)
@@ -210,11 +210,11 @@ func (j *Journal) useAssets(ctx context.Context) error {
 			return err
 		}
 	}
-	return j.useOverwritten(ctx)
+	return j.useErasableBuckets(ctx)
 }
 
-// resize gives a stream the size that is configured, if one is. Where the log does not answer, since another node changes
-// the stream, too, that is done by the next try.
+// resize applies the configured size of a stream, if there is one. The request may go unanswered when another
+// node updates the stream at the same time, in which case the caller retries.
 func (j *Journal) resize(ctx context.Context, s jetstream.Stream) (jetstream.Stream, error) {
 	c := s.CachedInfo().Config
 	wanted := j.cfg.bytesOf(c.Name)
@@ -232,8 +232,8 @@ func (j *Journal) resize(ctx context.Context, s jetstream.Stream) (jetstream.Str
 	return s, nil
 }
 
-// passing tells an error that ends when the other nodes are there, or have done what this one was doing.
-func passing(err error) bool {
+// isTransient reports whether err will go away once the other nodes are running or have finished their setup.
+func isTransient(err error) bool {
 	var api *jetstream.APIError
 	return errors.Is(err, ErrUnavailable) || errors.Is(err, ErrConflict) || errors.Is(err, ErrNotFound) || errors.Is(err, ErrRestoring) || errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) ||
 		errors.Is(err, jetstream.ErrBucketExists) || errors.Is(err, jetstream.ErrBucketNotFound) ||

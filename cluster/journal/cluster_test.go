@@ -211,7 +211,7 @@ func TestClusterConfig(t *testing.T) {
 	}{
 		"two cores":     {journal.Cluster{Routes: "a:1", Peers: []string{"a:1", "b:1"}, Clients: "a:2"}, "2 core nodes"},
 		"one core":      {journal.Cluster{Routes: "a:1", Peers: []string{"a:1"}, Clients: "a:2"}, "1 core nodes"},
-		"no port":       {journal.Cluster{Routes: "a:1", Peers: []string{"a:1", "b:1", "c:1"}, Clients: "a"}, "no host:port"},
+		"no port":       {journal.Cluster{Routes: "a:1", Peers: []string{"a:1", "b:1", "c:1"}, Clients: "a"}, `Cluster.Clients: "a"`},
 		"nobody to ask": {journal.Cluster{}, "Servers is empty"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -330,7 +330,7 @@ func TestClusterLeaderMoves(t *testing.T) {
 	_, err := nc.Request("$JS.API.STREAM.LEADER.STEPDOWN.EV", nil, within)
 	must(t, err)
 	for range n.nodes {
-		if err := receive(t, failed); !errors.Is(err, journal.ErrUnavailable) || !strings.Contains(err.Error(), "elected") {
+		if err := receive(t, failed); !errors.Is(err, journal.ErrUnavailable) || !strings.Contains(err.Error(), "new leader") {
 			t.Errorf("%v, want ErrUnavailable since a leader was elected", err)
 		}
 	}

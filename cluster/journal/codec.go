@@ -7,11 +7,11 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// encode writes what the log keeps.
+// encode encodes a value for storage in the log.
 func encode(v any) ([]byte, error) {
 	data, err := event.Encode(v)
 	if err != nil {
-		return nil, fmt.Errorf("%T cannot be written as JSON: %w", v, err)
+		return nil, fmt.Errorf("encoding %T as JSON: %w", v, err)
 	}
 	return data, nil
 }
@@ -22,7 +22,7 @@ func decodeEvent(data []byte) (*event.Event, error) {
 		return nil, err
 	}
 	if ev.ID == "" || ev.Channel == "" {
-		return nil, errors.New("an event without id or channel")
+		return nil, errors.New("the event has no id or no channel")
 	}
 	return ev, nil
 }
@@ -33,7 +33,7 @@ func decodeDelivery(data []byte) (*event.Delivery, error) {
 		return nil, err
 	}
 	if d.ID == "" || d.Integration == "" {
-		return nil, errors.New("a delivery without id or integration")
+		return nil, errors.New("the delivery has no id or no integration")
 	}
 	return d, nil
 }
@@ -44,7 +44,7 @@ func decodeLetter(data []byte) (*event.DeadLetter, error) {
 		return nil, err
 	}
 	if l.Delivery.ID == "" || l.Delivery.Integration == "" {
-		return nil, errors.New("a dead letter without delivery id or integration")
+		return nil, errors.New("the dead letter has no delivery id or no integration")
 	}
 	return l, nil
 }

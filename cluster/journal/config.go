@@ -13,57 +13,57 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// MaxShards is the largest number of shards a log can have: each costs two consumers, in memory.
+// MaxShards is the maximum number of shards in a log. Each shard needs two in-memory consumers.
 const MaxShards = 256
 
-// defaultPatience is longer than the log takes to elect a leader (4.6 to 8.2 s were measured).
+// defaultPatience is longer than a leader election, which was measured at 4.6 to 8.2 s.
 const defaultPatience = 15 * time.Second
 
-// minLeaseTTL leaves time for a renewal that is late.
+// minLeaseTTL leaves time for a late renewal.
 const minLeaseTTL = 100 * time.Millisecond
 
-// Config says where the log is and how large it may grow. Dir, URL, or a Cluster that this node connects
-// to is required.
+// Config sets the location and size limits of the log. It needs one of Dir, URL, or a Cluster with Servers.
 type Config struct {
-	Dir  string // directory of the embedded store; the journal's alone when it is created
-	Node string // unique name of this node, which holds its leases; default "wedsync"
-	URL  string // external NATS server with JetStream; "": embedded in this process
+	Dir  string // directory of the embedded store; must be empty on first use
+	Node string // unique name of this node, used for its leases; default "wedsync"
+	URL  string // external NATS server with JetStream; if empty, the server is embedded
 
-	Cluster *Cluster // the nodes that hold the log together with this one; nil: it is this node's alone, or URL's
-	// Replicas is how many copies there are of every stream. Default: 3 in a cluster, else 1.
+	Cluster *Cluster // nil for a single node or an external server
+	// Replicas is the number of replicas of each stream. The default is 3 in a cluster and 1 otherwise.
 	Replicas int
 
 	// Shards is fixed when the log is created; default 8.
 	Shards int
-	// SyncAlways syncs the disk before each answer, not every 100 ms. Embedded only; a cluster always does.
+	// SyncAlways syncs the disk before each acknowledgement instead of every 100 ms. It applies only to the
+	// embedded server. A cluster always does this.
 	SyncAlways bool
 
-	// MaxStore bounds all streams together in bytes, embedded only. Default: 32 GiB, or 80 % of what
-	// the disk has free, whichever is less. The sizes below that are left at 0 shrink to fit in it.
+	// MaxStore limits the total bytes of all streams in the embedded server. The default is 32 GiB or 80% of the
+	// free disk space, whichever is less. Sizes below that are left at 0 shrink to fit within it.
 	MaxStore    int64
-	EventAge    time.Duration // how long events stay; default 72 h
+	EventAge    time.Duration // retention of events; default 72 h
 	EventBytes  int64         // default 8 GiB
-	WorkBytes   int64         // deliveries, waiting ones included; default 4 GiB
+	WorkBytes   int64         // pending deliveries, including held and parked ones; default 4 GiB
 	RecordBytes int64         // default 10 GiB
 	DeadBytes   int64         // default 1 GiB
-	SeenBytes   int64         // ids of webhooks, kept for eight days: 100 MiB for each one a second; default 2 GiB
-	AnswerBytes int64         // answers to requests with an idempotency key, kept for a day; default 512 MiB
+	SeenBytes   int64         // webhook ids, kept for eight days; one webhook per second needs 100 MiB; default 2 GiB
+	AnswerBytes int64         // responses to requests with an idempotency key, kept for a day; default 512 MiB
 
-	// Patience is how long events wait for a log that does not answer, as while it elects a leader, and so
-	// does what is written into a bucket that is Patient; default 15 s.
+	// Patience is how long events and calls on a Patient bucket wait while the log is unavailable, for example
+	// during a leader election; default 15 s.
 	Patience time.Duration
-	// LeaseTTL is how long a node's leases are valid after a renewal, and others wait before they claim them;
-	// default 2 s. Nodes may have different ones.
+	// LeaseTTL is how long this node's leases stay valid after a renewal, and so how long other nodes wait
+	// before claiming them; default 2 s. It may differ between nodes.
 	LeaseTTL time.Duration
 
-	ackTimeout time.Duration // how long an answer to a write is waited for; stream.AckTimeout but in tests
+	ackTimeout time.Duration // acknowledgement timeout; stream.AckTimeout except in tests
 
 	Logger  zerolog.Logger
-	Metrics prometheus.Registerer // nil: none
+	Metrics prometheus.Registerer // nil disables metrics
 }
 
-// WithDefaults returns the configuration with what was left out filled in, sizes apart: these
-// depend on the disk and on what is stored.
+// WithDefaults returns the configuration with zero fields set to their defaults. It leaves the sizes unset,
+// because their defaults depend on the disk and the stored data.
 func (c Config) WithDefaults() Config {
 	if c.Node == "" {
 		c.Node = "wedsync"
@@ -92,33 +92,33 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
-// Validate returns an error that names every field that is wrong.
+// Validate returns an error that lists every invalid field.
 func (c Config) Validate() error {
 	var errs []error
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("journal: "+format, args...)) }
 	if visits := c.Cluster != nil && c.Cluster.Routes == ""; (c.Dir == "") == (c.URL == "" && !visits) {
-		bad("give either Dir (%q) or URL (%q), or a cluster to connect to", c.Dir, redact(c.URL))
+		bad("set exactly one of Dir (%q), URL (%q) and Cluster.Servers", c.Dir, redact(c.URL))
 	}
 	if c.Cluster != nil {
 		c.Cluster.validate(bad)
 		if c.URL != "" {
-			bad("URL (%q) and Cluster exclude each other", redact(c.URL))
+			bad("URL (%q) and Cluster cannot both be set", redact(c.URL))
 		}
 	}
 	if c.Replicas < 1 || c.Replicas > 5 {
-		bad("Replicas is %d; allowed are 1 to 5", c.Replicas)
+		bad("Replicas is %d; it must be between 1 and 5", c.Replicas)
 	}
 	if c.Shards < 1 || c.Shards > MaxShards {
-		bad("Shards is %d; allowed are 1 to %d", c.Shards, MaxShards)
+		bad("Shards is %d; it must be between 1 and %d", c.Shards, MaxShards)
 	}
 	if c.EventAge < dedupWindow {
-		bad("EventAge is %v; at least %v is needed, for which the log knows the ids of events", c.EventAge, dedupWindow)
+		bad("EventAge is %v; it must be at least %v, the deduplication window for events", c.EventAge, dedupWindow)
 	}
 	if c.Patience < 0 {
 		bad("Patience is %v; it cannot be negative", c.Patience)
 	}
 	if c.LeaseTTL < minLeaseTTL {
-		bad("LeaseTTL is %v; at least %v is needed", c.LeaseTTL, minLeaseTTL)
+		bad("LeaseTTL is %v; it must be at least %v", c.LeaseTTL, minLeaseTTL)
 	}
 	if err := event.CheckID(c.Node); err != nil {
 		bad("Node: %w", err)
@@ -142,7 +142,7 @@ func (c Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// redact takes names and passwords out of a list of URLs.
+// redact removes user names and passwords from a comma-separated list of URLs.
 func redact(urls string) string {
 	list := strings.Split(urls, ",")
 	for i, u := range list {

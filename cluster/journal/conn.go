@@ -15,22 +15,22 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// apiTimeout bounds requests to JetStream whose context has no deadline.
+// apiTimeout limits JetStream requests whose context has no deadline.
 const apiTimeout = 10 * time.Second
 
-// A server that was stopped, or is cut off, closes no connection. It is left for another one when it has not
-// answered for two pings, or does not take the connection in time.
+// A frozen or unreachable server does not close its connections. The client switches to another server after two
+// unanswered pings or a dial timeout.
 const (
 	dialTimeout = 3 * time.Second
 	pingEvery   = 2 * time.Second
 )
 
-// connect opens the connections and what runs over them.
+// connect opens the NATS connections and sets up the publisher, the retrier and live delivery.
 func (j *Journal) connect() error {
 	var err error
 	for use, nc := range map[string]**nats.Conn{"write": &j.pub, "receive": &j.sub, "query": &j.query, "read": &j.read} {
 		if *nc, err = j.dial(use); err != nil {
-			return &StoreError{j.path, fmt.Errorf("%w: %w", ErrUnavailable, err), "check that the NATS server runs and that the URL is right"}
+			return &StoreError{j.path, fmt.Errorf("%w: %w", ErrUnavailable, err), "check that the NATS server is running and that the URL is correct"}
 		}
 	}
 	if j.mode == modeExternal {
@@ -53,7 +53,7 @@ func (j *Journal) connect() error {
 	if j.batches, err = jetstream.New(j.pub, jetstream.WithDefaultTimeout(apiTimeout)); err != nil {
 		return err
 	}
-	if j.room, err = newRoom(j.cfg.Metrics); err != nil {
+	if j.evictor, err = newEvictor(j.cfg.Metrics); err != nil {
 		return err
 	}
 	var batched func(subject string) string
@@ -85,24 +85,25 @@ func (j *Journal) connect() error {
 		j.live = newRepublished(j.sub, j.retrier, j.log)
 	}
 	if j.cfg.Replicas == 1 {
-		return nil // nobody elects leaders
+		return nil // there are no elections to watch
 	}
-	if j.server != nil { // already now: the log may have to change its leader before this node can open it
-		if err = j.tellReached(); err != nil {
+	if j.server != nil { // start now, because the log may need a new leader before this node can open it
+		if err = j.serveProbes(); err != nil {
 			return err
 		}
 	}
 	return j.watchElections()
 }
 
-// stored takes every acknowledgement of a log that only this process writes to, in order; nil: one may be missing.
+// stored receives every acknowledgement of a single-node log, in order. A nil message means that an
+// acknowledgement may have been missed.
 func (j *Journal) stored(m *nats.Msg, at stream.Ack) {
 	j.recent.stored(m, at)
 	j.known.stored(m, at)
 	j.acked.stored(m, at)
 }
 
-// watchElections tells who is concerned of new leaders.
+// watchElections calls moved whenever a stream elects a leader.
 func (j *Journal) watchElections() error {
 	_, err := j.sub.Subscribe(streamElected+"*", func(m *nats.Msg) {
 		j.moved(m.Subject[len(streamElected):])
@@ -110,7 +111,7 @@ func (j *Journal) watchElections() error {
 	return err
 }
 
-// moved is called when a stream has another leader. What was asked of the one before may never be answered.
+// moved handles a stream's leader change. It fails requests to the old leader, which may never respond.
 func (j *Journal) moved(name string) {
 	j.writer.Moved(name)
 	j.retrier.Moved()
@@ -120,8 +121,8 @@ func (j *Journal) moved(name string) {
 	j.elected.Notify()
 }
 
-// streamElected is where JetStream tells of a new leader; the stream follows (JSAdvisoryStreamLeaderElectedPre in
-// nats-server's jetstream_api.go).
+// streamElected, followed by a stream name, is the subject on which JetStream announces a new leader
+// (JSAdvisoryStreamLeaderElectedPre in nats-server's jetstream_api.go).
 const streamElected = "$JS.EVENT.ADVISORY.STREAM.LEADER_ELECTED."
 
 func (j *Journal) dial(use string, more ...nats.Option) (*nats.Conn, error) {
@@ -131,14 +132,14 @@ func (j *Journal) dial(use string, more ...nats.Option) (*nats.Conn, error) {
 		nats.Timeout(apiTimeout),
 		nats.MaxReconnects(-1),
 		nats.ReconnectWait(250 * time.Millisecond),
-		// Without a connection a publish fails at once, instead of being sent some time later.
+		// While disconnected, fail a publish immediately instead of buffering it.
 		nats.ReconnectBufSize(-1),
 		nats.NoCallbacksAfterClientClose(),
 		nats.DisconnectErrHandler(func(_ *nats.Conn, err error) { log.Warn().Err(err).Msg("the connection to the log was lost") }),
-		nats.ReconnectHandler(func(*nats.Conn) { log.Info().Msg("connected to the log again") }),
+		nats.ReconnectHandler(func(*nats.Conn) { log.Info().Msg("reconnected to the log") }),
 		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) {
 			if !errors.Is(err, nats.ErrSlowConsumer) {
-				log.Error().Err(err).Msg("the connection to the log reports an error")
+				log.Error().Err(err).Msg("error on the connection to the log")
 			}
 		}),
 	}
@@ -158,7 +159,7 @@ func (j *Journal) dial(use string, more ...nats.Option) (*nats.Conn, error) {
 	return nats.Connect(urls, append(opts, more...)...)
 }
 
-// makeMarkerBucket makes the marker that nodes with one log share, unless there is one, and reads it.
+// makeMarkerBucket creates the marker of a shared log if it does not exist, and reads it.
 func (j *Journal) makeMarkerBucket(ctx context.Context) error {
 	kv, err := j.js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{
 		Bucket: bucketMarker, Storage: jetstream.FileStorage, History: 1, MaxBytes: mib, Replicas: j.cfg.Replicas,
@@ -190,16 +191,16 @@ func (j *Journal) readMarker(ctx context.Context) error {
 	return j.marker.check(j.path, j.wanted())
 }
 
-// noteAssets tells the other nodes that the assets are there.
+// noteAssets records in the marker that the assets are up to date, so that other nodes can open them.
 func (j *Journal) noteAssets(ctx context.Context) error {
-	if j.marker.Assets >= assets {
+	if j.marker.Assets >= assetsVersion {
 		return nil
 	}
-	j.marker.Assets = assets
+	j.marker.Assets = assetsVersion
 	return j.writeMarker(ctx)
 }
 
-// writeMarker replaces the marker with what it is to be now.
+// writeMarker stores j.marker.
 func (j *Journal) writeMarker(ctx context.Context) error {
 	if j.mode == modeStandalone {
 		return j.dir.write(j.marker)

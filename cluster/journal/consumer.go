@@ -13,42 +13,42 @@ import (
 )
 
 const (
-	// beatEvery is how often a consumer that has nothing to send says so, and up to where it has sent, where there may be
-	// other nodes, and beatAlone where there is nobody whose messages could get lost. One that is not heard of for
-	// beatsLost of them is left for another one.
+	// An idle consumer sends a heartbeat with its position every beatEvery. A single node cannot lose messages
+	// in transit, so it uses the longer beatAlone. A consumer is replaced after beatsLost missed heartbeats.
 	beatEvery = 3 * time.Second
 	beatAlone = 5 * time.Second
 	beatsLost = 2
 )
 
-// consumer is in the memory of the server that leads a stream, and has nothing to remember. It numbers what it sends,
-// from 1: a number that is not here is of a message that was lost, and the consumer is over before what comes behind
-// is handed out. Another one begins behind what was.
+// consumer is an ephemeral, in-memory consumer on a stream's leader. It numbers its messages from 1. A gap in
+// the numbers means that a message was lost. The consumer is then marked as over before any later message is
+// returned, and the caller starts a new consumer after the last message it received.
 type consumer struct {
 	j    *Journal
 	sub  *nats.Subscription
 	beat time.Duration
 
 	over      bool
-	pending   uint64 // how many messages there were for it when it began
-	delivered uint64 // the last message's number
+	pending   uint64 // messages available when the consumer was created
+	delivered uint64 // number of the last message received
 	lost      time.Time
-	// How often the connection was resumed, and the stream had another leader, before it was made.
+	// The counts of reconnects and leader changes when the consumer was created.
 	resumes, moved uint64
 	moves          *atomic.Uint64
 }
 
-// consume has the server that leads a stream make a consumer that sends what policy says, to whom receive subscribes. A
-// copy elsewhere may be behind: then what was deleted would still be there, or what was stored not yet. A consumer that
-// is "direct", as those by which JetStream itself copies streams, is that server's own affair: it needs nothing of the
-// cluster, in particular not the leader of its administration, which is elected besides that of the stream.
+// consume creates a consumer with the given policy on the stream's leader. receive must subscribe to its inbox.
+//
+// It uses the leader because a lagging replica could return deleted messages or miss new ones. The consumer is
+// "direct", like those that JetStream uses for mirrors. A direct consumer is local to its server, so it works
+// even while the cluster has no meta leader.
 func (j *Journal) consume(ctx context.Context, stream, filter string, policy map[string]any, receive func(inbox string) (*nats.Subscription, error)) (*consumer, error) {
 	c := &consumer{j: j, beat: beatEvery, moves: j.moves[stream]}
 	if j.mode == modeStandalone {
 		c.beat = beatAlone
 	}
 	c.resumes, c.moved = j.resumes.Load(), c.moves.Load()
-	nc := j.sub // which tells the server of the inbox first
+	nc := j.sub // the same connection as the subscription, so that the server sees the inbox first
 	inbox := nc.NewInbox()
 	var err error
 	if c.sub, err = receive(inbox); err != nil {
@@ -69,7 +69,7 @@ func (j *Journal) consume(ctx context.Context, stream, filter string, policy map
 		m, err = nc.RequestWithContext(ctx, "$JS.API.CONSUMER.CREATE."+stream+"."+name+"."+filter, body)
 	}
 	if err == nil {
-		err = refused(m.Data)
+		err = responseError(m.Data)
 	}
 	var made struct {
 		Pending uint64 `json:"num_pending"`
@@ -82,32 +82,32 @@ func (j *Journal) consume(ctx context.Context, stream, filter string, policy map
 		return nil, err
 	}
 	c.pending = made.Pending
-	c.heard()
+	c.extendDeadline()
 	return c, nil
 }
 
-// from is the policy of a consumer that sends all from a sequence on.
+// from returns a consumer policy that delivers all messages starting at seq.
 func from(seq uint64) map[string]any {
 	return map[string]any{"deliver_policy": "by_start_sequence", "opt_start_seq": seq}
 }
 
 func (c *consumer) close() { _ = c.sub.Unsubscribe() }
 
-// left reports that another consumer is to be had: this one may be gone, or where its messages went.
-func (c *consumer) left() bool {
+// stale reports whether a reconnect or leader change may have removed the consumer or lost its messages.
+func (c *consumer) stale() bool {
 	return c.resumes != c.j.resumes.Load() || c.moved != c.moves.Load()
 }
 
-// heard notes that the consumer is there.
-func (c *consumer) heard() { c.lost = time.Now().Add(beatsLost * c.beat) }
+// extendDeadline records that the consumer is alive.
+func (c *consumer) extendDeadline() { c.lost = time.Now().Add(beatsLost * c.beat) }
 
-// statusControl is of a message that tells where the consumer is (JetStream's idle heartbeat), or asks for leave to
-// send on (its flow control), which has somewhere to reply to.
+// statusControl is the status of JetStream's idle heartbeats and flow control requests. Only a flow control
+// request has a reply subject.
 const statusControl = "100"
 
-func asksLeave(m *nats.Msg) bool { return m.Reply != "" && m.Header.Get("Status") == statusControl }
+func isFlowControl(m *nats.Msg) bool { return m.Reply != "" && m.Header.Get("Status") == statusControl }
 
-// take reports whether m may be handed out; otherwise it is about the consumer, or there is a gap.
+// take reports whether m is the next data message. It returns false for control messages and after a gap.
 func (c *consumer) take(m *nats.Msg) bool {
 	switch m.Header.Get("Status") {
 	case "":
@@ -116,10 +116,10 @@ func (c *consumer) take(m *nats.Msg) bool {
 			return false
 		}
 		c.delivered = number
-		c.heard()
+		c.extendDeadline()
 		return true
 	case statusControl:
-		c.heard()
+		c.extendDeadline()
 		c.over = m.Header.Get("Nats-Last-Consumer") != strconv.FormatUint(c.delivered, 10)
 	default:
 		c.over = true // the consumer is gone
@@ -127,9 +127,9 @@ func (c *consumer) take(m *nats.Msg) bool {
 	return false
 }
 
-// sequences reads a message's place in the stream, and the number under which the consumer gave it out, from
-// its reply subject, which is $JS.ACK.<stream>.<consumer>.<times>.<sequence>.<number>..., with <domain>.<account>
-// after ACK where these are known. It returns 0 where it is neither.
+// sequences returns a message's stream sequence and consumer sequence, or zeros if reply is malformed. The reply
+// subject has the form $JS.ACK.<stream>.<consumer>.<times>.<sequence>.<number>..., optionally with
+// <domain>.<account> after ACK.
 func sequences(reply string) (stream, number uint64) {
 	fields := strings.Split(reply, ".")
 	at := 5

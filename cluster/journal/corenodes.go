@@ -13,20 +13,20 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// CoreNode says how the part of the log stands that one core node has.
+// CoreNode describes the replication state of one core node.
 type CoreNode struct {
 	Name    string        `json:"name"`
-	Copy    bool          `json:"copy"`    // of the event log; of more core nodes than copies, some have none
-	Leader  bool          `json:"leader"`  // of the event log: it orders what is appended
-	Online  bool          `json:"online"`  // was heard of lately
-	Current bool          `json:"current"` // has all that was agreed on, of what it has a copy of
-	Lag     uint64        `json:"lag"`     // entries it has yet to take over
-	Active  time.Duration `json:"active"`  // since it was last heard of
+	Copy    bool          `json:"copy"`    // has a replica of the event log; with more core nodes than replicas, some do not
+	Leader  bool          `json:"leader"`  // leads the event log
+	Online  bool          `json:"online"`  // was heard from recently
+	Current bool          `json:"current"` // its replica has all committed entries
+	Lag     uint64        `json:"lag"`     // entries that it has yet to replicate
+	Active  time.Duration `json:"active"`  // time since it was last heard from
 }
 
-// CoreNodes tells how the core nodes stand that the log counts on, by name; nil for a log that is not a
-// cluster's. One that left counts until it is removed: more than half of all have to agree on changes. While the log does
-// not answer, as between the end of its leader and the next one, there is what this node itself knows beside the error.
+// CoreNodes returns the state of the log's core nodes, sorted by name, or nil if the log is not clustered. A
+// node that has left is listed, and counts toward the quorum size, until it is removed. If the log is
+// unavailable, for example during an election, CoreNodes returns this node's own knowledge along with the error.
 func (j *Journal) CoreNodes(ctx context.Context) ([]CoreNode, error) {
 	if j.cfg.Cluster == nil {
 		return nil, nil
@@ -34,7 +34,7 @@ func (j *Journal) CoreNodes(ctx context.Context) ([]CoreNode, error) {
 	info, err := j.streams[streamEvents].Info(ctx)
 	if err != nil {
 		known, _ := j.cores(ctx)
-		return known, j.fail("asking for the log's nodes", err)
+		return known, j.fail("listing the core nodes", err)
 	}
 	var nodes []CoreNode
 	if c := info.Cluster; c != nil {
@@ -47,30 +47,30 @@ func (j *Journal) CoreNodes(ctx context.Context) ([]CoreNode, error) {
 	}
 	cores, err := j.cores(ctx)
 	if err != nil {
-		return nil, j.fail("asking for the log's nodes", err)
+		return nil, j.fail("listing the core nodes", err)
 	}
 	for _, p := range cores {
 		i := slices.IndexFunc(nodes, func(other CoreNode) bool { return other.Name == p.Name })
 		switch {
 		case i < 0:
 			nodes = append(nodes, p)
-		case !p.Online && !nodes[i].Leader: // the leader has just answered
+		case !p.Online && !nodes[i].Leader: // the leader has just responded, so it is online
 			nodes[i].Online = false
 		}
 	}
-	if err := j.nameAll(ctx, nodes); err != nil {
-		return nil, j.fail("asking for the names of the log's nodes", err)
+	if err := j.restoreNames(ctx, nodes); err != nil {
+		return nil, j.fail("looking up the names of the core nodes", err)
 	}
 	slices.SortFunc(nodes, func(a, b CoreNode) int { return cmp.Compare(a.Name, b.Name) })
 	return nodes, nil
 }
 
-// coresSubject is where a core node tells one without a log what cores finds, as JSON.
+// coresSubject is the subject on which edge nodes request the list of core nodes. The response is JSON.
 const coresSubject = "cores.ask"
 
-// tellCores has this core node answer there, and remove others for nodes that cannot.
-func (j *Journal) tellCores() error {
-	if err := j.removeForOthers(); err != nil {
+// serveCores makes this core node handle the requests of edge nodes to list and remove core nodes.
+func (j *Journal) serveCores() error {
+	if err := j.serveRemovals(); err != nil {
 		return err
 	}
 	_, err := j.sub.QueueSubscribe(coresSubject, "cores", func(m *nats.Msg) {
@@ -79,14 +79,14 @@ func (j *Journal) tellCores() error {
 			err = m.Respond(answer)
 		}
 		if err != nil {
-			j.log.Warn().Err(err).Msg("a node was not told of the core nodes")
+			j.log.Warn().Err(err).Msg("failed to send the list of core nodes to another node")
 		}
 	})
 	return err
 }
 
-// cores returns the nodes of the log's meta group, those that hold no copy of the event log among them. Where no core
-// node is of a release that tells, there are none.
+// cores returns the members of the JetStream meta group, including those without a replica of the event log. On
+// an edge node it returns nil if no core node handles coresSubject.
 func (j *Journal) cores(ctx context.Context) ([]CoreNode, error) {
 	if j.server != nil {
 		return j.ownCores(), nil
@@ -104,13 +104,14 @@ func (j *Journal) cores(ctx context.Context) ([]CoreNode, error) {
 func decodeCores(data []byte) ([]CoreNode, error) {
 	var nodes []CoreNode
 	if err := json.Unmarshal(data, &nodes); err != nil {
-		return nil, fmt.Errorf("what a core node tells of the others: %w", err)
+		return nil, fmt.Errorf("decoding the list of core nodes: %w", err)
 	}
 	return nodes, nil
 }
 
-// ownCores is what this node's server knows; nothing while it has stopped itself. A node is online while there is a
-// connection to it: the server itself may take one for online for minutes after its end (nats-server 2.15.2).
+// ownCores returns the core nodes known to the local server, or nil if its JetStream has stopped. A node counts
+// as online only while there is a route to it, because the server can report a dead node as online for minutes
+// (nats-server 2.15.2).
 func (j *Journal) ownCores() []CoreNode {
 	info, err := j.server.Jsz(&server.JSzOptions{})
 	if err != nil || info.Meta == nil {

@@ -12,8 +12,8 @@ import (
 
 // DeadQuery selects dead letters.
 type DeadQuery struct {
-	Integration string // "": all
-	After       uint64 // only those with a sequence above
+	Integration string // "" selects all integrations
+	After       uint64 // return only sequences above this one
 	Limit       int    // default 100, at most 1000
 }
 
@@ -23,22 +23,22 @@ type StoredDeadLetter struct {
 	Letter *event.DeadLetter
 }
 
-// AddDeadLetter stores a dead letter and returns when it is durable. The same delivery and replay is stored
-// once within ten minutes.
+// AddDeadLetter stores a dead letter and returns when it is durable. Dead letters with the same delivery id and
+// replay count are deduplicated for ten minutes.
 func (j *Journal) AddDeadLetter(ctx context.Context, l *event.DeadLetter) error {
 	if err := event.CheckID(l.Delivery.Integration); err != nil {
-		return fmt.Errorf("burying %s: integration: %w", l.Delivery.ID, err)
+		return fmt.Errorf("dead-lettering %s: integration: %w", l.Delivery.ID, err)
 	}
 	data, err := encode(l)
 	if err != nil {
 		return err
 	}
 	if err := j.disk.check(finishWork); err != nil {
-		return fmt.Errorf("burying %s: %w", l.Delivery.ID, err)
+		return fmt.Errorf("dead-lettering %s: %w", l.Delivery.ID, err)
 	}
 	id := l.Delivery.ID + ":" + strconv.Itoa(l.Delivery.Replay)
 	_, err = j.writer.Publish(ctx, deadSubject(l.Delivery.Integration), id, data)
-	return j.fail("burying "+l.Delivery.ID, err)
+	return j.fail("dead-lettering "+l.Delivery.ID, err)
 }
 
 // DeadLetters returns dead letters, oldest first.
@@ -57,11 +57,11 @@ func (j *Journal) DeadLetters(ctx context.Context, q DeadQuery) ([]StoredDeadLet
 	var letters []StoredDeadLetter
 	for {
 		last := q.After
-		err := j.scanLeaders(ctx, streamDead, subject, q.After, q.Limit, func(m *jetstream.RawStreamMsg) {
+		err := j.scanLeader(ctx, streamDead, subject, q.After, q.Limit, func(m *jetstream.RawStreamMsg) {
 			last = m.Sequence
 			l, err := decodeLetter(m.Data)
 			if err != nil {
-				j.bad(streamDead, m.Sequence, m.Subject, err)
+				j.logUndecodable(streamDead, m.Sequence, m.Subject, err)
 				return
 			}
 			letters = append(letters, StoredDeadLetter{m.Sequence, l})
@@ -76,7 +76,7 @@ func (j *Journal) DeadLetters(ctx context.Context, q DeadQuery) ([]StoredDeadLet
 	}
 }
 
-// NewestDead returns the sequence of the newest dead letter; 0: there is none.
+// NewestDead returns the sequence of the newest dead letter, or 0 if there is none.
 func (j *Journal) NewestDead(ctx context.Context) (uint64, error) {
 	seq, err := j.newest(ctx, streamDead, "dead.*")
 	return seq, j.fail("reading dead letters", err)
@@ -85,38 +85,38 @@ func (j *Journal) NewestDead(ctx context.Context) (uint64, error) {
 // DeadLetter returns the dead letter with that sequence, or ErrNotFound.
 func (j *Journal) DeadLetter(ctx context.Context, seq uint64) (*StoredDeadLetter, error) {
 	m, err := stored{}, ErrNotFound
-	if seq > 0 { // another copy than the leader's may still have what was replayed
-		m, err = j.leaders(ctx, streamDead, `"seq":`+strconv.FormatUint(seq, 10))
+	if seq > 0 { // ask the leader, because a lagging replica may still have a dead letter that was replayed
+		m, err = j.getFromLeader(ctx, streamDead, `"seq":`+strconv.FormatUint(seq, 10))
 	}
 	if err != nil {
 		return nil, j.fail(fmt.Sprintf("reading dead letter %d", seq), err)
 	}
 	l, err := decodeLetter(m.Data)
 	if err != nil {
-		j.bad(streamDead, seq, m.Subject, err)
+		j.logUndecodable(streamDead, seq, m.Subject, err)
 		return nil, fmt.Errorf("dead letter %d cannot be read: %w", seq, err)
 	}
 	return &StoredDeadLetter{seq, l}, nil
 }
 
-// RemoveDeadLetter removes a dead letter. One that is gone already is no error.
+// RemoveDeadLetter removes a dead letter. Removing one that does not exist is not an error.
 func (j *Journal) RemoveDeadLetter(ctx context.Context, seq uint64) error {
 	return j.remove(ctx, streamDead, seq)
 }
 
 // Buried is a dead letter in the log.
 //
-// Deprecated: it is called StoredDeadLetter.
+// Deprecated: Use StoredDeadLetter.
 type Buried = StoredDeadLetter
 
 // Bury stores a dead letter.
 //
-// Deprecated: it is called AddDeadLetter.
+// Deprecated: Use AddDeadLetter.
 func (j *Journal) Bury(ctx context.Context, l *event.DeadLetter) error {
 	return j.AddDeadLetter(ctx, l)
 }
 
 // Exhume removes a dead letter.
 //
-// Deprecated: it is called RemoveDeadLetter.
+// Deprecated: Use RemoveDeadLetter.
 func (j *Journal) Exhume(ctx context.Context, seq uint64) error { return j.RemoveDeadLetter(ctx, seq) }

@@ -5,11 +5,11 @@ import (
 	"time"
 )
 
-// debouncer calls a function a moment after it was roused, once for all that has come until then, and once more in the
-// end.
+// debouncer calls a function a short time after it is triggered, once for all triggers in that time. It calls
+// the function a final time on close.
 type debouncer struct {
 	every time.Duration
-	do    func(ctx context.Context, last bool) // in one goroutine
+	do    func(ctx context.Context, last bool) // never called concurrently
 
 	wake   chan struct{}
 	stop   chan struct{}
@@ -28,8 +28,8 @@ func newDebouncer(every time.Duration, do func(ctx context.Context, last bool)) 
 	return b
 }
 
-// rouse says that there is something to do.
-func (b *debouncer) rouse() {
+// trigger schedules a call.
+func (b *debouncer) trigger() {
 	select {
 	case b.wake <- struct{}{}:
 	default:
@@ -56,7 +56,7 @@ func (b *debouncer) run(ctx context.Context) {
 	}
 }
 
-// close does what is left, for a while, and ends. It is called once.
+// close makes the final call, cancels it after limit, and waits for it to return. Call close only once.
 func (b *debouncer) close(limit time.Duration) {
 	close(b.stop)
 	t := time.NewTimer(limit)

@@ -11,20 +11,21 @@ import (
 )
 
 const (
-	// On a full disk the embedded server stops answering until it is restarted, so writing ends while
-	// a little is left: new events first, what finishes the work before them at half of it.
+	// On a full disk, the embedded server stops responding until it is restarted. The journal therefore keeps a
+	// reserve. It refuses new events when free space falls below the reserve, and refuses writes that finish
+	// existing work below half of it.
 	diskReserve    = 256 * mib
 	diskReserveMin = 16 * mib
-	diskLook       = 200 * time.Millisecond // between two looks at what is free
+	diskCacheTTL   = 200 * time.Millisecond // how long a free space reading is cached
 )
 
-// disk knows how much room the file system of a store has. A nil disk has enough.
+// disk tracks the free space of the store's file system. A nil disk always has enough.
 type disk struct {
 	path    string
 	free    func(path string) (int64, error)
 	reserve int64
-	next    atomic.Int64 // when to look again, in nanoseconds
-	left    atomic.Int64 // what was free at the last look
+	next    atomic.Int64 // time of the next reading, in Unix nanoseconds
+	left    atomic.Int64 // free bytes at the last reading
 }
 
 func newDisk(path string) (*disk, error) {
@@ -33,45 +34,45 @@ func newDisk(path string) (*disk, error) {
 		return nil, err
 	}
 	d := &disk{path: path, free: diskFree, reserve: min(max(size/20, diskReserveMin), diskReserve)}
-	d.look()
+	d.available()
 	return d, nil
 }
 
-// What a write is for decides how much of the reserve it may use.
+// purpose determines how much of the reserve a write may use.
 type purpose int64
 
 const (
-	beginWork  purpose = 1 // divisors of the reserve
+	beginWork  purpose = 1 // the reserve is divided by this value
 	finishWork purpose = 2
 )
 
-// check fails with ErrFull when too little is free.
+// check fails with ErrFull if there is too little free space for the purpose.
 func (d *disk) check(p purpose) error {
 	if d == nil {
 		return nil
 	}
-	if least := d.reserve / int64(p); d.look() < least {
-		return fmt.Errorf("%w: the disk of %s has %d MiB left and %d MiB are kept in reserve; free disk space",
+	if least := d.reserve / int64(p); d.available() < least {
+		return fmt.Errorf("%w: the disk of %s has %d MiB free, less than the reserve of %d MiB; free up disk space",
 			ErrFull, d.path, d.left.Load()/mib, least/mib)
 	}
 	return nil
 }
 
-// look returns what is free, as of a moment ago.
-func (d *disk) look() int64 {
+// available returns the free bytes. The value may be up to diskCacheTTL old.
+func (d *disk) available() int64 {
 	now, next := time.Now().UnixNano(), d.next.Load()
-	if now >= next && d.next.CompareAndSwap(next, now+int64(diskLook)) {
+	if now >= next && d.next.CompareAndSwap(next, now+int64(diskCacheTTL)) {
 		free, err := d.free(d.path)
 		if err != nil {
-			free = d.reserve // what cannot be known must not stop the log
+			free = d.reserve // a failed reading must not stop the log
 		}
 		d.left.Store(free)
 	}
 	return d.left.Load()
 }
 
-// room returns what the disk can give to the store in all: what is free, the reserve apart, and what
-// the log has.
+// room returns the total space that the store can use: the free space above the reserve, plus the log's current
+// size.
 func (d *disk) room() (int64, error) {
 	free, err := d.free(d.path)
 	if err != nil {

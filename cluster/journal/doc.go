@@ -1,56 +1,64 @@
-// Package journal is the one durable store of wedsync: events, the work queue, held and parked deliveries, dead letters,
-// records on their way to analytics, configuration and leases. It runs NATS JetStream inside the process, or uses an
-// external NATS server.
+// Package journal implements the log, wedsync's only durable store. The log contains events, the work queue, held
+// and parked deliveries, dead letters, records for analytics, configuration and leases. It runs NATS JetStream in
+// the process, or uses an external NATS server.
 //
 // # Assets
 //
-//	EV    ev.<shard>.<channel>           events: limits, 72 h; republished to live.<channel> where nodes share the log
-//	DL    dl.<shard>.<integration>       deliveries to do, deleted when they are done
-//	      park.<shard>.<integration>     deliveries that wait in the log, read and deleted by sequence
-//	      wait.<shard>.<integration>...  deliveries that are not due yet, moved to dl when they are
-//	DEAD  dead.<integration>             dead letters: limits, 30 d
-//	REC   rec                            records for analytics, some together (together.go): limits, purged once they are stored
-//	KV    config, secrets, seen, answers, clients, syncs; shards has the leases, and routed how far each
-//	      shard's events are routed
+// The assets of the log are its streams and key-value buckets:
 //
-// The owner of a shard reads EV and DL (reader.go); every node follows the buckets that it works by (follow.go). Both read
-// from the server that leads the stream (consumer.go), since other copies may be behind. Where only this process writes to the log, new
-// events are not read back: owners (recent.go) and listeners (acknowledged.go) get them as the log acknowledges them.
+//	EV    ev.<shard>.<channel>           events, kept for 72 h; republished to live.<channel> in a shared log
+//	DL    dl.<shard>.<integration>       the work queue; a delivery is deleted when it finishes
+//	      park.<shard>.<integration>     parked deliveries, read and deleted by sequence
+//	      wait.<shard>.<channel>...      held deliveries, moved to dl when they are due
+//	DEAD  dead.<integration>             dead letters, kept for 30 days
+//	REC   rec                            records, some in batches (recordbatch.go); purged once analytics has them
+//	KV    config, secrets, seen, answers, clients, syncs, shards (leases), routed (each shard's routing progress)
 //
-// After a take-over, the new owner repeats the events that are not noted in routed, and the deliveries that are still in DL, but for
-// what REC has of them (ended.go).
+// A shard's owner reads EV and DL (shardreader.go), and every node watches the buckets that it caches (watch.go).
+// Both read from the stream's leader (consumer.go), because other replicas may lag. A single node does not read new
+// events back. It passes them to shard owners (eventcache.go) and listeners (live_local.go) as the log acknowledges
+// them.
 //
-// A full stream refuses new entries with ErrFull. REC, seen and answers remove their oldest entries instead (room.go).
+// After a takeover, the new owner repeats the events that are not marked as routed and the deliveries that are
+// still in DL. It skips deliveries whose result it finds in REC (recentresults.go).
+//
+// A full stream refuses new entries with ErrFull. REC, seen and answers evict their oldest entries instead
+// (eviction.go).
 //
 // # Durability
 //
-// Append, Enqueue, Park, AddDeadLetter and Record return once the log has the data. One node syncs the disk
-// every 100 ms (Config.SyncAlways: before each answer); a killed process loses nothing either way.
-// What is appended twice under one id, to one channel, within ten minutes is stored once: by JetStream, or by known.go where no other
-// process writes to the log.
+// Append, Enqueue, Park, AddDeadLetter and Record return once the log has the data. A single node syncs the disk
+// every 100 ms, or before each acknowledgement with Config.SyncAlways. Killing the process loses nothing in either
+// case. Events with the same id and channel are deduplicated for ten minutes, by JetStream or, on a single node, by
+// the journal (dedupindex.go).
 //
-// # While the log does not answer
+// # Unavailability
 //
-// While the log elects a leader, or the connection to it is lost, Append and writes to a Patient bucket wait (stream.Retrier).
-// Time, number and bytes of what waits are limited. Events are stored in the order in which they came. Everything else
-// fails with ErrUnavailable.
+// During a leader election or a reconnect, Append and calls on a Patient bucket wait and retry (stream.Retrier).
+// The wait is limited in time, in number of writes and in bytes. Waiting events are stored in arrival order. Other
+// writes fail with ErrUnavailable.
 //
 // # Backups
 //
-// Backup copies everything but the leases into files (backup.go). RestoreLog makes a log of them, for one node or several
-// (restore.go). Nobody opens a log that is not completely restored.
+// Backup copies everything except the leases into files. RestoreLog creates a log from them, for a single node or
+// a cluster. A partly restored log cannot be opened.
 //
-// # Between nodes
+// # Messages between nodes
 //
-// A Topic broadcasts to all nodes, at most once (topic.go). Post tells one node (post.go), and Request asks it (request.go). All use the
-// connection to the log, and store nothing.
+// A Topic broadcasts to all nodes, at most once. Post sends a one-way message to one node, and Request waits for a
+// response. All three use the log connection and store nothing.
 //
 // # Goroutines
 //
-// Open starts the embedded server and four connections, each with the goroutines of its library, one goroutine that receives
-// acknowledgements, and one to four that call the functions given to Live. Where no other process appends events, one keeps their
-// ids and one reads those that listeners missed. One more exists while events wait for the log, two for each topic that was joined, and those of package lease from
-// the first call of Leases on. A shard has two that acknowledge.
-// Close ends and waits for all of them. NextEvents, NextDeliveries, Release, Records and Watch run in their
-// caller's goroutine. Every method is safe for concurrent use.
+// Open starts the embedded server and four connections, with the goroutines of their libraries. The journal adds:
+//
+//   - one that receives acknowledgements, and one to four that run the callbacks of Live;
+//   - on a single node, one that saves the deduplication index and one that reads events that listeners missed;
+//   - on a core node, three that watch the server and manage leadership;
+//   - one while events are waiting for the log;
+//   - two for each joined topic, and two for each shard, which save acknowledgements;
+//   - those of package lease, after the first call of Leases.
+//
+// Close stops them all and waits for them. NextEvents, NextDeliveries, Release, Records and Watch run on the
+// caller's goroutine. Every method of Journal is safe for concurrent use.
 package journal

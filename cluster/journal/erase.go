@@ -11,29 +11,29 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Selection says what is to be erased.
+// Selection selects the data to erase.
 type Selection struct {
-	Event    func(*event.Event) bool    // called with its sequence
-	Delivery func(*event.Delivery) bool // also of dead letters, beside their events
+	Event    func(*event.Event) bool    // the event's Seq is set
+	Delivery func(*event.Delivery) bool // also called for dead letters, as is Event
 	Client   func(id string, at time.Time) bool
-	Record   func(*event.Record) bool // called in the order of the log, and again with a receipt that came before its delivery; nil: records stay
-	// Found is told of all that is selected, as the log has it. The kinds are those of Erased. nil: nobody is.
+	Record   func(*event.Record) bool // called in log order, and again for a receipt that precedes its delivery; nil keeps all records
+	// Found, if not nil, receives the stored bytes of every selected item. kind is a JSON field name of Erased.
 	Found func(kind string, data []byte)
 }
 
-// Erased counts what was erased, or is there to be.
+// Erased counts the items that were erased or, in a dry run, would be.
 type Erased struct {
 	Events      int `json:"events"`
-	Deliveries  int `json:"deliveries"` // that waited
+	Deliveries  int `json:"deliveries"` // pending deliveries
 	DeadLetters int `json:"deadLetters"`
-	Clients     int `json:"clients"` // what is remembered of a client's profile at an integration, and its part in a sync
+	Clients     int `json:"clients"` // client sync states and sync results
 	Records     int `json:"records"`
 }
 
-// Sum is how much it is in all.
+// Sum returns the total of all counts.
 func (e Erased) Sum() int { return e.Events + e.Deliveries + e.DeadLetters + e.Clients + e.Records }
 
-// Add counts more.
+// Add adds the counts of more to e.
 func (e *Erased) Add(more Erased) {
 	e.Events += more.Events
 	e.Deliveries += more.Deliveries
@@ -42,10 +42,11 @@ func (e *Erased) Add(more Erased) {
 	e.Records += more.Records
 }
 
-// Erase overwrites and deletes the events, the deliveries that wait, the dead letters, what is remembered of
-// clients, and the records, where they are selected, or only counts them. It reads all that the log holds of
-// these, page by page. The events go last, and of each kind the newest first, so that what tells that others belong
-// to it is there until they are gone: after an error, or a crash, some are gone; call it again.
+// Erase overwrites and deletes the selected events, pending deliveries, dead letters, client sync data and
+// records. If only is true, it just counts them. It scans all such data in the log, page by page.
+//
+// After an error or a crash, some items remain; call Erase again. This works because Erase deletes events last
+// and each kind newest first, so an item that identifies other items outlives them.
 func (j *Journal) Erase(ctx context.Context, s Selection, only bool) (Erased, error) {
 	var e Erased
 	if s.Record != nil {
@@ -82,7 +83,7 @@ func (j *Journal) Erase(ctx context.Context, s Selection, only bool) (Erased, er
 	return e, nil
 }
 
-// EachEvent calls found with every event of the log, with its sequence, oldest first.
+// EachEvent calls found for every stored event, oldest first. The event's Seq is set.
 func (j *Journal) EachEvent(ctx context.Context, found func(*event.Event)) error {
 	s := Selection{Event: func(ev *event.Event) bool { found(ev); return false }}
 	_, err := j.erase(ctx, streamEvents, "ev.>", func(m *jetstream.RawStreamMsg) bool { return s.event(m.Sequence, m.Data) }, true)
@@ -112,7 +113,7 @@ func (s Selection) work(_ uint64, data []byte) bool {
 	return err == nil && s.Delivery(d)
 }
 
-// client selects by what Client and Synced have in common.
+// client selects both Client and Synced entries, using the fields that they have in common.
 func (s Selection) client(_ uint64, data []byte) bool {
 	var c Client
 	return json.Unmarshal(data, &c) == nil && c.ID != "" && s.Client(c.ID, c.At)

@@ -11,8 +11,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// eraseRecords is erase for records. Of those that were written together, the others are written anew first: if the
-// node is killed in between, they may be there twice.
+// eraseRecords erases the selected records. If a message also contains other records, they are first written
+// again in a new message. A crash between the two steps can leave them stored twice.
 func (j *Journal) eraseRecords(ctx context.Context, s Selection, only bool) (count int, err error) {
 	found, err := j.selectRecords(ctx, s)
 	for _, in := range found {
@@ -37,21 +37,22 @@ func (j *Journal) eraseRecords(ctx context.Context, s Selection, only bool) (cou
 	return erased, nil
 }
 
-// selected are records of one message.
-type selected struct {
+// recordSelection identifies the selected records of one message.
+type recordSelection struct {
 	seq     uint64
 	indexes []int
-	of      int // how many the message has
+	of      int // total number of records in the message
 }
 
-// selectRecords returns the selected records, each receipt behind the delivery that it is of. In the log it may stand before,
-// where that was written anew: then the selection is asked about it again.
-func (j *Journal) selectRecords(ctx context.Context, s Selection) (found []selected, err error) {
-	passed := map[string][]uint64{} // receipts that were not selected, by their deliveries
+// selectRecords returns the selected records, with each receipt after its delivery. A receipt can precede its
+// delivery in the log if the delivery was rewritten. The selection is then asked about the receipt a second
+// time.
+func (j *Journal) selectRecords(ctx context.Context, s Selection) (found []recordSelection, err error) {
+	passed := map[string][]uint64{} // sequences of unselected receipts, by delivery id
 	var again []uint64
 	ask := func(m *jetstream.RawStreamMsg) {
 		entries := recordsOf(m)
-		in := selected{seq: m.Sequence, of: len(entries)}
+		in := recordSelection{seq: m.Sequence, of: len(entries)}
 		for i, entry := range entries {
 			switch r := entry.Record; {
 			case r == nil:
@@ -67,7 +68,7 @@ func (j *Journal) selectRecords(ctx context.Context, s Selection) (found []selec
 		}
 		if len(in.indexes) > 0 {
 			found = append(found, in)
-			s.tellRecords(entries, in.indexes)
+			s.reportRecords(entries, in.indexes)
 		}
 	}
 	if err := j.scan(ctx, streamRecords, recordSubject, 0, 1<<62, ask); err != nil {
@@ -77,31 +78,31 @@ func (j *Journal) selectRecords(ctx context.Context, s Selection) (found []selec
 		switch m, err := j.get(ctx, streamRecords, seq); {
 		case err == nil:
 			ask(m)
-		case !errors.Is(err, ErrNotFound): // else it was removed meanwhile
+		case !errors.Is(err, ErrNotFound): // a missing message was removed in the meantime
 			return found, err
 		}
 	}
 	return found, nil
 }
 
-func (s Selection) tellRecords(entries []event.RecordEntry, indexes []int) {
+func (s Selection) reportRecords(entries []event.RecordEntry, indexes []int) {
 	if s.Found == nil {
 		return
 	}
 	for _, i := range indexes {
 		data := entries[i].Data
 		if len(entries) > 1 {
-			data, _ = encode(entries[i].Record) // it was read from JSON
+			data, _ = encode(entries[i].Record) // cannot fail: the record was decoded from JSON
 		}
 		s.Found("records", data)
 	}
 }
 
-// recordOthers writes the records of a message anew, but for some.
+// recordOthers writes the records of a message again, except those at the given indexes.
 func (j *Journal) recordOthers(ctx context.Context, seq uint64, but []int) error {
 	m, err := j.get(ctx, streamRecords, seq)
 	if errors.Is(err, ErrNotFound) {
-		return nil // it was removed meanwhile
+		return nil // removed in the meantime
 	}
 	if err != nil {
 		return err

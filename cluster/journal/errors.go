@@ -10,10 +10,10 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Errors that callers tell apart with errors.Is.
+// Sentinel errors, for use with errors.Is.
 var (
 	ErrLocked      = errors.New("the store is in use by another process")
-	ErrForeign     = errors.New("the store was not made for this")
+	ErrForeign     = errors.New("the data is incompatible or damaged")
 	ErrNewer       = errors.New("the store was written by a newer release")
 	ErrFull        = stream.ErrFull
 	ErrUnavailable = stream.ErrUnavailable
@@ -21,18 +21,18 @@ var (
 	ErrNotFound    = stream.ErrNotFound
 	ErrConflict    = stream.ErrConflict
 	ErrLost        = lease.ErrLost
-	ErrTaken       = errors.New("somebody else has worked on the shard: take it over again")
+	ErrTaken       = errors.New("another node has worked on the shard: take it over again")
 	ErrTooLarge    = stream.ErrTooLarge
-	ErrRestoring   = errors.New("a backup is being restored into the log, or that was cut short")
-	ErrNotEmpty    = errors.New("there is a log already")
+	ErrRestoring   = errors.New("a restore into the log is in progress or was interrupted")
+	ErrNotEmpty    = errors.New("a log already exists")
 )
 
-// StoreError says which store could not be opened, why, and what to do. Err is, or wraps, one of
-// the errors above, or one of the operating system.
+// StoreError reports which store could not be opened, why, and how to fix it. Err is or wraps one of this
+// package's sentinel errors or an operating system error.
 type StoreError struct {
 	Path string // directory, or URL of an external server
 	Err  error
-	Do   string // what the operator can do
+	Do   string // the remedy, for the operator
 }
 
 func (e *StoreError) Error() string { return fmt.Sprintf("store %s: %v; %s", e.Path, e.Err, e.Do) }
@@ -40,21 +40,21 @@ func (e *StoreError) Error() string { return fmt.Sprintf("store %s: %v; %s", e.P
 // Unwrap returns Err.
 func (e *StoreError) Unwrap() error { return e.Err }
 
-// ShardCountError is returned by Open when the log was created with another number of shards. That
-// number is fixed for the life of the log.
+// ShardCountError is returned by Open if the log was created with a different number of shards. The number
+// cannot be changed after the log is created.
 type ShardCountError struct {
 	Path   string
-	Stored int // what the log was created with
-	Wanted int // what Config says
+	Stored int // shard count of the log
+	Wanted int // shard count in Config
 }
 
 func (e *ShardCountError) Error() string {
-	return fmt.Sprintf("store %s: it was created with %d shards, and the configuration says %d; "+
-		"set the shard count to %d, or begin an empty store", e.Path, e.Stored, e.Wanted, e.Stored)
+	return fmt.Sprintf("store %s: it was created with %d shards, but the configuration has %d; "+
+		"set the shard count to %d, or start with an empty store", e.Path, e.Stored, e.Wanted, e.Stored)
 }
 
 // JetStream error codes that nats.go has no names for; see errors.json of nats-server.
 const (
-	codeNoPeers      jetstream.ErrorCode = 10005 // not enough servers for the copies, at the moment
+	codeNoPeers      jetstream.ErrorCode = 10005 // too few servers are available for the replicas
 	codeNotAvailable jetstream.ErrorCode = 10008 // JetStream system temporarily unavailable
 )

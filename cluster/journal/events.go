@@ -14,14 +14,16 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Appended is where an event was stored. It is a duplicate where one with its DedupKey was stored within the last ten minutes.
+// Appended gives the position of a stored event. Duplicate is set if an event with the same DedupKey was stored
+// in the last ten minutes.
 type Appended = stream.Ack
 
-// Append stores an event and returns when it is durable. While the log does not answer it waits for it,
-// for Config.Patience, together with all others, and they are stored in the order in which Append was
-// called. It fails with a *event.ChannelError, ErrTooLarge, ErrFull, ErrUnavailable or ErrClosed, or the
-// context's error; after the last four the event may have been stored all the same, and appending it
-// again stores it once.
+// Append stores an event and returns when it is durable. While the log is unavailable, Append waits for up to
+// Config.Patience. Waiting events are stored in the order of their Append calls.
+//
+// It fails with a *event.ChannelError, ErrTooLarge, ErrFull, ErrUnavailable, ErrClosed or the context's error.
+// After any of the last four, the event may still have been stored. Appending it again is safe, because it is
+// deduplicated.
 func (j *Journal) Append(ctx context.Context, ev *event.Event) (Appended, error) {
 	if err := event.CheckChannel(ev.Channel); err != nil {
 		return Appended{}, err
@@ -37,7 +39,7 @@ func (j *Journal) Append(ctx context.Context, ev *event.Event) (Appended, error)
 		return Appended{}, fmt.Errorf("appending event %s: %w", ev.ID, err)
 	}
 	begun, key := time.Now(), ev.DedupKey()
-	if j.Alone() && len(data) <= maxMessage { // else it is refused
+	if j.Alone() && len(data) <= maxMessage { // a larger event is rejected below
 		if seq, err := j.appended(ctx, key); err != nil || seq > 0 {
 			return Appended{Seq: seq, Duplicate: seq > 0}, j.fail("appending event "+ev.ID, err)
 		}
@@ -47,29 +49,29 @@ func (j *Journal) Append(ctx context.Context, ev *event.Event) (Appended, error)
 	if err != nil {
 		return Appended{}, j.fail("appending event "+ev.ID, err)
 	}
-	if repeated && a.Duplicate { // of itself, maybe: whoever publishes does not wait any longer to know that
+	if repeated && a.Duplicate { // possibly a duplicate of our own first attempt; check within the remaining time
 		left, cancel := context.WithDeadline(ctx, begun.Add(j.cfg.Patience))
 		defer cancel()
-		a.Duplicate = !j.holds(left, a.Seq, data)
+		a.Duplicate = !j.storedAs(left, a.Seq, data)
 	}
 	return a, nil
 }
 
-// Patient returns a context for several calls that share one time limit for waiting for the log, which begins now.
+// Patient returns a context in which several calls share one limit on waiting for the log, starting now.
 func Patient(ctx context.Context) context.Context { return stream.PatientSince(ctx, time.Now()) }
 
-// StopWaiting has no write wait for a log that does not answer any more; those that do fail with
-// ErrClosed. It is called while the node stops.
+// StopWaiting makes writes fail with ErrClosed instead of waiting for an unavailable log, including those that
+// are already waiting. The node calls it during shutdown.
 func (j *Journal) StopWaiting() { j.retrier.Stop() }
 
-// holds reports whether the event with that sequence is made of these bytes, so that it is the very one,
-// stored by a try whose answer was lost.
-func (j *Journal) holds(ctx context.Context, seq uint64, data []byte) bool {
+// storedAs reports whether the event at seq has exactly these bytes. If so, it was stored by an earlier attempt
+// whose response was lost.
+func (j *Journal) storedAs(ctx context.Context, seq uint64, data []byte) bool {
 	m, err := j.get(ctx, streamEvents, seq)
 	return err == nil && bytes.Equal(m.Data, data)
 }
 
-// checkMessageID refuses what cannot stand in a header of the log.
+// checkMessageID rejects ids that cannot be used in a NATS header.
 func checkMessageID(id string) error {
 	if id == "" || len(id) > event.MaxIDBytes {
 		return fmt.Errorf("id %.80q: must have 1 to %d bytes", id, event.MaxIDBytes)
@@ -82,7 +84,7 @@ func checkMessageID(id string) error {
 	return nil
 }
 
-// Last returns the sequence of the channel's newest event; 0 when it has none.
+// Last returns the sequence of the channel's newest event, or 0 if it has none.
 func (j *Journal) Last(ctx context.Context, channel string) (uint64, error) {
 	if err := event.CheckChannel(channel); err != nil {
 		return 0, err
@@ -99,14 +101,14 @@ func (j *Journal) EventAt(ctx context.Context, seq uint64) (*event.Event, error)
 	}
 	ev, err := decodeEvent(m.Data)
 	if err != nil {
-		j.bad(streamEvents, seq, m.Subject, err)
+		j.logUndecodable(streamEvents, seq, m.Subject, err)
 		return nil, fmt.Errorf("event %d cannot be read: %w", seq, err)
 	}
 	ev.Seq = seq
 	return ev, nil
 }
 
-// get reads one message. Whichever copy is asked may be on a node that is stopped: then another one is.
+// get reads one message. If the replica that is asked is down, the retry goes to another replica.
 func (j *Journal) get(ctx context.Context, name string, seq uint64) (*jetstream.RawStreamMsg, error) {
 	doing := fmt.Sprintf("reading %s %d", name, seq)
 	if seq == 0 {
@@ -117,9 +119,9 @@ func (j *Journal) get(ctx context.Context, name string, seq uint64) (*jetstream.
 		m, err = j.streams[name].GetMsg(ctx, seq)
 		return err
 	})
-	if j.replicated() && errors.Is(stream.KindOf(err), ErrNotFound) { // the copy that answered may be behind
+	if j.replicated() && errors.Is(stream.KindOf(err), ErrNotFound) { // the replica that responded may be lagging
 		var of stored
-		of, err = j.leaders(ctx, name, `"seq":`+strconv.FormatUint(seq, 10))
+		of, err = j.getFromLeader(ctx, name, `"seq":`+strconv.FormatUint(seq, 10))
 		m = &jetstream.RawStreamMsg{Subject: of.Subject, Sequence: of.Seq, Data: of.Data}
 	}
 	return m, j.fail(doing, err)

@@ -37,10 +37,10 @@ func (j *Journal) SetDiskFree(free *atomic.Int64) {
 }
 
 // Overdue is when a node makes what is missing though it does not lead.
-const Overdue = overdue
+const Overdue = createFallback
 
 // Examine looks once whether this node's part of the log works.
-func (j *Journal) Examine() { j.examine() }
+func (j *Journal) Examine() { j.updateFailed() }
 
 // Server is the embedded one.
 func (j *Journal) Server() *server.Server { return j.server }
@@ -96,7 +96,7 @@ func Publish(ctx context.Context, j *Journal, subject string) error {
 // Leads are the names of the nodes that lead a stream.
 func Leads(j *Journal) map[string]bool {
 	leads := map[string]bool{}
-	for _, l := range j.eachLed() {
+	for _, l := range j.raftGroups() {
 		leads[l.leader] = true
 	}
 	return leads
@@ -104,17 +104,17 @@ func Leads(j *Journal) map[string]bool {
 
 // Whole fails unless there are as many copies of the log as there are to be.
 func Whole(ctx context.Context, j *Journal) error {
-	lacking, err := j.lacking(ctx)
-	if err == nil && lacking != "" {
-		err = errors.New(lacking)
+	missing, err := j.missingReplicas(ctx)
+	if err == nil && missing != "" {
+		err = errors.New(missing)
 	}
 	return err
 }
 
 // What lets nodes connect in turn.
 var (
-	InTurn = inTurn
-	TurnOf = turnOf
+	InTurn = staggerRoutes
+	TurnOf = staggerDelay
 )
 
 // ListEvery has watches tell all again so often.

@@ -9,28 +9,29 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// fillsFor is for how long the log is not asked again how full it is.
+// fillsFor is how long the result of Fills is cached.
 const fillsFor = 2 * time.Second
 
-// Fill is how full a part of the log is.
+// Fill describes how full one part of the log is.
 type Fill struct {
 	Part     string
 	Ratio    float64 // 1 is full
-	GivesWay bool    // a full part removes its oldest entries; others refuse new ones
-	Full     bool    // the next large entry has no room
+	GivesWay bool    // when full, the part evicts its oldest entries instead of refusing new ones
+	Full     bool    // there is no room for another large entry
 }
 
-// isFull reports whether a part has less room than the largest event takes, or than a 64th where that is less.
+// isFull reports whether a part has too little room for the largest event. For small parts, the threshold is
+// 1/64 of their size.
 func isFull(taken, size uint64) bool { return size-min(taken, size) < min(mib/2, size/64) }
 
-// fills are what the log last said.
+// fills caches the result of Fills.
 type fills struct {
 	mu  sync.Mutex
 	at  time.Time
 	all []Fill
 }
 
-// Fills says how full each part of the log is, as of a moment ago.
+// Fills reports how full each part of the log is. The result may be up to two seconds old.
 func (j *Journal) Fills(ctx context.Context) ([]Fill, error) {
 	f := &j.fills
 	f.mu.Lock()
@@ -45,7 +46,7 @@ func (j *Journal) Fills(ctx context.Context) ([]Fill, error) {
 	all := make([]Fill, 0, len(streams))
 	for _, s := range streams {
 		if s.MaxBytes > 0 {
-			_, gives := givesWay(s.Name)
+			_, gives := evictable(s.Name)
 			all = append(all, Fill{partOf(s.Name), float64(s.Bytes) / float64(s.MaxBytes), gives, isFull(s.Bytes, s.MaxBytes)})
 		}
 	}
@@ -53,7 +54,7 @@ func (j *Journal) Fills(ctx context.Context) ([]Fill, error) {
 	return all, nil
 }
 
-// fillMetrics asks the log when somebody reads them.
+// fillMetrics queries the log on each scrape.
 type fillMetrics struct {
 	j    *Journal
 	fill *prometheus.Desc
@@ -63,7 +64,7 @@ func (j *Journal) measureFills() error {
 	if j.cfg.Metrics == nil {
 		return nil
 	}
-	fill := prometheus.NewDesc("wedsync_log_fill_ratio", "How full a part of the log is; 1 is full.", []string{"part"}, nil)
+	fill := prometheus.NewDesc("wedsync_log_fill_ratio", "Fraction of its size limit that a part of the log uses; 1 means full.", []string{"part"}, nil)
 	if err := j.cfg.Metrics.Register(&fillMetrics{j, fill}); err != nil {
 		return fmt.Errorf("journal: metrics: %w", err)
 	}
@@ -79,7 +80,7 @@ func (m *fillMetrics) Collect(to chan<- prometheus.Metric) {
 	defer cancel()
 	all, err := m.j.Fills(ctx)
 	if err != nil {
-		return // /readyz and wedsync_component_trouble tell of a log that does not answer
+		return // /readyz and wedsync_component_trouble report an unavailable log
 	}
 	for _, f := range all {
 		to <- prometheus.MustNewConstMetric(m.fill, prometheus.GaugeValue, f.Ratio, f.Part)

@@ -162,7 +162,7 @@ func TestDiskReserve(t *testing.T) {
 	}
 	free.Add(-1)
 	j.LookAgain()
-	if _, err := j.Append(t.Context(), newEvent("a:b")); !errors.Is(err, journal.ErrFull) || !strings.Contains(err.Error(), "free disk space") {
+	if _, err := j.Append(t.Context(), newEvent("a:b")); !errors.Is(err, journal.ErrFull) || !strings.Contains(err.Error(), "disk space") {
 		t.Errorf("Append with less than the reserve: %v, want ErrFull", err)
 	}
 	for name, put := range rest {

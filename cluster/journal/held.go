@@ -81,28 +81,29 @@ const heldShare = 8
 
 // roomToHold fails with ErrFull where there is no more room to hold deliveries.
 func (j *Journal) roomToHold(ctx context.Context) error {
-	const doing = "holding deliveries back"
+	const doing = "storing held deliveries"
 	info, err := j.info(ctx, streamWork)
 	if err != nil {
 		return j.fail(doing, err)
 	}
 	if size := info.Config.MaxBytes; size > 0 && int64(info.State.Bytes) > size-size/heldShare {
-		return fmt.Errorf("%s: %w: %d of %d bytes are taken, and one in %d is kept to release them", doing, ErrFull, info.State.Bytes, size, heldShare)
+		return fmt.Errorf("%s: %w: %d of %d bytes are used, and 1/%d is reserved for releasing held deliveries", doing, ErrFull, info.State.Bytes, size, heldShare)
 	}
 	return nil
 }
 
-// Held is what is held of one channel's deliveries, as it was when the log was asked.
+// Held is a snapshot of one channel's held deliveries.
 type Held struct {
-	Last uint64 // the last position of the work queue at that time: what was released is before
+	Last uint64 // last position of the work queue in the snapshot; all released deliveries are at or before it
 
 	j     *Journal
 	lanes map[string]map[string]time.Time // the latest times, by lane and kind
 }
 
-// NothingHeld reports whether no delivery at all is held, and up to which position of the work queue lies what was.
+// NothingHeld reports whether there are no held deliveries at all. If so, every released delivery is at or
+// before position last in the work queue.
 func (j *Journal) NothingHeld(ctx context.Context) (last uint64, nothing bool, err error) {
-	const doing = "looking whether anything is held"
+	const doing = "checking for held deliveries"
 	newest, err := j.newest(ctx, streamWork, "wait.>")
 	if err != nil || newest > 0 {
 		return 0, false, j.fail(doing, err)
@@ -111,7 +112,7 @@ func (j *Journal) NothingHeld(ctx context.Context) (last uint64, nothing bool, e
 	return last, err == nil, j.fail(doing, err)
 }
 
-// HeldOn returns what is held of a channel's deliveries.
+// HeldOn returns a snapshot of a channel's held deliveries.
 func (j *Journal) HeldOn(ctx context.Context, channel string) (Held, error) {
 	h := Held{j: j, lanes: map[string]map[string]time.Time{}}
 	subjects, last, err := j.heldSubjects(ctx, "wait.*."+tokenOf(channel)+".>")
@@ -126,12 +127,13 @@ func (j *Journal) HeldOn(ctx context.Context, channel string) (Held, error) {
 	return h, err
 }
 
-// None reports that nothing is held.
+// None reports whether the channel has no held deliveries.
 func (h Held) None() bool { return len(h.lanes) == 0 }
 
-// Behind returns until when a delivery is to be held so that it comes after what is held of its lane, and
-// not before its own time; zero if it need not be held. A digest goes with those of its wedding while they
-// are gathered and nothing is behind them; it does not mind other weddings'.
+// Behind returns the time until which d must be held so that it follows the held deliveries of its lane and is
+// not sent before its NotBefore time. It returns the zero time if d need not be held. A digest entry joins its
+// wedding's open digest if no other delivery is held behind that digest. Digests of other weddings do not affect
+// it.
 func (h Held) Behind(d *event.Delivery, now time.Time) time.Time {
 	own, others := kindToken(d), time.Time{}
 	lane := h.lanes[h.j.lanePrefix(d)]
@@ -178,7 +180,7 @@ func (s heldSubject) other(kind, other string) (subject string, ok bool) {
 func (j *Journal) heldSubjects(ctx context.Context, filter string) (all []heldSubject, last uint64, err error) {
 	info, err := j.info(ctx, streamWork, jetstream.WithSubjectFilter(filter))
 	if err != nil {
-		return nil, 0, j.fail("looking for what is held", err)
+		return nil, 0, j.fail("listing held deliveries", err)
 	}
 	all = make([]heldSubject, 0, len(info.State.Subjects))
 	for name, count := range info.State.Subjects {
@@ -203,14 +205,14 @@ func (j *Journal) noticeHeld(ds []*event.Delivery) {
 	}
 }
 
-// HeldCount says how many deliveries are held, and until when the first of them is.
+// HeldCount gives the number of held deliveries and the time at which the first is due.
 type HeldCount struct {
 	Count uint64
 	Next  time.Time
 }
 
-// HeldFor counts what is held for an integration, or for each where none is named; there is none for those
-// that are missing.
+// HeldFor counts the held deliveries of an integration, or of all integrations if integration is "".
+// Integrations without held deliveries are omitted from the result.
 func (j *Journal) HeldFor(ctx context.Context, integration string) (map[string]HeldCount, error) {
 	filter := "wait.>"
 	if integration != "" {

@@ -8,9 +8,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// History returns up to limit events of a channel with a sequence above after, ascending. The first
-// one's Prev is 0. Events older than the log keeps are gone. What was appended before the call is there,
-// whichever copy of the log answers.
+// History returns up to limit events of a channel with a sequence above after, in ascending order. The first
+// entry's Prev is 0. Events past the retention time are not included. The result reflects every append that
+// finished before the call, even if a lagging replica serves it.
 func (j *Journal) History(ctx context.Context, channel string, after uint64, limit int) ([]Entry, error) {
 	if err := event.CheckChannel(channel); err != nil {
 		return nil, err
@@ -19,8 +19,8 @@ func (j *Journal) History(ctx context.Context, channel string, after uint64, lim
 	return entries, j.fail("reading the history of "+channel, err)
 }
 
-// HistoryFrom returns up to limit events with a sequence above after, ascending, of all channels that the
-// pattern selects. Their Prev is 0. The newest ones may be missing, and are there when it is called again.
+// HistoryFrom returns up to limit events with a sequence above after from all channels that match the pattern,
+// in ascending order. Prev is 0 in every entry. The newest events may be missing until a later call.
 func (j *Journal) HistoryFrom(ctx context.Context, pattern string, after uint64, limit int) ([]Entry, error) {
 	subject, err := eventsSubject(pattern)
 	if err != nil {
@@ -49,7 +49,7 @@ func collect(entries *[]Entry) func(*jetstream.RawStreamMsg) {
 	}
 }
 
-// HistoryLast returns the newest limit events of a channel, ascending. The first one's Prev is 0.
+// HistoryLast returns the newest limit events of a channel, in ascending order. The first entry's Prev is 0.
 func (j *Journal) HistoryLast(ctx context.Context, channel string, limit int) ([]Entry, error) {
 	newest, err := j.Last(ctx, channel)
 	if err != nil || newest == 0 || limit <= 0 {
@@ -62,8 +62,8 @@ func (j *Journal) HistoryLast(ctx context.Context, channel string, limit int) ([
 	return entries, nil
 }
 
-// HistoryOf returns the newest limit events of all channels that the pattern selects, ascending. Their
-// Prev is 0.
+// HistoryOf returns the newest limit events from all channels that match the pattern, in ascending order. Prev
+// is 0 in every entry.
 func (j *Journal) HistoryOf(ctx context.Context, pattern string, limit int) ([]Entry, error) {
 	subject, err := eventsSubject(pattern)
 	if err != nil || limit <= 0 {
@@ -82,17 +82,17 @@ func (j *Journal) HistoryOf(ctx context.Context, pattern string, limit int) ([]E
 	return entries, nil
 }
 
-// tail looks for the end of a channel. JetStream reads a subject forwards only, at a cost that grows
-// with the messages of others that it passes and the files it has to open, so the place to begin is
-// guessed from how many there are, and corrected.
+// tail finds the last events of a channel. JetStream can read a subject only forward, and the cost grows with
+// the other messages it skips and the files it opens. tail therefore estimates a starting point from the message
+// count and then refines it.
 type tail struct {
 	j       *Journal
 	subject string
-	newest  uint64 // 0: it is not known
+	newest  uint64 // 0 if unknown
 	limit   int
 }
 
-// last returns the newest entries, limit of them at most.
+// last returns up to t.limit of the newest entries.
 func (t tail) last(ctx context.Context) ([]Entry, error) {
 	entries, err := t.read(ctx)
 	if err == nil && len(entries) > t.limit {
@@ -113,7 +113,7 @@ func (t tail) read(ctx context.Context) ([]Entry, error) {
 	want := min(uint64(t.limit), total)
 	span := t.newest - min(first, t.newest) + 1
 	back := min(span, max(8*want+64, span/total*(want+want/4+1)))
-	low, high, dense := uint64(0), t.newest, false // above high are too few, above low too many if dense
+	low, high, dense := uint64(0), t.newest, false // too few events follow high; if dense, too many follow low
 	for high-low > 1 {
 		at := t.newest - min(t.newest, back)
 		if dense || at >= high {
@@ -130,7 +130,7 @@ func (t tail) read(ctx context.Context) ([]Entry, error) {
 			back = further(back, have, want)
 		case pending > 0:
 			low, dense = at, true
-		case t.j.replicated(): // the copy that answered may be behind
+		case t.j.replicated(): // the replica that responded may be lagging
 			return t.j.history(ctx, t.subject, at, 1<<30)
 		default:
 			return entries, nil
@@ -139,9 +139,9 @@ func (t tail) read(ctx context.Context) ([]Entry, error) {
 	return t.j.history(ctx, t.subject, low, 1<<30)
 }
 
-// further returns how far to go back where have events were found within back and want are wanted:
-// a third more than it takes if they come evenly, and four times as far at most and if there is no
-// telling.
+// further returns the next distance to search back, given that the last back sequences contained only have of
+// the want events. It extrapolates and adds a third. The result is at most four times back, which is also used
+// if have is too small to extrapolate from.
 func further(back, have, want uint64) uint64 {
 	if have < 2 {
 		return 4 * back
@@ -149,7 +149,7 @@ func further(back, have, want uint64) uint64 {
 	return min(4*back, back+back*(want-have)/have*4/3+100)
 }
 
-// page reads some more than are wanted, so that a step may be too far.
+// page reads more entries than needed, so that a starting point that is somewhat too early still succeeds.
 func (t tail) page(ctx context.Context, after uint64) (entries []Entry, pending uint64, err error) {
 	_, end, err := t.j.page(ctx, streamEvents, t.subject, after, 2*t.limit+64, collect(&entries))
 	return entries, end.pending, err

@@ -23,8 +23,8 @@ import (
 type Journal struct {
 	cfg  Config
 	log  zerolog.Logger
-	id   string // tells this one's messages to other nodes from theirs
-	path string // directory or URL, for messages
+	id   string // distinguishes this journal's broadcasts from those of other nodes
+	path string // directory or URL, for error messages
 	mode string
 
 	dir    *directory     // embedded only
@@ -33,50 +33,50 @@ type Journal struct {
 	marker marker
 	epoch  string // written by Open only
 
-	restoring bool // it is being filled from a backup
+	restoring bool // a backup is being restored into the log
 
-	// The server answers a reader in the goroutine that reads its connection, so a long read would
-	// hold up whatever else goes over it.
+	// The server handles a read request on the goroutine that serves the connection, so a long read would delay
+	// all other traffic on it. Each kind of traffic therefore has its own connection.
 	pub     *nats.Conn // publishes and acknowledges
 	sub     *nats.Conn // receives work and live events
-	query   *nats.Conn // asks; leases are renewed over it
-	read    *nats.Conn // reads many messages at once
+	query   *nats.Conn // API requests and lease renewals
+	read    *nats.Conn // bulk reads
 	js      jetstream.JetStream
 	reader  jetstream.JetStream
-	batches jetstream.JetStream // publishes
+	batches jetstream.JetStream // atomic batch publishes
 	writer  *stream.Publisher
 	retrier *stream.Retrier
-	room    *room
+	evictor *evictor
 	fills   fills
 	live    live
 	streams map[string]jetstream.Stream // written by Open only
 	buckets map[string]*Bucket          // written by Open only
 
-	listEvery   time.Duration
-	undecodable atomic.Uint64
-	recorded    signal.Signal             // something was put into the record log here
-	failed      atomic.Bool               // this node's part of the log does not work; of a cluster
-	healed      signal.Signal             // failed has changed
-	elected     signal.Signal             // a stream has a new leader
-	moves       map[string]*atomic.Uint64 // how often each had
-	resumed     signal.Signal             // the receiving connection was lost and is back
-	resumes     atomic.Uint64             // how often
+	listEvery     time.Duration
+	undecodable   atomic.Uint64
+	recorded      signal.Signal             // this node has stored a record
+	failed        atomic.Bool               // this node's replica has failed; clusters only
+	failedChanged signal.Signal             // failed has changed
+	elected       signal.Signal             // a stream has a new leader
+	moves         map[string]*atomic.Uint64 // number of leader changes, by stream
+	resumed       signal.Signal             // sub has reconnected
+	resumes       atomic.Uint64             // number of such reconnects
 
 	mu      sync.Mutex
-	leases  *Leases // nil: not asked for
+	leases  *Leases // nil until the first call of Leases
 	shards  []place
 	recent  *recent
-	acked   *acknowledged // live, where only this process writes
+	acked   *acknowledged // the value of live on a single node
 	known   known
 	ended   ended
 	closed  chan struct{}
-	leading sync.WaitGroup       // keepOneLeader, watchServer, keepLeadReached and keepKnown
-	asked   map[string]time.Time // takeLead's: when a leader was asked to let this node lead
+	leading sync.WaitGroup       // keepOneLeader, watchServer, watchPartitions and keepKnown
+	asked   map[string]time.Time // when takeLead last asked each stream's leader to step down
 	once    sync.Once
 }
 
-// Open opens the log, and makes it in an empty directory or account. It fails with a *StoreError
-// that wraps ErrLocked, ErrForeign, ErrNewer or ErrUnavailable, or with a *ShardCountError.
+// Open opens the log, and creates it if the directory or NATS account is empty. It fails with a
+// *ShardCountError, or with a *StoreError that wraps ErrLocked, ErrForeign, ErrNewer or ErrUnavailable.
 func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 	j, err := newJournal(cfg)
 	if err != nil {
@@ -87,12 +87,12 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 			_ = j.shut()
 		}
 	}()
-	size, err := j.reach(ctx)
+	size, err := j.startAndConnect(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if j.cfg.Cluster != nil {
-		err = j.openTogether(ctx, size)
+		err = j.openInCluster(ctx, size)
 	} else {
 		err = j.ensureAssets(ctx, size)
 	}
@@ -103,7 +103,7 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 		err = j.measureFills()
 	}
 	if err == nil && j.cfg.Cluster != nil && j.server != nil {
-		err = j.tellCores()
+		err = j.serveCores()
 	}
 	if err == nil && j.Alone() {
 		err = j.acked.start(ctx)
@@ -118,7 +118,7 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 		j.awaitOneLeader(ctx)
 		j.leading.Go(j.keepOneLeader)
 		j.leading.Go(j.watchServer)
-		j.leading.Go(j.keepLeadReached)
+		j.leading.Go(j.watchPartitions)
 	}
 	return j, nil
 }
@@ -135,8 +135,8 @@ func newJournal(cfg Config) (*Journal, error) {
 	}, nil
 }
 
-// reach starts the log's server, if it is this node's, and returns when it can be asked.
-func (j *Journal) reach(ctx context.Context) (sizes, error) {
+// startAndConnect starts the embedded server, if there is one, and returns once the log accepts requests.
+func (j *Journal) startAndConnect(ctx context.Context) (sizes, error) {
 	size, err := j.start()
 	if err == nil {
 		err = j.connect()
@@ -147,14 +147,14 @@ func (j *Journal) reach(ctx context.Context) (sizes, error) {
 	return size, err
 }
 
-// wanted is the marker of a log as this journal would make it.
+// wanted returns the marker that this journal would write for a new log.
 func (j *Journal) wanted() marker {
 	m := newMarker(j.mode, j.cfg)
 	m.Restoring = j.restoring
 	return m
 }
 
-// start opens the directory and runs the embedded server, if that is the mode.
+// start determines the mode. For an embedded log, it also opens the directory and starts the server.
 func (j *Journal) start() (sizes, error) {
 	j.mode = modeStandalone
 	if j.cfg.URL != "" {
@@ -169,12 +169,12 @@ func (j *Journal) start() (sizes, error) {
 	j.path = j.cfg.Dir
 	var err error
 	m := j.wanted()
-	m.Restoring = m.Restoring && j.mode == modeStandalone // of a log that nodes share, their marker says it
+	m.Restoring = m.Restoring && j.mode == modeStandalone // a shared log keeps this flag in its marker bucket
 	if j.dir, err = openDirectory(j.cfg, m); err != nil {
 		return sizes{}, err
 	}
 	j.path, j.marker = j.dir.path, j.dir.marker
-	const access = "check that this user may read all of it"
+	const access = "check that this user can read the whole directory"
 	if j.disk, err = newDisk(j.path); err != nil {
 		return sizes{}, &StoreError{j.path, err, access}
 	}
@@ -190,21 +190,21 @@ func (j *Journal) start() (sizes, error) {
 	return size, err
 }
 
-// Epoch identifies the event log: sequences are comparable only within one epoch.
+// Epoch identifies the event log. Sequences are comparable only within one epoch.
 func (j *Journal) Epoch() string { return j.epoch }
 
-// Alone reports whether no other node can use the log.
+// Alone reports whether this node is the only one that can use the log.
 func (j *Journal) Alone() bool { return j.mode == modeStandalone }
 
-// Shards returns how many shards the log has, for good.
+// Shards returns the number of shards, which never changes.
 func (j *Journal) Shards() int { return j.marker.Shards }
 
 // ShardOf returns the shard of a channel name or an integration id.
 func (j *Journal) ShardOf(id string) int { return shardOf(id, j.cfg.Shards) }
 
-// Close gives unacknowledged work back to the log, ends the embedded server and unlocks the
-// directory. Calls under way fail with ErrClosed. It can be called more than once. When ctx ends
-// first Close returns its error, and what is left goes on in the background.
+// Close returns unacknowledged work to the log, stops the embedded server and unlocks the directory. Calls in
+// progress fail with ErrClosed. If ctx is done first, Close returns the context's error and the shutdown
+// continues in the background. Close may be called more than once.
 func (j *Journal) Close(ctx context.Context) error {
 	var err error
 	j.once.Do(func() {
@@ -220,11 +220,11 @@ func (j *Journal) Close(ctx context.Context) error {
 	return err
 }
 
-// shut ends whatever Open had started.
+// shut stops everything that Open started.
 func (j *Journal) shut() error {
 	var closing sync.WaitGroup
 	for i := range j.shards {
-		closing.Go(j.shards[i].close) // with what was acknowledged
+		closing.Go(j.shards[i].close) // saves the pending acknowledgements
 	}
 	closing.Wait()
 	j.mu.Lock()
@@ -260,10 +260,10 @@ func (j *Journal) shut() error {
 	return nil
 }
 
-// lost reports that the embedded log has stopped itself and will not come back.
+// lost reports whether the embedded server has disabled JetStream, which is permanent until a restart.
 func (j *Journal) lost() bool { return j.server != nil && !j.server.JetStreamEnabled() }
 
-// alive returns ErrClosed after Close, so that no call fails with what closing did to it.
+// alive returns ErrClosed after Close, so that callers see that error instead of a side effect of closing.
 func (j *Journal) alive() error {
 	select {
 	case <-j.closed:
@@ -273,7 +273,7 @@ func (j *Journal) alive() error {
 	}
 }
 
-// fail is wrap for a call that may have been cut short by Close.
+// fail is like stream.Wrap, but returns ErrClosed if the journal was closed during the call.
 func (j *Journal) fail(doing string, err error) error {
 	if err == nil {
 		return nil
@@ -288,10 +288,10 @@ func (j *Journal) fail(doing string, err error) error {
 	return err
 }
 
-// bad counts and logs a stored record that cannot be read. Its bytes are left out: they may be
-// personal.
-func (j *Journal) bad(name string, seq uint64, subject string, err error) {
+// logUndecodable counts and logs a stored message that cannot be decoded. It omits the message's bytes, which
+// may contain personal data.
+func (j *Journal) logUndecodable(name string, seq uint64, subject string, err error) {
 	j.undecodable.Add(1)
 	j.log.Error().Err(err).Str("stream", name).Uint64("seq", seq).Str("subject", subject).
-		Msg("a stored record cannot be read and is passed over")
+		Msg("skipping a stored message that cannot be decoded")
 }

@@ -11,18 +11,18 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// handOverTimeout bounds how long others are asked to lead before this node's server ends.
+// handOverTimeout limits how long a stopping node tries to hand over leadership.
 const handOverTimeout = 3 * time.Second
 
-// handOver has other nodes lead what this one's server leads, so that nobody has to find out that it has
-// gone. What does not succeed is found out.
+// handOver transfers this node's leaderships to other nodes before shutdown, so that they need not wait for an
+// election timeout. It is best effort: if it fails, a normal election follows.
 func (j *Journal) handOver() {
 	if j.cfg.Cluster == nil || j.server == nil || j.streams[streamEvents] == nil || !j.query.IsConnected() {
-		return // it has never been open
+		return // not a core node, or never opened
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), handOverTimeout)
 	defer cancel()
-	next := "" // one for all streams, so that none has to move again
+	next := "" // one successor for all streams, so that none has to move twice
 	nodes, _ := j.CoreNodes(ctx)
 	for _, p := range nodes {
 		if p.Name != j.cfg.Node && p.Online && p.Current {
@@ -32,11 +32,11 @@ func (j *Journal) handOver() {
 	j.giveLead(ctx, next)
 }
 
-// giveLead has others lead what this node leads, the preferred node if one is named. It gives the event log away first: who
-// leads that takes the lead of the rest, too.
+// giveLead steps down from everything that this node leads, in favor of the preferred node if one is named. The
+// event log goes first, because its leader takes over the other streams.
 func (j *Journal) giveLead(ctx context.Context, preferred string) {
-	all := j.eachLed()
-	first := slices.IndexFunc(all, func(l led) bool { return l.stream == streamEvents })
+	all := j.raftGroups()
+	first := slices.IndexFunc(all, func(l raftGroup) bool { return l.stream == streamEvents })
 	if first > 0 {
 		all[0], all[first] = all[first], all[0]
 	}
@@ -53,30 +53,30 @@ func (j *Journal) giveLead(ctx context.Context, preferred string) {
 	}
 }
 
-// led is a replicated stream: which node leads it as far as this one knows, the other nodes with copies, and the subject by which
-// the leader is asked to have another one lead.
-type led struct {
+// raftGroup describes a replicated stream as this node sees it: its leader, the subject that asks the leader to
+// step down, and the other replicas.
+type raftGroup struct {
 	stream, leader, stepDown string
-	copies                   []*server.PeerInfo
+	replicas                 []*server.PeerInfo
 }
 
-// eachLed returns all that this node has a copy of.
-func (j *Journal) eachLed() (all []led) {
+// raftGroups returns the streams that this node has a replica of.
+func (j *Journal) raftGroups() (all []raftGroup) {
 	here, err := j.server.JszAccount(&server.JSzOptions{Account: globalAccount, Streams: true})
 	if err != nil {
-		return nil // the log has stopped itself
+		return nil // JetStream has stopped
 	}
 	for _, s := range here.Streams {
 		if s.Cluster != nil && s.Cluster.RaftGroup != "" {
-			all = append(all, led{s.Name, s.Cluster.Leader, "$JS.API.STREAM.LEADER.STEPDOWN." + s.Name, s.Cluster.Replicas})
+			all = append(all, raftGroup{s.Name, s.Cluster.Leader, "$JS.API.STREAM.LEADER.STEPDOWN." + s.Name, s.Cluster.Replicas})
 		}
 	}
 	return all
 }
 
-const globalAccount = "$G" // where everything is
+const globalAccount = "$G" // the NATS account that contains all streams
 
-// stepDown has somebody else lead, the preferred node if one is named. It is a wish.
+// stepDown asks a leader to step down, in favor of the preferred node if one is named. It is best effort.
 func (j *Journal) stepDown(ctx context.Context, nc *nats.Conn, subject, preferred string) {
 	var body []byte
 	if preferred != "" {
@@ -87,15 +87,15 @@ func (j *Journal) stepDown(ctx context.Context, nc *nats.Conn, subject, preferre
 		return err
 	})
 	if err != nil {
-		j.log.Debug().Err(err).Str("subject", subject).Msg("asking for another leader was not answered")
+		j.log.Debug().Err(err).Str("subject", subject).Msg("no response to a leader step-down request")
 	}
 }
 
-// watchServer notices, until the log is closed, what this node's server tells nobody: when it does not work any more,
-// or again, and when it does not lead a stream any more. If it was paused or cut off, others have elected a leader, and
-// told of it, before.
+// watchServer polls the local server, until the log is closed, for changes that the server does not announce:
+// failure, recovery, and the loss of a stream's leadership. A node that was paused or partitioned misses the
+// announcement of its successor.
 func (j *Journal) watchServer() {
-	look := time.NewTicker(serverLook)
+	look := time.NewTicker(serverPollInterval)
 	defer look.Stop()
 	led := map[string]bool{}
 	for {
@@ -104,7 +104,7 @@ func (j *Journal) watchServer() {
 		case <-j.closed:
 			return
 		}
-		j.examine()
+		j.updateFailed()
 		for name := range j.moves {
 			leads := j.server.JetStreamIsStreamLeader(globalAccount, name)
 			if led[name] && !leads {
@@ -115,21 +115,21 @@ func (j *Journal) watchServer() {
 	}
 }
 
-const serverLook = 500 * time.Millisecond
+const serverPollInterval = 500 * time.Millisecond
 
 const (
-	// A node that opens the log waits at most leadWait until one node leads all streams, and looks every leadPause.
+	// Open waits up to leadWait for one node to lead all streams, and checks every leadPause.
 	leadWait  = 5 * time.Second
 	leadPause = 100 * time.Millisecond
-	// The leader of the event log looks for streams that others lead: leadQuiet after an election, and every leadEvery.
-	// One look may take leadTimeout.
+	// The event log's leader checks for streams with other leaders leadQuiet after each election, and every
+	// leadEvery. Each check may take up to leadTimeout.
 	leadQuiet   = time.Second
 	leadEvery   = 30 * time.Second
 	leadTimeout = 10 * time.Second
 )
 
-// awaitOneLeader waits, for a while, until one node leads all streams. Later, reads and writes would wait while a stream
-// changes its leader.
+// awaitOneLeader waits up to leadWait for one node to lead all streams. Moving the leaders after startup would
+// stall reads and writes.
 func (j *Journal) awaitOneLeader(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, leadWait)
 	defer cancel()
@@ -138,8 +138,8 @@ func (j *Journal) awaitOneLeader(ctx context.Context) {
 	}
 }
 
-// keepOneLeader calls takeLead after each election, until the log is closed. With one leader for all streams, only the end
-// of that node causes an election, which takes seconds; any other node can end unnoticed.
+// keepOneLeader calls takeLead after each election, until the log is closed. Elections take seconds. If one node
+// leads all streams, only the failure of that node causes an election.
 func (j *Journal) keepOneLeader() {
 	elected := j.elected.Wait()
 	look := time.NewTimer(0)
@@ -164,7 +164,7 @@ func (j *Journal) keepOneLeader() {
 	}
 }
 
-// untilClosed returns a context that ends when the log is closed, or after a while.
+// untilClosed returns a context that is cancelled when the log is closed or after d.
 func (j *Journal) untilClosed(d time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithTimeout(context.Background(), d)
 	j.leading.Go(func() {
@@ -177,13 +177,13 @@ func (j *Journal) untilClosed(d time.Duration) (context.Context, context.CancelF
 	return ctx, cancel
 }
 
-// takeLead has this node lead all streams, if it leads the event log, and reports whether one node leads all of them
-// already. It leaves out streams of which its copy is behind, and asks for each only every leadEvery: an election that
-// fails leaves a stream without a leader for seconds.
+// takeLead reports whether one node already leads all streams. If this node leads the event log, it also asks
+// for the leadership of the other streams. It skips streams whose local replica is lagging, and asks for each
+// stream at most once per leadEvery, because a failed election leaves a stream without a leader for seconds.
 func (j *Journal) takeLead(ctx context.Context) bool {
 	here := j.server.JetStreamIsStreamLeader(globalAccount, streamEvents)
 	leads := map[string]bool{}
-	for _, l := range j.eachLed() {
+	for _, l := range j.raftGroups() {
 		leads[l.leader] = true
 		if !here || l.leader == "" || l.leader == j.cfg.Node || !j.server.JetStreamIsStreamCurrent(globalAccount, l.stream) {
 			continue

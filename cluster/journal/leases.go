@@ -7,16 +7,16 @@ import (
 )
 
 type (
-	// Lease is the right to work on something.
+	// Lease is the exclusive right to work on something.
 	Lease = lease.Lease
-	// Leases are those of this node.
+	// Leases manages the leases of this node.
 	Leases = lease.Leases
 )
 
-// ShardLease is the name of a shard's lease.
+// ShardLease returns the name of a shard's lease.
 func ShardLease(shard int) string { return strconv.Itoa(shard) }
 
-// Leases returns this node's leases, and begins to watch those of all nodes with the first call.
+// Leases returns this node's lease manager. The first call starts it.
 func (j *Journal) Leases() *Leases {
 	j.mu.Lock()
 	defer j.mu.Unlock()

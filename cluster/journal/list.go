@@ -5,15 +5,16 @@ import (
 	"sync"
 )
 
-// List returns what the bucket has of the keys that a filter selects, as [Bucket.WatchKeys] does. With an error it may
-// be a part of that.
+// List returns the entries whose keys match filter, which has the syntax of [Bucket.WatchKeys]. On error, the
+// result may be incomplete.
 func (b *Bucket) List(ctx context.Context, filter string) ([]Value, error) {
 	return Listed(ctx, func(ctx context.Context, change func(Change), ready func()) error {
 		return b.WatchKeys(ctx, filter, change, ready)
 	})
 }
 
-// Listed returns what a watch, such as [Bucket.Watch], tells until it is ready. With an error it may be a part of that.
+// Listed runs a watch, such as [Bucket.Watch], until it is ready, and returns the initial values. On error, the
+// result may be incomplete.
 func Listed(ctx context.Context, watch func(ctx context.Context, change func(Change), ready func()) error) (all []Value, err error) {
 	ctx, done := context.WithCancel(ctx)
 	defer done()
@@ -32,7 +33,8 @@ func Listed(ctx context.Context, watch func(ctx context.Context, change func(Cha
 	return all, err
 }
 
-// Follow runs a watch until life ends, and returns when it has told first what there is; ctx bounds that alone.
+// Follow starts a watch in a goroutine that running tracks, and returns once the watch is ready. The watch runs
+// until life is done. ctx limits only the wait for it to become ready.
 func Follow(ctx, life context.Context, running *sync.WaitGroup, watch func(ctx context.Context, ready func()) error) error {
 	loaded := make(chan error, 2)
 	running.Go(func() { loaded <- watch(life, func() { loaded <- nil }) })

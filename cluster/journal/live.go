@@ -2,23 +2,23 @@ package journal
 
 import "sync/atomic"
 
-// laneSize bounds the live entries that wait for the functions given to Live. More are dropped and
-// counted; who compares Entry.Prev sees that.
+// laneSize limits the entries that are queued for the callbacks of Live. Further entries are dropped and
+// counted. A listener can detect the gap from Entry.Prev.
 const laneSize = 8192
 
 // Entry is one event of a channel. Data is the event's JSON as stored; the receiver may keep it.
 type Entry struct {
 	Seq     uint64
-	Prev    uint64 // the channel's previous sequence; 0: none, or unknown
+	Prev    uint64 // sequence of the channel's previous event; 0 if none or unknown
 	Channel string
 	Data    []byte
 }
 
-// live hands new events to their listeners.
+// live delivers new events to listeners.
 type live interface {
-	// listen calls fn with the events of a subject that liveSubject made, until stop is called.
+	// listen calls fn for each event on a subject from liveSubject, until stop is called.
 	listen(subject string, fn func(Entry)) (stop func(), err error)
-	// missed returns how many events were dropped because their functions were too slow.
+	// missed returns how many events were dropped because listeners were too slow.
 	missed() uint64
 	close()
 }
@@ -28,12 +28,14 @@ type listener struct {
 	stopped atomic.Bool
 }
 
-// Live calls fn for each event that is appended, from the moment Live returns, to the channel or the
-// channels that the pattern selects (*, ** and {name} as in event.ParsePattern). The events of one
-// subscription come in order, from one goroutine; fn must not block, as it shares that goroutine
-// with other subscriptions. After stop no further call begins. Events may be missed, when the
-// connection is lost or fn is too slow: the next entry's Prev then is not the last one's Seq, and
-// History has them.
+// Live calls fn for each event that is appended to a matching channel after Live returns. pattern is a channel
+// name or a pattern with *, ** and {name}, as in event.ParsePattern.
+//
+// The events of one subscription arrive in order, on a goroutine that is shared with other subscriptions, so fn
+// must not block. No new call starts after stop returns.
+//
+// Events can be missed if the connection is lost or fn is too slow. The next entry's Prev then differs from the
+// previous entry's Seq, and History returns the missing events.
 func (j *Journal) Live(pattern string, fn func(Entry)) (stop func(), err error) {
 	if err := j.alive(); err != nil {
 		return nil, err

@@ -9,13 +9,13 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 )
 
-// ManifestFile is the last file of a backup: a folder without it holds none, or a part of one.
+// ManifestFile is the file that a backup writes last. A folder without it does not contain a complete backup.
 const ManifestFile = "manifest.json"
 
-// backupFormat is the version of the manifest that this release writes, and the highest that it reads.
+// backupFormat is the manifest version that this release writes, and the highest that it can read.
 const backupFormat = 1
 
-// Manifest says what a backup holds.
+// Manifest describes the contents of a backup.
 type Manifest struct {
 	Format  int              `json:"format"`
 	Made    time.Time        `json:"made"`
@@ -23,40 +23,40 @@ type Manifest struct {
 	Mode    string           `json:"mode"`
 	Epoch   string           `json:"epoch"`
 	Shards  int              `json:"shards"`
-	Online  bool             `json:"online"` // a node served the log meanwhile, and after
+	Online  bool             `json:"online"` // the log stayed in use during and after the backup
 	Streams []BackedUpStream `json:"streams"`
-	// Shared are what the nodes of a cluster share, by name, sealed by them.
+	// Shared contains the encrypted secrets that the nodes of a cluster share, by name.
 	Shared map[string][]byte `json:"shared,omitempty"`
 }
 
-// BackedUpStream is one stream of a backup, in a file of its own: JetStream's snapshot of it.
+// BackedUpStream describes one stream in a backup. Each stream is a JetStream snapshot in its own file.
 type BackedUpStream struct {
 	Name   string              `json:"name"`
-	Bytes  int64               `json:"bytes"` // of the file
+	Bytes  int64               `json:"bytes"` // size of the file
 	SHA256 string              `json:"sha256"`
 	Config server.StreamConfig `json:"config"`
 	State  server.StreamState  `json:"state"`
 }
 
-// File is the stream's file in the backup's folder.
+// File returns the name of the stream's file in the backup folder.
 func (s BackedUpStream) File() string { return snapshotFile(s.Name) }
 
 func snapshotFile(name string) string { return name + ".snapshot" }
 
-// ParseManifest reads a manifest. It fails with ErrForeign where it is none, and with ErrNewer where a newer
-// release wrote it.
+// ParseManifest parses a manifest. It fails with ErrForeign if data is not a valid manifest, and with ErrNewer
+// if a newer release wrote it.
 func ParseManifest(data []byte) (Manifest, error) {
 	var m Manifest
 	if err := json.Unmarshal(data, &m); err != nil || m.Format < 1 {
-		// A newer one may differ in everything but its format.
+		// In a newer manifest, any field except the format may have changed.
 		var newer struct{ Format int }
 		if json.Unmarshal(data, &newer) != nil || newer.Format <= backupFormat {
-			return m, fmt.Errorf("%s: %w: it is no manifest of a backup", ManifestFile, ErrForeign)
+			return m, fmt.Errorf("%s: %w: it is not a backup manifest", ManifestFile, ErrForeign)
 		}
 		m.Format = newer.Format
 	}
 	if m.Format > backupFormat {
-		return m, fmt.Errorf("%s: %w (format %d, this one reads up to %d); restore with that release", ManifestFile, ErrNewer, m.Format, backupFormat)
+		return m, fmt.Errorf("%s: %w (format %d; this release reads up to %d); restore with the newer release", ManifestFile, ErrNewer, m.Format, backupFormat)
 	}
 	known := backedUp()
 	var lacks []string
@@ -67,23 +67,27 @@ func ParseManifest(data []byte) (Manifest, error) {
 	}
 	for i, s := range m.Streams {
 		if !slices.Contains(known, s.Name) || s.Config.Name != s.Name || slices.ContainsFunc(m.Streams[:i], func(o BackedUpStream) bool { return o.Name == s.Name }) {
-			return m, fmt.Errorf("%s: %w: it names a stream %.80q, which is none of a log, or is there twice", ManifestFile, ErrForeign, s.Name)
+			return m, fmt.Errorf("%s: %w: the stream %.80q is unknown or listed twice", ManifestFile, ErrForeign, s.Name)
 		}
 	}
 	switch {
 	case len(lacks) > 0:
-		return m, fmt.Errorf("%s: %w: it lacks the streams %q", ManifestFile, ErrForeign, lacks)
+		return m, fmt.Errorf("%s: %w: the streams %q are missing", ManifestFile, ErrForeign, lacks)
 	case m.Shards < 1 || m.Shards > MaxShards || m.Epoch == "":
-		return m, fmt.Errorf("%s: %w: it has %d shards and the epoch %.80q", ManifestFile, ErrForeign, m.Shards, m.Epoch)
+		return m, fmt.Errorf("%s: %w: the shard count %d or the epoch %.80q is invalid", ManifestFile, ErrForeign, m.Shards, m.Epoch)
 	}
 	return m, nil
 }
 
-// backedUp are the streams of a backup, in the order in which it is made. Streams are not read at one
-// instant, so each comes before those that its work moves on to: what is done by its positions is then in
-// a later one, and what is in both is done again and not lost. What keeps a request from being taken
-// twice comes before what it was taken into, and integrations after the deliveries to them. Leases are left
-// out: whoever had them has them no more.
+// backedUp returns the streams of a backup, in the order in which they are copied. The snapshots are taken at
+// different times, so the order matters:
+//
+//   - Each stream comes before the streams that its work moves to. Work that moves during the backup then
+//     appears in at least one snapshot, so it may be repeated but is never lost.
+//   - Deduplication buckets come before the data that they protect.
+//   - Integrations come after their deliveries.
+//
+// Leases are not backed up, because they are meaningless after a restore.
 func backedUp() []string {
 	return []string{
 		streamOf(bucketSeen), streamOf(bucketAnswers), streamOf(bucketRouted), streamEvents, streamWork, streamDead, streamRecords,

@@ -14,30 +14,30 @@ import (
 
 // The files in Config.Dir.
 const (
-	markerFile = "wedsync.json" // what the store is; written before anything else
-	lockFile   = "wedsync.lock" // locked while a process uses the store; holds its pid
-	logDir     = "log"          // JetStream's own
+	markerFile = "wedsync.json" // identifies the store; written first
+	lockFile   = "wedsync.lock" // locked while a process uses the store; contains its pid
+	logDir     = "log"          // JetStream's data
 )
 
 // format is the version of the store's layout that this release writes and reads.
 const format = 1
 
-// The modes of a store. A store made in one mode is refused in another: JetStream would lose it.
+// The modes of a store. A store cannot be opened in a different mode, because JetStream would lose its data.
 const (
 	modeStandalone = "standalone"
 	modeCluster    = "cluster"
 	modeExternal   = "external"
 )
 
-// marker tells what a store is.
+// marker identifies a store and records its fixed settings.
 type marker struct {
 	Format  int       `json:"format"`
 	Mode    string    `json:"mode"`
 	Shards  int       `json:"shards"`
 	Created time.Time `json:"created"`
-	Assets  int       `json:"assets,omitempty"` // release of what is in a cluster's log; 0: not all of it is there yet
-	Epoch   string    `json:"epoch,omitempty"`  // of an event log that was made before it kept its own
-	// Restoring: a backup is being restored into it, or that was cut short.
+	Assets  int       `json:"assets,omitempty"` // assetsVersion of a cluster's log; 0 until all assets exist
+	Epoch   string    `json:"epoch,omitempty"`  // only for event logs created before the epoch moved to the stream metadata
+	// Restoring is true while a restore is in progress, and after an interrupted one.
 	Restoring bool `json:"restoring,omitempty"`
 }
 
@@ -50,22 +50,22 @@ func newMarker(mode string, cfg Config) marker {
 func parseMarker(path string, data []byte) (marker, error) {
 	var m marker
 	if err := json.Unmarshal(data, &m); err != nil || m.Format < 1 {
-		return m, &StoreError{path, fmt.Errorf("%w: its marker %q is not readable", ErrForeign, markerFile), "restore it from a backup, or use another, empty directory"}
+		return m, &StoreError{path, fmt.Errorf("%w: its marker %q is not readable", ErrForeign, markerFile), "restore it from a backup, or use an empty directory"}
 	}
 	return m, nil
 }
 
-// check compares what a store is with what is wanted.
+// check returns an error if the store cannot be opened with the wanted settings.
 func (m marker) check(path string, wanted marker) error {
 	switch {
 	case m.Format > format:
-		return &StoreError{path, fmt.Errorf("%w (format %d, this one reads up to %d)", ErrNewer, m.Format, format), "start the newer release, or use another, empty store"}
+		return &StoreError{path, fmt.Errorf("%w (format %d; this release reads up to %d)", ErrNewer, m.Format, format), "start the newer release, or use an empty store"}
 	case m.Mode != wanted.Mode:
-		return &StoreError{path, fmt.Errorf("%w: it is a %q store and was opened as %q", ErrForeign, m.Mode, wanted.Mode), "start in the mode that the store was made in, or use another, empty one"}
+		return &StoreError{path, fmt.Errorf("%w: it is a %q store but was opened as %q", ErrForeign, m.Mode, wanted.Mode), "start in the mode that the store was created in, or use an empty store"}
 	case m.Shards != wanted.Shards:
 		return &ShardCountError{Path: path, Stored: m.Shards, Wanted: wanted.Shards}
 	case m.Restoring && !wanted.Restoring:
-		return &StoreError{path, ErrRestoring, "wait until that is done, or restore again if it was cut short"}
+		return &StoreError{path, ErrRestoring, "wait for the restore to finish, or run it again if it was interrupted"}
 	}
 	return nil
 }
@@ -77,14 +77,14 @@ type directory struct {
 	marker marker
 }
 
-// openDirectory locks the directory and reads its marker, or makes both in an empty one. It writes
-// nothing into a directory that is not a store's.
+// openDirectory locks the directory and reads its marker, or initializes an empty directory. It never writes to
+// a directory that contains other data.
 func openDirectory(cfg Config, m marker) (_ *directory, err error) {
 	path, err := filepath.Abs(cfg.Dir)
 	if err != nil {
 		return nil, err
 	}
-	const access = "check that the path is right and that this user may write there"
+	const access = "check that the path is correct and that this user can write there"
 	if err := os.MkdirAll(path, 0o750); err != nil {
 		return nil, &StoreError{path, err, access}
 	}
@@ -117,27 +117,27 @@ func openDirectory(cfg Config, m marker) (_ *directory, err error) {
 	return d, d.marker.check(path, m)
 }
 
-// refuseForeign fails where the directory has no marker and holds anything but what a first start
-// that was cut short, or a fresh file system, leaves.
+// refuseForeign fails if the directory has no marker and is not empty. It ignores lost+found and the leftovers
+// of an interrupted first start.
 func refuseForeign(path string) error {
 	if _, err := os.Stat(filepath.Join(path, markerFile)); err == nil {
 		return nil
 	}
 	entries, err := os.ReadDir(path)
 	if err != nil {
-		return &StoreError{path, err, "check that this user may read it"}
+		return &StoreError{path, err, "check that this user can read it"}
 	}
 	for _, e := range entries {
 		name := e.Name()
 		if name != lockFile && name != "lost+found" && !strings.HasPrefix(name, markerFile+".") {
-			return &StoreError{path, fmt.Errorf("%w: it holds %q and has no %s", ErrForeign, name, markerFile), "use an empty directory, or the one that the log was made in"}
+			return &StoreError{path, fmt.Errorf("%w: the directory contains %q but no %s", ErrForeign, name, markerFile), "use an empty directory, or the directory of an existing log"}
 		}
 	}
 	return nil
 }
 
-// EmptyDir tells whether a directory has no part of a log that several nodes hold: none of the log's
-// servers has run there (the place is nats-server's: its meta group).
+// EmptyDir reports whether a directory has no data of a clustered log. It checks for the directory in which
+// nats-server stores its meta group.
 func EmptyDir(dir string) bool {
 	_, err := os.Stat(filepath.Join(dir, logDir, "jetstream", "$SYS", "_js_", "_meta_"))
 	return errors.Is(err, os.ErrNotExist)
@@ -156,7 +156,8 @@ func (d *directory) write(m marker) error {
 	return err
 }
 
-// replace writes a file anew so that a crash leaves the old one or the new one. A file is written by one goroutine at a time.
+// replace writes a file atomically, so that a crash leaves either the old or the new version. Only one goroutine
+// at a time may write a given file.
 func (d *directory) replace(name string, write func(io.Writer) error) error {
 	f, err := os.OpenFile(filepath.Join(d.path, name+".new"), os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600) // #nosec G304 -- as above
 	if err != nil {
@@ -179,12 +180,12 @@ func (d *directory) replace(name string, write func(io.Writer) error) error {
 // close unlocks the directory.
 func (d *directory) close() error { return unlock(d.lock) }
 
-// lockDirectory takes the lock that ends with the process, however it ends.
+// lockDirectory takes a lock that the operating system releases when the process exits.
 func lockDirectory(path string) (*os.File, error) {
 	name := filepath.Join(path, lockFile)
 	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600) // #nosec G304 -- as above
 	if err != nil {
-		return nil, &StoreError{path, err, "check that this user may write there"}
+		return nil, &StoreError{path, err, "check that this user can write there"}
 	}
 	held, err := tryLock(f)
 	if err == nil && !held {

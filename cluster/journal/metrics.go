@@ -8,13 +8,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// coreMetrics tell how the nodes that hold the log stand. They are asked for when somebody reads them.
+// coreMetrics reports the replication state of the core nodes. It queries the log on each scrape.
 type coreMetrics struct {
 	j                    *Journal
 	online, leader, lags *prometheus.Desc
 }
 
-// coresTimeout bounds the question, which is asked most when the log does not answer.
+// coresTimeout limits that query, because the metrics matter most when the log is unavailable.
 const coresTimeout = time.Second
 
 func (j *Journal) measureCoreNodes() error {
@@ -24,9 +24,9 @@ func (j *Journal) measureCoreNodes() error {
 	desc := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, []string{"peer"}, nil) }
 	err := j.cfg.Metrics.Register(&coreMetrics{
 		j:      j,
-		online: desc("wedsync_log_peer_online", "1 for a core node that was heard of lately, 0 for one that is away and not removed. No peer at all: the log does not answer."),
-		leader: desc("wedsync_log_peer_leader", "1 for the node that orders what is appended to the event log."),
-		lags:   desc("wedsync_log_peer_lag", "Entries of the event log that a node has yet to take over."),
+		online: desc("wedsync_log_peer_online", "1 if a core node was heard from recently, 0 if it is down and has not been removed. Absent while the log is unavailable."),
+		leader: desc("wedsync_log_peer_leader", "1 for the node that leads the event log."),
+		lags:   desc("wedsync_log_peer_lag", "Entries of the event log that a node has yet to replicate."),
 	})
 	if err != nil {
 		return fmt.Errorf("journal: metrics: %w", err)

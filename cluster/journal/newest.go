@@ -15,20 +15,20 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// newsPage is how many channels are asked about at once; JetStream answers up to 1,024 (nats-server 2.15,
-// getDirectMulti), and newsBytes bounds the answer.
+// newsPage is the number of channels per request. JetStream allows up to 1,024 (getDirectMulti in nats-server
+// 2.15). newsBytes limits the size of the response.
 const (
 	newsPage  = 1000
 	newsBytes = 8 * mib
 )
 
-// Resumed is closed when the connection over which live events come was lost and is back.
+// Resumed returns a channel that is closed when the connection for live events next reconnects.
 func (j *Journal) Resumed() <-chan struct{} { return j.resumed.Wait() }
 
-// News tells which of the channels have events above a sequence, and the sequence of each one's newest. It
-// is complete up to the sequence that it returns, which is the end of the log but where a copy of it is behind.
+// News returns the newest sequence of each given channel that has events above after. The result is complete up
+// to the sequence upTo, which is the end of the log unless a lagging replica served the request.
 func (j *Journal) News(ctx context.Context, channels []string, after uint64) (newest map[string]uint64, upTo uint64, err error) {
-	const doing = "looking for news"
+	const doing = "checking channels for new events"
 	tip, err := j.tip(ctx)
 	if err != nil {
 		return nil, after, j.fail(doing, err)
@@ -55,8 +55,9 @@ func (j *Journal) News(ctx context.Context, channels []string, after uint64) (ne
 	return newest, max(upTo, after), nil
 }
 
-// newsOf asks one copy of the log for the newest events of subjects (ADR-31, multi_last). A copy that has none
-// of them is behind, as the log's last event is among them; it returns up to where it is known to be.
+// newsOf asks one replica for the newest event of each subject (ADR-31, multi_last), and returns the sequence up
+// to which the response is complete. The subjects include that of the log's last event, so a replica that finds
+// nothing is lagging.
 func (j *Journal) newsOf(ctx context.Context, subjects []string, after uint64, newest map[string]uint64) (upTo uint64, err error) {
 	body, err := json.Marshal(map[string]any{"multi_last": subjects, "seq": after + 1, "max_bytes": newsBytes})
 	if err != nil {
@@ -91,13 +92,13 @@ func (j *Journal) newsOf(ctx context.Context, subjects []string, after uint64, n
 		case "404":
 			return after, nil
 		default:
-			return 0, fmt.Errorf("%w: it answers %s %s", ErrUnavailable, status, m.Header.Get("Description"))
+			return 0, fmt.Errorf("%w: it responded with %s %s", ErrUnavailable, status, m.Header.Get("Description"))
 		}
 	}
 }
 
-// endOfNews returns up to where an answer is complete: where the copy ends, or the last event told of where
-// there were too many.
+// endOfNews returns the sequence up to which a response is complete: the replica's last sequence or, if the
+// response was truncated, that of its last event.
 func endOfNews(h nats.Header) (uint64, error) {
 	if h.Get("Nats-Num-Pending") != "0" {
 		return headerNumber(h, "Nats-Last-Sequence")
@@ -105,7 +106,7 @@ func endOfNews(h nats.Header) (uint64, error) {
 	return headerNumber(h, "Nats-UpTo-Sequence")
 }
 
-// stored is a message as the leader of a stream has it.
+// stored is a message as returned by a stream's leader.
 type stored struct {
 	Subject string    `json:"subject"`
 	Seq     uint64    `json:"seq"`
@@ -114,10 +115,10 @@ type stored struct {
 	Time    time.Time `json:"time"`
 }
 
-// tip returns the last event of the log, or the last position without a subject that anything has where that
-// event was deleted.
+// tip returns the log's last event. If that event was deleted, it returns the last sequence with an unused
+// subject.
 func (j *Journal) tip(ctx context.Context) (stored, error) {
-	m, err := j.leaders(ctx, streamEvents, `"last_by_subj":">"`)
+	m, err := j.getFromLeader(ctx, streamEvents, `"last_by_subj":">"`)
 	if !errors.Is(stream.KindOf(err), ErrNotFound) {
 		return m, err
 	}
@@ -125,17 +126,17 @@ func (j *Journal) tip(ctx context.Context) (stored, error) {
 	return stored{Subject: "ev.none", Seq: last}, err
 }
 
-// newest returns the sequence of the newest message of a subject, or of those that it selects; 0: there is none.
+// newest returns the sequence of the newest message that matches subject, or 0 if there is none.
 func (j *Journal) newest(ctx context.Context, name, subject string) (uint64, error) {
-	m, err := j.leaders(ctx, name, `"last_by_subj":`+strconv.Quote(subject))
+	m, err := j.getFromLeader(ctx, name, `"last_by_subj":`+strconv.Quote(subject))
 	if errors.Is(stream.KindOf(err), ErrNotFound) {
 		return 0, nil
 	}
 	return m.Seq, err
 }
 
-// leaders asks the leader of a stream, which is never behind, for one message.
-func (j *Journal) leaders(ctx context.Context, name, which string) (stored, error) {
+// getFromLeader reads one message from the stream's leader, which never lags.
+func (j *Journal) getFromLeader(ctx context.Context, name, which string) (stored, error) {
 	var a struct {
 		Error   *jetstream.APIError `json:"error"`
 		Message stored              `json:"message"`

@@ -13,14 +13,15 @@ const (
 	returnPrefix = "returned."
 )
 
-// Post sends a message to the node of a name over the log's connection, outside of all streams: at most once, in the order of
-// calls, and without an answer.
+// Post sends a one-way message to the named node over the log connection. The message is not stored. Messages
+// arrive at most once, in the order of the calls.
 func (j *Journal) Post(node string, message []byte) error {
 	return j.fail("posting to node "+node, j.pub.PublishMsg(&nats.Msg{Subject: postPrefix + node, Reply: returnPrefix + j.id + "." + node, Data: message}))
 }
 
-// HandlePosts has posts to this node handled until the log is closed, and absent called where a node takes none: it is away, or of an
-// earlier release. Neither may block.
+// HandlePosts calls handle for each post to this node, until the log is closed. It calls absent when a post from
+// this node finds no receiver, because the other node is down or runs an earlier release. Neither function may
+// block.
 func (j *Journal) HandlePosts(handle func(message []byte), absent func(node string)) error {
 	_, err := j.sub.Subscribe(postPrefix+j.cfg.Node, func(m *nats.Msg) { handle(m.Data) })
 	if err == nil {
@@ -30,5 +31,5 @@ func (j *Journal) HandlePosts(handle func(message []byte), absent func(node stri
 		returned := returnPrefix + j.id + "."
 		_, err = j.pub.Subscribe(returned+">", func(m *nats.Msg) { absent(strings.TrimPrefix(m.Subject, returned)) })
 	}
-	return j.fail("taking posts of other nodes", err)
+	return j.fail("subscribing to posts from other nodes", err)
 }

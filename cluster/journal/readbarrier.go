@@ -10,29 +10,30 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// Nodes are the others of a cluster. Its methods may be called concurrently.
+// Nodes gives access to the other nodes of a cluster. Its methods must be safe for concurrent use.
 type Nodes interface {
-	// Others returns their names.
+	// Others returns the names of the other nodes.
 	Others() []string
-	// Ask has one of them answer before ctx ends, which has a deadline.
+	// Ask sends a request to a node and returns the response. ctx has a deadline.
 	Ask(ctx context.Context, node, kind string, body []byte) ([]byte, error)
-	// Handle has requests of a kind, from others, answered by h.
+	// Handle registers h for incoming requests of one kind.
 	Handle(kind string, h func(ctx context.Context, from string, body []byte) ([]byte, error))
 }
 
-// Readers are the nodes that each go by what buckets of the log have.
+// Readers is a read barrier across the nodes that cache a bucket: a writer can wait until they all see its
+// change.
 type Readers struct {
 	nodes Nodes
 	kind  string
 	log   zerolog.Logger
 }
 
-// readLimit is how long Await waits at most for the other nodes: one that answers nobody for as long has lost its
-// shards, and routes nothing.
+// readLimit is the longest that Await waits. A node that is unresponsive for this long has lost its shards and
+// routes no events.
 const readLimit = 3 * time.Second
 
-// NewReaders returns those that ask each other by requests of a kind. For this one, read returns once it goes by a
-// revision of a bucket. Where nodes is nil there is no other.
+// NewReaders returns a Readers that uses requests of the given kind. read must block until this node has applied
+// the given revision of a bucket. nodes is nil on a single node.
 func NewReaders(nodes Nodes, kind string, log zerolog.Logger, read func(ctx context.Context, bucket string, revision uint64) error) *Readers {
 	r := &Readers{nodes, kind, log}
 	if nodes != nil {
@@ -52,20 +53,20 @@ type readRequest struct {
 	Revision uint64 `json:"revision"`
 }
 
-// Await waits until the other nodes go by a revision of a bucket: whoever is told that something was written may ask
-// any of them next. It is written in any case, so this does not fail.
+// Await waits until the other nodes have applied a revision of a bucket, so that a client can read its own write
+// from any node. It only logs failures, because the write has already succeeded.
 func (r *Readers) Await(ctx context.Context, bucket string, revision uint64) {
 	if r.nodes == nil {
 		return
 	}
-	body, _ := json.Marshal(readRequest{bucket, revision}) // always can be
+	body, _ := json.Marshal(readRequest{bucket, revision}) // cannot fail
 	ctx, cancel := context.WithTimeout(ctx, readLimit)
 	defer cancel()
 	var asked sync.WaitGroup
 	for _, node := range r.nodes.Others() {
 		asked.Go(func() {
 			if _, err := r.nodes.Ask(ctx, node, r.kind, body); err != nil {
-				r.log.Warn().Err(err).Str("peer", node).Msg("a node did not say that it goes by a change; it will once the log tells it")
+				r.log.Warn().Err(err).Str("peer", node).Msg("a node did not confirm a change; it will apply the change when it receives it from the log")
 			}
 		})
 	}

@@ -10,11 +10,11 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// recordPoll is how often Records looks for records that another process may have put.
+// recordPoll is how often Records checks for records stored by other processes.
 const recordPoll = 500 * time.Millisecond
 
-// Record stores a record and returns when it is durable. Where msgID is not "", it is stored once if it has to be
-// recorded again because the answer was lost. Where the record log is full, the oldest ones are removed.
+// Record stores a record and returns when it is durable. A non-empty msgID deduplicates retries after a lost
+// response. If the record stream is full, its oldest records are evicted.
 func (j *Journal) Record(ctx context.Context, msgID string, r *event.Record) error {
 	if msgID != "" {
 		if err := checkMessageID(msgID); err != nil {
@@ -28,7 +28,7 @@ func (j *Journal) Record(ctx context.Context, msgID string, r *event.Record) err
 	if err := j.disk.check(finishWork); err != nil {
 		return fmt.Errorf("recording: %w", err)
 	}
-	if err := j.inRoom(ctx, streamRecords, func(ctx context.Context) error {
+	if err := j.withEviction(ctx, streamRecords, func(ctx context.Context) error {
 		_, err := j.writer.Publish(ctx, recordSubject, msgID, data)
 		return err
 	}); err != nil {
@@ -38,8 +38,9 @@ func (j *Journal) Record(ctx context.Context, msgID string, r *event.Record) err
 	return nil
 }
 
-// Records returns up to limit records with a sequence above after, ascending, or somewhat more: those that were written
-// together come together. Where there is none it waits for one, and returns none when wait is over: the log has none then, whatever copy of it is behind.
+// Records returns about limit records with a sequence above after, in ascending order. It may return more,
+// because records in the same message are never split. If there are none, it waits up to wait for one. An empty
+// result means that the leader has no such record, not just that a replica is lagging.
 func (j *Journal) Records(ctx context.Context, after uint64, limit int, wait time.Duration) ([]event.RecordEntry, error) {
 	begun := time.Now()
 	over := time.NewTimer(wait)
@@ -61,7 +62,7 @@ func (j *Journal) Records(ctx context.Context, after uint64, limit int, wait tim
 				return nil, j.fail("reading records", err)
 			}
 			if time.Since(begun) > wait+j.cfg.Patience {
-				return nil, fmt.Errorf("reading records: %w: a copy of them has got to %d only, not to %d", ErrUnavailable, after, newest)
+				return nil, fmt.Errorf("reading records: %w: a replica is lagging at sequence %d of %d", ErrUnavailable, after, newest)
 			}
 			over.Reset(minLag)
 		case <-ctx.Done():
@@ -79,15 +80,15 @@ func (j *Journal) recordsNow(ctx context.Context, after uint64, limit int) (entr
 				entries, after = append(entries, recordsOf(m)...), m.Sequence
 			}
 		})
-		if err != nil || end.pending == 0 { // a copy that is behind tells the rest the next time
+		if err != nil || end.pending == 0 { // a lagging replica returns the rest on the next call
 			return entries, err
 		}
 	}
 	return entries, nil
 }
 
-// PurgeRecords deletes the records up to and including a sequence. Those of the last ten minutes
-// are what tells a cluster's duplicates after a restart, so leave them.
+// PurgeRecords deletes the records up to and including upTo. Keep the last ten minutes, because a cluster needs
+// them to detect duplicates after a restart.
 func (j *Journal) PurgeRecords(ctx context.Context, upTo uint64) error {
 	err := j.streams[streamRecords].Purge(ctx, jetstream.WithPurgeSequence(upTo+1))
 	return j.fail(fmt.Sprintf("purging records up to %d", upTo), err)

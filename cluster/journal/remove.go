@@ -13,15 +13,15 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// remove deletes one message; it is no error that there is none. Stream.DeleteMsg of nats.go loses
-// the error's code, which is what tells the two apart.
+// remove deletes one message. A missing message is not an error. It does not use Stream.DeleteMsg of nats.go,
+// which drops the error code that identifies a missing message.
 func (j *Journal) remove(ctx context.Context, name string, seq uint64) error {
 	return j.removeAs(ctx, name, seq, `"no_erase":true,`)
 }
 
 const removeAtOnce = 64
 
-// removeWork deletes deliveries, removeAtOnce at a time, and returns those that may still be there.
+// removeWork deletes deliveries, removeAtOnce at a time, and returns those that may not have been deleted.
 func (j *Journal) removeWork(ctx context.Context, seqs []uint64) (left []uint64, err error) {
 	for len(seqs) > 0 {
 		some := seqs[:min(len(seqs), removeAtOnce)]
@@ -43,11 +43,11 @@ func (j *Journal) removeWork(ctx context.Context, seqs []uint64) (left []uint64,
 	return nil, nil
 }
 
-// overwrite is how removeAs leaves nothing of the message's bytes in the store.
+// overwrite is the option of removeAs that also overwrites the message's bytes on disk.
 const overwrite = ""
 
 func (j *Journal) removeAs(ctx context.Context, name string, seq uint64, how string) error {
-	answer, err := j.ofMessage(ctx, "DELETE", name, how, seq)
+	answer, err := j.messageRequest(ctx, "DELETE", name, how, seq)
 	if err == nil {
 		err = removed(answer)
 	}
@@ -61,24 +61,24 @@ func removed(answer []byte) error {
 	var a struct {
 		Success bool `json:"success"`
 	}
-	if err := refused(answer); err != nil {
+	if err := responseError(answer); err != nil {
 		return err
 	}
 	if err := json.Unmarshal(answer, &a); err != nil {
 		return err
 	}
 	if !a.Success {
-		return errors.New("the log did not delete it")
+		return errors.New("the log did not delete the message")
 	}
 	return nil
 }
 
-// HasEvent reports whether the log still holds the event with that sequence. It asks the stream's leader,
-// which is never behind.
+// HasEvent reports whether the log still stores the event with the given sequence. It asks the stream's leader,
+// which never lags.
 func (j *Journal) HasEvent(ctx context.Context, seq uint64) (bool, error) {
-	answer, err := j.ofMessage(ctx, "GET", streamEvents, "", seq)
+	answer, err := j.messageRequest(ctx, "GET", streamEvents, "", seq)
 	if err == nil {
-		err = refused(answer)
+		err = responseError(answer)
 	}
 	if errors.Is(stream.KindOf(err), ErrNotFound) {
 		return false, nil
@@ -86,8 +86,8 @@ func (j *Journal) HasEvent(ctx context.Context, seq uint64) (bool, error) {
 	return err == nil, j.fail(fmt.Sprintf("looking for %s %d", streamEvents, seq), err)
 }
 
-// ofMessage has the leader of a stream do something with one message, by JetStream's API of that name.
-func (j *Journal) ofMessage(ctx context.Context, api, name, how string, seq uint64) (answer []byte, err error) {
+// messageRequest calls one of JetStream's single-message APIs, such as GET or DELETE, on the stream's leader.
+func (j *Journal) messageRequest(ctx context.Context, api, name, how string, seq uint64) (answer []byte, err error) {
 	err = j.retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) (err error) {
 		answer, err = j.ofLeader(ctx, "MSG."+api+"."+name, how+`"seq":`+strconv.FormatUint(seq, 10))
 		return err
@@ -95,8 +95,8 @@ func (j *Journal) ofMessage(ctx context.Context, api, name, how string, seq uint
 	return answer, err
 }
 
-// ofLeader asks what the leader of a stream answers, by JetStream's API of streams. While nobody leads the cluster's
-// administration, the other servers say at once that they cannot; that does not count while the leader may still answer.
+// ofLeader calls a JetStream stream API and returns the stream leader's response. While there is no meta leader,
+// the other servers respond immediately with an error. ofLeader ignores those and keeps waiting.
 func (j *Journal) ofLeader(ctx context.Context, api, what string) (answer []byte, err error) {
 	subject, body := "$JS.API.STREAM."+api, []byte("{"+what+"}")
 	m, err := j.query.RequestWithContext(ctx, subject, body)
@@ -126,14 +126,14 @@ func (j *Journal) ofLeader(ctx context.Context, api, what string) (answer []byte
 	}
 }
 
-// leaderless reports whether an answer says that nobody leads the cluster's administration.
+// leaderless reports whether a response says that the cluster has no meta leader.
 func leaderless(answer []byte) bool {
 	var api *jetstream.APIError
-	return errors.As(refused(answer), &api) && api.ErrorCode == codeNotAvailable
+	return errors.As(responseError(answer), &api) && api.ErrorCode == codeNotAvailable
 }
 
-// refused is the error in an answer of JetStream's API.
-func refused(answer []byte) error {
+// responseError returns the error in a JetStream API response, if any.
+func responseError(answer []byte) error {
 	var a struct {
 		Error *jetstream.APIError `json:"error"`
 	}

@@ -15,13 +15,14 @@ import (
 	"github.com/wedsync/wedsync/cluster/lease"
 )
 
-// The log's servers know each other by ids, and forget the name of one that is gone when they restart. The id follows
-// from the name (getHash in nats-server's events.go), and the bucket of leases has the name of each node that had any.
+// NATS servers identify each other by id, and forget an absent server's name when they restart. The name can be
+// recovered: the id is a hash of it (getHash in nats-server's events.go), and the lease bucket contains the name
+// of every node that ever had a lease.
 
-// unnamed is in what a server says instead of a name; the id follows.
+// unnamed precedes the id in the placeholder that a server reports for an unknown name.
 const unnamed = "(peerID: "
 
-// peerID returns the id of a core node, by its name or by what is said instead of that.
+// peerID returns the id of a core node, given its name or its placeholder.
 func peerID(name string) string {
 	if _, id, ok := strings.Cut(name, unnamed); ok {
 		return strings.TrimSuffix(id, ")")
@@ -35,8 +36,8 @@ func peerID(name string) string {
 	return string(id)
 }
 
-// nameAll gives their names back to those that the servers have forgotten.
-func (j *Journal) nameAll(ctx context.Context, nodes []CoreNode) error {
+// restoreNames replaces placeholders with the nodes' names.
+func (j *Journal) restoreNames(ctx context.Context, nodes []CoreNode) error {
 	var names map[string]string // by id
 	for i := range nodes {
 		if !strings.Contains(nodes[i].Name, unnamed) {
@@ -64,17 +65,17 @@ func (j *Journal) nameAll(ctx context.Context, nodes []CoreNode) error {
 	return nil
 }
 
-// RemovePeer takes a core node that will not come back out of the log's cluster; copies of what it held
-// are made on another one that has no copy. It fails with ErrNotFound where there is no such node.
+// RemovePeer permanently removes a core node from the log's cluster. Its replicas are recreated on a core node
+// that has none. It fails with ErrNotFound if there is no such node.
 func (j *Journal) RemovePeer(ctx context.Context, name string) error {
 	doing := "removing " + name + " from the log"
 	if j.cfg.Cluster == nil {
-		return fmt.Errorf("%s: %w: it is not of several nodes", doing, ErrNotFound)
+		return fmt.Errorf("%s: %w: the log is not clustered", doing, ErrNotFound)
 	}
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
 	if j.server == nil {
-		return j.fail(doing, j.haveRemoved(ctx, name))
+		return j.fail(doing, j.requestRemoval(ctx, name))
 	}
 	nc, err := j.dial("manage", nats.UserInfo(systemUser, ""))
 	if err != nil {
@@ -101,52 +102,53 @@ func (j *Journal) RemovePeer(ctx context.Context, name string) error {
 	case answer.Error != nil:
 		return fmt.Errorf("%s: %s", doing, answer.Error.Description)
 	}
-	return errors.New(doing + ": it was refused without a reason")
+	return errors.New(doing + ": the server refused without giving a reason")
 }
 
-// removeSubject is where a core node removes another one for a node without a log, which may not.
+// removeSubject is the subject on which an edge node, which lacks the permission itself, asks a core node to
+// remove another core node.
 const removeSubject = "cores.remove"
 
-// removal is its answer.
+// removal is the response on removeSubject.
 type removal struct {
 	Unknown bool   `json:"unknown,omitempty"` // there is no such node
-	Error   string `json:"error,omitempty"`   // "": it is removed
+	Error   string `json:"error,omitempty"`   // "" on success
 }
 
-func (j *Journal) removeForOthers() error {
+func (j *Journal) serveRemovals() error {
 	_, err := j.sub.QueueSubscribe(removeSubject, "cores", func(m *nats.Msg) {
-		var said removal
+		var result removal
 		if err := j.RemovePeer(context.Background(), string(m.Data)); err != nil {
-			said = removal{errors.Is(err, ErrNotFound), err.Error()}
+			result = removal{errors.Is(err, ErrNotFound), err.Error()}
 		}
-		answer, err := json.Marshal(said)
+		answer, err := json.Marshal(result)
 		if err == nil {
 			err = m.Respond(answer)
 		}
 		if err != nil {
-			j.log.Warn().Err(err).Msg("a node was not told whether a core node is removed")
+			j.log.Warn().Err(err).Msg("failed to respond to a request to remove a core node")
 		}
 	})
 	return err
 }
 
-// haveRemoved asks a core node to remove another one.
-func (j *Journal) haveRemoved(ctx context.Context, name string) error {
+// requestRemoval asks a core node to remove another one.
+func (j *Journal) requestRemoval(ctx context.Context, name string) error {
 	m, err := j.query.RequestWithContext(ctx, removeSubject, []byte(name))
 	if errors.Is(err, nats.ErrNoResponders) {
-		return fmt.Errorf("%w: no core node does that for others; ask one of them", ErrUnavailable)
+		return fmt.Errorf("%w: no core node handles forwarded removals; send the request directly to a core node", ErrUnavailable)
 	}
 	if err != nil {
 		return err
 	}
-	var said removal
-	switch err := json.Unmarshal(m.Data, &said); {
+	var result removal
+	switch err := json.Unmarshal(m.Data, &result); {
 	case err != nil:
-		return fmt.Errorf("what a core node answers: %w", err)
-	case said.Unknown:
+		return fmt.Errorf("decoding the core node's response: %w", err)
+	case result.Unknown:
 		return ErrNotFound
-	case said.Error != "":
-		return errors.New(said.Error)
+	case result.Error != "":
+		return errors.New(result.Error)
 	}
 	return nil
 }

@@ -18,23 +18,24 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Restore says what to restore, and how.
+// Restore describes the backup to restore and the options for restoring it.
 type Restore struct {
 	// Open opens a file of the backup.
 	Open func(file string) (io.ReadCloser, error)
-	// UsedSince says that the log went on after it was backed up. The restored one begins another epoch then,
-	// so that clients load their channels anew: they may know of events that are not in it.
+	// UsedSince means that the log was written to after the backup. The restored log then starts a new epoch,
+	// which makes clients reload their channels, because they may have seen events that the backup lacks.
 	UsedSince bool
-	// Finish, if not nil, is called when all is there, before other nodes open the log.
+	// Finish, if not nil, is called after all data is restored and before other nodes can open the log.
 	Finish func(context.Context, *Journal) error
-	// Told, if not nil, hears of progress.
+	// Told, if not nil, receives progress reports.
 	Told func(Progress)
 }
 
-// RestoreLog makes the log that cfg names from a backup, and closes it. The backup is checked before anything is
-// touched. It fails with a *StoreError that wraps ErrNotEmpty where there is a log already, with ErrForeign
-// or ErrNewer for what is no backup of this release, with a *ShardCountError, and as Open does. What it could not
-// finish nobody can open, and it can be done again.
+// RestoreLog creates the log described by cfg from a backup, and then closes it. It verifies the backup before
+// it changes anything. An interrupted restore leaves a log that cannot be opened, and can be run again.
+//
+// RestoreLog fails with ErrForeign or ErrNewer if this release cannot read the backup, with a *StoreError that
+// wraps ErrNotEmpty if a log already exists, with a *ShardCountError, or with any error of Open.
 func RestoreLog(ctx context.Context, cfg Config, from Restore) (m Manifest, err error) {
 	if m, err = from.check(); err != nil {
 		return m, err
@@ -48,7 +49,7 @@ func RestoreLog(ctx context.Context, cfg Config, from Restore) (m Manifest, err 
 	}
 	j.restoring = true
 	defer func() { err = errors.Join(err, j.shut()) }()
-	size, err := j.reach(ctx)
+	size, err := j.startAndConnect(ctx)
 	if err != nil {
 		return m, err
 	}
@@ -58,11 +59,11 @@ func RestoreLog(ctx context.Context, cfg Config, from Restore) (m Manifest, err 
 	return m, j.refill(ctx, size, m, from)
 }
 
-// check reads all of the backup.
+// check verifies the manifest and the checksum of every file.
 func (from Restore) check() (Manifest, error) {
 	data, err := from.read(ManifestFile)
 	if err != nil {
-		return Manifest{}, fmt.Errorf("%w: there is no whole backup: %w", ErrForeign, err)
+		return Manifest{}, fmt.Errorf("%w: the backup is missing or incomplete: %w", ErrForeign, err)
 	}
 	m, err := ParseManifest(data)
 	if err != nil {
@@ -88,7 +89,7 @@ func (from Restore) read(file string) ([]byte, error) {
 func (from Restore) checkFile(s BackedUpStream) error {
 	r, err := from.Open(s.File())
 	if err != nil {
-		return fmt.Errorf("%w: the backup lacks a file: %w", ErrForeign, err)
+		return fmt.Errorf("%w: a file is missing from the backup: %w", ErrForeign, err)
 	}
 	defer func() { _ = r.Close() }()
 	sum := sha256.New()
@@ -97,21 +98,22 @@ func (from Restore) checkFile(s BackedUpStream) error {
 		return err
 	}
 	if got := hex.EncodeToString(sum.Sum(nil)); n != s.Bytes || got != s.SHA256 {
-		return fmt.Errorf("%s: %w: it has %d bytes with the checksum %s, and was written with %d and %s; use another backup", s.File(), ErrForeign, n, got, s.Bytes, s.SHA256)
+		return fmt.Errorf("%s: %w: it has %d bytes and the checksum %s, but the manifest lists %d and %s; use another backup", s.File(), ErrForeign, n, got, s.Bytes, s.SHA256)
 	}
 	return nil
 }
 
-// clear makes sure that there is no log, and notes that one is being restored; what an earlier try has left
-// is deleted.
+// clear checks that no log exists, marks the store as being restored, and deletes the leftovers of an earlier
+// attempt.
 func (j *Journal) clear(ctx context.Context) error {
 	if j.mode != modeStandalone {
-		// Whoever makes the marker makes the log. One that is there and is not of a restore is of nodes that serve.
+		// The node that creates the marker creates the log. An existing marker without the Restoring flag
+		// belongs to a log that is in use.
 		if err := j.claimLog(ctx); err != nil {
 			return err
 		}
 		if !j.marker.Restoring {
-			return &StoreError{j.path, ErrNotEmpty, "stop its nodes and give them empty data folders; those that take part in the restore are started with log.awaitRestore"}
+			return &StoreError{j.path, ErrNotEmpty, "stop its nodes, give them empty data folders, and start the other core nodes with log.awaitRestore"}
 		}
 	}
 	for _, name := range append(backedUp(), streamOf(bucketShards)) {
@@ -139,28 +141,28 @@ func (j *Journal) clear(ctx context.Context) error {
 	return nil
 }
 
-// claimLog makes the marker, once all the nodes are there that are to have a copy of it.
+// claimLog creates the marker, and retries until enough nodes are running to replicate it.
 func (j *Journal) claimLog(ctx context.Context) error {
-	for said := (time.Time{}); ; {
+	for loggedAt := (time.Time{}); ; {
 		err := j.makeMarkerBucket(ctx)
-		if err == nil || ctx.Err() != nil || j.mode != modeCluster || !passing(err) {
+		if err == nil || ctx.Err() != nil || j.mode != modeCluster || !isTransient(err) {
 			return err
 		}
-		if time.Since(said) > 5*time.Second {
-			said = time.Now()
-			j.log.Warn().AnErr("because", err).Msg("waiting for the other core nodes, to restore the log")
+		if time.Since(loggedAt) > 5*time.Second {
+			loggedAt = time.Now()
+			j.log.Warn().AnErr("because", err).Msg("waiting for the other core nodes before restoring the log")
 		}
 		wait(ctx, 300*time.Millisecond)
 	}
 }
 
-// refill puts the backup into the log.
+// refill writes the backup into the log.
 func (j *Journal) refill(ctx context.Context, size sizes, m Manifest, from Restore) error {
 	bounds := j.boundsOf(size)
 	for _, s := range m.Streams {
 		c := s.Config
 		c.Replicas, c.MaxBytes, c.Placement = j.cfg.Replicas, max(bounds[s.Name], int64(s.State.Bytes)), nil
-		c.Retention = server.LimitsPolicy // an earlier release had others
+		c.Retention = server.LimitsPolicy // an earlier release used other policies
 		var leap uint64
 		if s.Name == streamEvents && (from.UsedSince || m.Online) {
 			c.Metadata, leap = map[string]string{epochKey: uuid.NewString()}, epochGap
@@ -179,7 +181,7 @@ func (j *Journal) refill(ctx context.Context, size sizes, m Manifest, from Resto
 			}
 		}
 	}
-	if err := j.awaitCopies(ctx); err != nil {
+	if err := j.awaitReplicas(ctx); err != nil {
 		return err
 	}
 	if from.Finish != nil {
@@ -191,7 +193,7 @@ func (j *Journal) refill(ctx context.Context, size sizes, m Manifest, from Resto
 	return j.writeMarker(ctx)
 }
 
-// boundsOf are the sizes of all streams, by name.
+// boundsOf returns the size limit of each stream, by name.
 func (j *Journal) boundsOf(s sizes) map[string]int64 {
 	bounds := map[string]int64{}
 	for _, c := range streamConfigs(j.cfg, s) {
@@ -203,8 +205,8 @@ func (j *Journal) boundsOf(s sizes) map[string]int64 {
 	return bounds
 }
 
-// restoreStream has JetStream make a stream of a snapshot (NATS documentation, "JetStream wire API
-// reference", STREAM.RESTORE): each chunk is answered, and the one without data, at the end, with what came of it.
+// restoreStream creates a stream from a snapshot (NATS documentation, "JetStream wire API reference",
+// STREAM.RESTORE). The server acknowledges each chunk. Its response to the final, empty chunk gives the outcome.
 func (j *Journal) restoreStream(ctx context.Context, s BackedUpStream, c server.StreamConfig, from Restore, leap uint64) error {
 	file, err := from.Open(s.File())
 	if err != nil {
@@ -219,11 +221,11 @@ func (j *Journal) restoreStream(ctx context.Context, s BackedUpStream, c server.
 		in = r
 	}
 	var begun server.JSApiStreamRestoreResponse
-	if err := ask(ctx, j.read, fmt.Sprintf(server.JSApiStreamRestoreT, s.Name), server.JSApiStreamRestoreRequest{Config: c, State: s.State}, &begun); err != nil {
+	if err := apiRequest(ctx, j.read, fmt.Sprintf(server.JSApiStreamRestoreT, s.Name), server.JSApiStreamRestoreRequest{Config: c, State: s.State}, &begun); err != nil {
 		return err
 	}
 	if begun.Error != nil {
-		return refusal(begun.Error)
+		return convertAPIError(begun.Error)
 	}
 	chunk := make([]byte, snapshotChunk)
 	for {
@@ -231,12 +233,12 @@ func (j *Journal) restoreStream(ctx context.Context, s BackedUpStream, c server.
 		if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
 			return err
 		}
-		got, err := j.give(ctx, begun.DeliverSubject, chunk[:n])
+		got, err := j.sendChunk(ctx, begun.DeliverSubject, chunk[:n])
 		switch {
 		case err != nil:
 			return err
 		case n == 0 && got.StreamInfo == nil:
-			return fmt.Errorf("%w: the server does not say what came of it", ErrUnavailable)
+			return fmt.Errorf("%w: the server did not report the outcome of the restore", ErrUnavailable)
 		case n == 0:
 			t.Done()
 			return nil
@@ -244,12 +246,12 @@ func (j *Journal) restoreStream(ctx context.Context, s BackedUpStream, c server.
 	}
 }
 
-// give sends a chunk and returns what was answered: nothing, or of the last one the stream.
-func (j *Journal) give(ctx context.Context, subject string, chunk []byte) (got server.JSApiStreamCreateResponse, err error) {
+// sendChunk sends one chunk and returns the response, which is empty except for the final chunk.
+func (j *Journal) sendChunk(ctx context.Context, subject string, chunk []byte) (got server.JSApiStreamCreateResponse, err error) {
 	var m *nats.Msg
 	err = stream.Bounded(ctx, restoreStall, func(ctx context.Context) error {
 		for {
-			// That another server listens there may be told later than it answers where.
+			// The server's subscription may propagate later than the response that named the subject.
 			m, err = j.read.RequestWithContext(ctx, subject, chunk)
 			if !errors.Is(err, nats.ErrNoResponders) || ctx.Err() != nil {
 				return err
@@ -263,8 +265,9 @@ func (j *Journal) give(ctx context.Context, subject string, chunk []byte) (got s
 	if err := json.Unmarshal(m.Data, &got); err != nil {
 		return got, err
 	}
-	return got, refusal(got.Error)
+	return got, convertAPIError(got.Error)
 }
 
-// restoreStall is longer than it takes to store what was sent, and to have it activated.
+// restoreStall limits the wait for one chunk. It allows time to store and activate the stream after the last
+// one.
 const restoreStall = 30 * time.Second

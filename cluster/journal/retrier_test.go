@@ -78,10 +78,10 @@ func TestPatienceOfSeveralCalls(t *testing.T) {
 	defer cancel()
 	waits := begin(fresh, t, j, reg, newEvent("a:b"))
 	ctx := journal.PatientSince(t.Context(), time.Now().Add(-patience))
-	if _, err := j.Append(ctx, newEvent("a:b")); !errors.Is(err, journal.ErrUnavailable) || !strings.Contains(err.Error(), "as long as is allowed") {
+	if _, err := j.Append(ctx, newEvent("a:b")); !errors.Is(err, journal.ErrUnavailable) || !strings.Contains(err.Error(), patience.String()) {
 		t.Errorf("appending: %v", err)
 	}
-	if _, err := seen.Patient().Get(ctx, "a"); !errors.Is(err, journal.ErrUnavailable) || !strings.Contains(err.Error(), "as long as is allowed") {
+	if _, err := seen.Patient().Get(ctx, "a"); !errors.Is(err, journal.ErrUnavailable) || !strings.Contains(err.Error(), patience.String()) {
 		t.Errorf("reading: %v", err)
 	}
 	cancel()
@@ -231,7 +231,7 @@ func TestRetrierIsBounded(t *testing.T) {
 			if bytes := gauge(t, reg, "wedsync_log_waiting_bytes"); bytes < float64(c.size*c.room) || bytes > journal.MaxWaitingBytes {
 				t.Errorf("%v bytes wait", bytes)
 			}
-			if err := receive(t, refused); !errors.Is(err, journal.ErrUnavailable) || !strings.Contains(err.Error(), "wait for it already") {
+			if err := receive(t, refused); !errors.Is(err, journal.ErrUnavailable) || !strings.Contains(err.Error(), "already waiting") {
 				t.Errorf("one too many: %v, want ErrUnavailable", err)
 			}
 			cancel()

@@ -5,23 +5,26 @@ import (
 	"time"
 )
 
-// Nodes that are nearer than this lose no time to inTurn: NATS has them connect within 0.1 s of each other, at random.
+// staggerRoutes does not delay nodes whose handshake is faster than nearby. NATS already adds up to 0.1 s of
+// random delay to reconnects, which is enough for them.
 const nearby = 20 * time.Millisecond
 
-// inTurn has two nodes that lost each other come back by one route. Both connect again at the same time, and each
-// closes the one of two that it is told of last (addRoute in nats-server's route.go). Where an answer takes 200 ms that
-// is the other's, so neither route stays, and it begins anew, for 10 s and more. So a node lets those with a greater
-// name wait, while its own route gets there.
-func inTurn(c *tls.Config, node string) *tls.Config {
+// staggerRoutes makes sure that one route survives when two nodes reconnect to each other.
+//
+// Both nodes dial at the same time, and each closes the duplicate route that it learns of last (addRoute in
+// nats-server's route.go). With a 200 ms round trip, each closes a different one, so neither survives, and this
+// can repeat for 10 s or more. A node therefore delays incoming handshakes from nodes with a greater name, which
+// lets its own route complete first.
+func staggerRoutes(c *tls.Config, node string) *tls.Config {
 	routes := c.Clone()
-	routes.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) { // for who is connected to alone
+	routes.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) { // called only on the accepting side
 		begun, accepting := time.Now(), c.Clone()
 		accepting.VerifyConnection = func(s tls.ConnectionState) error {
 			if err := c.VerifyConnection(s); err != nil {
 				return err
 			}
 			if away := time.Since(begun); away > nearby && s.PeerCertificates[0].Subject.CommonName > node {
-				<-time.After(turnOf(away))
+				<-time.After(staggerDelay(away))
 			}
 			return nil
 		}
@@ -30,7 +33,7 @@ func inTurn(c *tls.Config, node string) *tls.Config {
 	return routes
 }
 
-// turnOf is how long a route waits for the other one, by how long an answer takes.
-func turnOf(away time.Duration) time.Duration {
+// staggerDelay returns how long to delay a handshake, given the round-trip time.
+func staggerDelay(away time.Duration) time.Duration {
 	return min(100*time.Millisecond+3*away, tlsTimeout/2)
 }

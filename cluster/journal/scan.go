@@ -16,12 +16,12 @@ import (
 )
 
 const (
-	scanPage  = 1000    // messages of one request at most
-	scanBytes = 8 * mib // bytes of one answer, about
+	scanPage  = 1000    // maximum messages per request
+	scanBytes = 8 * mib // approximate maximum bytes per response
 )
 
-// scan calls fn for up to limit messages of a subject above a sequence, ascending. All that were stored before
-// the call are among them, or more than limit.
+// scan calls fn for up to limit messages of a subject with a sequence above after, in ascending order. Up to
+// that limit, it includes every message that was stored before the call.
 func (j *Journal) scan(ctx context.Context, name, subject string, after uint64, limit int, fn func(*jetstream.RawStreamMsg)) error {
 	if !j.replicated() {
 		_, _, err := j.scanHere(ctx, name, subject, after, limit, fn)
@@ -29,7 +29,7 @@ func (j *Journal) scan(ctx context.Context, name, subject string, after uint64, 
 	}
 	end := time.Now().Add(j.cfg.Patience)
 	for pause := minLag; ; pause = min(2*pause, maxLag) {
-		// Asked anew each time: a message may have been deleted meanwhile.
+		// Ask again in each round, because the newest message may have been deleted.
 		newest, err := j.newest(ctx, name, subject)
 		if err != nil || newest <= after {
 			return err
@@ -40,25 +40,26 @@ func (j *Journal) scan(ctx context.Context, name, subject string, after uint64, 
 			return err
 		}
 		if wait(ctx, pause); ctx.Err() != nil || time.Now().After(end) {
-			return fmt.Errorf("%w: a copy of %s has got to %d only, not to %d", ErrUnavailable, name, after, newest)
+			return fmt.Errorf("%w: a replica of %s is lagging at sequence %d of %d", ErrUnavailable, name, after, newest)
 		}
 	}
 }
 
-// How long to wait for a copy that is behind, at first and at most.
+// The first and the longest pause while waiting for a lagging replica.
 const (
 	minLag = 2 * time.Millisecond
 	maxLag = 250 * time.Millisecond
 )
 
-// replicated reports that streams have copies, any of which may answer, and be behind. A node without a log
-// is not told of that by its configuration.
+// replicated reports whether streams have several replicas, so that a read may be served by a lagging one. It
+// checks the stream, because an edge node's configuration does not say.
 func (j *Journal) replicated() bool {
-	s := j.streams[streamEvents] // nil: the log is being opened
+	s := j.streams[streamEvents] // nil while the log is being opened
 	return s != nil && s.CachedInfo().Config.Replicas > 1
 }
 
-// scanHere is scan of whatever copy answers. It returns how many messages there were, and the last one's sequence.
+// scanHere is like scan, but accepts the result of a lagging replica. It returns the number of messages and the
+// last sequence.
 func (j *Journal) scanHere(ctx context.Context, name, subject string, after uint64, limit int, fn func(*jetstream.RawStreamMsg)) (n int, last uint64, err error) {
 	for n < limit {
 		some, end, err := j.page(ctx, name, subject, after, limit-n, fn)
@@ -71,15 +72,15 @@ func (j *Journal) scanHere(ctx context.Context, name, subject string, after uint
 	return n, last, nil
 }
 
-// scanLeaders is scan of the copy that leads: another one may still have what was deleted, which must not be done again where
-// messages are work to do.
-func (j *Journal) scanLeaders(ctx context.Context, name, subject string, after uint64, limit int, fn func(*jetstream.RawStreamMsg)) error {
+// scanLeader is like scan, but reads from the leader. Use it for pending work: a lagging replica may still have
+// deleted messages, and their work must not be repeated.
+func (j *Journal) scanLeader(ctx context.Context, name, subject string, after uint64, limit int, fn func(*jetstream.RawStreamMsg)) error {
 	if !j.replicated() {
 		return j.scan(ctx, name, subject, after, limit, fn)
 	}
 	var msgs []*nats.Msg
 	err := j.retrier.Read(ctx, apiTimeout, func(ctx context.Context) (err error) {
-		msgs, err = j.leadersPage(ctx, name, subject, after, limit)
+		msgs, err = j.leaderPage(ctx, name, subject, after, limit)
 		return err
 	})
 	for _, m := range msgs {
@@ -89,9 +90,10 @@ func (j *Journal) scanLeaders(ctx context.Context, name, subject string, after u
 	return err
 }
 
-// leadersPage has a consumer send up to limit messages: it waits for acknowledgements then, which never come.
-func (j *Journal) leadersPage(ctx context.Context, name, subject string, after uint64, limit int) (page []*nats.Msg, err error) {
-	msgs := make(chan *nats.Msg, limit+16) // all, and what the consumer says of itself
+// leaderPage reads up to limit messages through a consumer. The consumer stops at limit because it waits for
+// acknowledgements, which are never sent.
+func (j *Journal) leaderPage(ctx context.Context, name, subject string, after uint64, limit int) (page []*nats.Msg, err error) {
+	msgs := make(chan *nats.Msg, limit+16) // room for the page and for control messages
 	resumed, elected := j.resumed.Wait(), j.elected.Wait()
 	policy := from(after + 1)
 	policy["ack_policy"], policy["max_ack_pending"], policy["inactive_threshold"] = "explicit", limit, time.Second
@@ -104,19 +106,19 @@ func (j *Journal) leadersPage(ctx context.Context, name, subject string, after u
 		select {
 		case m := <-msgs:
 			switch {
-			case asksLeave(m):
-				_ = m.Respond(nil) // there is room for all
+			case isFlowControl(m):
+				_ = m.Respond(nil) // the channel has room for the whole page
 			case c.take(m):
 				page = append(page, m)
 			case c.over:
-				return nil, fmt.Errorf("%w: a message of %s was lost on its way", ErrUnavailable, name)
+				return nil, fmt.Errorf("%w: a message of %s was lost in transit", ErrUnavailable, name)
 			default:
-				return page, nil // it has nothing left to send: the rest was deleted since it was counted
+				return page, nil // a heartbeat: the remaining messages were deleted after they were counted
 			}
 		case <-resumed:
 			return nil, fmt.Errorf("%w: the connection was lost", ErrUnavailable)
 		case <-elected:
-			return nil, fmt.Errorf("%w: a leader was elected", ErrUnavailable)
+			return nil, fmt.Errorf("%w: its leader changed", ErrUnavailable)
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
@@ -126,10 +128,10 @@ func (j *Journal) leadersPage(ctx context.Context, name, subject string, after u
 
 type position struct{ seq, pending uint64 }
 
-// page is one request of scan, made again while the log is away. It tells where it ended and how many messages
-// follow.
+// page makes one request of a scan, and retries while the log is unavailable. It returns the last sequence read
+// and the number of messages that follow.
 func (j *Journal) page(ctx context.Context, name, subject string, after uint64, limit int, fn func(*jetstream.RawStreamMsg)) (n int, last position, err error) {
-	var begun error // what broke off a page whose first messages were given to fn
+	var begun error // an error after fn has received messages, which must not be retried
 	err = j.retrier.Read(ctx, apiTimeout, func(ctx context.Context) (err error) {
 		if n, last, err = j.pageOnce(ctx, name, subject, after, limit, fn); n > 0 {
 			begun, err = err, nil
@@ -159,14 +161,14 @@ func (j *Journal) pageOnce(ctx context.Context, name, subject string, after uint
 		}
 		fn(m)
 	}
-	if n == 0 { // neither a message nor the word that there is none
+	if n == 0 { // neither a message nor a "no messages" status arrived
 		return 0, last, errors.Join(ErrUnavailable, ctx.Err())
 	}
 	return n, last, nil
 }
 
-// info returns the state of a stream, with the subjects that are asked for. A leader that was lost answers nobody, but
-// one that has many subjects to tell of takes its time: after a try that timed out, the next may take twice as long.
+// info returns the state of a stream, with the requested subjects. A dead leader never responds, but a live one
+// can be slow if there are many subjects, so the timeout doubles after each attempt that times out.
 func (j *Journal) info(ctx context.Context, name string, subjects ...jetstream.StreamInfoOpt) (info *jetstream.StreamInfo, err error) {
 	within := stream.TryTimeout
 	err = j.retrier.Read(ctx, apiTimeout, func(ctx context.Context) error {
@@ -180,8 +182,7 @@ func (j *Journal) info(ctx context.Context, name string, subjects ...jetstream.S
 	return info, err
 }
 
-// count returns how many messages a subject has, or those that it selects, and the sequences of the
-// stream's first and last one.
+// count returns the number of messages that match subject, and the stream's first and last sequence.
 func (j *Journal) count(ctx context.Context, name, subject string) (n, first, last uint64, err error) {
 	info, err := j.info(ctx, name, jetstream.WithSubjectFilter(subject))
 	if err != nil {

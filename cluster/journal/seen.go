@@ -13,15 +13,19 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// An id is claimed in the bucket "seen" before its event is appended, so that there is room for it, and is given the
-// event's sequence afterwards. A claim is a mark of deletion: nodes of earlier releases take the id for a new one.
+// An id is claimed in the "seen" bucket before its event is appended, which reserves space for it. The claim is
+// replaced by the event's sequence afterward. A claim is stored as a delete marker, so nodes of earlier releases
+// treat the id as new.
 
-// claimMargin is by how much the clocks of nodes may differ.
+// claimMargin is the allowed clock skew between nodes.
 const claimMargin = time.Minute
 
-// Claim notes that an event of that id is about to be appended to the channel, or returns the sequence of the one that
-// was. The caller puts it under the id once the event is there. An event that was appended by somebody who did not
-// come to do so, as after a crash, is looked for where Append would not know it any more.
+// Claim records that an event with the given id is about to be appended to the channel. If such an event was
+// already appended, it returns the event's sequence and true. After appending, the caller must Put the sequence
+// under the id.
+//
+// A crash can leave a claim without a sequence. If that claim is too old for Append to deduplicate the event,
+// Claim searches the channel for it.
 func (b *Bucket) Claim(ctx context.Context, id, channel string) (seq uint64, known bool, err error) {
 	subject := "$KV." + b.kv.Bucket() + "." + id
 	claim := &nats.Msg{Subject: subject, Header: nats.Header{"KV-Operation": []string{"DEL"}}}
@@ -32,9 +36,9 @@ func (b *Bucket) Claim(ctx context.Context, id, channel string) (seq uint64, kno
 	if !errors.Is(err, ErrConflict) && !errors.Is(stream.KindOf(err), ErrConflict) {
 		return 0, false, b.fail("claiming", id, err)
 	}
-	before, err := b.j.leaders(ctx, streamOf(b.kv.Bucket()), `"last_by_subj":`+strconv.Quote(subject))
+	before, err := b.j.getFromLeader(ctx, streamOf(b.kv.Bucket()), `"last_by_subj":`+strconv.Quote(subject))
 	switch {
-	case errors.Is(stream.KindOf(err), ErrNotFound): // removed in between, as the oldest
+	case errors.Is(stream.KindOf(err), ErrNotFound): // evicted in the meantime
 		return 0, false, nil
 	case err != nil:
 		return 0, false, b.fail("reading", id, err)
@@ -42,13 +46,13 @@ func (b *Bucket) Claim(ctx context.Context, id, channel string) (seq uint64, kno
 		seq, err = strconv.ParseUint(string(before.Data), 10, 64)
 		return seq, true, b.fail("reading", id, err)
 	case time.Since(before.Time) < dedupWindow-claimMargin:
-		return 0, false, nil // Append tells
+		return 0, false, nil // Append will detect a duplicate
 	}
 	seq, err = b.j.appendedSince(ctx, channel, id, before.Time.Add(-claimMargin))
 	return seq, seq > 0, b.fail("looking for the event of", id, err)
 }
 
-// appendedSince returns the sequence of the channel's first event of that id since a time; 0 where there is none.
+// appendedSince returns the sequence of the channel's first event with the given id since a time, or 0.
 func (j *Journal) appendedSince(ctx context.Context, channel, id string, since time.Time) (seq uint64, err error) {
 	subject := j.eventSubject(channel)
 	first, err := j.since(ctx, streamEvents, subject, since)

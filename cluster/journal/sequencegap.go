@@ -12,14 +12,15 @@ import (
 	"github.com/nats-io/nats-server/v2/server/archive"
 )
 
-// epochGap is how many sequences stay unused when a backup replaces a log that has gone on since. Restored deliveries may
-// belong to events that the backup does not have: a new event with such a sequence would be taken for theirs.
+// epochGap is the number of sequences to skip when a backup replaces a log that was written to afterward.
+// Restored deliveries may refer to events that the backup lacks, and a new event must not reuse one of those
+// sequences.
 const epochGap = 1 << 20
 
 // stateEntry is the first entry of a snapshot, as nats-server 2.15 writes it (stream_backup.go there).
 const stateEntry = "state.json"
 
-// withGap returns the snapshot with the next sequence put forward. It is to be closed.
+// withGap returns the snapshot with a gap before its next sequence. The caller must close the reader.
 func withGap(snapshot io.Reader, by uint64) io.ReadCloser {
 	r, w := io.Pipe()
 	go func() { w.CloseWithError(writeWithGap(w, snapshot, by)) }()
@@ -27,7 +28,7 @@ func withGap(snapshot io.Reader, by uint64) io.ReadCloser {
 }
 
 func writeWithGap(to io.Writer, snapshot io.Reader, by uint64) (err error) {
-	in := bufio.NewReaderSize(s2.NewReader(snapshot), snapshotChunk) // the archive's reader takes it as its own
+	in := bufio.NewReaderSize(s2.NewReader(snapshot), snapshotChunk) // archive.NewReader reuses this buffer, so the rest can be copied from it
 	entries := archive.NewReader(in)
 	head, err := entries.Next()
 	if err != nil || head.Name != stateEntry {
@@ -42,7 +43,7 @@ func writeWithGap(to io.Writer, snapshot io.Reader, by uint64) (err error) {
 		return fmt.Errorf("%w: the snapshot's state: %w", ErrForeign, err)
 	}
 	if state.FirstSeq = max(state.FirstSeq, 1); state.FirstSeq > state.LastSeq {
-		state.FirstSeq += by // one past the last: it is empty
+		state.FirstSeq += by // an empty stream's first sequence is one past its last
 	}
 	state.LastSeq += by
 	data, err = json.Marshal(state)

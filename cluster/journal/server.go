@@ -11,14 +11,14 @@ import (
 
 const (
 	startTimeout = 10 * time.Second
-	// maxMessage lets a dead letter hold an event and the body made of it, both of the largest size.
+	// maxMessage is large enough for a dead letter with both an event and a request body of the maximum size.
 	maxMessage = 4 << 20
-	// boundless: the streams' own bounds add up to Config.MaxStore. The server's would refuse to open
-	// a store whose streams were promised more in another configuration.
+	// boundless disables the server's own storage limit. The streams' limits already add up to Config.MaxStore,
+	// and with a server limit, a store created with larger streams would fail to open.
 	boundless = 1 << 60
 )
 
-// startServer runs JetStream in this process; nothing listens, unless it is one of a cluster.
+// startServer runs JetStream in this process. The server opens ports only if it is part of a cluster.
 func startServer(cfg Config, d *directory) (*server.Server, error) {
 	opts := &server.Options{
 		ServerName:             cfg.Node,
@@ -29,7 +29,7 @@ func startServer(cfg Config, d *directory) (*server.Server, error) {
 		DisableJetStreamBanner: true,
 		StoreDir:               filepath.Join(d.path, logDir),
 		JetStreamMaxStore:      boundless,
-		JetStreamMaxMemory:     64 << 20, // only ordered consumers of key-value watches live there
+		JetStreamMaxMemory:     64 << 20, // used only by the consumers of key-value watches
 		SyncInterval:           syncInterval,
 		SyncAlways:             cfg.SyncAlways,
 		MaxPayload:             maxMessage,
@@ -37,12 +37,12 @@ func startServer(cfg Config, d *directory) (*server.Server, error) {
 	auth := &authenticator{}
 	if cfg.Cluster != nil {
 		if err := cfg.Cluster.clustered(opts, auth); err != nil {
-			return nil, &StoreError{d.path, err, "give each as host:port"}
+			return nil, &StoreError{d.path, err, "use the form host:port for each address"}
 		}
 	}
 	srv, err := server.NewServer(opts)
 	if err != nil {
-		return nil, &StoreError{d.path, err, "report this"}
+		return nil, &StoreError{d.path, err, "please report this as a bug"}
 	}
 	auth.server = srv
 	log := &serverLog{log: cfg.Logger.With().Str("component", "log").Logger()}
@@ -50,11 +50,11 @@ func startServer(cfg Config, d *directory) (*server.Server, error) {
 	srv.Start() // returns when the streams are recovered, or with a fatal message
 	if reason := log.reason(); reason != "" || !srv.JetStreamEnabled() || !srv.ReadyForConnections(startTimeout) {
 		stopServer(srv)
-		do := "check that the disk is not full and that this user may write there"
+		do := "check that the disk is not full and that this user can write there"
 		if cfg.Cluster != nil {
 			do += fmt.Sprintf(", and that %s and %s are free", cfg.Cluster.Routes, cfg.Cluster.Clients)
 		}
-		return nil, &StoreError{d.path, fmt.Errorf("%w: %s", ErrUnavailable, cmp.Or(reason, "it did not start")), do}
+		return nil, &StoreError{d.path, fmt.Errorf("%w: %s", ErrUnavailable, cmp.Or(reason, "the embedded server did not start")), do}
 	}
 	return srv, nil
 }

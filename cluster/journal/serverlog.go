@@ -11,7 +11,7 @@ import (
 
 var _ server.Logger = (*serverLog)(nil)
 
-// serverLog passes on what the embedded server says, warnings and worse, and keeps what it died of.
+// serverLog forwards the embedded server's warnings and errors, and remembers its first fatal error.
 type serverLog struct {
 	log zerolog.Logger
 
@@ -23,8 +23,8 @@ func (l *serverLog) Noticef(string, ...any) {}
 func (l *serverLog) Debugf(string, ...any)  {}
 func (l *serverLog) Tracef(string, ...any)  {}
 
-// Warnf leaves out what is no news: that names in certificates are not compared with host names (see
-// Cluster.TLS), and what a server says of its streams while it ends.
+// Warnf drops expected warnings: that certificates are not checked against host names (see Cluster.TLS), and
+// those about streams during shutdown.
 func (l *serverLog) Warnf(format string, v ...any) {
 	text := fmt.Sprintf(format, v...)
 	if strings.Contains(text, "will not be verified") || strings.Contains(text, "store is closed") || strings.Contains(text, "blocking snapshot") {
@@ -33,8 +33,8 @@ func (l *serverLog) Warnf(format string, v ...any) {
 	l.log.Warn().Msg(text)
 }
 
-// Errorf leaves out the first try to reach a node: one that starts or ends with others always has some. It is said
-// again if that lasts (see routeReports).
+// Errorf drops the first failure to connect to a node, which is normal when nodes start or stop together. A
+// lasting failure is logged later (see routeReports).
 func (l *serverLog) Errorf(format string, v ...any) {
 	text := fmt.Sprintf(format, v...)
 	if strings.Contains(text, "connect to route (attempt 1)") {
@@ -43,7 +43,7 @@ func (l *serverLog) Errorf(format string, v ...any) {
 	l.log.Error().Msg(text)
 }
 
-// Fatalf is followed by the end of the server, not of the process.
+// Fatalf records the error. The server then shuts down, but the process keeps running.
 func (l *serverLog) Fatalf(format string, v ...any) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -14,8 +14,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Shard gives out the work of one shard. NextEvents, NextDeliveries and Release may run side by side, each
-// in one goroutine.
+// Shard hands out the work of one shard. NextEvents, NextDeliveries and Release may run concurrently with each
+// other, but each must be called from only one goroutine.
 type Shard struct {
 	number int
 	j      *Journal
@@ -59,13 +59,12 @@ const settleTimeout = 2 * time.Second
 // it elects a leader, it answers nothing that was asked before.
 const takeOverTry = 2 * time.Second
 
-// Shard takes a shard over, under its lease: what was given out before and not acknowledged comes again at once,
-// in order, before anything newer.
-// A Shard that was taken before from this journal is closed. It fails with ErrLost when the lease is not valid,
-// and with ErrUnavailable when the log does not answer in a while.
+// Shard takes over shard n under its lease. Work that was handed out earlier but not acknowledged is redelivered
+// first, in order. Any earlier Shard for n from this journal is closed. It fails with ErrLost if the lease is
+// not valid, and with ErrUnavailable if the log does not respond in time.
 func (j *Journal) Shard(ctx context.Context, n int, lease *Lease) (*Shard, error) {
 	if n < 0 || n >= j.cfg.Shards || lease.Name != ShardLease(n) {
-		return nil, fmt.Errorf("shard %d with the lease %s: there are %d shards, each with its own", n, lease.Name, j.cfg.Shards)
+		return nil, fmt.Errorf("shard %d with lease %s: the shard number must be below %d and match the lease", n, lease.Name, j.cfg.Shards)
 	}
 	place := &j.shards[n]
 	place.mu.Lock()
@@ -114,8 +113,8 @@ func (j *Journal) takeOver(ctx context.Context, n int, lease *Lease) (_ *Shard, 
 	return s, nil
 }
 
-// Close stops giving out work. What was not acknowledged comes again when the shard is taken over.
-// It can be called more than once; calls under way fail with ErrClosed.
+// Close stops handing out work. Unacknowledged work is redelivered after the next takeover. Calls in progress
+// fail with ErrClosed. Close may be called more than once.
 func (s *Shard) Close() {
 	s.end(ErrClosed)
 	s.once.Do(func() {
@@ -168,44 +167,46 @@ func (s *Shard) pause(ctx context.Context) {
 	}
 }
 
-// RoutedEvent is an event to route. It comes again unless it is acknowledged.
+// RoutedEvent is an event to route. It is redelivered after a takeover unless it is acknowledged.
 type RoutedEvent struct {
 	Event *event.Event
-	// Fresh says that no other owner of the shard has worked on it, nor this node before it was started last.
+	// Fresh is true if no earlier owner of the shard, including this node before a restart, can have processed
+	// the event.
 	Fresh bool
 
 	settled []string // ids of its deliveries that Settle was called for before the shard was taken over
 	of      *routed
 }
 
-// Ack says that the event is routed. It does not wait until the log knows: after a crash it may come again.
+// Ack marks the event as routed. It does not wait for the log, so the event may be redelivered after a crash.
 func (e *RoutedEvent) Ack() { e.of.done(e.Event.Seq) }
 
-// Settle says that one of the event's deliveries need not be made again, should the event come again. It waits as little.
+// Settle marks one of the event's deliveries as finished, so that it is skipped if the event is redelivered.
+// Like Ack, it does not wait for the log.
 func (e *RoutedEvent) Settle(delivery string) { e.of.settle(e.Event.Seq, delivery) }
 
-// Ended reports whether one of its deliveries need not be made: Settle was called for it, or it had ended, before the shard was taken
-// over.
+// Ended reports whether one of the event's deliveries can be skipped, because it had finished or was passed to
+// Settle before the takeover.
 func (e *RoutedEvent) Ended(delivery string) bool {
 	return !e.Fresh && (slices.Contains(e.settled, delivery) || e.of.s.j.ended.has(delivery, 0))
 }
 
-// Recorded reports whether there was a record of that id before the shard was taken over.
+// Recorded reports whether a record with the given id was stored shortly before the takeover.
 func (e *RoutedEvent) Recorded(id string) bool { return !e.Fresh && e.of.s.j.ended.knows(id) }
 
-// Work is a delivery to make. It comes again unless it is acknowledged.
+// Work is a delivery to send. It is redelivered after a takeover unless it is acknowledged.
 type Work struct {
 	Seq      uint64 // position in the work queue
 	Delivery *event.Delivery
 	of       *remover
 }
 
-// Ack says that the delivery is done. It does not wait until the log knows: after a crash it may come again. After
-// the shard was given up it takes it out of the log, where that answers.
+// Ack marks the delivery as finished. It does not wait for the log, so the delivery may be redelivered after a
+// crash. If the shard has been closed, Ack instead removes the delivery from the log synchronously.
 func (w *Work) Ack() error { return w.of.finish(w.Seq) }
 
-// NextEvents waits for events to route and returns 1 to limit of them. While the log does not answer, or the
-// lease is not valid, it waits. It fails with the context's error, ErrClosed, ErrLost when the lease is, or
+// NextEvents waits for events to route and returns between 1 and limit of them. It keeps waiting while the log
+// is unavailable or the lease is temporarily invalid. It fails with the context's error, ErrClosed, ErrLost or
 // ErrTaken.
 func (s *Shard) NextEvents(ctx context.Context, limit int) ([]*RoutedEvent, error) {
 	for {
@@ -224,7 +225,7 @@ func (s *Shard) NextEvents(ctx context.Context, limit int) ([]*RoutedEvent, erro
 				ev, err = decodeEvent(m.data)
 			}
 			if err != nil {
-				s.j.bad(streamEvents, m.seq, m.subject, err)
+				s.j.logUndecodable(streamEvents, m.seq, m.subject, err)
 				s.routed.done(m.seq)
 				continue
 			}
@@ -248,8 +249,8 @@ func (s *Shard) nextEvents(ctx context.Context, limit int) ([]message, error) {
 	return s.events.next(ctx, limit)
 }
 
-// NextDeliveries waits for deliveries to make and returns 1 to limit of them; those that cannot be decoded are
-// taken out of the log's way. It fails as NextEvents does.
+// NextDeliveries waits for deliveries to send and returns between 1 and limit of them. It removes deliveries
+// that cannot be decoded from the log. It returns the same errors as NextEvents.
 func (s *Shard) NextDeliveries(ctx context.Context, limit int) ([]*Work, error) {
 	for {
 		msgs, err := s.work.next(ctx, limit)
@@ -263,7 +264,7 @@ func (s *Shard) NextDeliveries(ctx context.Context, limit int) ([]*Work, error) 
 			}
 			d, err := decodeDelivery(m.data)
 			if err != nil {
-				s.j.bad(streamWork, m.seq, m.subject, err)
+				s.j.logUndecodable(streamWork, m.seq, m.subject, err)
 			}
 			// What had ended has only to leave the queue. A profile is sent again: its sync is told after the record.
 			if err != nil || d.Profile == "" && s.j.ended.has(d.ID, d.Replay) {

@@ -12,24 +12,24 @@ const (
 	defaultMaxStore = 32 * gib
 	minStore        = 64 * mib
 
-	// least is what the smallest have at any rate, and leastLeft enough for all of them: a lease that
-	// cannot be renewed for want of room would stop the node.
+	// least is the minimum size of a stream, and leastLeft covers the minimums of all streams. The minimums
+	// matter because a node stops working if there is no room to renew its leases.
 	least       = mib / 4
 	leastConfig = mib
-	leastRouted = mib / 2 // of some shards with all that they can have in hand
+	leastRouted = mib / 2 // enough for several shards with the maximum number of open events
 	leastLeft   = 4 * mib
 )
 
-// sizes are the bounds of all streams, in bytes.
+// sizes holds the size limit of each stream, in bytes.
 type sizes struct {
-	store                         int64 // of all together; 0: whatever the external server allows
+	store                         int64 // the total; 0 means whatever the external server allows
 	events, work, records, dead   int64
 	config, secrets, shards, seen int64
 	answers, clients, syncs       int64
 	routed                        int64
 }
 
-// bytesOf is the size that is configured for a stream; 0: none is.
+// bytesOf returns the configured size of a stream, or 0 if none is configured.
 func (c Config) bytesOf(name string) int64 {
 	switch name {
 	case streamEvents:
@@ -48,7 +48,7 @@ func (c Config) bytesOf(name string) int64 {
 	return 0
 }
 
-// partOf is what people know a stream by.
+// partOf returns the name of a stream as shown to operators.
 func partOf(name string) string {
 	switch name {
 	case streamEvents:
@@ -63,8 +63,9 @@ func partOf(name string) string {
 	return strings.TrimPrefix(name, "KV_")
 }
 
-// chooseSizes takes the sizes that are configured and fits the others into what is left: beyond the
-// least for each, in their proportions. room is how much the disk can give to the store in all; 0 means unknown.
+// chooseSizes keeps the configured sizes and divides the remaining space among the other streams. Each gets its
+// minimum plus a share in proportion to its default size. room is the disk space available to the store, or 0 if
+// unknown.
 func chooseSizes(cfg Config, path string, room int64) (sizes, error) {
 	s := sizes{
 		events: cfg.EventBytes, work: cfg.WorkBytes, records: cfg.RecordBytes, dead: cfg.DeadBytes,
@@ -100,7 +101,7 @@ func chooseSizes(cfg Config, path string, room int64) (sizes, error) {
 	}
 	left := s.store - fixed
 	if s.store > 0 && left < leastLeft {
-		return s, &StoreError{path, fmt.Errorf("%w: MaxStore is %d bytes, and the sizes configured for its streams take %d of it; %d must be left", ErrFull, s.store, fixed, int64(leastLeft)), "raise MaxStore or lower the sizes"}
+		return s, &StoreError{path, fmt.Errorf("%w: MaxStore is %d bytes and the configured stream sizes use %d of them, but %d must remain for the other streams", ErrFull, s.store, fixed, int64(leastLeft)), "raise MaxStore or lower the sizes"}
 	}
 	for _, o := range open {
 		switch {

@@ -9,19 +9,19 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// Status is how the log stands.
+// Status is a snapshot of the log's state.
 type Status struct {
 	Epoch       string         `json:"epoch"`
 	Store       string         `json:"store"` // directory or URL
 	Mode        string         `json:"mode"`  // "standalone", "cluster" or "external"
 	Streams     []StreamStatus `json:"streams"`
 	Shards      []ShardStatus  `json:"shards"`
-	DiskFree    int64          `json:"diskFree,omitempty"` // bytes left where the embedded store is
-	Undecodable uint64         `json:"undecodable"`        // stored records that could not be read, since Open
+	DiskFree    int64          `json:"diskFree,omitempty"` // free bytes on the embedded store's disk
+	Undecodable uint64         `json:"undecodable"`        // stored messages that could not be decoded, since Open
 	LiveMissed  uint64         `json:"liveMissed"`         // live entries dropped because a listener was too slow, since Open
 }
 
-// StreamStatus is how one stream stands; "KV_..." is a bucket.
+// StreamStatus is the state of one stream. Names that start with "KV_" are buckets.
 type StreamStatus struct {
 	Name     string `json:"name"`
 	Messages uint64 `json:"messages"`
@@ -31,17 +31,17 @@ type StreamStatus struct {
 	LastSeq  uint64 `json:"lastSeq"`
 }
 
-// ShardStatus is how much a shard has before it, what was given out and not acknowledged included.
+// ShardStatus is the backlog of a shard, including work that was handed out but not yet acknowledged.
 type ShardStatus struct {
 	Shard       int    `json:"shard"`
 	RouteLag    uint64 `json:"routeLag"`    // events
-	DeliveryLag uint64 `json:"deliveryLag"` // deliveries, parked ones apart
+	DeliveryLag uint64 `json:"deliveryLag"` // deliveries, excluding parked ones
 }
 
-// statusAtOnce is of how many shards the log is asked at once.
+// statusAtOnce is how many shards Status queries concurrently.
 const statusAtOnce = 16
 
-// Status asks the log how it stands. It takes some milliseconds; once a second is fine.
+// Status returns the current state of the log. It takes a few milliseconds, so calling it once a second is fine.
 func (j *Journal) Status(ctx context.Context) (Status, error) {
 	s := Status{
 		Epoch: j.Epoch(), Store: j.path, Mode: j.mode,
@@ -49,7 +49,7 @@ func (j *Journal) Status(ctx context.Context) (Status, error) {
 		Shards: make([]ShardStatus, j.cfg.Shards),
 	}
 	if j.disk != nil {
-		s.DiskFree = j.disk.look()
+		s.DiskFree = j.disk.available()
 	}
 	var err error
 	if s.Streams, err = j.streamStatuses(ctx); err != nil {
@@ -74,7 +74,7 @@ func (j *Journal) Status(ctx context.Context) (Status, error) {
 	return s, nil
 }
 
-// streamStatuses returns how each stream stands, by name.
+// streamStatuses returns the state of each stream, sorted by name.
 func (j *Journal) streamStatuses(ctx context.Context) ([]StreamStatus, error) {
 	var all []StreamStatus
 	streams := j.js.ListStreams(ctx)

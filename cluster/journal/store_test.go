@@ -25,11 +25,11 @@ func TestConfigIsChecked(t *testing.T) {
 		cfg  journal.Config
 		want string
 	}{
-		"neither":       {journal.Config{}, `either Dir ("") or URL (""), or a cluster`},
-		"both":          {journal.Config{Dir: "d", URL: "nats://me:secret@h:4222"}, `either Dir ("d") or URL ("nats://h:4222"), or a cluster`},
-		"shards":        {journal.Config{Dir: "d", Shards: 257}, "Shards is 257; allowed are 1 to 256"},
+		"neither":       {journal.Config{}, `Dir (""), URL ("")`},
+		"both":          {journal.Config{Dir: "d", URL: "nats://me:secret@h:4222"}, `Dir ("d"), URL ("nats://h:4222")`},
+		"shards":        {journal.Config{Dir: "d", Shards: 257}, "Shards is 257; it must be between 1 and 256"},
 		"below":         {journal.Config{Dir: "d", Shards: -1}, "Shards is -1"},
-		"age":           {journal.Config{Dir: "d", EventAge: time.Second}, "EventAge is 1s; at least 10m0s is needed"},
+		"age":           {journal.Config{Dir: "d", EventAge: time.Second}, "EventAge is 1s; it must be at least 10m0s"},
 		"store":         {journal.Config{Dir: "d", MaxStore: -1}, "MaxStore is -1"},
 		"events":        {journal.Config{Dir: "d", EventBytes: -2}, "EventBytes is -2"},
 		"work, records": {journal.Config{Dir: "d", WorkBytes: -3, RecordBytes: -4}, "WorkBytes is -3; it cannot be negative\njournal: RecordBytes is -4"},

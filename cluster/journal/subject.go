@@ -9,8 +9,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Subjects separate segments with ".", channels with ":". A "." within a segment of a channel
-// becomes "%", which channels do not have.
+// NATS subjects separate segments with ".", and channels with ":". A "." inside a channel segment is encoded as
+// "%", which channel names cannot contain.
 var (
 	toSubject = strings.NewReplacer(":", ".", ".", "%")
 	toChannel = strings.NewReplacer(".", ":", "%", ".")
@@ -22,7 +22,7 @@ func (j *Journal) eventSubject(channel string) string {
 	return "ev." + strconv.Itoa(j.ShardOf(channel)) + "." + toSubject.Replace(channel)
 }
 
-// channelOfEvent is the inverse of eventSubject; "" for any other subject.
+// channelOfEvent is the inverse of eventSubject. It returns "" for any other subject.
 func channelOfEvent(subject string) string {
 	rest, ok := strings.CutPrefix(subject, "ev.")
 	if !ok {
@@ -37,10 +37,10 @@ func channelOfLive(subject string) string {
 	return toChannel.Replace(strings.TrimPrefix(subject, "live."))
 }
 
-// liveSubject returns what to subscribe to for a channel name or pattern.
+// liveSubject returns the subject to subscribe to for a channel name or pattern.
 func liveSubject(pattern string) (string, error) { return patternSubject("live", pattern) }
 
-// eventsSubject returns the subjects of the events of all channels that the pattern selects.
+// eventsSubject returns the subject filter for the events of all channels that match the pattern.
 func eventsSubject(pattern string) (string, error) { return patternSubject("ev.*", pattern) }
 
 func patternSubject(prefix, pattern string) (string, error) {
@@ -70,7 +70,7 @@ func patternSubject(prefix, pattern string) (string, error) {
 func (j *Journal) workSubject(d *event.Delivery) string { return j.workSubjectOf(d.Integration) }
 func (j *Journal) parkSubject(d *event.Delivery) string { return j.parkSubjectOf(d.Integration) }
 
-// queueSubject is where a delivery waits for its integration, or before that for its time.
+// queueSubject returns the subject for a new delivery: the work queue, or a held subject if it is not due yet.
 func (j *Journal) queueSubject(d *event.Delivery) string {
 	if d.NotBefore.IsZero() {
 		return j.workSubject(d)
@@ -90,7 +90,7 @@ const recordSubject = "rec"
 
 func deadSubject(integration string) string { return "dead." + integration }
 
-// streamOfSubject tells streams apart; "" are the buckets.
+// streamOfSubject returns the stream that stores a subject, or "" for a bucket.
 func streamOfSubject(subject string) string {
 	switch kind, _, _ := strings.Cut(subject, "."); kind {
 	case "ev":

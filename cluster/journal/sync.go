@@ -4,5 +4,5 @@ package journal
 
 import "time"
 
-// syncInterval is how often what was appended is flushed to the disk.
+// syncInterval is how often appended data is flushed to disk.
 const syncInterval = 100 * time.Millisecond

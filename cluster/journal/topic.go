@@ -12,13 +12,14 @@ import (
 const (
 	topicPrefix = "node."
 	askSuffix   = ".ask"
-	// fromHeader tells a journal's own messages from those of others, leftHeader how many follow in an answer.
+	// fromHeader identifies the sending journal, so that it can ignore its own messages. leftHeader is the
+	// number of messages that remain in a snapshot.
 	fromHeader = "From"
 	leftHeader = "Left"
 )
 
-// Topic is what the nodes tell each other over the log's connection, outside of all streams: at most once, in
-// the order of each, and nobody keeps it. It is safe for concurrent use.
+// Topic is a broadcast channel between nodes over the log connection. Messages are not stored. They arrive at
+// most once, in order for each sender. A Topic is safe for concurrent use.
 type Topic struct {
 	j     *Journal
 	name  string
@@ -26,10 +27,11 @@ type Topic struct {
 	asked *nats.Subscription
 }
 
-// Join begins to hear what the others tell of a topic: heard is called with each message, and may keep it. It
-// asks what there is to know, first: what the first node to answer says, if any does before ctx ends, is given
-// to heard, too. From then on present answers those that join, in messages of at most MaxTold bytes. Both
-// functions must be safe for concurrent use.
+// Join subscribes to a topic. heard is called with each message from another node, and may keep the slice.
+//
+// Join first requests a snapshot of the current state and passes the first node's response to heard, if one
+// arrives before ctx is done. After that, present supplies the snapshot for nodes that join later, in messages
+// of at most MaxTold bytes. Both functions must be safe for concurrent use.
 func (j *Journal) Join(ctx context.Context, name string, heard func([]byte), present func() [][]byte) (*Topic, error) {
 	if err := j.alive(); err != nil {
 		return nil, err
@@ -44,7 +46,7 @@ func (j *Journal) Join(ctx context.Context, name string, heard func([]byte), pre
 		return nil, j.fail(doing, err)
 	}
 	if err := t.ask(ctx, heard); err != nil {
-		j.log.Warn().Err(err).Str("topic", name).Msg("no other node was asked what there is to know")
+		j.log.Warn().Err(err).Str("topic", name).Msg("failed to request a topic's current state from other nodes")
 	}
 	if t.asked, err = j.sub.Subscribe(t.name+askSuffix, func(m *nats.Msg) { t.answer(m.Reply, present()) }); err != nil {
 		t.Leave()
@@ -53,27 +55,27 @@ func (j *Journal) Join(ctx context.Context, name string, heard func([]byte), pre
 	return t, nil
 }
 
-// MaxTold is how large a message of a topic may be, in bytes.
+// MaxTold is the maximum size of a topic message, in bytes.
 const MaxTold = 256 << 10
 
-// Tell gives a message to all others. It does not wait until they have it.
+// Tell broadcasts a message to the other nodes. It does not wait for them to receive it.
 func (t *Topic) Tell(data []byte) error { return t.send(t.name, data, 0) }
 
-// Leave ends hearing and answering.
+// Leave stops receiving messages and serving snapshots.
 func (t *Topic) Leave() {
 	for _, s := range []*nats.Subscription{t.heard, t.asked} {
 		if s != nil {
-			_ = s.Unsubscribe() // it ends with the connection anyway
+			_ = s.Unsubscribe() // on failure, the subscription ends with the connection
 		}
 	}
 }
 
 func (t *Topic) send(subject string, data []byte, left int) error {
 	if len(data) > MaxTold {
-		return fmt.Errorf("telling of %s: %w: %d bytes, at most %d are allowed", t.name, ErrTooLarge, len(data), MaxTold)
+		return fmt.Errorf("broadcasting on %s: %w: %d bytes, the limit is %d", t.name, ErrTooLarge, len(data), MaxTold)
 	}
 	m := &nats.Msg{Subject: subject, Data: data, Header: nats.Header{fromHeader: {t.j.id}, leftHeader: {strconv.Itoa(left)}}}
-	return t.j.fail("telling of "+t.name, t.j.pub.PublishMsg(m))
+	return t.j.fail("broadcasting on "+t.name, t.j.pub.PublishMsg(m))
 }
 
 func (t *Topic) answer(to string, messages [][]byte) {
@@ -82,13 +84,13 @@ func (t *Topic) answer(to string, messages [][]byte) {
 	}
 	for i, data := range messages {
 		if err := t.send(to, data, len(messages)-1-i); err != nil {
-			t.j.log.Warn().Err(err).Msg("another node was not answered")
+			t.j.log.Warn().Err(err).Msg("failed to send a topic's current state to another node")
 			return
 		}
 	}
 }
 
-// ask has the first one to answer tell all it knows.
+// ask requests a snapshot and passes the messages of the first node that responds to heard.
 func (t *Topic) ask(ctx context.Context, heard func([]byte)) error {
 	nc := t.j.sub
 	inbox := nc.NewInbox()

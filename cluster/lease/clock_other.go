@@ -4,5 +4,5 @@ package lease
 
 import "golang.org/x/sys/unix"
 
-// awakeOrNot is the clock that goes on while the machine is suspended, on macOS (clock_gettime(3)).
-const awakeOrNot = unix.CLOCK_MONOTONIC
+// bootClock keeps running while the machine is suspended on macOS; see clock_gettime(3).
+const bootClock = unix.CLOCK_MONOTONIC

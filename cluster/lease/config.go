@@ -10,25 +10,26 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// ErrLost is what a lease fails with that is over.
-var ErrLost = errors.New("the lease is over: another node may have it")
+// ErrLost means that a lease is permanently lost.
+var ErrLost = errors.New("the lease was lost: another node may own it")
 
-// Store keeps the leases of all nodes, by key. It is a bucket of the log.
+// Store is the key-value bucket in the log that stores the leases of all nodes.
 type Store interface {
 	Get(ctx context.Context, key string) (stream.Value, error)
-	// Update fails with stream.ErrConflict where the key does not have that revision; 0: no value.
+	// Update fails with stream.ErrConflict unless the key is at the given revision. Revision 0 means that the
+	// key must not exist.
 	Update(ctx context.Context, key string, data []byte, revision uint64) (uint64, error)
-	// Watch tells of every key, calls ready, and tells of every change until ctx ends.
+	// Watch calls change for every existing key, then calls ready, then reports changes until ctx is done.
 	Watch(ctx context.Context, change func(stream.Change), ready func()) error
 }
 
-// Config says for which node New keeps leases.
+// Config configures the leases of one node.
 type Config struct {
 	Store  Store
-	Node   string          // its name, which no other node has
-	TTL    time.Duration   // how long leases are valid without a renewal
-	Alone  bool            // nobody else uses the store: leases are valid for good
-	Closed <-chan struct{} // closed with the log: what waits fails then
+	Node   string          // unique name of this node
+	TTL    time.Duration   // how long leases stay valid without a renewal
+	Alone  bool            // no other node uses the store, so leases never expire
+	Closed <-chan struct{} // closed when the log closes, which makes blocked calls fail
 	Logger zerolog.Logger
 	Clock  func() time.Duration // default: Uptime
 }

@@ -1,21 +1,22 @@
-// Package lease decides which node works on what. A node claims a lease by its name, and acts only while it is valid. Lead
-// elects a leader by one.
+// Package lease decides which node works on what. A node claims a lease by name and acts only while the lease is
+// valid. Lead uses a lease to elect a leader.
 //
-// No clock of another node counts, and no wall's:
+// The protocol relies neither on wall clocks nor on the clocks of other nodes:
 //
-//   - A node renews one key, its session, for all that it holds. Its leases are valid until the moment before
-//     it sent the last renewal that the log took, and the TTL. Then it does nothing; if a renewal is taken
-//     again, nobody has claimed anything of it in between, and it goes on.
-//   - Another node may claim what it holds when its session did not change for the TTL and a tenth, by the
-//     other's own clock since that saw the last change. First that ends the session, by replacing exactly
-//     what it saw: whatever it failed to see makes this fail. A session that was ended is over for good.
-//   - What was released, what is of a session that is over, and what this very node had before it was started
-//     again (names of nodes are unique) can be claimed at once.
+//   - A node renews all its leases by rewriting one key, its session. The leases are valid for the TTL, measured
+//     from just before the last successful renewal was sent. After that the node stops acting. If a later
+//     renewal succeeds, no other node has claimed the leases in the meantime, and the node resumes.
+//   - Another node may claim the leases once it has seen no change to the session for 1.1 times the TTL, on its
+//     own clock. It first ends the session with a compare-and-swap, which fails if it missed a renewal. An ended
+//     session never becomes valid again.
+//   - A lease can be claimed immediately if it was released, if its session has ended, or if the same node owned
+//     it before a restart. Node names are unique.
 //
-// What is known comes from a watch that runs all the time, so that the time counts from the last renewal and
-// not from the first look. A replica that lags may answer with what was before: the comparison at writing
-// decides. A node alone has its store to itself, by the lock on its directory: what it claims stays valid
-// without renewals, and what others have claimed is over.
+// Every node watches the store continuously, so the wait counts from the last renewal and not from the first
+// call of Claim. A lagging replica may return stale values, but the compare-and-swap then fails. A single node
+// has exclusive use of its store through the directory lock. Its leases stay valid without renewals, and it
+// treats all other claims as expired.
 //
-// New starts two goroutines, which watch the leases of all nodes and renew this one's. Close ends and waits for them.
+// New starts two goroutines: one watches the leases of all nodes, and one renews this node's session. Close
+// stops both and waits for them.
 package lease

@@ -2,9 +2,9 @@ package lease
 
 import "context"
 
-// Lead elects one leader among the nodes that call it with the same name, and runs run on that node. When the leader's
-// lease ends, so does run's context; after run has returned it runs again on the next leader, which may be this node.
-// Lead returns when run returns by itself or ctx ends, and gives the lease back.
+// Lead elects one leader among the nodes that call it with the same name, and calls run on that node. When the
+// leader's lease expires, the context of run is cancelled. run is then called again on the next leader, which
+// may be the same node. Lead releases the lease and returns when ctx is done or when run returns on its own.
 func (l *Leases) Lead(ctx context.Context, name string, run func(ctx context.Context) error) error {
 	for {
 		lease, err := l.Claim(ctx, name)
@@ -14,15 +14,15 @@ func (l *Leases) Lead(ctx context.Context, name string, run func(ctx context.Con
 		for err == nil {
 			var over bool
 			if over, err = lease.run(ctx, run); over {
-				_ = lease.Release(context.WithoutCancel(ctx)) // else it ends by itself
+				_ = lease.Release(context.WithoutCancel(ctx)) // if this fails, the lease expires
 				return err
 			}
-			err = lease.Wait(ctx) // fails when it is lost: another node has it
+			err = lease.Wait(ctx) // fails if another node has taken the lease
 		}
 	}
 }
 
-// run runs something while the lease is valid, and reports whether it ended for another reason.
+// run calls run while the lease is valid. over is false if run returned because the lease expired.
 func (le *Lease) run(ctx context.Context, run func(ctx context.Context) error) (over bool, err error) {
 	while, end := le.Context(ctx)
 	defer end()

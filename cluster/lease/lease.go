@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Leases are those of this node, and what it knows of the others'.
+// Leases manages the leases of this node and tracks those of other nodes.
 type Leases struct {
 	store  Store
 	log    zerolog.Logger
@@ -26,45 +26,45 @@ type Leases struct {
 	clock  func() time.Duration
 	closed <-chan struct{}
 
-	until   atomic.Int64  // until when leases are valid, on that clock
-	changed signal.Signal // something may be free, valid, not valid or lost now
-	wake    chan struct{} // the keeper's
+	until   atomic.Int64  // expiry of this node's leases, on clock
+	changed signal.Signal // a lease may have become free, valid, invalid or lost
+	wake    chan struct{} // wakes renewLoop
 	stop    context.CancelFunc
 	tasks   sync.WaitGroup
-	ending  sync.Mutex // held to end another node's session
+	ending  sync.Mutex // held while ending another node's session
 
 	mu       sync.Mutex
 	view     view
-	session  uint64            // this node's; 0: none
-	revision uint64            // of its key
-	held     map[string]*Lease // by name
-	claiming map[string]int    // calls of Claim under way, by name
+	session  uint64            // this node's session number, or 0
+	revision uint64            // revision of the session key
+	owned    map[string]*Lease // by name
+	claiming map[string]int    // number of running Claim calls, by lease name
 }
 
-// Lease is the right to work on something while it is valid. Its methods may be called concurrently.
+// Lease is the exclusive right to work on something while the lease is valid. It is safe for concurrent use.
 type Lease struct {
 	Name  string
-	Epoch uint64 // rises with every claim, so that what an earlier owner did can be told apart
+	Epoch uint64 // fencing token that increases with every claim
 
 	of       *Leases
 	revision uint64
 	lost     atomic.Bool
 }
 
-// New returns this node's leases, and begins to watch those of all nodes.
+// New returns the lease manager for this node and starts watching the store.
 func New(cfg Config) *Leases {
 	l := &Leases{
 		store: cfg.Store, log: cfg.Logger, node: cfg.Node, ttl: cfg.TTL, alone: cfg.Alone, clock: cfg.Clock, closed: cfg.Closed,
-		wake: make(chan struct{}, 1), view: newView(), held: map[string]*Lease{}, claiming: map[string]int{},
+		wake: make(chan struct{}, 1), view: newView(), owned: map[string]*Lease{}, claiming: map[string]int{},
 	}
 	if l.clock == nil {
 		l.clock = Uptime()
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	l.stop = stop
-	if l.alive() == nil { // else nobody waits for these
+	if l.alive() == nil { // after the log has closed, Close would not be called to stop these goroutines
 		l.tasks.Go(func() { l.watch(ctx) })
-		l.tasks.Go(func() { l.keep(ctx) })
+		l.tasks.Go(func() { l.renewLoop(ctx) })
 	}
 	return l
 }
@@ -79,7 +79,7 @@ func (l *Leases) alive() error {
 	}
 }
 
-// Close ends all leases and waits for what New began.
+// Close invalidates all leases and waits for the background goroutines to exit.
 func (l *Leases) Close() {
 	l.stop()
 	l.tasks.Wait()
@@ -87,15 +87,15 @@ func (l *Leases) Close() {
 	l.changed.Notify()
 }
 
-// now is the leases' clock, which nobody sets. It goes on while the machine is suspended, unlike Go's: others may have
-// claimed what this node holds by the time it wakes.
+// now reads the lease clock. Unlike Go's clock, it keeps running while the machine is suspended, because other
+// nodes may claim this node's leases during that time.
 func (l *Leases) now() time.Duration { return l.clock() }
 
-// left is how long leases are valid from now on; they are not when it is not above zero.
+// left returns the time until the leases expire. It is zero or negative if they have expired.
 func (l *Leases) left() time.Duration { return time.Duration(l.until.Load()) - l.now() }
 
-// Claim waits until this node can have the lease of that name, and takes it. It fails with
-// the context's error or stream.ErrClosed only. One that this node has already is lost to whoever had it here.
+// Claim waits until the named lease is available and takes it. Given a valid name, it fails only with the
+// context's error or stream.ErrClosed. If this node already owns the lease, the earlier Lease is lost.
 func (l *Leases) Claim(ctx context.Context, name string) (*Lease, error) {
 	if err := event.CheckID(name); err != nil {
 		return nil, fmt.Errorf("claiming the lease %q: %w", name, err)
@@ -123,23 +123,23 @@ func (l *Leases) Claim(ctx context.Context, name string) (*Lease, error) {
 	}
 }
 
-// claims counts the calls of Claim that are under way.
+// claims adds n to the number of running Claim calls for a lease.
 func (l *Leases) claims(name string, n int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.claiming[name] += n; l.claiming[name] == 0 {
 		delete(l.claiming, name)
 	}
-	l.wakeKeeper()
+	l.wakeRenewLoop()
 }
 
-// try claims a lease, or returns when to try again unless something changes before.
+// try makes one attempt to claim a lease. On failure it returns the longest time to wait before retrying.
 func (l *Leases) try(ctx context.Context, name string) (lease *Lease, again time.Duration) {
-	ctx, cancel := context.WithTimeout(ctx, l.ttl/2) // as of a renewal: an answer may be lost with a leader
+	ctx, cancel := context.WithTimeout(ctx, l.ttl/2) // a response may be lost when the log changes leader
 	defer cancel()
 	l.mu.Lock()
 	old, session := l.view.claims[name], l.session
-	ready := l.view.ready && l.left() > 0 // of this very session
+	ready := l.view.ready && l.left() > 0 // our own session must be valid
 	free, ends := l.alone || l.view.free(old, l.node), l.view.ends(old, l.ttl)
 	l.mu.Unlock()
 	if !ready {
@@ -159,16 +159,16 @@ func (l *Leases) try(ctx context.Context, name string) (lease *Lease, again time
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.session != session || l.view.claims[name].revision != revision {
-		return nil, 0 // it is over already
+		return nil, 0 // lost again already
 	}
 	lease = &Lease{Name: name, Epoch: next.Epoch, of: l, revision: revision}
-	l.held[name] = lease
+	l.owned[name] = lease
 	return lease, 0
 }
 
-// end ends the session under which a lease is claimed, and returns when to try again.
+// end ends the expired session of a claim's owner and returns the delay before the next attempt.
 func (l *Leases) end(ctx context.Context, name string, c claim) (again time.Duration) {
-	l.ending.Lock() // whoever waits here finds it ended
+	l.ending.Lock() // concurrent callers wait here and then find the session ended
 	defer l.ending.Unlock()
 	l.mu.Lock()
 	over, ends := l.view.free(c, l.node), l.view.ends(c, l.ttl)
@@ -184,81 +184,81 @@ func (l *Leases) end(ctx context.Context, name string, c claim) (again time.Dura
 		l.mu.Lock()
 		over = l.view.free(c, l.node)
 		l.mu.Unlock()
-		if !over { // it was renewed, and the watch is cut off: the lease may have been given back
-			l.look(ctx, name)
+		if !over { // the owner renewed unseen, so the watch is stale and may also have missed a release
+			l.refresh(ctx, name)
 		}
 		return again
 	}
-	l.log.Info().Str("holder", c.Holder).Dur("unchanged", l.now()-s.seen).Msg("a node does not renew its leases: they are free")
+	l.log.Info().Str("holder", c.Holder).Dur("unchanged", l.now()-s.seen).Msg("a node stopped renewing its leases; they can now be claimed")
 	return 0
 }
 
-// write replaces exactly what has that revision; 0 is nothing.
+// write stores value if the key is at the given revision. Revision 0 means that the key must not exist.
 func (l *Leases) write(ctx context.Context, key string, value any, revision uint64) (uint64, error) {
 	data, err := event.Encode(value)
 	if err != nil {
 		return 0, err
 	}
 	if revision, err = l.store.Update(ctx, key, data, revision); err == nil {
-		l.saw(stream.Change{Value: stream.Value{Key: key, Data: data, Revision: revision}})
+		l.observe(stream.Change{Value: stream.Value{Key: key, Data: data, Revision: revision}})
 	}
 	return revision, err
 }
 
-// failed looks who was faster, and returns when to try again what failed.
+// failed handles a failed write and returns the delay before retrying. After a conflict it rereads the key.
 func (l *Leases) failed(ctx context.Context, key string, err error) (again time.Duration) {
 	switch {
 	case errors.Is(err, stream.ErrConflict):
-		l.look(ctx, key)
+		l.refresh(ctx, key)
 	case ctx.Err() == nil && l.alive() == nil:
-		l.log.Warn().Err(err).Str("key", key).Msg("the log refused it; trying again")
+		l.log.Warn().Err(err).Str("key", key).Msg("failed to write a lease; retrying")
 	}
 	return l.ttl / 16
 }
 
-// look reads what a key has now. What it fails to see is seen later: whichever node is asked may be stopped, and
-// nobody is to wait for it.
-func (l *Leases) look(ctx context.Context, key string) {
+// refresh rereads a key. It uses a short timeout and ignores errors, because the replica that it asks may be
+// down and the watch will deliver the value eventually.
+func (l *Leases) refresh(ctx context.Context, key string) {
 	_ = stream.Bounded(ctx, l.ttl/8, func(ctx context.Context) error {
 		v, err := l.store.Get(ctx, key)
 		if err == nil {
-			l.saw(stream.Change{Value: v})
+			l.observe(stream.Change{Value: v})
 		}
 		return err
 	})
 }
 
-// saw takes note of what a key has.
-func (l *Leases) saw(c stream.Change) {
+// observe updates the view with a key's value.
+func (l *Leases) observe(c stream.Change) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	news, err := l.view.see(c, l.now())
 	if err != nil {
-		l.log.Error().Err(err).Str("key", c.Key).Msg("a lease cannot be read; it is taken for nobody's")
+		l.log.Error().Err(err).Str("key", c.Key).Msg("cannot decode a lease; treating it as unowned")
 	}
 	if c.Key == SessionPrefix+l.node {
-		l.sawOwn()
+		l.checkOwnSession()
 	}
 	if !news {
 		return
 	}
-	if lease := l.held[c.Key]; lease != nil && l.view.claims[c.Key].revision > lease.revision {
+	if lease := l.owned[c.Key]; lease != nil && l.view.claims[c.Key].revision > lease.revision {
 		lease.lose()
 	}
 	l.changed.Notify()
 }
 
-// watch sees what becomes of all leases.
+// watch keeps the view up to date until ctx is done.
 func (l *Leases) watch(ctx context.Context) {
 	ready := func() {
 		l.mu.Lock()
 		l.view.ready = true
 		l.mu.Unlock()
-		l.wakeKeeper()
+		l.wakeRenewLoop()
 	}
 	for ctx.Err() == nil && l.alive() == nil {
-		if err := l.store.Watch(ctx, l.saw, ready); ctx.Err() == nil && l.alive() == nil {
-			l.log.Warn().Err(err).Msg("the leases are not known yet; trying again")
+		if err := l.store.Watch(ctx, l.observe, ready); ctx.Err() == nil && l.alive() == nil {
+			l.log.Warn().Err(err).Msg("failed to load the leases; retrying")
 			select {
 			case <-time.After(l.ttl / 4):
 			case <-ctx.Done():
@@ -267,33 +267,33 @@ func (l *Leases) watch(ctx context.Context) {
 	}
 }
 
-// lose has the lease be over. The caller holds mu.
+// lose marks the lease as lost. The caller must hold mu.
 func (le *Lease) lose() {
 	le.lost.Store(true)
-	if le.of.held[le.Name] == le {
-		delete(le.of.held, le.Name)
+	if le.of.owned[le.Name] == le {
+		delete(le.of.owned, le.Name)
 	}
 }
 
-// Lost reports whether the lease is over for good: somebody else may have it.
+// Lost reports whether the lease is permanently lost. Another node may own it.
 func (le *Lease) Lost() bool { return le.lost.Load() }
 
-// Valid reports whether the holder may act on the lease.
+// Valid reports whether the owner may act on the lease now.
 func (le *Lease) Valid() bool {
 	if le.lost.Load() {
 		return false
 	}
 	valid := le.of.left() > 0
 	if !valid {
-		le.of.wakeKeeper() // whose timer stood still if the machine was suspended
+		le.of.wakeRenewLoop() // its timer does not advance while the machine is suspended
 	}
 	return valid
 }
 
-// Changed returns a channel that is closed when the lease may have become valid, not valid or lost.
+// Changed returns a channel that is closed when the result of Valid or Lost may have changed.
 func (le *Lease) Changed() <-chan struct{} { return le.of.changed.Wait() }
 
-// Wait waits until the lease is valid. It fails with ErrLost when it will not be, or the context's error.
+// Wait blocks until the lease is valid. It fails with ErrLost, stream.ErrClosed or the context's error.
 func (le *Lease) Wait(ctx context.Context) error {
 	for {
 		changed := le.Changed()
@@ -313,8 +313,8 @@ func (le *Lease) Wait(ctx context.Context) error {
 	}
 }
 
-// Context returns a context that ends with ctx, or once the lease is not valid, even if it will be again. The
-// caller has to call end.
+// Context returns a context that is cancelled when ctx is done or the lease becomes invalid, even temporarily.
+// The caller must call end.
 func (le *Lease) Context(ctx context.Context) (_ context.Context, end func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	ended := make(chan struct{})
@@ -334,8 +334,8 @@ func (le *Lease) Context(ctx context.Context) (_ context.Context, end func()) {
 	return ctx, func() { cancel(); <-ended }
 }
 
-// Release gives the lease back, so that others can claim it at once; it is lost. If the log does not answer,
-// the lease is given back as soon as it does, or with this node's end.
+// Release gives up the lease so that another node can claim it immediately. If the log is unavailable, the
+// release is retried in the background until it succeeds or this node stops.
 func (le *Lease) Release(ctx context.Context) error {
 	l := le.of
 	l.mu.Lock()
@@ -346,15 +346,15 @@ func (le *Lease) Release(ctx context.Context) error {
 	le.lose()
 	l.mu.Unlock()
 	l.changed.Notify()
-	return l.giveBack(ctx, le.Name, claim{Epoch: le.Epoch, revision: le.revision})
+	return l.release(ctx, le.Name, claim{Epoch: le.Epoch, revision: le.revision})
 }
 
-func (l *Leases) giveBack(ctx context.Context, name string, c claim) error {
+func (l *Leases) release(ctx context.Context, name string, c claim) error {
 	ctx, cancel := context.WithTimeout(ctx, l.ttl)
 	defer cancel()
 	_, err := l.write(ctx, name, claim{V: event.Version, Epoch: c.Epoch}, c.revision)
 	if errors.Is(err, stream.ErrConflict) {
-		return nil // somebody else has it
+		return nil // another node already owns it
 	}
 	return err
 }

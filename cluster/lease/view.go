@@ -9,36 +9,35 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// SessionPrefix begins the keys of sessions in the bucket of leases; the node's name follows. All other keys
-// are names of leases.
+// SessionPrefix, followed by a node name, is the key of that node's session in the lease bucket. All other keys
+// are lease names.
 const SessionPrefix = "node."
 
-// claim is what the bucket says of a lease.
+// claim is the stored state of a lease.
 type claim struct {
 	V       int    `json:"v"`
-	Holder  string `json:"holder"`  // "" when it was released
-	Session uint64 `json:"session"` // of the holder's, under which it is held
+	Holder  string `json:"holder"`  // "" after a release
+	Session uint64 `json:"session"` // the owner's session number at the time of the claim
 	Epoch   uint64 `json:"epoch"`
 
 	revision uint64
 	seen     time.Duration // when that revision was first seen
 }
 
-// session is a time in which a node holds leases. A higher number means that all before are over; one is
-// ended by another node by giving it the next number.
+// session is a period during which a node owns leases. A higher number invalidates all earlier sessions, so
+// another node ends a session by incrementing its number.
 type session struct {
 	V      int            `json:"v"`
 	Number uint64         `json:"session"`
-	TTL    event.Duration `json:"ttl"` // how long after a renewal its leases are valid
+	TTL    event.Duration `json:"ttl"` // how long the leases stay valid after a renewal
 
 	revision uint64
 	seen     time.Duration
 }
 
-// view is what a node knows of the bucket of leases. The latest of each key counts, in whatever order
-// they are seen.
+// view is a node's copy of the lease bucket. The highest revision of each key wins, regardless of arrival order.
 type view struct {
-	ready    bool // everything there was has been seen
+	ready    bool // the initial values have been loaded
 	claims   map[string]claim
 	sessions map[string]session
 }
@@ -47,8 +46,8 @@ func newView() view {
 	return view{claims: map[string]claim{}, sessions: map[string]session{}}
 }
 
-// see takes note of a key's value and reports whether anything else than the time of a renewal is new. What
-// cannot be read is as good as nothing: whoever wrote it cannot renew it.
+// see records a key's value and reports whether it is more than a renewal. A value that cannot be decoded counts
+// as absent, because its writer cannot renew it.
 func (v *view) see(c stream.Change, now time.Duration) (news bool, err error) {
 	if node, ok := strings.CutPrefix(c.Key, SessionPrefix); ok {
 		old := v.sessions[node]
@@ -79,13 +78,13 @@ func (v *view) see(c stream.Change, now time.Duration) (news bool, err error) {
 	return true, err
 }
 
-// free reports whether a claim is over, for a node of that name.
+// free reports whether the node named self may take over the claim immediately.
 func (v *view) free(c claim, self string) bool {
 	return c.Holder == "" || c.Holder == self || v.sessions[c.Holder].Number > c.Session
 }
 
-// ends is when the session of a claim's holder may be ended, unless it is renewed until then: after the holder's
-// TTL, or this one where it is not known, and a tenth more for clocks that do not run alike.
+// ends returns the earliest time at which the claim owner's session may be ended if it is not renewed. That is
+// the owner's TTL (or ttl, if unknown) after the last renewal, plus 10% for clock drift.
 func (v *view) ends(c claim, ttl time.Duration) time.Duration {
 	seen := c.seen
 	if s, ok := v.sessions[c.Holder]; ok {
@@ -97,7 +96,7 @@ func (v *view) ends(c claim, ttl time.Duration) time.Duration {
 	return seen + ttl + ttl/10
 }
 
-// last is the highest number of a node's sessions that is known of.
+// last returns the highest known session number of a node.
 func (v *view) last(node string) uint64 {
 	n := v.sessions[node].Number
 	for _, c := range v.claims {

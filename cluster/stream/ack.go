@@ -12,11 +12,11 @@ import (
 // Ack is where a message was stored.
 type Ack struct {
 	Seq       uint64
-	Duplicate bool // one with this id was stored lately; Seq is that one's
+	Duplicate bool // a message with this id was stored recently, and Seq is the sequence of that message
 }
 
-// parseAck reads JetStream's answer to a published message: {"stream":"EV","seq":7}, perhaps with
-// "duplicate", or with an "error" object.
+// parseAck parses JetStream's response to a publish: {"stream":"EV","seq":7}, optionally with "duplicate" or an
+// "error" object.
 func parseAck(data []byte) (Ack, error) {
 	if a, ok := parsePlainAck(data); ok {
 		return a, nil
@@ -27,7 +27,7 @@ func parseAck(data []byte) (Ack, error) {
 		Duplicate bool                `json:"duplicate"`
 	}
 	if err := json.Unmarshal(data, &answer); err != nil {
-		return Ack{}, fmt.Errorf("the answer %.80q is not an acknowledgement: %w", data, err)
+		return Ack{}, fmt.Errorf("the response %.80q is not an acknowledgement: %w", data, err)
 	}
 	if answer.Error != nil {
 		return Ack{}, answer.Error
@@ -43,7 +43,7 @@ var (
 	ackSeq  = []byte(`","seq":`)
 )
 
-// parsePlainAck reads the form that every stored message is answered with, in a tenth of the time.
+// parsePlainAck is a fast path for the usual response. It is ten times as fast as decoding JSON.
 func parsePlainAck(data []byte) (Ack, bool) {
 	rest, ok := bytes.CutPrefix(data, ackHead)
 	if !ok {

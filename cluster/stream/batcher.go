@@ -6,25 +6,26 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// batchLimit is the longest time that a message waits for others.
+// batchLimit is the longest time that a message waits for its batch.
 const batchLimit = 30 * time.Millisecond
 
-// batcher sends a stream's messages in batches. A message that comes alone is sent at once. Messages that come while
-// others are unanswered wait, and are sent together when all of those have been answered: a replicated log stores many
-// that arrive together for about the price of one, since each copy writes and syncs once.
+// batcher groups the messages of one stream. If nothing is in flight, a message is sent immediately. Otherwise
+// it is queued, and the queue is sent once all messages in flight are acknowledged. A replicated log stores a
+// batch at about the cost of one message, because each replica writes and syncs only once.
 //
-// A caller that was answered soon sends its next message. The batch waits for these callers too, but no longer than the
-// log took to answer: otherwise two groups of callers would take turns, with batches of half the size.
+// Callers tend to publish again right after an acknowledgement. The batch waits for those callers too, for at
+// most as long as the previous batch took. Otherwise two groups of callers would alternate, and batches would be
+// half the size.
 type batcher struct {
 	queue   []queuedMessage
 	sending bool
-	timer   *time.Timer // looks at the queue again
+	timer   *time.Timer // calls flush
 
-	out    int // sent and not answered
-	sent   int // since nothing was out
+	out    int // messages in flight
+	sent   int // messages sent since out was last zero
 	begun  time.Time
-	ended  time.Time // when nothing was out any more
-	expect int       // how many may come together then
+	ended  time.Time // when out last dropped to zero
+	expect int       // expected size of the next batch
 }
 
 type queuedMessage struct {
@@ -33,7 +34,7 @@ type queuedMessage struct {
 	msg    *nats.Msg
 }
 
-// wait returns for how long what is in the queue waits for others.
+// wait returns how much longer the queue should wait for more messages.
 func (b *batcher) wait(now time.Time) time.Duration {
 	switch {
 	case b.out > 0:
@@ -45,7 +46,7 @@ func (b *batcher) wait(now time.Time) time.Duration {
 	}
 }
 
-// enter sends the call's message, alone or with others.
+// enter queues the call's message and flushes the queue if it is due.
 func (p *Publisher) enter(c *Call, m *nats.Msg) {
 	stream := p.streamOf(m.Subject)
 	p.mu.Lock()
@@ -67,7 +68,8 @@ func (p *Publisher) enter(c *Call, m *nats.Msg) {
 	}
 }
 
-// leave notes, with p.mu held, that a call has ended, and tells whether to look at the queue.
+// leave records that a call has finished and reports whether the queue should be flushed. The caller must hold
+// the publisher's mutex.
 func (b *batcher) leave(c *Call) (next bool) {
 	if !c.out {
 		return false
@@ -80,7 +82,7 @@ func (b *batcher) leave(c *Call) (next bool) {
 	return len(b.queue) > 0
 }
 
-// flush sends what waits, once it has waited for long enough.
+// flush sends the queued messages if they are due, and otherwise sets the timer.
 func (p *Publisher) flush(b *batcher) {
 	for {
 		p.mu.Lock()
@@ -101,7 +103,7 @@ func (p *Publisher) flush(b *batcher) {
 		b.queue, b.sending = nil, true
 		live := batch[:0]
 		for _, m := range batch {
-			if c := p.waiting[m.number]; c != nil { // else it was given up
+			if c := p.waiting[m.number]; c != nil { // nil if the call was abandoned
 				c.out = true
 				live = append(live, m)
 			}

@@ -1,6 +1,6 @@
-// Package stream publishes to the streams of NATS JetStream, and waits for them.
+// Package stream publishes messages to NATS JetStream streams and waits for their acknowledgements.
 //
-// A Publisher has many messages under way at a time, and hands each acknowledgement to its caller. To a replicated stream it
-// sends them in batches. A Retrier repeats what fails while the log elects a leader, and keeps the order of what waits.
-// Errors of NATS become the few that callers tell apart.
+// A Publisher keeps many messages in flight and returns each acknowledgement to its caller. It batches messages
+// for replicated streams. A Retrier retries operations that fail during a leader election, and preserves the
+// order of pending events. Wrap maps NATS errors to a small set of sentinel errors.
 package stream

@@ -11,13 +11,13 @@ import (
 	"github.com/synadia-io/orbit.go/jetstreamext"
 )
 
-// Errors that callers tell apart with errors.Is.
+// Sentinel errors, for use with errors.Is.
 var (
 	ErrFull        = errors.New("the log is full")
-	ErrUnavailable = errors.New("the log does not answer")
+	ErrUnavailable = errors.New("the log is unavailable")
 	ErrClosed      = errors.New("the log is closed")
 	ErrNotFound    = errors.New("not found in the log")
-	ErrConflict    = errors.New("changed by somebody else in the meantime")
+	ErrConflict    = errors.New("changed concurrently by another writer")
 	ErrTooLarge    = errors.New("too large for the log")
 )
 
@@ -29,20 +29,20 @@ const (
 	codeMemoryResources   jetstream.ErrorCode = 10028
 	codeStorageResources  jetstream.ErrorCode = 10047
 	codeMessageTooLarge   jetstream.ErrorCode = 10054
-	codeDeleteFailed      jetstream.ErrorCode = 10057 // likewise: its description tells why
-	codeStoreFailed       jetstream.ErrorCode = 10077 // its description tells which limit it was
+	codeDeleteFailed      jetstream.ErrorCode = 10057 // the description gives the cause
+	codeStoreFailed       jetstream.ErrorCode = 10077 // the description names the limit that was reached
 	codeWrongLastSequence jetstream.ErrorCode = 10071
-	codeDuplicateUnderway jetstream.ErrorCode = 10158 // a message of that id is on its way into the log
+	codeDuplicateUnderway jetstream.ErrorCode = 10158 // a message with this id is still being stored
 )
 
-// Wrap turns an error of NATS into one of this package, with what was being done. Errors of ctx stay
-// what they are.
+// Wrap prefixes err with the operation that failed and adds the sentinel error that KindOf finds for it. The
+// original error stays in the chain. Wrap returns nil if err is nil.
 func Wrap(doing string, err error) error {
 	if err == nil {
 		return nil
 	}
 	if kind := KindOf(err); kind != nil {
-		if errors.Is(err, nats.ErrReconnectBufExceeded) { // what nats.go says of a buffer that we turned off
+		if errors.Is(err, nats.ErrReconnectBufExceeded) { // misleading, because the reconnect buffer is disabled
 			err = nats.ErrDisconnected
 		}
 		return fmt.Errorf("%s: %w: %w", doing, kind, err)
@@ -50,7 +50,8 @@ func Wrap(doing string, err error) error {
 	return fmt.Errorf("%s: %w", doing, err)
 }
 
-// KindOf returns which of these errors an error of NATS means; nil for none of them, and for one of them itself.
+// KindOf returns the sentinel error that corresponds to a NATS error. It returns nil if none applies, including
+// when err is already one of the sentinels.
 func KindOf(err error) error {
 	var api *jetstream.APIError
 	var socket *net.OpError

@@ -12,7 +12,7 @@ var ParseAck = parseAck
 const MaxUnderway = maxUnderway
 
 // GiveUp gives up the calls sent before a time, as is done with those that are overdue.
-func (p *Publisher) GiveUp(before time.Time) { p.giveUp(before) }
+func (p *Publisher) GiveUp(before time.Time) { p.expire(before) }
 
 // Put publishes a message without a meaning.
 func (p *Publisher) Put(ctx context.Context, subject, id string) (Ack, error) {

@@ -6,7 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// retryMetrics tell of what waits for a log that does not answer.
+// retryMetrics describes the writes that wait while the log is unavailable.
 type retryMetrics struct {
 	waiting prometheus.Gauge
 	bytes   prometheus.Gauge
@@ -16,18 +16,18 @@ type retryMetrics struct {
 func newRetryMetrics(reg prometheus.Registerer) (retryMetrics, error) {
 	m := retryMetrics{
 		waiting: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "wedsync_log_waiting", Help: "Writes that wait for a log that does not answer.",
+			Name: "wedsync_log_waiting", Help: "Writes that are waiting for the log to become available.",
 		}),
 		bytes: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "wedsync_log_waiting_bytes", Help: "Bytes of the events that wait for a log that does not answer.",
+			Name: "wedsync_log_waiting_bytes", Help: "Bytes of events that are waiting for the log to become available.",
 		}),
 		waited: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_log_waited_total",
-			Help: `Writes that found that the log does not answer: "taken" after a while, "failed", or "refused" as too many waited.`,
+			Help: `Writes that found the log unavailable, by outcome: "taken" (stored after a wait), "failed", or "refused" (too many were waiting).`,
 		}, []string{"outcome"}),
 	}
 	for _, outcome := range []string{"taken", "failed", "refused"} {
-		m.waited.WithLabelValues(outcome) // told from the start, at 0
+		m.waited.WithLabelValues(outcome) // export the series with the value 0
 	}
 	if reg == nil {
 		return m, nil
@@ -40,8 +40,8 @@ func newRetryMetrics(reg prometheus.Registerer) (retryMetrics, error) {
 	return m, nil
 }
 
-// tell counts one that has waited.
-func (m retryMetrics) tell(err error) {
+// observe counts the outcome of a write that had to wait.
+func (m retryMetrics) observe(err error) {
 	if err != nil {
 		m.waited.WithLabelValues("failed").Inc()
 		return

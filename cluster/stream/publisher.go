@@ -14,44 +14,44 @@ import (
 )
 
 const (
-	// maxUnderway bounds what is published and not yet acknowledged; further callers wait. More would
-	// not be faster, and would wait longer than AckTimeout when the disk is slow.
+	// maxUnderway limits the messages that are published but not yet acknowledged. Further callers block. A
+	// higher limit would not be faster, and on a slow disk messages would exceed AckTimeout.
 	maxUnderway = 1024
-	// AckTimeout is how long an acknowledgement should be waited for, whatever the caller's context; a Publisher waits up
-	// to overdueEvery more. A leader that was stopped, or cut off, answers nobody: the election that follows
-	// takes no less, and whoever writes then tries again.
+	// AckTimeout is the recommended time to wait for an acknowledgement, regardless of the caller's context. A
+	// Publisher may wait up to one second longer. A leader that has stopped or is cut off never responds, and
+	// electing a new one takes at least this long, so writers retry after the timeout.
 	AckTimeout   = 4 * time.Second
 	overdueEvery = time.Second
 )
 
-// Publisher publishes to streams and hands each acknowledgement to whoever waits for it, many at a
-// time. It does what PublishMsgAsync of nats.go does at a fraction of the cost, and a caller beyond
-// the bound waits for its context rather than for 200 ms.
+// Publisher publishes messages concurrently and returns each acknowledgement to the caller that waits for it. It
+// is much cheaper than PublishMsgAsync in nats.go. When too many messages are in flight, a caller blocks until
+// its context is done or the timeout passes, instead of failing after 200 ms.
 type Publisher struct {
 	nc     *nats.Conn
-	prefix string        // of reply subjects; a number follows
-	within time.Duration // an acknowledgement is waited for so long
-	places chan struct{} // one is held for each call in waiting
+	prefix string        // reply subjects are this prefix followed by the call number
+	within time.Duration // acknowledgement timeout
+	slots  chan struct{} // semaphore with one slot for each call in flight
 	closed chan struct{}
 	calls  sync.Pool
 
 	mu       sync.Mutex
 	last     uint64
-	free     []uint64            // numbers that can be used again
-	waiting  map[uint64]*Call    // nil: closed
-	batchers map[string]*batcher // by stream; nil: each message is sent at once
+	free     []uint64            // call numbers available for reuse
+	waiting  map[uint64]*Call    // calls in flight, by number; nil after Close
+	batchers map[string]*batcher // by stream; nil disables batching
 	streamOf func(subject string) string
 	stored   func(*nats.Msg, Ack)
 }
 
-// Call is one message under way. It returns to the pool only after its answer was received, or was
-// taken out of waiting, so no answer meets the wrong call.
+// Call is a message in flight. A Call returns to the pool only after its response has been received or it has
+// been removed from Publisher.waiting, so a response never reaches the wrong call.
 type Call struct {
 	number  uint64
 	msg     *nats.Msg
-	done    chan answer // holds one
+	done    chan answer // buffered
 	sent    time.Time
-	batcher *batcher // of its stream, in a replicated log
+	batcher *batcher // nil unless the log is replicated
 	out     bool     // the batcher has sent it
 }
 
@@ -60,16 +60,19 @@ type answer struct {
 	err error
 }
 
-// NewPublisher returns one that publishes over a connection and waits for each acknowledgement as long as within. With
-// streamOf, which names the stream of a subject, messages of a stream are sent in batches, as suits a replicated one.
-// stored, if it is given, is called with each message that was acknowledged, in the order of acknowledgements, and with nil
-// for one that came too late. It must not block.
+// NewPublisher returns a Publisher that uses nc and waits up to within for each acknowledgement.
+//
+// If streamOf is not nil, it maps a subject to its stream, and the messages of each stream are batched. Use this
+// for replicated streams.
+//
+// If stored is not nil, it is called for each acknowledged message, in acknowledgement order. Its message is nil
+// if the acknowledgement arrived after the call timed out. stored must not block.
 func NewPublisher(nc *nats.Conn, within time.Duration, streamOf func(subject string) string, stored func(*nats.Msg, Ack)) (*Publisher, error) {
 	p := &Publisher{
 		nc:      nc,
 		prefix:  nc.NewInbox() + ".",
 		within:  within,
-		places:  make(chan struct{}, maxUnderway),
+		slots:   make(chan struct{}, maxUnderway),
 		closed:  make(chan struct{}),
 		waiting: make(map[uint64]*Call),
 		stored:  stored,
@@ -87,45 +90,45 @@ func NewPublisher(nc *nats.Conn, within time.Duration, streamOf func(subject str
 	if err != nil {
 		return nil, err
 	}
-	go p.watch()
-	// At most maxUnderway answers are outstanding, so its queue needs no limit of its own.
+	go p.expireLoop()
+	// At most maxUnderway responses are outstanding, so the subscription needs no limit of its own.
 	return p, sub.SetPendingLimits(-1, -1)
 }
 
-// Close fails what is under way, and all that follows, with ErrClosed.
+// Close makes all calls in flight and all later calls fail with ErrClosed.
 func (p *Publisher) Close() {
 	close(p.closed)
 	p.failAll(nil, ErrClosed)
 }
 
-// watch gives up, until Close, the calls whose answer is overdue. A timer for each would cost more than
-// all else that is done for a call here.
-func (p *Publisher) watch() {
+// expireLoop fails overdue calls until Close. A timer per call would cost more than the rest of the call.
+func (p *Publisher) expireLoop() {
 	tick := time.NewTicker(overdueEvery)
 	defer tick.Stop()
 	for {
 		select {
 		case now := <-tick.C:
-			p.giveUp(now.Add(-p.within))
+			p.expire(now.Add(-p.within))
 		case <-p.closed:
 			return
 		}
 	}
 }
 
-// giveUp fails the calls that were sent before a time.
-func (p *Publisher) giveUp(before time.Time) {
+// expire fails the calls that were sent before the given time.
+func (p *Publisher) expire(before time.Time) {
 	p.drop(fmt.Errorf("%w: no acknowledgement in %v", ErrUnavailable, p.within), func(c *Call) bool { return c.sent.Before(before) })
 }
 
-// Moved fails the calls that were sent to a stream before it had another leader, who may know nothing of them.
+// Moved fails the calls in flight to a stream. Call it when the stream has a new leader, which may never have
+// received them.
 func (p *Publisher) Moved(stream string) {
-	p.drop(fmt.Errorf("%w: %s has elected a leader", ErrUnavailable, stream), func(c *Call) bool {
+	p.drop(fmt.Errorf("%w: stream %s has a new leader", ErrUnavailable, stream), func(c *Call) bool {
 		return c.out && c.batcher == p.batchers[stream]
 	})
 }
 
-// drop fails calls that are under way.
+// drop fails the calls in flight that which selects.
 func (p *Publisher) drop(why error, which func(*Call) bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -142,8 +145,8 @@ func (p *Publisher) Publish(ctx context.Context, subject, id string, data []byte
 	return p.send(ctx, NewMessage(subject, id, data))
 }
 
-// PublishAll stores messages, sent one behind the other, and waits until all are durable. With an error, it returns the indexes of
-// those that may not be.
+// PublishAll sends the messages without waiting in between, and then waits until all are durable. On error it
+// returns the indexes of the messages that may not have been stored.
 func (p *Publisher) PublishAll(ctx context.Context, all []*nats.Msg) (left []int, failed error) {
 	calls := make([]*Call, 0, len(all))
 	for _, m := range all {
@@ -154,7 +157,7 @@ func (p *Publisher) PublishAll(ctx context.Context, all []*nats.Msg) (left []int
 		}
 		calls = append(calls, c)
 	}
-	for i, c := range calls { // all of them: a call must not be left
+	for i, c := range calls { // every started call must be waited for
 		if _, err := p.Wait(ctx, c); err != nil {
 			left, failed = append(left, i), cmp.Or(failed, err)
 		}
@@ -165,7 +168,7 @@ func (p *Publisher) PublishAll(ctx context.Context, all []*nats.Msg) (left []int
 	return left, failed
 }
 
-// send is Publish for a message that is made already.
+// send is like Publish, for a prepared message.
 func (p *Publisher) send(ctx context.Context, m *nats.Msg) (Ack, error) {
 	c, err := p.Start(ctx, m)
 	if err != nil {
@@ -174,7 +177,7 @@ func (p *Publisher) send(ctx context.Context, m *nats.Msg) (Ack, error) {
 	return p.Wait(ctx, c)
 }
 
-// NewMessage returns a message with an id to tell repeats by; "" is none.
+// NewMessage returns a message with the given deduplication id. An empty id disables deduplication.
 func NewMessage(subject, id string, data []byte) *nats.Msg {
 	m := &nats.Msg{Subject: subject, Data: data}
 	if id != "" {
@@ -183,22 +186,22 @@ func NewMessage(subject, id string, data []byte) *nats.Msg {
 	return m
 }
 
-// Start sends the message; Wait must follow.
+// Start sends a message. If it succeeds, the caller must call Wait.
 func (p *Publisher) Start(ctx context.Context, m *nats.Msg) (*Call, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
 	select {
-	case p.places <- struct{}{}:
+	case p.slots <- struct{}{}:
 	default:
-		if err := p.place(ctx); err != nil {
+		if err := p.acquireSlot(ctx); err != nil {
 			return nil, err
 		}
 	}
 	c, _ := p.calls.Get().(*Call)
 	c.msg, c.sent, c.batcher, c.out = m, time.Now(), nil, false
-	if !p.expect(c) {
-		<-p.places
+	if !p.register(c) {
+		<-p.slots
 		return nil, ErrClosed
 	}
 	m.Reply = p.prefix + strconv.FormatUint(c.number, 36)
@@ -207,14 +210,14 @@ func (p *Publisher) Start(ctx context.Context, m *nats.Msg) (*Call, error) {
 		return c, nil
 	}
 	if err := p.nc.PublishMsg(m); err != nil {
-		p.forget(c, err, false)
+		p.abandon(c, err, false)
 		return nil, err
 	}
 	return c, nil
 }
 
-// expect numbers a call and has its answer handed to it; false after Close.
-func (p *Publisher) expect(c *Call) bool {
+// register assigns the call a number and adds it to the calls in flight. It returns false after Close.
+func (p *Publisher) register(c *Call) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.waiting == nil {
@@ -230,11 +233,11 @@ func (p *Publisher) expect(c *Call) bool {
 	return true
 }
 
-func (p *Publisher) place(ctx context.Context) error {
+func (p *Publisher) acquireSlot(ctx context.Context) error {
 	timeout := time.NewTimer(p.within)
 	defer timeout.Stop()
 	select {
-	case p.places <- struct{}{}:
+	case p.slots <- struct{}{}:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
@@ -245,24 +248,24 @@ func (p *Publisher) place(ctx context.Context) error {
 	}
 }
 
-// Wait waits until the log has answered a call.
+// Wait blocks until the log has acknowledged or rejected the call.
 func (p *Publisher) Wait(ctx context.Context, c *Call) (Ack, error) {
 	var a answer
 	select {
 	case a = <-c.done:
 		p.calls.Put(c)
 	case <-ctx.Done():
-		a = p.forget(c, ctx.Err(), p.stored != nil)
+		a = p.abandon(c, ctx.Err(), p.stored != nil)
 	}
 	return a.ack, a.err
 }
 
-// forget gives a call up because of err, unless its answer has come after all. One on its way may
-// still come; nobody waits for it, but the call is kept until then if stored is to know.
-func (p *Publisher) forget(c *Call, err error, keep bool) answer {
+// abandon fails a call with err, unless its response has already arrived. If keep is true, the call stays
+// registered so that a late acknowledgement still reaches the stored callback.
+func (p *Publisher) abandon(c *Call, err error, keep bool) answer {
 	a := answer{err: err}
 	p.mu.Lock()
-	waits := p.waiting[c.number] == c // else the number may be another call's by now
+	waits := p.waiting[c.number] == c // the number may already belong to another call
 	if waits && !keep {
 		p.release(c)
 	}
@@ -304,8 +307,9 @@ func (p *Publisher) receive(m *nats.Msg) {
 	c.done <- a
 }
 
-// reuse has a number that was answered name another call: the server finds whom the answer is for more quickly, since it remembers
-// that. An election may have a message answered twice, so no number of a replicated log is used again.
+// reuse makes the number of an answered call available again. The server caches subject lookups, so a reused
+// reply subject is faster. Numbers are never reused on a replicated log, where an election can cause a message
+// to be acknowledged twice.
 func (p *Publisher) reuse(number uint64) {
 	if p.batchers != nil {
 		return
@@ -315,7 +319,7 @@ func (p *Publisher) reuse(number uint64) {
 	p.free = append(p.free, number)
 }
 
-// take ends a call's waiting, once; nil means that it has ended.
+// take unregisters a call and returns it. It returns nil if the call has already finished.
 func (p *Publisher) take(number uint64) *Call {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -326,22 +330,22 @@ func (p *Publisher) take(number uint64) *Call {
 	return c
 }
 
-// release lets go of a call that waits; p.mu is held. Its place is free from then on, also where the caller has others to send
-// before it looks at the answer.
+// release unregisters a call and frees its slot immediately, because the caller may start more calls before it
+// reads this response. The caller must hold p.mu.
 func (p *Publisher) release(c *Call) {
 	delete(p.waiting, c.number)
-	<-p.places
+	<-p.slots
 	p.end(c)
 }
 
-// end has what waits behind a call go on; p.mu is held.
+// end flushes the batch that was waiting for a call. The caller must hold p.mu.
 func (p *Publisher) end(c *Call) {
 	if b := c.batcher; b != nil && b.leave(c) {
 		go p.flush(b)
 	}
 }
 
-// fail answers all that is under way, when the connection is lost and no answer will come.
+// fail fails all calls in flight after the connection is lost, because no response will arrive.
 func (p *Publisher) fail(err error) {
 	if err == nil {
 		err = errors.New("the connection was closed")
@@ -349,12 +353,12 @@ func (p *Publisher) fail(err error) {
 	p.failAll(make(map[uint64]*Call), fmt.Errorf("%w: %w", ErrUnavailable, err))
 }
 
-// failAll answers all that is under way; next takes what follows. Once closed, it stays so.
+// failAll fails all calls in flight and replaces p.waiting with next. A closed publisher stays closed.
 func (p *Publisher) failAll(next map[uint64]*Call, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, c := range p.waiting {
-		<-p.places
+		<-p.slots
 		if c.batcher != nil {
 			c.batcher.leave(c)
 			c.batcher.queue = nil

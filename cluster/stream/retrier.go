@@ -15,31 +15,31 @@ import (
 )
 
 const (
-	// MaxWaiting is how many writes wait for a log that does not answer. Further ones fail at once.
+	// MaxWaiting is how many writes may wait while the log is unavailable. Further writes fail immediately.
 	MaxWaiting = 8192
-	// MaxWaitingBytes is how many bytes they have together.
+	// MaxWaitingBytes limits the total size of the waiting writes.
 	MaxWaitingBytes = 64 << 20
-	// TryTimeout bounds one try to write while the log is away: a leader that has stopped answers nobody.
+	// TryTimeout limits one attempt while the log is unavailable, because a stopped leader never responds.
 	TryTimeout = time.Second
-	// The pauses between such tries, which double.
+	// The pause between attempts doubles from minTryPause up to maxTryPause.
 	minTryPause = 50 * time.Millisecond
 	maxTryPause = 250 * time.Millisecond
 )
 
 var (
 	errStopping = fmt.Errorf("%w: the node is stopping", ErrClosed)
-	errPatience = errors.New("the log was waited for as long as is allowed")
+	errPatience = errors.New("gave up waiting")
 )
 
-// Retrier repeats what fails while the log does not answer, because it elects a leader or the connection to it moves.
+// Retrier retries operations while the log is unavailable because of a leader election or a reconnect.
 //
-// Events wait in a queue. The first one is sent again and again until the log stores it; then the others follow in the
-// order in which they came, and new ones go to the end of the queue. An event that was stored by a try whose answer got
-// lost is stored only once, since its message id is the same.
+// Events wait in a queue. The first event is retried until the log stores it, and the others then follow in
+// arrival order. New events join the end of the queue. If an attempt succeeded but its response was lost, the
+// message id prevents the retry from storing a duplicate.
 type Retrier struct {
 	out      *Publisher
 	patience time.Duration
-	lost     func() bool // the log will not come back by itself
+	lost     func() bool // reports that the log will not recover without a restart
 	metrics  retryMetrics
 	turns    atomic.Uint64
 	queued   atomic.Int32 // length of queue
@@ -47,17 +47,17 @@ type Retrier struct {
 	running  sync.WaitGroup
 
 	mu      sync.Mutex
-	queue   []*waiter // by turn
-	stalled bool      // the last try failed
-	served  bool      // a goroutine works on the queue
+	queue   []*waiter // in arrival order
+	stalled bool      // the last attempt failed
+	served  bool      // a goroutine is draining the queue
 	over    bool      // stopping is closed
-	count   int       // writes that wait, in the queue and outside of it
+	count   int       // waiting writes, including those outside the queue
 	bytes   int
-	tries   map[*context.CancelFunc]struct{} // under way
+	tries   map[*context.CancelFunc]struct{} // attempts in progress
 }
 
-// NewRetrier returns one that waits for as long as patience for a log that does not answer, but not for one that is lost:
-// it will not come back by itself. Metrics are registered with reg, unless that is nil.
+// NewRetrier returns a Retrier that waits up to patience for an unavailable log. It does not wait if lost
+// reports that the log cannot recover. If reg is not nil, the metrics are registered with it.
 func NewRetrier(out *Publisher, patience time.Duration, lost func() bool, reg prometheus.Registerer) (*Retrier, error) {
 	metrics, err := newRetryMetrics(reg)
 	return &Retrier{
@@ -70,17 +70,17 @@ type waiter struct {
 	ctx  context.Context
 	turn uint64
 	msg  *nats.Msg
-	next chan step // holds one
+	next chan step // buffered
 }
 
-// step is how far a waiter has come: sent, or answered.
+// step is a waiter's progress: either the call that was started for it, or the final result.
 type step struct {
 	sent *Call
 	at   Ack
 	err  error
 }
 
-// Stop fails whatever waits, now and later.
+// Stop fails all waiting operations, and any later operation that would have to wait.
 func (r *Retrier) Stop() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -90,7 +90,7 @@ func (r *Retrier) Stop() {
 	}
 }
 
-// Close stops it and waits for its goroutine. The publisher must be closed before.
+// Close calls Stop and waits for the queue goroutine to exit. Close the Publisher first.
 func (r *Retrier) Close() {
 	r.Stop()
 	r.running.Wait()
@@ -98,12 +98,13 @@ func (r *Retrier) Close() {
 
 type patience struct{}
 
-// PatientSince returns a context for several calls that share one time limit for waiting, which began at some time.
+// PatientSince returns a context in which several calls share one limit on waiting for the log. The limit is
+// measured from since.
 func PatientSince(ctx context.Context, since time.Time) context.Context {
 	return context.WithValue(ctx, patience{}, since)
 }
 
-// patientSince is when a call began to wait.
+// patientSince returns the time from which a call's wait is measured.
 func patientSince(ctx context.Context) time.Time {
 	if since, ok := ctx.Value(patience{}).(time.Time); ok {
 		return since
@@ -111,46 +112,47 @@ func patientSince(ctx context.Context) time.Time {
 	return time.Now()
 }
 
-// Append stores a message as Publisher.Publish does, and waits while the log does not answer. repeated says that it was
-// sent more than once, so that the log may call it a duplicate of itself.
+// Append is like Publisher.Publish, but waits while the log is unavailable. If repeated is true, the message may
+// have been sent more than once, so at.Duplicate may refer to this call's own earlier attempt.
 func (r *Retrier) Append(ctx context.Context, subject, id string, data []byte) (at Ack, repeated bool, err error) {
 	turn, begun := r.turns.Add(1), patientSince(ctx)
 	msg := NewMessage(subject, id, data)
 	if r.queued.Load() == 0 {
 		at, err = r.out.send(ctx, msg)
-		if !r.away(ctx, err) {
+		if !r.retryable(ctx, err) {
 			return at, false, err
 		}
 	}
-	err = r.waiting(ctx, begun, len(data), err, func(ctx context.Context, failed error) error {
-		at, err = r.queueUp(&waiter{ctx: ctx, turn: turn, msg: msg, next: make(chan step, 1)}, failed != nil)
+	err = r.retryWrite(ctx, begun, len(data), err, func(ctx context.Context, failed error) error {
+		at, err = r.enqueue(&waiter{ctx: ctx, turn: turn, msg: msg, next: make(chan step, 1)}, failed != nil)
 		return err
 	})
 	return at, true, err
 }
 
-// Write calls do again while the log does not answer. What do writes must be idempotent.
+// Write calls do, and retries while the log is unavailable. do must be idempotent.
 func (r *Retrier) Write(ctx context.Context, do func(context.Context) error) error {
 	begun := patientSince(ctx)
 	err := r.Try(ctx, TryTimeout, do)
-	if !r.away(ctx, err) {
+	if !r.retryable(ctx, err) {
 		return err
 	}
-	return r.waiting(ctx, begun, 0, err, r.repeatedly(TryTimeout, do))
+	return r.retryWrite(ctx, begun, 0, err, r.withBackoff(TryTimeout, do))
 }
 
-// Read is Write for reads, any number of which may wait, since they take no memory. One try may take within.
+// Read is like Write, but limits each attempt to within. Reads use no memory while they wait, so they do not
+// count toward MaxWaiting.
 func (r *Retrier) Read(ctx context.Context, within time.Duration, do func(context.Context) error) error {
 	begun := patientSince(ctx)
 	err := r.Try(ctx, within, do)
-	if !r.away(ctx, err) {
+	if !r.retryable(ctx, err) {
 		return err
 	}
-	return r.patiently(ctx, begun, err, r.repeatedly(within, do))
+	return r.retry(ctx, begun, err, r.withBackoff(within, do))
 }
 
-// repeatedly returns a function that pauses, longer each time, and calls do.
-func (r *Retrier) repeatedly(within time.Duration, do func(context.Context) error) func(context.Context, error) error {
+// withBackoff returns a function that pauses and then calls do. The pause doubles with each call.
+func (r *Retrier) withBackoff(within time.Duration, do func(context.Context) error) func(context.Context, error) error {
 	pause := minTryPause
 	return func(ctx context.Context, _ error) error {
 		if err := r.pause(ctx, pause); err != nil {
@@ -161,8 +163,8 @@ func (r *Retrier) repeatedly(within time.Duration, do func(context.Context) erro
 	}
 }
 
-// Try calls do once. It fails with ErrUnavailable as soon as the log has elected a leader: what the one before was asked, it may never
-// answer.
+// Try calls do once, with the timeout within. It fails with ErrUnavailable as soon as the log elects a new
+// leader, because the old leader may never respond.
 func (r *Retrier) Try(ctx context.Context, within time.Duration, do func(context.Context) error) error {
 	try, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
@@ -174,12 +176,12 @@ func (r *Retrier) Try(ctx context.Context, within time.Duration, do func(context
 	defer r.mu.Unlock()
 	delete(r.tries, &cancel)
 	if err != nil && ctx.Err() == nil && errors.Is(try.Err(), context.Canceled) {
-		return fmt.Errorf("%w: it has elected a leader", ErrUnavailable)
+		return fmt.Errorf("%w: its leader changed", ErrUnavailable)
 	}
 	return err
 }
 
-// Moved ends the tries under way: the log has elected a leader.
+// Moved cancels the attempts in progress. Call it when the log has elected a new leader.
 func (r *Retrier) Moved() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -188,46 +190,46 @@ func (r *Retrier) Moved() {
 	}
 }
 
-// away reports whether err means that the log does not answer for now.
-func (r *Retrier) away(ctx context.Context, err error) bool {
+// retryable reports whether err means that the log is temporarily unavailable.
+func (r *Retrier) retryable(ctx context.Context, err error) bool {
 	return err != nil && ctx.Err() == nil && (errors.Is(err, ErrUnavailable) || errors.Is(KindOf(err), ErrUnavailable)) && !r.lost()
 }
 
-// waiting is patiently for a write, which counts towards MaxWaiting and MaxWaitingBytes.
-func (r *Retrier) waiting(ctx context.Context, begun time.Time, size int, cause error, try func(context.Context, error) error) (err error) {
+// retryWrite is like retry, but counts the write toward MaxWaiting and MaxWaitingBytes.
+func (r *Retrier) retryWrite(ctx context.Context, begun time.Time, size int, cause error, try func(context.Context, error) error) (err error) {
 	if full := r.enter(size); full != nil {
 		r.metrics.waited.WithLabelValues("refused").Inc()
 		return full
 	}
 	defer func() {
 		r.leave(size)
-		r.metrics.tell(err)
+		r.metrics.observe(err)
 	}()
-	return r.patiently(ctx, begun, cause, try)
+	return r.retry(ctx, begun, cause, try)
 }
 
-// patiently calls try, with the error of the last one, until the log answers or the time limit is over.
-func (r *Retrier) patiently(ctx context.Context, begun time.Time, cause error, try func(context.Context, error) error) (err error) {
+// retry calls try, passing the previous error, until the log responds or the time limit is reached.
+func (r *Retrier) retry(ctx context.Context, begun time.Time, cause error, try func(context.Context, error) error) (err error) {
 	while, cancel := context.WithDeadlineCause(ctx, begun.Add(r.patience), errPatience)
 	defer cancel()
 	for {
 		switch err = try(while, cause); {
-		case r.away(while, err):
+		case r.retryable(while, err):
 			cause = err
 		case errors.Is(err, context.DeadlineExceeded) && errors.Is(context.Cause(while), errPatience):
-			return fmt.Errorf("%w: %w, %v: %w", ErrUnavailable, errPatience, r.patience, cmp.Or(cause, err))
+			return fmt.Errorf("%w: %w after %v: %w", ErrUnavailable, errPatience, r.patience, cmp.Or(cause, err))
 		default:
 			return err
 		}
 	}
 }
 
-// enter counts a write that begins to wait. It fails where too much waits already.
+// enter counts a write that starts waiting. It fails if that would exceed the limits.
 func (r *Retrier) enter(size int) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.count >= MaxWaiting || r.bytes+size > MaxWaitingBytes {
-		return fmt.Errorf("%w: %d writes with %d bytes wait for it already", ErrUnavailable, r.count, r.bytes)
+		return fmt.Errorf("%w: %d writes (%d bytes) are already waiting for it", ErrUnavailable, r.count, r.bytes)
 	}
 	r.count++
 	r.bytes += size
@@ -245,9 +247,9 @@ func (r *Retrier) leave(size int) {
 	r.metrics.bytes.Set(float64(r.bytes))
 }
 
-// queueUp waits in the queue until the event was sent, and returns the log's answer. failed says that a try has just
-// failed.
-func (r *Retrier) queueUp(w *waiter, failed bool) (Ack, error) {
+// enqueue waits in the queue until the event is sent, and returns the log's response. failed is true if the
+// caller's own attempt has just failed.
+func (r *Retrier) enqueue(w *waiter, failed bool) (Ack, error) {
 	r.mu.Lock()
 	if r.over {
 		r.mu.Unlock()
@@ -284,7 +286,7 @@ func (r *Retrier) finish(w *waiter, s step) (Ack, error) {
 	return s.at, s.err
 }
 
-// remove takes a waiter out of the queue, and reports whether it was there.
+// remove removes a waiter from the queue and reports whether it was queued.
 func (r *Retrier) remove(w *waiter) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -296,7 +298,7 @@ func (r *Retrier) remove(w *waiter) bool {
 	return at >= 0
 }
 
-// serve works on the queue until it is empty.
+// serve drains the queue.
 func (r *Retrier) serve() {
 	pause := minTryPause
 	for {
@@ -308,7 +310,7 @@ func (r *Retrier) serve() {
 			r.pass(w)
 			pause = minTryPause
 		case r.pause(context.Background(), pause) != nil:
-			r.leaveUnserved() // whoever waits leaves by itself
+			r.leaveUnserved() // the waiters remove themselves
 			return
 		default:
 			r.try(w)
@@ -323,7 +325,7 @@ func (r *Retrier) leaveUnserved() {
 	r.served = false
 }
 
-// first returns the first waiter, and takes it out of the queue unless the last try failed.
+// first returns the first waiter. It also dequeues the waiter, unless the last attempt failed.
 func (r *Retrier) first() (w *waiter, stalled bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -340,19 +342,19 @@ func (r *Retrier) first() (w *waiter, stalled bool) {
 	return w, r.stalled
 }
 
-// pass sends a waiter's event.
+// pass sends a waiter's event without waiting for the response.
 func (r *Retrier) pass(w *waiter) {
 	c, err := r.out.Start(w.ctx, w.msg)
 	w.next <- step{sent: c, err: err}
 }
 
-// try sends the first event and waits for the answer, to see whether the log is back.
+// try sends the first event and waits for the response, to find out whether the log has recovered.
 func (r *Retrier) try(w *waiter) {
 	ctx, cancel := context.WithTimeout(w.ctx, TryTimeout)
 	defer cancel()
 	at, err := r.out.send(ctx, w.msg)
-	if w.ctx.Err() != nil || r.away(w.ctx, err) {
-		return // it leaves by itself, or stays
+	if w.ctx.Err() != nil || r.retryable(w.ctx, err) {
+		return // a cancelled waiter removes itself; any other stays queued
 	}
 	r.mu.Lock()
 	r.stalled = false
@@ -362,7 +364,7 @@ func (r *Retrier) try(w *waiter) {
 	}
 }
 
-// pause waits, and fails when ctx ends or the retrier stops.
+// pause waits for d. It returns an error if ctx is done or the retrier stops first.
 func (r *Retrier) pause(ctx context.Context, d time.Duration) error {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -376,7 +378,7 @@ func (r *Retrier) pause(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// Bounded calls do with a context that ends after d.
+// Bounded calls do with a context that times out after d.
 func Bounded(ctx context.Context, d time.Duration, do func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, d)
 	defer cancel()

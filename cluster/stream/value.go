@@ -1,14 +1,14 @@
 package stream
 
-// Value is what a key of a bucket has.
+// Value is an entry in a key-value bucket.
 type Value struct {
 	Key      string
 	Data     []byte
-	Revision uint64 // grows with every change in the bucket
+	Revision uint64 // increases with every change in the bucket
 }
 
-// Change is what a watch of a bucket tells of.
+// Change is an update reported by a bucket watch.
 type Change struct {
 	Value
-	Deleted bool // Data is empty then
+	Deleted bool // if true, Data is empty
 }

@@ -1,3 +1,3 @@
-// Package natstest gives tests a log outside of their process: a NATS server that they stop and start
-// again, and a relay before it that loses what they say.
+// Package natstest provides an external log for tests: a NATS server that a test can stop and restart, and a
+// relay in front of it that can delay or drop traffic.
 package natstest

@@ -2,10 +2,10 @@ package natstest
 
 import "sync"
 
-// gate is open, or makes all wait who want to pass. The zero gate is open.
+// gate blocks callers of pass while it is shut. The zero gate is open.
 type gate struct {
 	mu   sync.Mutex
-	open chan struct{} // closed when it opens; nil: it is open
+	open chan struct{} // nil while the gate is open; closed when it reopens
 }
 
 func (g *gate) shut(on bool) {

@@ -11,15 +11,15 @@ import (
 	"testing"
 )
 
-// Relay stands between clients and a server. It is safe for concurrent use.
+// Relay is a TCP proxy that injects faults between NATS clients and a server. It is safe for concurrent use.
 type Relay struct {
 	to    string
 	ln    net.Listener
 	mute  atomic.Bool
 	shut  atomic.Bool
 	block atomic.Pointer[[]byte]
-	up    gate // for what clients say
-	down  gate // for what the server says
+	up    gate // client to server
+	down  gate // server to client
 	live  sync.WaitGroup
 
 	mu     sync.Mutex
@@ -27,7 +27,7 @@ type Relay struct {
 	closed bool
 }
 
-// Between starts a relay to an address, which ends with the test.
+// Between starts a relay to the address to. The relay stops when the test ends.
 func Between(tb testing.TB, to string) *Relay {
 	tb.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // it is there at once
@@ -43,10 +43,10 @@ func Between(tb testing.TB, to string) *Relay {
 // URL is where clients connect.
 func (r *Relay) URL() string { return "nats://" + r.ln.Addr().String() }
 
-// Mute loses what the server says, from now on; connections stay.
+// Mute sets whether the relay drops all messages from the server. Connections stay open.
 func (r *Relay) Mute(on bool) { r.mute.Store(on) }
 
-// Suppress loses those messages of the server that hold the text; "" loses nothing.
+// Suppress drops the server's messages that contain text. An empty text turns this off.
 func (r *Relay) Suppress(text string) {
 	b := []byte(text)
 	if text == "" {
@@ -56,14 +56,14 @@ func (r *Relay) Suppress(text string) {
 	r.block.Store(&b)
 }
 
-// Hold holds up what clients say, what the server says, or both, as when one of them is stopped; connections
-// stay. It arrives when it is not held up any more.
+// Hold pauses or resumes traffic from the clients (up) and from the server (down), as if one side had frozen.
+// Connections stay open, and paused data is delivered on resume.
 func (r *Relay) Hold(up, down bool) {
 	r.up.shut(up)
 	r.down.shut(down)
 }
 
-// Shut ends all connections and takes no new ones, or takes them again.
+// Shut closes all connections and refuses new ones if on is true. Otherwise it accepts connections again.
 func (r *Relay) Shut(on bool) {
 	r.shut.Store(on)
 	if on {
@@ -71,7 +71,7 @@ func (r *Relay) Shut(on bool) {
 	}
 }
 
-// Cut ends all connections.
+// Cut closes all current connections.
 func (r *Relay) Cut() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -126,7 +126,8 @@ func (r *Relay) keep(conns ...net.Conn) bool {
 	return !r.closed
 }
 
-// pass copies from one side to the other, message by message where they can be lost, until either ends.
+// pass copies data in one direction until either side closes. If lossy is true, it copies whole protocol
+// messages so that it can drop some of them.
 func (r *Relay) pass(to, from net.Conn, lossy bool) {
 	defer func() {
 		_, _ = to.Close(), from.Close()
@@ -159,8 +160,8 @@ func (r *Relay) pass(to, from net.Conn, lossy bool) {
 	}
 }
 
-// message reads what a server says next (NATS documentation, "NATS protocol"): a line, and behind MSG and HMSG as
-// many bytes as its last field says, and a line's end.
+// message reads the server's next protocol message (NATS documentation, "NATS protocol"). A message is one line.
+// MSG and HMSG lines are followed by a payload, whose size is the line's last field, and a CRLF.
 func message(in *bufio.Reader) ([]byte, error) {
 	line, err := in.ReadBytes('\n')
 	if err != nil {

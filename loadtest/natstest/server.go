@@ -9,31 +9,31 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// startWithin bounds the start of a server.
-const startWithin = 30 * time.Second
+// startWithin is the startup timeout of a server.
+const startWithin = time.Minute
 
-// Server is a NATS server with JetStream, in a directory and at a port that it keeps. It is used from one
-// goroutine.
+// Server is a NATS server with JetStream that keeps its directory and port across restarts. It is not safe for
+// concurrent use.
 type Server struct {
-	Options server.Options // of the next Start
+	Options server.Options // used by the next Start
 
 	tb  testing.TB
 	srv *server.Server
 }
 
-// Serve starts a server, which ends with the test.
+// Serve starts a server that stops when the test ends.
 func Serve(tb testing.TB) *Server {
 	tb.Helper()
 	s := &Server{tb: tb, Options: server.Options{
 		Host: "127.0.0.1", Port: server.RANDOM_PORT, NoSigs: true, NoLog: true, JetStream: true, StoreDir: tb.TempDir(),
-		JetStreamMaxStore: 1 << 40, // else it follows from what is free on the disk, and a log that is promised more is refused
+		JetStreamMaxStore: 1 << 40, // the default depends on free disk space, and larger streams would be refused
 	}}
 	s.Start()
 	addr, ok := s.srv.Addr().(*net.TCPAddr)
 	if !ok {
 		tb.Fatalf("the server listens on %v", s.srv.Addr())
 	}
-	s.Options.Port = addr.Port // the same one after a restart
+	s.Options.Port = addr.Port // reuse the port after a restart
 	tb.Cleanup(s.Stop)
 	return s
 }
@@ -48,7 +48,7 @@ func (s *Server) Start() {
 	}
 	srv.Start()
 	if !srv.ReadyForConnections(startWithin) {
-		s.tb.Fatal("the NATS server does not start")
+		s.tb.Fatal("the NATS server did not start in time")
 	}
 	s.srv = srv
 }
@@ -59,14 +59,14 @@ func (s *Server) Stop() {
 	s.srv.WaitForShutdown()
 }
 
-// Feeds returns what the direct consumers of a stream read, which the API of JetStream does not tell: subjects by
-// consumer.
+// Feeds returns the filter subject of each direct consumer of a stream, by consumer name. The JetStream API does
+// not list these consumers.
 func (s *Server) Feeds(stream string) map[string]string {
 	s.tb.Helper()
 	return Feeds(s.tb, s.srv, stream)
 }
 
-// Feeds is Server.Feeds of any server.
+// Feeds is like Server.Feeds, for any NATS server.
 func Feeds(tb testing.TB, srv *server.Server, stream string) map[string]string {
 	tb.Helper()
 	account, err := srv.JszAccount(&server.JSzOptions{Account: "$G", Streams: true, Consumer: true, DirectConsumer: true, Config: true})
@@ -87,10 +87,10 @@ func Feeds(tb testing.TB, srv *server.Server, stream string) map[string]string {
 // URL is where clients connect.
 func (s *Server) URL() string { return s.srv.ClientURL() }
 
-// Addr is its host and port.
+// Addr returns the server's host:port.
 func (s *Server) Addr() string { return s.srv.Addr().String() }
 
-// Connect returns a connection of the test's own, which does not come back when it is lost.
+// Connect returns a new connection that does not reconnect. It is closed when the test ends.
 func (s *Server) Connect(tb testing.TB) *nats.Conn {
 	tb.Helper()
 	nc, err := nats.Connect(s.URL(), nats.MaxReconnects(0), nats.DisconnectErrHandler(func(*nats.Conn, error) {}))
@@ -101,7 +101,7 @@ func (s *Server) Connect(tb testing.TB) *nats.Conn {
 	return nc
 }
 
-// Listen returns what is published to a subject from now on. Nobody answers it but the test.
+// Listen subscribes to a subject and returns its messages. Replying to them is up to the test.
 func Listen(tb testing.TB, nc *nats.Conn, subject string) <-chan *nats.Msg {
 	tb.Helper()
 	asked := make(chan *nats.Msg, 4096)

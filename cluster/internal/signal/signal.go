@@ -1,9 +1,9 @@
-// Package signal wakes those who wait for something to happen.
+// Package signal provides a broadcast notification that can be used in a select statement.
 package signal
 
 import "sync"
 
-// Signal wakes everybody who waits for something to happen. The zero value is ready.
+// Signal wakes all goroutines that are waiting on it. The zero value is ready to use.
 type Signal struct {
 	mu sync.Mutex
 	ch chan struct{}
@@ -19,7 +19,7 @@ func (s *Signal) Wait() <-chan struct{} {
 	return s.ch
 }
 
-// Notify wakes them.
+// Notify wakes all current waiters.
 func (s *Signal) Notify() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

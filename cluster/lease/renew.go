@@ -10,17 +10,17 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// never is long enough to wait for what happens otherwise.
+// never is the delay of a timer that should not fire.
 const never = time.Duration(math.MaxInt64)
 
-// keep renews this node's session while it holds or claims anything: after half of the TTL, so that the log may take as
-// long again to answer.
-func (l *Leases) keep(ctx context.Context) {
+// renewLoop renews this node's session while it owns or is claiming any lease. It renews after half the TTL,
+// which leaves the other half for the log to respond.
+func (l *Leases) renewLoop(ctx context.Context) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	var due time.Duration
 	valid := false
-	look := func() (left time.Duration) {
+	checkValidity := func() (left time.Duration) {
 		left = l.left()
 		if valid != (left > 0) {
 			valid = !valid
@@ -29,15 +29,15 @@ func (l *Leases) keep(ctx context.Context) {
 		return left
 	}
 	for {
-		look() // after a suspension it is known before the log has answered
-		if l.used() && l.now() >= due {
+		checkValidity() // after a suspension, report the expiry without waiting for the log
+		if l.sessionNeeded() && l.now() >= due {
 			again := l.renew(ctx)
 			if due = never; again < never {
 				due = l.now() + again
 			}
 		}
-		left, wait := look(), never
-		if l.used() {
+		left, wait := checkValidity(), never
+		if l.sessionNeeded() {
 			wait = due - l.now()
 		}
 		if left > 0 {
@@ -53,21 +53,21 @@ func (l *Leases) keep(ctx context.Context) {
 	}
 }
 
-func (l *Leases) wakeKeeper() {
+func (l *Leases) wakeRenewLoop() {
 	select {
 	case l.wake <- struct{}{}:
 	default:
 	}
 }
 
-// used reports whether there is anything to keep a session for.
-func (l *Leases) used() bool {
+// sessionNeeded reports whether this node owns or is claiming any lease.
+func (l *Leases) sessionNeeded() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.view.ready && len(l.held)+len(l.claiming) > 0
+	return l.view.ready && len(l.owned)+len(l.claiming) > 0
 }
 
-// renew begins this node's session, or renews it, and returns when to do it again.
+// renew starts or renews this node's session and returns the delay until the next renewal.
 func (l *Leases) renew(ctx context.Context) (again time.Duration) {
 	limit := l.ttl / 2
 	if left := l.left(); left > 0 {
@@ -89,22 +89,22 @@ func (l *Leases) renew(ctx context.Context) (again time.Duration) {
 		if l.alone {
 			return never
 		}
-		l.tidy(ctx)
+		l.releaseOrphans(ctx)
 		return sent + l.ttl/2 - l.now()
 	case errors.Is(err, stream.ErrConflict):
-		l.look(ctx, key) // it may be a renewal whose answer was lost; saw tells
+		l.refresh(ctx, key) // the conflict may be with our own renewal whose response was lost
 	case l.left() > 0 && l.alive() == nil:
-		l.log.Debug().Err(err).Dur("left", l.left()).Msg("renewing the leases failed; trying again")
+		l.log.Debug().Err(err).Dur("left", l.left()).Msg("failed to renew leases; retrying")
 	}
 	return l.ttl / 16
 }
 
-// renewed has the leases be valid for the TTL from when the renewal was sent.
+// renewed extends the leases to one TTL after the renewal was sent.
 func (l *Leases) renewed(number, revision uint64, sent time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.view.sessions[l.node].Number != number {
-		return // it was ended meanwhile
+		return // another node ended the session in the meantime
 	}
 	until, before := sent+l.ttl, time.Duration(l.until.Load())
 	if l.alone {
@@ -112,8 +112,8 @@ func (l *Leases) renewed(number, revision uint64, sent time.Duration) {
 	}
 	l.session, l.revision = number, max(l.revision, revision)
 	lapsed := before <= l.now()
-	if lapsed && before > 0 && len(l.held) > 0 {
-		l.log.Warn().Dur("for", l.now()-before).Msg("leases were not valid, since the log took no renewal in time; nobody claimed them, and work goes on")
+	if lapsed && before > 0 && len(l.owned) > 0 {
+		l.log.Warn().Dur("for", l.now()-before).Msg("leases expired because they could not be renewed in time; no other node claimed them, so work resumes")
 	}
 	l.until.Store(int64(until))
 	if lapsed {
@@ -121,38 +121,38 @@ func (l *Leases) renewed(number, revision uint64, sent time.Duration) {
 	}
 }
 
-// sawOwn takes note of this node's session as the log has it. The caller holds mu.
-func (l *Leases) sawOwn() {
+// checkOwnSession compares this node's session with the stored one. The caller must hold mu.
+func (l *Leases) checkOwnSession() {
 	seen := l.view.sessions[l.node]
 	switch {
 	case l.session == 0:
 	case seen.Number == l.session:
 		l.revision = max(l.revision, seen.revision)
 	case seen.Number > l.session:
-		l.log.Error().Int("leases", len(l.held)).Msg("another node has ended this one's leases, since they were not renewed; they are claimed again")
+		l.log.Error().Int("leases", len(l.owned)).Msg("another node revoked this node's leases because they were not renewed; claiming them again")
 		l.until.Store(0)
 		l.session, l.revision = 0, 0
-		for _, lease := range l.held {
+		for _, lease := range l.owned {
 			lease.lose()
 		}
 		l.changed.Notify()
 	}
 }
 
-// tidy gives back what the log has as this node's and nobody here holds: a claim, or a lease given back, whose
-// answer was lost.
-func (l *Leases) tidy(ctx context.Context) {
+// releaseOrphans releases claims that the log attributes to this node but that have no Lease here. They are left
+// behind when the response to a claim or release is lost.
+func (l *Leases) releaseOrphans(ctx context.Context) {
 	l.mu.Lock()
 	left := map[string]claim{}
 	for name, c := range l.view.claims {
-		if c.Holder == l.node && c.Session == l.session && l.held[name] == nil && l.claiming[name] == 0 {
+		if c.Holder == l.node && c.Session == l.session && l.owned[name] == nil && l.claiming[name] == 0 {
 			left[name] = c
 		}
 	}
 	l.mu.Unlock()
 	for name, c := range left {
-		if l.giveBack(ctx, name, c) != nil {
-			return // with the next renewal
+		if l.release(ctx, name, c) != nil {
+			return // retried after the next renewal
 		}
 	}
 }

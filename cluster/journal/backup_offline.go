@@ -12,12 +12,12 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// BackupStopped is Backup of the store in a directory on which no node runs: it is copied as it is, and
-// nothing is written to it. It fails as Open does, and where the directory has no log of a lone node's.
+// BackupStopped is like Backup, for the store of a single node that is not running. It copies the store without
+// modifying it. It fails with the errors of Open, or if dir does not contain a single node's log.
 func BackupStopped(ctx context.Context, dir string, log zerolog.Logger, create func(file string) (io.Writer, error), told func(Progress)) (err error) {
 	data, err := os.ReadFile(filepath.Join(dir, markerFile)) // #nosec G304 -- the operator chooses the directory
 	if errors.Is(err, os.ErrNotExist) {
-		return &StoreError{dir, fmt.Errorf("%w: %s is not there", ErrNotFound, markerFile), "name the folder that the node has its data in"}
+		return &StoreError{dir, fmt.Errorf("%w: %s is missing", ErrNotFound, markerFile), "specify the node's data folder"}
 	}
 	if err != nil {
 		return err
@@ -27,14 +27,14 @@ func BackupStopped(ctx context.Context, dir string, log zerolog.Logger, create f
 		return err
 	}
 	if m.Mode != modeStandalone {
-		return &StoreError{dir, fmt.Errorf("%w: it has a part of a log that several nodes hold", ErrForeign), "start the nodes, and back up over one of them"}
+		return &StoreError{dir, fmt.Errorf("%w: it is one replica of a clustered log", ErrForeign), "start the nodes and take the backup through one of them"}
 	}
 	j, err := newJournal(Config{Dir: dir, Shards: m.Shards, Logger: log})
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, j.shut()) }()
-	if _, err := j.reach(ctx); err != nil {
+	if _, err := j.startAndConnect(ctx); err != nil {
 		return err
 	}
 	events, err := j.js.Stream(ctx, streamEvents)

@@ -89,14 +89,14 @@ func (j *Journal) learnEnded(ctx context.Context) {
 		return err
 	})
 	if err != nil {
-		j.log.Warn().Err(err).Msg("which deliveries have ended could not be read; some may be made again")
+		j.log.Warn().Err(err).Msg("failed to read recent delivery results; some deliveries may be sent twice")
 	}
 	j.ended.add(ids, after)
 }
 
 // recordsFrom returns the sequence behind which the records begin that are to be read, where those up to another one are known.
 func (j *Journal) recordsFrom(ctx context.Context, known uint64) (uint64, error) {
-	newest, err := j.leaders(ctx, streamRecords, `"last_by_subj":"`+recordSubject+`"`)
+	newest, err := j.getFromLeader(ctx, streamRecords, `"last_by_subj":"`+recordSubject+`"`)
 	switch {
 	case errors.Is(stream.KindOf(err), ErrNotFound):
 		return known, nil

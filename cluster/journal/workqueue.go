@@ -14,18 +14,20 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Enqueue puts deliveries before their integrations and returns when all are durable; those with a time
-// before which they are not to be sent are held until then, and refused with ErrFull already when the log
-// is seven eighths full: what is held needs room to be released. It is
-// idempotent for ten minutes: a delivery of the same event, integration, recipient and replay is stored once,
-// even after it was done, so what was taken out must not be put back with Enqueue but with Park.
-// After an error some may have been stored.
+// Enqueue adds deliveries to the work queue and returns when all are durable. After an error, some may have been
+// stored.
+//
+// A delivery with a NotBefore time is held until then. Held deliveries are refused with ErrFull once the work
+// stream is seven-eighths full, because releasing them needs space.
+//
+// Enqueue deduplicates by event, integration, recipient and replay count for ten minutes, even after a delivery
+// has finished. To put back a delivery that was taken from the queue, use Park.
 func (j *Journal) Enqueue(ctx context.Context, ds ...*event.Delivery) error {
 	_, err := j.EnqueueAt(ctx, ds...)
 	return err
 }
 
-// EnqueueAt is Enqueue, and returns the last position that one of the deliveries has in the work queue.
+// EnqueueAt is like Enqueue, and also returns the highest queue position of the deliveries.
 func (j *Journal) EnqueueAt(ctx context.Context, ds ...*event.Delivery) (last uint64, err error) {
 	if slices.ContainsFunc(ds, func(d *event.Delivery) bool { return !d.NotBefore.IsZero() }) {
 		if err := j.roomToHold(ctx); err != nil {
@@ -37,8 +39,8 @@ func (j *Journal) EnqueueAt(ctx context.Context, ds ...*event.Delivery) (last ui
 	return last, err
 }
 
-// EnqueueInOrder is EnqueueAt for deliveries that may be sent at once, in the order given: none is stored behind one that
-// was not. With an error it returns how many of the first ones are durable.
+// EnqueueInOrder is like EnqueueAt, for deliveries that are due now. It stores them in order and stops at the
+// first failure. stored is the number of leading deliveries that are durable.
 func (j *Journal) EnqueueInOrder(ctx context.Context, ds ...*event.Delivery) (stored int, last uint64, err error) {
 	return j.putInOrder(ctx, "enqueueing", "", j.workSubject, ds)
 }
@@ -49,9 +51,9 @@ const (
 	parkPage  = 256
 )
 
-// Park moves deliveries to where they wait for their integration, in the order given, and returns
-// when all are durable. It is as idempotent as Enqueue. With an error it returns how many of the first
-// ones are durable; none is stored behind one that was not.
+// Park stores deliveries in their integration's backlog, in order, and returns when all are durable. It
+// deduplicates as Enqueue does. It stops at the first failure, and parked is the number of leading deliveries
+// that are durable.
 func (j *Journal) Park(ctx context.Context, ds ...*event.Delivery) (parked int, err error) {
 	parked, _, err = j.putInOrder(ctx, "parking", parkPrefix, j.parkSubject, ds)
 	return parked, err
@@ -168,29 +170,29 @@ func workID(d *event.Delivery) string {
 	return id
 }
 
-// Parked is a delivery that waits in the log.
+// Parked is a pending delivery and its sequence in the log.
 type Parked struct {
 	Seq      uint64
 	Delivery *event.Delivery
 }
 
-// ParkedCount returns how many deliveries wait for an integration.
+// ParkedCount returns the number of parked deliveries of an integration.
 func (j *Journal) ParkedCount(ctx context.Context, integration string) (uint64, error) {
 	if err := event.CheckID(integration); err != nil {
 		return 0, err
 	}
 	n, _, _, err := j.count(ctx, streamWork, j.parkSubjectOf(integration))
-	return n, j.fail("counting what is parked for "+integration, err)
+	return n, j.fail("counting the parked deliveries of "+integration, err)
 }
 
-// ParkedNext returns limit deliveries that wait for an integration, in the order they were parked, from those with a
-// sequence above after; fewer where there are no more. They stay until Unpark.
+// ParkedNext returns up to limit parked deliveries of an integration with a sequence above after, in the order
+// in which they were parked. It returns fewer only if there are no more. They stay in the log until Unpark.
 func (j *Journal) ParkedNext(ctx context.Context, integration string, after uint64, limit int) ([]Parked, error) {
 	if err := event.CheckID(integration); err != nil {
 		return nil, err
 	}
 	parked, err := j.deliveriesOf(ctx, j.parkSubjectOf(integration), after, limit)
-	return parked, j.fail("reading what is parked for "+integration, err)
+	return parked, j.fail("reading the parked deliveries of "+integration, err)
 }
 
 // deliveriesOf returns limit deliveries of a subject with a sequence above after, or all where there are fewer, and removes
@@ -199,12 +201,12 @@ func (j *Journal) deliveriesOf(ctx context.Context, subject string, after uint64
 	var found []Parked
 	for {
 		want, seen, unreadable := limit-len(found), 0, []uint64(nil)
-		err := j.scanLeaders(ctx, streamWork, subject, after, want, func(m *jetstream.RawStreamMsg) {
+		err := j.scanLeader(ctx, streamWork, subject, after, want, func(m *jetstream.RawStreamMsg) {
 			seen++
 			after = m.Sequence
 			d, err := decodeDelivery(m.Data)
 			if err != nil {
-				j.bad(streamWork, m.Sequence, m.Subject, err)
+				j.logUndecodable(streamWork, m.Sequence, m.Subject, err)
 				unreadable = append(unreadable, m.Sequence)
 				return
 			}
@@ -224,7 +226,7 @@ func (j *Journal) deliveriesOf(ctx context.Context, subject string, after uint64
 	}
 }
 
-// Unpark removes a parked delivery. One that is gone already is no error.
+// Unpark removes a parked delivery. Removing one that does not exist is not an error.
 func (j *Journal) Unpark(ctx context.Context, seq uint64) error {
 	return j.remove(ctx, streamWork, seq)
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// republished hands the events that JetStream republishes to their listeners. A subscription's events go through one of a
-// few lanes, each a goroutine, so that ten thousand subscriptions need no ten thousand goroutines.
+// republished delivers the events that JetStream republishes to listeners. Subscriptions share a few queues,
+// each with one goroutine, so that ten thousand subscriptions do not need ten thousand goroutines.
 type republished struct {
 	nc      *nats.Conn
 	retrier *stream.Retrier
@@ -27,7 +27,7 @@ type republished struct {
 
 	mu      sync.RWMutex
 	subs    map[*nats.Subscription]*listener
-	dropped uint64 // by those that are gone
+	dropped uint64 // events dropped by subscriptions that have since stopped
 }
 
 var _ live = (*republished)(nil)
@@ -57,7 +57,7 @@ func (l *republished) listen(subject string, fn func(Entry)) (func(), error) {
 			l.drop(sub)
 		}
 	}
-	// Until then the server may not know of it.
+	// Flush, so that the server knows of the subscription before listen returns.
 	if err := l.retrier.Read(context.Background(), stream.TryTimeout, l.nc.FlushWithContext); err != nil {
 		stop()
 		return nil, err
@@ -94,7 +94,7 @@ func (l *republished) deliver(m *nats.Msg) {
 	}
 	e, err := entryOf(m)
 	if err != nil {
-		l.log.Error().Err(err).Str("subject", m.Subject).Msg("a republished event cannot be read and is passed over")
+		l.log.Error().Err(err).Str("subject", m.Subject).Msg("skipping a republished event that cannot be decoded")
 		return
 	}
 	to.fn(e)
@@ -120,7 +120,7 @@ func headerNumber(h nats.Header, name string) (uint64, error) {
 	return n, nil
 }
 
-// close ends the lanes; the connection must be closed before.
+// close stops the goroutines. Close the connection first.
 func (l *republished) close() {
 	close(l.quit)
 	l.running.Wait()

@@ -43,7 +43,7 @@ func (r *reader) next(ctx context.Context, limit int) ([]message, error) {
 		if r.feed == nil {
 			if err := r.begin(ctx); err != nil {
 				if tries++; tries == 4 {
-					r.s.j.log.Warn().Err(err).Int("shard", r.s.number).Str("stream", r.stream).Msg("the log gives out nothing; trying again")
+					r.s.j.log.Warn().Err(err).Int("shard", r.s.number).Str("stream", r.stream).Msg("failed to read a shard's work from the log; retrying")
 				}
 				r.s.pause(ctx)
 				continue
@@ -125,7 +125,7 @@ func (f *feed) next(ctx context.Context, limit int) ([]*nats.Msg, error) {
 				return msgs, nil
 			}
 			pause = time.Until(f.lost)
-			if f.over = f.over || f.full || pause <= 0 || f.left(); f.over {
+			if f.over = f.over || f.full || pause <= 0 || f.stale(); f.over {
 				break
 			}
 		}
@@ -169,7 +169,7 @@ func (f *feed) queued(limit int) []*nats.Msg {
 
 // take reports whether m may be handed out.
 func (f *feed) take(m *nats.Msg) bool {
-	if asksLeave(m) {
+	if isFlowControl(m) {
 		f.full = true
 		return false
 	}

@@ -131,7 +131,7 @@ func (a *acknowledged) catchUp(ctx context.Context) {
 			}
 		})
 		if err != nil && a.j.alive() == nil {
-			a.j.log.Warn().Err(err).Msg("events that listeners may have missed could not be read; trying again")
+			a.j.log.Warn().Err(err).Msg("failed to read events that listeners may have missed; retrying")
 			wait(ctx, time.Second)
 			a.fallBehind()
 		}

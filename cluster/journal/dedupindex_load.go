@@ -97,7 +97,7 @@ func (j *Journal) keepKnown() {
 			continue
 		}
 		if err := j.saveKnown(minutes, upTo); err != nil {
-			j.log.Warn().Err(err).Msg("the ids of events could not be written to a file; after a restart, the first event waits until they are read from the log")
+			j.log.Warn().Err(err).Msg("failed to save the deduplication index; after a restart, the first event will wait while it is rebuilt from the log")
 		}
 		saved = upTo
 	}
@@ -119,7 +119,7 @@ func (j *Journal) loadKnown(now time.Time, end uint64) uint64 {
 	minutes, upTo, err := readIDs(filepath.Join(j.dir.path, idsFile), j.epoch, end)
 	if err != nil {
 		if !errors.Is(err, os.ErrNotExist) {
-			j.log.Warn().Err(err).Msg("the ids of events are read from the log, since their file cannot be used")
+			j.log.Warn().Err(err).Msg("cannot use the saved deduplication index; rebuilding it from the log")
 		}
 		return 0
 	}
@@ -144,7 +144,7 @@ func readIDs(name, epoch string, end uint64) (minutes []minute, upTo uint64, err
 		return nil, 0, err
 	}
 	if head.Epoch != epoch || head.UpTo > end {
-		return nil, 0, fmt.Errorf("%w: it is of a log with the epoch %s that goes to %d at least; this one has %s and goes to %d", ErrForeign, head.Epoch, head.UpTo, epoch, end)
+		return nil, 0, fmt.Errorf("%w: the file belongs to a log with epoch %s and at least %d events, but this log has epoch %s and %d events", ErrForeign, head.Epoch, head.UpTo, epoch, end)
 	}
 	for {
 		var m minute

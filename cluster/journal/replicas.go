@@ -10,19 +10,20 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// copiesTimeout bounds one look at what the servers have; one that is away does not answer.
-const copiesTimeout = 2 * time.Second
+// replicaStateTimeout limits one poll of the servers, because a server that is down never responds.
+const replicaStateTimeout = 2 * time.Second
 
-// lacking is why there are less copies of the log than there are to be, "" when there are enough: the servers are
-// asked what their files hold. That a copy is current, as Raft has it, says only that it knows what to fetch.
-func (j *Journal) lacking(ctx context.Context) (string, error) {
+// missingReplicas describes a stream that has too few complete replicas, or returns "" if there is none. It asks
+// each server what it has stored. Raft's "current" flag is not enough: it means only that a replica knows what
+// it still has to fetch.
+func (j *Journal) missingReplicas(ctx context.Context) (string, error) {
 	nc, err := j.dial("manage", nats.UserInfo(systemUser, ""))
 	if err != nil {
 		return "", err
 	}
 	defer nc.Close()
 	names := append(backedUp(), streamOf(bucketShards))
-	last := map[string]uint64{} // asked for first: a copy that goes on has this, too
+	last := map[string]uint64{} // read first, so that an up-to-date replica has at least these sequences
 	for _, name := range names {
 		s, err := j.js.Stream(ctx, name)
 		if err != nil {
@@ -35,20 +36,21 @@ func (j *Journal) lacking(ctx context.Context) (string, error) {
 		return "", err
 	}
 	for _, name := range names {
-		copies := 0
+		replicas := 0
 		for _, server := range states {
-			if has, ok := server[name]; ok && has.LastSeq >= last[name] { // they are filled in order
-				copies++
+			if has, ok := server[name]; ok && has.LastSeq >= last[name] { // replicas are filled in order
+				replicas++
 			}
 		}
-		if copies < j.cfg.Replicas {
-			return fmt.Sprintf("there are %d of %d copies of %s", copies, j.cfg.Replicas, name), nil
+		if replicas < j.cfg.Replicas {
+			return fmt.Sprintf("only %d of %d replicas of %s are complete", replicas, j.cfg.Replicas, name), nil
 		}
 	}
 	return "", nil
 }
 
-// statesOf asks the servers, until as many have answered as copies are wanted or time is up, what their streams have.
+// statesOf polls the servers for the state of their streams. It returns after Config.Replicas responses or a
+// timeout.
 func (j *Journal) statesOf(ctx context.Context, nc *nats.Conn) ([]map[string]server.StreamState, error) {
 	answers, err := nc.SubscribeSync(nc.NewInbox())
 	if err != nil {
@@ -61,7 +63,7 @@ func (j *Journal) statesOf(ctx context.Context, nc *nats.Conn) ([]map[string]ser
 	if err := nc.PublishRequest("$SYS.REQ.SERVER.PING.JSZ", answers.Subject, body); err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, copiesTimeout)
+	ctx, cancel := context.WithTimeout(ctx, replicaStateTimeout)
 	defer cancel()
 	var all []map[string]server.StreamState
 	for len(all) < j.cfg.Replicas {
@@ -89,20 +91,20 @@ func (j *Journal) statesOf(ctx context.Context, nc *nats.Conn) ([]map[string]ser
 	return all, nil
 }
 
-// awaitCopies waits until every node that is to have a copy of a stream has all of it.
-func (j *Journal) awaitCopies(ctx context.Context) error {
+// awaitReplicas waits until every replica of every stream is complete.
+func (j *Journal) awaitReplicas(ctx context.Context) error {
 	if j.mode != modeCluster {
 		return nil
 	}
 	for {
-		lacking, err := j.lacking(ctx)
+		missing, err := j.missingReplicas(ctx)
 		switch {
-		case err == nil && lacking == "":
+		case err == nil && missing == "":
 			return nil
-		case err != nil && !passing(err):
+		case err != nil && !isTransient(err):
 			return j.storeError(err)
 		case ctx.Err() != nil:
-			return j.storeError(fmt.Errorf("%s: %w", lacking, ctx.Err()))
+			return j.storeError(fmt.Errorf("%s: %w", missing, ctx.Err()))
 		}
 		wait(ctx, 200*time.Millisecond)
 	}

@@ -10,37 +10,37 @@ import (
 	"time"
 )
 
-// How often a node joins: one that is alone or not sure of its name, and one among others, which joins
-// the seeds that are no members. memberlist forgets who was away for long; nobody else would bring the
-// two halves of a cluster together again.
+// Intervals between join attempts. joinSoon applies while a node is alone or its name is unconfirmed. Otherwise
+// it retries the seeds that are not members every joinLater. memberlist forgets nodes after a long absence, so a
+// partitioned cluster would not merge without these attempts.
 const (
 	joinSoon  = 500 * time.Millisecond
 	joinLater = 3 * time.Second
-	joinAgain = 50 * time.Millisecond // until those that were joined know this node
+	joinAgain = 50 * time.Millisecond // at startup, until the joined nodes know this node
 )
 
-// seeker joins other nodes, and finds out whether this node's name is its own.
-type seeker struct {
+// joiner joins other nodes and detects whether another node uses this node's name.
+type joiner struct {
 	*Gossip
-	contested time.Time // since when another node has the name; zero: none has
-	alone     bool      // it was logged that nobody answers
+	contested time.Time // when a name conflict was first seen; zero if there is none
+	alone     bool      // the warning that no seed responds has been logged
 }
 
-// round is what came of asking once.
-type round struct {
+// joinResult is the outcome of one round of join attempts.
+type joinResult struct {
 	asked, reached int
-	refused        error // somebody answered with another key
-	err            error // the last one
+	refused        error // set if a node responded with a different key
+	err            error // the last error
 }
 
-// start joins until this node is known, or nobody answers.
-func (s *seeker) start(ctx context.Context) error {
+// start joins until other nodes know this node, or until none responds.
+func (s *joiner) start(ctx context.Context) error {
 	for began := time.Now(); ; {
 		r := s.join(ctx, true)
 		if err := ctx.Err(); err != nil {
 			return fmt.Errorf("gossip: joining: %w", context.Cause(ctx))
 		}
-		if err := s.judge(r); err != nil {
+		if err := s.checkName(r); err != nil {
 			return err
 		}
 		again := joinAgain
@@ -62,12 +62,12 @@ func (s *seeker) start(ctx context.Context) error {
 	}
 }
 
-// run joins again and again.
-func (s *seeker) run(ctx context.Context) {
+// run repeats the join attempts until ctx is done.
+func (s *joiner) run(ctx context.Context) {
 	for {
 		every := joinLater
-		settled := s.in() && s.contested.IsZero()
-		if !settled || len(s.roster.members()) < 2 {
+		confirmed := s.in() && s.contested.IsZero()
+		if !confirmed || len(s.roster.members()) < 2 {
 			every = joinSoon
 		}
 		select {
@@ -75,9 +75,9 @@ func (s *seeker) run(ctx context.Context) {
 			return
 		case <-time.After(every):
 		}
-		if err := s.judge(s.join(ctx, !settled)); err != nil && ctx.Err() == nil {
+		if err := s.checkName(s.join(ctx, !confirmed)); err != nil && ctx.Err() == nil {
 			if s.end(err) {
-				s.log.Error().Err(err).Msg("this node is no member any more")
+				s.log.Error().Err(err).Msg("this node is no longer a cluster member")
 				_ = s.list.Shutdown() // never fails
 			}
 			return
@@ -85,23 +85,23 @@ func (s *seeker) run(ctx context.Context) {
 	}
 }
 
-func (s *seeker) in() bool {
-	s.telling.Lock()
-	defer s.telling.Unlock()
+func (s *joiner) in() bool {
+	s.selfMu.Lock()
+	defer s.selfMu.Unlock()
 	return s.self.In
 }
 
-// judge draws from what was heard since the last round whether the name is this node's.
-func (s *seeker) judge(r round) error {
-	s.complain(r)
-	known, by := s.roster.heard()
-	s.telling.Lock()
+// checkName uses the reports since the last round to confirm this node's name or to detect a conflict.
+func (s *joiner) checkName(r joinResult) error {
+	s.warnIfAlone(r)
+	known, by := s.roster.takeNameReports()
+	s.selfMu.Lock()
 	in, yields := s.self.In, by.addr != "" && s.self.yieldsTo(by.meta)
-	s.telling.Unlock()
+	s.selfMu.Unlock()
 	switch {
 	case yields && s.contested.IsZero():
 		s.contested = time.Now()
-		s.log.Warn().Str("addr", s.addr).Str("other", by.addr).Dur("wait", s.cfg.NameWait).Msg("another node has this node's name; waiting for it to go")
+		s.log.Warn().Str("addr", s.addr).Str("other", by.addr).Dur("wait", s.cfg.NameWait).Msg("another node has this node's name; waiting for it to leave")
 	case yields && time.Since(s.contested) > s.cfg.NameWait:
 		return &NameTakenError{s.cfg.Name, s.addr, by.addr}
 	case yields:
@@ -114,17 +114,17 @@ func (s *seeker) judge(r round) error {
 	return nil
 }
 
-// complain logs once that nobody answers.
-func (s *seeker) complain(r round) {
+// warnIfAlone logs a warning when this node first finds that no seed responds.
+func (s *joiner) warnIfAlone(r joinResult) {
 	was := s.alone
 	s.alone = r.asked > 0 && len(s.roster.members()) < 2
 	if s.alone && !was {
-		s.log.Warn().Err(r.err).Strs("join", s.cfg.Join).Msg("no node to join answers; trying on")
+		s.log.Warn().Err(r.err).Strs("join", s.cfg.Join).Msg("no seed node responds; retrying")
 	}
 }
 
-// join exchanges all that is known with the seeds that are no members, or with the seeds and all members.
-func (s *seeker) join(ctx context.Context, all bool) round {
+// join does a full state exchange with the seeds that are not members. If all is true, it includes all members.
+func (s *joiner) join(ctx context.Context, all bool) joinResult {
 	members := map[string]bool{s.addr: true}
 	targets := map[string]bool{}
 	for _, m := range s.roster.members() {
@@ -133,7 +133,7 @@ func (s *seeker) join(ctx context.Context, all bool) round {
 			targets[m.Addr] = all
 		}
 	}
-	var r round
+	var r joinResult
 	for _, seed := range s.cfg.Join {
 		addrs, err := lookUp(ctx, seed)
 		if err != nil {
@@ -159,12 +159,12 @@ func (s *seeker) join(ctx context.Context, all bool) round {
 				r.reached++
 				return
 			}
-			// memberlist joins several, and puts what became of each on lines of its own.
+			// memberlist wraps the error in a multi-line list.
 			if one := errors.Unwrap(err); one != nil {
 				err = one
 			}
 			r.err = err
-			// It has no error of its own for this; see decryptPayload in its security.go.
+			// memberlist has no sentinel error for a wrong key; see decryptPayload in its security.go.
 			if strings.Contains(strings.ToLower(err.Error()), "no installed keys could decrypt") {
 				r.refused = err
 			}

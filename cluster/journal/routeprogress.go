@@ -45,7 +45,7 @@ func decodeMark(data []byte) (m mark, err error) {
 	}
 	for i, seq := range m.Open {
 		if seq >= m.Next || i > 0 && seq <= m.Open[i-1] {
-			return m, fmt.Errorf("%w: %d is not routed, next is %d", ErrForeign, seq, m.Next)
+			return m, fmt.Errorf("%w: the unrouted sequence %d is out of order (next is %d)", ErrForeign, seq, m.Next)
 		}
 	}
 	return m, nil
@@ -110,7 +110,7 @@ func (j *Journal) openRouted(ctx context.Context, s *Shard) (*routed, error) {
 
 // noted reads how far a shard is routed from the copy that leads; the sequence is 0 where nothing is noted.
 func (j *Journal) noted(ctx context.Context, shard int) (stored, error) {
-	v, err := j.leaders(ctx, streamOf(bucketRouted), fmt.Sprintf(`"last_by_subj":"$KV.%s.%d"`, bucketRouted, shard))
+	v, err := j.getFromLeader(ctx, streamOf(bucketRouted), fmt.Sprintf(`"last_by_subj":"$KV.%s.%d"`, bucketRouted, shard))
 	if errors.Is(stream.KindOf(err), ErrNotFound) {
 		return stored{}, nil
 	}
@@ -167,7 +167,7 @@ func (r *routed) settle(seq uint64, delivery string) {
 	defer r.mu.Unlock()
 	r.settled[seq] = append(r.settled[seq], delivery)
 	r.dirty = true
-	r.rouse()
+	r.trigger()
 }
 
 // done notes that an event is routed.
@@ -177,7 +177,7 @@ func (r *routed) done(seq uint64) {
 	if r.given.done(seq) {
 		delete(r.settled, seq)
 		r.dirty = true
-		r.rouse()
+		r.trigger()
 	}
 }
 
@@ -229,11 +229,11 @@ func (r *routed) write(ctx context.Context, data []byte) {
 		case err == nil:
 			return
 		case errors.Is(err, ErrLost):
-			r.s.j.log.Warn().Int("shard", r.s.number).Msg("another node notes how far the shard is routed: it has taken the shard over")
+			r.s.j.log.Warn().Int("shard", r.s.number).Msg("another node has taken over the shard and saved its routing progress")
 			r.s.end(ErrTaken)
 			return
 		case tries == 1:
-			r.s.j.log.Warn().Err(err).Int("shard", r.s.number).Msg("how far the shard is routed could not be noted; trying again")
+			r.s.j.log.Warn().Err(err).Int("shard", r.s.number).Msg("failed to save the shard's routing progress; retrying")
 		}
 		if wait(ctx, retryEvery); ctx.Err() != nil {
 			return

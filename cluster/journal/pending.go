@@ -14,8 +14,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// ParkedIntegrations returns the integrations of a shard that have deliveries parked, sorted. Its
-// next owner has to look after those although nothing new may ever arrive for them.
+// ParkedIntegrations returns the sorted ids of a shard's integrations that have parked deliveries. A new owner
+// must resume these even if no new delivery arrives for them.
 func (j *Journal) ParkedIntegrations(ctx context.Context, shard int) ([]string, error) {
 	prefix := fmt.Sprintf("park.%d.", shard)
 	info, err := j.info(ctx, streamWork, jetstream.WithSubjectFilter(prefix+">"))
@@ -30,34 +30,34 @@ func (j *Journal) ParkedIntegrations(ctx context.Context, shard int) ([]string, 
 	return ids, nil
 }
 
-// NewestWork returns the position of the newest delivery of a shard in the work queue, given out or not; 0 when there is none.
+// NewestWork returns the position of a shard's newest delivery in the work queue, whether or not it has been
+// handed out. It returns 0 if there is none.
 func (j *Journal) NewestWork(ctx context.Context, shard int) (uint64, error) {
 	last, err := j.newest(ctx, streamWork, workOf(shard))
 	return last, j.fail("looking for the newest delivery of shard "+strconv.Itoa(shard), err)
 }
 
-// LastWork returns the position of the newest delivery that is before an integration in the work
-// queue, given out or not; 0 when there is none. After a take-over, what was given out before comes
-// again up to there.
+// LastWork is like NewestWork, for one integration. After a takeover, deliveries up to that position may be
+// redeliveries.
 func (j *Journal) LastWork(ctx context.Context, integration string) (uint64, error) {
 	last, err := j.newest(ctx, streamWork, j.workSubjectOf(integration))
 	return last, j.fail("looking for the newest delivery of "+integration, err)
 }
 
-// NextWork returns the position of the oldest delivery behind a position that is before an integration in the work queue; 0 when
-// there is none.
+// NextWork returns the position of an integration's first delivery in the work queue after the position behind,
+// or 0 if there is none.
 func (j *Journal) NextWork(ctx context.Context, integration string, behind uint64) (uint64, error) {
-	m, err := j.leaders(ctx, streamWork, fmt.Sprintf(`"seq":%d,"next_by_subj":%q`, behind+1, j.workSubjectOf(integration)))
+	m, err := j.getFromLeader(ctx, streamWork, fmt.Sprintf(`"seq":%d,"next_by_subj":%q`, behind+1, j.workSubjectOf(integration)))
 	if errors.Is(stream.KindOf(err), ErrNotFound) {
 		return 0, nil
 	}
 	return m.Seq, j.fail("looking for the next delivery of "+integration, err)
 }
 
-// withdrawLimit is how many deliveries of an integration Withdraw looks at.
+// withdrawLimit is how many of an integration's queued deliveries Withdraw examines.
 const withdrawLimit = 4096
 
-// Withdraw takes deliveries out of the work queue that were made without waiting for their turn there.
+// Withdraw removes deliveries from the work queue that have already been sent by the direct path.
 func (j *Journal) Withdraw(ctx context.Context, ds ...*event.Delivery) error {
 	made := map[string]map[string]int{} // Replay by delivery id, by integration
 	for _, d := range ds {
@@ -82,14 +82,15 @@ func (j *Journal) Withdraw(ctx context.Context, ds ...*event.Delivery) error {
 	return nil
 }
 
-// Waiting returns up to limit deliveries that have not ended, of all integrations, with a sequence above after: in the
-// work queue, parked or held. One that has ended a moment ago may be among them, and one that is being parked twice.
+// Waiting returns up to limit pending deliveries (queued, parked or held) of all integrations, with a sequence
+// above after. The result may include a delivery that has just finished, and one that is being parked may appear
+// twice.
 func (j *Journal) Waiting(ctx context.Context, after uint64, limit int) ([]Parked, error) {
 	var found []Parked
 	err := j.scan(ctx, streamWork, ">", after, limit, func(m *jetstream.RawStreamMsg) {
-		if d, err := decodeDelivery(m.Data); err == nil { // who delivers it tells of what cannot be read
+		if d, err := decodeDelivery(m.Data); err == nil { // the shard's owner reports undecodable deliveries
 			found = append(found, Parked{m.Sequence, d})
 		}
 	})
-	return found, j.fail("reading what waits", err)
+	return found, j.fail("reading pending deliveries", err)
 }

@@ -10,24 +10,25 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// listEvery is about how often a watch has all keys told again, to find what it might have missed.
+// listEvery is roughly how often a watch lists all keys again, to catch any change that it missed.
 const listEvery = 10 * time.Minute
 
-// Watch calls change for every key's present value, then ready once, then change for every change, all in order from
-// the calling goroutine, until the context ends; it returns the context's error then, or ErrClosed. It fails with
-// ErrUnavailable where the log does not answer for as long as it is waited for, but only before it was ready.
+// Watch calls change with the current value of every key, calls ready once, and then calls change for every
+// update. All calls are made in order, on the calling goroutine. Watch returns the context's error or ErrClosed.
+// Before ready has been called, it can also fail with ErrUnavailable if the log stays unavailable for
+// Config.Patience.
 //
-// What it tells is complete: it comes from the server that leads the bucket's stream, and a copy that is behind is not
-// asked. When the leader or the connection is lost, the watch goes on behind what it has told. So a key is gone
-// only when change was called with its deletion, and never since it was not told of.
+// Watch misses no keys, because it reads from the stream's leader and never from a lagging replica. After a
+// leader change or a reconnect, it resumes after the last reported revision. A key is deleted only if change
+// reports its deletion.
 func (b *Bucket) Watch(ctx context.Context, change func(Change), ready func()) error {
 	return b.WatchKeys(ctx, ">", change, ready)
 }
 
-// WatchKeys is Watch for the keys that the filter selects: "*" in it stands for one part between
-// dots, a final ">" for all that remain.
+// WatchKeys is like Watch, for the keys that match filter. In the filter, "*" matches one dot-separated segment
+// and a final ">" matches all remaining segments.
 func (b *Bucket) WatchKeys(ctx context.Context, filter string, change func(Change), ready func()) error {
-	f := &follower{j: b.j, bucket: b.kv.Bucket(), filter: filter, change: change, ready: ready, seed: maphash.MakeSeed(), told: map[uint64]uint64{}}
+	f := &follower{j: b.j, bucket: b.kv.Bucket(), filter: filter, change: change, ready: ready, seed: maphash.MakeSeed(), reported: map[uint64]uint64{}}
 	for {
 		err := f.follow(ctx)
 		if end := cmp.Or(ctx.Err(), b.j.alive()); end != nil {
@@ -39,12 +40,12 @@ func (b *Bucket) WatchKeys(ctx context.Context, filter string, change func(Chang
 		if !f.complete {
 			return b.fail("watching", filter, err)
 		}
-		b.j.log.Warn().Err(err).Str("bucket", f.bucket).Msg("the log does not tell of changes; what is known stays in force, and it is asked again")
+		b.j.log.Warn().Err(err).Str("bucket", f.bucket).Msg("failed to watch a bucket for changes; using the last known values and retrying")
 		wait(ctx, retryEvery)
 	}
 }
 
-// follower is one call of Watch.
+// follower is the state of one Watch call.
 type follower struct {
 	j              *Journal
 	bucket, filter string
@@ -52,14 +53,14 @@ type follower struct {
 	ready          func()
 
 	complete bool              // ready was called
-	last     uint64            // revision up to which all has been told
-	listed   time.Time         // when all keys were asked for
-	missed   uint64            // what is told at or below it had been missed
-	seed     maphash.Seed      // of the keys' hashes
-	told     map[uint64]uint64 // revision by hash of the key
+	last     uint64            // all revisions up to this one have been reported
+	listed   time.Time         // when all keys were last listed
+	missed   uint64            // an unreported revision at or below this one was missed earlier
+	seed     maphash.Seed      // for hashing keys
+	reported map[uint64]uint64 // last reported revision, by key hash
 }
 
-// follow tells what one consumer sends, and returns nil when another one is needed.
+// follow reports the changes from one consumer. It returns nil when the consumer must be replaced.
 func (f *follower) follow(ctx context.Context) error {
 	ctx, end := context.WithCancel(ctx)
 	defer end()
@@ -83,10 +84,10 @@ func (f *follower) follow(ctx context.Context) error {
 			f.last, f.missed = 0, f.last
 			return nil
 		}
-		if c.over || c.left() || !now.Before(c.lost) {
+		if c.over || c.stale() || !now.Before(c.lost) {
 			return nil
 		}
-		timer.Reset(c.lost.Sub(now)) // which is often enough to list again, too
+		timer.Reset(c.lost.Sub(now)) // also frequent enough to check whether a new listing is due
 		select {
 		case m := <-msgs:
 			f.take(c, m)
@@ -101,7 +102,7 @@ func (f *follower) follow(ctx context.Context) error {
 	}
 }
 
-// begin has the log send the newest value of each key, or what came after the last that was told.
+// begin creates a consumer for the changes after f.last or, if f.last is 0, for the latest value of each key.
 func (f *follower) begin(ctx context.Context, receive nats.MsgHandler) (c *consumer, err error) {
 	policy := from(f.last + 1)
 	if f.last == 0 {
@@ -120,28 +121,29 @@ func (f *follower) begin(ctx context.Context, receive nats.MsgHandler) (c *consu
 	return c, err
 }
 
-// take tells of a change, once.
+// take reports the change in m, unless it has already been reported.
 func (f *follower) take(c *consumer, m *nats.Msg) {
-	if asksLeave(m) {
-		_ = m.Respond(nil) // what came before it has been told
+	if isFlowControl(m) {
+		_ = m.Respond(nil) // all earlier messages have been processed
 		return
 	}
 	if !c.take(m) {
-		// One that has nothing to send has sent all: a key may have been replaced or expired since the values were counted.
+		// A heartbeat means that the consumer has sent everything. That can be fewer messages than it counted at
+		// the start, if a key was replaced or has expired since.
 		f.completed(!c.over && m.Header.Get("Nats-Consumer-Stalled") == "")
-		c.over = c.over || m.Header.Get("Nats-Consumer-Stalled") != "" // the leave that it was given was lost
+		c.over = c.over || m.Header.Get("Nats-Consumer-Stalled") != "" // our flow control response was lost
 		return
 	}
 	revision, _ := sequences(m.Reply)
 	key := strings.TrimPrefix(m.Subject, subjectOf(f.bucket, ""))
 	f.last = max(f.last, revision)
 	hash := maphash.String(f.seed, key)
-	if f.told[hash] >= revision {
+	if f.reported[hash] >= revision {
 		return
 	}
-	f.told[hash] = revision
+	f.reported[hash] = revision
 	if revision <= f.missed {
-		f.j.log.Error().Str("bucket", f.bucket).Str("key", key).Uint64("revision", revision).Msg("a change had not been told of; it is in force from now on")
+		f.j.log.Error().Str("bucket", f.bucket).Str("key", key).Uint64("revision", revision).Msg("found a change that the watch had missed; applying it now")
 	}
 	f.change(Change{
 		Value:   Value{Key: key, Data: m.Data, Revision: revision},
@@ -149,7 +151,7 @@ func (f *follower) take(c *consumer, m *nats.Msg) {
 	})
 }
 
-// completed notes that all there was has been told of.
+// completed calls ready the first time that all is true.
 func (f *follower) completed(all bool) {
 	if all && !f.complete {
 		f.complete = true

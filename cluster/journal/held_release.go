@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// MaxJoined is how many deliveries one digest tells at most; more are told by several.
+// MaxJoined is the maximum number of deliveries in one digest. More deliveries are split across several digests.
 const MaxJoined = 256
 
 // watchHeld notices what is held with an earlier time than any that Release knows of.
@@ -30,22 +30,24 @@ func (s *Shard) watchHeld() (err error) {
 	return err
 }
 
-// Earlier tells that a delivery may be due before the time that Release gave. It may be missed when the
-// connection is lost.
+// Earlier returns a channel that signals when a delivery may be due before the time that Release returned. A
+// signal can be missed while the connection is down.
 func (s *Shard) Earlier() <-chan struct{} { return s.earlier }
 
-// Joiner makes one delivery of several.
+// Joiner combines several deliveries into a digest.
 type Joiner interface {
-	// Join returns the last of the deliveries, of one lane, as it stands for all; or nil if each is to be made.
+	// Join combines deliveries of one lane into a digest, based on the last of them. It returns nil if they must
+	// be sent separately.
 	Join(ctx context.Context, ds []*event.Delivery) (*event.Delivery, error)
-	// Joined takes note of those that another one stands for now. It may be called again for the same.
+	// Joined records that a digest has replaced these deliveries. It may be called more than once for them.
 	Joined(ctx context.Context, ds []*event.Delivery) error
 }
 
-// Release moves the deliveries that are due into the work queue, those of a lane in order, those of a digest
-// as one, and returns when the next is due; zero when none is held. Broken off in the middle, it moves what
-// is left the next time; what was moved already is stored once within ten minutes, and a digest tells the
-// same as before.
+// Release moves the held deliveries that are due into the work queue. It keeps the order of each lane and
+// combines the entries of a digest. It returns when the next delivery is due, or the zero time if none is held.
+//
+// If Release is interrupted, the next call moves the rest. Deliveries that were already moved are deduplicated
+// for ten minutes, and a digest keeps the same contents.
 func (s *Shard) Release(ctx context.Context, now time.Time, joiner Joiner) (next time.Time, err error) {
 	s.nextDue.Store(math.MaxInt64) // whatever comes from now on is noticed
 	subjects, _, err := s.j.heldSubjects(ctx, fmt.Sprintf("wait.%d.>", s.number))
@@ -161,7 +163,7 @@ func (s *Shard) close(ctx context.Context, digest *event.Delivery, open, told st
 		return err
 	}
 	if len(held) == 0 {
-		return fmt.Errorf("closing a digest: %w: it is not seen yet", ErrUnavailable)
+		return fmt.Errorf("closing a digest: %w: the stored digest is not visible yet", ErrUnavailable)
 	}
 	return s.tell(ctx, held, open, joiner)
 }

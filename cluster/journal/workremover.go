@@ -74,7 +74,7 @@ func (r *remover) finish(seq uint64) error {
 	defer r.mu.Unlock()
 	if r.given.done(seq) {
 		r.done = append(r.done, finished{seq, time.Now()})
-		r.rouse()
+		r.trigger()
 	}
 	return nil
 }
@@ -97,7 +97,7 @@ func (r *remover) flush(ctx context.Context, all bool) {
 	}
 	r.done = keep
 	if len(keep) > 0 {
-		time.AfterFunc(removeAfter, r.rouse)
+		time.AfterFunc(removeAfter, r.trigger)
 	}
 	r.mu.Unlock()
 	for tries := 0; ctx.Err() == nil; tries++ {
@@ -115,7 +115,7 @@ func (r *remover) flush(ctx context.Context, all bool) {
 			break
 		}
 		if tries == 1 {
-			r.s.j.log.Warn().Err(err).Int("shard", r.s.number).Msg("deliveries that are done could not be taken out of the log; trying again")
+			r.s.j.log.Warn().Err(err).Int("shard", r.s.number).Msg("failed to remove finished deliveries from the work queue; retrying")
 		}
 		wait(ctx, retryEvery)
 	}
@@ -127,7 +127,7 @@ func (r *remover) purge(ctx context.Context, before uint64) error {
 	if err != nil {
 		return err
 	}
-	return refused(answer)
+	return responseError(answer)
 }
 
 // close takes out what is done, for a while, and ends.

@@ -23,8 +23,9 @@ import (
 // manyPrefix begins the message ids of records that are in one message.
 const manyPrefix = "many:"
 
-// RecordDeliveries is Record for records of one node's deliveries that have ended. With an error, it returns those that may not be
-// stored: the log may not know the ids of the others for as long as it takes to write these.
+// RecordDeliveries is like Record, for a batch of one node's finished deliveries. On error it returns the
+// records that may not have been stored. Retry only those, because the deduplication window of the others may
+// pass in the meantime.
 func (j *Journal) RecordDeliveries(ctx context.Context, rs []*event.Record) (left []*event.Record, err error) {
 	if len(rs) > 1 && j.Alone() {
 		id, one := inOne(rs)
@@ -55,7 +56,7 @@ func (j *Journal) RecordDeliveries(ctx context.Context, rs []*event.Record) (lef
 		}
 	}
 	left = rs
-	err = j.inRoom(ctx, streamRecords, func(ctx context.Context) error {
+	err = j.withEviction(ctx, streamRecords, func(ctx context.Context) error {
 		failed, err := j.writer.PublishAll(ctx, msgs)
 		msgs, left = pick(msgs, failed), pick(left, failed)
 		return err

@@ -1,0 +1,132 @@
+package journal
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/stream"
+)
+
+// NATS servers do not forward messages for each other. If the leader and another core node are partitioned from
+// each other, that node's writes never reach the leader. The node also triggers elections, which block all
+// writes for seconds. The leader therefore hands leadership to a third node that can reach both.
+
+const (
+	// A leader hears from each replica every second. A replica that is silent for silentFor may be partitioned.
+	// It starts an election 4 s after it last heard from the leader (minElectionTimeoutDefault in nats-server's
+	// raft.go).
+	silentFor = 2 * time.Second
+	// probeTimeout limits one probe, and is long enough for a node that is merely slow. A third node that probes
+	// on our behalf gets half of it.
+	probeTimeout = time.Second
+	// connectFor is how old a route must be before it counts. Nodes reconnect to a restarted node one by one,
+	// each retrying once a second.
+	connectFor = 3 * time.Second
+)
+
+// probeSubject, followed by a node name, is the subject on which that core node answers probes. If the request
+// names another node, it answers only if that node answers its own probe.
+const probeSubject = "cores.reached."
+
+func (j *Journal) serveProbes() error {
+	_, err := j.sub.Subscribe(probeSubject+j.cfg.Node, func(m *nats.Msg) {
+		if other := string(m.Data); other == "" || j.connectedTo(other) && j.probe(context.Background(), other, "", probeTimeout/2) {
+			_ = m.Respond(nil) // the requester may have timed out
+		}
+	})
+	return err
+}
+
+// connectedTo reports whether this node has had a route to another node for at least connectFor.
+func (j *Journal) connectedTo(node string) bool {
+	routes, err := j.server.Routez(&server.RoutezOptions{})
+	return err == nil && slices.ContainsFunc(routes.Routes, func(r *server.RouteInfo) bool {
+		return r.RemoteName == node && time.Since(r.Start) >= connectFor
+	})
+}
+
+// probe reports whether node responds. If other is not empty, node must also be able to reach other.
+func (j *Journal) probe(ctx context.Context, node, other string, within time.Duration) bool {
+	if event.CheckID(node) != nil {
+		return false // the server reports a placeholder until it knows the node's name
+	}
+	return stream.Bounded(ctx, within, func(ctx context.Context) error {
+		_, err := j.query.RequestWithContext(ctx, probeSubject+node, []byte(other))
+		return err
+	}) == nil
+}
+
+// watchPartitions hands leadership to a better connected node when necessary, until the log is closed. After a
+// handover it pauses for leadEvery. With five nodes, each may reach a node that the others cannot, and
+// leadership would otherwise move constantly.
+func (j *Journal) watchPartitions() {
+	look := time.NewTimer(serverPollInterval)
+	defer look.Stop()
+	for {
+		select {
+		case <-look.C:
+		case <-j.closed:
+			return
+		}
+		next := serverPollInterval
+		if silent, heard := j.splitByActivity(); len(silent) > 0 {
+			ctx, cancel := j.untilClosed(leadTimeout)
+			if j.handOverIfPartitioned(ctx, silent, heard) {
+				next = leadEvery
+			}
+			cancel()
+		}
+		look.Reset(next)
+	}
+}
+
+// handOverIfPartitioned looks for a silent node that this node cannot reach but a heard node can. If there is
+// one, it hands leadership to that heard node and returns true.
+func (j *Journal) handOverIfPartitioned(ctx context.Context, silent, heard []string) bool {
+	for _, away := range silent {
+		if j.probe(ctx, away, "", probeTimeout) {
+			continue // slow, but reachable
+		}
+		for _, next := range heard {
+			if j.probe(ctx, next, away, probeTimeout) {
+				j.log.Warn().Str("unreached", away).Str("leader", next).Msg("cannot reach a core node; handing leadership of the log to a node that can")
+				j.giveLead(ctx, next)
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// splitByActivity splits this leader's followers into those that have been silent for silentFor and the rest.
+func (j *Journal) splitByActivity() (silent, heard []string) {
+	note := func(node string, active time.Duration) {
+		if active == 0 || active > silentFor { // 0 means never heard from
+			silent = append(silent, node)
+		} else {
+			heard = append(heard, node)
+		}
+	}
+	if j.server.JetStreamIsLeader() {
+		for _, c := range j.ownCores() {
+			note(c.Name, c.Active)
+		}
+	}
+	if j.server.JetStreamIsStreamLeader(globalAccount, streamEvents) {
+		for _, l := range j.raftGroups() {
+			if l.stream != streamEvents {
+				continue
+			}
+			for _, c := range l.replicas {
+				note(c.Name, c.Active)
+			}
+		}
+	}
+	slices.Sort(silent)
+	return slices.Compact(silent), heard
+}
