@@ -1,3 +1,3 @@
-// Package loadtest puts load on wedsync and counts at the far side what came of it. Package vendors
-// below it simulates the vendors.
+// Package loadtest is the parent of the tools that put load on wedsync and verify the results at the receiving
+// end. Its subpackage vendors simulates the vendors.
 package loadtest

@@ -14,20 +14,20 @@ import (
 	"time"
 )
 
-// Config is what New needs.
+// Config configures a Client.
 type Config struct {
-	URL string // of a node, or of what stands before several; required
-	Key string // API key; "" for a node that asks for none
-	// RetryFor is how long a request is repeated that may be, while the node does not answer or says to come again;
-	// default 30 s, negative: not at all.
+	URL string // base URL of a node or load balancer; required
+	Key string // API key; leave empty if the node does not require one
+	// RetryFor is how long Publish, PublishAll and Progress keep retrying while the node is unreachable or
+	// reports a temporary error. The default is 30 s. A negative value disables retries.
 	RetryFor time.Duration
-	HTTP     *http.Client // default: one that gives up an answer after a minute
+	HTTP     *http.Client // default: a client with a one-minute timeout
 }
 
 const (
 	defaultRetryFor = 30 * time.Second
 	requestTimeout  = time.Minute
-	// The pauses between tries, which double, where the node names none.
+	// The bounds of the exponential backoff between retries. A node can ask for a longer delay.
 	minPause = 100 * time.Millisecond
 	maxPause = 5 * time.Second
 )
@@ -40,11 +40,11 @@ type Client struct {
 	http     *http.Client
 }
 
-// New returns a Client, or an error where the URL is none.
+// New returns a Client. It returns an error if cfg.URL is not an http or https URL.
 func New(cfg Config) (*Client, error) {
 	u, err := url.Parse(cfg.URL)
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, fmt.Errorf("client: Config.URL %q: write it like https://wedsync.example.com", cfg.URL)
+		return nil, fmt.Errorf("client: invalid Config.URL %q: use an http or https URL, such as https://wedsync.example.com", cfg.URL)
 	}
 	c := &Client{base: strings.TrimSuffix(u.String(), "/"), key: cfg.Key, retryFor: cfg.RetryFor, http: cfg.HTTP}
 	if c.retryFor == 0 {
@@ -56,18 +56,18 @@ func New(cfg Config) (*Client, error) {
 	return c, nil
 }
 
-// Problem is an error answer of the API (RFC 9457). Its codes are listed at /api/problems.
-type Problem struct { //nolint:errname // RFC 9457 calls it so
+// Problem is an error response from the API (RFC 9457). A node lists all error codes at /api/problems.
+type Problem struct { //nolint:errname // the name comes from RFC 9457
 	Status     int     `json:"status"`
 	Code       string  `json:"code"`
 	Title      string  `json:"title"`
 	Detail     string  `json:"detail,omitempty"`
 	RequestID  string  `json:"requestId,omitempty"`
-	RetryAfter int     `json:"retryAfter,omitempty"` // seconds; 0: it does not pass by itself
+	RetryAfter int     `json:"retryAfter,omitempty"` // seconds to wait before a retry; 0 if a retry will not help
 	Errors     []Field `json:"errors,omitempty"`
 }
 
-// Field is one field that is wrong.
+// Field describes one invalid field of a request.
 type Field struct {
 	Field  string `json:"field"`
 	Reason string `json:"reason"`
@@ -85,8 +85,10 @@ func (p *Problem) Error() string {
 	return fmt.Sprintf("wedsync: %s (%d %s)", strings.Join(all, "; "), p.Status, p.Code)
 }
 
-// Do makes one request, with in as JSON unless it is nil, and returns the answer, whose body is to be closed; or a
-// *Problem. path begins with /api and is escaped. Header has pairs of names and values.
+// Do sends one request, without retries. If in is not nil, it is sent as the JSON body. The path must begin with
+// /api and be escaped already. The header arguments are alternating names and values.
+//
+// The caller must close the response body. If the status is 400 or higher, Do returns a *Problem as the error.
 func (c *Client) Do(ctx context.Context, method, path string, query url.Values, in any, header ...string) (*http.Response, error) {
 	var body io.Reader
 	if in != nil {
@@ -121,7 +123,7 @@ func (c *Client) Do(ctx context.Context, method, path string, query url.Values, 
 	return nil, c.problemOf(resp)
 }
 
-// maxProblem is more than any problem of the API has, in bytes.
+// maxProblem limits how many bytes of an error response are read. The API's own errors are much smaller.
 const maxProblem = 1 << 20
 
 func (c *Client) problemOf(resp *http.Response) error {
@@ -130,19 +132,19 @@ func (c *Client) problemOf(resp *http.Response) error {
 		return err
 	}
 	p := &Problem{}
-	if json.Unmarshal(text, p) != nil || p.Code == "" && p.Title == "" { // it comes from what stands before the node
-		p = &Problem{Title: http.StatusText(resp.StatusCode), Detail: fmt.Sprintf("%s answers %.200q", c.base, text)}
+	if json.Unmarshal(text, p) != nil || p.Code == "" && p.Title == "" { // probably an error page from a proxy
+		p = &Problem{Title: http.StatusText(resp.StatusCode), Detail: fmt.Sprintf("%s responded with %.200q", c.base, text)}
 	}
 	p.Status = resp.StatusCode
 	return p
 }
 
-// repeat calls do until it succeeds, fails for good, or has been repeated for long enough.
-func (c *Client) repeat(ctx context.Context, do func() error) error {
+// retry calls do until it succeeds, fails permanently, or Config.RetryFor has elapsed.
+func (c *Client) retry(ctx context.Context, do func() error) error {
 	end := time.Now().Add(c.retryFor)
 	for pause := minPause; ; pause = min(2*pause, maxPause) {
 		err := do()
-		wait, again := after(err, pause)
+		wait, again := retryDelay(err, pause)
 		if !again || ctx.Err() != nil || time.Now().Add(wait).After(end) {
 			return err
 		}
@@ -156,14 +158,14 @@ func (c *Client) repeat(ctx context.Context, do func() error) error {
 	}
 }
 
-// after says when to try again, and whether that may help.
-func after(err error, pause time.Duration) (wait time.Duration, again bool) {
-	wait = pause/2 + rand.N(pause/2) // spreads clients that failed together
+// retryDelay returns how long to wait before the next attempt, and whether err is worth retrying.
+func retryDelay(err error, pause time.Duration) (wait time.Duration, again bool) {
+	wait = pause/2 + rand.N(pause/2) // jitter keeps clients from retrying in lockstep
 	var p *Problem
 	switch {
 	case err == nil:
 		return 0, false
-	case !errors.As(err, &p): // nobody answered
+	case !errors.As(err, &p): // no response
 		return wait, true
 	case p.RetryAfter > 0:
 		return max(wait, time.Duration(p.RetryAfter)*time.Second), true
@@ -171,8 +173,8 @@ func after(err error, pause time.Duration) (wait time.Duration, again bool) {
 	return wait, p.Status == http.StatusBadGateway || p.Status == http.StatusServiceUnavailable || p.Status == http.StatusGatewayTimeout
 }
 
-// ask is Do for an answer in JSON.
-func (c *Client) ask(ctx context.Context, method, path string, query url.Values, in, out any) error {
+// doJSON is like Do, but decodes the JSON response into out.
+func (c *Client) doJSON(ctx context.Context, method, path string, query url.Values, in, out any) error {
 	resp, err := c.Do(ctx, method, path, query, in)
 	if err != nil {
 		return err

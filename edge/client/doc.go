@@ -1,5 +1,5 @@
-// Package client publishes events to wedsync from a product's backend, tells what became of them, and makes the tokens with
-// which browsers and phones connect.
+// Package client lets a product's backend publish events to wedsync, check their delivery status, and create the
+// tokens that browsers and phones connect with.
 //
 //	c, err := client.New(client.Config{URL: "https://wedsync.example.com", Key: os.Getenv("WEDSYNC_KEY")})
 //	done, err := c.Publish(ctx, client.Event{
@@ -7,8 +7,10 @@
 //		WeddingID: "c1", Payload: map[string]any{"to": "16:00"},
 //	})
 //
-// Publish returns when the event is durable. It repeats requests while the node cannot take them; an event has an id, so
-// that it is stored once all the same. Do calls every other operation of the API, whose document is at /api/openapi.json.
+// Publish returns once the event is stored durably. It retries while the node is unavailable. Every event has an
+// ID, so a retry does not store the event twice. Use Do for all other API operations; a node describes them at
+// /api/openapi.json.
 //
-// The package imports the standard library only, and starts no goroutine. The folder js has the same for JavaScript.
+// The package imports only the standard library and starts no goroutines. The js directory contains the
+// equivalent JavaScript client.
 package client

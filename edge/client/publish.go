@@ -13,44 +13,44 @@ import (
 // Event is an event for one or several channels. Channels and Type are required.
 type Event struct {
 	Channels []string `json:"channels"`
-	Type     string   `json:"type"`    // such as "timeline.updated"
-	Payload  any      `json:"payload"` // an object in JSON, 256 KiB at most; nil is an empty one
-	// ID makes it safe to publish again: an event of the same id on the same channel is stored once within ten minutes.
-	// Default: a new one.
+	Type     string   `json:"type"`    // for example "timeline.updated"
+	Payload  any      `json:"payload"` // must encode to a JSON object of at most 256 KiB; nil means {}
+	// ID makes retries safe: events with the same ID on the same channel within ten minutes are stored only
+	// once. If ID is empty, the client generates one.
 	ID            string    `json:"id,omitempty"`
 	OccurredAt    time.Time `json:"occurredAt,omitzero"`     // default: now
-	CorrelationID string    `json:"correlationId,omitempty"` // follows the event through all it causes; default: its id
+	CorrelationID string    `json:"correlationId,omitempty"` // attached to everything the event causes; default: the event ID
 	WeddingID     string    `json:"weddingId,omitempty"`     // default: the payload's weddingId or coupleId
 }
 
-// Published says where an event is in the log, and what has become of it where that was asked for.
+// Published holds an event's positions in the log. The embedded Progress is set only by [Client.Progress].
 type Published struct {
 	ID       string  `json:"id"`
 	Channels []Place `json:"channels"`
 	Progress
 }
 
-// Place is where an event is on one channel.
+// Place is an event's position on one channel.
 type Place struct {
 	Channel   string `json:"channel"`
 	Seq       uint64 `json:"seq"`
-	Duplicate bool   `json:"duplicate,omitempty"` // an event of that id was there already
+	Duplicate bool   `json:"duplicate,omitempty"` // an event with this ID was already stored
 }
 
-// Result is what became of one event of several.
+// Result is the outcome of publishing one event of a batch.
 type Result struct {
 	ID       string   `json:"id,omitempty"`
 	Channels []Place  `json:"channels,omitempty"`
-	Error    *Problem `json:"error,omitempty"` // why it is not in the log; nil: it is
+	Error    *Problem `json:"error,omitempty"` // why the event was not stored; nil on success
 }
 
-// Progress is how far the deliveries of an event are.
+// Progress is the status of an event's deliveries.
 type Progress struct {
-	Settled    bool       `json:"settled"` // no delivery waits any more
+	Settled    bool       `json:"settled"` // true if no delivery is pending
 	Deliveries []Delivery `json:"deliveries"`
 }
 
-// Delivery is how far an event is on its way to one integration and recipient.
+// Delivery is the status of an event's delivery to one integration and recipient.
 type Delivery struct {
 	ID          string    `json:"id"`
 	EventID     string    `json:"eventId"`
@@ -71,32 +71,33 @@ type Attempt struct {
 	Number    int       `json:"number"`
 	StartedAt time.Time `json:"startedAt"`
 	Duration  string    `json:"duration"`
-	Status    int       `json:"status,omitempty"` // 0: no answer
+	Status    int       `json:"status,omitempty"` // HTTP status; 0 if the vendor did not respond
 	Verdict   string    `json:"verdict"`
 	Reason    string    `json:"reason,omitempty"`
 	Detail    string    `json:"detail,omitempty"`
 	Probe     bool      `json:"probe,omitempty"`
 }
 
-// The most that one request publishes.
+// The limits of one publish request.
 const (
-	maxEvents = 1000 // counted once for each channel
+	maxEvents = 1000 // an event counts once per channel
 	maxBytes  = 900 << 10
 )
 
-// Publish publishes one event on all of its channels or none, and returns when it is durable.
+// Publish publishes an event atomically on all of its channels. It returns once the event is stored durably.
 func (c *Client) Publish(ctx context.Context, e Event) (p Published, err error) {
-	e = e.complete()
-	err = c.repeat(ctx, func() error { return c.ask(ctx, http.MethodPost, "/api/events", nil, e, &p) })
+	e = e.withDefaults()
+	err = c.retry(ctx, func() error { return c.doJSON(ctx, http.MethodPost, "/api/events", nil, e, &p) })
 	return p, err
 }
 
-// PublishAll publishes events in as few requests as it takes. Those of one channel are stored in their order. Each has its
-// result, in the order of the events; an error means that the later ones were not tried.
+// PublishAll publishes events in as few requests as possible. Events on the same channel are stored in order. It
+// returns one Result per event, in the same order. If it also returns an error, the results cover only the
+// events before the request that failed.
 func (c *Client) PublishAll(ctx context.Context, events []Event) ([]Result, error) {
 	results := make([]Result, 0, len(events))
 	for len(events) > 0 {
-		batch, n, err := firstOf(events)
+		batch, n, err := nextBatch(events)
 		if err != nil {
 			return results, err
 		}
@@ -109,11 +110,11 @@ func (c *Client) PublishAll(ctx context.Context, events []Event) ([]Result, erro
 	return results, nil
 }
 
-// firstOf encodes as many of the events as one request takes, and one at least.
-func firstOf(events []Event) (batch []json.RawMessage, n int, err error) {
+// nextBatch encodes as many leading events as fit in one request, and always at least one.
+func nextBatch(events []Event) (batch []json.RawMessage, n int, err error) {
 	count, size := 0, 0
 	for _, e := range events {
-		text, err := json.Marshal(e.complete())
+		text, err := json.Marshal(e.withDefaults())
 		if err != nil {
 			return nil, 0, fmt.Errorf("event %d: %w", n, err)
 		}
@@ -127,14 +128,14 @@ func firstOf(events []Event) (batch []json.RawMessage, n int, err error) {
 	return batch, n, nil
 }
 
-// publishBatch sends what the log could not take at once again, until it has taken all.
+// publishBatch sends a batch, and retries the events that failed with a temporary error.
 func (c *Client) publishBatch(ctx context.Context, batch []json.RawMessage) ([]Result, error) {
 	results := make([]Result, len(batch))
-	left := make([]int, len(batch)) // which of the batch are to be sent
+	left := make([]int, len(batch)) // indexes of the events that still have to be sent
 	for i := range left {
 		left[i] = i
 	}
-	err := c.repeat(ctx, func() error {
+	err := c.retry(ctx, func() error {
 		events := make([]json.RawMessage, len(left))
 		for i, of := range left {
 			events[i] = batch[of]
@@ -142,11 +143,11 @@ func (c *Client) publishBatch(ctx context.Context, batch []json.RawMessage) ([]R
 		var answer struct {
 			Items []Result `json:"items"`
 		}
-		if err := c.ask(ctx, http.MethodPost, "/api/events", nil, map[string]any{"events": events}, &answer); err != nil {
+		if err := c.doJSON(ctx, http.MethodPost, "/api/events", nil, map[string]any{"events": events}, &answer); err != nil {
 			return err
 		}
 		if len(answer.Items) != len(left) {
-			return &Problem{Detail: fmt.Sprintf("the node answered %d events of %d", len(answer.Items), len(left))}
+			return &Problem{Detail: fmt.Sprintf("the node returned %d results for %d events", len(answer.Items), len(left))}
 		}
 		var again []int
 		var failed error
@@ -160,13 +161,13 @@ func (c *Client) publishBatch(ctx context.Context, batch []json.RawMessage) ([]R
 		return failed
 	})
 	if len(left) > 0 && results[left[0]].Error != nil {
-		return results, nil // each says so itself
+		return results, nil // each result carries its own error
 	}
 	return results, err
 }
 
-// complete returns the event with the id by which it is known when it is sent again.
-func (e Event) complete() Event {
+// withDefaults fills in the payload and the ID, which the node uses to deduplicate retries.
+func (e Event) withDefaults() Event {
 	if e.ID == "" {
 		e.ID = newID()
 	}
@@ -176,7 +177,7 @@ func (e Event) complete() Event {
 	return e
 }
 
-// newID returns a UUIDv7 (RFC 9562, 5.7), by whose time the log finds the event sooner.
+// newID returns a UUIDv7 (RFC 9562, section 5.7). Its timestamp lets the log find the event faster.
 func newID() string {
 	var b [16]byte
 	_, _ = rand.Read(b[:]) // it never fails
@@ -187,11 +188,11 @@ func newID() string {
 	return fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:])
 }
 
-// maxWait is how long one request waits for deliveries, which is less than an HTTP client does for an answer.
+// maxWait limits how long one request waits for deliveries. It is shorter than typical HTTP client timeouts.
 const maxWait = 20 * time.Second
 
-// Progress tells what became of an event. It waits until no delivery waits any more, for as long as wait. The API key needs
-// the scope deliveries:read.
+// Progress returns the status of an event's deliveries. It blocks until no delivery is pending or wait has
+// elapsed. The API key needs the deliveries:read scope.
 func (c *Client) Progress(ctx context.Context, id string, wait time.Duration) (p Published, err error) {
 	for end := time.Now().Add(wait); ; {
 		left := min(max(time.Until(end), 0), maxWait)
@@ -200,7 +201,7 @@ func (c *Client) Progress(ctx context.Context, id string, wait time.Duration) (p
 			query.Set("wait", left.Round(time.Millisecond).String())
 		}
 		p = Published{}
-		err = c.repeat(ctx, func() error { return c.ask(ctx, http.MethodGet, "/api/events/"+url.PathEscape(id), query, nil, &p) })
+		err = c.retry(ctx, func() error { return c.doJSON(ctx, http.MethodGet, "/api/events/"+url.PathEscape(id), query, nil, &p) })
 		if err != nil || p.Settled || !time.Now().Before(end) {
 			return p, err
 		}

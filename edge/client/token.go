@@ -10,24 +10,24 @@ import (
 	"time"
 )
 
-// Claims are what a browser or phone may do that connects with a token of them. Channels are names or patterns, such as
-// supplier:dashboard:*.
+// Claims are the permissions that a token grants to a browser or phone. Each channel is a name or a pattern,
+// such as supplier:dashboard:*.
 type Claims struct {
 	User     string        `json:"sub"`
 	Lifetime time.Duration `json:"-"`                  // default: an hour
-	Channels []string      `json:"channels,omitempty"` // that it may subscribe to, and whose history it may read
-	Publish  []string      `json:"publish,omitempty"`  // that it may publish on
-	Presence []string      `json:"presence,omitempty"` // of which it may know who is there, and who comes and goes
-	Info     any           `json:"info,omitempty"`     // what others may learn of it besides User; 1 KiB in JSON
-	Channel  string        `json:"channel,omitempty"`  // makes it a token for one subscription, to this channel or pattern
+	Channels []string      `json:"channels,omitempty"` // channels the client may subscribe to and read the history of
+	Publish  []string      `json:"publish,omitempty"`  // channels the client may publish on
+	Presence []string      `json:"presence,omitempty"` // channels whose presence, joins and leaves the client may see
+	Info     any           `json:"info,omitempty"`     // shown to other clients along with User; at most 1 KiB of JSON
+	Channel  string        `json:"channel,omitempty"`  // if set, the token is a subscription token for this channel or pattern
 }
 
-// Token makes a token, signed with the node's key: one of ws.tokenKeys, or what stands in the file ws.key of its data folder.
-// The key must stay in the backend.
+// Token returns a signed token with these claims. The key is one of the node's ws.tokenKeys, or the contents of
+// the ws.key file in its data directory. Never send the key to a browser or phone.
 func (c Claims) Token(key string) (string, error) {
 	key = strings.TrimSpace(key)
 	if key == "" || c.User == "" {
-		return "", errors.New("client: a token needs a key and a User")
+		return "", errors.New("client: a token needs a signing key and a non-empty Claims.User")
 	}
 	if c.Lifetime == 0 {
 		c.Lifetime = time.Hour

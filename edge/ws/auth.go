@@ -17,13 +17,13 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// maxUserBytes bounds the sub claim: it becomes part of an event's source.
+// maxUserBytes limits the sub claim, which becomes part of an event's source.
 const maxUserBytes = 128
 
-// maxInfoBytes bounds the info claim: it goes to everybody who may know who is on a channel.
+// maxInfoBytes limits the info claim, which is sent to every client that can see the channel's presence.
 const maxInfoBytes = 1 << 10
 
-// maxPatterns bounds a claim's patterns: each may be held against each subscription.
+// maxPatterns limits the patterns in one claim, because each subscription may be checked against all of them.
 const maxPatterns = 1000
 
 // The algorithms that tokens may be signed with (RFC 7518 section 3.1).
@@ -33,15 +33,15 @@ const (
 	algES256 = "ES256"
 )
 
-// errTokenExpired is the one refusal after which a client should come back with another token.
+// errTokenExpired is the only rejection after which a client should reconnect with a new token.
 var errTokenExpired = errors.New("the token has expired")
 
-// identity is who a client is and what it may do. It is immutable.
+// identity holds a client's user and permissions. It is immutable.
 type identity struct {
 	user      string
 	expires   time.Time // zero: never
-	all       bool      // the insecure mode
-	asked     bool      // the application said so, not a token
+	all       bool      // everything is allowed (insecure mode)
+	asked     bool      // granted by the application instead of a token
 	info      []byte    // JSON; nil: none
 	subscribe []event.Pattern
 	publish   []event.Pattern
@@ -49,49 +49,49 @@ type identity struct {
 	subs      map[string]subClaim // by channel or pattern
 }
 
-// claims of a client's token. Others are ignored.
+// claims are the claims of a connection token. Unknown claims are ignored.
 type claims struct {
 	jwt.RegisteredClaims
-	// Channels are patterns of channels that may be subscribed to and whose history may be read. A
-	// pattern may itself be subscribed to where one of them covers it.
+	// Channels are patterns for the channels that the client may subscribe to and read the history of. The
+	// client may also subscribe to a pattern if one of these covers it.
 	Channels []string `json:"channels"`
-	// Publish are patterns of channels that may be published on.
+	// Publish are patterns for the channels that the client may publish on.
 	Publish []string `json:"publish"`
-	// Presence are patterns of channels of which the client may know who is there, comes and goes.
+	// Presence are patterns for the channels whose presence, joins and leaves the client may see.
 	Presence []string `json:"presence"`
 	// Subs are channels and patterns that the server subscribes the client to as it connects.
 	Subs map[string]subClaim `json:"subs"`
-	// Info is what others who may know that learn of the client besides its user: any JSON.
+	// Info is arbitrary JSON that other clients see in presence, along with the user.
 	Info json.RawMessage `json:"info"`
 }
 
 type subClaim struct {
-	Info json.RawMessage `json:"info"` // besides claims.Info
+	Info json.RawMessage `json:"info"` // in addition to claims.Info
 }
 
-// subscriptionClaims are those of a token for one subscription.
+// subscriptionClaims are the claims of a subscription token.
 type subscriptionClaims struct {
 	jwt.RegisteredClaims
 	Channel string          `json:"channel"` // or a pattern
-	Info    json.RawMessage `json:"info"`    // besides claims.Info
+	Info    json.RawMessage `json:"info"`    // in addition to claims.Info
 }
 
-// authority tells who bears a token. It is safe for concurrent use.
+// authority verifies tokens. It is safe for concurrent use.
 type authority struct {
 	keys     jwt.VerificationKeySet // for HS256
 	rsa      jwt.VerificationKeySet
 	ecdsa    jwt.VerificationKeySet
 	remote   *jwks // nil: none
 	insecure bool
-	visitors []event.Pattern // of channels for whom has no token; none: nobody is let in without
+	visitors []event.Pattern // channels open to clients without a token; if empty, a token is required
 	revoked  Revocations     // nil: none
-	maxAge   time.Duration   // of tokens that do not say when they expire; 0: any
+	maxAge   time.Duration   // lifetime of tokens without an exp claim; 0: unlimited
 	now      func() time.Time
 	parser   *jwt.Parser
 	early    *jwt.Parser // for tokens whose nbf is ahead of this node's clock
 }
 
-// clockSkew is by how much the clock of whoever signs tokens may be ahead.
+// clockSkew is how far the token issuer's clock may be ahead of this node's.
 const clockSkew = time.Minute
 
 func newAuthority(cfg Config) (*authority, error) {
@@ -131,16 +131,16 @@ func newAuthority(cfg Config) (*authority, error) {
 	return a, nil
 }
 
-// ParsePublicKey reads an RSA key of at least 2048 bits, or an ECDSA key on P-256, in PEM (PUBLIC KEY). Its error
-// goes on from the key's name.
+// ParsePublicKey parses a PEM block (PUBLIC KEY) that holds an RSA key of at least 2048 bits or an ECDSA P-256
+// key. Its errors are phrased to follow the name of the setting, as in "PublicKeys[0] is not ...".
 func ParsePublicKey(text string) (any, error) {
 	block, rest := pem.Decode([]byte(text))
 	if block == nil || strings.TrimSpace(string(rest)) != "" {
-		return nil, errors.New(`is no single PEM block; write it with "-----BEGIN PUBLIC KEY-----" and all lines after it`)
+		return nil, errors.New(`is not a single PEM block; include "-----BEGIN PUBLIC KEY-----" and all lines after it`)
 	}
 	key, err := x509.ParsePKIXPublicKey(block.Bytes)
 	if err != nil {
-		return nil, fmt.Errorf("is a PEM block %q that holds no public key: %w", block.Type, err)
+		return nil, fmt.Errorf("is a PEM block of type %q that contains no public key: %w", block.Type, err)
 	}
 	return key, checkKey(key)
 }
@@ -151,8 +151,8 @@ func (a *authority) close() {
 	}
 }
 
-// keysFor returns the keys that a token may be signed with: those of its own algorithm alone, so that none is
-// taken for what it is not.
+// keysFor returns a function that selects the keys for a token. It offers only keys for the token's own
+// algorithm, which prevents algorithm confusion attacks.
 func (a *authority) keysFor(ctx context.Context) jwt.Keyfunc {
 	return func(t *jwt.Token) (any, error) {
 		alg := t.Method.Alg()
@@ -176,17 +176,17 @@ func (a *authority) keysFor(ctx context.Context) jwt.Keyfunc {
 			return set, nil
 		}
 		if err == nil {
-			err = fmt.Errorf("it is not for %s", alg)
+			err = fmt.Errorf("the key is not for %s", alg)
 		}
 		return nil, fmt.Errorf("key id %.80q: %w", id, err)
 	}
 }
 
-// read verifies a token and reads its claims. It returns errTokenExpired, or another error that says what is
-// wrong with it.
+// read verifies a token and decodes its claims. It returns errTokenExpired if the token has expired, and a
+// descriptive error if it is invalid.
 func (a *authority) read(ctx context.Context, token string, into jwt.Claims) error {
 	if token == "" {
-		return errors.New("there is no token")
+		return errors.New("no token was sent")
 	}
 	ctx, cancel := context.WithTimeout(ctx, jwksTimeout)
 	defer cancel()
@@ -194,20 +194,21 @@ func (a *authority) read(ctx context.Context, token string, into jwt.Claims) err
 	if errors.Is(err, jwt.ErrTokenNotValidYet) {
 		_, err = a.early.ParseWithClaims(token, into, a.keysFor(ctx))
 	}
-	if errors.Is(err, jwt.ErrTokenExpired) { // the signature was good, or it would not have come so far
+	if errors.Is(err, jwt.ErrTokenExpired) { // the parser checks expiry only after the signature
 		return errTokenExpired
 	}
 	if err == nil && a.maxAge > 0 {
-		err = a.aged(into)
+		err = a.checkAge(into)
 	}
 	if err == nil && a.revoked != nil {
-		err = a.current(into)
+		err = a.checkRevoked(into)
 	}
 	return err
 }
 
-// current refuses a token that was issued before its user's were revoked. After another one the user may be back.
-func (a *authority) current(c jwt.Claims) error {
+// checkRevoked rejects a token that was issued before its user's tokens were revoked. It reports the token as
+// expired, because the user may reconnect with a new one.
+func (a *authority) checkRevoked(c jwt.Claims) error {
 	user, err := c.GetSubject()
 	if err != nil {
 		return err
@@ -217,15 +218,15 @@ func (a *authority) current(c jwt.Claims) error {
 	case err != nil:
 		return err
 	case issued == nil && a.revoked.Revoked(user, time.Time{}):
-		return errors.New("its user's tokens were revoked, and without an iat claim it may be one of those")
+		return errors.New("the user's tokens were revoked, and this token has no iat claim to show that it is newer")
 	case issued != nil && a.revoked.Revoked(user, issued.Time):
 		return errTokenExpired
 	}
 	return nil
 }
 
-// aged refuses a token without an expiry that is older than such a one may be.
-func (a *authority) aged(c jwt.Claims) error {
+// checkAge rejects a token that has no exp claim and is older than Config.MaxTokenAge.
+func (a *authority) checkAge(c jwt.Claims) error {
 	expires, err := c.GetExpirationTime()
 	if err != nil || expires != nil {
 		return err
@@ -235,14 +236,14 @@ func (a *authority) aged(c jwt.Claims) error {
 	case err != nil:
 		return err
 	case issued == nil:
-		return errors.New("it has neither an exp nor an iat claim, and this node takes no token without an end")
+		return errors.New("the token has neither an exp nor an iat claim, and this node accepts only tokens that expire")
 	case !a.now().Before(issued.Add(a.maxAge)):
 		return errTokenExpired
 	}
 	return nil
 }
 
-// identify returns errTokenExpired, or another error that says what is wrong with the token.
+// identify verifies a connection token and returns its identity. It returns the same errors as read.
 func (a *authority) identify(ctx context.Context, token string) (*identity, error) {
 	if a.insecure {
 		return &identity{user: "anonymous", all: true}, nil
@@ -257,11 +258,11 @@ func (a *authority) identify(ctx context.Context, token string) (*identity, erro
 	if c.Subject == "" {
 		return nil, fmt.Errorf("the sub claim has 0 bytes; it must have 1 to %d", maxUserBytes)
 	}
-	return a.allow(c)
+	return a.identityFrom(c)
 }
 
-// allow returns who has these claims, or an error that says what is wrong with them.
-func (a *authority) allow(c claims) (*identity, error) {
+// identityFrom validates claims and converts them to an identity.
+func (a *authority) identityFrom(c claims) (*identity, error) {
 	if len(c.Subject) > maxUserBytes {
 		return nil, fmt.Errorf("the sub claim has %d bytes; it must have 1 to %d", len(c.Subject), maxUserBytes)
 	}
@@ -287,25 +288,25 @@ func (a *authority) allow(c claims) (*identity, error) {
 	return id, checkInfo(c.Info)
 }
 
-// pass is what a subscription token allows.
-type pass struct {
+// grant holds the expiry and info of a valid subscription token.
+type grant struct {
 	expires time.Time // zero: never
 	info    []byte
 }
 
-// admit returns what a token allows its bearer: to subscribe to that channel or pattern.
-func (a *authority) admit(ctx context.Context, token, user, name string) (pass, error) {
+// admit verifies that a subscription token allows the user to subscribe to the named channel or pattern.
+func (a *authority) admit(ctx context.Context, token, user, name string) (grant, error) {
 	var c subscriptionClaims
 	err := a.read(ctx, token, &c)
 	switch {
 	case err != nil:
-		return pass{}, err
+		return grant{}, err
 	case c.Subject != user:
-		return pass{}, errors.New("the token is another user's")
+		return grant{}, errors.New("the token belongs to another user")
 	case c.Channel != name:
-		return pass{}, errors.New("the token is for another channel")
+		return grant{}, errors.New("the token is for another channel")
 	}
-	return pass{a.expiry(c.RegisteredClaims), c.Info}, checkInfo(c.Info)
+	return grant{a.expiry(c.RegisteredClaims), c.Info}, checkInfo(c.Info)
 }
 
 func (a *authority) expiry(c jwt.RegisteredClaims) time.Time {

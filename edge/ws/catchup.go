@@ -8,24 +8,24 @@ import (
 )
 
 const (
-	// readers is how many clients that catch up read from the log at once.
+	// readers limits how many catching-up clients read from the log concurrently.
 	readers = 8
-	// firstPage is how many events are read of which nobody knows yet how large they are.
+	// firstPage is the number of events in the first read, when their size is still unknown.
 	firstPage = 4
 )
 
-var errForgotten = errors.New("the log does not have any more what the client has yet to get")
+var errHistoryExpired = errors.New("the log no longer has the events that the client missed")
 
-// catchUp sends a subscriber what comes after a position, at the pace at which the client takes it, and lets the
-// subscription go live when nothing is left.
+// catchUp sends a subscriber the entries after a position, as fast as the client reads them. When none are left,
+// the subscription goes live.
 func (h *hub) catchUp(s *subscription, at uint64) {
 	limit := firstPage
 	for !s.left.Load() {
-		newest := s.feed.keepAnew(s)
+		newest := s.feed.resetBuffer(s)
 		page, err := h.page(s.name, at, newest, limit)
 		if err != nil {
 			if h.ctx.Err() == nil {
-				h.log.Warn().Err(err).Str("channel", s.name).Msg("a client that catches up has to subscribe again")
+				h.log.Warn().Err(err).Str("channel", s.name).Msg("cannot send a client the events it missed; asking it to resubscribe")
 				s.client.lose(s, UnsubscribeInsufficient, "insufficient state")
 			}
 			return
@@ -38,12 +38,12 @@ func (h *hub) catchUp(s *subscription, at uint64) {
 			return
 		}
 		if size := bytesOf(page); size > 0 {
-			limit = min(max(offered*len(page)/size, 1), pageSize)
+			limit = min(max(catchUpBytes*len(page)/size, 1), pageSize)
 		}
 	}
 }
 
-// page reads the next entries of a channel, fewer than limit only if these are all up to newest.
+// page reads a channel's next entries. It returns fewer than limit only if it has reached newest.
 func (h *hub) page(channel string, at, newest uint64, limit int) ([]journal.Entry, error) {
 	ctx, cancel := context.WithTimeout(h.ctx, h.cfg.CommandTimeout)
 	defer cancel()
@@ -60,14 +60,14 @@ func (h *hub) page(channel string, at, newest uint64, limit int) ([]journal.Entr
 	if err != nil {
 		return nil, err
 	}
-	first, _, err := h.journal.Bounds(ctx) // asked afterwards, so that nothing can have gone before it was read
+	first, _, err := h.journal.Bounds(ctx) // read after the page, to detect entries that expired before the page was read
 	if err == nil && at+1 < first {
-		err = errForgotten
+		err = errHistoryExpired
 	}
 	return page, err
 }
 
-// offer sends entries to the client, and waits until it has room for them.
+// offer sends entries to the client, blocking while its queue is full.
 func (s *subscription) offer(page []journal.Entry) {
 	frames := make([][]byte, 0, len(page))
 	for _, e := range page {
@@ -88,16 +88,17 @@ func (s *subscription) offer(page []journal.Entry) {
 	}
 }
 
-// keepAnew has live entries kept for a subscriber from now on, and returns the newest one that came before.
-func (f *feed) keepAnew(s *subscription) (newest uint64) {
+// resetBuffer restarts the buffering of live entries for a subscriber. It returns the sequence of the newest
+// entry before the buffer.
+func (f *feed) resetBuffer(s *subscription) (newest uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	s.kept, s.size, s.broken = nil, 0, false
 	return f.newest
 }
 
-// goLive lets a subscriber that has everything up to at go on with what was kept for it. It reports whether it could:
-// too much may have come meanwhile.
+// goLive switches a subscriber that has all entries up to at to its buffered and live entries. It reports false
+// if the buffer overflowed or the feed is closed.
 func (f *feed) goLive(s *subscription, at uint64) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()

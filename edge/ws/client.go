@@ -15,8 +15,8 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// client is one connection. Its commands run in the goroutine that reads it, one after the other, but for calls to the
-// application.
+// client is one connection. Its commands run one at a time, while the reading goroutine waits. Only RPC calls
+// run concurrently.
 type client struct {
 	server *Server
 	id     string
@@ -24,15 +24,15 @@ type client struct {
 	out    *outbox
 	heart  *heartbeat
 	user   atomic.Pointer[string] // nil until connected
-	calls  atomic.Int32           // to the application, under way
+	calls  atomic.Int32           // RPC calls in flight
 	wire   wire
 
-	// Of the reading goroutine only.
-	refused   bool                 // connecting was refused: nothing more is listened to
-	local     bool                 // it is a developer's, on this machine
-	handshake http.Header          // for the application; nil once connected, or when it is not asked
-	who       *identity            // nil until connected
-	info      *protocol.ClientInfo // as others on a channel see it; nil until connected
+	// Used only by the reading goroutine.
+	refused   bool                 // the connect command was rejected, so further commands are ignored
+	local     bool                 // the client runs on this machine, so it gets detailed token errors
+	handshake http.Header          // headers for Config.AskConnect; nil if that is unset or after connecting
+	identity  *identity            // nil until connected
+	info      *protocol.ClientInfo // shown to other subscribers; nil until connected
 
 	mu     sync.Mutex
 	subs   map[string]*subscription
@@ -53,7 +53,8 @@ func newClient(s *Server, to transport, w wire, from netip.Addr) *client {
 	return c
 }
 
-// log returns a logger that names the client. It is made when it is needed: each has half a kilobyte.
+// log returns a logger with the client's fields. It is built on demand, because storing one would cost each
+// client half a kilobyte.
 func (c *client) log() *zerolog.Logger {
 	with := c.server.log.With().Str("client", c.id)
 	if c.info != nil {
@@ -66,8 +67,8 @@ func (c *client) log() *zerolog.Logger {
 // reply queues a reply or push.
 func (c *client) reply(r *protocol.Reply) { c.out.push(c.wire.encode(r)) }
 
-// schedule ends the connection once its token has been expired for the grace period.
-func (c *client) schedule(expires time.Time) {
+// scheduleExpiry arranges to close the connection when its token's expiry and the grace period have passed.
+func (c *client) scheduleExpiry(expires time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.expiry != nil {
@@ -80,19 +81,20 @@ func (c *client) schedule(expires time.Time) {
 	c.expiry = time.AfterFunc(c.server.graceOf(expires), func() { c.out.close(CloseExpired) })
 }
 
-// graceOf is how long what expires then may go on without a new token. Some tokens expire in the year 9999 or later.
+// graceOf returns the time until the grace period after expires is over. The result is capped, because some
+// tokens expire in the year 9999 or later, which would overflow a Duration.
 func (s *Server) graceOf(expires time.Time) time.Duration {
 	const longest = 365 * 24 * time.Hour
 	return min(expires.Sub(s.cfg.Now()), longest) + s.cfg.ExpiryGrace
 }
 
-// lose takes a subscription away from the client and tells it why. Any goroutine may call it.
+// lose cancels a subscription and sends the client the reason. Any goroutine may call it.
 func (c *client) lose(s *subscription, code uint32, reason string) {
 	if !c.delist(s) {
 		return
 	}
 	c.server.hub.leave(s)
-	if s.serverSide && code >= UnsubscribeInsufficient { // the SDKs subscribe again only to what they asked for
+	if s.serverSide && code >= UnsubscribeInsufficient { // SDKs do not resubscribe to server-side subscriptions
 		c.out.close(CloseInsufficient)
 		return
 	}
@@ -101,9 +103,9 @@ func (c *client) lose(s *subscription, code uint32, reason string) {
 	}})
 }
 
-// closed gives back what the client held. It is called once, by the reading goroutine, at its end.
+// closed releases the client's resources. The reading goroutine calls it once, before it exits.
 func (c *client) closed(err error) {
-	c.known()
+	c.releaseBudget()
 	c.heart.stop()
 	code := c.out.closedBy()
 	c.out.kill()
@@ -127,7 +129,8 @@ func (c *client) closed(err error) {
 	c.server.forget(c)
 }
 
-// closeLabel tells our own close codes from those that gws sent, and both from the peer's doing.
+// closeLabel returns the metric label for a closed connection: the close code that this package or gws sent,
+// "peer" if the client closed it, or "lost".
 func closeLabel(code CloseCode, err error) string {
 	if code != 0 {
 		return strconv.Itoa(int(code))

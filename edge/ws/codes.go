@@ -10,33 +10,33 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// CloseCode is the code of the close frame with which the server ends a connection. The SDKs decide
-// by it whether they come back (centrifugal/protocol, client.proto, message Disconnect):
+// CloseCode is the code in the close frame that the server sends. The SDKs use it to decide whether to reconnect
+// (centrifugal/protocol, client.proto, message Disconnect):
 //
-//	3000-3499, 4000-4499   reconnect, with growing pauses, and recover
-//	3500-3999, 4500-4999   stay away until the application calls connect() again
+//	3000-3499, 4000-4499   reconnect, with backoff, and recover
+//	3500-3999, 4500-4999   do not reconnect until the application calls connect() again
 //	below 3000             reconnect, except 1009
 //
-// Codes of the 3000s mean what Centrifuge means by them; those of the 4000s are our own.
+// Codes from 3000 to 3999 have the same meaning as in Centrifuge. Codes from 4000 are specific to wedsync.
 type CloseCode uint16
 
 // The close codes.
 //
 //	code  reconnects  when
 //	1009  no          a message was larger than Config.MaxMessageBytes
-//	3001  yes         the node stops
-//	3004  yes         something broke on our side
+//	3001  yes         the node is shutting down
+//	3004  yes         an internal error occurred
 //	3005  yes         the token expired and was not refreshed in time
-//	3008  yes         more than Config.QueueBytes waited for the client
-//	3010  yes         a subscription that the server made cannot go on where it was
-//	3011  yes         an administrator ended the user's connections, and they may come back
-//	3012  yes         a ping was not answered within Config.PongTimeout
-//	3500  no          the token is not ours, not complete, or somebody else's (on refresh)
-//	3503  no          an administrator ended the user's connections
-//	3504  no          the user has a newer connection, and more than Config.MaxPerUser allows
-//	3501  no          what came is not the protocol
-//	3508  no          a message to the server (send), which nothing here receives
-//	4000  yes         no connect command came within Config.ConnectTimeout
+//	3008  yes         more than Config.QueueBytes were queued for the client
+//	3010  yes         a server-side subscription cannot continue from its position
+//	3011  yes         an admin disconnected the user and allowed reconnecting
+//	3012  yes         no pong arrived within Config.PongTimeout
+//	3500  no          the token is invalid or incomplete, or a refresh changed the user
+//	3503  no          an admin disconnected the user
+//	3504  no          the user exceeded Config.MaxPerUser, and this was the oldest connection
+//	3501  no          the client violated the protocol
+//	3508  no          the client used the send command, which is not supported
+//	4000  yes         no connect command arrived within Config.ConnectTimeout
 const (
 	CloseMessageSize    CloseCode = 1009 // RFC 6455 section 7.4.1
 	CloseShutdown       CloseCode = 3001
@@ -54,8 +54,8 @@ const (
 	CloseConnectTimeout CloseCode = 4000
 )
 
-// Reason returns the text that goes with the code. It is never empty and never JSON: the JavaScript
-// SDK reconnects after any code without a reason, and takes JSON for an instruction.
+// Reason returns the reason string for the code. It is never empty and never JSON, because the JavaScript SDK
+// always reconnects if the reason is empty, and interprets JSON as an instruction.
 func (c CloseCode) Reason() string {
 	switch c {
 	case CloseMessageSize:
@@ -89,28 +89,28 @@ func (c CloseCode) Reason() string {
 	}
 }
 
-// Reconnects reports whether an SDK comes back by itself.
+// Reconnects reports whether the SDKs reconnect automatically after this code.
 func (c CloseCode) Reconnects() bool {
 	return c != CloseMessageSize && (c < 3500 || c > 3999) && (c < 4500 || c > 4999)
 }
 
-// Codes of error replies. Up to 399 they are Centrifuge's own; above, they are the HTTP status of the
-// rejection, and the message begins with its code in package problem.
+// Codes of error replies. Codes up to 399 are defined by Centrifuge. A higher code is the HTTP status of the
+// rejection, and its message begins with an error code from package problem.
 const (
-	ErrInternal          uint32 = 100 // temporary: the SDK tries again
+	ErrInternal          uint32 = 100 // temporary: the SDK retries
 	ErrUnknownChannel    uint32 = 102 // the name is neither a channel nor a pattern
 	ErrPermissionDenied  uint32 = 103 // the token does not allow it
 	ErrAlreadySubscribed uint32 = 105
-	ErrLimitExceeded     uint32 = 106 // of Config.MaxSubscriptions
+	ErrLimitExceeded     uint32 = 106 // for example Config.MaxSubscriptions
 	ErrBadRequest        uint32 = 107
 	ErrNotAvailable      uint32 = 108 // rpc, send; history and presence of a pattern
-	ErrTokenExpired      uint32 = 109 // at connect or subscribe: the SDK gets a new token and returns
-	ErrExpired           uint32 = 110 // at a refresh: the new token had expired too
-	ErrUnrecoverable     uint32 = 112 // the position is of another epoch
+	ErrTokenExpired      uint32 = 109 // on connect or subscribe: the SDK gets a new token and retries
+	ErrExpired           uint32 = 110 // on refresh: the new token has also expired
+	ErrUnrecoverable     uint32 = 112 // the position belongs to another epoch
 )
 
-// Codes of unsubscribe pushes: below 2500 the SDK stays unsubscribed, from there on it subscribes
-// again and recovers.
+// Codes of unsubscribe pushes. After a code below 2500 the SDK stays unsubscribed. After any other code it
+// resubscribes and recovers.
 const (
 	UnsubscribeRevoked      uint32 = 2100 // the refreshed token no longer allows the channel
 	UnsubscribeInsufficient uint32 = 2500 // a gap could not be read from the log
@@ -121,8 +121,8 @@ func replyError(code uint32, message string) *protocol.Error {
 	return &protocol.Error{Code: code, Message: message, Temporary: code == ErrInternal}
 }
 
-// rejected turns what the publisher said into an error reply. It is the one place where refusals of
-// events become codes of the protocol; package problem lists them.
+// rejected converts a Publisher error to an error reply. It is the only place that maps rejected events to
+// protocol codes. Package problem lists the possible rejections.
 func rejected(err error) *protocol.Error {
 	var r *ingest.Reject
 	if !errors.As(err, &r) || r.Status == http.StatusInternalServerError {

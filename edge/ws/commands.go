@@ -16,13 +16,13 @@ func (c *client) receive(data []byte) {
 		return !c.refused && c.out.closedBy() == 0
 	})
 	if err != nil {
-		c.log().Debug().Err(err).Msg("websocket client sent something that is no command")
+		c.log().Debug().Err(err).Msg("websocket client sent a malformed command")
 		c.server.metrics.command("undecodable", uint32(CloseBadRequest))
 		c.out.close(CloseBadRequest)
 	}
 }
 
-// kindOf names the command; only the first of several requests in one is looked at, as Centrifuge does.
+// kindOf returns the command's name. As in Centrifuge, only the first request in a command counts.
 func kindOf(cmd *protocol.Command) string {
 	switch {
 	case cmd.Connect != nil:
@@ -56,7 +56,7 @@ func kindOf(cmd *protocol.Command) string {
 	}
 }
 
-// run answers one command, or closes the connection where the protocol has no answer to it.
+// run executes one command and replies, or closes the connection if the protocol defines no reply.
 func (c *client) run(cmd *protocol.Command) {
 	kind := kindOf(cmd)
 	if code := c.misplaced(kind, cmd.Id); code != 0 {
@@ -75,7 +75,7 @@ func (c *client) run(cmd *protocol.Command) {
 	switch kind {
 	case "connect", "subscribe":
 		if reply.Error = c.open(ctx, cmd); reply.Error == nil {
-			reply = nil // it is sent already
+			reply = nil // open has already sent the reply
 		}
 	case "refresh":
 		reply.Refresh, reply.Error = c.refresh(ctx, cmd.Refresh)
@@ -89,19 +89,20 @@ func (c *client) run(cmd *protocol.Command) {
 		reply.History, reply.Error = c.history(ctx, cmd.History)
 	case "rpc":
 		if reply.Error = c.rpc(cmd.Id, cmd.Rpc); reply.Error == nil {
-			return // it is answered later
+			return // the reply is sent when the call finishes
 		}
 	case "presence":
 		reply.Presence, reply.Error = c.presence(ctx, cmd.Presence)
 	case "presence_stats":
 		reply.PresenceStats, reply.Error = c.presenceStats(ctx, cmd.PresenceStats)
 	default:
-		reply.Error = replyError(ErrNotAvailable, kind+" is not available here")
+		reply.Error = replyError(ErrNotAvailable, kind+" is not supported")
 	}
 	c.answer(kind, reply)
 }
 
-// open runs a command after which publications come, which must not go before its answer: it sends that itself.
+// open runs a connect or subscribe command. Both send their own reply, because it must precede the first
+// publication.
 func (c *client) open(ctx context.Context, cmd *protocol.Command) *protocol.Error {
 	if cmd.Connect != nil {
 		return c.connect(ctx, cmd.Id, cmd.Connect)
@@ -109,15 +110,15 @@ func (c *client) open(ctx context.Context, cmd *protocol.Command) *protocol.Erro
 	return c.subscribe(ctx, cmd.Id, cmd.Subscribe)
 }
 
-// misplaced returns the code to close with where the command cannot come at this point, or 0.
+// misplaced returns a close code if the command is not allowed in the current state, and 0 otherwise.
 func (c *client) misplaced(kind string, id uint32) CloseCode {
 	switch {
-	case kind == "pong" && c.who != nil:
+	case kind == "pong" && c.identity != nil:
 		if !c.heart.pong() {
 			return CloseBadRequest
 		}
 		return 0
-	case (kind == "connect") != (c.who == nil):
+	case (kind == "connect") != (c.identity == nil):
 		return CloseBadRequest
 	case kind == "send" && id == 0:
 		return CloseNotAvailable // it has no reply
@@ -131,7 +132,7 @@ func (c *client) answer(kind string, reply *protocol.Reply) {
 	var code uint32
 	if reply != nil && reply.Error != nil {
 		code = reply.Error.Code
-		c.log().Debug().Str("command", kind).Uint32("code", code).Str("reason", reply.Error.Message).Msg("websocket command refused")
+		c.log().Debug().Str("command", kind).Uint32("code", code).Str("reason", reply.Error.Message).Msg("websocket command rejected")
 	}
 	c.server.metrics.command(kind, code)
 	if reply != nil && c.out.closedBy() == 0 {

@@ -21,21 +21,21 @@ import (
 // Path is where the SDKs expect the endpoint.
 const Path = "/connection/websocket"
 
-// Feed is the live side of the log. Live calls fn in the log's order, from one goroutine for each
-// subscription, and begins before it returns; stop ends that and may be called once.
+// Feed provides the log's live entries. Live subscribes before it returns, and calls fn in log order from one
+// goroutine per subscription. Call stop at most once to unsubscribe.
 type Feed interface {
 	Epoch() string
 	Live(pattern string, fn func(journal.Entry)) (stop func(), err error)
-	// Resumed is closed when the connection over which live entries come was lost and is back.
+	// Resumed returns a channel that is closed when the live connection is restored after an outage.
 	Resumed() <-chan struct{}
-	// News tells which of the channels have entries above a sequence, and the newest one's; it is complete
-	// up to the sequence that it returns.
+	// News returns the newest sequence of each channel that has entries after the given sequence. The result is
+	// complete up to upTo.
 	News(ctx context.Context, channels []string, after uint64) (newest map[string]uint64, upTo uint64, err error)
 }
 
-// History is the stored side of the log. History and HistoryLast return what was appended before they were
-// called. Bounds returns the first sequence that the log still holds
-// and its last one; first is last+1 when it holds none. HasEvent reports whether it still holds one.
+// History provides the log's stored entries. History and HistoryLast see every entry that was appended before
+// the call. Bounds returns the first and last stored sequence; first is last+1 if the log is empty. HasEvent
+// reports whether an entry is still stored.
 type History interface {
 	Bounds(ctx context.Context) (first, last uint64, err error)
 	History(ctx context.Context, channel string, after uint64, limit int) ([]journal.Entry, error)
@@ -49,116 +49,121 @@ type Log interface {
 	History
 }
 
-// Publisher takes events in; *ingest.Reject says why one was not taken. Publish returns when the log
-// has the event durably.
+// Publisher accepts events. Publish returns once the event is stored durably, or returns an *ingest.Reject that
+// explains why the event was rejected.
 type Publisher interface {
 	Publish(ctx context.Context, d ingest.Draft) (ingest.Receipt, error)
 }
 
 var _ Log = (*journal.Journal)(nil)
 
-// Revocations are of users' tokens, on all nodes.
+// Revocations tracks revoked user tokens across all nodes.
 type Revocations interface {
-	// Revoke has those refused that were issued until now.
+	// Revoke invalidates all tokens issued to the user so far.
 	Revoke(ctx context.Context, user string) error
-	// Revoked reports whether one is refused that was issued then.
+	// Revoked reports whether a token issued to the user at the given time is revoked.
 	Revoked(user string, issued time.Time) bool
 }
 
 var _ Revocations = (*access.Revocations)(nil)
 
-// Config says how a Server works. Log, Publisher, and either Insecure or one of TokenKeys, PublicKeys and JWKS are
-// required.
+// Config configures a Server. Log and Publisher are required, and so is either Insecure or at least one of
+// TokenKeys, PublicKeys and JWKS.
 type Config struct {
 	Log       Log
 	Publisher Publisher
-	Nodes     Nodes  // nil: there are no others
-	Node      string // the name by which others ask this one; "" where there are none
-	// Revocations say which tokens are refused although they have not expired; nil: none.
+	Nodes     Nodes  // nil on a single node
+	Node      string // this node's name in the cluster; empty on a single node
+	// Revocations rejects tokens before they expire. It may be nil.
 	Revocations Revocations
 
-	// TokenKeys verify clients' tokens (HS256): any of them will do, so that a key can be rotated.
-	// Each has at least 32 bytes (RFC 7518 section 3.2).
+	// TokenKeys verify HS256 client tokens. A token may match any of them, which allows key rotation. Each key
+	// must have at least 32 bytes (RFC 7518 section 3.2).
 	TokenKeys []event.Secret
-	// PublicKeys verify tokens that are signed with RS256 or ES256: RSA keys of at least 2048 bits and ECDSA keys
-	// on P-256, in PEM. Any of them will do.
+	// PublicKeys verify RS256 and ES256 tokens. Each is a PEM-encoded RSA key of at least 2048 bits or ECDSA
+	// P-256 key. A token may match any of them.
 	PublicKeys []string
-	// JWKS is the address of more such keys (RFC 7517): https, or http on loopback. They are chosen by the token's
-	// kid, cached as long as the answer says, and asked for again when a token names another.
+	// JWKS is the URL of a set of further public keys (RFC 7517). It must use https, or http on loopback. The
+	// token's kid selects the key. The set is cached according to Cache-Control, and fetched again when a token
+	// has an unknown kid.
 	JWKS string
-	// Issuer and Audience must be among a token's iss and aud claims; "": any will do.
+	// Issuer and Audience, if set, must appear in a token's iss and aud claims.
 	Issuer, Audience string
-	// Visitors are patterns of the channels that clients without a token may subscribe to, and whose history they may read;
-	// default none: they are refused.
+	// Visitors are patterns for the channels that clients without a token may subscribe to and read the history
+	// of. By default such clients are rejected.
 	Visitors []string
-	// RPC is where the application answers clients' calls, by HTTP; "": calls are not available.
+	// RPC is the URL of the application's HTTP endpoint for client RPC calls. If it is empty, RPC is disabled.
 	RPC string
-	// AskConnect is where the application says who connects without a token, and AskSubscribe whether a client may subscribe
-	// whose tokens do not allow it; "": they are refused.
+	// AskConnect is the URL at which the application identifies clients that connect without a token.
+	// AskSubscribe is the URL at which it authorizes subscriptions that no token covers. If a URL is empty,
+	// those requests are rejected.
 	AskConnect, AskSubscribe string
-	// Insecure lets everybody in without a token and allows everything. For development only; not
-	// together with keys.
+	// Insecure accepts every client without a token and allows everything. It is for development only, and
+	// cannot be combined with keys.
 	Insecure bool
-	// AllowedOrigins are the web origins whose pages may connect, such as "https://app.example.com",
-	// or "*" for all. Empty: the server's own host, and loopback to loopback. Clients that send no
-	// Origin are no browsers and are not held to it.
+	// AllowedOrigins are the web origins whose pages may connect, such as "https://app.example.com", or "*" for
+	// all. By default only the server's own host is allowed, and loopback origins if the server is reached on
+	// loopback. Requests without an Origin header do not come from browsers and are always allowed.
 	AllowedOrigins []string
 
-	// Deflate has messages compressed (permessage-deflate, RFC 7692) for clients that offer it. It costs
-	// processor time for each message and client, and some 10 KiB while one is written.
+	// Deflate compresses messages for clients that offer permessage-deflate (RFC 7692). It costs CPU time per
+	// message and client, and about 10 KiB of memory during each write.
 	Deflate bool
 
-	// Version is told to clients; default "wedsync".
+	// Version is reported to clients; default "wedsync".
 	Version string
 
-	// PingInterval is between two pings; default 25 s, at least 1 s, whole seconds.
+	// PingInterval is the time between pings; default 25 s. It must be a whole number of seconds.
 	PingInterval time.Duration
-	// PongTimeout is how long a pong may take; default 8 s, shorter than PingInterval.
+	// PongTimeout is how long the server waits for a pong; default 8 s. It must be shorter than PingInterval.
 	PongTimeout time.Duration
-	// ConnectTimeout is how long an accepted connection may take to send its connect command, and
-	// how long the handshake's answer may take to be written; default 10 s.
+	// ConnectTimeout limits how long a new connection may take to send its connect command, and how long writing
+	// the handshake response may take; default 10 s.
 	ConnectTimeout time.Duration
-	// CommandTimeout bounds what one command may wait for the log; default 20 s, more than the log lets an
-	// event wait.
+	// CommandTimeout limits how long a command waits for the log. The default, 20 s, is longer than the log's
+	// own publish timeout.
 	CommandTimeout time.Duration
 	// ExpiryGrace is how long after its token's expiry a connection may still refresh it; default 25 s.
 	ExpiryGrace time.Duration
-	// CheckInterval is between two looks for entries that got lost on their way here; default 2 s.
+	// CheckInterval is how often the server checks the log for live entries that it missed; default 2 s.
 	CheckInterval time.Duration
-	// LogAge is how long the log keeps events. Clients of channels where nothing happens subscribe again before it has
-	// forgotten their positions. Default 0: it forgets nothing.
+	// LogAge is the log's retention period. Clients on idle channels are asked to resubscribe before their
+	// positions expire. The default, 0, means that the log keeps events forever.
 	LogAge time.Duration
-	// CloseTimeout is how long the last write and the peer's close frame may take; default 1 s.
+	// CloseTimeout limits the final write and the wait for the client's close frame; default 1 s.
 	CloseTimeout time.Duration
 
-	// DrainTime is over how long Shutdown spreads telling clients to come back elsewhere; default 0, all at once.
+	// DrainTime is the period over which Shutdown spreads its disconnects. The default, 0, disconnects all
+	// clients immediately.
 	DrainTime time.Duration
 
-	// MaxTokenAge is how long a token without an exp claim is good, from its iat; default 0, for ever.
+	// MaxTokenAge is the lifetime of a token without an exp claim, counted from its iat. The default, 0, is
+	// unlimited.
 	MaxTokenAge time.Duration
 
-	MaxConnections int // at once; default 20,000. More are answered 503.
-	// MaxPerAddress and MaxPerUser are of one address and one user; default 0, any number. More of an address are
-	// answered 429, of more of a user the oldest get CloseUserLimit.
+	MaxConnections int // default 20,000; further connections get status 503
+	// MaxPerAddress and MaxPerUser limit the connections of one IP address and of one user; default 0,
+	// unlimited. An address over its limit gets status 429. A user over the limit loses the oldest connection,
+	// with CloseUserLimit.
 	MaxPerAddress, MaxPerUser int
-	// TrustedProxies are those whose X-Forwarded-For says where a client really is.
+	// TrustedProxies are the proxies whose X-Forwarded-For header is trusted for the client's address.
 	TrustedProxies []netip.Prefix
 
-	MaxSubscriptions int // of one client; default 256. More get ErrLimitExceeded.
-	MaxMessageBytes  int // of one message from a client; default 512 KiB. More is CloseMessageSize.
-	// QueueBytes may wait for one client; default 1 MiB, at least 4 KiB. More is CloseSlow. A frame
-	// that is larger alone still goes through an empty queue.
+	MaxSubscriptions int // per client; default 256; further subscriptions get ErrLimitExceeded
+	MaxMessageBytes  int // per incoming message; default 512 KiB; a larger message causes CloseMessageSize
+	// QueueBytes limits one client's send queue; default 1 MiB, at least 4 KiB. On overflow the connection is
+	// closed with CloseSlow. An empty queue accepts a single frame of any size.
 	QueueBytes int
-	// MaxRecover is how many publications the answer to a recovery or history command has; default 1000. Who missed more
-	// gets them after the answer.
+	// MaxRecover limits the publications in a recovery or history reply; default 1000. A client that missed more
+	// receives them as pushes after the reply.
 	MaxRecover int
-	// MaxRecoverBytes bounds the same by size; default 1 MiB.
+	// MaxRecoverBytes limits the size of those replies; default 1 MiB.
 	MaxRecoverBytes int
-	// MaxPresent is how many clients of a channel are listed, over all nodes; default 2,000. Of more there are
-	// only the numbers.
+	// MaxPresent limits the clients in a channel's presence list, across all nodes; default 2,000. For larger
+	// channels only the counts are available.
 	MaxPresent int
 
-	Registerer prometheus.Registerer // nil: metrics are kept and shown nowhere
+	Registerer prometheus.Registerer // if nil, metrics are not exported
 	Logger     zerolog.Logger
 	Now        func() time.Time // default time.Now; decides whether a token has expired
 }
@@ -192,7 +197,7 @@ func (c Config) WithDefaults() Config {
 // minKeyBytes is the size of SHA-256's output.
 const minKeyBytes = 32
 
-// Validate returns an error that names the first field that cannot be.
+// Validate returns an error that names the first invalid field.
 func (c Config) Validate() error {
 	switch {
 	case c.Log == nil:
@@ -200,11 +205,11 @@ func (c Config) Validate() error {
 	case c.Publisher == nil:
 		return errors.New("ws: Publisher is missing")
 	case c.Insecure && c.hasKeys():
-		return errors.New("ws: Insecure and keys exclude each other; give keys, or set Insecure for development")
+		return errors.New("ws: Insecure and keys exclude each other; remove the keys for development, or unset Insecure")
 	case !c.Insecure && !c.hasKeys():
-		return errors.New("ws: TokenKeys, PublicKeys and JWKS are empty; give at least one key, or set Insecure for development")
+		return errors.New("ws: TokenKeys, PublicKeys and JWKS are empty; set at least one key, or set Insecure for development")
 	case !GoodJWKS(c.JWKS):
-		return fmt.Errorf("ws: JWKS is %q; write it like https://login.example.com/.well-known/jwks.json", c.JWKS)
+		return fmt.Errorf("ws: JWKS is %q; use an https URL, such as https://login.example.com/.well-known/jwks.json", c.JWKS)
 	case c.PingInterval%time.Second != 0:
 		return fmt.Errorf("ws: PingInterval is %v; it must be whole seconds", c.PingInterval)
 	case c.PongTimeout >= c.PingInterval:
@@ -212,7 +217,7 @@ func (c Config) Validate() error {
 	}
 	for _, application := range [][2]string{{"RPC", c.RPC}, {"AskConnect", c.AskConnect}, {"AskSubscribe", c.AskSubscribe}} {
 		if name, address := application[0], application[1]; !GoodRPC(address) {
-			return fmt.Errorf("ws: %s is %q; write it like http://127.0.0.1:3000/rpc", name, address)
+			return fmt.Errorf("ws: %s is %q; use an http or https URL, such as http://127.0.0.1:3000/rpc", name, address)
 		}
 	}
 	for i, k := range c.TokenKeys {
@@ -225,7 +230,7 @@ func (c Config) Validate() error {
 	}
 	for i, o := range c.AllowedOrigins {
 		if u, err := url.Parse(o); o != "*" && (err != nil || u.Scheme == "" || u.Host == "" || u.Scheme+"://"+u.Host != o) {
-			return fmt.Errorf(`ws: AllowedOrigins[%d] is %q; write it like "https://app.example.com", or "*" for all`, i, o)
+			return fmt.Errorf(`ws: AllowedOrigins[%d] is %q; use an origin such as "https://app.example.com", or "*" for all`, i, o)
 		}
 	}
 	return nil
@@ -233,13 +238,13 @@ func (c Config) Validate() error {
 
 func (c Config) hasKeys() bool { return len(c.TokenKeys) > 0 || len(c.PublicKeys) > 0 || c.JWKS != "" }
 
-// GoodRPC reports whether an application may be there.
+// GoodRPC reports whether address is empty or a valid http or https URL for the application.
 func GoodRPC(address string) bool {
 	u, err := url.Parse(address)
 	return address == "" || err == nil && u.Host != "" && (u.Scheme == "https" || u.Scheme == "http")
 }
 
-// GoodJWKS reports whether keys may be fetched there: not where others could answer in their place.
+// GoodJWKS reports whether address is empty or a safe URL to fetch keys from: https, or http on loopback.
 func GoodJWKS(address string) bool {
 	if address == "" {
 		return true

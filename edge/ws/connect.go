@@ -12,15 +12,15 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// connect lets the client in and answers command id. After a token that has expired nothing more is listened
-// to: the SDK closes the connection, gets another token and returns.
+// connect authenticates the client and replies to command id. If the token has expired, further commands are
+// ignored: the SDK closes the connection and reconnects with a new token.
 func (c *client) connect(ctx context.Context, id uint32, req *protocol.ConnectRequest) *protocol.Error {
 	header := c.handshake
 	c.handshake = nil
 	if req.Token == "" && header != nil && !c.server.cfg.Insecure {
-		who, refused := c.askWho(ctx, header, req)
+		who, refused := c.authorizeConnect(ctx, header, req)
 		if refused == nil {
-			refused = c.letIn(ctx, who, id, req.Subs)
+			refused = c.accept(ctx, who, id, req.Subs)
 		}
 		c.refused = refused != nil
 		return refused
@@ -30,37 +30,37 @@ func (c *client) connect(ctx context.Context, id uint32, req *protocol.ConnectRe
 	case errors.Is(err, errTokenExpired):
 		c.refused = true
 		return replyError(ErrTokenExpired, "token expired")
-	case errors.Is(err, errKeysAway):
+	case errors.Is(err, errKeysUnavailable):
 		c.refused = true
-		return c.keysAway(err)
+		return c.keysUnavailable(err)
 	case err != nil:
 		return c.invalidToken(err)
 	}
-	refused := c.letIn(ctx, who, id, req.Subs)
+	refused := c.accept(ctx, who, id, req.Subs)
 	c.refused = refused != nil
 	return refused
 }
 
-// letIn opens what the client is subscribed to from the beginning, and answers command id.
-func (c *client) letIn(ctx context.Context, who *identity, id uint32, asked map[string]*protocol.SubscribeRequest) *protocol.Error {
-	c.known()
-	c.who = who
+// accept opens the client's server-side subscriptions and replies to command id.
+func (c *client) accept(ctx context.Context, who *identity, id uint32, asked map[string]*protocol.SubscribeRequest) *protocol.Error {
+	c.releaseBudget()
+	c.identity = who
 	c.user.Store(&who.user)
 	c.info = &protocol.ClientInfo{User: who.user, Client: c.id, ConnInfo: who.info}
 	opened, refused := c.serverSide(ctx, asked)
 	if refused != nil {
 		return refused
 	}
-	c.server.seat(c)
+	c.server.trackUser(c)
 	c.heart.connected()
-	c.schedule(who.expires)
+	c.scheduleExpiry(who.expires)
 	res := &protocol.ConnectResult{
 		Client:  c.id,
 		Version: c.server.cfg.Version,
 		Ping:    uint32(c.server.cfg.PingInterval / time.Second),
 		Pong:    c.wire.twoWay(),
 	}
-	if !who.asked { // else there is no token to renew: the SDK returns when the time is over, and the application is asked again
+	if !who.asked { // without a token there is nothing to refresh: the SDK reconnects on expiry instead
 		res.Expires, res.Ttl = c.ttl(who.expires)
 	}
 	if t, ok := c.out.to.(*stream); ok && t.session != "" {
@@ -82,9 +82,8 @@ func (c *client) letIn(ctx context.Context, who *identity, id uint32, asked map[
 	return nil
 }
 
-// serverSide opens the subscriptions that the client does not ask for one by one: those that its token names, and
-// those that it comes back with, or cannot ask for in another way, where its token allows them. They begin after
-// the answer to the connect command.
+// serverSide opens the subscriptions that start with the connection. These are the ones in the token's subs
+// claim, and the ones in the connect command that the token allows. They go live after the connect reply.
 func (c *client) serverSide(ctx context.Context, asked map[string]*protocol.SubscribeRequest) ([]opening, *protocol.Error) {
 	var opened []opening
 	open := func(name string, info []byte) *protocol.Error {
@@ -99,17 +98,17 @@ func (c *client) serverSide(ctx context.Context, asked map[string]*protocol.Subs
 		}
 		return refused
 	}
-	for name, claim := range c.who.subs {
+	for name, claim := range c.identity.subs {
 		if refused := open(name, claim.Info); refused != nil {
 			return nil, refused
 		}
 	}
 	for name := range asked {
-		if _, named := c.who.subs[name]; named {
+		if _, named := c.identity.subs[name]; named {
 			continue
 		}
-		if !c.who.granted(name) {
-			continue // the server decides; the client sees that it is not among the answers
+		if !c.identity.granted(name) {
+			continue // not an error: the client sees that the channel is missing from the reply
 		}
 		if refused := open(name, nil); refused != nil {
 			return nil, refused
@@ -118,7 +117,7 @@ func (c *client) serverSide(ctx context.Context, asked map[string]*protocol.Subs
 	return opened, nil
 }
 
-// infoWith returns what others see of the client on a channel for which it has some info more.
+// infoWith returns the client's presence info with channel-specific info added.
 func (c *client) infoWith(info []byte) *protocol.ClientInfo {
 	if len(info) == 0 {
 		return c.info
@@ -126,9 +125,9 @@ func (c *client) infoWith(info []byte) *protocol.ClientInfo {
 	return &protocol.ClientInfo{User: c.info.User, Client: c.info.Client, ConnInfo: c.info.ConnInfo, ChanInfo: info}
 }
 
-// invalidToken closes the connection. What it returns is counted, and not sent.
+// invalidToken closes the connection. The returned error is only counted in metrics, not sent.
 func (c *client) invalidToken(err error) *protocol.Error {
-	c.server.refusals.Warn().Err(err).Stringer("from", c.from).Msg("websocket client refused: invalid token")
+	c.server.refusals.Warn().Err(err).Stringer("from", c.from).Msg("websocket client rejected: invalid token")
 	if c.local {
 		c.reply(&protocol.Reply{Push: &protocol.Push{Disconnect: &protocol.Disconnect{
 			Code: uint32(CloseInvalidToken), Reason: CloseInvalidToken.Reason() + ": " + err.Error(),
@@ -138,19 +137,19 @@ func (c *client) invalidToken(err error) *protocol.Error {
 	return &protocol.Error{Code: uint32(CloseInvalidToken)}
 }
 
-// isLocal reports whether a request comes from this machine, and not through a proxy here.
+// isLocal reports whether a request comes from this machine and not through a local proxy.
 func isLocal(from netip.Addr, r *http.Request) bool {
 	return from.IsLoopback() && r.Header.Get("X-Forwarded-For") == ""
 }
 
-// keysAway has the client come back with the same token.
-func (c *client) keysAway(err error) *protocol.Error {
+// keysUnavailable returns a temporary error, so that the client retries with the same token.
+func (c *client) keysUnavailable(err error) *protocol.Error {
 	c.log().Warn().Err(err).Msg("a client's token could not be verified")
 	return replyError(ErrInternal, "the token cannot be verified now; try again")
 }
 
-// ttl returns whether and in how many seconds the client has to refresh a token: at least one, as
-// SDKs take zero for an error.
+// ttl returns whether the client must refresh its token, and in how many seconds. It returns at least one
+// second, because SDKs treat zero as an error.
 func (c *client) ttl(expires time.Time) (does bool, seconds uint32) {
 	if expires.IsZero() {
 		return false, 0
@@ -159,24 +158,24 @@ func (c *client) ttl(expires time.Time) (does bool, seconds uint32) {
 	return true, uint32(min(max(left, 1), 1<<31))
 }
 
-// refresh takes a new token of the same user. Subscriptions that it does not allow end, and those of which it does not
-// allow to know who comes and goes are told no more of that.
+// refresh accepts a new token for the same user. It cancels the subscriptions that the new token does not allow,
+// and stops joins and leaves on channels that its presence claim does not cover.
 func (c *client) refresh(ctx context.Context, req *protocol.RefreshRequest) (*protocol.RefreshResult, *protocol.Error) {
 	who, err := c.server.authority.identify(ctx, req.Token)
 	switch {
-	case errors.Is(err, errTokenExpired): // after an error the SDK would stay away; now it returns with another token
+	case errors.Is(err, errTokenExpired): // an error reply would stop the SDK; closing makes it reconnect with a new token
 		c.out.close(CloseExpired)
-		return nil, &protocol.Error{Code: uint32(CloseExpired)} // which is counted, and not sent
-	case errors.Is(err, errKeysAway):
-		return nil, c.keysAway(err)
-	case err == nil && who.user != c.who.user:
-		err = errors.New("it is another user's")
+		return nil, &protocol.Error{Code: uint32(CloseExpired)} // only counted in metrics, not sent
+	case errors.Is(err, errKeysUnavailable):
+		return nil, c.keysUnavailable(err)
+	case err == nil && who.user != c.identity.user:
+		err = errors.New("the new token belongs to another user")
 		fallthrough
 	case err != nil:
 		return nil, c.invalidToken(err)
 	}
-	c.who = who
-	c.schedule(who.expires)
+	c.identity = who
+	c.scheduleExpiry(who.expires)
 	for _, s := range c.subscriptions() {
 		if !c.stillAllows(who, s) {
 			c.lose(s, UnsubscribeRevoked, "the token no longer allows it")
@@ -189,7 +188,8 @@ func (c *client) refresh(ctx context.Context, req *protocol.RefreshRequest) (*pr
 	return res, nil
 }
 
-// stillAllows reports whether a subscription may go on under another token. One with a token of its own may.
+// stillAllows reports whether a subscription may continue under a new connection token. A subscription with its
+// own token always may.
 func (c *client) stillAllows(who *identity, s *subscription) bool {
 	return s.lease != nil || who.granted(s.name)
 }

@@ -8,23 +8,24 @@ import (
 	"github.com/centrifugal/protocol"
 )
 
-// deltaFossil is what a client asks for that can put a publication together from the one before it and what differs.
+// deltaFossil is the delta format that a client requests to receive publications as patches.
 const deltaFossil = "fossil"
 
-// changes are the frames of a publication for subscribers that take differences, each made for the first that needs it.
-type changes struct {
-	before       *protocol.Publication // nil: not known
-	patch        []byte                // what differs from it
-	whole, short [wirePush][]byte      // with all of the data, and with the patch
+// deltaFrames caches a publication's frames for delta subscribers. Each frame is encoded on first use.
+type deltaFrames struct {
+	before       *protocol.Publication // the previous publication; nil if unknown
+	patch        []byte                // the delta from before
+	whole, short [wirePush][]byte      // frames with the full data and with the patch
 }
 
-// since returns the frame for a subscriber that takes differences, and was sent the publication last before; 0: none.
+// since returns the frame for a delta subscriber. last is the offset of the previous publication sent to that
+// subscriber, or 0.
 func (f *frames) since(w wire, last uint64) []byte {
 	if f == nil {
 		return nil
 	}
 	if f.changes == nil {
-		f.changes = &changes{}
+		f.changes = &deltaFrames{}
 	}
 	c, p := f.changes, f.push.Pub
 	frame, data, delta := &c.whole[w], p.Data, false
@@ -37,30 +38,31 @@ func (f *frames) since(w wire, last uint64) []byte {
 	return *frame
 }
 
-// differ finds what differs, and reports whether it is less than all.
-func (c *changes) differ(data []byte) bool {
+// differ computes the patch and reports whether it is smaller than data.
+func (c *deltaFrames) differ(data []byte) bool {
 	if c.patch == nil {
 		c.patch = data
-		if utf8.Valid(data) && utf8.Valid(c.before.Data) { // else a client that reads JSON has other bytes than these
+		if utf8.Valid(data) && utf8.Valid(c.before.Data) { // JSON encoding would alter invalid UTF-8
 			c.patch = difference(c.before.Data, data)
 		}
 	}
 	return len(c.patch) < len(data)
 }
 
-// part returns a publication with other data. In JSON that is text, since the client needs its bytes.
+// part returns a copy of p with different data. For JSON clients the data is encoded as a string, because they
+// need its exact bytes to apply patches.
 func (w wire) part(p *protocol.Publication, data []byte, delta bool) *protocol.Publication {
 	if w == wireJSON {
 		var text bytes.Buffer
 		e := json.NewEncoder(&text)
 		e.SetEscapeHTML(false)
-		_ = e.Encode(string(data)) // which any string can be
+		_ = e.Encode(string(data)) // encoding a string cannot fail
 		data = bytes.TrimSuffix(text.Bytes(), []byte("\n"))
 	}
 	return &protocol.Publication{Offset: p.Offset, Data: data, Info: p.Info, Delta: delta}
 }
 
-// parts are publications as an answer has them for a subscriber that takes differences.
+// parts encodes the publications of a reply for a delta subscriber.
 func (w wire) parts(all []*protocol.Publication) []*protocol.Publication {
 	out := make([]*protocol.Publication, len(all))
 	for i, p := range all {

@@ -12,22 +12,23 @@ import (
 	"github.com/wedsync/wedsync/cluster/peers"
 )
 
-// What nodes tell each other of a user who is to go, and of one who may come back.
+// The kinds of request that ask another node to disconnect a user, permanently or with a reconnect.
 const (
 	kindDisconnect = "ws.disconnect"
 	kindReconnect  = "ws.reconnect"
 )
 
-// Revoke has all nodes refuse the tokens of a user that were issued until now. Connections go on.
+// Revoke makes all nodes reject the tokens issued to a user so far. Open connections are not closed.
 func (s *Server) Revoke(ctx context.Context, user string) error {
 	if s.cfg.Revocations == nil {
-		return errors.New("ws: there is no Config.Revocations")
+		return errors.New("ws: cannot revoke tokens: Config.Revocations is not set")
 	}
 	return s.cfg.Revocations.Revoke(ctx, user)
 }
 
-// Disconnect ends all connections of a user on all nodes, and returns how many there were. The SDKs come back if they may.
-// It fails where a node does not answer; the other nodes' are ended all the same.
+// Disconnect closes all of a user's connections on all nodes and returns how many it closed. If mayReturn is
+// true, the SDKs reconnect. If a node does not respond, Disconnect returns an error but still closes the
+// connections on the other nodes.
 func (s *Server) Disconnect(ctx context.Context, user string, mayReturn bool) (int, error) {
 	kind, code := kindDisconnect, CloseForced
 	if mayReturn {
@@ -45,7 +46,7 @@ func (s *Server) Disconnect(ctx context.Context, user string, mayReturn bool) (i
 		all.Go(func() error {
 			answer, err := s.cfg.Nodes.Ask(ctx, node, kind, []byte(user))
 			if err != nil || len(answer) != 8 {
-				return fmt.Errorf("node %s: its clients may be connected still: %w", node, err)
+				return fmt.Errorf("node %s: its clients may still be connected: %w", node, err)
 			}
 			ended.Add(int64(binary.LittleEndian.Uint64(answer))) // #nosec G115 -- a number of connections
 			return nil
@@ -55,7 +56,7 @@ func (s *Server) Disconnect(ctx context.Context, user string, mayReturn bool) (i
 	return int(ended.Load()), err
 }
 
-// disconnect ends the user's connections to this node.
+// disconnect closes the user's connections to this node.
 func (s *Server) disconnect(user string, code CloseCode) (ended int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -68,7 +69,7 @@ func (s *Server) disconnect(user string, code CloseCode) (ended int) {
 	return ended
 }
 
-// serveDisconnect answers other nodes.
+// serveDisconnect handles disconnect requests from other nodes.
 func (s *Server) serveDisconnect(code CloseCode) peers.Handler {
 	return func(_ context.Context, _ string, user []byte) ([]byte, error) {
 		return binary.LittleEndian.AppendUint64(nil, uint64(s.disconnect(string(user), code))), nil // #nosec G115 -- not negative

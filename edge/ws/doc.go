@@ -1,14 +1,13 @@
-// Package ws serves browsers and phones over WebSocket, in Centrifuge's client protocol (JSON or protobuf), so
-// that the unmodified centrifuge SDKs connect, subscribe, publish, read history and recover what
-// they missed; over HTTP, where there are no WebSockets (emulation.go); and those that can only listen by server-sent events or
-// a stream of JSON (stream.go). docs/edge.md tells them how.
+// Package ws serves browsers and phones over WebSocket. It implements Centrifuge's client protocol, in JSON and
+// protobuf, so the unmodified Centrifuge SDKs can connect, subscribe, publish, read history and recover missed
+// events. Clients without WebSockets can use HTTP instead (emulation.go), and receive-only clients can use
+// server-sent events or a JSON stream (stream.go). docs/edge.md is the guide for client developers.
 //
-// # What it owns
+// # State
 //
-// Server is the http.Handler of Path, and mounts the other paths. It owns the connections it accepted, a hub that holds one live
-// subscription on the log for each channel that somebody here listens to, and nothing durable: a
-// position is a sequence of the log and an epoch is the log's identity, so a client recovers at any
-// node.
+// Server is the http.Handler for Path, and mounts the other paths. It owns its connections and a hub, which
+// keeps one live log subscription for each channel that has local subscribers. It stores nothing durably. A
+// position is a log sequence and an epoch identifies the log, so a client can recover on any node.
 //
 // # One connection
 //
@@ -17,38 +16,41 @@
 //	   │  └─connect refused   │  └─no pong, slow, expired, bad request, shutdown
 //	   │        │             │                    │
 //	   v        v             v                    v
-//	 closing: what waits is written, then a close frame (codes.go), then 1 s for the peer's
+//	 closing: flush the queue, send a close frame (codes.go), wait 1 s for the client's close frame
 //
 // # One channel
 //
-// A feed is opened for the first subscriber and closed after the last. It follows the log's live
-// subjects in order; where an entry's Prev says that something is missing it holds what comes, reads
-// the gap from the log, and goes on. A subscriber that recovers is added first, its live entries are
-// kept, its history is read, and both are joined by sequence: nothing is lost, repeated or reordered. Who missed more than
-// one answer has room for is sent the history in parts, as fast as it reads (catchup.go).
-// A subscription to a pattern follows many channels and has no position: it is neither mended nor
-// recovered.
+// A feed opens with a channel's first subscriber and closes after its last. It follows the log's live entries in
+// order. If an entry's Prev reveals a gap, the feed buffers new entries, reads the gap from the log, and
+// continues.
 //
-// Who is on a channel is what its feeds have at the nodes: they are asked when a client asks, and tell each
-// other who comes and goes. A node that dies takes its clients along without a word: the others know who they were, and tell
-// that they left (elsewhere.go).
+// A recovering subscriber is added to the feed first, so that its live entries are buffered while its history is
+// read. The two are then merged by sequence, so no event is lost, duplicated or reordered. A client that missed
+// more than fits in one reply receives the history in pages, as fast as it reads (catchup.go). A pattern
+// subscription spans many channels and has no position, so it gets neither gap repair nor recovery.
+//
+// A channel's presence is the union of its subscribers on all nodes. A node queries the others when a client
+// asks for presence, and broadcasts joins and leaves. A node that crashes cannot report that its clients left,
+// so the other nodes track those clients and send the leaves (remote_presence.go).
 //
 // # Sending
 //
-// A publication is encoded once for a channel and protocol; clients' queues share its bytes. What comes on a channel
-// while its feed fans out is fanned out together afterwards, and all frames that wait for a client are joined into one
-// WebSocket message and one write: the more there is to do, the less each publication costs. A queue that outgrows its limit
-// costs its client the connection (CloseSlow); the SDK returns and recovers. Subscribers that ask for it are sent only what
-// differs from the publication before (delta.go), after all others have theirs.
+// A publication is encoded once per channel and protocol, and the clients' queues share those bytes. Entries
+// that arrive during a fan-out form the next batch, and all frames queued for a client go out as one WebSocket
+// message in one write. The cost per publication therefore falls as load rises. If a client's queue overflows,
+// the server closes the connection with CloseSlow, and the SDK reconnects and recovers. Subscribers that ask for
+// deltas receive only the change from the previous publication (delta.go), and are served last.
 //
 // # Goroutines
 //
-// One a connection reads it and runs its commands in order, or waits for the end of a stream and for its client's messages. As many as there are
-// processors write to all of them, while there is something to be written; a client that has no room for it, and each
-// that only listens, has one of its own until it is written, and so has a close frame. One at a time fetches the keys of tokens. A feed has none of its own, except one
-// while it fans out, one while it mends a gap, and one while clients wait for what they missed, which is read for all of them together;
-// each client that gets it in parts has one; one for all feeds looks
-// every 2 s, and when the connection to the log is back, for entries that got lost with none after them to
-// show it; it costs one request as long as nothing was appended. Timers ping, and end what is
-// silent or expired. Shutdown ends all of them and waits.
+//   - Each connection has one goroutine that reads it and runs its commands in order.
+//   - Up to GOMAXPROCS shared writers run while there is data to send. A write that may block (to a full
+//     socket, to an HTTP stream, or of a close frame) gets a temporary goroutine.
+//   - A feed has no permanent goroutine. It starts one to fan out, one to repair a gap, and one to read
+//     history for all of its recovering clients. Each client that catches up in pages has one too.
+//   - One sweep goroutine looks for lost entries that no later entry has revealed. It runs every 2 s and
+//     after the log reconnects, and costs one request if nothing was appended.
+//   - At most one goroutine fetches the JWKS keys.
+//
+// Timers send pings and close silent or expired connections. Shutdown stops all of these and waits for them.
 package ws

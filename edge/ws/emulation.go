@@ -15,24 +15,25 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Where the SDKs go when a network lets no WebSocket through (centrifugal.dev/docs/transports/http_stream and sse): what the
-// node says comes as a stream, and each message of the client is a request to PathEmulation.
+// The SDKs fall back to these paths when a network blocks WebSockets
+// (centrifugal.dev/docs/transports/http_stream and sse). The server sends on a streaming response, and the
+// client sends each message as a request to PathEmulation.
 const (
 	PathTwoWayStream = "/connection/http_stream"
 	PathTwoWaySSE    = "/connection/sse"
 	PathEmulation    = "/emulation"
 )
 
-// kindEmulation is what a node passes on that got a message for another one's client.
+// kindEmulation is the kind of request that forwards a client's message to the node that has its stream.
 const kindEmulation = "ws.emulation"
 
-// queuedMessages of one client wait while its earlier ones run.
+// queuedMessages is how many of a client's messages can be queued while an earlier one runs.
 const queuedMessages = 8
 
-// octets is the media type of messages in protobuf.
+// octets is the media type of protobuf messages.
 const octets = "application/octet-stream"
 
-// serveTwoWay answers for as long as the client is connected, and runs its commands.
+// serveTwoWay streams the response and runs the client's commands until the client disconnects.
 func (s *Server) serveTwoWay(w http.ResponseWriter, r *http.Request, sse bool) {
 	if s.preflight(w, r) {
 		return
@@ -43,12 +44,12 @@ func (s *Server) serveTwoWay(w http.ResponseWriter, r *http.Request, sse bool) {
 		p = s.reserve(from)
 	}
 	if p != nil {
-		s.refused(w, r, p)
+		s.reject(w, r, p)
 		return
 	}
 	t := newStream(w, speaks, sse)
 	t.session, t.messages = uuid.NewString(), make(chan []byte, queuedMessages)
-	c := s.admitted(t, speaks, from)
+	c := s.register(t, speaks, from)
 	c.handshake, c.local = s.handshake(r), isLocal(from, r)
 	s.sessions.Store(t.session, t)
 	defer func() {
@@ -69,7 +70,7 @@ func (s *Server) serveTwoWay(w http.ResponseWriter, r *http.Request, sse bool) {
 	}
 }
 
-// firstMessage returns the message that has the connect command.
+// firstMessage returns the message that contains the connect command.
 func (s *Server) firstMessage(w http.ResponseWriter, r *http.Request, sse bool) ([]byte, wire, *problem.Problem) {
 	method := http.MethodPost
 	if sse {
@@ -91,20 +92,20 @@ func (s *Server) firstMessage(w http.ResponseWriter, r *http.Request, sse bool) 
 	return data, wireJSON, nil
 }
 
-// expect returns what is wrong with a request that should have a method, and come from a page that may connect.
+// expect returns a problem if the request has the wrong method or its origin is not allowed.
 func (s *Server) expect(r *http.Request, method string) *problem.Problem {
 	if r.Method != method {
-		p := problem.New(problem.MethodNotAllowed, "a Centrifuge SDK sends %s here", method)
+		p := problem.New(problem.MethodNotAllowed, "this endpoint requires %s", method)
 		p.Allow = method + ", " + http.MethodOptions
 		return p
 	}
 	if !s.originAllowed(r) {
-		return s.foreign(r)
+		return s.originProblem(r)
 	}
 	return nil
 }
 
-// serveEmulation takes a message of a client whose stream is at this node or another one.
+// serveEmulation accepts a message from a client, whose stream may be on any node.
 func (s *Server) serveEmulation(w http.ResponseWriter, r *http.Request) {
 	if s.preflight(w, r) {
 		return
@@ -124,7 +125,7 @@ func (s *Server) serveEmulation(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusNoContent)
 }
 
-// message reads what the SDKs send.
+// message decodes an emulation request.
 func (s *Server) message(w http.ResponseWriter, r *http.Request) (*protocol.EmulationRequest, *problem.Problem) {
 	most := s.cfg.MaxMessageBytes
 	body, err := problem.ReadBody(w, r, int64(2*most+1<<10)) // quotes in JSON are escaped
@@ -141,14 +142,14 @@ func (s *Server) message(w http.ResponseWriter, r *http.Request) (*protocol.Emul
 	}
 	switch {
 	case err != nil:
-		return nil, problem.New(problem.FieldInvalid, "the message of a Centrifuge SDK has node, session and data: %s", strings.TrimPrefix(err.Error(), "json: "))
+		return nil, problem.New(problem.FieldInvalid, "the body must have the fields node, session and data: %s", strings.TrimPrefix(err.Error(), "json: "))
 	case len(m.Data) > most:
 		return nil, problem.New(problem.BodyTooLarge, "the message has %d bytes, at most %d are allowed", len(m.Data), most)
 	}
 	return m, nil
 }
 
-// pass gives a message to the node that has the client's stream.
+// pass delivers a message to the node that has the client's stream.
 func (s *Server) pass(ctx context.Context, m *protocol.EmulationRequest) *problem.Problem {
 	ctx, cancel := context.WithTimeout(ctx, presenceTimeout)
 	defer cancel()
@@ -167,15 +168,16 @@ func (s *Server) pass(ctx context.Context, m *protocol.EmulationRequest) *proble
 	switch {
 	case err == nil:
 		return nil
-	case errors.Is(err, peers.ErrUnreachable): // at this status the SDK connects anew
-		return problem.New(problem.NotFound, "node %.80q is not there; connect again", m.Node)
+	case errors.Is(err, peers.ErrUnreachable): // this status makes the SDK reconnect
+		return problem.New(problem.NotFound, "node %.80q is unreachable; reconnect", m.Node)
 	case errors.Is(err, peers.ErrTooLarge):
-		return problem.New(problem.BodyTooLarge, "the message is too large to be passed on to node %s", m.Node)
+		return problem.New(problem.BodyTooLarge, "the message is too large to forward to node %s", m.Node)
 	}
-	return problem.New(problem.LogUnavailable, "the client's earlier commands have not ended; connect again").After(tryAgain)
+	return problem.New(problem.LogUnavailable, "the client's earlier commands have not finished; reconnect").After(tryAgain)
 }
 
-// take queues a message for its client. Where the client is gone, its stream has told it so.
+// take queues a message for its client. It drops the message if the client is gone, because the client already
+// knows that from its closed stream.
 func (s *Server) take(ctx context.Context, m *protocol.EmulationRequest) error {
 	found, _ := s.sessions.Load(m.Session)
 	t, ok := found.(*stream)
@@ -191,8 +193,8 @@ func (s *Server) take(ctx context.Context, m *protocol.EmulationRequest) error {
 	return nil
 }
 
-// servePassed takes a message that came to another node.
-func (s *Server) servePassed(ctx context.Context, _ string, body []byte) ([]byte, error) {
+// serveForwarded accepts a message that another node forwarded.
+func (s *Server) serveForwarded(ctx context.Context, _ string, body []byte) ([]byte, error) {
 	m := new(protocol.EmulationRequest)
 	if err := m.UnmarshalCF(body); err != nil {
 		return nil, err

@@ -6,19 +6,19 @@ import (
 	"github.com/lxzan/gws"
 )
 
-// session leads from a connection to its client.
+// session links a gws connection to its client.
 type session struct {
 	gws.SessionStorage // unused
 	client             *client
 }
 
-// events are what gws calls from a connection's reading goroutine.
+// events implements the callbacks that gws calls from a connection's reading goroutine.
 type events struct{ server *Server }
 
 var _ gws.Event = events{}
 
 // sessionOf returns the session that NewSession made for the connection.
-func sessionOf(conn *gws.Conn) *session { return conn.Session().(*session) } //nolint:errcheck // it is nothing else
+func sessionOf(conn *gws.Conn) *session { return conn.Session().(*session) } //nolint:errcheck // the type is always *session
 
 func (events) OnOpen(*gws.Conn) {}
 
@@ -26,8 +26,8 @@ func (events) OnPing(conn *gws.Conn, payload []byte) { _ = conn.WritePong(payloa
 
 func (events) OnPong(*gws.Conn, []byte) {}
 
-// OnMessage runs a message's commands and returns when they have ended. They have a goroutine of their own, so that
-// the one that reads keeps the small stack that reading takes.
+// OnMessage runs a message's commands and waits for them. They run in a separate goroutine so that the
+// long-lived reading goroutine keeps a small stack.
 func (events) OnMessage(conn *gws.Conn, m *gws.Message) {
 	c := sessionOf(conn).client
 	done := make(chan struct{})
@@ -39,7 +39,7 @@ func (events) OnMessage(conn *gws.Conn, m *gws.Message) {
 	_ = m.Close()
 }
 
-// handle ends one connection, not the node, where a command panics.
+// handle runs a message's commands. A panic closes this connection instead of crashing the node.
 func (c *client) handle(data []byte) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -52,7 +52,7 @@ func (c *client) handle(data []byte) {
 
 func (events) OnClose(conn *gws.Conn, err error) { sessionOf(conn).client.closed(err) }
 
-// silent is gws's logger: the package logs what matters itself.
-type silent struct{}
+// nopLogger discards gws's log messages. This package logs the relevant errors itself.
+type nopLogger struct{}
 
-func (silent) Error(...any) {}
+func (nopLogger) Error(...any) {}

@@ -12,12 +12,12 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// maxHeld bounds what a feed holds back while a gap is read; beyond it, its subscribers have to
-// recover by themselves. It also bounds what waits to be fanned out; what is more is a gap.
+// maxHeld limits the bytes that a feed buffers while it repairs a gap. Beyond that, its subscribers must
+// resubscribe and recover. It also limits the inbox, where an overflow becomes a gap.
 const maxHeld = 16 << 20
 
-// A gap is read up to repairTries times, with growing pauses from repairPause: another server of the
-// log may answer a moment behind the one that told of the newer entry.
+// A gap is read up to repairTries times, with a backoff that starts at repairPause. Retries are needed because
+// the replica that serves the read may lag behind the one that announced the newer entry.
 const (
 	repairTries   = 6
 	repairPause   = 20 * time.Millisecond
@@ -25,14 +25,14 @@ const (
 )
 
 var (
-	errHeldTooMuch = errors.New("too much came while a gap was read")
-	errNotThere    = errors.New("the log does not have what its own entries point to")
+	errBufferFull   = errors.New("too many events arrived during a gap repair")
+	errEntryMissing = errors.New("the log is missing an entry that a later entry refers to")
 )
 
-// publication is an entry as all subscribers of a feed get it.
+// publication is a log entry prepared for all of a feed's subscribers.
 type publication struct {
 	seq, prev uint64
-	frames    *frames // nil: nothing to send, but the position moves
+	frames    *frames // if nil, nothing is sent but the position advances
 }
 
 // feed follows one channel, or all channels of one pattern, for its subscribers.
@@ -40,44 +40,45 @@ type feed struct {
 	hub     *hub
 	name    string
 	pattern bool
-	opened  chan struct{} // closed when opening ended
-	err     error         // of opening; read after opened
-	holders int           // guarded by hub.mu
-	swept   uint64        // the log was looked through up to there for what the feed was not shown; the sweep's alone
+	opened  chan struct{} // closed when open has returned
+	err     error         // the result of open; valid once opened is closed
+	refs    int           // guarded by hub.mu
+	swept   uint64        // the sweep has checked the log up to this sequence; only the sweep uses it
 
-	inbox inbox // what was not looked at yet
+	inbox inbox // live entries that are not processed yet
 
 	reads sync.Mutex
-	next  *reading // for those who wait; nil: nobody does
-	busy  bool     // somebody reads, and goes on with next
+	next  *sharedRead // the next shared history read; nil if no client is waiting
+	busy  bool        // readAll is running and will pick up next
 
 	mu   sync.Mutex
 	subs []*subscription
-	// watchers are how many of them are told who comes and goes.
+	// watchers counts the subscribers that receive joins and leaves.
 	watchers int
-	// elsewhere is who is on the channel at other nodes, by node and client, as long as there are watchers.
-	elsewhere map[string]map[string]*protocol.ClientInfo
-	deltas    int                   // how many of them take differences
-	before    *protocol.Publication // for these: the newest one that was fanned out
-	first     uint64                // where the log ended when the feed was opened
-	last      uint64                // all entries of the channel up to here were fanned out or are from before the feed
-	newest    uint64                // the newest entry that was fanned out; 0: none yet
-	// While holding, entries are kept: the feed is opening, or a gap is being read.
-	holding bool
-	held    []journal.Entry
-	size    int // bytes held
-	stop    func()
-	closed  bool
-	fresh   []publication // to be sent before mu is given up
-	frames  [][]byte      // deliver's buffer
+	// remote holds the channel's clients on other nodes, by node and client ID. It is kept only while there are
+	// watchers.
+	remote map[string]map[string]*protocol.ClientInfo
+	deltas int                   // the number of delta subscribers
+	before *protocol.Publication // the last publication fanned out, as the base for deltas
+	first  uint64                // the log's last sequence when the feed opened
+	last   uint64                // every entry up to this sequence was fanned out or predates the feed
+	newest uint64                // the newest entry that was fanned out; 0: none yet
+	// Live entries are buffered while the feed opens or repairs a gap.
+	buffering bool
+	buffer    []journal.Entry
+	size      int // bytes in buffer
+	stop      func()
+	closed    bool
+	fresh     []publication // must be sent before mu is released
+	frames    [][]byte      // deliver's buffer
 }
 
 func newFeed(h *hub, name string, pattern bool) *feed {
-	return &feed{hub: h, name: name, pattern: pattern, opened: make(chan struct{}), holding: !pattern}
+	return &feed{hub: h, name: name, pattern: pattern, opened: make(chan struct{}), buffering: !pattern}
 }
 
-// open begins to follow. What the log had before open is before the feed, what comes once open has
-// returned is in it, and what comes meanwhile is where its sequence puts it.
+// open starts following the channel. Entries appended before the call predate the feed, and entries appended
+// after it returns are fanned out. For entries in between, the sequence decides.
 func (f *feed) open(ctx context.Context) error {
 	stop, err := f.hub.journal.Live(f.name, f.take)
 	if err != nil {
@@ -100,12 +101,12 @@ func (f *feed) open(ctx context.Context) error {
 	return nil
 }
 
-// close ends the feed and returns whom it still had.
+// close stops the feed and returns its remaining subscriptions.
 func (f *feed) close() []*subscription {
 	f.inbox.close()
 	f.mu.Lock()
 	f.closed = true
-	f.held, f.size = nil, 0
+	f.buffer, f.size = nil, 0
 	stop, subs := f.stop, f.subs
 	f.stop, f.subs = nil, nil
 	f.mu.Unlock()
@@ -115,12 +116,12 @@ func (f *feed) close() []*subscription {
 	return subs
 }
 
-// take is what the log calls with each live entry, in order.
+// take is the log's callback for live entries, which arrive in order.
 func (f *feed) take(e journal.Entry) {
 	f.inbox.put(e, func() { f.hub.tasks.Go(f.work) })
 }
 
-// work fans out what comes, until nothing is left.
+// work fans out entries until the inbox is empty.
 func (f *feed) work() {
 	for entries := f.inbox.next(); entries != nil; entries = f.inbox.next() {
 		f.absorb(entries)
@@ -136,8 +137,8 @@ func (f *feed) absorb(entries []journal.Entry) {
 			return
 		case f.pattern:
 			f.publish(e)
-		case f.holding:
-			f.hold(e)
+		case f.buffering:
+			f.addToBuffer(e)
 		default:
 			f.follow(e)
 		}
@@ -145,21 +146,21 @@ func (f *feed) absorb(entries []journal.Entry) {
 	f.fanOut()
 }
 
-func (f *feed) hold(e journal.Entry) {
+func (f *feed) addToBuffer(e journal.Entry) {
 	if f.size > maxHeld {
-		return // the repair will see that this one is missing
+		return // the repair will detect the overflow
 	}
-	f.held = append(f.held, e)
+	f.buffer = append(f.buffer, e)
 	f.size += len(e.Data)
 }
 
-// follow publishes the next entry, or begins to repair the gap before it.
+// follow publishes the next entry, or starts repairing the gap before it.
 func (f *feed) follow(e journal.Entry) {
 	switch {
 	case e.Seq <= f.last:
 	case e.Prev > f.last:
-		f.holding = true
-		f.hold(e)
+		f.buffering = true
+		f.addToBuffer(e)
 		f.hub.tasks.Go(f.repair)
 	default:
 		f.last = e.Seq
@@ -167,23 +168,23 @@ func (f *feed) follow(e journal.Entry) {
 	}
 }
 
-// release fans out what was held, as far as there is no gap.
+// release fans out the buffered entries, up to the next gap.
 func (f *feed) release() {
 	defer f.fanOut()
-	held := f.held
-	f.holding, f.held, f.size = false, nil, 0
+	held := f.buffer
+	f.buffering, f.buffer, f.size = false, nil, 0
 	for i, e := range held {
 		f.follow(e)
-		if f.holding {
+		if f.buffering {
 			for _, rest := range held[i+1:] {
-				f.hold(rest)
+				f.addToBuffer(rest)
 			}
 			return
 		}
 	}
 }
 
-// repair reads the gap before the first entry held and goes on from there.
+// repair reads the gap before the first buffered entry, and then resumes live delivery.
 func (f *feed) repair() {
 	ctx, cancel := context.WithTimeout(f.hub.ctx, repairTimeout)
 	defer cancel()
@@ -202,7 +203,7 @@ func (f *feed) repair() {
 	}
 }
 
-// readGap fans out what the log has up to the entry before the first one held.
+// readGap reads and fans out the entries that precede the first buffered entry.
 func (f *feed) readGap(ctx context.Context) error {
 	pause := repairPause
 	for try := 1; ; {
@@ -210,7 +211,7 @@ func (f *feed) readGap(ctx context.Context) error {
 		if err != nil || at >= upTo {
 			return err
 		}
-		page, err := f.hub.journal.History(ctx, f.name, at, few)
+		page, err := f.hub.journal.History(ctx, f.name, at, minPageSize)
 		away := errors.Is(err, journal.ErrUnavailable) && ctx.Err() == nil
 		if err != nil && !away {
 			return err
@@ -218,11 +219,11 @@ func (f *feed) readGap(ctx context.Context) error {
 		if f.fill(page) >= upTo {
 			return nil
 		}
-		if len(page) == few {
+		if len(page) == minPageSize {
 			continue
 		}
 		if try++; try > repairTries && !away {
-			return fmt.Errorf("%w: entry %d", errNotThere, upTo)
+			return fmt.Errorf("%w: entry %d", errEntryMissing, upTo)
 		}
 		select {
 		case <-time.After(pause):
@@ -233,8 +234,8 @@ func (f *feed) readGap(ctx context.Context) error {
 	}
 }
 
-// gap returns the sequences between which something is missing: the last one that was fanned out,
-// and the one before the first held.
+// gap returns the bounds of the gap: the last sequence fanned out, and the predecessor of the first buffered
+// entry.
 func (f *feed) gap() (at, upTo uint64, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -242,12 +243,12 @@ func (f *feed) gap() (at, upTo uint64, err error) {
 	case f.closed:
 		return 0, 0, nil
 	case f.size > maxHeld:
-		return 0, 0, errHeldTooMuch
+		return 0, 0, errBufferFull
 	}
-	return f.last, f.held[0].Prev, nil
+	return f.last, f.buffer[0].Prev, nil
 }
 
-// fill fans out entries read from the log and returns how far it came.
+// fill fans out entries that were read from the log, and returns the feed's new position.
 func (f *feed) fill(entries []journal.Entry) uint64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -261,22 +262,22 @@ func (f *feed) fill(entries []journal.Entry) uint64 {
 	return f.last
 }
 
-// publish has fanOut give an entry to every subscriber, encoded once.
+// publish queues an entry for the next fanOut.
 func (f *feed) publish(e journal.Entry) {
 	f.hub.metrics.published.Inc()
 	f.newest = e.Seq
 	all := framesOf(f.name, f.hub.journal.Epoch(), e)
 	switch {
 	case all == nil:
-		f.hub.log.Error().Str("channel", e.Channel).Uint64("seq", e.Seq).Msg("an entry of the log is not JSON and is passed over")
+		f.hub.log.Error().Str("channel", e.Channel).Uint64("seq", e.Seq).Msg("skipping a log entry that is not valid JSON")
 	case f.deltas > 0:
-		all.changes, f.before = &changes{before: f.before}, all.push.Pub
+		all.changes, f.before = &deltaFrames{before: f.before}, all.push.Pub
 	}
 	f.fresh = append(f.fresh, publication{seq: e.Seq, prev: e.Prev, frames: all})
 }
 
-// fanOut gives what was published to every subscriber, all of it at once. Those that take differences wait for these
-// to be found, and come last.
+// fanOut sends the queued publications to every subscriber as one batch. Delta subscribers come last, so that
+// computing patches does not delay the others.
 func (f *feed) fanOut() {
 	if len(f.fresh) > 0 {
 		for _, s := range f.subs {
@@ -293,7 +294,8 @@ func (f *feed) fanOut() {
 	f.fresh, f.frames = nil, nil
 }
 
-// drop takes a subscription out; it may be out already. It reports whether others saw it.
+// drop removes a subscription if it is still in the feed. It reports whether the subscriber was visible in
+// presence.
 func (f *feed) drop(s *subscription) (present bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -314,7 +316,7 @@ func (f *feed) drop(s *subscription) (present bool) {
 	}
 	s.present = false
 	if s.watches {
-		f.unwatched()
+		f.removeWatcher()
 	}
 	f.announce(s.info, true)
 	return true

@@ -7,11 +7,12 @@ import (
 	"unicode/utf8"
 )
 
-// window is how many bytes two texts must have in common to be noticed.
+// window is the length of the shortest match that difference can find, in bytes.
 const window = 8
 
-// difference returns what makes after of before, in the format of https://fossil-scm.org/home/doc/tip/www/delta_format.wiki.
-// It takes time in proportion to their lengths, whatever they are, and cuts no UTF-8 character.
+// difference returns a patch that turns before into after, in the format of
+// https://fossil-scm.org/home/doc/tip/www/delta_format.wiki. It runs in linear time for any input and never
+// splits a UTF-8 character.
 func difference(before, after []byte) []byte {
 	known := indexOf(before)
 	out := append(fossilInt(nil, uint32(len(after))), '\n')
@@ -38,11 +39,11 @@ func insertion(out, text []byte) []byte {
 	return append(append(fossilInt(out, uint32(len(text))), ':'), text...)
 }
 
-// index is where each window of a text is; of several with one hash, the first.
+// index maps the hash of each window of a text to its offset. On a collision the first window wins.
 type index struct {
 	text  []byte
 	shift int
-	at    []int32 // plus one; 0: none
+	at    []int32 // offset plus one; 0: empty
 }
 
 func indexOf(text []byte) index {
@@ -56,12 +57,13 @@ func indexOf(text []byte) index {
 	return p
 }
 
-// hash is multiplicative, by 2^64 divided by the golden ratio.
+// hash is Fibonacci hashing: it multiplies by 2^64 divided by the golden ratio.
 func (p index) hash(b []byte) uint64 {
 	return binary.LittleEndian.Uint64(b) * 0x9e3779b97f4a7c15 >> p.shift
 }
 
-// match returns what the text has in common with other around i, but not before done: other[from:to] is at at.
+// match finds a run around other[i] that also occurs in the indexed text: other[from:to] equals the text at
+// offset at. The run does not start before done.
 func (p index) match(other []byte, done, i int) (at, from, to int) {
 	at, from, to = int(p.at[p.hash(other[i:])])-1, i, i
 	if at < 0 || !bytes.Equal(p.text[at:at+window], other[i:i+window]) {
@@ -93,7 +95,7 @@ func fossilInt(out []byte, n uint32) []byte {
 	return out
 }
 
-// checksum adds up the text as big-endian numbers of four bytes, with zeros after it.
+// checksum sums the zero-padded text as big-endian 32-bit integers.
 func checksum(text []byte) (sum uint32) {
 	for ; len(text) >= 4; text = text[4:] {
 		sum += binary.BigEndian.Uint32(text)

@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// heartbeat times one connection: the connect command that has to come, then pings and their pongs.
-// It is safe for concurrent use.
+// heartbeat enforces a connection's deadlines: first for the connect command, then for each pong. It is safe for
+// concurrent use.
 type heartbeat struct {
-	pongs             bool // are expected
+	pongs             bool // whether the client is expected to send pongs
 	interval, timeout time.Duration
 	ping              func()
 	expire            func(CloseCode)
@@ -17,17 +17,17 @@ type heartbeat struct {
 	mu    sync.Mutex
 	timer *time.Timer
 	phase phase
-	busy  bool // a command is under way: whatever came behind it is not read yet
-	late  bool // the time for the pong was over while busy
+	busy  bool // a command is running, so later messages are not read yet
+	late  bool // the pong deadline passed while busy
 }
 
 type phase uint8
 
 const (
-	connecting phase = iota // the connect command has to come
+	connecting phase = iota // waiting for the connect command
 	resting                 // until the next ping
 	waiting                 // for a pong
-	answered                // the pong came; as resting, after the rest of the time-out
+	answered                // the pong arrived; resting follows when the pong timeout ends
 	stopped
 )
 
@@ -39,8 +39,8 @@ func newHeartbeat(cfg Config, pongs bool, ping func(), expire func(CloseCode)) *
 	return h
 }
 
-// connected begins the pings. The first comes early by up to half an interval, so that clients that
-// all came at once are not all pinged at once.
+// connected starts the pings. The first ping is early by a random amount of up to half an interval, so that
+// clients that connected together are not pinged together.
 func (h *heartbeat) connected() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -51,7 +51,7 @@ func (h *heartbeat) connected() {
 	h.timer.Reset(h.interval/2 + rand.N(h.interval/2))
 }
 
-// pong reports whether a pong was due.
+// pong records a pong and reports whether one was expected.
 func (h *heartbeat) pong() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -65,7 +65,8 @@ func (h *heartbeat) pong() bool {
 	return due
 }
 
-// command says whether a command is under way. A pong that came meanwhile is not seen before it has ended.
+// command records whether a command is running. A pong cannot be read during a command, so a deadline that
+// passes meanwhile is extended.
 func (h *heartbeat) command(underWay bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

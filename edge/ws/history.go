@@ -9,18 +9,18 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// history returns a channel's publications, oldest first after a position (or from the beginning), or
-// newest first before a position (or from the end). It returns less than was asked for where that is too much for one
-// reply; the last offset is where to go on.
+// history returns a channel's publications: oldest first after a position, or in reverse, newest first before a
+// position. Without a position it starts at the beginning or the end. If the result does not fit in one reply it
+// returns fewer than requested, and the client continues from the last offset.
 func (c *client) history(ctx context.Context, req *protocol.HistoryRequest) (*protocol.HistoryResult, *protocol.Error) {
 	pattern, refused := c.readable(req.Channel)
 	switch {
 	case refused != nil:
 		return nil, refused
 	case !pattern.IsChannel():
-		return nil, replyError(ErrNotAvailable, "a pattern has no history; ask for a channel's")
+		return nil, replyError(ErrNotAvailable, "a pattern has no history; request the history of a channel")
 	case req.Reverse && req.Since != nil && req.Since.Offset == 0:
-		return nil, replyError(ErrBadRequest, "nothing is before offset 0; without since, backwards history begins at the end")
+		return nil, replyError(ErrBadRequest, "there is no history before offset 0; omit since to read backward from the end")
 	case req.Since != nil && req.Since.Epoch != "" && req.Since.Epoch != c.server.hub.journal.Epoch():
 		return nil, replyError(ErrUnrecoverable, "unrecoverable position")
 	}
@@ -31,7 +31,7 @@ func (c *client) history(ctx context.Context, req *protocol.HistoryRequest) (*pr
 	}
 	if err != nil {
 		c.log().Warn().Err(err).Str("channel", req.Channel).Msg("reading history failed")
-		return nil, replyError(ErrInternal, "the event log does not answer")
+		return nil, replyError(ErrInternal, "the event log is unavailable")
 	}
 	res := &protocol.HistoryResult{
 		Epoch:        c.server.hub.journal.Epoch(),
@@ -63,15 +63,16 @@ func (c *client) entries(ctx context.Context, channel string, req *protocol.Hist
 }
 
 const (
-	// few is how many entries are read at once of which nobody knows yet how large they are.
-	few = 32
-	// pageSize is how many are read at once that are small.
+	// minPageSize is the number of entries to read while their size is unknown.
+	minPageSize = 32
+	// pageSize is the largest number of entries in one read.
 	pageSize = 256
 )
 
-// more returns how many entries, like n that have size bytes, are read at once: as many as fit into a reply, but few.
-func (h *hub) more(n, size int) int {
-	return min(max(few, h.cfg.MaxRecoverBytes*n/max(size, 1)), pageSize)
+// nextPageSize estimates how many entries fit in a reply, given that n entries took size bytes. The result is
+// between minPageSize and pageSize.
+func (h *hub) nextPageSize(n, size int) int {
+	return min(max(minPageSize, h.cfg.MaxRecoverBytes*n/max(size, 1)), pageSize)
 }
 
 func bytesOf(entries []journal.Entry) (n int) {
@@ -81,10 +82,10 @@ func bytesOf(entries []journal.Entry) (n int) {
 	return n
 }
 
-// first returns the first limit entries after a position, or a few more than fit into a reply.
+// first returns up to limit entries after a position. It stops early once they exceed the size of a reply.
 func (h *hub) first(ctx context.Context, channel string, after uint64, limit int) ([]journal.Entry, error) {
 	var all []journal.Entry
-	for size, page := 0, few; ; page = h.more(len(all), size) {
+	for size, page := 0, minPageSize; ; page = h.nextPageSize(len(all), size) {
 		page = min(page, limit-len(all))
 		got, err := h.journal.History(ctx, channel, after, page)
 		if err != nil {
@@ -98,12 +99,13 @@ func (h *hub) first(ctx context.Context, channel string, after uint64, limit int
 	}
 }
 
-// last returns the newest limit entries, before a position if there is one, ascending; or about as many as fit into a
-// reply. The log is read forwards only: so a part before the position is read, and ever larger ones until it has enough.
+// last returns the newest limit entries in ascending order, or about as many as fit in a reply. If before is
+// set, it returns only earlier entries. The log can only be read forward, so last reads ever larger ranges
+// before the position until it has enough.
 func (h *hub) last(ctx context.Context, channel string, before *protocol.StreamPosition, limit int) ([]journal.Entry, error) {
 	if before == nil {
-		entries, err := h.journal.HistoryLast(ctx, channel, min(limit, few))
-		if fits := h.cfg.MaxRecoverBytes * few / max(bytesOf(entries), 1); err == nil && limit > few && len(entries) == few && fits > few {
+		entries, err := h.journal.HistoryLast(ctx, channel, min(limit, minPageSize))
+		if fits := h.cfg.MaxRecoverBytes * minPageSize / max(bytesOf(entries), 1); err == nil && limit > minPageSize && len(entries) == minPageSize && fits > minPageSize {
 			entries, err = h.journal.HistoryLast(ctx, channel, min(limit, fits))
 		}
 		return entries, err
@@ -122,9 +124,10 @@ func (h *hub) last(ctx context.Context, channel string, before *protocol.StreamP
 	}
 }
 
-// between returns the last entries between two sequences. Enough are limit of them, or what fits into a reply.
+// between returns the last entries between two sequences. enough is true if it found limit entries or filled a
+// reply.
 func (h *hub) between(ctx context.Context, channel string, after, before uint64, limit int) (last []journal.Entry, enough bool, err error) {
-	for n, read, size, page := 0, 0, 0, few; ; page = h.more(n, read) {
+	for n, read, size, page := 0, 0, 0, minPageSize; ; page = h.nextPageSize(n, read) {
 		got, err := h.journal.History(ctx, channel, after, page)
 		if err != nil {
 			return nil, false, err
@@ -146,7 +149,7 @@ func (h *hub) between(ctx context.Context, channel string, after, before uint64,
 	}
 }
 
-// fitting returns the first of the entries that have no more than so many bytes, and at least one.
+// fitting returns the longest prefix of entries that fits in size bytes, and always at least one entry.
 func fitting(entries []journal.Entry, size int) []journal.Entry {
 	for i, e := range entries {
 		if size -= len(e.Data); size < 0 && i > 0 {

@@ -10,21 +10,20 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// hub keeps one feed for each channel or pattern that somebody is subscribed to. It is safe for
-// concurrent use.
+// hub keeps one feed for each channel or pattern that has subscribers. It is safe for concurrent use.
 //
-// Locks are taken in this order, and the log is never called under one: hub, feed, client, outbox.
+// The lock order is hub, feed, client, outbox. The log is never called while one of these locks is held.
 type hub struct {
 	journal  Log
 	cfg      Config
 	log      zerolog.Logger
 	metrics  *metrics
-	ctx      context.Context // of tasks and commands
+	ctx      context.Context // parent context of tasks and commands
 	cancel   context.CancelFunc
 	arrivals *arrivals
-	reading  chan struct{}  // holds one for each client that catches up and reads the log
+	reading  chan struct{}  // semaphore for the log reads of catching-up clients
 	tasks    sync.WaitGroup // the sweep, repairs, calls, and clients that catch up
-	ages     ages           // the sweep's alone
+	ages     ages           // used only by the sweep
 
 	mu    sync.Mutex
 	feeds map[string]*feed
@@ -45,15 +44,15 @@ func newHub(cfg Config, m *metrics) (*hub, error) {
 	return h, nil
 }
 
-// stop ends the hub's goroutines and waits for them. Every subscriber has left before.
+// stop stops the hub's goroutines and waits for them. All subscribers must have left.
 func (h *hub) stop() {
 	h.cancel()
 	h.tasks.Wait()
 	h.arrivals.close()
 }
 
-// enter returns the open feed of a channel or pattern, and opens it for the first. Who got a feed
-// calls exit once.
+// enter returns the feed for a channel or pattern, opening it if necessary. After a successful call, the caller
+// must call exit once.
 func (h *hub) enter(ctx context.Context, name string, pattern bool) (*feed, error) {
 	h.mu.Lock()
 	f, known := h.feeds[name]
@@ -62,7 +61,7 @@ func (h *hub) enter(ctx context.Context, name string, pattern bool) (*feed, erro
 		h.feeds[name] = f
 		h.metrics.feeds.Set(float64(len(h.feeds)))
 	}
-	f.holders++
+	f.refs++
 	h.mu.Unlock()
 
 	if !known {
@@ -82,18 +81,18 @@ func (h *hub) enter(ctx context.Context, name string, pattern bool) (*feed, erro
 	return f, nil
 }
 
-// start does not end with the client that was first: others may be waiting.
+// start opens a feed. It does not use the first client's context, because other clients may be waiting too.
 func (h *hub) start(f *feed) error {
 	ctx, cancel := context.WithTimeout(h.ctx, h.cfg.CommandTimeout)
 	defer cancel()
 	return f.open(ctx)
 }
 
-// exit gives a feed back; the last one closes it.
+// exit releases a feed. The last release closes it.
 func (h *hub) exit(f *feed) {
 	h.mu.Lock()
-	f.holders--
-	last := f.holders == 0
+	f.refs--
+	last := f.refs == 0
 	if last {
 		h.remove(f)
 	}
@@ -103,7 +102,7 @@ func (h *hub) exit(f *feed) {
 	}
 }
 
-// remove lets the next subscriber of the name open another feed.
+// remove unregisters a feed, so that the next subscriber opens a new one. The caller must hold h.mu.
 func (h *hub) remove(f *feed) {
 	if h.feeds[f.name] == f {
 		delete(h.feeds, f.name)
@@ -111,7 +110,7 @@ func (h *hub) remove(f *feed) {
 	}
 }
 
-// leave ends a subscription that was added to its feed. Only the first call counts.
+// leave removes a subscription from its feed. Later calls do nothing.
 func (h *hub) leave(s *subscription) {
 	if s.left.Swap(true) {
 		return
@@ -123,8 +122,8 @@ func (h *hub) leave(s *subscription) {
 	h.metrics.subscriptions.Dec()
 }
 
-// giveUp ends a feed whose gap could not be mended: its subscribers are told to subscribe again, and
-// recover what they can.
+// giveUp closes a feed whose gap could not be repaired. Its subscribers are asked to resubscribe, and recover
+// what they can.
 func (h *hub) giveUp(f *feed, why error) {
 	h.mu.Lock()
 	h.remove(f)
@@ -132,16 +131,16 @@ func (h *hub) giveUp(f *feed, why error) {
 	lost := f.close()
 	h.metrics.gaps.WithLabelValues("lost").Inc()
 	h.log.Error().Err(why).Str("channel", f.name).Int("subscribers", len(lost)).
-		Msg("a gap in the live feed could not be mended; subscribers are told to subscribe again")
+		Msg("cannot repair a gap in the live feed; asking subscribers to resubscribe")
 	for _, s := range lost {
 		s.client.lose(s, UnsubscribeInsufficient, "insufficient state")
 	}
 }
 
-// errTooMuch means that more lies after a position than goes into one answer.
-var errTooMuch = errors.New("more was missed than one answer has room for")
+// errTooMuch means that the entries after a position do not fit in one reply.
+var errTooMuch = errors.New("the missed events do not fit in one reply")
 
-// after returns all entries of a channel above a sequence, or errTooMuch as soon as it has read too much.
+// after returns all of a channel's entries after a sequence, or errTooMuch as soon as they exceed one reply.
 func (h *hub) after(ctx context.Context, channel string, seq uint64) ([]journal.Entry, error) {
 	all, err := h.first(ctx, channel, seq, h.cfg.MaxRecover+1)
 	if err == nil && (len(all) > h.cfg.MaxRecover || bytesOf(all) > h.cfg.MaxRecoverBytes) {

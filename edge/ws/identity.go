@@ -6,7 +6,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// sender is on whose rate the client's events count: its user's, however many connections that has.
+// sender returns the rate limit key for the client's events. All of a user's connections share one limit.
 func (id *identity) sender() string {
 	if id.all {
 		return ""
@@ -14,10 +14,10 @@ func (id *identity) sender() string {
 	return "client:" + id.user
 }
 
-// maySubscribe reports whether p, a channel or a pattern, lies within what the token allows.
+// maySubscribe reports whether the token covers p, which is a channel or a pattern.
 func (id *identity) maySubscribe(p event.Pattern) bool { return id.all || within(p, id.subscribe) }
 
-// granted is maySubscribe, also for what the server subscribes the client to by itself.
+// granted is like maySubscribe, but also accepts the token's server-side subscriptions.
 func (id *identity) granted(name string) bool {
 	if _, named := id.subs[name]; named {
 		return true
@@ -26,12 +26,12 @@ func (id *identity) granted(name string) bool {
 	return err == nil && id.maySubscribe(p)
 }
 
-// mayWatch reports whether the token allows to know who is on the channel.
+// mayWatch reports whether the token allows reading the channel's presence.
 func (id *identity) mayWatch(channel event.Pattern) bool {
 	return id.all || within(channel, id.presence)
 }
 
-// mayPublish reports whether the token allows to publish on the channel.
+// mayPublish reports whether the token allows publishing on the channel.
 func (id *identity) mayPublish(channel string) bool {
 	if id.all {
 		return true

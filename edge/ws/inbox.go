@@ -6,22 +6,22 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// inbox gathers the live entries that come while a feed fans out those before them, so that each client is told of
-// all of them at once. It is safe for concurrent use.
+// inbox collects the live entries that arrive during a fan-out, so that each client gets them as one batch. It
+// is safe for concurrent use.
 type inbox struct {
 	mu      sync.Mutex
 	entries []journal.Entry
-	size    int  // their bytes
-	busy    bool // a goroutine works
+	size    int  // bytes in entries
+	busy    bool // a worker goroutine is running
 	closed  bool
 }
 
-// put adds an entry, and has somebody begin to work where nobody does.
+// put adds an entry, and calls begin to start a worker if none is running.
 func (b *inbox) put(e journal.Entry, begin func()) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.closed || b.size > maxHeld {
-		return // the next one, or the sweep, shows that this one is missing
+		return // the next entry or the sweep will reveal the gap
 	}
 	b.entries = append(b.entries, e)
 	b.size += len(e.Data)
@@ -31,7 +31,7 @@ func (b *inbox) put(e journal.Entry, begin func()) {
 	}
 }
 
-// next returns what has come since it was called last. When that is nothing, who works ends.
+// next returns the entries added since the previous call. If it returns nil, the worker must exit.
 func (b *inbox) next() []journal.Entry {
 	b.mu.Lock()
 	defer b.mu.Unlock()

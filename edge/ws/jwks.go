@@ -21,25 +21,25 @@ import (
 )
 
 const (
-	// jwksFresh is how long keys are used before they are asked for again, where the answer does not say
-	// (Cache-Control: max-age), and jwksFreshest and jwksOldest are the bounds of what it may say.
+	// jwksFresh is how long keys are cached if the response has no Cache-Control max-age. jwksFreshest and
+	// jwksOldest are the lower and upper bounds for max-age.
 	jwksFresh    = 10 * time.Minute
 	jwksFreshest = time.Minute
 	jwksOldest   = 24 * time.Hour
-	// jwksAgain is how long at least lies between two fetches, so that tokens with key ids that nobody knows
-	// do not flood whoever has the keys.
+	// jwksAgain is the minimum time between fetches, so that tokens with unknown key IDs cannot flood the key
+	// server.
 	jwksAgain = 10 * time.Second
-	// jwksTimeout bounds one fetch, and so how long a client waits for it.
+	// jwksTimeout limits one fetch, and therefore how long a client waits for it.
 	jwksTimeout = 5 * time.Second
 	// maxJWKSBytes bounds the document.
 	maxJWKSBytes = 256 << 10
-	// minRSABits is the least that RS256 may have (RFC 7518 section 3.3).
+	// minRSABits is the smallest key size that RS256 allows (RFC 7518 section 3.3).
 	minRSABits = 2048
 )
 
-// jwks are the public keys at an address (RFC 7517). They are fetched when they are first needed, then again when
-// they are no longer fresh, or when a token names one that is not among them, as after a rotation. While that fails
-// those that are known are used on for jwksOldest. It is safe for concurrent use.
+// jwks caches the public keys at a URL (RFC 7517). It fetches them on first use, when they become stale, and
+// when a token has an unknown key ID, as happens after a rotation. If fetching fails, the cached keys remain in
+// use for up to jwksOldest. It is safe for concurrent use.
 type jwks struct {
 	url  string
 	http http.Client
@@ -47,15 +47,15 @@ type jwks struct {
 	now  func() time.Time
 
 	fetches sync.WaitGroup
-	ctx     context.Context // of fetches
+	ctx     context.Context // parent context of fetches
 	cancel  context.CancelFunc
 
 	mu      sync.Mutex
 	keys    map[string]any // *rsa.PublicKey or *ecdsa.PublicKey, by key id
-	fetched time.Time      // when keys were
-	fresh   time.Time      // until then
-	tried   time.Time      // when they were last asked for
-	flight  chan struct{}  // closed when the fetch under way has ended; nil: there is none
+	fetched time.Time      // time of the last successful fetch
+	fresh   time.Time      // when the keys become stale
+	tried   time.Time      // start of the last fetch
+	flight  chan struct{}  // closed when the running fetch finishes; nil if none is running
 }
 
 func newJWKS(cfg Config) *jwks {
@@ -64,7 +64,7 @@ func newJWKS(cfg Config) *jwks {
 	return j
 }
 
-// close ends the fetch under way.
+// close cancels the running fetch and waits for it.
 func (j *jwks) close() {
 	j.cancel()
 	j.fetches.Wait()
@@ -73,28 +73,28 @@ func (j *jwks) close() {
 
 var (
 	errKeyUnknown = errors.New("no key with this id is known")
-	// errKeysAway means that nobody can tell now whether there is such a key.
-	errKeysAway = errors.New("the keys are not to be had now")
+	// errKeysUnavailable means that the key set could not be fetched, so the key may still exist.
+	errKeysUnavailable = errors.New("the JWKS keys are temporarily unavailable")
 )
 
-// key returns the key with that id, and waits for it where it may be new.
+// key returns the key with the given ID. If the key is not cached, it waits for a fetch.
 func (j *jwks) key(ctx context.Context, id string) (any, error) {
 	key, flight := j.look(id)
 	if key != nil {
 		return key, nil
 	}
-	if flight == nil { // the last one was a moment ago, and may have been too early
-		return nil, errKeysAway
+	if flight == nil { // the last fetch is too recent to repeat, but may predate the key
+		return nil, errKeysUnavailable
 	}
 	select {
 	case <-flight:
 	case <-ctx.Done():
-		return nil, errKeysAway
+		return nil, errKeysUnavailable
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if j.fetched.Before(j.tried) { // it failed
-		return nil, errKeysAway
+	if j.fetched.Before(j.tried) { // the fetch failed
+		return nil, errKeysUnavailable
 	}
 	if key = j.keys[id]; key == nil {
 		return nil, errKeyUnknown
@@ -102,7 +102,7 @@ func (j *jwks) key(ctx context.Context, id string) (any, error) {
 	return key, nil
 }
 
-// look returns the key if it is known, and the fetch that may bring it, if there is one.
+// look returns the cached key, if any, and the running fetch, if any. It starts a fetch if one is due.
 func (j *jwks) look(id string) (key any, flight <-chan struct{}) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -117,7 +117,7 @@ func (j *jwks) look(id string) (key any, flight <-chan struct{}) {
 	return key, j.flight
 }
 
-// fetch replaces the keys, if it succeeds.
+// fetch downloads the keys, and replaces the cached ones on success.
 func (j *jwks) fetch() {
 	keys, fresh, err := j.ask()
 	j.mu.Lock()
@@ -126,7 +126,7 @@ func (j *jwks) fetch() {
 		now := j.now()
 		j.keys, j.fetched, j.fresh = keys, now, now.Add(fresh)
 	} else if j.ctx.Err() == nil {
-		j.log.Error().Err(err).Str("url", j.url).Msg("the keys of clients' tokens could not be fetched; those known are used on")
+		j.log.Error().Err(err).Str("url", j.url).Msg("cannot fetch the JWKS keys for client tokens; using the cached keys")
 	}
 	close(j.flight)
 	j.flight = nil
@@ -144,7 +144,7 @@ func (j *jwks) ask() (keys map[string]any, fresh time.Duration, err error) {
 	}
 	defer func() { _ = resp.Body.Close() }()
 	if resp.StatusCode != http.StatusOK {
-		return nil, 0, fmt.Errorf("answered %s", resp.Status)
+		return nil, 0, fmt.Errorf("the server responded with %s", resp.Status)
 	}
 	data, err := io.ReadAll(io.LimitReader(resp.Body, maxJWKSBytes+1))
 	if err != nil {
@@ -172,14 +172,14 @@ type jwk struct {
 	N, E, X, Y              string
 }
 
-// parseJWKS returns the keys that sign with RS256 or ES256, by id. Others are passed over.
+// parseJWKS returns the RS256 and ES256 signing keys by ID. It skips other keys.
 func parseJWKS(data []byte) (map[string]any, error) {
 	if len(data) > maxJWKSBytes {
-		return nil, fmt.Errorf("has more than %d bytes", maxJWKSBytes)
+		return nil, fmt.Errorf("the key set is larger than %d bytes", maxJWKSBytes)
 	}
 	var set struct{ Keys []jwk }
 	if err := json.Unmarshal(data, &set); err != nil {
-		return nil, fmt.Errorf("is no JWK set: %w", err)
+		return nil, fmt.Errorf("the response is not a JWK set: %w", err)
 	}
 	keys := make(map[string]any, len(set.Keys))
 	for _, k := range set.Keys {
@@ -195,12 +195,12 @@ func parseJWKS(data []byte) (map[string]any, error) {
 		}
 	}
 	if len(keys) == 0 {
-		return nil, errors.New("has no key for RS256 or ES256")
+		return nil, errors.New("the key set has no RS256 or ES256 key")
 	}
 	return keys, nil
 }
 
-// public returns nil for a key of another kind.
+// public returns the public key, or nil if the key type is not supported.
 func (k jwk) public() (any, error) {
 	switch {
 	case k.Kty == "RSA" && (k.Alg == "" || k.Alg == algRS256):
@@ -214,7 +214,7 @@ func (k jwk) public() (any, error) {
 		}
 		exponent := new(big.Int).SetBytes(e)
 		if !exponent.IsInt64() || exponent.Int64() < 3 || exponent.Int64() > 1<<31-1 {
-			return nil, errors.New("e is no exponent")
+			return nil, errors.New("e is not a valid RSA exponent")
 		}
 		key := &rsa.PublicKey{N: new(big.Int).SetBytes(n), E: int(exponent.Int64())}
 		return key, checkKey(key)
@@ -232,7 +232,7 @@ func (k jwk) public() (any, error) {
 	return nil, nil
 }
 
-// checkKey returns why a key is for neither RS256 nor ES256, or nil.
+// checkKey returns an error if the key cannot be used for RS256 or ES256.
 func checkKey(key any) error {
 	switch k := key.(type) {
 	case *rsa.PublicKey:
@@ -245,5 +245,5 @@ func checkKey(key any) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("is a %T; an RSA key, or an ECDSA key on P-256, is needed", key)
+	return fmt.Errorf("is a %T; use an RSA key or an ECDSA key on P-256", key)
 }

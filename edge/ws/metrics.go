@@ -7,7 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// metrics are the package's numbers, all under wedsync_ws_.
+// metrics holds the package's Prometheus metrics, whose names begin with wedsync_ws_.
 type metrics struct {
 	connections   prometheus.Gauge
 	subscriptions prometheus.Gauge
@@ -35,17 +35,17 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 			prometheus.CounterOpts{Namespace: "wedsync", Subsystem: "ws", Name: name, Help: help}, labels)
 	}
 	m := &metrics{
-		connections:   gauge("connections", "WebSocket connections."),
-		subscriptions: gauge("subscriptions", "Subscriptions of all connections."),
-		feeds:         gauge("feeds", "Channels and patterns followed in the log."),
-		refused:       counters("handshakes_refused_total", "Handshakes refused, by problem code.", "code"),
-		closed:        counters("connections_closed_total", `Connections ended, by close code; "peer" and "lost" were not ended here.`, "code"),
-		commands:      counters("commands_total", `Commands, by kind and by the code of the error reply ("ok" for none).`, "command", "code"),
-		recoveries:    counters("recoveries_total", "Subscriptions that asked for what they missed.", "recovered"),
-		published:     counter("publications_total", "Log entries fanned out, counted once for each channel or pattern."),
-		gaps:          counters("gaps_total", "Gaps in the live feed, by what became of them.", "outcome"),
+		connections:   gauge("connections", "Open client connections."),
+		subscriptions: gauge("subscriptions", "Active subscriptions across all connections."),
+		feeds:         gauge("feeds", "Channels and patterns that this node follows in the log."),
+		refused:       counters("handshakes_refused_total", "Rejected handshakes, by problem code.", "code"),
+		closed:        counters("connections_closed_total", `Closed connections, by close code. "peer" means closed by the client, and "lost" means dropped.`, "code"),
+		commands:      counters("commands_total", `Client commands, by command and error code ("ok" on success).`, "command", "code"),
+		recoveries:    counters("recoveries_total", "Subscriptions that tried to recover missed events, by whether they succeeded.", "recovered"),
+		published:     counter("publications_total", "Log entries fanned out, counted once per channel or pattern."),
+		gaps:          counters("gaps_total", "Gaps in the live feed, by outcome.", "outcome"),
 		frames:        counter("frames_total", "Replies and pushes written."),
-		messages:      counter("messages_total", "WebSocket messages written; each joins one or more frames."),
+		messages:      counter("messages_total", "WebSocket messages written. Each contains one or more frames."),
 		bytes:         counter("bytes_total", "Payload bytes written."),
 	}
 	for _, c := range []prometheus.Collector{

@@ -8,10 +8,9 @@ import (
 	"strings"
 )
 
-// originAllowed reports whether the page that opens the connection may. A token travels inside the
-// protocol, not in a cookie, so this guards little with tokens, but everything in the insecure mode:
-// there, a host that is not loopback has to be listed, or any page could reach a developer's node by
-// a name of its own that resolves to it.
+// originAllowed reports whether the request's origin may connect. Tokens travel inside the protocol and not in
+// cookies, so the check matters mostly in insecure mode. In that mode every non-loopback origin must be listed.
+// Otherwise any page could reach a developer's node through DNS rebinding.
 func (s *Server) originAllowed(r *http.Request) bool {
 	origin := r.Header.Get("Origin")
 	if origin == "" {
@@ -22,7 +21,7 @@ func (s *Server) originAllowed(r *http.Request) bool {
 	}
 	u, err := url.Parse(origin)
 	if err != nil || u.Host == "" {
-		return false // "null" too: a sandboxed frame or a local file
+		return false // includes "null", from a sandboxed frame or a local file
 	}
 	here := loopback(u.Hostname()) && loopback(hostname(r.Host))
 	if strings.EqualFold(u.Host, r.Host) { // the node's own page

@@ -5,32 +5,32 @@ import (
 	"time"
 )
 
-// maxJoin is how many bytes of waiting frames go into one WebSocket message. Larger ones save no
-// more system calls worth having, and hold up the client's parser.
+// maxJoin limits the bytes of queued frames that are joined into one WebSocket message. Larger messages save few
+// system calls and stall the client's parser.
 const maxJoin = 64 << 10
 
-// keepFrames is up to what capacity a client's buffers are kept when they are empty: what a burst took is not kept
-// by each of ten thousand clients.
+// keepFrames is the largest capacity at which an empty buffer is reused. Larger buffers are freed, so that ten
+// thousand clients do not each keep the memory from a burst.
 const keepFrames = 32
 
-// outbox is what waits to be written to one client. Frames are written in the order they were
-// pushed: by the writers of all clients, or, while the client takes no more, by a goroutine that waits for it. It is
-// safe for concurrent use.
+// outbox is one client's send queue. Frames are written in the order in which they were pushed. The shared
+// writers normally do that; if the client's socket is full, a temporary goroutine takes over. It is safe for
+// concurrent use.
 type outbox struct {
 	to           transport
 	limit        int
 	closeTimeout time.Duration
 	metrics      *metrics
 	writers      *writers
-	behind       *outbox // writers' alone
+	behind       *outbox // next in the writers' queue; only writers uses it
 
 	mu      sync.Mutex
 	frames  [][]byte
-	spare   [][]byte      // the other one of two buffers
-	bytes   int           // waiting and being written
-	room    chan struct{} // closed when there is room for offers again; nil: nobody waits
+	spare   [][]byte      // swapped with frames for each batch
+	bytes   int           // queued or being written
+	room    chan struct{} // closed when offer can queue again; nil if no caller is waiting
 	closing CloseCode     // 0: open
-	busy    bool          // somebody writes, or is about to
+	busy    bool          // a write is running or scheduled
 	dead    bool          // the connection is gone
 }
 
@@ -46,7 +46,7 @@ func (o *outbox) push(frames ...[]byte) {
 		return
 	}
 	for _, frame := range frames {
-		// One frame may wait behind what is being written, however large it is.
+		// One frame of any size may be queued behind the current write.
 		if o.bytes+len(frame) > o.limit && (len(o.frames) > 0 || o.bytes > o.limit) {
 			o.mu.Unlock()
 			o.close(CloseSlow)
@@ -63,18 +63,19 @@ func (o *outbox) push(frames ...[]byte) {
 	}
 }
 
-// offered is up to how many bytes of a client's queue are filled with what it missed: the rest is for what comes live.
-const offered = 2 * maxJoin
+// catchUpBytes limits how much of a client's queue is filled with missed events. The rest is reserved for live
+// events.
+const catchUpBytes = 2 * maxJoin
 
-// offer queues the first n frames, for which there is room now. For the others there is when room is closed; nil: none are
-// left, or the connection ends.
+// offer queues as many frames as fit now, and returns their number. The room channel is closed when more will
+// fit. It is nil if all frames were queued or the connection is closing.
 func (o *outbox) offer(frames [][]byte) (n int, room <-chan struct{}) {
 	o.mu.Lock()
 	if o.closing != 0 || o.dead {
 		o.mu.Unlock()
 		return len(frames), nil
 	}
-	for n < len(frames) && o.fits(len(frames[n]), offered) {
+	for n < len(frames) && o.fits(len(frames[n]), catchUpBytes) {
 		o.frames = append(o.frames, frames[n])
 		o.bytes += len(frames[n])
 		n++
@@ -94,20 +95,21 @@ func (o *outbox) offer(frames [][]byte) (n int, room <-chan struct{}) {
 	return n, room
 }
 
-// fits reports whether the queue has room for so many bytes up to most, or to half of its limit. The caller holds mu.
+// fits reports whether size more bytes keep the queue within most and within half of its limit. An empty queue
+// always has room. The caller must hold mu.
 func (o *outbox) fits(size, most int) bool {
 	return o.bytes == 0 || o.bytes+size <= min(most, o.limit/2)
 }
 
-// takes reports whether an answer of so many bytes leaves room for others.
+// takes reports whether a reply of the given size leaves room for other frames.
 func (o *outbox) takes(size int) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.fits(size, o.limit)
 }
 
-// close ends the connection: what waits is written, except to a slow client, then a close frame; the
-// peer then has closeTimeout to close its side. Only the first call counts.
+// close flushes the queue (except for CloseSlow) and sends a close frame. The client then has closeTimeout to
+// close its side. Later calls do nothing.
 func (o *outbox) close(code CloseCode) {
 	o.mu.Lock()
 	if o.closing != 0 || o.dead {
@@ -134,7 +136,7 @@ func (o *outbox) closedBy() CloseCode {
 	return o.closing
 }
 
-// kill forgets everything; the connection is gone.
+// kill discards the queue after the connection is gone.
 func (o *outbox) kill() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -149,15 +151,15 @@ func (o *outbox) drop() {
 	o.admit()
 }
 
-// admit has those go on who wait for room, once there is enough for a message. The caller holds mu.
+// admit wakes the callers waiting for room, once a full message fits. The caller must hold mu.
 func (o *outbox) admit() {
-	if o.room != nil && o.fits(maxJoin, offered) {
+	if o.room != nil && o.fits(maxJoin, catchUpBytes) {
 		close(o.room)
 		o.room = nil
 	}
 }
 
-// write writes what waits, and does not wait for the client.
+// write writes the queued frames without blocking on the client.
 func (o *outbox) write() {
 	batch, code := o.take()
 	switch {
@@ -168,7 +170,7 @@ func (o *outbox) write() {
 	}
 }
 
-// flush writes a batch, and has written what came meanwhile.
+// flush writes a batch, and reschedules the outbox if more frames arrived meanwhile.
 func (o *outbox) flush(batch [][]byte) {
 	for len(batch) > 0 {
 		n, size := joinable(batch)
@@ -179,12 +181,12 @@ func (o *outbox) flush(batch [][]byte) {
 		}
 		batch = o.wrote(batch, n, size, err)
 	}
-	if o.goesOn() {
+	if o.hasMore() {
 		o.writers.again(o)
 	}
 }
 
-// take returns what waits, or else the code of the close frame that is to be written now.
+// take returns the queued frames. If there are none, it returns the pending close code, if any.
 func (o *outbox) take() (batch [][]byte, code CloseCode) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -202,7 +204,7 @@ func (o *outbox) take() (batch [][]byte, code CloseCode) {
 	return batch, 0
 }
 
-// wrote counts off the frames at the beginning of a batch, and returns those that are still to be written.
+// wrote accounts for the first n frames of a batch, and returns the frames that remain to be written.
 func (o *outbox) wrote(batch [][]byte, n, size int, err error) [][]byte {
 	if err != nil {
 		o.kill()
@@ -220,15 +222,15 @@ func (o *outbox) wrote(batch [][]byte, n, size int, err error) [][]byte {
 	return batch[n:]
 }
 
-// goesOn reports whether there is more to write. After the close frame nothing ever is.
-func (o *outbox) goesOn() bool {
+// hasMore reports whether frames or a close frame remain to be written.
+func (o *outbox) hasMore() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.busy = len(o.frames) > 0 || o.closing != 0
 	return o.busy && !o.dead
 }
 
-// joinable returns how many of the frames make one message, and their bytes.
+// joinable returns how many of the frames fit in one message, and their total size.
 func joinable(frames [][]byte) (n, size int) {
 	for _, f := range frames {
 		if n > 0 && size+len(f) > maxJoin {

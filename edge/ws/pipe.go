@@ -10,16 +10,16 @@ import (
 	"syscall"
 )
 
-// pipe is the connection of a WebSocket. Frames that are written to it do not mix.
+// pipe is the network connection under a WebSocket. It keeps concurrently written frames from interleaving.
 type pipe struct {
 	net.Conn
-	socket syscall.RawConn // nil: it has none, as with TLS
+	socket syscall.RawConn // nil if there is no raw socket, as with TLS
 	mu     sync.Mutex      // held while a frame is written
 
-	strange *stranger // nil once the client is let in; of the reading goroutine only
+	stranger *stranger // nil once the client is authenticated; used only by the reading goroutine
 
-	// What writeNow writes, and what became of it. Variables of its own would be allocated for each message. All are
-	// guarded by mu.
+	// The arguments and results of writeNow, guarded by mu. Local variables would be allocated for every
+	// message.
 	write func(fd uintptr)
 	frame []byte
 	n     int
@@ -29,32 +29,31 @@ type pipe struct {
 func newPipe(conn net.Conn) *pipe {
 	p := &pipe{Conn: conn}
 	if c, ok := conn.(syscall.Conn); ok {
-		p.socket, _ = c.SyscallConn() // else nil
+		p.socket, _ = c.SyscallConn() // nil on error
 		p.write = func(fd uintptr) { p.n, p.err = syscall.Write(int(fd), p.frame) }
 	}
 	return p
 }
 
-// readBuffer is enough for the messages of most clients. Larger ones are not read through it.
+// readBuffer is large enough for most client messages. Larger messages bypass the buffer.
 const readBuffer = 512
 
-// reader returns a reader for the connection, beginning with what the HTTP server's has read too much. That one
-// would keep all that belongs to the request for as long as the connection lasts, some 12 KiB.
+// reader returns a reader for the connection that starts with the bytes the HTTP server has already buffered.
+// Reusing the server's reader would keep about 12 KiB of request state alive for the life of the connection.
 func (p *pipe) reader(last *bufio.Reader) *bufio.Reader {
 	n := last.Buffered()
 	if n == 0 {
 		return bufio.NewReaderSize(p, readBuffer)
 	}
-	ahead, _ := last.Peek(n) // which is there
-	if p.strange != nil {
-		_ = p.strange.read(ahead) // what there is no room for shows with the next bytes
+	ahead, _ := last.Peek(n) // cannot fail: n bytes are buffered
+	if p.stranger != nil {
+		_ = p.stranger.read(ahead) // an exceeded budget is reported on the next read
 	}
 	return bufio.NewReaderSize(io.MultiReader(bytes.NewReader(bytes.Clone(ahead)), p), readBuffer)
 }
 
-// Read reads from the socket, as the connection's does, on some 60 bytes less of the stack. With those, a goroutine
-// that waits for a client would not get by with the 2 KiB that it begins with, and have 4 for as long as the client
-// stays.
+// Read reads directly from the socket, which uses about 60 bytes less stack than Conn.Read. That keeps an idle
+// connection's goroutine within its initial 2 KiB stack instead of growing it to 4 KiB.
 func (p *pipe) Read(b []byte) (int, error) {
 	if p.socket == nil {
 		n, err := p.Conn.Read(b)
@@ -81,29 +80,29 @@ func (p *pipe) Read(b []byte) (int, error) {
 	return p.counted(b, n, nil)
 }
 
-// counted returns what was read, unless it is more than strangers may have. It is counted in another goroutine, which has
-// a stack of its own, for the same reason.
+// counted charges a read to the memory budget for unauthenticated clients, and fails if the budget is exceeded.
+// It does so in another goroutine to keep the reading goroutine's stack small.
 func (p *pipe) counted(b []byte, n int, err error) (int, error) {
-	if n <= 0 || p.strange == nil {
+	if n <= 0 || p.stranger == nil {
 		return n, err
 	}
 	refused := make(chan error)
-	go func() { refused <- p.strange.read(b[:n]) }()
+	go func() { refused <- p.stranger.read(b[:n]) }()
 	if refused := <-refused; refused != nil {
 		return 0, refused
 	}
 	return n, err
 }
 
-// Write writes a frame and waits until the peer has room for it.
+// Write writes a frame, blocking until the socket has accepted all of it.
 func (p *pipe) Write(frame []byte) (int, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.Conn.Write(frame)
 }
 
-// offer writes as much of a frame as the peer has room for. If that is not all, rest waits and writes what is left,
-// which nothing else comes before; it has to be called, once.
+// offer writes as much of a frame as it can without blocking. If bytes remain, it returns rest, which blocks
+// until they are written. The caller must call rest exactly once; no other frame can interrupt it.
 func (p *pipe) offer(frame []byte) (rest func() error, err error) {
 	if p.socket == nil || !p.mu.TryLock() {
 		return func() error {
@@ -123,7 +122,7 @@ func (p *pipe) offer(frame []byte) (rest func() error, err error) {
 	return nil, err
 }
 
-// writeNow writes as much as there is room for. The caller holds p.mu.
+// writeNow writes as much as it can without blocking. The caller must hold p.mu.
 func (p *pipe) writeNow(b []byte) (int, error) {
 	p.frame = b
 	ended := p.socket.Control(p.write)

@@ -18,46 +18,46 @@ import (
 	"github.com/wedsync/wedsync/cluster/peers"
 )
 
-// presenceTimeout bounds how long other nodes are waited for: less than an SDK waits for a reply.
+// presenceTimeout limits requests to other nodes. It is shorter than the SDKs' reply timeout.
 const presenceTimeout = 3 * time.Second
 
-// kindPresence is what nodes ask each other for who is on a channel.
+// kindPresence is the kind of request that asks another node for a channel's clients.
 const kindPresence = "ws.presence"
 
-// Nodes are the others of the cluster that clients connect to.
+// Nodes gives access to the other nodes of the cluster that serve clients.
 type Nodes interface {
-	// Others returns their names.
+	// Others returns the names of the other nodes.
 	Others() []string
-	// Ask has one of them answer before ctx ends, which has a deadline.
+	// Ask sends a request to a node and returns its response. ctx must have a deadline.
 	Ask(ctx context.Context, node, kind string, body []byte) ([]byte, error)
-	// Handle has requests of a kind, from others, answered by h.
+	// Handle registers h for requests of the given kind from other nodes.
 	Handle(kind string, h peers.Handler)
-	// Join begins to hear what the others tell of a topic.
+	// Join subscribes to the other nodes' broadcasts on a topic.
 	Join(ctx context.Context, topic string, heard func([]byte), present func() [][]byte) (*journal.Topic, error)
 }
 
-var errTooManyPresent = errors.New("too many are on the channel to be listed")
+var errTooManyPresent = errors.New("the channel has too many clients to list")
 
 type presenceRequest struct {
 	Channel string `json:"channel"`
 	List    bool   `json:"list"`
 }
 
-// presenceAnswer is who is on a channel at one node.
-type presenceAnswer struct {
+// presenceResponse describes a channel's clients on one node.
+type presenceResponse struct {
 	Clients int    `json:"clients"`
-	Users   []byte `json:"users"`          // a hash of each, 8 bytes
-	List    []byte `json:"list,omitempty"` // a PresenceResult, if that was asked for
+	Users   []byte `json:"users"`          // an 8-byte hash of each user
+	List    []byte `json:"list,omitempty"` // a PresenceResult, if the list was requested
 }
 
-// clients returns the list, by their ids.
-func (a presenceAnswer) clients() (map[string]*protocol.ClientInfo, error) {
+// clients decodes the list, keyed by client ID.
+func (a presenceResponse) clients() (map[string]*protocol.ClientInfo, error) {
 	var listed protocol.PresenceResult
 	err := listed.UnmarshalCF(a.List)
 	return listed.Presence, err
 }
 
-// presence returns who is on a channel, on all nodes.
+// presence returns a channel's clients on all nodes.
 func (c *client) presence(ctx context.Context, req *protocol.PresenceRequest) (*protocol.PresenceResult, *protocol.Error) {
 	if refused := c.watchable(req.Channel); refused != nil {
 		return nil, refused
@@ -69,7 +69,7 @@ func (c *client) presence(ctx context.Context, req *protocol.PresenceRequest) (*
 	return &protocol.PresenceResult{Presence: all}, nil
 }
 
-// presenceStats returns how many are on a channel, on all nodes.
+// presenceStats returns a channel's client and user counts across all nodes.
 func (c *client) presenceStats(ctx context.Context, req *protocol.PresenceStatsRequest) (*protocol.PresenceStatsResult, *protocol.Error) {
 	if refused := c.watchable(req.Channel); refused != nil {
 		return nil, refused
@@ -81,15 +81,15 @@ func (c *client) presenceStats(ctx context.Context, req *protocol.PresenceStatsR
 	return &protocol.PresenceStatsResult{NumClients: uint32(clients), NumUsers: uint32(users)}, nil
 }
 
-// watchable returns why the client may not know who is on a channel, or nil.
+// watchable returns an error if the client may not read the channel's presence.
 func (c *client) watchable(name string) *protocol.Error {
 	p, err := parseName(name)
 	switch {
 	case err != nil:
 		return err
 	case !p.IsChannel():
-		return replyError(ErrNotAvailable, "a pattern has no presence; ask for a channel's")
-	case !c.who.mayWatch(p):
+		return replyError(ErrNotAvailable, "a pattern has no presence; request the presence of a channel")
+	case !c.identity.mayWatch(p):
 		return replyError(ErrPermissionDenied, "the token's presence claim does not cover "+name)
 	}
 	return nil
@@ -97,16 +97,16 @@ func (c *client) watchable(name string) *protocol.Error {
 
 func (c *client) unknownPresence(channel string, err error) *protocol.Error {
 	if errors.Is(err, errTooManyPresent) || errors.Is(err, peers.ErrTooLarge) {
-		return replyError(ErrLimitExceeded, errTooManyPresent.Error()+"; ask for presence stats")
+		return replyError(ErrLimitExceeded, errTooManyPresent.Error()+"; request presence stats instead")
 	}
-	c.log().Warn().Err(err).Str("channel", channel).Msg("asking who is on a channel failed")
-	return replyError(ErrInternal, "another node does not answer; ask again")
+	c.log().Warn().Err(err).Str("channel", channel).Msg("presence request failed")
+	return replyError(ErrInternal, "another node did not respond; try again")
 }
 
 // list returns the clients of a channel on all nodes, or errTooManyPresent.
 func (h *hub) list(ctx context.Context, channel string) (map[string]*protocol.ClientInfo, error) {
 	all := make(map[string]*protocol.ClientInfo)
-	err := h.survey(ctx, presenceRequest{channel, true}, func(a presenceAnswer) error {
+	err := h.survey(ctx, presenceRequest{channel, true}, func(a presenceResponse) error {
 		clients, err := a.clients()
 		if err != nil {
 			return err
@@ -120,10 +120,10 @@ func (h *hub) list(ctx context.Context, channel string) (map[string]*protocol.Cl
 	return all, err
 }
 
-// stats returns how many clients a channel has on all nodes, and of how many users.
+// stats returns the number of clients and of distinct users on a channel, across all nodes.
 func (h *hub) stats(ctx context.Context, channel string) (number, ofUsers int, err error) {
 	clients, users := 0, make(map[uint64]struct{})
-	err = h.survey(ctx, presenceRequest{Channel: channel}, func(a presenceAnswer) error {
+	err = h.survey(ctx, presenceRequest{Channel: channel}, func(a presenceResponse) error {
 		clients += a.Clients
 		for rest := a.Users; len(rest) >= 8; rest = rest[8:] {
 			users[binary.LittleEndian.Uint64(rest)] = struct{}{}
@@ -133,9 +133,9 @@ func (h *hub) stats(ctx context.Context, channel string) (number, ofUsers int, e
 	return clients, len(users), err
 }
 
-// survey gives the answers of all nodes to take, one after the other. This node's comes last: whoever leaves while
-// others are waited for is not in it.
-func (h *hub) survey(ctx context.Context, req presenceRequest, take func(presenceAnswer) error) error {
+// survey calls take with each node's response, one at a time. The local node comes last, so clients that leave
+// it while the others respond are not included.
+func (h *hub) survey(ctx context.Context, req presenceRequest, take func(presenceResponse) error) error {
 	if h.cfg.Nodes != nil {
 		if err := h.surveyOthers(ctx, req, take); err != nil {
 			return err
@@ -148,7 +148,7 @@ func (h *hub) survey(ctx context.Context, req presenceRequest, take func(presenc
 	return take(own)
 }
 
-func (h *hub) surveyOthers(ctx context.Context, req presenceRequest, take func(presenceAnswer) error) error {
+func (h *hub) surveyOthers(ctx context.Context, req presenceRequest, take func(presenceResponse) error) error {
 	ctx, cancel := context.WithTimeout(ctx, presenceTimeout)
 	defer cancel()
 	var mu sync.Mutex
@@ -167,8 +167,8 @@ func (h *hub) surveyOthers(ctx context.Context, req presenceRequest, take func(p
 	return g.Wait()
 }
 
-// ask returns who is on a channel at another node.
-func (h *hub) ask(ctx context.Context, node string, req presenceRequest) (a presenceAnswer, err error) {
+// ask sends a presence request to another node.
+func (h *hub) ask(ctx context.Context, node string, req presenceRequest) (a presenceResponse, err error) {
 	body, err := json.Marshal(req)
 	if err != nil {
 		return a, err
@@ -183,7 +183,7 @@ func (h *hub) ask(ctx context.Context, node string, req presenceRequest) (a pres
 	return a, nil
 }
 
-// serve answers other nodes.
+// serve handles presence requests from other nodes.
 func (h *hub) serve(_ context.Context, _ string, body []byte) ([]byte, error) {
 	var req presenceRequest
 	if err := json.Unmarshal(body, &req); err != nil {
@@ -196,16 +196,16 @@ func (h *hub) serve(_ context.Context, _ string, body []byte) ([]byte, error) {
 	return json.Marshal(a)
 }
 
-// present returns who is on a channel at this node.
-func (h *hub) present(req presenceRequest) (presenceAnswer, error) {
+// present returns a channel's clients on this node.
+func (h *hub) present(req presenceRequest) (presenceResponse, error) {
 	h.mu.Lock()
 	f := h.feeds[req.Channel]
 	h.mu.Unlock()
 	if f == nil {
-		return presenceAnswer{}, nil
+		return presenceResponse{}, nil
 	}
 	infos := f.present()
-	a := presenceAnswer{Clients: len(infos)}
+	a := presenceResponse{Clients: len(infos)}
 	if req.List && len(infos) > h.cfg.MaxPresent {
 		return a, errTooManyPresent
 	}

@@ -16,31 +16,31 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// clientSource and a user are the source of an event that a client published.
+// clientSource is the prefix of the source of an event that a client published. The user follows it.
 const clientSource = "client:"
 
-// Publication is the data of a publish command: an event without what the channel, the connection
-// and the node know. Type and Payload are required.
+// Publication is the data of a publish command. The server derives the event's other fields from the channel and
+// the connection. Type and Payload are required.
 type Publication struct {
 	Type          string          `json:"type"`
 	Payload       json.RawMessage `json:"payload"`
-	ID            string          `json:"id,omitempty"` // the same id twice on a channel within ten minutes is one event
+	ID            string          `json:"id,omitempty"` // deduplicates events on a channel for ten minutes
 	OccurredAt    time.Time       `json:"occurredAt,omitzero"`
 	CorrelationID string          `json:"correlationId,omitempty"`
 	TraceParent   string          `json:"traceparent,omitempty"`
 	WeddingID     string          `json:"weddingId,omitempty"`
 }
 
-// publish hands the event to the publisher and answers when the log has it.
+// publish passes the event to the Publisher and returns once it is stored.
 func (c *client) publish(ctx context.Context, req *protocol.PublishRequest) (*protocol.PublishResult, *protocol.Error) {
 	if err := event.CheckChannel(req.Channel); err != nil {
 		return nil, replyError(ErrUnknownChannel, err.Error())
 	}
-	if !c.who.mayPublish(req.Channel) {
+	if !c.identity.mayPublish(req.Channel) {
 		return nil, replyError(ErrPermissionDenied, "the token's publish claim does not cover "+req.Channel)
 	}
 	if req.Type != 0 || req.Key != "" || req.Removed {
-		return nil, replyError(ErrNotAvailable, "map publications are not available here")
+		return nil, replyError(ErrNotAvailable, "map publications are not supported")
 	}
 	p, refused := readPublication(req.Data)
 	if refused != nil {
@@ -52,9 +52,9 @@ func (c *client) publish(ctx context.Context, req *protocol.PublishRequest) (*pr
 		Payload:       p.Payload,
 		ID:            p.ID,
 		OccurredAt:    p.OccurredAt,
-		Source:        clientSource + c.who.user,
+		Source:        clientSource + c.identity.user,
 		Client:        c.id,
-		Sender:        c.who.sender(),
+		Sender:        c.identity.sender(),
 		CorrelationID: p.CorrelationID,
 		TraceParent:   p.TraceParent,
 		WeddingID:     p.WeddingID,
@@ -69,14 +69,14 @@ func (c *client) publish(ctx context.Context, req *protocol.PublishRequest) (*pr
 	return nil, reply
 }
 
-// readPublication is strict: a misspelt field is told, not ignored.
+// readPublication decodes strictly, so that a misspelled field is reported instead of ignored.
 func readPublication(data []byte) (Publication, *protocol.Error) {
 	var p Publication
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.DisallowUnknownFields()
 	err := d.Decode(&p)
 	if err == nil && d.InputOffset() < int64(len(bytes.TrimRight(data, " \t\r\n"))) {
-		err = errors.New("there is something after the object")
+		err = errors.New("unexpected data after the object")
 	}
 	var syntax *json.SyntaxError
 	switch {
@@ -87,7 +87,7 @@ func readPublication(data []byte) (Publication, *protocol.Error) {
 	case errors.As(err, &syntax), errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return p, refusal(problem.JSONMalformed, "data: "+err.Error())
 	default:
-		return p, refusal(problem.FieldInvalid, `data must be an object with "type", "payload" and, if you like, `+
+		return p, refusal(problem.FieldInvalid, `data must be an object with "type", "payload" and optionally `+
 			`"id", "occurredAt", "correlationId", "traceparent", "weddingId": `+strings.TrimPrefix(err.Error(), "json: "))
 	}
 }

@@ -13,28 +13,28 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// recovery is what a client missed.
+// recovery describes the publications that a client missed.
 type recovery struct {
 	complete bool
 	missed   []*protocol.Publication
-	size     int                     // their bytes
-	behind   bool                    // it missed more than one answer has room for
-	latest   []*protocol.Publication // instead of missed ones, for who asked
-	position uint64                  // where it stands with them
+	size     int                     // bytes in missed
+	behind   bool                    // the client missed more than fits in one reply
+	latest   []*protocol.Publication // sent instead of missed, if the client asked for the latest event
+	position uint64                  // the client's position after these publications
 }
 
-// recoverFrom finds what the channel of f had after the position in req, where the feed goes on from at and
-// has shown others everything up to newest. It is complete only if nothing can be missing.
+// recoverFrom finds the channel's entries after the position in req. The feed continues from at, and has fanned
+// out entries up to newest. The recovery is complete only if no entry can be missing.
 func (h *hub) recoverFrom(ctx context.Context, f *feed, req *protocol.SubscribeRequest, at, newest uint64) (recovery, error) {
-	anew := recovery{position: at}
+	restart := recovery{position: at}
 	if req.Epoch != "" && req.Epoch != h.journal.Epoch() {
-		return anew, nil
+		return restart, nil
 	}
 	if req.Offset == at {
 		return recovery{complete: true, position: at}, nil
 	}
-	// The position is what was read, not what the log is known to have: were the reading behind, the
-	// next entry would show it.
+	// The position reflects what was actually read, not the end of the log. If the read was stale, the next live
+	// entry reveals the gap.
 	r := recovery{complete: true, position: req.Offset}
 	got, err := f.read(ctx, req.Offset, newest, req.Offset > at)
 	if errors.Is(err, errTooMuch) {
@@ -45,7 +45,7 @@ func (h *hub) recoverFrom(ctx context.Context, f *feed, req *protocol.SubscribeR
 		return recovery{}, err
 	}
 	if req.Offset > got.end || req.Offset+1 < got.first {
-		return anew, nil // of a log that is not this one; or older than what this one holds
+		return restart, nil // the position is from another log, or older than this log's retention
 	}
 	if r.behind || req.Offset >= at {
 		return r, nil
@@ -53,24 +53,24 @@ func (h *hub) recoverFrom(ctx context.Context, f *feed, req *protocol.SubscribeR
 	return got.since(req.Offset, h.cfg), nil
 }
 
-// reading is what a channel has after a position, read once for all who wait for it: after a node has died,
-// thousands come back to one channel with the same position.
-type reading struct {
-	offset, newest uint64 // of those who wait, the least and the greatest
+// sharedRead is one history read that serves all clients waiting for it. After a node crashes, thousands of
+// clients return to the same channel with the same position.
+type sharedRead struct {
+	offset, newest uint64 // the lowest offset and the highest newest among the waiting clients
 
-	done       chan struct{} // closed when the rest is there
+	done       chan struct{} // closed when the fields below are set
 	entries    []journal.Entry
-	pubs       []*protocol.Publication // those of the entries that are JSON
-	first, end uint64                  // of the log, asked afterwards, so that nothing can have gone before it was read
-	upTo       uint64                  // the channel has nothing between offset and here; 0: it has, or that is not known
+	pubs       []*protocol.Publication // the entries that are valid JSON
+	first, end uint64                  // the log's bounds, read after the entries so that expiry is detected
+	upTo       uint64                  // the channel has no entries between offset and upTo; 0 if it has or if unknown
 	err        error
 }
 
-// read returns a reading that begins after the call, and reaches back to offset. With boundsOnly, the log's bounds
-// are all that is needed.
-func (f *feed) read(ctx context.Context, offset, newest uint64, boundsOnly bool) (*reading, error) {
+// read returns a sharedRead that starts after the call and reaches back to offset. If boundsOnly is true, it
+// reads only the log's bounds.
+func (f *feed) read(ctx context.Context, offset, newest uint64, boundsOnly bool) (*sharedRead, error) {
 	if boundsOnly {
-		r := &reading{}
+		r := &sharedRead{}
 		var err error
 		r.first, r.end, err = f.hub.journal.Bounds(ctx)
 		return r, err
@@ -85,17 +85,17 @@ func (f *feed) read(ctx context.Context, offset, newest uint64, boundsOnly bool)
 		if !errors.Is(r.err, errTooMuch) || offset == r.offset {
 			return r, r.err
 		}
-		// It was too much for another one, who does not wait any more.
+		// The read was too large for a client with an older offset. That client has left the queue, so retry.
 	}
 }
 
-// queue adds to the reading that comes next, and has it read when the one under way has ended.
-func (f *feed) queue(offset, newest uint64) *reading {
+// queue joins the next sharedRead, which starts when the current one finishes.
+func (f *feed) queue(offset, newest uint64) *sharedRead {
 	f.reads.Lock()
 	defer f.reads.Unlock()
 	r := f.next
 	if r == nil {
-		r = &reading{offset: offset, newest: newest, done: make(chan struct{})}
+		r = &sharedRead{offset: offset, newest: newest, done: make(chan struct{})}
 		f.next = r
 	}
 	r.offset, r.newest = min(r.offset, offset), max(r.newest, newest)
@@ -106,7 +106,7 @@ func (f *feed) queue(offset, newest uint64) *reading {
 	return r
 }
 
-// readAll reads as long as somebody waits.
+// readAll runs shared reads until no client is waiting.
 func (f *feed) readAll() {
 	for {
 		f.reads.Lock()
@@ -124,7 +124,7 @@ func (f *feed) readAll() {
 	}
 }
 
-func (r *reading) run(ctx context.Context, f *feed) {
+func (r *sharedRead) run(ctx context.Context, f *feed) {
 	h := f.hub
 	r.entries, r.err = h.upTo(ctx, r.newest, r.offset, func() ([]journal.Entry, bool, error) {
 		entries, err := h.after(ctx, f.name, r.offset)
@@ -142,8 +142,8 @@ func (r *reading) run(ctx context.Context, f *feed) {
 	r.first, r.end, r.err = h.journal.Bounds(ctx)
 }
 
-// since returns what somebody missed who was at a position.
-func (r *reading) since(offset uint64, cfg Config) recovery {
+// since returns the recovery for a client at the given offset.
+func (r *sharedRead) since(offset uint64, cfg Config) recovery {
 	from, _ := slices.BinarySearchFunc(r.entries, offset+1, func(e journal.Entry, seq uint64) int { return cmp.Compare(e.Seq, seq) })
 	rest := r.entries[from:]
 	if len(rest) == 0 {
@@ -157,8 +157,8 @@ func (r *reading) since(offset uint64, cfg Config) recovery {
 	return recovery{complete: true, missed: r.pubs[from:], size: size, position: rest[len(rest)-1].Seq}
 }
 
-// upTo has entries after a position read, at least up to newest, unless that was erased or there are more of them than
-// are read at once.
+// upTo calls read until its entries reach newest, which a lagging replica may not have yet. It returns early if
+// that entry was erased or if read reports that there are more.
 func (h *hub) upTo(ctx context.Context, newest, seq uint64, read func() (entries []journal.Entry, more bool, err error)) ([]journal.Entry, error) {
 	pause := repairPause
 	for try := 1; ; try++ {
@@ -173,7 +173,7 @@ func (h *hub) upTo(ctx context.Context, newest, seq uint64, read func() (entries
 			return entries, err
 		}
 		if try == repairTries {
-			return nil, errNotThere
+			return nil, errEntryMissing
 		}
 		select {
 		case <-time.After(pause):
@@ -184,11 +184,11 @@ func (h *hub) upTo(ctx context.Context, newest, seq uint64, read func() (entries
 	}
 }
 
-// latest returns the newest publication of a channel for a subscriber that asked for it by its data. Its position is left
-// out: the subscriber's is further. What is newer than that comes live.
+// latest returns the channel's newest publication, if the subscribe request's data asks for it. The offset is
+// cleared, because the subscriber's position is already past it. Newer publications arrive live.
 func (h *hub) latest(ctx context.Context, req *protocol.SubscribeRequest, channel string, position uint64) ([]*protocol.Publication, error) {
 	var asks struct{ Latest bool }
-	if len(req.Data) == 0 || json.Unmarshal(req.Data, &asks) != nil || !asks.Latest { // the data may be anything
+	if len(req.Data) == 0 || json.Unmarshal(req.Data, &asks) != nil || !asks.Latest { // data may be arbitrary
 		return nil, nil
 	}
 	entries, err := h.journal.HistoryLast(ctx, channel, 1)

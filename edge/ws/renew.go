@@ -2,22 +2,23 @@ package ws
 
 import "time"
 
-// A client's position is that of the last event it got, or of when it subscribed. On a channel where nothing happens the log
-// forgets it in the end, and nobody can tell a client that comes back with it whether it missed something. So clients with
-// old positions are told to subscribe again while the log still knows them, and get new ones.
+// A client's position is the sequence of the last event it received, or of the log when it subscribed. On an
+// idle channel that position eventually expires from the log, and a reconnecting client could no longer learn
+// whether it missed anything. So clients with old positions are asked to resubscribe in time, which renews them.
 
-// renewalsAtOnce is how many subscriptions one sweep renews: after a restart all clients of a node have the same position.
+// renewalsAtOnce limits the renewals per sweep, because after a restart all of a node's clients have the same
+// position.
 const renewalsAtOnce = 1000
 
-// ages knows where the log ended a while ago.
+// ages remembers the log's last sequence at earlier times.
 type ages struct {
-	every time.Duration // a quarter of the log's age; 0: it forgets nothing
+	every time.Duration // a quarter of the log's retention; 0 if the log keeps everything
 	next  time.Time
-	ends  [2]uint64 // of the log, when it was looked at last and the time before
+	ends  [2]uint64 // the log's last sequence at the two most recent samples
 }
 
-// old notes where the log ends now. Positions before the one that it returns are older than a quarter of the log's age;
-// those that are older than half of it are all among them.
+// old samples the log's end if a sample is due, and returns a cutoff. Every position below the cutoff is older
+// than a quarter of the retention period, and every position older than half of it is below the cutoff.
 func (a *ages) old(now time.Time, end uint64) uint64 {
 	if a.every > 0 && !now.Before(a.next) {
 		a.ends, a.next = [2]uint64{end, a.ends[0]}, now.Add(a.every)
@@ -25,7 +26,7 @@ func (a *ages) old(now time.Time, end uint64) uint64 {
 	return a.ends[1]
 }
 
-// renew has clients of these feeds subscribe again whose positions are old.
+// renew asks the feeds' clients with old positions to resubscribe.
 func (h *hub) renew(feeds []*feed, end uint64) {
 	old, left := h.ages.old(h.cfg.Now(), end), renewalsAtOnce
 	for _, f := range feeds {
@@ -36,7 +37,7 @@ func (h *hub) renew(feeds []*feed, end uint64) {
 	}
 }
 
-// outdated returns the live subscriptions, at most so many, whose clients have positions before one.
+// outdated returns up to most live subscriptions whose position is below the given one.
 func (f *feed) outdated(position uint64, most int) []*subscription {
 	f.mu.Lock()
 	defer f.mu.Unlock()

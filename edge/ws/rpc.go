@@ -16,14 +16,14 @@ import (
 )
 
 const (
-	// maxRPCAnswer bounds what an application answers to a call.
+	// maxRPCAnswer limits the size of the application's response.
 	maxRPCAnswer = 1 << 20
-	// maxCalls is how many calls of one client are under way at once.
+	// maxCalls limits one client's concurrent RPC calls.
 	maxCalls = 16
 )
 
-// rpcCall is what the application is sent, and rpcAnswer what it answers, as Centrifugo's RPC proxy has it
-// (centrifugal.dev/docs/server/proxy, rpc). Data that is no JSON comes and goes as base64.
+// rpcCall and rpcAnswer are the request to the application and its response, in the format of Centrifugo's RPC
+// proxy (centrifugal.dev/docs/server/proxy, rpc). Data that is not JSON is base64-encoded.
 type rpcCall struct {
 	Client   string          `json:"client"`
 	User     string          `json:"user"`
@@ -41,7 +41,7 @@ type rpcAnswer struct {
 	Error *applicationError `json:"error"`
 }
 
-// applicationError is what the application has a client told.
+// applicationError is an error that the application returns for the client.
 type applicationError struct {
 	Code      uint32 `json:"code"`
 	Message   string `json:"message"`
@@ -52,16 +52,16 @@ func (e *applicationError) reply() *protocol.Error {
 	return &protocol.Error{Code: e.Code, Message: e.Message, Temporary: e.Temporary}
 }
 
-// rpc has the application answer command id. The client's other commands go on meanwhile.
+// rpc forwards command id to the application in the background, so the client's other commands are not blocked.
 func (c *client) rpc(id uint32, req *protocol.RPCRequest) *protocol.Error {
 	if c.server.cfg.RPC == "" {
-		return replyError(ErrNotAvailable, "rpc is not available here")
+		return replyError(ErrNotAvailable, "rpc is not enabled on this server")
 	}
 	if c.calls.Add(1) > maxCalls {
 		c.calls.Add(-1)
-		return replyError(ErrLimitExceeded, "too many calls wait for the application")
+		return replyError(ErrLimitExceeded, "too many concurrent rpc calls")
 	}
-	call := rpcCall{Client: c.id, User: c.who.user, Protocol: c.wire.String(), Method: strings.Clone(req.Method)}
+	call := rpcCall{Client: c.id, User: c.identity.user, Protocol: c.wire.String(), Method: strings.Clone(req.Method)}
 	if json.Valid(req.Data) {
 		call.Data = bytes.Clone(req.Data)
 	} else {
@@ -78,12 +78,12 @@ func (c *client) rpc(id uint32, req *protocol.RPCRequest) *protocol.Error {
 	return nil
 }
 
-// call returns what the application answers to a call.
+// call sends an RPC call to the application and returns its result.
 func (c *client) call(ctx context.Context, call rpcCall) (*protocol.RPCResult, *protocol.Error) {
 	answer, err := c.server.callApplication(ctx, call)
 	if err != nil {
-		c.log().Warn().Err(err).Str("method", call.Method).Msg("the application did not answer a call")
-		return nil, replyError(ErrInternal, "the application does not answer")
+		c.log().Warn().Err(err).Str("method", call.Method).Msg("rpc call to the application failed")
+		return nil, replyError(ErrInternal, "the request to the application failed")
 	}
 	if e := answer.Error; e != nil {
 		return nil, e.reply()
@@ -91,8 +91,8 @@ func (c *client) call(ctx context.Context, call rpcCall) (*protocol.RPCResult, *
 	data := []byte(answer.Result.Data)
 	if answer.Result.B64Data != "" {
 		if data, err = base64.StdEncoding.DecodeString(answer.Result.B64Data); err != nil || c.wire == wireJSON && !json.Valid(data) {
-			c.log().Warn().AnErr("cause", err).Str("method", call.Method).Msg("the application answered what the client cannot be told")
-			return nil, replyError(ErrInternal, "the application's answer cannot be told in JSON")
+			c.log().Warn().AnErr("cause", err).Str("method", call.Method).Msg("the application returned rpc data that cannot be sent to the client")
+			return nil, replyError(ErrInternal, "the application's response cannot be sent as JSON")
 		}
 	}
 	return &protocol.RPCResult{Data: data}, nil
@@ -102,12 +102,12 @@ func (s *Server) callApplication(ctx context.Context, call rpcCall) (rpcAnswer, 
 	var answer rpcAnswer
 	err := s.post(ctx, s.cfg.RPC, nil, call, &answer)
 	if err == nil && answer.Result == nil && (answer.Error == nil || answer.Error.Code == 0) {
-		err = errors.New("its answer has neither a result nor an error with a code")
+		err = errors.New("the response has neither a result nor an error with a code")
 	}
 	return answer, err
 }
 
-// post sends a question to the application, and reads its answer.
+// post sends a JSON request to the application and decodes its response.
 func (s *Server) post(ctx context.Context, address string, header http.Header, question, answer any) error {
 	body, err := json.Marshal(question)
 	if err != nil {
@@ -129,12 +129,12 @@ func (s *Server) post(ctx context.Context, address string, header http.Header, q
 	case err != nil:
 		return err
 	case resp.StatusCode != http.StatusOK:
-		return fmt.Errorf("it answered %s", resp.Status)
+		return fmt.Errorf("the application responded with %s", resp.Status)
 	case len(data) > maxRPCAnswer:
-		return fmt.Errorf("it answered more than %d bytes", maxRPCAnswer)
+		return fmt.Errorf("the response is larger than %d bytes", maxRPCAnswer)
 	}
 	if err := json.Unmarshal(data, answer); err != nil {
-		return fmt.Errorf("its answer: %w", err)
+		return fmt.Errorf("decoding the response: %w", err)
 	}
 	return nil
 }

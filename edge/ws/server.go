@@ -23,27 +23,27 @@ import (
 type Server struct {
 	cfg         Config
 	log         zerolog.Logger
-	refusals    zerolog.Logger // ten lines a minute of what anybody may cause
+	refusals    zerolog.Logger // limited to ten lines a minute, because any client can trigger these
 	authority   *authority
 	metrics     *metrics
 	addressOf   func(*http.Request) netip.Addr
 	hub         *hub
-	application http.Client // that answers calls
+	application http.Client // for RPC and authorization requests
 	upgrader    *gws.Upgrader
-	protobuf    *gws.Upgrader // of who asks for subprotocolProtobuf
+	protobuf    *gws.Upgrader // for clients that request subprotocolProtobuf
 	writers     *writers
-	sessions    sync.Map // of clients without a WebSocket: *stream by its session
+	sessions    sync.Map // session ID to *stream, for clients that emulate a WebSocket
 
 	mu       sync.Mutex
 	clients  map[*client]struct{}
-	places   places
+	slots    slots
 	stopping bool
-	readers  sync.WaitGroup // one for each place
+	readers  sync.WaitGroup // one per connection slot
 }
 
 var _ http.Handler = (*Server)(nil)
 
-// New returns a server, or an error that names what is wrong with the configuration. Shutdown ends it.
+// New returns a Server, or an error if the configuration is invalid. Call Shutdown to stop it.
 func New(cfg Config) (*Server, error) {
 	cfg = cfg.WithDefaults()
 	if err := cfg.Validate(); err != nil {
@@ -71,28 +71,28 @@ func New(cfg Config) (*Server, error) {
 		hub:       h,
 		writers:   newWriters(),
 		clients:   make(map[*client]struct{}),
-		places:    places{byAddr: make(map[netip.Addr]int), byUser: make(map[string][]*client)},
+		slots:     slots{byAddr: make(map[netip.Addr]int), byUser: make(map[string][]*client)},
 	}
 	if cfg.Nodes != nil {
 		cfg.Nodes.Handle(kindDisconnect, s.serveDisconnect(CloseForced))
 		cfg.Nodes.Handle(kindReconnect, s.serveDisconnect(CloseReconnect))
-		cfg.Nodes.Handle(kindEmulation, s.servePassed)
+		cfg.Nodes.Handle(kindEmulation, s.serveForwarded)
 	}
 	if cfg.Insecure {
-		s.log.Warn().Msg("websocket clients need no token and may do everything: this is for development only")
+		s.log.Warn().Msg("insecure mode: websocket clients need no token and may do anything; use it for development only")
 	}
-	transport := http.DefaultTransport.(*http.Transport).Clone() //nolint:errcheck // it is nothing else
+	transport := http.DefaultTransport.(*http.Transport).Clone() //nolint:errcheck // the type is always *http.Transport
 	transport.MaxIdleConnsPerHost = rpcConns
 	s.application.Transport = transport
 	s.upgrader, s.protobuf = s.newUpgrader(), s.newUpgrader(subprotocolProtobuf)
 	return s, nil
 }
 
-// rpcConns to the application are kept open between calls.
+// rpcConns is the number of idle connections kept open to the application.
 const rpcConns = 64
 
-// subprotocolProtobuf is what the SDKs ask for that speak protobuf; who cannot may write ?format=protobuf
-// (centrifuge-js and centrifuge-go).
+// subprotocolProtobuf is the subprotocol that protobuf SDKs request. Clients that cannot set a subprotocol use
+// ?format=protobuf (centrifuge-js and centrifuge-go).
 const subprotocolProtobuf = "centrifuge-protobuf"
 
 func (s *Server) newUpgrader(subprotocols ...string) *gws.Upgrader {
@@ -100,18 +100,18 @@ func (s *Server) newUpgrader(subprotocols ...string) *gws.Upgrader {
 		ReadMaxPayloadSize:  s.cfg.MaxMessageBytes,
 		WriteMaxPayloadSize: math.MaxInt32, // queues and replies are bounded already
 		HandshakeTimeout:    s.cfg.ConnectTimeout,
-		// Without contexts that outlive a message: they take 32 KiB of each client.
+		// No context takeover, which would cost 32 KiB per client.
 		PermessageDeflate: gws.PermessageDeflate{Enabled: s.cfg.Deflate, Threshold: compressFrom},
 		SubProtocols:      subprotocols,
-		Logger:            silent{},
+		Logger:            nopLogger{},
 		NewSession:        func() gws.SessionStorage { return &session{} },
 	})
 }
 
-// ServeHTTP upgrades the request to a WebSocket connection and returns; the connection goes on. What
-// cannot be upgraded is answered with a problem (RFC 9457).
+// ServeHTTP upgrades the request to a WebSocket connection and returns, leaving the connection open. If the
+// request cannot be upgraded, it responds with a problem (RFC 9457).
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	p := s.refuse(r)
+	p := s.checkHandshake(r)
 	from := s.addressOf(r)
 	if err := access.StrangerOf(r).Take(1); p == nil && err != nil {
 		p = problem.Of(err)
@@ -120,7 +120,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		p = s.reserve(from)
 	}
 	if p != nil {
-		s.refused(w, r, p)
+		s.reject(w, r, p)
 		return
 	}
 	upgrader, speaks := s.upgrader, wireJSON
@@ -132,18 +132,18 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	to, upgraded := s.upgrade(upgrader, w, r)
 	if !upgraded {
-		s.vacate(from)
+		s.release(from)
 		return
 	}
 	to.wire = speaks
-	c := s.admitted(to, speaks, from)
+	c := s.register(to, speaks, from)
 	c.handshake, c.local = s.handshake(r), isLocal(from, r)
 	sessionOf(to.conn).client = c
 	go to.conn.ReadLoop() // until closed
 }
 
-// refused answers a request for a connection that is not to be.
-func (s *Server) refused(w http.ResponseWriter, r *http.Request, p *problem.Problem) {
+// reject counts a rejected connection request and writes the problem.
+func (s *Server) reject(w http.ResponseWriter, r *http.Request, p *problem.Problem) {
 	s.metrics.refused.WithLabelValues(p.Code).Inc()
 	s.log.Debug().Str("code", p.Code).Str("from", r.RemoteAddr).Str("origin", r.Header.Get("Origin")).Msg("connection refused")
 	problem.Write(w, r, p)
@@ -151,8 +151,8 @@ func (s *Server) refused(w http.ResponseWriter, r *http.Request, p *problem.Prob
 
 func isListSeparator(r rune) bool { return r == ',' || r == ' ' }
 
-// refuse returns why the handshake is not gone into, or nil.
-func (s *Server) refuse(r *http.Request) *problem.Problem {
+// checkHandshake returns a problem if the request must not be upgraded.
+func (s *Server) checkHandshake(r *http.Request) *problem.Problem {
 	switch {
 	case r.Method != http.MethodGet:
 		p := problem.New(problem.MethodNotAllowed, "a WebSocket is opened with GET")
@@ -160,49 +160,49 @@ func (s *Server) refuse(r *http.Request) *problem.Problem {
 		return p
 	case !strings.EqualFold(r.Header.Get("Upgrade"), "websocket"):
 		return problem.New(problem.UpgradeRequired,
-			"send Upgrade: websocket and what else RFC 6455 wants, or use a Centrifuge SDK")
+			"send a WebSocket handshake (Upgrade: websocket, RFC 6455), or use a Centrifuge SDK")
 	case !s.originAllowed(r):
-		return s.foreign(r)
+		return s.originProblem(r)
 	}
 	return nil
 }
 
-func (s *Server) foreign(r *http.Request) *problem.Problem {
+func (s *Server) originProblem(r *http.Request) *problem.Problem {
 	return problem.New(problem.OriginNotAllowed,
-		"pages of origin %.200q may not connect; add it to the allowed origins", r.Header.Get("Origin"))
+		"origin %.200q is not allowed to connect; add it to the allowed origins", r.Header.Get("Origin"))
 }
 
-// smallWindow matches an offer of compression that allows the server less than the usual window of 2^15 bytes (RFC 7692,
-// section 7.1.2.1).
+// smallWindow matches a compression offer that limits the server to less than the usual window of 2^15 bytes
+// (RFC 7692, section 7.1.2.1).
 var smallWindow = regexp.MustCompile(`server_max_window_bits="?([89]|1[0-4])\b`)
 
-// upgrade takes the connection over. Where that failed, the peer knows it.
+// upgrade hijacks the connection and completes the handshake. On failure the client has already been notified.
 func (s *Server) upgrade(u *gws.Upgrader, w http.ResponseWriter, r *http.Request) (socket, bool) {
 	conn, buf, err := http.NewResponseController(w).Hijack()
 	if err != nil {
-		s.log.Error().Err(err).Msg("websocket: the HTTP server cannot hand over its connection")
+		s.log.Error().Err(err).Msg("websocket: cannot hijack the HTTP connection")
 		problem.Write(w, r, problem.Of(err))
 		return socket{}, false
 	}
 	p := newPipe(conn)
 	if from := access.StrangerOf(r); from != nil {
-		p.strange = &stranger{Stranger: from, most: s.cfg.MaxMessageBytes}
+		p.stranger = &stranger{Stranger: from, most: s.cfg.MaxMessageBytes}
 	}
 	if offer := r.Header.Get("Sec-WebSocket-Extensions"); smallWindow.MatchString(offer) {
-		r.Header.Del("Sec-WebSocket-Extensions") // gws would compress with a larger one, which the peer could not read
+		r.Header.Del("Sec-WebSocket-Extensions") // gws would use a larger window, which the client could not decode
 	}
 	upgraded, err := u.UpgradeFromConn(p, p.reader(buf.Reader), r)
 	if err != nil {
-		p.known()
+		p.releaseBudget()
 		s.log.Debug().Err(err).Str("from", r.RemoteAddr).Msg("websocket handshake failed")
 		return socket{}, false
 	}
-	compress := s.cfg.Deflate && strings.Contains(r.Header.Get("Sec-WebSocket-Extensions"), "permessage-deflate") // as gws has it
+	compress := s.cfg.Deflate && strings.Contains(r.Header.Get("Sec-WebSocket-Extensions"), "permessage-deflate") // the same test as in gws
 	return socket{conn: upgraded, pipe: p, compress: compress}, true
 }
 
-// admitted gives the reserved place to a client.
-func (s *Server) admitted(to transport, speaks wire, from netip.Addr) *client {
+// register creates a client in a reserved slot.
+func (s *Server) register(to transport, speaks wire, from netip.Addr) *client {
 	c := newClient(s, to, speaks, from)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -218,18 +218,19 @@ func (s *Server) forget(c *client) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.clients, c)
-	s.giveBack(c.from)
-	s.unseat(c)
+	s.releaseLocked(c.from)
+	s.untrackUser(c)
 	s.metrics.connections.Set(float64(len(s.clients)))
 }
 
-// dismissBeat is between two groups of clients that are told to come back elsewhere.
-const dismissBeat = 20 * time.Millisecond
+// drainTick is the interval between groups of clients that are disconnected during shutdown.
+const drainTick = 20 * time.Millisecond
 
-// dismiss closes clients, spread over Config.DrainTime, so that they do not all come to the other nodes at once.
-func (s *Server) dismiss(ctx context.Context, all []*client) {
-	beats := int(max(s.cfg.DrainTime/dismissBeat, 1))
-	tick := time.NewTicker(dismissBeat)
+// drain disconnects clients gradually over Config.DrainTime, so that they do not all reconnect to the other
+// nodes at the same moment.
+func (s *Server) drain(ctx context.Context, all []*client) {
+	beats := int(max(s.cfg.DrainTime/drainTick, 1))
+	tick := time.NewTicker(drainTick)
 	defer tick.Stop()
 	for i := range beats {
 		for _, c := range all[len(all)*i/beats : len(all)*(i+1)/beats] {
@@ -249,9 +250,9 @@ func (s *Server) dismiss(ctx context.Context, all []*client) {
 	}
 }
 
-// Shutdown refuses new connections, tells every client to come back elsewhere (CloseShutdown), spread over
-// Config.DrainTime, and waits until all are gone. When ctx ends first, what is left is cut off, and its error returned.
-// Calling it again waits again.
+// Shutdown rejects new connections, closes all clients with CloseShutdown over Config.DrainTime, and waits until
+// they are gone. If ctx is done first, it drops the remaining connections and returns ctx's error. It is safe to
+// call more than once.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.mu.Lock()
 	var all []*client
@@ -260,7 +261,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	}
 	s.stopping = true
 	s.mu.Unlock()
-	s.dismiss(ctx, all)
+	s.drain(ctx, all)
 
 	gone := make(chan struct{})
 	go func() {

@@ -19,18 +19,19 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Where clients come that cannot have WebSockets, and only listen. The addresses and what is spoken there are those
-// of Centrifugo's one-way transports (centrifugal.dev/docs/transports/uni_sse and uni_http_stream).
+// The paths for receive-only clients without WebSockets. Both the paths and their protocol match Centrifugo's
+// unidirectional transports (centrifugal.dev/docs/transports/uni_sse and uni_http_stream).
 const (
 	PathSSE    = "/connection/uni_sse"
 	PathStream = "/connection/uni_http_stream"
 )
 
-// connectParam is where GET requests have their connect command.
+// connectParam is the query parameter that carries the connect command of a GET request.
 const connectParam = "cf_connect"
 
-// Mount serves all paths but Path. A GET request has its connect command in connectParam, a POST request in its
-// body. At PathSSE and PathStream its subs name what is subscribed to, beside what the token's subs claim names.
+// Mount registers all paths except Path. A GET request sends its connect command in the cf_connect parameter,
+// and a POST request in its body. At PathSSE and PathStream the client is subscribed to the command's subs, in
+// addition to the token's subs claim.
 func (s *Server) Mount(mux *http.ServeMux) {
 	mux.HandleFunc(PathTwoWaySSE, func(w http.ResponseWriter, r *http.Request) { s.serveTwoWay(w, r, true) })
 	mux.HandleFunc(PathTwoWayStream, func(w http.ResponseWriter, r *http.Request) { s.serveTwoWay(w, r, false) })
@@ -39,34 +40,34 @@ func (s *Server) Mount(mux *http.ServeMux) {
 	mux.HandleFunc(PathStream, func(w http.ResponseWriter, r *http.Request) { s.serveStream(w, r, false) })
 }
 
-// stream is the answer to a request that does not end: server-sent events, or JSON, one a line, or protobuf.
+// stream is a long-lived HTTP response that carries server-sent events, JSON lines or protobuf.
 type stream struct {
 	w    http.ResponseWriter
 	rc   *http.ResponseController
 	sse  bool
 	wire wire
 
-	// Of a client that also sends: its secret name, and its messages, which come by other requests.
+	// For two-way clients: the secret session ID, and the messages that arrive in separate requests.
 	session  string
 	messages chan []byte
 
 	mu   sync.Mutex
-	over bool          // nothing is written any more
-	done chan struct{} // closed then
+	over bool          // no more writes are allowed
+	done chan struct{} // closed when over is set
 }
 
 var _ transport = (*stream)(nil)
 
-// The parts of an event that has no id (html.spec.whatwg.org, section 9.2.6).
+// The parts of a server-sent event without an ID (html.spec.whatwg.org, section 9.2.6).
 var (
 	dataField = []byte("data: ")
 	newline   = []byte("\n")
 )
 
-// newStream begins the answer.
+// newStream prepares the response headers.
 func newStream(w http.ResponseWriter, speaks wire, sse bool) *stream {
 	t := &stream{w: w, rc: http.NewResponseController(w), sse: sse, wire: speaks, done: make(chan struct{})}
-	_ = t.rc.SetReadDeadline(time.Time{}) // the server's own are for answers that end
+	_ = t.rc.SetReadDeadline(time.Time{}) // the server's deadlines are meant for short responses
 	_ = t.rc.SetWriteDeadline(time.Time{})
 	kind := "application/x-ndjson"
 	switch {
@@ -77,7 +78,7 @@ func newStream(w http.ResponseWriter, speaks wire, sse bool) *stream {
 	}
 	w.Header().Set("Content-Type", kind)
 	w.Header().Set("Cache-Control", "no-store")
-	w.Header().Set("X-Accel-Buffering", "no") // nginx would gather what is sent
+	w.Header().Set("X-Accel-Buffering", "no") // disables nginx's response buffering
 	return t
 }
 
@@ -85,7 +86,7 @@ func (t *stream) send(frames [][]byte) (func() error, error) {
 	return func() error { return t.flush(frames) }, nil
 }
 
-// flush writes frames, and waits until they are on their way.
+// flush writes frames and flushes them to the network.
 func (t *stream) flush(frames [][]byte) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -119,7 +120,7 @@ func (t *stream) write(frames [][]byte) error {
 	return nil
 }
 
-// end tells the code in a push, as there is no close frame.
+// end sends the close code as a push, because HTTP has no close frame.
 func (t *stream) end(code CloseCode) {
 	_ = t.flush([][]byte{t.wire.encode(&protocol.Reply{Push: &protocol.Push{
 		Disconnect: &protocol.Disconnect{Code: uint32(code), Reason: code.Reason()},
@@ -129,7 +130,7 @@ func (t *stream) end(code CloseCode) {
 	t.stop()
 }
 
-// silence reports whether nothing was written, and has nothing be written any more.
+// silence stops all further writes, and reports whether the stream was still open.
 func (t *stream) silence() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -138,7 +139,7 @@ func (t *stream) silence() bool {
 	return !was
 }
 
-// stop is called with mu held.
+// stop marks the stream as finished. The caller must hold mu.
 func (t *stream) stop() {
 	if !t.over {
 		t.over = true
@@ -148,11 +149,11 @@ func (t *stream) stop() {
 
 func (t *stream) expire(at time.Time) { _ = t.rc.SetWriteDeadline(at) }
 
-// cut frees a writer that is stuck, and lets no further one begin.
+// cut unblocks a stuck writer and prevents further writes.
 func (t *stream) cut() {
 	select {
 	case <-t.done:
-		return // what was written last may still be on its way
+		return // the last write may still be in transit
 	default:
 	}
 	t.expire(time.Unix(1, 0))
@@ -161,7 +162,7 @@ func (t *stream) cut() {
 	t.stop()
 }
 
-// serveStream answers for as long as the client listens.
+// serveStream streams publications until the client disconnects.
 func (s *Server) serveStream(w http.ResponseWriter, r *http.Request, sse bool) {
 	if s.preflight(w, r) {
 		return
@@ -172,7 +173,7 @@ func (s *Server) serveStream(w http.ResponseWriter, r *http.Request, sse bool) {
 		p = s.reserve(from)
 	}
 	if p != nil {
-		s.refused(w, r, p)
+		s.reject(w, r, p)
 		return
 	}
 	speaks := wirePush
@@ -180,13 +181,13 @@ func (s *Server) serveStream(w http.ResponseWriter, r *http.Request, sse bool) {
 		speaks = wireSSE
 	}
 	t := newStream(w, speaks, sse)
-	c := s.admitted(t, t.wire, from)
+	c := s.register(t, t.wire, from)
 	defer func() {
 		t.cut()
 		c.closed(r.Context().Err())
 	}()
 	ctx, cancel := context.WithTimeout(s.hub.ctx, s.cfg.CommandTimeout)
-	refused := c.letIn(ctx, who, 0, asked)
+	refused := c.accept(ctx, who, 0, asked)
 	cancel()
 	s.metrics.command("connect", refused.GetCode())
 	if refused != nil {
@@ -201,10 +202,10 @@ func (s *Server) serveStream(w http.ResponseWriter, r *http.Request, sse bool) {
 	}
 }
 
-// listener returns who wants to listen to what.
+// listener authenticates a receive-only client and returns the subscriptions that it requests.
 func (s *Server) listener(w http.ResponseWriter, r *http.Request) (*identity, map[string]*protocol.SubscribeRequest, *problem.Problem) {
 	if !s.originAllowed(r) {
-		return nil, nil, s.foreign(r)
+		return nil, nil, s.originProblem(r)
 	}
 	req, p := connectRequest(w, r, s.cfg.MaxMessageBytes)
 	if p != nil {
@@ -214,9 +215,9 @@ func (s *Server) listener(w http.ResponseWriter, r *http.Request) (*identity, ma
 	access.StrangerOf(r).Known()
 	switch {
 	case errors.Is(err, errTokenExpired):
-		return nil, nil, problem.New(problem.TokenExpired, "get another token and come back")
-	case errors.Is(err, errKeysAway):
-		return nil, nil, problem.New(problem.TokenUnverified, "the keys cannot be had now; come back with the same token").After(tryAgain)
+		return nil, nil, problem.New(problem.TokenExpired, "get a new token and reconnect")
+	case errors.Is(err, errKeysUnavailable):
+		return nil, nil, problem.New(problem.TokenUnverified, "the verification keys are temporarily unavailable; retry with the same token").After(tryAgain)
 	case err != nil:
 		return nil, nil, problem.New(problem.TokenInvalid, "%s", err.Error())
 	}
@@ -236,7 +237,7 @@ func (s *Server) listener(w http.ResponseWriter, r *http.Request) (*identity, ma
 		if offset, epoch, ok := strings.Cut(at, ":"); ok {
 			n, err := strconv.ParseUint(offset, 10, 64)
 			if err != nil {
-				return nil, nil, problem.New(problem.FieldInvalid, "Last-Event-ID is %.80q, which is no id of an event from here", at)
+				return nil, nil, problem.New(problem.FieldInvalid, "Last-Event-ID %.80q is not an event ID from this server", at)
 			}
 			req.Subs = map[string]*protocol.SubscribeRequest{name: {Recover: true, Offset: n, Epoch: epoch}}
 		}
@@ -244,7 +245,8 @@ func (s *Server) listener(w http.ResponseWriter, r *http.Request) (*identity, ma
 	return who, req.Subs, nil
 }
 
-// single returns the channel if there is only one, so that the id of an event says all about where its reader is.
+// single returns the channel if the client subscribes to exactly one. Only then can an SSE event ID describe the
+// client's whole position.
 func single(who *identity, asked map[string]*protocol.SubscribeRequest) (string, bool) {
 	names := make([]string, 0, 2)
 	for name := range who.subs {
@@ -278,10 +280,10 @@ func connectRequest(w http.ResponseWriter, r *http.Request, most int) (*protocol
 	}
 	req := new(protocol.ConnectRequest)
 	if !json.Valid(data) {
-		return nil, problem.New(problem.JSONMalformed, "the connect command is no JSON; a GET request has it in %s", connectParam)
+		return nil, problem.New(problem.JSONMalformed, "the connect command is not valid JSON; a GET request sends it in the %s parameter", connectParam)
 	}
 	if err := json.Unmarshal(data, req); err != nil {
-		return nil, problem.New(problem.FieldInvalid, "the connect command: %s", strings.TrimPrefix(err.Error(), "json: "))
+		return nil, problem.New(problem.FieldInvalid, "invalid connect command: %s", strings.TrimPrefix(err.Error(), "json: "))
 	}
 	for name, sub := range req.Subs {
 		if sub == nil {
@@ -291,8 +293,8 @@ func connectRequest(w http.ResponseWriter, r *http.Request, most int) (*protocol
 	return req, nil
 }
 
-// preflight answers what browsers ask before they send a page's request to another origin, and lets such a page
-// read the answer (fetch.spec.whatwg.org, section 3.3).
+// preflight sets the CORS headers (fetch.spec.whatwg.org, section 3.3). If the request is a preflight request,
+// it responds and returns true.
 func (s *Server) preflight(w http.ResponseWriter, r *http.Request) bool {
 	origin := r.Header.Get("Origin")
 	if origin != "" {

@@ -11,35 +11,35 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// opening is a subscription that was opened and has yet to begin.
+// opening is a subscription that has been opened but is not live yet.
 type opening struct {
 	sub    *subscription
-	at     uint64 // where it begins
-	behind bool   // what comes after that has yet to be read, in parts
+	at     uint64 // the starting position
+	behind bool   // the entries after at must first be read in pages
 	result *protocol.SubscribeResult
 }
 
-// subscribe begins a subscription and answers command id.
+// subscribe starts a subscription and replies to command id.
 func (c *client) subscribe(ctx context.Context, id uint32, req *protocol.SubscribeRequest) *protocol.Error {
 	pattern, refused := parseName(req.Channel)
 	if refused != nil {
 		return refused
 	}
 	s := &subscription{client: c, name: strings.Clone(req.Channel), info: c.info}
-	if req.Token != "" && !c.who.all { // who may do everything needs none
+	if req.Token != "" && !c.identity.all { // insecure mode ignores tokens
 		refused = c.lease(ctx, s, req.Token)
 	} else if _, refused = c.readable(req.Channel); refused.GetCode() == ErrPermissionDenied && c.server.cfg.AskSubscribe != "" {
-		refused = c.askWhether(ctx, s, req)
+		refused = c.authorizeSubscribe(ctx, s, req)
 	}
 	switch {
 	case refused != nil:
 		return refused
 	case req.Type != 0:
-		return replyError(ErrNotAvailable, "only stream subscriptions are available here")
+		return replyError(ErrNotAvailable, "only stream subscriptions are supported")
 	case req.Tf != nil:
-		return replyError(ErrNotAvailable, "filters by tags are not available here: events have no tags")
+		return replyError(ErrNotAvailable, "tag filters are not supported: events have no tags")
 	}
-	s.watches = req.JoinLeave && pattern.IsChannel() && c.who.mayWatch(pattern)
+	s.watches = req.JoinLeave && pattern.IsChannel() && c.identity.mayWatch(pattern)
 	s.deltas = req.Delta == deltaFossil && pattern.IsChannel()
 	o, refused := c.admit(ctx, s, req)
 	if refused != nil {
@@ -53,13 +53,13 @@ func (c *client) subscribe(ctx context.Context, id uint32, req *protocol.Subscri
 	}
 	if !c.server.hub.begin(o, c.wire.encode(&protocol.Reply{Id: id, Subscribe: o.result})) {
 		c.delist(s)
-		return replyError(ErrInternal, "too much came while the history was read; subscribe again")
+		return replyError(ErrInternal, "too many events arrived while the history was read; subscribe again")
 	}
 	c.extend(s)
 	return nil
 }
 
-// admit opens a subscription that the client may have.
+// admit opens a subscription that is already authorized.
 func (c *client) admit(ctx context.Context, s *subscription, req *protocol.SubscribeRequest) (opening, *protocol.Error) {
 	if refused := c.enlist(s); refused != nil {
 		return opening{}, refused
@@ -71,30 +71,30 @@ func (c *client) admit(ctx context.Context, s *subscription, req *protocol.Subsc
 	return o, refused
 }
 
-// lease gives the subscription what its own token allows.
+// lease verifies a subscription token and applies its expiry and info to s.
 func (c *client) lease(ctx context.Context, s *subscription, token string) *protocol.Error {
-	p, err := c.server.authority.admit(ctx, token, c.who.user, s.name)
+	p, err := c.server.authority.admit(ctx, token, c.identity.user, s.name)
 	switch {
 	case errors.Is(err, errTokenExpired):
 		return replyError(ErrTokenExpired, "token expired")
-	case errors.Is(err, errKeysAway):
-		return c.keysAway(err)
+	case errors.Is(err, errKeysUnavailable):
+		return c.keysUnavailable(err)
 	case err != nil:
-		return replyError(ErrPermissionDenied, "the subscription token is not good: "+err.Error())
+		return replyError(ErrPermissionDenied, "invalid subscription token: "+err.Error())
 	}
 	s.lease = &lease{expires: p.expires}
 	s.info = c.infoWith(p.info)
 	return nil
 }
 
-// lease is how long a subscription goes on that the connection's token does not allow.
+// lease is the expiry of a subscription that was authorized separately from the connection.
 type lease struct {
-	expires time.Time   // zero: as long as the connection
-	asked   bool        // the application gave it, not a token: who subscribes again asks again
+	expires time.Time   // zero: lasts as long as the connection
+	asked   bool        // granted by the application, which is asked again on resubscribe
 	timer   *time.Timer // guarded by client.mu; nil: none
 }
 
-// extend ends the subscription once its token has been expired for the grace period.
+// extend arranges to cancel the subscription when its lease's expiry and the grace period have passed.
 func (c *client) extend(s *subscription) {
 	if s.lease == nil {
 		return
@@ -108,7 +108,7 @@ func (c *client) extend(s *subscription) {
 	s.lease.timer = time.AfterFunc(c.server.graceOf(s.lease.expires), func() { c.lose(s, UnsubscribeExpired, "subscription expired") })
 }
 
-// stop is called with client.mu held.
+// stop stops the expiry timer. The caller must hold client.mu.
 func (l *lease) stop() {
 	if l != nil && l.timer != nil {
 		l.timer.Stop()
@@ -116,7 +116,7 @@ func (l *lease) stop() {
 	}
 }
 
-// subRefresh takes a new token for a subscription.
+// subRefresh accepts a new token for a subscription.
 func (c *client) subRefresh(ctx context.Context, req *protocol.SubRefreshRequest) (*protocol.SubRefreshResult, *protocol.Error) {
 	c.mu.Lock()
 	s := c.subs[req.Channel]
@@ -124,15 +124,15 @@ func (c *client) subRefresh(ctx context.Context, req *protocol.SubRefreshRequest
 	if s == nil || s.lease == nil || s.lease.asked || req.Type != 0 {
 		return nil, replyError(ErrBadRequest, "there is no subscription with a token to refresh")
 	}
-	p, err := c.server.authority.admit(ctx, req.Token, c.who.user, s.name)
+	p, err := c.server.authority.admit(ctx, req.Token, c.identity.user, s.name)
 	switch {
-	case errors.Is(err, errTokenExpired): // the SDK subscribes again with another token, if it is told to before the error
+	case errors.Is(err, errTokenExpired): // the SDK resubscribes with a new token only if the unsubscribe precedes the error
 		c.lose(s, UnsubscribeExpired, "subscription expired")
-		return nil, replyError(ErrExpired, "the new token has expired, too")
-	case errors.Is(err, errKeysAway):
-		return nil, c.keysAway(err)
+		return nil, replyError(ErrExpired, "the new token has also expired")
+	case errors.Is(err, errKeysUnavailable):
+		return nil, c.keysUnavailable(err)
 	case err != nil:
-		return nil, replyError(ErrPermissionDenied, "the subscription token is not good: "+err.Error())
+		return nil, replyError(ErrPermissionDenied, "invalid subscription token: "+err.Error())
 	}
 	s.lease.expires = p.expires
 	c.extend(s)
@@ -165,7 +165,7 @@ func (c *client) readable(name string) (event.Pattern, *protocol.Error) {
 	if err != nil {
 		return p, err
 	}
-	if !c.who.maySubscribe(p) {
+	if !c.identity.maySubscribe(p) {
 		return p, replyError(ErrPermissionDenied, "the token's channels claim does not cover "+name)
 	}
 	return p, nil
@@ -178,13 +178,13 @@ func (c *client) enlist(s *subscription) *protocol.Error {
 		return replyError(ErrAlreadySubscribed, "already subscribed")
 	}
 	if len(c.subs) >= c.server.cfg.MaxSubscriptions {
-		return replyError(ErrLimitExceeded, "one connection may have no more subscriptions")
+		return replyError(ErrLimitExceeded, "this connection has reached its subscription limit")
 	}
 	c.subs[s.name] = s
 	return nil
 }
 
-// delist takes a subscription off the client, and reports whether it was there.
+// delist removes a subscription from the client, and reports whether it was there.
 func (c *client) delist(s *subscription) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -9,32 +9,31 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// flagRejectUnrecovered asks that a subscription fail where it cannot recover (client.proto,
-// SubscribeRequest.flag).
+// flagRejectUnrecovered makes a subscription fail if it cannot recover (client.proto, SubscribeRequest.flag).
 const flagRejectUnrecovered = 1 << 1
 
-// subscription is one client's part in a feed. Its fields below left are guarded by feed.mu.
+// subscription connects one client to a feed. The fields after left are guarded by feed.mu.
 type subscription struct {
 	client *client
 	name   string
 	feed   *feed
 	left   atomic.Bool
 
-	// Flags stand together, which takes 32 bytes less of each subscription.
-	watches    bool // is told who comes and goes
-	serverSide bool // the client did not ask for it by a command
-	present    bool // has gone live on a channel: others see it
-	deltas     bool // takes differences
-	joining    bool // publications are kept until the history before them is sent
+	// Grouping the flags saves 32 bytes of padding per subscription.
+	watches    bool // receives joins and leaves
+	serverSide bool // opened on connect, not by a subscribe command
+	present    bool // visible in the channel's presence
+	deltas     bool // receives deltas
+	joining    bool // live publications are buffered until the history has been sent
 	broken     bool
 
-	info  *protocol.ClientInfo // as others see it
-	lease *lease               // of one with a token of its own
+	info  *protocol.ClientInfo // shown to other subscribers
+	lease *lease               // nil if the connection's token covers the subscription
 	index int                  // in feed.subs
 	at    uint64               // the subscriber has everything up to here; not kept for a pattern
-	last  uint64               // of one that takes differences: the live publication that it was sent last; 0: none
-	kept  []publication        // while joining
-	size  int                  // bytes kept
+	last  uint64               // for deltas: the sequence of the last live publication sent, or 0
+	kept  []publication        // buffered while joining
+	size  int                  // bytes in kept
 }
 
 // deliver sends the publications that the subscriber does not have yet. The caller holds feed.mu.
@@ -51,7 +50,7 @@ func (s *subscription) deliver(all []publication) {
 	s.feed.frames = frames
 }
 
-// due returns what is to be sent of a publication now; nil: nothing.
+// due returns the frame to send now for a publication, or nil.
 func (s *subscription) due(p publication) []byte {
 	switch {
 	case s.broken:
@@ -66,7 +65,7 @@ func (s *subscription) due(p publication) []byte {
 		return p.frames.on(s.client.wire)
 	case p.seq <= s.at:
 	case p.prev > s.at:
-		// The history that this one joined with was behind the feed.
+		// The history that this subscriber was sent ends before the feed's position.
 		s.broken = true
 		s.feed.hub.tasks.Go(func() { s.client.lose(s, UnsubscribeInsufficient, "insufficient state") })
 	default:
@@ -76,7 +75,7 @@ func (s *subscription) due(p publication) []byte {
 	return nil
 }
 
-// frame returns what carries a live publication to the subscriber; nil: nothing has to.
+// frame returns the subscriber's frame for a live publication, or nil if there is nothing to send.
 func (s *subscription) frame(p publication) []byte {
 	if !s.deltas {
 		return p.frames.on(s.client.wire)
@@ -88,8 +87,8 @@ func (s *subscription) frame(p publication) []byte {
 	return p.frames.since(s.client.wire, last)
 }
 
-// open puts the subscription into its feed, where publications are kept for it until it begins, and reads what it
-// missed: so that none is lost between what is recovered and what comes live.
+// open adds the subscription to its feed and then reads what it missed. The feed buffers live publications
+// meanwhile, so that none is lost between recovery and live delivery.
 func (h *hub) open(ctx context.Context, s *subscription, req *protocol.SubscribeRequest) (opening, *protocol.Error) {
 	pattern := event.CheckChannel(s.name) != nil
 	f, err := h.enter(ctx, s.name, pattern)
@@ -100,7 +99,7 @@ func (h *hub) open(ctx context.Context, s *subscription, req *protocol.Subscribe
 	at, newest, open := f.add(s)
 	if !open {
 		h.exit(f)
-		return opening{}, replyError(ErrInternal, "the channel is being read again; subscribe again")
+		return opening{}, replyError(ErrInternal, "the channel's feed is restarting; subscribe again")
 	}
 	h.metrics.subscriptions.Inc()
 	r := recovery{position: at}
@@ -129,7 +128,8 @@ func (h *hub) open(ctx context.Context, s *subscription, req *protocol.Subscribe
 	return opening{sub: s, at: r.position, behind: r.behind, result: h.result(pattern, req, r)}, nil
 }
 
-// begin sends the answer, if there is one, and lets the subscription go live. It ends it instead where it cannot.
+// begin sends the reply, if any, and makes the subscription live. If it cannot, it removes the subscription and
+// returns false.
 func (h *hub) begin(o opening, answer []byte) bool {
 	if !o.sub.feed.begin(o, answer) {
 		h.leave(o.sub)
@@ -152,14 +152,14 @@ func label(complete bool) string {
 }
 
 func (h *hub) failed(s *subscription, err error) *protocol.Error {
-	if h.ctx.Err() == nil { // else nobody waits for it
+	if h.ctx.Err() == nil { // errors during shutdown are expected
 		h.log.Warn().Err(err).Str("channel", s.name).Msg("subscribing failed")
 	}
-	return replyError(ErrInternal, "the event log does not answer; subscribe again")
+	return replyError(ErrInternal, "the event log is unavailable; subscribe again")
 }
 
-// result tells the client where it stands. After a recovery that brought publications, its position
-// is the old one, and they move it; else it is where live publications go on.
+// result builds the subscribe reply. If it contains recovered publications, its offset is the client's old
+// position, and the publications advance it. Otherwise the offset is where live publications start.
 func (h *hub) result(pattern bool, req *protocol.SubscribeRequest, r recovery) *protocol.SubscribeResult {
 	res := &protocol.SubscribeResult{WasRecovering: req.Recover, Recovered: r.complete}
 	if pattern {
@@ -173,8 +173,8 @@ func (h *hub) result(pattern bool, req *protocol.SubscribeRequest, r recovery) *
 	return res
 }
 
-// add puts a joining subscription among the others. Later publications are kept for it; position is
-// where they begin, and newest the last one that others got.
+// add adds a joining subscription to the feed, which starts buffering publications for it. It returns the
+// position where the buffer starts, and the newest sequence that was fanned out.
 func (f *feed) add(s *subscription) (position, newest uint64, open bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -190,7 +190,7 @@ func (f *feed) add(s *subscription) (position, newest uint64, open bool) {
 	return f.last, f.newest, true
 }
 
-// begin sends the reply, if there is one, and lets the subscription go live, unless it has to catch up first.
+// begin sends the reply, if any, and makes the subscription live unless it has to catch up first.
 func (f *feed) begin(o opening, reply []byte) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -208,7 +208,7 @@ func (f *feed) begin(o opening, reply []byte) bool {
 		s.present = true
 		if s.watches {
 			if f.watchers++; f.watchers == 1 && f.hub.cfg.Nodes != nil {
-				f.hub.tasks.Go(f.meetAll)
+				f.hub.tasks.Go(f.fetchAllPresence)
 			}
 		}
 		f.announce(s.info, false)
@@ -216,7 +216,7 @@ func (f *feed) begin(o opening, reply []byte) bool {
 	return true
 }
 
-// join sends a subscriber what was kept for it, and then what comes. The caller holds f.mu.
+// join sends a subscriber its buffered publications and makes it live. The caller must hold f.mu.
 func (f *feed) join(s *subscription, at uint64) {
 	s.at = at
 	s.joining = false

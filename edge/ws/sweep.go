@@ -5,16 +5,15 @@ import (
 	"time"
 )
 
-// grace is how long an entry of the log may be on its way here before it is looked for.
+// grace is how long the sweep waits for an entry to arrive live before it reads the entry from the log.
 const grace = 100 * time.Millisecond
 
-// sweepAgain is when to look again after the log has not answered.
+// sweepAgain is the delay before a failed sweep is retried.
 const sweepAgain = 250 * time.Millisecond
 
-// sweep looks now and then, and when the connection to the log was lost and is back, whether channels have
-// entries that their feeds were never shown. A gap shows when the next entry comes; where none comes, the
-// last one that was lost would stay unseen: the log republishes what its leader has stored, and that leader
-// may be gone by then. It looks for nodes that are gone, too.
+// sweep checks for entries that the feeds never received. It runs periodically and after the log reconnects. A
+// gap is normally revealed by the next entry, but a lost final entry would go unnoticed. Entries can be lost
+// when the log's leader fails between storing and republishing them. The sweep also checks for departed nodes.
 func (h *hub) sweep() {
 	timer := time.NewTimer(h.cfg.CheckInterval)
 	defer timer.Stop()
@@ -26,10 +25,10 @@ func (h *hub) sweep() {
 		case <-h.ctx.Done():
 			return
 		}
-		resumed, others = h.journal.Resumed(), h.lookAround(others)
+		resumed, others = h.journal.Resumed(), h.checkNodes(others)
 		err := h.sweepOnce()
 		if err != nil && !failed && h.ctx.Err() == nil {
-			h.log.Warn().Err(err).Msg("cannot look for missed entries; trying again")
+			h.log.Warn().Err(err).Msg("cannot check the log for missed events; retrying")
 		}
 		if failed = err != nil; failed {
 			timer.Reset(sweepAgain)
@@ -39,11 +38,11 @@ func (h *hub) sweep() {
 	}
 }
 
-// sweepOnce asks for news of all channels at once, and reads what is missing.
+// sweepOnce gets the newest sequence of all channels in one request, and reads the missing entries.
 func (h *hub) sweepOnce() error {
 	ctx, cancel := context.WithTimeout(h.ctx, h.cfg.CommandTimeout)
 	defer cancel()
-	feeds := h.settled()
+	feeds := h.sweepable()
 	if len(feeds) == 0 {
 		return nil
 	}
@@ -72,31 +71,32 @@ func (h *hub) sweepOnce() error {
 		}
 		if !f.behind(at) {
 			f.swept = max(f.swept, upTo)
-			f.skip(upTo) // who subscribes from now on gets a position that the log has for longer
+			f.skip(upTo) // gives new subscribers a recent position, which expires later
 		}
 	}
 	h.renew(feeds, upTo)
 	return nil
 }
 
-// settled returns the feeds of channels that neither open nor mend a gap: those are looked at once they do not.
-func (h *hub) settled() []*feed {
+// sweepable returns the channel feeds that are neither opening nor repairing a gap. A later sweep checks the
+// rest.
+func (h *hub) sweepable() []*feed {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	feeds := make([]*feed, 0, len(h.feeds))
 	for _, f := range h.feeds {
-		if !f.pattern && f.settle() {
+		if !f.pattern && f.prepareSweep() {
 			feeds = append(feeds, f)
 		}
 	}
 	return feeds
 }
 
-// settle reports whether the feed is settled.
-func (f *feed) settle() bool {
+// prepareSweep sets the feed's initial sweep position, and reports whether the feed can be swept now.
+func (f *feed) prepareSweep() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.holding || f.closed {
+	if f.buffering || f.closed {
 		return false
 	}
 	if f.swept == 0 {
@@ -105,24 +105,24 @@ func (f *feed) settle() bool {
 	return true
 }
 
-// behind reports whether the feed was not shown all entries up to a sequence.
+// behind reports whether the feed is missing entries up to seq.
 func (f *feed) behind(seq uint64) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.last < seq && !f.closed
 }
 
-// catchUp fans out what the log has up to a sequence, behind the feed's last entry. What is on its way here
-// anyway comes twice, and is passed over the second time. A feed that mends a gap is left to do that.
+// catchUp reads and fans out the entries between the feed's position and upTo. If one of them also arrives live,
+// the duplicate is skipped. It does nothing while the feed is repairing a gap.
 func (f *feed) catchUp(ctx context.Context, upTo uint64) error {
 	for {
 		f.mu.Lock()
-		at, busy := f.last, f.holding || f.closed
+		at, busy := f.last, f.buffering || f.closed
 		f.mu.Unlock()
 		if busy || at >= upTo {
 			return nil
 		}
-		entries, err := f.hub.journal.History(ctx, f.name, at, few)
+		entries, err := f.hub.journal.History(ctx, f.name, at, minPageSize)
 		if err != nil {
 			return err
 		}
@@ -135,8 +135,8 @@ func (f *feed) catchUp(ctx context.Context, upTo uint64) error {
 	}
 }
 
-// skip moves the feed to where the channel has nothing more: past other channels' entries, and past its own that were
-// erased before it was shown them.
+// skip advances the feed's position past other channels' entries, and past its own entries that were erased
+// before it received them.
 func (f *feed) skip(upTo uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -90,9 +90,9 @@ func TestPublicKeysThatCannotBe(t *testing.T) {
 	small := must(rsa.GenerateKey(rand.Reader, 1024))
 	good := publicPEM(&rsaKey().PublicKey)
 	for text, want := range map[string]string{
-		"":          "no single PEM block",
-		good + good: "no single PEM block",
-		"-----BEGIN X-----\nAAAA\n-----END X-----":   `"X" that holds no public key`,
+		"":          "single PEM block",
+		good + good: "single PEM block",
+		"-----BEGIN X-----\nAAAA\n-----END X-----":   `"X"`,
 		publicPEM(&small.PublicKey):                  "1024 bits",
 		publicPEM(&ecKey(elliptic.P384()).PublicKey): "P-256",
 	} {

@@ -12,14 +12,14 @@ import (
 // transport carries frames to one client. One goroutine at a time writes, with send and end; expire and
 // cut may be called at any time.
 type transport interface {
-	// send writes frames as one message, without waiting. Where that takes waiting, rest does what is left to do: it
-	// is to be called once, before anything else is written. The slices may be changed, but not the bytes.
+	// send writes frames as one message without blocking. If the write would block, it returns rest, which must
+	// be called once before any other write. send may modify the slices but not their bytes.
 	send(frames [][]byte) (rest func() error, err error)
-	// end writes why the connection ends, and leaves it to the peer to close it. It may wait.
+	// end sends the close code and leaves closing the connection to the client. It may block.
 	end(CloseCode)
-	// expire ends reading and writing at a time, also of a writer that is stuck.
+	// expire sets the deadline for reads and writes, including a write that is already blocked.
 	expire(time.Time)
-	// cut ends the connection at once.
+	// cut closes the connection immediately.
 	cut()
 }
 
@@ -28,12 +28,12 @@ type socket struct {
 	conn     *gws.Conn
 	pipe     *pipe
 	wire     wire
-	compress bool // the peer takes compressed messages
+	compress bool // the client accepts compressed messages
 }
 
 var _ transport = socket{}
 
-// compressFrom is from how many bytes a message is compressed.
+// compressFrom is the size in bytes of the smallest message that is compressed.
 const compressFrom = 512
 
 func (s socket) send(frames [][]byte) (func() error, error) {
@@ -50,7 +50,7 @@ func (s socket) send(frames [][]byte) (func() error, error) {
 	if s.compress && size >= compressFrom {
 		return func() error { return s.conn.Writev(opcode, frames...) }, nil
 	}
-	buf := messages.Get().(*[]byte) //nolint:errcheck // it is nothing else
+	buf := messages.Get().(*[]byte) //nolint:errcheck // the pool holds only this type
 	b := appendHeader((*buf)[:0], opcode, size)
 	for _, f := range frames {
 		b = append(b, f...)
@@ -63,10 +63,10 @@ func (s socket) send(frames [][]byte) (func() error, error) {
 	return rest, err
 }
 
-// messages are the buffers in which messages are put together.
+// messages pools the buffers in which messages are assembled.
 var messages = sync.Pool{New: func() any { return new([]byte) }}
 
-// appendHeader appends the header of a message that is one frame of a server (RFC 6455, section 5.2).
+// appendHeader appends the header of an unfragmented, unmasked message (RFC 6455, section 5.2).
 func appendHeader(b []byte, opcode gws.Opcode, size int) []byte {
 	const fin = 1 << 7
 	b = append(b, fin|byte(opcode))
@@ -79,8 +79,8 @@ func appendHeader(b []byte, opcode gws.Opcode, size int) []byte {
 	return binary.BigEndian.AppendUint64(append(b, 127), uint64(size))
 }
 
-// end leaves the connection open for the peer's close frame, so that what it sent meanwhile does not
-// reset the connection under ours.
+// end sends a close frame but keeps the connection open. Closing with unread data would reset the connection,
+// and the client might never see the frame.
 func (s socket) end(code CloseCode) {
 	payload := binary.BigEndian.AppendUint16(nil, uint16(code))
 	_ = s.conn.WriteMessage(gws.OpcodeCloseConnection, append(payload, code.Reason()...))

@@ -15,20 +15,20 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// wire is the way in which a client's frames are written. A frame is one reply or push with what tells it
-// from its neighbours, so that frames that wait for a client can be joined by putting them together.
+// wire is the encoding of a client's frames. A frame is one reply or push together with its delimiter, so queued
+// frames can be joined by concatenation.
 type wire uint8
 
 const (
-	// JSON replies, each with a newline before it, which the first of a message is sent without.
+	// JSON replies, each preceded by a newline. The first newline of a message is not sent.
 	wireJSON wire = iota
-	// Protobuf replies, each with its length before it.
+	// Protobuf replies, each preceded by its length.
 	wireProtobuf
-	// JSON pushes, each with a newline before it, for clients that only listen.
+	// JSON pushes, each preceded by a newline, for receive-only clients.
 	wirePush
-	// Server-sent events of such pushes, publications with an id, for clients of one channel.
+	// Pushes as server-sent events with IDs, for receive-only clients of a single channel.
 	wireSSE
-	wires // how many there are
+	wires // the number of encodings
 )
 
 // String returns the protocol's name.
@@ -52,14 +52,14 @@ func (w wire) encode(r *protocol.Reply) []byte {
 	if w == wireProtobuf {
 		size := r.SizeCF()
 		b := binary.AppendUvarint(make([]byte, 0, size+binary.MaxVarintLen32), uint64(size))
-		_, _ = r.MarshalToSizedBufferCF(b[len(b) : len(b)+size]) // which is as large as it takes
+		_, _ = r.MarshalToSizedBufferCF(b[len(b) : len(b)+size]) // cannot fail: the buffer is large enough
 		return b[:len(b)+size]
 	}
 	return r.AppendJSON([]byte{'\n'})
 }
 
-// encodePush writes what goes to clients that only listen: no answers, but the one to the connect command, which
-// they did not send as one.
+// encodePush encodes a frame for a receive-only client. Such clients get only pushes, so the connect reply is
+// converted to one.
 func (w wire) encodePush(r *protocol.Reply) []byte {
 	p := r.Push
 	if p == nil {
@@ -74,29 +74,29 @@ func (w wire) encodePush(r *protocol.Reply) []byte {
 		return p.AppendJSON([]byte{'\n'})
 	}
 	b := []byte("data: ")
-	for _, sub := range p.GetConnect().GetSubs() { // there is one
+	for _, sub := range p.GetConnect().GetSubs() { // there is exactly one
 		at := sub.Offset
 		for _, missed := range sub.Publications {
-			at = max(at, missed.Offset) // the latest one has none
+			at = max(at, missed.Offset) // a "latest" publication has offset 0
 		}
 		b = append(positionLine(at, sub.Epoch), b...)
 	}
 	return append(p.AppendJSON(b), "\n\n"...)
 }
 
-// positionLine has a browser come back with where it was.
+// positionLine returns the SSE id line, which a browser sends back as Last-Event-ID when it reconnects.
 func positionLine(offset uint64, epoch string) []byte {
 	return fmt.Appendf(nil, "id: %d:%s\n", offset, epoch)
 }
 
-// frames is a push that goes to many clients, encoded once for each wire that one of them has. It is not
-// safe for concurrent use; nil has nothing to send.
+// frames caches the encodings of a push that goes to many clients. It is not safe for concurrent use. A nil
+// *frames has nothing to send.
 type frames struct {
 	push  *protocol.Push
-	epoch string // of a publication
+	epoch string // set for a publication
 	of    [wires][]byte
 
-	changes *changes // nil: nobody takes differences
+	changes *deltaFrames // nil if there are no delta subscribers
 }
 
 // on returns the frame for a wire, nil if there is none.
@@ -113,8 +113,8 @@ func (f *frames) on(w wire) []byte {
 	return f.of[w]
 }
 
-// framesOf returns what carries an entry to the subscribers of name, or nil where the entry is not JSON:
-// written by somebody else, it would break every client's parser.
+// framesOf returns the frames that carry an entry to the subscribers of name. It returns nil if the entry is not
+// JSON, because such a foreign entry would break every client's parser.
 func framesOf(name, epoch string, e journal.Entry) *frames {
 	p := publicationOf(name, e)
 	if p == nil {
@@ -123,8 +123,8 @@ func framesOf(name, epoch string, e journal.Entry) *frames {
 	return &frames{push: &protocol.Push{Channel: name, Pub: p}, epoch: epoch}
 }
 
-// publicationOf returns the entry as subscribers of name get it, or nil where it is not JSON. It says who published it, if
-// that was a client, and which channel it is of, if name is a pattern.
+// publicationOf converts an entry for the subscribers of name, or returns nil if the entry is not JSON. The
+// result names the publisher if that was a client, and the channel if name is a pattern.
 func publicationOf(name string, e journal.Entry) *protocol.Publication {
 	var from struct {
 		Source string `json:"source"`
@@ -143,7 +143,7 @@ func publicationOf(name string, e journal.Entry) *protocol.Publication {
 	return p
 }
 
-// publicationsOf passes over entries that are not JSON.
+// publicationsOf converts entries, skipping those that are not JSON.
 func publicationsOf(channel string, entries []journal.Entry) []*protocol.Publication {
 	out := make([]*protocol.Publication, 0, len(entries))
 	for _, e := range entries {
@@ -156,8 +156,8 @@ func publicationsOf(channel string, entries []journal.Entry) []*protocol.Publica
 
 var errNotUTF8 = errors.New("the message is not valid UTF-8")
 
-// each decodes a message: commands, JSON ones one a line. It stops at the first that is not one, or
-// where do returns false. A JSON command's strings point into data.
+// each calls do for each command in a message. JSON commands are separated by newlines, and their strings point
+// into data. It stops at the first malformed command or when do returns false.
 func (w wire) each(data []byte, do func(*protocol.Command) bool) error {
 	var d protocol.CommandDecoder = protocol.NewProtobufCommandDecoder(data)
 	if w == wireJSON {
@@ -168,7 +168,7 @@ func (w wire) each(data []byte, do func(*protocol.Command) bool) error {
 	}
 	for {
 		cmd, err := d.Decode()
-		end := errors.Is(err, io.EOF) // which comes with the last command
+		end := errors.Is(err, io.EOF) // returned together with the last command
 		if err != nil && !end {
 			return err
 		}

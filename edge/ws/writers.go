@@ -6,25 +6,25 @@ import (
 )
 
 const (
-	// maxReady is how many clients may wait for a writer. Who has something for more waits, too: the next publication
-	// that comes meanwhile is then written along.
+	// maxReady limits how many clients can be queued for a writer. Beyond that the fan-out blocks, so
+	// publications that arrive meanwhile are batched into the same write.
 	maxReady = 64
-	// turn is to how many clients a writer writes before it lets others have the processor.
+	// turn is how many clients a writer serves before it yields the processor.
 	turn = 32
 )
 
-// writers write to clients what waits for them, in the order in which it began to. There are no more of them than
-// processors: with a goroutine for each of ten thousand clients, whatever else happens would wait behind all of them.
-// None waits for a client. It is safe for concurrent use.
+// writers is a pool of goroutines that flush outboxes in FIFO order. It has at most one goroutine per processor,
+// because with one per client all other work would queue behind thousands of them. A writer never blocks on a
+// client. It is safe for concurrent use.
 type writers struct {
 	most int
 
 	mu          sync.Mutex
-	first, last *outbox // whose turn has yet to come, linked by outbox.behind
-	ready       int     // how many these are
-	full        bool    // since there were maxReady of them, until half of them are written
+	first, last *outbox // the queue, linked by outbox.behind
+	ready       int     // length of the queue
+	full        bool    // set when the queue reaches maxReady, cleared when it has halved
 	room        sync.Cond
-	busy        int // writers that run
+	busy        int // running writers
 }
 
 func newWriters() *writers {
@@ -33,17 +33,18 @@ func newWriters() *writers {
 	return w
 }
 
-// add has an outbox written, and waits for its place. It may be added again once its write was called.
+// add queues an outbox, blocking while the queue is full. The outbox may be added again once its write method
+// has been called.
 func (w *writers) add(o *outbox) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for w.full { // also who comes when there is some room again: else they could have it before those who wait, for ever
+	for w.full { // newcomers wait too, or they could starve the callers that are already waiting
 		w.room.Wait()
 	}
 	w.append(o)
 }
 
-// again is add for who has just written, and waits for nothing.
+// again is like add but never blocks. A writer uses it to requeue an outbox.
 func (w *writers) again(o *outbox) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -74,12 +75,12 @@ func (w *writers) work() {
 		o.write()
 		if written%turn == 0 {
 			runtime.Gosched()
-			yield() // to other processes: the kernel would let this one go on for milliseconds
+			yield() // otherwise the kernel would keep other processes waiting for milliseconds
 		}
 	}
 }
 
-// take returns the outbox whose turn it is. When there is none, the writer that asked ends.
+// take returns the next outbox. If it returns nil, the calling writer must exit.
 func (w *writers) take() *outbox {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -91,7 +92,7 @@ func (w *writers) take() *outbox {
 	if w.first, o.behind = o.behind, nil; w.first == nil {
 		w.last = nil
 	}
-	if w.ready--; w.full && w.ready <= maxReady/2 { // not for one at a time
+	if w.ready--; w.full && w.ready <= maxReady/2 { // wake the waiters in batches
 		w.full = false
 		w.room.Broadcast()
 	}

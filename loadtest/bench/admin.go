@@ -27,7 +27,8 @@ const (
 	overviewPage      = "/admin/integrations/channels"
 )
 
-// adminPages measures the admin page of a node with 10,000 integrations, 100 of which get 1,000 deliveries a second.
+// adminPages measures the admin page of a node with 10,000 integrations, 100 of which share 1,000 deliveries a
+// second.
 func adminPages(ctx context.Context, n *node) ([]row, error) {
 	v, err := startVendor(ctx, false)
 	if err != nil {
@@ -40,24 +41,24 @@ func adminPages(ctx context.Context, n *node) ([]row, error) {
 	if err := n.mapAll(ctx); err != nil {
 		return nil, err
 	}
-	rows, err := n.browsed(ctx)
+	rows, err := n.measurePages(ctx)
 	if err != nil {
 		return nil, err
 	}
-	more, err := n.lookedAt(ctx, v)
+	more, err := n.measurePageCost(ctx, v)
 	return append(rows, more...), err
 }
 
-// adminPage is one to be opened, and what is looked at.
+// adminPage names a page to open and says what to measure on it.
 type adminPage struct {
 	Name  string `json:"name"`
 	Path  string `json:"path"`
-	Find  string `json:"find,omitempty"`  // is searched for, and found alone
-	Watch int    `json:"watch,omitempty"` // seconds that it stays open
+	Find  string `json:"find,omitempty"`  // a search term that matches exactly one row
+	Watch int    `json:"watch,omitempty"` // seconds to keep the page open
 }
 
-// looked is what loadtest/js/admin-bench.mjs tells of a page.
-type looked struct {
+// pageStats is what loadtest/js/admin-bench.mjs reports for one page.
+type pageStats struct {
 	Name         string
 	Bytes        float64
 	Ready        float64 // ms
@@ -65,13 +66,13 @@ type looked struct {
 	Find, Filter float64 // ms
 }
 
-// most returns the one of which it is the most.
-func most(all []looked, of func(looked) float64) looked {
-	return slices.MaxFunc(all, func(a, b looked) int { return cmp.Compare(of(a), of(b)) })
+// most returns the page with the highest value.
+func most(all []pageStats, of func(pageStats) float64) pageStats {
+	return slices.MaxFunc(all, func(a, b pageStats) int { return cmp.Compare(of(a), of(b)) })
 }
 
-// browsed opens pages in Chromium: all once, and those that change while events come.
-func (n *node) browsed(ctx context.Context) ([]row, error) {
+// measurePages opens every page once in Chromium, and then the live pages while events are published.
+func (n *node) measurePages(ctx context.Context) ([]row, error) {
 	all, err := n.browse(ctx, []adminPage{
 		{Name: "overview", Path: overviewPage, Find: "s7777"},
 		{Name: "integration", Path: "/admin/integration/s7"},
@@ -84,7 +85,7 @@ func (n *node) browsed(ctx context.Context) ([]row, error) {
 	if err != nil {
 		return nil, err
 	}
-	var busy []looked
+	var busy []pageStats
 	err = n.during(ctx, func(i int) string { return "supplier:dashboard:s" + strconv.Itoa(i%suppliers) + ":x" }, func() (err error) {
 		busy, err = n.browse(ctx, []adminPage{
 			{Name: "overview", Path: overviewPage, Watch: 5}, {Name: "integration", Path: "/admin/integration/s7", Watch: 5}, {Name: "SLO", Path: "/admin/slo", Watch: 5},
@@ -102,17 +103,17 @@ func (n *node) browsed(ctx context.Context) ([]row, error) {
 	if err != nil {
 		return nil, err
 	}
-	largest, slowest := most(all, func(p looked) float64 { return p.Bytes }), most(all, func(p looked) float64 { return p.Ready })
-	liveliest, overview := most(busy, func(p looked) float64 { return p.Updates }), all[0]
+	largest, slowest := most(all, func(p pageStats) float64 { return p.Bytes }), most(all, func(p pageStats) float64 { return p.Ready })
+	liveliest, overview := most(busy, func(p pageStats) float64 { return p.Updates }), all[0]
 	return []row{
-		{"admin page with 10,000 integrations, transferred in all", fmt.Sprintf("%.0f KB, %.0f KB of %s", overview.Bytes/1000, largest.Bytes/1000, largest.Name), "< 150 KB"},
-		{"admin page with 10,000 integrations, until it can be used", fmt.Sprintf("%.0f ms, %.0f ms of %s", overview.Ready, slowest.Ready, slowest.Name), "< 1 s"},
-		{"admin page with 10,000 integrations, one found, filtered by state", fmt.Sprintf("%.0f ms, %.0f ms", overview.Find, overview.Filter), ""},
-		{"admin page at 1,000 events/s, changed within a second", fmt.Sprintf("at most %.0f times (%s)", liveliest.Updates, liveliest.Name), "<= 10 times"},
+		{"admin page with 10,000 integrations: total transfer", fmt.Sprintf("%.0f KB, %.0f KB for %s", overview.Bytes/1000, largest.Bytes/1000, largest.Name), "< 150 KB"},
+		{"admin page with 10,000 integrations: time to interactive", fmt.Sprintf("%.0f ms, %.0f ms for %s", overview.Ready, slowest.Ready, slowest.Name), "< 1 s"},
+		{"admin page with 10,000 integrations: search, filter by state", fmt.Sprintf("%.0f ms, %.0f ms", overview.Find, overview.Filter), ""},
+		{"admin page at 1,000 events/s: updates per second", fmt.Sprintf("at most %.0f times (%s)", liveliest.Updates, liveliest.Name), "<= 10 times"},
 	}, nil
 }
 
-// during publishes 1,000 events a second while something is done.
+// during publishes 1,000 events a second while do runs.
 func (n *node) during(ctx context.Context, channel func(i int) string, do func() error) error {
 	publishing, stop := context.WithCancel(ctx)
 	defer stop()
@@ -131,8 +132,8 @@ func (n *node) during(ctx context.Context, channel func(i int) string, do func()
 	return err
 }
 
-// browse has Chromium open pages, one after the other.
-func (n *node) browse(ctx context.Context, pages []adminPage) ([]looked, error) {
+// browse opens the pages in Chromium, one at a time.
+func (n *node) browse(ctx context.Context, pages []adminPage) ([]pageStats, error) {
 	input, err := json.Marshal(map[string]any{"url": n.api.URL, "key": n.api.Key, "pages": pages})
 	if err != nil {
 		return nil, err
@@ -141,11 +142,11 @@ func (n *node) browse(ctx context.Context, pages []adminPage) ([]looked, error) 
 	cmd.Dir, cmd.Stdin, cmd.Stderr = "loadtest/js", bytes.NewReader(input), os.Stderr
 	out, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("loadtest/js/admin-bench.mjs, which needs \"make deps\" and the repository as the working directory: %w", err)
+		return nil, fmt.Errorf("running loadtest/js/admin-bench.mjs (run \"make deps\" first, and start bench from the repository root): %w", err)
 	}
-	var all []looked
+	var all []pageStats
 	for line := range bytes.Lines(out) {
-		var one looked
+		var one pageStats
 		if err := json.Unmarshal(line, &one); err != nil {
 			return nil, err
 		}
@@ -154,8 +155,8 @@ func (n *node) browse(ctx context.Context, pages []adminPage) ([]looked, error) 
 	return all, nil
 }
 
-// lookedAt compares the processor time of the node with and without 50 pages open, in turns.
-func (n *node) lookedAt(ctx context.Context, v *vendor) ([]row, error) {
+// measurePageCost compares the node's CPU use with and without 50 open pages, in alternating turns.
+func (n *node) measurePageCost(ctx context.Context, v *vendor) ([]row, error) {
 	var pages []string
 	for i := range 25 {
 		pages = append(pages, overviewPage+[]string{"", "?state=failing", "?q=s7", "?vendor=studiocloud", "?page=2"}[i%5], "/admin/integration/s"+strconv.Itoa(i))
@@ -164,11 +165,11 @@ func (n *node) lookedAt(ctx context.Context, v *vendor) ([]row, error) {
 	if err != nil {
 		return nil, err
 	}
-	const turns = 4 // of each
+	const turns = 4 // per variant
 	var used, without float64
 	for i := range 1 + 2*turns { // the first is a warm-up
 		open := pages
-		if i%4 == 0 || i%4 == 3 { // neither is always the first
+		if i%4 == 0 || i%4 == 3 { // alternate which variant goes first
 			open = nil
 		}
 		busy, err := n.turn(ctx, v, cookie, open)
@@ -184,11 +185,11 @@ func (n *node) lookedAt(ctx context.Context, v *vendor) ([]row, error) {
 	}
 	return []row{{
 		"50 open admin pages, 25 with 10,000 integrations, at 1,000 deliveries/s",
-		fmt.Sprintf("%.1f %% of a processor (the node %.1f %%, without them %.1f %%)", used-without, used, without), "< 5 %",
+		fmt.Sprintf("%.1f %% of a core (node: %.1f %% with the pages, %.1f %% without)", used-without, used, without), "< 5 %",
 	}}, nil
 }
 
-// turn delivers 1,000 events a second while pages are open, and returns which part of a processor the node had busy.
+// turn delivers 1,000 events a second while the pages are open, and returns the node's CPU use in cores.
 func (n *node) turn(ctx context.Context, v *vendor, cookie *http.Cookie, pages []string) (float64, error) {
 	watching, stop := context.WithCancel(ctx)
 	defer stop()
@@ -240,10 +241,10 @@ func (n *node) signIn(ctx context.Context) (*http.Cookie, error) {
 	for _, c := range resp.Cookies() {
 		return c, nil
 	}
-	return nil, fmt.Errorf("signing in is answered %s", resp.Status)
+	return nil, fmt.Errorf("sign-in returned %s and no cookie", resp.Status)
 }
 
-// watch reads what is live of a page until ctx ends. It calls begun when it is open.
+// watch reads a page's live updates until ctx is done. It calls begun after the first update.
 func (n *node) watch(ctx context.Context, cookie *http.Cookie, page string, begun func()) error {
 	path, query, _ := strings.Cut(page, "?")
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, n.api.URL+path+"/live?"+query, nil)
@@ -251,7 +252,7 @@ func (n *node) watch(ctx context.Context, cookie *http.Cookie, page string, begu
 		return err
 	}
 	req.AddCookie(cookie)
-	req.Header.Set("Accept-Encoding", "gzip") // as browsers do, and not as the transport would, which buffers
+	req.Header.Set("Accept-Encoding", "gzip") // set explicitly, because the transport's own decompression buffers
 	resp, err := http.DefaultTransport.RoundTrip(req)
 	if err != nil {
 		return err
@@ -259,7 +260,7 @@ func (n *node) watch(ctx context.Context, cookie *http.Cookie, page string, begu
 	defer func() { _ = resp.Body.Close() }()
 	unzipped, err := gzip.NewReader(resp.Body)
 	if err != nil {
-		return fmt.Errorf("%s is answered %s, not compressed: %w", page, resp.Status, err)
+		return fmt.Errorf("%s returned %s without gzip compression: %w", page, resp.Status, err)
 	}
 	lines := bufio.NewScanner(unzipped)
 	lines.Buffer(nil, 1<<20)

@@ -16,11 +16,11 @@ import (
 	"time"
 )
 
-// bareFlag makes this program the bare server: what a node is compared with.
+// bareFlag runs this program as the bare server, the baseline that a node is compared with.
 const bareFlag = "-bare-server"
 
-// bare is a process that takes events by HTTP, answers once they are in a synced log, and posts each to a vendor. It has
-// neither order nor retries.
+// bare is the baseline server's process. It accepts events over HTTP, responds once they are synced to a log
+// file, and posts each to a vendor. It provides neither ordering nor retries.
 type bare struct {
 	cmd  *exec.Cmd
 	addr string
@@ -61,7 +61,7 @@ func (s *bare) stop(context.Context) error {
 	return os.RemoveAll(s.dir)
 }
 
-// serveBare is the bare server's program.
+// serveBare is the bare server's main function.
 func serveBare(vendor, dir string) error {
 	file, err := os.Create(dir + "/log")
 	if err != nil {
@@ -70,7 +70,7 @@ func serveBare(vendor, dir string) error {
 	log := &syncedLog{file: file, more: make(chan struct{}, 1)}
 	go log.write()
 	client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 1000}}
-	calls := make(chan published, 100_000)
+	calls := make(chan bareEvent, 100_000)
 	for range 100 {
 		go func() {
 			for p := range calls {
@@ -86,7 +86,7 @@ func serveBare(vendor, dir string) error {
 	}
 	fmt.Println(listener.Addr()) //nolint:forbidigo // the parent reads it
 	return http.Serve(listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var p published
+		var p bareEvent
 		var err error
 		if p.body, err = io.ReadAll(r.Body); err != nil || json.Unmarshal(p.body, &p) != nil {
 			w.WriteHeader(http.StatusBadRequest)
@@ -98,13 +98,13 @@ func serveBare(vendor, dir string) error {
 	}))
 }
 
-// published is an event as the bare server takes it.
-type published struct {
+// bareEvent is an event that the bare server has received.
+type bareEvent struct {
 	ID   string `json:"id"`
 	body []byte
 }
 
-func callVendor(client *http.Client, url string, p published) error {
+func callVendor(client *http.Client, url string, p bareEvent) error {
 	req, err := http.NewRequest(http.MethodPost, url, bytes.NewReader(p.body)) //nolint:noctx // it lives as long as the process
 	if err != nil {
 		return err
@@ -118,7 +118,7 @@ func callVendor(client *http.Client, url string, p published) error {
 	return errors.Join(err, resp.Body.Close())
 }
 
-// syncedLog writes what comes together with one sync.
+// syncedLog is an append-only file with group commit: concurrent appends share one fsync.
 type syncedLog struct {
 	file *os.File
 	more chan struct{}

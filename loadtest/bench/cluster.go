@@ -55,14 +55,14 @@ func (t trio) stop(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// clustered compares three nodes on this machine with one alone, in turns: the machine is not always as fast. Each does
-// best under another load, so each has both, and its throughput is what it did under the better one.
+// clustered compares three nodes on this machine with a single node. They take turns, because the machine's
+// speed varies. The two setups peak under different loads, so each runs both loads and its better result counts.
 func clustered(ctx context.Context, b *bench) ([]row, error) {
 	const rounds, events = 3, 30_000
 	loads := []load{few, many}
 	var rows []row
-	var safe []sustained
-	alone, together := make([][]sustained, len(loads)), make([][]sustained, len(loads))
+	var safe []floodResult
+	alone, together := make([][]floodResult, len(loads)), make([][]floodResult, len(loads))
 	for range rounds {
 		for i, l := range loads {
 			one, err := b.alone(ctx, l, events)
@@ -87,39 +87,39 @@ func clustered(ctx context.Context, b *bench) ([]row, error) {
 		one, three = max(one, a.rate), max(three, t.rate)
 		rows = append(rows,
 			row{fmt.Sprintf("one node, %v: accepted by HTTP and delivered, sustained", l), a.String(), ""},
-			row{fmt.Sprintf("three nodes, three copies, %v: likewise", l), t.String(), ""},
-			row{"processor time per 1,000: one node, three nodes", fmt.Sprintf("%.2f s, %.2f s", a.nodes, t.nodes), ""},
+			row{fmt.Sprintf("three nodes, three replicas, %v: same measurement", l), t.String(), ""},
+			row{"CPU time per 1,000 events: one node, three nodes", fmt.Sprintf("%.2f s, %.2f s", a.nodes, t.nodes), ""},
 		)
 	}
 	return append(rows,
-		row{fmt.Sprintf("one node that syncs before it answers, as a cluster does, %v", many), median(safe).String(), ""},
-		row{"three nodes' throughput, as a part of one node's", fmt.Sprintf("%.2f", three/one), ">= 0.6"},
+		row{fmt.Sprintf("one node that syncs before it responds, as a cluster does, %v", many), median(safe).String(), ""},
+		row{"throughput of three nodes relative to one node", fmt.Sprintf("%.2f", three/one), ">= 0.6"},
 	), nil
 }
 
-// clusterDeliveries compares three nodes with one under the load of deliveries: one integration, and 1,000 events under way. Three
-// that have no integration, and only store the events, show the most that quicker deliveries could reach.
+// clusterDeliveries compares three nodes with one node, using one integration and 1,000 events in flight. A
+// third setup, three nodes that only store events, gives the upper bound for faster delivery.
 func clusterDeliveries(ctx context.Context, b *bench) ([]row, error) {
 	runs, err := inTurns(ctx, 1000, b.one(1), b.three(1), b.three(0))
 	if err != nil {
 		return nil, err
 	}
-	compared := func(t through) string { return fmt.Sprintf("%v; %.2f of one node's rate", t, t.rate/runs[0].rate) }
+	compared := func(t windowResult) string { return fmt.Sprintf("%v; %.2f of one node's rate", t, t.rate/runs[0].rate) }
 	return []row{
-		{"one node, 1 integration, 1000 under way", runs[0].String(), ""},
-		{"three nodes, likewise", compared(runs[1]), ">= 0.6"},
+		{"one node, 1 integration, 1000 in flight", runs[0].String(), ""},
+		{"three nodes, same load", compared(runs[1]), ">= 0.6"},
 		{"three nodes that store the events and deliver none", compared(runs[2]), ""},
 	}, nil
 }
 
-// median is the one with the rate in the middle.
-func median(all []sustained) sustained {
-	slices.SortFunc(all, func(a, b sustained) int { return cmp.Compare(a.rate, b.rate) })
+// median returns the run with the median rate.
+func median(all []floodResult) floodResult {
+	slices.SortFunc(all, func(a, b floodResult) int { return cmp.Compare(a.rate, b.rate) })
 	return all[len(all)/2]
 }
 
-// together measures three nodes under load, and idle before, if that is wanted.
-func (b *bench) together(ctx context.Context, l load, events int64, idle bool) (s sustained, rows []row, err error) {
+// together measures three nodes under load. If idle is true, it first measures them without load.
+func (b *bench) together(ctx context.Context, l load, events int64, idle bool) (s floodResult, rows []row, err error) {
 	t, err := b.startTrio(ctx)
 	if err != nil {
 		return s, nil, err
@@ -141,20 +141,20 @@ func (b *bench) together(ctx context.Context, l load, events int64, idle bool) (
 	return s, rows, err
 }
 
-func (b *bench) alone(ctx context.Context, l load, events int64, more ...string) (sustained, error) {
+func (b *bench) alone(ctx context.Context, l load, events int64, more ...string) (floodResult, error) {
 	n, v, err := b.connected(ctx, false, more...)
 	if err != nil {
-		return sustained{}, err
+		return floodResult{}, err
 	}
 	defer v.close()
 	s, err := sustain(ctx, v, l, events, n)
 	return s, errors.Join(err, n.stop(ctx))
 }
 
-// idle measures nodes that have nothing to do.
+// idle measures the memory and CPU use of idle nodes.
 func (t trio) idle(ctx context.Context) ([]row, error) {
-	const settle, watch = 5 * time.Second, 20 * time.Second
-	if err := nodeproc.Sleep(ctx, settle); err != nil {
+	const warmUp, watch = 5 * time.Second, 20 * time.Second
+	if err := nodeproc.Sleep(ctx, warmUp); err != nil {
 		return nil, err
 	}
 	before, err := allCPU(t)
@@ -174,6 +174,6 @@ func (t trio) idle(ctx context.Context) ([]row, error) {
 	}
 	return []row{
 		{"idle cluster node: resident memory, the largest of three", fmt.Sprintf("%.0f MB", most), "< 100 MB"},
-		{"idle cluster node: part of a core, on average", fmt.Sprintf("%.1f %%", 100*(after-before).Seconds()/float64(len(t))/watch.Seconds()), "< 3 %"},
+		{"idle cluster node: average CPU use, in percent of a core", fmt.Sprintf("%.1f %%", 100*(after-before).Seconds()/float64(len(t))/watch.Seconds()), "< 3 %"},
 	}, nil
 }

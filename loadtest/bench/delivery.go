@@ -35,21 +35,21 @@ func (n *node) connectAll(ctx context.Context, v *vendor) error {
 	return n.mapAll(ctx)
 }
 
-// load is how many clients publish at once, each one event after the other, and on how many channels of each supplier.
+// load describes a closed-loop load: the number of concurrent publishers, and of channels per supplier.
 type load struct {
 	clients  int
 	channels int64
 }
 
-// With few, the rate follows the time that an answer takes, and the log's, for a channel's events are routed and
-// delivered one after the other. With many the processors limit it.
+// With few, latency limits the rate, because a channel's events are routed and delivered one at a time. With
+// many, the CPU limits it.
 var few, many = load{64, 1}, load{512, 10}
 
 func (l load) String() string {
 	return fmt.Sprintf("%d clients, %d channels", l.clients, suppliers*l.channels)
 }
 
-// throughput publishes as fast as answers come and times the deliveries.
+// throughput publishes as fast as the node responds, and times the deliveries.
 func throughput(ctx context.Context, b *bench) ([]row, error) {
 	n, v, err := b.connected(ctx, false)
 	if err != nil {
@@ -63,22 +63,22 @@ func throughput(ctx context.Context, b *bench) ([]row, error) {
 	}
 	return []row{
 		{"accepted by HTTP and delivered, sustained", s.String(), ">= 4,500/s"},
-		{"processor time per 1,000, node + load + vendor", fmt.Sprintf("%.2f s (node %.2f s)", s.all, s.nodes), "<= 0.35 s"},
+		{"CPU time per 1,000 events: node + load + vendor", fmt.Sprintf("%.2f s (node %.2f s)", s.all, s.nodes), "<= 0.35 s"},
 	}, nil
 }
 
-// sustained is what came of publishing as fast as answers come.
-type sustained struct {
+// floodResult is the result of a closed-loop run.
+type floodResult struct {
 	rate, accepted float64 // events a second
-	all, nodes     float64 // processor seconds per 1,000
+	all, nodes     float64 // CPU seconds per 1,000 events
 }
 
-func (s sustained) String() string {
+func (s floodResult) String() string {
 	return fmt.Sprintf("%.0f/s (accepted at %.0f/s)", s.rate, s.accepted)
 }
 
 // sustain publishes on the nodes in turn and times the deliveries.
-func sustain(ctx context.Context, v *vendor, l load, events int64, nodes ...*node) (s sustained, err error) {
+func sustain(ctx context.Context, v *vendor, l load, events int64, nodes ...*node) (s floodResult, err error) {
 	const warm = 5_000
 	if err := l.flood(ctx, nodes, "w", warm); err != nil {
 		return s, err
@@ -101,7 +101,7 @@ func sustain(ctx context.Context, v *vendor, l load, events int64, nodes ...*nod
 	took := time.Since(begun)
 	after, err := allCPU(nodes)
 	thousands := float64(events) / 1000
-	return sustained{
+	return floodResult{
 		rate: float64(events) / took.Seconds(), accepted: float64(events) / accepted.Seconds(),
 		all: (after - before + ownCPU() - ownBefore).Seconds() / thousands, nodes: (after - before).Seconds() / thousands,
 	}, err
@@ -114,7 +114,8 @@ func (l load) flood(ctx context.Context, nodes []*node, prefix string, count int
 	})
 }
 
-// floodTo publishes count events on the lanes that to names, over so many connections, as fast as answers come.
+// floodTo publishes count events over the given number of connections, as fast as the targets respond. The
+// function to chooses each event's channel.
 func floodTo[T target](ctx context.Context, connections int, targets []T, prefix string, count int64, to func(ctx context.Context, i int64) (supplier, lane string)) error {
 	var next atomic.Int64
 	g, ctx := errgroup.WithContext(ctx)
@@ -137,8 +138,8 @@ func floodTo[T target](ctx context.Context, connections int, targets []T, prefix
 	return g.Wait()
 }
 
-// paced is what a run at a fixed rate measured, from each event's intended time.
-type paced struct{ accept, deliver *hdrhistogram.Histogram }
+// latencies holds the latencies of a fixed-rate run, measured from each event's scheduled time.
+type latencies struct{ accept, deliver *hdrhistogram.Histogram }
 
 func newHistogram() *hdrhistogram.Histogram {
 	return hdrhistogram.New(1, int64(time.Minute/time.Microsecond), 3)
@@ -148,7 +149,8 @@ func quantile(h *hdrhistogram.Histogram, q float64) time.Duration {
 	return time.Duration(h.ValueAtQuantile(q)) * time.Microsecond
 }
 
-// atRate starts count calls at a rate, whatever becomes of those before, and times each from when it was due.
+// atRate starts count calls at a fixed rate without waiting for earlier calls. It measures each call from its
+// scheduled time.
 func atRate(ctx context.Context, rate, count int, call func(ctx context.Context, i int, due time.Time) error) (*hdrhistogram.Histogram, error) {
 	took := newHistogram()
 	var mu sync.Mutex
@@ -178,8 +180,8 @@ func atRate(ctx context.Context, rate, count int, call func(ctx context.Context,
 	return took, g.Wait()
 }
 
-// pace publishes at a rate for a while, over as many connections as it takes, and waits for the deliveries.
-func pace(ctx context.Context, t target, v *vendor, prefix string, rate int, length time.Duration) (*paced, error) {
+// pace publishes at a fixed rate for the given duration, and waits for the deliveries.
+func pace(ctx context.Context, t target, v *vendor, prefix string, rate int, length time.Duration) (*latencies, error) {
 	count := int(length.Seconds() * float64(rate))
 	intended := make([]time.Time, count)
 	target := v.taken.Load() + int64(count)
@@ -210,7 +212,7 @@ func pace(ctx context.Context, t target, v *vendor, prefix string, rate int, len
 	if err != nil {
 		return nil, err
 	}
-	p := &paced{accept: accept, deliver: newHistogram()}
+	p := &latencies{accept: accept, deliver: newHistogram()}
 	if err := v.wait(ctx, target); err != nil {
 		return nil, err
 	}
@@ -226,7 +228,7 @@ func pace(ctx context.Context, t target, v *vendor, prefix string, rate int, len
 	return p, nil
 }
 
-// latency runs at 1,000 events a second: a node, one that may use one processor only, and the bare server.
+// latency compares a node, a node limited to one processor, and the bare server, at 1,000 events a second.
 func latency(ctx context.Context, b *bench) ([]row, error) {
 	confined := &bench{binary: b.binary, env: []string{"GOMAXPROCS=1"}}
 	sides, stop, err := startSides(ctx, true, b.one(1), confined.one(1), bareSide)
@@ -243,26 +245,26 @@ func latency(ctx context.Context, b *bench) ([]row, error) {
 	for i, what := range []string{"at 1,000/s", "with GOMAXPROCS=1"} {
 		r := runs[i]
 		rows = append(rows,
-			row{what + ": intended to delivered, p50", quantile(r.deliver, 50).String(), "< 3 ms"},
-			row{what + ": intended to delivered, p99", quantile(r.deliver, 99).String(), "< 5 ms"},
-			row{what + ": intended to accepted, p99", quantile(r.accept, 99).String(), "< 5 ms"},
-			row{what + ": processors that the node uses", fmt.Sprintf("%.2f, %.1f times the %.2f of a bare server with a synced log", r.processors(), r.processors()/bare, bare), ""},
+			row{what + ": scheduled to delivered, p50", quantile(r.deliver, 50).String(), "< 3 ms"},
+			row{what + ": scheduled to delivered, p99", quantile(r.deliver, 99).String(), "< 5 ms"},
+			row{what + ": scheduled to accepted, p99", quantile(r.accept, 99).String(), "< 5 ms"},
+			row{what + ": cores used by the node", fmt.Sprintf("%.2f, %.1f times the %.2f of a bare server with a synced log", r.processors(), r.processors()/bare, bare), ""},
 		)
 	}
 	return rows, nil
 }
 
-// steadyRun is what a side's turns at a steady rate measured.
+// steadyRun holds one side's results at a fixed rate.
 type steadyRun struct {
-	paced
+	latencies
 	use
 }
 
-// steadily publishes 1,000 events a second on servers in turns.
+// steadily publishes 1,000 events a second to each side in turn.
 func steadily(ctx context.Context, sides ...*side) ([]steadyRun, error) {
 	runs := make([]steadyRun, len(sides))
 	for i := range runs {
-		runs[i].paced = paced{newHistogram(), newHistogram()}
+		runs[i].latencies = latencies{newHistogram(), newHistogram()}
 	}
 	uses, err := takeTurns(sides, func(i, turn int) error {
 		p, err := pace(ctx, sides[i].targets[0], sides[i].vendor, prefixOf(turn), 1000, 3*time.Second)
@@ -278,8 +280,8 @@ func steadily(ctx context.Context, sides ...*side) ([]steadyRun, error) {
 	return runs, err
 }
 
-// stuck compares the latency of vendors at 500/s on a node that has 100,000 deliveries waiting for one
-// that is down with that on a node beside it, under the same load at the same time.
+// stuck measures whether a backlog slows other deliveries. It runs two nodes at 500 events a second at the same
+// time. One of them also has 100,000 pending deliveries for a vendor that is down.
 func stuck(ctx context.Context, b *bench) ([]row, error) {
 	quiet, quietVendor, err := b.connected(ctx, true)
 	if err != nil {
@@ -304,11 +306,11 @@ func stuck(ctx context.Context, b *bench) ([]row, error) {
 	if err != nil {
 		return nil, err
 	}
-	var alone, beside *paced
+	var alone, beside *latencies
 	for _, part := range []struct {
 		prefix string
 		length time.Duration
-	}{{"w", 3 * time.Second}, {"e", 20 * time.Second}} { // a warm-up, then what counts
+	}{{"w", 3 * time.Second}, {"e", 20 * time.Second}} { // a warm-up, then the measured run
 		g, ctx := errgroup.WithContext(ctx)
 		g.Go(func() (err error) {
 			alone, err = pace(ctx, quiet, quietVendor, part.prefix, 500, part.length)
@@ -329,7 +331,7 @@ func stuck(ctx context.Context, b *bench) ([]row, error) {
 		return nil, err
 	}
 	return []row{
-		{"p99 at 500/s beside a stuck vendor with 100,000 waiting", fmt.Sprintf("%v, without it %v: %.2f times", after, before, float64(after)/float64(before)), "< 1.5 times"},
-		{"the 100,000 after the vendor is back", fmt.Sprintf("all arrived, %.0f/s", waiting/time.Since(begun).Seconds()), ""},
+		{"p99 at 500/s while a vendor is down with 100,000 pending", fmt.Sprintf("%v, without the backlog %v: %.2f times", after, before, float64(after)/float64(before)), "< 1.5 times"},
+		{"draining the 100,000 after the vendor recovers", fmt.Sprintf("all arrived, %.0f/s", waiting/time.Since(begun).Seconds()), ""},
 	}, nil
 }

@@ -15,16 +15,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// audience is a number of subscribers that count what comes, and see that it comes in order, and once.
+// audience is a group of subscribers that count their messages and check that each arrives once and in order.
 type audience struct {
 	all      []*subscriber
-	each     int64 // subscribers of a channel
+	each     int64 // subscribers per channel
 	received atomic.Int64
-	more     chan struct{} // another event is with all of its subscribers, in number
+	more     chan struct{} // signaled after every each messages, that is, per fully delivered event
 	wrong    atomic.Pointer[error]
 }
 
-// newAudience has seen, if it is not nil, called with what comes to each.
+// newAudience creates size subscribers. If seen is not nil, it is called with every push.
 func newAudience(addr string, size, channels int, channel func(int) string, seen func(i int, push []byte)) *audience {
 	a := &audience{each: int64(size / channels), more: make(chan struct{}, 1)}
 	for i := range size {
@@ -35,7 +35,7 @@ func newAudience(addr string, size, channels int, channel func(int) string, seen
 			}
 			offset := offsetOf(reply)
 			if offset <= last {
-				err := fmt.Errorf("after offset %d came %.300s", last, reply)
+				err := fmt.Errorf("after offset %d, received %.300s", last, reply)
 				a.wrong.Store(&err)
 			}
 			last = offset
@@ -50,7 +50,7 @@ func newAudience(addr string, size, channels int, channel func(int) string, seen
 
 var pushKey = []byte(`{"push"`)
 
-// offsetOf returns the offset of a publication, which is what a push of one ends with; 0: there is none.
+// offsetOf returns a publication's offset, which is the last field of its push, or 0 if there is none.
 func offsetOf(push []byte) (offset uint64) {
 	end := bytes.TrimRight(push, "}")
 	n, _ := strconv.ParseUint(string(end[bytes.LastIndexByte(end, ':')+1:]), 10, 64)
@@ -67,21 +67,21 @@ func (a *audience) count() {
 	}
 }
 
-// await waits until as many events, in number, are with all of their subscribers.
+// await waits until the subscribers have received as many messages as the given number of events produces.
 func (a *audience) await(ctx context.Context, events int64) error {
 	for a.received.Load() < events*a.each {
 		select {
 		case <-a.more:
 		case <-ctx.Done():
-			return fmt.Errorf("%d of %d messages came: %w", a.received.Load(), events*a.each, ctx.Err())
+			return fmt.Errorf("received %d of %d messages: %w", a.received.Load(), events*a.each, ctx.Err())
 		}
 	}
 	return nil
 }
 
-// fanOut returns how many messages a second come to an audience.
+// fanOut returns how many messages a second the audience receives.
 func (a *audience) fanOut(ctx context.Context, addr string, links int, events, window int64, channel func(int64) string) (float64, error) {
-	p, err := newSpeakers(ctx, addr, links)
+	p, err := newWSPublishers(ctx, addr, links)
 	if err != nil {
 		return 0, err
 	}
@@ -126,13 +126,13 @@ func manySmall(ctx context.Context, n *node) ([]row, error) {
 	return []row{{"edge: 1,000 channels x 10 subscribers, 256 bytes", fmt.Sprintf("%.0f messages/s", rate), ">= 45,000/s"}}, err
 }
 
-// room is what 10,000 clients take. The node lets garbage grow to 300 MB before it collects any, which has nothing to
-// do with clients: so this one is told to collect it sooner.
+// room measures the memory that 10,000 clients use. By default the node lets garbage grow to 300 MB before
+// collecting, which would hide the result, so this node runs with a lower GOGC.
 func room(ctx context.Context, b *bench) ([]row, error) {
 	tidy := *b
 	tidy.env = []string{"GOGC=50"}
 	return onNode(func(ctx context.Context, n *node) ([]row, error) {
-		empty, err := n.settled(ctx)
+		empty, err := n.stableRSS(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -141,7 +141,7 @@ func room(ctx context.Context, b *bench) ([]row, error) {
 		if err := connectAll(ctx, a.all); err != nil {
 			return nil, err
 		}
-		full, err := n.settled(ctx)
+		full, err := n.stableRSS(ctx)
 		kb := (full - empty) * 1024 / crowded
 		return []row{{"edge: memory of a subscribed client, at 10,000, GOGC=50", fmt.Sprintf("%.1f KB", kb), "<= 9 KB"}}, err
 	})(ctx, &tidy)
@@ -149,7 +149,7 @@ func room(ctx context.Context, b *bench) ([]row, error) {
 
 const crowded = 10_000
 
-// crowd is 10,000 clients: how fast they come, and how fast they are told.
+// crowd measures how fast 10,000 clients connect, and the fan-out rate to them.
 func crowd(ctx context.Context, n *node) ([]row, error) {
 	a := newAudience(n.address(), crowded, 1, oneChannel, nil)
 	defer closeAll(a.all)
@@ -165,8 +165,8 @@ func crowd(ctx context.Context, n *node) ([]row, error) {
 	}, err
 }
 
-// settled is the node's memory when it has not changed for a while.
-func (n *node) settled(ctx context.Context) (float64, error) {
+// stableRSS returns the node's resident memory after it has had time to stabilize.
+func (n *node) stableRSS(ctx context.Context) (float64, error) {
 	select {
 	case <-time.After(10 * time.Second):
 		return n.rss()
@@ -175,7 +175,8 @@ func (n *node) settled(ctx context.Context) (float64, error) {
 	}
 }
 
-// steady publishes 50 events a second to 1,000 subscribers, and measures each from the time that it was to be sent.
+// steady publishes 50 events a second to 1,000 subscribers, and measures latency from each event's scheduled
+// time.
 func steady(ctx context.Context, n *node) ([]row, error) {
 	const size, events, gap = 1000, 500, 20 * time.Millisecond
 	start := time.Now()
@@ -187,15 +188,15 @@ func steady(ctx context.Context, n *node) ([]row, error) {
 		at, _ := strconv.ParseInt(string(text), 10, 64)
 		took[i] = append(took[i], time.Since(start)-time.Duration(at))
 	})
-	e := &ear{}
+	e := &poller{}
 	defer e.close()
 	for _, s := range a.all {
-		s.ear = e
+		s.poller = e
 	}
 	if err := connectAll(ctx, a.all); err != nil {
 		return nil, err
 	}
-	p, err := newSpeakers(ctx, n.address(), 4)
+	p, err := newWSPublishers(ctx, n.address(), 4)
 	if err != nil {
 		return nil, err
 	}
@@ -226,7 +227,7 @@ func steady(ctx context.Context, n *node) ([]row, error) {
 	return []row{{"edge: published to received, 1,000 subscribers, 50 events/s", fmt.Sprintf("p50 %.1f ms, p99 %.1f ms", at(.5), at(.99)), "p50 < 7, p99 < 15 ms"}}, nil
 }
 
-// wait waits to some 0.1 ms. Timers of Go may be late by one, which is much of what is measured.
+// wait sleeps with a precision of about 0.1 ms. Go's timers can be 1 ms late, which would distort the result.
 func wait(d time.Duration) {
 	if d > 0 {
 		left := unix.NsecToTimeval(d.Nanoseconds())
@@ -234,13 +235,13 @@ func wait(d time.Duration) {
 	}
 }
 
-// follower is a subscriber that holds what it got against what it should get.
+// follower is a subscriber that checks that it receives every event in order.
 type follower struct {
 	subscriber
 	mu     sync.Mutex
 	offset uint64
 	epoch  string
-	next   int // number of the event that is to come
+	next   int // the number of the next expected event
 	wrong  error
 	notify chan<- struct{}
 }
@@ -249,13 +250,13 @@ func (f *follower) took(reply []byte) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	var r struct {
-		Push      struct{ Pub *numbered }
+		Push      struct{ Pub *numberedEvent }
 		Subscribe *struct {
 			Offset        uint64
 			Epoch         string
 			Recovered     bool
 			WasRecovering bool `json:"was_recovering"`
-			Publications  []*numbered
+			Publications  []*numberedEvent
 		}
 	}
 	if err := json.Unmarshal(reply, &r); err != nil {
@@ -276,21 +277,22 @@ func (f *follower) took(reply []byte) {
 	}
 }
 
-type numbered struct {
+type numberedEvent struct {
 	Offset uint64
 	Data   struct{ Payload struct{ N int } }
 }
 
-func (f *follower) got(p *numbered) {
+func (f *follower) got(p *numberedEvent) {
 	if n := p.Data.Payload.N; n != f.next {
-		f.wrong = fmt.Errorf("event %d came where %d was to come", n, f.next)
+		f.wrong = fmt.Errorf("received event %d, want %d", n, f.next)
 	}
 	f.next++
 	f.offset = p.Offset
 	f.notify <- struct{}{}
 }
 
-// storm kills the node under 10,000 clients, which all come back at once, and recover what came meanwhile.
+// storm kills a node that has 10,000 clients. They all reconnect at the same time and recover the events they
+// missed.
 func storm(ctx context.Context, b *bench) ([]row, error) {
 	const size, before, missed, after = 10_000, 5, 20, 5
 	n, err := b.start(ctx)
@@ -310,7 +312,7 @@ func storm(ctx context.Context, b *bench) ([]row, error) {
 	defer func() { closeAll(subscribers) }()
 	published := 0
 	publish := func(count int) error {
-		p, err := newSpeakers(ctx, addr, 1)
+		p, err := newWSPublishers(ctx, addr, 1)
 		if err != nil {
 			return err
 		}
@@ -328,7 +330,7 @@ func storm(ctx context.Context, b *bench) ([]row, error) {
 			select {
 			case <-came:
 			case <-ctx.Done():
-				return fmt.Errorf("not all events came: %w", ctx.Err())
+				return fmt.Errorf("not all events arrived: %w", ctx.Err())
 			}
 		}
 		return nil
@@ -344,7 +346,7 @@ func storm(ctx context.Context, b *bench) ([]row, error) {
 	}
 	n.Kill()
 	closeAll(subscribers)
-	if err := n.again(ctx, b); err != nil {
+	if err := n.restart(ctx, b); err != nil {
 		return nil, err
 	}
 	if err := publish(missed); err != nil {
@@ -373,5 +375,5 @@ func storm(ctx context.Context, b *bench) ([]row, error) {
 		}
 		f.mu.Unlock()
 	}
-	return []row{{"edge: 10,000 clients are back and current after a kill", fmt.Sprintf("%.1f s, nothing lost or repeated", took.Seconds()), "<= 10 s"}}, err
+	return []row{{"edge: 10,000 clients reconnect and catch up after a kill", fmt.Sprintf("%.1f s, nothing lost or duplicated", took.Seconds()), "<= 10 s"}}, err
 }

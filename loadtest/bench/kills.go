@@ -15,13 +15,14 @@ import (
 const (
 	killCount = 50
 	killRate  = 1000 // events a second while the node is up
-	// A node is killed so long after it is ready, and up to as long again.
+	// The node is killed between killAfter and twice killAfter after it becomes ready.
 	killAfter = time.Second
 	// killPatience is how long the last deliveries may take before they count as lost.
 	killPatience = time.Minute
 )
 
-// kills kills a node again and again while it delivers, and counts at the vendor what became of the events.
+// kills repeatedly kills a node while it delivers, and counts lost, reordered and duplicate events at the
+// vendor.
 func kills(ctx context.Context, b *bench) ([]row, error) {
 	v, err := startVendor(ctx, true)
 	if err != nil {
@@ -49,7 +50,7 @@ func kills(ctx context.Context, b *bench) ([]row, error) {
 	var up time.Duration
 	g.Go(func() (err error) {
 		defer close(killed)
-		up, err = n.killAgainAndAgain(running, b)
+		up, err = n.killRepeatedly(running, b)
 		return err
 	})
 	if err := g.Wait(); err != nil {
@@ -61,7 +62,7 @@ func kills(ctx context.Context, b *bench) ([]row, error) {
 	}
 	waiting, cancel := context.WithTimeout(ctx, killPatience)
 	defer cancel()
-	_ = v.wait(waiting, int64(events)) // what has not come is counted
+	_ = v.wait(waiting, int64(events)) // missing events are counted as lost below
 	lost, reordered := v.judge(accepted)
 	return []row{
 		{fmt.Sprintf("%d kills at %d/s: events accepted", killCount, killRate), fmt.Sprintf("%d; the node was ready for %v", events, up.Round(time.Second)), ""},
@@ -70,9 +71,9 @@ func kills(ctx context.Context, b *bench) ([]row, error) {
 	}, ctx.Err()
 }
 
-// killAgainAndAgain leaves the node running, and returns for how long it was ready in all.
-func (n *node) killAgainAndAgain(ctx context.Context, b *bench) (up time.Duration, err error) {
-	moments := rand.New(rand.NewPCG(1, 0)) // the same for every program that is measured
+// killRepeatedly kills and restarts the node killCount times, and returns the total time that it was ready.
+func (n *node) killRepeatedly(ctx context.Context, b *bench) (up time.Duration, err error) {
+	moments := rand.New(rand.NewPCG(1, 0)) // a fixed seed keeps runs comparable
 	for range killCount {
 		while := killAfter + time.Duration(moments.Int64N(int64(killAfter)))
 		if err := nodeproc.Sleep(ctx, while); err != nil {
@@ -80,15 +81,15 @@ func (n *node) killAgainAndAgain(ctx context.Context, b *bench) (up time.Duratio
 		}
 		up += while
 		n.Kill()
-		if err := n.again(ctx, b); err != nil {
+		if err := n.restart(ctx, b); err != nil {
 			return 0, err
 		}
 	}
 	return up, nil
 }
 
-// publishThroughKills publishes one connection's share of the events until killed is closed, each again until it is accepted,
-// and returns their numbers. A channel's events all go over one connection.
+// publishThroughKills publishes one connection's share of the events until killed is closed, and returns their
+// numbers. It retries each event until it is accepted. All events of a channel use the same connection.
 func publishThroughKills(ctx context.Context, addr, key string, v *vendor, first int64, killed <-chan struct{}) (accepted []int64, err error) {
 	if err := nodeproc.Sleep(ctx, time.Duration(first)*time.Second/killRate); err != nil {
 		return nil, err
@@ -127,7 +128,8 @@ func publishThroughKills(ctx context.Context, addr, key string, v *vendor, first
 	}
 }
 
-// judge counts the events that never came, and those that first came before the previous one of their channel.
+// judge counts the events that never arrived, and those that first arrived before their predecessor on the
+// channel.
 func (v *vendor) judge(accepted [][]int64) (lost, reordered int) {
 	var previous [windowChannels]time.Time
 	for _, some := range accepted {

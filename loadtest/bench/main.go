@@ -1,6 +1,6 @@
-// Command bench measures a node: it starts the wedsync binary, a vendor that takes everything, and
-// open- and closed-loop load, all on this machine's loopback, and prints a table of what was seen
-// beside what is asked for. Each measurement has a node of its own and ends by itself.
+// Command bench measures a node. It starts the wedsync binary, a vendor that accepts everything, and open-loop
+// and closed-loop load, all on loopback. It prints a table of results and targets. Each measurement starts its
+// own node.
 //
 //	go run ./loadtest/bench -binary bin/wedsync [-only name,name]
 package main
@@ -18,7 +18,7 @@ import (
 	"time"
 )
 
-// row is one figure.
+// row is one line of the result table.
 type row struct{ what, got, target string }
 
 type measurement struct {
@@ -26,7 +26,7 @@ type measurement struct {
 	run  func(context.Context, *bench) ([]row, error)
 }
 
-// slow are the measurements that take more than ten minutes: they run only if they are named.
+// slow lists the measurements that take more than ten minutes. They run only if -only names them.
 var slow = []string{"lasting", "backlog"}
 
 // longest bounds one measurement.
@@ -45,10 +45,10 @@ func main() {
 
 func run() error {
 	binary := flag.String("binary", "bin/wedsync", "the wedsync binary to measure")
-	only := flag.String("only", "", "measurements to run, separated by commas; default: all but "+strings.Join(slow, " and "))
+	only := flag.String("only", "", "comma-separated measurements to run; default: all except "+strings.Join(slow, " and "))
 	flag.Parse()
 	if _, err := os.Stat(*binary); err != nil {
-		return fmt.Errorf("%w; build it with \"make build\" or name it with -binary", err)
+		return fmt.Errorf("%w; build it with \"make build\" or give its path with -binary", err)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
@@ -93,7 +93,7 @@ func run() error {
 	}
 	fmt.Fprintf(os.Stdout, "%d processors, shared by node, load and vendor; %s\n\n", runtime.NumCPU(), runtime.Version())
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "what\tmeasured\ttarget")
+	fmt.Fprintln(w, "measurement\tresult\ttarget")
 	for _, r := range rows {
 		fmt.Fprintf(w, "%s\t%s\t%s\n", r.what, r.got, r.target)
 	}

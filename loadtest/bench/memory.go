@@ -7,12 +7,12 @@ import (
 	"time"
 )
 
-// idle measures the start and the memory of a node with nothing to do.
+// idle measures the startup time and memory of an idle node.
 func idle(ctx context.Context, n *node) ([]row, error) {
-	settle := time.NewTimer(5 * time.Second) // until the start's garbage has been given back
-	defer settle.Stop()
+	pause := time.NewTimer(5 * time.Second) // until the garbage from startup has been released
+	defer pause.Stop()
 	select {
-	case <-settle.C:
+	case <-pause.C:
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
@@ -51,11 +51,11 @@ func configured(ctx context.Context, n *node) ([]row, error) {
 	return []row{{"100,000 integrations configured, 1,000 active, resident memory", fmt.Sprintf("%.0f MB", mb), "< 400 MB"}}, err
 }
 
-// forgotten is how long the log remembers the ids of messages, to recognize repetitions, and what a node with nothing else to
-// do takes to collect them.
-const forgotten = 13 * time.Minute
+// dedupExpiry is the log's deduplication window, plus the time that an idle node needs to free the expired IDs.
+const dedupExpiry = 13 * time.Minute
 
-// backlog measures a node that has a million deliveries waiting for a vendor that is down, and its restart.
+// backlog measures the memory and restart time of a node with a million pending deliveries for a vendor that is
+// down.
 func backlog(ctx context.Context, b *bench) ([]row, error) {
 	n, v, err := b.connected(ctx, false)
 	if err != nil {
@@ -76,7 +76,7 @@ func backlog(ctx context.Context, b *bench) ([]row, error) {
 	if err != nil {
 		return nil, err
 	}
-	wait := time.NewTimer(forgotten)
+	wait := time.NewTimer(dedupExpiry)
 	defer wait.Stop()
 	select {
 	case <-wait.C:
@@ -90,12 +90,12 @@ func backlog(ctx context.Context, b *bench) ([]row, error) {
 	if err := n.Stop(ctx); err != nil {
 		return nil, err
 	}
-	if err := n.again(ctx, b); err != nil {
+	if err := n.restart(ctx, b); err != nil {
 		return nil, err
 	}
 	after, err := n.rss()
 	return []row{
-		{"a million deliveries wait for a vendor, resident memory", fmt.Sprintf("%.0f MB; %.0f MB as they came, %.0f MB after a restart", old, fresh, after), "< 300 MB"},
-		{"restart to ready, with these", n.up.Round(time.Millisecond).String(), "< 2 s"},
+		{"a million pending deliveries, resident memory", fmt.Sprintf("%.0f MB; %.0f MB right after publishing, %.0f MB after a restart", old, fresh, after), "< 300 MB"},
+		{"restart to ready, with that backlog", n.up.Round(time.Millisecond).String(), "< 2 s"},
 	}, err
 }

@@ -20,7 +20,7 @@ import (
 
 type bench struct {
 	binary string
-	env    []string // of its nodes: NAME=value
+	env    []string // extra environment for nodes: NAME=value
 }
 
 // node is a wedsync process under measurement.
@@ -44,7 +44,7 @@ func (b *bench) start(ctx context.Context, more ...string) (*node, error) {
 	return n, nil
 }
 
-// onNode returns a measurement of a node of its own.
+// onNode returns a measurement that runs on a new node.
 func onNode(measure func(context.Context, *node) ([]row, error)) func(context.Context, *bench) ([]row, error) {
 	return func(ctx context.Context, b *bench) ([]row, error) {
 		n, err := b.start(ctx)
@@ -56,7 +56,7 @@ func onNode(measure func(context.Context, *node) ([]row, error)) func(context.Co
 	}
 }
 
-// launch starts a node and returns at once.
+// launch starts a node without waiting for it to be ready.
 func (b *bench) launch(more ...string) (_ *node, err error) {
 	n := &node{}
 	if n.dir, err = os.MkdirTemp("", "wedsync-bench-*"); err != nil {
@@ -69,8 +69,8 @@ func (b *bench) launch(more ...string) (_ *node, err error) {
 	return n, nil
 }
 
-// again starts the node again that has ended, at its address and with its data.
-func (n *node) again(ctx context.Context, b *bench) error {
+// restart starts a stopped node again, with the same address and data.
+func (n *node) restart(ctx context.Context, b *bench) error {
 	var err error
 	if n.Node, err = nodeproc.Start(nodeproc.Config{Binary: b.binary, Dir: n.dir, Addr: n.address(), Flags: n.flags, Env: b.env, Stderr: os.Stderr}); err != nil {
 		return err
@@ -90,7 +90,7 @@ func (n *node) await(ctx context.Context) error {
 	return err
 }
 
-// stop ends the node and removes its data.
+// stop stops the node and removes its data.
 func (n *node) stop(ctx context.Context) error {
 	limited, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -99,14 +99,14 @@ func (n *node) stop(ctx context.Context) error {
 
 const signing = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
 
-// connect adds an integration that calls the address, for the supplier of the same name.
+// connect adds an integration that delivers to address. It belongs to the supplier with the same ID.
 func (n *node) connect(ctx context.Context, id, address string) error {
 	return n.api.Connect(ctx, event.Integration{
 		ID: id, Vendor: "studiocloud", Owner: map[string]string{"supplierId": id}, Settings: json.RawMessage(fmt.Sprintf(`{"url":%q}`, address)),
 	}, secrets())
 }
 
-// connectMany adds so many: s0, s1 and so on, 32 at once.
+// connectMany adds count integrations, named s0, s1 and so on.
 func (n *node) connectMany(ctx context.Context, count int, address string) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(32)
@@ -161,7 +161,7 @@ func rssOf(pid int) (float64, error) {
 	return 0, errors.New("no VmRSS")
 }
 
-// cpu is the processor time that the node has used. Linux counts it in hundredths of a second.
+// cpu returns the CPU time that the node has used, with a resolution of 10 ms.
 func (n *node) cpu() (time.Duration, error) { return cpuOf(n.PID()) }
 
 func cpuOf(pid int) (time.Duration, error) {
@@ -181,7 +181,7 @@ func cpuOf(pid int) (time.Duration, error) {
 	return time.Duration(ticks) * 10 * time.Millisecond, nil
 }
 
-// ownCPU is the processor time of this process: load and vendor.
+// ownCPU returns the CPU time of this process, which runs the load and the vendor.
 func ownCPU() time.Duration {
 	var u syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u)

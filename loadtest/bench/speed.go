@@ -20,7 +20,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// webhooks sends signed webhooks at 1,000 a second; the answer comes once the event is durable.
+// webhooks sends 1,000 signed webhooks a second, and measures the time until each event is stored durably.
 func webhooks(ctx context.Context, n *node) ([]row, error) {
 	err := n.api.Connect(ctx, event.Integration{
 		ID: "venue", Vendor: "venuemaster", Settings: json.RawMessage(`{"url":"http://127.0.0.1:1"}`), Channel: "couple:updates:{coupleId}",
@@ -46,8 +46,8 @@ func webhooks(ctx context.Context, n *node) ([]row, error) {
 		return nil, err
 	}
 	return []row{
-		{"webhooks at 1,000/s: due to verified, cleaned and durable, p50", quantile(took, 50).String(), ""},
-		{"webhooks at 1,000/s: due to verified, cleaned and durable, p99", quantile(took, 99).String(), "< 10 ms"},
+		{"webhooks at 1,000/s: scheduled to verified, cleaned and durable, p50", quantile(took, 50).String(), ""},
+		{"webhooks at 1,000/s: scheduled to verified, cleaned and durable, p99", quantile(took, 99).String(), "< 10 ms"},
 	}, nil
 }
 
@@ -72,11 +72,11 @@ func (n *node) sendWebhook(ctx context.Context, signer *standardwebhooks.Webhook
 		return err
 	}
 	defer func() { _ = resp.Body.Close() }()
-	if _, err := io.Copy(io.Discard, resp.Body); err != nil { // else the connection is not used again
+	if _, err := io.Copy(io.Discard, resp.Body); err != nil { // drain the body so that the connection is reused
 		return err
 	}
 	if resp.StatusCode != http.StatusAccepted {
-		return fmt.Errorf("the webhook %s is answered %d", id, resp.StatusCode)
+		return fmt.Errorf("webhook %s got status %d", id, resp.StatusCode)
 	}
 	return nil
 }
@@ -110,11 +110,11 @@ func transformation(context.Context, *bench) ([]row, error) {
 			}
 		}
 	}
-	return []row{{"an event to a vendor's body, all vendors, p99", time.Duration(took.ValueAtQuantile(99)).String(), "< 1 ms"}}, nil
+	return []row{{"encoding an event for a vendor, all vendors, p99", time.Duration(took.ValueAtQuantile(99)).String(), "< 1 ms"}}, nil
 }
 
-// notification times an event until the photographer's CRM, WhatsApp, Slack and the mail server have it. They
-// answer at once, and nothing else is under way.
+// notification measures the time from publishing until the photographer's CRM, WhatsApp, Slack and the mail
+// server have the event. The vendors respond immediately and there is no other load.
 func notification(ctx context.Context, n *node) ([]row, error) {
 	var taken atomic.Int64
 	wake := make(chan struct{}, 1)
@@ -135,7 +135,7 @@ func notification(ctx context.Context, n *node) ([]row, error) {
 	m := event.Mapping{ID: "four", Pattern: "supplier:dashboard:*"}
 	for _, v := range four {
 		in, secrets := v.Integration(v.Name())
-		in.Limits = event.Limits{PerSecond: 1000, Burst: 1000, PerRecipient: event.Duration(time.Millisecond)} // the vendors' own are not what is measured
+		in.Limits = event.Limits{PerSecond: 1000, Burst: 1000, PerRecipient: event.Duration(time.Millisecond)} // keep the vendors' rate limits out of the result
 		if err := n.api.Connect(ctx, in, secrets); err != nil {
 			return nil, err
 		}
@@ -157,7 +157,7 @@ func notification(ctx context.Context, n *node) ([]row, error) {
 			select {
 			case <-wake:
 			case <-limit:
-				return nil, fmt.Errorf("event %d: only %d of %d calls were taken", i, taken.Load(), (i+1)*int64(len(four)))
+				return nil, fmt.Errorf("event %d: vendors accepted only %d of %d calls", i, taken.Load(), (i+1)*int64(len(four)))
 			case <-ctx.Done():
 				return nil, ctx.Err()
 			}
@@ -169,10 +169,10 @@ func notification(ctx context.Context, n *node) ([]row, error) {
 			return nil, err
 		}
 	}
-	return []row{{"published until photo CRM, WhatsApp, Slack and mail server have it, p99", quantile(took, 99).String(), "< 100 ms"}}, nil
+	return []row{{"published to delivered at CRM, WhatsApp, Slack and email, p99", quantile(took, 99).String(), "< 100 ms"}}, nil
 }
 
-// health asks how 10,000 integrations do.
+// health measures a request for the health of 10,000 integrations.
 func health(ctx context.Context, n *node) ([]row, error) {
 	const integrations, rounds = 10_000, 20
 	if err := n.connectMany(ctx, integrations, "http://127.0.0.1:1"); err != nil {
@@ -189,8 +189,8 @@ func health(ctx context.Context, n *node) ([]row, error) {
 			return nil, err
 		}
 		if got := strings.Count(string(text), `"integration":`); got != integrations {
-			return nil, errors.New("the answer has " + strconv.Itoa(got) + " integrations")
+			return nil, errors.New("the response has " + strconv.Itoa(got) + " integrations")
 		}
 	}
-	return []row{{"health of 10,000 integrations, in one answer, the slowest of 20", (time.Duration(took.Max()) * time.Microsecond).String(), "< 100 ms"}}, nil
+	return []row{{"health of 10,000 integrations, in one response, the slowest of 20", (time.Duration(took.Max()) * time.Microsecond).String(), "< 100 ms"}}, nil
 }

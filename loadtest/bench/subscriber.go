@@ -18,21 +18,21 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// subscriber is a WebSocket client that does as little as can be done for each message, so that the processors that
-// it shares with the node are the node's.
+// subscriber is a minimal WebSocket client. It uses as little CPU as possible, because it shares the processors
+// with the node.
 type subscriber struct {
 	addr    string // host:port of the node
 	channel string
-	take    func(reply []byte) // is called with each
-	ear     *ear               // reads for it; nil: a goroutine of its own does
-	conn    *net.TCPConn       // nil: the ear has it
+	take    func(reply []byte) // called with each reply or push
+	poller  *poller            // if nil, the subscriber reads in its own goroutine
+	conn    *net.TCPConn       // nil if the poller owns the connection
 	out     io.Writer          // the connection
 }
 
-// dials is how many connections are opened at once.
+// dials is how many connections are opened concurrently.
 const dials = 256
 
-// connectAll connects and subscribes clients; each is subscribed when it returns.
+// connectAll connects the clients and returns when all are subscribed.
 func connectAll(ctx context.Context, all []*subscriber) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(dials)
@@ -42,32 +42,33 @@ func connectAll(ctx context.Context, all []*subscriber) error {
 	return g.Wait()
 }
 
-// connect opens a connection, subscribes, with more fields of the command, and goes on reading in the background.
+// connect opens a connection, subscribes, and keeps reading in the background. more holds extra JSON fields for
+// the subscribe command.
 func (s *subscriber) connect(ctx context.Context, more string) error {
 	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", s.addr)
 	if err != nil {
 		return err
 	}
-	s.conn = conn.(*net.TCPConn) //nolint:errcheck // it is nothing else
+	s.conn = conn.(*net.TCPConn) //nolint:errcheck // a TCP dial returns this type
 	s.out = conn
 	_, err = fmt.Fprintf(conn, "GET /connection/websocket HTTP/1.1\r\nHost: %s\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"+
 		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n", s.addr)
 	if err != nil {
 		return err
 	}
-	resp, err := http.ReadResponse(bufio.NewReaderSize(conn, 1<<10), nil) // behind which nothing comes unasked
+	resp, err := http.ReadResponse(bufio.NewReaderSize(conn, 1<<10), nil) // the server sends nothing more until it gets a command
 	if err != nil {
 		return err
 	}
 	_ = resp.Body.Close()
 	if resp.StatusCode != http.StatusSwitchingProtocols {
-		return fmt.Errorf("the node answered %s", resp.Status)
+		return fmt.Errorf("the node responded with %s", resp.Status)
 	}
-	subscribed := make(chan error, 2) // the answer, and the connection's end
+	subscribed := make(chan error, 2) // the subscribe result, then the read error
 	tell := func(err error) { subscribed <- err }
-	if s.ear == nil {
+	if s.poller == nil {
 		go func() { tell(s.read(tell)) }()
-	} else if err := s.ear.add(s, tell); err != nil {
+	} else if err := s.poller.add(s, tell); err != nil {
 		return err
 	}
 	if err := s.send(fmt.Sprintf(`{"id":1,"connect":{}}`+"\n"+`{"id":2,"subscribe":{"channel":%q%s}}`, s.channel, more)); err != nil {
@@ -81,7 +82,7 @@ func (s *subscriber) connect(ctx context.Context, more string) error {
 	}
 }
 
-// send writes a text message, masked with zeros, which leaves it as it is.
+// send writes a text message. It uses an all-zero mask, which leaves the payload unchanged.
 func (s *subscriber) send(text string) error {
 	b := []byte{0x81, 0x80 | byte(len(text))}
 	if len(text) > 125 {
@@ -99,20 +100,20 @@ var (
 	lineEnd       = []byte{'\n'}
 )
 
-// buffers are lent to subscribers while they read: ten thousand wait most of the time. Each takes a message and more:
-// the node joins up to 64 KiB.
+// buffers are shared, because most of the ten thousand subscribers are idle at any time. Each holds more than
+// one message, which has at most 64 KiB.
 var buffers = sync.Pool{New: func() any { return new([128 << 10]byte) }}
 
-// read takes what comes until the connection ends. Each time that something has come it reads once, where net.Conn's
-// Read would ask the kernel a second time to learn that there is no more.
+// read processes messages until the connection closes. It makes one system call per wakeup, whereas net.Conn's
+// Read would make a second one to learn that the socket is drained.
 func (s *subscriber) read(subscribed func(error)) error {
 	raw, err := s.conn.SyscallConn()
 	if err != nil {
 		return err
 	}
-	var part []byte // of a message
+	var part []byte // an incomplete message
 	err = raw.Read(func(fd uintptr) bool {
-		buf := buffers.Get().(*[128 << 10]byte) //nolint:errcheck // it is nothing else
+		buf := buffers.Get().(*[128 << 10]byte) //nolint:errcheck // the pool holds only this type
 		defer buffers.Put(buf)
 		for {
 			had := copy(buf[:], part)
@@ -132,14 +133,14 @@ func (s *subscriber) read(subscribed func(error)) error {
 			}
 			part = append(part[:0], rest...)
 			if had+n < len(buf) {
-				return false // that was all
+				return false // the socket is drained
 			}
 		}
 	})
 	return err
 }
 
-// messages takes the replies of each whole message and returns what is left.
+// messages handles the replies in each complete message, and returns the remaining bytes.
 func (s *subscriber) messages(b []byte, subscribed func(error)) (rest []byte, err error) {
 	for {
 		m, after, whole := cutMessage(b)
@@ -165,7 +166,7 @@ func (s *subscriber) messages(b []byte, subscribed func(error)) (rest []byte, er
 	}
 }
 
-// cutMessage cuts off the first message of the node, whose messages are single frames (RFC 6455 section 5.2).
+// cutMessage splits off the first message. The node's messages are single frames (RFC 6455 section 5.2).
 func cutMessage(b []byte) (m, rest []byte, whole bool) {
 	if len(b) < 2 {
 		return nil, b, false
@@ -193,14 +194,14 @@ func closeAll(all []*subscriber) {
 	}
 }
 
-// speakers publish over WebSockets, one event after the other on each connection.
-type speakers struct {
+// wsPublishers publish over WebSockets, one event at a time on each connection.
+type wsPublishers struct {
 	links []*subscriber
-	done  []chan struct{} // of the command under way, by link
+	done  []chan struct{} // per link: signaled when its publish command finishes
 }
 
-func newSpeakers(ctx context.Context, addr string, links int) (*speakers, error) {
-	p := &speakers{}
+func newWSPublishers(ctx context.Context, addr string, links int) (*wsPublishers, error) {
+	p := &wsPublishers{}
 	for range links {
 		done := make(chan struct{}, 1)
 		s := &subscriber{addr: addr, channel: "bench:speaker", take: func(reply []byte) {
@@ -217,13 +218,13 @@ func newSpeakers(ctx context.Context, addr string, links int) (*speakers, error)
 	return p, nil
 }
 
-func (p *speakers) close() { closeAll(p.links) }
+func (p *wsPublishers) close() { closeAll(p.links) }
 
-// frame256 are the fields of an event that makes a message of about 256 bytes of payload.
+// frame256 holds the JSON fields for a payload of about 256 bytes.
 var frame256 = `"text":"` + strings.Repeat("x", 240) + `"`
 
-// publish publishes an event on a link and returns when the log has it.
-func (p *speakers) publish(ctx context.Context, link int, channel, fields string) error {
+// publish publishes an event on a link and returns once it is stored.
+func (p *wsPublishers) publish(ctx context.Context, link int, channel, fields string) error {
 	err := p.links[link].send(fmt.Sprintf(`{"id":3,"publish":{"channel":%q,"data":{"type":"bench.frame","payload":{%s}}}}`, channel, fields))
 	if err != nil {
 		return err
@@ -236,11 +237,11 @@ func (p *speakers) publish(ctx context.Context, link int, channel, fields string
 	}
 }
 
-// flood publishes events, channel by channel in turn, on all links, as long as no more than window of them are not
-// with every subscriber, and returns when all are.
-func (p *speakers) flood(ctx context.Context, events, window int64, channel func(int64) string, to *audience) error {
+// flood publishes events on all links, cycling through the channels. At most window events are undelivered at
+// any time. It returns when every subscriber has received all of them.
+func (p *wsPublishers) flood(ctx context.Context, events, window int64, channel func(int64) string, to *audience) error {
 	var sent atomic.Int64
-	var gate sync.Mutex // one waits for the window, the others for it
+	var gate sync.Mutex // only one goroutine at a time may call await
 	g, flooding := errgroup.WithContext(ctx)
 	for link := range p.links {
 		g.Go(func() error {

@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// A machine's speed changes from one minute to the next. So what is compared is started together, and gets its load in short turns.
+// A machine's speed varies from minute to minute. Setups under comparison therefore start together and take
+// short turns under load.
 
 const turns = 5
 
@@ -18,16 +19,16 @@ type target interface {
 	stop(ctx context.Context) error
 }
 
-// side is one of those that are compared: a server or a cluster, with a vendor of its own.
+// side is one setup in a comparison: a server or a cluster, with its own vendor.
 type side struct {
 	targets []target
 	vendor  *vendor
 }
 
-// startSide starts the targets of a side, which call its vendor. Also with an error, it leaves in the side what it has started.
+// startSide starts a side's targets. Even on error, it records the targets that it started.
 type startSide func(ctx context.Context, s *side) error
 
-// startSides starts all. stop is to be called also after an error.
+// startSides starts all sides. The caller must call stop, even after an error.
 func startSides(ctx context.Context, note bool, starts ...startSide) (sides []*side, stop func(), err error) {
 	stop = func() {
 		for _, s := range sides {
@@ -50,7 +51,7 @@ func startSides(ctx context.Context, note bool, starts ...startSide) (sides []*s
 	return sides, stop, nil
 }
 
-// one is a node whose channels' events go to so many integrations, each to one of them.
+// one starts a single node with the given number of integrations. Each channel is routed to one of them.
 func (b *bench) one(integrations int) startSide {
 	return func(ctx context.Context, s *side) error {
 		n, err := b.start(ctx)
@@ -62,7 +63,7 @@ func (b *bench) one(integrations int) startSide {
 	}
 }
 
-// three is a cluster of three nodes with so many integrations.
+// three starts a three-node cluster with the given number of integrations.
 func (b *bench) three(integrations int) startSide {
 	return func(ctx context.Context, s *side) error {
 		t, err := b.startTrio(ctx)
@@ -82,15 +83,15 @@ func bareSide(ctx context.Context, s *side) error {
 	return err
 }
 
-// use is what a side's turns took together.
+// use is a side's total resource use over its turns.
 type use struct {
 	took, cpu time.Duration
-	rss       float64 // MB, the most after any turn
+	rss       float64 // MB, the maximum after any turn
 }
 
 func (u use) processors() float64 { return u.cpu.Seconds() / u.took.Seconds() }
 
-// takeTurns loads one side after the other, again and again. Turn 0 warms them up, and does not count.
+// takeTurns runs load on each side in turn, for several rounds. Turn 0 is a warm-up and is not measured.
 func takeTurns(sides []*side, load func(side, turn int) error) ([]use, error) {
 	uses := make([]use, len(sides))
 	for turn := range 1 + turns {
@@ -120,10 +121,10 @@ func takeTurns(sides []*side, load func(side, turn int) error) ([]use, error) {
 	return uses, nil
 }
 
-// prefixOf begins the ids of a turn's events.
+// prefixOf returns the ID prefix for a turn's events.
 func prefixOf(turn int) string { return "t" + strconv.Itoa(turn) + "-" }
 
-// allCPU is the processor time that the targets have used together.
+// allCPU returns the targets' total CPU time.
 func allCPU[T target](targets []T) (sum time.Duration, err error) {
 	for _, t := range targets {
 		used, err := t.cpu()
@@ -135,7 +136,7 @@ func allCPU[T target](targets []T) (sum time.Duration, err error) {
 	return sum, nil
 }
 
-// largest is the resident memory of the target that has most, in MB.
+// largest returns the highest resident memory of any target, in MB.
 func largest[T target](targets []T) (most float64, err error) {
 	for _, t := range targets {
 		mb, err := t.rss()

@@ -14,22 +14,22 @@ import (
 	"time"
 )
 
-// vendor takes every signed webhook and notes when it came. It reads no more of HTTP/1.1 than it has to,
-// so that what is measured is the node and not it.
+// vendor accepts every signed webhook and records its arrival time. It parses as little HTTP/1.1 as possible, so
+// that its own cost does not distort the results.
 type vendor struct {
 	url      string
 	listener net.Listener
 	taken    atomic.Int64
-	repeated atomic.Int64 // where arrivals are noted; these are not counted as taken
-	broken   atomic.Bool  // paths under /stuck are answered 503
+	repeated atomic.Int64 // duplicates, if arrivals are recorded; not included in taken
+	broken   atomic.Bool  // if set, paths under /stuck get status 503
 	mu       sync.Mutex
-	arrived  map[string]time.Time // first, by event id; nil: not noted
+	arrived  map[string]time.Time // first arrival by event ID; nil if arrivals are not recorded
 	conns    map[net.Conn]struct{}
 	serving  sync.WaitGroup
 	wake     chan struct{}
 
-	integrations int                           // that the node has
-	release      atomic.Pointer[chan struct{}] // gets room for another event with each that is taken
+	integrations int                           // the number of integrations on the node
+	release      atomic.Pointer[chan struct{}] // each accepted delivery frees one slot of this window
 }
 
 func startVendor(ctx context.Context, note bool) (*vendor, error) {
@@ -118,7 +118,7 @@ func (v *vendor) answer(m message) []byte {
 	return taken
 }
 
-// note notes when an event came, and reports whether it is new.
+// note records an event's arrival time, and reports whether the event is new.
 func (v *vendor) note(id string, now time.Time) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -129,14 +129,13 @@ func (v *vendor) note(id string, now time.Time) bool {
 	return !known
 }
 
-// message is an HTTP/1.1 request or answer with a length, as far as these measurements need it. It is good
-// until the next one is read.
+// message holds the parts of an HTTP/1.1 request or response that the measurements need.
 type message struct {
 	start  []byte    // its first line
-	fields [2]string // of the header fields asked for
+	fields [2]string // values of the requested header fields
 }
 
-// readMessage reads a message and drops its body. Names are as they are sent.
+// readMessage reads a message and discards its body. Header names are matched case-sensitively.
 func readMessage(r *bufio.Reader, names ...string) (m message, err error) {
 	line, err := r.ReadSlice('\n')
 	if err != nil {
@@ -167,7 +166,7 @@ func readMessage(r *bufio.Reader, names ...string) (m message, err error) {
 	return m, err
 }
 
-// wait returns when so many have been taken.
+// wait blocks until the vendor has accepted count deliveries.
 func (v *vendor) wait(ctx context.Context, count int64) error {
 	for v.taken.Load() < count {
 		select {
@@ -186,12 +185,12 @@ func (v *vendor) at(id string) (time.Time, bool) {
 	return at, ok
 }
 
-// publisher is one connection to a node, over which events are published one after the other.
+// publisher is one HTTP connection to a node. It publishes one event at a time.
 type publisher struct {
 	conn net.Conn
 	in   *bufio.Reader
 	out  bytes.Buffer
-	head string // of a request, from its path's end on
+	head string // the constant part of a request, which follows the path
 }
 
 func (n *node) publisher() (*publisher, error) {
@@ -220,7 +219,7 @@ func (p *publisher) publish(supplier, lane, id string) error {
 	if errors.Is(err, io.EOF) {
 		err = io.ErrUnexpectedEOF
 	}
-	if err == nil && !bytes.HasPrefix(m.start, []byte("HTTP/1.1 20")) { // 202, or 200 for one that the log has
+	if err == nil && !bytes.HasPrefix(m.start, []byte("HTTP/1.1 20")) { // 202, or 200 for a duplicate
 		err = fmt.Errorf("publishing %s: %s", id, m.start)
 	}
 	return err

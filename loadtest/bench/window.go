@@ -10,9 +10,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// These measure the main job: events that come by HTTP, on channels, until a vendor has them. A window bounds how many are
-// published and not delivered, so that accepting and delivering keep pace. The same load goes to a bare server, which
-// writes each event into a synced log and then calls the vendor: the ratio of both is comparable between machines.
+// These measurements cover the main path, from an HTTP publish to the vendor. A window limits the events that
+// are published but not yet delivered, so that publishing cannot outrun delivery. The same load goes to the bare
+// server, and the ratio between the two results is comparable across machines.
 
 const (
 	windowChannels    = 512
@@ -20,17 +20,18 @@ const (
 	windowEvents      = 50_000
 )
 
-// through is what came of a run with a window.
-type through struct {
-	rate, cpu float64 // events a second; processor seconds of the target for 1,000
-	rss       float64 // MB, the most after any turn
+// windowResult is the result of a run with a window.
+type windowResult struct {
+	rate, cpu float64 // events a second; the target's CPU seconds per 1,000 events
+	rss       float64 // MB, the maximum after any turn
 }
 
-func (t through) String() string {
+func (t windowResult) String() string {
 	return fmt.Sprintf("%.0f/s, %.2f s, %.0f MB", t.rate, t.cpu, t.rss)
 }
 
-// deliveries compares a node with the bare server: one integration and 200, with 200 and 1,000 events under way.
+// deliveries compares a node with the bare server, using 1 and 200 integrations and 200 and 1,000 events in
+// flight.
 func deliveries(ctx context.Context, b *bench) ([]row, error) {
 	var rows []row
 	for _, integrations := range []int{1, 200} {
@@ -41,16 +42,17 @@ func deliveries(ctx context.Context, b *bench) ([]row, error) {
 			}
 			run, bare := runs[0], runs[1]
 			rows = append(rows,
-				row{fmt.Sprintf("%d integrations, %d under way: a second, processor time per 1,000, memory", integrations, under), run.String(), "< 200 MB"},
+				row{fmt.Sprintf("%d integrations, %d in flight: rate, CPU time per 1,000, memory", integrations, under), run.String(), "< 200 MB"},
 				row{"  a bare server with a synced log", bare.String(), ""},
-				row{"  the node's rate and processor time by the bare server's", fmt.Sprintf("%.2f, %.1f", run.rate/bare.rate, run.cpu/bare.cpu), ">= 0.7, <= 2"},
+				row{"  the node's rate and CPU time relative to the bare server", fmt.Sprintf("%.2f, %.1f", run.rate/bare.rate, run.cpu/bare.cpu), ">= 0.7, <= 2"},
 			)
 		}
 	}
 	return rows, nil
 }
 
-// lasting measures a node after more than ten minutes at 1,000 events a second: for so long it knows their ids.
+// lasting measures a node after eleven minutes at 1,000 events a second, when its ten-minute deduplication
+// window is full.
 func lasting(ctx context.Context, b *bench) ([]row, error) {
 	n, v, err := b.connected(ctx, true)
 	if err != nil {
@@ -67,12 +69,12 @@ func lasting(ctx context.Context, b *bench) ([]row, error) {
 	}
 	return []row{
 		{"at 1,000/s for eleven minutes: memory", fmt.Sprintf("%.0f MB", runs[0].rss), "< 200 MB"},
-		{"then, intended to delivered, p99", quantile(runs[0].deliver, 99).String(), "< 5 ms"},
-		{"processors that the node uses", fmt.Sprintf("%.2f", runs[0].processors()), ""},
+		{"after that: scheduled to delivered, p99", quantile(runs[0].deliver, 99).String(), "< 5 ms"},
+		{"cores used by the node", fmt.Sprintf("%.2f", runs[0].processors()), ""},
 	}, nil
 }
 
-// connectWebhooks adds so many integrations of the vendor webhook, each with the channels of a supplier.
+// connectWebhooks adds webhook integrations, each mapped to one supplier's channels.
 func (n *node) connectWebhooks(ctx context.Context, v *vendor, integrations int) error {
 	for i := range integrations {
 		id := "s" + strconv.Itoa(i)
@@ -91,8 +93,8 @@ func (n *node) connectWebhooks(ctx context.Context, v *vendor, integrations int)
 	return nil
 }
 
-// inTurns measures sides with so many events under way, after a warm-up.
-func inTurns(ctx context.Context, under int, starts ...startSide) ([]through, error) {
+// inTurns measures each side after a warm-up, with at most under events in flight.
+func inTurns(ctx context.Context, under int, starts ...startSide) ([]windowResult, error) {
 	sides, stop, err := startSides(ctx, false, starts...)
 	defer stop()
 	if err != nil {
@@ -104,14 +106,15 @@ func inTurns(ctx context.Context, under int, starts ...startSide) ([]through, er
 	if err != nil {
 		return nil, err
 	}
-	runs := make([]through, len(sides))
+	runs := make([]windowResult, len(sides))
 	for i, u := range uses {
-		runs[i] = through{rate: windowEvents / u.took.Seconds(), cpu: u.cpu.Seconds() * 1000 / windowEvents, rss: u.rss}
+		runs[i] = windowResult{rate: windowEvents / u.took.Seconds(), cpu: u.cpu.Seconds() * 1000 / windowEvents, rss: u.rss}
 	}
 	return runs, nil
 }
 
-// flow publishes events and returns when the vendor has all of them or, if no integration leads there, when they are accepted.
+// flow publishes events and returns when the vendor has all of them. If there is no integration, it returns when
+// all are accepted.
 func flow(ctx context.Context, targets []target, v *vendor, prefix string, count int64, under int) error {
 	if v.integrations == 0 {
 		return floodTo(ctx, windowConnections, targets, prefix, count, func(_ context.Context, i int64) (supplier, lane string) {
@@ -135,7 +138,7 @@ func flow(ctx context.Context, targets []target, v *vendor, prefix string, count
 	return v.wait(ctx, end)
 }
 
-// channel is where an event is published: each of the channels leads to one integration.
+// channel returns the channel for event i. Each channel is routed to one integration.
 func (v *vendor) channel(i int64) (supplier, lane string) {
 	c := i % windowChannels
 	return "s" + strconv.FormatInt(c%int64(v.integrations), 10), "x" + strconv.FormatInt(c, 10)

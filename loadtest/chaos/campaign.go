@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
-// campaign is what is to be done.
+// campaign holds the settings and state of one chaos run.
 type campaign struct {
 	before, binary, dir string
 	faults              []fault
@@ -25,17 +25,17 @@ type campaign struct {
 	rng                 *rand.Rand
 	progress            io.Writer
 
-	windows []checker.Window // of all faults so far
+	windows []checker.Window // one for each fault so far
 }
 
-// run does the rounds on a cluster that it starts, and takes that away again. With an error come the rounds
-// until then, the last one maybe without a report.
+// run starts a cluster, runs the rounds, and removes the cluster. On error it returns the rounds so far; the
+// last one may have no report.
 func (c *campaign) run(ctx context.Context) ([]*result, error) {
 	built := ""
 	if slices.ContainsFunc(c.faults, func(f fault) bool { return f.name == jumpClock }) {
-		fmt.Fprintln(c.progress, "building a node whose clock can jump; the first time takes minutes ...")
+		fmt.Fprintln(c.progress, "building a node with an adjustable clock; the first build takes a few minutes ...")
 		var err error
-		if built, err = jumpy(ctx, c.dir); err != nil {
+		if built, err = buildSkewedNode(ctx, c.dir); err != nil {
 			return nil, err
 		}
 	}
@@ -44,26 +44,26 @@ func (c *campaign) run(ctx context.Context) ([]*result, error) {
 		return nil, err
 	}
 	defer s.close()
-	s.jumpy = built
+	s.skewedBinary = built
 	playing, stop := context.WithCancel(ctx)
 	var outages sync.WaitGroup
-	outages.Go(func() { s.outages(playing, rand.New(rand.NewPCG(c.seed, 2))) }) // #nosec G404 -- to be repeated
+	outages.Go(func() { s.outages(playing, rand.New(rand.NewPCG(c.seed, 2))) }) // #nosec G404 -- runs must be reproducible
 	results, err := c.play(ctx, s)
 	stop()
 	outages.Wait()
 	return results, errors.Join(err, c.judge(ctx, s, results, err == nil))
 }
 
-// play does the rounds.
+// play runs the rounds.
 func (c *campaign) play(ctx context.Context, s *stage) (results []*result, err error) {
 	if c.soak > 0 {
-		r, err := c.round(ctx, s, "r0", "soak", c.soaking)
+		r, err := c.round(ctx, s, "r0", "soak", c.runSoak)
 		return []*result{r}, err
 	}
 	for range c.rounds {
 		for _, f := range c.faults {
 			r, err := c.round(ctx, s, fmt.Sprintf("r%d", len(results)), f.name, func(ctx context.Context, s *stage) error {
-				return c.breaks(ctx, s, f)
+				return c.inject(ctx, s, f)
 			})
 			results = append(results, r)
 			if err != nil {
@@ -74,8 +74,8 @@ func (c *campaign) play(ctx context.Context, s *stage) (results []*result, err e
 	return results, nil
 }
 
-// breaks runs a fault and notes when that was.
-func (c *campaign) breaks(ctx context.Context, s *stage, f fault) error {
+// inject runs a fault and records its time window.
+func (c *campaign) inject(ctx context.Context, s *stage, f fault) error {
 	fmt.Fprintf(c.progress, "%s %s ...\n", time.Now().Format(time.TimeOnly), f.name)
 	w := checker.Window{Fault: f.name, InOrder: f.inOrder, Serving: f.serving, From: time.Now()}
 	hit, err := f.run(ctx, s, c.rng)
@@ -90,11 +90,11 @@ func (c *campaign) breaks(ctx context.Context, s *stage, f fault) error {
 	return nil
 }
 
-// soaking runs faults one after the other, one every 20 s.
-func (c *campaign) soaking(ctx context.Context, s *stage) error {
+// runSoak injects a random fault every 20 s.
+func (c *campaign) runSoak(ctx context.Context, s *stage) error {
 	for end := time.Now().Add(c.soak); time.Now().Before(end); {
 		next := time.Now().Add(20 * time.Second)
-		if err := c.breaks(ctx, s, c.faults[c.rng.IntN(len(c.faults))]); err != nil {
+		if err := c.inject(ctx, s, c.faults[c.rng.IntN(len(c.faults))]); err != nil {
 			return err
 		}
 		if err := nodeproc.Sleep(ctx, time.Until(next)); err != nil {
@@ -104,7 +104,7 @@ func (c *campaign) soaking(ctx context.Context, s *stage) error {
 	return nil
 }
 
-// round has clients at work before, while and after something is broken. What it returns with an error is not all.
+// round runs client load before, during and after a fault. If it returns an error, the result is incomplete.
 func (c *campaign) round(ctx context.Context, s *stage, name, what string, broken func(context.Context, *stage) error) (*result, error) {
 	r := &result{Fault: what, load: &load{s: s, round: name}}
 	defer r.load.close()
@@ -127,14 +127,14 @@ func (c *campaign) round(ctx context.Context, s *stage, name, what string, broke
 		err = r.load.settle(ctx)
 	}
 	if err == nil {
-		err = ctx.Err() // what is not there yet is not lost
+		err = ctx.Err() // after an interruption, pending events must not count as lost
 	}
 	r.whole = err == nil
 	return r, err
 }
 
-// judge checks the rounds, when nothing more can come of any: what comes late in one is seen, too. ClickHouse is
-// held against them when all was finished.
+// judge checks the rounds after the last one is over, so that late arrivals are seen too. If the campaign
+// finished, it also compares ClickHouse's rows.
 func (c *campaign) judge(ctx context.Context, s *stage, results []*result, finished bool) (err error) {
 	var rows map[string][]checker.Row
 	if finished {

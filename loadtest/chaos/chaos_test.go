@@ -17,7 +17,7 @@ func TestWrongArguments(t *testing.T) {
 		args []string
 		says string
 	}{
-		{[]string{"-faults", "flood"}, `there is no fault "flood"`},
+		{[]string{"-faults", "flood"}, `unknown fault "flood"`},
 		{[]string{"-binary", "/nonexistent/wedsync"}, `build it with "make build"`},
 		{[]string{"-rounds", "many"}, `invalid value "many" for flag -rounds`},
 	} {
@@ -84,9 +84,9 @@ func TestLeave(t *testing.T) {
 	}{
 		"clean":                   {results: []*result{clean}},
 		"clean, and kept":         {results: []*result{clean}, keep: true, files: "history-0.json results.json"},
-		"not clean":               {results: []*result{clean, lossy}, files: "history-1.json results.json", says: "something was lost"},
+		"not clean":               {results: []*result{clean, lossy}, files: "history-1.json results.json", says: "events were lost"},
 		"not finished":            {results: []*result{clean, broken}, err: stopped, files: "history-1.json results.json", says: stopped.Error()},
-		"not clean, not finished": {results: []*result{lossy, broken}, err: stopped, files: "history-0.json history-1.json results.json", says: "something was lost"},
+		"not clean, not finished": {results: []*result{lossy, broken}, err: stopped, files: "history-0.json history-1.json results.json", says: "events were lost"},
 		"never begun":             {err: stopped, files: "results.json", says: stopped.Error()},
 	} {
 		t.Run(name, func(t *testing.T) {

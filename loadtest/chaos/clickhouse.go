@@ -18,10 +18,10 @@ import (
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
-// recordsFor is the longest time that records may take to get to ClickHouse.
+// recordsFor is how long records may take to reach ClickHouse.
 const recordsFor = time.Minute
 
-// database is the ClickHouse of the nodes. It listens on loopback, where they reach it by a proxy.
+// database is the nodes' ClickHouse server. It listens on loopback, and the nodes reach it through a proxy.
 type database struct {
 	cfg    embedded.Config
 	server *embedded.Server
@@ -65,13 +65,13 @@ func (d *database) close() {
 	_ = d.server.Stop(ctx)
 }
 
-// databaseAway ends ClickHouse with SIGKILL and starts it again on its data some time later.
-func databaseAway(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+// killDatabase kills ClickHouse with SIGKILL, and restarts it on the same data a few seconds later.
+func killDatabase(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	d := s.database
 	if err := syscall.Kill(d.server.PID(), syscall.SIGKILL); err != nil {
 		return nil, err
 	}
-	err := d.server.Stop(ctx) // it would start it again at once
+	err := d.server.Stop(ctx) // prevents an immediate automatic restart
 	if err == nil {
 		err = nodeproc.Sleep(ctx, time.Duration(5+rng.IntN(10))*time.Second)
 	}
@@ -80,13 +80,13 @@ func databaseAway(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) 
 	}
 	before := d.server.DSN()
 	if d.server, err = embedded.Start(ctx, d.cfg); err == nil && d.server.DSN() != before {
-		err = errors.New("ClickHouse came back at another address")
+		err = errors.New("ClickHouse restarted on a different address")
 	}
 	return nil, err
 }
 
-// rows waits until ClickHouse has so many ended deliveries and nothing more has come for a second, but not for longer
-// than recordsFor, and returns what it has of each channel then.
+// rows returns ClickHouse's rows by channel. It first waits, for at most recordsFor, until ClickHouse has the
+// given number of finished deliveries and no row has arrived for a second.
 func (d *database) rows(ctx context.Context, deliveries int) (map[string][]checker.Row, error) {
 	end := time.Now().Add(recordsFor)
 	var last uint64
@@ -102,5 +102,5 @@ func (d *database) rows(ctx context.Context, deliveries int) (map[string][]check
 			return nil, err
 		}
 	}
-	return history.Rows(ctx, d.conn) // the checker says what is missing
+	return history.Rows(ctx, d.conn) // the checker reports missing rows
 }

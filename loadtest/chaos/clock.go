@@ -17,10 +17,10 @@ import (
 
 const jumpClock = "jump clock"
 
-// clockEnv names the file from which a node that is built by jumpy reads by how many seconds its clock is wrong.
+// clockEnv names the file from which a node built by buildSkewedNode reads its clock offset, in seconds.
 const clockEnv = "WEDSYNC_CHAOS_CLOCK"
 
-// What jumpy adds: to the package time, by how much it is wrong, and to the program, who says so.
+// The source that buildSkewedNode adds: an offset in package time, and a goroutine in the program that sets it.
 const (
 	wrongTime = `package time
 
@@ -52,12 +52,12 @@ func init() {
 `
 )
 
-// jumping has the wall clock of one node jump forth, back and right again. Linux has no namespace for that clock, so
-// the node is one whose package time can be told to be wrong: it takes the place of the other for a while.
-func jumping(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+// jumpNodeClock moves one node's wall clock forward, then backward, and then back to the correct time. Linux has no
+// namespace for the wall clock, so the node is temporarily replaced by a build with a patched time package.
+func jumpNodeClock(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	i := rng.IntN(nodes)
 	right := s.runs[i]
-	s.runs[i] = s.jumpy
+	s.runs[i] = s.skewedBinary
 	if err := s.replace(ctx, i); err != nil {
 		return nil, err
 	}
@@ -74,14 +74,14 @@ func jumping(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	return []int{i}, s.replace(ctx, i)
 }
 
-// clock is the file that tells a node how wrong its clock is.
+// clock returns the path of the file that holds a node's clock offset.
 func (s *stage) clock(name string) string { return filepath.Join(s.dir, name+".clock") }
 
-// jumpy builds the module's node with a package time that can be wrong.
-func jumpy(ctx context.Context, dir string) (binary string, err error) {
+// buildSkewedNode builds wedsync with a time package whose clock can be offset.
+func buildSkewedNode(ctx context.Context, dir string) (binary string, err error) {
 	env, err := exec.CommandContext(ctx, "go", "env", "GOROOT", "GOMOD").Output()
 	if err != nil {
-		return "", fmt.Errorf("a node whose clock jumps is built by the go command: %w", err)
+		return "", fmt.Errorf("building a node with an adjustable clock requires the go command: %w", err)
 	}
 	root, mod, _ := strings.Cut(strings.TrimSpace(string(env)), "\n")
 	clock, module := filepath.Join(root, "src", "time"), filepath.Dir(mod)
@@ -91,7 +91,7 @@ func jumpy(ctx context.Context, dir string) (binary string, err error) {
 	}
 	wrong := strings.Replace(string(source), rightNow, wrongNow, 1)
 	if wrong == string(source) {
-		return "", fmt.Errorf("the time.Now in %s is another one than is known here; the fault \"jump clock\" needs to be adapted", clock)
+		return "", fmt.Errorf("cannot patch time.Now in %s: its source has changed; update the \"jump clock\" fault for this Go version", clock)
 	}
 	replace := map[string]string{}
 	for path, text := range map[string]string{
@@ -111,10 +111,10 @@ func jumpy(ctx context.Context, dir string) (binary string, err error) {
 		return "", err
 	}
 	binary = filepath.Join(dir, "jumpy")
-	build := exec.CommandContext(ctx, "go", "build", "-overlay", file, "-o", binary, "./cmd/wedsync") // #nosec G204 -- all of it is from here
+	build := exec.CommandContext(ctx, "go", "build", "-overlay", file, "-o", binary, "./cmd/wedsync") // #nosec G204 -- no argument comes from outside
 	build.Dir = module
 	if out, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("building a node whose clock jumps: %w: %s", err, out)
+		return "", fmt.Errorf("building a node with an adjustable clock: %w: %s", err, out)
 	}
 	return binary, nil
 }

@@ -10,20 +10,20 @@ import (
 	"syscall"
 )
 
-// diskSize is of a node's disk. The image is sparse: it takes what the node writes.
+// diskSize is the size of a node's disk. The image is sparse, so it uses only the space that the node writes.
 const diskSize = 2 << 30
 
-// groups is where cgroups slow disks.
+// groups is the root of the cgroup controller that throttles disks.
 const groups = "/sys/fs/cgroup/blkio/"
 
-// disk is a file system of a node's own, on a loop device, so that it can be full or slow alone.
+// disk is one node's file system on a loop device, so that it can be filled or throttled independently.
 type disk struct {
-	dir    string // where it is mounted: the node's data folder
-	group  string // the cgroup that slows it
+	dir    string // the mount point, which is the node's data directory
+	group  string // the cgroup that throttles it
 	filler string
 }
 
-// newDisk makes and mounts one.
+// newDisk creates and mounts a disk.
 func newDisk(ctx context.Context, dir, name string) (*disk, error) {
 	d := &disk{dir: dir, group: groups + name, filler: filepath.Join(dir, "filler")}
 	image := dir + ".img"
@@ -35,23 +35,23 @@ func newDisk(ctx context.Context, dir, name string) (*disk, error) {
 		return nil, err
 	}
 	if err := command(ctx, "mkfs.ext4", "-q", "-m", "0", image); err != nil {
-		return nil, fmt.Errorf("making a disk: %w", err)
+		return nil, fmt.Errorf("creating a disk: %w", err)
 	}
-	// Its loop device goes with the mount.
+	// Unmounting releases the loop device.
 	if err := command(ctx, "mount", "-o", "loop", image, dir); err != nil {
 		return nil, fmt.Errorf("mounting a disk: %w; are loop devices permitted here?", err)
 	}
 	return d, nil
 }
 
-// remove takes it away, when the node has ended, as far as it is there.
+// remove deletes the disk, ignoring parts that do not exist. The node must have exited.
 func (d *disk) remove() {
 	_ = os.Remove(d.group)
 	_ = syscall.Unmount(d.dir, syscall.MNT_DETACH)
 	_ = os.Remove(d.dir + ".img")
 }
 
-// empty removes all that is on it: a new disk.
+// empty deletes all files, to simulate a replaced disk.
 func (d *disk) empty() error {
 	list, err := os.ReadDir(d.dir)
 	for _, e := range list {
@@ -60,7 +60,7 @@ func (d *disk) empty() error {
 	return err
 }
 
-// fill takes all the space that is left.
+// fill uses up all free space.
 func (d *disk) fill() error {
 	f, err := os.OpenFile(d.filler, os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -82,8 +82,8 @@ func (d *disk) fill() error {
 
 func (d *disk) unfill() error { return os.Remove(d.filler) }
 
-// slow lets a process write to it so many times in a second; 0: as often as it likes. It needs the blkio
-// controller of cgroup version 1: version 2 would need a part of its tree that is ours.
+// slow limits a process to the given number of disk writes a second; 0 removes the limit. It needs the blkio
+// controller of cgroup version 1, because version 2 would require a delegated subtree.
 func (d *disk) slow(pid, writes int) error {
 	const missing = "slowing a disk: %w; it needs the blkio controller of cgroup version 1 in /sys/fs/cgroup/blkio"
 	if err := os.MkdirAll(d.group, 0o700); err != nil {
@@ -93,7 +93,7 @@ func (d *disk) slow(pid, writes int) error {
 	if err := syscall.Stat(d.dir, &st); err != nil {
 		return err
 	}
-	limit := fmt.Sprintf("%d:%d %d", st.Dev>>8&0xfff, st.Dev&0xff, writes) // major:minor, as of a loop device
+	limit := fmt.Sprintf("%d:%d %d", st.Dev>>8&0xfff, st.Dev&0xff, writes) // the loop device's major:minor
 	for file, line := range map[string]string{"blkio.throttle.write_iops_device": limit, "cgroup.procs": strconv.Itoa(pid)} {
 		if err := os.WriteFile(filepath.Join(d.group, file), []byte(line), 0o600); err != nil {
 			return fmt.Errorf(missing, err)

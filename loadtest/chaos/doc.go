@@ -1,4 +1,4 @@
-// Command chaos breaks a cluster of three nodes on purpose, each node a process in a network namespace of its
-// own, while clients publish and listen and vendors are called, and has loadtest/checker compare what all of them
-// saw. See docs/chaos.md.
+// Command chaos injects faults into a three-node cluster while clients publish and subscribe and vendors receive
+// deliveries. Each node is a process in its own network namespace. Package checker then compares what all of
+// them observed. See docs/chaos.md.
 package main

@@ -13,58 +13,59 @@ import (
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
-// fault breaks something, and has it whole again when it returns. The nodes that it returns cannot be asked for
-// answers meanwhile, or, where it stops them in order, may break connections, or, where they go on serving, may only
-// lose the lead of the log unawares; the others must accept all that they are given.
+// fault breaks something, and repairs it before run returns. The nodes that run returns may fail requests in the
+// meantime; all other nodes must accept every publish. With inOrder, the affected nodes shut down gracefully and
+// may only drop connections. With serving, they must keep responding and may only lose log leadership without
+// noticing.
 type fault struct {
 	name    string
-	run     breaking
+	run     faultFunc
 	inOrder bool
 	serving bool
 }
 
-type breaking func(ctx context.Context, s *stage, rng *rand.Rand) (hit []int, err error)
+type faultFunc func(ctx context.Context, s *stage, rng *rand.Rand) (hit []int, err error)
 
 var all = []int{0, 1, 2}
 
 var faults = []fault{
 	{name: "none", run: nothing},
-	{name: "kill leader", run: killing(func(r roles) []int { return []int{r.leader} })},
-	{name: "kill owner", run: killing(func(r roles) []int { return []int{r.owner} })},
-	{name: "kill bystander", run: killing(func(r roles) []int { return []int{r.bystander} })},
-	{name: "kill all", run: killing(func(roles) []int { return all })},
-	{name: "pause leader", run: pausing(func(r roles) int { return r.leader })},
-	{name: "pause owner", run: pausing(func(r roles) int { return r.owner })},
-	{name: "cut off one", run: cutting(true, true)},
-	{name: "cut one way", run: cutting(true, false)},
-	{name: "lose 30 %", run: losing},
-	{name: "cut a route", run: routeCut, serving: true},
-	{name: "freeze connections", run: freezing, serving: true},
-	{name: "delay 200 ms", run: delaying, serving: true},
-	{name: "slow disk", run: slowing, serving: true},
-	{name: "full disk", run: filling},
-	{name: "empty disk", run: emptying},
-	{name: "full queue", run: crowding},
-	{name: "ClickHouse away", run: databaseAway},
-	{name: jumpClock, run: jumping},
+	{name: "kill leader", run: killNodes(func(r roles) []int { return []int{r.leader} })},
+	{name: "kill owner", run: killNodes(func(r roles) []int { return []int{r.owner} })},
+	{name: "kill bystander", run: killNodes(func(r roles) []int { return []int{r.bystander} })},
+	{name: "kill all", run: killNodes(func(roles) []int { return all })},
+	{name: "pause leader", run: pauseNode(func(r roles) int { return r.leader })},
+	{name: "pause owner", run: pauseNode(func(r roles) int { return r.owner })},
+	{name: "cut off one", run: partitionNode(true, true)},
+	{name: "cut one way", run: partitionNode(true, false)},
+	{name: "lose 30 %", run: dropPackets},
+	{name: "cut a route", run: cutRoute, serving: true},
+	{name: "freeze connections", run: freezeConnections, serving: true},
+	{name: "delay 200 ms", run: delayLog, serving: true},
+	{name: "slow disk", run: slowDisk, serving: true},
+	{name: "full disk", run: fillDisk},
+	{name: "empty disk", run: emptyDisk},
+	{name: "full queue", run: fillQueue},
+	{name: "ClickHouse away", run: killDatabase},
+	{name: jumpClock, run: jumpNodeClock},
 	{name: "upgrade", run: upgrade, inOrder: true},
-	{name: "join", run: joining},
-	{name: "drain one", run: draining, inOrder: true},
-	{name: "roll all", run: rolling, inOrder: true},
+	{name: "join", run: joinAndLeave},
+	{name: "drain one", run: drainOne, inOrder: true},
+	{name: "roll all", run: rollAll, inOrder: true},
 }
 
 func nothing(ctx context.Context, _ *stage, _ *rand.Rand) ([]int, error) {
 	return nil, nodeproc.Sleep(ctx, 3*time.Second)
 }
 
-// draining replaces one node.
-func draining(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+// drainOne replaces one node.
+func drainOne(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	i := rng.IntN(nodes)
 	return []int{i}, s.replace(ctx, i)
 }
 
-// rolling replaces all nodes, one after the other.
-func rolling(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
+// rollAll replaces all nodes, one after the other.
+func rollAll(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 	for i := range nodes {
 		if err := s.replace(ctx, i); err != nil {
 			return nil, err
@@ -76,8 +77,8 @@ func rolling(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 	return all, nil
 }
 
-// killing ends nodes with SIGKILL at once, and starts them again some seconds later.
-func killing(whom func(roles) []int) breaking {
+// killNodes kills nodes with SIGKILL at the same moment, and restarts them a few seconds later.
+func killNodes(whom func(roles) []int) faultFunc {
 	return func(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 		r, err := s.roles(ctx)
 		if err != nil {
@@ -106,8 +107,8 @@ func killing(whom func(roles) []int) breaking {
 	}
 }
 
-// pausing stops a node with SIGSTOP for longer than gossip and leases wait.
-func pausing(whom func(roles) int) breaking {
+// pauseNode suspends a node with SIGSTOP for longer than the gossip and lease timeouts.
+func pauseNode(whom func(roles) int) faultFunc {
 	return func(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 		r, err := s.roles(ctx)
 		if err != nil {
@@ -123,8 +124,8 @@ func pausing(whom func(roles) int) breaking {
 	}
 }
 
-// cutting keeps a node's packets from and to the other nodes away; clients and vendors still reach it.
-func cutting(in, out bool) breaking {
+// partitionNode partitions a node from the other nodes. Clients and vendors can still reach it.
+func partitionNode(in, out bool) faultFunc {
 	return func(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 		i := rng.IntN(nodes)
 		var input, output []string
@@ -143,8 +144,8 @@ func cutting(in, out bool) breaking {
 	}
 }
 
-// losing has every node lose three of ten packets to and from the others.
-func losing(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
+// dropPackets drops 30 % of the packets between nodes.
+func dropPackets(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 	var rules []string
 	for k := range nodes {
 		rules = append(rules, "ip saddr "+s.net.addr(k)+" numgen random mod 100 < 30 drop")
@@ -152,8 +153,8 @@ func losing(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 	return all, s.filtered(ctx, all, rules, nil, 10*time.Second)
 }
 
-// routeCut cuts the log's connections between two nodes, and nothing else.
-func routeCut(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+// cutRoute cuts the log's connections between two nodes, and nothing else.
+func cutRoute(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	i := rng.IntN(nodes)
 	k := (i + 1) % nodes
 	rules := []string{
@@ -162,9 +163,9 @@ func routeCut(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	return []int{i, k}, s.filtered(ctx, []int{i}, rules, nil, 8*time.Second)
 }
 
-// freezing drops all that passes on the connections that two nodes have with each other, and lets new ones work: only who
-// notices that a connection is dead goes on.
-func freezing(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+// freezeConnections drops all packets on the existing connections between two nodes, but allows new connections. The
+// nodes recover only if they detect the dead connections.
+func freezeConnections(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	i := rng.IntN(nodes)
 	k := (i + 1) % nodes
 	rules := func(side string) []string {
@@ -189,7 +190,7 @@ func (s *stage) filtered(ctx context.Context, whom []int, input, output []string
 	return err
 }
 
-// upgrade brings the nodes to the binary under test, one after the other, some seconds apart.
+// upgrade performs a rolling upgrade to the binary under test.
 func upgrade(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 	for i := range nodes {
 		s.runs[i] = s.binary
@@ -203,7 +204,7 @@ func upgrade(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 	return all, nil
 }
 
-// replace stops a node in order and starts it again.
+// replace stops a node gracefully and starts it again.
 func (s *stage) replace(ctx context.Context, i int) error {
 	stopping, cancel := context.WithTimeout(ctx, 40*time.Second)
 	defer cancel()
@@ -224,7 +225,7 @@ func pick(names []string) ([]fault, error) {
 	for _, name := range names {
 		i := slices.IndexFunc(faults, func(f fault) bool { return f.name == name })
 		if i < 0 {
-			return nil, fmt.Errorf("there is no fault %q", name)
+			return nil, fmt.Errorf("unknown fault %q; see docs/chaos.md for the list", name)
 		}
 		chosen = append(chosen, faults[i])
 	}

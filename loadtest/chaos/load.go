@@ -18,12 +18,12 @@ const (
 	channels    = 12
 	subscribers = 2 // on each node
 	pace        = 150 * time.Millisecond
-	fewEnough   = 500              // events are read again and again; what lies before more of them is left out
-	settleFor   = 90 * time.Second // the longest time that what was accepted may take to arrive
-	quiet       = 3 * time.Second  // without any arrival: nothing more comes
+	fewEnough   = 500              // once a history read returns more events than this, later reads start after them
+	settleFor   = 90 * time.Second // how long accepted events may take to arrive
+	quiet       = 3 * time.Second  // this long without an arrival means that no more will come
 )
 
-// load is what clients do and see in one round.
+// load runs the clients of one round and records what they observe.
 type load struct {
 	s     *stage
 	round string
@@ -63,7 +63,7 @@ func (l *load) listen(ctx context.Context) error {
 					},
 					Lost: func(err error) {
 						if !errors.Is(err, wsclient.ErrClosed) {
-							l.note("%s: %s ended: %v", who, l.channel(ch), err)
+							l.note("%s: subscription to %s was lost: %v", who, l.channel(ch), err)
 						}
 					},
 				}); err != nil {
@@ -95,8 +95,7 @@ func (l *load) client(node int) *nodeproc.Client {
 	return l.s.clients[node]
 }
 
-// read has one client read the channels' histories, one after the other, until ctx ends. What is not answered
-// says nothing.
+// read reads the channels' histories in turn until ctx is done. Failed reads are ignored.
 func (l *load) read(ctx context.Context) {
 	var after [channels]uint64
 	tick := time.NewTicker(2 * pace)
@@ -124,7 +123,7 @@ func (l *load) read(ctx context.Context) {
 			after[ch] = entries[len(entries)-1].Seq
 		}
 		if more {
-			continue // it does not show where the log ends
+			continue // a partial page does not show where the log ends
 		}
 		l.mu.Lock()
 		l.reads = append(l.reads, r)
@@ -132,7 +131,7 @@ func (l *load) read(ctx context.Context) {
 	}
 }
 
-// readLogs reads all that the log has of each channel.
+// readLogs reads each channel's complete history.
 func (l *load) readLogs(ctx context.Context) (err error) {
 	logs := map[string][]checker.Entry{}
 	for ch := range channels {
@@ -147,8 +146,8 @@ func (l *load) readLogs(ctx context.Context) (err error) {
 	return nil
 }
 
-// settle waits until all that was accepted, or is in the log, has arrived everywhere and nothing has come for a while, or nothing
-// more may be waited for. The checker says what is missing then.
+// settle waits until every accepted or stored event has arrived everywhere and arrivals have stopped, or until
+// settleFor has passed. The checker reports anything that is still missing.
 func (l *load) settle(ctx context.Context) error {
 	over := time.NewTimer(settleFor)
 	defer over.Stop()
@@ -170,12 +169,12 @@ func (l *load) settle(ctx context.Context) error {
 	}
 }
 
-// history is what happened so far.
+// history returns the observations so far.
 func (l *load) history(faults []checker.Window) *checker.History {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	h := &checker.History{
-		Ops: slices.Clone(l.ops), Sightings: slices.Clone(l.sightings), Receipts: append(l.s.receiptsOf(l.round), l.s.rest(l.logs)...), Reads: slices.Clone(l.reads), Logs: l.logs, Faults: faults, Unsteady: []string{moody, gathering},
+		Ops: slices.Clone(l.ops), Sightings: slices.Clone(l.sightings), Receipts: append(l.s.receiptsOf(l.round), l.s.rest(l.logs)...), Reads: slices.Clone(l.reads), Logs: l.logs, Faults: faults, Unsteady: []string{flakyVendor, digestVendor},
 		Routes: map[string][]string{}, Watchers: map[string][]string{},
 	}
 	for ch := range channels {

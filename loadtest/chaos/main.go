@@ -18,7 +18,7 @@ import (
 )
 
 func main() {
-	embedded.MaybeRunChild() // ClickHouse is this program again
+	embedded.MaybeRunChild() // the embedded ClickHouse re-executes this program
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := run(ctx, os.Args[1:], os.Stdout, os.Stderr)
 	stop()
@@ -32,14 +32,14 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 	c := campaign{progress: progress}
 	flags := flag.NewFlagSet("chaos", flag.ContinueOnError)
 	flags.SetOutput(progress)
-	flags.StringVar(&c.binary, "binary", "bin/wedsync", "the wedsync binary to break")
+	flags.StringVar(&c.binary, "binary", "bin/wedsync", "the wedsync binary to test")
 	flags.StringVar(&c.before, "before", "", "the binary that nodes run until the fault \"upgrade\"; default: -binary")
-	flags.Uint64Var(&c.seed, "seed", uint64(time.Now().UnixNano()), "of all that is random; the same one makes the same faults") // #nosec G115 -- any number will do
-	only := flags.String("faults", "", "faults, separated by commas; default: each. See docs/chaos.md")
-	flags.IntVar(&c.rounds, "rounds", 1, "how often each")
-	flags.DurationVar(&c.soak, "soak", 0, "break something at random, every 20 s, for so long; instead of rounds")
-	flags.BoolVar(&c.lenient, "lenient", false, "excuse publishes and repeated deliveries that took longer than a node waits for its log, as on a slow machine")
-	keepAll := flags.Bool("keep", false, "keep the nodes' logs and the histories of clean rounds too")
+	flags.Uint64Var(&c.seed, "seed", uint64(time.Now().UnixNano()), "random seed; the same seed injects the same faults") // #nosec G115 -- any number will do
+	only := flags.String("faults", "", "comma-separated faults to inject; default: all. See docs/chaos.md")
+	flags.IntVar(&c.rounds, "rounds", 1, "how many times to inject each fault")
+	flags.DurationVar(&c.soak, "soak", 0, "inject a random fault every 20 s for this long, instead of running rounds")
+	flags.BoolVar(&c.lenient, "lenient", false, "for slow machines: allow publishes and duplicate deliveries that take longer than a node waits for its log")
+	keepAll := flags.Bool("keep", false, "keep node logs and histories even if all rounds pass")
 	asJSON := flags.Bool("json", false, "print JSON")
 	if err := flags.Parse(args); err != nil {
 		return err
@@ -56,9 +56,9 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 		return err
 	}
 	if _, err := os.Stat(c.binary); err != nil {
-		return fmt.Errorf("%w; build it with \"make build\" or name it with -binary", err)
+		return fmt.Errorf("%w; build it with \"make build\" or give its path with -binary", err)
 	}
-	if err := networkable(); err != nil {
+	if err := checkNetworkSupport(); err != nil {
 		return err
 	}
 	if c.before == "" {
@@ -70,7 +70,7 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 	if c.dir, err = os.MkdirTemp("", fmt.Sprintf("wedsync-chaos-%x-*", os.Getpid())); err != nil {
 		return err
 	}
-	c.rng = rand.New(rand.NewPCG(c.seed, 1)) // #nosec G404 -- to be repeated
+	c.rng = rand.New(rand.NewPCG(c.seed, 1)) // #nosec G404 -- runs must be reproducible
 	fmt.Fprintf(progress, "seed %d\n", c.seed)
 	results, err := c.run(ctx)
 	if *asJSON {

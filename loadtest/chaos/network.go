@@ -15,19 +15,19 @@ import (
 
 const (
 	nodes  = 3
-	places = nodes + 1 // one is for a node that joins and leaves
+	places = nodes + 1 // one extra for a node that joins and leaves
 )
 
-// network is a bridge and a namespace for each place of a node, of this run alone.
+// network is this run's private bridge, with one namespace for each node.
 type network struct {
 	id     string // the run's process id, hexadecimal
 	subnet int    // 10.77.<subnet>.0/24
 }
 
-// networkable says what is missing to make it.
-func networkable() error {
+// checkNetworkSupport returns an error if this process cannot create the network.
+func checkNetworkSupport() error {
 	if os.Geteuid() != 0 {
-		return errors.New("network namespaces need root; run it as root, or in a container that may make them")
+		return errors.New("network namespaces need root; run chaos as root, or in a container that may create them")
 	}
 	for _, tool := range []string{"ip", "nft"} {
 		if _, err := exec.LookPath(tool); err != nil {
@@ -63,7 +63,7 @@ func newNetwork(ctx context.Context) (*network, error) {
 	for _, line := range lines {
 		if err := command(ctx, "ip", strings.Fields(line)...); err != nil {
 			n.remove()
-			return nil, fmt.Errorf("making the network: %w; is it permitted here?", err)
+			return nil, fmt.Errorf("creating the network: %w; are network namespaces permitted here?", err)
 		}
 	}
 	return n, nil
@@ -74,7 +74,7 @@ func (n *network) namespace(i int) string { return fmt.Sprintf("ws%sn%d", n.id, 
 func (n *network) host() string           { return fmt.Sprintf("10.77.%d.1", n.subnet) }
 func (n *network) addr(i int) string      { return fmt.Sprintf("10.77.%d.%d", n.subnet, 11+i) }
 
-// remove takes away what was made, as far as it was.
+// remove deletes the network, ignoring parts that do not exist.
 func (n *network) remove() {
 	ctx := context.Background()
 	for i := range places {
@@ -85,19 +85,19 @@ func (n *network) remove() {
 }
 
 var (
-	// ours are the names of namespaces, bridges and their ends, as network gives them.
+	// ours matches the names that network gives to namespaces, bridges and veth devices.
 	ours = regexp.MustCompile(`\bws([0-9a-f]+)(?:n\d|br|v\d|p\d)\b`)
-	// images are those of disks, in the folders that run makes.
+	// images matches the disk images in a run's directory.
 	images = regexp.MustCompile(`wedsync-chaos-([0-9a-f]+)-\d+/n\d+\.img$`)
 )
 
-// sweep takes away what runs that were killed have left, as much as there is of it. Their nodes have ended with them.
+// sweep removes the networks and disks that killed runs have left behind. Their nodes died with them.
 func sweep(ctx context.Context) error {
 	var list []byte
 	for _, args := range [][]string{{"netns", "list"}, {"-o", "link", "show"}} {
 		out, err := exec.CommandContext(ctx, "ip", args...).Output()
 		if err != nil {
-			return fmt.Errorf("listing what other runs have left: ip %s: %w", strings.Join(args, " "), err)
+			return fmt.Errorf("listing leftovers of earlier runs: ip %s: %w", strings.Join(args, " "), err)
 		}
 		list = append(list, out...)
 	}
@@ -121,13 +121,13 @@ func sweep(ctx context.Context) error {
 	return nil
 }
 
-// gone reports whether the run of a process id, in hexadecimal, has ended.
+// gone reports whether the process with the given hexadecimal ID has exited.
 func gone(id string) bool {
 	pid, err := strconv.ParseInt(id, 16, 32)
 	return err == nil && errors.Is(syscall.Kill(int(pid), 0), syscall.ESRCH)
 }
 
-// filter has a node drop packets as the rules say, one a line, for input and output; none: nothing.
+// filter replaces a node's nftables input and output rules. With no rules, nothing is dropped.
 func (n *network) filter(ctx context.Context, i int, input, output []string) error {
 	var b strings.Builder
 	b.WriteString("table inet chaos\ndelete table inet chaos\ntable inet chaos {\n")
@@ -138,7 +138,8 @@ func (n *network) filter(ctx context.Context, i int, input, output []string) err
 	return n.nft(ctx, i, b.String())
 }
 
-// redirect has a node's connections to addresses (host:port) go elsewhere; none: as they are.
+// redirect rewrites the destinations (host:port) of a node's new connections. An empty map removes the
+// redirects.
 func (n *network) redirect(ctx context.Context, i int, elsewhere map[string]string) error {
 	var b strings.Builder
 	b.WriteString("table ip chaosnat\ndelete table ip chaosnat\n")

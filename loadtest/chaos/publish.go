@@ -14,27 +14,27 @@ import (
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
-// eventType is one that every vendor is told.
+// eventType is an event type that every vendor supports.
 const eventType = "timeline.updated"
 
-// answerWithin is longer than a node waits for its log.
+// answerWithin is the publish timeout. It is longer than a node waits for its log.
 const answerWithin = 25 * time.Second
 
-// way publishes an event at a node and returns its sequence, or 0 where the answer does not say it.
+// way publishes an event on a node. It returns the event's sequence, or 0 if the response does not include it.
 type way func(ctx context.Context, node, ch int, mark string) (seq uint64, err error)
 
-// ways are how the clients publish: two over WebSocket, two are a vendor and send webhooks, the others use HTTP.
+// way returns a channel's transport. Two channels use WebSocket, two use vendor webhooks, and the rest use HTTP.
 func (l *load) way(ch int) way {
 	switch ch {
 	case 4, 5:
 		return l.overWebSocket
-	case 7, 9: // of couples, as the vendor's are
+	case 7, 9: // webhooks publish on couples' channels
 		return l.asVendor
 	}
 	return l.overHTTP
 }
 
-// publish has one client a channel publish, one event after the other, until ctx ends.
+// publish starts one publisher per channel. Each publishes one event at a time until ctx is done.
 func (l *load) publish(ctx context.Context) *sync.WaitGroup {
 	var all sync.WaitGroup
 	for ch := range channels {
@@ -62,8 +62,8 @@ func (l *load) publish(ctx context.Context) *sync.WaitGroup {
 	return &all
 }
 
-// one publishes an event by a node. As a client with several addresses does, it goes on to the next node when it
-// gets no connection: nothing was sent then.
+// one publishes an event. If it cannot connect, nothing was sent, so it fails over to the next node as a real
+// client would.
 func (l *load) one(ch, n int, node *int) checker.Op {
 	ctx, cancel := context.WithTimeout(context.Background(), answerWithin)
 	defer cancel()
@@ -77,7 +77,7 @@ func (l *load) one(ch, n int, node *int) checker.Op {
 	}
 	op.End, op.Node, op.Outcome = time.Now(), nodeName(*node), history.Outcome(err)
 	if op.Outcome != checker.Accepted {
-		l.note("%s, asked to publish %s, %v: %v", op.Node, op.ID, op.End.Sub(op.Start), err)
+		l.note("%s: publishing %s failed after %v: %v", op.Node, op.ID, op.End.Sub(op.Start), err)
 	}
 	return op
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
-// result is what came of one round.
+// result is the outcome of one round.
 type result struct {
 	Fault   string          `json:"fault"`
 	Report  *checker.Report `json:"report"` // nil: the round was not finished
@@ -53,15 +53,15 @@ func writeTable(out io.Writer, results []*result) error {
 	return err
 }
 
-// leave removes the campaign's folder when all was well and nothing is to be kept. Otherwise it writes
-// down what was found, and says where.
+// leave removes the campaign's directory if all rounds passed and keepAll is false. Otherwise it saves the
+// results there and reports the path.
 func (c *campaign) leave(results []*result, keepAll bool, err error) error {
 	clean := true
 	for _, r := range results {
 		clean = clean && (r.Report == nil || r.Report.Clean())
 	}
 	if !clean {
-		err = errors.Join(err, errors.New("something was lost, reordered, wrong or not allowed"))
+		err = errors.Join(err, errors.New("events were lost, reordered or wrong, or publishes failed in a way that no fault allows"))
 	}
 	if err == nil && !keepAll {
 		return os.RemoveAll(c.dir)
@@ -76,7 +76,7 @@ func (c *campaign) leave(results []*result, keepAll bool, err error) error {
 		fmt.Fprintln(c.progress, "the nodes' logs and the results are in", c.dir)
 		return nil
 	}
-	return errors.Join(err, kept, fmt.Errorf("the nodes' logs, the results and the histories of rounds that were not clean or not finished are in %s", c.dir))
+	return errors.Join(err, kept, fmt.Errorf("the nodes' logs, the results and the histories of failed or unfinished rounds are in %s", c.dir))
 }
 
 func keep(path string, what any) error {

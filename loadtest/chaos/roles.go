@@ -10,23 +10,23 @@ import (
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
-// roles are the nodes by what they do.
+// roles holds the index of the node in each role.
 type roles struct{ leader, owner, bystander int }
 
-// member is a node as the API tells of it.
+// member is a node as the cluster API describes it.
 type member struct {
 	Name, State, Log string
 	Shards           []int
 }
 
-// members asks a node for all of them.
+// members returns node i's list of cluster members.
 func (s *stage) members(ctx context.Context, i int) ([]member, error) {
 	var list struct{ Items []member }
 	err := s.clients[i].Call(ctx, http.MethodGet, "/api/cluster/members", nil, &list)
 	return list.Items, err
 }
 
-// roles asks who leads the log and who owns most shards, until a node knows.
+// roles polls the nodes until one reports the log's leader and the shard owners.
 func (s *stage) roles(ctx context.Context) (roles, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -40,12 +40,12 @@ func (s *stage) roles(ctx context.Context) (roles, error) {
 			return r, nil
 		}
 		if late := nodeproc.Sleep(ctx, 200*time.Millisecond); late != nil {
-			return r, fmt.Errorf("asking who does what: %w (%w)", err, late)
+			return r, fmt.Errorf("finding the leader and shard owners: %w (%w)", err, late)
 		}
 	}
 }
 
-// rolesOf tells the roles of the three nodes, all of which must be up.
+// rolesOf assigns roles to the three nodes, which must all be up.
 func rolesOf(members []member) (roles, error) {
 	shards := map[int]int{}
 	r := roles{leader: -1, owner: -1}

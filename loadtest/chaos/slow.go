@@ -18,18 +18,18 @@ func newProxies() *toxiproxy.ApiServer {
 	return toxiproxy.NewServer(toxiproxy.NewMetricsContainer(prometheus.NewRegistry()), zerolog.Nop())
 }
 
-// startProxy starts one before an address, on a free port of a host.
+// startProxy starts a proxy for target on a free port of host.
 func startProxy(server *toxiproxy.ApiServer, target, host string) (*toxiproxy.Proxy, error) {
 	p := toxiproxy.NewProxy(server, target, host+":0", target)
 	if err := p.Start(); err != nil {
-		return nil, fmt.Errorf("starting a proxy before %s: %w", target, err)
+		return nil, fmt.Errorf("starting a proxy for %s: %w", target, err)
 	}
 	return p, nil
 }
 
-// delaying has all that the nodes' logs say to each other take 200 ms longer there and back. The kernel may have
-// no netem: their connections are redirected through proxies, one before each node.
-func delaying(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
+// delayLog adds 200 ms to the round trip of log traffic between nodes. The kernel may lack netem, so the
+// connections are redirected through one proxy per node.
+func delayLog(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 	server := newProxies()
 	elsewhere := map[string]string{}
 	var proxies []*toxiproxy.Proxy
@@ -53,7 +53,7 @@ func delaying(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 		}
 		elsewhere[target] = p.Listen
 	}
-	// What is connected stays so: it is reset, and comes back by the proxies.
+	// Redirects apply only to new connections, so reset the existing ones.
 	reset := []string{"tcp dport 7947 reject with tcp reset", "tcp sport 7947 reject with tcp reset"}
 	for i := range nodes {
 		if err := s.net.redirect(ctx, i, elsewhere); err != nil {
@@ -72,8 +72,8 @@ func delaying(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 	return all, err
 }
 
-// slowing lets the log's leader write to its disk 30 times in a second.
-func slowing(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
+// slowDisk limits the log's leader to 30 disk writes a second.
+func slowDisk(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 	r, err := s.roles(ctx)
 	if err != nil {
 		return nil, err
@@ -89,20 +89,19 @@ func slowing(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 	return []int{r.leader}, err
 }
 
-// filling leaves a node no space on its disk, and gives it back. A node that does not come back by itself is
-// started again, as an operator would.
-func filling(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+// fillDisk fills a node's disk, then frees the space and restarts the node, as an operator would.
+func fillDisk(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	i := rng.IntN(nodes)
 	if err := s.disks[i].fill(); err != nil {
 		return nil, err
 	}
 	err := nodeproc.Sleep(ctx, 10*time.Second)
 	if err == nil && s.nodes[i].CheckReady(ctx) == nil {
-		err = fmt.Errorf("%s says that it is ready, and its disk is full", nodeName(i))
+		err = fmt.Errorf("%s reports ready although its disk is full", nodeName(i))
 	}
 	for other := range nodes {
 		if err == nil && other != i {
-			err = s.ready(ctx, other) // which it is when it has taken its part of the shards over
+			err = s.ready(ctx, other) // it is ready once it has taken over its share of the shards
 		}
 	}
 	if again := s.disks[i].unfill(); again != nil {
@@ -114,8 +113,8 @@ func filling(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	return []int{i}, s.replace(ctx, i)
 }
 
-// emptying replaces a node by one with an empty disk and the same name.
-func emptying(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+// emptyDisk replaces a node with one that has the same name and an empty disk.
+func emptyDisk(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	i := rng.IntN(nodes)
 	s.nodes[i].Kill()
 	if err := nodeproc.Sleep(ctx, time.Duration(1+rng.IntN(5))*time.Second); err != nil {

@@ -20,27 +20,27 @@ import (
 
 // stage is the cluster, and the vendors that it calls.
 type stage struct {
-	net     *network
-	binary  string        // of nodes that are started from now on
-	bounded bool          // all nodes hold events against the owners of integrations, which the first release does not
-	jumpy   string        // one whose clock can be wrong
-	runs    [nodes]string // the binary of each
-	dir     string
-	key     string // of the cluster
-	sims    *vendors.Set
+	net          *network
+	binary       string        // the binary under test
+	bounded      bool          // all nodes check events against integration owners, which the first release does not
+	skewedBinary string        // the binary with an adjustable clock
+	runs         [nodes]string // each node's current binary
+	dir          string
+	key          string // the cluster key
+	sims         *vendors.Set
 
 	database *database
-	// arrived gets something when a vendor or a subscriber did.
+	// arrived is signaled when a vendor or subscriber receives an event.
 	arrived chan struct{}
 
-	mu       sync.Mutex
-	guests   int // that have joined so far
-	disks    [nodes]*disk
-	nodes    [nodes]*nodeproc.Node
-	clients  [nodes]*nodeproc.Client
-	receipts []checker.Receipt
-	crowded  []crowded
-	strange  []string // calls that vendors refused, or whose event is not to be seen
+	mu        sync.Mutex
+	guests    int // the number of extra nodes that have joined
+	disks     [nodes]*disk
+	nodes     [nodes]*nodeproc.Node
+	clients   [nodes]*nodeproc.Client
+	receipts  []checker.Receipt
+	truncated []truncatedDigest
+	strange   []string // calls that vendors rejected, or that contain no marker
 }
 
 func newStage(ctx context.Context, before, binary, dir string, rng *rand.Rand) (_ *stage, err error) {
@@ -108,7 +108,7 @@ func (s *stage) close() {
 
 func nodeName(i int) string { return fmt.Sprintf("n%d", i+1) }
 
-// nodeIndex is which of the three nodes has a name; -1: none.
+// nodeIndex returns the index of the named node, or -1.
 func nodeIndex(name string) int {
 	for i := range nodes {
 		if nodeName(i) == name {
@@ -121,14 +121,14 @@ func nodeIndex(name string) int {
 // data is a node's data folder.
 func (s *stage) data(i int) string { return filepath.Join(s.dir, nodeName(i)) }
 
-// start starts a node on the data that it has.
+// start starts a node on its existing data.
 func (s *stage) start(i int) error {
 	n, err := s.launch(i, nodeName(i), s.runs[i])
 	s.nodes[i] = n
 	return err
 }
 
-// launch starts a node at a place of the network.
+// launch starts a node in the given network namespace.
 func (s *stage) launch(place int, name, binary string) (*nodeproc.Node, error) {
 	var seeds []string
 	for k := range nodes {
@@ -138,7 +138,7 @@ func (s *stage) launch(place int, name, binary string) (*nodeproc.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = log.Close() }() // the process has its own
+	defer func() { _ = log.Close() }() // the process has its own descriptor
 	return nodeproc.Start(nodeproc.Config{
 		Prefix: []string{"ip", "netns", "exec", s.net.namespace(place)}, Binary: binary,
 		Dir: filepath.Join(s.dir, name), Addr: s.net.addr(place) + ":8080", Stderr: log,
@@ -147,7 +147,7 @@ func (s *stage) launch(place int, name, binary string) (*nodeproc.Node, error) {
 			"--name", name, "--bind", s.net.addr(place) + ":7946", "--join", strings.Join(seeds, ","), "--cluster-key", s.key,
 			"--allow-public", "--insecure", "--clickhouse", s.database.dsn, "--log-format", "json",
 			"--set", fmt.Sprintf("delivery.allowPrivate=10.77.%d.0/24", s.net.subnet), "--set", "delivery.breakerMaxWait=5s",
-			"--set", "log.workBytes=16MiB", // the least, so that it can be filled
+			"--set", "log.workBytes=16MiB", // the minimum, so that the queue can be filled
 
 		},
 	})

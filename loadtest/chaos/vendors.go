@@ -18,8 +18,8 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// Channels of the even numbers are a supplier's, the others a couple's. Each kind goes to systems of its own, which
-// are called by their vendors' names.
+// Even-numbered channels belong to suppliers and odd-numbered ones to couples. Each kind has its own
+// integrations, which are named after their vendors.
 var kinds = [2]struct{ prefix, pattern string }{
 	{"supplier:dashboard:", "supplier:dashboard:{supplierId}"},
 	{"couple:updates:", "couple:updates:{coupleId}"},
@@ -29,13 +29,13 @@ func routes(kind int) []string {
 	return [2][]string{{"studiocloud", "venuemaster", "webhook"}, {"eventplanning", "slack"}}[kind]
 }
 
-// owned is the vendor whose system belongs to one couple of the first round. It is named directly for all couples, and gets
-// nothing of the others.
+// owned is the vendor whose integration belongs to one couple of the first round. A mapping targets it for all
+// couples, but it must not receive other couples' events.
 const owned = "irisworks"
 
 var ownedBy = strings.TrimPrefix(channelName("r0", 1), kinds[1].prefix)
 
-// routesOf are the integrations that get what is published on a channel.
+// routesOf returns the integrations that must receive a channel's events.
 func (s *stage) routesOf(ch int, channel string) []string {
 	if s.bounded && channel == kinds[1].prefix+ownedBy {
 		return append(routes(ch%2), owned)
@@ -43,30 +43,29 @@ func (s *stage) routesOf(ch int, channel string) []string {
 	return routes(ch % 2)
 }
 
-// inbound is the vendor that publishes by webhooks, on channels of couples.
+// inbound is the vendor that sends webhooks, which are published on couples' channels.
 const inbound = "webhook"
 
 const (
-	// moody is the vendor that is down now and then, whatever else is broken: what it is to get is parked in the log.
-	moody = "venuemaster"
-	// gathering is the one that is told of several events at once: they are held in the log until then.
-	gathering = "slack"
-	window    = 2 * time.Second
+	// flakyVendor goes down periodically, independent of other faults, so that its deliveries are parked.
+	flakyVendor = "venuemaster"
+	// digestVendor receives digests, so that its deliveries are held in the log until they are due.
+	digestVendor = "slack"
+	window       = 2 * time.Second
 )
 
-// outages has it down for some seconds, again and again, until ctx ends.
+// outages repeatedly takes flakyVendor down for a few seconds, until ctx is done.
 func (s *stage) outages(ctx context.Context, rng *rand.Rand) {
-	faults := s.sims.Lookup(moody).Faults()
+	faults := s.sims.Lookup(flakyVendor).Faults()
 	for nodeproc.Sleep(ctx, time.Duration(6+rng.IntN(10))*time.Second) == nil {
-		mend := faults.Add(vendors.Fault{Status: http.StatusServiceUnavailable})
+		restore := faults.Add(vendors.Fault{Status: http.StatusServiceUnavailable})
 		_ = nodeproc.Sleep(ctx, time.Duration(2+rng.IntN(7))*time.Second)
-		mend()
+		restore()
 	}
 }
 
-// crowding leaves no room in the work queue: one integration is paused and waits for all that it holds, until it is
-// disabled.
-func crowding(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+// fillQueue fills the work queue with deliveries for a paused integration, and then disables that integration.
+func fillQueue(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	in, secrets := s.sims.Lookup(inbound).Integration("hoarder")
 	in.Everybody, in.Paused = true, &event.Pause{Reason: "chaos", By: "admin:chaos"}
 	c := s.clients[rng.IntN(nodes)]
@@ -90,7 +89,7 @@ func crowding(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 
 var longText = strings.Repeat("x", 60<<10)
 
-// connect makes the integrations, each with the simulator of its vendor.
+// connect creates the integrations, each backed by its vendor's simulator.
 func (s *stage) connect(ctx context.Context) error {
 	for kind, k := range kinds {
 		var targets []event.Target
@@ -112,7 +111,7 @@ func (s *stage) connect(ctx context.Context) error {
 				return err
 			}
 			target := event.Target{Integration: name}
-			if name == gathering {
+			if name == digestVendor {
 				target.Digest = &event.Digest{Window: event.Duration(window)}
 			}
 			targets = append(targets, target)
@@ -122,21 +121,21 @@ func (s *stage) connect(ctx context.Context) error {
 			return err
 		}
 	}
-	return s.clients[0].Publish(ctx, "chaos:begins", []byte(`{"type":"chaos.begins","payload":{}}`)) // see load.behind
+	return s.clients[0].Publish(ctx, "chaos:begins", []byte(`{"type":"chaos.begins","payload":{}}`)) // see history.Behind
 }
 
-// An event's mark tells it from all others, whatever protocol it comes or goes by: it is in the couple's name, the
-// notes and the venue, one of which every vendor is told.
+// A mark identifies an event across all protocols. It appears in the couple's name, the notes and the venue, and
+// every vendor receives at least one of those fields.
 var marks = regexp.MustCompile(`\b(r\d+)c(\d+)-\d+\b`)
 
 func markOf(round string, ch, n int) string { return fmt.Sprintf("%sc%d-%d", round, ch, n) }
 
-// channelName is that of a round's channel.
+// channelName returns the name of one of a round's channels.
 func channelName(round string, ch int) string {
 	return fmt.Sprintf("%s%sc%d", kinds[ch%2].prefix, round, ch)
 }
 
-// marked finds the mark in what was sent or received, and the channel that goes with it; "": there is none.
+// marked returns the first mark in text and its channel, or empty strings if there is none.
 func marked(text []byte) (mark, channel string) {
 	found := marks.FindSubmatch(text)
 	if found == nil {
@@ -155,31 +154,31 @@ func markIn(event []byte) string {
 	return mark
 }
 
-// received notes what a vendor got.
+// received records a call to a vendor.
 func (s *stage) received(r vendors.Receipt) {
-	all := marks.FindAllString(string(r.Body), -1) // of a digest there are several
+	all := marks.FindAllString(string(r.Body), -1) // a digest has several
 	_, channel := marked(r.Body)
 	s.mu.Lock()
 	switch {
-	case r.Vendor == moody && r.Status == http.StatusServiceUnavailable:
+	case r.Vendor == flakyVendor && r.Status == http.StatusServiceUnavailable:
 	case !r.Taken || len(all) == 0:
-		s.strange = append(s.strange, fmt.Sprintf("%s answered %d to %s: %.300s", r.Vendor, r.Status, r.ID, r.Body))
+		s.strange = append(s.strange, fmt.Sprintf("%s responded %d to %s: %.300s", r.Vendor, r.Status, r.ID, r.Body))
 	default:
-		all = once(all)
+		all = lastOccurrences(all)
 		for _, mark := range all {
 			s.receipts = append(s.receipts, checker.Receipt{Integration: r.Vendor, Channel: channel, EventID: mark, DeliveryID: r.ID, At: r.At})
 		}
-		if more := uncounted.FindSubmatch(r.Body); more != nil && r.Vendor == gathering {
+		if more := uncounted.FindSubmatch(r.Body); more != nil && r.Vendor == digestVendor {
 			n, _ := strconv.Atoi(string(more[1]))
-			s.crowded = append(s.crowded, crowded{s.receipts[len(s.receipts)-len(all)], n})
+			s.truncated = append(s.truncated, truncatedDigest{s.receipts[len(s.receipts)-len(all)], n})
 		}
 	}
 	s.mu.Unlock()
 	s.arrival()
 }
 
-// once returns each mark where it is last: a digest's title names an event of those that follow.
-func once(marks []string) []string {
+// lastOccurrences removes duplicate marks, keeping the last of each. A digest's title repeats one of its events.
+func lastOccurrences(marks []string) []string {
 	var last []string
 	for i, mark := range marks {
 		if !slices.Contains(marks[i+1:], mark) {
@@ -189,32 +188,32 @@ func once(marks []string) []string {
 	return last
 }
 
-// crowded is a digest that tells of its oldest events only how many they are.
-type crowded struct {
-	first checker.Receipt // of those that it names
-	more  int             // before it
+// truncatedDigest is a digest that counts its oldest events instead of listing them.
+type truncatedDigest struct {
+	first checker.Receipt // the first event that it lists
+	more  int             // the number of unlisted events before first
 }
 
 var uncounted = regexp.MustCompile(`(\d+) more\b`)
 
-// rest returns the events that digests have not named, by what the log has of their channels.
+// rest returns receipts for the events that digests only counted, by looking them up in the log.
 func (s *stage) rest(logs map[string][]checker.Entry) []checker.Receipt {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var all []checker.Receipt
-	for _, c := range s.crowded {
+	for _, c := range s.truncated {
 		log := logs[c.first.Channel]
 		at := slices.IndexFunc(log, func(e checker.Entry) bool { return e.EventID == c.first.EventID })
 		for _, e := range log[max(0, at-c.more):max(0, at)] {
 			r := c.first
-			r.EventID, r.At = e.EventID, r.At.Add(-1) // they come before it
+			r.EventID, r.At = e.EventID, r.At.Add(-1) // they precede the listed events
 			all = append(all, r)
 		}
 	}
 	return all
 }
 
-// arrival lets settle know that something came.
+// arrival signals settle that an event arrived.
 func (s *stage) arrival() {
 	select {
 	case s.arrived <- struct{}{}:
@@ -222,7 +221,7 @@ func (s *stage) arrival() {
 	}
 }
 
-// receiptsOf returns what vendors got on channels of a round.
+// receiptsOf returns the vendors' receipts for a round.
 func (s *stage) receiptsOf(round string) []checker.Receipt {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -235,7 +234,7 @@ func (s *stage) receiptsOf(round string) []checker.Receipt {
 	return got
 }
 
-// deliveries counts the different ones that vendors got.
+// deliveries counts the distinct deliveries that vendors received.
 func (s *stage) deliveries() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()

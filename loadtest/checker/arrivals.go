@@ -5,27 +5,27 @@ import (
 	"time"
 )
 
-// known finds it wrong that somebody got an event that nobody published, or that was refused.
-func (c *checking) known(who, channel, id string, seq uint64) {
+// checkPublished reports a received event that was never published or was refused.
+func (c *check) checkPublished(who, channel, id string, seq uint64) {
 	switch op, ok := c.ops[at(channel, id)]; {
 	case !ok:
-		c.r.find(&c.r.Wrong, "%s got event %s of %s, sequence %d, which nobody published", who, id, channel, seq)
+		c.r.find(&c.r.Wrong, "%s got event %s of %s, sequence %d, which was never published", who, id, channel, seq)
 	case !op.mayHaveHappened():
 		c.r.find(&c.r.Wrong, "%s got event %s of %s, sequence %d, which was refused at %s", who, id, channel, seq, clock(op.End))
 	}
 }
 
-// meant finds it wrong that an integration got an event that is not for it, such as another owner's. Where nothing is said
-// of a channel's routes, all may.
-func (c *checking) meant(g Receipt) {
+// checkRouted reports an event that reached the wrong integration, such as another owner's. If a channel has no
+// entry in Routes, any integration may receive its events.
+func (c *check) checkRouted(g Receipt) {
 	routes, said := c.h.Routes[g.Channel]
 	if said && !slices.Contains(routes, g.Integration) && !slices.Contains(c.ops[at(g.Channel, g.EventID)].To, g.Integration) {
-		c.r.find(&c.r.Wrong, "%s got event %s of %s, which is not for it", g.Integration, g.EventID, g.Channel)
+		c.r.find(&c.r.Wrong, "%s got event %s of %s, which is not routed to it", g.Integration, g.EventID, g.Channel)
 	}
 }
 
-// receipts checks what vendors got.
-func (c *checking) receipts() {
+// receipts checks vendors' receipts for duplicates, order and routing.
+func (c *check) receipts() {
 	got := slices.Clone(c.h.Receipts)
 	slices.SortStableFunc(got, func(a, b Receipt) int { return a.At.Compare(b.At) })
 	first := map[place]Receipt{}
@@ -45,8 +45,8 @@ func (c *checking) receipts() {
 		}
 		first[here] = g
 		seq, known := c.seqs[at(g.Channel, g.EventID)]
-		c.known(g.Integration, g.Channel, g.EventID, seq)
-		c.meant(g)
+		c.checkPublished(g.Integration, g.Channel, g.EventID, seq)
+		c.checkRouted(g)
 		if !known {
 			continue
 		}
@@ -58,8 +58,8 @@ func (c *checking) receipts() {
 	}
 }
 
-// sightings checks what subscribers saw.
-func (c *checking) sightings() {
+// sightings checks subscribers' events for duplicates and order.
+func (c *check) sightings() {
 	seen := map[place]bool{}
 	last := map[place]uint64{}
 	for _, s := range c.h.Sightings { // in the order of each subscriber
@@ -69,7 +69,7 @@ func (c *checking) sightings() {
 			continue
 		}
 		seen[here] = true
-		c.known(s.Subscriber, s.Channel, s.EventID, s.Seq)
+		c.checkPublished(s.Subscriber, s.Channel, s.EventID, s.Seq)
 		lane := place{s.Subscriber, s.Channel, ""}
 		if s.Seq <= last[lane] {
 			c.r.find(&c.r.Reordered, "%s saw sequence %d of %s at %s, after %d", s.Subscriber, s.Seq, s.Channel, clock(s.At), last[lane])
@@ -78,8 +78,8 @@ func (c *checking) sightings() {
 	}
 }
 
-// missing finds what happened and did not arrive everywhere.
-func (c *checking) missing() {
+// missing reports stored events that did not reach every destination.
+func (c *check) missing() {
 	arrived := map[place]bool{}
 	for _, g := range c.h.Receipts {
 		arrived[place{g.Integration, g.Channel, g.EventID}] = true
@@ -105,10 +105,10 @@ func (c *checking) missing() {
 	}
 }
 
-// explained reports whether faults explain that what arrived first is repeated: an acknowledgement that got lost
-// around one may be missed only when the next one has the work taken over. How long a slow machine takes to take it
-// over is excused.
-func (c *checking) explained(first, again time.Time) bool {
+// explained reports whether faults explain a duplicate delivery. The two arrivals may be near different faults:
+// an acknowledgment lost in one fault may go unnoticed until another causes a takeover. In lenient mode only the
+// first arrival must be near a fault.
+func (c *check) explained(first, again time.Time) bool {
 	around := func(at time.Time, under time.Duration) bool {
 		return slices.ContainsFunc(c.h.Faults, func(w Window) bool {
 			return at.After(w.From.Add(-under)) && at.Before(w.To.Add(c.h.Grace))

@@ -1,5 +1,6 @@
-// Package checker compares what clients were told with what vendors and subscribers received, and says what was
-// lost, reordered or doubled. It knows nothing of how the histories came to be.
+// Package checker compares the responses that publishers got with the events that vendors and subscribers
+// received, and reports lost, reordered and duplicated events. It does not depend on how the history was
+// recorded.
 package checker
 
 import (
@@ -8,27 +9,27 @@ import (
 	"time"
 )
 
-// Outcome is what became of a publish, as its client knows it.
+// Outcome is the result of a publish from the client's point of view.
 type Outcome int
 
 // The outcomes.
 const (
-	Accepted   Outcome = iota // answered 2xx
-	Refused                   // answered 4xx: it must not have happened
-	Unsent                    // no node gave a connection: it cannot have happened
-	Failed                    // answered 5xx: it may have happened
-	Unanswered                // the connection broke or time ran out: it may have happened
+	Accepted   Outcome = iota // a 2xx response
+	Refused                   // a 4xx response: the event must not be stored
+	Unsent                    // no node accepted a connection: the event cannot be stored
+	Failed                    // a 5xx response: the event may be stored
+	Unanswered                // a broken connection or a timeout: the event may be stored
 )
 
 // Op is one publish.
 type Op struct {
 	Channel, ID string
-	Client      int    // publishes one after the other
-	Node        string // that was asked
+	Client      int    // a client's publishes must not overlap
+	Node        string // the node that got the request
 	Outcome     Outcome
-	Seq         uint64 // of an accepted one
+	Seq         uint64 // set if accepted
 	Start, End  time.Time
-	To          []string // integrations that must get it, besides its channel's Routes
+	To          []string // integrations that must receive the event, in addition to the channel's Routes
 }
 
 // mayHaveHappened reports whether the event may be seen.
@@ -47,11 +48,11 @@ type Sighting struct {
 	At                           time.Time
 }
 
-// Read is one answer of a channel's history, all of it behind a sequence.
+// Read is one history response, which has all of a channel's events after a sequence.
 type Read struct {
 	Channel    string
-	Node       string // that was asked
-	Client     int    // reads one after the other, and is no client of an Op
+	Node       string // the node that got the request
+	Client     int    // a client's reads must not overlap, and no Op may use the same number
 	After      uint64 // 0: from the beginning
 	Seqs       []uint64
 	Start, End time.Time
@@ -63,81 +64,81 @@ type Entry struct {
 	Seq     uint64
 }
 
-// Row is what ClickHouse has of one delivery.
+// Row summarizes ClickHouse's rows for one delivery.
 type Row struct {
 	DeliveryID string
-	Deliveries int // rows that say how it ended
-	Attempts   int // different attempts
-	Doubled    int // rows of attempts beyond those
+	Deliveries int // rows that record its outcome
+	Attempts   int // distinct attempts
+	Doubled    int // duplicate attempt rows
 }
 
-// Window is a time in which something was broken on purpose.
+// Window is the period of an injected fault.
 type Window struct {
 	Fault    string
 	From, To time.Time
-	// Nodes may fail publishes, leave them unanswered or let them wait for longer than Patience meanwhile.
-	// They may take themselves for the log's leader, until Grace after it, and answer reads from what they have.
+	// Nodes are the affected nodes. During the window they may fail publishes, not respond, or take longer than
+	// Patience. Until Grace after it they may wrongly act as the log's leader and serve stale reads.
 	Nodes []string
-	// InOrder says that they were stopped in order: a connection may break, and that is all.
+	// InOrder means that the nodes shut down gracefully. Only broken connections are excused.
 	InOrder bool
-	// Serving says that they must answer publishes as ever: the log may have another leader, and that is all.
+	// Serving means that the nodes must keep accepting publishes. Only a change of leader is excused.
 	Serving bool
 }
 
-// History is all that was recorded of a run.
+// History is everything that was recorded during a run.
 type History struct {
 	Ops       []Op
 	Receipts  []Receipt
 	Sightings []Sighting
 	Reads     []Read
-	Logs      map[string][]Entry  // all that the log has in the end, by channel; nil: it was not asked
-	Rows      []Row               // nil: ClickHouse was not asked
-	Routes    map[string][]string // integrations by channel; of a channel that is here, no others may get anything
+	Logs      map[string][]Entry  // the log's final contents, by channel; nil if it was not read
+	Rows      []Row               // nil if ClickHouse was not queried
+	Routes    map[string][]string // integrations by channel; no other integration may receive a listed channel's events
 	Watchers  map[string][]string // subscribers by channel
-	Dead      []Receipt           // deliveries that were given up, and kept as dead letters: they need not arrive
+	Dead      []Receipt           // dead-lettered deliveries, which need not arrive
 	Faults    []Window
-	Unsteady  []string // integrations that are not called all the time even when all is well, so that a gap says nothing
-	// Grace is how long after a fault what was under way may still be repeated; default 15 s. Under is how long
-	// before a fault it may have arrived at first; default 5 s.
+	Unsteady  []string // integrations that are called irregularly, and are left out of DeliveryGap
+	// Grace is how long after a fault a duplicate delivery is allowed; default 15 s. Under is how long before a
+	// fault the original may have arrived; default 5 s.
 	Grace, Under time.Duration
-	// Back is how long after a fault a client may take to connect again, and a node that led the log to hear that
-	// another one does: until then it may answer what others read; default 2 s.
+	// Back is how long after a fault a client may take to reconnect, and a former leader may still serve stale
+	// reads to other nodes; default 2 s.
 	Back time.Duration
 	// Patience is how long a publish may take; default 15 s, which is how long a node waits for its log.
 	Patience time.Duration
-	// Lenient says that what took longer than Patience or Grace is excused, however it ended: on a slow machine
-	// elections take longer, too.
+	// Lenient excuses operations that took longer than Patience or Grace, whatever their outcome. It is for slow
+	// machines, where elections take longer too.
 	Lenient bool
 }
 
-// Report is what is wrong with a history, and how long things stood still.
+// Report lists the violations in a history, and the longest stalls.
 type Report struct {
 	Accepted   int           `json:"accepted"`
 	Refused    int           `json:"refused"`
 	Failed     int           `json:"failed"`
-	Unanswered int           `json:"unanswered"` // unsent ones among them
-	Slowest    time.Duration `json:"slowest"`    // of the accepted ones
-	NotAllowed int           `json:"notAllowed"` // refused; or failed, unanswered or too slow where no fault allows it
+	Unanswered int           `json:"unanswered"` // includes unsent publishes
+	Slowest    time.Duration `json:"slowest"`    // the slowest accepted publish
+	NotAllowed int           `json:"notAllowed"` // refused; or failed, unanswered or too slow without a fault that excuses it
 
 	Lost       int `json:"lost"`
 	Reordered  int `json:"reordered"`
-	Duplicates int `json:"duplicates"` // with the same delivery id, around a fault
-	Stale      int `json:"stale"`      // reads that missed what was accepted before, at a node that a fault excuses
-	Wrong      int `json:"wrong"`      // other duplicates, what nobody published, what reached an integration that it was not for, histories that cannot be explained
+	Duplicates int `json:"duplicates"` // same delivery ID, near a fault
+	Stale      int `json:"stale"`      // reads that missed an accepted event, excused by a fault
+	Wrong      int `json:"wrong"`      // other duplicates, unpublished or misrouted events, and non-linearizable histories
 
 	AcceptGap   time.Duration `json:"acceptGap"`   // longest time without an accepted publish
-	DeliveryGap time.Duration `json:"deliveryGap"` // likewise without a call to an integration about one channel
-	LiveGap     time.Duration `json:"liveGap"`     // likewise without an event at a subscriber
+	DeliveryGap time.Duration `json:"deliveryGap"` // longest time between calls to one integration for one channel
+	LiveGap     time.Duration `json:"liveGap"`     // longest time without an event at any subscriber
 
-	Findings []string `json:"findings,omitempty"` // publishes that are not allowed come last
+	Findings []string `json:"findings,omitempty"` // descriptions; NotAllowed publishes come last
 }
 
-// Clean reports that nothing was lost, reordered or otherwise wrong, and every publish was answered as it must be.
+// Clean reports whether the history has no violations: Lost, Reordered, Wrong and NotAllowed are all zero.
 func (r *Report) Clean() bool {
 	return r.Lost == 0 && r.Reordered == 0 && r.Wrong == 0 && r.NotAllowed == 0
 }
 
-// maxFindings bounds what a report says in words of each kind, so that none hides another.
+// maxFindings limits the descriptions of each kind, so that one kind cannot crowd out the others.
 const maxFindings = 50
 
 func (r *Report) find(count *int, format string, args ...any) {
@@ -149,16 +150,16 @@ func (r *Report) find(count *int, format string, args ...any) {
 
 type place struct{ where, channel, id string }
 
-// at is an event's place in the log.
+// at returns the map key for an event in the log.
 func at(channel, id string) place { return place{"", channel, id} }
 
-// checking is a check under way.
-type checking struct {
+// check holds the state of one call to Check.
+type check struct {
 	h    *History
 	r    *Report
 	ops  map[place]Op
-	seqs map[place]uint64 // from answers, from the log, or from what subscribers saw
-	due  map[place]bool   // what happened: it was accepted, or the log has it
+	seqs map[place]uint64 // from responses, the log, or subscribers
+	due  map[place]bool   // events that were accepted or are in the log
 }
 
 func (h *History) withDefaults() *History {
@@ -173,7 +174,7 @@ func (h *History) withDefaults() *History {
 	return &with
 }
 
-// Check compares the histories.
+// Check verifies a history and reports its violations.
 func Check(h *History) *Report {
 	c := begin(h)
 	c.logs()
@@ -182,53 +183,53 @@ func Check(h *History) *Report {
 	c.missing()
 	c.linear()
 	c.rows()
-	c.answers()
+	c.responses()
 	c.gaps()
 	return c.r
 }
 
-// Missing counts what has yet to arrive at integrations and subscribers.
+// Missing counts the events that have yet to arrive at integrations and subscribers.
 func Missing(h *History) int {
 	c := begin(h)
 	c.missing()
 	return c.r.Lost
 }
 
-func begin(h *History) *checking {
-	c := &checking{h: h.withDefaults(), r: &Report{}, ops: map[place]Op{}, seqs: map[place]uint64{}, due: map[place]bool{}}
+func begin(h *History) *check {
+	c := &check{h: h.withDefaults(), r: &Report{}, ops: map[place]Op{}, seqs: map[place]uint64{}, due: map[place]bool{}}
 	for _, op := range h.Ops {
 		c.ops[at(op.Channel, op.ID)] = op
 		if op.Outcome == Accepted {
 			c.due[at(op.Channel, op.ID)] = true
-			c.number("the answer", op.Channel, op.ID, op.Seq)
+			c.recordSeq("the response", op.Channel, op.ID, op.Seq)
 		}
 	}
 	for channel, entries := range h.Logs {
 		for _, e := range entries {
 			c.due[at(channel, e.EventID)] = true
-			c.number("the log", channel, e.EventID, e.Seq)
+			c.recordSeq("the log", channel, e.EventID, e.Seq)
 		}
 	}
 	for _, s := range h.Sightings {
-		c.number(s.Subscriber, s.Channel, s.EventID, s.Seq)
+		c.recordSeq(s.Subscriber, s.Channel, s.EventID, s.Seq)
 	}
 	return c
 }
 
-// number notes an event's sequence, as somebody has it; 0: that says nothing.
-func (c *checking) number(who, channel, id string, seq uint64) {
+// recordSeq records an event's sequence according to who, and reports a conflict. 0 means unknown.
+func (c *check) recordSeq(who, channel, id string, seq uint64) {
 	before, ok := c.seqs[at(channel, id)]
 	switch {
 	case seq == 0:
 	case !ok:
 		c.seqs[at(channel, id)] = seq
 	case seq != before:
-		c.r.find(&c.r.Wrong, "event %s on %s has the sequence %d by %s, and %d elsewhere", id, channel, seq, who, before)
+		c.r.find(&c.r.Wrong, "event %s on %s has the sequence %d according to %s, and %d elsewhere", id, channel, seq, who, before)
 	}
 }
 
-// gaps measures how long things stood still.
-func (c *checking) gaps() {
+// gaps measures the longest stalls.
+func (c *check) gaps() {
 	var accepted, live []time.Time
 	delivered := map[place][]time.Time{}
 	for _, op := range c.h.Ops {
@@ -252,7 +253,7 @@ func (c *checking) gaps() {
 	}
 }
 
-// longest is the longest time between two of them.
+// longest returns the largest interval between consecutive times.
 func longest(times []time.Time) (gap time.Duration) {
 	slices.SortFunc(times, time.Time.Compare)
 	for i := 1; i < len(times); i++ {

@@ -80,7 +80,7 @@ func TestArrivals(t *testing.T) {
 				h.Receipts = append(h.Receipts, checker.Receipt{Integration: "venue-77", Channel: channel, EventID: "e2", DeliveryID: "d-x", At: at(260)})
 				h.Rows = append(h.Rows, checker.Row{DeliveryID: "d-x", Deliveries: 1, Attempts: 1})
 			},
-			wrong: 1, says: "venue-77 got event e2 of supplier:dashboard:42, which is not for it",
+			wrong: 1, says: "venue-77 got event e2 of supplier:dashboard:42, which is not routed to it",
 		},
 		"lost at an integration": {
 			change: func(h *checker.History) { h.Receipts = append(h.Receipts[:1], h.Receipts[2:]...) },
@@ -125,25 +125,25 @@ func TestArrivals(t *testing.T) {
 		},
 		"no answer of a sound node": {
 			change:     func(h *checker.History) { publish(h, checker.Unanswered, "n2", at(400), at(510)) },
-			notAllowed: 1, says: "event e5 of supplier:dashboard:42, published by n2 at 15:00:00.400, was not answered after 110ms, which no fault excuses",
+			notAllowed: 1, says: "event e5 of supplier:dashboard:42, published via n2 at 15:00:00.400, was not answered after 110ms, and no fault excuses that",
 		},
 		"no answer of a node that was broken before": {
 			change:     func(h *checker.History) { publish(h, checker.Unanswered, "n1", at(500), at(510)) },
-			notAllowed: 1, says: "which no fault excuses",
+			notAllowed: 1, says: "no fault excuses",
 		},
 		"nothing sent by a client that has no connection yet": {
 			change: func(h *checker.History) { publish(h, checker.Unsent, "n1", at(2400), at(2400)) },
 		},
 		"nothing sent by a client that takes too long to come back": {
 			change:     func(h *checker.History) { publish(h, checker.Unsent, "n1", at(2501), at(2501)) },
-			notAllowed: 1, says: "which no fault excuses",
+			notAllowed: 1, says: "no fault excuses",
 		},
 		"no answer of a node that broke later": {
 			change: func(h *checker.History) {
 				h.Faults[0].From = at(300)
 				publish(h, checker.Unanswered, "n1", at(280), at(300))
 			},
-			notAllowed: 1, says: "which no fault excuses",
+			notAllowed: 1, says: "no fault excuses",
 		},
 		"failed at a broken node": {
 			change: func(h *checker.History) { publish(h, checker.Failed, "n1", at(400), at(510)) },
@@ -153,7 +153,7 @@ func TestArrivals(t *testing.T) {
 				h.Faults[0].Serving = true
 				publish(h, checker.Failed, "n1", at(400), at(510))
 			},
-			notAllowed: 1, says: "was failed after 110ms",
+			notAllowed: 1, says: "was answered with a server error after 110ms",
 		},
 		"failed at a broken node, and it happened": {
 			change: func(h *checker.History) {
@@ -163,7 +163,7 @@ func TestArrivals(t *testing.T) {
 		},
 		"failed at a sound node": {
 			change:     func(h *checker.History) { publish(h, checker.Failed, "n2", at(400), at(510)) },
-			notAllowed: 1, says: "was failed after 110ms",
+			notAllowed: 1, says: "was answered with a server error after 110ms",
 		},
 		"no connection to broken nodes": {
 			change: func(h *checker.History) { publish(h, checker.Unsent, "n1", at(400), at(510)) },
@@ -197,7 +197,7 @@ func TestArrivals(t *testing.T) {
 				h.Faults[0].InOrder = true
 				publish(h, checker.Failed, "n1", at(400), at(510))
 			},
-			notAllowed: 1, says: "was failed after 110ms",
+			notAllowed: 1, says: "was answered with a server error after 110ms",
 		},
 		"a node that is stopped in order waits for long": {
 			change: func(h *checker.History) {
@@ -240,11 +240,11 @@ func TestArrivals(t *testing.T) {
 				h.Lenient = true
 				publish(h, checker.Failed, "n2", at(400), at(510))
 			},
-			notAllowed: 1, says: "was failed after 110ms",
+			notAllowed: 1, says: "was answered with a server error after 110ms",
 		},
 		"a sound node waits for too long": {
 			change:     func(h *checker.History) { h.Ops[3].Start = at(410 - 15_001) },
-			notAllowed: 1, says: "event e4 of supplier:dashboard:42, published by n2 at 14:59:45.409, was answered after 15.001s, which no fault excuses",
+			notAllowed: 1, says: "event e4 of supplier:dashboard:42, published via n2 at 14:59:45.409, was answered after 15.001s, and no fault excuses that",
 		},
 		"a broken node waits for long": {
 			change: func(h *checker.History) { h.Ops[3].Start, h.Ops[3].Node = at(410-15_001), "n1" },
@@ -333,21 +333,21 @@ func TestArrivals(t *testing.T) {
 			change: func(h *checker.History) {
 				h.Receipts[0].EventID = "ghost"
 			},
-			wrong: 1, lost: 1, says: "crm got event ghost of supplier:dashboard:42, sequence 0, which nobody published",
+			wrong: 1, lost: 1, says: "crm got event ghost of supplier:dashboard:42, sequence 0, which was never published",
 		},
 		"a subscriber saw what nobody published": {
 			change: func(h *checker.History) {
 				h.Sightings = append(h.Sightings, checker.Sighting{Subscriber: "bride", Channel: channel, EventID: "ghost", Seq: 15, At: at(600)})
 			},
-			wrong: 1, says: "bride got event ghost of supplier:dashboard:42, sequence 15, which nobody published",
+			wrong: 1, says: "bride got event ghost of supplier:dashboard:42, sequence 15, which was never published",
 		},
 		"one event with two sequences": {
 			change: func(h *checker.History) { h.Sightings[3].Seq = 15 },
-			wrong:  1, says: "event e4 on supplier:dashboard:42 has the sequence 15 by bride, and 14 elsewhere",
+			wrong:  1, says: "event e4 on supplier:dashboard:42 has the sequence 15 according to bride, and 14 elsewhere",
 		},
 		"two events with one sequence": {
 			change: func(h *checker.History) { h.Ops[3].Seq, h.Sightings[3].Seq, h.Logs[channel][3].Seq = 13, 13, 13 },
-			wrong:  1, reordered: 1, says: "cannot have happened one after the other",
+			wrong:  1, reordered: 1, says: "not linearizable",
 		},
 		"a later append with an earlier sequence": {
 			change: func(h *checker.History) {
@@ -357,7 +357,7 @@ func TestArrivals(t *testing.T) {
 				h.Sightings[2], h.Sightings[3] = h.Sightings[3], h.Sightings[2]
 				h.Receipts[3].At = at(325)
 			},
-			wrong: 1, says: "the appends to supplier:dashboard:42 and the reads of it cannot have happened one after the other",
+			wrong: 1, says: "the appends and reads of supplier:dashboard:42 are not linearizable",
 		},
 		"appends at the same time, in either order": {
 			change: func(h *checker.History) {
@@ -371,7 +371,7 @@ func TestArrivals(t *testing.T) {
 		},
 		"a read that misses what was appended before": {
 			change: func(h *checker.History) { h.Reads[0].Seqs = []uint64{11} },
-			wrong:  1, says: "cannot have happened one after the other",
+			wrong:  1, says: "not linearizable",
 		},
 		"a read at a broken node that misses what was appended before": {
 			change: func(h *checker.History) { h.Reads[0].Node, h.Reads[0].Seqs = "n1", []uint64{11} },
@@ -391,14 +391,14 @@ func TestArrivals(t *testing.T) {
 				h.Faults[0].From, h.Faults[0].To = at(100), at(150)
 				h.Reads[0].Seqs = []uint64{11}
 			},
-			wrong: 1, says: "cannot have happened one after the other",
+			wrong: 1, says: "not linearizable",
 		},
 		"a read at a node that is stopped in order, which misses something": {
 			change: func(h *checker.History) {
 				h.Faults[0].InOrder = true
 				h.Reads[0].Node, h.Reads[0].Seqs = "n1", []uint64{11}
 			},
-			wrong: 1, says: "cannot have happened one after the other",
+			wrong: 1, says: "not linearizable",
 		},
 		"a read at a node that goes on serving and has lost the lead, which misses something": {
 			change: func(h *checker.History) {
@@ -413,28 +413,28 @@ func TestArrivals(t *testing.T) {
 				h.Faults[0].Serving, h.Faults[0].From, h.Faults[0].To = true, at(100), at(150)
 				h.Reads[0].Node, h.Reads[0].Seqs = "n1", []uint64{11}
 			},
-			wrong: 1, says: "cannot have happened one after the other",
+			wrong: 1, says: "not linearizable",
 		},
 		"a read at a broken node that misses nothing": {
 			change: func(h *checker.History) { h.Reads[0].Node = "n1" },
 		},
 		"a read at a broken node with a hole": {
 			change: func(h *checker.History) { h.Reads[0].Node, h.Reads[0].Seqs = "n1", []uint64{12} },
-			wrong:  1, says: "has 1 events up to sequence 12, where there are 2",
+			wrong:  1, says: "has 1 events up to sequence 12, but should have 2",
 		},
 		"a read that misses something at a node that was broken a while ago": {
 			change: func(h *checker.History) {
 				h.Reads[0] = checker.Read{Channel: channel, Node: "n1", Client: 9, Seqs: []uint64{11}, Start: at(1500), End: at(1510)}
 			},
-			wrong: 1, says: "cannot have happened one after the other",
+			wrong: 1, says: "not linearizable",
 		},
 		"a read of what comes later": {
 			change: func(h *checker.History) { h.Reads[0].Seqs = []uint64{11, 12, 13} },
-			wrong:  1, says: "cannot have happened one after the other",
+			wrong:  1, says: "not linearizable",
 		},
 		"a read with a hole": {
 			change: func(h *checker.History) { h.Reads[0].Seqs = []uint64{12} },
-			wrong:  1, says: "behind 0, read at 15:00:00.260, has 1 events up to sequence 12, where there are 2",
+			wrong:  1, says: "after 0, read at 15:00:00.260, has 1 events up to sequence 12, but should have 2",
 		},
 		"a read behind a sequence": {
 			change: func(h *checker.History) { h.Reads[0].After, h.Reads[0].Seqs = 11, []uint64{12} },
@@ -446,11 +446,11 @@ func TestArrivals(t *testing.T) {
 			change: func(h *checker.History) {
 				h.Reads[0] = checker.Read{Channel: channel, Node: "n2", Client: 9, After: 11, Seqs: []uint64{13}, Start: at(350), End: at(360)}
 			},
-			wrong: 1, says: "behind 11, read at 15:00:00.360, has 1 events up to sequence 13, where there are 2",
+			wrong: 1, says: "after 11, read at 15:00:00.360, has 1 events up to sequence 13, but should have 2",
 		},
 		"a read behind a sequence that misses what was appended before": {
 			change: func(h *checker.History) { h.Reads[0].After, h.Reads[0].Seqs = 11, nil },
-			wrong:  1, says: "cannot have happened one after the other",
+			wrong:  1, says: "not linearizable",
 		},
 		"an empty read before anything": {
 			change: func(h *checker.History) {

@@ -7,21 +7,21 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// linear checks each channel's log for linearizability: there is an order of the appends and reads, within the
-// times of the calls, in which sequences rise and each read ends with the append before it. What lies before a
-// read's end needs no search: it must be all that has those sequences; what lies before its beginning cannot change.
-func (c *checking) linear() {
+// linear checks each channel's log for linearizability. There must be an order of the appends and reads,
+// consistent with their call times, in which sequences increase and each read ends with the latest append. Only
+// a read's last sequence takes part in the search; its contents are compared with the known appends directly.
+func (c *check) linear() {
 	const timeout = 10 * time.Second
 	history := map[string][]porcupine.Operation{}
 	appended := map[string][]uint64{}
 	for _, op := range c.h.Ops {
 		seq, ok := c.seqs[at(op.Channel, op.ID)]
 		if !ok {
-			continue // it did not happen, as far as anybody saw
+			continue // no one observed the event
 		}
 		end := op.End.UnixNano()
 		if op.Outcome != Accepted {
-			end = 1<<63 - 1 // whenever
+			end = 1<<63 - 1 // it may have taken effect at any later time
 		}
 		appended[op.Channel] = append(appended[op.Channel], seq)
 		history[op.Channel] = append(history[op.Channel], porcupine.Operation{
@@ -39,7 +39,7 @@ func (c *checking) linear() {
 		from, _ := slices.BinarySearch(appended[r.Channel], r.After+1)
 		to, _ := slices.BinarySearch(appended[r.Channel], last+1)
 		if want := appended[r.Channel][from:max(from, to)]; !slices.Equal(want, r.Seqs) {
-			c.r.find(&c.r.Wrong, "the history of %s behind %d, read at %s, has %d events up to sequence %d, where there are %d", r.Channel, r.After, clock(r.End), len(r.Seqs), last, len(want))
+			c.r.find(&c.r.Wrong, "the history of %s after %d, read at %s, has %d events up to sequence %d, but should have %d", r.Channel, r.After, clock(r.End), len(r.Seqs), last, len(want))
 			continue
 		}
 		if c.mayBeStale(&r) {
@@ -55,21 +55,22 @@ func (c *checking) linear() {
 	for channel, ops := range history {
 		switch porcupine.CheckOperationsTimeout(log, ops, timeout) {
 		case porcupine.Illegal:
-			c.r.find(&c.r.Wrong, "the appends to %s and the reads of it cannot have happened one after the other", channel)
+			c.r.find(&c.r.Wrong, "the appends and reads of %s are not linearizable", channel)
 		case porcupine.Unknown:
-			c.r.find(&c.r.Wrong, "the appends to %s and the reads of it could not be put in an order within %v", channel, timeout)
+			c.r.find(&c.r.Wrong, "the linearizability check of %s did not finish within %v", channel, timeout)
 		}
 	}
 }
 
-// mayBeStale reports whether a fault had a grip on the node that was read from, or had until a moment ago; or whether
-// one that it had a grip on has just come back, and answers the others' reads as if it still led the log.
-func (c *checking) mayBeStale(r *Read) bool {
+// mayBeStale reports whether a fault excuses a stale read. That is the case during and shortly after a fault on
+// the node that served the read. It is also the case on any node just after an affected node returns, because
+// that node may still act as the leader.
+func (c *check) mayBeStale(r *Read) bool {
 	return slices.ContainsFunc(c.h.Faults, func(w Window) bool {
 		from, until := w.To, w.To.Add(c.h.Back)
 		if slices.Contains(w.Nodes, r.Node) {
 			from = w.From
-			if !w.Serving { // it hears of the new leader at once
+			if !w.Serving { // a serving node learns of the new leader immediately
 				until = w.To.Add(c.h.Grace)
 			}
 		}
@@ -77,14 +78,14 @@ func (c *checking) mayBeStale(r *Read) bool {
 	})
 }
 
-// stale reports whether a read that ends with a sequence misses what had been accepted when it began.
-func (c *checking) stale(r *Read, last uint64) bool {
+// stale reports whether a read that ends at last missed an event that was accepted before the read began.
+func (c *check) stale(r *Read, last uint64) bool {
 	return slices.ContainsFunc(c.h.Ops, func(op Op) bool {
 		return op.Channel == r.Channel && op.Outcome == Accepted && op.End.Before(r.Start) && c.seqs[at(op.Channel, op.ID)] > last
 	})
 }
 
-// entry is what an operation on a log came to: the sequence of what was appended, or of the last that was read.
+// entry is an operation's result: the sequence that was appended, or the last one that was read.
 type entry struct {
 	seq  uint64
 	read bool

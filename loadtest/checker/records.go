@@ -1,7 +1,7 @@
 package checker
 
-// logs checks what the log has in the end.
-func (c *checking) logs() {
+// logs checks the log's final contents.
+func (c *check) logs() {
 	if c.h.Logs == nil {
 		return
 	}
@@ -13,7 +13,7 @@ func (c *checking) logs() {
 				continue
 			}
 			has[at(channel, e.EventID)] = true
-			c.known("the log", channel, e.EventID, e.Seq)
+			c.checkPublished("the log", channel, e.EventID, e.Seq)
 		}
 	}
 	for _, op := range c.h.Ops {
@@ -23,12 +23,12 @@ func (c *checking) logs() {
 	}
 }
 
-// rows checks that ClickHouse has each delivery that a vendor got, once.
-func (c *checking) rows() {
+// rows checks that ClickHouse has exactly one record of each delivery that a vendor received.
+func (c *check) rows() {
 	if c.h.Rows == nil {
 		return
 	}
-	called := map[string]bool{} // others were told by a digest, which is another one
+	called := map[string]bool{} // deliveries merged into a digest have no attempts of their own
 	for _, g := range c.h.Receipts {
 		called[g.DeliveryID] = true
 	}
@@ -36,7 +36,7 @@ func (c *checking) rows() {
 	for _, row := range c.h.Rows {
 		had[row.DeliveryID] = true
 		if row.Deliveries != 1 || row.Doubled > 0 || row.Attempts == 0 && called[row.DeliveryID] {
-			c.r.find(&c.r.Wrong, "ClickHouse has delivery %s %d times, with %d attempts and %d rows of attempts too many", row.DeliveryID, row.Deliveries, row.Attempts, row.Doubled)
+			c.r.find(&c.r.Wrong, "ClickHouse has delivery %s %d times, with %d attempts and %d duplicate attempt rows", row.DeliveryID, row.Deliveries, row.Attempts, row.Doubled)
 		}
 	}
 	for _, g := range c.h.Receipts {

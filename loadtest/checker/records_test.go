@@ -19,7 +19,7 @@ func TestRecords(t *testing.T) {
 		},
 		"a doubled attempt": {
 			change: func(h *checker.History) { h.Rows[2].Doubled = 1 },
-			wrong:  1, says: "ClickHouse has delivery d-e3 1 times, with 1 attempts and 1 rows of attempts too many",
+			wrong:  1, says: "ClickHouse has delivery d-e3 1 times, with 1 attempts and 1 duplicate attempt rows",
 		},
 		"a delivery without attempts": {
 			change: func(h *checker.History) { h.Rows[2].Attempts = 0 },
@@ -48,13 +48,13 @@ func TestRecords(t *testing.T) {
 		},
 		"the log has another sequence": {
 			change: func(h *checker.History) { h.Logs[channel][0].Seq = 10 },
-			wrong:  1, says: "event e1 on supplier:dashboard:42 has the sequence 10 by the log, and 11 elsewhere",
+			wrong:  1, says: "event e1 on supplier:dashboard:42 has the sequence 10 according to the log, and 11 elsewhere",
 		},
 		"the log has what nobody published": {
 			change: func(h *checker.History) {
 				h.Logs[channel] = append(h.Logs[channel], checker.Entry{EventID: "ghost", Seq: 15})
 			},
-			wrong: 1, says: "the log got event ghost of supplier:dashboard:42, sequence 15, which nobody published",
+			wrong: 1, says: "the log got event ghost of supplier:dashboard:42, sequence 15, which was never published",
 		},
 		"the log has what was refused": {
 			change: func(h *checker.History) {

@@ -11,14 +11,14 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// Node is the node that the demo is played on, as it is reached from outside.
+// Node is the external interface of the node that the demo runs against.
 type Node struct {
 	*nodeproc.Client
-	// Token makes a WebSocket token for a user who may subscribe to and publish on these patterns.
+	// Token creates a WebSocket token that lets the user subscribe to and publish on the given patterns.
 	Token func(user string, subscribe, publish []string) (string, error)
 }
 
-// ClickHouse is where the node's records end up.
+// ClickHouse is the store that receives the node's delivery records.
 type ClickHouse interface {
 	Version(ctx context.Context) (string, error)
 	Summary(ctx context.Context, since time.Time) ([]analytics.IntegrationSummary, error)
@@ -28,53 +28,54 @@ type ClickHouse interface {
 
 var _ ClickHouse = (*analytics.Store)(nil)
 
-// Config says what to play on.
+// Config configures a demo run.
 type Config struct {
 	Node       Node
-	ClickHouse ClickHouse // nil: the node's own numbers count
+	ClickHouse ClickHouse // if nil, the node's own counts are used
 	Vendors    *vendors.Set
-	Receipts   *Receipts // that the vendors notify
-	SDK        string    // folder with client.mjs and the centrifuge SDK; "": the couple uses the Go client
-	Out        io.Writer // what is told
+	Receipts   *Receipts // must be the vendors' Notify target
+	SDK        string    // directory with client.mjs and the Centrifuge SDK; if empty, the couple uses the Go client
+	Out        io.Writer // receives the narration
 	Colour     bool
 }
 
-// Result is the last line. All of it is counted where things arrive: at the clients, at the vendors
-// and in the books, which ClickHouse keeps, or the node where there is none.
+// Result is the demo's summary line. Everything is counted on arrival: at the clients, at the vendors, and in
+// the delivery records. The records come from ClickHouse, or from the node if there is no ClickHouse.
 type Result struct {
 	Scenes      int     `json:"scenes"`
 	Passed      int     `json:"passed"`
 	Events      int     `json:"events"`     // seen by the watching client
-	Deliveries  uint64  `json:"deliveries"` // that the books know of
+	Deliveries  uint64  `json:"deliveries"` // according to the records
 	Delivered   uint64  `json:"delivered"`
 	Dead        uint64  `json:"dead"`       // dead letters that were not replayed
-	Lost        int     `json:"lost"`       // due and never arrived
+	Lost        int     `json:"lost"`       // expected but never arrived
 	Duplicates  int     `json:"duplicates"` // arrived twice, at a vendor or a client
 	SuccessRate float64 `json:"success_rate"`
-	ClickHouse  string  `json:"clickhouse"` // its version; "": there was none
+	ClickHouse  string  `json:"clickhouse"` // its version; empty if ClickHouse was not used
 }
 
-// scene is one of the three.
+// scene is one part of the demo.
 type scene struct {
 	name, about string
 	play        func(*stage, context.Context) error
 }
 
-// sceneLimit bounds one scene; far more than it takes.
+// sceneLimit is the timeout for one scene. It is far longer than a scene normally takes.
 const sceneLimit = 45 * time.Second
 
-// Run plays the scenes and returns what came of them. The error says what is missing.
+// Run plays the scenes and returns the result. It also returns an error if a scene fails or a delivery is
+// missing.
 func Run(ctx context.Context, cfg Config) (Result, error) {
 	begun := time.Now().Add(-time.Second)
 	s, err := setStage(ctx, cfg)
 	if err != nil {
-		return Result{}, fmt.Errorf("demo: setting the stage: %w", err)
+		return Result{}, fmt.Errorf("demo: setup: %w", err)
 	}
 	defer s.close()
 	scenes := []scene{
 		{"Timeline", "the ceremony moves from 15:00 to 16:00", (*stage).timeline},
 		{"Capacity", "the venue lowers its guest capacity", (*stage).capacity},
-		{"Cascade", "the date changes while one vendor is down and one refuses", (*stage).cascade},
+		{"Cascade", "the date changes while one vendor is down and another rejects a message", (*stage).cascade},
 	}
 	result := Result{Scenes: len(scenes)}
 	var failed error
@@ -90,7 +91,7 @@ func Run(ctx context.Context, cfg Config) (Result, error) {
 		}
 		result.Passed++
 	}
-	if err := s.reckon(ctx, begun, &result); err != nil && failed == nil {
+	if err := s.verify(ctx, begun, &result); err != nil && failed == nil {
 		failed = err
 	}
 	return result, failed

@@ -1,7 +1,8 @@
-// Package demo plays the three wedding scenes against a running node: the couple and the other
-// viewers are real WebSocket clients (the couple uses the JavaScript SDK where node is installed),
-// the vendors are the simulators of package vendors, and everything goes in and out by the node's
-// public addresses. It tells each step as it happens and counts what arrived, not what was sent.
+// Package demo plays three wedding scenes against a running node. The couple and the viewer are real WebSocket
+// clients; the couple uses the JavaScript SDK if Node.js is installed. The vendors are the simulators from
+// package vendors. All traffic uses the node's public endpoints. The demo prints each step as it happens, and
+// counts events when they arrive, not when they are sent.
 //
-// It starts one child process, the couple's, and the goroutines of its clients; all end with Run.
+// Run starts the clients' goroutines and at most one child process, for the SDK. It stops them before it
+// returns.
 package demo

@@ -8,14 +8,14 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// seen is a list that grows while somebody waits for something in it. It is safe for concurrent use.
-type seen[T any] struct {
+// watchList is an append-only list that callers can wait on. It is safe for concurrent use.
+type watchList[T any] struct {
 	mu      sync.Mutex
 	all     []T
 	changed chan struct{} // closed, and replaced, when something is added
 }
 
-func (s *seen[T]) add(item T) {
+func (s *watchList[T]) add(item T) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.all = append(s.all, item)
@@ -26,7 +26,7 @@ func (s *seen[T]) add(item T) {
 }
 
 // now returns the list and a channel that is closed when it grows.
-func (s *seen[T]) now() ([]T, <-chan struct{}) {
+func (s *watchList[T]) now() ([]T, <-chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.changed == nil {
@@ -35,8 +35,8 @@ func (s *seen[T]) now() ([]T, <-chan struct{}) {
 	return s.all[:len(s.all):len(s.all)], s.changed
 }
 
-// await returns those that match once there are count of them.
-func (s *seen[T]) await(ctx context.Context, what string, count int, match func(T) bool) ([]T, error) {
+// await blocks until at least count items match, and returns them.
+func (s *watchList[T]) await(ctx context.Context, what string, count int, match func(T) bool) ([]T, error) {
 	for {
 		all, changed := s.now()
 		var found []T
@@ -51,13 +51,13 @@ func (s *seen[T]) await(ctx context.Context, what string, count int, match func(
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return found, fmt.Errorf("%s: %d of %d came: %w", what, len(found), count, ctx.Err())
+			return found, fmt.Errorf("waiting until %s: got %d of %d: %w", what, len(found), count, ctx.Err())
 		}
 	}
 }
 
-// Receipts are all calls that the vendors saw, in order. Its Add is the vendors' Notify.
-type Receipts struct{ seen[vendors.Receipt] }
+// Receipts records all calls to the vendors, in order. Use its Add method as vendors.Config.Notify.
+type Receipts struct{ watchList[vendors.Receipt] }
 
-// Add takes a receipt.
+// Add records a receipt.
 func (r *Receipts) Add(receipt vendors.Receipt) { r.add(receipt) }

@@ -14,7 +14,8 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// timeline: a couple moves the ceremony; the viewers, the photographer's CRM and the guests hear of it.
+// timeline is scene 1. The couple moves the ceremony, which updates the viewer, the photographer's CRM and the
+// guests.
 func (s *stage) timeline(ctx context.Context) error {
 	s.story.begin("Amélie moves the ceremony from 15:00 to 16:00 on %s", dashboard)
 	const id = "demo-timeline-1"
@@ -39,23 +40,23 @@ func (s *stage) timeline(ctx context.Context) error {
 		return fmt.Errorf("the CRM's body: %w", err)
 	}
 	if body.ClientID != coupleID || body.ShootDate != "2027-06-19T16:00:00+02:00" {
-		return fmt.Errorf("the CRM was told %+v", body)
+		return fmt.Errorf("the CRM received the wrong data: %+v", body)
 	}
-	s.story.step("Studio Cloud took it, signature verified: client_id %s, shoot_date %s", body.ClientID, body.ShootDate)
+	s.story.step("Studio Cloud received it, signature verified: client_id %s, shoot_date %s", body.ClientID, body.ShootDate)
 	mails, err := s.delivered(ctx, "email", email, id)
 	if err != nil {
 		return err
 	}
 	invitation, ok := vendors.InvitationOf(mails[0])
 	if !ok || invitation.Method != "REQUEST" {
-		return errors.New("the mail has no iCalendar invitation")
+		return errors.New("the email has no iCalendar invitation")
 	}
-	s.story.step("The guests' mail came by SMTP: %q with an invitation (METHOD %s, SEQUENCE %d)", invitation.Summary, invitation.Method, invitation.Sequence)
+	s.story.step("The guests' email arrived over SMTP: %q with an invitation (METHOD %s, SEQUENCE %d)", invitation.Summary, invitation.Method, invitation.Sequence)
 	return nil
 }
 
-// capacity: a venue lowers its capacity by webhook; the couple sees it cleaned, the caterer is told,
-// and the venue hears the new guest count.
+// capacity is scene 2. A venue lowers its capacity by webhook. The couple sees the sanitized event, the caterer
+// is notified, and the venue receives the new guest count.
 func (s *stage) capacity(ctx context.Context) error {
 	to := s.cfg.Node.URL + "/api/webhooks/venuemaster/" + venue
 	sim := s.cfg.Vendors.VenueMaster
@@ -64,7 +65,7 @@ func (s *stage) capacity(ctx context.Context) error {
 		"reason": `Fire inspection: the <b onclick="steal()">west</b> door stays closed`,
 	}}
 
-	s.story.begin("Somebody who does not know the secret posts a webhook as VenueMaster")
+	s.story.begin("An impostor posts a webhook as VenueMaster, without the signing secret")
 	sim.Faults().SpoilWebhooks(vendors.WebhookFault{WrongSignature: true})
 	sent, err := sim.Send(ctx, to, hook)
 	sim.Faults().SpoilWebhooks(vendors.WebhookFault{})
@@ -72,16 +73,16 @@ func (s *stage) capacity(ctx context.Context) error {
 		return err
 	}
 	if sent[0].Status != http.StatusUnauthorized {
-		return fmt.Errorf("a webhook with a wrong signature was answered %d", sent[0].Status)
+		return fmt.Errorf("a webhook with a wrong signature got status %d, want 401", sent[0].Status)
 	}
-	s.story.step("Refused: %d %s", sent[0].Status, problemCode(sent[0].Body))
+	s.story.step("Rejected: %d %s", sent[0].Status, problemCode(sent[0].Body))
 
-	s.story.begin("VenueMaster lowers the capacity from 140 to 110 by a signed webhook")
+	s.story.begin("VenueMaster lowers the capacity from 140 to 110 with a signed webhook")
 	if sent, err = sim.Send(ctx, to, hook); err != nil {
 		return err
 	}
 	if sent[0].Status != http.StatusAccepted {
-		return fmt.Errorf("VenueMaster's webhook was answered %d: %s", sent[0].Status, sent[0].Body)
+		return fmt.Errorf("VenueMaster's webhook got status %d: %s", sent[0].Status, sent[0].Body)
 	}
 	s.story.step("Accepted: %d", sent[0].Status)
 	found, err := s.events.await(ctx, "the couple sees the capacity", 1, func(e event.Event) bool { return e.Type == "capacity.changed" })
@@ -93,16 +94,16 @@ func (s *stage) capacity(ctx context.Context) error {
 		return err
 	}
 	if strings.ContainsAny(seen.Reason, "<>") || !strings.Contains(seen.Reason, "west") {
-		return fmt.Errorf("what the couple sees was not cleaned: %q", seen.Reason)
+		return fmt.Errorf("the event that the couple sees was not sanitized: %q", seen.Reason)
 	}
-	s.story.step("Jonas sees it live, cleaned: %q", seen.Reason)
+	s.story.step("Jonas sees it live, with the HTML removed: %q", seen.Reason)
 	if sent, err = sim.Send(ctx, to, hook); err != nil {
 		return err
 	}
 	if sent[0].Status != http.StatusOK {
-		return fmt.Errorf("the same webhook once more was answered %d", sent[0].Status)
+		return fmt.Errorf("the duplicate webhook got status %d, want 200", sent[0].Status)
 	}
-	s.story.step("The same webhook once more is answered %d and not applied twice", sent[0].Status)
+	s.story.step("A duplicate of the webhook gets status %d and is not applied twice", sent[0].Status)
 	slack, err := s.delivered(ctx, "slack", caterer, found[0].ID)
 	if err != nil {
 		return err
@@ -112,7 +113,7 @@ func (s *stage) capacity(ctx context.Context) error {
 	}
 	s.story.step("The caterer's Slack shows a Block Kit message")
 
-	s.story.begin("Amélie tells the venue the new guest count: 104")
+	s.story.begin("Amélie sends the venue the new guest count: 104")
 	const id = "demo-guests-1"
 	if err := s.publish(ctx, updates, "guest_count.changed", id, `{"coupleId":"`+coupleID+`","guestCount":104,"previousGuestCount":124}`); err != nil {
 		return err
@@ -121,11 +122,11 @@ func (s *stage) capacity(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.story.step("VenueMaster took it, signature verified: %s", got[0].Body)
+	s.story.step("VenueMaster received it, signature verified: %s", got[0].Body)
 	return nil
 }
 
-// cascade: the date changes for everybody, with vendors failing.
+// cascade is scene 3. The wedding date changes for all suppliers while some vendors fail.
 func (s *stage) cascade(ctx context.Context) error {
 	s.story.begin("Amélie and Jonas move the wedding to 4 September")
 	if err := s.publish(ctx, milestone, "wedding.date_changed", "demo-date-1", moved(1)); err != nil {
@@ -140,20 +141,20 @@ func (s *stage) cascade(ctx context.Context) error {
 	return s.refusal(ctx)
 }
 
-// moved is the payload of the date's n-th change.
+// moved returns the payload of the nth date change.
 func moved(n int) string {
 	return fmt.Sprintf(`{"coupleId":%q,"coupleName":"Amélie & Jonas","venue":"Château de Vaux, Orangerie",
 		"ceremonyTime":"2027-09-%02dT15:30:00+02:00","previousCeremonyTime":"2027-09-%02dT15:30:00+02:00","notes":"change %d"}`,
 		coupleID, 3+n, 2+n, n)
 }
 
-// everywhere waits for the events at each of the four systems, as they come.
+// everywhere waits until all four systems have received the events.
 func (s *stage) everywhere(ctx context.Context, events ...string) error {
 	return s.at(ctx, []system{
 		{"studiocloud", studio, "Studio Cloud"},
 		{"whatsapp", whatsapp, "WhatsApp (template message)"},
 		{"slack", caterer, "Slack"},
-		{"email", email, "E-mail"},
+		{"email", email, "Email"},
 	}, events...)
 }
 
@@ -169,7 +170,7 @@ func (s *stage) at(ctx context.Context, systems []system, events ...string) erro
 				return
 			}
 			errs[i] = s.inOrder(to, got, events)
-			s.story.step("%s took %s", to.name, count(len(events)))
+			s.story.step("%s received %s", to.name, count(len(events)))
 		})
 	}
 	wg.Wait()
@@ -183,19 +184,20 @@ func count(n int) string {
 	return "all " + strconv.Itoa(n) + ", in order"
 }
 
-// inOrder checks that deliveries came in the order of their events.
+// inOrder checks that the deliveries arrived in the order of their events.
 func (s *stage) inOrder(to system, got []vendors.Receipt, events []string) error {
 	for i, r := range got {
 		if !s.dueOf(to.vendor, to.integration, events[i]).is(r) {
-			return fmt.Errorf("%s took %s in place %d, where %s was due", to.name, r.EventID, i+1, events[i])
+			return fmt.Errorf("%s received %s at position %d, want %s", to.name, r.EventID, i+1, events[i])
 		}
 	}
 	return nil
 }
 
-// outage: the CRM answers 503 five times in a row; what is for it waits and arrives in order.
+// outage makes the CRM respond with 503 five times in a row. Its deliveries stay pending and then arrive in
+// order.
 func (s *stage) outage(ctx context.Context) error {
-	s.story.begin("Studio Cloud goes down: the next 5 calls are answered 503. The date moves three times more")
+	s.story.begin("Studio Cloud goes down: its next 5 calls fail with 503. The date changes three more times")
 	s.cfg.Vendors.StudioCloud.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable, Times: 5})
 	events := []string{"demo-date-2", "demo-date-3", "demo-date-4"}
 	for i, id := range events {
@@ -205,7 +207,7 @@ func (s *stage) outage(ctx context.Context) error {
 	}
 	errs := make(chan error, 1)
 	go func() {
-		errs <- s.at(ctx, []system{{"whatsapp", whatsapp, "WhatsApp"}, {"slack", caterer, "Slack"}, {"email", email, "E-mail"}}, events...)
+		errs <- s.at(ctx, []system{{"whatsapp", whatsapp, "WhatsApp"}, {"slack", caterer, "Slack"}, {"email", email, "Email"}}, events...)
 	}()
 	opened, err := s.healths.await(ctx, "the breaker opens", 1, func(h event.Health) bool {
 		return h.Integration == studio && h.State == event.Open
@@ -213,8 +215,8 @@ func (s *stage) outage(ctx context.Context) error {
 	if err := errors.Join(err, <-errs); err != nil {
 		return err
 	}
-	s.story.note("Studio Cloud's breaker is open (%s): its deliveries wait, %d of them", opened[0].Reason, opened[0].Waiting+int(opened[0].Parked))
-	if err := s.at(ctx, []system{{"studiocloud", studio, "A probe succeeds, the breaker closes; Studio Cloud"}}, events...); err != nil {
+	s.story.note("Studio Cloud's circuit breaker is open (%s); pending deliveries: %d", opened[0].Reason, opened[0].Waiting+int(opened[0].Parked))
+	if err := s.at(ctx, []system{{"studiocloud", studio, "A probe succeeds and the circuit breaker closes: Studio Cloud"}}, events...); err != nil {
 		return err
 	}
 	_, err = s.healths.await(ctx, "the breaker closes", 1, func(h event.Health) bool {
@@ -223,16 +225,17 @@ func (s *stage) outage(ctx context.Context) error {
 	return err
 }
 
-// refusal: WhatsApp refuses one message for good; it is kept, and replayed when the cause is mended.
+// refusal makes WhatsApp reject one message permanently. The message is dead-lettered, and replayed after the
+// fix.
 func (s *stage) refusal(ctx context.Context) error {
 	const id = "demo-date-5"
-	s.story.begin("WhatsApp does not know the template any more (132001). The date moves once more")
-	mend := s.cfg.Vendors.WhatsApp.Faults().Add(vendors.Fault{Code: "132001"})
-	defer mend()
+	s.story.begin("WhatsApp no longer knows the message template (error 132001). The date changes again")
+	restore := s.cfg.Vendors.WhatsApp.Faults().Add(vendors.Fault{Code: "132001"})
+	defer restore()
 	if err := s.publish(ctx, milestone, "wedding.date_changed", id, moved(5)); err != nil {
 		return err
 	}
-	if err := s.at(ctx, []system{{"studiocloud", studio, "Studio Cloud"}, {"slack", caterer, "Slack"}, {"email", email, "E-mail"}}, id); err != nil {
+	if err := s.at(ctx, []system{{"studiocloud", studio, "Studio Cloud"}, {"slack", caterer, "Slack"}, {"email", email, "Email"}}, id); err != nil {
 		return err
 	}
 	seq, letter, err := s.deadLetter(ctx, whatsapp)
@@ -240,14 +243,14 @@ func (s *stage) refusal(ctx context.Context) error {
 		return err
 	}
 	if letter.Delivery.EventID != id {
-		return fmt.Errorf("the dead letter is of %s", letter.Delivery.EventID)
+		return fmt.Errorf("the dead letter is for the wrong event, %s", letter.Delivery.EventID)
 	}
-	s.story.note("WhatsApp's is in the dead letters: %s %s", letter.Reason, letter.Detail)
-	mend()
+	s.story.note("The WhatsApp delivery moves to the dead letters: %s %s", letter.Reason, letter.Detail)
+	restore()
 	if err := s.cfg.Node.Call(ctx, http.MethodPost, fmt.Sprintf("/api/dead-letters/%d/replay", seq), nil, nil); err != nil {
 		return fmt.Errorf("replay: %w", err)
 	}
-	return s.at(ctx, []system{{"whatsapp", whatsapp, "The template is back, the dead letter is replayed; WhatsApp"}}, id)
+	return s.at(ctx, []system{{"whatsapp", whatsapp, "The template is restored and the dead letter is replayed: WhatsApp"}}, id)
 }
 
 func problemCode(body []byte) string {

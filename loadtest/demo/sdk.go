@@ -26,7 +26,7 @@ var (
 	_ couple = goCouple{}
 )
 
-// goCouple is a couple with the Go client.
+// goCouple implements couple with the Go client.
 type goCouple struct{ *wsclient.Client }
 
 func (c goCouple) publish(ctx context.Context, channel string, e wsclient.Event) error {
@@ -35,14 +35,14 @@ func (c goCouple) publish(ctx context.Context, channel string, e wsclient.Event)
 
 func (c goCouple) close() { _ = c.Close() }
 
-// sdk is a couple with the centrifuge JavaScript SDK: a node process that is told by JSON lines what
-// to do. client.mjs says which.
+// sdk implements couple with the Centrifuge JavaScript SDK. It controls a Node.js process with JSON lines, in
+// the format that client.mjs defines.
 type sdk struct {
 	cmd  *exec.Cmd
 	in   io.WriteCloser
-	said seen[sdkEvent]
+	said watchList[sdkEvent]
 	refs atomic.Int64
-	done chan struct{} // closed when its output has ended
+	done chan struct{} // closed when the process's output ends
 }
 
 type sdkEvent struct {
@@ -57,7 +57,7 @@ func startSDK(ctx context.Context, dir, url, token string) (*sdk, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &sdk{cmd: exec.Command("node", script), done: make(chan struct{})} //nolint:noctx // it ends with its input
+	s := &sdk{cmd: exec.Command("node", script), done: make(chan struct{})} //nolint:noctx // it exits when its input is closed
 	if s.in, err = s.cmd.StdinPipe(); err != nil {
 		return nil, err
 	}
@@ -102,12 +102,12 @@ func (s *sdk) publish(ctx context.Context, channel string, e wsclient.Event) err
 	if err := s.tell(map[string]any{"op": "publish", "ref": ref, "channel": channel, "data": e}); err != nil {
 		return err
 	}
-	said, err := s.said.await(ctx, "the SDK's publish is answered", 1, func(e sdkEvent) bool { return e.Ref == ref })
+	said, err := s.said.await(ctx, "the SDK's publish finishes", 1, func(e sdkEvent) bool { return e.Ref == ref })
 	if err != nil {
 		return err
 	}
 	if said[0].Event != "done" {
-		return errors.New("the SDK's publish was refused: " + said[0].Reason)
+		return errors.New("the SDK's publish was rejected: " + said[0].Reason)
 	}
 	return nil
 }
@@ -118,7 +118,7 @@ func (s *sdk) close() {
 	_ = s.cmd.Wait()
 }
 
-// newCouple connects the couple, by the SDK if there is one.
+// newCouple connects the couple, using the JavaScript SDK if sdkDir is set.
 func newCouple(ctx context.Context, sdkDir, url, token string) (couple, string, error) {
 	if sdkDir != "" {
 		c, err := startSDK(ctx, sdkDir, url, token)

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
-// Who and where.
+// The IDs of the demo's couple, integrations and channels.
 const (
 	coupleID = "cpl_7Qm2x"
 
@@ -28,15 +28,15 @@ const (
 	milestone = "journey:milestone:" + coupleID
 )
 
-// stage is the demo while it runs.
+// stage holds the state of a running demo.
 type stage struct {
 	cfg     Config
 	story   *story
 	couple  couple
-	viewer  *wsclient.Client // sees everything, live
-	events  seen[event.Event]
-	healths seen[event.Health]
-	due     seen[due]
+	viewer  *wsclient.Client // subscribes to every channel
+	events  watchList[event.Event]
+	healths watchList[event.Health]
+	due     watchList[expectedDelivery]
 	closers []func()
 }
 
@@ -54,7 +54,7 @@ func setStage(ctx context.Context, cfg Config) (_ *stage, err error) {
 			s.close()
 		}
 	}()
-	s.story.begin("Setting the stage on %s", cfg.Node.URL)
+	s.story.begin("Setting up the demo on %s", cfg.Node.URL)
 	if err := s.connectVendors(ctx); err != nil {
 		return nil, err
 	}
@@ -101,7 +101,7 @@ func (s *stage) sawHealth(p wsclient.Publication) {
 	}
 }
 
-// connectVendors makes an integration with each simulator, and the mappings of the scenes.
+// connectVendors creates an integration for each simulator, and the mappings for the scenes.
 func (s *stage) connectVendors(ctx context.Context) error {
 	v := s.cfg.Vendors
 	for id, vendor := range map[string]vendors.Vendor{
@@ -114,7 +114,7 @@ func (s *stage) connectVendors(ctx context.Context) error {
 		case venue:
 			in.Channel = "couple:updates:{coupleId}"
 		case whatsapp:
-			in.Limits.PerRecipient = event.Duration(250 * time.Millisecond) // the vendor's 6 s would be a long demo
+			in.Limits.PerRecipient = event.Duration(250 * time.Millisecond) // the default of 6 s would slow the demo down
 		}
 		if err := s.cfg.Node.Connect(ctx, in, secrets); err != nil {
 			return fmt.Errorf("integration %s: %w", id, err)
@@ -140,7 +140,7 @@ func (s *stage) connectVendors(ctx context.Context) error {
 	return nil
 }
 
-// publish has the couple publish and waits until the watching client sees it, live.
+// publish publishes an event as the couple, and waits until the viewer receives it.
 func (s *stage) publish(ctx context.Context, channel, kind, id, payload string) error {
 	err := s.couple.publish(ctx, channel, wsclient.Event{Type: kind, ID: id, Payload: json.RawMessage(payload)})
 	if err != nil {
@@ -150,12 +150,12 @@ func (s *stage) publish(ctx context.Context, channel, kind, id, payload string) 
 	return err
 }
 
-// due is a delivery that must arrive.
-type due struct{ vendor, event, delivery string }
+// expectedDelivery is a delivery that must arrive.
+type expectedDelivery struct{ vendor, event, delivery string }
 
-// dueOf names the delivery of an event that was seen live.
-func (s *stage) dueOf(vendor, integration, id string) due {
-	d := due{vendor: vendor, event: id}
+// dueOf returns the expected delivery of an event that the viewer has received.
+func (s *stage) dueOf(vendor, integration, id string) expectedDelivery {
+	d := expectedDelivery{vendor: vendor, event: id}
 	events, _ := s.events.now()
 	for _, e := range events {
 		if e.ID == id {
@@ -165,21 +165,20 @@ func (s *stage) dueOf(vendor, integration, id string) due {
 	return d
 }
 
-// is reports whether a receipt is of this delivery. Vendors whose protocol carries the event's id and
-// not the delivery's are told by that.
-func (d due) is(r vendors.Receipt) bool {
+// is reports whether a receipt belongs to this delivery. If the vendor's protocol has no delivery ID, it
+// compares the event ID.
+func (d expectedDelivery) is(r vendors.Receipt) bool {
 	return r.Vendor == d.vendor && r.Taken && (r.ID == d.delivery || r.EventID == d.event)
 }
 
-// delivered waits until a vendor has taken the events' deliveries, and returns the receipts in the
-// order in which they came.
+// delivered waits until a vendor has accepted the events' deliveries, and returns the receipts in arrival order.
 func (s *stage) delivered(ctx context.Context, vendor, integration string, events ...string) ([]vendors.Receipt, error) {
-	all := make([]due, len(events))
+	all := make([]expectedDelivery, len(events))
 	for i, id := range events {
 		all[i] = s.dueOf(vendor, integration, id)
 		s.due.add(all[i])
 	}
-	return s.cfg.Receipts.await(ctx, vendor+" takes it", len(events), func(r vendors.Receipt) bool {
-		return r.Repeat == 0 && slices.ContainsFunc(all, func(d due) bool { return d.is(r) })
+	return s.cfg.Receipts.await(ctx, vendor+" accepts the delivery", len(events), func(r vendors.Receipt) bool {
+		return r.Repeat == 0 && slices.ContainsFunc(all, func(d expectedDelivery) bool { return d.is(r) })
 	})
 }

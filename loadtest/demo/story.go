@@ -7,15 +7,15 @@ import (
 	"time"
 )
 
-// story tells what happens, a line a step. It is safe for concurrent use.
+// story prints the demo's progress, one line per step. It is safe for concurrent use.
 type story struct {
 	mu     sync.Mutex
 	out    io.Writer
 	colour bool
-	from   time.Time // what the times of steps count from
+	from   time.Time // step times are measured from here
 }
 
-// The colours, as ANSI escape codes.
+// ANSI color codes.
 const (
 	bold   = "1"
 	green  = "32"
@@ -31,7 +31,7 @@ func (s *story) paint(code, text string) string {
 	return "\x1b[" + code + "m" + text + "\x1b[0m"
 }
 
-// scene opens a scene; number 0 is what comes after them.
+// scene prints a scene's heading. If n is 0, the heading has no number.
 func (s *story) scene(n int, name, about string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -42,7 +42,7 @@ func (s *story) scene(n int, name, about string) {
 	s.from = time.Now()
 }
 
-// begin starts a new clock: the following steps are timed from here.
+// begin prints a line and resets the clock for the following steps.
 func (s *story) begin(format string, args ...any) {
 	s.mu.Lock()
 	s.from = time.Now()

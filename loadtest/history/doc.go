@@ -1,3 +1,3 @@
-// Package history notes what a run of clients against nodes comes to, in the checker's terms: how a publish
-// ended, what the log has in the end, and what ClickHouse has of it.
+// Package history converts the results of a test run into the types of package checker: publish outcomes, the
+// log's final contents, and the rows in ClickHouse.
 package history

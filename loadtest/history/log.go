@@ -10,11 +10,12 @@ import (
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
-// page is how many events of a history are read at once.
+// page is the number of events in one history request.
 const page = 1000
 
-// Behind asks a node for a channel's events behind a sequence; more tells that others may follow. id gives an
-// event the name that the checker knows it by. The log's first event is not among them: 0 would ask for the newest.
+// Behind returns one page of a channel's events after a sequence, and whether more may follow. The id function
+// extracts the ID that the checker uses for an event. The event with sequence 1 is never returned, because the
+// API interprets after=0 as a request for the newest events.
 func Behind(ctx context.Context, c *nodeproc.Client, channel string, after uint64, id func(event []byte) string) (entries []checker.Entry, more bool, err error) {
 	var answer struct {
 		Events []struct {
@@ -33,7 +34,7 @@ func Behind(ctx context.Context, c *nodeproc.Client, channel string, after uint6
 	return entries, answer.Next != 0, nil
 }
 
-// Log asks a node for all of a channel's events.
+// Log returns all of a channel's events.
 func Log(ctx context.Context, c *nodeproc.Client, channel string, id func(event []byte) string) ([]checker.Entry, error) {
 	var all []checker.Entry
 	for after, more := uint64(0), true; more; {

@@ -14,19 +14,19 @@ import (
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
-// ErrNoConnection is why nothing was sent over WebSocket.
+// ErrNoConnection means that an event was not sent because the WebSocket client was disconnected.
 var ErrNoConnection = errors.New("the client has no connection")
 
-// Unsent reports whether a request failed for want of a connection.
+// Unsent reports whether a request failed before it was sent, because there was no connection.
 func Unsent(err error) bool {
 	var refused *net.OpError
 	return errors.Is(err, ErrNoConnection) || errors.As(err, &refused) && refused.Op == "dial"
 }
 
-// wsInternal is the code by which a WebSocket command failed for reasons of the node (edge/ws, "ErrInternal").
+// wsInternal is the WebSocket error code for a server-side failure (ErrInternal in edge/ws).
 const wsInternal = 100
 
-// Outcome is what became of a publish that err came of.
+// Outcome classifies the error that a publish returned.
 func Outcome(err error) checker.Outcome {
 	var status *nodeproc.StatusError
 	var reply *wsclient.Error
@@ -49,7 +49,7 @@ func Outcome(err error) checker.Outcome {
 	return checker.Refused
 }
 
-// SendWebhook has a vendor send a webhook, which becomes one event, and returns its sequence.
+// SendWebhook sends a webhook from a simulated vendor, and returns the sequence of the single resulting event.
 func SendWebhook(ctx context.Context, from vendors.Sender, node, path string, w vendors.Webhook) (seq uint64, err error) {
 	sent, err := from.Send(ctx, node+path, w)
 	if err != nil {
@@ -63,7 +63,7 @@ func SendWebhook(ctx context.Context, from vendors.Sender, node, path string, w 
 		return 0, err
 	}
 	if len(answer.Events) != 1 {
-		return 0, fmt.Errorf("one webhook became %d events", len(answer.Events))
+		return 0, fmt.Errorf("the webhook produced %d events, want 1", len(answer.Events))
 	}
 	return answer.Events[0].Seq, nil
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
-// Open opens a connection to a ClickHouse.
+// Open connects to a ClickHouse server.
 func Open(dsn string) (driver.Conn, error) {
 	options, err := clickhouse.ParseDSN(dsn)
 	if err != nil {
@@ -19,7 +19,8 @@ func Open(dsn string) (driver.Conn, error) {
 	return clickhouse.Open(options)
 }
 
-// Rows returns what ClickHouse has of each channel's deliveries. An attempt is told from others by who made it when.
+// Rows summarizes ClickHouse's rows for each delivery, by channel. An attempt is identified by its node, replay,
+// number and start time.
 func Rows(ctx context.Context, conn driver.Conn) (map[string][]checker.Row, error) {
 	rows, err := conn.Query(ctx, `
 		SELECT channel, delivery_id, countIf(ended), uniqExactIf((node, replay, number, started_at), NOT ended) AS different, countIf(NOT ended) - different
@@ -41,7 +42,7 @@ func Rows(ctx context.Context, conn driver.Conn) (map[string][]checker.Row, erro
 			return nil, fmt.Errorf("reading ClickHouse: %w", err)
 		}
 		found[channel] = append(found[channel], checker.Row{
-			DeliveryID: id, Deliveries: int(deliveries), Attempts: int(attempts), Doubled: int(doubled), // #nosec G115 -- few
+			DeliveryID: id, Deliveries: int(deliveries), Attempts: int(attempts), Doubled: int(doubled), // #nosec G115 -- the counts are small
 		})
 	}
 	return found, rows.Err()

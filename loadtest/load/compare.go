@@ -9,13 +9,13 @@ import (
 	"slices"
 )
 
-// Difference is one number of two runs.
+// Difference compares one figure of two runs.
 type Difference struct {
 	What   string  `json:"what"`
 	Unit   string  `json:"unit,omitempty"` // "ms", "%" or "s"; "": a count
 	A      float64 `json:"a"`
 	B      float64 `json:"b"`
-	Change float64 `json:"change"` // of B against A, in percent; 0 where A is 0
+	Change float64 `json:"change"` // from A to B, in percent; 0 if A is 0
 }
 
 // ReadReport reads a report that WriteJSON wrote.
@@ -26,10 +26,10 @@ func ReadReport(path string) (*Report, error) {
 	}
 	rep := &Report{}
 	if err := json.Unmarshal(text, rep); err != nil {
-		return nil, fmt.Errorf("%s is no report of wedsync load: %w", path, err)
+		return nil, fmt.Errorf("%s is not a wedsync load report: %w", path, err)
 	}
 	if rep.Publishes == nil || len(rep.Verdicts) == 0 {
-		return nil, fmt.Errorf("%s is no report of wedsync load: it has no verdicts", path)
+		return nil, fmt.Errorf("%s is not a wedsync load report: it has no verdicts", path)
 	}
 	return rep, nil
 }
@@ -47,13 +47,13 @@ func Compare(a, b *Report) []Difference {
 	count := func(what string, x, y int) { add(what, "", float64(x), float64(y)) }
 	count("events planned", a.Planned, b.Planned)
 	count("events accepted", a.Publishes.Accepted, b.Publishes.Accepted)
-	count("deliveries due", a.Deliveries.Due, b.Deliveries.Due)
+	count("deliveries expected", a.Deliveries.Due, b.Deliveries.Due)
 	add("deliveries that succeeded", "%", 100*a.Deliveries.Success, 100*b.Deliveries.Success)
 	add("delivered within 5 s", "%", inTime(a), inTime(b))
 	count("lost", a.Publishes.Lost, b.Publishes.Lost)
 	count("reordered", a.Publishes.Reordered, b.Publishes.Reordered)
-	count("repeated around a fault", a.Publishes.Duplicates, b.Publishes.Duplicates)
-	count("otherwise wrong", a.Publishes.Wrong, b.Publishes.Wrong)
+	count("duplicates near a fault", a.Publishes.Duplicates, b.Publishes.Duplicates)
+	count("other violations", a.Publishes.Wrong, b.Publishes.Wrong)
 	count("dead letters", a.Deliveries.Dead, b.Deliveries.Dead)
 	took := func(what string, x, y Quantiles) {
 		add(what+", p50", "ms", x.P50, y.P50)
@@ -65,12 +65,12 @@ func Compare(a, b *Report) []Difference {
 		took(v, a.Vendors[v], b.Vendors[v])
 	}
 	for i := range min(len(a.Deaths), len(b.Deaths)) {
-		add("clients back after: "+a.Deaths[i].About, "s", a.Deaths[i].Back, b.Deaths[i].Back)
+		add("clients reconnected after: "+a.Deaths[i].About, "s", a.Deaths[i].Back, b.Deaths[i].Back)
 	}
 	for _, n := range union(a.Series.Nodes, b.Series.Nodes) {
 		x, y := orNone(a.Series.Nodes[n]), orNone(b.Series.Nodes[n])
-		add(n+", most memory", "MB", most(x.Memory), most(y.Memory))
-		add(n+", processors on average", "", mean(x.CPU), mean(y.CPU))
+		add(n+", peak memory", "MB", most(x.Memory), most(y.Memory))
+		add(n+", average cores", "", mean(x.CPU), mean(y.CPU))
 	}
 	return all
 }
@@ -98,7 +98,7 @@ func inTime(r *Report) float64 {
 
 func most(values []float64) float64 { return slices.Max(append([]float64{0}, values...)) }
 
-// mean leaves out where there is no value.
+// mean returns the average, ignoring the negative values that mark missing samples.
 func mean(values []float64) float64 {
 	sum, n := 0.0, 0.0
 	for _, v := range values {

@@ -19,53 +19,53 @@ import (
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
-// crowd are the WebSocket clients. One whose node is gone goes to another.
+// crowd manages the WebSocket clients. A client whose node dies reconnects to another node.
 type crowd struct {
 	nodes   []*node
-	truth   *truth
+	ledger  *ledger
 	token   func(context.Context) (string, error)
 	clients []*wsclient.Client
-	watch   *wsclient.Client // of integrations' states
+	watch   *wsclient.Client // subscribed to integration health events
 
 	subscriptions int
-	subscribed    atomic.Int64 // subscriptions that stand
-	lost          atomic.Int64 // subscriptions that came back without all that they missed
+	subscribed    atomic.Int64 // active subscriptions
+	lost          atomic.Int64 // resubscriptions that could not recover all missed events
 
-	current []atomic.Pointer[held] // of each client, the last one
+	current []atomic.Pointer[clientConn] // each client's latest connection
 	mu      sync.Mutex
-	conns   map[*held]bool
+	conns   map[*clientConn]bool
 }
 
-// held is a client's connection. The client's subscriptions stand while it does.
-type held struct {
+// clientConn is a client's connection. Closing it removes its subscriptions from the active count.
+type clientConn struct {
 	net.Conn
-	crowd *crowd
-	node  int // that it is with
-	stand atomic.Int64
-	once  sync.Once
+	crowd  *crowd
+	node   int // index of the connected node
+	active atomic.Int64
+	once   sync.Once
 }
 
 // Close implements net.Conn.
-func (h *held) Close() error {
+func (h *clientConn) Close() error {
 	h.once.Do(func() {
 		h.crowd.mu.Lock()
 		defer h.crowd.mu.Unlock()
 		delete(h.crowd.conns, h)
-		h.crowd.subscribed.Add(-h.stand.Swap(0))
+		h.crowd.subscribed.Add(-h.active.Swap(0))
 	})
 	return h.Conn.Close()
 }
 
-// gather connects all clients and has them subscribe.
-func gather(ctx context.Context, nodes []*node, t *truth, token func(context.Context) (string, error)) (*crowd, error) {
+// connectCrowd connects and subscribes all clients.
+func connectCrowd(ctx context.Context, nodes []*node, t *ledger, token func(context.Context) (string, error)) (*crowd, error) {
 	n := len(t.plan.people.channels)
 	c := &crowd{
-		nodes: nodes, truth: t, token: token, conns: map[*held]bool{},
-		clients: make([]*wsclient.Client, n), current: make([]atomic.Pointer[held], n),
+		nodes: nodes, ledger: t, token: token, conns: map[*clientConn]bool{},
+		clients: make([]*wsclient.Client, n), current: make([]atomic.Pointer[clientConn], n),
 	}
 	err := c.observe(ctx)
 	g, joining := errgroup.WithContext(ctx)
-	g.SetLimit(64) // that connect at once
+	g.SetLimit(64) // concurrent connection attempts
 	for i, channels := range t.plan.people.channels {
 		c.subscriptions += len(channels)
 		g.Go(func() error { return c.join(joining, i, channels) })
@@ -98,7 +98,7 @@ func (c *crowd) dial(ctx context.Context, i int) (*wsclient.Client, error) {
 	return cfg.Dial(ctx)
 }
 
-// open connects with a client's own node, or with the next one that lives.
+// open connects to a client's preferred node, or to the next reachable one.
 func (c *crowd) open(ctx context.Context, network string, i int) (net.Conn, error) {
 	var d net.Dialer
 	var last error
@@ -112,14 +112,14 @@ func (c *crowd) open(ctx context.Context, network string, i int) (net.Conn, erro
 		if i == observer {
 			return conn, nil
 		}
-		return c.hold(conn, i, at), nil
+		return c.track(conn, i, at), nil
 	}
 	return nil, last
 }
 
-// hold notes a client's connection with a node.
-func (c *crowd) hold(conn net.Conn, i, at int) *held {
-	h := &held{Conn: conn, crowd: c, node: at}
+// track registers a client's new connection.
+func (c *crowd) track(conn net.Conn, i, at int) *clientConn {
+	h := &clientConn{Conn: conn, crowd: c, node: at}
 	c.current[i].Store(h)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -138,11 +138,11 @@ func (c *crowd) join(ctx context.Context, i int, channels []string) error {
 		if err := client.Subscribe(ctx, wsclient.Subscribe{
 			Channel: channel,
 			Publication: func(p wsclient.Publication) {
-				c.truth.saw(clientName(i), p.Channel, idIn(p.Data), p.Offset)
+				c.ledger.saw(clientName(i), p.Channel, idIn(p.Data), p.Offset)
 			},
 			Subscribed: func(s wsclient.Subscribed) {
 				if h := c.current[i].Load(); h != nil {
-					h.stand.Add(1)
+					h.active.Add(1)
 					c.subscribed.Add(1)
 				}
 				if s.WasRecovering && !s.Recovered {
@@ -151,7 +151,7 @@ func (c *crowd) join(ctx context.Context, i int, channels []string) error {
 			},
 			Lost: func(err error) {
 				if !errors.Is(err, wsclient.ErrClosed) {
-					c.truth.note(fmt.Sprintf("%s: %s ended: %v", clientName(i), channel, err))
+					c.ledger.note(fmt.Sprintf("%s: subscription to %s was lost: %v", clientName(i), channel, err))
 				}
 			},
 		}); err != nil {
@@ -161,27 +161,27 @@ func (c *crowd) join(ctx context.Context, i int, channels []string) error {
 	return nil
 }
 
-// observer stands for the client that follows the integrations' states. It is with the first node, and no death
-// concerns it: a pattern has no memory, so that it would miss what happens meanwhile.
+// observer is the index of the client that follows integration health. It uses the first node and is never cut
+// off, because a pattern subscription cannot recover missed events.
 const observer = -1
 
-// observe follows the integrations' states.
+// observe subscribes to integration health events.
 func (c *crowd) observe(ctx context.Context) (err error) {
 	if c.watch, err = c.dial(ctx, observer); err != nil {
 		return err
 	}
 	err = c.watch.Subscribe(ctx, wsclient.Subscribe{Channel: "integration:health:*", Publication: func(p wsclient.Publication) {
 		if h, ok := healthIn(p); ok {
-			c.truth.turned(h)
+			c.ledger.stateChanged(h)
 		}
 	}})
 	return err
 }
 
-// cut resets all connections with a node, as its death does, and returns how many there were.
+// cut resets all connections to a node, as a crash would, and returns their number.
 func (c *crowd) cut(at int) (n int) {
 	c.mu.Lock()
-	var all []*held
+	var all []*clientConn
 	for h := range c.conns {
 		if h.node == at {
 			all = append(all, h)
@@ -197,7 +197,7 @@ func (c *crowd) cut(at int) (n int) {
 	return len(all)
 }
 
-// with counts the connections with a node.
+// with counts the connections to a node.
 func (c *crowd) with(at int) (n int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -209,8 +209,9 @@ func (c *crowd) with(at int) (n int) {
 	return n
 }
 
-// comeBack returns when nobody is with a node that died any more (-1: none did), and all subscriptions stand.
-func (c *crowd) comeBack(ctx context.Context, dead int) error {
+// awaitReconnect waits until no client is connected to the dead node and all subscriptions are active. Pass -1
+// if no node died.
+func (c *crowd) awaitReconnect(ctx context.Context, dead int) error {
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
 	for c.with(dead) > 0 || int(c.subscribed.Load()) < c.subscriptions {
@@ -233,14 +234,14 @@ func (c *crowd) close() {
 	all.Wait()
 }
 
-// idIn is an event's id, which the log writes before all that others said (event.Event).
+// idIn extracts an event's ID. The log writes the ID before any user-supplied field (see event.Event).
 func idIn(data []byte) string {
 	_, rest, _ := bytes.Cut(data, []byte(`"id":"`))
 	id, _, _ := bytes.Cut(rest, []byte(`"`))
 	return string(id)
 }
 
-// node is the name of the node that a client is with, or was.
+// node returns the name of the node that a client last connected to.
 func (c *crowd) node(client int) string {
 	if h := c.current[client].Load(); h != nil {
 		return c.nodes[h.node].name

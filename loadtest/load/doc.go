@@ -1,15 +1,15 @@
-// Package load plays a wedding season against nodes: a population of couples, suppliers and clients, events
-// that arrive by a plan whatever the nodes do, vendors that fail by a schedule, and edges that die. It notes
-// all that clients were told and vendors and clients got, has the checker hold them against each other, and
-// writes one report.
+// Package load simulates a wedding season against a set of nodes. It creates couples, suppliers and clients,
+// publishes events on a fixed schedule (open loop), makes vendors fail, and kills edge nodes. It records every
+// response and every arrival, verifies them with package checker, and writes a report.
 //
 //	profile ─┬─> population ─> plan ─> publish ──┐
 //	seed ────┘                                    v
 //	              crowd <── WebSocket ────── nodes ──> vendors (simulators, faults by the profile)
-//	                └──────> truth <─────────┴────────────┘
+//	                └──────> ledger <────────┴────────────┘
 //	                           └─> checker, ClickHouse ─> report
 //
-// The plan depends on the profile and the seed alone: the same two give the same events at the same times.
+// The plan depends only on the profile and the seed, so the same inputs produce the same events at the same
+// times.
 //
-// Goroutines: Run starts them all, one for each arrival under way among them, and returns when they have ended.
+// Run starts all goroutines, including one per publish in flight, and waits for them before it returns.
 package load

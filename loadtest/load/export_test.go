@@ -39,7 +39,7 @@ func (l Latency) Draw(seed uint64, n int) (all []time.Duration) {
 
 // Delays are what vendors of a latency take for the first deliveries of a plan, each tried so often.
 func (l Latency) Delays(p *Profile, seed uint64, run string, deliveries, tries int) (all [][]time.Duration) {
-	t := newTruth(newPlan(p, seed, run))
+	t := newLedger(newPlan(p, seed, run))
 	draw := t.delays(l)
 	for _, a := range t.plan.arrivals {
 		for _, id := range a.to {
@@ -58,9 +58,9 @@ func (l Latency) Delays(p *Profile, seed uint64, run string, deliveries, tries i
 // Missing is what is missing of a plan that was accepted, where became says what came of each delivery: "" that it
 // waits, "taken", or else why it died.
 func (p *Profile) Missing(seed uint64, became func(n int) string) ([]Missing, map[string][]string) {
-	t := newTruth(newPlan(p, seed, "r"))
+	t := newLedger(newPlan(p, seed, "r"))
 	var dead []checker.Receipt
-	ends, n := map[string]end{}, 0
+	ends, n := map[string]deadLetter{}, 0
 	for i, a := range t.plan.arrivals {
 		t.published(i, checker.Op{Channel: a.channel, ID: a.id, Outcome: checker.Accepted})
 		for _, to := range a.to {
@@ -71,7 +71,7 @@ func (p *Profile) Missing(seed uint64, became func(n int) string) ([]Missing, ma
 			case "taken":
 				t.received(vendors.Receipt{ID: id, Taken: true})
 			default:
-				dead, ends[id] = append(dead, checker.Receipt{DeliveryID: id}), end{why: how}
+				dead, ends[id] = append(dead, checker.Receipt{DeliveryID: id}), deadLetter{why: how}
 			}
 			n++
 		}
@@ -83,7 +83,7 @@ func (p *Profile) Missing(seed uint64, became func(n int) string) ([]Missing, ma
 // Unseen is how many sightings are waited for when each client has seen each event of a plan so often, after it was
 // accepted or before.
 func (p *Profile) Unseen(seed uint64, sightings int, before bool) int {
-	t := newTruth(newPlan(p, seed, "r"))
+	t := newLedger(newPlan(p, seed, "r"))
 	see := func(a *arrival) {
 		for range sightings {
 			for _, client := range t.plan.people.watchers[a.channel] {
@@ -101,17 +101,17 @@ func (p *Profile) Unseen(seed uint64, sightings int, before bool) int {
 			see(a)
 		}
 	}
-	return t.standing().unseen
+	return t.counts().unseen
 }
 
 // Victim is the one of nodes that dies, which are edges and have so many clients.
 func Victim(edges []bool, clients []int) int {
-	c := &crowd{conns: map[*held]bool{}}
+	c := &crowd{conns: map[*clientConn]bool{}}
 	s := &script{crowd: c}
 	for i, edge := range edges {
 		s.nodes = append(s.nodes, &node{edge: edge})
 		for range clients[i] {
-			c.conns[&held{node: i}] = true
+			c.conns[&clientConn{node: i}] = true
 		}
 	}
 	return s.victim()

@@ -18,19 +18,19 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// Death is what came of an edge's death.
+// Death describes the effect of an edge node's crash.
 type Death struct {
 	About   string  `json:"about"`
 	Node    string  `json:"node"`
-	At      float64 `json:"at"`      // seconds since the run's beginning
-	Clients int     `json:"clients"` // that were cut off
-	Back    float64 `json:"back"`    // seconds until all their subscriptions stood again; -1: they never did
+	At      float64 `json:"at"`      // seconds since the start of the run
+	Clients int     `json:"clients"` // the number of disconnected clients
+	Back    float64 `json:"back"`    // seconds until all subscriptions were active again; -1 if that never happened
 }
 
-// p99Deviations is how many standard deviations the 99th percentile of a normal distribution lies above its middle.
+// p99Deviations is the z-score of the 99th percentile of a normal distribution.
 const p99Deviations = 2.326
 
-// draw is what a vendor takes for a call. It depends on the seed and on which call it is.
+// draw returns a vendor's latency for one call. The result is determined by the seed and the call's name.
 func (l Latency) draw(seed uint64, call string) time.Duration {
 	if l.P50 == 0 {
 		return 0
@@ -42,17 +42,17 @@ func (l Latency) draw(seed uint64, call string) time.Duration {
 	return time.Duration(float64(l.P50) * math.Exp(deviation*min(normal, 4)))
 }
 
-// behave gives the vendors their latencies.
-func behave(sims *vendors.Set, t *truth) {
+// applyLatencies gives the simulated vendors their latencies.
+func applyLatencies(sims *vendors.Set, t *ledger) {
 	for name, v := range t.plan.profile.Vendors {
 		sims.Lookup(name).Faults().Add(vendors.Fault{Delay: t.delays(v.Latency)})
 	}
 }
 
-// delays draws what a vendor takes for each call: the same in each run of a plan for the same try of the same
-// delivery, and another for the next try. One that was too slow for the node once would be so for ever. A simulator
-// asks for one call after the other.
-func (t *truth) delays(l Latency) func(*vendors.Receipt) time.Duration {
+// delays returns a function that picks the latency of each call. A given attempt of a given delivery has the
+// same latency in every run of a plan. Each retry draws a new latency, because a call that timed out once would
+// otherwise time out forever. A simulator never calls the function concurrently.
+func (t *ledger) delays(l Latency) func(*vendors.Receipt) time.Duration {
 	tries := map[string]int{}
 	return func(r *vendors.Receipt) time.Duration {
 		tries[r.ID]++
@@ -61,18 +61,18 @@ func (t *truth) delays(l Latency) func(*vendors.Receipt) time.Duration {
 	}
 }
 
-// script has everything fail that the profile says, when it says so.
+// script injects the profile's faults at their scheduled times.
 type script struct {
-	plan  *plan
-	truth *truth
-	sims  *vendors.Set
-	crowd *crowd
-	nodes []*node
-	say   func(format string, args ...any)
+	plan   *plan
+	ledger *ledger
+	sims   *vendors.Set
+	crowd  *crowd
+	nodes  []*node
+	say    func(format string, args ...any)
 }
 
-// run returns when all is over, or ctx is. When the story ends, what has not begun to fail does not, and all else is
-// mended.
+// run returns when all faults are over or ctx is done. When story is done, faults that have not started are
+// skipped and active ones are removed.
 func (s *script) run(ctx, story context.Context) error {
 	g, story := errgroup.WithContext(story)
 	p := s.plan.profile
@@ -88,7 +88,7 @@ func (s *script) run(ctx, story context.Context) error {
 }
 
 func (s *script) until(ctx context.Context, m Moment) error {
-	return nodeproc.Sleep(ctx, time.Until(s.truth.begun.Add(s.plan.profile.When(m))))
+	return nodeproc.Sleep(ctx, time.Until(s.ledger.begun.Add(s.plan.profile.When(m))))
 }
 
 func (s *script) vendor(story context.Context, name string, f VendorFault) error {
@@ -106,18 +106,18 @@ func (s *script) vendor(story context.Context, name string, f VendorFault) error
 		}
 	}
 	w := checker.Window{Fault: name + " " + f.About, From: time.Now()}
-	s.say("from now on: %s", w.Fault)
+	s.say("fault started: %s", w.Fault)
 	remove := s.sims.Lookup(name).Faults().Add(fault)
 	err := s.until(story, f.To)
 	remove()
 	w.To = time.Now()
-	s.say("no more: %s", w.Fault)
-	s.truth.broken(w)
+	s.say("fault ended: %s", w.Fault)
+	s.ledger.broken(w)
 	return err
 }
 
-// victim is the node that dies: an edge that was started for the run, as long as it has clients, or else the node
-// that has the most of them, whose connections are reset.
+// victim chooses the node to fail. It prefers an edge node that this run started and that has clients. Otherwise
+// it chooses the node with the most clients, whose connections are then reset.
 func (s *script) victim() (most int) {
 	for i, n := range s.nodes {
 		with := s.crowd.with(i)
@@ -147,23 +147,23 @@ func (s *script) edge(ctx, story context.Context, e EdgeDeath) error {
 	} else {
 		d.Clients = s.crowd.cut(at)
 	}
-	d.At = w.From.Sub(s.truth.begun).Seconds()
-	s.truth.mu.Lock()
-	s.truth.deaths = append(s.truth.deaths, d)
-	s.truth.mu.Unlock()
-	err := s.crowd.comeBack(ctx, dead)
+	d.At = w.From.Sub(s.ledger.begun).Seconds()
+	s.ledger.mu.Lock()
+	s.ledger.deaths = append(s.ledger.deaths, d)
+	s.ledger.mu.Unlock()
+	err := s.crowd.awaitReconnect(ctx, dead)
 	if err == nil {
 		d.Back = time.Since(w.From).Seconds()
-		s.say("all clients are back after %.1f s", d.Back)
+		s.say("all clients reconnected after %.1f s", d.Back)
 	}
 	if n.edge && err == nil {
-		_ = s.until(story, e.Back) // or it comes back earlier
+		_ = s.until(story, e.Back) // restart early if the run is interrupted
 		if n.proc, err = nodeproc.Start(n.cfg); err == nil {
 			err = n.await(ctx)
 		}
 	}
 	w.To = time.Now()
-	s.truth.broken(w)
+	s.ledger.broken(w)
 	if err != nil {
 		return fmt.Errorf("%s: %w", e.About, err)
 	}

@@ -9,20 +9,20 @@ import (
 	"time"
 )
 
-// way is how an event comes in.
+// way is the transport by which an event is published.
 type way int
 
 const (
 	overHTTP      way = iota // the product's backend publishes
-	overWebSocket            // a client of the channel does
-	byWebhook                // a vendor says it
+	overWebSocket            // one of the channel's clients publishes
+	byWebhook                // a vendor sends a webhook
 )
 
-// kind is one type of event: how it comes in, on which channel, and what it says.
+// kind describes an event type: its transport, channel and payload.
 type kind struct {
 	way     way
 	channel func(p *population, c *couple, rng *rand.Rand) (name string, own []int)
-	payload func(t *teller)
+	payload func(t *payloadBuilder)
 }
 
 func onSupplier(p *population, c *couple, rng *rand.Rand) (string, []int) {
@@ -36,39 +36,39 @@ func onCouple(prefix string) func(*population, *couple, *rand.Rand) (string, []i
 
 func kinds() map[string]kind {
 	return map[string]kind{
-		"timeline.updated":     {overHTTP, onSupplier, (*teller).timeline},
-		"client.message":       {overWebSocket, onSupplier, (*teller).message},
-		"guest_count.changed":  {overWebSocket, onCouple("couple:updates:"), (*teller).guests},
-		"setup.changed":        {overHTTP, onCouple("couple:updates:"), (*teller).setup},
-		"capacity.changed":     {byWebhook, onCouple("couple:updates:"), (*teller).capacity},
-		"wedding.date_changed": {overHTTP, onCouple("journey:milestone:"), (*teller).date},
-		"form.submitted":       {overWebSocket, onCouple("form:response:"), (*teller).form},
+		"timeline.updated":     {overHTTP, onSupplier, (*payloadBuilder).timeline},
+		"client.message":       {overWebSocket, onSupplier, (*payloadBuilder).message},
+		"guest_count.changed":  {overWebSocket, onCouple("couple:updates:"), (*payloadBuilder).guests},
+		"setup.changed":        {overHTTP, onCouple("couple:updates:"), (*payloadBuilder).setup},
+		"capacity.changed":     {byWebhook, onCouple("couple:updates:"), (*payloadBuilder).capacity},
+		"wedding.date_changed": {overHTTP, onCouple("journey:milestone:"), (*payloadBuilder).date},
+		"form.submitted":       {overWebSocket, onCouple("form:response:"), (*payloadBuilder).form},
 	}
 }
 
-// teller fills a payload with what people write.
-type teller struct {
+// payloadBuilder fills a payload with realistic content.
+type payloadBuilder struct {
 	rng    *rand.Rand
 	fields map[string]any
 }
 
-// payload is what an event says. The same seed says the same.
+// payload generates an event's payload. The same seed produces the same payload.
 func payload(name string, c *couple, seed uint64) json.RawMessage {
-	t := &teller{rand.New(rand.NewPCG(seed, 2)), map[string]any{"coupleId": c.id, "coupleName": "Amélie & Jonas", "venue": "Château de Vaux, Orangerie"}}
+	t := &payloadBuilder{rand.New(rand.NewPCG(seed, 2)), map[string]any{"coupleId": c.id, "coupleName": "Amélie & Jonas", "venue": "Château de Vaux, Orangerie"}}
 	kinds()[name].payload(t)
 	text, err := json.Marshal(t.fields)
 	if err != nil {
-		return json.RawMessage("{}") // maps of texts and numbers can be written
+		return json.RawMessage("{}") // unreachable: maps of strings and numbers always encode
 	}
 	return text
 }
 
-func (t *teller) clock() string {
+func (t *payloadBuilder) clock() string {
 	return time.Date(2027, time.June, 1+t.rng.IntN(28), 11+t.rng.IntN(7), 15*t.rng.IntN(4), 0, 0, time.FixedZone("", 7200)).Format(time.RFC3339)
 }
 
-// text is as long as people write: mostly a line, now and then a page.
-func (t *teller) text() string {
+// text returns free text of realistic length: usually a line, occasionally a page.
+func (t *payloadBuilder) text() string {
 	words := strings.Fields("Grandmother Odile needs step-free access; the drone stays down before five. Peonies, olive branches & no " +
 		"lilies. Könnten wir das Gruppenfoto vor dem Sekt machen? La pièce montée arrive à 17 h par l'entrée de service. " +
 		"Rain plan: Orangerie, doors open on the west side. 💐")
@@ -81,7 +81,7 @@ func (t *teller) text() string {
 	return strings.TrimSpace(b.String())
 }
 
-func (t *teller) timeline() {
+func (t *payloadBuilder) timeline() {
 	t.fields["ceremonyTime"], t.fields["previousCeremonyTime"] = t.clock(), t.clock()
 	var schedule []map[string]string
 	for i := range 3 + t.rng.IntN(10) {
@@ -90,26 +90,26 @@ func (t *teller) timeline() {
 	t.fields["schedule"], t.fields["notes"] = schedule, t.text()
 }
 
-func (t *teller) message() {
+func (t *payloadBuilder) message() {
 	t.fields["from"], t.fields["text"] = "Amélie", t.text()
 }
 
-func (t *teller) guests() {
+func (t *payloadBuilder) guests() {
 	t.fields["guestCount"], t.fields["previousGuestCount"] = 40+t.rng.IntN(160), 40+t.rng.IntN(160)
 	t.fields["notes"] = t.text()
 }
 
-func (t *teller) setup() {
+func (t *payloadBuilder) setup() {
 	t.fields["room"], t.fields["layout"] = "Orangerie", "Twelve round tables of ten, dance floor by the east door"
 	t.fields["setupTime"], t.fields["notes"] = t.clock(), t.text()
 }
 
-func (t *teller) capacity() { t.fields["capacity"] = 60 + t.rng.IntN(120) }
+func (t *payloadBuilder) capacity() { t.fields["capacity"] = 60 + t.rng.IntN(120) }
 
-func (t *teller) date() {
+func (t *payloadBuilder) date() {
 	t.fields["ceremonyTime"], t.fields["previousCeremonyTime"], t.fields["notes"] = t.clock(), t.clock(), t.text()
 }
 
-func (t *teller) form() {
+func (t *payloadBuilder) form() {
 	t.fields["form"], t.fields["answers"] = "Menu and allergies", map[string]any{"vegetarian": t.rng.IntN(12), "allergies": t.text()}
 }

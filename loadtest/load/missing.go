@@ -12,21 +12,21 @@ import (
 	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
-// Missing is what an integration was due of accepted events, and its vendor did not take.
+// Missing counts the deliveries of accepted events that did not reach an integration's vendor.
 type Missing struct {
 	Integration string `json:"integration"`
 	Vendor      string `json:"vendor"`
-	Waiting     int    `json:"waiting"` // deliveries that had not ended when the run did
+	Waiting     int    `json:"waiting"` // deliveries still pending at the end of the run
 	Dead        int    `json:"dead"`
 	Why         string `json:"why"`
 }
 
-// maxMissing bounds how many integrations a report tells of, those that miss the most.
+// maxMissing limits the report to the integrations with the most missing deliveries.
 const maxMissing = 20
 
-// missing tells which deliveries did not arrive, and what the nodes say why.
+// missing returns the missing deliveries, with the reasons that the nodes report.
 func (r *run) missing(ctx context.Context) []Missing {
-	found, reasons := r.truth.missing()
+	found, reasons := r.ledger.missing()
 	for i := range found {
 		m := &found[i]
 		if m.Waiting == 0 {
@@ -38,17 +38,17 @@ func (r *run) missing(ctx context.Context) []Missing {
 			m.Why = err.Error()
 			continue
 		}
-		is := "it is " + string(h.State)
+		is := "its state is " + string(h.State)
 		if h.State == event.Open {
-			is = "its breaker is open"
+			is = "its circuit breaker is open"
 		}
 		m.Why = is + "; last error: " + cmp.Or(h.LastError, "none")
 	}
 	return found
 }
 
-// missing tells which integrations miss the most, and why their deliveries died.
-func (t *truth) missing() (found []Missing, reasons map[string][]string) {
+// missing returns the integrations with the most missing deliveries, and their dead letter reasons.
+func (t *ledger) missing() (found []Missing, reasons map[string][]string) {
 	taken := map[string]bool{}
 	for _, one := range t.calls {
 		taken[one.receipt.DeliveryID] = taken[one.receipt.DeliveryID] || one.taken

@@ -83,7 +83,7 @@ func TestClientsNeedOpenFiles(t *testing.T) {
 	if err := p.Fits(5000); err != nil {
 		t.Error(err)
 	}
-	if err := p.Fits(4096); err == nil || !strings.Contains(err.Error(), "4000 clients take about 4500 open files, and 4096 are allowed") {
+	if err := p.Fits(4096); err == nil || !strings.Contains(err.Error(), "ulimit -n 4500") {
 		t.Errorf("%v", err)
 	}
 	if err := profile(t, small).CheckFiles(); err != nil {

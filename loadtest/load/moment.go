@@ -8,13 +8,13 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Moment is a time of the story's week, written like "Sat 10:30": so long after Monday's midnight.
+// Moment is a time in the simulated week, written like "Sat 10:30". Its value is the time since Monday 00:00.
 type Moment time.Duration
 
-// days are those of the story's week.
+// days returns the names of the simulated week's days.
 func days() []string { return []string{"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"} }
 
-// ParseMoment reads a moment.
+// ParseMoment parses a moment such as "Sat 10:30".
 func ParseMoment(text string) (Moment, error) {
 	day, clock, _ := strings.Cut(text, " ")
 	for i, name := range days() {
@@ -23,10 +23,10 @@ func ParseMoment(text string) (Moment, error) {
 			return Moment(time.Duration(i)*24*time.Hour + time.Duration(at.Hour())*time.Hour + time.Duration(at.Minute())*time.Minute), nil
 		}
 	}
-	return 0, fmt.Errorf("%.40q is no time of the story; write it like Sat 10:30", text)
+	return 0, fmt.Errorf("invalid time %.40q; use a weekday and a time, such as Sat 10:30", text)
 }
 
-// String writes the moment as it is read.
+// String formats the moment as ParseMoment expects it.
 func (m Moment) String() string {
 	d := time.Duration(m)
 	return fmt.Sprintf("%s %02d:%02d", days()[int(d/(24*time.Hour))%7], int(d.Hours())%24, int(d.Minutes())%60)

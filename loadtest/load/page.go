@@ -8,7 +8,7 @@ import (
 	"io/fs"
 )
 
-// The page: one template, and what it has inside but for the library that draws its charts.
+// page holds the report's template, styles and script. The caller supplies the chart library.
 //
 //go:embed page
 var page embed.FS
@@ -24,10 +24,10 @@ func (rep *Report) WriteJSON(out io.Writer) error {
 // UPlot is the library that draws the charts, https://github.com/leeoniya/uPlot.
 type UPlot struct{ Script, Style string }
 
-// WriteHTML writes the report as one page that needs nothing else.
+// WriteHTML writes the report as a self-contained HTML page.
 func (rep *Report) WriteHTML(out io.Writer, charts UPlot) error {
 	text := func(name string) string {
-		data, _ := fs.ReadFile(page, "page/"+name) // it is there: the build says so
+		data, _ := fs.ReadFile(page, "page/"+name) // embedded files always exist
 		return string(data)
 	}
 	t, err := template.New("report").Parse(text("report.html"))
@@ -36,7 +36,7 @@ func (rep *Report) WriteHTML(out io.Writer, charts UPlot) error {
 	}
 	return t.Execute(out, map[string]any{
 		"Report": rep,
-		"Styles": template.CSS(charts.Style + text("report.css")), // #nosec G203 -- it is ours
-		"Code":   template.JS(charts.Script + text("report.js")),  // #nosec G203 -- it is ours
+		"Styles": template.CSS(charts.Style + text("report.css")), // #nosec G203 -- trusted, embedded content
+		"Code":   template.JS(charts.Script + text("report.js")),  // #nosec G203 -- trusted, embedded content
 	})
 }

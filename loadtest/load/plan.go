@@ -13,18 +13,18 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// arrival is an event that is to be published at a time, whatever the nodes do then.
+// arrival is an event that is published at a scheduled time, regardless of how the nodes respond.
 type arrival struct {
-	at      time.Duration // since the run's beginning
+	at      time.Duration // since the start of the run
 	kind    string
 	couple  int
 	channel string
-	id      string   // by which the log knows it
-	webhook string   // the vendor's id of it, where it comes by webhook
+	id      string   // the event's ID in the log
+	webhook string   // the vendor's webhook ID, if the event arrives by webhook
 	to      []string // integrations that must get it
 }
 
-// plan is all that happens in a run because the profile says so.
+// plan is the population and event schedule that a profile and a seed produce.
 type plan struct {
 	profile  *Profile
 	seed     uint64
@@ -33,7 +33,7 @@ type plan struct {
 	routing  []event.Mapping
 }
 
-// newPlan draws a plan. Names begin with run; all else follows from the profile and the seed.
+// newPlan generates a plan. All names begin with run; everything else is determined by the profile and the seed.
 func newPlan(p *Profile, seed uint64, run string) *plan {
 	rng := rand.New(rand.NewPCG(seed, 1))
 	pl := &plan{profile: p, seed: seed, people: newPopulation(p.Population, run, rng)}
@@ -44,7 +44,7 @@ func newPlan(p *Profile, seed uint64, run string) *plan {
 		total += p.Mix[name]
 	}
 	if p.Rate > 0 {
-		pl.quietly(rng, names, total)
+		pl.addBackground(rng, names, total)
 	}
 	for _, s := range p.Storms {
 		for _, c := range rng.Perm(p.Population.Couples)[:s.Weddings] {
@@ -58,8 +58,9 @@ func newPlan(p *Profile, seed uint64, run string) *plan {
 	return pl
 }
 
-// quietly adds what arrives at random by the curve: a Poisson process whose rate is looked up at short steps.
-func (pl *plan) quietly(rng *rand.Rand, names []string, total int) {
+// addBackground adds the events that follow the profile's curve. They form a Poisson process whose rate is
+// updated at short intervals.
+func (pl *plan) addBackground(rng *rand.Rand, names []string, total int) {
 	const steps = 2000
 	step := pl.profile.Lasts / steps
 	for at, due := time.Duration(0), rng.ExpFloat64(); at < pl.profile.Lasts; at += step {
@@ -83,7 +84,8 @@ func (pl *plan) add(at time.Duration, name string, c int, rng *rand.Rand) {
 	pl.arrivals = append(pl.arrivals, arrival{at: at, kind: name, couple: c, channel: channel, to: pl.people.due(pl.routing, channel, name, own)})
 }
 
-// name gives an arrival its id. Of a webhook the node derives it: see eventID in edge/webhook/replay.go.
+// name assigns an arrival's ID. For a webhook it repeats the node's derivation: see eventID in package
+// edge/webhook.
 func (pl *plan) name(i int) {
 	a := &pl.arrivals[i]
 	a.id = fmt.Sprintf("%s-%d", pl.people.run, i)
@@ -94,7 +96,7 @@ func (pl *plan) name(i int) {
 	}
 }
 
-// payload is what the arrival says.
+// payload returns the payload of arrival i.
 func (pl *plan) payload(i int) []byte {
 	a := &pl.arrivals[i]
 	return payload(a.kind, &pl.people.couples[a.couple], pl.seed<<32+uint64(i)) // #nosec G115 -- it is an index

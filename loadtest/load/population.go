@@ -15,14 +15,14 @@ type integration struct {
 	owner      map[string]string
 }
 
-// population is who there is in a run.
+// population holds the couples, suppliers, integrations and clients of a run.
 type population struct {
 	run          string // all names begin with it
 	couples      []couple
 	suppliers    []supplier
 	integrations []integration
 	watchers     map[string][]string // clients by channel
-	channels     [][]string          // of each client
+	channels     [][]string          // channels by client
 }
 
 type couple struct {
@@ -37,15 +37,15 @@ type supplier struct {
 	integrations []int
 }
 
-// weighted is a vendor, and how many of a population's suppliers have it, beside others.
-type weighted struct {
+// weightedVendor is a vendor and its relative popularity among suppliers.
+type weightedVendor struct {
 	vendor   string
 	category event.Category
 	weight   int
 }
 
-func supplierVendors() []weighted {
-	return []weighted{
+func supplierVendors() []weightedVendor {
+	return []weightedVendor{
 		{"studiocloud", event.PhotographyCRM, 3},
 		{"slack", event.SlackNotifications, 3},
 		{"email", event.EmailService, 3},
@@ -58,7 +58,7 @@ func supplierVendors() []weighted {
 
 func venueVendors() []string { return []string{"venuemaster", "partyrental", "eventplanning"} }
 
-// vendorNames are all vendors that take part.
+// vendorNames returns the names of all simulated vendors.
 func vendorNames() []string {
 	names := venueVendors()
 	for _, v := range supplierVendors() {
@@ -68,7 +68,7 @@ func vendorNames() []string {
 	return names
 }
 
-// routing are the mappings: which types go from which kind of channel to systems of which category.
+// routing returns the mappings from channels and event types to integration categories.
 func (p *population) routing() []event.Mapping {
 	to := func(categories ...event.Category) (targets []event.Target) {
 		for _, c := range categories {
@@ -96,7 +96,7 @@ func (p *population) routing() []event.Mapping {
 	}
 }
 
-// due are the integrations, out of those of the channel's owner, that must get an event.
+// due returns the integrations among own, those of the channel's owner, that must receive an event.
 func (p *population) due(routing []event.Mapping, channel, kind string, own []int) (ids []string) {
 	for _, m := range routing {
 		pattern, err := event.ParsePattern(m.Pattern)
@@ -116,7 +116,7 @@ func (p *population) due(routing []event.Mapping, channel, kind string, own []in
 	return ids
 }
 
-// newPopulation draws a population. All of it follows from the profile, the run's name and the source of chance.
+// newPopulation generates a population. The result is determined by its arguments.
 func newPopulation(c Crowd, run string, rng *rand.Rand) *population {
 	p := &population{run: run, watchers: map[string][]string{}}
 	for i := range c.Suppliers {
@@ -138,7 +138,7 @@ func newPopulation(c Crowd, run string, rng *rand.Rand) *population {
 		}
 		p.couples = append(p.couples, one)
 	}
-	p.seat(c.Clients)
+	p.assignChannels(c.Clients)
 	return p
 }
 
@@ -149,8 +149,8 @@ func (p *population) add(owner, vendor string, category event.Category, variable
 	return len(p.integrations) - 1
 }
 
-// drawVendors draws n different ones.
-func drawVendors(n int, rng *rand.Rand) (drawn []weighted) {
+// drawVendors picks n distinct vendors by weight.
+func drawVendors(n int, rng *rand.Rand) (drawn []weightedVendor) {
 	left := supplierVendors()
 	for range n {
 		total := 0
@@ -158,16 +158,16 @@ func drawVendors(n int, rng *rand.Rand) (drawn []weighted) {
 			total += v.weight
 		}
 		at := rng.IntN(total)
-		i := slices.IndexFunc(left, func(v weighted) bool { at -= v.weight; return at < 0 })
+		i := slices.IndexFunc(left, func(v weightedVendor) bool { at -= v.weight; return at < 0 })
 		drawn = append(drawn, left[i])
 		left = slices.Delete(left, i, i+1)
 	}
 	return drawn
 }
 
-// seat gives each client its channels: of ten, six belong to couples, three to suppliers, and one to a planner who
-// follows forms.
-func (p *population) seat(clients int) {
+// assignChannels gives each client its channels. Of every ten clients, six belong to couples, three to
+// suppliers, and one to a planner who follows form responses.
+func (p *population) assignChannels(clients int) {
 	const forms = 5
 	for i := range clients {
 		var channels []string

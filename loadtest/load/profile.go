@@ -22,18 +22,18 @@ import (
 //go:embed profiles/*.yaml
 var builtIn embed.FS
 
-// Profile says what happens in a run. The story has a time of its own, which is compressed into how long the run
-// lasts; rates and what vendors wait are of the run's time.
+// Profile describes a load test. Moments are in simulated time, which is compressed to fit the run's duration.
+// Rates and vendor latencies are in real time.
 type Profile struct {
 	Name   string        `yaml:"-"`
 	About  string        `yaml:"about"`
-	Begins Moment        `yaml:"begins"` // of the story
+	Begins Moment        `yaml:"begins"` // in simulated time
 	Ends   Moment        `yaml:"ends"`
-	Lasts  time.Duration `yaml:"lasts"`  // the run
-	Settle time.Duration `yaml:"settle"` // how long what was accepted may take to arrive after that; default 1m
+	Lasts  time.Duration `yaml:"lasts"`  // the run's real duration
+	Settle time.Duration `yaml:"settle"` // how long to wait for pending deliveries afterward; default 1m
 
-	Rate  float64 `yaml:"rate"`  // events a second, in a quiet hour
-	Curve []Point `yaml:"curve"` // times the rate; straight lines between
+	Rate  float64 `yaml:"rate"`  // the base rate, in events a second
+	Curve []Point `yaml:"curve"` // multipliers of Rate, interpolated linearly
 
 	Population Crowd             `yaml:"population"`
 	Mix        map[string]int    `yaml:"mix"` // weights of event types
@@ -45,40 +45,40 @@ type Profile struct {
 	Thresholds Thresholds        `yaml:"thresholds"`
 }
 
-// Point is how many times the quiet rate arrives at a moment.
+// Point is the multiplier of the base rate at a moment.
 type Point struct {
 	At    Moment  `yaml:"at"`
 	Times float64 `yaml:"times"`
 }
 
-// Crowd is who there is.
+// Crowd sets the size of the population.
 type Crowd struct {
 	Couples      int    `yaml:"couples"`
 	Suppliers    int    `yaml:"suppliers"`
-	Integrations [2]int `yaml:"integrations"` // of a supplier, at least and at most
+	Integrations [2]int `yaml:"integrations"` // the minimum and maximum per supplier
 	Clients      int    `yaml:"clients"`      // WebSocket connections
 }
 
-// Storm moves many weddings in the same instant.
+// Storm reschedules many weddings at the same instant.
 type Storm struct {
 	About    string `yaml:"about"`
 	At       Moment `yaml:"at"`
 	Weddings int    `yaml:"weddings"`
 }
 
-// EdgeDeath has an edge die, and come back where it is one that was started for the run. Elsewhere the connections
-// of one node are reset.
+// EdgeDeath kills an edge node and later restarts it. If the run did not start an edge node, one node's client
+// connections are reset instead.
 type EdgeDeath struct {
 	About string `yaml:"about"`
 	At    Moment `yaml:"at"`
 	Back  Moment `yaml:"back"`
 }
 
-// Vendor is how a vendor behaves.
+// Vendor describes a simulated vendor's behavior.
 type Vendor struct {
 	Latency Latency       `yaml:"latency"`
 	Faults  []VendorFault `yaml:"faults"`
-	// PerSecond and PerRecipient are limits of each integration; zero: the vendor's own.
+	// PerSecond and PerRecipient are each integration's rate limits. Zero means the vendor's default.
 	PerSecond    float64       `yaml:"perSecond"`
 	PerRecipient time.Duration `yaml:"perRecipient"`
 }
@@ -89,12 +89,12 @@ type Latency struct {
 	P99 time.Duration `yaml:"p99"`
 }
 
-// VendorFault is a time in which a vendor fails in a way.
+// VendorFault describes how a vendor fails during a period.
 type VendorFault struct {
 	About      string        `yaml:"about"`
 	From       Moment        `yaml:"from"`
 	To         Moment        `yaml:"to"`
-	Share      float64       `yaml:"share"` // of the calls; default 1
+	Share      float64       `yaml:"share"` // the fraction of calls that fail; default 1
 	Status     int           `yaml:"status"`
 	RetryAfter time.Duration `yaml:"retryAfter"`
 	Hang       bool          `yaml:"hang"`
@@ -103,41 +103,41 @@ type VendorFault struct {
 	Slower     time.Duration `yaml:"slower"`
 }
 
-// Thresholds are what a run must meet. Durations of zero are not looked at.
+// Thresholds are the limits that a run must meet to pass. A zero duration is not checked.
 type Thresholds struct {
-	Success    float64       `yaml:"success" json:"success"` // share of the deliveries
+	Success    float64       `yaml:"success" json:"success"` // the minimum fraction of successful deliveries
 	Lost       int           `yaml:"lost" json:"lost"`
 	Reordered  int           `yaml:"reordered" json:"reordered"`
 	Wrong      int           `yaml:"wrong" json:"wrong"`
 	NotAllowed int           `yaml:"notAllowed" json:"notAllowed"` // publishes that were refused, failed or too slow
 	AcceptP99  time.Duration `yaml:"acceptP99" json:"acceptP99"`
 	LiveP99    time.Duration `yaml:"liveP99" json:"liveP99"`
-	Back       time.Duration `yaml:"back" json:"back"` // all clients, after an edge died
+	Back       time.Duration `yaml:"back" json:"back"` // time for all clients to reconnect after an edge crash
 }
 
-// Profiles are the names of the profiles that are built in.
+// Profiles returns the names of the built-in profiles.
 func Profiles() []string {
 	var names []string
-	entries, _ := fs.ReadDir(builtIn, "profiles") // it is there: the build says so
+	entries, _ := fs.ReadDir(builtIn, "profiles") // embedded files always exist
 	for _, e := range entries {
 		names = append(names, strings.TrimSuffix(e.Name(), ".yaml"))
 	}
 	return names
 }
 
-// ProfileText is a profile that is built in, or a file's.
+// ProfileText returns the YAML of the built-in profile or file with the given name.
 func ProfileText(name string) ([]byte, error) {
 	if slices.Contains(Profiles(), name) {
 		return builtIn.ReadFile("profiles/" + name + ".yaml")
 	}
 	text, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
-		err = fmt.Errorf("there is no profile %q; use %s, or a file", name, strings.Join(Profiles(), ", "))
+		err = fmt.Errorf("unknown profile %q; use %s, or the path of a file", name, strings.Join(Profiles(), ", "))
 	}
 	return text, err
 }
 
-// ReadProfile reads a profile that is built in, or a file.
+// ReadProfile reads and parses a built-in profile or a file.
 func ReadProfile(name string) (*Profile, error) {
 	text, err := ProfileText(name)
 	if err != nil {
@@ -151,13 +151,13 @@ func ReadProfile(name string) (*Profile, error) {
 	return p, nil
 }
 
-// Parse reads a profile. What it does not know is an error.
+// Parse parses and validates a profile. Unknown keys are errors.
 func Parse(text []byte) (*Profile, error) {
 	p := &Profile{Settle: time.Minute}
 	d := yaml.NewDecoder(bytes.NewReader(text))
 	d.KnownFields(true)
 	if err := d.Decode(p); errors.Is(err, io.EOF) {
-		return nil, errors.New("it is empty")
+		return nil, errors.New("the profile is empty")
 	} else if err != nil {
 		return nil, plain(err)
 	}
@@ -165,19 +165,19 @@ func Parse(text []byte) (*Profile, error) {
 	return p, err
 }
 
-// unknownKey is how the decoder tells of one, by the name of a Go type.
+// unknownKey matches the YAML decoder's error for an unknown key, which names a Go type.
 var unknownKey = regexp.MustCompile(`field (.*) not found in type .*`)
 
-// plain says what is wrong with a profile in words of the profile.
+// plain rewrites a YAML error so that it does not mention Go types.
 func plain(err error) error {
 	var wrong *yaml.TypeError
 	if !errors.As(err, &wrong) {
 		return err
 	}
-	return errors.New(unknownKey.ReplaceAllString(strings.Join(wrong.Errors, "\n"), "there is no key $1 here"))
+	return errors.New(unknownKey.ReplaceAllString(strings.Join(wrong.Errors, "\n"), "unknown key $1"))
 }
 
-// Bounds of a profile, far above what one process can do.
+// Limits on a profile, far above what one process can run.
 const (
 	maxLasts   = 30 * 24 * time.Hour
 	maxArrival = 10_000_000
@@ -193,23 +193,23 @@ func (p *Profile) validate() error {
 	case p.Settle <= 0:
 		return fmt.Errorf("settle is %v; it must be more than 0", p.Settle)
 	case p.Rate < 0 || p.Rate*p.Lasts.Seconds() > maxArrival:
-		return fmt.Errorf("rate is %v; it must be at least 0, and not make more than %d events", p.Rate, maxArrival)
+		return fmt.Errorf("rate is %v; it must be at least 0, and produce at most %d events", p.Rate, maxArrival)
 	case c.Couples < 1 || c.Couples > maxPeople || c.Suppliers < 1 || c.Suppliers > maxPeople || c.Clients < 0 || c.Clients > maxPeople:
 		return fmt.Errorf("population: %d couples, %d suppliers, %d clients; there must be couples and suppliers, and at most %d of each", c.Couples, c.Suppliers, c.Clients, maxPeople)
 	case c.Integrations[0] < 0 || c.Integrations[1] < c.Integrations[0] || c.Integrations[1] > len(supplierVendors()):
-		return fmt.Errorf("population: integrations is %v; write the least and the most, up to %d", c.Integrations, len(supplierVendors()))
+		return fmt.Errorf("population: integrations is %v; use [minimum, maximum], with a maximum of at most %d", c.Integrations, len(supplierVendors()))
 	case p.Thresholds.Success < 0 || p.Thresholds.Success > 1:
 		return fmt.Errorf("thresholds: success is %v; it must be between 0 and 1", p.Thresholds.Success)
 	}
 	for i, at := range p.Curve {
 		if at.Times < 0 || i > 0 && at.At < p.Curve[i-1].At {
-			return fmt.Errorf("curve: %s, %v times: moments must rise, and times be at least 0", at.At, at.Times)
+			return fmt.Errorf("curve: %s, %v times: points must be in chronological order, and times must be at least 0", at.At, at.Times)
 		}
 	}
 	total := 0
 	for name, weight := range p.Mix {
 		if _, ok := kinds()[name]; !ok || weight < 0 {
-			return fmt.Errorf("mix: %s: %d; use weights of %s", name, weight, strings.Join(slices.Sorted(maps.Keys(kinds())), ", "))
+			return fmt.Errorf("mix: invalid entry %s: %d; use non-negative weights for %s", name, weight, strings.Join(slices.Sorted(maps.Keys(kinds())), ", "))
 		}
 		total += weight
 	}
@@ -218,12 +218,12 @@ func (p *Profile) validate() error {
 	}
 	for i, s := range p.Storms {
 		if s.Weddings < 1 || s.Weddings > p.Population.Couples || p.outside(s.At) {
-			return fmt.Errorf("storms[%d]: %d weddings at %s; at most all %d, within the story", i, s.Weddings, s.At, p.Population.Couples)
+			return fmt.Errorf("storms[%d]: %d weddings at %s; use 1 to %d weddings and a time between begins and ends", i, s.Weddings, s.At, p.Population.Couples)
 		}
 	}
 	for i, e := range p.Edges {
 		if p.outside(e.At) || e.Back < e.At || p.outside(e.Back) {
-			return fmt.Errorf("edges[%d]: at %s, back %s; both must lie within the story, the second after the first", i, e.At, e.Back)
+			return fmt.Errorf("edges[%d]: at %s, back %s; both must lie between begins and ends, in that order", i, e.At, e.Back)
 		}
 	}
 	return p.validateVendors()
@@ -235,18 +235,18 @@ func (p *Profile) validateVendors() error {
 		case !slices.Contains(vendorNames(), name):
 			return fmt.Errorf("vendors: %s is not simulated; use %s", name, strings.Join(vendorNames(), ", "))
 		case v.Latency.P50 < 0 || v.Latency.P99 < v.Latency.P50:
-			return fmt.Errorf("vendors: %s: latency has p50 %v and p99 %v", name, v.Latency.P50, v.Latency.P99)
+			return fmt.Errorf("vendors: %s: latency has p50 %v and p99 %v; p50 must be between 0 and p99", name, v.Latency.P50, v.Latency.P99)
 		}
 		for i, f := range v.Faults {
 			switch {
 			case p.outside(f.From) || p.outside(f.To) || f.To <= f.From:
-				return fmt.Errorf("vendors: %s: faults[%d]: from %s to %s; both must lie within the story, the second after the first", name, i, f.From, f.To)
+				return fmt.Errorf("vendors: %s: faults[%d]: from %s to %s; both must lie between begins and ends, in that order", name, i, f.From, f.To)
 			case f.Share < 0 || f.Share > 1:
 				return fmt.Errorf("vendors: %s: faults[%d]: share is %v; it must be between 0 and 1", name, i, f.Share)
 			case !vendors.CanAnswer(f.Status):
-				return fmt.Errorf("vendors: %s: faults[%d]: status is %d; it must be one of 200 to 599", name, i, f.Status)
+				return fmt.Errorf("vendors: %s: faults[%d]: status is %d; it must be between 200 and 599", name, i, f.Status)
 			case f.Status == 0 && !f.Hang && !f.Reset && !f.LoseAnswer && f.Slower <= 0:
-				return fmt.Errorf("vendors: %s: faults[%d]: nothing fails; give status, hang, reset, loseAnswer or slower", name, i)
+				return fmt.Errorf("vendors: %s: faults[%d]: the fault has no effect; set status, hang, reset, loseAnswer or slower", name, i)
 			}
 		}
 	}
@@ -255,17 +255,17 @@ func (p *Profile) validateVendors() error {
 
 func (p *Profile) outside(m Moment) bool { return m < p.Begins || m > p.Ends }
 
-// When is the time since the run's beginning at which a moment of the story comes.
+// When converts a simulated moment to the real time since the start of the run.
 func (p *Profile) When(m Moment) time.Duration {
 	return time.Duration(float64(p.Lasts) * float64(m-p.Begins) / float64(p.Ends-p.Begins))
 }
 
-// Story is the moment of the story at a time since the run's beginning.
+// Story converts the real time since the start of the run to a simulated moment.
 func (p *Profile) Story(at time.Duration) Moment {
 	return p.Begins + Moment(float64(p.Ends-p.Begins)*min(1, float64(at)/float64(p.Lasts)))
 }
 
-// times is how many times the quiet rate arrives at a moment.
+// times returns the multiplier of the base rate at a moment.
 func (p *Profile) times(m Moment) float64 {
 	if len(p.Curve) == 0 {
 		return 1
@@ -281,7 +281,8 @@ func (p *Profile) times(m Moment) float64 {
 	return before.Times + (after.Times-before.Times)*float64(m-before.At)/float64(after.At-before.At)
 }
 
-// With returns the profile with another length of the run (0: as it is) and number of clients (-1: as it is).
+// With returns a copy of the profile with a different duration and number of clients. Pass 0 to keep the
+// duration, and -1 to keep the number of clients.
 func (p *Profile) With(lasts time.Duration, clients int) (*Profile, error) {
 	with := *p
 	if lasts != 0 {

@@ -64,7 +64,7 @@ func TestProfileOfAFile(t *testing.T) {
 	if got := p.Story(time.Minute).String(); got != "Sat 18:00" {
 		t.Errorf("after the end it is %s", got)
 	}
-	if _, err := load.ReadProfile("none"); err == nil || !strings.Contains(err.Error(), `there is no profile "none"; use saturday, smoke, soak, storm, or a file`) {
+	if _, err := load.ReadProfile("none"); err == nil || !strings.Contains(err.Error(), `"none"; use saturday, smoke, soak, storm`) {
 		t.Error(err)
 	}
 	longer, err := p.With(time.Minute, 7)
@@ -82,18 +82,18 @@ func TestProfileOfAFile(t *testing.T) {
 func TestWrongProfiles(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ change, to, says string }{
-		{small, "", "it is empty"},
-		{"rate: 4", "rat: 4", "line 5: there is no key rat here"},
-		{"begins: Fri 18:00", "begins: Friday", `"Friday" is no time of the story; write it like Sat 10:30`},
+		{small, "", "is empty"},
+		{"rate: 4", "rat: 4", "line 5: unknown key rat"},
+		{"begins: Fri 18:00", "begins: Friday", `invalid time "Friday"`},
 		{"ends: Sat 18:00", "ends: Fri 17:00", "ends is Fri 17:00; it must be after begins, Fri 18:00"},
 		{"lasts: 24s", "lasts: 0s", "lasts is 0s"},
 		{"lasts: 24s", "lasts: 24s\nsettle: -1s", "settle is -1s"},
 		{"rate: 4", "rate: -1", "rate is -1"},
 		{"couples: 4", "couples: 0", "population: 0 couples"},
-		{"integrations: [1, 3]", "integrations: [3, 1]", "integrations is [3 1]; write the least and the most, up to 7"},
+		{"integrations: [1, 3]", "integrations: [3, 1]", "integrations is [3 1]"},
 		{"success: 0.999", "success: 99.9", "success is 99.9"},
 		{"times: 15", "times: -1", "curve: Sat 10:00, -1 times"},
-		{"capacity.changed: 1", "cake.eaten: 1", "mix: cake.eaten: 1; use weights of capacity.changed, client.message"},
+		{"capacity.changed: 1", "cake.eaten: 1", "cake.eaten: 1"},
 		{"{timeline.updated: 3, capacity.changed: 1}", "{}", "no type has a weight"},
 		{"weddings: 4", "weddings: 5", "storms[0]: 5 weddings"},
 		{"back: Sat 14:00", "back: Sat 12:00", "edges[0]: at Sat 13:00, back Sat 12:00"},
@@ -101,8 +101,8 @@ func TestWrongProfiles(t *testing.T) {
 		{"p99: 1s", "p99: 1ms", "vendors: slack: latency has p50 10ms and p99 1ms"},
 		{"to: Sat 11:00", "to: Sat 09:00", "slack: faults[0]: from Sat 10:00 to Sat 09:00"},
 		{"status: 503", "share: 2", "slack: faults[0]: share is 2"},
-		{"status: 503", "status: 5030", "slack: faults[0]: status is 5030; it must be one of 200 to 599"},
-		{"status: 503", "share: 0.5", "slack: faults[0]: nothing fails"},
+		{"status: 503", "status: 5030", "slack: faults[0]: status is 5030"},
+		{"status: 503", "share: 0.5", "slack: faults[0]: the fault has no effect"},
 	} {
 		text := strings.Replace(small, c.change, c.to, 1)
 		if text == small {

@@ -14,24 +14,25 @@ import (
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
-// publisher lets the plan's events arrive.
+// publisher publishes the plan's events.
 type publisher struct {
-	plan  *plan
-	truth *truth
-	crowd *crowd
-	nodes []*node
-	sims  *vendors.Set
+	plan   *plan
+	ledger *ledger
+	crowd  *crowd
+	nodes  []*node
+	sims   *vendors.Set
 
 	seats map[string][]int // clients by channel
 }
 
-// answerWithin is longer than a node waits for its log.
+// answerWithin is the publish timeout. It is longer than a node waits for its log.
 const answerWithin = 25 * time.Second
 
-// underWay bounds publishes at once. Whoever waits for a place does so after the intended time, which counts.
-const underWay = 4096
+// maxInFlight limits concurrent publishes. Time spent waiting for a slot counts toward the measured latency.
+const maxInFlight = 4096
 
-// run publishes each event at its time and returns when all were answered. ctx ends what has not begun.
+// run publishes each event at its scheduled time, and returns when all have finished. Cancelling ctx skips the
+// events that have not started.
 func (p *publisher) run(ctx context.Context) {
 	p.seats = map[string][]int{}
 	for i, channels := range p.plan.people.channels {
@@ -41,11 +42,11 @@ func (p *publisher) run(ctx context.Context) {
 	}
 	var all sync.WaitGroup
 	defer all.Wait()
-	places := make(chan struct{}, underWay)
+	places := make(chan struct{}, maxInFlight)
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for i, a := range p.plan.arrivals {
-		timer.Reset(time.Until(p.truth.begun.Add(a.at)))
+		timer.Reset(time.Until(p.ledger.begun.Add(a.at)))
 		select {
 		case <-timer.C:
 		case <-ctx.Done():
@@ -58,13 +59,13 @@ func (p *publisher) run(ctx context.Context) {
 		}
 		all.Go(func() {
 			defer func() { <-places }()
-			p.truth.published(i, p.one(i))
+			p.ledger.published(i, p.one(i))
 		})
 	}
 }
 
-// one publishes an event at a node. As a client with several addresses does, it goes on to the next one when it gets
-// no connection: nothing was sent then.
+// one publishes an event. If it cannot connect, nothing was sent, so it fails over to the next node as a real
+// client would.
 func (p *publisher) one(i int) checker.Op {
 	ctx, cancel := context.WithTimeout(context.Background(), answerWithin)
 	defer cancel()
@@ -80,7 +81,7 @@ func (p *publisher) one(i int) checker.Op {
 	}
 	op.End, op.Outcome = time.Now(), history.Outcome(err)
 	if op.Outcome != checker.Accepted {
-		p.truth.note(fmt.Sprintf("%s, asked to publish %s, after %v: %v", op.Node, op.ID, op.End.Sub(op.Start).Round(time.Millisecond), err))
+		p.ledger.note(fmt.Sprintf("%s: publishing %s failed after %v: %v", op.Node, op.ID, op.End.Sub(op.Start).Round(time.Millisecond), err))
 	}
 	return op
 }
@@ -95,7 +96,7 @@ func (p *publisher) send(ctx context.Context, n *node, i int, op *checker.Op) (s
 		if !ok {
 			return 0, fmt.Errorf("%s sends no webhooks", in.vendor)
 		}
-		return history.SendWebhook(ctx, from, n.api.URL, "/api/webhooks/"+in.vendor+"/"+in.id, sampled(from, a, p.plan.people.couples[a.couple].id))
+		return history.SendWebhook(ctx, from, n.api.URL, "/api/webhooks/"+in.vendor+"/"+in.id, sampleWebhook(from, a, p.plan.people.couples[a.couple].id))
 	case overWebSocket:
 		if seats := p.seats[a.channel]; len(seats) > 0 {
 			at := seats[i%len(seats)]
@@ -109,14 +110,14 @@ func (p *publisher) send(ctx context.Context, n *node, i int, op *checker.Op) (s
 	return at.Seq, err
 }
 
-// sampled is the vendor's own webhook of the type, about a couple.
-func sampled(from vendors.Sender, a *arrival, couple string) vendors.Webhook {
+// sampleWebhook returns the vendor's sample webhook for the event type, rewritten for the given couple.
+func sampleWebhook(from vendors.Sender, a *arrival, couple string) vendors.Webhook {
 	for _, w := range from.Webhooks() {
 		if w.Type != a.kind {
 			continue
 		}
 		for field, value := range w.Data {
-			if value == "cpl_7Qm2x" { // the couple of all samples
+			if value == "cpl_7Qm2x" { // the couple ID in all samples
 				w.Data[field] = couple
 			}
 		}

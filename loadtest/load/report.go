@@ -8,39 +8,39 @@ import (
 	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
-// Report is what came of a run. Durations are in milliseconds, times in seconds since the run's beginning.
+// Report is the result of a run. Durations are in milliseconds, and times in seconds since the start of the run.
 type Report struct {
 	Profile string    `json:"profile"`
 	About   string    `json:"about"`
 	Seed    uint64    `json:"seed"`
 	Begun   time.Time `json:"begun"`
 	Lasts   float64   `json:"lasts"`
-	Story   [2]string `json:"story"` // the moments at which it begins and ends
+	Story   [2]string `json:"story"` // the first and last simulated moment
 	Nodes   []string  `json:"nodes"`
-	// Processors are those of the machine that the load ran on.
+	// Processors is the number of CPUs on the machine that generated the load.
 	Processors int `json:"processors"`
 
 	Passed   bool      `json:"passed"`
 	Verdicts []Verdict `json:"verdicts"`
 
 	Planned    int             `json:"planned"`   // events
-	Publishes  *checker.Report `json:"publishes"` // and all that was wrong
+	Publishes  *checker.Report `json:"publishes"` // publish outcomes and all violations
 	Deliveries Deliveries      `json:"deliveries"`
 	ClickHouse *Compared       `json:"clickHouse"` // nil: the nodes have none
 	Clients    Clients         `json:"clients"`
 	Deaths     []*Death        `json:"deaths"`
 	Faults     []Span          `json:"faults"`
 	Missing    []Missing       `json:"missing,omitempty"`
-	Strange    []string        `json:"strange,omitempty"` // what was noted, the first of it
+	Strange    []string        `json:"strange,omitempty"` // the first few unexpected errors
 
-	Accept  Quantiles            `json:"accept"` // from the intended time to the answer
-	Live    Quantiles            `json:"live"`   // to a client
+	Accept  Quantiles            `json:"accept"` // from the scheduled time to the publish response
+	Live    Quantiles            `json:"live"`   // from the scheduled time to a client
 	Vendors map[string]Quantiles `json:"vendors"`
 
 	Series Series `json:"series"`
 }
 
-// Verdict is a threshold and how it was met.
+// Verdict is the result of checking one threshold.
 type Verdict struct {
 	What string `json:"what"`
 	Want string `json:"want"`
@@ -48,18 +48,18 @@ type Verdict struct {
 	Met  bool   `json:"met"`
 }
 
-// Deliveries are those that followed from accepted events.
+// Deliveries counts the deliveries that result from accepted events.
 type Deliveries struct {
 	Due       int     `json:"due"`
 	Delivered int     `json:"delivered"`
 	Dead      int     `json:"dead"`
-	InTime    int     `json:"inTime"` // within the latency objective's limit, from the intended time
+	InTime    int     `json:"inTime"` // delivered within the latency objective, from the scheduled time
 	Success   float64 `json:"success"`
-	Calls     int     `json:"calls"`   // of vendors
-	Refused   int     `json:"refused"` // those among them that vendors did not take
+	Calls     int     `json:"calls"`   // calls to vendors
+	Refused   int     `json:"refused"` // calls that vendors did not accept
 }
 
-// Compared are ClickHouse's numbers beside the truth.
+// Compared holds ClickHouse's counts, and whether they match the observed ones.
 type Compared struct {
 	Delivered int     `json:"delivered"`
 	Dead      int     `json:"dead"`
@@ -68,7 +68,7 @@ type Compared struct {
 	Detail    string  `json:"detail,omitempty"`
 }
 
-// Clients are the WebSocket clients.
+// Clients summarizes the WebSocket clients.
 type Clients struct {
 	Connections   int     `json:"connections"`
 	Subscriptions int     `json:"subscriptions"`
@@ -77,7 +77,7 @@ type Clients struct {
 	NotRecovered  int     `json:"notRecovered"`
 }
 
-// Span is a time in which something was broken on purpose.
+// Span is the period of an injected fault.
 type Span struct {
 	What string  `json:"what"`
 	From float64 `json:"from"`
@@ -94,36 +94,36 @@ type Quantiles struct {
 	Max   float64 `json:"max"`
 }
 
-// Series is what the charts show, one value for each of Seconds.
+// Series holds the data for the charts. Each slice has one value per element of Seconds.
 type Series struct {
 	Seconds []float64 `json:"seconds"`
 
 	Planned  []float64 `json:"planned"` // events a second
 	Accepted []float64 `json:"accepted"`
 	NotTaken []float64 `json:"notTaken"` // publishes that were refused, failed or not answered
-	Calls    []float64 `json:"calls"`    // of vendors, a second
-	Refused  []float64 `json:"refused"`  // those that vendors did not take
+	Calls    []float64 `json:"calls"`    // vendor calls a second
+	Refused  []float64 `json:"refused"`  // calls that vendors did not accept
 
-	Success  []float64 `json:"success"`  // share of what was intended then that was delivered
-	InTime   []float64 `json:"inTime"`   // within the latency objective's limit
-	Attempts []float64 `json:"attempts"` // share of the calls that vendors took
+	Success  []float64 `json:"success"`  // fraction delivered, by scheduled time
+	InTime   []float64 `json:"inTime"`   // fraction delivered within the latency objective
+	Attempts []float64 `json:"attempts"` // fraction of calls that vendors accepted
 
 	Seen    []float64 `json:"seen"`    // events at clients, a second
-	Clients []float64 `json:"clients"` // subscriptions that stand
+	Clients []float64 `json:"clients"` // active subscriptions
 	LiveP50 []float64 `json:"liveP50"`
 	LiveP99 []float64 `json:"liveP99"`
 
 	Vendors map[string]*VendorSeries `json:"vendors"`
 	Nodes   map[string]*NodeSeries   `json:"nodes"`
-	CPU     []float64                `json:"cpu"`     // of the load itself
-	Machine []float64                `json:"machine"` // processors of its machine that were busy; -1: not told
+	CPU     []float64                `json:"cpu"`     // cores used by the load generator
+	Machine []float64                `json:"machine"` // cores in use on its machine; -1 if unknown
 }
 
-// VendorSeries is how a vendor's deliveries did.
+// VendorSeries holds the chart data for one vendor.
 type VendorSeries struct {
 	P50     []float64 `json:"p50"`
 	P99     []float64 `json:"p99"`
-	Waiting []float64 `json:"waiting"` // accepted, and not there yet
+	Waiting []float64 `json:"waiting"` // pending deliveries
 	Open    []float64 `json:"open"`    // integrations whose breaker is open
 }
 
@@ -131,7 +131,7 @@ func newHistogram() *hdrhistogram.Histogram {
 	return hdrhistogram.New(1, int64(time.Hour/time.Microsecond), 3)
 }
 
-// record notes a duration; longer ones than an hour count as one.
+// record adds a duration to the histogram, capped at one hour.
 func record(h *hdrhistogram.Histogram, d time.Duration) {
 	_ = h.RecordValue(min(max(1, d.Microseconds()), h.HighestTrackableValue())) // it is in range
 }

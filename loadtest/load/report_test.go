@@ -33,16 +33,16 @@ func TestVerdicts(t *testing.T) {
 	t.Parallel()
 	wanted := load.Thresholds{Success: 0.999, AcceptP99: 100 * time.Millisecond, LiveP99: 50 * time.Millisecond, Back: 2 * time.Second}
 	for missed, change := range map[string]func(r *load.Report){
-		"":                                       func(*load.Report) {},
-		"deliveries that succeeded":              func(r *load.Report) { r.Deliveries.Success = 0.9989 },
-		"lost":                                   func(r *load.Report) { r.Publishes.Lost = 1 },
-		"reordered":                              func(r *load.Report) { r.Publishes.Reordered = 1 },
-		"otherwise wrong":                        func(r *load.Report) { r.Publishes.Wrong = 1 },
-		"publishes that failed without a reason": func(r *load.Report) { r.Publishes.NotAllowed = 1 },
-		"publishing, p99":                        func(r *load.Report) { r.Accept.P99 = 101 },
-		"live at clients, p99":                   func(r *load.Report) { r.Live.P99 = 51 },
-		"all clients back after: an edge dies":   func(r *load.Report) { r.Deaths[0].Back = -1 },
-		"the SLO in ClickHouse agrees":           func(r *load.Report) { r.ClickHouse.Agrees = false },
+		"":                          func(*load.Report) {},
+		"deliveries that succeeded": func(r *load.Report) { r.Deliveries.Success = 0.9989 },
+		"lost":                      func(r *load.Report) { r.Publishes.Lost = 1 },
+		"reordered":                 func(r *load.Report) { r.Publishes.Reordered = 1 },
+		"other violations":          func(r *load.Report) { r.Publishes.Wrong = 1 },
+		"publish failures not explained by a fault": func(r *load.Report) { r.Publishes.NotAllowed = 1 },
+		"publishing, p99":                             func(r *load.Report) { r.Accept.P99 = 101 },
+		"live at clients, p99":                        func(r *load.Report) { r.Live.P99 = 51 },
+		"all clients reconnected after: an edge dies": func(r *load.Report) { r.Deaths[0].Back = -1 },
+		"the SLO in ClickHouse agrees":                func(r *load.Report) { r.ClickHouse.Agrees = false },
 	} {
 		r := fine()
 		change(r)
@@ -74,18 +74,18 @@ func TestSummary(t *testing.T) {
 	r.Vendors["slack"] = load.Quantiles{Max: 4200}
 	r.Deliveries.Refused = 11
 	r.Judge(load.Thresholds{Success: 0.9999})
-	if want := "The 99.5 % held: 99.900 % of 1000 deliveries arrived, 99.0 % within 5 s of the intended time."; r.Summary() != want || !r.Held() {
+	if want := "The 99.5 % objective was met: 99.900 % of 1000 deliveries arrived, 99.0 % within 5 s of the scheduled time."; r.Summary() != want || !r.Held() {
 		t.Errorf("%s", r.Summary())
 	}
-	if want := "Vendors did not take 11 of 1010 calls. Up to 2 breakers were open at once and up to 5 deliveries waited; of those that arrived the longest took 4.2 s. " +
-		"20 clients were cut off at node-1, and back after 2.0 s."; r.How() != want {
+	if want := "11 of 1010 vendor calls failed. At the peak, 2 circuit breakers were open and 5 deliveries were pending. The slowest successful delivery took 4.2 s. " +
+		"20 clients were disconnected from node-1, and all reconnected within 2.0 s."; r.How() != want {
 		t.Errorf("%s", r.How())
 	}
 	if want := "deliveries that succeeded (99.900 % of 1000, wanted at least 99.99 %)"; r.Missed() != want {
 		t.Errorf("%s", r.Missed())
 	}
 	r.Deliveries.Success, r.Deaths[0].Back = 0.99499999, -1
-	if !strings.HasPrefix(r.Summary(), "The 99.5 % did not hold: 99.499 % of") || !strings.HasSuffix(r.How(), "and never all came back.") {
+	if !strings.HasPrefix(r.Summary(), "The 99.5 % objective was missed: 99.499 % of") || !strings.HasSuffix(r.How(), "and some never reconnected.") {
 		t.Errorf("%s %s", r.Summary(), r.How())
 	}
 }
@@ -100,7 +100,7 @@ func TestPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := page.String()
-	for _, want := range []string{"wedsync load: small, failed", "The 99.5 % held", "Missed: deliveries that succeeded (", "<td>s1-&lt;slack&gt;</td><td>7</td>", "An &#34;afternoon&#34; &lt;/script&gt;", `"lasts":24`, "const charts = 1", "canvas{}", "prefers-color-scheme: dark"} {
+	for _, want := range []string{"wedsync load: small, failed", "The 99.5 % objective was met", "Missed: deliveries that succeeded (", "<td>s1-&lt;slack&gt;</td><td>7</td>", "An &#34;afternoon&#34; &lt;/script&gt;", `"lasts":24`, "const charts = 1", "canvas{}", "prefers-color-scheme: dark"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("it does not have %q", want)
 		}
@@ -146,10 +146,10 @@ func TestCompare(t *testing.T) {
 		{What: "delivered within 5 s", Unit: "%", A: 99, B: 100, Change: 100. / 99},
 		{What: "slack, p50", Unit: "ms", A: 10, Change: -100},
 		{What: "email, p50", Unit: "ms", B: 5},
-		{What: "clients back after: an edge dies", Unit: "s", A: 2, B: 2},
-		{What: "node-1, most memory", Unit: "MB", A: 120, Change: -100},
-		{What: "node-1, processors on average", A: 0.5, Change: -100},
-		{What: "node-2, most memory", Unit: "MB", B: 50},
+		{What: "clients reconnected after: an edge dies", Unit: "s", A: 2, B: 2},
+		{What: "node-1, peak memory", Unit: "MB", A: 120, Change: -100},
+		{What: "node-1, average cores", A: 0.5, Change: -100},
+		{What: "node-2, peak memory", Unit: "MB", B: 50},
 	} {
 		if d := got[want.What]; d.A != want.A || d.B != want.B || d.Unit != want.Unit || d.Change < want.Change-1e-6 || d.Change > want.Change+1e-6 {
 			t.Errorf("%+v, want %+v", d, want)
@@ -159,7 +159,7 @@ func TestCompare(t *testing.T) {
 
 func TestReportsThatAreNone(t *testing.T) {
 	t.Parallel()
-	for text, says := range map[string]string{"{": "is no report of wedsync load", `{"planned":3}`: "it has no verdicts"} {
+	for text, says := range map[string]string{"{": "is not a wedsync load report", `{"planned":3}`: "it has no verdicts"} {
 		path := filepath.Join(t.TempDir(), "a.json")
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)

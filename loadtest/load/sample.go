@@ -12,16 +12,17 @@ import (
 	"time"
 )
 
-// NodeSeries is how a node did, one value for each of Report.Seconds; -1 where it did not answer.
+// NodeSeries holds the chart data for one node, with one value per element of Series.Seconds. A value is -1 if
+// the node did not respond.
 type NodeSeries struct {
-	CPU         []float64 `json:"cpu"`         // processors that it kept busy
+	CPU         []float64 `json:"cpu"`         // cores in use
 	Memory      []float64 `json:"memory"`      // resident, in MB
 	Connections []float64 `json:"connections"` // of WebSocket clients
-	InFlight    []float64 `json:"inFlight"`    // calls to vendors under way
-	Queued      []float64 `json:"queued"`      // integrations that wait for a free call
+	InFlight    []float64 `json:"inFlight"`    // vendor calls in flight
+	Queued      []float64 `json:"queued"`      // integrations waiting for a call slot
 }
 
-// The metrics of a node that are looked at, by the names that GET /metrics gives them.
+// The metrics that are sampled from each node's /metrics.
 const (
 	metricCPU         = "process_cpu_seconds_total"
 	metricMemory      = "process_resident_memory_bytes"
@@ -30,7 +31,7 @@ const (
 	metricQueued      = "wedsync_integrations_queued"
 )
 
-// sampler looks at the nodes, and at this process, in steps.
+// sampler periodically samples the nodes and this process.
 type sampler struct {
 	nodes []*node
 	crowd *crowd
@@ -39,9 +40,9 @@ type sampler struct {
 
 	Seconds []float64
 	Nodes   map[string]*NodeSeries
-	Clients []float64 // subscriptions that stand
-	CPU     []float64 // of this process: clients, vendors and the checker's notes
-	Machine []float64 // processors of its machine that were busy, whoever kept them so; -1: not told
+	Clients []float64 // active subscriptions
+	CPU     []float64 // cores used by this process: clients, vendors and bookkeeping
+	Machine []float64 // cores in use on the whole machine; -1 if unknown
 	last    map[string]float64
 }
 
@@ -53,7 +54,7 @@ func newSampler(nodes []*node, c *crowd, begun time.Time, step time.Duration) *s
 	return s
 }
 
-// run looks until ctx ends.
+// run samples until ctx is done.
 func (s *sampler) run(ctx context.Context) {
 	tick := time.NewTicker(s.step)
 	defer tick.Stop()
@@ -95,8 +96,8 @@ func (s *sampler) look(ctx context.Context) {
 	}
 }
 
-// evenly puts samples into n steps, each the last one until the step's end: on a busy machine they come late, and some
-// not at all.
+// evenly returns a function that resamples a series into n equal steps, using the last sample before each step's
+// end. On a busy machine, samples can be late or missing.
 func (s *sampler) evenly(n int) func(samples []float64) []float64 {
 	of := make([]int, n)
 	for i, k := 0, 0; i < n; i++ {
@@ -121,7 +122,7 @@ func value(m map[string]float64, name string) float64 {
 	return -1
 }
 
-// rate is how much a counter rose a second; 0 the first time, and after it began anew.
+// rate returns a counter's increase per second. It returns 0 for the first sample and after a counter reset.
 func (s *sampler) rate(name string, total, elapsed float64) float64 {
 	before, known := s.last[name]
 	s.last[name] = total
@@ -131,7 +132,7 @@ func (s *sampler) rate(name string, total, elapsed float64) float64 {
 	return (total - before) / elapsed
 }
 
-// metrics asks a node for its numbers; none when it does not answer.
+// metrics fetches a node's metrics. It returns nil if the node does not respond.
 func (n *node) metrics(ctx context.Context) map[string]float64 {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
@@ -142,7 +143,7 @@ func (n *node) metrics(ctx context.Context) map[string]float64 {
 	return parseMetrics(text)
 }
 
-// parseMetrics reads the numbers without labels of Prometheus' text format.
+// parseMetrics returns the unlabeled samples in Prometheus's text format.
 func parseMetrics(text []byte) map[string]float64 {
 	found := map[string]float64{}
 	for lines := bufio.NewScanner(bytes.NewReader(text)); lines.Scan(); {
@@ -157,17 +158,17 @@ func parseMetrics(text []byte) map[string]float64 {
 	return found
 }
 
-// ownCPU is the processor time of this process, in seconds.
+// ownCPU returns this process's CPU time in seconds.
 func ownCPU() float64 {
 	var u syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u)
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano()).Seconds()
 }
 
-// userHertz is how many of its ticks /proc/stat counts in a second (sysconf(3), _SC_CLK_TCK).
+// userHertz is the number of /proc/stat ticks per second (sysconf(3), _SC_CLK_TCK).
 const userHertz = 100
 
-// machineCPU is how long the processors of this machine were busy, in seconds, by whomever; false where that is not told.
+// machineCPU returns the whole machine's busy CPU time in seconds. ok is false if it is unavailable.
 func machineCPU() (seconds float64, ok bool) {
 	text, err := os.ReadFile("/proc/stat")
 	if err != nil {
@@ -176,7 +177,7 @@ func machineCPU() (seconds float64, ok bool) {
 	return busyIn(text)
 }
 
-// busyIn reads the sum of proc_stat(5): user, nice, system, idle, iowait, irq, softirq, steal.
+// busyIn sums the busy times in the first line of proc_stat(5): user, nice, system, irq, softirq and steal.
 func busyIn(text []byte) (seconds float64, ok bool) {
 	line, _, _ := bytes.Cut(text, []byte("\n"))
 	fields := strings.Fields(string(line))

@@ -12,16 +12,16 @@ import (
 	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
-// chart puts what was noted into steps of time.
+// chart groups the observations into time steps.
 type chart struct {
-	t    *truth
+	t    *ledger
 	step time.Duration
 	n    int // steps
 	Series
 }
 
-// series draws the charts of what was noted until now.
-func (t *truth) series(s *sampler) Series {
+// series builds the chart data from the observations so far.
+func (t *ledger) series(s *sampler) Series {
 	c := &chart{t: t, step: s.step, n: int(s.Seconds[len(s.Seconds)-1]/s.step.Seconds()) + 1}
 	for i := range c.n {
 		c.Seconds = append(c.Seconds, float64(i)*c.step.Seconds())
@@ -41,15 +41,15 @@ func (t *truth) series(s *sampler) Series {
 	return c.Series
 }
 
-// at is the step in which a time lies.
+// at returns the step that contains a time.
 func (c *chart) at(when time.Time) int { return c.after(when.Sub(c.t.begun)) }
 
 func (c *chart) after(d time.Duration) int { return min(max(0, int(d/c.step)), c.n-1) }
 
-// row makes one of counts; each is added where a time lies.
+// row returns a zeroed slice with one element per step.
 func (c *chart) row() []float64 { return make([]float64, c.n) }
 
-// perSecond makes counts of a step those of a second.
+// perSecond converts counts per step to rates per second.
 func (c *chart) perSecond(rows ...[]float64) {
 	for _, row := range rows {
 		for i := range row {
@@ -61,7 +61,7 @@ func (c *chart) perSecond(rows ...[]float64) {
 func (c *chart) publishes() {
 	c.Planned, c.Accepted, c.NotTaken = c.row(), c.row(), c.row()
 	for _, a := range c.t.plan.arrivals {
-		if at := int(a.at / c.step); at < c.n { // of those behind that nothing came: the run was interrupted
+		if at := int(a.at / c.step); at < c.n { // later events were skipped because the run was interrupted
 			c.Planned[at]++
 		}
 	}
@@ -75,7 +75,7 @@ func (c *chart) publishes() {
 	c.perSecond(c.Planned, c.Accepted, c.NotTaken)
 }
 
-// share divides part by all, step by step; -1 where there is nothing.
+// share divides part by all for each step. The result is -1 for empty steps.
 func share(part, all []float64) []float64 {
 	shares := make([]float64, len(all))
 	for i := range all {
@@ -123,7 +123,7 @@ func (c *chart) deliveries() {
 		v := c.vendor(one.vendor)
 		if accepted[one.arrival] {
 			v.Waiting[c.at(one.ended)]--
-		} else { // its publisher got no answer, or none that says so
+		} else { // delivered although the publisher saw no success
 			owed[c.after(a.at)]++
 		}
 		if took[one.vendor] == nil {
@@ -137,21 +137,21 @@ func (c *chart) deliveries() {
 		}
 	}
 	for name, steps := range took {
-		c.Vendors[name].P50, c.Vendors[name].P99 = both(steps)
+		c.Vendors[name].P50, c.Vendors[name].P99 = percentiles(steps)
 	}
 	for _, v := range c.Vendors {
 		for i := 1; i < c.n; i++ {
 			v.Waiting[i] += v.Waiting[i-1]
 		}
 		for i := range v.Waiting {
-			v.Waiting[i] = max(0, v.Waiting[i]) // a vendor may be told before the publisher is
+			v.Waiting[i] = max(0, v.Waiting[i]) // a delivery can arrive before the publish response
 		}
 	}
 	c.Success, c.InTime, c.Attempts = share(came, owed), share(soon, owed), share(taken, c.Calls)
 	c.perSecond(c.Calls, c.Refused)
 }
 
-// vendor gives a vendor's rows, which are made when they are first asked for.
+// vendor returns a vendor's series, creating it on first use.
 func (c *chart) vendor(name string) *VendorSeries {
 	if c.Vendors[name] == nil {
 		c.Vendors[name] = &VendorSeries{Waiting: c.row(), Open: c.row()}
@@ -159,7 +159,7 @@ func (c *chart) vendor(name string) *VendorSeries {
 	return c.Vendors[name]
 }
 
-// note adds a duration to a step's histogram. Two digits will do for a chart.
+// note adds a duration to a step's histogram. Two significant digits are enough for a chart.
 func note(steps []*hdrhistogram.Histogram, at int, d time.Duration) {
 	if steps[at] == nil {
 		steps[at] = hdrhistogram.New(1, int64(time.Hour/time.Microsecond), 2)
@@ -167,8 +167,8 @@ func note(steps []*hdrhistogram.Histogram, at int, d time.Duration) {
 	record(steps[at], d)
 }
 
-// both are the medians and the 99th percentiles; -1 where there is nothing.
-func both(steps []*hdrhistogram.Histogram) (p50, p99 []float64) {
+// percentiles returns each step's p50 and p99, or -1 for empty steps.
+func percentiles(steps []*hdrhistogram.Histogram) (p50, p99 []float64) {
 	for _, h := range steps {
 		q := Quantiles{P50: -1, P99: -1}
 		if h != nil {
@@ -179,8 +179,8 @@ func both(steps []*hdrhistogram.Histogram) (p50, p99 []float64) {
 	return p50, p99
 }
 
-// firsts are the calls by which each delivery was taken first.
-func (t *truth) firsts() (first []call) {
+// firsts returns the first accepted call of each delivery.
+func (t *ledger) firsts() (first []call) {
 	known := map[string]bool{}
 	calls := slices.Clone(t.calls)
 	slices.SortStableFunc(calls, func(a, b call) int { return cmp.Compare(a.ended.UnixNano(), b.ended.UnixNano()) })
@@ -202,11 +202,11 @@ func (c *chart) live() {
 			note(steps, c.at(s.At), s.At.Sub(c.t.begun)-c.t.plan.arrivals[i].at)
 		}
 	}
-	c.LiveP50, c.LiveP99 = both(steps)
+	c.LiveP50, c.LiveP99 = percentiles(steps)
 	c.perSecond(c.Seen)
 }
 
-// open counts the integrations whose breaker is open, by vendor, as they told it.
+// open counts the open circuit breakers by vendor, according to the health events.
 func (c *chart) open() {
 	open := map[string]bool{}
 	changes := c.t.breakers

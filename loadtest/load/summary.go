@@ -8,26 +8,26 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// Held reports whether the success objective held.
+// Held reports whether the success objective was met.
 func (rep *Report) Held() bool { return rep.Deliveries.Success >= analytics.SuccessObjective }
 
-// percent is never rounded up: what is not all is not 100 %.
+// percent formats a fraction, rounding down so that only a perfect result shows as 100 %.
 func percent(share float64) string {
 	return fmt.Sprintf("%.3f %%", math.Floor(1e5*share+1e-6)/1e3)
 }
 
-// Summary says in a sentence whether the success objective held.
+// Summary returns a sentence that says whether the success objective was met.
 func (rep *Report) Summary() string {
-	held := "held"
+	held := "was met"
 	if !rep.Held() {
-		held = "did not hold"
+		held = "was missed"
 	}
 	d := rep.Deliveries
-	return fmt.Sprintf("The %g %% %s: %s of %d deliveries arrived, %.1f %% within %.0f s of the intended time.",
+	return fmt.Sprintf("The %g %% objective %s: %s of %d deliveries arrived, %.1f %% within %.0f s of the scheduled time.",
 		100*analytics.SuccessObjective, held, percent(d.Success), d.Due, inTime(rep), analytics.LatencyLimit.Seconds())
 }
 
-// How says what the nodes had to get over.
+// How describes the failures that the nodes had to handle.
 func (rep *Report) How() string {
 	var open, waiting, longest float64
 	for i := range rep.Series.Seconds {
@@ -40,19 +40,19 @@ func (rep *Report) How() string {
 	for _, q := range rep.Vendors {
 		longest = max(longest, q.Max)
 	}
-	said := []string{fmt.Sprintf("Vendors did not take %d of %d calls. Up to %.0f breakers were open at once and up to %.0f deliveries waited; of those that arrived the longest took %.1f s.",
+	said := []string{fmt.Sprintf("%d of %d vendor calls failed. At the peak, %.0f circuit breakers were open and %.0f deliveries were pending. The slowest successful delivery took %.1f s.",
 		rep.Deliveries.Refused, rep.Deliveries.Calls, open, waiting, longest/1000)}
 	for _, death := range rep.Deaths {
-		back := fmt.Sprintf("back after %.1f s", death.Back)
+		back := fmt.Sprintf("all reconnected within %.1f s", death.Back)
 		if death.Back < 0 {
-			back = "never all came back"
+			back = "some never reconnected"
 		}
-		said = append(said, fmt.Sprintf("%d clients were cut off at %s, and %s.", death.Clients, death.Node, back))
+		said = append(said, fmt.Sprintf("%d clients were disconnected from %s, and %s.", death.Clients, death.Node, back))
 	}
 	return strings.Join(said, " ")
 }
 
-// Missed names the thresholds that were not met; "": all were.
+// Missed lists the thresholds that were not met. It returns "" if all were met.
 func (rep *Report) Missed() string {
 	var missed []string
 	for _, v := range rep.Verdicts {

@@ -17,41 +17,41 @@ import (
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
-// Target is the cluster that a run is against.
+// Target is the cluster under test.
 type Target struct {
 	nodes []*node
-	// ClickHouse is where its records go; "": only its API is asked.
+	// clickhouse is the DSN of the cluster's ClickHouse. If it is empty, only the API is queried.
 	clickhouse string
-	token      func(context.Context) (string, error) // of clients; nil: none is needed
+	token      func(context.Context) (string, error) // returns a client token; nil if none is needed
 	database   *embedded.Server
 	dir        string
 }
 
-// node is one of the target's.
+// node is one node of a Target.
 type node struct {
 	name, url, host string
 	api             *nodeproc.Client
-	proc            *nodeproc.Node // nil: it was not started for the run
+	proc            *nodeproc.Node // nil for an external node
 	cfg             nodeproc.Config
-	log             *os.File // what it said
-	edge            bool     // it serves clients, and that is all
+	log             *os.File // the process's stderr
+	edge            bool     // the node only serves clients
 }
 
-// External names a cluster that is there.
+// External describes a cluster that is already running.
 type External struct {
 	Addresses  []string // such as http://127.0.0.1:8080
 	Key        string   // API key
-	ClickHouse string   // DSN; "": only the nodes' API is asked
+	ClickHouse string   // DSN; if empty, only the nodes' API is queried
 	Token      func(context.Context) (string, error)
 }
 
-// Reach returns a target of nodes that are there.
+// Reach returns a Target for a cluster that is already running.
 func Reach(e External) (*Target, error) {
 	t := &Target{clickhouse: e.ClickHouse, token: e.Token}
 	for _, address := range e.Addresses {
 		u, err := url.Parse(address)
 		if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-			return nil, fmt.Errorf("%q is no address of a node; write it like http://127.0.0.1:8080", address)
+			return nil, fmt.Errorf("invalid node address %q; use a URL such as http://127.0.0.1:8080", address)
 		}
 		host := u.Host
 		if u.Port() == "" {
@@ -64,15 +64,15 @@ func Reach(e External) (*Target, error) {
 
 // Local says how to start nodes on this machine.
 type Local struct {
-	Nodes  int      // that hold the log: one of LocalNodes. Beside several, an edge is started
-	Binary string   // wedsync's
-	Env    []string // of the nodes, besides this process's
+	Nodes  int      // core nodes: one of LocalNodes; with more than one, an edge node is started too
+	Binary string   // path of the wedsync binary
+	Env    []string // added to the nodes' environment
 }
 
-// LocalNodes are how many nodes may be started.
+// LocalNodes returns the allowed values of Local.Nodes.
 func LocalNodes() []int { return []int{1, 3, 5} }
 
-// Start starts nodes, with a profile's settings, and a ClickHouse for them. Close ends them.
+// Start starts a ClickHouse server and nodes with the given settings. Call Close to stop them.
 func Start(ctx context.Context, l Local, settings map[string]string) (_ *Target, err error) {
 	t := &Target{}
 	defer func() {
@@ -94,7 +94,7 @@ func Start(ctx context.Context, l Local, settings map[string]string) (_ *Target,
 	for key, value := range settings {
 		flags = append(flags, "--set", key+"="+value)
 	}
-	if err := t.design(l, flags); err != nil {
+	if err := t.configure(l, flags); err != nil {
 		return nil, err
 	}
 	for _, n := range t.nodes {
@@ -110,8 +110,8 @@ func Start(ctx context.Context, l Local, settings map[string]string) (_ *Target,
 	return t, nil
 }
 
-// design says what each node is started with.
-func (t *Target) design(l Local, flags []string) error {
+// configure prepares each node's command line and log file.
+func (t *Target) configure(l Local, flags []string) error {
 	key := make([]byte, 32)
 	_, _ = rand.Read(key) // it does not fail
 	var binds, seeds []string
@@ -136,7 +136,7 @@ func (t *Target) design(l Local, flags []string) error {
 		if l.Nodes > 1 {
 			own = append(own, "--bind", binds[i], "--join", strings.Join(seeds, ","), "--cluster-key", base64.StdEncoding.EncodeToString(key))
 		} else if n.edge {
-			break // one node is alone
+			break // a single node has no edge
 		}
 		if n.edge {
 			own = append(own, "--set", "cluster.roles=edge")
@@ -171,14 +171,14 @@ func (n *node) await(ctx context.Context) error {
 	return err
 }
 
-// Close ends what was started.
+// Close stops the processes that Start started, and removes their data.
 func (t *Target) Close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	var errs []error
 	for _, n := range slices.Backward(t.nodes) {
 		if n.proc != nil {
-			n.proc.Kill() // its data goes with it
+			n.proc.Kill() // no graceful stop is needed: the data is deleted
 		}
 		if n.log != nil {
 			errs = append(errs, n.log.Close())

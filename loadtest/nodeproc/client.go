@@ -19,15 +19,15 @@ type Client struct {
 	HTTP *http.Client
 }
 
-// NewClient returns a client that keeps connections for many callers at once.
+// NewClient returns a Client whose connection pool is sized for many concurrent callers.
 func NewClient(url, key string) *Client {
 	return &Client{URL: url, Key: key, HTTP: &http.Client{Timeout: time.Minute, Transport: &http.Transport{MaxIdleConnsPerHost: 256}}}
 }
 
-// Close ends the connections that are kept.
+// Close closes the client's idle connections.
 func (c *Client) Close() { c.HTTP.CloseIdleConnections() }
 
-// StatusError is an answer that is no success.
+// StatusError is a response with a status of 300 or higher.
 type StatusError struct {
 	Method, Path string
 	Status       int
@@ -39,8 +39,8 @@ func (e *StatusError) Error() string {
 	return fmt.Sprintf("%s %s: %d %s", e.Method, e.Path, e.Status, bytes.TrimSpace(e.Body))
 }
 
-// Send makes a request with a JSON body and returns the answer's. An answer of 300 and above is a
-// *StatusError.
+// Send sends a request with a JSON body and returns the response body. If the status is 300 or higher, it
+// returns a *StatusError.
 func (c *Client) Send(ctx context.Context, method, path string, body []byte) ([]byte, error) {
 	req, err := http.NewRequestWithContext(ctx, method, c.URL+path, bytes.NewReader(body))
 	if err != nil {
@@ -62,7 +62,7 @@ func (c *Client) Send(ctx context.Context, method, path string, body []byte) ([]
 	return answer, err
 }
 
-// Call makes a request with in as its body (nil: none) and reads the answer into out (nil: not at all).
+// Call sends in as JSON and decodes the response into out. Either may be nil.
 func (c *Client) Call(ctx context.Context, method, path string, in, out any) error {
 	var body []byte
 	var err error
@@ -95,7 +95,7 @@ func (c *Client) Map(ctx context.Context, m event.Mapping) error {
 	return c.Call(ctx, http.MethodPut, "/api/mappings/"+m.ID, m, nil)
 }
 
-// Health asks how an integration does.
+// Health returns an integration's health.
 func (c *Client) Health(ctx context.Context, id string) (event.Health, error) {
 	var h event.Health
 	err := c.Call(ctx, http.MethodGet, "/api/integrations/"+id+"/health", nil, &h)

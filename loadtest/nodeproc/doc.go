@@ -1,5 +1,5 @@
-// Package nodeproc runs wedsync nodes as processes of their own and calls them from outside, as an
-// operator and his programs do. Measurements and end-to-end tests are made with it.
+// Package nodeproc runs wedsync nodes as child processes and calls their HTTP API. Benchmarks and end-to-end
+// tests use it.
 //
 //	n, err := nodeproc.Start(nodeproc.Config{Binary: "bin/wedsync", Dir: dir})
 //	err = n.Ready(ctx)
@@ -7,6 +7,6 @@
 //	err = api.Connect(ctx, integration, secrets)
 //	n.Kill()                                       // or n.Stop(ctx)
 //
-// Each node has a goroutine that waits for its process; it ends with the process, and the process
-// with this one, however that ends.
+// Each Node has one goroutine, which waits for its process. On Linux the process is killed when the parent
+// exits, even if the parent crashes.
 package nodeproc

@@ -19,12 +19,12 @@ import (
 // Config says which node to run. Binary and Dir are required.
 type Config struct {
 	Binary string
-	Prefix []string  // command that the node is started by, such as ip netns exec NAME
-	Dir    string    // the node's data folder; it stays when the node ends
+	Prefix []string  // a wrapper command, such as ip netns exec NAME
+	Dir    string    // the node's data directory; it is not removed when the node exits
 	Addr   string    // host:port to listen on; default FreeAddress
-	Flags  []string  // of "wedsync serve", besides --addr and --data
-	Env    []string  // NAME=value, besides this process's
-	Stderr io.Writer // default: nowhere
+	Flags  []string  // extra flags for "wedsync serve"; --addr and --data are set automatically
+	Env    []string  // NAME=value, added to this process's environment
+	Stderr io.Writer // default: discarded
 }
 
 // Node is a wedsync process.
@@ -32,11 +32,11 @@ type Node struct {
 	cfg     Config
 	cmd     *exec.Cmd
 	started time.Time
-	done    chan struct{} // closed when it has ended; err is set before
+	done    chan struct{} // closed when the process has exited and err is set
 	err     error
 }
 
-// Start starts a node and returns at once; Ready waits until it serves.
+// Start starts a node without waiting for it. Call Ready to wait until it serves requests.
 func Start(cfg Config) (*Node, error) {
 	if cfg.Addr == "" {
 		var err error
@@ -46,7 +46,7 @@ func Start(cfg Config) (*Node, error) {
 	}
 	args := append([]string{"serve", "--addr", cfg.Addr, "--data", cfg.Dir}, cfg.Flags...)
 	command := append(append(slices.Clone(cfg.Prefix), cfg.Binary), args...)
-	n := &Node{cfg: cfg, cmd: exec.Command(command[0], command[1:]...), done: make(chan struct{})} //nolint:noctx // the caller ends it
+	n := &Node{cfg: cfg, cmd: exec.Command(command[0], command[1:]...), done: make(chan struct{})} //nolint:noctx // the caller stops it
 	n.cmd.Env = append(os.Environ(), cfg.Env...)
 	n.cmd.Stderr = cfg.Stderr
 	tie(n.cmd)
@@ -58,7 +58,8 @@ func Start(cfg Config) (*Node, error) {
 	return n, nil
 }
 
-// run starts the process and waits for it in one thread: the kernel ends it with its thread.
+// run starts the process and waits for it on a locked thread, because Pdeathsig fires when the starting thread
+// exits.
 func (n *Node) run(begun chan<- error) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
@@ -72,27 +73,27 @@ func (n *Node) run(begun chan<- error) {
 	close(n.done)
 }
 
-// URL is where the node answers, such as http://127.0.0.1:20123.
+// URL returns the node's base URL, such as http://127.0.0.1:20123.
 func (n *Node) URL() string { return "http://" + n.cfg.Addr }
 
-// WebSocketURL is where the node takes WebSocket clients.
+// WebSocketURL returns the URL of the node's WebSocket endpoint.
 func (n *Node) WebSocketURL() string { return "ws://" + n.cfg.Addr + "/connection/websocket" }
 
-// PID is the process's.
+// PID returns the process ID.
 func (n *Node) PID() int { return n.cmd.Process.Pid }
 
-// Done is closed when the process has ended.
+// Done returns a channel that is closed when the process has exited.
 func (n *Node) Done() <-chan struct{} { return n.done }
 
-// Started is when the process began.
+// Started returns the process's start time.
 func (n *Node) Started() time.Time { return n.started }
 
-// Ready returns when the node says that it is ready, degraded or not. It fails when the process ends
-// before, or ctx does.
+// Ready waits until the node reports that it is ready, even if it is degraded. It returns an error if the
+// process exits or ctx is done first.
 func (n *Node) Ready(ctx context.Context) error {
 	tick := time.NewTicker(2 * time.Millisecond)
 	defer tick.Stop()
-	last := errors.New("it was not asked yet")
+	last := errors.New("no readiness check has completed")
 	for {
 		err := n.CheckReady(ctx)
 		if err == nil {
@@ -104,14 +105,14 @@ func (n *Node) Ready(ctx context.Context) error {
 		select {
 		case <-tick.C:
 		case <-n.done:
-			return fmt.Errorf("the node ended before it was ready: %w", n.ended())
+			return fmt.Errorf("the node exited before it was ready: %w", n.ended())
 		case <-ctx.Done():
 			return fmt.Errorf("the node is not ready: %w (%w)", last, ctx.Err())
 		}
 	}
 }
 
-// CheckReady asks the node once whether it is ready; nil: it is.
+// CheckReady requests /readyz once, and returns nil if the node is ready.
 func (n *Node) CheckReady(ctx context.Context) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, n.URL()+"/readyz", http.NoBody)
 	if err != nil {
@@ -124,12 +125,12 @@ func (n *Node) CheckReady(ctx context.Context) error {
 	}
 	_ = resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("/readyz answers %d", resp.StatusCode)
+		return fmt.Errorf("/readyz returned %d", resp.StatusCode)
 	}
 	return nil
 }
 
-// Kill ends the process with SIGKILL and waits for its end. One that has ended is left as it is.
+// Kill sends SIGKILL and waits for the process to exit. It does nothing if the process has already exited.
 func (n *Node) Kill() {
 	_ = n.cmd.Process.Kill()
 	<-n.done
@@ -138,8 +139,8 @@ func (n *Node) Kill() {
 // Stop is StopBy with SIGTERM.
 func (n *Node) Stop(ctx context.Context) error { return n.StopBy(ctx, syscall.SIGTERM) }
 
-// StopBy asks the process to end with a signal and returns how it did: nil for exit code 0. When ctx ends first the
-// process is killed.
+// StopBy sends a signal and waits for the process to exit. It returns nil if the exit code is 0. If ctx is done
+// first, it kills the process.
 func (n *Node) StopBy(ctx context.Context, signal syscall.Signal) error {
 	_ = n.cmd.Process.Signal(signal)
 	select {
@@ -151,7 +152,7 @@ func (n *Node) StopBy(ctx context.Context, signal syscall.Signal) error {
 	}
 }
 
-// ExitCode is the process's once it has ended, -1 after a signal.
+// ExitCode returns the exit code of a process that has exited, or -1 if a signal killed it.
 func (n *Node) ExitCode() int { return n.cmd.ProcessState.ExitCode() }
 
 func (n *Node) ended() error {
@@ -161,7 +162,7 @@ func (n *Node) ended() error {
 	return errors.New("exit code 0")
 }
 
-// Client returns a client that has the node's own API key. The node must have been ready once.
+// Client returns a Client with the node's own API key. The node must have been ready at least once.
 func (n *Node) Client() (*Client, error) {
 	key, err := os.ReadFile(filepath.Join(n.cfg.Dir, "api.key"))
 	if err != nil {

@@ -8,19 +8,18 @@ import (
 	"sync"
 )
 
-// Ports for nodes lie below those that Linux hands out to outgoing connections (32768 and up): a port
-// that is free while a node restarts is not taken by one of them meanwhile.
+// Node ports are below Linux's ephemeral range (32768 and up), so an outgoing connection cannot take a node's
+// port while the node restarts.
 const (
 	firstPort = 16_000
 	ports     = 16_000
 )
 
-// FreeAddress returns an address of loopback on which nobody listens. It is not returned again, to this process
-// or another, while this one runs: a node may listen there only seconds after its start.
+// FreeAddress returns an unused loopback address. The port stays reserved against other calls, in any process,
+// until this process exits, because a node may start listening only seconds later.
 func FreeAddress() (string, error) { return freePorts(1) }
 
-// FreeBind returns an address with a port that is free, as the two after it are. They are kept as those of
-// FreeAddress are.
+// FreeBind is like FreeAddress, but also reserves the two following ports.
 func FreeBind() (string, error) { return freePorts(3) }
 
 func freePorts(n int) (string, error) {
@@ -34,13 +33,13 @@ func freePorts(n int) (string, error) {
 	return "", fmt.Errorf("no free port found: %w", err)
 }
 
-// reserved are the sockets that mark the ports that were handed out.
+// reserved keeps the sockets that mark reserved ports open.
 var reserved struct {
 	sync.Mutex
 	marks []net.Listener
 }
 
-// reserve marks n ports, on which nobody listens, each by a name that only one process can have.
+// reserve claims n unused ports. Each is marked by a socket name that only one process can bind.
 func reserve(first, n int) error {
 	var marks []net.Listener
 	for port := first; port < first+n; port++ {
@@ -62,7 +61,7 @@ func reserve(first, n int) error {
 	return nil
 }
 
-// listens fails where a node could not listen.
+// listens returns an error if the port cannot be bound.
 func listens(port int) error {
 	l, err := net.Listen("tcp", local(port)) //nolint:noctx // it does not block
 	if err != nil {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Sleep waits for d, or fails when ctx ends before.
+// Sleep waits for d. If ctx is done first, it returns ctx's error.
 func Sleep(ctx context.Context, d time.Duration) error {
 	t := time.NewTimer(d)
 	defer t.Stop()

@@ -7,12 +7,12 @@ import (
 	"syscall"
 )
 
-// tie makes the node die with us, and keeps the terminal's signals from it.
+// tie makes the node die with this process, and shields it from the terminal's signals.
 func tie(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true}
 }
 
-// mark returns a socket without a file, whose name is free again when this process ends.
+// mark binds an abstract Unix socket for the port. The kernel releases the name when this process exits.
 func mark(port int) (net.Listener, error) {
 	return net.Listen("unix", "@wedsync-port-"+strconv.Itoa(port)) //nolint:noctx // it does not block
 }

@@ -7,8 +7,8 @@ import (
 	"os/exec"
 )
 
-// tie does nothing here: only Linux can end a process with its parent.
+// tie does nothing, because only Linux can kill a process when its parent exits.
 func tie(*exec.Cmd) {}
 
-// mark keeps nobody from a port here: only Linux has names that end with a process.
+// mark reserves nothing, because only Linux has abstract socket names.
 func mark(int) (net.Listener, error) { return net.Listen("tcp", "127.0.0.1:0") }

@@ -14,11 +14,11 @@ import (
 // Codes that the client acts on; edge/ws lists them all.
 const (
 	errTokenExpired  = 109
-	unsubscribeAgain = 2500 // from here on, an unsubscribe push asks to subscribe again
+	unsubscribeAgain = 2500 // this unsubscribe code and higher ones mean: resubscribe
 )
 
-// Client is a connection that renews itself. It is safe for concurrent use. Handlers run in the
-// goroutine that reads: they must not block, and must not wait for a method of the client.
+// Client is a connection that reconnects automatically. It is safe for concurrent use. Handlers run in the
+// reading goroutine, so they must not block or wait for a Client method.
 type Client struct {
 	cfg    Config
 	ctx    context.Context
@@ -30,16 +30,16 @@ type Client struct {
 	link  *link // nil while not connected
 	ready chan struct{}
 	subs  map[string]*subscription
-	err   error // why it closed for good
+	err   error // why the client closed permanently
 }
 
-// Dial connects to the server with the token and every default.
+// Dial connects with the given token and the default Config.
 func Dial(ctx context.Context, url, token string) (*Client, error) {
 	return Config{URL: url, Token: token}.Dial(ctx)
 }
 
-// Dial connects and returns once the server has let the client in. It does not try twice: *Error,
-// *CloseError and network errors come back. Close ends the client.
+// Dial connects and returns once the server has accepted the client. It does not retry: it returns an *Error, a
+// *CloseError or a network error. Call Close to stop the client.
 func (c Config) Dial(ctx context.Context) (*Client, error) {
 	c = c.WithDefaults()
 	if err := c.Validate(); err != nil {
@@ -59,37 +59,37 @@ func (c Config) Dial(ctx context.Context) (*Client, error) {
 	return cl, nil
 }
 
-// Close ends the connection and waits until no handler runs any more. It must not be called from one.
+// Close closes the connection and waits for running handlers to return. It must not be called from a handler.
 func (c *Client) Close() error {
 	c.cancel()
 	<-c.done
 	return nil
 }
 
-// Done is closed when the client has closed, by Close or for good; Err says why.
+// Done returns a channel that is closed when the client has stopped permanently. Err returns the reason.
 func (c *Client) Done() <-chan struct{} { return c.done }
 
-// Connected reports whether it has a connection now. Without one, commands wait.
+// Connected reports whether the client is connected now. While it is not, commands block.
 func (c *Client) Connected() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.link != nil
 }
 
-// Err returns ErrClosed after Close, or what ended the client: a terminal *CloseError or an *Error
-// that refused the connection. Nil while it is alive.
+// Err returns nil while the client is running. Afterward it returns ErrClosed if Close was called, a terminal
+// *CloseError, or the *Error that rejected the connection.
 func (c *Client) Err() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.err
 }
 
-// run keeps the client connected until it is closed or told to stay away.
+// run keeps the client connected until it is closed or gets a terminal error.
 func (c *Client) run(l *link) {
 	defer close(c.done)
 	for {
 		err := c.serve(l)
-		if c.over(err) {
+		if c.terminal(err) {
 			c.finish(err)
 			return
 		}
@@ -110,8 +110,8 @@ func (c *Client) serve(l *link) error {
 	return err
 }
 
-// over reports whether err is the end, not just of a connection.
-func (c *Client) over(err error) bool {
+// terminal reports whether err stops the client instead of causing a reconnect.
+func (c *Client) terminal(err error) bool {
 	var closed *CloseError
 	var refused *Error
 	switch {
@@ -136,13 +136,13 @@ func (c *Client) reconnect() (*link, error) {
 		if err == nil {
 			return l, nil
 		}
-		if c.over(err) {
+		if c.terminal(err) {
 			return nil, err
 		}
 	}
 }
 
-// connect opens a connection and logs in, with another token where this one has expired.
+// connect opens a connection and authenticates. If the token has expired, it retries once with a new token.
 func (c *Client) connect(ctx context.Context) (*link, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.cfg.DialTimeout)
 	defer cancel()
@@ -171,7 +171,7 @@ func (c *Client) newToken(ctx context.Context) (string, error) {
 	return token, nil
 }
 
-// attach makes the link the one that commands use, and subscribes again.
+// attach makes l the current connection and restores the subscriptions.
 func (c *Client) attach(l *link) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -13,15 +13,15 @@ import (
 type Event struct {
 	Type          string          `json:"type"`
 	Payload       json.RawMessage `json:"payload"`
-	ID            string          `json:"id,omitempty"` // the same id twice within ten minutes is one event
+	ID            string          `json:"id,omitempty"` // deduplicates events for ten minutes
 	OccurredAt    time.Time       `json:"occurredAt,omitzero"`
 	CorrelationID string          `json:"correlationId,omitempty"`
 	TraceParent   string          `json:"traceparent,omitempty"`
 	WeddingID     string          `json:"weddingId,omitempty"`
 }
 
-// Publish publishes an event and returns when the log has it. A refusal is an *Error. After another
-// error the event may have been published; with the same ID, publishing it again is safe.
+// Publish publishes an event and returns once it is stored. If the server rejects the event, the error wraps an
+// *Error. After any other error the event may have been stored; it is safe to retry with the same ID.
 func (c *Client) Publish(ctx context.Context, channel string, e Event) error {
 	data, err := json.Marshal(e)
 	if err == nil {
@@ -33,16 +33,17 @@ func (c *Client) Publish(ctx context.Context, channel string, e Event) error {
 	return nil
 }
 
-// HistoryQuery asks for publications: after Since (nil: from the oldest) in order, or, with Newest, the
-// last ones, newest first. The server may return less than Limit; with Limit 0 it returns none, only
-// the position.
+// HistoryQuery selects publications. By default they are returned in order, after Since or from the oldest if
+// Since is nil. With Newest, the latest are returned, newest first. The server may return fewer than Limit. If
+// Limit is 0, it returns only the position.
 type HistoryQuery struct {
 	Since  *Position
 	Limit  int
 	Newest bool
 }
 
-// History returns publications of a channel and the position of the log's end. A refusal is an *Error.
+// History returns a channel's publications and the position of the log's end. If the server rejects the request,
+// the error wraps an *Error.
 func (c *Client) History(ctx context.Context, channel string, q HistoryQuery) ([]Publication, Position, error) {
 	req := &protocol.HistoryRequest{Channel: channel, Limit: int32(min(q.Limit, 1<<30)), Reverse: q.Newest}
 	if q.Since != nil {

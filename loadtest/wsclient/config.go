@@ -12,17 +12,17 @@ import (
 // Config says where to connect and how. URL is required.
 type Config struct {
 	URL   string // ws:// or wss:// with the path, such as ws://127.0.0.1:8080/connection/websocket
-	Token string // "" where the server is in its insecure mode
-	// NewToken gives a token that replaces one that expires or has expired. Nil: the client closes
-	// when its token has expired.
+	Token string // may be empty if the server runs in insecure mode
+	// NewToken returns a replacement for an expiring or expired token. If it is nil, the client closes when its
+	// token expires.
 	NewToken func(ctx context.Context) (string, error)
-	// Network opens the connection, of "tcp" to the URL's host; default: a net.Dialer.
+	// Network opens the TCP connection to the URL's host; default: a net.Dialer.
 	Network func(ctx context.Context, network, addr string) (net.Conn, error)
 
-	DialTimeout    time.Duration // of the handshake and the connect command; default 5 s
-	CommandTimeout time.Duration // of a command whose context has no deadline; default 10 s
-	MinDelay       time.Duration // before the first try to reconnect; default 100 ms
-	MaxDelay       time.Duration // before later ones, doubling; default 10 s
+	DialTimeout    time.Duration // for the handshake and the connect command; default 5 s
+	CommandTimeout time.Duration // for a command whose context has no deadline; default 10 s
+	MinDelay       time.Duration // the first reconnect delay; default 100 ms
+	MaxDelay       time.Duration // the limit for the delay, which doubles on each attempt; default 10 s
 }
 
 // WithDefaults returns the configuration with zero fields filled in.
@@ -37,12 +37,12 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
-// Validate returns an error that names the first field that cannot be.
+// Validate returns an error that names the first invalid field.
 func (c Config) Validate() error {
 	u, err := url.Parse(c.URL)
 	switch {
 	case err != nil || u.Host == "" || (u.Scheme != "ws" && u.Scheme != "wss"):
-		return fmt.Errorf("wsclient: URL is %q; write it like ws://127.0.0.1:8080/connection/websocket", c.URL)
+		return fmt.Errorf("wsclient: URL is %q; use a ws or wss URL, such as ws://127.0.0.1:8080/connection/websocket", c.URL)
 	case c.MaxDelay < c.MinDelay:
 		return fmt.Errorf("wsclient: MaxDelay is %v; it cannot be less than MinDelay, %v", c.MaxDelay, c.MinDelay)
 	}

@@ -1,13 +1,13 @@
-// Package wsclient is a Go client of the Centrifuge client protocol in JSON, as edge/ws speaks it: it
-// connects, subscribes, publishes, reads history, and after a broken connection comes back, subscribes
-// again and recovers what it missed. The demo, `wedsync tail`, the load generator and the tests use it.
+// Package wsclient is a Go client for the JSON form of the Centrifuge client protocol, as served by edge/ws. It
+// can subscribe, publish and read history. After a broken connection it reconnects, resubscribes and recovers
+// missed events. The demo, `wedsync tail`, the load generator and the tests use it.
 //
-// A Client starts one goroutine that keeps it connected; while it is connected that goroutine reads,
-// and calls the handlers of subscriptions in the order of what arrived. Close ends it and waits.
+// A Client runs one goroutine that keeps it connected. Each connection has a reading goroutine, which calls the
+// subscription handlers in arrival order. Close stops both and waits for them.
 //
-//	          ┌── broken, or a close code that allows it; after a pause ──┐
+//	          ┌── broken, or a non-terminal close code; after a backoff ──┐
 //	          v                                                           │
 //	Dial ─> connecting ──> connected (subscribes again, recovers) ────────┘
 //	          │                │
-//	          └── refused ─────┴── Close, or a close code that forbids to return ──> closed
+//	          └── refused ─────┴── Close, or a terminal close code ──> closed
 package wsclient

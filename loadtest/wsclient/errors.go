@@ -10,12 +10,12 @@ import (
 var (
 	// ErrClosed means that the client was closed by Close.
 	ErrClosed = errors.New("the client is closed")
-	// ErrDisconnected means that the connection broke while a command waited for its reply: whether
-	// the server ran it is not known.
+	// ErrDisconnected means that the connection broke before a command's reply arrived. The server may or may
+	// not have run the command.
 	ErrDisconnected = errors.New("the connection broke")
 )
 
-// Error is the server's refusal of a command; edge/ws lists the codes.
+// Error is the server's error reply to a command. Package edge/ws lists the codes.
 type Error struct {
 	Code      uint32
 	Message   string
@@ -28,7 +28,7 @@ func errorOf(e *protocol.Error) error {
 	return &Error{Code: e.Code, Message: e.Message, Temporary: e.Temporary}
 }
 
-// CloseError is the code with which the server ended the connection.
+// CloseError holds the code and reason with which the server closed the connection.
 type CloseError struct {
 	Code   uint16
 	Reason string
@@ -36,7 +36,7 @@ type CloseError struct {
 
 func (e *CloseError) Error() string { return fmt.Sprintf("closed with %d: %s", e.Code, e.Reason) }
 
-// Terminal reports whether the code forbids to return (client.proto, message Disconnect).
+// Terminal reports whether the code forbids reconnecting (client.proto, message Disconnect).
 func (e *CloseError) Terminal() bool {
 	return e.Code == 1009 || e.Code >= 3500 && e.Code < 4000 || e.Code >= 4500 && e.Code < 5000
 }

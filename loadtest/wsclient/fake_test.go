@@ -33,7 +33,7 @@ func (f *fake) OnMessage(conn *gws.Conn, m *gws.Message) {
 func startFake(tb testing.TB, answer func(conn *gws.Conn, message string)) *fake {
 	tb.Helper()
 	f := &fake{answer: answer}
-	up := gws.NewUpgrader(f, &gws.ServerOption{Logger: quiet{}})
+	up := gws.NewUpgrader(f, &gws.ServerOption{Logger: nopLogger{}})
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if conn, err := up.Upgrade(w, r); err == nil {
 			f.conns.Go(conn.ReadLoop)
@@ -47,9 +47,9 @@ func startFake(tb testing.TB, answer func(conn *gws.Conn, message string)) *fake
 	return f
 }
 
-type quiet struct{}
+type nopLogger struct{}
 
-func (quiet) Error(...any) {}
+func (nopLogger) Error(...any) {}
 
 const welcome = `{"id":1,"connect":{"client":"c","ping":1,"pong":true}}`
 

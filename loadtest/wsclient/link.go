@@ -13,22 +13,21 @@ import (
 	"github.com/lxzan/gws"
 )
 
-// link is one connection of a client. Its reading goroutine begins with dial and is over when wait
-// returns.
+// link is one connection of a Client. Its reading goroutine starts in dial and has finished when wait returns.
 type link struct {
 	gws.BuiltinEventHandler
 	client *Client
 	conn   *gws.Conn
 	gone   chan struct{}  // closed after err is set
 	err    error          // why it ended
-	tasks  sync.WaitGroup // refreshing the token
+	tasks  sync.WaitGroup // token refreshes
 	ctx    context.Context
 	cancel context.CancelFunc
 
 	mu      sync.Mutex
 	lastID  uint32
 	waiting map[uint32]func(*protocol.Reply, error) // nil once the link is gone
-	silence time.Duration                           // that is too long; 0: unlimited
+	silence time.Duration                           // the read timeout; 0: none
 	renewal *time.Timer
 }
 
@@ -36,7 +35,7 @@ type link struct {
 type dialer struct {
 	ctx  context.Context
 	open func(ctx context.Context, network, addr string) (net.Conn, error)
-	stop func() bool // no longer ends the connection with the context
+	stop func() bool // detaches the connection from the context
 }
 
 func (d *dialer) Dial(network, addr string) (net.Conn, error) {
@@ -47,13 +46,13 @@ func (d *dialer) Dial(network, addr string) (net.Conn, error) {
 	return conn, err
 }
 
-// maxReadBytes is the most that one message may have.
+// maxReadBytes limits the size of one incoming message.
 const maxReadBytes = 64 << 20
 
-// quiet is gws's logger: its errors come back as errors.
-type quiet struct{}
+// nopLogger discards gws's log messages. The same errors are returned to the caller.
+type nopLogger struct{}
 
-func (quiet) Error(...any) {}
+func (nopLogger) Error(...any) {}
 
 // dial opens a connection and logs in.
 func dial(ctx context.Context, c *Client, token string) (*link, error) {
@@ -65,7 +64,7 @@ func dial(ctx context.Context, c *Client, token string) (*link, error) {
 		Addr:               c.cfg.URL,
 		HandshakeTimeout:   c.cfg.DialTimeout,
 		ReadMaxPayloadSize: maxReadBytes,
-		Logger:             quiet{},
+		Logger:             nopLogger{},
 		NewDialer:          func() (gws.Dialer, error) { return d, nil },
 	})
 	if err != nil {
@@ -73,7 +72,7 @@ func dial(ctx context.Context, c *Client, token string) (*link, error) {
 	}
 	switch {
 	case err != nil && resp != nil:
-		return nil, fmt.Errorf("connecting to %s: the server answered %s", c.cfg.URL, resp.Status)
+		return nil, fmt.Errorf("connecting to %s: the server responded with %s", c.cfg.URL, resp.Status)
 	case err != nil:
 		return nil, fmt.Errorf("connecting to %s: %w", c.cfg.URL, err)
 	}
@@ -103,7 +102,7 @@ func (l *link) login(ctx context.Context, token string) error {
 	return nil
 }
 
-// renewIn gets a new token when this one expires.
+// renewIn schedules a token refresh in ttl seconds.
 func (l *link) renewIn(expires bool, ttl uint32) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -124,8 +123,8 @@ func (l *link) renewIn(expires bool, ttl uint32) {
 	})
 }
 
-// renew leaves the connection as it is where it fails: the server ends it, and the next one begins
-// with another try.
+// renew refreshes the token. Errors are ignored: the server will close the connection, and reconnecting gets a
+// new token.
 func (l *link) renew() {
 	ctx, cancel := context.WithTimeout(l.ctx, l.client.cfg.CommandTimeout)
 	defer cancel()
@@ -138,7 +137,7 @@ func (l *link) renew() {
 	}
 }
 
-// do sends a command and waits for its reply; a refusal is an *Error.
+// do sends a command and waits for its reply. An error reply is returned as an *Error.
 func (l *link) do(ctx context.Context, cmd *protocol.Command) (*protocol.Reply, error) {
 	type answer struct {
 		reply *protocol.Reply
@@ -155,7 +154,8 @@ func (l *link) do(ctx context.Context, cmd *protocol.Command) (*protocol.Reply, 
 	}
 }
 
-// send sends a command; then is called with its reply by the reading goroutine, or with an error.
+// send sends a command. The function then is called with the reply, from the reading goroutine, or with an
+// error.
 func (l *link) send(cmd *protocol.Command, then func(*protocol.Reply, error)) uint32 {
 	l.mu.Lock()
 	if l.waiting == nil {
@@ -167,7 +167,7 @@ func (l *link) send(cmd *protocol.Command, then func(*protocol.Reply, error)) ui
 	cmd.Id = l.lastID
 	l.waiting[cmd.Id] = then
 	l.mu.Unlock()
-	_ = l.conn.WriteMessage(gws.OpcodeText, cmd.AppendJSON(nil)) // a failure ends the link, which calls then
+	_ = l.conn.WriteMessage(gws.OpcodeText, cmd.AppendJSON(nil)) // a write error closes the link, which calls then
 	return cmd.Id
 }
 
@@ -177,14 +177,14 @@ func (l *link) forget(id uint32) {
 	delete(l.waiting, id)
 }
 
-// close ends the link; it may be called at any time.
+// close closes the link. It may be called at any time.
 func (l *link) close() {
 	_ = l.conn.NetConn().SetWriteDeadline(time.Now().Add(time.Second))
 	_ = l.conn.WriteClose(1000, nil)
 	_ = l.conn.NetConn().Close()
 }
 
-// wait returns why the link ended, when nothing of it runs any more.
+// wait blocks until the link's goroutines have finished, and returns why the link closed.
 func (l *link) wait() error {
 	<-l.gone
 	l.tasks.Wait()
@@ -206,7 +206,7 @@ func (l *link) OnMessage(_ *gws.Conn, m *gws.Message) {
 		switch {
 		case errors.Is(err, io.EOF):
 			return
-		case err != nil: // no server of ours: some proxy's page, perhaps
+		case err != nil: // not the protocol; perhaps a proxy's error page
 			l.close()
 			return
 		}

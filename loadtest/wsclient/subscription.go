@@ -13,64 +13,64 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Position is a place in a log: an offset means something only within its epoch.
+// Position is a position in a log. An offset is meaningful only within its epoch.
 type Position struct {
 	Offset uint64 `json:"offset"`
-	Epoch  string `json:"epoch"` // "": whichever log is there
+	Epoch  string `json:"epoch"` // empty matches any log
 }
 
 // Publication is one event of a channel.
 type Publication struct {
-	Channel   string // the event's, also where a pattern was subscribed to
+	Channel   string // the event's own channel, even for a pattern subscription
 	Offset    uint64
 	Data      json.RawMessage // the event's JSON; the receiver may keep it
-	Recovered bool            // it was missed, and came with the answer to a subscribe command
+	Recovered bool            // the event was missed, and arrived in the subscribe reply
 }
 
 // Event decodes the publication.
 func (p Publication) Event() (*event.Event, error) {
 	e := new(event.Event)
 	if err := json.Unmarshal(p.Data, e); err != nil {
-		return nil, fmt.Errorf("publication %d of %s is no event: %w", p.Offset, p.Channel, err)
+		return nil, fmt.Errorf("publication %d of %s is not an event: %w", p.Offset, p.Channel, err)
 	}
 	e.Seq = p.Offset
 	return e, nil
 }
 
-// Subscribed tells how subscribing went: at first, and after each reconnection.
+// Subscribed is the result of subscribing. It is reported initially and after each reconnect.
 type Subscribed struct {
-	Position      Position // where it stands; after a recovery, before what is recovered
+	Position      Position // the current position; after a recovery, the one before the recovered events
 	Recoverable   bool     // false for patterns
-	WasRecovering bool     // it asked for what it missed
-	Recovered     bool     // and all of it follows; if not, reload what the channel is about
+	WasRecovering bool     // the client asked for missed events
+	Recovered     bool     // all missed events follow; if false, reload the channel's state
 }
 
-// Subscribe says what to subscribe to and whom to tell. The functions are called in order from the
-// client's reading goroutine; all but Publication may be nil.
+// Subscribe describes a subscription and its handlers. The handlers are called in order from the client's
+// reading goroutine. Only Publication is required.
 type Subscribe struct {
 	Channel string    // a channel, or a pattern where the token allows it
-	Since   *Position // recover what came after; nil: begin now
+	Since   *Position // recover the events after this position; nil: start now
 
 	Publication func(Publication)
 	Subscribed  func(Subscribed)
-	Lost        func(error) // it ended, once: *Error, *CloseError or ErrClosed
+	Lost        func(error) // called once when the subscription ends, with *Error, *CloseError or ErrClosed
 }
 
-// subscription is a channel or pattern that the client is subscribed to, now or after its next
-// reconnection.
+// subscription is a channel or pattern subscription that survives reconnects.
 type subscription struct {
 	client *Client
 	req    Subscribe
 
-	first chan error // how the first try to subscribe went
+	first chan error // the result of the first attempt to subscribe
 
-	mu      sync.Mutex
-	since   *Position // what to recover from; nil: nothing to recover
-	settled bool      // first has been told
-	over    bool
+	mu       sync.Mutex
+	since    *Position // what to recover from; nil: nothing to recover
+	resolved bool      // a result has been sent on first
+	over     bool
 }
 
-// Subscribe subscribes and returns when the server has answered. A refusal is an *Error.
+// Subscribe subscribes and waits for the server's reply. If the server rejects the subscription, the error wraps
+// an *Error.
 func (c *Client) Subscribe(ctx context.Context, req Subscribe) error {
 	if req.Publication == nil {
 		return errors.New("wsclient: Subscribe.Publication is missing")
@@ -111,7 +111,8 @@ func (c *Client) add(s *subscription) error {
 	return nil
 }
 
-// leave takes the subscription off the client and returns the link that still has it.
+// leave removes the subscription from the client. It returns the link on which the subscription is still active,
+// if any.
 func (s *subscription) leave() *link {
 	c := s.client
 	c.mu.Lock()
@@ -123,8 +124,8 @@ func (s *subscription) leave() *link {
 	return c.link
 }
 
-// send subscribes on a link. The caller holds client.mu; the answer comes from another goroutine, or
-// at once when the link is gone.
+// send subscribes on a link. The caller must hold client.mu. The reply is handled in another goroutine, or
+// immediately if the link is closed.
 func (s *subscription) send(l *link) {
 	s.mu.Lock()
 	req := &protocol.SubscribeRequest{Channel: s.req.Channel}
@@ -143,15 +144,15 @@ func (s *subscription) answered(l *link, r *protocol.Reply, err error) {
 	case !errors.As(err, &refused):
 		// The link is gone; the next one subscribes again.
 	case refused.Temporary:
-		s.again(l)
+		s.retry(l)
 	default:
 		s.leave()
 		s.end(err)
 	}
 }
 
-// again subscribes once more after a pause, if the link is still there by then.
-func (s *subscription) again(l *link) {
+// retry subscribes again after a pause, if the link is still current.
+func (s *subscription) retry(l *link) {
 	time.AfterFunc(s.client.cfg.MinDelay, func() {
 		c := s.client
 		c.mu.Lock()
@@ -181,7 +182,7 @@ func (s *subscription) joined(res *protocol.SubscribeResult) {
 	for _, p := range res.GetPublications() {
 		s.published(p, true)
 	}
-	s.settle(nil)
+	s.resolve(nil)
 }
 
 func (s *subscription) published(p *protocol.Publication, recovered bool) {
@@ -197,30 +198,30 @@ func (s *subscription) published(p *protocol.Publication, recovered bool) {
 	}
 }
 
-// settle tells Subscribe how it went, and reports whether it was the first to tell.
-func (s *subscription) settle(err error) bool {
+// resolve passes the first result to Subscribe. It reports false if a result was already sent.
+func (s *subscription) resolve(err error) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.settled {
+	if s.resolved {
 		return false
 	}
-	s.settled = true
+	s.resolved = true
 	s.first <- err
 	return true
 }
 
-// end tells that the subscription is over: Subscribe where it still waits, else Lost.
+// end reports that the subscription is over: to Subscribe if it is still waiting, and otherwise to Lost.
 func (s *subscription) end(err error) {
 	s.mu.Lock()
 	was := s.over
 	s.over = true
 	s.mu.Unlock()
-	if !was && !s.settle(err) && s.req.Lost != nil {
+	if !was && !s.resolve(err) && s.req.Lost != nil {
 		s.req.Lost(err)
 	}
 }
 
-// pushed handles what the server sends by itself.
+// pushed handles a push from the server.
 func (c *Client) pushed(p *protocol.Push) {
 	c.mu.Lock()
 	s := c.subs[p.Channel]

@@ -1,11 +1,11 @@
-// A test of the Go package edge/api runs this against a node, which it names. The first answers get lost.
+// A Go test in edge/api runs this file against the node at WEDSYNC_URL, and drops the first responses.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Problem, Wedsync } from './index.js'
 
 const wedsync = new Wedsync({ url: process.env.WEDSYNC_URL + '/', key: process.env.WEDSYNC_KEY })
 
-test('publishes an event on several channels once, whatever gets lost', async () => {
+test('publishes an event on several channels once, even if responses are lost', async () => {
   const { id, channels } = await wedsync.publish({ channels: ['js:1', 'js:2'], type: 'ceremony.moved', weddingId: 'c1', payload: { to: '16:00' } })
   assert.deepEqual(channels.map((c) => c.channel), ['js:1', 'js:2'])
   assert.ok(channels[0].duplicate)
@@ -14,7 +14,7 @@ test('publishes an event on several channels once, whatever gets lost', async ()
   assert.equal(deliveries[0].outcome, 'delivered')
 })
 
-test('publishes more events than one request takes, each with its result', async () => {
+test('publishes more events than fit in one request, with one result each', async () => {
   const events = Array.from({ length: 1500 }, (_, n) => ({ channels: ['js:3'], type: n === 7 ? 'No type' : 'a.b', payload: { n } }))
   const results = await wedsync.publishAll(events)
   assert.equal(results.length, 1500)
@@ -23,7 +23,7 @@ test('publishes more events than one request takes, each with its result', async
   assert.deepEqual(places, places.toSorted((a, b) => a - b))
 })
 
-test('throws what the node answers', async () => {
+test('throws a Problem for an error response', async () => {
   await assert.rejects(wedsync.publish({ channels: ['js:*'], type: 'a.b' }), (err) => err instanceof Problem && err.status === 422 && err.code === 'channel_wildcard')
   await assert.rejects(wedsync.request('GET', '/api/nothing'), { code: 'not_found' })
 })

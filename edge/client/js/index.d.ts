@@ -1,9 +1,9 @@
 export interface Options {
-  /** Of a node, or of what stands before several, such as https://wedsync.example.com. */
+  /** Base URL of a node or load balancer, such as https://wedsync.example.com. */
   url: string
-  /** An API key. White space around it does not matter. */
+  /** An API key. Surrounding whitespace is ignored. */
   key?: string
-  /** How long requests are repeated while the node cannot take them, in milliseconds; default 30,000. */
+  /** How long to retry while the node is unavailable, in milliseconds. Default: 30,000. */
   retryFor?: number
   fetch?: typeof globalThis.fetch
 }
@@ -11,24 +11,24 @@ export interface Options {
 /** An event for one or several channels. */
 export interface NewEvent<Payload = Record<string, unknown>> {
   channels: string[]
-  /** Such as timeline.updated. */
+  /** For example, timeline.updated. */
   type: string
   /** An object, 256 KiB at most. */
   payload: Payload
-  /** Makes it safe to publish again. Default: a new one. */
+  /** The node deduplicates retries by this ID. Default: a generated ID. */
   id?: string
-  /** In RFC 3339. Default: now. */
+  /** An RFC 3339 timestamp. Default: now. */
   occurredAt?: string
   correlationId?: string
-  /** The couple that it is about. Default: the payload's weddingId or coupleId. */
+  /** The wedding that the event belongs to. Default: the payload's weddingId or coupleId. */
   weddingId?: string
 }
 
-/** Where an event is on one channel. */
+/** An event's position on one channel. */
 export interface Place {
   channel: string
   seq: number
-  /** An event of that id was there already. */
+  /** True if an event with this ID was already stored. */
   duplicate?: boolean
 }
 
@@ -40,7 +40,7 @@ export interface PublishedEvent {
 export interface PublishResult {
   id?: string
   channels?: Place[]
-  /** Why it is not in the log. */
+  /** Why the event was not stored. */
   error?: ProblemBody
 }
 
@@ -48,12 +48,12 @@ export interface EventProgress {
   id: string
   type: string
   channels: Place[]
-  /** No delivery waits any more. */
+  /** True if no delivery is pending. */
   settled: boolean
   deliveries: Progress[]
 }
 
-/** How far an event is on its way to one integration and recipient. */
+/** The status of an event's delivery to one integration and recipient. */
 export interface Progress {
   id: string
   eventId: string
@@ -89,7 +89,7 @@ export interface ProblemBody {
   instance?: string
   requestId?: string
   traceId?: string
-  /** Seconds. Without it, it does not pass by itself. */
+  /** Seconds to wait before a retry. Absent if a retry will not help. */
   retryAfter?: number
   errors?: Field[]
 }
@@ -102,7 +102,7 @@ export interface Field {
   text?: string
 }
 
-/** An error answer of the API (RFC 9457). */
+/** An error response from the API (RFC 9457). */
 export class Problem extends Error {
   readonly status: number
   readonly code: string
@@ -115,13 +115,13 @@ export class Problem extends Error {
 
 export class Wedsync {
   constructor(options: Options)
-  /** Publishes one event on all of its channels or none, and returns when it is durable. */
+  /** Publishes an event atomically on all of its channels. Resolves once the event is stored durably. */
   publish<Payload = Record<string, unknown>>(event: NewEvent<Payload>): Promise<PublishedEvent>
-  /** Publishes events in as few requests as it takes. Each has its result, in their order. */
+  /** Publishes events in as few requests as possible. Returns one result per event, in the same order. */
   publishAll(events: NewEvent<unknown>[]): Promise<PublishResult[]>
-  /** Tells what became of an event, and waits until no delivery waits any more, for as long as wait, in milliseconds. */
+  /** Returns the status of an event's deliveries. Waits up to `wait` milliseconds for pending deliveries to finish. */
   progress(id: string, options?: { wait?: number }): Promise<EventProgress>
-  /** Makes one request of the API, whose document is at /api/openapi.json. */
+  /** Sends one API request, without retries. A node describes its operations at /api/openapi.json. */
   request<Answer = unknown>(
     method: string,
     path: string,
@@ -129,28 +129,28 @@ export class Wedsync {
   ): Promise<Answer>
 }
 
-/** What a browser or phone may do that connects with a token of them. Channels are names or patterns, such as supplier:dashboard:*. */
+/** The permissions that a token grants to a browser or phone. Each channel is a name or a pattern, such as supplier:dashboard:*. */
 export interface Claims {
   /** The user. */
   sub: string
-  /** When it expires, in seconds since 1970. Default: in an hour. */
+  /** The expiry time, in seconds since the Unix epoch. Default: in an hour. */
   exp?: number
-  /** It may subscribe to these, and read their history. */
+  /** Channels the client may subscribe to and read the history of. */
   channels?: string[]
-  /** It may publish on these. */
+  /** Channels the client may publish on. */
   publish?: string[]
-  /** Of these it may know who is there, and who comes and goes. */
+  /** Channels whose presence, joins and leaves the client may see. */
   presence?: string[]
-  /** Channels and patterns that the node subscribes it to. */
+  /** Channels and patterns that the node subscribes the client to when it connects. */
   subs?: Record<string, { info?: unknown }>
-  /** What others may learn of it besides sub; 1 KiB in JSON. */
+  /** Shown to other clients along with sub. At most 1 KiB of JSON. */
   info?: unknown
-  /** Makes it a token for one subscription, to this channel or pattern. */
+  /** If set, the token is a subscription token for this channel or pattern. */
   channel?: string
 }
 
 /**
- * Makes a token with which a browser or phone connects. The key is the node's: one of ws.tokenKeys, or what stands in the file
- * ws.key of its data folder. It must stay in the backend.
+ * Creates the token that a browser or phone connects with. The key is one of the node's ws.tokenKeys, or the contents
+ * of the ws.key file in its data directory. Never send the key to a browser or phone.
  */
 export function clientToken(key: string, claims: Claims): Promise<string>

@@ -1,10 +1,11 @@
-// Publishes events to wedsync, and tells what became of them. For Node.js and browsers; index.d.ts has the types.
+// Publishes events to wedsync and reports their delivery status. Runs in Node.js and browsers. Types are in
+// index.d.ts.
 
-const maxEvents = 1000 // of one request, counted once for each channel
+const maxEvents = 1000 // per request; an event counts once per channel
 const maxBytes = 900 * 1024
-const maxWait = 30_000 // that one request waits for deliveries
+const maxWait = 30_000 // how long one request waits for deliveries, in milliseconds
 
-/** An error answer of the API (RFC 9457). */
+/** An error response from the API (RFC 9457). */
 export class Problem extends Error {
   constructor(status, body) {
     const { code = '', title = '', detail = '', retryAfter = 0, requestId = '', errors = [] } = body
@@ -26,13 +27,13 @@ export class Wedsync {
     this.#fetch = (...args) => fetch(...args)
   }
 
-  /** Publishes one event on all of its channels or none, and returns when it is durable. */
+  /** Publishes an event atomically on all of its channels. Resolves once the event is stored durably. */
   publish(event) {
     const body = complete(event)
     return this.#repeat(() => this.request('POST', '/api/events', { body }))
   }
 
-  /** Publishes events in as few requests as it takes. Each has its result, in their order. */
+  /** Publishes events in as few requests as possible. Returns one result per event, in the same order. */
   async publishAll(events) {
     const all = events.map(complete)
     const results = []
@@ -42,7 +43,7 @@ export class Wedsync {
     return results
   }
 
-  /** Tells what became of an event, and waits until no delivery waits any more, for as long as wait, in milliseconds. */
+  /** Returns the status of an event's deliveries. Waits up to `wait` milliseconds for pending deliveries to finish. */
   async progress(id, { wait = 0 } = {}) {
     const end = Date.now() + wait
     for (;;) {
@@ -53,7 +54,7 @@ export class Wedsync {
     }
   }
 
-  /** Makes one request of the API, whose document is at /api/openapi.json. It throws a Problem where that is the answer. */
+  /** Sends one API request, without retries. Throws a Problem for an error response. See /api/openapi.json. */
   async request(method, path, { query = {}, body, headers = {} } = {}) {
     const search = new URLSearchParams(query).toString()
     const answer = await this.#fetch(this.#url + path + (search && `?${search}`), {
@@ -81,7 +82,7 @@ export class Wedsync {
         if (left.length > 0) throw new Problem(results[left[0]].error.status, results[left[0]].error)
       })
     } catch (err) {
-      if (results.length === 0) throw err // else each says so itself
+      if (results.length === 0) throw err // otherwise each result carries its own error
     }
     return results
   }
@@ -102,11 +103,11 @@ export class Wedsync {
 }
 
 /**
- * Makes a token with which a browser or phone connects, for an hour unless exp says otherwise. The key is the node's: one of
- * ws.tokenKeys, or what stands in the file ws.key of its data folder. It must stay in the backend.
+ * Creates the token that a browser or phone connects with. It is valid for an hour unless exp is set. The key is one of
+ * the node's ws.tokenKeys, or the contents of the ws.key file in its data directory. Never send the key to a client.
  */
 export async function clientToken(key, claims) {
-  if (!key?.trim() || !claims.sub) throw new TypeError('a token needs a key and a sub')
+  if (!key?.trim() || !claims.sub) throw new TypeError('a token needs a signing key and a sub claim')
   const now = Math.floor(Date.now() / 1000)
   const bytes = (text) => new TextEncoder().encode(text)
   const text = [{ alg: 'HS256', typ: 'JWT' }, { iat: now, exp: now + 3600, ...claims }].map((part) => base64url(bytes(JSON.stringify(part)))).join('.')
@@ -116,7 +117,7 @@ export async function clientToken(key, claims) {
 
 const base64url = (bytes) => btoa(Array.from(bytes, (b) => String.fromCharCode(b)).join('')).replace(/[+/=]/g, (c) => ({ '+': '-', '/': '_' })[c] ?? '')
 
-/** As many of the events as one request takes, and one at least. */
+/** Returns as many leading events as fit in one request, and always at least one. */
 function firstOf(events) {
   const encoder = new TextEncoder()
   let [count, size] = [0, 0]
@@ -128,10 +129,10 @@ function firstOf(events) {
   return end < 0 ? events : events.slice(0, end)
 }
 
-/** The event with the id by which it is known when it is sent again. */
+/** Fills in the payload and the ID, which the node uses to deduplicate retries. */
 const complete = (event) => ({ ...event, id: event.id ?? newID(), payload: event.payload ?? {} })
 
-/** A UUIDv7 (RFC 9562, 5.7), by whose time the log finds the event sooner. */
+/** Returns a UUIDv7 (RFC 9562, section 5.7). Its timestamp lets the log find the event faster. */
 function newID() {
   const b = crypto.getRandomValues(new Uint8Array(16))
   for (let i = 0, ms = Date.now(); i < 6; i++) b[i] = Math.floor(ms / 2 ** (40 - 8 * i)) % 256
@@ -145,6 +146,6 @@ function parsed(text) {
   try {
     return JSON.parse(text) ?? {}
   } catch {
-    return { detail: `it answers ${JSON.stringify(text.slice(0, 200))}` }
+    return { detail: `unexpected response: ${JSON.stringify(text.slice(0, 200))}` }
   }
 }

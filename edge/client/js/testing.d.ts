@@ -1,21 +1,21 @@
 export interface TestNode {
-  /** Such as http://127.0.0.1:41234. */
+  /** For example, http://127.0.0.1:41234. */
   url: string
-  /** The administrator's API key. */
+  /** The admin API key. */
   key: string
-  /** Signs clients' tokens, with HS256. */
+  /** The HS256 key for signing client tokens. */
   tokenKey: string
-  /** Ends the node and removes its data. */
+  /** Stops the node and removes its data. */
   stop(): Promise<void>
 }
 
 /**
- * Starts a node in an empty folder, on a free port of 127.0.0.1, without ClickHouse, and returns when it is ready. It may call
- * servers on this machine.
+ * Starts a node without ClickHouse, in an empty directory and on a free port of 127.0.0.1. Resolves when the node is
+ * ready. The node is allowed to deliver to loopback addresses.
  */
 export function startNode(options?: {
-  /** The program. Default: what WEDSYNC_BINARY names, else wedsync in the PATH. */
+  /** The wedsync binary. Default: WEDSYNC_BINARY if it is set, otherwise wedsync from the PATH. */
   binary?: string
-  /** More arguments of "wedsync serve", such as ['--set', 'ws.visitors=news:*']. */
+  /** Extra arguments for "wedsync serve", such as ['--set', 'ws.visitors=news:*']. */
   args?: string[]
 }): Promise<TestNode>

@@ -1,11 +1,11 @@
-// Runs a wedsync node for the tests of a program that works with one. For Node.js.
+// Starts a wedsync node for an application's tests. Runs in Node.js only.
 import { spawn } from 'node:child_process'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 
-/** Starts a node in an empty folder, on a free port of 127.0.0.1, and returns when it is ready. */
+/** Starts a node in an empty directory, on a free port of 127.0.0.1. Resolves when the node is ready. */
 export async function startNode({ binary = process.env.WEDSYNC_BINARY || 'wedsync', args = [] } = {}) {
   const data = await mkdtemp(join(tmpdir(), 'wedsync-'))
   const ready = join(data, 'ready')
@@ -17,11 +17,11 @@ export async function startNode({ binary = process.env.WEDSYNC_BINARY || 'wedsyn
   child.stderr.setEncoding('utf8').on('data', (text) => { said = (said + text).slice(-4096) })
   let over = false
   const ended = new Promise((resolve) => {
-    child.on('error', (err) => { said += err.code === 'ENOENT' ? `there is no ${binary}; name the program with binary or WEDSYNC_BINARY` : err.message; resolve() })
+    child.on('error', (err) => { said += err.code === 'ENOENT' ? `${binary} not found; set the binary option or WEDSYNC_BINARY` : err.message; resolve() })
     child.on('close', resolve)
   }).then(() => { over = true })
   const kill = () => child.kill('SIGKILL')
-  process.once('exit', kill) // of tests that were ended before they could stop it
+  process.once('exit', kill) // in case the test process exits without calling stop
 
   const stop = async () => {
     child.kill()

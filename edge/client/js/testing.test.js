@@ -1,4 +1,4 @@
-// A test of the Go package loadtest/e2e runs this with the node's program.
+// A Go test in loadtest/e2e runs this file with WEDSYNC_BINARY set.
 import assert from 'node:assert/strict'
 import { createServer } from 'node:http'
 import { once } from 'node:events'
@@ -6,7 +6,7 @@ import { test } from 'node:test'
 import { clientToken, Wedsync } from './index.js'
 import { startNode } from './testing.js'
 
-test('the florist is told of a new colour', async (t) => {
+test('an event is delivered to a webhook', async (t) => {
   const florist = createServer((request, answer) => { request.resume(); answer.end(); florist.emit('told', request.url) })
   florist.listen(0, '127.0.0.1')
   await once(florist, 'listening')
@@ -29,7 +29,7 @@ test('the florist is told of a new colour', async (t) => {
   assert.equal(deliveries[0].outcome, 'delivered')
 })
 
-test('a page hears what its token allows', async (t) => {
+test('a client can subscribe only to the channels in its token', async (t) => {
   const node = await startNode()
   t.after(node.stop)
   const listen = async (token, channel) => {
@@ -43,7 +43,7 @@ test('a page hears what its token allows', async (t) => {
   await assert.rejects(clientToken('', { sub: 'Zoë' }), TypeError)
 })
 
-test('a node that cannot start says why', async () => {
+test('startNode reports why a node failed to start', async () => {
   await assert.rejects(startNode({ args: ['--set', 'ws.maxClients=many'] }), /ws\.maxClients/)
   await assert.rejects(startNode({ binary: './no-such-program' }), /WEDSYNC_BINARY/)
 })

@@ -7,7 +7,7 @@
   const minutes = text => days.indexOf(text.slice(0, 3)) * 1440 + +text.slice(4, 6) * 60 + +text.slice(7, 9);
   const [begins, ends] = report.story.map(minutes);
   const two = n => String(n).padStart(2, '0');
-  // The story has ended when the run waits for what is still under way.
+  // After the simulated period, while the run waits for pending deliveries, times are shown as "+N s".
   const story = seconds => {
     if (seconds > report.lasts) return '+' + Math.round(seconds - report.lasts) + ' s';
     const m = Math.round(begins + (ends - begins) * seconds / report.lasts);
@@ -15,7 +15,7 @@
   };
   const number = n => n == null ? '–' : n >= 100 ? Math.round(n).toLocaleString('en') : +n.toPrecision(3) + '';
   const ms = n => n == null ? '–' : n >= 1000 ? +(n / 1000).toPrecision(3) + ' s' : +n.toPrecision(3) + ' ms';
-  const percent = n => n == null ? '–' : Math.floor(1e5 * n + 1e-6) / 1e3 + ' %'; // never up: what is not all is not 100 %
+  const percent = n => n == null ? '–' : Math.floor(1e5 * n + 1e-6) / 1e3 + ' %'; // rounds down, so that only a perfect result shows as 100 %
   const known = values => values.map(v => v < 0 ? null : v);
 
   const element = (parent, tag, text, kind) => {
@@ -33,21 +33,21 @@
   };
   const d = report.deliveries, c = report.publishes;
   tile(percent(d.success), 'of ' + d.due.toLocaleString('en') + ' deliveries', d.success >= .995 ? 'good' : 'bad');
-  tile(d.due ? percent(d.inTime / d.due) : '–', 'within 5 s of the intended time');
+  tile(d.due ? percent(d.inTime / d.due) : '–', 'within 5 s of the scheduled time');
   tile(c.lost, 'lost', c.lost ? 'bad' : 'good');
   tile(c.reordered, 'reordered', c.reordered ? 'bad' : 'good');
-  tile(c.wrong, 'otherwise wrong', c.wrong ? 'bad' : 'good');
-  tile(c.duplicates, 'repeated around a fault');
+  tile(c.wrong, 'other violations', c.wrong ? 'bad' : 'good');
+  tile(c.duplicates, 'duplicates near a fault');
   tile(d.dead.toLocaleString('en'), 'dead letters');
   tile(c.accepted.toLocaleString('en'), 'of ' + report.planned.toLocaleString('en') + ' events accepted');
   tile(ms(report.accept.p99), 'to publish, p99');
   tile(ms(report.live.p99), 'to clients, p99');
   tile(report.clients.seen.toLocaleString('en'), 'events at ' + report.clients.connections.toLocaleString('en') + ' clients');
   if (report.clickHouse) {
-    tile(percent(report.clickHouse.success), (report.clickHouse.agrees ? 'agrees' : 'differs') + ': success in ClickHouse, of what ended', report.clickHouse.agrees ? 'good' : 'bad');
+    tile(percent(report.clickHouse.success), (report.clickHouse.agrees ? 'agrees' : 'differs') + ': ClickHouse success rate of finished deliveries', report.clickHouse.agrees ? 'good' : 'bad');
   }
   for (const death of report.deaths || []) {
-    tile(death.back < 0 ? 'never' : ms(1000 * death.back), death.clients.toLocaleString('en') + ' clients back after: ' + death.about, death.back < 0 ? 'bad' : '');
+    tile(death.back < 0 ? 'never' : ms(1000 * death.back), death.clients.toLocaleString('en') + ' clients reconnected after: ' + death.about, death.back < 0 ? 'bad' : '');
   }
 
   const mean = values => { const told = values.filter(v => v >= 0); return told.length ? told.reduce((a, b) => a + b) / told.length : null; };
@@ -65,7 +65,7 @@
     }
   };
   const vendors = Object.keys(report.vendors).sort();
-  rows('quantiles', [['an answer to the publisher', report.accept], ['a client', report.live], ...vendors.map(v => [v, report.vendors[v]])]
+  rows('quantiles', [['the publish response', report.accept], ['a client', report.live], ...vendors.map(v => [v, report.vendors[v]])]
     .map(([name, q]) => [name, q.count.toLocaleString('en'), ms(q.p50), ms(q.p90), ms(q.p99), ms(q.p999), ms(q.max)]));
   rows('faults', (report.faults || []).map(f => [f.what, story(f.from), story(f.to), number(f.from) + ' to ' + number(f.to)]));
 
@@ -135,26 +135,26 @@
     drawn.forEach(([u]) => u.destroy());
     drawn = [];
     charts.textContent = '';
-    chart('Arrivals, events a second', [['planned', series.planned, { width: 1, dash: [4, 3] }], ['accepted', series.accepted], ['not taken', series.notTaken, { colour: palette[5] }]]);
+    chart('Events published per second', [['planned', series.planned, { width: 1, dash: [4, 3] }], ['accepted', series.accepted], ['not accepted', series.notTaken, { colour: palette[5] }]]);
     const worst = Math.min(...known(series.success).filter(v => v != null), .99);
-    chart('Delivered in the end, against 99.5 %', [['of what was intended then', series.success, { width: 2, colour: palette[2] }]],
+    chart('Eventually delivered (objective: 99.5 %)', [['by scheduled time', series.success, { width: 2, colour: palette[2] }]],
       { format: percent, range: () => [worst - (1 - worst) / 10, 1 + (1 - worst) / 10], plugins: [marks(.995)] });
-    chart('Delivered within 5 s, and calls that vendors took', [['delivered within 5 s', series.inTime], ['calls taken', series.attempts, { width: 1, colour: palette[9] }]],
+    chart('Delivered within 5 s, and calls that vendors accepted', [['delivered within 5 s', series.inTime], ['calls accepted', series.attempts, { width: 1, colour: palette[9] }]],
       { format: percent, range: () => [0, 1.05] });
     chart('Deliveries, p50 by vendor', perVendor('p50'), { format: ms, log: true });
     chart('Deliveries, p99 by vendor', perVendor('p99'), { format: ms, log: true });
-    chart('Integrations whose breaker is open, by vendor', perVendor('open', { stepped: true }));
-    chart('Deliveries that wait, by vendor', perVendor('waiting'));
-    chart('Fan-out: events at clients a second, and subscriptions that stand', [['events', series.seen], ['subscriptions', series.clients, { scale: 'right', stepped: true }]], { right: number });
-    chart('From the intended time to clients', [['p50', series.liveP50], ['p99', series.liveP99]], { format: ms, log: true });
-    chart('Calls to vendors: a second, and refused', [['calls', series.calls], ['not taken', series.refused, { colour: palette[5] }]]);
-    chart('Calls under way, by node', perNode('inFlight'));
-    chart('Processors kept busy', [...perNode('cpu'), ['load and vendors', series.cpu, { dash: [4, 3], colour: palette[8] }],
+    chart('Open circuit breakers, by vendor', perVendor('open', { stepped: true }));
+    chart('Pending deliveries, by vendor', perVendor('waiting'));
+    chart('Fan-out: events received by clients per second, and active subscriptions', [['events', series.seen], ['subscriptions', series.clients, { scale: 'right', stepped: true }]], { right: number });
+    chart('Latency to clients, from the scheduled time', [['p50', series.liveP50], ['p99', series.liveP99]], { format: ms, log: true });
+    chart('Vendor calls per second', [['calls', series.calls], ['failed', series.refused, { colour: palette[5] }]]);
+    chart('Calls in flight, by node', perNode('inFlight'));
+    chart('CPU use, in cores', [...perNode('cpu'), ['load and vendors', series.cpu, { dash: [4, 3], colour: palette[8] }],
       ['the whole machine, of ' + report.processors, series.machine, { dash: [2, 3], colour: palette[9] }]]);
     chart('Resident memory', perNode('memory'), { format: v => number(v) + ' MB' });
     fit();
   };
-  // The columns are known when all charts are there.
+  // Column widths are known only after all charts have been added.
   const fit = () => drawn.forEach(([u, box]) => u.setSize({ width: box.clientWidth, height: 240 }));
   draw();
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', draw);

@@ -1,10 +1,10 @@
-about: A Saturday in June, from the quiet week before it.
+about: A Saturday in June, and the quiet days before it.
 begins: Thu 00:00
 ends: Sun 00:00
 lasts: 2m
 settle: 1m
 
-# Events a second of the run while nothing is going on, and how many times that at other moments.
+# The base rate in events per real second, and its multipliers over simulated time.
 rate: 10
 curve:
   - {at: Thu 00:00, times: 1}
@@ -50,7 +50,7 @@ vendors:
   venuemaster:
     latency: {p50: 40ms, p99: 400ms}
     faults:
-      - {about: loses answers, from: Sat 09:00, to: Sat 10:00, share: 0.2, loseAnswer: true}
+      - {about: loses responses, from: Sat 09:00, to: Sat 10:00, share: 0.2, loseAnswer: true}
   partyrental:
     latency: {p50: 50ms, p99: 500ms}
     faults:
@@ -73,13 +73,13 @@ vendors:
   webhook:
     latency: {p50: 30ms, p99: 300ms}
 
-# The nodes that are started for the run do in seconds what they would do in minutes, as the story does.
+# Simulated time is compressed, so the nodes' timeouts are shortened too.
 nodes:
   delivery.timeout: 5s
   delivery.retryWaits: 200ms,400ms,800ms
   delivery.breakerWait: 1s
   delivery.breakerMaxWait: 5s
 
-# A client that was cut off publishes and sees when it is back: the p99 are of everybody, in the worst of it. One node
-# on two quiet processors, with load and vendors: 0.2 s, 0.5 s and 1.2 s; twice to ten times that beside a compiler.
+# The p99 values include clients that were disconnected and had to catch up. One node that shares two idle cores
+# with the load and vendors reaches 0.2 s, 0.5 s and 1.2 s. A busy machine takes two to ten times as long.
 thresholds: {success: 0.999, acceptP99: 2s, liveP99: 2s, back: 5s}

@@ -1,4 +1,4 @@
-about: A few seconds of everything, to see that it works.
+about: A short run that exercises every feature.
 begins: Sat 10:00
 ends: Sat 11:00
 lasts: 10s
@@ -29,7 +29,7 @@ vendors:
   studiocloud:
     latency: {p50: 20ms, p99: 200ms}
     faults:
-      - {about: answers 503, from: Sat 10:15, to: Sat 10:25, status: 503}
+      - {about: responds with 503, from: Sat 10:15, to: Sat 10:25, status: 503}
   slack:
     latency: {p50: 20ms, p99: 100ms}
     perSecond: 50

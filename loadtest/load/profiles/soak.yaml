@@ -1,4 +1,4 @@
-about: An hour of the same, with something failing all the time.
+about: An hour of steady load with constant vendor faults.
 begins: Mon 00:00
 ends: Mon 12:00
 lasts: 1h
@@ -23,7 +23,7 @@ vendors:
   studiocloud:
     latency: {p50: 60ms, p99: 800ms}
     faults:
-      - {about: answers 503 now and then, from: Mon 00:00, to: Mon 12:00, share: 0.02, status: 503}
+      - {about: occasionally responds with 503, from: Mon 00:00, to: Mon 12:00, share: 0.02, status: 503}
       - {about: maintenance, from: Mon 03:00, to: Mon 04:00, status: 503, retryAfter: 5s}
   irisworks:
     latency: {p50: 80ms, p99: 1s}

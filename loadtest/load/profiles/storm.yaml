@@ -23,5 +23,6 @@ vendors:
   slack: {perSecond: 20}
   whatsapp: {perRecipient: 50ms}
 
-# That all are back within 10 s is what is asked for; two quiet processors take 3 s, load and vendors among them.
+# The requirement is that all clients reconnect within 10 s. Two idle cores, shared with the load and vendors,
+# need 3 s.
 thresholds: {success: 0.999, acceptP99: 5s, liveP99: 5s, back: 10s}

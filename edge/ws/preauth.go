@@ -6,17 +6,17 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 )
 
-// stranger follows the frames that a client sends before it is let in: each announces how much memory its message is
-// going to take, and that is held against what all strangers may have.
+// stranger parses the frame headers of a client that is not authenticated yet. It charges each announced payload
+// size to the memory budget that all such clients share.
 type stranger struct {
 	*access.Stranger
-	most   int // bytes of one message; what announces more is refused anyway
+	most   int // maximum message size; larger frames are rejected anyway
 	header [14]byte
-	have   int    // bytes of the header
-	left   uint64 // of the payload
+	have   int    // header bytes read so far
+	left   uint64 // payload bytes remaining
 }
 
-// read goes through bytes as they come.
+// read processes the next bytes from the connection.
 func (s *stranger) read(b []byte) error {
 	for len(b) > 0 {
 		if s.left > 0 {
@@ -39,7 +39,7 @@ func (s *stranger) read(b []byte) error {
 	return nil
 }
 
-// payloadSize reads the header of a frame (RFC 6455, section 5.2), once all of it is there.
+// payloadSize parses a frame header (RFC 6455, section 5.2). whole is false if the header is incomplete.
 func payloadSize(header []byte) (size uint64, whole bool) {
 	if len(header) < 2 {
 		return 0, false
@@ -67,17 +67,17 @@ func payloadSize(header []byte) (size uint64, whole bool) {
 	return size, true
 }
 
-// known ends the counting: the client was let in, or is gone.
-func (p *pipe) known() {
-	if p.strange != nil {
-		p.strange.Known()
-		p.strange = nil
+// releaseBudget stops charging the connection, once the client is authenticated or gone.
+func (p *pipe) releaseBudget() {
+	if p.stranger != nil {
+		p.stranger.Known()
+		p.stranger = nil
 	}
 }
 
-// known is called by the reading goroutine.
-func (c *client) known() {
+// releaseBudget must be called by the reading goroutine.
+func (c *client) releaseBudget() {
 	if s, ok := c.out.to.(socket); ok {
-		s.pipe.known()
+		s.pipe.releaseBudget()
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/peers"
 )
 
-// Present returns who is on a channel, on all nodes, ordered by user. It fails when a node does not answer.
+// Present returns a channel's clients on all nodes, ordered by user. It fails if a node does not respond.
 func (s *Server) Present(ctx context.Context, channel string) (event.Presence, error) {
 	p := event.Presence{Items: []event.Present{}}
 	all, err := s.hub.list(ctx, channel)
@@ -38,7 +38,7 @@ func (s *Server) Present(ctx context.Context, channel string) (event.Presence, e
 	return p, nil
 }
 
-// infoOf is what a client tells others: for this channel, or else everywhere.
+// infoOf returns the client's channel info, or its connection info if there is none.
 func infoOf(c *protocol.ClientInfo) []byte {
 	if len(c.ChanInfo) > 0 {
 		return c.ChanInfo
@@ -46,14 +46,14 @@ func infoOf(c *protocol.ClientInfo) []byte {
 	return c.ConnInfo
 }
 
-// Token makes a client's token with which a user may listen to one channel for a while. In the insecure mode it is
-// empty, and none is needed. It fails where the server has no key to sign with.
+// Token creates a client token that lets the user subscribe to one channel for the given duration. In insecure
+// mode it returns an empty token, because none is needed. It fails if Config.TokenKeys is empty.
 func (s *Server) Token(user, channel string, lasts time.Duration) (event.Secret, error) {
 	if s.cfg.Insecure {
 		return event.Secret{}, nil
 	}
 	if len(s.cfg.TokenKeys) == 0 {
-		return event.Secret{}, errors.New("ws: there is no TokenKeys to sign with")
+		return event.Secret{}, errors.New("ws: cannot sign a token: Config.TokenKeys is empty")
 	}
 	now := s.cfg.Now()
 	c := jwt.MapClaims{

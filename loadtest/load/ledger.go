@@ -9,51 +9,51 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// truth is what clients were told, and what vendors and clients got.
-type truth struct {
+// ledger records the responses that publishers got and the events that vendors and clients received.
+type ledger struct {
 	plan  *plan
 	begun time.Time
 
-	byDelivery map[string]due // by the delivery's id
-	byEvent    map[string]int // arrivals by the log's id and channel
-	arrived    chan struct{}  // gets something when something came
+	byDelivery map[string]plannedDelivery // by the delivery's id
+	byEvent    map[string]int             // arrival index by channel and event ID
+	arrived    chan struct{}              // signaled when a vendor or client receives an event
 
 	mu        sync.Mutex
-	ops       []checker.Op // in the order of the answers
-	of        []int        // the arrival of each
+	ops       []checker.Op // in order of completion
+	of        []int        // the arrival index of each op
 	calls     []call
 	sightings []checker.Sighting
-	seen      []int // the arrival of each sighting; -1: of none
+	seen      []int // the arrival index of each sighting; -1 if unknown
 	dead      []checker.Receipt
-	ends      map[string]end // of the dead ones, by delivery
+	ends      map[string]deadLetter // dead letters by delivery ID
 	strange   []string
 	accepted  map[int]bool            // arrivals
-	got       map[string]bool         // deliveries that vendors took, or that were given up
-	viewers   map[int]map[string]bool // clients that saw it, of each arrival
-	owed      int                     // deliveries that follow from accepted arrivals, and were neither taken nor given up
-	unseen    int                     // sightings that must follow from accepted arrivals
+	got       map[string]bool         // deliveries that were accepted by a vendor or dead-lettered
+	viewers   map[int]map[string]bool // by arrival index: the clients that received the event
+	owed      int                     // pending deliveries of accepted events
+	unseen    int                     // pending client messages of accepted events
 	windows   []checker.Window
 	breakers  []change
 	deaths    []*Death
-	over      bool // the run is: nothing more is noted, and all may be read
+	over      bool // the run is over: nothing more is recorded, so reads need no lock
 }
 
-// due is a delivery that follows from an arrival.
-type due struct {
+// plannedDelivery is a delivery that an arrival must cause.
+type plannedDelivery struct {
 	arrival     int
 	integration string
 	vendor      string
 }
 
-// call is one that a vendor got.
+// call is one request that a vendor received.
 type call struct {
-	due
+	plannedDelivery
 	receipt checker.Receipt
 	ended   time.Time
 	taken   bool
 }
 
-// change is one of an integration's state.
+// change records a change in an integration's state.
 type change struct {
 	at          time.Time
 	integration string
@@ -61,15 +61,15 @@ type change struct {
 	state       event.State
 }
 
-// end is when and why a delivery died.
-type end struct {
+// deadLetter records when and why a delivery was dead-lettered.
+type deadLetter struct {
 	at  time.Time
 	why string
 }
 
-func newTruth(pl *plan) *truth {
-	t := &truth{
-		plan: pl, byDelivery: map[string]due{}, byEvent: map[string]int{}, arrived: make(chan struct{}, 1),
+func newLedger(pl *plan) *ledger {
+	t := &ledger{
+		plan: pl, byDelivery: map[string]plannedDelivery{}, byEvent: map[string]int{}, arrived: make(chan struct{}, 1),
 		accepted: map[int]bool{}, got: map[string]bool{}, viewers: map[int]map[string]bool{},
 	}
 	vendorOf := map[string]string{}
@@ -79,21 +79,21 @@ func newTruth(pl *plan) *truth {
 	for i, a := range pl.arrivals {
 		t.byEvent[a.channel+" "+a.id] = i
 		for _, id := range a.to {
-			t.byDelivery[event.DeliveryID(a.channel, a.id, id)] = due{i, id, vendorOf[id]}
+			t.byDelivery[event.DeliveryID(a.channel, a.id, id)] = plannedDelivery{i, id, vendorOf[id]}
 		}
 	}
 	return t
 }
 
-func (t *truth) wake() {
+func (t *ledger) wake() {
 	select {
 	case t.arrived <- struct{}{}:
 	default:
 	}
 }
 
-// published notes how a publish ended.
-func (t *truth) published(i int, op checker.Op) {
+// published records a publish's outcome.
+func (t *ledger) published(i int, op checker.Op) {
 	a := &t.plan.arrivals[i]
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -104,15 +104,15 @@ func (t *truth) published(i int, op checker.Op) {
 	}
 	t.accepted[i] = true
 	for _, id := range a.to {
-		if !t.got[event.DeliveryID(a.channel, a.id, id)] { // a vendor may be faster than the answer
+		if !t.got[event.DeliveryID(a.channel, a.id, id)] { // a delivery can arrive before the publish response
 			t.owed++
 		}
 	}
 	t.unseen += len(t.plan.people.watchers[a.channel]) - len(t.viewers[i])
 }
 
-// received notes a call that a vendor got. It is the simulators' Notify.
-func (t *truth) received(r vendors.Receipt) {
+// received records a call to a vendor. It is the simulators' Notify function.
+func (t *ledger) received(r vendors.Receipt) {
 	defer t.wake()
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -120,9 +120,9 @@ func (t *truth) received(r vendors.Receipt) {
 	switch {
 	case t.over:
 	case !ok && r.Taken:
-		t.strange = append(t.strange, r.Vendor+" took "+r.ID+", which nobody is owed")
+		t.strange = append(t.strange, r.Vendor+" accepted "+r.ID+", which is not in the plan")
 	case !ok:
-		// A part of a mail, or a call that was cut off before it said what it is.
+		// Part of an SMTP exchange, or a call that was cut off before its ID was read.
 	default:
 		a := &t.plan.arrivals[d.arrival]
 		t.calls = append(t.calls, call{d, checker.Receipt{
@@ -137,8 +137,8 @@ func (t *truth) received(r vendors.Receipt) {
 	}
 }
 
-// saw notes an event that a client got.
-func (t *truth) saw(client, channel, id string, seq uint64) {
+// saw records an event that a client received.
+func (t *ledger) saw(client, channel, id string, seq uint64) {
 	defer t.wake()
 	now := time.Now()
 	t.mu.Lock()
@@ -152,7 +152,7 @@ func (t *truth) saw(client, channel, id string, seq uint64) {
 	}
 	t.sightings = append(t.sightings, checker.Sighting{Subscriber: client, Channel: channel, EventID: id, Seq: seq, At: now})
 	t.seen = append(t.seen, i)
-	if i < 0 || t.viewers[i][client] { // of none, or it sees it again
+	if i < 0 || t.viewers[i][client] { // an unknown event or a duplicate
 		return
 	}
 	if t.viewers[i] == nil {
@@ -164,8 +164,8 @@ func (t *truth) saw(client, channel, id string, seq uint64) {
 	}
 }
 
-// turned notes that an integration's state changed.
-func (t *truth) turned(h event.Health) {
+// stateChanged records a change in an integration's state.
+func (t *ledger) stateChanged(h event.Health) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.over {
@@ -174,13 +174,13 @@ func (t *truth) turned(h event.Health) {
 	t.breakers = append(t.breakers, change{time.Now(), h.Integration, h.Vendor, h.State})
 }
 
-func (t *truth) broken(w checker.Window) {
+func (t *ledger) broken(w checker.Window) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.windows = append(t.windows, w)
 }
 
-func (t *truth) note(text string) {
+func (t *ledger) note(text string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if !t.over {
@@ -188,15 +188,15 @@ func (t *truth) note(text string) {
 	}
 }
 
-// died notes deliveries that were given up.
-func (t *truth) died(dead []checker.Receipt, ends map[string]end) {
+// died records dead-lettered deliveries.
+func (t *ledger) died(dead []checker.Receipt, ends map[string]deadLetter) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, d := range dead {
 		if t.got[d.DeliveryID] {
 			continue
 		}
-		t.got[d.DeliveryID] = true // nobody waits for it any more
+		t.got[d.DeliveryID] = true // no longer pending
 		if t.accepted[t.byDelivery[d.DeliveryID].arrival] {
 			t.owed--
 		}
@@ -204,26 +204,26 @@ func (t *truth) died(dead []checker.Receipt, ends map[string]end) {
 	t.dead, t.ends = dead, ends
 }
 
-// close has nothing more noted.
-func (t *truth) close() {
+// close stops recording.
+func (t *ledger) close() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.over = true
 }
 
-// standing is where a run stands.
-type standing struct {
+// counts is a snapshot of a run's progress.
+type counts struct {
 	answered, calls, owed, unseen, dead, seen int
 }
 
-func (t *truth) standing() standing {
+func (t *ledger) counts() counts {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return standing{answered: len(t.ops), calls: len(t.calls), owed: t.owed, unseen: t.unseen, dead: len(t.dead), seen: len(t.sightings)}
+	return counts{answered: len(t.ops), calls: len(t.calls), owed: t.owed, unseen: t.unseen, dead: len(t.dead), seen: len(t.sightings)}
 }
 
-// history is all of it, and what the log has, for the checker.
-func (t *truth) history(logs map[string][]checker.Entry) *checker.History {
+// history returns the observations and the log's contents, for the checker.
+func (t *ledger) history(logs map[string][]checker.Entry) *checker.History {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	h := &checker.History{

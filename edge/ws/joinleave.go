@@ -14,17 +14,17 @@ import (
 )
 
 const (
-	// arrivalsTopic is where the nodes tell each other who comes and goes.
+	// arrivalsTopic is the topic on which nodes broadcast joins and leaves.
 	arrivalsTopic = "arrivals"
-	// tellEvery is how long arrivals are gathered before the other nodes are told.
-	tellEvery = 20 * time.Millisecond
-	// toldBytes is about how much is told in one message; one arrival is far smaller than what is left.
-	toldBytes = journal.MaxTold / 2
-	// maxUntold arrivals wait to be told. Of more, as after a storm, the others are not told.
-	maxUntold = 100_000
+	// broadcastDelay is how long joins and leaves are batched before they are broadcast.
+	broadcastDelay = 20 * time.Millisecond
+	// broadcastBytes is the target size of one broadcast. It leaves ample room for the arrival that exceeds it.
+	broadcastBytes = journal.MaxTold / 2
+	// maxPendingArrivals bounds the broadcast queue. Further arrivals, as in a reconnect storm, are dropped.
+	maxPendingArrivals = 100_000
 )
 
-// arrival is a client that came to a channel, or left it.
+// arrival records that a client joined or left a channel.
 type arrival struct {
 	Channel string          `json:"channel"`
 	User    string          `json:"user"`
@@ -34,28 +34,28 @@ type arrival struct {
 	Left    bool            `json:"left,omitempty"`
 }
 
-// told is a message of the topic.
-type told struct {
+// arrivalBatch is one message on arrivalsTopic.
+type arrivalBatch struct {
 	V        int       `json:"v"`
-	Node     string    `json:"node,omitempty"`  // that tells
-	Begun    bool      `json:"begun,omitempty"` // it has just started: who was there before is gone
+	Node     string    `json:"node,omitempty"`  // the sender
+	Begun    bool      `json:"begun,omitempty"` // the sender just started, so its previous clients are gone
 	Arrivals []arrival `json:"arrivals"`
 }
 
-// arrivals tell the other nodes who comes and goes here, and their watchers here of those there. What does not
-// reach a node its clients are not told: whoever must know asks for the presence.
+// arrivals broadcasts local joins and leaves to the other nodes, and passes theirs on to local watchers.
+// Delivery is best effort: a client that needs an exact list must request the channel's presence.
 type arrivals struct {
 	hub   *hub
-	topic *journal.Topic // nil: there are no other nodes
+	topic *journal.Topic // nil on a single node
 
-	mu     sync.Mutex
-	untold []arrival
-	timer  *time.Timer // runs while there is something untold
-	tells  sync.WaitGroup
-	closed bool
+	mu      sync.Mutex
+	pending []arrival
+	timer   *time.Timer // runs while pending is not empty
+	flushes sync.WaitGroup
+	closed  bool
 }
 
-// joinTimeout bounds how long a node that starts waits for the topic.
+// joinTimeout limits how long a starting node waits to join the topic.
 const joinTimeout = time.Second
 
 func newArrivals(h *hub) (*arrivals, error) {
@@ -65,78 +65,79 @@ func newArrivals(h *hub) (*arrivals, error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), joinTimeout)
 	defer cancel()
-	topic, err := h.cfg.Nodes.Join(ctx, arrivalsTopic, a.heard, func() [][]byte { return nil })
+	topic, err := h.cfg.Nodes.Join(ctx, arrivalsTopic, a.receive, func() [][]byte { return nil })
 	if err != nil {
 		return nil, fmt.Errorf("ws: %w", err)
 	}
 	a.topic = topic
-	a.send(told{Begun: true})
+	a.send(arrivalBatch{Begun: true})
 	return a, nil
 }
 
-// close tells the others what they were not told yet.
+// close broadcasts the pending arrivals and leaves the topic.
 func (a *arrivals) close() {
 	a.mu.Lock()
 	a.closed = true
 	if a.timer != nil && a.timer.Stop() {
-		a.tells.Done()
+		a.flushes.Done()
 	}
 	a.mu.Unlock()
-	a.tells.Wait()
+	a.flushes.Wait()
 	if a.topic != nil {
-		a.tell()
+		a.flush()
 		a.topic.Leave()
 	}
 }
 
-// note has the others told of a subscription that has begun or ended.
+// note queues a join or leave for the next broadcast.
 func (a *arrivals) note(s *subscription, left bool) {
 	if a.topic == nil {
 		return
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if len(a.untold) >= maxUntold {
+	if len(a.pending) >= maxPendingArrivals {
 		return
 	}
-	a.untold = append(a.untold, arrival{
+	a.pending = append(a.pending, arrival{
 		s.name, s.info.User, s.info.Client, json.RawMessage(s.info.ConnInfo), json.RawMessage(s.info.ChanInfo), left,
 	})
 	if a.timer == nil && !a.closed {
-		a.tells.Add(1)
-		a.timer = time.AfterFunc(tellEvery, func() {
-			defer a.tells.Done()
-			a.tell()
+		a.flushes.Add(1)
+		a.timer = time.AfterFunc(broadcastDelay, func() {
+			defer a.flushes.Done()
+			a.flush()
 		})
 	}
 }
 
-// tell gives what was gathered to the others.
-func (a *arrivals) tell() {
+// flush broadcasts the pending arrivals.
+func (a *arrivals) flush() {
 	a.mu.Lock()
-	all := a.untold
-	a.untold, a.timer = nil, nil
+	all := a.pending
+	a.pending, a.timer = nil, nil
 	a.mu.Unlock()
 	for size, from, i := 0, 0, 0; i < len(all); i++ {
 		size += len(all[i].Channel) + len(all[i].User) + 2*(len(all[i].Conn)+len(all[i].Chan)) + 128
-		if size < toldBytes && i < len(all)-1 {
+		if size < broadcastBytes && i < len(all)-1 {
 			continue
 		}
-		a.send(told{Arrivals: all[from : i+1]})
+		a.send(arrivalBatch{Arrivals: all[from : i+1]})
 		size, from = 0, i+1
 	}
 }
 
-func (a *arrivals) send(m told) {
+func (a *arrivals) send(m arrivalBatch) {
 	m.V, m.Node = event.Version, a.hub.cfg.Node
 	if data, err := json.Marshal(m); err == nil {
-		_ = a.topic.Tell(data) // the connection is lost, and so is the log's: clients are about to notice
+		_ = a.topic.Tell(data) // fails only if the log connection is lost, which clients notice anyway
 	}
 }
 
-// heard tells the watchers here. What cannot be read, as of a later version, is passed over.
-func (a *arrivals) heard(data []byte) {
-	var m told
+// receive passes another node's broadcast on to local watchers. It ignores messages that it cannot decode, such
+// as those from a later version.
+func (a *arrivals) receive(data []byte) {
+	var m arrivalBatch
 	if json.Unmarshal(data, &m) != nil || m.V != event.Version {
 		return
 	}
@@ -158,7 +159,7 @@ func (a *arrivals) heard(data []byte) {
 	}
 }
 
-// announce tells the subscribers that asked for it who came or left. The caller holds f.mu.
+// announce sends a join or leave to the subscribers that asked for them. The caller must hold f.mu.
 func (f *feed) announce(info *protocol.ClientInfo, left bool) {
 	if f.watchers == 0 {
 		return
@@ -175,19 +176,19 @@ func (f *feed) announce(info *protocol.ClientInfo, left bool) {
 	}
 }
 
-// unwatched counts a watcher less. The caller holds f.mu.
-func (f *feed) unwatched() {
+// removeWatcher decrements the watcher count. The caller must hold f.mu.
+func (f *feed) removeWatcher() {
 	if f.watchers--; f.watchers == 0 {
-		f.elsewhere = nil
+		f.remote = nil
 	}
 }
 
-// unwatch has a subscriber told no more who comes and goes.
+// unwatch stops sending joins and leaves to a subscriber.
 func (f *feed) unwatch(s *subscription) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if s.watches && s.present {
-		f.unwatched()
+		f.removeWatcher()
 	}
 	s.watches = false
 }

@@ -14,29 +14,29 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// freshness is how long ClickHouse may take to know of everything.
+// freshness is how long the demo waits for the delivery records to be complete.
 const freshness = 15 * time.Second
 
-// reckon counts what arrived and compares it with the books.
-func (s *stage) reckon(ctx context.Context, begun time.Time, r *Result) error {
+// verify counts the arrivals and compares them with the delivery records.
+func (s *stage) verify(ctx context.Context, begun time.Time, r *Result) error {
 	s.arrivals(r)
 	wanted, _ := s.due.now()
-	read, keeper := s.clickHouseBooks, "ClickHouse"
+	read, keeper := s.readClickHouse, "ClickHouse"
 	if s.cfg.ClickHouse == nil {
-		read, keeper = s.ownBooks, "the node"
+		read, keeper = s.readNodeCounts, "the node"
 	}
-	s.story.scene(0, "The books", "read back from "+keeper)
+	s.story.scene(0, "Delivery records", "read back from "+keeper)
 	if err := read(ctx, begun, uint64(len(wanted)), r); err != nil {
 		return err
 	}
 	if r.Lost > 0 || r.Deliveries != uint64(len(wanted)) || r.Delivered != r.Deliveries {
-		return fmt.Errorf("demo: %d deliveries were due; %d did not arrive, %s has %d, %d of them delivered", len(wanted), r.Lost, keeper, r.Deliveries, r.Delivered)
+		return fmt.Errorf("demo: expected %d deliveries, but %d did not arrive; %s recorded %d, of which %d were delivered", len(wanted), r.Lost, keeper, r.Deliveries, r.Delivered)
 	}
 	return nil
 }
 
-// clickHouseBooks fills in what ClickHouse has, as soon as it knows of so many deliveries or after a while.
-func (s *stage) clickHouseBooks(ctx context.Context, begun time.Time, wanted uint64, r *Result) error {
+// readClickHouse fills in r from ClickHouse. It waits a limited time for the wanted number of deliveries.
+func (s *stage) readClickHouse(ctx context.Context, begun time.Time, wanted uint64, r *Result) error {
 	rows, err := s.summary(ctx, begun, wanted)
 	if err != nil {
 		return fmt.Errorf("demo: ClickHouse: %w", err)
@@ -56,7 +56,7 @@ func (s *stage) clickHouseBooks(ctx context.Context, begun time.Time, wanted uin
 	return nil
 }
 
-// arrivals counts at the clients and at the vendors.
+// arrivals counts events, duplicates and losses at the clients and vendors.
 func (s *stage) arrivals(r *Result) {
 	events, _ := s.events.now()
 	distinct := map[string]bool{}
@@ -81,9 +81,9 @@ func (s *stage) arrivals(r *Result) {
 	}
 }
 
-// summary waits until ClickHouse knows of so many deliveries; what it knows after a while is the answer.
+// summary waits until ClickHouse has the wanted number of deliveries. After a timeout it returns what is there.
 func (s *stage) summary(ctx context.Context, begun time.Time, wanted uint64) (rows []analytics.IntegrationSummary, err error) {
-	err = fresh(ctx, func(ctx context.Context) (bool, error) {
+	err = poll(ctx, func(ctx context.Context) (bool, error) {
 		var err error
 		rows, err = s.cfg.ClickHouse.Summary(ctx, begun)
 		var delivered uint64
@@ -93,14 +93,15 @@ func (s *stage) summary(ctx context.Context, begun time.Time, wanted uint64) (ro
 		return delivered >= wanted, err
 	})
 	if len(rows) > 0 {
-		return rows, nil // what is missing is counted
+		return rows, nil // the caller reports missing deliveries
 	}
 	return nil, err
 }
 
-// successRate is that of the objective, once ClickHouse has counted all, replays too; or what it is after a while.
+// successRate returns the SLO success rate once ClickHouse has counted all deliveries, including replays. After
+// a timeout it returns the latest rate.
 func (s *stage) successRate(ctx context.Context, begun time.Time, wanted uint64) (rate float64, err error) {
-	err = fresh(ctx, func(ctx context.Context) (bool, error) {
+	err = poll(ctx, func(ctx context.Context) (bool, error) {
 		report, err := s.cfg.ClickHouse.SLO(ctx, analytics.SLOQuery{By: analytics.ByOverall, Since: begun, Now: time.Now().Add(time.Second)})
 		if err != nil || len(report.Rows) != 1 {
 			return false, err
@@ -114,8 +115,8 @@ func (s *stage) successRate(ctx context.Context, begun time.Time, wanted uint64)
 	return 0, err
 }
 
-// fresh looks until all that is wanted is there, or that takes too long.
-func fresh(ctx context.Context, there func(context.Context) (bool, error)) error {
+// poll calls there until it reports true or freshness has passed.
+func poll(ctx context.Context, there func(context.Context) (bool, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, freshness)
 	defer cancel()
 	tick := time.NewTicker(100 * time.Millisecond)

@@ -9,32 +9,33 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// ear reads what comes to subscribers, one after the other. Where each gets one message at a time, waking a goroutine for
-// it costs a client a fifth more, of processors that are the node's, too. The zero value has nobody to read for.
-type ear struct {
+// poller reads all subscribers' connections from one goroutine, using epoll. When messages arrive one at a time,
+// waking a goroutine per message costs a fifth more CPU, which the node needs too. The zero value is ready to
+// use.
+type poller struct {
 	reads sync.WaitGroup // the goroutine that reads while any connection is open
 
 	mu    sync.Mutex
 	epoll int             // 0: there is none
 	links map[int32]*link // by file descriptor
-	open  int             // how many of them have not ended
+	open  int             // the number of open connections
 }
 
 // link is a subscriber's connection.
 type link struct {
 	*subscriber
 	fd         int
-	part       []byte      // of a message
-	subscribed func(error) // is called with the answer, and with why the connection ended
+	part       []byte      // an incomplete message
+	subscribed func(error) // called with the subscribe result, and again when the connection closes
 }
 
-// socket is a connection that Go's runtime does not look after.
+// socket is a file descriptor that Go's network poller does not manage.
 type socket int
 
 func (s socket) Write(b []byte) (int, error) { return unix.Write(int(s), b) }
 
 // add takes over a subscriber's connection.
-func (e *ear) add(s *subscriber, subscribed func(error)) error {
+func (e *poller) add(s *subscriber, subscribed func(error)) error {
 	fd, err := detach(s.conn)
 	if err != nil {
 		return err
@@ -60,10 +61,11 @@ func (e *ear) add(s *subscriber, subscribed func(error)) error {
 	return nil
 }
 
-// edge is EPOLLET, which the package has as a negative number.
+// edge is EPOLLET, which package unix defines as a negative number.
 const edge = 1 << 31
 
-// detach returns a connection's socket without Go's runtime, which would be woken by all that comes, too.
+// detach returns a duplicate of the connection's descriptor and closes the connection, so that Go's network
+// poller is not woken by incoming data too.
 func detach(conn *net.TCPConn) (fd int, err error) {
 	defer func() { _ = conn.Close() }()
 	raw, err := conn.SyscallConn()
@@ -78,7 +80,7 @@ func detach(conn *net.TCPConn) (fd int, err error) {
 }
 
 // close ends all connections.
-func (e *ear) close() {
+func (e *poller) close() {
 	e.mu.Lock()
 	for _, l := range e.links {
 		_ = unix.Shutdown(l.fd, unix.SHUT_RDWR)
@@ -95,11 +97,11 @@ func (e *ear) close() {
 }
 
 // read reads until no connection is open.
-func (e *ear) read() {
+func (e *poller) read() {
 	ready := make([]unix.EpollEvent, 256)
-	buf := make([]byte, 128<<10) // a message and more: the node joins up to 64 KiB
+	buf := make([]byte, 128<<10) // more than one message, which has at most 64 KiB
 	for {
-		n, _ := unix.EpollWait(e.epoll, ready, -1) // else it was interrupted
+		n, _ := unix.EpollWait(e.epoll, ready, -1) // the only possible error is EINTR
 		for _, r := range ready[:max(n, 0)] {
 			e.mu.Lock()
 			l := e.links[r.Fd]
@@ -111,8 +113,8 @@ func (e *ear) read() {
 	}
 }
 
-// ended reports whether the connection was the last one.
-func (e *ear) ended(l *link, err error) bool {
+// ended removes a closed connection and reports whether it was the last.
+func (e *poller) ended(l *link, err error) bool {
 	l.subscribed(err)
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -121,8 +123,8 @@ func (e *ear) ended(l *link, err error) bool {
 	return e.open == 0
 }
 
-// read takes what has come. Where that does not fill the buffer there is no more, unless the connection has ended, and
-// the kernel is not asked again.
+// read processes the available data. A short read means that the socket is drained, so read skips the extra
+// system call unless the peer has closed.
 func (l *link) read(buf []byte, ended bool) error {
 	for {
 		had := copy(buf, l.part)

@@ -11,12 +11,12 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// ownBooks fills in what the node itself counted, which is all there is without ClickHouse, as soon as it knows of so
-// many deliveries or after a while. The node began to count with the demo. It counts a delivery when it first ends, so
-// that one that was replayed is told from one that stayed dead by the dead letters.
-func (s *stage) ownBooks(ctx context.Context, _ time.Time, wanted uint64, r *Result) error {
+// readNodeCounts fills in r from the node's own counts, for runs without ClickHouse. It waits a limited time for
+// the wanted number of deliveries. The node must have started with the demo. The node counts only a delivery's
+// first outcome, so the dead letter list is used to find out which failures were replayed.
+func (s *stage) readNodeCounts(ctx context.Context, _ time.Time, wanted uint64, r *Result) error {
 	var report analytics.SLOReport
-	err := fresh(ctx, func(ctx context.Context) (bool, error) {
+	err := poll(ctx, func(ctx context.Context) (bool, error) {
 		report = analytics.SLOReport{}
 		if err := s.cfg.Node.Call(ctx, http.MethodGet, "/api/slo?by="+string(analytics.ByIntegration), nil, &report); err != nil {
 			return false, err
@@ -35,11 +35,11 @@ func (s *stage) ownBooks(ctx context.Context, _ time.Time, wanted uint64, r *Res
 	}
 	r.SuccessRate = float64(r.Delivered) / float64(r.Deliveries)
 	w := tabwriter.NewWriter(s.cfg.Out, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(w, "\n  integration\tdelivered at first\tdead at first\t")
+	fmt.Fprintln(w, "\n  integration\tdelivered without replay\tdead-lettered\t")
 	for _, row := range report.Rows {
 		fmt.Fprintf(w, "  %s\t%d\t%d\t\n", row.Key, row.Delivered, row.Dead)
 	}
 	_ = w.Flush()
 	fmt.Fprintln(s.cfg.Out)
-	return nil // what is missing is counted
+	return nil // the caller reports missing deliveries
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
-// joining has a fourth core node come, work on its part of the shards for a while, and go for good. Each has a new
-// name, as a new machine has.
-func joining(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+// joinAndLeave adds a fourth core node, lets it own shards for a while, and removes it permanently. Each such node
+// gets a new name, as a new machine would.
+func joinAndLeave(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	s.guests++
 	name := nodeName(nodes - 1 + s.guests)
 	guest, err := s.launch(nodes, name, s.binary)
@@ -39,7 +39,7 @@ func joining(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	if err := guest.Stop(stopping); err != nil {
 		return nil, fmt.Errorf("stopping %s: %w", name, err)
 	}
-	// The log counts on it until it is removed, which must wait until the others have seen it go.
+	// The node counts toward the log's quorum until it is removed, and can be removed only once it is missing.
 	gone := func(m member) bool { return m.Name == name && m.State == "missing" }
 	if err := s.until(ctx, name+" has gone", func(list []member) bool { return slices.ContainsFunc(list, gone) }); err != nil {
 		return nil, err
@@ -50,7 +50,7 @@ func joining(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	return nil, nil
 }
 
-// until waits until a node tells of members as wanted.
+// until polls the first node until its member list satisfies wanted.
 func (s *stage) until(ctx context.Context, what string, wanted func([]member) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()

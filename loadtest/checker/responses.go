@@ -2,8 +2,8 @@ package checker
 
 import "slices"
 
-// answers counts how publishes were answered, and finds those that no fault excuses.
-func (c *checking) answers() {
+// responses counts publishes by outcome, and reports the failures that no fault excuses.
+func (c *check) responses() {
 	for _, op := range c.h.Ops {
 		took := op.End.Sub(op.Start)
 		how := "answered"
@@ -19,20 +19,21 @@ func (c *checking) answers() {
 			how = "refused"
 		case Failed:
 			c.r.Failed++
-			how = "failed"
+			how = "answered with a server error"
 		case Unsent, Unanswered:
 			c.r.Unanswered++
 			how = "not answered"
 		}
 		if op.Outcome == Refused || !c.excused(&op) && (!c.h.Lenient || took < c.h.Patience) {
-			c.r.find(&c.r.NotAllowed, "event %s of %s, published by %s at %s, was %s after %v, which no fault excuses",
+			c.r.find(&c.r.NotAllowed, "event %s of %s, published via %s at %s, was %s after %v, and no fault excuses that",
 				op.ID, op.Channel, op.Node, clock(op.Start), how, took)
 		}
 	}
 }
 
-// excused reports whether a fault had a grip on the node meanwhile. A client that has no connection yet sends nothing.
-func (c *checking) excused(op *Op) bool {
+// excused reports whether a fault affected the node during the publish. For unsent events the window is longer,
+// because the client needs time to reconnect.
+func (c *check) excused(op *Op) bool {
 	return slices.ContainsFunc(c.h.Faults, func(w Window) bool {
 		end := w.To
 		if op.Outcome == Unsent {

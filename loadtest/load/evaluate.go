@@ -19,50 +19,50 @@ import (
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
-// recordsFor is the longest time that records may take to get to ClickHouse.
+// recordsFor is how long records may take to reach ClickHouse.
 const recordsFor = 30 * time.Second
 
-// maxStrange bounds what a report tells of what was noted.
+// maxStrange limits the length of Report.Strange.
 const maxStrange = 50
 
-// reckon reads what ClickHouse has, has all of it checked, and makes the report.
-func (r *run) reckon(ctx context.Context) (*Report, error) {
+// report reads ClickHouse, runs the checker, and builds the report.
+func (r *run) report(ctx context.Context) (*Report, error) {
 	r.say("reading ClickHouse")
-	h := r.truth.history(r.logs)
+	h := r.ledger.history(r.logs)
 	p := r.cfg.Profile
 	rep := &Report{
-		Profile: p.Name, About: p.About, Seed: r.cfg.Seed, Begun: r.truth.begun.UTC(), Lasts: p.Lasts.Seconds(),
-		Story: [2]string{p.Begins.String(), p.Ends.String()}, Planned: len(r.truth.plan.arrivals), Deaths: r.truth.deaths,
-		Series: r.truth.series(r.sample), Missing: r.missing(ctx), Processors: runtime.NumCPU(),
+		Profile: p.Name, About: p.About, Seed: r.cfg.Seed, Begun: r.ledger.begun.UTC(), Lasts: p.Lasts.Seconds(),
+		Story: [2]string{p.Begins.String(), p.Ends.String()}, Planned: len(r.ledger.plan.arrivals), Deaths: r.ledger.deaths,
+		Series: r.ledger.series(r.sample), Missing: r.missing(ctx), Processors: runtime.NumCPU(),
 		Clients: Clients{
 			Connections: len(r.crowd.clients), Subscriptions: r.crowd.subscriptions, Joined: r.joined.Seconds(),
-			Seen: len(r.truth.sightings), NotRecovered: int(r.crowd.lost.Load()),
+			Seen: len(r.ledger.sightings), NotRecovered: int(r.crowd.lost.Load()),
 		},
 	}
 	for _, n := range r.nodes {
 		rep.Nodes = append(rep.Nodes, n.name)
 	}
-	for _, w := range r.truth.windows {
-		rep.Faults = append(rep.Faults, Span{w.Fault, w.From.Sub(r.truth.begun).Seconds(), w.To.Sub(r.truth.begun).Seconds()})
+	for _, w := range r.ledger.windows {
+		rep.Faults = append(rep.Faults, Span{w.Fault, w.From.Sub(r.ledger.begun).Seconds(), w.To.Sub(r.ledger.begun).Seconds()})
 	}
 	slices.SortStableFunc(rep.Faults, func(a, b Span) int { return int(1000 * (a.From - b.From)) })
-	rep.Strange = r.truth.strange[:min(maxStrange, len(r.truth.strange))]
+	rep.Strange = r.ledger.strange[:min(maxStrange, len(r.ledger.strange))]
 	r.durations(rep)
 	var err error
-	if rep.ClickHouse, h.Rows, err = r.books(ctx, &rep.Deliveries); err != nil {
+	if rep.ClickHouse, h.Rows, err = r.compareClickHouse(ctx, &rep.Deliveries); err != nil {
 		rep.ClickHouse = &Compared{Detail: err.Error()}
 	}
 	rep.Publishes = checker.Check(h)
 	if r.cut != "" {
-		rep.Verdicts = append(rep.Verdicts, Verdict{What: "played to its end", Want: p.Ends.String(), Got: "interrupted at " + r.cut})
+		rep.Verdicts = append(rep.Verdicts, Verdict{What: "run completed", Want: p.Ends.String(), Got: "interrupted at " + r.cut})
 	}
 	rep.judge(p.Thresholds)
 	return rep, nil
 }
 
-// durations reckons the deliveries, and how long everything took from its intended time.
+// durations counts the deliveries and computes latencies from the scheduled publish times.
 func (r *run) durations(rep *Report) {
-	t := r.truth
+	t := r.ledger
 	accept, live := newHistogram(), newHistogram()
 	vendors := map[string]*hdrhistogram.Histogram{}
 	accepted := map[int]bool{} // arrivals
@@ -82,7 +82,7 @@ func (r *run) durations(rep *Report) {
 	firsts := t.firsts()
 	for _, one := range firsts {
 		late := one.ended.Sub(t.begun) - t.plan.arrivals[one.arrival].at
-		if !accepted[one.arrival] { // its publisher got no answer, or none that says so
+		if !accepted[one.arrival] { // delivered although the publisher saw no success
 			rep.Deliveries.Due++
 		}
 		if late <= analytics.LatencyLimit {
@@ -110,15 +110,15 @@ func (r *run) durations(rep *Report) {
 	}
 }
 
-// readLogs reads all that the log has of each channel that something was published on.
+// readLogs reads the complete history of every channel in the plan.
 func (r *run) readLogs(ctx context.Context) (map[string][]checker.Entry, error) {
 	names := map[string]bool{}
-	for _, a := range r.truth.plan.arrivals {
+	for _, a := range r.ledger.plan.arrivals {
 		names[a.channel] = true
 	}
 	channels := slices.Sorted(maps.Keys(names))
 	found := make([][]checker.Entry, len(channels))
-	err := side(ctx, len(channels), func(ctx context.Context, i int) (err error) {
+	err := forEach(ctx, len(channels), func(ctx context.Context, i int) (err error) {
 		found[i], err = history.Log(ctx, r.nodes[i%len(r.nodes)].api, channels[i], idIn)
 		return err
 	})
@@ -129,9 +129,9 @@ func (r *run) readLogs(ctx context.Context) (map[string][]checker.Entry, error) 
 	return logs, err
 }
 
-// books waits until ClickHouse has all deliveries that ended, asks for the SLO, and holds it against the truth.
-// Where there is none, there is nothing to compare.
-func (r *run) books(ctx context.Context, d *Deliveries) (*Compared, []checker.Row, error) {
+// compareClickHouse waits until ClickHouse has all finished deliveries, and compares its SLO counts with the
+// observed ones. It returns nil if the nodes have no ClickHouse.
+func (r *run) compareClickHouse(ctx context.Context, d *Deliveries) (*Compared, []checker.Row, error) {
 	ctx, cancel := context.WithTimeout(ctx, recordsFor)
 	defer cancel()
 	var node struct{ Analytics bool }
@@ -145,7 +145,7 @@ func (r *run) books(ctx context.Context, d *Deliveries) (*Compared, []checker.Ro
 		if r.cfg.Target.clickhouse == "" {
 			return nil, nil, nil
 		}
-		if late := nodeproc.Sleep(ctx, 500*time.Millisecond); late != nil { // the nodes have one, and do not reach it yet
+		if late := nodeproc.Sleep(ctx, 500*time.Millisecond); late != nil { // ClickHouse is configured but not connected yet
 			return nil, nil, late
 		}
 	}
@@ -160,12 +160,12 @@ func (r *run) books(ctx context.Context, d *Deliveries) (*Compared, []checker.Ro
 			if c == nil {
 				return nil, nil, errors.Join(err, late)
 			}
-			break // it says what it has
+			break // compare the incomplete counts
 		}
 	}
 	c.Agrees = c.Delivered == d.Delivered && c.Dead == d.Dead
 	if !c.Agrees {
-		c.Detail = fmt.Sprintf("vendors took %d deliveries and %d died", d.Delivered, d.Dead)
+		c.Detail = fmt.Sprintf("vendors accepted %d deliveries and %d were dead-lettered", d.Delivered, d.Dead)
 	}
 	if r.cfg.Target.clickhouse == "" {
 		return c, nil, nil
@@ -179,8 +179,8 @@ func (r *run) books(ctx context.Context, d *Deliveries) (*Compared, []checker.Ro
 	var rows []checker.Row
 	for _, of := range all {
 		for _, row := range of {
-			// What has not ended has no row that says how: it is lost, and that is told already.
-			if _, ours := r.truth.byDelivery[row.DeliveryID]; ours && (row.Deliveries > 0 || r.truth.got[row.DeliveryID]) {
+			// A pending delivery has no outcome row, and is already reported as lost.
+			if _, ours := r.ledger.byDelivery[row.DeliveryID]; ours && (row.Deliveries > 0 || r.ledger.got[row.DeliveryID]) {
 				rows = append(rows, row)
 			}
 		}
@@ -188,7 +188,7 @@ func (r *run) books(ctx context.Context, d *Deliveries) (*Compared, []checker.Ro
 	return c, rows, err
 }
 
-// slo sums what the API says of the run's integrations.
+// slo sums the API's SLO counts for the run's integrations.
 func (r *run) slo(ctx context.Context) (*Compared, error) {
 	var report struct {
 		Source, Why string
@@ -197,15 +197,15 @@ func (r *run) slo(ctx context.Context) (*Compared, error) {
 			Delivered, Dead int
 		}
 	}
-	path := "/api/slo?by=integration&since=" + r.truth.begun.Add(-time.Minute).UTC().Format(time.RFC3339)
+	path := "/api/slo?by=integration&since=" + r.ledger.begun.Add(-time.Minute).UTC().Format(time.RFC3339)
 	if err := r.nodes[0].api.Call(ctx, http.MethodGet, path, nil, &report); err != nil {
 		return nil, err
 	}
 	if report.Source != "recorded" {
-		return nil, fmt.Errorf("%s are %s numbers: %s", path, report.Source, report.Why)
+		return nil, fmt.Errorf("%s returned %s counts instead of recorded ones: %s", path, report.Source, report.Why)
 	}
 	ours := map[string]bool{}
-	for _, in := range r.truth.plan.people.integrations {
+	for _, in := range r.ledger.plan.people.integrations {
 		ours[in.id] = true
 	}
 	c := &Compared{Success: 1}
@@ -221,7 +221,7 @@ func (r *run) slo(ctx context.Context) (*Compared, error) {
 	return c, nil
 }
 
-// judge holds the report against the thresholds.
+// judge compares the report with the thresholds.
 func (rep *Report) judge(t Thresholds) {
 	add := func(what string, met bool, want, got string) {
 		rep.Verdicts = append(rep.Verdicts, Verdict{what, want, got, met})
@@ -239,12 +239,12 @@ func (rep *Report) judge(t Thresholds) {
 	add("deliveries that succeeded", d.Success >= t.Success, fmt.Sprintf("at least %.2f %%", 100*t.Success), fmt.Sprintf("%s of %d", percent(d.Success), d.Due))
 	most("lost", rep.Publishes.Lost, t.Lost)
 	most("reordered", rep.Publishes.Reordered, t.Reordered)
-	most("otherwise wrong", rep.Publishes.Wrong, t.Wrong)
-	most("publishes that failed without a reason", rep.Publishes.NotAllowed, t.NotAllowed)
+	most("other violations", rep.Publishes.Wrong, t.Wrong)
+	most("publish failures not explained by a fault", rep.Publishes.NotAllowed, t.NotAllowed)
 	within("publishing, p99", rep.Accept.P99, t.AcceptP99)
 	within("live at clients, p99", rep.Live.P99, t.LiveP99)
 	for _, one := range rep.Deaths {
-		within("all clients back after: "+one.About, 1000*one.Back, t.Back)
+		within("all clients reconnected after: "+one.About, 1000*one.Back, t.Back)
 	}
 	if c := rep.ClickHouse; c != nil {
 		add("the SLO in ClickHouse agrees", c.Agrees, fmt.Sprintf("%d delivered, %d dead", d.Delivered, d.Dead), fmt.Sprintf("%d delivered, %d dead", c.Delivered, c.Dead))
