@@ -16,18 +16,69 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// TestAdminPage looks at the admin page in a browser, as loadtest/js/admin.mjs does: each page in both widths and
-// themes, and what must work on it. What was seen is kept in coverage/admin.
-func TestAdminPage(t *testing.T) {
+// TestAdminAndPortalJourney is the short browser test: an admin connects a vendor, and a supplier uses the portal.
+func TestAdminAndPortalJourney(t *testing.T) {
+	testkit.Integration(t)
+	t.Parallel()
+	ctx := within(t, 6*time.Minute)
+	st := newStation(t, "--clickhouse", "off")
+	st.start(ctx)
+	runBrowserSuite(ctx, t, st, map[string]any{"suite": "journey", "vendors": connectAll(ctx, t, st)})
+	st.stop(ctx)
+}
+
+// TestLongAdminTour runs the other browser flows of loadtest/js/admin, and checks every page of the admin site and
+// the portal at two widths. It saves screenshots in coverage/admin.
+func TestLongAdminTour(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, 12*time.Minute)
 	st := newStation(
 		t, "--set", "delivery.retryWaits=20ms", "--set", "delivery.breakerFailures=3", "--set", "delivery.breakerWait=1s", "--set", "delivery.breakerMaxWait=1s",
 	)
 	st.start(ctx)
+	addresses := connectAll(ctx, t, st)
+	for _, body := range []string{
+		`{"type":"timeline.updated","payload":{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00"}}`,
+		`{"type":"timeline.updated","payload":{"coupleId":"c2","ceremonyTime":"2027-06-19T15:00:00+02:00"}}`,
+	} {
+		if err := st.api.Publish(ctx, "supplier:dashboard:42", []byte(body)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	testkit.Eventually(t, "both deliveries to reach ClickHouse", func() (string, bool) {
+		var found struct{ Items []json.RawMessage }
+		if err := st.api.Call(ctx, http.MethodGet, "/api/deliveries?integration=sim-webhook", nil, &found); err != nil {
+			return err.Error(), false
+		}
+		return strconv.Itoa(len(found.Items)) + " deliveries", len(found.Items) == 2
+	})
+	runBrowserSuite(ctx, t, st, map[string]any{"vendors": addresses})
+	st.stop(ctx)
+}
+
+// TestClusterPage checks what the admin page shows while the nodes are killed one by one.
+func TestClusterPage(t *testing.T) {
+	testkit.Integration(t)
+	t.Parallel()
+	ctx := within(t, 6*time.Minute)
+	all := newTrio(ctx, t)
+	agreed(ctx, t, "n1 n2 n3", all...)
+	var nodes []map[string]any
+	for i, s := range all {
+		nodes = append(nodes, map[string]any{"name": "n" + strconv.Itoa(i+1), "pid": s.node.PID()})
+	}
+	runBrowserSuite(ctx, t, all[0], map[string]any{"suite": "trio", "vendors": map[string]string{}, "nodes": nodes})
+}
+
+// connectAll starts and connects every simulator, and maps timeline updates to all of them. It returns their URLs
+// by name.
+func connectAll(ctx context.Context, t *testing.T, st *station) map[string]string {
+	t.Helper()
 	sims, err := vendors.StartAll(ctx, vendors.Config{})
 	if err != nil {
 		t.Fatal(err)
@@ -37,58 +88,6 @@ func TestAdminPage(t *testing.T) {
 			t.Error(err)
 		}
 	})
-	addresses := connectAll(ctx, t, st, sims)
-	for _, body := range []string{
-		`{"type":"timeline.updated","payload":{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00"}}`,
-		`{"type":"timeline.updated","payload":{"coupleId":"c2","ceremonyTime":"2027-06-19T15:00:00+02:00"}}`,
-	} {
-		if err := st.api.Publish(ctx, "supplier:dashboard:42", []byte(body)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	until(ctx, t, "what was delivered to be in ClickHouse", func(ctx context.Context) (bool, string) {
-		var found struct{ Items []json.RawMessage }
-		err := st.api.Call(ctx, http.MethodGet, "/api/deliveries?integration=sim-webhook", nil, &found)
-		return err == nil && len(found.Items) == 2, ""
-	})
-	for _, seen := range drive(ctx, t, map[string]any{
-		"url": st.node.URL(), "key": strings.TrimSpace(readKey(t, st)), "vendors": addresses, "shots": filepath.Join("..", "..", "coverage", "admin"),
-	}) {
-		t.Run(seen.Name, func(t *testing.T) {
-			t.Parallel()
-			if seen.Error != "" {
-				t.Error(seen.Error)
-			}
-			t.Logf("took %d ms", seen.Took)
-		})
-	}
-	st.stop(ctx)
-}
-
-// TestClusterPage has the browser look at the admin page while one node after the other is killed.
-func TestClusterPage(t *testing.T) {
-	t.Parallel()
-	ctx := within(t, 6*time.Minute)
-	all := newTrio(ctx, t)
-	agreed(ctx, t, "n1 n2 n3", all...)
-	var nodes []map[string]any
-	for i, s := range all {
-		nodes = append(nodes, map[string]any{"name": "n" + strconv.Itoa(i+1), "pid": s.node.PID()})
-	}
-	for _, seen := range drive(ctx, t, map[string]any{
-		"url": all[0].node.URL(), "key": strings.TrimSpace(readKey(t, all[0])), "vendors": map[string]string{}, "nodes": nodes,
-		"shots": filepath.Join("..", "..", "coverage", "admin"),
-	}) {
-		if seen.Error != "" {
-			t.Errorf("%s: %s", seen.Name, seen.Error)
-		}
-		t.Logf("%s: took %d ms", seen.Name, seen.Took)
-	}
-}
-
-// connectAll connects every simulator, with a mapping of timelines to all, and returns where they are by name.
-func connectAll(ctx context.Context, t *testing.T, st *station, sims *vendors.Set) map[string]string {
-	t.Helper()
 	addresses := map[string]string{}
 	m := event.Mapping{V: event.Version, ID: "timelines", Pattern: "supplier:dashboard:*", Types: []string{"timeline.updated"}}
 	for _, v := range sims.All() {
@@ -117,15 +116,18 @@ func readKey(t *testing.T, st *station) string {
 	return string(key)
 }
 
-// seen is what the browser's driver says of one page or flow.
-type seen struct {
+// browserResult is the driver's report on one page or flow.
+type browserResult struct {
 	Name, Error string
-	Took        int
+	Took        int // milliseconds
 }
 
-// drive runs the driver, and returns what it says.
-func drive(ctx context.Context, t *testing.T, config map[string]any) []seen {
+// runBrowserSuite runs loadtest/js/admin.mjs against a node, and fails the test for every page or flow that
+// failed.
+func runBrowserSuite(ctx context.Context, t *testing.T, st *station, config map[string]any) {
 	t.Helper()
+	config["url"], config["key"] = st.node.URL(), strings.TrimSpace(readKey(t, st))
+	config["shots"] = filepath.Join("..", "..", "coverage", "admin")
 	dir := filepath.Join("..", "js")
 	for _, module := range []string{"playwright-core", "axe-core"} {
 		if _, err := os.Stat(filepath.Join(dir, "node_modules", module)); err != nil {
@@ -140,22 +142,24 @@ func drive(ctx context.Context, t *testing.T, config map[string]any) []seen {
 	cmd.Dir, cmd.Stdin = dir, bytes.NewReader(input)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // the browser is a child of it
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that cancelling also kills the browser
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.WaitDelay = 5 * time.Second
 	if err := cmd.Run(); err != nil {
-		t.Errorf("the driver ended with %v: %s", err, stderr.String())
+		t.Errorf("the browser driver failed with %v: %s", err, stderr.String())
 	}
-	var all []seen
-	for lines := bufio.NewScanner(&stdout); lines.Scan(); {
-		var one seen
+	results := 0
+	for lines := bufio.NewScanner(&stdout); lines.Scan(); results++ {
+		var one browserResult
 		if err := json.Unmarshal(lines.Bytes(), &one); err != nil {
-			t.Fatalf("the driver wrote %s", lines.Text())
+			t.Fatalf("unexpected output from the browser driver: %s", lines.Text())
 		}
-		all = append(all, one)
+		if one.Error != "" {
+			t.Errorf("%s: %s", one.Name, one.Error)
+		}
+		t.Logf("%s: took %d ms", one.Name, one.Took)
 	}
-	if len(all) == 0 {
-		t.Error("the driver looked at nothing")
+	if results == 0 {
+		t.Error("the browser driver ran no checks")
 	}
-	return all
 }

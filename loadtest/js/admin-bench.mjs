@@ -1,16 +1,16 @@
-// What the admin page costs a browser. The benchmark starts it (loadtest/bench/admin.go); by hand:
+// Measures what the admin page costs a browser. loadtest/bench/admin.go starts it. To run it by hand:
 //
 //   echo '{"url":"http://127.0.0.1:8080","key":"wsk_...","pages":[{"name":"overview","path":"/admin/integrations/channels","find":"alice","watch":5}]}' |
 //     node admin-bench.mjs
 //
-// Each page is opened by a browser that has nothing of it yet but the session. One line of JSON is written for each:
+// Each page is opened with an empty cache and an existing session. The output is one line of JSON for each page:
 //
 //   name
-//   bytes     transferred until it is up to date, headers, assets and the first of what is live included
-//   ready     ms until it can be used: painted, scripts run, and no task of 50 ms or more under way
-//   updates   most often that it was changed within a second, of those that it is watched for (watch)
-//   find      ms from the last key of what is searched for (find) until it alone is listed, one row
-//   filter    ms from the click on a state until the list is as it says
+//   bytes     bytes transferred until the page is current, including headers, assets and the first live update
+//   ready     ms until the page is usable: painted, scripts run, and no task of 50 ms or more in progress
+//   updates   the most DOM changes in any one second, over "watch" seconds
+//   find      ms from the last keystroke of the search "find" until the list has one row
+//   filter    ms from a click on a state filter until the list matches it
 import { launch } from './browser.mjs';
 import { text } from 'node:stream/consumers';
 
@@ -26,7 +26,7 @@ await door.waitForSelector('#nav');
 const session = await first.storageState();
 await first.close();
 
-// watch notes in the page what is long, and when something is changed.
+// watch runs in the page and records long tasks and DOM changes.
 function watch() {
   window.benched = { long: 0, live: 0, changes: [] };
   new PerformanceObserver((list) => {
@@ -38,7 +38,7 @@ function watch() {
   });
 }
 
-// most is how many of the times lie within one second.
+// most returns the largest number of times that fall within one second.
 function most(times) {
   let most = 0;
   for (let from = 0, to = 0; to < times.length; to += 1) {
@@ -57,10 +57,10 @@ async function measure({ name, path, find, watch: seconds }) {
   await network.send('Network.enable');
   const sizes = new Map(); // by request
   network.on('Network.responseReceived', (e) => { sizes.set(e.requestId, e.response.encodedDataLength); });
-  network.on('Network.dataReceived', (e) => { sizes.set(e.requestId, (sizes.get(e.requestId) || 0) + e.encodedDataLength); }); // a stream does not end
+  network.on('Network.dataReceived', (e) => { sizes.set(e.requestId, (sizes.get(e.requestId) || 0) + e.encodedDataLength); }); // a stream never fires loadingFinished
   network.on('Network.loadingFinished', (e) => { sizes.set(e.requestId, e.encodedDataLength); });
   await page.goto(config.url + path, { waitUntil: 'load' });
-  await page.waitForFunction(() => window.benched.live > 0); // all parts come at once
+  await page.waitForFunction(() => window.benched.live > 0); // all parts arrive together
   await page.waitForTimeout(300);
   const told = { name, bytes: [...sizes.values()].reduce((a, b) => a + b, 0) };
   told.ready = await page.evaluate(() => {

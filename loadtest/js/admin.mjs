@@ -1,38 +1,49 @@
-// The admin page in a real browser, without a screen. A Go test starts it (loadtest/e2e/admin_test.go); by hand:
+// Drives the admin page and the portal in a headless browser. loadtest/e2e/admin_test.go starts it. To run it by hand:
 //
 //   echo '{"url":"http://127.0.0.1:8080","key":"wsk_...","vendors":{},"shots":"shots"}' | node admin.mjs [name]
 //
-// Each file in admin/ has what concerns one page:
+// Each file in admin/ covers one page and may export:
 //
-//   export const pages = [{name, path, ready}]   // looked at in both widths and themes; path may be async (t) => path
-//   export const flows = {'what must work': async (t) => { … }}
-//   export const trio = {…}   // likewise, with three nodes of which the flow kills some; it runs alone
+//   pages = [{name, path, ready}]            // checked at both widths; path may be async (t) => path
+//   flows = {'description': async (t) => {}} // run before the pages are checked
+//   journey = {…}                            // the few flows of "make test"; they need no ClickHouse
+//   trio = {…}                               // flows that get three nodes and kill some of them
 //
-// A page must be clean for axe, write no error to the console, violate no policy, and fit its width; ready is a
-// selector to wait for. A flow gets t: t.page, who has signed in; t.url and t.key of the node; t.api(method, path, body);
-// t.vendor(name), which steers a simulator; t.open(path); t.eventually(what, f); t.timed(what, f), which tells how long it
-// took; t.newPage(); and, in a trio, t.nodes: [{name, pid}], that of the page first. Whatever a flow throws fails it.
-// One line of JSON is written for each: {"name", "error"?}.
+// The input's "suite" selects "journey" or "trio". By default, the flows run and the pages are checked.
+//
+// A page must pass axe, log no console errors, violate no policy and fit the screen's width. "ready" is a selector
+// to wait for. A flow fails by throwing. It receives t, which has:
+//
+//   page, url, key              a signed-in page, the node's address and its admin key
+//   api(method, path, body)     calls the API
+//   vendor(name)                controls a simulator
+//   open(path)                  opens a page
+//   eventually(what, check)     polls; on timeout, it reports the page's text
+//   timed(what, run)            reports how long run took
+//   nodes                       in a trio, [{name, pid}], starting with the node that serves the page
+//
+// The output is one line of JSON for each page or flow: {"name", "error"?, "took"}.
 import { launch } from './browser.mjs';
 import { mkdirSync, readFileSync, readdirSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 
 const config = JSON.parse(await text(process.stdin));
 const only = process.argv[2] || '';
+const suite = config.suite || 'flows';
 const axe = readFileSync(new URL('./node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
 const home = '/admin/integrations/channels';
-const patience = 60000; // for a busy machine; only a failure waits so long
+const patience = 60000; // only a failure waits this long
 mkdirSync(config.shots, { recursive: true });
 
 const browser = await launch();
 
-// watch collects what a page must not do.
+// watch collects a page's console errors, script errors and failed requests.
 function watch(page) {
   const wrong = [];
   page.on('console', (m) => { if (m.type() === 'error' || m.type() === 'warning') wrong.push(`console: ${m.text()}`); });
   page.on('pageerror', (e) => wrong.push(`script: ${e.message}`));
   page.on('requestfailed', (r) => {
-    if (r.failure()?.errorText !== 'net::ERR_ABORTED') wrong.push(`request: ${r.url()} ${r.failure()?.errorText}`); // what a page that was left asked for
+    if (r.failure()?.errorText !== 'net::ERR_ABORTED') wrong.push(`request: ${r.url()} ${r.failure()?.errorText}`); // navigating away aborts requests
   });
   return wrong;
 }
@@ -43,15 +54,16 @@ async function context(options = {}) {
   return c;
 }
 
-// signIn does without the page for it, which admin/session.mjs tries.
+// signIn signs in without the form, which admin/session.mjs tests.
 async function signIn(page, key = config.key, to = home) {
   await page.context().request.post(`${config.url}/admin/sign-in`, { form: { key }, maxRedirects: 0 });
   await page.goto(`${config.url}${to}`);
   await page.waitForSelector('#nav');
 }
 
-// look opens a page and says what is wrong with it in either theme. The dark one changes nothing but colours.
-async function look(page, wrong, { name, path, ready }, width) {
+// checkPage opens a page and returns its problems. The dark theme changes only colors, so it is checked only for
+// contrast, and only at the wide size.
+async function checkPage(page, wrong, { name, path, ready }, width) {
   wrong.length = 0;
   await page.emulateMedia({ colorScheme: 'light' });
   const answer = await page.goto(config.url + (typeof path === 'function' ? await path(tools(page)) : path));
@@ -61,7 +73,7 @@ async function look(page, wrong, { name, path, ready }, width) {
   const over = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
   if (over > 0) wrong.push(`it is ${over} pixels wider than the screen`);
   await page.evaluate(axe);
-  for (const theme of ['light', 'dark']) {
+  for (const theme of width > 1000 ? ['light', 'dark'] : ['light']) {
     await page.emulateMedia({ colorScheme: theme });
     await page.screenshot({ path: `${config.shots}/${name}-${width}-${theme}.png`, fullPage: true });
     const rules = theme === 'light' ? {} : { runOnly: ['color-contrast'] };
@@ -84,18 +96,18 @@ function tools(page) {
       return answer ? JSON.parse(answer) : null;
     },
     nodes: config.nodes,
-    timed: (what, run) => tell(what, run, true),
+    timed: (what, run) => report(what, run, true),
     vendors: Object.keys(config.vendors),
     vendor(name) {
       const ask = async (method, path, body) => {
         const r = await fetch(config.vendors[name] + path, { method, headers: { 'Content-Type': 'application/json' }, body: body && JSON.stringify(body) });
-        if (!r.ok) throw new Error(`the simulator ${name} answers ${method} ${path} with ${r.status} ${await r.text()}`);
+        if (!r.ok) throw new Error(`the simulator ${name} responded to ${method} ${path} with ${r.status} ${await r.text()}`);
         return r.json();
       };
       return {
         url: config.vendors[name],
         fail: (fault) => ask('POST', '/_sim/faults', fault),
-        mend: () => ask('DELETE', '/_sim/faults'),
+        recover: () => ask('DELETE', '/_sim/faults'),
         received: () => ask('GET', '/_sim/received'),
         spoil: (fault) => ask('POST', '/_sim/webhook-faults', fault),
         send: (webhook) => ask('POST', '/_sim/send', { to: `${config.url}/api/webhooks/${name}/sim-${name}`, ...webhook }),
@@ -105,7 +117,7 @@ function tools(page) {
       const end = Date.now() + patience;
       for (;;) {
         if (await holds()) return;
-        if (Date.now() > end) throw new Error(`waited in vain for: ${what}`);
+        if (Date.now() > end) throw new Error(`timed out waiting for ${what}; ${page.url()} shows:\n${await page.locator('body').innerText()}`);
         await new Promise((done) => { setTimeout(done, 50); });
       }
     },
@@ -114,7 +126,7 @@ function tools(page) {
   return t;
 }
 
-async function tell(name, run, always = false) {
+async function report(name, run, always = false) {
   if (!always && !name.includes(only)) return;
   const began = Date.now();
   let error;
@@ -129,9 +141,9 @@ async function tell(name, run, always = false) {
 const files = [];
 for (const file of readdirSync(new URL('./admin/', import.meta.url)).sort()) files.push(await import(`./admin/${file}`));
 
-for (const { flows = {}, trio = {} } of files) {
-  for (const [name, run] of Object.entries(config.nodes ? trio : flows)) {
-    await tell(name, async () => {
+for (const file of files) {
+  for (const [name, run] of Object.entries(file[suite] || {})) {
+    await report(name, async () => {
       const c = await context();
       const page = await c.newPage();
       const wrong = watch(page);
@@ -149,12 +161,12 @@ for (const { flows = {}, trio = {} } of files) {
   }
 }
 
-for (const width of config.nodes ? [] : [360, 1440]) {
+for (const width of suite === 'flows' ? [360, 1440] : []) {
   const c = await context({ viewport: { width, height: 900 } });
   const page = await c.newPage();
   const wrong = watch(page);
-  const see = (one) => tell(`page ${one.name} ${width}`, async () => {
-    const all = await look(page, wrong, one, width);
+  const see = (one) => report(`page ${one.name} ${width}`, async () => {
+    const all = await checkPage(page, wrong, one, width);
     if (all.length) throw new Error(all.join('\n'));
   });
   await see({ name: 'sign-in', path: '/admin/sign-in' });

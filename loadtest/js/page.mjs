@@ -1,4 +1,4 @@
-// As client.mjs, in a page of a real browser. The page belongs to the origin in the environment's PAGE.
+// Like client.mjs, but runs in a real browser. The environment variable PAGE sets the page's origin.
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { launch } from './browser.mjs';

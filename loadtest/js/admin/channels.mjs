@@ -1,4 +1,4 @@
-// Channels: finding one, and hearing it live.
+// Channel search and the live tail.
 export const pages = [
   { name: 'channels', path: '/admin/channels', ready: '#channels table' },
   { name: 'channel', path: '/admin/channel/supplier:dashboard:42', ready: '#tail-state:text("Live")' },
@@ -18,16 +18,16 @@ export const flows = {
     await first.locator('summary').click();
     t.must((await first.innerText()).includes('"n": "first"'), await first.innerText());
     await t.eventually('the history to have it', async () => (await t.page.locator('#history').innerText()).includes('tail.tried'));
-    await t.eventually('who listens to be told', async () => (await t.page.locator('#present').innerText()).includes('1 connection of 1 user'));
+    await t.eventually('the client to be listed', async () => (await t.page.locator('#present').innerText()).includes('1 connection from 1 user'));
     await t.page.click('#tail-stop');
     await publish('held');
-    await t.eventually('it to be held', async () => (await t.page.locator('#tail-stop').innerText()) === 'Go on (1)');
-    t.must(await t.page.locator('#tail-events li').count() === 1, 'it is shown while the list is held');
+    await t.eventually('the event to be buffered', async () => (await t.page.locator('#tail-stop').innerText()) === 'Resume (1)');
+    t.must(await t.page.locator('#tail-events li').count() === 1, 'the event is shown while the tail is paused');
     await t.page.click('#tail-stop');
-    t.must(await t.page.locator('#tail-events li').count() === 2, 'what was held is lost');
+    t.must(await t.page.locator('#tail-events li').count() === 2, 'the buffered event is lost');
   },
 
-  'a tail of very many events is drawn a few times a second, and keeps the newest': async (t) => {
+  'a busy tail redraws a few times a second and keeps the newest events': async (t) => {
     await t.open('/admin/channel/supplier:dashboard:busy');
     await t.eventually('the tail to be live', async () => (await t.page.locator('#tail-state').innerText()) === 'Live');
     await t.page.evaluate(() => {
@@ -47,20 +47,20 @@ export const flows = {
     t.must(await lines.count() === 200, `${await lines.count()} events are listed`);
   },
 
-  'a pattern that is none is told so': async (t) => {
+  'an invalid pattern shows an error': async (t) => {
     await t.open('/admin/channels?q=a:**:b');
     await t.page.locator('#channels .wrong').waitFor();
   },
 
-  'a page without the script has all but the live tail': async (t) => {
+  'everything except the live tail works without JavaScript': async (t) => {
     const c = await t.context({ javaScriptEnabled: false });
     const page = await c.newPage();
     await t.signIn(page);
     await page.goto(`${t.url}/admin/channel/supplier:dashboard:42`);
     t.must((await page.locator('#history').innerText()).includes('timeline.updated'), 'the history is not there');
-    t.must((await page.locator('#tail').innerText()).includes('Needs the page'), 'it does not say that the tail needs the script');
+    t.must((await page.locator('#tail').innerText()).includes('requires JavaScript'), 'it does not say that the tail needs the script');
     await page.goto(`${t.url}/admin/cluster`);
-    t.must((await page.locator('#cluster').innerText()).includes('All of it, alone'), 'the nodes are not there');
+    t.must((await page.locator('#cluster').innerText()).includes('Single node'), 'the nodes are not there');
     await c.close();
   },
 };

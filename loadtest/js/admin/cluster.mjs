@@ -1,19 +1,19 @@
-// The nodes. That a node is drained and removed is for the tests of clusters.
+// The cluster page. The Go tests cover draining and removing a node.
 import { kill } from 'node:process';
 
 export const pages = [{ name: 'cluster', path: '/admin/cluster', ready: '#cluster' }];
 
 export const flows = {
-  'a node that is alone cannot be drained': async (t) => {
+  'a single node cannot be drained': async (t) => {
     await t.open('/admin/cluster');
     const row = t.page.locator('#node-e2e');
-    t.must((await row.innerText()).includes('All of it, alone'), await row.innerText());
-    t.must(await t.page.locator('button.danger').count() === 0, 'there is something to do that cannot be done');
+    t.must((await row.innerText()).includes('Single node'), await row.innerText());
+    t.must(await t.page.locator('button.danger').count() === 0, 'the page offers to drain or remove the only node');
   },
 };
 
 export const trio = {
-  'nodes die one after the other, and the page says so, up to the one that serves it': async (t) => {
+  'the page reports each node that dies, including its own': async (t) => {
     const [own, second, third] = t.nodes;
     await t.open('/admin/cluster');
     const cluster = t.page.locator('#cluster');
@@ -26,17 +26,17 @@ export const trio = {
       await t.page.locator(`#node-${second.name}`).getByText('Missing', { exact: true }).waitFor();
       await cluster.getByText('2 of 3 nodes are up').waitFor();
     });
-    await t.timed('each page says that a node is down', () => incident.getByText(second.name).waitFor());
+    await t.timed('each page says that a node is down', () => incident.getByText(second.name).first().waitFor());
     await shot('2-of-3');
 
     kill(third.pid, 'SIGKILL');
     await t.timed('the page says that nothing can be stored', () => cluster.getByText('Nothing can be stored').waitFor());
-    await t.timed('each page says so', () => incident.getByText('Nothing can be stored').waitFor());
+    await t.timed('the banner names the second lost node', () => incident.getByText(third.name).first().waitFor());
     await shot('1-of-3');
 
     kill(own.pid, 'SIGKILL');
-    await t.timed('the page says that it is old', () => t.page.locator('#live-state').getByText(/What you see is \d+ seconds old/).waitFor());
+    await t.timed('the page says that it is stale', () => t.page.locator('#live-state').getByText(/This page is \d+ seconds old/).waitFor());
     await shot('old');
-    t.wrong.length = 0; // that the node does not answer
+    t.wrong.length = 0; // failed requests to the dead node are expected
   },
 };

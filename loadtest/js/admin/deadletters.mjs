@@ -1,7 +1,7 @@
-// Dead letters: found, looked at, replayed and discarded.
+// Finding, inspecting, replaying and discarding failed deliveries.
 const dead = async (t, query = '') => (await t.api('GET', `/api/dead-letters?${query}`)).items;
 
-// die has an integration refuse so many events for good.
+// die publishes count events that the vendor rejects permanently.
 async function die(t, vendor, channel, count) {
   const integration = `sim-${vendor}`;
   const before = (await dead(t, `integration=${integration}`)).length;
@@ -11,7 +11,7 @@ async function die(t, vendor, channel, count) {
     await t.api('POST', `/api/channels/${channel}/publish`, { type: 'timeline.updated', payload: { coupleId: `c${i}`, ceremonyTime: '2027-06-12T16:00:00+02:00' } });
   }
   await t.eventually('the dead letters', async () => (await dead(t, `integration=${integration}`)).length >= before + count);
-  await sim.mend();
+  await sim.recover();
 }
 
 const page = async (t) => {
@@ -32,41 +32,41 @@ export const flows = {
     await t.page.getByLabel('Channel').fill('supplier:dashboard:90');
     await t.eventually('one row', async () => (await t.page.locator('#letters tbody tr').count()) === 1);
     await t.page.locator('#letters tbody a.title').click();
-    await t.page.getByText('The vendor answered 422').waitFor();
+    await t.page.getByText('The vendor responded with HTTP 422').waitFor();
     await t.page.getByRole('button', { name: 'Replay…' }).click();
     const dialog = t.page.locator('dialog#replay');
-    t.must((await dialog.innerText()).includes('same idempotency id'), 'the dialog does not say what it does');
+    t.must((await dialog.innerText()).includes('same idempotency ID'), 'the dialog does not say what it does');
     await dialog.getByRole('button', { name: 'Replay' }).click();
-    await t.page.getByText('It is on its way again').waitFor();
+    await t.page.getByText(/Queued for delivery|1 pending|The replay was delivered/).waitFor();
     await t.eventually('the vendor to have it', async () => (await t.vendor('webhook').received()).length > before);
-    t.must((await dead(t, 'channel=supplier:dashboard:90')).length === 0, 'it is a dead letter still');
-    await t.page.getByText('It was delivered.').waitFor();
+    t.must((await dead(t, 'channel=supplier:dashboard:90')).length === 0, 'the dead letter was not removed');
+    await t.page.getByText('The replay was delivered.').waitFor();
   },
 
-  'a replay that is refused again says so': async (t) => {
+  'a replay that is rejected again is reported as failed': async (t) => {
     await die(t, 'webhook', 'supplier:dashboard:92', 1);
     const sim = t.vendor('webhook');
     await sim.fail({ status: 422 });
     await t.open('/admin/dead-letters?channel=supplier:dashboard:92');
-    await t.page.getByRole('button', { name: 'Replay all that match…' }).click();
+    await t.page.getByRole('button', { name: 'Replay all matching…' }).click();
     await t.page.locator('#plan').getByRole('button', { name: 'Replay 1' }).click();
     await t.page.getByText('0 delivered, 1 failed again: HTTP 422.').waitFor();
-    await sim.mend();
+    await sim.recover();
   },
 
-  'all that match are replayed, after what it does is said, and one is discarded': async (t) => {
+  'one delivery is discarded and the rest are replayed after a confirmation': async (t) => {
     await die(t, 'webhook', 'supplier:dashboard:91', 4);
     const before = (await t.vendor('webhook').received()).length;
     await t.open('/admin/dead-letters?channel=supplier:dashboard:91');
     await t.page.locator('#letters tbody input').first().check();
-    await t.page.getByRole('button', { name: 'Discard chosen…' }).click();
+    await t.page.getByRole('button', { name: 'Discard selected…' }).click();
     await t.page.locator('dialog#discard-chosen').getByRole('button', { name: 'Discard' }).click();
-    await t.page.getByText('1 failed delivery is discarded').waitFor();
+    await t.page.getByText('1 failed delivery discarded').waitFor();
     await t.eventually('three rows, live', async () => (await t.page.locator('#letters tbody tr').count()) === 3);
     await t.page.getByRole('checkbox', { name: 'Select all on this page' }).check();
-    await t.page.getByRole('button', { name: 'Replay chosen…' }).click();
+    await t.page.getByRole('button', { name: 'Replay selected…' }).click();
     await t.page.getByRole('heading', { name: 'Replay 3 failed deliveries?' }).waitFor();
-    await t.page.getByRole('button', { name: 'Replay all that match…' }).click();
+    await t.page.getByRole('button', { name: 'Replay all matching…' }).click();
     await t.page.locator('#plan').getByText(/3 to Any system.*, which/).waitFor();
     await t.page.screenshot({ path: `${t.shots}/replay-plan.png`, fullPage: true, caret: 'initial' });
     await t.page.locator('#plan').getByRole('button', { name: 'Replay 3' }).click();

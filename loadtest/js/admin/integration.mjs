@@ -1,4 +1,4 @@
-// The page of one integration, and that of a delivery.
+// The pages of one integration and of one delivery.
 export const pages = [
   { name: 'integration', path: '/admin/integration/sim-webhook', ready: '#deliveries table' },
   { name: 'integration-events', path: '/admin/integration/sim-webhook?tab=events', ready: '#gets-title' },
@@ -10,31 +10,31 @@ export const pages = [
 const path = '/admin/integration/sim-irisworks';
 
 export const flows = {
-  'a mapping begins with the integration from whose page it is added': async (t) => {
+  'adding a mapping from an integration page preselects that integration': async (t) => {
     await t.open('/admin/integration/sim-webhook?tab=events');
     await t.page.getByRole('link', { name: 'Add mapping' }).click();
-    await t.page.getByLabel('Its name, or the category').waitFor();
-    t.must((await t.page.getByLabel('Its name, or the category').inputValue()).startsWith('Any system'), 'it is not its target');
+    await t.page.getByLabel('Integration or category').waitFor();
+    t.must((await t.page.getByLabel('Integration or category').inputValue()).startsWith('Any system'), 'the target is not preselected');
   },
 
-  'an integration is tested, and the vendor\'s answer told in plain words': async (t) => {
+  'testing an integration explains the response': async (t) => {
     await t.open(path);
     const test = t.page.getByRole('button', { name: 'Test integration' });
     await test.click();
-    await t.page.getByText('The vendor took the sample').waitFor();
+    await t.page.getByText('The vendor accepted the sample').waitFor();
     const vendor = t.vendor('irisworks');
     await vendor.fail({ status: 401 });
     await test.click();
-    await t.page.getByText('The vendor does not let us in').waitFor();
-    await vendor.mend();
+    await t.page.getByText('The vendor denied access').waitFor();
+    await vendor.recover();
   },
 
-  'it is paused with a reason, and resumed': async (t) => {
+  'an integration is paused with a reason, and resumed': async (t) => {
     await t.open(path);
     await t.page.getByRole('button', { name: 'Pause…' }).click();
     const dialog = t.page.locator('dialog#pause');
-    t.must((await dialog.innerText()).includes('Nothing is sent to it'), 'the dialog does not say what it does');
-    await dialog.getByLabel('Reason, shown to others').fill('moving house');
+    t.must((await dialog.innerText()).includes('Nothing is sent until'), 'the dialog does not say what it does');
+    await dialog.getByLabel('Reason (visible to others)').fill('moving house');
     await dialog.getByRole('button', { name: 'Pause' }).click();
     await t.page.locator('#health').getByText('moving house').waitFor();
     t.must(!(await dialog.isVisible()), 'the dialog stays open');
@@ -43,19 +43,19 @@ export const flows = {
     await t.page.locator('#timeline').getByText('Paused').first().waitFor();
   },
 
-  'settings are checked as one types, and stored': async (t) => {
+  'settings are checked while typing, and stored': async (t) => {
     await t.open('/admin/integration/sim-webhook?tab=settings');
     const url = t.page.getByLabel('Webhook address');
     const was = await url.inputValue();
     await url.fill('ftp://example.com');
-    await t.page.getByText('must begin with https://').waitFor();
+    await t.page.locator('[id="settings.url-wrong"]').getByText('https').waitFor();
     t.must(await url.getAttribute('aria-invalid') === 'true', 'the field is not marked');
     await t.page.getByRole('button', { name: 'Save settings' }).click();
     await t.eventually('the field to have the focus', async () => await url.evaluate((el) => el === document.activeElement));
-    t.must(await t.page.locator('#notices .notice').count() === 0, 'what is wrong is told away from its field');
-    t.wrong.length = 0; // the browser tells of the refusal, too
+    t.must(await t.page.locator('#notices .notice').count() === 0, 'the error is not shown next to its field');
+    t.wrong.length = 0; // the browser logs the 422 response
     await url.fill(was);
-    await t.eventually('the complaint to go', async () => await url.getAttribute('aria-invalid') === 'false');
+    await t.eventually('the error to clear', async () => await url.getAttribute('aria-invalid') === 'false');
     await t.page.getByLabel('Name', { exact: true }).fill('Any system, renamed');
     await t.page.getByRole('button', { name: 'Save settings' }).click();
     await t.page.getByText('Saved. The next delivery').waitFor();
@@ -72,7 +72,7 @@ export const flows = {
     await t.page.locator('#deliveries').getByText('supplier:dashboard:arrives').waitFor();
   },
 
-  'what is typed outlives the session': async (t) => {
+  'form input survives an expired session': async (t) => {
     const c = await t.context();
     const page = await c.newPage();
     await t.signIn(page, t.key, '/admin/integration/sim-webhook?tab=settings');
@@ -86,19 +86,19 @@ export const flows = {
     await c.close();
   },
 
-  'a secret is rotated, shown once, and the old one ended': async (t) => {
+  'a secret is rotated, shown once, and not shown after a reload': async (t) => {
     await t.open('/admin/integration/sim-webhook?tab=settings');
     await t.page.getByRole('button', { name: 'Rotate…' }).first().click();
-    await t.page.getByRole('button', { name: 'Make a new secret' }).first().click();
+    await t.page.getByRole('button', { name: 'Generate new secret' }).first().click();
     await t.page.locator('#secret-text').waitFor();
     t.must((await t.page.locator('#secret-text').innerText()).startsWith('whsec_'), 'no secret is shown');
     await t.page.reload();
     t.must(await t.page.locator('#secret-text').count() === 0, 'the secret is shown again');
     const settings = await (await fetch(`${t.vendor('webhook').url}/_sim/settings`)).json();
-    await t.api('PUT', '/api/integrations/sim-webhook/secrets', settings.secrets); // what the simulator knows
+    await t.api('PUT', '/api/integrations/sim-webhook/secrets', settings.secrets); // restore the simulator's secret
   },
 
-  'who may only look sees no buttons': async (t) => {
+  'a read-only key sees no buttons': async (t) => {
     const made = await t.api('POST', '/api/keys', { name: 'viewer', scopes: ['integrations:read'] });
     const c = await t.context();
     const page = await c.newPage();

@@ -1,6 +1,6 @@
-// The way of an event, from a vendor to a channel and from a channel to vendors, as the page shows it.
+// An event's path from a vendor to a channel, and from a channel to vendors, as the admin page shows it.
 export const flows = {
-  'what a photographer\'s CRM sends is seen on the couple\'s channel, unless its signature is wrong': async (t) => {
+  'a CRM webhook appears on the couple\'s channel only if its signature is valid': async (t) => {
     const crm = t.vendor('studiocloud');
     const booking = (location) => ({ type: 'booking.updated', data: { client_id: 'cpl_journey', booking_id: 'bkg_1', shoot_date: '2027-06-12T14:30:00+02:00', location, status: 'rescheduled' } });
     await t.open('/admin/channel/couple:updates:cpl_journey');

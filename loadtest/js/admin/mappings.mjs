@@ -1,4 +1,4 @@
-// Mappings, and who did what.
+// Mappings and the audit log.
 export const pages = [
   { name: 'mappings', path: '/admin/mappings', ready: '#mappings' },
   { name: 'mapping', path: '/admin/mapping/timelines', ready: '#preview .icon' },
@@ -12,20 +12,20 @@ export const flows = {
     await t.page.getByRole('link', { name: 'Mappings' }).click();
     await t.page.getByRole('link', { name: 'Add mapping' }).click();
     await t.page.getByText('Advanced').click();
-    await t.page.getByLabel('Id', { exact: true }).fill('guests');
+    await t.page.getByLabel('ID', { exact: true }).fill('guests');
     await t.page.getByLabel('Name', { exact: true }).fill('Guests of the Mill');
     await t.page.getByLabel('Channels').fill('supplier:dashboard:95');
-    await t.page.locator('#preview').getByText('Not complete, or not right yet').waitFor();
-    await t.page.getByLabel('Its name, or the category').fill('sim-webhook');
+    await t.page.locator('#preview').getByText('incomplete or invalid').waitFor();
+    await t.page.getByLabel('Integration or category').fill('sim-webhook');
     await t.page.locator('#preview').getByText('guest.added on supplier:dashboard:95 to Any system').waitFor();
     await t.page.getByRole('button', { name: 'Save mapping' }).click();
     await t.page.waitForURL('**/admin/mapping/guests');
-    await t.page.locator('#preview').getByText('Nothing changes').waitFor();
+    await t.page.locator('#preview').getByText('No changes').waitFor();
     await t.page.getByLabel('Condition').fill('payload.guestCount > 10');
     await t.page.locator('#preview').getByText('Would not be sent').first().waitFor();
     await t.page.screenshot({ path: `${t.shots}/mapping-preview.png`, fullPage: true, caret: 'initial' });
     await t.page.getByRole('button', { name: 'Save mapping' }).click();
-    await t.page.getByText('Condition: payload.guestCount > 10, was none').waitFor();
+    await t.page.getByText('Condition: payload.guestCount > 10 (was none)').waitFor();
     t.must((await t.api('GET', '/api/mappings/guests')).when === 'payload.guestCount > 10', 'it is not stored');
     await t.page.getByRole('button', { name: 'Add target' }).click();
     await t.eventually('two targets', async () => (await t.page.locator('#targets fieldset').count()) === 2);
@@ -35,10 +35,10 @@ export const flows = {
     const dialog = t.page.locator('dialog#delete-mapping');
     t.must((await dialog.innerText()).includes('Any system'), 'the dialog does not say what it does');
     await dialog.getByRole('button', { name: 'Delete' }).click();
-    await t.page.getByText('The mapping “Guests of the Mill” is deleted').waitFor();
+    await t.page.getByText('Mapping “Guests of the Mill” deleted').waitFor();
   },
 
-  'event types are chosen by what people call them, those seen lately first': async (t) => {
+  'event types are chosen by title, with recently seen types first': async (t) => {
     await t.api('PUT', '/api/event-types/tasting.booked', { title: 'A tasting is booked' });
     await t.api('POST', '/api/channels/supplier:dashboard:95/publish', { type: 'cake.chosen', payload: { coupleId: 'c9' } });
     await t.open('/admin/mappings/new');
@@ -46,8 +46,8 @@ export const flows = {
     await types.fill('timeline.updated');
     await t.page.getByRole('button', { name: 'Choose…' }).first().click();
     const list = t.page.getByRole('dialog', { name: 'Event types' });
-    t.must(await list.getByLabel('Timeline updated').isChecked(), 'what was written is not ticked');
-    t.must((await list.getByRole('listitem').first().innerText()).includes('seen lately'), 'those seen lately are not first');
+    t.must(await list.getByLabel('Timeline updated').isChecked(), 'the typed event type is not checked');
+    t.must((await list.getByRole('listitem').first().innerText()).includes('seen recently'), 'those seen recently are not first');
     await t.page.screenshot({ path: `${t.shots}/mapping-types.png`, caret: 'initial' });
     await list.getByLabel('A tasting is booked').check();
     await list.getByLabel('Cake chosen').check();
@@ -57,7 +57,7 @@ export const flows = {
     await t.api('DELETE', '/api/event-types/tasting.booked');
   },
 
-  'the audit tells who did that': async (t) => {
+  'the audit log shows who made a change': async (t) => {
     await t.api('PUT', '/api/mappings/audited', { pattern: 'a:b', targets: [{ integration: 'sim-webhook' }] });
     await t.api('DELETE', '/api/mappings/audited');
     await t.eventually('the records', async () => (await t.api('GET', '/api/audit?target=audited')).items.length === 2);
@@ -68,6 +68,6 @@ export const flows = {
     await t.eventually('one row', async () => (await t.page.locator('#records tbody tr').count()) === 1);
     t.must((await t.page.locator('#records').innerText()).includes('admin:admin'), 'it does not say who');
     await t.page.getByLabel('Since').fill('noon');
-    await t.page.getByText('is neither an RFC 3339 time').waitFor();
+    await t.page.locator('#content .notice').getByText('noon').waitFor();
   },
 };

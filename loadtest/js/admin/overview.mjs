@@ -1,10 +1,10 @@
 // The overview.
-import { come } from './portal.mjs';
+import { openPortal } from './portal.mjs';
 
 export const pages = [{ name: 'overview', path: '/admin/integrations/channels', ready: '#fleet' }];
 
 export const flows = {
-  'the overview is searched and filtered, by keys alone': async (t) => {
+  'the overview is searched and filtered with the keyboard': async (t) => {
     const rows = t.page.locator('#fleet tbody tr');
     const all = await rows.count();
     await t.page.keyboard.press('Tab');
@@ -18,7 +18,7 @@ export const flows = {
     t.must((await rows.first().innerText()).includes('Slack'), 'the search is lost with a reload');
   },
 
-  'a page is under 150 KB, all in all': async (t) => {
+  'a page is under 150 KB including its assets': async (t) => {
     for (const path of [t.home, '/admin/integration/sim-webhook']) {
       const c = await t.context();
       const page = await c.newPage();
@@ -30,7 +30,7 @@ export const flows = {
     }
   },
 
-  'an outage is seen from its first failure to its end, by an admin and by the supplier whom it hurts': async (t) => {
+  'an admin and the affected supplier both see an outage and its recovery': async (t) => {
     const crm = t.vendor('webhook');
     const { integration, secrets } = await (await fetch(`${crm.url}/_sim/settings`)).json();
     const id = 'outage-crm';
@@ -39,11 +39,11 @@ export const flows = {
     await t.api('PUT', `/api/mappings/${id}`, { pattern: 'supplier:dashboard:outage', targets: [{ integration: id }] });
     const c = await t.context();
     const supplier = await c.newPage();
-    await come(t, { supplierId: 'outage' }, {}, supplier);
+    await openPortal(t, { supplierId: 'outage' }, {}, supplier);
     const turnTo = async (name) => {
       const link = supplier.getByRole('link', { name });
       await link.click();
-      await link.and(supplier.locator('[aria-current]')).waitFor(); // Chromium refuses to load anew what it is leaving
+      await link.and(supplier.locator('[aria-current]')).waitFor(); // Chromium refuses to reload a page during a navigation
     };
     const says = async (text) => { await supplier.goto(supplier.url()); return (await supplier.locator('main').innerText()).includes(text); };
 
@@ -56,25 +56,25 @@ export const flows = {
       });
     }
     await t.eventually('the row to say so', async () => (await row.innerText()).includes('Down'));
-    t.must(await t.page.locator('#fleet tbody tr').first().getAttribute('id') === `row-${id}`, 'what fails is not first');
+    t.must(await t.page.locator('#fleet tbody tr').first().getAttribute('id') === `row-${id}`, 'the failing integration is not listed first');
     await t.eventually('the badge', async () => (await t.page.locator('#badge-fleet .badge').allInnerTexts()).some((text) => text.startsWith('1')));
     const incident = t.page.locator('#incident');
     await incident.getByText('Alice’s CRM is down').waitFor();
     await t.page.screenshot({ path: `${t.shots}/incident.png`, caret: 'initial' });
-    await incident.getByRole('link', { name: 'See whom it hurts' }).click();
+    await incident.getByRole('link', { name: 'Show affected weddings' }).click();
     await t.page.locator('#hurt tbody tr').first().getByText('Ada & Bo 12').waitFor(); // the next wedding
-    await t.eventually('the supplier to see what waits', () => says('Waits, and arrives later'));
+    await t.eventually('the supplier to see the pending updates', () => says('Not sent yet'));
     await supplier.screenshot({ path: `${t.shots}/incident-supplier.png`, caret: 'initial' });
     await turnTo('My systems');
-    await t.eventually('her system to need her', () => says('Needs you'));
+    await t.eventually('the system to need attention', () => says('Needs attention'));
 
     await t.page.getByRole('link', { name: 'Overview' }).click();
-    await crm.mend();
-    await t.eventually('the row to be well', async () => /Healthy|Failing/.test(await row.innerText()));
+    await crm.recover();
+    await t.eventually('the row to recover', async () => /Healthy|Failing/.test(await row.innerText()));
     await t.eventually('the incident to close', async () => !(await incident.innerText()).includes('is down'));
     await t.eventually('the badge to go', async () => (await t.page.locator('#badge-fleet .badge').count()) === 0);
-    await turnTo('What we sent you');
-    await t.eventually('all to have arrived', async () => !(await says('Waits, and')) && (await supplier.getByText('Arrived', { exact: true }).count()) === 6);
+    await turnTo('Updates');
+    await t.eventually('all to have arrived', async () => !(await says('Not sent yet')) && (await supplier.getByText('Delivered', { exact: true }).count()) === 6);
     await c.close();
   },
 };

@@ -1,14 +1,14 @@
-// The page that suppliers and couples have of their own. They come by a link and have no key.
+// The portal, which suppliers and couples open with a link instead of a key.
 const planner = { name: 'Our Planner', color: '#8a3b62', accounts: ['sim-email'] };
 
-// come opens the page by a new link.
-export async function come(t, owner, more = {}, page = t.page) {
+// openPortal opens the portal with a new link.
+export async function openPortal(t, owner, more = {}, page = t.page) {
   const link = await t.api('POST', '/api/portal-links', { owner, ...planner, ...more });
   await page.goto(link.url);
   await page.getByRole('navigation').waitFor();
 }
 
-// furnish gives a supplier one of everything, once: a CRM that works, one that lacks its secret, and mail.
+// furnish sets up one supplier, once, with a working CRM, a CRM without its secret, and email notifications.
 let furnished;
 const furnish = (t) => (furnished ||= (async () => {
   const owner = { supplierId: 'portal2' };
@@ -26,15 +26,15 @@ const furnish = (t) => (furnished ||= (async () => {
     ['timeline.updated', { coupleId: 'p2', ceremonyTime: '2027-06-12T17:00:00+02:00' }],
     ['wedding.cancelled', { coupleId: 'p3', coupleName: 'Ada & Bo', ceremonyTime: '2027-07-03T14:00:00+02:00' }],
   ]) await t.api('POST', '/api/channels/supplier:dashboard:portal2/publish', { type, payload });
-  await t.eventually('what was sent to be in ClickHouse', async () => (await t.api('GET', '/api/deliveries?integration=portal-mail')).items.length === 3);
+  await t.eventually('the deliveries to be in ClickHouse', async () => (await t.api('GET', '/api/deliveries?integration=portal-mail')).items.length === 3);
 })());
 
-// page is looked at as that supplier sees it.
+// page describes a portal page as that supplier sees it.
 const page = (name, path, ready) => ({
   name: `portal-${name}`, ready,
   path: async (t) => {
     await furnish(t);
-    await come(t, { supplierId: 'portal2' }, name === 'calendar' ? { language: 'de' } : {});
+    await openPortal(t, { supplierId: 'portal2' }, name === 'calendar' ? { language: 'de' } : {});
     return path;
   },
 });
@@ -50,15 +50,15 @@ export const pages = [
   page('connect-tripleseat', '/portal/connect/tripleseat'),
 ];
 
-export const flows = {
-  'a supplier has herself told by night, follows her calendar and mends her CRM': async (t) => {
+export const journey = {
+  'a supplier sets up notifications, subscribes to the calendar and connects a CRM': async (t) => {
     const publish = (body) => t.api('POST', '/api/channels/supplier:dashboard:portal1/publish', body);
     await publish({ type: 'booking.confirmed', payload: { coupleId: 'p1', coupleName: 'Ada & Bo', venue: 'Old Mill', ceremonyTime: '2027-06-12T16:00:00+02:00' } });
-    await come(t, { supplierId: 'portal1' });
+    await openPortal(t, { supplierId: 'portal1' });
 
-    await t.page.getByRole('link', { name: 'How shall we tell you?' }).click();
-    await t.page.getByLabel('Address or number').fill('alice@portal.test');
-    await t.page.getByLabel('Do not write to me at certain hours').check();
+    await t.page.getByRole('link', { name: 'Notifications' }).click();
+    await t.page.getByLabel('Email address or phone number').fill('alice@portal.test');
+    await t.page.getByLabel('Quiet hours: do not notify me').check();
     await t.page.getByLabel('From', { exact: true }).fill('07:00');
     await t.page.getByLabel('Until', { exact: true }).fill('22:00');
     t.must(await t.page.getByLabel('Time zone').inputValue() === await t.page.evaluate(() => Intl.DateTimeFormat().resolvedOptions().timeZone), 'the time zone is not the browser\'s');
@@ -68,11 +68,11 @@ export const flows = {
     const code = mails.findLast((m) => m.body.includes('alice@portal.test')).body.match(/Code: (\d{6})/)[1];
     await t.page.getByLabel('Code', { exact: true }).fill(code);
     await t.page.getByRole('button', { name: 'Confirm' }).click();
-    await t.page.getByText('not from 07:00 to 22:00').waitFor();
+    await t.page.getByText('Quiet hours 07:00–22:00').waitFor();
 
-    await t.page.getByRole('link', { name: 'My calendar' }).click();
+    await t.page.getByRole('link', { name: 'Calendar' }).click();
     await t.page.getByText('Ada & Bo').waitFor();
-    const address = await t.page.getByLabel('Address of your calendar').inputValue();
+    const address = await t.page.getByLabel('Calendar link').inputValue();
     const follow = async () => (await fetch(address)).text();
     t.must((await follow()).includes('DTSTART:20270612T140000Z'), 'the calendar lacks the wedding');
     await publish({ type: 'timeline.updated', payload: { coupleId: 'p1', ceremonyTime: '2027-06-12T17:00:00+02:00' } });
@@ -82,45 +82,47 @@ export const flows = {
     const right = settings.integration.settings.url;
     await t.page.getByRole('link', { name: 'My systems' }).click();
     await t.page.getByRole('link', { name: 'Signed webhook' }).click();
-    await t.page.getByLabel('Webhook address').fill(right.replace(/:\d+\//, ':1/')); // where nothing listens
+    await t.page.getByLabel('Webhook address').fill(right.replace(/:\d+\//, ':1/')); // nothing listens on this port
     await t.page.getByRole('button', { name: 'Connect', exact: true }).click();
-    await t.page.getByRole('button', { name: 'Make a secret' }).click();
-    await t.page.getByText('It is not shown again').waitFor();
+    await t.page.getByRole('button', { name: 'Create a key' }).click();
+    await t.page.getByText('will not be shown again').waitFor();
     const id = new URL(t.page.url()).pathname.split('/')[3];
-    await t.page.getByRole('button', { name: 'Send a test: The schedule changes' }).click();
-    await t.page.getByText('Is the address right').waitFor();
-    await t.api('PUT', `/api/integrations/${id}/secrets`, { signing: settings.secrets.signing }); // as if she had entered hers there
+    await t.page.getByRole('button', { name: 'Send a test: Schedule changed' }).click();
+    await t.page.getByText('check that the address is correct').waitFor();
+    await t.api('PUT', `/api/integrations/${id}/secrets`, { signing: settings.secrets.signing }); // as if the supplier had entered the key in the CRM
     await t.page.getByLabel('Webhook address').fill(right);
     await t.page.getByRole('button', { name: 'Save' }).click();
-    await t.page.getByRole('button', { name: 'Send a test: The schedule changes' }).click();
-    await t.page.getByText('It works: the test has arrived').waitFor();
+    await t.page.getByRole('button', { name: 'Send a test: Schedule changed' }).click();
+    await t.page.getByText('It works: your system received the test').waitFor();
     await t.page.getByText('Disconnect…').click();
-    await t.page.getByText('also not what waits for it').waitFor();
+    await t.page.getByText('including any that have not been sent yet').waitFor();
     await t.page.getByRole('button', { name: 'Disconnect' }).click();
-    await t.page.getByText('Disconnected. It gets nothing from us any more.').waitFor();
+    await t.page.getByText('Disconnected. We will no longer send').waitFor();
   },
+};
 
-  'what a supplier entered outlives her visit, and a second click connects nothing twice': async (t) => {
+export const flows = {
+  'form input survives an expired session, and a double click connects one system': async (t) => {
     const owner = { supplierId: 'portal3' };
-    await come(t, owner);
-    await t.page.getByRole('link', { name: 'How shall we tell you?' }).click();
-    await t.page.getByLabel('Address or number').fill('bea@portal.test');
-    await t.page.getByLabel('A booking changes').uncheck();
+    await openPortal(t, owner);
+    await t.page.getByRole('link', { name: 'Notifications' }).click();
+    await t.page.getByLabel('Email address or phone number').fill('bea@portal.test');
+    await t.page.getByLabel('Booking changed').uncheck();
     await t.api('POST', '/api/portal-links/revoke', { owner });
     await t.page.getByRole('button', { name: 'Send me a code' }).click();
-    await t.page.getByText('What you entered is kept').waitFor();
-    t.wrong.length = 0; // the browser tells of the refusal, too
-    await come(t, owner);
-    await t.page.getByRole('link', { name: 'How shall we tell you?' }).click();
-    t.must(await t.page.getByLabel('Address or number').inputValue() === 'bea@portal.test', 'the address is lost');
-    t.must(!(await t.page.getByLabel('A booking changes').isChecked()), 'what she chose is lost');
+    await t.page.getByText('We have kept what you entered').waitFor();
+    t.wrong.length = 0; // the browser logs the 401 response
+    await openPortal(t, owner);
+    await t.page.getByRole('link', { name: 'Notifications' }).click();
+    t.must(await t.page.getByLabel('Email address or phone number').inputValue() === 'bea@portal.test', 'the address is lost');
+    t.must(!(await t.page.getByLabel('Booking changed').isChecked()), 'the selection is lost');
 
     await t.page.getByRole('link', { name: 'My systems' }).click();
     await t.page.getByRole('link', { name: 'Iris Works' }).click();
     const form = t.page.url();
     await t.page.getByLabel('Webhook address').fill('https://crm.example.com/hooks');
     await t.page.getByRole('button', { name: 'Connect', exact: true }).dblclick();
-    await t.page.getByRole('button', { name: 'Make a secret' }).waitFor();
+    await t.page.getByRole('button', { name: 'Create a key' }).waitFor();
     const system = new URL(t.page.url()).pathname;
     await t.page.goto(form); // as the back button does
     t.must(new URL(t.page.url()).pathname === system, `going back leads to ${t.page.url()}`);

@@ -1,4 +1,4 @@
-// The objectives, and the deliveries behind them.
+// The SLO page and the deliveries behind its figures.
 export const pages = [
   { name: 'slo', path: '/admin/slo', ready: '#chart-success-720h0m0s canvas' },
   { name: 'slo-vendors', path: '/admin/slo?by=vendor&key=webhook&since=1h0m0s', ready: '#chart-success-1h0m0s canvas' },
@@ -7,7 +7,7 @@ export const pages = [
 ];
 
 export const flows = {
-  'a burn is drilled down to the deliveries that caused it': async (t) => {
+  'a burning budget links to the deliveries that caused it': async (t) => {
     const any = t.vendor('webhook');
     await any.fail({ status: 422 });
     for (let i = 0; i < 3; i++) {
@@ -16,11 +16,11 @@ export const flows = {
       });
     }
     await t.eventually('the failures to be recorded', async () => (await t.api('GET', '/api/deliveries?reason=http_422&weddingId=burnt-wedding')).items.length === 3);
-    await any.mend();
+    await any.recover();
     await t.open('/admin/slo?by=wedding&key=burnt-wedding');
-    await t.page.getByText('Somebody must look now').first().waitFor();
+    await t.page.getByText('Investigate now').first().waitFor();
     await t.open('/admin/slo');
-    await t.page.getByRole('link', { name: 'What caused it' }).first().click();
+    await t.page.getByRole('link', { name: 'Show causes' }).first().click();
     const causes = t.page.locator('#causes');
     await causes.getByRole('link', { name: 'webhook' }).waitFor();
     t.must((await causes.innerText()).includes('burnt-wedding'), await causes.innerText());
@@ -32,14 +32,14 @@ export const flows = {
     t.must((await t.page.locator('#content').innerText()).includes('422'), 'the delivery does not say what the vendor answered');
   },
 
-  'a first day has a curve, by short steps': async (t) => {
+  'the chart uses short steps when there is little data': async (t) => {
     await t.open('/admin/slo');
     const { times, lines } = JSON.parse(await t.page.locator('#chart-success-720h0m0s').getAttribute('data-chart'));
     const short = times.some((at, i) => i > 0 && at - times[i - 1] <= 60);
     t.must(times.length > 2 && short && lines[0].values.some((v) => v != null), `the chart has ${times}`);
   },
 
-  'groups are searched, and one looked at in full': async (t) => {
+  'groups are searched, and one is opened': async (t) => {
     await t.open('/admin/slo?by=integration');
     await t.page.fill('#q', 'slack');
     await t.page.keyboard.press('Enter');
@@ -50,7 +50,7 @@ export const flows = {
     await t.page.waitForSelector('#chart-latency-720h0m0s canvas');
   },
 
-  'the objectives are told without the script': async (t) => {
+  'the SLO page works without JavaScript': async (t) => {
     const c = await t.context({ javaScriptEnabled: false });
     const page = await c.newPage();
     await t.signIn(page);
