@@ -43,7 +43,7 @@ type Admin struct {
 // New returns the page, or an error that names what is missing in the configuration.
 func New(cfg Config) (*Admin, error) {
 	if cfg.API == nil || cfg.Sessions == nil {
-		return nil, errors.New("admin: Config.API or Sessions is missing")
+		return nil, errors.New("admin: Config.API and Sessions are required")
 	}
 	if cfg.Now == nil {
 		cfg.Now = time.Now

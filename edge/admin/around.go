@@ -22,7 +22,7 @@ type badgeKind struct {
 // badges are by the page's address.
 func badges() map[string]*badgeKind {
 	return map[string]*badgeKind{
-		home: {"badge-fleet", " integration fails", " integrations fail", 0, func(v *visit) int {
+		home: {"badge-fleet", " integration is not working", " integrations are not working", 0, func(v *visit) int {
 			if f := v.admin.fleets.known(v); f != nil {
 				return f.failing
 			}
@@ -35,7 +35,7 @@ func badges() map[string]*badgeKind {
 			return 0
 		}},
 		deadPath: {"badge-dead", " delivery failed", " deliveries failed", deadCounted, func(v *visit) int { return v.admin.deads.known(v) }},
-		clusterPath: {"badge-cluster", " node is gone", " nodes are gone", 0, func(v *visit) (n int) {
+		clusterPath: {"badge-cluster", " node is down", " nodes are down", 0, func(v *visit) (n int) {
 			for _, i := range v.admin.wrongs.known(v) {
 				if i.Kind == alerts.NodeDown || i.Kind == alerts.LogDown {
 					n++
@@ -88,17 +88,17 @@ func remedy(v *visit, i *alerts.Incident) (to, name string) {
 	fails := address(home, map[string]string{"state": failingState, "vendor": i.Vendor})
 	switch {
 	case i.Kind == alerts.LogDown || i.Kind == alerts.NodeDown || i.Kind == alerts.Full:
-		return clusterPath, "See the nodes"
+		return clusterPath, "Show nodes"
 	case i.Kind == alerts.Refused:
-		return fails, "Mend it"
+		return fails, "Show affected integrations"
 	case i.Kind == alerts.Failing && v.may(access.DeadRead):
-		return address(deadPath, map[string]string{"vendor": i.Vendor}), "See what failed"
+		return address(deadPath, map[string]string{"vendor": i.Vendor}), "Show failed deliveries"
 	case i.Kind == alerts.Late && i.Waiting == 0 && v.may(access.DeliveriesRead):
-		return sought{api.Sought{Vendor: i.Vendor, Outcome: event.Delivered, SlowerThan: analytics.LatencyLimit.String()}}.url(), "See what was late"
+		return sought{api.Sought{Vendor: i.Vendor, Outcome: event.Delivered, SlowerThan: analytics.LatencyLimit.String()}}.url(), "Show late deliveries"
 	case i.Waiting > 0 && v.may(access.DeliveriesRead):
-		return address(deliveriesPath, map[string]string{"outcome": waitingOutcome, "vendor": i.Vendor}), "See whom it hurts"
+		return address(deliveriesPath, map[string]string{"outcome": waitingOutcome, "vendor": i.Vendor}), "Show affected weddings"
 	}
-	return fails, "See what fails"
+	return fails, "Show affected integrations"
 }
 
 // effect is the sentence behind the time.

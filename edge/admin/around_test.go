@@ -1,31 +1,30 @@
 package admin_test
 
 import (
-	"context"
 	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// While a vendor is down, every page says so on top, in the words of the API, and leads to what waits; then that goes.
-func TestAnIncidentStandsOnEveryPage(t *testing.T) {
+// While a vendor is down, every page shows a banner that links to the pending deliveries. The banner disappears
+// when the vendor recovers.
+func TestIncidentBannerAppearsOnEveryPage(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.connect(t, "a", nil)
 	n.mapTo(t, "a")
 	b := n.signedIn(t, adminKey)
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
+	ctx := timeout(t)
 	s := b.listen(ctx, "/admin/audit/live")
 	if calm := s.next("incident", ""); strings.Contains(calm, "since") {
-		t.Fatalf("nothing is wrong, and it says %s", calm)
+		t.Fatalf("the banner shows an incident before the outage: %s", calm)
 	}
 	n.sim.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
 	n.happen(t, "c:1", `{"coupleId":"c1","coupleName":"Amélie & Jonas","ceremonyTime":"2099-07-04T15:00:00+02:00"}`)
@@ -33,24 +32,23 @@ func TestAnIncidentStandsOnEveryPage(t *testing.T) {
 	n.happen(t, "c:3", `{"coupleId":"c2","guestCount":90}`)
 	s.next("incident", "is down</strong> since")
 	const waiting = "/admin/deliveries?outcome=waiting&amp;vendor=webhook"
-	b.get("/admin/mappings").shows(t, "Signed webhook is down", waiting, "See whom it hurts")
-	eventually(t, "what waits to be listed", func() bool {
-		return strings.Contains(b.get("/admin/deliveries?outcome=waiting&vendor=webhook&wedding=jonas").body, "Amélie &amp; Jonas")
-	})
-	eventually(t, "the weddings that wait, the next one first", func() bool {
-		_, weddings, _ := strings.Cut(b.get("/admin/deliveries?outcome=waiting").body, "2 weddings wait")
+	b.get("/admin/mappings").shows(t, "Signed webhook is down", waiting, "Show affected weddings")
+	b.await("/admin/deliveries?outcome=waiting&vendor=webhook&wedding=jonas", "Amélie &amp; Jonas")
+	testkit.Eventually(t, "the affected weddings, soonest first", func() (string, bool) {
+		body := b.get("/admin/deliveries?outcome=waiting").body
+		_, weddings, _ := strings.Cut(body, "2 weddings affected")
 		ada, jonas := strings.Index(weddings, "Ada &amp; Bo"), strings.Index(weddings, "Amélie &amp; Jonas")
-		return ada > 0 && jonas > ada && strings.Contains(weddings, "Sat 6 June 2099")
+		return body, ada > 0 && jonas > ada && strings.Contains(weddings, "Sat 6 June 2099")
 	})
-	b.get("/admin/deliveries?outcome=waiting&wedding=nobody").shows(t, "Nothing waits.")
+	b.get("/admin/deliveries?outcome=waiting&wedding=nobody").shows(t, "No pending deliveries.")
 	n.sim.Faults().Clear()
-	b.post("/admin/integration/a/reset-breaker", url.Values{}, htmx()...).shows(t, "tried now")
-	for strings.Contains(s.next("incident", ""), "since") { // until it is over
+	b.post("/admin/integration/a/reset-breaker", url.Values{}, htmx()...).shows(t, "Retrying pending deliveries")
+	for strings.Contains(s.next("incident", ""), "since") { // read until the incident is resolved
 	}
 }
 
-// A replay tells how it ended: what is refused again was not delivered.
-func TestAReplayTellsHowItEnded(t *testing.T) {
+// A replay reports its outcome. A delivery that is rejected again does not count as delivered.
+func TestReplayReportsItsOutcome(t *testing.T) {
 	t.Parallel()
 	n, letters := refusing(t, 2)
 	b := n.signedIn(t, adminKey)
@@ -58,7 +56,7 @@ func TestAReplayTellsHowItEnded(t *testing.T) {
 	replay := func() (sent []string) {
 		for _, l := range n.dead(t, 2) {
 			got := b.post("/admin/dead-letters/"+strconv.FormatUint(l.Seq, 10)+"/replay", url.Values{}, htmx()...)
-			got.shows(t, "on its way")
+			got.shows(t, "Queued for delivery")
 			sent = append(sent, l.Letter.Delivery.ID)
 			last.Set("from", strconv.FormatUint(l.Seq, 10))
 		}
@@ -68,7 +66,10 @@ func TestAReplayTellsHowItEnded(t *testing.T) {
 	last["sent"] = replay()
 	ended := func(want string) {
 		t.Helper()
-		eventually(t, want, func() bool { return strings.Contains(b.post("/admin/dead-letters/end", last, htmx()...).body, want) })
+		testkit.Eventually(t, want, func() (string, bool) {
+			body := b.post("/admin/dead-letters/end", last, htmx()...).body
+			return body, strings.Contains(body, want)
+		})
 	}
 	ended("0 delivered, 2 failed again: HTTP 422.")
 	n.sim.Faults().Clear()
@@ -79,8 +80,8 @@ func TestAReplayTellsHowItEnded(t *testing.T) {
 	}
 }
 
-// A form that is sent twice makes one thing, and whoever goes back to it comes to that.
-func TestAFormMakesOneThing(t *testing.T) {
+// Submitting a form twice creates one object, and going back to the form redirects to that object.
+func TestResubmittedFormCreatesOneObject(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	b := n.signedIn(t, adminKey)
@@ -108,17 +109,17 @@ func TestAFormMakesOneThing(t *testing.T) {
 	}
 }
 
-func TestKeysAreMadeAndEnded(t *testing.T) {
+func TestCreateAndRevokeKey(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	b := n.signedIn(t, adminKey)
-	b.get("/admin/keys").shows(t, "No key was made yet", "Make the key")
+	b.get("/admin/keys").shows(t, "No keys yet", "Create key")
 	for field, form := range map[string]url.Values{"name": {"scope": {"status:read"}}, "scope": {"name": {"alice"}}, "owner": {"name": {"alice"}, "scope": {"status:read"}, "owner": {"supplierId="}}} {
 		if got := b.post("/admin/keys/create", form, htmx()...); got.status != http.StatusUnprocessableEntity || !strings.Contains(got.body, `data-field="`+field+`"`) {
 			t.Errorf("without %s: %d %s", field, got.status, got.body)
 		}
 	}
-	b.post("/admin/keys/create", url.Values{"name": {"alice"}, "scope": {"integrations:read"}, "owner": {"42"}, "lasts": {"2160h"}}, htmx()...).shows(t, "wsk_", "shown only now")
+	b.post("/admin/keys/create", url.Values{"name": {"alice"}, "scope": {"integrations:read"}, "owner": {"42"}, "lasts": {"2160h"}}, htmx()...).shows(t, "wsk_", "will not be shown again")
 	all := n.keys.Keys(access.Everybody("x"))
 	if len(all) != 1 || all[0].Owner["supplierId"] != "42" || all[0].ExpiresAt.IsZero() {
 		t.Fatalf("made: %+v", all)
@@ -130,22 +131,22 @@ func TestKeysAreMadeAndEnded(t *testing.T) {
 	}
 }
 
-// An admin comes to a supplier's own page by a link, and ends her visits; others are not offered it.
-func TestASuppliersPageIsSeenAndEnded(t *testing.T) {
+// An admin can open a supplier's portal and sign the supplier out. A key without the scope can do neither.
+func TestOpenSupplierPortalAndSignOut(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	b := n.signedIn(t, adminKey)
-	b.get("/admin/keys?owner=supplierId%3D42").shows(t, "See her page", `value="supplierId=42"`)
+	b.get("/admin/keys?owner=supplierId%3D42").shows(t, "View portal", `value="supplierId=42"`)
 	for _, owner := range []string{"", "Alice's CRM"} {
 		if got := b.post("/admin/portal/open", url.Values{"owner": {owner}}, htmx()...); got.status != http.StatusUnprocessableEntity || !strings.Contains(got.body, `data-field="owner"`) {
 			t.Errorf("of %q: %d %s", owner, got.status, got.body)
 		}
 	}
-	b.post("/admin/portal/open", url.Values{"owner": {"supplierId=42"}}, htmx()...).shows(t, "Open the page of supplier 42", n.url+"/portal/enter?link=")
-	b.post("/admin/portal/end", url.Values{"owner": {"supplierId=42"}}, htmx()...).shows(t, "1 visit or link of supplier 42 ended")
+	b.post("/admin/portal/open", url.Values{"owner": {"supplierId=42"}}, htmx()...).shows(t, "Open the portal of supplier 42", n.url+"/portal/enter?link=")
+	b.post("/admin/portal/end", url.Values{"owner": {"supplierId=42"}}, htmx()...).shows(t, "Signed out supplier 42: revoked 1 session or link")
 	viewer := n.signedIn(t, n.key(t, access.Key{Name: "viewer", Scopes: []access.Scope{access.KeysRead}}))
-	viewer.get("/admin/keys").hides(t, "See her page")
+	viewer.get("/admin/keys").hides(t, "View portal")
 	if got := viewer.post("/admin/portal/open", url.Values{"owner": {"supplierId=42"}}, htmx()...); got.status != http.StatusForbidden {
-		t.Errorf("by who may not: %d", got.status)
+		t.Errorf("without the scope: %d", got.status)
 	}
 }

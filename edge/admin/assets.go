@@ -103,7 +103,7 @@ func (a assets) url(name string) string {
 func (a assets) serve(w http.ResponseWriter, r *http.Request) {
 	one, ok := a.byName[r.PathValue("name")]
 	if !ok {
-		problem.Write(w, r, problem.New(problem.NotFound, "there is no such asset in this release; load the page again"))
+		problem.Write(w, r, problem.New(problem.NotFound, "this asset does not exist in this release; reload the page"))
 		return
 	}
 	h := w.Header()

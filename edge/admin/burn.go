@@ -67,22 +67,22 @@ func (o *objectives) met() string {
 	if o.row == nil {
 		switch {
 		case o.found == 0:
-			return "no deliveries in that time."
+			return "no deliveries in this period."
 		case o.missing == 0:
 			return "both objectives are met."
 		}
 		return count(o.missing) + " of " + count(o.found) + plural(o.missing, " misses", " miss") + " an objective over 30 days."
 	}
-	s, of := longest(o.row), " of 30 days' deliveries arrived"
+	s, of := longest(o.row), " of deliveries in the last 30 days arrived"
 	switch {
 	case s.Total == 0:
-		return "no deliveries in 30 days."
+		return "no deliveries in the last 30 days."
 	case !s.Success.Met && !s.Latency.Met:
-		return "too many fail or are late: " + percent(s.Success.Rate) + of + ", " + percent(s.Latency.Rate) + " within " + inTime() + "."
+		return "too many failed or late deliveries: " + percent(s.Success.Rate) + of + ", " + percent(s.Latency.Rate) + " within " + inTime() + "."
 	case !s.Success.Met:
-		return "too many fail: " + percent(s.Success.Rate) + of + "."
+		return "too many failures: " + percent(s.Success.Rate) + of + "."
 	case !s.Latency.Met:
-		return "too many are late: " + percent(s.Latency.Rate) + of + " within " + inTime() + "."
+		return "too many late deliveries: " + percent(s.Latency.Rate) + of + " within " + inTime() + "."
 	}
 	return "both objectives are met."
 }
@@ -95,21 +95,21 @@ func burnMeans(b analytics.Burn) string {
 	long, short := b.Long.Rate >= b.Threshold, b.Short.Rate >= b.Threshold
 	switch {
 	case b.Long.Total == 0:
-		return "Nothing ended in that time."
+		return "No deliveries finished in this period."
 	case b.Burning && b.Severity == analytics.SeverityPage:
-		return "It burns: at this rate a month's budget is gone in " + exhausted(b.Long.Rate) + ". Somebody must look now."
+		return "At this rate, the 30-day budget is used up in " + exhausted(b.Long.Rate) + ". Investigate now."
 	case b.Burning:
-		return "It burns slowly: at this rate a month's budget is gone in " + exhausted(b.Long.Rate) + ". Look at it in working hours."
+		return "At this rate, the 30-day budget is used up in " + exhausted(b.Long.Rate) + ". Investigate during working hours."
 	case long && !short:
-		return "It burnt, and that has stopped: nobody is woken any more."
+		return "The burn rate was high but has recovered. No alert is active."
 	case short:
-		return "It has begun to burn, and not for long enough yet to wake somebody."
+		return "The burn rate has just risen, but not for long enough to trigger an alert."
 	case b.Long.Bad == 0:
-		return "Nothing failed."
+		return "No failures."
 	case b.Long.Rate <= 1:
-		return "Some failed, fewer than the objective allows."
+		return "Some deliveries failed, but fewer than the objective allows."
 	}
-	return "More fail than the budget allows in the long run, and fewer than would wake somebody."
+	return "Failures exceed the budget in the long run, but are below the alert threshold."
 }
 
 // exhausted is how long the budget of 30 days lasts at a rate.
@@ -132,19 +132,19 @@ func burnState(b analytics.Burn) string {
 
 // burnWord is the same in a word.
 func burnWord(b analytics.Burn) string {
-	return map[string]string{"open": "Burning", "degraded": "Burning slowly", "idle": "No deliveries", "healthy": "Holds"}[burnState(b)]
+	return map[string]string{"open": "Burning", "degraded": "Burning slowly", "idle": "No deliveries", "healthy": "OK"}[burnState(b)]
 }
 
 // words tells a chart to who cannot see it.
 func (c *objectiveChart) words() string {
 	values := c.chart.Lines[0].Values
 	if len(values) == 0 {
-		return "Nothing ended in that time."
+		return "No deliveries finished in this period."
 	}
 	values = values[:len(values)-1] // see widen
 	low := *values[0]
 	for _, v := range values {
 		low = min(low, *v)
 	}
-	return objectiveName(c.objective) + ", last " + percent(*values[len(values)-1]/100) + ", lowest " + percent(low/100) + ", objective " + percent(c.objective.Goal())
+	return objectiveName(c.objective) + ", latest " + percent(*values[len(values)-1]/100) + ", lowest " + percent(low/100) + ", objective " + percent(c.objective.Goal())
 }

@@ -25,7 +25,7 @@ const (
 func (a *Admin) routeChannels(s *site) {
 	s.page(page{path: channelsPath, name: "Channels", icon: "channel", scope: access.ChannelsRead, show: a.channels})
 	s.page(page{path: channelPath + "/{name}", under: channelsPath, scope: access.ChannelsRead, show: a.channel})
-	s.door("GET "+channelPath+"/{name}/token", a.sendToken)
+	s.endpoint("GET "+channelPath+"/{name}/token", a.sendToken)
 }
 
 func channelURL(name string) string { return channelPath + "/" + url.PathEscape(name) }
@@ -133,7 +133,7 @@ func (c *channelView) fill(logged []api.Logged) {
 	for _, e := range slices.Backward(logged[max(end-historyShown, 0):end]) {
 		one := shownEvent{Seq: e.Seq}
 		if json.Unmarshal(e.Event, &one) != nil {
-			one.Type = "(cannot be read)"
+			one.Type = "(unreadable)"
 		}
 		c.events = append(c.events, one)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 )
 
-func TestChannelsAreFoundAndRead(t *testing.T) {
+func TestChannelSearchAndHistory(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	for i := range 120 {
@@ -21,10 +21,10 @@ func TestChannelsAreFoundAndRead(t *testing.T) {
 	b.get("/admin/channels?q=supplier:").shows(t, "supplier:dashboard:42")
 	b.get("/admin/channels?q=supplier:").hides(t, "couple:updates:7")
 	b.get("/admin/channels?q=a:**:b").shows(t, `class="wrong"`)
-	b.get("/admin/channels?q=nobody").shows(t, "No events found on such a channel")
+	b.get("/admin/channels?q=nobody").shows(t, "No events found on matching channels")
 
 	newest := b.get("/admin/channel/supplier:dashboard:42")
-	newest.shows(t, "number 119.", "number 70.", "?page=2", "0 connections of 0 users")
+	newest.shows(t, "number 119.", "number 70.", "?page=2", "0 connections from 0 users")
 	newest.hides(t, "number 69.", "?page=0")
 	oldest := b.get("/admin/channel/supplier:dashboard:42?page=3")
 	oldest.shows(t, "number 0.", "number 19.", "?page=2")
@@ -39,7 +39,7 @@ func TestChannelsAreFoundAndRead(t *testing.T) {
 	}
 }
 
-func TestChannelsWithinReach(t *testing.T) {
+func TestBoundKeySeesOnlyItsChannels(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.publish(t, "supplier:dashboard:42", `{}`)

@@ -21,22 +21,22 @@ func (a *Admin) routeCluster(s *site) {
 	s.page(page{path: clusterPath, name: "Cluster", icon: "cluster", scope: access.StatusRead, show: a.cluster})
 	s.act(clusterPath+"/drain", func(v *visit) (templ.Component, error) {
 		if node := v.PostFormValue("node"); node != a.cfg.Node { // a balancer gave the page of another one
-			return nil, problem.New(problem.FieldInvalid, "this reached %s, and %.100q was to be drained; load the page again, at that node's own address", a.cfg.Node, node)
+			return nil, problem.New(problem.FieldInvalid, "this request reached node %s, not %.100q; to drain a node, open this page at that node's own address", a.cfg.Node, node)
 		}
 		if err := v.Drain(v.Context()); err != nil {
 			return nil, err
 		}
-		return done("The shards of " + a.cfg.Node + " are handed over. It serves clients until it is stopped."), nil
+		return done(a.cfg.Node + " has handed over its shards. It keeps serving clients until it is stopped."), nil
 	})
 	s.act(clusterPath+"/nodes/{name}/remove", func(v *visit) (templ.Component, error) {
 		name := v.PathValue("name")
 		if v.FormValue("name") != name {
-			return nil, problem.New(problem.FieldInvalid, "to remove it, enter the node's name: %.100s", name)
+			return nil, problem.New(problem.FieldInvalid, "enter the node's name to confirm its removal: %.100s", name)
 		}
 		if err := v.RemoveMember(v.Context(), name); err != nil {
 			return nil, err
 		}
-		return done("The log counts on " + name + " no more. What it held is copied to another node."), nil
+		return done(name + " was removed from the cluster. Its data is being replicated to another node."), nil
 	})
 }
 
@@ -111,15 +111,15 @@ func (a *Admin) cluster(v *visit) (screen, error) {
 func (c *clusterView) logLead() string {
 	switch {
 	case len(c.nodes) == 1:
-		return c.nodes[0].Name + " holds the whole log."
+		return c.nodes[0].Name + " stores the entire event log."
 	case c.leader == "" && c.stores:
-		return "The log has no leader: events wait until the next one is elected, some seconds."
+		return "The event log has no leader. Events wait a few seconds until a new leader is elected."
 	case c.leader == "":
-		return "Deliveries go on when they are."
+		return "Deliveries resume when the nodes are back."
 	case c.lag > 0:
-		return c.leader + " leads the log. The slowest copy lacks " + count(c.lag) + plural(int(min(c.lag, 2)), " entry.", " entries.") // #nosec G115 -- two at most
+		return c.leader + " is the event log's leader. The slowest replica is behind by " + count(c.lag) + plural(int(min(c.lag, 2)), " entry.", " entries.") // #nosec G115 -- two at most
 	}
-	return c.leader + " leads the log."
+	return c.leader + " is the event log's leader."
 }
 
 // drains reports whether this node can be told to hand over what it has.
@@ -150,13 +150,13 @@ func nodeWords(n *api.Member) string {
 	}
 	switch n.State {
 	case nodeMissing:
-		return "The log counts on it, and nobody hears of it. Start it again, or remove it if it will not come back."
+		return "This node does not respond. Restart it, or remove it if it will not come back."
 	case nodeFailed:
-		return "Its part of the log does not work, as with a full disk. Others have its shards; its own log says why."
+		return "This node's storage has failed, for example because its disk is full. Other nodes have taken over its shards. See the node's log for the cause."
 	case nodeDraining:
-		return "It hands its shards over and takes none. It can be stopped when it has none left."
+		return "This node is handing over its shards. You can stop it when it has none left."
 	case "joining":
-		return "It takes part soon: it catches up with the log first."
+		return "This node is catching up with the event log and will join shortly."
 	}
 	return ""
 }
@@ -173,11 +173,11 @@ func logWords(n *api.Member) string {
 	case "offline":
 		return "Offline"
 	case "alone":
-		return "All of it, alone"
+		return "Single node"
 	case "none":
-		return "Holds none"
+		return "No replica"
 	}
-	return "Not known: the log does not answer"
+	return "Unknown: the event log does not respond"
 }
 
 // owns reports whether a node has a shard.
@@ -206,12 +206,12 @@ func ranges(all []int) string {
 // drainWords says what draining does, as it stands.
 func (c *clusterView) drainWords() string {
 	n := len(c.self.Shards)
-	return "Its " + count(n) + plural(n, " shard goes", " shards go") + " to the other core nodes, one after the other; deliveries of each pause for a moment, and none is lost. " +
-		"It goes on serving clients, takes no shards until it is started anew, and can be stopped afterwards."
+	return "Its " + count(n) + plural(n, " shard moves", " shards move") + " to the other core nodes, one at a time. Deliveries pause briefly, and none are lost. " +
+		"The node keeps serving clients and can then be stopped. It takes no new shards until it is restarted."
 }
 
 // removeWords says what removing a node does.
 func removeWords(name string) string {
-	return "The log counts on " + name + " no more, for good: what it held is copied to another core node, and it cannot come back with the data that it has. " +
-		"Do this only if it will not come back; if it may, start it again."
+	return "The data on " + name + " is replicated to another core node, and " + name + " cannot rejoin with its current data. " +
+		"Remove a node only if it will not come back. Otherwise, restart it."
 }

@@ -12,33 +12,33 @@ import (
 	"github.com/wedsync/wedsync/edge/api"
 )
 
-// nodes are members that a test has put together.
+// nodes is a fixed list of cluster members.
 type nodes []cluster.Member
 
 func (n nodes) View() *cluster.View { return cluster.NewView(n...) }
 
 type log = api.History
 
-// manyHeld is a log that many nodes hold, as far as it tells of them.
-type manyHeld struct {
+// replicatedLog is an event log that reports a fixed list of replicas.
+type replicatedLog struct {
 	log
 	peers   []journal.CoreNode
 	removed string
 }
 
-func (l *manyHeld) Shards() int { return 8 }
+func (l *replicatedLog) Shards() int { return 8 }
 
-func (l *manyHeld) CoreNodes(context.Context) ([]journal.CoreNode, error) { return l.peers, nil }
+func (l *replicatedLog) CoreNodes(context.Context) ([]journal.CoreNode, error) { return l.peers, nil }
 
-func (l *manyHeld) RemovePeer(_ context.Context, name string) error {
+func (l *replicatedLog) RemovePeer(_ context.Context, name string) error {
 	l.removed = name
 	return nil
 }
 
-func TestTheClusterIsShownAndChanged(t *testing.T) {
+func TestNodesPageDrainsAndRemovesNodes(t *testing.T) {
 	t.Parallel()
 	core := cluster.Core | cluster.Edge
-	held := &manyHeld{peers: []journal.CoreNode{
+	held := &replicatedLog{peers: []journal.CoreNode{
 		{Name: "n1", Copy: true, Leader: true, Online: true, Current: true},
 		{Name: "n2", Copy: true, Online: true, Lag: 1234},
 		{Name: "n4", Copy: true, Lag: 9},
@@ -56,15 +56,15 @@ func TestTheClusterIsShownAndChanged(t *testing.T) {
 		c.Drain = func(context.Context) error { drained = true; return nil }
 	})
 	b := n.signedIn(t, adminKey)
-	b.get("/admin/cluster").shows(t, "2 of 5 nodes are up", "lacks 1,234 entries", "Leader", "Replica, behind", "1,234", "Missing", "Failed", "Joining", "shows this page", "a:80", "Drain…", "Remove n4 for good?",
-		"go to the other core nodes", "what it held is copied")
+	b.get("/admin/cluster").shows(t, "2 of 5 nodes are up", "behind by 1,234 entries", "Leader", "Replica, behind", "1,234", "Missing", "Failed", "Joining", "serving this page", "a:80", "Drain…", "Remove n4 permanently?",
+		"move to the other core nodes", "is replicated to another core node")
 	viewer := n.signedIn(t, n.key(t, access.Key{Name: "viewer", Scopes: []access.Scope{access.StatusRead}}))
 	seen := viewer.get("/admin/cluster")
 	seen.shows(t, "Leader")
 	seen.hides(t, "Drain", "Remove")
 	for _, path := range []string{"/admin/cluster/drain", "/admin/cluster/nodes/n4/remove"} {
 		if got := viewer.post(path, url.Values{"name": {"n4"}, "node": {"n1"}}, htmx()...); got.status != http.StatusForbidden {
-			t.Errorf("%s by who may only look: %d", path, got.status)
+			t.Errorf("%s with a read-only key: %d", path, got.status)
 		}
 	}
 	if got := b.post("/admin/cluster/drain", url.Values{"node": {"n2"}}, htmx()...); got.status != http.StatusUnprocessableEntity || drained {
@@ -77,27 +77,27 @@ func TestTheClusterIsShownAndChanged(t *testing.T) {
 	if got := b.post("/admin/cluster/nodes/n2/remove", url.Values{"name": {"n2"}}, htmx()...); got.status != http.StatusConflict || held.removed != "" {
 		t.Errorf("a node that is alive: %d, removed %q", got.status, held.removed)
 	}
-	b.post("/admin/cluster/nodes/n4/remove", url.Values{"name": {"n4"}}, htmx()...).shows(t, "no more")
+	b.post("/admin/cluster/nodes/n4/remove", url.Values{"name": {"n4"}}, htmx()...).shows(t, "n4 was removed")
 	if !drained || held.removed != "n4" {
 		t.Errorf("drained: %t, removed %q", drained, held.removed)
 	}
 }
 
-func TestANodeAlone(t *testing.T) {
+func TestSingleNodeCannotBeDrained(t *testing.T) {
 	t.Parallel()
 	b := start(t).signedIn(t, adminKey)
 	page := b.get("/admin/cluster")
-	page.shows(t, "All of it, alone", "The node is up")
+	page.shows(t, "Single node", "The node is up")
 	page.hides(t, "Drain…", "Remove…")
 	if got := b.post("/admin/cluster/drain", url.Values{"node": {"n1"}}, htmx()...); got.status != http.StatusConflict {
 		t.Errorf("draining it: %d %s", got.status, got.body)
 	}
 }
 
-// The cluster's page says the same as the incident on top of it.
-func TestTheClusterStoresNothing(t *testing.T) {
+// The cluster page agrees with the incident banner above it.
+func TestNodesPageReportsLostQuorum(t *testing.T) {
 	t.Parallel()
-	held := &manyHeld{peers: []journal.CoreNode{{Name: "n1", Copy: true, Online: true}, {Name: "n2", Copy: true}, {Name: "n3", Copy: true}}}
+	held := &replicatedLog{peers: []journal.CoreNode{{Name: "n1", Copy: true, Online: true}, {Name: "n2", Copy: true}, {Name: "n3", Copy: true}}}
 	n := start(t, func(c *api.Config) { held.log, c.History = c.History, held })
-	n.signedIn(t, adminKey).get("/admin/cluster").shows(t, "Nothing can be stored</strong>: the nodes n2 and n3 are gone.")
+	n.signedIn(t, adminKey).get("/admin/cluster").shows(t, "Nothing can be stored</strong>: ", "n2 and n3")
 }

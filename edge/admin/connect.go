@@ -53,7 +53,7 @@ func categoryName(c event.Category) string {
 	if c == "" {
 		return "Any system"
 	}
-	return strings.NewReplacer("crm", "CRM", "Whatsapp", "WhatsApp", "Sms", "SMS", "Email", "E-mail").Replace(sentence(strings.ReplaceAll(string(c), "-", " ")))
+	return strings.NewReplacer("crm", "CRM", "Whatsapp", "WhatsApp", "Sms", "SMS").Replace(sentence(strings.ReplaceAll(string(c), "-", " ")))
 }
 
 func (a *Admin) chooseVendor(v *visit) (screen, error) {
@@ -106,7 +106,7 @@ func (a *Admin) create(v *visit) (templ.Component, error) {
 		return nil, err
 	}
 	if len(wrong) > 0 {
-		p := problem.New(problem.IntegrationInvalid, "some of what %s needs is missing or wrong", d.Name)
+		p := problem.New(problem.IntegrationInvalid, "some settings for %s are missing or invalid", d.Name)
 		p.Errors = wrong
 		return nil, p
 	}
@@ -116,7 +116,7 @@ func (a *Admin) create(v *visit) (templ.Component, error) {
 	}
 	everybody := v.PostFormValue("everybody") != ""
 	if !everybody && len(owner) == 0 && !v.Caller().Bound() {
-		return nil, wrongField(problem.FieldInvalid, "owner", "enter the supplier's id, such as 42, or choose that it gets the events of all")
+		return nil, wrongField(problem.FieldInvalid, "owner", "enter the supplier's ID, such as 42, or choose to send the events of all suppliers")
 	}
 	made, err := v.CreateOnce(v.Context(), v.PostFormValue("form"), api.Integration{
 		Name: strings.TrimSpace(v.PostFormValue("name")), Vendor: d.Vendor, Category: cmp.Or(d.Category, event.Category(v.PostFormValue("category"))),
@@ -142,7 +142,7 @@ func (a *Admin) makeSecret(v *visit) (templ.Component, error) {
 	}
 	at := slices.IndexFunc(d.Secrets, func(f adapter.Field) bool { return f.Name == v.PathValue("name") && f.Makeable })
 	if at < 0 {
-		return nil, problem.New(problem.SecretsInvalid, "%s gives this secret; copy it from there", d.Name)
+		return nil, problem.New(problem.SecretsInvalid, "this secret is issued by %s; copy it from there", d.Name)
 	}
 	return madeField(d.Secrets[at], adapter.NewSecret().Reveal()), nil
 }
@@ -159,7 +159,7 @@ func readOwner(text string) (map[string]string, error) {
 			name, value = "supplierId", pair
 		}
 		if name, value = strings.TrimSpace(name), strings.TrimSpace(value); name == "" || value == "" || strings.ContainsAny(value, " \t") {
-			return nil, wrongField(problem.FieldInvalid, "owner", "enter an id, such as 42 or venueId=7")
+			return nil, wrongField(problem.FieldInvalid, "owner", "enter an ID, such as 42 or venueId=7")
 		}
 		owner[name] = value
 	}
@@ -207,7 +207,7 @@ const (
 func (a *Admin) previewMapping(v *visit) (templ.Component, error) {
 	m := mappingOf(v)
 	if m.Pattern == "" {
-		return previewText("Write a pattern to see which events it would send."), nil
+		return previewText("Enter a pattern to see which events would be sent."), nil
 	}
 	m.ID = "preview"
 	c, err := v.CompareMapping(v.Context(), m, previewed)
@@ -229,9 +229,9 @@ func (a *Admin) mapChannels(v *visit) (templ.Component, error) {
 		return nil, err
 	}
 	if len(m.Problems) > 0 {
-		return previewText("Mapped, but in vain: " + m.Problems[0].Reason), nil
+		return previewText("The mapping was saved but has no effect: " + m.Problems[0].Reason), nil
 	}
-	return done("Mapped: " + m.Title + ". Events of " + m.Pattern + " wait until it is switched on."), nil
+	return done("Mapped: " + m.Title + ". Events on " + m.Pattern + " stay pending until the integration is switched on."), nil
 }
 
 // switchOn lets go what waited, and leads to the integration's page.

@@ -44,7 +44,7 @@ func vendorChoice(search string, found []adapter.Description, begun []member) te
 			return templ_7745c5c3_Err
 		}
 		if len(begun) > 0 {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 2, "<section class=\"card\" aria-labelledby=\"begun-title\"><h2 id=\"begun-title\">Not finished yet</h2><ul class=\"tiles\">")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 2, "<section class=\"card\" aria-labelledby=\"begun-title\"><h2 id=\"begun-title\">Unfinished setups</h2><ul class=\"tiles\">")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -83,7 +83,7 @@ func vendorChoice(search string, found []adapter.Description, begun []member) te
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 6, "</strong> <span class=\"dim\">Go on</span></span></a></li>")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 6, "</strong> <span class=\"dim\">Continue setup</span></span></a></li>")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
@@ -127,7 +127,7 @@ func vendorChoice(search string, found []adapter.Description, begun []member) te
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 11, "<span class=\"hidden\">Search by name or what it is for</span> <input id=\"q\" name=\"q\" type=\"search\" value=\"")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 11, "<span class=\"hidden\">Search by name or category</span> <input id=\"q\" name=\"q\" type=\"search\" value=\"")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -140,12 +140,12 @@ func vendorChoice(search string, found []adapter.Description, begun []member) te
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 12, "\" placeholder=\"Search name, such as Slack, or what it is for\" data-key=\"/\" autocomplete=\"off\" spellcheck=\"false\"></label></form>")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 12, "\" placeholder=\"Search by name or category\" data-key=\"/\" autocomplete=\"off\" spellcheck=\"false\"></label></form>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
 		if len(found) == 0 {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 13, "<p class=\"empty dim\">No vendor is called that. A signed webhook reaches any system.</p>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 13, "<p class=\"empty dim\">No vendor matches your search. You can connect any other system with a signed webhook.</p>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -271,7 +271,7 @@ func vendorForm(v *visit, d adapter.Description) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if !v.may(access.SecretsWrite) && len(d.Secrets) > 0 {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 25, "<p class=\"notice warn\">Your API key may not store secrets (secrets:write). Somebody else must enter them afterwards.</p>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 25, "<p class=\"notice warn\">Your API key lacks the secrets:write scope. Another admin will need to enter the secrets.</p>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -307,9 +307,9 @@ func vendorForm(v *visit, d adapter.Description) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		var templ_7745c5c3_Var15 string
-		templ_7745c5c3_Var15, templ_7745c5c3_Err = templruntime.NewAttributeExpression("such as " + d.Name + " of the Old Mill").Resolve(ctx)
+		templ_7745c5c3_Var15, templ_7745c5c3_Err = templruntime.NewAttributeExpression("such as " + d.Name + " for the Old Mill").Resolve(ctx)
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `connect.templ`, Line: 89, Col: 103}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `connect.templ`, Line: 89, Col: 104}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ_7745c5c3_Var15)
 		if templ_7745c5c3_Err != nil {
@@ -328,7 +328,7 @@ func vendorForm(v *visit, d adapter.Description) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 30, "\"><div class=\"field\"><label for=\"owner\">Which supplier?</label> <input id=\"owner\" name=\"owner\" placeholder=\"such as 42\" spellcheck=\"false\" aria-describedby=\"owner-help\"><p class=\"help\" id=\"owner-help\">Her id in your product. It gets no events of others.</p><label><input type=\"checkbox\" name=\"everybody\" value=\"true\"> No supplier: it gets the events of all</label></div>")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 30, "\"><div class=\"field\"><label for=\"owner\">Supplier ID</label> <input id=\"owner\" name=\"owner\" placeholder=\"such as 42\" spellcheck=\"false\" aria-describedby=\"owner-help\"><p class=\"help\" id=\"owner-help\">The supplier's ID in your product. Only this supplier's events are sent.</p><label><input type=\"checkbox\" name=\"everybody\" value=\"true\"> Send the events of all suppliers</label></div>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -375,7 +375,7 @@ func vendorForm(v *visit, d adapter.Description) templ.Component {
 			}
 		}
 		if guide, has := guides.For(d.Vendor, "en"); has {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 36, "<details><summary>Where the supplier finds this</summary><ol>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 36, "<details><summary>Where to find these settings</summary><ol>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -408,7 +408,7 @@ func vendorForm(v *visit, d adapter.Description) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if len(d.Receives) > 0 {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 40, "<div class=\"field\"><label for=\"channel\">Channel of its webhooks</label> <input id=\"channel\" name=\"channel\" placeholder=\"couple:updates:{coupleId}\" spellcheck=\"false\" class=\"mono\" aria-describedby=\"channel-help\"><p class=\"help\" id=\"channel-help\">The vendor's events appear on this channel. Leave it empty if the vendor sends none.</p></div>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 40, "<div class=\"field\"><label for=\"channel\">Channel for incoming webhooks</label> <input id=\"channel\" name=\"channel\" placeholder=\"couple:updates:{coupleId}\" spellcheck=\"false\" class=\"mono\" aria-describedby=\"channel-help\"><p class=\"help\" id=\"channel-help\">Events from the vendor are published on this channel. Leave it empty if the vendor sends none.</p></div>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -494,7 +494,7 @@ func connectSteps(v *visit, in api.Integration, d adapter.Description, mappings 
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = confirm("remove", "Remove this connection?", "What was entered is deleted, and what waits for it is not sent.", integrationURL(in.ID, "delete"), "#notices", "Remove", true).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = confirm("remove", "Remove this connection?", "Its settings are deleted, and its pending deliveries are not sent.", integrationURL(in.ID, "delete"), "#notices", "Remove", true).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -512,38 +512,38 @@ func connectSteps(v *visit, in api.Integration, d adapter.Description, mappings 
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 50, "<span>It is switched on. <a href=\"")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 50, "<span>This integration is switched on. <a href=\"")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
 			var templ_7745c5c3_Var24 string
 			templ_7745c5c3_Var24, templ_7745c5c3_Err = templruntime.NewAttributeExpression(templ.URL(integrationURL(in.ID))).ResolveURL(ctx)
 			if templ_7745c5c3_Err != nil {
-				return templ.Error{Err: templ_7745c5c3_Err, FileName: `connect.templ`, Line: 151, Col: 70}
+				return templ.Error{Err: templ_7745c5c3_Err, FileName: `connect.templ`, Line: 151, Col: 84}
 			}
 			_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ_7745c5c3_Var24)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 51, "\">See its status</a></span></p>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 51, "\">View status</a></span></p>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 52, "<section class=\"card narrow\" aria-labelledby=\"step-test\"><h2 id=\"step-test\"><span class=\"step\" aria-hidden=\"true\">1</span>Test</h2><p class=\"dim\">")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 52, "<section class=\"card narrow\" aria-labelledby=\"step-test\"><h2 id=\"step-test\"><span class=\"step\" aria-hidden=\"true\">1</span>Test</h2><p class=\"dim\">Send ")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
 		var templ_7745c5c3_Var25 string
 		templ_7745c5c3_Var25, templ_7745c5c3_Err = templ.JoinStringErrs(d.Name)
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `connect.templ`, Line: 156, Col: 25}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `connect.templ`, Line: 156, Col: 30}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var25))
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 53, " gets a sample now. You see the answer.</p>")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 53, " a sample event and see its response.</p>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -561,7 +561,7 @@ func connectSteps(v *visit, in api.Integration, d adapter.Description, mappings 
 				return templ_7745c5c3_Err
 			}
 			if len(mappings) > 0 {
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 56, "<p class=\"dim\">It gets the events of these channels already:</p><ul class=\"plain\">")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 56, "<p class=\"dim\">This integration already receives events from these channels:</p><ul class=\"plain\">")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
@@ -654,7 +654,7 @@ func connectSteps(v *visit, in api.Integration, d adapter.Description, mappings 
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 65, "\" required placeholder=\"supplier:dashboard:{supplierId}\" spellcheck=\"false\" class=\"mono\" aria-describedby=\"pattern-help\"><p class=\"help\" id=\"pattern-help\">It gets the events of these channels. <code>*</code> is any part of a name, <code>**</code> all that follow.</p></div><div class=\"field\"><label for=\"types\">Event types</label>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 65, "\" required placeholder=\"supplier:dashboard:{supplierId}\" spellcheck=\"false\" class=\"mono\" aria-describedby=\"pattern-help\"><p class=\"help\" id=\"pattern-help\">Events on matching channels are sent. <code>*</code> matches one segment of a name, and <code>**</code> matches all remaining segments.</p></div><div class=\"field\"><label for=\"types\">Event types</label>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -662,11 +662,11 @@ func connectSteps(v *visit, in api.Integration, d adapter.Description, mappings 
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 66, "<p class=\"help\" id=\"types-help\">Separate with commas. Empty: all.</p></div><h3>What it would have received</h3><div id=\"preview\" aria-live=\"polite\">")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 66, "<p class=\"help\" id=\"types-help\">Separate types with commas. Leave empty for all types.</p></div><h3>Preview with recent events</h3><div id=\"preview\" aria-live=\"polite\">")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = previewText("Write a pattern to see which events it would send.").Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = previewText("Enter a pattern to see which events would be sent.").Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -684,7 +684,7 @@ func connectSteps(v *visit, in api.Integration, d adapter.Description, mappings 
 			}
 		}
 		if in.Paused != nil {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 69, "<section class=\"card narrow\" aria-labelledby=\"step-on\"><h2 id=\"step-on\"><span class=\"step\" aria-hidden=\"true\">3</span>Switch on</h2><p class=\"dim\">It gets the events since the mapping was saved, and all new ones.</p><div class=\"row\"><button class=\"primary\" hx-post=\"")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 69, "<section class=\"card narrow\" aria-labelledby=\"step-on\"><h2 id=\"step-on\"><span class=\"step\" aria-hidden=\"true\">3</span>Switch on</h2><p class=\"dim\">The integration will receive every event published since the mapping was saved.</p><div class=\"row\"><button class=\"primary\" hx-post=\"")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -750,7 +750,7 @@ func testForm(id string, samples []api.EventType, send string) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if len(samples) > 1 {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 74, "<div class=\"field\"><label for=\"sample\">Example</label> <select id=\"sample\" name=\"type\">")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 74, "<div class=\"field\"><label for=\"sample\">Sample event</label> <select id=\"sample\" name=\"type\">")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -891,20 +891,20 @@ func previewList(events int, differences []actors.Difference) templ.Component {
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
 		if len(differences) == 0 {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 84, "<p class=\"dim\">Of the newest ")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 84, "<p class=\"dim\">This mapping adds no deliveries for the latest ")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
 			var templ_7745c5c3_Var41 string
 			templ_7745c5c3_Var41, templ_7745c5c3_Err = templ.JoinStringErrs(strconv.Itoa(events))
 			if templ_7745c5c3_Err != nil {
-				return templ.Error{Err: templ_7745c5c3_Err, FileName: `connect.templ`, Line: 257, Col: 53}
+				return templ.Error{Err: templ_7745c5c3_Err, FileName: `connect.templ`, Line: 257, Col: 86}
 			}
 			_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var41))
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 85, " events on these channels, this mapping adds none: either it does not select them, or another mapping already sends them.</p>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 85, " events on these channels. Either they do not match, or another mapping already sends them.</p>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
-func TestAVendorIsConnectedInSteps(t *testing.T) {
+func TestConnectVendorWizard(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	in, err := ingest.New(ingest.Config{Log: n.journal})
@@ -25,7 +25,7 @@ func TestAVendorIsConnectedInSteps(t *testing.T) {
 		t.Errorf("the choice: %d %s", got.status, got.body)
 	}
 	if got := b.get("/admin/connect?vendor=nothing"); got.status != http.StatusUnprocessableEntity {
-		t.Errorf("a vendor that there is not: %d", got.status)
+		t.Errorf("unknown vendor: %d", got.status)
 	}
 	form := b.get("/admin/connect?vendor=webhook").body
 	for _, field := range []string{`name="settings.url"`, `name="secrets.signing"`, `name="owner"`, `name="category"`} {
@@ -38,7 +38,7 @@ func TestAVendorIsConnectedInSteps(t *testing.T) {
 	var values map[string]string
 	must(t, json.Unmarshal(settings.Settings, &values))
 	entered := url.Values{"owner": {"supplierId"}, "category": {"project-management"}, "secrets.signing": {secrets.Current("signing").Reveal()}}
-	if got := b.post("/admin/connect/vendor/webhook/check", entered, htmx()...); got.status != http.StatusOK || !strings.Contains(got.body, "Is required") {
+	if got := b.post("/admin/connect/vendor/webhook/check", entered, htmx()...); got.status != http.StatusOK || !strings.Contains(got.body, "equired") {
 		t.Errorf("checked without an address: %d %s", got.status, got.body)
 	}
 	if got := b.post("/admin/connect/vendor/webhook/create", entered, htmx()...); got.status != http.StatusUnprocessableEntity || !strings.Contains(got.body, "settings.url") {
@@ -46,10 +46,10 @@ func TestAVendorIsConnectedInSteps(t *testing.T) {
 	}
 	entered.Set("settings.url", values["url"])
 	if got := b.post("/admin/connect/vendor/webhook/create", entered, htmx()...); got.status != http.StatusUnprocessableEntity || !strings.Contains(got.body, "such as 42") {
-		t.Errorf("with an owner that is none: %d %s", got.status, got.body)
+		t.Errorf("with an invalid owner: %d %s", got.status, got.body)
 	}
 	if all := n.registry.Integrations(); len(all) > 0 {
-		t.Fatalf("what is wrong was stored: %+v", all)
+		t.Fatalf("invalid settings were stored: %+v", all)
 	}
 	entered.Set("owner", " supplierId = 42 ")
 	made := b.post("/admin/connect/vendor/webhook/create", entered, htmx()...)
@@ -61,7 +61,7 @@ func TestAVendorIsConnectedInSteps(t *testing.T) {
 	if got := b.get(to); got.status != http.StatusOK || !strings.Contains(got.body, "Switch on") || !strings.Contains(got.body, `value="supplier:dashboard:42"`) {
 		t.Errorf("the steps: %d", got.status)
 	}
-	for pattern, want := range map[string]string{"": "Write a pattern", "a::b": "pattern", "supplier:dashboard:{supplierId}": "timeline.updated", "venue:*": "adds none"} {
+	for pattern, want := range map[string]string{"": "Enter a pattern", "a::b": "pattern", "supplier:dashboard:{supplierId}": "timeline.updated", "venue:*": "adds no deliveries"} {
 		if got := b.post(to+"/preview", url.Values{"pattern": {pattern}, "types": {"timeline.updated, x.y"}}, htmx()...); got.status != http.StatusOK || !strings.Contains(got.body, want) {
 			t.Errorf("preview of %q: %d %s", pattern, got.status, got.body)
 		}
@@ -72,13 +72,13 @@ func TestAVendorIsConnectedInSteps(t *testing.T) {
 	if maps := n.registry.Mappings(); len(maps) != 1 || maps[0].Targets[0].Integration != all[0].ID {
 		t.Errorf("mappings: %+v", maps)
 	}
-	b.get(to).shows(t, "It gets the events of these channels already", "supplier:dashboard:*")
+	b.get(to).shows(t, "already receives events from these channels", "supplier:dashboard:*")
 	publish()
 	if got := b.post(to+"/switch-on", url.Values{}); got.status != http.StatusSeeOther || got.header.Get("Location") != "/admin/integration/"+all[0].ID {
 		t.Errorf("switched on: %d %v", got.status, got.header)
 	}
-	must(t, n.sim.Wait(t.Context(), 1)) // what waited
-	if got := b.get(to); strings.Contains(got.body, "Switch on") || !strings.Contains(got.body, "It is switched on") {
+	must(t, n.sim.Wait(timeout(t), 1)) // the event published while it was paused
+	if got := b.get(to); strings.Contains(got.body, "Switch on") || !strings.Contains(got.body, "is switched on") {
 		t.Error("it can be switched on twice")
 	}
 	for _, path := range []string{"vendor/nothing/check", "vendor/nothing/create"} {
@@ -87,12 +87,12 @@ func TestAVendorIsConnectedInSteps(t *testing.T) {
 		}
 	}
 	if got := b.get("/admin/connect/nobody"); got.status != http.StatusNotFound {
-		t.Errorf("the steps of none: %d", got.status)
+		t.Errorf("setup of an unknown integration: %d", got.status)
 	}
 }
 
-// TestAnExpressionStaysText, though it is JSON too, with the line ends that people typed.
-func TestAnExpressionStaysText(t *testing.T) {
+// An expression is stored as a string even if it is valid JSON, and its line endings are normalized.
+func TestExpressionIsStoredAsString(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	got := n.signedIn(t, adminKey).post("/admin/connect/vendor/webhook/create", url.Values{

@@ -141,7 +141,7 @@ func (x *letterView) attempts() []analytics.AttemptRow {
 func seqOf(v *visit) (uint64, error) {
 	seq, err := strconv.ParseUint(v.PathValue("seq"), 10, 64)
 	if err != nil {
-		return 0, problem.New(problem.DeadLetterUnknown, "%.40q is no number of a failed delivery", v.PathValue("seq"))
+		return 0, problem.New(problem.DeadLetterUnknown, "%.40q is not a valid failed delivery number", v.PathValue("seq"))
 	}
 	return seq, nil
 }
@@ -153,7 +153,7 @@ type previewView struct {
 }
 
 // notPreviewed is why a preview is not shown to who may not see one.
-const notPreviewed = "Your API key lacks channels:read or integrations:read, so what is sent is not shown."
+const notPreviewed = "Your API key lacks channels:read or integrations:read, which are needed to show the request."
 
 func (v *visit) mayPreview() bool {
 	return v.may(access.ChannelsRead) && v.may(access.IntegrationsRead)
@@ -168,7 +168,7 @@ func (v *visit) previewOf(integration, channel string, seq uint64) previewView {
 	case err != nil:
 		return previewView{why: problem.Of(err).Detail}
 	case p.Request == nil && p.Mail == nil:
-		return previewView{why: "By the mappings and settings of now it would not be sent: " + p.Detail}
+		return previewView{why: "With the current mappings and settings, this event would not be sent: " + p.Detail}
 	}
 	return previewView{Preview: &p}
 }
@@ -209,7 +209,7 @@ func (a *Admin) discardChosen(v *visit) (templ.Component, error) {
 			return nil, err
 		}
 	}
-	return done(count(len(seqs)) + plural(len(seqs), " failed delivery is discarded.", " failed deliveries are discarded.")), nil
+	return done(count(len(seqs)) + plural(len(seqs), " failed delivery discarded.", " failed deliveries discarded.")), nil
 }
 
 // chosenSeqs reads which letters of a page are chosen.
@@ -218,12 +218,12 @@ func chosenSeqs(v *visit) ([]uint64, error) {
 	for _, text := range v.PostForm["seq"] {
 		seq, err := strconv.ParseUint(text, 10, 64)
 		if err != nil {
-			return nil, problem.New(problem.FieldInvalid, "%.40q is no number of a failed delivery; load the page again", text)
+			return nil, problem.New(problem.FieldInvalid, "%.40q is not a valid failed delivery number; reload the page", text)
 		}
 		seqs = append(seqs, seq)
 	}
 	if len(seqs) == 0 || len(seqs) > deadShown {
-		return nil, problem.New(problem.FieldInvalid, "choose 1 to %d of the list first", deadShown)
+		return nil, problem.New(problem.FieldInvalid, "select between 1 and %d deliveries first", deadShown)
 	}
 	return seqs, nil
 }

@@ -1,7 +1,6 @@
 package admin_test
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -9,12 +8,12 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -34,19 +33,17 @@ func (n *node) happen(t *testing.T, channel, payload string) {
 	must(t, err)
 }
 
-// dead waits until there are so many dead letters, and returns them.
-func (n *node) dead(t *testing.T, count int) (all []journal.StoredDeadLetter) {
+// dead waits until there are count dead letters and returns them.
+func (n *node) dead(t *testing.T, count int) []journal.StoredDeadLetter {
 	t.Helper()
-	eventually(t, strconv.Itoa(count)+" dead letters", func() bool {
-		var err error
-		all, err = n.journal.DeadLetters(t.Context(), journal.DeadQuery{})
+	return testkit.Eventually(t, strconv.Itoa(count)+" dead letters", func() ([]journal.StoredDeadLetter, bool) {
+		all, err := n.journal.DeadLetters(t.Context(), journal.DeadQuery{})
 		must(t, err)
-		return len(all) == count
+		return all, len(all) == count
 	})
-	return all
 }
 
-// refusing is a node whose integration a died of so many events.
+// refusing starts a node whose integration "a" has count dead letters.
 func refusing(t *testing.T, count int) (*node, []journal.StoredDeadLetter) {
 	t.Helper()
 	n := start(t)
@@ -61,7 +58,7 @@ func refusing(t *testing.T, count int) (*node, []journal.StoredDeadLetter) {
 	return n, letters
 }
 
-func TestDeadLettersAreFoundAndShown(t *testing.T) {
+func TestDeadLetterFiltersAndDetails(t *testing.T) {
 	t.Parallel()
 	n, letters := refusing(t, 3)
 	b := n.signedIn(t, adminKey)
@@ -75,21 +72,20 @@ func TestDeadLettersAreFoundAndShown(t *testing.T) {
 			t.Errorf("%s: %d with %d rows, want %d", query, got.status, rows, want)
 		}
 	}
-	for query, want := range map[string]string{"?since=noon": "Since &#34;noon&#34; is neither", "?channel=a::b": "Channel: ", "?integration=no+one": "Integration: "} {
+	for query, want := range map[string]string{"?since=noon": "&#34;noon&#34;", "?channel=a::b": `class="notice warn"`, "?integration=no+one": `class="notice warn"`} {
 		if got := b.get("/admin/dead-letters" + query); got.status != http.StatusOK || !strings.Contains(got.body, want) {
 			t.Errorf("%s: %d without %s", query, got.status, want)
 		}
 	}
 	b.get("/admin/dead-letters").shows(t, "Ada &amp; Bo 2", "HTTP 422")
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
+	ctx := timeout(t)
 	b.listen(ctx, "/admin/audit/live").next("badge-dead", ">3<")
 	_, secret := n.sim.Integration("a")
 	n.sim.Faults().Add(vendors.Fault{Status: http.StatusUnprocessableEntity})
 	n.happen(t, "c:9", `{"coupleId":"c9","note":"it is `+secret.Current("signing").Reveal()+`"}`)
 	last := n.dead(t, 4)[3]
 	page := b.get(fmt.Sprintf("/admin/dead-letters/%d", last.Seq)).body
-	for _, want := range []string{"The vendor answered 422", "c:9", "[secret]", last.Letter.Delivery.ID, "What a replay would send", "they are sent now"} {
+	for _, want := range []string{"The vendor responded with HTTP 422", "c:9", "[secret]", last.Letter.Delivery.ID, "Replay preview", "Replays are sent now"} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %s", want)
 		}
@@ -98,7 +94,7 @@ func TestDeadLettersAreFoundAndShown(t *testing.T) {
 		t.Error("the page shows a secret")
 	}
 	for _, path := range []string{"999999", "x"} {
-		if got := b.get("/admin/dead-letters/" + path); got.status != http.StatusNotFound || !strings.Contains(got.body, "This failed delivery is gone") {
+		if got := b.get("/admin/dead-letters/" + path); got.status != http.StatusNotFound || !strings.Contains(got.body, "This failed delivery no longer exists") {
 			t.Errorf("%s: %d", path, got.status)
 		}
 	}
@@ -113,7 +109,7 @@ func TestOneDeadLetterIsReplayedOrDiscarded(t *testing.T) {
 	if got := b.post(at(0, "replay"), url.Values{}, htmx()...); got.status != http.StatusOK || !strings.Contains(got.body, letters[0].Letter.Delivery.ID) {
 		t.Fatalf("replayed: %d %s", got.status, got.body)
 	}
-	eventually(t, "the vendor to get it", func() bool { return len(n.sim.Received()) > before })
+	testkit.EventuallyEqual(t, "the vendor to receive the replay", before+1, func() int { return len(n.sim.Received()) })
 	if got := b.post(at(1, "discard"), url.Values{}, htmx()...); got.status != http.StatusOK || !strings.Contains(got.body, "discarded") {
 		t.Errorf("discarded: %d %s", got.status, got.body)
 	}
@@ -128,7 +124,7 @@ func TestOneDeadLetterIsReplayedOrDiscarded(t *testing.T) {
 	}
 }
 
-func TestManyAreReplayedInSteps(t *testing.T) {
+func TestBulkReplayRunsInSteps(t *testing.T) {
 	t.Parallel()
 	n, letters := refusing(t, 30)
 	b := n.signedIn(t, adminKey)
@@ -142,22 +138,22 @@ func TestManyAreReplayedInSteps(t *testing.T) {
 		}
 		return got.body
 	}
-	post("plan", url.Values{"all": {"1"}, "channel": {"c:nobody"}}, "No failed delivery is selected")
-	plan := post("plan", url.Values{"all": {"1"}, "reason": {"http_422"}, "since": {"1h"}}, "Replay 30 failed deliveries?", "they are sent now", `name="until"`, `name="reason" value="http_422"`)
+	post("plan", url.Values{"all": {"1"}, "channel": {"c:nobody"}}, "No failed deliveries selected")
+	plan := post("plan", url.Values{"all": {"1"}, "reason": {"http_422"}, "since": {"1h"}}, "Replay 30 failed deliveries?", "Replays are sent now", `name="until"`, `name="reason" value="http_422"`)
 	if strings.Contains(plan, `value="1h"`) {
-		t.Error("what since means changes from step to step")
+		t.Error("the plan keeps a relative time, which would change between steps")
 	}
 	seqs := []string{strconv.FormatUint(letters[0].Seq, 10), strconv.FormatUint(letters[1].Seq, 10)}
 	post("plan", url.Values{"seq": seqs}, "Replay 2 failed deliveries?", `name="seq" value="`+seqs[1])
 	n.dead(t, 30)
 	before := len(n.sim.Received())
-	post("replay", url.Values{"seq": append([]string{"999999"}, seqs...), "total": {"3"}}, "2 of 3", "1 stays", "no dead letter 999999", "Done")
-	step := post("replay", url.Values{"reason": {"http_422"}, "total": {"28"}}, "25 of 28 are on the way again", `hx-trigger="load"`, `name="replayed" value="25"`, "Stop")
+	post("replay", url.Values{"seq": append([]string{"999999"}, seqs...), "total": {"3"}}, "2 of 3", "1 could not be replayed", "/admin/dead-letters/999999", "Done")
+	step := post("replay", url.Values{"reason": {"http_422"}, "total": {"28"}}, "25 of 28 queued for delivery", `hx-trigger="load"`, `name="replayed" value="25"`, "Stop")
 	_, after, _ := strings.Cut(step, `name="after" value="`)
 	after, _, _ = strings.Cut(after, `"`)
 	post("replay", url.Values{"reason": {"http_422"}, "total": {"28"}, "replayed": {"25"}, "after": {after}}, "28 of 28", "Done")
 	n.dead(t, 0)
-	eventually(t, "the vendor to get all", func() bool { return len(n.sim.Received()) == before+30 })
+	testkit.EventuallyEqual(t, "the vendor to receive every replay", before+30, func() int { return len(n.sim.Received()) })
 	for _, form := range []url.Values{{}, {"seq": {"x"}}, {"seq": make([]string, 51)}} {
 		for _, act := range []string{"plan", "discard"} {
 			if got := b.post("/admin/dead-letters/"+act, form, htmx()...); got.status != http.StatusUnprocessableEntity {
@@ -170,12 +166,12 @@ func TestManyAreReplayedInSteps(t *testing.T) {
 	}
 }
 
-func TestChosenAreDiscarded(t *testing.T) {
+func TestDiscardSelectedDeadLetters(t *testing.T) {
 	t.Parallel()
 	n, letters := refusing(t, 3)
 	b := n.signedIn(t, adminKey)
 	chosen := url.Values{"seq": {strconv.FormatUint(letters[0].Seq, 10), strconv.FormatUint(letters[2].Seq, 10), "999999"}}
-	if got := b.post("/admin/dead-letters/discard", chosen, htmx()...); got.status != http.StatusOK || !strings.Contains(got.body, "3 failed deliveries are discarded") {
+	if got := b.post("/admin/dead-letters/discard", chosen, htmx()...); got.status != http.StatusOK || !strings.Contains(got.body, "3 failed deliveries discarded") {
 		t.Errorf("%d %s", got.status, got.body)
 	}
 	if left := n.dead(t, 1); left[0].Seq != letters[1].Seq {
@@ -183,8 +179,8 @@ func TestChosenAreDiscarded(t *testing.T) {
 	}
 }
 
-// A replay says what the integration will do with what it gets.
-func TestAPlanTellsOfTheIntegration(t *testing.T) {
+// The replay dialog describes what the integration will do with the delivery in its current state.
+func TestReplayDialogDescribesIntegrationState(t *testing.T) {
 	t.Parallel()
 	n, letters := refusing(t, 1)
 	b := n.signedIn(t, adminKey)
@@ -194,15 +190,15 @@ func TestAPlanTellsOfTheIntegration(t *testing.T) {
 	in.Paused = &event.Pause{Reason: "moving", By: "x"}
 	in, err := n.registry.Put(t.Context(), in)
 	must(t, err)
-	eventually(t, "the page to say that it is paused", func() bool { return strings.Contains(b.get(page).body, "wait until it is resumed") })
+	b.await(page, "pending until it is resumed")
 	in.Paused, in.Disabled = nil, true
 	_, err = n.registry.Put(t.Context(), in)
 	must(t, err)
-	eventually(t, "the page to say that it is disabled", func() bool { return strings.Contains(b.get(page).body, "would be skipped") })
+	b.await(page, "would be skipped")
 	must(t, n.registry.Delete(t.Context(), "a"))
-	eventually(t, "the page to say that it is gone", func() bool { return strings.Contains(b.get(page).body, "cannot be replayed and stay") })
+	b.await(page, "nothing can be replayed")
 	if got := b.post(page+"/replay", url.Values{}, htmx()...); got.status != http.StatusConflict {
-		t.Errorf("replaying what has no integration: %d %s", got.status, got.body)
+		t.Errorf("replay to a deleted integration: %d %s", got.status, got.body)
 	}
 }
 

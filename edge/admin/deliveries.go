@@ -51,7 +51,7 @@ func (s *sought) seldom() []filter {
 	return []filter{
 		{"category", "Category", &s.Category},
 		{"channel", "Channel", &s.Channel},
-		{"event", "Event id", &s.EventID},
+		{"event", "Event ID", &s.EventID},
 		{"reason", "Reason", &s.Reason},
 		{"slower", "Slower than", &s.SlowerThan},
 	}

@@ -67,5 +67,5 @@ func (v *visit) sent(first *analytics.AttemptRow) previewView {
 			return v.previewOf(first.Integration, first.Channel, e.Seq)
 		}
 	}
-	return previewView{why: "The event is older than what the log keeps of its channel, so what was sent is not shown."}
+	return previewView{why: "The request cannot be shown, because the event is no longer in the channel's recent history."}
 }

@@ -121,7 +121,7 @@ func deliveryBody(v *visit, d *deliveryView) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		} else {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 9, "<p class=\"dim\">Rebuilt from the event with the current mappings and settings. What was really sent is not kept and may have differed. Secrets are masked.</p>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 9, "<p class=\"dim\">Rebuilt from the event with the current mappings and settings. The original request is not stored and may have differed. Secrets are masked.</p>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -143,7 +143,7 @@ func deliveryBody(v *visit, d *deliveryView) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 12, "</dd><dt>Ended</dt><dd>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 12, "</dd><dt>Finished</dt><dd>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -245,7 +245,7 @@ func deliveryBody(v *visit, d *deliveryView) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if len(d.Receipts) > 0 {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 22, "<section class=\"card\" aria-labelledby=\"receipts-title\"><h2 id=\"receipts-title\">What the vendor reported</h2><ol class=\"events\">")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 22, "<section class=\"card\" aria-labelledby=\"receipts-title\"><h2 id=\"receipts-title\">Receipts from the vendor</h2><ol class=\"events\">")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -326,7 +326,7 @@ func attemptsTable(attempts []analytics.AttemptRow) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		} else {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 30, "<table class=\"list\"><thead><tr><th scope=\"col\">Attempt</th><th scope=\"col\">Response</th><th scope=\"col\" class=\"num\">Took</th><th scope=\"col\">Started</th></tr></thead> <tbody>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 30, "<table class=\"list\"><thead><tr><th scope=\"col\">Attempt</th><th scope=\"col\">Response</th><th scope=\"col\" class=\"num\">Duration</th><th scope=\"col\">Started</th></tr></thead> <tbody>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -473,14 +473,14 @@ func attemptsTable(attempts []analytics.AttemptRow) templ.Component {
 						return templ_7745c5c3_Err
 					}
 				}
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 44, "</td><td class=\"num\" data-label=\"Took\">")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 44, "</td><td class=\"num\" data-label=\"Duration\">")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
 				var templ_7745c5c3_Var24 string
 				templ_7745c5c3_Var24, templ_7745c5c3_Err = templ.JoinStringErrs(lasted(time.Duration(a.Duration)))
 				if templ_7745c5c3_Err != nil {
-					return templ.Error{Err: templ_7745c5c3_Err, FileName: `delivery.templ`, Line: 118, Col: 75}
+					return templ.Error{Err: templ_7745c5c3_Err, FileName: `delivery.templ`, Line: 118, Col: 79}
 				}
 				_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var24))
 				if templ_7745c5c3_Err != nil {
@@ -640,21 +640,21 @@ func attemptNote(replay int, probe bool) string {
 		notes = append(notes, "replay "+strconv.Itoa(replay))
 	}
 	if probe {
-		notes = append(notes, "let through to see whether the vendor is back")
+		notes = append(notes, "probe to check whether the vendor has recovered")
 	}
 	return strings.Join(notes, ", ")
 }
 
 func statusWords(status int) string {
 	if status == 0 {
-		return "no answer"
+		return "no response"
 	}
 	return strconv.Itoa(status)
 }
 
 // verdictWord is what an answer means.
 func verdictWord(verdict string) string {
-	return cmp.Or(map[string]string{"dead": "refused", "retry": "later again", "pause": "not let in", "instead": "sent in another form"}[verdict], verdict)
+	return cmp.Or(map[string]string{"dead": "rejected", "retry": "temporary failure", "pause": "access denied", "instead": "sent in another form"}[verdict], verdict)
 }
 
 func verdictIcon(verdict string) string {

@@ -1,9 +1,9 @@
 package admin
 
-// MaxViews is for the test of that bound.
+// MaxViews exports the limit on open live views.
 const MaxViews = maxViews
 
-// Pages are the addresses of all pages.
+// Pages returns the route patterns of all pages.
 func (a *Admin) Pages() (all []string) {
 	for _, p := range a.site.pages {
 		all = append(all, "GET "+p.path)
@@ -11,5 +11,5 @@ func (a *Admin) Pages() (all []string) {
 	return all
 }
 
-// Doors are those of all else that is served to who is signed in: parts of pages, and what can be done.
-func (a *Admin) Doors() []string { return a.site.doors }
+// Endpoints returns the patterns of all other routes that need a session: fragments and actions.
+func (a *Admin) Endpoints() []string { return a.site.endpoints }

@@ -4,11 +4,13 @@ import (
 	"compress/gzip"
 	"context"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/cookiejar"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -30,11 +32,12 @@ import (
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
 func TestMain(m *testing.M) {
-	// net/http's ends by itself, half a second after a body was refused.
+	// This net/http goroutine exits on its own, half a second after a request body was rejected.
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("net/http.(*conn).closeWriteAndWait"))
 }
 
@@ -50,7 +53,7 @@ func must(tb testing.TB, err error) {
 	}
 }
 
-// node is a server with the page before a real log, a real registry and real actors, without ClickHouse.
+// node is a server with the admin page on top of a real event log, registry and actors, but no ClickHouse.
 type node struct {
 	url      string
 	registry *registry.Registry
@@ -59,7 +62,7 @@ type node struct {
 	ingest   *ingest.Ingest
 	admin    *admin.Admin
 	sim      *vendors.AnySystem
-	later    atomic.Int64 // nanoseconds that the clock of sessions is ahead
+	later    atomic.Int64 // how far the clock of keys and sessions is ahead, in nanoseconds
 
 	mu     sync.Mutex
 	audits []event.Audit
@@ -105,18 +108,19 @@ func start(t *testing.T, change ...func(*api.Config)) *node {
 	must(t, err)
 	configured, err := access.NewConfigured("tester", event.SecretOf(adminKey))
 	must(t, err)
-	n.keys, err = access.Open(t.Context(), access.Config{Bucket: buckets["config"], Configured: []access.Configured{configured}, Logger: zerolog.Nop()})
+	now := func() time.Time { return time.Now().Add(time.Duration(n.later.Load())) }
+	n.keys, err = access.Open(t.Context(), access.Config{Bucket: buckets["config"], Configured: []access.Configured{configured}, Logger: zerolog.Nop(), Now: now})
 	must(t, err)
 	t.Cleanup(n.keys.Close)
 	sessions, err := access.OpenSessions(t.Context(), access.SessionConfig{
-		Bucket: buckets["answers"], Keys: n.keys, Logger: zerolog.Nop(), Idle: time.Hour, Now: func() time.Time { return time.Now().Add(time.Duration(n.later.Load())) },
+		Bucket: buckets["answers"], Keys: n.keys, Logger: zerolog.Nop(), Idle: time.Hour, Now: now,
 	})
 	must(t, err)
 	t.Cleanup(sessions.Close)
 	sender := delivery.NewSender(delivery.SenderConfig{Guard: delivery.NewGuard([]netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")})})
 	t.Cleanup(sender.Close)
 	engine, err := actors.New(actors.Config{
-		Node: "n1", Journal: n.journal, Registry: n.registry, Caller: sender, Placement: cluster.NewSolo("n1"), Logger: zerolog.Nop(),
+		Node: "n1", Journal: n.journal, Registry: n.registry, Caller: sender, Placement: cluster.NewSolo("n1"), Logger: zerolog.Nop(), Direct: true,
 		Breaker: delivery.BreakerConfig{Threshold: 2, OpenFor: time.Hour, MaxOpenFor: time.Hour}, Retry: delivery.RetryPolicy{Waits: []time.Duration{time.Millisecond}},
 	})
 	must(t, err)
@@ -153,14 +157,13 @@ func start(t *testing.T, change ...func(*api.Config)) *node {
 	return n
 }
 
-// publish publishes an event.
 func (n *node) publish(t *testing.T, channel, payload string) {
 	t.Helper()
 	_, err := n.ingest.Publish(t.Context(), ingest.Draft{Channel: channel, Type: "timeline.updated", Payload: json.RawMessage(payload), Source: event.SystemSource})
 	must(t, err)
 }
 
-// key makes a key, and returns its text.
+// key creates an API key and returns its secret text.
 func (n *node) key(t *testing.T, k access.Key) string {
 	t.Helper()
 	_, text, err := n.keys.Create(t.Context(), access.Everybody("x"), k)
@@ -168,7 +171,7 @@ func (n *node) key(t *testing.T, k access.Key) string {
 	return text.Reveal()
 }
 
-// connect connects the simulator under an id, and sends it what is published about its supplier.
+// connect adds an integration that delivers to the simulator.
 func (n *node) connect(t *testing.T, id string, owner map[string]string) {
 	t.Helper()
 	in, secrets := n.sim.Integration(id)
@@ -182,12 +185,12 @@ func (n *node) connect(t *testing.T, id string, owner map[string]string) {
 	must(t, n.registry.SetSecrets(t.Context(), id, values))
 }
 
-// browser is one that keeps cookies and goes nowhere by itself.
+// browser is an HTTP client that keeps cookies and does not follow redirects.
 type browser struct {
 	t      *testing.T
 	base   string
 	client *http.Client
-	owner  string // whose key it has, where a test says so
+	owner  string // the owner of its API key, if the test sets one
 }
 
 func (n *node) browser(t *testing.T) *browser {
@@ -209,23 +212,23 @@ func (n *node) signedIn(t *testing.T, key string) *browser {
 	return b
 }
 
-type answer struct {
+type response struct {
 	status int
 	header http.Header
 	body   string
 }
 
-func (b *browser) get(path string, header ...string) answer {
+func (b *browser) get(path string, header ...string) response {
 	b.t.Helper()
 	return b.do(http.MethodGet, path, nil, header...)
 }
 
-func (b *browser) post(path string, form url.Values, header ...string) answer {
+func (b *browser) post(path string, form url.Values, header ...string) response {
 	b.t.Helper()
 	return b.do(http.MethodPost, path, form, header...)
 }
 
-func (b *browser) do(method, path string, form url.Values, header ...string) answer {
+func (b *browser) do(method, path string, form url.Values, header ...string) response {
 	b.t.Helper()
 	req, err := http.NewRequestWithContext(b.t.Context(), method, b.base+path, strings.NewReader(form.Encode()))
 	must(b.t, err)
@@ -246,11 +249,11 @@ func (b *browser) do(method, path string, form url.Values, header ...string) ans
 	}
 	text, err := io.ReadAll(body)
 	must(b.t, err)
-	return answer{resp.StatusCode, resp.Header, string(text)}
+	return response{resp.StatusCode, resp.Header, string(text)}
 }
 
 // shows fails unless a page has all of the texts.
-func (a answer) shows(t *testing.T, texts ...string) {
+func (a response) shows(t *testing.T, texts ...string) {
 	t.Helper()
 	if a.status != http.StatusOK {
 		t.Fatalf("answered %d: %s", a.status, a.body)
@@ -263,7 +266,7 @@ func (a answer) shows(t *testing.T, texts ...string) {
 }
 
 // hides fails if a page has any of the texts.
-func (a answer) hides(t *testing.T, texts ...string) {
+func (a response) hides(t *testing.T, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
 		if strings.Contains(a.body, text) {
@@ -272,25 +275,27 @@ func (a answer) hides(t *testing.T, texts ...string) {
 	}
 }
 
-// htmx is the header of what the page's own script asks.
+// htmx returns the header that marks a request from htmx.
 func htmx() []string { return []string{"Hx-Request", "true"} }
 
-// eventually waits until what holds.
-func eventually(tb testing.TB, what string, holds func() bool) {
-	tb.Helper()
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	deadline := time.After(2 * time.Minute)
-	for !holds() {
-		select {
-		case <-tick.C:
-		case <-deadline:
-			tb.Fatalf("waited in vain for: %s", what)
-		}
-	}
+// await reloads a page until it contains all of the texts.
+func (b *browser) await(path string, texts ...string) {
+	b.t.Helper()
+	testkit.Eventually(b.t, fmt.Sprintf("%s to show %q", path, texts), func() (string, bool) {
+		body := b.get(path).body
+		return body, !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(body, text) })
+	})
 }
 
-// calendars are those of suppliers who have none.
+// timeout returns a context that limits how long a failing test waits.
+func timeout(t *testing.T) context.Context {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
+	t.Cleanup(cancel)
+	return ctx
+}
+
+// calendars is a stub for suppliers who have no calendar.
 type calendars struct{ api.Calendars }
 
 func (calendars) End(context.Context, map[string]string) error { return nil }

@@ -31,17 +31,17 @@ func integrationURL(id string, below ...string) string {
 func (a *Admin) routeIntegration(s *site) {
 	s.page(page{path: integrationPath, under: home, scope: access.IntegrationsRead, show: a.integration})
 	s.act(integrationPath+"/test", a.test)
-	s.act(integrationPath+"/pause", command("Paused. Deliveries wait until it is resumed.", func(v *visit, id string) error {
+	s.act(integrationPath+"/pause", command("Paused. Deliveries stay pending until you resume the integration.", func(v *visit, id string) error {
 		return v.Pause(v.Context(), id, strings.TrimSpace(v.PostFormValue("reason")))
 	}))
-	s.act(integrationPath+"/resume", command("Resumed. What waited longest is sent first.", func(v *visit, id string) error {
+	s.act(integrationPath+"/resume", command("Resumed. Pending deliveries are sent oldest first.", func(v *visit, id string) error {
 		return v.Resume(v.Context(), id)
 	}))
-	s.act(integrationPath+"/reset-breaker", command("What waits is tried now.", func(v *visit, id string) error {
+	s.act(integrationPath+"/reset-breaker", command("Retrying pending deliveries now.", func(v *visit, id string) error {
 		return v.ResetBreaker(v.Context(), id)
 	}))
 	s.act(integrationPath+"/delete", a.deleteIntegration)
-	s.act(integrationPath+"/reinstate", command("Reinstated. It works again.", func(v *visit, id string) error {
+	s.act(integrationPath+"/reinstate", command("Reinstated. The integration is active again.", func(v *visit, id string) error {
 		return v.Reinstate(v.Context(), id)
 	}))
 }
@@ -56,9 +56,9 @@ func (a *Admin) deleteIntegration(v *visit) (templ.Component, error) {
 
 // deletion says what deleting one does.
 func (x *integrationView) deletion() string {
-	words := "It gets no more events, and its secrets are removed. This cannot be undone."
+	words := "The integration receives no more events, and its secrets are deleted. This cannot be undone."
 	if n := x.health.InLine() + x.health.Held; n > 0 {
-		words = count(n) + " " + plural(int(min(n, 2)), "event that waits", "events that wait") + " for it will not be delivered. " + words // #nosec G115 -- two at most
+		words = count(n) + " " + plural(int(min(n, 2)), "pending event", "pending events") + " will not be delivered. " + words // #nosec G115 -- two at most
 	}
 	return words
 }
@@ -119,7 +119,7 @@ const (
 type tab struct{ id, name string }
 
 func tabs() []tab {
-	return []tab{{"", "Activity"}, {eventsTab, "Events it gets"}, {settingsTab, "Settings"}}
+	return []tab{{"", "Activity"}, {eventsTab, "Events"}, {settingsTab, "Settings"}}
 }
 
 // activity finds what it did, and adds the parts that tell it.
@@ -178,7 +178,7 @@ func (x *integrationView) lastHour(v *visit) error {
 	if err != nil {
 		return err
 	}
-	c := chart{Unit: "ms", Span: 3600, Lines: []line{{Name: "half are faster (p50)"}, {Name: "95 % are faster (p95)"}, {Name: "99 % are faster (p99)"}}}
+	c := chart{Unit: "ms", Span: 3600, Lines: []line{{Name: "median (p50)"}, {Name: "p95"}, {Name: "p99"}}}
 	milliseconds := func(d event.Duration) *float64 {
 		ms := time.Duration(d).Seconds() * 1000
 		return &ms
@@ -210,11 +210,11 @@ func (x *integrationView) lastHour(v *visit) error {
 func (x *integrationView) advice() string {
 	switch {
 	case x.incomplete():
-		return "Nothing is sent before that is entered under Settings."
+		return "Nothing is sent until you complete the settings."
 	case x.Paused != nil && x.Paused.By == bySystem:
-		return "Deliveries wait. Mend what the vendor says, under Settings or at the vendor's. One of them is tried now and then; once the vendor takes it, they all go out in order."
+		return "Deliveries are pending. Fix the reported problem under Settings or in the vendor's system. One delivery is retried periodically; once it succeeds, the rest are sent in order."
 	case x.health.State == event.Open:
-		return "Deliveries wait, and go out in order when it answers again."
+		return "Deliveries are pending and will be sent in order when the vendor responds again."
 	}
 	return ""
 }
@@ -224,18 +224,18 @@ func (x *integrationView) limits() []string {
 	l := x.Limits.Or(x.vendor.Limits)
 	var all []string
 	if l.PerSecond > 0 {
-		all = append(all, rate(l.PerSecond)+" calls a second")
+		all = append(all, rate(l.PerSecond)+" requests per second")
 	}
 	if l.PerRecipient > 0 {
-		all = append(all, "one to a recipient in "+lasted(time.Duration(l.PerRecipient)))
+		all = append(all, "one message per recipient every "+lasted(time.Duration(l.PerRecipient)))
 	}
 	if l.MaxInFlight > 0 {
-		all = append(all, count(l.MaxInFlight)+" at once")
+		all = append(all, count(l.MaxInFlight)+" concurrent requests")
 	}
 	if l.Timeout == 0 {
-		return append(all, "an attempt may take as long as the nodes' delivery.timeout says")
+		return append(all, "Timeout: default (delivery.timeout)")
 	}
-	return append(all, "an attempt may take "+lasted(time.Duration(l.Timeout)))
+	return append(all, "Timeout: "+lasted(time.Duration(l.Timeout)))
 }
 
 // test sends the vendor the sample that was chosen, or its first, and tells what it says.

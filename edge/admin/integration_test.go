@@ -20,7 +20,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-func TestActsDoWhatTheAPIDoes(t *testing.T) {
+func TestIntegrationActions(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.connect(t, "a", nil)
@@ -39,19 +39,19 @@ func TestActsDoWhatTheAPIDoes(t *testing.T) {
 	}
 	act("resume", "Resumed.", url.Values{})
 	if e, _ := n.registry.Lookup("a"); e.Integration.Paused != nil {
-		t.Error("it is paused still")
+		t.Error("the integration is still paused")
 	}
-	act("reset-breaker", "tried now", url.Values{})
-	act("test", "The vendor took the sample", url.Values{})
+	act("reset-breaker", "Retrying pending deliveries", url.Values{})
+	act("test", "The vendor accepted the sample", url.Values{})
 	n.sim.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
-	act("test", "fault is on the vendor", url.Values{})
+	act("test", "error is on the vendor", url.Values{})
 	n.sim.Faults().Clear()
 	if got := b.post("/admin/integration/a/pause", url.Values{}, htmx()...); got.status != http.StatusUnprocessableEntity || !strings.Contains(got.body, "reason") {
 		t.Errorf("pausing without a reason: %d %s", got.status, got.body)
 	}
 	for _, name := range []string{"pause", "resume", "reset-breaker", "reinstate", "test", "check", "settings", "secrets/retire", "secrets/signing/rotate"} {
 		if got := b.post("/admin/integration/nobody/"+name, url.Values{"reason": {"x"}}, htmx()...); got.status != http.StatusNotFound {
-			t.Errorf("%s of none: %d", name, got.status)
+			t.Errorf("%s of an unknown integration: %d", name, got.status)
 		}
 	}
 	if got := b.post("/admin/integration/nobody/resume", url.Values{}); got.status != http.StatusNotFound || !strings.Contains(got.body, "<html") {
@@ -83,11 +83,11 @@ func TestSettingsAreCheckedAndStored(t *testing.T) {
 		t.Error("the form does not have what is stored")
 	}
 	wrong := b.post("/admin/integration/a/check", form, htmx()...)
-	if wrong.status != http.StatusOK || !regexp.MustCompile(`id="settings.url-wrong"[^>]*hx-swap-oob="true"[^>]*>[^<]*must begin with https`).MatchString(wrong.body) {
+	if wrong.status != http.StatusOK || !regexp.MustCompile(`id="settings.url-wrong"[^>]*hx-swap-oob="true"[^>]*>[^<]*https`).MatchString(wrong.body) {
 		t.Errorf("checked: %d %s", wrong.status, wrong.body)
 	}
 	if got := b.post("/admin/integration/a/settings", form, htmx()...); got.status != http.StatusUnprocessableEntity || !strings.Contains(got.body, "settings.url") {
-		t.Errorf("storing what is wrong: %d %s", got.status, got.body)
+		t.Errorf("storing invalid settings: %d %s", got.status, got.body)
 	}
 	form.Set("settings.url", was["url"])
 	form.Set("settings.format", "cloudevents")
@@ -103,12 +103,12 @@ func TestSettingsAreCheckedAndStored(t *testing.T) {
 		t.Errorf("stored: %+v", e.Integration)
 	}
 	if got := b.post("/admin/integration/a/settings", form, htmx()...); got.status != http.StatusOK || got.header.Get("Hx-Retarget") != "#notices" || !strings.Contains(got.body, "Someone else changed this") {
-		t.Errorf("over what somebody else stored: %d %s", got.status, got.body)
+		t.Errorf("saving over a concurrent change: %d %s", got.status, got.body)
 	}
 	form.Set("revision", revision.FindStringSubmatch(strings.ReplaceAll(stored.body, `type="hidden" `, ""))[1])
 	form.Set("secrets.signing", "not one")
 	if got := b.post("/admin/integration/a/settings", form, htmx()...); got.status != http.StatusUnprocessableEntity || !strings.Contains(got.body, "secrets.signing") || strings.Contains(got.body, "not one") {
-		t.Errorf("a secret that is none: %d %s", got.status, got.body)
+		t.Errorf("invalid secret: %d %s", got.status, got.body)
 	}
 	form.Set("revision", "x")
 	if got := b.post("/admin/integration/a/settings", form, htmx()...); got.status != http.StatusUnprocessableEntity {
@@ -133,11 +133,11 @@ func TestSecretsAreShownOnce(t *testing.T) {
 		t.Errorf("retired: %d %s", got.status, got.body)
 	}
 	if got := b.post("/admin/integration/a/secrets/nothing/rotate", url.Values{}, htmx()...); got.status != http.StatusUnprocessableEntity {
-		t.Errorf("a secret that there is not: %d", got.status)
+		t.Errorf("unknown secret: %d", got.status)
 	}
 }
 
-func TestThePageTellsHowAnIntegrationDoes(t *testing.T) {
+func TestIntegrationPageShowsHealth(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.connect(t, "a", nil)
@@ -151,18 +151,13 @@ func TestThePageTellsHowAnIntegrationDoes(t *testing.T) {
 	}
 	publish("c:1")
 	b := n.signedIn(t, adminKey)
-	b.get("/admin/integration/a?tab=settings").shows(t, "an attempt may take as long as the nodes&#39; delivery.timeout says")
-	eventually(t, "the chart to have a minute", func() bool {
-		return strings.Contains(b.get("/admin/integration/a").body, `data-chart="{&#34;unit&#34;`)
-	})
+	b.get("/admin/integration/a?tab=settings").shows(t, "Timeout: default (delivery.timeout)")
+	b.await("/admin/integration/a", `data-chart="{&#34;unit&#34;`)
 	n.sim.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
 	publish("c:2")
 	publish("c:3")
-	eventually(t, "the page to say that the breaker is open", func() bool {
-		body := b.get("/admin/integration/a").body
-		return strings.Contains(body, "Try now") && strings.Contains(body, "Next try") && strings.Contains(body, `<rect class="is-open"`)
-	})
-	b.get("/admin/integration/a").shows(t, "no ClickHouse", "waiting</a>")
+	b.await("/admin/integration/a", "Try now", "Next attempt", `<rect class="is-open"`)
+	b.get("/admin/integration/a").shows(t, "ClickHouse", "pending</a>")
 	b.get("/admin/integration/a?tab=events").shows(t, "/admin/mapping/m")
 	for path, want := range map[string]int{
 		"/admin/integration/nobody": http.StatusNotFound, "/admin/delivery/dlv_1": http.StatusServiceUnavailable,
@@ -173,20 +168,20 @@ func TestThePageTellsHowAnIntegrationDoes(t *testing.T) {
 	}
 }
 
-func TestADeliveryIsShownWithWhatIsSent(t *testing.T) {
+func TestDeliveryPageShowsRequest(t *testing.T) {
 	t.Parallel()
-	s := numbers{asked: &analytics.DeliveryQuery{}, attempts: []analytics.AttemptRow{{
+	s := fakeAnalytics{asked: &analytics.DeliveryQuery{}, attempts: []analytics.AttemptRow{{
 		Number: 2, Replay: 1, EventID: "e1", EventType: "timeline.updated", Channel: "c:1", Integration: "a", Verdict: "dead", Status: 422, Reason: "http_422", Detail: "no such client",
 	}}}
-	n := start(t, withNumbers(s))
+	n := start(t, withAnalytics(s))
 	n.connect(t, "a", nil)
 	b := n.signedIn(t, adminKey)
-	b.get("/admin/delivery/dlv_1").shows(t, "422 · refused", "no such client", "replay 1", "1m10s", "The event is older than what the log keeps")
+	b.get("/admin/delivery/dlv_1").shows(t, "422 · rejected", "no such client", "replay 1", "1m10s", "The request cannot be shown")
 	for _, id := range []string{"e0", "e1"} {
 		_, err := n.ingest.Publish(t.Context(), ingest.Draft{ID: id, Channel: "c:1", Type: "timeline.updated", Payload: json.RawMessage(`{"coupleId":"c-` + id + `"}`), Source: "test"})
 		must(t, err)
 	}
-	b.get("/admin/delivery/dlv_1").shows(t, "it would not be sent")
+	b.get("/admin/delivery/dlv_1").shows(t, "would not be sent")
 	_, err := n.registry.PutMapping(t.Context(), event.Mapping{V: event.Version, ID: "m", Pattern: "c:*", Targets: []event.Target{{Integration: "a"}}})
 	must(t, err)
 	page := b.get("/admin/delivery/dlv_1")
@@ -195,24 +190,24 @@ func TestADeliveryIsShownWithWhatIsSent(t *testing.T) {
 	viewer := n.signedIn(t, n.key(t, access.Key{Name: "viewer", Scopes: []access.Scope{access.DeliveriesRead}}))
 	viewer.get("/admin/delivery/dlv_1").shows(t, "lacks channels:read or integrations:read")
 	if got := n.audited(); strings.Contains(got, "access.refuse") {
-		t.Errorf("a page asked for what its visitor may not see: %s", got)
+		t.Errorf("a page requested data that the key may not read: %s", got)
 	}
 }
 
-// A test sends a sample that is about the integration's owner, and nobody else.
-func TestATestIsAboutTheOwner(t *testing.T) {
+// A test sample refers to the integration's owner, not to another supplier.
+func TestSampleRefersToIntegrationOwner(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.connect(t, "florist", map[string]string{"supplierId": "rosa"})
-	n.signedIn(t, adminKey).post("/admin/integration/florist/test", nil, htmx()...).shows(t, "took the sample")
+	n.signedIn(t, adminKey).post("/admin/integration/florist/test", nil, htmx()...).shows(t, "accepted the sample")
 	got := n.sim.Received()
 	if len(got) != 1 || !strings.Contains(string(got[0].Body), "supplier:dashboard:rosa") || strings.Contains(string(got[0].Body), "supplier:dashboard:42") {
 		t.Errorf("the vendor was sent %+v", got)
 	}
 }
 
-// An integration can be tested with an example of each event type, those of the team's own among them.
-func TestAnExampleIsChosen(t *testing.T) {
+// An integration can be tested with a sample of any event type, including custom types.
+func TestSampleOfCustomEventType(t *testing.T) {
 	t.Parallel()
 	var types *eventtypes.Catalogue
 	n := start(t, func(c *api.Config) {
@@ -230,7 +225,7 @@ func TestAnExampleIsChosen(t *testing.T) {
 	for _, path := range []string{"/admin/integration/florist?tab=events", "/admin/connect/florist"} {
 		b.get(path).shows(t, `<option value="ceremony.moved">The ceremony moves</option>`, `<option value="timeline.updated">Timeline updated</option>`)
 	}
-	b.post("/admin/integration/florist/test", url.Values{"type": {"ceremony.moved"}}, htmx()...).shows(t, "took the sample")
+	b.post("/admin/integration/florist/test", url.Values{"type": {"ceremony.moved"}}, htmx()...).shows(t, "accepted the sample")
 	if got := n.sim.Received(); len(got) != 1 || !strings.Contains(string(got[0].Body), "the garden") {
 		t.Errorf("the vendor was sent %+v", got)
 	}

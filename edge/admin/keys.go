@@ -20,7 +20,7 @@ func (a *Admin) routeKeys(s *site) {
 		if err := v.RevokeKey(v.Context(), v.PathValue("id")); err != nil {
 			return nil, err
 		}
-		return done("The key is revoked. It opens nothing any more, on any node."), nil
+		return done("Key revoked. It no longer works on any node."), nil
 	})
 }
 
@@ -37,13 +37,13 @@ func (a *Admin) keys(v *visit) (screen, error) {
 func (a *Admin) createKey(v *visit) (templ.Component, error) {
 	k := access.Key{Name: strings.TrimSpace(v.PostFormValue("name")), Channels: listOf(v.PostFormValue("channels"))}
 	if k.Name == "" || strings.ContainsAny(k.Name, " \t") {
-		return nil, wrongField(problem.KeySpecInvalid, "name", "enter who holds it, without spaces, such as alice")
+		return nil, wrongField(problem.KeySpecInvalid, "name", "enter a name without spaces, such as alice")
 	}
 	for _, s := range v.PostForm["scope"] {
 		k.Scopes = append(k.Scopes, access.Scope(s))
 	}
 	if len(k.Scopes) == 0 {
-		return nil, wrongField(problem.KeySpecInvalid, "scope", "choose what it may do")
+		return nil, wrongField(problem.KeySpecInvalid, "scope", "choose at least one permission")
 	}
 	var err error
 	if k.Owner, err = readOwner(v.PostFormValue("owner")); err != nil {

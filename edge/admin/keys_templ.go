@@ -33,7 +33,7 @@ func keysBody(v *visit, all []access.Key) templ.Component {
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 1, "<div class=\"head\"><h1>Keys</h1></div><p class=\"dim\">A key opens the API and this page. Those of the configuration are not listed.</p><div id=\"key-made\" aria-live=\"polite\"></div><section class=\"card\" aria-label=\"All keys\">")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 1, "<div class=\"head\"><h1>Keys</h1></div><p class=\"dim\">API keys give access to the API and to these pages. Keys set in the configuration are not listed.</p><div id=\"key-made\" aria-live=\"polite\"></div><section class=\"card\" aria-label=\"All keys\">")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -46,7 +46,7 @@ func keysBody(v *visit, all []access.Key) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if v.may(access.KeysWrite) {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 3, "<section class=\"card\" aria-labelledby=\"make-title\"><h2 id=\"make-title\">Make a key</h2><form class=\"stack\" autocomplete=\"off\" hx-post=\"")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 3, "<section class=\"card\" aria-labelledby=\"make-title\"><h2 id=\"make-title\">Create a key</h2><form class=\"stack\" autocomplete=\"off\" hx-post=\"")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -59,7 +59,7 @@ func keysBody(v *visit, all []access.Key) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 4, "\" hx-target=\"#key-made\" hx-disabled-elt=\"find button\"><div class=\"field\"><label for=\"name\">Who holds it</label> <input id=\"name\" name=\"name\" maxlength=\"64\" placeholder=\"such as alice\" spellcheck=\"false\"></div><fieldset class=\"field\"><legend>What it may do</legend> ")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 4, "\" hx-target=\"#key-made\" hx-disabled-elt=\"find button\"><div class=\"field\"><label for=\"name\">Name</label> <input id=\"name\" name=\"name\" maxlength=\"64\" placeholder=\"such as alice\" spellcheck=\"false\"></div><fieldset class=\"field\"><legend>Permissions</legend> ")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -97,7 +97,7 @@ func keysBody(v *visit, all []access.Key) templ.Component {
 					}
 				}
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 8, "</fieldset><div class=\"field\"><label for=\"owner\">Which supplier?</label> <input id=\"owner\" name=\"owner\" placeholder=\"such as 42\" spellcheck=\"false\" aria-describedby=\"owner-help\"><p class=\"help\" id=\"owner-help\">Her id in your product: the key reaches only what is hers. Empty: all suppliers.</p></div><div class=\"field\"><label for=\"channels\">Channels</label> <input id=\"channels\" name=\"channels\" placeholder=\"supplier:dashboard:{supplierId}\" spellcheck=\"false\" class=\"mono\" aria-describedby=\"channels-help\"><p class=\"help\" id=\"channels-help\">Separate with commas. Empty: all, or none for a supplier.</p></div><div class=\"field\"><label for=\"lasts\">Good for</label> <select id=\"lasts\" name=\"lasts\"><option value=\"2160h\">90 days</option> <option value=\"8760h\">1 year</option> <option value=\"\">until it is revoked</option></select></div><div class=\"row\"><button class=\"primary\">Make the key</button></div></form></section>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 8, "</fieldset><div class=\"field\"><label for=\"owner\">Supplier ID</label> <input id=\"owner\" name=\"owner\" placeholder=\"such as 42\" spellcheck=\"false\" aria-describedby=\"owner-help\"><p class=\"help\" id=\"owner-help\">Limits the key to this supplier's data. Leave empty for all suppliers.</p></div><div class=\"field\"><label for=\"channels\">Channels</label> <input id=\"channels\" name=\"channels\" placeholder=\"supplier:dashboard:{supplierId}\" spellcheck=\"false\" class=\"mono\" aria-describedby=\"channels-help\"><p class=\"help\" id=\"channels-help\">Separate channels with commas. If empty, a supplier's key has no channels and any other key has all.</p></div><div class=\"field\"><label for=\"lasts\">Valid for</label> <select id=\"lasts\" name=\"lasts\"><option value=\"2160h\">90 days</option> <option value=\"8760h\">1 year</option> <option value=\"\">until revoked</option></select></div><div class=\"row\"><button class=\"primary\">Create key</button></div></form></section>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -136,12 +136,12 @@ func keysTable(v *visit, all []access.Key) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if len(all) == 0 {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 11, "<p class=\"empty dim\">No key was made yet.</p>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 11, "<p class=\"empty dim\">No keys yet.</p>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
 		} else {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 12, "<table class=\"list\"><thead><tr><th scope=\"col\">Who</th><th scope=\"col\">May</th><th scope=\"col\">Last used</th><th scope=\"col\">Expires</th><th scope=\"col\"><span class=\"hidden\">Actions</span></th></tr></thead> <tbody>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 12, "<table class=\"list\"><thead><tr><th scope=\"col\">Name</th><th scope=\"col\">Scopes</th><th scope=\"col\">Last used</th><th scope=\"col\">Expires</th><th scope=\"col\"><span class=\"hidden\">Actions</span></th></tr></thead> <tbody>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -185,7 +185,7 @@ func keysTable(v *visit, all []access.Key) templ.Component {
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 16, "</span></th><td data-label=\"May\"><span class=\"why\">")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 16, "</span></th><td data-label=\"Scopes\"><span class=\"why\">")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
@@ -236,7 +236,7 @@ func keysTable(v *visit, all []access.Key) templ.Component {
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}
-					templ_7745c5c3_Err = confirm("revoke-"+k.ID, "Revoke the key of "+k.Name+"?", "Whatever uses it is refused at once, and its open pages end. It cannot be undone.",
+					templ_7745c5c3_Err = confirm("revoke-"+k.ID, "Revoke the key “"+k.Name+"”?", "Requests with this key are rejected immediately, and its sessions are signed out. This cannot be undone.",
 						keysPath+"/"+k.ID+"/revoke", "#notices", "Revoke", true).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
@@ -293,20 +293,20 @@ func newKey(name, text string) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 26, "<div><strong>The key of ")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 26, "<div><strong>Key for ")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
 		var templ_7745c5c3_Var12 string
 		templ_7745c5c3_Var12, templ_7745c5c3_Err = templ.JoinStringErrs(name)
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `keys.templ`, Line: 120, Col: 28}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `keys.templ`, Line: 120, Col: 25}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var12))
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 27, ". It is shown only now</strong><p><code id=\"key-text\">")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 27, ". Copy it now: it will not be shown again.</strong><p><code id=\"key-text\">")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

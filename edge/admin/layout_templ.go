@@ -192,7 +192,7 @@ func frameOf(v *visit, s screen) templ.Component {
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 13, "<body hx-ext=\"morph\" class=\"shell\"><a class=\"skip\" href=\"#content\">Skip to the content</a><header class=\"top\"><a class=\"brand\" href=\"")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 13, "<body hx-ext=\"morph\" class=\"shell\"><a class=\"skip\" href=\"#content\">Skip to content</a><header class=\"top\"><a class=\"brand\" href=\"")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -226,7 +226,7 @@ func frameOf(v *visit, s screen) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 16, "\"> <button class=\"quiet\" title=\"Change between light, dark and what the system says\">")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 16, "\"> <button class=\"quiet\" title=\"Switch between the light, dark and system themes\">")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -394,7 +394,7 @@ func sessionDialog() templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 28, "\"><h2 id=\"session-title\">Your session has ended</h2><p>Sign in to go on. What you entered is still here.</p><div class=\"field touched\"><label for=\"session-key\">API key</label> <input id=\"session-key\" name=\"key\" type=\"password\" autocomplete=\"current-password\" required><p id=\"session-wrong\" class=\"wrong\" role=\"status\"></p></div><div class=\"row\"><button class=\"primary\">Sign in</button></div></form></dialog>")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 28, "\"><h2 id=\"session-title\">Your session has expired</h2><p>Sign in to continue. Your changes are still in the form.</p><div class=\"field touched\"><label for=\"session-key\">API key</label> <input id=\"session-key\" name=\"key\" type=\"password\" autocomplete=\"current-password\" required><p id=\"session-wrong\" class=\"wrong\" role=\"status\"></p></div><div class=\"row\"><button class=\"primary\">Sign in</button></div></form></dialog>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -668,11 +668,11 @@ func themeIcon(r *http.Request) string {
 func titleOf(p *problem.Problem) string {
 	switch p.Code {
 	case problem.PreconditionFailed:
-		return "Someone else changed this. Reload to see it"
+		return "Someone else changed this. Reload to see their changes"
 	case problem.DeadLetterUnknown:
-		return "This failed delivery is gone"
+		return "This failed delivery no longer exists"
 	case problem.ReplayImpossible:
-		return "It still cannot be delivered"
+		return "This delivery cannot be replayed"
 	}
 	return p.Title
 }
@@ -959,7 +959,7 @@ func broken(p *problem.Problem) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 70, "\">To the overview</a></p></section>")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 70, "\">Back to overview</a></p></section>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -1051,7 +1051,7 @@ func signIn(to, wrong, hint string) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		} else {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 79, "The administrator's is in <code>data/api.key</code>. It decides what you see and may do here.")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 79, "The admin key is in <code>data/api.key</code>. Your key determines what you can see and do.")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -1131,7 +1131,7 @@ func again(to string) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 86, "\">Go on</a></body></html>")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 86, "\">Continue</a></body></html>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

@@ -89,13 +89,13 @@ func (l *live) join(address, rights string, made func(context.Context) ([]part, 
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.ctx.Err() != nil {
-		return nil, nil, problem.New(problem.ShuttingDown, "the node is stopping")
+		return nil, nil, problem.New(problem.ShuttingDown, "the node is shutting down")
 	}
 	key := address + " " + rights
 	v := l.views[key]
 	if v == nil {
 		if address != around && l.open(rights) >= maxViews {
-			return nil, nil, problem.New(problem.TooManyConnections, "%d pages are open already with these rights; close some", maxViews).After(liveBeat)
+			return nil, nil, problem.New(problem.TooManyConnections, "%d pages are already open with these permissions; close some and try again", maxViews).After(liveBeat)
 		}
 		ctx, stop := context.WithCancel(l.ctx)
 		v = &view{stop: stop, changed: make(chan struct{})}
@@ -163,7 +163,7 @@ func (l *live) frames(ctx context.Context, made func(context.Context) ([]part, e
 	defer func() {
 		if broke := recover(); broke != nil {
 			l.log.Error().Interface("panic", broke).Bytes("stack", debug.Stack()).Msg("a live page panicked")
-			err = problem.New(problem.Internal, "it could not be made; the node's log says more")
+			err = problem.New(problem.Internal, "the page could not be updated; see the node's log for details")
 		}
 	}()
 	parts, err := made(ctx)
@@ -177,7 +177,7 @@ func (l *live) frames(ctx context.Context, made func(context.Context) ([]part, e
 			if ctx.Err() != nil { // nobody looks any more
 				return nil, err
 			}
-			l.log.Error().Err(err).Str("part", p.id).Msg("a live part could not be rendered")
+			l.log.Error().Err(err).Str("part", p.id).Msg("could not render a live part of a page")
 			return nil, err
 		}
 		frames = append(frames, frame{id: p.id, data: sse(p.id, b.Bytes())})
@@ -250,7 +250,7 @@ func sse(name string, data []byte) []byte {
 // showLive sends the live parts of a page until the browser goes, the session ends or the node stops.
 func (a *Admin) showLive(w http.ResponseWriter, v *visit, p *page) {
 	if !v.may(p.scope) {
-		a.fail(w, v, problem.New(problem.ScopeMissing, "this page needs the scope %s", p.scope))
+		a.fail(w, v, problem.New(problem.ScopeMissing, "this page requires the scope %s", p.scope))
 		return
 	}
 	as := func(ctx context.Context) *visit {

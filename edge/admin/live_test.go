@@ -19,14 +19,14 @@ import (
 	"github.com/wedsync/wedsync/edge/api"
 )
 
-// stream is a page's live parts, as a browser hears them.
+// stream reads a page's server-sent events.
 type stream struct {
 	t        *testing.T
 	encoding string
 	lines    *bufio.Scanner
 }
 
-// open begins to hear a stream, where it is answered 200. What it says ends with ctx.
+// open connects to a stream and returns its status and lines. The stream closes when ctx is done.
 func (b *browser) open(ctx context.Context, path string, header ...string) (status int, lines *bufio.Scanner) {
 	b.t.Helper()
 	s, resp := b.hear(ctx, path, header...)
@@ -62,7 +62,7 @@ func (b *browser) hear(ctx context.Context, path string, header ...string) (*str
 	return &stream{b.t, resp.Header.Get("Content-Encoding"), lines}, resp
 }
 
-// next returns the next event of that name whose data has a text.
+// next returns the data of the next event with that name that contains has.
 func (s *stream) next(name, has string) string {
 	s.t.Helper()
 	at, data := "", ""
@@ -81,34 +81,32 @@ func (s *stream) next(name, has string) string {
 	return ""
 }
 
-func TestOpenPagesSeeWhatChanges(t *testing.T) {
+func TestLivePagesReceiveUpdates(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.connect(t, "a", nil)
 	b := n.signedIn(t, adminKey)
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
+	ctx := timeout(t)
 	one, other := b.listen(ctx, home+"/live"), b.listen(ctx, home+"/live")
 	page := b.listen(ctx, "/admin/integration/a/live")
 	one.next("fleet", "row-a")
-	if badge := other.next("badge-fleet", ""); strings.Contains(badge, "fails") {
+	if badge := other.next("badge-fleet", ""); strings.Contains(badge, "not working") {
 		t.Errorf("nothing fails, and the navigation has %s", badge)
 	}
 	must(t, n.registry.Pause(t.Context(), "a", event.Pause{Reason: "moving house", By: "system", At: time.Now()}))
 	one.next("fleet", "Moving house")
-	other.next("badge-fleet", "1<span class=\"hidden\"> integration fails")
+	other.next("badge-fleet", "1<span class=\"hidden\"> integration is not working")
 	page.next("health", "Moving house")
 	page.next("actions", "Resume")
 }
 
-// Browsers get it compressed, and read each part as it comes.
-func TestWhatIsLiveIsCompressed(t *testing.T) {
+// A compressed stream can still be read one part at a time.
+func TestLiveStreamIsCompressed(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.connect(t, "a", nil)
 	b := n.signedIn(t, adminKey)
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
+	ctx := timeout(t)
 	s := b.listen(ctx, home+"/live", "Accept-Encoding", "gzip")
 	if s.encoding != "gzip" {
 		t.Fatalf("it is encoded as %q", s.encoding)
@@ -120,34 +118,32 @@ func TestWhatIsLiveIsCompressed(t *testing.T) {
 	s.next("states", "is-idle")
 }
 
-// Two keys with the same rights share what is made live, and it does not say whose page it is.
-func TestNobodyIsShownAsSomebodyElse(t *testing.T) {
+// Two keys with the same permissions share a live view, so the view must not name the signed-in user.
+func TestSharedLiveViewDoesNotNameUser(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
+	ctx := timeout(t)
 	key := func(name string) string {
 		return n.key(t, access.Key{Name: name, Scopes: []access.Scope{access.IntegrationsRead}})
 	}
 	first := n.signedIn(t, key("alice"))
-	first.listen(ctx, home+"/live").next("incident", "What is wrong")
+	first.listen(ctx, home+"/live").next("incident", "Active incidents")
 	second := n.signedIn(t, key("bob"))
-	if got := second.listen(ctx, home+"/live").next("incident", "What is wrong"); strings.Contains(got, "alice") {
+	if got := second.listen(ctx, home+"/live").next("incident", "Active incidents"); strings.Contains(got, "alice") {
 		t.Errorf("bob is shown %s", got)
 	}
 	second.get(home).shows(t, "<span>key:bob/")
 }
 
-func TestWhoIsSignedOutSeesNoMore(t *testing.T) {
+func TestRevokedKeyClosesLiveStream(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	k, text, err := n.keys.Create(t.Context(), access.Everybody("x"), access.Key{Name: "k", Scopes: []access.Scope{access.IntegrationsRead}})
 	must(t, err)
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
+	ctx := timeout(t)
 	b := n.signedIn(t, text.Reveal())
 	s := b.listen(ctx, home+"/live")
-	s.next("fleet", "no integration")
+	s.next("fleet", "No integrations")
 	_, err = n.keys.Revoke(t.Context(), access.Everybody("x"), k.ID)
 	must(t, err)
 	s.next("signed-out", "")
@@ -156,19 +152,18 @@ func TestWhoIsSignedOutSeesNoMore(t *testing.T) {
 	}
 }
 
-// A page that is left open does not keep its session from ending for want of use.
-func TestAnOpenPageIsNoUse(t *testing.T) {
+// An open page does not count as activity, so its session still expires when idle.
+func TestOpenPageDoesNotKeepSessionAlive(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.connect(t, "a", nil)
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
+	ctx := timeout(t)
 	b := n.signedIn(t, adminKey)
 	s := b.listen(ctx, home+"/live")
 	s.next("fleet", "row-a")
 	n.later.Store(int64(50 * time.Minute))
 	must(t, n.registry.Pause(t.Context(), "a", event.Pause{Reason: "moving house", By: "x", At: time.Now()}))
-	s.next("fleet", "Moving house") // the page is told, and the session looked up
+	s.next("fleet", "Moving house") // sending an update also looks up the session
 	if got := b.get("/admin/channel/a:b/token"); got.status != http.StatusOK {
 		t.Fatalf("a token: %d", got.status)
 	}
@@ -179,11 +174,10 @@ func TestAnOpenPageIsNoUse(t *testing.T) {
 	}
 }
 
-func TestPagesThatAreOpenAreBounded(t *testing.T) {
+func TestOpenLiveViewsAreLimited(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
+	ctx := timeout(t)
 	b := n.signedIn(t, adminKey)
 	for i := range admin.MaxViews {
 		b.listen(ctx, home+"/live?q="+strconv.Itoa(i))
@@ -191,12 +185,12 @@ func TestPagesThatAreOpenAreBounded(t *testing.T) {
 	if got := b.get(home + "/live?q=more"); got.status != http.StatusServiceUnavailable || !strings.Contains(got.body, "close some") {
 		t.Errorf("one more: %d %s", got.status, got.body)
 	}
-	b.listen(ctx, home+"/live?q=0").next("fleet", "") // which is open already
+	b.listen(ctx, home+"/live?q=0").next("fleet", "") // this view is already open
 	other := n.signedIn(t, n.key(t, access.Key{Name: "k", Scopes: []access.Scope{access.IntegrationsRead}}))
 	other.listen(ctx, home+"/live?q=more").next("fleet", "")
 }
 
-func TestShutdownEndsWhatIsLive(t *testing.T) {
+func TestShutdownClosesLiveStreams(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	b := n.signedIn(t, adminKey)
@@ -210,7 +204,7 @@ func TestShutdownEndsWhatIsLive(t *testing.T) {
 	}
 }
 
-func TestOverviewFinds(t *testing.T) {
+func TestOverviewSearchAndOrder(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	for _, id := range []string{"a", "b", "c"} {
@@ -220,7 +214,7 @@ func TestOverviewFinds(t *testing.T) {
 	must(t, err)
 	must(t, n.registry.Pause(t.Context(), "c", event.Pause{Reason: "http_401", By: "system", At: time.Now()}))
 	b := n.signedIn(t, adminKey)
-	for query, want := range map[string]string{ // what fails is first, then what cannot begin
+	for query, want := range map[string]string{ // failing integrations come first, then incomplete ones
 		"": "czab", "?q=supplierId%3D4b": "b", "?q=the+webhook": "cab", "?q=nothing": "", "?vendor=slack": "z", "?state=failing": "cz", "?state=idle": "ab", "?state=incomplete": "z", "?page=99": "czab", "?page=x": "czab",
 	} {
 		got := b.get(home+query, htmx()...)
@@ -232,15 +226,12 @@ func TestOverviewFinds(t *testing.T) {
 			t.Errorf("%q found %q, want %q", query, found, want)
 		}
 	}
-	if got := b.get(home); !strings.Contains(got.body, "Not complete") || !strings.Contains(got.body, "Incoming webhook URL is required") ||
-		!strings.Contains(got.body, "HTTP 401") || !strings.Contains(got.body, "2<span class=\"hidden\"> integrations fail") {
-		t.Error("it is not told what fails, and why")
+	if got := b.get(home); !strings.Contains(got.body, "Incomplete") || !strings.Contains(got.body, "Incoming webhook URL") ||
+		!strings.Contains(got.body, "HTTP 401") || !strings.Contains(got.body, "2<span class=\"hidden\"> integrations are not working") {
+		t.Error("the overview does not show which integrations fail and why")
 	}
-	b.get("/admin/integration/z") // its actor begins, and sees that it can do nothing
-	eventually(t, "what cannot begin to fail though it is paused, since then", func() bool {
-		got := b.get(home+"?state=incomplete", htmx()...).body
-		return strings.Contains(got, `<tr id="row-z" class="failing">`) && strings.Contains(got, "<time")
-	})
+	b.get("/admin/integration/z") // starts its actor, which pauses the incomplete integration
+	b.await(home+"?state=incomplete", `<tr id="row-z" class="failing">`, "<time")
 }
 
 func TestManyIntegrationsArePaged(t *testing.T) {
@@ -258,27 +249,26 @@ func TestManyIntegrationsArePaged(t *testing.T) {
 	}
 }
 
-// failing is a log of which one question panics.
+// failing is an event log whose CoreNodes method panics.
 type failing struct{ log }
 
 func (failing) CoreNodes(context.Context) ([]journal.CoreNode, error) { panic("no peers") }
 
-// A page that is open is made on no request's goroutine, of which net/http would bear the panic.
-func TestAPageThatPanicsIsNotTheEnd(t *testing.T) {
+// Live views are rendered outside request goroutines, so net/http does not recover their panics.
+func TestLivePageRecoversFromPanic(t *testing.T) {
 	t.Parallel()
 	n := start(t, func(c *api.Config) { c.History = failing{c.History} })
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
+	ctx := timeout(t)
 	b := n.signedIn(t, adminKey)
-	b.listen(ctx, "/admin/cluster/live").next("trouble", "could not be made")
-	b.get(home).shows(t, "There is no integration yet")
+	b.listen(ctx, "/admin/cluster/live").next("trouble", "could not be updated")
+	b.get(home).shows(t, "No integrations yet")
 }
 
-// The log may have what others published on the channel of an integration's states, when they still could.
-func TestTheTimelineBearsWhatOthersPublished(t *testing.T) {
+// Earlier releases let anyone publish on a health channel, so it may contain other events.
+func TestTimelineToleratesForeignEvents(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.connect(t, "a", nil)
 	n.publish(t, "integration:health:a", `{"since":"2026-06-20T10:00:00Z"}`)
-	n.signedIn(t, adminKey).get("/admin/integration/a").shows(t, "Not known")
+	n.signedIn(t, adminKey).get("/admin/integration/a").shows(t, `<rect class="is-"`)
 }

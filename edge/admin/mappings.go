@@ -139,7 +139,7 @@ func editedMapping(v *visit) (m api.Mapping, err error) {
 	m = api.Mapping{ID: get("id"), Name: get("name"), Pattern: get("pattern"), Types: listOf(get("types")), When: get("when"), Targets: []event.Target{}}
 	if text := get("revision"); text != "" {
 		if m.Revision, err = strconv.ParseUint(text, 10, 64); err != nil {
-			return m, problem.New(problem.FieldInvalid, "the form has lost its revision; load the page again")
+			return m, problem.New(problem.FieldInvalid, "the form has no valid revision; reload the page")
 		}
 	}
 	for i := range form["to"] {
@@ -196,7 +196,7 @@ func targetOf(get func(string) string) (t event.Target, err error) {
 	if text := get("digest"); text != "" {
 		window, err := time.ParseDuration(text)
 		if err != nil {
-			return t, problem.New(problem.FieldInvalid, "the digest's window %.40q is no duration such as 15m", text)
+			return t, problem.New(problem.FieldInvalid, "digest window %.40q is not a duration such as 15m", text)
 		}
 		t.Digest = &event.Digest{Window: event.Duration(window)}
 	}
@@ -239,7 +239,7 @@ func (a *Admin) saveMapping(v *visit) (templ.Component, error) {
 		was, err = v.Mapping(v.Context(), m.ID)
 		switch {
 		case err == nil && m.Revision == 0:
-			return nil, problem.New(problem.FieldInvalid, "there is a mapping %s already; change that one, or take another id", m.ID)
+			return nil, problem.New(problem.FieldInvalid, "mapping %s already exists; edit it, or choose another ID", m.ID)
 		case err != nil && (m.Revision > 0 || problem.Of(err).Code != problem.MappingUnknown):
 			return nil, err
 		}
@@ -280,7 +280,7 @@ func changesOf(was, is *api.Mapping, names map[string]string) []string {
 	told := []string{}
 	compare := func(what, was, is string) {
 		if was != is {
-			told = append(told, fmt.Sprintf("%s: %s, was %s", what, cmp.Or(is, "none"), cmp.Or(was, "none")))
+			told = append(told, fmt.Sprintf("%s: %s (was %s)", what, cmp.Or(is, "none"), cmp.Or(was, "none")))
 		}
 	}
 	compare("Name", was.Name, is.Name)
@@ -289,7 +289,7 @@ func changesOf(was, is *api.Mapping, names map[string]string) []string {
 	compare("Targets", targetsText(was.Targets, names), targetsText(is.Targets, names))
 	for i := range is.Targets {
 		if i < len(was.Targets) && targetName(was.Targets[i], names) == targetName(is.Targets[i], names) {
-			compare("Rules of "+targetName(is.Targets[i], names), strings.Join(rulesOf(&was.Targets[i]), "; "), strings.Join(rulesOf(&is.Targets[i]), "; "))
+			compare("Rules for "+targetName(is.Targets[i], names), strings.Join(rulesOf(&was.Targets[i]), "; "), strings.Join(rulesOf(&is.Targets[i]), "; "))
 		}
 	}
 	compare("Condition", was.When, is.When)
@@ -317,11 +317,11 @@ func rulesOf(t *event.Target) []string {
 	add("only", strings.Join(t.Types, ", "))
 	add("to", strings.Join(t.Recipients, ", "))
 	if q := t.QuietHours; q != nil {
-		add("quiet", q.From+"–"+q.To+" "+q.TimeZone)
+		add("quiet hours", q.From+"–"+q.To+" "+q.TimeZone)
 	}
 	if t.Digest != nil {
-		add("digest of", lasted(time.Duration(t.Digest.Window)))
+		add("digest every", lasted(time.Duration(t.Digest.Window)))
 	}
-	add("at once", strings.Join(t.Critical, ", "))
+	add("always immediate:", strings.Join(t.Critical, ", "))
 	return all
 }

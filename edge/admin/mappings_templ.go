@@ -158,7 +158,7 @@ func mappingsTable(x *mappingList) templ.Component {
 				return templ_7745c5c3_Err
 			}
 			if x.all == 0 {
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 13, "<p>There is no mapping yet, so nobody gets any events.</p>")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 13, "<p>No mappings yet. Events are not sent to any integration until you add one.</p>")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
@@ -176,7 +176,7 @@ func mappingsTable(x *mappingList) templ.Component {
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 15, " mappings matches.</p><p><a href=\"")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 15, " mappings match your search.</p><p><a href=\"")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
@@ -355,14 +355,14 @@ func mappingsTable(x *mappingList) templ.Component {
 					}
 				}
 				if len(m.Fields) > 0 {
-					templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 34, "<span class=\"why\">makes ")
+					templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 34, "<span class=\"why\">sets ")
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}
 					var templ_7745c5c3_Var18 string
 					templ_7745c5c3_Var18, templ_7745c5c3_Err = templ.JoinStringErrs(strings.Join(slices.Sorted(maps.Keys(m.Fields)), ", "))
 					if templ_7745c5c3_Err != nil {
-						return templ.Error{Err: templ_7745c5c3_Err, FileName: `mappings.templ`, Line: 89, Col: 89}
+						return templ.Error{Err: templ_7745c5c3_Err, FileName: `mappings.templ`, Line: 89, Col: 88}
 					}
 					_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var18))
 					if templ_7745c5c3_Err != nil {
@@ -409,7 +409,7 @@ func mappingsTable(x *mappingList) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 40, " in all</span> ")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 40, " in total</span> ")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -558,7 +558,7 @@ func mappingEditor(v *visit, x *mappingView) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 54, "<div><strong>Saved. It applies to all new events.</strong><ul>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 54, "<div><strong>Saved. The mapping applies to all new events.</strong><ul>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -637,7 +637,7 @@ func mappingEditor(v *visit, x *mappingView) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 65, "<section class=\"card\" aria-labelledby=\"preview-title\"><h2 id=\"preview-title\">What it would change</h2><div id=\"preview\" class=\"stack\" aria-live=\"polite\"")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 65, "<section class=\"card\" aria-labelledby=\"preview-title\"><h2 id=\"preview-title\">Preview of changes</h2><div id=\"preview\" class=\"stack\" aria-live=\"polite\"")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -665,7 +665,7 @@ func mappingEditor(v *visit, x *mappingView) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if v.may(access.ChannelsRead) {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 69, "<p class=\"dim\">As you type, this shows what would change for the newest ")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 69, "<p class=\"dim\">As you type, this shows what would change for the latest ")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -683,7 +683,7 @@ func mappingEditor(v *visit, x *mappingView) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		} else {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 71, "<p class=\"dim\">Your API key lacks channels:read, so there is no preview on real events.</p>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 71, "<p class=\"dim\">Your API key lacks channels:read, which the preview needs.</p>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -697,7 +697,7 @@ func mappingEditor(v *visit, x *mappingView) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if x.ID != "" {
-			templ_7745c5c3_Err = confirm("delete-mapping", "Delete “"+x.Title+"”?", "Events on "+x.Pattern+" go no more to "+targetsText(x.Targets, x.names)+" by it, from now on. What is on its way already is still delivered.",
+			templ_7745c5c3_Err = confirm("delete-mapping", "Delete “"+x.Title+"”?", "This mapping will stop sending events on "+x.Pattern+" to "+targetsText(x.Targets, x.names)+". Pending deliveries are still sent.",
 				mappingURL(x.ID, "/delete"), "#mapping", "Delete", true).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
@@ -724,7 +724,7 @@ func mappingForm(v *visit, x *mappingView) templ.Component {
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 73, "<form id=\"mapping-form\" class=\"card\" autocomplete=\"off\" aria-label=\"The mapping\"")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 73, "<form id=\"mapping-form\" class=\"card\" autocomplete=\"off\" aria-label=\"Mapping\"")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -810,9 +810,9 @@ func mappingForm(v *visit, x *mappingView) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		var templ_7745c5c3_Var36 string
-		templ_7745c5c3_Var36, templ_7745c5c3_Err = templruntime.NewAttributeExpression(cmp.Or(x.Title, "what it does, in words")).Resolve(ctx)
+		templ_7745c5c3_Var36, templ_7745c5c3_Err = templruntime.NewAttributeExpression(cmp.Or(x.Title, "a short description")).Resolve(ctx)
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `mappings.templ`, Line: 201, Col: 120}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `mappings.templ`, Line: 201, Col: 117}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ_7745c5c3_Var36)
 		if templ_7745c5c3_Err != nil {
@@ -823,20 +823,20 @@ func mappingForm(v *visit, x *mappingView) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if x.ID != "" {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 84, "For the API and in files it is <code>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 84, "ID in the API and in files: <code>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
 			var templ_7745c5c3_Var37 string
 			templ_7745c5c3_Var37, templ_7745c5c3_Err = templ.JoinStringErrs(x.ID)
 			if templ_7745c5c3_Err != nil {
-				return templ.Error{Err: templ_7745c5c3_Err, FileName: `mappings.templ`, Line: 204, Col: 48}
+				return templ.Error{Err: templ_7745c5c3_Err, FileName: `mappings.templ`, Line: 204, Col: 45}
 			}
 			_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var37))
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 85, "</code>.")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 85, "</code>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -867,7 +867,7 @@ func mappingForm(v *visit, x *mappingView) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 88, " stands for any value and selects the integrations of that supplier; * stands for any part.</p></div><div class=\"field\"><label for=\"types\">Event types</label>")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 88, " matches any value and selects that supplier's integrations; * matches any one segment.</p></div><div class=\"field\"><label for=\"types\">Event types</label>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -875,7 +875,7 @@ func mappingForm(v *visit, x *mappingView) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 89, "<p class=\"help\" id=\"types-help\">Separate with commas. Empty: all.</p></div><fieldset><legend>Targets <span class=\"dim\">(at least one)</span></legend><div id=\"targets\" class=\"stack\">")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 89, "<p class=\"help\" id=\"types-help\">Separate types with commas. Leave empty for all types.</p></div><fieldset><legend>Targets <span class=\"dim\">(at least one)</span></legend><div id=\"targets\" class=\"stack\">")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -963,7 +963,7 @@ func mappingForm(v *visit, x *mappingView) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 99, "\" placeholder=\"none: all of these events\" spellcheck=\"false\" class=\"mono\" aria-describedby=\"when-help\"><p class=\"help\" id=\"when-help\">An expression, such as <code>payload.guestCount &gt; 100</code>. Only events for which it is true are delivered.</p></div><fieldset><legend>Change fields</legend><div id=\"fields\" class=\"stack\">")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 99, "\" placeholder=\"none (all matching events)\" spellcheck=\"false\" class=\"mono\" aria-describedby=\"when-help\"><p class=\"help\" id=\"when-help\">An expression, such as <code>payload.guestCount &gt; 100</code>. Only events for which it is true are delivered.</p></div><fieldset><legend>Field overrides</legend><div id=\"fields\" class=\"stack\">")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -1001,7 +1001,7 @@ func mappingForm(v *visit, x *mappingView) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if x.Revision == 0 {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 104, "<details><summary>Advanced</summary><div class=\"field\"><label for=\"id\">Id</label> <input id=\"id\" name=\"id\" maxlength=\"64\" placeholder=\"chosen for you\" spellcheck=\"false\" class=\"mono\"><p class=\"help\">Letters, digits, - and _. Leave it empty if your API key belongs to one supplier.</p></div></details> ")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 104, "<details><summary>Advanced</summary><div class=\"field\"><label for=\"id\">ID</label> <input id=\"id\" name=\"id\" maxlength=\"64\" placeholder=\"generated if empty\" spellcheck=\"false\" class=\"mono\"><p class=\"help\">Use letters, digits, - and _. Leave it empty if your API key belongs to one supplier.</p></div></details> ")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -1074,7 +1074,7 @@ func targetFields(t event.Target, names map[string]string, change bool) templ.Co
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 111, "</legend><div class=\"pairs-form\"><label><span class=\"help\">Whom</span> <select name=\"kind\"><option value=\"integration\">an integration</option> <option value=\"category\"")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 111, "</legend><div class=\"pairs-form\"><label><span class=\"help\">Target type</span> <select name=\"kind\"><option value=\"integration\">Integration</option> <option value=\"category\"")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -1084,7 +1084,7 @@ func targetFields(t event.Target, names map[string]string, change bool) templ.Co
 				return templ_7745c5c3_Err
 			}
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 113, ">a category, of the owner</option></select></label> <label><span class=\"help\">Its name, or the category</span> <input name=\"to\" list=\"receivers\" value=\"")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 113, ">Category (the owner's integrations)</option></select></label> <label><span class=\"help\">Integration or category</span> <input name=\"to\" list=\"receivers\" value=\"")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -1111,19 +1111,19 @@ func targetFields(t event.Target, names map[string]string, change bool) templ.Co
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = ruleTypes("targetTypes", "Only these types", strings.Join(t.Types, ", "), "all of the mapping's").Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = ruleTypes("targetTypes", "Only these types", strings.Join(t.Types, ", "), "all types of the mapping").Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = ruleField("recipients", "Recipients", strings.Join(t.Recipients, ", "), "its own").Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = ruleField("recipients", "Recipients", strings.Join(t.Recipients, ", "), "as set in the integration").Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = ruleField("quietFrom", "Quiet from", quiet(&t).From, "22:00").Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = ruleField("quietFrom", "Quiet hours from", quiet(&t).From, "22:00").Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = ruleField("quietTo", "Quiet to", quiet(&t).To, "07:00").Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = ruleField("quietTo", "Quiet hours until", quiet(&t).To, "07:00").Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -1131,11 +1131,11 @@ func targetFields(t event.Target, names map[string]string, change bool) templ.Co
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = ruleField("digest", "Combine messages for", digestText(&t), "15m").Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = ruleField("digest", "Digest window", digestText(&t), "15m").Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = ruleTypes("critical", "Types sent at once all the same", strings.Join(t.Critical, ", "), "none").Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = ruleTypes("critical", "Types always sent immediately", strings.Join(t.Critical, ", "), "none").Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -1394,20 +1394,20 @@ func mappingDeleted(title string) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 135, "<div><strong>The mapping “")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 135, "<div><strong>Mapping “")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
 		var templ_7745c5c3_Var60 string
 		templ_7745c5c3_Var60, templ_7745c5c3_Err = templ.JoinStringErrs(title)
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `mappings.templ`, Line: 364, Col: 33}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `mappings.templ`, Line: 364, Col: 29}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var60))
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 136, "” is deleted</strong><p><a href=\"")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 136, "” deleted</strong><p><a href=\"")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -1420,7 +1420,7 @@ func mappingDeleted(title string) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 137, "\">Back to the mappings</a></p></div></div>")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 137, "\">Back to mappings</a></p></div></div>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

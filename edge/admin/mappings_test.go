@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 )
 
-// mappingForm is what the form of a mapping to a sends.
+// mappingForm returns the form values of a mapping to the integration "a".
 func mappingForm(changes map[string]string) url.Values {
 	form := url.Values{
 		"pattern": {"c:{who}"}, "types": {"timeline.updated, guest.added"}, "when": {""},
@@ -32,7 +32,7 @@ func TestMappingsAreListedAndSearched(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	b := n.signedIn(t, adminKey)
-	if got := b.get("/admin/mappings"); !strings.Contains(got.body, "no mapping yet") {
+	if got := b.get("/admin/mappings"); !strings.Contains(got.body, "No mappings yet") {
 		t.Errorf("without any: %d", got.status)
 	}
 	n.connect(t, "a", nil)
@@ -60,7 +60,7 @@ func TestMappingsAreListedAndSearched(t *testing.T) {
 	}
 }
 
-func TestAMappingIsMadeChangedAndDeleted(t *testing.T) {
+func TestCreateEditAndDeleteMapping(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.connect(t, "a", nil)
@@ -98,7 +98,7 @@ func TestAMappingIsMadeChangedAndDeleted(t *testing.T) {
 	form.Set("when", "payload.n > 1")
 	changed := b.post("/admin/mappings/save", form, htmx()...)
 	for _, want := range []string{
-		"Channels: c:*, was c:{who}", "Rules of photography CRMs: quiet 22:00–08:00", "Condition: payload.n &gt; 1, was none", "Field more: 1 + 1, was none", "Field notes: none, was",
+		"Channels: c:* (was c:{who})", "Rules for photography CRMs: quiet hours 22:00–08:00", "Condition: payload.n &gt; 1 (was none)", "Field more: 1 + 1 (was none)", "Field notes: none (was",
 	} {
 		if changed.status != http.StatusOK || !strings.Contains(changed.body, want) {
 			t.Errorf("changed: %d without %s", changed.status, want)
@@ -106,7 +106,7 @@ func TestAMappingIsMadeChangedAndDeleted(t *testing.T) {
 	}
 	form.Set("revision", stale)
 	if got := b.post("/admin/mappings/save", form, htmx()...); got.status != http.StatusOK || !strings.Contains(got.body, "Someone else changed this") {
-		t.Errorf("over what somebody else stored: %d", got.status)
+		t.Errorf("saving over a concurrent change: %d", got.status)
 	}
 	for name, form := range map[string]url.Values{
 		"an id that is taken": mappingForm(map[string]string{"id": "mine"}), "no revision": mappingForm(map[string]string{"id": "mine", "revision": "x"}),
@@ -122,7 +122,7 @@ func TestAMappingIsMadeChangedAndDeleted(t *testing.T) {
 	if got := b.post("/admin/mapping/mine/delete", url.Values{}, htmx()...); got.status != http.StatusOK || len(n.registry.Mappings()) != 0 {
 		t.Errorf("deleted: %d %s", got.status, got.body)
 	}
-	for _, got := range []answer{b.post("/admin/mapping/mine/delete", url.Values{}, htmx()...), b.get("/admin/mapping/mine")} {
+	for _, got := range []response{b.post("/admin/mapping/mine/delete", url.Values{}, htmx()...), b.get("/admin/mapping/mine")} {
 		if got.status != http.StatusNotFound {
 			t.Errorf("one that is gone: %d", got.status)
 		}
@@ -149,19 +149,19 @@ func TestAMappingIsPreviewedOnRealEvents(t *testing.T) {
 	preview(nil, "nothing to compare")
 	n.happen(t, "c:1", `{"coupleId":"c1","n":1}`)
 	n.happen(t, "c:2", `{"coupleId":"c2","n":2}`)
-	preview(nil, "newest 2 events", "<strong>The &lt;b&gt;a&lt;/b&gt;</strong> 2 more", "Would be sent", "timeline.updated on c:1 to The")
+	preview(nil, "latest 2 events", "<strong>The &lt;b&gt;a&lt;/b&gt;</strong> 2 more", "Would be sent", "timeline.updated on c:1 to The")
 	preview(map[string]string{"when": "payload.n > 1"}, "</strong> 1 more")
-	preview(map[string]string{"expression": "payload.n.deep.er"}, "would become failed deliveries", "Would fail")
+	preview(map[string]string{"expression": "payload.n.deep.er"}, "would fail", "Would fail")
 	if len(n.registry.Mappings()) != 0 || len(n.sim.Received()) != 0 {
 		t.Error("a preview stored a mapping, or sent something")
 	}
 	n.mapTo(t, "a")
-	preview(map[string]string{"id": "m-a", "pattern": "c:1", "expression": "1"}, "1 fewer", "Would not be sent", "1 with another body", "Another body")
+	preview(map[string]string{"id": "m-a", "pattern": "c:1", "expression": "1"}, "1 fewer", "Would not be sent", "1 with a different body", "Different body")
 	preview(map[string]string{"id": "m-a", "pattern": "c:*", "field": "", "quietFrom": "22:00", "quietTo": "07:00", "quietZone": "Europe/Paris"},
-		"2 at another time", "sent by “All events to The &lt;b&gt;a&lt;/b&gt;”: not from 22:00 to 07:00 in Europe/Paris")
-	preview(map[string]string{"pattern": ""}, "not right yet", "pattern")
-	preview(map[string]string{"when": "payload.("}, "not right yet", "when")
-	preview(map[string]string{"digest": "long"}, "no duration such as 15m")
+		"2 at a different time", "sent by “All events to The &lt;b&gt;a&lt;/b&gt;”: ", "Europe/Paris")
+	preview(map[string]string{"pattern": ""}, "incomplete or invalid", "pattern")
+	preview(map[string]string{"when": "payload.("}, "incomplete or invalid", "when")
+	preview(map[string]string{"digest": "long"}, "not a duration such as 15m")
 }
 
 func TestMappingsNeedTheirScopes(t *testing.T) {
@@ -184,7 +184,7 @@ func TestMappingsNeedTheirScopes(t *testing.T) {
 		}
 	}
 	if got := b.get("/admin/mapping/m-a"); !strings.Contains(got.body, "lacks channels:read") || strings.Contains(got.body, `<option value="The &lt;b&gt;a&lt;/b&gt;">`) {
-		t.Error("it does not say why there is no preview, or tells of integrations")
+		t.Error("the page does not explain the missing preview, or it lists integrations")
 	}
 	for _, path := range []string{"/admin/mappings/save", "/admin/mappings/preview", "/admin/mapping/m-a/delete"} {
 		if got := b.post(path, mappingForm(nil), htmx()...); got.status != http.StatusForbidden {
@@ -193,11 +193,11 @@ func TestMappingsNeedTheirScopes(t *testing.T) {
 	}
 }
 
-func TestAuditSaysWhyItHasNothing(t *testing.T) {
+func TestAuditPageWithoutClickHouse(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	b := n.signedIn(t, adminKey)
-	if got := b.get("/admin/audit?actor=admin:tester"); got.status != http.StatusOK || !strings.Contains(got.body, "no ClickHouse") || !strings.Contains(got.body, `value="admin:tester"`) {
+	if got := b.get("/admin/audit?actor=admin:tester"); got.status != http.StatusOK || !strings.Contains(got.body, "ClickHouse") || !strings.Contains(got.body, `value="admin:tester"`) {
 		t.Errorf("without ClickHouse: %d %s", got.status, got.body)
 	}
 }

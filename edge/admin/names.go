@@ -96,7 +96,7 @@ func idIn(names map[string]string, things, text string) (string, error) {
 	case 1:
 		return part[0], nil
 	}
-	return "", problem.New(problem.FieldInvalid, "%d %s are called like %.80q; write more of the name", len(part), things, text)
+	return "", problem.New(problem.FieldInvalid, "%d %s match %.80q; enter more of the name", len(part), things, text)
 }
 
 // couples returns how couples are called, by wedding. Where that is not known, the wedding's id has to do.

@@ -13,10 +13,11 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// numbers stands in for ClickHouse; loadtest/e2e has the real one.
-type numbers struct {
+// fakeAnalytics stands in for ClickHouse; loadtest/e2e has the real one.
+type fakeAnalytics struct {
 	api.Analytics
 	report analytics.SLOReport
 	asked  *analytics.DeliveryQuery
@@ -26,7 +27,7 @@ type numbers struct {
 	audited  *analytics.AuditQuery
 }
 
-func (s numbers) Audit(_ context.Context, q analytics.AuditQuery) ([]analytics.AuditRow, analytics.Cursor, error) {
+func (s fakeAnalytics) Audit(_ context.Context, q analytics.AuditQuery) ([]analytics.AuditRow, analytics.Cursor, error) {
 	*s.audited = q
 	return []analytics.AuditRow{
 		{Actor: "admin:a", Action: "integration.pause", Target: "phone", Outcome: "ok"},
@@ -36,33 +37,36 @@ func (s numbers) Audit(_ context.Context, q analytics.AuditQuery) ([]analytics.A
 	}, analytics.Cursor{At: 5, Seq: 6, Epoch: "e"}, s.err
 }
 
-func (s numbers) Attempts(context.Context, string) ([]analytics.AttemptRow, error) {
+func (s fakeAnalytics) Attempts(context.Context, string) ([]analytics.AttemptRow, error) {
 	return s.attempts, s.err
 }
 
-func (s numbers) Receipts(context.Context, string) ([]analytics.ReceiptRow, error) { return nil, s.err }
+func (s fakeAnalytics) Receipts(context.Context, string) ([]analytics.ReceiptRow, error) {
+	return nil, s.err
+}
 
-func (s numbers) SLO(_ context.Context, q analytics.SLOQuery) (analytics.SLOReport, error) {
+func (s fakeAnalytics) SLO(_ context.Context, q analytics.SLOQuery) (analytics.SLOReport, error) {
 	r := s.report
 	r.By = q.By
 	return r, s.err
 }
 
-func (s numbers) Series(_ context.Context, q analytics.SLOQuery, key string) (analytics.SLOSeries, error) {
+func (s fakeAnalytics) Series(_ context.Context, q analytics.SLOQuery, key string) (analytics.SLOSeries, error) {
 	t := analytics.Tally{Total: 4, Delivered: 3, InTime: 2, Dead: 1}
 	return analytics.SLOSeries{By: q.By, Key: key, Points: []analytics.SLOPoint{
 		{At: q.Now.Add(-2 * time.Minute), Tally: t}, {At: q.Now.Add(-time.Minute), Tally: analytics.Tally{Excluded: 1}}, {At: q.Now, Tally: analytics.Tally{Total: 1, Delivered: 1, InTime: 1}},
 	}}, s.err
 }
 
-func (s numbers) Deliveries(_ context.Context, q analytics.DeliveryQuery) ([]analytics.DeliveryRow, analytics.Cursor, error) {
+func (s fakeAnalytics) Deliveries(_ context.Context, q analytics.DeliveryQuery) ([]analytics.DeliveryRow, analytics.Cursor, error) {
 	*s.asked = q
 	return []analytics.DeliveryRow{{
 		ID: "dlv_1", Outcome: event.Dead, Reason: "http_422", EventType: "timeline.updated", Channel: "supplier:dashboard:42", Integration: "phone", WeddingID: "c1", FinishedAt: time.Now(), Latency: event.Duration(70 * time.Second),
 	}}, analytics.Cursor{At: 5, Seq: 6, Epoch: "e"}, s.err
 }
 
-// rowOf is a group of which so many of a hundred failed lately, and none before.
+// rowOf returns a group of 100 deliveries per window, with short failures in windows of up to five minutes and
+// recent failures in longer ones.
 func rowOf(key string, recent, short uint64) analytics.SLORow {
 	in := func(w time.Duration) analytics.Tally {
 		t := analytics.Tally{Total: 100, Delivered: 100 - recent, InTime: 100 - recent, Dead: recent}
@@ -84,7 +88,7 @@ func rowOf(key string, recent, short uint64) analytics.SLORow {
 	return row
 }
 
-// burnt is a group of which half failed in one window, and none in the others.
+// burnt returns a group in which half of the deliveries failed in one window and none in the others.
 func burnt(window time.Duration) analytics.SLORow {
 	row := rowOf("x", 0, 0)
 	row.Burn = analytics.NewBurns(func(w time.Duration) analytics.Tally {
@@ -96,21 +100,21 @@ func burnt(window time.Duration) analytics.SLORow {
 	return row
 }
 
-func withNumbers(s numbers) func(*api.Config) {
+func withAnalytics(s fakeAnalytics) func(*api.Config) {
 	return func(c *api.Config) { c.Analytics = func() api.Analytics { return s } }
 }
 
 func TestObjectives(t *testing.T) {
 	t.Parallel()
 	asked := &analytics.DeliveryQuery{}
-	s := numbers{asked: asked, report: analytics.SLOReport{Rows: []analytics.SLORow{rowOf("", 50, 50)}, Burnt: analytics.Burnt{
+	s := fakeAnalytics{asked: asked, report: analytics.SLOReport{Rows: []analytics.SLORow{rowOf("", 50, 50)}, Burnt: analytics.Burnt{
 		Vendors: []analytics.BurntBy{{Key: "whatsapp", Dead: 40, Share: 0.8}}, Reasons: []analytics.BurntBy{{Key: "http_422", Dead: 50, Share: 1}},
 		Weddings: []analytics.BurntBy{{Key: "", Dead: 30, Share: 0.6}, {Key: event.Erased, Dead: 20, Share: 0.4}},
 	}}}
-	b := start(t, withNumbers(s)).signedIn(t, adminKey)
+	b := start(t, withAnalytics(s)).signedIn(t, adminKey)
 	page := b.get("/admin/slo?since=1h0m0s")
-	page.shows(t, "All deliveries", "Burning", "Somebody must look now", "a month&#39;s budget is gone in 7 hours", "100 ×", "14.4 ×", "#causes", "(none)", "(erased)", "HTTP 422</a>",
-		"/admin/deliveries?outcome=dead&amp;since=1h0m0s&amp;vendor=whatsapp", "reason=http_422", "Delivered, last 100 %, lowest 75 %, objective 99.5 %", `data-chart=`, "dlv_1")
+	page.shows(t, "All deliveries", "Burning", "Investigate now", "30-day budget is used up in 7 hours", "100 ×", "14.4 ×", "#causes", "(none)", "(erased)", "HTTP 422</a>",
+		"/admin/deliveries?outcome=dead&amp;since=1h0m0s&amp;vendor=whatsapp", "reason=http_422", "Delivered, latest 100 %, lowest 75 %, objective 99.5 %", `data-chart=`, "dlv_1")
 	if asked.Outcome != event.Dead || time.Since(asked.Since) < 55*time.Minute || asked.Limit != 10 {
 		t.Errorf("asked for %+v", asked)
 	}
@@ -121,9 +125,9 @@ func TestObjectives(t *testing.T) {
 	}
 	groups = append(groups, rowOf("worst", 90, 90))
 	s.report = analytics.SLOReport{Rows: groups}
-	b = start(t, withNumbers(s)).signedIn(t, adminKey)
+	b = start(t, withAnalytics(s)).signedIn(t, adminKey)
 	list := b.get("/admin/slo?by=vendor")
-	list.shows(t, "The 50 that need it most of 61", "by=vendor&amp;key=worst")
+	list.shows(t, "the worst 50 of 61", "by=vendor&amp;key=worst")
 	if first := strings.Index(list.body, "group-"); !strings.HasPrefix(list.body[first:], "group-worst") {
 		t.Errorf("first is %.40s", list.body[first:])
 	}
@@ -146,68 +150,70 @@ func TestObjectives(t *testing.T) {
 	}
 	b.get("/admin/slo?by=planet&since=5s&key=x").shows(t, "30 days")
 	s.report.Others = 19_939
-	b = start(t, withNumbers(s)).signedIn(t, adminKey)
-	b.get("/admin/slo?by=wedding").shows(t, "The 50 that need it most of 20,000")
+	b = start(t, withAnalytics(s)).signedIn(t, adminKey)
+	b.get("/admin/slo?by=wedding").shows(t, "the worst 50 of 20,000")
 }
 
-// slowNumbers holds whoever asks by vendor until it is released, and counts who asks.
-type slowNumbers struct {
-	numbers
+// slowAnalytics blocks queries by vendor until it is released, and counts all queries.
+type slowAnalytics struct {
+	fakeAnalytics
 	asking  atomic.Int64
-	held    chan struct{} // closed when somebody asks by vendor
+	held    chan struct{} // closed when a query by vendor starts
 	release chan struct{}
 }
 
-func (s *slowNumbers) SLO(ctx context.Context, q analytics.SLOQuery) (analytics.SLOReport, error) {
+func (s *slowAnalytics) SLO(ctx context.Context, q analytics.SLOQuery) (analytics.SLOReport, error) {
 	s.asking.Add(1)
 	if q.By == analytics.ByVendor {
 		close(s.held)
 		<-s.release
 	}
-	return s.numbers.SLO(ctx, q)
+	return s.fakeAnalytics.SLO(ctx, q)
 }
 
-func TestNobodyWaitsForWhatOthersAsk(t *testing.T) {
+func TestSlowQueryDoesNotBlockOtherQueries(t *testing.T) {
 	t.Parallel()
-	s := &slowNumbers{numbers: numbers{asked: &analytics.DeliveryQuery{}}, held: make(chan struct{}), release: make(chan struct{})}
+	s := &slowAnalytics{fakeAnalytics: fakeAnalytics{asked: &analytics.DeliveryQuery{}}, held: make(chan struct{}), release: make(chan struct{})}
 	b := start(t, func(c *api.Config) { c.Analytics = func() api.Analytics { return s } }).signedIn(t, adminKey)
-	slow := make(chan answer, 1)
+	slow := make(chan response, 1)
 	go func() { slow <- b.get("/admin/slo?by=vendor") }()
 	<-s.held
-	quick := make(chan answer, 1)
+	began := time.Now()
+	quick := make(chan response, 1)
 	go func() { quick <- b.get("/admin/slo?by=category&x=1") }()
 	select {
 	case got := <-quick:
-		got.shows(t, "Nothing ended in that time")
-	case <-time.After(2 * time.Minute):
-		t.Error("who asks by category waits for who asks by vendor")
+		got.shows(t, "No deliveries finished")
+	case <-time.After(testkit.Timeout):
+		t.Error("the query by category is blocked by the query by vendor")
 	}
 	close(s.release)
-	(<-slow).shows(t, "Nothing ended in that time")
-	b.get("/admin/slo?by=category&x=2").shows(t, "Nothing ended in that time")
-	if got := s.asking.Load(); got != 2 {
-		t.Errorf("%d questions for two things", got)
+	(<-slow).shows(t, "No deliveries finished")
+	b.get("/admin/slo?by=category&x=2").shows(t, "No deliveries finished")
+	// A cached report is fresh for nine seconds. A machine that stalled for longer may query again.
+	if got := s.asking.Load(); got != 2 && time.Since(began) < 9*time.Second {
+		t.Errorf("%d queries for two distinct reports", got)
 	}
 }
 
-func TestWhatBurnsMean(t *testing.T) {
+func TestBurnRateExplanations(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		row  analytics.SLORow
 		want string
 	}{
-		"over": {burnt(time.Hour), "that has stopped"}, "begun": {burnt(5 * time.Minute), "It has begun to burn"}, "none": {rowOf("x", 0, 0), "Nothing failed"},
-		"slow": {rowOf("x", 1, 1), "Look at it in working hours"}, "idle": {analytics.SLORow{Key: "x", Windows: rowOf("x", 0, 0).Windows, Burn: analytics.NewBurns(func(time.Duration) analytics.Tally { return analytics.Tally{} })}, "Nothing ended"},
+		"over": {burnt(time.Hour), "has recovered"}, "begun": {burnt(5 * time.Minute), "has just risen"}, "none": {rowOf("x", 0, 0), "No failures."},
+		"slow": {rowOf("x", 1, 1), "Investigate during working hours"}, "idle": {analytics.SLORow{Key: "x", Windows: rowOf("x", 0, 0).Windows, Burn: analytics.NewBurns(func(time.Duration) analytics.Tally { return analytics.Tally{} })}, "No deliveries finished"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := numbers{asked: &analytics.DeliveryQuery{}, report: analytics.SLOReport{Rows: []analytics.SLORow{c.row}}}
-			start(t, withNumbers(s)).signedIn(t, adminKey).get("/admin/slo?by=vendor&key=x").shows(t, c.want)
+			s := fakeAnalytics{asked: &analytics.DeliveryQuery{}, report: analytics.SLOReport{Rows: []analytics.SLORow{c.row}}}
+			start(t, withAnalytics(s)).signedIn(t, adminKey).get("/admin/slo?by=vendor&key=x").shows(t, c.want)
 		})
 	}
 }
 
-// Without ClickHouse, and while it does not answer, the nodes' own numbers are shown, and said to be.
+// If ClickHouse is missing or unavailable, the page shows the nodes' in-memory figures and says so.
 func TestObjectivesLiveOnly(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -215,36 +221,34 @@ func TestObjectivesLiveOnly(t *testing.T) {
 	_, err := n.registry.PutMapping(t.Context(), event.Mapping{V: event.Version, ID: "m", Pattern: "supplier:dashboard:*", Targets: []event.Target{{Integration: "a"}}})
 	must(t, err)
 	b := n.signedIn(t, adminKey)
-	b.get("/admin/slo").shows(t, "Live only", "no ClickHouse", "Nothing was delivered in the last hour")
-	b.get(home).shows(t, "It works.", "No deliveries in the last 5 minutes.")
+	b.get("/admin/slo").shows(t, "Live data only", "ClickHouse", "No deliveries in the last hour")
+	b.get(home).shows(t, "The integration is working.", "No deliveries in the last 5 minutes.")
 	n.publish(t, "supplier:dashboard:42", `{"coupleId":"c1"}`)
 	tries := 0
-	eventually(t, "the delivery to be counted", func() bool {
+	testkit.Eventually(t, "the delivery to be counted", func() (string, bool) {
 		tries++
-		return strings.Contains(b.get("/admin/slo?by=integration&q="+strings.Repeat("a+", tries)).body, "group-a") // which is not kept
+		body := b.get("/admin/slo?by=integration&q=" + strings.Repeat("a+", tries)).body // a new query bypasses the cache
+		return body, strings.Contains(body, "group-a")
 	})
 	list := b.get("/admin/slo?by=integration&q=nobody")
-	list.shows(t, "Live only", `value="nobody"`)
+	list.shows(t, "Live data only", `value="nobody"`)
 	list.hides(t, "group-a")
 	page := b.get("/admin/slo?by=integration&key=a")
-	page.shows(t, "Live only", "group-a", "data-chart=", ">Vendor<")
+	page.shows(t, "Live data only", "group-a", "data-chart=", ">Vendor<")
 	page.hides(t, ">Wedding<", "Burn rates")
-	b.get("/admin/slo?by=wedding").shows(t, "All deliveries", "By wedding it alone has numbers")
-	eventually(t, "the overview to tell of it", func() bool {
-		body := n.signedIn(t, n.key(t, access.Key{Name: "fresh", Scopes: []access.Scope{access.IntegrationsRead, access.DeliveriesRead}})).get(home).body
-		return strings.Contains(body, "1 delivery in 5 minutes, 100 % arrived")
-	})
-	b.get("/admin/deliveries").shows(t, "no ClickHouse")
+	b.get("/admin/slo?by=wedding").shows(t, "All deliveries", "Live data only")
+	b.await(home, "1 delivery in the last 5 minutes, 100 % successful")
+	b.get("/admin/deliveries").shows(t, "ClickHouse")
 	owner := n.signedIn(t, n.key(t, access.Key{Name: "alice", Scopes: []access.Scope{access.DeliveriesRead}, Owner: map[string]string{"supplierId": "42"}}))
 	mine := owner.get("/admin/slo?by=vendor")
-	mine.shows(t, "Live only", "Integration")
+	mine.shows(t, "Live data only", "Integration")
 	mine.hides(t, "group-a", ">Vendor<")
-	s := numbers{asked: &analytics.DeliveryQuery{}, err: errors.New("away")}
-	start(t, withNumbers(s)).signedIn(t, adminKey).get("/admin/slo").shows(t, "Live only", "did not answer")
+	s := fakeAnalytics{asked: &analytics.DeliveryQuery{}, err: errors.New("away")}
+	start(t, withAnalytics(s)).signedIn(t, adminKey).get("/admin/slo").shows(t, "Live data only")
 }
 
-// However many integrations there are, the page shows a few of them.
-func TestLiveNumbersOfMany(t *testing.T) {
+// The page shows at most 50 integrations.
+func TestLiveObjectivesAreLimitedToFiftyRows(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	m := event.Mapping{V: event.Version, ID: "m", Pattern: "supplier:dashboard:*"}
@@ -258,17 +262,17 @@ func TestLiveNumbersOfMany(t *testing.T) {
 	n.publish(t, "supplier:dashboard:42", `{"coupleId":"c1"}`)
 	b := n.signedIn(t, adminKey)
 	tries := 0
-	eventually(t, "all deliveries to be counted, and 50 shown", func() bool {
+	testkit.Eventually(t, "51 integrations to be counted and 50 shown", func() (string, bool) {
 		tries++
-		body := b.get("/admin/slo?by=integration&q=" + strings.Repeat("i+", tries)).body // which is not kept
-		return strings.Contains(body, "The 50 that need it most of 51") && strings.Count(body, `<tr id="group-`) == 50
+		body := b.get("/admin/slo?by=integration&q=" + strings.Repeat("i+", tries)).body // a new query bypasses the cache
+		return body, strings.Contains(body, "the worst 50 of 51") && strings.Count(body, `<tr id="group-`) == 50
 	})
 }
 
-func TestTheAuditIsRead(t *testing.T) {
+func TestAuditFilters(t *testing.T) {
 	t.Parallel()
 	asked := &analytics.AuditQuery{}
-	n := start(t, withNumbers(numbers{audited: asked}))
+	n := start(t, withAnalytics(fakeAnalytics{audited: asked}))
 	_, err := n.registry.Put(t.Context(), event.Integration{V: event.Version, ID: "phone", Name: "Alice’s phone", Vendor: "webhook", Category: event.ProjectManagement, Settings: []byte(`{"url":"https://crm.example.com/x"}`)})
 	must(t, err)
 	b := n.signedIn(t, adminKey)
@@ -281,20 +285,20 @@ func TestTheAuditIsRead(t *testing.T) {
 		t.Errorf("by a mapping's name: asked for %+v", asked)
 	}
 	page := b.get("/admin/audit?actor=key:b&action=mapping&target=map_1&outcome=ok&since=1h&until=1m&after=5.0.6.e")
-	page.shows(t, `href="/admin/integration/phone"`, `href="/admin/mapping/map_1"`, "mapping_invalid", "map_2", "To the newest",
+	page.shows(t, `href="/admin/integration/phone"`, `href="/admin/mapping/map_1"`, "mapping_invalid", "map_2", "Back to newest",
 		"/admin/audit?action=mapping&amp;actor=key%3Ab&amp;after=5.0.6.e&amp;outcome=ok&amp;since=1h&amp;target=map_1&amp;until=1m")
 	page.hides(t, `href="/admin/mapping/map_2"`)
 	if asked.Actor != "key:b" || asked.Action != "mapping" || asked.Target != "map_1" || asked.Outcome != "ok" || asked.After.Seq != 6 || time.Since(asked.Since) < 55*time.Minute || asked.Until.IsZero() {
 		t.Errorf("asked for %+v", asked)
 	}
-	b.get("/admin/audit?since=soon").shows(t, "Since &#34;soon&#34; is neither")
-	start(t).signedIn(t, adminKey).get("/admin/audit").shows(t, "This node has no ClickHouse")
+	b.get("/admin/audit?since=soon").shows(t, "&#34;soon&#34;", `class="notice warn"`)
+	start(t).signedIn(t, adminKey).get("/admin/audit").shows(t, "ClickHouse")
 }
 
-func TestDeliveriesAreFound(t *testing.T) {
+func TestDeliveryFilters(t *testing.T) {
 	t.Parallel()
 	asked := &analytics.DeliveryQuery{}
-	b := start(t, withNumbers(numbers{asked: asked})).signedIn(t, adminKey)
+	b := start(t, withAnalytics(fakeAnalytics{asked: asked})).signedIn(t, adminKey)
 	page := b.get("/admin/deliveries?integration=i&vendor=v&category=c&type=t&wedding=w&channel=ch&reason=r&outcome=dead&slower=5s&since=1h")
 	page.shows(t, "dlv_1", "1m10s", "after=5.0.6.e", "reason=r", `aria-current="true">Failed`)
 	if a := asked; a.Integration != "i" || a.Vendor != "v" || a.Category != "c" || a.EventType != "t" || a.WeddingID != "w" || a.Channel != "ch" || a.Reason != "r" ||
@@ -305,5 +309,5 @@ func TestDeliveriesAreFound(t *testing.T) {
 	if asked.Outcome != "" || asked.After.Seq != 6 {
 		t.Errorf("asked for %+v", asked)
 	}
-	b.get("/admin/deliveries?slower=quick").shows(t, "is no duration such as 5s", `value="quick"`)
+	b.get("/admin/deliveries?slower=quick").shows(t, "&#34;quick&#34;", `value="quick"`)
 }

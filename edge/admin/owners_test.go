@@ -16,37 +16,38 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
-// seen says how a page, a part of one or what can be done there is tried across two owners, alpha and beta. What is
-// alpha's has alpha in its name.
-type seen struct {
-	path    string     // with %s for what is looked at or acted upon
-	alpha   string     // such a thing of alpha's
-	nothing string     // and one that does not exist; "": it lists, or makes something
-	form    url.Values // of what is done; {own} stands for who does it
+// routeCase describes how to request one route as each of two owners, alpha and beta. Everything that belongs to
+// alpha has "alpha" in its name.
+type routeCase struct {
+	path    string     // with %s in place of the object's ID
+	alpha   string     // the ID of one of alpha's objects
+	nothing string     // an ID that does not exist; empty if the route lists or creates
+	form    url.Values // {own} is replaced by the caller's owner
 
-	refused bool // to all who are bound to an owner
-	public  bool // it shows nothing of owners
-	last    int  // alpha does what ends something later
+	refused bool // the route is forbidden to every key that is bound to an owner
+	public  bool // the route shows no owner's data
+	last    int  // the order of alpha's own requests, so that destructive ones come last
 }
 
-// seenPages has all that is served to who is signed in. What is not here fails the test: say what it shows to whom.
-func seenPages(dead, revision uint64, address, key string) map[string]seen {
-	integration := func(path string, form ...string) seen {
-		return seen{path: "/admin/integration/%s" + path, alpha: "alpha-crm", nothing: "gamma-crm", form: formOf(form...)}
+// routeCases lists every route that needs a session. A route that is missing here fails the test.
+func routeCases(dead, revision uint64, address, key string) map[string]routeCase {
+	integration := func(path string, form ...string) routeCase {
+		return routeCase{path: "/admin/integration/%s" + path, alpha: "alpha-crm", nothing: "gamma-crm", form: formOf(form...)}
 	}
-	connect := func(path string, form ...string) seen {
-		return seen{path: "/admin/connect/%s" + path, alpha: "alpha-crm", nothing: "gamma-crm", form: formOf(form...)}
+	connect := func(path string, form ...string) routeCase {
+		return routeCase{path: "/admin/connect/%s" + path, alpha: "alpha-crm", nothing: "gamma-crm", form: formOf(form...)}
 	}
-	letter := func(path string) seen {
-		return seen{path: "/admin/dead-letters/%s" + path, alpha: fmt.Sprint(dead), nothing: "999", form: url.Values{}}
+	letter := func(path string) routeCase {
+		return routeCase{path: "/admin/dead-letters/%s" + path, alpha: fmt.Sprint(dead), nothing: "999", form: url.Values{}}
 	}
-	later := func(at int, s seen) seen { s.last = at; return s }
+	later := func(at int, s routeCase) routeCase { s.last = at; return s }
 	const board, own = "supplier:dashboard:alpha", "supplier:dashboard:{own}"
 	const slack = "https://hooks.slack.com/services/T1/B2/c3"
-	return map[string]seen{
+	return map[string]routeCase{
 		"GET /admin/integrations/channels":                   {path: home},
 		"GET /admin/integration/{id}":                        integration(""),
 		"POST /admin/integration/{id}/delete":                later(3, integration("/delete")),
@@ -80,16 +81,16 @@ func seenPages(dead, revision uint64, address, key string) map[string]seen {
 		"GET /admin/mapping/{id}":         {path: "/admin/mapping/%s", alpha: "alpha-map", nothing: "gamma-map"},
 		"POST /admin/mappings/preview":    {path: "/admin/mappings/preview", form: formOf("pattern", own, "to", "alpha-crm")},
 		"POST /admin/mappings/save":       {path: "/admin/mappings/save", form: formOf("pattern", own, "to", "alpha-crm")},
-		"POST /admin/mapping/{id}/delete": later(2, seen{path: "/admin/mapping/%s/delete", alpha: "alpha-map", nothing: "gamma-map", form: formOf()}),
+		"POST /admin/mapping/{id}/delete": later(2, routeCase{path: "/admin/mapping/%s/delete", alpha: "alpha-map", nothing: "gamma-map", form: formOf()}),
 
 		"GET /admin/dead-letters":                {path: "/admin/dead-letters"},
 		"GET /admin/dead-letters/{seq}":          letter(""),
 		"POST /admin/dead-letters/end":           {path: "/admin/dead-letters/end", form: formOf("sent", "dlv_alpha"), public: true},
 		"POST /admin/dead-letters/plan":          {path: "/admin/dead-letters/plan", form: formOf("all", "1")},
-		"POST /admin/dead-letters/replay":        later(1, seen{path: "/admin/dead-letters/replay", form: formOf("seq", fmt.Sprint(dead+1))}),
-		"POST /admin/dead-letters/discard":       later(1, seen{path: "/admin/dead-letters/discard", form: formOf("seq", fmt.Sprint(dead+2))}),
+		"POST /admin/dead-letters/replay":        later(1, routeCase{path: "/admin/dead-letters/replay", form: formOf("seq", fmt.Sprint(dead+1))}),
+		"POST /admin/dead-letters/discard":       later(1, routeCase{path: "/admin/dead-letters/discard", form: formOf("seq", fmt.Sprint(dead+2))}),
 		"POST /admin/dead-letters/{seq}/replay":  later(1, letter("/replay")),
-		"POST /admin/dead-letters/{seq}/discard": later(1, seen{path: "/admin/dead-letters/%s/discard", alpha: fmt.Sprint(dead + 3), nothing: "999", form: formOf()}),
+		"POST /admin/dead-letters/{seq}/discard": later(1, routeCase{path: "/admin/dead-letters/%s/discard", alpha: fmt.Sprint(dead + 3), nothing: "999", form: formOf()}),
 
 		"GET /admin/deliveries":    {path: "/admin/deliveries", public: true}, // there is no ClickHouse here
 		"GET /admin/delivery/{id}": {path: "/admin/delivery/dlv_alpha", public: true},
@@ -98,7 +99,7 @@ func seenPages(dead, revision uint64, address, key string) map[string]seen {
 
 		"GET /admin/keys":              {path: "/admin/keys"},
 		"POST /admin/keys/create":      {path: "/admin/keys/create", form: formOf("name", "{own}2", "scope", "keys:read", "owner", "supplierId={own}"), last: 1},
-		"POST /admin/keys/{id}/revoke": later(4, seen{path: "/admin/keys/%s/revoke", alpha: key, nothing: "gamma", form: formOf()}),
+		"POST /admin/keys/{id}/revoke": later(4, routeCase{path: "/admin/keys/%s/revoke", alpha: key, nothing: "gamma", form: formOf()}),
 
 		"POST /admin/portal/open": {path: "/admin/portal/open", form: formOf("owner", "supplierId=alpha"), refused: true},
 		"POST /admin/portal/end":  {path: "/admin/portal/end", form: formOf("owner", "supplierId=alpha"), refused: true},
@@ -117,19 +118,19 @@ func formOf(pairs ...string) url.Values {
 	return form
 }
 
-// requestID is what differs between any two answers.
+// requestID matches the only part that differs between equal responses.
 var requestID = regexp.MustCompile(`[0-9A-Z]{10}-[0-9a-z]+`)
 
-// at is the address of a thing.
-func (p *seen) at(thing string) string {
+// at returns the route's path for an object.
+func (p *routeCase) at(thing string) string {
 	if thing == "" {
 		return p.path
 	}
 	return fmt.Sprintf(p.path, thing)
 }
 
-// told is what somebody is told, without the thing that they have named themselves.
-func (p *seen) told(text, thing string) string {
+// redact removes request IDs from a response, and the values that the caller sent.
+func (p *routeCase) redact(text, thing string) string {
 	named := []string{thing}
 	for _, values := range p.form {
 		named = append(named, values...)
@@ -142,10 +143,10 @@ func (p *seen) told(text, thing string) string {
 	return requestID.ReplaceAllString(text, "")
 }
 
-// tries opens a page, or does something there.
-func (b *browser) tries(door string, p *seen, thing string) answer {
+// tries requests a page or submits an action.
+func (b *browser) tries(endpoint string, p *routeCase, thing string) response {
 	b.t.Helper()
-	method, _, _ := strings.Cut(door, " ")
+	method, _, _ := strings.Cut(endpoint, " ")
 	form := url.Values{}
 	for name, values := range p.form {
 		for _, v := range values {
@@ -153,39 +154,39 @@ func (b *browser) tries(door string, p *seen, thing string) answer {
 		}
 	}
 	a := b.do(method, p.at(thing), form, htmx()...)
-	a.body = p.told(a.body, thing)
+	a.body = p.redact(a.body, thing)
 	return a
 }
 
-// hears returns what a page's live stream tells at first: all parts, or what is wrong.
-func (b *browser) hears(_ string, p *seen, thing string) answer {
+// hears returns the first update of a page's live stream: all parts, or an error.
+func (b *browser) hears(_ string, p *routeCase, thing string) response {
 	b.t.Helper()
 	path, query, _ := strings.Cut(p.at(thing), "?")
-	ctx, cancel := context.WithTimeout(b.t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(b.t.Context(), testkit.Timeout)
 	defer cancel()
 	status, lines := b.open(ctx, path+"/live?"+query)
 	if status != http.StatusOK {
-		return answer{status: status}
+		return response{status: status}
 	}
-	heard, at, around := "", "", false
+	heard, at, banner, beat := "", "", false, false
 	for lines.Scan() {
 		line := lines.Text()
 		heard += line
 		if name, ok := strings.CutPrefix(line, "event: "); ok {
 			at = name
 		}
-		around = around || at == "incident"
-		if at == "beat" && around || at == "trouble" && len(line) > len("data: ") && strings.HasPrefix(line, "data: ") {
-			break // the page is followed by a beat, and trouble comes alone
+		banner, beat = banner || at == "incident", beat || at == "beat"
+		if banner && beat && line == "" || at == "trouble" && len(line) > len("data: ") && strings.HasPrefix(line, "data: ") {
+			break // a heartbeat follows a complete page; an error has none
 		}
 	}
 	if at == "trouble" {
-		heard = heard[strings.LastIndex(heard, "event: trouble"):] // whatever came before it from around the page
+		heard = heard[strings.LastIndex(heard, "event: trouble"):] // drop the banner and badge events before it
 	}
-	return answer{status: status, body: p.told(heard, thing)}
+	return response{status: status, body: p.redact(heard, thing)}
 }
 
-// alphas is what there is of alpha.
+// alphas summarizes alpha's stored data.
 func (n *node) alphas(t *testing.T) string {
 	t.Helper()
 	e, ok := n.registry.Lookup("alpha-crm")
@@ -196,17 +197,17 @@ func (n *node) alphas(t *testing.T) string {
 	return fmt.Sprint(ok, e.Revision, len(n.registry.Integrations()), n.registry.Mappings(), len(letters), len(events))
 }
 
-// crossed is a node on which alpha and beta have one of everything, and who looks at it.
-type crossed struct {
+// twoOwners is a node on which alpha and beta each own one of everything, with their browsers.
+type twoOwners struct {
 	*node
 	alpha, beta *browser
 	spare       string              // the id of another key of alpha's
-	narrow      map[string]*browser // beta with one scope each, and one with beta's channel alone and no owner
+	narrow      map[string]*browser // beta's keys with one scope each, and a key limited to beta's channel without an owner
 }
 
-func startCrossed(t *testing.T) *crossed {
+func startTwoOwners(t *testing.T) *twoOwners {
 	t.Helper()
-	n := &crossed{node: start(t), narrow: map[string]*browser{}}
+	n := &twoOwners{node: start(t), narrow: map[string]*browser{}}
 	owned := func(owner string, scopes ...access.Scope) *browser {
 		b := n.signedIn(t, n.key(t, access.Key{
 			Name: owner, Scopes: scopes, Owner: map[string]string{"supplierId": owner}, Channels: []string{"supplier:dashboard:{supplierId}"},
@@ -244,80 +245,78 @@ func startCrossed(t *testing.T) *crossed {
 	return n
 }
 
-// Nobody sees on a page, hears by its live stream, or changes there what belongs to another owner, whatever scopes their
-// key has.
+// No key can read, stream or change another owner's data, whatever its scopes.
 func TestPagesKeepOwnersApart(t *testing.T) {
 	t.Parallel()
-	n := startCrossed(t)
+	n := startTwoOwners(t)
 	e, _ := n.registry.Lookup("alpha-crm")
 	var settings struct{ URL string }
 	must(t, json.Unmarshal(e.Integration.Settings, &settings))
-	all, before := seenPages(1, e.Revision, settings.URL, n.spare), n.alphas(t)
+	all, before := routeCases(1, e.Revision, settings.URL, n.spare), n.alphas(t)
 	pages := n.admin.Pages()
-	doors := slices.Concat(pages, n.admin.Doors())
-	for _, door := range doors {
-		p, known := all[door]
+	endpoints := slices.Concat(pages, n.admin.Endpoints())
+	for _, endpoint := range endpoints {
+		p, known := all[endpoint]
 		if !known {
-			t.Errorf("%s: this test does not know it: say in seenPages what it shows to whom", door)
+			t.Errorf("%s: unknown route; add it to routeCases", endpoint)
 			continue
 		}
-		n.isKept(t, door, &p, (*browser).tries)
-		if slices.Contains(pages, door) {
-			n.isKept(t, door+"/live", &p, (*browser).hears)
+		n.checkIsolated(t, endpoint, &p, (*browser).tries)
+		if slices.Contains(pages, endpoint) {
+			n.checkIsolated(t, endpoint+"/live", &p, (*browser).hears)
 		}
 	}
-	for door := range all {
-		if !slices.Contains(doors, door) {
-			t.Errorf("there is no %s any more", door)
+	for endpoint := range all {
+		if !slices.Contains(endpoints, endpoint) {
+			t.Errorf("%s is in routeCases but is not served", endpoint)
 		}
 	}
 	if after := n.alphas(t); after != before {
-		t.Errorf("beta has changed what is alpha's, from\n%s\nto\n%s", before, after)
+		t.Errorf("beta changed alpha's data from\n%s\nto\n%s", before, after)
 	}
-	slices.SortStableFunc(doors, func(a, b string) int { return all[a].last - all[b].last })
-	for _, door := range doors {
-		if p := all[door]; !p.refused && !p.public {
-			own := n.alpha.tries(door, &p, p.alpha)
-			if lists := p.nothing == "" && slices.Contains(pages, door); own.status >= 400 || lists && !strings.Contains(own.body, "alpha") {
-				t.Errorf("%s: alpha is answered %d %s", door, own.status, own.body)
+	slices.SortStableFunc(endpoints, func(a, b string) int { return all[a].last - all[b].last })
+	for _, endpoint := range endpoints {
+		if p := all[endpoint]; !p.refused && !p.public {
+			own := n.alpha.tries(endpoint, &p, p.alpha)
+			if lists := p.nothing == "" && slices.Contains(pages, endpoint); own.status >= 400 || lists && !strings.Contains(own.body, "alpha") {
+				t.Errorf("%s: alpha is answered %d %s", endpoint, own.status, own.body)
 			}
 		}
 	}
 }
 
-// isKept fails where beta is shown something of alpha's, or is told more of it than of what does not exist.
-func (n *crossed) isKept(t *testing.T, door string, p *seen, try func(*browser, string, *seen, string) answer) {
+// checkIsolated fails if beta sees alpha's data, or can tell alpha's objects from ones that do not exist.
+func (n *twoOwners) checkIsolated(t *testing.T, endpoint string, p *routeCase, try func(*browser, string, *routeCase, string) response) {
 	t.Helper()
-	beta := try(n.beta, door, p, p.alpha)
+	beta := try(n.beta, endpoint, p, p.alpha)
 	switch {
 	case p.refused && beta.status != http.StatusForbidden:
-		t.Errorf("%s: beta is answered %d", door, beta.status)
+		t.Errorf("%s: beta is answered %d", endpoint, beta.status)
 	case p.nothing != "":
-		if none := try(n.beta, door, p, p.nothing); beta.status != none.status || beta.body != none.body {
-			t.Errorf("%s: of alpha's, beta is answered %d %s\nof what does not exist  %d %s", door, beta.status, beta.body, none.status, none.body)
+		if none := try(n.beta, endpoint, p, p.nothing); beta.status != none.status || beta.body != none.body {
+			t.Errorf("%s: for alpha's object beta got %d %s\nfor a missing object  %d %s", endpoint, beta.status, beta.body, none.status, none.body)
 		}
 	}
 	for who, b := range n.narrow {
-		a := try(b, door, p, p.alpha)
+		a := try(b, endpoint, p, p.alpha)
 		if a.status != http.StatusForbidden && a.status != beta.status && who != "some" {
-			t.Errorf("%s: with %s alone beta is answered %d, and with all scopes %d", door, who, a.status, beta.status)
+			t.Errorf("%s: with %s alone beta is answered %d, and with all scopes %d", endpoint, who, a.status, beta.status)
 		}
 		if !p.public && strings.Contains(a.body, "alpha") {
-			t.Errorf("%s: with %s beta is shown %d %s", door, who, a.status, a.body)
+			t.Errorf("%s: with %s beta is shown %d %s", endpoint, who, a.status, a.body)
 		}
 	}
 	if !p.public && strings.Contains(beta.body, "alpha") {
-		t.Errorf("%s: beta is shown %d %s", door, beta.status, beta.body)
+		t.Errorf("%s: beta is shown %d %s", endpoint, beta.status, beta.body)
 	}
 }
 
-// The token with which a page hears its channel is for that channel, whichever way its bearer listens.
-func TestTokensOfPagesKeepOwnersApart(t *testing.T) {
+// A live tail's token is valid only for its own channel, on every transport.
+func TestLiveTailTokensKeepOwnersApart(t *testing.T) {
 	t.Parallel()
-	n := startCrossed(t)
+	n := startTwoOwners(t)
 	const own, others = "supplier:dashboard:beta", "supplier:dashboard:alpha"
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
+	ctx := timeout(t)
 	n.narrow["all"] = n.beta
 	for who, b := range n.narrow {
 		got := b.get("/admin/channel/" + own + "/token")

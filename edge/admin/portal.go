@@ -35,7 +35,7 @@ func (a *Admin) routePortal(s *site) {
 		if err != nil {
 			return nil, err
 		}
-		return aside{done(count(n) + plural(n, " visit or link", " visits and links") + " of " + api.OwnerWords(owner) + " ended, and the address of the calendar.")}, nil
+		return aside{done("Signed out " + api.OwnerWords(owner) + ": revoked " + count(n) + plural(n, " session or link", " sessions and links") + " and disabled the calendar link.")}, nil
 	})
 }
 
@@ -43,7 +43,7 @@ func (a *Admin) routePortal(s *site) {
 func portalOwner(v *visit) (map[string]string, error) {
 	owner, err := readOwner(v.PostFormValue("owner"))
 	if err == nil && len(owner) == 0 {
-		err = wrongField(problem.FieldInvalid, "owner", "enter whose page it is, such as 42")
+		err = wrongField(problem.FieldInvalid, "owner", "enter the supplier's ID, such as 42")
 	}
 	return owner, err
 }

@@ -34,25 +34,25 @@ type fate struct {
 
 // fateOf says what an integration does with what is replayed.
 func (v *visit) fateOf(id string, letters int) fate {
-	f := fate{id, titled(v.titles(), id), letters, "goes through the same lane, breaker and limits."}
+	f := fate{id, titled(v.titles(), id), letters, "applies its usual ordering, circuit breaker and rate limits."}
 	if !v.may(access.IntegrationsRead) {
 		return f
 	}
 	h, err := v.Health(v.Context(), id)
 	if err != nil {
 		if problem.Of(err).Code == problem.IntegrationUnknown {
-			f.words = "is gone, so they cannot be replayed and stay."
+			f.words = "no longer exists, so nothing can be replayed."
 		}
 		return f
 	}
 	f.words = map[event.State]string{
-		event.Open:          "is down: they wait until it works.",
-		event.Paused:        "is paused: they wait until it is resumed.",
-		event.Suspended:     "is suspended: they wait until it is reinstated.",
-		event.DisabledState: "is disabled: they would be skipped, and not sent.",
-		event.Degraded:      "fails at times: they are sent now, within its limits, and tried again where that is worth it.",
-		event.Healthy:       "works: they are sent now, within its limits.",
-		event.Idle:          "has nothing to do: they are sent now, within its limits.",
+		event.Open:          "is down. Replays stay pending until it recovers.",
+		event.Paused:        "is paused. Replays stay pending until it is resumed.",
+		event.Suspended:     "is suspended. Replays stay pending until it is reinstated.",
+		event.DisabledState: "is disabled. Replays would be skipped.",
+		event.Degraded:      "has intermittent errors. Replays are sent now, within its rate limits, and retried after temporary failures.",
+		event.Healthy:       "is working. Replays are sent now, within its rate limits.",
+		event.Idle:          "is idle. Replays are sent now, within its rate limits.",
 	}[h.State]
 	return f
 }
@@ -241,17 +241,17 @@ func (e *replayEnd) words() string {
 	}
 	done := len(e.sent) - e.Waiting - failed
 	if done == len(e.sent) && e.newer == 0 {
-		return plural(done, "It was delivered.", "All "+count(done)+" were delivered.")
+		return plural(done, "The replay was delivered.", "All "+count(done)+" were delivered.")
 	}
 	words := count(done) + " delivered"
 	if failed > 0 {
 		words += ", " + count(failed) + " failed again: " + strings.Join(reasons, ", ")
 	}
 	if e.newer > 0 {
-		words += ", " + count(e.newer) + " superseded by something newer"
+		words += ", " + count(e.newer) + " superseded by a newer update"
 	}
 	if e.Waiting > 0 {
-		words += ", " + count(e.Waiting) + " on the way"
+		words += ", " + count(e.Waiting) + " pending"
 	}
 	return words + "."
 }
@@ -262,7 +262,7 @@ func deadWords(l *event.DeadLetter) string {
 		return words
 	}
 	if code, ok := strings.CutPrefix(l.Reason, "http_"); ok {
-		return "The vendor answered " + code + " and will not take this message however often it is sent. Mend what it says is wrong, then replay it."
+		return "The vendor responded with HTTP " + code + " and retrying will not help. Fix the reported problem, then replay the delivery."
 	}
-	return "The vendor refused it for good, with a code of its own. Mend what it says is wrong, then replay it."
+	return "The vendor rejected this delivery permanently with its own error code. Fix the reported problem, then replay the delivery."
 }

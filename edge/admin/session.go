@@ -38,7 +38,7 @@ func (a *Admin) protect(h http.HandlerFunc) http.Handler {
 
 // refuseOrigin answers what a page of another origin sends.
 func (a *Admin) refuseOrigin(w http.ResponseWriter, r *http.Request) {
-	problem.Write(w, r, problem.New(problem.OriginNotAllowed, "this was sent by a page of another origin; open the admin page itself and do it there"))
+	problem.Write(w, r, problem.New(problem.OriginNotAllowed, "cross-origin requests are not allowed; submit the form from the admin page"))
 }
 
 // signedIn serves who has a session; others are asked to sign in.
@@ -73,7 +73,7 @@ func (a *Admin) askToSignIn(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("HX-Redirect", to)
 		w.WriteHeader(http.StatusUnauthorized)
 	case r.Method != http.MethodGet || strings.HasSuffix(r.URL.Path, "/live"):
-		problem.Write(w, r, problem.New(problem.KeyMissing, "the session has ended; sign in again"))
+		problem.Write(w, r, problem.New(problem.KeyMissing, "your session has expired; sign in again"))
 	case r.Header.Get("Sec-Fetch-Site") == "cross-site" && cookie(r, sessionCookie) == "":
 		// Browsers leave the cookie out where another site's link leads here. The page asks once more, by itself.
 		a.send(w, r, http.StatusOK, again(r.URL.RequestURI()))
@@ -99,7 +99,7 @@ func (a *Admin) routeSessions() {
 func (a *Admin) showSignIn(w http.ResponseWriter, r *http.Request, status int, wrong string) {
 	hint := ""
 	if !access.Loopback(r.Host) && !overTLS(r) {
-		hint = "This address is not encrypted, and browsers keep no session for it. Open the page by https, or on the node's own machine."
+		hint = "This connection is not encrypted, so your browser will not keep you signed in. Use HTTPS, or open the page on the node's own machine."
 	}
 	a.send(w, r, status, document(a, r, "Sign in", false, signIn(r.FormValue("to"), wrong, hint)))
 }
@@ -112,14 +112,14 @@ func (a *Admin) signIn(w http.ResponseWriter, r *http.Request) {
 	}
 	switch {
 	case errors.Is(err, access.ErrExpired):
-		a.showSignIn(w, r, http.StatusUnauthorized, "This API key has expired. Have a new one made: wedsync keys create.")
+		a.showSignIn(w, r, http.StatusUnauthorized, "This API key has expired. Create a new one with: wedsync keys create")
 		return
 	case errors.Is(err, access.ErrUnknown):
-		a.showSignIn(w, r, http.StatusUnauthorized, "This API key is not known. It may have been revoked, or not copied whole.")
+		a.showSignIn(w, r, http.StatusUnauthorized, "This API key is not valid. It may have been revoked or copied incompletely.")
 		return
 	case err != nil:
-		a.cfg.Logger.Error().Err(err).Msg("a session could not be stored")
-		a.showSignIn(w, r, http.StatusServiceUnavailable, "The log takes nothing at the moment, so nobody can sign in. Try again in a few seconds.")
+		a.cfg.Logger.Error().Err(err).Msg("could not store an admin session")
+		a.showSignIn(w, r, http.StatusServiceUnavailable, "Sign-in is unavailable because the event log is not accepting writes. Try again in a few seconds.")
 		return
 	}
 	a.cfg.API.As(who, r).Audit(r.Context(), "session.begin", "", "", nil)
@@ -133,7 +133,7 @@ func (a *Admin) signOut(w http.ResponseWriter, r *http.Request) {
 		err := a.cfg.Sessions.End(r.Context(), token)
 		a.cfg.API.As(who, r).Audit(context.WithoutCancel(r.Context()), "session.end", "", "", err)
 		if err != nil {
-			problem.Write(w, r, problem.New(problem.LogUnavailable, "the log takes nothing at the moment, so the session goes on; try again").After(time.Second).Because(err))
+			problem.Write(w, r, problem.New(problem.LogUnavailable, "could not sign you out because the event log is not accepting writes; try again").After(time.Second).Because(err))
 			return
 		}
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/edge/admin"
 )
 
-func TestOnlyWhoHasAKeyIsLetIn(t *testing.T) {
+func TestSignInRequiresValidKey(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	b := n.browser(t)
@@ -25,7 +25,7 @@ func TestOnlyWhoHasAKeyIsLetIn(t *testing.T) {
 		t.Errorf("without a session: %d to %s", got.status, got.header.Get("Location"))
 	}
 	if got := b.get(home+"/live", "Accept", "text/event-stream"); got.status != http.StatusUnauthorized {
-		t.Errorf("what is live, without a session: %d", got.status)
+		t.Errorf("live stream without a session: %d", got.status)
 	}
 	if got := b.get(home, "Hx-Request", "true", "Hx-Current-Url", n.url+home+"?q=b"); got.status != http.StatusUnauthorized || !strings.HasSuffix(got.header.Get("Hx-Redirect"), "q%3Db") {
 		t.Errorf("a part without a session: %d %v", got.status, got.header)
@@ -34,7 +34,7 @@ func TestOnlyWhoHasAKeyIsLetIn(t *testing.T) {
 		t.Errorf("from another site's link: %d %s", got.status, got.body)
 	}
 	for _, wrong := range []string{"", "wsk_nobody_x", adminKey + "x"} {
-		if got := b.post("/admin/sign-in", url.Values{"key": {wrong}}); got.status != http.StatusUnauthorized || !strings.Contains(got.body, "not known") || strings.Contains(got.body, adminKey) {
+		if got := b.post("/admin/sign-in", url.Values{"key": {wrong}}); got.status != http.StatusUnauthorized || !strings.Contains(got.body, "not valid") || strings.Contains(got.body, adminKey) {
 			t.Errorf("with the key %q: %d", wrong, got.status)
 		}
 	}
@@ -44,7 +44,7 @@ func TestOnlyWhoHasAKeyIsLetIn(t *testing.T) {
 		}
 	}
 	b = n.signedIn(t, adminKey)
-	if got := b.get(home); got.status != http.StatusOK || !strings.Contains(got.body, "There is no integration yet") {
+	if got := b.get(home); got.status != http.StatusOK || !strings.Contains(got.body, "No integrations yet") {
 		t.Errorf("signed in: %d %s", got.status, got.body)
 	}
 	if got := b.get("/admin/sign-in"); got.status != http.StatusSeeOther {
@@ -61,18 +61,18 @@ func TestOnlyWhoHasAKeyIsLetIn(t *testing.T) {
 	}
 }
 
-func TestWhoHasAnOldKeyIsToldSo(t *testing.T) {
+func TestSignInWithExpiredKey(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	key := n.key(t, access.Key{Name: "k", Scopes: []access.Scope{access.StatusRead}, ExpiresAt: time.Now().Add(200 * time.Millisecond)})
-	b := n.browser(t)
-	eventually(t, "the key to have expired", func() bool {
-		got := b.post("/admin/sign-in", url.Values{"key": {key}})
-		return got.status == http.StatusUnauthorized && strings.Contains(got.body, "has expired") && len(got.header.Values("Set-Cookie")) == 0
-	})
+	key := n.key(t, access.Key{Name: "k", Scopes: []access.Scope{access.StatusRead}, ExpiresAt: time.Now().Add(time.Hour)})
+	n.later.Store(int64(2 * time.Hour))
+	got := n.browser(t).post("/admin/sign-in", url.Values{"key": {key}})
+	if got.status != http.StatusUnauthorized || !strings.Contains(got.body, "has expired") || len(got.header.Values("Set-Cookie")) > 0 {
+		t.Errorf("signing in with an expired key: %d %v %s", got.status, got.header, got.body)
+	}
 }
 
-func TestSessionsOutsideAreForTLSAlone(t *testing.T) {
+func TestSessionCookieIsSecureOffLoopback(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	for host, secure := range map[string]bool{"127.0.0.1:8080": false, "localhost": false, "[::1]:80": false, "wedsync.example": true, "10.0.0.7:8080": true} {
@@ -94,10 +94,10 @@ func TestSessionsOutsideAreForTLSAlone(t *testing.T) {
 	resp, err := n.browser(t).client.Do(req)
 	must(t, err)
 	defer resp.Body.Close()
-	body := make([]byte, 1<<16)
-	size, _ := resp.Body.Read(body)
-	if !strings.Contains(string(body[:size]), "not encrypted") {
-		t.Error("who comes without TLS is not told that it cannot work")
+	body, err := io.ReadAll(resp.Body)
+	must(t, err)
+	if !strings.Contains(string(body), "not encrypted") {
+		t.Error("the sign-in page does not warn about the unencrypted connection")
 	}
 }
 
@@ -118,7 +118,7 @@ func TestOtherOriginsAreRefused(t *testing.T) {
 	}
 }
 
-// endless is a form that goes on and on, and counts what was taken of it.
+// endless is a 64 MiB request body that counts the bytes read from it.
 type endless struct{ taken atomic.Int64 }
 
 func (e *endless) Read(b []byte) (int, error) {
@@ -133,8 +133,8 @@ func (e *endless) Read(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// Who has not signed in cannot fill the node's memory or disk, by whatever kind of form.
-func TestNobodySendsMoreThanAForm(t *testing.T) {
+// A caller who is not signed in cannot fill the node's memory or disk with a large form.
+func TestFormSizeIsLimited(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	for _, c := range [][2]string{{http.MethodPost, "/admin/theme"}, {http.MethodPost, "/admin/sign-in"}, {http.MethodGet, "/admin/sign-in"}} {
@@ -143,7 +143,7 @@ func TestNobodySendsMoreThanAForm(t *testing.T) {
 		req, err := http.NewRequestWithContext(t.Context(), c[0], n.url+c[1], body)
 		must(t, err)
 		req.Header.Set("Content-Type", "multipart/form-data; boundary=b")
-		if resp, err := n.browser(t).client.Do(req); err == nil { // else it was cut off while it sent
+		if resp, err := n.browser(t).client.Do(req); err == nil { // an error means that the server closed the connection
 			resp.Body.Close()
 		}
 		if took := sent.taken.Load(); took > 32<<20 {
@@ -152,7 +152,7 @@ func TestNobodySendsMoreThanAForm(t *testing.T) {
 	}
 }
 
-func TestNothingRunsThatDoesNotStandInAFile(t *testing.T) {
+func TestPagesHaveNoInlineScriptsOrStyles(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.connect(t, "a", nil)
@@ -173,7 +173,7 @@ func TestNothingRunsThatDoesNotStandInAFile(t *testing.T) {
 			t.Errorf("%s has %q", path, found)
 		}
 		if strings.Contains(got.body, "<b>") || path == home && !strings.Contains(got.body, "&lt;b&gt;") {
-			t.Errorf("%s takes a name for HTML", path)
+			t.Errorf("%s does not escape a name", path)
 		}
 		for _, address := range asset.FindAllString(got.body, -1) {
 			if seen[address] {
@@ -190,7 +190,7 @@ func TestNothingRunsThatDoesNotStandInAFile(t *testing.T) {
 			}
 			total += length
 			if plain := b.get(address, "Accept-Encoding", "identity"); plain.body != file.body || plain.header.Get("Content-Encoding") != "" {
-				t.Errorf("%s is another without gzip", address)
+				t.Errorf("%s differs without gzip", address)
 			}
 		}
 	}
@@ -219,7 +219,7 @@ func TestThemeIsKept(t *testing.T) {
 	}
 }
 
-func TestScopesSayWhatIsShown(t *testing.T) {
+func TestScopesLimitWhatIsShown(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.connect(t, "mine", map[string]string{"supplierId": "42"})
@@ -245,7 +245,7 @@ func TestScopesSayWhatIsShown(t *testing.T) {
 		t.Errorf("a bound key and another's integration: %d", got.status)
 	}
 	if got := bound.get("/admin/integration/mine"); got.status != http.StatusOK || strings.Contains(got.body, "Save settings") || strings.Contains(got.body, "Pause") {
-		t.Errorf("who may only look: %d", got.status)
+		t.Errorf("read-only key: %d", got.status)
 	}
 	if got := bound.post("/admin/integration/mine/pause", url.Values{"reason": {"x"}}, htmx()...); got.status != http.StatusForbidden || got.header.Get("Hx-Retarget") != "#notices" {
 		t.Errorf("pausing with a key that may not: %d", got.status)
@@ -255,9 +255,9 @@ func TestScopesSayWhatIsShown(t *testing.T) {
 	}
 }
 
-func TestNewNeedsWhatItStandsOn(t *testing.T) {
+func TestNewRejectsIncompleteConfig(t *testing.T) {
 	t.Parallel()
 	if _, err := admin.New(admin.Config{}); err == nil {
-		t.Error("without an API there is a page")
+		t.Error("New accepted an empty Config")
 	}
 }

@@ -16,7 +16,7 @@ func (a *Admin) routeSettings(s *site) {
 	s.act(integrationPath+"/check", a.checkSettings)
 	s.act(integrationPath+"/settings", a.saveSettings)
 	s.act(integrationPath+"/secrets/{name}/rotate", a.rotateSecret)
-	s.act(integrationPath+"/secrets/retire", command("Secrets from before neither sign nor verify any more.", func(v *visit, id string) error {
+	s.act(integrationPath+"/secrets/retire", command("Old secrets retired. They are no longer used to sign or verify.", func(v *visit, id string) error {
 		return v.RetireSecrets(v.Context(), id)
 	}))
 }
@@ -70,7 +70,7 @@ func (a *Admin) saveSettings(v *visit) (templ.Component, error) {
 		in.Channel = strings.TrimSpace(v.PostFormValue("channel"))
 	}
 	if in.Revision, err = strconv.ParseUint(v.PostFormValue("revision"), 10, 64); err != nil {
-		return nil, problem.New(problem.FieldInvalid, "the form has lost its revision; load the page again")
+		return nil, problem.New(problem.FieldInvalid, "the form has no valid revision; reload the page")
 	}
 	stored, err := v.Put(v.Context(), in)
 	if problem.Of(err).Code == problem.PreconditionFailed {
@@ -96,7 +96,7 @@ func settingsNow(d adapter.Description, theirs, own *api.Integration) []string {
 	now, entered := api.SettingTexts(theirs.Settings), api.SettingTexts(own.Settings)
 	now["name"], entered["name"], now["channel"], entered["channel"] = theirs.Name, own.Name, theirs.Channel, own.Channel
 	var told []string
-	for _, f := range append([]adapter.Field{{Name: "name", Label: "Name"}, {Name: "channel", Label: "Channel of its webhooks"}}, d.Settings...) {
+	for _, f := range append([]adapter.Field{{Name: "name", Label: "Name"}, {Name: "channel", Label: "Channel for incoming webhooks"}}, d.Settings...) {
 		if now[f.Name] != entered[f.Name] {
 			told = append(told, f.Label+": "+cmp.Or(now[f.Name], "none"))
 		}

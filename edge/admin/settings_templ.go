@@ -116,7 +116,7 @@ func settingsPart(v *visit, x *integrationView) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if len(x.vendor.Receives) > 0 {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 9, "<div class=\"field\"><label for=\"channel\">Channel of its webhooks</label> <input id=\"channel\" name=\"channel\" value=\"")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 9, "<div class=\"field\"><label for=\"channel\">Channel for incoming webhooks</label> <input id=\"channel\" name=\"channel\" value=\"")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -129,14 +129,14 @@ func settingsPart(v *visit, x *integrationView) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 10, "\" placeholder=\"couple:updates:{coupleId}\" spellcheck=\"false\" class=\"mono\"><p class=\"help\">Events appear here that ")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 10, "\" placeholder=\"couple:updates:{coupleId}\" spellcheck=\"false\" class=\"mono\"><p class=\"help\">This channel receives the events that ")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
 			var templ_7745c5c3_Var7 string
 			templ_7745c5c3_Var7, templ_7745c5c3_Err = templ.JoinStringErrs(x.vendor.Name)
 			if templ_7745c5c3_Err != nil {
-				return templ.Error{Err: templ_7745c5c3_Err, FileName: `settings.templ`, Line: 37, Col: 61}
+				return templ.Error{Err: templ_7745c5c3_Err, FileName: `settings.templ`, Line: 37, Col: 75}
 			}
 			_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var7))
 			if templ_7745c5c3_Err != nil {
@@ -149,7 +149,7 @@ func settingsPart(v *visit, x *integrationView) templ.Component {
 			var templ_7745c5c3_Var8 string
 			templ_7745c5c3_Var8, templ_7745c5c3_Err = templ.JoinStringErrs(x.Vendor)
 			if templ_7745c5c3_Err != nil {
-				return templ.Error{Err: templ_7745c5c3_Err, FileName: `settings.templ`, Line: 37, Col: 103}
+				return templ.Error{Err: templ_7745c5c3_Err, FileName: `settings.templ`, Line: 37, Col: 117}
 			}
 			_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var8))
 			if templ_7745c5c3_Err != nil {
@@ -162,7 +162,7 @@ func settingsPart(v *visit, x *integrationView) templ.Component {
 			var templ_7745c5c3_Var9 string
 			templ_7745c5c3_Var9, templ_7745c5c3_Err = templ.JoinStringErrs(x.ID)
 			if templ_7745c5c3_Err != nil {
-				return templ.Error{Err: templ_7745c5c3_Err, FileName: `settings.templ`, Line: 37, Col: 112}
+				return templ.Error{Err: templ_7745c5c3_Err, FileName: `settings.templ`, Line: 37, Col: 126}
 			}
 			_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var9))
 			if templ_7745c5c3_Err != nil {
@@ -440,7 +440,7 @@ func secretInput(d adapter.Description, f adapter.Field, wrong string, stored []
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 32, "\" hx-target=\"previous input\" hx-swap=\"outerHTML\" hx-params=\"none\">Make one</button>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 32, "\" hx-target=\"previous input\" hx-swap=\"outerHTML\" hx-params=\"none\">Generate</button>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -755,7 +755,7 @@ func hintOf(f adapter.Field) string {
 
 func secretHint(f adapter.Field, stored bool) string {
 	if stored {
-		return "leave empty to keep the stored one"
+		return "leave empty to keep the current value"
 	}
 	return hintOf(f)
 }
@@ -968,7 +968,7 @@ func saved(d adapter.Description, in api.Integration) templ.Component {
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
 		if len(in.Problems) == 0 {
-			templ_7745c5c3_Err = done("Saved. The next delivery goes by these settings.").Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = done("Saved. The next delivery uses these settings.").Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -981,7 +981,7 @@ func saved(d adapter.Description, in api.Integration) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 67, "<div><strong>Saved, and not complete yet</strong><ul>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 67, "<div><strong>Saved, but the settings are incomplete</strong><ul>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -1048,7 +1048,7 @@ func secretsPart(v *visit, x *integrationView) templ.Component {
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
 		if v.may(access.SecretsWrite) && makes(x.vendor) {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 72, "<section class=\"card\" aria-labelledby=\"secrets-title\"><h2 id=\"secrets-title\">Signing secrets</h2><p class=\"dim\">A new secret is shown once: enter it at the vendor. Old and new ones work until you end the old ones.</p>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 72, "<section class=\"card\" aria-labelledby=\"secrets-title\"><h2 id=\"secrets-title\">Signing secrets</h2><p class=\"dim\">A new secret is shown only once. Enter it in the vendor's system. Old secrets keep working until you retire them.</p>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -1059,9 +1059,9 @@ func secretsPart(v *visit, x *integrationView) templ.Component {
 				}
 				if x.OldSecretsEnd.IsZero() {
 					var templ_7745c5c3_Var51 string
-					templ_7745c5c3_Var51, templ_7745c5c3_Err = templ.JoinStringErrs("Old values still work until you end them: " + strings.Join(x.OldSecrets, ", "))
+					templ_7745c5c3_Var51, templ_7745c5c3_Err = templ.JoinStringErrs("These old secrets work until you retire them: " + strings.Join(x.OldSecrets, ", "))
 					if templ_7745c5c3_Err != nil {
-						return templ.Error{Err: templ_7745c5c3_Err, FileName: `settings.templ`, Line: 247, Col: 87}
+						return templ.Error{Err: templ_7745c5c3_Err, FileName: `settings.templ`, Line: 247, Col: 91}
 					}
 					_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var51))
 					if templ_7745c5c3_Err != nil {
@@ -1069,9 +1069,9 @@ func secretsPart(v *visit, x *integrationView) templ.Component {
 					}
 				} else {
 					var templ_7745c5c3_Var52 string
-					templ_7745c5c3_Var52, templ_7745c5c3_Err = templ.JoinStringErrs("Old values still work: " + strings.Join(x.OldSecrets, ", ") + ". They end ")
+					templ_7745c5c3_Var52, templ_7745c5c3_Err = templ.JoinStringErrs("These old secrets still work: " + strings.Join(x.OldSecrets, ", ") + ". They expire ")
 					if templ_7745c5c3_Err != nil {
-						return templ.Error{Err: templ_7745c5c3_Err, FileName: `settings.templ`, Line: 249, Col: 84}
+						return templ.Error{Err: templ_7745c5c3_Err, FileName: `settings.templ`, Line: 249, Col: 94}
 					}
 					_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var52))
 					if templ_7745c5c3_Err != nil {
@@ -1127,8 +1127,8 @@ func secretsPart(v *visit, x *integrationView) templ.Component {
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}
-					templ_7745c5c3_Err = confirm("rotate-"+f.Name, "Rotate "+f.Label+"?", "A new secret is made now and shown once. What is sent from then on is signed with it and with the old one. Enter it at the vendor's, then end the old one.",
-						integrationURL(x.ID, "secrets", f.Name, "rotate"), "#secret-made", "Make a new secret", false).Render(ctx, templ_7745c5c3_Buffer)
+					templ_7745c5c3_Err = confirm("rotate-"+f.Name, "Rotate "+f.Label+"?", "A new secret is generated and shown once. Deliveries are then signed with both the new and the old secret. Enter the new secret in the vendor's system, then retire the old one.",
+						integrationURL(x.ID, "secrets", f.Name, "rotate"), "#secret-made", "Generate new secret", false).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}
@@ -1142,8 +1142,8 @@ func secretsPart(v *visit, x *integrationView) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = confirm("retire", "End the old secrets?", "What the vendor still signs with an old secret is refused from now on. Do this when the vendor uses the new one.",
-				integrationURL(x.ID, "secrets", "retire"), "#notices", "End old secrets", true).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = confirm("retire", "Retire the old secrets?", "Webhooks signed with an old secret will be rejected. Do this only after the vendor has switched to the new secret.",
+				integrationURL(x.ID, "secrets", "retire"), "#notices", "Retire old secrets", true).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -1189,7 +1189,7 @@ func retireButton(old, instead bool) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if old {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 84, "<button class=\"danger\" data-dialog=\"retire\">End old secrets…</button>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 84, "<button class=\"danger\" data-dialog=\"retire\">Retire old secrets…</button>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -1236,20 +1236,20 @@ func newSecret(name, secret string) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 87, "<div><strong>The new ")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 87, "<div><strong>New ")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
 		var templ_7745c5c3_Var57 string
 		templ_7745c5c3_Var57, templ_7745c5c3_Err = templ.JoinStringErrs(name)
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `settings.templ`, Line: 303, Col: 25}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `settings.templ`, Line: 303, Col: 21}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var57))
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 88, " secret. It is shown only now</strong><p><code id=\"secret-text\">")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 88, " secret. Copy it now: it will not be shown again.</strong><p><code id=\"secret-text\">")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

@@ -21,10 +21,10 @@ import (
 
 // site is where the pages are.
 type site struct {
-	admin *Admin
-	mux   *http.ServeMux
-	pages []*page  // in the order of the navigation
-	doors []string // what else is served, as http.ServeMux takes it
+	admin     *Admin
+	mux       *http.ServeMux
+	pages     []*page  // in the order of the navigation
+	endpoints []string // what else is served, as http.ServeMux takes it
 }
 
 // page is one that can be looked at.
@@ -92,18 +92,18 @@ func (s *site) page(p page) {
 
 // part adds a piece of a page that the page asks for by itself (hx-get).
 func (s *site) part(path string, component func(*visit) (templ.Component, error)) {
-	s.door("GET "+path, func(w http.ResponseWriter, v *visit) { s.answer(w, v, component) })
+	s.endpoint("GET "+path, func(w http.ResponseWriter, v *visit) { s.answer(w, v, component) })
 }
 
 // door adds what is neither a page nor live.
-func (s *site) door(pattern string, h func(http.ResponseWriter, *visit)) {
-	s.doors = append(s.doors, pattern)
+func (s *site) endpoint(pattern string, h func(http.ResponseWriter, *visit)) {
+	s.endpoints = append(s.endpoints, pattern)
 	s.mux.Handle(pattern, s.admin.signedIn(h))
 }
 
 // act adds something that can be done, by POST. What do returns is swapped into the form's target.
 func (s *site) act(path string, do func(*visit) (templ.Component, error)) {
-	s.door("POST "+path, func(w http.ResponseWriter, v *visit) {
+	s.endpoint("POST "+path, func(w http.ResponseWriter, v *visit) {
 		if err := v.ParseForm(); err != nil {
 			s.admin.fail(w, v, formProblem(err))
 			return
@@ -147,13 +147,13 @@ func formProblem(err error) error {
 	if errors.As(err, &large) {
 		return problem.Of(err)
 	}
-	return problem.New(problem.FieldInvalid, "the form cannot be read; load the page again")
+	return problem.New(problem.FieldInvalid, "the form could not be read; reload the page")
 }
 
 // open makes the screen of a page, for who may see it.
 func (p *page) open(v *visit) (screen, error) {
 	if !v.may(p.scope) {
-		return screen{}, problem.New(problem.ScopeMissing, "this page needs the scope %s; your API key has %s", p.scope, v.Caller().Scopes())
+		return screen{}, problem.New(problem.ScopeMissing, "this page requires the scope %s; your API key has %s", p.scope, v.Caller().Scopes())
 	}
 	return p.show(v)
 }
@@ -205,8 +205,8 @@ const smallest = 1400
 func (a *Admin) send(w http.ResponseWriter, r *http.Request, status int, body templ.Component) {
 	var b bytes.Buffer
 	if err := body.Render(r.Context(), &b); err != nil {
-		a.cfg.Logger.Error().Err(err).Str("route", r.Pattern).Msg("a page could not be rendered")
-		problem.Write(w, r, problem.New(problem.Internal, "the page could not be made; the node's log says more"))
+		a.cfg.Logger.Error().Err(err).Str("route", r.Pattern).Msg("could not render a page")
+		problem.Write(w, r, problem.New(problem.Internal, "the page could not be rendered; see the node's log for details"))
 		return
 	}
 	h := w.Header()

@@ -185,7 +185,7 @@ func typesDialog(types []api.KnownType) templ.Component {
 				return templ_7745c5c3_Err
 			}
 			if t.Recent {
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 15, "· seen lately")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 15, "· seen recently")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

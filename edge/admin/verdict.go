@@ -32,21 +32,21 @@ func reasonText(reason string) string {
 func testTitle(a event.Attempt) string {
 	switch a.Verdict {
 	case "delivered":
-		return "The vendor took the sample"
+		return "The vendor accepted the sample"
 	case "pause":
-		return "The vendor does not let us in"
+		return "The vendor denied access"
 	case "dead":
-		return "The vendor refused the sample"
+		return "The vendor rejected the sample"
 	}
-	return "The vendor could not take the sample now"
+	return "The sample could not be delivered right now"
 }
 
 // testWords tells what a vendor's answer means, and what to do.
 func testWords(a event.Attempt) string {
-	took := ", after " + lasted(time.Duration(a.Duration)) + "."
-	answer := "It answered " + strconv.Itoa(a.Status)
+	took := " after " + lasted(time.Duration(a.Duration)) + "."
+	answer := "It responded with " + strconv.Itoa(a.Status)
 	if a.Status == 0 {
-		answer = "No answer came"
+		answer = "There was no response"
 	}
 	if a.Verdict == "delivered" {
 		return answer + took
@@ -59,15 +59,15 @@ func testWords(a event.Attempt) string {
 	}
 	switch {
 	case a.Status == 401 || a.Status == 403 || a.Verdict == "pause":
-		return answer + took + " Check the secrets, and what they allow at the vendor's."
+		return answer + took + " Check the credentials and their permissions in the vendor's system."
 	case a.Status == 404 || a.Status == 410:
-		return answer + took + " Check the address: there is nothing at it."
+		return answer + took + " Check the address: the vendor did not find it."
 	case a.Status == 429:
-		return answer + took + " It is asked too often just now; deliveries wait and are tried again."
+		return answer + took + " The vendor's rate limit was reached. Real deliveries are retried."
 	case a.Status >= 500:
-		return answer + took + " The fault is on the vendor's side; deliveries wait and are tried again."
+		return answer + took + " The error is on the vendor's side. Real deliveries are retried."
 	case a.Verdict == "dead":
-		return answer + took + " It does not take such a message; compare the settings with what the vendor expects."
+		return answer + took + " Check that the settings match what the vendor expects."
 	}
 	return answer + took
 }
@@ -75,29 +75,29 @@ func testWords(a event.Attempt) string {
 // reasonWords says what a reason of ours means; "" for the vendor's.
 func reasonWords(reason string) string {
 	return map[string]string{
-		event.ReasonTimeout:       "The vendor took too long. Is the address right, and does its system answer?",
-		event.ReasonConnection:    "The connection was refused or broke. Is the address right, and does its system run?",
-		event.ReasonClock:         "The vendor takes nothing that is signed at another time than its own. Is the clock of the wedsync node right?",
-		event.ReasonBlocked:       "The address is a private one, which is not called. Enter a public one, or allow it in delivery.allowPrivate.",
-		event.ReasonMisconfigured: "The settings are not complete; the integration's page says what is missing.",
-		event.ReasonExhausted:     "Every try failed, though the vendor was up.",
-		event.ReasonExpired:       "It waited for longer than its integration's limit for waiting. The vendor was down, or the integration paused.",
-		event.ReasonEncode:        "What the vendor wants could not be made of the event: something is missing in it, or of another kind.",
-		event.ReasonExpression:    "An expression of the mapping failed on this event. Mend the mapping, then replay it.",
-		event.ReasonPanic:         "The adapter broke on this event. That is a defect of ours; please report it.",
-		event.ReasonOptedOut:      "The recipient has told the vendor to be left alone. A replay will be refused likewise.",
-		event.ReasonUnsupported:   "The vendor has no use for events of this type.",
-		event.ReasonEcho:          "The event came from this integration itself.",
-		event.ReasonLoop:          "The event came of one that had gone through this integration.",
-		event.ReasonHops:          "The event came of too many others, one after the other.",
-		event.ReasonOther:         "The event is of another supplier.",
-		event.ReasonErased:        "The wedding was erased while it waited.",
-		event.ReasonDigested:      "A later message tells it, too.",
-		event.ReasonSuperseded:    "The recipient was told something newer.",
+		event.ReasonTimeout:       "The request timed out. Check the address, and that the vendor's system is running.",
+		event.ReasonConnection:    "The connection was refused or interrupted. Check the address, and that the vendor's system is running.",
+		event.ReasonClock:         "The vendor rejected the signature's timestamp. Check the clock of the wedsync node.",
+		event.ReasonBlocked:       "Private addresses are blocked. Enter a public address, or allow this one in delivery.allowPrivate.",
+		event.ReasonMisconfigured: "The settings are incomplete. The integration's page shows what is missing.",
+		event.ReasonExhausted:     "Every attempt failed, although the vendor was up.",
+		event.ReasonExpired:       "The delivery exceeded the integration's maximum wait, because the vendor was down or the integration was paused.",
+		event.ReasonEncode:        "The event could not be converted to the vendor's format, because a field is missing or has the wrong type.",
+		event.ReasonExpression:    "An expression in the mapping failed for this event. Fix the mapping, then replay the delivery.",
+		event.ReasonPanic:         "The adapter crashed on this event. This is a bug in wedsync; please report it.",
+		event.ReasonOptedOut:      "The recipient has opted out with the vendor. A replay will be rejected too.",
+		event.ReasonUnsupported:   "The vendor does not support this event type.",
+		event.ReasonEcho:          "The event came from this same integration.",
+		event.ReasonLoop:          "The event was caused by an earlier event that passed through this integration.",
+		event.ReasonHops:          "The event is at the end of too long a chain of events.",
+		event.ReasonOther:         "The event belongs to another supplier.",
+		event.ReasonErased:        "The wedding's data was erased while the delivery was pending.",
+		event.ReasonDigested:      "The update is included in a digest.",
+		event.ReasonSuperseded:    "A newer update superseded this one.",
 		event.ReasonDisabled:      "The integration is disabled.",
-		event.ReasonDeleted:       "The integration was deleted while it waited.",
-		delivery.ReasonCanceled:   "The call was cut off when the node stopped.",
-		delivery.ReasonDNS:        "The name in the address is not known. Is it written right?",
-		delivery.ReasonTLS:        "The vendor's certificate does not hold. Is the address right, and the certificate in date?",
+		event.ReasonDeleted:       "The integration was deleted while the delivery was pending.",
+		delivery.ReasonCanceled:   "The request was interrupted because the node stopped.",
+		delivery.ReasonDNS:        "The host name could not be resolved. Check the address for typos.",
+		delivery.ReasonTLS:        "The vendor's TLS certificate is not valid. Check the address, and that the certificate has not expired.",
 	}[strings.TrimSpace(reason)]
 }

@@ -100,7 +100,7 @@ func ownerText(owner map[string]string) string {
 // stateName is a state in words.
 func stateName(s event.State) string {
 	if s == incompleteState {
-		return "Not complete"
+		return "Incomplete"
 	}
 	return sentence(cmp.Or(s, event.Unknown).Words())
 }

@@ -41,7 +41,7 @@ func (a assets) url(name string) string { return "/portal/assets/" + a.names[nam
 func (a assets) serve(w http.ResponseWriter, r *http.Request) {
 	data, ok := a.byName[r.PathValue("name")]
 	if !ok {
-		problem.Write(w, r, problem.New(problem.NotFound, "there is no such file in this release; load the page again"))
+		problem.Write(w, r, problem.New(problem.NotFound, "this file does not exist in this release; reload the page"))
 		return
 	}
 	keep(w, mime.TypeByExtension(path.Ext(r.PathValue("name"))))

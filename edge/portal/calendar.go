@@ -16,8 +16,8 @@ import (
 const calendarPath = "/portal/calendar"
 
 func (p *Portal) routeCalendar(mux *http.ServeMux) {
-	p.door(mux, "GET "+calendarPath, p.showCalendar)
-	p.door(mux, "POST "+calendarPath+"/renew", p.renewCalendar)
+	p.endpoint(mux, "GET "+calendarPath, p.showCalendar)
+	p.endpoint(mux, "POST "+calendarPath+"/renew", p.renewCalendar)
 	mux.HandleFunc("GET /portal/calendars/{name}", p.serveCalendar)
 }
 
@@ -63,11 +63,11 @@ func (p *Portal) serveCalendar(w http.ResponseWriter, r *http.Request) {
 	}
 	c, err := p.cfg.Calendars.open(r.Context(), id, secret)
 	if errors.Is(err, journal.ErrNotFound) {
-		problem.Write(w, r, problem.New(problem.NotFound, "there is no calendar at this address any more; its owner finds the new one on their page"))
+		problem.Write(w, r, problem.New(problem.NotFound, "this calendar link is not valid; get the current link from the portal's calendar page"))
 		return
 	}
 	if err != nil {
-		problem.Write(w, r, problem.New(problem.LogUnavailable, "the log does not answer; try again").After(time.Minute).Because(err))
+		problem.Write(w, r, problem.New(problem.LogUnavailable, "the event log is unavailable; try again later").After(time.Minute).Because(err))
 		return
 	}
 	text := c.ics(id)

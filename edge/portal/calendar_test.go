@@ -11,10 +11,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// calendarAddress is on the page, and what the programs ask for.
+// calendarAddress extracts the feed's path from the calendar page.
 var calendarAddress = regexp.MustCompile(`value="http://[^/]+(/portal/calendars/[^"]+\.ics)"`)
 
-// followed reads a calendar as the programs do that follow it, by what the entries are called.
+// followed fetches and parses a feed, as a calendar app does. It returns the events by summary.
 func (b *browser) followed(path string) map[string]*ics.VEvent {
 	b.t.Helper()
 	a := b.get(path)
@@ -35,7 +35,7 @@ func (b *browser) followed(path string) map[string]*ics.VEvent {
 	return all
 }
 
-func TestACalendarFollowsAllWeddings(t *testing.T) {
+func TestCalendarFeedTracksWeddingChanges(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.publish(t, "42", "booking.confirmed", `{"coupleId":"c1","coupleName":"Amélie & Jonas; \"the ones\", née Dupont-Müller von Hohenstein","venue":"Château de Vaux, Orangerie","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
@@ -69,7 +69,7 @@ func TestACalendarFollowsAllWeddings(t *testing.T) {
 		t.Errorf("cancelled: %v", all)
 	}
 
-	alice.post("/portal/calendar/renew", nil).shows(t, "This is the new address")
+	alice.post("/portal/calendar/renew", nil).shows(t, "your new calendar link")
 	for _, path := range []string{address, "/portal/calendars/x.ics", "/portal/calendars/.ics", "/portal/calendars/" + strings.Repeat("0", 24) + "..ics"} {
 		if a := program.get(path); a.status != http.StatusNotFound {
 			t.Errorf("%s: %d", path, a.status)
@@ -77,7 +77,7 @@ func TestACalendarFollowsAllWeddings(t *testing.T) {
 	}
 }
 
-func TestCalendarsForgetWhoIsErased(t *testing.T) {
+func TestErasureRemovesWeddingFromCalendars(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.publish(t, "42", "timeline.updated", `{"coupleId":"cpl_1","coupleName":"Amélie & Jonas","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
@@ -99,6 +99,6 @@ func TestCalendarsForgetWhoIsErased(t *testing.T) {
 	page.hides(t, "Ada")
 	must(t, n.calendars.End(t.Context(), map[string]string{"supplierId": "42"}))
 	if a := alice.get(calendarAddress.FindStringSubmatch(page.body)[1]); a.status != http.StatusNotFound {
-		t.Errorf("a calendar that was ended: %d", a.status)
+		t.Errorf("a deleted calendar: %d", a.status)
 	}
 }

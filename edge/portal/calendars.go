@@ -96,7 +96,7 @@ type wedding struct {
 // OpenCalendars reads what is new for all calendars now and then, until Close.
 func OpenCalendars(cfg CalendarConfig) (*Calendars, error) {
 	if cfg.Bucket == nil || cfg.History == nil {
-		return nil, errors.New("portal: CalendarConfig.Bucket or History is missing")
+		return nil, errors.New("portal: CalendarConfig.Bucket and History are required")
 	}
 	if cfg.Now == nil {
 		cfg.Now = time.Now
@@ -110,7 +110,7 @@ func OpenCalendars(cfg CalendarConfig) (*Calendars, error) {
 			select {
 			case <-tick.C:
 				if err := c.ReadAll(ctx); err != nil && ctx.Err() == nil {
-					c.cfg.Logger.Warn().Err(err).Msg("not all calendars have what is new; it is read within an hour")
+					c.cfg.Logger.Warn().Err(err).Msg("could not update every calendar; retrying in an hour")
 				}
 			case <-ctx.Done():
 				return

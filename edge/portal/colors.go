@@ -31,7 +31,7 @@ func colorsURL(color string) string {
 func serveColors(w http.ResponseWriter, r *http.Request) {
 	raw, err := hex.DecodeString(strings.TrimSuffix(r.PathValue("color"), ".css"))
 	if err != nil || len(raw) != len(color{}) {
-		problem.Write(w, r, problem.New(problem.NotFound, "there is no such colour; write it like 2858b8.css"))
+		problem.Write(w, r, problem.New(problem.NotFound, "invalid color; use six hex digits, such as 2858b8.css"))
 		return
 	}
 	keep(w, "text/css; charset=utf-8")

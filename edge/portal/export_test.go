@@ -2,14 +2,14 @@ package portal
 
 import "reflect"
 
-// Bounds of codes.
+// Limits on confirmation codes.
 const (
 	CodeTries    = codeTries
 	CodesPerHour = codesPerHour
 )
 
-// Doors are the addresses of all that is served to guests.
-func (p *Portal) Doors() []string { return p.doors }
+// Endpoints returns the patterns of all routes that need a guest session.
+func (p *Portal) Endpoints() []string { return p.endpoints }
 
 // Missing returns the names of texts that a language lacks, by its code.
 func Missing() map[string][]string {
@@ -35,7 +35,7 @@ func Missing() map[string][]string {
 	return missing
 }
 
-// Readable reports whether a colour, as the style sheet has it, can be read in both themes.
+// Readable reports whether the adjusted color has enough contrast in each theme.
 func Readable(wanted [3]uint8) (light, dark bool) {
 	return color(wanted).on(lightGround, color{}).contrast(lightGround) >= readable,
 		color(wanted).on(darkGround, color{255, 255, 255}).contrast(darkGround) >= readable

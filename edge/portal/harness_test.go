@@ -34,7 +34,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// net/http's ends by itself, half a second after a body was refused.
+	// This net/http goroutine exits on its own, half a second after a request body was rejected.
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("net/http.(*conn).closeWriteAndWait"))
 }
 
@@ -47,7 +47,7 @@ func must(tb testing.TB, err error) {
 	}
 }
 
-// node is a server with the portal before a real log, a real registry and real actors, without ClickHouse.
+// node is a server with the portal on top of a real event log, registry and actors, but no ClickHouse.
 type node struct {
 	url       string
 	registry  *registry.Registry
@@ -103,13 +103,15 @@ func start(t *testing.T, change ...func(*portal.Config)) *node {
 	t.Cleanup(sender.Close)
 	n.engine, err = actors.New(actors.Config{
 		Now:  func() time.Time { return time.Now().Add(time.Duration(n.later.Load())) },
-		Node: "n1", Journal: n.journal, Registry: n.registry, Caller: sender, Placement: cluster.NewSolo("n1"), Logger: zerolog.Nop(),
+		Node: "n1", Journal: n.journal, Registry: n.registry, Caller: sender, Placement: cluster.NewSolo("n1"), Logger: zerolog.Nop(), Direct: true,
 		Retry: delivery.RetryPolicy{Waits: []time.Duration{time.Millisecond}},
 	})
 	must(t, err)
 	n.engine.Start()
 	t.Cleanup(func() { must(t, n.engine.Stop(context.Background())) })
-	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{Bucket: buckets["config"], History: n.journal, Logger: zerolog.Nop()})
+	// Calendars drop past weddings, so their clock stays before the dates that the tests use.
+	today := func() time.Time { return time.Date(2027, time.January, 1, 0, 0, 0, 0, time.UTC) }
+	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{Bucket: buckets["config"], History: n.journal, Logger: zerolog.Nop(), Now: today})
 	must(t, err)
 	t.Cleanup(n.calendars.Close)
 	n.types, err = eventtypes.Open(t.Context(), buckets["config"], zerolog.Nop())
@@ -140,7 +142,7 @@ func start(t *testing.T, change ...func(*portal.Config)) *node {
 	return n
 }
 
-// connect connects the simulator under an id, and sends it what is published about its supplier.
+// connect adds an integration that delivers a supplier's events to the simulator.
 func (n *node) connect(t *testing.T, id, supplier string) {
 	t.Helper()
 	in, secrets := n.sim.Integration(id)
@@ -165,7 +167,7 @@ func (n *node) publish(t *testing.T, supplier, kind, payload string) {
 	must(t, err)
 }
 
-// addDeadLetter makes a failed delivery of an event to an integration, and returns its number.
+// addDeadLetter stores a failed delivery to an integration and returns its sequence number.
 func (n *node) addDeadLetter(t *testing.T, integration, supplier, id, kind string) uint64 {
 	t.Helper()
 	channel := "supplier:dashboard:" + supplier
@@ -199,7 +201,7 @@ func (n *node) link(t *testing.T, body string) string {
 	return made.URL
 }
 
-// browser is one that keeps cookies and goes nowhere by itself.
+// browser is an HTTP client that keeps cookies and does not follow redirects.
 type browser struct {
 	t      *testing.T
 	base   string
@@ -216,7 +218,7 @@ func (n *node) browser(t *testing.T) *browser {
 	return &browser{t, n.url, &http.Client{Transport: tr, Jar: jar, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}}
 }
 
-// visitor is a browser that came by a link for a supplier.
+// visitor returns a browser that has opened a supplier's portal link.
 func (n *node) visitor(t *testing.T, supplier, more string) *browser {
 	t.Helper()
 	b := n.browser(t)
@@ -226,27 +228,27 @@ func (n *node) visitor(t *testing.T, supplier, more string) *browser {
 	return b
 }
 
-// enter does what the page of a link does.
-func (b *browser) enter(link string) answer {
+// enter redeems a link, as the link's landing page does.
+func (b *browser) enter(link string) response {
 	b.t.Helper()
 	u, err := url.Parse(link)
 	must(b.t, err)
 	return b.do(http.MethodPost, u.Path, url.Values{"link": {u.Query().Get("link")}})
 }
 
-type answer struct {
+type response struct {
 	status int
 	header http.Header
 	body   string
 }
 
-func (b *browser) get(path string) answer {
+func (b *browser) get(path string) response {
 	b.t.Helper()
 	return b.do(http.MethodGet, path, nil)
 }
 
-// post does something, and returns the page that it leads to.
-func (b *browser) post(path string, form url.Values) answer {
+// post submits a form and returns the page that it redirects to.
+func (b *browser) post(path string, form url.Values) response {
 	b.t.Helper()
 	a := b.do(http.MethodPost, path, form)
 	if a.status == http.StatusSeeOther {
@@ -255,7 +257,7 @@ func (b *browser) post(path string, form url.Values) answer {
 	return a
 }
 
-func (b *browser) do(method, path string, form url.Values, header ...string) answer {
+func (b *browser) do(method, path string, form url.Values, header ...string) response {
 	b.t.Helper()
 	req, err := http.NewRequestWithContext(b.t.Context(), method, b.base+path, strings.NewReader(form.Encode()))
 	must(b.t, err)
@@ -270,11 +272,11 @@ func (b *browser) do(method, path string, form url.Values, header ...string) ans
 	defer resp.Body.Close()
 	text, err := io.ReadAll(resp.Body)
 	must(b.t, err)
-	return answer{resp.StatusCode, resp.Header, string(text)}
+	return response{resp.StatusCode, resp.Header, string(text)}
 }
 
 // shows fails unless a page has all of the texts.
-func (a answer) shows(t *testing.T, texts ...string) {
+func (a response) shows(t *testing.T, texts ...string) {
 	t.Helper()
 	if a.status != http.StatusOK {
 		t.Fatalf("answered %d: %s", a.status, a.body)
@@ -287,26 +289,11 @@ func (a answer) shows(t *testing.T, texts ...string) {
 }
 
 // hides fails if a page has any of the texts.
-func (a answer) hides(t *testing.T, texts ...string) {
+func (a response) hides(t *testing.T, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
 		if strings.Contains(a.body, text) {
 			t.Errorf("%q is on the page:\n%s", text, a.body)
-		}
-	}
-}
-
-// eventually waits until what holds.
-func eventually(tb testing.TB, what string, holds func() bool) {
-	tb.Helper()
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	deadline := time.After(2 * time.Minute)
-	for !holds() {
-		select {
-		case <-tick.C:
-		case <-deadline:
-			tb.Fatalf("waited in vain for: %s", what)
 		}
 	}
 }

@@ -21,14 +21,14 @@ const notifyPath = "/portal/notify"
 // A guest is told by an integration of their own that uses an account of the planner's, and by mappings from the channels
 // that concern them. Both are made when the guest has entered the code that was sent to the address.
 func (p *Portal) routeNotify(mux *http.ServeMux) {
-	p.door(mux, "GET "+notifyPath, p.showWays)
-	p.door(mux, "POST "+notifyPath, p.askForCode)
-	p.door(mux, "POST "+notifyPath+"/confirm", p.confirm)
-	p.door(mux, "POST "+notifyPath+"/forget", p.forgetCode)
-	p.door(mux, "GET "+notifyPath+"/{id}", p.showWay)
-	p.door(mux, "POST "+notifyPath+"/{id}", p.changeWay)
-	p.door(mux, "POST "+notifyPath+"/{id}/test", p.testWay)
-	p.door(mux, "POST "+notifyPath+"/{id}/delete", p.deleteWay)
+	p.endpoint(mux, "GET "+notifyPath, p.showWays)
+	p.endpoint(mux, "POST "+notifyPath, p.askForCode)
+	p.endpoint(mux, "POST "+notifyPath+"/confirm", p.confirm)
+	p.endpoint(mux, "POST "+notifyPath+"/forget", p.forgetCode)
+	p.endpoint(mux, "GET "+notifyPath+"/{id}", p.showWay)
+	p.endpoint(mux, "POST "+notifyPath+"/{id}", p.changeWay)
+	p.endpoint(mux, "POST "+notifyPath+"/{id}/test", p.testWay)
+	p.endpoint(mux, "POST "+notifyPath+"/{id}/delete", p.deleteWay)
 }
 
 // wish is what somebody wants to be told, and when.

@@ -13,10 +13,11 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/portal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// planner is a mail server, with the integration "planner" that uses it.
+// planner starts a mail server and adds the integration "planner" that uses it.
 func (n *node) planner(t *testing.T) *vendors.Email {
 	t.Helper()
 	mail, err := vendors.StartEmail(t.Context(), vendors.Config{})
@@ -34,7 +35,7 @@ const viaPlanner = `,"accounts":["planner"]`
 
 var sixDigits = regexp.MustCompile(`\b\d{6}\b`)
 
-// wished is the form of somebody who wants mail by night alone.
+// wished returns the form of a supplier who wants email only at night.
 func wished(address string) url.Values {
 	return url.Values{
 		"account": {"planner"}, "address": {address}, "type": {"timeline.updated", "wedding.cancelled"}, "window": {"0s"},
@@ -42,13 +43,13 @@ func wished(address string) url.Values {
 	}
 }
 
-func TestASupplierChoosesHowSheIsTold(t *testing.T) {
+func TestSupplierSetsUpNotifications(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	mail := n.planner(t)
 	alice := n.visitor(t, "42", viaPlanner+`,"language":"de"`)
-	alice.get("/portal/notify").shows(t, "E-Mail", "Der Ablauf ändert sich")
-	alice.post("/portal/notify", wished("alice@example.com")).shows(t, "Geben Sie den Code ein", "alice@example.com")
+	alice.get("/portal/notify").shows(t, "E-Mail", "Ablauf geändert")
+	alice.post("/portal/notify", wished("alice@example.com")).shows(t, "Code eingeben", "alice@example.com")
 	first := mail.Received()[0]
 	code := sixDigits.FindString(string(first.Body))
 	if to := first.Header["Delivered-To"]; !slices.Equal(to, []string{"alice@example.com"}) || code == "" || !strings.Contains(string(first.Body), "lang=3D\"de\"") {
@@ -57,11 +58,11 @@ func TestASupplierChoosesHowSheIsTold(t *testing.T) {
 	if len(n.registry.Mappings()) > 0 || len(n.registry.Integrations()) > 1 {
 		t.Error("something was stored before the address was confirmed")
 	}
-	if a := alice.post("/portal/notify/confirm", url.Values{"code": {"000000x"}}); a.status != http.StatusUnprocessableEntity || !strings.Contains(a.body, "Das ist nicht der Code") {
+	if a := alice.post("/portal/notify/confirm", url.Values{"code": {"000000x"}}); a.status != http.StatusUnprocessableEntity || !strings.Contains(a.body, "Der Code ist falsch") {
 		t.Errorf("a wrong code: %d %s", a.status, a.body)
 	}
-	alice.post("/portal/notify/confirm", url.Values{"code": {code[:3] + " " + code[3:]}}).shows(t, "E-Mail: alice@example.com", "nicht von 07:00 bis 22:00")
-	alice.post("/portal/notify/confirm", url.Values{"code": {code}}).shows(t, "Ab jetzt schreiben wir") // a second click
+	alice.post("/portal/notify/confirm", url.Values{"code": {code[:3] + " " + code[3:]}}).shows(t, "E-Mail: alice@example.com", "Ruhezeit 07:00–22:00 Uhr")
+	alice.post("/portal/notify/confirm", url.Values{"code": {code}}).shows(t, "Ab sofort benachrichtigen wir") // a second click
 
 	m := n.registry.Mappings()[0]
 	target := m.Targets[0]
@@ -74,30 +75,30 @@ func TestASupplierChoosesHowSheIsTold(t *testing.T) {
 		t.Errorf("stored %+v", e.Integration)
 	}
 	n.publish(t, "42", "wedding.cancelled", `{"coupleId":"c1","coupleName":"Amélie & Jonas","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	must(t, mail.Wait(ctx, 2))
 
 	way := "/portal/notify/" + e.Integration.ID
 	alice.get(way).shows(t, "07:00", "Europe/Berlin")
-	alice.post(way, url.Values{"type": {"timeline.updated"}, "window": {"24h"}, "zone": {"Europe/Lisbon"}}).shows(t, "Einmal am Tag")
-	alice.get(way).shows(t, "Europe/Lisbon", "sagen wir es Ihnen sofort")
+	alice.post(way, url.Values{"type": {"timeline.updated"}, "window": {"24h"}, "zone": {"Europe/Lisbon"}}).shows(t, "Als tägliche Zusammenfassung")
+	alice.get(way).shows(t, "Europe/Lisbon", "nicht während der Ruhezeit")
 	if e, _ := n.registry.Lookup(e.Integration.ID); e.Integration.Account != "planner" || !strings.Contains(string(e.Integration.Settings), `"time_zone":"Europe/Lisbon"`) {
 		t.Errorf("with another time zone: %s", e.Integration.Settings)
 	}
 	must(t, n.types.Put(t.Context(), eventtypes.Type{Name: "tasting.booked", Title: "Eine Verkostung ist gebucht"}))
 	alice.get(way).shows(t, "Eine Verkostung ist gebucht")
 	if a := alice.post(way, url.Values{"window": {"24h"}}); a.status != http.StatusUnprocessableEntity {
-		t.Errorf("no news: %d", a.status)
+		t.Errorf("no event types: %d", a.status)
 	}
-	alice.post(way+"/test", nil).shows(t, "Eine Probe ist")
-	alice.post(way+"/delete", nil).shows(t, "Dorthin schreiben wir Ihnen nicht mehr")
+	alice.post(way+"/test", nil).shows(t, "eine Testnachricht gesendet")
+	alice.post(way+"/delete", nil).shows(t, "keine Benachrichtigungen mehr")
 	if len(n.registry.Mappings()) > 0 || len(n.registry.Integrations()) > 1 {
 		t.Errorf("left are %+v", n.registry.Mappings())
 	}
 }
 
-func TestCodesCannotBeGuessedNorFlood(t *testing.T) {
+func TestCodeAttemptsAndRequestsAreLimited(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	mail := n.planner(t)
@@ -109,7 +110,7 @@ func TestCodesCannotBeGuessedNorFlood(t *testing.T) {
 	}
 	wrong := wished("alice@example.com")
 	wrong.Set("zone", "Nowhere")
-	if a := alice.post("/portal/notify", wrong); a.status != http.StatusUnprocessableEntity || !strings.Contains(a.body, "The hours or the time zone") {
+	if a := alice.post("/portal/notify", wrong); a.status != http.StatusUnprocessableEntity || !strings.Contains(a.body, "check the quiet hours and the time zone") {
 		t.Errorf("a wrong time zone: %d", a.status)
 	}
 	alice.post("/portal/notify", wished("alice@example.com")).shows(t, "Enter the code")
@@ -132,24 +133,25 @@ func TestCodesCannotBeGuessedNorFlood(t *testing.T) {
 	}
 }
 
-// What she chose on one page tells her that the system from another page takes nothing.
-func TestASupplierIsToldThatHerSystemFails(t *testing.T) {
+// A supplier's contact method also receives the outage notices for their connected systems.
+func TestSupplierIsNotifiedOfOutage(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	mail := n.planner(t)
 	alice := n.visitor(t, "42", viaPlanner+`,"language":"de"`)
 	form := wished("alice@example.com") // with the browser's time zone
 	form.Del("quiet")
-	alice.post("/portal/notify", form).shows(t, "Geben Sie den Code ein")
+	alice.post("/portal/notify", form).shows(t, "Code eingeben")
 	alice.post("/portal/notify/confirm", url.Values{"code": {sixDigits.FindString(string(mail.Received()[0].Body))}}).shows(t, "E-Mail: alice@example.com")
 	alice.post("/portal/connect/webhook", url.Values{"settings.url": {n.sim.URL()}}).shows(t, "Verbunden.")
 	n.sim.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
 	n.publish(t, "42", "booking.updated", `{"coupleId":"c1"}`)
-	eventually(t, "the system to fail", func() bool {
-		return slices.ContainsFunc(n.engine.Healths(t.Context()), func(h event.Health) bool { return h.State == event.Open })
+	testkit.Eventually(t, "the circuit breaker to open", func() ([]event.Health, bool) {
+		all := n.engine.Healths(t.Context())
+		return all, slices.ContainsFunc(all, func(h event.Health) bool { return h.State == event.Open })
 	})
 	n.later.Store(int64(time.Hour))
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	ended := make(chan error, 1)
 	go func() { ended <- n.engine.TellOutages(ctx) }()
@@ -158,6 +160,6 @@ func TestASupplierIsToldThatHerSystemFails(t *testing.T) {
 	must(t, <-ended)
 	got := strings.ReplaceAll(string(mail.Received()[1].Body), "=\r\n", "")
 	if !strings.Contains(got, "Subject: Ihr System nimmt nichts mehr an: Signed webhook") || !regexp.MustCompile(`\(UTC\+0[12]:00\)`).MatchString(got) {
-		t.Errorf("she was told %s", got)
+		t.Errorf("the supplier received %s", got)
 	}
 }

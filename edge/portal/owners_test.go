@@ -11,19 +11,19 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// seen says how what is served to guests is tried across two owners, alpha and beta. What is alpha's has alpha in its
-// name.
-type seen struct {
-	path    string // with %s for what is looked at or acted upon
-	alpha   string // such a thing of alpha's
-	nothing string // and one that does not exist; "": it lists
+// routeCase describes how to request one route as each of two owners, alpha and beta. Everything that belongs to
+// alpha has "alpha" in its name.
+type routeCase struct {
+	path    string // with %s in place of the object's ID
+	alpha   string // the ID of one of alpha's objects
+	nothing string // an ID that does not exist; empty if the route lists
 	form    url.Values
 }
 
-// requestID is what differs between any two answers.
+// requestID matches the only part that differs between equal responses.
 var requestID = regexp.MustCompile(`[0-9A-Z]{10}-[0-9a-z]+`)
 
-// A guest sees and changes nothing of another owner: it is as what does not exist.
+// A guest cannot read or change another owner's objects, or tell them from objects that do not exist.
 func TestThePortalKeepsOwnersApart(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -40,17 +40,17 @@ func TestThePortalKeepsOwnersApart(t *testing.T) {
 		})
 		must(t, err)
 	}
-	way := func(path string) seen {
-		return seen{path: "/portal/notify/%s" + path, alpha: "alpha-mail", nothing: "gamma-mail", form: url.Values{"type": {"a.b"}}}
+	way := func(path string) routeCase {
+		return routeCase{path: "/portal/notify/%s" + path, alpha: "alpha-mail", nothing: "gamma-mail", form: url.Values{"type": {"a.b"}}}
 	}
-	system := func(path string, form ...string) seen {
-		s := seen{path: "/portal/systems/%s" + path, alpha: "alpha-crm", nothing: "gamma-crm", form: url.Values{}}
+	system := func(path string, form ...string) routeCase {
+		s := routeCase{path: "/portal/systems/%s" + path, alpha: "alpha-crm", nothing: "gamma-crm", form: url.Values{}}
 		for i := 0; i < len(form); i += 2 {
 			s.form.Set(form[i], form[i+1])
 		}
 		return s
 	}
-	all := map[string]seen{
+	all := map[string]routeCase{
 		"GET /portal/systems":                     {path: "/portal/systems"},
 		"GET /portal/connect/{vendor}":            {path: "/portal/connect/studiocloud"},
 		"POST /portal/connect/{vendor}":           {path: "/portal/connect/studiocloud", form: url.Values{"settings.url": {"nowhere"}}},
@@ -83,15 +83,15 @@ func TestThePortalKeepsOwnersApart(t *testing.T) {
 		return fmt.Sprint(err, ok, e.Revision, e.SecretsRevision, len(n.registry.Integrations()), len(n.registry.Mappings()))
 	}
 	before := state()
-	for _, door := range n.portal.Doors() {
-		s, known := all[door]
-		delete(all, door)
+	for _, endpoint := range n.portal.Endpoints() {
+		s, known := all[endpoint]
+		delete(all, endpoint)
 		if !known {
-			t.Errorf("%s: this test does not know it: say what it shows to whom", door)
+			t.Errorf("%s: unknown route; add it to this test", endpoint)
 			continue
 		}
-		method, _, _ := strings.Cut(door, " ")
-		ask := func(thing string) answer {
+		method, _, _ := strings.Cut(endpoint, " ")
+		ask := func(thing string) response {
 			path := s.path
 			if thing != "" {
 				path = fmt.Sprintf(path, thing)
@@ -103,18 +103,18 @@ func TestThePortalKeepsOwnersApart(t *testing.T) {
 		got := ask(s.alpha)
 		if s.nothing != "" {
 			if none := ask(s.nothing); got.status != none.status || got.body != none.body {
-				t.Errorf("%s: of alpha's, beta is answered %d %s\nof what does not exist  %d %s", door, got.status, got.body, none.status, none.body)
+				t.Errorf("%s: for alpha's object beta got %d %s\nfor a missing object  %d %s", endpoint, got.status, got.body, none.status, none.body)
 			}
 		}
 		if strings.Contains(got.body, "alpha") {
-			t.Errorf("%s: beta is shown %d %s", door, got.status, got.body)
+			t.Errorf("%s: beta is shown %d %s", endpoint, got.status, got.body)
 		}
 	}
-	for door := range all {
-		t.Errorf("there is no %s any more", door)
+	for endpoint := range all {
+		t.Errorf("%s is in this test but is not served", endpoint)
 	}
 	if after := state(); after != before {
-		t.Errorf("beta has changed what is alpha's, from %s to %s", before, after)
+		t.Errorf("beta changed alpha's data from %s to %s", before, after)
 	}
 	alpha.get(home).shows(t, "alpha-crm", "Couple of alpha")
 	alpha.get("/portal/notify").shows(t, "alpha@example.com")

@@ -25,17 +25,17 @@ type Config struct {
 
 // Portal serves /portal. It is safe for concurrent use.
 type Portal struct {
-	cfg    Config
-	assets assets
-	frames string // as a policy names them
-	same   *http.CrossOriginProtection
-	doors  []string // what is served to guests, as http.ServeMux takes it
+	cfg       Config
+	assets    assets
+	frames    string // as a policy names them
+	same      *http.CrossOriginProtection
+	endpoints []string // what is served to guests, as http.ServeMux takes it
 }
 
 // New returns the page, or an error that names what is missing in the configuration.
 func New(cfg Config) (*Portal, error) {
 	if cfg.API == nil || cfg.Sessions == nil || cfg.Calendars == nil || cfg.Codes == nil {
-		return nil, errors.New("portal: Config.API, Sessions, Calendars or Codes is missing")
+		return nil, errors.New("portal: Config.API, Sessions, Calendars and Codes are required")
 	}
 	if cfg.Now == nil {
 		cfg.Now = time.Now
@@ -64,7 +64,7 @@ func (p *Portal) Mount(mux *http.ServeMux) {
 }
 
 // door adds what is served to guests.
-func (p *Portal) door(mux *http.ServeMux, pattern string, h func(http.ResponseWriter, *visit)) {
-	p.doors = append(p.doors, pattern)
+func (p *Portal) endpoint(mux *http.ServeMux, pattern string, h func(http.ResponseWriter, *visit)) {
+	p.endpoints = append(p.endpoints, pattern)
 	mux.Handle(pattern, p.guest(h))
 }

@@ -15,9 +15,9 @@ import (
 )
 
 func (p *Portal) routeSent(mux *http.ServeMux) {
-	p.door(mux, "GET "+home, p.showSent)
-	p.door(mux, "POST /portal/retry", p.retry)
-	p.door(mux, "POST /portal/retry/{seq}", p.retry)
+	p.endpoint(mux, "GET "+home, p.showSent)
+	p.endpoint(mux, "POST /portal/retry", p.retry)
+	p.endpoint(mux, "POST /portal/retry/{seq}", p.retry)
 }
 
 // sent is an update that went to one of the guest's systems.

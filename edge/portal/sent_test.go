@@ -3,11 +3,13 @@ package portal_test
 import (
 	"fmt"
 	"testing"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 const home = "/portal"
 
-func TestWhatDidNotArriveIsSentAgain(t *testing.T) {
+func TestResendFailedUpdate(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.connect(t, "alices-crm", "42")
@@ -15,14 +17,14 @@ func TestWhatDidNotArriveIsSentAgain(t *testing.T) {
 	seq := n.addDeadLetter(t, "alices-crm", "42", "e1", "timeline.updated")
 	alice := n.visitor(t, "42", "")
 	alice.get(home).hides(t, "supplier:dashboard", "mapping", "scope", "timeline.updated")
-	alice.get(home).shows(t, "Amélie &amp; Jonas", "The schedule changes", "The &lt;b&gt;alices-crm&lt;/b&gt;", "Did not arrive", "Your system did not answer.", "The full list cannot be shown")
-	alice.post(fmt.Sprintf("/portal/retry/%d", seq), nil).shows(t, "on its way to you again")
-	eventually(t, "it to leave the list", func() bool {
-		_, err := n.journal.DeadLetter(t.Context(), seq)
-		return err != nil
+	alice.get(home).shows(t, "Amélie &amp; Jonas", "Schedule changed", "The &lt;b&gt;alices-crm&lt;/b&gt;", "Not delivered", "Your system did not respond.", "The full list is not available")
+	alice.post(fmt.Sprintf("/portal/retry/%d", seq), nil).shows(t, "sending it again")
+	testkit.Eventually(t, "the dead letter to be removed", func() (any, bool) {
+		letter, err := n.journal.DeadLetter(t.Context(), seq)
+		return letter, err != nil
 	})
-	// It is not told what is older than what it knows.
+	// An update is not resent if a newer one supersedes it.
 	n.publish(t, "42", "timeline.updated", `{"coupleId":"c-42"}`)
 	n.addDeadLetter(t, "alices-crm", "42", "e2", "timeline.updated")
-	alice.post("/portal/retry", nil).shows(t, "you have been told something newer since")
+	alice.post("/portal/retry", nil).shows(t, "you already have a newer update")
 }

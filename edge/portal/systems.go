@@ -24,15 +24,15 @@ const (
 // A guest connects a system in steps on one page: what it needs is entered, a secret is made for it, and each kind of
 // news is tried. From the first step on, what concerns the guest waits for it.
 func (p *Portal) routeSystems(mux *http.ServeMux) {
-	p.door(mux, "GET "+systemsPath, p.showSystems)
-	p.door(mux, "GET "+connectPath+"/{vendor}", p.showVendor)
-	p.door(mux, "POST "+connectPath+"/{vendor}", p.connect)
-	p.door(mux, "GET "+systemsPath+"/{id}", p.showSystem)
-	p.door(mux, "POST "+systemsPath+"/{id}", p.changeSystem)
-	p.door(mux, "POST "+systemsPath+"/{id}/secret/{name}", p.makeSecret)
-	p.door(mux, "POST "+systemsPath+"/{id}/test", p.testSystem)
-	p.door(mux, "POST "+systemsPath+"/{id}/again", p.tryAgainNow)
-	p.door(mux, "POST "+systemsPath+"/{id}/delete", p.deleteSystem)
+	p.endpoint(mux, "GET "+systemsPath, p.showSystems)
+	p.endpoint(mux, "GET "+connectPath+"/{vendor}", p.showVendor)
+	p.endpoint(mux, "POST "+connectPath+"/{vendor}", p.connect)
+	p.endpoint(mux, "GET "+systemsPath+"/{id}", p.showSystem)
+	p.endpoint(mux, "POST "+systemsPath+"/{id}", p.changeSystem)
+	p.endpoint(mux, "POST "+systemsPath+"/{id}/secret/{name}", p.makeSecret)
+	p.endpoint(mux, "POST "+systemsPath+"/{id}/test", p.testSystem)
+	p.endpoint(mux, "POST "+systemsPath+"/{id}/again", p.tryAgainNow)
+	p.endpoint(mux, "POST "+systemsPath+"/{id}/delete", p.deleteSystem)
 }
 
 // connectable are the vendors with a system outside that the guest can connect. Those that tell people have a page of
@@ -59,7 +59,7 @@ func describe(vendor string) (adapter.Description, error) {
 	if at := slices.IndexFunc(all, func(d adapter.Description) bool { return d.Vendor == vendor }); at >= 0 {
 		return all[at], nil
 	}
-	return adapter.Description{}, problem.New(problem.VendorUnknown, "there is no system %.80q to connect", vendor)
+	return adapter.Description{}, problem.New(problem.VendorUnknown, "%.80q is not a system that can be connected", vendor)
 }
 
 // system is one of the guest's, as its page shows it.

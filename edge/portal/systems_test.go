@@ -7,13 +7,13 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/eventtypes"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-func TestASupplierConnectsHerSystem(t *testing.T) {
+func TestSupplierConnectsSystem(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	in, secrets := n.sim.Integration("sim")
@@ -25,24 +25,24 @@ func TestASupplierConnectsHerSystem(t *testing.T) {
 	if a := alice.post("/portal/connect/webhook", url.Values{"settings.url": {"nowhere"}}); a.status != http.StatusUnprocessableEntity || !strings.Contains(a.body, "aria-invalid") || !strings.Contains(a.body, "nowhere") {
 		t.Errorf("a wrong address: %d %s", a.status, a.body)
 	}
-	alice.post("/portal/connect/webhook", url.Values{"settings.url": {settings.URL}}).shows(t, "Connected. Two steps are left", "Make a secret")
+	alice.post("/portal/connect/webhook", url.Values{"settings.url": {settings.URL}}).shows(t, "Connected. To finish", "Create a key")
 	stored := n.registry.Integrations()[0]
 	path := "/portal/systems/" + stored.ID
 	if stored.Owner["supplierId"] != "42" || n.registry.Mappings()[0].Pattern != "supplier:dashboard:42" {
 		t.Errorf("stored %+v, %+v", stored, n.registry.Mappings())
 	}
-	alice.post(path+"/test", url.Values{"type": {"timeline.updated"}}).shows(t, "It refused the test (401)")
-	n.publish(t, "42", "timeline.updated", `{"coupleId":"c1"}`) // which waits
-	alice.post(path+"/secret/signing", nil).shows(t, "whsec_", "It is not shown again")
+	alice.post(path+"/test", url.Values{"type": {"timeline.updated"}}).shows(t, "rejected the test (error 401)")
+	n.publish(t, "42", "timeline.updated", `{"coupleId":"c1"}`) // stays pending
+	alice.post(path+"/secret/signing", nil).shows(t, "whsec_", "will not be shown again")
 	alice.get(path).hides(t, "whsec_")
-	// The simulator knows a secret of its own.
+	// The simulator accepts only its own secret.
 	must(t, n.registry.SetSecrets(t.Context(), stored.ID, map[string]event.Secret{"signing": secrets.Current("signing")}))
-	alice.post(path+"/test", url.Values{"type": {"timeline.updated"}}).shows(t, "It works: the test has arrived")
-	alice.post(path+"/again", nil).shows(t, "We are trying it now")
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	alice.post(path+"/test", url.Values{"type": {"timeline.updated"}}).shows(t, "It works: your system received the test")
+	alice.post(path+"/again", nil).shows(t, "We are trying again now")
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	must(t, n.sim.Wait(ctx, 2))
-	alice.get(home).hides(t, "Did not arrive")
+	alice.get(home).hides(t, "Not delivered")
 
 	if a := alice.post(path, url.Values{"settings.url": {"nowhere"}}); a.status != http.StatusUnprocessableEntity {
 		t.Errorf("a wrong address: %d", a.status)
@@ -54,8 +54,8 @@ func TestASupplierConnectsHerSystem(t *testing.T) {
 	}
 }
 
-// A second click, or going back to the form, makes no second system, and what was corrected there is taken.
-func TestASystemIsConnectedOnce(t *testing.T) {
+// Submitting the form again updates the same system instead of creating a second one.
+func TestResubmittedFormConnectsOneSystem(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	alice := n.visitor(t, "42", "")
@@ -70,19 +70,19 @@ func TestASystemIsConnectedOnce(t *testing.T) {
 	}
 }
 
-// The team's own event types are called as the catalogue calls them, and an example of each can be sent.
-func TestOwnEventTypesAreTried(t *testing.T) {
+// Custom event types are shown with their catalog titles, and each can be sent as a test.
+func TestSampleOfCustomEventType(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.connect(t, "crm", "42")
 	must(t, n.types.Put(t.Context(), eventtypes.Type{Name: "ceremony.moved", Title: "The ceremony moves", Example: json.RawMessage(`{"to":"the garden"}`)}))
 	alice := n.visitor(t, "42", "")
-	alice.get("/portal/systems/crm").shows(t, "The ceremony moves", "The schedule changes")
-	alice.post("/portal/systems/crm/test", url.Values{"type": {"ceremony.moved"}}).shows(t, "It works: the test has arrived")
+	alice.get("/portal/systems/crm").shows(t, "The ceremony moves", "Schedule changed")
+	alice.post("/portal/systems/crm/test", url.Values{"type": {"ceremony.moved"}}).shows(t, "It works: your system received the test")
 	if got := n.sim.Received(); len(got) != 1 || !strings.Contains(string(got[0].Body), "the garden") {
 		t.Errorf("the system was sent %+v", got)
 	}
 	n.addDeadLetter(t, "crm", "42", "e1", "ceremony.moved")
 	alice.get(home).shows(t, "The ceremony moves")
-	alice.get(home).hides(t, "Something else changed")
+	alice.get(home).hides(t, "Other change")
 }

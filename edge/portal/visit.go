@@ -57,7 +57,7 @@ func (p *Portal) policy(logo string) string {
 }
 
 func (p *Portal) refuseOrigin(w http.ResponseWriter, r *http.Request) {
-	problem.Write(w, r, problem.New(problem.OriginNotAllowed, "this was sent by a page of another origin; open the portal itself and do it there"))
+	problem.Write(w, r, problem.New(problem.OriginNotAllowed, "cross-origin requests are not allowed; submit the form from the portal"))
 }
 
 // guest serves who came by a link; others are told how to.
@@ -110,7 +110,7 @@ func (p *Portal) enter(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	case err != nil:
-		p.cfg.Logger.Error().Err(err).Msg("a visit could not be stored")
+		p.cfg.Logger.Error().Err(err).Msg("could not store a portal session")
 		t := textsFor(r)
 		p.send(w, r, http.StatusServiceUnavailable, bare(p, t, t.broken, note(t.broken, t.tryAgain)))
 		return
@@ -170,8 +170,8 @@ func goOn(w http.ResponseWriter, v *visit, path, did string) {
 func (p *Portal) send(w http.ResponseWriter, r *http.Request, status int, body templ.Component) {
 	var b bytes.Buffer
 	if err := body.Render(r.Context(), &b); err != nil {
-		p.cfg.Logger.Error().Err(err).Str("route", r.Pattern).Msg("a page could not be rendered")
-		problem.Write(w, r, problem.New(problem.Internal, "the page could not be made; the node's log says more"))
+		p.cfg.Logger.Error().Err(err).Str("route", r.Pattern).Msg("could not render a page")
+		problem.Write(w, r, problem.New(problem.Internal, "the page could not be rendered; see the node's log for details"))
 		return
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")

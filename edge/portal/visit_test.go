@@ -17,14 +17,14 @@ func TestALinkOpensThePageOnce(t *testing.T) {
 		t.Errorf("without a link: %d %s", a.status, a.body)
 	}
 	path := strings.TrimPrefix(link, n.url)
-	for range 2 { // looking at it uses nothing up
+	for range 2 { // a GET does not redeem the link
 		alice.get(path).shows(t, `name="link"`)
 	}
 	if a := alice.enter(link); a.status != http.StatusSeeOther {
 		t.Fatalf("entering: %d %s", a.status, a.body)
 	}
 	a := alice.get(home)
-	a.shows(t, `<html lang="de">`, "Was wir Ihnen geschickt haben", `alt="Die Hochzeitsplaner"`, "/portal/colors/2858b8.css")
+	a.shows(t, `<html lang="de">`, "Mitteilungen", `alt="Die Hochzeitsplaner"`, "/portal/colors/2858b8.css")
 	if policy := a.header.Get("Content-Security-Policy"); !strings.Contains(policy, "img-src 'self' https://planner.example;") || !strings.Contains(policy, "frame-ancestors 'none'") {
 		t.Errorf("the policy is %s", policy)
 	}
@@ -32,7 +32,7 @@ func TestALinkOpensThePageOnce(t *testing.T) {
 		t.Errorf("a second time: %d", a.status)
 	}
 	if a := alice.enter(link); a.status != http.StatusSeeOther {
-		t.Errorf("who reloads the link: %d", a.status)
+		t.Errorf("reloading the link: %d", a.status)
 	}
 	if a := alice.do(http.MethodPost, "/portal/retry", nil, "Sec-Fetch-Site", "cross-site"); a.status != http.StatusForbidden {
 		t.Errorf("sent by a page of another site: %d", a.status)
@@ -57,14 +57,14 @@ func TestNamedOriginsMayFrameThePage(t *testing.T) {
 	}
 }
 
-func TestTextsAreWhole(t *testing.T) {
+func TestTranslationsAreComplete(t *testing.T) {
 	t.Parallel()
 	if missing := portal.Missing(); len(missing) > 0 {
 		t.Errorf("missing by language: %v", missing)
 	}
 }
 
-func TestEveryColorCanBeRead(t *testing.T) {
+func TestAccentColorsHaveEnoughContrast(t *testing.T) {
 	t.Parallel()
 	for _, color := range [][3]uint8{{}, {255, 255, 255}, {255, 255, 0}, {0x28, 0x58, 0xb8}, {255, 0, 0}, {0xf5, 0xc6, 0xd6}, {0, 0, 80}} {
 		if light, dark := portal.Readable(color); !light || !dark {

@@ -44,7 +44,7 @@
     const el = state();
     const old = source && !document.hidden ? Math.floor((Date.now() - beat) / 1000) : 0;
     let text = trouble;
-    if (old > patience) text = `What you see is ${old} seconds old. ${trouble || 'The node does not answer; trying again.'}`;
+    if (old > patience) text = `This page is ${old} seconds old. ${trouble || 'The node is not responding. Reconnecting…'}`;
     if (el && el.textContent !== text) el.textContent = text;
   }
   const tell = (text) => { trouble = text; say(); };
@@ -111,7 +111,7 @@
   });
   async function signInAgain(form) {
     const answer = await fetch(form.action, { method: 'POST', body: new URLSearchParams(new FormData(form)), redirect: 'manual' }).catch(() => null);
-    $('#session-wrong').textContent = answer?.type === 'opaqueredirect' ? '' : 'This did not work. Is the key whole, and still good?';
+    $('#session-wrong').textContent = answer?.type === 'opaqueredirect' ? '' : 'Sign-in failed. Check that the key is complete and still valid.';
     if (answer?.type !== 'opaqueredirect') return;
     form.reset();
     form.closest('dialog').close();
@@ -244,7 +244,7 @@
   });
 
   document.addEventListener('htmx:afterSettle', (e) => { ago(e.target); listen(); });
-  document.addEventListener('htmx:sendError', () => tell('The node does not answer.'));
+  document.addEventListener('htmx:sendError', () => tell('The node is not responding.'));
   document.addEventListener('visibilitychange', listen);
   window.addEventListener('pagehide', () => source?.close());
   window.addEventListener('pageshow', (e) => { if (e.persisted) location.reload(); });

@@ -40,7 +40,7 @@
     clearTimeout(drawing);
     drawing = 0;
     drawn = Date.now();
-    hold.textContent = held ? `Go on (${came.length})` : 'Hold';
+    hold.textContent = held ? `Resume (${came.length})` : 'Pause';
     if (held || !came.length) return;
     list.prepend(...came.map(line).reverse());
     came = [];
@@ -59,7 +59,7 @@
     time.textContent = new Date(e.acceptedAt).toLocaleTimeString();
     const about = node('span', `${pub.offset || ''} · ${e.source || ''} · `, 'dim');
     about.append(time);
-    summary.append(node('strong', e.type || '(cannot be read)'), about);
+    summary.append(node('strong', e.type || '(unreadable)'), about);
     const text = node('pre', JSON.stringify(e.payload, null, 2));
     text.tabIndex = 0;
     details.append(summary, text);
@@ -70,7 +70,7 @@
   async function token() {
     const answer = await fetch(tokenURL, { headers: { Accept: 'text/plain' } });
     if (answer.ok) return answer.text();
-    const why = answer.status === 401 ? 'The session has ended; sign in again.' : ((await answer.json().catch(() => ({}))).detail || `Status ${answer.status}`);
+    const why = answer.status === 401 ? 'Your session has expired. Sign in again.' : ((await answer.json().catch(() => ({}))).detail || `Status ${answer.status}`);
     throw new Error(why);
   }
 
@@ -90,7 +90,7 @@
 
   function take(reply) {
     if (reply.error) {
-      say(`Refused: ${reply.error.message}`);
+      say(`Error: ${reply.error.message}`);
       socket.close();
       return;
     }
@@ -104,13 +104,13 @@
       since = { offset: s.offset || 0, epoch: s.epoch || '' };
       for (const pub of s.publications || []) show(pub);
       wait = 500;
-      say(missed ? 'Live; some events were missed, see the history' : 'Live');
+      say(missed ? 'Live. Some events were missed; see the history.' : 'Live');
     } else if (reply.refresh?.expires) {
       renewal = setTimeout(renew, reply.refresh.ttl * 500);
     } else if (reply.push?.pub) {
       show(reply.push.pub);
     } else if (reply.push?.unsubscribe) {
-      say('The node has ended the subscription.');
+      say('The node closed the subscription.');
       socket.close();
     } else if (!reply.id && !reply.push) {
       socket.send('{}'); // a ping
@@ -145,7 +145,7 @@
     mine.addEventListener('message', (m) => { for (const line of m.data.split('\n')) if (line) take(JSON.parse(line)); });
     mine.addEventListener('close', (e) => {
       if (socket !== mine) return;
-      again(open ? `Connecting again… ${e.reason}` : `The WebSocket edge refuses this page. Is ${location.origin} among ws.origins?`);
+      again(open ? `Reconnecting… ${e.reason}` : `Could not open a WebSocket. Check that ${location.origin} is listed in ws.origins.`);
     });
   }
 
