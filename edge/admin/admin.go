@@ -13,12 +13,12 @@ import (
 	"github.com/wedsync/wedsync/edge/api"
 )
 
-// Config is what New needs. API and Sessions must be given.
+// Config configures [New]. API and Sessions are required.
 type Config struct {
-	API      *api.API // its Mount must be called before the page is asked for
+	API      *api.API // must be mounted before the admin page serves requests
 	Sessions *access.Sessions
 	Node     string // name of this node
-	Version  string // of this release
+	Version  string // release version, shown in the navigation
 	Logger   zerolog.Logger
 	Now      func() time.Time // default time.Now
 }
@@ -40,7 +40,7 @@ type Admin struct {
 	same    *http.CrossOriginProtection
 }
 
-// New returns the page, or an error that names what is missing in the configuration.
+// New returns the admin page. It fails if a required field of cfg is missing.
 func New(cfg Config) (*Admin, error) {
 	if cfg.API == nil || cfg.Sessions == nil {
 		return nil, errors.New("admin: Config.API and Sessions are required")
@@ -53,7 +53,7 @@ func New(cfg Config) (*Admin, error) {
 	return a, nil
 }
 
-// Mount puts the page into the mux.
+// Mount registers the admin page's routes on mux.
 func (a *Admin) Mount(mux *http.ServeMux) {
 	a.site = site{admin: a, mux: mux}
 	a.routeSessions()
@@ -76,8 +76,9 @@ func (a *Admin) Mount(mux *http.ServeMux) {
 	mux.Handle("/admin/", a.protect(a.nothing))
 }
 
-// Shutdown ends what is shown live, so that browsers ask another node. It waits until all is ended, or ctx is.
+// Shutdown closes all live streams, so that browsers reconnect to another node. It waits until the views have
+// stopped or ctx is done.
 func (a *Admin) Shutdown(ctx context.Context) error { return a.live.shutdown(ctx) }
 
-// home is where /admin leads.
+// home is the page that /admin redirects to.
 const home = "/admin/integrations/channels"

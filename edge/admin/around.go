@@ -10,16 +10,17 @@ import (
 	"github.com/wedsync/wedsync/edge/api"
 )
 
-// What is around all pages says what is wrong. It is made by itself, so that no page waits for it.
+// Every page shows an incident banner and badges in the navigation. They are computed in a live view of their own,
+// so that no page has to wait for them.
 
-// badgeKind is a number in the navigation.
+// badgeKind describes a counter in the navigation.
 type badgeKind struct {
 	id, one, many string
-	most          int              // more are not counted; 0: all are
-	known         func(*visit) int // as it was found last
+	most          int // counting stops here; 0 means no limit
+	known         func(*visit) int // returns the cached count
 }
 
-// badges are by the page's address.
+// badges returns the navigation's badges by page path.
 func badges() map[string]*badgeKind {
 	return map[string]*badgeKind{
 		home: {"badge-fleet", " integration is not working", " integrations are not working", 0, func(v *visit) int {
@@ -46,25 +47,25 @@ func badges() map[string]*badgeKind {
 	}
 }
 
-// Failed deliveries are counted so often, up to so many; and late ones.
+// How often failed deliveries are counted, and where the counts of failed and late deliveries stop.
 const (
 	deadEvery   = 10 * time.Second
 	deadCounted = 100
 	lateCounted = 1000
 )
 
-// countDead counts the failed deliveries that nobody has replayed or discarded.
+// countDead counts the failed deliveries that have not been replayed or discarded.
 func countDead(v *visit) (int, error) {
 	letters, _, err := v.DeadLetters(v.Context(), api.DeadFilter{}, 0, deadCounted)
 	return len(letters), err
 }
 
-// around returns the live parts of what is around all pages. They say nothing of who looks.
+// around returns the live parts that all pages share. They must not identify the signed-in user.
 func (v *visit) around() []part {
 	if v.may(access.IntegrationsRead) {
-		// If they cannot be read, the page shows the last ones and says so.
+		// On error, the banner keeps showing the last known incidents.
 		all, _ := v.incidents()
-		// While nothing can be stored, people must read that at once, and the fleet takes long to answer.
+		// Skip the other queries while the event log is down. They would be slow and would delay the banner.
 		if len(all) == 0 || all[0].Kind != alerts.LogDown {
 			_, _ = v.fleet()
 			if v.may(access.DeadRead) {
@@ -83,7 +84,7 @@ func (v *visit) incidents() ([]alerts.Incident, error) {
 	return v.admin.wrongs.of(v, liveEvery, func(v *visit) ([]alerts.Incident, error) { return v.Incidents(v.Context()) })
 }
 
-// remedy is where to go about an incident, and what that is called.
+// remedy returns the URL and label of an incident's button.
 func remedy(v *visit, i *alerts.Incident) (to, name string) {
 	fails := address(home, map[string]string{"state": failingState, "vendor": i.Vendor})
 	switch {
@@ -101,7 +102,7 @@ func remedy(v *visit, i *alerts.Incident) (to, name string) {
 	return fails, "Show affected integrations"
 }
 
-// effect is the sentence behind the time.
+// effect returns the text that follows an incident's start time.
 func effect(i *alerts.Incident) string {
 	if i.Effect == "" {
 		return ""

@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/alerts"
 )
 
-// incidentPart is what is wrong, on top of every page: the worst in one sentence, with what to do, and the others below.
+// incidentPart is the banner at the top of every page. It shows the worst incident and collapses the others.
 func incidentPart(v *visit, all []alerts.Incident) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

@@ -16,13 +16,13 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// What the browser loads. Files under static/vendor are those of the npm packages htmx.org, idiomorph and uplot,
-// unchanged, in the versions that their names tell.
+// static holds the files that browsers load. The files under static/vendor are unmodified copies from the npm
+// packages htmx.org, idiomorph and uplot. Their names include the version.
 //
 //go:embed static
 var static embed.FS
 
-// bundles says which files make up what is served under one name.
+// bundles lists the files that are concatenated into each served asset.
 var bundles = map[string][]string{
 	"app.css":   {"app.css"},
 	"app.js":    {"vendor/htmx-2.0.11.min.js", "vendor/idiomorph-ext-0.8.0.min.js", "app.js"},
@@ -32,32 +32,33 @@ var bundles = map[string][]string{
 	"icon.svg":  {"icon.svg"},
 }
 
-// UPlot returns the library that draws the charts, for other pages: its script and its style sheet.
+// UPlot returns the script and style sheet of the uPlot chart library, for use in other pages.
 func UPlot() (script, style string) {
 	file := func(name string) string {
 		data, err := static.ReadFile("static/" + name)
 		if err != nil {
-			panic(err) // it was built in
+			panic(err) // the file is embedded
 		}
 		return string(data)
 	}
 	return file(bundles["chart.js"][0]), file(bundles["chart.css"][0])
 }
 
-// asset is one as it is sent.
+// asset is a bundle that is ready to send.
 type asset struct {
-	kind   string // its content type
+	kind   string // content type
 	plain  []byte
 	zipped []byte
 }
 
-// assets are all of them, by the name that has a hash of what is in it: so it can be kept for ever.
+// assets holds the bundles. Each is served under a name that contains its content hash, so browsers can cache it
+// forever.
 type assets struct {
 	byName map[string]asset
-	names  map[string]string // by the plain name
+	names  map[string]string // hashed names by plain name
 }
 
-// loadAssets compresses all of them, once.
+// loadAssets builds and compresses every bundle.
 func loadAssets() assets {
 	all := assets{map[string]asset{}, map[string]string{}}
 	for name, files := range bundles {
@@ -65,7 +66,7 @@ func loadAssets() assets {
 		for _, file := range files {
 			data, err := static.ReadFile("static/" + file)
 			if err != nil {
-				panic(err) // it was built in
+				panic(err) // the file is embedded
 			}
 			b.Write(data)
 			b.WriteByte('\n')
@@ -79,19 +80,19 @@ func loadAssets() assets {
 	return all
 }
 
-// zip compresses. Writing to memory does not fail.
+// zip compresses data with gzip. Writing to memory cannot fail.
 func zip(data []byte, level int) []byte {
 	var b bytes.Buffer
 	w, err := gzip.NewWriterLevel(&b, level)
 	if err != nil {
-		panic(err) // there is no such level
+		panic(err) // invalid compression level
 	}
 	_, _ = w.Write(data)
 	_ = w.Close()
 	return b.Bytes()
 }
 
-// url is where a bundle is.
+// url returns the path at which a bundle is served.
 func (a assets) url(name string) string {
 	hashed, ok := a.names[name]
 	if !ok {
@@ -112,7 +113,7 @@ func (a assets) serve(w http.ResponseWriter, r *http.Request) {
 	sendZipped(w, r, one.plain, one.zipped)
 }
 
-// sendZipped sends the smaller form of a body to who takes it.
+// sendZipped sends the compressed body if the client accepts gzip, and the plain body otherwise.
 func sendZipped(w http.ResponseWriter, r *http.Request, plain, zipped []byte) {
 	h := w.Header()
 	h.Add("Vary", "Accept-Encoding")

@@ -17,17 +17,17 @@ func (a *Admin) routeAudit(s *site) {
 	s.page(page{path: auditPath, name: "Audit", icon: "audit", scope: access.AuditRead, show: a.audit})
 }
 
-// auditShown is how many records one page has.
+// auditShown is the number of records per page.
 const auditShown = 50
 
-// auditView is what the page shows.
+// auditView is the view model of the audit page.
 type auditView struct {
 	filter   api.AuditFilter
-	names    map[string]string // of integrations
-	mappings map[string]string // likewise
+	names    map[string]string // integration names by ID
+	mappings map[string]string // mapping titles by ID
 	rows     []analytics.AuditRow
 	next     string
-	wrong    string // why there are none
+	wrong    string // error shown instead of the rows
 }
 
 func (a *Admin) audit(v *visit) (screen, error) {
@@ -48,7 +48,8 @@ func (a *Admin) audit(v *visit) (screen, error) {
 	return screen{title: "Audit", body: auditBody(&x)}, nil
 }
 
-// unlessOurs says what is wrong with what was asked for, or that ClickHouse does not answer; "" for all else.
+// inlineError returns the message for an error that a page shows in place of its results: an invalid filter, or
+// ClickHouse being unavailable. It returns "" for other errors.
 func unlessOurs(err error) string {
 	switch p := problem.Of(err); p.Code {
 	case problem.FieldInvalid, problem.AnalyticsMissing, problem.AnalyticsFailed:
@@ -57,10 +58,10 @@ func unlessOurs(err error) string {
 	return ""
 }
 
-// trimmed returns a parameter of the address without spaces around it.
+// trimmed returns a query parameter without surrounding spaces.
 func (v *visit) trimmed(name string) string { return strings.TrimSpace(v.query(name)) }
 
-// older is the address of the next page.
+// older returns the URL of the next page.
 func (x *auditView) older() string {
 	f := &x.filter
 	return address(auditPath, map[string]string{
@@ -68,7 +69,7 @@ func (x *auditView) older() string {
 	})
 }
 
-// address is a path with what is given of its parameters.
+// address builds a URL from a path and its non-empty query parameters.
 func address(path string, parameters map[string]string) string {
 	q := url.Values{}
 	for name, value := range parameters {
@@ -82,7 +83,7 @@ func address(path string, parameters map[string]string) string {
 	return path + "?" + q.Encode()
 }
 
-// idOf returns what somebody means who looks for what was done to it.
+// idOf resolves the text of the target filter to the ID of an integration or mapping.
 func (x *auditView) idOf(text string) (string, error) {
 	id, err := idIn(x.names, "integrations", text)
 	if err == nil && x.names[id] == "" {
@@ -91,12 +92,12 @@ func (x *auditView) idOf(text string) (string, error) {
 	return id, err
 }
 
-// sought is the name of what is looked for.
+// selection returns the display name of the target filter.
 func (x *auditView) sought() string {
 	return cmp.Or(x.names[x.filter.Target], titled(x.mappings, x.filter.Target))
 }
 
-// targetName is what people call what was acted upon.
+// targetName returns the display name of a record's target.
 func (x *auditView) targetName(r *analytics.AuditRow) string {
 	switch {
 	case strings.HasPrefix(r.Action, "integration."), r.Action == "dead.replay_many":
@@ -107,7 +108,7 @@ func (x *auditView) targetName(r *analytics.AuditRow) string {
 	return r.Target
 }
 
-// targetURL is the page of what was acted upon, "" where it has none: it is gone, or was never made.
+// targetURL returns the page of a record's target, or "" if the target does not exist or has no page.
 func (x *auditView) targetURL(r *analytics.AuditRow) string {
 	kind, _, _ := strings.Cut(r.Action, ".")
 	switch {

@@ -344,7 +344,7 @@ func auditOutcome(outcome string) templ.Component {
 	})
 }
 
-// filterForm asks for the same page with what is in its fields.
+// filterForm reloads the page with its fields as query parameters.
 func filterForm(path string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

@@ -9,10 +9,10 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// inTime is how soon deliveries should be there.
+// inTime returns the latency limit as text.
 func inTime() string { return strconv.Itoa(int(analytics.LatencyLimit/time.Second)) + " s" }
 
-// objectiveName says what is counted.
+// objectiveName returns an objective's label.
 func objectiveName(o analytics.Objective) string {
 	if o == analytics.ForSuccess {
 		return "Delivered"
@@ -20,7 +20,7 @@ func objectiveName(o analytics.Objective) string {
 	return "Within " + inTime()
 }
 
-// dimensionName says what a dimension's groups are.
+// dimensionName returns a dimension's label.
 func dimensionName(d analytics.Dimension) string {
 	switch d {
 	case analytics.ByOverall:
@@ -31,10 +31,10 @@ func dimensionName(d analytics.Dimension) string {
 	return sentence(string(d))
 }
 
-// byReason is what failures are listed by, too.
+// byReason is an extra dimension, used only for the lists of failure causes.
 const byReason analytics.Dimension = "reason"
 
-// keyName is what to call a group.
+// keyName returns the display name of a group.
 func (o *objectives) keyName(by analytics.Dimension, key string) string {
 	switch {
 	case by == analytics.ByOverall:
@@ -55,7 +55,7 @@ func (o *objectives) keyName(by analytics.Dimension, key string) string {
 	return key
 }
 
-// lead says in a sentence how the objectives are met.
+// lead summarizes in one sentence whether the objectives are met.
 func (o *objectives) lead() string {
 	if o.key != "" {
 		return o.keyName(o.by, o.key) + ": " + o.met()
@@ -87,10 +87,10 @@ func (o *objectives) met() string {
 	return "both objectives are met."
 }
 
-// budgetPeriod is what error budgets are for.
+// budgetPeriod is the period that an error budget covers.
 const budgetPeriod = 30 * 24 * time.Hour
 
-// burnMeans says in plain words what two windows tell of a budget.
+// burnMeans explains the burn rates of a long and a short window.
 func burnMeans(b analytics.Burn) string {
 	long, short := b.Long.Rate >= b.Threshold, b.Short.Rate >= b.Threshold
 	switch {
@@ -112,12 +112,12 @@ func burnMeans(b analytics.Burn) string {
 	return "Failures exceed the budget in the long run, but are below the alert threshold."
 }
 
-// exhausted is how long the budget of 30 days lasts at a rate.
+// exhausted returns how long the 30-day budget lasts at a burn rate.
 func exhausted(rate float64) string {
 	return hours(max(time.Duration(float64(budgetPeriod)/rate), time.Minute))
 }
 
-// burnState is the look of a burn.
+// burnState returns the state whose icon and color represent a burn rate.
 func burnState(b analytics.Burn) string {
 	switch {
 	case b.Burning && b.Severity == analytics.SeverityPage:
@@ -130,18 +130,18 @@ func burnState(b analytics.Burn) string {
 	return "healthy"
 }
 
-// burnWord is the same in a word.
+// burnWord returns the label of a burn rate's state.
 func burnWord(b analytics.Burn) string {
 	return map[string]string{"open": "Burning", "degraded": "Burning slowly", "idle": "No deliveries", "healthy": "OK"}[burnState(b)]
 }
 
-// words tells a chart to who cannot see it.
+// words returns the chart's text alternative for screen readers.
 func (c *objectiveChart) words() string {
 	values := c.chart.Lines[0].Values
 	if len(values) == 0 {
 		return "No deliveries finished in this period."
 	}
-	values = values[:len(values)-1] // see widen
+	values = values[:len(values)-1] // drop the gap that widen appends
 	low := *values[0]
 	for _, v := range values {
 		low = min(low, *v)

@@ -30,22 +30,22 @@ func (a *Admin) routeChannels(s *site) {
 
 func channelURL(name string) string { return channelPath + "/" + url.PathEscape(name) }
 
-// eventURL is where an event is shown, open, as long as its channel's history reaches back to it.
+// eventURL returns a link that opens an event in its channel's history, as long as the event is recent enough.
 func eventURL(channel, id string) string {
 	return channelURL(channel) + "?event=" + url.QueryEscape(id) + "#the-event"
 }
 
-// channelsView is the channels that were looked for.
+// channelsView is the view model of the channel search.
 type channelsView struct {
 	pattern string
 	found   []api.Channel
-	wrong   string // with the pattern
+	wrong   string // why the pattern is invalid
 }
 
-// anyChannel selects all.
+// anyChannel is the pattern that matches every channel.
 const anyChannel = "**"
 
-// patternOf is what somebody means who types: a name, a pattern, or how a name begins.
+// patternOf converts a search for a name, pattern or prefix into a pattern.
 func patternOf(text string) string {
 	switch {
 	case text == "":
@@ -67,19 +67,19 @@ func (a *Admin) channels(v *visit) (screen, error) {
 }
 
 const (
-	historyShown = 50   // events of a page of a channel's history
-	historyMost  = 1000 // so many of the newest are paged through
+	historyShown = 50 // events per page of a channel's history
+	historyMost  = 1000 // only this many of the latest events can be paged through
 )
 
-// channelView is one channel.
+// channelView is the view model of one channel.
 type channelView struct {
 	name    string
-	page    int    // from 1, the newest events
-	pages   int    // so far as it is known
-	wanted  string // the event to show, by its id; "": a page
+	page    int // page 1 has the newest events
+	pages   int // number of pages known so far
+	wanted  string // ID of the event to open, if any
 	events  []shownEvent
 	present event.Presence
-	absent  string // why nobody knows who listens
+	absent  string // why presence is unavailable
 }
 
 // shownEvent is an event as the history shows it.
@@ -96,7 +96,7 @@ func (a *Admin) channel(v *visit) (screen, error) {
 	c := channelView{name: v.PathValue("name"), wanted: v.query("event")}
 	c.page, _ = strconv.Atoi(v.query("page"))
 	c.page = min(max(c.page, 1), historyMost/historyShown)
-	read := min(c.page*historyShown+1, historyMost) // one more than is shown tells whether there is another page
+	read := min(c.page*historyShown+1, historyMost) // the extra event shows whether there is another page
 	if c.wanted != "" {
 		read = historyMost
 	}
@@ -114,7 +114,7 @@ func (a *Admin) channel(v *visit) (screen, error) {
 	return screen{title: c.name, body: channelBody(v, &c), live: []part{{"history", historyPart(v, &c)}, {"present", presentPart(&c)}}}, nil
 }
 
-// turnTo opens the page that the wanted event is on.
+// turnTo selects the page that contains the wanted event.
 func (c *channelView) turnTo(logged []api.Logged) {
 	at := slices.IndexFunc(logged, func(e api.Logged) bool {
 		var head struct{ ID string }
@@ -125,7 +125,7 @@ func (c *channelView) turnTo(logged []api.Logged) {
 	}
 }
 
-// fill takes the page's part of the newest events, the newest first.
+// fill copies the current page's events into the view, newest first.
 func (c *channelView) fill(logged []api.Logged) {
 	c.pages = max(1, (len(logged)+historyShown-1)/historyShown)
 	c.page = min(c.page, c.pages)
@@ -139,12 +139,12 @@ func (c *channelView) fill(logged []api.Logged) {
 	}
 }
 
-// url is the channel with another page of its history.
+// url returns the URL of a page of the channel's history.
 func (c *channelView) url(page int) string {
 	return channelURL(c.name) + "?page=" + strconv.Itoa(page)
 }
 
-// sendToken gives the page's script what it listens to the channel with.
+// sendToken sends the token with which the live tail subscribes to the channel.
 func (a *Admin) sendToken(w http.ResponseWriter, v *visit) {
 	token, err := v.Listen(v.Context(), v.PathValue("name"))
 	if err != nil {
@@ -156,5 +156,5 @@ func (a *Admin) sendToken(w http.ResponseWriter, v *visit) {
 	_, _ = io.WriteString(w, token.Reveal())
 }
 
-// socketPath is where the script listens.
+// socketPath is the WebSocket endpoint of the live tail.
 const socketPath = ws.Path

@@ -20,7 +20,7 @@ const clusterPath = "/admin/cluster"
 func (a *Admin) routeCluster(s *site) {
 	s.page(page{path: clusterPath, name: "Cluster", icon: "cluster", scope: access.StatusRead, show: a.cluster})
 	s.act(clusterPath+"/drain", func(v *visit) (templ.Component, error) {
-		if node := v.PostFormValue("node"); node != a.cfg.Node { // a balancer gave the page of another one
+		if node := v.PostFormValue("node"); node != a.cfg.Node { // a load balancer sent the form to another node
 			return nil, problem.New(problem.FieldInvalid, "this request reached node %s, not %.100q; to drain a node, open this page at that node's own address", a.cfg.Node, node)
 		}
 		if err := v.Drain(v.Context()); err != nil {
@@ -40,7 +40,7 @@ func (a *Admin) routeCluster(s *site) {
 	})
 }
 
-// What the API says of a node that needs somebody.
+// Values of api.Member's State, Roles and Log fields.
 const (
 	nodeUp       = "up"
 	nodeMissing  = "missing"
@@ -50,16 +50,16 @@ const (
 	logLeads     = "leader"
 )
 
-// clusterView is the nodes and who has which shards.
+// clusterView is the view model of the cluster page.
 type clusterView struct {
 	nodes  []api.Member
-	shards int // of all nodes
+	shards int // total over all nodes
 	up     int
 	leader string
-	stores bool   // most of the nodes that hold the log are up
-	lost   string // why nothing can be stored, as the incident on top says; "": it can
-	lag    uint64 // of the node that is furthest behind
-	others bool   // another core node is up, so this one can hand over
+	stores bool // the event log has a quorum
+	lost   string // why the event log cannot store anything, from the incident; empty if it can
+	lag    uint64 // lag of the slowest replica
+	others bool // another core node is up to take over this node's shards
 	self   api.Member
 }
 
@@ -69,7 +69,7 @@ func (a *Admin) cluster(v *visit) (screen, error) {
 		return screen{}, err
 	}
 	c := clusterView{nodes: nodes}
-	copies, whole := 0, 0 // of the log
+	copies, whole := 0, 0 // replicas of the event log, and how many are up
 	for _, n := range nodes {
 		if n.Log != "none" {
 			copies++
@@ -92,7 +92,7 @@ func (a *Admin) cluster(v *visit) (screen, error) {
 		}
 	}
 	if v.may(access.IntegrationsRead) {
-		_, _ = v.incidents() // if they cannot be read, the last ones hold
+		_, _ = v.incidents() // on error, use the last known incidents
 	}
 	for _, i := range v.admin.wrongs.known(v) {
 		if i.Kind == alerts.LogDown {
@@ -100,14 +100,14 @@ func (a *Admin) cluster(v *visit) (screen, error) {
 		}
 	}
 	if c.stores = whole > copies/2; !c.stores {
-		c.leader = "" // which finds out only later that it leads nobody
+		c.leader = "" // a leader notices a lost quorum only later
 	}
 	return screen{
 		title: "Cluster", body: clusterBody(v, &c), live: []part{{"cluster", clusterPart(v, &c)}, {"cluster-dialogs", clusterDialogs(v, &c)}},
 	}, nil
 }
 
-// logLead says how the log does.
+// logLead describes the state of the event log.
 func (c *clusterView) logLead() string {
 	switch {
 	case len(c.nodes) == 1:
@@ -122,17 +122,17 @@ func (c *clusterView) logLead() string {
 	return c.leader + " is the event log's leader."
 }
 
-// drains reports whether this node can be told to hand over what it has.
+// drains reports whether this node can be drained.
 func (c *clusterView) drains() bool {
 	return c.others && c.self.State == nodeUp && len(c.self.Shards) > 0
 }
 
-// removable reports whether the log counts on a node that is not there.
+// removable reports whether a node is missing but still counts as a member of the event log.
 func removable(n *api.Member) bool { return n.State == nodeMissing }
 
 func removeURL(name string) string { return clusterPath + "/nodes/" + url.PathEscape(name) + "/remove" }
 
-// nodeTone says how a node's state looks.
+// nodeTone returns the state whose icon and color represent a node.
 func nodeTone(n *api.Member) string {
 	switch {
 	case n.State == nodeMissing || n.State == nodeFailed:
@@ -143,7 +143,7 @@ func nodeTone(n *api.Member) string {
 	return "healthy"
 }
 
-// nodeWords says what is wrong with a node, or what its state means.
+// nodeWords describes a node's problems, or explains its state.
 func nodeWords(n *api.Member) string {
 	if len(n.Troubles) > 0 {
 		return sentence(strings.Join(n.Troubles, "; "))
@@ -161,7 +161,7 @@ func nodeWords(n *api.Member) string {
 	return ""
 }
 
-// logWords says what a node is to the log.
+// logWords describes a node's role in the event log.
 func logWords(n *api.Member) string {
 	switch n.Log {
 	case logLeads:
@@ -180,13 +180,13 @@ func logWords(n *api.Member) string {
 	return "Unknown: the event log does not respond"
 }
 
-// owns reports whether a node has a shard.
+// owns reports whether a node owns a shard.
 func owns(n *api.Member, shard int) bool {
 	_, has := slices.BinarySearch(n.Shards, shard)
 	return has
 }
 
-// ranges writes numbers that ascend, those in a row together: 0–3, 7.
+// ranges formats ascending numbers as ranges, such as "0–3, 7".
 func ranges(all []int) string {
 	var parts []string
 	for i := 0; i < len(all); {
@@ -203,14 +203,14 @@ func ranges(all []int) string {
 	return cmp.Or(strings.Join(parts, ", "), "none")
 }
 
-// drainWords says what draining does, as it stands.
+// drainWords returns the text of the dialog that confirms draining this node.
 func (c *clusterView) drainWords() string {
 	n := len(c.self.Shards)
 	return "Its " + count(n) + plural(n, " shard moves", " shards move") + " to the other core nodes, one at a time. Deliveries pause briefly, and none are lost. " +
 		"The node keeps serving clients and can then be stopped. It takes no new shards until it is restarted."
 }
 
-// removeWords says what removing a node does.
+// removeWords returns the text of the dialog that confirms removing a node.
 func removeWords(name string) string {
 	return "The data on " + name + " is replicated to another core node, and " + name + " cannot rejoin with its current data. " +
 		"Remove a node only if it will not come back. Otherwise, restart it."

@@ -511,7 +511,7 @@ func clusterRow(v *visit, c *clusterView, n *api.Member) templ.Component {
 	})
 }
 
-// shardMap is who has which shards: a strip for each node, and the same in numbers.
+// shardMap shows each node's shards as a strip and as a list of numbers.
 func shardMap(c *clusterView) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -658,7 +658,7 @@ func shardMap(c *clusterView) templ.Component {
 	})
 }
 
-// clusterDialogs ask before something is done, and say what that is.
+// clusterDialogs are the confirmation dialogs for draining and removing nodes.
 func clusterDialogs(v *visit, c *clusterView) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// mappingWrong says what must be mended before there is something to preview.
+// mappingWrong shows the errors that prevent a preview.
 func mappingWrong(p *problem.Problem) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -59,7 +59,7 @@ func mappingWrong(p *problem.Problem) templ.Component {
 	})
 }
 
-// comparison is what a mapping would do otherwise, on real events.
+// comparison shows how an edited mapping would change the deliveries of recent events.
 func comparison(c *actors.Comparison, names, mappings map[string]string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

@@ -17,8 +17,8 @@ import (
 
 const connectPath = "/admin/connect"
 
-// A vendor is connected in steps: chosen, entered, then tested, mapped and previewed while the integration is paused,
-// so that nothing is sent and nothing is lost, and switched on by resuming it.
+// The wizard creates a paused integration from the chosen vendor and settings. The admin then tests it and maps
+// channels to it. While it is paused, events are queued but not sent. Switching it on resumes it.
 func (a *Admin) routeConnect(s *site) {
 	s.page(page{path: connectPath, name: "Connect", icon: "connect", scope: access.IntegrationsWrite, show: a.chooseVendor})
 	s.page(page{path: connectPath + "/{id}", under: connectPath, scope: access.IntegrationsWrite, show: a.connecting})
@@ -30,11 +30,11 @@ func (a *Admin) routeConnect(s *site) {
 	s.act(connectPath+"/{id}/switch-on", a.switchOn)
 }
 
-// beingConnected is why an integration is paused until it is switched on.
+// beingConnected is the pause reason of an integration whose setup is unfinished. It is stored and compared, so it
+// must not change.
 const beingConnected = "it is being connected"
 
-// vendorsFor returns the vendors whose name or category has all words of a search, by name. What has no system outside is
-// no vendor.
+// vendorsFor returns the external vendors whose name or category contains every word of a search, sorted by name.
 func vendorsFor(search string) []adapter.Description {
 	var all []adapter.Description
 	for _, id := range adapter.Vendors() {
@@ -61,7 +61,7 @@ func (a *Admin) chooseVendor(v *visit) (screen, error) {
 	if chosen == "" {
 		search := v.trimmed("q")
 		var begun []member
-		all, _ := v.Integrations(v.Context(), "", everything) // the page is worth showing without them
+		all, _ := v.Integrations(v.Context(), "", everything) // on error, omit the unfinished setups
 		for _, in := range all {
 			if m := (member{Integration: in, vendorName: vendorNames()[in.Vendor]}); m.begun() {
 				begun = append(begun, m)
@@ -72,7 +72,7 @@ func (a *Admin) chooseVendor(v *visit) (screen, error) {
 	if token := v.query("form"); token != "" {
 		made, _ := v.Made(v.Context(), token)
 		if _, err := v.Integration(v.Context(), made); err == nil {
-			return screen{body: goTo(connectPath + "/" + made)}, nil // somebody goes back to the form that made it
+			return screen{body: goTo(connectPath + "/" + made)}, nil // the admin went back to a form that was already submitted
 		}
 	}
 	d, err := describe(chosen)
@@ -94,7 +94,7 @@ func (a *Admin) checkNew(v *visit) (templ.Component, error) {
 	return wrongs(d, wrong), nil
 }
 
-// create stores what was entered, paused, if nothing is wrong with it.
+// create validates the form and stores a paused integration.
 func (a *Admin) create(v *visit) (templ.Component, error) {
 	d, err := describe(v.PathValue("vendor"))
 	if err != nil {
@@ -134,7 +134,7 @@ func (a *Admin) create(v *visit) (templ.Component, error) {
 	return goTo(connectPath + "/" + made.ID), nil
 }
 
-// makeSecret fills a field with a secret that nobody has seen.
+// makeSecret fills a form field with a newly generated secret.
 func (a *Admin) makeSecret(v *visit) (templ.Component, error) {
 	d, err := describe(v.PathValue("vendor"))
 	if err != nil {
@@ -147,7 +147,7 @@ func (a *Admin) makeSecret(v *visit) (templ.Component, error) {
 	return madeField(d.Secrets[at], adapter.NewSecret().Reveal()), nil
 }
 
-// readOwner reads "42", which is a supplier's id, or "supplierId=42, venueId=7".
+// readOwner parses a supplier ID such as "42", or pairs such as "supplierId=42, venueId=7".
 func readOwner(text string) (map[string]string, error) {
 	owner := map[string]string{}
 	for pair := range strings.SplitSeq(text, ",") {
@@ -155,7 +155,7 @@ func readOwner(text string) (map[string]string, error) {
 			continue
 		}
 		name, value, ok := strings.Cut(pair, "=")
-		if !ok && !strings.HasSuffix(pair, "Id") { // which is half of a pair
+		if !ok && !strings.HasSuffix(pair, "Id") { // a bare "supplierId" is an incomplete pair, not an ID
 			name, value = "supplierId", pair
 		}
 		if name, value = strings.TrimSpace(name), strings.TrimSpace(value); name == "" || value == "" || strings.ContainsAny(value, " \t") {
@@ -166,7 +166,7 @@ func readOwner(text string) (map[string]string, error) {
 	return owner, nil
 }
 
-// connecting is the page of one that is paused until it is switched on.
+// connecting shows the remaining setup steps of an integration.
 func (a *Admin) connecting(v *visit) (screen, error) {
 	in, d, err := v.described()
 	if err != nil {
@@ -179,7 +179,7 @@ func (a *Admin) connecting(v *visit) (screen, error) {
 	return screen{title: "Connect " + d.Name, body: connectSteps(v, in, d, x.mappings)}, nil
 }
 
-// ownPattern is the channel that most suppliers have; "" for who is none.
+// ownPattern returns the conventional channel of a supplier, or "" if the owner is not a supplier.
 func ownPattern(owner map[string]string) string {
 	if id := owner["supplierId"]; id != "" {
 		return "supplier:dashboard:" + id
@@ -187,7 +187,7 @@ func ownPattern(owner map[string]string) string {
 	return ""
 }
 
-// mappingOf reads the form of a mapping to one integration.
+// mappingOf reads the wizard's mapping form.
 func mappingOf(v *visit) api.Mapping {
 	m := api.Mapping{Pattern: strings.TrimSpace(v.PostFormValue("pattern")), Targets: []event.Target{{Integration: v.PathValue("id")}}}
 	for t := range strings.SplitSeq(v.PostFormValue("types"), ",") {
@@ -198,7 +198,7 @@ func mappingOf(v *visit) api.Mapping {
 	return m
 }
 
-// previewed is how many of the newest events a preview looks at, and how many of them it shows.
+// A preview examines the latest previewed events and shows at most previewedShown of them.
 const (
 	previewed      = 200
 	previewedShown = 10
@@ -212,7 +212,7 @@ func (a *Admin) previewMapping(v *visit) (templ.Component, error) {
 	m.ID = "preview"
 	c, err := v.CompareMapping(v.Context(), m, previewed)
 	if err != nil {
-		return previewText(problem.Of(err).Detail), nil // what is being typed is wrong now and then
+		return previewText(problem.Of(err).Detail), nil // a half-typed pattern is often invalid
 	}
 	differences := slices.DeleteFunc(c.Differences, func(d actors.Difference) bool { return d.Integration != v.PathValue("id") })
 	return previewList(c.Events, differences[max(0, len(differences)-previewedShown):]), nil
@@ -222,7 +222,7 @@ func (a *Admin) mapChannels(v *visit) (templ.Component, error) {
 	m := mappingOf(v)
 	err := needsPattern(m)
 	if err == nil {
-		// The same choice made twice is one mapping.
+		// Submitting the same choice twice creates only one mapping.
 		m, err = v.CreateMappingOnce(v.Context(), v.PathValue("id")+" "+m.Pattern+" "+strings.Join(m.Types, " "), m)
 	}
 	if err != nil {
@@ -234,7 +234,7 @@ func (a *Admin) mapChannels(v *visit) (templ.Component, error) {
 	return done("Mapped: " + m.Title + ". Events on " + m.Pattern + " stay pending until the integration is switched on."), nil
 }
 
-// switchOn lets go what waited, and leads to the integration's page.
+// switchOn resumes the integration and redirects to its page.
 func (a *Admin) switchOn(v *visit) (templ.Component, error) {
 	id := v.PathValue("id")
 	if err := v.Resume(v.Context(), id); err != nil {

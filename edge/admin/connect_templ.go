@@ -714,7 +714,7 @@ func connectSteps(v *visit, in api.Integration, d adapter.Description, mappings 
 	})
 }
 
-// testForm sends the vendor an example that the visitor chooses.
+// testForm sends the vendor a sample of the chosen event type.
 func testForm(id string, samples []api.EventType, send string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -820,7 +820,7 @@ func testForm(id string, samples []api.EventType, send string) templ.Component {
 	})
 }
 
-// patternFor is what the form begins with, until something is mapped.
+// patternFor returns the form's initial pattern, or "" if the integration already has a mapping.
 func patternFor(in api.Integration, mappings []api.Mapping) string {
 	if len(mappings) > 0 {
 		return ""

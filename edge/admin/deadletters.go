@@ -18,7 +18,7 @@ import (
 
 const deadPath = "/admin/dead-letters"
 
-// deadURL is where a dead letter is shown, and what is below it.
+// deadURL returns the URL of a dead letter's page, followed by the suffix below.
 func deadURL(seq uint64, below string) string {
 	return deadPath + "/" + strconv.FormatUint(seq, 10) + below
 }
@@ -34,23 +34,23 @@ func (a *Admin) routeDead(s *site) {
 	s.act(deadPath+"/discard", a.discardChosen)
 }
 
-// deadShown is how many dead letters one page lists, and so how many can be chosen at once.
+// deadShown is the number of dead letters per page, and so the most that can be selected.
 const deadShown = 50
 
-// deadList is what the page shows.
+// deadList is the view model of the list of failed deliveries.
 type deadList struct {
 	filter  api.DeadFilter
-	names   map[string]string // of integrations
-	couples map[string]string // by wedding
+	names   map[string]string // integration names by ID
+	couples map[string]string // couple names by wedding ID
 	letters []api.DeadLetter
 	after   uint64
 	next    uint64
-	wrong   string // what is wrong with the filter
+	wrong   string // why the filter is invalid
 }
 
 func (a *Admin) deadLetters(v *visit) (screen, error) {
 	x := deadList{names: v.titles(), couples: v.couples()}
-	x.after, _ = strconv.ParseUint(v.query("after"), 10, 64) // else from the first
+	x.after, _ = strconv.ParseUint(v.query("after"), 10, 64) // on error, start at the beginning
 	var err error
 	if x.filter, err = v.deadFilterOf(v.URL.Query()); err == nil {
 		x.letters, x.next, err = v.DeadLetters(v.Context(), x.filter, x.after, deadShown)
@@ -63,7 +63,7 @@ func (a *Admin) deadLetters(v *visit) (screen, error) {
 	return screen{title: "Failed deliveries", body: deadListBody(v, &x), live: []part{{"letters", deadTable(v, &x)}}}, nil
 }
 
-// deadFilterOf reads the filter from the parameters of an address, or from a form.
+// deadFilterOf reads a filter from query parameters or form values.
 func (v *visit) deadFilterOf(from url.Values) (api.DeadFilter, error) {
 	get := func(name string) string { return strings.TrimSpace(from.Get(name)) }
 	integration, err := v.idOf(get("integration"))
@@ -73,14 +73,14 @@ func (v *visit) deadFilterOf(from url.Values) (api.DeadFilter, error) {
 	}, err
 }
 
-// deadFields are a filter's parameters.
+// deadFields returns a filter as query parameters.
 func deadFields(f *api.DeadFilter) map[string]string {
 	return map[string]string{
 		"integration": f.Integration, "vendor": f.Vendor, "reason": f.Reason, "type": f.Type, "channel": f.Channel, "since": f.Since, "until": f.Until,
 	}
 }
 
-// url is the list with what is behind a number.
+// url returns the URL of the page that starts after a sequence number.
 func (x *deadList) url(after uint64) string {
 	q := deadFields(&x.filter)
 	if after > 0 {
@@ -98,12 +98,12 @@ func allVendors() []vendor {
 	return all
 }
 
-// letterView is a dead letter, and what its replay would send.
+// letterView is the view model of one dead letter, with a preview of its replay.
 type letterView struct {
 	api.DeadLetter
 	vendor  string
-	name    string // of the integration
-	couple  string // "": it is about none
+	name    string // the integration's name
+	couple  string // empty if the event has no wedding
 	preview previewView
 	fate    fate
 }
@@ -125,7 +125,7 @@ func (a *Admin) deadLetter(v *visit) (screen, error) {
 	return screen{title: d.EventType, body: deadLetterBody(v, &x)}, nil
 }
 
-// attempts are a letter's, as those of a delivery are shown.
+// attempts converts the dead letter's attempts for attemptsTable.
 func (x *letterView) attempts() []analytics.AttemptRow {
 	var all []analytics.AttemptRow
 	for _, a := range x.Letter.Attempts {
@@ -137,7 +137,7 @@ func (x *letterView) attempts() []analytics.AttemptRow {
 	return all
 }
 
-// seqOf reads which dead letter is meant.
+// seqOf reads the dead letter's sequence number from the URL.
 func seqOf(v *visit) (uint64, error) {
 	seq, err := strconv.ParseUint(v.PathValue("seq"), 10, 64)
 	if err != nil {
@@ -146,13 +146,13 @@ func seqOf(v *visit) (uint64, error) {
 	return seq, nil
 }
 
-// previewView is what an event becomes for an integration now, or why that is not shown.
+// previewView is the request that an event would produce now, or the reason why it cannot be shown.
 type previewView struct {
 	*actors.Preview
 	why string
 }
 
-// notPreviewed is why a preview is not shown to who may not see one.
+// notPreviewed is shown in place of a preview if the key lacks the scopes for it.
 const notPreviewed = "Your API key lacks channels:read or integrations:read, which are needed to show the request."
 
 func (v *visit) mayPreview() bool {
@@ -173,7 +173,7 @@ func (v *visit) previewOf(integration, channel string, seq uint64) previewView {
 	return previewView{Preview: &p}
 }
 
-// replayOne sends a dead letter once more on its way.
+// replayOne replays one dead letter.
 func (a *Admin) replayOne(v *visit) (templ.Component, error) {
 	seq, err := seqOf(v)
 	if err != nil {
@@ -186,7 +186,7 @@ func (a *Admin) replayOne(v *visit) (templ.Component, error) {
 	return letterReplayed(v, one), nil
 }
 
-// discardOne removes a dead letter for good.
+// discardOne deletes one dead letter permanently.
 func (a *Admin) discardOne(v *visit) (templ.Component, error) {
 	seq, err := seqOf(v)
 	if err != nil {
@@ -198,7 +198,8 @@ func (a *Admin) discardOne(v *visit) (templ.Component, error) {
 	return letterDiscarded(), nil
 }
 
-// discardChosen removes those that were chosen, until one cannot be removed.
+// discardChosen deletes the selected dead letters. It ignores those that are already gone and stops at any other
+// error.
 func (a *Admin) discardChosen(v *visit) (templ.Component, error) {
 	seqs, err := chosenSeqs(v)
 	if err != nil {
@@ -212,7 +213,7 @@ func (a *Admin) discardChosen(v *visit) (templ.Component, error) {
 	return done(count(len(seqs)) + plural(len(seqs), " failed delivery discarded.", " failed deliveries discarded.")), nil
 }
 
-// chosenSeqs reads which letters of a page are chosen.
+// chosenSeqs reads the sequence numbers of the selected dead letters.
 func chosenSeqs(v *visit) ([]uint64, error) {
 	var seqs []uint64
 	for _, text := range v.PostForm["seq"] {

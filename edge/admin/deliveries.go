@@ -18,15 +18,15 @@ func (a *Admin) routeDeliveries(s *site) {
 	s.page(page{path: deliveriesPath, name: "Deliveries", icon: "send", scope: access.DeliveriesRead, show: a.deliveries})
 }
 
-// waitingOutcome selects what has not ended.
+// waitingOutcome is the value of the outcome filter that selects pending deliveries.
 const waitingOutcome = "waiting"
 
-// sought is which deliveries a page lists, as its address has it.
+// selection is the delivery filter of a page, as given in its URL.
 type sought struct{ api.Sought }
 
-// filter is one thing that they are selected by.
+// filter is one field of the filter form.
 type filter struct {
-	name  string // in the address
+	name  string // query parameter
 	label string
 	value *string
 }
@@ -35,7 +35,7 @@ func (s *sought) filters() []filter {
 	return append(s.common(), s.seldom()...)
 }
 
-// common are the filters that most people want.
+// common returns the filters that are always visible.
 func (s *sought) common() []filter {
 	return []filter{
 		{"wedding", "Couple", &s.WeddingID},
@@ -46,7 +46,7 @@ func (s *sought) common() []filter {
 	}
 }
 
-// seldom are the others; nothing that waits has a reason or a latency yet.
+// seldom returns the filters under "More filters". Reason and latency do not apply to pending deliveries.
 func (s *sought) seldom() []filter {
 	return []filter{
 		{"category", "Category", &s.Category},
@@ -57,7 +57,7 @@ func (s *sought) seldom() []filter {
 	}
 }
 
-// narrowed reports whether one of the filters that seldom are used is.
+// narrowed reports whether any filter under "More filters" is set.
 func (s *sought) narrowed() bool {
 	for _, f := range s.seldom() {
 		if *f.value != "" {
@@ -67,7 +67,7 @@ func (s *sought) narrowed() bool {
 	return false
 }
 
-// url is where they are listed.
+// url returns the URL that lists the selected deliveries.
 func (s sought) url() string {
 	q := map[string]string{"after": s.After, "outcome": string(s.Outcome)}
 	for _, f := range s.filters() {
@@ -76,7 +76,7 @@ func (s sought) url() string {
 	return address(deliveriesPath, q)
 }
 
-// with is url with something else for one filter.
+// with is like url, but changes one filter and returns to the first page.
 func (s sought) with(name, value string) string {
 	for _, f := range s.filters() {
 		if f.name == name {
@@ -90,30 +90,30 @@ func (s sought) with(name, value string) string {
 	return s.url()
 }
 
-// next is url of the page behind the cursor.
+// next returns the URL of the page after a cursor.
 func (s sought) next(after string) string {
 	s.After = after
 	return s.url()
 }
 
-// deliveriesShown is how many are listed at once.
+// deliveriesShown is the number of deliveries per page.
 const deliveriesShown = 50
 
-// deliveriesView is what the page lists: what ended, or what waits.
+// deliveriesView is the view model of the list of finished or pending deliveries.
 type deliveriesView struct {
 	sought
 	rows     []analytics.DeliveryRow
 	waiting  []api.Waits
 	next     string
 	wrong    string
-	names    map[string]string // of integrations
-	couples  map[string]string // by wedding
-	weddings []api.Wedding     // several are called like what was asked for
-	inLine   uint64            // deliveries wait for all integrations
-	hurt     []hurtWedding     // by what waits, where no wedding was asked for
+	names    map[string]string // integration names by ID
+	couples  map[string]string // couple names by wedding ID
+	weddings []api.Wedding // the weddings whose couple matches the search
+	inLine   uint64 // pending deliveries of all integrations
+	hurt     []hurtWedding // set only if the list is not filtered by wedding
 }
 
-// hurtWedding is one that something waits for.
+// affectedWedding is a wedding that has pending deliveries.
 type hurtWedding struct {
 	id, couple string
 	day        event.Moment
@@ -122,24 +122,24 @@ type hurtWedding struct {
 }
 
 const (
-	hurtRead  = 1000 // deliveries tell which weddings wait
-	hurtShown = 10   // of these are listed
+	hurtRead  = 1000 // pending deliveries read to find the affected weddings
+	hurtShown = 10 // affected weddings listed
 )
 
-// findHurt fills in which weddings wait, those to come by their day before all others.
+// findAffected finds the weddings with pending deliveries. Upcoming weddings come first, ordered by date.
 func (x *deliveriesView) findHurt(v *visit, s api.WaitingSought) error {
 	s.Limit = hurtRead
 	all, _, err := v.FindWaiting(v.Context(), s)
 	at := map[string]int{}
 	for _, w := range all {
-		if w.WeddingID == "" || !w.HeldUntil.IsZero() { // what is held back hurts nobody
+		if w.WeddingID == "" || !w.HeldUntil.IsZero() { // a held delivery is not due yet
 			continue
 		}
 		i, known := at[w.WeddingID]
 		if !known {
 			i = len(x.hurt)
 			at[w.WeddingID] = i
-			day, _ := event.ReadMoment(w.WeddingDay) // one that is not known is no day
+			day, _ := event.ReadMoment(w.WeddingDay) // an unknown date stays zero
 			x.hurt = append(x.hurt, hurtWedding{id: w.WeddingID, couple: cmp.Or(w.Couple, w.WeddingID), day: day, since: w.AcceptedAt})
 		}
 		x.hurt[i].waiting++
@@ -178,7 +178,7 @@ func (a *Admin) deliveries(v *visit) (screen, error) {
 	return screen{title: "Deliveries", body: deliveriesBody(v, &x), live: []part{{"which", deliveriesChips(&x)}, {"deliveries", deliveriesPart(&x)}}}, nil
 }
 
-// find fills in what is selected.
+// find loads the selected deliveries.
 func (x *deliveriesView) find(v *visit) (err error) {
 	s := x.Sought
 	if s.Integration, err = v.idOf(s.Integration); err != nil {
@@ -200,7 +200,7 @@ func (x *deliveriesView) find(v *visit) (err error) {
 	if err != nil || len(x.rows) > 0 || s.WeddingID == "" || !v.may(access.ChannelsRead) {
 		return err
 	}
-	// No wedding has that id, so it is a name.
+	// No wedding has that ID, so treat it as a couple's name.
 	x.weddings, err = v.admin.couples.about(s.WeddingID, v, time.Minute, func(v *visit) ([]api.Wedding, error) { return v.WeddingsByName(v.Context(), s.WeddingID) })
 	if err == nil && len(x.weddings) == 1 {
 		s.WeddingID = x.weddings[0].ID
@@ -209,7 +209,7 @@ func (x *deliveriesView) find(v *visit) (err error) {
 	return err
 }
 
-// endedEvery is how often ClickHouse is asked for the same deliveries.
+// finishedEvery is how long a page of finished deliveries is cached.
 const endedEvery = 2 * time.Second
 
 type endedPage struct {
@@ -217,7 +217,7 @@ type endedPage struct {
 	next string
 }
 
-// endedDeliveries finds what ended, once for all who look at the same.
+// finishedDeliveries queries finished deliveries. Viewers of the same list share one query.
 func (v *visit) endedDeliveries(s api.Sought) ([]analytics.DeliveryRow, string, error) {
 	p, err := v.admin.ended.about(sought{s}.url(), v, endedEvery, func(v *visit) (p endedPage, err error) {
 		p.rows, p.next, err = v.FindDeliveries(v.Context(), s)

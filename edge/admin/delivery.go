@@ -15,16 +15,16 @@ func (a *Admin) routeDelivery(s *site) {
 	s.page(page{path: "/admin/delivery/{id}", under: deliveriesPath, scope: access.DeliveriesRead, show: a.delivery})
 }
 
-// deliveryURL is where all of a delivery is shown.
+// deliveryURL returns the URL of a delivery's page.
 func deliveryURL(id string) string { return "/admin/delivery/" + url.PathEscape(id) }
 
-// deliveryView is a delivery with its calls, and what was sent.
+// deliveryView is the view model of a delivery, with its attempts and its rebuilt request.
 type deliveryView struct {
 	api.Delivered
-	first  analytics.AttemptRow // what all rows have in common
+	first  analytics.AttemptRow // source of the fields that all attempts share
 	sent   previewView
-	name   string // of the integration
-	couple string // "": it is about none
+	name   string // the integration's name
+	couple string // empty if the event has no wedding
 }
 
 func (a *Admin) delivery(v *visit) (screen, error) {
@@ -49,10 +49,10 @@ func (a *Admin) delivery(v *visit) (screen, error) {
 	return screen{title: d.first.EventType, body: deliveryBody(v, &d)}, nil
 }
 
-// lookBack is how many of a channel's newest events are looked through for the one that was delivered.
+// lookBack is how many of a channel's latest events are searched for a delivery's event.
 const lookBack = 1000
 
-// sent finds the event of a delivery, and what it becomes for the integration now.
+// sent finds a delivery's event and rebuilds the request with the current settings.
 func (v *visit) sent(first *analytics.AttemptRow) previewView {
 	if !v.mayPreview() {
 		return previewView{why: notPreviewed}

@@ -11,48 +11,48 @@ import (
 	"github.com/wedsync/wedsync/edge/api"
 )
 
-// member is an integration and how it does.
+// member is an integration with its health.
 type member struct {
 	api.Integration
 	health     event.Health
 	vendorName string
 }
 
-// title is what to call it.
+// title returns the integration's display name.
 func (m *member) title() string { return m.Title() }
 
-// about is whose system it is of, as far as its title does not say so.
+// about returns the vendor and owner, unless the title already contains them.
 func (m *member) about() string {
 	all := slices.DeleteFunc([]string{m.vendorName, api.OwnerWords(m.Owner)}, func(word string) bool { return word == "" || strings.Contains(m.title(), word) })
 	return strings.Join(all, " · ")
 }
 
-// begun reports whether it is being connected still.
+// begun reports whether the integration's setup in the wizard is unfinished.
 func (m *member) begun() bool { return m.Paused != nil && m.Paused.Reason == beingConnected }
 
-// fails reports whether somebody must do something, or the vendor.
+// fails reports whether the integration is not working until an admin or the vendor fixes something.
 func (m *member) fails() bool {
 	switch m.health.State {
 	case event.Open, event.Suspended, event.Unknown:
 		return true
 	case event.Paused:
-		if m.Paused != nil { // and not for what is incomplete
+		if m.Paused != nil { // nil if it is paused only because it is incomplete
 			return m.Paused.By == bySystem
 		}
 	}
 	return m.incomplete()
 }
 
-// bySystem is who paused an integration after an answer that only an admin can mend.
+// bySystem is the Pause.By value after a response that only an admin can fix, such as a 401.
 const bySystem = "system"
 
-// incomplete reports whether it cannot be connected as it is.
+// incomplete reports whether the integration is enabled but has missing or invalid settings.
 func (m *member) incomplete() bool { return len(m.Problems) > 0 && !m.Disabled }
 
-// incompleteState is the state of one that cannot be connected: its health knows of nothing to do.
+// incompleteState is a display-only state for incomplete integrations. The actor's health has no such state.
 const incompleteState event.State = "incomplete"
 
-// state is how the overview has it.
+// state returns the state that the overview shows.
 func (m *member) state() event.State {
 	if m.incomplete() {
 		return incompleteState
@@ -60,7 +60,7 @@ func (m *member) state() event.State {
 	return m.health.State
 }
 
-// urgency orders members: what fails is first, and before all what has failed since it worked.
+// urgency returns the sort rank: failing integrations first, then incomplete ones, then the rest by state.
 func (m *member) urgency() int {
 	switch {
 	case m.fails() && !m.incomplete():
@@ -71,7 +71,7 @@ func (m *member) urgency() int {
 	return 2 + slices.Index([]event.State{event.Degraded, event.Paused, event.Healthy, event.Idle, event.DisabledState}, m.health.State)
 }
 
-// stuck is how many events wait for one that fails.
+// stuck returns the number of pending deliveries of a failing integration, and 0 for any other.
 func (m *member) stuck() uint64 {
 	if !m.fails() {
 		return 0
@@ -79,14 +79,14 @@ func (m *member) stuck() uint64 {
 	return m.health.InLine()
 }
 
-// fleet is all integrations within somebody's reach, the most urgent first, as they were a moment ago.
+// fleet is a snapshot of all integrations that a key may see, most urgent first.
 type fleet struct {
 	members  []member
-	vendors  []vendor // that they have, by name
+	vendors  []vendor // vendors in use, sorted by name
 	failing  int
-	degraded int    // work, and had errors lately
-	late     uint64 // deliveries that wait for those that work
-	allLate  uint64 // likewise for those that fail, too
+	degraded int // working, but with recent errors
+	late     uint64 // late deliveries of working integrations
+	allLate  uint64 // late deliveries of working and failing integrations
 }
 
 type vendor struct{ id, name string }
@@ -132,7 +132,7 @@ func findFleet(v *visit) (*fleet, error) {
 	return f, nil
 }
 
-// everything is more than there is of anything.
+// everything is a page size large enough to list all objects.
 const everything = 1 << 30
 
 func vendorNames() map[string]string {
@@ -145,17 +145,17 @@ func vendorNames() map[string]string {
 	return names
 }
 
-// fleet is what the visitor reaches, a second old at most, or more where there are very many.
+// fleet returns the cached snapshot for the visitor. It is about a second old, or older if it is slow to compute.
 func (v *visit) fleet() (*fleet, error) { return v.admin.fleets.of(v, liveEvery, findFleet) }
 
-// why says what is the matter, "" where nothing is.
+// why describes the integration's problem, or returns "" if it has none.
 func (m *member) why() string {
 	switch {
 	case m.incomplete():
-		d, _ := describe(m.Vendor) // one that is not known has no fields
+		d, _ := describe(m.Vendor) // an unknown vendor has no fields
 		return wrongText(d, m.Problems[0])
 	case m.health.State == event.DisabledState:
-		return "" // that says all
+		return "" // the state needs no explanation
 	}
 	return reasonText(delivery.Why(&m.health))
 }

@@ -2,6 +2,6 @@ package admin
 
 import "crypto/rand"
 
-// newForm returns a token for a form that makes something. It stands in the page's address, so that whoever goes back, or
-// clicks twice, comes to what was made and makes nothing twice.
+// newForm returns an idempotency token for a form that creates an object. The token is part of the page's URL, so
+// going back or clicking twice leads to the existing object instead of creating another.
 func newForm() string { return rand.Text() }

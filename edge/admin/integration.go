@@ -18,7 +18,7 @@ import (
 
 const integrationPath = "/admin/integration/{id}"
 
-// integrationURL is where an integration's page is, and what is below it.
+// integrationURL returns the URL of an integration's page, followed by optional path segments.
 func integrationURL(id string, below ...string) string {
 	var address strings.Builder
 	address.WriteString("/admin/integration/" + url.PathEscape(id))
@@ -46,7 +46,7 @@ func (a *Admin) routeIntegration(s *site) {
 	}))
 }
 
-// deleteIntegration removes one for good, and leads to the others.
+// deleteIntegration deletes an integration and redirects to the overview.
 func (a *Admin) deleteIntegration(v *visit) (templ.Component, error) {
 	if err := v.DeleteIntegration(v.Context(), v.PathValue("id")); err != nil {
 		return nil, err
@@ -54,7 +54,7 @@ func (a *Admin) deleteIntegration(v *visit) (templ.Component, error) {
 	return goTo(home), nil
 }
 
-// deletion says what deleting one does.
+// deletion returns the text of the dialog that confirms deleting the integration.
 func (x *integrationView) deletion() string {
 	words := "The integration receives no more events, and its secrets are deleted. This cannot be undone."
 	if n := x.health.InLine() + x.health.Held; n > 0 {
@@ -63,7 +63,7 @@ func (x *integrationView) deletion() string {
 	return words
 }
 
-// command is an act on an integration that has nothing to show but that it was done.
+// command returns an action that runs do on an integration and shows a confirmation.
 func command(told string, do func(*visit, string) error) func(*visit) (templ.Component, error) {
 	return func(v *visit) (templ.Component, error) {
 		if err := do(v, v.PathValue("id")); err != nil {
@@ -73,18 +73,18 @@ func command(told string, do func(*visit, string) error) func(*visit) (templ.Com
 	}
 }
 
-// integrationView is what the page shows.
+// integrationView is the view model of an integration's page.
 type integrationView struct {
 	member
 	vendor   adapter.Description
 	periods  []period
-	from     time.Time // of the timeline
+	from     time.Time // start of the timeline
 	chart    chart
-	ended    *api.LiveRow // in the last hour; nil where the visitor must not know
+	ended    *api.LiveRow // statistics of the last hour; nil if the key may not read deliveries
 	tab      string
-	mappings []api.Mapping           // that send it events, where it shows them
-	last     []analytics.DeliveryRow // that ended
-	unknown  string                  // why these are not known
+	mappings []api.Mapping // mappings that target the integration; loaded only for the events tab
+	last     []analytics.DeliveryRow // latest finished deliveries
+	unknown  string // why the latest deliveries are unavailable
 	now      time.Time
 }
 
@@ -110,7 +110,7 @@ func (a *Admin) integration(v *visit) (screen, error) {
 	return s, err
 }
 
-// The tabs of an integration; what it does is the first.
+// The tabs of an integration's page. The default tab, Activity, has an empty ID.
 const (
 	eventsTab   = "events"
 	settingsTab = "settings"
@@ -122,7 +122,7 @@ func tabs() []tab {
 	return []tab{{"", "Activity"}, {eventsTab, "Events"}, {settingsTab, "Settings"}}
 }
 
-// activity finds what it did, and adds the parts that tell it.
+// activity loads the data of the Activity tab and appends its live parts.
 func (x *integrationView) activity(v *visit, live []part) ([]part, error) {
 	if channel := event.HealthChannel + x.ID; v.may(access.ChannelsRead) && v.Caller().Reaches(channel) {
 		var err error
@@ -147,7 +147,7 @@ func (x *integrationView) activity(v *visit, live []part) ([]part, error) {
 	return append(live, part{"latency", latencyPart(x)}, part{"deliveries", lastPart(x)}), nil
 }
 
-// findMappings finds those that send it events, by itself or with its category.
+// findMappings loads the mappings that target the integration directly or through its category.
 func (x *integrationView) findMappings(v *visit) error {
 	if !v.may(access.MappingsRead) {
 		return nil
@@ -157,7 +157,7 @@ func (x *integrationView) findMappings(v *visit) error {
 	return err
 }
 
-// target is how a mapping names it; nil: it does not.
+// target returns the mapping's target for this integration, or nil.
 func (x *integrationView) target(m *api.Mapping) *event.Target {
 	at := slices.IndexFunc(m.Targets, func(t event.Target) bool {
 		return t.Integration == x.ID || t.Category != "" && t.Category == x.Category
@@ -172,7 +172,7 @@ func (x *integrationView) rulesIn(m *api.Mapping) string {
 	return strings.Join(rulesOf(x.target(m)), "; ")
 }
 
-// lastHour takes what ended in the last hour from the nodes' memory.
+// lastHour loads the last hour's statistics from the nodes' memory.
 func (x *integrationView) lastHour(v *visit) error {
 	report, err := v.Live(v.Context(), analytics.ByIntegration, x.ID, 60, true)
 	if err != nil {
@@ -184,7 +184,7 @@ func (x *integrationView) lastHour(v *visit) error {
 		return &ms
 	}
 	x.ended = &api.LiveRow{}
-	for i := range report.Rows { // one, or none
+	for i := range report.Rows { // at most one row
 		x.ended = &report.Rows[i]
 		for _, m := range x.ended.Minutes {
 			if m.Delivered == 0 {
@@ -196,7 +196,7 @@ func (x *integrationView) lastHour(v *visit) error {
 			}
 		}
 	}
-	if last := len(c.Times) - 1; last >= 0 { // one minute is a line, too
+	if last := len(c.Times) - 1; last >= 0 { // repeat the last point, so that a single minute is drawn as a line
 		c.Times = append(c.Times, min(c.Times[last]+60, report.Now.Unix()))
 		for i := range c.Lines {
 			c.Lines[i].Values = append(c.Lines[i].Values, c.Lines[i].Values[last])
@@ -206,7 +206,7 @@ func (x *integrationView) lastHour(v *visit) error {
 	return nil
 }
 
-// advice says what is to be done about it; "" where that is nothing.
+// advice returns what an admin should know or do about the integration's problem, if anything.
 func (x *integrationView) advice() string {
 	switch {
 	case x.incomplete():
@@ -219,7 +219,7 @@ func (x *integrationView) advice() string {
 	return ""
 }
 
-// limits are those in force, in words.
+// limits describes the effective limits, one per line.
 func (x *integrationView) limits() []string {
 	l := x.Limits.Or(x.vendor.Limits)
 	var all []string
@@ -238,7 +238,7 @@ func (x *integrationView) limits() []string {
 	return append(all, "Timeout: "+lasted(time.Duration(l.Timeout)))
 }
 
-// test sends the vendor the sample that was chosen, or its first, and tells what it says.
+// test sends the vendor the chosen sample, or its first one, and shows the response.
 func (a *Admin) test(v *visit) (templ.Component, error) {
 	came, err := v.TestType(v.Context(), v.PathValue("id"), v.PostFormValue("type"))
 	if err != nil {
@@ -247,10 +247,10 @@ func (a *Admin) test(v *visit) (templ.Component, error) {
 	return testResult(came), nil
 }
 
-// shownDeliveries is how many of an integration's deliveries are listed.
+// shownDeliveries is the number of deliveries on an integration's page.
 const shownDeliveries = 20
 
-// lastDeliveries finds what ended last.
+// lastDeliveries loads the latest finished deliveries.
 func (x *integrationView) lastDeliveries(v *visit) error {
 	var err error
 	x.last, _, err = v.endedDeliveries(api.Sought{Integration: x.ID, Paging: api.Paging{Limit: shownDeliveries}})

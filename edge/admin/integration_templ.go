@@ -234,7 +234,7 @@ func integrationBody(v *visit, x *integrationView) templ.Component {
 	})
 }
 
-// eventsPart is which events it gets, and which it sent.
+// eventsPart shows the mappings that target the integration, and its incoming webhooks.
 func eventsPart(v *visit, x *integrationView) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1139,7 +1139,7 @@ func probeWord(p *event.Probe) string {
 	return "Failed"
 }
 
-// timelinePart is the state over a day: a bar, and the same in words.
+// timelinePart shows the states of the last day as a bar and as a list.
 func timelinePart(x *integrationView) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1336,7 +1336,7 @@ func latencyWords(c *chart) string {
 	return words
 }
 
-// inboxPart is what came of the webhooks that the integration sent.
+// inboxPart shows the integration's latest accepted and rejected webhooks.
 func inboxPart(b *event.Inbox) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1626,7 +1626,7 @@ func aboutPart(v *visit, x *integrationView) templ.Component {
 	})
 }
 
-// testResult is what the vendor answered to a sample, in plain words.
+// testResult explains the vendor's response to a sample.
 func testResult(a event.Attempt) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1760,7 +1760,7 @@ func testTone(a event.Attempt) string {
 	return "bad"
 }
 
-// lastPart is what ended last.
+// lastPart lists the latest finished deliveries.
 func lastPart(x *integrationView) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

@@ -33,7 +33,7 @@ func (a *Admin) keys(v *visit) (screen, error) {
 	return screen{title: "Keys", body: keysBody(v, all), live: []part{{"keys", keysTable(v, all)}}}, nil
 }
 
-// createKey makes a key of what the form says, and shows it once.
+// createKey creates a key from the form and shows its secret once.
 func (a *Admin) createKey(v *visit) (templ.Component, error) {
 	k := access.Key{Name: strings.TrimSpace(v.PostFormValue("name")), Channels: listOf(v.PostFormValue("channels"))}
 	if k.Name == "" || strings.ContainsAny(k.Name, " \t") {

@@ -17,11 +17,11 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// htmxConfig keeps htmx within the content security policy, and has it show what failed where the answer says.
+// htmxConfig keeps htmx within the content security policy, and makes it swap in error responses too.
 const htmxConfig = `{"includeIndicatorStyles":false,"allowEval":false,"allowScriptTags":false,"historyCacheSize":0,"selfRequestsOnly":true,` +
 	`"responseHandling":[{"code":"204","swap":false},{"code":"...","swap":true}]}`
 
-	// document is a page of HTML.
+	// document is the HTML skeleton of every page.
 
 func document(a *Admin, r *http.Request, title string, charts bool, body templ.Component) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
@@ -170,7 +170,7 @@ func document(a *Admin, r *http.Request, title string, charts bool, body templ.C
 	})
 }
 
-// layout is a page with all that is around it.
+// layout wraps a screen in the header, navigation and incident banner.
 func (v *visit) layout(s screen) templ.Component {
 	return document(v.admin, v.Request, s.title, s.charts, frameOf(v, s))
 }
@@ -304,7 +304,7 @@ func frameOf(v *visit, s screen) templ.Component {
 	})
 }
 
-// liveURL is where the live parts of a page come from, "" of what is none.
+// liveURL returns the URL of a page's live stream, or "" for the result of an action.
 func liveURL(v *visit) string {
 	if v.page == nil {
 		return ""
@@ -316,7 +316,7 @@ func liveURL(v *visit) string {
 	return url
 }
 
-// content is what htmx asks for where a page changes.
+// content is the element that htmx replaces when it reloads a page.
 func content(v *visit, s screen) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -363,7 +363,7 @@ func content(v *visit, s screen) templ.Component {
 	})
 }
 
-// sessionDialog is opened where a session ends while somebody fills in a form, so that nothing of it is lost.
+// sessionDialog opens if the session expires while a form has unsaved input, so that the input is not lost.
 func sessionDialog() templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -566,7 +566,7 @@ func pages(v *visit) templ.Component {
 	})
 }
 
-// badge is how many of a page's things need somebody.
+// badge is a counter in the navigation. It is hidden when the count is zero.
 func badge(b *badgeKind, n int) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -641,7 +641,7 @@ func badge(b *badgeKind, n int) templ.Component {
 	})
 }
 
-// text is a number, with a plus where there may be more.
+// text formats the count, with a plus sign if counting stopped at the limit.
 func (b *badgeKind) text(n int) string {
 	if b.most > 0 && n >= b.most {
 		return count(b.most) + "+"
@@ -664,7 +664,7 @@ func themeIcon(r *http.Request) string {
 	return map[string]string{"": "system", "light": "sun", "dark": "moon"}[theme(r)]
 }
 
-// titleOf says what is wrong to people. The API's own words stay as programs know them.
+// titleOf returns a problem's heading. It rewords a few API titles for people who use the page.
 func titleOf(p *problem.Problem) string {
 	switch p.Code {
 	case problem.PreconditionFailed:
@@ -677,7 +677,7 @@ func titleOf(p *problem.Problem) string {
 	return p.Title
 }
 
-// failure is a notice of what could not be done.
+// failure is the notice for a failed action.
 func failure(p *problem.Problem) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -740,7 +740,7 @@ func failure(p *problem.Problem) templ.Component {
 	})
 }
 
-// done is a notice of what was.
+// done is the notice for a successful action.
 func done(text string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -907,7 +907,7 @@ func told(p *problem.Problem) templ.Component {
 	})
 }
 
-// broken is a page of what went wrong.
+// errorPage shows a problem as a full page.
 func broken(p *problem.Problem) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1087,7 +1087,7 @@ func signIn(to, wrong, hint string) templ.Component {
 	})
 }
 
-// again asks for the same page once more, from here.
+// again reloads the page from this origin, so that the browser sends the session cookie.
 func again(to string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1139,7 +1139,7 @@ func again(to string) templ.Component {
 	})
 }
 
-// need shows what is in it to who may do that.
+// need renders its children only if the key has the scope.
 func need(v *visit, s access.Scope) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1168,7 +1168,7 @@ func need(v *visit, s access.Scope) templ.Component {
 	})
 }
 
-// moment is a time, which the page's script shows as how long ago it was.
+// moment renders a time. The script turns it into a relative time, such as "5 min. ago".
 func moment(text, full string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1233,7 +1233,7 @@ func moment(text, full string) templ.Component {
 	})
 }
 
-// clock is a time, which the page's script shows as people read it off a clock where they are.
+// clock renders a time. The script converts it to the browser's time zone.
 func clock(t time.Time) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

@@ -15,22 +15,22 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// What is live is made once for all who look at the same: same address, same rights.
+// A live view is rendered once for all browsers that have the same URL and the same rights.
 const (
-	liveEvery = time.Second      // a view is made anew
-	liveShare = 20               // or as much rarer as keeps its making under one part in so many of a processor, and that of all views under one processor
-	liveRest  = 2 * time.Second  // but no rarer than this: its making may have waited for a node that is gone
-	liveBeat  = 2 * time.Second  // browsers are told so often that what they show is of now
-	liveWrite = 10 * time.Second // a browser may take that long to read
+	liveEvery = time.Second // shortest pause between renders
+	liveShare = 20 // a slow view pauses longer, to use at most 1/liveShare of a core (all views: one core)
+	liveRest  = 2 * time.Second // longest pause; a render may be slow only because it waited for a dead node
+	liveBeat  = 2 * time.Second // interval of the heartbeat that tells browsers the page is current
+	liveWrite = 10 * time.Second // write timeout
 )
 
-// maxViews is how many different views are open of those who have the same rights. Each costs, however few see it.
+// maxViews limits the distinct open views per set of rights. Each view costs CPU, however few browsers show it.
 const maxViews = 200
 
-// live has the views that are open.
+// live manages the open views.
 type live struct {
 	log     zerolog.Logger
-	ctx     context.Context // of all views, ended by shutdown
+	ctx     context.Context // parent of every view's context; cancelled by shutdown
 	stop    context.CancelFunc
 	running sync.WaitGroup
 	squeezer
@@ -44,30 +44,30 @@ func newLive(log zerolog.Logger) *live {
 	return &live{log: log, ctx: ctx, stop: stop, views: map[string]*view{}}
 }
 
-// view is what some see.
+// view is the rendered live parts of one URL for one set of rights.
 type view struct {
-	rights  string // "": it is what is around all pages
+	rights  string // empty for the view of the banner and badges
 	stop    context.CancelFunc
-	readers int // under live.mu
+	readers int // guarded by live.mu
 
 	mu      sync.Mutex
-	changed chan struct{} // closed with each change, and replaced
-	version uint64        // of the last change
-	made    time.Time     // when it was made last
+	changed chan struct{} // closed and replaced on every change
+	version uint64 // incremented on every change
+	made    time.Time // time of the last successful render
 	frames  []frame
 }
 
-// frame is an event to send.
+// frame is one server-sent event.
 type frame struct {
 	id      string
 	version uint64
 	data    []byte
-	zipped  []byte // data as squeeze has it
+	zipped  []byte // data, compressed
 }
 
-// shutdown ends all views.
+// shutdown stops all views and waits for their goroutines, or until ctx is done.
 func (l *live) shutdown(ctx context.Context) error {
-	l.mu.Lock() // nobody joins any more
+	l.mu.Lock() // prevents join from starting a new view
 	l.stop()
 	l.mu.Unlock()
 	ended := make(chan struct{})
@@ -80,11 +80,11 @@ func (l *live) shutdown(ctx context.Context) error {
 	}
 }
 
-// around is the address of what is around all pages.
+// around is the address of the view that all pages share: the banner and the badges.
 const around = ""
 
-// join returns the view of an address for those with these rights, and what to call in the end. The first who comes
-// brings how it is made.
+// join returns the view for an address and set of rights, and a function that the caller must call when it is
+// done. The first caller starts the view, and its made function renders it for everyone.
 func (l *live) join(address, rights string, made func(context.Context) ([]part, error)) (*view, func(), error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -116,7 +116,7 @@ func (l *live) join(address, rights string, made func(context.Context) ([]part, 
 	}, nil
 }
 
-// open counts the views of those with these rights.
+// open counts the views with the given rights. The caller must hold l.mu.
 func (l *live) open(rights string) (n int) {
 	for _, v := range l.views {
 		if v.rights == rights {
@@ -126,14 +126,14 @@ func (l *live) open(rights string) (n int) {
 	return n
 }
 
-// pause is how long a view rests whose making took that long.
+// pause returns how long to wait before the next render, given how long the last one took.
 func (l *live) pause(took time.Duration) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return min(max(liveEvery, took*time.Duration(max(liveShare, len(l.views)))), liveRest)
 }
 
-// run makes a view anew until ctx ends.
+// run renders a view repeatedly until ctx is done.
 func (l *live) run(ctx context.Context, v *view, made func(context.Context) ([]part, error)) {
 	for {
 		begun := time.Now()
@@ -155,10 +155,11 @@ func (l *live) run(ctx context.Context, v *view, made func(context.Context) ([]p
 	}
 }
 
-// trouble tells why what is shown is old; nothing where it is not.
+// trouble returns the frame that tells the browser why the page is stale. An empty reason clears the message.
 func trouble(why string) frame { return frame{id: "trouble", data: sse("trouble", []byte(why))} }
 
-// frames makes a view. What panics is of one page, as where a request asks for it, and not the end of the node.
+// frames renders a view. It recovers from panics, as net/http does for requests, so that one page cannot crash the
+// node.
 func (l *live) frames(ctx context.Context, made func(context.Context) ([]part, error)) (_ []frame, err error) {
 	defer func() {
 		if broke := recover(); broke != nil {
@@ -174,7 +175,7 @@ func (l *live) frames(ctx context.Context, made func(context.Context) ([]part, e
 	for _, p := range parts {
 		var b bytes.Buffer
 		if err := p.body.Render(ctx, &b); err != nil {
-			if ctx.Err() != nil { // nobody looks any more
+			if ctx.Err() != nil { // the last browser has disconnected
 				return nil, err
 			}
 			l.log.Error().Err(err).Str("part", p.id).Msg("could not render a live part of a page")
@@ -185,7 +186,7 @@ func (l *live) frames(ctx context.Context, made func(context.Context) ([]part, e
 	return frames, nil
 }
 
-// change takes frames in, of which some may be new. They are all there is if the view was made.
+// change stores the frames and wakes the readers if any frame changed. made reports whether the render succeeded.
 func (v *view) change(frames []frame, made bool, squeeze func([]byte) []byte) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -217,7 +218,8 @@ func (v *view) change(frames []frame, made bool, squeeze func([]byte) []byte) {
 	}
 }
 
-// since returns what changed after a version, the version that it is at now, and what is closed when there is more.
+// since returns the frames that changed after a version, the current version, and a channel that is closed on the
+// next change.
 func (v *view) since(version uint64) (changed []frame, now uint64, more <-chan struct{}) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -229,14 +231,14 @@ func (v *view) since(version uint64) (changed []frame, now uint64, more <-chan s
 	return changed, v.version, v.changed
 }
 
-// age is how old the view is.
+// age returns the time since the last successful render.
 func (v *view) age() time.Duration {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return time.Since(v.made)
 }
 
-// sse writes an event as https://html.spec.whatwg.org/multipage/server-sent-events.html has it.
+// sse encodes a server-sent event (https://html.spec.whatwg.org/multipage/server-sent-events.html).
 func sse(name string, data []byte) []byte {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "event: %s\n", name)
@@ -247,7 +249,7 @@ func sse(name string, data []byte) []byte {
 	return b.Bytes()
 }
 
-// showLive sends the live parts of a page until the browser goes, the session ends or the node stops.
+// showLive streams a page's live parts until the browser disconnects, the session expires or the node stops.
 func (a *Admin) showLive(w http.ResponseWriter, v *visit, p *page) {
 	if !v.may(p.scope) {
 		a.fail(w, v, problem.New(problem.ScopeMissing, "this page requires the scope %s", p.scope))
@@ -276,13 +278,13 @@ func (a *Admin) showLive(w http.ResponseWriter, v *visit, p *page) {
 	h := w.Header()
 	h.Set("Content-Type", "text/event-stream")
 	h.Set("Cache-Control", "no-store")
-	h.Set("X-Accel-Buffering", "no") // of a proxy in between
+	h.Set("X-Accel-Buffering", "no") // disables buffering in reverse proxies
 	c := http.NewResponseController(w)
-	_ = c.SetReadDeadline(time.Time{}) // else the server's own, for a whole request, ends it
+	_ = c.SetReadDeadline(time.Time{}) // the server's request timeout would close the stream
 	zipped := takesZipped(v.Request)
 	if zipped {
 		h.Set("Content-Encoding", "gzip")
-		_, _ = w.Write(gzipHead) // what is sent next tells whether somebody reads
+		_, _ = w.Write(gzipHead) // the next write detects a closed connection
 	}
 	send := func(frames ...frame) bool {
 		_ = c.SetWriteDeadline(time.Now().Add(liveWrite))
@@ -300,7 +302,8 @@ func (a *Admin) showLive(w http.ResponseWriter, v *visit, p *page) {
 	a.follow(v, view, shell, send)
 }
 
-// follow sends what changes in a page and around it, and whether that is of now. Who is signed out is told so.
+// follow sends heartbeats and the changes to a page and its banner. When the session expires, it sends a
+// "signed-out" event and returns.
 func (a *Admin) follow(v *visit, page, around *view, send func(...frame) bool) {
 	own := func(text []byte) frame { return frame{data: text, zipped: a.live.squeeze(text)} }
 	tick := time.NewTicker(liveEvery)
@@ -315,7 +318,7 @@ func (a *Admin) follow(v *visit, page, around *view, send func(...frame) bool) {
 		others, nowAround, moreAround := around.since(versionAround)
 		version, versionAround = now, nowAround
 		for _, f := range others {
-			if f.id != "trouble" { // that is of the page
+			if f.id != "trouble" { // only the page's own errors are reported
 				changed = append(changed, f)
 			}
 		}
@@ -332,7 +335,7 @@ func (a *Admin) follow(v *visit, page, around *view, send func(...frame) bool) {
 		select {
 		case <-more:
 		case <-moreAround:
-		case <-tick.C: // has the session ended?
+		case <-tick.C: // check the session again
 		case <-v.Context().Done():
 			return
 		case <-a.live.ctx.Done():

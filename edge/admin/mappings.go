@@ -22,12 +22,12 @@ import (
 
 const (
 	mappingsPath = "/admin/mappings"
-	newMapping   = mappingsPath + "/new" // the page of one that is not there yet
-	previewLast  = 100                   // so many of the newest events are looked at
-	unsaved      = "map_preview"         // what a mapping without an id is called in its preview
+	newMapping   = mappingsPath + "/new" // the form for a new mapping
+	previewLast  = 100 // number of recent events in a preview
+	unsaved      = "map_preview" // placeholder ID of an unsaved mapping in its preview
 )
 
-// mappingURL is where a mapping is changed, and what is below it.
+// mappingURL returns the URL of a mapping's editor, followed by the suffix below.
 func mappingURL(id, below string) string { return "/admin/mapping/" + url.PathEscape(id) + below }
 
 func (a *Admin) routeMappings(s *site) {
@@ -41,13 +41,13 @@ func (a *Admin) routeMappings(s *site) {
 	s.act("/admin/mapping/{id}/delete", a.deleteMapping)
 }
 
-// mappingList is what the page shows.
+// mappingList is the view model of the list of mappings.
 type mappingList struct {
 	search   string
 	all      int
 	mappings []api.Mapping
-	names    map[string]string // of integrations
-	page     int               // from 1
+	names    map[string]string // integration names by ID
+	page     int // starts at 1
 	pages    int
 }
 
@@ -69,12 +69,12 @@ func (a *Admin) mappings(v *visit) (screen, error) {
 	return screen{title: "Mappings", body: mappingsBody(v, &x), live: []part{{"mappings", mappingsTable(&x)}}}, nil
 }
 
-// url is another page of the list.
+// url returns the URL of a page of the list.
 func (x *mappingList) url(page int) string {
 	return address(mappingsPath, map[string]string{"q": x.search, "page": strconv.Itoa(page)})
 }
 
-// targetName is whom a target means.
+// targetName returns the display name of a target's integration or category.
 func targetName(t event.Target, names map[string]string) string {
 	if t.Category != "" {
 		return api.CategoryWords(t.Category)
@@ -90,7 +90,7 @@ func targetsText(targets []event.Target, names map[string]string) string {
 	return strings.Join(all, ", ")
 }
 
-// categoriesOf are the categories of targets as files and the API have them.
+// categoriesOf returns the raw category values of targets, for searching.
 func categoriesOf(targets []event.Target) string {
 	var all strings.Builder
 	for _, t := range targets {
@@ -99,11 +99,11 @@ func categoriesOf(targets []event.Target) string {
 	return all.String()
 }
 
-// mappingView is a mapping as it is changed.
+// mappingView is the view model of the mapping editor.
 type mappingView struct {
 	api.Mapping
-	names map[string]string // of the integrations that can be named
-	told  []string          // what was changed just now; nil: nothing was
+	names map[string]string // integration names by ID
+	told  []string // the changes just saved; nil if the mapping was not just saved
 }
 
 func (a *Admin) mapping(v *visit) (screen, error) {
@@ -118,11 +118,11 @@ func (a *Admin) newMapping(v *visit) (screen, error) {
 	if token := v.query("form"); token != "" {
 		_, made := v.Made(v.Context(), token)
 		if _, err := v.Mapping(v.Context(), made); err == nil {
-			return screen{body: goTo(mappingURL(made, ""))}, nil // somebody goes back to the form that made it
+			return screen{body: goTo(mappingURL(made, ""))}, nil // the admin went back to a form that was already submitted
 		}
 	}
 	m := api.Mapping{Targets: []event.Target{{}}}
-	if in, err := v.Integration(v.Context(), v.query("to")); err == nil { // somebody comes from its page
+	if in, err := v.Integration(v.Context(), v.query("to")); err == nil { // opened from an integration's page
 		m.Targets[0].Integration, m.Pattern = in.ID, ownPattern(in.Owner)
 	}
 	return v.mappingScreen(m)
@@ -132,7 +132,7 @@ func (v *visit) mappingScreen(m api.Mapping) (screen, error) {
 	return screen{title: cmp.Or(m.Title, "New mapping"), body: mappingBody(v, &mappingView{Mapping: m, names: v.titles()})}, nil
 }
 
-// editedMapping reads a form. Targets and fields are rows of it: the first of each name belongs to the first row.
+// editedMapping reads the editor's form. Targets and fields are rows: the nth value of each name belongs to row n.
 func editedMapping(v *visit) (m api.Mapping, err error) {
 	form := v.PostForm
 	get := func(name string) string { return strings.TrimSpace(form.Get(name)) }
@@ -169,7 +169,7 @@ func editedMapping(v *visit) (m api.Mapping, err error) {
 	return m, nil
 }
 
-// needsPattern returns an error for a mapping of no channels.
+// needsPattern returns an error if the mapping has no channel pattern.
 func needsPattern(m api.Mapping) error {
 	if m.Pattern == "" {
 		return wrongField(problem.MappingInvalid, "pattern", "enter a channel, or a pattern such as supplier:dashboard:{supplierId}")
@@ -177,14 +177,14 @@ func needsPattern(m api.Mapping) error {
 	return nil
 }
 
-// wrongField is a problem with one field of a form, which is told beside it.
+// wrongField returns a problem that is shown next to one form field.
 func wrongField(code, field, reason string) error {
 	p := problem.New(code, "%s", reason)
 	p.Errors = []problem.Field{{Field: field, Reason: reason}}
 	return p
 }
 
-// targetOf reads one row of the targets.
+// targetOf reads one target row.
 func targetOf(get func(string) string) (t event.Target, err error) {
 	if t.Integration = get("to"); get("kind") == "category" {
 		t.Integration, t.Category = "", event.Category(get("to"))
@@ -203,12 +203,12 @@ func targetOf(get func(string) string) (t event.Target, err error) {
 	return t, nil
 }
 
-// listOf takes apart what commas or spaces separate.
+// listOf splits text at commas and white space.
 func listOf(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' || r == '\n' || r == '\r' || r == '\t' })
 }
 
-// compareMapping tells what the mapping in the form would do otherwise, or what is wrong with it.
+// compareMapping shows how the edited mapping would change recent deliveries, or why it is invalid.
 func (a *Admin) compareMapping(v *visit) (templ.Component, error) {
 	m, err := editedMapping(v)
 	var c actors.Comparison
@@ -225,7 +225,8 @@ func (a *Admin) compareMapping(v *visit) (templ.Component, error) {
 	return comparison(&c, v.titles(), v.mappingTitles()), nil
 }
 
-// saveMapping stores the mapping in the form, unless somebody else changed it meanwhile, and tells what changed.
+// saveMapping stores the edited mapping and lists the changes. If another admin changed the mapping in the
+// meantime, it shows the conflict instead.
 func (a *Admin) saveMapping(v *visit) (templ.Component, error) {
 	m, err := editedMapping(v)
 	if err == nil {
@@ -275,7 +276,7 @@ func (a *Admin) deleteMapping(v *visit) (templ.Component, error) {
 	return mappingDeleted(m.Title), nil
 }
 
-// changesOf says what differs between two mappings, a line each.
+// changesOf describes the differences between two mappings, one per line.
 func changesOf(was, is *api.Mapping, names map[string]string) []string {
 	told := []string{}
 	compare := func(what, was, is string) {
@@ -306,7 +307,7 @@ func changesOf(was, is *api.Mapping, names map[string]string) []string {
 	return told
 }
 
-// rulesOf are a target's rules in words.
+// rulesOf describes a target's rules.
 func rulesOf(t *event.Target) []string {
 	var all []string
 	add := func(what, text string) {

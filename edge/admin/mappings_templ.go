@@ -1043,7 +1043,7 @@ func mappingForm(v *visit, x *mappingView) templ.Component {
 	})
 }
 
-// targetFields is a row of the targets.
+// targetFields is one target row of the editor.
 func targetFields(t event.Target, names map[string]string, change bool) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1234,7 +1234,7 @@ func ruleField(name, label, value, hint string) templ.Component {
 	})
 }
 
-// ruleTypes is ruleField for event types.
+// ruleTypes is like ruleField, with a picker for event types.
 func ruleTypes(name, label, value, hint string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1308,7 +1308,7 @@ func digestText(t *event.Target) string {
 	return lasted(time.Duration(t.Digest.Window))
 }
 
-// fieldFields is a row of the fields.
+// fieldFields is one field override row of the editor.
 func fieldFields(name, expression string, change bool) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

@@ -10,9 +10,9 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// People know integrations by their names, and programs by their ids: pages show the one and take both.
+// Pages show integrations by name, and accept either a name or an ID as input.
 
-// titles returns what to call integrations, by id. Of several that are called the same it has the ids, too.
+// titles returns the display names of integrations by ID. If two share a name, their IDs are appended.
 func (v *visit) titles() map[string]string {
 	names, times := map[string]string{}, map[string]int{}
 	members := v.members()
@@ -28,7 +28,7 @@ func (v *visit) titles() map[string]string {
 	return names
 }
 
-// members are the integrations that the visitor may see.
+// members returns the integrations that the visitor may see.
 func (v *visit) members() []member {
 	if !v.may(access.IntegrationsRead) {
 		return nil
@@ -40,11 +40,11 @@ func (v *visit) members() []member {
 	return f.members
 }
 
-// mappingTitles returns what to call mappings, by id.
+// mappingTitles returns the titles of mappings by ID.
 func (v *visit) mappingTitles() map[string]string {
 	names := map[string]string{}
 	if v.may(access.MappingsRead) {
-		all, _ := v.Mappings(v.Context(), "", everything) // without them, ids have to do
+		all, _ := v.Mappings(v.Context(), "", everything) // on error, pages fall back to IDs
 		for i := range all {
 			names[all[i].ID] = all[i].Title
 		}
@@ -52,7 +52,7 @@ func (v *visit) mappingTitles() map[string]string {
 	return names
 }
 
-// titled is what to call an integration or a mapping: its name, or its id where it is gone.
+// nameOrID returns the name of an integration or mapping, or its ID if it no longer exists.
 func titled(names map[string]string, id string) string {
 	if name := names[id]; name != "" {
 		return name
@@ -60,22 +60,22 @@ func titled(names map[string]string, id string) string {
 	return id
 }
 
-// suggested is how many integrations a field suggests.
+// suggested is the maximum number of suggestions in a field.
 const suggested = 500
 
-// suggestions are the names in their order, as many as a field suggests.
+// suggestions returns the sorted names to suggest in a field.
 func suggestions(names map[string]string) []string {
 	all := slices.Compact(slices.Sorted(maps.Values(names)))
 	return all[:min(len(all), suggested)]
 }
 
-// partly is how much of a name must be written to mean it.
+// minPartialName is the minimum length of input that is matched against parts of names.
 const partly = 3
 
-// idOf returns which integration somebody means: by its id, its name, or a part of the name that no other one has.
+// idOf resolves an integration's ID, name or unique part of a name to its ID.
 func (v *visit) idOf(text string) (string, error) { return idIn(v.titles(), "integrations", text) }
 
-// idIn is idOf among things with these names.
+// idIn is like idOf, for any set of names. things is the plural noun for the error message.
 func idIn(names map[string]string, things, text string) (string, error) {
 	text = strings.TrimSpace(text)
 	if text == "" || names[text] != "" {
@@ -92,14 +92,14 @@ func idIn(names map[string]string, things, text string) (string, error) {
 	}
 	switch len(part) {
 	case 0:
-		return text, nil // it may be gone, and known by what it left behind
+		return text, nil // it may be the ID of a deleted object that still has records
 	case 1:
 		return part[0], nil
 	}
 	return "", problem.New(problem.FieldInvalid, "%d %s match %.80q; enter more of the name", len(part), things, text)
 }
 
-// couples returns how couples are called, by wedding. Where that is not known, the wedding's id has to do.
+// couples returns the names of recently seen couples by wedding ID. Pages show the ID of any other wedding.
 func (v *visit) couples() map[string]string {
 	if !v.may(access.ChannelsRead) {
 		return nil

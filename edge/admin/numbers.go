@@ -8,19 +8,19 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// lastMinutes is what "now" means: the minute that goes on and the four before.
+// lastMinutes is the window of the overview's statistics: the current minute and the four before it.
 const lastMinutes = 5
 
-// pace is how deliveries go now, over all that the visitor reaches.
+// pace holds the current delivery statistics of everything that the visitor may see.
 type pace struct {
 	perSecond float64
 	success   analytics.SLI
 	total     uint64
-	silent    []string // nodes whose numbers are missing
-	wrong     string   // why there are none
+	silent    []string // nodes that did not respond
+	wrong     string // why the statistics are unavailable
 }
 
-// pace is as of a second ago, from the nodes' memory.
+// pace returns the statistics from the nodes' memory. They are cached for a second.
 func (v *visit) pace() pace {
 	p, err := v.admin.paces.of(v, liveEvery, findPace)
 	if err != nil {
@@ -29,7 +29,7 @@ func (v *visit) pace() pace {
 	return p
 }
 
-// byReach is what the visitor's numbers can be broken down by: who does not reach all owners sees integrations alone.
+// byReach returns the broadest dimension that the visitor may query. A limited key can query only by integration.
 func (v *visit) byReach() analytics.Dimension {
 	if v.Caller().Limited() {
 		return analytics.ByIntegration
@@ -57,10 +57,10 @@ func findPace(v *visit) (pace, error) {
 	return p, nil
 }
 
-// budgetEvery is how often ClickHouse is asked.
+// budgetEvery is how long an SLO report from ClickHouse is cached.
 const budgetEvery = 10 * time.Second
 
-// worst returns the burn that says most: the first that burns, else the fastest.
+// worst returns the burn with the highest long-window rate, preferring those that are burning.
 func worst(burn []analytics.Burn) (worst analytics.Burn) {
 	for i, one := range burn {
 		if i == 0 || one.Burning && !worst.Burning || one.Burning == worst.Burning && one.Long.Rate > worst.Long.Rate {
@@ -78,7 +78,7 @@ func worstOfEach(burn []analytics.Burn) (all []analytics.Burn) {
 	return all
 }
 
-// budgetText is what is left of a budget, or how many times it is spent.
+// budgetText formats the remaining error budget, or the factor by which it is overspent.
 func budgetText(left float64) string {
 	if left < 0 {
 		return "0 % left, overspent " + rate(1-left) + " ×"
@@ -86,7 +86,7 @@ func budgetText(left float64) string {
 	return percent(left)
 }
 
-// tone says how a budget is: "good", "warn" or "bad".
+// tone returns the CSS class for a remaining budget: "good", "warn" or "bad".
 func tone(left float64) string {
 	switch {
 	case left <= 0:

@@ -19,38 +19,38 @@ func (a *Admin) routeObjectives(s *site) {
 	s.page(page{path: objectivesPath, name: "SLO", icon: "slo", scope: access.DeliveriesRead, show: a.objectives})
 }
 
-// spans are how far back one can look: the report's windows, and those over which budgets burn.
+// spans returns the selectable periods: the report's windows and the burn rate windows.
 func spans() []time.Duration {
 	return []time.Duration{time.Hour, 6 * time.Hour, 24 * time.Hour, 72 * time.Hour, 7 * 24 * time.Hour, 30 * 24 * time.Hour}
 }
 
 const (
-	rowsAtOnce = 50 // groups of a table
-	failures   = 10 // deliveries below it
+	rowsAtOnce = 50 // groups in the table
+	failures   = 10 // failed deliveries listed below it
 )
 
-// objectives is what the page shows: how the objectives are met by something, and one of it in full.
+// objectives is the view model of the SLO page: a table of groups in one dimension, and the details of one group.
 type objectives struct {
 	by    analytics.Dimension
 	key   string
 	span  time.Duration
-	words string // that keys are searched for
+	words string // search text for group keys
 
-	report  analytics.SLOReport // but its rows
-	rows    []analytics.SLORow  // of these the worst, first
+	report  analytics.SLOReport // its Rows are moved to rows
+	rows    []analytics.SLORow // the groups shown, worst first
 	found   int
-	missing int               // of these, miss an objective
-	row     *analytics.SLORow // the one in full
+	missing int // how many of the groups found miss an objective
+	row     *analytics.SLORow // the group shown in detail
 	charts  []objectiveChart
-	bad     []analytics.DeliveryRow // its latest failures
-	names   map[string]string       // of integrations
-	couples map[string]string       // by wedding
+	bad     []analytics.DeliveryRow // that group's latest failures
+	names   map[string]string // integration names by ID
+	couples map[string]string // couple names by wedding ID
 
-	live  *api.Live // instead of all that, where there is no ClickHouse
-	wrong string    // why
+	live  *api.Live // replaces the report if ClickHouse is unavailable
+	wrong string // why ClickHouse is unavailable
 }
 
-// objectiveChart is how one objective was met over time.
+// objectiveChart is one objective's results over time.
 type objectiveChart struct {
 	objective analytics.Objective
 	chart     chart
@@ -75,7 +75,7 @@ func findObjectives(v *visit) (*objectives, error) {
 		o.span = d
 	}
 	limit := -1
-	if o.by == analytics.ByWedding && o.words == "" && o.key == "" { // of these there are many
+	if o.by == analytics.ByWedding && o.words == "" && o.key == "" { // there can be very many weddings
 		limit = rowsAtOnce
 	}
 	var err error
@@ -86,7 +86,7 @@ func findObjectives(v *visit) (*objectives, error) {
 		o.wrong, o.report.Rows = o.report.Why, nil
 		err = o.findLive(v)
 		return o, err
-	case err != nil && (p.Code == problem.AnalyticsMissing || p.Code == problem.AnalyticsFailed): // by what the nodes do not count
+	case err != nil && (p.Code == problem.AnalyticsMissing || p.Code == problem.AnalyticsFailed): // a dimension that only ClickHouse has
 		o.wrong = p.Detail
 		err = o.findLive(v)
 		return o, err
@@ -108,7 +108,7 @@ func findObjectives(v *visit) (*objectives, error) {
 	return o, err
 }
 
-// shownDimensions are those by which there are numbers.
+// shownDimensions returns the dimensions for which data is available.
 func (o *objectives) shownDimensions(v *visit) []analytics.Dimension {
 	if o.live == nil {
 		return o.dimensions(v)
@@ -119,7 +119,7 @@ func (o *objectives) shownDimensions(v *visit) []analytics.Dimension {
 	return []analytics.Dimension{analytics.ByOverall, analytics.ByVendor, analytics.ByIntegration}
 }
 
-// dimensions are those that the visitor may ask by.
+// dimensions returns the dimensions that the visitor may query.
 func (o *objectives) dimensions(v *visit) []analytics.Dimension {
 	if v.Caller().Limited() {
 		return []analytics.Dimension{analytics.ByIntegration}
@@ -127,7 +127,7 @@ func (o *objectives) dimensions(v *visit) []analytics.Dimension {
 	return analytics.Dimensions()
 }
 
-// findLive takes what the nodes have counted themselves, which is by fewer dimensions.
+// findLive loads the nodes' in-memory statistics, which have fewer dimensions than ClickHouse.
 func (o *objectives) findLive(v *visit) error {
 	if o.by != analytics.ByVendor && o.by != analytics.ByIntegration {
 		o.by, o.key = v.byReach(), ""
@@ -141,7 +141,7 @@ func (o *objectives) findLive(v *visit) error {
 		o.drawLive(&live.Rows[0])
 	}
 	words := wordsOf(o.words)
-	live.Rows = slices.DeleteFunc(live.Rows, func(r api.LiveRow) bool { return r.Total == 0 || !hasAll(r.Key, words) }) // nothing of it has ended
+	live.Rows = slices.DeleteFunc(live.Rows, func(r api.LiveRow) bool { return r.Total == 0 || !hasAll(r.Key, words) })
 	slices.SortStableFunc(live.Rows, func(a, b api.LiveRow) int {
 		return cmp.Or(cmp.Compare(b.Total-b.InTime, a.Total-a.InTime), cmp.Compare(b.Total, a.Total))
 	})
@@ -150,7 +150,7 @@ func (o *objectives) findLive(v *visit) error {
 	return nil
 }
 
-// sort puts the groups that somebody should look at first.
+// sort filters the groups by the search and puts the worst first.
 func (o *objectives) sort() {
 	words := wordsOf(o.words)
 	for i := range o.report.Rows {
@@ -174,10 +174,10 @@ func (o *objectives) sort() {
 		one := *o.row
 		o.row = &one
 	}
-	o.report.Rows = nil // which may be many, and is kept for a while
+	o.report.Rows = nil // the view is cached, and there may be many rows
 }
 
-// burning is how many of a group's budgets burn.
+// burning returns how many of a group's burn rate alerts are active.
 func burning(r *analytics.SLORow) (n int) {
 	for _, b := range r.Burn {
 		if b.Burning {
@@ -187,19 +187,19 @@ func burning(r *analytics.SLORow) (n int) {
 	return n
 }
 
-// leftOf is what is left of the budget of which less is left.
+// leftOf returns the smaller of a group's two remaining budgets.
 func leftOf(r *analytics.SLORow) float64 {
 	long := longest(r)
 	return min(long.Success.BudgetLeft, long.Latency.BudgetLeft)
 }
 
-// longest is how a group stands over 30 days, which is what budgets are for.
+// longest returns a group's results over 30 days, the period of the error budget.
 func longest(r *analytics.SLORow) *analytics.Standing {
 	return &r.Windows[len(r.Windows)-1].Standing
 }
 
-// series is how one group did over the span. While there is little data it is asked for again by shorter steps, so that a
-// first day has a curve, too.
+// series loads one group's results over the span. If the data covers only part of the span, it queries a shorter
+// span with finer steps, so that the chart is useful on the first day.
 func (o *objectives) series(v *visit) (s analytics.SLOSeries, err error) {
 	for span := o.span; ; {
 		if s, err = v.SLOSeries(v.Context(), o.by, o.key, span.String()); err != nil || len(s.Points) == 0 {
@@ -234,7 +234,8 @@ func (o *objectives) drawLive(r *api.LiveRow) {
 	o.widen(time.Minute, o.live.Now)
 }
 
-// widen has the last value go on to the end of its step, and the objective's line to now: one step is a line, too.
+// widen extends the last value to the end of its step, and the objective's line to now. Otherwise a single step
+// would not be drawn as a line.
 func (o *objectives) widen(step time.Duration, now time.Time) {
 	for i := range o.charts {
 		c := &o.charts[i].chart
@@ -255,7 +256,7 @@ func newCharts(span time.Duration) []objectiveChart {
 	return all
 }
 
-// add draws how both objectives were met at a time.
+// add appends one point to the charts of both objectives.
 func (o *objectives) add(at time.Time, delivered, inTime, total uint64) {
 	for i, good := range []uint64{delivered, inTime} {
 		c := &o.charts[i].chart
@@ -265,12 +266,12 @@ func (o *objectives) add(at time.Time, delivered, inTime, total uint64) {
 	}
 }
 
-// url is the page by something else, or of another key or time.
+// url returns the page's URL for a dimension, key and span.
 func (o *objectives) url(by analytics.Dimension, key string, span time.Duration) string {
 	return address(objectivesPath, map[string]string{"by": string(by), "key": key, "since": span.String()})
 }
 
-// sought are the deliveries that failed of what is shown.
+// selection returns the filter for the failed deliveries of the current group.
 func (o *objectives) sought() sought {
 	s := sought{api.Sought{Outcome: event.Dead, Paging: api.Paging{Since: o.span.String()}}}
 	switch o.by {
@@ -289,14 +290,14 @@ func (o *objectives) sought() sought {
 	return s
 }
 
-// late are those that were delivered, and not in time.
+// late returns the filter for the deliveries that succeeded but missed the latency limit.
 func (o *objectives) late() sought {
 	s := o.sought()
 	s.Outcome, s.SlowerThan = event.Delivered, analytics.LatencyLimit.String()
 	return s
 }
 
-// causes is where to see what spent a budget: what the failures have in common, or what was late.
+// causes returns the URL that explains a burn: the common causes of failures, or the list of late deliveries.
 func (o *objectives) causes(b *analytics.Burn) string {
 	other := *o
 	other.span = time.Duration(b.Long.Window)

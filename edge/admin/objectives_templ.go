@@ -425,7 +425,7 @@ func objectivesPart(v *visit, o *objectives) templ.Component {
 	})
 }
 
-// groupsTable is how each group stands over the windows.
+// groupsTable shows each group's results in every window.
 func groupsTable(o *objectives) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -520,7 +520,7 @@ func groupsTable(o *objectives) templ.Component {
 	})
 }
 
-// groupsSearch looks for groups by their keys.
+// groupsSearch is the form that searches groups by key.
 func groupsSearch(o *objectives) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -634,7 +634,7 @@ func groupsSearch(o *objectives) templ.Component {
 	})
 }
 
-// groupsLeft says that not all are shown.
+// groupsLeft notes that the table is truncated.
 func groupsLeft(o *objectives, shown int) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1037,7 +1037,7 @@ func groupRow(o *objectives, r *analytics.SLORow) templ.Component {
 	})
 }
 
-// indicator is a rate, marked where it misses its objective.
+// indicator shows a rate, and highlights it if it misses its objective.
 func indicator(what string, s analytics.SLI) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1217,7 +1217,7 @@ func burnMark(b analytics.Burn) templ.Component {
 	})
 }
 
-// burnTable is how fast the budgets of one group are spent.
+// burnTable shows the burn rates of one group.
 func burnTable(o *objectives) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1437,7 +1437,7 @@ func burnTable(o *objectives) templ.Component {
 	})
 }
 
-// burntLists are what the failures have in common.
+// burntLists shows the vendors, reasons and weddings with the most failures.
 func burntLists(o *objectives) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1773,7 +1773,7 @@ func failuresPart(o *objectives) templ.Component {
 	})
 }
 
-// liveTable is what the nodes know without ClickHouse.
+// liveTable shows the nodes' in-memory statistics when ClickHouse is unavailable.
 func liveTable(o *objectives) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

@@ -15,23 +15,23 @@ func (a *Admin) routeOverview(s *site) {
 	s.page(page{path: home, name: "Overview", icon: "overview", scope: access.IntegrationsRead, show: a.overview})
 }
 
-// shownAtOnce is how many integrations one page of the overview has.
+// shownAtOnce is the number of integrations or mappings per page.
 const shownAtOnce = 50
 
-// overview is what the page shows: of the fleet, those that are searched for.
+// overview is the view model of the overview: the integrations that match the search and filters.
 type overview struct {
 	fleet   *fleet
 	search  string
 	state   string // one of event.State, "failing", or ""
 	vendor  string
-	counts  map[string]int // how many of those searched for are in each state; those in any, under ""
-	found   int            // in the state that is chosen
-	members []*member      // of this page
-	page    int            // from 1
+	counts  map[string]int // search matches by state; the key "" has the total
+	found   int // matches in the selected state
+	members []*member // the rows of this page
+	page    int // starts at 1
 	pages   int
 }
 
-// failingState is the filter of what fails, in whichever state.
+// failingState is the filter for all integrations that are not working, whatever their state.
 const failingState = "failing"
 
 func (a *Admin) overview(v *visit) (screen, error) {
@@ -51,7 +51,7 @@ func (a *Admin) overview(v *visit) (screen, error) {
 	return s, nil
 }
 
-// find fills in what the search selects.
+// find applies the search, the filters and the page number.
 func (o *overview) find(page string) {
 	words := wordsOf(o.search)
 	o.counts = map[string]int{}
@@ -80,12 +80,12 @@ func (o *overview) find(page string) {
 	o.members = found[from:min(from+shownAtOnce, len(found))]
 }
 
-// selects reports whether one is searched for, in whichever state.
+// selects reports whether an integration matches the search and the vendor filter.
 func (o *overview) selects(m *member, words []string) bool {
 	return (o.vendor == "" || m.Vendor == o.vendor) && (len(words) == 0 || hasAll(m.ID+" "+m.Name+" "+m.vendorName+" "+string(m.Category)+" "+ownerText(m.Owner)+" "+m.title(), words))
 }
 
-// url is the overview with another state or page.
+// url returns the overview's URL for a state and page.
 func (o *overview) url(state string, page int) string {
 	q := map[string]string{"q": o.search, "state": state, "vendor": o.vendor}
 	if page > 1 {
@@ -94,7 +94,7 @@ func (o *overview) url(state string, page int) string {
 	return address(home, q)
 }
 
-// states are the filters, in the order of their urgency.
+// states returns the state filters, most urgent first.
 func (o *overview) states() []event.State {
 	return []event.State{event.Open, event.Suspended, event.Unknown, incompleteState, event.Degraded, event.Paused, event.Healthy, event.Idle, event.DisabledState}
 }

@@ -381,7 +381,7 @@ func chosen(yes bool) string {
 	return "false"
 }
 
-// stateMark is how an integration does: a picture and words, so that no colour is needed.
+// stateMark shows a state as an icon and a label, so that it does not rely on color.
 func stateMark(s event.State) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -464,7 +464,7 @@ func stateMark(s event.State) templ.Component {
 	})
 }
 
-// memberMark is how it does, or that it cannot do anything yet.
+// memberMark shows an integration's state, or that it is incomplete.
 func memberMark(m *member) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -969,7 +969,7 @@ func fleetRow(m *member) templ.Component {
 	})
 }
 
-// overviewSummary is how all of it goes, in a sentence.
+// overviewSummary summarizes the health of all integrations in one sentence.
 func overviewSummary(f *fleet) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1130,7 +1130,7 @@ func overviewSummary(f *fleet) templ.Component {
 	})
 }
 
-// overviewNumbers is how much goes on.
+// overviewNumbers shows the recent delivery volume and success rate.
 func overviewNumbers(p pace) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1284,7 +1284,7 @@ func overviewNumbers(p pace) templ.Component {
 	})
 }
 
-// missed marks what misses its objective; what meets it is plain.
+// missed returns the CSS class that highlights a missed objective.
 func missed(met bool) string {
 	if met {
 		return ""

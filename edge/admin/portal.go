@@ -9,7 +9,7 @@ import (
 
 const portalPath = "/admin/portal"
 
-// routePortal lets an admin see a supplier's own page as she does, and end her visits.
+// routePortal adds the actions that open a supplier's portal and sign the supplier out.
 func (a *Admin) routePortal(s *site) {
 	s.act(portalPath+"/open", func(v *visit) (templ.Component, error) {
 		owner, err := portalOwner(v)
@@ -39,7 +39,7 @@ func (a *Admin) routePortal(s *site) {
 	})
 }
 
-// portalOwner reads whose page is meant.
+// portalOwner reads the owner from the form.
 func portalOwner(v *visit) (map[string]string, error) {
 	owner, err := readOwner(v.PostFormValue("owner"))
 	if err == nil && len(owner) == 0 {

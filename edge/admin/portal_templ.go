@@ -11,7 +11,7 @@ import templruntime "github.com/a-h/templ/runtime"
 
 import "github.com/wedsync/wedsync/edge/access"
 
-// portalCard leads to the page that a supplier has of her own, and closes it.
+// portalCard is the form that opens a supplier's portal or signs the supplier out.
 func portalCard(v *visit) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

@@ -16,15 +16,15 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// A replay of many is planned, told, and then done in steps that the page asks for one after the other: so it
-// goes on while somebody looks, can be stopped, and tells how far it is.
+// A bulk replay starts with a plan that the admin confirms. The browser then requests one step at a time. The
+// replay therefore shows its progress, can be stopped, and continues only while the page is open.
 const (
-	planPage   = 1000      // dead letters that the API looks through at once
-	planMost   = 10 * 1000 // are counted at most
-	replayStep = 25        // are replayed in one step
+	planPage   = 1000 // dead letters per API call when planning
+	planMost   = 10 * 1000 // a plan stops counting here
+	replayStep = 25 // dead letters per step
 )
 
-// fate is what becomes of dead letters of one integration when they are replayed.
+// replayEffect describes what will happen to one integration's dead letters when they are replayed.
 type fate struct {
 	integration string
 	name        string
@@ -32,7 +32,7 @@ type fate struct {
 	words       string
 }
 
-// fateOf says what an integration does with what is replayed.
+// replayEffectOf derives the effect from the integration's current state.
 func (v *visit) fateOf(id string, letters int) fate {
 	f := fate{id, titled(v.titles(), id), letters, "applies its usual ordering, circuit breaker and rate limits."}
 	if !v.may(access.IntegrationsRead) {
@@ -57,17 +57,17 @@ func (v *visit) fateOf(id string, letters int) fate {
 	return f
 }
 
-// plan is what a replay will do.
+// plan describes a bulk replay before it is confirmed.
 type plan struct {
-	fields map[string]string // of its form: the filter
-	seqs   []uint64          // or those that are chosen
+	fields map[string]string // the filter, as form fields
+	seqs   []uint64 // the selected dead letters, if there is no filter
 	total  int
-	more   bool   // there are more than are counted
-	last   uint64 // the highest number of those that were counted
+	more   bool // counting stopped at planMost
+	last   uint64 // the highest sequence number counted
 	fates  []fate
 }
 
-// planReplay tells what a replay of all that match, or of some that are chosen, will do.
+// planReplay shows the plan for replaying the selected dead letters, or all that match the filter.
 func (a *Admin) planReplay(v *visit) (templ.Component, error) {
 	counts := map[string]int{}
 	var p plan
@@ -78,7 +78,7 @@ func (a *Admin) planReplay(v *visit) (templ.Component, error) {
 			return nil, err
 		}
 		f.Since = absolute(f.Since, v.now())
-		f.Until = absolute(cmp.Or(f.Until, "0s"), v.now()) // else those that die again would be replayed for ever
+		f.Until = absolute(cmp.Or(f.Until, "0s"), v.now()) // otherwise deliveries that fail again would be replayed forever
 		p.fields = deadFields(&f)
 		err = p.countAll(v, f, counts)
 	} else {
@@ -93,7 +93,7 @@ func (a *Admin) planReplay(v *visit) (templ.Component, error) {
 	return planCard(&p), nil
 }
 
-// absolute writes how long ago something was as a time, so that it means the same in each step.
+// absolute converts a relative time such as "1h" to a timestamp, so that every step uses the same range.
 func absolute(text string, now time.Time) string {
 	if ago, err := event.ParseSpan(text); err == nil {
 		return now.Add(-ago).UTC().Format(time.RFC3339Nano)
@@ -138,20 +138,21 @@ func (p *plan) countChosen(v *visit, counts map[string]int) (err error) {
 	return nil
 }
 
-// progress is how far a replay is. Its numbers come back with each step; nothing is done by them.
+// progress is the state of a bulk replay. The browser sends the counts back with each step. They are used only for
+// display.
 type progress struct {
 	fields   map[string]string
 	after    uint64
 	total    int
 	replayed int
-	newer    int // are superseded
+	newer    int // superseded by a newer update
 	stay     int
-	problems []api.ReplayedOne // of this step
-	sent     []string          // in this step: the deliveries that go on
-	from     uint64            // what fails again has a higher number
+	problems []api.ReplayedOne // failures in this step
+	sent     []string // IDs of the deliveries queued in this step
+	from     uint64 // deliveries that fail again get a higher sequence number
 }
 
-// replayStep replays the next few of all, or all that are chosen, and tells how far it is.
+// replayStep replays the next batch, or all selected dead letters, and shows the progress.
 func (a *Admin) replayStep(v *visit) (templ.Component, error) {
 	number := func(name string) int { n, _ := strconv.Atoi(v.PostFormValue(name)); return n }
 	p := progress{total: number("total"), replayed: number("replayed"), newer: number("newer"), stay: number("stay")}
@@ -164,7 +165,7 @@ func (a *Admin) replayStep(v *visit) (templ.Component, error) {
 		return nil, err
 	}
 	p.fields = deadFields(&f)
-	after, _ := strconv.ParseUint(v.PostFormValue("after"), 10, 64) // else from the first
+	after, _ := strconv.ParseUint(v.PostFormValue("after"), 10, 64) // on error, start at the beginning
 	found, err := v.ReplayMany(v.Context(), f, after, replayStep, false)
 	if err != nil {
 		return nil, err
@@ -196,7 +197,7 @@ func (a *Admin) replayChosen(v *visit, p *progress) (templ.Component, error) {
 	return replayProgress(p), nil
 }
 
-// done is how many were looked at.
+// done returns the number of dead letters processed so far.
 func (p *progress) done() int { return p.replayed + p.newer + p.stay }
 
 func (p *progress) count(one api.ReplayedOne) {
@@ -206,7 +207,7 @@ func (p *progress) count(one api.ReplayedOne) {
 	}
 	if one.Problem == "" {
 		p.replayed++
-		if p.replayed <= planMost { // as many as a form carries
+		if p.replayed <= planMost { // keeps the form within its size limit
 			p.sent = append(p.sent, api.ShortID(one.Delivery))
 		}
 		return
@@ -215,11 +216,11 @@ func (p *progress) count(one api.ReplayedOne) {
 	p.problems = append(p.problems, one)
 }
 
-// replayEnd tells how replays ended, as far as they have.
+// replayEnd shows the outcomes of the replayed deliveries so far.
 func (a *Admin) replayEnd(v *visit) (templ.Component, error) {
 	e := replayEnd{sent: strings.Fields(strings.Join(v.PostForm["sent"], " "))}
 	e.from, _ = strconv.ParseUint(v.PostFormValue("from"), 10, 64)
-	e.newer, _ = strconv.Atoi(v.PostFormValue("newer")) // else none
+	e.newer, _ = strconv.Atoi(v.PostFormValue("newer")) // on error, 0
 	var err error
 	e.ReplayEnd, err = v.ReplayEnd(v.Context(), api.ReplayedSought{Deliveries: e.sent, After: e.from})
 	return replayEnded(&e), err
@@ -228,11 +229,11 @@ func (a *Admin) replayEnd(v *visit) (templ.Component, error) {
 type replayEnd struct {
 	api.ReplayEnd
 	sent  []string
-	newer int // were superseded
+	newer int // superseded by a newer update
 	from  uint64
 }
 
-// words says how they ended, what went wrong last.
+// words summarizes the outcomes in one sentence.
 func (e *replayEnd) words() string {
 	failed, reasons := 0, []string{}
 	for _, reason := range slices.Sorted(maps.Keys(e.Failed)) {
@@ -256,7 +257,7 @@ func (e *replayEnd) words() string {
 	return words + "."
 }
 
-// deadWords says in plain language why a delivery died.
+// deadWords explains why a delivery was dead-lettered.
 func deadWords(l *event.DeadLetter) string {
 	if words := reasonWords(l.Reason); words != "" {
 		return words

@@ -18,12 +18,12 @@ const (
 	signInPath    = "/admin/sign-in"
 )
 
-// policy lets a page load what this node serves, and nothing run that does not stand in a file.
+// policy is the content security policy. It allows only this node's resources, and no inline scripts or styles.
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
 	"form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
-// protect is before all that is served: it says what browsers may do with it, refuses what pages of other origins
-// send, and reads no more than a form has: parameters are looked for in bodies too, whoever sends them.
+// protect wraps a handler. It sets the security headers, rejects cross-origin requests and limits the body size.
+// The limit applies before sign-in too, because FormValue reads the body of any request.
 func (a *Admin) protect(h http.HandlerFunc) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		header := w.Header()
@@ -36,12 +36,12 @@ func (a *Admin) protect(h http.HandlerFunc) http.Handler {
 	})
 }
 
-// refuseOrigin answers what a page of another origin sends.
+// refuseOrigin responds to a cross-origin request.
 func (a *Admin) refuseOrigin(w http.ResponseWriter, r *http.Request) {
 	problem.Write(w, r, problem.New(problem.OriginNotAllowed, "cross-origin requests are not allowed; submit the form from the admin page"))
 }
 
-// signedIn serves who has a session; others are asked to sign in.
+// signedIn wraps a handler that needs a session. Other visitors are asked to sign in.
 func (a *Admin) signedIn(h func(http.ResponseWriter, *visit)) http.Handler {
 	return a.protect(func(w http.ResponseWriter, r *http.Request) {
 		token := cookie(r, sessionCookie)
@@ -58,7 +58,8 @@ func (a *Admin) signedIn(h func(http.ResponseWriter, *visit)) http.Handler {
 	})
 }
 
-// byItself reports whether a page that is open asks for this again and again, whether somebody looks at it or not.
+// isBackground reports whether an open page makes this request automatically. Such requests do not keep a session
+// alive.
 func byItself(r *http.Request) bool {
 	return strings.HasSuffix(r.URL.Path, "/live") || strings.HasSuffix(r.URL.Path, "/token")
 }
@@ -75,7 +76,8 @@ func (a *Admin) askToSignIn(w http.ResponseWriter, r *http.Request) {
 	case r.Method != http.MethodGet || strings.HasSuffix(r.URL.Path, "/live"):
 		problem.Write(w, r, problem.New(problem.KeyMissing, "your session has expired; sign in again"))
 	case r.Header.Get("Sec-Fetch-Site") == "cross-site" && cookie(r, sessionCookie) == "":
-		// Browsers leave the cookie out where another site's link leads here. The page asks once more, by itself.
+		// Browsers omit the strict cookie when they follow a link from another site. A reload from this origin
+		// includes it.
 		a.send(w, r, http.StatusOK, again(r.URL.RequestURI()))
 	default:
 		http.Redirect(w, r, to, http.StatusSeeOther)
@@ -108,7 +110,7 @@ func (a *Admin) signIn(w http.ResponseWriter, r *http.Request) {
 	key := strings.TrimSpace(r.PostFormValue("key"))
 	token, who, err := a.cfg.Sessions.Begin(r.Context(), key)
 	if errors.Is(err, access.ErrExpired) || errors.Is(err, access.ErrUnknown) {
-		_ = a.cfg.API.RefuseKey(r, key, err) // which records it; the page says it in its own words
+		_ = a.cfg.API.RefuseKey(r, key, err) // writes the audit record; the page shows its own message
 	}
 	switch {
 	case errors.Is(err, access.ErrExpired):
@@ -141,7 +143,7 @@ func (a *Admin) signOut(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, signInPath, http.StatusSeeOther)
 }
 
-// setTheme keeps what the browser is to show: light, dark, or as its system does.
+// setTheme switches to the next theme: light, dark, then the system's.
 func (a *Admin) setTheme(w http.ResponseWriter, r *http.Request) {
 	next := map[string]string{"": "light", "light": "dark"}[theme(r)]
 	c := &http.Cookie{Name: themeCookie, Value: next, MaxAge: int((365 * 24 * time.Hour) / time.Second)} //nolint:gosec // setCookie sets the rest, and a theme is no secret
@@ -159,7 +161,7 @@ func theme(r *http.Request) string {
 	return ""
 }
 
-// setCookie sets one that no other site can have sent along. Off loopback it goes over TLS alone.
+// setCookie sets a cookie that is never sent with cross-site requests. Except on loopback, it also requires TLS.
 func setCookie(w http.ResponseWriter, r *http.Request, c *http.Cookie) { //nolint:gosec // only browsers on loopback, which have no TLS, get it without Secure
 	c.Path, c.SameSite, c.Secure = "/admin", http.SameSiteStrictMode, !access.Loopback(r.Host) || overTLS(r)
 	http.SetCookie(w, c)
@@ -173,10 +175,10 @@ func cookie(r *http.Request, name string) string {
 }
 
 func goOn(w http.ResponseWriter, r *http.Request) {
-	http.Redirect(w, r, destination(r), http.StatusSeeOther) //nolint:gosec // destination lets nothing through that is not below /admin/
+	http.Redirect(w, r, destination(r), http.StatusSeeOther) //nolint:gosec // destination returns only paths under /admin/
 }
 
-// destination is where the form says to go on.
+// destination returns the form's redirect target if it is an admin page, and home otherwise.
 func destination(r *http.Request) string {
 	if to := r.FormValue("to"); inside(to) {
 		return to
@@ -184,7 +186,7 @@ func destination(r *http.Request) string {
 	return home
 }
 
-// overTLS reports whether the browser came by https, as far as it or a proxy says.
+// overTLS reports whether the browser used HTTPS, according to the connection, the Origin header or a proxy.
 func overTLS(r *http.Request) bool {
 	return r.TLS != nil || strings.HasPrefix(r.Header.Get("Origin"), "https://") || r.Header.Get("X-Forwarded-Proto") == "https"
 }

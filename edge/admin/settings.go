@@ -21,13 +21,13 @@ func (a *Admin) routeSettings(s *site) {
 	}))
 }
 
-// The names of a form's fields: as problems name what is wrong.
+// Prefixes of form field names. They match the field names in validation problems.
 const (
 	settingField = api.SettingField
 	secretField  = api.SecretField
 )
 
-// describe returns what must be entered for a vendor.
+// describe returns a vendor's description, which lists its settings and secrets.
 func describe(vendor string) (adapter.Description, error) {
 	a, err := adapter.Lookup(vendor)
 	if err != nil {
@@ -36,7 +36,7 @@ func describe(vendor string) (adapter.Description, error) {
 	return a.Describe(), nil
 }
 
-// described returns the integration that the address names, and what must be entered for it.
+// described returns the integration that the URL names, and its vendor's description.
 func (v *visit) described() (in api.Integration, d adapter.Description, err error) {
 	if in, err = v.Integration(v.Context(), v.PathValue("id")); err == nil {
 		d, err = describe(in.Vendor)
@@ -44,7 +44,7 @@ func (v *visit) described() (in api.Integration, d adapter.Description, err erro
 	return in, d, err
 }
 
-// checkSettings says beside each field what is wrong with it.
+// checkSettings validates the form and shows each error next to its field.
 func (a *Admin) checkSettings(v *visit) (templ.Component, error) {
 	in, d, err := v.described()
 	if err != nil {
@@ -57,7 +57,8 @@ func (a *Admin) checkSettings(v *visit) (templ.Component, error) {
 	return wrongs(d, wrong), nil
 }
 
-// saveSettings stores what was entered, unless somebody else did meanwhile.
+// saveSettings stores the form. If another admin changed the integration in the meantime, it shows the conflict
+// instead.
 func (a *Admin) saveSettings(v *visit) (templ.Component, error) {
 	in, d, err := v.described()
 	if err != nil {
@@ -91,7 +92,7 @@ func (a *Admin) saveSettings(v *visit) (templ.Component, error) {
 	return saved(d, stored), nil
 }
 
-// settingsNow says what somebody else stored that differs from what was entered, a line each.
+// settingsNow lists the stored settings that differ from the form, one per line.
 func settingsNow(d adapter.Description, theirs, own *api.Integration) []string {
 	now, entered := api.SettingTexts(theirs.Settings), api.SettingTexts(own.Settings)
 	now["name"], entered["name"], now["channel"], entered["channel"] = theirs.Name, own.Name, theirs.Channel, own.Channel
@@ -104,7 +105,7 @@ func settingsNow(d adapter.Description, theirs, own *api.Integration) []string {
 	return told
 }
 
-// rotateSecret shows a new secret, once.
+// rotateSecret generates a new secret and shows it once.
 func (a *Admin) rotateSecret(v *visit) (templ.Component, error) {
 	name := v.PathValue("name")
 	made, err := v.RotateSecret(v.Context(), v.PathValue("id"), name)
@@ -114,7 +115,7 @@ func (a *Admin) rotateSecret(v *visit) (templ.Component, error) {
 	return newSecret(name, made.Reveal()), nil
 }
 
-// wrongText says what is wrong, by the name that the vendor has for the field.
+// wrongText formats a validation error with the field's label.
 func wrongText(d adapter.Description, wrong problem.Field) string {
 	name := wrong.Field
 	for kind, fields := range map[string][]adapter.Field{settingField: d.Settings, secretField: d.Secrets} {
@@ -127,7 +128,7 @@ func wrongText(d adapter.Description, wrong problem.Field) string {
 	return name + " " + wrong.Reason
 }
 
-// reasonsBy orders what is wrong by the fields of a form.
+// reasonsBy returns the first validation error of each field.
 func reasonsBy(wrong []problem.Field) map[string]string {
 	by := map[string]string{}
 	for _, f := range wrong {

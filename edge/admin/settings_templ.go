@@ -235,7 +235,7 @@ func revisionField(revision uint64, instead bool) templ.Component {
 	})
 }
 
-// vendorFields asks for what a vendor needs, in its own words. What has a default, which few change, is folded.
+// vendorFields shows the inputs for a vendor's settings and secrets. Rarely changed ones are under "Advanced".
 func vendorFields(d adapter.Description, values, wrong map[string]string, secrets bool, stored []string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -313,10 +313,10 @@ func vendorFields(d adapter.Description, values, wrong map[string]string, secret
 	})
 }
 
-// folds reports whether few people change a field.
+// folds reports whether a field belongs under "Advanced".
 func folds(f adapter.Field) bool { return f.Default != "" || f.Seldom }
 
-// changed reports whether one of the folded fields has something to see.
+// changed reports whether an advanced field has a non-default value or an error.
 func changed(d adapter.Description, values, wrong map[string]string) bool {
 	return slices.ContainsFunc(d.Settings, func(f adapter.Field) bool {
 		return folds(f) && (values[f.Name] != "" && values[f.Name] != f.Default || wrong[settingField+f.Name] != "")
@@ -665,7 +665,7 @@ func settingInput(f adapter.Field, value, wrong string) templ.Component {
 	})
 }
 
-// madeField has a secret that was made just now, to be read and entered at the vendor's too.
+// madeField shows a newly generated secret in clear text, so that it can be copied to the vendor's system.
 func madeField(f adapter.Field, secret string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -916,7 +916,7 @@ func fieldWrong(id, wrong string, instead bool) templ.Component {
 	})
 }
 
-// wrongs takes the place of what was said beside the fields.
+// fieldErrors replaces the error messages next to all fields.
 func wrongs(d adapter.Description, wrong []problem.Field) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1029,7 +1029,7 @@ func saved(d adapter.Description, in api.Integration) templ.Component {
 	})
 }
 
-// secretsPart has what is done to the secrets that are made here.
+// secretsPart has the controls that rotate and retire generated secrets.
 func secretsPart(v *visit, x *integrationView) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1156,7 +1156,7 @@ func secretsPart(v *visit, x *integrationView) templ.Component {
 	})
 }
 
-// retireButton is there once there are old secrets.
+// retireButton is shown only if there are old secrets.
 func retireButton(old, instead bool) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1274,7 +1274,7 @@ func newSecret(name, secret string) templ.Component {
 	})
 }
 
-// confirm asks before something is done, and says what that is.
+// confirm is a dialog that explains an action and asks for confirmation.
 func confirm(id, title, what, action, target, yes string, destroys bool) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

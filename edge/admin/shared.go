@@ -5,34 +5,34 @@ import (
 	"time"
 )
 
-// shared keeps what was found for each reach, so that many views ask once. Nobody waits for what others ask of
-// something else.
+// cache stores query results per set of rights, so that many views share one query. Callers wait only for a query
+// with the same key.
 type shared[T any] struct {
 	mu   sync.Mutex
 	kept map[string]*found[T]
 }
 
-// found is what one reach has of one thing.
+// cacheEntry is the result of one query for one set of rights.
 type found[T any] struct {
-	turn  chan struct{} // holds one while somebody asks, whose value and stale are
+	turn  chan struct{} // a lock that guards value and stale; a channel, so that waiting can be cancelled
 	value T
-	stale time.Time // when it is worth asking again
-	used  time.Time // under shared.mu
-	last  *T        // the value, likewise; nil: none was found yet
+	stale time.Time // when value expires
+	used  time.Time // guarded by cache.mu
+	last  *T // the latest value, or nil; guarded by cache.mu
 }
 
 const (
-	sharedKept = time.Minute // is how long what nobody looks at is kept
-	sharedMost = 256         // things are kept, those that were looked at last
+	sharedKept = time.Minute // unused entries are evicted after this time
+	sharedMost = 256 // above this size, the least recently used entry is evicted
 )
 
-// of returns what the visitor may see, found less than a while ago, or longer where finding takes long: it should
-// take one part in liveShare of a processor at most.
+// get returns the cached value for the visitor's rights, and calls find if the value is older than every. A slow
+// result is kept longer, up to liveRest, so that find uses about 1/liveShare of a core at most.
 func (s *shared[T]) of(v *visit, every time.Duration, find func(*visit) (T, error)) (T, error) {
 	return s.about("", v, every, find)
 }
 
-// about is of, where there is more than one thing to find.
+// getKeyed is like get, for a cache with several values per set of rights.
 func (s *shared[T]) about(what string, v *visit, every time.Duration, find func(*visit) (T, error)) (T, error) {
 	var none T
 	f := s.entry(v.Caller().Rights() + what)
@@ -51,7 +51,7 @@ func (s *shared[T]) about(what string, v *visit, every time.Duration, find func(
 		return none, err
 	}
 	now := time.Now()
-	// A little less than every, which is as often as views are made.
+	// Expire slightly early, so that a view that renders at the same interval gets a fresh value each time.
 	f.value, f.stale = value, now.Add(max(every*9/10, min(liveShare*now.Sub(begun), liveRest)))
 	s.mu.Lock()
 	f.last = &value
@@ -59,7 +59,7 @@ func (s *shared[T]) about(what string, v *visit, every time.Duration, find func(
 	return value, nil
 }
 
-// known returns what was found last, and asks nobody: a page opens at once, whoever does not answer.
+// peek returns the latest value without querying, so that a page opens immediately even if a node is unresponsive.
 func (s *shared[T]) known(v *visit) (value T) {
 	f := s.entry(v.Caller().Rights())
 	s.mu.Lock()
@@ -70,7 +70,7 @@ func (s *shared[T]) known(v *visit) (value T) {
 	return value
 }
 
-// entry returns that of a key, and forgets those that nobody looks at.
+// entry returns the entry for a key, and creates it if necessary.
 func (s *shared[T]) entry(key string) *found[T] {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -88,7 +88,7 @@ func (s *shared[T]) entry(key string) *found[T] {
 	return f
 }
 
-// forget makes room for one more.
+// evict removes unused entries and makes room for one more. The caller must hold s.mu.
 func (s *shared[T]) forget(now time.Time) {
 	oldest := ""
 	for key, f := range s.kept {

@@ -19,89 +19,88 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// site is where the pages are.
+// site is the registry of pages and routes.
 type site struct {
 	admin     *Admin
 	mux       *http.ServeMux
-	pages     []*page  // in the order of the navigation
-	endpoints []string // what else is served, as http.ServeMux takes it
+	pages     []*page // in navigation order
+	endpoints []string // ServeMux patterns of the other routes that need a session
 }
 
-// page is one that can be looked at.
+// page describes one page of the site.
 type page struct {
-	path  string       // as http.ServeMux takes it
-	name  string       // in the navigation; "": it is not there
-	icon  string       // beside the name, see icon
-	under string       // the address of the page in the navigation that it belongs to
-	scope access.Scope // what a key needs to see it
+	path  string // ServeMux path pattern
+	name  string // label in the navigation; empty if the page is not listed
+	icon  string // name of the icon next to the label
+	under string // path of the navigation entry to highlight
+	scope access.Scope // scope required to see the page
 	show  func(*visit) (screen, error)
 }
 
-// screen is a page as somebody sees it.
+// screen is the content of a page for one request.
 type screen struct {
 	title  string
 	body   templ.Component
 	live   []part
-	charts bool // there may be some
+	charts bool // load the chart library
 }
 
-// part is a piece of a screen that is sent anew when it has changed. Its component is one element with that id, and the
-// same for all who have the same rights: it never says who looks.
+// part is a piece of a screen that is sent again whenever it changes. Its component must be one element with the
+// part's ID. It is shared by all keys with the same rights, so it must not identify the signed-in user.
 type part struct {
 	id   string
 	body templ.Component
 }
 
-// visit is a request of somebody who is signed in.
+// visit is a request with a valid session.
 type visit struct {
 	*http.Request
 	api.Local
 	admin *Admin
-	page  *page // nil: an act
+	page  *page // nil for an action
 	token string
 }
 
-// may reports whether who is signed in may do that.
+// may reports whether the signed-in key has a scope.
 func (v *visit) may(s access.Scope) bool { return v.Caller().Has(s) }
 
-// now is the time by the node's clock.
 func (v *visit) now() time.Time { return v.admin.cfg.Now() }
 
-// query returns a parameter of the address.
+// query returns a query parameter.
 func (v *visit) query(name string) string { return v.URL.Query().Get(name) }
 
-// htmx reports whether a part of a page is asked for.
+// htmx reports whether htmx made the request and expects a fragment.
 func (v *visit) htmx() bool { return isHTMX(v.Request) }
 
 func isHTMX(r *http.Request) bool { return r.Header.Get("HX-Request") == "true" }
 
-// menu returns the pages that the navigation shows to who is signed in.
+// menu returns the navigation entries that the signed-in key may see.
 func (v *visit) menu() []*page {
 	return slices.DeleteFunc(slices.Clone(v.admin.site.pages), func(p *page) bool { return p.name == "" || !v.may(p.scope) })
 }
 
-// maxForm is how much a form may send.
+// maxForm is the maximum size of a request body, in bytes.
 const maxForm = 256 << 10
 
-// page adds a page, and where its live parts come from.
+// page registers a page and its live stream.
 func (s *site) page(p page) {
 	s.pages = append(s.pages, &p)
 	s.mux.Handle("GET "+p.path, s.admin.signedIn(func(w http.ResponseWriter, v *visit) { s.admin.showPage(w, v, &p) }))
 	s.mux.Handle("GET "+p.path+"/live", s.admin.signedIn(func(w http.ResponseWriter, v *visit) { s.admin.showLive(w, v, &p) }))
 }
 
-// part adds a piece of a page that the page asks for by itself (hx-get).
+// part registers a fragment that a page loads with hx-get.
 func (s *site) part(path string, component func(*visit) (templ.Component, error)) {
 	s.endpoint("GET "+path, func(w http.ResponseWriter, v *visit) { s.answer(w, v, component) })
 }
 
-// door adds what is neither a page nor live.
+// endpoint registers any other route that needs a session.
 func (s *site) endpoint(pattern string, h func(http.ResponseWriter, *visit)) {
 	s.endpoints = append(s.endpoints, pattern)
 	s.mux.Handle(pattern, s.admin.signedIn(h))
 }
 
-// act adds something that can be done, by POST. What do returns is swapped into the form's target.
+// act registers a POST action. The component that do returns is swapped into the form's target.
 func (s *site) act(path string, do func(*visit) (templ.Component, error)) {
 	s.endpoint("POST "+path, func(w http.ResponseWriter, v *visit) {
 		if err := v.ParseForm(); err != nil {
@@ -112,16 +111,16 @@ func (s *site) act(path string, do func(*visit) (templ.Component, error)) {
 	})
 }
 
-// goTo is what an act returns that leads to another page, or the body of a page that is at another address.
+// goTo is a component that redirects to another page. Both actions and pages can return it.
 type goTo string
 
-// Render shows nothing: see site.answer.
+// Render writes nothing. site.answer and showPage send the redirect.
 func (goTo) Render(context.Context, io.Writer) error { return nil }
 
-// aside is what an act returns that is shown among the notices, whatever the target of its form is.
+// asNotice wraps an action's result to show it among the notices instead of in the form's target.
 type aside struct{ templ.Component }
 
-// answer sends what is swapped into a page, or a page of it.
+// answer sends a component as a fragment to htmx, and as a full page to any other client.
 func (s *site) answer(w http.ResponseWriter, v *visit, component func(*visit) (templ.Component, error)) {
 	body, err := component(v)
 	if _, ok := body.(aside); ok {
@@ -150,7 +149,7 @@ func formProblem(err error) error {
 	return problem.New(problem.FieldInvalid, "the form could not be read; reload the page")
 }
 
-// open makes the screen of a page, for who may see it.
+// open checks the page's scope and builds its screen.
 func (p *page) open(v *visit) (screen, error) {
 	if !v.may(p.scope) {
 		return screen{}, problem.New(problem.ScopeMissing, "this page requires the scope %s; your API key has %s", p.scope, v.Caller().Scopes())
@@ -176,7 +175,7 @@ func (a *Admin) showPage(w http.ResponseWriter, v *visit, p *page) {
 	}
 }
 
-// fail tells what went wrong: a page of it, or a notice on the page that is open.
+// fail shows an error, as a notice for htmx requests and as a full page otherwise.
 func (a *Admin) fail(w http.ResponseWriter, v *visit, err error) {
 	p := problem.Of(err)
 	told := *p
@@ -192,16 +191,16 @@ func (a *Admin) fail(w http.ResponseWriter, v *visit, err error) {
 	a.send(w, v.Request, p.Status, v.layout(screen{title: titleOf(p), body: broken(&told)}))
 }
 
-// toNotices has htmx show an answer among the notices.
+// toNotices makes htmx insert the response among the notices.
 func toNotices(w http.ResponseWriter) {
 	w.Header().Set("HX-Retarget", "#notices")
 	w.Header().Set("HX-Reswap", "afterbegin")
 }
 
-// smallest is what is worth compressing.
+// minCompressed is the smallest body that is worth compressing, in bytes.
 const smallest = 1400
 
-// send renders and sends what is never to be kept.
+// send renders and sends a response that must not be cached.
 func (a *Admin) send(w http.ResponseWriter, r *http.Request, status int, body templ.Component) {
 	var b bytes.Buffer
 	if err := body.Render(r.Context(), &b); err != nil {
@@ -220,7 +219,7 @@ func (a *Admin) send(w http.ResponseWriter, r *http.Request, status int, body te
 	sendZipped(&late{w, status}, r, b.Bytes(), zip(b.Bytes(), gzip.BestSpeed))
 }
 
-// late writes the status when the headers are set.
+// deferredStatus delays the status line until Write, so that sendZipped can still set headers.
 type late struct {
 	http.ResponseWriter
 	status int
@@ -231,15 +230,15 @@ func (l *late) Write(b []byte) (int, error) {
 	return l.ResponseWriter.Write(b)
 }
 
-// nothing is at every other address.
+// notFound handles every unknown path.
 func (a *Admin) nothing(w http.ResponseWriter, r *http.Request) {
 	a.signedIn(func(w http.ResponseWriter, v *visit) {
 		a.fail(w, v, problem.New(problem.NotFound, "there is no page at %.200q", v.URL.Path))
 	}).ServeHTTP(w, r)
 }
 
-// inside reports whether an address is one of ours to go to. Browsers read a backslash as a slash, so that
-// "/admin/../\evil.example" would lead to another site.
+// isAdminURL reports whether a URL is a local path under /admin/. It rejects backslashes because browsers treat
+// them as slashes, so "/admin/../\evil.example" would lead to another site.
 func inside(to string) bool {
 	u, err := url.Parse(to)
 	return err == nil && !strings.Contains(to, `\`) && u.Scheme == "" && u.Host == "" && len(u.Path) > len("/admin/") && u.Path[:len("/admin/")] == "/admin/"

@@ -6,23 +6,23 @@ import (
 	"sync"
 )
 
-// squeezer compresses what is streamed, piece by piece: each is whole deflate blocks that end at a byte and look back to
-// nothing before (RFC 1951), so that it is compressed once for all who get it, whatever each of them got before.
+// compressor compresses a stream piece by piece. Each piece consists of whole, byte-aligned deflate blocks that do
+// not refer to earlier data (RFC 1951). A piece can therefore be compressed once and sent to every reader.
 type squeezer struct {
 	mu sync.Mutex
-	w  *flate.Writer // is large, and made at the first use
+	w  *flate.Writer // large, so allocated on first use
 }
 
-// gzipHead begins a body of Content-Encoding gzip that consists of such pieces: RFC 1952, 2.3, without name and time.
+// gzipHead is the gzip header that precedes such pieces (RFC 1952, section 2.3), without a name or time.
 var gzipHead = []byte{0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff}
 
-// squeeze compresses a piece. Writing to memory does not fail.
+// compress compresses one piece. Writing to memory cannot fail.
 func (s *squeezer) squeeze(piece []byte) []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var b bytes.Buffer
 	if s.w == nil {
-		s.w, _ = flate.NewWriter(&b, flate.BestSpeed) // there is such a level
+		s.w, _ = flate.NewWriter(&b, flate.BestSpeed) // the level is valid
 	}
 	s.w.Reset(&b)
 	_, _ = s.w.Write(piece)

@@ -8,13 +8,13 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// timelineSpan is how far the timeline goes back, and timelineEvents how many changes it shows at most.
+// The timeline covers at most timelineSpan and timelineEvents state changes.
 const (
 	timelineSpan   = 24 * time.Hour
 	timelineEvents = 100
 )
 
-// period is how long an integration was in a state.
+// period is a time range that an integration spent in one state.
 type period struct {
 	state  event.State
 	reason string
@@ -22,7 +22,7 @@ type period struct {
 	to     time.Time
 }
 
-// periods reads what an integration's changes of state say, the oldest first; the last one goes on.
+// periods reads an integration's state changes from its health channel, oldest first. The last period is ongoing.
 func (v *visit) periods(channel string, now event.Health, until time.Time) ([]period, error) {
 	events, err := v.History(v.Context(), channel, timelineEvents)
 	if err != nil {
@@ -49,13 +49,13 @@ func (v *visit) periods(channel string, now event.Health, until time.Time) ([]pe
 	return all, nil
 }
 
-// bar is a period on a scale of 1000.
+// bar is a period on a scale from 0 to 1000.
 type bar struct {
 	state    event.State
 	at, wide int
 }
 
-// bars places the periods between two times. Each can be seen, however short it was.
+// bars scales the periods to a time range. Every bar has a minimum width, so that short periods are visible.
 func bars(all []period, from, to time.Time) []bar {
 	place := func(t time.Time) int {
 		return int(min(max(1000*float64(t.Sub(from))/float64(to.Sub(from)), 0), 1000))

@@ -11,7 +11,7 @@ import templruntime "github.com/a-h/templ/runtime"
 
 import "github.com/wedsync/wedsync/edge/api"
 
-// typesInput takes event types with commas between them: written, or chosen from what typesDialog lists.
+// typesInput is a field for comma-separated event types, with a button that opens typesDialog.
 func typesInput(id, name, value, hint string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -117,8 +117,8 @@ func typesInput(id, name, value, hint string) templ.Component {
 	})
 }
 
-// typesDialog lists the event types, those of the newest events first. The page's script puts what is ticked into the input
-// whose button opened it.
+// typesDialog lists the event types, recently seen ones first. The script copies the selection into the input
+// whose button opened the dialog.
 func typesDialog(types []api.KnownType) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -203,7 +203,7 @@ func typesDialog(types []api.KnownType) templ.Component {
 	})
 }
 
-// typeField is a filter by one event type.
+// typeField is a filter for one event type.
 func typeField(value string, types []api.KnownType) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// sentence begins a text with a capital.
+// sentence capitalizes the first letter of text.
 func sentence(text string) string {
 	r, size := utf8.DecodeRuneInString(text)
 	if size == 0 {
@@ -20,10 +20,10 @@ func sentence(text string) string {
 	return string(unicode.ToUpper(r)) + text[size:]
 }
 
-// reasonText is why something is as it is, as people read it.
+// reasonText formats a reason for display.
 func reasonText(reason string) string {
 	text := strings.ReplaceAll(reason, "http_", "HTTP ")
-	if text == reason && !strings.Contains(reason, " ") { // it is a code, such as retries_exhausted
+	if text == reason && !strings.Contains(reason, " ") { // a code such as retries_exhausted
 		text = strings.ReplaceAll(reason, "_", " ")
 	}
 	return sentence(text)
@@ -41,7 +41,7 @@ func testTitle(a event.Attempt) string {
 	return "The sample could not be delivered right now"
 }
 
-// testWords tells what a vendor's answer means, and what to do.
+// testWords explains a vendor's response to a sample, and what to do about it.
 func testWords(a event.Attempt) string {
 	took := " after " + lasted(time.Duration(a.Duration)) + "."
 	answer := "It responded with " + strconv.Itoa(a.Status)
@@ -72,7 +72,7 @@ func testWords(a event.Attempt) string {
 	return answer + took
 }
 
-// reasonWords says what a reason of ours means; "" for the vendor's.
+// reasonWords explains one of wedsync's own reason codes. It returns "" for a vendor's code.
 func reasonWords(reason string) string {
 	return map[string]string{
 		event.ReasonTimeout:       "The request timed out. Check the address, and that the vendor's system is running.",

@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// count writes a number with its thousands apart.
+// count formats a number with thousands separators.
 func count[N int | uint64](n N) string {
 	s := strconv.FormatUint(uint64(max(n, 0)), 10)
 	for i := len(s) - 3; i > 0; i -= 3 {
@@ -23,10 +23,10 @@ func count[N int | uint64](n N) string {
 	return s
 }
 
-// wordsOf takes apart what is searched for.
+// wordsOf splits a search into lowercase words.
 func wordsOf(search string) []string { return strings.Fields(strings.ToLower(search)) }
 
-// hasAll reports whether all words are in a text.
+// hasAll reports whether text contains every word.
 func hasAll(text string, words []string) bool {
 	text = strings.ToLower(text)
 	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
@@ -39,7 +39,7 @@ func plural(n int, one, many string) string {
 	return many
 }
 
-// percent writes a share, and never 100 for what is less.
+// percent formats a share as a percentage. It never rounds up to 100.
 func percent(share float64) string {
 	text := strconv.FormatFloat(share*100, 'f', 2, 64)
 	if text == "100.00" && share < 1 {
@@ -48,7 +48,7 @@ func percent(share float64) string {
 	return strings.TrimSuffix(strings.TrimRight(text, "0"), ".") + " %"
 }
 
-// rate writes how many a second.
+// rate formats a number with one decimal, or with none from 100 up.
 func rate(n float64) string {
 	if n >= 100 {
 		return count(int(n))
@@ -56,10 +56,10 @@ func rate(n float64) string {
 	return strconv.FormatFloat(n, 'f', 1, 64)
 }
 
-// fraction writes a share for the attribute of an element.
+// fraction formats a share for an HTML attribute.
 func fraction(share float64) string { return strconv.FormatFloat(share, 'f', 4, 64) }
 
-// lasted writes a duration as people read it.
+// formatDuration formats a duration for display.
 func lasted(d time.Duration) string {
 	switch {
 	case d < time.Second:
@@ -78,7 +78,7 @@ func lasted(d time.Duration) string {
 	return text
 }
 
-// at is a moment, "never" where there was none.
+// at formats a time for the datetime attribute and for display. The zero time is shown as "never".
 func at(t time.Time) (machine, person string) {
 	if t.IsZero() {
 		return "", "never"
@@ -97,7 +97,7 @@ func ownerText(owner map[string]string) string {
 	return b.String()
 }
 
-// stateName is a state in words.
+// stateName returns a state's label.
 func stateName(s event.State) string {
 	if s == incompleteState {
 		return "Incomplete"
@@ -105,7 +105,7 @@ func stateName(s event.State) string {
 	return sentence(cmp.Or(s, event.Unknown).Words())
 }
 
-// hours writes the length of a window.
+// hours formats a window's length in days, hours or minutes.
 func hours(d time.Duration) string {
 	switch {
 	case d >= 24*time.Hour:
@@ -116,7 +116,7 @@ func hours(d time.Duration) string {
 	return count(int(d/time.Minute)) + plural(int(d/time.Minute), " minute", " minutes")
 }
 
-// indent writes JSON so that it can be read, and leaves all else.
+// indent pretty-prints JSON. It returns any other text unchanged.
 func indent(text string) string {
 	var b bytes.Buffer
 	if json.Indent(&b, []byte(text), "", "  ") != nil {
@@ -125,5 +125,6 @@ func indent(text string) string {
 	return unescape.Replace(b.String())
 }
 
-// unescape undoes what encoding/json does for HTML, which templ does itself. What a backslash stands before is no escape.
+// unescape reverses the HTML escaping of encoding/json, because templ escapes the text itself. The first pair
+// skips escaped backslashes.
 var unescape = strings.NewReplacer(`\\`, `\\`, `\u0026`, "&", `\u003c`, "<", `\u003e`, ">")

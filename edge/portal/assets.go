@@ -15,10 +15,11 @@ import (
 //go:embed static
 var static embed.FS
 
-// assets are the files that browsers load, by a name with a hash of what is in it: so they can be kept for ever.
+// assets holds the static files. Each is served under a name that contains its content hash, so browsers can cache
+// it forever.
 type assets struct {
 	byName map[string][]byte
-	names  map[string]string // by the plain name
+	names  map[string]string // hashed names by plain name
 }
 
 func loadAssets() assets {
@@ -26,7 +27,7 @@ func loadAssets() assets {
 	for _, name := range []string{"portal.css", "portal.js", "icon.svg"} {
 		data, err := static.ReadFile("static/" + name)
 		if err != nil {
-			panic(err) // it was built in
+			panic(err) // the file is embedded
 		}
 		hash, ext := sha256.Sum256(data), path.Ext(name)
 		all.names[name] = strings.TrimSuffix(name, ext) + "." + hex.EncodeToString(hash[:6]) + ext
@@ -35,7 +36,7 @@ func loadAssets() assets {
 	return all
 }
 
-// url is where a file is.
+// url returns the path at which a file is served.
 func (a assets) url(name string) string { return "/portal/assets/" + a.names[name] }
 
 func (a assets) serve(w http.ResponseWriter, r *http.Request) {
@@ -48,7 +49,7 @@ func (a assets) serve(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(data)
 }
 
-// keep says what a file is that never changes.
+// setImmutable sets the content type and lets clients cache the response forever.
 func keep(w http.ResponseWriter, kind string) {
 	w.Header().Set("Content-Type", kind)
 	w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")

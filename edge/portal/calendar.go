@@ -21,7 +21,7 @@ func (p *Portal) routeCalendar(mux *http.ServeMux) {
 	mux.HandleFunc("GET /portal/calendars/{name}", p.serveCalendar)
 }
 
-// calendar is the guest's, with all that is new.
+// calendar returns the guest's calendar, brought up to date.
 func (v *visit) calendar() (*calendar, error) {
 	return v.portal.cfg.Calendars.of(v.Context(), v.invited, v.patterns(), v.page.Name, v.code)
 }
@@ -35,7 +35,7 @@ func (p *Portal) showCalendar(w http.ResponseWriter, v *visit) {
 	p.show(w, v, v.calendarTitle, calendarPath, calendarPage(v, c, v.Host+"/portal/calendars/"+ownerID(c.Owner)+"."+c.Secret+".ics"))
 }
 
-// schemeOf is that of the page as the browser sees it.
+// schemeOf returns the URL scheme that the browser used.
 func schemeOf(r *http.Request) string {
 	if r.TLS != nil || r.Header.Get("X-Forwarded-Proto") == "https" || !access.Loopback(r.Host) {
 		return "https"
@@ -55,7 +55,7 @@ func (p *Portal) renewCalendar(w http.ResponseWriter, v *visit) {
 	goOn(w, v, calendarPath, "renewed")
 }
 
-// serveCalendar sends a calendar to the programs that follow it. Who knows its address may read it.
+// serveCalendar serves the feed to calendar apps. The secret in the URL is the only credential.
 func (p *Portal) serveCalendar(w http.ResponseWriter, r *http.Request) {
 	id, secret, _ := strings.Cut(strings.TrimSuffix(r.PathValue("name"), ".ics"), ".")
 	if _, err := hex.DecodeString(id); err != nil || id == "" {
@@ -77,7 +77,7 @@ func (p *Portal) serveCalendar(w http.ResponseWriter, r *http.Request) {
 	http.ServeContent(w, r, "", time.Time{}, strings.NewReader(text))
 }
 
-// hashOf tells texts apart.
+// hashOf returns a short hash of text.
 func hashOf(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return hex.EncodeToString(sum[:12])

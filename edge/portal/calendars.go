@@ -23,25 +23,26 @@ import (
 	"github.com/wedsync/wedsync/edge/api"
 )
 
-// The log keeps events for some days, and a wedding stands in a calendar for a year. So an owner's weddings are kept in
-// the log's bucket "config", and what is new is read when the calendar is asked for, and every hour.
+// The event log keeps events for only a few days, but a wedding stays in a calendar for over a year. Each owner's
+// weddings are therefore stored in the "config" bucket. New events are applied whenever the calendar is requested,
+// and once an hour.
 
-// CalendarConfig is what OpenCalendars needs. Bucket and History must be given.
+// CalendarConfig configures [OpenCalendars]. Bucket and History are required.
 type CalendarConfig struct {
-	Bucket  CalendarBucket // the log's bucket "config"
+	Bucket  CalendarBucket // the event log's "config" bucket
 	History History
 	Logger  zerolog.Logger
 	Now     func() time.Time // default time.Now
 }
 
-// CalendarBucket is where calendars are kept; *journal.Bucket is one.
+// CalendarBucket stores calendars. [journal.Bucket] implements it.
 type CalendarBucket interface {
 	Codes
 	Delete(ctx context.Context, key string) error
 	WatchKeys(ctx context.Context, filter string, change func(journal.Change), ready func()) error
 }
 
-// History has what was published; *journal.Journal is one.
+// History reads published events. [journal.Journal] implements it.
 type History interface {
 	HistoryFrom(ctx context.Context, pattern string, after uint64, limit int) ([]journal.Entry, error)
 }
@@ -52,7 +53,8 @@ var (
 	_ api.Calendars  = (*Calendars)(nil)
 )
 
-// Calendars are those that owners have subscribed to. It is safe for concurrent use.
+// Calendars maintains a calendar of weddings for each owner who has used the portal. It is safe for concurrent
+// use.
 type Calendars struct {
 	cfg    CalendarConfig
 	cancel context.CancelFunc
@@ -61,39 +63,39 @@ type Calendars struct {
 
 const (
 	calendarPrefix = "portal-calendar."
-	readEvery      = time.Hour // which must be much less than the log keeps events
-	readAtOnce     = 500       // events
+	readEvery      = time.Hour // must be much shorter than the event log's retention
+	readAtOnce     = 500 // events per read
 	keptAfter      = 400 * 24 * time.Hour
-	weddingsKept   = 1000 // in one calendar; the earliest go first
-	nameKept       = 200  // characters
+	weddingsKept   = 1000 // per calendar; the earliest are dropped first
+	nameKept       = 200 // maximum length of a name, in characters
 )
 
-// calendar is an owner's, as it is stored.
+// calendar is the stored form of an owner's calendar.
 type calendar struct {
 	V        int                `json:"v"`
 	Owner    map[string]string  `json:"owner"`
-	Secret   string             `json:"secret"`   // in its address; the log has the weddings themselves beside it
-	Name     string             `json:"name"`     // of the planner's product
-	Language string             `json:"language"` // of its texts
-	Read     map[string]uint64  `json:"read"`     // by pattern of channels: the position of the last event that was read
-	Weddings map[string]wedding `json:"weddings"` // by their ids
+	Secret   string             `json:"secret"` // part of the feed URL; stored in clear, like the weddings it protects
+	Name     string             `json:"name"` // the name of the planner's product
+	Language string             `json:"language"`
+	Read     map[string]uint64  `json:"read"` // sequence of the last event read, by channel pattern
+	Weddings map[string]wedding `json:"weddings"` // by wedding ID
 
-	revision uint64 // 0: it is not stored yet
+	revision uint64 // 0 if not stored yet
 }
 
-// wedding is what a calendar tells of one.
+// wedding is one entry of a calendar.
 type wedding struct {
 	Couple    string    `json:"couple,omitempty"`
-	Start     time.Time `json:"start,omitzero"` // zero: the date is not known
+	Start     time.Time `json:"start,omitzero"` // zero if the date is unknown
 	End       time.Time `json:"end,omitzero"`
-	AllDay    bool      `json:"allDay,omitempty"` // the time is not known
+	AllDay    bool      `json:"allDay,omitempty"` // only the date is known
 	Venue     string    `json:"venue,omitempty"`
 	Cancelled bool      `json:"cancelled,omitempty"`
 	Changed   time.Time `json:"changed"`
-	Sequence  int       `json:"sequence,omitempty"` // how often it changed
+	Sequence  int       `json:"sequence,omitempty"` // number of changes
 }
 
-// OpenCalendars reads what is new for all calendars now and then, until Close.
+// OpenCalendars starts a goroutine that updates every calendar once an hour, until [Calendars.Close] is called.
 func OpenCalendars(cfg CalendarConfig) (*Calendars, error) {
 	if cfg.Bucket == nil || cfg.History == nil {
 		return nil, errors.New("portal: CalendarConfig.Bucket and History are required")
@@ -120,13 +122,13 @@ func OpenCalendars(cfg CalendarConfig) (*Calendars, error) {
 	return c, nil
 }
 
-// Close ends the reading and waits for that. It may be called twice.
+// Close stops the hourly updates and waits for them to finish. It may be called more than once.
 func (c *Calendars) Close() {
 	c.cancel()
 	c.reads.Wait()
 }
 
-// ownerID names what is kept of an owner. It stands in the address of the calendar and is no secret.
+// ownerID returns the ID under which an owner's data is stored. It appears in the feed URL and is not secret.
 func ownerID(owner map[string]string) string {
 	var b strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(owner)) {
@@ -136,8 +138,8 @@ func ownerID(owner map[string]string) string {
 	return hex.EncodeToString(sum[:12])
 }
 
-// of returns an owner's calendar with all that is new, and makes it where there is none. The patterns are those of the
-// channels that concern the owner.
+// forOwner returns an owner's up-to-date calendar, and creates it if necessary. The patterns select the owner's
+// channels.
 func (c *Calendars) of(ctx context.Context, i *access.Invitation, patterns []string, name, language string) (*calendar, error) {
 	id := ownerID(i.Owner)
 	return c.change(ctx, id, func(one *calendar) (bool, error) {
@@ -156,7 +158,7 @@ func (c *Calendars) of(ctx context.Context, i *access.Invitation, patterns []str
 	})
 }
 
-// renew gives a calendar another address.
+// renew replaces a calendar's secret, which invalidates its old URL.
 func (c *Calendars) renew(ctx context.Context, owner map[string]string) error {
 	_, err := c.change(ctx, ownerID(owner), func(one *calendar) (bool, error) {
 		if one.Secret == "" {
@@ -168,7 +170,7 @@ func (c *Calendars) renew(ctx context.Context, owner map[string]string) error {
 	return err
 }
 
-// open returns the calendar at an address with all that is new, or journal.ErrNotFound.
+// open returns the up-to-date calendar with the given ID and secret, or journal.ErrNotFound.
 func (c *Calendars) open(ctx context.Context, id, secret string) (*calendar, error) {
 	one, err := c.load(ctx, id)
 	switch {
@@ -180,12 +182,12 @@ func (c *Calendars) open(ctx context.Context, id, secret string) (*calendar, err
 	return c.change(ctx, id, func(one *calendar) (bool, error) { return c.read(ctx, one) })
 }
 
-// End ends an owner's calendar: nothing is at its address any more.
+// End deletes an owner's calendar, so that its URL stops working.
 func (c *Calendars) End(ctx context.Context, owner map[string]string) error {
 	return c.cfg.Bucket.Delete(ctx, calendarPrefix+ownerID(owner))
 }
 
-// ReadAll reads what is new for every calendar.
+// ReadAll applies new events to every calendar.
 func (c *Calendars) ReadAll(ctx context.Context) error {
 	ids, err := c.ids(ctx)
 	for _, id := range ids {
@@ -195,7 +197,8 @@ func (c *Calendars) ReadAll(ctx context.Context) error {
 	return err
 }
 
-// Find tells of each wedding that names a couple or a person, and takes it out of the calendars if that is wanted.
+// Find counts the calendar entries that refer to a couple or person. If remove is true, it deletes them. Otherwise
+// it passes each entry as JSON to found, which may be nil.
 func (c *Calendars) Find(ctx context.Context, who *event.DataSubject, remove bool, found func([]byte)) (count int, err error) {
 	ids, err := c.ids(ctx)
 	for _, id := range ids {
@@ -225,7 +228,7 @@ func (c *Calendars) Find(ctx context.Context, who *event.DataSubject, remove boo
 	return count, err
 }
 
-// ids are those of all calendars.
+// ids returns the IDs of all calendars.
 func (c *Calendars) ids(ctx context.Context) (ids []string, err error) {
 	watching, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -235,7 +238,7 @@ func (c *Calendars) ids(ctx context.Context) (ids []string, err error) {
 		}
 	}, cancel)
 	if ctx.Err() == nil && errors.Is(err, context.Canceled) {
-		err = nil // it has told all that there are
+		err = nil // the watch was cancelled after it listed every key
 	}
 	return ids, err
 }
@@ -259,7 +262,8 @@ func (c *Calendars) load(ctx context.Context, id string) (*calendar, error) {
 	return one, err
 }
 
-// change stores a calendar as edit leaves it, if that says so. When somebody else was faster it edits what they stored.
+// change applies edit to a calendar and stores the result if edit returns true. After a concurrent update, it
+// reloads the calendar and tries again.
 func (c *Calendars) change(ctx context.Context, id string, edit func(*calendar) (bool, error)) (*calendar, error) {
 	for {
 		one, err := c.load(ctx, id)
@@ -271,7 +275,7 @@ func (c *Calendars) change(ctx context.Context, id string, edit func(*calendar) 
 			return one, err
 		}
 		one.V = event.Version
-		data, err := json.Marshal(one) //nolint:gosec // the secret opens nothing but what is stored beside it
+		data, err := json.Marshal(one) //nolint:gosec // the secret protects only the data stored with it
 		switch {
 		case err != nil:
 		case one.revision == 0:
@@ -288,7 +292,7 @@ func (c *Calendars) change(ctx context.Context, id string, edit func(*calendar) 
 	}
 }
 
-// read takes in what was published since, and reports whether there was anything.
+// read applies the events published since the last read, and reports whether there were any.
 func (c *Calendars) read(ctx context.Context, one *calendar) (news bool, err error) {
 	for pattern, after := range one.Read {
 		for {

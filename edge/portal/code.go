@@ -20,7 +20,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Codes keeps the codes that were sent; *journal.Bucket is one.
+// Codes stores the confirmation codes that were sent. [journal.Bucket] implements it.
 type Codes interface {
 	Get(ctx context.Context, key string) (journal.Value, error)
 	Create(ctx context.Context, key string, data []byte) (revision uint64, err error)
@@ -29,31 +29,33 @@ type Codes interface {
 
 var _ Codes = (*journal.Bucket)(nil)
 
-// Bounds of codes. Whoever guesses has five tries for one of a million; and nobody is flooded with them.
+// Limits on confirmation codes. An attacker gets five guesses at one of a million codes, and cannot flood an
+// address with messages.
 const (
 	codeFor      = 15 * time.Minute
 	codeTries    = 5
 	codesPerHour = 5
 )
 
-// pending is an address that is not confirmed yet, with what is wished for it. An owner has one.
+// pendingContact is an address that awaits confirmation, with the preferences chosen for it. An owner has at most
+// one.
 type pending struct {
 	V     int         `json:"v"`
 	Told  api.Told    `json:"told"`
 	Wish  wish        `json:"wish"`
-	Code  string      `json:"code,omitempty"`  // "": there is none
-	Spent string      `json:"spent,omitempty"` // the code that was right
+	Code  string      `json:"code,omitempty"` // empty if no code is valid
+	Spent string      `json:"spent,omitempty"` // the code that was already accepted
 	Tries int         `json:"tries,omitempty"`
 	Until time.Time   `json:"until"`
-	Sent  []time.Time `json:"sent"` // codes of the last hour
+	Sent  []time.Time `json:"sent"` // when codes were sent in the last hour
 
-	revision uint64 // 0: none is stored
+	revision uint64 // 0 if not stored yet
 }
 
-// codeKey is where an owner's is kept.
+// codeKey returns the bucket key of the guest's pending contact.
 func (v *visit) codeKey() string { return "portal-code." + ownerID(v.invited.Owner) }
 
-// pendingOf returns the guest's; without a Code there is none.
+// pendingOf returns the guest's pending contact. Its Code is empty if there is none or if it has expired.
 func (p *Portal) pendingOf(v *visit) (found pending, err error) {
 	value, err := p.cfg.Codes.Get(v.Context(), v.codeKey())
 	if errors.Is(err, journal.ErrNotFound) {
@@ -71,7 +73,7 @@ func (p *Portal) pendingOf(v *visit) (found pending, err error) {
 	return found, nil
 }
 
-// keep stores it, unless somebody else did meanwhile.
+// savePending stores a pending contact. It fails if another request changed the record since it was read.
 func (p *Portal) keep(v *visit, one *pending) error {
 	one.V = event.Version
 	data, err := json.Marshal(one)
@@ -85,7 +87,8 @@ func (p *Portal) keep(v *visit, one *pending) error {
 	return err
 }
 
-// sendCode sends a code to the address of a form, and returns what is wrong with that in plain words.
+// sendCode sends a confirmation code to the address in the form. It returns an error message for the guest, or ""
+// on success.
 func (p *Portal) sendCode(v *visit, a account, form *entered) string {
 	one, err := p.pendingOf(v)
 	if err != nil {
@@ -98,7 +101,7 @@ func (p *Portal) sendCode(v *visit, a account, form *entered) string {
 	}
 	one.Told = api.Told{Account: a.id, Address: form.address, Language: v.language(a.vendor), TimeZone: form.wish.Zone}
 	one.Wish, one.Code, one.Tries, one.Until, one.Sent, one.Spent = form.wish, newCode(), 0, now.Add(codeFor), append(one.Sent, now), ""
-	if err := p.keep(v, &one); err != nil { // before it is sent, so that the bound holds
+	if err := p.keep(v, &one); err != nil { // store first, so that the hourly limit always applies
 		return v.tryAgain
 	}
 	came, err := v.SendCode(v.Context(), one.Told, one.Code, v.codeHelp)
@@ -120,7 +123,7 @@ func newCode() string {
 	return fmt.Sprintf("%06d", n)
 }
 
-// confirm makes what was wished, if the code is right.
+// confirm checks the code. If it is correct, confirm stores the contact and its preferences.
 func (p *Portal) confirm(w http.ResponseWriter, v *visit) {
 	one, err := p.pendingOf(v)
 	if err != nil {
@@ -128,7 +131,7 @@ func (p *Portal) confirm(w http.ResponseWriter, v *visit) {
 		return
 	}
 	given := strings.Join(strings.Fields(v.PostFormValue("code")), "")
-	if given != "" && given == one.Spent { // a second click, or back and again
+	if given != "" && given == one.Spent { // the form was submitted twice
 		goOn(w, v, notifyPath, "confirmed")
 		return
 	}
@@ -137,7 +140,7 @@ func (p *Portal) confirm(w http.ResponseWriter, v *visit) {
 		one.Code, one.Spent = "", one.Code
 	}
 	if one.revision > 0 {
-		if err := p.keep(v, &one); err != nil { // else many could guess at once
+		if err := p.keep(v, &one); err != nil { // count the attempt first, to stop parallel guessing
 			p.fail(w, v, err)
 			return
 		}

@@ -10,24 +10,25 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// color is one of sRGB.
+// color is an sRGB color.
 type color [3]uint8
 
-// What text in the planner's colour stands on: the strongest background of either theme.
+// The backgrounds that give text in the planner's color the least contrast, in each theme.
 var (
 	lightGround = color{0xf0, 0xf2, 0xf5}
 	darkGround  = color{0x20, 0x25, 0x2d}
 )
 
-// readable is the contrast that text needs (WCAG 2.2, 1.4.3).
+// readable is the minimum contrast ratio for text (WCAG 2.2, 1.4.3).
 const readable = 4.5
 
-// colorsURL is the style sheet of a colour such as #2858b8.
+// colorsURL returns the path of the style sheet for a color such as #2858b8.
 func colorsURL(color string) string {
 	return "/portal/colors/" + strings.ToLower(strings.TrimPrefix(color, "#")) + ".css"
 }
 
-// serveColors sends a style sheet in the planner's colour. A style in the page itself is refused by its policy.
+// serveColors serves a style sheet that sets the planner's color. The content security policy forbids inline
+// styles.
 func serveColors(w http.ResponseWriter, r *http.Request) {
 	raw, err := hex.DecodeString(strings.TrimSuffix(r.PathValue("color"), ".css"))
 	if err != nil || len(raw) != len(color{}) {
@@ -39,7 +40,7 @@ func serveColors(w http.ResponseWriter, r *http.Request) {
 	_, _ = fmt.Fprintf(w, ":root{--accent:light-dark(%s,%s)}\n", wanted.on(lightGround, color{}), wanted.on(darkGround, color{255, 255, 255}))
 }
 
-// on makes the colour readable on a ground, by as little of another one as that takes.
+// on mixes just enough of other into c to make it readable on the background ground.
 func (c color) on(ground, other color) color {
 	const steps = 40
 	for i := range steps {
@@ -57,7 +58,7 @@ func (c color) mix(other color, part float64) (mixed color) {
 	return mixed
 }
 
-// contrast is the ratio of WCAG 2.2.
+// contrast returns the contrast ratio as defined by WCAG 2.2.
 func (c color) contrast(other color) float64 {
 	a, b := c.luminance(), other.luminance()
 	return (max(a, b) + 0.05) / (min(a, b) + 0.05)

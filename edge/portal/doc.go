@@ -1,16 +1,26 @@
-// Package portal is the page that a supplier or a couple has of their own, at /portal. They come by a link from the
-// planning product (POST /api/portal-links) and need no key.
+// Package portal serves the self-service pages for suppliers and couples at /portal. These guests need no API key.
+// They open a single-use link that the planning product creates with POST /api/portal-links.
 //
-// All it knows and does comes from the functions of package api, called as api.Local for the guest: what is not theirs is
-// to them as what does not exist. It holds no state. Who is let in, and what the page is to look like, stands in the log
-// (access.Sessions), so that any node answers.
+// The portal reads and changes integrations, mappings and deliveries through [api.Local], acting as the guest. To
+// a guest, another owner's objects look like objects that do not exist.
 //
-// # A page
+// # State
 //
-// A page is a file name.go with its routes and data, and name.templ with what it looks like. Pages are plain HTML, and
-// what is done there is a form that leads back to a page: they work without the script, which shows times by the
-// visitor's clock. Every text stands in texts.go in each language. TestThePortalKeepsOwnersApart asks each route what it
-// shows to others.
+// All state is stored in the event log's buckets, so any node can serve any request:
 //
-// Goroutines: one reads what is new for the calendars every hour, from OpenCalendars until Close.
+//   - Sessions and the planner's branding are stored by [access.Sessions].
+//   - Confirmation codes and unconfirmed addresses are stored in [Codes].
+//   - [Calendars] stores each owner's weddings. It reads events directly from the event log, not through the API,
+//     using the channel patterns of the guest's invitation.
+//
+// # Pages
+//
+// Each page has a file name.go with its routes and data, and a template name.templ. Pages are plain HTML, and
+// every action is a form, so they work without JavaScript. The script adds conveniences such as local times.
+// texts.go has every text in every language. TestThePortalKeepsOwnersApart checks that no route reveals another
+// owner's data.
+//
+// # Goroutines
+//
+// [OpenCalendars] starts one goroutine, which updates the calendars every hour until [Calendars.Close].
 package portal

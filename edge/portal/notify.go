@@ -18,8 +18,9 @@ import (
 
 const notifyPath = "/portal/notify"
 
-// A guest is told by an integration of their own that uses an account of the planner's, and by mappings from the channels
-// that concern them. Both are made when the guest has entered the code that was sent to the address.
+// routeNotify adds the notification pages. A contact is stored as an integration that belongs to the guest and
+// sends through one of the planner's accounts, plus mappings from the guest's channels. Both are created only
+// after the guest has entered the code that was sent to the address.
 func (p *Portal) routeNotify(mux *http.ServeMux) {
 	p.endpoint(mux, "GET "+notifyPath, p.showWays)
 	p.endpoint(mux, "POST "+notifyPath, p.askForCode)
@@ -31,16 +32,16 @@ func (p *Portal) routeNotify(mux *http.ServeMux) {
 	p.endpoint(mux, "POST "+notifyPath+"/{id}/delete", p.deleteWay)
 }
 
-// wish is what somebody wants to be told, and when.
+// preferences says which updates a guest wants, and when.
 type wish struct {
 	Types  []string          `json:"types"`
-	Zone   string            `json:"zone,omitempty"` // in which times are told; "": not known
+	Zone   string            `json:"zone,omitempty"` // time zone for the times in messages; empty if unknown
 	Quiet  *event.QuietHours `json:"quiet,omitempty"`
-	Window event.Duration    `json:"window,omitempty"` // of a summary; 0: each at once
-	Urgent bool              `json:"urgent,omitempty"` // cancelled weddings and new dates come at once all the same
+	Window event.Duration    `json:"window,omitempty"` // digest window; 0 sends each update immediately
+	Urgent bool              `json:"urgent,omitempty"` // cancellations and date changes skip quiet hours and digests
 }
 
-// target is the wish as a mapping has it.
+// target converts the preferences to a mapping target.
 func (w *wish) target(integration string) event.Target {
 	t := event.Target{Integration: integration, QuietHours: w.Quiet}
 	if w.Window > 0 {
@@ -52,19 +53,19 @@ func (w *wish) target(integration string) event.Target {
 	return t
 }
 
-// wishOf reads back what target has written.
+// preferencesOf is the inverse of target.
 func (v *visit) wishOf(m *api.Mapping, t *event.Target) wish {
 	w := wish{Types: m.Types, Quiet: t.QuietHours, Urgent: len(t.Critical) > 0}
 	if t.Digest != nil {
 		w.Window = t.Digest.Window
 	}
-	if len(w.Types) == 0 { // all of them
+	if len(w.Types) == 0 { // a mapping without types matches all of them
 		w.Types = v.allKinds()
 	}
 	return w
 }
 
-// choices are the event types that somebody can choose, the team's own last.
+// choices returns the event types that a guest can choose from, with custom types last.
 func (v *visit) choices() []happening {
 	all := slices.Clone(v.happenings)
 	for _, t := range v.OwnTypes() {
@@ -82,15 +83,15 @@ func (v *visit) allKinds() (all []string) {
 	return all
 }
 
-// firstWish is what a form begins with.
+// defaultPreferences returns the initial values of the form.
 func (v *visit) firstWish() wish {
 	return wish{Types: v.allKinds(), Urgent: true}
 }
 
-// readWish reads the form.
+// readPreferences reads the submitted form.
 func readWish(r *http.Request) wish {
 	w := wish{Urgent: r.PostFormValue("urgent") != "", Zone: strings.TrimSpace(r.PostFormValue("zone"))}
-	w.Types = r.PostForm["type"] // which the call before has read
+	w.Types = r.PostForm["type"] // PostFormValue has parsed the form
 	if r.PostFormValue("quiet") != "" {
 		w.Quiet = &event.QuietHours{From: r.PostFormValue("from"), To: r.PostFormValue("to"), TimeZone: w.Zone}
 	}
@@ -100,7 +101,7 @@ func readWish(r *http.Request) wish {
 	return w
 }
 
-// way is one by which the guest is told.
+// contact is an address at which the guest receives notifications.
 type way struct {
 	told    api.Told
 	vendor  string
@@ -108,7 +109,7 @@ type way struct {
 	trouble bool
 }
 
-// account is one of the planner's that can be used.
+// account is one of the planner's integrations through which notifications can be sent.
 type account struct{ id, vendor string }
 
 func (v *visit) accounts() (all []account) {
@@ -120,7 +121,7 @@ func (v *visit) accounts() (all []account) {
 	return all
 }
 
-// ways are those by which the guest is told already.
+// contacts returns the guest's confirmed contacts.
 func (v *visit) ways() (all []way, err error) {
 	systems, err := v.Integrations(v.Context(), "", 1000)
 	if err != nil {
@@ -138,7 +139,7 @@ func (v *visit) ways() (all []way, err error) {
 			To, Language string
 			Zone         string `json:"time_zone"`
 		}
-		_ = json.Unmarshal(in.Settings, &settings) // it was stored by StoreTold
+		_ = json.Unmarshal(in.Settings, &settings) // StoreTold wrote these settings, so they are valid
 		one := way{vendor: in.Vendor, trouble: len(in.Problems) > 0}
 		one.told = api.Told{ID: in.ID, Account: in.Account, Address: settings.To, Language: settings.Language, TimeZone: settings.Zone}
 		for i := range mappings {
@@ -152,7 +153,7 @@ func (v *visit) ways() (all []way, err error) {
 	return all, nil
 }
 
-// targetOf returns the target of a mapping that is an integration, or nil.
+// targetOf returns the mapping's target for an integration, or nil.
 func targetOf(m *api.Mapping, integration string) *event.Target {
 	for i := range m.Targets {
 		if m.Targets[i].Integration == integration {
@@ -162,7 +163,7 @@ func targetOf(m *api.Mapping, integration string) *event.Target {
 	return nil
 }
 
-// way returns one by its id.
+// contact returns the guest's contact with the given integration ID.
 func (v *visit) way(id string) (way, error) {
 	all, err := v.ways()
 	if err != nil {
@@ -175,11 +176,11 @@ func (v *visit) way(id string) (way, error) {
 	return all[at], nil
 }
 
-// entered is a form as it was sent, and what is wrong with it.
+// contactForm is a submitted form and its validation error.
 type entered struct {
 	account, address string
 	wish             wish
-	wrong            string // in plain words
+	wrong            string // error message for the guest
 }
 
 func (p *Portal) showWays(w http.ResponseWriter, v *visit) {
@@ -200,7 +201,7 @@ func (p *Portal) waysWith(w http.ResponseWriter, v *visit, status int, form ente
 	p.send(w, v.Request, status, layout(v, v.notifyTitle, notifyPath, waysPage(v, all, v.accounts(), waiting, form)))
 }
 
-// wrongWith says in plain words what a form lacks, "" if nothing.
+// validate returns an error message for the guest, or "" if the preferences are valid.
 func (v *visit) wrongWith(w *wish) string {
 	if len(w.Types) == 0 {
 		return v.chooseNews
@@ -209,12 +210,12 @@ func (v *visit) wrongWith(w *wish) string {
 		return v.wrongHours
 	}
 	if registry.CheckMapping(event.Mapping{ID: "wish", Pattern: "a", Types: w.Types, Targets: []event.Target{w.target("a")}}) != nil {
-		return v.wrongHours // the rest of the form leaves nothing to get wrong
+		return v.wrongHours // the quiet hours are the only free-form input left
 	}
 	return ""
 }
 
-// askForCode sends a code to the address that was entered, and keeps the wish until it comes back.
+// askForCode sends a code to the submitted address, and stores the preferences until the code is confirmed.
 func (p *Portal) askForCode(w http.ResponseWriter, v *visit) {
 	form := entered{account: v.PostFormValue("account"), address: strings.TrimSpace(v.PostFormValue("address")), wish: readWish(v.Request)}
 	accounts := v.accounts()
@@ -234,7 +235,7 @@ func (p *Portal) askForCode(w http.ResponseWriter, v *visit) {
 	goOn(w, v, notifyPath, "code")
 }
 
-// language is that of the page, where a vendor's notices have it. WhatsApp's are templates of the planner's.
+// language returns the page's language, or "" for WhatsApp, where the planner's templates set the language.
 func (v *visit) language(vendor string) string {
 	if vendor == "whatsapp" {
 		return ""
@@ -242,7 +243,7 @@ func (v *visit) language(vendor string) string {
 	return v.code
 }
 
-// changeWay stores another wish.
+// changeContact saves new preferences for a contact.
 func (p *Portal) changeWay(w http.ResponseWriter, v *visit) {
 	one, err := v.way(v.PathValue("id"))
 	if err != nil {
@@ -275,8 +276,8 @@ func (p *Portal) showWay(w http.ResponseWriter, v *visit) {
 	p.show(w, v, v.notifyTitle, notifyPath, wayPage(v, &one, ""))
 }
 
-// mapWish has the guest's channels lead to an integration as is wished. What leads there already is changed and never
-// taken away first, so that no event is missed.
+// applyPreferences maps the guest's channels to an integration with the given preferences. It updates existing
+// mappings in place instead of recreating them, so that no event is missed.
 func (v *visit) mapWish(ctx context.Context, integration string, w *wish) error {
 	stored, err := v.Mappings(ctx, "", 1000)
 	if err != nil {
@@ -308,7 +309,7 @@ func (v *visit) mapWish(ctx context.Context, integration string, w *wish) error 
 	return nil
 }
 
-// testWay sends a sample.
+// testContact sends a test message.
 func (p *Portal) testWay(w http.ResponseWriter, v *visit) {
 	one, err := v.way(v.PathValue("id"))
 	if err != nil {
@@ -323,7 +324,7 @@ func (p *Portal) testWay(w http.ResponseWriter, v *visit) {
 	goOn(w, v, notifyPath, "tested")
 }
 
-// deleteWay ends that the guest is told by it.
+// deleteContact stops the notifications to a contact.
 func (p *Portal) deleteWay(w http.ResponseWriter, v *visit) {
 	one, err := v.way(v.PathValue("id"))
 	if err == nil {
@@ -336,7 +337,7 @@ func (p *Portal) deleteWay(w http.ResponseWriter, v *visit) {
 	goOn(w, v, notifyPath, "removed")
 }
 
-// removeSystem deletes an integration, and the mappings that lead nowhere else.
+// removeSystem deletes an integration and the mappings that have no other target.
 func (v *visit) removeSystem(integration string) error {
 	mappings, err := v.Mappings(v.Context(), "", 1000)
 	if err != nil {
@@ -352,7 +353,7 @@ func (v *visit) removeSystem(integration string) error {
 	return v.DeleteIntegration(v.Context(), integration)
 }
 
-// wayName is what people call a vendor that tells them something.
+// contactName returns the display name of a notification vendor.
 func (t *texts) wayName(vendor string) string {
 	return cmp.Or(map[string]string{"email": t.email, "whatsapp": "WhatsApp", "sms": "SMS"}[vendor], vendor)
 }

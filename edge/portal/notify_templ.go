@@ -603,7 +603,7 @@ func addForm(v *visit, accounts []account, form entered) templ.Component {
 	})
 }
 
-// wayPage changes what somebody is told, and when.
+// contactPage is the form that edits a contact's preferences.
 func wayPage(v *visit, w *way, wrong string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -1110,7 +1110,7 @@ func window(name, value string, chosen bool) templ.Component {
 
 const day = event.Duration(24 * time.Hour)
 
-// hoursOf are the quiet hours, or those that a form offers.
+// hoursOf returns the chosen quiet hours, or the form's default.
 func hoursOf(w *wish) event.QuietHours {
 	if w.Quiet != nil {
 		return *w.Quiet
@@ -1118,10 +1118,10 @@ func hoursOf(w *wish) event.QuietHours {
 	return event.QuietHours{From: "22:00", To: "07:00"}
 }
 
-// zoneOf is the time zone that was chosen, or UTC, in whose place the page's script puts the device's.
+// zoneOf returns the chosen time zone, or UTC. The script replaces UTC with the device's time zone.
 func zoneOf(w *wish) string { return cmp.Or(w.Zone, hoursOf(w).TimeZone, "UTC") }
 
-// inWords tells a wish on one line.
+// inWords summarizes the preferences on one line.
 func (v *visit) inWords(w *wish) string {
 	text := with(v.kinds, len(w.Types))
 	switch {

@@ -12,13 +12,13 @@ import (
 	"github.com/wedsync/wedsync/edge/api"
 )
 
-// Config is what New needs. API, Sessions, Calendars and Codes must be given.
+// Config configures [New]. API, Sessions, Calendars and Codes are required.
 type Config struct {
-	API       *api.API // its Mount must be called before the page is asked for
+	API       *api.API // must be mounted before the portal serves requests
 	Sessions  *access.Sessions
 	Calendars *Calendars
-	Codes     Codes    // the log's bucket "answers": a code is good for minutes
-	Frames    []string // origins whose pages may show this one in a frame, such as https://planner.example
+	Codes     Codes // the event log's short-lived "answers" bucket
+	Frames    []string // origins that may embed the portal in a frame, such as https://planner.example
 	Logger    zerolog.Logger
 	Now       func() time.Time // default time.Now
 }
@@ -27,12 +27,12 @@ type Config struct {
 type Portal struct {
 	cfg       Config
 	assets    assets
-	frames    string // as a policy names them
+	frames    string // value of the frame-ancestors directive
 	same      *http.CrossOriginProtection
-	endpoints []string // what is served to guests, as http.ServeMux takes it
+	endpoints []string // ServeMux patterns of the routes that need a session
 }
 
-// New returns the page, or an error that names what is missing in the configuration.
+// New returns a portal. It fails if a required field of cfg is missing.
 func New(cfg Config) (*Portal, error) {
 	if cfg.API == nil || cfg.Sessions == nil || cfg.Calendars == nil || cfg.Codes == nil {
 		return nil, errors.New("portal: Config.API, Sessions, Calendars and Codes are required")
@@ -48,10 +48,10 @@ func New(cfg Config) (*Portal, error) {
 	return p, nil
 }
 
-// home is the first page.
+// home is the path of the start page.
 const home = "/portal"
 
-// Mount puts the page into the mux.
+// Mount registers the portal's routes on mux.
 func (p *Portal) Mount(mux *http.ServeMux) {
 	p.routeEntry(mux)
 	p.routeSent(mux)
@@ -63,7 +63,7 @@ func (p *Portal) Mount(mux *http.ServeMux) {
 	mux.Handle("/portal/", p.guest(p.nothing))
 }
 
-// door adds what is served to guests.
+// endpoint registers a route that needs a guest session.
 func (p *Portal) endpoint(mux *http.ServeMux, pattern string, h func(http.ResponseWriter, *visit)) {
 	p.endpoints = append(p.endpoints, pattern)
 	mux.Handle(pattern, p.guest(h))

@@ -20,37 +20,37 @@ func (p *Portal) routeSent(mux *http.ServeMux) {
 	p.endpoint(mux, "POST /portal/retry/{seq}", p.retry)
 }
 
-// sent is an update that went to one of the guest's systems.
+// update is a delivery to one of the guest's systems.
 type sent struct {
 	kind    string
 	to      string // the system's name
 	at      time.Time
 	outcome event.Outcome
 	reason  string
-	letter  uint64 // by which it can be sent again; 0: it cannot
+	letter  uint64 // sequence of the dead letter to replay; 0 if it cannot be resent
 }
 
-// onItsWay is what has not ended: her system does not answer, or she wants it later.
+// outcomePending marks a delivery that has not finished, because the system is down or the delivery is held.
 const onItsWay event.Outcome = "waiting"
 
-// about is what was sent about one wedding.
+// weddingUpdates is the list of updates about one wedding.
 type about struct {
 	name string
 	sent []sent
 }
 
-// trouble is a system that takes nothing.
+// trouble is a system that is not receiving updates.
 type trouble struct {
 	id      string
 	name    string
 	waiting uint64
-	lacking bool // it was never set up
+	lacking bool // its setup is incomplete
 }
 
-// Bounds of what is listed.
+// Limits of the list.
 const (
 	sentShown    = 100  // updates on a page
-	lettersShown = 1000 // failed ones that are looked for
+	lettersShown = 1000 // dead letters that are read
 	failingFor   = time.Hour
 )
 
@@ -75,18 +75,18 @@ func (p *Portal) showSent(w http.ResponseWriter, v *visit) {
 	p.show(w, v, v.sentTitle, home, sentPage(v, v.troubles(all), v.byWedding(list), letters, less, next))
 }
 
-// isMissing reports whether the numbers are not there, or do not answer.
+// isMissing reports whether err means that ClickHouse is not configured or not responding.
 func isMissing(err error) bool {
 	code := problem.Of(err).Code
 	return code == problem.AnalyticsMissing || code == problem.AnalyticsFailed
 }
 
-// systems are the guest's integrations.
+// systems returns the guest's integrations.
 func (v *visit) systems() ([]api.Integration, error) {
 	return v.Integrations(v.Context(), "", 1000)
 }
 
-// systemName is what people call an integration.
+// systemName returns an integration's display name.
 func systemName(in *api.Integration) string {
 	name := in.Vendor
 	if vendor, err := adapter.Lookup(in.Vendor); err == nil {
@@ -98,21 +98,21 @@ func systemName(in *api.Integration) string {
 	return in.Name + " (" + name + ")"
 }
 
-// sentRow is an update, and the wedding and event that it is about.
+// sentRow is an update with the IDs of its event and wedding.
 type sentRow struct {
 	sent
 	event, wedding string
 }
 
-// sentList returns a page of what was sent, the newest first. Without the numbers it has the failed ones alone, and an
-// error for which isMissing holds.
+// sentList returns one page of updates, newest first. Without ClickHouse, it returns only pending and failed
+// updates, together with an error for which isMissing is true.
 func (v *visit) sentList(all []api.Integration) (list []sentRow, next string, err error) {
 	after, names := v.URL.Query().Get("after"), map[string]string{}
 	for i := range all {
 		names[all[i].ID] = systemName(&all[i])
 	}
 	if after == "" {
-		waiting, _, _ := v.FindWaiting(v.Context(), api.WaitingSought{Paging: api.Paging{Limit: sentShown}}) // the others are worth showing without them
+		waiting, _, _ := v.FindWaiting(v.Context(), api.WaitingSought{Paging: api.Paging{Limit: sentShown}}) // on error, still show the finished ones
 		for _, w := range waiting {
 			list = append(list, sentRow{sent{kind: w.EventType, to: names[w.Integration], at: w.AcceptedAt, outcome: onItsWay}, w.EventID, w.WeddingID})
 		}
@@ -129,7 +129,7 @@ func (v *visit) sentList(all []api.Integration) (list []sentRow, next string, er
 	seen := map[string]bool{}
 	for _, r := range rows {
 		if hidden := r.Outcome == event.Skipped && r.Reason != event.ReasonDigested; seen[r.ID] || hidden {
-			continue // the newest end of a delivery counts
+			continue // a replayed delivery has several rows, and the newest counts
 		}
 		seen[r.ID] = true
 		one := sentRow{sent{r.EventType, names[r.Integration], r.FinishedAt, r.Outcome, r.Reason, 0}, r.EventID, r.WeddingID}
@@ -147,7 +147,7 @@ func (v *visit) sentList(all []api.Integration) (list []sentRow, next string, er
 	return list, next, err
 }
 
-// byWedding puts together what is about one wedding; that with the newest update comes first.
+// byWedding groups updates by wedding. The wedding with the newest update comes first.
 func (v *visit) byWedding(list []sentRow) (all []about) {
 	names, at := v.coupleNames(), map[string]int{}
 	for _, s := range list {
@@ -162,12 +162,12 @@ func (v *visit) byWedding(list []sentRow) (all []about) {
 	return all
 }
 
-// coupleNames returns how the couples are called, by wedding, as far as that was ever told.
+// coupleNames returns the known names of couples, by wedding ID.
 func (v *visit) coupleNames() map[string]string {
 	names := map[string]string{}
 	c, err := v.calendar()
 	if err != nil {
-		return names // the list is worth showing without them
+		return names // the list falls back to wedding IDs
 	}
 	for id, w := range c.Weddings {
 		names[id] = w.Couple
@@ -175,7 +175,7 @@ func (v *visit) coupleNames() map[string]string {
 	return names
 }
 
-// patterns are those of the invitation with the guest's name in them.
+// patterns returns the invitation's channel patterns with the owner's IDs filled in.
 func (v *visit) patterns() []string {
 	all := slices.Clone(v.invited.Channels)
 	for i := range all {
@@ -186,11 +186,11 @@ func (v *visit) patterns() []string {
 	return all
 }
 
-// troubles are the systems that have taken nothing for a while, and those that lack something.
+// troubles returns the systems that have been failing for an hour or whose setup is incomplete.
 func (v *visit) troubles(all []api.Integration) (found []trouble) {
 	healths, err := v.Healths(v.Context())
 	if err != nil {
-		return nil // the list is worth showing without them
+		return nil // the page is still useful without health data
 	}
 	for i := range all {
 		at := slices.IndexFunc(healths, func(h event.Health) bool { return h.Integration == all[i].ID })
@@ -205,8 +205,8 @@ func (v *visit) troubles(all []api.Integration) (found []trouble) {
 	return found
 }
 
-// fails reports whether an integration has not worked for an hour: since its state began or, where its actor has moved
-// meanwhile, since what waits longest came.
+// fails reports whether an integration has been failing for an hour. Health.Since resets when the actor moves to
+// another node, so the age of the oldest pending delivery counts too.
 func fails(h *event.Health, now time.Time) bool {
 	switch h.State {
 	case event.Open, event.Degraded, event.Paused, event.Suspended:
@@ -219,7 +219,7 @@ func fails(h *event.Health, now time.Time) bool {
 	return false
 }
 
-// retry sends one update again, or all that failed.
+// retry resends one failed update, or all of them.
 func (p *Portal) retry(w http.ResponseWriter, v *visit) {
 	var err error
 	var went bool
@@ -228,7 +228,7 @@ func (p *Portal) retry(w http.ResponseWriter, v *visit) {
 		all, err = v.ReplayMany(v.Context(), api.DeadFilter{}, 0, lettersShown, false)
 		went = slices.ContainsFunc(all.Items, func(one api.ReplayedOne) bool { return one.Problem == "" && !one.Superseded })
 	} else {
-		seq, _ := strconv.ParseUint(text, 10, 64) // 0 is none
+		seq, _ := strconv.ParseUint(text, 10, 64) // no dead letter has the sequence 0
 		var one api.ReplayedOne
 		one, err = v.Replay(v.Context(), seq)
 		went = !one.Superseded
@@ -243,7 +243,7 @@ func (p *Portal) retry(w http.ResponseWriter, v *visit) {
 	}
 }
 
-// why says in plain words why an update did not arrive.
+// why explains to the guest why an update was not delivered.
 func (v *visit) why(reason string) string {
 	switch reason {
 	case event.ReasonExhausted, event.ReasonExpired, event.ReasonTimeout, event.ReasonConnection:

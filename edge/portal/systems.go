@@ -21,8 +21,8 @@ const (
 	connectPath = "/portal/connect"
 )
 
-// A guest connects a system in steps on one page: what it needs is entered, a secret is made for it, and each kind of
-// news is tried. From the first step on, what concerns the guest waits for it.
+// routeSystems adds the pages that connect a guest's own software. The guest enters the settings, creates a secret
+// and sends tests. Events are queued for the system from the first step on.
 func (p *Portal) routeSystems(mux *http.ServeMux) {
 	p.endpoint(mux, "GET "+systemsPath, p.showSystems)
 	p.endpoint(mux, "GET "+connectPath+"/{vendor}", p.showVendor)
@@ -35,8 +35,8 @@ func (p *Portal) routeSystems(mux *http.ServeMux) {
 	p.endpoint(mux, "POST "+systemsPath+"/{id}/delete", p.deleteSystem)
 }
 
-// connectable are the vendors with a system outside that the guest can connect. Those that tell people have a page of
-// their own.
+// connectable returns the external vendors that a guest can connect. Vendors that notify people, such as email,
+// are set up on the notification page instead.
 func connectable() (all []adapter.Description) {
 	for _, id := range adapter.Vendors() {
 		vendor, err := adapter.Lookup(id)
@@ -62,22 +62,22 @@ func describe(vendor string) (adapter.Description, error) {
 	return adapter.Description{}, problem.New(problem.VendorUnknown, "%.80q is not a system that can be connected", vendor)
 }
 
-// system is one of the guest's, as its page shows it.
+// system is the view model of one of the guest's systems.
 type system struct {
 	api.Integration
 	desc   adapter.Description
-	tests  []api.EventType // of which an example can be sent
+	tests  []api.EventType // event types that have a sample
 	fails  bool
-	form   string        // of one that is not there yet: a token, by which it is made once
-	values url.Values    // of the form
-	wrong  []api.Problem // beside its fields
-	made   event.Secret  // shown once
-	name   string        // of that secret
-	told   string        // what came of a test
+	form   string // for a new system, the token that prevents creating it twice
+	values url.Values // form values
+	wrong  []api.Problem // validation errors, shown next to their fields
+	made   event.Secret // a new secret, shown once
+	name   string // the name of that secret
+	told   string // result of the last action
 	bad    bool
 }
 
-// system returns the guest's that the address names. Those that tell people are on another page.
+// system returns the guest's system that the URL names. Notification contacts do not count as systems.
 func (v *visit) system() (s system, err error) {
 	if s.Integration, err = v.Integration(v.Context(), v.PathValue("id")); err != nil {
 		return s, err
@@ -86,7 +86,7 @@ func (v *visit) system() (s system, err error) {
 		return s, problem.New(problem.IntegrationUnknown, "there is no integration %.80q", s.ID)
 	}
 	s.tests = v.Samples(s.Vendor)
-	if h, err := v.Health(v.Context(), s.ID); err == nil { // the page is worth showing without it
+	if h, err := v.Health(v.Context(), s.ID); err == nil { // the page is still useful without health data
 		s.fails = refuses(&s.Integration, &h)
 	}
 	s.values = url.Values{}
@@ -96,18 +96,18 @@ func (v *visit) system() (s system, err error) {
 	return s, nil
 }
 
-// refuses reports whether a system takes nothing now.
+// refuses reports whether a system is currently not accepting deliveries.
 func refuses(in *api.Integration, h *event.Health) bool {
 	return h.State == event.Open || h.State == event.Paused && !in.Paused.Wanted()
 }
 
-// needing are the ids of the systems that somebody should look at.
+// needAttention returns the IDs of the systems that the guest should check.
 func (v *visit) needing(all []api.Integration) []string {
 	var ids []string
 	for _, t := range v.troubles(all) {
 		ids = append(ids, t.id)
 	}
-	healths, _ := v.Healths(v.Context()) // the page is worth showing without them
+	healths, _ := v.Healths(v.Context()) // the page is still useful without health data
 	for _, h := range healths {
 		if slices.ContainsFunc(all, func(in api.Integration) bool { return in.ID == h.Integration && refuses(&in, &h) }) {
 			ids = append(ids, h.Integration)
@@ -137,21 +137,21 @@ func (p *Portal) showVendor(w http.ResponseWriter, v *visit) {
 	}
 	form := cmp.Or(v.URL.Query().Get("form"), rand.Text())
 	made, _ := v.Made(v.Context(), form)
-	if _, err := v.Integration(v.Context(), made); err == nil { // somebody goes back to the form that made it
-		http.Redirect(w, v.Request, systemsPath+"/"+made, http.StatusSeeOther) // #nosec G710 -- it is an id that the node made
+	if _, err := v.Integration(v.Context(), made); err == nil { // the guest went back to a form that was already submitted
+		http.Redirect(w, v.Request, systemsPath+"/"+made, http.StatusSeeOther) // #nosec G710 -- the node generated this ID
 		return
 	}
 	p.show(w, v, d.Name, systemsPath, vendorPage(v, &system{desc: d, form: form}))
 }
 
-// left are the problems that the guest can mend in a form: secrets that are made here come later.
+// fixable returns the problems that the guest can fix in the form. Generated secrets are created in a later step.
 func left(d *adapter.Description, all []api.Problem) []api.Problem {
 	return slices.DeleteFunc(all, func(p api.Problem) bool {
 		return slices.ContainsFunc(d.Secrets, func(f adapter.Field) bool { return f.Makeable && p.Field == api.SecretField+f.Name })
 	})
 }
 
-// connect stores a system, and has what concerns the guest go there. A second click changes the same one.
+// connect stores a system and maps the guest's channels to it. Submitting the form again updates the same system.
 func (p *Portal) connect(w http.ResponseWriter, v *visit) {
 	d, err := describe(v.PathValue("vendor"))
 	if err != nil {
@@ -179,7 +179,7 @@ func (p *Portal) connect(w http.ResponseWriter, v *visit) {
 	if err == nil && len(secrets) > 0 {
 		err = v.SetSecrets(v.Context(), made.ID, secrets)
 	}
-	for _, f := range s.signing() { // without one nothing could wait: the guest makes another one, and sees that
+	for _, f := range s.signing() { // deliveries cannot be queued without a secret; the guest rotates it to see it
 		if err == nil && !slices.Contains(made.Secrets, f.Name) {
 			_, err = v.RotateSecret(v.Context(), made.ID, f.Name)
 		}
@@ -194,7 +194,7 @@ func (p *Portal) connect(w http.ResponseWriter, v *visit) {
 	goOn(w, v, systemsPath+"/"+made.ID, "connected")
 }
 
-// form returns what was sent. What cannot be read is empty.
+// form returns the submitted values. It ignores parse errors.
 func (v *visit) form() url.Values {
 	_ = v.ParseForm()
 	return v.PostForm
@@ -204,7 +204,7 @@ func (p *Portal) showSystem(w http.ResponseWriter, v *visit) {
 	p.withSystem(w, v, func(*system) error { return nil })
 }
 
-// withSystem does something with a system and shows its page.
+// withSystem runs an action on a system and then shows the system's page.
 func (p *Portal) withSystem(w http.ResponseWriter, v *visit, do func(*system) error) {
 	s, err := v.system()
 	if err == nil {
@@ -221,7 +221,7 @@ func (p *Portal) withSystem(w http.ResponseWriter, v *visit, do func(*system) er
 	p.send(w, v.Request, status, layout(v, systemName(&s.Integration), systemsPath, systemPage(v, &s)))
 }
 
-// changeSystem stores other settings and secrets. What waits is tried at once.
+// changeSystem saves new settings and secrets, and retries pending deliveries immediately.
 func (p *Portal) changeSystem(w http.ResponseWriter, v *visit) {
 	p.withSystem(w, v, func(s *system) error {
 		form := v.form()
@@ -249,9 +249,9 @@ func (p *Portal) changeSystem(w http.ResponseWriter, v *visit) {
 	})
 }
 
-// tryNow has what waits for a system sent.
+// tryNow retries a system's pending deliveries immediately.
 func (v *visit) tryNow(s *system) error {
-	if s.Paused != nil && !s.Paused.Wanted() { // the planner's own pause stays
+	if s.Paused != nil && !s.Paused.Wanted() { // never lift a pause that an admin set
 		if err := v.Resume(v.Context(), s.ID); err != nil {
 			return err
 		}
@@ -266,7 +266,7 @@ func (p *Portal) tryAgainNow(w http.ResponseWriter, v *visit) {
 	})
 }
 
-// makeSecret makes a secret and shows it once. The old one works on until the next is made.
+// makeSecret generates a secret and shows it once. The previous secret keeps working until the next rotation.
 func (p *Portal) makeSecret(w http.ResponseWriter, v *visit) {
 	p.withSystem(w, v, func(s *system) (err error) {
 		s.name = v.PathValue("name")
@@ -277,7 +277,7 @@ func (p *Portal) makeSecret(w http.ResponseWriter, v *visit) {
 	})
 }
 
-// testSystem sends a sample of one kind of news.
+// testSystem sends a sample of one event type.
 func (p *Portal) testSystem(w http.ResponseWriter, v *visit) {
 	p.withSystem(w, v, func(s *system) error {
 		came, err := v.TestType(v.Context(), s.ID, v.PostFormValue("type"))
@@ -309,13 +309,14 @@ func (p *Portal) deleteSystem(w http.ResponseWriter, v *visit) {
 	goOn(w, v, systemsPath, "disconnected")
 }
 
-// guide is how the system is connected, in the language of the page.
+// guide returns the vendor's setup guide in the page's language.
 func (v *visit) guide(s *system) guides.Guide {
-	g, _ := guides.For(s.desc.Vendor, v.code) // each has one
+	g, _ := guides.For(s.desc.Vendor, v.code) // every connectable vendor has a guide
 	return g
 }
 
-// inOwnWords has a field in the language of the page, where it is none of the vendor's own.
+// localize translates a generic field into the page's language. Vendor-specific fields stay in English. It also
+// returns the language of the result.
 func (v *visit) inOwnWords(f adapter.Field) (adapter.Field, string) {
 	if own, has := v.fields[f.Name]; has && f.Label == webhookAddress {
 		f.Label, f.Help = own[0], own[1]
@@ -324,10 +325,10 @@ func (v *visit) inOwnWords(f adapter.Field) (adapter.Field, string) {
 	return f, english.code
 }
 
-// webhookAddress is what adapters call the address of a system that has no name of its own for it.
+// webhookAddress is the label that adapters use for a URL if the vendor has no term of its own.
 const webhookAddress = "Webhook address"
 
-// reason returns what is wrong with a field of the form.
+// reason returns the validation error of a form field.
 func (s *system) reason(field string) string {
 	for _, p := range s.wrong {
 		if p.Field == field {
@@ -337,8 +338,9 @@ func (s *system) reason(field string) string {
 	return ""
 }
 
-// needed are the fields that most people enter, and others those that few do. Where none is required, as where there are
-// several ways to sign in, it is what the vendor's adapter has for most.
+// splitFields separates the fields that most guests fill in from the advanced ones. If a vendor has no required
+// field, for example because it offers several ways to authenticate, the common fields are those that have no
+// default and are not marked Seldom.
 func needed(d *adapter.Description, fields []adapter.Field) (most, others []adapter.Field) {
 	some := slices.ContainsFunc(slices.Concat(d.Settings, d.Secrets), func(f adapter.Field) bool { return f.Required })
 	for _, f := range fields {
@@ -353,7 +355,7 @@ func needed(d *adapter.Description, fields []adapter.Field) (most, others []adap
 	return most, others
 }
 
-// signing are the secrets that are made here and entered there.
+// signing returns the secrets that wedsync generates and the guest enters in the vendor's system.
 func (s *system) signing() (all []adapter.Field) {
 	for _, f := range s.desc.Secrets {
 		if f.Makeable && (f.Required || f.Name == "signing") {

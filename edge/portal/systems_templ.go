@@ -995,7 +995,7 @@ func systemFields(v *visit, s *system) templ.Component {
 	})
 }
 
-// systemField is one setting or secret, in the words of who makes the system, or in ours where we have some.
+// systemField is the input for one setting or secret.
 func systemField(v *visit, s *system, kind string, f adapter.Field, required bool) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

@@ -9,30 +9,30 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// texts are all that the pages say in one language. Where a text has %s or %d, what is meant stands beside it.
+// texts holds every text of the portal in one language. Field comments explain the %s and %d placeholders.
 type texts struct {
-	code string // of the language
+	code string // language code
 
-	// around the pages
+	// Layout, errors and the list of updates.
 	skip, pages                                   string
 	opening, open                                 string
 	ended, comeAgain, kept                        string
 	broken, tryAgain                              string
 	gone, goneText                                string
 	sentTitle                                     string
-	did                                           map[string]string // what was done, by the word in the address
+	did                                           map[string]string // confirmations, by the value of the "did" query parameter
 	happenings                                    []happening
-	outages                                       map[string]string // of her systems, by event type
+	outages                                       map[string]string // names of outage notices, by event type
 	somethingElse                                 string
-	otherNews                                     string // of no wedding
+	otherNews                                     string // heading for updates without a wedding
 	sentIntro, sentNone, sentLess                 string
 	arrived, together, failed, again, older       string
-	waits                                         string // it will be sent
+	waits                                         string // the update is pending
 	email                                         string
 	retry, retryAll                               string // %d updates
 	refused, noAnswer, unready, lacking, optedOut string
 	failing                                       string // %s: the system
-	failingText                                   string // %d updates wait
+	failingText                                   string // %d pending updates
 	incomplete, incompleteText                    string // %s: the system
 	to                                            string
 
@@ -47,7 +47,7 @@ type texts struct {
 	chooseWay, chooseNews, wrongHours         string
 	wrongAddress, notSent, tooMany, wrongCode string
 	codeHelp, wayBroken                       string
-	kinds                                     string // %d kinds of news
+	kinds                                     string // %d event types
 	quietFrom                                 string // %s to %s
 
 	calendarTitle, calendarIntro, subscribe  string
@@ -59,20 +59,20 @@ type texts struct {
 	systemsTitle, systemsIntro, needsYou, connected string
 	connectOne, connect, disconnect, more, settings string
 	disconnectHelp                                  string
-	fields                                          map[string][2]string // label and help, by the field's name; others are in English
+	fields                                          map[string][2]string // label and help by field name; other fields stay in English
 	secretFor, secretHelp                           string               // %s: the vendor
 	enterSecret                                     string
 	makeSecret, tryIt                               string
 	tryHelp                                         string // %s: the vendor
 	fixIt, tryNowText, trying                       string
 	notReady, tookTest, checkAddress                string
-	refusedTest                                     string // %d: a status of HTTP
+	refusedTest                                     string // %d: the HTTP status
 }
 
-// happening is an event type as people know it.
+// topic is an event type with the name and example that guests see.
 type happening struct{ kind, name, example string }
 
-// happened names an event type in the page's own words, or as the team calls it.
+// topicName returns the translated name of an event type, or the title of a custom type.
 func (v *visit) happened(kind string) string {
 	for _, h := range v.happenings {
 		if h.kind == kind {
@@ -82,7 +82,7 @@ func (v *visit) happened(kind string) string {
 	return cmp.Or(v.outages[kind], v.OwnTitle(kind), v.somethingElse)
 }
 
-// textsIn returns the texts of a language such as de-AT; others than German read English.
+// textsIn returns the texts for a language tag such as de-AT. Every language except German gets English.
 func textsIn(language string) *texts {
 	code, _, _ := strings.Cut(strings.ToLower(language), "-")
 	if code == german.code {
@@ -91,7 +91,7 @@ func textsIn(language string) *texts {
 	return &english
 }
 
-// textsFor is textsIn for a browser of which nothing is known yet.
+// textsFor chooses the texts by Accept-Language, for a visitor without a session.
 func textsFor(r *http.Request) *texts {
 	first, _, _ := strings.Cut(r.Header.Get("Accept-Language"), ",")
 	return textsIn(strings.TrimSpace(first))

@@ -21,7 +21,7 @@ const (
 	maxForm       = 64 << 10 // bytes
 )
 
-// visit is a request of a guest.
+// visit is a request from a guest with a valid session.
 type visit struct {
 	*http.Request
 	api.Local
@@ -31,10 +31,9 @@ type visit struct {
 	invited *access.Invitation
 }
 
-// now is the time by the node's clock.
 func (v *visit) now() time.Time { return v.portal.cfg.Now() }
 
-// protect is before all that is served: it says what browsers may do with it, and refuses what pages of other origins send.
+// protect wraps a handler. It sets the security headers, limits the body size and rejects cross-origin requests.
 func (p *Portal) protect(h http.HandlerFunc) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		header := w.Header()
@@ -46,7 +45,7 @@ func (p *Portal) protect(h http.HandlerFunc) http.Handler {
 	})
 }
 
-// policy lets a page load what this node serves, and the planner's logo.
+// policy returns a content security policy that allows only this node's resources and the planner's logo.
 func (p *Portal) policy(logo string) string {
 	images := "'self'"
 	if u, err := url.Parse(logo); err == nil && u.Host != "" {
@@ -60,7 +59,7 @@ func (p *Portal) refuseOrigin(w http.ResponseWriter, r *http.Request) {
 	problem.Write(w, r, problem.New(problem.OriginNotAllowed, "cross-origin requests are not allowed; submit the form from the portal"))
 }
 
-// guest serves who came by a link; others are told how to.
+// guest wraps a handler that needs a session. Visitors without one see how to get a new link.
 func (p *Portal) guest(h func(http.ResponseWriter, *visit)) http.Handler {
 	return p.protect(func(w http.ResponseWriter, r *http.Request) {
 		v, err := p.visitOf(r)
@@ -95,7 +94,8 @@ func (p *Portal) routeEntry(mux *http.ServeMux) {
 	mux.Handle("POST "+enterPath, p.protect(p.enter))
 }
 
-// askIn has the page itself open the link: what only looks at links, such as a mail scanner, uses none up.
+// showEntry shows a form that redeems the link with a POST. A GET, such as from a mail scanner, does not use it
+// up.
 func (p *Portal) askIn(w http.ResponseWriter, r *http.Request) {
 	t := textsFor(r)
 	p.send(w, r, http.StatusOK, bare(p, t, t.opening, entry(t, r.URL.Query().Get("link"))))
@@ -105,7 +105,7 @@ func (p *Portal) enter(w http.ResponseWriter, r *http.Request) {
 	token, err := p.cfg.Sessions.Accept(r.Context(), r.PostFormValue("link"))
 	switch {
 	case errors.Is(err, access.ErrUnknown), errors.Is(err, access.ErrExpired):
-		if _, err := p.visitOf(r); err != nil { // who reloads the link is in already
+		if _, err := p.visitOf(r); err != nil { // a guest who reloads the link already has a session
 			p.turnAway(w, r)
 			return
 		}
@@ -120,7 +120,7 @@ func (p *Portal) enter(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, home, http.StatusSeeOther)
 }
 
-// cookie is the session's. In a frame of another site browsers keep none but those that are kept for that site alone.
+// cookie returns the session cookie. Inside a cross-site frame, browsers accept only partitioned cookies.
 func (p *Portal) cookie(r *http.Request, token string) *http.Cookie {
 	c := &http.Cookie{
 		Name: sessionCookie, Value: token, Path: home, MaxAge: int(access.SessionAge / time.Second), HttpOnly: true,
@@ -132,18 +132,18 @@ func (p *Portal) cookie(r *http.Request, token string) *http.Cookie {
 	return c
 }
 
-// turnAway tells who has no session how to get one.
+// denyAccess shows a visitor without a session how to get one.
 func (p *Portal) turnAway(w http.ResponseWriter, r *http.Request) {
 	t := textsFor(r)
 	p.send(w, r, http.StatusUnauthorized, bare(p, t, t.ended, turnedAway(t)))
 }
 
-// nothing is at every other address.
+// notFound handles every unknown path.
 func (p *Portal) nothing(w http.ResponseWriter, v *visit) {
 	p.fail(w, v, problem.New(problem.NotFound, "there is no page at %.200q", v.URL.Path))
 }
 
-// fail tells in plain words that something went wrong. What the API says is for who runs the node.
+// fail shows a generic error page. The API's error details are meant for operators, so guests do not see them.
 func (p *Portal) fail(w http.ResponseWriter, v *visit, err error) {
 	told := problem.Of(err)
 	if o, ok := w.(problem.Observer); ok {
@@ -156,17 +156,17 @@ func (p *Portal) fail(w http.ResponseWriter, v *visit, err error) {
 	p.send(w, v.Request, told.Status, layout(v, title, "", note(title, text)))
 }
 
-// show sends a page.
+// show sends a page in the standard layout.
 func (p *Portal) show(w http.ResponseWriter, v *visit, title, path string, body templ.Component) {
 	p.send(w, v.Request, http.StatusOK, layout(v, title, path, body))
 }
 
-// goOn leads from what was done back to a page, which says what was done.
+// redirect sends the guest to a page that shows the confirmation named by did.
 func goOn(w http.ResponseWriter, v *visit, path, did string) {
 	http.Redirect(w, v.Request, path+"?did="+did, http.StatusSeeOther)
 }
 
-// send renders and sends what is never to be kept.
+// send renders and sends a response that must not be cached.
 func (p *Portal) send(w http.ResponseWriter, r *http.Request, status int, body templ.Component) {
 	var b bytes.Buffer
 	if err := body.Render(r.Context(), &b); err != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// weddingFacts are the fields of a payload that a calendar tells of.
+// weddingFacts holds the payload fields that a calendar uses.
 type weddingFacts struct {
 	CoupleID     json.RawMessage
 	WeddingID    json.RawMessage
@@ -26,10 +26,10 @@ type weddingFacts struct {
 	Room         string
 }
 
-// take notes what an event says of a wedding.
+// apply updates the calendar with an event's wedding details.
 func (c *calendar) take(ev *event.Event) {
 	var f weddingFacts
-	_ = json.Unmarshal(ev.Payload, &f) // a field of another kind is left out
+	_ = json.Unmarshal(ev.Payload, &f) // fields of the wrong type are ignored
 	id := cmp.Or(ev.WeddingID, plainID(f.WeddingID), plainID(f.CoupleID))
 	if id == "" {
 		return
@@ -63,18 +63,18 @@ func (c *calendar) take(ev *event.Event) {
 	}
 }
 
-// plainID reads an id that is a text or a number.
+// plainID reads an ID that is a JSON string or number.
 func plainID(raw json.RawMessage) string {
 	var text string
 	if json.Unmarshal(raw, &text) == nil {
 		return text
 	}
 	var number json.Number
-	_ = json.Unmarshal(raw, &number) // else it is no id
+	_ = json.Unmarshal(raw, &number) // any other type yields ""
 	return number.String()
 }
 
-// clipped cuts a text to what a calendar shows.
+// clipped truncates text to nameKept characters.
 func clipped(text string) string {
 	if runes := []rune(text); len(runes) > nameKept {
 		return string(runes[:nameKept-1]) + "…"
@@ -82,7 +82,7 @@ func clipped(text string) string {
 	return text
 }
 
-// forget leaves out weddings of long ago, and the earliest where there are too many.
+// prune drops weddings that are long past, and the earliest ones if there are too many.
 func (c *calendar) forget(now time.Time) {
 	maps.DeleteFunc(c.Weddings, func(_ string, w wedding) bool {
 		return now.Sub(cmp.Or(w.Start, w.Changed)) > keptAfter
@@ -92,14 +92,14 @@ func (c *calendar) forget(now time.Time) {
 	}
 }
 
-// order returns the ids of the weddings, the earliest first.
+// order returns the wedding IDs, earliest wedding first.
 func (c *calendar) order() []string {
 	return slices.SortedFunc(maps.Keys(c.Weddings), func(a, b string) int {
 		return cmp.Or(c.Weddings[a].Start.Compare(c.Weddings[b].Start), cmp.Compare(a, b))
 	})
 }
 
-// ics writes the calendar for the programs that follow it (RFC 5545, and RFC 7986 for its name and how often to look).
+// ics serializes the calendar (RFC 5545; RFC 7986 for its name and refresh interval).
 func (c *calendar) ics(id string) string {
 	t := textsIn(c.Language)
 	name := t.weddings
@@ -130,7 +130,7 @@ func (c *calendar) ics(id string) string {
 			e.SetEndAt(cmp.Or(w.End, w.Start.Add(time.Hour)))
 		}
 		summary := cmp.Or(w.Couple, t.wedding)
-		if w.Cancelled { // programs differ in what they show of the status
+		if w.Cancelled { // not every calendar app displays the status
 			summary = t.cancelled + ": " + summary
 			e.SetStatus(ics.ObjectStatusCancelled)
 			e.SetTimeTransparency(ics.TransparencyTransparent)

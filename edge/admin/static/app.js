@@ -1,10 +1,11 @@
-// What the pages do in the browser beside htmx: live parts, dialogs, times, keys. Loaded by all pages.
+// Browser behavior that htmx does not cover: live parts, dialogs, times and keyboard shortcuts. Every page loads
+// it.
 'use strict';
 (() => {
   const $ = (selector) => document.querySelector(selector);
   const state = () => $('#live-state');
 
-  // ---- times: how long ago ----
+  // ---- relative and local times ----
   const relative = new Intl.RelativeTimeFormat('en', { numeric: 'auto', style: 'short' });
   const units = [['day', 86400], ['hour', 3600], ['minute', 60], ['second', 1]];
   function ago(root) {
@@ -27,19 +28,19 @@
     }
   }
 
-  // What somebody has opened stays open, and what a script has drawn stays there.
+  // Morphing must not remove the elements that a script has drawn.
   Idiomorph.defaults.callbacks.beforeNodeRemoved = (node) => !(node.dataset && 'keep' in node.dataset);
-  // What is chosen stays chosen.
+  // It must not close open dialogs and details, or clear checked boxes, either.
   Idiomorph.defaults.callbacks.beforeAttributeUpdated = (name, el) => !(name === 'open' && el.matches('details, dialog') || name === 'checked' && el.matches('[data-kept]'));
 
-  // ---- live: one stream for the page, closed while nobody looks at it ----
+  // ---- live parts: one stream per page, closed while the tab is hidden ----
   let source = null;
   let address = '';
 
-  // What is wrong with what is shown: the node says so, or nothing comes from it. Every view is made anew within seconds.
+  // The page is stale if the node reports an error, or sends no heartbeat for this many seconds.
   const patience = 5;
   let trouble = '';
-  let beat = Date.now(); // when the page was last told that it shows what is
+  let beat = Date.now(); // time of the last heartbeat
   function say() {
     const el = state();
     const old = source && !document.hidden ? Math.floor((Date.now() - beat) / 1000) : 0;
@@ -81,11 +82,11 @@
     source.addEventListener('beat', () => { beat = Date.now(); say(); });
     source.addEventListener('signed-out', signedOut);
     source.addEventListener('error', () => {
-      if (source?.readyState === EventSource.CLOSED) setTimeout(again, 3000); // it was refused, and does not try by itself
+      if (source?.readyState === EventSource.CLOSED) setTimeout(again, 3000); // EventSource does not retry after an error status
     });
   }
 
-  // again begins a stream anew, unless the session has ended.
+  // again reopens the stream, or reloads the page if the session has expired.
   async function again() {
     const r = await fetch(location.href, { redirect: 'manual' }).catch(() => null);
     if (r?.type === 'opaqueredirect') location.reload();
@@ -95,7 +96,7 @@
     }
   }
 
-  // ---- sessions: what somebody is entering outlives them ----
+  // ---- sessions: form input survives an expired session ----
   const typed = () => $('form[data-typed]');
   function signedOut() {
     source?.close();
@@ -118,7 +119,7 @@
     listen();
   }
 
-  // ---- what is wrong is said beside its field ----
+  // ---- validation errors appear next to their fields ----
   function wrongAt(form, field, reason) {
     const control = [...form.elements].find((el) => el.name === field);
     if (!control || control.type === 'hidden') return null;
@@ -158,7 +159,7 @@
     e.target.setAttribute('aria-invalid', 'false');
   });
 
-  // ---- dialogs and notices: what was wrong goes with the next try, what went well after a while ----
+  // ---- dialogs and notices: errors clear on the next request, confirmations after a few seconds ----
   document.addEventListener('htmx:beforeRequest', (e) => {
     if (e.detail.requestConfig.verb !== 'post' || e.detail.target?.id === 'preview' || e.detail.elt.dataset.check === e.detail.requestConfig.path) return;
     for (const old of document.querySelectorAll('#notices .notice')) old.remove();
@@ -186,7 +187,7 @@
     if (all) for (const one of e.target.form.querySelectorAll(`[name="${all}"]`)) one.checked = e.target.checked;
   });
 
-  // ---- event types: what is ticked in the list is in the field whose button opened it ----
+  // ---- event type picker: copies the selection into the field that opened it ----
   let typesInto = null;
   const typesOf = (field) => field.value.split(/[\s,]+/).filter(Boolean);
   document.addEventListener('click', (e) => {
@@ -208,7 +209,7 @@
     if (e.detail.requestConfig.path !== e.detail.elt.dataset?.check) e.detail.elt.closest('form')?.removeAttribute('data-typed');
   });
 
-  // ---- forms that are checked while one types: what is wrong is shown of fields that were touched ----
+  // ---- validation while typing: errors are shown only for fields that were edited ----
   let checking;
   const touch = (el) => el?.closest('.field')?.classList.add('touched');
   document.addEventListener('input', (e) => {
@@ -232,7 +233,7 @@
     }
   });
 
-  // ---- keys: "/" goes to the search ----
+  // ---- keyboard: "/" focuses the search ----
   document.addEventListener('keydown', (e) => {
     if (e.key !== '/' || e.ctrlKey || e.metaKey || e.altKey || e.target.matches('input, select, textarea')) return;
     const field = $('[data-key="/"]');
@@ -252,7 +253,7 @@
   const start = () => {
     ago(document);
     listen();
-    $('#nav [aria-current="page"]')?.scrollIntoView({ inline: 'center', block: 'nearest' }); // where the navigation is a strip
+    $('#nav [aria-current="page"]')?.scrollIntoView({ inline: 'center', block: 'nearest' }); // on narrow screens, the navigation scrolls sideways
   };
   if (document.readyState === 'loading') document.addEventListener('DOMContentLoaded', start);
   else start();

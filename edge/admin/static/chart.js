@@ -1,4 +1,4 @@
-// Charts: elements with data-chart, drawn by uPlot and kept as the live parts change.
+// Draws every element that has data-chart with uPlot, and updates it when a live part changes.
 'use strict';
 (() => {
   const drawn = new Map(); // by id
@@ -12,9 +12,9 @@
     return color;
   };
   const clockOf = (span) => (v) => new Date(v * 1000).toLocaleString([], { ...(span > 86400 && { day: 'numeric', month: 'short' }), ...(span <= 604800 && { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' }) });
-  const shortest = 300; // seconds that are drawn at least
+  const shortest = 300; // minimum width of a chart, in seconds
   const end = () => Math.ceil(Date.now() / 60000) * 60;
-  const dashes = [[], [6, 4], [2, 3], [8, 3, 2, 3]]; // lines are told apart without their colours, too
+  const dashes = [[], [6, 4], [2, 3], [8, 3, 2, 3]]; // lines must be distinguishable without color
 
   function draw(el) {
     const c = JSON.parse(el.dataset.chart);

@@ -5,14 +5,14 @@
   const list = document.getElementById('tail-events');
   const status = document.getElementById('tail-state');
   const hold = document.getElementById('tail-stop');
-  const most = 200; // events that are kept on the page
-  const pause = 250; // ms that the list rests after it was drawn, however many events come
+  const most = 200; // maximum number of events on the page
+  const pause = 250; // minimum time between redraws, in ms
   const { tail: channel, socket: path, token: tokenURL } = box.dataset;
   let socket = null;
-  let since = null; // {offset, epoch}: where to go on after a broken connection
-  let came = []; // what is not in the list yet
-  let held = false; // the list is
-  let drawn = 0; // when it was
+  let since = null; // {offset, epoch}: where to resume after a reconnect
+  let came = []; // events that have not been drawn yet
+  let held = false; // the user has paused the list
+  let drawn = 0; // time of the last redraw
   let drawing;
   let wait = 500;
   let ids = 0;
@@ -28,7 +28,7 @@
     return el;
   }
 
-  // show has an event drawn: at once, or with those that come while the list rests.
+  // show queues an event for the next redraw.
   function show(pub) {
     since.offset = pub.offset || since.offset;
     came.push(pub);
@@ -48,7 +48,7 @@
     document.getElementById('tail-none')?.remove();
   }
 
-  // line is an event in the list.
+  // line builds the list item for an event.
   function line(pub) {
     const e = pub.data || {};
     const item = node('li');
@@ -150,7 +150,7 @@
   }
 
   hold.addEventListener('click', () => {
-    if (!held) draw(); // what came until now
+    if (!held) draw(); // flush the events received so far
     held = !held;
     hold.setAttribute('aria-pressed', String(held));
     draw();

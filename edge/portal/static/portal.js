@@ -1,8 +1,8 @@
-// The pages work without this: it opens a link by itself, sends each form once, keeps what was entered when the visit had
-// ended, and shows times by the visitor's clock.
+// The pages work without this script. It redeems links automatically, prevents double submits, restores form input
+// after a session has expired, and shows times in the visitor's time zone.
 const entered = 'wedsync-entered';
 const recall = () => { try { return JSON.parse(sessionStorage.getItem(entered)); } catch { return null; } };
-const keep = (form) => { try { sessionStorage.setItem(entered, JSON.stringify(form)); } catch { /* a browser that stores nothing for frames */ } };
+const keep = (form) => { try { sessionStorage.setItem(entered, JSON.stringify(form)); } catch { /* some browsers block storage in frames */ } };
 
 document.addEventListener('submit', (e) => {
   if (e.target.dataset.sent) e.preventDefault();
@@ -33,14 +33,14 @@ if (ended && before) {
 document.querySelector('form[data-now]')?.requestSubmit();
 
 const spoken = document.documentElement.lang;
-const wording = navigator.languages.find((one) => one.startsWith(spoken)) || spoken; // of Britain or America
+const wording = navigator.languages.find((one) => one.startsWith(spoken)) || spoken; // keeps the region, such as en-GB
 const write = new Intl.DateTimeFormat(wording, { dateStyle: 'medium', timeStyle: 'short' });
 const writeDay = new Intl.DateTimeFormat(wording, { dateStyle: 'medium', timeZone: 'UTC' });
 for (const time of document.querySelectorAll('time[datetime]')) {
   time.textContent = (time.dateTime.includes('T') ? write : writeDay).format(new Date(time.dateTime));
 }
 
-// A form that has no time zone yet gets the device's.
+// A form without a saved time zone defaults to the device's.
 for (const zone of document.querySelectorAll('input[data-zone="UTC"]')) zone.value = Intl.DateTimeFormat().resolvedOptions().timeZone || 'UTC';
 
 for (const button of document.querySelectorAll('button[data-copy]')) {
