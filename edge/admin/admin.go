@@ -25,19 +25,19 @@ type Config struct {
 
 // Admin serves /admin. It is safe for concurrent use.
 type Admin struct {
-	cfg     Config
-	assets  assets
-	site    site
-	fleets  shared[*fleet]
-	wrongs  shared[[]alerts.Incident]
-	deads   shared[int]
-	ended   shared[endedPage]
-	couples shared[[]api.Wedding]
-	called  shared[map[string]string]
-	paces   shared[pace]
-	tables  shared[*objectives]
-	live    *live
-	same    *http.CrossOriginProtection
+	cfg         Config
+	assets      assets
+	site        site
+	fleets      cache[*fleet]
+	incidents   cache[[]alerts.Incident]
+	deadCounts  cache[int]
+	finished    cache[finishedPage]
+	couples     cache[[]api.Wedding]
+	coupleNames cache[map[string]string]
+	paces       cache[pace]
+	tables      cache[*objectives]
+	live        *live
+	same        *http.CrossOriginProtection
 }
 
 // New returns the admin page. It fails if a required field of cfg is missing.
@@ -73,7 +73,7 @@ func (a *Admin) Mount(mux *http.ServeMux) {
 	a.routeCluster(&a.site)
 	mux.Handle("GET /admin/assets/{name}", http.HandlerFunc(a.assets.serve))
 	mux.Handle("GET /admin", http.RedirectHandler(home, http.StatusSeeOther))
-	mux.Handle("/admin/", a.protect(a.nothing))
+	mux.Handle("/admin/", a.protect(a.notFound))
 }
 
 // Shutdown closes all live streams, so that browsers reconnect to another node. It waits until the views have

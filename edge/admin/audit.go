@@ -40,7 +40,7 @@ func (a *Admin) audit(v *visit) (screen, error) {
 		x.rows, x.next, err = v.FindAudit(v.Context(), x.filter)
 	}
 	if err != nil {
-		x.wrong = unlessOurs(err)
+		x.wrong = inlineError(err)
 		if x.wrong == "" {
 			return screen{}, err
 		}
@@ -50,7 +50,7 @@ func (a *Admin) audit(v *visit) (screen, error) {
 
 // inlineError returns the message for an error that a page shows in place of its results: an invalid filter, or
 // ClickHouse being unavailable. It returns "" for other errors.
-func unlessOurs(err error) string {
+func inlineError(err error) string {
 	switch p := problem.Of(err); p.Code {
 	case problem.FieldInvalid, problem.AnalyticsMissing, problem.AnalyticsFailed:
 		return sentence(p.Detail)
@@ -93,17 +93,17 @@ func (x *auditView) idOf(text string) (string, error) {
 }
 
 // selection returns the display name of the target filter.
-func (x *auditView) sought() string {
-	return cmp.Or(x.names[x.filter.Target], titled(x.mappings, x.filter.Target))
+func (x *auditView) selection() string {
+	return cmp.Or(x.names[x.filter.Target], nameOrID(x.mappings, x.filter.Target))
 }
 
 // targetName returns the display name of a record's target.
 func (x *auditView) targetName(r *analytics.AuditRow) string {
 	switch {
 	case strings.HasPrefix(r.Action, "integration."), r.Action == "dead.replay_many":
-		return titled(x.names, r.Target)
+		return nameOrID(x.names, r.Target)
 	case strings.HasPrefix(r.Action, "mapping."):
-		return titled(x.mappings, r.Target)
+		return nameOrID(x.mappings, r.Target)
 	}
 	return r.Target
 }

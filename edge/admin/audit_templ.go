@@ -50,7 +50,7 @@ func auditBody(x *auditView) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = filterField("target", "Target", x.sought(), "name or ID").Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = filterField("target", "Target", x.selection(), "name or ID").Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

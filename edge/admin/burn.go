@@ -48,7 +48,7 @@ func (o *objectives) keyName(by analytics.Dimension, key string) string {
 	case by == analytics.ByVendor:
 		return cmp.Or(vendorNames()[key], key)
 	case by == analytics.ByIntegration:
-		return titled(o.names, key)
+		return nameOrID(o.names, key)
 	case by == analytics.ByWedding:
 		return cmp.Or(o.couples[key], key)
 	}

@@ -67,15 +67,15 @@ func (a *Admin) channels(v *visit) (screen, error) {
 }
 
 const (
-	historyShown = 50 // events per page of a channel's history
+	historyShown = 50   // events per page of a channel's history
 	historyMost  = 1000 // only this many of the latest events can be paged through
 )
 
 // channelView is the view model of one channel.
 type channelView struct {
 	name    string
-	page    int // page 1 has the newest events
-	pages   int // number of pages known so far
+	page    int    // page 1 has the newest events
+	pages   int    // number of pages known so far
 	wanted  string // ID of the event to open, if any
 	events  []shownEvent
 	present event.Presence

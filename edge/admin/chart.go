@@ -7,7 +7,7 @@ type chart struct {
 	Unit  string  `json:"unit"`
 	Times []int64 `json:"times"` // seconds since 1970
 	Lines []line  `json:"lines"`
-	Span  int64   `json:"span"` // maximum width in seconds, ending now; a chart starts where its data starts
+	Span  int64   `json:"span"`           // maximum width in seconds, ending now; a chart starts where its data starts
 	Goal  float64 `json:"goal,omitempty"` // drawn as a separate line, if set
 }
 

@@ -56,10 +56,10 @@ type clusterView struct {
 	shards int // total over all nodes
 	up     int
 	leader string
-	stores bool // the event log has a quorum
+	stores bool   // the event log has a quorum
 	lost   string // why the event log cannot store anything, from the incident; empty if it can
 	lag    uint64 // lag of the slowest replica
-	others bool // another core node is up to take over this node's shards
+	others bool   // another core node is up to take over this node's shards
 	self   api.Member
 }
 
@@ -94,7 +94,7 @@ func (a *Admin) cluster(v *visit) (screen, error) {
 	if v.may(access.IntegrationsRead) {
 		_, _ = v.incidents() // on error, use the last known incidents
 	}
-	for _, i := range v.admin.wrongs.known(v) {
+	for _, i := range v.admin.incidents.peek(v) {
 		if i.Kind == alerts.LogDown {
 			c.lost = i.Effect
 		}

@@ -400,7 +400,7 @@ func clusterRow(v *visit, c *clusterView, n *api.Member) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = called(logWords(n)).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = nameCell(logWords(n)).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

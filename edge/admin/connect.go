@@ -91,7 +91,7 @@ func (a *Admin) checkNew(v *visit) (templ.Component, error) {
 	if err != nil {
 		return nil, err
 	}
-	return wrongs(d, wrong), nil
+	return fieldErrors(d, wrong), nil
 }
 
 // create validates the form and stores a paused integration.

@@ -56,7 +56,7 @@ func (a *Admin) deadLetters(v *visit) (screen, error) {
 		x.letters, x.next, err = v.DeadLetters(v.Context(), x.filter, x.after, deadShown)
 	}
 	if err != nil {
-		if x.wrong = unlessOurs(err); x.wrong == "" {
+		if x.wrong = inlineError(err); x.wrong == "" {
 			return screen{}, err
 		}
 	}
@@ -105,7 +105,7 @@ type letterView struct {
 	name    string // the integration's name
 	couple  string // empty if the event has no wedding
 	preview previewView
-	fate    fate
+	effect  replayEffect
 }
 
 func (a *Admin) deadLetter(v *visit) (screen, error) {
@@ -118,10 +118,10 @@ func (a *Admin) deadLetter(v *visit) (screen, error) {
 		return screen{}, err
 	}
 	d := &x.Letter.Delivery
-	x.name, x.couple = titled(v.titles(), d.Integration), cmp.Or(v.couples()[d.WeddingID], d.WeddingID)
+	x.name, x.couple = nameOrID(v.titles(), d.Integration), cmp.Or(v.couples()[d.WeddingID], d.WeddingID)
 	x.vendor = cmp.Or(vendorNames()[d.Vendor], d.Vendor)
 	x.preview = v.previewOf(d.Integration, d.Channel, x.Letter.EventSeq)
-	x.fate = v.fateOf(d.Integration, 1)
+	x.effect = v.replayEffectOf(d.Integration, 1)
 	return screen{title: d.EventType, body: deadLetterBody(v, &x)}, nil
 }
 

@@ -410,7 +410,7 @@ func deadRow(v *visit, x *deadList, l *api.DeadLetter) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = called(cmp.Or(x.couples[l.Letter.Delivery.WeddingID], l.Letter.Delivery.WeddingID)).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = nameCell(cmp.Or(x.couples[l.Letter.Delivery.WeddingID], l.Letter.Delivery.WeddingID)).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -432,9 +432,9 @@ func deadRow(v *visit, x *deadList, l *api.DeadLetter) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		var templ_7745c5c3_Var17 string
-		templ_7745c5c3_Var17, templ_7745c5c3_Err = templ.JoinStringErrs(titled(x.names, l.Letter.Delivery.Integration))
+		templ_7745c5c3_Var17, templ_7745c5c3_Err = templ.JoinStringErrs(nameOrID(x.names, l.Letter.Delivery.Integration))
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `deadletters.templ`, Line: 122, Col: 120}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `deadletters.templ`, Line: 122, Col: 122}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var17))
 		if templ_7745c5c3_Err != nil {
@@ -595,7 +595,7 @@ func planCard(p *plan) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			for _, f := range p.fates {
+			for _, f := range p.effects {
 				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 50, "<li><strong>")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
@@ -1309,7 +1309,7 @@ func deadLetterBody(v *visit, x *letterView) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if v.may(access.DeadReplay) {
-			templ_7745c5c3_Err = confirm("replay", "Replay this failed delivery?", "The delivery is rebuilt with the current mappings and settings, and leaves this list. It keeps its idempotency ID. The integration "+x.fate.words,
+			templ_7745c5c3_Err = confirm("replay", "Replay this failed delivery?", "The delivery is rebuilt with the current mappings and settings, and leaves this list. It keeps its idempotency ID. The integration "+x.effect.words,
 				deadURL(x.Seq, "/replay"), "#letter", "Replay", false).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

@@ -22,7 +22,7 @@ func (a *Admin) routeDeliveries(s *site) {
 const waitingOutcome = "waiting"
 
 // selection is the delivery filter of a page, as given in its URL.
-type sought struct{ api.Sought }
+type selection struct{ api.Sought }
 
 // filter is one field of the filter form.
 type filter struct {
@@ -31,12 +31,12 @@ type filter struct {
 	value *string
 }
 
-func (s *sought) filters() []filter {
+func (s *selection) filters() []filter {
 	return append(s.common(), s.seldom()...)
 }
 
 // common returns the filters that are always visible.
-func (s *sought) common() []filter {
+func (s *selection) common() []filter {
 	return []filter{
 		{"wedding", "Couple", &s.WeddingID},
 		{"integration", "Integration", &s.Integration},
@@ -47,7 +47,7 @@ func (s *sought) common() []filter {
 }
 
 // seldom returns the filters under "More filters". Reason and latency do not apply to pending deliveries.
-func (s *sought) seldom() []filter {
+func (s *selection) seldom() []filter {
 	return []filter{
 		{"category", "Category", &s.Category},
 		{"channel", "Channel", &s.Channel},
@@ -58,7 +58,7 @@ func (s *sought) seldom() []filter {
 }
 
 // narrowed reports whether any filter under "More filters" is set.
-func (s *sought) narrowed() bool {
+func (s *selection) narrowed() bool {
 	for _, f := range s.seldom() {
 		if *f.value != "" {
 			return true
@@ -68,7 +68,7 @@ func (s *sought) narrowed() bool {
 }
 
 // url returns the URL that lists the selected deliveries.
-func (s sought) url() string {
+func (s selection) url() string {
 	q := map[string]string{"after": s.After, "outcome": string(s.Outcome)}
 	for _, f := range s.filters() {
 		q[f.name] = *f.value
@@ -77,7 +77,7 @@ func (s sought) url() string {
 }
 
 // with is like url, but changes one filter and returns to the first page.
-func (s sought) with(name, value string) string {
+func (s selection) with(name, value string) string {
 	for _, f := range s.filters() {
 		if f.name == name {
 			*f.value = value
@@ -91,7 +91,7 @@ func (s sought) with(name, value string) string {
 }
 
 // next returns the URL of the page after a cursor.
-func (s sought) next(after string) string {
+func (s selection) next(after string) string {
 	s.After = after
 	return s.url()
 }
@@ -101,20 +101,20 @@ const deliveriesShown = 50
 
 // deliveriesView is the view model of the list of finished or pending deliveries.
 type deliveriesView struct {
-	sought
+	selection
 	rows     []analytics.DeliveryRow
 	waiting  []api.Waits
 	next     string
 	wrong    string
 	names    map[string]string // integration names by ID
 	couples  map[string]string // couple names by wedding ID
-	weddings []api.Wedding // the weddings whose couple matches the search
-	inLine   uint64 // pending deliveries of all integrations
-	hurt     []hurtWedding // set only if the list is not filtered by wedding
+	weddings []api.Wedding     // the weddings whose couple matches the search
+	inLine   uint64            // pending deliveries of all integrations
+	affected []affectedWedding // set only if the list is not filtered by wedding
 }
 
 // affectedWedding is a wedding that has pending deliveries.
-type hurtWedding struct {
+type affectedWedding struct {
 	id, couple string
 	day        event.Moment
 	waiting    int
@@ -122,13 +122,13 @@ type hurtWedding struct {
 }
 
 const (
-	hurtRead  = 1000 // pending deliveries read to find the affected weddings
-	hurtShown = 10 // affected weddings listed
+	affectedRead  = 1000 // pending deliveries read to find the affected weddings
+	affectedShown = 10   // affected weddings listed
 )
 
 // findAffected finds the weddings with pending deliveries. Upcoming weddings come first, ordered by date.
-func (x *deliveriesView) findHurt(v *visit, s api.WaitingSought) error {
-	s.Limit = hurtRead
+func (x *deliveriesView) findAffected(v *visit, s api.WaitingSought) error {
+	s.Limit = affectedRead
 	all, _, err := v.FindWaiting(v.Context(), s)
 	at := map[string]int{}
 	for _, w := range all {
@@ -137,15 +137,15 @@ func (x *deliveriesView) findHurt(v *visit, s api.WaitingSought) error {
 		}
 		i, known := at[w.WeddingID]
 		if !known {
-			i = len(x.hurt)
+			i = len(x.affected)
 			at[w.WeddingID] = i
 			day, _ := event.ReadMoment(w.WeddingDay) // an unknown date stays zero
-			x.hurt = append(x.hurt, hurtWedding{id: w.WeddingID, couple: cmp.Or(w.Couple, w.WeddingID), day: day, since: w.AcceptedAt})
+			x.affected = append(x.affected, affectedWedding{id: w.WeddingID, couple: cmp.Or(w.Couple, w.WeddingID), day: day, since: w.AcceptedAt})
 		}
-		x.hurt[i].waiting++
+		x.affected[i].waiting++
 	}
 	today := v.now().Add(-24 * time.Hour)
-	slices.SortStableFunc(x.hurt, func(a, b hurtWedding) int {
+	slices.SortStableFunc(x.affected, func(a, b affectedWedding) int {
 		if past := a.day.Before(today); past != b.day.Before(today) {
 			if past {
 				return 1
@@ -171,7 +171,7 @@ func (a *Admin) deliveries(v *visit) (screen, error) {
 	}
 	x.After, x.Limit = v.query("after"), deliveriesShown
 	if err := x.find(v); err != nil {
-		if x.wrong = unlessOurs(err); x.wrong == "" {
+		if x.wrong = inlineError(err); x.wrong == "" {
 			return screen{}, err
 		}
 	}
@@ -189,37 +189,37 @@ func (x *deliveriesView) find(v *visit) (err error) {
 			Wedding: s.WeddingID, Integration: s.Integration, Vendor: s.Vendor, EventID: s.EventID, EventType: s.EventType, Channel: s.Channel, Paging: s.Paging,
 		}
 		if s.WeddingID == "" && s.After == "" {
-			if err := x.findHurt(v, waiting); err != nil {
+			if err := x.findAffected(v, waiting); err != nil {
 				return err
 			}
 		}
 		x.waiting, x.next, err = v.FindWaiting(v.Context(), waiting)
 		return err
 	}
-	x.rows, x.next, err = v.endedDeliveries(s)
+	x.rows, x.next, err = v.finishedDeliveries(s)
 	if err != nil || len(x.rows) > 0 || s.WeddingID == "" || !v.may(access.ChannelsRead) {
 		return err
 	}
 	// No wedding has that ID, so treat it as a couple's name.
-	x.weddings, err = v.admin.couples.about(s.WeddingID, v, time.Minute, func(v *visit) ([]api.Wedding, error) { return v.WeddingsByName(v.Context(), s.WeddingID) })
+	x.weddings, err = v.admin.couples.getKeyed(s.WeddingID, v, time.Minute, func(v *visit) ([]api.Wedding, error) { return v.WeddingsByName(v.Context(), s.WeddingID) })
 	if err == nil && len(x.weddings) == 1 {
 		s.WeddingID = x.weddings[0].ID
-		x.rows, x.next, err = v.endedDeliveries(s)
+		x.rows, x.next, err = v.finishedDeliveries(s)
 	}
 	return err
 }
 
 // finishedEvery is how long a page of finished deliveries is cached.
-const endedEvery = 2 * time.Second
+const finishedEvery = 2 * time.Second
 
-type endedPage struct {
+type finishedPage struct {
 	rows []analytics.DeliveryRow
 	next string
 }
 
 // finishedDeliveries queries finished deliveries. Viewers of the same list share one query.
-func (v *visit) endedDeliveries(s api.Sought) ([]analytics.DeliveryRow, string, error) {
-	p, err := v.admin.ended.about(sought{s}.url(), v, endedEvery, func(v *visit) (p endedPage, err error) {
+func (v *visit) finishedDeliveries(s api.Sought) ([]analytics.DeliveryRow, string, error) {
+	p, err := v.admin.finished.getKeyed(selection{s}.url(), v, finishedEvery, func(v *visit) (p finishedPage, err error) {
 		p.rows, p.next, err = v.FindDeliveries(v.Context(), s)
 		return p, err
 	})

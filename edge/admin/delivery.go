@@ -45,7 +45,7 @@ func (a *Admin) delivery(v *visit) (screen, error) {
 	if len(found.Ends) > 0 {
 		d.couple = cmp.Or(v.couples()[found.Ends[0].WeddingID], found.Ends[0].WeddingID)
 	}
-	d.sent, d.name = v.sent(&d.first), titled(v.titles(), d.first.Integration)
+	d.sent, d.name = v.sent(&d.first), nameOrID(v.titles(), d.first.Integration)
 	return screen{title: d.first.EventType, body: deliveryBody(v, &d)}, nil
 }
 

@@ -84,7 +84,7 @@ type fleet struct {
 	members  []member
 	vendors  []vendor // vendors in use, sorted by name
 	failing  int
-	degraded int // working, but with recent errors
+	degraded int    // working, but with recent errors
 	late     uint64 // late deliveries of working integrations
 	allLate  uint64 // late deliveries of working and failing integrations
 }
@@ -146,7 +146,7 @@ func vendorNames() map[string]string {
 }
 
 // fleet returns the cached snapshot for the visitor. It is about a second old, or older if it is slow to compute.
-func (v *visit) fleet() (*fleet, error) { return v.admin.fleets.of(v, liveEvery, findFleet) }
+func (v *visit) fleet() (*fleet, error) { return v.admin.fleets.get(v, liveEvery, findFleet) }
 
 // why describes the integration's problem, or returns "" if it has none.
 func (m *member) why() string {

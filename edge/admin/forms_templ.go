@@ -11,7 +11,7 @@ import templruntime "github.com/a-h/templ/runtime"
 
 // editConflict shows what another admin saved while the form was open. It updates the form's revision, so that
 // saving again overwrites their version.
-func overtaken(revision uint64, theirs []string) templ.Component {
+func editConflict(revision uint64, theirs []string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

@@ -80,11 +80,11 @@ type integrationView struct {
 	periods  []period
 	from     time.Time // start of the timeline
 	chart    chart
-	ended    *api.LiveRow // statistics of the last hour; nil if the key may not read deliveries
+	hourly   *api.LiveRow // statistics of the last hour; nil if the key may not read deliveries
 	tab      string
-	mappings []api.Mapping // mappings that target the integration; loaded only for the events tab
+	mappings []api.Mapping           // mappings that target the integration; loaded only for the events tab
 	last     []analytics.DeliveryRow // latest finished deliveries
-	unknown  string // why the latest deliveries are unavailable
+	unknown  string                  // why the latest deliveries are unavailable
 	now      time.Time
 }
 
@@ -183,10 +183,10 @@ func (x *integrationView) lastHour(v *visit) error {
 		ms := time.Duration(d).Seconds() * 1000
 		return &ms
 	}
-	x.ended = &api.LiveRow{}
+	x.hourly = &api.LiveRow{}
 	for i := range report.Rows { // at most one row
-		x.ended = &report.Rows[i]
-		for _, m := range x.ended.Minutes {
+		x.hourly = &report.Rows[i]
+		for _, m := range x.hourly.Minutes {
 			if m.Delivered == 0 {
 				continue
 			}
@@ -227,7 +227,7 @@ func (x *integrationView) limits() []string {
 		all = append(all, rate(l.PerSecond)+" requests per second")
 	}
 	if l.PerRecipient > 0 {
-		all = append(all, "one message per recipient every "+lasted(time.Duration(l.PerRecipient)))
+		all = append(all, "one message per recipient every "+formatDuration(time.Duration(l.PerRecipient)))
 	}
 	if l.MaxInFlight > 0 {
 		all = append(all, count(l.MaxInFlight)+" concurrent requests")
@@ -235,16 +235,16 @@ func (x *integrationView) limits() []string {
 	if l.Timeout == 0 {
 		return append(all, "Timeout: default (delivery.timeout)")
 	}
-	return append(all, "Timeout: "+lasted(time.Duration(l.Timeout)))
+	return append(all, "Timeout: "+formatDuration(time.Duration(l.Timeout)))
 }
 
 // test sends the vendor the chosen sample, or its first one, and shows the response.
 func (a *Admin) test(v *visit) (templ.Component, error) {
-	came, err := v.TestType(v.Context(), v.PathValue("id"), v.PostFormValue("type"))
+	attempt, err := v.TestType(v.Context(), v.PathValue("id"), v.PostFormValue("type"))
 	if err != nil {
 		return nil, err
 	}
-	return testResult(came), nil
+	return testResult(attempt), nil
 }
 
 // shownDeliveries is the number of deliveries on an integration's page.
@@ -253,8 +253,8 @@ const shownDeliveries = 20
 // lastDeliveries loads the latest finished deliveries.
 func (x *integrationView) lastDeliveries(v *visit) error {
 	var err error
-	x.last, _, err = v.endedDeliveries(api.Sought{Integration: x.ID, Paging: api.Paging{Limit: shownDeliveries}})
-	x.unknown = unlessOurs(err)
+	x.last, _, err = v.finishedDeliveries(api.Sought{Integration: x.ID, Paging: api.Paging{Limit: shownDeliveries}})
+	x.unknown = inlineError(err)
 	if x.unknown != "" {
 		return nil
 	}

@@ -288,7 +288,7 @@ func frameOf(v *visit, s screen) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = incidentPart(v, v.admin.wrongs.known(v)).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = incidentPart(v, v.admin.incidents.peek(v)).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -548,7 +548,7 @@ func pages(v *visit) templ.Component {
 				return templ_7745c5c3_Err
 			}
 			if b := badges()[p.path]; b != nil {
-				templ_7745c5c3_Err = badge(b, b.known(v)).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = badge(b, b.peek(v)).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
@@ -720,7 +720,7 @@ func failure(p *problem.Problem) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = told(p).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = problemDetails(p).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -795,7 +795,7 @@ func done(text string) templ.Component {
 	})
 }
 
-func told(p *problem.Problem) templ.Component {
+func problemDetails(p *problem.Problem) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -908,7 +908,7 @@ func told(p *problem.Problem) templ.Component {
 }
 
 // errorPage shows a problem as a full page.
-func broken(p *problem.Problem) templ.Component {
+func errorPage(p *problem.Problem) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -942,7 +942,7 @@ func broken(p *problem.Problem) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = told(p).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = problemDetails(p).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

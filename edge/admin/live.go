@@ -17,10 +17,10 @@ import (
 
 // A live view is rendered once for all browsers that have the same URL and the same rights.
 const (
-	liveEvery = time.Second // shortest pause between renders
-	liveShare = 20 // a slow view pauses longer, to use at most 1/liveShare of a core (all views: one core)
-	liveRest  = 2 * time.Second // longest pause; a render may be slow only because it waited for a dead node
-	liveBeat  = 2 * time.Second // interval of the heartbeat that tells browsers the page is current
+	liveEvery = time.Second      // shortest pause between renders
+	liveShare = 20               // a slow view pauses longer, to use at most 1/liveShare of a core (all views: one core)
+	liveRest  = 2 * time.Second  // longest pause; a render may be slow only because it waited for a dead node
+	liveBeat  = 2 * time.Second  // interval of the heartbeat that tells browsers the page is current
 	liveWrite = 10 * time.Second // write timeout
 )
 
@@ -33,7 +33,7 @@ type live struct {
 	ctx     context.Context // parent of every view's context; cancelled by shutdown
 	stop    context.CancelFunc
 	running sync.WaitGroup
-	squeezer
+	compressor
 
 	mu    sync.Mutex
 	views map[string]*view
@@ -52,8 +52,8 @@ type view struct {
 
 	mu      sync.Mutex
 	changed chan struct{} // closed and replaced on every change
-	version uint64 // incremented on every change
-	made    time.Time // time of the last successful render
+	version uint64        // incremented on every change
+	made    time.Time     // time of the last successful render
 	frames  []frame
 }
 
@@ -144,7 +144,7 @@ func (l *live) run(ctx context.Context, v *view, made func(context.Context) ([]p
 		if err != nil {
 			frames = []frame{trouble(problem.Of(err).Detail)}
 		}
-		v.change(frames, err == nil, l.squeeze)
+		v.change(frames, err == nil, l.compress)
 		wait := time.NewTimer(l.pause(time.Since(begun)))
 		select {
 		case <-wait.C:
@@ -187,7 +187,7 @@ func (l *live) frames(ctx context.Context, made func(context.Context) ([]part, e
 }
 
 // change stores the frames and wakes the readers if any frame changed. made reports whether the render succeeded.
-func (v *view) change(frames []frame, made bool, squeeze func([]byte) []byte) {
+func (v *view) change(frames []frame, made bool, compress func([]byte) []byte) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if made {
@@ -208,7 +208,7 @@ func (v *view) change(frames []frame, made bool, squeeze func([]byte) []byte) {
 		case bytes.Equal(v.frames[at].data, f.data):
 			continue
 		}
-		f.version, f.zipped, news = v.version+1, squeeze(f.data), true
+		f.version, f.zipped, news = v.version+1, compress(f.data), true
 		v.frames[at] = f
 	}
 	if news {
@@ -305,7 +305,7 @@ func (a *Admin) showLive(w http.ResponseWriter, v *visit, p *page) {
 // follow sends heartbeats and the changes to a page and its banner. When the session expires, it sends a
 // "signed-out" event and returns.
 func (a *Admin) follow(v *visit, page, around *view, send func(...frame) bool) {
-	own := func(text []byte) frame { return frame{data: text, zipped: a.live.squeeze(text)} }
+	own := func(text []byte) frame { return frame{data: text, zipped: a.live.compress(text)} }
 	tick := time.NewTicker(liveEvery)
 	defer tick.Stop()
 	beat := time.Time{}

@@ -23,8 +23,8 @@ import (
 const (
 	mappingsPath = "/admin/mappings"
 	newMapping   = mappingsPath + "/new" // the form for a new mapping
-	previewLast  = 100 // number of recent events in a preview
-	unsaved      = "map_preview" // placeholder ID of an unsaved mapping in its preview
+	previewLast  = 100                   // number of recent events in a preview
+	unsaved      = "map_preview"         // placeholder ID of an unsaved mapping in its preview
 )
 
 // mappingURL returns the URL of a mapping's editor, followed by the suffix below.
@@ -47,7 +47,7 @@ type mappingList struct {
 	all      int
 	mappings []api.Mapping
 	names    map[string]string // integration names by ID
-	page     int // starts at 1
+	page     int               // starts at 1
 	pages    int
 }
 
@@ -79,7 +79,7 @@ func targetName(t event.Target, names map[string]string) string {
 	if t.Category != "" {
 		return api.CategoryWords(t.Category)
 	}
-	return titled(names, t.Integration)
+	return nameOrID(names, t.Integration)
 }
 
 func targetsText(targets []event.Target, names map[string]string) string {
@@ -103,7 +103,7 @@ func categoriesOf(targets []event.Target) string {
 type mappingView struct {
 	api.Mapping
 	names map[string]string // integration names by ID
-	told  []string // the changes just saved; nil if the mapping was not just saved
+	told  []string          // the changes just saved; nil if the mapping was not just saved
 }
 
 func (a *Admin) mapping(v *visit) (screen, error) {
@@ -253,7 +253,7 @@ func (a *Admin) saveMapping(v *visit) (templ.Component, error) {
 	}
 	stored, err := put(v.Context(), m)
 	if problem.Of(err).Code == problem.PreconditionFailed {
-		return aside{overtaken(was.Revision, changesOf(&m, &was, v.titles()))}, nil
+		return asNotice{editConflict(was.Revision, changesOf(&m, &was, v.titles()))}, nil
 	}
 	if err != nil {
 		return nil, err
@@ -321,7 +321,7 @@ func rulesOf(t *event.Target) []string {
 		add("quiet hours", q.From+"–"+q.To+" "+q.TimeZone)
 	}
 	if t.Digest != nil {
-		add("digest every", lasted(time.Duration(t.Digest.Window)))
+		add("digest every", formatDuration(time.Duration(t.Digest.Window)))
 	}
 	add("always immediate:", strings.Join(t.Critical, ", "))
 	return all

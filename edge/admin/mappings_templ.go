@@ -1089,9 +1089,9 @@ func targetFields(t event.Target, names map[string]string, change bool) templ.Co
 			return templ_7745c5c3_Err
 		}
 		var templ_7745c5c3_Var48 string
-		templ_7745c5c3_Var48, templ_7745c5c3_Err = templruntime.NewAttributeExpression(titled(names, t.Integration) + string(t.Category)).Resolve(ctx)
+		templ_7745c5c3_Var48, templ_7745c5c3_Err = templruntime.NewAttributeExpression(nameOrID(names, t.Integration) + string(t.Category)).Resolve(ctx)
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `mappings.templ`, Line: 292, Col: 95}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `mappings.templ`, Line: 292, Col: 97}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ_7745c5c3_Var48)
 		if templ_7745c5c3_Err != nil {
@@ -1305,7 +1305,7 @@ func digestText(t *event.Target) string {
 	if t.Digest == nil {
 		return ""
 	}
-	return lasted(time.Duration(t.Digest.Window))
+	return formatDuration(time.Duration(t.Digest.Window))
 }
 
 // fieldFields is one field override row of the editor.

@@ -53,7 +53,7 @@ func (v *visit) mappingTitles() map[string]string {
 }
 
 // nameOrID returns the name of an integration or mapping, or its ID if it no longer exists.
-func titled(names map[string]string, id string) string {
+func nameOrID(names map[string]string, id string) string {
 	if name := names[id]; name != "" {
 		return name
 	}
@@ -70,7 +70,7 @@ func suggestions(names map[string]string) []string {
 }
 
 // minPartialName is the minimum length of input that is matched against parts of names.
-const partly = 3
+const minPartialName = 3
 
 // idOf resolves an integration's ID, name or unique part of a name to its ID.
 func (v *visit) idOf(text string) (string, error) { return idIn(v.titles(), "integrations", text) }
@@ -86,7 +86,7 @@ func idIn(names map[string]string, things, text string) (string, error) {
 		if strings.EqualFold(name, text) {
 			return id, nil
 		}
-		if len(text) >= partly && hasAll(name, wordsOf(text)) {
+		if len(text) >= minPartialName && hasAll(name, wordsOf(text)) {
 			part = append(part, id)
 		}
 	}
@@ -104,6 +104,6 @@ func (v *visit) couples() map[string]string {
 	if !v.may(access.ChannelsRead) {
 		return nil
 	}
-	names, _ := v.admin.called.of(v, 10*time.Second, func(v *visit) (map[string]string, error) { return v.RecentCouples(v.Context()) })
+	names, _ := v.admin.coupleNames.get(v, 10*time.Second, func(v *visit) (map[string]string, error) { return v.RecentCouples(v.Context()) })
 	return names
 }

@@ -37,17 +37,17 @@ type objectives struct {
 	words string // search text for group keys
 
 	report  analytics.SLOReport // its Rows are moved to rows
-	rows    []analytics.SLORow // the groups shown, worst first
+	rows    []analytics.SLORow  // the groups shown, worst first
 	found   int
-	missing int // how many of the groups found miss an objective
+	missing int               // how many of the groups found miss an objective
 	row     *analytics.SLORow // the group shown in detail
 	charts  []objectiveChart
 	bad     []analytics.DeliveryRow // that group's latest failures
-	names   map[string]string // integration names by ID
-	couples map[string]string // couple names by wedding ID
+	names   map[string]string       // integration names by ID
+	couples map[string]string       // couple names by wedding ID
 
 	live  *api.Live // replaces the report if ClickHouse is unavailable
-	wrong string // why ClickHouse is unavailable
+	wrong string    // why ClickHouse is unavailable
 }
 
 // objectiveChart is one objective's results over time.
@@ -58,7 +58,7 @@ type objectiveChart struct {
 
 func (a *Admin) objectives(v *visit) (screen, error) {
 	what := address("", map[string]string{"by": v.query("by"), "key": v.query("key"), "since": v.query("since"), "q": v.query("q")})
-	o, err := a.tables.about(what, v, budgetEvery, findObjectives)
+	o, err := a.tables.getKeyed(what, v, budgetEvery, findObjectives)
 	if err != nil {
 		return screen{}, err
 	}
@@ -102,7 +102,7 @@ func findObjectives(v *visit) (*objectives, error) {
 		return nil, err
 	}
 	o.draw(&series)
-	what := o.sought()
+	what := o.selection()
 	what.Limit = failures
 	o.bad, _, err = v.FindDeliveries(v.Context(), what.Sought)
 	return o, err
@@ -272,8 +272,8 @@ func (o *objectives) url(by analytics.Dimension, key string, span time.Duration)
 }
 
 // selection returns the filter for the failed deliveries of the current group.
-func (o *objectives) sought() sought {
-	s := sought{api.Sought{Outcome: event.Dead, Paging: api.Paging{Since: o.span.String()}}}
+func (o *objectives) selection() selection {
+	s := selection{api.Sought{Outcome: event.Dead, Paging: api.Paging{Since: o.span.String()}}}
 	switch o.by {
 	case analytics.ByVendor:
 		s.Vendor = o.key
@@ -291,8 +291,8 @@ func (o *objectives) sought() sought {
 }
 
 // late returns the filter for the deliveries that succeeded but missed the latency limit.
-func (o *objectives) late() sought {
-	s := o.sought()
+func (o *objectives) late() selection {
+	s := o.selection()
 	s.Outcome, s.SlowerThan = event.Delivered, analytics.LatencyLimit.String()
 	return s
 }

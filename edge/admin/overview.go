@@ -25,9 +25,9 @@ type overview struct {
 	state   string // one of event.State, "failing", or ""
 	vendor  string
 	counts  map[string]int // search matches by state; the key "" has the total
-	found   int // matches in the selected state
-	members []*member // the rows of this page
-	page    int // starts at 1
+	found   int            // matches in the selected state
+	members []*member      // the rows of this page
+	page    int            // starts at 1
 	pages   int
 }
 

@@ -35,7 +35,7 @@ func (a *Admin) routePortal(s *site) {
 		if err != nil {
 			return nil, err
 		}
-		return aside{done("Signed out " + api.OwnerWords(owner) + ": revoked " + count(n) + plural(n, " session or link", " sessions and links") + " and disabled the calendar link.")}, nil
+		return asNotice{done("Signed out " + api.OwnerWords(owner) + ": revoked " + count(n) + plural(n, " session or link", " sessions and links") + " and disabled the calendar link.")}, nil
 	})
 }
 

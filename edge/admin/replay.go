@@ -19,13 +19,13 @@ import (
 // A bulk replay starts with a plan that the admin confirms. The browser then requests one step at a time. The
 // replay therefore shows its progress, can be stopped, and continues only while the page is open.
 const (
-	planPage   = 1000 // dead letters per API call when planning
+	planPage   = 1000      // dead letters per API call when planning
 	planMost   = 10 * 1000 // a plan stops counting here
-	replayStep = 25 // dead letters per step
+	replayStep = 25        // dead letters per step
 )
 
 // replayEffect describes what will happen to one integration's dead letters when they are replayed.
-type fate struct {
+type replayEffect struct {
 	integration string
 	name        string
 	count       int
@@ -33,8 +33,8 @@ type fate struct {
 }
 
 // replayEffectOf derives the effect from the integration's current state.
-func (v *visit) fateOf(id string, letters int) fate {
-	f := fate{id, titled(v.titles(), id), letters, "applies its usual ordering, circuit breaker and rate limits."}
+func (v *visit) replayEffectOf(id string, letters int) replayEffect {
+	f := replayEffect{id, nameOrID(v.titles(), id), letters, "applies its usual ordering, circuit breaker and rate limits."}
 	if !v.may(access.IntegrationsRead) {
 		return f
 	}
@@ -59,12 +59,12 @@ func (v *visit) fateOf(id string, letters int) fate {
 
 // plan describes a bulk replay before it is confirmed.
 type plan struct {
-	fields map[string]string // the filter, as form fields
-	seqs   []uint64 // the selected dead letters, if there is no filter
-	total  int
-	more   bool // counting stopped at planMost
-	last   uint64 // the highest sequence number counted
-	fates  []fate
+	fields  map[string]string // the filter, as form fields
+	seqs    []uint64          // the selected dead letters, if there is no filter
+	total   int
+	more    bool   // counting stopped at planMost
+	last    uint64 // the highest sequence number counted
+	effects []replayEffect
 }
 
 // planReplay shows the plan for replaying the selected dead letters, or all that match the filter.
@@ -88,7 +88,7 @@ func (a *Admin) planReplay(v *visit) (templ.Component, error) {
 		return nil, err
 	}
 	for _, id := range slices.Sorted(maps.Keys(counts)) {
-		p.fates = append(p.fates, v.fateOf(id, counts[id]))
+		p.effects = append(p.effects, v.replayEffectOf(id, counts[id]))
 	}
 	return planCard(&p), nil
 }
@@ -148,8 +148,8 @@ type progress struct {
 	newer    int // superseded by a newer update
 	stay     int
 	problems []api.ReplayedOne // failures in this step
-	sent     []string // IDs of the deliveries queued in this step
-	from     uint64 // deliveries that fail again get a higher sequence number
+	sent     []string          // IDs of the deliveries queued in this step
+	from     uint64            // deliveries that fail again get a higher sequence number
 }
 
 // replayStep replays the next batch, or all selected dead letters, and shows the progress.

@@ -46,7 +46,7 @@ func (a *Admin) signedIn(h func(http.ResponseWriter, *visit)) http.Handler {
 	return a.protect(func(w http.ResponseWriter, r *http.Request) {
 		token := cookie(r, sessionCookie)
 		find := a.cfg.Sessions.Find
-		if byItself(r) {
+		if isBackground(r) {
 			find = a.cfg.Sessions.Look
 		}
 		who, err := find(token)
@@ -60,7 +60,7 @@ func (a *Admin) signedIn(h func(http.ResponseWriter, *visit)) http.Handler {
 
 // isBackground reports whether an open page makes this request automatically. Such requests do not keep a session
 // alive.
-func byItself(r *http.Request) bool {
+func isBackground(r *http.Request) bool {
 	return strings.HasSuffix(r.URL.Path, "/live") || strings.HasSuffix(r.URL.Path, "/token")
 }
 
@@ -88,7 +88,7 @@ func (a *Admin) routeSessions() {
 	handle := func(pattern string, h http.HandlerFunc) { a.site.mux.Handle(pattern, a.protect(h)) }
 	handle("GET "+signInPath, func(w http.ResponseWriter, r *http.Request) {
 		if _, err := a.cfg.Sessions.Find(cookie(r, sessionCookie)); err == nil {
-			goOn(w, r)
+			redirectBack(w, r)
 			return
 		}
 		a.showSignIn(w, r, http.StatusOK, "")
@@ -126,7 +126,7 @@ func (a *Admin) signIn(w http.ResponseWriter, r *http.Request) {
 	}
 	a.cfg.API.As(who, r).Audit(r.Context(), "session.begin", "", "", nil)
 	setCookie(w, r, &http.Cookie{Name: sessionCookie, Value: token.Reveal(), MaxAge: int(access.SessionAge / time.Second), HttpOnly: true}) //nolint:gosec // setCookie sets the rest
-	goOn(w, r)
+	redirectBack(w, r)
 }
 
 func (a *Admin) signOut(w http.ResponseWriter, r *http.Request) {
@@ -151,7 +151,7 @@ func (a *Admin) setTheme(w http.ResponseWriter, r *http.Request) {
 		c.MaxAge = -1
 	}
 	setCookie(w, r, c)
-	goOn(w, r)
+	redirectBack(w, r)
 }
 
 func theme(r *http.Request) string {
@@ -174,13 +174,13 @@ func cookie(r *http.Request, name string) string {
 	return ""
 }
 
-func goOn(w http.ResponseWriter, r *http.Request) {
+func redirectBack(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, destination(r), http.StatusSeeOther) //nolint:gosec // destination returns only paths under /admin/
 }
 
 // destination returns the form's redirect target if it is an admin page, and home otherwise.
 func destination(r *http.Request) string {
-	if to := r.FormValue("to"); inside(to) {
+	if to := r.FormValue("to"); isAdminURL(to) {
 		return to
 	}
 	return home

@@ -54,7 +54,7 @@ func (a *Admin) checkSettings(v *visit) (templ.Component, error) {
 	if err != nil {
 		return nil, err
 	}
-	return wrongs(d, wrong), nil
+	return fieldErrors(d, wrong), nil
 }
 
 // saveSettings stores the form. If another admin changed the integration in the meantime, it shows the conflict
@@ -76,7 +76,7 @@ func (a *Admin) saveSettings(v *visit) (templ.Component, error) {
 	stored, err := v.Put(v.Context(), in)
 	if problem.Of(err).Code == problem.PreconditionFailed {
 		theirs, err := v.Integration(v.Context(), in.ID)
-		return aside{overtaken(theirs.Revision, settingsNow(d, &theirs, &in))}, err
+		return asNotice{editConflict(theirs.Revision, settingsNow(d, &theirs, &in))}, err
 	}
 	if err != nil {
 		return nil, err

@@ -23,16 +23,16 @@ import (
 type site struct {
 	admin     *Admin
 	mux       *http.ServeMux
-	pages     []*page // in navigation order
+	pages     []*page  // in navigation order
 	endpoints []string // ServeMux patterns of the other routes that need a session
 }
 
 // page describes one page of the site.
 type page struct {
-	path  string // ServeMux path pattern
-	name  string // label in the navigation; empty if the page is not listed
-	icon  string // name of the icon next to the label
-	under string // path of the navigation entry to highlight
+	path  string       // ServeMux path pattern
+	name  string       // label in the navigation; empty if the page is not listed
+	icon  string       // name of the icon next to the label
+	under string       // path of the navigation entry to highlight
 	scope access.Scope // scope required to see the page
 	show  func(*visit) (screen, error)
 }
@@ -118,12 +118,12 @@ type goTo string
 func (goTo) Render(context.Context, io.Writer) error { return nil }
 
 // asNotice wraps an action's result to show it among the notices instead of in the form's target.
-type aside struct{ templ.Component }
+type asNotice struct{ templ.Component }
 
 // answer sends a component as a fragment to htmx, and as a full page to any other client.
 func (s *site) answer(w http.ResponseWriter, v *visit, component func(*visit) (templ.Component, error)) {
 	body, err := component(v)
-	if _, ok := body.(aside); ok {
+	if _, ok := body.(asNotice); ok {
 		toNotices(w)
 	}
 	to, leads := body.(goTo)
@@ -188,7 +188,7 @@ func (a *Admin) fail(w http.ResponseWriter, v *visit, err error) {
 		a.send(w, v.Request, p.Status, failure(&told))
 		return
 	}
-	a.send(w, v.Request, p.Status, v.layout(screen{title: titleOf(p), body: broken(&told)}))
+	a.send(w, v.Request, p.Status, v.layout(screen{title: titleOf(p), body: errorPage(&told)}))
 }
 
 // toNotices makes htmx insert the response among the notices.
@@ -198,7 +198,7 @@ func toNotices(w http.ResponseWriter) {
 }
 
 // minCompressed is the smallest body that is worth compressing, in bytes.
-const smallest = 1400
+const minCompressed = 1400
 
 // send renders and sends a response that must not be cached.
 func (a *Admin) send(w http.ResponseWriter, r *http.Request, status int, body templ.Component) {
@@ -211,27 +211,27 @@ func (a *Admin) send(w http.ResponseWriter, r *http.Request, status int, body te
 	h := w.Header()
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	h.Set("Cache-Control", "no-store")
-	if b.Len() < smallest {
+	if b.Len() < minCompressed {
 		w.WriteHeader(status)
 		_, _ = w.Write(b.Bytes())
 		return
 	}
-	sendZipped(&late{w, status}, r, b.Bytes(), zip(b.Bytes(), gzip.BestSpeed))
+	sendZipped(&deferredStatus{w, status}, r, b.Bytes(), zip(b.Bytes(), gzip.BestSpeed))
 }
 
 // deferredStatus delays the status line until Write, so that sendZipped can still set headers.
-type late struct {
+type deferredStatus struct {
 	http.ResponseWriter
 	status int
 }
 
-func (l *late) Write(b []byte) (int, error) {
+func (l *deferredStatus) Write(b []byte) (int, error) {
 	l.WriteHeader(l.status)
 	return l.ResponseWriter.Write(b)
 }
 
 // notFound handles every unknown path.
-func (a *Admin) nothing(w http.ResponseWriter, r *http.Request) {
+func (a *Admin) notFound(w http.ResponseWriter, r *http.Request) {
 	a.signedIn(func(w http.ResponseWriter, v *visit) {
 		a.fail(w, v, problem.New(problem.NotFound, "there is no page at %.200q", v.URL.Path))
 	}).ServeHTTP(w, r)
@@ -239,7 +239,7 @@ func (a *Admin) nothing(w http.ResponseWriter, r *http.Request) {
 
 // isAdminURL reports whether a URL is a local path under /admin/. It rejects backslashes because browsers treat
 // them as slashes, so "/admin/../\evil.example" would lead to another site.
-func inside(to string) bool {
+func isAdminURL(to string) bool {
 	u, err := url.Parse(to)
 	return err == nil && !strings.Contains(to, `\`) && u.Scheme == "" && u.Host == "" && len(u.Path) > len("/admin/") && u.Path[:len("/admin/")] == "/admin/"
 }

@@ -45,12 +45,12 @@ func (a assets) serve(w http.ResponseWriter, r *http.Request) {
 		problem.Write(w, r, problem.New(problem.NotFound, "this file does not exist in this release; reload the page"))
 		return
 	}
-	keep(w, mime.TypeByExtension(path.Ext(r.PathValue("name"))))
+	setImmutable(w, mime.TypeByExtension(path.Ext(r.PathValue("name"))))
 	_, _ = w.Write(data)
 }
 
 // setImmutable sets the content type and lets clients cache the response forever.
-func keep(w http.ResponseWriter, kind string) {
+func setImmutable(w http.ResponseWriter, kind string) {
 	w.Header().Set("Content-Type", kind)
 	w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
 }

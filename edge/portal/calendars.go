@@ -64,10 +64,10 @@ type Calendars struct {
 const (
 	calendarPrefix = "portal-calendar."
 	readEvery      = time.Hour // must be much shorter than the event log's retention
-	readAtOnce     = 500 // events per read
+	readAtOnce     = 500       // events per read
 	keptAfter      = 400 * 24 * time.Hour
 	weddingsKept   = 1000 // per calendar; the earliest are dropped first
-	nameKept       = 200 // maximum length of a name, in characters
+	nameKept       = 200  // maximum length of a name, in characters
 )
 
 // calendar is the stored form of an owner's calendar.
@@ -75,9 +75,9 @@ type calendar struct {
 	V        int                `json:"v"`
 	Owner    map[string]string  `json:"owner"`
 	Secret   string             `json:"secret"` // part of the feed URL; stored in clear, like the weddings it protects
-	Name     string             `json:"name"` // the name of the planner's product
+	Name     string             `json:"name"`   // the name of the planner's product
 	Language string             `json:"language"`
-	Read     map[string]uint64  `json:"read"` // sequence of the last event read, by channel pattern
+	Read     map[string]uint64  `json:"read"`     // sequence of the last event read, by channel pattern
 	Weddings map[string]wedding `json:"weddings"` // by wedding ID
 
 	revision uint64 // 0 if not stored yet
@@ -140,7 +140,7 @@ func ownerID(owner map[string]string) string {
 
 // forOwner returns an owner's up-to-date calendar, and creates it if necessary. The patterns select the owner's
 // channels.
-func (c *Calendars) of(ctx context.Context, i *access.Invitation, patterns []string, name, language string) (*calendar, error) {
+func (c *Calendars) forOwner(ctx context.Context, i *access.Invitation, patterns []string, name, language string) (*calendar, error) {
 	id := ownerID(i.Owner)
 	return c.change(ctx, id, func(one *calendar) (bool, error) {
 		changed := one.Secret == "" || one.Name != name || one.Language != language
@@ -303,7 +303,7 @@ func (c *Calendars) read(ctx context.Context, one *calendar) (news bool, err err
 			for _, e := range entries {
 				var ev event.Event
 				if json.Unmarshal(e.Data, &ev) == nil {
-					one.take(&ev)
+					one.apply(&ev)
 				}
 				after, news = e.Seq, true
 			}
@@ -314,7 +314,7 @@ func (c *Calendars) read(ctx context.Context, one *calendar) (news bool, err err
 		}
 	}
 	if news {
-		one.forget(c.cfg.Now())
+		one.prune(c.cfg.Now())
 	}
 	return news, nil
 }

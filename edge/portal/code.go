@@ -39,11 +39,11 @@ const (
 
 // pendingContact is an address that awaits confirmation, with the preferences chosen for it. An owner has at most
 // one.
-type pending struct {
+type pendingContact struct {
 	V     int         `json:"v"`
 	Told  api.Told    `json:"told"`
-	Wish  wish        `json:"wish"`
-	Code  string      `json:"code,omitempty"` // empty if no code is valid
+	Wish  preferences `json:"wish"`
+	Code  string      `json:"code,omitempty"`  // empty if no code is valid
 	Spent string      `json:"spent,omitempty"` // the code that was already accepted
 	Tries int         `json:"tries,omitempty"`
 	Until time.Time   `json:"until"`
@@ -56,7 +56,7 @@ type pending struct {
 func (v *visit) codeKey() string { return "portal-code." + ownerID(v.invited.Owner) }
 
 // pendingOf returns the guest's pending contact. Its Code is empty if there is none or if it has expired.
-func (p *Portal) pendingOf(v *visit) (found pending, err error) {
+func (p *Portal) pendingOf(v *visit) (found pendingContact, err error) {
 	value, err := p.cfg.Codes.Get(v.Context(), v.codeKey())
 	if errors.Is(err, journal.ErrNotFound) {
 		return found, nil
@@ -65,7 +65,7 @@ func (p *Portal) pendingOf(v *visit) (found pending, err error) {
 		return found, err
 	}
 	if json.Unmarshal(value.Data, &found) != nil || found.V != event.Version {
-		found = pending{}
+		found = pendingContact{}
 	}
 	if found.revision = value.Revision; !v.now().Before(found.Until) {
 		found.Code = ""
@@ -74,7 +74,7 @@ func (p *Portal) pendingOf(v *visit) (found pending, err error) {
 }
 
 // savePending stores a pending contact. It fails if another request changed the record since it was read.
-func (p *Portal) keep(v *visit, one *pending) error {
+func (p *Portal) savePending(v *visit, one *pendingContact) error {
 	one.V = event.Version
 	data, err := json.Marshal(one)
 	switch {
@@ -89,7 +89,7 @@ func (p *Portal) keep(v *visit, one *pending) error {
 
 // sendCode sends a confirmation code to the address in the form. It returns an error message for the guest, or ""
 // on success.
-func (p *Portal) sendCode(v *visit, a account, form *entered) string {
+func (p *Portal) sendCode(v *visit, a account, form *contactForm) string {
 	one, err := p.pendingOf(v)
 	if err != nil {
 		return v.tryAgain
@@ -99,16 +99,16 @@ func (p *Portal) sendCode(v *visit, a account, form *entered) string {
 	if len(one.Sent) >= codesPerHour {
 		return v.tooMany
 	}
-	one.Told = api.Told{Account: a.id, Address: form.address, Language: v.language(a.vendor), TimeZone: form.wish.Zone}
-	one.Wish, one.Code, one.Tries, one.Until, one.Sent, one.Spent = form.wish, newCode(), 0, now.Add(codeFor), append(one.Sent, now), ""
-	if err := p.keep(v, &one); err != nil { // store first, so that the hourly limit always applies
+	one.Told = api.Told{Account: a.id, Address: form.address, Language: v.language(a.vendor), TimeZone: form.preferences.Zone}
+	one.Wish, one.Code, one.Tries, one.Until, one.Sent, one.Spent = form.preferences, newCode(), 0, now.Add(codeFor), append(one.Sent, now), ""
+	if err := p.savePending(v, &one); err != nil { // store first, so that the hourly limit always applies
 		return v.tryAgain
 	}
-	came, err := v.SendCode(v.Context(), one.Told, one.Code, v.codeHelp)
+	attempt, err := v.SendCode(v.Context(), one.Told, one.Code, v.codeHelp)
 	switch {
 	case err != nil && problem.Of(err).Status == http.StatusUnprocessableEntity:
 		return v.wrongAddress
-	case err != nil || came.Verdict != adapter.KindDelivered.String():
+	case err != nil || attempt.Verdict != adapter.KindDelivered.String():
 		return v.notSent
 	}
 	return ""
@@ -132,7 +132,7 @@ func (p *Portal) confirm(w http.ResponseWriter, v *visit) {
 	}
 	given := strings.Join(strings.Fields(v.PostFormValue("code")), "")
 	if given != "" && given == one.Spent { // the form was submitted twice
-		goOn(w, v, notifyPath, "confirmed")
+		redirect(w, v, notifyPath, "confirmed")
 		return
 	}
 	right := one.Code != "" && one.Tries < codeTries && subtle.ConstantTimeCompare([]byte(given), []byte(one.Code)) == 1
@@ -140,32 +140,32 @@ func (p *Portal) confirm(w http.ResponseWriter, v *visit) {
 		one.Code, one.Spent = "", one.Code
 	}
 	if one.revision > 0 {
-		if err := p.keep(v, &one); err != nil { // count the attempt first, to stop parallel guessing
+		if err := p.savePending(v, &one); err != nil { // count the attempt first, to stop parallel guessing
 			p.fail(w, v, err)
 			return
 		}
 	}
 	if !right {
-		form := entered{wish: v.firstWish(), wrong: v.wrongCode}
-		p.waysWith(w, v, http.StatusUnprocessableEntity, form)
+		form := contactForm{preferences: v.defaultPreferences(), wrong: v.wrongCode}
+		p.showContactsWith(w, v, http.StatusUnprocessableEntity, form)
 		return
 	}
 	in, err := v.StoreTold(v.Context(), one.Told)
 	if err == nil {
-		err = v.mapWish(v.Context(), in.ID, &one.Wish)
+		err = v.applyPreferences(v.Context(), in.ID, &one.Wish)
 	}
 	if err != nil {
 		p.fail(w, v, err)
 		return
 	}
-	goOn(w, v, notifyPath, "confirmed")
+	redirect(w, v, notifyPath, "confirmed")
 }
 
 // forgetCode lets the guest enter another address.
 func (p *Portal) forgetCode(w http.ResponseWriter, v *visit) {
 	one, err := p.pendingOf(v)
 	if one.Code = ""; err == nil && one.revision > 0 {
-		err = p.keep(v, &one)
+		err = p.savePending(v, &one)
 	}
 	if err != nil {
 		p.fail(w, v, err)

@@ -35,7 +35,7 @@ func serveColors(w http.ResponseWriter, r *http.Request) {
 		problem.Write(w, r, problem.New(problem.NotFound, "invalid color; use six hex digits, such as 2858b8.css"))
 		return
 	}
-	keep(w, "text/css; charset=utf-8")
+	setImmutable(w, "text/css; charset=utf-8")
 	wanted := color(raw)
 	_, _ = fmt.Fprintf(w, ":root{--accent:light-dark(%s,%s)}\n", wanted.on(lightGround, color{}), wanted.on(darkGround, color{255, 255, 255}))
 }

@@ -26,8 +26,8 @@ func Missing() map[string][]string {
 				missing[t.code] = append(missing[t.code], "did "+key)
 			}
 		}
-		for i, h := range english.happenings {
-			if i >= len(t.happenings) || t.happenings[i].kind != h.kind || t.happenings[i].name == "" || t.happenings[i].example == "" {
+		for i, h := range english.topics {
+			if i >= len(t.topics) || t.topics[i].kind != h.kind || t.topics[i].name == "" || t.topics[i].example == "" {
 				missing[t.code] = append(missing[t.code], h.kind)
 			}
 		}

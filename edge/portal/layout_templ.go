@@ -471,7 +471,7 @@ func note(title, text string) templ.Component {
 
 // sessionExpired explains how to get a new session. The script reveals the last paragraph if it has saved form
 // input.
-func turnedAway(t *texts) templ.Component {
+func sessionExpired(t *texts) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

@@ -22,18 +22,18 @@ const notifyPath = "/portal/notify"
 // sends through one of the planner's accounts, plus mappings from the guest's channels. Both are created only
 // after the guest has entered the code that was sent to the address.
 func (p *Portal) routeNotify(mux *http.ServeMux) {
-	p.endpoint(mux, "GET "+notifyPath, p.showWays)
+	p.endpoint(mux, "GET "+notifyPath, p.showContacts)
 	p.endpoint(mux, "POST "+notifyPath, p.askForCode)
 	p.endpoint(mux, "POST "+notifyPath+"/confirm", p.confirm)
 	p.endpoint(mux, "POST "+notifyPath+"/forget", p.forgetCode)
-	p.endpoint(mux, "GET "+notifyPath+"/{id}", p.showWay)
-	p.endpoint(mux, "POST "+notifyPath+"/{id}", p.changeWay)
-	p.endpoint(mux, "POST "+notifyPath+"/{id}/test", p.testWay)
-	p.endpoint(mux, "POST "+notifyPath+"/{id}/delete", p.deleteWay)
+	p.endpoint(mux, "GET "+notifyPath+"/{id}", p.showContact)
+	p.endpoint(mux, "POST "+notifyPath+"/{id}", p.changeContact)
+	p.endpoint(mux, "POST "+notifyPath+"/{id}/test", p.testContact)
+	p.endpoint(mux, "POST "+notifyPath+"/{id}/delete", p.deleteContact)
 }
 
 // preferences says which updates a guest wants, and when.
-type wish struct {
+type preferences struct {
 	Types  []string          `json:"types"`
 	Zone   string            `json:"zone,omitempty"` // time zone for the times in messages; empty if unknown
 	Quiet  *event.QuietHours `json:"quiet,omitempty"`
@@ -42,7 +42,7 @@ type wish struct {
 }
 
 // target converts the preferences to a mapping target.
-func (w *wish) target(integration string) event.Target {
+func (w *preferences) target(integration string) event.Target {
 	t := event.Target{Integration: integration, QuietHours: w.Quiet}
 	if w.Window > 0 {
 		t.Digest = &event.Digest{Window: w.Window}
@@ -54,8 +54,8 @@ func (w *wish) target(integration string) event.Target {
 }
 
 // preferencesOf is the inverse of target.
-func (v *visit) wishOf(m *api.Mapping, t *event.Target) wish {
-	w := wish{Types: m.Types, Quiet: t.QuietHours, Urgent: len(t.Critical) > 0}
+func (v *visit) preferencesOf(m *api.Mapping, t *event.Target) preferences {
+	w := preferences{Types: m.Types, Quiet: t.QuietHours, Urgent: len(t.Critical) > 0}
 	if t.Digest != nil {
 		w.Window = t.Digest.Window
 	}
@@ -66,11 +66,11 @@ func (v *visit) wishOf(m *api.Mapping, t *event.Target) wish {
 }
 
 // choices returns the event types that a guest can choose from, with custom types last.
-func (v *visit) choices() []happening {
-	all := slices.Clone(v.happenings)
+func (v *visit) choices() []topic {
+	all := slices.Clone(v.topics)
 	for _, t := range v.OwnTypes() {
-		if !slices.ContainsFunc(all, func(h happening) bool { return h.kind == t.Name }) {
-			all = append(all, happening{t.Name, t.Title, t.Description})
+		if !slices.ContainsFunc(all, func(h topic) bool { return h.kind == t.Name }) {
+			all = append(all, topic{t.Name, t.Title, t.Description})
 		}
 	}
 	return all
@@ -84,13 +84,13 @@ func (v *visit) allKinds() (all []string) {
 }
 
 // defaultPreferences returns the initial values of the form.
-func (v *visit) firstWish() wish {
-	return wish{Types: v.allKinds(), Urgent: true}
+func (v *visit) defaultPreferences() preferences {
+	return preferences{Types: v.allKinds(), Urgent: true}
 }
 
 // readPreferences reads the submitted form.
-func readWish(r *http.Request) wish {
-	w := wish{Urgent: r.PostFormValue("urgent") != "", Zone: strings.TrimSpace(r.PostFormValue("zone"))}
+func readPreferences(r *http.Request) preferences {
+	w := preferences{Urgent: r.PostFormValue("urgent") != "", Zone: strings.TrimSpace(r.PostFormValue("zone"))}
 	w.Types = r.PostForm["type"] // PostFormValue has parsed the form
 	if r.PostFormValue("quiet") != "" {
 		w.Quiet = &event.QuietHours{From: r.PostFormValue("from"), To: r.PostFormValue("to"), TimeZone: w.Zone}
@@ -102,11 +102,11 @@ func readWish(r *http.Request) wish {
 }
 
 // contact is an address at which the guest receives notifications.
-type way struct {
-	told    api.Told
-	vendor  string
-	wish    wish
-	trouble bool
+type contact struct {
+	told        api.Told
+	vendor      string
+	preferences preferences
+	trouble     bool
 }
 
 // account is one of the planner's integrations through which notifications can be sent.
@@ -122,7 +122,7 @@ func (v *visit) accounts() (all []account) {
 }
 
 // contacts returns the guest's confirmed contacts.
-func (v *visit) ways() (all []way, err error) {
+func (v *visit) contacts() (all []contact, err error) {
 	systems, err := v.Integrations(v.Context(), "", 1000)
 	if err != nil {
 		return nil, err
@@ -140,14 +140,14 @@ func (v *visit) ways() (all []way, err error) {
 			Zone         string `json:"time_zone"`
 		}
 		_ = json.Unmarshal(in.Settings, &settings) // StoreTold wrote these settings, so they are valid
-		one := way{vendor: in.Vendor, trouble: len(in.Problems) > 0}
+		one := contact{vendor: in.Vendor, trouble: len(in.Problems) > 0}
 		one.told = api.Told{ID: in.ID, Account: in.Account, Address: settings.To, Language: settings.Language, TimeZone: settings.Zone}
 		for i := range mappings {
 			if t := targetOf(&mappings[i], in.ID); t != nil {
-				one.wish = v.wishOf(&mappings[i], t)
+				one.preferences = v.preferencesOf(&mappings[i], t)
 			}
 		}
-		one.wish.Zone = settings.Zone
+		one.preferences.Zone = settings.Zone
 		all = append(all, one)
 	}
 	return all, nil
@@ -164,31 +164,31 @@ func targetOf(m *api.Mapping, integration string) *event.Target {
 }
 
 // contact returns the guest's contact with the given integration ID.
-func (v *visit) way(id string) (way, error) {
-	all, err := v.ways()
+func (v *visit) contact(id string) (contact, error) {
+	all, err := v.contacts()
 	if err != nil {
-		return way{}, err
+		return contact{}, err
 	}
-	at := slices.IndexFunc(all, func(w way) bool { return w.told.ID == id })
+	at := slices.IndexFunc(all, func(w contact) bool { return w.told.ID == id })
 	if at < 0 {
-		return way{}, problem.New(problem.IntegrationUnknown, "there is no integration %.80q", id)
+		return contact{}, problem.New(problem.IntegrationUnknown, "there is no integration %.80q", id)
 	}
 	return all[at], nil
 }
 
 // contactForm is a submitted form and its validation error.
-type entered struct {
+type contactForm struct {
 	account, address string
-	wish             wish
+	preferences      preferences
 	wrong            string // error message for the guest
 }
 
-func (p *Portal) showWays(w http.ResponseWriter, v *visit) {
-	p.waysWith(w, v, http.StatusOK, entered{wish: v.firstWish()})
+func (p *Portal) showContacts(w http.ResponseWriter, v *visit) {
+	p.showContactsWith(w, v, http.StatusOK, contactForm{preferences: v.defaultPreferences()})
 }
 
-func (p *Portal) waysWith(w http.ResponseWriter, v *visit, status int, form entered) {
-	all, err := v.ways()
+func (p *Portal) showContactsWith(w http.ResponseWriter, v *visit, status int, form contactForm) {
+	all, err := v.contacts()
 	if err != nil {
 		p.fail(w, v, err)
 		return
@@ -198,11 +198,11 @@ func (p *Portal) waysWith(w http.ResponseWriter, v *visit, status int, form ente
 		p.fail(w, v, err)
 		return
 	}
-	p.send(w, v.Request, status, layout(v, v.notifyTitle, notifyPath, waysPage(v, all, v.accounts(), waiting, form)))
+	p.send(w, v.Request, status, layout(v, v.notifyTitle, notifyPath, contactsPage(v, all, v.accounts(), waiting, form)))
 }
 
 // validate returns an error message for the guest, or "" if the preferences are valid.
-func (v *visit) wrongWith(w *wish) string {
+func (v *visit) validate(w *preferences) string {
 	if len(w.Types) == 0 {
 		return v.chooseNews
 	}
@@ -217,22 +217,22 @@ func (v *visit) wrongWith(w *wish) string {
 
 // askForCode sends a code to the submitted address, and stores the preferences until the code is confirmed.
 func (p *Portal) askForCode(w http.ResponseWriter, v *visit) {
-	form := entered{account: v.PostFormValue("account"), address: strings.TrimSpace(v.PostFormValue("address")), wish: readWish(v.Request)}
+	form := contactForm{account: v.PostFormValue("account"), address: strings.TrimSpace(v.PostFormValue("address")), preferences: readPreferences(v.Request)}
 	accounts := v.accounts()
 	at := slices.IndexFunc(accounts, func(a account) bool { return a.id == form.account })
 	if at < 0 {
-		form.wrong = v.chooseWay
+		form.wrong = v.chooseContact
 	} else {
-		form.wrong = v.wrongWith(&form.wish)
+		form.wrong = v.validate(&form.preferences)
 	}
 	if form.wrong == "" {
 		form.wrong = p.sendCode(v, accounts[at], &form)
 	}
 	if form.wrong != "" {
-		p.waysWith(w, v, http.StatusUnprocessableEntity, form)
+		p.showContactsWith(w, v, http.StatusUnprocessableEntity, form)
 		return
 	}
-	goOn(w, v, notifyPath, "code")
+	redirect(w, v, notifyPath, "code")
 }
 
 // language returns the page's language, or "" for WhatsApp, where the planner's templates set the language.
@@ -244,41 +244,41 @@ func (v *visit) language(vendor string) string {
 }
 
 // changeContact saves new preferences for a contact.
-func (p *Portal) changeWay(w http.ResponseWriter, v *visit) {
-	one, err := v.way(v.PathValue("id"))
+func (p *Portal) changeContact(w http.ResponseWriter, v *visit) {
+	one, err := v.contact(v.PathValue("id"))
 	if err != nil {
 		p.fail(w, v, err)
 		return
 	}
-	one.wish = readWish(v.Request)
-	if wrong := v.wrongWith(&one.wish); wrong != "" {
-		p.send(w, v.Request, http.StatusUnprocessableEntity, layout(v, v.notifyTitle, notifyPath, wayPage(v, &one, wrong)))
+	one.preferences = readPreferences(v.Request)
+	if wrong := v.validate(&one.preferences); wrong != "" {
+		p.send(w, v.Request, http.StatusUnprocessableEntity, layout(v, v.notifyTitle, notifyPath, contactPage(v, &one, wrong)))
 		return
 	}
-	err = v.mapWish(v.Context(), one.told.ID, &one.wish)
-	if err == nil && one.wish.Zone != one.told.TimeZone {
-		one.told.TimeZone = one.wish.Zone
+	err = v.applyPreferences(v.Context(), one.told.ID, &one.preferences)
+	if err == nil && one.preferences.Zone != one.told.TimeZone {
+		one.told.TimeZone = one.preferences.Zone
 		_, err = v.StoreTold(v.Context(), one.told)
 	}
 	if err != nil {
 		p.fail(w, v, err)
 		return
 	}
-	goOn(w, v, notifyPath, "saved")
+	redirect(w, v, notifyPath, "saved")
 }
 
-func (p *Portal) showWay(w http.ResponseWriter, v *visit) {
-	one, err := v.way(v.PathValue("id"))
+func (p *Portal) showContact(w http.ResponseWriter, v *visit) {
+	one, err := v.contact(v.PathValue("id"))
 	if err != nil {
 		p.fail(w, v, err)
 		return
 	}
-	p.show(w, v, v.notifyTitle, notifyPath, wayPage(v, &one, ""))
+	p.show(w, v, v.notifyTitle, notifyPath, contactPage(v, &one, ""))
 }
 
 // applyPreferences maps the guest's channels to an integration with the given preferences. It updates existing
 // mappings in place instead of recreating them, so that no event is missed.
-func (v *visit) mapWish(ctx context.Context, integration string, w *wish) error {
+func (v *visit) applyPreferences(ctx context.Context, integration string, w *preferences) error {
 	stored, err := v.Mappings(ctx, "", 1000)
 	if err != nil {
 		return err
@@ -310,23 +310,23 @@ func (v *visit) mapWish(ctx context.Context, integration string, w *wish) error 
 }
 
 // testContact sends a test message.
-func (p *Portal) testWay(w http.ResponseWriter, v *visit) {
-	one, err := v.way(v.PathValue("id"))
+func (p *Portal) testContact(w http.ResponseWriter, v *visit) {
+	one, err := v.contact(v.PathValue("id"))
 	if err != nil {
 		p.fail(w, v, err)
 		return
 	}
-	came, err := v.Test(v.Context(), one.told.ID)
-	if err != nil || came.Verdict != adapter.KindDelivered.String() {
-		goOn(w, v, notifyPath, "untested")
+	attempt, err := v.Test(v.Context(), one.told.ID)
+	if err != nil || attempt.Verdict != adapter.KindDelivered.String() {
+		redirect(w, v, notifyPath, "untested")
 		return
 	}
-	goOn(w, v, notifyPath, "tested")
+	redirect(w, v, notifyPath, "tested")
 }
 
 // deleteContact stops the notifications to a contact.
-func (p *Portal) deleteWay(w http.ResponseWriter, v *visit) {
-	one, err := v.way(v.PathValue("id"))
+func (p *Portal) deleteContact(w http.ResponseWriter, v *visit) {
+	one, err := v.contact(v.PathValue("id"))
 	if err == nil {
 		err = v.removeSystem(one.told.ID)
 	}
@@ -334,7 +334,7 @@ func (p *Portal) deleteWay(w http.ResponseWriter, v *visit) {
 		p.fail(w, v, err)
 		return
 	}
-	goOn(w, v, notifyPath, "removed")
+	redirect(w, v, notifyPath, "removed")
 }
 
 // removeSystem deletes an integration and the mappings that have no other target.
@@ -354,6 +354,6 @@ func (v *visit) removeSystem(integration string) error {
 }
 
 // contactName returns the display name of a notification vendor.
-func (t *texts) wayName(vendor string) string {
+func (t *texts) contactName(vendor string) string {
 	return cmp.Or(map[string]string{"email": t.email, "whatsapp": "WhatsApp", "sms": "SMS"}[vendor], vendor)
 }

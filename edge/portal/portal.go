@@ -17,7 +17,7 @@ type Config struct {
 	API       *api.API // must be mounted before the portal serves requests
 	Sessions  *access.Sessions
 	Calendars *Calendars
-	Codes     Codes // the event log's short-lived "answers" bucket
+	Codes     Codes    // the event log's short-lived "answers" bucket
 	Frames    []string // origins that may embed the portal in a frame, such as https://planner.example
 	Logger    zerolog.Logger
 	Now       func() time.Time // default time.Now
@@ -60,7 +60,7 @@ func (p *Portal) Mount(mux *http.ServeMux) {
 	p.routeSystems(mux)
 	mux.HandleFunc("GET /portal/assets/{name}", p.assets.serve)
 	mux.HandleFunc("GET /portal/colors/{color}", serveColors)
-	mux.Handle("/portal/", p.guest(p.nothing))
+	mux.Handle("/portal/", p.guest(p.notFound))
 }
 
 // endpoint registers a route that needs a guest session.

@@ -21,7 +21,7 @@ func (p *Portal) routeSent(mux *http.ServeMux) {
 }
 
 // update is a delivery to one of the guest's systems.
-type sent struct {
+type update struct {
 	kind    string
 	to      string // the system's name
 	at      time.Time
@@ -31,12 +31,12 @@ type sent struct {
 }
 
 // outcomePending marks a delivery that has not finished, because the system is down or the delivery is held.
-const onItsWay event.Outcome = "waiting"
+const outcomePending event.Outcome = "waiting"
 
 // weddingUpdates is the list of updates about one wedding.
-type about struct {
-	name string
-	sent []sent
+type weddingUpdates struct {
+	name    string
+	updates []update
 }
 
 // trouble is a system that is not receiving updates.
@@ -61,8 +61,8 @@ func (p *Portal) showSent(w http.ResponseWriter, v *visit) {
 		return
 	}
 	list, next, err := v.sentList(all)
-	less := err != nil && isMissing(err)
-	if err != nil && !less {
+	partial := err != nil && isMissing(err)
+	if err != nil && !partial {
 		p.fail(w, v, err)
 		return
 	}
@@ -72,7 +72,7 @@ func (p *Portal) showSent(w http.ResponseWriter, v *visit) {
 			letters++
 		}
 	}
-	p.show(w, v, v.sentTitle, home, sentPage(v, v.troubles(all), v.byWedding(list), letters, less, next))
+	p.show(w, v, v.sentTitle, home, sentPage(v, v.troubles(all), v.byWedding(list), letters, partial, next))
 }
 
 // isMissing reports whether err means that ClickHouse is not configured or not responding.
@@ -100,7 +100,7 @@ func systemName(in *api.Integration) string {
 
 // sentRow is an update with the IDs of its event and wedding.
 type sentRow struct {
-	sent
+	update
 	event, wedding string
 }
 
@@ -114,7 +114,7 @@ func (v *visit) sentList(all []api.Integration) (list []sentRow, next string, er
 	if after == "" {
 		waiting, _, _ := v.FindWaiting(v.Context(), api.WaitingSought{Paging: api.Paging{Limit: sentShown}}) // on error, still show the finished ones
 		for _, w := range waiting {
-			list = append(list, sentRow{sent{kind: w.EventType, to: names[w.Integration], at: w.AcceptedAt, outcome: onItsWay}, w.EventID, w.WeddingID})
+			list = append(list, sentRow{update{kind: w.EventType, to: names[w.Integration], at: w.AcceptedAt, outcome: outcomePending}, w.EventID, w.WeddingID})
 		}
 	}
 	letters, _, err := v.DeadLetters(v.Context(), api.DeadFilter{}, 0, lettersShown)
@@ -132,7 +132,7 @@ func (v *visit) sentList(all []api.Integration) (list []sentRow, next string, er
 			continue // a replayed delivery has several rows, and the newest counts
 		}
 		seen[r.ID] = true
-		one := sentRow{sent{r.EventType, names[r.Integration], r.FinishedAt, r.Outcome, r.Reason, 0}, r.EventID, r.WeddingID}
+		one := sentRow{update{r.EventType, names[r.Integration], r.FinishedAt, r.Outcome, r.Reason, 0}, r.EventID, r.WeddingID}
 		if l := byDelivery[r.ID]; l != nil && r.Outcome == event.Dead {
 			one.letter = l.Seq
 		}
@@ -140,7 +140,7 @@ func (v *visit) sentList(all []api.Integration) (list []sentRow, next string, er
 	}
 	for _, l := range letters {
 		if d := &l.Letter.Delivery; after == "" && !seen[d.ID] {
-			list = append(list, sentRow{sent{d.EventType, names[d.Integration], l.Letter.DiedAt, event.Dead, l.Letter.Reason, l.Seq}, d.EventID, d.WeddingID})
+			list = append(list, sentRow{update{d.EventType, names[d.Integration], l.Letter.DiedAt, event.Dead, l.Letter.Reason, l.Seq}, d.EventID, d.WeddingID})
 		}
 	}
 	slices.SortStableFunc(list, func(a, b sentRow) int { return b.at.Compare(a.at) })
@@ -148,16 +148,16 @@ func (v *visit) sentList(all []api.Integration) (list []sentRow, next string, er
 }
 
 // byWedding groups updates by wedding. The wedding with the newest update comes first.
-func (v *visit) byWedding(list []sentRow) (all []about) {
+func (v *visit) byWedding(list []sentRow) (all []weddingUpdates) {
 	names, at := v.coupleNames(), map[string]int{}
 	for _, s := range list {
 		i, known := at[s.wedding]
 		if !known {
 			i = len(all)
 			at[s.wedding] = i
-			all = append(all, about{name: cmp.Or(names[s.wedding], s.wedding, v.otherNews)})
+			all = append(all, weddingUpdates{name: cmp.Or(names[s.wedding], s.wedding, v.otherNews)})
 		}
-		all[i].sent = append(all[i].sent, s.sent)
+		all[i].updates = append(all[i].updates, s.update)
 	}
 	return all
 }
@@ -237,9 +237,9 @@ func (p *Portal) retry(w http.ResponseWriter, v *visit) {
 	case err != nil && problem.Of(err).Code != problem.ReplayImpossible:
 		p.fail(w, v, err)
 	case err != nil || !went:
-		goOn(w, v, home, "stuck")
+		redirect(w, v, home, "stuck")
 	default:
-		goOn(w, v, home, "retried")
+		redirect(w, v, home, "retried")
 	}
 }
 

@@ -68,12 +68,12 @@ type system struct {
 	desc   adapter.Description
 	tests  []api.EventType // event types that have a sample
 	fails  bool
-	form   string // for a new system, the token that prevents creating it twice
-	values url.Values // form values
+	form   string        // for a new system, the token that prevents creating it twice
+	values url.Values    // form values
 	wrong  []api.Problem // validation errors, shown next to their fields
-	made   event.Secret // a new secret, shown once
-	name   string // the name of that secret
-	told   string // result of the last action
+	made   event.Secret  // a new secret, shown once
+	name   string        // the name of that secret
+	told   string        // result of the last action
 	bad    bool
 }
 
@@ -102,7 +102,7 @@ func refuses(in *api.Integration, h *event.Health) bool {
 }
 
 // needAttention returns the IDs of the systems that the guest should check.
-func (v *visit) needing(all []api.Integration) []string {
+func (v *visit) needAttention(all []api.Integration) []string {
 	var ids []string
 	for _, t := range v.troubles(all) {
 		ids = append(ids, t.id)
@@ -126,7 +126,7 @@ func (p *Portal) showSystems(w http.ResponseWriter, v *visit) {
 		_, err := describe(in.Vendor)
 		return err != nil || in.Account != ""
 	})
-	p.show(w, v, v.systemsTitle, systemsPath, systemsPage(v, all, v.needing(all), connectable()))
+	p.show(w, v, v.systemsTitle, systemsPath, systemsPage(v, all, v.needAttention(all), connectable()))
 }
 
 func (p *Portal) showVendor(w http.ResponseWriter, v *visit) {
@@ -145,7 +145,7 @@ func (p *Portal) showVendor(w http.ResponseWriter, v *visit) {
 }
 
 // fixable returns the problems that the guest can fix in the form. Generated secrets are created in a later step.
-func left(d *adapter.Description, all []api.Problem) []api.Problem {
+func fixable(d *adapter.Description, all []api.Problem) []api.Problem {
 	return slices.DeleteFunc(all, func(p api.Problem) bool {
 		return slices.ContainsFunc(d.Secrets, func(f adapter.Field) bool { return f.Makeable && p.Field == api.SecretField+f.Name })
 	})
@@ -163,7 +163,7 @@ func (p *Portal) connect(w http.ResponseWriter, v *visit) {
 	s.form = cmp.Or(s.values.Get("form"), rand.Text())
 	settings, secrets := api.SettingsOf(s.values, d.Settings), api.SecretsOf(s.values, d.Secrets)
 	s.wrong, err = v.Check(v.Context(), api.Checked{Vendor: d.Vendor, Settings: settings, Secrets: secrets})
-	s.wrong = left(&d, s.wrong)
+	s.wrong = fixable(&d, s.wrong)
 	if err == nil && len(s.wrong) > 0 {
 		p.send(w, v.Request, http.StatusUnprocessableEntity, layout(v, d.Name, systemsPath, vendorPage(v, &s)))
 		return
@@ -185,13 +185,13 @@ func (p *Portal) connect(w http.ResponseWriter, v *visit) {
 		}
 	}
 	if err == nil {
-		err = v.mapWish(v.Context(), made.ID, &wish{Types: d.Sends})
+		err = v.applyPreferences(v.Context(), made.ID, &preferences{Types: d.Sends})
 	}
 	if err != nil {
 		p.fail(w, v, err)
 		return
 	}
-	goOn(w, v, systemsPath+"/"+made.ID, "connected")
+	redirect(w, v, systemsPath+"/"+made.ID, "connected")
 }
 
 // form returns the submitted values. It ignores parse errors.
@@ -231,7 +231,7 @@ func (p *Portal) changeSystem(w http.ResponseWriter, v *visit) {
 			return err
 		}
 		s.values = form
-		if s.wrong = left(&s.desc, wrong); len(s.wrong) > 0 {
+		if s.wrong = fixable(&s.desc, wrong); len(s.wrong) > 0 {
 			return nil
 		}
 		changed := s.Integration
@@ -271,7 +271,7 @@ func (p *Portal) makeSecret(w http.ResponseWriter, v *visit) {
 	p.withSystem(w, v, func(s *system) (err error) {
 		s.name = v.PathValue("name")
 		if s.made, err = v.RotateSecret(v.Context(), s.ID, s.name); err == nil {
-			s.Problems = left(&s.desc, s.Problems)
+			s.Problems = fixable(&s.desc, s.Problems)
 		}
 		return err
 	})
@@ -280,18 +280,18 @@ func (p *Portal) makeSecret(w http.ResponseWriter, v *visit) {
 // testSystem sends a sample of one event type.
 func (p *Portal) testSystem(w http.ResponseWriter, v *visit) {
 	p.withSystem(w, v, func(s *system) error {
-		came, err := v.TestType(v.Context(), s.ID, v.PostFormValue("type"))
+		attempt, err := v.TestType(v.Context(), s.ID, v.PostFormValue("type"))
 		switch {
 		case err != nil && problem.Of(err).Status >= http.StatusInternalServerError, err != nil && problem.Of(err).Status == http.StatusUnprocessableEntity:
 			s.told, s.bad = v.notReady, true
 		case err != nil:
 			return err
-		case came.Verdict == adapter.KindDelivered.String():
+		case attempt.Verdict == adapter.KindDelivered.String():
 			s.told = v.tookTest
-		case came.Status == 0:
+		case attempt.Status == 0:
 			s.told, s.bad = v.noAnswer+" "+v.checkAddress, true
 		default:
-			s.told, s.bad = with(v.refusedTest, came.Status)+" "+came.Detail, true
+			s.told, s.bad = with(v.refusedTest, attempt.Status)+" "+attempt.Detail, true
 		}
 		return nil
 	})
@@ -306,7 +306,7 @@ func (p *Portal) deleteSystem(w http.ResponseWriter, v *visit) {
 		p.fail(w, v, err)
 		return
 	}
-	goOn(w, v, systemsPath, "disconnected")
+	redirect(w, v, systemsPath, "disconnected")
 }
 
 // guide returns the vendor's setup guide in the page's language.
@@ -317,7 +317,7 @@ func (v *visit) guide(s *system) guides.Guide {
 
 // localize translates a generic field into the page's language. Vendor-specific fields stay in English. It also
 // returns the language of the result.
-func (v *visit) inOwnWords(f adapter.Field) (adapter.Field, string) {
+func (v *visit) localize(f adapter.Field) (adapter.Field, string) {
 	if own, has := v.fields[f.Name]; has && f.Label == webhookAddress {
 		f.Label, f.Help = own[0], own[1]
 		return f, v.code
@@ -341,7 +341,7 @@ func (s *system) reason(field string) string {
 // splitFields separates the fields that most guests fill in from the advanced ones. If a vendor has no required
 // field, for example because it offers several ways to authenticate, the common fields are those that have no
 // default and are not marked Seldom.
-func needed(d *adapter.Description, fields []adapter.Field) (most, others []adapter.Field) {
+func splitFields(d *adapter.Description, fields []adapter.Field) (most, others []adapter.Field) {
 	some := slices.ContainsFunc(slices.Concat(d.Settings, d.Secrets), func(f adapter.Field) bool { return f.Required })
 	for _, f := range fields {
 		switch {

@@ -21,7 +21,7 @@ type texts struct {
 	gone, goneText                                string
 	sentTitle                                     string
 	did                                           map[string]string // confirmations, by the value of the "did" query parameter
-	happenings                                    []happening
+	topics                                        []topic
 	outages                                       map[string]string // names of outage notices, by event type
 	somethingElse                                 string
 	otherNews                                     string // heading for updates without a wedding
@@ -44,9 +44,9 @@ type texts struct {
 	quietHours, from, until, zone, zoneHelp   string
 	urgent, outageHelp                        string
 	change, save, test, remove, back          string
-	chooseWay, chooseNews, wrongHours         string
+	chooseContact, chooseNews, wrongHours     string
 	wrongAddress, notSent, tooMany, wrongCode string
-	codeHelp, wayBroken                       string
+	codeHelp, contactBroken                   string
 	kinds                                     string // %d event types
 	quietFrom                                 string // %s to %s
 
@@ -70,11 +70,11 @@ type texts struct {
 }
 
 // topic is an event type with the name and example that guests see.
-type happening struct{ kind, name, example string }
+type topic struct{ kind, name, example string }
 
 // topicName returns the translated name of an event type, or the title of a custom type.
-func (v *visit) happened(kind string) string {
-	for _, h := range v.happenings {
+func (v *visit) topicName(kind string) string {
+	for _, h := range v.topics {
 		if h.kind == kind {
 			return h.name
 		}
@@ -121,7 +121,7 @@ var english = texts{ //nolint:gosec // these are page texts, not credentials
 		"tested":       "We have sent you a test message.",
 		"untested":     "We could not send the test message. Please try again later.",
 	},
-	happenings: []happening{
+	topics: []topic{
 		{adapter.TypeTimelineUpdated, "Schedule changed", "The ceremony starts at 16:00 instead of 15:00."},
 		{adapter.TypeWeddingDateChanged, "Wedding date changed", "The wedding moves from 20 June to 5 September."},
 		{adapter.TypeWeddingCancelled, "Wedding cancelled", "Amélie & Jonas have cancelled their wedding on 20 June."},
@@ -168,16 +168,16 @@ var english = texts{ //nolint:gosec // these are page texts, not credentials
 	urgent:     "Always notify me immediately if a wedding is cancelled or its date changes",
 	outageHelp: "We also notify you if one of your systems has been unreachable for an hour, but not during quiet hours.",
 	change:     "Edit", save: "Save", test: "Send a test", remove: "Remove", back: "Back",
-	chooseWay:    "Please choose how we should contact you.",
-	chooseNews:   "Please choose at least one type of update.",
-	wrongHours:   "Please check the quiet hours and the time zone. Enter times such as 22:00 and 07:00, and a time zone such as Europe/Berlin.",
-	wrongAddress: "This address or number is not valid. Phone numbers must start with the country code, such as +44.",
-	notSent:      "We could not send the code. Please check the address or number, or choose another contact method.",
-	tooMany:      "You have requested too many codes in the past hour. Please try again later.",
-	wrongCode:    "The code is incorrect or has expired. Please check it, or request a new one.",
-	codeHelp:     "Enter this code on the page where you requested it. If you did not request it, you can ignore this message.",
-	wayBroken:    "These notifications are not working right now. Please contact your planner.",
-	kinds:        "Update types: %d", quietFrom: "Quiet hours %s–%s",
+	chooseContact: "Please choose how we should contact you.",
+	chooseNews:    "Please choose at least one type of update.",
+	wrongHours:    "Please check the quiet hours and the time zone. Enter times such as 22:00 and 07:00, and a time zone such as Europe/Berlin.",
+	wrongAddress:  "This address or number is not valid. Phone numbers must start with the country code, such as +44.",
+	notSent:       "We could not send the code. Please check the address or number, or choose another contact method.",
+	tooMany:       "You have requested too many codes in the past hour. Please try again later.",
+	wrongCode:     "The code is incorrect or has expired. Please check it, or request a new one.",
+	codeHelp:      "Enter this code on the page where you requested it. If you did not request it, you can ignore this message.",
+	contactBroken: "These notifications are not working right now. Please contact your planner.",
+	kinds:         "Update types: %d", quietFrom: "Quiet hours %s–%s",
 
 	calendarTitle: "Calendar",
 	calendarIntro: "See all your weddings in the calendar app you already use. Changes appear automatically.",
@@ -230,7 +230,7 @@ var german = texts{ //nolint:gosec // these are page texts, not credentials
 		"tested":       "Wir haben Ihnen eine Testnachricht gesendet.",
 		"untested":     "Die Testnachricht konnte nicht gesendet werden. Bitte versuchen Sie es später noch einmal.",
 	},
-	happenings: []happening{
+	topics: []topic{
 		{adapter.TypeTimelineUpdated, "Ablauf geändert", "Die Trauung beginnt um 16 statt um 15 Uhr."},
 		{adapter.TypeWeddingDateChanged, "Hochzeit verschoben", "Neuer Termin: 5. September statt 20. Juni."},
 		{adapter.TypeWeddingCancelled, "Hochzeit abgesagt", "Amélie & Jonas haben ihre Hochzeit am 20. Juni abgesagt."},
@@ -277,16 +277,16 @@ var german = texts{ //nolint:gosec // these are page texts, not credentials
 	urgent:     "Bei abgesagten oder verschobenen Hochzeiten immer sofort benachrichtigen",
 	outageHelp: "Wir benachrichtigen Sie auch, wenn eines Ihrer Systeme eine Stunde lang nicht erreichbar ist, allerdings nicht während der Ruhezeit.",
 	change:     "Bearbeiten", save: "Speichern", test: "Test senden", remove: "Entfernen", back: "Zurück",
-	chooseWay:    "Bitte wählen Sie aus, wie Sie benachrichtigt werden möchten.",
-	chooseNews:   "Bitte wählen Sie mindestens ein Thema aus.",
-	wrongHours:   "Bitte prüfen Sie Ruhezeit und Zeitzone. Gültig sind Uhrzeiten wie 22:00 oder 07:00 und Zeitzonen wie Europe/Berlin.",
-	wrongAddress: "Diese Adresse oder Nummer ist ungültig. Handynummern müssen mit der Ländervorwahl beginnen, z. B. +49.",
-	notSent:      "Der Code konnte nicht gesendet werden. Bitte prüfen Sie Ihre Eingabe oder wählen Sie einen anderen Kontaktweg.",
-	tooMany:      "Sie haben in der letzten Stunde zu viele Codes angefordert. Bitte versuchen Sie es später noch einmal.",
-	wrongCode:    "Der Code ist falsch oder abgelaufen. Bitte prüfen Sie ihn oder fordern Sie einen neuen an.",
-	codeHelp:     "Geben Sie den Code auf der Seite ein, auf der Sie ihn angefordert haben. Falls Sie keinen Code angefordert haben, können Sie diese Nachricht ignorieren.",
-	wayBroken:    "Diese Benachrichtigung funktioniert zurzeit nicht. Bitte wenden Sie sich an Ihren Hochzeitsplaner.",
-	kinds:        "Themen: %d", quietFrom: "Ruhezeit %s–%s Uhr",
+	chooseContact: "Bitte wählen Sie aus, wie Sie benachrichtigt werden möchten.",
+	chooseNews:    "Bitte wählen Sie mindestens ein Thema aus.",
+	wrongHours:    "Bitte prüfen Sie Ruhezeit und Zeitzone. Gültig sind Uhrzeiten wie 22:00 oder 07:00 und Zeitzonen wie Europe/Berlin.",
+	wrongAddress:  "Diese Adresse oder Nummer ist ungültig. Handynummern müssen mit der Ländervorwahl beginnen, z. B. +49.",
+	notSent:       "Der Code konnte nicht gesendet werden. Bitte prüfen Sie Ihre Eingabe oder wählen Sie einen anderen Kontaktweg.",
+	tooMany:       "Sie haben in der letzten Stunde zu viele Codes angefordert. Bitte versuchen Sie es später noch einmal.",
+	wrongCode:     "Der Code ist falsch oder abgelaufen. Bitte prüfen Sie ihn oder fordern Sie einen neuen an.",
+	codeHelp:      "Geben Sie den Code auf der Seite ein, auf der Sie ihn angefordert haben. Falls Sie keinen Code angefordert haben, können Sie diese Nachricht ignorieren.",
+	contactBroken: "Diese Benachrichtigung funktioniert zurzeit nicht. Bitte wenden Sie sich an Ihren Hochzeitsplaner.",
+	kinds:         "Themen: %d", quietFrom: "Ruhezeit %s–%s Uhr",
 
 	calendarTitle: "Kalender",
 	calendarIntro: "Alle Ihre Hochzeiten in Ihrem gewohnten Kalender. Änderungen werden automatisch übernommen.",

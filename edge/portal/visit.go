@@ -64,7 +64,7 @@ func (p *Portal) guest(h func(http.ResponseWriter, *visit)) http.Handler {
 	return p.protect(func(w http.ResponseWriter, r *http.Request) {
 		v, err := p.visitOf(r)
 		if err != nil {
-			p.turnAway(w, r)
+			p.denyAccess(w, r)
 			return
 		}
 		w.Header().Set("Content-Security-Policy", p.policy(v.page.Logo))
@@ -90,13 +90,13 @@ func (p *Portal) visitOf(r *http.Request) (*visit, error) {
 }
 
 func (p *Portal) routeEntry(mux *http.ServeMux) {
-	mux.Handle("GET "+enterPath, p.protect(p.askIn))
+	mux.Handle("GET "+enterPath, p.protect(p.showEntry))
 	mux.Handle("POST "+enterPath, p.protect(p.enter))
 }
 
 // showEntry shows a form that redeems the link with a POST. A GET, such as from a mail scanner, does not use it
 // up.
-func (p *Portal) askIn(w http.ResponseWriter, r *http.Request) {
+func (p *Portal) showEntry(w http.ResponseWriter, r *http.Request) {
 	t := textsFor(r)
 	p.send(w, r, http.StatusOK, bare(p, t, t.opening, entry(t, r.URL.Query().Get("link"))))
 }
@@ -106,7 +106,7 @@ func (p *Portal) enter(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case errors.Is(err, access.ErrUnknown), errors.Is(err, access.ErrExpired):
 		if _, err := p.visitOf(r); err != nil { // a guest who reloads the link already has a session
-			p.turnAway(w, r)
+			p.denyAccess(w, r)
 			return
 		}
 	case err != nil:
@@ -133,13 +133,13 @@ func (p *Portal) cookie(r *http.Request, token string) *http.Cookie {
 }
 
 // denyAccess shows a visitor without a session how to get one.
-func (p *Portal) turnAway(w http.ResponseWriter, r *http.Request) {
+func (p *Portal) denyAccess(w http.ResponseWriter, r *http.Request) {
 	t := textsFor(r)
-	p.send(w, r, http.StatusUnauthorized, bare(p, t, t.ended, turnedAway(t)))
+	p.send(w, r, http.StatusUnauthorized, bare(p, t, t.ended, sessionExpired(t)))
 }
 
 // notFound handles every unknown path.
-func (p *Portal) nothing(w http.ResponseWriter, v *visit) {
+func (p *Portal) notFound(w http.ResponseWriter, v *visit) {
 	p.fail(w, v, problem.New(problem.NotFound, "there is no page at %.200q", v.URL.Path))
 }
 
@@ -162,7 +162,7 @@ func (p *Portal) show(w http.ResponseWriter, v *visit, title, path string, body 
 }
 
 // redirect sends the guest to a page that shows the confirmation named by did.
-func goOn(w http.ResponseWriter, v *visit, path, did string) {
+func redirect(w http.ResponseWriter, v *visit, path, did string) {
 	http.Redirect(w, v.Request, path+"?did="+did, http.StatusSeeOther)
 }
 

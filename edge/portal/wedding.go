@@ -27,7 +27,7 @@ type weddingFacts struct {
 }
 
 // apply updates the calendar with an event's wedding details.
-func (c *calendar) take(ev *event.Event) {
+func (c *calendar) apply(ev *event.Event) {
 	var f weddingFacts
 	_ = json.Unmarshal(ev.Payload, &f) // fields of the wrong type are ignored
 	id := cmp.Or(ev.WeddingID, plainID(f.WeddingID), plainID(f.CoupleID))
@@ -83,7 +83,7 @@ func clipped(text string) string {
 }
 
 // prune drops weddings that are long past, and the earliest ones if there are too many.
-func (c *calendar) forget(now time.Time) {
+func (c *calendar) prune(now time.Time) {
 	maps.DeleteFunc(c.Weddings, func(_ string, w wedding) bool {
 		return now.Sub(cmp.Or(w.Start, w.Changed)) > keptAfter
 	})

@@ -8,7 +8,7 @@ import (
 
 // compressor compresses a stream piece by piece. Each piece consists of whole, byte-aligned deflate blocks that do
 // not refer to earlier data (RFC 1951). A piece can therefore be compressed once and sent to every reader.
-type squeezer struct {
+type compressor struct {
 	mu sync.Mutex
 	w  *flate.Writer // large, so allocated on first use
 }
@@ -17,7 +17,7 @@ type squeezer struct {
 var gzipHead = []byte{0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff}
 
 // compress compresses one piece. Writing to memory cannot fail.
-func (s *squeezer) squeeze(piece []byte) []byte {
+func (s *compressor) compress(piece []byte) []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var b bytes.Buffer

@@ -7,33 +7,33 @@ import (
 
 // cache stores query results per set of rights, so that many views share one query. Callers wait only for a query
 // with the same key.
-type shared[T any] struct {
-	mu   sync.Mutex
-	kept map[string]*found[T]
+type cache[T any] struct {
+	mu      sync.Mutex
+	entries map[string]*cacheEntry[T]
 }
 
 // cacheEntry is the result of one query for one set of rights.
-type found[T any] struct {
+type cacheEntry[T any] struct {
 	turn  chan struct{} // a lock that guards value and stale; a channel, so that waiting can be cancelled
 	value T
 	stale time.Time // when value expires
 	used  time.Time // guarded by cache.mu
-	last  *T // the latest value, or nil; guarded by cache.mu
+	last  *T        // the latest value, or nil; guarded by cache.mu
 }
 
 const (
-	sharedKept = time.Minute // unused entries are evicted after this time
-	sharedMost = 256 // above this size, the least recently used entry is evicted
+	cacheIdle = time.Minute // unused entries are evicted after this time
+	cacheSize = 256         // above this size, the least recently used entry is evicted
 )
 
 // get returns the cached value for the visitor's rights, and calls find if the value is older than every. A slow
 // result is kept longer, up to liveRest, so that find uses about 1/liveShare of a core at most.
-func (s *shared[T]) of(v *visit, every time.Duration, find func(*visit) (T, error)) (T, error) {
-	return s.about("", v, every, find)
+func (s *cache[T]) get(v *visit, every time.Duration, find func(*visit) (T, error)) (T, error) {
+	return s.getKeyed("", v, every, find)
 }
 
 // getKeyed is like get, for a cache with several values per set of rights.
-func (s *shared[T]) about(what string, v *visit, every time.Duration, find func(*visit) (T, error)) (T, error) {
+func (s *cache[T]) getKeyed(what string, v *visit, every time.Duration, find func(*visit) (T, error)) (T, error) {
 	var none T
 	f := s.entry(v.Caller().Rights() + what)
 	select {
@@ -60,7 +60,7 @@ func (s *shared[T]) about(what string, v *visit, every time.Duration, find func(
 }
 
 // peek returns the latest value without querying, so that a page opens immediately even if a node is unresponsive.
-func (s *shared[T]) known(v *visit) (value T) {
+func (s *cache[T]) peek(v *visit) (value T) {
 	f := s.entry(v.Caller().Rights())
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -71,34 +71,34 @@ func (s *shared[T]) known(v *visit) (value T) {
 }
 
 // entry returns the entry for a key, and creates it if necessary.
-func (s *shared[T]) entry(key string) *found[T] {
+func (s *cache[T]) entry(key string) *cacheEntry[T] {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := time.Now()
-	f := s.kept[key]
+	f := s.entries[key]
 	if f == nil {
-		s.forget(now)
-		if s.kept == nil {
-			s.kept = map[string]*found[T]{}
+		s.evict(now)
+		if s.entries == nil {
+			s.entries = map[string]*cacheEntry[T]{}
 		}
-		f = &found[T]{turn: make(chan struct{}, 1)}
-		s.kept[key] = f
+		f = &cacheEntry[T]{turn: make(chan struct{}, 1)}
+		s.entries[key] = f
 	}
 	f.used = now
 	return f
 }
 
 // evict removes unused entries and makes room for one more. The caller must hold s.mu.
-func (s *shared[T]) forget(now time.Time) {
+func (s *cache[T]) evict(now time.Time) {
 	oldest := ""
-	for key, f := range s.kept {
-		if now.Sub(f.used) > sharedKept {
-			delete(s.kept, key)
-		} else if oldest == "" || f.used.Before(s.kept[oldest].used) {
+	for key, f := range s.entries {
+		if now.Sub(f.used) > cacheIdle {
+			delete(s.entries, key)
+		} else if oldest == "" || f.used.Before(s.entries[oldest].used) {
 			oldest = key
 		}
 	}
-	if len(s.kept) >= sharedMost {
-		delete(s.kept, oldest)
+	if len(s.entries) >= cacheSize {
+		delete(s.entries, oldest)
 	}
 }

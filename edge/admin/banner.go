@@ -16,28 +16,28 @@ import (
 // badgeKind describes a counter in the navigation.
 type badgeKind struct {
 	id, one, many string
-	most          int // counting stops here; 0 means no limit
-	known         func(*visit) int // returns the cached count
+	most          int              // counting stops here; 0 means no limit
+	peek          func(*visit) int // returns the cached count
 }
 
 // badges returns the navigation's badges by page path.
 func badges() map[string]*badgeKind {
 	return map[string]*badgeKind{
 		home: {"badge-fleet", " integration is not working", " integrations are not working", 0, func(v *visit) int {
-			if f := v.admin.fleets.known(v); f != nil {
+			if f := v.admin.fleets.peek(v); f != nil {
 				return f.failing
 			}
 			return 0
 		}},
 		deliveriesPath: {"badge-late", " delivery is late", " deliveries are late", lateCounted, func(v *visit) int {
-			if f := v.admin.fleets.known(v); f != nil {
+			if f := v.admin.fleets.peek(v); f != nil {
 				return int(min(f.allLate, lateCounted)) // #nosec G115 -- a thousand at most
 			}
 			return 0
 		}},
-		deadPath: {"badge-dead", " delivery failed", " deliveries failed", deadCounted, func(v *visit) int { return v.admin.deads.known(v) }},
+		deadPath: {"badge-dead", " delivery failed", " deliveries failed", deadCounted, func(v *visit) int { return v.admin.deadCounts.peek(v) }},
 		clusterPath: {"badge-cluster", " node is down", " nodes are down", 0, func(v *visit) (n int) {
-			for _, i := range v.admin.wrongs.known(v) {
+			for _, i := range v.admin.incidents.peek(v) {
 				if i.Kind == alerts.NodeDown || i.Kind == alerts.LogDown {
 					n++
 				}
@@ -69,19 +69,19 @@ func (v *visit) around() []part {
 		if len(all) == 0 || all[0].Kind != alerts.LogDown {
 			_, _ = v.fleet()
 			if v.may(access.DeadRead) {
-				_, _ = v.admin.deads.of(v, deadEvery, countDead)
+				_, _ = v.admin.deadCounts.get(v, deadEvery, countDead)
 			}
 		}
 	}
-	parts := []part{{"incident", incidentPart(v, v.admin.wrongs.known(v))}}
+	parts := []part{{"incident", incidentPart(v, v.admin.incidents.peek(v))}}
 	for _, b := range badges() {
-		parts = append(parts, part{b.id, badge(b, b.known(v))})
+		parts = append(parts, part{b.id, badge(b, b.peek(v))})
 	}
 	return parts
 }
 
 func (v *visit) incidents() ([]alerts.Incident, error) {
-	return v.admin.wrongs.of(v, liveEvery, func(v *visit) ([]alerts.Incident, error) { return v.Incidents(v.Context()) })
+	return v.admin.incidents.get(v, liveEvery, func(v *visit) ([]alerts.Incident, error) { return v.Incidents(v.Context()) })
 }
 
 // remedy returns the URL and label of an incident's button.
@@ -95,7 +95,7 @@ func remedy(v *visit, i *alerts.Incident) (to, name string) {
 	case i.Kind == alerts.Failing && v.may(access.DeadRead):
 		return address(deadPath, map[string]string{"vendor": i.Vendor}), "Show failed deliveries"
 	case i.Kind == alerts.Late && i.Waiting == 0 && v.may(access.DeliveriesRead):
-		return sought{api.Sought{Vendor: i.Vendor, Outcome: event.Delivered, SlowerThan: analytics.LatencyLimit.String()}}.url(), "Show late deliveries"
+		return selection{api.Sought{Vendor: i.Vendor, Outcome: event.Delivered, SlowerThan: analytics.LatencyLimit.String()}}.url(), "Show late deliveries"
 	case i.Waiting > 0 && v.may(access.DeliveriesRead):
 		return address(deliveriesPath, map[string]string{"outcome": waitingOutcome, "vendor": i.Vendor}), "Show affected weddings"
 	}

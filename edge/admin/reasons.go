@@ -43,7 +43,7 @@ func testTitle(a event.Attempt) string {
 
 // testWords explains a vendor's response to a sample, and what to do about it.
 func testWords(a event.Attempt) string {
-	took := " after " + lasted(time.Duration(a.Duration)) + "."
+	took := " after " + formatDuration(time.Duration(a.Duration)) + "."
 	answer := "It responded with " + strconv.Itoa(a.Status)
 	if a.Status == 0 {
 		answer = "There was no response"

@@ -60,7 +60,7 @@ func rate(n float64) string {
 func fraction(share float64) string { return strconv.FormatFloat(share, 'f', 4, 64) }
 
 // formatDuration formats a duration for display.
-func lasted(d time.Duration) string {
+func formatDuration(d time.Duration) string {
 	switch {
 	case d < time.Second:
 		return strconv.FormatInt(d.Milliseconds(), 10) + " ms"

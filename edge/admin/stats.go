@@ -17,12 +17,12 @@ type pace struct {
 	success   analytics.SLI
 	total     uint64
 	silent    []string // nodes that did not respond
-	wrong     string // why the statistics are unavailable
+	wrong     string   // why the statistics are unavailable
 }
 
 // pace returns the statistics from the nodes' memory. They are cached for a second.
 func (v *visit) pace() pace {
-	p, err := v.admin.paces.of(v, liveEvery, findPace)
+	p, err := v.admin.paces.get(v, liveEvery, findPace)
 	if err != nil {
 		return pace{wrong: problem.Of(err).Detail}
 	}
