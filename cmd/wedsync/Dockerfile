@@ -1,22 +1,22 @@
-# The image of a node. From the repository's root:
+# The wedsync node image. Build it from the repository root:
 #   docker build -f cmd/wedsync/Dockerfile -t wedsync .
 FROM golang:1.26-bookworm AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
-# With the folder .git, from which the go command takes version, commit and date.
+# Include .git, from which the go command reads the version, commit and date.
 COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -o /wedsync ./cmd/wedsync
 
 FROM debian:bookworm-slim
-# Vendors are called over TLS; the health check needs a client.
+# Calls to vendors need CA certificates, and the health check needs curl.
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates curl && rm -rf /var/lib/apt/lists/* \
     && useradd --system --uid 10001 --home-dir /data --create-home wedsync
 COPY --from=build /wedsync /usr/local/bin/wedsync
 USER wedsync
 VOLUME /data
 EXPOSE 8080
-# In a container every address is public; which of them is published is the host's to say.
+# Listen on all of the container's addresses. The host decides which ports to publish.
 ENV WEDSYNC_DATA=/data WEDSYNC_HTTP_ADDR=0.0.0.0:8080 WEDSYNC_HTTP_ALLOW_PUBLIC=true GOMEMLIMIT=1GiB
 HEALTHCHECK --interval=10s --timeout=3s --start-period=30s CMD curl -fsS http://127.0.0.1:8080/readyz
 STOPSIGNAL SIGTERM

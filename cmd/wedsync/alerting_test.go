@@ -147,7 +147,7 @@ func TestBurnIsToldWithoutClickHouse(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	answer, _, err := ask[struct {
+	answer, _, err := fetchJSON[struct {
 		Source string
 		Pace   struct{ DeliveriesPerSecond, Success float64 }
 		Rows   []struct{ Total, Dead uint64 }

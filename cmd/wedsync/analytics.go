@@ -14,16 +14,18 @@ import (
 )
 
 type analyticsCmd struct {
-	Migrate analyticsMigrateCmd `cmd:"" help:"Bring ClickHouse's tables up to date."`
-	Status  analyticsStatusCmd  `cmd:"" help:"Show which version ClickHouse's tables have, and how much is in them."`
+	Migrate analyticsMigrateCmd `cmd:"" help:"Migrate the ClickHouse tables to the latest schema."`
+	Status  analyticsStatusCmd  `cmd:"" help:"Show the schema version and the size of the ClickHouse tables."`
 }
 
 type analyticsMigrateCmd struct{ configFlags }
 
 func (analyticsMigrateCmd) Help() string {
-	return `A node that records does so by itself; this is for one whose user may not change tables, and for seeing that it
-works before an upgrade. One at a time changes the tables. Flags, file and environment are those of "wedsync serve", and
-clickhouse.dsn says where; the embedded engine is started if no node has it.
+	return `A node normally migrates the tables automatically. Use this command if the node's ClickHouse user cannot alter
+tables, or to test a migration before an upgrade. Only one migration runs at a time.
+
+The command reads the same flags, file and environment as "wedsync serve" and connects to clickhouse.dsn. It
+can start the embedded engine if no running node is using it.
 
 Example:
 
@@ -31,7 +33,7 @@ Example:
 }
 
 func (c analyticsMigrateCmd) Run(ctx context.Context, p printer, w world) error {
-	return c.on(ctx, w, func(s *analytics.Store) error {
+	return c.withStore(ctx, w, func(s *analytics.Store) error {
 		before, err := s.SchemaStatus(ctx)
 		if err != nil {
 			return err
@@ -43,15 +45,15 @@ func (c analyticsMigrateCmd) Run(ctx context.Context, p printer, w world) error 
 		if err != nil {
 			return err
 		}
-		return p.told(after, "database %s is at version %d; it was at %d", after.Database, after.Version, before.Version)
+		return p.result(after, "database %s is at version %d (previously %d)", after.Database, after.Version, before.Version)
 	})
 }
 
 type analyticsStatusCmd struct{ configFlags }
 
 func (analyticsStatusCmd) Help() string {
-	return `Nothing is changed. Flags, file and environment are those of "wedsync serve", and clickhouse.dsn says where; the
-embedded engine is started if no node has it.
+	return `This command changes nothing. It reads the same flags, file and environment as "wedsync serve" and connects to
+clickhouse.dsn. It can start the embedded engine if no running node is using it.
 
 Example:
 
@@ -59,7 +61,7 @@ Example:
 }
 
 func (c analyticsStatusCmd) Run(ctx context.Context, p printer, w world) error {
-	return c.on(ctx, w, func(s *analytics.Store) error {
+	return c.withStore(ctx, w, func(s *analytics.Store) error {
 		status, err := s.SchemaStatus(ctx)
 		if err != nil {
 			return err
@@ -69,7 +71,7 @@ func (c analyticsStatusCmd) Run(ctx context.Context, p printer, w world) error {
 		}
 		p.say("database %s: version %d of %d, ClickHouse %s", plain(status.Database), status.Version, status.Latest, plain(status.Server))
 		if len(status.Pending) > 0 {
-			p.say("to be applied: %s", strings.Join(status.Pending, ", "))
+			p.say("pending migrations: %s", strings.Join(status.Pending, ", "))
 		}
 		rows := make([][]string, len(status.Tables))
 		for i, t := range status.Tables {
@@ -79,8 +81,8 @@ func (c analyticsStatusCmd) Run(ctx context.Context, p printer, w world) error {
 	})
 }
 
-// on opens what the configuration names and does something with it.
-func (c configFlags) on(ctx context.Context, w world, do func(*analytics.Store) error) (err error) {
+// withStore opens the configured ClickHouse, calls do with it, and closes it.
+func (c configFlags) withStore(ctx context.Context, w world, do func(*analytics.Store) error) (err error) {
 	cfg, err := c.load(w)
 	if err != nil {
 		return err
@@ -88,11 +90,11 @@ func (c configFlags) on(ctx context.Context, w world, do func(*analytics.Store) 
 	dsn := cfg.ClickHouse.DSN
 	switch dsn {
 	case node.ClickHouseOff:
-		return usageError{fmt.Errorf("clickhouse.dsn is %s: name a ClickHouse", node.ClickHouseOff)}
+		return usageError{fmt.Errorf("clickhouse.dsn is %s; set it to a ClickHouse address or to embedded", node.ClickHouseOff)}
 	case node.ClickHouseAuto, node.ClickHouseEmbedded:
 		engine, failed := embedded.Start(ctx, embedded.Config{Dir: cfg.Data, Library: cfg.ClickHouse.Library, Logger: zerolog.Nop()})
 		if failed != nil {
-			return fmt.Errorf("%w; a node that runs has it, and migrates it by itself", failed)
+			return fmt.Errorf("%w; if a node is running on this data folder, it uses the engine and migrates it automatically", failed)
 		}
 		dsn = engine.DSN()
 		defer func() {

@@ -14,9 +14,9 @@ import (
 )
 
 type keysCmd struct {
-	List   keysListCmd   `cmd:"" default:"withargs" help:"List the API keys that were made, without their texts."`
-	Create keysCreateCmd `cmd:"" help:"Make an API key. Its text is shown once."`
-	Revoke keysRevokeCmd `cmd:"" help:"Revoke API keys, at once and on every node."`
+	List   keysListCmd   `cmd:"" default:"withargs" help:"List API keys. Their secret values are not shown."`
+	Create keysCreateCmd `cmd:"" help:"Create an API key. Its secret value is shown only once."`
+	Revoke keysRevokeCmd `cmd:"" help:"Revoke API keys immediately on every node."`
 	Scopes keysScopesCmd `cmd:"" help:"List the scopes that a key can have."`
 }
 
@@ -37,15 +37,15 @@ func (c keysListCmd) Run(ctx context.Context, p printer) error {
 	if err != nil {
 		return err
 	}
-	items, err := all[access.Key](ctx, node, "/api/keys", nil)
+	items, err := fetchAll[access.Key](ctx, node, "/api/keys", nil)
 	if err != nil {
 		return err
 	}
 	if len(items) == 0 && !p.json {
-		p.say("no keys but the administrator's")
+		p.say("no API keys except the admin key")
 		return nil
 	}
-	return list(p, items, []string{"id", "name", "scopes", "owner", "channels", "expires", "used", "by", "made"}, func(k access.Key) []string {
+	return list(p, items, []string{"id", "name", "scopes", "owner", "channels", "expires", "last used", "created by", "created"}, func(k access.Key) []string {
 		return []string{
 			k.ID, k.Name, scopesText(k.Scopes), variables(k.Owner), strings.Join(k.Channels, " "), cmp.Or(clock(k.ExpiresAt), "never"), cmp.Or(clock(k.LastUsedAt), "never"), k.CreatedBy, clock(k.CreatedAt),
 		}
@@ -62,15 +62,16 @@ func scopesText(scopes []access.Scope) string {
 
 type keysCreateCmd struct {
 	nodeFlags
-	Name    string            `arg:"" help:"Who holds it, such as billing-service."`
-	Scope   []access.Scope    `required:"" help:"What it may do; see wedsync keys scopes." placeholder:"SCOPE"`
-	Owner   map[string]string `help:"Bind it to this owner: it reaches only what is that owner's." placeholder:"NAME=VALUE"`
-	Channel []string          `help:"Patterns of the channels that it reaches, in which {supplierId} stands for the owner's. Default: all, or none if it has an owner. Without an owner it then changes no integration, and sees none that has one." placeholder:"PATTERN"`
-	Expires string            `help:"When it ends: a time in RFC 3339, or how long it lasts, such as 90d. Default: never." placeholder:"TIME"`
+	Name    string            `arg:"" help:"Name of the key's user, such as billing-service."`
+	Scope   []access.Scope    `required:"" help:"Scopes that the key grants; see \"wedsync keys scopes\"." placeholder:"SCOPE"`
+	Owner   map[string]string `help:"Restrict the key to the resources of this owner." placeholder:"NAME=VALUE"`
+	Channel []string          `help:"Channel patterns that the key can access; {supplierId} is replaced by the owner's value. Default: all channels, or none if the key has an owner. A key with channels but no owner cannot change integrations or see integrations that have an owner." placeholder:"PATTERN"`
+	Expires string            `help:"Expiry: an RFC 3339 time, or a lifetime such as 90d. Default: never." placeholder:"TIME"`
 }
 
 func (keysCreateCmd) Help() string {
-	return `A key can do no more than the key that makes it. The text cannot be had again: the node stores its hash alone.
+	return `A new key cannot have more permissions than the key that creates it. The node stores only a hash of the key,
+so it cannot show the key again.
 
 Examples:
 
@@ -79,7 +80,7 @@ Examples:
     wedsync keys create alice --owner supplierId=42 --channel 'supplier:dashboard:{supplierId}' --scope integrations:read,integrations:write,secrets:write,dead-letters:read,dead-letters:replay`
 }
 
-// createdKey is the answer of POST /api/keys.
+// createdKey is the response of POST /api/keys.
 type createdKey struct {
 	access.Key
 	Text string `json:"key"`
@@ -88,7 +89,7 @@ type createdKey struct {
 func (c keysCreateCmd) Run(ctx context.Context, p printer) error {
 	k := access.Key{Name: c.Name, Scopes: c.Scope, Owner: c.Owner, Channels: c.Channel}
 	if c.Expires != "" {
-		at, err := ending(c.Expires, time.Now())
+		at, err := parseExpiry(c.Expires, time.Now())
 		if err != nil {
 			return usageError{err}
 		}
@@ -98,32 +99,32 @@ func (c keysCreateCmd) Run(ctx context.Context, p printer) error {
 	if err != nil {
 		return err
 	}
-	made, text, err := ask[createdKey](ctx, node, http.MethodPost, "/api/keys", nil, k)
+	made, text, err := fetchJSON[createdKey](ctx, node, http.MethodPost, "/api/keys", nil, k)
 	if err != nil {
 		return err
 	}
 	if p.json {
 		return p.object(text)
 	}
-	p.say("key %s of %s is made; this is shown once:\n%s", made.ID, plain(made.Name), plain(made.Text))
+	p.say("created key %s for %s; copy it now, because it is shown only once:\n%s", made.ID, plain(made.Name), plain(made.Text))
 	return nil
 }
 
-// ending reads a time, or a duration after now.
-func ending(text string, now time.Time) (time.Time, error) {
+// parseExpiry parses an RFC 3339 time, or a duration that is added to now.
+func parseExpiry(text string, now time.Time) (time.Time, error) {
 	if d, err := event.ParseSpan(text); err == nil {
 		return now.Add(d).UTC().Truncate(time.Second), nil
 	}
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
-		return at, fmt.Errorf("--expires %q is neither a time in RFC 3339 nor a duration such as 90d", text)
+		return at, fmt.Errorf("--expires %q must be an RFC 3339 time or a duration such as 90d", text)
 	}
 	return at, nil
 }
 
 type keysRevokeCmd struct {
 	nodeFlags
-	ID []string `arg:"" help:"Their ids, as listed."`
+	ID []string `arg:"" help:"Key IDs, as shown by \"wedsync keys\"."`
 }
 
 func (keysRevokeCmd) Help() string {
@@ -141,7 +142,7 @@ func (c keysRevokeCmd) Run(ctx context.Context, p printer) error {
 		if _, err := node.call(ctx, http.MethodDelete, keyPath(id), nil, nil); err != nil {
 			return err
 		}
-		if err := done(p, "key "+id+" is revoked", map[string]string{"id": id}); err != nil {
+		if err := printDone(p, "key "+id+" revoked", map[string]string{"id": id}); err != nil {
 			return err
 		}
 	}
@@ -160,7 +161,7 @@ func (keysScopesCmd) Run(p printer) error {
 	for _, k := range access.Scopes() {
 		items = append(items, scope(k))
 	}
-	return list(p, items, []string{"scope", "for an owner", "allows to"}, func(k scope) []string {
+	return list(p, items, []string{"scope", "for owner keys", "permission"}, func(k scope) []string {
 		bound := "yes"
 		if k.Unbound {
 			bound = "no"

@@ -10,14 +10,14 @@ import (
 
 type applyCmd struct {
 	nodeFlags
-	File   string `short:"f" required:"" help:"The file; - reads standard input." placeholder:"FILE"`
-	Yes    bool   `short:"y" help:"Do not ask."`
-	DryRun bool   `help:"Show the plan and do nothing."`
-	Prune  bool   `help:"Delete what the node has and the file has not."`
+	File   string `short:"f" required:"" help:"Manifest to apply; - reads standard input." placeholder:"FILE"`
+	Yes    bool   `short:"y" help:"Skip the confirmation prompt."`
+	DryRun bool   `help:"Show the plan without applying it."`
+	Prune  bool   `help:"Delete integrations, mappings and event types that are not in the file."`
 }
 
 func (applyCmd) Help() string {
-	return `The file has integrations, with their secrets if these are to be set, and mappings:
+	return `The file lists integrations, optionally with their secrets, and mappings:
 
     integrations:
       - id: alices-crm
@@ -32,7 +32,7 @@ func (applyCmd) Help() string {
         targets: [{category: photography-crm}]
         when: payload.guestCount > 100
 
-It may have event types of your own, with a JSON schema that payloads are held to:
+It can also define custom event types, with a JSON schema that their payloads must match:
 
     eventTypes:
       - name: ceremony.moved
@@ -40,14 +40,15 @@ It may have event types of your own, with a JSON schema that payloads are held t
         schema: {type: object, required: [to], properties: {to: {type: string}}}
         check: true
 
-The plan is shown, with what the node would refuse; where that is nothing, it is carried out if you say yes. What is not named in the file stays as it is, but with
---prune. "wedsync export" writes such a file.`
+The command shows a plan and asks the node to validate it. If the plan is valid and you confirm it, the
+command applies it. Resources that are not in the file stay unchanged unless you pass --prune. "wedsync
+export" writes a file in this format.`
 }
 
 func (c applyCmd) Run(ctx context.Context, w world, p printer) error {
 	asks := !c.Yes && !c.DryRun
 	if asks && (c.File == "-" || p.json) {
-		return usageError{errors.New("nobody can be asked; give --yes or --dry-run")}
+		return usageError{errors.New("cannot ask for confirmation with --json or standard input; pass --yes or --dry-run")}
 	}
 	s, err := openManifest(c.File, w.stdin)
 	if err != nil {
@@ -71,32 +72,32 @@ func (c applyCmd) Run(ctx context.Context, w world, p printer) error {
 		}
 	}
 	if err := s.refusals(ctx, node, plan); err != nil {
-		return errors.Join(told(p, plan, false), err, fmt.Errorf("the node would refuse that of %s; nothing was changed", c.File))
+		return errors.Join(printPlanJSON(p, plan, false), err, fmt.Errorf("the node rejects these entries of %s; nothing was changed", c.File))
 	}
 	idle := !slices.ContainsFunc(plan, func(a planned) bool { return !a.idle() })
 	if c.DryRun || idle {
-		return told(p, plan, false)
+		return printPlanJSON(p, plan, false)
 	}
 	if asks {
-		if err := p.confirm(w.stdin, "Carry this out?"); err != nil {
+		if err := p.confirm(w.stdin, "Apply this plan?"); err != nil {
 			return err
 		}
 	}
 	for i := range plan {
-		err := plan[i].carryOut(ctx, node, func(said string) {
+		err := plan[i].carryOut(ctx, node, func(message string) {
 			if !p.json {
-				p.say("%s", said)
+				p.say("%s", message)
 			}
 		})
 		if err != nil {
-			return fmt.Errorf("%w; what is above it in the plan is done, what is below is not", err)
+			return fmt.Errorf("%w; the earlier steps of the plan were applied, the later ones were not", err)
 		}
 	}
-	return told(p, plan, true)
+	return printPlanJSON(p, plan, true)
 }
 
-// told writes the plan for programs.
-func told(p printer, plan []planned, applied bool) error {
+// printPlanJSON prints the plan if --json is set.
+func printPlanJSON(p printer, plan []planned, applied bool) error {
 	if !p.json {
 		return nil
 	}
@@ -114,7 +115,7 @@ func showPlan(p printer, plan []planned) error {
 		counts[a.Action]++
 		notes := slices.Clone(a.Changes)
 		if len(a.Secrets) > 0 {
-			notes = append(notes, "sets the secrets "+strings.Join(a.Secrets, ", "))
+			notes = append(notes, "sets secrets "+strings.Join(a.Secrets, ", "))
 		}
 		if len(notes) == 0 {
 			notes = []string{""}
@@ -124,7 +125,7 @@ func showPlan(p printer, plan []planned) error {
 			rows = append(rows, []string{" ", " ", " ", note})
 		}
 	}
-	if err := p.table([]string{"action", "what", "id", "changes"}, rows); err != nil {
+	if err := p.table([]string{"action", "kind", "id", "changes"}, rows); err != nil {
 		return err
 	}
 	p.say("%d to create, %d to change, %d to delete, %d unchanged",

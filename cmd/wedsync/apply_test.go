@@ -280,7 +280,7 @@ func FuzzManifest(f *testing.F) {
 		if err != nil {
 			return
 		}
-		have := stored{map[string]listedIntegration{}, map[string]listedMapping{}, nil}
+		have := nodeResources{map[string]listedIntegration{}, map[string]listedMapping{}, nil}
 		for _, in := range s.Integrations {
 			have.integrations[in.ID] = listedIntegration{Integration: in.Integration}
 		}
@@ -322,8 +322,8 @@ func TestExportIsWhatApplyReads(t *testing.T) {
 		}
 	}
 	file := filepath.Join(t.TempDir(), "out.yaml")
-	if said := d.do("export", "-f", file); said != "2 integrations and 2 mappings are in "+file+", without their secrets\n" {
-		t.Errorf("said %s", said)
+	if message := d.do("export", "-f", file); message != "2 integrations and 2 mappings are in "+file+", without their secrets\n" {
+		t.Errorf("said %s", message)
 	}
 	if plan := d.plan(file, "--prune"); len(plan) != 4 {
 		t.Errorf("%+v", plan)
@@ -335,8 +335,8 @@ func TestExportIsWhatApplyReads(t *testing.T) {
 		}
 	}
 	other := newBench(t)
-	if said := other.do("apply", "-y", "-f", file); !strings.Contains(said, "crm is stored and cannot work yet: secrets.signing is required") {
-		t.Errorf("without its secrets: %s", said)
+	if message := other.do("apply", "-y", "-f", file); !strings.Contains(message, "crm is stored and cannot work yet: secrets.signing is required") {
+		t.Errorf("without its secrets: %s", message)
 	}
 	if again := other.do("export"); again != out {
 		t.Errorf("exported again:\n%s\nfirst:\n%s", again, out)

@@ -14,22 +14,23 @@ import (
 
 type integrationsBackfillCmd struct {
 	nodeFlags
-	ID     string `arg:"" help:"The integration."`
-	Since  string `required:"" help:"Events from then on: a time in RFC 3339, or how long ago, such as 24h or 7d." placeholder:"TIME"`
-	Until  string `help:"And before that, likewise. Default: now." placeholder:"TIME"`
-	DryRun bool   `help:"Only count what would be sent."`
-	RunID  string `name:"run" help:"Go on with the run of that id, begun with the same --since and --until; within a day nothing is sent twice." placeholder:"ID"`
+	ID     string `arg:"" help:"Integration ID."`
+	Since  string `required:"" help:"Start of the period: an RFC 3339 time, or an age such as 24h or 7d." placeholder:"TIME"`
+	Until  string `help:"End of the period, in the same format. Default: now." placeholder:"TIME"`
+	DryRun bool   `help:"Count the deliveries without sending them."`
+	RunID  string `name:"run" help:"Resume the run with this ID, using the same --since and --until. Within a day, nothing is sent twice." placeholder:"ID"`
 }
 
 func (integrationsBackfillCmd) Help() string {
-	return `For an integration that is new or was mended: what the mappings lead to it now goes out in order, also what it was
-sent before. What would undo something newer that it was told since the run began is left out.
+	return `Use this command for an integration that is new or was repaired. It sends, in order, every event that the
+current mappings route to the integration, including events that were sent before. It skips an event that
+would overwrite a newer update sent since the run started.
 
     wedsync integrations backfill alices-crm --since 24h --dry-run
     wedsync integrations backfill alices-crm --since 24h`
 }
 
-// backfillPart is an answer of POST /api/integrations/{id}/backfill.
+// backfillPart is one response of POST /api/integrations/{id}/backfill.
 type backfillPart struct {
 	Since      time.Time       `json:"since"`
 	Until      time.Time       `json:"until"`
@@ -46,7 +47,7 @@ type backfillCount struct {
 	Events  int    `json:"events"`
 }
 
-// backfillSum is what all of a run came to.
+// backfillSum holds the totals of a run.
 type backfillSum struct {
 	Run        string          `json:"run"`
 	Since      time.Time       `json:"since"`
@@ -67,12 +68,12 @@ func (c integrationsBackfillCmd) Run(ctx context.Context, p printer) error {
 	in := map[string]any{"run": sum.Run, "since": c.Since, "until": c.Until, "dryRun": c.DryRun}
 	counts := map[backfillCount]int{}
 	for {
-		if !c.DryRun { // a part that was done already is answered as it was then
-			node.once = fmt.Sprintf("%s:%s:%v", c.ID, sum.Run, in["after"])
+		if !c.DryRun { // the key makes the node repeat its earlier response for a part that is already done
+			node.idempotencyKey = fmt.Sprintf("%s:%s:%v", c.ID, sum.Run, in["after"])
 		}
-		part, _, err := askAgain[backfillPart](ctx, node, http.MethodPost, integrationPath(c.ID, "backfill"), in)
+		part, _, err := fetchWithRetry[backfillPart](ctx, node, http.MethodPost, integrationPath(c.ID, "backfill"), in)
 		if err != nil && !c.DryRun {
-			return fmt.Errorf("after %d deliveries: %w; the same with --run %s goes on", sum.Sent, err, sum.Run)
+			return fmt.Errorf("after %d deliveries: %w; to resume, repeat the command with --run %s", sum.Sent, err, sum.Run)
 		} else if err != nil {
 			return err
 		}
@@ -102,7 +103,7 @@ func (c integrationsBackfillCmd) Run(ctx context.Context, p printer) error {
 	return sum.show(p)
 }
 
-// maxCounts bounds what is printed for people; --json has all.
+// maxCounts limits the rows of the table. The JSON output has no limit.
 const maxCounts = 50
 
 func (s *backfillSum) show(p printer) error {
@@ -117,12 +118,12 @@ func (s *backfillSum) show(p printer) error {
 		return err
 	}
 	if more := len(s.Events) - len(rows); more > 0 {
-		p.say("and of %d more types and channels; --json has all", more)
+		p.say("and %d more combinations of type and channel; use --json to list all", more)
 	}
 	if s.DryRun {
-		p.say("%d deliveries would be made, %d left out as superseded, %d events cannot be encoded", s.Sent, s.Superseded, s.Dead)
+		p.say("%d deliveries would be sent, %d skipped as superseded, %d events cannot be encoded", s.Sent, s.Superseded, s.Dead)
 		return nil
 	}
-	p.say("run %s: %d deliveries are on their way, %d left out as superseded, %d dead letters", s.Run, s.Sent, s.Superseded, s.Dead)
+	p.say("run %s: %d deliveries queued, %d skipped as superseded, %d dead-lettered", s.Run, s.Sent, s.Superseded, s.Dead)
 	return nil
 }

@@ -25,22 +25,23 @@ import (
 )
 
 type logCmd struct {
-	Backup  logBackupCmd  `cmd:"" help:"Copy the log into a folder."`
-	Restore logRestoreCmd `cmd:"" help:"Make a log from a backup."`
+	Backup  logBackupCmd  `cmd:"" help:"Back up the log to a folder."`
+	Restore logRestoreCmd `cmd:"" help:"Restore the log from a backup."`
 }
 
 type logBackupCmd struct {
 	nodeFlags
-	To      string `required:"" help:"Folder of the backup. It is made, or is empty." placeholder:"FOLDER"`
-	Offline bool   `help:"Read the log in the data folder itself, of a lone node that is stopped."`
+	To      string `required:"" help:"Folder for the backup. It must be empty, and is created if necessary." placeholder:"FOLDER"`
+	Offline bool   `help:"Read the log directly from the data folder of a stopped single node."`
 }
 
 func (logBackupCmd) Help() string {
-	return `All that the log holds is copied: events, deliveries that wait, dead letters, records on their way to ClickHouse,
-integrations, mappings, sealed secrets, API keys, and how far each was worked on. The keys in the data folder (api.key, ws.key,
-master.key) are not: keep a copy of them apart from the backup.
+	return `The backup contains everything in the log: events, pending deliveries, dead letters, records not yet in
+ClickHouse, integrations, mappings, encrypted secrets, API keys and processing positions. It does not contain
+the key files in the data folder (api.key, ws.key, master.key). Store a copy of those separately.
 
-The node at --addr goes on meanwhile. With --offline it is stopped, and the backup is the log's last state.
+The node at --addr keeps running during the backup. With --offline the node must be stopped, and the backup
+holds the final state of its log.
 
 Examples:
 
@@ -54,32 +55,32 @@ func (c logBackupCmd) Run(ctx context.Context, p printer, w world) error {
 	if err != nil {
 		return err
 	}
-	told := progress(w.stderr, p.json, "copied")
+	onProgress := progress(w.stderr, p.json, "copied")
 	if c.Offline {
 		log := zerolog.New(zerolog.ConsoleWriter{Out: w.stderr, NoColor: true}).Level(zerolog.WarnLevel)
-		err = journal.BackupStopped(ctx, filepath.Join(c.Data, node.LogFolder), log, folder.create, told)
+		err = journal.BackupStopped(ctx, filepath.Join(c.Data, node.LogFolder), log, folder.create, onProgress)
 	} else {
-		err = c.fetch(ctx, folder, told)
+		err = c.fetch(ctx, folder, onProgress)
 	}
 	m, err := folder.finish(err)
 	if err != nil {
-		return fmt.Errorf("%w; what is in %s is no backup", err, c.To)
+		return fmt.Errorf("%w; %s does not contain a usable backup", err, c.To)
 	}
 	var bytes int64
 	for _, s := range m.Streams {
 		bytes += s.Bytes
 	}
-	return p.told(map[string]any{"folder": c.To, "made": m.Made, "online": m.Online, "epoch": m.Epoch, "bytes": bytes},
-		"the log is in %s, %s", c.To, megabytes(bytes))
+	return p.result(map[string]any{"folder": c.To, "made": m.Made, "online": m.Online, "epoch": m.Epoch, "bytes": bytes},
+		"log backed up to %s (%s)", c.To, megabytes(bytes))
 }
 
-// fetch has a running node send its log.
-func (c logBackupCmd) fetch(ctx context.Context, folder *backupFolder, told func(journal.Progress)) error {
+// fetch downloads the log from a running node.
+func (c logBackupCmd) fetch(ctx context.Context, folder *backupFolder, onProgress func(journal.Progress)) error {
 	node, err := c.client()
 	if err != nil {
 		return err
 	}
-	node.http.Timeout = 0 // it takes as long as it takes
+	node.http.Timeout = 0 // a large backup can take any amount of time
 	resp, err := node.open(ctx, http.MethodGet, "/api/log/backup", nil, nil)
 	if err != nil {
 		return err
@@ -87,7 +88,7 @@ func (c logBackupCmd) fetch(ctx context.Context, folder *backupFolder, told func
 	defer func() { _ = resp.Body.Close() }()
 	kind, params, err := mime.ParseMediaType(resp.Header.Get("Content-Type"))
 	if err != nil || kind != "multipart/mixed" {
-		return fmt.Errorf("the node at %s sends no backup, but %q; are both of the same version?", c.Addr, resp.Header.Get("Content-Type"))
+		return fmt.Errorf("the node at %s sent %q instead of a backup; check that it runs the same version as this command", c.Addr, resp.Header.Get("Content-Type"))
 	}
 	parts := multipart.NewReader(resp.Body, params["boundary"])
 	for {
@@ -96,20 +97,20 @@ func (c logBackupCmd) fetch(ctx context.Context, folder *backupFolder, told func
 			return nil
 		}
 		if err != nil {
-			return fmt.Errorf("the node sends no more: %w", err)
+			return fmt.Errorf("backup download was interrupted: %w", err)
 		}
-		if err := folder.take(part.FileName(), part, told); err != nil {
+		if err := folder.receive(part.FileName(), part, onProgress); err != nil {
 			return err
 		}
 	}
 }
 
-// backupFolder is the folder of a backup that is made.
+// backupFolder writes the files of a backup.
 type backupFolder struct {
 	path     string
 	file     *os.File
 	sums     map[string]hash.Hash
-	manifest strings.Builder // is written when all else is known to be there
+	manifest strings.Builder // written to disk last, after all other files are verified
 }
 
 func newBackupFolder(path string) (*backupFolder, error) {
@@ -121,12 +122,12 @@ func newBackupFolder(path string) (*backupFolder, error) {
 		return nil, err
 	}
 	if len(entries) > 0 {
-		return nil, fmt.Errorf("--to %s: there is %s in it already; name an empty folder, or a new one", path, entries[0].Name())
+		return nil, fmt.Errorf("--to %s is not empty: it contains %s; choose an empty or new folder", path, entries[0].Name())
 	}
 	return &backupFolder{path: path, sums: map[string]hash.Hash{}}, nil
 }
 
-// create begins the next file.
+// create closes the current file and starts the next one.
 func (f *backupFolder) create(name string) (io.Writer, error) {
 	if err := f.close(); err != nil {
 		return nil, err
@@ -135,12 +136,12 @@ func (f *backupFolder) create(name string) (io.Writer, error) {
 		return &f.manifest, nil
 	}
 	var err error
-	f.file, err = os.OpenFile(filepath.Join(f.path, name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // #nosec G304 -- the operator chooses the folder, take the name
+	f.file, err = os.OpenFile(filepath.Join(f.path, name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // #nosec G304 -- the operator chooses the folder, and receive checks the name
 	f.sums[name] = sha256.New()
 	return io.MultiWriter(f.file, f.sums[name]), err
 }
 
-// close makes the file that was begun last durable.
+// close syncs and closes the current file.
 func (f *backupFolder) close() error {
 	if f.file == nil {
 		return nil
@@ -150,8 +151,8 @@ func (f *backupFolder) close() error {
 	return err
 }
 
-// take writes a file that a node sends.
-func (f *backupFolder) take(name string, from io.Reader, told func(journal.Progress)) error {
+// receive stores one file sent by the node.
+func (f *backupFolder) receive(name string, from io.Reader, onProgress func(journal.Progress)) error {
 	if name == "problem.json" {
 		p := &problemError{}
 		if err := json.NewDecoder(from).Decode(p); err != nil {
@@ -160,28 +161,28 @@ func (f *backupFolder) take(name string, from io.Reader, told func(journal.Progr
 		return p
 	}
 	if name != journal.ManifestFile && (!strings.HasSuffix(name, ".snapshot") || filepath.Base(name) != name) {
-		return fmt.Errorf("the node sends a file %.80q, which is none of a backup", name)
+		return fmt.Errorf("the node sent the file %.80q, which is not part of a backup", name)
 	}
 	w, err := f.create(name)
 	if err != nil {
 		return err
 	}
-	t := journal.NewTally(name, told)
+	t := journal.NewTally(name, onProgress)
 	if _, err := io.Copy(io.MultiWriter(w, t), from); err != nil {
-		return fmt.Errorf("%s did not arrive whole: %w", name, err) // what the node sends ends, or the disk is full
+		return fmt.Errorf("%s is incomplete: %w", name, err) // the download was cut off, or the disk is full
 	}
 	t.Done()
 	return nil
 }
 
-// finish checks what was written, and makes a backup of it by writing the manifest.
+// finish verifies the checksums and completes the backup by writing the manifest.
 func (f *backupFolder) finish(err error) (journal.Manifest, error) {
 	if err = errors.Join(err, f.close()); err != nil {
 		return journal.Manifest{}, err
 	}
 	text := f.manifest.String()
 	if text == "" {
-		return journal.Manifest{}, errors.New("it ends without a manifest, so it is not all; back up again")
+		return journal.Manifest{}, errors.New("backup is incomplete: it has no manifest; run the backup again")
 	}
 	m, err := journal.ParseManifest([]byte(text))
 	if err != nil {
@@ -190,22 +191,22 @@ func (f *backupFolder) finish(err error) (journal.Manifest, error) {
 	for _, s := range m.Streams {
 		sum := f.sums[s.File()]
 		if sum == nil || hex.EncodeToString(sum.Sum(nil)) != s.SHA256 {
-			return m, fmt.Errorf("%s did not arrive as it was sent; back up again", s.File())
+			return m, fmt.Errorf("%s is missing or has the wrong checksum; run the backup again", s.File())
 		}
 	}
 	return m, file.Replace(filepath.Join(f.path, journal.ManifestFile), []byte(text))
 }
 
-// progress writes, for people, how far each file is: now and then, and when it is done.
+// progress returns a callback that prints the progress of each file periodically and when the file is complete.
 func progress(to io.Writer, quiet bool, done string) func(journal.Progress) {
 	last := time.Now()
 	return func(p journal.Progress) {
 		switch {
 		case quiet:
 		case p.Done:
-			fmt.Fprintf(to, "%s is %s, %s\n", p.File, done, megabytes(p.Bytes))
+			fmt.Fprintf(to, "%s %s (%s)\n", p.File, done, megabytes(p.Bytes))
 			last = time.Now()
-		case time.Since(last) >= patienceEvery:
+		case time.Since(last) >= progressInterval:
 			fmt.Fprintf(to, "%s: %s so far\n", p.File, megabytes(p.Bytes))
 			last = time.Now()
 		}

@@ -14,63 +14,64 @@ import (
 // The exit codes of the command.
 const (
 	exitOK     = 0
-	exitFailed = 1 // it did not work
-	exitUsage  = 2 // wrong arguments or configuration; nothing was tried
+	exitFailed = 1 // the command ran and failed
+	exitUsage  = 2 // invalid arguments or configuration; nothing was attempted
 )
 
 // cli is the command line.
 type cli struct {
-	JSON bool `name:"json" help:"Print JSON for programs, not text for people."`
+	JSON bool `name:"json" help:"Print JSON instead of text."`
 
 	Serve        serveCmd        `cmd:"" help:"Run a node."`
 	Config       configCmd       `cmd:"" help:"Check a node's configuration, or print an example."`
-	Demo         demoCmd         `cmd:"" help:"Play three wedding scenes through a real node and count what arrived."`
-	Sim          simCmd          `cmd:"" help:"Run the vendor simulators alone."`
-	Load         loadCmd         `cmd:"" help:"Play a wedding season against nodes, with vendors failing, and report what arrived."`
+	Demo         demoCmd         `cmd:"" help:"Run three wedding scenarios on a real node and verify the deliveries."`
+	Sim          simCmd          `cmd:"" help:"Run the vendor simulators without a node."`
+	Load         loadCmd         `cmd:"" help:"Run a load test that simulates a wedding season with vendor failures."`
 	Publish      publishCmd      `cmd:"" help:"Publish an event on a channel."`
 	Tail         tailCmd         `cmd:"" help:"Follow channels and print their events."`
-	Incidents    incidentsCmd    `cmd:"" help:"Tell what is wrong now, and whom it hurts."`
-	SLO          sloCmd          `cmd:"" name:"slo" help:"Show delivery success against its target."`
-	Analytics    analyticsCmd    `cmd:"" help:"See and migrate ClickHouse's tables."`
-	Dead         deadCmd         `cmd:"" help:"List and replay dead letters: deliveries that were given up."`
-	Integrations integrationsCmd `cmd:"" help:"See how integrations with vendors do, pause and resume them."`
-	Mappings     mappingsCmd     `cmd:"" help:"See and change which events go to whom."`
-	Apply        applyCmd        `cmd:"" help:"Connect vendors: bring integrations and mappings to what a YAML file says."`
-	Export       exportCmd       `cmd:"" help:"Write all integrations and mappings as a YAML file."`
-	Deliveries   deliveriesCmd   `cmd:"" help:"Find what became of events at each vendor."`
-	EventTypes   eventTypesCmd   `cmd:"" help:"Show the catalogue of event types, and make TypeScript of it."`
-	Keys         keysCmd         `cmd:"" help:"Make, list and revoke API keys: who may call a node, and what."`
-	Audit        auditCmd        `cmd:"" help:"Find who did what, when, from where and with which outcome."`
-	Members      membersCmd      `cmd:"" help:"List the nodes of a cluster: what each does and how it stands."`
-	Drain        drainCmd        `cmd:"" help:"Hand a node's shards over to the others, before it is stopped for long."`
-	ClusterKeys  clusterKeysCmd  `cmd:"" help:"Replace the key that the nodes of a cluster share."`
-	MasterKey    masterKeyCmd    `cmd:"" help:"Replace the key that seals the vendors' secrets."`
-	Log          logCmd          `cmd:"" help:"Back the log up, and restore it."`
-	Disconnect   disconnectCmd   `cmd:"" help:"End all connections of a WebSocket user."`
+	Incidents    incidentsCmd    `cmd:"" help:"Show active incidents and who is affected."`
+	SLO          sloCmd          `cmd:"" name:"slo" help:"Show delivery success and latency against their objectives."`
+	Analytics    analyticsCmd    `cmd:"" help:"Inspect and migrate the ClickHouse tables."`
+	Dead         deadCmd         `cmd:"" help:"List, replay and discard dead letters (deliveries that failed permanently)."`
+	Integrations integrationsCmd `cmd:"" help:"Inspect, pause, resume and test vendor integrations."`
+	Mappings     mappingsCmd     `cmd:"" help:"Manage the mappings that route events to integrations."`
+	Apply        applyCmd        `cmd:"" help:"Create or update integrations and mappings from a YAML file."`
+	Export       exportCmd       `cmd:"" help:"Export all integrations and mappings as YAML."`
+	Deliveries   deliveriesCmd   `cmd:"" help:"Look up the status of deliveries."`
+	EventTypes   eventTypesCmd   `cmd:"" help:"List event types and generate TypeScript definitions."`
+	Keys         keysCmd         `cmd:"" help:"Create, list and revoke API keys."`
+	Audit        auditCmd        `cmd:"" help:"Search the audit log."`
+	Members      membersCmd      `cmd:"" help:"List the nodes of a cluster with their roles and status."`
+	Drain        drainCmd        `cmd:"" help:"Hand over a node's shards to the other nodes before maintenance."`
+	ClusterKeys  clusterKeysCmd  `cmd:"" help:"Rotate the key that the nodes of a cluster share."`
+	MasterKey    masterKeyCmd    `cmd:"" help:"Rotate the key that encrypts integration secrets."`
+	Log          logCmd          `cmd:"" help:"Back up and restore the log."`
+	Disconnect   disconnectCmd   `cmd:"" help:"Close all connections of a WebSocket user."`
 	Erase        eraseCmd        `cmd:"" help:"Remove a couple's personal data from the log and from ClickHouse."`
-	ExportData   exportDataCmd   `cmd:"" help:"Write all that is kept of a couple or a person, as JSON or as a page to read."`
-	Completion   completionCmd   `cmd:"" help:"Print the completion of commands and flags for a shell."`
-	Complete     completeCmd     `cmd:"" hidden:"" help:"List the words that can come next; completions call it."`
+	ExportData   exportDataCmd   `cmd:"" help:"Export all data stored about a couple or a person, as JSON or HTML."`
+	Completion   completionCmd   `cmd:"" help:"Print a shell completion script."`
+	Complete     completeCmd     `cmd:"" hidden:"" help:"List possible next words. The completion scripts call this command."`
 	Man          manCmd          `cmd:"" help:"Write the manual pages."`
 	Version      versionCmd      `cmd:"" help:"Print the version."`
 }
 
-const description = `Connects the WebSocket channels of a wedding-planning product with the systems of wedding vendors.
+const description = `wedsync is an event gateway between a wedding-planning product and the systems of wedding
+suppliers.
 
 Start a node with "wedsync serve"; the other commands talk to it.`
 
-// usageError is the user's to mend before anything is tried.
+// usageError marks a mistake in the arguments. The command exits with exitUsage.
 type usageError struct{ error }
 
-// exited is how kong's own flags, such as --help, end a run.
-type exited int
+// kongExit is the panic value that carries the exit code when kong handles a flag itself, such as --help.
+type kongExit int
 
-// command parses args, runs the command and returns the exit code. ctx ends when the process is told to stop.
+// command parses args, runs the command and returns the exit code. Cancelling ctx stops the command.
 func command(ctx context.Context, args []string, w world) (code int) {
 	defer func() {
 		switch r := recover().(type) {
 		case nil:
-		case exited:
+		case kongExit:
 			code = int(r)
 		default:
 			panic(r)
@@ -81,25 +82,25 @@ func command(ctx context.Context, args []string, w world) (code int) {
 		kong.Name("wedsync"),
 		kong.Description(description),
 		kong.Writers(w.stdout, w.stderr),
-		kong.Exit(func(code int) { panic(exited(code)) }),
+		kong.Exit(func(code int) { panic(kongExit(code)) }),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true, WrapUpperBound: 100}),
 		kong.BindTo(ctx, (*context.Context)(nil)),
 		kong.Bind(w),
 	)
 	if err != nil {
-		return complain(w, err)
+		return reportError(w, err)
 	}
 	if len(args) == 0 {
 		args = []string{"--help"}
 	}
 	parsed, err := parser.Parse(args)
 	if err != nil {
-		return complain(w, usageError{fmt.Errorf("%w; try %s", err, helpFor(err))})
+		return reportError(w, usageError{fmt.Errorf("%w; try %s", err, helpFor(err))})
 	}
-	return complain(w, parsed.Run(printer{w.stdout, c.JSON}))
+	return reportError(w, parsed.Run(printer{w.stdout, c.JSON}))
 }
 
-// helpFor names the help that would have told.
+// helpFor returns the help command that is relevant to a parse error.
 func helpFor(err error) string {
 	var p *kong.ParseError
 	command := ""
@@ -111,8 +112,8 @@ func helpFor(err error) string {
 	return "wedsync" + command + " --help"
 }
 
-// complain prints what is wrong, one line each, and returns the exit code.
-func complain(w world, err error) int {
+// reportError prints err to standard error, with a prefix on each line, and returns the exit code.
+func reportError(w world, err error) int {
 	if err == nil {
 		return exitOK
 	}

@@ -24,11 +24,11 @@ import (
 func eraseDemo(t *testing.T, addr, data string, total uint64) {
 	t.Helper()
 	const couple = "cpl_7Qm2x"
-	var seen, erased erasedWedding
+	var seen, erased eraseResult
 	var again bool // on a busy machine
 	for _, run := range []struct {
 		flag string
-		into *erasedWedding
+		into *eraseResult
 	}{{"--dry-run", &seen}, {"--yes", &erased}} {
 		got := wedsync(t, "erase", couple, run.flag, "--json", "--addr", addr, "--data", data)
 		for again = false; strings.Contains(got.errors, "503 log_unavailable"); again = true {
@@ -37,7 +37,7 @@ func eraseDemo(t *testing.T, addr, data string, total uint64) {
 		if err := json.Unmarshal([]byte(got.out), run.into); err != nil || got.code != exitOK {
 			t.Fatalf("%s: %+v, %v", run.flag, got, err)
 		}
-		again = again || strings.Contains(got.errors, removedBefore)
+		again = again || strings.Contains(got.errors, retriedNotice)
 	}
 	if !seen.Removed.none() || erased.Removed != seen.Left && !again || !erased.Left.none() || seen.Left.Events == 0 || seen.Left.Rows < total {
 		t.Errorf("there was %+v, erased was %+v, left is %+v", seen.Left, erased.Removed, erased.Left)

@@ -16,26 +16,26 @@ import (
 	api "github.com/wedsync/wedsync/edge/client"
 )
 
-// nodeFlags say which node a command talks to.
+// nodeFlags select the node that a command calls.
 type nodeFlags struct {
 	Addr string `help:"Address of the node." default:"http://127.0.0.1:8080" env:"WEDSYNC_ADDR" placeholder:"URL"`
-	Key  string `help:"API key. Default: what stands in api.key in the node's data folder, if it can be read." env:"WEDSYNC_KEY,WEDSYNC_API_KEY" placeholder:"KEY"`
+	Key  string `help:"API key. Default: the contents of api.key in the node's data folder, if readable." env:"WEDSYNC_KEY,WEDSYNC_API_KEY" placeholder:"KEY"`
 	Data string `help:"The node's data folder." default:"./data" env:"WEDSYNC_DATA" placeholder:"DIR"`
 }
 
 // client calls a node's HTTP API.
 type client struct {
-	base  *url.URL
-	api   *api.Client
-	once  string // the Idempotency-Key of what is asked; "": none
-	http  *http.Client
-	again int // requests that askAgain has repeated
+	base           *url.URL
+	api            *api.Client
+	idempotencyKey string // the Idempotency-Key of the following requests; empty for none
+	http           *http.Client
+	retries        int // how many requests fetchWithRetry has retried
 }
 
 const (
-	// requestTimeout bounds one call of the API; the slowest asks ClickHouse.
+	// requestTimeout limits one API call. The slowest calls query ClickHouse.
 	requestTimeout = 30 * time.Second
-	// retryFor is how long a request is sent again while the node answers that it cannot take it yet.
+	// retryFor is how long a request is retried while the node reports that it is temporarily unavailable.
 	retryFor = time.Minute
 )
 
@@ -60,12 +60,12 @@ func (f nodeFlags) baseURL() (*url.URL, error) {
 	}
 	u, err := url.Parse(text)
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, usageError{fmt.Errorf("--addr %q is no address of a node; write it like http://127.0.0.1:8080", f.Addr)}
+		return nil, usageError{fmt.Errorf("--addr %q is not a valid node address; use a URL such as http://127.0.0.1:8080", f.Addr)}
 	}
 	return u, nil
 }
 
-// readKey returns what stands in a key file, or "".
+// readKey returns the contents of a key file, or "" if it cannot be read.
 func readKey(path string) string {
 	text, err := node.ReadKey(path)
 	if err != nil {
@@ -74,13 +74,13 @@ func readKey(path string) string {
 	return string(text)
 }
 
-// problemError is an error answer of the API (RFC 9457).
+// problemError is an error response of the API (RFC 9457).
 type problemError struct {
 	Status int         `json:"status"`
 	Code   string      `json:"code"`
 	Title  string      `json:"title"`
 	Detail string      `json:"detail"`
-	Retry  int         `json:"retryAfter"` // seconds; 0: it does not pass by itself
+	Retry  int         `json:"retryAfter"` // seconds; 0 means that retrying does not help
 	Errors []api.Field `json:"errors"`
 }
 
@@ -104,12 +104,12 @@ func (e *problemError) Error() string {
 		fmt.Fprintf(&b, " (%d)", e.Status)
 	}
 	if e.Status == http.StatusUnauthorized {
-		b.WriteString("; give the API key with --key or WEDSYNC_KEY, or the node's data folder with --data")
+		b.WriteString("; pass the API key with --key or WEDSYNC_KEY, or the node's data folder with --data")
 	}
 	return plain(b.String())
 }
 
-// call sends in (nil: no body) as JSON and returns the answer's body. path is escaped already.
+// call sends in as the JSON body, unless it is nil, and returns the response body. path must be escaped.
 func (c *client) call(ctx context.Context, method, path string, query url.Values, in any) (json.RawMessage, error) {
 	resp, err := c.open(ctx, method, path, query, in)
 	if err != nil {
@@ -121,23 +121,23 @@ func (c *client) call(ctx context.Context, method, path string, query url.Values
 		return nil, c.unreachable(err)
 	}
 	if len(text) > 0 && !json.Valid(text) {
-		return nil, fmt.Errorf("what answers at %s is no wedsync node: it sends no JSON", c.base)
+		return nil, fmt.Errorf("the server at %s is not a wedsync node: its response is not JSON", c.base)
 	}
 	return text, nil
 }
 
-// open is call for an answer that is no JSON, whose body is to be read and closed.
+// open is like call, but returns the raw response. The caller must close its body.
 func (c *client) open(ctx context.Context, method, path string, query url.Values, in any) (*http.Response, error) {
 	var once []string
-	if c.once != "" {
-		once = []string{"Idempotency-Key", c.once}
+	if c.idempotencyKey != "" {
+		once = []string{"Idempotency-Key", c.idempotencyKey}
 	}
 	resp, err := c.api.Do(ctx, method, path, query, in, once...)
-	return resp, c.told(err)
+	return resp, c.explain(err)
 }
 
-// told words what the API's client says for who typed the command.
-func (c *client) told(err error) error {
+// explain converts an error of the API client into a message for the command's user.
+func (c *client) explain(err error) error {
 	var p *api.Problem
 	switch {
 	case err == nil:
@@ -156,26 +156,27 @@ func (c *client) unreachable(err error) error {
 	if errors.As(err, &u) {
 		err = u.Err
 	}
-	return fmt.Errorf("no node answers at %s (%w); start one with \"wedsync serve\" or name another with --addr", c.base, err)
+	return fmt.Errorf("cannot reach a node at %s (%w); start one with \"wedsync serve\" or choose another with --addr", c.base, err)
 }
 
-// ask calls and reads the answer as a T, and returns it as it came too.
-func ask[T any](ctx context.Context, c *client, method, path string, query url.Values, in any) (T, json.RawMessage, error) {
+// fetchJSON calls the API and returns the response, both decoded as a T and raw.
+func fetchJSON[T any](ctx context.Context, c *client, method, path string, query url.Values, in any) (T, json.RawMessage, error) {
 	var out T
 	text, err := c.call(ctx, method, path, query, in)
 	if err == nil && len(text) > 0 {
 		if err = json.Unmarshal(text, &out); err != nil {
-			err = fmt.Errorf("the node at %s answers otherwise than this wedsync expects; are both of the same version? %w", c.base, err)
+			err = fmt.Errorf("unexpected response from the node at %s; check that it runs the same version as this command: %w", c.base, err)
 		}
 	}
 	return out, text, err
 }
 
-// askAgain is ask for requests that may be repeated: it does so when the node says, for retryFor at most.
-func askAgain[T any](ctx context.Context, c *client, method, path string, in any) (T, json.RawMessage, error) {
+// fetchWithRetry is like fetchJSON, but retries for up to retryFor when the node asks for a retry. The request
+// must be idempotent.
+func fetchWithRetry[T any](ctx context.Context, c *client, method, path string, in any) (T, json.RawMessage, error) {
 	end := time.Now().Add(retryFor)
 	for {
-		out, text, err := ask[T](ctx, c, method, path, nil, in)
+		out, text, err := fetchJSON[T](ctx, c, method, path, nil, in)
 		var p *problemError
 		if !errors.As(err, &p) || p.Retry <= 0 {
 			return out, text, err
@@ -186,7 +187,7 @@ func askAgain[T any](ctx context.Context, c *client, method, path string, in any
 		}
 		select {
 		case <-time.After(wait):
-			c.again++
+			c.retries++
 		case <-ctx.Done():
 			return out, text, ctx.Err()
 		}

@@ -11,17 +11,17 @@ import (
 	"github.com/wedsync/wedsync/edge/input/clients"
 )
 
-// tableFlags settle what a table of clients does not say by itself.
+// tableFlags resolve ambiguities in a CSV or Excel table of clients.
 type tableFlags struct {
-	Column   map[string]string `help:"Of a table: which profile field a column has; may be repeated. Without a field the column is left out." placeholder:"TITLE=FIELD" mapsep:"none"`
-	Dates    string            `help:"Of a table: what 03/04/2027 means, dmy or mdy. Default: it is refused." placeholder:"ORDER"`
-	Encoding string            `help:"Of a CSV file that is not in Unicode: its code page, such as windows-1252." placeholder:"NAME"`
-	Sheet    string            `help:"Of an Excel file: the sheet. Default: the one that has clients." placeholder:"NAME"`
-	Yes      bool              `short:"y" help:"Of a table: do not ask."`
-	DryRun   bool              `help:"Read and check the profiles, and send nothing."`
+	Column   map[string]string `help:"For tables: map a column to a profile field; repeatable. An empty field skips the column." placeholder:"TITLE=FIELD" mapsep:"none"`
+	Dates    string            `help:"For tables: how to read a date such as 03/04/2027, dmy or mdy. Default: reject ambiguous dates." placeholder:"ORDER"`
+	Encoding string            `help:"For CSV files that are not Unicode: the code page, such as windows-1252." placeholder:"NAME"`
+	Sheet    string            `help:"For Excel files: the sheet to read. Default: the sheet that contains clients." placeholder:"NAME"`
+	Yes      bool              `short:"y" help:"For tables: skip the confirmation prompt."`
+	DryRun   bool              `help:"Validate the profiles without sending them."`
 }
 
-// isTable reports whether clients come in CSV or Excel, and not in JSON.
+// isTable reports whether raw is CSV or Excel rather than JSON.
 func isTable(raw []byte) bool {
 	if clients.IsExcel(raw) {
 		return true
@@ -31,18 +31,18 @@ func isTable(raw []byte) bool {
 		text = raw // in a legacy code page
 	}
 	text = bytes.TrimSpace(text)
-	return len(text) > 0 && strings.IndexByte("[{/`", text[0]) < 0 // also behind a comment or a ```
+	return len(text) > 0 && strings.IndexByte("[{/`", text[0]) < 0 // a leading comment or Markdown fence also indicates JSON
 }
 
-// readTable reads a table, shows what it is taken for, and asks whether that is right.
+// readTable parses a table, shows how it was interpreted, and asks for confirmation.
 func (f tableFlags) readTable(raw []byte, fromStdin bool, w world, p printer) ([]event.Profile, error) {
 	asks := !f.Yes && !f.DryRun
 	if asks && (fromStdin || p.json) {
-		return nil, usageError{errors.New("nobody can be asked whether the table is read rightly; give --yes or --dry-run")}
+		return nil, usageError{errors.New("cannot ask you to confirm the table with --json or standard input; pass --yes or --dry-run")}
 	}
 	t, err := clients.Read(raw, clients.Options{Dates: f.Dates, Encoding: f.Encoding, Sheet: f.Sheet, Columns: f.Column})
 	if err != nil {
-		return nil, usageError{fmt.Errorf("%w\nsee --column, --dates, --encoding and --sheet for what a table does not say by itself; nothing was sent", err)}
+		return nil, usageError{fmt.Errorf("%w\nuse --column, --dates, --encoding or --sheet to describe the table; nothing was sent", err)}
 	}
 	if p.json {
 		if f.DryRun {
@@ -56,7 +56,7 @@ func (f tableFlags) readTable(raw []byte, fromStdin bool, w world, p printer) ([
 	return t.Profiles, p.confirm(w.stdin, fmt.Sprintf("Send %d clients?", len(t.Profiles)))
 }
 
-// showTable shows what each column is taken for, and the first clients.
+// showTable prints the profile field of each column, and the first few clients.
 func showTable(p printer, t *clients.Table) error {
 	var rows [][]string
 	for _, c := range t.Columns {
@@ -64,13 +64,13 @@ func showTable(p printer, t *clients.Table) error {
 			rows = append(rows, []string{c.Title, c.Field})
 		}
 	}
-	if err := p.table([]string{"column", "is taken for"}, rows); err != nil {
+	if err := p.table([]string{"column", "profile field"}, rows); err != nil {
 		return err
 	}
 	rows = rows[:0]
 	for _, c := range t.Profiles[:min(len(t.Profiles), 3)] {
 		rows = append(rows, []string{c.ClientID, c.Name, c.Email, c.Phone, c.WeddingDate, short(c.Venue, 30), short(c.Notes, 30)})
 	}
-	p.say("\n%d clients, the first of them:", len(t.Profiles))
+	p.say("\n%d clients, starting with:", len(t.Profiles))
 	return p.table([]string{"clientId", "name", "email", "phone", "weddingDate", "venue", "notes"}, rows)
 }

@@ -11,48 +11,48 @@ import (
 )
 
 type clusterKeysCmd struct {
-	New    clusterKeysNewCmd    `cmd:"" help:"Print a new key. No node is asked."`
-	List   clusterKeysListCmd   `cmd:"" default:"withargs" help:"List the keys that each node has, by their ids."`
-	Add    clusterKeysAddCmd    `cmd:"" help:"First: give all nodes a new key. They do not use it yet."`
-	Use    clusterKeysUseCmd    `cmd:"" help:"Second: have all nodes use it."`
-	Remove clusterKeysRemoveCmd `cmd:"" help:"Third: take the old key away from all nodes."`
+	New    clusterKeysNewCmd    `cmd:"" help:"Generate and print a new key, without contacting a node."`
+	List   clusterKeysListCmd   `cmd:"" default:"withargs" help:"List the IDs of each node's keys."`
+	Add    clusterKeysAddCmd    `cmd:"" help:"Step 1: install a new key on all nodes. They do not use it yet."`
+	Use    clusterKeysUseCmd    `cmd:"" help:"Step 2: switch all nodes to the new key."`
+	Remove clusterKeysRemoveCmd `cmd:"" help:"Step 3: remove the old key from all nodes."`
 }
 
 func (clusterKeysCmd) Help() string {
-	return `The nodes of a cluster share a key. It is replaced while they run, in three steps; each is done on all nodes, and any
-node can be told:
+	return `The nodes of a cluster share a key, which you can rotate in three steps without downtime. Send each command to
+any one node, which applies it to all nodes:
 
     wedsync cluster-keys new > new.key
     wedsync cluster-keys add @new.key
     wedsync cluster-keys use 5d0c9a1b22
     wedsync cluster-keys remove 81f3aa97c0
 
-A step that a node has not made can be repeated, and the next one is refused until all have made it. Each node keeps its keys
-in cluster.keys in its data folder, and takes them from there when it starts. A node that is down meanwhile must get that file
-before it starts; a new one is given the new key.`
+If a step fails on a node, repeat the step. The next step is rejected until every node has completed the
+previous one. Each node saves its keys in cluster.keys in its data folder and loads them at startup. If a node
+is down during the rotation, copy that file to it before you start it. Configure new nodes with the new key.`
 }
 
 type clusterKeysNewCmd struct{}
 
 func (clusterKeysNewCmd) Run(p printer) error {
 	k := cluster.GenerateKey()
-	return p.told(map[string]string{"id": k.ID(), "key": k.Reveal()}, "%s", k.Reveal())
+	return p.result(map[string]string{"id": k.ID(), "key": k.Reveal()}, "%s", k.Reveal())
 }
 
-// nodeKeysPage is the answer to all that is done to cluster keys.
+// nodeKeysPage is the response to every operation on cluster keys.
 type nodeKeysPage = page[cluster.NodeKeys]
 
-// showKeys tells what was done, and how the nodes stand.
-func showKeys(p printer, nodes []cluster.NodeKeys, said string) error {
+// showKeys prints a confirmation message and the keys of each node.
+func showKeys(p printer, nodes []cluster.NodeKeys, message string) error {
 	if p.json {
 		return p.object(nodes)
 	}
-	if said != "" {
-		p.say("%s", said)
+	if message != "" {
+		p.say("%s", message)
 	}
 	rows := make([][]string, 0, len(nodes))
 	for _, n := range nodes {
-		used, others := "no answer", []string{}
+		used, others := "no response", []string{}
 		for _, k := range n.Keys {
 			if k.Primary {
 				used = k.ID
@@ -62,7 +62,7 @@ func showKeys(p printer, nodes []cluster.NodeKeys, said string) error {
 		}
 		rows = append(rows, []string{n.Node, used, strings.Join(others, " ")})
 	}
-	return p.table([]string{"node", "uses", "has too"}, rows)
+	return p.table([]string{"node", "active key", "other keys"}, rows)
 }
 
 type clusterKeysListCmd struct{ nodeFlags }
@@ -71,22 +71,22 @@ func (c clusterKeysListCmd) Run(ctx context.Context, p printer) error {
 	return c.onKeys(ctx, p, http.MethodGet, "", nil, "")
 }
 
-// onKeys does something to the keys of all nodes.
-func (f nodeFlags) onKeys(ctx context.Context, p printer, method, path string, in any, said string) error {
+// onKeys calls one of the cluster key operations and prints the result.
+func (f nodeFlags) onKeys(ctx context.Context, p printer, method, path string, in any, message string) error {
 	node, err := f.client()
 	if err != nil {
 		return err
 	}
-	nodes, _, err := ask[nodeKeysPage](ctx, node, method, "/api/cluster/keys"+path, nil, in)
+	nodes, _, err := fetchJSON[nodeKeysPage](ctx, node, method, "/api/cluster/keys"+path, nil, in)
 	if err != nil {
 		return err
 	}
-	return showKeys(p, nodes.Items, said)
+	return showKeys(p, nodes.Items, message)
 }
 
 type clusterKeysAddCmd struct {
 	nodeFlags
-	New string `arg:"" name:"key" help:"32 random bytes in base64; better @FILE, or - for standard input, than the text itself."`
+	New string `arg:"" name:"key" help:"The key: 32 random bytes in base64. To keep it off the command line, pass @FILE, or - for standard input."`
 }
 
 func (c clusterKeysAddCmd) Run(ctx context.Context, p printer, w world) error {
@@ -99,24 +99,24 @@ func (c clusterKeysAddCmd) Run(ctx context.Context, p printer, w world) error {
 		return usageError{err}
 	}
 	return c.onKeys(ctx, p, http.MethodPost, "", map[string]string{"key": k.Reveal()},
-		fmt.Sprintf("all nodes have the key %[1]s; next: wedsync cluster-keys use %[1]s", k.ID()))
+		fmt.Sprintf("key %[1]s added to all nodes; next: wedsync cluster-keys use %[1]s", k.ID()))
 }
 
 type clusterKeysUseCmd struct {
 	nodeFlags
-	ID string `arg:"" help:"The key's id, as listed."`
+	ID string `arg:"" help:"Key ID, as shown by \"wedsync cluster-keys\"."`
 }
 
 func (c clusterKeysUseCmd) Run(ctx context.Context, p printer) error {
 	return c.onKeys(ctx, p, http.MethodPost, "/"+url.PathEscape(c.ID)+"/use", nil,
-		fmt.Sprintf("all nodes use the key %s; next: wedsync cluster-keys remove the other one", c.ID))
+		fmt.Sprintf("all nodes now use key %s; next: wedsync cluster-keys remove OLD_ID", c.ID))
 }
 
 type clusterKeysRemoveCmd struct {
 	nodeFlags
-	ID string `arg:"" help:"The key's id, as listed."`
+	ID string `arg:"" help:"Key ID, as shown by \"wedsync cluster-keys\"."`
 }
 
 func (c clusterKeysRemoveCmd) Run(ctx context.Context, p printer) error {
-	return c.onKeys(ctx, p, http.MethodDelete, "/"+url.PathEscape(c.ID), nil, "no node has the key "+c.ID+" any more")
+	return c.onKeys(ctx, p, http.MethodDelete, "/"+url.PathEscape(c.ID), nil, "key "+c.ID+" removed from all nodes")
 }

@@ -36,15 +36,15 @@ func TestClusterKeys(t *testing.T) {
 	})
 	table := "node  uses       has too\nn1    aa         bb\nn2    no answer  -\n"
 	for _, c := range []struct {
-		args []string
-		said string
+		args    []string
+		message string
 	}{
 		{[]string{"cluster-keys"}, ""},
 		{[]string{"cluster-keys", "add", "@" + file}, "all nodes have the key " + made.ID + "; next: wedsync cluster-keys use " + made.ID + "\n"},
 		{[]string{"cluster-keys", "use", "bb"}, "all nodes use the key bb; next: wedsync cluster-keys remove the other one\n"},
 		{[]string{"cluster-keys", "remove", "aa"}, "no node has the key aa any more\n"},
 	} {
-		if got := wedsync(t, append(c.args, "--addr", node.URL)...); got.code != exitOK || got.out != c.said+table {
+		if got := wedsync(t, append(c.args, "--addr", node.URL)...); got.code != exitOK || got.out != c.message+table {
 			t.Errorf("%q: %+v", c.args, got)
 		}
 	}

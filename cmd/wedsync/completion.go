@@ -8,7 +8,7 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// completions ask "wedsync complete" for what can follow, so that one place knows it for all shells.
+// completions holds the shell scripts. They all call "wedsync complete", so the logic exists only once.
 //
 //go:embed completion
 var completions embed.FS
@@ -18,7 +18,7 @@ type completionCmd struct {
 }
 
 func (completionCmd) Help() string {
-	return `Packages bring the completion along. Otherwise load it where your shell starts:
+	return `The wedsync packages install completion automatically. Otherwise, add one line to your shell's startup file:
 
   bash, in ~/.bashrc:                   eval "$(wedsync completion bash)"
   zsh, in ~/.zshrc, after compinit:     eval "$(wedsync completion zsh)"
@@ -35,7 +35,7 @@ func (c completionCmd) Run(p printer) error {
 }
 
 type completeCmd struct {
-	Words []string `arg:"" optional:"" help:"What was typed after the command's name; the last word may be unfinished or empty."`
+	Words []string `arg:"" optional:"" help:"The words typed after \"wedsync\". The last one can be incomplete or empty."`
 }
 
 func (c completeCmd) Run(k *kong.Kong, p printer) error {
@@ -47,15 +47,16 @@ func (c completeCmd) Run(k *kong.Kong, p printer) error {
 	return nil
 }
 
-// suggestion is a word that can stand at a place of the command line.
+// suggestion is a possible completion of a word.
 type suggestion struct{ word, help string }
 
-// suggest returns what the last word can become. Nothing means any text, such as a file's name.
+// suggest returns the completions of the last word. An empty result means that any text is allowed, such as a
+// file name.
 func suggest(at *kong.Node, words []string) []suggestion {
 	if len(words) == 0 {
 		return nil
 	}
-	var awaits *kong.Flag // its value comes next
+	var awaits *kong.Flag // the flag whose value is the next word
 	arguments := 0
 	for _, word := range words[:len(words)-1] {
 		switch child := childOf(at, word); {

@@ -21,11 +21,11 @@ type configCheckCmd struct {
 }
 
 func (configCheckCmd) Help() string {
-	return `It reads the same file, environment and flags as "wedsync serve", and lists all that is wrong with its place.
-The exit code is 0 for a valid configuration and 2 for any other.`
+	return `The command reads the same file, environment and flags as "wedsync serve", and lists every error with its
+location. The exit code is 0 if the configuration is valid and 2 if it is invalid.`
 }
 
-// checkedConfig is where a node with the configuration would be found.
+// checkedConfig is the JSON output of "config check".
 type checkedConfig struct {
 	Addr string `json:"addr"`
 	Data string `json:"data"`
@@ -40,7 +40,7 @@ func (c configCheckCmd) Run(w world, p printer) error {
 	if err != nil {
 		return err
 	}
-	return p.told(checkedConfig{cfg.HTTP.Addr, data}, "valid: the node listens on %s and keeps its data in %s", cfg.HTTP.Addr, data)
+	return p.result(checkedConfig{cfg.HTTP.Addr, data}, "valid: the node listens on %s and keeps its data in %s", cfg.HTTP.Addr, data)
 }
 
 type configExampleCmd struct{}

@@ -14,10 +14,10 @@ import (
 )
 
 type deadCmd struct {
-	List    deadListCmd    `cmd:"" default:"withargs" help:"List dead letters, the oldest first."`
-	Show    deadShowCmd    `cmd:"" help:"Show one with its event, the body sent and every attempt."`
-	Replay  deadReplayCmd  `cmd:"" help:"Deliver again, in order and with the same idempotency id."`
-	Discard deadDiscardCmd `cmd:"" help:"Remove for good."`
+	List    deadListCmd    `cmd:"" default:"withargs" help:"List dead letters, oldest first."`
+	Show    deadShowCmd    `cmd:"" help:"Show a dead letter with its event, request body and attempts."`
+	Replay  deadReplayCmd  `cmd:"" help:"Send dead letters again, in order and with their original idempotency IDs."`
+	Discard deadDiscardCmd `cmd:"" help:"Delete dead letters permanently."`
 }
 
 // deadLetter is one item of GET /api/dead-letters.
@@ -28,21 +28,21 @@ type deadLetter struct {
 
 type deadPage struct {
 	Items []deadLetter `json:"items"`
-	Next  uint64       `json:"next"` // after which the next page begins; 0: there is none
+	Next  uint64       `json:"next"` // cursor of the next page; 0 on the last page
 }
 
-// deadFilter says which dead letters are meant.
+// deadFilter selects dead letters.
 type deadFilter struct {
-	Integration string `help:"Of this integration alone." placeholder:"ID"`
-	Vendor      string `help:"Of integrations with this vendor alone." placeholder:"NAME"`
-	Reason      string `help:"That died of this alone, such as attempts_exhausted." placeholder:"CODE"`
-	Type        string `help:"Of events of this type alone." placeholder:"TYPE"`
-	Channel     string `help:"Of events on this channel alone, or on those that a pattern selects." placeholder:"PATTERN"`
-	Since       string `help:"That died then or later: a time in RFC 3339, or how long ago, such as 24h or 7d." placeholder:"TIME"`
-	Until       string `help:"That died before, likewise." placeholder:"TIME"`
+	Integration string `help:"Filter by integration." placeholder:"ID"`
+	Vendor      string `help:"Filter by vendor." placeholder:"NAME"`
+	Reason      string `help:"Filter by failure reason, such as attempts_exhausted." placeholder:"CODE"`
+	Type        string `help:"Filter by event type." placeholder:"TYPE"`
+	Channel     string `help:"Filter by channel or channel pattern." placeholder:"PATTERN"`
+	Since       string `help:"Only deliveries that failed at or after this time: an RFC 3339 time, or an age such as 24h or 7d." placeholder:"TIME"`
+	Until       string `help:"Only deliveries that failed before this time, in the same format." placeholder:"TIME"`
 }
 
-// fields are what is given, by the API's names.
+// fields returns the filters that are set, keyed by their API names.
 func (f deadFilter) fields() map[string]string {
 	given := map[string]string{}
 	for name, v := range map[string]string{
@@ -58,8 +58,8 @@ func (f deadFilter) fields() map[string]string {
 type deadListCmd struct {
 	nodeFlags
 	deadFilter
-	After uint64 `help:"Begin behind this number." placeholder:"SEQ"`
-	Limit int    `help:"At most so many." default:"50"`
+	After uint64 `help:"Start after this sequence number." placeholder:"SEQ"`
+	Limit int    `help:"Maximum number of results." default:"50"`
 }
 
 func (c deadListCmd) query() url.Values {
@@ -78,7 +78,7 @@ func (c deadListCmd) Run(ctx context.Context, p printer) error {
 	if err != nil {
 		return err
 	}
-	page, text, err := ask[deadPage](ctx, node, http.MethodGet, "/api/dead-letters", c.query(), nil)
+	page, text, err := fetchJSON[deadPage](ctx, node, http.MethodGet, "/api/dead-letters", c.query(), nil)
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (c deadListCmd) Run(ctx context.Context, p printer) error {
 			strconv.Itoa(len(l.Attempts)), l.Reason, short(l.Detail, 60),
 		})
 	}
-	if err := p.table([]string{"seq", "died", "integration", "type", "channel", "attempts", "reason", "detail"}, rows); err != nil {
+	if err := p.table([]string{"seq", "failed", "integration", "type", "channel", "attempts", "reason", "detail"}, rows); err != nil {
 		return err
 	}
 	if page.Next > 0 {
@@ -108,7 +108,7 @@ func (c deadListCmd) Run(ctx context.Context, p printer) error {
 
 type deadShowCmd struct {
 	nodeFlags
-	Seq uint64 `arg:"" help:"Its number, as listed."`
+	Seq uint64 `arg:"" help:"Sequence number, as shown by \"wedsync dead\"."`
 }
 
 func (c deadShowCmd) Run(ctx context.Context, p printer) error {
@@ -116,7 +116,7 @@ func (c deadShowCmd) Run(ctx context.Context, p printer) error {
 	if err != nil {
 		return err
 	}
-	_, text, err := ask[deadLetter](ctx, node, http.MethodGet, fmt.Sprintf("/api/dead-letters/%d", c.Seq), nil, nil)
+	_, text, err := fetchJSON[deadLetter](ctx, node, http.MethodGet, fmt.Sprintf("/api/dead-letters/%d", c.Seq), nil, nil)
 	if err != nil {
 		return err
 	}
@@ -126,13 +126,13 @@ func (c deadShowCmd) Run(ctx context.Context, p printer) error {
 type deadReplayCmd struct {
 	nodeFlags
 	deadFilter
-	Seq    []uint64 `arg:"" optional:"" help:"Their numbers, as listed."`
-	All    bool     `help:"All that the filter takes, the oldest first, instead of numbers."`
-	DryRun bool     `help:"With --all: only show which."`
+	Seq    []uint64 `arg:"" optional:"" help:"Sequence numbers, as shown by \"wedsync dead\"."`
+	All    bool     `help:"Replay every dead letter that matches the filters, oldest first."`
+	DryRun bool     `help:"With --all: list the matches without replaying them."`
 }
 
 func (deadReplayCmd) Help() string {
-	return `By number, or all that a filter takes:
+	return `Replay by sequence number, or replay everything that matches the filters:
 
     wedsync dead replay 17 18
     wedsync dead replay --all --integration=alices-crm --reason=attempts_exhausted --dry-run`
@@ -141,34 +141,34 @@ func (deadReplayCmd) Help() string {
 func (c deadReplayCmd) Run(ctx context.Context, p printer) error {
 	switch {
 	case c.All == (len(c.Seq) > 0):
-		return usageError{errors.New("give either numbers, or --all and what else selects them")}
+		return usageError{errors.New("pass either sequence numbers or --all with optional filters")}
 	case !c.All && (c.deadFilter != deadFilter{} || c.DryRun):
-		return usageError{errors.New("numbers need no filter and no --dry-run")}
+		return usageError{errors.New("filters and --dry-run require --all")}
 	case c.All:
 		return c.replayAll(ctx, p)
 	}
 	return eachDead(ctx, p, c.nodeFlags, c.Seq, http.MethodPost, "/replay", func(answer json.RawMessage) string {
 		var done replayedDead
 		if _ = json.Unmarshal(answer, &done); done.Superseded {
-			return "is " + supersededText + ", and not sent"
+			return "skipped (" + supersededText + ")"
 		}
-		return "is on its way again"
+		return "replayed"
 	})
 }
 
-const supersededText = "superseded: the recipient is told something newer"
+const supersededText = "superseded by a newer update to the same recipient"
 
 type deadDiscardCmd struct {
 	nodeFlags
-	Seq []uint64 `arg:"" help:"Their numbers, as listed."`
+	Seq []uint64 `arg:"" help:"Sequence numbers, as shown by \"wedsync dead\"."`
 }
 
 func (c deadDiscardCmd) Run(ctx context.Context, p printer) error {
-	return eachDead(ctx, p, c.nodeFlags, c.Seq, http.MethodDelete, "", func(json.RawMessage) string { return "is discarded" })
+	return eachDead(ctx, p, c.nodeFlags, c.Seq, http.MethodDelete, "", func(json.RawMessage) string { return "discarded" })
 }
 
-// eachDead does one thing to each of the dead letters, and stops at the first that fails.
-func eachDead(ctx context.Context, p printer, f nodeFlags, seqs []uint64, method, action string, said func(answer json.RawMessage) string) error {
+// eachDead applies an action to each dead letter, and stops at the first error.
+func eachDead(ctx context.Context, p printer, f nodeFlags, seqs []uint64, method, action string, message func(answer json.RawMessage) string) error {
 	node, err := f.client()
 	if err != nil {
 		return err
@@ -179,7 +179,7 @@ func eachDead(ctx context.Context, p printer, f nodeFlags, seqs []uint64, method
 			return fmt.Errorf("dead letter %d: %w", seq, err)
 		}
 		if !p.json {
-			p.say("dead letter %d %s", seq, said(text))
+			p.say("dead letter %d %s", seq, message(text))
 			continue
 		}
 		if len(text) == 0 {
@@ -192,7 +192,7 @@ func eachDead(ctx context.Context, p printer, f nodeFlags, seqs []uint64, method
 	return nil
 }
 
-// replayedDead is one dead letter that was replayed, or would be.
+// replayedDead is the result of replaying one dead letter, or of a dry run.
 type replayedDead struct {
 	Seq         uint64 `json:"seq"`
 	Integration string `json:"integration"`
@@ -202,7 +202,7 @@ type replayedDead struct {
 	Superseded  bool   `json:"superseded"`
 }
 
-// replayAll goes through all pages.
+// replayAll replays every page of matching dead letters.
 func (c deadReplayCmd) replayAll(ctx context.Context, p printer) error {
 	node, err := c.client()
 	if err != nil {
@@ -215,7 +215,7 @@ func (c deadReplayCmd) replayAll(ctx context.Context, p printer) error {
 	var rows [][]string
 	failed, superseded := 0, 0
 	for {
-		page, text, err := ask[struct {
+		page, text, err := fetchJSON[struct {
 			Items []replayedDead `json:"items"`
 			Next  uint64         `json:"next"`
 		}](ctx, node, http.MethodPost, "/api/dead-letters/replay", nil, body)
@@ -228,15 +228,15 @@ func (c deadReplayCmd) replayAll(ctx context.Context, p printer) error {
 			}
 		}
 		for _, d := range page.Items {
-			said := cmp.Or(d.Problem, "-")
+			message := cmp.Or(d.Problem, "-")
 			switch {
 			case d.Problem != "":
 				failed++
 			case d.Superseded:
-				said = supersededText
+				message = supersededText
 				superseded++
 			}
-			rows = append(rows, []string{strconv.FormatUint(d.Seq, 10), d.Integration, d.Reason, said})
+			rows = append(rows, []string{strconv.FormatUint(d.Seq, 10), d.Integration, d.Reason, message})
 		}
 		if page.Next == 0 {
 			break
@@ -249,24 +249,24 @@ func (c deadReplayCmd) replayAll(ctx context.Context, p printer) error {
 		}
 	}
 	if failed > 0 {
-		return fmt.Errorf("%d of %d could not be replayed; they stay dead letters", failed, len(rows))
+		return fmt.Errorf("%d of %d dead letters could not be replayed and were kept", failed, len(rows))
 	}
 	return nil
 }
 
 func (c deadReplayCmd) showReplayed(p printer, rows [][]string, sent, superseded int) error {
 	if len(rows) > 0 {
-		if err := p.table([]string{"seq", "integration", "died of", "what becomes of it"}, rows); err != nil {
+		if err := p.table([]string{"seq", "integration", "reason", "result"}, rows); err != nil {
 			return err
 		}
 	}
-	said := "%d are on their way again"
+	message := "%d replayed"
 	if c.DryRun {
-		said = "%d would be replayed"
+		message = "%d would be replayed"
 	}
 	if superseded > 0 {
-		said += fmt.Sprintf(", %d superseded", superseded)
+		message += fmt.Sprintf(", %d superseded", superseded)
 	}
-	p.say(said, sent)
+	p.say(message, sent)
 	return nil
 }

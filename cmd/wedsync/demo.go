@@ -19,16 +19,16 @@ import (
 )
 
 type demoCmd struct {
-	SDK     string        `name:"sdk" help:"Folder with the centrifuge JavaScript SDK; where it or node is missing, the couple uses the Go client." default:"loadtest/js" placeholder:"DIR"`
-	Keep    string        `help:"Keep the node's data in this folder; otherwise it is removed." placeholder:"DIR"`
-	Timeout time.Duration `help:"End after this." default:"2m"`
+	SDK     string        `name:"sdk" help:"Folder that contains the Centrifuge JavaScript SDK. If the SDK or Node.js is missing, the demo uses the Go client." default:"loadtest/js" placeholder:"DIR"`
+	Keep    string        `help:"Keep the node's data in this folder instead of a temporary one." placeholder:"DIR"`
+	Timeout time.Duration `help:"Time limit for the demo." default:"2m"`
 	Verbose bool          `help:"Show the node's log."`
 }
 
 func (demoCmd) Help() string {
-	return `Starts a node, ClickHouse and a simulator of each vendor on 127.0.0.1, plays three wedding scenes, shows
-the deliveries as ClickHouse has them, and ends with one line of JSON. It fails if anything that was
-due did not arrive. Where no ClickHouse is found, the node's own numbers take its place.`
+	return `Starts a node, ClickHouse and a simulator for each vendor on 127.0.0.1, and runs three wedding scenarios. It
+then prints the deliveries recorded in ClickHouse and a one-line JSON summary. The command fails if an
+expected delivery is missing. Without ClickHouse, it uses the node's in-memory counters.`
 }
 
 func (c demoCmd) Run(ctx context.Context, w world, p printer) (err error) {
@@ -41,9 +41,9 @@ func (c demoCmd) Run(ctx context.Context, w world, p printer) (err error) {
 		}
 		defer func() { _ = os.RemoveAll(dir) }()
 	}
-	told, colour := w.stdout, w.colours(w.stdout)
+	out, colour := w.stdout, w.useColor(w.stdout)
 	if p.json {
-		told = io.Discard
+		out = io.Discard
 	}
 	var store demo.ClickHouse
 	n, err := c.startNode(ctx, w, dir, node.ClickHouseEmbedded)
@@ -65,7 +65,7 @@ func (c demoCmd) Run(ctx context.Context, w world, p printer) (err error) {
 	}
 	defer func() { err = errors.Join(err, sims.Close()) }()
 	result, err := demo.Run(ctx, demo.Config{
-		Node: asSeen(n), ClickHouse: store, Vendors: sims, Receipts: receipts, SDK: c.sdk(), Out: told, Colour: colour,
+		Node: demoClient(n), ClickHouse: store, Vendors: sims, Receipts: receipts, SDK: c.sdk(), Out: out, Colour: colour,
 	})
 	if result.Scenes > 0 {
 		err = errors.Join(err, p.line(result))
@@ -73,10 +73,10 @@ func (c demoCmd) Run(ctx context.Context, w world, p printer) (err error) {
 	return err
 }
 
-// withoutEngine says how to have an engine.
-const withoutEngine = "there is no ClickHouse here, so the node's own numbers count; to have one: " + embedded.InstallCommand
+// withoutEngine is printed when ClickHouse is not installed.
+const withoutEngine = "ClickHouse was not found, so the demo uses the node's in-memory counters; to install it, run: " + embedded.InstallCommand
 
-// startNode starts a node with everything at hand that the scenes need, and waits for ClickHouse unless that is off.
+// startNode starts a node configured for the demo, and waits for ClickHouse unless it is off.
 func (c demoCmd) startNode(ctx context.Context, w world, dir, clickhouse string) (*node.Node, error) {
 	var cfg node.Config
 	cfg.Node.Name, cfg.Data, cfg.HTTP.Addr, cfg.ClickHouse.DSN = "demo", filepath.Join(dir, "data"), "127.0.0.1:0", clickhouse
@@ -85,7 +85,7 @@ func (c demoCmd) startNode(ctx context.Context, w world, dir, clickhouse string)
 		cfg.Logging.Level = "debug"
 	}
 	cfg.Delivery.AllowPrivate = []string{"127.0.0.0/8"}
-	// Shorter than a node's own, so that an outage can be watched.
+	// These waits are shorter than the defaults, so that the outage scenario finishes quickly.
 	cfg.Delivery.RetryWaits = []time.Duration{200 * time.Millisecond, 400 * time.Millisecond, 800 * time.Millisecond}
 	cfg.Delivery.BreakerWait = 1500 * time.Millisecond
 	cfg.Logger = newLogger(w, cfg.Logging)
@@ -109,8 +109,8 @@ func (c demoCmd) startNode(ctx context.Context, w world, dir, clickhouse string)
 	}
 }
 
-// asSeen is the node as others reach it.
-func asSeen(n *node.Node) demo.Node {
+// demoClient returns what the demo needs to call n as an external client.
+func demoClient(n *node.Node) demo.Node {
 	return demo.Node{
 		Client: nodeproc.NewClient(n.URL(), readKey(filepath.Join(n.Config().Data, node.APIKeyFile))),
 		Token: func(user string, subscribe, publish []string) (string, error) {
@@ -119,7 +119,7 @@ func asSeen(n *node.Node) demo.Node {
 	}
 }
 
-// sdk is the folder of the JavaScript SDK, or "" where it cannot be used.
+// sdk returns the folder of the JavaScript SDK, or "" if the SDK or Node.js is missing.
 func (c demoCmd) sdk() string {
 	if _, err := exec.LookPath("node"); err != nil {
 		return ""

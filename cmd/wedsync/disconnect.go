@@ -9,14 +9,14 @@ import (
 
 type disconnectCmd struct {
 	nodeFlags
-	User      string `arg:"" help:"The sub of the user's tokens."`
-	Revoke    bool   `help:"Refuse the user's tokens that were issued until now."`
-	Reconnect bool   `help:"Have the clients come back by themselves, as after a change of what the user may do."`
+	User      string `arg:"" help:"User ID: the sub claim of the user's tokens."`
+	Revoke    bool   `help:"Also reject every token issued to the user so far."`
+	Reconnect bool   `help:"Ask the clients to reconnect, for example after the user's permissions changed."`
 }
 
 func (disconnectCmd) Help() string {
-	return `On all nodes. A token that the user has stays good until it expires, unless it is revoked. Have your application make no new
-one first if the user is to stay away.
+	return `Closes the user's connections on all nodes. The user's tokens stay valid until they expire, unless you pass
+--revoke. To lock a user out, first make your application stop issuing tokens to that user.
 
 Examples:
 
@@ -30,9 +30,9 @@ func (c disconnectCmd) Run(ctx context.Context, p printer) error {
 		return err
 	}
 	query := url.Values{"revoke": {strconv.FormatBool(c.Revoke)}, "reconnect": {strconv.FormatBool(c.Reconnect)}}
-	ended, text, err := ask[struct{ Connections int }](ctx, node, http.MethodPost, "/api/users/"+url.PathEscape(c.User)+"/disconnect", query, nil)
+	ended, text, err := fetchJSON[struct{ Connections int }](ctx, node, http.MethodPost, "/api/users/"+url.PathEscape(c.User)+"/disconnect", query, nil)
 	if err != nil {
 		return err
 	}
-	return done(p, strconv.Itoa(ended.Connections)+" connections of "+c.User+" are ended", text)
+	return printDone(p, "connections closed for "+c.User+": "+strconv.Itoa(ended.Connections), text)
 }

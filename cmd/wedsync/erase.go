@@ -11,48 +11,50 @@ import (
 	"time"
 )
 
-// eraseWait is longer than the node takes at most.
+// eraseWait is the request timeout for an erasure. It is longer than the node's own limit.
 const eraseWait = 11 * time.Minute
 
-// patienceEvery is how often who waits is told that it goes on.
-const patienceEvery = 2 * time.Second
+// progressInterval is how often a long-running command prints its progress.
+const progressInterval = 2 * time.Second
 
-// whose is a couple or one person.
-type whose struct {
-	Wedding string `arg:"" optional:"" help:"The wedding, as events name it: their weddingId, or the payload's coupleId."`
-	Person  string `help:"Instead of a wedding, one person, such as a supplier's contact: an e-mail address, or a phone number with its country's code." placeholder:"ADDRESS"`
+// subjectFlags select whose data a command handles: a couple's or one person's.
+type subjectFlags struct {
+	Wedding string `arg:"" optional:"" help:"Wedding ID: the weddingId of its events, or the coupleId in their payloads."`
+	Person  string `help:"Select one person instead of a wedding, by email address or by phone number with country code." placeholder:"ADDRESS"`
 }
 
-func (w whose) check() error {
+func (w subjectFlags) check() error {
 	if (w.Wedding == "") == (w.Person == "") {
-		return usageError{errors.New("name a wedding, or a person with --person")}
+		return usageError{errors.New("pass either a wedding ID or --person")}
 	}
 	return nil
 }
 
-func (w whose) String() string {
+func (w subjectFlags) String() string {
 	if w.Person != "" {
 		return w.Person
 	}
-	return "the wedding " + w.Wedding
+	return "wedding " + w.Wedding
 }
 
 type eraseCmd struct {
 	nodeFlags
-	whose
-	DryRun bool `help:"Only count what there is."`
-	Yes    bool `short:"y" help:"Do not ask."`
+	subjectFlags
+	DryRun bool `help:"Count the matching data without removing it."`
+	Yes    bool `short:"y" help:"Skip the confirmation prompt."`
 }
 
 func (eraseCmd) Help() string {
-	return `Removes the events that name a couple or a person, the deliveries that wait, the dead letters and what is
-remembered of profiles, and takes out of ClickHouse what identifies them; without ClickHouse it removes the records
-that wait for one. Then it looks again; the command fails where something is left, or settings still name them. It
-cannot be undone. It says where else more may be, such as in backups, and until when.`
+	return `Removes the events, pending deliveries, dead letters and profile sync state that mention a couple or a person,
+and removes their identifying data from ClickHouse. On a node without ClickHouse, it removes their records
+from the log instead. This cannot be undone.
+
+The command then checks again, and fails if any data remains or if a setting still mentions them. It also
+lists places that it cannot reach, such as backups, and how long the data stays there.`
 }
 
-// ofWedding counts what there is of a wedding.
-type ofWedding struct {
+// dataCounts counts the stored items about a couple or a person.
+type dataCounts struct {
 	Events      int    `json:"events"`
 	Deliveries  int    `json:"deliveries"`
 	DeadLetters int    `json:"deadLetters"`
@@ -61,12 +63,12 @@ type ofWedding struct {
 	Rows        uint64 `json:"rows"`
 }
 
-func (w ofWedding) none() bool { return w == ofWedding{} }
+func (w dataCounts) none() bool { return w == dataCounts{} }
 
-type erasedWedding struct {
-	Analytics bool      `json:"analytics"`
-	Removed   ofWedding `json:"removed"`
-	Left      ofWedding `json:"left"`
+type eraseResult struct {
+	Analytics bool       `json:"analytics"`
+	Removed   dataCounts `json:"removed"`
+	Left      dataCounts `json:"left"`
 	Settings  []struct {
 		Kind string `json:"kind"`
 		ID   string `json:"id"`
@@ -83,9 +85,9 @@ func (c eraseCmd) Run(ctx context.Context, p printer, w world) error {
 	}
 	if !c.DryRun && !c.Yes {
 		if p.json {
-			return usageError{errors.New("nobody can be asked; give --yes or --dry-run")}
+			return usageError{errors.New("cannot ask for confirmation with --json; pass --yes or --dry-run")}
 		}
-		if err := p.confirm(w.stdin, fmt.Sprintf("Remove everything of %s, for good?", c.whose)); err != nil {
+		if err := p.confirm(w.stdin, fmt.Sprintf("Permanently erase all data about %s?", c.subjectFlags)); err != nil {
 			return err
 		}
 	}
@@ -95,18 +97,18 @@ func (c eraseCmd) Run(ctx context.Context, p printer, w world) error {
 	}
 	node.http.Timeout = eraseWait
 	if !p.json {
-		defer patience(w.stderr)()
+		defer printElapsed(w.stderr)()
 	}
 	path, body := "/api/weddings/"+url.PathEscape(c.Wedding)+"/erase", map[string]any{"dryRun": c.DryRun}
 	if c.Person != "" {
 		path, body["person"] = "/api/people/erase", c.Person
 	}
-	got, text, err := askAgain[erasedWedding](ctx, node, http.MethodPost, path, body)
+	got, text, err := fetchWithRetry[eraseResult](ctx, node, http.MethodPost, path, body)
 	if err != nil {
 		return err
 	}
-	if node.again > 0 {
-		fmt.Fprintln(w.stderr, removedBefore)
+	if node.retries > 0 {
+		fmt.Fprintln(w.stderr, retriedNotice)
 	}
 	if p.json {
 		err = p.object(text)
@@ -117,27 +119,27 @@ func (c eraseCmd) Run(ctx context.Context, p printer, w world) error {
 	case err != nil || c.DryRun:
 		return err
 	case !got.Left.none():
-		return errors.New("something of it is left; is it still being published? erase it again")
+		return errors.New("some data remains, possibly because new events are still being published; run the command again")
 	case len(got.Settings) > 0:
-		return errors.New("settings still name it: change or delete them")
+		return errors.New("some settings still mention this wedding or person; change or delete them")
 	}
 	return nil
 }
 
-// removedBefore is told where the node had to be asked again.
-const removedBefore = "the node did not finish at first and was asked again: what it had removed before is not counted here, but in the audit"
+// retriedNotice is printed when the erase request had to be retried.
+const retriedNotice = "the request was retried, so these counts omit data removed by earlier attempts; the audit log has those counts"
 
-// patience writes now and then how long it takes already, until the function that it returns is called.
-func patience(to io.Writer) (stop func()) {
+// printElapsed prints the elapsed time periodically, until stop is called.
+func printElapsed(to io.Writer) (stop func()) {
 	began, ended, done := time.Now(), make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(done)
-		tick := time.NewTicker(patienceEvery)
+		tick := time.NewTicker(progressInterval)
 		defer tick.Stop()
 		for {
 			select {
 			case <-tick.C:
-				fmt.Fprintf(to, "the node goes through its log, for %v now\n", time.Since(began).Round(time.Second))
+				fmt.Fprintf(to, "the node is searching its log (%v elapsed)\n", time.Since(began).Round(time.Second))
 			case <-ended:
 				return
 			}
@@ -146,25 +148,25 @@ func patience(to io.Writer) (stop func()) {
 	return func() { close(ended); <-done }
 }
 
-// deletes are the commands that delete a setting, by its kind.
-var deletes = map[string]string{"integration": "integrations delete", "mapping": "mappings delete", "key": "keys revoke"}
+// deleteCommands maps each kind of setting to the command that deletes it.
+var deleteCommands = map[string]string{"integration": "integrations delete", "mapping": "mappings delete", "key": "keys revoke"}
 
-func (e erasedWedding) print(p printer) error {
-	row := func(name string, w ofWedding) []string {
+func (e eraseResult) print(p printer) error {
+	row := func(name string, w dataCounts) []string {
 		return []string{
 			name, strconv.Itoa(w.Events), strconv.Itoa(w.Deliveries), strconv.Itoa(w.DeadLetters), strconv.Itoa(w.Clients),
 			strconv.Itoa(w.Records), strconv.FormatUint(w.Rows, 10),
 		}
 	}
-	err := p.table([]string{"", "events", "deliveries", "dead letters", "of profiles", "records", "rows"}, [][]string{row("removed", e.Removed), row("left", e.Left)})
+	err := p.table([]string{"", "events", "deliveries", "dead letters", "profiles", "records", "rows"}, [][]string{row("removed", e.Removed), row("left", e.Left)})
 	if !e.Analytics {
-		p.say("this node has no ClickHouse; if it gets one back that it had before, erase it again")
+		p.say("this node has no ClickHouse; if you reconnect one that it used before, run this command again")
 	}
 	for _, s := range e.Settings {
-		p.say("the %s %s names it: change it, or: wedsync %s %s", s.Kind, s.ID, deletes[s.Kind], s.ID)
+		p.say("%s %s still mentions this wedding or person; change it, or run: wedsync %s %s", s.Kind, s.ID, deleteCommands[s.Kind], s.ID)
 	}
 	if len(e.Elsewhere) > 0 {
-		p.say("not reached:")
+		p.say("data may remain in:")
 	}
 	for _, place := range e.Elsewhere {
 		p.say("- %s: until %s", place.What, place.Until)

@@ -30,11 +30,11 @@ mappings:
 		entries, err := d.node.Journal.Records(t.Context(), 0, 100, time.Millisecond)
 		return err == nil && slices.ContainsFunc(entries, func(e event.RecordEntry) bool { return e.Record.Delivery != nil })
 	})
-	var erased erasedWedding
+	var erased eraseResult
 	if err := json.Unmarshal([]byte(d.do("erase", "c1", "--yes", "--json")), &erased); err != nil {
 		t.Fatal(err)
 	}
-	if want := (ofWedding{Events: 1, Records: 1}); erased.Analytics || erased.Removed != want || !erased.Left.none() {
+	if want := (dataCounts{Events: 1, Records: 1}); erased.Analytics || erased.Removed != want || !erased.Left.none() {
 		t.Errorf("erased %+v, want %+v", erased, want)
 	}
 	entries, err := d.node.Journal.Records(t.Context(), 0, 100, time.Second)
@@ -110,11 +110,11 @@ mappings:
 		d.do("publish", e.channel, "timeline.updated", e.payload)
 	}
 	d.eventually("the deliveries wait", func() bool {
-		var e erasedWedding
+		var e eraseResult
 		d.read(&e, "erase", "--person", "ada@venue.example", "--dry-run")
 		return e.Left.Events == 1 && e.Left.Deliveries == 1
 	})
-	erase := func(args ...string) (e erasedWedding, errors string) {
+	erase := func(args ...string) (e eraseResult, errors string) {
 		t.Helper()
 		got := d.run(append([]string{"erase", "--yes", "--json"}, args...)...)
 		if err := json.Unmarshal([]byte(got.out), &e); err != nil || !e.Left.none() || len(e.Elsewhere) == 0 {
@@ -164,7 +164,7 @@ mappings:
 		d.read(&got, "export-data", "maja-7")
 		return len(got.Data["events"]) == 1 && len(got.Data["deliveries"]) == 1
 	})
-	var e erasedWedding
+	var e eraseResult
 	if d.read(&e, "erase", "maja-7", "--yes"); e.Removed.Events != 1 || e.Removed.Deliveries != 1 || !e.Left.none() {
 		t.Errorf("erased %+v", e)
 	}

@@ -13,15 +13,15 @@ import (
 const eventTypesPath = "/api/event-types"
 
 type eventTypesCmd struct {
-	List       eventTypesListCmd       `cmd:"" default:"withargs" help:"Show the event types: those that vendors understand, and your own."`
-	TypeScript eventTypesTypeScriptCmd `cmd:"" name:"typescript" help:"Print the payloads of all event types as TypeScript."`
-	Import     eventTypesImportCmd     `cmd:"" help:"Print the webhooks of an OpenAPI document as event types for \"wedsync apply\"."`
+	List       eventTypesListCmd       `cmd:"" default:"withargs" help:"List the built-in and custom event types."`
+	TypeScript eventTypesTypeScriptCmd `cmd:"" name:"typescript" help:"Print TypeScript definitions for the payloads of all event types."`
+	Import     eventTypesImportCmd     `cmd:"" help:"Convert the webhooks of an OpenAPI document to event types for \"wedsync apply\"."`
 }
 
 type eventTypesListCmd struct{ nodeFlags }
 
 func (eventTypesListCmd) Help() string {
-	return `Event types of your own, with what their payloads look like, are stored with "wedsync apply".`
+	return `Use "wedsync apply" to define custom event types and their payload schemas.`
 }
 
 func (c eventTypesListCmd) Run(ctx context.Context, p printer) error {
@@ -61,8 +61,8 @@ func (c eventTypesTypeScriptCmd) Run(ctx context.Context, p printer) error {
 }
 
 type eventTypesImportCmd struct {
-	File  string `arg:"" help:"The document, in YAML or JSON; - reads standard input."`
-	Check bool   `help:"Have payloads held to the schemas."`
+	File  string `arg:"" help:"OpenAPI document in YAML or JSON; - reads standard input."`
+	Check bool   `help:"Validate payloads against the imported schemas."`
 }
 
 func (eventTypesImportCmd) Help() string {
@@ -97,7 +97,7 @@ func readOpenAPI(text []byte) ([]eventtypes.Type, error) {
 		return nil, err
 	}
 	if len(docs) != 1 {
-		return nil, fmt.Errorf("there are %d documents in it, not one", len(docs))
+		return nil, fmt.Errorf("the file must contain exactly one document, but contains %d", len(docs))
 	}
 	return eventtypes.FromOpenAPI(docs[0].Value.RawMessage)
 }
@@ -107,5 +107,5 @@ func (f nodeFlags) types(ctx context.Context) ([]eventtypes.Type, error) {
 	if err != nil {
 		return nil, err
 	}
-	return all[eventtypes.Type](ctx, node, eventTypesPath, nil)
+	return fetchAll[eventtypes.Type](ctx, node, eventTypesPath, nil)
 }

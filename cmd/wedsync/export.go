@@ -24,8 +24,8 @@ type exportCmd struct {
 }
 
 func (exportCmd) Help() string {
-	return `Writes all integrations and mappings as "wedsync apply" reads them. Secrets cannot be read; their names
-stand there as comments. Pauses are left out: they are of the moment.`
+	return `Writes all integrations and mappings in the format that "wedsync apply" reads. Secret values cannot be
+exported, so only their names appear, as comments. Pauses are temporary and are not exported.`
 }
 
 func (c exportCmd) Run(ctx context.Context, p printer) error {
@@ -52,23 +52,24 @@ func (c exportCmd) Run(ctx context.Context, p printer) error {
 	if err := os.WriteFile(c.File, text, 0o600); err != nil {
 		return err
 	}
-	p.say("%d integrations and %d mappings are in %s, without their secrets", len(s.Integrations), len(s.Mappings), c.File)
+	p.say("exported %d integrations and %d mappings to %s, without secrets", len(s.Integrations), len(s.Mappings), c.File)
 	return nil
 }
 
-// exported is a manifest as it is written: without what a node fills in.
-type exported struct {
+// exportedManifest is the output of "wedsync export". It omits the fields that a node fills in.
+type exportedManifest struct {
 	Integrations []exportedIntegration `json:"integrations"`
 	Mappings     []exportedMapping     `json:"mappings"`
 	EventTypes   []eventtypes.Type     `json:"eventTypes,omitempty"`
 }
 
-// The names hide the fields that are not written; encoding/json takes the shallower one.
+// These types omit embedded fields by shadowing them: encoding/json uses the shallower of two fields with the
+// same name.
 type (
 	exportedIntegration struct {
 		event.Integration
 		V        struct{}       `json:"v,omitzero"`
-		Category event.Category `json:"category,omitempty"` // where the vendor has none
+		Category event.Category `json:"category,omitempty"` // set only if the vendor has no fixed category
 	}
 	exportedMapping struct {
 		event.Mapping
@@ -76,8 +77,8 @@ type (
 	}
 )
 
-func (s stored) manifest() exported {
-	out := exported{Integrations: []exportedIntegration{}, Mappings: []exportedMapping{}}
+func (s nodeResources) manifest() exportedManifest {
+	out := exportedManifest{Integrations: []exportedIntegration{}, Mappings: []exportedMapping{}}
 	for _, in := range s.integrations {
 		plain := plainIntegration(in.Integration, false)
 		out.Integrations = append(out.Integrations, exportedIntegration{Integration: plain, Category: plain.Category})
@@ -93,10 +94,10 @@ func (s stored) manifest() exported {
 	return out
 }
 
-// yaml writes the manifest for people to read and change.
-func (s exported) yaml() ([]byte, error) {
+// yaml renders the manifest as YAML with explanatory comments.
+func (s exportedManifest) yaml() ([]byte, error) {
 	return writeYAML(s, func(doc *yaml.Node) {
-		doc.HeadComment = "# For \"wedsync apply -f\". Secrets are not in here; enter those that are to be set."
+		doc.HeadComment = "# Input for \"wedsync apply -f\". Secrets are not exported; add any that you want to set."
 		if root := doc.Content[0]; len(s.Integrations) > 0 {
 			for i, entry := range root.Content[1].Content {
 				if names := secretNames(s.Integrations[i].Vendor); names != "" {
@@ -107,7 +108,7 @@ func (s exported) yaml() ([]byte, error) {
 	})
 }
 
-// writeYAML writes what has a form in JSON, with comments.
+// writeYAML renders the JSON form of v as YAML. The comment function can annotate the document first.
 func writeYAML(v any, comment func(doc *yaml.Node)) ([]byte, error) {
 	raw, err := json.Marshal(v)
 	if err != nil {
@@ -128,7 +129,7 @@ func writeYAML(v any, comment func(doc *yaml.Node)) ([]byte, error) {
 	return out.Bytes(), e.Close()
 }
 
-// plainStyle has YAML written as people write it, and not as the JSON it was read from.
+// plainStyle replaces the JSON-like flow style of n with ordinary block style.
 func plainStyle(n *yaml.Node) {
 	n.Style &^= yaml.FlowStyle | yaml.DoubleQuotedStyle
 	if n.Kind == yaml.ScalarNode && strings.Contains(n.Value, "\n") {
@@ -139,7 +140,7 @@ func plainStyle(n *yaml.Node) {
 	}
 }
 
-// secretNames lists what a vendor's secrets are called, such as "signing: ..., webhook: ...".
+// secretNames returns a template of a vendor's secrets, such as "signing: ..., webhook: ...".
 func secretNames(vendor string) string {
 	a, err := adapter.Lookup(vendor)
 	if err != nil {

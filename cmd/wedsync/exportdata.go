@@ -18,13 +18,14 @@ import (
 
 type exportDataCmd struct {
 	nodeFlags
-	whose
-	Output string `short:"o" help:"A file that does not exist: a page to read if it ends in .html, else JSON. Default: JSON to the standard output." placeholder:"FILE"`
+	subjectFlags
+	Output string `short:"o" help:"New file to write: an HTML page if the name ends in .html, otherwise JSON. Default: JSON on standard output." placeholder:"FILE"`
 }
 
 func (exportDataCmd) Help() string {
-	return `Finds what "wedsync erase" would, and writes it whole. The page is one file that any browser opens, without a network.
-It holds what others wrote to and of them, too: read it before you hand it over.`
+	return `Exports all the data that "wedsync erase" would remove. The HTML page is a single file that works offline in
+any browser. The export includes what other people wrote to or about the couple or person, so review it before
+you hand it over.`
 }
 
 func (c exportDataCmd) Run(ctx context.Context, p printer, w world) error {
@@ -32,14 +33,14 @@ func (c exportDataCmd) Run(ctx context.Context, p printer, w world) error {
 		return err
 	}
 	if _, err := os.Lstat(c.Output); c.Output != "" && err == nil {
-		return usageError{fmt.Errorf("--output %s exists; name a new file", c.Output)}
+		return usageError{fmt.Errorf("--output %s already exists; choose a new file name", c.Output)}
 	}
 	node, err := c.client()
 	if err != nil {
 		return err
 	}
 	node.http.Timeout = eraseWait
-	stop := patience(w.stderr)
+	stop := printElapsed(w.stderr)
 	var text json.RawMessage
 	if c.Person != "" {
 		text, err = node.call(ctx, http.MethodPost, "/api/people/data", nil, map[string]string{"person": c.Person})
@@ -65,29 +66,29 @@ func (c exportDataCmd) Run(ctx context.Context, p printer, w world) error {
 	if err := file.Create(c.Output, out.Bytes()); err != nil {
 		return err
 	}
-	return p.told(map[string]string{"file": c.Output}, "%s has all that is kept of %s", c.Output, c.whose)
+	return p.result(map[string]string{"file": c.Output}, "wrote %s with all data stored about %s", c.Output, c.subjectFlags)
 }
 
 //go:embed exportdata.html
 var dataPageText string
 
-// dataKinds are the parts of the page, in order.
+// dataKinds lists the sections of the page, in order.
 var dataKinds = []struct{ Kind, Title, About string }{
-	{"events", "Messages and changes", "What was published about you: timelines, guest counts, messages."},
-	{"deliveries", "On its way to suppliers", "What waits to be sent."},
-	{"deadLetters", "Not delivered", "What could not be sent, kept so that it can be sent again."},
-	{"clients", "Profiles", "Which suppliers' systems were told of you; the profile itself is not kept."},
-	{"outcomes", "Delivered to suppliers", "What was sent to whom, and how it ended."},
-	{"calls", "Calls to suppliers' systems", "Each try to deliver something."},
-	{"receipts", "Receipts", "What messaging services said of messages."},
-	{"records", "Records", "Deliveries and actions that are not in the analytics yet."},
-	{"audit", "Actions", "What people did in the system that concerned you."},
-	{"integrations", "Connections", "Systems that are connected and name you."},
-	{"mappings", "Rules", "Rules that name you."},
-	{"keys", "Access keys", "Keys that name you."},
+	{"events", "Messages and changes", "Updates about you, such as timelines, guest counts and messages."},
+	{"deliveries", "Waiting to be sent", "Updates that have not been sent to suppliers yet."},
+	{"deadLetters", "Not delivered", "Updates that could not be delivered. We keep them so that we can try again."},
+	{"clients", "Profiles", "The supplier systems that received your profile. We do not store the profile itself."},
+	{"outcomes", "Delivered to suppliers", "Each update that was sent, its recipient and the result."},
+	{"calls", "Delivery attempts", "Each attempt to send an update to a supplier's system."},
+	{"receipts", "Receipts", "Delivery and read receipts from messaging services."},
+	{"records", "Records", "Recent deliveries and actions that have not reached our reporting database yet."},
+	{"audit", "Actions", "Actions in the system that involved your data."},
+	{"integrations", "Connections", "Connected systems whose settings mention you."},
+	{"mappings", "Rules", "Routing rules that mention you."},
+	{"keys", "Access keys", "Access keys that mention you."},
 }
 
-// dataPage writes a page of what the API answered.
+// dataPage renders the API's JSON response as an HTML page.
 func dataPage(out *bytes.Buffer, text []byte) error {
 	var data struct {
 		Of, At    string
@@ -95,7 +96,7 @@ func dataPage(out *bytes.Buffer, text []byte) error {
 		Elsewhere []struct{ What, Until string }
 	}
 	d := json.NewDecoder(bytes.NewReader(text))
-	d.UseNumber() // an id keeps all its digits
+	d.UseNumber() // keep every digit of a long numeric ID
 	if err := d.Decode(&data); err != nil {
 		return err
 	}

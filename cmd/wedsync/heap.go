@@ -8,28 +8,30 @@ import (
 	"time"
 )
 
-// The size to which the heap may grow before it is collected, and the least and the most garbage that may
-// be in it, in percent of what lives.
+// heapGoal is the size that the heap may reach before a collection. minRatio and maxRatio bound the GC
+// percentage, which is the garbage allowed relative to the live heap.
 const (
 	heapGoal = 120 << 20 // bytes
 	minRatio = 50
 	maxRatio = 400
 )
 
-// collectEvery is as often as garbage is worth collecting: less of it than is made in that time may lie about.
+// collectEvery is the target time between collections. Collecting less often saves little CPU, so the heap
+// keeps no more garbage than is allocated in this time.
 const collectEvery = 2 * time.Second
 
-// Memory that is not used is given back to the system where there is more of it than was needed in the last while. Left alone,
-// the runtime keeps most of what a flood of events took.
+// Every spareEvery, unused memory is returned to the operating system if it exceeds both leastSpare and the
+// amount allocated since the last check. Otherwise the runtime keeps most of the memory that a burst of events
+// needed.
 const (
 	leastSpare = 64 << 20 // bytes
 	spareEvery = 30 * time.Second
 )
 
-// keepHeap has garbage collected by the heap's size and by how much there is, and unused memory given back, until ctx ends. The
-// runtime's fixed ratio of 100 % has a busy node of 50 MB collect several times a second, and one with 100,000 integrations take
-// more memory than it has to. Whoever sets GOGC has their way.
-func keepHeap(ctx context.Context) {
+// tuneGC adjusts the GC percentage to the heap size and allocation rate, and releases unused memory, until ctx
+// is cancelled. With the default of 100 %, a busy node with a 50 MB heap collects several times a second, and a
+// node with 100,000 integrations uses more memory than necessary. tuneGC does nothing if GOGC is set.
+func tuneGC(ctx context.Context) {
 	if _, given := os.LookupEnv("GOGC"); given {
 		return
 	}
@@ -43,7 +45,7 @@ func keepHeap(ctx context.Context) {
 	for set := 0; ; {
 		metrics.Read(heap)
 		live, total, objects, free := heap[0].Value.Uint64(), heap[1].Value.Uint64(), heap[2].Value.Uint64(), heap[3].Value.Uint64()
-		if ratio := gcRatio(live, uint64(collectEvery.Seconds())*pace.of(total)); ratio != set {
+		if ratio := gcRatio(live, uint64(collectEvery.Seconds())*pace.update(total)); ratio != set {
 			debug.SetGCPercent(ratio)
 			set = ratio
 		}
@@ -61,19 +63,20 @@ func keepHeap(ctx context.Context) {
 	}
 }
 
-// pace is how many bytes are allocated a second. It rises at once and falls by half in some 20 s, so that the ratio
-// does not change with each lull.
+// pace tracks the bytes allocated per second. It rises immediately and halves in about 20 s, so that a short
+// lull does not change the GC percentage.
 type pace struct{ total, peak uint64 }
 
-// of is called once a second with all that was ever allocated.
-func (p *pace) of(total uint64) uint64 {
+// update takes the total bytes ever allocated and returns the rate. It must be called once a second.
+func (p *pace) update(total uint64) uint64 {
 	p.peak = max(total-p.total, p.peak-p.peak/32)
 	p.total = total
 	return p.peak
 }
 
-// gcRatio is the ratio for a heap of which so many bytes live and which may hold so much garbage, in steps of 25: each
-// change stops the process for a moment. Where the goal leaves no room it is minRatio, or up to 75 if garbage comes quickly.
+// gcRatio returns the GC percentage for the given live heap and allowed garbage, both in bytes. It uses steps
+// of 25, because each change briefly stops the world. If heapGoal leaves no room, the result is minRatio, or up
+// to 75 when allocation is fast.
 func gcRatio(live, garbage uint64) int {
 	room := max(min(garbage, heapGoal-min(live, heapGoal)), min(garbage/2, live/4*3))
 	return int(min(maxRatio, max(minRatio, room*100/max(live, 1)/25*25))) // #nosec G115 -- at most maxRatio

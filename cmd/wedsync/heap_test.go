@@ -35,14 +35,14 @@ func TestPaceRisesAtOnceAndFallsSlowly(t *testing.T) {
 	p, total := pace{}, uint64(0)
 	for _, step := range []struct{ more, want uint64 }{{100, 100}, {3200, 3200}, {0, 3100}, {4000, 4000}} {
 		total += step.more
-		if got := p.of(total); got != step.want {
+		if got := p.update(total); got != step.want {
 			t.Fatalf("after %d more: %d, want %d", step.more, got, step.want)
 		}
 	}
 	for range 30 {
-		p.of(total)
+		p.update(total)
 	}
-	if got := p.of(total); got < 1000 || got > 2000 {
+	if got := p.update(total); got < 1000 || got > 2000 {
 		t.Errorf("half a minute without any: %d, want a good third of 4000", got)
 	}
 }

@@ -9,8 +9,8 @@ import (
 type incidentsCmd struct{ nodeFlags }
 
 func (incidentsCmd) Help() string {
-	return `A vendor that does not answer, or whose deliveries fail or wait for too long; a node that is gone; a log that
-is nearly full, or stores nothing. Each is one sentence, the same that the admin page shows and alerts tell.
+	return `Incidents include a vendor that is not responding, deliveries that fail or are delayed, a node that is down,
+and a log that is nearly full or cannot store events. The admin page and alerts use the same descriptions.
 
 Example:
 
@@ -22,14 +22,14 @@ func (c incidentsCmd) Run(ctx context.Context, p printer) error {
 	if err != nil {
 		return err
 	}
-	found, err := all[alerts.Incident](ctx, node, "/api/incidents", nil)
+	found, err := fetchAll[alerts.Incident](ctx, node, "/api/incidents", nil)
 	switch {
 	case err != nil:
 		return err
 	case p.json:
 		return p.object(found)
 	case len(found) == 0:
-		p.say("Nothing is wrong.")
+		p.say("No active incidents.")
 	}
 	for _, i := range found {
 		p.say("%s", plain(i.Text))

@@ -18,19 +18,19 @@ import (
 
 type integrationsCmd struct {
 	List      integrationsListCmd      `cmd:"" default:"withargs" help:"List integrations."`
-	Show      integrationsShowCmd      `cmd:"" help:"Show one."`
-	Delete    integrationsDeleteCmd    `cmd:"" help:"Delete one with its secrets. What waits for it is skipped."`
-	Pause     integrationsPauseCmd     `cmd:"" help:"Send nothing for now; deliveries wait."`
-	Resume    integrationsResumeCmd    `cmd:"" help:"Send again, what waited first."`
-	Reset     integrationsResetCmd     `cmd:"" help:"Close the breaker: try at once what waits."`
-	Reinstate integrationsReinstateCmd `cmd:"" help:"Let one work again that was suspended after failing too often."`
-	Secrets   integrationsSecretsCmd   `cmd:"" help:"Set secrets."`
-	Health    integrationsHealthCmd    `cmd:"" help:"Show how integrations do."`
-	Test      integrationsTestCmd      `cmd:"" help:"Send the vendor a sample now, and show what came of it."`
-	Preview   integrationsPreviewCmd   `cmd:"" help:"Show the request that an event would become; nothing is sent."`
-	Backfill  integrationsBackfillCmd  `cmd:"" help:"Send the events of the last days again."`
-	Sync      integrationsSyncCmd      `cmd:"" name:"sync-profiles" help:"Have the vendor told of clients."`
-	Vendors   vendorsCmd               `cmd:"" help:"List the vendors, and what must be entered for one."`
+	Show      integrationsShowCmd      `cmd:"" help:"Show an integration."`
+	Delete    integrationsDeleteCmd    `cmd:"" help:"Delete an integration and its secrets. Its pending deliveries are skipped."`
+	Pause     integrationsPauseCmd     `cmd:"" help:"Pause an integration. Its deliveries stay pending."`
+	Resume    integrationsResumeCmd    `cmd:"" help:"Resume a paused integration, starting with its pending deliveries."`
+	Reset     integrationsResetCmd     `cmd:"" help:"Close the circuit breaker and retry pending deliveries immediately."`
+	Reinstate integrationsReinstateCmd `cmd:"" help:"Reactivate an integration that was suspended after repeated failures."`
+	Secrets   integrationsSecretsCmd   `cmd:"" help:"Set and rotate secrets."`
+	Health    integrationsHealthCmd    `cmd:"" help:"Show the health of integrations."`
+	Test      integrationsTestCmd      `cmd:"" help:"Send a sample event to the vendor and show the result."`
+	Preview   integrationsPreviewCmd   `cmd:"" help:"Show the request for an event without sending it."`
+	Backfill  integrationsBackfillCmd  `cmd:"" help:"Send past events to an integration."`
+	Sync      integrationsSyncCmd      `cmd:"" name:"sync-profiles" help:"Send client profiles to the vendor."`
+	Vendors   vendorsCmd               `cmd:"" help:"List the supported vendors, or the settings and secrets of one vendor."`
 }
 
 func integrationPath(id, action string) string {
@@ -41,17 +41,17 @@ func integrationPath(id, action string) string {
 	return path
 }
 
-// page is a list as the API gives it.
+// page is one page of an API list.
 type page[T any] struct {
 	Items []T    `json:"items"`
-	Next  string `json:"next"` // cursor of the next page; "": there is none
+	Next  string `json:"next"` // cursor of the next page; empty on the last page
 }
 
-// all asks for every page of a list.
-func all[T any](ctx context.Context, c *client, path string, query url.Values) ([]T, error) {
+// fetchAll fetches every page of a list.
+func fetchAll[T any](ctx context.Context, c *client, path string, query url.Values) ([]T, error) {
 	items := []T{}
 	for {
-		part, _, err := ask[page[T]](ctx, c, http.MethodGet, path, query, nil)
+		part, _, err := fetchJSON[page[T]](ctx, c, http.MethodGet, path, query, nil)
 		if err != nil {
 			return nil, err
 		}
@@ -66,13 +66,13 @@ func all[T any](ctx context.Context, c *client, path string, query url.Values) (
 	}
 }
 
-// listAll lists all that is at a path, as list does.
+// listAll fetches every page at path and prints the items with list.
 func listAll[T any](ctx context.Context, p printer, f nodeFlags, path string, head []string, row func(T) []string) error {
 	node, err := f.client()
 	if err != nil {
 		return err
 	}
-	items, err := all[T](ctx, node, path, nil)
+	items, err := fetchAll[T](ctx, node, path, nil)
 	if err != nil {
 		return err
 	}
@@ -93,7 +93,7 @@ type listedIntegration struct {
 	} `json:"warnings,omitempty"`
 }
 
-// state says in a few words whether the integration can work.
+// state summarizes whether the integration can send.
 func (in listedIntegration) state() string {
 	switch {
 	case len(in.Problems) > 0:
@@ -115,7 +115,7 @@ func (c integrationsListCmd) Run(ctx context.Context, p printer) error {
 	})
 }
 
-// variables writes owner variables like "supplierId=42".
+// variables formats owner variables, such as "supplierId=42".
 func variables(owner map[string]string) string {
 	parts := make([]string, 0, len(owner))
 	for _, name := range slices.Sorted(maps.Keys(owner)) {
@@ -126,7 +126,7 @@ func variables(owner map[string]string) string {
 
 type integrationsShowCmd struct {
 	nodeFlags
-	ID string `arg:"" help:"The integration."`
+	ID string `arg:"" help:"Integration ID."`
 }
 
 func (c integrationsShowCmd) Run(ctx context.Context, p printer) error {
@@ -141,13 +141,13 @@ func (c integrationsShowCmd) Run(ctx context.Context, p printer) error {
 	return p.object(text)
 }
 
-// act is a command on one integration that answers with little.
-func act(ctx context.Context, p printer, f nodeFlags, method, id, action string, body any, said string) error {
-	return actWith(ctx, p, f, method, id, action, nil, body, said)
+// act calls an action on one integration and prints a confirmation.
+func act(ctx context.Context, p printer, f nodeFlags, method, id, action string, body any, message string) error {
+	return actWith(ctx, p, f, method, id, action, nil, body, message)
 }
 
-// actWith is act with parameters.
-func actWith(ctx context.Context, p printer, f nodeFlags, method, id, action string, query url.Values, body any, said string) error {
+// actWith is like act, with query parameters.
+func actWith(ctx context.Context, p printer, f nodeFlags, method, id, action string, query url.Values, body any, message string) error {
 	node, err := f.client()
 	if err != nil {
 		return err
@@ -157,73 +157,73 @@ func actWith(ctx context.Context, p printer, f nodeFlags, method, id, action str
 		return err
 	}
 	if len(text) == 0 {
-		return p.told(map[string]string{"id": id}, "%s %s", id, said)
+		return p.result(map[string]string{"id": id}, "%s %s", id, message)
 	}
-	return p.told(text, "%s %s", id, said)
+	return p.result(text, "%s %s", id, message)
 }
 
 type integrationsDeleteCmd struct {
 	nodeFlags
-	ID string `arg:"" help:"The integration."`
+	ID string `arg:"" help:"Integration ID."`
 }
 
 func (c integrationsDeleteCmd) Run(ctx context.Context, p printer) error {
-	return act(ctx, p, c.nodeFlags, http.MethodDelete, c.ID, "", nil, "is deleted")
+	return act(ctx, p, c.nodeFlags, http.MethodDelete, c.ID, "", nil, "deleted")
 }
 
 type integrationsPauseCmd struct {
 	nodeFlags
-	ID     string `arg:"" help:"The integration."`
-	Reason string `help:"Why, for others to read." default:"paused by an administrator"`
+	ID     string `arg:"" help:"Integration ID."`
+	Reason string `help:"Reason to show to other users." default:"paused by an administrator"`
 }
 
 func (c integrationsPauseCmd) Run(ctx context.Context, p printer) error {
-	return act(ctx, p, c.nodeFlags, http.MethodPost, c.ID, "pause", map[string]string{"reason": c.Reason}, "is paused")
+	return act(ctx, p, c.nodeFlags, http.MethodPost, c.ID, "pause", map[string]string{"reason": c.Reason}, "paused")
 }
 
 type integrationsResumeCmd struct {
 	nodeFlags
-	ID string `arg:"" help:"The integration."`
+	ID string `arg:"" help:"Integration ID."`
 }
 
 func (c integrationsResumeCmd) Run(ctx context.Context, p printer) error {
-	return act(ctx, p, c.nodeFlags, http.MethodPost, c.ID, "resume", nil, "sends again")
+	return act(ctx, p, c.nodeFlags, http.MethodPost, c.ID, "resume", nil, "resumed")
 }
 
 type integrationsResetCmd struct {
 	nodeFlags
-	ID string `arg:"" help:"The integration."`
+	ID string `arg:"" help:"Integration ID."`
 }
 
 func (c integrationsResetCmd) Run(ctx context.Context, p printer) error {
-	return act(ctx, p, c.nodeFlags, http.MethodPost, c.ID, "reset-breaker", nil, "tries again at once")
+	return act(ctx, p, c.nodeFlags, http.MethodPost, c.ID, "reset-breaker", nil, "circuit breaker reset")
 }
 
 type integrationsReinstateCmd struct {
 	nodeFlags
-	ID string `arg:"" help:"The integration."`
+	ID string `arg:"" help:"Integration ID."`
 }
 
 func (c integrationsReinstateCmd) Run(ctx context.Context, p printer) error {
-	return act(ctx, p, c.nodeFlags, http.MethodPost, c.ID, "reinstate", nil, "works again")
+	return act(ctx, p, c.nodeFlags, http.MethodPost, c.ID, "reinstate", nil, "reinstated")
 }
 
 type integrationsSecretsCmd struct {
-	Set    integrationsSecretsSetCmd    `cmd:"" help:"Set secrets of an integration; they cannot be read again."`
-	Rotate integrationsSecretsRotateCmd `cmd:"" help:"Make a new signing or webhook secret, and show it once."`
-	Retire integrationsSecretsRetireCmd `cmd:"" help:"End a rotation: secrets from before neither sign nor verify."`
+	Set    integrationsSecretsSetCmd    `cmd:"" help:"Set the secrets of an integration. They cannot be read back."`
+	Rotate integrationsSecretsRotateCmd `cmd:"" help:"Generate a new signing or webhook secret and show it once."`
+	Retire integrationsSecretsRetireCmd `cmd:"" help:"Finish a rotation: stop signing and verifying with the old secrets."`
 }
 
 type integrationsSecretsRotateCmd struct {
 	nodeFlags
-	ID   string `arg:"" help:"The integration."`
-	Name string `arg:"" help:"The secret, such as signing."`
+	ID   string `arg:"" help:"Integration ID."`
+	Name string `arg:"" help:"Name of the secret, such as signing."`
 	overlapFlag
 }
 
-// overlapFlag says how long an old secret works beside a new one.
+// overlapFlag sets how long an old secret stays valid alongside the new one.
 type overlapFlag struct {
-	Overlap string `help:"How long the old value goes on working, such as 7d; now ends it at once, as after a leak. Default: until it is retired." placeholder:"SPAN"`
+	Overlap string `help:"How long the old secret stays valid, such as 7d. Use now to revoke it immediately after a leak. Default: until you retire it." placeholder:"SPAN"`
 }
 
 func (f overlapFlag) query() url.Values {
@@ -234,8 +234,9 @@ func (f overlapFlag) query() url.Values {
 }
 
 func (integrationsSecretsRotateCmd) Help() string {
-	return `For the --overlap, or until "wedsync integrations secrets retire", the old secret works beside the new one: what is sent
-has both signatures, and what comes in may have either. So: rotate, and enter the new one at the vendor's. After a leak:
+	return `The old secret stays valid until the --overlap expires or you run "wedsync integrations secrets retire". Until
+then, outgoing requests carry both signatures, and incoming webhooks can use either secret. So rotate first,
+then enter the new secret in the vendor's system. After a leak, revoke the old secret immediately:
 
     wedsync integrations secrets rotate alices-crm signing --overlap now`
 }
@@ -245,7 +246,7 @@ func (c integrationsSecretsRotateCmd) Run(ctx context.Context, p printer) error 
 	if err != nil {
 		return err
 	}
-	made, text, err := ask[struct{ Secret string }](ctx, node, http.MethodPost, integrationPath(c.ID, "secrets/"+url.PathEscape(c.Name)+"/rotate"), c.query(), nil)
+	made, text, err := fetchJSON[struct{ Secret string }](ctx, node, http.MethodPost, integrationPath(c.ID, "secrets/"+url.PathEscape(c.Name)+"/rotate"), c.query(), nil)
 	switch {
 	case err != nil:
 		return err
@@ -258,23 +259,23 @@ func (c integrationsSecretsRotateCmd) Run(ctx context.Context, p printer) error 
 
 type integrationsSecretsRetireCmd struct {
 	nodeFlags
-	ID string `arg:"" help:"The integration."`
+	ID string `arg:"" help:"Integration ID."`
 }
 
 func (c integrationsSecretsRetireCmd) Run(ctx context.Context, p printer) error {
-	return act(ctx, p, c.nodeFlags, http.MethodPost, c.ID, "secrets/retire", nil, "has its new secrets alone")
+	return act(ctx, p, c.nodeFlags, http.MethodPost, c.ID, "secrets/retire", nil, "old secrets retired")
 }
 
 type integrationsSecretsSetCmd struct {
 	nodeFlags
-	ID     string   `arg:"" help:"The integration."`
+	ID     string   `arg:"" help:"Integration ID."`
 	Secret []string `arg:"" help:"NAME=VALUE, NAME=@FILE or NAME=- for standard input." placeholder:"NAME=VALUE"`
 	overlapFlag
 }
 
 func (integrationsSecretsSetCmd) Help() string {
-	return `"wedsync integrations vendors VENDOR" lists the names. A value on the command line can be seen by
-other users of the machine and stays in the shell's history; better give a file.`
+	return `"wedsync integrations vendors VENDOR" lists the secret names. Prefer NAME=@FILE: a value on the command line
+is visible to other users of the machine and stays in the shell history.`
 }
 
 func (c integrationsSecretsSetCmd) Run(ctx context.Context, w world, p printer) error {
@@ -290,12 +291,12 @@ func (c integrationsSecretsSetCmd) Run(ctx context.Context, w world, p printer) 
 		}
 		secrets[name] = string(text)
 	}
-	return actWith(ctx, p, c.nodeFlags, http.MethodPut, c.ID, "secrets", c.query(), secrets, "has its secrets")
+	return actWith(ctx, p, c.nodeFlags, http.MethodPut, c.ID, "secrets", c.query(), secrets, "secrets saved")
 }
 
 type integrationsHealthCmd struct {
 	nodeFlags
-	ID string `arg:"" optional:"" help:"One integration; all without."`
+	ID string `arg:"" optional:"" help:"Integration ID. Default: all integrations."`
 }
 
 func (c integrationsHealthCmd) Run(ctx context.Context, p printer) error {
@@ -305,15 +306,15 @@ func (c integrationsHealthCmd) Run(ctx context.Context, p printer) error {
 	}
 	var items []event.Health
 	if c.ID != "" {
-		one, _, err := ask[event.Health](ctx, node, http.MethodGet, integrationPath(c.ID, "health"), nil, nil)
+		one, _, err := fetchJSON[event.Health](ctx, node, http.MethodGet, integrationPath(c.ID, "health"), nil, nil)
 		if err != nil {
 			return err
 		}
 		items = []event.Health{one}
-	} else if items, err = all[event.Health](ctx, node, "/api/integrations/health", nil); err != nil {
+	} else if items, err = fetchAll[event.Health](ctx, node, "/api/integrations/health", nil); err != nil {
 		return err
 	}
-	head := []string{"id", "vendor", "state", "success", "in flight", "waiting", "waiting since", "held", "held until", "since", "why"}
+	head := []string{"id", "vendor", "state", "success", "in flight", "pending", "pending since", "held", "held until", "since", "reason"}
 	return list(p, items, head, func(h event.Health) []string {
 		return []string{
 			h.Integration, h.Vendor, h.State.Words(), percent(h.SuccessRate), strconv.Itoa(h.InFlight),
@@ -324,7 +325,7 @@ func (c integrationsHealthCmd) Run(ctx context.Context, p printer) error {
 }
 
 type vendorsCmd struct {
-	Vendor string `arg:"" optional:"" help:"One vendor in full; all without."`
+	Vendor string `arg:"" optional:"" help:"Vendor to describe in detail. Default: list all vendors."`
 }
 
 func (c vendorsCmd) Run(p printer) error {
@@ -347,13 +348,13 @@ func (c vendorsCmd) Run(p printer) error {
 		}
 		all = append(all, a.Describe())
 	}
-	return list(p, all, []string{"vendor", "name", "category", "takes", "sends"}, func(d adapter.Description) []string {
-		return []string{d.Vendor, d.Name, cmp.Or(string(d.Category), "yours"), cmp.Or(strings.Join(d.Sends, " "), "all"), strings.ReplaceAll(strings.Join(d.Receives, " "), adapter.AnyType, "all")}
+	return list(p, all, []string{"vendor", "name", "category", "accepts", "sends"}, func(d adapter.Description) []string {
+		return []string{d.Vendor, d.Name, cmp.Or(string(d.Category), "any"), cmp.Or(strings.Join(d.Sends, " "), "all"), strings.ReplaceAll(strings.Join(d.Receives, " "), adapter.AnyType, "all")}
 	})
 }
 
 func describe(p printer, d adapter.Description) error {
-	p.say("%s (%s), %s\n%s\n", d.Name, d.Vendor, cmp.Or(string(d.Category), "category: yours"), d.Documented)
+	p.say("%s (%s), %s\n%s\n", d.Name, d.Vendor, cmp.Or(string(d.Category), "any category"), d.Documented)
 	var rows [][]string
 	add := func(prefix string, fields []adapter.Field) {
 		for _, f := range fields {
@@ -370,5 +371,5 @@ func describe(p printer, d adapter.Description) error {
 	}
 	add("settings.", d.Settings)
 	add("secrets.", d.Secrets)
-	return p.table([]string{"enter", "", "such as", "what it is"}, rows)
+	return p.table([]string{"field", "", "example", "description"}, rows)
 }

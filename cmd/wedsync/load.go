@@ -20,37 +20,39 @@ import (
 )
 
 type loadCmd struct {
-	Run      loadRunCmd      `cmd:"" default:"withargs" help:"Play a profile and write a report. This is what \"wedsync load\" does."`
-	Compare  loadCompareCmd  `cmd:"" help:"Show the numbers of two runs side by side."`
-	Profiles loadProfilesCmd `cmd:"" help:"List the profiles, or print one to be changed."`
+	Run      loadRunCmd      `cmd:"" default:"withargs" help:"Run a load profile and write a report. This is the default subcommand."`
+	Compare  loadCompareCmd  `cmd:"" help:"Compare the results of two runs."`
+	Profiles loadProfilesCmd `cmd:"" help:"List the built-in profiles, or print one as a starting point for your own."`
 }
 
 func (loadCmd) Help() string {
 	return `    wedsync load --profile saturday --local 1
     wedsync load compare before.json after.json
 
-"wedsync load run --help" lists the flags. docs/load.md tells more.`
+"wedsync load run --help" lists the flags. See docs/load.md for details.`
 }
 
 type loadRunCmd struct {
-	Profile string        `help:"What happens: saturday, smoke, soak or storm, or a file." default:"smoke" placeholder:"NAME"`
-	Local   int           `help:"Start so many nodes that hold the log (1, 3 or 5), and ClickHouse, on this machine." placeholder:"N"`
-	Addr    []string      `help:"Addresses of the nodes of a cluster that is there, instead of --local." placeholder:"URL,..."`
-	Key     string        `help:"Its API key. Default: what stands in api.key in the data folder, if it can be read." env:"WEDSYNC_KEY,WEDSYNC_API_KEY" placeholder:"KEY"`
+	Profile string        `help:"Load profile: saturday, smoke, soak, storm or a file name." default:"smoke" placeholder:"NAME"`
+	Local   int           `help:"Start this many core nodes (1, 3 or 5) and ClickHouse on this machine." placeholder:"N"`
+	Addr    []string      `help:"Node addresses of an existing cluster, instead of --local." placeholder:"URL,..."`
+	Key     string        `help:"API key of the cluster. Default: the contents of api.key in the data folder, if readable." env:"WEDSYNC_KEY,WEDSYNC_API_KEY" placeholder:"KEY"`
 	Data    string        `help:"A node's data folder." default:"./data" env:"WEDSYNC_DATA" placeholder:"DIR"`
-	DSN     string        `name:"clickhouse" help:"Its ClickHouse, to check each row. Default: only the nodes' API is asked." placeholder:"DSN"`
-	SimHost string        `help:"Where the simulated vendors listen, and the nodes reach them." default:"127.0.0.1" placeholder:"HOST"`
-	Seed    uint64        `help:"Of all that is drawn by chance: the same one plans the same run." default:"1" placeholder:"N"`
-	Lasts   time.Duration `help:"How long the run lasts, whatever the profile says: the story is compressed into it." placeholder:"DURATION"`
-	Clients int           `help:"How many WebSocket clients, whatever the profile says." default:"-1" placeholder:"N"`
-	Out     string        `short:"o" help:"The report: NAME.html and NAME.json." default:"wedsync-load" placeholder:"NAME"`
+	DSN     string        `name:"clickhouse" help:"The cluster's ClickHouse, for checking every row. Default: check through the API only." placeholder:"DSN"`
+	SimHost string        `help:"Host that the vendor simulators listen on. The nodes must be able to reach it." default:"127.0.0.1" placeholder:"HOST"`
+	Seed    uint64        `help:"Random seed. The same seed produces the same plan." default:"1" placeholder:"N"`
+	Lasts   time.Duration `help:"Override the profile's duration. The scenario is scaled to fit." placeholder:"DURATION"`
+	Clients int           `help:"Override the profile's number of WebSocket clients." default:"-1" placeholder:"N"`
+	Out     string        `short:"o" help:"Base name of the report files, NAME.html and NAME.json." default:"wedsync-load" placeholder:"NAME"`
 }
 
 func (loadRunCmd) Help() string {
-	return `Couples and suppliers publish by a plan, clients watch, vendors fail and an edge dies, as the profile says. All
-that was accepted is checked at vendors and clients, and the SLO in ClickHouse is compared with that. The exit code is 1
-if a threshold of the profile was missed, or the run was interrupted: the report is of what was played until then.
-docs/load.md tells more.
+	return `Simulated couples and suppliers publish events while clients subscribe, vendors fail and edge nodes crash, as
+the profile specifies. The command checks that every accepted event reached its vendors and clients, and
+compares the result with the SLO in ClickHouse.
+
+The exit code is 1 if the run missed a threshold of the profile or was interrupted. The report of an
+interrupted run covers the part that ran. See docs/load.md for details.
 
     wedsync load --profile saturday --local 1`
 }
@@ -64,34 +66,34 @@ func (c loadRunCmd) Run(ctx context.Context, w world, p printer) error {
 		return usageError{err}
 	}
 	if (c.Local != 0) == (len(c.Addr) > 0) {
-		return usageError{errors.New("name either the nodes with --addr, or how many to start with --local")}
+		return usageError{errors.New("pass either --addr to use existing nodes or --local to start new ones")}
 	}
 	if c.Local != 0 && !slices.Contains(load.LocalNodes(), c.Local) {
-		return usageError{fmt.Errorf("--local is %d; use one of %v, so that more than half of the nodes can be told from the others", c.Local, load.LocalNodes())}
+		return usageError{fmt.Errorf("--local is %d; use one of %v, because a quorum needs an odd number of nodes", c.Local, load.LocalNodes())}
 	}
-	c.Out = strings.TrimSuffix(strings.TrimSuffix(c.Out, ".html"), ".json") // either may be named
+	c.Out = strings.TrimSuffix(strings.TrimSuffix(c.Out, ".html"), ".json") // accept the name of either report file
 	if err := errors.Join(profile.CheckFiles(), c.checkOut()); err != nil {
 		return usageError{err}
 	}
 	report, err := c.play(ctx, w, profile)
 	switch {
 	case err != nil && ctx.Err() != nil:
-		return errors.New("interrupted; there is no report")
+		return errors.New("interrupted; no report was written")
 	case err != nil:
 		return err
 	}
-	if err := errors.Join(keepReport(c.Out+".json", report.WriteJSON), keepReport(c.Out+".html", func(out io.Writer) error {
+	if err := errors.Join(writeReport(c.Out+".json", report.WriteJSON), writeReport(c.Out+".html", func(out io.Writer) error {
 		script, style := admin.UPlot()
 		return report.WriteHTML(out, load.UPlot{Script: script, Style: style})
 	})); err != nil {
 		return err
 	}
-	if err := c.tell(p, report); err != nil {
+	if err := c.printReport(p, report); err != nil {
 		return err
 	}
 	switch {
 	case ctx.Err() != nil:
-		return errors.New("interrupted; the report tells of what was played until then")
+		return errors.New("interrupted; the report covers the part that ran")
 	case !report.Passed:
 		return errors.New("a threshold of the profile was missed")
 	}
@@ -110,7 +112,7 @@ func (c loadRunCmd) play(ctx context.Context, w world, profile *load.Profile) (_
 	})
 }
 
-// target is the cluster that is there, or one that is started.
+// target connects to an existing cluster, or starts a local one.
 func (c loadRunCmd) target(ctx context.Context, w world, profile *load.Profile) (*load.Target, error) {
 	if c.Local == 0 {
 		key := c.Key
@@ -136,16 +138,16 @@ func (c loadRunCmd) target(ctx context.Context, w world, profile *load.Profile) 
 	return load.Start(ctx, load.Local{Nodes: c.Local, Binary: self, Env: w.environ}, profile.Nodes)
 }
 
-// checkOut returns an error if the report could not be written in the end.
+// checkOut verifies that the report's folder is writable, so that a long run does not fail at the end.
 func (c loadRunCmd) checkOut() error {
 	f, err := os.CreateTemp(filepath.Dir(c.Out), ".wedsync-load-*")
 	if err != nil {
-		return fmt.Errorf("--out is %s, and nothing can be written there: %w", c.Out, err)
+		return fmt.Errorf("--out %s is not writable: %w", c.Out, err)
 	}
 	return errors.Join(f.Close(), os.Remove(f.Name()))
 }
 
-func keepReport(path string, write func(io.Writer) error) (err error) {
+func writeReport(path string, write func(io.Writer) error) (err error) {
 	f, err := os.Create(path)
 	if err != nil {
 		return err
@@ -154,7 +156,7 @@ func keepReport(path string, write func(io.Writer) error) (err error) {
 	return write(f)
 }
 
-func (c loadRunCmd) tell(p printer, r *load.Report) error {
+func (c loadRunCmd) printReport(p printer, r *load.Report) error {
 	if p.json {
 		return r.WriteJSON(p.out)
 	}
@@ -164,16 +166,16 @@ func (c loadRunCmd) tell(p printer, r *load.Report) error {
 	for i, v := range r.Verdicts {
 		rows[i] = []string{v.What, v.Want, v.Got, map[bool]string{true: "met", false: "MISSED"}[v.Met]}
 	}
-	if err := p.table([]string{"threshold", "wanted", "came", ""}, rows); err != nil {
+	if err := p.table([]string{"threshold", "target", "actual", ""}, rows); err != nil {
 		return err
 	}
 	for _, f := range r.Publishes.Findings[:min(3, len(r.Publishes.Findings))] {
 		p.say("%s", f)
 	}
 	for _, m := range r.Missing[:min(3, len(r.Missing))] {
-		p.say("%s misses %d deliveries, and %d died: %s", m.Integration, m.Waiting, m.Dead, m.Why)
+		p.say("%s: %d deliveries pending, %d dead-lettered: %s", m.Integration, m.Waiting, m.Dead, m.Why)
 	}
-	p.say("the report is in %s.html and %s.json", c.Out, c.Out)
+	p.say("report written to %s.html and %s.json", c.Out, c.Out)
 	return nil
 }
 
@@ -206,8 +208,8 @@ func (c loadProfilesCmd) Run(p printer) error {
 }
 
 type loadCompareCmd struct {
-	A string `arg:"" help:"The JSON report of a run."`
-	B string `arg:"" help:"That of another one."`
+	A string `arg:"" help:"JSON report of the first run."`
+	B string `arg:"" help:"JSON report of the second run."`
 }
 
 func (c loadCompareCmd) Run(p printer) error {
@@ -220,7 +222,7 @@ func (c loadCompareCmd) Run(p printer) error {
 		return usageError{err}
 	}
 	if !p.json && (a.Profile != b.Profile || a.Lasts != b.Lasts) {
-		p.say("these are of different profiles: %s of %.0f s, and %s of %.0f s", a.Profile, a.Lasts, b.Profile, b.Lasts)
+		p.say("the runs used different profiles: %s for %.0f s and %s for %.0f s", a.Profile, a.Lasts, b.Profile, b.Lasts)
 	}
 	number := func(v float64) string {
 		return strconv.FormatFloat(v, 'f', map[bool]int{true: 0, false: 2}[v == math.Trunc(v)], 64)

@@ -158,21 +158,21 @@ func TestLoadOnANodeThatIsThere(t *testing.T) {
 	defer front.Close()
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
-	var said bytes.Buffer
+	var message bytes.Buffer
 	code := command(ctx, []string{"load", "--profile", profile, "--lasts=6s", "--clients=10", "-o", out, "--addr", front.URL, "--data", c.Data}, world{
 		stdout: io.Discard, stderr: writer(func(text []byte) (int, error) {
 			if bytes.Contains(text, []byte("from now on: shootq")) {
 				interrupt()
 			}
-			return said.Write(text)
+			return message.Write(text)
 		}),
 	})
 	if r, err = load.ReadReport(out + ".json"); err != nil {
 		t.Fatal(err)
 	}
-	if p := r.Publishes; code != exitFailed || !strings.Contains(said.String(), "the report tells of what was played until then") ||
+	if p := r.Publishes; code != exitFailed || !strings.Contains(message.String(), "the report tells of what was played until then") ||
 		p.Accepted == 0 || p.Accepted >= r.Planned || p.Lost > 0 || r.Passed || !strings.HasPrefix(r.Verdicts[0].Got, "interrupted at Sat 10:") {
-		t.Errorf("%d %s; %+v of %d, %+v", code, said.String(), p, r.Planned, r.Verdicts)
+		t.Errorf("%d %s; %+v of %d, %+v", code, message.String(), p, r.Planned, r.Verdicts)
 	}
 	if left := d.do("integrations", "--json") + d.do("mappings", "--json"); strings.Contains(left, "studiocloud") || strings.Contains(left, "supplier:dashboard") {
 		t.Errorf("it left %s", left)

@@ -12,23 +12,24 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
-// newLogger writes to standard error: for people on a terminal, otherwise for programs. The node sees to the level.
+// newLogger returns a logger that writes to standard error. The format "auto" means console output on a
+// terminal and JSON elsewhere. The node applies the log level itself.
 func newLogger(w world, c node.LoggingConfig) zerolog.Logger {
 	out := w.stderr
 	if c.Format == "console" || c.Format == "auto" && terminal(out) {
-		out = zerolog.ConsoleWriter{Out: out, TimeFormat: "15:04:05.000", NoColor: !w.colours(out)}
+		out = zerolog.ConsoleWriter{Out: out, TimeFormat: "15:04:05.000", NoColor: !w.useColor(out)}
 	}
 	return zerolog.New(out).With().Timestamp().Logger()
 }
 
-// terminal reports whether what is written to out is read by a person at once.
+// terminal reports whether out is a terminal.
 func terminal(out io.Writer) bool {
 	f, ok := out.(*os.File)
 	return ok && isatty.IsTerminal(f.Fd())
 }
 
-// colours reports whether to write colours to out; NO_COLOR (no-color.org) forbids them.
-func (w world) colours(out io.Writer) bool {
+// useColor reports whether output to out should be colored. It honors NO_COLOR (no-color.org).
+func (w world) useColor(out io.Writer) bool {
 	return terminal(out) && !slices.ContainsFunc(w.environ, func(e string) bool {
 		value, ok := strings.CutPrefix(e, "NO_COLOR=")
 		return ok && value != ""

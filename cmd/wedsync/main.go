@@ -15,15 +15,15 @@ import (
 )
 
 func main() {
-	// The embedded ClickHouse is this program again, started as a child.
+	// The embedded ClickHouse runs in a child process of this same executable.
 	embedded.MaybeRunChild()
 
 	signals := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) { // as nohup has it
+	if !signal.Ignored(syscall.SIGHUP) { // nohup ignores it
 		signals = append(signals, syscall.SIGHUP)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), signals...)
-	// A second signal ends the process at once.
+	// A second signal terminates the process immediately.
 	context.AfterFunc(ctx, stop)
 	code := command(ctx, os.Args[1:], world{
 		stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr, environ: os.Environ(),
@@ -32,7 +32,7 @@ func main() {
 	os.Exit(code)
 }
 
-// world is what a command gets from outside besides its arguments.
+// world holds a command's standard streams and environment, so that tests can replace them.
 type world struct {
 	stdin   io.Reader
 	stdout  io.Writer

@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/edge/input"
 )
 
-// manifest is what apply stores: the documents of a file, such as export writes.
+// manifest is the combined content of all YAML documents in a file for "wedsync apply".
 type manifest struct {
 	Integrations []manifestIntegration
 	Mappings     []event.Mapping
@@ -33,14 +33,14 @@ type manifestIntegration struct {
 	Secrets map[string]string `json:"secrets,omitempty"`
 }
 
-// manifestEventType hides two fields of the type, in which numbers are to stay numbers.
+// manifestEventType shadows two fields of the event type, so that numbers in them are not read as strings.
 type manifestEventType struct {
 	eventtypes.Type
 	Schema  input.Value `json:"schema"`
 	Example input.Value `json:"example"`
 }
 
-// place is where an entry stands in a file.
+// place is the location of an entry in a file.
 type place struct {
 	lines input.Lines
 	field string // such as "mappings[0]"
@@ -72,7 +72,7 @@ func readFile(file string, stdin io.Reader) (text []byte, err error) {
 	return text, nil
 }
 
-// readManifest reads all documents of a file as one manifest, and refuses what it does not know.
+// readManifest parses all documents of a file into one manifest. It rejects unknown fields.
 func readManifest(text []byte) (manifest, error) {
 	docs, err := input.YAML[manifestDocument](text)
 	if err != nil {
@@ -105,16 +105,17 @@ func readManifest(text []byte) (manifest, error) {
 		s.Mappings = append(s.Mappings, d.Value.Mappings...)
 	}
 	if len(s.places) == 0 {
-		return s, errors.New("there are neither integrations nor mappings in it")
+		return s, errors.New("the file contains no integrations, mappings or event types")
 	}
 	return s, nil
 }
 
-// note notes where an entry stands, unless something is wrong with it.
+// note records the location of an entry. If wrong is not nil or the entry is a duplicate, it returns an error
+// with the line number instead.
 func (s *manifest) note(at place, kind, id string, wrong error) error {
 	name := kind + " " + id
 	if _, twice := s.places[name]; twice {
-		wrong = fmt.Errorf("%s is there twice", name)
+		wrong = fmt.Errorf("%s is defined twice", name)
 	}
 	if wrong != nil {
 		var expression *registry.ExpressionError
@@ -131,11 +132,11 @@ func (s *manifest) note(at place, kind, id string, wrong error) error {
 	return nil
 }
 
-// done says what was done, for programs with the answer, one line each.
-func done(p printer, said string, answer any) error {
+// printDone prints a confirmation message, or the response as one line of JSON.
+func printDone(p printer, message string, answer any) error {
 	if p.json {
 		return p.line(answer)
 	}
-	p.say("%s", said)
+	p.say("%s", message)
 	return nil
 }

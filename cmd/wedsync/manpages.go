@@ -14,11 +14,11 @@ import (
 )
 
 type manCmd struct {
-	Dir string `arg:"" help:"Folder to write them to, such as /usr/local/share/man/man1." placeholder:"DIR"`
+	Dir string `arg:"" help:"Output folder, such as /usr/local/share/man/man1." placeholder:"DIR"`
 }
 
 func (c manCmd) Run(k *kong.Kong) error {
-	if err := os.MkdirAll(c.Dir, 0o755); err != nil { // #nosec G301 -- everybody may read manuals
+	if err := os.MkdirAll(c.Dir, 0o755); err != nil { // #nosec G301 -- manual pages are world-readable
 		return err
 	}
 	for name, page := range manPages(k.Model) {
@@ -29,9 +29,10 @@ func (c manCmd) Run(k *kong.Kong) error {
 	return nil
 }
 
-// manPages makes a page of the program, and one of each command with those below it, by name.
+// manPages returns the manual pages by name: one for the program, and one for each command with its
+// subcommands.
 func manPages(app *kong.Application) map[string][]byte {
-	main := newManPage(app.Name, "connects the channels of a wedding-planning product with vendors' systems")
+	main := newManPage(app.Name, "event gateway between a wedding-planning product and suppliers' systems")
 	main.section("SYNOPSIS")
 	main.line(`\fB%s\fR \fIcommand\fR [\fIflags\fR]`, roff(app.Name))
 	main.section("DESCRIPTION")
@@ -54,14 +55,14 @@ func manPages(app *kong.Application) map[string][]byte {
 	}
 	main.options(app.Node)
 	main.section("EXIT STATUS")
-	main.item(strconv.Itoa(exitOK), "It worked.")
-	main.item(strconv.Itoa(exitFailed), "It did not work.")
-	main.item(strconv.Itoa(exitUsage), "Wrong arguments or configuration; nothing was tried.")
+	main.item(strconv.Itoa(exitOK), "Success.")
+	main.item(strconv.Itoa(exitFailed), "The command failed.")
+	main.item(strconv.Itoa(exitUsage), "Invalid arguments or configuration; nothing was attempted.")
 	pages[app.Name] = main.Bytes()
 	return pages
 }
 
-// manPage is written with the man macros of roff.
+// manPage builds a page with the roff man macros.
 type manPage struct{ bytes.Buffer }
 
 func newManPage(name, summary string) *manPage {
@@ -78,7 +79,7 @@ func (p *manPage) section(title string) { p.line(".SH %s", title) }
 
 func (p *manPage) item(head, text string) { p.line(".TP\n%s\n%s", head, roff(text)) }
 
-// text writes paragraphs; those with indented lines stay as they are.
+// text writes paragraphs. A paragraph with indented lines is not reflowed.
 func (p *manPage) text(text string) {
 	for paragraph := range strings.SplitSeq(text, "\n\n") {
 		if strings.Contains("\n"+paragraph, "\n ") {
@@ -89,7 +90,7 @@ func (p *manPage) text(text string) {
 	}
 }
 
-// synopsis lists how the command, or each below it, is called.
+// synopsis writes the usage line of a command, or of each of its subcommands.
 func (p *manPage) synopsis(n *kong.Node) {
 	leaves := n.Leaves(true)
 	if n.Leaf() {
@@ -100,7 +101,7 @@ func (p *manPage) synopsis(n *kong.Node) {
 	}
 }
 
-// command describes a command and all below it.
+// command describes a command and its subcommands.
 func (p *manPage) command(n *kong.Node) {
 	if n.Parent.Parent == nil {
 		p.section("DESCRIPTION")
@@ -130,7 +131,7 @@ func (p *manPage) options(n *kong.Node) {
 	}
 }
 
-// roff writes text so that nothing of it is taken as a macro or an escape.
+// roff escapes text so that roff does not interpret any of it.
 func roff(text string) string {
 	text = strings.NewReplacer(`\`, `\e`, "-", `\-`, "'", `\(aq`, "\n.", "\n\\&.").Replace(text)
 	if strings.HasPrefix(text, ".") {

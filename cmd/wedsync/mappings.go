@@ -19,10 +19,10 @@ import (
 
 type mappingsCmd struct {
 	List    mappingsListCmd    `cmd:"" default:"withargs" help:"List mappings."`
-	Show    mappingsShowCmd    `cmd:"" help:"Show one."`
-	Put     mappingsPutCmd     `cmd:"" help:"Create one, or change what the flags say of one."`
-	Delete  mappingsDeleteCmd  `cmd:"" help:"Delete one."`
-	Preview mappingsPreviewCmd `cmd:"" help:"Show what a change would have done with the newest events; nothing is changed."`
+	Show    mappingsShowCmd    `cmd:"" help:"Show a mapping."`
+	Put     mappingsPutCmd     `cmd:"" help:"Create a mapping, or update the fields given as flags."`
+	Delete  mappingsDeleteCmd  `cmd:"" help:"Delete a mapping."`
+	Preview mappingsPreviewCmd `cmd:"" help:"Show how a change would affect recent events, without saving it."`
 }
 
 func mappingPath(id string) string { return "/api/mappings/" + url.PathEscape(id) }
@@ -30,7 +30,7 @@ func mappingPath(id string) string { return "/api/mappings/" + url.PathEscape(id
 // listedMapping is a mapping as the API shows it.
 type listedMapping struct {
 	event.Mapping
-	Title    string `json:"title,omitempty"` // its name, or what it does; "": by an older node
+	Title    string `json:"title,omitempty"` // its name or a generated description; older nodes omit it
 	Revision uint64 `json:"revision,omitempty"`
 	Problems []struct {
 		Field  string `json:"field"`
@@ -38,20 +38,21 @@ type listedMapping struct {
 	} `json:"problems,omitempty"`
 }
 
-// putMapping stores a mapping and says which of its targets can never get an event by it.
+// putMapping saves a mapping, and reports through say any target that can never receive an event from it.
 func putMapping(ctx context.Context, node *client, m listedMapping, say func(string)) (json.RawMessage, error) {
 	m.Problems, m.Title = nil, ""
-	stored, text, err := ask[listedMapping](ctx, node, http.MethodPut, mappingPath(m.ID), nil, m)
+	stored, text, err := fetchJSON[listedMapping](ctx, node, http.MethodPut, mappingPath(m.ID), nil, m)
 	for _, p := range stored.Problems {
 		say("mapping " + m.ID + ": " + p.Field + ": " + p.Reason)
 	}
 	return text, err
 }
 
-// mappingNames returns what tells people which mapping an id is. An id that somebody chose says it.
+// mappingNames returns a function that labels a mapping ID for display. It adds the title if the mapping has a
+// name or a generated ID.
 func mappingNames(ctx context.Context, node *client) func(id string) string {
 	named := sync.OnceValue(func() map[string]string {
-		found, _ := all[listedMapping](ctx, node, "/api/mappings", nil) // without them, ids have to do
+		found, _ := fetchAll[listedMapping](ctx, node, "/api/mappings", nil) // on error, show IDs only
 		names := map[string]string{}
 		for _, m := range found {
 			if m.Name != "" || strings.HasPrefix(m.ID, "map_") {
@@ -85,7 +86,7 @@ func (c mappingsListCmd) Run(ctx context.Context, p printer) error {
 	})
 }
 
-// targetInWords names a target, and those rules that it has.
+// targetInWords returns a target's name and a summary of its notification rules.
 func targetInWords(t event.Target) string {
 	var rules []string
 	if n := len(t.Recipients); n > 0 {
@@ -106,7 +107,7 @@ func targetInWords(t event.Target) string {
 
 type mappingsShowCmd struct {
 	nodeFlags
-	ID string `arg:"" help:"The mapping."`
+	ID string `arg:"" help:"Mapping ID."`
 }
 
 func (c mappingsShowCmd) Run(ctx context.Context, p printer) error {
@@ -123,7 +124,7 @@ func (c mappingsShowCmd) Run(ctx context.Context, p printer) error {
 
 type mappingsDeleteCmd struct {
 	nodeFlags
-	ID string `arg:"" help:"The mapping."`
+	ID string `arg:"" help:"Mapping ID."`
 }
 
 func (c mappingsDeleteCmd) Run(ctx context.Context, p printer) error {
@@ -134,18 +135,18 @@ func (c mappingsDeleteCmd) Run(ctx context.Context, p printer) error {
 	if _, err := node.call(ctx, http.MethodDelete, mappingPath(c.ID), nil, nil); err != nil {
 		return err
 	}
-	return done(p, "mapping "+c.ID+" is deleted", map[string]string{"id": c.ID})
+	return printDone(p, "mapping "+c.ID+" deleted", map[string]string{"id": c.ID})
 }
 
-// mappingFlags change a mapping; what is left out stays.
+// mappingFlags update a mapping. Fields without a flag keep their values.
 type mappingFlags struct {
-	Name        *string           `help:"What to call it; empty: what it does." placeholder:"NAME"`
-	Pattern     string            `help:"Which channels." placeholder:"PATTERN"`
-	Type        []string          `help:"Event types; may be repeated. In place of those there are." placeholder:"TYPE"`
-	Category    []string          `help:"Categories of integrations; may be repeated. With --integration in place of the targets there are." placeholder:"CATEGORY"`
-	Integration []string          `help:"Integrations; may be repeated." placeholder:"ID"`
-	When        *string           `help:"The condition, an expression; empty: none." placeholder:"EXPRESSION"`
-	Field       map[string]string `help:"A payload field and the expression that makes it; may be repeated. An empty expression takes it out." placeholder:"NAME=EXPRESSION" mapsep:"none"`
+	Name        *string           `help:"Display name. If empty, a description is generated." placeholder:"NAME"`
+	Pattern     string            `help:"Channel pattern." placeholder:"PATTERN"`
+	Type        []string          `help:"Event type; repeatable. Replaces the existing types." placeholder:"TYPE"`
+	Category    []string          `help:"Target category; repeatable. Together with --integration, replaces the existing targets." placeholder:"CATEGORY"`
+	Integration []string          `help:"Target integration; repeatable." placeholder:"ID"`
+	When        *string           `help:"Condition that an event must meet. An empty value removes the condition." placeholder:"EXPRESSION"`
+	Field       map[string]string `help:"Set a payload field from an expression; repeatable. An empty expression removes the rule." placeholder:"NAME=EXPRESSION" mapsep:"none"`
 }
 
 func (f mappingFlags) change(m *event.Mapping) {
@@ -180,9 +181,9 @@ func (f mappingFlags) change(m *event.Mapping) {
 	}
 }
 
-// changed returns the stored mapping, or a new one, as the flags change it.
+// changed returns the stored mapping, or a new one, with the flags applied.
 func (f mappingFlags) changed(ctx context.Context, node *client, id string) (listedMapping, error) {
-	m, _, err := ask[listedMapping](ctx, node, http.MethodGet, mappingPath(id), nil, nil)
+	m, _, err := fetchJSON[listedMapping](ctx, node, http.MethodGet, mappingPath(id), nil, nil)
 	var missing *problemError
 	if errors.As(err, &missing) && missing.Code == "mapping_unknown" {
 		m, err = listedMapping{Mapping: event.Mapping{ID: id}}, nil
@@ -194,7 +195,7 @@ func (f mappingFlags) changed(ctx context.Context, node *client, id string) (lis
 type mappingsPutCmd struct {
 	nodeFlags
 	mappingFlags
-	ID string `arg:"" help:"The mapping."`
+	ID string `arg:"" help:"Mapping ID."`
 }
 
 func (mappingsPutCmd) Help() string {
@@ -203,7 +204,7 @@ func (mappingsPutCmd) Help() string {
     wedsync mappings put large --pattern 'supplier:dashboard:{supplierId}' --category photography-crm \
       --when 'payload.guestCount > 100' --field 'notes="for " + vars.supplierId'
 
-docs/mappings.md tells what expressions can say.`
+See docs/mappings.md for the expression language.`
 }
 
 func (c mappingsPutCmd) Run(ctx context.Context, p printer) error {
@@ -215,23 +216,23 @@ func (c mappingsPutCmd) Run(ctx context.Context, p printer) error {
 	if err != nil {
 		return err
 	}
-	text, err := putMapping(ctx, node, m, func(said string) {
+	text, err := putMapping(ctx, node, m, func(message string) {
 		if !p.json {
-			p.say("%s", said)
+			p.say("%s", message)
 		}
 	})
 	if err != nil {
 		return err
 	}
-	return done(p, "mapping "+c.ID+" is in force", text)
+	return printDone(p, "mapping "+c.ID+" saved", text)
 }
 
 type mappingsPreviewCmd struct {
 	nodeFlags
 	mappingFlags
-	ID   string `arg:"" help:"The mapping."`
-	File string `short:"f" help:"Take it from a file for \"wedsync apply\", not from the node; - reads standard input." placeholder:"FILE"`
-	Last int    `help:"Look at so many of the newest events." default:"100"`
+	ID   string `arg:"" help:"Mapping ID."`
+	File string `short:"f" help:"Read the mapping from a \"wedsync apply\" file instead of the node; - reads standard input." placeholder:"FILE"`
+	Last int    `help:"Number of recent events to examine." default:"100"`
 }
 
 func (c mappingsPreviewCmd) Run(ctx context.Context, w world, p printer) error {
@@ -243,7 +244,7 @@ func (c mappingsPreviewCmd) Run(ctx context.Context, w world, p printer) error {
 	if err != nil {
 		return err
 	}
-	comparison, text, err := ask[actors.Comparison](ctx, node, http.MethodPost, "/api/mappings/preview", nil, map[string]any{"mapping": m, "last": c.Last})
+	comparison, text, err := fetchJSON[actors.Comparison](ctx, node, http.MethodPost, "/api/mappings/preview", nil, map[string]any{"mapping": m, "last": c.Last})
 	if err != nil {
 		return err
 	}
@@ -258,7 +259,7 @@ func (c mappingsPreviewCmd) Run(ctx context.Context, w world, p printer) error {
 	return showComparison(p, comparison)
 }
 
-// mapping is the one to be previewed.
+// mapping returns the mapping to preview.
 func (c mappingsPreviewCmd) mapping(ctx context.Context, w world, node *client) (event.Mapping, error) {
 	if c.File == "" {
 		m, err := c.changed(ctx, node, c.ID)
@@ -277,7 +278,7 @@ func (c mappingsPreviewCmd) mapping(ctx context.Context, w world, node *client) 
 }
 
 func showComparison(p printer, c actors.Comparison) error {
-	p.say("%d events looked at; %d deliveries stay as they are", c.Events, c.Unchanged)
+	p.say("%d events examined; %d deliveries unchanged", c.Events, c.Unchanged)
 	if len(c.Integrations) == 0 {
 		p.say("nothing would change")
 		return nil
@@ -292,7 +293,7 @@ func showComparison(p printer, c actors.Comparison) error {
 	}
 	rows = rows[:0]
 	for _, d := range c.Differences {
-		rows = append(rows, []string{strconv.FormatUint(d.Seq, 10), d.Channel, d.Type, d.Integration, d.Change, short(whatChanges(d), 200)})
+		rows = append(rows, []string{strconv.FormatUint(d.Seq, 10), d.Channel, d.Type, d.Integration, d.Change, short(describeChange(d), 200)})
 	}
 	p.say("")
 	if err := p.table([]string{"seq", "channel", "type", "integration", "change", "how"}, rows); err != nil {
@@ -304,8 +305,8 @@ func showComparison(p printer, c actors.Comparison) error {
 	return nil
 }
 
-// whatChanges tells a difference on one line.
-func whatChanges(d actors.Difference) string {
+// describeChange summarizes a difference in one line.
+func describeChange(d actors.Difference) string {
 	switch {
 	case d.Patch != nil:
 		return string(d.Patch)

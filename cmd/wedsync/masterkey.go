@@ -15,38 +15,38 @@ import (
 )
 
 type masterKeyCmd struct {
-	Add     masterKeyAddCmd     `cmd:"" help:"First: put a new key beside the old one. It does not seal yet."`
-	Promote masterKeyPromoteCmd `cmd:"" help:"Second: have the new key seal, when all nodes have it."`
-	Retire  masterKeyRetireCmd  `cmd:"" help:"Third: remove the old keys, when nothing is sealed with them any more."`
+	Add     masterKeyAddCmd     `cmd:"" help:"Step 1: add a new key to the key file. It is not used for encryption yet."`
+	Promote masterKeyPromoteCmd `cmd:"" help:"Step 2: encrypt with the new key, once all nodes have it."`
+	Retire  masterKeyRetireCmd  `cmd:"" help:"Step 3: remove the old keys, once no secret is encrypted with them."`
 }
 
 func (masterKeyCmd) Help() string {
-	return `The key is replaced in three steps, in which at least one node goes on at any time:
+	return `Rotate the key in three steps. At least one node keeps running throughout:
 
-    wedsync master-key add        # the file has two keys; give it to all nodes and restart them, one by one
-    wedsync master-key promote    # the new key seals; give the file to all nodes and restart them, one by one
-    wedsync master-key retire     # the new key is alone; give the file to all nodes; restart them when you like
+    wedsync master-key add        # add a key; copy the file to all nodes and restart them one at a time
+    wedsync master-key promote    # switch to it; copy the file to all nodes and restart them one at a time
+    wedsync master-key retire     # remove the old key; copy the file to all nodes and restart at any time
 
-Each step changes the file alone. The first node that starts with the promoted key seals everything anew. The
-second and third step ask a node, which reads from the log by which keys the secrets are sealed, and which keys
-the nodes on the log have: what would shut one of them out of a secret is refused. A node that is down meanwhile
-must get the file before it starts.
+Each step changes only the key file. The first node that starts with the promoted key re-encrypts all secrets.
+Steps 2 and 3 ask a node which keys the secrets and the nodes use, and refuse any change that would leave a
+node unable to decrypt a secret. If a node is down during the rotation, copy the file to it before you start
+it.
 
-Keep a copy of the file apart. A key that the configuration gives as text, secrets.masterKey, is replaced
-the same way: write it to a file, name that with --file, and take its text.`
+Keep a backup of the key file. To rotate a key that is set in secrets.masterKey, write it to a file, pass that
+file with --file, and copy the result back into the setting.`
 }
 
-// masterKeyFlags say where the key is.
+// masterKeyFlags locate the key file.
 type masterKeyFlags struct {
-	File string `help:"File of the key. Default: master.key in the data folder." placeholder:"FILE"`
+	File string `help:"Key file. Default: master.key in the data folder." placeholder:"FILE"`
 }
 
-// keyset is the file of a master key.
+// keyset is the content of a master key file.
 type keyset struct {
 	path   string
 	text   []byte
 	newest uint32 // id of the key that was added last
-	seals  bool   // and whether it is the one that seals
+	seals  bool   // whether the newest key is the one used for encryption
 }
 
 func (f masterKeyFlags) read(data string) (k keyset, err error) {
@@ -62,20 +62,20 @@ func (f masterKeyFlags) read(data string) (k keyset, err error) {
 	return k, nil
 }
 
-// askMasterKeys asks a node how the log and the nodes on it stand to their keys.
-func askMasterKeys(ctx context.Context, f nodeFlags) (registry.MasterKeys, error) {
+// fetchMasterKeys asks a node which keys the stored secrets and the running nodes use.
+func fetchMasterKeys(ctx context.Context, f nodeFlags) (registry.MasterKeys, error) {
 	node, err := f.client()
 	if err != nil {
 		return registry.MasterKeys{}, err
 	}
-	all, _, err := ask[registry.MasterKeys](ctx, node, http.MethodGet, "/api/master-key", nil, nil)
+	all, _, err := fetchJSON[registry.MasterKeys](ctx, node, http.MethodGet, "/api/master-key", nil, nil)
 	if err == nil && len(all.Nodes) == 0 {
-		err = errors.New("no node on the log says which keys it has")
+		err = errors.New("no node has reported which keys it has")
 	}
 	return all, err
 }
 
-// write puts another keyset in the place of the file.
+// write replaces the key file with text and prints a confirmation. If err is not nil, it only wraps that error.
 func (k keyset) write(p printer, text []byte, err error, did map[string]any, format string, args ...any) error {
 	if err == nil {
 		err = file.Replace(k.path, append(text, '\n'))
@@ -84,12 +84,12 @@ func (k keyset) write(p printer, text []byte, err error, did map[string]any, for
 		return fmt.Errorf("%s: %w", k.path, err)
 	}
 	did["file"], did["key"] = k.path, k.newest
-	return p.told(did, format, args...)
+	return p.result(did, format, args...)
 }
 
-// restartFirst is what a step is refused with that nodes are not ready for.
+// restartFirst returns the error for a step that some nodes are not ready for.
 func restartFirst(why string, key uint32, nodes []string) error {
-	return fmt.Errorf("%s %d: %s; give them the file and restart them (a node that was killed is forgotten after %v)",
+	return fmt.Errorf("%s %d: %s; copy the key file to them and restart them (a node that was killed is ignored after %v)",
 		why, key, strings.Join(nodes, ", "), registry.SaidFor)
 }
 
@@ -99,8 +99,8 @@ type masterKeyAddCmd struct {
 }
 
 func (masterKeyAddCmd) Help() string {
-	return `Where there is no file, as after the loss of all its copies, it makes one. Secrets that were sealed with the lost key are set
-again, when the nodes have the new one.`
+	return `If the key file does not exist, for example because every copy was lost, the command creates it. Once the
+nodes have the new key, set again any secrets that were encrypted with the lost key.`
 }
 
 func (c masterKeyAddCmd) Run(p printer) error {
@@ -110,19 +110,19 @@ func (c masterKeyAddCmd) Run(p printer) error {
 		if err == nil {
 			k.newest, _, err = registry.NewestKey(text)
 		}
-		return k.write(p, text, err, map[string]any{}, "%s was not there; it has the new key %d, with which secrets are sealed from now on; give the file to all nodes and restart them", k.path, k.newest)
+		return k.write(p, text, err, map[string]any{}, "created %s with new key %d, which will encrypt secrets from now on; copy the file to all nodes and restart them", k.path, k.newest)
 	}
 	if err != nil {
 		return err
 	}
 	if !k.seals {
-		return fmt.Errorf("%s has a new key already, %d; next: wedsync master-key promote", k.path, k.newest)
+		return fmt.Errorf("%s already has a new key, %d; next: wedsync master-key promote", k.path, k.newest)
 	}
 	text, err := registry.AddKey(k.text)
 	if err == nil {
 		k.newest, _, err = registry.NewestKey(text)
 	}
-	return k.write(p, text, err, map[string]any{}, "%s has the new key %d; give the file to all nodes, restart them one by one, then: wedsync master-key promote", k.path, k.newest)
+	return k.write(p, text, err, map[string]any{}, "%s now has new key %d; copy the file to all nodes, restart them one at a time, then run: wedsync master-key promote", k.path, k.newest)
 }
 
 type masterKeyPromoteCmd struct {
@@ -136,9 +136,9 @@ func (c masterKeyPromoteCmd) Run(ctx context.Context, p printer) error {
 		return err
 	}
 	if k.seals {
-		return p.told(map[string]any{"file": k.path, "key": k.newest}, "%s has no new key; its newest one, %d, seals already", k.path, k.newest)
+		return p.result(map[string]any{"file": k.path, "key": k.newest}, "%s has no new key; its newest key, %d, is already active", k.path, k.newest)
 	}
-	all, err := askMasterKeys(ctx, c.nodeFlags)
+	all, err := fetchMasterKeys(ctx, c.nodeFlags)
 	if err != nil {
 		return err
 	}
@@ -146,7 +146,7 @@ func (c masterKeyPromoteCmd) Run(ctx context.Context, p printer) error {
 		return restartFirst("these nodes do not have the new key", k.newest, lack)
 	}
 	text, err := registry.PromoteKey(k.text)
-	return k.write(p, text, err, map[string]any{}, "the key %d seals now; give %s to all nodes, restart them one by one, then: wedsync master-key retire", k.newest, k.path)
+	return k.write(p, text, err, map[string]any{}, "key %d is now active; copy %s to all nodes, restart them one at a time, then run: wedsync master-key retire", k.newest, k.path)
 }
 
 type masterKeyRetireCmd struct {
@@ -164,19 +164,19 @@ func (c masterKeyRetireCmd) Run(ctx context.Context, p printer) error {
 	case err != nil:
 		return fmt.Errorf("%s: %w", k.path, err)
 	case gone == 0:
-		return p.told(map[string]any{"file": k.path, "retired": 0}, "%s has no old key", k.path)
+		return p.result(map[string]any{"file": k.path, "retired": 0}, "%s has no old key", k.path)
 	case !k.seals:
-		return fmt.Errorf("the new key of %s, %d, does not seal yet: it would be removed; first: wedsync master-key promote", k.path, k.newest)
+		return fmt.Errorf("the new key in %s, %d, is not active yet and would be removed; first run: wedsync master-key promote", k.path, k.newest)
 	}
-	all, err := askMasterKeys(ctx, c.nodeFlags)
+	all, err := fetchMasterKeys(ctx, c.nodeFlags)
 	if err != nil {
 		return err
 	}
 	if others := all.NotSealing(k.newest); len(others) > 0 {
-		return restartFirst("these nodes do not seal with the new key", k.newest, others)
+		return restartFirst("these nodes do not encrypt with the new key", k.newest, others)
 	}
 	if n := all.SealedByOthers(k.newest); n > 0 {
-		return fmt.Errorf("the secrets of %d integrations in the log are not sealed with the new key %d; what the nodes log says why", n, k.newest)
+		return fmt.Errorf("the secrets of %d integrations are not encrypted with the new key %d yet; check the nodes' log output for the reason", n, k.newest)
 	}
-	return k.write(p, alone, nil, map[string]any{"retired": gone}, "%d old keys are gone from %s; give it to all nodes", gone, k.path)
+	return k.write(p, alone, nil, map[string]any{"retired": gone}, "removed %d old keys from %s; copy the file to all nodes", gone, k.path)
 }

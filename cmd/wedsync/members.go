@@ -12,7 +12,7 @@ import (
 
 type membersCmd struct {
 	List   membersListCmd   `cmd:"" default:"withargs" help:"List the nodes."`
-	Remove membersRemoveCmd `cmd:"" help:"Have the log count no more on a core node that will not come back."`
+	Remove membersRemoveCmd `cmd:"" help:"Remove a core node that will not return from the log's quorum."`
 }
 
 // member is a node as the API shows it.
@@ -38,10 +38,13 @@ type member struct {
 type membersListCmd struct{ nodeFlags }
 
 func (membersListCmd) Help() string {
-	return `A node is joining, up or draining; "missing" is one that the log counts on and nobody sees, "failed" one whose part
-of the log does not work, as with a full disk: it has no shards, and its /readyz says why. A node
-should own so many shards. Its part of the log is led by it, a replica, behind by so many entries, or offline.
-Troubles are the components that are not well, as /readyz of each node says; --json has all that they say.
+	return `A node's state is joining, up, draining, missing or failed. A missing node belongs to the log's quorum, but no
+other node can see it. A failed node cannot use its replica of the log, for example because its disk is full.
+It owns no shards, and its /readyz reports the reason.
+
+The shards column counts the shards assigned to the node. The log column shows whether the node is the leader,
+a replica or offline, and lag is the number of entries that it is behind. The troubles column lists the
+unhealthy components from the node's /readyz; use --json for the full text.
 
 Examples:
 
@@ -63,7 +66,7 @@ func (c membersListCmd) Run(ctx context.Context, p printer) error {
 	})
 }
 
-// brief tells troubles without what ClickHouse itself says, which is long and for those who run it.
+// brief joins a node's troubles into one line, and omits ClickHouse's own long error text.
 func brief(troubles []string) string {
 	const waits = "records wait in the log"
 	all := slices.Clone(troubles)
@@ -77,12 +80,13 @@ func brief(troubles []string) string {
 
 type membersRemoveCmd struct {
 	nodeFlags
-	Name string `arg:"" help:"The node, as listed; it is stopped."`
+	Name string `arg:"" help:"Node name, as shown by \"wedsync members\". The node must be stopped."`
 }
 
 func (membersRemoveCmd) Help() string {
-	return `Until it is removed, a core node that is gone counts when the others have to agree: of three, the two that are left must
-both be there. What it held is copied to another core node that has no copy, such as one that was started in its place.
+	return `A lost core node counts toward the quorum until you remove it, so in a cluster of three, both remaining nodes
+must stay up. After the removal, the log is replicated to a core node that has no replica yet, such as a
+replacement node.
 
 Example:
 
@@ -97,14 +101,15 @@ func (c membersRemoveCmd) Run(ctx context.Context, p printer) error {
 	if _, err := node.call(ctx, http.MethodDelete, "/api/cluster/members/"+url.PathEscape(c.Name), nil, nil); err != nil {
 		return err
 	}
-	return done(p, "node "+c.Name+" is removed", map[string]string{"name": c.Name})
+	return printDone(p, "node "+c.Name+" removed", map[string]string{"name": c.Name})
 }
 
 type drainCmd struct{ nodeFlags }
 
 func (drainCmd) Help() string {
-	return `The node at --addr gives its shards to the other core nodes, finishes or gives back calls in flight, and goes on serving
-clients until it is stopped. After a restart it takes its share again. A node that is stopped by SIGTERM drains by itself.
+	return `The node at --addr hands over its shards to the other core nodes, and finishes or requeues its in-flight
+vendor calls. It keeps serving clients until you stop it. After a restart it takes its share of the shards
+again. A node also drains automatically on SIGTERM.
 
 Example:
 
@@ -119,5 +124,5 @@ func (c drainCmd) Run(ctx context.Context, p printer) error {
 	if _, err := node.call(ctx, http.MethodPost, "/api/cluster/drain", nil, nil); err != nil {
 		return err
 	}
-	return done(p, "the node at "+c.Addr+" holds no shard any more", map[string]string{"addr": c.Addr})
+	return printDone(p, "the node at "+c.Addr+" is drained and owns no shards", map[string]string{"addr": c.Addr})
 }

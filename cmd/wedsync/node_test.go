@@ -197,14 +197,14 @@ func serving(ctx context.Context, t *testing.T, args ...string) (addr string, en
 		_ = out.Close()
 	}()
 	found := make(chan string, 1)
-	said := make(chan []string, 1) // its last words
+	message := make(chan []string, 1) // its last words
 	go func() {
 		defer close(found)
 		var last []string
 		for lines := bufio.NewReader(logs); ; {
 			text, err := lines.ReadString('\n') // of any length: a node whose log is not read stands still
 			if err != nil {
-				said <- last
+				message <- last
 				return
 			}
 			last = append(last[max(0, len(last)-50):], text)
@@ -216,7 +216,7 @@ func serving(ctx context.Context, t *testing.T, args ...string) (addr string, en
 	}()
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("the node's last words:\n%.20000s", strings.Join(<-said, ""))
+			t.Logf("the node's last words:\n%.20000s", strings.Join(<-message, ""))
 		}
 	})
 	select {

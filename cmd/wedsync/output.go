@@ -12,7 +12,7 @@ import (
 	"unicode"
 )
 
-// printer writes answers, for people or for programs.
+// printer writes a command's output as text or as JSON.
 type printer struct {
 	out  io.Writer
 	json bool
@@ -33,13 +33,13 @@ func (p printer) line(v any) error {
 	return e.Encode(v)
 }
 
-// say writes a sentence for people.
+// say writes one line of text.
 func (p printer) say(format string, args ...any) {
 	fmt.Fprintf(p.out, format+"\n", args...)
 }
 
-// told writes what was done: v for programs, a sentence for people.
-func (p printer) told(v any, format string, args ...any) error {
+// result writes v if the output is JSON, and the formatted message otherwise.
+func (p printer) result(v any, format string, args ...any) error {
 	if p.json {
 		return p.object(v)
 	}
@@ -47,7 +47,7 @@ func (p printer) told(v any, format string, args ...any) error {
 	return nil
 }
 
-// table writes rows in columns below a head.
+// table writes a header and rows in aligned columns.
 func (p printer) table(head []string, rows [][]string) error {
 	w := tabwriter.NewWriter(p.out, 0, 0, 2, ' ', 0)
 	for n, row := range append([][]string{head}, rows...) {
@@ -65,7 +65,7 @@ func (p printer) table(head []string, rows [][]string) error {
 	return w.Flush()
 }
 
-// list writes items: for programs as they are, for people as a table of what row says.
+// list writes items as JSON, or as a table whose rows come from row.
 func list[T any](p printer, items []T, head []string, row func(T) []string) error {
 	if p.json {
 		return p.object(items)
@@ -77,7 +77,7 @@ func list[T any](p printer, items []T, head []string, row func(T) []string) erro
 	return p.table(head, rows)
 }
 
-// plain keeps what came over the network from moving the cursor or breaking a line.
+// plain replaces unprintable characters with spaces, so that text from the network cannot control the terminal.
 func plain(text string) string {
 	return strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) {
@@ -87,7 +87,7 @@ func plain(text string) string {
 	}, text)
 }
 
-// short cuts text to n characters.
+// short truncates text to n characters.
 func short(text string, n int) string {
 	runes := []rune(text)
 	if len(runes) <= n {
@@ -105,7 +105,7 @@ func clock(t time.Time) string {
 
 func percent(share float64) string { return fmt.Sprintf("%.2f %%", 100*share) }
 
-// confirm asks, and fails unless the answer is yes.
+// confirm asks a question, and returns an error unless the answer is yes.
 func (p printer) confirm(stdin io.Reader, question string) error {
 	p.say("%s [y/N]", question)
 	answer, _ := bufio.NewReader(stdin).ReadString('\n')

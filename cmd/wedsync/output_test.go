@@ -23,7 +23,7 @@ func TestLogsAreForPeopleOrPrograms(t *testing.T) {
 			t.Errorf("%s: %q", format, out.String())
 		}
 	}
-	if w := (world{environ: []string{"NO_COLOR=1"}}); w.colours(os.Stdout) {
+	if w := (world{environ: []string{"NO_COLOR=1"}}); w.useColor(os.Stdout) {
 		t.Error("NO_COLOR does not count")
 	}
 }

@@ -30,25 +30,25 @@ const (
 // kindEventType is the kind of an event type of the catalogue.
 const kindEventType = "event-type"
 
-// planned is what is to be done with one integration, mapping or event type.
+// planned is one step of a plan: the action for one integration, mapping or event type.
 type planned struct {
 	Kind    string   `json:"kind"` // "integration", "mapping" or "event-type"
 	ID      string   `json:"id"`
 	Action  string   `json:"action"`
 	Changes []string `json:"changes,omitempty"` // such as `settings.url: "a" -> "b"`
-	Secrets []string `json:"secrets,omitempty"` // names of those that are set; whether they change is not told
+	Secrets []string `json:"secrets,omitempty"` // names of the secrets to set; the plan cannot know whether their values change
 
 	integration manifestIntegration
 	mapping     event.Mapping
 	eventType   eventtypes.Type
-	revision    uint64 // of what is changed
+	revision    uint64 // revision of the stored resource that this step updates
 }
 
 func (a *planned) idle() bool { return a.Action == actionUnchanged && len(a.Secrets) == 0 }
 
-// plan compares a manifest with what a node has. What is not in the manifest is deleted with prune, and not
-// mentioned without.
-func (s *manifest) plan(have stored, prune bool) ([]planned, error) {
+// plan compares the manifest with the node's resources. Resources that are not in the manifest are deleted if
+// prune is true, and ignored otherwise.
+func (s *manifest) plan(have nodeResources, prune bool) ([]planned, error) {
 	var plan []planned
 	for _, in := range s.Integrations {
 		a := planned{Kind: "integration", ID: in.ID, Action: actionCreate, Secrets: slices.Sorted(maps.Keys(in.Secrets)), integration: in}
@@ -90,7 +90,7 @@ func (s *manifest) plan(have stored, prune bool) ([]planned, error) {
 			plan = append(plan, planned{Kind: kindEventType, ID: name, Action: actionDelete})
 		}
 	}
-	// Mappings go first, so that none leads to an integration that is gone.
+	// Delete mappings first, so that no mapping points to a deleted integration.
 	for _, id := range slices.Sorted(maps.Keys(have.mappings)) {
 		if !slices.ContainsFunc(s.Mappings, func(m event.Mapping) bool { return m.ID == id }) {
 			plan = append(plan, planned{Kind: "mapping", ID: id, Action: actionDelete})
@@ -104,7 +104,7 @@ func (s *manifest) plan(have stored, prune bool) ([]planned, error) {
 	return plan, nil
 }
 
-// plainIntegration leaves out what a node fills in by itself, and a pause unless that is wanted.
+// plainIntegration clears the fields that a node fills in. It keeps the Paused field only if pause is true.
 func plainIntegration(in event.Integration, pause bool) event.Integration {
 	if in.V = 0; categoryOf(in.Vendor) != "" {
 		in.Category = ""
@@ -118,7 +118,7 @@ func plainIntegration(in event.Integration, pause bool) event.Integration {
 	return in
 }
 
-// categoryOf is the category that a vendor's integrations have; "": each has its own.
+// categoryOf returns a vendor's fixed category, or "" if each integration chooses its own.
 func categoryOf(vendor string) event.Category {
 	a, err := adapter.Lookup(vendor)
 	if err != nil {
@@ -127,13 +127,14 @@ func categoryOf(vendor string) event.Category {
 	return a.Describe().Category
 }
 
-// settingsAsText has numbers written as texts: files give settings as they were typed, and vendors take either.
+// settingsAsText converts numbers to strings for comparison. Manifests keep settings as typed, and vendors
+// accept both forms.
 func settingsAsText(raw json.RawMessage) json.RawMessage {
 	d := json.NewDecoder(bytes.NewReader(raw))
 	d.UseNumber()
 	var settings any
 	if d.Decode(&settings) != nil {
-		return raw // its node will say why
+		return raw // the node reports the error later
 	}
 	var text func(any) any
 	text = func(v any) any {
@@ -158,7 +159,7 @@ func settingsAsText(raw json.RawMessage) json.RawMessage {
 	return out
 }
 
-// compare notes the changes from what is stored to what is wanted.
+// compare sets the step's action and changes from the difference between was and wanted.
 func (a *planned) compare(was, wanted any) error {
 	patch, err := jsondiff.Compare(was, wanted)
 	if err != nil {
@@ -170,9 +171,9 @@ func (a *planned) compare(was, wanted any) error {
 		path := strings.ReplaceAll(strings.TrimPrefix(op.Path, "/"), "/", ".")
 		switch op.Type {
 		case jsondiff.OperationAdd:
-			a.Changes = append(a.Changes, fmt.Sprintf("%s: %s is new", path, inJSON(op.Value)))
+			a.Changes = append(a.Changes, fmt.Sprintf("%s: added %s", path, inJSON(op.Value)))
 		case jsondiff.OperationRemove:
-			a.Changes = append(a.Changes, fmt.Sprintf("%s: %s is taken out", path, inJSON(op.OldValue)))
+			a.Changes = append(a.Changes, fmt.Sprintf("%s: removed %s", path, inJSON(op.OldValue)))
 		default:
 			a.Changes = append(a.Changes, fmt.Sprintf("%s: %s -> %s", path, inJSON(op.OldValue), inJSON(op.Value)))
 		}
@@ -188,20 +189,20 @@ func inJSON(v any) string {
 	return short(string(text), 80)
 }
 
-// stored is what a node has, by id.
-type stored struct {
+// nodeResources holds a node's integrations, mappings and event types by ID.
+type nodeResources struct {
 	integrations map[string]listedIntegration
 	mappings     map[string]listedMapping
-	eventTypes   map[string]eventtypes.Type // the team's
+	eventTypes   map[string]eventtypes.Type // custom types only
 }
 
-func fetchStored(ctx context.Context, node *client) (stored, error) {
-	s := stored{map[string]listedIntegration{}, map[string]listedMapping{}, map[string]eventtypes.Type{}}
-	integrations, err := all[listedIntegration](ctx, node, "/api/integrations", nil)
+func fetchStored(ctx context.Context, node *client) (nodeResources, error) {
+	s := nodeResources{map[string]listedIntegration{}, map[string]listedMapping{}, map[string]eventtypes.Type{}}
+	integrations, err := fetchAll[listedIntegration](ctx, node, "/api/integrations", nil)
 	if err != nil {
 		return s, err
 	}
-	mappings, err := all[listedMapping](ctx, node, "/api/mappings", nil)
+	mappings, err := fetchAll[listedMapping](ctx, node, "/api/mappings", nil)
 	if err != nil {
 		return s, err
 	}
@@ -211,10 +212,10 @@ func fetchStored(ctx context.Context, node *client) (stored, error) {
 	for _, m := range mappings {
 		s.mappings[m.ID] = m
 	}
-	types, err := all[eventtypes.Type](ctx, node, eventTypesPath, nil)
+	types, err := fetchAll[eventtypes.Type](ctx, node, eventTypesPath, nil)
 	var old *problemError
 	if errors.As(err, &old) && old.Status == http.StatusNotFound {
-		return s, nil // a node of an earlier release has none
+		return s, nil // older nodes have no event types API
 	}
 	for _, t := range types {
 		if !t.BuiltIn {
@@ -224,8 +225,8 @@ func fetchStored(ctx context.Context, node *client) (stored, error) {
 	return s, err
 }
 
-// carryOut does what is planned, and tells of it as it is done. What somebody else changed since it was
-// planned is left alone, with an error.
+// carryOut applies the step and reports its progress through say. If another client changed the resource after
+// the plan was made, it returns an error and changes nothing.
 func (a *planned) carryOut(ctx context.Context, node *client, say func(string)) (err error) {
 	defer func() {
 		if err != nil {
@@ -250,7 +251,7 @@ func (a *planned) carryOut(ctx context.Context, node *client, say func(string)) 
 		if err != nil {
 			return err
 		}
-		say(a.Kind + " " + a.ID + " is deleted")
+		say(a.Kind + " " + a.ID + " deleted")
 		return nil
 	case actionCreate, actionChange:
 		switch a.Kind {
@@ -278,9 +279,9 @@ func (a *planned) carryOut(ctx context.Context, node *client, say func(string)) 
 	}
 	var now listedIntegration
 	if a.Kind == "integration" && json.Unmarshal(answer, &now) == nil && len(now.Problems) > 0 {
-		say("warning: integration " + a.ID + " is stored and cannot work yet: " + now.Problems[0].Field + " " + now.Problems[0].Reason)
+		say("warning: integration " + a.ID + " saved, but it is incomplete: " + now.Problems[0].Field + " " + now.Problems[0].Reason)
 	} else if !a.idle() {
-		say(a.Kind + " " + a.ID + " is in force")
+		say(a.Kind + " " + a.ID + " saved")
 	}
 	return nil
 }

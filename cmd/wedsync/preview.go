@@ -16,16 +16,16 @@ import (
 
 type integrationsPreviewCmd struct {
 	nodeFlags
-	ID      string `arg:"" help:"The integration."`
-	Channel string `arg:"" help:"Such as supplier:dashboard:42."`
-	Type    string `arg:"" optional:"" help:"Such as timeline.updated."`
+	ID      string `arg:"" help:"Integration ID."`
+	Channel string `arg:"" help:"Channel, such as supplier:dashboard:42."`
+	Type    string `arg:"" optional:"" help:"Event type, such as timeline.updated."`
 	Payload string `arg:"" optional:"" help:"A JSON object; @FILE reads it from a file, - from standard input. Default: {}."`
-	Seq     uint64 `help:"Preview the event that the log has there, in place of a type and a payload." placeholder:"SEQ"`
-	Source  string `help:"Who sends the event. Default: api." placeholder:"SOURCE"`
+	Seq     uint64 `help:"Preview the stored event with this sequence number, instead of a type and payload." placeholder:"SEQ"`
+	Source  string `help:"Source of the event. Default: api." placeholder:"SOURCE"`
 }
 
 func (integrationsPreviewCmd) Help() string {
-	return `Secrets, and what is made of them, are masked. Examples:
+	return `Secrets and values derived from them, such as signatures, are masked. Examples:
 
     wedsync integrations preview alices-crm supplier:dashboard:42 timeline.updated '{"coupleId":"c1"}'
 
@@ -34,7 +34,7 @@ func (integrationsPreviewCmd) Help() string {
 
 func (c integrationsPreviewCmd) Run(ctx context.Context, w world, p printer) error {
 	if (c.Type == "") == (c.Seq == 0) || c.Seq > 0 && c.Payload != "" {
-		return usageError{errors.New("give either a type, and a payload, or --seq")}
+		return usageError{errors.New("pass either an event type with an optional payload, or --seq")}
 	}
 	ev := map[string]any{"channel": c.Channel}
 	if c.Seq > 0 {
@@ -53,7 +53,7 @@ func (c integrationsPreviewCmd) Run(ctx context.Context, w world, p printer) err
 	if err != nil {
 		return err
 	}
-	preview, text, err := ask[actors.Preview](ctx, node, http.MethodPost, integrationPath(c.ID, "preview"), nil, ev)
+	preview, text, err := fetchJSON[actors.Preview](ctx, node, http.MethodPost, integrationPath(c.ID, "preview"), nil, ev)
 	if err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func readable(body string) string {
 	return lines(out.String())
 }
 
-// lines is plain for a text of several lines.
+// lines applies plain to each line of text.
 func lines(text string) string {
 	all := strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
 	for i := range all {

@@ -19,21 +19,22 @@ import (
 
 type integrationsSyncCmd struct {
 	nodeFlags
-	ID       string `arg:"" help:"The integration."`
-	Profiles string `arg:"" help:"A JSON array of profiles: clientId, name, email, phone, weddingDate, venue, notes; or a table of them in CSV or Excel. @FILE reads it from a file, - from standard input."`
+	ID       string `arg:"" help:"Integration ID."`
+	Profiles string `arg:"" help:"Profiles as a JSON array, CSV or Excel, with the fields clientId, name, email, phone, weddingDate, venue and notes. @FILE reads a file; - reads standard input."`
 	tableFlags
-	SyncID string `help:"Go on with the sync of that id; nothing is told twice. Default: a new one." placeholder:"ID"`
-	Wait   bool   `help:"Wait until the vendor has been told of all."`
+	SyncID string `help:"Resume the sync with this ID, without sending any profile twice. Default: start a new sync." placeholder:"ID"`
+	Wait   bool   `help:"Wait until all profiles have been sent."`
 }
 
-// syncPoll is how often it is looked how far a sync is.
+// syncPoll is how often the progress of a sync is polled.
 const syncPoll = 500 * time.Millisecond
 
 func (integrationsSyncCmd) Help() string {
-	return `A profile that the vendor has already is not sent. If the command ends early, the same with --sync-id goes on;
-what the node was given goes on by itself. It fails where a profile has failed: the dead letters tell why.
+	return `Profiles that the vendor already has are not sent. If the command is interrupted, the node still sends the
+profiles that it received; repeat the command with --sync-id to send the rest. The command fails if any
+profile fails, and "wedsync dead" shows the reason.
 
-Of a table, it shows what it takes each column for, and asks before anything is sent:
+For a table, the command shows the field that each column maps to, and asks for confirmation before sending:
 
     wedsync integrations sync-profiles alices-crm @clients.xlsx --column 'Code=clientId' --dates dmy`
 }
@@ -63,7 +64,7 @@ func (c integrationsSyncCmd) Run(ctx context.Context, w world, p printer) error 
 	var sync event.ProfileSync
 	failed := map[string]event.ProfileResult{}
 	for part := range slices.Chunk(profiles, event.MaxProfiles) {
-		if sync, _, err = askAgain[event.ProfileSync](ctx, node, http.MethodPost, path, map[string]any{"syncId": c.SyncID, "profiles": part}); err != nil {
+		if sync, _, err = fetchWithRetry[event.ProfileSync](ctx, node, http.MethodPost, path, map[string]any{"syncId": c.SyncID, "profiles": part}); err != nil {
 			return fmt.Errorf("sync %s: %w", c.SyncID, err)
 		}
 		for _, r := range sync.Results {
@@ -80,17 +81,18 @@ func (c integrationsSyncCmd) Run(ctx context.Context, w world, p printer) error 
 	for _, r := range sync.Results {
 		delete(failed, r.ClientID)
 	}
-	for _, id := range slices.Sorted(maps.Keys(failed)) { // only the answer to its request told of these: their ids are wrong
+	for _, id := range slices.Sorted(maps.Keys(failed)) { // these have invalid IDs, so they appear only in the response to their own request
 		sync.Add(failed[id])
 	}
 	return showSync(p, sync)
 }
 
-// readProfiles reads profiles in JSON. What is wrong with one the node says, and takes the others.
+// readProfiles parses profiles from JSON. It leaves validation to the node, which rejects invalid profiles and
+// accepts the rest.
 func readProfiles(raw []byte) ([]event.Profile, error) {
 	doc, err := input.JSON[[]event.Profile](raw)
 	if err == nil && len(doc.Value) == 0 {
-		err = errors.New(`there are none; write them like [{"clientId":"c1","name":"Amélie & Jonas"}]`)
+		err = errors.New(`there are none; write them like [{"clientId":"c1","name":"the list is empty; expected an array such as [{\"clientId\":\"c1\",\"name\":\"Amélie & Jonas\"}]"}]`)
 	}
 	if err != nil {
 		return nil, usageError{fmt.Errorf("profiles: %w", err)}
@@ -98,15 +100,15 @@ func readProfiles(raw []byte) ([]event.Profile, error) {
 	return doc.Value, nil
 }
 
-// follow asks until nothing is pending any more, and tells people how far it is.
+// follow polls the sync until no profile is pending, and prints the progress.
 func (c integrationsSyncCmd) follow(ctx context.Context, node *client, p printer, path string, sync event.ProfileSync) (event.ProfileSync, error) {
 	tick := time.NewTicker(syncPoll)
 	defer tick.Stop()
-	told := -1
+	printed := -1
 	for sync.Pending > 0 {
-		if done := sync.Total - sync.Pending; !p.json && done != told {
+		if done := sync.Total - sync.Pending; !p.json && done != printed {
 			p.say("%d of %d", done, sync.Total)
-			told = done
+			printed = done
 		}
 		select {
 		case <-tick.C:
@@ -114,7 +116,7 @@ func (c integrationsSyncCmd) follow(ctx context.Context, node *client, p printer
 			return sync, ctx.Err()
 		}
 		var err error
-		if sync, _, err = askAgain[event.ProfileSync](ctx, node, http.MethodGet, path+"/"+url.PathEscape(c.SyncID), nil); err != nil {
+		if sync, _, err = fetchWithRetry[event.ProfileSync](ctx, node, http.MethodGet, path+"/"+url.PathEscape(c.SyncID), nil); err != nil {
 			return sync, err
 		}
 	}
@@ -129,12 +131,12 @@ func showSync(p printer, sync event.ProfileSync) error {
 		err = printSync(p, sync)
 	}
 	if err == nil && sync.Failed > 0 {
-		err = fmt.Errorf("%d of %d profiles have failed", sync.Failed, sync.Total)
+		err = fmt.Errorf("%d of %d profiles failed", sync.Failed, sync.Total)
 	}
 	return err
 }
 
-// printSync prints the counts, and of the clients those that somebody may have to look after.
+// printSync prints the totals and the profiles that failed.
 func printSync(p printer, sync event.ProfileSync) error {
 	var rows [][]string
 	for _, r := range sync.Results {

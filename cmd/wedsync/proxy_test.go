@@ -50,14 +50,14 @@ func TestProxiesAsDocumented(t *testing.T) {
 			roots := certificate(t, dir)
 			config := strings.ReplaceAll(string(block[1]), "127.0.0.1:8080", strings.TrimPrefix(n.URL(), "http://"))
 			cmd := run(t.Context(), dir, config)
-			var said strings.Builder
-			cmd.Stdout, cmd.Stderr = &said, &said
+			var message strings.Builder
+			cmd.Stdout, cmd.Stderr = &message, &message
 			if err := cmd.Start(); err != nil {
 				t.Fatal(err)
 			}
 			t.Cleanup(func() { // the test's context has ended it
 				if _ = cmd.Wait(); t.Failed() {
-					t.Log(said.String())
+					t.Log(message.String())
 				}
 			})
 			checkProxy(t, filepath.Join(dir, "sock"), roots)

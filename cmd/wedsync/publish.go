@@ -19,20 +19,20 @@ import (
 
 type publishCmd struct {
 	nodeFlags
-	Channel     string    `arg:"" help:"Such as supplier:dashboard:42."`
-	Type        string    `arg:"" help:"Such as timeline.updated."`
+	Channel     string    `arg:"" help:"Channel, such as supplier:dashboard:42."`
+	Type        string    `arg:"" help:"Event type, such as timeline.updated."`
 	Payload     string    `arg:"" optional:"" default:"{}" help:"A JSON object; @FILE reads it from a file, - from standard input."`
-	ID          string    `help:"Publish once however often it is sent: an event whose id the channel has had in the last ten minutes is not taken again." placeholder:"ID"`
-	Wedding     string    `help:"The couple that the event is about. Default: the payload's weddingId or coupleId." placeholder:"ID"`
-	Correlation string    `help:"Correlation id. Default: the event's own." placeholder:"ID"`
+	ID          string    `help:"Event ID for deduplication. An event is ignored if the channel received the same ID in the last ten minutes." placeholder:"ID"`
+	Wedding     string    `help:"Wedding that the event belongs to. Default: the payload's weddingId or coupleId." placeholder:"ID"`
+	Correlation string    `help:"Correlation ID. Default: the event ID." placeholder:"ID"`
 	OccurredAt  time.Time `help:"When it happened, in RFC 3339. Default: now." placeholder:"TIME"`
 
-	Also []string      `help:"A further channel that it is published on; may be given several times. It is on all of them or none." placeholder:"CHANNEL"`
-	Wait time.Duration `help:"Wait until it has arrived everywhere or was given up, for at most so long, and show what became of it." placeholder:"DURATION"`
+	Also []string      `help:"Additional channel; repeatable. The event is published on all channels or on none." placeholder:"CHANNEL"`
+	Wait time.Duration `help:"Wait up to this long for all deliveries to finish, and show their status." placeholder:"DURATION"`
 }
 
 func (publishCmd) Help() string {
-	return `The event is in the log durably when the command returns.
+	return `When the command returns, the event is stored durably in the log.
 
 Examples:
 
@@ -65,7 +65,7 @@ func (c publishCmd) Run(ctx context.Context, w world, p printer) error {
 	if len(c.Also) > 0 || c.Wait > 0 {
 		return c.follow(ctx, p, node, payload)
 	}
-	receipt, text, err := ask[ingest.Receipt](ctx, node, http.MethodPost, "/api/channels/"+url.PathEscape(c.Channel)+"/publish", nil,
+	receipt, text, err := fetchJSON[ingest.Receipt](ctx, node, http.MethodPost, "/api/channels/"+url.PathEscape(c.Channel)+"/publish", nil,
 		publication{c.Type, payload, c.ID, c.OccurredAt, c.Correlation, c.Wedding})
 	switch {
 	case err != nil:
@@ -73,30 +73,30 @@ func (c publishCmd) Run(ctx context.Context, w world, p printer) error {
 	case p.json:
 		return p.line(text)
 	case receipt.Duplicate:
-		p.say("event %s is in the log already, at %d", receipt.ID, receipt.Seq)
+		p.say("event %s is already in the log at sequence %d", receipt.ID, receipt.Seq)
 	default:
-		p.say("event %s is in the log at %d", receipt.ID, receipt.Seq)
+		p.say("event %s is in the log at sequence %d", receipt.ID, receipt.Seq)
 	}
 	return nil
 }
 
-// follow publishes on several channels, or waits for what becomes of the event.
+// follow handles --also and --wait: it publishes on all channels, and optionally waits for the deliveries.
 func (c publishCmd) follow(ctx context.Context, p printer, node *client, payload json.RawMessage) error {
 	done, err := node.api.Publish(ctx, api.Event{
 		Channels: append([]string{c.Channel}, c.Also...), Type: c.Type, Payload: payload,
 		ID: c.ID, OccurredAt: c.OccurredAt, CorrelationID: c.Correlation, WeddingID: c.Wedding,
 	})
 	if err != nil {
-		return node.told(err)
+		return node.explain(err)
 	}
 	if !p.json {
 		for _, at := range done.Channels {
-			p.say("event %s is in the log at %d, on %s", done.ID, at.Seq, at.Channel)
+			p.say("event %s is in the log at sequence %d, on %s", done.ID, at.Seq, at.Channel)
 		}
 	}
 	if c.Wait > 0 {
 		if done, err = node.api.Progress(ctx, done.ID, c.Wait); err != nil {
-			return node.told(err)
+			return node.explain(err)
 		}
 	}
 	if c.Wait > 0 {
@@ -108,11 +108,11 @@ func (c publishCmd) follow(ctx context.Context, p printer, node *client, payload
 	return nil
 }
 
-// showProgress prints what became of an event, and fails while some of it waits.
+// showProgress prints the status of an event's deliveries, and returns an error if any is pending.
 func showProgress(p printer, done api.Published) error {
 	err := printProgress(p, done)
 	if err == nil && !done.Settled {
-		return fmt.Errorf("not everything has arrived yet; \"wedsync deliveries event %s\" shows it later", done.ID)
+		return fmt.Errorf("some deliveries are still pending; check again with \"wedsync deliveries event %s\"", done.ID)
 	}
 	return err
 }
@@ -122,7 +122,7 @@ func printProgress(p printer, done api.Published) error {
 		return p.line(done)
 	}
 	if len(done.Deliveries) == 0 {
-		p.say("it goes to no integration")
+		p.say("the event is not routed to any integration")
 		return nil
 	}
 	rows := make([][]string, len(done.Deliveries))
@@ -139,7 +139,8 @@ func printProgress(p printer, done api.Published) error {
 	return p.table([]string{"outcome", "integration", "channel", "attempts", "reason", "last error", "next attempt"}, rows)
 }
 
-// readRaw returns the argument itself, or what a file (@name) or standard input (-) holds.
+// readRaw returns the contents of a file for "@name", standard input for "-", and otherwise the argument
+// itself.
 func readRaw(argument string, stdin io.Reader) ([]byte, error) {
 	name, isFile := strings.CutPrefix(argument, "@")
 	if isFile || argument == "-" {
@@ -148,7 +149,7 @@ func readRaw(argument string, stdin io.Reader) ([]byte, error) {
 	return []byte(argument), nil
 }
 
-// readArgument is readRaw for a text.
+// readArgument is like readRaw, but decodes the result as text and trims white space.
 func readArgument(argument string, stdin io.Reader) ([]byte, error) {
 	raw, err := readRaw(argument, stdin)
 	if err != nil {
@@ -161,7 +162,7 @@ func readArgument(argument string, stdin io.Reader) ([]byte, error) {
 	return bytes.TrimSpace(text), nil
 }
 
-// readPayload is readArgument for an event's payload in JSON.
+// readPayload is like readArgument, but also checks that the result is valid JSON.
 func readPayload(text string, stdin io.Reader) (json.RawMessage, error) {
 	payload, err := readArgument(text, stdin)
 	if err != nil {

@@ -142,7 +142,7 @@ func (d *desk) ownWhatsApp(key, channel string) string {
 	if err != nil {
 		d.t.Fatal(err)
 	}
-	made, _, err := ask[struct{ ID string }](d.t.Context(), node, http.MethodPost, "/api/integrations", nil,
+	made, _, err := fetchJSON[struct{ ID string }](d.t.Context(), node, http.MethodPost, "/api/integrations", nil,
 		map[string]any{"vendor": "whatsapp", "settings": in.Settings, "channel": channel})
 	if err != nil {
 		d.t.Fatal(err)

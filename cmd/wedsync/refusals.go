@@ -11,23 +11,23 @@ import (
 	"github.com/wedsync/wedsync/edge/input"
 )
 
-// checkedAtOnce is how many entries a node is asked about in one request.
-const checkedAtOnce = 500
+// checkBatchSize is the number of plan steps that one request validates.
+const checkBatchSize = 500
 
-// refusal is what the node says of an entry that it would not take.
+// refusal is the node's reason for rejecting a manifest entry.
 type refusal struct {
 	Kind string `json:"kind"`
 	ID   string `json:"id"`
 	problemError
 }
 
-// refusals returns what the node would refuse of a plan, each with its line in the file. A node of an earlier release
-// cannot say, and refuses when it comes to it.
+// refusals asks the node to validate a plan, and returns its objections with their line numbers. Older nodes
+// cannot validate in advance, so they reject an entry only when it is applied.
 func (s *manifest) refusals(ctx context.Context, node *client, plan []planned) error {
 	var wrong []error
-	told := map[string]bool{}
-	for part := range slices.Chunk(plan, checkedAtOnce) {
-		answer, _, err := ask[struct{ Refused []refusal }](ctx, node, http.MethodPost, "/api/check", nil, s.checked(part))
+	reported := map[string]bool{}
+	for part := range slices.Chunk(plan, checkBatchSize) {
+		answer, _, err := fetchJSON[struct{ Refused []refusal }](ctx, node, http.MethodPost, "/api/check", nil, s.checkRequest(part))
 		var old *problemError
 		if errors.As(err, &old) && (old.Status == http.StatusNotFound || old.Status == http.StatusMethodNotAllowed) {
 			return nil
@@ -36,17 +36,18 @@ func (s *manifest) refusals(ctx context.Context, node *client, plan []planned) e
 			return err
 		}
 		for _, r := range answer.Refused {
-			if name := r.Kind + " " + r.ID; !told[name] {
-				told[name] = true
-				wrong = append(wrong, s.refused(name, r)...)
+			if name := r.Kind + " " + r.ID; !reported[name] {
+				reported[name] = true
+				wrong = append(wrong, s.refusalErrors(name, r)...)
 			}
 		}
 	}
 	return errors.Join(wrong...)
 }
 
-// checked is what a node is asked about: what is to be stored and, with mappings, the integrations that they name.
-func (s *manifest) checked(part []planned) any {
+// checkRequest builds the body of a validation request. It contains the entries to save, and the integrations
+// that their mappings refer to.
+func (s *manifest) checkRequest(part []planned) any {
 	var body struct {
 		Integrations []event.Integration          `json:"integrations,omitempty"`
 		Secrets      map[string]map[string]string `json:"secrets,omitempty"`
@@ -56,7 +57,7 @@ func (s *manifest) checked(part []planned) any {
 	named := map[string]bool{}
 	for i := range part {
 		switch a := &part[i]; {
-		case a.Action == actionDelete || a.idle() || a.Kind == kindEventType: // these were checked when the file was read
+		case a.Action == actionDelete || a.idle() || a.Kind == kindEventType: // event types were validated when the file was read
 		case a.Kind == "integration":
 			named[a.ID] = true
 		default:
@@ -77,8 +78,8 @@ func (s *manifest) checked(part []planned) any {
 	return body
 }
 
-// refused words a refusal, by field where the node names them.
-func (s *manifest) refused(name string, r refusal) (all []error) {
+// refusalErrors converts a refusal into one error per field, or a single error if it names no field.
+func (s *manifest) refusalErrors(name string, r refusal) (all []error) {
 	at := s.places[name]
 	for _, f := range r.Errors {
 		all = append(all, &input.Error{Line: at.lines.Of(at.field + "." + f.Field), Field: name + ": " + f.Field, Reason: f.Reason})

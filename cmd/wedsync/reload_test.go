@@ -37,22 +37,22 @@ func TestHangupReadsTheConfigurationAgain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	type said struct {
+	type message struct {
 		Message string
 		Error   string
 		Waits   []string `json:"wait_for_restart"`
 	}
 	lines := bufio.NewScanner(stderr)
-	next := func(message string) said {
+	next := func(message string) message {
 		t.Helper()
 		for lines.Scan() {
-			var line said
+			var line message
 			if json.Unmarshal(lines.Bytes(), &line) == nil && line.Message == message {
 				return line
 			}
 		}
 		t.Fatalf("it never says %q", message)
-		return said{}
+		return message{}
 	}
 	next("serving")
 	for _, step := range []struct {

@@ -14,17 +14,17 @@ import (
 
 type logRestoreCmd struct {
 	configFlags
-	From      string `required:"" help:"Folder of the backup." placeholder:"FOLDER"`
-	UsedSince bool   `help:"The log went on after it was backed up with --offline: clients load their channels anew."`
+	From      string `required:"" help:"Folder that contains the backup." placeholder:"FOLDER"`
+	UsedSince bool   `help:"Set this if the node ran again after an --offline backup. Clients then reload their channels."`
 }
 
 func (logRestoreCmd) Help() string {
-	return `Makes the log that the node's configuration names, in an empty data folder: flags, file and environment are those of
-"wedsync serve", which is started afterwards. The keys of the old node (api.key, ws.key, master.key) are put into the data folder first.
-The backup is checked before anything is touched, and a log that is there already is left alone.
+	return `Restores the log into a data folder that has no log yet. First copy the old node's key files (api.key, ws.key,
+master.key) into that folder. The command reads the same flags, file and environment as "wedsync serve", which
+you start afterward. It verifies the backup before it writes anything, and never overwrites an existing log.
 
-For a cluster it runs in the place of one core node, while the others run "wedsync serve --set log.awaitRestore=true" and wait
-until it is done; they get the keys from the log.
+For a cluster, run this command in place of one core node. Start the other core nodes with "wedsync serve
+--set log.awaitRestore=true". They wait for the restore to finish, and get the keys from the log.
 
 Example:
 
@@ -44,5 +44,5 @@ func (c logRestoreCmd) Run(ctx context.Context, p printer, w world) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.From, err)
 	}
-	return p.told(m, "the log of %s, made %s, is restored; start the node with \"wedsync serve\"", m.Node, m.Made.Format(time.RFC3339))
+	return p.result(m, "log restored from the backup of %s taken at %s; start the node with \"wedsync serve\"", m.Node, m.Made.Format(time.RFC3339))
 }

@@ -16,47 +16,48 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
-// configFlags make a node's configuration, of "wedsync serve" and of what goes by the same.
+// configFlags configure a node. They are shared by "wedsync serve" and the other commands that read its
+// configuration.
 type configFlags struct {
-	Config      string   `short:"c" help:"Configuration file. Default: wedsync.yaml, if there is one." env:"WEDSYNC_CONFIG" placeholder:"FILE"`
-	Addr        *string  `help:"Address to listen on; port 0 takes a free one (http.addr, 127.0.0.1:8080)." placeholder:"HOST:PORT"`
-	AllowPublic *bool    `help:"Listen on addresses that other machines can reach (http.allowPublic)."`
-	Data        *string  `help:"Folder of the node's data (data, ./data)." placeholder:"DIR"`
-	Name        *string  `help:"The node's name (node.name, the host's)." placeholder:"NAME"`
-	Bind        *string  `help:"Address at which other nodes of a cluster find this one; it and the two ports after it are taken (cluster.bind)." placeholder:"HOST:PORT"`
-	Join        *string  `help:"The core nodes of the cluster, by their --bind: 3 or 5 (cluster.join)." placeholder:"HOST:PORT,..."`
-	ClusterKey  *string  `help:"Key that the cluster's nodes share (cluster.key); better given as WEDSYNC_CLUSTER_KEY." placeholder:"KEY"`
-	Roles       *string  `help:"What the node does in a cluster: core, edge or both (cluster.roles, core,edge)." placeholder:"ROLES"`
-	ClickHouse  *string  `name:"clickhouse" help:"Where records go: auto, embedded, off or an address (clickhouse.dsn, auto)." placeholder:"DSN"`
-	Insecure    *bool    `help:"Let WebSocket clients in without a token, for development (ws.insecure)."`
-	LogLevel    *string  `help:"trace, debug, info, warn or error (logging.level, info)." placeholder:"LEVEL"`
-	LogFormat   *string  `help:"auto, console or json (logging.format, auto)." placeholder:"FORMAT"`
-	Set         []string `help:"Set any key of the configuration, such as --set log.syncAlways=true." placeholder:"KEY=VALUE" sep:"none"`
+	Config      string   `short:"c" help:"Configuration file. Default: wedsync.yaml, if it exists." env:"WEDSYNC_CONFIG" placeholder:"FILE"`
+	Addr        *string  `help:"Address to listen on; port 0 picks a free port (http.addr, default 127.0.0.1:8080)." placeholder:"HOST:PORT"`
+	AllowPublic *bool    `help:"Allow listening on addresses that other machines can reach (http.allowPublic)."`
+	Data        *string  `help:"Data folder (data, default ./data)." placeholder:"DIR"`
+	Name        *string  `help:"Node name (node.name, default the host name)." placeholder:"NAME"`
+	Bind        *string  `help:"Address for cluster traffic. The node also uses the next two ports (cluster.bind)." placeholder:"HOST:PORT"`
+	Join        *string  `help:"The --bind addresses of the cluster's 3 or 5 core nodes (cluster.join)." placeholder:"HOST:PORT,..."`
+	ClusterKey  *string  `help:"Key shared by all nodes of the cluster (cluster.key). Prefer setting WEDSYNC_CLUSTER_KEY." placeholder:"KEY"`
+	Roles       *string  `help:"Roles in the cluster: core, edge or both (cluster.roles, default core,edge)." placeholder:"ROLES"`
+	ClickHouse  *string  `name:"clickhouse" help:"ClickHouse for analytics: auto, embedded, off or an address (clickhouse.dsn, default auto)." placeholder:"DSN"`
+	Insecure    *bool    `help:"Accept WebSocket clients without a token, for development (ws.insecure)."`
+	LogLevel    *string  `help:"trace, debug, info, warn or error (logging.level, default info)." placeholder:"LEVEL"`
+	LogFormat   *string  `help:"auto, console or json (logging.format, default auto)." placeholder:"FORMAT"`
+	Set         []string `help:"Set any configuration key, such as --set log.syncAlways=true." placeholder:"KEY=VALUE" sep:"none"`
 }
 
 type serveCmd struct {
 	configFlags
-	ReadyFile string `help:"File to write the node's address to when it is ready; it is removed when the node ends." placeholder:"FILE"`
+	ReadyFile string `help:"Write the node's URL to this file when the node is ready. The file is removed on exit." placeholder:"FILE"`
 }
 
 func (serveCmd) Help() string {
-	return `Without arguments the node listens on 127.0.0.1:8080, keeps its data in ./data and makes the keys it
-needs there. Each key of the configuration can be set in a file, in the environment (WEDSYNC_HTTP_ADDR
-for http.addr) and with --set; the flags are short for the common ones. "wedsync config example" prints a
-file that describes every key, and "wedsync config check" tells what is wrong with yours.
+	return `By default the node listens on 127.0.0.1:8080, stores its data in ./data and generates its keys there. You can
+set each configuration key in a file, in the environment (WEDSYNC_HTTP_ADDR for http.addr) or with --set. The
+other flags are shortcuts for common keys. "wedsync config example" prints a file that documents every key,
+and "wedsync config check" validates your configuration.
 
-SIGTERM stops it in order: calls in flight are finished or given back. A second one ends it at once. SIGHUP has it read its
-configuration again: logging.level and alerts.* count at once, and it logs which other changes wait for a restart. A node
-on a terminal stops with that.`
+SIGTERM shuts the node down gracefully: in-flight vendor calls finish or are requeued. A second SIGTERM exits
+immediately. SIGHUP reloads the configuration. Changes to logging.level and alerts.* apply immediately, and
+the node logs which other changes need a restart. If the node runs in a terminal, SIGHUP stops it instead.`
 }
 
-// values returns what the flags set.
+// values returns the configuration keys that the flags set.
 func (c configFlags) values() ([]node.Flag, error) {
 	var values []node.Flag
 	for _, set := range c.Set {
 		key, value, ok := strings.Cut(set, "=")
 		if !ok {
-			return nil, usageError{fmt.Errorf("--set %s: write it like --set http.addr=127.0.0.1:8080", set)}
+			return nil, usageError{fmt.Errorf("--set %s: expected KEY=VALUE, such as --set http.addr=127.0.0.1:8080", set)}
 		}
 		values = append(values, node.Flag{Key: key, Value: value, Name: "--set"})
 	}
@@ -85,7 +86,7 @@ func (c configFlags) values() ([]node.Flag, error) {
 	return values, nil
 }
 
-// load returns the configuration that flags, environment and file make.
+// load builds the configuration from the file, the environment and the flags.
 func (c configFlags) load(w world) (node.Config, error) {
 	flags, err := c.values()
 	if err != nil {
@@ -99,7 +100,7 @@ func (c serveCmd) Run(ctx context.Context, w world) error {
 	if err != nil {
 		return err
 	}
-	go keepHeap(ctx)
+	go tuneGC(ctx)
 	hangup := hangups(w)
 	cfg.Logger = newLogger(w, cfg.Logging)
 	n, err := node.Start(ctx, cfg)
@@ -108,7 +109,7 @@ func (c serveCmd) Run(ctx context.Context, w world) error {
 	}
 	if c.ReadyFile != "" {
 		defer func() { _ = os.Remove(c.ReadyFile) }()
-		if err := tellReady(ctx, n, c.ReadyFile); err != nil {
+		if err := writeReadyFile(ctx, n, c.ReadyFile); err != nil {
 			return errors.Join(err, n.Close())
 		}
 	}
@@ -118,36 +119,37 @@ func (c serveCmd) Run(ctx context.Context, w world) error {
 			c.reload(w, n, cfg.Logger)
 			continue
 		case <-ctx.Done():
-		case <-n.Done(): // something it cannot do without has ended
+		case <-n.Done(): // an essential component stopped
 		}
 		return n.Close()
 	}
 }
 
-// hangups tells of each SIGHUP from now on. Where it says that the terminal is gone, it stops the node as main has it.
+// hangups returns a channel that receives each SIGHUP. On a terminal, SIGHUP means that the terminal was
+// closed, so it is left to the handler in main, which stops the node.
 func hangups(w world) <-chan os.Signal {
 	c := make(chan os.Signal, 1)
 	if !terminal(w.stderr) && !signal.Ignored(syscall.SIGHUP) {
-		signal.Ignore(syscall.SIGHUP) // by who had it before; Reset would let one kill the node now
+		signal.Ignore(syscall.SIGHUP) // removes main's handler; with Reset, a SIGHUP before the next line would kill the node
 		signal.Notify(c, syscall.SIGHUP)
 	}
 	return c
 }
 
-// reload has the node go by its configuration as it is now.
+// reload reads the configuration again and applies it to n.
 func (c serveCmd) reload(w world, n *node.Node, log zerolog.Logger) {
 	cfg, err := c.load(w)
 	if err != nil {
-		log.Error().Err(err).Msg("the configuration is not read again: it has mistakes")
+		log.Error().Err(err).Msg("configuration is invalid and was not reloaded")
 		return
 	}
 	n.Reload(cfg)
 }
 
-// tellReady writes the address of the node into a file when the node is ready.
-func tellReady(ctx context.Context, n *node.Node, path string) error {
+// writeReadyFile waits until the node is ready, and then writes its URL to path.
+func writeReadyFile(ctx context.Context, n *node.Node, path string) error {
 	if err := n.Ready(ctx); err != nil {
-		if ctx.Err() != nil { // told to stop before
+		if ctx.Err() != nil { // stopped before it became ready
 			return nil
 		}
 		return err

@@ -13,16 +13,16 @@ import (
 )
 
 type simCmd struct {
-	Port   int    `help:"Port of the first simulator; the others take those behind it. 0 takes free ones." default:"9100"`
-	Limits bool   `help:"Answer as the vendors do when their rate limits are exceeded."`
-	Season string `help:"Write integrations with the simulators, and mappings, to a file for \"wedsync apply -f\"." placeholder:"FILE"`
+	Port   int    `help:"Port of the first simulator; the others use the following ports. 0 picks free ports." default:"9100"`
+	Limits bool   `help:"Enforce the vendors' rate limits."`
+	Season string `help:"Write a file for \"wedsync apply -f\" with integrations and mappings for the simulators." placeholder:"FILE"`
 }
 
 func (simCmd) Help() string {
-	return `The simulators listen on 127.0.0.1 and print each call they receive. They verify signatures and fail
-on demand; GET /_sim/faults, /_sim/received and /_sim/counts below their addresses steer them.
+	return `The simulators listen on 127.0.0.1 and print each call that they receive. They verify signatures and can fail
+on demand. Inspect and control each one through /_sim/faults, /_sim/received and /_sim/counts.
 
-To have a node call them:
+To connect a node to them:
 
     wedsync sim --season sim.yaml
     wedsync serve --set delivery.allowPrivate=127.0.0.0/8
@@ -75,10 +75,10 @@ func announce(p printer, set *vendors.Set) error {
 	if p.json {
 		return p.line(map[string]any{"simulators": addresses})
 	}
-	return p.table([]string{"vendor", "address", "what it received"}, rows)
+	return p.table([]string{"vendor", "address", "received calls"}, rows)
 }
 
-// simSeason is a file for apply: every simulator, and mappings of the wedding scenes.
+// simSeason returns a manifest with an integration for every simulator, and mappings for the demo scenarios.
 func simSeason(set *vendors.Set) ([]byte, error) {
 	type m = map[string]any
 	var integrations []m

@@ -17,17 +17,18 @@ import (
 type sloCmd struct {
 	nodeFlags
 	By    string        `help:"Break down by ${enum}." enum:"overall,vendor,category,integration,event_type,wedding" default:"overall"`
-	Since string        `help:"A time in RFC 3339, or how long ago, such as 24h or 7d. Default: 30 days." placeholder:"TIME"`
-	Limit int           `help:"At most so many: those of which the least is left of a budget; -1: all. Default: 100 by wedding, else all." placeholder:"N"`
-	Watch time.Duration `help:"Again every so often, at least each second, until interrupted; with --json one report a line." placeholder:"5s"`
+	Since string        `help:"Start of the period: an RFC 3339 time, or an age such as 24h or 7d. Default: 30d." placeholder:"TIME"`
+	Limit int           `help:"Show only this many rows, those with the least error budget left; -1 shows all. Default: 100 for weddings, otherwise all." placeholder:"N"`
+	Watch time.Duration `help:"Refresh at this interval (1s or more) until interrupted. With --json, print one report per line." placeholder:"5s"`
 }
 
 func (sloCmd) Help() string {
-	return `The numbers come from ClickHouse and lag behind by a second or two. Without it they are live only: what the nodes
-hold in memory of the last hour, by overall, vendor and integration, which the first line and "source" say. A delivery counts once, at the time when
-it first ended; docs/slo.md says what counts and what is excluded. Budget left is what remains of the failures that
-the objective allows: below zero, it is overspent. A budget burns when it is spent too fast over a long window and
-still over a short one.
+	return `The numbers come from ClickHouse and lag by a second or two. Without ClickHouse the report is marked "live
+only": it covers the last hour from the nodes' memory, and supports only overall, vendor and integration.
+
+Each delivery counts once, at the time when it first finished; docs/slo.md lists what is excluded. "Budget
+left" is the share of the error budget that remains, and is negative when the budget is overspent. A budget is
+burning when its burn rate is too high over both a long and a short window.
 
 Examples:
 
@@ -54,7 +55,7 @@ func (c sloCmd) Run(ctx context.Context, p printer) error {
 		query.Set("limit", strconv.Itoa(c.Limit))
 	}
 	for {
-		report, text, err := ask[analytics.SLOReport](ctx, node, http.MethodGet, "/api/slo", query, nil)
+		report, text, err := fetchJSON[analytics.SLOReport](ctx, node, http.MethodGet, "/api/slo", query, nil)
 		if ctx.Err() != nil && c.Watch > 0 {
 			return nil
 		}
@@ -79,14 +80,14 @@ func (c sloCmd) Run(ctx context.Context, p printer) error {
 	}
 }
 
-// sayReport writes a report for people.
+// sayReport prints a report as text.
 func sayReport(p printer, report *analytics.SLOReport) error {
 	p.say("%s to %s: %g %% delivered, %g %% within %s", clock(report.Since), clock(report.Now),
 		100*analytics.SuccessObjective, 100*analytics.LatencyObjective, analytics.LatencyLimit)
 	if report.Source == analytics.Live {
-		p.say("LIVE ONLY: of the last hour at most, from the nodes' memory: %s. What is older, and what spent the budget, is not known.", report.Why)
+		p.say("LIVE ONLY: at most the last hour, from the nodes' memory, because %s. Older data and the causes of failures are not available.", report.Why)
 		if len(report.Silent) > 0 {
-			p.say("Without %s, which does not answer.", strings.Join(report.Silent, ", "))
+			p.say("Not included, because they did not respond: %s.", strings.Join(report.Silent, ", "))
 		}
 	}
 	rows := make([][]string, 0, len(report.Rows))
@@ -99,7 +100,7 @@ func sayReport(p printer, report *analytics.SLOReport) error {
 		}
 	}
 	head := []string{string(report.By), "window", "total", "dead", "excluded", "success", "", "budget left", "in time", "", "budget left"}
-	if report.By != analytics.ByOverall { // it has windows alone
+	if report.By != analytics.ByOverall { // only the overall report has a window column
 		head = append(head[:1], head[2:]...)
 		for i := range rows {
 			rows[i] = append(rows[i][:1], rows[i][2:]...)
@@ -109,12 +110,12 @@ func sayReport(p printer, report *analytics.SLOReport) error {
 		return err
 	}
 	if report.Others > 0 {
-		p.say("and %d others, of whose budgets more is left", report.Others)
+		p.say("and %d others with more error budget left", report.Others)
 	}
 	sayBurns(p, report)
-	sayBurnt(p, "vendors", report.Burnt.Vendors)
-	sayBurnt(p, "reasons", report.Burnt.Reasons)
-	sayBurnt(p, "weddings", report.Burnt.Weddings)
+	sayBurnt(p, "vendor", report.Burnt.Vendors)
+	sayBurnt(p, "reason", report.Burnt.Reasons)
+	sayBurnt(p, "wedding", report.Burnt.Weddings)
 	return nil
 }
 
@@ -124,19 +125,19 @@ func standingOf(s analytics.Standing) []string {
 	}
 }
 
-// sayBurns names the budgets that burn.
+// sayBurns prints the error budgets that are burning.
 func sayBurns(p printer, report *analytics.SLOReport) {
 	for _, r := range report.Rows {
 		for _, b := range r.Burn {
 			if b.Burning {
-				p.say("BURNING (%s): %s, budget for %s: %.1f times too fast over %s, %.1f over %s", b.Severity, plain(keyOf(report.By, r.Key)), b.Objective,
+				p.say("BURNING (%s): %s, %s budget: burn rate %.1f over %s, %.1f over %s", b.Severity, plain(keyOf(report.By, r.Key)), b.Objective,
 					b.Long.Rate, window(b.Long.Window), b.Short.Rate, window(b.Short.Window))
 			}
 		}
 	}
 }
 
-// sayBurnt names what most of the failures have in common.
+// sayBurnt prints the groups with the most failures.
 func sayBurnt(p printer, what string, all []analytics.BurntBy) {
 	const few = 5
 	named := make([]string, 0, few)
@@ -148,7 +149,8 @@ func sayBurnt(p printer, what string, all []analytics.BurntBy) {
 	}
 }
 
-// keyOf is a group's name; that of all is empty, as is that of what has none, such as no wedding.
+// keyOf returns the label of a row. The key is empty for the overall row, and for deliveries without a value,
+// such as those with no wedding.
 func keyOf(by analytics.Dimension, key string) string {
 	if by == analytics.ByOverall {
 		return "all"
@@ -158,7 +160,7 @@ func keyOf(by analytics.Dimension, key string) string {
 
 func count(n uint64) string { return strconv.FormatUint(n, 10) }
 
-// window writes how long a window is, in days where they are whole.
+// window formats a window length, using days for whole numbers of days above one.
 func window(d event.Duration) string {
 	const day = event.Duration(24 * time.Hour)
 	if d > day && d%day == 0 {

@@ -21,20 +21,21 @@ import (
 type tailCmd struct {
 	nodeFlags
 	Channel []string `arg:"" help:"Channels, or patterns such as supplier:dashboard:* or **."`
-	Last    int      `short:"n" help:"Begin with the last so many events of each channel (not of patterns)." placeholder:"N"`
-	Count   int      `help:"End after so many events." placeholder:"N"`
+	Last    int      `short:"n" help:"First print the last N events of each channel. Does not apply to patterns." placeholder:"N"`
+	Count   int      `help:"Exit after N events." placeholder:"N"`
 
-	NoFollow bool `help:"Print what is there and end. Without --last, that is the last ten events."`
+	NoFollow bool `help:"Print stored events and exit. Without --last, print the last ten."`
 
-	Token string `help:"A client's token (JWT). Default: one made with ws.key in the node's data folder, if it can be read." env:"WEDSYNC_TOKEN" placeholder:"JWT"`
+	Token string `help:"Client token (JWT). Default: a token signed with ws.key from the node's data folder, if readable." env:"WEDSYNC_TOKEN" placeholder:"JWT"`
 }
 
 func (tailCmd) Help() string {
-	return `Events are printed as they come, with --json one a line as the log holds them. When the connection
-breaks, the command comes back and prints what it missed on channels; patterns have no memory.`
+	return `Prints events as they arrive. With --json, each line is one event as stored in the log. If the connection
+drops, the command reconnects and prints the events that it missed on channels. Missed events cannot be
+recovered for patterns.`
 }
 
-// errEnough ends tail after --count events.
+// errEnough stops tail after --count events.
 var errEnough = errors.New("enough")
 
 func (c tailCmd) Run(ctx context.Context, p printer) error {
@@ -54,7 +55,7 @@ func (c tailCmd) Run(ctx context.Context, p printer) error {
 	target := url.URL{Scheme: map[string]string{"http": "ws", "https": "wss"}[base.Scheme], Host: base.Host, Path: base.Path + ws.Path}
 	conn, err := wsclient.Config{URL: target.String(), Token: token, NewToken: renew}.Dial(ctx)
 	if err != nil {
-		return fmt.Errorf("no connection to %s: %w", target.String(), err)
+		return fmt.Errorf("cannot connect to %s: %w", target.String(), err)
 	}
 	defer func() { _ = conn.Close() }()
 
@@ -65,7 +66,7 @@ func (c tailCmd) Run(ctx context.Context, p printer) error {
 	for _, channel := range c.Channel {
 		if err := t.follow(ctx, conn, channel, c.Last); err != nil {
 			if ctx.Err() != nil {
-				return nil // told to end before it had begun
+				return nil // interrupted before the subscription started
 			}
 			return err
 		}
@@ -77,14 +78,14 @@ func (c tailCmd) Run(ctx context.Context, p printer) error {
 		}
 		return err
 	case <-conn.Done():
-		return fmt.Errorf("the connection is closed: %w", conn.Err())
+		return fmt.Errorf("connection closed: %w", conn.Err())
 	case <-ctx.Done():
 		return nil
 	}
 }
 
-// token returns a client's token and what renews it. Without a key the token is empty: the node
-// may be in insecure mode.
+// token returns a client token and a function that renews it. If there is no key, the token is empty, which
+// works when the node is in insecure mode.
 func (c tailCmd) token() (string, func(context.Context) (string, error)) {
 	if c.Token != "" {
 		return c.Token, nil
@@ -103,11 +104,11 @@ func (c tailCmd) token() (string, func(context.Context) (string, error)) {
 	return token, renew
 }
 
-// tail prints publications, from the client's one reading goroutine once it follows. Printing may
-// block: then the node cuts the client off, and it recovers.
+// tail prints publications. While following, it runs on the client's single reader goroutine. If printing
+// blocks, the node disconnects the client, which then reconnects and recovers.
 type tail struct {
 	p     printer
-	left  int // to be printed; 0: no end
+	left  int // events left to print; 0 means no limit
 	ended chan error
 }
 
@@ -115,7 +116,7 @@ type tail struct {
 func (t *tail) show(ctx context.Context, conn *wsclient.Client, channels []string, last int) error {
 	for _, channel := range channels {
 		if pattern, err := event.ParsePattern(channel); err != nil || !pattern.IsChannel() {
-			return usageError{fmt.Errorf("%s is a pattern, which has no memory; name a channel with --no-follow", channel)}
+			return usageError{fmt.Errorf("%s is a pattern, and patterns have no history; --no-follow requires a channel", channel)}
 		}
 		old, _, err := conn.History(ctx, channel, wsclient.HistoryQuery{Limit: last, Newest: true})
 		if err != nil {
@@ -153,9 +154,9 @@ func (t *tail) follow(ctx context.Context, conn *wsclient.Client, channel string
 		Subscribed: func(s wsclient.Subscribed) {
 			switch {
 			case s.WasRecovering && !s.Recovered:
-				t.end(fmt.Errorf("%s: too much was missed to be recovered; start anew, with --last", channel))
+				t.end(fmt.Errorf("%s: too many events were missed to recover them; run the command again with --last", channel))
 			case again && !s.Recoverable && !t.p.json:
-				t.p.say("%s: the connection had broken; what came meanwhile is not shown", channel)
+				t.p.say("%s: reconnected; events published while disconnected are not shown", channel)
 			}
 			again = true
 		},
@@ -167,7 +168,7 @@ func (t *tail) follow(ctx context.Context, conn *wsclient.Client, channel string
 func (t *tail) end(err error) {
 	select {
 	case t.ended <- err:
-	default: // it ends already
+	default: // already stopping
 	}
 }
 
@@ -177,7 +178,7 @@ func (t *tail) print(p wsclient.Publication) {
 	}
 	var err error
 	if t.p.json {
-		err = t.p.line(tailed{p.Offset, p.Data})
+		err = t.p.line(tailLine{p.Offset, p.Data})
 	} else if ev, bad := p.Event(); bad != nil {
 		err = bad
 	} else {
@@ -197,8 +198,8 @@ func (t *tail) print(p wsclient.Publication) {
 	}
 }
 
-// tailed is one line of tail --json.
-type tailed struct {
+// tailLine is one line of tail --json.
+type tailLine struct {
 	Seq   uint64          `json:"seq"`
 	Event json.RawMessage `json:"event"`
 }

@@ -54,7 +54,7 @@ func TestSecretsAreSentNowhereElse(t *testing.T) {
 	}
 	put := func(id string, settings json.RawMessage) (was json.RawMessage) {
 		t.Helper()
-		in, _, err := ask[map[string]json.RawMessage](t.Context(), node, http.MethodGet, integrationPath(id, ""), nil, nil)
+		in, _, err := fetchJSON[map[string]json.RawMessage](t.Context(), node, http.MethodGet, integrationPath(id, ""), nil, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

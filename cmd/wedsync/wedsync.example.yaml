@@ -1,231 +1,239 @@
-# What a wedsync node can be told, each key at its default. Copy what you change into wedsync.yaml,
-# or name another file with --config; a key that does not exist is refused.
+# This file lists every wedsync setting with its default value. Copy the settings that you want to change into
+# wedsync.yaml, or into a file that you pass with --config. Unknown keys are rejected.
 #
-# A key can also be set by an environment variable (http.allowPublic by WEDSYNC_HTTP_ALLOW_PUBLIC;
-# lists with commas) or on the command line (--set http.allowPublic=true). The command line wins
-# over the environment, the environment over the file.
+# You can also set a key in the environment (WEDSYNC_HTTP_ALLOW_PUBLIC for http.allowPublic; separate list items
+# with commas) or on the command line (--set http.allowPublic=true). The command line overrides the environment,
+# which overrides the file.
 
 node:
-  # The node's name: 1 to 64 of A-Z a-z 0-9 _ and -. Stable over restarts. Empty: the host's name.
+  # Node name: 1 to 64 letters, digits, _ and -. Keep it the same across restarts. Empty: the host name.
   name: ""
 
-# One of several nodes. Without bind and join a node is alone. See docs/cluster.md.
+# Clustering. Without bind and join, the node runs on its own. See docs/cluster.md.
 cluster:
-  # host:port of gossip (TCP and UDP). The log's servers of core nodes reach each other at the port after
-  # it, and nodes without a log connect to the one after that. Empty, with join: 127.0.0.1:7946.
+  # host:port for gossip (TCP and UDP). Core nodes replicate the log on the next port, and edge nodes connect to
+  # the log on the port after that. If bind is empty and join is set: 127.0.0.1:7946.
   bind: ""
-  # host:port by which other nodes reach bind, where that is another one. Empty: bind.
+  # host:port at which other nodes reach this node, if it differs from bind. Empty: the same as bind.
   advertise: ""
-  # bind (or advertise) of the core nodes that make the log: 3 or 5, the same list on every node.
+  # The bind (or advertise) addresses of the 3 or 5 core nodes. Use the same list on every node.
   join: []
-  # Shared by all nodes: 32 random bytes in base64 (openssl rand -base64 32). Gossip is encrypted with it,
-  # and nodes prove to each other by it who they are. Once the keys were changed by a command, what is kept in
-  # <data>/cluster.keys counts.
+  # Key shared by all nodes: 32 random bytes in base64 (openssl rand -base64 32). It encrypts gossip and
+  # authenticates the nodes to each other. After a rotation with "wedsync cluster-keys", <data>/cluster.keys
+  # overrides this setting.
   key: ""
-  # core: holds the log and works on shards. edge: serves clients.
+  # A core node stores the log and processes shards. An edge node serves clients.
   roles: [core, edge]
-  # How often a node asks another whether it is there. One that died is found dead after four to six times that;
-  # raise it where nodes that live are found dead, since the network or the machines are slow.
+  # How often a node checks that another node is alive. A failure is detected after four to six intervals.
+  # Increase it if a slow network or slow machines cause healthy nodes to be marked as dead.
   probeInterval: 200ms
 
-# The folder of the log, the keys and the embedded ClickHouse. It belongs to one running node.
+# Folder for the log, the keys and the embedded ClickHouse. Each running node needs its own.
 data: ./data
 
-# The one HTTP server: API, vendors' webhooks, WebSockets, metrics and health.
+# The HTTP server for the API, vendor webhooks, WebSockets, metrics and health checks.
 http:
-  # Port 0 takes a free one.
+  # Address to listen on. Port 0 picks a free port.
   addr: 127.0.0.1:8080
-  # Addresses that other machines can reach are refused unless this is true. The server speaks
-  # plain HTTP: put a proxy with TLS in front of it.
+  # Must be true to listen on an address that other machines can reach. The server uses plain HTTP, so put a TLS
+  # proxy in front of it.
   allowPublic: false
-  # Events that one API key, or one WebSocket user (the sub of its token), may publish a second, over all
-  # its connections to this node. Those with the scope admin may publish as many as the log takes.
+  # Events per second that one API key or one WebSocket user (the token's sub claim) may publish, across all its
+  # connections to this node. Keys with the admin scope are not limited.
   publishRate: 1000
 
 api:
-  # The administrator's key (Authorization: Bearer ...). Empty: one is made at the first start and
-  # kept in <data>/api.key, where the wedsync command finds it.
+  # The admin API key (Authorization: Bearer ...). Empty: a key is generated on first start and saved in
+  # <data>/api.key, where the wedsync command finds it.
   key: ""
-  # Whoever stores an integration without an owner must say "everybody: true". Those that are stored stay as they are.
+  # Require "everybody: true" on an integration that has no owner. Existing integrations are not affected.
   requireOwner: false
-  # End a session of the admin page that was not used for so long. An open page that is live uses it when it connects.
-  # 0s: each lasts for twelve hours.
+  # Idle timeout for admin page sessions. A page with live updates counts as activity each time it connects. 0s:
+  # every session lasts twelve hours.
   sessionIdle: 0s
 
-# The page that suppliers and couples have of their own. See docs/portal.md.
+# The portal for suppliers and couples. See docs/portal.md.
 portal:
-  # Where browsers reach this node, such as https://sync.example.com. Empty: where a link is asked for.
+  # Public URL of this node, such as https://sync.example.com. Empty: the address at which a link was requested.
   url: ""
-  # Origins of the pages that may show it in a frame, such as https://app.example.com. Others cannot.
+  # Origins that may embed the portal in a frame, such as https://app.example.com.
   frames: []
-  # What concerns a supplier or a couple. Of these channels, a link opens those that name its owner.
+  # Channels that belong to a supplier or a couple. A portal link gives access to those that match its owner.
   channels: ["supplier:dashboard:{supplierId}", "couple:updates:{coupleId}"]
-  # Ids of your integrations for e-mail, WhatsApp and SMS. Suppliers can have themselves told through them.
+  # IDs of your email, WhatsApp and SMS integrations through which suppliers can choose to be notified.
   accounts: []
 
 # WebSocket clients (the Centrifuge protocol).
 ws:
-  # The HMAC keys (HS256) of the clients' JWTs, each at least 32 bytes. Any of them will do, so that a
-  # key can be replaced. Empty: one is made at the first start and kept in <data>/ws.key.
+  # HMAC keys (HS256) for client JWTs, each at least 32 bytes. A token may use any of them, which lets you
+  # rotate keys. Empty: a key is generated on first start and saved in <data>/ws.key.
   tokenKeys: []
-  # Public keys (RSA, or ECDSA on P-256; PEM) of tokens that are signed with RS256 or ES256, and the address of more of
-  # them (JWKS), as an identity provider has it: https, or http on loopback. They count beside tokenKeys.
+  # Public keys (RSA or ECDSA P-256, in PEM) for tokens signed with RS256 or ES256, and the JWKS URL of an
+  # identity provider (https, or http on loopback). These keys are accepted in addition to tokenKeys.
   publicKeys: []
   jwks: ""
-  # What tokens must have in their iss and aud claims. Empty: anything. Tokens of "wedsync tail" have neither.
+  # Required iss and aud claims. Empty: any value. The tokens that "wedsync tail" creates have neither claim.
   issuer: ""
   audience: ""
-  # How long a token without an exp claim is good, from its iat claim. 0s: for ever.
+  # Lifetime of a token that has no exp claim, counted from its iat claim. 0s: unlimited.
   maxTokenAge: 0s
-  # Where your application answers the calls (rpc) of clients, such as http://127.0.0.1:3000/rpc. Empty: they can make none.
+  # URL at which your application handles client RPCs, such as http://127.0.0.1:3000/rpc. Empty: RPCs are
+  # disabled.
   rpc: ""
-  # Where it says who a client without a token is, by its cookies, and whether a client may subscribe to what its tokens do not
-  # allow. Empty: such clients are refused.
+  # URLs at which your application authenticates a client without a token by its cookies (askConnect), and
+  # authorizes subscriptions that a client's tokens do not allow (askSubscribe). Empty: such requests are
+  # rejected.
   askConnect: ""
   askSubscribe: ""
-  # Let clients in without a token, to every channel. For development.
+  # Give clients without a token access to every channel. For development only.
   insecure: false
   # Channels, or patterns such as vendors:public:*, that clients without a token may subscribe to. Empty: they cannot connect.
   visitors: []
-  # Origins of the pages that may connect, such as https://app.example.com, besides the node's own
-  # address. "*" lets any page connect.
+  # Origins that may connect in addition to the node's own, such as https://app.example.com. "*" allows any
+  # origin.
   origins: []
-  # Connections at once.
+  # Maximum number of concurrent connections.
   maxClients: 20000
-  # Connections of one address, and of one user (the sub of the token), on each node; 0 is any number. Behind a proxy
-  # or a load balancer all come from its address, unless it is named in trustedProxies (CIDR): then the address in its
-  # X-Forwarded-For counts, for these limits and in the audit, whatever was asked for. A new connection of an address that has
-  # all is refused; one of a user ends that user's oldest.
+  # Maximum connections per IP address and per user (the token's sub claim) on each node; 0 is unlimited. At the
+  # address limit, a new connection is rejected. At the user limit, the user's oldest connection is closed.
+  # Behind a proxy or load balancer, all clients appear to have its address unless you list it in trustedProxies
+  # (CIDR). The node then uses X-Forwarded-For for these limits, and for the audit records of all requests.
   maxPerAddress: 0
   maxPerUser: 0
   trustedProxies: []
-  # A node that stops tells its clients to go elsewhere one after the other, over this time.
+  # At shutdown, the node spreads the disconnection of its clients over this period.
   drainTime: 2s
-  # Subscriptions of one client.
+  # Maximum subscriptions per client.
   maxSubscriptions: 256
-  # The largest message taken from a client.
+  # Largest message accepted from a client.
   maxMessage: 512KiB
-  # What may wait for one slow client. Beyond it the client is disconnected; it recovers what it
-  # missed when it returns.
+  # Send buffer per client. A slow client that overflows it is disconnected, and recovers the missed events when
+  # it reconnects.
   clientBuffer: 1MiB
-  # How often clients are pinged; whole seconds.
+  # How often clients are pinged, in whole seconds.
   pingInterval: 25s
-  # Compress messages (permessage-deflate) for WebSocket clients that offer it, as browsers do. It saves about half of
-  # the bytes of small messages, and costs processor time for each message and client.
+  # Compress messages (permessage-deflate) for clients that support it, as browsers do. This roughly halves the
+  # size of small messages, but costs CPU time for each message and client.
   deflate: false
 
-# The log: events, waiting deliveries, records on their way to ClickHouse, dead letters.
+# The log stores events, pending deliveries, dead letters and records that are not yet in ClickHouse.
 log:
-  # An external NATS server, 2.12 or newer, with JetStream and max_payload: 4MB, such as nats://host:4222. Empty: embedded, in <data>.
+  # URL of an external NATS server, such as nats://host:4222. It needs version 2.12 or newer, JetStream and
+  # max_payload: 4MB. Empty: use the embedded server, which stores its files in <data>.
   url: ""
-  # How many shards channels and integrations are spread over. Fixed when the log is created.
+  # Number of shards for channels and integrations. It cannot change after the log is created.
   shards: 8
-  # Flush to disk before each answer rather than every 100 ms. Off, a power failure (not a crash of
-  # the process) can lose the last 100 ms; on, a single node takes about 3,400 events/s one by one.
+  # Flush to disk before each acknowledgment instead of every 100 ms. If false, a power failure (but not a
+  # process crash) can lose the last 100 ms. If true, a single node accepts about 3,400 unbatched events per
+  # second.
   syncAlways: false
   # How long events are kept for history and recovery.
   eventAge: 72h
-  # How large all may grow together, and each part. Full, events, deliveries and dead letters refuse what is
-  # new (503) rather than drop what is old. auto: 32GiB, 8GiB, 4GiB and 1GiB, or less where the disk has less.
+  # Size limits for the whole log, and for events, pending deliveries and dead letters. When one of these is
+  # full, it rejects new entries (503) instead of dropping old ones. auto: 32GiB, 8GiB, 4GiB and 1GiB, or less
+  # on a smaller disk.
   maxStore: auto
   eventBytes: auto
   workBytes: auto
   deadBytes: auto
-  # Of these parts the oldest entries are removed when they are full: records on their way to ClickHouse (10GiB); ids of
-  # webhooks, by which a repetition is known for eight days (2GiB; 100MiB for each webhook a second); answers to requests
-  # with an Idempotency-Key, for a day (512MiB; 40MiB for each publish a second).
+  # These parts drop their oldest entries when they are full:
+  # recordBytes: records that are not yet in ClickHouse. auto: 10GiB.
+  # seenBytes: webhook IDs, stored for eight days to detect duplicates. auto: 2GiB. Allow 100MiB for each webhook
+  #   per second.
+  # answerBytes: responses to requests with an Idempotency-Key, stored for a day. auto: 512MiB. Allow 40MiB for
+  #   each such publish per second.
   recordBytes: auto
   seenBytes: auto
   answerBytes: auto
-  # A node of a new cluster whose log is to come from a backup: it makes no log of its own, and waits until
-  # "wedsync log restore" has run on another one. Later it does nothing.
+  # Set this on the nodes of a new cluster that you restore from a backup. The node then waits for "wedsync log
+  # restore" on another node instead of creating an empty log. It has no effect once the log exists.
   awaitRestore: false
 
-# Where attempts, deliveries and audit records go for analysis.
+# ClickHouse stores attempts, deliveries and audit records for analytics.
 clickhouse:
-  # auto: a clickhouse binary on the PATH or the embedded engine, if one is found; otherwise records
-  #   stay in the log, the newest log.recordBytes of them, and /readyz says so.
-  # embedded: the same, but without an engine the node does not start.
-  # off: the log keeps the newest records, likewise.
-  # clickhouse://user:password@host:9000/database: a server.
+  # auto: use a clickhouse binary on the PATH or the embedded engine. If neither is found, the log stores the
+  #   newest records (up to log.recordBytes) and /readyz reports it.
+  # embedded: like auto, but the node does not start without an engine.
+  # off: use no ClickHouse. The log stores the newest records.
+  # clickhouse://user:password@host:9000/database: use this server.
   dsn: auto
-  # The cluster of the servers at dsn, by the name that they know it by (remote_servers): its tables are created on all
-  # of them and replicated, at their default_replica_path; see docs/cluster.md. Empty: a server.
+  # Name of the ClickHouse cluster at dsn, as defined in remote_servers. Tables are created on all its servers
+  # and replicated at their default_replica_path; see docs/cluster.md. Empty: a single server.
   cluster: ""
-  # The embedded engine: libchdb.so or a clickhouse binary. Empty: looked for.
+  # Path of the embedded engine: libchdb.so or a clickhouse binary. Empty: search for it.
   library: ""
 
-# How vendors are called.
+# Calls to vendors.
 delivery:
-  # Calls in flight at once, shared fairly by the integrations.
+  # Maximum calls in flight, shared fairly among the integrations.
   maxConcurrentWebhooks: 100
-  # Of one attempt.
+  # Timeout of one attempt.
   timeout: 30s
-  # Before the second and each further attempt, with jitter, of a delivery that fails while others succeed. A vendor that
-  # asks for fewer calls uses up no attempt.
+  # Wait before each retry, with jitter, when one delivery fails while others succeed. A rate limit response
+  # from the vendor does not use up an attempt.
   retryWaits: [1s, 2s, 4s, 30s, 2m, 10m, 30m, 1h, 1h, 1h, 1h, 1h, 1h, 1h, 1h, 1h, 1h, 1h, 1h, 1h]
-  # So many failed attempts in a row, that are the vendor's fault, open its breaker: nothing is
-  # sent, everything waits.
+  # Number of consecutive vendor failures that open the circuit breaker. While it is open, deliveries stay
+  # pending.
   breakerFailures: 5
-  # How long an open breaker waits before it lets one probe through; the wait doubles with each
-  # probe that fails. A vendor that refuses every call (such as by 401 or 403) is probed the same way, but the wait
-  # grows up to an hour.
+  # How long an open circuit breaker waits before it sends one probe. The wait doubles after each failed probe,
+  # up to breakerMaxWait. For a vendor that rejects every call, for example with 401 or 403, it grows up to an
+  # hour.
   breakerWait: 5s
   breakerMaxWait: 1m
-  # A delivery that waited longer becomes a dead letter.
+  # A delivery that is pending for longer than this is dead-lettered.
   parkLimit: 48h
-  # The name by which mail servers are greeted (EHLO), such as mail.example.com: some relays take mail only from hosts with
-  # a full name. Empty: this machine's, or its address where it has none.
+  # Host name sent to mail servers in EHLO, such as mail.example.com. Some relays require a fully qualified
+  # name. Empty: this machine's fully qualified name, or its address if it has none.
   hostname: ""
-  # Verified webhooks taken from one integration.
+  # Maximum verified webhooks accepted from one integration per hour.
   webhooksPerHour: 1000
-  # Deliveries that become events on another channel can lead to more of them. An event that came of
-  # more than so many, one after the other, goes no further.
+  # A delivery can publish an event on another channel, which can cause further deliveries. Such a chain stops
+  # after this many hops.
   maxHops: 8
-  # Vendor addresses are dialled only if they are public. Networks listed here are dialled too, such
-  # as 127.0.0.0/8 for simulators on this machine. For development.
+  # The node calls only public vendor addresses, and the networks listed here, such as 127.0.0.0/8 for
+  # simulators on this machine. For development.
   allowPrivate: []
-  # Call no vendor without TLS, but on this machine: deliveries to one at http://, or to a mail server with "tls: none",
-  # wait until its address is changed.
+  # Require TLS for all vendors except those on this machine. Deliveries to an http:// URL, or to a mail server
+  # with "tls: none", stay pending until you change the address.
   requireTLS: false
 
-# When people are told that a vendor's error budget burns, or that something is wrong with the nodes or their log: by events on
-# slo:burn:{vendor} and wedsync:incidents, see docs/alerts.md.
+# Alerts about a vendor's error budget, the nodes and the log. They are published as events on slo:burn:{vendor}
+# and wedsync:incidents. See docs/alerts.md.
 alerts:
-  # How often one of the nodes looks. With up to 30s, a tenth of a vendor's deliveries that begins to fail is told within
-  # two minutes.
+  # How often alerts are evaluated. At 30s or less, an alert fires within two minutes after a tenth of a
+  # vendor's deliveries start to fail.
   every: 15s
-  # How long a node must be gone, a part of the log nearly full, or nothing be stored, until people are told. The restart of
-  # a node should take less.
+  # How long an incident must last before it alerts: a node is down, the log is nearly full, or nothing can be
+  # stored. Set it longer than a node takes to restart.
   tellAfter: 1m
-  # How long nothing must burn, or be wrong, until an alert is over.
+  # How long a condition must be clear before its alert resolves.
   resolveAfter: 2m
-  # With fewer failures in the long window nobody is told, whatever the rate.
+  # Minimum number of failures in the long window for an alert, whatever the burn rate.
   minFailures: 5
 
-# The integrations' secrets are sealed in the log with a master key, a tink keyset in JSON. It is replaced
-# in three steps while nodes run: wedsync master-key --help.
+# Integration secrets are encrypted in the log with a master key, a Tink keyset in JSON. To rotate the key
+# without downtime, see "wedsync master-key --help".
 secrets:
-  # The keyset itself; better in the environment (WEDSYNC_SECRETS_MASTER_KEY) than here.
+  # The keyset itself. Prefer setting it in the environment (WEDSYNC_SECRETS_MASTER_KEY).
   masterKey: ""
-  # A file that holds it. Empty: <data>/master.key, made at the first start. Keep a copy of it apart:
-  # without it the sealed secrets are lost.
+  # File that contains the keyset. Empty: <data>/master.key, generated on first start. Keep a separate backup of
+  # it, because the secrets cannot be decrypted without it.
   masterKeyFile: ""
 
-# What the node tells of itself, on standard error.
+# Diagnostic output on standard error.
 logging:
   # trace, debug, info, warn or error
   level: info
   # auto (console on a terminal, otherwise json), console or json
   format: auto
 
-# Traces of events, by OpenTelemetry: see docs/tracing.md.
+# OpenTelemetry traces of events. See docs/tracing.md.
 tracing:
-  # The address of a collector, such as http://127.0.0.1:4318: /v1/traces is put behind it.
-  # auto: as OTEL_EXPORTER_OTLP_ENDPOINT or OTEL_EXPORTER_OTLP_TRACES_ENDPOINT says; off where neither is set.
-  # off: nothing is traced.
-  # The other OTEL_ variables hold in any case: the protocol (http/protobuf or grpc), headers, the sampler.
+  # Collector URL, such as http://127.0.0.1:4318. The node appends /v1/traces.
+  # auto: use OTEL_EXPORTER_OTLP_ENDPOINT or OTEL_EXPORTER_OTLP_TRACES_ENDPOINT; off if neither is set.
+  # off: disable tracing.
+  # The other OTEL_ variables always apply, such as the protocol (http/protobuf or grpc), headers and sampler.
   endpoint: auto
 
-# How long a node that is told to stop (SIGTERM) may take to finish or give back calls in flight.
+# How long the node may take after SIGTERM to finish or requeue in-flight calls.
 shutdown: 20s

@@ -17,8 +17,8 @@ import (
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
-// The leases of the nodes that tell for all which budgets burn, what is wrong with nodes and log, which deliveries were given
-// up, and which systems take nothing.
+// These leases elect the one node that reports burning error budgets, node and log incidents, dead-lettered
+// deliveries, and vendor outages.
 const (
 	alertsLease    = "alerts"
 	incidentsLease = "incidents"
@@ -26,16 +26,17 @@ const (
 	outagesLease   = "outages"
 )
 
-// Where the state of the alerts is, among the configuration: of those of error budgets, and of those of nodes and log.
+// These keys in the config bucket store the state of error budget alerts and of node and log incidents.
 const (
 	alertsKey    = "alert.slo"
 	incidentsKey = "alert.incidents"
 )
 
-// toldFile in the data folder has whom this node has told that nothing can be stored, until that is over.
-const toldFile = "told.json"
+// notifiedFile, in the data folder, lists the recipients that this node has alerted about a storage outage. It
+// exists until the outage is resolved.
+const notifiedFile = "told.json"
 
-// openAlerts makes what tells people that error budgets burn, and what is wrong with nodes and log; addParts runs it.
+// openAlerts creates the alerting for error budgets and for node and log incidents. addParts starts it.
 func (n *Node) openAlerts(ctx context.Context) error {
 	config, err := n.Journal.KV(ctx, "config")
 	if err != nil {
@@ -55,17 +56,18 @@ func (n *Node) openAlerts(ctx context.Context) error {
 	}
 	n.watch, err = alerts.NewWatch(alerts.WatchConfig{
 		Find:   func(ctx context.Context) ([]alerts.Incident, error) { return n.api.SystemIncidents(ctx) },
-		Ledger: alertLedger{config, incidentsKey}, Publisher: alertPublisher{n.Ingest}, Direct: n.tellDirectly, First: n.isFirst,
-		Memory: fileMemory(filepath.Join(n.cfg.Data, toldFile)), Every: c.Every, TellAfter: c.TellAfter, ResolveAfter: c.ResolveAfter,
+		Ledger: alertLedger{config, incidentsKey}, Publisher: alertPublisher{n.Ingest}, Direct: n.notifyDirectly, First: n.isFirst,
+		Memory: fileMemory(filepath.Join(n.cfg.Data, notifiedFile)), Every: c.Every, TellAfter: c.TellAfter, ResolveAfter: c.ResolveAfter,
 		Logger: n.part("alerts"),
 	})
 	return err
 }
 
-// addAlerts runs them: one node looks for all, and each for itself whether anything can be stored.
+// addAlerts runs the alerting. One leader evaluates alerts for the cluster, and every node checks whether it
+// can store events.
 func (n *Node) addAlerts() {
-	n.addLed(alertsLease, n.alerts.Run)
-	n.addLed(incidentsLease, n.watch.Lead)
+	n.addLeaderTask(alertsLease, n.alerts.Run)
+	n.addLeaderTask(incidentsLease, n.watch.Lead)
 	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan struct{})
 	n.group.Add(func() error {
@@ -74,14 +76,14 @@ func (n *Node) addAlerts() {
 	}, func(error) { stop(); <-ended })
 }
 
-// tellDirectly makes the deliveries of an alert without the log.
-func (n *Node) tellDirectly(ctx context.Context, a alerts.Notice, told map[string]bool) error {
+// notifyDirectly sends an alert to its recipients without going through the log.
+func (n *Node) notifyDirectly(ctx context.Context, a alerts.Notice, notified map[string]bool) error {
 	return n.System.TellNow(ctx, event.Event{
 		ID: a.ID, Channel: a.Channel, Type: a.Type, OccurredAt: a.At, Payload: a.Payload, Source: event.SystemSource,
-	}, told)
+	}, notified)
 }
 
-// isFirst reports whether this node's name is the first of those that work and that it sees, core nodes before others.
+// isFirst reports whether this node comes first by name among the nodes that are up, preferring core nodes.
 func (n *Node) isFirst() bool {
 	first := cluster.Member{Name: n.cfg.Node.Name}
 	for _, m := range n.members.View().Members() { // by name
@@ -92,7 +94,7 @@ func (n *Node) isFirst() bool {
 	return first.Name == n.cfg.Node.Name
 }
 
-// fileMemory is a file that is there while there is something to remember.
+// fileMemory stores alert state in a file, which exists only while there is state.
 type fileMemory string
 
 var _ alerts.Memory = fileMemory("")
@@ -117,8 +119,8 @@ func (f fileMemory) Remove() error {
 	return nil
 }
 
-// addLed has one node of all run something, until the group ends.
-func (n *Node) addLed(name string, run func(context.Context) error) {
+// addLeaderTask adds a task that runs only while this node owns the named lease.
+func (n *Node) addLeaderTask(name string, run func(context.Context) error) {
 	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan struct{})
 	n.group.Add(func() error {
@@ -131,7 +133,7 @@ func (n *Node) addLed(name string, run func(context.Context) error) {
 	}, func(error) { stop(); <-ended })
 }
 
-// alertLedger keeps a state of alerts in a bucket of the log.
+// alertLedger stores alert state under one key of a bucket in the log.
 type alertLedger struct {
 	bucket *journal.Bucket
 	key    string
@@ -156,7 +158,7 @@ func (l alertLedger) Save(ctx context.Context, data []byte, revision uint64) (ui
 	return l.bucket.Update(ctx, l.key, data, revision)
 }
 
-// alertState returns the state of alerts under a key.
+// alertState returns the alert state stored under key.
 func (n *Node) alertState(ctx context.Context, key string) ([]byte, error) {
 	config, err := n.Journal.KV(ctx, "config")
 	if err != nil {
@@ -166,7 +168,7 @@ func (n *Node) alertState(ctx context.Context, key string) ([]byte, error) {
 	return data, err
 }
 
-// incidentsBegan returns since when incidents of nodes and log last, as was noted.
+// incidentsBegan returns the recorded start time of each node and log incident.
 func (n *Node) incidentsBegan(ctx context.Context) (map[string]time.Time, error) {
 	data, err := n.alertState(ctx, incidentsKey)
 	if err != nil {
@@ -175,7 +177,7 @@ func (n *Node) incidentsBegan(ctx context.Context) (map[string]time.Time, error)
 	return alerts.BeganIn(data)
 }
 
-// burningNow returns the vendors of which people were told that their budgets burn.
+// burningNow returns the vendors that have an active error budget alert.
 func (n *Node) burningNow(ctx context.Context) ([]alerts.Burning, error) {
 	data, err := n.alertState(ctx, alertsKey)
 	if err != nil {
@@ -184,7 +186,7 @@ func (n *Node) burningNow(ctx context.Context) ([]alerts.Burning, error) {
 	return alerts.BurningIn(data)
 }
 
-// alertPublisher takes what is told in as an event like any other.
+// alertPublisher publishes alerts as ordinary events.
 type alertPublisher struct{ ingest *ingest.Ingest }
 
 var _ alerts.Publisher = alertPublisher{}

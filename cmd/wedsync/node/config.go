@@ -11,14 +11,14 @@ import (
 	"github.com/wedsync/wedsync/edge/api"
 )
 
-// Config is all that a node can be told. A key is written as its path, such as http.addr; see
-// wedsync.example.yaml for what each means.
+// Config holds all settings of a node. Each setting has a dotted key, such as http.addr, and is documented in
+// wedsync.example.yaml.
 type Config struct {
 	Node struct {
-		Name string `koanf:"name"` // default: the host's name
+		Name string `koanf:"name"` // default: the host name
 	} `koanf:"node"`
 	Cluster    ClusterConfig    `koanf:"cluster"`
-	Data       string           `koanf:"data"` // folder of the log, the keys and the embedded ClickHouse; one node each
+	Data       string           `koanf:"data"` // folder for the log, keys and embedded ClickHouse; not shared between nodes
 	HTTP       HTTPConfig       `koanf:"http"`
 	API        APIConfig        `koanf:"api"`
 	Portal     PortalConfig     `koanf:"portal"`
@@ -30,151 +30,151 @@ type Config struct {
 	Secrets    SecretsConfig    `koanf:"secrets"`
 	Logging    LoggingConfig    `koanf:"logging"`
 	Tracing    TracingConfig    `koanf:"tracing"`
-	Shutdown   time.Duration    `koanf:"shutdown"` // from SIGTERM until calls in flight are given back
+	Shutdown   time.Duration    `koanf:"shutdown"` // time from SIGTERM until in-flight calls are requeued
 
-	Logger zerolog.Logger `koanf:"-"` // of a node inside a program, from Logging.Level on; zero: nothing is logged
+	Logger zerolog.Logger `koanf:"-"` // for embedding; filtered by Logging.Level; the zero value logs nothing
 }
 
-// ClusterConfig makes the node one of several.
+// ClusterConfig makes the node a member of a cluster.
 type ClusterConfig struct {
-	Bind      string       `koanf:"bind"`      // host:port of gossip; the log's servers take the port after it, nodes without a log the next
-	Advertise string       `koanf:"advertise"` // host:port that other nodes reach bind by; "": bind
-	Join      []string     `koanf:"join"`      // bind of the core nodes, this one's among them or not
+	Bind      string       `koanf:"bind"`      // host:port for gossip; the log uses the next two ports
+	Advertise string       `koanf:"advertise"` // host:port at which other nodes reach Bind; default: Bind
+	Join      []string     `koanf:"join"`      // Bind addresses of the core nodes; may include this node
 	Key       event.Secret `koanf:"key"`       // shared by all nodes: 32 random bytes in base64
 	Roles     []string     `koanf:"roles"`     // core, edge
-	// ProbeInterval is how often a node asks another whether it is there.
+	// ProbeInterval is how often a node checks that another node is alive.
 	ProbeInterval time.Duration `koanf:"probeInterval"`
 }
 
-// Enabled tells whether the node is one of several.
+// Enabled reports whether the node is a member of a cluster.
 func (c ClusterConfig) Enabled() bool { return c.Bind != "" || len(c.Join) > 0 }
 
-// completed returns c with what follows from the rest of it.
-func (c ClusterConfig) completed() ClusterConfig {
+// withDefaultBind returns c with the default Bind address, if clustering is enabled and Bind is empty.
+func (c ClusterConfig) withDefaultBind() ClusterConfig {
 	if c.Enabled() {
 		or(&c.Bind, "127.0.0.1:7946")
 	}
 	return c
 }
 
-// HTTPConfig is the one HTTP server: API, webhooks, WebSockets, metrics.
+// HTTPConfig configures the HTTP server, which serves the API, webhooks, WebSockets and metrics.
 type HTTPConfig struct {
-	Addr        string `koanf:"addr"`        // host:port; port 0 takes a free one
-	AllowPublic bool   `koanf:"allowPublic"` // without it, only loopback addresses are listened on
-	PublishRate int    `koanf:"publishRate"` // events a second of one API key, or of one WebSocket user
+	Addr        string `koanf:"addr"`        // host:port; port 0 picks a free port
+	AllowPublic bool   `koanf:"allowPublic"` // if false, Addr must be a loopback address
+	PublishRate int    `koanf:"publishRate"` // events per second for each API key or WebSocket user
 }
 
-// APIConfig guards the HTTP API.
+// APIConfig configures access to the HTTP API.
 type APIConfig struct {
-	Key event.Secret `koanf:"key"` // of the administrator; default: <data>/api.key, made at the first start
-	// RequireOwner refuses integrations that have neither an owner nor everybody: true.
+	Key event.Secret `koanf:"key"` // the admin key; default: <data>/api.key, generated on first start
+	// RequireOwner rejects integrations that have neither an owner nor "everybody: true".
 	RequireOwner bool `koanf:"requireOwner"`
-	// SessionIdle ends a session of the admin page that was not used for so long; 0: it lasts for twelve hours.
+	// SessionIdle is the idle timeout of admin page sessions. If it is zero, a session lasts twelve hours.
 	SessionIdle time.Duration `koanf:"sessionIdle"`
 }
 
-// PortalConfig is the page that suppliers and couples have.
+// PortalConfig configures the portal for suppliers and couples.
 type PortalConfig struct {
-	URL      string   `koanf:"url"`      // of the node for browsers; "": where a link is asked for
-	Frames   []string `koanf:"frames"`   // origins whose pages may show it in a frame
-	Channels []string `koanf:"channels"` // patterns of what concerns an owner
-	Accounts []string `koanf:"accounts"` // integrations through which owners can be told
+	URL      string   `koanf:"url"`      // public URL of the node; default: the address at which a link was requested
+	Frames   []string `koanf:"frames"`   // origins that may embed the portal in a frame
+	Channels []string `koanf:"channels"` // patterns of the channels that belong to an owner
+	Accounts []string `koanf:"accounts"` // integrations through which owners can receive notifications
 }
 
-// WSConfig is the WebSocket edge.
+// WSConfig configures the WebSocket server.
 type WSConfig struct {
-	TokenKeys        []event.Secret `koanf:"tokenKeys"`        // HMAC keys of clients' JWTs, any of which will do; default: <data>/ws.key, made at the first start
-	PublicKeys       []string       `koanf:"publicKeys"`       // of clients' JWTs that are signed with RS256 or ES256; PEM
-	JWKS             string         `koanf:"jwks"`             // address of more of them
-	RPC              string         `koanf:"rpc"`              // address at which the application answers clients' calls
-	AskConnect       string         `koanf:"askConnect"`       // address at which it says who connects without a token
-	AskSubscribe     string         `koanf:"askSubscribe"`     // address at which it allows subscriptions that tokens do not
-	Issuer           string         `koanf:"issuer"`           // that tokens must have in iss; "": any
-	Audience         string         `koanf:"audience"`         // that tokens must have in aud; "": any
-	MaxTokenAge      time.Duration  `koanf:"maxTokenAge"`      // of tokens without exp, from their iat; 0: for ever
+	TokenKeys        []event.Secret `koanf:"tokenKeys"`        // HMAC keys for client JWTs; default: <data>/ws.key, generated on first start
+	PublicKeys       []string       `koanf:"publicKeys"`       // PEM keys for client JWTs signed with RS256 or ES256
+	JWKS             string         `koanf:"jwks"`             // URL of more public keys
+	RPC              string         `koanf:"rpc"`              // application URL that handles client RPCs
+	AskConnect       string         `koanf:"askConnect"`       // application URL that authenticates clients without a token
+	AskSubscribe     string         `koanf:"askSubscribe"`     // application URL that authorizes subscriptions beyond a token's claims
+	Issuer           string         `koanf:"issuer"`           // required iss claim; empty accepts any
+	Audience         string         `koanf:"audience"`         // required aud claim; empty accepts any
+	MaxTokenAge      time.Duration  `koanf:"maxTokenAge"`      // lifetime of tokens without exp, counted from iat; 0 is unlimited
 	Insecure         bool           `koanf:"insecure"`         // clients need no token; for development
 	Visitors         []string       `koanf:"visitors"`         // channels and patterns for clients without a token
-	Origins          []string       `koanf:"origins"`          // browsers' origins besides the node's own; "*" is any
-	MaxClients       int            `koanf:"maxClients"`       // connections at once
-	MaxPerAddress    int            `koanf:"maxPerAddress"`    // of one address; 0: any number
-	MaxPerUser       int            `koanf:"maxPerUser"`       // of one user; 0: any number
-	TrustedProxies   []string       `koanf:"trustedProxies"`   // networks (CIDR) of proxies whose X-Forwarded-For counts
-	DrainTime        time.Duration  `koanf:"drainTime"`        // over which clients are told to go elsewhere
-	MaxSubscriptions int            `koanf:"maxSubscriptions"` // of one client
-	MaxMessage       Size           `koanf:"maxMessage"`       // from a client
-	ClientBuffer     Size           `koanf:"clientBuffer"`     // waiting for one client; who needs more is cut off and recovers
+	Origins          []string       `koanf:"origins"`          // allowed browser origins besides the node's own; "*" allows any
+	MaxClients       int            `koanf:"maxClients"`       // concurrent connections
+	MaxPerAddress    int            `koanf:"maxPerAddress"`    // connections per IP address; 0 is unlimited
+	MaxPerUser       int            `koanf:"maxPerUser"`       // connections per user; 0 is unlimited
+	TrustedProxies   []string       `koanf:"trustedProxies"`   // networks (CIDR) of proxies whose X-Forwarded-For is trusted
+	DrainTime        time.Duration  `koanf:"drainTime"`        // period over which clients are disconnected at shutdown
+	MaxSubscriptions int            `koanf:"maxSubscriptions"` // subscriptions per client
+	MaxMessage       Size           `koanf:"maxMessage"`       // largest message accepted from a client
+	ClientBuffer     Size           `koanf:"clientBuffer"`     // send buffer per client; a client that overflows it is disconnected
 	PingInterval     time.Duration  `koanf:"pingInterval"`     // whole seconds
 	Deflate          bool           `koanf:"deflate"`          // permessage-deflate, for clients that offer it
 }
 
-// LogConfig is the event log and what else the log keeps.
+// LogConfig configures the log, which stores events, pending deliveries, dead letters and records.
 type LogConfig struct {
-	URL         string        `koanf:"url"`        // of a NATS server with JetStream; "": embedded
+	URL         string        `koanf:"url"`        // external NATS server with JetStream; empty uses the embedded server
 	Shards      int           `koanf:"shards"`     // fixed when the log is created
-	SyncAlways  bool          `koanf:"syncAlways"` // flush to disk before each answer, instead of every 100 ms
+	SyncAlways  bool          `koanf:"syncAlways"` // flush to disk before each acknowledgment instead of every 100 ms
 	EventAge    time.Duration `koanf:"eventAge"`
-	MaxStore    Size          `koanf:"maxStore"` // of all together; 0: as the disk allows
+	MaxStore    Size          `koanf:"maxStore"` // total size limit; 0 derives it from the disk size
 	EventBytes  Size          `koanf:"eventBytes"`
 	WorkBytes   Size          `koanf:"workBytes"`
 	RecordBytes Size          `koanf:"recordBytes"`
 	DeadBytes   Size          `koanf:"deadBytes"`
-	SeenBytes   Size          `koanf:"seenBytes"`   // ids of webhooks, of eight days
-	AnswerBytes Size          `koanf:"answerBytes"` // to requests with an Idempotency-Key, of a day
-	// AwaitRestore: of a cluster that has no log yet, this node makes none, but waits for "wedsync log restore".
+	SeenBytes   Size          `koanf:"seenBytes"`   // webhook IDs, stored for eight days
+	AnswerBytes Size          `koanf:"answerBytes"` // responses to requests with an Idempotency-Key, stored for a day
+	// AwaitRestore makes a node of a new cluster wait for "wedsync log restore" instead of creating an empty log.
 	AwaitRestore bool `koanf:"awaitRestore"`
 }
 
-// ClickHouseConfig is where records go.
+// ClickHouseConfig selects the ClickHouse that stores analytics records.
 type ClickHouseConfig struct {
 	DSN     string `koanf:"dsn"`     // "auto", "embedded", "off" or clickhouse://user:password@host:9000/database
-	Cluster string `koanf:"cluster"` // of the servers at dsn, by the name that they know it by; "": there is one
-	Library string `koanf:"library"` // of the embedded engine; "": looked for
+	Cluster string `koanf:"cluster"` // name of the ClickHouse cluster at DSN; empty for a single server
+	Library string `koanf:"library"` // path of the embedded engine; empty searches for it
 }
 
-// DeliveryConfig is how vendors are called.
+// DeliveryConfig configures calls to vendors.
 type DeliveryConfig struct {
-	MaxConcurrentWebhooks int             `koanf:"maxConcurrentWebhooks"` // calls in flight at once
-	Timeout               time.Duration   `koanf:"timeout"`               // of one attempt
-	RetryWaits            []time.Duration `koanf:"retryWaits"`            // before each further attempt
-	BreakerFailures       int             `koanf:"breakerFailures"`       // in a row, that open it
-	BreakerWait           time.Duration   `koanf:"breakerWait"`           // before the first probe
+	MaxConcurrentWebhooks int             `koanf:"maxConcurrentWebhooks"` // maximum calls in flight
+	Timeout               time.Duration   `koanf:"timeout"`               // per attempt
+	RetryWaits            []time.Duration `koanf:"retryWaits"`            // wait before each retry
+	BreakerFailures       int             `koanf:"breakerFailures"`       // consecutive failures that open the circuit breaker
+	BreakerWait           time.Duration   `koanf:"breakerWait"`           // wait before the first probe
 	BreakerMaxWait        time.Duration   `koanf:"breakerMaxWait"`        // the wait doubles with each failed probe, up to this
-	ParkLimit             time.Duration   `koanf:"parkLimit"`             // what waited longer dies
-	Hostname              string          `koanf:"hostname"`              // how mail servers are greeted (EHLO)
-	WebhooksPerHour       int             `koanf:"webhooksPerHour"`       // taken from one integration
-	MaxHops               int             `koanf:"maxHops"`               // of an event from channel to channel
-	RequireTLS            bool            `koanf:"requireTLS"`            // no vendor is called without TLS, but on this machine
-	AllowPrivate          []string        `koanf:"allowPrivate"`          // networks (CIDR) that vendor URLs may lead to though they are not public; for development
+	ParkLimit             time.Duration   `koanf:"parkLimit"`             // a delivery that is pending for longer is dead-lettered
+	Hostname              string          `koanf:"hostname"`              // host name sent to mail servers in EHLO
+	WebhooksPerHour       int             `koanf:"webhooksPerHour"`       // incoming webhooks accepted per integration
+	MaxHops               int             `koanf:"maxHops"`               // times that an event may be forwarded between channels
+	RequireTLS            bool            `koanf:"requireTLS"`            // require TLS for all vendors except those on this machine
+	AllowPrivate          []string        `koanf:"allowPrivate"`          // private networks (CIDR) that vendor URLs may point to; for development
 }
 
-// AlertsConfig is when people are told that an error budget burns, or that something is wrong with the nodes or the log.
+// AlertsConfig sets the timing and threshold of alerts about error budgets, nodes and the log.
 type AlertsConfig struct {
-	Every        time.Duration `koanf:"every"`        // between two looks
-	TellAfter    time.Duration `koanf:"tellAfter"`    // of something wrong with the nodes or the log, until people are told
-	ResolveAfter time.Duration `koanf:"resolveAfter"` // of no burning, and of nothing wrong, until an alert is over
-	MinFailures  int           `koanf:"minFailures"`  // in the long window, below which nobody is told
+	Every        time.Duration `koanf:"every"`        // evaluation interval
+	TellAfter    time.Duration `koanf:"tellAfter"`    // how long a node or log incident must last before it alerts
+	ResolveAfter time.Duration `koanf:"resolveAfter"` // how long a condition must be clear before its alert resolves
+	MinFailures  int           `koanf:"minFailures"`  // failures in the long window that an alert requires
 }
 
-// SecretsConfig is how integrations' secrets are sealed.
+// SecretsConfig supplies the master key that encrypts integration secrets.
 type SecretsConfig struct {
 	MasterKey     event.Secret `koanf:"masterKey"`     // a tink keyset in JSON
-	MasterKeyFile string       `koanf:"masterKeyFile"` // default: <data>/master.key, made at the first start
+	MasterKeyFile string       `koanf:"masterKeyFile"` // default: <data>/master.key, generated on first start
 }
 
-// LoggingConfig is what the node tells of itself on standard error.
+// LoggingConfig configures the node's diagnostic output on standard error.
 type LoggingConfig struct {
 	Level  string `koanf:"level"`  // trace, debug, info, warn, error
 	Format string `koanf:"format"` // auto (console on a terminal, else json), console, json
 }
 
-// TracingConfig is where traces go by OTLP, OpenTelemetry's protocol.
+// TracingConfig configures the export of traces with the OpenTelemetry protocol (OTLP).
 type TracingConfig struct {
 	Endpoint string `koanf:"endpoint"` // "auto", "off" or a collector's address, such as http://127.0.0.1:4318
 }
 
-// WithDefaults returns c with every zero field that must not be zero at its default.
+// WithDefaults returns a copy of c in which unset fields have their default values.
 func (c Config) WithDefaults() Config {
-	c.Cluster = c.Cluster.completed()
+	c.Cluster = c.Cluster.withDefaultBind()
 	if len(c.Cluster.Roles) == 0 {
 		c.Cluster.Roles = []string{"core", "edge"}
 	}

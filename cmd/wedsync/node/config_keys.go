@@ -51,10 +51,10 @@ func parseSize(text string) (Size, error) {
 		}
 		return Size(n * u.bytes), nil
 	}
-	return 0, fmt.Errorf("write it like 512KiB, 10MiB or 2GiB, or auto")
+	return 0, fmt.Errorf("use a value such as 512KiB, 10MiB, 2GiB or auto")
 }
 
-// configKeys returns the type of each key that a Config has.
+// configKeys returns the Go type of each configuration key.
 func configKeys() map[string]reflect.Type {
 	keys := map[string]reflect.Type{}
 	var walk func(prefix string, t reflect.Type)
@@ -93,40 +93,40 @@ func envName(key string) string {
 	return b.String()
 }
 
-// convert reads a text, or a list of them, as a value of type t. Its error says what is allowed.
+// convert parses a string, or a list of strings, as a value of type t. Its errors describe the allowed values.
 func convert(t reflect.Type, value any) (any, error) {
 	if t.Kind() == reflect.Slice {
 		return convertList(t, value)
 	}
 	text, ok := scalarText(value)
 	if !ok {
-		return nil, fmt.Errorf("is one value, not a list or a section")
+		return nil, fmt.Errorf("must be a single value, not a list or a section")
 	}
 	switch t {
 	case reflect.TypeFor[time.Duration]():
 		d, err := time.ParseDuration(text)
 		if err != nil || d < 0 {
-			return nil, fmt.Errorf("is no duration; write it like 500ms, 30s or 24h")
+			return nil, fmt.Errorf("is not a valid duration; use a value such as 500ms, 30s or 24h")
 		}
 		return d, nil
 	case reflect.TypeFor[Size]():
 		size, err := parseSize(text)
 		if err != nil {
-			return nil, fmt.Errorf("is no size; %w", err)
+			return nil, fmt.Errorf("is not a valid size; %w", err)
 		}
 		return size, nil
 	}
 	switch t.Kind() {
 	case reflect.Bool:
 		if text = strings.ToLower(text); text != "true" && text != "false" {
-			return nil, fmt.Errorf("is neither true nor false")
+			return nil, fmt.Errorf("must be true or false")
 		}
 		return text == "true", nil
 	case reflect.Int:
 		number, _ := input.Number(text)
 		n, err := strconv.Atoi(number)
 		if err != nil {
-			return nil, fmt.Errorf("is no whole number")
+			return nil, fmt.Errorf("must be a whole number")
 		}
 		return n, nil
 	default:
@@ -134,13 +134,13 @@ func convert(t reflect.Type, value any) (any, error) {
 	}
 }
 
-// convertList reads a YAML list, or a text with commas.
+// convertList parses a YAML list or a comma-separated string.
 func convertList(t reflect.Type, value any) (any, error) {
 	items, ok := value.([]any)
 	if !ok {
 		text, ok := scalarText(value)
 		if !ok {
-			return nil, fmt.Errorf("is a section, not a list")
+			return nil, fmt.Errorf("must be a list, not a section")
 		}
 		for item := range strings.SplitSeq(text, ",") {
 			if item = strings.TrimSpace(item); item != "" {
@@ -150,7 +150,7 @@ func convertList(t reflect.Type, value any) (any, error) {
 	}
 	kept := t
 	if t == reflect.TypeFor[[]event.Secret]() {
-		kept = reflect.TypeFor[[]string]() // koanf copies what it keeps, but not what is in a secret: those are made last
+		kept = reflect.TypeFor[[]string]() // koanf's deep copy drops the contents of a Secret, so convert to secrets last
 	}
 	list := reflect.MakeSlice(kept, 0, len(items))
 	for _, item := range items {
@@ -163,17 +163,17 @@ func convertList(t reflect.Type, value any) (any, error) {
 	return list.Interface(), nil
 }
 
-// scalarText returns the text of a single value; nil is none.
+// scalarText returns the text of a single value. It treats nil as the empty string.
 func scalarText(value any) (string, bool) {
 	text, ok := value.(string)
 	return text, ok || value == nil
 }
 
-// unknownKey says that there is no such key, and which there are.
+// unknownKey returns an error that suggests the closest key, or lists the valid ones.
 func unknownKey(key string) error {
 	keys := slices.Sorted(maps.Keys(configKeys()))
 	if best := input.Nearest(key, keys); best != "" {
-		return fmt.Errorf("there is no key %s; did you mean %s?", key, best)
+		return fmt.Errorf("unknown key %s; did you mean %s?", key, best)
 	}
 	section, _, nested := strings.Cut(key, ".")
 	var beside []string
@@ -189,5 +189,5 @@ func unknownKey(key string) error {
 		}
 		beside = slices.Compact(beside)
 	}
-	return fmt.Errorf("there is no key %s; there are %s", key, strings.Join(beside, ", "))
+	return fmt.Errorf("unknown key %s; valid keys are %s", key, strings.Join(beside, ", "))
 }

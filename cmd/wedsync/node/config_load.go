@@ -20,10 +20,10 @@ import (
 	"github.com/wedsync/wedsync/edge/input"
 )
 
-// defaultConfigFile is read if it is there and no other is named.
+// defaultConfigFile is read if it exists and no other file is specified.
 const defaultConfigFile = "wedsync.yaml"
 
-// ConfigError is one thing wrong with the configuration.
+// ConfigError is a single configuration error with its location.
 type ConfigError struct {
 	Where string // "wedsync.yaml:12", "WEDSYNC_HTTP_ADDR", "--addr"; "" for a default
 	Err   error
@@ -41,12 +41,12 @@ func (e *ConfigError) Unwrap() error { return e.Err }
 // Flag is a key's value from the command line.
 type Flag struct {
 	Key, Value string
-	Name       string // of the flag, for errors: --addr
+	Name       string // the flag's name for error messages, such as --addr
 }
 
-// ReadConfig reads the file (path; "": wedsync.yaml if there is one), then the environment, then the
-// flags; each overrides what came before, and all the defaults. It returns everything that is wrong
-// at once, as joined *ConfigErrors.
+// ReadConfig builds a configuration from the defaults, the file at path, the environment and the flags. Each
+// source overrides the ones before it. If path is empty, ReadConfig uses wedsync.yaml if that file exists. It
+// reports all invalid settings together, as joined [*ConfigError] values.
 func ReadConfig(path string, environ []string, flags []Flag) (Config, error) {
 	l := &loader{keys: configKeys(), where: map[string]string{}, k: koanf.New(".")}
 	l.must(l.k.Load(structs.Provider(Config{}.WithDefaults(), "koanf"), nil))
@@ -61,14 +61,14 @@ func ReadConfig(path string, environ []string, flags []Flag) (Config, error) {
 	var c Config
 	l.must(l.k.UnmarshalWithConf("", &c, koanf.UnmarshalConf{Tag: "koanf"}))
 	l.must(c.expandHome())
-	c.Cluster = c.Cluster.completed() // the defaults were loaded before it was known that there is one
+	c.Cluster = c.Cluster.withDefaultBind() // the defaults were applied before the cluster settings were read
 	for _, p := range c.Validate() {
 		l.problems = append(l.problems, &ConfigError{l.where[p.Key], p})
 	}
 	return c, errors.Join(l.problems...)
 }
 
-// expandHome makes the user's folder of a "~" that begins a path, as shells do where they see one.
+// expandHome replaces a leading "~" in path settings with the user's home directory, as a shell does.
 func (c *Config) expandHome() error {
 	for _, path := range []*string{&c.Data, &c.ClickHouse.Library, &c.Secrets.MasterKeyFile} {
 		if *path != "~" && !strings.HasPrefix(*path, "~/") {
@@ -76,7 +76,7 @@ func (c *Config) expandHome() error {
 		}
 		home, err := os.UserHomeDir()
 		if err != nil {
-			return fmt.Errorf("%s: %w; write the folder in full", *path, err)
+			return fmt.Errorf("%s: %w; use an absolute path", *path, err)
 		}
 		*path = filepath.Join(home, (*path)[1:])
 	}
@@ -85,19 +85,19 @@ func (c *Config) expandHome() error {
 
 type loader struct {
 	keys     map[string]reflect.Type
-	where    map[string]string // where each key that was set was set last
+	where    map[string]string // the location that last set each key
 	problems []error
 	k        *koanf.Koanf
 }
 
-// must takes the errors of koanf's own steps, which converted values do not cause.
+// must records an error from koanf itself. These are not expected, because values are converted first.
 func (l *loader) must(err error) {
 	if err != nil {
 		l.problems = append(l.problems, &ConfigError{Err: err})
 	}
 }
 
-// set takes one key's value into layer.
+// set converts a value and stores it in layer, or records an error.
 func (l *loader) set(layer map[string]any, key string, value any, where string) {
 	t, ok := l.keys[key]
 	if !ok {
@@ -112,7 +112,7 @@ func (l *loader) set(layer map[string]any, key string, value any, where string) 
 	layer[key], l.where[key] = v, where
 }
 
-// show returns a value as an error may show it.
+// show formats a value for an error message. It hides secrets.
 func show(t reflect.Type, value any) string {
 	if t == reflect.TypeFor[event.Secret]() || t == reflect.TypeFor[[]event.Secret]() {
 		return fmt.Sprint(event.SecretOf(""))
@@ -120,7 +120,7 @@ func show(t reflect.Type, value any) string {
 	if text, ok := scalarText(value); ok {
 		return strconv.Quote(text)
 	}
-	return "what stands there"
+	return "the value"
 }
 
 func (l *loader) file(path string) error {
@@ -141,7 +141,7 @@ func (l *loader) file(path string) error {
 		return &ConfigError{fmt.Sprintf("%s:%d", path, wrong.Line), errors.New(wrong.Reason)}
 	}
 	if len(docs) > 1 {
-		return &ConfigError{fmt.Sprintf("%s:%d", path, docs[1].Line), errors.New("a second document begins here; a configuration is one, so take out the line with --- above")}
+		return &ConfigError{fmt.Sprintf("%s:%d", path, docs[1].Line), errors.New("a second YAML document starts here, but only one is allowed; remove the --- line above")}
 	}
 	layer := map[string]any{}
 	for _, doc := range docs {
@@ -158,7 +158,7 @@ func (l *loader) section(path, prefix string, node *yaml.Node, layer map[string]
 			name := strings.TrimSuffix(prefix, ".")
 			or(&name, "the file")
 			l.problems = append(l.problems, &ConfigError{
-				fmt.Sprintf("%s:%d", path, node.Line), fmt.Errorf("%s is a section: write its keys below it, indented", name),
+				fmt.Sprintf("%s:%d", path, node.Line), fmt.Errorf("%s must be a section with indented keys", name),
 			})
 		}
 		return
@@ -166,7 +166,7 @@ func (l *loader) section(path, prefix string, node *yaml.Node, layer map[string]
 	for pair := range slices.Chunk(node.Content, 2) {
 		key, where := prefix+pair[0].Value, fmt.Sprintf("%s:%d", path, pair[0].Line)
 		if seen[key] {
-			l.problems = append(l.problems, &ConfigError{where, fmt.Errorf("%s stands there twice", key)})
+			l.problems = append(l.problems, &ConfigError{where, fmt.Errorf("%s is set twice", key)})
 			continue
 		}
 		seen[key] = true
@@ -174,7 +174,7 @@ func (l *loader) section(path, prefix string, node *yaml.Node, layer map[string]
 			l.section(path, key+".", pair[1], layer, seen)
 			continue
 		}
-		if value := asTyped(pair[1]); value != nil { // "key:" with nothing behind it leaves the default
+		if value := asTyped(pair[1]); value != nil { // a key without a value keeps its default
 			l.set(layer, key, value, where)
 		} else if _, ok := l.keys[key]; !ok {
 			l.problems = append(l.problems, &ConfigError{where, unknownKey(key)})
@@ -182,7 +182,8 @@ func (l *loader) section(path, prefix string, node *yaml.Node, layer map[string]
 	}
 }
 
-// asTyped returns what was typed: a text, a list of them, or nil for nothing. Other things stay nodes.
+// asTyped returns a value as it was typed: a string, a list of strings, or nil if it is empty. It returns other
+// nodes unchanged.
 func asTyped(n *yaml.Node) any {
 	if n.Kind == yaml.AliasNode {
 		n = n.Alias
@@ -213,7 +214,7 @@ func (l *loader) isSection(key string) bool {
 	return false
 }
 
-// Variables returns the environment variables that ReadConfig knows, with the key that each sets.
+// Variables maps each environment variable that ReadConfig reads to the key that it sets.
 func Variables() map[string]string {
 	byName := map[string]string{}
 	for key := range configKeys() {
@@ -222,8 +223,8 @@ func Variables() map[string]string {
 	return byName
 }
 
-// environment takes WEDSYNC_ variables that name a key and are not empty. Others are left alone: container
-// platforms add their own under a service's name.
+// environment applies the non-empty WEDSYNC_ variables that correspond to a key. It ignores unknown ones,
+// because container platforms add their own variables named after the service.
 func (l *loader) environment(environ []string) {
 	byName := Variables()
 	layer := map[string]any{}

@@ -19,45 +19,45 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// What clickhouse.dsn can be besides an address.
+// Special values of clickhouse.dsn.
 const (
-	ClickHouseAuto     = recording.Auto     // embedded if the engine is found; else records wait in the log
-	ClickHouseEmbedded = recording.Embedded // embedded, or the node does not start
-	ClickHouseOff      = recording.Off      // records wait in the log
+	ClickHouseAuto     = recording.Auto     // use the embedded engine if it is installed; otherwise records stay in the log
+	ClickHouseEmbedded = recording.Embedded // require the embedded engine
+	ClickHouseOff      = recording.Off      // records stay in the log
 )
 
-// minTokenKey is the size of SHA-256's output, the least that RFC 7518 section 3.2 lets HS256 have.
+// minTokenKey is the minimum size of an HS256 key in bytes (RFC 7518, section 3.2).
 const minTokenKey = 32
 
-// ValueError is a key with a value that it cannot have.
+// ValueError reports an invalid value for a configuration key.
 type ValueError struct {
 	Key    string
-	Value  string // as it is to be shown
-	Reason string // what is wrong and what is allowed
+	Value  string // formatted for display, with secrets hidden
+	Reason string // why the value is invalid, and which values are allowed
 }
 
 func (e *ValueError) Error() string { return fmt.Sprintf("%s: %s %s", e.Key, e.Value, e.Reason) }
 
-// Validate returns everything that is wrong with the values, in the order of the keys.
+// Validate returns an error for each invalid value, in the order of the keys.
 func (c Config) Validate() []*ValueError {
 	v := &validator{}
 	if c.Node.Name != "" && event.CheckID(c.Node.Name) != nil {
-		v.wrong("node.name", c.Node.Name, "is no name; use 1 to 64 of A-Z a-z 0-9 _ and -")
+		v.wrong("node.name", c.Node.Name, "is not a valid name; use 1 to 64 letters, digits, _ and -")
 	}
 	c.Cluster.validate(v)
 	if c.Cluster.Enabled() && c.Log.URL != "" {
-		v.wrong("log.url", c.Log.URL, "is given beside cluster.join: the nodes of a cluster hold the log themselves")
+		v.wrong("log.url", c.Log.URL, "cannot be combined with cluster.join, because the nodes of a cluster store the log themselves")
 	}
 	if c.Log.AwaitRestore && !c.Cluster.Enabled() {
-		v.wrong("log.awaitRestore", true, "is for the nodes of a cluster; a lone node's log is restored while it is stopped")
+		v.wrong("log.awaitRestore", true, "applies only to clusters; to restore a single node, stop it and run \"wedsync log restore\"")
 	}
 	if c.Cluster.Enabled() && c.ClickHouse.DSN == ClickHouseEmbedded {
-		v.wrong("clickhouse.dsn", c.ClickHouse.DSN, "is for a node that is alone; the nodes of a cluster need one that they all reach")
+		v.wrong("clickhouse.dsn", c.ClickHouse.DSN, "works only on a single node; a cluster needs a ClickHouse server that all nodes can reach")
 	}
-	v.notEmpty("data", c.Data, "name a folder")
+	v.notEmpty("data", c.Data, "specify a folder")
 	c.HTTP.validate(v)
 	if n := len(c.API.Key.Reveal()); n > 0 && n < access.MinKeyBytes {
-		v.wrong("api.key", c.API.Key, fmt.Sprintf("has %d bytes; at least %d are needed, and random ones", n, access.MinKeyBytes))
+		v.wrong("api.key", c.API.Key, fmt.Sprintf("has %d bytes; use at least %d random bytes", n, access.MinKeyBytes))
 	}
 	c.Portal.validate(v)
 	c.WS.validate(v)
@@ -84,23 +84,23 @@ func (c ClusterConfig) validate(v *validator) {
 	for key, addrs := range map[string][]string{"cluster.bind": {c.Bind}, "cluster.advertise": {c.Advertise}, "cluster.join": c.Join} {
 		for _, addr := range addrs {
 			if _, err := portAfter(addr, 2); err != nil && (addr != "" || key != "cluster.advertise") {
-				v.wrong(key, addr, "is not host:port with two more ports after it; write it like 10.0.0.1:7946")
+				v.wrong(key, addr, "must be host:port with room for the next two ports, such as 10.0.0.1:7946")
 			}
 		}
 	}
 	switch n := len(c.Join); {
 	case n == 3, n == 5, n == 1 && !slices.Contains(c.Roles, "core"):
 	case n == 1:
-		v.wrong("cluster.join", c.Join, "names one core node, and one cannot agree on a log: name all of them, 3 or 5; for a node that is alone, leave out cluster.bind and cluster.join")
+		v.wrong("cluster.join", c.Join, "lists only one core node; list all 3 or 5 of them, or remove cluster.bind and cluster.join to run a single node")
 	default:
-		v.wrong("cluster.join", c.Join, fmt.Sprintf("names %d core nodes; 3 or 5 can agree on a log", n))
+		v.wrong("cluster.join", c.Join, fmt.Sprintf("lists %d core nodes; a cluster needs 3 or 5", n))
 	}
 	if _, err := cluster.ParseKey(c.Key.Reveal()); err != nil {
-		v.wrong("cluster.key", c.Key, "is no key of a cluster: "+err.Error()+`; make one with "wedsync cluster-keys new"`)
+		v.wrong("cluster.key", c.Key, "is invalid: "+err.Error()+`; generate one with "wedsync cluster-keys new"`)
 	}
 }
 
-// portAfter returns the address whose port is n after that of addr.
+// portAfter returns addr with n added to its port.
 func portAfter(addr string, n int) (string, error) {
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil {
@@ -115,21 +115,21 @@ func portAfter(addr string, n int) (string, error) {
 
 func (c PortalConfig) validate(v *validator) {
 	if u, err := url.Parse(c.URL); c.URL != "" && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || strings.Trim(u.Path, "/") != "") {
-		v.wrong("portal.url", c.URL, "is no address such as https://sync.example.com")
+		v.wrong("portal.url", c.URL, "must be a URL without a path, such as https://sync.example.com")
 	}
 	for _, frame := range c.Frames {
 		if u, err := url.Parse(frame); err != nil || u.Host == "" || u.Scheme+"://"+u.Host != frame || strings.ContainsAny(frame, " ;,") {
-			v.wrong("portal.frames", frame, "is no origin such as https://app.example.com")
+			v.wrong("portal.frames", frame, "must be an origin such as https://app.example.com")
 		}
 	}
 	for _, pattern := range c.Channels {
 		if _, err := event.ParsePattern(pattern); err != nil {
-			v.wrong("portal.channels", pattern, "is no pattern: "+err.Error())
+			v.wrong("is not a valid pattern: ", pattern, "is no pattern: "+err.Error())
 		}
 	}
 	for _, id := range c.Accounts {
 		if event.CheckID(id) != nil {
-			v.wrong("portal.accounts", id, "is no id of an integration")
+			v.wrong("portal.accounts", id, "is not a valid integration ID")
 		}
 	}
 }
@@ -138,11 +138,11 @@ func (c HTTPConfig) validate(v *validator) {
 	between(v, "http.publishRate", c.PublishRate, 1, 1_000_000)
 	host, port, err := net.SplitHostPort(c.Addr)
 	if n, portErr := strconv.Atoi(port); err != nil || portErr != nil || n < 0 || n > 65535 {
-		v.wrong("http.addr", c.Addr, "is not host:port; write it like 127.0.0.1:8080 or [::1]:8080")
+		v.wrong("http.addr", c.Addr, "must be host:port, such as 127.0.0.1:8080 or [::1]:8080")
 		return
 	}
 	if !c.AllowPublic && !loopback(host) {
-		v.wrong("http.addr", c.Addr, "can be reached from other machines; set http.allowPublic to true (--allow-public) if that is meant, and put TLS in front of it")
+		v.wrong("http.addr", c.Addr, "is reachable from other machines; if you intend that, set http.allowPublic to true (--allow-public) and put a TLS proxy in front of the node")
 	}
 }
 
@@ -161,10 +161,10 @@ func (c WSConfig) validate(v *validator) {
 		}
 	}
 	if c.Insecure && len(c.TokenKeys) > 0 {
-		v.wrong("ws.insecure", c.Insecure, "is given beside ws.tokenKeys; give one of the two")
+		v.wrong("ws.insecure", c.Insecure, "cannot be combined with ws.tokenKeys; remove one of them")
 	}
 	if c.Insecure && (len(c.PublicKeys) > 0 || c.JWKS != "") {
-		v.wrong("ws.insecure", c.Insecure, "is given beside ws.publicKeys or ws.jwks; give one of the two")
+		v.wrong("ws.insecure", c.Insecure, "cannot be combined with ws.publicKeys or ws.jwks; remove one of them")
 	}
 	for _, key := range c.PublicKeys {
 		if _, err := ws.ParsePublicKey(key); err != nil {
@@ -173,21 +173,21 @@ func (c WSConfig) validate(v *validator) {
 	}
 	for _, p := range c.Visitors {
 		if _, err := event.ParsePattern(p); err != nil {
-			v.wrong("ws.visitors", p, "is no channel or pattern; write it like vendors:public:*")
+			v.wrong("ws.visitors", p, "must be a channel or a pattern, such as vendors:public:*")
 		}
 	}
 	for _, a := range [][2]string{{"ws.rpc", c.RPC}, {"ws.askConnect", c.AskConnect}, {"ws.askSubscribe", c.AskSubscribe}} {
 		if !ws.GoodRPC(a[1]) {
-			v.wrong(a[0], a[1], "is no address; write it like http://127.0.0.1:3000/rpc")
+			v.wrong(a[0], a[1], "must be a URL such as http://127.0.0.1:3000/rpc")
 		}
 	}
 	if !ws.GoodJWKS(c.JWKS) {
-		v.wrong("ws.jwks", c.JWKS, "is no address to fetch keys from; write it like https://login.example.com/.well-known/jwks.json")
+		v.wrong("ws.jwks", c.JWKS, "must be an https URL (or http on loopback), such as https://login.example.com/.well-known/jwks.json")
 	}
 	for _, o := range c.Origins {
 		u, err := url.Parse(o)
 		if o != "*" && (err != nil || u.Scheme == "" || u.Host == "" || strings.TrimSuffix(u.Path, "/") != "") {
-			v.wrong("ws.origins", o, `is no origin; write it like https://app.example.com, or "*" for any`)
+			v.wrong("ws.origins", o, `must be an origin such as https://app.example.com, or "*" for any`)
 		}
 	}
 	between(v, "ws.maxClients", c.MaxClients, 1, 1_000_000)
@@ -196,7 +196,7 @@ func (c WSConfig) validate(v *validator) {
 	between(v, "ws.drainTime", c.DrainTime, time.Millisecond, 10*time.Minute)
 	for _, n := range c.TrustedProxies {
 		if _, err := netip.ParsePrefix(n); err != nil {
-			v.wrong("ws.trustedProxies", n, "is no network; write it like 10.1.2.0/24")
+			v.wrong("ws.trustedProxies", n, "must be a network in CIDR notation, such as 10.1.2.0/24")
 		}
 	}
 	between(v, "ws.maxSubscriptions", c.MaxSubscriptions, 1, 100_000)
@@ -204,13 +204,13 @@ func (c WSConfig) validate(v *validator) {
 	between(v, "ws.clientBuffer", c.ClientBuffer, 64<<10, 256<<20)
 	between(v, "ws.pingInterval", c.PingInterval, 10*time.Second, 5*time.Minute)
 	if c.PingInterval%time.Second != 0 {
-		v.wrong("ws.pingInterval", c.PingInterval, "is not a number of whole seconds")
+		v.wrong("ws.pingInterval", c.PingInterval, "must be a whole number of seconds")
 	}
 }
 
 func (c LogConfig) validate(v *validator) {
 	if u, err := url.Parse(c.URL); c.URL != "" && (err != nil || u.Host == "" || !slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme)) {
-		v.wrong("log.url", c.URL, "is no NATS address; write it like nats://host:4222")
+		v.wrong("log.url", c.URL, "must be a NATS URL such as nats://host:4222")
 	}
 	between(v, "log.shards", c.Shards, 1, 256)
 	between(v, "log.eventAge", c.EventAge, 10*time.Minute, 365*24*time.Hour)
@@ -223,16 +223,16 @@ func (c LogConfig) validate(v *validator) {
 	v.storeSize("log.answerBytes", c.AnswerBytes)
 }
 
-// clusterName is what ClickHouse's servers call a cluster; it is not quoted anywhere.
+// clusterName restricts the name of a ClickHouse cluster to characters that are safe in SQL without escaping.
 var clusterName = regexp.MustCompile(`^[A-Za-z0-9_-]{0,64}$`)
 
 func (c ClickHouseConfig) validate(v *validator) {
 	if !clusterName.MatchString(c.Cluster) {
-		v.wrong("clickhouse.cluster", c.Cluster, "is no name; use at most 64 letters, digits, _ and -")
+		v.wrong("clickhouse.cluster", c.Cluster, "is not a valid name; use at most 64 letters, digits, _ and -")
 	}
 	if slices.Contains([]string{ClickHouseAuto, ClickHouseEmbedded, ClickHouseOff}, c.DSN) {
 		if c.Cluster != "" {
-			v.wrong("clickhouse.cluster", c.Cluster, "is of servers; name them in clickhouse.dsn")
+			v.wrong("clickhouse.cluster", c.Cluster, "requires the address of a ClickHouse server in clickhouse.dsn")
 		}
 		return
 	}
@@ -242,9 +242,9 @@ func (c ClickHouseConfig) validate(v *validator) {
 		if err == nil {
 			shown = u.Redacted()
 		} else if at := strings.LastIndexByte(shown, '@'); at >= 0 {
-			shown = "..." + shown[at:] // what cannot be parsed may hold a password all the same
+			shown = "..." + shown[at:] // an unparsable DSN can still contain a password
 		}
-		v.wrong("clickhouse.dsn", shown, "is no address; use auto, embedded, off or clickhouse://user:password@host:9000/database")
+		v.wrong("clickhouse.dsn", shown, "must be auto, embedded, off or an address such as clickhouse://user:password@host:9000/database")
 	}
 }
 
@@ -262,13 +262,13 @@ func (c DeliveryConfig) validate(v *validator) {
 	between(v, "delivery.breakerMaxWait", c.BreakerMaxWait, c.BreakerWait, 24*time.Hour)
 	between(v, "delivery.parkLimit", c.ParkLimit, time.Second, 30*24*time.Hour)
 	if c.Hostname != "" && !regexp.MustCompile(`^[A-Za-z0-9.-]{1,253}$`).MatchString(c.Hostname) {
-		v.wrong("delivery.hostname", c.Hostname, "is no host name; write it like mail.example.com")
+		v.wrong("delivery.hostname", c.Hostname, "must be a host name such as mail.example.com")
 	}
 	between(v, "delivery.webhooksPerHour", c.WebhooksPerHour, 1, 10_000_000)
 	between(v, "delivery.maxHops", c.MaxHops, 1, 100)
 	for _, n := range c.AllowPrivate {
 		if _, err := netip.ParsePrefix(n); err != nil {
-			v.wrong("delivery.allowPrivate", n, "is no network; write it like 127.0.0.0/8 or 10.1.2.0/24")
+			v.wrong("delivery.allowPrivate", n, "must be a network in CIDR notation, such as 127.0.0.0/8 or 10.1.2.0/24")
 		}
 	}
 }
@@ -288,7 +288,7 @@ func (c SecretsConfig) validate(v *validator) {
 		v.wrong("secrets.masterKey", c.MasterKey, "cannot be used: "+err.Error())
 	}
 	if c.MasterKeyFile != "" {
-		v.wrong("secrets.masterKeyFile", c.MasterKeyFile, "is given beside secrets.masterKey; give one of the two")
+		v.wrong("secrets.masterKeyFile", c.MasterKeyFile, "cannot be combined with secrets.masterKey; remove one of them")
 	}
 }
 
@@ -297,7 +297,7 @@ func (c TracingConfig) validate(v *validator) {
 		return
 	}
 	if u, err := url.Parse(c.Endpoint); err != nil || u.Host == "" || u.User != nil || u.Scheme != "http" && u.Scheme != "https" {
-		v.wrong("tracing.endpoint", "...", "is no address; use auto, off, or one like http://127.0.0.1:4318; headers, such as a key, go into OTEL_EXPORTER_OTLP_HEADERS")
+		v.wrong("tracing.endpoint", "...", "must be auto, off or a URL such as http://127.0.0.1:4318; put credentials in OTEL_EXPORTER_OTLP_HEADERS")
 	}
 }
 
@@ -323,16 +323,16 @@ func (v *validator) oneOf(key, value string, allowed ...string) {
 	}
 }
 
-// storeSize refuses sizes in which not even a demo fits; 0 is as the disk allows.
+// storeSize rejects sizes that are too small even for a demo. Zero means automatic and is allowed.
 func (v *validator) storeSize(key string, value Size) {
 	if value != 0 {
 		between(v, key, value, 16<<20, 1<<50)
 	}
 }
 
-// between refuses a value outside least to most.
+// between rejects a value outside the inclusive range from least to most.
 func between[T int | Size | time.Duration](v *validator, key string, value, least, most T) {
 	if value < least || value > most {
-		v.wrong(key, value, fmt.Sprintf("is outside %v to %v", least, most))
+		v.wrong(key, value, fmt.Sprintf("must be between %v and %v", least, most))
 	}
 }

@@ -17,21 +17,21 @@ import (
 	"github.com/wedsync/wedsync/edge/input"
 )
 
-// The files in the data folder that hold what is made at the first start.
+// Names of the key files that a node generates in its data folder on first start.
 const (
 	APIKeyFile    = "api.key"
 	TokenKeyFile  = "ws.key"
 	MasterKeyFile = "master.key"
 )
 
-// keyMakers make what the files hold.
+// keyMakers maps each key file to the function that generates its content.
 var keyMakers = map[string]func() ([]byte, error){
 	APIKeyFile:    randomKey("wsk_"),
 	TokenKeyFile:  randomKey(""),
 	MasterKeyFile: registry.GenerateKey,
 }
 
-// nodeKeys are made at the first start where the configuration gives none.
+// nodeKeys holds the node's keys. A key that is not configured is generated on first start.
 type nodeKeys struct {
 	api   event.Secret
 	token []event.Secret // none in insecure mode
@@ -53,14 +53,14 @@ func openKeys(cfg Config) (nodeKeys, error) {
 	}
 	if k.token = cfg.WS.TokenKeys; len(k.token) == 0 && !cfg.WS.Insecure {
 		key := own(TokenKeyFile)
-		// Programs that read the file as it stands sign with its last newline, too.
+		// Also accept the key with its trailing newline, for programs that sign with the raw file contents.
 		k.token = []event.Secret{event.SecretOf(key), event.SecretOf(key + "\n")}
 	}
 	master := cfg.Secrets.MasterKey.Reveal()
 	if master == "" {
 		if cfg.Secrets.MasterKeyFile != "" {
 			master = get(cfg.Secrets.MasterKeyFile, func() ([]byte, error) {
-				return nil, fmt.Errorf("secrets.masterKeyFile: %s is not there", cfg.Secrets.MasterKeyFile)
+				return nil, fmt.Errorf("secrets.masterKeyFile: %s does not exist", cfg.Secrets.MasterKeyFile)
 			})
 		} else {
 			master = own(MasterKeyFile)
@@ -73,8 +73,8 @@ func openKeys(cfg Config) (nodeKeys, error) {
 	return k, err
 }
 
-// refuseLostKey fails where this node has no master key, and the one that it would get does not open what is in the
-// log: each event for an integration with such secrets would become a dead letter.
+// refuseLostKey returns an error if this node has no master key and the log contains secrets that the offered
+// key cannot decrypt. Starting with a new key would dead-letter every delivery to those integrations.
 func (n *Node) refuseLostKey(ctx context.Context, offered string) error {
 	if n.hasMasterKey() == nil {
 		return nil
@@ -103,19 +103,19 @@ func (n *Node) refuseLostKey(ctx context.Context, offered string) error {
 		return nil
 	}
 	path := filepath.Join(n.cfg.Data, MasterKeyFile)
-	return fmt.Errorf("%s is not there, and the log has secrets of %d integrations that were sealed with it: put the copy of it back, or another node's. "+
-		"If none is left, \"wedsync master-key add --file %s\" makes a new one; start the node with it, and set these secrets again", path, lost, path)
+	return fmt.Errorf("%s is missing, but the log contains secrets of %d integrations that were encrypted with it. Restore it from a backup or from another node. "+
+		"If no copy exists, run \"wedsync master-key add --file %s\" to create a new key, start the node, and set those secrets again", path, lost, path)
 }
 
-// keyFile returns what the file holds; where there is none it makes one, for its owner's eyes only,
-// with what generate returns.
+// keyFile returns the key stored at path. If the file does not exist, keyFile generates a key and saves it with
+// owner-only permissions.
 func keyFile(path string, generate func() ([]byte, error)) (string, error) {
 	text, err := ReadKey(path)
 	if err == nil {
 		if len(text) > 0 {
 			return string(text), nil
 		}
-		return "", fmt.Errorf("%s is empty; put its copy back, or remove it to have a new key made", path)
+		return "", fmt.Errorf("%s is empty; restore it from a backup, or delete it to generate a new key", path)
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
 		return "", err
@@ -127,7 +127,7 @@ func keyFile(path string, generate func() ([]byte, error)) (string, error) {
 	return string(key), file.Create(path, append(key, '\n'))
 }
 
-// ReadKey returns the key that a file holds, however an editor has saved it.
+// ReadKey returns the key stored in a file. It tolerates the encodings and white space that editors introduce.
 func ReadKey(path string) ([]byte, error) {
 	raw, err := os.ReadFile(path) // #nosec G304 -- the operator chooses the file
 	if err != nil {
@@ -135,12 +135,12 @@ func ReadKey(path string) ([]byte, error) {
 	}
 	text, err := input.Text(raw)
 	if err != nil {
-		return nil, fmt.Errorf("%s holds no key that wedsync has made; restore it", path) // and does not show what it holds
+		return nil, fmt.Errorf("%s does not contain a valid key; restore it from a backup", path) // err is omitted because it could quote the file
 	}
 	return bytes.TrimSpace(text), nil
 }
 
-// randomKey returns 32 random bytes in base64url after a prefix that tells people what they found.
+// randomKey returns a generator of keys that consist of an identifying prefix and 32 random bytes in base64url.
 func randomKey(prefix string) func() ([]byte, error) {
 	return func() ([]byte, error) {
 		var raw [32]byte

@@ -1,5 +1,6 @@
-// Package node puts the parts of wedsync together: Start runs what "wedsync serve" runs, inside any Go program.
-// A Config is written by hand, or read by ReadConfig from a file, the environment and flags.
+// Package node assembles a wedsync node from its components. [Start] runs the same node as "wedsync serve"
+// inside any Go program. Build a [Config] in code, or use [ReadConfig] to read one from a file, the environment
+// and flags.
 package node
 
 import (
@@ -38,7 +39,7 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// Node is the program that "wedsync serve" runs, and that tests and the demo run too:
+// Node is a running wedsync node. "wedsync serve", the demo and the tests all use this type.
 //
 //	        ┌─────────────────────── edge: http server ────────────────────────┐
 //	        │ /healthz /readyz /metrics   /api/webhooks   /connection/websocket │
@@ -55,27 +56,28 @@ import (
 //	                        │  └─ commands: peers ────┴─> other nodes
 //	                     sender ──> vendors
 //
-// Start opens what is below first and returns when the node serves. What runs on belongs to one run
-// group, which the first part that ends, or Close, brings down in order: clients, http,
-// alerts, actors, recorder, engine, membership. Then audit, registry, journal and peers are closed.
+// Start opens the components from the bottom up, and returns when the node is serving. All long-running tasks
+// belong to one run group. When a task stops or Close is called, the group shuts down in this order: clients,
+// HTTP, alerts, actors, recorder, ClickHouse engine, membership. The audit log, registry, journal and peers
+// close last.
 type Node struct {
-	// Its parts, for programs that have a node inside.
+	// These components are exported for programs that embed a node.
 	Journal  *journal.Journal
 	Registry *registry.Registry
 	Ingest   *ingest.Ingest
 	System   *actors.System
-	Metrics  *prometheus.Registry // what /metrics shows
+	Metrics  *prometheus.Registry // served at /metrics
 
 	cfg   Config
 	log   zerolog.Logger
 	level *level
 
-	ring      *cluster.Keyring // of a node that is alone: nil
-	gossip    *cluster.Gossip  // likewise
-	peers     *peers.Peers     // likewise
+	ring      *cluster.Keyring // nil on a single node
+	gossip    *cluster.Gossip  // nil on a single node
+	peers     *peers.Peers     // nil on a single node
 	rotation  *cluster.Rotation
 	members   membership
-	tracer    *tracing.Tracer // of a node that does not trace: nil
+	tracer    *tracing.Tracer // nil if tracing is off
 	keys      nodeKeys
 	audit     *audit.Log
 	types     *eventtypes.Catalogue
@@ -91,20 +93,20 @@ type Node struct {
 	alerts    *alerts.Evaluator
 	watch     *alerts.Watch
 	server    *edge.Server
-	addr      net.Addr // that the server listens on
+	addr      net.Addr // the address that the server listens on
 
 	group    run.Group
-	closers  []func(context.Context) // of what is open, in the order it was opened
+	closers  []func(context.Context) // one for each open component, in opening order
 	stop     chan struct{}           // closed by Close
 	stopOnce sync.Once
-	deadline func() context.Context // of stopping; begins when it is first asked for
-	done     chan struct{}          // closed when everything has ended
-	err      error                  // why; set before done is closed
+	deadline func() context.Context // the shutdown deadline, which starts on the first call
+	done     chan struct{}          // closed when the node has stopped
+	err      error                  // why the node stopped; set before done is closed
 }
 
-// Start runs a node and returns when it answers requests. Fields of cfg that are zero are at their defaults; if there
-// is a value that it cannot run with, the error names its key. If it fails, nothing is left running. ctx bounds starting
-// alone.
+// Start starts a node and returns when it is serving requests. Unset fields of cfg get their defaults, and an
+// invalid value causes an error that names its key. If Start fails, nothing is left running. ctx limits only
+// the startup; use [Node.Close] to stop the node.
 func Start(ctx context.Context, cfg Config) (*Node, error) {
 	cfg = cfg.WithDefaults()
 	var wrong []error
@@ -130,7 +132,7 @@ func newNode(cfg Config) *Node {
 	}
 }
 
-// start opens everything.
+// start opens all components and starts the run group.
 func (n *Node) start(ctx context.Context) error {
 	begun := time.Now()
 	n.deadline = sync.OnceValue(func() context.Context {
@@ -163,19 +165,20 @@ func (n *Node) start(ctx context.Context) error {
 	return nil
 }
 
-// URL is where the node answers, such as http://127.0.0.1:8080.
+// URL returns the node's base URL, such as http://127.0.0.1:8080.
 func (n *Node) URL() string { return "http://" + n.addr.String() }
 
-// Config is what the node runs with.
+// Config returns the configuration that the node was started with, including defaults.
 func (n *Node) Config() Config { return n.cfg }
 
-// APIKey is the administrator's.
+// APIKey returns the admin API key.
 func (n *Node) APIKey() event.Secret { return n.keys.api }
 
-// Analytics returns the store of the delivery records, or nil while there is no ClickHouse.
+// Analytics returns the store of delivery records, or nil while ClickHouse is unavailable.
 func (n *Node) Analytics() *analytics.Store { return n.records.Current() }
 
-// Ready returns when the node does all of its work, so that /readyz answers 200, and ClickHouse too where there is one.
+// Ready blocks until /readyz would return 200 and ClickHouse, if there is one, has finished starting. It
+// returns an error if the node stops or ctx is done first.
 func (n *Node) Ready(ctx context.Context) error {
 	look := time.NewTicker(10 * time.Millisecond)
 	defer look.Stop()
@@ -187,49 +190,52 @@ func (n *Node) Ready(ctx context.Context) error {
 		select {
 		case <-look.C:
 		case <-n.done:
-			return fmt.Errorf("the node has ended: %w", n.err)
+			return fmt.Errorf("the node has stopped: %w", n.err)
 		case <-ctx.Done():
 			return fmt.Errorf("the node is not ready: %s: %w", strings.Join(ready.Troubles(), "; "), ctx.Err())
 		}
 	}
 }
 
-// Done is closed when the node has ended, by Close or because a part that it cannot do without has.
+// Done returns a channel that is closed when the node has stopped, either through Close or because an essential
+// component failed.
 func (n *Node) Done() <-chan struct{} { return n.done }
 
-// Close ends the node in order within Config.Shutdown and returns why it ended: nil, unless a part failed. It may be
-// called twice.
+// Close shuts the node down gracefully within Config.Shutdown. It returns nil unless a component failed. It is
+// safe to call more than once.
 func (n *Node) Close() error {
 	n.stopOnce.Do(func() { close(n.stop) })
 	<-n.done
 	return n.err
 }
 
-// addParts hands what runs on to the run group. Interrupts are called one after the other, in the
-// order of adding, and each returns when its part has ended: so what uses others is added before them.
+// addParts adds the long-running tasks to the run group. The group interrupts them one at a time in the order
+// they were added, and each interrupt waits for its task to stop. A task must therefore come before its
+// dependencies.
 func (n *Node) addParts() {
-	n.addWatch() // first: what ends in order is no trouble
+	n.addWatch() // first, so that an orderly shutdown is not logged as unhealthy
 	n.group.Add(func() error { <-n.stop; return nil }, func(err error) {
 		n.log.Info().AnErr("because", err).Msg("stopping")
 		n.drain()
 		n.server.Drain()
 		n.stopOnce.Do(func() { close(n.stop) })
-		// Who waits for the log, as while it elects a leader, would do so elsewhere, too: most are served yet.
+		// Requests that are waiting for the log, as during a leader election, would wait on any other node too. Give
+		// them some time to succeed before rejecting them.
 		time.AfterFunc(n.cfg.Shutdown*2/5, n.Journal.StopWaiting)
 	})
-	n.addWaiting("admin page", n.admin.Shutdown) // before the server, which waits for those that it shows something live
-	n.addWaiting("clients", n.clients.Shutdown)  // likewise
+	n.addShutdown("admin page", n.admin.Shutdown) // before the HTTP server, which would wait for the page's live streams
+	n.addShutdown("clients", n.clients.Shutdown)  // likewise for WebSocket clients
 	n.group.Add(n.server.Wait, func(error) {
-		// Whatever a slow request takes is missing for calls to vendors: they have half of the time at least.
+		// Limit slow requests to half of the shutdown time, so that vendor calls get at least the other half.
 		end, _ := n.deadline().Deadline()
 		ctx, cancel := context.WithDeadline(n.deadline(), end.Add(-n.cfg.Shutdown/2))
 		defer cancel()
 		n.warn("http", n.server.Shutdown(ctx))
 	})
 	n.addAlerts()
-	n.addLed(noticesLease, n.System.TellFailures)
-	n.addLed(outagesLease, n.System.TellOutages)
-	n.addWaiting("actors", n.System.Stop)
+	n.addLeaderTask(noticesLease, n.System.TellFailures)
+	n.addLeaderTask(outagesLease, n.System.TellOutages)
+	n.addShutdown("actors", n.System.Stop)
 	n.records.AddTo(&n.group)
 	if n.gossip != nil {
 		ended := make(chan struct{})
@@ -238,21 +244,21 @@ func (n *Node) addParts() {
 	}
 }
 
-// addWaiting adds a part that works by itself until it is shut down.
-func (n *Node) addWaiting(name string, shutdown func(context.Context) error) {
+// addShutdown adds a component that runs in the background until shutdown is called.
+func (n *Node) addShutdown(name string, shutdown func(context.Context) error) {
 	ended := make(chan struct{})
 	n.group.Add(func() error { <-ended; return nil }, func(error) {
 		if err := shutdown(n.deadline()); err != nil {
-			n.log.Warn().Err(err).Str("part", name).Msg("did not end in time")
+			n.log.Warn().Err(err).Str("part", name).Msg("component did not stop in time")
 		}
 		close(ended)
 	})
 }
 
-// CloseTimeout is for each of what is closed in the end, when the deadline for calls is over.
+// CloseTimeout is how long each component gets to close in the last phase of a shutdown, after Config.Shutdown.
 const CloseTimeout = 10 * time.Second
 
-// closeParts closes what was opened, the last first.
+// closeParts closes the open components in reverse order.
 func (n *Node) closeParts() {
 	for _, f := range slices.Backward(n.closers) {
 		ctx, cancel := context.WithTimeout(context.Background(), CloseTimeout)
@@ -266,9 +272,9 @@ func (n *Node) onClose(f func(context.Context)) { n.closers = append(n.closers, 
 
 func (n *Node) part(name string) zerolog.Logger { return n.log.With().Str("part", name).Logger() }
 
-// warn logs what closing a part returned.
+// warn logs an error from closing a component.
 func (n *Node) warn(part string, err error) {
 	if err != nil && !errors.Is(err, context.Canceled) {
-		n.log.Warn().Err(err).Str("part", part).Msg("closing")
+		n.log.Warn().Err(err).Str("part", part).Msg("failed to close component")
 	}
 }

@@ -27,12 +27,12 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// openSelf finds the node's name.
+// openSelf determines the node's name and registers the process metrics.
 func (n *Node) openSelf(context.Context) error {
 	if n.cfg.Node.Name == "" {
 		host, err := os.Hostname()
 		if err != nil {
-			return fmt.Errorf("the host's name is not known (%w); give node.name", err)
+			return fmt.Errorf("cannot determine the host name (%w); set node.name", err)
 		}
 		n.cfg.Node.Name = nameFrom(host)
 	}
@@ -52,7 +52,7 @@ func (n *Node) openKeys(ctx context.Context) error {
 	return err
 }
 
-// nameFrom makes a node's name of a host's, in which dots and others are not allowed.
+// nameFrom converts a host name to a node name, replacing characters that are not allowed, such as dots.
 func nameFrom(host string) string {
 	name := strings.Map(func(r rune) rune {
 		if event.CheckID(string(r)) != nil {
@@ -63,7 +63,7 @@ func nameFrom(host string) string {
 	return name[:min(len(name), event.MaxSegmentBytes)]
 }
 
-// logConfig is the log's configuration; the keyring of a cluster is open.
+// logConfig returns the journal's configuration. In a cluster, the keyring must already be open.
 func (n *Node) logConfig() journal.Config {
 	c := journal.Config{
 		Node: n.cfg.Node.Name, URL: n.cfg.Log.URL, Shards: n.cfg.Log.Shards, SyncAlways: n.cfg.Log.SyncAlways,
@@ -81,7 +81,7 @@ func (n *Node) logConfig() journal.Config {
 	return c
 }
 
-// LogFolder in the data folder is the embedded log's.
+// LogFolder is the subfolder of the data folder that stores the embedded log.
 const LogFolder = "log"
 
 func (n *Node) openJournal(ctx context.Context) error {
@@ -93,7 +93,7 @@ func (n *Node) openJournal(ctx context.Context) error {
 	if n.gossip == nil {
 		return nil
 	}
-	n.gossip.SetHolding() // one that is started empty counts on those that hold the log
+	n.gossip.SetHolding() // nodes that start empty wait for the nodes that have log data
 	return n.peers.UseLog(n.Journal)
 }
 
@@ -117,7 +117,7 @@ func (n *Node) openRegistry(ctx context.Context) error {
 	return nil
 }
 
-// openIngress opens the ways in: for everybody's events, and for vendors' webhooks.
+// openIngress opens the components that accept events and vendor webhooks.
 func (n *Node) openIngress(ctx context.Context) error {
 	var err error
 	config, err := n.Journal.KV(ctx, "config")
@@ -206,7 +206,7 @@ func (n *Node) openAPI(ctx context.Context) error {
 	return err
 }
 
-// openAdmin opens the admin page, before the API that it asks.
+// openAdmin creates the admin page. It calls the API, so openAPI must run first.
 func (n *Node) openAdmin(context.Context) error {
 	var err error
 	n.admin, err = admin.New(admin.Config{
@@ -219,7 +219,7 @@ func (n *Node) openAdmin(context.Context) error {
 	return nil
 }
 
-// fullHostname is this machine's name if it is one that others can know it by.
+// fullHostname returns this machine's host name if it is fully qualified, and "" otherwise.
 func fullHostname() string {
 	name, err := os.Hostname()
 	if err != nil || !strings.Contains(name, ".") {
@@ -228,7 +228,7 @@ func fullHostname() string {
 	return name
 }
 
-// openActors starts the actors. They take shards at once, before anybody can publish.
+// openActors starts the actors. They begin to acquire shards immediately, before the node accepts events.
 func (n *Node) openActors(context.Context) error {
 	d := n.cfg.Delivery
 	allow, err := networks("delivery.allowPrivate", d.AllowPrivate)
@@ -294,7 +294,7 @@ func (n *Node) openClients(ctx context.Context) error {
 	return nil
 }
 
-// proxies are those whose word on where a request comes from counts, for whatever it asks.
+// proxies returns the networks whose X-Forwarded-For header is trusted, on every kind of request.
 func (n *Node) proxies() ([]netip.Prefix, error) {
 	return networks("ws.trustedProxies", n.cfg.WS.TrustedProxies)
 }
@@ -311,7 +311,7 @@ func networks(key string, texts []string) ([]netip.Prefix, error) {
 	return all, nil
 }
 
-// openServer begins to serve; everything is there by now.
+// openServer starts the HTTP server. All other components must be open.
 func (n *Node) openServer(ctx context.Context) error {
 	proxies, err := n.proxies()
 	if err != nil {
@@ -338,10 +338,10 @@ func (n *Node) openServer(ctx context.Context) error {
 	return nil
 }
 
-// otherConns are connections besides those of WebSocket clients.
+// otherConns is the number of connections allowed in addition to WebSocket clients.
 const otherConns = 2000
 
-// checks are what /readyz tells of.
+// checks returns the health checks that /readyz reports.
 func (n *Node) checks() []edge.Check {
 	checks := []edge.Check{
 		{Name: "log", Vital: true, State: func(ctx context.Context) string {
@@ -356,19 +356,19 @@ func (n *Node) checks() []edge.Check {
 		}},
 		{Name: "shards", Vital: true, State: func(context.Context) string {
 			if held, wanted := n.System.Ready(); held != wanted {
-				return fmt.Sprintf("%d of %d are held", held, wanted)
+				return fmt.Sprintf("%d of %d are owned", held, wanted)
 			}
 			return ""
 		}},
 		{Name: "space", State: func(ctx context.Context) string {
-			fills, _ := n.Journal.Fills(ctx) // of a log that does not answer, "log" tells
+			fills, _ := n.Journal.Fills(ctx) // the "log" check reports an unreachable log
 			return spaceTrouble(fills, n.cfg.ClickHouse.DSN)
 		}},
 		{Name: "disk", State: func(context.Context) string { return diskTrouble(n.Journal.DiskLow()) }},
 		{Name: "clickhouse", State: func(context.Context) string { return n.records.Trouble() }},
 	}
 	if n.gossip != nil {
-		checks = append(checks, edge.Check{Name: "copies", State: n.copiesTrouble})
+		checks = append(checks, edge.Check{Name: "copies", State: n.replicaTrouble})
 	}
 	return checks
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/recording"
 )
 
-// openRecording makes what brings records to ClickHouse; addParts runs it.
+// openRecording creates the component that writes records to ClickHouse. addParts starts it.
 func (n *Node) openRecording(context.Context) error {
 	c := n.cfg.ClickHouse
 	n.records = recording.New(recording.Config{

@@ -11,8 +11,8 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// Reload has the log level and the alerts' settings of another configuration count from now on, and logs the keys of what
-// else has changed: that waits for a restart.
+// Reload applies the log level and alert settings of cfg to the running node. It logs the keys of any other
+// changed settings, which take effect only after a restart.
 func (n *Node) Reload(cfg Config) {
 	cfg = cfg.WithDefaults()
 	cfg.Node.Name = cmp.Or(cfg.Node.Name, n.cfg.Node.Name)
@@ -25,10 +25,10 @@ func (n *Node) Reload(cfg Config) {
 			waiting = append(waiting, key)
 		}
 	}
-	n.log.Info().Strs("wait_for_restart", waiting).Msg("the configuration is read again")
+	n.log.Info().Strs("wait_for_restart", waiting).Msg("configuration reloaded")
 }
 
-// changedKeys are those that two configurations have different values of.
+// changedKeys returns the keys whose values differ between a and b.
 func changedKeys(a, b Config) (changed []string) {
 	for _, key := range slices.Sorted(maps.Keys(configKeys())) {
 		if !reflect.DeepEqual(a.value(key), b.value(key)) {
@@ -52,21 +52,21 @@ func (c Config) value(key string) any {
 	return v.Interface()
 }
 
-// level is from which one on the node logs.
+// level is the node's minimum log level, which can change while the node runs.
 type level struct{ least atomic.Int32 }
 
 func (l *level) set(name string) {
 	least, err := zerolog.ParseLevel(name)
-	if err != nil { // Validate saw to it that there is none
+	if err != nil { // Validate has already rejected unknown levels
 		least = zerolog.InfoLevel
 	}
 	l.least.Store(int32(least))
 }
 
-// Sample implements zerolog.Sampler: what is not logged costs nothing.
+// Sample implements zerolog.Sampler. It drops messages below the level before they are built.
 func (l *level) Sample(of zerolog.Level) bool { return int32(of) >= l.least.Load() }
 
-// Run implements zerolog.Hook, for the parts that have a sampler of their own.
+// Run implements zerolog.Hook. It enforces the level for components that replace the sampler.
 func (l *level) Run(e *zerolog.Event, of zerolog.Level, _ string) {
 	if !l.Sample(of) {
 		e.Discard()

@@ -12,8 +12,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Restore makes the log of a node with this configuration, before it starts for the first time. The backup is told of
-// as from.
+// Restore creates a node's log from a backup, before the node's first start. The from argument names the backup
+// in the audit log.
 func Restore(ctx context.Context, cfg Config, from string, backup journal.Restore) (journal.Manifest, error) {
 	n := newNode(cfg)
 	if err := n.openSelf(ctx); err != nil {
@@ -32,7 +32,8 @@ func Restore(ctx context.Context, cfg Config, from string, backup journal.Restor
 	return journal.RestoreLog(ctx, n.logConfig(), backup)
 }
 
-// hasMasterKey fails where the secrets in the backup could not be read: a node would make a new key.
+// hasMasterKey returns an error if the node has no master key. Such a node would generate a new key, which
+// could not decrypt existing secrets.
 func (n *Node) hasMasterKey() error {
 	if n.cfg.Secrets.MasterKey.Reveal() != "" || n.cfg.Secrets.MasterKeyFile != "" {
 		return nil
@@ -40,12 +41,12 @@ func (n *Node) hasMasterKey() error {
 	path := filepath.Join(n.cfg.Data, MasterKeyFile)
 	_, err := os.Stat(path)
 	if errors.Is(err, os.ErrNotExist) {
-		err = fmt.Errorf("%s is not there; put %s, %s and %s of the node that was backed up into that folder first", path, MasterKeyFile, APIKeyFile, TokenKeyFile)
+		err = fmt.Errorf("%s is missing; first copy %s, %s and %s from the backed-up node into that folder", path, MasterKeyFile, APIKeyFile, TokenKeyFile)
 	}
 	return err
 }
 
-// finishRestore gives the nodes of a cluster the keys, and records what was done.
+// finishRestore shares the keys with the other nodes of a cluster, and writes an audit record.
 func (n *Node) finishRestore(ctx context.Context, j *journal.Journal, from string) error {
 	n.Journal = j
 	if err := n.shareKeys(ctx); err != nil {

@@ -12,8 +12,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// sharedKeys are what the nodes of a cluster must have alike, by the file that a node keeps each in. The
-// first node puts them into the log, sealed with the cluster key, and the others take them from there.
+// sharedKeys maps key file names to the keys that all nodes of a cluster must share. The first node stores them
+// in the log, encrypted with the cluster key, and the other nodes read them from there.
 type sharedKeys map[string]string
 
 const (
@@ -22,7 +22,8 @@ const (
 	sharedPurpose = "wedsync keys"
 )
 
-// shareKeys gives the node the cluster's keys for files that it lacks, or gives the cluster this node's.
+// shareKeys writes this node's missing key files from the cluster's keys. If the cluster has no keys yet, it
+// stores this node's keys.
 func (n *Node) shareKeys(ctx context.Context) error {
 	if n.ring == nil {
 		return nil
@@ -41,7 +42,7 @@ func (n *Node) shareKeys(ctx context.Context) error {
 		if err == nil {
 			return keys.keep(n.cfg.Data, func(name string) {
 				n.log.Warn().Str("file", filepath.Join(n.cfg.Data, name)).
-					Msg("this node's key is another one than the cluster's; remove the file to take the cluster's at the next start")
+					Msg("this node's key differs from the cluster's; delete the file to adopt the cluster's key at the next start")
 			})
 		}
 		if !errors.Is(err, journal.ErrNotFound) {
@@ -56,7 +57,7 @@ func (n *Node) shareKeys(ctx context.Context) error {
 	}
 }
 
-// readShared returns the cluster's keys, and seals them anew where the cluster key has changed.
+// readShared returns the cluster's keys, and re-encrypts them if the cluster key has changed.
 func (n *Node) readShared(ctx context.Context, bucket *journal.Bucket) (sharedKeys, error) {
 	v, err := bucket.Get(ctx, sharedKey)
 	if err != nil {
@@ -68,7 +69,7 @@ func (n *Node) readShared(ctx context.Context, bucket *journal.Bucket) (sharedKe
 	}
 	var keys sharedKeys
 	if err := json.Unmarshal(plain, &keys); err != nil {
-		return nil, fmt.Errorf("the cluster's keys cannot be read: %w", err)
+		return nil, fmt.Errorf("cannot decode the cluster's keys: %w", err)
 	}
 	if !primary {
 		err = n.writeShared(ctx, bucket, keys, v.Revision)
@@ -92,7 +93,7 @@ func (n *Node) writeShared(ctx context.Context, bucket *journal.Bucket, keys sha
 	return err
 }
 
-// generateShared returns what the folder has, and new keys for the rest.
+// generateShared returns the keys found in dir, and generates the missing ones.
 func generateShared(dir string) (sharedKeys, error) {
 	keys := sharedKeys{}
 	for name, generate := range keyMakers {
@@ -108,11 +109,12 @@ func generateShared(dir string) (sharedKeys, error) {
 	return keys, nil
 }
 
-// keep writes the files that are missing; differs is told of those that hold something else.
+// keep writes the key files that are missing, and calls differs for each existing file that has a different
+// key.
 func (k sharedKeys) keep(dir string, differs func(name string)) error {
 	for name, key := range k {
 		if _, known := keyMakers[name]; !known {
-			continue // of a newer release
+			continue // a key that only a newer release uses
 		}
 		had, err := keyFile(filepath.Join(dir, name), func() ([]byte, error) { return []byte(key), nil })
 		if err != nil {

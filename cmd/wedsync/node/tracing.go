@@ -19,22 +19,23 @@ import (
 	"github.com/wedsync/wedsync/actors/tracing"
 )
 
-// What tracing.endpoint can be besides an address.
+// Special values of tracing.endpoint.
 const (
-	tracingAuto = "auto" // as the variables of OpenTelemetry say; off where they name no endpoint
+	tracingAuto = "auto" // follow the OTEL_ variables; off if they set no endpoint
 	tracingOff  = "off"
 )
 
-// What OTEL_EXPORTER_OTLP_PROTOCOL can be (opentelemetry.io/docs/specs/otel/protocol/exporter).
+// Supported values of OTEL_EXPORTER_OTLP_PROTOCOL (opentelemetry.io/docs/specs/otel/protocol/exporter).
 const (
 	otlpHTTP = "http/protobuf"
 	otlpGRPC = "grpc"
 )
 
-// maxSpanValue bounds a text in a span, of which senders and vendors choose some. In characters.
+// maxSpanValue limits the characters in a span attribute, because publishers and vendors control some of the
+// values.
 const maxSpanValue = 512
 
-// openTracing begins to trace, where that is configured. The collector need not be there.
+// openTracing starts tracing if it is configured. The collector does not have to be reachable.
 func (n *Node) openTracing(ctx context.Context) error {
 	endpoint := n.cfg.Tracing.Endpoint
 	if endpoint == tracingAuto && !otelConfigured(os.Getenv) {
@@ -47,7 +48,7 @@ func (n *Node) openTracing(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("tracing: %w", err)
 	}
-	// What the environment says of the service comes last, so it counts.
+	// The environment comes last, so that it overrides these attributes.
 	self, err := resource.New(ctx, resource.WithTelemetrySDK(), resource.WithAttributes(
 		attribute.String("service.name", "wedsync"), attribute.String("service.version", ReadVersion().Version),
 		attribute.String("service.instance.id", n.cfg.Node.Name)), resource.WithFromEnv())
@@ -68,14 +69,14 @@ func (n *Node) openTracing(ctx context.Context) error {
 	return nil
 }
 
-// otelConfigured tells whether the environment names a collector, and does not switch tracing off.
+// otelConfigured reports whether the environment sets a collector and does not disable tracing.
 func otelConfigured(getenv func(string) string) bool {
 	return (getenv("OTEL_EXPORTER_OTLP_ENDPOINT") != "" || getenv("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT") != "") &&
 		getenv("OTEL_SDK_DISABLED") != "true" && !slices.Contains([]string{"none", "console"}, getenv("OTEL_TRACES_EXPORTER"))
 }
 
-// newSpanExporter returns the official exporter of the protocol that the environment names, which reads the
-// rest of what that says: headers, certificates, time-out, compression.
+// newSpanExporter returns the OpenTelemetry exporter for the protocol set in the environment. The exporter
+// reads its headers, certificates, timeout and compression from the environment too.
 func newSpanExporter(ctx context.Context, endpoint string, getenv func(string) string) (sdktrace.SpanExporter, error) {
 	protocol := getenv("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL")
 	if protocol == "" {
@@ -95,24 +96,24 @@ func newSpanExporter(ctx context.Context, endpoint string, getenv func(string) s
 		}
 		return otlptracegrpc.New(ctx, options...)
 	}
-	return nil, fmt.Errorf("OTEL_EXPORTER_OTLP_PROTOCOL %q is not spoken here; use %s or %s", protocol, otlpHTTP, otlpGRPC)
+	return nil, fmt.Errorf("OTEL_EXPORTER_OTLP_PROTOCOL %q is not supported; use %s or %s", protocol, otlpHTTP, otlpGRPC)
 }
 
-// spanCounts tells of spans: those that ended and were neither sent nor lost were dropped, since more came than
-// could be sent, or wait.
+// spanCounts counts spans by state. A span that ended but was neither sent nor lost is still queued, or was
+// dropped because the queue was full.
 type spanCounts struct {
 	ended, sent, lost prometheus.Counter
 }
 
 func newSpanCounts(reg prometheus.Registerer) spanCounts {
 	spans := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "wedsync_trace_spans_total", Help: "Spans of sampled traces: ended here; sent to the collector; lost, since it did not take them.",
+		Name: "wedsync_trace_spans_total", Help: "Sampled spans by state: ended on this node, sent to the collector, or lost because the export failed.",
 	}, []string{"state"})
 	reg.MustRegister(spans)
 	return spanCounts{spans.WithLabelValues("ended"), spans.WithLabelValues("sent"), spans.WithLabelValues("lost")}
 }
 
-// countedSpans counts what ends.
+// countedSpans is a span processor that counts ended spans.
 type countedSpans struct {
 	sdktrace.SpanProcessor
 	counts spanCounts
@@ -124,7 +125,7 @@ func (p countedSpans) OnEnd(s sdktrace.ReadOnlySpan) {
 	p.SpanProcessor.OnEnd(s)
 }
 
-// spanExporter counts what is sent, and says once that it fails and once that it works again.
+// spanExporter counts exported spans. It logs once when exports start to fail, and once when they recover.
 type spanExporter struct {
 	sdktrace.SpanExporter
 	counts spanCounts
@@ -132,19 +133,19 @@ type spanExporter struct {
 	away   atomic.Bool
 }
 
-// ExportSpans implements sdktrace.SpanExporter. It does not fail: nobody but it has anything to say of that.
+// ExportSpans implements sdktrace.SpanExporter. It always returns nil, because it logs failures itself.
 func (e *spanExporter) ExportSpans(ctx context.Context, spans []sdktrace.ReadOnlySpan) error {
 	err := e.SpanExporter.ExportSpans(ctx, spans)
 	switch {
 	case err != nil:
 		e.counts.lost.Add(float64(len(spans)))
 		if !e.away.Swap(true) {
-			e.log.Warn().Err(err).Msg("traces cannot be sent; their spans are lost until it works again")
+			e.log.Warn().Err(err).Msg("cannot export traces; spans are dropped until the collector is available")
 		}
 	default:
 		e.counts.sent.Add(float64(len(spans)))
 		if e.away.Swap(false) {
-			e.log.Info().Msg("traces are sent again")
+			e.log.Info().Msg("trace export recovered")
 		}
 	}
 	return nil

@@ -8,22 +8,23 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// source is the release that this source is for. deploy/package/release.sh reads it, too. Raise it before the next release.
+// source is the release that this source tree belongs to. deploy/package/release.sh reads it too. Increase it
+// before the next release.
 const source = "v1.0.0"
 
-// Version says which program this is.
+// Version identifies a build of wedsync.
 type Version struct {
-	Version  string `json:"version"` // of the release; it ends in "+dev" where the program was built from a commit without a tag
+	Version  string `json:"version"` // ends in "+dev" if the build is from an untagged commit
 	Revision string `json:"revision,omitempty"`
-	Time     string `json:"time,omitempty"` // of the revision
+	Time     string `json:"time,omitempty"` // commit time of the revision
 	Modified bool   `json:"modified,omitempty"`
 	Go       string `json:"go"`
 }
 
-// What a release says of itself, as the go command does not know it there: -X in -ldflags sets them.
+// Release builds set these variables with -ldflags -X, because the go command has no version information there.
 var release, revision, committed string
 
-// ReadVersion returns what the go command, or who built a release, wrote into the binary.
+// ReadVersion returns the version that the go command or the release build embedded in the binary.
 func ReadVersion() Version {
 	info, ok := debug.ReadBuildInfo()
 	switch {
@@ -35,12 +36,12 @@ func ReadVersion() Version {
 	return versionOf(info)
 }
 
-// untagged is how the go command names a commit without a tag: by its time and the begin of its hash (go.dev/ref/mod#pseudo-versions).
+// untagged matches the commit time and hash prefix in a pseudo-version (go.dev/ref/mod#pseudo-versions).
 var untagged = regexp.MustCompile(`[-.](\d{14})-([0-9a-f]{12})(\+dirty)?$`)
 
 func versionOf(info *debug.BuildInfo) Version {
 	self := &info.Main
-	for _, m := range info.Deps { // of a program that has a node inside
+	for _, m := range info.Deps { // wedsync is a dependency when another program embeds a node
 		if m.Path == "github.com/wedsync/wedsync" {
 			self = m
 		}
@@ -83,10 +84,10 @@ func (v Version) String() string {
 	return text + " " + v.Go
 }
 
-// metric tells Prometheus which version a node runs, by its labels.
+// metric returns a gauge whose labels describe the build.
 func (v Version) metric() prometheus.Collector {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "wedsync_build_info", Help: "1; the labels say which program the node runs.",
+		Name: "wedsync_build_info", Help: "Always 1. The labels identify the build that the node runs.",
 		ConstLabels: prometheus.Labels{"version": v.Version, "revision": v.Revision, "time": v.Time, "go": v.Go},
 	}, func() float64 { return 1 })
 }

@@ -1,4 +1,4 @@
-// Package file writes files that are there whole or not at all, for their owner's eyes only.
+// Package file writes files atomically, with permissions for their owner only.
 package file
 
 import (
@@ -7,19 +7,19 @@ import (
 	"path/filepath"
 )
 
-// Create writes a file that is not there yet, and makes its folder. If there is one it fails with os.ErrExist.
+// Create writes a new file, creating its directory if necessary. It fails with os.ErrExist if the file exists.
 func Create(path string, text []byte) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o750); err != nil {
 		return err
 	}
-	// A link fails where a rename would overwrite what another process made meanwhile.
+	// Unlike a rename, a link fails if another process has created the file in the meantime.
 	return write(path, text, os.Link)
 }
 
-// Replace puts a file in the place of another, if there is one.
+// Replace writes a file, replacing any existing one.
 func Replace(path string, text []byte) error { return write(path, text, os.Rename) }
 
-// write writes a file beside the path and then puts it there.
+// write writes a temporary file in the same directory, and then calls put to move it to path.
 func write(path string, text []byte, put func(from, to string) error) error {
 	f, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*") // mode 0600
 	if err != nil {

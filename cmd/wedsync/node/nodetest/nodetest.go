@@ -1,4 +1,4 @@
-// Package nodetest runs a wedsync node inside the tests of a program that works with one.
+// Package nodetest runs a wedsync node inside the tests of another program.
 package nodetest
 
 import (
@@ -9,9 +9,9 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
-// Start runs a node that ends with the test: in an empty folder, on a free port of 127.0.0.1, without ClickHouse. It may
-// call vendors on this machine, such as an httptest.Server. It returns when the node is ready. change, if there is one,
-// has the last word on the configuration.
+// Start starts a node, waits until it is ready, and stops it when the test ends. The node uses a temporary
+// folder, a free port on 127.0.0.1 and no ClickHouse. It can call vendors on this machine, such as an
+// httptest.Server. The optional change functions modify the configuration before the node starts.
 func Start(tb testing.TB, change ...func(*node.Config)) *node.Node {
 	tb.Helper()
 	c := node.Config{Data: tb.TempDir(), Logger: zerolog.New(zerolog.NewTestWriter(tb))}

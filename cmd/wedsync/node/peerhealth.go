@@ -9,13 +9,14 @@ import (
 	"github.com/wedsync/wedsync/edge"
 )
 
-// troublesKind is the request by which a node asks another one which of its components are not well.
+// troublesKind is the peer request that asks a node for its unhealthy components.
 const troublesKind = "node.troubles"
 
-// troublesWait is how long others have to answer. Who asks has other questions, too, and a node that hangs must not take their time.
+// troublesWait is how long other nodes have to respond. It is short, so that a hung node does not delay the API
+// request that needs the result.
 const troublesWait = 250 * time.Millisecond
 
-// answerTroubles has other nodes told how this one does, now that it knows.
+// answerTroubles starts to serve this node's health to other nodes.
 func (n *Node) answerTroubles() {
 	if n.peers != nil {
 		n.peers.Handle(troublesKind, func(ctx context.Context, _ string, _ []byte) ([]byte, error) {
@@ -24,7 +25,7 @@ func (n *Node) answerTroubles() {
 	}
 }
 
-// troublesOf says why components are not well, by their names.
+// troublesOf maps the name of each unhealthy component to its detail message.
 func troublesOf(r edge.Readiness) map[string]string {
 	all := map[string]string{}
 	for name, c := range r.Components {
@@ -35,8 +36,8 @@ func troublesOf(r edge.Readiness) map[string]string {
 	return all
 }
 
-// troubles asks all nodes which of their components are not well. Those that do not answer, or are of an older release, are
-// missing.
+// troubles returns the unhealthy components of each node. It omits nodes that do not respond or that run an
+// older release.
 func (n *Node) troubles(ctx context.Context) map[string]map[string]string {
 	ctx, cancel := context.WithTimeout(ctx, troublesWait)
 	defer cancel()

@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/edge/portal"
 )
 
-// openGuests opens what the API knows of those who are signed in, and of those who come to the portal by a link.
+// openGuests opens the session store, which holds admin sign-ins and portal visits, and the portal's calendars.
 func (n *Node) openGuests(ctx context.Context) error {
 	answers, err := n.Journal.KV(ctx, "answers")
 	if err != nil {
@@ -30,7 +30,7 @@ func (n *Node) openGuests(ctx context.Context) error {
 	return nil
 }
 
-// openPortal opens the page of suppliers and couples, before the API that it asks.
+// openPortal creates the portal for suppliers and couples. It calls the API, so openAPI must run first.
 func (n *Node) openPortal(ctx context.Context) error {
 	answers, err := n.Journal.KV(ctx, "answers")
 	if err != nil {

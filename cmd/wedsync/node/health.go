@@ -13,13 +13,13 @@ import (
 )
 
 const (
-	// watchEvery is how often the node looks at its own readiness.
+	// watchEvery is how often the node checks its own readiness.
 	watchEvery = 5 * time.Second
-	// nearlyFull is the share of a part of the log from which on people are told.
+	// nearlyFull is the fill ratio at which a part of the log is reported as nearly full.
 	nearlyFull = 0.8
 )
 
-// addWatch adds what writes into the node's own log that a component is not well, or is well again.
+// addWatch adds a task that logs each change in a component's health.
 func (n *Node) addWatch() {
 	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan struct{})
@@ -44,24 +44,24 @@ func (n *Node) addWatch() {
 				switch {
 				case c.Status == before || before == "" && c.Status == "ok":
 				case c.Status == "ok":
-					n.log.Info().Str("component", name).Msg("this component is well again")
+					n.log.Info().Str("component", name).Msg("component is healthy again")
 				default:
-					n.log.Warn().Str("component", name).Str("status", c.Status).Str("detail", c.Detail).Msg("this component is not well")
+					n.log.Warn().Str("component", name).Str("status", c.Status).Str("detail", c.Detail).Msg("component is unhealthy")
 				}
 			}
 		}
 	}, func(error) { stop(); <-ended })
 }
 
-// nearlyFullOf are the parts of the log that people are told of. Without ClickHouse, as configured, that of the records always
-// is nearly full, and keeps the newest.
+// nearlyFullOf returns the parts of the log that are nearly full. It omits the records if ClickHouse is turned
+// off, because that part is then expected to stay full and drop its oldest entries.
 func nearlyFullOf(fills []journal.Fill, clickhouse string) []journal.Fill {
 	return slices.DeleteFunc(slices.Clone(fills), func(f journal.Fill) bool {
 		return f.Ratio < nearlyFull || f.Part == "records" && clickhouse == ClickHouseOff
 	})
 }
 
-// howFull says how full a part of the log is, and what comes of it.
+// howFull describes how full a part of the log is, and what happens when it fills up.
 func howFull(f journal.Fill) string {
 	then := "refuses new entries"
 	if f.GivesWay {
@@ -79,28 +79,28 @@ func spaceTrouble(fills []journal.Fill, clickhouse string) string {
 	return strings.Join(all, ". ")
 }
 
-// diskTrouble says that a disk has little room left; "" where it has enough.
+// diskTrouble describes a disk that is low on space. It returns "" if low is false.
 func diskTrouble(left, least int64, low bool) string {
 	if !low {
 		return ""
 	}
-	return fmt.Sprintf("%d MiB are left; with less than %d MiB, no new events are stored", left>>20, least>>20)
+	return fmt.Sprintf("%d MiB of disk space left; new events are rejected below %d MiB", left>>20, least>>20)
 }
 
-// filling are the parts of the log that are nearly full, as incidents tell them.
+// filling returns the nearly full parts of the log, for incident reports.
 func (n *Node) filling(ctx context.Context) (all []alerts.Filling) {
-	fills, _ := n.Journal.Fills(ctx) // of a log that does not answer, others tell
+	fills, _ := n.Journal.Fills(ctx) // an unreachable log is reported as a separate incident
 	for _, f := range nearlyFullOf(fills, n.cfg.ClickHouse.DSN) {
 		all = append(all, alerts.Filling{
-			ID: "space:" + f.Part, What: "the log's part for " + cmp.Or(partNames()[f.Part], f.Part), How: howFull(f), Refuses: f.Full && f.Part == "events",
+			ID: "space:" + f.Part, What: "log storage for " + cmp.Or(partNames()[f.Part], f.Part), How: howFull(f), Refuses: f.Full && f.Part == "events",
 		})
 	}
 	return all
 }
 
-// partNames are what people call parts of the log.
+// partNames returns display names for the parts of the log.
 func partNames() map[string]string {
 	return map[string]string{
-		"work": "waiting deliveries", "dead": "failed deliveries", "config": "the configuration", "seen": "ids of webhooks", "answers": "answers to repeated requests",
+		"work": "pending deliveries", "dead": "dead letters", "config": "the configuration", "seen": "webhook IDs", "answers": "idempotent responses",
 	}
 }

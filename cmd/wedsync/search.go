@@ -12,15 +12,15 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// findFlags say which part of what ClickHouse has is wanted.
+// findFlags select a time range and a page of a ClickHouse search.
 type findFlags struct {
-	Since string `help:"A time in RFC 3339, or how long ago, such as 24h or 7d. Default: all that is kept." placeholder:"TIME"`
-	Until string `help:"The same, for where it ends. Default: now." placeholder:"TIME"`
-	After string `help:"Begin behind this cursor, which the page before ended with." placeholder:"CURSOR"`
-	Limit int    `help:"At most so many." default:"50"`
+	Since string `help:"Start of the period: an RFC 3339 time, or an age such as 24h or 7d. Default: no limit." placeholder:"TIME"`
+	Until string `help:"End of the period, in the same format. Default: now." placeholder:"TIME"`
+	After string `help:"Continue from the cursor that the previous page printed." placeholder:"CURSOR"`
+	Limit int    `help:"Maximum number of results." default:"50"`
 }
 
-// query makes a query of the flags and of filters, leaving out what is empty.
+// query builds a URL query from the flags and filters, omitting empty values.
 func (f findFlags) query(filters map[string]string) url.Values {
 	q := url.Values{"limit": {strconv.Itoa(f.Limit)}}
 	for name, v := range map[string]string{"since": f.Since, "until": f.Until, "after": f.After} {
@@ -36,13 +36,13 @@ func (f findFlags) query(filters map[string]string) url.Values {
 	return q
 }
 
-// found asks for a page and prints it, for people as a table of what row says.
-func found[T any](ctx context.Context, p printer, f nodeFlags, path string, query url.Values, head []string, row func(T) []string) error {
+// printPage fetches one page and prints it as JSON, or as a table whose rows come from row.
+func printPage[T any](ctx context.Context, p printer, f nodeFlags, path string, query url.Values, head []string, row func(T) []string) error {
 	node, err := f.client()
 	if err != nil {
 		return err
 	}
-	part, text, err := ask[page[T]](ctx, node, http.MethodGet, path, query, nil)
+	part, text, err := fetchJSON[page[T]](ctx, node, http.MethodGet, path, query, nil)
 	if err != nil {
 		return err
 	}
@@ -69,14 +69,14 @@ func found[T any](ctx context.Context, p printer, f nodeFlags, path string, quer
 type auditCmd struct {
 	nodeFlags
 	findFlags
-	Actor   string `help:"Who: admin:NAME, key:NAME, key:NAME/ID, webhook:INTEGRATION or system." placeholder:"WHO"`
-	Action  string `help:"What, such as integration.put; integration is all that is done to integrations." placeholder:"WHAT"`
-	Target  string `help:"The id acted upon." placeholder:"ID"`
-	Outcome string `help:"ok, or an error's code." placeholder:"CODE"`
+	Actor   string `help:"Filter by actor: admin:NAME, key:NAME, key:NAME/ID, webhook:INTEGRATION or system." placeholder:"WHO"`
+	Action  string `help:"Filter by action, such as integration.put. A prefix such as integration matches all its actions." placeholder:"WHAT"`
+	Target  string `help:"Filter by the ID of the affected resource." placeholder:"ID"`
+	Outcome string `help:"Filter by outcome: ok or an error code." placeholder:"CODE"`
 }
 
 func (auditCmd) Help() string {
-	return `The newest first. The records come from ClickHouse and lag behind by a second or two.
+	return `Lists the newest records first. The records come from ClickHouse and lag by a second or two.
 
 Examples:
 
@@ -89,27 +89,27 @@ Examples:
 
 func (c auditCmd) Run(ctx context.Context, p printer) error {
 	query := c.query(map[string]string{"actor": c.Actor, "action": c.Action, "target": c.Target, "outcome": c.Outcome})
-	head := []string{"when", "who", "what", "on", "outcome", "from", "detail"}
-	return found(ctx, p, c.nodeFlags, "/api/audit", query, head, func(r analytics.AuditRow) []string {
+	head := []string{"time", "actor", "action", "target", "outcome", "from", "detail"}
+	return printPage(ctx, p, c.nodeFlags, "/api/audit", query, head, func(r analytics.AuditRow) []string {
 		return []string{clock(r.At), r.Actor, r.Action, r.Target, r.Outcome, r.From, short(r.Detail, 60)}
 	})
 }
 
 type deliveriesCmd struct {
-	List deliveriesListCmd `cmd:"" default:"withargs" help:"Find deliveries that ended, the latest first."`
-	Show deliveriesShowCmd `cmd:"" help:"Show one with every attempt and receipt."`
+	List deliveriesListCmd `cmd:"" default:"withargs" help:"Search finished deliveries, newest first."`
+	Show deliveriesShowCmd `cmd:"" help:"Show a delivery with its attempts and receipts."`
 
-	Event deliveriesEventCmd `cmd:"" help:"Show what became of an event: what has arrived, was given up, or waits."`
+	Event deliveriesEventCmd `cmd:"" help:"Show the status of each delivery of an event."`
 }
 
 type deliveriesEventCmd struct {
 	nodeFlags
-	ID   string        `arg:"" help:"The event's id."`
-	Wait time.Duration `help:"Wait until nothing waits any more, for at most so long." placeholder:"DURATION"`
+	ID   string        `arg:"" help:"Event ID."`
+	Wait time.Duration `help:"Wait up to this long for pending deliveries to finish." placeholder:"DURATION"`
 }
 
 func (deliveriesEventCmd) Help() string {
-	return `It needs no ClickHouse. The command fails while a delivery waits.
+	return `This command works without ClickHouse. It fails if a delivery is still pending.
 
 Example:
 
@@ -123,7 +123,7 @@ func (c deliveriesEventCmd) Run(ctx context.Context, p printer) error {
 	}
 	done, err := node.api.Progress(ctx, c.ID, c.Wait)
 	if err != nil {
-		return node.told(err)
+		return node.explain(err)
 	}
 	return showProgress(p, done)
 }
@@ -131,15 +131,16 @@ func (c deliveriesEventCmd) Run(ctx context.Context, p printer) error {
 type deliveriesListCmd struct {
 	nodeFlags
 	findFlags
-	Channel     string `help:"Of events on this channel." placeholder:"CHANNEL"`
-	Integration string `help:"To this integration." placeholder:"ID"`
-	Event       string `help:"Of this event." placeholder:"ID"`
-	Wedding     string `help:"About this wedding." placeholder:"ID"`
-	Outcome     string `help:"That ended so: ${enum}." enum:",delivered,dead,skipped" default:""`
+	Channel     string `help:"Filter by channel." placeholder:"CHANNEL"`
+	Integration string `help:"Filter by integration." placeholder:"ID"`
+	Event       string `help:"Filter by event ID." placeholder:"ID"`
+	Wedding     string `help:"Filter by wedding ID." placeholder:"ID"`
+	Outcome     string `help:"Filter by outcome: ${enum}." enum:",delivered,dead,skipped" default:""`
 }
 
 func (deliveriesListCmd) Help() string {
-	return `One that was replayed is there once for each end. The records come from ClickHouse and lag behind by a second or two.
+	return `A replayed delivery appears once for each time it finished. The records come from ClickHouse and lag by a
+second or two.
 
 Examples:
 
@@ -154,8 +155,8 @@ func (c deliveriesListCmd) Run(ctx context.Context, p printer) error {
 	query := c.query(map[string]string{
 		"channel": c.Channel, "integration": c.Integration, "eventId": c.Event, "weddingId": c.Wedding, "outcome": c.Outcome,
 	})
-	head := []string{"id", "ended", "outcome", "integration", "type", "channel", "event", "attempts", "took", "reason"}
-	return found(ctx, p, c.nodeFlags, "/api/deliveries", query, head, func(d analytics.DeliveryRow) []string {
+	head := []string{"id", "finished", "outcome", "integration", "type", "channel", "event", "attempts", "took", "reason"}
+	return printPage(ctx, p, c.nodeFlags, "/api/deliveries", query, head, func(d analytics.DeliveryRow) []string {
 		return []string{
 			d.ID, clock(d.FinishedAt), string(d.Outcome), d.Integration, d.EventType, d.Channel, d.EventID, strconv.Itoa(d.Attempts), took(d.Latency), d.Reason,
 		}
@@ -166,18 +167,18 @@ func took(d event.Duration) string { return time.Duration(d).Round(time.Millisec
 
 type deliveriesShowCmd struct {
 	nodeFlags
-	ID string `arg:"" help:"The delivery, dlv_ and 32 hex digits."`
+	ID string `arg:"" help:"Delivery ID: dlv_ followed by 32 hex digits."`
 }
 
 func (deliveriesShowCmd) Help() string {
-	return `The receipts are what the vendor says became of the message: sent, delivered, read or failed.
+	return `Receipts are the vendor's reports on the status of a message: sent, delivered, read or failed.
 
 Example:
 
     wedsync deliveries show dlv_0123456789abcdef0123456789abcdef`
 }
 
-// tracedDelivery is the answer of GET /api/deliveries/{id}.
+// tracedDelivery is the response of GET /api/deliveries/{id}.
 type tracedDelivery struct {
 	Ends     []analytics.DeliveryRow `json:"ends"`
 	Attempts []analytics.AttemptRow  `json:"attempts"`
@@ -189,7 +190,7 @@ func (c deliveriesShowCmd) Run(ctx context.Context, p printer) error {
 	if err != nil {
 		return err
 	}
-	d, text, err := ask[tracedDelivery](ctx, node, http.MethodGet, "/api/deliveries/"+url.PathEscape(c.ID), nil, nil)
+	d, text, err := fetchJSON[tracedDelivery](ctx, node, http.MethodGet, "/api/deliveries/"+url.PathEscape(c.ID), nil, nil)
 	if err != nil {
 		return err
 	}
@@ -197,12 +198,12 @@ func (c deliveriesShowCmd) Run(ctx context.Context, p printer) error {
 		return p.object(text)
 	}
 	if len(d.Ends) == 0 {
-		p.say("under way")
+		p.say("pending")
 	}
 	for _, e := range d.Ends {
 		p.say("%s", strings.TrimSpace(plain(string(e.Outcome)+" "+e.Reason)))
 		p.say("  %s on %s to %s, event %s", plain(e.EventType), plain(e.Channel), plain(e.Integration), plain(e.EventID))
-		p.say("  accepted %s, ended %s, replay %d", clock(e.AcceptedAt), clock(e.FinishedAt), e.Replay)
+		p.say("  accepted %s, finished %s, replay %d", clock(e.AcceptedAt), clock(e.FinishedAt), e.Replay)
 	}
 	rows := make([][]string, len(d.Attempts))
 	for i, a := range d.Attempts {

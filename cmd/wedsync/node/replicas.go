@@ -9,8 +9,8 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 )
 
-// awaitCores has a core node that holds nothing of the log wait until it cannot make an empty one beside
-// what others have: a majority of empty nodes would agree on it without them.
+// awaitCores blocks a core node that has no log data until enough other core nodes are visible. Otherwise a
+// majority of empty nodes could create a new, empty log while the real one exists on nodes that are down.
 func (n *Node) awaitCores(ctx context.Context) error {
 	if n.gossip == nil || n.cfg.Log.AwaitRestore || !n.cfg.Cluster.roles().Has(cluster.Core) {
 		return nil
@@ -33,15 +33,16 @@ func (n *Node) awaitCores(ctx context.Context) error {
 		select {
 		case <-changed:
 		case <-say.C:
-			n.log.Warn().Str("because", why).Msg("waiting for other core nodes, to open the log")
+			n.log.Warn().Str("because", why).Msg("waiting for other core nodes before opening the log")
 		case <-ctx.Done():
 			return fmt.Errorf("log: %s: %w", why, ctx.Err())
 		}
 	}
 }
 
-// copiesTrouble says which of the nodes that hold the log is away or behind; "" where each has all of it.
-func (n *Node) copiesTrouble(ctx context.Context) string {
+// replicaTrouble describes the log's replicas that are offline or lagging. It returns "" if enough replicas are
+// current.
+func (n *Node) replicaTrouble(ctx context.Context) string {
 	peers, err := n.Journal.CoreNodes(ctx)
 	if err != nil {
 		return err.Error()
@@ -51,7 +52,7 @@ func (n *Node) copiesTrouble(ctx context.Context) string {
 	for _, p := range peers {
 		switch {
 		case !p.Online:
-			trouble = append(trouble, fmt.Sprintf("%s is away for %v", p.Name, p.Active.Round(time.Second)))
+			trouble = append(trouble, fmt.Sprintf("%s has been offline for %v", p.Name, p.Active.Round(time.Second)))
 		case !p.Copy:
 		case !p.Current:
 			trouble = append(trouble, fmt.Sprintf("%s is behind by %d entries", p.Name, p.Lag))
@@ -60,7 +61,7 @@ func (n *Node) copiesTrouble(ctx context.Context) string {
 		}
 	}
 	if want := min(len(n.cfg.Cluster.Join), 3); whole < want {
-		return strings.Join(append([]string{fmt.Sprintf("%d of %d copies of the log are whole", whole, want)}, trouble...), "; ")
+		return strings.Join(append([]string{fmt.Sprintf("%d of %d log replicas are up to date", whole, want)}, trouble...), "; ")
 	}
 	return ""
 }

@@ -17,17 +17,17 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/internal/file"
 )
 
-// clusterKeysFile in the data folder keeps the keyring once it was changed by a command; it counts, then,
-// and cluster.key no more.
+// clusterKeysFile, in the data folder, stores the keyring after a key rotation. If it exists, it overrides
+// cluster.key.
 const clusterKeysFile = "cluster.keys"
 
-// membership says which nodes there are, and which of them should own a shard.
+// membership lists the nodes, and assigns each shard to one of them.
 type membership interface {
 	cluster.Membership
 	Owner(shard int) string
 }
 
-// roles are what the node does in the cluster.
+// roles returns the configured roles as a bit set.
 func (c ClusterConfig) roles() (all cluster.Roles) {
 	for _, role := range c.Roles {
 		all |= map[string]cluster.Roles{"core": cluster.Core, "edge": cluster.Edge}[role]
@@ -35,7 +35,7 @@ func (c ClusterConfig) roles() (all cluster.Roles) {
 	return all
 }
 
-// openCluster finds the other nodes, if this one is to be one of several.
+// openCluster joins the cluster's gossip, if clustering is enabled.
 func (n *Node) openCluster(ctx context.Context) error {
 	c := n.cfg.Cluster
 	if !c.Enabled() {
@@ -59,7 +59,7 @@ func (n *Node) openCluster(ctx context.Context) error {
 	return n.openPeers()
 }
 
-// openPeers has nodes ask each other.
+// openPeers sets up requests between nodes.
 func (n *Node) openPeers() error {
 	host, _, err := net.SplitHostPort(n.cfg.Cluster.Bind)
 	if err != nil {
@@ -86,7 +86,7 @@ func (n *Node) openPeers() error {
 	return nil
 }
 
-// reseal seals the keys that nodes share with the primary cluster key, if they are not.
+// reseal re-encrypts the shared keys with the primary cluster key, if necessary.
 func (n *Node) reseal(ctx context.Context) error {
 	bucket, err := n.Journal.KV(ctx, sharedBucket)
 	if err == nil {
@@ -95,17 +95,18 @@ func (n *Node) reseal(ctx context.Context) error {
 	return err
 }
 
-// others are the other nodes, to this one's clients and configuration.
-type others struct {
+// otherNodes gives the WebSocket server and the configuration stores access to the other nodes.
+type otherNodes struct {
 	*peers.Peers
 	journal *journal.Journal
 	members membership
 	self    string
 }
 
-func (n *Node) others() others { return others{n.peers, n.Journal, n.members, n.cfg.Node.Name} }
+func (n *Node) others() otherNodes { return otherNodes{n.peers, n.Journal, n.members, n.cfg.Node.Name} }
 
-// readers are the other nodes that go by the same configuration, keys and sessions; nil for a node alone.
+// readers returns the other nodes, which read the same configuration, keys and sessions. It returns nil on a
+// single node.
 func (n *Node) readers() journal.Nodes {
 	if n.peers == nil {
 		return nil
@@ -113,8 +114,9 @@ func (n *Node) readers() journal.Nodes {
 	return n.others()
 }
 
-// Others implements ws.Nodes and journal.Nodes: every node takes clients as soon as it can be asked.
-func (o others) Others() []string {
+// Others implements ws.Nodes and journal.Nodes. It lists every other node that accepts peer requests, because
+// such a node may also have clients.
+func (o otherNodes) Others() []string {
 	var names []string
 	for _, m := range o.members.View().Members() {
 		if m.Name != o.self && m.Endpoints.Peers != "" {
@@ -125,11 +127,11 @@ func (o others) Others() []string {
 }
 
 // Join implements ws.Nodes.
-func (o others) Join(ctx context.Context, topic string, heard func([]byte), present func() [][]byte) (*journal.Topic, error) {
+func (o otherNodes) Join(ctx context.Context, topic string, heard func([]byte), present func() [][]byte) (*journal.Topic, error) {
 	return o.journal.Join(ctx, topic, heard, present)
 }
 
-// openKeyring reads the keys that were kept, or else takes the configured one.
+// openKeyring loads the saved keyring, or creates one from cluster.key if none was saved.
 func openKeyring(cfg Config) (*cluster.Keyring, error) {
 	path := filepath.Join(cfg.Data, clusterKeysFile)
 	text, err := os.ReadFile(path) // #nosec G304 -- the operator chooses the folder
@@ -152,10 +154,10 @@ func openKeyring(cfg Config) (*cluster.Keyring, error) {
 			return ring, nil
 		}
 	}
-	return nil, fmt.Errorf("%s: %w; copy it from another node, or remove it to go by cluster.key", path, err)
+	return nil, fmt.Errorf("%s: %w; copy the file from another node, or delete it to use cluster.key", path, err)
 }
 
-// logCluster is this node's part of the log that the cluster holds.
+// logCluster returns the settings with which this node joins the replicated log.
 func (n *Node) logCluster() *journal.Cluster {
 	c := n.cfg.Cluster
 	at := func(addr string, ports int) string {
@@ -176,7 +178,7 @@ func (n *Node) logCluster() *journal.Cluster {
 	return log
 }
 
-// join makes the node one that others count on, now that it serves.
+// join announces the node's endpoints and marks it as up. The node must already be serving.
 func (n *Node) join() error {
 	if n.gossip == nil {
 		return nil
@@ -201,17 +203,17 @@ func (n *Node) join() error {
 	return nil
 }
 
-// followLog tells the other nodes when this one's part of the log does not work, so that they take its shards over,
-// until it is told to end.
+// followLog announces by gossip when this node's log replica fails or recovers, so that other nodes can take
+// over its shards. It returns when end is closed.
 func (n *Node) followLog(end <-chan struct{}) {
 	for {
 		changed := n.Journal.FailedChanged()
 		why := n.Journal.Failed()
 		if was, _ := n.members.View().Member(n.cfg.Node.Name); was.Failed != (why != nil) {
 			if why != nil {
-				n.log.Error().Err(why).Msg("this node's part of the log does not work: it gives its shards to others")
+				n.log.Error().Err(why).Msg("this node's log replica failed; handing over its shards to other nodes")
 			} else {
-				n.log.Info().Msg("this node's part of the log works again")
+				n.log.Info().Msg("this node's log replica recovered")
 			}
 			n.warn("gossip", n.gossip.SetFailed(why != nil))
 		}
@@ -223,14 +225,14 @@ func (n *Node) followLog(end <-chan struct{}) {
 	}
 }
 
-// drain tells the other nodes to take this one's shards over.
+// drain asks the other nodes to take over this node's shards.
 func (n *Node) drain() {
 	if n.gossip != nil {
 		n.gossip.SetState(cluster.Draining)
 	}
 }
 
-// handOver drains the node, and waits until it holds no shard.
+// handOver drains the node and waits until it owns no shards.
 func (n *Node) handOver(ctx context.Context) error {
 	n.drain()
 	look := time.NewTicker(50 * time.Millisecond)

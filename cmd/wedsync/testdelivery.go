@@ -13,13 +13,13 @@ import (
 
 type integrationsTestCmd struct {
 	nodeFlags
-	ID   string `arg:"" help:"The integration."`
-	Type string `help:"Event type of the sample; default: the vendor's first." placeholder:"TYPE"`
+	ID   string `arg:"" help:"Integration ID."`
+	Type string `help:"Event type of the sample. Default: the first type that the vendor accepts." placeholder:"TYPE"`
 }
 
 func (integrationsTestCmd) Help() string {
-	return `The vendor receives a real message, with an event id that begins with test-. "wedsync integrations preview"
-shows what would be sent, and sends nothing. The command fails where the vendor did not take it.`
+	return `The vendor receives a real message whose event ID starts with test-. The command fails if the vendor does not
+accept it. To see the request without sending it, use "wedsync integrations preview".`
 }
 
 func (c integrationsTestCmd) Run(ctx context.Context, p printer) error {
@@ -27,7 +27,7 @@ func (c integrationsTestCmd) Run(ctx context.Context, p printer) error {
 	if err != nil {
 		return err
 	}
-	came, text, err := ask[event.Attempt](ctx, node, http.MethodPost, integrationPath(c.ID, "test"), nil, map[string]string{"type": c.Type})
+	came, text, err := fetchJSON[event.Attempt](ctx, node, http.MethodPost, integrationPath(c.ID, "test"), nil, map[string]string{"type": c.Type})
 	if err != nil {
 		return err
 	}
@@ -39,7 +39,7 @@ func (c integrationsTestCmd) Run(ctx context.Context, p printer) error {
 		}})
 	}
 	if err == nil && came.Verdict != "delivered" {
-		err = fmt.Errorf("the vendor did not take it: %s", cmp.Or(came.Reason, came.Verdict))
+		err = fmt.Errorf("the vendor did not accept the test: %s", cmp.Or(came.Reason, came.Verdict))
 	}
 	return err
 }
