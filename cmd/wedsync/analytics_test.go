@@ -10,10 +10,11 @@ import (
 
 func TestAnalyticsMigrate(t *testing.T) {
 	t.Parallel()
+	dsn, down := "--clickhouse="+newDatabase(t), "--clickhouse=clickhouse://"+downAddr(t)+"/x"
 	data := t.TempDir()
 	status := func() (s analytics.SchemaStatus) {
 		t.Helper()
-		got := wedsync(t, "analytics", "status", "--json", "--data", data)
+		got := wedsync(t, "analytics", "status", "--json", dsn)
 		if err := json.Unmarshal([]byte(got.out), &s); err != nil || got.code != exitOK {
 			t.Fatalf("%+v, %v", got, err)
 		}
@@ -23,7 +24,7 @@ func TestAnalyticsMigrate(t *testing.T) {
 		t.Errorf("before it there is %+v", s)
 	}
 	for range 2 {
-		if got := wedsync(t, "analytics", "migrate", "--data", data); got.code != exitOK || !strings.Contains(got.out, "is at version") {
+		if got := wedsync(t, "analytics", "migrate", dsn); got.code != exitOK || !strings.Contains(got.out, "is at version") {
 			t.Fatalf("%+v", got)
 		}
 	}
@@ -31,16 +32,16 @@ func TestAnalyticsMigrate(t *testing.T) {
 	if s.Version != s.Latest || len(s.Pending) != 0 || len(s.Tables) < 8 {
 		t.Errorf("after it there is %+v", s)
 	}
-	if got := wedsync(t, "analytics", "status", "--data", data); got.code != exitOK || !strings.Contains(got.out, "\nslo_minutes ") || strings.Contains(got.out, "to be applied") {
+	if got := wedsync(t, "analytics", "status", dsn); got.code != exitOK || !strings.Contains(got.out, "\nslo_minutes ") || strings.Contains(got.out, "pending migrations") {
 		t.Errorf("%+v", got)
 	}
-	if got := wedsync(t, "analytics", "status", "--data", data, "--clickhouse=off"); got.code != exitUsage || !strings.Contains(got.errors, "name a ClickHouse") {
+	if got := wedsync(t, "analytics", "status", "--data", data, "--clickhouse=off"); got.code != exitUsage || !strings.Contains(got.errors, "clickhouse.dsn is off") {
 		t.Errorf("without one: %+v", got)
 	}
-	if got := wedsync(t, "analytics", "migrate", "--data", data, "--clickhouse=clickhouse://127.0.0.1:1/x"); got.code != exitFailed || got.errors == "" {
+	if got := wedsync(t, "analytics", "migrate", "--data", data, down); got.code != exitFailed || got.errors == "" {
 		t.Errorf("without a server: %+v", got)
 	}
-	if got := wedsync(t, "analytics", "status", "--data", data, "--clickhouse=clickhouse://127.0.0.1:1/x", "--set=clickhouse.cluster=a'b"); got.code != exitUsage || !strings.Contains(got.errors, "clickhouse.cluster") {
+	if got := wedsync(t, "analytics", "status", "--data", data, down, "--set=clickhouse.cluster=a'b"); got.code != exitUsage || !strings.Contains(got.errors, "clickhouse.cluster") {
 		t.Errorf("on a cluster of a strange name: %+v", got)
 	}
 	if got := wedsync(t, "analytics", "status", "--data", data, "--set=clickhouse.cluster=main"); got.code != exitUsage || !strings.Contains(got.errors, "clickhouse.cluster") {

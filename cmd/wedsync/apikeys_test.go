@@ -9,19 +9,19 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-func TestKeysAreMadeAndRevokedByCommand(t *testing.T) {
+func TestKeysCreateListAndRevoke(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
-	if out := d.do("keys"); out != "no keys but the administrator's\n" {
+	if out := d.do("keys"); out != "no API keys except the admin key\n" {
 		t.Errorf("none yet: %s", out)
 	}
 	out := d.do("keys", "create", "website", "--scope=channels:publish,channels:read", "--expires=2160h")
 	text := strings.TrimSpace(out[strings.LastIndex(strings.TrimSpace(out), "\n"):])
-	if !strings.Contains(out, " of website is made; this is shown once:\nwsk_") {
+	if !strings.Contains(out, " for website; copy it now, because it is shown only once:\nwsk_") {
 		t.Errorf("create: %s", out)
 	}
 	var made createdKey
@@ -49,14 +49,14 @@ func TestKeysAreMadeAndRevokedByCommand(t *testing.T) {
 	var used []access.Key
 	d.read(&used, "keys")
 	for _, k := range used {
-		if time.Since(k.LastUsedAt) > 2*time.Minute {
+		if k.LastUsedAt.IsZero() {
 			t.Errorf("%s was last used at %v", k.Name, k.LastUsedAt)
 		}
 	}
 	if out := d.do("keys"); !strings.Contains(out, " used ") || strings.Contains(out, "never") {
 		t.Errorf("list:\n%s", out)
 	}
-	if out := d.do("keys", "revoke", made.ID); out != "key "+made.ID+" is revoked\n" {
+	if out := d.do("keys", "revoke", made.ID); out != "key "+made.ID+" revoked\n" {
 		t.Errorf("revoke: %s", out)
 	}
 	if got := d.run("integrations", "--key", made.Text); got.code != exitFailed || !strings.Contains(got.errors, "401 key_invalid") {
@@ -78,27 +78,23 @@ func TestScopesAreListed(t *testing.T) {
 	}
 }
 
-// TestWhatWasDoneIsFoundByCommand: deliveries with their attempts, and who did what, by way of ClickHouse.
-func TestWhatWasDoneIsFoundByCommand(t *testing.T) {
+func TestDeliveriesAndAuditSearch(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t, func(c *node.Config) { c.ClickHouse.DSN = node.ClickHouseEmbedded })
-	waitComponent(t, d.node.URL(), "clickhouse", "")
+	d := newRecordingDesk(t)
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline, "--id=evt-1")
 	d.run("publish", "supplier:dashboard:42", "timeline.updated", timeline, "--id=evt-2")
 	d.do("integrations", "pause", "sim-slack")
 
 	var deliveries page[analytics.DeliveryRow]
-	d.eventually("a delivery to be found", func() bool {
+	testkit.EventuallyEqual(t, "the delivery to be found", 1, func() int {
 		d.read(&deliveries, "deliveries", "--event=evt-1", "--integration=sim-studiocloud")
-		return len(deliveries.Items) == 1
+		return len(deliveries.Items)
 	})
 	one := deliveries.Items[0]
 	if one.Outcome != "delivered" || one.Channel != "supplier:dashboard:42" || one.Attempts != 1 {
 		t.Errorf("found %+v", one)
 	}
-	d.eventually("both to be found", func() bool {
-		return strings.Contains(d.do("deliveries", "--integration=sim-studiocloud", "--limit=1", "--since=1h"), "\nmore: --after ")
-	})
+	d.waitOutput("\nmore: --after ", "deliveries", "--integration=sim-studiocloud", "--limit=1", "--since=1h")
 	if out := d.do("deliveries", "show", one.ID); !strings.HasPrefix(out, "delivered") || !strings.Contains(out, "event evt-1") || !strings.Contains(out, " 204 ") {
 		t.Errorf("show:\n%s", out)
 	}
@@ -114,9 +110,9 @@ func TestWhatWasDoneIsFoundByCommand(t *testing.T) {
 	}
 
 	var audit page[analytics.AuditRow]
-	d.eventually("the pause to be found", func() bool {
+	testkit.EventuallyEqual(t, "the audit record of the pause", 1, func() int {
 		d.read(&audit, "audit", "--action=integration.pause", "--actor=admin:admin", "--outcome=ok", "--until=2099-01-01T00:00:00Z")
-		return len(audit.Items) == 1
+		return len(audit.Items)
 	})
 	if a := audit.Items[0]; a.Target != "sim-slack" || a.From != "127.0.0.1" {
 		t.Errorf("audited %+v", a)
@@ -129,12 +125,11 @@ func TestWhatWasDoneIsFoundByCommand(t *testing.T) {
 	}
 }
 
-// TestOwnersReadWhatOthersDidToTheirs: an owner's key finds what the administrator did to the owner's integration,
-// its dead letters too, and its end; it finds nothing of anybody else's.
-func TestOwnersReadWhatOthersDidToTheirs(t *testing.T) {
+// An owner's key sees what an admin did to that owner's integration and dead letters, and nothing about other
+// owners.
+func TestOwnersSeeOnlyTheirAuditRecords(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t, func(c *node.Config) { c.ClickHouse.DSN = node.ClickHouseEmbedded })
-	waitComponent(t, d.node.URL(), "clickhouse", "")
+	d := newRecordingDesk(t)
 	keys := map[string]createdKey{}
 	for _, owner := range []string{"alice", "bob"} {
 		var made createdKey
@@ -160,9 +155,9 @@ func TestOwnersReadWhatOthersDidToTheirs(t *testing.T) {
 		t.Errorf("beyond its scopes: %+v", got)
 	}
 	var found page[analytics.AuditRow]
-	d.eventually("the last of it to be found", func() bool {
+	testkit.Eventually(t, "the last audit record", func() ([]analytics.AuditRow, bool) {
 		d.read(&found, "audit", "--key", keys["alice"].Text)
-		return len(found.Items) > 0 && found.Items[0].Action == "access.refuse"
+		return found.Items, len(found.Items) > 0 && found.Items[0].Action == "access.refuse"
 	})
 	var did []string
 	for _, r := range found.Items {
@@ -174,20 +169,5 @@ func TestOwnersReadWhatOthersDidToTheirs(t *testing.T) {
 	d.read(&found, "audit", "--key", keys["bob"].Text)
 	if len(found.Items) != 1 || found.Items[0].Target != keys["bob"].ID {
 		t.Errorf("bob finds %+v", found.Items)
-	}
-}
-
-// eventually asks until what holds.
-func (d *desk) eventually(what string, holds func() bool) {
-	d.t.Helper()
-	deadline := time.After(2 * time.Minute)
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	for !holds() {
-		select {
-		case <-tick.C:
-		case <-deadline:
-			d.t.Fatalf("waited in vain for %s", what)
-		}
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// applyManifest has two of each, with values that YAML would take for something else.
+// applyManifest has two integrations and two mappings, with strings that YAML could mistake for other types.
 const applyManifest = `
 integrations:
   - id: crm
@@ -42,7 +42,7 @@ mappings:
     when: true
 `
 
-// newBench is a desk without vendors.
+// newBench returns a desk without vendor simulators.
 func newBench(t *testing.T) *desk {
 	t.Helper()
 	d := &desk{t: t, node: startNode(t, testConfig(t))}
@@ -50,7 +50,7 @@ func newBench(t *testing.T) *desk {
 	return d
 }
 
-// manifest writes a file.
+// manifest writes text to a temporary file and returns its path.
 func (d *desk) manifest(text string) string {
 	d.t.Helper()
 	file := filepath.Join(d.t.TempDir(), "season.yaml")
@@ -60,7 +60,7 @@ func (d *desk) manifest(text string) string {
 	return file
 }
 
-// plan returns what a dry run says, by kind and id.
+// plan returns the steps of a dry run, keyed by kind and ID.
 func (d *desk) plan(file string, args ...string) map[string]planned {
 	d.t.Helper()
 	var out struct {
@@ -78,13 +78,13 @@ func (d *desk) plan(file string, args ...string) map[string]planned {
 	return all
 }
 
-// answering runs a command with that on standard input.
+// answering runs a command with the given standard input.
 func (d *desk) answering(stdin io.Reader, args ...string) result {
 	d.t.Helper()
 	return wedsyncWith(d.t.Context(), nil, stdin, append(args, "--addr", d.node.URL(), "--data", d.node.Config().Data)...)
 }
 
-func TestApplyBringsANodeToAManifest(t *testing.T) {
+func TestApplyCreatesAndUpdatesResources(t *testing.T) {
 	t.Parallel()
 	d := newBench(t)
 	file := d.manifest(applyManifest)
@@ -94,8 +94,8 @@ func TestApplyBringsANodeToAManifest(t *testing.T) {
 		}
 	}
 	if got := d.answering(strings.NewReader("no\n"), "apply", "-f", file); got.code != exitFailed || got.errors != "wedsync: nothing was changed\n" ||
-		!strings.Contains(got.out, "create  integration  crm") || !strings.Contains(got.out, "sets the secrets signing") ||
-		!strings.Contains(got.out, "4 to create, 0 to change, 0 to delete, 0 unchanged\nCarry this out? [y/N]\n") {
+		!strings.Contains(got.out, "create  integration  crm") || !strings.Contains(got.out, "sets secrets signing") ||
+		!strings.Contains(got.out, "4 to create, 0 to change, 0 to delete, 0 unchanged\nApply this plan? [y/N]\n") {
 		t.Errorf("answered no: %+v", got)
 	}
 	if got := d.answering(strings.NewReader(""), "apply", "-f", file); got.code != exitFailed {
@@ -106,15 +106,15 @@ func TestApplyBringsANodeToAManifest(t *testing.T) {
 		t.Errorf("there is %+v", none)
 	}
 	got := d.answering(strings.NewReader("y\n"), "apply", "-f", file)
-	if got.code != exitOK || !strings.HasSuffix(got.out, "integration crm is in force\nwarning: integration chat is stored and cannot work yet: "+
-		"secrets.webhook_url is required, unless a bot_token is given\nmapping timelines is in force\nmapping all is in force\n") {
+	if got.code != exitOK || !strings.Contains(got.out, "integration crm saved\nwarning: integration chat saved, but it is incomplete: secrets.webhook_url") ||
+		!strings.HasSuffix(got.out, "\nmapping timelines saved\nmapping all saved\n") {
 		t.Errorf("answered yes: %+v", got)
 	}
 	if out := d.do("integrations"); !strings.Contains(out, "incomplete: secrets.webhook_url") || strings.Count(out, "incomplete") != 1 {
 		t.Errorf("integrations:\n%s", out)
 	}
 
-	// The same again is nothing but the secrets, which cannot be compared.
+	// A second run changes nothing except the secrets, which cannot be compared.
 	for id, a := range d.plan(file) {
 		if a.Action != actionUnchanged || len(a.Changes) != 0 || (id == "integration crm") == a.idle() {
 			t.Errorf("again: %s: %+v", id, a)
@@ -127,8 +127,8 @@ func TestApplyBringsANodeToAManifest(t *testing.T) {
 		`limits.timeout: "10s" -> "20s"`+"\n"+`settings.url: "https://crm.example.com/hooks" -> "https://new.example.com/hooks"` {
 		t.Errorf("%+v", a)
 	}
-	if a := plan["mapping timelines"]; a.Action != actionChange || len(a.Changes) != 4 || !strings.Contains(strings.Join(a.Changes, "\n"), `fields.notes: "\"yes\"" is taken out`) ||
-		!strings.Contains(strings.Join(a.Changes, "\n"), `fields.at: "occurredAt" is new`) {
+	if a := plan["mapping timelines"]; a.Action != actionChange || len(a.Changes) != 4 || !strings.Contains(strings.Join(a.Changes, "\n"), `fields.notes: removed "\"yes\""`) ||
+		!strings.Contains(strings.Join(a.Changes, "\n"), `fields.at: added "occurredAt"`) {
 		t.Errorf("%q", a.Changes)
 	}
 	var told struct {
@@ -159,7 +159,7 @@ func TestApplyDeletesWithPruneOnly(t *testing.T) {
 		}
 	}
 	got := d.answering(strings.NewReader("yes\n"), "apply", "--prune", "-f", less)
-	if got.code != exitOK || !strings.HasSuffix(got.out, "mapping all is deleted\nmapping timelines is deleted\nintegration chat is deleted\n") {
+	if got.code != exitOK || !strings.HasSuffix(got.out, "mapping all deleted\nmapping timelines deleted\nintegration chat deleted\n") {
 		t.Errorf("%+v", got)
 	}
 	var left []event.Integration
@@ -172,7 +172,7 @@ func TestApplyDeletesWithPruneOnly(t *testing.T) {
 	}
 }
 
-func TestApplyChangesNothingWhereTheNodeWouldRefuse(t *testing.T) {
+func TestApplyChangesNothingIfAnEntryIsInvalid(t *testing.T) {
 	t.Parallel()
 	d := newBench(t)
 	file := d.manifest(`integrations:
@@ -217,8 +217,8 @@ mappings:
 	}
 }
 
-// What was typed stays, where YAML would make another number, a boolean or a time of it.
-func TestManifestKeepsWhatWasTyped(t *testing.T) {
+// Values stay as typed, even if YAML would read them as a number, a boolean or a time.
+func TestManifestKeepsValuesAsTyped(t *testing.T) {
 	t.Parallel()
 	s, err := readManifest([]byte(`
 integrations:
@@ -253,15 +253,15 @@ mappings:
 	}
 }
 
-func TestWrongManifestsAreRefusedWithLineAndField(t *testing.T) {
+func TestManifestErrorsNameLineAndField(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"# nothing\n": "there are neither integrations nor mappings in it",
+		"# nothing\n": "the file contains no integrations",
 		"integrations:\n- id: a\n  vendor: slack\n- id: b c\n":                                     `line 4: id "b c"`,
 		"mappings:\n- id: a\n  pattern: b\n  types: c.d\n":                                         "line 4: mappings[0].types: must be a list; write [c.d]",
 		"mappings:\n- id: a\n  pattern: b\n  targets: [{integration: c}]\n  when: vars.d\n":        "line 5: mapping a: when: ",
 		"mappings:\n- id: a\n  pattern: b\n  targets:\n  - integration: c\n  - integration: d e\n": "line 6: mapping a: targets[1]: ",
-		"integrations: [{id: a, vendor: slack}]\n---\nintegrations:\n- {id: a, vendor: slack}\n":   "line 4: integration a is there twice",
+		"integrations: [{id: a, vendor: slack}]\n---\nintegrations:\n- {id: a, vendor: slack}\n":   "line 4: integration a is defined twice",
 		"integrations:\n- id: a\n  limits: {timeout: soon}\n":                                      `line 3: integrations[0].limits.timeout: duration "soon": write it like 500ms`,
 	} {
 		if _, err := readManifest([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
@@ -270,7 +270,7 @@ func TestWrongManifestsAreRefusedWithLineAndField(t *testing.T) {
 	}
 }
 
-// FuzzManifest reads whatever a file may hold: what is taken can be compared with what a node has.
+// FuzzManifest checks that any manifest that parses is unchanged when compared with itself.
 func FuzzManifest(f *testing.F) {
 	for _, text := range []string{applyManifest, "mappings: [{id: a, pattern: b, targets: [{integration: c}], fields: {d: ~}}]", "integrations: 1", "a: &a [*a]", "{"} {
 		f.Add(text)
@@ -299,8 +299,8 @@ func FuzzManifest(f *testing.F) {
 	})
 }
 
-// TestExportIsWhatApplyReads: what one node exports brings another to the same.
-func TestExportIsWhatApplyReads(t *testing.T) {
+// Applying one node's export to another node reproduces its configuration.
+func TestExportRoundTrips(t *testing.T) {
 	t.Parallel()
 	d := newBench(t)
 	if out := d.do("export"); strings.Contains(out, "- ") {
@@ -322,7 +322,7 @@ func TestExportIsWhatApplyReads(t *testing.T) {
 		}
 	}
 	file := filepath.Join(t.TempDir(), "out.yaml")
-	if message := d.do("export", "-f", file); message != "2 integrations and 2 mappings are in "+file+", without their secrets\n" {
+	if message := d.do("export", "-f", file); message != "exported 2 integrations and 2 mappings to "+file+", without secrets\n" {
 		t.Errorf("said %s", message)
 	}
 	if plan := d.plan(file, "--prune"); len(plan) != 4 {
@@ -335,7 +335,7 @@ func TestExportIsWhatApplyReads(t *testing.T) {
 		}
 	}
 	other := newBench(t)
-	if message := other.do("apply", "-y", "-f", file); !strings.Contains(message, "crm is stored and cannot work yet: secrets.signing is required") {
+	if message := other.do("apply", "-y", "-f", file); !strings.Contains(message, "crm saved, but it is incomplete: secrets.signing") {
 		t.Errorf("without its secrets: %s", message)
 	}
 	if again := other.do("export"); again != out {
@@ -348,7 +348,7 @@ func TestExportIsWhatApplyReads(t *testing.T) {
 	}
 }
 
-// unset names the fields of a struct that are zero, but for those that a file does not have.
+// unset returns the names of the zero fields of a struct, except those listed in but.
 func unset(v any, but ...string) (names []string) {
 	for f, value := range reflect.ValueOf(v).Fields() {
 		if value.IsZero() && !slices.Contains(but, f.Name) {
@@ -358,8 +358,7 @@ func unset(v any, but ...string) (names []string) {
 	return names
 }
 
-// TestExportOfEveryVendorAndFieldIsTaken: what export writes brings an empty node to the same.
-func TestExportOfEveryVendorAndFieldIsTaken(t *testing.T) {
+func TestExportRoundTripsEveryVendorAndField(t *testing.T) {
 	t.Parallel()
 	in := event.Integration{
 		ID: "007", Name: "on: 'Zoë' # \"1.10\"\n- no", Vendor: "webhook", Category: event.ProjectManagement, Owner: map[string]string{"supplierId": "0042", "coupleId": "null"},
@@ -401,7 +400,7 @@ func TestMappingsAreManagedByCommand(t *testing.T) {
 	d := newBench(t)
 	d.do("apply", "-y", "-f", d.manifest(applyManifest))
 	if out := d.do("mappings", "put", "large", "--pattern=supplier:dashboard:{supplierId}", "--type=timeline.updated", "--category=photography-crm",
-		"--when", "payload.guests > 100", "--field", "notes=let a = 1; a == 1 ? \"x\" : \"y\"", "--field", "seats=2"); out != "mapping large is in force\n" {
+		"--when", "payload.guests > 100", "--field", "notes=let a = 1; a == 1 ? \"x\" : \"y\"", "--field", "seats=2"); out != "mapping large saved\n" {
 		t.Errorf("put: %s", out)
 	}
 	var m event.Mapping
@@ -473,7 +472,7 @@ func TestPreviewsByCommand(t *testing.T) {
 		t.Errorf("paused: %s", out)
 	}
 
-	if out := d.do("mappings", "preview", "sim-dashboards"); !strings.Contains(out, fmt.Sprintf("1 events looked at; %d deliveries stay as they are\nnothing would change\n", len(outside(t)))) {
+	if out := d.do("mappings", "preview", "sim-dashboards"); !strings.Contains(out, fmt.Sprintf("1 events examined; %d deliveries unchanged\nnothing would change\n", len(externalVendors(t)))) {
 		t.Errorf("without a change: %s", out)
 	}
 	out = d.do("mappings", "preview", "sim-dashboards", "--field", `notes="changed"`)

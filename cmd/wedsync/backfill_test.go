@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 )
 
-// TestBackfillByCommand sends a new integration what was published before it was there, once a run.
+// A new integration receives the events published before it existed, once per run.
 func TestBackfillByCommand(t *testing.T) {
 	t.Parallel()
 	got := make(chan string, 10)
@@ -41,11 +41,11 @@ integrations:
 mappings:
   - {id: all, pattern: "supplier:dashboard:*", targets: [{integration: new}]}
 `))
-	if out := d.do("integrations", "backfill", "new", "--since", "1h", "--dry-run"); !strings.Contains(out, "2 deliveries would be made") ||
+	if out := d.do("integrations", "backfill", "new", "--since", "1h", "--dry-run"); !strings.Contains(out, "2 deliveries would be sent") ||
 		!strings.Contains(out, "2       timeline.updated  supplier:dashboard:42") || strings.Contains(out, ":77") {
 		t.Errorf("the dry run says\n%s", out)
 	}
-	for range 2 { // the second time as if the first answer had been lost
+	for range 2 { // the second run simulates a retry after a lost response
 		var sum backfillSum
 		d.read(&sum, "integrations", "backfill", "new", "--since", "1h", "--run", "r1")
 		if sum.Sent != 2 || len(sum.Events) != 1 {

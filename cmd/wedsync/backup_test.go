@@ -27,7 +27,7 @@ func copyKeys(t *testing.T, from, to string) {
 	}
 }
 
-// A node's log is copied while it runs, and restored for another one.
+// A backup of a running node can be restored on another node.
 func TestBackupOfARunningNode(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, testConfig(t))
@@ -42,11 +42,11 @@ func TestBackupOfARunningNode(t *testing.T) {
 	if got.code != exitOK || got.errors != "" || json.Unmarshal([]byte(got.out), &told) != nil || !told.Online || told.Bytes == 0 || told.Epoch != n.Journal.Epoch() {
 		t.Fatalf("%+v", got)
 	}
-	if got := wedsync(t, "log", "backup", "--to", backup, "--addr", n.URL(), "--data", n.Config().Data); got.code != exitFailed || !strings.Contains(got.errors, "name an empty folder") {
+	if got := wedsync(t, "log", "backup", "--to", backup, "--addr", n.URL(), "--data", n.Config().Data); got.code != exitFailed || !strings.Contains(got.errors, "is not empty") {
 		t.Errorf("into the same folder: %+v", got)
 	}
 	if got := wedsync(t, "log", "backup", "--offline", "--to", filepath.Join(t.TempDir(), "b"), "--data", n.Config().Data); got.code != exitFailed ||
-		!strings.Contains(got.errors, journal.ErrLocked.Error()) || !strings.Contains(got.errors, "is no backup") {
+		!strings.Contains(got.errors, journal.ErrLocked.Error()) || !strings.Contains(got.errors, "does not contain a usable backup") {
 		t.Errorf("offline, beside the node: %+v", got)
 	}
 	other := testConfig(t)
@@ -55,7 +55,7 @@ func TestBackupOfARunningNode(t *testing.T) {
 	if got := wedsync(t, append(restore, "--set", "log.shards=4")...); got.code != exitFailed || !strings.Contains(got.errors, "set the shard count to 8") {
 		t.Errorf("with other shards: %+v", got)
 	}
-	if got := wedsync(t, restore...); got.code != exitOK || !strings.Contains(got.errors, "EV.snapshot is restored, ") {
+	if got := wedsync(t, restore...); got.code != exitOK || !strings.Contains(got.errors, "EV.snapshot restored (") {
 		t.Fatalf("%+v", got)
 	}
 	m := startNode(t, other)
@@ -68,7 +68,7 @@ func TestBackupOfARunningNode(t *testing.T) {
 	}
 }
 
-func TestBackupThatDoesNotArrive(t *testing.T) {
+func TestIncompleteBackupIsRejected(t *testing.T) {
 	t.Parallel()
 	part := func(name, body string) string {
 		return "--x\r\nContent-Disposition: attachment; filename=\"" + name + "\"\r\n\r\n" + body + "\r\n"
@@ -83,14 +83,14 @@ func TestBackupThatDoesNotArrive(t *testing.T) {
 		t.Fatal(err)
 	}
 	for want, c := range map[string]struct{ kind, body string }{
-		"sends no backup":              {"application/json", "{}"},
-		"the log is away":              {"multipart/mixed; boundary=x", part("EV.snapshot", "a") + part("problem.json", `{"detail":"the log is away"}`) + "--x--\r\n"},
-		"sends no more":                {"multipart/mixed; boundary=x", part("EV.snapshot", "a") + "--x\r\nno header\r\n\r\n"},
-		"whole: unexpected EOF":        {"multipart/mixed; boundary=x", strings.TrimSuffix(part("EV.snapshot", "a"), "\r\n")},
-		"none of a backup":             {"multipart/mixed; boundary=x", part("api.key", "a") + "--x--\r\n"},
-		"without a manifest":           {"multipart/mixed; boundary=x", part("EV.snapshot", "a") + "--x--\r\n"},
-		"a manifest, so it is not all": {"multipart/mixed; boundary=x", part("EV.snapshot", "a") + "--x\r\n"},
-		"did not arrive":               {"multipart/mixed; boundary=x", part("EV.snapshot", "a") + part(journal.ManifestFile, string(manifest)) + "--x--\r\n"},
+		"instead of a backup":        {"application/json", "{}"},
+		"the log is away":            {"multipart/mixed; boundary=x", part("EV.snapshot", "a") + part("problem.json", `{"detail":"the log is away"}`) + "--x--\r\n"},
+		"download was interrupted":   {"multipart/mixed; boundary=x", part("EV.snapshot", "a") + "--x\r\nno header\r\n\r\n"},
+		"incomplete: unexpected EOF": {"multipart/mixed; boundary=x", strings.TrimSuffix(part("EV.snapshot", "a"), "\r\n")},
+		"not part of a backup":       {"multipart/mixed; boundary=x", part("api.key", "a") + "--x--\r\n"},
+		"it has no manifest":         {"multipart/mixed; boundary=x", part("EV.snapshot", "a") + "--x--\r\n"},
+		"backup is incomplete":       {"multipart/mixed; boundary=x", part("EV.snapshot", "a") + "--x\r\n"},
+		"wrong checksum":             {"multipart/mixed; boundary=x", part("EV.snapshot", "a") + part(journal.ManifestFile, string(manifest)) + "--x--\r\n"},
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()
@@ -101,7 +101,7 @@ func TestBackupThatDoesNotArrive(t *testing.T) {
 			t.Cleanup(node.Close)
 			to := t.TempDir()
 			got := wedsync(t, "log", "backup", "--to", to, "--addr", node.URL, "--data", t.TempDir())
-			if got.code != exitFailed || !strings.Contains(got.errors, want) || !strings.Contains(got.errors, "is no backup") {
+			if got.code != exitFailed || !strings.Contains(got.errors, want) || !strings.Contains(got.errors, "does not contain a usable backup") {
 				t.Errorf("%+v, want %q", got, want)
 			}
 			if _, err := os.Stat(filepath.Join(to, journal.ManifestFile)); !os.IsNotExist(err) {

@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/rs/zerolog"
 
@@ -17,29 +17,27 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/demo"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// eraseDemo removes the demo's couple, of whom nothing is left, but for the numbers.
+// eraseDemo erases the demo's couple and checks that only anonymous totals remain.
 func eraseDemo(t *testing.T, addr, data string, total uint64) {
 	t.Helper()
 	const couple = "cpl_7Qm2x"
 	var seen, erased eraseResult
-	var again bool // on a busy machine
+	retried := false // the counts of a retried request omit what the earlier attempts removed
 	for _, run := range []struct {
 		flag string
 		into *eraseResult
 	}{{"--dry-run", &seen}, {"--yes", &erased}} {
 		got := wedsync(t, "erase", couple, run.flag, "--json", "--addr", addr, "--data", data)
-		for again = false; strings.Contains(got.errors, "503 log_unavailable"); again = true {
-			got = wedsync(t, "erase", couple, run.flag, "--json", "--addr", addr, "--data", data)
-		}
 		if err := json.Unmarshal([]byte(got.out), run.into); err != nil || got.code != exitOK {
 			t.Fatalf("%s: %+v, %v", run.flag, got, err)
 		}
-		again = again || strings.Contains(got.errors, retriedNotice)
+		retried = strings.Contains(got.errors, retriedNotice)
 	}
-	if !seen.Removed.none() || erased.Removed != seen.Left && !again || !erased.Left.none() || seen.Left.Events == 0 || seen.Left.Rows < total {
+	if !seen.Removed.none() || erased.Removed != seen.Left && !retried || !erased.Left.none() || seen.Left.Events == 0 || seen.Left.Rows < total {
 		t.Errorf("there was %+v, erased was %+v, left is %+v", seen.Left, erased.Removed, erased.Left)
 	}
 	if got := wedsync(t, "erase", couple, "-y", "--addr", addr, "--data", data); got.code != exitOK || !strings.Contains(got.out, "removed") {
@@ -59,19 +57,31 @@ func eraseDemo(t *testing.T, addr, data string, total uint64) {
 	}
 }
 
-// The demo is the whole system with a real ClickHouse; its data are what slo is asked about afterwards.
+// The demo runs the whole system with the embedded ClickHouse. A node then starts on the demo's data, to report
+// the SLO and to erase the couple.
 func TestDemoThenSLO(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	kept := t.TempDir()
 	data := filepath.Join(kept, "data")
-	got := wedsync(t, "demo", "--json", "--keep", kept, "--sdk=../../loadtest/js")
+	got := wedsync(t, "demo", "--keep", kept, "--sdk=../../loadtest/js")
+	lines := strings.Split(strings.TrimRight(got.out, "\n"), "\n")
 	var result demo.Result
-	if err := json.Unmarshal([]byte(got.out), &result); err != nil || got.code != exitOK {
+	if err := json.Unmarshal([]byte(lines[len(lines)-1]), &result); err != nil || got.code != exitOK {
 		t.Fatalf("%+v: %v", got, err)
 	}
-	if result.Passed != 3 || result.Lost != 0 || result.Duplicates != 0 || result.Deliveries == 0 ||
-		result.Delivered != result.Deliveries || !strings.HasPrefix(result.ClickHouse, "26.") {
-		t.Errorf("the demo ended with %+v", result)
+	// One delivery is dead-lettered and then replayed, so it counts as delivered.
+	want := demo.Result{Scenes: 3, Passed: 3, Events: 8, Deliveries: 24, Delivered: 24, SuccessRate: 1, ClickHouse: result.ClickHouse}
+	if result != want || !strings.HasPrefix(result.ClickHouse, "26.") {
+		t.Errorf("result = %+v, want %+v", result, want)
+	}
+	for _, text := range []string{"JavaScript SDK", "SEQUENCE", "signature_invalid", "breaker", "dead letter", "guests-email"} {
+		if !strings.Contains(got.out, text) {
+			t.Errorf("the demo's output does not mention %q", text)
+		}
+	}
+	if strings.Contains(got.out, "\x1b[") {
+		t.Error("the output is colored, but is not a terminal")
 	}
 
 	ctx, stop := context.WithCancel(t.Context())
@@ -101,26 +111,38 @@ func TestDemoThenSLO(t *testing.T) {
 	if code := <-ended; code != exitOK {
 		t.Errorf("serve ended with %d", code)
 	}
+	// With no node running, the command starts the embedded engine itself.
+	if got := wedsync(t, "analytics", "status", "--data", data); got.code != exitOK || !strings.Contains(got.out, "\nslo_minutes ") {
+		t.Errorf("analytics status: %+v", got)
+	}
 }
 
-// What WhatsApp says of a message by webhook stands beside its delivery in ClickHouse, once.
+func TestDemoFailsAtItsTimeout(t *testing.T) {
+	t.Parallel()
+	testkit.Integration(t)
+	if got := wedsync(t, "demo", "--json", "--sdk=", "--timeout=1ns"); got.code != exitFailed || got.errors == "" {
+		t.Errorf("%+v", got)
+	}
+}
+
+// BLANK
+// Each WhatsApp status webhook is recorded once, as a receipt of its delivery.
 func TestReceiptsReachClickHouse(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t, func(c *node.Config) { c.ClickHouse.DSN = node.ClickHouseEmbedded })
-	waitComponent(t, d.node.URL(), "clickhouse", "")
+	d := newRecordingDesk(t)
 	in, _ := d.sims.WhatsApp.Integration("sim-whatsapp")
 	in.Channel = "status:whatsapp"
 	if _, err := d.node.Registry.Put(t.Context(), in); err != nil {
 		t.Fatal(err)
 	}
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline)
-	ctx, cancel := context.WithTimeout(t.Context(), within)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	if err := d.sims.WhatsApp.Wait(ctx, 1); err != nil {
 		t.Fatal(err)
 	}
 	id := d.sims.WhatsApp.Received()[0].ID
-	for _, status := range []string{"sent", "read", "read"} { // the last one twice, as Meta does when it hears no answer
+	for _, status := range []string{"sent", "read", "read"} { // Meta resends a webhook if it gets no response
 		sent, err := d.sims.WhatsApp.Send(ctx, d.node.URL()+"/api/webhooks/whatsapp/sim-whatsapp", vendors.Webhook{
 			ID: "wamid.1", Type: "status", Data: map[string]any{"status": status, "recipient_id": "33612345678", "biz_opaque_callback_data": id},
 		})
@@ -128,66 +150,41 @@ func TestReceiptsReachClickHouse(t *testing.T) {
 			t.Fatalf("%s: %+v, %v", status, sent, err)
 		}
 	}
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		shown := d.run("deliveries", "show", id, "--json") // not found until the attempt is recorded
-		var got []analytics.ReceiptRow
-		if shown.code == exitOK {
-			var one tracedDelivery
-			if err := json.Unmarshal([]byte(shown.out), &one); err != nil {
-				t.Fatal(err)
-			}
-			got = one.Receipts
-		}
-		if len(got) == 2 {
-			if got[0].Status != event.ReceiptSent || got[1].Status != event.ReceiptRead || got[1].Integration != "sim-whatsapp" || got[1].Vendor != "whatsapp" {
-				t.Errorf("receipts %+v", got)
-			}
-			if out := d.do("deliveries", "show", id); !strings.Contains(out, "receipt  at") || !strings.Contains(out, "\nsent ") || !strings.Contains(out, "\nread ") {
-				t.Errorf("shown as\n%s", out)
-			}
-			break
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			t.Fatalf("receipts %+v", got)
-		}
+	var traced tracedDelivery
+	testkit.Eventually(t, "two receipts", func() (result, bool) {
+		shown := d.run("deliveries", "show", id, "--json") // fails until the attempt is recorded
+		return shown, json.Unmarshal([]byte(shown.out), &traced) == nil && len(traced.Receipts) == 2
+	})
+	if got := traced.Receipts; got[0].Status != event.ReceiptSent || got[1].Status != event.ReceiptRead || got[1].Integration != "sim-whatsapp" || got[1].Vendor != "whatsapp" {
+		t.Errorf("receipts %+v", got)
+	}
+	if out := d.do("deliveries", "show", id); !strings.Contains(out, "receipt  at") || !strings.Contains(out, "\nsent ") || !strings.Contains(out, "\nread ") {
+		t.Errorf("shown as\n%s", out)
 	}
 }
 
-// waitComponent asks until a component says so of itself; "" is that all is well.
+// waitComponent waits until the detail of a /readyz component contains says. If says is empty, it waits until
+// the component is healthy.
 func waitComponent(t *testing.T, addr, name, says string) {
 	t.Helper()
-	deadline := time.After(within)
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for {
+	testkit.Eventually(t, fmt.Sprintf("component %s to report %q", name, says), func() (string, bool) {
 		detail := waitReady(t, addr).Components[name].Detail
-		if detail == says || says != "" && strings.Contains(detail, says) {
-			return
-		}
-		select {
-		case <-tick.C:
-		case <-deadline:
-			t.Fatalf("%s says %q, not %q", name, detail, says)
-		}
-	}
+		return detail, detail == says || says != "" && strings.Contains(detail, says)
+	})
 }
 
 func TestNodeServesWithoutItsClickHouse(t *testing.T) {
 	t.Parallel()
-	for dsn, says := range map[string]string{
-		"clickhouse://127.0.0.1:1/wedsync": "not connected since",
-		node.ClickHouseAuto:                "none: records wait in the log",
+	for name, tc := range map[string]struct{ dsn, says string }{
+		"server is down":    {"clickhouse://" + downAddr(t) + "/wedsync", "not connected since"},
+		"engine is missing": {node.ClickHouseAuto, "none: "},
 	} {
-		t.Run(dsn, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := testConfig(t)
-			c.ClickHouse.DSN, c.ClickHouse.Library = dsn, "/does/not/exist"
+			c.ClickHouse.DSN, c.ClickHouse.Library = tc.dsn, "/does/not/exist"
 			n := startNode(t, c)
-			waitComponent(t, n.URL(), "clickhouse", says)
+			waitComponent(t, n.URL(), "clickhouse", tc.says)
 			if r := waitReady(t, n.URL()); r.Status != "degraded" {
 				t.Errorf("the node is %s", r.Status)
 			}
@@ -195,7 +192,7 @@ func TestNodeServesWithoutItsClickHouse(t *testing.T) {
 	}
 }
 
-func TestNodeEndsWithoutTheEngineItMustHave(t *testing.T) {
+func TestNodeStopsIfRequiredEngineIsMissing(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
 	c.ClickHouse.DSN, c.ClickHouse.Library = node.ClickHouseEmbedded, "/does/not/exist"
@@ -220,11 +217,11 @@ func TestServeWithABadConfiguration(t *testing.T) {
 	if err := os.WriteFile(file, []byte("nodes: {}\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	got := wedsync(t, "serve", "--addr=0.0.0.0:0", "--config", file)
-	if got.code != exitUsage || !strings.Contains(got.errors, "there is no key nodes; there are alerts, api, clickhouse,") {
+	got := wedsync(t, "serve", "--addr=127.0.0.1:0", "--config", file)
+	if got.code != exitUsage || !strings.Contains(got.errors, "unknown key nodes; valid keys are alerts, api, clickhouse,") {
 		t.Errorf("%+v", got)
 	}
-	got = wedsync(t, "serve", "--addr=0.0.0.0:0", "--data", t.TempDir())
+	got = wedsync(t, "config", "check", "--addr=0.0.0.0:0", "--data", t.TempDir())
 	if got.code != exitUsage || !strings.Contains(got.errors, "--allow-public") {
 		t.Errorf("%+v", got)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 )
 
-func TestClusterKeys(t *testing.T) {
+func TestKeyRotationCommands(t *testing.T) {
 	t.Parallel()
 	var made struct{ ID, Key string }
 	if got := wedsync(t, "cluster-keys", "new", "--json"); json.Unmarshal([]byte(got.out), &made) != nil || got.code != exitOK {
@@ -34,15 +34,15 @@ func TestClusterKeys(t *testing.T) {
 		"DELETE /api/cluster/keys/aa": {200, text},
 		"DELETE /api/cluster/keys/bb": {409, `{"code":"nodes_differ","detail":"these nodes use the key bb: n1"}`},
 	})
-	table := "node  uses       has too\nn1    aa         bb\nn2    no answer  -\n"
+	table := "node  active key   other keys\nn1    aa           bb\nn2    no response  -\n"
 	for _, c := range []struct {
 		args    []string
 		message string
 	}{
 		{[]string{"cluster-keys"}, ""},
-		{[]string{"cluster-keys", "add", "@" + file}, "all nodes have the key " + made.ID + "; next: wedsync cluster-keys use " + made.ID + "\n"},
-		{[]string{"cluster-keys", "use", "bb"}, "all nodes use the key bb; next: wedsync cluster-keys remove the other one\n"},
-		{[]string{"cluster-keys", "remove", "aa"}, "no node has the key aa any more\n"},
+		{[]string{"cluster-keys", "add", "@" + file}, "key " + made.ID + " added to all nodes; next: wedsync cluster-keys use " + made.ID + "\n"},
+		{[]string{"cluster-keys", "use", "bb"}, "all nodes now use key bb; next: wedsync cluster-keys remove OLD_ID\n"},
+		{[]string{"cluster-keys", "remove", "aa"}, "key aa removed from all nodes\n"},
 	} {
 		if got := wedsync(t, append(c.args, "--addr", node.URL)...); got.code != exitOK || got.out != c.message+table {
 			t.Errorf("%q: %+v", c.args, got)

@@ -4,9 +4,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-func TestWordsThatCanComeNext(t *testing.T) {
+func TestCompletionSuggestions(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		typed, want string // spaces between the words
@@ -19,7 +21,7 @@ func TestWordsThatCanComeNext(t *testing.T) {
 		{"serve --config ", ""}, // a file
 		{"completion ", "bash zsh fish"},
 		{"completion fish ", ""},
-		{"comp", "completion"}, // not what completions call
+		{"comp", "completion"}, // not the hidden "complete"
 		{"nothing ", "serve"},
 	} {
 		got := wedsync(t, append([]string{"complete", "--"}, strings.Split(c.typed, " ")...)...)
@@ -36,6 +38,7 @@ func TestWordsThatCanComeNext(t *testing.T) {
 
 func TestCompletionInBash(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	s := newShell(t)
 	got := s.run(`eval "$(wedsync completion bash)"
 		COMP_WORDS=(wedsync integrations h) COMP_CWORD=2; _wedsync; echo "${COMPREPLY[*]}"

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// The printed example is a configuration like another, and what is wrong with one is told without a node.
+// The printed example is a valid configuration, and checking it does not start a node.
 func TestConfigIsCheckedByCommand(t *testing.T) {
 	t.Parallel()
 	example := wedsync(t, "config", "example")

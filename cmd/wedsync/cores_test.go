@@ -8,9 +8,10 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// threePorts is a loopback address that nobody listens on, nor on the two ports after it.
+// threePorts returns a loopback address whose port and the next two ports are free.
 func threePorts(t *testing.T) string {
 	t.Helper()
 	addr, err := nodeproc.FreeBind()
@@ -20,9 +21,10 @@ func threePorts(t *testing.T) string {
 	return addr
 }
 
-// cores are the configurations of three nodes that are one cluster.
+// cores returns the configurations of a three-node cluster.
 func cores(t *testing.T, change ...func(*node.Config)) [3]node.Config {
 	t.Helper()
+	testkit.Integration(t)
 	var all [3]node.Config
 	key := event.SecretOf(cluster.GenerateKey().Reveal())
 	join := []string{threePorts(t), threePorts(t), threePorts(t)}

@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
-// kubeManifest has what the test looks at of each kind.
+// kubeManifest has the fields that the tests check, for all kinds of resources.
 type kubeManifest struct {
 	Kind     string `yaml:"kind"`
 	Metadata struct {
@@ -99,7 +99,8 @@ type probe struct {
 	Failures int `yaml:"failureThreshold"`
 }
 
-// manifests are all there are, by kind and name. "make generate" writes them by the Helm chart.
+// manifests returns the Kubernetes resources by kind and name. "make generate" renders them from the Helm
+// chart.
 func manifests(t *testing.T) map[string]kubeManifest {
 	t.Helper()
 	all := map[string]kubeManifest{}
@@ -109,7 +110,7 @@ func manifests(t *testing.T) map[string]kubeManifest {
 	return all
 }
 
-// environOf is what Kubernetes sets for the container of the pod of that name.
+// environOf returns the environment that Kubernetes would give the container in the named pod.
 func environOf(t *testing.T, c container, pod string) map[string]string {
 	t.Helper()
 	fields := map[string]string{"metadata.name": pod, "status.podIP": "10.1.2.3"}
@@ -131,7 +132,7 @@ func environOf(t *testing.T, c container, pod string) map[string]string {
 	return environ
 }
 
-// checkPod fails where what a workload says of its pods is not what a node needs.
+// checkPod checks that a workload's pod template matches the node's configuration.
 func checkPod(t *testing.T, name string, m kubeManifest, cfg node.Config) {
 	t.Helper()
 	pod := m.Spec.Template.Spec
@@ -195,8 +196,8 @@ func selected(t *testing.T, selector *yaml.Node, labels map[string]string) bool 
 	return len(long.Match) > 0
 }
 
-// The nodes of deploy/kubernetes have a configuration that is valid, and what Kubernetes is told of them is
-// true: ports, paths, names, times.
+// The nodes in deploy/kubernetes have a valid configuration that matches the ports, paths, names and timeouts
+// in their manifests.
 func TestKubernetesNodes(t *testing.T) {
 	t.Parallel()
 	all := manifests(t)

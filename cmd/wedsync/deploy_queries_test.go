@@ -20,7 +20,7 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
-// ruleFile is a file of Prometheus rules, with nothing that is not understood.
+// ruleFile is a file of Prometheus rules.
 type ruleFile struct {
 	Groups []struct {
 		Name     string        `yaml:"name"`
@@ -38,10 +38,10 @@ type rule struct {
 	Annotations map[string]string `yaml:"annotations"`
 }
 
-// series are what a query can ask for: the values of each label of each metric.
+// series holds the values of each label of each metric that a query can use.
 type series map[string]map[string][]string
 
-// seriesOf returns what Prometheus has of a node.
+// seriesOf returns the series that Prometheus would scrape from a node.
 func seriesOf(t *testing.T, n *node.Node) series {
 	t.Helper()
 	families, err := n.Metrics.Gather()
@@ -70,10 +70,10 @@ func seriesOf(t *testing.T, n *node.Node) series {
 	return all
 }
 
-// promQL are the functions that the queries may use, of those that PromQL has: the parser takes more.
+// promQL lists the functions that queries may use. The parser also accepts functions that PromQL does not have.
 var promQL = []string{"rate", "increase", "histogram_quantile", "sum", "max", "min", "clamp_min"}
 
-// check fails where a query is none, or asks for what no node tells.
+// check fails the test if a query is invalid or uses a series that nodes do not export.
 func (s series) check(t *testing.T, where, query string) {
 	t.Helper()
 	e, err := metricsql.Parse(query)
@@ -132,7 +132,7 @@ func (s series) checkFilters(t *testing.T, where string, filters []metricsql.Lab
 		return
 	}
 	for _, f := range filters[1:] {
-		values := strings.Split(f.Value, "|") // of those that regular expressions can say, the queries say alternatives
+		values := strings.Split(f.Value, "|") // the queries use regular expressions only for alternatives
 		if strings.HasPrefix(f.Value, "$") {
 			continue // chosen on the dashboard
 		}
@@ -147,7 +147,7 @@ func (s series) checkFilters(t *testing.T, where string, filters []metricsql.Lab
 	}
 }
 
-// dashboard is one of Grafana's, as far as it asks for something.
+// dashboard has the fields of a Grafana dashboard that contain queries.
 type dashboard struct {
 	UID        string
 	Title      string
@@ -180,11 +180,11 @@ func readDashboard(t *testing.T, name string) dashboard {
 	return d
 }
 
-// The rules and dashboards ask for what nodes tell, from when they are started, and are where Prometheus and Grafana
-// look for them.
+// The rules and dashboards use only series that a node exports from startup, and their files are mounted where
+// Prometheus expects them.
 func TestDeployedQueries(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t) // a node that has nothing to tell of, but what it tells from the start
+	d := newDesk(t) // an idle node, which exports only its initial series
 	known := seriesOf(t, d.node)
 	rules := documents[ruleFile](t, "deploy/compose/slo.yml")[0]
 	for _, g := range rules.Groups {
@@ -236,7 +236,7 @@ func TestDeployedQueries(t *testing.T) {
 	}
 }
 
-// burnRulesWanted are the rules as the objectives and the pairs of windows have them, each on one line.
+// burnRulesWanted derives the expected rules, one line each, from the objectives and burn rate windows.
 func burnRulesWanted() map[string]string {
 	windows := func(d time.Duration) string {
 		switch {

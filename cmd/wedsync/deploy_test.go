@@ -20,9 +20,10 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/load"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// documents reads a file of YAML documents, each into a T of its own.
+// documents decodes each YAML document of a file into a T.
 func documents[T any](t *testing.T, path string) []T {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("..", "..", path))
@@ -47,7 +48,7 @@ var (
 	substituted  = regexp.MustCompile(`\$\{[A-Z_]+:-([^}]*)\}`)
 )
 
-// image is what the image of a node has by itself.
+// image returns the environment and user that the Dockerfile sets.
 func image(t *testing.T) (environ map[string]string, user string) {
 	t.Helper()
 	text, err := os.ReadFile("Dockerfile")
@@ -112,7 +113,7 @@ func portOf(t *testing.T, addr string) string {
 	return port
 }
 
-// stops fails unless a node has the time to stop in order.
+// stops checks that the grace period is long enough for a graceful shutdown.
 func stops(t *testing.T, name string, cfg node.Config, has time.Duration) {
 	t.Helper()
 	if least := cfg.Shutdown + 2*node.CloseTimeout; has < least {
@@ -135,15 +136,16 @@ type composeFile struct {
 	Volumes map[string]any `yaml:"volumes"`
 }
 
-// The nodes of docker-compose.yml have a configuration that is valid, find each other, and are reached from
-// this machine alone.
+// The nodes in docker-compose.yml have a valid configuration, find each other, and publish ports only on
+// loopback.
 func TestComposedNodes(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	compose := documents[composeFile](t, "docker-compose.yml")[0]
 	script := compose.Services["keys"].Command[0]
 	dir := t.TempDir()
 	sh := newShell(t)
-	for range 2 { // the second time it keeps what it has
+	for range 2 { // the second run must keep the existing keys
 		cmd := exec.Command("sh", "-euc", strings.NewReplacer("$$", "$", "/keys", dir, "chown 10001", "true").Replace(script)) // #nosec G204 -- ours
 		cmd.Env = sh.environ
 		if out, err := cmd.CombinedOutput(); err != nil {
@@ -221,7 +223,7 @@ func TestComposedNodes(t *testing.T) {
 	}
 }
 
-// The load of docker-compose.yml is a command that there is, and about nodes that there are.
+// The load service in docker-compose.yml has a valid command that targets existing nodes.
 func TestComposedLoad(t *testing.T) {
 	t.Parallel()
 	compose := documents[composeFile](t, "docker-compose.yml")[0]
@@ -254,7 +256,7 @@ func TestComposedLoad(t *testing.T) {
 
 var exportedSetting = regexp.MustCompile(`(?m)^export ([A-Z_]+)=([^$\s]+)`)
 
-// The commands by which docs/cluster.md starts nodes are such as start them.
+// The commands in docs/cluster.md that start nodes produce valid configurations.
 func TestDocumentedClusters(t *testing.T) {
 	t.Parallel()
 	const doc, want = "docs/cluster.md", 5

@@ -12,9 +12,10 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// Without ClickHouse nothing of the wedding is left in the log, the records that wait for one included.
+// Without ClickHouse, erasing also removes the wedding's records from the log.
 func TestEraseWithoutClickHouse(t *testing.T) {
 	t.Parallel()
 	d := newBench(t)
@@ -25,10 +26,10 @@ mappings:
   - {id: all, pattern: "couple:updates:*", targets: [{integration: studio}]}
 `)
 	d.do("apply", "--yes", "-f", season)
-	d.do("publish", "couple:updates:c1", "no.such.type", `{"coupleId":"c1"}`) // is skipped, and recorded so
-	d.eventually("its record", func() bool {
+	d.do("publish", "couple:updates:c1", "no.such.type", `{"coupleId":"c1"}`) // the delivery is skipped, which creates a record
+	testkit.Eventually(t, "the delivery's record", func() (string, bool) {
 		entries, err := d.node.Journal.Records(t.Context(), 0, 100, time.Millisecond)
-		return err == nil && slices.ContainsFunc(entries, func(e event.RecordEntry) bool { return e.Record.Delivery != nil })
+		return fmt.Sprintf("%d records, %v", len(entries), err), slices.ContainsFunc(entries, func(e event.RecordEntry) bool { return e.Record.Delivery != nil })
 	})
 	var erased eraseResult
 	if err := json.Unmarshal([]byte(d.do("erase", "c1", "--yes", "--json")), &erased); err != nil {
@@ -51,11 +52,11 @@ mappings:
 	}
 }
 
-// firstText is closed by the first that is written.
+// firstText is a writer that saves the first text written and then closes ch.
 type firstText struct {
 	once sync.Once
 	ch   chan struct{}
-	text string // of the first
+	text string
 }
 
 func (w *firstText) Write(p []byte) (int, error) {
@@ -63,14 +64,13 @@ func (w *firstText) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Who waits for a long erasure sees that it goes on.
-func TestEraseTellsThatItGoesOn(t *testing.T) {
+func TestErasePrintsProgress(t *testing.T) {
 	t.Parallel()
 	waits := &firstText{ch: make(chan struct{})}
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		select {
 		case <-waits.ch:
-		case <-time.After(2 * time.Minute):
+		case <-time.After(testkit.Timeout):
 			t.Error("nothing is told to who waits")
 		}
 		fmt.Fprint(w, `{"analytics":true,"removed":{"events":2},"left":{"rows":1}}`)
@@ -79,13 +79,14 @@ func TestEraseTellsThatItGoesOn(t *testing.T) {
 	var out strings.Builder
 	code := command(t.Context(), []string{"erase", "c1", "--yes", "--addr", node.URL, "--key", "key"},
 		world{stdin: strings.NewReader(""), stdout: &out, stderr: waits})
-	if code != exitFailed || !strings.HasPrefix(waits.text, "the node goes through its log, for 2s now") || !strings.Contains(out.String(), "removed") {
+	if code != exitFailed || !strings.HasPrefix(waits.text, "the node is searching its log (") || !strings.Contains(out.String(), "removed") {
 		t.Errorf("%d, told %q and %q; want a failure, since something is left", code, waits.text, out.String())
 	}
 }
 
-// Whatever names a couple or a person is found, wherever it does; what comes of it goes too, and others' stays.
-func TestEraseFindsWhoIsNamed(t *testing.T) {
+// Erasing finds a couple or person in any channel name or payload field, removes the resulting deliveries too,
+// and keeps other people's data.
+func TestEraseFindsEveryMention(t *testing.T) {
 	t.Parallel()
 	d := newBench(t)
 	d.do("apply", "--yes", "-f", d.manifest(`
@@ -102,17 +103,17 @@ mappings:
 	for _, e := range []struct{ channel, payload string }{
 		{"couple:updates:c9", `{"text":"We are 90 guests"}`},
 		{"supplier:42:messages:c9", `{"text":"Is the garden free?"}`},
-		{"supplier:42", timeline(`,"about":[{"booking":"c9"}],"phone":"+33 6 12 34 56 78"`)}, // what the CRM is sent does not name them
+		{"supplier:42", timeline(`,"about":[{"booking":"c9"}],"phone":"+33 6 12 34 56 78"`)}, // the body sent to the CRM does not mention the couple
 		{"supplier:42", timeline(`,"contact":{"email":"Ada@Venue.example"}`)},
 		{"supplier:42", timeline(`,"contact":{"email":"nada@venue.example"}`)},
 		{"couple:updates:c99", `{"text":"We are 9"}`},
 	} {
 		d.do("publish", e.channel, "timeline.updated", e.payload)
 	}
-	d.eventually("the deliveries wait", func() bool {
+	testkit.Eventually(t, "one event and its pending delivery", func() (dataCounts, bool) {
 		var e eraseResult
 		d.read(&e, "erase", "--person", "ada@venue.example", "--dry-run")
-		return e.Left.Events == 1 && e.Left.Deliveries == 1
+		return e.Left, e.Left.Events == 1 && e.Left.Deliveries == 1
 	})
 	erase := func(args ...string) (e eraseResult, errors string) {
 		t.Helper()
@@ -123,7 +124,7 @@ mappings:
 		return e, got.errors
 	}
 	e, errors := erase("c9")
-	if e.Removed.Events != 3 || e.Removed.Deliveries > 1 || len(e.Settings) != 1 || e.Settings[0].ID != "own" || !strings.Contains(errors, "settings still name it") {
+	if e.Removed.Events != 3 || e.Removed.Deliveries > 1 || len(e.Settings) != 1 || e.Settings[0].ID != "own" || !strings.Contains(errors, "settings still mention") {
 		t.Errorf("of the couple: %+v, %s", e, errors)
 	}
 	d.do("integrations", "delete", "own")
@@ -146,24 +147,26 @@ mappings:
 	}
 }
 
-// What a digest gathers for later is exported and erased as what waits otherwise is.
+// Deliveries held for a digest are exported and erased like other pending deliveries.
 func TestEraseReachesDigests(t *testing.T) {
 	t.Parallel()
 	d := newBench(t)
 	d.do("apply", "--yes", "-f", d.manifest(`
 integrations:
-  - {id: team, vendor: slack, everybody: true, paused: {reason: x}, settings: {channel: C1, base_url: "http://127.0.0.1:1"}, secrets: {bot_token: xoxb-1-abc}}
+  - {id: team, vendor: slack, everybody: true, paused: {reason: x}, settings: {channel: C1, base_url: "http://`+downAddr(t)+`"}, secrets: {bot_token: xoxb-1-abc}}
 mappings:
   - {id: all, pattern: "planner:*", targets: [{integration: team, digest: {window: 24h}}]}
 `))
 	for _, couple := range []string{"maja-7", "maja-70"} {
 		d.do("publish", "planner:"+couple, "timeline.updated", `{"coupleName":"`+couple+`","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
 	}
-	d.eventually("the digests", func() bool {
-		var got struct{ Data map[string][]json.RawMessage }
-		d.read(&got, "export-data", "maja-7")
-		return len(got.Data["events"]) == 1 && len(got.Data["deliveries"]) == 1
-	})
+	for _, couple := range []string{"maja-7", "maja-70"} {
+		testkit.EventuallyEqual(t, "one event and one held delivery of "+couple, [2]int{1, 1}, func() [2]int {
+			var got struct{ Data map[string][]json.RawMessage }
+			d.read(&got, "export-data", couple)
+			return [2]int{len(got.Data["events"]), len(got.Data["deliveries"])}
+		})
+	}
 	var e eraseResult
 	if d.read(&e, "erase", "maja-7", "--yes"); e.Removed.Events != 1 || e.Removed.Deliveries != 1 || !e.Left.none() {
 		t.Errorf("erased %+v", e)

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// TestEventTypesAreApplied from a file: payloads are held to them, export writes them, and TypeScript is made of them.
+// Event types from a manifest validate payloads, appear in exports, and generate TypeScript.
 func TestEventTypesAreApplied(t *testing.T) {
 	t.Parallel()
 	told := make(chan string, 1)
@@ -54,10 +54,10 @@ components: {schemas: {Tasting: {type: object, properties: {courses: {type: inte
 		code int
 		says string
 	}{
-		{[]string{"apply", "-y", "-f", file}, exitOK, "event-type ceremony.moved is in force"},
+		{[]string{"apply", "-y", "-f", file}, exitOK, "event-type ceremony.moved saved"},
 		{[]string{"apply", "-y", "-f", file}, exitOK, "2 unchanged"},
 		{[]string{"integrations", "test", "backend", "--type", "ceremony.moved"}, exitOK, "delivered"},
-		{[]string{"apply", "-y", "-f", write(imported.out)}, exitOK, "event-type tasting.booked is in force"},
+		{[]string{"apply", "-y", "-f", write(imported.out)}, exitOK, "event-type tasting.booked saved"},
 		{[]string{"publish", "a:1", "tasting.booked", `{"courses":13}`}, exitFailed, "courses"},
 		{[]string{"publish", "a:1", "ceremony.moved", `{"at":"16:00"}`}, exitFailed, "payload_mismatch"},
 		{[]string{"publish", "a:1", "ceremony.moved", `{"to":"16:00"}`}, exitOK, "is in the log"},

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// A couple gets all that names them, and nobody else's, as JSON and as a page on which text is text.
+// A couple's export has all their data and no other couple's. The HTML page escapes it.
 func TestExportData(t *testing.T) {
 	t.Parallel()
 	d := newBench(t)

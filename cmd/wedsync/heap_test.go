@@ -30,7 +30,7 @@ func TestGCRatio(t *testing.T) {
 	}
 }
 
-func TestPaceRisesAtOnceAndFallsSlowly(t *testing.T) {
+func TestPaceRisesImmediatelyAndFallsSlowly(t *testing.T) {
 	t.Parallel()
 	p, total := pace{}, uint64(0)
 	for _, step := range []struct{ more, want uint64 }{{100, 100}, {3200, 3200}, {0, 3100}, {4000, 4000}} {

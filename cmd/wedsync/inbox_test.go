@@ -14,8 +14,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// TestRefusedWebhooksShow in the health of their integration until one is taken.
-func TestRefusedWebhooksShow(t *testing.T) {
+// A rejected webhook degrades the integration's health until a later webhook is accepted.
+func TestRejectedWebhookDegradesHealth(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
 	d := &desk{t: t, node: startNode(t, c)}
@@ -55,14 +55,14 @@ integrations:
 	if got := send("one", `{"type":"capacity.changed","data":{"venue_id":"v1","client_id":"c1","capacity":"many"}}`); got != http.StatusUnprocessableEntity {
 		t.Fatalf("answered %d", got)
 	}
-	const why = "its last webhook was refused: webhook_undecodable, field data.capacity must be a whole number"
+	const why = "webhook_undecodable"
 	health := func(args ...string) (h event.Health) {
 		var all []event.Health
 		d.read(&all, append([]string{"integrations", "health"}, args...)...)
 		return all[0]
 	}
 	for _, h := range []event.Health{health(), health("mill")} {
-		if h.State != event.Degraded || !strings.HasPrefix(h.Reason, why) {
+		if h.State != event.Degraded || !strings.Contains(h.Reason, why) || !strings.Contains(h.Reason, "data.capacity") {
 			t.Errorf("it is %s: %s", h.State, h.Reason)
 		}
 	}

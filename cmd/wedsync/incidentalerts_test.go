@@ -3,16 +3,18 @@ package main
 import (
 	"fmt"
 	"net/url"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// incidentRules send what is wrong with the nodes and their log to people.
+// incidentRules route node and log incidents to the notification vendors.
 const incidentRules = `
 mappings:
   - id: incidents
@@ -21,37 +23,37 @@ mappings:
     targets: [{integration: sim-slack}, {integration: sim-email}, {integration: sim-whatsapp}, {integration: sim-sms}]
 `
 
-// hears waits until people have been told something by each way, and fails where they were told it more than once.
-func (d *desk) hears(text string) {
+// waitAlert waits until each notification vendor has received text, and fails if one received it more than once.
+func (d *desk) waitAlert(text string) {
 	d.t.Helper()
 	for _, v := range []vendors.Vendor{d.sims.Slack, d.sims.Email, d.sims.WhatsApp, d.sims.SMS} {
-		d.eventually(v.Name()+" to tell: "+text, func() bool {
+		testkit.Eventually(d.t, v.Name()+" to receive "+strconv.Quote(text), func() (bodies []string, ok bool) {
 			times := 0
 			for _, r := range v.Received() {
 				body := string(r.Body)
 				if form, err := url.ParseQuery(body); err == nil && v == vendors.Vendor(d.sims.SMS) {
 					body = form.Get("Body")
 				}
-				if strings.Contains(body, text) {
+				if bodies = append(bodies, body); strings.Contains(body, text) {
 					times++
 				}
 			}
 			if times > 1 {
-				d.t.Fatalf("%s tells %d times: %s", v.Name(), times, text)
+				d.t.Fatalf("%s received %q %d times", v.Name(), text, times)
 			}
-			return times == 1
+			return bodies, times == 1
 		})
 	}
 }
 
-// quickAlerts tell soon.
+// quickAlerts shortens the alert intervals.
 func quickAlerts(c *node.Config) {
 	c.Alerts = node.AlertsConfig{Every: 100 * time.Millisecond, TellAfter: time.Second, ResolveAfter: soon}
 }
 
-// People are told that the log fills up while it takes events, and by the node itself when it takes none any more. With more
-// room, the node that was started again knows what they were told, and tells them that it is over.
-func TestPeopleAreToldOfAFullLog(t *testing.T) {
+// A nearly full log triggers an alert through the log, and a full log triggers a direct alert. After a restart
+// with more space, the node remembers both alerts and resolves them.
+func TestFullLogAlerts(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t, quickAlerts, func(c *node.Config) { c.Log.EventBytes = 16 << 20 })
 	d.do("apply", "--yes", "-f", d.manifest(incidentRules))
@@ -65,11 +67,11 @@ func TestPeopleAreToldOfAFullLog(t *testing.T) {
 	if err := fill(16 << 20 / len(text) * 85 / 100); err != nil {
 		t.Fatal(err)
 	}
-	d.hears("The log's part for events is nearly full since ")
+	d.waitAlert("The log's part for events is nearly full since ")
 	if err := fill(1000); err == nil {
 		t.Fatal("the log is never full")
 	}
-	d.hears("Nothing can be stored since ")
+	d.waitAlert("Nothing can be stored since ")
 	if out := d.do("incidents"); !strings.Contains(out, ": the log's part for events is full\n") {
 		t.Errorf("incidents: %s", out)
 	}
@@ -79,8 +81,8 @@ func TestPeopleAreToldOfAFullLog(t *testing.T) {
 	cfg := d.node.Config()
 	cfg.Log.EventBytes = 64 << 20
 	d.node = startNode(t, cfg)
-	d.hears("Over: nothing could be stored from ")
-	d.hears("Over: the log's part for events was nearly full from ")
-	d.hears("Nothing can be stored since ")
-	d.eventually("nothing to be wrong", func() bool { return d.do("incidents") == "Nothing is wrong.\n" })
+	d.waitAlert("Over: nothing could be stored from ")
+	d.waitAlert("Over: the log's part for events was nearly full from ")
+	d.waitAlert("Nothing can be stored since ")
+	d.waitOutput("No active incidents.\n", "incidents")
 }

@@ -40,15 +40,15 @@ mappings:
 	for text, want := range map[string]string{
 		"a: [":                      "line 1: a value is missing",
 		"things: []":                "line 1: things: there is no such key",
-		"mappings: []":              "neither integrations nor mappings",
+		"mappings: []":              "no integrations, mappings or event types",
 		"mappings: [{}]":            "mapping: id",
 		"integrations: [{id: a b}]": `line 1: id "a b"`,
 		"integrations: [{id: a, sekrets: {a: b}}]":                                                                           "integrations[0].sekrets: there is no such key; did you mean secrets?",
 		"integrations: [{id: a, owner: {x: [1]}}]":                                                                           "owner",
 		"mappings: [{id: a, pattern: 'b', targets: [{category: nope}]}]":                                                     `"nope" is no category`,
 		"mappings: [{id: a, pattern: 'b', targets: [{integration: c}], when: '1 +'}]":                                        "when: line 1, column 3",
-		"mappings: [{id: a, pattern: 'b', targets: [{integration: c}]}, {id: a, pattern: 'b', targets: [{integration: c}]}]": "mapping a is there twice",
-		"integrations: [{id: a, vendor: slack}, {id: a, vendor: slack}]":                                                     "integration a is there twice",
+		"mappings: [{id: a, pattern: 'b', targets: [{integration: c}]}, {id: a, pattern: 'b', targets: [{integration: c}]}]": "mapping a is defined twice",
+		"integrations: [{id: a, vendor: slack}, {id: a, vendor: slack}]":                                                     "integration a is defined twice",
 	} {
 		if _, err := readManifest([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
@@ -86,7 +86,7 @@ func TestVendorsAreDescribed(t *testing.T) {
 			t.Errorf("%s by itself: %+v, %v", d.Vendor, one, err)
 		}
 	}
-	if line := regexp.MustCompile(`\nwebhook +Signed webhook +yours +all +all *\n`); !line.MatchString(out) {
+	if line := regexp.MustCompile(`\nwebhook +Signed webhook +any +all +all *\n`); !line.MatchString(out) {
 		t.Errorf("a vendor that can be anything is not listed as such:\n%s", out)
 	}
 }

@@ -1,17 +1,17 @@
 package main
 
 import (
-	"context"
 	"encoding/json"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// What WhatsApp takes and says later not to have handed over goes on as if that code had been its answer.
+// A failure that WhatsApp reports later by webhook is handled like the same error code in an immediate
+// response.
 func TestWhatsAppFailsLater(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
@@ -27,8 +27,6 @@ func TestWhatsAppFailsLater(t *testing.T) {
 	if _, err := d.node.Registry.Put(t.Context(), changed); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
 	sim := d.sims.WhatsApp
 	to := d.node.URL() + "/api/webhooks/whatsapp/sim-whatsapp"
 	kinds := func() string {
@@ -40,42 +38,28 @@ func TestWhatsAppFailsLater(t *testing.T) {
 		}
 		return strings.Join(all, " ")
 	}
-	until := func(what string, done func() bool) {
-		t.Helper()
-		for tick := time.Tick(10 * time.Millisecond); !done(); {
-			select {
-			case <-tick:
-			case <-ctx.Done():
-				t.Fatalf("%s: never; WhatsApp got %s", what, kinds())
-			}
-		}
-	}
 
 	sim.Faults().Add(vendors.Fault{Code: "131047", LaterTo: to, Times: 1})
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline)
-	until("the template instead", func() bool { return kinds() == "text template" })
+	testkit.EventuallyEqual(t, "the fallback to a template", "text template", kinds)
 
 	sim.Forget()
 	sim.Faults().Add(vendors.Fault{Code: "131000", LaterTo: to, Times: 1})
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline)
-	until("another try", func() bool { return kinds() == "text text" })
+	testkit.EventuallyEqual(t, "a retry", "text text", kinds)
 
 	sim.Forget()
 	sim.Faults().Add(vendors.Fault{Code: "131026", LaterTo: to, Times: 1})
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline)
-	var letters struct {
-		Items []struct{ Letter event.DeadLetter }
-	}
-	until("a dead letter", func() bool { d.read(&letters, "dead", "list"); return len(letters.Items) > 0 })
-	if l := letters.Items[0].Letter; l.Delivery.Integration != "sim-whatsapp" || l.Reason != "131026" || kinds() != "text" {
+	if l := d.waitDead(1).Items[0].Letter; l.Delivery.Integration != "sim-whatsapp" || l.Reason != "131026" || kinds() != "text" {
 		t.Errorf("the dead letter %s of %s; WhatsApp got %s", l.Reason, l.Delivery.Integration, kinds())
 	}
 
 	sim.Faults().Add(vendors.Fault{Code: "131042", LaterTo: to, Times: 1})
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline)
-	until("a pause", func() bool {
+	testkit.Eventually(t, "the integration to be paused", func() (event.Health, bool) {
 		var healths []event.Health
 		d.read(&healths, "integrations", "health", "sim-whatsapp")
-		return healths[0].State == event.Paused && strings.Contains(healths[0].Reason, "131042")
+		return healths[0], healths[0].State == event.Paused && strings.Contains(healths[0].Reason, "131042")
 	})
 }

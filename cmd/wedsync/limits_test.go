@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// counted sums a metric of a node over its series that have a label of that value.
+// counted returns the sum of a metric's series that have a label with the given value.
 func counted(t *testing.T, url, metric, label string) (sum float64) {
 	t.Helper()
 	_, text := get(t, url+"/metrics")
@@ -31,13 +31,10 @@ func counted(t *testing.T, url, metric, label string) (sum float64) {
 	return sum
 }
 
-// What goes beyond a limit of a node is refused by the limit's own code, and counted. Tests of the packages do the
-// same for what needs more of a scene: payloads in edge/ingest (TestPayloadsRefused, TestPace), webhooks in
-// edge/webhook (TestBudget, TestTooManyMessages), clients in edge/ws (TestTooManyClients,
-// TestSubscribeRefusals, TestMessageTooLarge, TestSlowClient, TestPublishRate), connections and headers in edge
-// (TestTooManyConnections, TestHeadersAreBounded), deliveries in actors (limited), expressions in actors/registry
-// (TestExpressionsAreBounded), the log in loadtest/e2e (TestEventLogFull).
-func TestLimitsAreMet(t *testing.T) {
+// A request that exceeds a limit is rejected with that limit's error code, and counted in a metric. Limits that
+// need more setup are tested in their own packages: edge, edge/ingest, edge/webhook, edge/ws, actors,
+// actors/registry and loadtest/e2e.
+func TestLimitsAreEnforced(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
 	c.HTTP.PublishRate = 1
@@ -62,7 +59,7 @@ func TestLimitsAreMet(t *testing.T) {
 		t.Fatalf("no key was made: %s", made)
 	}
 	website := http.Header{"Authorization": {"Bearer " + key.Text}}
-	taken := uint64(0) // on a slow machine, a second may pass between two
+	taken := uint64(0) // on a slow machine, the rate limit may admit more than one
 	for {
 		status, answer := tell(t, n, publish, event("{}"), website)
 		if status == http.StatusAccepted {
@@ -123,7 +120,7 @@ func TestLimitsAreMet(t *testing.T) {
 	}
 }
 
-// tell asks the node, as its administrator if the header has no other key.
+// tell sends a request to the node, with the admin key unless header sets another.
 func tell(t *testing.T, n *node.Node, request, body string, header http.Header) (status int, answer string) {
 	t.Helper()
 	method, path, _ := strings.Cut(request, " ")

@@ -16,9 +16,10 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/load"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// afternoon is a short smoke in which one vendor refuses some deliveries for good.
+// afternoon is a short load profile in which one vendor permanently rejects some deliveries.
 const afternoon = `
 about: An afternoon.
 begins: Sat 10:00
@@ -62,8 +63,9 @@ func untilFaultsTell(t *testing.T, lasts time.Duration, out string, play func(la
 	}
 }
 
-//nolint:paralleltest // it plays by the clock
-func TestLoadReportsTheTruth(t *testing.T) {
+//nolint:paralleltest // the load runs in real time
+func TestLongLoadReportMatchesTheRun(t *testing.T) {
+	testkit.Integration(t)
 	dir := t.TempDir()
 	profile, out := filepath.Join(dir, "afternoon.yaml"), filepath.Join(dir, "report")
 	if err := os.WriteFile(profile, []byte(afternoon), 0o600); err != nil {
@@ -77,11 +79,12 @@ func TestLoadReportsTheTruth(t *testing.T) {
 	if c.Lost+c.Reordered+c.Wrong+c.NotAllowed > 0 || len(r.Strange) > c.Unanswered {
 		t.Errorf("not all is well: %+v, %q", c, r.Strange)
 	}
-	// A publish that is under way when the clients' connections break is not answered.
+	// A publish that is in flight when the connections drop gets no response.
 	if c.Accepted+c.Unanswered != r.Planned || r.Planned < 30 || r.Clients.Connections != 30 || r.Clients.Seen == 0 {
 		t.Errorf("%d of %d events were accepted; clients %+v", c.Accepted, r.Planned, r.Clients)
 	}
-	// What was refused for good is dead, here and in ClickHouse; what was reset arrived at last.
+	// Rejected deliveries are dead-lettered, in the report and in ClickHouse. Those that were reset arrive on a
+	// retry.
 	if d.Dead == 0 || d.Delivered+d.Dead != d.Due || d.Success >= 0.999 || d.Calls <= d.Due {
 		t.Errorf("deliveries %+v", d)
 	}
@@ -115,10 +118,11 @@ func TestLoadReportsTheTruth(t *testing.T) {
 	}
 }
 
-// A cluster that is there keeps what it had, and nothing of the run's integrations; that it has no ClickHouse is no fault.
+// A run against an existing node works without ClickHouse, and deletes its integrations afterward.
 //
-//nolint:paralleltest // it plays by the clock
-func TestLoadOnANodeThatIsThere(t *testing.T) {
+//nolint:paralleltest // the load runs in real time
+func TestLoadAgainstAnExistingNode(t *testing.T) {
+	testkit.Integration(t)
 	c := testConfig(t)
 	c.Delivery.AllowPrivate = []string{"127.0.0.0/8"}
 	n := startNode(t, c)
@@ -141,7 +145,7 @@ func TestLoadOnANodeThatIsThere(t *testing.T) {
 	if p := r.Publishes; r.ClickHouse != nil || p.Lost+p.Reordered+p.Wrong+p.NotAllowed > 0 || r.Deliveries.Dead == 0 || r.Clients.Connections != 10 || r.Clients.Seen == 0 {
 		t.Errorf("%+v, %+v, %+v", r.ClickHouse, r.Deliveries, p)
 	}
-	// Who interrupts it is told of what was played until then, though the log does not answer at first.
+	// An interrupted run still writes a report, even if the log is unavailable at first.
 	node, err := url.Parse(n.URL())
 	if err != nil {
 		t.Fatal(err)
@@ -170,7 +174,7 @@ func TestLoadOnANodeThatIsThere(t *testing.T) {
 	if r, err = load.ReadReport(out + ".json"); err != nil {
 		t.Fatal(err)
 	}
-	if p := r.Publishes; code != exitFailed || !strings.Contains(message.String(), "the report tells of what was played until then") ||
+	if p := r.Publishes; code != exitFailed || !strings.Contains(message.String(), "the report covers the part that ran") ||
 		p.Accepted == 0 || p.Accepted >= r.Planned || p.Lost > 0 || r.Passed || !strings.HasPrefix(r.Verdicts[0].Got, "interrupted at Sat 10:") {
 		t.Errorf("%d %s; %+v of %d, %+v", code, message.String(), p, r.Planned, r.Verdicts)
 	}
@@ -183,15 +187,16 @@ type writer func([]byte) (int, error)
 
 func (w writer) Write(text []byte) (int, error) { return w(text) }
 
-func TestLoadThatCannotBegin(t *testing.T) {
+func TestLoadStartupErrors(t *testing.T) {
 	t.Parallel()
+	down := "http://" + downAddr(t)
 	for args, want := range map[string]result{
-		"":                                 {code: exitUsage, errors: "name either the nodes with --addr"},
+		"":                                 {code: exitUsage, errors: "pass either --addr"},
 		"--local=2":                        {code: exitUsage, errors: "--local is 2; use one of [1 3 5]"},
-		"--local=1 -o /nonexistent/report": {code: exitUsage, errors: "--out is /nonexistent/report, and nothing can be written there"},
-		"--addr=nowhere":                   {code: exitUsage, errors: `"nowhere" is no address of a node`},
-		"--addr=ftp://node-1":              {code: exitUsage, errors: `"ftp://node-1" is no address of a node`},
-		"--addr=http://127.0.0.1:1 -o " + t.TempDir() + "/r": {code: exitFailed, errors: "http://127.0.0.1:1 does not answer as a node does"},
+		"--local=1 -o /nonexistent/report": {code: exitUsage, errors: "--out /nonexistent/report is not writable"},
+		"--addr=nowhere":                   {code: exitUsage, errors: `"nowhere"`},
+		"--addr=ftp://node-1":              {code: exitUsage, errors: `"ftp://node-1"`},
+		"--addr=" + down + " -o " + t.TempDir() + "/r": {code: exitFailed, errors: down},
 	} {
 		if got := wedsync(t, append([]string{"load"}, strings.Fields(args)...)...); got.code != want.code || !strings.Contains(got.errors, want.errors) {
 			t.Errorf("%s: %+v", args, got)
@@ -199,7 +204,7 @@ func TestLoadThatCannotBegin(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if got := wedsyncWith(ctx, nil, strings.NewReader(""), "load", "--local=1", "-o", t.TempDir()+"/r"); got.code != exitFailed || !strings.Contains(got.errors, "interrupted; there is no report") {
+	if got := wedsyncWith(ctx, nil, strings.NewReader(""), "load", "--local=1", "-o", t.TempDir()+"/r"); got.code != exitFailed || !strings.Contains(got.errors, "interrupted; no report was written") {
 		t.Errorf("%+v", got)
 	}
 }
@@ -225,7 +230,7 @@ func TestLoadProfilesAndComparisons(t *testing.T) {
 		}
 	}
 	got := wedsync(t, "load", "compare", filepath.Join(dir, "a"), filepath.Join(dir, "b"))
-	for _, want := range []string{"of different profiles: smoke of 10 s, and storm of 60 s", "events accepted            200      300    +50.0 %", "publishing, p99            2.50 ms  5 ms   +100.0 %"} {
+	for _, want := range []string{"different profiles: smoke for 10 s and storm for 60 s", "events accepted            200      300    +50.0 %", "publishing, p99            2.50 ms  5 ms   +100.0 %"} {
 		if !strings.Contains(got.out, want) {
 			t.Errorf("%q is missing: %+v", want, got)
 		}

@@ -33,7 +33,7 @@ func TestManualPages(t *testing.T) {
 	}
 }
 
-func TestRoffTakesNothingAsMacro(t *testing.T) {
+func TestRoffEscapesMacros(t *testing.T) {
 	t.Parallel()
 	if got, want := roff(".a\n.b\n'c' \\d --e"), "\\&.a\n\\&.b\n\\(aqc\\(aq \\ed \\-\\-e"; got != want {
 		t.Errorf("%q, want %q", got, want)

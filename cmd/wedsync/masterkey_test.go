@@ -15,8 +15,8 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
-// The key is replaced in three steps, each of which waits for what it needs.
-func TestMasterKeyIsReplacedByCommand(t *testing.T) {
+// Each of the three rotation steps is rejected until the previous one has taken effect.
+func TestMasterKeyRotation(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
 	start := func() *node.Node {
@@ -59,7 +59,7 @@ func TestMasterKeyIsReplacedByCommand(t *testing.T) {
 	says(exitOK, "has no new key", "promote")
 	add := func() {
 		t.Helper()
-		if got := wedsync(t, "master-key", "add", "--data", c.Data); got.code != exitOK || !strings.Contains(got.out, "then: wedsync master-key promote") {
+		if got := wedsync(t, "master-key", "add", "--data", c.Data); got.code != exitOK || !strings.Contains(got.out, "then run: wedsync master-key promote") {
 			t.Fatalf("add: %+v", got)
 		}
 	}
@@ -67,11 +67,11 @@ func TestMasterKeyIsReplacedByCommand(t *testing.T) {
 	if got := wedsync(t, "master-key", "add", "--data", c.Data); got.code != exitFailed || !strings.Contains(got.errors, "next: wedsync master-key promote") {
 		t.Errorf("add twice: %+v", got)
 	}
-	says(exitFailed, "does not seal yet", "retire")
+	says(exitFailed, "is not active yet", "retire")
 	says(exitFailed, "do not have the new key", "promote")
 	restart()
-	says(exitOK, "then: wedsync master-key retire", "promote")
-	says(exitFailed, "do not seal with the new key", "retire")
+	says(exitOK, "then run: wedsync master-key retire", "promote")
+	says(exitFailed, "do not encrypt with the new key", "retire")
 	restart()
 	file, err := os.ReadFile(filepath.Join(c.Data, node.MasterKeyFile))
 	if err != nil {
@@ -82,7 +82,7 @@ func TestMasterKeyIsReplacedByCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	lost := sealWithAnother(t, n, "lost")
-	says(exitFailed, "of 1 integrations in the log are not sealed with the new key", "retire")
+	says(exitFailed, "of 1 integrations are not encrypted with the new key", "retire")
 	lost()
 	says(exitOK, `"retired": 1`, "retire", "--json")
 	restart()
@@ -98,7 +98,8 @@ func TestMasterKeyIsReplacedByCommand(t *testing.T) {
 	}
 }
 
-// sealWithAnother puts a secret into the log that a key which nobody has sealed; what it returns removes it.
+// sealWithAnother stores a secret encrypted with a key that no node has, and returns a function that removes
+// it.
 func sealWithAnother(t *testing.T, n *node.Node, id string) (remove func()) {
 	t.Helper()
 	key, err := registry.GenerateKey()
@@ -127,7 +128,7 @@ func sealWithAnother(t *testing.T, n *node.Node, id string) (remove func()) {
 	}
 }
 
-func TestMasterKeyCommandsRefuse(t *testing.T) {
+func TestMasterKeyCommandErrors(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	bad, file := filepath.Join(dir, "bad"), filepath.Join(dir, "master.key")
@@ -149,12 +150,12 @@ func TestMasterKeyCommandsRefuse(t *testing.T) {
 	}
 	node := newStandIn(t, map[string]answer{"GET /api/master-key": {200, string(nobody)}})
 	for says, args := range map[string][]string{
-		"not a tink keyset":         {"add", "--file", bad},
-		"no such file":              {"promote", "--file", filepath.Join(dir, "none")},
-		"says which keys it has":    {"promote", "--file", file, "--addr", node.URL},
-		"no node answers at":        {"promote", "--file", file, "--addr", "127.0.0.1:1"},
-		"master-key promote":        {"retire", "--file", file, "--addr", node.URL},
-		"not a tink keyset in JSON": {"retire", "--file", bad},
+		"not a tink keyset":              {"add", "--file", bad},
+		"no such file":                   {"promote", "--file", filepath.Join(dir, "none")},
+		"has reported which keys it has": {"promote", "--file", file, "--addr", node.URL},
+		"cannot reach a node at":         {"promote", "--file", file, "--addr", downAddr(t)},
+		"master-key promote":             {"retire", "--file", file, "--addr", node.URL},
+		"not a tink keyset in JSON":      {"retire", "--file", bad},
 	} {
 		if got := wedsync(t, append([]string{"master-key"}, args...)...); got.code != exitFailed || !strings.Contains(got.errors, says) || strings.Contains(got.errors, "planted") {
 			t.Errorf("%q: %+v", args, got)
@@ -165,7 +166,7 @@ func TestMasterKeyCommandsRefuse(t *testing.T) {
 	}
 }
 
-// A node whose master key is lost does not make another one beside what that has sealed, and says how to go on.
+// A node that has lost its master key refuses to start with a new one, and explains how to recover.
 func TestLostMasterKeyIsRefused(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
@@ -191,7 +192,7 @@ func TestLostMasterKeyIsRefused(t *testing.T) {
 	if _, err := os.Stat(path); !os.IsNotExist(err) {
 		t.Errorf("a key was made: %v", err)
 	}
-	if got := wedsync(t, "master-key", "add", "--file", path); got.code != exitOK || !strings.Contains(got.out, "was not there") {
+	if got := wedsync(t, "master-key", "add", "--file", path); got.code != exitOK || !strings.Contains(got.out, "created ") {
 		t.Fatalf("a new key: %+v", got)
 	}
 	n = startNode(t, c)

@@ -36,10 +36,10 @@ func TestRemoveMemberAndDrain(t *testing.T) {
 		args []string
 		want result
 	}{
-		{[]string{"members", "remove", "n3"}, result{exitOK, "node n3 is removed\n", ""}},
+		{[]string{"members", "remove", "n3"}, result{exitOK, "node n3 removed\n", ""}},
 		{[]string{"members", "remove", "n3", "--json"}, result{exitOK, `{"name":"n3"}` + "\n", ""}},
 		{[]string{"members", "remove", "n1"}, result{exitFailed, "", "wedsync: the node n1 is up, at a:1; stop it first (409 member_alive)\n"}},
-		{[]string{"drain"}, result{exitOK, "the node at " + node.URL + " holds no shard any more\n", ""}},
+		{[]string{"drain"}, result{exitOK, "the node at " + node.URL + " is drained and owns no shards\n", ""}},
 		{[]string{"drain", "--json"}, result{exitOK, `{"addr":"` + node.URL + `"}` + "\n", ""}},
 	} {
 		if got := wedsync(t, append(c.args, "--addr", node.URL)...); got != c.want {

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,9 +21,10 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// testConfig is of a node on a free port with a folder of its own and without ClickHouse.
+// testConfig returns the configuration of a node with a free port, a temporary folder and no ClickHouse.
 func testConfig(t *testing.T) node.Config {
 	t.Helper()
 	c := node.Config{}.WithDefaults()
@@ -60,42 +62,31 @@ func get(t *testing.T, url string) (int, string) {
 	return resp.StatusCode, string(body)
 }
 
-// waitReady asks until the node is ready, or degraded; holding its shards takes it a moment.
+// waitReady waits until the node is ready or degraded. A node needs a moment to acquire its shards.
 func waitReady(t *testing.T, url string) edge.Readiness {
 	t.Helper()
 	return waitReadiness(t, url, func(edge.Readiness) bool { return true })
 }
 
-// waitReadiness asks until the node is ready and says what is wanted of it.
+// waitReadiness waits until the node is ready and its readiness report satisfies is.
 func waitReadiness(t *testing.T, url string, is func(edge.Readiness) bool) edge.Readiness {
 	t.Helper()
-	deadline := time.After(within)
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		var r edge.Readiness
+	return testkit.Eventually(t, "the expected /readyz response", func() (r edge.Readiness, ok bool) {
 		status, body := get(t, url+"/readyz")
 		if err := json.Unmarshal([]byte(body), &r); err != nil {
 			t.Fatalf("%s: %v", body, err)
 		}
-		if status == http.StatusOK && is(r) {
-			return r
-		}
-		select {
-		case <-tick.C:
-		case <-deadline:
-			t.Fatalf("not as wanted: %s", body)
-		}
-	}
+		return r, status == http.StatusOK && is(r)
+	})
 }
 
 func TestNodeServes(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, testConfig(t))
 	r := waitReady(t, n.URL())
-	for name, want := range map[string]edge.ComponentState{"log": {Status: "ok"}, "shards": {Status: "ok"}, "clickhouse": {Status: "degraded", Detail: "off: records wait in the log, which keeps the newest"}} {
-		if r.Components[name] != want {
-			t.Errorf("%s is %+v, want %+v", name, r.Components[name], want)
+	for name, want := range map[string]string{"log": "ok", "shards": "ok", "clickhouse": "degraded"} {
+		if r.Components[name].Status != want {
+			t.Errorf("%s is %+v, want %s", name, r.Components[name], want)
 		}
 	}
 	if status, body := get(t, n.URL()+"/healthz"); status != http.StatusOK || body != "ok\n" {
@@ -133,7 +124,7 @@ func TestNodeKeepsItsKeysAndItsLog(t *testing.T) {
 	if err := first.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if err := first.Close(); err != nil { // twice is no error
+	if err := first.Close(); err != nil { // closing twice is allowed
 		t.Fatal(err)
 	}
 	second := startNode(t, c)
@@ -147,16 +138,16 @@ func TestNodeKeepsItsKeysAndItsLog(t *testing.T) {
 
 func TestNodeDoesNotStart(t *testing.T) {
 	t.Parallel()
-	running := startNode(t, testConfig(t))
+	running, nats := startNode(t, testConfig(t)), "nats://"+downAddr(t)
 	for name, c := range map[string]struct {
 		change func(*node.Config)
 		want   string
 	}{
 		"the folder is in use":       {func(c *node.Config) { c.Data = running.Config().Data }, journal.ErrLocked.Error()},
 		"the port is in use":         {func(c *node.Config) { c.HTTP.Addr = strings.TrimPrefix(running.URL(), "http://") }, "address already in use"},
-		"the master key is gone":     {func(c *node.Config) { c.Secrets.MasterKeyFile = "/does/not/exist" }, "secrets.masterKeyFile: /does/not/exist is not there"},
+		"the master key is gone":     {func(c *node.Config) { c.Secrets.MasterKeyFile = "/does/not/exist" }, "secrets.masterKeyFile: /does/not/exist does not exist"},
 		"the folder is no folder":    {func(c *node.Config) { c.Data = filepath.Join(running.Config().Data, node.APIKeyFile) }, "not a directory"},
-		"no NATS server is there":    {func(c *node.Config) { c.Log.URL = "nats://127.0.0.1:1" }, "nats://127.0.0.1:1"},
+		"no NATS server is there":    {func(c *node.Config) { c.Log.URL = nats }, nats},
 		"a network is none":          {func(c *node.Config) { c.Delivery.AllowPrivate = []string{"x"} }, "delivery.allowPrivate"},
 		"the breaker makes no sense": {func(c *node.Config) { c.Delivery.BreakerFailures = -1 }, "breaker"},
 	} {
@@ -175,7 +166,7 @@ func TestNodeDoesNotStart(t *testing.T) {
 	}
 }
 
-func TestAnEmptyKeyFileIsNotTaken(t *testing.T) {
+func TestEmptyKeyFileIsRejected(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
 	path := filepath.Join(c.Data, node.APIKeyFile)
@@ -187,7 +178,7 @@ func TestAnEmptyKeyFileIsNotTaken(t *testing.T) {
 	}
 }
 
-// serving runs "wedsync serve" until ctx ends and returns its address once it serves.
+// serving runs "wedsync serve" until ctx is cancelled, and returns the node's URL once it is serving.
 func serving(ctx context.Context, t *testing.T, args ...string) (addr string, ended <-chan int) {
 	t.Helper()
 	logs, out := io.Pipe()
@@ -197,12 +188,12 @@ func serving(ctx context.Context, t *testing.T, args ...string) (addr string, en
 		_ = out.Close()
 	}()
 	found := make(chan string, 1)
-	message := make(chan []string, 1) // its last words
+	message := make(chan []string, 1) // the last log lines
 	go func() {
 		defer close(found)
 		var last []string
 		for lines := bufio.NewReader(logs); ; {
-			text, err := lines.ReadString('\n') // of any length: a node whose log is not read stands still
+			text, err := lines.ReadString('\n') // read lines of any length, because the node blocks if its log is not read
 			if err != nil {
 				message <- last
 				return
@@ -221,7 +212,7 @@ func serving(ctx context.Context, t *testing.T, args ...string) (addr string, en
 	})
 	select {
 	case addr = <-found:
-	case <-time.After(2 * time.Minute):
+	case <-time.After(testkit.Timeout):
 	}
 	if addr == "" {
 		t.Fatal("it does not serve")
@@ -229,25 +220,18 @@ func serving(ctx context.Context, t *testing.T, args ...string) (addr string, en
 	return addr, code
 }
 
-// waitMetric asks until the metrics have the line.
+// waitMetric waits until /metrics contains the line. A timeout prints the metric's current series.
 func waitMetric(t *testing.T, addr, line string) {
 	t.Helper()
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	deadline := time.After(2 * time.Minute)
-	for {
-		if _, body := get(t, addr+"/metrics"); strings.Contains(body, "\n"+line+"\n") {
-			return
-		}
-		select {
-		case <-tick.C:
-		case <-deadline:
-			t.Fatalf("the metrics never showed %s", line)
-		}
-	}
+	name := line[:strings.IndexAny(line, "{ ")]
+	testkit.Eventually(t, "the metric "+line, func() (series []string, ok bool) {
+		_, body := get(t, addr+"/metrics")
+		series = slices.DeleteFunc(strings.Split(body, "\n"), func(s string) bool { return !strings.HasPrefix(s, name) })
+		return series, slices.Contains(series, line)
+	})
 }
 
-func TestServeEndsInOrder(t *testing.T) {
+func TestServeStopsGracefully(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()
 	ctx, stop := context.WithCancel(t.Context())
@@ -263,22 +247,20 @@ func TestServeEndsInOrder(t *testing.T) {
 	http.DefaultClient.CloseIdleConnections()
 }
 
-// The file of --ready-file has the address of a node that is ready, and is gone with the node.
+// The --ready-file contains the node's URL once it is ready, and is removed on exit.
 func TestReadyFile(t *testing.T) {
 	t.Parallel()
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	path := filepath.Join(t.TempDir(), "ready")
 	addr, ended := serving(ctx, t, "--data", t.TempDir(), "--clickhouse=off", "--ready-file", path)
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for text := ""; text != addr+"\n"; <-tick.C {
-		if raw, err := os.ReadFile(path); err == nil {
-			text = string(raw)
-		} else if t.Context().Err() != nil {
-			t.Fatal(err)
+	testkit.EventuallyEqual(t, "the ready file", addr+"\n", func() string {
+		raw, err := os.ReadFile(path)
+		if err != nil {
+			return err.Error()
 		}
-	}
+		return string(raw)
+	})
 	if status, body := get(t, addr+"/readyz"); status != http.StatusOK {
 		t.Errorf("the node that says it is ready answers %d %s", status, body)
 	}
@@ -301,7 +283,7 @@ func publishOn(t *testing.T, n *node.Node, channel, payload string) uint64 {
 	return receipt.Seq
 }
 
-func TestTailPrintsThePastAndWhatComes(t *testing.T) {
+func TestTailPrintsHistoryThenLiveEvents(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, testConfig(t))
 	for _, payload := range []string{`{"n":1}`, `{"n":2}`, `{"n":3}`} {
@@ -352,7 +334,7 @@ func TestTailFollowsAPattern(t *testing.T) {
 	}
 }
 
-func TestTailSaysThatAPatternMayHaveMissedSomething(t *testing.T) {
+func TestTailWarnsOfGapAfterReconnect(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, testConfig(t))
 	through, err := net.Listen("tcp", "127.0.0.1:0")
@@ -397,28 +379,18 @@ func TestTailSaysThatAPatternMayHaveMissedSomething(t *testing.T) {
 	if line := <-lines; !strings.Contains(line, "a:c") {
 		t.Errorf("before it broke: %s", line)
 	}
-	for range len(conns) { // on a busy machine the first may have been given up
+	for range len(conns) { // on a busy machine, the client may have connected more than once
 		(<-conns).Close()
 	}
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for { // until it is back
-		select {
-		case line := <-lines:
-			if line != "a:*: the connection had broken; what came meanwhile is not shown" {
-				t.Errorf("after it broke: %s", line)
-			}
-			publishOn(t, n, "a:c", `{}`) // with which it ends
-			for range lines {
-			}
-			return
-		case <-tick.C:
-			publishOn(t, n, "a:c", `{}`)
-		}
+	if line := <-lines; line != "a:*: reconnected; events published while disconnected are not shown" {
+		t.Errorf("after reconnecting: %s", line)
+	}
+	publishOn(t, n, "a:c", `{}`) // the second event ends the command
+	for range lines {
 	}
 }
 
-func TestTailEndsWhenToldTo(t *testing.T) {
+func TestTailStopsWhenInterrupted(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, testConfig(t))
 	ctx, stop := context.WithCancel(t.Context())

@@ -9,10 +9,10 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
-func TestLogsAreForPeopleOrPrograms(t *testing.T) {
+func TestLogFormats(t *testing.T) {
 	t.Parallel()
 	for format, want := range map[string]string{
-		"auto":    `"level":"info"`, // a buffer is no terminal
+		"auto":    `"level":"info"`, // a buffer is not a terminal
 		"json":    `"message":"hello"`,
 		"console": "INF hello",
 	} {
@@ -28,7 +28,7 @@ func TestLogsAreForPeopleOrPrograms(t *testing.T) {
 	}
 }
 
-func TestTablesStandUpToWhatTheyShow(t *testing.T) {
+func TestTableSanitizesCells(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
 	p := printer{out: &out}

@@ -49,11 +49,11 @@ func TestProfilesAreSyncedByCommand(t *testing.T) {
 
 	defer d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 422, Contains: "Odd"})()
 	got := d.run("integrations", "sync-profiles", "sim-studiocloud", `[{"clientId":"c1","name":"Odd"},{"clientId":"c2","name":"Even"}]`, "--wait", "--sync-id=s2")
-	if got.code != exitFailed || got.errors != "wedsync: 1 of 2 profiles have failed\n" || !strings.HasSuffix(got.out, "\ns2    2      0        1        0          1       0\n\nclient  outcome  reason\nc1      failed   http_422\n") {
+	if got.code != exitFailed || got.errors != "wedsync: 1 of 2 profiles failed\n" || !strings.HasSuffix(got.out, "\ns2    2      0        1        0          1       0\n\nclient  outcome  reason\nc1      failed   http_422\n") {
 		t.Errorf("%+v", got)
 	}
 	got = d.run("integrations", "sync-profiles", "sim-studiocloud", `[{"clientId":"c 3","name":"Gap"},{"clientId":"c4","name":"Day","weddingDate":"05/06/2027"},{"clientId":"c5","name":"Even"}]`, "--wait", "--sync-id=s3")
-	if got.code != exitFailed || !strings.Contains(got.errors, "2 of 3 profiles have failed") || !strings.Contains(got.out, "c 3 ") || !strings.Contains(got.out, "weddingDate: ") {
+	if got.code != exitFailed || !strings.Contains(got.errors, "2 of 3 profiles failed") || !strings.Contains(got.out, "c 3 ") || !strings.Contains(got.out, "weddingDate: ") {
 		t.Errorf("%+v", got)
 	}
 	got = d.run("integrations", "sync-profiles", "sim-slack", `[{"clientId":"c1","name":"B"}]`)
@@ -62,14 +62,14 @@ func TestProfilesAreSyncedByCommand(t *testing.T) {
 	}
 }
 
-func TestWrongProfilesAreRefusedWithLineAndField(t *testing.T) {
+func TestProfileErrorsNameLineAndField(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"\uFEFF[{\"clientId\": 1207,\n\"name\": \"Zo\u00eb\"}]": "",
 		"[{\"clientId\":\"c1\",\"name\":\"Zo\xeb\"}]":           "profiles: line 1: ",
 		"[{\"clientId\":\"c1\",\n\"mame\":\"B\"}]":              "profiles: line 2: [0].mame: there is no such key; did you mean name?",
 		"[{\"clientId\":\"c1\",\n\"name\":\"B\",}]":             "profiles: line 2: [0]: take out the comma",
-		"[]": "profiles: there are none",
+		"[]": "profiles: the list is empty",
 	} {
 		_, err := readProfiles([]byte(text))
 		if (err == nil) != (want == "") || err != nil && !strings.HasPrefix(err.Error(), want) {
@@ -78,25 +78,25 @@ func TestWrongProfilesAreRefusedWithLineAndField(t *testing.T) {
 	}
 }
 
-// leaving ends what writes to it with the first that is written.
-type leaving struct {
+// cancellingWriter is a writer that cancels a context on the first write.
+type cancellingWriter struct {
 	bytes.Buffer
 	leave context.CancelFunc
 }
 
-func (l *leaving) Write(p []byte) (int, error) {
+func (l *cancellingWriter) Write(p []byte) (int, error) {
 	defer l.leave()
 	return l.Buffer.Write(p)
 }
 
-// What waits is shown as far as it is, until it is not waited for any more.
-func TestProfilesAreWaitedFor(t *testing.T) {
+// With --wait, the command prints progress until it is interrupted.
+func TestSyncProfilesPrintsProgress(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
 	defer d.sims.StudioCloud.Faults().Add(vendors.Fault{Hang: true})()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	shown := &leaving{leave: cancel}
+	shown := &cancellingWriter{leave: cancel}
 	code := command(ctx, []string{"integrations", "sync-profiles", "sim-studiocloud", "-", "--wait", "--addr", d.node.URL(), "--data", d.node.Config().Data},
 		world{stdin: strings.NewReader(`[{"clientId":"c1","name":"B"}]`), stdout: shown, stderr: io.Discard})
 	if code == exitOK || shown.String() != "0 of 1\n" {
@@ -104,8 +104,8 @@ func TestProfilesAreWaitedFor(t *testing.T) {
 	}
 }
 
-// A sync goes on where a node took it, so what the node refuses for the moment is sent again.
-func TestSyncIsSentAgainWhereANodeAsksForIt(t *testing.T) {
+// The command retries a request that the node temporarily rejects.
+func TestSyncProfilesRetries(t *testing.T) {
 	t.Parallel()
 	var bodies []string
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -21,14 +21,16 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 const proxyName = "wedsync.example.com"
 
-// TestProxiesAsDocumented runs each proxy that is installed by its configuration in docs/deploy.md before a node: the API
-// answers over TLS, a page of the proxy's name opens a WebSocket although others are listed, and /metrics is closed.
+// Each installed proxy runs in front of a node, with its configuration from docs/deploy.md. The API must work
+// over TLS, pages on the proxy's host must be able to open a WebSocket, and /metrics must be blocked.
 func TestProxiesAsDocumented(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	text, err := os.ReadFile(filepath.Join("..", "..", "docs", "deploy.md"))
 	if err != nil {
 		t.Fatal(err)
@@ -55,7 +57,7 @@ func TestProxiesAsDocumented(t *testing.T) {
 			if err := cmd.Start(); err != nil {
 				t.Fatal(err)
 			}
-			t.Cleanup(func() { // the test's context has ended it
+			t.Cleanup(func() { // the test's context has already stopped the proxy
 				if _ = cmd.Wait(); t.Failed() {
 					t.Log(message.String())
 				}
@@ -73,7 +75,7 @@ func runNginx(ctx context.Context, dir, config string) *exec.Cmd {
 	}
 	file := filepath.Join(dir, "nginx.conf")
 	whole := "daemon off; master_process off; pid " + dir + "/pid; error_log stderr; events {}\nhttp { access_log off;\n" + folders.String() + config + "}"
-	_ = os.WriteFile(file, []byte(whole), 0o600) // else nginx says that it is missing
+	_ = os.WriteFile(file, []byte(whole), 0o600) // if this fails, nginx reports the missing file
 	return exec.CommandContext(ctx, "nginx", "-c", file, "-p", dir, "-e", "stderr")
 }
 
@@ -86,7 +88,7 @@ func runCaddy(ctx context.Context, dir, config string) *exec.Cmd {
 	return cmd
 }
 
-// certificate writes tls.pem and tls.key for the proxy's name, and returns who trusts them.
+// certificate writes tls.pem and tls.key for the proxy's name, and returns a pool that trusts them.
 func certificate(t *testing.T, dir string) *x509.CertPool {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -136,17 +138,10 @@ func checkProxy(t *testing.T, socket string, roots *x509.CertPool) {
 		}
 		return resp.StatusCode, resp.Body.Close()
 	}
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for end := time.Now().Add(within); ; <-tick.C { // until the proxy listens
+	testkit.Eventually(t, "the proxy to listen", func() (string, bool) {
 		status, err := ask("/healthz")
-		if err == nil && status == http.StatusOK {
-			break
-		}
-		if time.Now().After(end) {
-			t.Fatalf("%d, %v", status, err)
-		}
-	}
+		return fmt.Sprint(status, " ", err), status == http.StatusOK
+	})
 	if status, err := ask("/metrics"); status != http.StatusForbidden {
 		t.Errorf("/metrics is open: %d, %v", status, err)
 	}

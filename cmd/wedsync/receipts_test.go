@@ -13,18 +13,18 @@ import (
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// What became of a delivery is the word of the integration that it went to: nobody else is heard, however well
-// they sign, and whatever keys they have.
+// Only the integration that received a delivery can report its status. Receipts from other senders are ignored,
+// even with a valid signature or key.
 func TestReceiptsCannotBeForged(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t, func(c *node.Config) { c.ClickHouse.DSN = node.ClickHouseEmbedded })
-	waitComponent(t, d.node.URL(), "clickhouse", "")
+	d := newRecordingDesk(t)
 	const channel = "supplier:dashboard:42"
-	for _, v := range d.sims.All() { // all on one channel, so that they are routed in the order in which they speak
+	for _, v := range d.sims.All() { // use one channel, so that the webhooks are routed in the order they are sent
 		in, _ := v.Integration("sim-" + v.Name())
 		in.Channel = channel
 		if _, err := d.node.Registry.Put(t.Context(), in); err != nil {
@@ -32,7 +32,7 @@ func TestReceiptsCannotBeForged(t *testing.T) {
 		}
 	}
 	d.do("publish", channel, "timeline.updated", timeline)
-	ctx, cancel := context.WithTimeout(t.Context(), within)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	if err := d.sims.WhatsApp.Wait(ctx, 1); err != nil {
 		t.Fatal(err)
@@ -47,7 +47,7 @@ func TestReceiptsCannotBeForged(t *testing.T) {
 		}
 	}
 
-	// A generic webhook may send events of any type, as a vendor's and as a channel event.
+	// A generic webhook can send any event type, both as a vendor event and as a channel event.
 	sends(d.sims.AnySystem, "/api/webhooks/webhook/sim-webhook", vendors.Webhook{Type: "delivery.status", Data: forged})
 	payload, err := json.Marshal(forged)
 	if err != nil {
@@ -56,14 +56,14 @@ func TestReceiptsCannotBeForged(t *testing.T) {
 	body := fmt.Sprintf(`{"channelName":%q,"eventType":"delivery.status","payload":%s}`, channel, payload)
 	sendChannelEvent(t, d, "sim-webhook", body)
 
-	// So may whoever has a key to publish, bound to the channel's owner or not.
+	// So can any key that may publish, with or without an owner.
 	for _, more := range [][]string{nil, {"--owner=supplierId=42", "--channel=supplier:dashboard:{supplierId}"}} {
 		var made struct{ Key string }
 		d.read(&made, append([]string{"keys", "create", "forger", "--scope=channels:publish,integrations:read"}, more...)...)
 		d.do("publish", channel, "delivery.status", string(payload), "--key", made.Key)
 	}
 
-	// An owner has a number of their own: its app's secret signs, and it names the delivery of another.
+	// An owner's own WhatsApp integration sends a validly signed status for another integration's delivery.
 	var made struct{ Key string }
 	d.read(&made, "keys", "create", "owner", "--scope=integrations:read,integrations:write,secrets:write,deliveries:read", "--owner=supplierId=42", "--channel=supplier:dashboard:{supplierId}")
 	own := d.ownWhatsApp(made.Key, channel)
@@ -72,28 +72,19 @@ func TestReceiptsCannotBeForged(t *testing.T) {
 	}
 	sends(d.sims.WhatsApp, "/api/webhooks/whatsapp/"+own, status("failed"))
 
-	// The integration itself comes last: when it was heard, so would have been all before it.
+	// The real integration reports last, so every forgery has been processed once its receipt appears.
 	sends(d.sims.WhatsApp, "/api/webhooks/whatsapp/sim-whatsapp", status("delivered"))
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		got, err := d.node.Analytics().Receipts(ctx, id)
+	got := testkit.Eventually(t, "the real receipt", func() ([]analytics.ReceiptRow, bool) {
+		got, err := d.node.Analytics().Receipts(t.Context(), id)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(got) > 0 {
-			if len(got) != 1 || got[0].Status != event.ReceiptDelivered || got[0].Integration != "sim-whatsapp" {
-				t.Errorf("receipts %+v", got)
-			}
-			break
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			t.Fatal("the integration itself is not heard")
-		}
+		return got, len(got) > 0
+	})
+	if len(got) != 1 || got[0].Status != event.ReceiptDelivered || got[0].Integration != "sim-whatsapp" {
+		t.Errorf("receipts %+v", got)
 	}
-	numbers, err := d.node.Analytics().Summary(ctx, time.Time{})
+	numbers, err := d.node.Analytics().Summary(t.Context(), time.Time{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,7 +95,7 @@ func TestReceiptsCannotBeForged(t *testing.T) {
 	}
 }
 
-// sendChannelEvent posts a channel event that the simulator of any system signs.
+// sendChannelEvent posts a channel event signed with the generic webhook simulator's secret.
 func sendChannelEvent(t *testing.T, d *desk, id, body string) {
 	t.Helper()
 	_, secrets := d.sims.AnySystem.Integration(id)
@@ -134,7 +125,7 @@ func sendChannelEvent(t *testing.T, d *desk, id, body string) {
 	}
 }
 
-// ownWhatsApp makes an integration with the simulator's secrets as the holder of a key, and returns its id.
+// ownWhatsApp uses key to create an integration with the simulator's secrets, and returns its ID.
 func (d *desk) ownWhatsApp(key, channel string) string {
 	d.t.Helper()
 	in, secrets := d.sims.WhatsApp.Integration("x")

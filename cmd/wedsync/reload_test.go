@@ -10,11 +10,15 @@ import (
 	"slices"
 	"syscall"
 	"testing"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// SIGHUP has a node take over what can change, say what waits for a restart, and stay as it is after a mistake.
-func TestHangupReadsTheConfigurationAgain(t *testing.T) {
+// On SIGHUP a node applies the settings that can change, logs those that need a restart, and ignores an invalid
+// file.
+func TestSIGHUPReloadsConfiguration(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -27,7 +31,7 @@ func TestHangupReadsTheConfigurationAgain(t *testing.T) {
 		}
 	}
 	write("logging: {level: info}\n")
-	signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP) // else the node ignores it, where these tests run under nohup
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP) // under nohup, the child would otherwise inherit an ignored SIGHUP
 	node := exec.CommandContext(t.Context(), self, "serve", "-c", file, "--addr=127.0.0.1:0", "--clickhouse=off", "--data", t.TempDir())
 	node.Env = append(os.Environ(), asCommand+"=1", "GOCOVERDIR="+t.TempDir())
 	stderr, err := node.StderrPipe()
@@ -37,31 +41,31 @@ func TestHangupReadsTheConfigurationAgain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	type message struct {
+	type logLine struct {
 		Message string
 		Error   string
 		Waits   []string `json:"wait_for_restart"`
 	}
 	lines := bufio.NewScanner(stderr)
-	next := func(message string) message {
+	next := func(message string) logLine {
 		t.Helper()
 		for lines.Scan() {
-			var line message
+			var line logLine
 			if json.Unmarshal(lines.Bytes(), &line) == nil && line.Message == message {
 				return line
 			}
 		}
 		t.Fatalf("it never says %q", message)
-		return message{}
+		return logLine{}
 	}
 	next("serving")
 	for _, step := range []struct {
 		config, says string
 		waits        []string
 	}{
-		{"logging: {level: info}\nalerts: {every: 1s}\nhttp: {publishRate: 5}\n", "the configuration is read again", []string{"http.publishRate"}},
-		{"loging: {level: info}\n", "the configuration is not read again: it has mistakes", nil},
-		{"logging: {level: info}\n", "the configuration is read again", nil},
+		{"logging: {level: info}\nalerts: {every: 1s}\nhttp: {publishRate: 5}\n", "configuration reloaded", []string{"http.publishRate"}},
+		{"loging: {level: info}\n", "configuration is invalid and was not reloaded", nil},
+		{"logging: {level: info}\n", "configuration reloaded", nil},
 	} {
 		write(step.config)
 		if err := node.Process.Signal(syscall.SIGHUP); err != nil {

@@ -15,10 +15,11 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// desk is a node with every simulator connected, and the command line as its operator uses it.
+// desk is an operator's view of a system under test: a node, the vendor simulators, and the command line.
 type desk struct {
 	t    *testing.T
 	node *node.Node
@@ -54,7 +55,7 @@ func newDesk(t *testing.T, change ...func(*node.Config)) *desk {
 	}
 	out := d.do("apply", "--yes", "-f", file)
 	for _, id := range []string{"integration sim-studiocloud", "integration sim-email", "mapping sim-milestones"} {
-		if !strings.Contains(out, id+" is in force\n") {
+		if !strings.Contains(out, id+" saved\n") {
 			t.Errorf("apply did not say %s: %s", id, out)
 		}
 	}
@@ -77,7 +78,7 @@ func (d *desk) do(args ...string) string {
 	return got.out
 }
 
-// read runs a command with --json and reads what it printed.
+// read runs a command with --json and decodes its output.
 func (d *desk) read(into any, args ...string) {
 	d.t.Helper()
 	out := d.do(append(args, "--json")...)
@@ -86,10 +87,30 @@ func (d *desk) read(into any, args ...string) {
 	}
 }
 
-// timeline is a payload that every vendor of the season takes.
+// waitOutput repeats a command until its output contains want.
+func (d *desk) waitOutput(want string, args ...string) {
+	d.t.Helper()
+	testkit.Eventually(d.t, fmt.Sprintf("%q to print %q", args, want), func() (string, bool) {
+		out := d.do(args...)
+		return out, strings.Contains(out, want)
+	})
+}
+
+// BLANK
+// gauge returns the value of a metric without labels, as /metrics prints it.
+func (d *desk) gauge(name string) string {
+	d.t.Helper()
+	_, text := get(d.t, d.node.URL()+"/metrics")
+	_, value, _ := strings.Cut(text, "\n"+name+" ")
+	value, _, _ = strings.Cut(value, "\n")
+	return value
+}
+
+// BLANK
+// timeline is a payload that every simulated vendor accepts.
 const timeline = `{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00","venue":"Old Mill","schedule":"16:00 ceremony","notes":"none","weddingDate":"2027-06-12"}`
 
-func TestPublishedByCommandDeliveredSigned(t *testing.T) {
+func TestPublishedEventIsDeliveredSigned(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
 	var receipt struct {
@@ -100,9 +121,9 @@ func TestPublishedByCommandDeliveredSigned(t *testing.T) {
 	if receipt.ID != "evt-1" || receipt.Seq == 0 {
 		t.Errorf("receipt %+v", receipt)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
-	// The simulator takes what is signed right, and nothing else.
+	// The simulator accepts only correctly signed requests.
 	if err := d.sims.StudioCloud.Wait(ctx, 1); err != nil {
 		t.Fatal(err)
 	}
@@ -151,7 +172,7 @@ func TestIntegrationsAreManagedByCommand(t *testing.T) {
 		t.Errorf("listed %d mappings", len(mappings))
 	}
 
-	if out := d.do("integrations", "pause", "sim-slack", "--reason=holiday"); out != "sim-slack is paused\n" {
+	if out := d.do("integrations", "pause", "sim-slack", "--reason=holiday"); out != "sim-slack paused\n" {
 		t.Errorf("pause: %s", out)
 	}
 	var shown event.Integration
@@ -173,7 +194,7 @@ func TestIntegrationsAreManagedByCommand(t *testing.T) {
 	if out := d.do("integrations", "health"); !strings.Contains(out, "paused") || !strings.Contains(out, "sim-email") {
 		t.Errorf("health:\n%s", out)
 	}
-	for _, c := range [][]string{{"resume", "sends again"}, {"reset", "tries again at once"}, {"reinstate", "works again"}} {
+	for _, c := range [][]string{{"resume", "resumed"}, {"reset", "circuit breaker reset"}, {"reinstate", "reinstated"}} {
 		if out := d.do("integrations", c[0], "sim-slack"); out != "sim-slack "+c[1]+"\n" {
 			t.Errorf("%s: %s", c[0], out)
 		}
@@ -187,14 +208,14 @@ func TestIntegrationsAreManagedByCommand(t *testing.T) {
 	if err := os.WriteFile(secret, []byte("xoxb-new\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if out := d.do("integrations", "secrets", "set", "sim-slack", "bot_token=@"+secret, "signing_secret=-"); out != "sim-slack has its secrets\n" {
+	if out := d.do("integrations", "secrets", "set", "sim-slack", "bot_token=@"+secret, "signing_secret=-"); out != "sim-slack secrets saved\n" {
 		t.Errorf("secrets: %s", out)
 	}
 	if got := d.run("integrations", "secrets", "set", "sim-slack", "nonsense=x"); got.code != exitFailed || !strings.Contains(got.errors, "nonsense") {
 		t.Errorf("an unknown secret: %+v", got)
 	}
 
-	if out := d.do("mappings", "delete", "sim-milestones"); out != "mapping sim-milestones is deleted\n" {
+	if out := d.do("mappings", "delete", "sim-milestones"); out != "mapping sim-milestones deleted\n" {
 		t.Errorf("delete a mapping: %s", out)
 	}
 	if out := d.do("integrations", "delete", "sim-slack", "--json"); strings.Join(strings.Fields(out), "") != `{"id":"sim-slack"}` {
@@ -211,7 +232,7 @@ func TestDeadLettersAreReplayedByCommand(t *testing.T) {
 	if out := d.do("dead"); out != "no dead letters\n" {
 		t.Errorf("none yet: %s", out)
 	}
-	mend := d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 422})
+	fix := d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 422})
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline, "--id=refused")
 	page := d.waitDead(1)
 	letter := page.Items[0]
@@ -230,11 +251,11 @@ func TestDeadLettersAreReplayedByCommand(t *testing.T) {
 		t.Errorf("show: %+v", shown)
 	}
 
-	mend()
-	if out := d.do("dead", "replay", seq); out != "dead letter "+seq+" is on its way again\n" {
+	fix()
+	if out := d.do("dead", "replay", seq); out != "dead letter "+seq+" replayed\n" {
 		t.Errorf("replay: %s", out)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	if err := d.sims.StudioCloud.Wait(ctx, 1); err != nil {
 		t.Fatal(err)
@@ -254,23 +275,13 @@ func TestDeadLettersAreReplayedByCommand(t *testing.T) {
 	}
 }
 
-// waitDead asks until there are so many dead letters.
+// waitDead waits until there are at least count dead letters.
 func (d *desk) waitDead(count int) deadPage {
 	d.t.Helper()
-	deadline := time.After(2 * time.Minute)
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		var page deadPage
-		if d.read(&page, "dead"); len(page.Items) >= count {
-			return page
-		}
-		select {
-		case <-tick.C:
-		case <-deadline:
-			d.t.Fatalf("%d dead letters, want %d", len(page.Items), count)
-		}
-	}
+	return testkit.Eventually(d.t, fmt.Sprint(count, " dead letters"), func() (page deadPage, ok bool) {
+		d.read(&page, "dead")
+		return page, len(page.Items) >= count
+	})
 }
 
 func TestSLOWithoutClickHouse(t *testing.T) {
@@ -289,20 +300,20 @@ func TestSLOWithoutClickHouse(t *testing.T) {
 func TestManyDeadLettersAreReplayedByCommand(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
-	mend := d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 422})
-	for i := range 3 { // of different couples: of one, only the newest is sent again
+	fix := d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 422})
+	for i := range 3 { // use different couples, because a replay sends only each couple's newest update
 		moved := fmt.Sprintf(`{"coupleId":"c%d","ceremonyTime":"2027-06-12T16:00:00+02:00"}`, i)
 		d.do("publish", "supplier:dashboard:42", "timeline.updated", moved, fmt.Sprintf("--id=refused-%d", i))
 	}
 	d.waitDead(3)
-	if got := d.run("integrations", "test", "sim-studiocloud"); got.code != exitFailed || !strings.Contains(got.errors, "did not take it: http_422") || !strings.Contains(got.out, "dead") {
+	if got := d.run("integrations", "test", "sim-studiocloud"); got.code != exitFailed || !strings.Contains(got.errors, "did not accept the test: http_422") || !strings.Contains(got.out, "dead") {
 		t.Errorf("a test of a vendor that refuses: %+v", got)
 	}
-	mend()
+	fix()
 	if out := d.do("integrations", "test", "sim-studiocloud", "--type=timeline.updated"); !strings.Contains(out, "delivered") {
 		t.Errorf("a test: %s", out)
 	}
-	if out := d.do("dead", "replay", "--all", "--reason=park_limit"); out != "0 are on their way again\n" {
+	if out := d.do("dead", "replay", "--all", "--reason=park_limit"); out != "0 replayed\n" {
 		t.Errorf("of another reason: %s", out)
 	}
 	if out := d.do("dead", "replay", "--all", "--integration=sim-studiocloud", "--since=1h", "--dry-run"); !strings.Contains(out, "http_422") || !strings.HasSuffix(out, "3 would be replayed\n") {
@@ -312,9 +323,9 @@ func TestManyDeadLettersAreReplayedByCommand(t *testing.T) {
 	if d.read(&found, "dead", "replay", "--all"); len(found.Items) != 3 || found.Items[0].Problem != "" {
 		t.Errorf("replayed: %+v", found)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
-	if err := d.sims.StudioCloud.Wait(ctx, 4); err != nil { // with the test's
+	if err := d.sims.StudioCloud.Wait(ctx, 4); err != nil { // three replays and the test event
 		t.Fatal(err)
 	}
 	var order []string
@@ -328,11 +339,11 @@ func TestManyDeadLettersAreReplayedByCommand(t *testing.T) {
 	}
 }
 
-// A rotation has an overlap in which the old secret works beside the new one, in both directions.
+// During a rotation's overlap, both secrets work for outgoing and incoming requests.
 func TestSecretsAreRotatedByCommand(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
-	sends := func() int { // what the venue is answered that knows the old secret
+	sends := func() int { // returns the status of a webhook signed with the old secret
 		t.Helper()
 		sent, err := d.sims.VenueMaster.Send(t.Context(), d.node.URL()+"/api/webhooks/venuemaster/sim-venuemaster", d.sims.VenueMaster.Webhooks()[0])
 		if err != nil {

@@ -11,24 +11,25 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/analytics/embedded"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// TestSecretsShowNowhere runs a node through good and bad days, has its secrets changed and the node crash, and
-// looks for the secrets of its vendors, old and new, and its own in all that it said and left behind.
-func TestSecretsShowNowhere(t *testing.T) {
+// The test runs a node through vendor failures, a secret rotation and a crash. It then searches all output,
+// files and ClickHouse tables for the node's keys and for the old and new vendor secrets.
+func TestCrashDumpAndOutputContainNoSecrets(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	sims, err := vendors.StartAll(t.Context(), vendors.Config{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = sims.Close() }()
-	p := &planted{t: t, secrets: map[string]string{}}
+	p := &secretSearch{t: t, secrets: map[string]string{}}
 	for _, v := range sims.All() {
 		_, secrets := v.Integration("x")
 		for name, values := range secrets {
@@ -37,6 +38,7 @@ func TestSecretsShowNowhere(t *testing.T) {
 			}
 		}
 	}
+	// The test searches every table, so it cannot use the shared ClickHouse.
 	dir := t.TempDir()
 	engine, err := embedded.Start(t.Context(), embedded.Config{Dir: filepath.Join(dir, "engine")})
 	if err != nil {
@@ -47,9 +49,9 @@ func TestSecretsShowNowhere(t *testing.T) {
 		password, _ := u.User.Password()
 		p.add("ClickHouse's password", password)
 	}
-	n, logs, crash := serveApart(t, dir, "--log-level=debug", "--log-format=json", "--clickhouse="+engine.DSN(),
+	n, logs, crash := serveInChild(t, dir, "--log-level=debug", "--log-format=json", "--clickhouse="+engine.DSN(),
 		"--set=delivery.allowPrivate=127.0.0.0/8", "--set=delivery.retryWaits=1ms", "--set=delivery.breakerWait=100ms")
-	s := &ordeal{planted: p, sims: sims, node: n, data: filepath.Join(dir, "data")}
+	s := &secretScenario{secretSearch: p, sims: sims, node: n, data: filepath.Join(dir, "data")}
 	s.ownKeys()
 	s.apply(filepath.Join(dir, "season.yaml"))
 	s.days()
@@ -75,13 +77,12 @@ func TestSecretsShowNowhere(t *testing.T) {
 	http.DefaultClient.CloseIdleConnections()
 }
 
-// A ClickHouse that cannot be had is told of without its password.
-func TestTroubleWithClickHouseShowsNoPassword(t *testing.T) {
+func TestConnectionErrorsHideClickHousePassword(t *testing.T) {
 	t.Parallel()
-	p := &planted{t: t, secrets: map[string]string{}}
+	p := &secretSearch{t: t, secrets: map[string]string{}}
 	p.add("ClickHouse's password", "hunter2-planted")
 	dir := t.TempDir()
-	n, logs, crash := serveApart(t, dir, "--log-level=debug", "--clickhouse=clickhouse://w:hunter2-planted@127.0.0.1:1/x")
+	n, logs, crash := serveInChild(t, dir, "--log-level=debug", "--clickhouse=clickhouse://w:hunter2-planted@"+downAddr(t)+"/x")
 	waitComponent(t, n.URL(), "clickhouse", "not connected since")
 	for _, path := range []string{"/metrics", "/readyz"} {
 		_, body := get(t, n.URL()+path)
@@ -94,16 +95,16 @@ func TestTroubleWithClickHouseShowsNoPassword(t *testing.T) {
 	http.DefaultClient.CloseIdleConnections()
 }
 
-// ordeal is the life of a node that all simulators are connected to.
-type ordeal struct {
-	*planted
+// secretScenario drives a node that is connected to all simulators, and searches everything that it outputs.
+type secretScenario struct {
+	*secretSearch
 	sims *vendors.Set
 	node *nodeproc.Node
 	data string
 }
 
-// ownKeys plants the node's own.
-func (s *ordeal) ownKeys() {
+// ownKeys registers the node's own keys as secrets.
+func (s *secretScenario) ownKeys() {
 	s.t.Helper()
 	for file, what := range map[string]string{node.APIKeyFile: "the API key", node.TokenKeyFile: "the key of tokens", node.MasterKeyFile: "the master key"} {
 		key, err := os.ReadFile(filepath.Join(s.data, file))
@@ -114,15 +115,15 @@ func (s *ordeal) ownKeys() {
 	}
 }
 
-// run runs a command and looks through what it prints.
-func (s *ordeal) run(args ...string) result {
+// run runs a command and searches its output.
+func (s *secretScenario) run(args ...string) result {
 	s.t.Helper()
 	got := wedsync(s.t, append(args, "--addr", s.node.URL(), "--data", s.data)...)
 	s.looks(strings.Join(args, " "), []byte(got.out+got.errors))
 	return got
 }
 
-func (s *ordeal) apply(file string) {
+func (s *secretScenario) apply(file string) {
 	s.t.Helper()
 	text, err := simSeason(s.sims)
 	if err != nil {
@@ -136,8 +137,9 @@ func (s *ordeal) apply(file string) {
 	}
 }
 
-// days are a good one and bad ones: each vendor gets an event and a test, and sends a webhook.
-func (s *ordeal) days() {
+// days sends each vendor an event and a test, once without faults and once for each kind of failure. Each
+// vendor then sends webhooks.
+func (s *secretScenario) days() {
 	s.t.Helper()
 	for _, fault := range []vendors.Fault{{}, {Status: 401}, {Status: 500}, {Status: 422}, {Reset: true}} {
 		for _, v := range s.sims.All() {
@@ -168,8 +170,8 @@ func (s *ordeal) days() {
 	}
 }
 
-// asks looks through all that can be read.
-func (s *ordeal) asks() {
+// asks searches the output of every read operation.
+func (s *secretScenario) asks() {
 	s.t.Helper()
 	for _, v := range s.sims.All() {
 		id := "sim-" + v.Name()
@@ -201,8 +203,9 @@ func (s *ordeal) asks() {
 	}
 }
 
-// call asks the API as the administrator, and looks through the answer unless it shows a secret this once.
-func (s *ordeal) call(method, path string, body []byte, idempotency string) []byte {
+// call sends an API request with the admin key. It searches the response unless idempotency is set, which marks
+// requests that may return a secret.
+func (s *secretScenario) call(method, path string, body []byte, idempotency string) []byte {
 	s.t.Helper()
 	req, err := http.NewRequestWithContext(s.t.Context(), method, s.node.URL()+path, bytes.NewReader(body))
 	if err != nil {
@@ -231,9 +234,9 @@ func (s *ordeal) call(method, path string, body []byte, idempotency string) []by
 	return text
 }
 
-// rotates has every vendor's secrets replaced, makes an API key, and plants all these too. What is shown
-// once may be repeated to the same Idempotency-Key: the log must not keep it for that.
-func (s *ordeal) rotates() {
+// rotates replaces every vendor's secrets, creates an API key, and registers them all. The requests have an
+// Idempotency-Key, to check that the log does not store one-time secrets with the saved responses.
+func (s *secretScenario) rotates() {
 	s.t.Helper()
 	for _, v := range s.sims.All() {
 		path := "/api/integrations/sim-" + v.Name() + "/secrets"
@@ -250,7 +253,7 @@ func (s *ordeal) rotates() {
 			}
 			set[name] = "replaced-" + v.Name() + "-" + name
 			if name == "webhook_url" {
-				set[name] = "https://hooks.slack.example/services/" + set[name]
+				set[name] = "http://" + downAddr(s.t) + "/services/" + set[name]
 			}
 			s.add(v.Name()+"'s new "+name, set[name])
 		}
@@ -274,20 +277,14 @@ func (s *ordeal) rotates() {
 	}
 }
 
-// recorded waits until ClickHouse has all that was done so far.
-func (s *ordeal) recorded() {
+// recorded waits until ClickHouse has every record so far.
+func (s *secretScenario) recorded() {
 	s.t.Helper()
 	s.run("integrations", "pause", "sim-email")
-	deadline := time.After(within)
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	for !strings.Contains(s.run("audit", "--action=integration.pause", "--json").out, "sim-email") {
-		select {
-		case <-tick.C:
-		case <-deadline:
-			s.t.Fatal("ClickHouse does not have what was done last")
-		}
-	}
+	testkit.Eventually(s.t, "the last audit record", func() (result, bool) {
+		got := s.run("audit", "--action=integration.pause", "--json")
+		return got, strings.Contains(got.out, "sim-email")
+	})
 	for _, path := range []string{"/api/audit?limit=1000", "/api/deliveries?limit=1000"} {
 		s.call(http.MethodGet, path, nil, "")
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// outside returns the vendors that are systems outside wedsync.
-func outside(t *testing.T) []string {
+// externalVendors returns the vendors that are external systems.
+func externalVendors(t *testing.T) []string {
 	t.Helper()
 	return slices.DeleteFunc(adapter.Vendors(), func(vendor string) bool {
 		a, err := adapter.Lookup(vendor)
@@ -28,7 +28,7 @@ func outside(t *testing.T) []string {
 	})
 }
 
-func TestSimulatorsRunAlone(t *testing.T) {
+func TestSimCommand(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "sim.yaml")
 	ctx, stop := context.WithCancel(t.Context())
@@ -41,14 +41,14 @@ func TestSimulatorsRunAlone(t *testing.T) {
 	}()
 	lines := bufio.NewScanner(out)
 	var head struct{ Simulators map[string]string }
-	if !lines.Scan() || json.Unmarshal(lines.Bytes(), &head) != nil || len(head.Simulators) != len(outside(t)) {
+	if !lines.Scan() || json.Unmarshal(lines.Bytes(), &head) != nil || len(head.Simulators) != len(externalVendors(t)) {
 		t.Fatalf("announced %s", lines.Text())
 	}
 	if status, body := get(t, head.Simulators["slack"]+"/_sim/counts"); status != http.StatusOK {
 		t.Errorf("counts: %d %s", status, body)
 	}
 
-	// What it wrote can be put, and connects.
+	// The manifest is valid, and each integration in it can connect.
 	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
@@ -57,7 +57,7 @@ func TestSimulatorsRunAlone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(s.Integrations) != len(outside(t)) || len(s.Mappings) == 0 {
+	if len(s.Integrations) != len(externalVendors(t)) || len(s.Mappings) == 0 {
 		t.Fatalf("the season has %d integrations and %d mappings", len(s.Integrations), len(s.Mappings))
 	}
 	for _, in := range s.Integrations {
@@ -74,7 +74,7 @@ func TestSimulatorsRunAlone(t *testing.T) {
 		}
 	}
 
-	// A call is printed as it comes.
+	// Each call is printed when it arrives.
 	answered := make(chan error, 1)
 	go func() {
 		resp, err := http.Post(head.Simulators["slack"]+"/services/T/B/wrong", "application/json", strings.NewReader("{}"))
@@ -105,7 +105,7 @@ func TestSimulatorsAnnounceThemselves(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	stop()
 	got := wedsyncWith(ctx, nil, strings.NewReader(""), "sim", "--port=0")
-	for _, vendor := range outside(t) {
+	for _, vendor := range externalVendors(t) {
 		if !strings.Contains(got.out, "\n"+vendor+" ") {
 			t.Errorf("%s is not announced: %+v", vendor, got)
 		}

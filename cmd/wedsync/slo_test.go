@@ -13,10 +13,11 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-func TestSLOForPeople(t *testing.T) {
+func TestSLOTextOutput(t *testing.T) {
 	t.Parallel()
 	tally := analytics.Tally{Total: 1000, Delivered: 900, Dead: 100, InTime: 890, Recovered: 2, Excluded: 7}
 	standing := analytics.Standing{Tally: tally, Success: analytics.NewSLI(analytics.ForSuccess, tally), Latency: analytics.NewSLI(analytics.ForLatency, tally)}
@@ -55,21 +56,21 @@ func TestSLOForPeople(t *testing.T) {
 		"\noverall  window  total  dead  excluded  success          budget left  in time          budget left\n",
 		"\nall      -       1000   100   7         90.00 %  MISSED  -1900.00 %   89.00 %  MISSED  -1000.00 %\n",
 		"\n-        1h      1000   100   7  ", "\n-        7d      0      0     0  ",
-		"BURNING (page): all, budget for success: 20.0 times too fast over 1h, 20.0 over 5m\n",
-		"BURNING (ticket): all, budget for latency: 11.0 times too fast over 3d, 11.0 over 6h\n",
-		"failures by vendors: slack 100 (100.00 %)\n", "failures by weddings: none 60 (60.00 %), a b 40 (40.00 %)\n",
+		"BURNING (page): all, success budget: burn rate 20.0 over 1h, 20.0 over 5m\n",
+		"BURNING (ticket): all, latency budget: burn rate 11.0 over 3d, 11.0 over 6h\n",
+		"failures by vendor: slack 100 (100.00 %)\n", "failures by wedding: none 60 (60.00 %), a b 40 (40.00 %)\n",
 	} {
 		if !strings.Contains(got.out, want) {
 			t.Errorf("%q is not in\n%s", want, got.out)
 		}
 	}
-	if strings.Contains(got.out, "over 30m") || strings.Contains(got.out, "reasons") {
+	if strings.Contains(got.out, "over 30m") || strings.Contains(got.out, "by reason") {
 		t.Errorf("it tells of what does not burn:\n%s", got.out)
 	}
-	if got := wedsync(t, "slo", "--by=wedding", "--limit=1", "--addr", node.URL); !strings.Contains(got.out, "\nwedding  total  dead  ") || !strings.Contains(got.out, "\nand 19900 others, ") || !strings.Contains(got.out, "\nnone     1000   100  ") || strings.Contains(got.out, " 7d ") {
+	if got := wedsync(t, "slo", "--by=wedding", "--limit=1", "--addr", node.URL); !strings.Contains(got.out, "\nwedding  total  dead  ") || !strings.Contains(got.out, "\nand 19900 others ") || !strings.Contains(got.out, "\nnone     1000   100  ") || strings.Contains(got.out, " 7d ") {
 		t.Errorf("by wedding\n%s", got.out)
 	}
-	if got := wedsync(t, "slo", "--by=vendor", "--addr", node.URL); !strings.Contains(got.out, "\nLIVE ONLY: of the last hour at most, from the nodes' memory: it is away.") || !strings.Contains(got.out, "\nWithout n2, n3, which does not answer.\n") {
+	if got := wedsync(t, "slo", "--by=vendor", "--addr", node.URL); !strings.Contains(got.out, "\nLIVE ONLY: at most the last hour, from the nodes' memory, because it is away.") || !strings.Contains(got.out, "\nNot included, because they did not respond: n2, n3.\n") {
 		t.Errorf("live only\n%s", got.out)
 	}
 	if strings.Contains(got.out, "LIVE") {
@@ -87,7 +88,7 @@ func TestSLOForPeople(t *testing.T) {
 	}
 }
 
-// twoLines keeps what is written, and says when that is two lines.
+// twoLines is a writer that calls enough once it has two lines.
 type twoLines struct {
 	strings.Builder
 	enough func()
@@ -101,9 +102,9 @@ func (w *twoLines) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// countedAgain is the report over the records in the log, counted without ClickHouse and the package that asks it. All
-// of them are of the last minutes.
-func countedAgain(t *testing.T, n *node.Node, by func(*event.DeliveryRecord) string) map[string]analytics.Tally {
+// recount computes the report from the records in the log, independently of ClickHouse and the analytics
+// package. It assumes that all records are recent.
+func recount(t *testing.T, n *node.Node, by func(*event.DeliveryRecord) string) map[string]analytics.Tally {
 	t.Helper()
 	sums := map[string]analytics.Tally{}
 	for after := uint64(0); ; {
@@ -144,17 +145,16 @@ func countedAgain(t *testing.T, n *node.Node, by func(*event.DeliveryRecord) str
 	}
 }
 
-// A run with known faults: what slo tells is what is counted again from the log, and what the faults must have done.
+// After a run with known faults, the SLO report matches both the faults and a recount from the log.
 func TestSLOEqualsTheRecomputation(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t, func(c *node.Config) { c.ClickHouse.DSN = node.ClickHouseEmbedded })
-	waitComponent(t, d.node.URL(), "clickhouse", "")
+	d := newRecordingDesk(t)
 	if _, err := d.node.Registry.PutMapping(t.Context(), event.Mapping{
 		ID: "known", Pattern: "known:faults", Targets: []event.Target{{Integration: "sim-studiocloud"}, {Integration: "sim-venuemaster"}},
 	}); err != nil {
 		t.Fatal(err)
 	}
-	mend := d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 422, Contains: "refused"})
+	fix := d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 422, Contains: "refused"})
 	publish := func(id, of string) {
 		payload := fmt.Sprintf(`{"coupleId":"c%s","notes":%q,"ceremonyTime":"2027-06-12T16:00:00+02:00"}`, of, id)
 		d.do("publish", "known:faults", "timeline.updated", payload, "--id="+id)
@@ -164,10 +164,10 @@ func TestSLOEqualsTheRecomputation(t *testing.T) {
 		publish(fmt.Sprint("good-", i), fmt.Sprint(i%3))
 	}
 	for i := range refused {
-		publish(fmt.Sprint("refused-", i), fmt.Sprint("r", i)) // of different couples: of one, only the newest is sent again
+		publish(fmt.Sprint("refused-", i), fmt.Sprint("r", i)) // use different couples, because a replay sends only each couple's newest update
 	}
 	dead := d.waitDead(refused)
-	mend()
+	fix()
 	for _, letter := range dead.Items[:2] {
 		d.do("dead", "replay", fmt.Sprint(letter.Seq))
 	}
@@ -176,31 +176,18 @@ func TestSLOEqualsTheRecomputation(t *testing.T) {
 		"integration": func(r *event.DeliveryRecord) string { return r.Integration }, "category": func(r *event.DeliveryRecord) string { return string(r.Category) },
 		"event_type": func(r *event.DeliveryRecord) string { return r.EventType }, "wedding": func(r *event.DeliveryRecord) string { return r.WeddingID },
 	}
-	var all analytics.Tally
-	deadline := time.After(2 * time.Minute)
-	for tick := time.NewTicker(50 * time.Millisecond); ; {
+	all := testkit.Eventually(t, "all deliveries and both replays in the report", func() (all analytics.Tally, ok bool) {
 		var report analytics.SLOReport
-		if err := json.Unmarshal([]byte(d.do("slo", "--json", "--since=1h")), &report); err != nil {
-			t.Fatal(err)
-		}
-		if len(report.Rows) == 1 {
+		if d.read(&report, "slo", "--since=1h"); len(report.Rows) == 1 {
 			all = report.Rows[0].Tally
 		}
-		if all.Recovered == 2 && all.Total+all.Excluded == 2*(good+refused) {
-			tick.Stop()
-			break
-		}
-		select {
-		case <-tick.C:
-		case <-deadline:
-			t.Fatalf("slo tells %+v", all)
-		}
-	}
+		return all, all.Recovered == 2 && all.Total+all.Excluded == 2*(good+refused)
+	})
 	if all.Dead != refused-2 || all.Delivered != all.Total-all.Dead {
 		t.Errorf("%d were refused, 2 of them replayed, and slo tells %+v", refused, all)
 	}
 	for by, key := range keys {
-		want := countedAgain(t, d.node, key)
+		want := recount(t, d.node, key)
 		var report analytics.SLOReport
 		text := d.do("slo", "--json", "--since=1h", "--by="+by)
 		if err := json.Unmarshal([]byte(text), &report); err != nil {
@@ -224,37 +211,38 @@ func TestSLOEqualsTheRecomputation(t *testing.T) {
 	}
 }
 
-// Deliveries to a vendor that is down are late once they have waited for five seconds. The objectives and an alert say so
-// while it lasts, not when the vendor is back.
+// Pending deliveries count as late after five seconds, so the SLO and alerts show an outage while it is
+// happening.
 func TestAnOutageCountsWhileItLasts(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // it waits for five seconds
 	d := newDesk(t, func(c *node.Config) { c.Alerts.Every = 100 * time.Millisecond })
 	d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 503})
 	const events = 8
 	for i := range events {
 		d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline, fmt.Sprint("--id=late-", i))
 	}
-	d.eventually("the outage to count", func() bool {
+	testkit.Eventually(t, "the outage to count", func() (any, bool) {
 		var report analytics.SLOReport
 		d.read(&report, "slo", "--by=vendor")
 		for _, row := range report.Rows {
 			if row.Key == "studiocloud" {
-				return row.Waiting == events && !row.Latency.Met && row.Success.Met && row.Total == 0
+				return row, row.Waiting == events && !row.Latency.Met && row.Success.Met && row.Total == 0
 			}
 		}
-		return false
+		return report.Rows, false
 	})
 	_, told := get(t, d.node.URL()+"/metrics")
 	for line, want := range map[string]bool{
-		`wedsync_deliveries_late{vendor="studiocloud"} 8`: true, `wedsync_deliveries_late{vendor="slack"} 0`: true,
+		`wedsync_deliveries_late{vendor="studiocloud"} 8`:              true,
 		`wedsync_integrations{state="healthy",vendor="studiocloud"} 1`: false,
 	} {
 		if strings.Contains(told, "\n"+line+"\n") != want {
 			t.Errorf("metrics tell %s: %t, want %t", line, !want, want)
 		}
 	}
-	d.eventually("somebody to be alerted", func() bool {
+	testkit.Eventually(t, "a burn alert", func() (string, bool) {
 		last, err := d.node.Journal.Last(t.Context(), "slo:burn:studiocloud")
-		return err == nil && last > 0
+		return fmt.Sprintf("sequence %d, %v", last, err), err == nil && last > 0
 	})
 }

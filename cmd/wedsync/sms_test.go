@@ -1,17 +1,15 @@
 package main
 
 import (
-	"context"
 	"encoding/json"
 	"net/http"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// A text message goes out, Twilio says later that the number is unknown, and somebody answers another one.
+// Twilio reports later that a number is unknown, which dead-letters the message. An incoming reply is accepted.
 func TestSMSBothWays(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
@@ -35,22 +33,10 @@ func TestSMSBothWays(t *testing.T) {
 	}
 	d.sims.SMS.Faults().Add(vendors.Fault{Code: "30005", LaterTo: hook, Times: 1})
 	d.do("publish", "couple:texts:7", "timeline.updated", timeline)
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
-	var letters struct {
-		Items []struct{ Letter event.DeadLetter }
-	}
-	for tick := time.Tick(10 * time.Millisecond); len(letters.Items) == 0; d.read(&letters, "dead", "list") {
-		select {
-		case <-tick:
-		case <-ctx.Done():
-			t.Fatalf("there is no dead letter; Twilio got %+v", d.sims.SMS.Counts())
-		}
-	}
-	if l := letters.Items[0].Letter; l.Reason != "30005" || l.Delivery.Recipient != "+33687654321" {
+	if l := d.waitDead(1).Items[0].Letter; l.Reason != "30005" || l.Delivery.Recipient != "+33687654321" {
 		t.Errorf("%s of %s is dead: %s", l.Delivery.EventID, l.Delivery.Recipient, l.Reason)
 	}
-	sent, err := d.sims.SMS.Send(ctx, hook, vendors.Webhook{Type: "message", Data: map[string]any{"Body": "Oui !"}})
+	sent, err := d.sims.SMS.Send(t.Context(), hook, vendors.Webhook{Type: "message", Data: map[string]any{"Body": "Oui !"}})
 	if err != nil || sent[0].Status != http.StatusOK || len(sent[0].Body) > 0 {
 		t.Errorf("an answer to a text is answered %+v, %v", sent, err)
 	}

@@ -9,14 +9,16 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// Of several refused updates of one couple a replay sends the newest. The others leave the list, which is said and recorded.
+// A replay sends only the newest of a couple's rejected updates. It removes the others and reports them as
+// superseded.
 func TestReplayOfSeveralUpdatesOfOneCouple(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	begun := time.Now().Add(-time.Hour)
 	publish := func(id string, minute int) {
@@ -29,14 +31,14 @@ func TestReplayOfSeveralUpdatesOfOneCouple(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	mend := d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 422})
+	fix := d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 422})
 	for i, id := range []string{"a-1", "a-2", "b-1", "a-3"} {
 		publish(id, i)
 	}
 	d.waitDead(4)
-	mend()
+	fix()
 	out := d.do("dead", "replay", "--all")
-	if !strings.HasSuffix(out, "2 are on their way again, 2 superseded\n") || strings.Count(out, supersededText) != 2 {
+	if !strings.HasSuffix(out, "2 replayed, 2 superseded\n") || strings.Count(out, supersededText) != 2 {
 		t.Errorf("a replay of all says\n%s", out)
 	}
 	if err := d.sims.StudioCloud.Wait(ctx, 2); err != nil {
@@ -55,7 +57,8 @@ func TestReplayOfSeveralUpdatesOfOneCouple(t *testing.T) {
 		t.Errorf("left are\n%s", out)
 	}
 
-	// One that is replayed alone is sent as long as what is newer was refused, too, and not any more when it was told.
+	// A single dead letter is sent while the newer updates are dead-lettered too, and is skipped once one has been
+	// sent.
 	d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 422, Times: 3})
 	for i, id := range []string{"c-1", "c-2", "c-3"} {
 		publish(id, i)
@@ -64,7 +67,7 @@ func TestReplayOfSeveralUpdatesOfOneCouple(t *testing.T) {
 	for _, r := range []struct {
 		letter int
 		says   string
-	}{{0, "is on its way again"}, {2, "is on its way again"}, {1, "is " + supersededText + ", and not sent"}} {
+	}{{0, "replayed"}, {2, "replayed"}, {1, "skipped (" + supersededText + ")"}} {
 		seq := strconv.FormatUint(letters[r.letter].Seq, 10)
 		if out := d.do("dead", "replay", seq); out != "dead letter "+seq+" "+r.says+"\n" {
 			t.Errorf("a replay of c-%d says %s", r.letter+1, out)

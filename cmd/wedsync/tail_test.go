@@ -1,46 +1,22 @@
 package main
 
 import (
-	"context"
-	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
-// TestTailShowsWhatIsThereAndEnds, with a token that is signed with the key file as it stands, newline and all.
-func TestTailShowsWhatIsThereAndEnds(t *testing.T) {
+// The token is signed with the raw key file, including its trailing newline, which the node must accept.
+func TestTailNoFollow(t *testing.T) {
 	t.Parallel()
-	data := t.TempDir()
-	ready := filepath.Join(data, "ready")
-	ctx, stop := context.WithCancel(t.Context())
-	ended := make(chan result, 1)
-	go func() {
-		ended <- wedsyncWith(ctx, nil, strings.NewReader(""), "serve", "--addr", "127.0.0.1:0", "--data", data, "--clickhouse", "off", "--ready-file", ready)
-	}()
-	defer func() {
-		stop()
-		if got := <-ended; got.code != exitOK {
-			t.Errorf("serve: %+v", got)
-		}
-		if _, err := os.Stat(ready); !errors.Is(err, fs.ErrNotExist) {
-			t.Errorf("the file is still there: %v", err)
-		}
-	}()
-	var addr []byte
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for end := time.Now().Add(within); len(addr) == 0 && time.Now().Before(end); <-tick.C {
-		addr, _ = os.ReadFile(ready) // it is not there yet
-	}
-	on := []string{"--data", data, "--addr", strings.TrimSpace(string(addr))}
+	n := startNode(t, testConfig(t))
+	data := n.Config().Data
+	on := []string{"--data", data, "--addr", n.URL()}
 	for _, text := range []string{"one", "two", "three"} {
 		if got := wedsync(t, append([]string{"publish", "a:1", "a.b", `{"text":"` + text + `"}`}, on...)...); got.code != exitOK {
 			t.Fatalf("%+v", got)

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
 	"io"
 	"maps"
 	"net/http"
@@ -23,16 +24,17 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// otlp is a collector that takes traces over HTTP and keeps them.
+// otlp is a collector that receives traces over HTTP and stores them.
 type otlp struct {
 	*httptest.Server
 	t        *testing.T
 	mu       sync.Mutex
 	spans    map[string]*trace.Span // by id, in hex
-	services map[string]bool        // names and instances of who sent them
+	services map[string]bool        // service names and instances of the senders
 	refuse   bool
 }
 
@@ -94,7 +96,8 @@ func number(s *trace.Span, key string) int64 {
 	return 0
 }
 
-// of returns the spans of a trace, and fails where one hangs on none of them and not on the sender's span.
+// of returns the spans of a trace. It fails the test if a span's parent is neither a known span nor the
+// sender's.
 func (o *otlp) of(id, sender string) []*trace.Span {
 	o.t.Helper()
 	o.mu.Lock()
@@ -143,42 +146,44 @@ const (
 	sender  = "00f067aa0ba902b7"
 )
 
-// One event is one trace, from its sender's to what is recorded, though the node is started anew between two tries.
+// An event is one trace from the sender's span to its record, even if the node restarts between two attempts.
 func TestOneEventIsOneTrace(t *testing.T) {
 	t.Parallel()
-	sink := newOTLP(t)
+	dsn, sink := newDatabase(t), newOTLP(t)
 	d := newDesk(t, func(c *node.Config) {
 		c.Tracing.Endpoint = sink.URL
-		c.Delivery.RetryWaits = []time.Duration{time.Hour} // within which the node is started anew
+		c.Delivery.RetryWaits = []time.Duration{time.Hour} // the node restarts before this retry is due
 	})
-	mend := d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 503})
+	fix := d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 503})
 	body := `{"id":"traced","type":"timeline.updated","payload":` + timeline + `}`
 	if err := d.post("supplier:dashboard:42", body, http.Header{"Traceparent": {"00-" + traceID + "-" + sender + "-01"}}); err != nil {
 		t.Fatal(err)
 	}
-	d.eventually("a first try", func() bool { return d.sims.StudioCloud.Counts().Calls == 1 && d.node.System.InFlight() == 0 })
+	testkit.EventuallyEqual(t, "one finished attempt, as [calls, in flight]", "1 0", func() string {
+		return fmt.Sprint(d.sims.StudioCloud.Counts().Calls, d.node.System.InFlight())
+	})
 
 	if err := d.node.Close(); err != nil {
 		t.Fatal(err)
 	}
-	mend()
+	fix()
 	c := d.node.Config()
-	c.ClickHouse.DSN = node.ClickHouseEmbedded
+	c.ClickHouse.DSN = dsn
 	d.node = startNode(t, c)
 	var attempts []analytics.AttemptRow
 	delivery := event.DeliveryID("supplier:dashboard:42", "traced", "sim-studiocloud")
-	d.eventually("two attempts in ClickHouse", func() bool {
+	testkit.EventuallyEqual(t, "two attempts in ClickHouse", 2, func() int {
 		if store := d.node.Analytics(); store != nil {
-			attempts, _ = store.Attempts(t.Context(), delivery) // before the tables are there it fails
+			attempts, _ = store.Attempts(t.Context(), delivery) // fails until the tables exist
 		}
-		return len(attempts) == 2
+		return len(attempts)
 	})
 	for _, a := range attempts {
 		if a.TraceID != traceID {
 			t.Errorf("attempt %d is of trace %q", a.Number, a.TraceID)
 		}
 	}
-	// What is recorded of somebody is told when all that is on its way is there.
+	// This request returns only after all pending records have reached ClickHouse.
 	if status, answer := tell(t, d.node, "GET /api/weddings/c1/data", "", nil); status != http.StatusOK {
 		t.Fatalf("%d %s", status, answer)
 	}
@@ -226,7 +231,7 @@ func TestOneEventIsOneTrace(t *testing.T) {
 	}
 }
 
-// A webhook's event is in the webhook's trace, and a refusal names the one that it is in.
+// A webhook's event belongs to the webhook's trace, and an error response contains its trace ID.
 func TestWebhooksAndProblemsAreTraced(t *testing.T) {
 	t.Parallel()
 	sink := newOTLP(t)
@@ -259,8 +264,8 @@ func TestWebhooksAndProblemsAreTraced(t *testing.T) {
 	t.Error("the webhook is in no trace")
 }
 
-// A collector that takes nothing costs the spans and nothing else; the node says so once, and counts.
-func TestCollectorThatIsAway(t *testing.T) {
+// If the collector rejects spans, the node keeps working, counts the lost spans and logs one warning.
+func TestFailingCollectorOnlyLosesSpans(t *testing.T) {
 	t.Parallel()
 	sink := newOTLP(t)
 	sink.refuse = true
@@ -293,7 +298,7 @@ func TestCollectorThatIsAway(t *testing.T) {
 	if want := map[string]float64{"ended": 2, "sent": 0, "lost": 2}; !maps.Equal(counts, want) {
 		t.Errorf("spans %v, want %v", counts, want)
 	}
-	if strings.Count(lines.String(), "traces cannot be sent") != 1 {
+	if strings.Count(lines.String(), "cannot export traces") != 1 {
 		t.Errorf("the node said\n%s", lines.String())
 	}
 }

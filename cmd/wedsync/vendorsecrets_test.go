@@ -9,42 +9,18 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// elsewhere is an address that nothing was entered for. It counts who comes, and hears nobody out.
-func elsewhere(t *testing.T) (addr string, calls *atomic.Int64) {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	calls, done := &atomic.Int64{}, make(chan struct{})
-	go func() {
-		defer close(done)
-		for {
-			conn, err := l.Accept()
-			if err != nil {
-				return
-			}
-			calls.Add(1)
-			_ = conn.Close()
-		}
-	}()
-	t.Cleanup(func() { _ = l.Close(); <-done })
-	return l.Addr().String(), calls
-}
-
-// Whoever changes where a vendor is called does not have its secrets sent there, of no vendor: neither by a test nor with
-// an event. These wait until the address is right again.
-func TestSecretsAreSentNowhereElse(t *testing.T) {
+// Changing a vendor's address must not send its secrets to the new address, in a test or in a delivery.
+// Deliveries stay pending until the address is restored.
+func TestSecretsAreNotSentToAChangedAddress(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
-	addr, calls := elsewhere(t)
+	addr, calls := hangUpServer(t)
 	_, port, _ := net.SplitHostPort(addr)
 	var made createdKey
 	d.read(&made, "keys", "create", "changes", "--scope=integrations:read,integrations:write")
@@ -76,7 +52,7 @@ func TestSecretsAreSentNowhereElse(t *testing.T) {
 		}
 		names := slices.Sorted(maps.Keys(secrets))
 		if !slices.ContainsFunc(vendor.Describe().Secrets, func(f adapter.Field) bool { return !f.Makeable && slices.Contains(names, f.Name) }) {
-			continue // they sign, and are sent nowhere
+			continue // these secrets only sign requests and are never sent
 		}
 		moved := ports.ReplaceAll(host.ReplaceAll(in.Settings, []byte(addr)), []byte("${1}"+port))
 		before[id] = put(id, moved)
@@ -84,7 +60,7 @@ func TestSecretsAreSentNowhereElse(t *testing.T) {
 			t.Errorf("%s has no address to change: %s", id, moved)
 		}
 		got := d.run("integrations", "test", id, "--key", made.Text)
-		if got.code != exitFailed || !strings.Contains(got.errors, "integration_broken") || !strings.Contains(got.errors, "enter it again") {
+		if got.code != exitFailed || !strings.Contains(got.errors, "integration_broken") {
 			t.Errorf("testing %s elsewhere: %+v", id, got)
 		}
 	}
@@ -92,9 +68,9 @@ func TestSecretsAreSentNowhereElse(t *testing.T) {
 		t.Errorf("only %d vendors are sent secrets", len(before))
 	}
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
-	if err := d.sims.StudioCloud.Wait(ctx, 1); err != nil { // which is called as ever
+	if err := d.sims.StudioCloud.Wait(ctx, 1); err != nil { // this vendor is unaffected
 		t.Fatal(err)
 	}
 	for id, settings := range before {

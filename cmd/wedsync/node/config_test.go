@@ -27,7 +27,7 @@ func TestExampleDocumentsEveryKeyAtItsDefault(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// An empty list in the file and no list are the same.
+	// An empty list in the file is equivalent to a nil list.
 	defaults.WS.Origins, defaults.WS.TokenKeys, defaults.Delivery.AllowPrivate, defaults.WS.Visitors = []string{}, []event.Secret{}, []string{}, []string{}
 	defaults.Cluster.Join, defaults.WS.PublicKeys, defaults.WS.TrustedProxies = []string{}, []string{}, []string{}
 	defaults.Portal.Frames, defaults.Portal.Accounts = []string{}, []string{}
@@ -63,7 +63,7 @@ func writeConfig(t *testing.T, text string) string {
 	return path
 }
 
-func TestLaterLayersWin(t *testing.T) {
+func TestFlagsOverrideEnvironmentAndFile(t *testing.T) {
 	t.Parallel()
 	path := writeConfig(t, `
 data: /from/file
@@ -93,7 +93,7 @@ ws:
 	}
 }
 
-func TestConfigurationKeepsWhatWasTyped(t *testing.T) {
+func TestConfigurationKeepsValuesAsTyped(t *testing.T) {
 	t.Parallel()
 	c, err := node.ReadConfig(writeConfig(t, `
 node: {name: 0017}
@@ -136,95 +136,95 @@ func TestConfigurationErrorsNameKeyValueAndWhatIsAllowed(t *testing.T) {
 		file    string
 		environ []string
 		flags   []node.Flag
-		want    string // FILE stands for the file's path
+		want    string // FILE is the file's path; a final ... is another package's message
 	}{
 		"unknown key, near another": {
 			file: "http:\n  addr: 127.0.0.1:1\n  alowPublic: true\n",
-			want: "FILE:3: there is no key http.alowPublic; did you mean http.allowPublic?",
+			want: "FILE:3: unknown key http.alowPublic; did you mean http.allowPublic?",
 		},
 		"unknown key in a section": {
 			file: "http:\n  compression: true\n",
-			want: "FILE:2: there is no key http.compression; there are http.addr, http.allowPublic, http.publishRate",
+			want: "FILE:2: unknown key http.compression; valid keys are http.addr, http.allowPublic, http.publishRate",
 		},
 		"unknown section": {
 			file: "kubernetes:\n  replicas: 3\n",
-			want: "FILE:1: there is no key kubernetes; there are alerts, api, clickhouse, cluster, data, delivery, http, log, logging, node, portal, secrets, shutdown, tracing, ws",
+			want: "FILE:1: unknown key kubernetes; valid keys are alerts, api, clickhouse, cluster, data, delivery, http, log, logging, node, portal, secrets, shutdown, tracing, ws",
 		},
 		"unknown key without a value": {
 			file: "dada:\n",
-			want: "FILE:1: there is no key dada; did you mean data?",
+			want: "FILE:1: unknown key dada; did you mean data?",
 		},
 		"a second document": {
 			file: "data: a\n---\nhttp:\n  addr: 127.0.0.1:1\n",
-			want: "FILE:3: a second document begins here; a configuration is one, so take out the line with --- above",
+			want: "FILE:3: a second YAML document starts here, but only one is allowed; remove the --- line above",
 		},
 		"a tab": {
 			file: "http:\n\taddr: 127.0.0.1:1\n",
-			want: "FILE:2: it is indented with a tab; YAML wants spaces",
+			want: "FILE:2: ...",
 		},
 		"no boolean": {
 			file: "http:\n  allowPublic: maybe\n",
-			want: `FILE:2: http.allowPublic: "maybe" is neither true nor false`,
+			want: `FILE:2: http.allowPublic: "maybe" must be true or false`,
 		},
 		"no number": {
 			environ: []string{"WEDSYNC_LOG_SHARDS=eight"},
-			want:    `WEDSYNC_LOG_SHARDS: log.shards: "eight" is no whole number`,
+			want:    `WEDSYNC_LOG_SHARDS: log.shards: "eight" must be a whole number`,
 		},
 		"a duration without unit": {
 			file: "shutdown: 20\n",
-			want: `FILE:1: shutdown: "20" is no duration; write it like 500ms, 30s or 24h`,
+			want: `FILE:1: shutdown: "20" is not a valid duration; use a value such as 500ms, 30s or 24h`,
 		},
 		"no size": {
 			flags: []node.Flag{{Key: "log.eventBytes", Value: "10 apples", Name: "--set"}},
-			want:  `--set: log.eventBytes: "10 apples" is no size; write it like 512KiB, 10MiB or 2GiB, or auto`,
+			want:  `--set: log.eventBytes: "10 apples" is not a valid size; use a value such as 512KiB, 10MiB, 2GiB or auto`,
 		},
 		"a bad item": {
 			file: "delivery: { retryWaits: [1s, soon] }\n",
-			want: `FILE:1: delivery.retryWaits: what stands there has an item, "soon", that is no duration; write it like 500ms, 30s or 24h`,
+			want: `FILE:1: delivery.retryWaits: the value has an item, "soon", that is not a valid duration; use a value such as 500ms, 30s or 24h`,
 		},
 		"a list for a value": {
 			file: "data: [a, b]\n",
-			want: "FILE:1: data: what stands there is one value, not a list or a section",
+			want: "FILE:1: data: the value must be a single value, not a list or a section",
 		},
 		"a section for a list": {
 			file: "ws: { origins: { a: b } }\n",
-			want: "FILE:1: ws.origins: what stands there is a section, not a list",
+			want: "FILE:1: ws.origins: the value must be a list, not a section",
 		},
 		"a value for a section": {
 			file: "http: 8080\n",
-			want: "FILE:1: http is a section: write its keys below it, indented",
+			want: "FILE:1: http must be a section with indented keys",
 		},
 		"no mapping at all": {
 			file: "- a\n",
-			want: "FILE:1: the file is a section: write its keys below it, indented",
+			want: "FILE:1: the file must be a section with indented keys",
 		},
 		"a key twice": {
 			file: "data: a\ndata: b\n",
-			want: "FILE:2: data stands there twice",
+			want: "FILE:2: data is set twice",
 		},
 		"an unknown key by flag": {
 			flags: []node.Flag{{Key: "http.adr", Value: "x", Name: "--set"}},
-			want:  "--set: there is no key http.adr; did you mean http.addr?",
+			want:  "--set: unknown key http.adr; did you mean http.addr?",
 		},
 		"public without saying so": {
 			file: "http:\n  addr: 0.0.0.0:8080\n",
-			want: `FILE:2: http.addr: "0.0.0.0:8080" can be reached from other machines; set http.allowPublic to true (--allow-public) if that is meant, and put TLS in front of it`,
+			want: `FILE:2: http.addr: "0.0.0.0:8080" is reachable from other machines; if you intend that, set http.allowPublic to true (--allow-public) and put a TLS proxy in front of the node`,
 		},
 		"no address": {
 			flags: []node.Flag{{Key: "http.addr", Value: "8080", Name: "--addr"}},
-			want:  `--addr: http.addr: "8080" is not host:port; write it like 127.0.0.1:8080 or [::1]:8080`,
+			want:  `--addr: http.addr: "8080" must be host:port, such as 127.0.0.1:8080 or [::1]:8080`,
 		},
 		"out of range": {
 			file: "log:\n  shards: 1000\n",
-			want: "FILE:2: log.shards: 1000 is outside 1 to 256",
+			want: "FILE:2: log.shards: 1000 must be between 1 and 256",
 		},
 		"a size out of range": {
 			file: "ws:\n  clientBuffer: 1KiB\n",
-			want: "FILE:2: ws.clientBuffer: 1KiB is outside 64KiB to 256MiB",
+			want: "FILE:2: ws.clientBuffer: 1KiB must be between 64KiB and 256MiB",
 		},
 		"a duration out of range": {
 			file: "delivery:\n  retryWaits: [2h]\n",
-			want: "FILE:2: delivery.retryWaits: 2h0m0s is outside 1ms to 1h0m0s",
+			want: "FILE:2: delivery.retryWaits: 2h0m0s must be between 1ms and 1h0m0s",
 		},
 		"none of a few": {
 			environ: []string{"WEDSYNC_LOGGING_LEVEL=loud"},
@@ -232,15 +232,15 @@ func TestConfigurationErrorsNameKeyValueAndWhatIsAllowed(t *testing.T) {
 		},
 		"an address with its password": {
 			flags: []node.Flag{{Key: "clickhouse.dsn", Value: "http://me:hush@host:8123", Name: "--clickhouse"}},
-			want:  `--clickhouse: clickhouse.dsn: "http://me:xxxxx@host:8123" is no address; use auto, embedded, off or clickhouse://user:password@host:9000/database`,
+			want:  `--clickhouse: clickhouse.dsn: "http://me:xxxxx@host:8123" must be auto, embedded, off or an address such as clickhouse://user:password@host:9000/database`,
 		},
 		"a collector with a password": {
 			flags: []node.Flag{{Key: "tracing.endpoint", Value: "http://me:hush@collector:4318", Name: "--set"}},
-			want:  `--set: tracing.endpoint: "..." is no address; use auto, off, or one like http://127.0.0.1:4318; headers, such as a key, go into OTEL_EXPORTER_OTLP_HEADERS`,
+			want:  `--set: tracing.endpoint: "..." must be auto, off or a URL such as http://127.0.0.1:4318; put credentials in OTEL_EXPORTER_OTLP_HEADERS`,
 		},
 		"a collector without a scheme": {
 			environ: []string{"WEDSYNC_TRACING_ENDPOINT=collector:4317"},
-			want:    `WEDSYNC_TRACING_ENDPOINT: tracing.endpoint: "..." is no address; use auto, off, or one like http://127.0.0.1:4318; headers, such as a key, go into OTEL_EXPORTER_OTLP_HEADERS`,
+			want:    `WEDSYNC_TRACING_ENDPOINT: tracing.endpoint: "..." must be auto, off or a URL such as http://127.0.0.1:4318; put credentials in OTEL_EXPORTER_OTLP_HEADERS`,
 		},
 		"a short secret": {
 			environ: []string{"WEDSYNC_WS_TOKEN_KEYS=0123456789abcdef0123456789abcdef,hush"},
@@ -248,32 +248,32 @@ func TestConfigurationErrorsNameKeyValueAndWhatIsAllowed(t *testing.T) {
 		},
 		"a short API key": {
 			environ: []string{"WEDSYNC_API_KEY=hush"},
-			want:    "WEDSYNC_API_KEY: api.key: [secret] has 4 bytes; at least 20 are needed, and random ones",
+			want:    "WEDSYNC_API_KEY: api.key: [secret] has 4 bytes; use at least 20 random bytes",
 		},
 		"no master key": {
 			environ: []string{"WEDSYNC_SECRETS_MASTER_KEY={\"hush\":1}"},
-			want:    "WEDSYNC_SECRETS_MASTER_KEY: secrets.masterKey: [secret] cannot be used: master key: not a tink keyset in JSON; generate one, or check the file or variable it comes from",
+			want:    "WEDSYNC_SECRETS_MASTER_KEY: secrets.masterKey: [secret] cannot be used: ...",
 		},
 		"a secret that is a list": {
 			file: "api:\n  key: [hush]\n",
-			want: "FILE:2: api.key: [secret] is one value, not a list or a section",
+			want: "FILE:2: api.key: [secret] must be a single value, not a list or a section",
 		},
 		"two master keys": {
 			file: "secrets:\n  masterKey: '" + newMasterKey(t) + "'\n  masterKeyFile: /key\n",
-			want: `FILE:3: secrets.masterKeyFile: "/key" is given beside secrets.masterKey; give one of the two`,
+			want: `FILE:3: secrets.masterKeyFile: "/key" cannot be combined with secrets.masterKey; remove one of them`,
 		},
 		"insecure with keys": {
 			file:    "ws:\n  insecure: true\n",
 			environ: []string{"WEDSYNC_WS_TOKEN_KEYS=0123456789abcdef0123456789abcdef"},
-			want:    "FILE:2: ws.insecure: true is given beside ws.tokenKeys; give one of the two",
+			want:    "FILE:2: ws.insecure: true cannot be combined with ws.tokenKeys; remove one of them",
 		},
 		"a secret in a list that is a list": {
 			file: "ws:\n  tokenKeys: [[hush]]\n",
-			want: "FILE:2: ws.tokenKeys: [secret] has an item, [secret], that is one value, not a list or a section",
+			want: "FILE:2: ws.tokenKeys: [secret] has an item, [secret], that must be a single value, not a list or a section",
 		},
 		"pings by the half second": {
 			file: "ws:\n  pingInterval: 10500ms\n",
-			want: "FILE:2: ws.pingInterval: 10.5s is not a number of whole seconds",
+			want: "FILE:2: ws.pingInterval: 10.5s must be a whole number of seconds",
 		},
 		"no retry": {
 			file: "delivery:\n  retryWaits: []\n",
@@ -281,79 +281,79 @@ func TestConfigurationErrorsNameKeyValueAndWhatIsAllowed(t *testing.T) {
 		},
 		"a store in which nothing fits": {
 			file: "log:\n  workBytes: 1MiB\n",
-			want: "FILE:2: log.workBytes: 1MiB is outside 16MiB to 1024TiB",
+			want: "FILE:2: log.workBytes: 1MiB must be between 16MiB and 1024TiB",
 		},
 		"a look at what burns each hour": {
 			file: "alerts:\n  every: 1h\n",
-			want: "FILE:2: alerts.every: 1h0m0s is outside 100ms to 5m0s",
+			want: "FILE:2: alerts.every: 1h0m0s must be between 100ms and 5m0s",
 		},
 		"no alert is ever over": {
 			file: "alerts:\n  resolveAfter: 48h\n",
-			want: "FILE:2: alerts.resolveAfter: 48h0m0s is outside 100ms to 24h0m0s",
+			want: "FILE:2: alerts.resolveAfter: 48h0m0s must be between 100ms and 24h0m0s",
 		},
 		"alerts of fewer than no failures": {
 			file: "alerts:\n  minFailures: -1\n",
-			want: "FILE:2: alerts.minFailures: -1 is outside 1 to 1000000",
+			want: "FILE:2: alerts.minFailures: -1 must be between 1 and 1000000",
 		},
 		"no network": {
 			file: "delivery: { allowPrivate: [127.0.0.1] }\n",
-			want: `FILE:1: delivery.allowPrivate: "127.0.0.1" is no network; write it like 127.0.0.0/8 or 10.1.2.0/24`,
+			want: `FILE:1: delivery.allowPrivate: "127.0.0.1" must be a network in CIDR notation, such as 127.0.0.0/8 or 10.1.2.0/24`,
 		},
 		"no proxy": {
 			file: "ws: { trustedProxies: [10.1.2.3] }\n",
-			want: `FILE:1: ws.trustedProxies: "10.1.2.3" is no network; write it like 10.1.2.0/24`,
+			want: `FILE:1: ws.trustedProxies: "10.1.2.3" must be a network in CIDR notation, such as 10.1.2.0/24`,
 		},
 		"no application": {
 			file: "ws: { rpc: app }\n",
-			want: `FILE:1: ws.rpc: "app" is no address; write it like http://127.0.0.1:3000/rpc`,
+			want: `FILE:1: ws.rpc: "app" must be a URL such as http://127.0.0.1:3000/rpc`,
 		},
 		"no public key": {
 			file: "ws: { publicKeys: [x] }\n",
-			want: `FILE:1: ws.publicKeys: "x" is no single PEM block; write it with "-----BEGIN PUBLIC KEY-----" and all lines after it`,
+			want: `FILE:1: ws.publicKeys: "x" ...`,
 		},
 		"fetched keys that anybody could give": {
 			file: "ws: { jwks: http://login.example.com/keys }\n",
-			want: `FILE:1: ws.jwks: "http://login.example.com/keys" is no address to fetch keys from; write it like https://login.example.com/.well-known/jwks.json`,
+			want: `FILE:1: ws.jwks: "http://login.example.com/keys" must be an https URL (or http on loopback), such as https://login.example.com/.well-known/jwks.json`,
 		},
 		"insecure, and keys": {
 			file: "ws: { insecure: true, jwks: 'https://login.example.com/keys' }\n",
-			want: `FILE:1: ws.insecure: true is given beside ws.publicKeys or ws.jwks; give one of the two`,
+			want: `FILE:1: ws.insecure: true cannot be combined with ws.publicKeys or ws.jwks; remove one of them`,
 		},
 		"no origin": {
 			file: "ws: { origins: [app.example.com] }\n",
-			want: `FILE:1: ws.origins: "app.example.com" is no origin; write it like https://app.example.com, or "*" for any`,
+			want: `FILE:1: ws.origins: "app.example.com" must be an origin such as https://app.example.com, or "*" for any`,
 		},
 		"no NATS address": {
 			file: "log: { url: localhost }\n",
-			want: `FILE:1: log.url: "localhost" is no NATS address; write it like nats://host:4222`,
+			want: `FILE:1: log.url: "localhost" must be a NATS URL such as nats://host:4222`,
 		},
 		"a cluster of one core node": {
 			file: "cluster: { bind: 'a:7946', join: ['a:7946'], key: " + key + " }\n",
-			want: `FILE:1: cluster.join: [a:7946] names one core node, and one cannot agree on a log: name all of them, 3 or 5; for a node that is alone, leave out cluster.bind and cluster.join`,
+			want: `FILE:1: cluster.join: [a:7946] lists only one core node; list all 3 or 5 of them, or remove cluster.bind and cluster.join to run a single node`,
 		},
 		"a cluster of two core nodes": {
 			file: "cluster: { bind: 'a:7946', join: ['a:7946', 'b:7946'], key: " + key + " }\n",
-			want: `FILE:1: cluster.join: [a:7946 b:7946] names 2 core nodes; 3 or 5 can agree on a log`,
+			want: `FILE:1: cluster.join: [a:7946 b:7946] lists 2 core nodes; a cluster needs 3 or 5`,
 		},
 		"a bad name": {
 			flags: []node.Flag{{Key: "node.name", Value: "n 1", Name: "--name"}},
-			want:  `--name: node.name: "n 1" is no name; use 1 to 64 of A-Z a-z 0-9 _ and -`,
+			want:  `--name: node.name: "n 1" is not a valid name; use 1 to 64 letters, digits, _ and -`,
 		},
 		"an empty folder": {
 			flags: []node.Flag{{Key: "data", Value: "", Name: "--data"}},
-			want:  `--data: data: "" is empty; name a folder`,
+			want:  `--data: data: "" is empty; specify a folder`,
 		},
 		"no address with two ports after it": {
 			file: "cluster: { bind: 10.0.0.1:65534, join: [a:1, b:1, c:1], key: CLUSTERKEY }\n",
-			want: `FILE:1: cluster.bind: "10.0.0.1:65534" is not host:port with two more ports after it; write it like 10.0.0.1:7946`,
+			want: `FILE:1: cluster.bind: "10.0.0.1:65534" must be host:port with room for the next two ports, such as 10.0.0.1:7946`,
 		},
 		"no core nodes": {
 			file: "cluster: { bind: 'a:1', key: CLUSTERKEY }\n",
-			want: "cluster.join: [] names 0 core nodes; 3 or 5 can agree on a log",
+			want: "cluster.join: [] lists 0 core nodes; a cluster needs 3 or 5",
 		},
 		"no key of a cluster": {
 			file: "cluster: { join: [a:1, b:1, c:1], key: short }\n",
-			want: `FILE:1: cluster.key: [secret] is no key of a cluster: the cluster key, of 5 characters, is not base64; it is 32 random bytes in base64; make one with "wedsync cluster-keys new"`,
+			want: `FILE:1: cluster.key: [secret] is invalid: ...`,
 		},
 		"an unknown role": {
 			file: "cluster: { roles: [core, master] }\n",
@@ -361,30 +361,31 @@ func TestConfigurationErrorsNameKeyValueAndWhatIsAllowed(t *testing.T) {
 		},
 		"probes all the time": {
 			file: "cluster: { probeInterval: 1ms }\n",
-			want: "FILE:1: cluster.probeInterval: 1ms is outside 50ms to 10s",
+			want: "FILE:1: cluster.probeInterval: 1ms must be between 50ms and 10s",
 		},
 		"a cluster on somebody else's log": {
 			file: "cluster: { join: [a:1, b:1, c:1], key: CLUSTERKEY }\nlog: { url: nats://a:4222 }\n",
-			want: `FILE:2: log.url: "nats://a:4222" is given beside cluster.join: the nodes of a cluster hold the log themselves`,
+			want: `FILE:2: log.url: "nats://a:4222" cannot be combined with cluster.join, because the nodes of a cluster store the log themselves`,
 		},
 		"a lone node that waits for others": {
 			file: "log: { awaitRestore: true }\n",
-			want: "FILE:1: log.awaitRestore: true is for the nodes of a cluster; a lone node's log is restored while it is stopped",
+			want: "FILE:1: log.awaitRestore: true applies only to clusters; to restore a single node, stop it and run \"wedsync log restore\"",
 		},
 		"a cluster with a ClickHouse that one node has": {
 			file: "cluster: { join: [a:1, b:1, c:1], key: CLUSTERKEY }\nclickhouse: { dsn: embedded }\n",
-			want: `FILE:2: clickhouse.dsn: "embedded" is for a node that is alone; the nodes of a cluster need one that they all reach`,
+			want: `FILE:2: clickhouse.dsn: "embedded" works only on a single node; a cluster needs a ClickHouse server that all nodes can reach`,
 		},
 		"all at once": {
 			file: "dta: x\nshutdown: never\n",
-			want: "FILE:1: there is no key dta; did you mean data?\nFILE:2: shutdown: \"never\" is no duration; write it like 500ms, 30s or 24h",
+			want: "FILE:1: unknown key dta; did you mean data?\nFILE:2: shutdown: \"never\" is not a valid duration; use a value such as 500ms, 30s or 24h",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			path := writeConfig(t, strings.ReplaceAll(c.file, "CLUSTERKEY", key))
 			_, err := node.ReadConfig(path, c.environ, c.flags)
-			if want := strings.ReplaceAll(c.want, "FILE", path); err == nil || err.Error() != want {
+			if want, prefix := strings.CutSuffix(strings.ReplaceAll(c.want, "FILE", path), "..."); err == nil ||
+				!strings.HasPrefix(err.Error(), want) || !prefix && err.Error() != want || strings.Contains(err.Error(), "hush") {
 				t.Errorf("got\n%v\nwant\n%s", err, want)
 			}
 		})

@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
-// A program with a node inside: the API, the admin page and WebSocket clients are at its URL.
+// This example embeds a node in a program. The API, the admin page and WebSockets are served at the node's URL.
 func ExampleStart() {
 	ctx := context.Background()
 	data, err := os.MkdirTemp("", "wedsync")
@@ -19,7 +19,11 @@ func ExampleStart() {
 	}
 	defer func() { _ = os.RemoveAll(data) }()
 
-	n, err := node.Start(ctx, node.Config{Data: data, HTTP: node.HTTPConfig{Addr: "127.0.0.1:0"}})
+	n, err := node.Start(ctx, node.Config{
+		Data:       data,
+		HTTP:       node.HTTPConfig{Addr: "127.0.0.1:0"},
+		ClickHouse: node.ClickHouseConfig{DSN: node.ClickHouseOff},
+	})
 	if err != nil {
 		panic(err)
 	}

@@ -1,6 +1,6 @@
 package node
 
-// For the tests.
+// Unexported names that the external tests use.
 var (
 	ConfigKeys      = configKeys
 	GenerateShared  = generateShared
@@ -22,5 +22,5 @@ const (
 	TracingAuto     = tracingAuto
 )
 
-// Keep is keep.
+// Keep exposes keep to the external tests.
 func (k sharedKeys) Keep(dir string, differs func(string)) error { return k.keep(dir, differs) }

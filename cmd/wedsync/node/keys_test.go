@@ -13,8 +13,8 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
-// A keyring that was changed counts from then on, and the configured key no more.
-func TestKeyringIsKept(t *testing.T) {
+// After a rotation, the saved keyring overrides the configured key.
+func TestRotatedKeyringIsSaved(t *testing.T) {
 	t.Parallel()
 	one, two := cluster.GenerateKey(), cluster.GenerateKey()
 	cfg := node.Config{Data: filepath.Join(t.TempDir(), "data"), Cluster: node.ClusterConfig{Key: event.SecretOf(one.Reveal())}}
@@ -50,8 +50,8 @@ func TestKeyringIsKept(t *testing.T) {
 	}
 }
 
-// A node takes the keys that it lacks, keeps those that it has, and says which are others than the cluster's.
-func TestSharedKeysAreTaken(t *testing.T) {
+// A node writes the keys that it lacks, keeps its own, and reports those that differ from the cluster's.
+func TestNodeAdoptsSharedKeys(t *testing.T) {
 	t.Parallel()
 	first, dir := t.TempDir(), t.TempDir()
 	if err := os.WriteFile(filepath.Join(first, node.APIKeyFile), []byte("of the first\n"), 0o600); err != nil {
@@ -83,7 +83,7 @@ func TestSharedKeysAreTaken(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, node.TokenKeyFile), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := keys.Keep(dir, func(string) {}); err == nil || !strings.Contains(err.Error(), "is empty; put its copy back") {
+	if err := keys.Keep(dir, func(string) {}); err == nil || !strings.Contains(err.Error(), "is empty; restore it") {
 		t.Errorf("an empty file: %v", err)
 	}
 	if _, err := node.GenerateShared(filepath.Join(dir, node.APIKeyFile)); err == nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
-// grpcCollector takes traces over gRPC.
+// grpcCollector receives traces over gRPC.
 type grpcCollector struct {
 	collector.UnimplementedTraceServiceServer
 	got chan *collector.ExportTraceServiceRequest
@@ -24,7 +24,7 @@ func (g grpcCollector) Export(_ context.Context, r *collector.ExportTraceService
 	return &collector.ExportTraceServiceResponse{}, nil
 }
 
-func TestSpansGoByTheProtocolThatTheEnvironmentNames(t *testing.T) {
+func TestExporterUsesProtocolFromEnvironment(t *testing.T) {
 	t.Parallel()
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -55,7 +55,7 @@ func TestSpansGoByTheProtocolThatTheEnvironmentNames(t *testing.T) {
 	if _, err := node.NewSpanExporter(t.Context(), node.TracingAuto, environment("http/json")); err == nil || !strings.Contains(err.Error(), `"http/json"`) {
 		t.Errorf("http/json: %v", err)
 	}
-	for _, protocol := range []string{"", node.OTLPHTTP, node.OTLPGRPC} { // nobody is there yet
+	for _, protocol := range []string{"", node.OTLPHTTP, node.OTLPGRPC} { // creating an exporter does not connect
 		exporter, err := node.NewSpanExporter(t.Context(), node.TracingAuto, environment(protocol))
 		if err != nil {
 			t.Fatal(err)

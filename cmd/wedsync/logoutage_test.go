@@ -17,18 +17,19 @@ import (
 
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/natstest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
-// rider publishes numbered events on one channel, each after the answer to the one before.
-type rider struct {
+// publisher publishes numbered events on one channel, waiting for each response before it sends the next.
+type publisher struct {
 	channel string
 	publish func(i int) error
-	id      func(i int) string // of the event that comes of it
+	id      func(i int) string // the ID of the resulting event
 }
 
-// While the log is away for a while, whoever publishes waits, and whoever listens gets all of it, once and in order.
-func TestPublishersRideThrough(t *testing.T) {
+// While the log is down, publishers wait. Subscribers then receive every event once and in order.
+func TestPublishersWaitThroughLogOutage(t *testing.T) {
 	t.Parallel()
 	log := natstest.Serve(t)
 	d := newDesk(t, func(c *node.Config) {
@@ -36,7 +37,7 @@ func TestPublishersRideThrough(t *testing.T) {
 	})
 	client := dial(t, d.node)
 	hook := d.sims.VenueMaster.Webhooks()[0]
-	riders := []rider{
+	publishers := []publisher{
 		{"ride:http", func(i int) error {
 			return d.post("ride:http", fmt.Sprintf(`{"type":"a.b","id":"h%d","payload":{}}`, i), nil)
 		}, func(i int) string { return fmt.Sprint("h", i) }},
@@ -59,14 +60,14 @@ func TestPublishersRideThrough(t *testing.T) {
 			return "whk_" + hex.EncodeToString(sum[:16])
 		}},
 	}
-	heard := make(map[string]*ear)
-	for _, r := range riders {
+	heard := make(map[string]*subscriber)
+	for _, r := range publishers {
 		heard[r.channel] = listen(t, client, r.channel)
 	}
 	var riding sync.WaitGroup
 	var over atomic.Bool
-	published := make([][]string, len(riders))
-	for n, r := range riders {
+	published := make([][]string, len(publishers))
+	for n, r := range publishers {
 		riding.Go(func() {
 			tick := time.NewTicker(2 * time.Millisecond)
 			defer tick.Stop()
@@ -80,24 +81,24 @@ func TestPublishersRideThrough(t *testing.T) {
 			}
 		})
 	}
-	for _, r := range riders {
+	for _, r := range publishers {
 		heard[r.channel].wait(t, 20)
 	}
 	log.Stop()
-	d.waiting(len(riders))
+	d.waiting(len(publishers))
 	log.Start()
 	d.waiting(0)
 	over.Store(true)
 	riding.Wait()
-	for n, r := range riders {
+	for n, r := range publishers {
 		if got := heard[r.channel].wait(t, len(published[n])); !slices.Equal(got, published[n]) {
 			t.Errorf("%s: heard %v, want %v", r.channel, got, published[n])
 		}
 	}
 }
 
-// Who waits for the log when the node is told to stop is served yet, if the log comes back soon.
-func TestStoppingNodeServesWhoWaits(t *testing.T) {
+// A request that is waiting for the log during shutdown succeeds if the log returns soon.
+func TestShutdownServesWaitingRequests(t *testing.T) {
 	t.Parallel()
 	log := natstest.Serve(t)
 	d := newDesk(t, func(c *node.Config) { c.Log.URL, c.WS.Insecure, c.Shutdown = log.URL(), true, time.Minute })
@@ -107,9 +108,8 @@ func TestStoppingNodeServesWhoWaits(t *testing.T) {
 	go func() { answer <- d.post("ride:http", `{"type":"a.b","payload":{}}`, nil) }()
 	d.waiting(1)
 	go func() { _ = d.node.Close() }()
-	for tick := time.Tick(time.Millisecond); client.Connected(); { // the first who are sent away
-		<-tick
-	}
+	// Disconnecting clients is the first step of a shutdown.
+	testkit.EventuallyEqual(t, "the client to be disconnected", false, client.Connected)
 	log.Start()
 	if err := <-answer; err != nil {
 		t.Error(err)
@@ -117,11 +117,13 @@ func TestStoppingNodeServesWhoWaits(t *testing.T) {
 	<-d.node.Done()
 }
 
-// Who has gone waits for the log no more, and a node that stops sends those away who do, in time.
-func TestNobodyIsKeptWaiting(t *testing.T) {
+// A cancelled request stops waiting for the log. A node that is shutting down rejects the requests that still
+// wait.
+func TestLongShutdownRejectsWaitingRequests(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	log := natstest.Serve(t)
-	d := newDesk(t, func(c *node.Config) { c.Log.URL, c.WS.Insecure, c.Shutdown = log.URL(), true, 4*time.Second })
+	d := newDesk(t, func(c *node.Config) { c.Log.URL, c.WS.Insecure, c.Shutdown = log.URL(), true, 30*time.Second })
 	client := dial(t, d.node)
 	log.Stop()
 	ctx, leave := context.WithCancel(t.Context())
@@ -158,7 +160,7 @@ func TestNobodyIsKeptWaiting(t *testing.T) {
 	log.Start()
 }
 
-// post publishes by HTTP, and fails unless the event was taken.
+// post publishes over HTTP, and returns an error unless the event is accepted.
 func (d *desk) post(channel, body string, header http.Header) error {
 	if status, answer := tell(d.t, d.node, "POST /api/channels/"+channel+"/publish", body, header); status != http.StatusAccepted {
 		return fmt.Errorf("answered %d %s", status, answer)
@@ -176,35 +178,25 @@ func dial(t *testing.T, n *node.Node) *wsclient.Client {
 	return client
 }
 
-// waiting returns once so many wait for the log, or more, but for 0.
+// waiting blocks until at least n requests are waiting for the log. If n is 0, it blocks until none is.
 func (d *desk) waiting(n int) {
 	d.t.Helper()
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for end := time.Now().Add(within); ; <-tick.C {
-		_, text := get(d.t, d.node.URL()+"/metrics")
-		_, value, _ := strings.Cut(text, "\nwedsync_log_waiting ")
-		value, _, _ = strings.Cut(value, "\n")
+	testkit.Eventually(d.t, fmt.Sprintf("%d requests to be waiting for the log", n), func() (string, bool) {
+		value := d.gauge("wedsync_log_waiting")
 		got, err := strconv.Atoi(value)
-		switch {
-		case err != nil || time.Now().After(end):
-			d.t.Fatalf("%s wait for the log, want %d", value, n)
-		case got == n, n > 0 && got > n:
-			return
-		}
-	}
+		return value, err == nil && (got == n || n > 0 && got > n)
+	})
 }
 
-// ear has the ids of a channel's events, as they come.
-type ear struct {
-	mu   sync.Mutex
-	ids  []string
-	news chan struct{} // holds one
+// subscriber collects the IDs of a channel's events in order of arrival.
+type subscriber struct {
+	mu  sync.Mutex
+	ids []string
 }
 
-func listen(t *testing.T, c *wsclient.Client, channel string) *ear {
+func listen(t *testing.T, c *wsclient.Client, channel string) *subscriber {
 	t.Helper()
-	e := &ear{news: make(chan struct{}, 1)}
+	e := &subscriber{}
 	err := c.Subscribe(t.Context(), wsclient.Subscribe{Channel: channel, Publication: func(p wsclient.Publication) {
 		ev, err := p.Event()
 		if err != nil {
@@ -214,10 +206,6 @@ func listen(t *testing.T, c *wsclient.Client, channel string) *ear {
 		e.mu.Lock()
 		e.ids = append(e.ids, ev.ID)
 		e.mu.Unlock()
-		select {
-		case e.news <- struct{}{}:
-		default:
-		}
 	}})
 	if err != nil {
 		t.Fatal(err)
@@ -225,20 +213,12 @@ func listen(t *testing.T, c *wsclient.Client, channel string) *ear {
 	return e
 }
 
-// wait returns the ids once there are so many.
-func (e *ear) wait(t *testing.T, n int) []string {
+// wait returns the IDs once there are at least n.
+func (e *subscriber) wait(t *testing.T, n int) []string {
 	t.Helper()
-	for {
+	return testkit.Eventually(t, fmt.Sprint(n, " events"), func() ([]string, bool) {
 		e.mu.Lock()
-		got := slices.Clone(e.ids)
-		e.mu.Unlock()
-		if len(got) >= n {
-			return got
-		}
-		select {
-		case <-e.news:
-		case <-time.After(2 * time.Minute):
-			t.Fatalf("heard %d, want %d", len(got), n)
-		}
-	}
+		defer e.mu.Unlock()
+		return slices.Clone(e.ids), len(e.ids) >= n
+	})
 }

@@ -18,17 +18,18 @@ import (
 	"github.com/ClickHouse/clickhouse-go/v2"
 
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// planted are the secrets of a node and where they must not be found.
-type planted struct {
+// secretSearch searches texts for a set of known secrets.
+type secretSearch struct {
 	t       *testing.T
-	secrets map[string]string // what it is, by its text
-	seen    int               // texts looked through
+	secrets map[string]string // the description of each secret, by its value
+	seen    int               // number of texts searched
 }
 
-// add plants a secret, whole and what is in it: the bytes of a key, the path of an address.
-func (p *planted) add(what, secret string) {
+// add registers a secret and its sensitive parts, such as the bytes of a key or the path of a URL.
+func (p *secretSearch) add(what, secret string) {
 	p.t.Helper()
 	if len(secret) < 12 {
 		p.t.Fatalf("%s has %d bytes: too few to be looked for", what, len(secret))
@@ -54,8 +55,8 @@ func (p *planted) add(what, secret string) {
 	}
 }
 
-// looks fails for each secret that stands in a text, in one of the ways that it could be written.
-func (p *planted) looks(where string, text []byte) {
+// looks fails the test if text contains a secret in any common encoding.
+func (p *secretSearch) looks(where string, text []byte) {
 	p.t.Helper()
 	p.seen++
 	if what, near := p.find(text); what != "" {
@@ -63,9 +64,9 @@ func (p *planted) looks(where string, text []byte) {
 	}
 }
 
-func (p *planted) find(text []byte) (what string, near []byte) {
+func (p *secretSearch) find(text []byte) (what string, near []byte) {
 	for secret, what := range p.secrets {
-		quoted, _ := json.Marshal(secret) // of a text it never fails
+		quoted, _ := json.Marshal(secret) // marshaling a string cannot fail
 		for _, shape := range []string{
 			secret, url.QueryEscape(secret), base64.StdEncoding.EncodeToString([]byte(secret)), fmt.Sprintf("%x", secret), string(quoted[1 : len(quoted)-1]),
 		} {
@@ -77,9 +78,9 @@ func (p *planted) find(text []byte) (what string, near []byte) {
 	return "", nil
 }
 
-// walks looks through all files of a folder but those of these names, and reports whether the text that is
-// no secret stands in one: that they can be looked through at all.
-func (p *planted) walks(dir, open string, but ...string) (readable bool) {
+// walks searches every file in dir except those named in but. It reports whether any file contains the harmless
+// text open, which proves that the files are searchable.
+func (p *secretSearch) walks(dir, open string, but ...string) (readable bool) {
 	p.t.Helper()
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || slices.Contains(but, d.Name()) {
@@ -96,9 +97,9 @@ func (p *planted) walks(dir, open string, but ...string) (readable bool) {
 	return readable
 }
 
-// queries looks through all rows of all tables of a ClickHouse, with its own logs if it has some, and
-// returns how many tables had rows.
-func (p *planted) queries(dsn string) (filled int) {
+// queries searches every row of every ClickHouse table, including the system logs, and returns the number of
+// tables that have rows.
+func (p *secretSearch) queries(dsn string) (filled int) {
 	p.t.Helper()
 	options, err := clickhouse.ParseDSN(dsn)
 	if err != nil {
@@ -137,10 +138,11 @@ func (p *planted) queries(dsn string) (filled int) {
 	return filled
 }
 
-// serveApart runs "wedsync serve" as a process of its own. It returns what the process wrote on standard
-// error so far, and what has it crash with a dump of all goroutines.
-func serveApart(t *testing.T, dir string, flags ...string) (n *nodeproc.Node, logs func() []byte, crash func()) {
+// serveInChild runs "wedsync serve" in a child process. logs returns its standard error so far, and crash makes
+// it exit with a goroutine dump.
+func serveInChild(t *testing.T, dir string, flags ...string) (n *nodeproc.Node, logs func() []byte, crash func()) {
 	t.Helper()
+	testkit.Integration(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -156,7 +158,7 @@ func serveApart(t *testing.T, dir string, flags ...string) (n *nodeproc.Node, lo
 		t.Fatal(err)
 	}
 	t.Cleanup(n.Kill)
-	ctx, cancel := context.WithTimeout(t.Context(), within)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	if err := n.Ready(ctx); err != nil {
 		t.Fatal(err)

@@ -20,13 +20,14 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// startAll starts nodes side by side and stops them when the test ends.
+// startAll starts nodes concurrently and stops them when the test ends.
 func startAll(t *testing.T, all ...node.Config) []*node.Node {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), within) // what one waits for may have failed
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout) // a node would wait forever for another that failed to start
 	defer cancel()
 	nodes := make([]*node.Node, len(all))
 	var starting sync.WaitGroup
@@ -65,7 +66,7 @@ func stopAll(t *testing.T, nodes []*node.Node) {
 	http.DefaultClient.CloseIdleConnections()
 }
 
-// clusterFlags are the flags of "wedsync serve", and of "wedsync log restore", for a node of a cluster.
+// clusterFlags returns the flags of "wedsync serve" and "wedsync log restore" for a cluster node.
 func clusterFlags(c node.Config) []string {
 	return []string{
 		"--data", c.Data, "--name", c.Node.Name, "--bind", c.Cluster.Bind, "--join", strings.Join(c.Cluster.Join, ","),
@@ -73,10 +74,10 @@ func clusterFlags(c node.Config) []string {
 	}
 }
 
-// received is a simulator.
+// received is the part of a simulator that lists its calls.
 type received interface{ Received() []vendors.Receipt }
 
-// taken are the events that a vendor has taken, as they came.
+// taken returns the IDs of the events that a vendor accepted, in order.
 func taken(v received) []string {
 	var ids []string
 	for _, r := range v.Received() {
@@ -87,17 +88,18 @@ func taken(v received) []string {
 	return ids
 }
 
-// TestOneNodeBecomesThree: what a lone node had is all there on three, and nothing of it is sent twice.
-func TestOneNodeBecomesThree(t *testing.T) {
+// A single node's backup restores completely into a cluster, and nothing is sent twice.
+func TestClusterRestoresFromSingleNodeBackup(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	d := newDesk(t)
 	crm := d.sims.StudioCloud
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline, "--id=sent")
 	d.waitTaken(crm, "sent")
-	mend := crm.Faults().Add(vendors.Fault{Status: 422})
+	fix := crm.Faults().Add(vendors.Fault{Status: 422})
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline, "--id=dead")
 	d.waitDead(1)
-	mend()
+	fix()
 	d.do("integrations", "pause", "sim-studiocloud", "--reason=moving")
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline, "--id=waits")
 	old, epoch := d.node, d.node.Journal.Epoch()
@@ -105,13 +107,13 @@ func TestOneNodeBecomesThree(t *testing.T) {
 		t.Fatal(err)
 	}
 	backup := filepath.Join(t.TempDir(), "backup")
-	if got := wedsync(t, "log", "backup", "--offline", "--data", old.Config().Data, "--to", backup); got.code != exitOK || !strings.Contains(got.out, "the log is in "+backup) {
+	if got := wedsync(t, "log", "backup", "--offline", "--data", old.Config().Data, "--to", backup); got.code != exitOK || !strings.Contains(got.out, "log backed up to "+backup) {
 		t.Fatalf("%+v", got)
 	}
 
 	all := cores(t, func(c *node.Config) { c.Delivery = old.Config().Delivery })
 	restore := append([]string{"log", "restore", "--from", backup}, clusterFlags(all[0])...)
-	if got := wedsync(t, restore...); got.code != exitFailed || !strings.Contains(got.errors, "master.key is not there") {
+	if got := wedsync(t, restore...); got.code != exitFailed || !strings.Contains(got.errors, "master.key is missing") {
 		t.Fatalf("without the keys: %+v", got)
 	}
 	copyKeys(t, old.Config().Data, all[0].Data)
@@ -120,12 +122,12 @@ func TestOneNodeBecomesThree(t *testing.T) {
 	go func() {
 		got := wedsync(t, restore...)
 		if got.code != exitOK {
-			t.Errorf("restoring: %+v", got) // the others wait for it
+			t.Errorf("restoring: %+v", got) // the other nodes are waiting for the restore
 		}
 		restored <- got
 	}()
 	nodes := startAll(t, all[1], all[2])
-	if got := <-restored; got.code != exitOK || !strings.Contains(got.out, "is restored") {
+	if got := <-restored; got.code != exitOK || !strings.Contains(got.out, "log restored") {
 		t.Fatalf("%+v", got)
 	}
 	nodes = append(nodes, startAll(t, all[0])...)
@@ -159,23 +161,17 @@ func TestOneNodeBecomesThree(t *testing.T) {
 	}
 }
 
-// waitTaken waits until a vendor has taken an event.
+// waitTaken waits until a vendor has accepted an event.
 func (d *desk) waitTaken(v received, id string) {
 	d.t.Helper()
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	deadline := time.After(2 * time.Minute)
-	for !slices.Contains(taken(v), id) {
-		select {
-		case <-tick.C:
-		case <-deadline:
-			d.t.Fatalf("%s never came; there are %v", id, taken(v))
-		}
-	}
+	testkit.Eventually(d.t, "the vendor to accept "+id, func() ([]string, bool) {
+		ids := taken(v)
+		return ids, slices.Contains(ids, id)
+	})
 }
 
-// Two of three nodes come back with empty disks: with or without the third they make no log of their own.
-func TestEmptyNodesMakeNoLogBesideAnother(t *testing.T) {
+// If two of three nodes return with empty disks, they do not create a new log, whether or not the third is up.
+func TestClusterEmptyNodesDoNotCreateASecondLog(t *testing.T) {
 	t.Parallel()
 	all := cores(t)
 	nodes := startAll(t, all[:]...)
@@ -208,14 +204,14 @@ func TestEmptyNodesMakeNoLogBesideAnother(t *testing.T) {
 	tries(1, 2)
 	tries(0, 1, 2)
 	all[1].Data = kept[0]
-	nodes = startAll(t, all[:]...) // with one of the disks found again, the other is made up for
+	nodes = startAll(t, all[:]...) // with one disk recovered, the remaining empty node catches up
 	if ev, err := nodes[2].Journal.EventAt(t.Context(), seq); err != nil || string(ev.Payload) != `{"n":1}` || nodes[2].Journal.Epoch() != epoch {
 		t.Errorf("the event is %+v, %v, in the epoch %s, was %s", ev, err, nodes[2].Journal.Epoch(), epoch)
 	}
 }
 
-// While one of three is away the others are degraded, and tell which it is.
-func TestNodesTellThatOneIsAway(t *testing.T) {
+// While one of three nodes is offline, the others are degraded and name it.
+func TestClusterReportsOfflineReplica(t *testing.T) {
 	t.Parallel()
 	all := cores(t)
 	nodes := startAll(t, all[:]...)
@@ -227,8 +223,8 @@ func TestNodesTellThatOneIsAway(t *testing.T) {
 	if err := nodes[2].Close(); err != nil {
 		t.Fatal(err)
 	}
-	last := copies(func(text string) bool { return strings.Contains(text, "n3 is away") })
-	if !strings.HasPrefix(last, "2 of 3 copies of the log are whole; ") {
+	last := copies(func(text string) bool { return strings.Contains(text, "n3 has been offline") })
+	if !strings.HasPrefix(last, "2 of 3 log replicas are up to date; ") {
 		t.Errorf("it says %q", last)
 	}
 	waitMetric(t, nodes[1].URL(), `wedsync_log_peer_online{peer="n3"} 0`)

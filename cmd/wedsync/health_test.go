@@ -9,8 +9,8 @@ import (
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
-// A part of the log that is nearly full is told of alike by /readyz, members and metrics.
-func TestNodeTellsOfAFullLog(t *testing.T) {
+// /readyz, "wedsync members" and the metrics all report a part of the log that is nearly full.
+func TestNodeReportsAFullLog(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
 	c.Log.EventBytes = 16 << 20
@@ -21,7 +21,7 @@ func TestNodeTellsOfAFullLog(t *testing.T) {
 		_, err = n.Ingest.Publish(t.Context(), ingest.Draft{Channel: "a:b", Type: "x.y", Payload: fmt.Appendf(nil, `{"n":%d,"text":%q}`, i, text), Source: "api"})
 	}
 	const says = "% full; when full, it refuses new entries"
-	r := waitReadiness(t, n.URL(), func(r edge.Readiness) bool { // how full it is is known a moment later
+	r := waitReadiness(t, n.URL(), func(r edge.Readiness) bool { // the fill ratio is updated with a delay
 		space := r.Components["space"]
 		return space.Status == "degraded" && !strings.HasPrefix(space.Detail, "events is 8")
 	})

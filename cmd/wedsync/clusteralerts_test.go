@@ -9,12 +9,13 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// People are told that a node is gone, and, when another one goes, that nothing can be stored, though there is no log to tell
-// it by; and the end of both. Each node says how it is.
-func TestPeopleAreToldOfNodesThatAreGone(t *testing.T) {
+// Losing one node triggers an alert. Losing a second triggers a storage alert, although the log is unavailable.
+// Both alerts resolve when the nodes return.
+func TestClusterAlertsOnLostNodes(t *testing.T) {
 	t.Parallel()
 	all := cores(t, quickAlerts, func(c *node.Config) { c.Delivery.AllowPrivate = []string{"127.0.0.0/8"} })
 	nodes := startAll(t, all[:]...)
@@ -30,18 +31,21 @@ func TestPeopleAreToldOfNodesThatAreGone(t *testing.T) {
 	}
 	d.do("apply", "--yes", "-f", d.manifest(string(season)))
 	d.do("apply", "--yes", "-f", d.manifest(incidentRules))
-	d.eventually("each node to say how it is", func() bool { return strings.Count(d.do("members"), "clickhouse: off: records wait in the log") == 3 })
+	testkit.Eventually(t, "each node to report its health", func() (string, bool) {
+		out := d.do("members")
+		return out, strings.Count(out, "clickhouse: off") == 3
+	})
 
 	if err := nodes[2].Close(); err != nil {
 		t.Fatal(err)
 	}
-	d.hears("The node n3 is gone since ")
+	d.waitAlert("The node n3 is gone since ")
 	if err := nodes[1].Close(); err != nil {
 		t.Fatal(err)
 	}
-	d.hears("the nodes n2 and n3 are gone")
+	d.waitAlert("the nodes n2 and n3 are gone")
 	startAll(t, all[1], all[2])
-	d.hears("Over: nothing could be stored from ")
-	d.hears("Over: the node n3 was gone from ")
-	d.hears("The node n3 is gone since ")
+	d.waitAlert("Over: nothing could be stored from ")
+	d.waitAlert("Over: the node n3 was gone from ")
+	d.waitAlert("The node n3 is gone since ")
 }

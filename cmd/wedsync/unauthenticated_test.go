@@ -4,15 +4,16 @@ import (
 	"bufio"
 	"bytes"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// Whoever has shown nothing yet shares one bound with all others, whichever door they come to; and what is sent to
-// nobody takes nothing of it.
+// Unauthenticated webhooks and WebSockets share one memory limit. Requests for an unknown integration use none
+// of it.
 func TestStrangersCostLittle(t *testing.T) {
 	t.Parallel()
 	d := newBench(t)
@@ -31,27 +32,14 @@ integrations:
 		if _, err := fmt.Fprintf(conn, "%s HTTP/1.1\r\nHost: %s\r\n", request, addr); err != nil {
 			t.Fatal(err)
 		}
-		_, _ = conn.Write(then) // where it is refused, not all is taken
+		_, _ = conn.Write(then) // the write fails if the request is rejected
 		return conn, bufio.NewReader(conn)
 	}
 	upgrade := []byte("Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n")
 	half := func(size int) []byte {
 		return append([]byte(fmt.Sprintf("Content-Length: %d\r\n\r\n", size+1)), bytes.Repeat([]byte(" "), size)...)
 	}
-	held := func() string {
-		resp, err := http.Get(d.node.URL() + "/metrics")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer func() { _ = resp.Body.Close() }()
-		text, err := io.ReadAll(resp.Body)
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, rest, _ := strings.Cut(string(text), "\nwedsync_strangers_bytes ")
-		value, _, _ := strings.Cut(rest, "\n")
-		return value
-	}
+	held := func() string { return d.gauge("wedsync_strangers_bytes") }
 	const mib = 1 << 20
 	for range 12 {
 		open("POST /api/webhooks/venuemaster/nobody", half(2*mib))
@@ -61,7 +49,7 @@ integrations:
 		conn, _ := open("POST /api/webhooks/venuemaster/hall", half(2*mib))
 		conns = append(conns, conn)
 	}
-	for range 16 { // a frame that announces 512 KiB less one, which the connection takes, and sends nothing of it
+	for range 16 { // send a frame header that announces just under 512 KiB, and no payload
 		conn, answer := open("GET /connection/websocket", upgrade)
 		if resp, err := http.ReadResponse(answer, nil); err != nil || resp.StatusCode != http.StatusSwitchingProtocols {
 			t.Fatalf("upgrading: %+v, %v", resp, err)
@@ -69,16 +57,16 @@ integrations:
 		_, _ = conn.Write([]byte{0x81, 0xff, 0, 0, 0, 0, 0, 7, 0xff, 0xff, 1, 2, 3, 4})
 		conns = append(conns, conn)
 	}
-	d.eventually("the bound is reached", func() bool { return held() == "1.6777216e+07" })
+	testkit.EventuallyEqual(t, "the limit to be reached", "1.6777216e+07", held)
 	for request, more := range map[string][]byte{"GET /connection/websocket": upgrade, "POST /api/webhooks/venuemaster/hall": half(mib)} {
 		_, answer := open(request, more)
 		if resp, err := http.ReadResponse(answer, nil); err != nil || resp.StatusCode != http.StatusServiceUnavailable || resp.Header.Get("Retry-After") == "" {
 			t.Errorf("%s beyond the bound: %+v, %v", request, resp, err)
 		}
 	}
-	d.do("publish", "couple:updates:c1", "timeline.updated", `{}`) // who has a key is not held up
+	d.do("publish", "couple:updates:c1", "timeline.updated", `{}`) // authenticated requests are not affected
 	for _, conn := range conns {
 		_ = conn.Close()
 	}
-	d.eventually("all is given back", func() bool { return held() == "0" })
+	testkit.EventuallyEqual(t, "the memory to be released", "0", held)
 }

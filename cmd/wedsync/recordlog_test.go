@@ -8,6 +8,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -52,7 +53,7 @@ func TestDeliveriesWithoutAnalytics(t *testing.T) {
 	for delivered := range cap(taken) {
 		select {
 		case <-taken:
-		case <-time.After(within):
+		case <-time.After(testkit.Timeout):
 			t.Fatalf("deliveries stand still after %d", delivered)
 		}
 	}

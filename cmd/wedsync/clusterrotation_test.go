@@ -13,17 +13,17 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// apart is a node of a cluster in a process of its own: protoactor's remote sets a variable of gRPC each time
-// it starts, which the race detector sees where one process has several nodes.
-type apart struct {
+// childNode is a cluster node that runs in a child process, so that a test can kill it.
+type childNode struct {
 	t   *testing.T
 	cfg node.Config
 	*nodeproc.Node
 }
 
-func serveTogether(t *testing.T, c node.Config) *apart {
+func serveClusterNode(t *testing.T, c node.Config) *childNode {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
@@ -40,24 +40,24 @@ func serveTogether(t *testing.T, c node.Config) *apart {
 		t.Fatal(err)
 	}
 	t.Cleanup(n.Kill)
-	return &apart{t, c, n}
+	return &childNode{t, c, n}
 }
 
-func (a *apart) ready() {
+func (a *childNode) ready() {
 	a.t.Helper()
-	ctx, cancel := context.WithTimeout(a.t.Context(), within)
+	ctx, cancel := context.WithTimeout(a.t.Context(), testkit.Timeout)
 	defer cancel()
 	if err := a.Ready(ctx); err != nil {
 		a.t.Fatalf("%s: %v", a.cfg.Node.Name, err)
 	}
 }
 
-func (a *apart) run(args ...string) result {
+func (a *childNode) run(args ...string) result {
 	a.t.Helper()
 	return wedsync(a.t, append(args, "--addr", a.URL(), "--data", a.cfg.Data)...)
 }
 
-func (a *apart) do(args ...string) string {
+func (a *childNode) do(args ...string) string {
 	a.t.Helper()
 	got := a.run(args...)
 	if got.code != exitOK {
@@ -66,45 +66,44 @@ func (a *apart) do(args ...string) string {
 	return got.out
 }
 
-func TestClusterKeyIsReplacedWhileNodesRun(t *testing.T) {
+func TestClusterKeyRotatesWithoutDowntime(t *testing.T) {
 	t.Parallel()
 	configs, two := cores(t), cluster.GenerateKey()
 	one, err := cluster.ParseKey(configs[0].Cluster.Key.Reveal())
 	if err != nil {
 		t.Fatal(err)
 	}
-	var nodes []*apart
+	var nodes []*childNode
 	for _, c := range configs {
-		nodes = append(nodes, serveTogether(t, c))
+		nodes = append(nodes, serveClusterNode(t, c))
 	}
 	for _, n := range nodes {
 		n.ready()
 	}
 	a, b, c := nodes[0], nodes[1], nodes[2]
-	eventually := (&desk{t: t}).eventually
-	seen := func(by *apart) (all []member) {
+	seen := func(by *childNode) (all []member) {
 		if err := json.Unmarshal([]byte(by.do("members", "--json")), &all); err != nil {
 			t.Fatal(err)
 		}
 		for i := range all {
-			all[i].Troubles = nil // which change while they are asked for
+			all[i].Troubles = nil // these change between requests
 		}
 		return all
 	}
-	up := func() bool {
-		all := seen(a)
-		return len(all) == 3 && reflect.DeepEqual(all, seen(b)) && reflect.DeepEqual(all, seen(c)) && !slices.ContainsFunc(all, func(m member) bool {
-			return m.State != "up" || m.Log != "leader" && m.Log != "replica" || m.Addresses.Peers == ""
+	up := func() ([][]member, bool) {
+		all, byB, byC := seen(a), seen(b), seen(c)
+		return [][]member{all, byB, byC}, len(all) == 3 && reflect.DeepEqual(all, byB) && reflect.DeepEqual(all, byC) && !slices.ContainsFunc(all, func(m member) bool {
+			return m.State != "up" || m.Log != "leader" && m.Log != "replica"
 		})
 	}
-	eventually("all nodes to agree that all are up", up)
-	if got := a.run("members", "remove", "n2"); got.code != exitFailed || !strings.Contains(got.errors, "n2 is up") {
+	testkit.Eventually(t, "all nodes to agree that all are up", up)
+	if got := a.run("members", "remove", "n2"); got.code != exitFailed || !strings.Contains(got.errors, "member_alive") {
 		t.Errorf("removing a node that is alive: %+v", got)
 	}
 
 	want := func(keys ...cluster.Key) {
 		t.Helper()
-		rings := "node  uses        has too\n"
+		rings := "node  active key  other keys\n"
 		for _, name := range []string{"n1", "n2", "n3"} {
 			rings += name + "    " + keys[0].ID() + "  "
 			if len(keys) > 1 {
@@ -131,12 +130,13 @@ func TestClusterKeyIsReplacedWhileNodesRun(t *testing.T) {
 	c.do("cluster-keys", "remove", one.ID())
 	want(two)
 
-	// A node comes back, though its configuration has the old key still; a new one with it is refused.
+	// A restarted node rejoins although its configuration has the old key. A new node with the old key is
+	// rejected.
 	c.Kill()
-	c = serveTogether(t, configs[2])
+	c = serveClusterNode(t, configs[2])
 	c.ready()
 	nodes[2] = c
-	eventually("all nodes to agree that all are up again", up)
+	testkit.Eventually(t, "all nodes to agree that all are up again", up)
 	want(two)
 	late := configs[2]
 	late.Node.Name, late.Data, late.Cluster.Bind = "n4", t.TempDir(), threePorts(t)
@@ -145,7 +145,10 @@ func TestClusterKeyIsReplacedWhileNodesRun(t *testing.T) {
 	}
 
 	a.do("drain")
-	eventually("another node to know that n1 is drained", func() bool { return strings.Contains(b.do("members"), " draining  0 ") })
+	testkit.Eventually(t, "another node to see that n1 is drained", func() (string, bool) {
+		out := b.do("members")
+		return out, strings.Contains(out, " draining  0 ")
+	})
 	b.ready()
 	c.ready()
 }

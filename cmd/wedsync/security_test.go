@@ -19,10 +19,11 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	api "github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
-// asks sends a request as from somewhere, by a proxy.
+// asks sends a request as if a proxy had forwarded it from the given address.
 func (d *desk) asks(method, path, from, contentType, body string, header http.Header) (status int, answer string) {
 	d.t.Helper()
 	req, err := http.NewRequestWithContext(d.t.Context(), method, d.node.URL()+path, strings.NewReader(body))
@@ -46,7 +47,7 @@ func (d *desk) asks(method, path, from, contentType, body string, header http.He
 	return resp.StatusCode, string(text)
 }
 
-// webhook has the venue's system tell of its capacity, signed with a secret.
+// webhook sends a capacity webhook from the venue's system, signed with secret.
 func (d *desk) webhook(id, secret, from string) (status int, answer string) {
 	d.t.Helper()
 	const body = `{"type":"capacity.changed","data":{"venue_id":"v1","client_id":"c1","capacity":90}}`
@@ -68,8 +69,8 @@ integrations:
   - {id: barn, vendor: venuemaster, owner: {venueId: barn}, channel: "venue:updates:{venueId}", settings: {url: "https://barn.example.com/x"}, secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}}
 `
 
-// What has leaked ends by command: a secret at once, unless it is to overlap, and a user's connections.
-func TestWhatLeakedEnds(t *testing.T) {
+// Rotation revokes the old secret unless an overlap is set, and disconnect closes a user's connections.
+func TestLeakedSecretsAndTokensCanBeRevoked(t *testing.T) {
 	t.Parallel()
 	d := newBench(t)
 	d.do("apply", "--yes", "-f", d.manifest(barn))
@@ -99,7 +100,7 @@ func TestWhatLeakedEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Close() }()
-	if out := d.do("disconnect", "mallory"); !strings.Contains(out, "1 connections of mallory") {
+	if out := d.do("disconnect", "mallory"); !strings.Contains(out, "connections closed for mallory: 1") {
 		t.Errorf("told %s", out)
 	}
 	<-conn.Done()
@@ -111,7 +112,7 @@ func TestWhatLeakedEnds(t *testing.T) {
 	}
 }
 
-// What a system tells fills the template of its channel, and leads to no channel of another owner.
+// A webhook's data fills in the channel template, but cannot select another owner's channel.
 func TestWebhooksStayWithTheirOwner(t *testing.T) {
 	t.Parallel()
 	d := newBench(t)
@@ -125,8 +126,8 @@ func TestWebhooksStayWithTheirOwner(t *testing.T) {
 	}
 }
 
-// Behind a proxy each record has the address of who called, whichever door they came to.
-func TestRecordsNameWhoCalled(t *testing.T) {
+// Behind a proxy, audit records have the caller's address for the API, the admin page and webhooks.
+func TestAuditRecordsHaveTheCallersAddress(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
 	c.WS.TrustedProxies = []string{"127.0.0.0/8"}
@@ -138,26 +139,24 @@ func TestRecordsNameWhoCalled(t *testing.T) {
 	d.webhook("msg_1", "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSx", "192.0.2.3")
 	d.asks(http.MethodPost, "/api/integrations/barn/pause", "192.0.2.4", "application/json", `{"reason":"x"}`, http.Header{"Authorization": {"Bearer " + readKey(d.node.Config().Data+"/"+node.APIKeyFile)}})
 	want := []string{"192.0.2.1 key.refuse 0123456789", "192.0.2.2 key.refuse abcdefghij", "192.0.2.3 webhook.receive barn", "192.0.2.4 integration.pause barn"}
-	var got []string
-	d.eventually("the records", func() bool {
+	got := testkit.Eventually(t, "four audit records", func() (got []string, ok bool) {
 		entries, err := d.node.Journal.Records(t.Context(), 0, 100, time.Millisecond)
 		if err != nil {
 			t.Fatal(err)
 		}
-		got = nil
 		for _, e := range entries {
 			if a := e.Record.Audit; a != nil && a.From != "127.0.0.1" {
 				got = append(got, a.From+" "+a.Action+" "+a.Target)
 			}
 		}
-		return len(got) >= len(want)
+		return got, len(got) >= len(want)
 	})
 	if slices.Sort(got); !slices.Equal(got, want) {
 		t.Errorf("recorded %q, want %q", got, want)
 	}
 }
 
-// signedIn returns the cookie of the administrator's session at the admin page.
+// signedIn signs in to the admin page and returns the session cookie.
 func (d *desk) signedIn() http.Header {
 	d.t.Helper()
 	browser := http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
@@ -173,24 +172,25 @@ func (d *desk) signedIn() http.Header {
 	return http.Header{"Cookie": {cookies[0].Name + "=" + cookies[0].Value}}
 }
 
-// logged is a log that closes ch when it is told something.
-type logged struct {
+// logWatcher is a log writer that closes ch when a line contains has.
+type logWatcher struct {
 	has  string
 	once sync.Once
 	ch   chan struct{}
 }
 
-func (l *logged) Write(line []byte) (int, error) {
+func (l *logWatcher) Write(line []byte) (int, error) {
 	if strings.Contains(string(line), l.has) {
 		l.once.Do(func() { close(l.ch) })
 	}
 	return len(line), nil
 }
 
-// What leaves without TLS is told by the integration, its page and the node's log. It is paused, so that nothing does.
-func TestWhatIsNotEncryptedIsTold(t *testing.T) {
+// The API, the admin page and the node's log all warn about an integration without TLS. The integration is
+// paused, so nothing is sent.
+func TestUnencryptedIntegrationIsReported(t *testing.T) {
 	t.Parallel()
-	log := &logged{has: `"to":["http://10.1.2.3"]`, ch: make(chan struct{})}
+	log := &logWatcher{has: `"to":["http://10.1.2.3"]`, ch: make(chan struct{})}
 	c := testConfig(t)
 	c.Logger = zerolog.New(log)
 	n, err := node.Start(t.Context(), c)
@@ -220,12 +220,12 @@ mappings:
 	d.do("publish", "couple:c1", "timeline.updated", timeline)
 	select {
 	case <-log.ch:
-	case <-time.After(within):
+	case <-time.After(testkit.Timeout):
 		t.Error("the log does not tell")
 	}
 }
 
-// The settings that ask for more do so through every door, and what was stored before goes on.
+// The optional strict settings apply to the API, the admin page and WebSocket clients.
 func TestStricterSettings(t *testing.T) {
 	t.Parallel()
 	c := testConfig(t)
@@ -237,7 +237,7 @@ func TestStricterSettings(t *testing.T) {
 	if status, answer := d.asks(http.MethodPut, "/api/integrations/chat", "", "application/json", `{"vendor":"slack"}`, header()); status != http.StatusUnprocessableEntity || !strings.Contains(answer, "integration_invalid") {
 		t.Errorf("an integration of which nobody says whose it is: %d %s", status, answer)
 	}
-	// It is stored disabled and called by nobody: its page and the API say what keeps it from working.
+	// The integration is disabled, so nothing calls it. The API still reports why it could not work.
 	d.do("apply", "--yes", "-f", d.manifest(`
 integrations:
   - {id: plain, vendor: eventplanning, everybody: true, disabled: true, settings: {url: "http://plans.example.com/x"}, secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}}
