@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestAlertsDocument applies the file of docs/alerts.md and runs the page's commands: what it maps is encoded for
-// each vendor. The metrics that it names are told.
+// TestAlertsDocument applies the example in docs/alerts.md and runs the page's commands. It checks that alerts
+// are encoded for each vendor and that the node exports the alert metrics.
 func TestAlertsDocument(t *testing.T) {
 	t.Parallel()
 	doc := readDocument(t, "alerts.md")
@@ -21,10 +21,10 @@ func TestAlertsDocument(t *testing.T) {
 		!strings.Contains(out[2], "wedsync_alert") || !strings.Contains(out[2], "The node n3 is gone since 14:02 UTC") {
 		t.Errorf("the commands print %q", out)
 	}
-	_, told := get(t, d.node.URL()+"/metrics")
+	_, metrics := get(t, d.node.URL()+"/metrics")
 	for _, want := range []string{`wedsync_burn_alerts{severity="page"} 0`, `wedsync_burn_alerts{severity="ticket"} 0`, `wedsync_burn_evaluations_total{outcome="failed"} 0`} {
-		if !strings.Contains(told, "\n"+want+"\n") {
-			t.Errorf("%s is not told", want)
+		if !strings.Contains(metrics, "\n"+want+"\n") {
+			t.Errorf("/metrics does not contain %s", want)
 		}
 	}
 }

@@ -14,8 +14,8 @@ var (
 	inRepository = regexp.MustCompile(`^(actors|analytics|cluster|cmd|deploy|docs|edge|loadtest)(/|$)`)
 )
 
-// Each file and folder that ARCHITECTURE.md and README.md name is there; a file without a folder is in one that
-// its paragraph names.
+// TestNamedFilesExist checks the paths in ARCHITECTURE.md and README.md. A bare file name must exist in a
+// directory that the same paragraph mentions earlier.
 func TestNamedFilesExist(t *testing.T) {
 	t.Parallel()
 	root := filepath.Join("..", "..")
@@ -37,9 +37,9 @@ func TestNamedFilesExist(t *testing.T) {
 				case inRepository.MatchString(name):
 					folders = append(folders, name, filepath.Dir(name))
 					if !exists(name) {
-						t.Errorf("%s names %s, which is not there", doc, name)
+						t.Errorf("%s names %s, which does not exist", doc, name)
 					}
-				case filepath.Ext(name) == ".go" && len(folders) > 0: // else it is about every package
+				case filepath.Ext(name) == ".go" && len(folders) > 0: // without a directory, the name applies to every package
 					if !slices.ContainsFunc(folders, func(f string) bool { return exists(filepath.Join(f, name)) }) {
 						t.Errorf("%s names %s, which is in none of %v", doc, name, folders)
 					}
@@ -50,7 +50,50 @@ func TestNamedFilesExist(t *testing.T) {
 			}
 		}
 		if found < least {
-			t.Errorf("%s: %d paths were found", doc, found)
+			t.Errorf("%s: found only %d paths", doc, found)
 		}
 	}
+}
+
+var (
+	relativeLink      = regexp.MustCompile(`\]\(([\w./-]*)(?:#([\w-]+))?\)`)
+	markdownHeading   = regexp.MustCompile(`(?m)^#+ (.*)$`)
+	droppedFromAnchor = regexp.MustCompile(`[^\w -]`)
+)
+
+// TestDocumentLinksResolve checks that every relative link in the docs points to an existing file and heading.
+func TestDocumentLinksResolve(t *testing.T) {
+	t.Parallel()
+	for _, pattern := range []string{"../../*.md", "../../docs/*.md", "../../docs/vendors/*.md"} {
+		pages, err := filepath.Glob(pattern)
+		if err != nil || len(pages) == 0 {
+			t.Fatalf("no pages match %s: %v", pattern, err)
+		}
+		for _, path := range pages {
+			text, err := os.ReadFile(path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, link := range relativeLink.FindAllStringSubmatch(string(text), -1) {
+				target := text
+				if link[1] != "" {
+					if target, err = os.ReadFile(filepath.Join(filepath.Dir(path), link[1])); err != nil {
+						t.Errorf("%s has a broken link: %v", path, err)
+						continue
+					}
+				}
+				if link[2] != "" && !slices.Contains(headingAnchors(string(target)), link[2]) {
+					t.Errorf("%s links to %s#%s, but that heading does not exist", path, link[1], link[2])
+				}
+			}
+		}
+	}
+}
+
+// headingAnchors returns the anchors that GitHub generates for the headings of a Markdown page.
+func headingAnchors(text string) (anchors []string) {
+	for _, m := range markdownHeading.FindAllStringSubmatch(text, -1) {
+		anchors = append(anchors, strings.ReplaceAll(droppedFromAnchor.ReplaceAllString(strings.ToLower(m[1]), ""), " ", "-"))
+	}
+	return anchors
 }

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -16,30 +17,31 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// asCommand makes the test's binary the wedsync that a document's commands run; see TestMain.
+// asCommand is the environment variable that makes the test binary act as the wedsync command. See TestMain.
 const asCommand = "WEDSYNC_TEST_AS_COMMAND"
 
-// within bounds what a command may take, and what it asks for until it is there.
-const within = 2 * time.Minute
+// within is how long a test waits for a command or its effect.
+const within = 2 * testkit.Timeout
 
-// typed is a command of a document and what it should print.
-type typed struct {
+// docCommand is a command from a documentation page, with its expected output.
+type docCommand struct {
 	line    int
 	command string
-	answer  []string
+	output  []string
 }
 
-// commandsOf returns the commands of a document's console blocks: after "$ ", gone on with after "> ",
-// each with the lines that follow.
-func commandsOf(t *testing.T, path string) []typed {
+// readDocCommands returns the commands in a page's console blocks. A command starts with "$ " and continues on
+// lines that start with "> ". The other lines are its expected output.
+func readDocCommands(t *testing.T, path string) []docCommand {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var all []typed
+	var all []docCommand
 	inside := false
 	for i, line := range strings.Split(string(text), "\n") {
 		switch {
@@ -47,19 +49,19 @@ func commandsOf(t *testing.T, path string) []typed {
 			inside = line == "```console"
 		case !inside:
 		case strings.HasPrefix(line, "$ "):
-			all = append(all, typed{line: i + 1, command: line[2:]})
+			all = append(all, docCommand{line: i + 1, command: line[2:]})
 		case strings.HasPrefix(line, "> "):
 			all[len(all)-1].command += "\n" + line[2:]
 		default:
-			all[len(all)-1].answer = append(all[len(all)-1].answer, line)
+			all[len(all)-1].output = append(all[len(all)-1].output, line)
 		}
 	}
 	return all
 }
 
-// pattern is what the answer has to look like, but for the width of its columns.
-func (c typed) pattern() *regexp.Regexp {
-	text := regexp.QuoteMeta(narrow(strings.Join(c.answer, "\n")))
+// pattern returns a regular expression for the expected output. It ignores column widths.
+func (c docCommand) pattern() *regexp.Regexp {
+	text := regexp.QuoteMeta(normalizeSpace(strings.Join(c.output, "\n")))
 	for name, form := range map[string]string{
 		"<id>": `[A-Za-z0-9_-]+`, "<n>": `[0-9.]+`, "<time>": `[0-9][0-9:.TZ +-]*[0-9Z]`, regexp.QuoteMeta("..."): `[^\n]*`,
 	} {
@@ -70,25 +72,26 @@ func (c typed) pattern() *regexp.Regexp {
 
 var spaces = regexp.MustCompile(`[ \r]+`)
 
-// narrow writes columns one space apart, and the line ends of mails as those of files.
-func narrow(text string) string {
+// normalizeSpace collapses runs of spaces and converts the CRLF line endings of emails to LF.
+func normalizeSpace(text string) string {
 	text = spaces.ReplaceAllString(text, " ")
 	return strings.TrimSpace(strings.ReplaceAll(text, " \n", "\n"))
 }
 
-// asks matches commands that change nothing; what they ask for may take a moment to come.
-var asks = regexp.MustCompile(`^(wedsync (tail .*|dead|integrations health .*)|curl -s( -H @auth)? http\S+( \| .*)?)$`)
+// readOnlyCommand matches commands that change nothing, so they can be repeated until their output matches.
+var readOnlyCommand = regexp.MustCompile(`^(wedsync (tail .*|dead|integrations health .*)|curl -s( -H @auth)? http\S+( \| .*)?)$`)
 
-// shell runs a document's commands in a folder of its own.
+// shell runs commands in a temporary directory, with the test binary on the PATH as wedsync.
 type shell struct {
 	t       *testing.T
 	dir     string
 	environ []string
-	replace []string // addresses of the document, and where that is here
+	replace []string // pairs of an address in the page and the address that the test uses instead
 }
 
 func newShell(t *testing.T) *shell {
 	t.Helper()
+	testkit.Integration(t)
 	s := &shell{t: t, dir: t.TempDir()}
 	self, err := os.Executable()
 	if err != nil {
@@ -97,7 +100,7 @@ func newShell(t *testing.T) *shell {
 	if err := os.Symlink(self, filepath.Join(s.dir, "wedsync")); err != nil {
 		t.Fatal(err)
 	}
-	modules, err := filepath.Abs("../../loadtest/js/node_modules") // where ClickHouse is
+	modules, err := filepath.Abs("../../loadtest/js/node_modules") // contains the ClickHouse engine
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,8 +111,8 @@ func newShell(t *testing.T) *shell {
 	return s
 }
 
-// start runs a command in the background until the test ends, and returns when it has printed a line
-// that ready takes.
+// start runs a command in the background until the test ends. It returns when the command prints a line for
+// which ready returns true.
 func (s *shell) start(from func(*exec.Cmd) (io.ReadCloser, error), ready func(line []byte) bool, command string, more ...string) {
 	s.t.Helper()
 	args := strings.Fields(strings.TrimSuffix(command, "&"))[1:]
@@ -135,7 +138,7 @@ func (s *shell) start(from func(*exec.Cmd) (io.ReadCloser, error), ready func(li
 	for !found && lines.Scan() {
 		found = ready(lines.Bytes())
 	}
-	go func() { // or it would be stuck in printing
+	go func() { // drain the pipe so that the command does not block
 		defer close(read)
 		_, _ = io.Copy(io.Discard, out)
 	}()
@@ -144,7 +147,7 @@ func (s *shell) start(from func(*exec.Cmd) (io.ReadCloser, error), ready func(li
 	}
 }
 
-// startSims runs "wedsync sim" at free ports.
+// startSims runs "wedsync sim" on free ports.
 func (s *shell) startSims(command string) {
 	s.t.Helper()
 	var head struct{ Simulators map[string]string }
@@ -156,7 +159,7 @@ func (s *shell) startSims(command string) {
 	}
 }
 
-// startNode runs "wedsync serve" at a free port.
+// startNode runs "wedsync serve" on a free port.
 func (s *shell) startNode(command, clickhouse string) {
 	s.t.Helper()
 	var serving struct{ Addr string }
@@ -168,7 +171,7 @@ func (s *shell) startNode(command, clickhouse string) {
 	waitReady(s.t, serving.Addr)
 }
 
-// run runs a command in a shell and returns all that it prints.
+// run runs a command in bash and returns its combined output.
 func (s *shell) run(command string) string {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(s.t.Context(), within)
@@ -179,42 +182,35 @@ func (s *shell) run(command string) string {
 	if err != nil && len(out) == 0 {
 		return err.Error()
 	}
-	return narrow(string(out))
+	return normalizeSpace(string(out))
 }
 
-// do runs a command until it answers as the document says, if that may take a moment.
-func (s *shell) do(c typed) {
+// expect runs a command and checks its output. Deliveries are asynchronous, so it polls a read-only command
+// until the output matches.
+func (s *shell) expect(c docCommand) {
 	s.t.Helper()
 	want := c.pattern()
-	deadline := time.After(within)
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		got := s.run(c.command)
-		if want.MatchString(got) {
-			return
-		}
-		if !asks.MatchString(c.command) {
-			s.t.Fatalf("line %d: %s\nprints\n%s\nwhere the document says\n%s", c.line, c.command, got, strings.Join(c.answer, "\n"))
-		}
-		select {
-		case <-tick.C:
-		case <-deadline:
-			s.t.Fatalf("line %d: %s\nprints at last\n%s\nwhere the document says\n%s", c.line, c.command, got, strings.Join(c.answer, "\n"))
-		}
+	description := fmt.Sprintf("line %d, %s, to print\n%s\n", c.line, c.command, strings.Join(c.output, "\n"))
+	if readOnlyCommand.MatchString(c.command) {
+		testkit.Eventually(s.t, description, func() (string, bool) {
+			got := s.run(c.command)
+			return got, want.MatchString(got)
+		})
+	} else if got := s.run(c.command); !want.MatchString(got) {
+		s.t.Fatalf("expected %sbut it printed\n%s", description, got)
 	}
 }
 
-// TestDocumentsAsWritten types what the documents say, and compares what comes.
+// TestDocumentsAsWritten runs the commands in the tutorials and compares their output with the pages.
 func TestDocumentsAsWritten(t *testing.T) {
 	t.Parallel()
 	for name, clickhouse := range map[string]string{"workflows": node.ClickHouseOff, "api": node.ClickHouseEmbedded} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newShell(t)
-			commands := commandsOf(t, "../../docs/"+name+".md")
+			commands := readDocCommands(t, "../../docs/"+name+".md")
 			if len(commands) < 20 {
-				t.Fatalf("the document has %d commands", len(commands))
+				t.Fatalf("found only %d commands in the page", len(commands))
 			}
 			for _, c := range commands {
 				switch {
@@ -223,14 +219,14 @@ func TestDocumentsAsWritten(t *testing.T) {
 				case strings.HasPrefix(c.command, "wedsync serve "):
 					s.startNode(c.command, clickhouse)
 				default:
-					s.do(c)
+					s.expect(c)
 				}
 			}
 		})
 	}
 }
 
-// TestEmbeddingExamplesExist looks for each example that docs/embedding.md names.
+// TestEmbeddingExamplesExist checks that every example listed in docs/embedding.md exists.
 func TestEmbeddingExamplesExist(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("../../docs/embedding.md")
@@ -249,11 +245,11 @@ func TestEmbeddingExamplesExist(t *testing.T) {
 		}
 	}
 	if found < 10 {
-		t.Errorf("the document names %d examples", found)
+		t.Errorf("found only %d examples in the page", found)
 	}
 }
 
-// TestEveryVendorHasAPage looks for what has to be entered on each vendor's page.
+// TestEveryVendorHasAPage checks that each vendor's page documents all of its settings and secrets.
 func TestEveryVendorHasAPage(t *testing.T) {
 	t.Parallel()
 	for _, vendor := range adapter.Vendors() {
@@ -273,7 +269,7 @@ func TestEveryVendorHasAPage(t *testing.T) {
 		}
 		for _, field := range append(d.Settings, d.Secrets...) {
 			if !strings.Contains(string(text), "`"+field.Name+"`") {
-				t.Errorf("docs/vendors/%s.md does not tell of %s", name, field.Name)
+				t.Errorf("docs/vendors/%s.md does not mention %s", name, field.Name)
 			}
 		}
 	}

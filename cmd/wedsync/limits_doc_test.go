@@ -30,11 +30,11 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// bounds are what the code says: constants and defaults of configurations by their names, such as
-// "ws.maxHeld" and "ws.Config.MaxRecover". Durations are in nanoseconds.
+// bounds maps the names of constants and configuration defaults, such as "ws.Config.MaxRecover", to their
+// values. Durations are in nanoseconds.
 type bounds map[string]int64
 
-// boundsOfCode reads the constants of all packages of the product, and what their configurations default to.
+// boundsOfCode collects the integer constants and configuration defaults of all production packages.
 func boundsOfCode(t *testing.T) bounds {
 	t.Helper()
 	b := bounds{}
@@ -83,7 +83,7 @@ func boundsOfCode(t *testing.T) bounds {
 	return b
 }
 
-// valueOf evaluates an expression of constants; it is unknown where it is made of anything else.
+// valueOf evaluates a constant expression. It returns an unknown value for any other expression.
 func valueOf(consts map[string]ast.Expr, pkg string, e ast.Expr) constant.Value {
 	switch e := e.(type) {
 	case *ast.BasicLit:
@@ -127,17 +127,17 @@ func valueOf(consts map[string]ast.Expr, pkg string, e ast.Expr) constant.Value 
 	return constant.MakeUnknown()
 }
 
-// limitRow is a row of a table of docs/limits.md.
-type limitRow struct{ what, most, setting, refusal, metrics, code string }
+// limitRow is a row of a table in docs/limits.md.
+type limitRow struct{ name, maximum, setting, refusal, metrics, code string }
 
 func limitRows(t *testing.T, text string) []limitRow {
 	t.Helper()
 	var rows []limitRow
-	within := false // a table of limits; others explain
+	inTable := false // only tables whose last column is "in the code" list limits
 	for line := range strings.Lines(text) {
 		head := strings.HasSuffix(line, "| in the code |\n")
-		within = head || within && strings.HasPrefix(line, "|")
-		if !within || head || strings.HasPrefix(line, "| ---") {
+		inTable = head || inTable && strings.HasPrefix(line, "|")
+		if !inTable || head || strings.HasPrefix(line, "| ---") {
 			continue
 		}
 		cells := strings.Split(strings.TrimSpace(line), "|")
@@ -152,15 +152,15 @@ func limitRows(t *testing.T, text string) []limitRow {
 	return rows
 }
 
-// amount reads 20,000, 16 KiB or 24 h.
-func amount(text string) (int64, error) {
+// parseAmount parses a value such as "20,000", "16 KiB" or "24 h".
+func parseAmount(text string) (int64, error) {
 	digits, unit, _ := strings.Cut(text, " ")
 	n, err := strconv.ParseInt(strings.ReplaceAll(digits, ",", ""), 10, 64)
 	by, ok := map[string]int64{
 		"": 1, "B": 1, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30, "s": int64(time.Second), "h": int64(time.Hour),
 	}[unit]
 	if err != nil || !ok {
-		return 0, fmt.Errorf("%q is no amount", text)
+		return 0, fmt.Errorf("%q is not a valid amount", text)
 	}
 	return n * by, nil
 }
@@ -180,8 +180,8 @@ func allQuoted(text string) (found []string) {
 	return found
 }
 
-// registered returns the names of a node's metrics, a recorder's included, whether or not they have a value.
-func registered(t *testing.T) map[string]bool {
+// registeredMetrics returns the names of all node and recorder metrics, including those with no samples yet.
+func registeredMetrics(t *testing.T) map[string]bool {
 	t.Helper()
 	n := startNode(t, testConfig(t))
 	if _, err := analytics.NewRecorder(&analytics.Store{}, nil, analytics.RecorderConfig{Registerer: n.Metrics}); err != nil {
@@ -197,17 +197,17 @@ func registered(t *testing.T) map[string]bool {
 	return names
 }
 
-// Each row of docs/limits.md says what the code does, and no limit of the code is missing there.
+// TestLimitsDocument checks that each row of docs/limits.md matches the code, and that no limit is missing.
 func TestLimitsDocument(t *testing.T) {
 	t.Parallel()
 	raw, err := os.ReadFile(filepath.Join("..", "..", "docs", "limits.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, code, metrics := string(raw), boundsOfCode(t), registered(t)
+	text, code, metrics := string(raw), boundsOfCode(t), registeredMetrics(t)
 	rows := limitRows(t, text)
 	if len(rows) < 70 {
-		t.Fatalf("%d rows were found", len(rows))
+		t.Fatalf("found only %d rows", len(rows))
 	}
 	for _, row := range rows {
 		row.check(t, code, metrics)
@@ -215,65 +215,65 @@ func TestLimitsDocument(t *testing.T) {
 	named := map[string]bool{}
 	for _, name := range allQuoted(text) {
 		named[name] = true
-		_, key := setting(name)
+		_, key := settingDefault(name)
 		if _, there := code[name]; isMax.MatchString(name) && !there && !key && !strings.HasPrefix(name, "limits.") {
 			t.Errorf("the document names %s, which is not in the code", name)
 		}
 		if strings.HasPrefix(name, "wedsync_") && !metrics[strings.Split(name, "{")[0]] {
-			t.Errorf("the document names the metric %s, which there is not", name)
+			t.Errorf("the document names the metric %s, which does not exist", name)
 		}
 	}
 	for name, value := range code {
 		if isLimit.MatchString(name) && !named[name] {
-			t.Errorf("%s, which is %d, is missing in the document", name, value)
+			t.Errorf("%s, which is %d, is missing from the document", name, value)
 		}
 	}
 	for _, k := range problem.Kinds() {
 		if slices.Contains([]int{413, 429, 431, 503}, k.Status) && !named[k.Code] {
-			t.Errorf("%s, a %d, is missing in the document", k.Code, k.Status)
+			t.Errorf("%s, a %d, is missing from the document", k.Code, k.Status)
 		}
 	}
 }
 
 func (r limitRow) check(t *testing.T, code bounds, metrics map[string]bool) {
 	t.Helper()
-	most, err := amount(r.most)
+	maximum, err := parseAmount(r.maximum)
 	source := allQuoted(r.code)
-	if err != nil || len(source) != 1 || code[source[0]] != most {
-		t.Errorf("%s: at most %s, and %s is %d (%v)", r.what, r.most, r.code, code[strings.Trim(r.code, "`")], err)
+	if err != nil || len(source) != 1 || code[source[0]] != maximum {
+		t.Errorf("%s: the page says %s, but %s is %d (%v)", r.name, r.maximum, r.code, code[strings.Trim(r.code, "`")], err)
 	}
 	for _, key := range allQuoted(r.setting) {
 		if field, ok := strings.CutPrefix(key, "limits."); ok {
 			if !slices.ContainsFunc(reflect.VisibleFields(reflect.TypeFor[event.Limits]()), func(f reflect.StructField) bool {
 				return strings.HasPrefix(f.Tag.Get("json"), field+",")
 			}) {
-				t.Errorf("%s: integrations have no limit %s", r.what, field)
+				t.Errorf("%s: integrations have no limit %s", r.name, field)
 			}
 			continue
 		}
-		value, ok := setting(key)
-		if !ok || value != most && value != 0 { // 0 is "auto"
-			t.Errorf("%s: at most %s, and %s is %d by default", r.what, r.most, key, value)
+		value, ok := settingDefault(key)
+		if !ok || value != maximum && value != 0 { // 0 is "auto"
+			t.Errorf("%s: the page says %s, but %s is %d by default", r.name, r.maximum, key, value)
 		}
 	}
 	for _, name := range allQuoted(r.metrics) {
 		if !metrics[name] {
-			t.Errorf("%s: there is no metric %s", r.what, name)
+			t.Errorf("%s: there is no metric %s", r.name, name)
 		}
 	}
 	if r.refusal == "" || r.metrics == "" {
-		t.Errorf("%s: says not what happens, or not what counts it", r.what)
+		t.Errorf("%s: the error or the metric is missing", r.name)
 	}
 	status, _ := strconv.Atoi(append(withStatus.FindStringSubmatch(r.refusal), "", "")[1])
 	for _, name := range allQuoted(r.refusal) {
-		if !refuses(name, status, code) {
-			t.Errorf("%s: there is no %s with the status %d", r.what, name, status)
+		if !isKnownError(name, status, code) {
+			t.Errorf("%s: there is no %s with the status %d", r.name, name, status)
 		}
 	}
 }
 
-// setting returns the default of a key of the configuration.
-func setting(key string) (int64, bool) {
+// settingDefault returns the default value of a configuration key, and whether the key exists.
+func settingDefault(key string) (int64, bool) {
 	v := reflect.ValueOf(node.Config{}.WithDefaults())
 	for part := range strings.SplitSeq(key, ".") {
 		i := slices.IndexFunc(reflect.VisibleFields(v.Type()), func(f reflect.StructField) bool { return f.Tag.Get("koanf") == part })
@@ -288,9 +288,9 @@ func setting(key string) (int64, bool) {
 	return v.Int(), true
 }
 
-// refuses reports whether name is a problem of that status, a reason of deliveries, or a code of the WebSocket
-// protocol.
-func refuses(name string, status int, code bounds) bool {
+// isKnownError reports whether name is an API error code with the given status, a delivery failure reason, or
+// a WebSocket protocol code.
+func isKnownError(name string, status int, code bounds) bool {
 	if number, err := strconv.ParseInt(name, 10, 64); err == nil {
 		for symbol, value := range code {
 			if value == number && regexp.MustCompile(`^ws\.(Close|Err|Unsubscribe)[A-Z]`).MatchString(symbol) {

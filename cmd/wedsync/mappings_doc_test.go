@@ -15,10 +15,10 @@ import (
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
-// document is a page of docs, taken apart.
+// document holds the code blocks and tables of a documentation page.
 type document struct {
-	blocks map[string][]string // by language
-	tables map[string][][]string
+	blocks map[string][]string   // by language
+	tables map[string][][]string // by header row
 }
 
 func readDocument(t *testing.T, name string) document {
@@ -54,7 +54,7 @@ func readDocument(t *testing.T, name string) document {
 	return d
 }
 
-// TestMappingsDocument evaluates what docs/mappings.md says, and runs its commands.
+// TestMappingsDocument evaluates the expressions in docs/mappings.md and runs the page's commands.
 func TestMappingsDocument(t *testing.T) {
 	t.Parallel()
 	doc := readDocument(t, "mappings.md")
@@ -91,13 +91,13 @@ func TestMappingsDocument(t *testing.T) {
 		}
 		return "", nil
 	}
-	examples := doc.tables["| expression | gives |"]
+	examples := doc.tables["| expression | result |"]
 	for _, row := range examples {
 		if got, err := evaluate("", map[string]string{"doc": row[0]}); err != nil || got != row[1] {
 			t.Errorf("%s gives %s, %v; the page says %s", row[0], got, err, row[1])
 		}
 	}
-	failures := slices.Concat(doc.tables["| when | is refused with |"], doc.tables["| when | fails with |"])
+	failures := slices.Concat(doc.tables["| condition | compile error |"], doc.tables["| condition | runtime error |"])
 	for _, row := range failures {
 		_, err := evaluate(row[0], nil)
 		var at *registry.ExpressionError

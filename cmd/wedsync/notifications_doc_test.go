@@ -7,8 +7,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// TestNotificationsDocument applies the file of docs/notifications.md, runs the page's commands and finds the
-// rules again in what the node shows and exports.
+// TestNotificationsDocument applies the example in docs/notifications.md and runs the page's commands. It checks
+// that the rules appear when the mapping is shown, listed and exported.
 func TestNotificationsDocument(t *testing.T) {
 	t.Parallel()
 	doc := readDocument(t, "notifications.md")

@@ -13,11 +13,11 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 )
 
-// TestWebhookDocument applies the examples of bodies in docs/vendors/webhook.md, sends a sample by each, and takes it as
-// the system's documentation says.
+// TestWebhookDocument applies the custom body examples in docs/vendors/webhook.md and sends a sample with each.
+// It checks each request against the receiving system's documented format.
 func TestWebhookDocument(t *testing.T) {
 	t.Parallel()
-	takes := map[string]func(body map[string]any, query url.Values) bool{
+	accepts := map[string]func(body map[string]any, query url.Values) bool{
 		// learn.microsoft.com/en-us/connectors/teams, "Microsoft Teams webhook"; adaptivecards.io/explorer
 		"teams": func(body map[string]any, query url.Values) bool {
 			attachment, _ := body["attachments"].([]any)[0].(map[string]any)
@@ -39,7 +39,7 @@ func TestWebhookDocument(t *testing.T) {
 		raw, _ := io.ReadAll(r.Body)
 		var body map[string]any
 		id, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
-		if err := json.Unmarshal(raw, &body); err != nil || r.Header.Get("Content-Type") != "application/json" || !takes[id](body, r.URL.Query()) {
+		if err := json.Unmarshal(raw, &body); err != nil || r.Header.Get("Content-Type") != "application/json" || !accepts[id](body, r.URL.Query()) {
 			t.Errorf("%s was sent %v %s", r.URL, r.Header, raw)
 			w.WriteHeader(http.StatusBadRequest)
 			return
@@ -54,7 +54,7 @@ func TestWebhookDocument(t *testing.T) {
 	tried := 0
 	for _, text := range readDocument(t, "vendors/webhook.md").blocks["yaml"] {
 		id := regexp.MustCompile(`id: (\S+)`).FindStringSubmatch(text)[1]
-		if takes[id] == nil {
+		if accepts[id] == nil {
 			continue
 		}
 		text = regexp.MustCompile(`https://[^/\s]+`).ReplaceAllLiteralString(text, system.URL+"/"+id)
@@ -65,7 +65,7 @@ func TestWebhookDocument(t *testing.T) {
 		}
 		tried++
 	}
-	if tried != len(takes) {
-		t.Errorf("%d examples were found, not %d", tried, len(takes))
+	if tried != len(accepts) {
+		t.Errorf("%d examples were found, not %d", tried, len(accepts))
 	}
 }

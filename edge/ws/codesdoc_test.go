@@ -12,7 +12,7 @@ import (
 
 var codeRow = regexp.MustCompile(`(?m)^\| (\d{4}) \| ([^|]+) \| (yes|no) \|`)
 
-// docs/edge.md has every close code, with its reason, and whether an SDK comes back.
+// TestDocumentedCodes checks that docs/edge.md lists every close code with its reason and whether SDKs reconnect.
 func TestDocumentedCodes(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("../../docs/edge.md")
@@ -32,12 +32,12 @@ func TestDocumentedCodes(t *testing.T) {
 		ws.CloseInvalidToken, ws.CloseBadRequest, ws.CloseForced, ws.CloseUserLimit, ws.CloseNotAvailable, ws.CloseConnectTimeout,
 	}
 	for _, code := range all {
-		returns := map[bool]string{true: "yes", false: "no"}[code.Reconnects()]
-		if want := fmt.Sprintf("%s, %s", code.Reason(), returns); documented[code] != want {
-			t.Errorf("%d is documented as %q, and is %q", code, documented[code], want)
+		reconnects := map[bool]string{true: "yes", false: "no"}[code.Reconnects()]
+		if want := fmt.Sprintf("%s, %s", code.Reason(), reconnects); documented[code] != want {
+			t.Errorf("%d is documented as %q, want %q", code, documented[code], want)
 		}
 	}
 	if len(documented) != len(all) {
-		t.Errorf("%d codes are documented, and %d are there", len(documented), len(all))
+		t.Errorf("%d codes are documented, want %d", len(documented), len(all))
 	}
 }
