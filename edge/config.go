@@ -18,40 +18,42 @@ import (
 
 // Config says where the server listens and what it serves.
 type Config struct {
-	Addr string // default 127.0.0.1:8080; port 0 takes a free one
-	// AllowPublic lets Addr be other than loopback. Without it the server refuses to start there.
+	Addr string // default 127.0.0.1:8080; port 0 picks a free port
+	// AllowPublic permits an Addr that is not loopback. Without it, [New] rejects such an address.
 	AllowPublic bool
 
-	Mounts    []Mount               // what the server serves beside its own pages
-	WebSocket http.Handler          // at /connection/websocket; nil: none
-	Gatherer  prometheus.Gatherer   // what /metrics shows; nil: no /metrics
-	Metrics   prometheus.Registerer // where the server's own metrics go; nil: nowhere
-	Checks    []Check               // what /readyz tells of
-	Tracer    *tracing.Tracer       // nil: nothing is traced
-	Strangers *access.Strangers     // what is held of senders who are not known yet; nil: without a bound of its own
+	Mounts    []Mount               // handlers to serve in addition to the built-in endpoints
+	WebSocket http.Handler          // served at /connection/websocket; optional
+	Gatherer  prometheus.Gatherer   // the source of /metrics; nil disables that endpoint
+	Metrics   prometheus.Registerer // registers the server's own metrics; optional
+	Checks    []Check               // the components that /readyz reports
+	Tracer    *tracing.Tracer       // nil disables tracing
+	Strangers *access.Strangers     // limits memory used by unauthenticated requests; optional
 
-	MaxConns          int           // connections at once, WebSockets included; default 20,000
-	MaxHeaderBytes    int           // of one request's headers and address; default 16 KiB
+	MaxConns          int           // concurrent connections, including WebSockets; default 20,000
+	MaxHeaderBytes    int           // size of one request's headers and URL; default 16 KiB
 	ReadHeaderTimeout time.Duration // default 10 s
-	ReadTimeout       time.Duration // of a whole request; default 30 s
-	WriteTimeout      time.Duration // of a whole answer; default 60 s
+	ReadTimeout       time.Duration // for a whole request; default 30 s
+	WriteTimeout      time.Duration // for a whole response; default 60 s
 	IdleTimeout       time.Duration // between requests; default 2 min
-	// Linger is how long, after the server has stopped listening, clients may use the connections they keep once
-	// more; default 250 ms.
+	// Linger is how long keep-alive connections may send one more request after the server stops listening.
+	// The default is 250 ms.
 	Linger time.Duration
 
 	Logger zerolog.Logger
 }
 
-// Mount puts handlers into the server's mux, under patterns of http.ServeMux.
+// Mount registers handlers on the server's mux.
 type Mount func(mux *http.ServeMux)
 
-// Check tells how one component is.
+// Check reports the health of one component.
 type Check struct {
 	Name string
-	// Vital: while it is not well, /readyz answers 503. Otherwise the node is ready, and degraded.
+	// Vital makes /readyz return 503 while the component is unhealthy. If it is false, an unhealthy component
+	// leaves the node ready but degraded.
 	Vital bool
-	// State returns "" when all is well, else what is wrong in a sentence. It is given one second.
+	// State returns "" if the component is healthy, or a sentence that describes the problem. Its context
+	// expires after one second.
 	State func(ctx context.Context) string
 }
 
@@ -83,10 +85,10 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
-// ErrPublic is returned where Addr is reachable from elsewhere and AllowPublic is not set.
+// ErrPublic is returned if Addr is not a loopback address and AllowPublic is not set.
 var ErrPublic = errors.New("the address is reachable from other machines")
 
-// Validate returns an error that names the first field that is wrong.
+// Validate returns an error that names the first invalid field.
 func (c Config) Validate() error {
 	host, _, err := net.SplitHostPort(c.Addr)
 	if err != nil {

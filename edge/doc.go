@@ -1,13 +1,12 @@
-// Package edge is the node's one HTTP server: it listens, numbers requests, guards them against
-// panics and against clients that are too slow or too many, measures them, and answers /healthz,
-// /readyz, /metrics and whatever is not there. What else there is, is mounted into it: the HTTP API,
-// the webhooks, the WebSocket endpoint.
+// Package edge is the node's HTTP server. It assigns request ids, recovers from panics, limits slow clients
+// and the number of connections, and records metrics. It serves /healthz, /readyz, /metrics and the 404
+// response itself. The HTTP API, webhooks and the WebSocket endpoint are mounted into it.
 //
 //	                  ┌ /healthz /readyz /metrics
 //	listener ─ serve ─┼ /api/…                  edge/api, edge/webhook
 //	 (limit)  (guard) └ /connection/websocket   edge/ws
 //
-// Start begins one goroutine that accepts, beside net/http's own one for each connection; Shutdown
-// ends all of them, except for connections that a handler has taken over (WebSockets), which are
-// their handler's to close.
+// [Server.Start] starts one goroutine that accepts connections, and net/http starts one per connection.
+// [Server.Shutdown] stops them all. Hijacked connections (WebSockets) are the exception: their handler must
+// close them.
 package edge

@@ -19,16 +19,16 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// guard stands before every handler: it numbers the request, measures it, turns panics into problems
-// and the mux's own plain-text refusals into problems too.
+// guard is the middleware in front of every handler. It assigns a request id, records metrics, and converts
+// panics and the mux's plain-text errors into problem responses.
 type guard struct {
 	mux       *http.ServeMux
 	log       zerolog.Logger
-	refused   zerolog.Logger // of refusals that are ours: a few a second tell what thousands would
+	refused   zerolog.Logger // logs server errors; sampled, because an outage causes thousands per second
 	metrics   metrics
 	tracer    *tracing.Tracer
-	headers   int          // bytes that a request's may have
-	last      *atomic.Bool // answers are the last ones of their connections
+	headers   int          // maximum size of a request's headers, in bytes
+	last      *atomic.Bool // set while draining: each response closes its connection
 	strangers *access.Strangers
 	prefix    string
 	count     atomic.Uint64
@@ -69,7 +69,7 @@ func (g *guard) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 	if g.strangers != nil && (r.ContentLength != 0 || r.Header["Upgrade"] != nil) {
 		stranger := g.strangers.Receive(r)
 		defer func() {
-			if !w.hijacked { // else who took the connection over counts on
+			if !w.hijacked { // a hijacking handler releases the bytes itself
 				stranger.Known()
 			}
 		}()
@@ -77,13 +77,13 @@ func (g *guard) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 	g.mux.ServeHTTP(w, r)
 }
 
-// traced is where requests are traced: the API and webhooks. Probes and scrapes tell nothing, and a
-// WebSocket is no request of which the end says anything.
-const traced = "/api/"
+// tracedPrefix is the path prefix of the requests that are traced: the API and webhooks. Probes and scrapes would
+// be noise, and a span for a whole WebSocket connection would not be useful.
+const tracedPrefix = "/api/"
 
-// trace begins the span of a request, which stands in the request's header from here on.
+// trace starts the request's span and writes it into the request's Traceparent header.
 func (g *guard) trace(r *http.Request) tracing.Span {
-	if g.tracer == nil || !strings.HasPrefix(r.URL.Path, traced) {
+	if g.tracer == nil || !strings.HasPrefix(r.URL.Path, tracedPrefix) {
 		return tracing.Span{}
 	}
 	span := g.tracer.Start(r.Header.Get(problem.TraceHeader), "HTTP", tracing.Server)
@@ -91,7 +91,7 @@ func (g *guard) trace(r *http.Request) tracing.Span {
 	return span
 }
 
-// headerBytes counts a request's headers and address as they were sent, about.
+// headerBytes estimates the size of a request's headers and URL on the wire.
 func headerBytes(r *http.Request) int {
 	n := len(r.RequestURI) + len(r.Host)
 	for name, values := range r.Header {
@@ -104,11 +104,11 @@ func headerBytes(r *http.Request) int {
 
 func (g *guard) finish(w *writer, r *http.Request, start time.Time) {
 	defer w.span.End()
-	if broke := recover(); broke != nil {
-		if err, ok := broke.(error); ok && errors.Is(err, http.ErrAbortHandler) {
-			panic(broke)
+	if panicValue := recover(); panicValue != nil {
+		if err, ok := panicValue.(error); ok && errors.Is(err, http.ErrAbortHandler) {
+			panic(panicValue)
 		}
-		g.log.Error().Interface("panic", broke).Str("method", r.Method).Str("route", r.Pattern).
+		g.log.Error().Interface("panic", panicValue).Str("method", r.Method).Str("route", r.Pattern).
 			Str("request_id", w.Header().Get(problem.RequestIDHeader)).EmbedObject(tracing.Log(r.Header.Get(problem.TraceHeader))).Bytes("stack", debug.Stack()).Msg("a handler panicked")
 		g.metrics.panics.Inc()
 		if w.status == 0 && !w.hijacked {
@@ -128,7 +128,7 @@ func (g *guard) finish(w *writer, r *http.Request, start time.Time) {
 	}
 }
 
-// describe says in the request's span what became of it.
+// describe adds the route and the response status to the request's span.
 func (w *writer) describe() {
 	if w.r.Pattern != "" {
 		w.span.Name(w.r.Pattern)
@@ -151,7 +151,7 @@ func validRequestID(id string) bool {
 	return id != "" && len(id) <= 64
 }
 
-// writer knows what was answered.
+// writer is a ResponseWriter that records the response status.
 type writer struct {
 	http.ResponseWriter
 	r        *http.Request
@@ -159,8 +159,8 @@ type writer struct {
 	span     tracing.Span
 	status   int
 	hijacked bool
-	swallow  bool // the body is the mux's plain text; a problem was written in its place
-	quiet    bool // the cause has been logged
+	swallow  bool // discard the mux's plain-text body, because a problem replaced it
+	quiet    bool // the cause has already been logged
 }
 
 var (
@@ -183,13 +183,13 @@ func (w *writer) WriteHeader(status int) {
 	w.ResponseWriter.WriteHeader(status)
 }
 
-// inner is w once more, for the problem that stands in for what the mux wrote.
+// inner returns a second writer for the same response. It writes the problem that replaces the mux's body.
 func (w *writer) inner(status int) *writer {
 	w.status = status
 	return &writer{ResponseWriter: w.ResponseWriter, r: w.r, g: w.g, status: -1}
 }
 
-// refusal is what the mux, which found no route, would say in plain text.
+// refusal returns the problem for a request that matches no route.
 func (g *guard) refusal(w *writer, status int) *problem.Problem {
 	if status == http.StatusMethodNotAllowed {
 		p := problem.New(problem.MethodNotAllowed, "method %.16q is not allowed; allowed: %s", w.r.Method, w.Header().Get("Allow"))
@@ -209,29 +209,29 @@ func (w *writer) Write(b []byte) (int, error) {
 	return w.ResponseWriter.Write(b)
 }
 
-// Observe counts a problem, and logs it where it is ours.
+// Observe counts and logs a problem. Server errors are logged as errors, and the rest at debug level.
 func (w *writer) Observe(p *problem.Problem) {
 	w.g.metrics.problems.WithLabelValues(p.Code).Inc()
 	if w.quiet {
 		return
 	}
 	log, level := &w.g.log, zerolog.DebugLevel
-	known := p.Code == problem.AnalyticsMissing                                             // the node was started so, and said so then
-	if p.Status >= http.StatusInternalServerError && !known && w.r.Context().Err() == nil { // else the client has gone
+	known := p.Code == problem.AnalyticsMissing                                             // a configuration choice, already logged at startup
+	if p.Status >= http.StatusInternalServerError && !known && w.r.Context().Err() == nil { // a cancelled context means the client left
 		log, level = &w.g.refused, zerolog.ErrorLevel
 	}
 	log.WithLevel(level).Str("code", p.Code).Int("status", p.Status).Str("method", w.r.Method).Str("route", w.r.Pattern).
 		Str("request_id", p.RequestID).EmbedObject(tracing.Log(w.r.Header.Get(problem.TraceHeader))).AnErr("cause", p.Unwrap()).Msg("refused a request")
 }
 
-// Hijack gives the connection to the handler, for WebSockets.
+// Hijack hands the connection over to the handler, for WebSockets.
 func (w *writer) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	c, rw, err := http.NewResponseController(w.ResponseWriter).Hijack()
 	w.hijacked = err == nil
 	return c, rw, err
 }
 
-// Flush sends what is buffered.
+// Flush implements [http.Flusher].
 func (w *writer) Flush() { _ = http.NewResponseController(w.ResponseWriter).Flush() }
 
 // Unwrap is for http.ResponseController.

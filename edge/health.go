@@ -13,7 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// checkTime is how long a component may think about how it is.
+// checkTime is the timeout for a component's health check.
 const checkTime = time.Second
 
 // Readiness is the body of /readyz.
@@ -22,26 +22,26 @@ type Readiness struct {
 	Components map[string]ComponentState `json:"components"`
 }
 
-// ComponentState is how one component is.
+// ComponentState is the health of one component.
 type ComponentState struct {
 	Status string `json:"status"` // "ok", "degraded" or "down"
 	Detail string `json:"detail,omitempty"`
 }
 
-// healthz says that the process is alive and nothing more.
+// healthz reports only that the process is alive.
 func healthz(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	_, _ = w.Write([]byte("ok\n"))
 }
 
-// filePath is an absolute one in a text, and what is before it; not that of a URL.
+// filePath matches an absolute file path and the character before it. It does not match the path of a URL.
 var filePath = regexp.MustCompile(`(^|[^\w:/.])/[^\s/"',:;)]+/[^\s"',:;)]*`)
 
-// readyz says whether the node can do its work: 200 while it is ready, also where it is degraded, and
-// 503 where a vital component is down or the node is on its way out.
+// readyz responds with 200 if the node is ready or degraded, and with 503 if a vital component is down or the
+// node is draining.
 func (s *Server) readyz(w http.ResponseWriter, r *http.Request) {
 	ready := s.Readiness(r.Context())
-	for name, c := range ready.Components { // anybody may ask; the node's log and its members have it whole
+	for name, c := range ready.Components { // the endpoint is public, so hide file paths
 		c.Detail = filePath.ReplaceAllString(c.Detail, "$1(a file)")
 		ready.Components[name] = c
 	}
@@ -53,7 +53,7 @@ func (s *Server) readyz(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(ready)
 }
 
-// Readiness says how the node is: to /readyz, the metrics, the list of members and the node's own log.
+// Readiness runs all checks. The result feeds /readyz, the metrics, the member list and the node's log.
 func (s *Server) Readiness(ctx context.Context) Readiness {
 	ctx, cancel := context.WithTimeout(ctx, checkTime)
 	defer cancel()
@@ -84,10 +84,10 @@ func (s *Server) Readiness(ctx context.Context) Readiness {
 	return ready
 }
 
-// Serves tells whether the node does all that it must.
+// Serves reports whether the node can serve requests, that is, whether it is ready or degraded.
 func (r Readiness) Serves() bool { return r.Status == "ready" || r.Status == "degraded" }
 
-// Troubles says of each component that is not well why, sorted by name.
+// Troubles returns "name: detail" for each unhealthy component, sorted by name.
 func (r Readiness) Troubles() []string {
 	var all []string
 	for _, name := range slices.Sorted(maps.Keys(r.Components)) {
@@ -98,7 +98,7 @@ func (r Readiness) Troubles() []string {
 	return all
 }
 
-// readinessMetric asks the components when somebody reads it.
+// readinessMetric is a collector that runs the health checks on each scrape.
 type readinessMetric struct {
 	s    *Server
 	desc *prometheus.Desc

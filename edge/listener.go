@@ -11,31 +11,31 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// limited is a listener that knows which connections are more than the server wants. Those are
-// accepted all the same, for the guard to answer their first request with a problem: a client that is
-// not accepted waits for nothing, and one that is cut off tries again at once. Beyond a quarter more
-// there is no time even for that.
-type limited struct {
+// limitListener is a listener that marks connections above the limit. It still accepts them, so that the guard can
+// respond with an error and Retry-After: a client that is never accepted hangs, and one that is disconnected
+// retries immediately. Once the limit is exceeded by a quarter, new connections are closed without a
+// response.
+type limitListener struct {
 	net.Listener
-	most    int64
+	limit   int64
 	open    atomic.Int64
 	metrics metrics
 }
 
-func newLimited(l net.Listener, most int, m metrics) *limited {
-	return &limited{Listener: l, most: int64(most), metrics: m}
+func newLimitListener(l net.Listener, limit int, m metrics) *limitListener {
+	return &limitListener{Listener: l, limit: int64(limit), metrics: m}
 }
 
-func (l *limited) Accept() (net.Conn, error) {
+func (l *limitListener) Accept() (net.Conn, error) {
 	for {
 		c, err := l.Listener.Accept()
 		if err != nil {
 			return nil, err
 		}
 		open := l.open.Add(1)
-		if open <= l.most+max(l.most/4, 16) {
+		if open <= l.limit+max(l.limit/4, 16) {
 			l.metrics.conns.Inc()
-			return &counted{Conn: c, l: l, excess: open > l.most}, nil
+			return &countedConn{Conn: c, l: l, excess: open > l.limit}, nil
 		}
 		l.open.Add(-1)
 		l.metrics.problems.WithLabelValues(problem.TooManyConnections).Inc()
@@ -43,17 +43,17 @@ func (l *limited) Accept() (net.Conn, error) {
 	}
 }
 
-type counted struct {
+type countedConn struct {
 	net.Conn
-	l      *limited
+	l      *limitListener
 	excess bool
-	idle   bool // between two requests; its server's goroutine alone asks
+	idle   bool // between requests; accessed only by the connection's goroutine
 	once   sync.Once
 }
 
-var _ syscall.Conn = (*counted)(nil)
+var _ syscall.Conn = (*countedConn)(nil)
 
-func (c *counted) Close() error {
+func (c *countedConn) Close() error {
 	c.once.Do(func() {
 		c.l.open.Add(-1)
 		c.l.metrics.conns.Dec()
@@ -61,8 +61,8 @@ func (c *counted) Close() error {
 	return c.Conn.Close()
 }
 
-// SyscallConn implements syscall.Conn, for who takes the connection over.
-func (c *counted) SyscallConn() (syscall.RawConn, error) {
+// SyscallConn implements [syscall.Conn] for handlers that hijack the connection.
+func (c *countedConn) SyscallConn() (syscall.RawConn, error) {
 	socket, ok := c.Conn.(syscall.Conn)
 	if !ok {
 		return nil, errors.ErrUnsupported
@@ -74,7 +74,7 @@ type excessKey struct{}
 
 // markExcess is http.Server.ConnContext.
 func markExcess(ctx context.Context, c net.Conn) context.Context {
-	if c, ok := c.(*counted); ok && c.excess {
+	if c, ok := c.(*countedConn); ok && c.excess {
 		return context.WithValue(ctx, excessKey{}, true)
 	}
 	return ctx

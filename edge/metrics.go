@@ -46,7 +46,7 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 	return m, nil
 }
 
-// served counts a request under the pattern of its route, so that there are as many series as routes.
+// served counts a request. It labels by route pattern, not by path, to keep the number of series bounded.
 func (m metrics) served(r *http.Request, status int, took time.Duration) {
 	route := r.Pattern
 	if route == "" {

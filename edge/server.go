@@ -22,21 +22,20 @@ type Server struct {
 	metrics  metrics
 	http     *http.Server
 	draining atomic.Bool
-	idle     atomic.Int64 // connections between two requests
+	idle     atomic.Int64 // number of idle keep-alive connections
 
-	mu      sync.Mutex
-	started bool
-	listens net.Listener  // nil before Start
-	done    chan struct{} // closed when serving has ended
-	err     error         // why, if not by Shutdown; set before done is closed
+	mu       sync.Mutex
+	started  bool
+	listener net.Listener  // nil before Start
+	done     chan struct{} // closed when serving stops
+	err      error         // why serving stopped, or nil after Shutdown; set before done is closed
 }
 
-// headerSlack is how many times as many bytes of headers as are allowed are read, so that the guard can
-// say what is wrong. Beyond that net/http answers a bare 431 and hangs up.
+// headerSlack lets net/http read this multiple of the header limit, so that the guard can respond with a
+// descriptive error. Above that, net/http sends a bare 431 and closes the connection.
 const headerSlack = 4
 
-// New returns a server that does not listen yet, or an error that names what is wrong with the
-// configuration.
+// New returns a server that is not listening yet. It fails if the configuration is invalid.
 func New(cfg Config) (*Server, error) {
 	cfg = cfg.WithDefaults()
 	if err := cfg.Validate(); err != nil {
@@ -76,8 +75,8 @@ func New(cfg Config) (*Server, error) {
 	return s, nil
 }
 
-// Start listens and serves in the background. It returns the address it listens on, which tells the
-// port that was taken for port 0. It can be called once.
+// Start listens and serves in the background. It returns the actual address, which is useful with port 0. It
+// can be called only once.
 func (s *Server) Start(ctx context.Context) (net.Addr, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -88,29 +87,29 @@ func (s *Server) Start(ctx context.Context) (net.Addr, error) {
 	if err != nil {
 		return nil, fmt.Errorf("edge: %w; choose another Addr, or stop the process that is using it", err)
 	}
-	s.started, s.listens = true, l
+	s.started, s.listener = true, l
 	go func() {
 		defer close(s.done)
-		err := s.http.Serve(newLimited(l, s.cfg.MaxConns, s.metrics))
-		if !errors.Is(err, http.ErrServerClosed) && !errors.Is(err, net.ErrClosed) { // which Shutdown does
+		err := s.http.Serve(newLimitListener(l, s.cfg.MaxConns, s.metrics))
+		if !errors.Is(err, http.ErrServerClosed) && !errors.Is(err, net.ErrClosed) { // Shutdown causes both
 			s.err = fmt.Errorf("edge: the server stopped unexpectedly: %w", err)
 		}
 	}()
 	return l.Addr(), nil
 }
 
-// Wait blocks until the server has ended, and returns why: nil after Shutdown.
+// Wait blocks until the server stops and returns the cause, or nil after Shutdown.
 func (s *Server) Wait() error {
 	<-s.done
 	return s.err
 }
 
-// Drain makes /readyz answer 503, so that no new clients are sent here, and each answer the last one of its
-// connection. Everything is served on.
+// Drain makes /readyz return 503, so that load balancers send no new clients. The server keeps serving
+// requests, but closes each connection after its next response.
 func (s *Server) Drain() { s.draining.Store(true) }
 
-// Shutdown drains, stops listening, and waits for the requests under way. When ctx ends first it cuts
-// them off and returns ctx's error. It can be called more than once, and before Start.
+// Shutdown drains the server, stops listening and waits for active requests. If ctx is done first, it closes
+// their connections and returns ctx's error. It can be called more than once, and before Start.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.Drain()
 	s.linger(ctx)
@@ -120,7 +119,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	}
 	s.mu.Lock()
 	if !s.started {
-		s.started = true // too late for Start
+		s.started = true // prevents a later Start
 		close(s.done)
 	}
 	s.mu.Unlock()
@@ -128,14 +127,15 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	return err
 }
 
-// lingerLook is how often linger looks whether there is still a connection to wait for.
-const lingerLook = 5 * time.Millisecond
+// lingerPoll is how often linger checks for remaining idle connections.
+const lingerPoll = 5 * time.Millisecond
 
-// linger stops listening and waits for clients to use the connections that they keep once more, and so to be
-// told that it was the last time. To close one at once may lose a request that is on its way.
+// linger stops listening and gives each idle connection time to send one more request, whose response has
+// "Connection: close". Closing an idle connection immediately could lose a request that is already in
+// transit.
 func (s *Server) linger(ctx context.Context) {
 	s.mu.Lock()
-	l := s.listens
+	l := s.listener
 	s.mu.Unlock()
 	if l == nil {
 		return
@@ -144,7 +144,7 @@ func (s *Server) linger(ctx context.Context) {
 	<-s.done
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.Linger)
 	defer cancel()
-	look := time.NewTicker(lingerLook)
+	look := time.NewTicker(lingerPoll)
 	defer look.Stop()
 	for s.idle.Load() > 0 {
 		select {
@@ -155,9 +155,9 @@ func (s *Server) linger(ctx context.Context) {
 	}
 }
 
-// connState is http.Server.ConnState: it counts connections between two requests.
+// connState is the http.Server.ConnState hook. It counts idle connections.
 func (s *Server) connState(c net.Conn, state http.ConnState) {
-	k, ok := c.(*counted)
+	k, ok := c.(*countedConn)
 	if idle := state == http.StateIdle; ok && idle != k.idle {
 		k.idle = idle
 		if idle {
@@ -168,7 +168,7 @@ func (s *Server) connState(c net.Conn, state http.ConnState) {
 	}
 }
 
-// httpLog takes net/http's own complaints, which are about misbehaving clients.
+// httpLog logs net/http's own messages at debug level, because they are about misbehaving clients.
 type httpLog struct{ zerolog.Logger }
 
 func (l httpLog) Write(p []byte) (int, error) {

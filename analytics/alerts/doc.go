@@ -1,28 +1,30 @@
-// Package alerts decides what is wrong, and tells people that a vendor's error budget burns, or that something is wrong with the
-// nodes or the log, and when that is over, each once.
+// Package alerts detects incidents and sends alerts about them. It alerts when a vendor's error budget is
+// burning and when a node or the log is unhealthy, and again when the problem is resolved. Each alert is sent
+// once.
 //
-// Incidents is a plain function of how integrations and nodes do: whoever tells people what is wrong asks it. An Evaluator
-// looks at the burn of each vendor's objectives now and then. An alert is of one vendor:
+// [Incidents] is a pure function of the state of the integrations and nodes. Every part of the product that
+// reports incidents uses it. An [Evaluator] periodically checks the burn rate of each vendor's objectives.
+// Each vendor's alert has these states:
 //
-//	         both windows of a pair at its threshold,
+//	         both windows of a pair reach its threshold,
 //	         and enough failures to matter
 //	quiet ───────────────────────────────────────────> burning ──┐ a worse severity:
-//	  ^                                                 │    ^───┘ told again
+//	  ^                                                 │    ^───┘ alert again
 //	  └──────────── no pair for ResolveAfter ───────────┘
 //
-// What is told is an event on the channel slo:burn:{vendor}, like any other: mappings say who gets it, by Slack,
-// e-mail or WhatsApp, and it is delivered by the same actors.
+// An alert is an ordinary event on the channel slo:burn:{vendor}. Mappings route it to Slack, email or
+// WhatsApp, and the usual actors deliver it.
 //
-// A Watch tells what is wrong with the nodes and the log likewise, on the channel wedsync:incidents. While nothing can be stored,
-// there are neither events nor a node that is chosen to look: each Watch looks for itself, and the one of the first node calls the
-// integrations directly (loss.go).
+// A [Watch] sends alerts about the nodes and the log in the same way, on the channel wedsync:incidents. While
+// the log is down, events cannot be published and no leader can be elected. Every node therefore checks the
+// log itself, and the first node calls the integrations directly (see logoutage.go).
 //
-// # Once
+// # Sending each alert once
 //
-// The state of all alerts of a kind is one value of the log, changed by comparison: of two nodes that both think it is
-// theirs to evaluate, one fails and looks again. What is to be told is written there with the change
-// that it tells of, then published, then taken out. A crash in between has it published again, under the same id,
-// by which log and vendors know it.
+// The state of all alerts of one kind is a single value in the log, updated with compare-and-swap. If two
+// nodes evaluate at the same time, one of them fails and retries. A notice is stored together with the state
+// change that caused it, then published, and then removed from the state. After a crash it is published again
+// with the same id, so the log and the vendors can deduplicate it.
 //
-// The package starts no goroutines: Evaluator.Run, Watch.Lead and Watch.Run work in their callers'.
+// The package starts no goroutines. [Evaluator.Run], [Watch.Lead] and [Watch.Run] block in the caller's goroutine.
 package alerts

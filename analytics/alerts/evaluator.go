@@ -14,58 +14,58 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// Source tells how fast each vendor's budgets burn now, by all pairs of windows that it can tell of.
+// Source reports each vendor's current burn rates, for all window pairs that it has data for.
 type Source interface {
-	// Since is how far back it knows of all; zero: as far as anybody asks.
+	// Burn also returns the time since which its data is complete, or the zero time if it covers every window.
 	Burn(ctx context.Context) (rows []analytics.BurnRow, since time.Time, err error)
 }
 
-// Ledger keeps one value over restarts.
+// Ledger stores a single value durably.
 type Ledger interface {
-	// Load returns the value and its revision; nil and 0 where there is none.
+	// Load returns the value and its revision, or nil and 0 if there is none.
 	Load(ctx context.Context) (data []byte, revision uint64, err error)
-	// Save sets the value if it still has that revision, and else fails.
+	// Save stores the value and returns the new revision. It fails if the current revision is not the given one.
 	Save(ctx context.Context, data []byte, revision uint64) (uint64, error)
 }
 
-// Publisher publishes events. One of an id that it has published before changes nothing.
+// Publisher publishes notices as events. Publishing the same id again has no effect.
 type Publisher interface {
 	Publish(ctx context.Context, n Notice) error
 }
 
-// Config is what New needs. The first three are required.
+// Config configures [New]. Source, Ledger and Publisher are required.
 type Config struct {
 	Source    Source
 	Ledger    Ledger
 	Publisher Publisher
-	// Incidents returns what is wrong now, with the budgets that burn; alerts tell of a vendor in its incident's words.
-	// Default: there are none.
+	// Incidents returns the active incidents, given the burning budgets. A vendor's alert includes the text
+	// of its incident. Optional.
 	Incidents func(ctx context.Context, burning []Burning) []Incident
 
-	Every        time.Duration // between two looks; default 15 s
-	ResolveAfter time.Duration // of no burning, until an alert is over; default 2 min
-	MinFailures  uint64        // in the long window, below which nobody is told; default 5
+	Every        time.Duration // interval between evaluations; default 15 s
+	ResolveAfter time.Duration // time without burning before an alert is resolved; default 2 min
+	MinFailures  uint64        // failures in the long window needed for an alert; default 5
 
 	Now     func() time.Time      // default time.Now
-	Metrics prometheus.Registerer // nil: none are kept
+	Metrics prometheus.Registerer // optional
 	Logger  zerolog.Logger
 }
 
-// The defaults.
+// Defaults for [Config].
 const (
 	DefaultEvery        = 15 * time.Second
 	DefaultResolveAfter = 2 * time.Minute
 	DefaultMinFailures  = 5
 )
 
-// Evaluator looks at what burns and tells of it. One should run on one node at a time; two do no harm.
+// Evaluator checks burn rates and publishes alerts. Only one node should run it at a time, but running two is safe.
 type Evaluator struct {
-	mu      sync.Mutex // of what Change changes
+	mu      sync.Mutex // guards the settings that Change updates
 	cfg     Config
 	metrics metrics
 }
 
-// New returns an Evaluator, or an error that names what is missing.
+// New returns an Evaluator. It fails if the configuration is invalid.
 func New(cfg Config) (*Evaluator, error) {
 	if cfg.Source == nil || cfg.Ledger == nil || cfg.Publisher == nil {
 		return nil, errors.New("alerts: Source, Ledger and Publisher are required")
@@ -96,7 +96,7 @@ func setDefault[T comparable](field *T, value T) {
 	}
 }
 
-// Change has other values of Config.Every, ResolveAfter and MinFailures count from the next look on.
+// Change updates Every, ResolveAfter and MinFailures. The new values apply from the next evaluation.
 func (e *Evaluator) Change(every, resolveAfter time.Duration, minFailures uint64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -109,9 +109,9 @@ func (e *Evaluator) config() Config {
 	return e.cfg
 }
 
-// Run evaluates at once and then again and again, until ctx ends.
+// Run evaluates immediately and then periodically, until ctx is done.
 func (e *Evaluator) Run(ctx context.Context) error {
-	defer e.metrics.open(nil) // what is open is another node's to tell
+	defer e.metrics.open(nil) // another node reports the active alerts from now on
 	every := e.config().Every
 	ticker := time.NewTicker(every)
 	defer ticker.Stop()
@@ -138,7 +138,8 @@ func (e *Evaluator) Run(ctx context.Context) error {
 	}
 }
 
-// Evaluate looks once and publishes what is to be told. What fails is done by the next call.
+// Evaluate checks the burn rates once and publishes any pending notices. If it fails, the next call retries
+// the work.
 func (e *Evaluator) Evaluate(ctx context.Context) error {
 	data, revision, err := e.cfg.Ledger.Load(ctx)
 	if err != nil {
@@ -155,11 +156,11 @@ func (e *Evaluator) Evaluate(ctx context.Context) error {
 	cfg := e.config()
 	s, changed := before.next(rows, func(burning []Burning) []Incident { return cfg.Incidents(ctx, burning) }, since, cfg.Now().UTC(), &cfg)
 	e.metrics.open(s.Alerts)
-	b := book{cfg.Ledger, cfg.Publisher, &cfg.Logger}
-	return b.settle(ctx, &s, &s.Untold, changed, revision)
+	b := outbox{cfg.Ledger, cfg.Publisher, &cfg.Logger}
+	return b.flush(ctx, &s, &s.Untold, changed, revision)
 }
 
-// save keeps a state in a ledger, and returns its revision.
+// save stores a state in a ledger and returns the new revision.
 func save(ctx context.Context, to Ledger, state any, revision uint64) (uint64, error) {
 	data, err := json.Marshal(state)
 	if err != nil {

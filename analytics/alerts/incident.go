@@ -11,22 +11,22 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Kind is what is wrong.
+// Kind is the type of an incident.
 type Kind string
 
-// The kinds, the worst first.
+// The kinds of incident, most severe first.
 const (
-	LogDown  Kind = "log"     // nothing can be stored
-	Down     Kind = "down"    // a vendor does not answer
-	Refused  Kind = "refused" // a vendor does not let us in, which only an admin can mend
-	Failing  Kind = "failing" // a vendor's error budget burns
-	Late     Kind = "late"    // a vendor answers, and deliveries to it wait for too long
-	NodeDown Kind = "node"    // the log counts on a node that is gone, or whose part of it does not work
-	Full     Kind = "full"    // a part of the log, or a node's disk, is nearly full
+	LogDown  Kind = "log"     // the log cannot store events
+	Down     Kind = "down"    // a vendor does not respond
+	Refused  Kind = "refused" // a vendor rejects our requests, and an admin must fix that
+	Failing  Kind = "failing" // a vendor's error budget is burning
+	Late     Kind = "late"    // a vendor responds, but deliveries to it are delayed
+	NodeDown Kind = "node"    // a core node is down, or its log replica is not working
+	Full     Kind = "full"    // part of the log, or a node's disk, is nearly full
 )
 
-// Incident is something that is wrong now. The page, the API, the command line and alerts tell of the same ones, in the
-// same words. There is one of a vendor at most.
+// Incident is an active problem. The admin page, the API, the command line and alerts all report the same
+// incidents with the same text. Each vendor has at most one.
 type Incident struct {
 	ID           string    `json:"id" doc:"Stays the same for the duration of the incident."`
 	Kind         Kind      `json:"kind" enum:"log,down,refused,failing,late,node,full" doc:"log: the log cannot store events. down: a vendor does not respond. refused: a vendor rejects our requests. failing: a vendor's error budget is burning. late: deliveries to a vendor are delayed. node: a node is down, cannot store data, or is not processing all of its shards. full: part of the log or a node's disk is nearly full."`
@@ -41,50 +41,50 @@ type Incident struct {
 	Next         string    `json:"next,omitempty" doc:"The day of the next affected wedding, according to its events: a date, or a time with its UTC offset."`
 
 	vendorName string
-	was        string // what is said of it when it is over, up to the times; none of vendors
+	was        string // past-tense description for the recovery notice; empty for vendor incidents
 }
 
-// Facts are what incidents are found in.
+// Facts is the input of [Incidents].
 type Facts struct {
 	Now          time.Time
 	Integrations []Subject
 	Waits        []Wait
 	Burning      []Burning
-	Lost         *time.Time // since when nothing can be stored; nil: all can
-	Why          string     // nothing can be stored; "": the nodes that are gone say it
+	Lost         *time.Time // when the log stopped storing events; nil if it is working
+	Why          string     // why the log is down; if empty, Gone explains it
 	Gone         []Gone
-	Idle         []Gone // nodes that lack some of their shards; Why says how many they hold
+	Idle         []Gone // nodes that are missing some shards; Why says how many they own
 	Filling      []Filling
-	Began        map[string]time.Time // since when incidents last, as a Watch has noted, by their ids
+	Began        map[string]time.Time // incident start times recorded by a Watch, by id
 }
 
-// Subject is an integration and how it does.
+// Subject is an integration and its health.
 type Subject struct {
-	Name       string // what people call it
+	Name       string // display name
 	VendorName string
-	Refused    bool // it was paused after an answer that only an admin can mend
+	Refused    bool // paused automatically after an error that only an admin can fix
 	Health     event.Health
 }
 
-// Wait is a wedding of which events wait for an integration.
+// Wait is a wedding that has pending events for an integration.
 type Wait struct {
 	Integration, Wedding string
-	Day                  event.Moment // of the wedding; zero: it is not known
+	Day                  event.Moment // the wedding day; zero if unknown
 }
 
-// Burning is a vendor whose error budget burns.
+// Burning is a vendor whose error budget is burning.
 type Burning struct {
 	Vendor string
 	Since  time.Time
-	Lately string    // such as "31 of 300 were not delivered in 5 min"
-	At     time.Time // when these numbers were those of now
-	Late   bool      // they arrive, too late
+	Lately string    // such as "31 of 300 deliveries failed in 5 min"
+	At     time.Time // when Lately was measured
+	Late   bool      // deliveries are late rather than failing
 }
 
-// numbersKeep is how long the numbers of a budget that burns are those of now: each look brings new ones.
+// numbersKeep is how long Burning.Lately counts as current. Each evaluation refreshes it.
 const numbersKeep = time.Minute
 
-// numbers says how many deliveries fail, and when they did where that is not now.
+// numbers returns the failure counts, with the time of measurement if they are out of date.
 func (b *Burning) numbers(now time.Time) string {
 	if at := cmp.Or(b.At, b.Since); b.Lately != "" && now.Sub(at) > numbersKeep {
 		return b.Lately + " until " + clock(at.UTC(), now)
@@ -92,26 +92,26 @@ func (b *Burning) numbers(now time.Time) string {
 	return b.Lately
 }
 
-// Gone is a node that the log counts on, and that holds nothing of it at the moment.
+// Gone is a core node that is not serving its part of the log.
 type Gone struct {
 	Name  string
-	Since time.Time // zero: it is not known
-	Why   string    // its part of the log does not work; "": nobody hears of it
+	Since time.Time // zero if unknown
+	Why   string    // why its log replica is not working; "" if the node does not respond
 }
 
-// Filling is what is nearly full.
+// Filling is a disk or a part of the log that is nearly full.
 type Filling struct {
 	ID   string // such as "space:records"
 	What string // such as "the log's part for records"
-	How  string // full it is, and what happens then
-	// Refuses says that it is full already, and that no event can be stored for it.
+	How  string // how full it is, and what happens when it fills up
+	// Refuses reports that it is already full, so that no events can be stored.
 	Refuses bool
 }
 
-// wasLost is what is said of a log that works again.
+// wasLost describes a log outage in its recovery notice.
 const wasLost = "the log was unable to store events"
 
-// system finds what is wrong with the nodes and the log.
+// system returns the incidents of the nodes and the log.
 func (f *Facts) system() (all []Incident) {
 	if f.Lost != nil {
 		return []Incident{{ID: string(LogDown), Kind: LogDown, What: "The log has been unable to store events", Since: *f.Lost, Effect: f.why(), was: wasLost}}
@@ -143,18 +143,18 @@ func (f *Facts) system() (all []Incident) {
 	return all
 }
 
-// stuck reports whether nothing is sent to it until it works again.
+// stuck reports whether deliveries to the integration are stopped until it recovers.
 func (s *Subject) stuck() bool {
 	return s.Refused || s.Health.State == event.Open || s.Health.State == event.Suspended
 }
 
-// waiting is how many events wait for it.
+// waiting returns the number of events pending for the integration.
 func (s *Subject) waiting() uint64 { return s.Health.InLine() + uint64(max(s.Health.InFlight, 0)) }
 
-// fewLate is how many late deliveries of a vendor that answers are no incident.
+// fewLate is the number of late deliveries at which a responsive vendor gets an incident.
 const fewLate = DefaultMinFailures
 
-// Incidents decides what is wrong, the worst first. It is the one place that does.
+// Incidents returns the active incidents, most severe first. It is the only place that decides what an incident is.
 func Incidents(f Facts) []Incident {
 	all := append([]Incident{}, f.system()...)
 	of := map[string][]Subject{}
@@ -180,7 +180,7 @@ func Incidents(f Facts) []Incident {
 	return all
 }
 
-// why says why nothing can be stored.
+// why explains why the log cannot store events.
 func (f *Facts) why() string {
 	if f.Why != "" {
 		return f.Why
@@ -203,13 +203,13 @@ func (f *Facts) why() string {
 	return cmp.Or(strings.Join(all, "; "), "the log does not respond")
 }
 
-// vendor finds what is wrong with one, if anything is.
+// vendor returns a vendor's incident, if it has one.
 func (f *Facts) vendor(vendor string, all []Subject) (Incident, bool) {
 	var down, refused, late []Subject
 	works, lates := false, uint64(0)
 	for _, s := range all {
 		switch h := &s.Health; {
-		case h.State == event.Paused && !s.Refused, s.stuck() && s.waiting() == 0: // somebody wants it so, or it harms nobody
+		case h.State == event.Paused && !s.Refused, s.stuck() && s.waiting() == 0: // paused on purpose, or no delivery is affected
 		case s.stuck() && !s.Refused:
 			down = append(down, s)
 		case s.Refused:
@@ -226,38 +226,38 @@ func (f *Facts) vendor(vendor string, all []Subject) (Incident, bool) {
 	name := all[0].VendorName
 	switch {
 	case len(down) > 0:
-		whom, several := whose(name, down, len(all), works || len(late) > 0)
+		whom, several := affectedName(name, down, len(all), works || len(late) > 0)
 		i.Kind, i.What = Down, whom+" has been down"
 		if several {
 			i.What = whom + " have been down"
 		}
-		f.hurt(&i, down)
+		f.addImpact(&i, down)
 	case len(refused) > 0:
 		i.Kind, i.What = Refused, name+" has been rejecting requests from "+refused[0].Name
 		if n := len(refused); n > 1 {
 			i.What = name + " has been rejecting requests from " + number(uint64(n)) + " integrations"
 		}
-		f.hurt(&i, refused)
+		f.addImpact(&i, refused)
 	case burns >= 0:
 		i.Kind, i.What, i.Since = Failing, "Deliveries to "+name+" have been failing", f.Burning[burns].Since
 		if f.Burning[burns].Late {
 			i.Kind, i.What = Late, "Deliveries to "+name+" have been late"
 		}
-		f.hurt(&i, late)
+		f.addImpact(&i, late)
 		i.Effect = strings.Trim(f.Burning[burns].numbers(f.Now)+", "+i.Effect, ", ")
 	case lates >= fewLate:
-		whom, _ := whose(name, late, len(all), works)
+		whom, _ := affectedName(name, late, len(all), works)
 		i.Kind, i.What = Late, "Deliveries to "+whom+" have been late"
-		f.hurt(&i, late)
+		f.addImpact(&i, late)
 	default:
 		return i, false
 	}
 	return i, true
 }
 
-// whose names those that something is wrong with: the vendor where none of its integrations works, one by its name,
-// several by their number.
-func whose(vendor string, subjects []Subject, all int, some bool) (name string, several bool) {
+// affectedName names the affected integrations. It uses the vendor's name if none of its integrations works,
+// the integration's name if only one is affected, and a count otherwise.
+func affectedName(vendor string, subjects []Subject, all int, some bool) (name string, several bool) {
 	switch {
 	case !some && (len(subjects) > 1 || all == 1):
 		return vendor, false
@@ -267,15 +267,15 @@ func whose(vendor string, subjects []Subject, all int, some bool) (name string, 
 	return number(uint64(len(subjects))) + " " + vendor + " integrations", true
 }
 
-// hurt says whom it hurts that integrations fail, and since when.
-func (f *Facts) hurt(i *Incident, subjects []Subject) {
+// addImpact sets the incident's start time and impact from the affected integrations.
+func (f *Facts) addImpact(i *Incident, subjects []Subject) {
 	fails := map[string]bool{}
 	for _, s := range subjects {
 		h := &s.Health
 		fails[h.Integration] = true
 		i.Waiting += s.waiting()
 		for _, at := range []time.Time{h.Since, h.WaitingSince} {
-			// What is late has waited since then, and the integration may have worked for much longer.
+			// If deliveries are only late, use WaitingSince. Since would be when the integration became healthy.
 			if !at.IsZero() && (s.stuck() || at.Equal(h.WaitingSince)) && (i.Since.IsZero() || at.Before(i.Since)) {
 				i.Since = at
 			}
@@ -289,7 +289,7 @@ func (f *Facts) hurt(i *Incident, subjects []Subject) {
 			continue
 		}
 		weddings[w.Wedding] = true
-		if !w.Day.IsZero() && ahead(w.Day, f.Now) >= 0 && (next.IsZero() || w.Day.Before(next.Time)) {
+		if !w.Day.IsZero() && daysUntil(w.Day, f.Now) >= 0 && (next.IsZero() || w.Day.Before(next.Time)) {
 			next = w.Day
 		}
 	}
@@ -318,14 +318,14 @@ func (f *Facts) hurt(i *Incident, subjects []Subject) {
 	i.Effect = strings.Join(parts, ", ")
 }
 
-// ahead is in how many days something is, by the calendar of where it is.
-func ahead(m event.Moment, now time.Time) int {
+// daysUntil returns the number of calendar days until m, in m's time zone.
+func daysUntil(m event.Moment, now time.Time) int {
 	date := func(t time.Time) time.Time { return time.Date(t.Year(), t.Month(), t.Day(), 0, 0, 0, 0, time.UTC) }
 	return int(date(m.Time).Sub(date(now.In(m.Location()))) / (24 * time.Hour))
 }
 
 func dayText(m event.Moment, now time.Time) string {
-	switch days := ahead(m, now); {
+	switch days := daysUntil(m, now); {
 	case days == 0:
 		return "today"
 	case days == 1:
@@ -338,7 +338,7 @@ func dayText(m event.Moment, now time.Time) string {
 	return m.Format("on 2 January 2006")
 }
 
-// clock writes when something began, with its day where that is not today.
+// clock formats a time, and includes the date unless it is today.
 func clock(t, now time.Time) string {
 	if t.Format(time.DateOnly) == now.UTC().Format(time.DateOnly) {
 		return t.Format("15:04 UTC")
@@ -346,7 +346,7 @@ func clock(t, now time.Time) string {
 	return t.Format("2 January, 15:04 UTC")
 }
 
-// number writes a number with its thousands apart.
+// number formats n with thousands separators.
 func number(n uint64) string {
 	if n < 1000 {
 		return strconv.FormatUint(n, 10)

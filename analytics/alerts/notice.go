@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// The payloads, as people read them: adapters write a line for each field.
+// Alert payloads. People read them directly, because adapters print one line per field.
 type (
 	burnStarted struct {
 		Status    string              `json:"status,omitempty"` // the incident's text
@@ -50,7 +50,7 @@ func started(a *alert, b analytics.Burn, i *Incident) burnStarted {
 	}
 }
 
-// ended tells the end, and what is left of the vendor's incident.
+// ended returns the payload for a resolved alert. left is the vendor's remaining incident, if any.
 func ended(a *alert, left *Incident, now time.Time) burnEnded {
 	e := burnEnded{
 		Vendor: a.Vendor, Severity: a.Severity, Objective: a.Objective, Goal: goal(a.Objective), Since: a.Since, Until: a.CalmSince,
@@ -82,7 +82,7 @@ func share(o analytics.Objective, w analytics.BurnWindow) string {
 	return fmt.Sprintf("%d of %d %s in %s", w.Bad, w.Total, what, short(time.Duration(w.Window)))
 }
 
-// short writes a window without the zeros of time.Duration.
+// short formats a window as "5 min" or "1 h".
 func short(d time.Duration) string {
 	if d%time.Hour == 0 {
 		return fmt.Sprintf("%d h", d/time.Hour)

@@ -11,28 +11,28 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// stateVersion rises with what an older release would misread.
+// stateVersion must be increased for any change that an older release would misread.
 const stateVersion = 1
 
-// state is what is known of all alerts.
+// state is the stored state of all burn rate alerts.
 type state struct {
 	V      int               `json:"v"`
 	Alerts map[string]*alert `json:"alerts,omitempty"` // by vendor and objective
-	Untold []Notice          `json:"untold,omitempty"` // to be published, in order
+	Untold []Notice          `json:"untold,omitempty"` // notices to publish, in order
 }
 
-// alert is a budget that burns.
+// alert is an active burn rate alert.
 type alert struct {
 	Vendor    string              `json:"vendor"`
 	Objective analytics.Objective `json:"objective"`
-	Severity  analytics.Severity  `json:"severity"` // the worst since it began
+	Severity  analytics.Severity  `json:"severity"` // the highest severity so far
 	Since     time.Time           `json:"since"`
-	CalmSince time.Time           `json:"calmSince,omitzero"` // no pair burns since then; zero: one does
-	Lately    string              `json:"lately,omitempty"`   // how many failed
-	At        time.Time           `json:"at,omitzero"`        // when they did
-	Late      bool                `json:"late,omitempty"`     // they were late, and not lost
-	Name      string              `json:"name,omitempty"`     // of the vendor, for people
-	Began     time.Time           `json:"began,omitzero"`     // its incident, before it was told
+	CalmSince time.Time           `json:"calmSince,omitzero"` // when the burning stopped; zero while it continues
+	Lately    string              `json:"lately,omitempty"`   // the recent failure counts, as text
+	At        time.Time           `json:"at,omitzero"`        // when Lately was measured
+	Late      bool                `json:"late,omitempty"`     // deliveries were late rather than failing
+	Name      string              `json:"name,omitempty"`     // the vendor's display name
+	Began     time.Time           `json:"began,omitzero"`     // when the incident began, which may be before Since
 }
 
 // Notice is an event to be published.
@@ -67,8 +67,8 @@ func objectives() []analytics.Objective {
 	return []analytics.Objective{analytics.ForSuccess, analytics.ForLatency}
 }
 
-// keyOf is where the alert of a vendor and objective is. What is late now and lost later is one incident: whichever burns
-// first is told, and the other belongs to it.
+// keyOf returns the key of the alert for a vendor and objective. Late deliveries that fail later are one
+// incident, so the second objective to burn joins the alert of the first.
 func (s *state) keyOf(vendor string, o analytics.Objective) string {
 	own := vendor + "/" + string(o)
 	for _, other := range objectives() {
@@ -79,7 +79,7 @@ func (s *state) keyOf(vendor string, o analytics.Objective) string {
 	return own
 }
 
-// BurningIn returns what burns by a Ledger's value.
+// BurningIn returns the burning error budgets in the value of an Evaluator's [Ledger].
 func BurningIn(data []byte) ([]Burning, error) {
 	s, err := decodeState(data)
 	if err != nil {
@@ -98,19 +98,19 @@ func (s *state) burning() (all []Burning) {
 	return all
 }
 
-// next returns the state after a look at what burns, and whether anything changed. It leaves s as it is. Alerts are told in
-// the words of incidents, which are asked for where there is an alert.
+// next returns the state after an evaluation, and whether it changed. It does not modify s. It calls
+// incidents only if there is an alert, to get the alert's text.
 func (s *state) next(rows []analytics.BurnRow, incidents func([]Burning) []Incident, since, now time.Time, cfg *Config) (state, bool) {
 	n := state{V: s.V, Alerts: maps.Clone(s.Alerts), Untold: slices.Clone(s.Untold)}
 	if n.Alerts == nil {
 		n.Alerts = map[string]*alert{}
 	}
-	burns := map[string][]analytics.Burn{} // a vendor may be told of in several rows
+	burns := map[string][]analytics.Burn{} // a vendor may appear in several rows
 	for _, row := range rows {
 		burns[row.Key] = append(burns[row.Key], row.Burn...)
 	}
 	burning := map[string]bool{}
-	begun := map[string]analytics.Burn{} // or become worse
+	begun := map[string]analytics.Burn{} // alerts that are new or have escalated
 	for _, vendor := range slices.Sorted(maps.Keys(burns)) {
 		for _, o := range objectives() {
 			b, ok := worst(burns[vendor], o, cfg.MinFailures)
@@ -118,7 +118,7 @@ func (s *state) next(rows []analytics.BurnRow, incidents func([]Burning) []Incid
 				continue
 			}
 			key := n.keyOf(vendor, o)
-			if n.burns(key, vendor, b, now, !burning[key]) {
+			if n.markBurning(key, vendor, b, now, !burning[key]) {
 				begun[key] = b
 			}
 			burning[key] = true
@@ -127,38 +127,39 @@ func (s *state) next(rows []analytics.BurnRow, incidents func([]Burning) []Incid
 	if len(n.Alerts) == 0 {
 		return n, len(n.Untold) != len(s.Untold) || len(s.Alerts) > 0
 	}
-	wrong := map[string]*Incident{}
+	byVendor := map[string]*Incident{}
 	for _, i := range incidents(n.burning()) {
-		wrong[i.Vendor] = &i
+		byVendor[i.Vendor] = &i
 	}
 	for _, key := range slices.Sorted(maps.Keys(n.Alerts)) {
 		a := n.Alerts[key]
 		if b, ok := begun[key]; ok {
-			a.name(wrong[a.Vendor])
-			n.tell(a, string(a.Severity), event.BurnStarted, started(a, b, wrong[a.Vendor]), now)
+			a.name(byVendor[a.Vendor])
+			n.queueNotice(a, string(a.Severity), event.BurnStarted, started(a, b, byVendor[a.Vendor]), now)
 		}
 		if burning[key] {
 			continue
 		}
 		after := cfg.ResolveAfter
-		if !heard(burns[a.Vendor]) {
+		if !hasData(burns[a.Vendor]) {
 			after = max(after, silence)
 		}
 		known := time.Time{}
-		if since.After(a.Since) { // by nodes of which one has been started since
+		if since.After(a.Since) { // a node restarted after the alert began, so the data is incomplete
 			known = since.Add(decisive(burns[a.Vendor]))
 		}
-		n.calm(key, now, known, after, wrong[a.Vendor])
+		n.calm(key, now, known, after, byVendor[a.Vendor])
 	}
 	changed := len(n.Untold) != len(s.Untold) || !maps.EqualFunc(n.Alerts, s.Alerts, func(a, b *alert) bool { return a == b })
 	return n, changed
 }
 
-// silence is how long nothing is known of a vendor until its alerts are over: no news is not good news.
+// silence is how long a vendor must have had no deliveries before its alerts are resolved. It is long because
+// a lack of data does not show recovery.
 const silence = time.Hour
 
-// decisive is how far back nodes must know of all to say that nothing burns. A budget burns in both windows of a pair, so that
-// the short one is enough, of the pairs that they can tell of: they remember an hour.
+// decisive returns how much complete data is needed to conclude that no budget is burning. An alert needs
+// both windows of a pair, so the short window is enough. Only pairs within the nodes' one-hour memory count.
 func decisive(burns []analytics.Burn) (span time.Duration) {
 	for _, b := range burns {
 		if time.Duration(b.Long.Window) <= time.Hour {
@@ -168,13 +169,13 @@ func decisive(burns []analytics.Burn) (span time.Duration) {
 	return span
 }
 
-// heard reports whether anything ended in any window.
-func heard(burns []analytics.Burn) bool {
+// hasData reports whether any delivery finished in any window.
+func hasData(burns []analytics.Burn) bool {
 	return slices.ContainsFunc(burns, func(b analytics.Burn) bool { return b.Long.Total > 0 })
 }
 
-// worst returns the burn of an objective that somebody is to be told of: a page before a ticket, and the first of
-// these.
+// worst returns the burn that should trigger an alert for the objective. A page outranks a ticket. Among
+// equals, the first is chosen.
 func worst(burns []analytics.Burn, o analytics.Objective, minFailures uint64) (worst analytics.Burn, ok bool) {
 	for _, b := range burns {
 		if b.Objective != o || !b.Burning || b.Long.Bad < minFailures {
@@ -187,9 +188,9 @@ func worst(burns []analytics.Burn, o analytics.Objective, minFailures uint64) (w
 	return worst, ok
 }
 
-// burns takes note of a budget that burns, and reports whether people are to be told. Numbers are those of the first
-// objective that burns.
-func (s *state) burns(key, vendor string, b analytics.Burn, now time.Time, first bool) (tell bool) {
+// markBurning records a burning budget, and reports whether to send an alert. The counts come from the first
+// objective that is burning.
+func (s *state) markBurning(key, vendor string, b analytics.Burn, now time.Time, first bool) (notify bool) {
 	a := alert{Vendor: vendor, Objective: b.Objective, Since: now}
 	if before := s.Alerts[key]; before != nil {
 		a = *before
@@ -198,22 +199,23 @@ func (s *state) burns(key, vendor string, b analytics.Burn, now time.Time, first
 	if first {
 		a.Lately, a.At, a.Late = share(b.Objective, b.Short), now, b.Objective == analytics.ForLatency
 	}
-	if tell = a.Severity == "" || a.Severity != b.Severity && b.Severity == analytics.SeverityPage; tell {
+	if notify = a.Severity == "" || a.Severity != b.Severity && b.Severity == analytics.SeverityPage; notify {
 		a.Severity = b.Severity
 	}
 	s.Alerts[key] = &a
-	return tell
+	return notify
 }
 
-// name keeps what the vendor is called, and since when its incident lasts.
+// name records the vendor's display name and the start of its incident.
 func (a *alert) name(i *Incident) {
 	if i != nil {
 		a.Name, a.Began = i.vendorName, i.Since
 	}
 }
 
-// calm takes note of a budget that does not burn, which is sure from known on. What is left of the vendor's incident is told with
-// the end.
+// calm records that a budget is not burning, and resolves the alert once that has lasted for after. It does
+// nothing before known, when the data becomes conclusive. The recovery notice mentions left, the vendor's
+// remaining incident.
 func (s *state) calm(key string, now, known time.Time, after time.Duration, left *Incident) {
 	a := *s.Alerts[key]
 	if now.Before(known) {
@@ -225,15 +227,15 @@ func (s *state) calm(key string, now, known time.Time, after time.Duration, left
 	}
 	if now.Sub(a.CalmSince) >= after {
 		delete(s.Alerts, key)
-		s.tell(&a, "ended", event.BurnEnded, ended(&a, left, now), now)
+		s.queueNotice(&a, "ended", event.BurnEnded, ended(&a, left, now), now)
 	}
 }
 
-// tell adds a notice under an id that is the same whoever publishes it.
-func (s *state) tell(a *alert, what, eventType string, payload any, now time.Time) {
+// queueNotice adds a notice to publish. Its id is deterministic, so it is the same on every node.
+func (s *state) queueNotice(a *alert, what, eventType string, payload any, now time.Time) {
 	text, err := json.Marshal(payload)
 	if err != nil {
-		panic(err) // cannot be: it is made of texts and numbers
+		panic(err) // unreachable: payloads contain only strings and numbers
 	}
 	s.Untold = append(s.Untold, Notice{
 		ID:      fmt.Sprintf("burn-%s-%s-%d-%s", a.Vendor, a.Objective, a.Since.UnixMilli(), what),

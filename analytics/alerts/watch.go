@@ -11,46 +11,47 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// WatchConfig is what NewWatch needs. All are required, but for those with a default.
+// WatchConfig configures [NewWatch]. Fields without a default are required, except Logger.
 type WatchConfig struct {
-	// Find returns what is wrong with the nodes and the log now. It fails while that cannot be known.
+	// Find returns the active incidents of the nodes and the log. It fails while their state is unknown.
 	Find      func(ctx context.Context) ([]Incident, error)
 	Ledger    Ledger
 	Publisher Publisher
-	// Direct tells people at once, without the log. told has whom it need not tell any more, and gets those that it told.
+	// Direct sends a notice immediately, bypassing the log. It skips the recipients in told, and adds those
+	// that it notifies.
 	Direct func(ctx context.Context, n Notice, told map[string]bool) error
-	// First reports whether it is for this node to do so, of those that see each other.
+	// First reports whether this node is the one, among the connected nodes, that sends direct alerts.
 	First  func() bool
 	Memory Memory
 
-	Every        time.Duration // between two looks; default 15 s
-	TellAfter    time.Duration // for how long something is wrong until people are told; default 1 min
-	ResolveAfter time.Duration // for how long it is not wrong any more until people are told so; default 2 min
+	Every        time.Duration // interval between checks; default 15 s
+	TellAfter    time.Duration // how long an incident lasts before an alert is sent; default 1 min
+	ResolveAfter time.Duration // how long an incident must be gone to be resolved; default 2 min
 
 	Now    func() time.Time // default time.Now
 	Logger zerolog.Logger
 }
 
-// DefaultTellAfter is longer than the restart of a node takes.
+// DefaultTellAfter is longer than a node takes to restart, so a restart causes no alert.
 const DefaultTellAfter = time.Minute
 
-// Memory keeps one value of this node over restarts, outside the log.
+// Memory stores a single value on this node, outside the log, across restarts.
 type Memory interface {
-	Read() ([]byte, error) // nil: there is none
+	Read() ([]byte, error) // returns nil if there is no value
 	Write(data []byte) error
 	Remove() error
 }
 
-// Watch tells people of what is wrong with the nodes and the log, and that it is over, each once.
+// Watch sends one alert for each incident of the nodes or the log, and one notice when it is resolved.
 type Watch struct {
-	mu  sync.Mutex // of what Change changes
+	mu  sync.Mutex // guards the settings that Change updates
 	cfg WatchConfig
 
-	told    *toldLoss  // of this node; nil: none
-	writing sync.Mutex // of the Ledger's value, by this node
+	told    *outageAlert // this node's direct alert, or nil
+	writing sync.Mutex   // serializes this node's updates to the Ledger
 }
 
-// NewWatch returns a Watch, or an error that names what is missing.
+// NewWatch returns a Watch. It fails if a required field is missing.
 func NewWatch(cfg WatchConfig) (*Watch, error) {
 	if cfg.Find == nil || cfg.Ledger == nil || cfg.Publisher == nil || cfg.Direct == nil || cfg.First == nil || cfg.Memory == nil {
 		return nil, errors.New("alerts: Find, Ledger, Publisher, Direct, First and Memory are required")
@@ -61,14 +62,14 @@ func NewWatch(cfg WatchConfig) (*Watch, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	told, err := recallLoss(cfg.Memory)
-	if err != nil { // people may be told again
+	told, err := loadOutageAlert(cfg.Memory)
+	if err != nil { // at worst, an alert is sent twice
 		cfg.Logger.Warn().Err(err).Msg("cannot read the record of direct alerts; an alert may be sent twice")
 	}
 	return &Watch{cfg: cfg, told: told}, nil
 }
 
-// Change has other values of WatchConfig.Every, TellAfter and ResolveAfter count from the next look on.
+// Change updates Every, TellAfter and ResolveAfter. The new values apply from the next check.
 func (w *Watch) Change(every, tellAfter, resolveAfter time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -81,17 +82,18 @@ func (w *Watch) config() WatchConfig {
 	return w.cfg
 }
 
-// Lead tells people by the log, until ctx ends. One node should do so at a time; two do no harm.
+// Lead publishes alerts through the log until ctx is done. Only one node should run it at a time, but running
+// two is safe.
 func (w *Watch) Lead(ctx context.Context) error {
 	return w.repeat(ctx, w.Look, "cannot evaluate or send node alerts; retrying")
 }
 
-// Run tells people that nothing can be stored, until ctx ends. All nodes do so at any time.
+// Run sends direct alerts about log outages until ctx is done. Every node runs it all the time.
 func (w *Watch) Run(ctx context.Context) error {
 	return w.repeat(ctx, w.LookAtLog, "cannot send the log outage alert to every recipient; retrying")
 }
 
-// repeat calls look again and again, and logs the first failure of several.
+// repeat calls look periodically. It logs only the first of consecutive failures.
 func (w *Watch) repeat(ctx context.Context, look func(context.Context) error, says string) error {
 	failing := false
 	for {
@@ -113,7 +115,7 @@ func (w *Watch) repeat(ctx context.Context, look func(context.Context) error, sa
 	}
 }
 
-// Look looks once, and publishes what is to be told. What fails is done by the next call.
+// Look checks for incidents once and publishes any pending notices. If it fails, the next call retries the work.
 func (w *Watch) Look(ctx context.Context) error {
 	w.writing.Lock()
 	defer w.writing.Unlock()
@@ -121,7 +123,7 @@ func (w *Watch) Look(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("load incident state: %w", err)
 	}
-	before, err := decodeWatched(data)
+	before, err := decodeWatchState(data)
 	if err != nil {
 		return err
 	}
@@ -131,19 +133,19 @@ func (w *Watch) Look(ctx context.Context) error {
 	}
 	cfg := w.config()
 	s, changed := before.next(found, cfg.Now().UTC(), &cfg)
-	b := book{cfg.Ledger, cfg.Publisher, &cfg.Logger}
-	return b.settle(ctx, &s, &s.Untold, changed, revision)
+	b := outbox{cfg.Ledger, cfg.Publisher, &cfg.Logger}
+	return b.flush(ctx, &s, &s.Untold, changed, revision)
 }
 
-// book writes a state and tells what it says is untold.
-type book struct {
+// outbox stores a state and publishes its pending notices.
+type outbox struct {
 	ledger    Ledger
 	publisher Publisher
 	log       *zerolog.Logger
 }
 
-// settle keeps a state if it has changed, publishes what is untold of it, and keeps what is left then.
-func (b *book) settle(ctx context.Context, state any, untold *[]Notice, changed bool, revision uint64) (err error) {
+// flush stores the state if it changed, publishes its pending notices, and then stores the state without them.
+func (b *outbox) flush(ctx context.Context, state any, untold *[]Notice, changed bool, revision uint64) (err error) {
 	if changed {
 		if revision, err = save(ctx, b.ledger, state, revision); err != nil {
 			return err
@@ -161,8 +163,9 @@ func (b *book) settle(ctx context.Context, state any, untold *[]Notice, changed 
 	return err
 }
 
-// publish returns what could not be published, and what is of the same channel behind it; other channels do not wait for it.
-func (b *book) publish(ctx context.Context, all []Notice) (left []Notice, err error) {
+// publish publishes notices in order, and returns the unpublished ones. A failure blocks later notices on the
+// same channel, but not on other channels.
+func (b *outbox) publish(ctx context.Context, all []Notice) (left []Notice, err error) {
 	var errs []error
 	for _, n := range all {
 		if !slices.ContainsFunc(left, func(before Notice) bool { return before.Channel == n.Channel }) {

@@ -13,12 +13,12 @@ const Span = time.Hour
 
 const minutes = int64(Span / time.Minute)
 
-// DefaultMaxBytes is what the pages of a Book may take together.
+// DefaultMaxBytes is the default memory limit of a Book.
 const DefaultMaxBytes = 64 << 20
 
-// Config is what a Book needs.
+// Config configures [NewBook].
 type Config struct {
-	MaxBytes int              // of pages whose minute is over; default DefaultMaxBytes
+	MaxBytes int              // memory limit for past minutes; default DefaultMaxBytes
 	Now      func() time.Time // default time.Now
 }
 
@@ -28,9 +28,9 @@ type Book struct {
 	now      func() time.Time
 
 	mu    sync.Mutex
-	since time.Time // when it began to count, or what was before was dropped
-	pages []*page   // at most minutes of them, the newest last; all but that are closed
-	bytes int       // of those that are closed
+	since time.Time // the start of the data, which advances if pages are evicted early
+	pages []*page   // one per minute, newest last; only the last is open
+	bytes int       // total size of the closed pages
 }
 
 // NewBook returns a Book that counts from now on.
@@ -55,8 +55,8 @@ func (b *Book) Attempted(vendor, integration string, delivered bool) {
 	p.integrations.entry(integration).attempted(delivered)
 }
 
-// Ended counts a delivery that has a result. A replay is in no number: analytics takes the failure back at the time of
-// the first end, which a Book does not.
+// Ended counts a finished delivery. It ignores replays: ClickHouse credits a successful replay to the time of
+// the original failure, and a Book cannot change past minutes.
 func (b *Book) Ended(r *event.DeliveryRecord) {
 	excluded := r.Excluded()
 	if excluded == event.ExcludedReplay {
@@ -79,7 +79,7 @@ func (b *Book) Ended(r *event.DeliveryRecord) {
 	}
 }
 
-// page returns the page of this minute. A clock that is set back goes on with the page that there is.
+// page returns the current minute's page. If the clock goes backward, it keeps using the newest page.
 func (b *Book) page() *page {
 	minute := b.now().Unix() / 60
 	if n := len(b.pages); n > 0 {
@@ -87,7 +87,7 @@ func (b *Book) page() *page {
 		if minute <= last.minute {
 			return last
 		}
-		b.pages[n-1] = &page{last.minute, last.vendors.closed(""), last.integrations.closed("")} // who reads the other one may go on
+		b.pages[n-1] = &page{last.minute, last.vendors.closed(""), last.integrations.closed("")} // a new page, because readers may still use the old one
 		b.bytes += b.pages[n-1].bytes()
 	}
 	b.pages = append(b.pages, &page{minute: minute})
@@ -102,15 +102,15 @@ func (b *Book) page() *page {
 	return b.pages[len(b.pages)-1]
 }
 
-// Bytes is what the pages take whose minute is over.
+// Bytes returns the memory used by the pages of past minutes.
 func (b *Book) Bytes() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.bytes
 }
 
-// read returns the pages of the query's minutes, with what there is of this one, as far as it asks: whoever counts
-// waits for as long as this takes. They do not change any more. It tells since when the Book has counted, too.
+// read returns immutable copies of the pages that the query covers, and the start of the Book's data. It
+// blocks counting while it runs, so it copies only the part of the current minute that the query needs.
 func (b *Book) read(q Query) (pages []page, since time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -8,22 +8,22 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// SuddenPair finds what begins to fail at once. The workbook's pairs measure against an hour and more, so that after
-// a good hour a tenth of all deliveries can fail for three quarters of an hour before the first of them says so;
-// this one says so within a minute and a half.
+// SuddenPair returns a pair of burn windows that detects sudden failures. The pairs from the SRE workbook use
+// windows of an hour or more. After a healthy hour, they take 45 minutes to detect that a tenth of all
+// deliveries fail. This pair detects that within 90 seconds.
 func SuddenPair() analytics.BurnPair {
 	return analytics.BurnPair{Short: time.Minute, Long: 2 * time.Minute, Threshold: 14.4, Severity: analytics.SeverityPage}
 }
 
-// Burn tells how fast each row's budgets are spent, over pairs of windows; those that go back further than the
-// Report, which is one by the minute, are never burning. A window ends with the minute that goes on, and covers no more than
-// it says.
+// Burn returns each row's burn rates for the window pairs. The report must have per-minute data
+// (Query.Series). A window longer than [Span] is never burning. Each window ends with the current, partial
+// minute, so it covers at most its nominal length.
 func (r *Report) Burn(now time.Time, pairs ...analytics.BurnPair) []analytics.BurnRow {
 	var rows []analytics.BurnRow
 	all := slices.Clone(r.Rows)
 	for key := range r.Late {
 		if !slices.ContainsFunc(all, func(row Row) bool { return row.Key == key }) {
-			all = append(all, Row{Key: key}) // nothing has ended
+			all = append(all, Row{Key: key}) // it has only pending deliveries
 		}
 	}
 	slices.SortFunc(all, func(a, b Row) int { return cmp.Compare(a.Key, b.Key) })
@@ -48,8 +48,8 @@ func (r *Report) Burn(now time.Time, pairs ...analytics.BurnPair) []analytics.Bu
 	return rows
 }
 
-// Young is since when the numbers are counted, where that is less than Span ago: as on a node that was started since.
-// It is zero otherwise.
+// Young returns the start of the report's data if it covers less than [Span], as it does after a node
+// restarts. Otherwise it returns the zero time.
 func (r *Report) Young(now time.Time) time.Time {
 	if r.Since.After(now.Add(time.Minute - Span)) {
 		return r.Since

@@ -6,19 +6,19 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// Counts are how deliveries ended and calls went.
+// Counts tallies delivery outcomes and attempts.
 type Counts struct {
 	analytics.Tally
 	Attempts uint64 `json:"attempts"` // calls to the vendor
 	Failed   uint64 `json:"failed"`   // calls that did not deliver
 }
 
-// Success is the rate of those that were delivered, against its objective.
+// Success returns the share of deliveries that succeeded, compared with its objective.
 func (c *Counts) Success() analytics.SLI {
 	return analytics.NewSLI(analytics.ForSuccess, c.Tally)
 }
 
-// Latency is the rate of those that were delivered in time, against its objective.
+// Latency returns the share of deliveries that succeeded on time, compared with its objective.
 func (c *Counts) Latency() analytics.SLI {
 	return analytics.NewSLI(analytics.ForLatency, c.Tally)
 }
@@ -29,10 +29,10 @@ func (c *Counts) add(o *Counts) {
 	c.Failed += o.Failed
 }
 
-// Figures are what is known of one key over some time.
+// Figures is the counts and latencies of one key over a period.
 type Figures struct {
 	Counts
-	Latencies Latencies `json:"latencies,omitempty"` // of what was delivered
+	Latencies Latencies `json:"latencies,omitempty"` // successful deliveries only
 }
 
 func (f *Figures) add(o *Figures) error {
@@ -48,8 +48,8 @@ func (f *Figures) add(o *Figures) error {
 	return nil
 }
 
-// Quantiles returns the latencies within which these percents of what was delivered were; zeros of nothing, or of
-// what cannot be read.
+// Quantiles returns the given latency percentiles of successful deliveries. It returns zeros if the histogram
+// is empty or invalid.
 func (f *Figures) Quantiles(percents ...float64) []time.Duration {
 	var h histogram
 	if h.add(f.Latencies) != nil || len(f.Latencies) == 0 {

@@ -1,14 +1,14 @@
-// Package live counts what became of the deliveries of a node in the last hour, in memory, so that there are numbers
-// without ClickHouse too.
+// Package live counts a node's delivery outcomes for the last hour in memory, so that statistics are
+// available without ClickHouse.
 //
-// A Book has a page a minute, of sixty: what ended and what was tried by vendor and by integration. The page of
-// the minute that goes on is a map; when the minute is over it becomes an array of 48 bytes an integration and
-// 2 to 4 for each bin of its latencies, and is never changed again. So 10,000 integrations that each deliver 30 times
-// in each minute of the hour take 62 MB at most, ones that rest take nothing, and Config.MaxBytes bounds all of it:
-// beyond, the oldest minutes go, and Report.Since tells.
+// A [Book] has one page for each of the last sixty minutes, with outcomes and attempts by vendor and by
+// integration. The current minute's page is a map. When the minute ends, the page becomes an immutable array
+// that takes 48 bytes per integration, plus 2 to 4 bytes per latency bin. So 10,000 integrations that each
+// deliver 30 times a minute take at most 62 MB, and idle integrations take nothing. If the total exceeds
+// [Config.MaxBytes], the oldest minutes are evicted and [Report.Since] advances.
 //
-// Latencies are kept in the bins of an HdrHistogram of one significant digit: a quantile is at most a sixteenth too
-// high.
+// Latencies use the bins of an HdrHistogram with one significant digit, so a quantile is at most one
+// sixteenth too high.
 //
-// Sheets of several nodes add up, as [Report.Add] does. The package starts no goroutines.
+// [Report.Add] merges the reports of several nodes. The package starts no goroutines.
 package live

@@ -10,12 +10,12 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 )
 
-// The shape of the histograms: microseconds up to an hour, in bins of a thirty-second to a sixteenth of the value.
+// Histograms count microseconds, up to an hour. A bin's width is between 1/32 and 1/16 of its value.
 const (
 	maxLatency = time.Hour
 	halfBits   = 4                               // HdrHistogram's sub-bucket half count for one digit is 1<<halfBits
-	numBins    = (32 - halfBits + 1) << halfBits // an hour has 32 bits
-	maxCount   = uint64(1) << 40                 // of one bin; beyond it, it was not counted here
+	numBins    = (32 - halfBits + 1) << halfBits // an hour in microseconds fits in 32 bits
+	maxCount   = uint64(1) << 40                 // a larger count in one bin means corrupt data
 )
 
 // binOf returns the bin of a latency.
@@ -25,22 +25,22 @@ func binOf(d time.Duration) int {
 	return octave<<halfBits + int(v>>octave) // #nosec G115 -- below numBins
 }
 
-// floorOf returns the least value of a bin.
+// floorOf returns the lowest value in a bin.
 func floorOf(bin int) int64 {
 	octave := max(bin>>halfBits-1, 0)
 	return int64(bin-octave<<halfBits) << octave
 }
 
-// Latencies are the bins of a histogram that hold something, ascending: for each how far it lies from the one
-// before, and its count, as uvarints.
+// Latencies is an encoded histogram. For each non-empty bin, in ascending order, it has two uvarints: the
+// distance from the previous bin, and the count.
 type Latencies []byte
 
-// histogram counts in all bins.
+// histogram is the decoded form, with a count for every bin.
 type histogram [numBins]uint64
 
 var errLatencies = errors.New("invalid latency histogram")
 
-// add counts what l holds; nothing of it, where that cannot be read.
+// add adds l to h. If l is invalid, h is unchanged.
 func (h *histogram) add(l Latencies) error {
 	sum := *h
 	for bin := -1; len(l) > 0; {
@@ -61,7 +61,7 @@ func (h *histogram) add(l Latencies) error {
 	return nil
 }
 
-// pack returns the bins that hold something.
+// pack encodes the non-empty bins.
 func (h *histogram) pack() Latencies {
 	var l Latencies
 	last := -1
@@ -78,7 +78,7 @@ func appendBin(l []byte, step int, count uint64) []byte {
 	return binary.AppendUvarint(binary.AppendUvarint(l, uint64(step)), count) // #nosec G115 -- above zero
 }
 
-// quantiles returns the values below which these parts of all lie.
+// quantiles returns the given percentiles.
 func (h *histogram) quantiles(percents ...float64) []time.Duration {
 	hdr := hdrhistogram.New(1, maxLatency.Microseconds(), 1)
 	for bin, count := range h {

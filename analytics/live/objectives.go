@@ -9,9 +9,9 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// Objectives tells how the objectives are met as far as Books know: since the query's Since or the last hour, and over
-// those windows and pairs of windows that are no longer than that. What spent the budget they do not know. The query
-// is valid and by what a [Query] can be by; ask answers one.
+// Objectives builds an SLO report from live counts. It covers the time since q.Since, but at most the last
+// hour, and includes only windows of up to an hour. It does not say what spent the error budget. q must be
+// valid, with a dimension that [Query] supports. ask runs a Query.
 func Objectives(q analytics.SLOQuery, ask func(Query) Report) analytics.SLOReport {
 	q = q.WithDefaults()
 	period := min(q.Now.Sub(q.Since), Span)
@@ -39,13 +39,13 @@ func Objectives(q analytics.SLOQuery, ask func(Query) Report) analytics.SLORepor
 	}
 	for key := range q.Late {
 		if groups[key] == nil {
-			groups[key] = map[time.Duration]analytics.Tally{} // nothing has ended
+			groups[key] = map[time.Duration]analytics.Tally{} // it has only pending deliveries
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(groups)) {
 		in := q.WithLate(key, func(w time.Duration) analytics.Tally { return groups[key][w] })
 		if in(period) == (analytics.Tally{}) {
-			continue // only called
+			continue // only attempts, no outcomes
 		}
 		row := analytics.SLORow{Key: key, Standing: analytics.NewStanding(in(period))}
 		for _, w := range windows {

@@ -2,18 +2,18 @@ package live
 
 import "time"
 
-// PaceMinutes are what [Report.Pace] is computed of: the minute that goes on, and the one before.
+// PaceMinutes is the period for [Report.Pace]: the current minute and the previous one.
 const PaceMinutes = 2
 
-// Pace is how much goes on now.
+// Pace is the current throughput.
 type Pace struct {
-	Seconds             float64 `json:"seconds"` // that it was computed of: from one to two minutes, less after a start
+	Seconds             float64 `json:"seconds"` // length of the period: one to two minutes, or less after a start
 	DeliveriesPerSecond float64 `json:"deliveriesPerSecond"`
 	AttemptsPerSecond   float64 `json:"attemptsPerSecond"`
-	Success             float64 `json:"success"` // of the deliveries that ended; 1 of none
+	Success             float64 `json:"success"` // share of finished deliveries that succeeded; 1 if none finished
 }
 
-// Pace computes it of a report of PaceMinutes by overall, made just now.
+// Pace computes the throughput. The report must be a fresh overall report for the last [PaceMinutes].
 func (r *Report) Pace(now time.Time) Pace {
 	p := Pace{Seconds: max(now.Sub(r.Since).Seconds(), 1), Success: 1}
 	for _, row := range r.Rows {

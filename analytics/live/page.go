@@ -8,34 +8,34 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// page is a minute's.
+// page contains the counts for one minute.
 type page struct {
-	minute       int64 // since 1970
+	minute       int64 // minutes since 1970
 	vendors      sheet
 	integrations sheet
 }
 
-// bytes is how much memory a page takes that is closed, but for the keys, which others hold too.
+// bytes returns the size of a closed page. It excludes the key strings, which are shared.
 func (p *page) bytes() int { return p.vendors.bytes() + p.integrations.bytes() }
 
-// sheet has the counts of a minute by key: in open while it goes on, then in rows, which are sorted and do not
-// change.
+// sheet contains one minute's counts by key. They are in open during that minute, and afterward in rows,
+// which is sorted and immutable.
 type sheet struct {
 	open map[string]*entry
 	rows []row
-	bins []byte // of all rows
+	bins []byte // the latency bins of all rows, concatenated
 }
 
 // row takes 48 bytes.
 type row struct {
 	key                                                 string
 	delivered, dead, inTime, excluded, attempts, failed uint32
-	end                                                 uint32 // of its part of bins, which begins where the one before ends
+	end                                                 uint32 // where the row's part of bins ends; it starts at the previous row's end
 }
 
 const rowBytes = 48
 
-// entry is one key's in the minute that goes on.
+// entry contains one key's counts for the current minute.
 type entry struct {
 	delivered, dead, inTime, excluded, attempts, failed uint32
 	bins                                                []bin // ascending
@@ -86,7 +86,8 @@ func (e *entry) appendTo(bins []byte) []byte {
 	return bins
 }
 
-// closed returns what the sheet holds so far as one that does not change; of one that is open only a key, if it is given.
+// closed returns an immutable snapshot of the sheet. If the sheet is open and only is not empty, the snapshot
+// has just that key.
 func (s *sheet) closed(only string) sheet {
 	if s.open == nil {
 		return *s
@@ -101,7 +102,7 @@ func (s *sheet) closed(only string) sheet {
 	for _, key := range keys {
 		e := s.open[key]
 		c.bins = e.appendTo(c.bins)
-		c.rows = append(c.rows, row{key, e.delivered, e.dead, e.inTime, e.excluded, e.attempts, e.failed, uint32(len(c.bins))}) // #nosec G115 -- a minute's
+		c.rows = append(c.rows, row{key, e.delivered, e.dead, e.inTime, e.excluded, e.attempts, e.failed, uint32(len(c.bins))}) // #nosec G115 -- one minute's bins are small
 	}
 	c.bins = slices.Clip(c.bins)
 	return c
@@ -109,7 +110,7 @@ func (s *sheet) closed(only string) sheet {
 
 func (s *sheet) bytes() int { return rowBytes*len(s.rows) + cap(s.bins) }
 
-// figures returns what the sheet, which is closed, has in a row.
+// figures returns a row of a closed sheet.
 func (s *sheet) figures(at int) Figures {
 	r, begin := &s.rows[at], uint32(0)
 	if at > 0 {
@@ -122,7 +123,7 @@ func (s *sheet) figures(at int) Figures {
 	return Figures{Counts{ended, uint64(r.attempts), uint64(r.failed)}, s.bins[begin:r.end:r.end]}
 }
 
-// sheet returns a page's, which is closed, by what its keys are.
+// sheet returns a closed page's sheet for the dimension. The overall sheet is the sum of all vendors.
 func (p *page) sheet(by analytics.Dimension) sheet {
 	switch by {
 	case analytics.ByVendor:
@@ -140,9 +141,9 @@ func (p *page) sheet(by analytics.Dimension) sheet {
 		sum.excluded += r.excluded
 		sum.attempts += r.attempts
 		sum.failed += r.failed
-		_ = h.add(p.vendors.figures(i).Latencies) // they were packed here
+		_ = h.add(p.vendors.figures(i).Latencies) // cannot fail: this node encoded them
 	}
 	s := sheet{rows: []row{sum}, bins: h.pack()}
-	s.rows[0].end = uint32(len(s.bins)) // #nosec G115 -- of all bins, once
+	s.rows[0].end = uint32(len(s.bins)) // #nosec G115 -- at most numBins bins
 	return s
 }

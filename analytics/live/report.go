@@ -10,17 +10,17 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// Query says what is asked of Books.
+// Query selects the counts to report.
 type Query struct {
 	By      analytics.Dimension `json:"by"`            // overall, vendor or integration
 	Key     string              `json:"key,omitempty"` // only this vendor or integration
-	Last    int                 `json:"last"`          // minutes, with the one that goes on; 1 to 60
-	Series  bool                `json:"series"`        // each minute by itself, not all of them together
+	Last    int                 `json:"last"`          // number of minutes, including the current one; 1 to 60
+	Series  bool                `json:"series"`        // report each minute separately instead of their sum
 	After   string              `json:"after,omitempty"`
-	MaxRows int                 `json:"maxRows,omitempty"` // 0: all
+	MaxRows int                 `json:"maxRows,omitempty"` // 0 means no limit
 }
 
-// Validate returns an error that names what is wrong.
+// Validate returns an error that names the first invalid field.
 func (q Query) Validate() error {
 	switch {
 	case q.By != analytics.ByOverall && q.By != analytics.ByVendor && q.By != analytics.ByIntegration:
@@ -33,24 +33,24 @@ func (q Query) Validate() error {
 	return nil
 }
 
-// Report is what one Book, or several, have counted.
+// Report contains the counts of one or more Books.
 type Report struct {
-	Since time.Time `json:"since"` // nothing from before this is counted
-	Rows  []Row     `json:"rows"`  // ordered by Key; by overall one at most, with Key ""
+	Since time.Time `json:"since"` // the start of the period that the counts cover
+	Rows  []Row     `json:"rows"`  // sorted by Key; an overall report has at most one row, with Key ""
 	More  bool      `json:"more,omitempty"`
-	// Late are deliveries that have not ended and are late already, by key, for Burn: whoever asks for it fills them in.
+	// Late counts overdue pending deliveries by key. The caller fills it in before calling Burn.
 	Late map[string]uint64 `json:"-"`
 }
 
-// Row is one vendor's, or one integration's.
+// Row contains the counts of one vendor or integration.
 type Row struct {
 	Key     string   `json:"key"`
-	Minutes []Minute `json:"minutes"` // those with something, ascending; one where Query.Series is not set
+	Minutes []Minute `json:"minutes"` // non-empty minutes, ascending; a single sum unless Query.Series is set
 }
 
-// Minute is what is known of one minute, or of all that were asked for.
+// Minute contains the counts for one minute, or the sum for the whole query.
 type Minute struct {
-	At int64 `json:"at"` // minutes since 1970; 0: all of them together
+	At int64 `json:"at"` // minutes since 1970; 0 for a sum
 	Figures
 }
 
@@ -61,13 +61,13 @@ func (r *Row) Sum() Figures {
 	for i := range r.Minutes {
 		m := &r.Minutes[i]
 		sum.Counts.add(&m.Counts)
-		_ = latencies.add(m.Latencies) // or Add has failed
+		_ = latencies.add(m.Latencies) // an invalid histogram is skipped
 	}
 	sum.Latencies = latencies.pack()
 	return sum
 }
 
-// Report answers a query, which is valid.
+// Report runs a query, which must be valid.
 func (b *Book) Report(q Query) Report {
 	pages, since := b.read(q)
 	r := Report{Rows: []Row{}, Since: since}
@@ -100,19 +100,19 @@ func (b *Book) Report(q Query) Report {
 	return r
 }
 
-// cursor reads a minute's sheet, which is closed, in the order of its keys.
+// cursor iterates over a closed sheet in key order.
 type cursor struct {
 	minute int64
 	sheet  sheet
 	next   int
 }
 
-// seek goes on at the first key that is not below this one.
+// seek moves to the first key that is greater than or equal to key.
 func (c *cursor) seek(key string) {
 	c.next, _ = slices.BinarySearchFunc(c.sheet.rows, key, func(r row, key string) int { return cmp.Compare(r.key, key) })
 }
 
-// least returns the least key at which one stands.
+// least returns the smallest current key among the cursors.
 func least(all []cursor) (key string, ok bool) {
 	for _, c := range all {
 		if c.next == len(c.sheet.rows) {
@@ -125,7 +125,7 @@ func least(all []cursor) (key string, ok bool) {
 	return key, ok
 }
 
-// take reads what all have of a key, as minutes or as one sum.
+// take reads a key's counts from all cursors, per minute or as one sum, and advances them.
 func take(all []cursor, key string, series bool) []Minute {
 	var each []Minute
 	for i := range all {
@@ -141,7 +141,7 @@ func take(all []cursor, key string, series bool) []Minute {
 	return []Minute{{Figures: r.Sum()}}
 }
 
-// Add has r tell of what another node has counted too, or fails and leaves it as it was.
+// Add merges another node's report into r. On error, r is unchanged.
 func (r *Report) Add(o Report) error {
 	sum := Report{Since: r.Since, Rows: []Row{}}
 	if o.Since.After(sum.Since) {
@@ -165,7 +165,7 @@ func (r *Report) Add(o Report) error {
 	return nil
 }
 
-// join adds up what two nodes have of a key.
+// join merges two nodes' minutes for one key.
 func join(a, b []Minute) ([]Minute, error) {
 	var out []Minute
 	for len(a)+len(b) > 0 {

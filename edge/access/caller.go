@@ -10,35 +10,36 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Caller is who calls, and what they may do. It is immutable and safe for concurrent use.
+// Caller is an authenticated identity and its permissions. It is immutable and safe for concurrent use.
 type Caller struct {
 	actor    string
 	scopes   set
 	owner    map[string]string
-	channels []event.Pattern // only these; nil and without an owner: all
+	channels []event.Pattern // if nil, a caller without an owner can access all channels
 	expires  time.Time
 
-	// Of the key that was shown, so that what it began ends with it; empty where there was none.
+	// The id and proof of the API key that the caller presented, or empty if there was none. They tie the
+	// sessions that the caller starts to the key's lifetime.
 	key   string
 	proof string
 }
 
-// Everybody returns a caller of that name who may do everything.
+// Everybody returns a caller with the given name and every permission.
 func Everybody(name string) *Caller {
 	return &Caller{actor: "admin:" + name, scopes: setOf(Admin)}
 }
 
-// Nobody returns a caller who may do nothing and reaches nothing.
+// Nobody returns a caller with no scopes and no access to any data.
 func Nobody() *Caller { return &Caller{actor: "nobody", owner: map[string]string{"": "nobody"}} }
 
-// Actor is the caller's name in audit records: "admin:<name>" of a configured key,
-// Key.Actor of one that was made.
+// Actor returns the caller's name in audit records: "admin:<name>" for a configured key, and [Key.Actor] for
+// a key created through the API.
 func (c *Caller) Actor() string { return c.actor }
 
-// Has reports whether the caller may do that.
+// Has reports whether the caller has the scope.
 func (c *Caller) Has(s Scope) bool { return c.scopes.has(s) }
 
-// Scopes returns the caller's scopes as text.
+// Scopes returns the caller's scopes as a comma-separated list.
 func (c *Caller) Scopes() string {
 	var all []string
 	for i, k := range table {
@@ -49,20 +50,20 @@ func (c *Caller) Scopes() string {
 	return strings.Join(all, ", ")
 }
 
-// Rights tells callers apart who may do or see something else: of two with the same text, each may what the
-// other may.
+// Rights returns a fingerprint of the caller's permissions. Callers with equal fingerprints have the same access.
 func (c *Caller) Rights() string {
-	return fmt.Sprintf("%d %q %q", c.scopes, c.owner, c.channels) // a map is written in the order of its keys
+	return fmt.Sprintf("%d %q %q", c.scopes, c.owner, c.channels) // fmt sorts map keys
 }
 
 // Bound reports whether the caller is bound to an owner.
 func (c *Caller) Bound() bool { return len(c.owner) > 0 }
 
-// Owner returns the owner variables that the caller is bound to, for the caller to change.
+// Owner returns a copy of the owner variables that the caller is bound to.
 func (c *Caller) Owner() map[string]string { return maps.Clone(c.owner) }
 
-// Owns reports whether what has these owner variables is within the caller's reach: to who is not limited
-// everything is, and to who reaches some channels only, what has no owner.
+// Owns reports whether the caller can access a resource with the given owner variables. An unrestricted
+// caller can access every resource. A caller that is restricted only by channels can access resources that
+// have no owner.
 func (c *Caller) Owns(owner map[string]string) bool {
 	if c.SomeChannels() {
 		return len(owner) == 0
@@ -75,13 +76,13 @@ func (c *Caller) Owns(owner map[string]string) bool {
 	return true
 }
 
-// Limited reports whether the caller is bound to an owner or reaches some channels only.
+// Limited reports whether the caller is bound to an owner or restricted to some channels.
 func (c *Caller) Limited() bool { return c.Bound() || len(c.channels) > 0 }
 
-// SomeChannels reports whether the caller, though not bound to an owner, reaches some channels only.
+// SomeChannels reports whether the caller is restricted to some channels but not bound to an owner.
 func (c *Caller) SomeChannels() bool { return !c.Bound() && c.Limited() }
 
-// Reaches reports whether the channel is within the caller's reach.
+// Reaches reports whether the caller can access the channel.
 func (c *Caller) Reaches(channel string) bool {
 	return !c.Limited() || slices.ContainsFunc(c.channels, func(p event.Pattern) bool {
 		_, ok := p.Match(channel)
@@ -89,8 +90,8 @@ func (c *Caller) Reaches(channel string) bool {
 	})
 }
 
-// Covers reports whether every channel that the pattern selects is within the caller's reach; names
-// in the pattern of owner variables that are given stand for their values. What is no pattern is not.
+// Covers reports whether the caller can access every channel that matches the pattern. Variables in the
+// pattern are first replaced with their values in owner. A restricted caller never covers an invalid pattern.
 func (c *Caller) Covers(pattern string, owner map[string]string) bool {
 	if !c.Limited() {
 		return true
@@ -99,7 +100,7 @@ func (c *Caller) Covers(pattern string, owner map[string]string) bool {
 	return err == nil && slices.ContainsFunc(c.channels, func(p event.Pattern) bool { return p.Covers(wanted) })
 }
 
-// fill puts the values of owner variables in the places of a pattern that are named after them.
+// fill replaces each {name} segment of a pattern with the value of that owner variable.
 func fill(pattern string, owner map[string]string) string {
 	if len(owner) == 0 {
 		return pattern

@@ -1,50 +1,54 @@
-// Package access says who calls and what they may do: API keys, their scopes, and the owner that a
-// key may be bound to.
+// Package access authenticates callers and decides what they may do. It manages API keys, their scopes and
+// owners, and sessions.
 //
 // # Keys
 //
-// A key reads wsk_<id>_<secret>. Its text is shown once, when it is made; the log's "config" bucket
-// (key.<id>) has its SHA-256 alone. Every node watches these records and keeps them in memory, so a
-// key made or revoked on one node is so on all within a moment, and finding whose a key is costs one
-// hash and one look into a map. Configured keys, such as the administrator's, are not stored and have
-// every scope. While the log cannot be reached, what was known last stays in force, and nothing can be
-// made or revoked.
+// A key has the form wsk_<id>_<secret>. It is shown once, when it is created. The log's "config" bucket
+// stores only its SHA-256, under key.<id>. Every node watches these records and caches them in memory, so
+// creating or revoking a key takes effect on all nodes almost immediately, and authentication costs one hash
+// and one map lookup.
 //
-// When a key was last used is noted beside it (key.<id>.used), by the node that was asked, at most once a
-// minute and behind the request.
+// Keys from the configuration, such as the admin key, are not stored and have every scope. While the log is
+// unavailable, the cached keys stay valid, and no key can be created or revoked.
+//
+// The node that serves a request records the key's last use under key.<id>.used. It does so in the
+// background, at most once a minute.
 //
 // # Owners
 //
-// A key that is bound to owner variables, such as supplierId=42, reaches only what is that owner's:
+// A key that is bound to owner variables, such as supplierId=42, can access only that owner's resources:
 //
-//   - integrations whose owner variables have all of the key's, with the same values, and what
-//     belongs to these: deliveries, dead letters;
-//   - audit records of what was done to what was that owner's at the time, by whomever, and of what that
-//     owner's keys did;
-//   - channels that one of the key's channel patterns selects, in which {supplierId} stands for 42.
-//     A bound key without patterns reaches no channel;
-//   - mappings whose pattern is covered by one of the key's, and whose targets are all integrations
+//   - integrations that have all of the key's owner variables with the same values, and their deliveries and
+//     dead letters;
+//   - audit records of actions by the owner's keys, and of any caller's actions on resources that belonged to
+//     the owner at the time;
+//   - channels that match one of the key's patterns, with {supplierId} replaced by 42 (a bound key without
+//     patterns can access no channel);
+//   - mappings whose pattern is covered by one of the key's patterns, and whose targets are all integrations
 //     of that owner.
 //
-// A key cannot make one that reaches further than itself, nor revoke one that may do more.
+// A key cannot create or revoke a key that has more access than it has itself.
 //
-// One that reaches some channels only, and has no owner, sees what is on these and what was delivered of it, and
-// whatever has no owner. It changes no integration, since each serves all channels, and neither reads the audit nor
-// exports or erases a couple's data.
+// A key that has channel patterns but no owner can read the events and deliveries of those channels, and
+// resources that have no owner. It cannot change integrations, because an integration serves all channels. It
+// also cannot read the audit log, or export or erase a couple's data.
 //
 // # Sessions
 //
-// Who shows a key at the admin page gets a session: a random token, of which the log has a hash, with what proves
-// the key. Each node follows these records too, so any of them knows a session at once, and forgets it when it is
-// ended. A session lasts for twelve hours and never longer than its key: that is looked up with each request. With
-// SessionConfig.Idle it ends before where nobody uses it.
+// Signing in to the admin page with a key starts a session, identified by a random token. The log stores a
+// hash of the token and a proof of the key. Every node watches these records too, so a session starts and
+// ends on all nodes together. A session lasts twelve hours, or less if it is idle for [SessionConfig.Idle].
+// It never outlives its key, which is checked on each request.
 //
 // # Guests
 //
-// An owner without a key gets a link that begins one session (Sessions.Invite, Accept). The session reaches what is that
-// owner's and does what the portal needs, whatever the key that made the link may do; it ends with that key. Guest finds
-// such sessions, and Find none of them.
+// An owner without a key gets a link that starts one guest session (see [Sessions.Invite] and
+// [Sessions.Accept]). The session can access that owner's resources with the scopes that the portal needs,
+// regardless of the scopes of the key that created the link. It ends when that key is revoked or expires.
+// [Sessions.Guest] looks up guest sessions, and [Sessions.Find] never returns them.
 //
-// Goroutines: one follows the keys' bucket, one notes uses, and one follows the sessions' bucket, each from Open or
-// OpenSessions until Close.
+// # Goroutines
+//
+// A [Keyring] and a [Sessions] each run two goroutines until Close: one watches the bucket, and one records
+// uses. [Revocations] runs one, which watches the bucket.
 package access

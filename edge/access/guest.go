@@ -16,29 +16,29 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// LinkAge is how long a link can be opened.
+// LinkAge is how long a portal link is valid.
 const LinkAge = 10 * time.Minute
 
-// Invitation lets an owner, such as a supplier or a couple, into the page of their own.
+// Invitation gives an owner, such as a supplier or a couple, access to the portal.
 type Invitation struct {
 	Owner    map[string]string `json:"owner"`
-	Channels []string          `json:"channels"`       // patterns of the channels that are theirs, as a key has them
-	Page     json.RawMessage   `json:"page,omitempty"` // what the page is to know; nothing here depends on it
+	Channels []string          `json:"channels"`       // patterns of the owner's channels, as in a Key
+	Page     json.RawMessage   `json:"page,omitempty"` // settings for the portal page; opaque to this package
 }
 
-// guestScopes are what the portal does for its guests.
+// guestScopes returns the scopes that the portal needs.
 func guestScopes() []Scope {
 	return []Scope{
 		ChannelsRead, IntegrationsRead, IntegrationsWrite, SecretsWrite, MappingsRead, MappingsWrite, DeliveriesRead, DeadRead, DeadReplay,
 	}
 }
 
-// key is one that could do what the guest can.
+// key returns a key with the same permissions as the guest.
 func (i *Invitation) key() Key {
 	return Key{Name: "portal", Scopes: guestScopes(), Owner: i.Owner, Channels: i.Channels}
 }
 
-// caller returns the guest, whose name in audit records is such as "portal:supplierId=42".
+// caller returns the guest's identity. Its name in audit records has the form "portal:supplierId=42".
 func (i *Invitation) caller() *Caller {
 	k := i.key()
 	c := k.caller()
@@ -50,23 +50,23 @@ func (i *Invitation) caller() *Caller {
 	return c
 }
 
-// shown notes which key a caller has shown.
-func (c *Caller) shown(id string, hash [sha256.Size]byte) {
+// setKey records which API key the caller presented.
+func (c *Caller) setKey(id string, hash [sha256.Size]byte) {
 	proof := proofOf(hash)
 	c.key, c.proof = id, hex.EncodeToString(proof[:])
 }
 
-// like reports whether two sessions are of the same key, or of the same guest.
-func (s *session) like(other *session) bool {
+// sameIdentity reports whether two sessions belong to the same key or the same guest.
+func (s *session) sameIdentity(other *session) bool {
 	if s.Guest != nil && other.Guest != nil {
 		return maps.Equal(s.Guest.Owner, other.Guest.Owner)
 	}
 	return s.Guest == nil && other.Guest == nil && s.Proof == other.Proof
 }
 
-// Invite returns the token of a link that lets an owner in once, and until when. The caller must reach what is that
-// owner's; it fails with an *InvalidError or an *ExceedsError, and with ErrUnknown for a caller without a key, with which
-// the session would end.
+// Invite returns the token of a single-use portal link, and its expiry time. It fails with an [*InvalidError]
+// if the invitation is invalid, and with an [*ExceedsError] if the caller cannot access the owner. It fails
+// with [ErrUnknown] if the caller has no API key, because a guest session is tied to a key.
 func (s *Sessions) Invite(ctx context.Context, by *Caller, i Invitation) (token event.Secret, until time.Time, err error) {
 	if by.proof == "" {
 		return token, until, ErrUnknown
@@ -78,7 +78,7 @@ func (s *Sessions) Invite(ctx context.Context, by *Caller, i Invitation) (token 
 	if err := k.check(now); err != nil {
 		return token, until, &InvalidError{err}
 	}
-	k.Scopes = nil // the scope to invite is enough
+	k.Scopes = nil // the caller does not need the guest's scopes
 	if err := k.within(by); err != nil {
 		return token, until, err
 	}
@@ -87,8 +87,8 @@ func (s *Sessions) Invite(ctx context.Context, by *Caller, i Invitation) (token 
 	return token, until, err
 }
 
-// Accept begins the session that a link leads to, and returns its token. A second try fails with ErrUnknown, on whatever
-// node, and one that comes too late with ErrExpired.
+// Accept redeems a link and returns the token of the new session. It fails with [ErrUnknown] if the link was
+// already used on any node, and with [ErrExpired] if it has expired.
 func (s *Sessions) Accept(ctx context.Context, link string) (token event.Secret, err error) {
 	name, now := nameOf(link), s.cfg.Now()
 	one, ok := (*s.open.Load())[name]
@@ -118,8 +118,8 @@ func (s *Sessions) Accept(ctx context.Context, link string) (token event.Secret,
 	return s.begin(ctx, one)
 }
 
-// Guest returns whose session the token is of, and what they were invited with, which is not to be changed. It fails as
-// Find does.
+// Guest returns the guest that a session token belongs to, and the invitation, which must not be modified. It
+// returns the same errors as [Sessions.Find].
 func (s *Sessions) Guest(token string) (*Caller, *Invitation, error) {
 	name, now := nameOf(token), s.cfg.Now()
 	one, ok := (*s.open.Load())[name]
@@ -136,8 +136,8 @@ func (s *Sessions) Guest(token string) (*Caller, *Invitation, error) {
 	return one.Guest.caller(), one.Guest, nil
 }
 
-// Dismiss ends all sessions of an owner, and the links that were not opened yet, and returns how many there were. It fails
-// with an *ExceedsError where the caller does not reach what is that owner's.
+// Dismiss revokes all of an owner's sessions and unused links, and returns their number. It fails with an
+// [*ExceedsError] if the caller cannot access the owner.
 func (s *Sessions) Dismiss(ctx context.Context, by *Caller, owner map[string]string) (ended int, err error) {
 	if !by.Owns(owner) {
 		return 0, exceeds("owner: the calling API key has no access to this owner")

@@ -14,17 +14,17 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// MinKeyBytes is how long a configured key must be at least: a key is looked up by a fast hash, so it
-// must be one that nobody can guess.
+// MinKeyBytes is the minimum length of a configured key. Keys are stored as a fast hash, so they must be too
+// long to guess.
 const MinKeyBytes = 20
 
-// Bounds of what a key says.
+// Limits on a key's name and channel patterns.
 const (
 	maxName     = 64
 	maxChannels = 32
 )
 
-// Key is an API key without its text.
+// Key describes an API key. It does not include the secret.
 type Key struct {
 	ID        string            `json:"id,omitempty" doc:"Assigned by the server. It is part of the key itself and is not secret."`
 	Name      string            `json:"name" doc:"Who uses the key: 1 to 64 printable characters without spaces."`
@@ -38,14 +38,14 @@ type Key struct {
 	LastUsedAt time.Time `json:"lastUsedAt,omitzero" doc:"Accurate to the minute. Omitted if the key was never used. Requests rejected for a missing scope count as use."`
 }
 
-// stored is a key as the bucket has it.
-type stored struct {
+// keyRecord is a key as stored in the bucket.
+type keyRecord struct {
 	V int `json:"v"`
 	Key
-	Hash string `json:"hash"` // SHA-256 of the text, hex
+	Hash string `json:"hash"` // hex SHA-256 of the full key
 }
 
-// InvalidError says what is wrong with a key that is to be made.
+// InvalidError reports that the settings for a new key or invitation are invalid.
 type InvalidError struct{ Err error }
 
 func (e *InvalidError) Error() string { return e.Err.Error() }
@@ -53,14 +53,14 @@ func (e *InvalidError) Error() string { return e.Err.Error() }
 // Unwrap returns the cause.
 func (e *InvalidError) Unwrap() error { return e.Err }
 
-// ExceedsError says what a key that is to be made could do beyond who makes it.
+// ExceedsError reports that a key or invitation has more access than the caller.
 type ExceedsError struct{ What string }
 
 func (e *ExceedsError) Error() string { return e.What }
 
 const prefix = "wsk_"
 
-// newText returns the text of a new key, of 256 random bits, and its id.
+// newText generates a key with 256 random bits, and returns its id and its full text.
 func newText() (id string, text event.Secret) {
 	id = strings.ToLower(rand.Text()[:10])
 	var raw [32]byte
@@ -68,7 +68,7 @@ func newText() (id string, text event.Secret) {
 	return id, event.SecretOf(prefix + id + "_" + base64.RawURLEncoding.EncodeToString(raw[:]))
 }
 
-// idOf returns the id that stands in a key's text, "" if there is none.
+// idOf returns the id part of a key, or "" if the key does not have one.
 func idOf(text string) string {
 	rest, ok := strings.CutPrefix(text, prefix)
 	id, _, found := strings.Cut(rest, "_")
@@ -78,7 +78,7 @@ func idOf(text string) string {
 	return id
 }
 
-// KeyID returns the id in a key's text, which is no secret and tells whose it is or was; "" where there is none.
+// KeyID returns the id part of a key, or "" if it has no valid one. The id is not secret, so it can be logged.
 func KeyID(text string) string {
 	if id := idOf(text); event.CheckID(id) == nil {
 		return id
@@ -93,7 +93,7 @@ func checkName(name string) error {
 	return nil
 }
 
-// check returns what is wrong with a key that is to be made.
+// check validates a new key.
 func (k *Key) check(now time.Time) error {
 	if err := checkName(k.Name); err != nil {
 		return err
@@ -126,7 +126,8 @@ func (k *Key) check(now time.Time) error {
 	return nil
 }
 
-// checkChannel refuses, for an owner, a pattern that leaves open whose channels it selects.
+// checkChannel validates a channel pattern. For a key with an owner, it rejects patterns that could match
+// other owners' channels.
 func checkChannel(text string, owner map[string]string) error {
 	p, err := event.ParsePattern(fill(text, owner))
 	switch {
@@ -145,10 +146,9 @@ func checkChannel(text string, owner map[string]string) error {
 	return fmt.Errorf("%q matches other owners' channels; include the owner's variable or value, as in supplier:dashboard:{supplierId}", text)
 }
 
-// exceeds returns an *ExceedsError with the first thing that the key may and the caller may not.
 func exceeds(format string, args ...any) error { return &ExceedsError{fmt.Sprintf(format, args...)} }
 
-// within returns an *ExceedsError unless the caller, who makes or revokes the key, may do all that it may.
+// within returns an *ExceedsError if the key has any access that the caller lacks.
 func (k *Key) within(by *Caller) error {
 	for _, s := range k.Scopes {
 		if !by.Has(s) {
@@ -169,7 +169,7 @@ func (k *Key) within(by *Caller) error {
 	return nil
 }
 
-// outlasts returns an *ExceedsError where a new key would outlive the one that makes it.
+// outlasts returns an *ExceedsError if the new key would expire later than the caller's key.
 func (k *Key) outlasts(by *Caller) error {
 	if !by.expires.IsZero() && (k.ExpiresAt.IsZero() || k.ExpiresAt.After(by.expires)) {
 		return exceeds("expiresAt: must not be later than %s, when the calling API key expires", by.expires.Format(time.RFC3339))
@@ -177,35 +177,35 @@ func (k *Key) outlasts(by *Caller) error {
 	return nil
 }
 
-// Actor is the name of who holds the key in audit records.
+// Actor returns the key's name in audit records.
 func (k *Key) Actor() string { return "key:" + k.Name + "/" + k.ID }
 
-// caller returns who holds the key. What cannot be read in it allows nothing.
+// caller returns the identity that the key authenticates. Unknown scopes and invalid patterns grant nothing.
 func (k *Key) caller() *Caller {
 	c := &Caller{
 		actor: k.Actor(), scopes: setOf(k.Scopes...), owner: k.Owner, expires: k.ExpiresAt,
 		channels: make([]event.Pattern, len(k.Channels)),
 	}
 	for i, text := range k.Channels {
-		c.channels[i], _ = event.ParsePattern(fill(text, k.Owner)) // the zero pattern selects nothing
+		c.channels[i], _ = event.ParsePattern(fill(text, k.Owner)) // the zero pattern matches nothing
 	}
 	if c.SomeChannels() {
-		c.scopes = c.scopes.ofSome() // of a key from before, which could have them all
+		c.scopes = c.scopes.forSomeChannels() // older releases let such keys have any scope
 	}
 	return c
 }
 
-// held is a key as a node holds it.
-type held struct {
+// cachedKey is a key in a node's memory.
+type cachedKey struct {
 	key    Key
 	hash   [sha256.Size]byte
 	caller *Caller
 	used   *usage
 }
 
-// decode reads a stored key; id is that of the bucket's key.
-func decode(id string, data []byte) (*held, error) {
-	var s stored
+// decode parses a stored key. The record's id must equal id, which comes from its bucket key.
+func decode(id string, data []byte) (*cachedKey, error) {
+	var s keyRecord
 	if err := json.Unmarshal(data, &s); err != nil {
 		return nil, fmt.Errorf("invalid JSON: %w", err)
 	}
@@ -218,12 +218,12 @@ func decode(id string, data []byte) (*held, error) {
 	case err != nil || len(hash) != sha256.Size:
 		return nil, errors.New("the record's hash is not a valid SHA-256")
 	}
-	k := &held{s.Key, [sha256.Size]byte(hash), s.caller(), &usage{}}
-	k.caller.shown(id, k.hash)
+	k := &cachedKey{s.Key, [sha256.Size]byte(hash), s.caller(), &usage{}}
+	k.caller.setKey(id, k.hash)
 	return k, nil
 }
 
 func encode(k Key, text event.Secret) ([]byte, error) {
 	sum := sha256.Sum256([]byte(text.Reveal()))
-	return json.Marshal(stored{event.Version, k, hex.EncodeToString(sum[:])})
+	return json.Marshal(keyRecord{event.Version, k, hex.EncodeToString(sum[:])})
 }

@@ -21,17 +21,17 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Errors that callers tell apart.
+// Errors that callers can check with errors.Is.
 var (
-	// ErrUnknown: there is no such key.
+	// ErrUnknown means that the key does not exist.
 	ErrUnknown = errors.New("there is no such API key")
-	// ErrExpired: the key's time is over.
+	// ErrExpired means that the key has expired.
 	ErrExpired = errors.New("the API key has expired")
-	// ErrClosed: the keyring is closed.
+	// ErrClosed means that the keyring is closed.
 	ErrClosed = errors.New("the keyring is closed")
 )
 
-// Bucket is the log's "config" bucket; *journal.Bucket is one.
+// Bucket is a key-value bucket in the log. [*journal.Bucket] implements it.
 type Bucket interface {
 	Create(ctx context.Context, key string, data []byte) (revision uint64, err error)
 	Put(ctx context.Context, key string, data []byte) (revision uint64, err error)
@@ -45,13 +45,13 @@ var _ Bucket = (*journal.Bucket)(nil)
 
 const recordPrefix = "key."
 
-// Configured is a key that the configuration gives. It may do everything.
+// Configured is an API key from the node's configuration. It has every permission.
 type Configured struct {
 	hash   [sha256.Size]byte
 	caller *Caller
 }
 
-// NewConfigured returns the configured key of that secret. The name stands in audit records.
+// NewConfigured returns a configured key with the given secret. The name appears in audit records.
 func NewConfigured(name string, secret event.Secret) (Configured, error) {
 	if err := checkName(name); err != nil {
 		return Configured{}, fmt.Errorf("api key: %w", err)
@@ -60,33 +60,33 @@ func NewConfigured(name string, secret event.Secret) (Configured, error) {
 		return Configured{}, fmt.Errorf("api key %s: is %d bytes long; use at least %d random bytes", name, n, MinKeyBytes)
 	}
 	c := Configured{sha256.Sum256([]byte(secret.Reveal())), Everybody(name)}
-	c.caller.shown("", c.hash)
+	c.caller.setKey("", c.hash)
 	return c, nil
 }
 
-// Config is what Open needs. Bucket must be given.
+// Config configures [Open]. Bucket is required.
 type Config struct {
 	Bucket     Bucket
 	Configured []Configured
 	Logger     zerolog.Logger
 	Now        func() time.Time      // default time.Now
-	Metrics    prometheus.Registerer // nil: none
-	Nodes      journal.Nodes         // nil: there are no others
+	Metrics    prometheus.Registerer // optional
+	Nodes      journal.Nodes         // the other nodes; nil on a standalone node
 }
 
-// Keyring has all keys. It is safe for concurrent use.
+// Keyring stores and authenticates API keys. It is safe for concurrent use.
 type Keyring struct {
-	cfg     Config
-	held    atomic.Pointer[map[string]*held] // by id; replaced, never changed
-	cancel  context.CancelFunc
-	watch   sync.WaitGroup
-	notes   chan *held // that were used
-	unnoted prometheus.Counter
-	seen    *progress // of held
-	readers *journal.Readers
+	cfg         Config
+	cache       atomic.Pointer[map[string]*cachedKey] // by id; copy-on-write
+	cancel      context.CancelFunc
+	watch       sync.WaitGroup
+	notes       chan *cachedKey // keys whose last use has not been stored yet
+	droppedUses prometheus.Counter
+	seen        *progress // how far the cache has followed the bucket
+	readers     *journal.Readers
 }
 
-// Open loads the keys and follows them until Close; ctx bounds the loading alone.
+// Open loads the keys and watches for changes until Close. ctx limits only the initial load.
 func Open(ctx context.Context, cfg Config) (*Keyring, error) {
 	if cfg.Bucket == nil {
 		return nil, errors.New("access: Config.Bucket is missing")
@@ -98,19 +98,19 @@ func Open(ctx context.Context, cfg Config) (*Keyring, error) {
 		cfg.Now = time.Now
 	}
 	watching, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	r := &Keyring{cfg: cfg, cancel: cancel, seen: newProgress(watching.Done()), notes: make(chan *held, maxNotes)}
+	r := &Keyring{cfg: cfg, cancel: cancel, seen: newProgress(watching.Done()), notes: make(chan *cachedKey, maxNotes)}
 	r.readers = r.seen.readers(cfg.Nodes, "access.keys", cfg.Logger)
-	r.held.Store(&map[string]*held{})
-	r.unnoted = prometheus.NewCounter(prometheus.CounterOpts{
+	r.cache.Store(&map[string]*cachedKey{})
+	r.droppedUses = prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "wedsync_api_key_uses_unnoted_total", Help: "API key uses that were not recorded because the log was slow or unavailable. The key's last-used time may be out of date.",
 	})
 	if cfg.Metrics != nil {
-		if err := cfg.Metrics.Register(r.unnoted); err != nil {
+		if err := cfg.Metrics.Register(r.droppedUses); err != nil {
 			cancel()
 			return nil, fmt.Errorf("access: metrics: %w", err)
 		}
 	}
-	r.watch.Go(func() { r.note(watching) })
+	r.watch.Go(func() { r.recordUses(watching) })
 	if err := journal.Follow(ctx, watching, &r.watch, r.follow); err != nil {
 		r.Close()
 		return nil, fmt.Errorf("load API keys: %w", err)
@@ -118,19 +118,20 @@ func Open(ctx context.Context, cfg Config) (*Keyring, error) {
 	return r, nil
 }
 
-// Close stops following the log. It may be called twice.
+// Close stops watching the log. It is safe to call more than once.
 func (r *Keyring) Close() {
 	r.cancel()
 	r.watch.Wait()
 }
 
-// Find returns whose key the text is, or ErrUnknown or ErrExpired. Hashes are compared in constant
-// time; the id in a text, by which it is looked up, is no secret.
+// Find authenticates a key and returns its caller. It fails with [ErrUnknown] or [ErrExpired]. Hashes are
+// compared in constant time. The lookup by id is not, but the id is not secret.
 func (r *Keyring) Find(text string) (*Caller, error) {
 	return r.find(idOf(text), sha256.Sum256([]byte(text)), func(hash [sha256.Size]byte) [sha256.Size]byte { return hash })
 }
 
-// find returns who holds the key of that id, or a configured one, whose hash makes the proof.
+// find returns the caller of the key for which of(hash) equals proof. It tries the configured keys first,
+// then the stored key with the given id.
 func (r *Keyring) find(id string, proof [sha256.Size]byte, of func(hash [sha256.Size]byte) [sha256.Size]byte) (*Caller, error) {
 	proves := func(hash [sha256.Size]byte) bool {
 		made := of(hash)
@@ -141,7 +142,7 @@ func (r *Keyring) find(id string, proof [sha256.Size]byte, of func(hash [sha256.
 			return c.caller, nil
 		}
 	}
-	k := (*r.held.Load())[id]
+	k := (*r.cache.Load())[id]
 	if k == nil || !proves(k.hash) {
 		return nil, ErrUnknown
 	}
@@ -153,28 +154,28 @@ func (r *Keyring) find(id string, proof [sha256.Size]byte, of func(hash [sha256.
 	return k.caller, nil
 }
 
-// Keys returns the keys within a caller's reach, by id.
+// Keys returns the keys that the caller can access, sorted by id.
 func (r *Keyring) Keys(by *Caller) []Key {
 	var all []Key
-	for _, k := range *r.held.Load() {
+	for _, k := range *r.cache.Load() {
 		if by.Owns(k.key.Owner) {
-			all = append(all, k.shown())
+			all = append(all, k.snapshot())
 		}
 	}
 	slices.SortFunc(all, func(a, b Key) int { return strings.Compare(a.ID, b.ID) })
 	return all
 }
 
-// Key returns a key within a caller's reach, or ErrUnknown.
+// Key returns a key that the caller can access, or [ErrUnknown].
 func (r *Keyring) Key(by *Caller, id string) (Key, error) {
-	if k := (*r.held.Load())[id]; k != nil && by.Owns(k.key.Owner) {
-		return k.shown(), nil
+	if k := (*r.cache.Load())[id]; k != nil && by.Owns(k.key.Owner) {
+		return k.snapshot(), nil
 	}
 	return Key{}, ErrUnknown
 }
 
-// shown is the key for a caller to keep.
-func (k *held) shown() Key {
+// snapshot returns a copy of the key with its last-used time.
+func (k *cachedKey) snapshot() Key {
 	out := k.key.clone()
 	out.LastUsedAt = k.used.at()
 	return out
@@ -185,9 +186,9 @@ func (k Key) clone() Key {
 	return k
 }
 
-// Create makes a key for a caller, who cannot give what they do not have, and returns it with its
-// text, which cannot be had again. Owner variables that the caller is bound to are added. It fails
-// with an *InvalidError or an *ExceedsError, and returns when all nodes that answer know the key.
+// Create stores a new key and returns it with its secret text, which cannot be retrieved later. The key
+// inherits the caller's owner variables. Create fails with an [*InvalidError], or with an [*ExceedsError] if
+// the key would have more access than the caller. It returns once all reachable nodes know the key.
 func (r *Keyring) Create(ctx context.Context, by *Caller, k Key) (Key, event.Secret, error) {
 	k = k.clone()
 	for name, v := range by.owner {
@@ -215,11 +216,12 @@ func (r *Keyring) Create(ctx context.Context, by *Caller, k Key) (Key, event.Sec
 	if _, err := r.cfg.Bucket.Create(ctx, recordPrefix+k.ID, data); err != nil {
 		return Key{}, event.Secret{}, err
 	}
-	return k, text, r.enforce(ctx, func() bool { return (*r.held.Load())[k.ID] != nil })
+	return k, text, r.enforce(ctx, func() bool { return (*r.cache.Load())[k.ID] != nil })
 }
 
-// Revoke ends a key within a caller's reach, and returns it when all nodes that answer know; ErrUnknown
-// if there is none, an *ExceedsError if it may do more than the caller.
+// Revoke deletes a key and returns it once all reachable nodes have applied the change. It fails with
+// [ErrUnknown] if the caller cannot see the key, and with an [*ExceedsError] if the key has more access than
+// the caller.
 func (r *Keyring) Revoke(ctx context.Context, by *Caller, id string) (Key, error) {
 	k, err := r.Key(by, id)
 	if err == nil {
@@ -231,12 +233,12 @@ func (r *Keyring) Revoke(ctx context.Context, by *Caller, id string) (Key, error
 	if err := r.cfg.Bucket.Delete(ctx, recordPrefix+id); err != nil {
 		return Key{}, err
 	}
-	err = r.enforce(ctx, func() bool { return (*r.held.Load())[id] == nil })
-	_ = r.cfg.Bucket.Delete(ctx, recordPrefix+id+usedSuffix) // of a key that is gone it says nothing
+	err = r.enforce(ctx, func() bool { return (*r.cache.Load())[id] == nil })
+	_ = r.cfg.Bucket.Delete(ctx, recordPrefix+id+usedSuffix) // a leftover record is harmless
 	return k, err
 }
 
-// enforce waits until the keys of this node are as wanted, and then the other nodes'.
+// enforce waits until wanted is true on this node, and then until the other nodes have caught up.
 func (r *Keyring) enforce(ctx context.Context, wanted func() bool) error {
 	revision, err := r.seen.await(ctx, func(uint64) bool { return wanted() })
 	if err == nil {

@@ -17,18 +17,19 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// revokedPrefix is before the hash of a user, so that the log does not keep who it was.
+// revokedPrefix begins the bucket key of a revocation. The rest is a hash, so that the log does not store user ids.
 const revokedPrefix = "revoked."
 
-// RevocationConfig is what OpenRevocations needs. Bucket must be given.
+// RevocationConfig configures [OpenRevocations]. Bucket is required.
 type RevocationConfig struct {
 	Bucket Bucket // the log's bucket "config"
 	Logger zerolog.Logger
 	Now    func() time.Time // default time.Now
-	Nodes  journal.Nodes    // nil: there are no others
+	Nodes  journal.Nodes    // the other nodes; nil on a standalone node
 }
 
-// Revocations say whose tokens of clients are refused that were issued before a time. It is safe for concurrent use.
+// Revocations tracks, for each user, the time before which client tokens are no longer valid. It is safe for
+// concurrent use.
 type Revocations struct {
 	cfg     RevocationConfig
 	cancel  context.CancelFunc
@@ -40,13 +41,13 @@ type Revocations struct {
 	before map[string]time.Time // by the user's hash
 }
 
-// revocation is one as the bucket has it.
+// revocation is the record stored in the bucket.
 type revocation struct {
 	V      int       `json:"v"`
 	Before time.Time `json:"before"`
 }
 
-// OpenRevocations loads them and follows them until Close; ctx bounds the loading alone.
+// OpenRevocations loads the revocations and watches for changes until Close. ctx limits only the initial load.
 func OpenRevocations(ctx context.Context, cfg RevocationConfig) (*Revocations, error) {
 	if cfg.Bucket == nil {
 		return nil, errors.New("access: RevocationConfig.Bucket is missing")
@@ -64,13 +65,13 @@ func OpenRevocations(ctx context.Context, cfg RevocationConfig) (*Revocations, e
 	return r, nil
 }
 
-// Close stops following the log. It may be called twice.
+// Close stops watching the log. It is safe to call more than once.
 func (r *Revocations) Close() {
 	r.cancel()
 	r.watch.Wait()
 }
 
-// Revoke has all nodes refuse the tokens of a user that were issued until now.
+// Revoke makes all nodes reject the tokens issued to the user so far.
 func (r *Revocations) Revoke(ctx context.Context, user string) error {
 	data, err := json.Marshal(revocation{event.Version, r.cfg.Now().UTC()})
 	if err != nil {
@@ -87,7 +88,8 @@ func (r *Revocations) Revoke(ctx context.Context, user string) error {
 	return err
 }
 
-// Revoked reports whether a user's token is refused that was issued then; the zero time is before any other.
+// Revoked reports whether a token issued to the user at the given time is revoked. A zero time counts as
+// earlier than any revocation.
 func (r *Revocations) Revoked(user string, issued time.Time) bool {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -99,7 +101,7 @@ func hashOf(user string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// follow runs the watch. A record that cannot be read, as of a later release, revokes nothing.
+// follow watches the bucket. A record that cannot be decoded, such as one from a later release, revokes nothing.
 func (r *Revocations) follow(ctx context.Context, loaded func()) error {
 	return r.cfg.Bucket.WatchKeys(ctx, revokedPrefix+">", func(c journal.Change) {
 		user := strings.TrimPrefix(c.Key, revokedPrefix)

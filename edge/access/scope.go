@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Scope is one thing that a key may do.
+// Scope is a permission that an API key can have.
 type Scope string
 
 // The scopes.
@@ -33,17 +33,17 @@ const (
 	PortalsWrite      Scope = "portals:write"
 )
 
-// ScopeKind is one line of the table of scopes.
+// ScopeKind describes a scope.
 type ScopeKind struct {
 	Scope   Scope
 	Allows  string
-	Unbound bool // it is about all owners: a key that is bound to one cannot have it
+	Unbound bool // the scope applies to all owners, so a key bound to one owner cannot have it
 }
 
-// Scopes returns the table.
+// Scopes returns a description of every scope.
 func Scopes() []ScopeKind { return slices.Clone(table) }
 
-// table is never written to. A scope's place in it is its bit in a set.
+// table is read-only. A scope's index is its bit in a set.
 var table = []ScopeKind{
 	{Admin, "do everything", true},
 	{ChannelsPublish, "publish events", false},
@@ -70,7 +70,7 @@ var table = []ScopeKind{
 // set is a set of scopes.
 type set uint32
 
-// setOf leaves out what this release does not know: that allows nothing.
+// setOf returns the set of the given scopes. It ignores scopes that this release does not know.
 func setOf(scopes ...Scope) set {
 	var s set
 	for _, scope := range scopes {
@@ -79,7 +79,7 @@ func setOf(scopes ...Scope) set {
 	return s
 }
 
-// bit is the scope's, 0 where it is none.
+// bit returns the scope's bit, or 0 if the scope is unknown.
 func bit(scope Scope) set {
 	for i := range table {
 		if table[i].Scope == scope {
@@ -89,22 +89,22 @@ func bit(scope Scope) set {
 	return 0
 }
 
-// has reports whether the scope is in the set; Admin is every scope.
+// has reports whether the set contains the scope. Admin implies every scope.
 func (s set) has(scope Scope) bool { return s&(bit(scope)|bit(Admin)) != 0 }
 
-// whole are the scopes that reach what is on every channel.
-var whole = setOf(Admin, WeddingsErase, WeddingsExport)
+// allChannelScopes are the scopes that give access to data on every channel.
+var allChannelScopes = setOf(Admin, WeddingsErase, WeddingsExport)
 
-// ofSome is what remains of the scopes to who reaches some channels only.
-func (s set) ofSome() set {
+// forSomeChannels returns the scopes that remain for a caller that is restricted to some channels.
+func (s set) forSomeChannels() set {
 	if s.has(Admin) {
 		s = 1<<len(table) - 1
 	}
-	return s &^ whole
+	return s &^ allChannelScopes
 }
 
-// checkScopes returns what is wrong with the scopes of a key that is to be made: one that is bound to an owner, or
-// reaches some channels only, cannot have all.
+// checkScopes validates the scopes of a new key. Some scopes are not allowed if the key is bound to an owner
+// (bound) or restricted to some channels (some).
 func checkScopes(scopes []Scope, bound, some bool) error {
 	if len(scopes) == 0 {
 		return fmt.Errorf("scopes: at least one is required; choose from %s", names())
@@ -118,7 +118,7 @@ func checkScopes(scopes []Scope, bound, some bool) error {
 			return fmt.Errorf("scopes[%d]: %s is listed twice", i, s)
 		case bound && table[at].Unbound:
 			return fmt.Errorf("scopes[%d]: a key that is bound to an owner cannot have %s, which applies to all owners", i, s)
-		case some && whole&bit(s) != 0:
+		case some && allChannelScopes&bit(s) != 0:
 			return fmt.Errorf("scopes[%d]: a key that is restricted to some channels cannot have %s, which applies to all channels", i, s)
 		}
 	}

@@ -23,62 +23,64 @@ import (
 // SessionAge is how long a session lasts.
 const SessionAge = 12 * time.Hour
 
-// maxSessions is how many sessions a key or a guest has at once. One more ends the one that would have ended first.
+// maxSessions limits the concurrent sessions of one key or guest. Starting another one ends the session that
+// is closest to expiry.
 const maxSessions = 100
 
-// sessionPrefix is before the hash of a session's token, in a bucket whose values vanish after a day.
+// sessionPrefix begins the bucket key of a session. The rest is the hash of its token.
 const sessionPrefix = "session."
 
-// SessionConfig is what OpenSessions needs. Bucket and Keys must be given.
+// SessionConfig configures [OpenSessions]. Bucket and Keys are required.
 type SessionConfig struct {
-	Bucket Bucket // the log's bucket "answers": longer than a session nothing need be kept
+	Bucket Bucket // the log's "answers" bucket, whose entries expire after a day
 	Keys   *Keyring
 	Logger zerolog.Logger
 	Now    func() time.Time // default time.Now
-	Nodes  journal.Nodes    // nil: there are no others
-	Idle   time.Duration    // a session that is not used ends after it; 0: it lasts for SessionAge
+	Nodes  journal.Nodes    // the other nodes; nil on a standalone node
+	Idle   time.Duration    // idle timeout; 0 means that sessions always last for SessionAge
 }
 
-// Sessions has who signed in, on whatever node. It is safe for concurrent use.
+// Sessions tracks the signed-in sessions of all nodes. It is safe for concurrent use.
 type Sessions struct {
 	cfg    SessionConfig
-	open   atomic.Pointer[map[string]session] // by hash of the token; replaced, never changed
+	open   atomic.Pointer[map[string]session] // by token hash; copy-on-write
 	cancel context.CancelFunc
 	watch  sync.WaitGroup
 
-	uses    chan used
+	uses    chan sessionUse
 	seen    *progress
 	readers *journal.Readers
 }
 
-// session is one as the bucket has it. The key's text does not follow from it.
+// session is the record stored in the bucket. The API key cannot be derived from it.
 type session struct {
 	V     int       `json:"v"`
-	Key   string    `json:"key,omitempty"`  // its id; a configured key has none
-	Proof string    `json:"proof"`          // of the key, hex
-	Ends  time.Time `json:"ends"`           // later, as long as it is used
-	Until time.Time `json:"until,omitzero"` // but never later than this; zero: it ends at Ends
+	Key   string    `json:"key,omitempty"`  // the key's id; empty for a configured key
+	Proof string    `json:"proof"`          // proofOf the key, in hex
+	Ends  time.Time `json:"ends"`           // expiry; extended on use if there is an idle timeout
+	Until time.Time `json:"until,omitzero"` // the latest possible Ends; zero if Ends is fixed
 
-	Guest *Invitation `json:"guest,omitempty"` // who it lets in, instead of who has the key; see Invite
-	Link  bool        `json:"link,omitempty"`  // it is the link of a guest who has not come yet
+	Guest *Invitation `json:"guest,omitempty"` // set for guests, who do not get the key's permissions; see Invite
+	Link  bool        `json:"link,omitempty"`  // the record is a guest's unused link
 
 	revision uint64
 }
 
-// guestVersion is the version of records with a guest: releases that know none must not take the guest for who has the key.
+// guestVersion is the version of guest records. It differs from other sessions' version so that an older
+// release, which does not know guests, cannot mistake a guest for the holder of the key.
 const guestVersion = 2
 
-// sound reports whether a record is of a session that this release knows.
-func (s *session) sound() bool {
+// valid reports whether this release understands the record.
+func (s *session) valid() bool {
 	return s.V == event.Version && s.Guest == nil && !s.Link || s.V == guestVersion && s.Guest != nil
 }
 
-// proofOf is what a session has of a key: that of one key is that of no other.
+// proofOf derives the value that ties a session to its key.
 func proofOf(hash [sha256.Size]byte) [sha256.Size]byte {
 	return sha256.Sum256(append([]byte("wedsync session "), hash[:]...))
 }
 
-// OpenSessions loads the sessions and follows them until Close; ctx bounds the loading alone.
+// OpenSessions loads the sessions and watches for changes until Close. ctx limits only the initial load.
 func OpenSessions(ctx context.Context, cfg SessionConfig) (*Sessions, error) {
 	if cfg.Bucket == nil || cfg.Keys == nil {
 		return nil, errors.New("access: SessionConfig.Bucket or Keys is missing")
@@ -87,10 +89,10 @@ func OpenSessions(ctx context.Context, cfg SessionConfig) (*Sessions, error) {
 		cfg.Now = time.Now
 	}
 	watching, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	s := &Sessions{cfg: cfg, cancel: cancel, uses: make(chan used, 64), seen: newProgress(watching.Done())}
+	s := &Sessions{cfg: cfg, cancel: cancel, uses: make(chan sessionUse, 64), seen: newProgress(watching.Done())}
 	s.readers = s.seen.readers(cfg.Nodes, "access.sessions", cfg.Logger)
 	s.open.Store(&map[string]session{})
-	s.watch.Go(func() { s.note(watching) })
+	s.watch.Go(func() { s.recordUses(watching) })
 	if err := journal.Follow(ctx, watching, &s.watch, s.follow); err != nil {
 		s.Close()
 		return nil, fmt.Errorf("load sessions: %w", err)
@@ -98,14 +100,14 @@ func OpenSessions(ctx context.Context, cfg SessionConfig) (*Sessions, error) {
 	return s, nil
 }
 
-// Close stops following the log. It may be called twice.
+// Close stops watching the log. It is safe to call more than once.
 func (s *Sessions) Close() {
 	s.cancel()
 	s.watch.Wait()
 }
 
-// Begin begins a session for who has the key of that text, and returns its token. It fails as Keyring.Find does.
-// Any node that answers the others knows the session then.
+// Begin authenticates an API key, starts a session for it and returns the session token. It returns the same
+// errors as [Keyring.Find]. When it returns, all reachable nodes know the session.
 func (s *Sessions) Begin(ctx context.Context, text string) (token event.Secret, by *Caller, err error) {
 	if by, err = s.cfg.Keys.Find(text); err != nil {
 		return token, nil, err
@@ -115,7 +117,7 @@ func (s *Sessions) Begin(ctx context.Context, text string) (token event.Secret, 
 	return token, by, err
 }
 
-// begin stores a session for as long as one lasts, and returns its token.
+// begin sets a new session's expiry, stores it and returns its token.
 func (s *Sessions) begin(ctx context.Context, one session) (event.Secret, error) {
 	one.Ends = s.cfg.Now().Add(SessionAge).UTC()
 	if s.cfg.Idle > 0 && s.cfg.Idle < SessionAge {
@@ -140,16 +142,16 @@ func (s *Sessions) store(ctx context.Context, one session) (token event.Secret, 
 		return token, err
 	}
 	one.revision = revision
-	s.change(func(all map[string]session) { all[name] = one }) // the next request comes sooner than the watch
+	s.change(func(all map[string]session) { all[name] = one }) // the next request may arrive before the watch fires
 	s.readers.Await(ctx, "", revision)
 	return token, nil
 }
 
-// makeRoom ends a session of the same key, or of the same guest, where there are as many as there may be.
+// makeRoom ends one session of the same key or guest if it already has maxSessions.
 func (s *Sessions) makeRoom(ctx context.Context, next *session) error {
 	count, first, ends := 0, "", time.Time{}
 	for name, one := range *s.open.Load() {
-		if !one.like(next) {
+		if !one.sameIdentity(next) {
 			continue
 		}
 		if count++; count == 1 || one.Ends.Before(ends) {
@@ -162,11 +164,12 @@ func (s *Sessions) makeRoom(ctx context.Context, next *session) error {
 	return s.end(ctx, first)
 }
 
-// Find returns whose session the token is of. It fails with ErrUnknown where there is none or its key was revoked,
-// and with ErrExpired where the time of either is over.
+// Find returns the caller that a session token belongs to, and resets the idle timeout. It fails with
+// [ErrUnknown] if there is no such session or its key was revoked, and with [ErrExpired] if the session or
+// its key has expired.
 func (s *Sessions) Find(token string) (*Caller, error) { return s.find(token, s.use) }
 
-// Look is Find for what a page asks by itself, also where nobody sits before it: the session is not used by that.
+// Look is like Find, but does not reset the idle timeout. Use it for a page's automatic refreshes.
 func (s *Sessions) Look(token string) (*Caller, error) {
 	return s.find(token, func(string, session, time.Time) {})
 }
@@ -185,7 +188,7 @@ func (s *Sessions) find(token string, use func(string, session, time.Time)) (*Ca
 	return s.keyOf(&one)
 }
 
-// keyOf returns who has the key that the session was begun with.
+// keyOf returns the caller of the key that started the session.
 func (s *Sessions) keyOf(one *session) (*Caller, error) {
 	proof, err := hex.DecodeString(one.Proof)
 	if err != nil || len(proof) != sha256.Size {
@@ -194,7 +197,7 @@ func (s *Sessions) keyOf(one *session) (*Caller, error) {
 	return s.cfg.Keys.find(one.Key, [sha256.Size]byte(proof), proofOf)
 }
 
-// use has a session that ends when it is idle end later. The request does not wait for that.
+// use extends a session's idle timeout. The change is written to the log in the background.
 func (s *Sessions) use(name string, one session, now time.Time) {
 	ends := now.Add(s.cfg.Idle).UTC()
 	if ends.After(one.Until) {
@@ -210,24 +213,24 @@ func (s *Sessions) use(name string, one session, now time.Time) {
 		}
 	})
 	select {
-	case s.uses <- used{name, one}:
-	default: // the next use is noted
+	case s.uses <- sessionUse{name, one}:
+	default: // queue full; a later use will be recorded
 	}
 }
 
-// used is a session that ends later, as it is used.
-type used struct {
+// sessionUse is a session whose extended expiry must be written to the log.
+type sessionUse struct {
 	name string
 	session
 }
 
-// note tells the other nodes of sessions that are used, until ctx ends.
-func (s *Sessions) note(ctx context.Context) {
+// recordUses writes extended expiry times to the log, for the other nodes, until ctx is done.
+func (s *Sessions) recordUses(ctx context.Context) {
 	for {
 		select {
 		case u := <-s.uses:
 			data, err := json.Marshal(u.session)
-			if err == nil { // one that was ended meanwhile stays ended
+			if err == nil { // Update fails if the session was deleted, so it cannot revive one
 				_, err = s.cfg.Bucket.Update(ctx, sessionPrefix+u.name, data, u.revision)
 			}
 			if err != nil && !errors.Is(err, journal.ErrConflict) && ctx.Err() == nil {
@@ -239,7 +242,7 @@ func (s *Sessions) note(ctx context.Context) {
 	}
 }
 
-// End ends a session on every node. It is no error that there is none.
+// End ends a session on every node. It returns nil if the session does not exist.
 func (s *Sessions) End(ctx context.Context, token string) error {
 	name := nameOf(token)
 	if _, ok := (*s.open.Load())[name]; !ok {
@@ -261,14 +264,14 @@ func nameOf(token string) string {
 	return hex.EncodeToString(hash[:])
 }
 
-// follow runs the watch of the sessions.
+// follow watches the bucket for session changes.
 func (s *Sessions) follow(ctx context.Context, loaded func()) error {
 	first, ready, newest := map[string]session{}, false, uint64(0)
 	return s.cfg.Bucket.WatchKeys(ctx, sessionPrefix+">", func(c journal.Change) {
 		if newest = c.Revision; ready {
-			s.seen.reach(newest, func() { s.change(func(all map[string]session) { take(all, c) }) })
+			s.seen.reach(newest, func() { s.change(func(all map[string]session) { applyChange(all, c) }) })
 		} else {
-			take(first, c)
+			applyChange(first, c)
 		}
 	}, func() {
 		ready = true
@@ -277,11 +280,11 @@ func (s *Sessions) follow(ctx context.Context, loaded func()) error {
 	})
 }
 
-// take brings a change in. What cannot be read lets nobody in.
-func take(all map[string]session, c journal.Change) {
+// applyChange applies a bucket change to all. An unreadable record is treated as deleted.
+func applyChange(all map[string]session, c journal.Change) {
 	name := strings.TrimPrefix(c.Key, sessionPrefix)
 	var one session
-	if c.Deleted || json.Unmarshal(c.Data, &one) != nil || !one.sound() {
+	if c.Deleted || json.Unmarshal(c.Data, &one) != nil || !one.valid() {
 		delete(all, name)
 		return
 	}
@@ -289,7 +292,7 @@ func take(all map[string]session, c journal.Change) {
 	all[name] = one
 }
 
-// change replaces the sessions by what do makes of them, without those that are over.
+// change applies do to a copy of the sessions, removes the expired ones, and swaps the copy in.
 func (s *Sessions) change(do func(map[string]session)) {
 	for {
 		was := s.open.Load()

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// Source returns what says where a request comes from: the last address before the proxies that are trusted, as
-// X-Forwarded-For has them. Every record and every limit goes by it.
+// Source returns a function that finds a request's client address. The function follows X-Forwarded-For from
+// the right, past the trusted proxies. All audit records and per-address limits use this address.
 func Source(trusted []netip.Prefix) func(r *http.Request) netip.Addr {
 	return func(r *http.Request) netip.Addr {
 		host, _, err := net.SplitHostPort(r.RemoteAddr)
@@ -30,7 +30,8 @@ func Source(trusted []netip.Prefix) func(r *http.Request) netip.Addr {
 	}
 }
 
-// Loopback reports whether a host, with or without a port, is the machine itself: browsers need no TLS to trust it.
+// Loopback reports whether a host, with or without a port, is the local machine. Browsers trust such hosts
+// without TLS.
 func Loopback(host string) bool {
 	if h, _, err := net.SplitHostPort(host); err == nil {
 		host = h

@@ -13,14 +13,14 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// What is held in memory of all strangers together, and of those of one address.
+// Limits on the bytes buffered for unauthenticated senders, in total and per address.
 const (
 	maxStrange     = 64 << 20
 	maxStrangeEach = maxStrange / 4
 )
 
-// Strangers bounds what is held of requests and messages whose senders have not shown yet who they are: all share one
-// bound, whichever door they come to. It is safe for concurrent use.
+// Strangers limits the memory used by requests and messages whose senders have not authenticated yet. All
+// endpoints share one limit. It is safe for concurrent use.
 type Strangers struct {
 	source  func(*http.Request) netip.Addr
 	refused prometheus.Counter
@@ -30,7 +30,8 @@ type Strangers struct {
 	each map[netip.Addr]int
 }
 
-// NewStrangers returns a bound that goes by where requests come from; see Source. Its metrics go to reg, if there is one.
+// NewStrangers returns a limiter that uses source to find each request's address (see [Source]). It registers
+// its metrics with reg, unless reg is nil.
 func NewStrangers(source func(*http.Request) netip.Addr, reg prometheus.Registerer) (*Strangers, error) {
 	s := &Strangers{source: source, each: map[netip.Addr]int{}, refused: prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "wedsync_strangers_refused_total", Help: "Requests and connections rejected because too much data was buffered for unauthenticated senders.",
@@ -47,32 +48,32 @@ func NewStrangers(source func(*http.Request) netip.Addr, reg prometheus.Register
 	})))
 }
 
-// Receive has the request's body counted from now on, until its sender is Known.
+// Receive wraps the request's body so that the bytes read count toward the limit until [Stranger.Known] is called.
 func (s *Strangers) Receive(r *http.Request) *Stranger {
 	st := &Stranger{ReadCloser: r.Body, all: s, r: r}
 	r.Body = st
 	return st
 }
 
-// Stranger is the sender of a request, as its body.
+// Stranger is the body of a request whose sender has not authenticated yet.
 type Stranger struct {
 	io.ReadCloser
 	all *Strangers
 
 	// Guarded by all.mu.
-	r     *http.Request // nil: where it comes from is known
+	r     *http.Request // nil once from is set
 	from  netip.Addr
 	held  int
 	known bool
 }
 
-// StrangerOf returns who sent the request, or nil where nobody counts.
+// StrangerOf returns the request's Stranger, or nil if its body is not being counted.
 func StrangerOf(r *http.Request) *Stranger {
 	st, _ := r.Body.(*Stranger)
 	return st
 }
 
-// Read reads the body. It fails with a *problem.Problem where there is no room for more.
+// Read reads the body. It fails with a [*problem.Problem] if the limit is exceeded.
 func (st *Stranger) Read(p []byte) (int, error) {
 	n, err := st.ReadCloser.Read(p)
 	if refused := st.Take(n); refused != nil {
@@ -81,7 +82,7 @@ func (st *Stranger) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Take counts bytes that are about to be held. It fails with a *problem.Problem where there is no room for them.
+// Take reserves n bytes. It fails with a [*problem.Problem] if that would exceed the limit.
 func (st *Stranger) Take(n int) error {
 	if st == nil {
 		return nil
@@ -105,7 +106,8 @@ func (st *Stranger) Take(n int) error {
 	return nil
 }
 
-// Known gives back what was counted and counts no more: the sender has shown who it is, or nothing of it is held.
+// Known releases the reserved bytes and stops counting. Call it when the sender has authenticated, or when
+// its data is no longer in memory.
 func (st *Stranger) Known() {
 	if st == nil {
 		return

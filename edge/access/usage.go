@@ -10,20 +10,20 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// usedSuffix ends the keys of the bucket under which the nodes note when an API key was last used.
+// usedSuffix ends the bucket key that stores when an API key was last used.
 const usedSuffix = ".used"
 
-// usedEvery is how exactly that is known: a key that is used all the time is noted once in it.
+// usedEvery is the resolution of the last-used time. A busy key causes one write per interval.
 const usedEvery = time.Minute
 
-// maxNotes is how many uses wait to be noted. What comes on top is dropped: the key's next use in another
-// minute is noted instead.
+// maxNotes is the size of the queue of uses to record. If it is full, a use is dropped, and the key's next
+// use in a later minute is recorded instead.
 const maxNotes = 256
 
 // usage is when a key was last used, as far as this node knows.
-type usage struct{ seconds atomic.Int64 } // since 1970, rounded down to usedEvery; 0: never
+type usage struct{ seconds atomic.Int64 } // Unix time, rounded down to usedEvery; 0 if never used
 
-// at returns the time, zero for never.
+// at returns the time of the last use, or the zero time if there was none.
 func (u *usage) at() time.Time {
 	if s := u.seconds.Load(); s > 0 {
 		return time.Unix(s, 0).UTC()
@@ -31,7 +31,7 @@ func (u *usage) at() time.Time {
 	return time.Time{}
 }
 
-// raise reports whether the time is later than what was known.
+// raise advances the last-used time, and reports whether it changed.
 func (u *usage) raise(to time.Time) bool {
 	s := to.Truncate(usedEvery).Unix()
 	for {
@@ -45,52 +45,52 @@ func (u *usage) raise(to time.Time) bool {
 	}
 }
 
-// usedRecord is a use as the bucket has it.
+// usedRecord is the last-used time as stored in the bucket.
 type usedRecord struct {
 	V  int       `json:"v"`
 	At time.Time `json:"at"`
 }
 
-// use notes that a key is used now. It costs nothing but for the first time in a minute, and never waits.
-func (r *Keyring) use(k *held, now time.Time) {
+// use records that a key is being used. It never blocks, and queues a write only for the first use in each minute.
+func (r *Keyring) use(k *cachedKey, now time.Time) {
 	if !k.used.raise(now) {
 		return
 	}
 	select {
 	case r.notes <- k:
 	default:
-		r.unnoted.Inc()
+		r.droppedUses.Inc()
 	}
 }
 
-// note writes uses to the log until ctx ends.
-func (r *Keyring) note(ctx context.Context) {
+// recordUses writes queued uses to the log until ctx is done.
+func (r *Keyring) recordUses(ctx context.Context) {
 	for {
 		select {
 		case k := <-r.notes:
-			r.noteOne(ctx, k)
+			r.recordUse(ctx, k)
 		case <-ctx.Done():
 			return
 		}
 	}
 }
 
-func (r *Keyring) noteOne(ctx context.Context, k *held) {
-	if (*r.held.Load())[k.key.ID] == nil {
-		return // revoked meanwhile
+func (r *Keyring) recordUse(ctx context.Context, k *cachedKey) {
+	if (*r.cache.Load())[k.key.ID] == nil {
+		return // revoked in the meantime
 	}
 	data, err := json.Marshal(usedRecord{event.Version, k.used.at()})
 	if err == nil {
 		_, err = r.cfg.Bucket.Put(ctx, recordPrefix+k.key.ID+usedSuffix, data)
 	}
 	if err != nil && ctx.Err() == nil {
-		r.unnoted.Inc()
+		r.droppedUses.Inc()
 		r.cfg.Logger.Warn().Err(err).Str("key", k.key.ID).Msg("cannot store the time an API key was last used")
 	}
 }
 
-// takeUse brings in what a node has noted. What cannot be read, or is of a key that is gone, says nothing.
-func (r *Keyring) takeUse(all map[string]*held, key string, data []byte) {
+// applyUse applies a last-used record from the bucket. It ignores unreadable records and deleted keys.
+func (r *Keyring) applyUse(all map[string]*cachedKey, key string, data []byte) {
 	k := all[strings.TrimSuffix(strings.TrimPrefix(key, recordPrefix), usedSuffix)]
 	var u usedRecord
 	if k == nil || json.Unmarshal(data, &u) != nil || u.V != event.Version {

@@ -12,35 +12,35 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// follow runs the watch of the keys.
+// follow watches the bucket for key changes.
 func (r *Keyring) follow(ctx context.Context, loaded func()) error {
-	first, ready, newest := map[string]*held{}, false, uint64(0)
+	first, ready, newest := map[string]*cachedKey{}, false, uint64(0)
 	return r.cfg.Bucket.WatchKeys(ctx, recordPrefix+">", func(c journal.Change) {
 		if strings.HasSuffix(c.Key, usedSuffix) {
 			if ready {
-				r.takeUse(*r.held.Load(), c.Key, c.Data)
+				r.applyUse(*r.cache.Load(), c.Key, c.Data)
 			} else {
-				r.takeUse(first, c.Key, c.Data)
+				r.applyUse(first, c.Key, c.Data)
 			}
 			return
 		}
 		all := first
 		if ready {
-			all = maps.Clone(*r.held.Load())
+			all = maps.Clone(*r.cache.Load())
 		}
-		r.take(all, c)
+		r.applyChange(all, c)
 		if newest = c.Revision; ready {
-			r.seen.reach(newest, func() { r.held.Store(&all) })
+			r.seen.reach(newest, func() { r.cache.Store(&all) })
 		}
 	}, func() {
 		ready = true
-		r.seen.reach(newest, func() { r.held.Store(&first) })
+		r.seen.reach(newest, func() { r.cache.Store(&first) })
 		loaded()
 	})
 }
 
-// take brings a change in. A key that cannot be read lets nobody in.
-func (r *Keyring) take(all map[string]*held, c journal.Change) {
+// applyChange applies a bucket change to all. An unreadable key is treated as deleted.
+func (r *Keyring) applyChange(all map[string]*cachedKey, c journal.Change) {
 	id := strings.TrimPrefix(c.Key, recordPrefix)
 	was := all[id]
 	delete(all, id)
@@ -58,7 +58,7 @@ func (r *Keyring) take(all map[string]*held, c journal.Change) {
 	all[id] = k
 }
 
-// progress is how far a watch has come.
+// progress tracks the latest bucket revision that a watch has applied.
 type progress struct {
 	closed <-chan struct{}
 
@@ -71,7 +71,7 @@ func newProgress(closed <-chan struct{}) *progress {
 	return &progress{closed: closed, changed: make(chan struct{})}
 }
 
-// reach notes that the watch has come to a revision, once apply has taken it in.
+// reach calls apply, records the revision and wakes the waiters.
 func (p *progress) reach(revision uint64, apply func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -81,7 +81,7 @@ func (p *progress) reach(revision uint64, apply func()) {
 	p.changed = make(chan struct{})
 }
 
-// await waits until done, and returns which revision the watch has come to then.
+// await waits until done returns true, and returns the revision at that point.
 func (p *progress) await(ctx context.Context, done func(revision uint64) bool) (uint64, error) {
 	for {
 		p.mu.Lock()
@@ -100,7 +100,7 @@ func (p *progress) await(ctx context.Context, done func(revision uint64) bool) (
 	}
 }
 
-// readers are the nodes that follow the same bucket.
+// readers returns a handle for waiting on the other nodes that watch the same bucket.
 func (p *progress) readers(nodes journal.Nodes, kind string, log zerolog.Logger) *journal.Readers {
 	return journal.NewReaders(nodes, kind, log, func(ctx context.Context, _ string, revision uint64) error {
 		_, err := p.await(ctx, func(at uint64) bool { return at >= revision })

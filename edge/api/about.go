@@ -36,7 +36,7 @@ func (a *API) routeAbout(h huma.API) {
 	}, a.vendors)
 	handle(h, huma.Operation{
 		OperationID: "problems", Method: http.MethodGet, Path: "/api/problems", Tags: tags, Summary: "List error codes",
-		Security: free(),
+		Security: public(),
 	}, problems)
 }
 

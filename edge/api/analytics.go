@@ -21,7 +21,7 @@ type sloInput struct {
 	Limit int    `query:"limit" minimum:"-1" maximum:"1000" doc:"The maximum number of groups. Those with the least error budget left are returned. -1 returns all. Default: 100 when grouped by wedding, otherwise all."`
 }
 
-// worstWeddings are as many as somebody reads, where nobody says how many; a season has tens of thousands.
+// worstWeddings is the default limit for reports by wedding. A season has tens of thousands of weddings.
 const worstWeddings = 100
 
 type seriesInput struct {
@@ -51,7 +51,7 @@ func (a *API) routeAnalytics(h huma.API) {
 	}, a.summary)
 }
 
-// store returns the analytics, or the problem that there are none.
+// store returns the analytics store, or a problem if there is none.
 func (a *API) store() (Analytics, error) {
 	if s := a.cfg.Analytics(); s != nil {
 		return s, nil
@@ -82,26 +82,26 @@ func (a *API) slo(ctx context.Context, in *sloInput) (*body[analytics.SLOReport]
 	}
 	report, err := s.SLO(ctx, q)
 	if err != nil {
-		if ctx.Err() == nil && !a.numbersAway.Swap(true) {
+		if ctx.Err() == nil && !a.analyticsDown.Swap(true) {
 			a.cfg.Logger.Warn().Err(err).Msg("SLO query to ClickHouse failed; using the last hour's live counts until it recovers")
 		}
 		return a.sloLive(ctx, q, problem.AnalyticsFailed, "ClickHouse did not respond")
 	}
-	if a.numbersAway.Swap(false) {
+	if a.analyticsDown.Swap(false) {
 		a.cfg.Logger.Info().Msg("SLO queries to ClickHouse have recovered")
 	}
 	return &body[analytics.SLOReport]{report}, nil
 }
 
-// sloQuery is about what the caller reaches.
+// sloQuery builds an SLO query that is limited to the integrations that the caller can access.
 func (a *API) sloQuery(ctx context.Context, by, since string) (q analytics.SLOQuery, err error) {
 	q = analytics.SLOQuery{By: analytics.Dimension(by), Now: a.cfg.Now().UTC()}
 	if q.By != analytics.ByIntegration {
-		if err := allOwners(ctx, "by="+by+" covers all owners (use by=integration)"); err != nil {
+		if err := requireAllOwners(ctx, "by="+by+" covers all owners (use by=integration)"); err != nil {
 			return q, err
 		}
 	}
-	q.Among = a.own(callerOf(ctx))
+	q.Among = a.accessibleIDs(callerOf(ctx))
 	if q.Since, err = a.since("since", since); err != nil {
 		return q, err
 	}
@@ -155,7 +155,8 @@ func (a *API) summary(ctx context.Context, in *summaryInput) (*body[summary], er
 	return &body[summary]{summary{since, items}}, nil
 }
 
-// since reads a time or a duration before now, of the field of that name; "" is the zero time.
+// since parses an RFC 3339 time or a duration before now. It returns the zero time for "". The field name is
+// used in errors.
 func (a *API) since(field, text string) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil

@@ -15,21 +15,21 @@ import (
 // API serves /api. It is safe for concurrent use.
 type API struct {
 	cfg    Config
-	limits ingest.Limits // of a publish body
+	limits ingest.Limits // for the body of a publish request
 
-	insecure *access.Caller // who everybody is where Insecure says so
+	insecure *access.Caller // the identity of every caller if Config.Insecure is set
 
 	operations map[string]*huma.Operation // by id; written by Mount
 
-	wrongKeys wrongKeys
-	waits     waitingBook
-	told      toldBook
-	spells    spells
+	wrongKeys    wrongKeys
+	pending      pendingCache
+	mentions     mentionCache
+	failureTimes failureTimes
 
-	numbersAway atomic.Bool // ClickHouse did not answer last; it has been logged
+	analyticsDown atomic.Bool // the last SLO query to ClickHouse failed, and that was logged
 }
 
-// New returns the API, or an error that names what is wrong with the configuration.
+// New returns the API. It fails if the configuration is invalid.
 func New(cfg Config) (*API, error) {
 	cfg = cfg.WithDefaults()
 	if err := cfg.Validate(); err != nil {
@@ -38,9 +38,9 @@ func New(cfg Config) (*API, error) {
 	return &API{cfg: cfg, limits: ingest.Limits{}.Around(), insecure: access.Everybody("insecure"), operations: map[string]*huma.Operation{}}, nil
 }
 
-// Mount puts the API into the mux.
+// Mount registers the API's routes on mux.
 func (a *API) Mount(mux *http.ServeMux) {
-	h := huma.NewAPI(config(a.cfg.Version), doors{mux, a, map[string]*fork{}})
+	h := huma.NewAPI(config(a.cfg.Version), authMux{mux, a, map[string]*fork{}})
 	a.routeChannels(h)
 	a.routeListeners(h)
 	a.routeIntegrations(h)
@@ -73,7 +73,7 @@ func (a *API) Mount(mux *http.ServeMux) {
 	document(h.OpenAPI())
 }
 
-// handle registers an operation whose errors are told by problemOf.
+// handle registers an operation and converts its errors with problemOf.
 func handle[I, O any](h huma.API, op huma.Operation, f func(context.Context, *I) (*O, error)) {
 	op.Responses = map[string]*huma.Response{"default": problemResponse(h.OpenAPI())}
 	if writes(&op) {
@@ -88,10 +88,10 @@ func handle[I, O any](h huma.API, op huma.Operation, f func(context.Context, *I)
 	})
 }
 
-// body is an answer with a body.
+// body is a response with a body.
 type body[T any] struct{ Body T }
 
-// tagged is one with the ETag of what it shows.
+// tagged is a response with a body and its ETag.
 type tagged[T any] struct {
 	ETag string `header:"ETag"`
 	Body T

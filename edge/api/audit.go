@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Paging is the part of what was found that is wanted. It is exported as huma sees nothing else.
+// Paging selects a time range and a page of results. It is exported because huma ignores unexported embedded types.
 type Paging struct {
 	Since string `query:"since" doc:"An RFC 3339 time, or a duration before now, such as 24h or 7d. Default: all stored data."`
 	Until string `query:"until" doc:"The end of the period, in the same format as since. Default: now."`
@@ -30,13 +30,13 @@ type auditInput struct {
 func (a *API) routeAudit(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "find-audit", Method: http.MethodGet, Path: "/api/audit", Tags: []string{"audit"}, Security: needs(access.AuditRead),
-		Summary: "Search the audit log, newest first", Description: lagging + " Not available to API keys that are restricted to some channels and have no owner.",
+		Summary: "Search the audit log, newest first", Description: lagNote + " Not available to API keys that are restricted to some channels and have no owner.",
 	}, a.findAudit)
 }
 
-const lagging = "The data comes from ClickHouse and may lag by a second or two."
+const lagNote = "The data comes from ClickHouse and may lag by a second or two."
 
-// pageOf reads where a page begins and ends.
+// pageOf parses the time range, cursor and limit.
 func (a *API) pageOf(in Paging) (p analytics.Page, err error) {
 	p.Limit = in.Limit
 	if p.Since, err = a.since("since", in.Since); err != nil {
@@ -52,8 +52,8 @@ func (a *API) pageOf(in Paging) (p analytics.Page, err error) {
 }
 
 func (a *API) findAudit(ctx context.Context, in *auditInput) (*body[page[analytics.AuditRow]], error) {
-	if callerOf(ctx).SomeChannels() { // records have an owner, and no channel
-		return nil, allOwners(ctx, "the audit log covers all channels")
+	if callerOf(ctx).SomeChannels() { // audit records have an owner but no channel
+		return nil, requireAllOwners(ctx, "the audit log covers all channels")
 	}
 	s, err := a.store()
 	if err != nil {

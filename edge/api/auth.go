@@ -15,8 +15,8 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// An operation says who may call it in its Security: needs(scope), needs() for every key, or free().
-// One that does not say it cannot be served.
+// Every operation must set Security: needs(scope) requires a scope, needs() accepts any API key, and public()
+// requires no key. Registering an operation without Security panics.
 
 const securityScheme = "key"
 
@@ -28,31 +28,31 @@ func needs(scopes ...access.Scope) []map[string][]string {
 	return []map[string][]string{{securityScheme: list}}
 }
 
-func free() []map[string][]string { return []map[string][]string{} }
+func public() []map[string][]string { return []map[string][]string{} }
 
-// doors is the mux as huma sees it: each operation is served behind the check of its key.
-type doors struct {
+// authMux adapts the mux for huma, and puts each operation behind its API key check.
+type authMux struct {
 	*http.ServeMux
 	api   *API
 	forks map[string]*fork // by method
 }
 
-// Handle serves an operation.
-func (d doors) Handle(op *huma.Operation, h func(huma.Context)) {
-	op.BodyReadTimeout = -1 // readable has read the body: this would end what is done with it after that time
+// Handle registers an operation.
+func (d authMux) Handle(op *huma.Operation, h func(huma.Context)) {
+	op.BodyReadTimeout = -1 // prepareBody has read the body; huma's deadline would cancel a slow handler
 	serve := func(w http.ResponseWriter, r *http.Request) {
-		if err := readable(w, r, op); err != nil {
+		if err := prepareBody(w, r, op); err != nil {
 			problem.Write(w, r, err)
 			return
 		}
 		h(humago.NewContext(op, r, w))
 	}
 	switch path := op.Path; {
-	case path == openAPIPath+"-3.0.json", path == openAPIPath+"-3.0.yaml": // one version is enough
+	case path == openAPIPath+"-3.0.json", path == openAPIPath+"-3.0.yaml": // serve only OpenAPI 3.1
 		return
 	case path == openAPIPath+".json", path == openAPIPath+".yaml":
 	case op.Security == nil:
-		panic("api: the operation " + op.OperationID + " has no Security; set it with needs or free")
+		panic("api: the operation " + op.OperationID + " has no Security; set it with needs or public")
 	case len(op.Security) > 0:
 		serve = d.api.guarded(op, serve)
 		d.api.operations[op.OperationID] = op
@@ -62,7 +62,7 @@ func (d doors) Handle(op *huma.Operation, h func(huma.Context)) {
 	}
 }
 
-// caller is who makes a request.
+// caller is the identity and address behind a request.
 type caller struct {
 	*access.Caller
 	from netip.Addr
@@ -70,7 +70,7 @@ type caller struct {
 
 type callerKey struct{}
 
-// callerOf returns who makes the request: of one that came past no guard, somebody who may do nothing.
+// callerOf returns the request's caller. If the request was not authenticated, the caller has no permissions.
 func callerOf(ctx context.Context) caller {
 	if c, ok := ctx.Value(callerKey{}).(caller); ok {
 		return c
@@ -78,7 +78,7 @@ func callerOf(ctx context.Context) caller {
 	return caller{Caller: access.Nobody()}
 }
 
-// authenticate returns whose key the request shows.
+// authenticate returns the caller for the request's API key.
 func (a *API) authenticate(r *http.Request) (*access.Caller, error) {
 	if a.cfg.Insecure {
 		return a.insecure, nil
@@ -102,18 +102,18 @@ func allow(c *access.Caller, s access.Scope) error {
 	return problem.New(problem.ScopeMissing, "the scope %s is required; the API key has %s", s, c.Scopes())
 }
 
-// maxWork is how long a request of a guarded handler may take, where the operation's Metadata has no
-// other time under takes.
+// maxWork is the default timeout of an authenticated request. An operation can override it with timeoutKey in
+// its Metadata.
 const (
-	maxWork = 20 * time.Second
-	takes   = "takes"
+	maxWork    = 20 * time.Second
+	timeoutKey = "takes"
 )
 
-// guarded lets in who shows a key with the operation's scope, and notes who it is.
+// guarded wraps h so that it requires an API key with the operation's scopes, and puts the caller in the context.
 func (a *API) guarded(op *huma.Operation, h http.HandlerFunc) http.HandlerFunc {
 	scopes := op.Security[0][securityScheme]
 	once := writes(op)
-	limit, long := op.Metadata[takes].(time.Duration)
+	limit, long := op.Metadata[timeoutKey].(time.Duration)
 	if !long {
 		limit = maxWork
 	}
@@ -125,7 +125,7 @@ func (a *API) guarded(op *huma.Operation, h http.HandlerFunc) http.HandlerFunc {
 		}
 		access.StrangerOf(r).Known()
 		if long {
-			_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(limit)) // else the server's own
+			_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(limit)) // on error, the server's timeout applies
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), limit)
 		defer cancel()
@@ -146,7 +146,8 @@ func (a *API) guarded(op *huma.Operation, h http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-// audit records what the caller did, or was refused, for whoever it belonged to; nobody's is the caller's.
+// audit records an action or a rejected attempt. The record belongs to owner or, if that is empty, to the
+// caller's owner.
 func (a *API) audit(ctx context.Context, owner map[string]string, action, target, detail string, err error) {
 	c := callerOf(ctx)
 	if len(owner) == 0 {

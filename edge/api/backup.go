@@ -15,16 +15,16 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 )
 
-// backupTakes bounds a backup: all of the log goes over the connection.
-const backupTakes = 12 * time.Hour
+// backupTimeout is long because a backup sends the whole log over the connection.
+const backupTimeout = 12 * time.Hour
 
-// backupProblem is the part that says why a backup was cut short.
+// backupProblem is the name of the part that explains why a backup failed.
 const backupProblem = "problem.json"
 
 func (a *API) routeBackup(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "backup-log", Method: http.MethodGet, Path: "/api/log/backup", Tags: []string{"about"}, Security: needs(access.Admin),
-		Summary: "Download a backup of the log while the node is running", Metadata: map[string]any{takes: backupTakes},
+		Summary: "Download a backup of the log while the node is running", Metadata: map[string]any{timeoutKey: backupTimeout},
 		Description: "Returns multipart/mixed with one part per file. The last part is manifest.json. If the backup fails, the last part is " +
 			backupProblem + `, which describes the error. "wedsync log backup" saves the parts to a directory. Secrets stay encrypted.`,
 	}, a.backupLog)
@@ -41,7 +41,7 @@ func (a *API) backupLog(ctx context.Context, _ *struct{}) (*huma.StreamResponse,
 		a.audit(ctx, nil, "log.backup", a.cfg.Node, "", err)
 		if err != nil {
 			if w, partErr := part(backupProblem); partErr == nil {
-				_ = json.NewEncoder(w).Encode(problemOf(err)) // the connection may be what failed
+				_ = json.NewEncoder(w).Encode(problemOf(err)) // best effort: the connection may be broken
 			}
 		}
 		_ = out.Close()

@@ -13,16 +13,16 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// bodyTimeout is how long a body may take to come.
+// bodyTimeout is the time limit for receiving a request body.
 const bodyTimeout = 5 * time.Second
 
-// readable has an operation's body in UTF-8 without a byte-order mark, or returns a problem: read further, a legacy
-// code page would put other characters into what is stored.
-func readable(w http.ResponseWriter, r *http.Request, op *huma.Operation) error {
+// prepareBody reads an operation's body and strips any byte-order mark. It returns a problem if the body is
+// not UTF-8, because text in a legacy encoding would be stored with the wrong characters.
+func prepareBody(w http.ResponseWriter, r *http.Request, op *huma.Operation) error {
 	if op.RequestBody == nil || r.Body == nil {
 		return nil
 	}
-	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTimeout)) // else the server's own
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTimeout)) // on error, the server's timeout applies
 	raw, err := problem.ReadBody(w, r, op.MaxBodyBytes)
 	if err != nil {
 		return err

@@ -27,10 +27,10 @@ type history struct {
 
 type logged struct {
 	Seq   uint64          `json:"seq"`
-	Event json.RawMessage `json:"event"` // as it stands in the log
+	Event json.RawMessage `json:"event"` // exactly as stored in the log
 }
 
-// TransformSchema has the document say what the event looks like.
+// TransformSchema gives the raw event field its schema in the OpenAPI document.
 func (logged) TransformSchema(r huma.Registry, s *huma.Schema) *huma.Schema {
 	s.Properties["event"] = r.Schema(reflect.TypeFor[event.Event](), true, "")
 	return s
@@ -52,7 +52,7 @@ func (a *API) history(ctx context.Context, in *historyInput) (*body[history], er
 	}
 	read := a.lastOf
 	if in.After > 0 {
-		read = a.behind
+		read = a.eventsAfter
 	}
 	entries, more, err := read(ctx, in)
 	if err != nil {
@@ -68,14 +68,14 @@ func (a *API) history(ctx context.Context, in *historyInput) (*body[history], er
 	return &body[history]{out}, nil
 }
 
-// maxHistoryBytes is how many bytes of events one answer has, about: fewer events are told then.
+// maxHistoryBytes is the approximate size limit of the events in one response.
 const maxHistoryBytes = 4 << 20
 
-// historyPage is how many events are read at once.
+// historyPage is the number of events per read.
 const historyPage = 32
 
-// behind reads the events behind a sequence; more tells that others may follow.
-func (a *API) behind(ctx context.Context, in *historyInput) (entries []journal.Entry, more bool, err error) {
+// eventsAfter reads the events after a sequence number. more reports whether further events may exist.
+func (a *API) eventsAfter(ctx context.Context, in *historyInput) (entries []journal.Entry, more bool, err error) {
 	for after := in.After; len(entries) < in.Limit && bytesOf(entries) < maxHistoryBytes; after = entries[len(entries)-1].Seq {
 		limit := min(historyPage, in.Limit-len(entries))
 		page, err := a.cfg.History.History(ctx, in.Name, after, limit)
@@ -90,13 +90,14 @@ func (a *API) behind(ctx context.Context, in *historyInput) (entries []journal.E
 	return entries, true, nil
 }
 
-// lastOf reads a channel's last events.
+// lastOf reads a channel's newest events.
 func (a *API) lastOf(ctx context.Context, in *historyInput) (entries []journal.Entry, more bool, err error) {
 	entries, err = newest(in.Limit, func(limit int) ([]journal.Entry, error) { return a.cfg.History.HistoryLast(ctx, in.Name, limit) })
 	return entries, false, err
 }
 
-// newest reads the last events: as many as there are bytes for, by the size of the very last ones.
+// newest reads the newest events, up to limit and about maxHistoryBytes. It estimates how many fit from the
+// size of the newest page.
 func newest(limit int, last func(limit int) ([]journal.Entry, error)) ([]journal.Entry, error) {
 	entries, err := last(min(historyPage, limit))
 	if size := bytesOf(entries); err == nil && limit > historyPage && len(entries) == historyPage && size < maxHistoryBytes {

@@ -19,7 +19,7 @@ type checkInput struct {
 	}
 }
 
-// refused is what would not be taken, and why.
+// refused is an integration or mapping that would be rejected, with the reason.
 type refused struct {
 	Kind   string          `json:"kind" enum:"integration,mapping"`
 	ID     string          `json:"id"`
@@ -64,7 +64,7 @@ func (a *API) checkConfiguration(ctx context.Context, in *checkInput) (*body[che
 	return &body[checkReport]{out}, nil
 }
 
-// checkIntegration returns the error that put-integration and set-secrets would be answered.
+// checkIntegration returns the error that put-integration and set-secrets would return.
 func (a *API) checkIntegration(ctx context.Context, in event.Integration, secrets map[string]event.Secret) error {
 	c := callerOf(ctx)
 	if err := allow(c.Caller, access.IntegrationsWrite); err != nil {
@@ -84,7 +84,7 @@ func (a *API) checkIntegration(ctx context.Context, in event.Integration, secret
 	return a.cfg.Mappings.Check(in, secrets)
 }
 
-// mayPut returns what keeps the caller from putting an integration under an id.
+// mayPut returns an error if the caller cannot store an integration under the id.
 func (a *API) mayPut(ctx context.Context, id string) error {
 	var revision uint64
 	if err := checkPut(id, id, "", &revision); err != nil {
@@ -98,7 +98,7 @@ func (a *API) mayPut(ctx context.Context, id string) error {
 	return err
 }
 
-// checkMapping returns the error that put-mapping would be answered once the integrations are there.
+// checkMapping returns the error that put-mapping would return if the integrations in beside were stored.
 func (a *API) checkMapping(ctx context.Context, m event.Mapping, beside []event.Integration) error {
 	c := callerOf(ctx)
 	if err := allow(c.Caller, access.MappingsWrite); err != nil {

@@ -44,7 +44,7 @@ func (a *API) routeClusterKeys(h huma.API) {
 func (a *API) clusterKeys(ctx context.Context, _ *struct{}) (*body[page[cluster.NodeKeys]], error) {
 	return a.onClusterKeys(func(keys ClusterKeys) ([]cluster.NodeKeys, error) {
 		nodes, err := keys.List(ctx)
-		if _, ok := errors.AsType[*cluster.UnevenError](err); ok { // those that do not answer show by having none
+		if _, ok := errors.AsType[*cluster.UnevenError](err); ok { // nodes that did not respond are listed without keys
 			err = nil
 		}
 		return nodes, err
@@ -63,16 +63,16 @@ func (a *API) addClusterKey(ctx context.Context, in *addClusterKeyInput) (_ *bod
 }
 
 func (a *API) useClusterKey(ctx context.Context, in *clusterKeyInput) (_ *body[page[cluster.NodeKeys]], err error) {
-	defer func() { a.audit(ctx, nil, "cluster_key.use", cutText(in.ID, 100), "", err) }()
+	defer func() { a.audit(ctx, nil, "cluster_key.use", truncate(in.ID, 100), "", err) }()
 	return a.onClusterKeys(func(keys ClusterKeys) ([]cluster.NodeKeys, error) { return keys.Use(ctx, in.ID) })
 }
 
 func (a *API) removeClusterKey(ctx context.Context, in *clusterKeyInput) (_ *body[page[cluster.NodeKeys]], err error) {
-	defer func() { a.audit(ctx, nil, "cluster_key.remove", cutText(in.ID, 100), "", err) }()
+	defer func() { a.audit(ctx, nil, "cluster_key.remove", truncate(in.ID, 100), "", err) }()
 	return a.onClusterKeys(func(keys ClusterKeys) ([]cluster.NodeKeys, error) { return keys.Remove(ctx, in.ID) })
 }
 
-// onClusterKeys does it, and says what its error means.
+// onClusterKeys runs a cluster key operation and converts its error to a problem.
 func (a *API) onClusterKeys(do func(ClusterKeys) ([]cluster.NodeKeys, error)) (*body[page[cluster.NodeKeys]], error) {
 	if a.cfg.ClusterKeys == nil {
 		return nil, problem.New(problem.NodeAlone, "node %s is not part of a cluster, so it has no cluster key", a.cfg.Node)

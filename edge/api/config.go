@@ -23,15 +23,15 @@ import (
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
-// The backends, as the node has them. All are safe for concurrent use.
+// The API's dependencies. Implementations must be safe for concurrent use.
 type (
-	// Publisher takes events in; *ingest.Ingest is one.
+	// Publisher accepts events. [*ingest.Ingest] implements it.
 	Publisher interface {
 		Publish(ctx context.Context, d ingest.Draft) (ingest.Receipt, error)
 		PublishAll(ctx context.Context, all []ingest.Broadcast) []ingest.Outcome
 		Prepare(d ingest.Draft) (*event.Event, error)
 	}
-	// History reads the event log; *journal.Journal is one.
+	// History reads the event log. [*journal.Journal] implements it.
 	History interface {
 		Epoch() string
 		History(ctx context.Context, channel string, after uint64, limit int) ([]journal.Entry, error)
@@ -42,53 +42,53 @@ type (
 		LogNodes
 		Backups
 	}
-	// Backups copy the log into files, the manifest as the last.
+	// Backups copies the log into files. The manifest is written last.
 	Backups interface {
 		Backup(ctx context.Context, online bool, create func(file string) (io.Writer, error), told func(journal.Progress)) error
 	}
-	// LogNodes are the nodes that hold the log.
+	// LogNodes lists and removes the nodes that store the log.
 	LogNodes interface {
 		Shards() int
 		CoreNodes(ctx context.Context) ([]journal.CoreNode, error)
 		RemovePeer(ctx context.Context, name string) error
 	}
-	// ClusterKeys are the keys that nodes share, on all nodes; *cluster.Rotation is one.
+	// ClusterKeys manages the shared cluster keys on all nodes. [*cluster.Rotation] implements it.
 	ClusterKeys interface {
 		List(ctx context.Context) ([]cluster.NodeKeys, error)
 		Add(ctx context.Context, k cluster.Key) ([]cluster.NodeKeys, error)
 		Use(ctx context.Context, id string) ([]cluster.NodeKeys, error)
 		Remove(ctx context.Context, id string) ([]cluster.NodeKeys, error)
 	}
-	// Members are the nodes; *cluster.Gossip is one, and *cluster.Solo.
+	// Members lists the cluster's nodes. [*cluster.Gossip] and [*cluster.Solo] implement it.
 	Members interface{ View() *cluster.View }
-	// Clients are those that listen; *ws.Server has them.
+	// Clients manages connected clients. The node implements it on top of *ws.Server.
 	Clients interface {
 		Present(ctx context.Context, channel string) (event.Presence, error)
 		Token(user, channel string, lasts time.Duration) (event.Secret, error)
 		Disconnect(ctx context.Context, user string, mayReturn bool) (ended int, err error)
 		Revoke(ctx context.Context, user string) error
 	}
-	// Events are read by their place in the log, and over channels, and so are the deliveries that wait.
+	// Events reads events by sequence number or channel pattern, and lists pending deliveries.
 	Events interface {
 		EventAt(ctx context.Context, seq uint64) (*event.Event, error)
 		HistoryOf(ctx context.Context, pattern string, limit int) ([]journal.Entry, error)
 		HistoryFrom(ctx context.Context, pattern string, after uint64, limit int) ([]journal.Entry, error)
 		Waiting(ctx context.Context, after uint64, limit int) ([]journal.Parked, error)
 	}
-	// Dead keeps the dead letters; *journal.Journal is one.
+	// Dead stores dead letters. [*journal.Journal] implements it.
 	Dead interface {
 		DeadLetters(ctx context.Context, q journal.DeadQuery) ([]journal.StoredDeadLetter, error)
 		DeadLetter(ctx context.Context, seq uint64) (*journal.StoredDeadLetter, error)
 		RemoveDeadLetter(ctx context.Context, seq uint64) error
 	}
-	// Integrations are stored in the registry; *registry.Registry is one.
+	// Integrations stores integrations. [*registry.Registry] implements it.
 	Integrations interface {
 		Lookup(id string) (*registry.Entry, bool)
 		Integrations() []event.Integration
 		Put(ctx context.Context, in event.Integration) (event.Integration, error)
 		Delete(ctx context.Context, id string) error
 	}
-	// Controls change integrations in part; *registry.Registry is one.
+	// Controls changes an integration's secrets and pause state. [*registry.Registry] implements it.
 	Controls interface {
 		SetSecrets(ctx context.Context, id string, values map[string]event.Secret) error
 		RetireSecrets(ctx context.Context, id string) error
@@ -97,7 +97,7 @@ type (
 		Pause(ctx context.Context, id string, p event.Pause) error
 		Resume(ctx context.Context, id string) error
 	}
-	// Mappings are stored in the registry; *registry.Registry is one.
+	// Mappings stores mappings. [*registry.Registry] implements it.
 	Mappings interface {
 		Mappings() []event.Mapping
 		PutMapping(ctx context.Context, m event.Mapping) (event.Mapping, error)
@@ -105,13 +105,13 @@ type (
 		Unreachable(m *event.Mapping) []*event.FieldError
 		Checks
 	}
-	// Checks tell what would be refused, and store nothing.
+	// Checks validates integrations and mappings without storing them.
 	Checks interface {
 		Check(in event.Integration, secrets map[string]event.Secret) error
 		CheckAmong(m event.Mapping, integrations []event.Integration) error
 		Draft(in event.Integration) *registry.Entry
 	}
-	// Engine delivers; *actors.System is one.
+	// Engine delivers events. [*actors.System] implements it.
 	Engine interface {
 		Health(ctx context.Context, id string) (event.Health, error)
 		Healths(ctx context.Context) []event.Health
@@ -125,41 +125,41 @@ type (
 		Follower
 		Teller
 	}
-	// Teller tells somebody something at once, outside the log.
+	// Teller sends an event to an integration immediately, bypassing the log.
 	Teller interface {
 		Tell(ctx context.Context, entry *registry.Entry, ev event.Event) (event.Attempt, error)
 	}
-	// Follower tells what becomes of events.
+	// Follower finds events and reports the status of their deliveries.
 	Follower interface {
 		FindEvent(ctx context.Context, id, pattern string) ([]*event.Event, error)
 		Progress(ctx context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) ([]actors.Progress, error)
 	}
-	// Backfiller sends what the log has once more.
+	// Backfiller resends past events from the log.
 	Backfiller interface {
 		Backfill(ctx context.Context, id string, b actors.Backfill) (actors.BackfillPart, error)
 	}
-	// Profiles tells vendors of clients.
+	// Profiles syncs client profiles to vendors.
 	Profiles interface {
 		SyncClientProfiles(ctx context.Context, id, syncID string, profiles []event.Profile) (event.ProfileSync, error)
 		ClientProfileSync(ctx context.Context, id, syncID string) (event.ProfileSync, error)
 	}
-	// Eraser removes a couple or a person from the log.
+	// Eraser removes the data of a couple or a person from the log.
 	Eraser interface {
 		Erase(ctx context.Context, what actors.Erase) (removed, left journal.Erased, err error)
 	}
-	// Commands are what the engine can be told.
+	// Commands are the admin actions that the engine supports.
 	Commands interface {
 		ResetBreaker(ctx context.Context, id string) error
 		Reinstate(ctx context.Context, id string) error
 		Test(ctx context.Context, id, eventType string) (event.Attempt, error)
 		Replay(ctx context.Context, seq uint64) (*event.Delivery, error)
 	}
-	// Previews tell what would be, and do nothing.
+	// Previews computes deliveries without sending or storing anything.
 	Previews interface {
 		Preview(ev *event.Event, id string) (actors.Preview, error)
 		Compare(ctx context.Context, m event.Mapping, events []*event.Event) (actors.Comparison, error)
 	}
-	// Analytics answers questions about what was; *analytics.Store is one.
+	// Analytics queries delivery history. [*analytics.Store] implements it.
 	Analytics interface {
 		SLO(ctx context.Context, q analytics.SLOQuery) (analytics.SLOReport, error)
 		Series(ctx context.Context, q analytics.SLOQuery, key string) (analytics.SLOSeries, error)
@@ -167,32 +167,32 @@ type (
 		Finder
 		Forgetter
 	}
-	// Forgetter takes out of the records whom they were about.
+	// Forgetter counts, anonymizes and exports the records about a couple or a person.
 	Forgetter interface {
 		Identified(ctx context.Context, who *event.DataSubject) (rows uint64, err error)
 		Erase(ctx context.Context, who *event.DataSubject) (rows, left uint64, err error)
 		DataOf(ctx context.Context, who *event.DataSubject, found func(kind string, row []byte)) error
 	}
-	// Finder finds single records.
+	// Finder searches individual records.
 	Finder interface {
 		Audit(ctx context.Context, q analytics.AuditQuery) ([]analytics.AuditRow, analytics.Cursor, error)
 		Deliveries(ctx context.Context, q analytics.DeliveryQuery) ([]analytics.DeliveryRow, analytics.Cursor, error)
 		Attempts(ctx context.Context, deliveryID string) ([]analytics.AttemptRow, error)
 		Receipts(ctx context.Context, deliveryID string) ([]analytics.ReceiptRow, error)
 	}
-	// Keys are the API keys; *access.Keyring is one.
+	// Keys authenticates and lists API keys. [*access.Keyring] implements it.
 	Keys interface {
 		Find(text string) (*access.Caller, error)
 		Keys(by *access.Caller) []access.Key
 		Key(by *access.Caller, id string) (access.Key, error)
 		KeyMaker
 	}
-	// KeyMaker makes and ends keys.
+	// KeyMaker creates and revokes API keys.
 	KeyMaker interface {
 		Create(ctx context.Context, by *access.Caller, k access.Key) (access.Key, event.Secret, error)
 		Revoke(ctx context.Context, by *access.Caller, id string) (access.Key, error)
 	}
-	// Auditor takes audit records and never blocks; *audit.Log is one.
+	// Auditor accepts audit records and never blocks. *audit.Log implements it.
 	Auditor interface{ Audit(a event.Audit) }
 )
 
@@ -210,12 +210,12 @@ var (
 	_ Keys         = (*access.Keyring)(nil)
 )
 
-// Config is what New needs. Everything is required, except where a default is named.
+// Config configures [New]. Every dependency is required unless its comment says otherwise.
 type Config struct {
-	Keys Keys // who may call, and what
-	// Insecure lets everybody do everything. For development.
+	Keys Keys
+	// Insecure disables authentication, so that every caller can do everything. Use it only for development.
 	Insecure bool
-	// RequireOwner refuses an integration that has neither an owner nor everybody.
+	// RequireOwner rejects an integration that has no owner and does not set everybody.
 	RequireOwner bool
 
 	Publisher    Publisher
@@ -227,40 +227,41 @@ type Config struct {
 	Mappings     Mappings
 	Engine       Engine
 	Auditor      Auditor
-	Answers      Answers // to writes with an idempotency key
-	// Drain has other nodes take this one's shards over, for good, and returns when they can.
+	Answers      Answers // stores responses to requests with an idempotency key
+	// Drain hands this node's shards over to other nodes until it restarts. It returns when they can take over.
 	Drain func(ctx context.Context) error
-	// Troubles says why components of nodes are not well, by node and component, as their /readyz does. It has all nodes that
-	// answer. Default: none tells.
+	// Troubles returns why components are unhealthy, by node and component, as /readyz reports it. It
+	// includes every node that responds. Optional.
 	Troubles func(ctx context.Context) map[string]map[string]string
-	// Filling returns the parts of the log that are nearly full. Default: none is.
+	// Filling returns the parts of the log that are nearly full. Optional.
 	Filling func(ctx context.Context) []alerts.Filling
-	// Began returns since when incidents last, by id, as people were told. Default: it is not known.
+	// Began returns the start time of each incident, by id, as given in its alert. Optional.
 	Began func(ctx context.Context) (map[string]time.Time, error)
-	// Clients returns those that listen, or nil where none do. It is called after Mount. Default: none do.
+	// Clients returns the connected clients, or nil if the node serves none. It is called only after Mount.
+	// Optional.
 	Clients func() Clients
-	// Portal without Guests: there is none.
+	// Portal configures portal links. If Portal.Guests is nil, their endpoints are not served.
 	Portal PortalConfig
-	// Burning returns the vendors whose error budgets burn, as people were alerted. Default: none.
+	// Burning returns the vendors that have an active burn rate alert. Optional.
 	Burning func(ctx context.Context) ([]alerts.Burning, error)
-	// ClusterKeys are nil where the node is alone.
+	// ClusterKeys is nil on a standalone node.
 	ClusterKeys ClusterKeys
-	// Analytics returns the store, or nil while there is none. Default: there is none.
+	// Analytics returns the store, or nil while there is none. Optional.
 	Analytics func() Analytics
-	// AnalyticsStarts reports that there is no store yet, and will be soon. Default: it never will.
+	// AnalyticsStarts reports whether the store is starting and will be available soon. Optional.
 	AnalyticsStarts func() bool
-	// EventTypes is the catalogue. Default: the built-in types, to which none can be added.
+	// EventTypes is the event type catalog. The default is a read-only catalog of the built-in types.
 	EventTypes *eventtypes.Catalogue
 
 	Node    string           // name of this node
-	Version string           // of this release
+	Version string           // version of this release
 	Now     func() time.Time // default time.Now
 	Logger  zerolog.Logger
-	// Source tells where a request comes from, for the audit; default: its connection's address.
+	// Source returns a request's client address for audit records. The default is the connection's address.
 	Source func(r *http.Request) netip.Addr
 }
 
-// WithDefaults returns the configuration with what was left out filled in.
+// WithDefaults returns the configuration with unset fields filled in.
 func (c Config) WithDefaults() Config {
 	if c.Analytics == nil {
 		c.Analytics = func() Analytics { return nil }
@@ -298,7 +299,7 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
-// Validate returns an error that names the first field that is missing or wrong.
+// Validate returns an error that names the first missing field.
 func (c Config) Validate() error {
 	for _, f := range []struct {
 		name    string

@@ -45,13 +45,14 @@ type rotateInput struct {
 	Overlap
 }
 
-// Overlap is how long an old secret works beside a new one. It is exported as huma sees nothing else.
+// Overlap is how long an old secret stays valid alongside a new one. It is exported because huma ignores
+// unexported embedded types.
 type Overlap struct {
 	Overlap string `query:"overlap" doc:"How long the old value stays valid alongside the new one, such as 7d. Use now to invalidate it immediately, for example after a leak. Default: until it is retired."`
 }
 
-// over ends what a secret was before it was replaced, or says when.
-func (a *API) over(ctx context.Context, id string, o Overlap) error {
+// retireOldSecrets retires the previous secrets now, or schedules that for the end of the overlap.
+func (a *API) retireOldSecrets(ctx context.Context, id string, o Overlap) error {
 	if o.Overlap == "now" {
 		return a.cfg.Controls.RetireSecrets(ctx, id)
 	}
@@ -62,7 +63,7 @@ func (a *API) over(ctx context.Context, id string, o Overlap) error {
 	return a.cfg.Controls.RetireSecretsAt(ctx, id, at)
 }
 
-// until returns when the overlap ends; the zero time: when somebody says so.
+// until returns when the overlap ends, or the zero time if no end is scheduled.
 func (o Overlap) until(now time.Time) (time.Time, error) {
 	if o.Overlap == "" || o.Overlap == "now" {
 		return time.Time{}, nil
@@ -120,7 +121,7 @@ func (a *API) pause(ctx context.Context, in *pauseInput) (_ *tagged[integration]
 	}
 	err = a.cfg.Controls.Pause(ctx, in.ID, event.Pause{Reason: in.Body.Reason, By: callerOf(ctx).Actor(), At: a.cfg.Now().UTC()})
 	if err != nil {
-		return nil, a.known(err, in.ID)
+		return nil, a.notFoundAsProblem(err, in.ID)
 	}
 	return a.getIntegration(ctx, &idInput{in.ID})
 }
@@ -132,7 +133,7 @@ func (a *API) resume(ctx context.Context, in *idInput) (_ *tagged[integration], 
 		return nil, err
 	}
 	if err := a.cfg.Controls.Resume(ctx, in.ID); err != nil {
-		return nil, a.known(err, in.ID)
+		return nil, a.notFoundAsProblem(err, in.ID)
 	}
 	return a.getIntegration(ctx, in)
 }
@@ -162,24 +163,24 @@ func (a *API) reinstate(ctx context.Context, in *idInput) (_ *body[event.Health]
 }
 
 func (a *API) test(ctx context.Context, in *testInput) (_ *body[event.Attempt], err error) {
-	var came event.Attempt
+	var result event.Attempt
 	done := a.onIntegration(ctx, "integration.test", in.ID)
-	defer func() { done(strings.TrimSpace(came.Verdict+" "+came.Reason), err) }()
+	defer func() { done(strings.TrimSpace(result.Verdict+" "+result.Reason), err) }()
 	e, err := a.changeable(ctx, in.ID)
 	if err != nil {
 		return nil, err
 	}
-	came, err = a.tryOut(ctx, e, in.Body.Type)
+	result, err = a.sendSample(ctx, e, in.Body.Type)
 	if errors.Is(err, actors.ErrUntestable) {
 		return nil, problem.New(problem.FieldInvalid, "%v", err)
 	}
-	return &body[event.Attempt]{came}, err
+	return &body[event.Attempt]{result}, err
 }
 
 func (a *API) setSecrets(ctx context.Context, in *secretsInput) (_ *tagged[integration], err error) {
 	names := slices.Sorted(maps.Keys(in.Body))
 	done := a.onIntegration(ctx, "integration.set_secrets", in.ID)
-	defer func() { done(cutText(strings.Join(names, " "), 500), err) }()
+	defer func() { done(truncate(strings.Join(names, " "), 500), err) }()
 	if _, err := a.changeable(ctx, in.ID); err != nil {
 		return nil, err
 	}
@@ -196,17 +197,17 @@ func (a *API) setSecrets(ctx context.Context, in *secretsInput) (_ *tagged[integ
 			q.Errors = p.Errors
 			return nil, q
 		}
-		return nil, a.known(err, in.ID)
+		return nil, a.notFoundAsProblem(err, in.ID)
 	}
-	if err := a.over(ctx, in.ID, in.Overlap); err != nil {
-		return nil, a.known(err, in.ID)
+	if err := a.retireOldSecrets(ctx, in.ID, in.Overlap); err != nil {
+		return nil, a.notFoundAsProblem(err, in.ID)
 	}
 	return a.getIntegration(ctx, &idInput{in.ID})
 }
 
 func (a *API) rotateSecret(ctx context.Context, in *rotateInput) (_ *body[madeSecret], err error) {
 	done := a.onIntegration(ctx, "integration.rotate_secret", in.ID)
-	defer func() { done(cutText(in.Name, 100), err) }()
+	defer func() { done(truncate(in.Name, 100), err) }()
 	e, err := a.changeable(ctx, in.ID)
 	if err != nil {
 		return nil, err
@@ -223,10 +224,10 @@ func (a *API) rotateSecret(ctx context.Context, in *rotateInput) (_ *body[madeSe
 	}
 	made := adapter.NewSecret()
 	if err := a.cfg.Controls.SetSecrets(ctx, in.ID, map[string]event.Secret{in.Name: made}); err != nil {
-		return nil, a.known(err, in.ID)
+		return nil, a.notFoundAsProblem(err, in.ID)
 	}
-	if err := a.over(ctx, in.ID, in.Overlap); err != nil {
-		return nil, a.known(err, in.ID)
+	if err := a.retireOldSecrets(ctx, in.ID, in.Overlap); err != nil {
+		return nil, a.notFoundAsProblem(err, in.ID)
 	}
 	return &body[madeSecret]{madeSecret{in.Name, made.Reveal()}}, nil
 }
@@ -238,12 +239,12 @@ func (a *API) retireSecrets(ctx context.Context, in *idInput) (_ *tagged[integra
 		return nil, err
 	}
 	if err := a.cfg.Controls.RetireSecrets(ctx, in.ID); err != nil {
-		return nil, a.known(err, in.ID)
+		return nil, a.notFoundAsProblem(err, in.ID)
 	}
 	return a.getIntegration(ctx, in)
 }
 
-func cutText(s string, n int) string { return s[:min(len(s), n)] }
+func truncate(s string, n int) string { return s[:min(len(s), n)] }
 
 func (a *API) health(ctx context.Context, in *idInput) (*body[event.Health], error) {
 	if _, err := a.entry(ctx, in.ID); err != nil {
@@ -258,7 +259,7 @@ func (a *API) healths(ctx context.Context, in *healthsInput) (*body[page[event.H
 	all := slices.DeleteFunc(a.cfg.Engine.Healths(ctx), func(h event.Health) bool {
 		return in.State != "" && h.State != in.State || !a.reachable(c, h.Integration)
 	})
-	slice, next := cut(all, in.After, in.Limit, func(h event.Health) string { return h.Integration })
+	slice, next := paginate(all, in.After, in.Limit, func(h event.Health) string { return h.Integration })
 	if slice == nil {
 		slice = []event.Health{}
 	}

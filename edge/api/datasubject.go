@@ -8,15 +8,15 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// named is a setting that names a couple or a person.
+// named is a setting that mentions a couple or a person.
 type named struct {
 	Kind string `json:"kind" enum:"integration,mapping,key"`
 	ID   string `json:"id"`
 
-	text []byte // the setting
+	text []byte // the setting as JSON
 }
 
-// settingsOf returns the settings that name somebody.
+// settingsOf returns the settings that mention the data subject.
 func (a *API) settingsOf(ctx context.Context, who *event.DataSubject) []named {
 	all := []named{}
 	add := func(kind, id string, setting any) {
@@ -36,13 +36,13 @@ func (a *API) settingsOf(ctx context.Context, who *event.DataSubject) []named {
 	return all
 }
 
-// elsewhere is a place that an erasure does not reach.
+// elsewhere is a place that an erasure cannot clean.
 type elsewhere struct {
 	What  string `json:"what"`
 	Until string `json:"until" doc:"An RFC 3339 time, or the condition under which the data is removed."`
 }
 
-// outOfReach says where data of somebody may be after an erasure, and until when.
+// outOfReach lists where personal data may remain after an erasure, and for how long.
 func outOfReach(now time.Time, analytics bool) []elsewhere {
 	in := func(d time.Duration) string { return now.Add(d).UTC().Format(time.RFC3339) }
 	all := []elsewhere{

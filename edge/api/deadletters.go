@@ -33,7 +33,8 @@ type buriedLetters struct {
 	Next  uint64         `json:"next,omitempty" doc:"Pass this as after to get the next page. Omitted on the last page."`
 }
 
-// DeadFilter says which dead letters are meant: all that is given must hold. It is exported as huma sees nothing else.
+// DeadFilter selects dead letters. A dead letter must match every field that is set. The type is exported
+// because huma ignores unexported embedded types.
 type DeadFilter struct {
 	Integration string `query:"integration" json:"integration,omitempty" doc:"Filters by integration."`
 	Vendor      string `query:"vendor" json:"vendor,omitempty" doc:"Filters by vendor."`
@@ -55,11 +56,10 @@ type deadInput struct {
 }
 
 type replayed struct {
-	Seq      uint64 `json:"seq" doc:"The sequence number of the dead letter, which has now been removed."`
-	Delivery string `json:"delivery" doc:"The delivery id, which a replay does not change."`
-	Replay   int    `json:"replay" doc:"How many times the delivery has been replayed."`
-	// Superseded is of one that is not sent.
-	Superseded bool `json:"superseded,omitempty" doc:"True if the delivery is not sent because the recipient gets a newer update on the same subject."`
+	Seq        uint64 `json:"seq" doc:"The sequence number of the dead letter, which has now been removed."`
+	Delivery   string `json:"delivery" doc:"The delivery id, which a replay does not change."`
+	Replay     int    `json:"replay" doc:"How many times the delivery has been replayed."`
+	Superseded bool   `json:"superseded,omitempty" doc:"True if the delivery is not sent because the recipient gets a newer update on the same subject."`
 }
 
 func (a *API) routeDead(h huma.API) {
@@ -99,7 +99,7 @@ type replayManyInput struct {
 	}
 }
 
-// replayedOne is a dead letter that was replayed, or would be, or cannot be.
+// replayedOne is the result of replaying one dead letter, or its expected result in a dry run.
 type replayedOne struct {
 	Seq         uint64 `json:"seq"`
 	Integration string `json:"integration"`
@@ -110,11 +110,10 @@ type replayedOne struct {
 }
 
 type replayedMany struct {
-	DryRun bool          `json:"dryRun"`
-	Items  []replayedOne `json:"items" nullable:"false" doc:"Oldest first."`
-	// Superseded is how many of the items are.
-	Superseded int    `json:"superseded,omitempty" doc:"How many items were superseded and not sent."`
-	Next       uint64 `json:"next,omitempty" doc:"Pass this as after to continue. Omitted when there are no more."`
+	DryRun     bool          `json:"dryRun"`
+	Items      []replayedOne `json:"items" nullable:"false" doc:"Oldest first."`
+	Superseded int           `json:"superseded,omitempty" doc:"How many items were superseded and not sent."`
+	Next       uint64        `json:"next,omitempty" doc:"Pass this as after to continue. Omitted when there are no more."`
 }
 
 func noLetter(seq uint64) error {
@@ -134,7 +133,7 @@ func (a *API) listDead(ctx context.Context, in *deadListInput) (*body[buriedLett
 	for i, b := range found {
 		l := *b.Letter
 		l.Delivery.Body, l.Event.Payload = json.RawMessage("null"), json.RawMessage("null")
-		a.maskTexts(l.Delivery.Integration, wordsOf(&l)...)
+		a.maskTexts(l.Delivery.Integration, responseTexts(&l)...)
 		out.Items[i] = buriedLetter{b.Seq, l}
 	}
 	if len(found) == in.Limit {
@@ -143,7 +142,7 @@ func (a *API) listDead(ctx context.Context, in *deadListInput) (*body[buriedLett
 	return &body[buriedLetters]{out}, nil
 }
 
-// deadFilter is a DeadFilter with what its texts mean.
+// deadFilter is a parsed DeadFilter.
 type deadFilter struct {
 	DeadFilter
 	channel      event.Pattern
@@ -177,8 +176,8 @@ func (f *deadFilter) takes(l *event.DeadLetter) bool {
 		!l.DiedAt.Before(f.since) && (f.until.IsZero() || l.DiedAt.Before(f.until))
 }
 
-// selectDead returns the first limit dead letters behind a number that the filter takes. It looks at more at once the
-// fewer it takes: each comes with all that was sent.
+// selectDead returns up to limit matching dead letters after a sequence number. Dead letters are large, so it
+// starts with a small batch and doubles the batch size while it needs more matches.
 func (a *API) selectDead(ctx context.Context, f deadFilter, after uint64, limit int) ([]journal.StoredDeadLetter, error) {
 	const most = 1000
 	var all []journal.StoredDeadLetter
@@ -198,7 +197,8 @@ func (a *API) selectDead(ctx context.Context, f deadFilter, after uint64, limit 
 	}
 }
 
-// findDead looks, for a caller who is bound, at each of their integrations: others' letters may be many.
+// findDead reads dead letters. For a caller that is bound to an owner, it queries each of the owner's
+// integrations, to avoid scanning other owners' dead letters.
 func (a *API) findDead(ctx context.Context, q journal.DeadQuery) ([]journal.StoredDeadLetter, error) {
 	c := callerOf(ctx)
 	switch {
@@ -208,7 +208,7 @@ func (a *API) findDead(ctx context.Context, q journal.DeadQuery) ([]journal.Stor
 		return a.cfg.Dead.DeadLetters(ctx, q)
 	}
 	var all []journal.StoredDeadLetter
-	for _, id := range a.own(c) {
+	for _, id := range a.accessibleIDs(c) {
 		q.Integration = id
 		found, err := a.cfg.Dead.DeadLetters(ctx, q)
 		if err != nil {
@@ -220,8 +220,8 @@ func (a *API) findDead(ctx context.Context, q journal.DeadQuery) ([]journal.Stor
 	return all[:min(len(all), q.Limit)], nil
 }
 
-// sees reports whether a delivery is within the caller's reach: by its integration's owner, or, to who reaches some
-// channels only, by its channel.
+// sees reports whether the caller can access a delivery. That depends on the integration's owner, or on the
+// channel if the caller is restricted only by channels.
 func (a *API) sees(c caller, integration, channel string) bool {
 	if c.SomeChannels() {
 		return c.Reaches(channel)
@@ -251,12 +251,12 @@ func (a *API) getDead(ctx context.Context, in *deadInput) (*body[buriedLetter], 
 	return &body[buriedLetter]{buriedLetter{b.Seq, *b.Letter}}, nil
 }
 
-// maskLetter takes the integration's secrets out of what was sent and what was answered: an event may have carried
-// them, or a vendor told them back.
+// maskLetter masks the integration's secrets in the request body, the payload and the vendor's responses. An
+// event may have contained a secret, or the vendor may have echoed one.
 func (a *API) maskLetter(l *event.DeadLetter) error {
 	e, ok := a.cfg.Integrations.Lookup(l.Delivery.Integration)
 	if !ok {
-		return nil // its secrets are gone with it
+		return nil // the integration and its secrets were deleted
 	}
 	for _, raw := range []*json.RawMessage{&l.Delivery.Body, &l.Event.Payload} {
 		text, err := e.Mask(string(*raw))
@@ -264,15 +264,15 @@ func (a *API) maskLetter(l *event.DeadLetter) error {
 			return err
 		}
 		if *raw = json.RawMessage(text); !json.Valid(*raw) {
-			*raw, _ = json.Marshal(text) // a secret that was a number; a text never fails
+			*raw, _ = json.Marshal(text) // masking a numeric secret broke the JSON; return it as a string
 		}
 	}
-	a.maskTexts(l.Delivery.Integration, wordsOf(l)...)
+	a.maskTexts(l.Delivery.Integration, responseTexts(l)...)
 	return nil
 }
 
-// wordsOf are what vendors answered.
-func wordsOf(l *event.DeadLetter) []*string {
+// responseTexts returns pointers to the vendor's responses in a dead letter.
+func responseTexts(l *event.DeadLetter) []*string {
 	texts := []*string{&l.Detail}
 	for i := range l.Attempts {
 		texts = append(texts, &l.Attempts[i].Detail)
@@ -280,12 +280,12 @@ func wordsOf(l *event.DeadLetter) []*string {
 	return texts
 }
 
-// maskTexts takes an integration's secrets out of what was answered. Where they cannot be opened, nobody knows what the
-// texts have of them, and these go.
+// maskTexts masks an integration's secrets in vendor responses. If the secrets cannot be decrypted, it clears
+// the texts, because they might contain one.
 func (a *API) maskTexts(integration string, texts ...*string) {
 	e, ok := a.cfg.Integrations.Lookup(integration)
 	if !ok {
-		return // its secrets are gone with it
+		return // the integration and its secrets were deleted
 	}
 	for _, text := range texts {
 		masked, err := e.Mask(*text)
@@ -346,7 +346,7 @@ func (a *API) replayMany(ctx context.Context, in *replayManyInput) (_ *body[repl
 		l := b.Letter
 		out.Items = append(out.Items, replayedOne{Seq: b.Seq, Integration: l.Delivery.Integration, Delivery: l.Delivery.ID, Reason: l.Reason, Superseded: late[i]})
 	}
-	for _, last := range []bool{false, true} { // what is superseded is so as soon as what is newer is on its way
+	for _, last := range []bool{false, true} { // replay the newest first, so that the engine sees the others as superseded
 		for i := range out.Items {
 			if late[i] == last && !out.DryRun {
 				if err := a.replayOne(ctx, &out.Items[i]); err != nil {
@@ -366,12 +366,12 @@ func (a *API) replayMany(ctx context.Context, in *replayManyInput) (_ *body[repl
 	return &body[replayedMany]{out}, nil
 }
 
-// superseded tells of each dead letter whether a later one of them tells the same thing anew.
+// superseded reports, for each dead letter, whether a later one in the list replaces it.
 func superseded(letters []journal.StoredDeadLetter) []bool {
 	type about struct{ integration, recipient, channel string }
 	late, of := make([]bool, len(letters)), map[about][]int{}
 	keyOf := func(d *event.Delivery) about { return about{d.Integration, d.Recipient, d.Channel} }
-	for i := range slices.Backward(letters) { // the newest first, which supersedes most
+	for i := range slices.Backward(letters) { // newest first, because it is the most likely to supersede
 		key := keyOf(&letters[i].Letter.Delivery)
 		of[key] = append(of[key], i)
 	}
@@ -381,7 +381,8 @@ func superseded(letters []journal.StoredDeadLetter) []bool {
 	return late
 }
 
-// replayOne notes what became of it. It fails where that says nothing of the letter.
+// replayOne replays a dead letter and stores the result in one. It returns only errors that are not specific
+// to this dead letter.
 func (a *API) replayOne(ctx context.Context, one *replayedOne) error {
 	done, err := a.replay(ctx, one.Seq)
 	switch one.Superseded = err == nil && done.Superseded; {
@@ -394,8 +395,7 @@ func (a *API) replayOne(ctx context.Context, one *replayedOne) error {
 	return nil
 }
 
-// auditReplays records, for each integration, how many of its dead letters were replayed: each may be of
-// another owner.
+// auditReplays writes one audit record per integration, because each may have a different owner.
 func (a *API) auditReplays(ctx context.Context, in *replayManyInput, items []replayedOne, err error) {
 	count := map[string]int{}
 	for _, item := range items {
@@ -405,12 +405,12 @@ func (a *API) auditReplays(ctx context.Context, in *replayManyInput, items []rep
 		count[in.Body.Integration] = 0
 	}
 	for _, id := range slices.Sorted(maps.Keys(count)) {
-		a.audit(ctx, a.ownerOf(ctx, id), "dead.replay_many", id, fmt.Sprintf("%d dead letters%s", count[id], in.Body.words()), err)
+		a.audit(ctx, a.ownerOf(ctx, id), "dead.replay_many", id, fmt.Sprintf("%d dead letters%s", count[id], in.Body.auditText()), err)
 	}
 }
 
-// words says what was given beside the integration, each cut.
-func (f *DeadFilter) words() string {
+// auditText describes the filter for an audit record. It omits the integration and truncates each value.
+func (f *DeadFilter) auditText() string {
 	var b strings.Builder
 	for _, part := range [][2]string{
 		{"vendor", f.Vendor}, {"reason", f.Reason}, {"type", f.Type}, {"channel", f.Channel}, {"since", f.Since}, {"until", f.Until},

@@ -32,7 +32,7 @@ type deliveryInput struct {
 	ID string `path:"id" doc:"The delivery id: dlv_ followed by 32 hex digits."`
 }
 
-// traced is all that is known of a delivery.
+// traced is a delivery with its outcomes, attempts and receipts.
 type traced struct {
 	ID       string                  `json:"id"`
 	Ends     []analytics.DeliveryRow `json:"ends" nullable:"false" doc:"The delivery's outcomes, latest replay first. Empty while the delivery is pending."`
@@ -44,11 +44,11 @@ func (a *API) routeDeliveries(h huma.API) {
 	tags := []string{"deliveries"}
 	handle(h, huma.Operation{
 		OperationID: "find-deliveries", Method: http.MethodGet, Path: "/api/deliveries", Tags: tags, Security: needs(access.DeliveriesRead),
-		Summary: "Search finished deliveries, newest first", Description: lagging + " A replayed delivery appears once for each outcome.",
+		Summary: "Search finished deliveries, newest first", Description: lagNote + " A replayed delivery appears once for each outcome.",
 	}, a.findDeliveries)
 	handle(h, huma.Operation{
 		OperationID: "get-delivery", Method: http.MethodGet, Path: "/api/deliveries/{id}", Tags: tags, Security: needs(access.DeliveriesRead),
-		Summary: "Get a delivery with its attempts and receipts", Description: lagging,
+		Summary: "Get a delivery with its attempts and receipts", Description: lagNote,
 	}, a.getDelivery)
 }
 
@@ -63,7 +63,7 @@ func (a *API) findDeliveries(ctx context.Context, in *deliveriesInput) (*body[pa
 	}
 	c := callerOf(ctx)
 	if !c.SomeChannels() {
-		q.Among = a.own(c)
+		q.Among = a.accessibleIDs(c)
 	}
 	if q.Page, err = a.pageOf(in.Paging); err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func (a *API) getDelivery(ctx context.Context, in *deliveryInput) (*body[traced]
 	if out.Attempts, err = s.Attempts(ctx, in.ID); err != nil {
 		return nil, analyticsFailed(err)
 	}
-	var integration, channel string // an id's hash is of one
+	var integration, channel string // all rows of a delivery have the same values
 	switch {
 	case len(out.Ends) > 0:
 		integration, channel = out.Ends[0].Integration, out.Ends[0].Channel

@@ -1,26 +1,27 @@
-// Package api is the HTTP API under /api: publishing and history of channels, and the management of
-// integrations, mappings, dead letters and API keys, and what the numbers say of deliveries and actions.
+// Package api implements the HTTP API under /api. It publishes events, reads channel history, manages
+// integrations, mappings, dead letters and API keys, and queries delivery statistics and the audit log.
 //
-// It is described by the OpenAPI 3.1 document that it serves at /api/openapi.json. Every answer that
-// is not a success is a problem (package problem), whose codes are listed at /api/problems. Lists are
-// {"items": [...], "next": cursor}: ask again with after=cursor for the rest; without next there is
-// none.
+// The API is described by the OpenAPI 3.1 document at /api/openapi.json. Every error response is a problem
+// (see package problem), and the error codes are listed at /api/problems. Lists have the form {"items":
+// [...], "next": cursor}. Pass the cursor as after to get the next page. The last page has no next.
 //
 // # Keys
 //
-// Every request, except for those two documents, needs "Authorization: Bearer KEY". Each operation
-// says in its Security, where it is registered and as the document shows, which scope a key needs for
-// it; one that says nothing cannot be registered. What a key that is bound to an owner does not reach is
-// answered as what does not exist (package access). Without any key nothing is let in, unless Insecure
-// says so.
+// Requests need the header "Authorization: Bearer KEY", except for those two documents. Each operation
+// declares its required scopes in its Security field, and cannot be registered without it. If a key is bound
+// to an owner, other owners' resources are reported as not found (see package access). [Config.Insecure]
+// disables authentication.
 //
-// # Writing once
+// # Idempotency
 //
-// A write with an Idempotency-Key is done once: sent again within a day it gets the same answer. The
-// answer is stored before it is sent, except for one that shows a secret.
+// A write with an Idempotency-Key header is performed once. Repeating it within a day returns the same
+// response. The response is stored before it is sent, unless it contains a secret.
 //
-// Publishing is on the hot path and is a plain handler; everything else runs through huma, which
-// checks input against the document. Every change is audited under the name of its key.
+// # Handlers
 //
-// The package starts no goroutine.
+// Publishing is on the hot path, so it uses plain handlers. All other operations go through huma, which
+// validates input against the OpenAPI document. Every change is audited under the name of the caller's key.
+// [Local] exposes the same operations to the admin page and the portal, without HTTP.
+//
+// No goroutine that the package starts outlives a request.
 package api

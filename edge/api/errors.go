@@ -19,7 +19,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// problemOf says what a backend's error means to the caller. It is the one place that knows.
+// problemOf converts a backend error to the problem that the caller sees.
 func problemOf(err error) *problem.Problem {
 	var invalid *registry.InvalidError
 	var channel *event.ChannelError
@@ -59,7 +59,7 @@ func problemOf(err error) *problem.Problem {
 	return problem.Of(err)
 }
 
-// invalidProblem names every field that is wrong.
+// invalidProblem converts a validation error to a problem that lists the invalid fields.
 func invalidProblem(invalid *registry.InvalidError) *problem.Problem {
 	code := problem.IntegrationInvalid
 	if invalid.What == "mapping" {
@@ -90,8 +90,8 @@ func fieldsOf(e *adapter.SettingsError) []problem.Field {
 	return fields
 }
 
-// transform is where every answer of huma passes: its own refusals become problems of the table. They
-// quote the value that was wrong, which may be a secret; that is left out.
+// transform runs on every huma response and converts huma's own errors to problems. It drops the invalid
+// value that huma quotes, because the value may be a secret.
 func transform(ctx huma.Context, _ string, v any) (any, error) {
 	r, w := humago.Unwrap(ctx)
 	switch v := v.(type) {
@@ -118,7 +118,7 @@ func refusal(m *huma.ErrorModel) *problem.Problem {
 		code = problem.Internal
 	}
 	p := problem.New(code, "%s", m.Detail)
-	p.Status = m.Status // huma has chosen it already
+	p.Status = m.Status // huma has already set the response status
 	for _, e := range m.Errors {
 		if e != nil && code != problem.Internal {
 			p.Errors = append(p.Errors, problem.Field{Field: e.Location, Reason: e.Message})

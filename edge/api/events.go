@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// maxPublished is how many events one request publishes, each counted once for each of its channels.
+// maxPublished limits the events in one request, counting each event once per channel.
 const maxPublished = 1000
 
 // newEvent is an event for several channels.
@@ -29,7 +29,7 @@ type newEvents struct {
 	Events []newEvent `json:"events" minItems:"1" maxItems:"1000" nullable:"false" doc:"Each event is accepted or rejected independently. Events on the same channel are stored in this order."`
 }
 
-// publishedEvent is where an event is.
+// publishedEvent says where an event was stored.
 type publishedEvent struct {
 	ID       string  `json:"id"`
 	Channels []place `json:"channels" nullable:"false" doc:"In the same order as in the request."`
@@ -42,7 +42,7 @@ type place struct {
 	Duplicate bool   `json:"duplicate,omitempty" doc:"True if the channel already had an event with this id."`
 }
 
-// publishResult is what became of one event of a list.
+// publishResult is the result for one event in a list.
 type publishResult struct {
 	ID       string           `json:"id,omitempty"`
 	Channels []place          `json:"channels,omitempty" doc:"Where the event was stored."`
@@ -54,11 +54,11 @@ type publishResults struct {
 	*Settlement
 }
 
-// publishEvents takes POST /api/events: one event for several channels, or a list of such events.
+// publishEvents handles POST /api/events. The body is one event for several channels, or a list of such events.
 func (a *API) publishEvents(w http.ResponseWriter, r *http.Request) {
 	var wait time.Duration
 	check := func(who *access.Caller) (err error) {
-		wait, err = waits(who, r)
+		wait, err = requestedWait(who, r)
 		return err
 	}
 	a.asPublisher(w, r, check, func(who *access.Caller, w http.ResponseWriter, r *http.Request) {
@@ -72,12 +72,12 @@ func (a *API) publishEvents(w http.ResponseWriter, r *http.Request) {
 		}
 		w.Header()["Content-Type"] = []string{"application/json"}
 		w.WriteHeader(status)
-		_ = json.NewEncoder(w).Encode(answer) // else the client has gone
+		_ = json.NewEncoder(w).Encode(answer) // fails only if the client has disconnected
 	})
 }
 
-// published is the answer to a request that publishes.
-type published interface {
+// publishResponse is the response to POST /api/events.
+type publishResponse interface {
 	seqs() []uint64
 	addProgress(p Settlement)
 }
@@ -102,13 +102,13 @@ func seqsOf(all []uint64, places []place) []uint64 {
 	return all
 }
 
-func (a *API) publishAll(who *access.Caller, w http.ResponseWriter, r *http.Request) (status int, answer published, err error) {
+func (a *API) publishAll(who *access.Caller, w http.ResponseWriter, r *http.Request) (status int, answer publishResponse, err error) {
 	body, err := problem.ReadBody(w, r, maxOnceBody)
 	if err != nil {
 		return 0, nil, err
 	}
 	body = bytes.TrimPrefix(body, []byte("\uFEFF"))
-	// The payloads are held to their own limits one by one.
+	// These limits are for the whole body. Each payload is checked against its own limits later.
 	whole := ingest.Limits{Bytes: maxOnceBody, Depth: a.limits.Depth + 2, Keys: maxOnceBody, Elements: maxOnceBody}.WithDefaults()
 	if err := ingest.CheckObject(body, whole); err != nil {
 		return 0, nil, err
@@ -134,7 +134,7 @@ func (a *API) publishAll(who *access.Caller, w http.ResponseWriter, r *http.Requ
 	return listStatus(w, items), &publishResults{Items: items}, nil
 }
 
-// publishBroadcast publishes one event, whose refusal is the request's.
+// publishBroadcast publishes one event. If the event is rejected, the request fails.
 func (a *API) publishBroadcast(who *access.Caller, r *http.Request, b *newEvent) (publishedEvent, error) {
 	if len(b.Channels) > maxPublished {
 		return publishedEvent{}, tooMany(len(b.Channels))
@@ -150,11 +150,11 @@ func (a *API) publishBroadcast(who *access.Caller, r *http.Request, b *newEvent)
 	return publishedEvent{ID: o.ID, Channels: placesOf(b.Channels, o.Receipts)}, nil
 }
 
-// publishList publishes events each of which is refused by itself.
+// publishList publishes a list of events. Each is accepted or rejected independently.
 func (a *API) publishList(who *access.Caller, r *http.Request, events []json.RawMessage) ([]publishResult, error) {
 	items := make([]publishResult, len(events))
 	drafts := make([]ingest.Broadcast, 0, len(events))
-	of := make([]int, 0, len(events)) // which item a draft is of
+	of := make([]int, 0, len(events)) // the index in items of each draft
 	count := 0
 	for i, raw := range events {
 		var b newEvent
@@ -192,7 +192,7 @@ func tooMany(n int) error {
 	return problem.New(problem.FieldInvalid, "the request publishes %d events, counting each once per channel; the limit is %d", n, maxPublished)
 }
 
-// broadcastOf returns what a caller publishes as the request's event of that index.
+// broadcastOf validates the event at the given index of a request and converts it to a broadcast.
 func (a *API) broadcastOf(who *access.Caller, r *http.Request, b *newEvent, index int) (ingest.Broadcast, error) {
 	if len(b.Payload) == 0 {
 		return ingest.Broadcast{}, problem.New(problem.FieldInvalid, "payload is missing")
@@ -209,8 +209,8 @@ func (a *API) broadcastOf(who *access.Caller, r *http.Request, b *newEvent, inde
 	return ingest.Broadcast{Draft: draft, Channels: b.Channels}, err
 }
 
-// repeatedID is the id of an event that has none, in a request with an idempotency key: the same when the request is
-// repeated, so that the log knows what it has of it already.
+// repeatedID derives an id for an event that has none, in a request with an idempotency key. A retry derives
+// the same id, so the log can deduplicate the events that it already stored.
 func repeatedID(who *access.Caller, key string, index int, b *newEvent) string {
 	return uuid.NewSHA1(uuid.NameSpaceURL, fmt.Appendf(nil, "%s\x00%s\x00%d\x00%s\x00%s", who.Actor(), key, index, b.Type, b.Payload)).String()
 }
@@ -223,7 +223,7 @@ func placesOf(channels []string, receipts []ingest.Receipt) []place {
 	return places
 }
 
-// statusOf is 200 where nothing was new.
+// statusOf returns 200 if the event was a duplicate on every channel, and 202 otherwise.
 func statusOf(places []place) int {
 	for _, p := range places {
 		if !p.Duplicate {
@@ -233,7 +233,8 @@ func statusOf(places []place) int {
 	return http.StatusOK
 }
 
-// listStatus is 207 where something was refused. What may be accepted later is told in Retry-After too.
+// listStatus returns the status for a list, which is 207 if any event was rejected. It also sets Retry-After
+// if a rejected event can be retried.
 func listStatus(w http.ResponseWriter, items []publishResult) int {
 	status, retry := http.StatusOK, 0
 	for _, item := range items {

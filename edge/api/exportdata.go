@@ -23,7 +23,7 @@ type exportPersonInput struct {
 	}
 }
 
-// dataOf is all that is kept of a couple or a person.
+// dataOf is all stored data about a couple or a person.
 type dataOf struct {
 	Of        string                       `json:"of" doc:"The wedding id, or the person's email address or phone number."`
 	At        time.Time                    `json:"at"`
@@ -35,12 +35,12 @@ func (a *API) routeExport(h huma.API) {
 	const once = " The export scans the whole log and never includes secrets."
 	handle(h, huma.Operation{
 		OperationID: "export-wedding", Method: http.MethodGet, Path: "/api/weddings/{id}/data", Tags: []string{"weddings"},
-		Security: needs(access.WeddingsExport), Metadata: map[string]any{takes: erasingTakes},
+		Security: needs(access.WeddingsExport), Metadata: map[string]any{timeoutKey: eraseTimeout},
 		Summary: "Export all stored data about a couple", Description: "Returns, in full, all the data that an erasure would find." + once,
 	}, func(ctx context.Context, in *exportInput) (*body[dataOf], error) { return a.export(ctx, in.ID, "") })
 	handle(h, huma.Operation{
 		OperationID: "export-person", Method: http.MethodPost, Path: "/api/people/data", Tags: []string{"weddings"},
-		Security: needs(access.WeddingsExport), Metadata: map[string]any{takes: erasingTakes},
+		Security: needs(access.WeddingsExport), Metadata: map[string]any{timeoutKey: eraseTimeout},
 		Summary: "Export all stored data about a person", Description: "The email address or phone number is sent in the body, so that it does not appear in URLs." + once,
 	}, func(ctx context.Context, in *exportPersonInput) (*body[dataOf], error) {
 		return a.export(ctx, "", in.Body.Person)

@@ -26,11 +26,12 @@ type foundWedding struct {
 	Day    string `json:"day,omitempty" doc:"The wedding day according to the newest event: a date, or a time with its UTC offset."`
 }
 
-// A search by name reads the log from its end: nobody keeps an index of names that an erasure would have to find.
+// A search by name scans the log backward. There is deliberately no index of names, because an erasure would
+// have to clean it too.
 const (
-	weddingsFound = 20              // are told at most
-	weddingsPage  = 5000            // events are read at once
-	weddingsTake  = 2 * time.Second // the search ends after this
+	weddingsFound = 20              // maximum number of results
+	weddingsPage  = 5000            // events per read
+	weddingsTake  = 2 * time.Second // time limit of a search
 )
 
 func (a *API) routeFindWeddings(h huma.API) {
@@ -46,27 +47,27 @@ func (a *API) findWeddings(ctx context.Context, in *weddingsInput) (*body[page[f
 	if err != nil {
 		return nil, err
 	}
-	found := weddingsNamed{name: in.Name, who: callerOf(ctx).Caller, items: []foundWedding{}}
+	found := weddingSearch{name: in.Name, who: callerOf(ctx).Caller, items: []foundWedding{}}
 	for end := time.Now().Add(weddingsTake); to >= max(first, 1) && time.Now().Before(end) && len(found.items) < weddingsFound; {
 		from := to - min(to, weddingsPage)
 		entries, err := a.cfg.History.HistoryFrom(ctx, "**", from, int(to-from)) // #nosec G115 -- weddingsPage at most
 		if err != nil {
 			return nil, err
 		}
-		found.among(entries)
+		found.scan(entries)
 		to = from
 	}
 	return &body[page[foundWedding]]{page[foundWedding]{Items: found.items}}, nil
 }
 
-// weddingsNamed are those of a name among the events that somebody may read.
-type weddingsNamed struct {
+// weddingSearch collects the weddings that match a name, from events that the caller can read.
+type weddingSearch struct {
 	name  string
 	who   *access.Caller
 	items []foundWedding
 }
 
-func (f *weddingsNamed) among(entries []journal.Entry) {
+func (f *weddingSearch) scan(entries []journal.Entry) {
 	for _, e := range slices.Backward(entries) {
 		if len(f.items) == weddingsFound {
 			return
@@ -82,24 +83,24 @@ func (f *weddingsNamed) among(entries []journal.Entry) {
 	}
 }
 
-// toldBook is what the newest events say of their weddings, the oldest first.
-type toldBook struct {
+// mentionCache caches the wedding details found in the newest events, oldest first.
+type mentionCache struct {
 	mu    sync.Mutex
 	stale time.Time
-	all   []told
+	all   []weddingMention
 }
 
-// told is what one event says, to whoever may read its channel.
-type told struct {
+// weddingMention is the wedding details in one event. Only callers that can read the channel may see them.
+type weddingMention struct {
 	wedding
 	id, channel string
 }
 
-const toldFor = 10 * time.Second // is how long it is good for
+const mentionCacheTTL = 10 * time.Second // how long the cache is valid
 
-// recentlyTold returns that. Nobody changes it.
-func (a *API) recentlyTold(ctx context.Context) ([]told, error) {
-	b := &a.told
+// recentMentions returns the wedding details in the newest events. The caller must not modify the result.
+func (a *API) recentMentions(ctx context.Context) ([]weddingMention, error) {
+	b := &a.mentions
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if time.Now().Before(b.stale) {
@@ -114,23 +115,23 @@ func (a *API) recentlyTold(ctx context.Context) ([]told, error) {
 	if err != nil {
 		return nil, err
 	}
-	var all []told
+	var all []weddingMention
 	for _, e := range entries {
 		ev := event.Event{Seq: e.Seq}
 		if !bytes.Contains(e.Data, []byte(`"coupleName"`)) && !bytes.Contains(e.Data, []byte(`"ceremonyTime"`)) || json.Unmarshal(e.Data, &ev) != nil {
 			continue
 		}
 		if w, id := weddingOf(&ev), ev.Wedding(nil); id != "" && (w.couple != "" || !w.day.IsZero()) {
-			all = append(all, told{w, id, e.Channel})
+			all = append(all, weddingMention{w, id, e.Channel})
 		}
 	}
-	b.all, b.stale = all, time.Now().Add(toldFor)
+	b.all, b.stale = all, time.Now().Add(mentionCacheTTL)
 	return all, nil
 }
 
-// recentCouples tells how couples are called, by wedding, as far as the newest events say.
+// recentCouples returns the couples' names by wedding id, from the newest events.
 func (a *API) recentCouples(ctx context.Context, _ *struct{}) (*map[string]string, error) {
-	all, err := a.recentlyTold(ctx)
+	all, err := a.recentMentions(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -9,13 +9,13 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// A page's form names what a vendor needs as problems do: these, before a field's name.
+// Prefixes of the form fields for a vendor's settings and secrets. Problems use the same field names.
 const (
 	SettingField = "settings."
 	SecretField  = "secrets."
 )
 
-// SettingTexts are an integration's settings as a form has them, by name.
+// SettingTexts converts an integration's settings to form values, by name.
 func SettingTexts(settings json.RawMessage) map[string]string {
 	var values map[string]json.RawMessage
 	texts := map[string]string{}
@@ -25,14 +25,15 @@ func SettingTexts(settings json.RawMessage) map[string]string {
 	for name, raw := range values {
 		var text string
 		if json.Unmarshal(raw, &text) != nil {
-			text = string(raw) // an object, or a number
+			text = string(raw) // an object or a number
 		}
 		texts[name] = text
 	}
 	return texts
 }
 
-// SettingsOf reads what a form has. What is empty is left out, so that the default holds; an object is taken as one.
+// SettingsOf reads an integration's settings from a form. Empty fields are omitted, so that their defaults
+// apply. A value that is a JSON object is stored as an object.
 func SettingsOf(form url.Values, fields []adapter.Field) json.RawMessage {
 	values := map[string]any{}
 	for _, f := range fields {
@@ -40,18 +41,18 @@ func SettingsOf(form url.Values, fields []adapter.Field) json.RawMessage {
 		switch {
 		case text == "":
 		case f.Lines:
-			values[f.Name] = strings.ReplaceAll(text, "\r\n", "\n") // as browsers send a new line
+			values[f.Name] = strings.ReplaceAll(text, "\r\n", "\n") // browsers send CRLF
 		case text[0] == '{' && json.Valid([]byte(text)):
 			values[f.Name] = json.RawMessage(text)
 		default:
 			values[f.Name] = text
 		}
 	}
-	settings, _ := json.Marshal(values) // of texts and of valid JSON
+	settings, _ := json.Marshal(values) // cannot fail: only strings and valid JSON
 	return settings
 }
 
-// SecretsOf reads the secrets that were entered.
+// SecretsOf reads the non-empty secrets from a form.
 func SecretsOf(form url.Values, fields []adapter.Field) map[string]event.Secret {
 	values := map[string]event.Secret{}
 	for _, f := range fields {

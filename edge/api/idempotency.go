@@ -22,28 +22,28 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// A write that carries an Idempotency-Key is done once: who sends it again, because the answer was
-// lost, gets that answer, and the header Idempotent-Replayed. The log keeps it for a day under a hash of
-// the key and who sent it, with a fingerprint of the request. What failed on our side is not kept.
+// A write with an Idempotency-Key is performed once. A retry gets the stored response, with the header
+// Idempotent-Replayed. The log stores the response and a fingerprint of the request for a day, under a hash
+// of the key and the caller. Server errors are not stored.
 
 const (
 	idempotencyHeader = "Idempotency-Key"
 	replayedHeader    = "Idempotent-Replayed"
-	// shownOnce marks, in an operation's Metadata, one whose answer holds a secret and is never stored.
+	// shownOnce is the Metadata key for an operation whose response contains a secret and is never stored.
 	shownOnce = "shown-once"
-	// changesNothing marks one that is no write, though its method is POST.
+	// changesNothing is the Metadata key for a POST operation that only reads.
 	changesNothing = "changes-nothing"
 
 	answersFor     = 24 * time.Hour
-	keepTimeout    = 20 * time.Second // more than the log lets a write wait
-	forgetTimeout  = 2 * time.Second  // whose write failed has waited enough
-	abandonedAfter = time.Minute      // longer than any write takes: whoever began it is gone
-	maxOnceBody    = 1 << 20          // as huma's own limit
-	maxKeptAnswer  = 512 << 10        // of the most events that one request publishes
+	keepTimeout    = 20 * time.Second // longer than the log's own write timeout
+	forgetTimeout  = 2 * time.Second  // short, because the request has already failed
+	abandonedAfter = time.Minute      // longer than any write, so its handler must have died
+	maxOnceBody    = 1 << 20          // the same as huma's limit
+	maxKeptAnswer  = 512 << 10        // fits the response to the largest publish request
 	maxIdempotency = 255
 )
 
-// Answers is where answers are kept; *journal.Bucket is one.
+// Answers stores the responses to idempotent requests. [*journal.Bucket] implements it.
 type Answers interface {
 	Get(ctx context.Context, key string) (journal.Value, error)
 	Create(ctx context.Context, key string, data []byte) (revision uint64, err error)
@@ -53,25 +53,25 @@ type Answers interface {
 
 var _ Answers = (*journal.Bucket)(nil)
 
-// kept is a write as the log remembers it.
-type kept struct {
+// idempotencyRecord is the stored state of an idempotent request.
+type idempotencyRecord struct {
 	At          time.Time         `json:"at"`
 	Fingerprint string            `json:"fingerprint"`
-	Try         string            `json:"try,omitempty"`    // tells this attempt's mark from another one's
-	Status      int               `json:"status,omitempty"` // 0: under way
+	Try         string            `json:"try,omitempty"`    // a random id that identifies this attempt
+	Status      int               `json:"status,omitempty"` // 0 while the request is in progress
 	Header      map[string]string `json:"header,omitempty"`
 	Body        []byte            `json:"body,omitempty"`
-	Withheld    bool              `json:"withheld,omitempty"` // the answer is a secret, or too large
+	Withheld    bool              `json:"withheld,omitempty"` // the response was secret or too large to store
 }
 
-// keptHeaders are those of an answer that belong to what was done.
+// keptHeaders are the response headers that are stored and replayed.
 var keptHeaders = []string{"Content-Type", "ETag", "Cache-Control"}
 
-// attempt is one request with an idempotency key.
+// attempt is a request with an idempotency key.
 type attempt struct {
 	who    *access.Caller
 	key    string
-	secret bool // the answer must not be stored
+	secret bool // the response must not be stored
 }
 
 func idempotencyKey(r *http.Request) (key string, given bool) {
@@ -94,8 +94,8 @@ func idempotencyParam() *huma.Param {
 	}
 }
 
-// once has h serve the request, unless that was done before. All that this asks of the log waits for that no longer
-// than one publish does.
+// once calls h, unless the request was already processed. All of its log operations together wait no longer
+// than a single publish would.
 func (a *API) once(w http.ResponseWriter, r *http.Request, t attempt, h http.HandlerFunc) {
 	r = r.WithContext(journal.Patient(r.Context()))
 	if err := a.onceOnly(w, r, t, h); err != nil {
@@ -114,7 +114,7 @@ func (a *API) onceOnly(w http.ResponseWriter, r *http.Request, t attempt, h http
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	name := sha256.Sum256([]byte(t.who.Actor() + "\x00" + t.key))
 	key := hex.EncodeToString(name[:])
-	mark := kept{At: a.cfg.Now().UTC(), Fingerprint: fingerprint(t.key, r, body), Try: rand.Text()}
+	mark := idempotencyRecord{At: a.cfg.Now().UTC(), Fingerprint: fingerprint(t.key, r, body), Try: rand.Text()}
 	revision, before, err := a.claim(r.Context(), key, mark)
 	switch {
 	case err != nil:
@@ -134,8 +134,8 @@ func (a *API) onceOnly(w http.ResponseWriter, r *http.Request, t attempt, h http
 	return nil
 }
 
-// fingerprint tells requests apart. The idempotency key, which is stored nowhere, keeps a secret in the
-// body from being guessed by it.
+// fingerprint identifies a request. It is an HMAC under the idempotency key, which is never stored, so it
+// cannot be used to guess a secret in the body.
 func fingerprint(key string, r *http.Request, body []byte) string {
 	mac := hmac.New(sha256.New, []byte(key))
 	fmt.Fprintf(mac, "%s\n%s\n", r.Method, r.URL.RequestURI())
@@ -143,8 +143,8 @@ func fingerprint(key string, r *http.Request, body []byte) string {
 	return hex.EncodeToString(mac.Sum(nil))
 }
 
-// claim notes that the write is under way, or returns what is kept of it.
-func (a *API) claim(ctx context.Context, key string, mark kept) (revision uint64, before *kept, err error) {
+// claim marks the request as in progress. If an earlier attempt exists, it returns that attempt's record instead.
+func (a *API) claim(ctx context.Context, key string, mark idempotencyRecord) (revision uint64, before *idempotencyRecord, err error) {
 	data, err := json.Marshal(mark)
 	if err != nil {
 		return 0, nil, err
@@ -156,21 +156,21 @@ func (a *API) claim(ctx context.Context, key string, mark kept) (revision uint64
 		}
 		v, err := a.cfg.Answers.Get(ctx, key)
 		if errors.Is(err, journal.ErrNotFound) {
-			continue // it failed, or its time was over, in between
+			continue // the record was deleted or expired since Create
 		}
 		if err != nil {
 			return 0, nil, err
 		}
-		var k kept
+		var k idempotencyRecord
 		if err := json.Unmarshal(v.Data, &k); err != nil {
 			return 0, nil, fmt.Errorf("decode the record for an idempotency key: %w", err)
 		}
 		if k.Try == mark.Try {
-			return v.Revision, nil, nil // it was noted, and the log's answer was lost
+			return v.Revision, nil, nil // our own Create succeeded, but its ack was lost
 		}
 		age := mark.At.Sub(k.At)
 		if age < answersFor && (k.Status != 0 || age < abandonedAfter) {
-			return 0, &k, k.answers(mark)
+			return 0, &k, k.checkReplay(mark)
 		}
 		revision, err = a.cfg.Answers.Update(ctx, key, data, v.Revision)
 		if !errors.Is(err, journal.ErrConflict) {
@@ -179,8 +179,8 @@ func (a *API) claim(ctx context.Context, key string, mark kept) (revision uint64
 	}
 }
 
-// answers returns a problem unless what is kept answers the request.
-func (k *kept) answers(mark kept) error {
+// checkReplay returns a problem unless the stored response can be replayed for the request.
+func (k *idempotencyRecord) checkReplay(mark idempotencyRecord) error {
 	switch {
 	case k.Fingerprint != mark.Fingerprint:
 		return problem.New(problem.IdempotencyReused, "this %s was used for a different request at %s; use a new key", idempotencyHeader, k.At.Format(time.RFC3339))
@@ -190,20 +190,20 @@ func (k *kept) answers(mark kept) error {
 	return nil
 }
 
-// serveOnce has h answer, and keeps the answer before anybody gets it.
-func (a *API) serveOnce(w http.ResponseWriter, r *http.Request, t attempt, h http.HandlerFunc, key string, mark kept, revision uint64) {
+// serveOnce calls h, and stores the response before sending it.
+func (a *API) serveOnce(w http.ResponseWriter, r *http.Request, t attempt, h http.HandlerFunc, key string, mark idempotencyRecord, revision uint64) {
 	answer := &bufferedWriter{ResponseWriter: w}
-	// The client may be gone by then; the answer is what it comes back for.
-	settle := func(within time.Duration, f func(context.Context) error) {
+	// Update the record even if the client has disconnected, because its retry needs the response.
+	finish := func(within time.Duration, f func(context.Context) error) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), within)
 		defer cancel()
-		_ = f(ctx) // then it counts as under way, and is done again after abandonedAfter
+		_ = f(ctx) // on error, the record stays in progress until abandonedAfter
 	}
 	forget := func(ctx context.Context) error { return a.cfg.Answers.Delete(ctx, key) }
 	panicked := true
 	defer func() {
 		if panicked {
-			settle(forgetTimeout, forget)
+			finish(forgetTimeout, forget)
 		}
 	}()
 	h(answer, r)
@@ -211,7 +211,7 @@ func (a *API) serveOnce(w http.ResponseWriter, r *http.Request, t attempt, h htt
 	mark.Status = answer.status
 	switch {
 	case answer.status >= http.StatusInternalServerError || w.Header().Get("Retry-After") != "":
-		settle(forgetTimeout, forget)
+		finish(forgetTimeout, forget)
 	default:
 		if mark.Withheld = t.secret && answer.status < 300 || answer.body.Len() > maxKeptAnswer; !mark.Withheld {
 			mark.Body, mark.Header = answer.body.Bytes(), map[string]string{}
@@ -221,7 +221,7 @@ func (a *API) serveOnce(w http.ResponseWriter, r *http.Request, t attempt, h htt
 				}
 			}
 		}
-		settle(keepTimeout, func(ctx context.Context) error {
+		finish(keepTimeout, func(ctx context.Context) error {
 			data, err := json.Marshal(mark)
 			if err == nil {
 				_, err = a.cfg.Answers.Update(ctx, key, data, revision)
@@ -233,7 +233,7 @@ func (a *API) serveOnce(w http.ResponseWriter, r *http.Request, t attempt, h htt
 	_, _ = w.Write(answer.body.Bytes())
 }
 
-// bufferedWriter holds an answer back.
+// bufferedWriter buffers a response instead of sending it.
 type bufferedWriter struct {
 	http.ResponseWriter
 	status int
@@ -251,7 +251,7 @@ func (w *bufferedWriter) Write(b []byte) (int, error) {
 	return w.body.Write(b)
 }
 
-// Observe passes a problem on.
+// Observe forwards a problem to the underlying writer.
 func (w *bufferedWriter) Observe(p *problem.Problem) {
 	if o, ok := w.ResponseWriter.(problem.Observer); ok {
 		o.Observe(p)

@@ -31,13 +31,13 @@ func (a *API) incidents(ctx context.Context, _ *struct{}) (*body[page[alerts.Inc
 	return &body[page[alerts.Incident]]{page[alerts.Incident]{Items: a.incidentsFor(ctx, callerOf(ctx).Caller, a.cfg.Burning)}}, nil
 }
 
-// Incidents returns what is wrong, of all owners, with the error budgets that burn.
+// Incidents returns the active incidents of all owners, given the vendors whose error budgets are burning.
 func (a *API) Incidents(ctx context.Context, burning []alerts.Burning) []alerts.Incident {
 	return a.incidentsFor(ctx, access.Everybody("system"), func(context.Context) ([]alerts.Burning, error) { return burning, nil })
 }
 
-// SystemIncidents returns what is wrong with the nodes and the log. It fails while that cannot be known, as when the log elects
-// a leader.
+// SystemIncidents returns the active incidents of the nodes and the log. It fails while their state is
+// unknown, for example during a leader election.
 func (a *API) SystemIncidents(ctx context.Context) ([]alerts.Incident, error) {
 	f := alerts.Facts{Now: a.cfg.Now()}
 	if answers := a.system(ctx, &f); !answers && f.Lost == nil {
@@ -52,7 +52,7 @@ func (a *API) incidentsFor(ctx context.Context, c *access.Caller, burning func(c
 	if !c.Has(access.StatusRead) {
 		f = alerts.Facts{Now: f.Now}
 	}
-	if f.Lost != nil && !answers { // what else there is cannot be found out
+	if f.Lost != nil && !answers { // nothing else can be checked without the log
 		return alerts.Incidents(f)
 	}
 	healths := map[string]event.Health{}
@@ -73,10 +73,10 @@ func (a *API) incidentsFor(ctx context.Context, c *access.Caller, burning func(c
 		waits = waits || s.Refused || h.State == event.Open || h.Late > 0
 	}
 	if !c.Limited() && answers {
-		f.Burning, _ = burning(ctx) // without them, the others' numbers hold
+		f.Burning, _ = burning(ctx) // best effort: the other facts are still valid
 	}
 	if waits && answers {
-		all, _ := a.waitingNow(ctx) // likewise; the others' numbers hold
+		all, _ := a.waitingNow(ctx) // best effort, too
 		for _, d := range all {
 			if d.HeldUntil.IsZero() {
 				f.Waits = append(f.Waits, alerts.Wait{Integration: d.Integration, Wedding: d.WeddingID, Day: d.day})
@@ -86,20 +86,21 @@ func (a *API) incidentsFor(ctx context.Context, c *access.Caller, burning func(c
 	return alerts.Incidents(f)
 }
 
-// spells are since when something is not well, by what that is.
-type spells struct {
+// failureTimes tracks when each unhealthy component started failing.
+type failureTimes struct {
 	mu    sync.Mutex
 	since map[string]time.Time
 }
 
 const (
-	// electionTakes is how long a log without a leader is nothing to tell of: events wait for the next one.
+	// electionTakes is how long the log may have no leader before that is an incident. Events wait for the
+	// new leader.
 	electionTakes = 10 * time.Second
-	// takeOverTakes is how long the same holds for shards that nobody works for.
+	// takeOverTakes is how long a shard may have no owner before that is an incident.
 	takeOverTakes = 30 * time.Second
 )
 
-// system finds out how the nodes and the log stand, and whether the log answers.
+// system adds the state of the nodes and the log to f, and reports whether the log is working.
 func (a *API) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 	ctx, cancel := context.WithTimeout(ctx, logWait)
 	defer cancel()
@@ -110,7 +111,7 @@ func (a *API) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 	view := a.cfg.Members.View()
 	copies, whole, away := 0, 0, 0
 	for _, n := range nodes {
-		m, here := view.Member(n.Name) // the log finds out later
+		m, here := view.Member(n.Name) // gossip notices a dead node before the log does
 		gone := !here || !n.Online
 		switch {
 		case here && m.Failed:
@@ -131,7 +132,7 @@ func (a *API) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 	answers = err == nil && (copies == 0 || whole > copies/2)
 	if answers {
 		f.Filling = a.cfg.Filling(ctx)
-		f.Began, _ = a.cfg.Began(ctx) // without it, they begin now
+		f.Began, _ = a.cfg.Began(ctx) // on error, incidents start now
 	}
 	for _, name := range slices.Sorted(maps.Keys(troubles)) {
 		if how := troubles[name][diskComponent]; how != "" {
@@ -148,28 +149,28 @@ func (a *API) system(ctx context.Context, f *alerts.Facts) (answers bool) {
 		answers = f.Why == ""
 	}
 	now := f.Now.UTC()
-	passes := electionTakes
+	grace := electionTakes
 	if away > len(nodes)/2 {
-		passes = 0
+		grace = 0
 	}
-	f.Lost = a.spells.look(logComponent, answers && f.Why == "", passes, now)
+	f.Lost = a.failureTimes.observe(logComponent, answers && f.Why == "", grace, now)
 	for _, m := range view.Members() {
 		held := troubles[m.Name][shardsComponent]
-		if since := a.spells.look(shardsComponent+":"+m.Name, held == "", takeOverTakes, now); since != nil {
+		if since := a.failureTimes.observe(shardsComponent+":"+m.Name, held == "", takeOverTakes, now); since != nil {
 			f.Idle = append(f.Idle, alerts.Gone{Name: m.Name, Since: *since, Why: held})
 		}
 	}
 	return answers
 }
 
-// The components of a node's readiness that incidents go by.
+// The readiness components that incidents are based on.
 const (
 	logComponent    = "log"
 	diskComponent   = "disk"
 	shardsComponent = "shards"
 )
 
-// allRefuse says why no node takes events; "" where one does.
+// allRefuse returns the reason if every core node rejects events, and "" otherwise.
 func allRefuse(view *cluster.View, troubles map[string]map[string]string) (why string) {
 	for _, m := range view.Members() {
 		if !m.Roles.Has(cluster.Core) {
@@ -184,11 +185,12 @@ func allRefuse(view *cluster.View, troubles map[string]map[string]string) (why s
 	return why
 }
 
-// look takes note of whether something is well, and returns since when it is not, once it has not passed in the time that it may take.
-func (s *spells) look(what string, well bool, passes time.Duration, now time.Time) *time.Time {
+// observe records whether a component is healthy. Once the component has been unhealthy for the grace period,
+// observe returns when the failure began. Otherwise it returns nil.
+func (s *failureTimes) observe(what string, healthy bool, grace time.Duration, now time.Time) *time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if well {
+	if healthy {
 		delete(s.since, what)
 		return nil
 	}
@@ -200,7 +202,7 @@ func (s *spells) look(what string, well bool, passes time.Duration, now time.Tim
 		}
 		s.since[what] = began
 	}
-	if now.Sub(began) < passes {
+	if now.Sub(began) < grace {
 		return nil
 	}
 	return &began

@@ -21,7 +21,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// integration is one as the API shows and takes it: what is shown can be sent back.
+// integration is the API representation of an integration. A response can be sent back as a request.
 type integration struct {
 	V             int               `json:"v,omitempty" doc:"The record's format version. Ignored in requests."`
 	ID            string            `json:"id,omitempty" doc:"1 to 64 characters from A-Za-z0-9_-. In a request, it must match the id in the path."`
@@ -46,7 +46,7 @@ type integration struct {
 
 func view(e *registry.Entry) integration {
 	in := e.Copy()
-	problems, warnings := checked(e)
+	problems, warnings := diagnose(e)
 	return integration{
 		V: in.V, ID: in.ID, Name: in.Name, Vendor: in.Vendor, Category: in.Category, Owner: in.Owner, Everybody: in.Everybody, Account: in.Account, Settings: in.Settings,
 		Channel: in.Channel, Limits: in.Limits, Disabled: in.Disabled, Paused: in.Paused, Revision: e.Revision,
@@ -54,7 +54,7 @@ func view(e *registry.Entry) integration {
 	}
 }
 
-// event returns the integration that a request describes, under its id.
+// event converts the request body to an integration with the given id.
 func (in *integration) event(id string) event.Integration {
 	return event.Integration{
 		ID: id, Name: in.Name, Vendor: in.Vendor, Category: in.Category, Owner: in.Owner, Everybody: in.Everybody, Account: in.Account, Settings: in.Settings,
@@ -62,16 +62,16 @@ func (in *integration) event(id string) event.Integration {
 	}
 }
 
-// whole is an integration with the names of its secrets, which take opening them.
-func whole(e *registry.Entry) integration {
+// viewWithSecretNames is like view, but also lists the secrets' names, which requires decrypting them.
+func viewWithSecretNames(e *registry.Entry) integration {
 	in := view(e)
-	in.Secrets, _ = e.SecretNames() // its problems tell of those that cannot be opened
+	in.Secrets, _ = e.SecretNames() // a decryption error is already in Problems
 	in.OldSecrets, in.OldSecretsEnd = e.OldSecrets(), e.Integration.OldSecretsEnd
 	return in
 }
 
-// checked says why an integration cannot be connected, or what may surprise people once it is.
-func checked(e *registry.Entry) (problems, warnings []problem.Field) {
+// diagnose returns the problems that stop an integration from working, and any warnings about its settings.
+func diagnose(e *registry.Entry) (problems, warnings []problem.Field) {
 	conn, err := e.Callable()
 	if warner, ok := conn.(adapter.Warner); ok && err == nil {
 		for _, w := range warner.Warnings() {
@@ -81,11 +81,11 @@ func checked(e *registry.Entry) (problems, warnings []problem.Field) {
 	for _, to := range e.Plain() {
 		warnings = append(warnings, problem.Field{Field: "settings", Reason: "events are sent to " + to + " without TLS, so anyone on the network path can read them"})
 	}
-	return wrongOf(err), warnings
+	return connectProblems(err), warnings
 }
 
-// wrongOf says what keeps an integration from being connected.
-func wrongOf(err error) []problem.Field {
+// connectProblems converts an error from connecting an integration to a list of invalid fields.
+func connectProblems(err error) []problem.Field {
 	if err == nil {
 		return nil
 	}
@@ -140,7 +140,7 @@ func (a *API) routeIntegrations(h huma.API) {
 	}, a.deleteIntegration)
 }
 
-// entry returns an integration that the caller reaches.
+// entry returns an integration if it exists and the caller can access it.
 func (a *API) entry(ctx context.Context, id string) (*registry.Entry, error) {
 	if e, ok := a.cfg.Integrations.Lookup(id); ok && callerOf(ctx).Owns(e.Integration.Owner) {
 		return e, nil
@@ -157,7 +157,7 @@ func (a *API) listIntegrations(ctx context.Context, in *listInput) (*body[page[i
 	all := slices.DeleteFunc(a.cfg.Integrations.Integrations(), func(x event.Integration) bool {
 		return !c.Owns(x.Owner) || in.Vendor != "" && x.Vendor != in.Vendor || in.Category != "" && x.Category != in.Category
 	})
-	slice, next := cut(all, in.After, in.Limit, func(x event.Integration) string { return x.ID })
+	slice, next := paginate(all, in.After, in.Limit, func(x event.Integration) string { return x.ID })
 	out := page[integration]{Items: make([]integration, 0, len(slice)), Next: next}
 	for _, x := range slice {
 		if e, ok := a.cfg.Integrations.Lookup(x.ID); ok {
@@ -167,8 +167,8 @@ func (a *API) listIntegrations(ctx context.Context, in *listInput) (*body[page[i
 	return &body[page[integration]]{out}, nil
 }
 
-// cut returns the page of a list, ordered by id, that begins behind after.
-func cut[T any](all []T, after string, limit int, id func(T) string) (items []T, next string) {
+// paginate returns the page that follows the id after. The list must be sorted by id.
+func paginate[T any](all []T, after string, limit int, id func(T) string) (items []T, next string) {
 	from, found := slices.BinarySearchFunc(all, after, func(x T, after string) int { return cmp.Compare(id(x), after) })
 	if found {
 		from++
@@ -187,7 +187,7 @@ func (a *API) getIntegration(ctx context.Context, in *idInput) (*tagged[integrat
 	if err != nil {
 		return nil, err
 	}
-	return &tagged[integration]{etag(e.Revision), whole(e)}, nil
+	return &tagged[integration]{etag(e.Revision), viewWithSecretNames(e)}, nil
 }
 
 func (a *API) putIntegration(ctx context.Context, in *putInput) (_ *tagged[integration], err error) {
@@ -214,7 +214,7 @@ func (a *API) createIntegration(ctx context.Context, in *createInput) (_ *tagged
 	return a.storeIntegration(ctx, id, &in.Body)
 }
 
-// newID returns an id that was never used.
+// newID returns a random id.
 func newID(prefix string) string { return prefix + strings.ToLower(rand.Text()[:16]) }
 
 func (a *API) storeIntegration(ctx context.Context, id string, b *integration) (*tagged[integration], error) {
@@ -228,13 +228,13 @@ func (a *API) storeIntegration(ctx context.Context, id string, b *integration) (
 	}
 	e, err := a.entry(ctx, id)
 	if err != nil {
-		return nil, err // deleted at once by somebody else
+		return nil, err // another request has already deleted it
 	}
-	return &tagged[integration]{etag(stored.Revision), whole(e)}, nil
+	return &tagged[integration]{etag(stored.Revision), viewWithSecretNames(e)}, nil
 }
 
-// chosen refuses an integration of which nobody says whose it is, where that is wanted. What was stored so stays.
-func (a *API) chosen(in *event.Integration) error {
+// checkOwnerChosen enforces Config.RequireOwner. Integrations that are already stored without an owner are exempt.
+func (a *API) checkOwnerChosen(in *event.Integration) error {
 	if !a.cfg.RequireOwner || in.Everybody || len(in.Owner) > 0 {
 		return nil
 	}
@@ -244,19 +244,19 @@ func (a *API) chosen(in *event.Integration) error {
 	return problem.New(problem.IntegrationInvalid, `owner: required; set it, such as {"supplierId":"42"}, or set "everybody":true to receive all owners' events`)
 }
 
-// admit completes an integration that the caller wants to store, and returns what keeps them from it.
+// admit sets the owner of an integration that the caller wants to store, and checks that the caller may store it.
 func (a *API) admit(c caller, in *event.Integration) error {
-	if err := settle(c, in); err != nil {
+	if err := assignOwner(c, in); err != nil {
 		return err
 	}
 	if in.Account != "" && !a.reachable(c, in.Account) {
 		return problem.New(problem.IntegrationInvalid, "account: there is no integration %.80q", in.Account)
 	}
-	return a.chosen(in)
+	return a.checkOwnerChosen(in)
 }
 
-// put stores an integration; a pause that it does not mention stays. Where no revision is asked for it
-// does so on top of whatever others store meanwhile.
+// put stores an integration, and keeps an existing pause unless the request sets one. If the request has no
+// revision, put retries on conflicts.
 func (a *API) put(ctx context.Context, in event.Integration) (event.Integration, error) {
 	asked, pause := in.Revision, in.Paused
 	for {
@@ -282,7 +282,7 @@ func (a *API) put(ctx context.Context, in event.Integration) (event.Integration,
 	}
 }
 
-// checkPut compares what the path, the body and the headers say, and takes the revision of If-Match.
+// checkPut checks that the ids in the path and the body match, and sets revision from If-Match.
 func checkPut(path, body, ifMatch string, revision *uint64) error {
 	if body != "" && body != path {
 		return problem.New(problem.FieldInvalid, "the id %.80q in the body does not match %.80q in the path", body, path)
@@ -308,11 +308,11 @@ func (a *API) deleteIntegration(ctx context.Context, in *idInput) (_ *struct{}, 
 	if _, err := a.changeable(ctx, in.ID); err != nil {
 		return nil, err
 	}
-	return nil, a.known(a.cfg.Integrations.Delete(ctx, in.ID), in.ID)
+	return nil, a.notFoundAsProblem(a.cfg.Integrations.Delete(ctx, in.ID), in.ID)
 }
 
-// known words the registry's ErrNotFound.
-func (a *API) known(err error, id string) error {
+// notFoundAsProblem converts the registry's ErrNotFound to a problem.
+func (a *API) notFoundAsProblem(err error, id string) error {
 	if errors.Is(err, registry.ErrNotFound) {
 		return noIntegration(id)
 	}

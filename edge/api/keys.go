@@ -62,7 +62,7 @@ func (a *API) routeKeys(h huma.API) {
 }
 
 func (a *API) listKeys(ctx context.Context, in *listKeysInput) (*body[page[access.Key]], error) {
-	slice, next := cut(a.cfg.Keys.Keys(callerOf(ctx).Caller), in.After, in.Limit, func(k access.Key) string { return k.ID })
+	slice, next := paginate(a.cfg.Keys.Keys(callerOf(ctx).Caller), in.After, in.Limit, func(k access.Key) string { return k.ID })
 	return &body[page[access.Key]]{page[access.Key]{append([]access.Key{}, slice...), next}}, nil
 }
 
@@ -78,7 +78,7 @@ func (a *API) createKey(ctx context.Context, in *createKeyInput) (_ *body[newKey
 		for i, s := range in.Body.Scopes {
 			scopes[i] = string(s)
 		}
-		a.audit(ctx, made.Owner, "key.create", made.ID, cutText(in.Body.Name+": "+strings.Join(scopes, " "), 500), err)
+		a.audit(ctx, made.Owner, "key.create", made.ID, truncate(in.Body.Name+": "+strings.Join(scopes, " "), 500), err)
 	}()
 	made, text, err := a.cfg.Keys.Create(ctx, callerOf(ctx).Caller, in.Body)
 	var invalid *access.InvalidError
@@ -98,7 +98,7 @@ func (a *API) revokeKey(ctx context.Context, in *keyInput) (_ *struct{}, err err
 	return nil, noKey(err, in.ID)
 }
 
-// noKey words the keyring's ErrUnknown and *ExceedsError.
+// noKey converts the keyring's ErrUnknown and *ExceedsError to problems.
 func noKey(err error, id string) error {
 	if exceeds, ok := errors.AsType[*access.ExceedsError](err); ok {
 		return problem.New(problem.GrantExceeded, "%v", exceeds)

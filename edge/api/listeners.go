@@ -16,10 +16,10 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// foundAmong is among how many of the newest events channels are found.
-const foundAmong = 500
+// recentEvents is how many of the newest events are scanned to find channels and event types.
+const recentEvents = 500
 
-// ListenFor is how long a token for listening is good.
+// ListenFor is the lifetime of a token from [Local.Listen].
 const ListenFor = 2 * time.Minute
 
 type channelsInput struct {
@@ -72,7 +72,7 @@ func (a *API) disconnect(ctx context.Context, in *userInput) (_ *body[disconnect
 		if in.Revoke {
 			note += ", tokens revoked"
 		}
-		a.audit(ctx, nil, "user.disconnect", cutText(in.User, 100), note, err)
+		a.audit(ctx, nil, "user.disconnect", truncate(in.User, 100), note, err)
 	}()
 	c := a.cfg.Clients()
 	if c == nil {
@@ -93,7 +93,7 @@ func (a *API) findChannels(ctx context.Context, in *channelsInput) (*body[page[f
 	if _, err := event.ParsePattern(in.Pattern); err != nil {
 		return nil, problem.New(problem.FieldInvalid, "pattern: %v", err)
 	}
-	entries, err := newest(foundAmong, func(limit int) ([]journal.Entry, error) { return a.cfg.History.HistoryOf(ctx, in.Pattern, limit) })
+	entries, err := newest(recentEvents, func(limit int) ([]journal.Entry, error) { return a.cfg.History.HistoryOf(ctx, in.Pattern, limit) })
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +130,7 @@ func (a *API) presence(ctx context.Context, in *presenceInput) (*body[event.Pres
 	return &body[event.Presence]{p}, nil
 }
 
-// listenable returns the clients, for a channel that the caller reaches.
+// listenable checks that the caller can access the channel, and returns the node's clients.
 func (a *API) listenable(ctx context.Context, channel string) (Clients, error) {
 	if err := event.CheckChannel(channel); err != nil {
 		return nil, err
@@ -144,7 +144,7 @@ func (a *API) listenable(ctx context.Context, channel string) (Clients, error) {
 	return nil, problem.New(problem.EngineUnavailable, "this node does not serve WebSocket clients")
 }
 
-// listen makes a token for who may read a channel, to hear it through the edge.
+// listen creates a token that lets the caller subscribe to a channel over WebSocket.
 func (a *API) listen(ctx context.Context, in *presenceInput) (*event.Secret, error) {
 	clients, err := a.listenable(ctx, in.Name)
 	if err != nil {

@@ -23,7 +23,7 @@ type liveInput struct {
 	Minutes bool   `query:"minutes" doc:"Also returns the counts for each minute. With by=integration, key is required."`
 }
 
-// liveReport is like that of /api/slo, as far as the nodes themselves know.
+// liveReport is like the /api/slo report, but built from the nodes' in-memory counts.
 type liveReport struct {
 	Source string              `json:"source" enum:"live" doc:"The counts come from the nodes' memory. A node's counts are lost when it restarts."`
 	By     analytics.Dimension `json:"by"`
@@ -71,7 +71,7 @@ func (a *API) live(ctx context.Context, in *liveInput) (*body[liveReport], error
 		return nil, problem.New(problem.FieldInvalid, "minutes=true with by=integration requires key; set it to an integration id")
 	}
 	if q.By != analytics.ByIntegration {
-		if err := allOwners(ctx, "by="+in.By+" covers all owners (use by=integration)"); err != nil {
+		if err := requireAllOwners(ctx, "by="+in.By+" covers all owners (use by=integration)"); err != nil {
 			return nil, err
 		}
 	}
@@ -82,7 +82,7 @@ func (a *API) live(ctx context.Context, in *liveInput) (*body[liveReport], error
 		pace := last.Pace(out.Now)
 		out.Pace = &pace
 	}
-	// What waits for too long is late already, also where nothing has ended yet.
+	// Overdue pending deliveries already count as late, even in groups that have no finished deliveries.
 	late := a.cfg.Engine.Late(ctx, q.By)
 	for key := range late {
 		if (q.Key == "" || q.Key == key) && !slices.ContainsFunc(report.Rows, func(r live.Row) bool { return r.Key == key }) {
@@ -99,7 +99,7 @@ func (a *API) live(ctx context.Context, in *liveInput) (*body[liveReport], error
 	return &body[liveReport]{out}, nil
 }
 
-// sloLive answers instead of ClickHouse, as far as the nodes know, and says why.
+// sloLive builds an SLO report from the nodes' live counts when ClickHouse is unavailable. The report includes why.
 func (a *API) sloLive(ctx context.Context, q analytics.SLOQuery, code, why string) (*body[analytics.SLOReport], error) {
 	if (live.Query{By: q.By, Last: 1}).Validate() != nil {
 		return nil, problem.New(code, "%s. Reports by %s need ClickHouse; reports by overall, vendor and integration are available for the last hour", why, q.By)

@@ -14,41 +14,44 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Local is the API for one caller in the same process, such as who looks at the admin page: the functions that
-// answer requests, with their scopes, their reach, their audit records and their errors, and no HTTP between. Each
-// method is one operation, named by its operation id; its errors are problems. What a page needs more gets a method
-// here. It is safe for concurrent use.
+// Local gives in-process callers, such as the admin page, access to the API without HTTP. It runs the same
+// handlers, with the same scope checks, access checks and audit records. Its errors are problems. It is safe
+// for concurrent use.
+//
+// Most methods call one operation, which their comment names by its OpenAPI operation id. When a page needs
+// something new, add a method here.
 type Local struct {
 	api *API
 	who caller
 }
 
-// Integration is one as the API shows and takes it.
+// Integration is the API representation of an integration.
 type Integration = integration
 
-// Live is what live answers.
+// Live is the response of the live operation.
 type Live = liveReport
 
-// LiveRow is one of its rows.
+// LiveRow is a row of a [Live] report.
 type LiveRow = liveRow
 
-// Delivered is all that is known of a delivery.
+// Delivered is a delivery with its outcomes, attempts and receipts.
 type Delivered = traced
 
-// As returns the API for a caller. The request tells where they are, for the audit. Mount must have been called.
+// As returns the API for a caller. The request supplies the client address for audit records. Mount must have
+// been called.
 func (a *API) As(who *access.Caller, r *http.Request) Local {
 	return Local{a, caller{who, a.cfg.Source(r)}}
 }
 
-// Caller returns whom it is for.
+// Caller returns the caller that l acts for.
 func (l Local) Caller() *access.Caller { return l.who.Caller }
 
-// Audit records what the caller did beside the API, or was refused.
+// Audit records an action, or a rejected attempt, that the caller made outside the API.
 func (l Local) Audit(ctx context.Context, action, target, detail string, err error) {
 	l.api.audit(context.WithValue(ctx, callerKey{}, l.who), nil, action, target, detail, err)
 }
 
-// call does an operation for the caller: refused unless they have its scopes, and within the time that it may take.
+// call runs f as the named operation: it checks the caller's scopes, validates the body and applies the timeout.
 func call[I, O any](ctx context.Context, l Local, operation string, f func(context.Context, *I) (*O, error), in *I) (*O, error) {
 	ctx, cancel := context.WithTimeout(ctx, maxWork)
 	defer cancel()
@@ -73,7 +76,7 @@ func call[I, O any](ctx context.Context, l Local, operation string, f func(conte
 	return out, nil
 }
 
-// checkBody holds the body of an input against what the document says of it, as huma does with a request.
+// checkBody validates an input's Body field against its schema, as huma does for an HTTP request.
 func checkBody(in any) error {
 	field := reflect.ValueOf(in).Elem().FieldByName("Body")
 	if !field.IsValid() {
@@ -90,7 +93,7 @@ func checkBody(in any) error {
 	if wrong := huma.NewModelValidator().Validate(field.Type(), value); len(wrong) > 0 {
 		p := problem.New(problem.FieldInvalid, "some fields are missing or invalid")
 		for _, err := range wrong {
-			if d, ok := err.(*huma.ErrorDetail); ok { //nolint:errorlint // huma hands it out as it is
+			if d, ok := err.(*huma.ErrorDetail); ok { //nolint:errorlint // huma does not wrap it
 				p.Errors = append(p.Errors, problem.Field{Field: d.Location, Reason: d.Message})
 			}
 		}
@@ -99,8 +102,8 @@ func checkBody(in any) error {
 	return nil
 }
 
-// of returns the body of an answer.
-func of[T any](b *body[T], err error) (T, error) {
+// bodyOf unwraps a response body.
+func bodyOf[T any](b *body[T], err error) (T, error) {
 	if err != nil {
 		var none T
 		return none, err
@@ -111,11 +114,11 @@ func of[T any](b *body[T], err error) (T, error) {
 func errOf[T any](_ *T, err error) error { return err }
 
 func items[T any](b *body[page[T]], err error) ([]T, error) {
-	p, err := of(b, err)
+	p, err := bodyOf(b, err)
 	return p.Items, err
 }
 
-func shown[T any](out *tagged[T], err error) (T, error) {
+func taggedBody[T any](out *tagged[T], err error) (T, error) {
 	if err != nil {
 		var none T
 		return none, err
@@ -123,8 +126,8 @@ func shown[T any](out *tagged[T], err error) (T, error) {
 	return out.Body, nil
 }
 
-// plain returns what has no body, as no request is answered with it.
-func plain[T any](out *T, err error) (T, error) {
+// valueOf dereferences the result of a function that has no HTTP endpoint.
+func valueOf[T any](out *T, err error) (T, error) {
 	if err != nil {
 		var none T
 		return none, err
@@ -132,60 +135,60 @@ func plain[T any](out *T, err error) (T, error) {
 	return *out, nil
 }
 
-// Integrations is list-integrations: those behind after, at most limit.
+// Integrations returns up to limit integrations whose ids follow after (list-integrations).
 func (l Local) Integrations(ctx context.Context, after string, limit int) ([]Integration, error) {
 	return items(call(ctx, l, "list-integrations", l.api.listIntegrations, &listInput{After: after, Limit: limit}))
 }
 
-// Integration is get-integration.
+// Integration returns an integration (get-integration).
 func (l Local) Integration(ctx context.Context, id string) (Integration, error) {
-	return shown(call(ctx, l, "get-integration", l.api.getIntegration, &idInput{id}))
+	return taggedBody(call(ctx, l, "get-integration", l.api.getIntegration, &idInput{id}))
 }
 
-// Healths is integrations-health, of all integrations.
+// Healths returns the health of all integrations (integrations-health).
 func (l Local) Healths(ctx context.Context) ([]event.Health, error) {
 	return items(call(ctx, l, "integrations-health", l.api.healths, &healthsInput{Limit: 1 << 30}))
 }
 
-// Health is integration-health.
+// Health returns an integration's health (integration-health).
 func (l Local) Health(ctx context.Context, id string) (event.Health, error) {
-	return of(call(ctx, l, "integration-health", l.api.health, &idInput{id}))
+	return bodyOf(call(ctx, l, "integration-health", l.api.health, &idInput{id}))
 }
 
-// SLO is slo.
+// SLO returns the SLO report (slo).
 func (l Local) SLO(ctx context.Context, by analytics.Dimension, since string, limit int) (analytics.SLOReport, error) {
-	return of(call(ctx, l, "slo", l.api.slo, &sloInput{By: string(by), Since: since, Limit: limit}))
+	return bodyOf(call(ctx, l, "slo", l.api.slo, &sloInput{By: string(by), Since: since, Limit: limit}))
 }
 
-// SLOSeries is slo-series.
+// SLOSeries returns one group's SLO results over time (slo-series).
 func (l Local) SLOSeries(ctx context.Context, by analytics.Dimension, key, since string) (analytics.SLOSeries, error) {
-	return of(call(ctx, l, "slo-series", l.api.series, &seriesInput{string(by), since, key}))
+	return bodyOf(call(ctx, l, "slo-series", l.api.series, &seriesInput{string(by), since, key}))
 }
 
-// Live is live: of the last minutes, each by itself or all together.
+// Live returns the counts for the last minutes (live). If minutes is true, it includes the counts for each minute.
 func (l Local) Live(ctx context.Context, by analytics.Dimension, key string, last int, minutes bool) (Live, error) {
-	return of(call(ctx, l, "live", l.api.live, &liveInput{string(by), key, last, minutes}))
+	return bodyOf(call(ctx, l, "live", l.api.live, &liveInput{string(by), key, last, minutes}))
 }
 
-// Sought is what find-deliveries selects by; what is empty selects all.
+// Sought is the filter for [Local.FindDeliveries]. Empty fields match everything.
 type Sought = deliveriesInput
 
-// FindDeliveries is find-deliveries, and where the next page begins.
+// FindDeliveries returns a page of finished deliveries and the cursor of the next page (find-deliveries).
 func (l Local) FindDeliveries(ctx context.Context, what Sought) ([]analytics.DeliveryRow, string, error) {
-	p, err := of(call(ctx, l, "find-deliveries", l.api.findDeliveries, &what))
+	p, err := bodyOf(call(ctx, l, "find-deliveries", l.api.findDeliveries, &what))
 	return p.Items, p.Next, err
 }
 
-// Delivery is get-delivery.
+// Delivery returns a delivery (get-delivery).
 func (l Local) Delivery(ctx context.Context, id string) (Delivered, error) {
-	return of(call(ctx, l, "get-delivery", l.api.getDelivery, &deliveryInput{id}))
+	return bodyOf(call(ctx, l, "get-delivery", l.api.getDelivery, &deliveryInput{id}))
 }
 
-// Logged is an event as the log has it.
+// Logged is a stored event with its sequence number.
 type Logged = logged
 
-// History is history: the newest events of a channel.
+// History returns a channel's newest events (history).
 func (l Local) History(ctx context.Context, channel string, limit int) ([]Logged, error) {
-	h, err := of(call(ctx, l, "history", l.api.history, &historyInput{Name: channel, Limit: limit}))
+	h, err := bodyOf(call(ctx, l, "history", l.api.history, &historyInput{Name: channel, Limit: limit}))
 	return h.Events, err
 }

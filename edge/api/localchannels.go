@@ -6,21 +6,22 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Channel is one that was found.
+// Channel is a recently active channel.
 type Channel = foundChannel
 
-// Channels is recent-channels.
+// Channels returns the recently active channels that match the pattern (recent-channels).
 func (l Local) Channels(ctx context.Context, pattern string) ([]Channel, error) {
 	return items(call(ctx, l, "recent-channels", l.api.findChannels, &channelsInput{pattern}))
 }
 
-// Presence is presence.
+// Presence returns a channel's subscribers (presence).
 func (l Local) Presence(ctx context.Context, channel string) (event.Presence, error) {
-	return of(call(ctx, l, "presence", l.api.presence, &presenceInput{channel}))
+	return bodyOf(call(ctx, l, "presence", l.api.presence, &presenceInput{channel}))
 }
 
-// Listen makes a client's token that is good for ListenFor, to hear a channel through the WebSocket edge. It needs
-// what history does. It is empty where the edge lets everybody in.
+// Listen returns a client token for subscribing to the channel over WebSocket. The token is valid for
+// [ListenFor], and is empty if the WebSocket server needs no token. Listen requires the same scopes as the
+// history operation.
 func (l Local) Listen(ctx context.Context, channel string) (event.Secret, error) {
-	return plain(call(ctx, l, "history", l.api.listen, &presenceInput{channel}))
+	return valueOf(call(ctx, l, "history", l.api.listen, &presenceInput{channel}))
 }

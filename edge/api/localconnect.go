@@ -6,22 +6,22 @@ import (
 	"github.com/wedsync/wedsync/actors"
 )
 
-// Mapping is one as the API shows and takes it.
+// Mapping is the API representation of a mapping.
 type Mapping = mapping
 
-// Create is create-integration: under an id that the node chooses.
+// Create creates an integration with a generated id (create-integration).
 func (l Local) Create(ctx context.Context, in Integration) (Integration, error) {
-	return shown(call(ctx, l, "create-integration", l.api.createIntegration, &createInput{in}))
+	return taggedBody(call(ctx, l, "create-integration", l.api.createIntegration, &createInput{in}))
 }
 
-// CreateMapping is create-mapping: under an id that the node chooses.
+// CreateMapping creates a mapping with a generated id (create-mapping).
 func (l Local) CreateMapping(ctx context.Context, m Mapping) (Mapping, error) {
-	return shown(call(ctx, l, "create-mapping", l.api.createMapping, &createMappingInput{m}))
+	return taggedBody(call(ctx, l, "create-mapping", l.api.createMapping, &createMappingInput{m}))
 }
 
-// CompareMapping is preview-mapping, with the newest events.
+// CompareMapping shows how the mapping would change the deliveries of the last events (preview-mapping).
 func (l Local) CompareMapping(ctx context.Context, m Mapping, last int) (actors.Comparison, error) {
 	in := &previewMappingInput{}
 	in.Body.Mapping, in.Body.Last = m, last
-	return of(call(ctx, l, "preview-mapping", l.api.previewMapping, in))
+	return bodyOf(call(ctx, l, "preview-mapping", l.api.previewMapping, in))
 }

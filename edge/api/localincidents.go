@@ -6,32 +6,33 @@ import (
 	"github.com/wedsync/wedsync/analytics/alerts"
 )
 
-// Incidents is incidents.
+// Incidents returns the active incidents (incidents).
 func (l Local) Incidents(ctx context.Context) ([]alerts.Incident, error) {
 	return items(call(ctx, l, "incidents", l.api.incidents, &struct{}{}))
 }
 
-// WaitingSought is what find-waiting selects by; what is empty selects all.
+// WaitingSought is the filter for [Local.FindWaiting]. Empty fields match everything.
 type WaitingSought = waitingInput
 
-// Waits is a delivery that has not ended.
+// Waits is a pending delivery.
 type Waits = waitingDelivery
 
-// FindWaiting is find-waiting, and where the next page begins.
+// FindWaiting returns a page of pending deliveries and the cursor of the next page (find-waiting).
 func (l Local) FindWaiting(ctx context.Context, what WaitingSought) ([]Waits, string, error) {
-	p, err := of(call(ctx, l, "find-waiting", l.api.findWaiting, &what))
+	p, err := bodyOf(call(ctx, l, "find-waiting", l.api.findWaiting, &what))
 	return p.Items, p.Next, err
 }
 
-// Wedding is one that was found by its name.
+// Wedding is a result of [Local.WeddingsByName].
 type Wedding = foundWedding
 
-// WeddingsByName is weddings-by-name.
+// WeddingsByName finds weddings by the couple's name (weddings-by-name).
 func (l Local) WeddingsByName(ctx context.Context, name string) ([]Wedding, error) {
 	return items(call(ctx, l, "weddings-by-name", l.api.findWeddings, &weddingsInput{name}))
 }
 
-// RecentCouples returns how couples are called, by wedding, as far as the newest events say. It needs what weddings-by-name does.
+// RecentCouples returns the couples' names by wedding id, from the newest events. It requires the same scopes
+// as weddings-by-name.
 func (l Local) RecentCouples(ctx context.Context) (map[string]string, error) {
-	return plain(call(ctx, l, "weddings-by-name", l.api.recentCouples, &struct{}{}))
+	return valueOf(call(ctx, l, "weddings-by-name", l.api.recentCouples, &struct{}{}))
 }

@@ -11,26 +11,27 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// AccountVendor returns the vendor of an integration through which others can be told, "" if it is none. The account must
-// be one that the caller was invited with.
+// AccountVendor returns the vendor of an account, which is an integration that can notify owners. It returns
+// "" if the integration is missing, disabled or not usable as an account. It does not check access, so id
+// must come from the caller's invitation.
 func (l Local) AccountVendor(id string) string {
 	e, ok := l.api.cfg.Integrations.Lookup(id)
-	if !ok || !lendable(&e.Integration) || e.Integration.Disabled {
+	if !ok || !usableAsAccount(&e.Integration) || e.Integration.Disabled {
 		return ""
 	}
 	return e.Integration.Vendor
 }
 
-// Told is how an owner is told through an account of the planner's.
+// Told describes how an owner is notified through one of the planner's accounts.
 type Told struct {
-	ID       string // of the integration that there is; "": of none yet
+	ID       string // the owner's existing integration; "" creates a new one
 	Account  string // id of the planner's integration
 	Address  string
-	Language string // "": the account's
-	TimeZone string // likewise
+	Language string // "" uses the account's language
+	TimeZone string // "" uses the account's time zone
 }
 
-// integration returns what is stored of it, for the caller.
+// integration returns the validated integration to store for t.
 func (t *Told) integration(ctx context.Context, a *API) (event.Integration, error) {
 	account, ok := a.cfg.Integrations.Lookup(t.Account)
 	if !ok {
@@ -51,11 +52,11 @@ func (t *Told) integration(ctx context.Context, a *API) (event.Integration, erro
 			return event.Integration{}, noIntegration(t.ID)
 		}
 		in = stored.Copy()
-		in.Revision = 0 // whatever it is by now
+		in.Revision = 0 // overwrite the current revision
 	}
 	in.Settings = raw
 	if err == nil {
-		err = settle(callerOf(ctx), &in)
+		err = assignOwner(callerOf(ctx), &in)
 	}
 	if err == nil {
 		err = a.cfg.Mappings.Check(in, nil)
@@ -63,10 +64,11 @@ func (t *Told) integration(ctx context.Context, a *API) (event.Integration, erro
 	return in, err
 }
 
-// SendCode sends a code to an address, to see whether the caller reads what comes there. It needs what
-// create-integration does. The account must be one that the caller was invited with: it is not theirs.
+// SendCode sends a verification code to an address. It requires the same scopes as create-integration. The
+// account belongs to the planner and access to it is not checked, so it must come from the caller's
+// invitation.
 func (l Local) SendCode(ctx context.Context, t Told, code, help string) (event.Attempt, error) {
-	return plain(call(ctx, l, "create-integration", func(ctx context.Context, t *Told) (came *event.Attempt, err error) {
+	return valueOf(call(ctx, l, "create-integration", func(ctx context.Context, t *Told) (result *event.Attempt, err error) {
 		defer func() { l.api.audit(ctx, nil, "portal.code", t.Account, "", err) }()
 		in, err := t.integration(ctx, l.api)
 		if err != nil {
@@ -81,10 +83,10 @@ func (l Local) SendCode(ctx context.Context, t Told, code, help string) (event.A
 	}, &t))
 }
 
-// StoreTold stores how the caller is told, once the address is confirmed, and returns the integration. It needs what
-// create-integration does, and an account as SendCode does.
+// StoreTold stores the caller's notification settings and returns the resulting integration. Call it after
+// the address is verified. It has the same requirements as [Local.SendCode].
 func (l Local) StoreTold(ctx context.Context, t Told) (Integration, error) {
-	return shown(call(ctx, l, "create-integration", func(ctx context.Context, t *Told) (_ *tagged[integration], err error) {
+	return taggedBody(call(ctx, l, "create-integration", func(ctx context.Context, t *Told) (_ *tagged[integration], err error) {
 		in, err := t.integration(ctx, l.api)
 		if err != nil {
 			return nil, err
@@ -99,13 +101,13 @@ func (l Local) StoreTold(ctx context.Context, t Told) (Integration, error) {
 	}, &t))
 }
 
-// Problem is what is wrong with a field.
+// Problem describes an invalid field.
 type Problem = problem.Field
 
-// EventType is one as the catalogue has it.
+// EventType is an entry in the event type catalog.
 type EventType = eventtypes.Type
 
-// Samples are the event types of which test-integration can send a vendor an example, the team's own among them.
+// Samples returns the event types that test-integration can send to the vendor, including custom types.
 func (l Local) Samples(vendor string) (all []EventType) {
 	d, err := l.api.describe(vendor)
 	if err != nil {
@@ -121,7 +123,7 @@ func (l Local) Samples(vendor string) (all []EventType) {
 	return all
 }
 
-// OwnTitle returns what the team calls an event type of its own, "" for the built-in ones.
+// OwnTitle returns the title of a custom event type, or "" for a built-in or unknown type.
 func (l Local) OwnTitle(eventType string) string {
 	t, err := l.api.cfg.EventTypes.Get(eventType)
 	if err != nil || t.BuiltIn {
@@ -130,30 +132,33 @@ func (l Local) OwnTitle(eventType string) string {
 	return t.Title
 }
 
-// OwnTypes are the event types that the team has named.
+// OwnTypes returns the custom event types that have a title.
 func (l Local) OwnTypes() []EventType {
 	return slices.DeleteFunc(l.api.cfg.EventTypes.All(), func(t EventType) bool { return t.BuiltIn || t.Title == "" })
 }
 
-// TestType is test-integration, with the sample of a type; "" means the vendor's first.
+// TestType sends the sample of an event type to the vendor (test-integration). An empty type selects the
+// vendor's first sample.
 func (l Local) TestType(ctx context.Context, id, eventType string) (event.Attempt, error) {
 	in := &testInput{ID: id}
 	in.Body.Type = eventType
-	return of(call(ctx, l, "test-integration", l.api.test, in))
+	return bodyOf(call(ctx, l, "test-integration", l.api.test, in))
 }
 
-// PortalLink is create-portal-link. Base is where browsers reach the node, unless portal.url says so.
+// PortalLink creates a portal link (create-portal-link). base is the node's URL for browsers, and is used if
+// portal.url is not set.
 func (l Local) PortalLink(ctx context.Context, owner map[string]string, base string) (url string, err error) {
 	in := &portalLinkInput{base: base}
 	in.Body.Owner = owner
-	link, err := of(call(ctx, l, "create-portal-link", l.api.createPortalLink, in))
+	link, err := bodyOf(call(ctx, l, "create-portal-link", l.api.createPortalLink, in))
 	return link.URL, err
 }
 
-// EndPortalVisits is end-portal-visits; it returns how many visits and unopened links there were.
+// EndPortalVisits revokes an owner's portal sessions and unused links, and returns their number
+// (end-portal-visits).
 func (l Local) EndPortalVisits(ctx context.Context, owner map[string]string) (int, error) {
 	in := &endPortalInput{}
 	in.Body.Owner = owner
-	out, err := of(call(ctx, l, "end-portal-visits", l.api.endPortalVisits, in))
+	out, err := bodyOf(call(ctx, l, "end-portal-visits", l.api.endPortalVisits, in))
 	return out.Ended, err
 }

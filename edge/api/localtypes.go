@@ -10,14 +10,14 @@ import (
 	"github.com/wedsync/wedsync/edge/eventtypes"
 )
 
-// KnownType is an event type that somebody may want to choose.
+// KnownType is an event type to offer in a form.
 type KnownType struct {
 	EventType
-	Recent bool // it is among the newest events that the caller may read
+	Recent bool // the type occurs in recent events that the caller can read
 }
 
-// KnownTypes returns the types of the newest events first, then the others of the catalogue, both by title. Who lacks what
-// recent-channels needs gets the catalogue alone.
+// KnownTypes returns the types of recent events, followed by the rest of the catalog. Each group is sorted by
+// title. A caller without the scopes for recent-channels gets only the catalog.
 func (l Local) KnownTypes(ctx context.Context) []KnownType {
 	recent := map[string]bool{}
 	if found, err := call(ctx, l, "recent-channels", l.api.recentTypes, &struct{}{}); err == nil {
@@ -41,9 +41,9 @@ func (l Local) KnownTypes(ctx context.Context) []KnownType {
 	return all
 }
 
-// recentTypes are those of the newest events that the caller may read.
+// recentTypes returns the types of the newest events that the caller can read.
 func (a *API) recentTypes(ctx context.Context, _ *struct{}) (*map[string]bool, error) {
-	entries, err := newest(foundAmong, func(limit int) ([]journal.Entry, error) { return a.cfg.History.HistoryOf(ctx, "**", limit) })
+	entries, err := newest(recentEvents, func(limit int) ([]journal.Entry, error) { return a.cfg.History.HistoryOf(ctx, "**", limit) })
 	if err != nil {
 		return nil, err
 	}

@@ -10,22 +10,23 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Put is put-integration. A revision in it must still be the stored one.
+// Put creates or replaces an integration (put-integration). If it has a revision, that must match the stored one.
 func (l Local) Put(ctx context.Context, in Integration) (Integration, error) {
-	return shown(call(ctx, l, "put-integration", l.api.putIntegration, &putInput{ID: in.ID, Body: in}))
+	return taggedBody(call(ctx, l, "put-integration", l.api.putIntegration, &putInput{ID: in.ID, Body: in}))
 }
 
-// Checked is what is to be checked before it is stored.
+// Checked is the input of [Local.Check].
 type Checked struct {
-	ID       string // of an integration that there is; "": of none yet
-	Vendor   string // of one that is not there yet
+	ID       string // an existing integration, or "" for a new one
+	Vendor   string // used only for a new integration
 	Settings json.RawMessage
-	Secrets  map[string]event.Secret // over those that are in force
+	Secrets  map[string]event.Secret // override the stored secrets
 }
 
-// Check tells what would be missing or wrong; nothing is stored. It needs what put-integration does.
+// Check returns the missing or invalid settings and secrets, without storing anything. It requires the same
+// scopes as put-integration.
 func (l Local) Check(ctx context.Context, in Checked) ([]problem.Field, error) {
-	return plain(call(ctx, l, "put-integration", l.api.check, &in))
+	return valueOf(call(ctx, l, "put-integration", l.api.check, &in))
 }
 
 func (a *API) check(ctx context.Context, in *Checked) (*[]problem.Field, error) {
@@ -47,59 +48,59 @@ func (a *API) check(ctx context.Context, in *Checked) (*[]problem.Field, error) 
 		}
 		err = e.Check(in.Settings, in.Secrets)
 	}
-	found := wrongOf(err)
+	found := connectProblems(err)
 	return &found, nil
 }
 
-// DeleteIntegration is delete-integration.
+// DeleteIntegration deletes an integration and its secrets (delete-integration).
 func (l Local) DeleteIntegration(ctx context.Context, id string) error {
 	return errOf(call(ctx, l, "delete-integration", l.api.deleteIntegration, &idInput{id}))
 }
 
-// Pause is pause-integration.
+// Pause pauses an integration (pause-integration).
 func (l Local) Pause(ctx context.Context, id, reason string) error {
 	in := &pauseInput{ID: id}
 	in.Body.Reason = reason
 	return errOf(call(ctx, l, "pause-integration", l.api.pause, in))
 }
 
-// Resume is resume-integration.
+// Resume resumes a paused integration (resume-integration).
 func (l Local) Resume(ctx context.Context, id string) error {
 	return errOf(call(ctx, l, "resume-integration", l.api.resume, &idInput{id}))
 }
 
-// ResetBreaker is reset-breaker.
+// ResetBreaker closes an integration's circuit breaker (reset-breaker).
 func (l Local) ResetBreaker(ctx context.Context, id string) error {
 	return errOf(call(ctx, l, "reset-breaker", l.api.resetBreaker, &idInput{id}))
 }
 
-// Reinstate is reinstate-integration.
+// Reinstate reinstates a suspended integration (reinstate-integration).
 func (l Local) Reinstate(ctx context.Context, id string) error {
 	return errOf(call(ctx, l, "reinstate-integration", l.api.reinstate, &idInput{id}))
 }
 
-// Test is test-integration, with the vendor's first sample.
+// Test sends the vendor's first sample event (test-integration).
 func (l Local) Test(ctx context.Context, id string) (event.Attempt, error) {
-	return of(call(ctx, l, "test-integration", l.api.test, &testInput{ID: id}))
+	return bodyOf(call(ctx, l, "test-integration", l.api.test, &testInput{ID: id}))
 }
 
-// SetSecrets is set-secrets.
+// SetSecrets sets an integration's secrets (set-secrets).
 func (l Local) SetSecrets(ctx context.Context, id string, values map[string]event.Secret) error {
 	return errOf(call(ctx, l, "set-secrets", l.api.setSecrets, &secretsInput{ID: id, Body: values}))
 }
 
-// RotateSecret is rotate-secret. The secret cannot be had again.
+// RotateSecret generates a new secret (rotate-secret). The secret cannot be retrieved later.
 func (l Local) RotateSecret(ctx context.Context, id, name string) (event.Secret, error) {
-	made, err := of(call(ctx, l, "rotate-secret", l.api.rotateSecret, &rotateInput{ID: id, Name: name}))
+	made, err := bodyOf(call(ctx, l, "rotate-secret", l.api.rotateSecret, &rotateInput{ID: id, Name: name}))
 	return event.SecretOf(made.Secret), err
 }
 
-// RetireSecrets is retire-secrets.
+// RetireSecrets invalidates an integration's old secrets (retire-secrets).
 func (l Local) RetireSecrets(ctx context.Context, id string) error {
 	return errOf(call(ctx, l, "retire-secrets", l.api.retireSecrets, &idInput{id}))
 }
 
-// Preview is preview-integration, of an event that is stored.
+// Preview returns the request that a stored event would produce (preview-integration).
 func (l Local) Preview(ctx context.Context, id, channel string, seq uint64) (actors.Preview, error) {
-	return of(call(ctx, l, "preview-integration", l.api.previewIntegration, &previewInput{id, previewedEvent{Channel: channel, Seq: seq}}))
+	return bodyOf(call(ctx, l, "preview-integration", l.api.previewIntegration, &previewInput{id, previewedEvent{Channel: channel, Seq: seq}}))
 }

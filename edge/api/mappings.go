@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// mapping is one as the API shows and takes it.
+// mapping is the API representation of a mapping.
 type mapping struct {
 	V        int               `json:"v,omitempty" doc:"The record's format version. Ignored in requests."`
 	ID       string            `json:"id,omitempty" doc:"1 to 64 characters from A-Za-z0-9_-. In a request, it must match the id in the path."`
@@ -32,14 +32,14 @@ type mapping struct {
 
 func (a *API) viewMapping(m event.Mapping) mapping {
 	out := mapping{V: m.V, ID: m.ID, Name: m.Name, Title: a.mappingTitle(&m), Pattern: m.Pattern, Types: m.Types, Targets: m.Targets, When: m.When, Fields: m.Fields, Revision: m.Revision}
-	out.Problems = a.untold(&m)
+	out.Problems = a.mappingWarnings(&m)
 	for _, wrong := range a.cfg.Mappings.Unreachable(&m) {
 		out.Problems = append(out.Problems, problem.Field{Field: wrong.Field, Reason: wrong.Reason})
 	}
 	return out
 }
 
-// event returns the mapping that a request describes, under its id.
+// event converts the request body to a mapping with the given id.
 func (m *mapping) event(id string) event.Mapping {
 	return event.Mapping{ID: id, Name: m.Name, Pattern: m.Pattern, Types: m.Types, Targets: m.Targets, When: m.When, Fields: m.Fields, Revision: m.Revision}
 }
@@ -61,15 +61,16 @@ type listMappingsInput struct {
 	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
 }
 
-// routeMappings serves mappings, and serves them as what they are to who thinks of notifications: a channel
-// pattern, its targets and their rules.
+// routeMappings serves mappings under two paths. The second, channel-config, is for users who think of a
+// mapping as a channel's notification settings.
 func (a *API) routeMappings(h huma.API) {
 	a.routeMappingsAt(h, "/api/mappings", "mapping", "mappings", "a mapping", "")
 	a.routeMappingsAt(h, channelConfig, "channel-config", "channel-configs", "a channel's notifications",
 		"A channel config is another name for the mapping with the same id. Both paths read and write the same data.")
 }
 
-// routeMappingsAt names the operations after one and many, and speaks of them as what.
+// routeMappingsAt registers the mapping operations under path. one and many are the singular and plural used
+// in operation ids, what is the noun used in summaries, and about is the description.
 func (a *API) routeMappingsAt(h huma.API, path, one, many, what, about string) {
 	op := func(id, method, path, summary string, scope access.Scope) huma.Operation {
 		return huma.Operation{
@@ -92,7 +93,7 @@ func noMapping(id string) error {
 	return problem.New(problem.MappingUnknown, "there is no mapping %.80q", id)
 }
 
-// mapping returns a mapping that the caller reaches.
+// mapping returns a mapping if it exists and the caller can access it.
 func (a *API) mapping(ctx context.Context, id string) (event.Mapping, error) {
 	m, found := a.findMapping(id)
 	if found && a.reachesMapping(callerOf(ctx), &m) {
@@ -113,7 +114,7 @@ func (a *API) findMapping(id string) (event.Mapping, bool) {
 func (a *API) listMappings(ctx context.Context, in *listMappingsInput) (*body[page[mapping]], error) {
 	c := callerOf(ctx)
 	all := slices.DeleteFunc(a.cfg.Mappings.Mappings(), func(m event.Mapping) bool { return !a.reachesMapping(c, &m) })
-	slice, next := cut(all, in.After, in.Limit, func(m event.Mapping) string { return m.ID })
+	slice, next := paginate(all, in.After, in.Limit, func(m event.Mapping) string { return m.ID })
 	out := page[mapping]{Items: make([]mapping, len(slice)), Next: next}
 	for i, m := range slice {
 		out.Items[i] = a.viewMapping(m)
@@ -141,7 +142,7 @@ func (a *API) putMapping(ctx context.Context, in *putMappingInput) (_ *tagged[ma
 	return a.storeMapping(ctx, in.ID, &in.Body)
 }
 
-// mayPutMapping returns what keeps the caller from putting a mapping under an id.
+// mayPutMapping returns an error if the caller cannot store a mapping under the id.
 func (a *API) mayPutMapping(ctx context.Context, id string) error {
 	m, there := a.findMapping(id)
 	if c := callerOf(ctx); there && !a.reachesMapping(c, &m) || !there && c.Bound() {
@@ -150,12 +151,12 @@ func (a *API) mayPutMapping(ctx context.Context, id string) error {
 	return nil
 }
 
-// admitMapping returns what keeps the caller from storing a mapping.
+// admitMapping returns an error if the caller may not use the mapping's pattern or targets.
 func (a *API) admitMapping(c caller, m *event.Mapping) error {
 	if err := a.mappingProblem(c, m); err != nil {
 		return err
 	}
-	return a.leadsOut(c, m)
+	return a.checkTargetChannels(c, m)
 }
 
 func (a *API) createMapping(ctx context.Context, in *createMappingInput) (_ *tagged[mapping], err error) {

@@ -18,27 +18,29 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// logWait is how long the log is asked for its nodes. Who asks wants an answer most when the log has none.
+// logWait is the timeout for status queries to the log. It is short because admins need a response most when
+// the log is down.
 const logWait = 2 * time.Second
 
-// drainWait is how long a request waits for shards to be handed over; then there is time left to say that it goes on.
+// drainWait is how long a request waits for a handover. It leaves time to respond before the request times out.
 const drainWait = maxWork - 5*time.Second
 
-// stateFailed is a member whose part of the log does not work: it has no shards.
+// stateFailed is the state of a member whose log replica is not working. Such a member owns no shards.
 const stateFailed = "failed"
 
-// stateMissing is a node that the log counts on and that is no member, or not connected.
+// stateMissing is the state of a node that belongs to the log's cluster but is not a gossip member or not
+// connected.
 const stateMissing = "missing"
 
-// What a node is to the log.
+// A node's role in the log.
 const (
-	logNone    = "none" // it holds nothing of it
+	logNone    = "none" // stores no part of the log
 	logAlone   = "alone"
 	logLeader  = "leader"
 	logReplica = "replica"
-	logBehind  = "behind" // a replica that has yet to take over what was agreed on
+	logBehind  = "behind" // a replica that has not caught up
 	logOffline = "offline"
-	logUnknown = "unknown" // the log has not answered
+	logUnknown = "unknown" // the log did not respond
 )
 
 type member struct {
@@ -103,7 +105,7 @@ func (a *API) listMembers(ctx context.Context, _ *struct{}) (*body[page[member]]
 		}
 	}
 	if self := byName[a.cfg.Node]; self != nil {
-		self.Version = a.cfg.Version // of a node alone nobody else tells
+		self.Version = a.cfg.Version // a standalone node has no gossip to report its version
 	}
 	for name, troubles := range <-asked {
 		if m := byName[name]; m != nil {
@@ -123,7 +125,7 @@ func (a *API) listMembers(ctx context.Context, _ *struct{}) (*body[page[member]]
 			m = &member{Name: p.Name, Roles: []string{cluster.Core.String()}, State: stateMissing, Shards: []int{}}
 			byName[p.Name] = m
 		}
-		if !p.Online && m.State == cluster.Up.String() { // the others find out that it is no member only later
+		if !p.Online && m.State == cluster.Up.String() { // gossip has not noticed the failure yet
 			m.State = stateMissing
 		}
 		if err == nil || !p.Online {
@@ -140,7 +142,7 @@ func (a *API) listMembers(ctx context.Context, _ *struct{}) (*body[page[member]]
 func memberOf(m cluster.Member) *member {
 	out := &member{
 		Name: m.Name, Roles: []string{}, State: m.State.String(), Shards: []int{}, Log: logNone, Version: m.Version,
-		StartedAt: time.UnixMilli(int64(m.Incarnation)).UTC(), // #nosec G115 -- as it was made
+		StartedAt: time.UnixMilli(int64(m.Incarnation)).UTC(), // #nosec G115 -- Incarnation is a Unix time in milliseconds
 	}
 	if m.Failed {
 		out.State = stateFailed
@@ -148,7 +150,7 @@ func memberOf(m cluster.Member) *member {
 	if roles := m.Roles.String(); roles != "" {
 		out.Roles = strings.Split(roles, ",")
 	}
-	if m.Addr != "" { // it is not alone
+	if m.Addr != "" { // a standalone node has no address
 		out.Addresses = &memberAddresses{m.Addr, m.Endpoints.Log, m.Endpoints.LogClients, m.Endpoints.Peers, m.Endpoints.HTTP}
 	}
 	return out
@@ -173,7 +175,7 @@ type memberInput struct {
 }
 
 func (a *API) removeMember(ctx context.Context, in *memberInput) (_ *struct{}, err error) {
-	defer func() { a.audit(ctx, nil, "member.remove", cutText(in.Name, 100), "", err) }()
+	defer func() { a.audit(ctx, nil, "member.remove", truncate(in.Name, 100), "", err) }()
 	if m, alive := a.cfg.Members.View().Member(in.Name); alive {
 		return nil, problem.New(problem.MemberAlive, "node %s is %s at %s; stop it first", m.Name, m.State, cmp.Or(m.Addr, "this address"))
 	}

@@ -52,13 +52,14 @@ func config(version string) huma.Config {
 		OpenAPIPath:   openAPIPath,
 		Formats:       map[string]huma.Format{"application/json": format, "json": format},
 		DefaultFormat: "application/json",
-		// A parameter that is mistyped would otherwise be a filter that is silently left out.
+		// Otherwise a misspelled filter would be ignored silently.
 		RejectUnknownQueryParameters: true,
 		Transformers:                 []huma.Transformer{transform},
 	}
 }
 
-// schemaName tells the fields of vendors' forms from the fields of problems.
+// schemaName names a schema after its Go type, so renaming a request or response type changes the public
+// document. adapter.Field gets a prefix to distinguish it from problem.Field.
 func schemaName(t reflect.Type, hint string) string {
 	name := huma.DefaultSchemaNamer(t, hint)
 	if t.Name() == "Field" && strings.HasSuffix(t.PkgPath(), "/adapter") {
@@ -72,8 +73,7 @@ func problemResponse(doc *huma.OpenAPI) *huma.Response {
 	return &huma.Response{Description: "An error", Content: map[string]*huma.MediaType{problem.ContentType: {Schema: schema}}}
 }
 
-// document adds the operations that plain handlers serve, and takes out the error body that nobody is
-// answered.
+// document adds the operations that plain handlers serve, and removes huma's error schemas, which are never used.
 func document(doc *huma.OpenAPI) {
 	schemas := doc.Components.Schemas.Map()
 	delete(schemas, "ErrorModel")
@@ -129,12 +129,12 @@ func document(doc *huma.OpenAPI) {
 	vendor := []*huma.Param{path("vendor", "Such as venuemaster; see /api/vendors."), path("integrationId", "The integration.")}
 	doc.AddOperation(&huma.Operation{
 		OperationID: "receive-webhook", Method: http.MethodPost, Path: "/api/webhooks/{vendor}/{integrationId}", Tags: []string{"webhooks"},
-		Summary: "Receive a signed webhook in the vendor's own format", Security: free(),
+		Summary: "Receive a signed webhook in the vendor's own format", Security: public(),
 		Parameters: vendor, RequestBody: &huma.RequestBody{Required: true, Content: object}, Responses: taken,
 	})
 	doc.AddOperation(&huma.Operation{
 		OperationID: "webhook-handshake", Method: http.MethodGet, Path: "/api/webhooks/{vendor}/{integrationId}", Tags: []string{"webhooks"},
-		Summary: "Respond to a vendor's URL verification request", Security: free(), Parameters: vendor,
+		Summary: "Respond to a vendor's URL verification request", Security: public(), Parameters: vendor,
 		Responses: map[string]*huma.Response{
 			"200":     {Description: "The challenge", Content: map[string]*huma.MediaType{"text/plain": {Schema: text}}},
 			"default": problemResponse(doc),
@@ -142,7 +142,7 @@ func document(doc *huma.OpenAPI) {
 	})
 	doc.AddOperation(&huma.Operation{
 		OperationID: "channel-event", Method: http.MethodPost, Path: "/api/webhooks/channel-events", Tags: []string{"webhooks"},
-		Summary: "Receive a signed event from any sender", Security: free(),
+		Summary: "Receive a signed event from any sender", Security: public(),
 		Description: "Sign the request with Standard Webhooks headers, or set signature to the lowercase hex HMAC-SHA256 of " +
 			"{channelName}.{eventType}.{timestamp}.{raw payload}, using the integration's webhook secret.",
 		Parameters: []*huma.Param{

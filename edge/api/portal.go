@@ -20,7 +20,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Guests are let into the portal by a link; *access.Sessions has them.
+// Guests creates portal links and revokes portal sessions. [*access.Sessions] implements it.
 type Guests interface {
 	Invite(ctx context.Context, by *access.Caller, i access.Invitation) (token event.Secret, until time.Time, err error)
 	Dismiss(ctx context.Context, by *access.Caller, owner map[string]string) (ended int, err error)
@@ -28,29 +28,31 @@ type Guests interface {
 
 var _ Guests = (*access.Sessions)(nil)
 
-// Calendars are those that owners have subscribed to; package portal has them.
+// Calendars manages the calendars that owners subscribe to. Package portal implements it.
 type Calendars interface {
-	// End ends an owner's.
+	// End revokes an owner's calendar.
 	End(ctx context.Context, owner map[string]string) error
-	// Find tells of the weddings in them that name somebody, and takes these out if that is wanted.
+	// Find calls found for each calendar entry that mentions the data subject, and returns their number. If
+	// remove is true, it also deletes them.
 	Find(ctx context.Context, who *event.DataSubject, remove bool, found func([]byte)) (count int, err error)
 }
 
-// PortalConfig is about the page that suppliers and couples have. Guests and Calendars must be given.
+// PortalConfig configures links to the portal for suppliers and couples. Guests and Calendars are required.
 type PortalConfig struct {
 	Guests    Guests
 	Calendars Calendars
-	URL       string   // of the node for browsers; default: where a link is asked for
-	Channels  []string // patterns of what concerns an owner; default: DefaultPortalChannels
-	Accounts  []string // integrations through which owners can be told, unless a link names others
+	URL       string   // the node's URL for browsers; default: the host of the request
+	Channels  []string // patterns of an owner's channels; default DefaultPortalChannels
+	Accounts  []string // integrations that may notify owners, unless a link lists others
 }
 
-// DefaultPortalChannels are where what concerns a supplier and a couple is published. Those that name the owner count.
+// DefaultPortalChannels returns the default channel patterns for suppliers and couples. A link uses only the
+// patterns that contain one of its owner's variables.
 func DefaultPortalChannels() []string {
 	return []string{"supplier:dashboard:{supplierId}", "couple:updates:{coupleId}"}
 }
 
-// PortalPage is what the portal is to look like for who comes by a link.
+// PortalPage customizes the portal for one link.
 type PortalPage struct {
 	Name     string   `json:"name,omitempty" maxLength:"80" doc:"Your product's name, shown on the page."`
 	Logo     string   `json:"logo,omitempty" maxLength:"1000" doc:"The https URL of your logo."`
@@ -68,7 +70,7 @@ type portalLinkInput struct {
 	base string
 }
 
-// Resolve notes where the link is asked for.
+// Resolve records the request's scheme and host, which are the default base of the link.
 func (in *portalLinkInput) Resolve(ctx huma.Context) []error {
 	scheme := "http"
 	if ctx.TLS() != nil || ctx.Header("X-Forwarded-Proto") == "https" {
@@ -139,7 +141,7 @@ func (a *API) createPortalLink(ctx context.Context, in *portalLinkInput) (_ *bod
 	return &body[portalLink]{portalLink{base + "/portal/enter?link=" + token.Reveal(), until}}, nil
 }
 
-// channelsNaming leaves out the patterns that leave open whose channels they select.
+// channelsNaming returns the patterns that contain one of the owner's variables.
 func channelsNaming(owner map[string]string, patterns []string) []string {
 	return slices.DeleteFunc(slices.Clone(patterns), func(pattern string) bool {
 		return !slices.ContainsFunc(slices.Collect(maps.Keys(owner)), func(name string) bool {
@@ -148,22 +150,22 @@ func channelsNaming(owner map[string]string, patterns []string) []string {
 	})
 }
 
-// checkAccounts refuses integrations that the caller does not reach, or that cannot tell somebody who is named.
+// checkAccounts rejects integrations that the caller cannot access or that cannot be used as accounts.
 func (a *API) checkAccounts(ctx context.Context, ids []string) error {
 	for i, id := range ids {
 		e, err := a.entry(ctx, id)
 		if err != nil {
 			return problem.New(problem.FieldInvalid, "accounts[%d]: there is no integration %.80q", i, id)
 		}
-		if !lendable(&e.Integration) {
+		if !usableAsAccount(&e.Integration) {
 			return problem.New(problem.FieldInvalid, "accounts[%d]: %s uses the vendor %s; choose an email, WhatsApp or SMS integration", i, id, e.Integration.Vendor)
 		}
 	}
 	return nil
 }
 
-// lendable reports whether others can be told through an integration.
-func lendable(in *event.Integration) bool {
+// usableAsAccount reports whether other integrations can send through this one to their own address.
+func usableAsAccount(in *event.Integration) bool {
 	vendor, err := adapter.Lookup(in.Vendor)
 	return err == nil && in.Account == "" && slices.ContainsFunc(vendor.Describe().Settings, func(f adapter.Field) bool { return f.Name == "to" })
 }
@@ -199,7 +201,7 @@ func (a *API) endPortalVisits(ctx context.Context, in *endPortalInput) (_ *body[
 	return &body[endedPortal]{out}, a.cfg.Portal.Calendars.End(ctx, owner)
 }
 
-// noGuest words the errors of guests.
+// noGuest converts an error from Guests to a problem.
 func noGuest(err error) error {
 	var invalid *access.InvalidError
 	switch {
@@ -211,11 +213,11 @@ func noGuest(err error) error {
 	return noKey(err, "")
 }
 
-// ownerText names an owner in audit records.
+// ownerText formats an owner for audit records.
 func ownerText(owner map[string]string) string {
 	var all []string
 	for _, name := range slices.Sorted(maps.Keys(owner)) {
 		all = append(all, name+"="+owner[name])
 	}
-	return cutText(strings.Join(all, " "), 200)
+	return truncate(strings.Join(all, " "), 200)
 }

@@ -25,7 +25,7 @@ type previewInput struct {
 	Body previewedEvent
 }
 
-// previewedEvent is an event to be previewed: one that is stored, or one as it could be published.
+// previewedEvent is the event to preview. It either refers to a stored event or describes a new one.
 type previewedEvent struct {
 	Channel    string          `json:"channel" example:"supplier:dashboard:42"`
 	Seq        uint64          `json:"seq,omitempty" doc:"The sequence number of a stored event. If it is set, channel is the only other field allowed."`
@@ -74,12 +74,12 @@ func (a *API) previewIntegration(ctx context.Context, in *previewInput) (*body[a
 	}
 	p, err := a.cfg.Engine.Preview(ev, in.ID)
 	if _, unknown := a.mapping(ctx, p.Mapping); unknown != nil {
-		p.Mapping = "" // somebody else's
+		p.Mapping = "" // the caller cannot access this mapping
 	}
 	return &body[actors.Preview]{p}, err
 }
 
-// previewed reads the stored event, or makes the one that would be.
+// previewed reads the stored event, or builds the described one.
 func (a *API) previewed(ctx context.Context, b *previewedEvent) (*event.Event, error) {
 	if b.Seq == 0 {
 		return a.cfg.Publisher.Prepare(ingest.Draft{
@@ -114,7 +114,7 @@ func (a *API) previewMapping(ctx context.Context, in *previewMappingInput) (*bod
 		return nil, err
 	}
 	if stored, there := a.findMapping(asked); there && !a.reachesMapping(who, &stored) {
-		m.ID = newID(mappingIDs) // somebody else's goes on as it is, as if it were not there
+		m.ID = newID(mappingIDs) // treat another owner's mapping as nonexistent, and leave it in effect
 	}
 	patterns := []string{m.Pattern}
 	if stored, err := a.mapping(ctx, m.ID); err == nil && stored.Pattern != m.Pattern {
@@ -130,7 +130,7 @@ func (a *API) previewMapping(ctx context.Context, in *previewMappingInput) (*bod
 			return asked
 		}
 		if _, unknown := a.mapping(ctx, id); unknown != nil {
-			return "" // somebody else's
+			return "" // the caller cannot access this mapping
 		}
 		return id
 	}
@@ -141,7 +141,7 @@ func (a *API) previewMapping(ctx context.Context, in *previewMappingInput) (*bod
 	return &body[actors.Comparison]{c}, err
 }
 
-// newestOf returns the newest events of the channels that any of the patterns selects, the oldest first.
+// newestOf returns the newest events on channels that match any of the patterns, oldest first.
 func (a *API) newestOf(ctx context.Context, patterns []string, limit int) ([]*event.Event, error) {
 	var entries []journal.Entry
 	for _, p := range patterns {
@@ -157,7 +157,7 @@ func (a *API) newestOf(ctx context.Context, patterns []string, limit int) ([]*ev
 	events := make([]*event.Event, 0, len(entries))
 	for _, e := range entries {
 		ev := &event.Event{Seq: e.Seq}
-		if json.Unmarshal(e.Data, ev) == nil { // the router leaves out what cannot be read, too
+		if json.Unmarshal(e.Data, ev) == nil { // the router skips unreadable events too
 			events = append(events, ev)
 		}
 	}

@@ -67,10 +67,10 @@ func (a *API) syncProfiles(ctx context.Context, in *syncProfilesInput) (_ *body[
 	return &body[event.ProfileSync]{out}, nil
 }
 
-// cleanProfile takes out of a profile what is taken out of events. One that is wrong stays as it is: the engine
-// says what is wrong with it, and keeps nothing of it.
+// cleanProfile sanitizes a profile in the same way as an event payload. It returns an invalid profile
+// unchanged, because the engine reports the error and does not store the profile.
 func (a *API) cleanProfile(p *event.Profile) (clean event.Profile, err error) {
-	if p.Check() != nil { // the id makes a channel
+	if p.Check() != nil { // the client id must be valid, because it becomes part of a channel name
 		return *p, nil
 	}
 	raw, err := json.Marshal(p)
@@ -102,7 +102,7 @@ func noSync(id string) error {
 	return problem.New(problem.SyncUnknown, "this integration has no sync %.80q; syncs are kept for a week", id)
 }
 
-// profilesProblem says what an error of syncing means; others are problemOf's.
+// profilesProblem converts sync errors to problems. It leaves other errors for problemOf.
 func profilesProblem(err error, syncID string) error {
 	switch {
 	case errors.Is(err, actors.ErrNoProfiles):

@@ -18,19 +18,19 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// maxWait is how long one request waits for deliveries at most; who wants to wait longer asks again.
+// maxWait is the longest that one request can wait for deliveries. To wait longer, repeat the request.
 const (
 	maxWait   = 30 * time.Second
 	waitParam = "wait"
 )
 
-// Settlement is how far the deliveries of what was published are.
+// Settlement is the status of a published event's deliveries.
 type Settlement struct {
 	Settled    bool              `json:"settled" doc:"True if no delivery is pending."`
 	Deliveries []actors.Progress `json:"deliveries" nullable:"false" doc:"One entry for each integration and recipient that gets the event, limited to those that the API key can access."`
 }
 
-// followed is the answer to a publish that waits.
+// followed is the response to a publish request with the wait parameter.
 type followed struct {
 	ingest.Receipt
 	Settlement
@@ -42,7 +42,7 @@ type progressInput struct {
 	Wait    string `query:"wait" doc:"A duration such as 10s, at most 30s. Delays the response until all deliveries have finished or the time is up."`
 }
 
-// eventProgress is an event and what became of it.
+// eventProgress is an event and the status of its deliveries.
 type eventProgress struct {
 	ID       string  `json:"id"`
 	Type     string  `json:"type"`
@@ -53,7 +53,7 @@ type eventProgress struct {
 func (a *API) routeProgress(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "event-progress", Method: http.MethodGet, Path: "/api/events/{id}", Tags: []string{"deliveries"}, Security: needs(access.DeliveriesRead),
-		Summary: "Get the delivery status of an event", Metadata: map[string]any{takes: maxWait + maxWork},
+		Summary: "Get the delivery status of an event", Metadata: map[string]any{timeoutKey: maxWait + maxWork},
 		Description: "Shows whether each delivery is pending (with its last error and next attempt), delivered or dead-lettered. " +
 			"The status comes from the log. ClickHouse is needed only for older deliveries whose results the log no longer has.",
 	}, a.eventProgress)
@@ -89,7 +89,8 @@ func (a *API) eventProgress(ctx context.Context, in *progressInput) (*body[event
 	return &body[eventProgress]{out}, err
 }
 
-// progressOf is follow for events that were just published: that they were is not to be doubted for what fails here.
+// progressOf is like follow, for events that were just published. It never fails, because an error would
+// suggest that the publish itself had failed.
 func (a *API) progressOf(ctx context.Context, c caller, seqs []uint64, wait time.Duration) Settlement {
 	events, err := a.eventsAt(ctx, seqs)
 	var p Settlement
@@ -114,7 +115,7 @@ func (a *API) eventsAt(ctx context.Context, seqs []uint64) ([]*event.Event, erro
 	return events, nil
 }
 
-// follow tells how far the deliveries of events are that the caller may see.
+// follow returns the status of the events' deliveries that the caller can see.
 func (a *API) follow(ctx context.Context, c caller, events []*event.Event, wait time.Duration) (p Settlement, err error) {
 	all, err := a.cfg.Engine.Progress(ctx, events, wait, func(integration, channel string) bool { return a.sees(c, integration, channel) })
 	if err != nil {
@@ -137,7 +138,7 @@ func (a *API) follow(ctx context.Context, c caller, events []*event.Event, wait 
 	return p, nil
 }
 
-// recall looks up in ClickHouse, where there is one, how a delivery ended that the log has forgotten.
+// recall fills in the outcome of an old delivery from ClickHouse, if that is available.
 func (a *API) recall(ctx context.Context, d *actors.Progress) {
 	s := a.cfg.Analytics()
 	if s == nil {
@@ -145,13 +146,13 @@ func (a *API) recall(ctx context.Context, d *actors.Progress) {
 	}
 	rows, _, err := s.Deliveries(ctx, analytics.DeliveryQuery{ID: d.ID, Page: analytics.Page{Limit: 1}})
 	if err != nil || len(rows) == 0 {
-		return // it stays unknown
+		return // the outcome stays unknown
 	}
 	d.Outcome, d.Reason, d.Attempts, d.FinishedAt = rows[0].Outcome, rows[0].Reason, rows[0].Attempts, rows[0].FinishedAt
 }
 
-// waits returns how long who publishes wants to wait for the deliveries; 0: not at all.
-func waits(who *access.Caller, r *http.Request) (time.Duration, error) {
+// requestedWait returns how long the publisher wants to wait for deliveries, or 0 for no wait.
+func requestedWait(who *access.Caller, r *http.Request) (time.Duration, error) {
 	if r.URL.RawQuery == "" {
 		return 0, nil
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Publication is the body of a publish.
+// Publication is the body of a publish request.
 type Publication struct {
 	Type          string          `json:"type" example:"timeline.updated" doc:"The event type. It begins with a letter and may contain a-z 0-9 . _ and -."`
 	Payload       json.RawMessage `json:"payload" doc:"An object of at most 256 KiB, 16 levels and 1000 keys. Markup and control characters are removed from strings."`
@@ -26,11 +26,11 @@ type Publication struct {
 	WeddingID     string          `json:"weddingId,omitempty" maxLength:"128" doc:"The wedding that the event belongs to. Default: the payload's weddingId or coupleId."`
 }
 
-// publish takes POST /api/channels/{name}/publish.
+// publish handles POST /api/channels/{name}/publish.
 func (a *API) publish(w http.ResponseWriter, r *http.Request) {
 	var wait time.Duration
 	check := func(who *access.Caller) (err error) {
-		if wait, err = waits(who, r); err != nil {
+		if wait, err = requestedWait(who, r); err != nil {
 			return err
 		}
 		return reachChannel(who, r.PathValue("name"))
@@ -38,7 +38,8 @@ func (a *API) publish(w http.ResponseWriter, r *http.Request) {
 	a.asPublisher(w, r, check, func(who *access.Caller, w http.ResponseWriter, r *http.Request) { a.publishAs(who, w, r, wait) })
 }
 
-// asPublisher has h serve who may publish, and meets the check; with an idempotency key, once.
+// asPublisher authenticates the caller, requires the publish scope, runs check, and then calls h. It honors
+// an idempotency key.
 func (a *API) asPublisher(w http.ResponseWriter, r *http.Request, check func(*access.Caller) error, h func(*access.Caller, http.ResponseWriter, *http.Request)) {
 	who, err := a.authenticate(r)
 	if err == nil {
@@ -59,10 +60,10 @@ func (a *API) asPublisher(w http.ResponseWriter, r *http.Request, check func(*ac
 	h(who, w, r)
 }
 
-// senderOf is on whose rate a caller's events count.
+// senderOf returns the key under which the caller's events are rate limited.
 func senderOf(who *access.Caller) string {
 	if who.Has(access.Admin) {
-		return "" // may fill the log as fast as it takes it
+		return "" // admins have no rate limit
 	}
 	return who.Actor()
 }
@@ -107,7 +108,7 @@ func (a *API) publishOne(w http.ResponseWriter, r *http.Request, sender string) 
 	return a.cfg.Publisher.Publish(r.Context(), draft)
 }
 
-// draft returns the event that a request publishes, as yet on no channel.
+// draft converts the publication to a draft. The caller sets the channel.
 func (p *Publication) draft(r *http.Request, sender string) (ingest.Draft, error) {
 	var at time.Time
 	if p.OccurredAt != "" {
@@ -137,12 +138,14 @@ func decodePublication(body []byte, limits ingest.Limits) (*Publication, error) 
 	return p, nil
 }
 
-// decodeStrictly reads a publication, which may have these fields beside its own, out of an object that is well-formed.
+// decodeStrictly decodes a well-formed JSON object and rejects unknown fields. others lists the valid fields
+// beyond those of Publication, for the error message.
 func decodeStrictly(body []byte, into any, others string) error {
 	if jsonv2.Unmarshal(body, into, jsonv2.RejectUnknownMembers(true)) == nil {
 		return nil
 	}
-	// The slower decoder accepts names in any case, and reads on after a mistake, so that a refusal has its id.
+	// Fall back to the slower decoder. It matches names case-insensitively, and continues after an error, so
+	// that a rejection can include the event's id.
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.DisallowUnknownFields()
 	err := d.Decode(into)
@@ -158,7 +161,7 @@ func decodeStrictly(body []byte, into any, others string) error {
 	return problem.New(problem.FieldInvalid, "%v; valid fields are %stype, payload, id, occurredAt, correlationId and weddingId", err, others)
 }
 
-// appendReceipt writes a receipt. Its id is made of characters that JSON takes as they are.
+// appendReceipt appends a receipt as JSON. Event ids never need escaping.
 func appendReceipt(b []byte, r ingest.Receipt) []byte {
 	b = append(b, `{"id":"`...)
 	b = append(b, r.ID...)

@@ -9,8 +9,8 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
-// describe returns what must be entered for a vendor. Its samples include the examples of the team's own event types that
-// the vendor takes.
+// describe returns a vendor's description. It adds a sample for each custom event type that has an example
+// and that the vendor supports.
 func (a *API) describe(vendor string) (adapter.Description, error) {
 	v, err := adapter.Lookup(vendor)
 	if err != nil {
@@ -20,7 +20,7 @@ func (a *API) describe(vendor string) (adapter.Description, error) {
 	if len(d.Samples) == 0 {
 		return d, nil
 	}
-	d.Samples = slices.Clone(d.Samples) // the vendor's own stay as they are
+	d.Samples = slices.Clone(d.Samples) // do not modify the vendor's slice
 	like := d.Samples[0]
 	for _, t := range a.cfg.EventTypes.All() {
 		if t.BuiltIn || len(t.Example) == 0 || d.Sends != nil && !slices.Contains(d.Sends, t.Name) {
@@ -40,8 +40,8 @@ func sampleOf(d adapter.Description, eventType string) int {
 	return slices.IndexFunc(d.Samples, func(ev event.Event) bool { return ev.Type == eventType })
 }
 
-// tryOut sends the vendor a sample.
-func (a *API) tryOut(ctx context.Context, e *registry.Entry, eventType string) (event.Attempt, error) {
+// sendSample sends a sample event to the vendor.
+func (a *API) sendSample(ctx context.Context, e *registry.Entry, eventType string) (event.Attempt, error) {
 	if t, err := a.cfg.EventTypes.Get(eventType); err == nil && !t.BuiltIn {
 		d, err := a.describe(e.Integration.Vendor)
 		if err != nil {

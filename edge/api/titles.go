@@ -14,15 +14,16 @@ import (
 	"github.com/wedsync/wedsync/edge/eventtypes"
 )
 
-// People know things by names, or by what they do. Ids that the node chose say nothing to them.
+// Generated ids mean nothing to people, so pages show a name or a description instead.
 
-// The beginnings of ids that the node chooses.
+// Prefixes of generated ids.
 const (
 	integrationIDs = "int_"
 	mappingIDs     = "map_"
 )
 
-// Title is what to call an integration: its name, or else the vendor's with its owner.
+// Title returns an integration's display name. It falls back to the vendor and owner, or to an id that a user
+// chose.
 func (in *integration) Title() string {
 	return integrationTitle(in.ID, in.Name, in.Vendor, in.Owner)
 }
@@ -40,10 +41,10 @@ func integrationTitle(id, name, vendor string, owner map[string]string) string {
 	case strings.HasPrefix(id, integrationIDs):
 		return vendor
 	}
-	return id // which somebody chose
+	return id // chosen by a user
 }
 
-// OwnerWords writes owner variables for people: "supplier 42" of supplierId=42.
+// OwnerWords formats owner variables for display. For example, supplierId=42 becomes "supplier 42".
 func OwnerWords(owner map[string]string) string {
 	all := make([]string, 0, len(owner))
 	for _, name := range slices.Sorted(maps.Keys(owner)) {
@@ -52,7 +53,7 @@ func OwnerWords(owner map[string]string) string {
 	return strings.Join(all, ", ")
 }
 
-// CategoryWords names all integrations of a category.
+// CategoryWords returns the display name of a category.
 func CategoryWords(c event.Category) string {
 	return cmp.Or(map[event.Category]string{
 		event.PhotographyCRM: "photography CRMs", event.VenueManagement: "venue systems", event.WhatsAppBusiness: "WhatsApp",
@@ -60,8 +61,8 @@ func CategoryWords(c event.Category) string {
 	}[c], strings.ReplaceAll(string(c), "-", " "))
 }
 
-// kindsOfNews are what events of a type are, where one says "… go to Slack".
-var kindsOfNews = map[string]string{
+// eventTypeNouns has a plural noun for each event type, for use in mapping titles.
+var eventTypeNouns = map[string]string{
 	adapter.TypeTimelineUpdated: "timeline changes", adapter.TypeWeddingDateChanged: "new wedding dates", adapter.TypeWeddingCancelled: "cancelled weddings",
 	adapter.TypeGuestCountChanged: "guest counts", adapter.TypeBookingConfirmed: "new bookings", adapter.TypeBookingUpdated: "changed bookings",
 	adapter.TypeBookingCancelled: "cancelled bookings", adapter.TypeCapacityChanged: "venue capacities", adapter.TypeAvailabilityChanged: "venue availability",
@@ -73,16 +74,16 @@ var kindsOfNews = map[string]string{
 
 const alertNews = "alerts"
 
-// mappingTitle is what to call a mapping: its name, or else what it does, such as "Timeline changes to Studio Cloud and Slack".
+// mappingTitle returns a mapping's name, or a description such as "Timeline changes to Studio Cloud and Slack".
 func (a *API) mappingTitle(m *event.Mapping) string {
 	if m.Name != "" {
 		return m.Name
 	}
 	var news, to []string
 	for _, name := range m.Types {
-		kind := kindsOfNews[name]
+		kind := eventTypeNouns[name]
 		if kind == "" {
-			t, _ := a.cfg.EventTypes.Get(name) // one that is not known is called by its name
+			t, _ := a.cfg.EventTypes.Get(name) // an unknown type gets a title based on its name
 			kind = "“" + cmp.Or(t.Title, eventtypes.TitleOf(name)) + "”"
 		}
 		news = append(news, kind)
@@ -105,7 +106,7 @@ func (a *API) mappingTitle(m *event.Mapping) string {
 	return string(unicode.ToUpper(first)) + text[size:]
 }
 
-// targetTitle is whom a target means.
+// targetTitle returns a target's display name.
 func (a *API) targetTitle(t event.Target) string {
 	if t.Category != "" {
 		return CategoryWords(t.Category)
@@ -117,13 +118,13 @@ func (a *API) targetTitle(t event.Target) string {
 	if strings.HasPrefix(t.Integration, integrationIDs) {
 		return "a deleted integration"
 	}
-	return t.Integration // which may come later
+	return t.Integration // it may be created later
 }
 
-// listed is how many of a list are named; the others are counted.
-const listed = 3
+// maxListed is the most items that inWords lists. It summarizes longer lists with a count.
+const maxListed = 3
 
-// inWords lists things as people do: "a, b and c".
+// inWords joins the distinct items as "a, b and c".
 func inWords(all []string) string {
 	var some []string
 	for _, one := range all {
@@ -131,8 +132,8 @@ func inWords(all []string) string {
 			some = append(some, one)
 		}
 	}
-	if len(some) > listed {
-		some = append(some[:listed-1:listed-1], strconv.Itoa(len(some)-listed+1)+" more")
+	if len(some) > maxListed {
+		some = append(some[:maxListed-1:maxListed-1], strconv.Itoa(len(some)-maxListed+1)+" more")
 	}
 	last := len(some) - 1
 	if last < 1 {

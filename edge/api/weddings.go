@@ -32,7 +32,7 @@ type erasePersonInput struct {
 	}
 }
 
-// ofWedding is what there is of a wedding or a person, or was.
+// ofWedding counts the stored items about a wedding or a person.
 type ofWedding struct {
 	journal.Erased
 	Calendars int    `json:"calendars,omitempty" doc:"Matching weddings in the calendars that suppliers and couples subscribe to."`
@@ -48,14 +48,14 @@ type erasedWedding struct {
 	Elsewhere []elsewhere `json:"elsewhere" doc:"Other places that may have data which an erasure cannot remove."`
 }
 
-// erasingTakes bounds an erasure: it reads all of the log.
-const erasingTakes = 10 * time.Minute
+// eraseTimeout is long because an erasure scans the whole log.
+const eraseTimeout = 10 * time.Minute
 
 func (a *API) routeWeddings(h huma.API) {
 	const looksAgain = " A second search follows. The response lists the remaining data, the settings that mention the subject, and other places that may have data. Data already sent to vendors is not affected."
 	handle(h, huma.Operation{
 		OperationID: "erase-wedding", Method: http.MethodPost, Path: "/api/weddings/{id}/erase", Tags: []string{"weddings"},
-		Security: needs(access.WeddingsErase), Metadata: map[string]any{takes: erasingTakes},
+		Security: needs(access.WeddingsErase), Metadata: map[string]any{timeoutKey: eraseTimeout},
 		Summary: "Erase a couple's personal data",
 		Description: "Overwrites and deletes all events that mention the couple, their pending deliveries, dead letters and stored profile state. Rows in ClickHouse are " +
 			"anonymized. Without ClickHouse, the records in the log are deleted too." + looksAgain,
@@ -64,7 +64,7 @@ func (a *API) routeWeddings(h huma.API) {
 	})
 	handle(h, huma.Operation{
 		OperationID: "erase-person", Method: http.MethodPost, Path: "/api/people/erase", Tags: []string{"weddings"},
-		Security: needs(access.WeddingsErase), Metadata: map[string]any{takes: erasingTakes},
+		Security: needs(access.WeddingsErase), Metadata: map[string]any{timeoutKey: eraseTimeout},
 		Summary:     "Erase the data of one person, such as a supplier's contact",
 		Description: "Works like erasing a couple. It removes all events whose payload, channel or sender contains the address, with their deliveries. The address is also removed from vendor responses and audit records." + looksAgain,
 	}, func(ctx context.Context, in *erasePersonInput) (*body[erasedWedding], error) {
@@ -82,7 +82,7 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 		defer func() {
 			r, action, target := out.Removed, "wedding.erase", pseudonym(what.Wedding)
 			if what.Person != "" {
-				action, target = "person.erase", "a person" // whose number could be found by trying all
+				action, target = "person.erase", "a person" // a hashed phone number could be found by brute force
 			}
 			a.audit(ctx, nil, action, target, fmt.Sprintf("%d events, %d deliveries, %d dead letters, %d of profiles, %d records, %d rows",
 				r.Events, r.Deliveries, r.DeadLetters, r.Clients, r.Records, r.Rows), err)
@@ -101,7 +101,7 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 			out.Removed.Calendars, out.Left.Calendars = 0, count
 		}
 	}
-	s := a.cfg.Analytics() // asked again: it may have come meanwhile, and have taken records
+	s := a.cfg.Analytics() // check again: ClickHouse may have started and received records since
 	out.Analytics = s != nil
 	out.Settings, out.Elsewhere = a.settingsOf(ctx, who), outOfReach(a.cfg.Now(), out.Analytics)
 	switch {
@@ -118,7 +118,7 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 	return &body[erasedWedding]{out}, nil
 }
 
-// subjectOf returns whose data is meant.
+// subjectOf returns the data subject for a wedding id or a person's address.
 func subjectOf(wedding, person string) (*event.DataSubject, error) {
 	if person == "" {
 		return event.Couple(wedding)
@@ -130,8 +130,8 @@ func subjectOf(wedding, person string) (*event.DataSubject, error) {
 	return who, nil
 }
 
-// pseudonym lets who knows a wedding's id find its erasure among audit records, and nobody find the id:
-// a random salt, and the SHA-256 of it and the id.
+// pseudonym returns a random salt and the SHA-256 of the salt and a wedding id. An admin who knows the id can
+// find its erasure in the audit log, but the log does not reveal the id.
 func pseudonym(id string) string {
 	salt := rand.Text()
 	sum := sha256.Sum256([]byte(salt + id))

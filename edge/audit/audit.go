@@ -16,33 +16,33 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Recorder is the record log. Record returns once the record is durable, and stores one record for
-// each msgID; it is safe for concurrent use.
+// Recorder is the record log. Record returns once the record is durable, and deduplicates by msgID.
+// Implementations must be safe for concurrent use.
 type Recorder interface {
 	Record(ctx context.Context, msgID string, r *event.Record) error
 }
 
-// Config is what New needs.
+// Config configures [New].
 type Config struct {
 	Log     Recorder // required
 	Node    string   // name of this node, for the records
-	Queue   int      // records that may wait; default 8192
-	Writers int      // goroutines that write; default 4
+	Queue   int      // maximum number of queued records; default 8192
+	Writers int      // number of writer goroutines; default 4
 	Logger  zerolog.Logger
 	Now     func() time.Time      // default time.Now
-	Metrics prometheus.Registerer // nil: none
+	Metrics prometheus.Registerer // optional
 }
 
 const defaultQueue = 8192
 
-// retryAfter is how long a writer waits after the record log refused a record.
+// retryAfter is how long a writer waits before it retries a failed write.
 const retryAfter = 500 * time.Millisecond
 
-// Log takes audit records. It is safe for concurrent use.
+// Log writes audit records asynchronously. It is safe for concurrent use.
 type Log struct {
 	cfg     Config
 	queue   chan event.Audit
-	prefix  string // of message ids
+	prefix  string // prefix of message ids
 	count   atomic.Uint64
 	stop    context.CancelFunc
 	writers sync.WaitGroup
@@ -55,7 +55,7 @@ type Log struct {
 	closed bool
 }
 
-// New returns a log that is running.
+// New returns a Log and starts its writers.
 func New(cfg Config) (*Log, error) {
 	if cfg.Log == nil {
 		return nil, errors.New("audit: Config.Log is missing")
@@ -105,7 +105,7 @@ func (l *Log) register(reg prometheus.Registerer) error {
 	return nil
 }
 
-// Audit queues a record; a zero At is now. It never blocks.
+// Audit queues a record and never blocks. A zero At is set to the current time.
 func (l *Log) Audit(a event.Audit) {
 	if a.At.IsZero() {
 		a.At = l.cfg.Now()
@@ -123,17 +123,17 @@ func (l *Log) Audit(a event.Audit) {
 	l.lose(a, nil)
 }
 
-// lose is the one place where a record ends unwritten: what it said goes to the node's own log.
+// lose handles a record that cannot be written: it counts the loss and prints the record in the node's own log.
 func (l *Log) lose(a event.Audit, err error) {
 	l.dropped.Inc()
 	l.cfg.Logger.Error().Err(err).Time("at", a.At).Str("actor", a.Actor).Str("action", a.Action).Str("target", a.Target).
 		Str("outcome", a.Outcome).Str("from", a.From).Msg("an audit record could not be written")
 }
 
-// write moves records to the record log until the queue is closed and empty, or ctx ends.
+// write moves records to the record log until the queue is closed and empty, or ctx is done.
 func (l *Log) write(ctx context.Context) {
 	for a := range l.queue {
-		id := l.prefix + strconv.FormatUint(l.count.Add(1), 10) // one for all tries: an answer may be lost
+		id := l.prefix + strconv.FormatUint(l.count.Add(1), 10) // retries reuse the id, in case an ack was lost
 		for {
 			err := l.cfg.Log.Record(ctx, id, &event.Record{V: event.Version, Node: l.cfg.Node, Audit: &a})
 			if err == nil {
@@ -159,8 +159,8 @@ func pause(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// Close writes what waits and ends the writers. When ctx ends first, what is left is counted and
-// logged as lost, and ctx's error is returned. It can be called more than once.
+// Close writes the queued records and stops the writers. If ctx is done first, the remaining records are
+// counted and logged as lost, and Close returns ctx's error. It is safe to call more than once.
 func (l *Log) Close(ctx context.Context) error {
 	l.mu.Lock()
 	if !l.closed {

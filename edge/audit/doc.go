@@ -1,6 +1,6 @@
-// Package audit carries audit records from where something is decided to the record log, so that
-// neither a webhook nor an admin waits for it. The queue between is bounded; what finds it full is
-// counted and logged, never lost in silence.
+// Package audit writes audit records to the record log in the background, so that webhooks and admin requests
+// do not wait for the write. The queue is bounded. A record that does not fit is counted and logged, so it is
+// never lost silently.
 //
-// New starts a few goroutines that write; Close ends and waits for them.
+// [New] starts the writer goroutines, and [Log.Close] stops them and waits for them.
 package audit

@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// builtIn are the types that vendors have examples of, and those by which the system tells how it does, with schemas made of the examples.
+// builtIn returns the types of the vendors' samples and of system events. Each schema is inferred from an example.
 func builtIn() map[string]Type {
 	all := map[string]Type{}
 	add := func(name string, payload []byte) {
@@ -17,12 +17,12 @@ func builtIn() map[string]Type {
 		if _, has := all[name]; has || json.Unmarshal(payload, &example) != nil {
 			return
 		}
-		schema, _ := json.Marshal(schemaOf(example)) // made of what JSON has
+		schema, _ := json.Marshal(schemaOf(example)) // cannot fail: it contains only JSON values
 		text, _ := json.Marshal(example)
 		all[name] = Type{Name: name, Title: TitleOf(name), Schema: schema, Example: text, BuiltIn: true}
 	}
 	for name, example := range notices() {
-		payload, _ := json.Marshal(example) // likewise
+		payload, _ := json.Marshal(example) // cannot fail either
 		add(name, payload)
 	}
 	for _, vendor := range adapter.Vendors() {
@@ -37,7 +37,7 @@ func builtIn() map[string]Type {
 	return all
 }
 
-// notices are what the system tells the team's own backend, by type.
+// notices returns an example payload for each system event type.
 func notices() map[string]any {
 	at := time.Date(2027, 6, 12, 14, 2, 0, 0, time.UTC)
 	return map[string]any{
@@ -53,13 +53,13 @@ func notices() map[string]any {
 	}
 }
 
-// TitleOf makes words of a name: "Timeline updated" of timeline.updated.
+// TitleOf derives a title from a type name. For example, timeline.updated becomes "Timeline updated".
 func TitleOf(name string) string {
 	words := strings.NewReplacer(".", " ", "_", " ", "-", " ").Replace(name)
 	return strings.ToUpper(words[:1]) + words[1:]
 }
 
-// schemaOf describes what an example looks like. Nothing of it is required, and more may be there.
+// schemaOf infers a schema from an example. No property is required, and additional properties are allowed.
 func schemaOf(example any) map[string]any {
 	switch v := example.(type) {
 	case map[string]any:

@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Bucket is the log's "config" bucket; *journal.Bucket is one.
+// Bucket is the log's "config" bucket. [*journal.Bucket] implements it.
 type Bucket interface {
 	Put(ctx context.Context, key string, data []byte) (revision uint64, err error)
 	Delete(ctx context.Context, key string) error
@@ -28,7 +28,7 @@ var _ Bucket = (*journal.Bucket)(nil)
 // ErrUnknown means that there is no such type.
 var ErrUnknown = errors.New("there is no such event type")
 
-// Catalogue has all event types. It is safe for concurrent use.
+// Catalogue contains the built-in and custom event types. It is safe for concurrent use.
 type Catalogue struct {
 	bucket  Bucket
 	log     zerolog.Logger
@@ -37,27 +37,27 @@ type Catalogue struct {
 	watch   sync.WaitGroup
 
 	mu  sync.RWMutex
-	own map[string]held // by name
+	own map[string]customType // by name
 }
 
-// held is a type of the team's.
-type held struct {
+// customType is a type that a user has stored.
+type customType struct {
 	Type
-	schema *jsonschema.Schema // nil: payloads are not checked
+	schema *jsonschema.Schema // nil if payloads are not validated
 }
 
-// BuiltIn returns a catalogue of the built-in types, to which none can be added.
+// BuiltIn returns a read-only catalog of the built-in types.
 func BuiltIn() *Catalogue {
-	return &Catalogue{builtIn: builtIn(), own: map[string]held{}, cancel: func() {}, log: zerolog.Nop()}
+	return &Catalogue{builtIn: builtIn(), own: map[string]customType{}, cancel: func() {}, log: zerolog.Nop()}
 }
 
-// Open loads the types of the log and follows them until Close; ctx bounds the loading alone.
+// Open loads the custom types and watches for changes until Close. ctx limits only the initial load.
 func Open(ctx context.Context, bucket Bucket, log zerolog.Logger) (*Catalogue, error) {
 	c := BuiltIn()
 	life, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	c.bucket, c.log, c.cancel = bucket, log, cancel
 	if err := journal.Follow(ctx, life, &c.watch, func(ctx context.Context, ready func()) error {
-		return bucket.WatchKeys(ctx, prefix+">", c.take, ready)
+		return bucket.WatchKeys(ctx, prefix+">", c.applyChange, ready)
 	}); err != nil {
 		c.Close()
 		return nil, fmt.Errorf("load event types: %w", err)
@@ -65,7 +65,7 @@ func Open(ctx context.Context, bucket Bucket, log zerolog.Logger) (*Catalogue, e
 	return c, nil
 }
 
-// Close stops following the log. It may be called twice.
+// Close stops watching the log. It is safe to call more than once.
 func (c *Catalogue) Close() {
 	c.cancel()
 	c.watch.Wait()
@@ -73,11 +73,11 @@ func (c *Catalogue) Close() {
 
 const prefix = "type."
 
-// keyOf is where a type stands. A name may have dots where the log's keys may not.
+// keyOf returns a type's bucket key. It replaces dots, because type names allow them in places where keys do not.
 func keyOf(name string) string { return prefix + strings.ReplaceAll(name, ".", "/") }
 
-// take brings a change in.
-func (c *Catalogue) take(change journal.Change) {
+// applyChange applies a change from the bucket.
+func (c *Catalogue) applyChange(change journal.Change) {
 	name := strings.ReplaceAll(strings.TrimPrefix(change.Key, prefix), "/", ".")
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -95,7 +95,7 @@ func (c *Catalogue) take(change journal.Change) {
 	}
 }
 
-// keep holds a type; mu is held.
+// keep compiles and caches a type. The caller must hold mu.
 func (c *Catalogue) keep(t Type) error {
 	schema, err := t.compile()
 	if err != nil {
@@ -104,11 +104,11 @@ func (c *Catalogue) keep(t Type) error {
 	if !t.Check {
 		schema = nil
 	}
-	c.own[t.Name] = held{t, schema}
+	c.own[t.Name] = customType{t, schema}
 	return nil
 }
 
-// All returns all types, by name.
+// All returns all types, sorted by name.
 func (c *Catalogue) All() []Type {
 	all := maps.Clone(c.builtIn)
 	c.mu.RLock()
@@ -133,8 +133,8 @@ func (c *Catalogue) Get(name string) (Type, error) {
 	return Type{}, fmt.Errorf("%w: %.80q", ErrUnknown, name)
 }
 
-// Put stores a type of the team's, in the place of what there is of that name. It fails with an *event.FieldError where
-// the type is not valid. Other nodes know it a moment later.
+// Put stores a custom type, replacing any type with the same name. It fails with an [*event.FieldError] if
+// the type is invalid. Other nodes see the change shortly afterward.
 func (c *Catalogue) Put(ctx context.Context, t Type) error {
 	t.BuiltIn = false
 	if err := t.Validate(); err != nil {
@@ -155,7 +155,8 @@ func (c *Catalogue) Put(ctx context.Context, t Type) error {
 	return c.keep(t)
 }
 
-// Delete removes what the team has stored of a type, or fails with ErrUnknown. A built-in one is as it was before.
+// Delete removes a custom type, or fails with [ErrUnknown]. If the type overrode a built-in type, that
+// applies again.
 func (c *Catalogue) Delete(ctx context.Context, name string) error {
 	c.mu.RLock()
 	_, there := c.own[name]
@@ -172,7 +173,7 @@ func (c *Catalogue) Delete(ctx context.Context, name string) error {
 	return nil
 }
 
-// Check returns what is wrong with a payload, where the team wants payloads of that type checked.
+// Check validates a payload against its type's schema, if the type has Check set.
 func (c *Catalogue) Check(eventType string, payload []byte) error {
 	c.mu.RLock()
 	t := c.own[eventType]
@@ -180,5 +181,5 @@ func (c *Catalogue) Check(eventType string, payload []byte) error {
 	if t.schema == nil {
 		return nil
 	}
-	return meets(t.schema, payload)
+	return validatePayload(t.schema, payload)
 }

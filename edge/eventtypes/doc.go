@@ -1,6 +1,6 @@
-// Package eventtypes is the catalogue of event types: what each is called, what its payload looks like, and whether
-// payloads are held to that. The types that vendors understand are built in; a team adds its own, or says more of a
-// built-in one, and all nodes follow what the log has of them.
+// Package eventtypes is the catalog of event types. Each type has a title, a payload schema, and a flag that
+// enables validation. The types that vendors support are built in. Users can add custom types or override
+// built-in ones. Custom types are stored in the log, and every node watches them.
 //
-// A Catalogue has one goroutine, which follows the log until Close.
+// A [Catalogue] from [Open] runs one goroutine, which watches the log until Close.
 package eventtypes

@@ -9,8 +9,9 @@ import (
 	"strings"
 )
 
-// FromOpenAPI returns the event types that an OpenAPI document has as webhooks, or as x-webhooks where it is older than 3.1.
-// The body of each in JSON is the payload. An error names the webhook that cannot be an event type.
+// FromOpenAPI converts the webhooks of an OpenAPI document to event types. It also reads x-webhooks, which
+// versions before 3.1 use. A webhook's JSON request body becomes the payload. If a webhook cannot be
+// converted, the error names it.
 func FromOpenAPI(document []byte) ([]Type, error) {
 	doc := openAPI{}
 	if err := json.Unmarshal(document, &doc); err != nil {
@@ -33,10 +34,10 @@ func FromOpenAPI(document []byte) ([]Type, error) {
 	return all, nil
 }
 
-// openAPI is a document, read as JSON.
+// openAPI is a decoded OpenAPI document.
 type openAPI map[string]any
 
-// at returns an object within another one, and follows references on its way; nil: it is not there.
+// at returns the object at a path, following references, or nil if there is none.
 func (doc openAPI) at(in map[string]any, path ...string) map[string]any {
 	for _, name := range path {
 		in, _ = in[name].(map[string]any)
@@ -61,10 +62,10 @@ func (doc openAPI) webhook(name string, operation map[string]any) Type {
 	media := doc.at(operation, "requestBody", "content", "application/json")
 	if schema, ok := media["schema"].(map[string]any); ok {
 		defs := map[string]any{}
-		if schema, _ = doc.alone(schema, defs).(map[string]any); len(defs) > 0 {
+		if schema, _ = doc.inline(schema, defs).(map[string]any); len(defs) > 0 {
 			schema["$defs"] = defs
 		}
-		t.Schema, _ = json.Marshal(schema) // it was read from JSON
+		t.Schema, _ = json.Marshal(schema) // cannot fail: it was decoded from JSON
 	}
 	example := media["example"]
 	for _, other := range slices.Sorted(maps.Keys(doc.at(media, "examples"))) {
@@ -73,36 +74,36 @@ func (doc openAPI) webhook(name string, operation map[string]any) Type {
 		}
 	}
 	if example != nil {
-		t.Example, _ = json.Marshal(example) // likewise
+		t.Example, _ = json.Marshal(example) // cannot fail either
 	}
 	return t
 }
 
 const schemasPath = "#/components/schemas/"
 
-// alone returns a copy of a schema that needs nothing else of the document: what it refers to is put into defs.
-func (doc openAPI) alone(schema any, defs map[string]any) any {
+// inline returns a self-contained copy of a schema. It copies the schemas that it refers to into defs.
+func (doc openAPI) inline(schema any, defs map[string]any) any {
 	switch v := schema.(type) {
 	case []any:
 		all := make([]any, len(v))
 		for i := range v {
-			all[i] = doc.alone(v[i], defs)
+			all[i] = doc.inline(v[i], defs)
 		}
 		return all
 	case map[string]any:
 		own := map[string]any{}
 		for key, inner := range v {
-			own[key] = doc.alone(inner, defs)
+			own[key] = doc.inline(inner, defs)
 		}
-		if kind, ok := own["type"].(string); ok && own["nullable"] == true { // as before 3.1
+		if kind, ok := own["type"].(string); ok && own["nullable"] == true { // OpenAPI 3.0 syntax
 			own["type"] = []any{kind, "null"}
 		}
 		if ref, ok := own["$ref"].(string); ok && strings.HasPrefix(ref, schemasPath) {
 			name := strings.TrimPrefix(ref, schemasPath)
 			own["$ref"] = "#/$defs/" + name
 			if _, known := defs[name]; !known {
-				defs[name] = true // it may refer to itself
-				defs[name] = doc.alone(doc.at(doc, "components", "schemas")[name], defs)
+				defs[name] = true // a placeholder, in case the schema is recursive
+				defs[name] = doc.inline(doc.at(doc, "components", "schemas")[name], defs)
 			}
 		}
 		return own

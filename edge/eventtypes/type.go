@@ -14,10 +14,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// maxBytes is how large a schema or an example may be.
+// maxBytes is the size limit of a schema or an example.
 const maxBytes = 64 << 10
 
-// Type is an event type as people and programs know it.
+// Type describes an event type.
 type Type struct {
 	Name        string          `json:"name,omitempty" doc:"Such as ceremony.moved. In a request, it must match the name in the path."`
 	Title       string          `json:"title,omitempty" maxLength:"200" doc:"A display name."`
@@ -28,13 +28,13 @@ type Type struct {
 	BuiltIn     bool            `json:"builtIn,omitempty" doc:"True if the type is built in and has not been overridden. Ignored in requests."`
 }
 
-// Validate returns an *event.FieldError where the type cannot be stored.
+// Validate returns an [*event.FieldError] if the type is invalid.
 func (t *Type) Validate() error {
 	_, err := t.compile()
 	return err
 }
 
-// compile returns the type's schema, or nil where it has none.
+// compile validates the type and returns its compiled schema, or nil if it has none.
 func (t *Type) compile() (*jsonschema.Schema, error) {
 	wrong := func(field, format string, args ...any) error {
 		return &event.FieldError{Field: field, Reason: fmt.Sprintf(format, args...)}
@@ -58,7 +58,7 @@ func (t *Type) compile() (*jsonschema.Schema, error) {
 		return nil, wrong("schema", "%v", err)
 	}
 	if len(t.Example) > 0 {
-		if err := meets(schema, t.Example); err != nil {
+		if err := validatePayload(schema, t.Example); err != nil {
 			return nil, wrong("example", "%v", err)
 		}
 	}
@@ -89,8 +89,8 @@ func compile(text json.RawMessage) (*jsonschema.Schema, error) {
 	return c.Compile(schemaURL)
 }
 
-// meets returns an error that names what of a payload does not meet the schema.
-func meets(schema *jsonschema.Schema, payload []byte) error {
+// validatePayload returns an error that lists where a payload violates the schema.
+func validatePayload(schema *jsonschema.Schema, payload []byte) error {
 	v, err := jsonschema.UnmarshalJSON(bytes.NewReader(payload))
 	if err != nil {
 		return err
@@ -102,10 +102,10 @@ func meets(schema *jsonschema.Schema, payload []byte) error {
 	return errors.New(strings.Join(reasons(invalid, nil), "; "))
 }
 
-// maxReasons is how many errors one refusal names.
+// maxReasons is the most violations that one error lists.
 const maxReasons = 5
 
-// reasons collects what is wrong, each with its place.
+// reasons appends each violation in e, with its location, to all.
 func reasons(e *jsonschema.ValidationError, all []string) []string {
 	for _, cause := range e.Causes {
 		all = reasons(cause, all)

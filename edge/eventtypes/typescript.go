@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// TypeScript returns the payloads of event types as a module of TypeScript: an interface Events with a member for each.
+// TypeScript returns a TypeScript module with an Events interface that has the payload type of each event type.
 func TypeScript(types []Type) string {
 	var b strings.Builder
 	b.WriteString("// Made by \"wedsync event-types typescript\".\n\n/** The payload of each event type. */\nexport interface Events {\n")
@@ -32,11 +32,11 @@ func comment(text, indent string) string {
 }
 
 func quoted(text string) string {
-	b, _ := json.Marshal(text) // a text always can be
+	b, _ := json.Marshal(text) // cannot fail for a string
 	return string(b)
 }
 
-// typeOf returns a payload's type; without a schema any object will do.
+// typeOf returns a payload's TypeScript type. Without a schema, the type accepts any object.
 func typeOf(raw json.RawMessage) string {
 	var schema any
 	if len(raw) == 0 || json.Unmarshal(raw, &schema) != nil {
@@ -45,18 +45,18 @@ func typeOf(raw json.RawMessage) string {
 	return (&typeScript{root: schema}).of(schema, "  ")
 }
 
-// typeScript makes types of a schema's parts.
+// typeScript converts a JSON schema to TypeScript types.
 type typeScript struct {
 	root  any
-	depth int // of references in each other
+	depth int // current nesting of references
 }
 
-// maxReferences is how deep references are followed: a schema may refer to itself.
+// maxReferences limits how deeply references are followed, because a schema may be recursive.
 const maxReferences = 8
 
 func (ts *typeScript) of(schema any, indent string) string {
 	s, ok := schema.(map[string]any)
-	if !ok { // true
+	if !ok { // a boolean schema
 		return "unknown"
 	}
 	if ref, ok := s["$ref"].(string); ok {
@@ -91,7 +91,7 @@ func (ts *typeScript) join(parts []any, with string, of func(any) string) string
 }
 
 func literal(v any) string {
-	b, _ := json.Marshal(v) // it was read from JSON
+	b, _ := json.Marshal(v) // cannot fail: it was decoded from JSON
 	return string(b)
 }
 

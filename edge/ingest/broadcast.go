@@ -13,9 +13,9 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// atOnce is to how many channels one call appends at the same time: as many as the log stores together, and no more
-// than fit into memory with the largest payload.
-const atOnce = 128
+// maxParallelAppends is the most channels that one call appends to concurrently. It matches the log's batch
+// size, and bounds memory use with the largest payloads.
+const maxParallelAppends = 128
 
 // Broadcast is one event for several channels. The draft's own channel is not used.
 type Broadcast struct {
@@ -23,23 +23,24 @@ type Broadcast struct {
 	Channels []string // at least one
 }
 
-// Outcome is what became of a broadcast: receipts in the order of its channels, or a refusal.
+// Outcome is the result of a broadcast: either one receipt per channel, in order, or a rejection.
 type Outcome struct {
-	ID       string // also of one that the log did not confirm; "" where it was refused before it had one
+	ID       string // set even if the log did not confirm; "" if the draft was invalid
 	Receipts []Receipt
 	Refused  *Reject
 }
 
-// PublishAll publishes each broadcast, and returns when all are durable or refused. One that is refused is on none of its
-// channels, unless the log failed (status 503): then it may be on some, and publishing it again with its id completes it.
+// PublishAll publishes the broadcasts, and returns when each is durable or rejected. A rejected broadcast is
+// on none of its channels, unless the log failed (status 503). In that case it may be on some, and publishing
+// it again with the same id completes it.
 //
-// Events of one channel are stored in the order in which they are given. After one that the log did not confirm, the
-// channel's later ones are not tried, so that the order holds when they are all published again.
+// Events on the same channel are stored in the given order. If the log does not confirm an event, the
+// channel's later events are not attempted, so that a retry preserves the order.
 func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
 	ctx = journal.Patient(ctx)
 	outcomes := make([]Outcome, len(all))
 	spans := make([]tracing.Span, len(all))
-	lanes := map[string][]copyOf{}
+	lanes := map[string][]channelCopy{}
 	for i, b := range all {
 		spans[i] = in.tracer.Start(b.TraceParent, "publish", tracing.Producer)
 		b.TraceParent = spans[i].TraceParent()
@@ -50,15 +51,15 @@ func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
 		}
 		outcomes[i] = Outcome{ID: ev.ID, Receipts: make([]Receipt, len(b.Channels))}
 		for at, channel := range b.Channels {
-			lanes[channel] = append(lanes[channel], copyOf{ev: ev, of: i, at: at})
+			lanes[channel] = append(lanes[channel], channelCopy{ev: ev, of: i, at: at})
 		}
 	}
-	var mu sync.Mutex // of the outcomes' refusals
+	var mu sync.Mutex // guards Outcome.Refused
 	var running errgroup.Group
-	running.SetLimit(atOnce)
+	running.SetLimit(maxParallelAppends)
 	for channel, copies := range lanes {
 		running.Go(func() error {
-			in.appendInOrder(ctx, channel, copies, func(c copyOf, r Receipt, rej *Reject) {
+			in.appendInOrder(ctx, channel, copies, func(c channelCopy, r Receipt, rej *Reject) {
 				if rej == nil {
 					outcomes[c.of].Receipts[c.at] = r
 					return
@@ -70,21 +71,21 @@ func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
 			return nil
 		})
 	}
-	_ = running.Wait() // none fails
+	_ = running.Wait() // the goroutines return no errors
 	for i := range outcomes {
-		in.ended(&all[i], &outcomes[i], spans[i])
+		in.recordOutcome(&all[i], &outcomes[i], spans[i])
 	}
 	return outcomes
 }
 
-// copyOf is an event for one of its channels.
-type copyOf struct {
-	ev *event.Event // which all its copies share
-	of int          // which broadcast
-	at int          // which of its channels
+// channelCopy is one channel's copy of a broadcast event.
+type channelCopy struct {
+	ev *event.Event // shared by all copies
+	of int          // index of the broadcast
+	at int          // index of the channel in the broadcast
 }
 
-// acceptFor makes the event that goes to all channels of a broadcast.
+// acceptFor validates a broadcast and builds the event that its channels share.
 func (in *Ingest) acceptFor(b Broadcast) (*event.Event, *Reject) {
 	if len(b.Channels) == 0 {
 		return nil, reject(problem.ChannelInvalid, "channels is empty; at least one channel is required")
@@ -97,7 +98,7 @@ func (in *Ingest) acceptFor(b Broadcast) (*event.Event, *Reject) {
 			return nil, rej
 		}
 	}
-	if rej := in.pace.take(b.Sender, in.now(), len(b.Channels)); rej != nil {
+	if rej := in.rateLimiter.take(b.Sender, in.now(), len(b.Channels)); rej != nil {
 		return nil, rej
 	}
 	b.Channel = b.Channels[0]
@@ -105,7 +106,7 @@ func (in *Ingest) acceptFor(b Broadcast) (*event.Event, *Reject) {
 }
 
 // appendInOrder appends a channel's events one after the other.
-func (in *Ingest) appendInOrder(ctx context.Context, channel string, copies []copyOf, done func(copyOf, Receipt, *Reject)) {
+func (in *Ingest) appendInOrder(ctx context.Context, channel string, copies []channelCopy, done func(channelCopy, Receipt, *Reject)) {
 	var failed *Reject
 	for _, c := range copies {
 		ev := *c.ev
@@ -122,8 +123,8 @@ func (in *Ingest) appendInOrder(ctx context.Context, channel string, copies []co
 	}
 }
 
-// ended tells metrics and traces what became of a broadcast.
-func (in *Ingest) ended(b *Broadcast, o *Outcome, span tracing.Span) {
+// recordOutcome records a broadcast's outcome in its span and the metrics, and ends the span.
+func (in *Ingest) recordOutcome(b *Broadcast, o *Outcome, span tracing.Span) {
 	defer span.End()
 	if span.Recording() {
 		span.Set(tracing.Channel.String(strings.Join(b.Channels, " ")), tracing.EventType.String(b.Type), tracing.EventSource.String(b.Source), tracing.EventID.String(o.ID))

@@ -6,14 +6,14 @@ import (
 	"unicode/utf8"
 )
 
-// maxRounds bounds how often markup may come to light under markup ("&amp;lt;b&amp;gt;", "<<i>b>").
-// Nobody writes that by accident; what is not plain by then loses every '<', '>' and '&'.
+// maxRounds limits how many layers of nested markup are removed, as in "&amp;lt;b&amp;gt;" or "<<i>b>".
+// Deeper nesting is never accidental, so such text loses every '<', '>' and '&'.
 const maxRounds = 4
 
-// clean returns the text without HTML, without control characters except line feed and tab, and
-// without bidirectional controls and invisible format characters. Character references stand for
-// what they mean. A key has no line feed, tab or joiner either. What comes out is stable: clean
-// leaves it as it is, and unescaping it as HTML brings no markup to light.
+// clean removes HTML, control characters other than line feed and tab, bidirectional controls and invisible
+// format characters. It also decodes character references. If key is true, it removes line feeds, tabs and
+// joiners too. The result is stable: cleaning it again changes nothing, and HTML-unescaping it reveals no
+// markup.
 func clean(s string, key bool) string {
 	for range maxRounds {
 		was := s
@@ -34,9 +34,9 @@ func clean(s string, key bool) string {
 	return s
 }
 
-// decodeReferences replaces character references by what they mean: numbers, and names that are
-// properly closed ("&amp;", "&eacute;"). Of the names without a semicolon, which browsers read too,
-// only those that could hide something, so that the address "?a=1&copy=2" keeps its parameter.
+// decodeReferences decodes numeric character references, and named ones that end with a semicolon ("&amp;",
+// "&eacute;"). Browsers also accept some names without a semicolon. Those are decoded only if they could hide
+// markup, so that a URL such as "?a=1&copy=2" keeps its parameter.
 func decodeReferences(s string) string {
 	i := strings.IndexByte(s, '&')
 	if i < 0 {
@@ -65,7 +65,7 @@ func decodeReferences(s string) string {
 	return b.String()
 }
 
-// referenceEnd returns the end of what at most belongs to the reference that begins at s[i].
+// referenceEnd returns the furthest position at which the reference that begins at s[i] can end.
 func referenceEnd(s string, i int) int {
 	end := i + 1
 	for end < len(s) && (s[end] == '#' && end == i+1 || asciiAlnum(s[end])) {
@@ -81,14 +81,14 @@ func asciiAlnum(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9'
 }
 
-// closed reports whether ref is a number, or was read up to its semicolon, unlike "&notit;", which
-// is "¬it;".
+// closed reports whether ref is numeric or was decoded up to its semicolon. "&notit;" is not closed, because
+// it decodes to "¬it;".
 func closed(ref, plain string) bool {
 	return ref[1] == '#' || strings.HasSuffix(ref, ";") && (!strings.HasSuffix(plain, ";") || ref == "&semi;")
 }
 
-// hides reports whether plain, which stood before rest, brings to light what clean looks for: a '<'
-// that may begin markup, the '&' of another reference, or an unseen rune.
+// hides reports whether the decoded text plain, followed by rest, contains something that clean must handle:
+// a '<' that may begin markup, the '&' of another reference, or an invisible rune.
 func hides(plain, rest string) bool {
 	for i, r := range plain {
 		after := plain[i+utf8.RuneLen(r):] + rest[:min(1, len(rest))]
@@ -102,7 +102,7 @@ func hides(plain, rest string) bool {
 	return false
 }
 
-// dropUnseen takes out the runes that unseen names; other ways to end a line become line feeds.
+// dropUnseen removes the runes for which unseen is true, and converts all line endings to line feeds.
 func dropUnseen(s string, key bool) string {
 	if strings.IndexFunc(s, func(r rune) bool { return unseen(r, key) || lineBreak(r) }) < 0 {
 		return s
@@ -121,9 +121,9 @@ func dropUnseen(s string, key bool) string {
 
 func lineBreak(r rune) bool { return r == '\r' || r == 0x2028 || r == 0x2029 }
 
-// unseen reports whether r has no place in plain text: C0 and C1 controls, Unicode's Bidi_Control,
-// invisible operators and fillers, interlinear annotation, noncharacters. The joiners U+200C and
-// U+200D stay in values, where emoji and several scripts need them.
+// unseen reports whether r is a rune that plain text must not contain: C0 and C1 controls, Unicode's
+// Bidi_Control, invisible operators and fillers, interlinear annotations and noncharacters. The joiners
+// U+200C and U+200D are allowed in values, because emoji and several scripts need them.
 func unseen(r rune, key bool) bool {
 	switch {
 	case r < 0x20:

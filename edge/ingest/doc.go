@@ -1,7 +1,6 @@
-// Package ingest is the one door through which events enter the log, whoever sends them: WebSocket
-// clients, the HTTP API, vendors' webhooks. It checks and bounds a draft, takes everything out of
-// its payload that is not plain data (markup, control characters, bidirectional controls), fills in
-// what the sender left out, and appends it.
+// Package ingest is the single entry point for events into the log, whether they come from WebSocket clients,
+// the HTTP API or vendor webhooks. It validates a draft, enforces size limits, sanitizes the payload
+// (removing markup, control characters and bidirectional controls), fills in defaults, and appends the event.
 //
-// PublishAll appends to several channels at once; no goroutine outlives a call.
+// [Ingest.PublishAll] appends to several channels concurrently. No goroutine outlives a call.
 package ingest

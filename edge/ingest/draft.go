@@ -5,37 +5,37 @@ import (
 	"time"
 )
 
-// Draft is an event as its sender gives it. Channel, Type and Payload are required. Publish does not
-// change the payload's bytes and does not keep them.
+// Draft is an event as submitted by its sender. Channel, Type and Payload are required. Publish neither
+// modifies nor retains the payload's bytes.
 type Draft struct {
 	Channel string
 	Type    string
 	Payload json.RawMessage
-	// ID makes publishing idempotent: a second event of the same id on the same channel, within the
-	// log's window of ten minutes, is answered as a duplicate; from a webhook, on any channel. 1 to 128
-	// of A-Za-z0-9._:- ; "" gives a new UUIDv7.
+	// ID makes publishing idempotent. For ten minutes, the log reports another event with the same id on the
+	// same channel as a duplicate. Webhook events are deduplicated across all channels. An id has 1 to 128
+	// characters from A-Za-z0-9._:- and defaults to a new UUIDv7.
 	ID string
-	// OccurredAt is when it happened; zero is now.
+	// OccurredAt is when the event happened. The default is now.
 	OccurredAt time.Time
-	// Source says who sent it: "client:<user>", "api", "webhook:<integration>", or event.SystemSource, which
-	// alone may publish on system channels.
+	// Source identifies the sender: "client:<user>", "api", "webhook:<integration>" or [event.SystemSource].
+	// Only SystemSource may publish on system channels.
 	Source string
-	// Client is the connection over which a client sent it.
+	// Client is the id of the connection that a client sent the event on.
 	Client string
-	// Sender is on whose rate the event counts; "" is on nobody's.
+	// Sender is the key for rate limiting. If it is empty, the event is not rate limited.
 	Sender string
-	// CorrelationID follows an event through all it causes; "" is the event's own id.
+	// CorrelationID links the event to everything that it causes. The default is the event's id.
 	CorrelationID string
-	// TraceParent is a W3C trace context, or "". One that is malformed is dropped, as the standard says.
+	// TraceParent is an optional W3C trace context. A malformed value is dropped, as the standard requires.
 	TraceParent string
-	// WeddingID names the couple; "" takes the payload's weddingId, else its coupleId, else none.
+	// WeddingID identifies the wedding. It defaults to the payload's weddingId, and then to its coupleId.
 	WeddingID string
 }
 
-// Receipt says where an event stands in the log.
+// Receipt identifies a stored event.
 type Receipt struct {
 	ID  string `json:"id"`
-	Seq uint64 `json:"seq"` // of the first one, when it is a duplicate
-	// Duplicate reports that an event of that id was already there, on that channel, and nothing was appended.
+	Seq uint64 `json:"seq"` // for a duplicate, the sequence number of the original
+	// Duplicate reports that the channel already had an event with this id, so nothing was appended.
 	Duplicate bool `json:"duplicate,omitempty"`
 }

@@ -17,45 +17,44 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Appender is the event log. Append returns once the event is durable, and keeps neither the event
-// nor its bytes. It is safe for concurrent use.
+// Appender is the event log. Append returns once the event is durable, and does not retain the event or its
+// bytes. Implementations must be safe for concurrent use.
 type Appender interface {
 	Append(ctx context.Context, ev *event.Event) (journal.Appended, error)
 }
 
-// Config is what New needs.
+// Config configures [New].
 type Config struct {
 	Log     Appender              // required
 	Now     func() time.Time      // default time.Now
-	Metrics prometheus.Registerer // nil: none
+	Metrics prometheus.Registerer // optional
 	Limits  Limits                // zero fields take their defaults
-	Tracer  *tracing.Tracer       // nil: nothing is traced
-	// PerSecond is how many events one sender may publish a second, and at once after a pause; default 1000.
+	Tracer  *tracing.Tracer       // nil disables tracing
+	// PerSecond is each sender's rate limit in events per second, and also its burst size. The default is 1000.
 	PerSecond int
-	// Check says what is wrong with a payload of an event type. It is asked of what clients and the API publish; nil: nothing is.
+	// Check validates a payload against its event type. It is called for events from clients and the API. Optional.
 	Check func(eventType string, payload []byte) error
 }
 
-// How far OccurredAt may lie from now.
+// maxAhead is how far OccurredAt may be in the future.
 const maxAhead = 24 * time.Hour
 
-// earliest is before any event that a planning product can mean; what lies before it is a wrong unit
-// or an empty clock.
+// earliest is the lower limit for OccurredAt. An earlier time indicates a wrong unit or an unset clock.
 var earliest = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// Ingest takes drafts in. It is safe for concurrent use.
+// Ingest validates drafts and appends them to the log. It is safe for concurrent use.
 type Ingest struct {
-	log      Appender
-	now      func() time.Time
-	limits   Limits
-	scanners sync.Pool
-	metrics  metrics
-	tracer   *tracing.Tracer
-	pace     pace
-	check    func(eventType string, payload []byte) error
+	log         Appender
+	now         func() time.Time
+	limits      Limits
+	scanners    sync.Pool
+	metrics     metrics
+	tracer      *tracing.Tracer
+	rateLimiter rateLimiter
+	check       func(eventType string, payload []byte) error
 }
 
-// New returns an Ingest, or an error that names what is wrong with the configuration.
+// New returns an Ingest. It fails if the configuration is invalid.
 func New(cfg Config) (*Ingest, error) {
 	if cfg.Log == nil {
 		return nil, errors.New("ingest: Config.Log is missing")
@@ -77,13 +76,13 @@ func New(cfg Config) (*Ingest, error) {
 	if err != nil {
 		return nil, fmt.Errorf("ingest: metrics: %w", err)
 	}
-	in := &Ingest{log: cfg.Log, now: cfg.Now, limits: limits, metrics: m, tracer: cfg.Tracer, pace: newPace(cfg.PerSecond), check: cfg.Check}
+	in := &Ingest{log: cfg.Log, now: cfg.Now, limits: limits, metrics: m, tracer: cfg.Tracer, rateLimiter: newRateLimiter(cfg.PerSecond), check: cfg.Check}
 	in.scanners.New = func() any { return &scanner{limits: limits, cleans: true} }
 	return in, nil
 }
 
-// Publish checks and cleans the draft and appends it. It returns once the event is durable, or with
-// a *Reject. The draft's bytes are not kept.
+// Publish validates and sanitizes the draft and appends it. It returns once the event is durable. Every error
+// is a [*Reject]. The draft's bytes are not retained.
 func (in *Ingest) Publish(ctx context.Context, d Draft) (Receipt, error) {
 	span := in.tracer.Start(d.TraceParent, "publish", tracing.Producer)
 	defer span.End()
@@ -102,7 +101,7 @@ func (in *Ingest) Publish(ctx context.Context, d Draft) (Receipt, error) {
 }
 
 func (in *Ingest) publish(ctx context.Context, d Draft) (Receipt, *Reject) {
-	if rej := in.pace.take(d.Sender, in.now(), 1); rej != nil {
+	if rej := in.rateLimiter.take(d.Sender, in.now(), 1); rej != nil {
 		return Receipt{}, rej
 	}
 	ev, rej := in.accept(d)
@@ -115,7 +114,7 @@ func (in *Ingest) publish(ctx context.Context, d Draft) (Receipt, *Reject) {
 	return in.append(ctx, ev)
 }
 
-// checkReserved refuses everybody but the system its channels.
+// checkReserved rejects events on system channels unless they come from the system.
 func checkReserved(channel, source string) *Reject {
 	if err := event.CheckNotSystem(channel); err != nil && source != event.SystemSource {
 		return reject(problem.ChannelReserved, "%v", err)
@@ -133,8 +132,7 @@ func (in *Ingest) append(ctx context.Context, ev *event.Event) (Receipt, *Reject
 	return Receipt{ID: ev.ID, Seq: done.Seq, Duplicate: done.Duplicate}, nil
 }
 
-// Prepare checks and cleans the draft as Publish does, and returns the event that Publish would append.
-// It fails with a *Reject.
+// Prepare returns the event that Publish would append, without appending it. Every error is a [*Reject].
 func (in *Ingest) Prepare(d Draft) (*event.Event, error) {
 	ev, rej := in.accept(d)
 	if rej != nil {
@@ -143,7 +141,7 @@ func (in *Ingest) Prepare(d Draft) (*event.Event, error) {
 	return ev, nil
 }
 
-// accept makes the event that d describes.
+// accept validates and sanitizes a draft, and returns its event.
 func (in *Ingest) accept(d Draft) (*event.Event, *Reject) {
 	now := in.now()
 	if rej := checkNames(d); rej != nil {
@@ -162,7 +160,7 @@ func (in *Ingest) accept(d Draft) (*event.Event, *Reject) {
 	if event.TraceID(d.TraceParent) != "" {
 		ev.TraceParent = d.TraceParent
 	}
-	s := in.scanners.Get().(*scanner) //nolint:errcheck // the pool makes nothing else
+	s := in.scanners.Get().(*scanner) //nolint:errcheck // the pool contains only scanners
 	payload, rej := s.run(d.Payload)
 	if ev.WeddingID == "" {
 		ev.WeddingID = weddingOf(s)
@@ -187,7 +185,7 @@ func (in *Ingest) accept(d Draft) (*event.Event, *Reject) {
 	return ev, nil
 }
 
-// fill puts in what the sender left out.
+// fill sets defaults for the fields that the sender omitted.
 func fill(ev *event.Event, now time.Time) *Reject {
 	if ev.ID == "" {
 		id, err := uuid.NewV7()
@@ -255,7 +253,7 @@ func validID(id string) bool {
 	return id != "" && len(id) <= event.MaxIDBytes
 }
 
-// plainID reports whether id, which others have chosen, can be carried along: short and printable.
+// plainID reports whether an externally chosen id is short and printable enough to store with an event.
 func plainID(id string) bool {
 	for i := range len(id) {
 		if c := id[i]; c <= ' ' || c >= 0x7f || c == '<' || c == '>' || c == '&' {
@@ -265,7 +263,7 @@ func plainID(id string) bool {
 	return id != "" && len(id) <= event.MaxIDBytes
 }
 
-// weddingOf returns the wedding that the payload names, or "".
+// weddingOf returns the wedding id from the scanned payload, or "".
 func weddingOf(s *scanner) string {
 	for _, id := range []string{s.wedding, s.couple} {
 		if plainID(id) {
@@ -275,7 +273,7 @@ func weddingOf(s *scanner) string {
 	return ""
 }
 
-// appendFailed says what the log's error means to the sender.
+// appendFailed converts an error from the log to a rejection.
 func appendFailed(ctx context.Context, ev *event.Event, err error) *Reject {
 	rej := func(code string, after time.Duration, detail string) *Reject {
 		return &Reject{Code: code, Status: problem.Status(code), Detail: detail, RetryAfter: after, Err: err}

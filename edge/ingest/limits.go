@@ -6,14 +6,14 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Limits bound a payload. A zero field takes the default.
+// Limits restricts the size and shape of a payload. A zero field takes its default.
 type Limits struct {
-	Bytes       int // of the whole payload; default and maximum event.MaxPayloadBytes
-	Depth       int // of objects and arrays in each other; default 16
-	Keys        int // over all objects; default 1000
-	Elements    int // over all arrays; default 10,000
-	KeyBytes    int // of one key; default 256
-	StringBytes int // of one string; default 64 KiB
+	Bytes       int // total size; the default and maximum is event.MaxPayloadBytes
+	Depth       int // nesting of objects and arrays; default 16
+	Keys        int // total across all objects; default 1000
+	Elements    int // total across all arrays; default 10,000
+	KeyBytes    int // size of one key; default 256
+	StringBytes int // size of one string; default 64 KiB
 }
 
 // WithDefaults returns the limits with zero fields filled in.
@@ -32,10 +32,10 @@ func (l Limits) WithDefaults() Limits {
 	return l
 }
 
-// roomAround is what a body may have beside the payload that it holds, in bytes.
+// roomAround is how many bytes a request body may have in addition to its payload.
 const roomAround = 4 << 10
 
-// Around returns the limits, with zero fields filled in, of a body that holds one payload.
+// Around returns the limits for a request body that wraps one payload. Zero fields take their defaults.
 func (l Limits) Around() Limits {
 	l = l.WithDefaults()
 	l.Bytes += roomAround
@@ -44,7 +44,7 @@ func (l Limits) Around() Limits {
 	return l
 }
 
-// Validate returns an error that names the first limit that cannot be.
+// Validate returns an error that names the first limit that is out of range.
 func (l Limits) Validate() error {
 	for _, f := range []struct {
 		name   string

@@ -6,23 +6,24 @@ import (
 	"golang.org/x/net/html"
 )
 
-// The elements of HTML, past ones too (html.spec.whatwg.org, "Index of elements" and "Obsolete features"). Any
-// other name in angle brackets is what somebody wrote: "<vegan>", "<https://example.com>".
+// The HTML elements, including obsolete ones (html.spec.whatwg.org, "Index of elements" and "Obsolete
+// features"). Any other name in angle brackets is ordinary text, such as "<vegan>" or
+// "<https://example.com>".
 var (
-	// running elements hold what is no text to a reader.
-	running = nameSet(`iframe noembed noframes noscript script style`)
-	// hiding elements show what stands in them as something else, or not at all.
-	hiding = nameSet(`embed frameset math plaintext select svg template textarea title xmp`)
-	// open elements are written without an end tag by habit.
-	open = nameSet(`br dd dt hr html img li p rb rp rt rtc tbody td tfoot th thead tr wbr`)
-	// others are names that people write too, as in "seat <B>, <Ruby> gets the <menu>".
-	others = nameSet(`a abbr acronym address applet area article aside audio b base basefont bdi bdo bgsound big blink blockquote
+	// scriptElements contain code or other content that is not shown as text.
+	scriptElements = nameSet(`iframe noembed noframes noscript script style`)
+	// hidingElements hide their content or change how it is parsed.
+	hidingElements = nameSet(`embed frameset math plaintext select svg template textarea title xmp`)
+	// unclosedElements are commonly written without an end tag.
+	unclosedElements = nameSet(`br dd dt hr html img li p rb rp rt rtc tbody td tfoot th thead tr wbr`)
+	// ambiguousElements are element names that also occur in ordinary text, as in "seat <B>, <Ruby> gets the <menu>".
+	ambiguousElements = nameSet(`a abbr acronym address applet area article aside audio b base basefont bdi bdo bgsound big blink blockquote
 		body button canvas caption center cite code col colgroup data datalist del details dfn dialog dir div dl em fieldset
 		figcaption figure font footer form frame h1 h2 h3 h4 h5 h6 head header hgroup i image input ins isindex kbd keygen label
 		legend link listing main map mark marquee menu meta meter nav nobr object ol optgroup option output param picture pre
 		progress q ruby s samp search section slot small source span strike strong sub summary sup table time track tt u ul var video`)
-	// lines are elements after whose end a reader sees a new line.
-	lines = nameSet(`p div li tr h1 h2 h3 h4 h5 h6`)
+	// blockElements are the elements whose end tag starts a new line.
+	blockElements = nameSet(`p div li tr h1 h2 h3 h4 h5 h6`)
 )
 
 func nameSet(names string) map[string]bool {
@@ -33,17 +34,17 @@ func nameSet(names string) map[string]bool {
 	return set
 }
 
-// reading is how something in angle brackets is taken.
-type reading uint8
+// treatment is how a token in angle brackets is treated.
+type treatment uint8
 
 const (
-	asMarkup reading = iota // it goes
-	asText                  // it stays: in a page that does not escape it, it does nothing
-	asOpened                // it stays with a space behind its '<', after which it is a tag to no page
+	asMarkup treatment = iota // removed
+	asText                    // kept, because it is harmless even in a page that does not escape it
+	asOpened                  // kept with a space after its '<', so that no browser parses it as a tag
 )
 
-// stripMarkup takes HTML out of s, and leaves all other text in angle brackets. It reads s as a page would that
-// does not escape it.
+// stripMarkup removes HTML from s, and keeps other text in angle brackets. It parses s as a browser would if
+// a page included it unescaped.
 func stripMarkup(s string) string {
 	var out strings.Builder
 	m := markup{Tokenizer: html.NewTokenizer(strings.NewReader(s)), lower: lowerASCII(s), ends: map[string]int{}}
@@ -59,18 +60,18 @@ func stripMarkup(s string) string {
 			continue
 		}
 		if kind == html.ErrorToken {
-			out.WriteString(openTags(s[m.at-len(token):])) // a tag without an end, if anything
+			out.WriteString(openTags(s[m.at-len(token):])) // an unterminated tag, if any
 			if dropped {
 				return strings.TrimSpace(out.String())
 			}
 			return out.String()
 		}
 		name, how := m.read(kind, token)
-		runs = how == asMarkup && kind != html.EndTagToken && running[name]
+		runs = how == asMarkup && kind != html.EndTagToken && scriptElements[name]
 		switch how {
 		case asMarkup:
 			dropped = true
-			if name == "br" || kind == html.EndTagToken && lines[name] {
+			if name == "br" || kind == html.EndTagToken && blockElements[name] {
 				out.WriteByte('\n')
 			}
 			continue
@@ -83,18 +84,18 @@ func stripMarkup(s string) string {
 	}
 }
 
-// markup is text that is read for tags.
+// markup tokenizes text to find tags.
 type markup struct {
 	*html.Tokenizer
-	lower string         // the text in small letters, byte for byte
-	at    int            // the end of the token
-	ends  map[string]int // by element, where the last of its end tags begins
-	more  bool           // tags were hidden in what has been opened; the next reading needs their end tags
+	lower string         // the text in lowercase, with the same byte offsets
+	at    int            // the end of the current token
+	ends  map[string]int // the position of each element's last end tag
+	more  bool           // an opened comment hid some tags, so the next round needs their end tags
 }
 
-// read tells how a tag or comment is taken, and a tag's name. An element is markup where it has an attribute or an
-// end tag, or needs neither.
-func (m *markup) read(kind html.TokenType, token string) (string, reading) {
+// read returns a tag's name, and how to treat the tag or comment. An element counts as markup if it has an
+// attribute or an end tag, or if it is commonly written without either.
+func (m *markup) read(kind html.TokenType, token string) (string, treatment) {
 	if kind == html.CommentToken || kind == html.DoctypeToken {
 		how := readComment(token)
 		m.more = m.more || how == asOpened
@@ -104,21 +105,22 @@ func (m *markup) read(kind html.TokenType, token string) (string, reading) {
 	name := string(text)
 	written := strings.Trim(token[1+len(name):], "/> \t\n") != "" // such as "<b and c>"
 	switch {
-	case !running[name] && !hiding[name] && !open[name] && !others[name]:
+	case !scriptElements[name] && !hidingElements[name] && !unclosedElements[name] && !ambiguousElements[name]:
 		return name, m.readUnknown(kind)
 	case kind == html.EndTagToken && m.more:
 		return name, asText
-	case kind == html.EndTagToken, strings.Contains(token, "="), m.closed(name), open[name] && !written:
+	case kind == html.EndTagToken, strings.Contains(token, "="), m.closed(name), unclosedElements[name] && !written:
 		return name, asMarkup
-	case running[name], hiding[name]: // it would hide what follows
+	case scriptElements[name], hidingElements[name]: // it would hide the text that follows
 		return name, asOpened
 	}
 	return name, asText
 }
 
-// readUnknown keeps what is no element. An attribute with a value may act in a page, but for what stands in the
-// query of an address.
-func (m *markup) readUnknown(kind html.TokenType) reading {
+// readUnknown handles a name that is not an HTML element. The text is kept, but is neutralized if it has an
+// attribute with a value, which could run in a page. The query string of a URL does not count as an
+// attribute.
+func (m *markup) readUnknown(kind html.TokenType) treatment {
 	for more := kind != html.EndTagToken; more; {
 		var key, value []byte
 		key, value, more = m.TagAttr()
@@ -149,9 +151,9 @@ func lowerASCII(s string) string {
 	return string(b)
 }
 
-// readComment tells comments, declarations and instructions from text such as "we </3 you" and "<!here>", which a
-// page takes for a comment too.
-func readComment(token string) reading {
+// readComment distinguishes real comments, declarations and processing instructions from text such as "we </3
+// you" and "<!here>", which a browser also parses as comments.
+func readComment(token string) treatment {
 	lower := strings.ToLower(token)
 	switch {
 	case !strings.HasSuffix(token, ">"):
@@ -159,13 +161,13 @@ func readComment(token string) reading {
 	case strings.HasPrefix(lower, "<!--"), strings.HasPrefix(lower, "<!doctype"), strings.HasPrefix(lower, "<!["),
 		strings.HasPrefix(lower, "<?") && len(lower) > 3 && lower[2] >= 'a' && lower[2] <= 'z':
 		return asMarkup
-	case strings.ContainsAny(token[1:], "<\n"): // it would hide more than itself
+	case strings.ContainsAny(token[1:], "<\n"): // it would hide other text too
 		return asOpened
 	}
 	return asText
 }
 
-// openTags puts a space behind each '<' that begins a tag.
+// openTags inserts a space after each '<' that begins a tag.
 func openTags(s string) string {
 	i := markupAt(s, 0)
 	if i < 0 {
@@ -182,8 +184,9 @@ func openTags(s string) string {
 	return b.String()
 }
 
-// markupAt returns where, from position from on, markup may begin in s, or -1: a '<' before a letter,
-// '/', '!' or '?' (WHATWG HTML 13.2.5.6, tag open state). Any other '<' is text to every browser.
+// markupAt returns the first index at or after from where markup may begin, or -1. Markup begins with a '<'
+// followed by a letter, '/', '!' or '?' (WHATWG HTML 13.2.5.6, tag open state). Browsers treat any other '<'
+// as text.
 func markupAt(s string, from int) int {
 	for {
 		i := strings.IndexByte(s[from:], '<')

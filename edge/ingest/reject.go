@@ -7,14 +7,14 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Reject is why a draft did not become an event. Nothing was appended, except perhaps where the log's
-// answer was lost (status 503): publishing again with the same id is safe.
-type Reject struct { //nolint:errname // named for what it does to a draft
-	Code       string        // of package problem, such as problem.PayloadTooLarge
+// Reject explains why a draft was not published. Nothing was appended, except possibly with status 503, when
+// the log's acknowledgment may have been lost. Retrying with the same id is safe.
+type Reject struct { //nolint:errname // the name is part of the released API
+	Code       string        // a code from package problem, such as problem.PayloadTooLarge
 	Status     int           // the code's HTTP status
-	Detail     string        // what was wrong, with which value, and what is allowed
-	RetryAfter time.Duration // 0: do not try again unchanged
-	Err        error         // the cause, where there is one; not for the sender's eyes
+	Detail     string        // the invalid value and what is allowed
+	RetryAfter time.Duration // 0 means that retrying the same draft will not help
+	Err        error         // the cause, if any; not shown to the sender
 }
 
 func (e *Reject) Error() string { return e.Code + ": " + e.Detail }
@@ -26,7 +26,7 @@ func reject(code, format string, args ...any) *Reject {
 	return &Reject{Code: code, Status: problem.Status(code), Detail: fmt.Sprintf(format, args...)}
 }
 
-// Problem returns what an HTTP client is answered.
+// Problem converts the rejection to an HTTP error response.
 func (e *Reject) Problem() *problem.Problem {
 	return problem.New(e.Code, "%s", e.Detail).After(e.RetryAfter).Because(e.Err)
 }

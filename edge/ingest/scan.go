@@ -7,26 +7,26 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// scanner reads one payload in one pass: it checks that it is well-formed JSON (RFC 8259) within the
-// limits, cleans keys and strings, leaves numbers as they were written, and drops white space. It
-// copies nothing until something must change.
+// scanner processes a payload in a single pass. It checks that the payload is well-formed JSON (RFC 8259)
+// within the limits, sanitizes keys and strings, and removes white space. Numbers are kept exactly as
+// written. It does not copy the input until something must change.
 type scanner struct {
 	limits Limits
-	cleans bool // else it only checks
+	cleans bool // if false, the scanner only validates
 
 	in   []byte
 	pos  int
-	out  []byte // what comes out for in[:kept]
+	out  []byte // the output for in[:kept]
 	kept int
 
 	depth, keys, elements int
-	names                 [][]byte // keys of the objects that are open, cleaned
-	text                  []byte   // scratch
+	names                 [][]byte // the sanitized keys of all open objects
+	text                  []byte   // scratch buffer
 
-	wedding, couple string // top-level weddingId and coupleId, cleaned, as text
+	wedding, couple string // the top-level weddingId and coupleId, sanitized
 }
 
-// run returns the payload as it goes into the log: in itself where nothing had to change.
+// run returns the payload to store. If nothing had to change, it returns the input slice itself.
 func (s *scanner) run(in []byte) ([]byte, *Reject) {
 	s.in, s.pos, s.out, s.kept = in, 0, nil, 0
 	s.depth, s.keys, s.elements = 0, 0, 0
@@ -69,7 +69,7 @@ func (s *scanner) malformed(what string) *Reject {
 	return reject(problem.JSONMalformed, "%s (at byte %d)", what, s.pos)
 }
 
-// peek returns the byte at the position, or 0 at the end, which is no token either.
+// peek returns the current byte, or 0 at the end of the input. 0 never begins a valid token.
 func (s *scanner) peek() byte {
 	if s.pos < len(s.in) {
 		return s.in[s.pos]
@@ -77,7 +77,7 @@ func (s *scanner) peek() byte {
 	return 0
 }
 
-// space skips white space and leaves it out.
+// space skips white space and omits it from the output.
 func (s *scanner) space() {
 	from := s.pos
 	for s.pos < len(s.in) {
@@ -93,7 +93,7 @@ func (s *scanner) space() {
 	}
 }
 
-// replace puts text in the place of in[from:pos].
+// replace replaces in[from:pos] with text in the output.
 func (s *scanner) replace(from int, text []byte) {
 	if !s.cleans {
 		return
@@ -105,8 +105,8 @@ func (s *scanner) replace(from int, text []byte) {
 	s.kept = s.pos
 }
 
-// value reads any value. It returns what a top-level id would read as: the text of a string or
-// number, else nil.
+// value reads any value. It returns the text of a string or number, for use as a top-level id, and nil for
+// other values.
 func (s *scanner) value() ([]byte, *Reject) {
 	switch c := s.peek(); {
 	case c == '"':
@@ -248,7 +248,7 @@ func (s *scanner) array() *Reject {
 	}
 }
 
-// maxNumberBytes is more than any number that a program can hold needs.
+// maxNumberBytes is longer than any number that a program needs.
 const maxNumberBytes = 128
 
 func (s *scanner) number() ([]byte, *Reject) {

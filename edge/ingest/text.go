@@ -8,8 +8,8 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// str reads a string and cleans it. It returns the text that comes out, which may be part of in; a
-// value's is good until the next string.
+// str reads and sanitizes a string. The result may alias the input. For a value, it is valid only until the
+// next call.
 func (s *scanner) str(key bool) ([]byte, *Reject) {
 	from := s.pos
 	s.pos++
@@ -25,7 +25,7 @@ func (s *scanner) str(key bool) ([]byte, *Reject) {
 	if escaped {
 		s.text, broken = unescape(s.text[:0], raw)
 		if text = s.text; key {
-			text = bytes.Clone(text) // outlives the scratch
+			text = bytes.Clone(text) // a key must outlive the scratch buffer
 		}
 		suspect = suspect || suspicious(text, key)
 	}
@@ -50,7 +50,7 @@ func (s *scanner) tooLong(raw []byte, key bool) *Reject {
 	return reject(code, "a %s is %d bytes; the limit is %d; it begins with %.40q", what, len(raw), limit, raw)
 }
 
-// plainByte tells the bytes that need no second look within a string.
+// plainByte marks the bytes that need no special handling inside a string.
 var plainByte = func() (t [utf8.RuneSelf]bool) {
 	for c := ' '; c < 0x7f; c++ {
 		t[c] = c != '"' && c != '\\' && c != '<' && c != '&'
@@ -58,8 +58,8 @@ var plainByte = func() (t [utf8.RuneSelf]bool) {
 	return t
 }()
 
-// span moves past a string's closing quote. It reports whether there were escapes, and whether there
-// was, unescaped, something that must be looked at for cleaning.
+// span advances past a string's closing quote. It reports whether the string has escapes, and whether it has
+// unescaped characters that may need sanitizing.
 func (s *scanner) span(key bool) (escaped, suspect bool, rej *Reject) {
 	for s.pos < len(s.in) {
 		c := s.in[s.pos]
@@ -93,7 +93,7 @@ func (s *scanner) span(key bool) (escaped, suspect bool, rej *Reject) {
 	return false, false, s.malformed("unexpected end of input inside a string")
 }
 
-// suspicious does for decoded text what span does for raw text.
+// suspicious reports whether decoded text may need sanitizing, as span does for raw text.
 func suspicious(text []byte, key bool) bool {
 	for i := 0; i < len(text); {
 		if c := text[i]; c < utf8.RuneSelf {
@@ -112,7 +112,7 @@ func suspicious(text []byte, key bool) bool {
 	return false
 }
 
-// escapeLen returns the length of the escape that b begins with, or 0 if it is none.
+// escapeLen returns the length of the escape sequence at the start of b, or 0 if it is invalid.
 func escapeLen(b []byte) int {
 	if len(b) < 2 {
 		return 0
@@ -150,8 +150,8 @@ func hex4(b []byte) (rune, bool) {
 	return r, true
 }
 
-// unescape appends to dst what raw, whose escapes are known to be good, stands for. Half a
-// surrogate pair, which no UTF-8 can hold, becomes U+FFFD and is reported as broken.
+// unescape appends the decoded form of raw to dst. The escapes must already be validated. A lone surrogate
+// cannot be encoded in UTF-8, so it becomes U+FFFD and is reported as broken.
 func unescape(dst, raw []byte) (text []byte, broken bool) {
 	for len(raw) > 0 {
 		i := bytes.IndexByte(raw, '\\')
@@ -192,7 +192,7 @@ func unescape(dst, raw []byte) (text []byte, broken bool) {
 	return dst, broken
 }
 
-// quote returns the JSON string of cleaned text.
+// quote encodes sanitized text as a JSON string.
 func quote(text string) []byte {
 	b := make([]byte, 0, len(text)+2)
 	b = append(b, '"')

@@ -1,5 +1,5 @@
-// Package input reads what people write and save: text in whichever encoding their program chose, YAML without
-// changing what was typed, and JSON. What it refuses, it refuses with an *Error: the line, the field, and what to do.
+// Package input reads files that people write by hand: text in UTF-8 or UTF-16, YAML and JSON. It preserves
+// values as they were typed. Invalid input produces an [*Error] with the line, the field and a remedy.
 //
 // The package starts no goroutine and holds no state.
 package input

@@ -6,11 +6,11 @@ import (
 	"strconv"
 )
 
-// Error is something wrong in a text that somebody wrote.
+// Error describes a mistake in the input.
 type Error struct {
-	Line   int    // from 1; 0: not known
-	Field  string // such as "mappings[0].types"; "": none in particular
-	Reason string // with what to write instead
+	Line   int    // starting at 1; 0 if unknown
+	Field  string // such as "mappings[0].types"; "" if no field applies
+	Reason string // the mistake and how to fix it
 
 	Encoding bool // the text is not in UTF-8
 }
@@ -26,11 +26,11 @@ func (e *Error) Error() string {
 	return text
 }
 
-func wrong(line int, field, format string, args ...any) *Error {
+func newError(line int, field, format string, args ...any) *Error {
 	return &Error{Line: line, Field: field, Reason: fmt.Sprintf(format, args...)}
 }
 
-// lineAt returns the line of a byte.
+// lineAt returns the line number of a byte offset.
 func lineAt(text []byte, offset int) int {
 	return 1 + bytes.Count(text[:min(offset, len(text))], []byte("\n"))
 }

@@ -17,10 +17,10 @@ import (
 
 var lastComma = regexp.MustCompile(`^,\s*[}\]]`)
 
-// lenient is what encoding/json lets pass.
+// lenient makes jsontext accept the same input as encoding/json.
 var lenient = []jsontext.Options{jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true)}
 
-// JSON reads a file as YAML does: a number is a text where a text is wanted.
+// JSON decodes a JSON file by the same rules as [YAML]. For example, a number is accepted for a string field.
 func JSON[T any](raw []byte) (Document[T], error) {
 	text, err := Text(raw)
 	if err != nil {
@@ -33,7 +33,7 @@ func JSON[T any](raw []byte) (Document[T], error) {
 	return document[T](root)
 }
 
-// CheckJSON returns an *Error unless a text is JSON.
+// CheckJSON returns an [*Error] if text is not valid JSON.
 func CheckJSON(text []byte) error {
 	if json.Valid(text) {
 		return nil
@@ -42,7 +42,8 @@ func CheckJSON(text []byte) error {
 	return err
 }
 
-// Unmarshal is json.Unmarshal for what programs send: its errors are *Errors, in words of the text and not of Go.
+// Unmarshal is like json.Unmarshal, for request bodies. Syntax and type errors are returned as an [*Error]
+// that refers to the JSON, not to Go types.
 func Unmarshal(raw []byte, v any) error {
 	text, err := Body(raw)
 	if err != nil {
@@ -55,12 +56,12 @@ func Unmarshal(raw []byte, v any) error {
 	case errors.As(err, &syntax):
 		return CheckJSON(text)
 	case errors.As(err, &kind):
-		return wrong(lineAt(text, int(kind.Offset)), kind.Field, "must be %s, not %s", wanted(kind.Type), kind.Value)
+		return newError(lineAt(text, int(kind.Offset)), kind.Field, "must be %s, not %s", wanted(kind.Type), kind.Value)
 	}
 	return err
 }
 
-// wanted is what a Go type is in JSON.
+// wanted describes the JSON value that a Go type expects.
 func wanted(t reflect.Type) string {
 	switch t.Kind() {
 	case reflect.String:
@@ -77,7 +78,7 @@ func wanted(t reflect.Type) string {
 	return "a whole number within the allowed range"
 }
 
-// jsonNodes reads JSON as the nodes that the same would be in YAML.
+// jsonNodes parses JSON into the equivalent YAML nodes.
 func jsonNodes(text []byte) (*yaml.Node, error) {
 	r := jsonReader{d: jsontext.NewDecoder(bytes.NewReader(text), lenient...), text: text, line: 1}
 	root, err := r.value()
@@ -86,7 +87,7 @@ func jsonNodes(text []byte) (*yaml.Node, error) {
 			return root, nil
 		}
 		if err == nil {
-			return nil, wrong(r.here(), "", "unexpected data after the end of the JSON")
+			return nil, newError(r.here(), "", "unexpected data after the end of the JSON")
 		}
 	}
 	return nil, r.malformed(err)
@@ -96,10 +97,10 @@ type jsonReader struct {
 	d    *jsontext.Decoder
 	text []byte
 	line int
-	at   int // the byte that line is of
+	at   int // the byte offset that line refers to
 }
 
-// here returns the line of what was read last.
+// here returns the line of the last token read.
 func (r *jsonReader) here() int {
 	to := int(r.d.InputOffset())
 	r.line += bytes.Count(r.text[r.at:to], []byte("\n"))
@@ -135,11 +136,11 @@ func (r *jsonReader) value() (*yaml.Node, error) {
 	return n, nil
 }
 
-// malformed says where a text stops being JSON, and what to do.
+// malformed converts a syntax error to an Error with its location and a remedy.
 func (r *jsonReader) malformed(err error) *Error {
 	var syntax *jsontext.SyntacticError
-	if !errors.As(err, &syntax) { // it is empty
-		return wrong(0, "", "the input is empty")
+	if !errors.As(err, &syntax) { // the input is empty
+		return newError(0, "", "the input is empty")
 	}
 	at := min(int(syntax.ByteOffset), len(r.text))
 	rest := r.text[at:]
@@ -147,20 +148,20 @@ func (r *jsonReader) malformed(err error) *Error {
 	field := fieldOf(syntax.JSONPointer)
 	switch {
 	case errors.Is(err, io.ErrUnexpectedEOF) || len(bytes.TrimSpace(rest)) == 0:
-		return wrong(line, field, "unexpected end of input: a bracket or a quote is not closed")
+		return newError(line, field, "unexpected end of input: a bracket or a quote is not closed")
 	case lastComma.Match(rest):
-		return wrong(line, field, "remove the comma after the last entry")
+		return newError(line, field, "remove the comma after the last entry")
 	case rest[0] == '/' || rest[0] == '#':
-		return wrong(line, field, "JSON does not allow comments; remove this one")
+		return newError(line, field, "JSON does not allow comments; remove this one")
 	case bytes.HasPrefix(rest, []byte("```")):
-		return wrong(line, field, fenced)
+		return newError(line, field, fenced)
 	case rest[0] == '\'' || bytes.HasPrefix(rest, []byte("“")):
-		return wrong(line, field, `strings must be enclosed in straight double quotes (")`)
+		return newError(line, field, `strings must be enclosed in straight double quotes (")`)
 	}
-	return wrong(line, field, "%v", syntax.Err)
+	return newError(line, field, "%v", syntax.Err)
 }
 
-// fieldOf writes a JSON pointer as fields are written here: /profiles/0/name is profiles[0].name.
+// fieldOf converts a JSON pointer to a field path. For example, /profiles/0/name becomes profiles[0].name.
 func fieldOf(p jsontext.Pointer) string {
 	var b strings.Builder
 	for token := range p.Tokens() {

@@ -2,7 +2,7 @@ package input
 
 import "strings"
 
-// Nearest returns the candidate that text most likely means, or "" if it is far from all.
+// Nearest returns the candidate that is most similar to text, or "" if none is close.
 func Nearest(text string, candidates []string) string {
 	best, least := "", max(2, len(text)/4)+1
 	for _, c := range candidates {
@@ -13,7 +13,7 @@ func Nearest(text string, candidates []string) string {
 	return best
 }
 
-// distance counts the letters to insert, delete or change to get from a to b (Levenshtein).
+// distance returns the Levenshtein distance between a and b.
 func distance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {

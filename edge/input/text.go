@@ -12,11 +12,12 @@ var (
 	mark16 = map[string]binary.ByteOrder{"\xFF\xFE": binary.LittleEndian, "\xFE\xFF": binary.BigEndian}
 )
 
-// errUTF16 is of a text that has half a character.
+// errUTF16 is returned for UTF-16 text with an incomplete character.
 var errUTF16 = &Error{Reason: "the file begins as UTF-16 but is not valid UTF-16; save it again as UTF-8", Encoding: true}
 
-// Text returns a file's text in UTF-8 without a byte-order mark. Files in UTF-16, which Windows writes, are converted.
-// What is neither is refused with the line: which legacy code page it is in, only its author can know.
+// Text returns a file's text in UTF-8, without a byte-order mark. It converts UTF-16, which some Windows
+// programs write. Any other encoding is an error with a line number, because a legacy code page cannot be
+// detected reliably.
 func Text(raw []byte) ([]byte, error) {
 	if order := orderOf(raw); order != nil {
 		text, err := fromUTF16(raw, order)
@@ -26,29 +27,29 @@ func Text(raw []byte) ([]byte, error) {
 		raw = text
 	}
 	raw = bytes.TrimPrefix(raw, mark)
-	if at := legacy(raw); at >= 0 {
+	if at := firstInvalid(raw); at >= 0 {
 		return nil, notUTF8(raw, at, around(raw, at)+" is", "save")
 	}
 	return raw, nil
 }
 
-// Body is Text for what programs send: it is in UTF-8 or wrong, and an error does not repeat it.
+// Body is like [Text], for request bodies. It accepts only UTF-8, and its errors do not quote the body.
 func Body(raw []byte) ([]byte, error) {
 	raw = bytes.TrimPrefix(raw, mark)
-	if at := legacy(raw); at >= 0 {
+	if at := firstInvalid(raw); at >= 0 {
 		return nil, notUTF8(raw, at, "this is", "send")
 	}
 	return raw, nil
 }
 
 func notUTF8(raw []byte, at int, what, do string) *Error {
-	e := wrong(lineAt(raw, at), "", "%s not UTF-8, but probably a legacy encoding such as Windows-1252; %s it again as UTF-8", what, do)
+	e := newError(lineAt(raw, at), "", "%s not UTF-8, but probably a legacy encoding such as Windows-1252; %s it again as UTF-8", what, do)
 	e.Encoding = true
 	return e
 }
 
-// legacy returns where a text stops being UTF-8, or -1.
-func legacy(raw []byte) int {
+// firstInvalid returns the offset of the first byte that is not valid UTF-8, or -1.
+func firstInvalid(raw []byte) int {
 	if utf8.Valid(raw) {
 		return -1
 	}
@@ -61,7 +62,7 @@ func legacy(raw []byte) int {
 	}
 }
 
-// around shows the word that has a byte which is no UTF-8.
+// around returns the quoted word that contains the invalid byte.
 func around(raw []byte, at int) string {
 	part := func(c byte) bool { return c > ' ' && c != '"' }
 	from, to := at, at+1
@@ -74,8 +75,8 @@ func around(raw []byte, at int) string {
 	return `"` + string(bytes.ToValidUTF8(raw[from:to], []byte("?"))) + `"`
 }
 
-// orderOf returns the order of UTF-16, or nil. Without a mark it shows in the first character, which is ASCII in every
-// format read here.
+// orderOf returns the byte order if raw is UTF-16, or nil. Without a byte-order mark it checks the first
+// character, which is ASCII in every supported format.
 func orderOf(raw []byte) binary.ByteOrder {
 	if len(raw) < 2 {
 		return nil

@@ -15,18 +15,18 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// What aliases may make of a small file, or of one that stands for itself.
+// Limits that stop recursive or heavily repeated aliases from exhausting memory.
 const (
 	maxDepth    = 64
 	maxRepeated = 100_000 // nodes
 )
 
-// reader writes a YAML document as JSON, each plain value as what is wanted there.
+// reader converts a YAML document to JSON. It interprets each plain scalar according to the target Go type.
 type reader struct {
 	out   bytes.Buffer
 	lines Lines
 
-	depth, aliases, repeated int // aliases: how many lead to what is read
+	depth, aliases, repeated int // aliases is the number of aliases that enclose the current node
 }
 
 func (r *reader) read(n *yaml.Node, t reflect.Type, field string) error {
@@ -69,7 +69,7 @@ func (r *reader) read(n *yaml.Node, t reflect.Type, field string) error {
 		return r.object(n, field, func(key *yaml.Node) (string, reflect.Type, error) { return key.Value, t.Elem(), nil })
 	case reflect.Slice:
 		if n.Kind != yaml.SequenceNode {
-			return wrong(n.Line, field, "must be a list; write [%s]", shown(n))
+			return newError(n.Line, field, "must be a list; write [%s]", describeNode(n))
 		}
 		return r.list(n, t.Elem(), field)
 	default:
@@ -78,13 +78,13 @@ func (r *reader) read(n *yaml.Node, t reflect.Type, field string) error {
 }
 
 func tooDeep(n *yaml.Node) error {
-	return wrong(n.Line, "", "this is nested more than %d levels deep", maxDepth)
+	return newError(n.Line, "", "this is nested more than %d levels deep", maxDepth)
 }
 
-// follow returns what an alias stands for.
+// follow resolves an alias.
 func (r *reader) follow(n *yaml.Node) (*yaml.Node, error) {
 	if r.repeated > maxRepeated {
-		return nil, wrong(n.Line, "", "aliases (*name) expand to too much data; write out the values instead")
+		return nil, newError(n.Line, "", "aliases (*name) expand to too much data; write out the values instead")
 	}
 	if n.Kind != yaml.AliasNode {
 		return n, nil
@@ -96,7 +96,7 @@ func (r *reader) follow(n *yaml.Node) (*yaml.Node, error) {
 // object reads a mapping. member returns the name and type of a key's value.
 func (r *reader) object(n *yaml.Node, field string, member func(key *yaml.Node) (string, reflect.Type, error)) error {
 	if n.Kind != yaml.MappingNode {
-		return wrong(n.Line, field, "must have keys with values, not a single value or a list")
+		return newError(n.Line, field, "must have keys with values, not a single value or a list")
 	}
 	pairs, err := r.pairs(n, field)
 	if err != nil {
@@ -114,7 +114,7 @@ func (r *reader) object(n *yaml.Node, field string, member func(key *yaml.Node) 
 			if p.merged {
 				continue
 			}
-			return wrong(p.key.Line, inner, "appears twice")
+			return newError(p.key.Line, inner, "appears twice")
 		}
 		seen[name], r.lines[inner] = true, p.key.Line
 		if i > 0 {
@@ -132,7 +132,7 @@ func (r *reader) object(n *yaml.Node, field string, member func(key *yaml.Node) 
 
 type pair struct {
 	key, value *yaml.Node
-	merged     bool // by <<; what stands there itself has precedence
+	merged     bool // merged in with <<; the mapping's own keys take precedence
 }
 
 func (r *reader) pairs(n *yaml.Node, field string) ([]pair, error) {
@@ -147,7 +147,7 @@ func (r *reader) pairs(n *yaml.Node, field string) ([]pair, error) {
 		case err != nil:
 			return nil, err
 		case key.Kind != yaml.ScalarNode:
-			return nil, wrong(key.Line, field, "a key must be a string")
+			return nil, newError(key.Line, field, "a key must be a string")
 		case key.Tag != "!!merge":
 			own = append(own, pair{key: key, value: p[1]})
 			continue
@@ -161,7 +161,7 @@ func (r *reader) pairs(n *yaml.Node, field string) ([]pair, error) {
 				return nil, err
 			}
 			if s.Kind != yaml.MappingNode {
-				return nil, wrong(s.Line, field, "<< can merge only keys with values, not %s", shown(s))
+				return nil, newError(s.Line, field, "<< can merge only keys with values, not %s", describeNode(s))
 			}
 			more, err := r.pairs(s, field)
 			if err != nil {
@@ -189,11 +189,11 @@ func (r *reader) list(n *yaml.Node, t reflect.Type, field string) error {
 	return nil
 }
 
-// Value is what is of no known shape, with numbers where the file has them as JSON writes them. In a json.RawMessage these
-// are texts, too.
+// Value is free-form data that keeps numbers. An unquoted scalar that is a valid JSON number becomes a
+// number. In a plain json.RawMessage field, it would become a string.
 type Value struct{ json.RawMessage }
 
-// free reads what is of no known shape, and of type t: all but true, false and a Value's numbers is a text.
+// free reads free-form data of type t. Every scalar becomes a string, except true, false, and numbers in a Value.
 func (r *reader) free(n *yaml.Node, t reflect.Type, field string) error {
 	switch {
 	case n.Kind == yaml.MappingNode:
@@ -213,12 +213,12 @@ func (r *reader) free(n *yaml.Node, t reflect.Type, field string) error {
 // scalar reads a single value of a type.
 func (r *reader) scalar(n *yaml.Node, t reflect.Type, field string) error {
 	if n.Kind != yaml.ScalarNode {
-		return wrong(n.Line, field, "must be a single value, not %s", shown(n))
+		return newError(n.Line, field, "must be a single value, not %s", describeNode(n))
 	}
 	into := reflect.New(t)
 	if u, ok := into.Interface().(encoding.TextUnmarshaler); ok {
 		if err := u.UnmarshalText([]byte(n.Value)); err != nil {
-			return wrong(n.Line, field, "%v", err)
+			return newError(n.Line, field, "%v", err)
 		}
 		r.text(n.Value)
 		return nil
@@ -229,7 +229,7 @@ func (r *reader) scalar(n *yaml.Node, t reflect.Type, field string) error {
 	case reflect.Bool:
 		v := strings.ToLower(n.Value)
 		if v != "true" && v != "false" {
-			return wrong(n.Line, field, "%s is neither true nor false", shown(n))
+			return newError(n.Line, field, "%s is neither true nor false", describeNode(n))
 		}
 		r.out.WriteString(v)
 	default:
@@ -238,7 +238,7 @@ func (r *reader) scalar(n *yaml.Node, t reflect.Type, field string) error {
 			err = fmt.Errorf("must be a whole number within the allowed range")
 		}
 		if err != nil {
-			return wrong(n.Line, field, "%s: %v", shown(n), err)
+			return newError(n.Line, field, "%s: %v", describeNode(n), err)
 		}
 		r.out.WriteString(v)
 	}
@@ -250,8 +250,8 @@ func (r *reader) text(s string) {
 	r.out.Write(quoted)
 }
 
-// Number returns a decimal number as JSON has it, of one as people write it: 012 is 12, 20_000 is 20000. As in YAML,
-// 0x, 0o and 0b begin other bases.
+// Number converts a number as people write it to a decimal JSON number. For example, 012 is 12 and 20_000 is
+// 20000. As in YAML, the prefixes 0x, 0o and 0b select other bases.
 func Number(text string) (string, error) {
 	plain := strings.ReplaceAll(text, "_", "")
 	if len(plain) > 2 && plain[0] == '0' && strings.ContainsAny(plain[1:2], "xob") {
@@ -270,7 +270,7 @@ func Number(text string) (string, error) {
 	return string(out), err
 }
 
-// member returns the field of a struct that a key names, as encoding/json finds it.
+// member returns the struct field for a key, matching names as encoding/json does.
 func member(t reflect.Type, key *yaml.Node, field string) (string, reflect.Type, error) {
 	members := map[string]reflect.Type{}
 	collect(t, members)
@@ -285,12 +285,12 @@ func member(t reflect.Type, key *yaml.Node, field string) (string, reflect.Type,
 	}
 	inner := strings.TrimPrefix(field+"."+key.Value, ".")
 	if best := Nearest(key.Value, names); best != "" {
-		return "", nil, wrong(key.Line, inner, "unknown key; did you mean %s?", best)
+		return "", nil, newError(key.Line, inner, "unknown key; did you mean %s?", best)
 	}
-	return "", nil, wrong(key.Line, inner, "unknown key; valid keys are %s", strings.Join(names, ", "))
+	return "", nil, newError(key.Line, inner, "unknown key; valid keys are %s", strings.Join(names, ", "))
 }
 
-// collect notes the fields of a struct by their names in JSON. Those of embedded ones give way to its own.
+// collect adds a struct's fields to members by their JSON names. Its own fields take precedence over embedded ones.
 func collect(t reflect.Type, members map[string]reflect.Type) {
 	var embedded []reflect.Type
 	for f := range t.Fields() {
@@ -308,8 +308,8 @@ func collect(t reflect.Type, members map[string]reflect.Type) {
 	}
 }
 
-// shown is what stands in the file, as an error may repeat it.
-func shown(n *yaml.Node) string {
+// describeNode returns a short description of a node for an error message.
+func describeNode(n *yaml.Node) string {
 	switch n.Kind {
 	case yaml.SequenceNode:
 		return "a list"

@@ -21,10 +21,10 @@ type Document[T any] struct {
 	Lines Lines
 }
 
-// Lines are where the fields of a document stand, by names such as "mappings[0].types".
+// Lines maps field paths, such as "mappings[0].types", to their line numbers.
 type Lines map[string]int
 
-// Of returns the line of a field or, where that is not there, of what it belongs to; 0 of nothing.
+// Of returns the line of a field. If the field is absent, it returns the line of the nearest enclosing field, or 0.
 func (l Lines) Of(field string) int {
 	for field != "" {
 		if line, ok := l[field]; ok {
@@ -35,9 +35,9 @@ func (l Lines) Of(field string) int {
 	return 0
 }
 
-// YAML reads each document of a file into a T, as encoding/json would read the same in JSON, by its tags. A plain
-// value is what T wants there: 0042 is a text where a text is wanted, and 42 where a number is. What T does not know
-// is an *Error.
+// YAML decodes each document of a file into a T, using T's json tags. A plain scalar is interpreted according
+// to its field's type: 0042 is "0042" in a string field and 42 in a number field. An unknown key is an
+// [*Error].
 func YAML[T any](raw []byte) ([]Document[T], error) {
 	nodes, err := Nodes(raw)
 	if err != nil {
@@ -58,19 +58,19 @@ func document[T any](root *yaml.Node) (doc Document[T], err error) {
 		return doc, err
 	}
 	if err := json.Unmarshal(r.out.Bytes(), &doc.Value); err != nil {
-		return doc, fmt.Errorf("read as JSON: %w", err) // what a type refuses has been found before
+		return doc, fmt.Errorf("read as JSON: %w", err) // unexpected: the reader has already checked each value
 	}
 	doc.Lines = r.lines
 	return doc, nil
 }
 
-// Nodes returns the root of each document of a file that is not empty.
+// Nodes returns the root node of each non-empty document in a file.
 func Nodes(raw []byte) ([]*yaml.Node, error) {
 	text, err := Text(raw)
 	if err != nil {
 		return nil, err
 	}
-	if json.Valid(text) { // all of it is YAML, but for some escapes
+	if json.Valid(text) { // JSON is valid YAML, except for some escapes
 		root, err := jsonNodes(text)
 		return []*yaml.Node{root}, err
 	}
@@ -90,7 +90,7 @@ func Nodes(raw []byte) ([]*yaml.Node, error) {
 	}
 }
 
-// IsNull reports whether a node is left empty.
+// IsNull reports whether a node is empty or null.
 func IsNull(n *yaml.Node) bool {
 	return n.Kind == yaml.ScalarNode && n.Style&^yaml.TaggedStyle == 0 && slices.Contains([]string{"", "~", "null"}, n.Value)
 }
@@ -98,14 +98,14 @@ func IsNull(n *yaml.Node) bool {
 var (
 	place     = regexp.MustCompile(`^yaml: (?:line \d+: )?`)
 	tabIndent = regexp.MustCompile(`^ *\t`)
-	// hardSpace is how a line begins, up to its value, with no-break spaces such as web pages have.
+	// hardSpace matches the start of a line up to its value, including no-break spaces copied from a web page.
 	hardSpace = regexp.MustCompile(`(?m)^[ \x{a0}-]*(?:[\w.-]+:[ \x{a0}]+)?`)
 )
 
-// fenced is what to do about a file that is copied with more of a page than the file.
+// fenced is the remedy for a file that was copied together with its Markdown code fence.
 const fenced = "remove the lines with ```, which were copied from the surrounding page"
 
-// remedies are what to do about the parser's errors.
+// remedies translates the parser's errors into advice.
 var remedies = []struct{ says, means string }{
 	{"cannot start any token", "a value cannot begin with this character; put the text in quotes"},
 	{"mapping values are not allowed", `text that contains ": " needs quotes, or this key is indented more than its neighbors`},
@@ -119,8 +119,8 @@ var remedies = []struct{ says, means string }{
 	{"unknown anchor", "text that begins with * needs quotes"},
 }
 
-// malformed says in which line a text stops being YAML, and why. The parser tells the line of something around it, so
-// the first line is sought up to which the text fails like the whole.
+// malformed converts a parser error to an Error. The parser often reports the line of an enclosing construct,
+// so malformed searches for the shortest prefix of the text that fails with the same error.
 func malformed(text []byte, err error) *Error {
 	says := reason(err)
 	ends := []int{}
@@ -130,16 +130,16 @@ func malformed(text []byte, err error) *Error {
 	line := sort.Search(len(ends)-1, func(i int) bool { return reason(parse(text[:ends[i]])) == says }) + 1
 	switch at := text[last(ends[:line-1]):]; {
 	case tabIndent.Match(at):
-		return wrong(line, "", "this line is indented with a tab; YAML requires spaces")
+		return newError(line, "", "this line is indented with a tab; YAML requires spaces")
 	case bytes.HasPrefix(at, []byte("```")):
-		return wrong(line, "", fenced)
+		return newError(line, "", fenced)
 	}
 	for _, r := range remedies {
 		if strings.Contains(says, r.says) {
-			return wrong(line, "", "%s", r.means)
+			return newError(line, "", "%s", r.means)
 		}
 	}
-	return wrong(line, "", "%s", says)
+	return newError(line, "", "%s", says)
 }
 
 func last(ends []int) int {
@@ -156,7 +156,7 @@ func reason(err error) string {
 	return place.ReplaceAllString(err.Error(), "")
 }
 
-// parse returns what keeps a text from being YAML.
+// parse returns the first YAML syntax error in text, if any.
 func parse(text []byte) error {
 	for d := yaml.NewDecoder(bytes.NewReader(text)); ; {
 		if err := d.Decode(new(yaml.Node)); errors.Is(err, io.EOF) {

@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// The codes, in the groups of the table below.
+// Error codes. Each has a status and a title, which [Lookup] returns.
 const (
-	// Asking.
+	// Malformed requests.
 	NotFound             = "not_found"
 	MethodNotAllowed     = "method_not_allowed"
 	UnsupportedMediaType = "unsupported_media_type"
@@ -21,7 +21,7 @@ const (
 	Conflict             = "conflict"
 	UpgradeRequired      = "upgrade_required"
 
-	// Who asks.
+	// API keys.
 	KeyMissing        = "key_missing"
 	KeyInvalid        = "key_invalid"
 	KeyExpired        = "key_expired"
@@ -29,13 +29,13 @@ const (
 	OwnerBound        = "owner_bound"
 	ChannelOutOfReach = "channel_out_of_reach"
 
-	// Of clients of channels that only listen.
+	// Tokens of streaming clients.
 	TokenInvalid      = "token_invalid"
 	TokenExpired      = "token_expired"
 	TokenUnverified   = "token_unverified"
 	ChannelNotGranted = "channel_not_granted"
 
-	// OriginNotAllowed refuses a page that opens a WebSocket.
+	// OriginNotAllowed rejects a WebSocket connection from a web page with a disallowed origin.
 	OriginNotAllowed = "origin_not_allowed"
 
 	// Events.
@@ -79,7 +79,7 @@ const (
 	ChannelUnset        = "channel_unset"
 	ChannelNotAllowed   = "channel_not_allowed"
 
-	// Too much.
+	// Limits.
 	RateLimited        = "rate_limited"
 	RefusalsLimited    = "refusals_limited"
 	PublishLimited     = "publish_limited"
@@ -88,7 +88,7 @@ const (
 	TooManyClients     = "too_many_clients"
 	TooManyOfAddress   = "too_many_connections_of_address"
 
-	// Managing.
+	// Management.
 	IntegrationInvalid = "integration_invalid"
 	MappingInvalid     = "mapping_invalid"
 	MappingUnknown     = "mapping_unknown"
@@ -115,33 +115,32 @@ const (
 	NodeAlone     = "node_alone"
 	NodesDiffer   = "nodes_differ"
 
-	// ClusterKeyUnknown says that no node has the key.
+	// ClusterKeyUnknown means that no node has the cluster key.
 	ClusterKeyUnknown = "cluster_key_unknown"
 
-	// Asking again.
+	// Idempotency.
 	IdempotencyReused = "idempotency_key_reused"
 	IdempotencyBusy   = "idempotency_key_busy"
 	AnswerNotKept     = "answer_not_kept"
 
-	// Us.
+	// Server errors.
 	LogFull        = "log_full"
 	LogUnavailable = "log_unavailable"
 	ShuttingDown   = "shutting_down"
 	Internal       = "internal"
 )
 
-// Kind is one line of the table.
+// Kind describes an error code.
 type Kind struct {
 	Code   string `json:"code"`
 	Status int    `json:"status"` // HTTP status
 	Title  string `json:"title"`  // the same for every occurrence
 }
 
-// Type returns the kind's RFC 9457 type, a reference into the served table.
+// Type returns the kind's RFC 9457 type, which is a link into the list at /api/problems.
 func (k Kind) Type() string { return "/api/problems#" + k.Code }
 
-// Lookup returns the code's line. A code that is not in the table is our own mistake and answered
-// as one: 500, with the code kept.
+// Lookup returns the Kind of a code. An unknown code is a bug, so it gets status 500 and keeps its code.
 func Lookup(code string) Kind {
 	if k, ok := table[code]; ok {
 		k.Code = code
@@ -153,7 +152,7 @@ func Lookup(code string) Kind {
 // Status returns the code's HTTP status.
 func Status(code string) int { return Lookup(code).Status }
 
-// Kinds returns the whole table, sorted by code.
+// Kinds returns all kinds, sorted by code.
 func Kinds() []Kind {
 	kinds := make([]Kind, 0, len(table))
 	for code := range table {
@@ -163,8 +162,8 @@ func Kinds() []Kind {
 	return kinds
 }
 
-// table is never written to. Understood and not acceptable is 422, not readable 400, and what
-// passes by itself is 429 or 503 with Retry-After.
+// table is read-only. A request that cannot be parsed gets 400, and one that is well-formed but invalid gets
+// 422. A temporary condition gets 429 or 503, with Retry-After.
 var table = map[string]Kind{
 	NotFound:             {Status: 404, Title: "Not found"},
 	MethodNotAllowed:     {Status: 405, Title: "Method not allowed"},

@@ -15,22 +15,22 @@ import (
 // ContentType is the media type of every error body (RFC 9457).
 const ContentType = "application/problem+json"
 
-// RequestIDHeader carries the request's id. The server sets it on the answer before any handler
-// runs; a problem repeats it in its body.
+// RequestIDHeader carries the request id. The server sets it on the response before any handler runs, and a
+// problem repeats it in its body.
 const RequestIDHeader = "X-Request-Id"
 
-// TraceHeader carries the W3C trace context. The server, where it traces, puts its own span there before any
-// handler runs.
+// TraceHeader carries the W3C trace context. If tracing is enabled, the server sets it to its own span before
+// any handler runs.
 const TraceHeader = "Traceparent"
 
-// Problem is one occurrence: an error, and the body that tells of it.
+// Problem is an error that is also the body of an error response.
 type Problem struct { //nolint:errname // RFC 9457 calls it so
 	Type      string  `json:"type"`
 	Title     string  `json:"title"`
 	Status    int     `json:"status"`
 	Code      string  `json:"code"`
 	Detail    string  `json:"detail,omitempty"`
-	Instance  string  `json:"instance,omitempty"` // the path that was asked for
+	Instance  string  `json:"instance,omitempty"` // the request path
 	RequestID string  `json:"requestId,omitempty"`
 	TraceID   string  `json:"traceId,omitempty"`
 	Retry     int     `json:"retryAfter,omitempty"` // seconds, as in the Retry-After header
@@ -40,30 +40,30 @@ type Problem struct { //nolint:errname // RFC 9457 calls it so
 	cause error
 }
 
-// Field is one field or parameter, and what is wrong with it. It never repeats the value, which may be
-// a secret, but for the place in an expression.
+// Field describes an invalid field or parameter. It never includes the value, which may be a secret. The only
+// exception is the faulty part of an expression.
 type Field struct {
 	Field  string `json:"field"` // such as "settings.url"
 	Reason string `json:"reason"`
-	Line   int    `json:"line,omitempty"`   // of an expression, from 1
-	Column int    `json:"column,omitempty"` // in characters, from 1
-	Text   string `json:"text,omitempty"`   // the piece of it that is at fault
+	Line   int    `json:"line,omitempty"`   // within an expression, starting at 1
+	Column int    `json:"column,omitempty"` // in characters, starting at 1
+	Text   string `json:"text,omitempty"`   // the faulty part of the expression
 }
 
-// New returns a problem of that code. The detail is for the person who asked: it says what was wrong,
-// with which value, and what to do.
+// New returns a problem with the given code. The formatted detail is shown to the caller, so it should name
+// the invalid value and the remedy.
 func New(code, format string, args ...any) *Problem {
 	k := Lookup(code)
 	return &Problem{Type: k.Type(), Title: k.Title, Status: k.Status, Code: code, Detail: fmt.Sprintf(format, args...)}
 }
 
-// After says when it is worth asking again; it is rounded up to a second.
+// After sets the Retry-After delay, rounded up to a whole second.
 func (p *Problem) After(d time.Duration) *Problem {
 	p.Retry = int((d + time.Second - 1) / time.Second)
 	return p
 }
 
-// Because keeps the cause for the log. It is not shown to who asked.
+// Because sets the cause, which is logged but not shown to the caller.
 func (p *Problem) Because(err error) *Problem {
 	p.cause = err
 	return p
@@ -85,7 +85,7 @@ func (p *Problem) GetStatus() int { return p.Status }
 // ContentType returns the media type of the body.
 func (p *Problem) ContentType(string) string { return ContentType }
 
-// GetHeaders returns the headers that belong to the answer.
+// GetHeaders returns the headers to send with the problem.
 func (p *Problem) GetHeaders() http.Header {
 	h := http.Header{"Cache-Control": {"no-store"}}
 	if p.Retry > 0 {
@@ -101,14 +101,14 @@ func (p *Problem) GetHeaders() http.Header {
 	return h
 }
 
-// Problematic is an error that knows its problem.
+// Problematic is an error that can convert itself to a [Problem].
 type Problematic interface {
 	error
 	Problem() *Problem
 }
 
-// Of returns the problem that err is or tells of. Anything unexpected is Internal, with err as its
-// cause and nothing of it in the detail.
+// Of converts err to a problem. An unexpected error becomes an [Internal] problem, which has err as its cause
+// but does not reveal it in the detail.
 func Of(err error) *Problem {
 	if p, ok := errors.AsType[*Problem](err); ok {
 		return p
@@ -122,11 +122,11 @@ func Of(err error) *Problem {
 	return New(Internal, "an internal error occurred; search the server log for the request id to find the cause").Because(err)
 }
 
-// Observer is a ResponseWriter that wants to know the problems written to it: the server logs and
-// counts them there.
+// Observer is a ResponseWriter that is notified of each problem written to it. The server uses it to log and
+// count problems.
 type Observer interface{ Observe(*Problem) }
 
-// Write answers the request with err's problem. Nothing may have been written before.
+// Write responds with the problem for err. It must be called before anything else is written to w.
 func Write(w http.ResponseWriter, r *http.Request, err error) {
 	p := Of(err).For(w, r)
 	h := w.Header()
@@ -141,8 +141,8 @@ func Write(w http.ResponseWriter, r *http.Request, err error) {
 	}
 }
 
-// For returns the problem with what tells this request from others filled in, and shows it to w if
-// that is an Observer.
+// For returns a copy of the problem with the request's path, request id and trace id. If w is an [Observer],
+// For also notifies it.
 func (p *Problem) For(w http.ResponseWriter, r *http.Request) *Problem {
 	q := *p
 	q.Instance = r.URL.EscapedPath()
@@ -164,7 +164,7 @@ func ReadBody(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, erro
 	return body, err
 }
 
-// SkipBody reads the request's body as ReadBody does, fails as it does, and keeps nothing.
+// SkipBody is like [ReadBody], but discards the body.
 func SkipBody(w http.ResponseWriter, r *http.Request, limit int64) error {
 	return receive(w, r, limit, func(from io.Reader) error {
 		_, err := io.Copy(io.Discard, from)

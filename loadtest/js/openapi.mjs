@@ -1,5 +1,5 @@
-// Holds the OpenAPI document on standard input against the schema of its version. Prints what is wrong and
-// exits with 1, or exits with 0.
+// Validates the OpenAPI document on standard input against the schema for its version. If the document is
+// invalid, prints the errors and exits with 1.
 import { text } from 'node:stream/consumers'
 import { Validator } from '@seriousme/openapi-schema-validator'
 

@@ -1,16 +1,18 @@
-// What a Go test has the unmodified centrifuge SDK do, in Node.js (client.mjs) and in a browser (page.mjs):
+// The operations that a Go test can run on the unmodified centrifuge SDK, in Node.js (client.mjs) or in a
+// browser (page.mjs):
 //
-//   {"op":"connect","url":…,"token":…?,"renew":true?}   token_wanted asks for one where renew is set; url may be a list of
-//                                                        transports, with "emulation", the address for their messages
-//   {"op":"token","token":…}                             answers token_wanted
+//   {"op":"connect","url":…,"token":…?,"renew":true?}   with renew, emits token_wanted to get a token; url may be a list
+//                                                        of transports, and then "emulation" is the URL for their commands
+//   {"op":"token","token":…}                             replies to token_wanted
 //   {"op":"subscribe","channel":…,"since":{offset,epoch}?,"delta":…?}
 //   {"op":"unsubscribe","channel":…}
-//   {"op":"publish","ref":…,"channel":…,"data":…}        answered by done
+//   {"op":"publish","ref":…,"channel":…,"data":…}        emits done
 //   {"op":"history","ref":…,"channel":…,"limit":…,"reverse":…?,"since":…?}
 //   {"op":"rpc","ref":…} {"op":"send","ref":…} {"op":"presence","ref":…,"channel":…}
-//   {"op":"deltas","ref":…,"channel":…}                  answered by done, with what compression saved
+//   {"op":"deltas","ref":…,"channel":…}                  emits done, with the savings from delta compression
 //
-// say is called with what happens. The function uses nothing outside of it, as a browser is given its text.
+// say is called for each SDK event. This function must be self-contained, because its source is sent to the
+// browser.
 export function operations(Centrifuge, options, say) {
   let client;
   const subs = new Map();

@@ -13,34 +13,34 @@ import (
 
 // Limits on a table.
 const (
-	MaxBytes    = 32 << 20 // of the file
-	MaxUnpacked = 64 << 20 // of an Excel file, which is packed
+	MaxBytes    = 32 << 20 // file size
+	MaxUnpacked = 64 << 20 // uncompressed size of an Excel file
 	MaxRows     = 100_000
-	maxErrors   = 20 // told at once
+	maxErrors   = 20 // errors reported at a time
 )
 
-// Options settle what a file does not say by itself.
+// Options resolves ambiguities in a file.
 type Options struct {
-	Dates    string            // "dmy" or "mdy": what 03/04/2027 means; "": it is refused
-	Encoding string            // of a CSV file that is not in Unicode, such as windows-1252
-	Sheet    string            // of an Excel file; "": the one that has clients
-	Columns  map[string]string // fields by the titles of columns; "" leaves a column out
+	Dates    string            // "dmy" or "mdy", for dates such as 03/04/2027; "" rejects ambiguous dates
+	Encoding string            // the encoding of a non-Unicode CSV file, such as windows-1252
+	Sheet    string            // the Excel sheet to read; "" finds the sheet that contains clients
+	Columns  map[string]string // maps column titles to fields; an empty field ignores the column
 }
 
-// Table is what was read.
+// Table is the result of [Read].
 type Table struct {
 	Columns  []Column
 	Profiles []event.Profile
-	Lines    []int // of the profiles; in Excel, rows
+	Lines    []int // the line or Excel row of each profile
 }
 
 // Column is a column of a table.
 type Column struct {
 	Title string
-	Field string // of a profile; "": none, it is left out
+	Field string // the profile field, or "" if the column is ignored
 }
 
-// cell is one of a row: as it is shown and, in Excel, as it is stored.
+// cell is a table cell. text is the displayed value, and raw is the value that Excel stores.
 type cell struct{ text, raw string }
 
 type row struct {
@@ -48,7 +48,7 @@ type row struct {
 	cells []cell
 }
 
-// Read reads a table of clients. Its error names each line that is wrong, up to some.
+// Read parses a CSV or Excel table of clients. Its error lists up to 20 invalid lines.
 func Read(raw []byte, o Options) (*Table, error) {
 	if len(raw) > MaxBytes {
 		return nil, fmt.Errorf("the file is %d MiB, but the limit is %d MiB; split it", len(raw)>>20, MaxBytes>>20)
@@ -114,7 +114,8 @@ func (o Options) read(rows []row) (*Table, error) {
 	return t, errors.Join(wrong...)
 }
 
-// profile reads a row. Where several columns are of one field, the first that is filled counts; notes are joined.
+// profile converts a row to a profile. If several columns map to the same field, the first non-empty one is
+// used, except that notes are joined.
 func (o Options) profile(columns []Column, r row) (event.Profile, *event.FieldError) {
 	values := map[string]string{}
 	for i, c := range columns {
@@ -149,7 +150,7 @@ func (o Options) profile(columns []Column, r row) (event.Profile, *event.FieldEr
 	return p, err
 }
 
-// value returns a cell's text as the field has it.
+// value normalizes a cell's text for the field.
 func (o Options) value(field string, c cell) (string, error) {
 	switch field {
 	case "notes":

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// titles are what people call the fields, as plain has it: English, German, French, Spanish, Italian, Dutch.
-// firstName and lastName, or partner1 and partner2, make a name.
+// titles lists each field's common column titles in English, German, French, Spanish, Italian and Dutch,
+// normalized by plain. A name can also be built from firstName and lastName, or from partner1 and partner2.
 var titles = map[string]string{
 	"clientId": "clientid id coupleid customerid clientno customerno clientnumber customernumber kundennummer kundennr kundenid paarid " +
 		"nclient noclient numeroclient idclient numerocliente idcliente ncliente codicecliente klantnummer klantnr reference ref",
@@ -42,7 +42,7 @@ var byTitle = func() map[string]string {
 
 func fields() []string { return slices.Sorted(maps.Keys(titles)) }
 
-// plain is a title without case, accents, spaces and signs: Téléphone is telephone, E-Mail is email.
+// plain lowercases a title and removes accents, spaces and punctuation: Téléphone becomes telephone.
 func plain(title string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
@@ -56,8 +56,8 @@ func (o Options) columns(header row) []Column {
 	all := make([]Column, len(header.cells))
 	for i, c := range header.cells {
 		title := strings.TrimSpace(c.text)
-		field, settled := o.Columns[title]
-		if !settled {
+		field, explicit := o.Columns[title]
+		if !explicit {
 			field = byTitle[plain(title)]
 		}
 		all[i] = Column{title, field}
@@ -65,10 +65,11 @@ func (o Options) columns(header row) []Column {
 	return all
 }
 
-// headerWithin is how far down a header may stand, below titles of the table.
+// headerWithin is how many rows are searched for the header, which may follow a caption.
 const headerWithin = 20
 
-// header returns the row that has most titles, and how many; -1 where none has two.
+// header returns the index of the row with the most recognized titles, and their number. The index is -1 if
+// no row has at least two.
 func (o Options) header(rows []row) (at, most int) {
 	at, most = -1, 1
 	for i, r := range rows[:min(len(rows), headerWithin)] {

@@ -17,7 +17,7 @@ var (
 	clock     = regexp.MustCompile(`[ T]\d{1,2}:\d{2}(:\d{2}(\.\d+)?)?( ?[AaPp][Mm])?$`)
 )
 
-// months are their names, as plain has them.
+// months maps month names, normalized by plain, to months.
 var months = func() map[string]time.Month {
 	all := map[string]time.Month{}
 	for i, names := range []string{
@@ -33,13 +33,13 @@ var months = func() map[string]time.Month {
 	return all
 }()
 
-// date returns a date as profiles have it. The time of day is left out, but for one with its offset.
+// date converts a cell to a profile's date format. It drops the time of day, unless the time has a UTC offset.
 func (o Options) date(c cell) (string, error) {
 	text := strings.Join(strings.Fields(c.text), " ")
 	if text == "" {
 		return "", nil
 	}
-	if serial, err := strconv.ParseFloat(c.raw, 64); err == nil && c.raw != c.text { // Excel shows days since 1900 as a date
+	if serial, err := strconv.ParseFloat(c.raw, 64); err == nil && c.raw != c.text { // Excel stores dates as days since 1900
 		at, err := excelize.ExcelDateToTime(serial, false)
 		return at.Format(time.DateOnly), err
 	}

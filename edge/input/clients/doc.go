@@ -1,6 +1,6 @@
-// Package clients reads clients from the tables that photographers and planners keep: CSV and Excel. It finds the
-// header, knows columns by their titles in several languages, and guesses nothing: a date that can be read in two ways is an
-// error, unless Options say which is meant.
+// Package clients reads client profiles from the CSV and Excel files that photographers and planners keep. It
+// finds the header row and recognizes column titles in several languages. It never guesses: an ambiguous date
+// is an error unless [Options] specifies the format.
 //
 // The package starts no goroutine and holds no state.
 package clients

@@ -15,23 +15,23 @@ import (
 	"github.com/wedsync/wedsync/edge/input"
 )
 
-// IsExcel reports whether a file is a workbook of Excel, new or old.
+// IsExcel reports whether a file is an Excel workbook, in the old or the new format.
 func IsExcel(raw []byte) bool { return bytes.HasPrefix(raw, []byte("PK\x03\x04")) || isOldExcel(raw) }
 
 func isOldExcel(raw []byte) bool { return bytes.HasPrefix(raw, []byte("\xD0\xCF\x11\xE0")) }
 
 var errTooMany = fmt.Errorf("there are more than %d rows; split the file", MaxRows)
 
-// readCSV reads with the separator by which most columns are known.
+// readCSV tries each separator, and uses the one that yields the most recognized columns.
 func readCSV(raw []byte, o Options) ([]row, error) {
 	text, err := o.decode(raw)
 	if err != nil {
 		return nil, err
 	}
-	text = bytes.ReplaceAll(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n")) // an old Mac's
+	text = bytes.ReplaceAll(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n")) // classic Mac line endings
 	skipped := 0
 	separators := ";,\t|"
-	if first, rest, _ := bytes.Cut(text, []byte("\n")); len(first) >= 5 && strings.EqualFold(string(first[:4]), "sep=") { // Excel's own line
+	if first, rest, _ := bytes.Cut(text, []byte("\n")); len(first) >= 5 && strings.EqualFold(string(first[:4]), "sep=") { // Excel's separator declaration
 		text, skipped, separators = rest, 1, string(first[4:5])
 	}
 	var best []row
@@ -62,7 +62,7 @@ func (o Options) decode(raw []byte) ([]byte, error) {
 	return text, err
 }
 
-// parse returns the rows before the first that is wrong, too.
+// parse parses CSV. On error, it also returns the rows read so far.
 func parse(text []byte, separator rune, skipped int) ([]row, error) {
 	d := csv.NewReader(bytes.NewReader(text))
 	d.Comma, d.FieldsPerRecord = separator, -1
@@ -89,7 +89,7 @@ func parse(text []byte, separator rune, skipped int) ([]row, error) {
 	}
 }
 
-// readExcel reads the sheet that has clients.
+// readExcel reads the sheet that contains clients.
 func readExcel(raw []byte, o Options) (rows []row, err error) {
 	if isOldExcel(raw) {
 		return nil, errors.New("the workbook is in the old Excel format or has a password; save it as .xlsx without a password")
@@ -121,7 +121,7 @@ func readExcel(raw []byte, o Options) (rows []row, err error) {
 	return rows, nil
 }
 
-// readSheet reads cells as they are shown and as they are stored.
+// readSheet reads the displayed and the stored value of each cell.
 func readSheet(f *excelize.File, sheet string) (rows []row, err error) {
 	shown, err := f.Rows(sheet)
 	if err != nil {
@@ -154,7 +154,7 @@ func readSheet(f *excelize.File, sheet string) (rows []row, err error) {
 		for i, text := range texts {
 			r.cells[i] = cell{text, text}
 			if i < len(raws) {
-				r.cells[i] = cell{whole(text, raws[i]), raws[i]}
+				r.cells[i] = cell{expandNumber(text, raws[i]), raws[i]}
 				if old && text != raws[i] {
 					r.cells[i].raw = since1900(raws[i])
 				}
@@ -165,7 +165,7 @@ func readSheet(f *excelize.File, sheet string) (rows []row, err error) {
 	return rows, nil
 }
 
-// since1900 gives a date of a workbook that counts from 1904, as those of old Macs do, as others have it.
+// since1900 converts a date serial from the 1904 system, which old Macs use, to the 1900 system.
 func since1900(raw string) string {
 	n, err := strconv.ParseFloat(raw, 64)
 	if err != nil {
@@ -174,8 +174,9 @@ func since1900(raw string) string {
 	return strconv.FormatFloat(n+1462, 'f', -1, 64)
 }
 
-// whole undoes the short form in which a column that is too narrow shows a long number, such as a phone's.
-func whole(text, raw string) string {
+// expandNumber undoes the scientific notation that Excel uses for long numbers, such as phone numbers, in
+// narrow columns.
+func expandNumber(text, raw string) string {
 	n, err := strconv.ParseFloat(raw, 64)
 	if err != nil || !strings.Contains(text, "E+") {
 		return text

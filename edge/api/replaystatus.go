@@ -7,24 +7,24 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// ReplayedSought says of which replays somebody wants to know how they ended.
+// ReplayedSought selects the replays for [Local.ReplayEnd].
 type ReplayedSought struct {
-	Deliveries []string // their ids, or as much of these as ShortID keeps
-	After      uint64   // the highest number of the dead letters that they were
+	Deliveries []string // delivery ids, in full or shortened by ShortID
+	After      uint64   // the highest sequence number among the replayed dead letters
 }
 
-// ShortID is enough of a delivery's id to know it by among some thousands, for forms that carry them.
+// ShortID shortens a delivery id for use in forms. The result is still unique among thousands of ids.
 func ShortID(id string) string { return id[:min(len(id), 20)] }
 
-// ReplayEnd is how they stand. Those that neither wait nor failed were delivered, or skipped.
+// ReplayEnd counts pending and failed replays. The remaining replays were delivered or skipped.
 type ReplayEnd struct {
 	Waiting int
-	Failed  map[string]int // again, by reason
+	Failed  map[string]int // replays that failed again, by reason
 }
 
-// ReplayEnd tells how replays ended. It needs what list-dead-letters does.
+// ReplayEnd returns the status of replays. It requires the same scopes as list-dead-letters.
 func (l Local) ReplayEnd(ctx context.Context, what ReplayedSought) (ReplayEnd, error) {
-	return plain(call(ctx, l, "list-dead-letters", l.api.replayEnd, &what))
+	return valueOf(call(ctx, l, "list-dead-letters", l.api.replayEnd, &what))
 }
 
 func (a *API) replayEnd(ctx context.Context, what *ReplayedSought) (*ReplayEnd, error) {
@@ -32,7 +32,7 @@ func (a *API) replayEnd(ctx context.Context, what *ReplayedSought) (*ReplayEnd, 
 	for _, id := range what.Deliveries {
 		open[ShortID(id)] = true
 	}
-	// The queue first: what fails is among the dead letters before it leaves the queue.
+	// Read the queue first. A failed delivery becomes a dead letter before it leaves the queue, so none is missed.
 	waiting, all, err := a.readWaiting(ctx, 0)
 	if err != nil {
 		return nil, err
@@ -58,12 +58,12 @@ func (a *API) replayEnd(ctx context.Context, what *ReplayedSought) (*ReplayEnd, 
 		more = len(letters) == most
 	}
 	for id := range open {
-		if waits[id] || !all { // what was not read may wait
+		if waits[id] || !all { // it may be in the part of the queue that was not read
 			end.Waiting++
 		}
 	}
 	return end, nil
 }
 
-// failedOf is why a delivery died, as people read it.
+// failedOf formats a dead letter's reason for display.
 func failedOf(l *event.DeadLetter) string { return strings.ReplaceAll(l.Reason, "http_", "HTTP ") }

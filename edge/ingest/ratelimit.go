@@ -10,21 +10,21 @@ import (
 
 const defaultPerSecond = 1000
 
-// pace bounds how many events each sender publishes a second, so that one that runs wild leaves the log to
-// the others. What is refused counts for nothing.
-type pace struct {
+// rateLimiter limits each sender's events per second. It stops a runaway sender from starving the others. Rejected events do
+// not count toward the limit.
+type rateLimiter struct {
 	perSecond int
 
 	mu      sync.Mutex
 	senders delivery.KeyedLimiter
 }
 
-func newPace(perSecond int) pace {
-	return pace{perSecond: perSecond, senders: delivery.NewKeyedLimiter(time.Second/time.Duration(perSecond), perSecond)}
+func newRateLimiter(perSecond int) rateLimiter {
+	return rateLimiter{perSecond: perSecond, senders: delivery.NewKeyedLimiter(time.Second/time.Duration(perSecond), perSecond)}
 }
 
-// take takes n events at once, all or none.
-func (p *pace) take(sender string, now time.Time, n int) *Reject {
+// take takes n events from the sender's allowance, either all or none.
+func (p *rateLimiter) take(sender string, now time.Time, n int) *Reject {
 	if sender == "" {
 		return nil
 	}

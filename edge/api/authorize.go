@@ -14,10 +14,11 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// What a key does not reach (package access says what it does) is answered as what does not exist.
-// Ids are chosen by the node where a bound key makes something, so that none can be found taken.
+// A resource that a key cannot access is reported as not found (package access has the rules). When a key
+// that is bound to an owner creates a resource, the server picks the id, so that the key cannot probe for
+// existing ids.
 
-// reachable reports whether an integration is there and within the caller's reach.
+// reachable reports whether the caller can access an integration. For a restricted caller, it must also exist.
 func (a *API) reachable(c caller, id string) bool {
 	if !c.Limited() {
 		return true
@@ -26,8 +27,9 @@ func (a *API) reachable(c caller, id string) bool {
 	return ok && c.Owns(e.Integration.Owner)
 }
 
-// own returns the ids of the caller's integrations, or nil where that is all.
-func (a *API) own(c caller) []string {
+// accessibleIDs returns the ids of the integrations that the caller can access, or nil if the caller is
+// unrestricted.
+func (a *API) accessibleIDs(c caller) []string {
 	if !c.Limited() {
 		return nil
 	}
@@ -40,8 +42,8 @@ func (a *API) own(c caller) []string {
 	return ids
 }
 
-// ownerOf returns the owner of an integration that the caller reaches, else nil: what somebody tries on what
-// is not theirs is not for its owner to know.
+// ownerOf returns the owner of an integration, or nil if the caller cannot access it. This keeps other
+// callers' rejected attempts out of the owner's audit log.
 func (a *API) ownerOf(ctx context.Context, id string) map[string]string {
 	e, err := a.entry(ctx, id)
 	if err != nil {
@@ -50,8 +52,8 @@ func (a *API) ownerOf(ctx context.Context, id string) map[string]string {
 	return maps.Clone(e.Integration.Owner)
 }
 
-// ownerOfMapping returns whose a mapping that the caller reaches is: the owner variables that the integrations of
-// all its targets have, and whose values its pattern names.
+// ownerOfMapping returns the owner of a mapping that the caller can access. The owner consists of the
+// variables that all target integrations share and whose values appear in the pattern.
 func (a *API) ownerOfMapping(ctx context.Context, id string) map[string]string {
 	m, err := a.mapping(ctx, id)
 	if err != nil {
@@ -61,7 +63,7 @@ func (a *API) ownerOfMapping(ctx context.Context, id string) map[string]string {
 	for i, t := range m.Targets {
 		e, ok := a.cfg.Integrations.Lookup(t.Integration)
 		switch {
-		case !ok: // a category too: whom it means changes
+		case !ok: // includes category targets, whose integrations can change
 			return nil
 		case i == 0:
 			owner = maps.Clone(e.Integration.Owner)
@@ -74,18 +76,19 @@ func (a *API) ownerOfMapping(ctx context.Context, id string) map[string]string {
 	return owner
 }
 
-// onIntegration begins an action on an integration; what it returns is called in the end, and records it.
+// onIntegration starts an audited action on an integration. Call the returned function at the end to record it.
 func (a *API) onIntegration(ctx context.Context, action, id string) func(detail string, err error) {
-	return a.on(ctx, action, id, a.ownerOf)
+	return a.startAudit(ctx, action, id, a.ownerOf)
 }
 
-// onMapping is onIntegration for a mapping.
+// onMapping is like onIntegration, for a mapping.
 func (a *API) onMapping(ctx context.Context, action, id string) func(detail string, err error) {
-	return a.on(ctx, action, id, a.ownerOfMapping)
+	return a.startAudit(ctx, action, id, a.ownerOfMapping)
 }
 
-// on finds whose the target is before the action, after which it may be gone or another's; of a new one after it.
-func (a *API) on(ctx context.Context, action, target string, ownerOf func(context.Context, string) map[string]string) func(string, error) {
+// startAudit looks up the target's owner before the action, because the action may delete or reassign it. For
+// a new target, the owner is looked up afterward.
+func (a *API) startAudit(ctx context.Context, action, target string, ownerOf func(context.Context, string) map[string]string) func(string, error) {
 	owner := ownerOf(ctx, target)
 	return func(detail string, err error) {
 		if owner == nil {
@@ -95,13 +98,13 @@ func (a *API) on(ctx context.Context, action, target string, ownerOf func(contex
 	}
 }
 
-// reachesMapping reports whether a mapping is within the caller's reach.
+// reachesMapping reports whether the caller can access a mapping.
 func (a *API) reachesMapping(c caller, m *event.Mapping) bool {
 	return a.mappingProblem(c, m) == nil
 }
 
-// changeable returns a problem unless the caller may change an integration, use it or see who its clients are. One that
-// has no owner serves all channels.
+// changeable returns an integration if the caller may change it, send through it or see its clients. A caller
+// that is restricted only by channels may not, because an integration without an owner serves all channels.
 func (a *API) changeable(ctx context.Context, id string) (*registry.Entry, error) {
 	e, err := a.entry(ctx, id)
 	if err == nil && callerOf(ctx).SomeChannels() {
@@ -110,8 +113,8 @@ func (a *API) changeable(ctx context.Context, id string) (*registry.Entry, error
 	return e, err
 }
 
-// mappingProblem returns what keeps the caller from making a mapping. Whom a category means is not for
-// a bound one to say.
+// mappingProblem returns an error if the caller cannot access a mapping's pattern or targets. A caller that
+// is bound to an owner cannot target categories, because they include other owners' integrations.
 func (a *API) mappingProblem(c caller, m *event.Mapping) error {
 	if !c.Covers(m.Pattern, nil) {
 		return problem.New(problem.MappingInvalid, "pattern: the API key cannot access all channels that match %.300q", m.Pattern)
@@ -123,22 +126,22 @@ func (a *API) mappingProblem(c caller, m *event.Mapping) error {
 			return problem.New(problem.MappingInvalid, "targets[%d]: an API key that is bound to an owner must target integrations, not categories", i)
 		case !a.reachable(c, t.Integration):
 			return problem.New(problem.MappingInvalid, "targets[%d]: there is no integration %.80q", i, t.Integration)
-		case len(t.Recipients) > 0 && !a.tellsAnybody(c, t.Integration):
+		case len(t.Recipients) > 0 && !a.mayChooseRecipients(c, t.Integration):
 			return problem.New(problem.MappingInvalid, "targets[%d].recipients: %s uses another owner's account, so it can notify only the address in its settings", i, t.Integration)
 		}
 	}
 	return nil
 }
 
-// tellsAnybody reports whether the caller may choose whom an integration tells.
-func (a *API) tellsAnybody(c caller, id string) bool {
+// mayChooseRecipients reports whether the caller may choose an integration's recipients.
+func (a *API) mayChooseRecipients(c caller, id string) bool {
 	e, ok := a.cfg.Integrations.Lookup(id)
 	return !ok || e.Integration.Account == "" || a.reachable(c, e.Integration.Account)
 }
 
-// settle gives an integration that the caller stores to their owner, and refuses a channel that they
-// do not reach: its vendor's webhooks would be published there.
-func settle(c caller, in *event.Integration) error {
+// assignOwner adds the caller's owner variables to an integration. It also rejects channels that the caller
+// cannot access, because the integration could publish on them.
+func assignOwner(c caller, in *event.Integration) error {
 	owner := c.Owner()
 	for name, v := range in.Owner {
 		if own, bound := owner[name]; bound && v != own {
@@ -161,8 +164,8 @@ func settle(c caller, in *event.Integration) error {
 	return nil
 }
 
-// publishesOn returns the template of the channel that an integration's deliveries go to, where its vendor is a
-// channel of our own, else "".
+// publishesOn returns the channel template that an integration publishes its deliveries on, or "" if its
+// vendor is an external system.
 func publishesOn(in *event.Integration) string {
 	vendor, err := adapter.Lookup(in.Vendor)
 	if err != nil || !vendor.Describe().Internal {
@@ -171,13 +174,13 @@ func publishesOn(in *event.Integration) string {
 	var settings map[string]json.RawMessage
 	var channel string
 	if json.Unmarshal(in.Settings, &settings) == nil {
-		_ = json.Unmarshal(settings["channel"], &channel) // what is no text is refused when it is stored
+		_ = json.Unmarshal(settings["channel"], &channel) // a non-string value is rejected when it is stored
 	}
 	return strings.TrimSpace(channel)
 }
 
-// meant returns the integrations that a target means: of a category, those of all owners.
-func (a *API) meant(t event.Target) []event.Integration {
+// targetIntegrations returns the integrations that a target selects. A category selects those of all owners.
+func (a *API) targetIntegrations(t event.Target) []event.Integration {
 	if t.Category != "" {
 		return slices.DeleteFunc(a.cfg.Integrations.Integrations(), func(in event.Integration) bool { return in.Category != t.Category })
 	}
@@ -187,13 +190,14 @@ func (a *API) meant(t event.Target) []event.Integration {
 	return nil
 }
 
-// leadsOut returns a problem where events would go by a mapping to channels that the caller does not reach.
-func (a *API) leadsOut(c caller, m *event.Mapping) error {
+// checkTargetChannels returns a problem if a mapping would forward events to channels that the caller cannot
+// access.
+func (a *API) checkTargetChannels(c caller, m *event.Mapping) error {
 	if !c.Limited() {
 		return nil
 	}
 	for i, t := range m.Targets {
-		for _, in := range a.meant(t) {
+		for _, in := range a.targetIntegrations(t) {
 			to := publishesOn(&in)
 			switch {
 			case to == "" || c.Covers(to, in.Owner):
@@ -207,8 +211,8 @@ func (a *API) leadsOut(c caller, m *event.Mapping) error {
 	return nil
 }
 
-// reachChannel returns a problem unless the channel is within the caller's reach. It is the same
-// whether there is anything on the channel or not.
+// reachChannel returns a problem if the caller cannot access the channel. The problem does not reveal whether
+// the channel has events.
 func reachChannel(c *access.Caller, channel string) error {
 	if c.Reaches(channel) {
 		return nil
@@ -216,8 +220,8 @@ func reachChannel(c *access.Caller, channel string) error {
 	return problem.New(problem.ChannelOutOfReach, "the API key has no access to the channel %.300q", channel)
 }
 
-// allOwners refuses a caller who does not reach all owners what is about all of them.
-func allOwners(ctx context.Context, what string) error {
+// requireAllOwners returns a problem if the caller is restricted. what says why the request needs full access.
+func requireAllOwners(ctx context.Context, what string) error {
 	switch c := callerOf(ctx); {
 	case c.Bound():
 		return problem.New(problem.OwnerBound, "%s, but the API key is bound to an owner", what)

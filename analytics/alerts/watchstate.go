@@ -11,25 +11,25 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// watched is what is known of all incidents of the nodes and the log.
-type watched struct {
-	V      int              `json:"v"`
-	Open   map[string]lasts `json:"open,omitempty"`   // by Incident.ID
-	Untold []Notice         `json:"untold,omitempty"` // to be published, in order
+// watchState is the stored state of all incidents of the nodes and the log.
+type watchState struct {
+	V      int                     `json:"v"`
+	Open   map[string]openIncident `json:"open,omitempty"`   // by Incident.ID
+	Untold []Notice                `json:"untold,omitempty"` // notices to publish, in order
 }
 
-// lasts is an incident that is not over.
-type lasts struct {
+// openIncident is an unresolved incident.
+type openIncident struct {
 	Kind      Kind      `json:"kind"`
-	Was       string    `json:"was"` // what is said of it when it is over
+	Was       string    `json:"was"` // past-tense description for the recovery notice
 	Since     time.Time `json:"since"`
-	Seen      time.Time `json:"seen"`               // when it was found first; that a node is back is known only later
-	Told      bool      `json:"told,omitempty"`     // people know of it
-	CalmSince time.Time `json:"calmSince,omitzero"` // it is not found since then; zero: it is
+	Seen      time.Time `json:"seen"`               // when it was first detected; the delay before an alert counts from here
+	Told      bool      `json:"told,omitempty"`     // an alert was sent
+	CalmSince time.Time `json:"calmSince,omitzero"` // when it was last found to be gone; zero while it is active
 }
 
-func decodeWatched(data []byte) (watched, error) {
-	s := watched{V: stateVersion}
+func decodeWatchState(data []byte) (watchState, error) {
+	s := watchState{V: stateVersion}
 	if data == nil {
 		return s, nil
 	}
@@ -42,9 +42,9 @@ func decodeWatched(data []byte) (watched, error) {
 	return s, nil
 }
 
-// BeganIn returns since when the incidents last that a Watch knows of, by their ids, by its Ledger's value.
+// BeganIn returns the start time of each open incident, by id, from the value of a Watch's [Ledger].
 func BeganIn(data []byte) (map[string]time.Time, error) {
-	s, err := decodeWatched(data)
+	s, err := decodeWatchState(data)
 	if err != nil {
 		return nil, err
 	}
@@ -55,12 +55,12 @@ func BeganIn(data []byte) (map[string]time.Time, error) {
 	return began, nil
 }
 
-// next returns the state after a look at what is wrong, and whether anything changed. It leaves s as it is. That nothing can
-// be stored is told by the nodes themselves, and here its end.
-func (s *watched) next(found []Incident, now time.Time, cfg *WatchConfig) (watched, bool) {
-	n := watched{V: s.V, Open: maps.Clone(s.Open), Untold: slices.Clone(s.Untold)}
+// next returns the state after a check, and whether it changed. It does not modify s. Nodes send alerts about
+// a log outage directly, so next sends only the recovery notice for one.
+func (s *watchState) next(found []Incident, now time.Time, cfg *WatchConfig) (watchState, bool) {
+	n := watchState{V: s.V, Open: maps.Clone(s.Open), Untold: slices.Clone(s.Untold)}
 	if n.Open == nil {
-		n.Open = map[string]lasts{}
+		n.Open = map[string]openIncident{}
 	}
 	seen, lost := map[string]bool{}, false
 	for i := range found {
@@ -70,7 +70,7 @@ func (s *watched) next(found []Incident, now time.Time, cfg *WatchConfig) (watch
 			continue
 		}
 		if !known {
-			o = lasts{Kind: f.Kind, Was: f.was, Since: f.Since, Seen: now}
+			o = openIncident{Kind: f.Kind, Was: f.was, Since: f.Since, Seen: now}
 		}
 		o.CalmSince = time.Time{}
 		if !o.Told && now.Sub(o.Seen) >= cfg.TellAfter {
@@ -80,15 +80,15 @@ func (s *watched) next(found []Incident, now time.Time, cfg *WatchConfig) (watch
 		n.Open[f.ID], seen[f.ID] = o, true
 	}
 	for _, id := range slices.Sorted(maps.Keys(n.Open)) {
-		if !seen[id] && !lost { // while nothing can be stored, the rest is not known
+		if !seen[id] && !lost { // while the log is down, the state of other incidents is unknown
 			n.calm(id, now, cfg.ResolveAfter)
 		}
 	}
 	return n, len(n.Untold) != len(s.Untold) || !maps.Equal(n.Open, s.Open)
 }
 
-// calm takes note of an incident that is not found.
-func (s *watched) calm(id string, now time.Time, after time.Duration) {
+// calm records that an incident is no longer active, and resolves it once that has lasted for after.
+func (s *watchState) calm(id string, now time.Time, after time.Duration) {
 	o := s.Open[id]
 	if o.CalmSince.IsZero() {
 		o.CalmSince = now
@@ -103,7 +103,7 @@ func (s *watched) calm(id string, now time.Time, after time.Duration) {
 	}
 }
 
-// The payloads, as people read them: status says all, and notes what helps.
+// Alert payloads. People read them directly: status describes the incident, and notes suggests what to do.
 type (
 	incidentStarted struct {
 		Status   string    `json:"status"`
@@ -126,7 +126,7 @@ func startedNotice(i *Incident, since, now time.Time, notes string) Notice {
 	return incidentNotice(i.ID, since, now, event.IncidentStarted, incidentStarted{Status: i.Text, Incident: i.ID, Kind: i.Kind, Since: since, Notes: notes})
 }
 
-func endedNotice(id string, o lasts, now time.Time) Notice {
+func endedNotice(id string, o openIncident, now time.Time) Notice {
 	return incidentNotice(id, o.Since, now, event.IncidentEnded, incidentEnded{
 		Status:   fmt.Sprintf("Resolved: %s from %s to %s", o.Was, clock(o.Since, now), clock(o.CalmSince, now)),
 		Incident: id, Kind: o.Kind, Since: o.Since, Until: o.CalmSince,
@@ -134,11 +134,11 @@ func endedNotice(id string, o lasts, now time.Time) Notice {
 	})
 }
 
-// incidentNotice makes a notice under an id that is the same whoever publishes it.
+// incidentNotice builds a notice. Its id is deterministic, so it is the same on every node.
 func incidentNotice(incident string, since, now time.Time, eventType string, payload any) Notice {
 	text, err := json.Marshal(payload)
 	if err != nil {
-		panic(err) // cannot be: it is made of texts and times
+		panic(err) // unreachable: payloads contain only strings and times
 	}
 	_, what, _ := strings.Cut(eventType, ".")
 	return Notice{

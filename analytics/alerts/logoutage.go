@@ -8,24 +8,24 @@ import (
 	"time"
 )
 
-// While nothing can be stored, no event can be published, and no node be chosen that tells it. So each node looks for itself,
-// and the first of those that see each other tells people directly. When the log works again, that node notes there
-// that they know, and whoever leads tells the end.
+// While the log is down, no event can be published and no leader can be elected to send alerts. So every node
+// checks the log itself, and the first of the connected nodes sends the alert directly. When the log
+// recovers, that node records in it that the alert was sent, and the leader sends the recovery notice.
 
-// toldLoss is what a node knows of a loss that it has told people of.
-type toldLoss struct {
+// outageAlert is a node's record of a log outage that it has sent a direct alert for.
+type outageAlert struct {
 	Since time.Time       `json:"since"`
-	Told  map[string]bool `json:"told"` // whom
-	kept  bool            // the node's Memory has it as it is
-	over  time.Time       // the log has it since then; zero: it has not
+	Told  map[string]bool `json:"told"` // the recipients that were notified
+	kept  bool            // Memory has the current value
+	over  time.Time       // when the outage was recorded in the log; zero if not yet
 }
 
-func recallLoss(m Memory) (*toldLoss, error) {
+func loadOutageAlert(m Memory) (*outageAlert, error) {
 	data, err := m.Read()
 	if err != nil || data == nil {
 		return nil, err
 	}
-	var t toldLoss
+	var t outageAlert
 	if err := json.Unmarshal(data, &t); err != nil || t.Told == nil {
 		return nil, fmt.Errorf("cannot decode %.100q: %w", data, err)
 	}
@@ -33,37 +33,38 @@ func recallLoss(m Memory) (*toldLoss, error) {
 	return &t, nil
 }
 
-// LookAtLog looks once whether anything can be stored. What fails is done by the next call. Run calls it.
+// LookAtLog checks once whether the log can store events, and sends a direct alert if needed. If it fails,
+// the next call retries the work. [Watch.Run] calls it periodically.
 func (w *Watch) LookAtLog(ctx context.Context) error {
 	if w.told == nil && !w.cfg.First() {
 		return nil
 	}
 	found, err := w.cfg.Find(ctx)
 	if err != nil {
-		return nil //nolint:nilerr // the log elects a leader, or has just begun not to answer
+		return nil //nolint:nilerr // the log is electing a leader, or has only just stopped responding
 	}
 	cfg := w.config()
 	now := cfg.Now().UTC()
 	at := slices.IndexFunc(found, func(i Incident) bool { return i.Kind == LogDown })
 	switch {
 	case at >= 0:
-		return w.tellLoss(ctx, &found[at], now, cfg.TellAfter)
+		return w.sendOutageAlert(ctx, &found[at], now, cfg.TellAfter)
 	case w.told == nil:
 	case w.told.over.IsZero():
-		return w.noteLoss(ctx, now)
+		return w.recordOutage(ctx, now)
 	case now.Sub(w.told.over) >= cfg.ResolveAfter:
 		w.told = nil
 	}
 	return nil
 }
 
-// tellLoss tells those who do not know yet.
-func (w *Watch) tellLoss(ctx context.Context, i *Incident, now time.Time, after time.Duration) error {
+// sendOutageAlert notifies the recipients that have not been notified yet.
+func (w *Watch) sendOutageAlert(ctx context.Context, i *Incident, now time.Time, after time.Duration) error {
 	if w.told == nil {
 		if now.Sub(i.Since) < after {
 			return nil
 		}
-		w.told = &toldLoss{Since: i.Since, Told: map[string]bool{}}
+		w.told = &outageAlert{Since: i.Since, Told: map[string]bool{}}
 	}
 	t := w.told
 	before := len(t.Told)
@@ -71,7 +72,7 @@ func (w *Watch) tellLoss(ctx context.Context, i *Incident, now time.Time, after 
 	if len(t.Told) > before {
 		w.cfg.Logger.Error().Str("incident", i.Text).Int("told", len(t.Told)).Msg("sent an alert directly because the log is unavailable")
 	}
-	if len(t.Told) > before || !t.over.IsZero() { // it is noted, and went on before it was over
+	if len(t.Told) > before || !t.over.IsZero() { // new recipients, or the outage resumed before it was resolved
 		t.kept, t.over = false, time.Time{}
 	}
 	if t.kept || len(t.Told) == 0 {
@@ -87,11 +88,11 @@ func (w *Watch) tellLoss(ctx context.Context, i *Incident, now time.Time, after 
 	return err
 }
 
-// directly is what is said with an alert that comes without the log.
+// directly is the note added to an alert that bypasses the log.
 const directly = "A node sent this alert directly because the log is not accepting events. You will be notified when it recovers."
 
-// noteLoss writes into the log that people know of the loss, so that its end is told.
-func (w *Watch) noteLoss(ctx context.Context, now time.Time) error {
+// recordOutage records in the log that the outage alert was sent, so that a recovery notice follows.
+func (w *Watch) recordOutage(ctx context.Context, now time.Time) error {
 	if len(w.told.Told) == 0 {
 		w.told = nil
 		return nil
@@ -102,20 +103,20 @@ func (w *Watch) noteLoss(ctx context.Context, now time.Time) error {
 	if err != nil {
 		return fmt.Errorf("load incident state: %w", err)
 	}
-	s, err := decodeWatched(data)
+	s, err := decodeWatchState(data)
 	if err != nil {
 		return err
 	}
 	o, known := s.Open[string(LogDown)]
 	if !known {
-		o = lasts{Kind: LogDown, Was: wasLost, Since: w.told.Since, Told: true}
+		o = openIncident{Kind: LogDown, Was: wasLost, Since: w.told.Since, Told: true}
 	}
 	if w.told.Since.Before(o.Since) {
 		o.Since = w.told.Since
 	}
 	o.CalmSince = now
 	if s.Open == nil {
-		s.Open = map[string]lasts{}
+		s.Open = map[string]openIncident{}
 	}
 	s.Open[string(LogDown)] = o
 	if _, err := save(ctx, w.cfg.Ledger, &s, revision); err != nil {

@@ -14,19 +14,19 @@ const (
 	channelConfig = "/api/integrations/channel-config"
 )
 
-// fork serves the operations of one method on /api/integrations/{id}/... and on one channel-config. A
-// ServeMux takes no two patterns of which neither is the more special: health of {id}, and {id} of
-// channel-config.
+// fork routes one method's requests between /api/integrations/{id}/<action> and
+// /api/integrations/channel-config/{id}. ServeMux rejects these two patterns as conflicting, because neither
+// is more specific than the other.
 type fork struct {
 	config http.HandlerFunc
-	other  map[string]http.HandlerFunc // by the last segment
+	other  map[string]http.HandlerFunc // by last path segment
 }
 
-// join serves an operation in its method's fork, and reports false where that has no need of one.
-func (d doors) join(op *huma.Operation, serve http.HandlerFunc) bool {
+// join registers an operation with its method's fork. It returns false if the operation's path needs no fork.
+func (d authMux) join(op *huma.Operation, serve http.HandlerFunc) bool {
 	last, other := strings.CutPrefix(op.Path, ofIntegration)
 	config := op.Path == channelConfig+"/{id}"
-	if !config && (!other || strings.Contains(last, "/")) || op.Method == http.MethodPost { // a config is not posted to, and has nothing below it
+	if !config && (!other || strings.Contains(last, "/")) || op.Method == http.MethodPost { // channel-config/{id} has no POST and no subpaths
 		return false
 	}
 	f := d.forks[op.Method]

@@ -2,14 +2,14 @@ package ingest
 
 import "bytes"
 
-// few is up to how many keys of an object are compared one by one.
-const few = 16
+// maxLinearKeys is the number of keys up to which duplicates are found by linear search.
+const maxLinearKeys = 16
 
-// names are the keys of one open object; it refuses those that it already has.
+// names is the set of keys in the object being scanned. It detects duplicates.
 type names struct {
 	s    *scanner
 	from int
-	many map[string]struct{} // once there are more than few
+	many map[string]struct{} // used once there are more than maxLinearKeys
 }
 
 func newNames(s *scanner) names { return names{s: s, from: len(s.names)} }
@@ -27,8 +27,8 @@ func (n *names) add(key []byte) bool {
 		}
 	}
 	n.s.names = append(n.s.names, key)
-	if len(open) == few {
-		n.many = make(map[string]struct{}, 4*few)
+	if len(open) == maxLinearKeys {
+		n.many = make(map[string]struct{}, 4*maxLinearKeys)
 		for _, k := range n.s.names[n.from:] {
 			n.many[string(k)] = struct{}{}
 		}

@@ -12,22 +12,22 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Of wrong keys so many a minute are audited for one source, and of so many sources, so that nobody fills the audit.
+// Per-minute limits on audit records for rejected keys, so that an attacker cannot flood the audit log.
 const (
 	refusedPerSource = 10
 	refusedSources   = 1000
 )
 
-// wrongKeys counts those of the minute that goes on. The zero value is ready.
+// wrongKeys counts rejected keys by address for the current minute. The zero value is ready to use.
 type wrongKeys struct {
 	mu    sync.Mutex
 	since time.Time
 	from  map[netip.Addr]int
 }
 
-// audited counts a wrong key and reports whether to record it.
+// audited counts a rejected key and reports whether to write an audit record for it.
 func (w *wrongKeys) audited(from netip.Addr, now time.Time) bool {
-	if from.Is6() { // a customer has at least a /64
+	if from.Is6() { // one IPv6 customer has at least a /64
 		p, _ := from.Prefix(64)
 		from = p.Addr()
 	}
@@ -43,15 +43,14 @@ func (w *wrongKeys) audited(from netip.Addr, now time.Time) bool {
 	return w.from[from] <= refusedPerSource
 }
 
-// RefuseKey returns what somebody is told whose key, or session, does not let them in, for an error of Keys, and
-// records who tried.
+// RefuseKey converts an authentication error for a key or session to a problem, and audits the attempt.
 func (a *API) RefuseKey(r *http.Request, key string, err error) *problem.Problem {
 	p := problem.New(problem.KeyInvalid, "this API key is not valid; it may have been revoked")
 	if errors.Is(err, access.ErrExpired) {
 		p = problem.New(problem.KeyExpired, "this API key has expired; create a new one or ask an admin for one")
 	}
 	if now, from := a.cfg.Now(), a.cfg.Source(r); a.wrongKeys.audited(from, now) {
-		rec := event.Audit{At: now, Actor: "unknown", Action: "key.refuse", Target: access.KeyID(key), Outcome: p.Code, Detail: cutText(r.Method+" "+r.URL.Path, 200)}
+		rec := event.Audit{At: now, Actor: "unknown", Action: "key.refuse", Target: access.KeyID(key), Outcome: p.Code, Detail: truncate(r.Method+" "+r.URL.Path, 200)}
 		if from.IsValid() {
 			rec.From = from.String()
 		}

@@ -9,9 +9,9 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// untold says what of a mapping leads nowhere: targets that do not exist, and event types that none of its targets
-// understands. Such a mapping is stored all the same, since what is missing may come later.
-func (a *API) untold(m *event.Mapping) (all []problem.Field) {
+// mappingWarnings lists a mapping's targets that do not exist, and its event types that no target supports.
+// These are not errors, because the missing integration may be created later.
+func (a *API) mappingWarnings(m *event.Mapping) (all []problem.Field) {
 	missing := make([]bool, len(m.Targets))
 	for i, t := range m.Targets {
 		if _, there := a.cfg.Integrations.Lookup(t.Integration); t.Integration != "" && !there {
@@ -31,7 +31,7 @@ func (a *API) untold(m *event.Mapping) (all []problem.Field) {
 			if missing[j] || !t.Takes(name) {
 				continue
 			}
-			takes, types := a.understands(&t, name)
+			takes, types := a.supports(&t, name)
 			understood, taken = understood || takes, append(taken, types...)
 		}
 		if !understood {
@@ -44,12 +44,13 @@ func (a *API) untold(m *event.Mapping) (all []problem.Field) {
 	return all
 }
 
-// understands reports whether any integration that a target means, or may mean, takes events of a type, and which they take.
-func (a *API) understands(t *event.Target, name string) (takes bool, types []string) {
+// supports reports whether any integration that the target selects, now or later, supports the event type. It
+// also returns the types that they support.
+func (a *API) supports(t *event.Target, name string) (takes bool, types []string) {
 	of := func(vendor string) bool {
 		v, err := adapter.Lookup(vendor)
 		if err != nil {
-			return true // it is not for us to say
+			return true // unknown vendor: do not warn
 		}
 		sends := v.Describe().Sends
 		types = append(types, sends...)
@@ -64,5 +65,5 @@ func (a *API) understands(t *event.Target, name string) (takes bool, types []str
 			return true, nil
 		}
 	}
-	return slices.ContainsFunc(a.meant(*t), func(in event.Integration) bool { return of(in.Vendor) }), types
+	return slices.ContainsFunc(a.targetIntegrations(*t), func(in event.Integration) bool { return of(in.Vendor) }), types
 }

@@ -27,7 +27,7 @@ type waitingInput struct {
 	Paging
 }
 
-// waitingDelivery is one that has not ended.
+// waitingDelivery is a pending delivery.
 type waitingDelivery struct {
 	ID          string    `json:"id"`
 	Integration string    `json:"integration"`
@@ -42,31 +42,31 @@ type waitingDelivery struct {
 	Couple      string    `json:"couple,omitempty" doc:"The couple's name from their events. Included only if the API key can read those events."`
 	WeddingDay  string    `json:"weddingDay,omitempty" doc:"The wedding day from the couple's events: a date, or a time with its UTC offset."`
 
-	seq uint64 // in the work queue
+	seq uint64 // position in the work queue
 	day event.Moment
 }
 
-// Bounds on what is read of all that waits.
+// Limits on reading pending deliveries.
 const (
-	waitingRead    = 10_000                 // deliveries
-	waitingPage    = 1000                   // at once
-	waitingFor     = 2 * time.Second        // what was read is good for
-	waitingShare   = 20                     // or as much longer as keeps reading it under one part in so many
-	waitingDetails = 500 * time.Millisecond // may be spent on the weddings; the others are read next time
-	waitingLeast   = time.Second            // what waits for less is on its way
+	waitingRead    = 10_000                 // maximum number of deliveries
+	waitingPage    = 1000                   // deliveries per read
+	waitingFor     = 2 * time.Second        // minimum lifetime of the cache
+	waitingShare   = 20                     // the cache also lives this many times as long as it took to fill
+	waitingDetails = 500 * time.Millisecond // time for looking up weddings; the rest follow in the next refresh
+	waitingLeast   = time.Second            // more recent deliveries are probably in flight, and are omitted
 )
 
-// waitingBook is what waits of all deliveries, as it was read last.
-type waitingBook struct {
+// pendingCache caches the pending deliveries of all owners.
+type pendingCache struct {
 	mu       sync.Mutex
 	stale    time.Time
 	found    []waitingDelivery
 	weddings map[string]wedding
 }
 
-// wedding is what its newest event that waits says of it.
+// wedding is the wedding details found in an event.
 type wedding struct {
-	seq    uint64 // of that event
+	seq    uint64 // the event's sequence number
 	couple string
 	day    event.Moment
 }
@@ -89,14 +89,14 @@ func (a *API) findWaiting(ctx context.Context, in *waitingInput) (*body[page[wai
 		return nil, err
 	}
 	c, out := callerOf(ctx), page[waitingDelivery]{Items: []waitingDelivery{}}
-	names := &map[string]string{} // for those whose newest event has no name
+	names := &map[string]string{} // fallback for pending events without the couple's name
 	if c.Has(access.ChannelsRead) {
 		if names, err = a.recentCouples(ctx, nil); err != nil {
 			return nil, err
 		}
 	}
 	for _, d := range all {
-		if !d.behind(span.After) || !a.sees(c, d.Integration, d.Channel) || d.AcceptedAt.Before(span.Since) || !span.Until.IsZero() && !d.AcceptedAt.Before(span.Until) {
+		if !d.isAfter(span.After) || !a.sees(c, d.Integration, d.Channel) || d.AcceptedAt.Before(span.Since) || !span.Until.IsZero() && !d.AcceptedAt.Before(span.Until) {
 			continue
 		}
 		if !c.Has(access.ChannelsRead) || !c.Reaches(d.Channel) {
@@ -120,7 +120,7 @@ func (d *waitingDelivery) cursor() analytics.Cursor {
 	return analytics.Cursor{At: d.AcceptedAt.UnixMicro(), Seq: d.seq}
 }
 
-func (d *waitingDelivery) behind(c analytics.Cursor) bool {
+func (d *waitingDelivery) isAfter(c analytics.Cursor) bool {
 	own := d.cursor()
 	return own.At > c.At || own.At == c.At && own.Seq > c.Seq
 }
@@ -136,15 +136,15 @@ func (in *waitingInput) selects(d *waitingDelivery) bool {
 	return in.Wedding == "" || in.Wedding == d.WeddingID || isNamed(d.Couple, in.Wedding)
 }
 
-// isNamed reports whether a couple's name has all words of a text.
+// isNamed reports whether a couple's name contains every word of text, ignoring case.
 func isNamed(couple, text string) bool {
 	couple = strings.ToLower(couple)
 	return couple != "" && !slices.ContainsFunc(strings.Fields(strings.ToLower(text)), func(word string) bool { return !strings.Contains(couple, word) })
 }
 
-// waitingNow returns what waits, as it was a few seconds ago at most. Nobody changes it.
+// waitingNow returns the pending deliveries, cached for a few seconds. The caller must not modify the result.
 func (a *API) waitingNow(ctx context.Context) ([]waitingDelivery, error) {
-	w := &a.waits
+	w := &a.pending
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	begun := time.Now()
@@ -157,8 +157,8 @@ func (a *API) waitingNow(ctx context.Context) ([]waitingDelivery, error) {
 	if err != nil {
 		return nil, err
 	}
-	w.weddings = a.detail(ctx, found, w.weddings)
-	recently, _ := a.recentlyTold(ctx) // without it, fewer have a day
+	w.weddings = a.loadWeddings(ctx, found, w.weddings)
+	recently, _ := a.recentMentions(ctx) // best effort: it only supplies missing days
 	days := map[string]event.Moment{}
 	for _, t := range recently {
 		if !t.day.IsZero() {
@@ -177,7 +177,8 @@ func (a *API) waitingNow(ctx context.Context) ([]waitingDelivery, error) {
 	return found, nil
 }
 
-// readWaiting reads what has waited for that long, and reports whether that is all.
+// readWaiting returns the deliveries that have been pending for at least the given time, and reports whether
+// it read the whole queue.
 func (a *API) readWaiting(ctx context.Context, least time.Duration) (found []waitingDelivery, all bool, err error) {
 	seen, before := map[string]bool{}, a.cfg.Now().Add(-least)
 	for after, read := uint64(0), 0; read < waitingRead; {
@@ -207,8 +208,9 @@ func (a *API) readWaiting(ctx context.Context, least time.Duration) (found []wai
 	return found, all, nil
 }
 
-// detail reads what the newest events say of the weddings, where that is not known. What is not read in time is missing.
-func (a *API) detail(ctx context.Context, found []waitingDelivery, known map[string]wedding) map[string]wedding {
+// loadWeddings reads each wedding's details from its newest pending event, unless they are in known. It skips
+// the weddings that it cannot read in time.
+func (a *API) loadWeddings(ctx context.Context, found []waitingDelivery, known map[string]wedding) map[string]wedding {
 	newest := map[string]uint64{}
 	for _, d := range found {
 		if d.WeddingID != "" {
@@ -232,12 +234,12 @@ func (a *API) detail(ctx context.Context, found []waitingDelivery, known map[str
 	return all
 }
 
-// weddingOf reads what an event says of its wedding.
+// weddingOf extracts the wedding details from an event's payload.
 func weddingOf(ev *event.Event) wedding {
 	var p struct{ CoupleName, CeremonyTime, WeddingDate, Date any }
-	_ = json.Unmarshal(ev.Payload, &p) // it is an object; a field of another kind says nothing
+	_ = json.Unmarshal(ev.Payload, &p) // payloads are objects, and fields of other types are ignored
 	text := func(v any) string { s, _ := v.(string); return s }
 	w := wedding{seq: ev.Seq, couple: text(p.CoupleName)}
-	w.day, _ = event.ReadMoment(cmp.Or(text(p.CeremonyTime), text(p.WeddingDate), text(p.Date))) // what is no time says nothing
+	w.day, _ = event.ReadMoment(cmp.Or(text(p.CeremonyTime), text(p.WeddingDate), text(p.Date))) // an invalid time is ignored
 	return w
 }

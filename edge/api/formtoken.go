@@ -9,11 +9,11 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// onceKey is where the context has the token of a form.
+// onceKey is the context key for a form's token.
 type onceKey struct{}
 
-// idFor returns an id that was never used, but the same one for a form that is sent again by the same keys: going back, or a
-// second click, makes nothing twice.
+// idFor returns a new id. If the context has a form token, the id is derived from the token and the caller's
+// permissions, so that submitting the form twice creates only one object.
 func idFor(ctx context.Context, prefix string) string {
 	token, _ := ctx.Value(onceKey{}).(string)
 	if token == "" {
@@ -23,7 +23,7 @@ func idFor(ctx context.Context, prefix string) string {
 	return prefix + strings.ToLower(base32.StdEncoding.EncodeToString(sum[:10]))
 }
 
-// once returns what a form has made already, or makes it.
+// once returns the object that the form already created, or creates it.
 func once[T any](ctx context.Context, l Local, token, prefix string, get func(context.Context, string) (T, error), unknown string, create func(context.Context) (T, error)) (T, error) {
 	ctx = context.WithValue(ctx, onceKey{}, token)
 	made, err := get(ctx, idFor(context.WithValue(ctx, callerKey{}, l.who), prefix))
@@ -33,17 +33,17 @@ func once[T any](ctx context.Context, l Local, token, prefix string, get func(co
 	return made, err
 }
 
-// CreateOnce is Create for a form with a token of its own, sent however often.
+// CreateOnce is like [Local.Create], but creates only one integration per form token.
 func (l Local) CreateOnce(ctx context.Context, token string, in Integration) (Integration, error) {
 	return once(ctx, l, token, integrationIDs, l.Integration, problem.IntegrationUnknown, func(ctx context.Context) (Integration, error) { return l.Create(ctx, in) })
 }
 
-// CreateMappingOnce is CreateMapping likewise.
+// CreateMappingOnce is like [Local.CreateMapping], but creates only one mapping per form token.
 func (l Local) CreateMappingOnce(ctx context.Context, token string, m Mapping) (Mapping, error) {
 	return once(ctx, l, token, mappingIDs, l.Mapping, problem.MappingUnknown, func(ctx context.Context) (Mapping, error) { return l.CreateMapping(ctx, m) })
 }
 
-// Made returns the ids of what CreateOnce and CreateMappingOnce make for a form.
+// Made returns the ids that CreateOnce and CreateMappingOnce use for a form token.
 func (l Local) Made(ctx context.Context, token string) (integration, mapping string) {
 	ctx = context.WithValue(context.WithValue(ctx, callerKey{}, l.who), onceKey{}, token)
 	return idFor(ctx, integrationIDs), idFor(ctx, mappingIDs)
