@@ -146,6 +146,9 @@ func Lookup(code string) Kind {
 		k.Code = code
 		return k
 	}
+	if k, ok := retired[code]; ok {
+		return k
+	}
 	return Kind{Code: code, Status: http.StatusInternalServerError, Title: table[Internal].Title}
 }
 
