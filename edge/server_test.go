@@ -40,7 +40,7 @@ func (l *logs) String() string {
 	return l.b.String()
 }
 
-// start runs a server on a free port until the test ends and returns its URL.
+// start runs a server on a free port until the test ends, and returns its URL.
 func start(t *testing.T, cfg edge.Config) (*edge.Server, string) {
 	t.Helper()
 	cfg.Addr = "127.0.0.1:0"
@@ -65,7 +65,7 @@ func start(t *testing.T, cfg edge.Config) (*edge.Server, string) {
 	return s, "http://" + addr.String()
 }
 
-// client returns a client of its own, so that no connection outlives the test.
+// client returns a new client, so that no connection outlives the test.
 func client(t *testing.T) *http.Client {
 	t.Helper()
 	tr := &http.Transport{}
@@ -115,7 +115,7 @@ func ask(t *testing.T, c *http.Client, method, url string, header http.Header) a
 	return answer{resp.StatusCode, resp.Header, string(body)}
 }
 
-func TestWhatIsNotThere(t *testing.T) {
+func TestUnknownRoutesAndMethodsReturnProblems(t *testing.T) {
 	t.Parallel()
 	reg := prometheus.NewRegistry()
 	_, url := start(t, edge.Config{Metrics: reg, Gatherer: reg, Mounts: []edge.Mount{func(mux *http.ServeMux) {
@@ -209,7 +209,7 @@ func TestPanics(t *testing.T) {
 	}
 }
 
-func TestProblemsOfOursAreLogged(t *testing.T) {
+func TestServerErrorsAreLogged(t *testing.T) {
 	t.Parallel()
 	out := &logs{}
 	_, url := start(t, edge.Config{Logger: zerolog.New(out).Level(zerolog.InfoLevel), Mounts: []edge.Mount{func(mux *http.ServeMux) {
@@ -360,12 +360,12 @@ func TestTooManyConnections(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	_, url := start(t, edge.Config{MaxConns: 1, Metrics: reg, Gatherer: reg})
 	c := client(t)
-	ask(t, c, "GET", url+"/healthz", nil) // holds the one connection
+	ask(t, c, "GET", url+"/healthz", nil) // occupies the only connection
 	a := ask(t, client(t), "GET", url+"/healthz", nil)
 	if p := a.problem(t); p.Code != problem.TooManyConnections || a.status != 503 || a.header.Get("Retry-After") != "5" {
 		t.Errorf("got %+v", a)
 	}
-	for range 16 { // held open, until there is no room for an answer either
+	for range 16 { // kept open, until the server cannot even respond with an error
 		conn, err := net.Dial("tcp", strings.TrimPrefix(url, "http://"))
 		if err != nil {
 			t.Fatal(err)
@@ -399,10 +399,10 @@ func TestHeadersAreBounded(t *testing.T) {
 		t.Error("they are not counted")
 	}
 	req, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, url+"/healthz", http.NoBody)
-	req.Header.Set("X-Long", strings.Repeat("x", 32<<10)) // too much to be read at all
+	req.Header.Set("X-Long", strings.Repeat("x", 32<<10)) // too large for the server to read at all
 	resp, err := client(t).Do(req)
 	if err != nil {
-		return // the server hung up before all was sent
+		return // the server closed the connection before everything was sent
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusRequestHeaderFieldsTooLarge {

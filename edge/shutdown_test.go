@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/edge"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestShutdown(t *testing.T) {
@@ -85,13 +86,13 @@ func TestShutdownWaitsForRequests(t *testing.T) {
 	<-begun
 	ended := make(chan error, 1)
 	go func() { ended <- s.Shutdown(context.Background()) }()
-	for { // until it stops listening
+	testkit.Eventually(t, "the server to stop listening", func() (any, bool) {
 		conn, err := net.Dial("tcp", strings.TrimPrefix(url, "http://"))
-		if err != nil {
-			break
+		if err == nil {
+			_ = conn.Close()
 		}
-		_ = conn.Close()
-	}
+		return err, err != nil
+	})
 	close(finish)
 	if a := <-got; a.body != "done" {
 		t.Errorf("got %+v", a)
@@ -101,14 +102,14 @@ func TestShutdownWaitsForRequests(t *testing.T) {
 	}
 }
 
-// Clients that keep their connections lose no request over a shutdown: what is sent on a connection that was kept
-// is answered, and as the last on it; then nobody listens.
-func TestKeptConnectionsLoseNothing(t *testing.T) {
+// Keep-alive clients lose no request during a shutdown. A request on an existing connection gets a response
+// that closes the connection, and new connections are refused.
+func TestShutdownLosesNoKeepAliveRequest(t *testing.T) {
 	t.Parallel()
 	mount := func(mux *http.ServeMux) {
 		mux.HandleFunc("POST /add", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "added") })
 	}
-	// So long that no machine is too slow; it ends when each client has heard.
+	// Linger is long enough for any machine. It ends early, once every client has had its last response.
 	s, url := start(t, edge.Config{Mounts: []edge.Mount{mount}, Linger: time.Minute})
 	post := func(c *http.Client) (last bool, err error) {
 		resp, err := c.Post(url+"/add", "text/plain", strings.NewReader("one"))
@@ -156,7 +157,7 @@ func TestKeptConnectionsLoseNothing(t *testing.T) {
 	}
 }
 
-// Whoever keeps a connection and does not use it is not waited for longer than a moment.
+// Shutdown waits only briefly for a keep-alive connection that sends nothing.
 func TestIdleConnectionsAreNotWaitedFor(t *testing.T) {
 	t.Parallel()
 	s, url := start(t, edge.Config{})
@@ -166,7 +167,7 @@ func TestIdleConnectionsAreNotWaitedFor(t *testing.T) {
 	}
 }
 
-func TestNeverStarted(t *testing.T) {
+func TestShutdownBeforeStart(t *testing.T) {
 	t.Parallel()
 	s, err := edge.New(edge.Config{})
 	if err != nil {
@@ -183,7 +184,7 @@ func TestNeverStarted(t *testing.T) {
 	}
 }
 
-func TestTakenPort(t *testing.T) {
+func TestStartFailsIfPortIsInUse(t *testing.T) {
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -22,7 +22,7 @@ const (
 	caller = "00-" + trace + "-00f067aa0ba902b7-01"
 )
 
-// mountTraced has handlers that tell the traceparent they are given, refuse, fail and panic.
+// mountTraced mounts handlers that echo their traceparent, reject the request, fail and panic.
 func mountTraced(mux *http.ServeMux) {
 	mux.HandleFunc("GET /api/told/{name}", func(w http.ResponseWriter, r *http.Request) {
 		_, _ = fmt.Fprint(w, r.Header.Get(problem.TraceHeader))
@@ -56,7 +56,7 @@ func TestRequestsAreTraced(t *testing.T) {
 	if got := get("/page"); got != caller {
 		t.Errorf("what is no part of an event's way is told %s", got)
 	}
-	if err := server.Shutdown(t.Context()); err != nil { // a span ends after its answer
+	if err := server.Shutdown(t.Context()); err != nil { // a span ends after its response is sent
 		t.Fatal(err)
 	}
 	got := map[string]tracetest.SpanStub{}
@@ -74,12 +74,12 @@ func TestRequestsAreTraced(t *testing.T) {
 	if want := "00-" + trace + "-" + got["GET /api/told/{name}"].SpanContext.SpanID().String() + "-01"; len(got) != 4 || told != want {
 		t.Errorf("%d spans; the handler is told %s, want %s", len(got), told, want)
 	}
-	if n := strings.Count(lines.String(), `"trace_id":"`+trace+`"`); n != 3 { // the two refusals that are logged, and the panic
+	if n := strings.Count(lines.String(), `"trace_id":"`+trace+`"`); n != 3 { // two logged errors and the panic
 		t.Errorf("%d lines name the trace:\n%s", n, lines)
 	}
 }
 
-func TestWithoutTracesTheCallersIsPassedOn(t *testing.T) {
+func TestTraceparentIsKeptWhenTracingIsOff(t *testing.T) {
 	t.Parallel()
 	_, url := start(t, edge.Config{Mounts: []edge.Mount{mountTraced}})
 	c := client(t)

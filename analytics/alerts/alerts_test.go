@@ -19,16 +19,16 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// world is a log with evaluators on it, before a book of deliveries and a clock that the test moves.
+// world is a test environment for evaluators: a log, a book of deliveries and a clock that the test advances.
 type world struct {
 	t       *testing.T
 	now     time.Time
 	book    *live.Book
 	bucket  *journal.Bucket
 	pairs   []analytics.BurnPair
-	broken  error  // what asking for the burn fails with
-	refused error  // what publishing fails with
-	closed  string // a channel on which nothing can be published
+	broken  error  // returned by Burn
+	refused error  // returned by Publish
+	closed  string // a channel on which Publish fails
 	told    []alerts.Notice
 	metrics *prometheus.Registry
 }
@@ -48,7 +48,7 @@ func newWorld(t *testing.T) *world {
 	return w
 }
 
-// Burn is by the book.
+// Burn returns the burn rates from the book.
 func (w *world) Burn(context.Context) ([]analytics.BurnRow, time.Time, error) {
 	r := w.book.Report(live.Query{By: analytics.ByVendor, Last: 60, Series: true})
 	return r.Burn(w.now, w.pairs...), r.Young(w.now), w.broken
@@ -71,7 +71,7 @@ func (w *world) Save(ctx context.Context, data []byte, revision uint64) (uint64,
 	return w.bucket.Update(ctx, stateKey, data, revision)
 }
 
-// Publish takes a notice, as the log does: one of an id that was there already changes nothing.
+// Publish records a notice. Like the log, it ignores a duplicate id.
 func (w *world) Publish(_ context.Context, n alerts.Notice) error {
 	if n.Channel == w.closed {
 		return errors.New("refused for good")
@@ -97,7 +97,7 @@ func (w *world) evaluator() *alerts.Evaluator {
 	return e
 }
 
-// deliver has a vendor end so many deliveries, of which some die and others are late.
+// deliver records finished deliveries for a vendor: successful, dead-lettered and late ones.
 func (w *world) deliver(vendor string, good, dead, late int) {
 	for i := range good + dead + late {
 		r := &event.DeliveryRecord{Vendor: vendor, Integration: vendor + "-1", AcceptedAt: w.now, Result: &event.Result{Outcome: event.Delivered, FinishedAt: w.now}}
@@ -111,8 +111,8 @@ func (w *world) deliver(vendor string, good, dead, late int) {
 	}
 }
 
-// pass lets time pass in which each of the vendors ends a delivery a second, of which so many in a hundred fail, and
-// has e look every 15 s, until it says something or the time is over. It returns how long that took.
+// pass advances the clock while each vendor finishes one delivery per second, with the given percentage
+// failing. It runs e every 15 s until e publishes a notice or the time is up, and returns the elapsed time.
 func (w *world) pass(e *alerts.Evaluator, span time.Duration, percent map[string]int) (took time.Duration) {
 	w.t.Helper()
 	before := len(w.told)
@@ -164,9 +164,9 @@ func (w *world) open() (sum float64) {
 	return sum
 }
 
-// After a good hour, a tenth of a vendor's deliveries begin to fail: that is told within two minutes, once, of that
-// vendor alone; and when it is over, that is told, once.
-func TestATenthFails(t *testing.T) {
+// After a healthy hour, a tenth of one vendor's deliveries start to fail. One alert is sent within two
+// minutes, for that vendor only, and one notice follows when it recovers.
+func TestAlertWhenATenthOfDeliveriesFail(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	e := w.evaluator()
@@ -200,8 +200,8 @@ func TestATenthFails(t *testing.T) {
 	}
 }
 
-// What cannot be told of one vendor does not keep others from being told of, and is told in order when it can be.
-func TestOneNoticeIsRefused(t *testing.T) {
+// A notice that cannot be published does not block other vendors' alerts, and is published in order later.
+func TestFailedNoticeDoesNotBlockOtherVendors(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	e := w.evaluator()
@@ -223,9 +223,9 @@ func TestOneNoticeIsRefused(t *testing.T) {
 	}
 }
 
-// A tenth that fails in the first minutes of a node is told as soon, and what began again before it was over is the
-// same alert.
-func TestWhatComesAgainIsTheSameAlert(t *testing.T) {
+// Failures in a node's first minutes are reported just as quickly. Failures that resume before the alert is
+// resolved belong to the same alert.
+func TestRecurringFailuresAreOneAlert(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	e := w.evaluator()
@@ -256,9 +256,9 @@ func TestWhatComesAgainIsTheSameAlert(t *testing.T) {
 	}
 }
 
-// A node that was started just now does not know of the deliveries that failed before. That all is well it says when it knows
-// the short windows, by the deliveries since; and without any, when that has gone on for an hour.
-func TestNoNewsIsNotGoodNews(t *testing.T) {
+// A node that has just started does not know about earlier failures. It resolves an alert only once its own
+// data covers the short windows, or after an hour without deliveries.
+func TestMissingDataDoesNotResolveAnAlert(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		news   bool
@@ -289,8 +289,8 @@ func TestNoNewsIsNotGoodNews(t *testing.T) {
 	}
 }
 
-// A ticket that becomes a page is told again, a page that becomes a ticket is not. What is lost is not told as late
-// too; what is late alone is told.
+// An escalation from ticket to page sends another alert, but a drop from page to ticket does not. Failed
+// deliveries do not also cause a latency alert, but late deliveries do.
 func TestSeverities(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -327,10 +327,10 @@ func TestSeverities(t *testing.T) {
 	}
 }
 
-// crash is a publisher or ledger that gives up at the nth call.
+// crash is a publisher or ledger that fails on the nth call.
 type crash struct {
 	*world
-	calls int // that are left
+	calls int // remaining before the failure
 }
 
 var errCrash = errors.New("the node is gone")
@@ -356,10 +356,10 @@ func (c *crash) Publish(ctx context.Context, n alerts.Notice) error {
 	return c.world.Publish(ctx, n)
 }
 
-// Wherever an evaluator stops, the next one goes on: each alert is told once, and its end too.
-func TestToldOnceOverCrashes(t *testing.T) {
+// Whichever step an evaluator crashes at, the next one continues. Each alert and each recovery is sent once.
+func TestAlertIsSentOnceDespiteInterruptions(t *testing.T) {
 	t.Parallel()
-	for at := range 6 { // a save, a publish and a save of each
+	for at := range 6 { // the alert and the recovery each save, publish and save
 		t.Run(fmt.Sprint(at), func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
@@ -398,7 +398,7 @@ func TestToldOnceOverCrashes(t *testing.T) {
 	}
 }
 
-// Of two evaluators that look at the same time one writes, and the other looks again.
+// If two evaluators run at the same time, one writes and the other retries.
 func TestTwoEvaluators(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -417,7 +417,7 @@ func TestTwoEvaluators(t *testing.T) {
 	}
 }
 
-// overtaken has another node evaluate between a look at the state and its change.
+// overtaken lets another node evaluate between loading and saving the state.
 type overtaken struct {
 	*world
 	done bool
@@ -431,7 +431,7 @@ func (o *overtaken) Save(ctx context.Context, data []byte, revision uint64) (uin
 	return o.world.Save(ctx, data, revision)
 }
 
-func TestWhatCannotBeEvaluated(t *testing.T) {
+func TestEvaluationErrors(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	e := w.evaluator()
@@ -458,7 +458,7 @@ func TestWhatCannotBeEvaluated(t *testing.T) {
 	}
 }
 
-// Run looks at once, again after a failure, and ends with its context.
+// Run evaluates immediately, retries after a failure, and stops when its context is done.
 func TestRun(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -478,7 +478,7 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// counted fails at the first look.
+// counted fails on the first evaluation.
 type counted struct {
 	*world
 	n     int
@@ -503,7 +503,7 @@ func FuzzState(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_ = e.Evaluate(t.Context()) // it may fail, and must not panic
+		_ = e.Evaluate(t.Context()) // it may fail, but must not panic
 	})
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/alerts"
 )
 
-// What people read, of the same facts wherever they are told.
+// Checks the sentence that each combination of facts produces.
 func TestIncidents(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2027, 6, 9, 5, 0, 0, 0, time.UTC) // a Wednesday
@@ -102,12 +102,12 @@ func TestIncidents(t *testing.T) {
 	}
 }
 
-// What is late at first and lost in the end is one incident: people are told of it once, and of its end, in words that need
-// no others. While it lasts, its numbers are those of now.
-func TestOneIncidentIsToldOnce(t *testing.T) {
+// Deliveries that are late at first and fail later are one incident, with one alert and one recovery notice.
+// Its counts stay current while it lasts.
+func TestLateThenFailingIsOneAlert(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	left := []alerts.Subject{} // that are down, whatever burns
+	left := []alerts.Subject{} // integrations that are down, regardless of the burn rate
 	e, err := alerts.New(alerts.Config{
 		Source: w, Ledger: w, Publisher: w, Now: func() time.Time { return w.now },
 		Incidents: func(_ context.Context, burning []alerts.Burning) []alerts.Incident {

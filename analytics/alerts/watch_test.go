@@ -12,16 +12,16 @@ import (
 	"github.com/wedsync/wedsync/analytics/alerts"
 )
 
-// operator is somebody who is told what is wrong with the nodes and the log of a world.
+// operator receives the alerts about a world's nodes and log.
 type operator struct {
 	*world
 	facts    alerts.Facts
-	unknown  error           // what finding out fails with
-	away     error           // what the log fails with
-	first    bool            // the node tells directly
-	directly []alerts.Notice // told without the log
-	refused  error           // what that fails with
-	memory   []byte          // of the node
+	unknown  error           // returned by Find
+	away     error           // returned by the log
+	first    bool            // this node sends direct alerts
+	directly []alerts.Notice // notices sent without the log
+	refused  error           // returned by Direct
+	memory   []byte          // the node's Memory
 }
 
 func (o *operator) Load(ctx context.Context) ([]byte, uint64, error) {
@@ -35,7 +35,7 @@ func (o *operator) Read() ([]byte, error)   { return o.memory, nil }
 func (o *operator) Write(data []byte) error { o.memory = data; return nil }
 func (o *operator) Remove() error           { o.memory = nil; return nil }
 
-// node starts one that watches.
+// node returns a new Watch, as if a node had started.
 func (o *operator) node() *alerts.Watch {
 	o.t.Helper()
 	w, err := alerts.NewWatch(alerts.WatchConfig{
@@ -59,7 +59,7 @@ func (o *operator) node() *alerts.Watch {
 	return w
 }
 
-// after lets time pass and has the node look, and compares how often people were told by now.
+// after advances the clock, runs the node's checks, and verifies how many notices have been sent.
 func (o *operator) after(d time.Duration, w *alerts.Watch, directly, byLog int) {
 	o.t.Helper()
 	o.now = o.now.Add(d)
@@ -74,9 +74,9 @@ func (o *operator) after(d time.Duration, w *alerts.Watch, directly, byLog int) 
 	}
 }
 
-// A node that restarts is nobody's business. One that stays away is told once, and once that it is back; so is a part of the
-// log that fills up, whoever looks.
-func TestWhatIsWrongWithNodesIsToldOnce(t *testing.T) {
+// A node restart causes no alert. A node that stays down causes one alert and one recovery notice, and so
+// does a nearly full part of the log, whichever node checks.
+func TestNodeIncidentsAlertOnce(t *testing.T) {
 	t.Parallel()
 	o := &operator{world: newWorld(t)}
 	w := o.node()
@@ -112,7 +112,7 @@ func TestWhatIsWrongWithNodesIsToldOnce(t *testing.T) {
 	o.after(time.Hour, w, 0, 2)
 	o.unknown = nil
 	o.facts.Gone = gone
-	o.after(time.Second, w, 0, 2) // it never was back
+	o.after(time.Second, w, 0, 2) // the node never counted as recovered
 	o.facts.Gone = nil
 	o.after(time.Minute, w, 0, 2)
 	o.after(2*time.Minute, w, 0, 3)
@@ -122,9 +122,9 @@ func TestWhatIsWrongWithNodesIsToldOnce(t *testing.T) {
 	o.after(time.Hour, w, 0, 3)
 }
 
-// While nothing can be stored, the first of the nodes tells people without the log, and the log tells the end, also when the
-// node was started again meanwhile.
-func TestThatNothingCanBeStoredIsToldWithoutTheLog(t *testing.T) {
+// During a log outage, the first node sends the alert directly. The recovery notice goes through the log,
+// even if that node restarted in between.
+func TestLogOutageAlertBypassesTheLog(t *testing.T) {
 	t.Parallel()
 	for name, restarts := range map[string]bool{"one node": false, "one that is started again": true} {
 		t.Run(name, func(t *testing.T) {
@@ -132,7 +132,7 @@ func TestThatNothingCanBeStoredIsToldWithoutTheLog(t *testing.T) {
 			o := &operator{world: newWorld(t), away: errors.New("no leader")}
 			w, began := o.node(), o.now
 			o.facts.Lost = &began
-			o.after(time.Hour, w, 0, 0) // it is for another one
+			o.after(time.Hour, w, 0, 0) // another node is responsible
 			o.first, o.refused = true, errors.New("slack is down, too")
 			o.after(time.Second, w, 0, 0)
 			o.refused = nil
@@ -151,7 +151,7 @@ func TestThatNothingCanBeStoredIsToldWithoutTheLog(t *testing.T) {
 			o.after(time.Minute, w, 1, 0)
 			again := o.now
 			o.facts.Lost = &again
-			o.after(time.Minute, w, 1, 0) // it is the same
+			o.after(time.Minute, w, 1, 0) // still the same outage
 			o.facts.Lost = nil
 			o.after(time.Second, w, 1, 0)
 			o.after(2*time.Minute, w, 1, 1)

@@ -1,6 +1,6 @@
 package live
 
-// Decode reads latencies and packs them again.
+// Decode decodes latencies and encodes them again.
 func Decode(l Latencies) (Latencies, error) {
 	var h histogram
 	err := h.add(l)

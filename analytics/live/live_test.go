@@ -19,7 +19,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/live"
 )
 
-// clock stands until it is moved.
+// clock is a clock that moves only when the test advances it.
 type clock struct{ at time.Time }
 
 func newClock() *clock { return &clock{time.Date(2027, 6, 12, 14, 0, 0, 0, time.UTC)} }
@@ -28,7 +28,7 @@ func (c *clock) now() time.Time        { return c.at }
 func (c *clock) move(by time.Duration) { c.at = c.at.Add(by) }
 func (c *clock) minute() int64         { return c.at.Unix() / 60 }
 
-// ended is the record of a delivery that took so long; below zero it died.
+// ended returns the record of a delivery with the given latency. A negative latency means a dead letter.
 func ended(c *clock, vendor, integration string, took time.Duration) *event.DeliveryRecord {
 	r := &event.DeliveryRecord{
 		Vendor: vendor, Integration: integration, AcceptedAt: c.at.Add(-took),
@@ -40,9 +40,9 @@ func ended(c *clock, vendor, integration string, took time.Duration) *event.Deli
 	return r
 }
 
-// model counts the same in another way: every delivery and call by itself.
+// model is a reference implementation that stores every delivery and attempt.
 type model struct {
-	bound  int64 // nothing before this minute is known
+	bound  int64 // the first minute that has data
 	events []happened
 }
 
@@ -100,7 +100,7 @@ func (m *model) rows(q live.Query, now int64) []live.Row {
 		for _, at := range slices.Sorted(maps.Keys(byKey[key])) {
 			m := *byKey[key][at]
 			text, _ := json.Marshal(quantiles(histograms[byKey[key][at]]))
-			m.Latencies = text // what quantiles there are, in place of the bins
+			m.Latencies = text // compare quantiles instead of bins
 			row.Minutes = append(row.Minutes, m)
 		}
 		rows = append(rows, row)
@@ -118,7 +118,7 @@ func quantiles(h *hdrhistogram.Histogram) []time.Duration {
 	return out
 }
 
-// readable has the rows tell quantiles, not bins.
+// readable replaces the rows' bins with quantiles.
 func readable(rows []live.Row) []live.Row {
 	out := []live.Row{}
 	for _, r := range rows {
@@ -131,11 +131,11 @@ func readable(rows []live.Row) []live.Row {
 	return out
 }
 
-// A day of random deliveries of two nodes is told as a model tells it that keeps each of them and counts with
-// HdrHistogram itself: of each node, and of both together.
-func TestReportsAreWhatHappened(t *testing.T) {
+// For a day of random deliveries on two nodes, each node's reports and the merged reports must match a model
+// that stores every delivery and uses HdrHistogram directly.
+func TestReportsMatchReferenceModel(t *testing.T) {
 	t.Parallel()
-	random := rand.New(rand.NewPCG(1, 2)) // #nosec G404 -- a test's
+	random := rand.New(rand.NewPCG(1, 2)) // #nosec G404 -- test data
 	c := newClock()
 	books := []*live.Book{live.NewBook(live.Config{Now: c.now}), live.NewBook(live.Config{Now: c.now})}
 	parts, all := []model{{}, {}}, model{}
@@ -154,14 +154,14 @@ func TestReportsAreWhatHappened(t *testing.T) {
 			out := ended(c, vendor, integration, -1)
 			out.Result.Reason = event.ReasonOptedOut
 			books[n].Ended(out)
-			again := ended(c, vendor, integration, e.took) // a replay is in no number
+			again := ended(c, vendor, integration, e.took) // replays are not counted
 			again.Replay = 1
 			books[n].Ended(again)
 		case !e.ok:
 			books[n].Ended(ended(c, vendor, integration, -1))
 		default:
 			if random.IntN(50) == 0 {
-				e.took *= 10_000 // more than a histogram has
+				e.took *= 10_000 // above the histogram's range
 			}
 			books[n].Ended(ended(c, vendor, integration, e.took))
 		}
@@ -209,8 +209,8 @@ func show(rows []live.Row) string {
 	return string(text)
 }
 
-// A report is read in parts.
-func TestReportsInParts(t *testing.T) {
+// A report can be read in pages.
+func TestReportPagination(t *testing.T) {
 	t.Parallel()
 	c := newClock()
 	b := live.NewBook(live.Config{Now: c.now})
@@ -235,9 +235,9 @@ func TestReportsInParts(t *testing.T) {
 	}
 }
 
-// What was read does not change when more is counted, a clock that is set back goes on in the newest minute, and
-// what is skipped counts for nothing.
-func TestReportsStay(t *testing.T) {
+// A report does not change when more is counted. If the clock goes backward, counting continues in the newest
+// minute. Skipped deliveries do not count.
+func TestReportsAreSnapshots(t *testing.T) {
 	t.Parallel()
 	c := newClock()
 	b := live.NewBook(live.Config{Now: c.now})
@@ -253,7 +253,7 @@ func TestReportsStay(t *testing.T) {
 	}
 	c.move(-10 * time.Minute)
 	late := ended(c, "slack", "a", time.Hour)
-	late.NotBefore = c.at.Add(-time.Second) // a night's quiet hours are nobody's latency
+	late.NotBefore = c.at.Add(-time.Second) // quiet hours do not count as latency
 	b.Ended(late)
 	c.move(10 * time.Minute)
 	if show(before.Rows) != text {
@@ -265,12 +265,12 @@ func TestReportsStay(t *testing.T) {
 	}
 }
 
-// The newest minutes are kept in the bytes that are given, and the report says since when. What the package's doc
-// says of bytes holds.
+// The newest minutes are kept within the memory limit, and the report says when its data starts. The memory
+// figures in the package doc are accurate.
 func TestBytesAreBounded(t *testing.T) {
 	t.Parallel()
 	const integrations, deliveries = 100, 30
-	random := rand.New(rand.NewPCG(3, 4)) // #nosec G404 -- a test's
+	random := rand.New(rand.NewPCG(3, 4)) // #nosec G404 -- test data
 	fill := func(b *live.Book, c *clock, minutes int) {
 		for range minutes {
 			for i := range integrations {
@@ -291,7 +291,7 @@ func TestBytesAreBounded(t *testing.T) {
 		t.Errorf("an integration takes %d bytes", each)
 	}
 	q := live.Query{By: analytics.ByOverall, Last: 60, Series: true}
-	if r := b.Report(q); !r.Since.Equal(begun.Add(11*time.Minute)) || len(r.Rows[0].Minutes) != 59 { // of the minute that has begun there is nothing
+	if r := b.Report(q); !r.Since.Equal(begun.Add(11*time.Minute)) || len(r.Rows[0].Minutes) != 59 { // the current minute is still empty
 		t.Errorf("with room it tells of %d minutes since %v", len(r.Rows[0].Minutes), r.Since)
 	}
 
@@ -322,8 +322,8 @@ func TestQueries(t *testing.T) {
 	}
 }
 
-// What another node sends and cannot be read changes nothing.
-func TestLatenciesThatCannotBeRead(t *testing.T) {
+// An invalid report from another node changes nothing.
+func TestInvalidLatenciesAreRejected(t *testing.T) {
 	t.Parallel()
 	row := func(l live.Latencies) live.Report {
 		return live.Report{Rows: []live.Row{{Key: "slack", Minutes: []live.Minute{{At: 7, Figures: live.Figures{Counts: live.Counts{Tally: analytics.Tally{Total: 1, Delivered: 1}}, Latencies: l}}}}}}
@@ -380,7 +380,8 @@ func BenchmarkBook(b *testing.B) {
 	}
 }
 
-// BenchmarkReport asks for the pace, and for one integration, while 10,000 are counted; whoever counts waits meanwhile.
+// BenchmarkReport queries the throughput and one integration while 10,000 are counted. Counting blocks during
+// a query.
 func BenchmarkReport(b *testing.B) {
 	for name, q := range map[string]live.Query{
 		"overall": {By: analytics.ByOverall, Last: live.PaceMinutes}, "one integration": {By: analytics.ByIntegration, Key: "integration-7", Last: 60, Series: true},
@@ -398,8 +399,8 @@ func BenchmarkReport(b *testing.B) {
 	}
 }
 
-// Windows end with the minute that goes on and cover no more than they say; what goes back further than the hour does
-// not burn.
+// Windows end with the current minute and cover at most their nominal length. A window longer than an hour
+// never burns.
 func TestBurnOfTheLastHour(t *testing.T) {
 	t.Parallel()
 	c := newClock()
@@ -407,7 +408,7 @@ func TestBurnOfTheLastHour(t *testing.T) {
 	for minute := range 60 {
 		for i := range 10 {
 			took := time.Second
-			if minute >= 57 && i < 2 { // two tenths of the last three minutes
+			if minute >= 57 && i < 2 { // a fifth of the last three minutes' deliveries
 				took = -1
 			}
 			b.Ended(ended(c, "slack", "a", took))

@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/live"
 )
 
-// A report of what is in memory claims nothing of windows that it does not reach.
+// A live report omits the windows that its data does not cover.
 func TestObjectives(t *testing.T) {
 	t.Parallel()
 	c := newClock()
@@ -26,7 +26,7 @@ func TestObjectives(t *testing.T) {
 	c.move(20 * time.Minute)
 	deliver("slack", 60, time.Second)
 	deliver("slack", 40, -1)
-	b.Attempted("email", "email-1", false) // nothing ended
+	b.Attempted("email", "email-1", false) // no delivery finished
 	c.move(30 * time.Second)
 	ask := b.Report
 	r := live.Objectives(analytics.SLOQuery{By: analytics.ByVendor, Now: c.at}, ask)
@@ -47,7 +47,7 @@ func TestObjectives(t *testing.T) {
 		len(row.Burn) != 2 || row.Burn[1].Objective != analytics.ForLatency || row.Burn[1].Long.Bad != 50 {
 		t.Errorf("burn: %+v", row.Burn)
 	}
-	late := map[string]uint64{"slack": 50, "studiocloud": 9} // of which the latter has ended none
+	late := map[string]uint64{"slack": 50, "studiocloud": 9} // the latter has no finished deliveries
 	r = live.Objectives(analytics.SLOQuery{By: analytics.ByVendor, Now: c.at, Late: late}, ask)
 	if len(r.Rows) != 2 || r.Rows[0].Success.Rate != 0.8 || r.Rows[0].Latency.Rate != 0.6 || r.Rows[0].Burn[1].Long.Bad != 100 ||
 		r.Rows[1].Key != "studiocloud" || !r.Rows[1].Success.Met || r.Rows[1].Latency.Rate != 0 || !r.Rows[1].Burn[1].Burning {

@@ -1,15 +1,15 @@
 package access
 
-// MaxSessions is for the test of that bound.
+// MaxSessions exports the limit for its test.
 const MaxSessions = maxSessions
 
-// For the fuzz targets.
+// Exported for the fuzz targets.
 var (
 	IDOf   = idOf
 	Encode = encode
 )
 
-// Decode returns what a stored key says, and who holds it.
+// Decode returns a stored key and its caller.
 func Decode(id string, data []byte) (Key, *Caller, error) {
 	h, err := decode(id, data)
 	if err != nil {
@@ -18,5 +18,5 @@ func Decode(id string, data []byte) (Key, *Caller, error) {
 	return h.key, h.caller, nil
 }
 
-// SessionKey is the bucket's key of a session.
+// SessionKey returns a session's bucket key.
 func SessionKey(token string) string { return sessionPrefix + nameOf(token) }

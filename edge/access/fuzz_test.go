@@ -8,8 +8,8 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 )
 
-// FuzzDecode: whatever the log holds is refused, or is a key of that id that reaches no channel but
-// those that its patterns name.
+// FuzzDecode checks that any stored record is either rejected, or is a key with the right id that can access
+// only the channels that its patterns match.
 func FuzzDecode(f *testing.F) {
 	good, err := access.Encode(access.Key{
 		ID: "a", Name: "n", Scopes: all(access.ChannelsRead), Owner: map[string]string{"x": "1"}, Channels: []string{"c:{x}"},
@@ -32,7 +32,7 @@ func FuzzDecode(f *testing.F) {
 	})
 }
 
-// FuzzIDOf: a text leads to the id that it begins with, or to none.
+// FuzzIDOf checks that the id of a key is either part of its prefix or empty.
 func FuzzIDOf(f *testing.F) {
 	f.Add("wsk_abc_def_ghi")
 	f.Add("wsk__")

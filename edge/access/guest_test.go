@@ -9,14 +9,14 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 )
 
-// invitation is one for a supplier.
+// invitation returns an invitation for a supplier.
 func invitation(supplier string) access.Invitation {
 	return access.Invitation{
 		Owner: map[string]string{"supplierId": supplier}, Channels: []string{"supplier:dashboard:{supplierId}"}, Page: []byte(`{"name":"Planner"}`),
 	}
 }
 
-func TestALinkLetsAnOwnerInOnce(t *testing.T) {
+func TestPortalLinkWorksOnce(t *testing.T) {
 	t.Parallel()
 	l := openLog(t)
 	keys := open(t, l, nil)
@@ -29,17 +29,17 @@ func TestALinkLetsAnOwnerInOnce(t *testing.T) {
 		t.Errorf("a link is a session: %v", err)
 	}
 	var token string
-	eventually(t, "the other node to know the link", func() bool {
+	waitForError(t, "the other node to accept the link", nil, func() error {
 		got, err := two.Accept(t.Context(), link.Reveal())
 		token = got.Reveal()
-		return err == nil
+		return err
 	})
 	for _, s := range []*access.Sessions{one, two} {
 		if _, err := s.Accept(t.Context(), link.Reveal()); !errors.Is(err, access.ErrUnknown) {
 			t.Errorf("a second time: %v", err)
 		}
 	}
-	eventually(t, "the first node to know the session", func() bool { _, _, err := one.Guest(token); return err == nil })
+	waitForError(t, "the first node to know the session", nil, func() error { _, _, err := one.Guest(token); return err })
 	guest, i, err := one.Guest(token)
 	must(t, err)
 	if guest.Actor() != "portal:supplierId=42" || string(i.Page) != `{"name":"Planner"}` || !guest.Has(access.DeadReplay) || guest.Has(access.KeysWrite) {
@@ -55,7 +55,7 @@ func TestALinkLetsAnOwnerInOnce(t *testing.T) {
 	if err != nil || n != 1 {
 		t.Errorf("dismissed %d, %v", n, err)
 	}
-	eventually(t, "the first node to forget the guest", func() bool { _, _, err := one.Guest(token); return errors.Is(err, access.ErrUnknown) })
+	waitForError(t, "the first node to forget the guest", access.ErrUnknown, func() error { _, _, err := one.Guest(token); return err })
 }
 
 func TestGuestsEndWithTheKeyThatInvitedThem(t *testing.T) {
@@ -65,7 +65,7 @@ func TestGuestsEndWithTheKeyThatInvitedThem(t *testing.T) {
 	now := func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 	keys := open(t, l, now)
 	s := openSessions(t, l, keys, now)
-	by, k := make1(t, keys, access.Everybody("x"), access.Key{Name: "planner", Scopes: []access.Scope{access.PortalsWrite}})
+	by, k := createKey(t, keys, access.Everybody("x"), access.Key{Name: "planner", Scopes: []access.Scope{access.PortalsWrite}})
 	link, until, err := s.Invite(t.Context(), by, invitation("42"))
 	must(t, err)
 	token, err := s.Accept(t.Context(), link.Reveal())
@@ -91,13 +91,13 @@ func TestGuestsEndWithTheKeyThatInvitedThem(t *testing.T) {
 	}
 }
 
-func TestNobodyInvitesForOthers(t *testing.T) {
+func TestInviteRequiresAccessToTheOwner(t *testing.T) {
 	t.Parallel()
 	l := openLog(t)
 	keys := open(t, l, nil)
 	s := openSessions(t, l, keys, nil)
 	owner := map[string]string{"supplierId": "42"}
-	alice, _ := make1(t, keys, access.Everybody("x"), access.Key{
+	alice, _ := createKey(t, keys, access.Everybody("x"), access.Key{
 		Name: "alice", Scopes: []access.Scope{access.PortalsWrite}, Owner: owner, Channels: []string{"supplier:dashboard:{supplierId}"},
 	})
 	_, _, err := s.Invite(t.Context(), alice, invitation("42"))

@@ -2,6 +2,7 @@ package access_test
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -25,14 +27,14 @@ func must(tb testing.TB, err error) {
 	}
 }
 
-// log is a real log's bucket.
+// log is a bucket in a real log.
 type log struct {
 	*journal.Bucket
 	put  func() error // runs before each Put, if not nil
 	puts atomic.Int64
 }
 
-// Put counts.
+// Put counts its calls.
 func (l *log) Put(ctx context.Context, key string, data []byte) (uint64, error) {
 	l.puts.Add(1)
 	if l.put != nil {
@@ -63,8 +65,8 @@ func open(tb testing.TB, l access.Bucket, now func() time.Time) *access.Keyring 
 	return r
 }
 
-// make1 makes a key and returns who holds it.
-func make1(tb testing.TB, r *access.Keyring, by *access.Caller, k access.Key) (*access.Caller, access.Key) {
+// createKey creates a key and returns its caller.
+func createKey(tb testing.TB, r *access.Keyring, by *access.Caller, k access.Key) (*access.Caller, access.Key) {
 	tb.Helper()
 	made, text, err := r.Create(tb.Context(), by, k)
 	must(tb, err)
@@ -73,17 +75,11 @@ func make1(tb testing.TB, r *access.Keyring, by *access.Caller, k access.Key) (*
 	return c, made
 }
 
-// eventually waits until what holds.
-func eventually(tb testing.TB, what string, holds func() bool) {
+// waitForError waits until f returns want, which may be nil.
+func waitForError(tb testing.TB, description string, want error, f func() error) {
 	tb.Helper()
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	deadline := time.After(2 * time.Minute)
-	for !holds() {
-		select {
-		case <-tick.C:
-		case <-deadline:
-			tb.Fatalf("waited in vain for: %s", what)
-		}
-	}
+	testkit.Eventually(tb, description, func() (any, bool) {
+		err := f()
+		return err, errors.Is(err, want)
+	})
 }

@@ -18,6 +18,7 @@ import (
 
 func TestKeysWorkOnEveryNodeUntilRevoked(t *testing.T) {
 	t.Parallel()
+	started := time.Now()
 	l := openLog(t)
 	one, two := open(t, l, nil), open(t, l, nil)
 	admin, err := one.Find(adminText)
@@ -27,7 +28,7 @@ func TestKeysWorkOnEveryNodeUntilRevoked(t *testing.T) {
 	}
 	k, text, err := one.Create(t.Context(), admin, access.Key{Name: "alice", Scopes: []access.Scope{access.ChannelsRead}})
 	must(t, err)
-	if !strings.HasPrefix(text.Reveal(), "wsk_"+k.ID+"_") || len(text.Reveal()) < 48 || k.CreatedBy != "admin:admin" || time.Since(k.CreatedAt) > time.Minute {
+	if !strings.HasPrefix(text.Reveal(), "wsk_"+k.ID+"_") || len(text.Reveal()) < 48 || k.CreatedBy != "admin:admin" || k.CreatedAt.Before(started.Truncate(time.Second)) {
 		t.Errorf("made %+v of %d bytes", k, len(text.Reveal()))
 	}
 	found, err := one.Find(text.Reveal())
@@ -35,7 +36,7 @@ func TestKeysWorkOnEveryNodeUntilRevoked(t *testing.T) {
 	if found.Actor() != "key:alice/"+k.ID || !found.Has(access.ChannelsRead) || found.Has(access.ChannelsPublish) || found.Has("nonsense") {
 		t.Errorf("found %s with %s", found.Actor(), found.Scopes())
 	}
-	eventually(t, "the other node to know the key", func() bool { _, err := two.Find(text.Reveal()); return err == nil })
+	waitForError(t, "the other node to know the key", nil, func() error { _, err := two.Find(text.Reveal()); return err })
 
 	v, err := l.Get(t.Context(), "key."+k.ID)
 	must(t, err)
@@ -54,7 +55,7 @@ func TestKeysWorkOnEveryNodeUntilRevoked(t *testing.T) {
 	if _, err := two.Find(text.Reveal()); !errors.Is(err, access.ErrUnknown) {
 		t.Errorf("revoked here, and: %v", err)
 	}
-	eventually(t, "the other node to forget the key", func() bool { _, err := one.Find(text.Reveal()); return err != nil })
+	waitForError(t, "the other node to forget the key", access.ErrUnknown, func() error { _, err := one.Find(text.Reveal()); return err })
 	if _, err := two.Revoke(t.Context(), admin, k.ID); !errors.Is(err, access.ErrUnknown) {
 		t.Errorf("revoked twice: %v", err)
 	}
@@ -81,7 +82,7 @@ func TestKeysExpire(t *testing.T) {
 	}
 }
 
-func TestUnreadableKeysLetNobodyIn(t *testing.T) {
+func TestUnreadableKeysAreRejected(t *testing.T) {
 	t.Parallel()
 	l := openLog(t)
 	for key, data := range map[string]string{
@@ -99,10 +100,10 @@ func TestUnreadableKeysLetNobodyIn(t *testing.T) {
 	must(t, err)
 	_, err = l.Put(t.Context(), "key."+k.ID, []byte(`{"v":99}`))
 	must(t, err)
-	eventually(t, "the damaged key to go", func() bool { _, err := r.Find(text.Reveal()); return err != nil })
+	waitForError(t, "the damaged key to be dropped", access.ErrUnknown, func() error { _, err := r.Find(text.Reveal()); return err })
 }
 
-// silent never tells what there is.
+// silent is a bucket whose watch never finishes loading.
 type silent struct{ *log }
 
 func (silent) WatchKeys(ctx context.Context, _ string, _ func(journal.Change), _ func()) error {

@@ -13,7 +13,7 @@ import (
 
 type handler = func(ctx context.Context, from string, body []byte) ([]byte, error)
 
-// link is a node's way to the one at its other end.
+// link connects a node to one other node.
 type link struct {
 	to       *link
 	handlers sync.Map // by kind
@@ -25,11 +25,11 @@ func (l *link) Handle(kind string, h handler) { l.handlers.Store(kind, h) }
 
 func (l *link) Ask(ctx context.Context, _, kind string, body []byte) ([]byte, error) {
 	h, _ := l.to.handlers.Load(kind)
-	return h.(handler)(ctx, "the first", body) //nolint:forcetypeassert // Handle's
+	return h.(handler)(ctx, "the first", body) //nolint:forcetypeassert // stored by Handle
 }
 
-// Whoever made a key, or signed in, may reach any node next, as behind a load balancer.
-func TestEveryNodeKnowsAtOnce(t *testing.T) {
+// Behind a load balancer, the request after creating a key or signing in may go to any node.
+func TestNewKeysAndSessionsWorkImmediatelyOnOtherNodes(t *testing.T) {
 	t.Parallel()
 	l := openLog(t)
 	join := func(w *link) (*access.Keyring, *access.Sessions) {

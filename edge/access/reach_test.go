@@ -15,11 +15,11 @@ func all(scopes ...access.Scope) []access.Scope { return scopes }
 
 var alice = map[string]string{"supplierId": "42"}
 
-func TestBoundKeysReachTheirOwner(t *testing.T) {
+func TestBoundKeysAccessOnlyTheirOwner(t *testing.T) {
 	t.Parallel()
 	r := open(t, openLog(t), nil)
 	admin := access.Everybody("x")
-	c, k := make1(t, r, admin, access.Key{
+	c, k := createKey(t, r, admin, access.Key{
 		Name: "alice", Scopes: all(access.ChannelsRead), Owner: alice,
 		Channels: []string{"supplier:dashboard:{supplierId}", "supplier:news:42:**", "couple:c1"},
 	})
@@ -56,17 +56,17 @@ func TestBoundKeysReachTheirOwner(t *testing.T) {
 			t.Errorf("it owns what is %v's: %t", o.owner, !o.want)
 		}
 	}
-	if none, _ := make1(t, r, admin, access.Key{Name: "b", Scopes: all(access.ChannelsRead), Owner: alice}); none.Reaches("supplier:dashboard:42") || none.Covers("a", nil) {
+	if none, _ := createKey(t, r, admin, access.Key{Name: "b", Scopes: all(access.ChannelsRead), Owner: alice}); none.Reaches("supplier:dashboard:42") || none.Covers("a", nil) {
 		t.Error("a bound key without channels reaches one")
 	}
-	if some, _ := make1(t, r, admin, access.Key{Name: "c", Scopes: all(access.ChannelsRead), Channels: []string{"a:*"}}); !some.Reaches("a:b") || some.Reaches("b") || some.Owns(alice) || !some.Owns(nil) {
+	if some, _ := createKey(t, r, admin, access.Key{Name: "c", Scopes: all(access.ChannelsRead), Channels: []string{"a:*"}}); !some.Reaches("a:b") || some.Reaches("b") || some.Owns(alice) || !some.Owns(nil) {
 		t.Error("a key with channels and without owner reaches others")
 	}
 	if !admin.Reaches("anything") || !admin.Covers("**", nil) || !admin.Owns(nil) || access.Nobody().Reaches("a") || access.Nobody().Owns(alice) {
 		t.Error("everybody does not reach everything, or nobody does")
 	}
-	// What belongs to others does not exist.
-	bob, other := make1(t, r, admin, access.Key{Name: "bob", Scopes: all(access.KeysWrite, access.KeysRead), Owner: map[string]string{"supplierId": "43"}})
+	// Other owners' keys are reported as nonexistent.
+	bob, other := createKey(t, r, admin, access.Key{Name: "bob", Scopes: all(access.KeysWrite, access.KeysRead), Owner: map[string]string{"supplierId": "43"}})
 	if got := r.Keys(bob); len(got) != 1 || got[0].ID != other.ID {
 		t.Errorf("bob sees %+v", got)
 	}
@@ -81,7 +81,7 @@ func TestBoundKeysReachTheirOwner(t *testing.T) {
 	}
 }
 
-func TestKeysThatAreRefused(t *testing.T) {
+func TestInvalidKeysAreRejected(t *testing.T) {
 	t.Parallel()
 	r := open(t, openLog(t), nil)
 	good := access.Key{Name: "a", Scopes: all(access.ChannelsRead), Owner: alice, Channels: []string{"a:{supplierId}"}}
@@ -118,14 +118,14 @@ func TestKeysThatAreRefused(t *testing.T) {
 	}
 }
 
-func TestNoKeyGivesWhatItLacks(t *testing.T) {
+func TestKeyCannotGrantMoreThanItHas(t *testing.T) {
 	t.Parallel()
 	r := open(t, openLog(t), nil)
 	soon := time.Now().Add(time.Hour)
-	bound, _ := make1(t, r, access.Everybody("x"), access.Key{
+	bound, _ := createKey(t, r, access.Everybody("x"), access.Key{
 		Name: "a", Scopes: all(access.KeysWrite, access.ChannelsRead), Owner: alice, Channels: []string{"a:{supplierId}:*"}, ExpiresAt: soon,
 	})
-	limited, _ := make1(t, r, access.Everybody("x"), access.Key{Name: "b", Scopes: all(access.KeysWrite, access.StatusRead), Channels: []string{"a:*"}})
+	limited, _ := createKey(t, r, access.Everybody("x"), access.Key{Name: "b", Scopes: all(access.KeysWrite, access.StatusRead), Channels: []string{"a:*"}})
 	for _, c := range []struct {
 		by   *access.Caller
 		k    access.Key
@@ -146,25 +146,25 @@ func TestNoKeyGivesWhatItLacks(t *testing.T) {
 			t.Errorf("%+v: %v", c.k, err)
 		}
 	}
-	// What they have they can give; the owner follows by itself.
-	child, k := make1(t, r, bound, access.Key{Name: "new", Scopes: all(access.ChannelsRead), Channels: []string{"a:42:x"}, ExpiresAt: soon})
+	// A key can grant the access that it has. The new key inherits the owner.
+	child, k := createKey(t, r, bound, access.Key{Name: "new", Scopes: all(access.ChannelsRead), Channels: []string{"a:42:x"}, ExpiresAt: soon})
 	if !child.Bound() || k.Owner["supplierId"] != "42" || !child.Reaches("a:42:x") || child.Reaches("a:42:y") || k.CreatedBy != bound.Actor() {
 		t.Errorf("made %+v", k)
 	}
-	if _, k := make1(t, r, bound, access.Key{Name: "new", Scopes: all(access.ChannelsRead), Owner: map[string]string{"coupleId": "c1"}, ExpiresAt: soon}); len(k.Owner) != 2 {
+	if _, k := createKey(t, r, bound, access.Key{Name: "new", Scopes: all(access.ChannelsRead), Owner: map[string]string{"coupleId": "c1"}, ExpiresAt: soon}); len(k.Owner) != 2 {
 		t.Errorf("made %+v", k)
 	}
-	make1(t, r, limited, access.Key{Name: "new", Scopes: all(access.StatusRead), Channels: []string{"a:b"}})
+	createKey(t, r, limited, access.Key{Name: "new", Scopes: all(access.StatusRead), Channels: []string{"a:b"}})
 }
 
-// A key for some channels, without an owner, reaches nothing that has one, gives nobody more, and has no scope that is
-// about what is on all channels, also where it was made when it could.
-func TestKeysForSomeChannels(t *testing.T) {
+// A key with channels and no owner cannot access any owner's data or grant more than it has. It loses the
+// scopes that cover all channels, even if an older release created it with them.
+func TestChannelRestrictedKeys(t *testing.T) {
 	t.Parallel()
 	r := open(t, openLog(t), nil)
 	admin := access.Everybody("x")
-	_, bobs := make1(t, r, admin, access.Key{Name: "bob", Scopes: all(access.IntegrationsRead), Owner: map[string]string{"venueId": "mill"}})
-	blog, own := make1(t, r, admin, access.Key{Name: "blog", Scopes: all(access.KeysRead, access.KeysWrite, access.IntegrationsRead), Channels: []string{"blog:*"}})
+	_, bobs := createKey(t, r, admin, access.Key{Name: "bob", Scopes: all(access.IntegrationsRead), Owner: map[string]string{"venueId": "mill"}})
+	blog, own := createKey(t, r, admin, access.Key{Name: "blog", Scopes: all(access.KeysRead, access.KeysWrite, access.IntegrationsRead), Channels: []string{"blog:*"}})
 	if got := r.Keys(blog); len(got) != 1 || got[0].ID != own.ID {
 		t.Errorf("it sees the keys %+v", got)
 	}
@@ -192,16 +192,16 @@ func TestKeysForSomeChannels(t *testing.T) {
 	}
 }
 
-// Who may do less than a key does not end it, though it is theirs to see.
-func TestNoKeyRevokesWhatItLacks(t *testing.T) {
+// A key can see a more powerful key, but cannot revoke it.
+func TestKeyCannotRevokeAMorePowerfulKey(t *testing.T) {
 	t.Parallel()
 	r := open(t, openLog(t), nil)
 	admin := access.Everybody("x")
-	_, everything := make1(t, r, admin, access.Key{Name: "ops", Scopes: all(access.Admin)})
-	_, publishing := make1(t, r, admin, access.Key{Name: "shop", Scopes: all(access.ChannelsPublish), Channels: []string{"shop:*"}})
-	_, reading := make1(t, r, admin, access.Key{Name: "all", Scopes: all(access.KeysWrite)})
-	_, own := make1(t, r, admin, access.Key{Name: "own", Scopes: all(access.KeysWrite), Channels: []string{"shop:orders"}, ExpiresAt: time.Now().Add(time.Hour)})
-	clerk, _ := make1(t, r, admin, access.Key{Name: "clerk", Scopes: all(access.KeysWrite), Channels: []string{"shop:*"}, ExpiresAt: time.Now().Add(time.Minute)})
+	_, everything := createKey(t, r, admin, access.Key{Name: "ops", Scopes: all(access.Admin)})
+	_, publishing := createKey(t, r, admin, access.Key{Name: "shop", Scopes: all(access.ChannelsPublish), Channels: []string{"shop:*"}})
+	_, reading := createKey(t, r, admin, access.Key{Name: "all", Scopes: all(access.KeysWrite)})
+	_, own := createKey(t, r, admin, access.Key{Name: "own", Scopes: all(access.KeysWrite), Channels: []string{"shop:orders"}, ExpiresAt: time.Now().Add(time.Hour)})
+	clerk, _ := createKey(t, r, admin, access.Key{Name: "clerk", Scopes: all(access.KeysWrite), Channels: []string{"shop:*"}, ExpiresAt: time.Now().Add(time.Minute)})
 	for says, k := range map[string]access.Key{"not have admin": everything, "not have channels:publish": publishing, "all channels": reading, "": own} {
 		_, err := r.Revoke(t.Context(), clerk, k.ID)
 		var exceeds *access.ExceedsError

@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/edge/access"
 )
 
-// A user's tokens that were issued until the revocation are refused, also after a restart, and nobody else's.
+// A revocation rejects the user's earlier tokens, even after a restart, and does not affect other users.
 func TestRevocations(t *testing.T) {
 	t.Parallel()
 	l, now := openLog(t), time.Now()

@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func openSessions(tb testing.TB, l access.Bucket, keys *access.Keyring, now func() time.Time) *access.Sessions {
@@ -22,7 +23,7 @@ func openSessions(tb testing.TB, l access.Bucket, keys *access.Keyring, now func
 	return s
 }
 
-func TestSessionsHoldOnEveryNodeUntilEnded(t *testing.T) {
+func TestSessionsWorkOnEveryNodeUntilEnded(t *testing.T) {
 	t.Parallel()
 	l := openLog(t)
 	keys := open(t, l, nil)
@@ -38,13 +39,16 @@ func TestSessionsHoldOnEveryNodeUntilEnded(t *testing.T) {
 		if !strings.HasPrefix(by.Actor(), actor) {
 			t.Errorf("begun for %s", by.Actor())
 		}
-		eventually(t, "the other node to know the session", func() bool {
+		testkit.Eventually(t, "the other node to know the session", func() (any, bool) {
 			c, err := two.Find(token.Reveal())
-			return err == nil && c.Actor() == by.Actor() && c.Rights() == by.Rights()
+			if err != nil {
+				return err, false
+			}
+			return c, c.Actor() == by.Actor() && c.Rights() == by.Rights()
 		})
 		must(t, two.End(t.Context(), token.Reveal()))
 		must(t, two.End(t.Context(), token.Reveal()))
-		eventually(t, "the first node to forget it", func() bool { _, err := one.Find(token.Reveal()); return errors.Is(err, access.ErrUnknown) })
+		waitForError(t, "the first node to forget the session", access.ErrUnknown, func() error { _, err := one.Find(token.Reveal()); return err })
 	}
 	openSessions(t, l, keys, nil) // finds nothing that it cannot read
 }
@@ -86,8 +90,8 @@ func TestSessionsEndWithTheirKey(t *testing.T) {
 	}
 }
 
-// Who signs in over and over ends what they began first, and nobody else's.
-func TestAKeyHasSoManySessions(t *testing.T) {
+// Signing in repeatedly ends the key's oldest session, and leaves other keys' sessions alone.
+func TestSessionsPerKeyAreLimited(t *testing.T) {
 	t.Parallel()
 	l := openLog(t)
 	keys := open(t, l, nil)
@@ -120,9 +124,9 @@ func TestSessionsEndEverywhereAndOutliveARestart(t *testing.T) {
 	s, other := openSessions(t, l, keys, nil), openSessions(t, l.Bucket, keys, nil)
 	token, _, err := s.Begin(t.Context(), adminText)
 	must(t, err)
-	eventually(t, "the other node to know it", func() bool { _, err := other.Find(token.Reveal()); return err == nil })
+	waitForError(t, "the other node to know the session", nil, func() error { _, err := other.Find(token.Reveal()); return err })
 	must(t, other.End(t.Context(), token.Reveal()))
-	eventually(t, "the ended session to go", func() bool { _, err := s.Find(token.Reveal()); return err != nil })
+	waitForError(t, "the ended session to be dropped", access.ErrUnknown, func() error { _, err := s.Find(token.Reveal()); return err })
 
 	again, _, err := s.Begin(t.Context(), adminText)
 	must(t, err)
@@ -131,7 +135,7 @@ func TestSessionsEndEverywhereAndOutliveARestart(t *testing.T) {
 	}
 }
 
-func TestSessionsThatCannotBeReadLetNobodyIn(t *testing.T) {
+func TestUnreadableSessionsAreRejected(t *testing.T) {
 	t.Parallel()
 	l := openLog(t)
 	s := openSessions(t, l, open(t, l, nil), nil)
@@ -146,7 +150,7 @@ func TestSessionsThatCannotBeReadLetNobodyIn(t *testing.T) {
 		}
 		_, err := l.Put(t.Context(), key, []byte(data))
 		must(t, err)
-		eventually(t, data+" to let nobody in", func() bool { _, err := s.Find(token.Reveal()); return errors.Is(err, access.ErrUnknown) })
+		waitForError(t, data+" to be rejected", access.ErrUnknown, func() error { _, err := s.Find(token.Reveal()); return err })
 	}
 }
 
@@ -181,22 +185,23 @@ func TestIdleSessionsEnd(t *testing.T) {
 	must(t, err)
 	idle, _, err := one.Begin(t.Context(), adminText)
 	must(t, err)
-	eventually(t, "the other node to know the sessions", func() bool {
+	waitForError(t, "the other node to know the sessions", nil, func() error {
 		_, err := two.Find(idle.Reveal())
 		_, other := two.Find(used.Reveal())
-		return err == nil && other == nil
+		return errors.Join(err, other)
 	})
 	ahead.Store(int64(50 * time.Minute))
 	if _, err := one.Find(used.Reveal()); err != nil {
 		t.Fatal(err)
 	}
-	// The other node hears of the use, whose session it would end otherwise.
-	eventually(t, "the use to be known", func() bool {
+	// The other node would expire the session unless it learns of the use.
+	testkit.Eventually(t, "the use to be stored", func() (uint64, bool) {
 		v, err := l.Get(t.Context(), access.SessionKey(used.Reveal()))
-		return err == nil && v.Revision > 2
+		must(t, err)
+		return v.Revision, v.Revision > 2
 	})
 	ahead.Store(int64(90 * time.Minute))
-	eventually(t, "the other node to let the session go on", func() bool { _, err := two.Find(used.Reveal()); return err == nil })
+	waitForError(t, "the other node to extend the session", nil, func() error { _, err := two.Find(used.Reveal()); return err })
 	for _, s := range []*access.Sessions{one, two} {
 		if _, err := s.Find(idle.Reveal()); err == nil {
 			t.Error("a session goes on that nobody used for 90 minutes")

@@ -14,8 +14,9 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// All who are not known share one bound, of which one address gets a part; who is known gives back what it took.
-func TestStrangersShareABound(t *testing.T) {
+// Unauthenticated senders share one limit, and each address gets only part of it. Authenticating releases the
+// sender's bytes.
+func TestUnauthenticatedSendersShareALimit(t *testing.T) {
 	t.Parallel()
 	reg := prometheus.NewRegistry()
 	all, err := access.NewStrangers(access.Source(nil), reg)

@@ -12,9 +12,10 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// hand is a clock that a test moves.
+// hand is a clock that the test advances.
 type hand struct{ at atomic.Int64 }
 
 func (h *hand) now() time.Time { return time.Unix(h.at.Load(), 0) }
@@ -25,8 +26,8 @@ func newHand() *hand {
 	return h
 }
 
-// A key's last use is known to all nodes, to the minute, and costs one write in it.
-func TestLastUseIsKnown(t *testing.T) {
+// All nodes know a key's last use to the minute, at the cost of one write per minute.
+func TestLastUseIsRecordedOncePerMinute(t *testing.T) {
 	t.Parallel()
 	l, h := openLog(t), newHand()
 	one, two := open(t, l, h.now), open(t, l.Bucket, h.now)
@@ -42,7 +43,7 @@ func TestLastUseIsKnown(t *testing.T) {
 		must(t, err)
 		return shown.LastUsedAt
 	}
-	eventually(t, "both nodes to know both", func() bool { return len(two.Keys(by)) == 2 })
+	testkit.EventuallyEqual(t, "the other node to know both keys", 2, func() int { return len(two.Keys(by)) })
 	if !k.LastUsedAt.IsZero() || !usedAt(one, k.ID).IsZero() {
 		t.Errorf("used before it was: %v", k.LastUsedAt)
 	}
@@ -52,11 +53,11 @@ func TestLastUseIsKnown(t *testing.T) {
 		must(t, err)
 	}
 	first := time.Date(2027, 1, 1, 12, 0, 0, 0, time.UTC)
-	eventually(t, "the other node to know the use", func() bool { return usedAt(two, k.ID).Equal(first) })
+	testkit.EventuallyEqual(t, "the other node to know the use", first, func() time.Time { return usedAt(two, k.ID) })
 	if got := one.Keys(by); !usedAt(one, k.ID).Equal(first) || len(got) != 2 {
 		t.Errorf("used at %v, listed %+v", usedAt(one, k.ID), got)
 	}
-	if _, err := two.Find(text.Reveal()); err != nil { // which knows that it was noted
+	if _, err := two.Find(text.Reveal()); err != nil { // this node knows that the use is already recorded
 		t.Error(err)
 	}
 	h.at.Add(60)
@@ -64,7 +65,7 @@ func TestLastUseIsKnown(t *testing.T) {
 		_, err := one.Find(text.Reveal())
 		must(t, err)
 	}
-	eventually(t, "the other node to know the next use", func() bool { return usedAt(two, k.ID).Equal(first.Add(time.Minute)) })
+	testkit.EventuallyEqual(t, "the other node to know the next use", first.Add(time.Minute), func() time.Time { return usedAt(two, k.ID) })
 	if n := l.puts.Load() - before; n != 2 {
 		t.Errorf("%d writes in two minutes", n)
 	}
@@ -82,7 +83,7 @@ func TestLastUseIsKnown(t *testing.T) {
 	}
 }
 
-// A log that is slow, or fails, keeps no request waiting.
+// A slow or failing log never delays a request.
 func TestUseDoesNotWaitForTheLog(t *testing.T) {
 	t.Parallel()
 	l, h := openLog(t), newHand()
@@ -109,14 +110,14 @@ func TestUseDoesNotWaitForTheLog(t *testing.T) {
 			t.Errorf("%s was not used", k.Name)
 		}
 	}
-	if _, err := r.Revoke(t.Context(), by, r.Keys(by)[0].ID); err != nil { // what waits to be noted of it is not
+	if _, err := r.Revoke(t.Context(), by, r.Keys(by)[0].ID); err != nil { // its queued use is then not recorded
 		t.Error(err)
 	}
-	if n := unnoted(t, reg); n < 1 || n > 3 { // one is being written, 256 wait
+	if n := unnoted(t, reg); n < 1 || n > 3 { // one is being written and 256 are queued
 		t.Errorf("%v uses were not noted", n)
 	}
 	close(goOn)
-	eventually(t, "the rest to be given up", func() bool { return unnoted(t, reg) > 250 })
+	testkit.Eventually(t, "the queued uses to be dropped", func() (float64, bool) { n := unnoted(t, reg); return n, n > 250 })
 	if _, err := access.Open(t.Context(), access.Config{Bucket: l, Metrics: reg}); err == nil {
 		t.Error("opened with metrics that are there already")
 	}
@@ -129,7 +130,7 @@ func unnoted(t *testing.T, reg *prometheus.Registry) float64 {
 	return families[0].GetMetric()[0].GetCounter().GetValue()
 }
 
-// What stands in the log of uses is brought in if it can be read.
+// Unreadable last-used records are ignored, and readable ones are applied.
 func TestUnreadableUses(t *testing.T) {
 	t.Parallel()
 	l, h := openLog(t), newHand()
@@ -143,9 +144,10 @@ func TestUnreadableUses(t *testing.T) {
 			must(t, err)
 		}
 	}
-	eventually(t, "the readable one to be known", func() bool {
+	testkit.EventuallyEqual(t, "the year of the readable record", 2020, func() int {
 		shown, err := r.Key(by, k.ID)
-		return err == nil && shown.LastUsedAt.Year() == 2020
+		must(t, err)
+		return shown.LastUsedAt.Year()
 	})
 	if n := len(r.Keys(by)); n != 1 {
 		t.Errorf("%d keys", n)

@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// key makes an API key by the API, and returns its text and id.
+// key creates an API key through the API, and returns its text and id.
 func (n *node) key(tb testing.TB, k access.Key, header ...string) (text, id string) {
 	tb.Helper()
 	body, err := json.Marshal(k)
@@ -24,7 +24,7 @@ func (n *node) key(tb testing.TB, k access.Key, header ...string) (text, id stri
 	return made.Text, made.ID
 }
 
-// as is the header that shows a key.
+// as returns the header that authenticates with a key.
 func as(text string) []string { return []string{"Authorization", "Bearer " + text} }
 
 func TestKeysAreManaged(t *testing.T) {
@@ -89,7 +89,7 @@ func TestKeysAreManaged(t *testing.T) {
 	}
 }
 
-func TestKeysRefused(t *testing.T) {
+func TestInvalidKeyRequestsAreRejected(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	weak, _ := n.key(t, access.Key{Name: "weak", Scopes: []access.Scope{access.KeysWrite}})
@@ -133,10 +133,10 @@ func TestKeysRefused(t *testing.T) {
 	}
 }
 
-// operation is one of the OpenAPI document.
+// operation is an operation in the OpenAPI document.
 type operation struct {
 	id, method, path string
-	scopes           []string // nil: free
+	scopes           []string // nil if the operation is public
 }
 
 // operations reads the document.
@@ -166,13 +166,13 @@ func (n *node) operations(tb testing.TB) []operation {
 	return all
 }
 
-// filled is the path with something in its places.
+// filled returns the path with values for its parameters.
 func (o operation) filled() string {
 	return strings.NewReplacer("{name}", "a:b", "{id}", "x", "{seq}", "1", "{vendor}", "slack", "{integrationId}", "x", "{user}", "x").Replace(o.path)
 }
 
-// TestEveryOperationAsksForItsScope: what the document says is what is asked for, before anything else.
-func TestEveryOperationAsksForItsScope(t *testing.T) {
+// Every operation checks the scopes that the document lists, before it checks anything else.
+func TestEveryOperationRequiresItsScope(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	known := map[string]bool{}

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// owners does something and returns whose its records are, by action and target.
+// owners runs an action and returns the owners of its audit records, by action and target.
 func (n *node) owners(t *testing.T, method, path, body string, header ...string) map[string]string {
 	t.Helper()
 	n.audited()
@@ -22,11 +22,11 @@ func (n *node) owners(t *testing.T, method, path, body string, header ...string)
 	return all
 }
 
-// TestAuditRecordsHaveAnOwner: what the administrator does to what is alpha's is alpha's to know, also when it is
-// gone afterwards; what beta tries on it is not.
+// Alpha can see an admin's actions on alpha's resources, even after they are deleted. Alpha cannot see beta's
+// rejected attempts.
 func TestAuditRecordsHaveAnOwner(t *testing.T) {
 	t.Parallel()
-	n, keys, dead, key := settled(t)
+	n, keys, dead, key := populated(t)
 	whose := func(want, method, path, body string, header ...string) {
 		t.Helper()
 		for record, owner := range n.owners(t, method, path, body, header...) {
@@ -46,7 +46,7 @@ func TestAuditRecordsHaveAnOwner(t *testing.T) {
 	whose("beta", "DELETE", "/api/mappings/alpha-map", "", beta...)
 	whose("beta", "POST", fmt.Sprintf("/api/dead-letters/%d/replay", dead), "", beta...)
 	whose("beta", "DELETE", "/api/keys/"+key, "", beta...)
-	whose("alpha", "GET", "/api/status", "", alpha...) // which is refused
+	whose("alpha", "GET", "/api/status", "", alpha...) // this is rejected
 
 	whose("alpha", "POST", "/api/integrations/alpha-crm/pause", `{"reason":"x"}`)
 	whose("alpha", "POST", "/api/integrations/alpha-crm/resume", "", alpha...)
@@ -75,7 +75,7 @@ func TestAuditRecordsHaveAnOwner(t *testing.T) {
 		t.Errorf("a replay of none is recorded as %v", got)
 	}
 
-	// What changes hands is whose it was.
+	// A change of owner is recorded under the previous owner.
 	whose("alpha", "PUT", "/api/integrations/alpha-crm", strings.Replace(crm, `"42"`, `"beta"`, 1))
 	whose("beta", "DELETE", "/api/integrations/alpha-crm", "")
 	whose("alpha", "PUT", "/api/integrations/alpha-crm", strings.Replace(crm, `"42"`, `"alpha"`, 1))

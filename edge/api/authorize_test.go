@@ -13,10 +13,10 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// What names a channel in an integration, or by a mapping to one, is held against the key as a publish is.
-func TestNoKeyPublishesRoundabout(t *testing.T) {
+// A key cannot publish indirectly, through an integration or a mapping, on a channel that it cannot access.
+func TestKeyCannotPublishIndirectly(t *testing.T) {
 	t.Parallel()
-	n, keys, _, _ := settled(t)
+	n, keys, _, _ := populated(t)
 	beta := as(keys["beta"])
 	board := func(channel string) string {
 		return `{"vendor":"supplier-dashboards","settings":{"channel":"` + channel + `"}}`
@@ -29,7 +29,7 @@ func TestNoKeyPublishesRoundabout(t *testing.T) {
 			t.Errorf("%q: %d %s", channel, a.status, a.body)
 		}
 	}
-	// One that somebody else made for the owner.
+	// An integration that an admin created for the owner.
 	into[integration](t, n.do(t, "PUT", "/api/integrations/beta-news", `{"vendor":"client-communications","owner":{"supplierId":"beta"},"settings":{"channel":"couple:updates:{coupleId}"}}`))
 	mapping := `{"pattern":"supplier:dashboard:beta","targets":[{"integration":"beta-news"}]}`
 	if a := n.do(t, "POST", "/api/mappings", mapping, beta...); a.code(t) != problem.MappingInvalid || !strings.Contains(a.body, "couple:updates") {
@@ -40,10 +40,10 @@ func TestNoKeyPublishesRoundabout(t *testing.T) {
 
 type mappingSeen struct{ Problems []problem.Field }
 
-// A mapping that can send nothing to its target says so where it is stored and shown.
-func TestMappingsInVain(t *testing.T) {
+// A mapping that can never send to its target reports that when it is stored and when it is read.
+func TestMappingReportsUnreachableTargets(t *testing.T) {
 	t.Parallel()
-	n, _, _, _ := settled(t)
+	n, _, _, _ := populated(t)
 	m := into[mappingSeen](t, n.do(t, "PUT", "/api/mappings/vain", `{"pattern":"supplier:dashboard:beta","targets":[{"integration":"everybodys"},{"integration":"alpha-crm"}]}`))
 	if len(m.Problems) != 1 || m.Problems[0].Field != "targets[1]" || !strings.Contains(m.Problems[0].Reason, "alpha") {
 		t.Errorf("told %+v", m)
@@ -56,10 +56,11 @@ func TestMappingsInVain(t *testing.T) {
 	}
 }
 
-// A key of some channels, without an owner, sees what was sent on these alone, and gets nothing more by an integration.
-func TestKeysOfSomeChannels(t *testing.T) {
+// A key with channels and no owner sees only deliveries on those channels, and cannot get more through an
+// integration.
+func TestChannelRestrictedKeys(t *testing.T) {
 	t.Parallel()
-	n, _, _, _ := settled(t)
+	n, _, _, _ := populated(t)
 	for _, channel := range []string{"shop:orders", "couple:updates:c9"} {
 		must(t, n.journal.AddDeadLetter(t.Context(), &event.DeadLetter{
 			V: event.Version, DiedAt: time.Now(), Event: event.Event{V: event.Version, ID: "e-" + channel, Payload: json.RawMessage(`{"text":"of ` + channel + `"}`)},
@@ -89,8 +90,8 @@ func TestKeysOfSomeChannels(t *testing.T) {
 	}
 }
 
-// With RequireOwner nobody makes an integration for everybody by leaving a field out.
-func TestWhoseAnIntegrationIsMustBeSaid(t *testing.T) {
+// With RequireOwner, omitting the owner does not create an integration that gets all events.
+func TestRequireOwner(t *testing.T) {
 	t.Parallel()
 	n := start(t, func(c *api.Config) { c.RequireOwner = true })
 	for body, status := range map[string]int{

@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// parts reads a multipart answer, with the name of its last part.
+// parts reads a multipart response, and also returns the name of its last part.
 func parts(t *testing.T, a answer) (files map[string][]byte, last string) {
 	t.Helper()
 	kind, params, err := mime.ParseMediaType(a.header.Get("Content-Type"))
@@ -62,7 +62,7 @@ func TestBackup(t *testing.T) {
 	}
 }
 
-// failing is a log whose backup ends with an error in its second file.
+// failing is a log whose backup fails in the second file.
 type failing struct{ *journal.Journal }
 
 func (failing) Backup(_ context.Context, _ bool, create func(string) (io.Writer, error), _ func(journal.Progress)) error {

@@ -19,14 +19,14 @@ import (
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
-// nowhere takes every event at once.
+// nowhere accepts and discards every event.
 type nowhere struct{}
 
 func (nowhere) Append(context.Context, *event.Event) (journal.Appended, error) {
 	return journal.Appended{Seq: 1}, nil
 }
 
-// BenchmarkPublishHandler is what a publish costs beside the connection and the log.
+// BenchmarkPublishHandler measures a publish without the connection and the log.
 func BenchmarkPublishHandler(b *testing.B) {
 	const body = `{"type":"timeline.updated","payload":{"coupleId":"c-4711","ceremonyTime":"2026-06-20T16:00:00+02:00","venue":{"name":"Old Mill","guests":120},` +
 		`"schedule":[{"at":"15:00","what":"Guests arrive"},{"at":"16:00","what":"Ceremony"}],"notes":"Tom and Anna moved it"}}`
@@ -59,7 +59,7 @@ type readCloser struct{ *strings.Reader }
 
 func (readCloser) Close() error { return nil }
 
-// BenchmarkPublish is the whole way over real connections into a real log.
+// BenchmarkPublish measures a publish over real connections into a real log.
 func BenchmarkPublish(b *testing.B) {
 	const payload = `{"type":"timeline.updated","payload":{"coupleId":"c-4711","ceremonyTime":"2026-06-20T16:00:00+02:00","venue":{"name":"Old Mill","guests":120},` +
 		`"schedule":[{"at":"15:00","what":"Guests arrive"},{"at":"16:00","what":"Ceremony"}],"notes":"Tom and Anna moved it"}}`
@@ -103,7 +103,8 @@ func BenchmarkPublish(b *testing.B) {
 	}
 }
 
-// cpu is what the process has used, client and log included: it says more than time on a busy machine.
+// cpu returns the CPU time of the process, including the client and the log. On a busy machine it is more
+// reliable than elapsed time.
 func cpu() time.Duration {
 	var r syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &r)

@@ -10,9 +10,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-func TestBodiesAreReadAsPeopleSaveThem(t *testing.T) {
+func TestRequestBodyEncodingAndSyntax(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	for path, body := range map[string]string{
@@ -39,7 +40,7 @@ func TestBodiesAreReadAsPeopleSaveThem(t *testing.T) {
 
 type engineAPI = api.Engine
 
-// slowSync works for longer than a body may take to come.
+// slowSync takes longer than the timeout for reading a request body.
 type slowSync struct{ engineAPI }
 
 func (slowSync) SyncClientProfiles(ctx context.Context, _, syncID string, _ []event.Profile) (event.ProfileSync, error) {
@@ -51,8 +52,9 @@ func (slowSync) SyncClientProfiles(ctx context.Context, _, syncID string, _ []ev
 	}
 }
 
-func TestWorkOutlastsTheBody(t *testing.T) {
+func TestLongHandlerOutlastsTheBodyTimeout(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	n := start(t, func(c *api.Config) { c.Engine = slowSync{c.Engine} })
 	into[integration](t, n.do(t, http.MethodPut, "/api/integrations/crm", crm))
 	if got := n.do(t, http.MethodPost, syncPath, `{"syncId":"s1","profiles":[{"clientId":"c1","name":"A"}]}`); got.status != http.StatusAccepted {

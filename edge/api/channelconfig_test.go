@@ -10,7 +10,7 @@ import (
 
 const whatsAppIntegration = `{"vendor":"whatsapp","settings":{"phone_number_id":"106540352242922","to":"+33612345678"}}`
 
-// A channel's notifications are a mapping: put by one name, shown by both.
+// A channel config is a mapping: whichever path stores it, both return it.
 func TestChannelConfigIsTheMapping(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
@@ -46,8 +46,8 @@ func TestChannelConfigIsTheMapping(t *testing.T) {
 	}
 }
 
-// What is wrong with a rule is told by the field's name.
-func TestRulesAreRefusedByField(t *testing.T) {
+// The error for an invalid rule names the field.
+func TestInvalidRulesNameTheField(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	into[integration](t, n.do(t, "PUT", "/api/integrations/wa", whatsAppIntegration))

@@ -56,10 +56,10 @@ func TestConfigurationIsCheckedAndNotStored(t *testing.T) {
 	}
 }
 
-// Whose an integration or a mapping is, a check tells nobody else.
-func TestCheckTellsNothingOfOthers(t *testing.T) {
+// A check reveals nothing about other owners' integrations and mappings.
+func TestCheckRevealsNothingAboutOtherOwners(t *testing.T) {
 	t.Parallel()
-	n, keys, _, _ := settled(t)
+	n, keys, _, _ := populated(t)
 	ask := func(owner string) string {
 		body := strings.ReplaceAll(`{"integrations":[{"id":"X-crm","vendor":"studiocloud"}],"mappings":[{"id":"X-map","pattern":"supplier:dashboard:beta","targets":[{"integration":"X-crm"}]}]}`, "X", owner)
 		return strings.ReplaceAll(n.do(t, http.MethodPost, "/api/check", body, as(keys["beta"])...).body, owner, "X")

@@ -23,9 +23,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/client"
 	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// unsteady stands before a node and loses the answers to the first requests, which the node has served.
+// unsteady is a proxy that forwards the first requests to the node but drops their responses.
 func unsteady(t *testing.T, n *node, lost int32) *httptest.Server {
 	t.Helper()
 	target, err := url.Parse(n.url)
@@ -71,8 +72,8 @@ func TestGoClient(t *testing.T) {
 	}
 }
 
-// TestGoClientPublishesMoreThanOneRequestTakes, in order, with a result for each event.
-func TestGoClientPublishesMoreThanOneRequestTakes(t *testing.T) {
+// The client splits a long list into several requests, keeps the order and returns a result for each event.
+func TestGoClientSplitsLargeBatches(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	events := make([]client.Event, 2100)
@@ -102,6 +103,7 @@ func TestGoClientPublishesMoreThanOneRequestTakes(t *testing.T) {
 
 func TestJavaScriptClient(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	n := start(t, nil)
 	n.engine.progress = []actors.Progress{{ID: "dlv_1", Integration: "studio", Outcome: event.Delivered}}
 	cmd := exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=tap", "client.test.js")
@@ -112,7 +114,7 @@ func TestJavaScriptClient(t *testing.T) {
 	}
 }
 
-// fieldsOf returns the names of a type's fields in JSON, and whether each may be left out.
+// fieldsOf returns a type's JSON field names, and whether each is optional.
 func fieldsOf(t reflect.Type) map[string]bool {
 	fields := map[string]bool{}
 	for f := range t.Fields() {
@@ -133,8 +135,8 @@ var (
 	tsField     = regexp.MustCompile(`(?m)^  (\w+)(\??): `)
 )
 
-// TestClientsKnowWhatTheDocumentSays holds the types of both clients against the schemas of the API's document.
-func TestClientsKnowWhatTheDocumentSays(t *testing.T) {
+// The types of both clients must match the schemas in the OpenAPI document.
+func TestClientTypesMatchOpenAPISchemas(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	var doc struct {

@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-func TestClusterKeys(t *testing.T) {
+func TestRotateClusterKeys(t *testing.T) {
 	t.Parallel()
 	one, two := cluster.GenerateKey(), cluster.GenerateKey()
 	view := nodes{{Name: "n1", State: cluster.Up}, {Name: "n2", State: cluster.Up}}

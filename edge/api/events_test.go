@@ -76,7 +76,7 @@ func TestPublishAListOfEvents(t *testing.T) {
 	}
 }
 
-// Programs in Go or C# write names with capitals unless they are told otherwise.
+// Go and C# programs capitalize field names by default.
 func TestPublishNamesInAnyCase(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
@@ -119,8 +119,8 @@ func TestPublishEventsRefused(t *testing.T) {
 	}
 }
 
-// TestAKeyPublishesOnlyWhereItReaches: of several channels, one out of reach keeps the event off all.
-func TestAKeyPublishesOnlyWhereItReaches(t *testing.T) {
+// If the key cannot access one of the channels, the event is published on none.
+func TestPublishRequiresAccessToEveryChannel(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	key, _ := n.key(t, access.Key{Name: "a", Scopes: []access.Scope{access.ChannelsPublish}, Channels: []string{"a:*"}})
@@ -134,7 +134,7 @@ func TestAKeyPublishesOnlyWhereItReaches(t *testing.T) {
 	}
 }
 
-// faulty is a log that does not confirm the first event of one channel, though it has it.
+// faulty is a log that stores the first event of one channel but does not confirm it.
 type faulty struct {
 	*journal.Journal
 	failed atomic.Bool
@@ -148,9 +148,9 @@ func (l *faulty) Append(ctx context.Context, ev *event.Event) (journal.Appended,
 	return at, err
 }
 
-// TestARepeatedRequestCompletesWhatFailed: with an idempotency key, events without ids are stored once all the same, and
-// an answer that says to try again is not kept.
-func TestARepeatedRequestCompletesWhatFailed(t *testing.T) {
+// With an idempotency key, a retry stores events without ids only once. A response that asks for a retry is
+// not stored.
+func TestRetryCompletesAPartialPublish(t *testing.T) {
 	t.Parallel()
 	const event = `{"channels":["a:1","b:1"],"type":"a.b","payload":{"n":%d}}`
 	for name, body := range map[string]string{"one": fmt.Sprintf(event, 1), "list": fmt.Sprintf(`{"events":[`+event+`,`+event+`]}`, 1, 2)} {

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// TestEventTypes: what is published by the API is held to the schema of a type that wants it.
+// Events published through the API are validated against their type's schema, if the type enables that.
 func TestEventTypes(t *testing.T) {
 	t.Parallel()
 	var types *eventtypes.Catalogue
@@ -57,7 +57,7 @@ func TestEventTypes(t *testing.T) {
 	if a := n.do(t, "DELETE", path, ""); a.status != 204 {
 		t.Errorf("%d %s", a.status, a.body)
 	}
-	// An example of the team's takes the place of the vendors' samples for as long as it is stored.
+	// A custom example replaces the vendors' sample while it is stored.
 	const builtIn = "/api/event-types/timeline.updated"
 	before := n.do(t, "GET", "/api/vendors", "").body
 	n.do(t, "PUT", builtIn, `{"example":{"coupleId":"own-couple"}}`)
@@ -70,8 +70,8 @@ func TestEventTypes(t *testing.T) {
 	}
 }
 
-// TestAnalyticsThatStart are to be asked again.
-func TestAnalyticsThatStart(t *testing.T) {
+// While ClickHouse is starting, the response asks the caller to retry.
+func TestRetryAfterWhileAnalyticsStarts(t *testing.T) {
 	t.Parallel()
 	n := start(t, func(c *api.Config) { c.AnalyticsStarts = func() bool { return true } })
 	n.numbers.missing = true

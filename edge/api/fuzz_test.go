@@ -15,8 +15,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// FuzzPublish: whatever the body is, the answer is a problem with a code and nothing is published, or
-// what is published is what the body says.
+// FuzzPublish checks that any body is either rejected with a code and not published, or published as given.
 func FuzzPublish(f *testing.F) {
 	for _, s := range []string{
 		`{"type":"a.b","payload":{"a":1},"id":"x","occurredAt":"2026-06-20T15:00:00+02:00","correlationId":"c","weddingId":"w"}`,

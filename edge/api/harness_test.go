@@ -35,14 +35,13 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// net/http's ends by itself, half a second after a body was refused.
+	// This net/http goroutine exits on its own, half a second after a body is rejected.
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("net/http.(*conn).closeWriteAndWait"))
 }
 
 const apiKey = "k-0123456789-abcdefghij"
 
-// node is a server with the API before a real log and a real registry, and an engine and analytics
-// that do what a test says.
+// node is an API server with a real log and registry, and a fake engine and analytics store.
 type node struct {
 	url      string
 	api      *api.API
@@ -53,14 +52,14 @@ type node struct {
 	answers  *journal.Bucket
 	engine   *engine
 	numbers  *numbers
-	later    atomic.Int64 // nanoseconds that its clock is ahead
+	later    atomic.Int64 // how far the node's clock is ahead, in nanoseconds
 	out      *bytes.Buffer
 
 	mu     sync.Mutex
 	audits []event.Audit
 }
 
-// now is the node's clock, which a test can put forward.
+// now is the node's clock, which a test can advance.
 func (n *node) now() time.Time { return time.Now().Add(time.Duration(n.later.Load())) }
 
 func (n *node) Audit(a event.Audit) {
@@ -69,10 +68,10 @@ func (n *node) Audit(a event.Audit) {
 	n.audits = append(n.audits, a)
 }
 
-// End ends nothing: nobody has subscribed to a calendar.
+// End does nothing, because the fake has no subscriptions.
 func (n *node) End(context.Context, map[string]string) error { return nil }
 
-// Find tells of one wedding in a calendar.
+// Find reports one calendar entry.
 func (n *node) Find(_ context.Context, _ *event.DataSubject, _ bool, found func([]byte)) (int, error) {
 	if found != nil {
 		found([]byte(`{"weddingId":"c1"}`))
@@ -80,13 +79,13 @@ func (n *node) Find(_ context.Context, _ *event.DataSubject, _ bool, found func(
 	return 1, nil
 }
 
-// Disconnect ends nothing: nobody is connected.
+// Disconnect does nothing, because no client is connected.
 func (n *node) Disconnect(context.Context, string, bool) (int, error) { return 0, nil }
 
-// Revoke revokes nothing: nobody has a token.
+// Revoke does nothing, because no tokens exist.
 func (n *node) Revoke(context.Context, string) error { return nil }
 
-// Present tells that somebody listens, on every channel but those of which a node does not answer.
+// Present reports one subscriber. For a channel that ends in ":silent", it fails as if a node did not respond.
 func (n *node) Present(_ context.Context, channel string) (event.Presence, error) {
 	if strings.HasSuffix(channel, ":silent") {
 		return event.Presence{}, errors.New("n3 does not answer")
@@ -107,7 +106,7 @@ func (n *node) audited() []event.Audit {
 	return all
 }
 
-// engine stands in for the actors.
+// engine is a fake of the actor system.
 type engine struct {
 	mu      sync.Mutex
 	healths []event.Health
@@ -115,18 +114,18 @@ type engine struct {
 	err     error
 	replay  error
 
-	profiles []event.Profile // of the last sync
+	profiles []event.Profile // from the last sync
 
-	log      *journal.Journal  // where it looks for events
-	progress []actors.Progress // of each event
+	log      *journal.Journal  // searched by FindEvent
+	progress []actors.Progress // returned for every event
 	waited   time.Duration
 
-	live []live.Query // that it was asked
+	live []live.Query // the queries received
 	late map[analytics.Dimension]map[string]uint64
 	book *live.Book
 }
 
-// Live tells what the book has, and that n3 is silent.
+// Live returns the book's counts, and reports that n3 did not respond.
 func (e *engine) Live(_ context.Context, q live.Query) (live.Report, []string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -134,7 +133,7 @@ func (e *engine) Live(_ context.Context, q live.Query) (live.Report, []string) {
 	return e.book.Report(q), []string{"n3"}
 }
 
-// Late are deliveries that wait, of Slack's.
+// Late returns the overdue deliveries that the test has set.
 func (e *engine) Late(_ context.Context, by analytics.Dimension) map[string]uint64 {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -240,7 +239,7 @@ func (e *engine) FindEvent(ctx context.Context, id, pattern string) (found []*ev
 	return found, err
 }
 
-// Progress tells what a test says, of those events of which the caller sees any.
+// Progress returns the deliveries that the test has set, limited to those that the caller can see.
 func (e *engine) Progress(_ context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) (all []actors.Progress, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -265,7 +264,7 @@ func (e *engine) Replay(_ context.Context, seq uint64) (*event.Delivery, error) 
 	return &event.Delivery{ID: "dlv_1", Replay: 2}, nil
 }
 
-// numbers stands in for ClickHouse.
+// numbers is a fake of ClickHouse.
 type numbers struct {
 	missing bool
 	err     error
@@ -429,7 +428,7 @@ func into[T any](tb testing.TB, a answer) T {
 	return v
 }
 
-// do asks with the key; header, if given, comes on top.
+// do sends a request with the admin key. header has optional name and value pairs, which override the defaults.
 func (n *node) do(tb testing.TB, method, path, body string, header ...string) answer {
 	tb.Helper()
 	req, err := http.NewRequestWithContext(tb.Context(), method, n.url+path, strings.NewReader(body))

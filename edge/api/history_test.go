@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
-// Large events come in several answers, each of which says where the next one begins.
+// Large events are split across several responses, each with the cursor of the next.
 func TestHistoryOfLargeEvents(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
@@ -24,7 +24,7 @@ func TestHistoryOfLargeEvents(t *testing.T) {
 		Events []struct{ Seq uint64 }
 		Next   uint64
 	}
-	const most = 12 << 20 // 4 MiB, and what was read at once beyond
+	const most = 12 << 20 // 4 MiB, plus the rest of the last batch
 	answers, seq := 0, uint64(1)
 	for next := seq; next != 0; answers++ {
 		a := n.do(t, "GET", fmt.Sprintf("/api/channels/a/history?limit=1000&after=%d", next), "")

@@ -41,7 +41,7 @@ func TestARepeatedWriteIsDoneOnce(t *testing.T) {
 			t.Errorf("%s %s: %d %s", c.method, c.path, a.status, a.body)
 		}
 	}
-	// A refusal is an answer too, and each key has its own.
+	// Rejections are replayed too, and each idempotency key has its own response.
 	refused := n.do(t, "POST", "/api/mappings", `{}`, "Idempotency-Key", "2")
 	if a := n.do(t, "POST", "/api/mappings", `{}`, "Idempotency-Key", "2"); a.status != 422 || a.body != refused.body || a.header.Get("Idempotent-Replayed") != "true" {
 		t.Errorf("a refusal again: %d %s", a.status, a.body)
@@ -78,7 +78,7 @@ func TestARepeatedWriteIsDoneOnce(t *testing.T) {
 	}
 }
 
-func TestASecretAnswerIsNotKept(t *testing.T) {
+func TestSecretResponseIsNotStored(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	const spec = `{"name":"a","scopes":["audit:read"]}`
@@ -95,7 +95,7 @@ func TestASecretAnswerIsNotKept(t *testing.T) {
 	if a := n.do(t, "POST", "/api/keys", bad, "Idempotency-Key", "2"); a.code(t) != problem.KeySpecInvalid {
 		t.Errorf("a refusal again: %d %s", a.status, a.body)
 	}
-	// What stands in the log of a request with a secret does not lead to it.
+	// The stored record does not reveal a secret from the request.
 	into[integration](t, n.do(t, "PUT", "/api/integrations/crm", crm))
 	n.do(t, "PUT", "/api/integrations/crm/secrets", `{"signing":"`+secretA+`"}`, "Idempotency-Key", "3")
 	err := n.answers.Watch(t.Context(), func(c journal.Change) {
@@ -108,16 +108,16 @@ func TestASecretAnswerIsNotKept(t *testing.T) {
 	}
 }
 
-// closeJournal ends what watches the log, once it has seen all.
+// closeJournal stops watching the log after the watch has seen every record.
 func (n *node) closeJournal(t *testing.T) func() {
 	t.Helper()
 	return func() { go func() { _ = n.journal.Close(context.Background()) }() }
 }
 
-// store is api.Mappings under another name, as that is a method's too.
+// store renames api.Mappings for embedding, because Mappings is also a method name.
 type store = api.Mappings
 
-// gate holds writes of mappings until it is opened.
+// gate blocks mapping writes until it is opened.
 type gate struct {
 	store
 	entered, open chan struct{}
@@ -149,7 +149,7 @@ func TestConcurrentAndFailedWrites(t *testing.T) {
 	if a := ask("1"); a.status != 409 || a.code(t) != problem.IdempotencyBusy || a.header.Get("Retry-After") != "1" {
 		t.Errorf("at the same time: %d %s", a.status, a.body)
 	}
-	// Whoever began it is taken for gone after a minute.
+	// After a minute, the first attempt counts as abandoned.
 	n.later.Store(int64(2 * time.Minute))
 	second := make(chan answer, 1)
 	go func() { second <- ask("1") }()
@@ -176,7 +176,7 @@ func TestConcurrentAndFailedWrites(t *testing.T) {
 	}
 }
 
-// damaged is a bucket that holds what nobody can read, or cannot be read.
+// damaged is a bucket that fails reads or returns corrupt records.
 type damaged struct {
 	api.Answers
 	err error
@@ -190,7 +190,7 @@ func (d damaged) Get(context.Context, string) (journal.Value, error) {
 	return journal.Value{Data: []byte("{")}, d.err
 }
 
-func TestAnswersThatCannotBeRead(t *testing.T) {
+func TestUnreadableIdempotencyRecords(t *testing.T) {
 	t.Parallel()
 	for code, err := range map[string]error{problem.Internal: nil, problem.LogUnavailable: journal.ErrUnavailable} {
 		n := start(t, func(c *api.Config) { c.Answers = damaged{c.Answers, err} })
@@ -203,7 +203,7 @@ func TestAnswersThatCannotBeRead(t *testing.T) {
 	}
 }
 
-// repeating writes twice what is created, as one does whose first answer was lost.
+// repeating performs each Create twice, as a client does if the first acknowledgment is lost.
 type repeating struct{ api.Answers }
 
 func (r repeating) Create(ctx context.Context, key string, data []byte) (uint64, error) {
@@ -213,8 +213,9 @@ func (r repeating) Create(ctx context.Context, key string, data []byte) (uint64,
 	return r.Answers.Create(ctx, key, data)
 }
 
-// A write that meets its own mark, since the log's answer to that was lost, is done, once.
-func TestOwnMarkIsNoOther(t *testing.T) {
+// A request that finds its own in-progress record, because the log's acknowledgment was lost, is still
+// performed exactly once.
+func TestRequestRecognizesItsOwnIdempotencyRecord(t *testing.T) {
 	t.Parallel()
 	n := start(t, func(c *api.Config) { c.Answers = repeating{c.Answers} })
 	for i, replayed := range []string{"", "true"} {

@@ -15,8 +15,9 @@ import (
 	"github.com/wedsync/wedsync/edge/api"
 )
 
-// What waits is found by couple, vendor and event, and an incident tells whom it hurts; a supplier sees her own alone.
-func TestWhatWaitsAndWhomItHurts(t *testing.T) {
+// Pending deliveries can be found by couple, vendor and event, and an incident lists its impact. A supplier's
+// key sees only that supplier's data.
+func TestPendingDeliveriesAndIncidentImpact(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	for id, owner := range map[string]string{"alices": "42", "bobs": "77"} {
@@ -36,7 +37,7 @@ func TestWhatWaitsAndWhomItHurts(t *testing.T) {
 	}
 	wait("alices", "42", "c1", "Amélie & Jonas")
 	wait("bobs", "77", "c2", "Olga & Ivan")
-	// The newest event about a wedding need not say whose it is, nor when.
+	// A wedding's newest event may have neither the couple's name nor the date.
 	later := n.publish(t, "supplier:dashboard:77", `{"coupleId":"c2","guestCount":90}`)
 	must(t, n.journal.Enqueue(t.Context(), &event.Delivery{
 		V: event.Version, ID: "dlv_later", EventID: "later", EventSeq: later, EventType: "guests.changed", Channel: "supplier:dashboard:77",
@@ -60,7 +61,7 @@ func TestWhatWaitsAndWhomItHurts(t *testing.T) {
 		{"/api/weddings?name=a", reader, "c1", "c2"},
 		{"/api/deliveries/waiting?limit=1", "", `"next"`, "c2"},
 		{"/api/deliveries/waiting", supplier, "alices", "bobs"},
-		{"/api/deliveries/waiting", supplier, "alices", "Jonas"}, // she may not read events with this key
+		{"/api/deliveries/waiting", supplier, "alices", "Jonas"}, // this key cannot read events
 	} {
 		header := []string{}
 		if c.key != "" {
@@ -73,8 +74,8 @@ func TestWhatWaitsAndWhomItHurts(t *testing.T) {
 	}
 }
 
-// Whoever asks while nodes of the log die is told at once, also before gossip notices and a new leader answers.
-func TestIncidentsTellOfNodesThatAreGone(t *testing.T) {
+// A node failure is reported immediately, even before gossip notices it or a new leader is elected.
+func TestIncidentsReportNodesThatAreDown(t *testing.T) {
 	t.Parallel()
 	core := func(name string, online bool) journal.CoreNode {
 		return journal.CoreNode{Name: name, Copy: true, Online: online, Current: true}
@@ -102,9 +103,9 @@ func TestIncidentsTellOfNodesThatAreGone(t *testing.T) {
 	}
 }
 
-// What nodes say of themselves is told of them: a disk that is nearly full, a part of the log that does not work, and, where
-// no node has one that does, that nothing can be stored, after the time that an election takes; and shards that nobody works for.
-func TestIncidentsTellWhatNodesSay(t *testing.T) {
+// Problems that nodes report become incidents: a nearly full disk, a broken log replica and missing shards.
+// If no node has a working replica for longer than an election takes, the incident is a log outage.
+func TestIncidentsReportUnhealthyComponents(t *testing.T) {
 	t.Parallel()
 	view := nodes{
 		{Name: "n1", Roles: cluster.Core, State: cluster.Up, Addr: "n1:1"},

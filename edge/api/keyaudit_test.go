@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Who tries keys is recorded, with the id of the key and within a limit.
+// Rejected keys are audited with their id, up to a limit.
 func TestWrongKeysAreAudited(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
@@ -24,7 +24,7 @@ func TestWrongKeysAreAudited(t *testing.T) {
 			t.Fatalf("%d %s", a.status, a.body)
 		}
 	}
-	n.do(t, "GET", "/api/status", "", "Authorization", "") // asks for no key
+	n.do(t, "GET", "/api/status", "", "Authorization", "") // needs no key
 	all := n.audited()
 	if len(all) != 10 {
 		t.Errorf("%d records of 50 tries", len(all))
@@ -36,8 +36,8 @@ func TestWrongKeysAreAudited(t *testing.T) {
 	}
 }
 
-// A rotation says when the old secret ends.
-func TestRotationsEnd(t *testing.T) {
+// A rotation reports when the old secret expires.
+func TestSecretRotationOverlap(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	into[integration](t, n.do(t, "PUT", "/api/integrations/crm", crm))

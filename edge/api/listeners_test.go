@@ -38,7 +38,7 @@ func TestChannelsAreFound(t *testing.T) {
 	}
 }
 
-func TestWhoListens(t *testing.T) {
+func TestPresence(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	p := into[event.Presence](t, n.do(t, "GET", "/api/channels/supplier:dashboard:1/presence", ""))
@@ -57,8 +57,8 @@ func TestWhoListens(t *testing.T) {
 	}
 }
 
-// Who may read a channel gets a token for it, and for no other.
-func TestListening(t *testing.T) {
+// A caller gets a token only for a channel that it can read.
+func TestListenTokenRequiresChannelAccess(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	served := n.api

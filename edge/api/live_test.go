@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// liveAnswer is what /api/live tells.
+// liveAnswer is the response of /api/live.
 type liveAnswer struct {
 	Source     string
 	Since, Now time.Time
@@ -36,7 +36,7 @@ type liveAnswer struct {
 	}
 }
 
-// Without ClickHouse, and where it fails, the nodes' numbers stand in, and say what they are.
+// If ClickHouse is missing or fails, the report uses the nodes' live counts and says so.
 func TestLiveOnlySLO(t *testing.T) {
 	t.Parallel()
 	now, log := time.Date(2027, 6, 12, 14, 0, 0, 0, time.UTC), &bytes.Buffer{}
@@ -78,7 +78,7 @@ func TestLiveOnlySLO(t *testing.T) {
 	n.numbers.err = nil
 	n.do(t, "GET", "/api/slo", "")
 	logged(2, "recovered")
-	// What waits for too long counts at once, also where nothing has ended.
+	// Overdue pending deliveries count immediately, even if none has finished.
 	n.engine.late = map[analytics.Dimension]map[string]uint64{analytics.ByVendor: {"email": 3, "slack": 2}}
 	rates := map[string]float64{}
 	for _, row := range into[liveAnswer](t, n.do(t, "GET", "/api/live?by=vendor", "")).Rows {

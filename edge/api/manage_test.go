@@ -57,7 +57,7 @@ func TestIntegrationLifecycle(t *testing.T) {
 	if into[integration](t, get).Name != "Alice's CRM" || strings.Contains(get.body, "whsec_") {
 		t.Errorf("get: %s", get.body)
 	}
-	// What is shown can be sent back, and replaces what is at the revision that it names.
+	// A response can be sent back as a request. It replaces the revision that it names.
 	changed := strings.Replace(get.body, "Alice's CRM", "Bob's CRM", 1)
 	back := n.do(t, "PUT", "/api/integrations/crm", changed)
 	if into[integration](t, back).Name != "Bob's CRM" {
@@ -164,7 +164,7 @@ func TestIntegrationsRefused(t *testing.T) {
 	}
 }
 
-func TestPauseStays(t *testing.T) {
+func TestPutKeepsAnExistingPause(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	into[integration](t, n.do(t, "PUT", "/api/integrations/crm", crm))
@@ -213,7 +213,7 @@ func TestLists(t *testing.T) {
 		if got := strings.Join(ids, ""); got != "01234" {
 			t.Errorf("%s lists %s", path, got)
 		}
-		// A cursor stays good when what it names is gone.
+		// A cursor stays valid after the item that it refers to is deleted.
 		if a := into[list[struct{ ID string }]](t, n.do(t, "GET", path+"?limit=1&after="+path[5:6]+"11", "")); len(a.Items) != 1 || a.Items[0].ID[1:] != "2" {
 			t.Errorf("%s after what is not there: %+v", path, a)
 		}
@@ -247,7 +247,7 @@ func TestLists(t *testing.T) {
 	}
 }
 
-func TestOfWhatIsClosed(t *testing.T) {
+func TestRequestsAfterTheRegistryCloses(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	into[integration](t, n.do(t, "PUT", "/api/integrations/crm", crm))
@@ -266,7 +266,7 @@ func TestOfWhatIsClosed(t *testing.T) {
 	}
 }
 
-// TestSealedWithAnotherKey: what cannot be opened is said, and nothing of it.
+// Secrets that cannot be decrypted are reported, without revealing anything about them.
 func TestSealedWithAnotherKey(t *testing.T) {
 	t.Parallel()
 	n := start(t, func(c *api.Config) { c.Controls = sealed{c.Controls} })

@@ -7,8 +7,8 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// TestAMappingSaysWhatOfItLeadsNowhere when it is stored, and when it is shown.
-func TestAMappingSaysWhatOfItLeadsNowhere(t *testing.T) {
+// A mapping lists its ineffective targets and event types when it is stored and when it is read.
+func TestMappingWarnings(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	for id, vendor := range map[string]string{"studio": `"studiocloud"`, "anything": `"webhook","category":"venue-management"`, "venue": `"venuemaster"`} {

@@ -34,14 +34,14 @@ func (m member) String() string {
 	return fmt.Sprintf("%s %v %s shards %v log %s lag %d version %s since %d at %v", m.Name, m.Roles, m.State, m.Shards, m.Log, m.Lag, m.Version, m.StartedAt.Unix(), m.Addresses)
 }
 
-// nodes are members that a test has put together.
+// nodes is a fixed list of members.
 type nodes []cluster.Member
 
 func (n nodes) View() *cluster.View { return cluster.NewView(n...) }
 
 type log = api.History
 
-// manyHeld is a log that many nodes hold, as far as it tells of them.
+// manyHeld is a log that reports a given list of core nodes.
 type manyHeld struct {
 	log
 	shards int
@@ -76,12 +76,12 @@ func TestMembers(t *testing.T) {
 		{Name: "c", Copy: true, Online: true, Lag: 7},
 		{Name: "d", Copy: true, Current: true, Lag: 9},
 		{Name: "f", Online: true},
-		{Name: "g"}, // it had no copy, but counts
-		{Name: "h"}, // it was killed just now, and gossip has yet to notice
+		{Name: "g"}, // has no replica, but belongs to the log's cluster
+		{Name: "h"}, // just killed; gossip has not noticed yet
 	}}
 	n := start(t, func(c *api.Config) { held.log, c.Members = c.History, view; c.History = held })
 	owned := map[string][]int{}
-	for shard := range held.shards { // where they are is for cluster to say
+	for shard := range held.shards { // package cluster tests the assignment
 		owner := view.View().Owner(shard)
 		owned[owner] = append(owned[owner], shard)
 	}
@@ -120,7 +120,7 @@ func (l manyHeld) RemovePeer(_ context.Context, name string) error {
 	return fmt.Errorf("removing %s: %w", name, journal.ErrNotFound)
 }
 
-// drained is a node whose shards are handed over at once.
+// drained is a Drain function that succeeds immediately.
 func drained(context.Context) error { return nil }
 
 func TestRemoveMember(t *testing.T) {
@@ -169,7 +169,7 @@ func TestDrain(t *testing.T) {
 			cfg.Members = c.members
 			cfg.Drain = func(ctx context.Context) error {
 				asked++
-				if until, bounded := ctx.Deadline(); !bounded || time.Until(until) > 16*time.Second { // a request has 20 s
+				if until, bounded := ctx.Deadline(); !bounded || time.Until(until) > 16*time.Second { // a request times out after 20 s
 					t.Errorf("%s: it may take until %v, and nobody is told that it goes on", name, until)
 				}
 				return c.drain
@@ -185,7 +185,7 @@ func TestDrain(t *testing.T) {
 	}
 }
 
-func TestNodeAloneIsItsOnlyMember(t *testing.T) {
+func TestStandaloneNodeListsItself(t *testing.T) {
 	t.Parallel()
 	n := start(t, func(c *api.Config) {
 		c.Troubles = func(context.Context) map[string]map[string]string {

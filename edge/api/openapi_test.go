@@ -9,12 +9,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// TestDocumentIsValid holds the document against the schema of OpenAPI 3.1 by a public validator, which has
-// to refuse one with a defect.
+// A public validator checks the document against the OpenAPI 3.1 schema. It must also reject a broken copy.
 func TestDocumentIsValid(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	n := start(t, nil)
 	text := n.do(t, "GET", "/api/openapi.json", "", "Authorization", "").body
 	if said, err := validate(t, text); err != nil {
@@ -25,7 +27,7 @@ func TestDocumentIsValid(t *testing.T) {
 	}
 }
 
-// validate runs loadtest/js/openapi.mjs, which says what is wrong with the document.
+// validate runs loadtest/js/openapi.mjs, which prints the document's errors.
 func validate(t *testing.T, document string) (said string, err error) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "node", "openapi.mjs")
@@ -34,7 +36,7 @@ func validate(t *testing.T, document string) (said string, err error) {
 	return string(out), err
 }
 
-// TestDocument: the document describes what is served, and its references lead somewhere.
+// The document describes the endpoints that are served, and all of its references resolve.
 func TestDocument(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
@@ -90,7 +92,7 @@ func TestDocument(t *testing.T) {
 				}
 				continue
 			}
-			// Whatever is described is there.
+			// Every documented endpoint exists.
 			served := strings.NewReplacer("{name}", "a:b", "{id}", "x", "{seq}", "1").Replace(path)
 			if got := n.do(t, strings.ToUpper(method), served, ""); got.status == http.StatusMethodNotAllowed || strings.Contains(got.body, "no endpoint at") {
 				t.Errorf("%s %s is not served: %d", method, path, got.status)

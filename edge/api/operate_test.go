@@ -195,7 +195,7 @@ func TestStatus(t *testing.T) {
 func TestEraseWedding(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
-	const couple = "couple-1" // which no hash holds by chance
+	const couple = "couple-1" // cannot occur in a hash by chance
 	type of struct{ Events, Deliveries, DeadLetters, Clients, Records, Rows int }
 	type answer struct {
 		DryRun, Analytics bool
@@ -242,7 +242,7 @@ type letters struct {
 	Next uint64
 }
 
-// Dead letters are found, and replayed in bulk, by integration, reason and time.
+// Dead letters can be found and replayed in bulk by integration, reason and time.
 func TestReplayMany(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
@@ -320,7 +320,7 @@ func TestReplayMany(t *testing.T) {
 	}
 }
 
-func TestTryIntegration(t *testing.T) {
+func TestSendSampleToIntegration(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	into[integration](t, n.do(t, "PUT", "/api/integrations/crm", crm))

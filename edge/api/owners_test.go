@@ -17,23 +17,23 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// crossing says how an operation is tried across two owners, alpha and beta, each of whom has a key.
-// Whatever is alpha's has alpha in its name.
+// crossing describes how to test an operation across two owners, alpha and beta, who each have a key. Every
+// resource of alpha's has "alpha" in its name.
 type crossing struct {
-	path, body string // with %s for what is acted upon
-	alpha      string // such a thing of alpha's
-	nothing    string // and one that does not exist; "": the operation lists
+	path, body string // %s stands for the resource id
+	alpha      string // the id of one of alpha's resources
+	nothing    string // an id that does not exist; "" for a list operation
 
-	refused string // the code that every bound key is answered
-	public  bool   // it tells nothing of owners
-	lists   bool   // it acts on what it finds, and shows that
-	own     int    // what alpha is answered; default 200
+	refused string // the error code for every key that is bound to an owner
+	public  bool   // the response has no owner's data
+	lists   bool   // the operation searches for resources and returns them
+	own     int    // the status that alpha gets; default 200
 }
 
 const putBody = `{"vendor":"studiocloud","settings":{"url":"https://crm.example.com/y"},"channel":"supplier:dashboard:{supplierId}"}`
 
-// crossings has every operation of the document: one that is not here fails the test, so that nobody
-// adds one without saying what it shows to whom.
+// crossings must list every operation in the document. A missing one fails the test, so that every new
+// operation is checked for isolation between owners.
 func crossings(dead uint64, key string) map[string]crossing {
 	item := func(path, body string) crossing {
 		return crossing{path: "/api/integrations/%s" + path, body: body, alpha: "alpha-crm", nothing: "gamma-crm"}
@@ -50,7 +50,7 @@ func crossings(dead uint64, key string) map[string]crossing {
 	hook := crossing{public: true}
 	return map[string]crossing{
 		"problems": {public: true}, "vendors": {public: true}, "list-scopes": {public: true},
-		"receive-webhook": hook, "webhook-handshake": hook, "channel-event": hook, // signed by the integration's own secret
+		"receive-webhook": hook, "webhook-handshake": hook, "channel-event": hook, // authenticated by the integration's own secret
 
 		"status":             {path: "/api/status", refused: problem.ScopeMissing},
 		"master-key":         {path: "/api/master-key", refused: problem.ScopeMissing},
@@ -128,7 +128,7 @@ func crossings(dead uint64, key string) map[string]crossing {
 		"delete-event-type": {path: "/api/event-types/a.b", refused: problem.ScopeMissing},
 
 		"find-deliveries":  {path: "/api/deliveries"},
-		"find-waiting":     {path: "/api/deliveries/waiting"},  // see TestWhatWaitsAndWhomItHurts
+		"find-waiting":     {path: "/api/deliveries/waiting"},  // see TestPendingDeliveriesAndIncidentImpact
 		"weddings-by-name": {path: "/api/weddings?name=alpha"}, // likewise
 		"incidents":        {path: "/api/incidents"},           // likewise
 		"event-progress":   {path: "/api/events/%s", alpha: "alpha", nothing: "gamma"},
@@ -146,7 +146,7 @@ func crossings(dead uint64, key string) map[string]crossing {
 	}
 }
 
-// everyScope is what a key that is bound to an owner can have.
+// everyScope lists the scopes that a key bound to an owner can have.
 func everyScope() (all []access.Scope) {
 	for _, k := range access.Scopes() {
 		if !k.Unbound {
@@ -156,9 +156,9 @@ func everyScope() (all []access.Scope) {
 	return all
 }
 
-// settled is a node on which alpha and beta each have one of everything; it returns beside their keys
-// alpha's dead letter and a second key of alpha's.
-func settled(t *testing.T) (n *node, keys map[string]string, dead uint64, key string) {
+// populated starts a node on which alpha and beta each have one resource of every kind. It returns their
+// keys, alpha's dead letter and a second key of alpha's.
+func populated(t *testing.T) (n *node, keys map[string]string, dead uint64, key string) {
 	t.Helper()
 	n, keys = start(t, nil), map[string]string{}
 	for _, owner := range []string{"alpha", "beta"} {
@@ -193,10 +193,10 @@ func settled(t *testing.T) (n *node, keys map[string]string, dead uint64, key st
 	return n, keys, 1, key
 }
 
-// times are those of an answer, which differ between any two: when a key was last used may not be there.
+// times matches the timestamps in a response, which vary between requests. A key's last use may be absent.
 var times = regexp.MustCompile(`,"lastUsedAt":"[^"]*"|\d{4}-\d\d-\d\dT[^"]*`)
 
-// state is what is stored of alpha.
+// state returns alpha's stored data.
 func (n *node) state(t *testing.T) string {
 	t.Helper()
 	var b strings.Builder
@@ -207,7 +207,7 @@ func (n *node) state(t *testing.T) string {
 	return b.String()
 }
 
-// said is an answer without what differs between any two requests.
+// said returns a response without the parts that vary between requests.
 func said(t *testing.T, a answer, thing string) string {
 	t.Helper()
 	if a.header.Get("Content-Type") == problem.ContentType {
@@ -223,12 +223,12 @@ func said(t *testing.T, a answer, thing string) string {
 	return fmt.Sprint(a.status, times.ReplaceAllString(a.body, ""))
 }
 
-// makes reports whether the operation makes something.
+// makes reports whether the operation creates a resource.
 func (c *crossing) makes(o operation) bool {
 	return c.refused == "" && c.nothing == "" && o.method != "GET" && !c.lists
 }
 
-// tries does an operation with what is alpha's, as who has the key.
+// tries runs an operation on alpha's resource with the given key.
 func (n *node) tries(t *testing.T, o operation, c *crossing, key string) answer {
 	t.Helper()
 	path, body := c.path, c.body
@@ -241,8 +241,8 @@ func (n *node) tries(t *testing.T, o operation, c *crossing, key string) answer 
 	return n.do(t, o.method, path, body, as(key)...)
 }
 
-// narrow are further keys: beta's with one scope each, one that reaches beta's channel alone and has no owner, and one
-// that reaches everything. They have the scopes that a key with an owner can have.
+// narrow has more keys: one key of beta's per scope, one with beta's channel and no owner, and one
+// unrestricted key. They have only scopes that a key with an owner can have.
 type narrow struct {
 	one           map[access.Scope]string
 	some, unbound string
@@ -261,7 +261,7 @@ func (n *node) narrow(t *testing.T) (k narrow) {
 	return k
 }
 
-// tryNarrow holds what these keys are answered against what beta is with every scope.
+// tryNarrow compares the responses for these keys with the response for beta's key that has every scope.
 func (n *node) tryNarrow(t *testing.T, o operation, c *crossing, k *narrow, beta answer) {
 	t.Helper()
 	got := 0
@@ -284,7 +284,7 @@ func (n *node) tryNarrow(t *testing.T, o operation, c *crossing, k *narrow, beta
 	}
 }
 
-// showsAll holds what a key is shown that reaches everything against what the administrator is.
+// showsAll checks that an unrestricted key sees the same as the admin.
 func (n *node) showsAll(t *testing.T, o operation, c *crossing, unbound string) {
 	t.Helper()
 	if o.method != "GET" || c.refused != "" || c.public {
@@ -295,11 +295,11 @@ func (n *node) showsAll(t *testing.T, o operation, c *crossing, unbound string) 
 	}
 }
 
-// TestOwnersDoNotSeeEachOther walks every operation of the document: to beta, whatever scopes its key has, what is alpha's
-// is as what does not exist, and to alpha it is there.
+// Every operation in the document must treat alpha's resources as nonexistent for beta, whatever scopes
+// beta's key has. Alpha must be able to access them.
 func TestOwnersDoNotSeeEachOther(t *testing.T) {
 	t.Parallel()
-	n, keys, dead, key := settled(t)
+	n, keys, dead, key := populated(t)
 	all, ops, others := crossings(dead, key), n.operations(t), n.narrow(t)
 	for _, o := range ops {
 		if c, known := all[o.id]; known {
@@ -344,7 +344,7 @@ func TestOwnersDoNotSeeEachOther(t *testing.T) {
 	if after := n.state(t); after != before {
 		t.Errorf("beta has changed what is alpha's, from\n%s\nto\n%s", before, after)
 	}
-	// Alpha can do all of it; what ends something comes last.
+	// Alpha can run every operation. Destructive operations come last.
 	all = crossings(dead, key)
 	slices.SortStableFunc(ops, func(a, b operation) int { return ending(all[a.id]) - ending(all[b.id]) })
 	for _, o := range ops {
@@ -362,7 +362,7 @@ func TestOwnersDoNotSeeEachOther(t *testing.T) {
 	}
 }
 
-// ending orders what removes things: letters and mappings before the integration that they are of.
+// ending orders the destructive operations: dead letters and mappings go before their integration.
 func ending(c crossing) int {
 	switch {
 	case c.own != 204:
@@ -373,9 +373,9 @@ func ending(c crossing) int {
 	return 1
 }
 
-func TestOwnersAskAnalyticsForTheirOwn(t *testing.T) {
+func TestAnalyticsQueriesAreLimitedToTheOwner(t *testing.T) {
 	t.Parallel()
-	n, keys, _, _ := settled(t)
+	n, keys, _, _ := populated(t)
 	n.do(t, "GET", "/api/audit?actor=admin:x&action=a&target=t&outcome=ok&since=1h&until=2030-01-01T00:00:00Z&after=5.0.6.e&limit=7", "", as(keys["beta"])...)
 	q := n.numbers.audit
 	if !maps.Equal(q.Owner, map[string]string{"supplierId": "beta"}) {
@@ -426,9 +426,9 @@ func TestOwnersAskAnalyticsForTheirOwn(t *testing.T) {
 	}
 }
 
-func TestWhatBoundKeysMake(t *testing.T) {
+func TestResourcesCreatedByBoundKeys(t *testing.T) {
 	t.Parallel()
-	n, keys, _, _ := settled(t)
+	n, keys, _, _ := populated(t)
 	beta := as(keys["beta"])
 	made := into[integration](t, n.do(t, "POST", "/api/integrations", putBody, beta...))
 	if !strings.HasPrefix(made.ID, "int_") || made.Owner["supplierId"] != "beta" {
@@ -461,12 +461,12 @@ func TestWhatBoundKeysMake(t *testing.T) {
 			t.Errorf("%s %s %s: %d %s", c.method, c.path, c.body, a.status, a.body)
 		}
 	}
-	// Somebody else's mapping is neither replaced in a preview nor named by it.
+	// A preview neither replaces nor reveals another owner's mapping.
 	a := n.do(t, "POST", "/api/mappings/preview", `{"mapping":{"id":"everybodys","pattern":"supplier:dashboard:beta","targets":[{"integration":"beta-crm"}]}}`, beta...)
 	if told := n.engine.told[len(n.engine.told)-1]; a.status != 200 || !strings.HasPrefix(told, "compare map_") || strings.Count(a.body, "everybodys") != 1 {
 		t.Errorf("previewed as %s: %d %s", told, a.status, a.body)
 	}
-	// A key without an owner, but with channels, is held to these.
+	// A key with channels and no owner is limited to those channels.
 	some, _ := n.key(t, access.Key{Name: "some", Scopes: []access.Scope{access.ChannelsPublish, access.ChannelsRead, access.MappingsWrite}, Channels: []string{"a:*"}})
 	for path, code := range map[string]string{"/api/channels/a:b/publish": "", "/api/channels/b/publish": problem.ChannelOutOfReach} {
 		a := n.do(t, "POST", path, `{"type":"a","payload":{}}`, as(some)...)

@@ -51,8 +51,8 @@ func TestPortalLinks(t *testing.T) {
 	}
 }
 
-// A supplier's key cannot have the planner's account write to whomever it likes.
-func TestAccountsOfOthers(t *testing.T) {
+// A supplier's key cannot use the planner's account to message arbitrary recipients.
+func TestSharedAccountCannotMessageOtherRecipients(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	into[integration](t, n.do(t, "PUT", "/api/integrations/planner", `{"vendor":"email","everybody":true,"settings":{"host":"smtp.example.com","from":"a@example.com","to":"b@example.com"}}`))

@@ -19,7 +19,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// withActors gives the API real actors for its engine. They hold no shard, so that they deliver nothing.
+// withActors gives the API a real actor system. It owns no shard, so it delivers nothing.
 func withActors(tb testing.TB) func(*api.Config) {
 	tb.Helper()
 	return func(cfg *api.Config) {
@@ -28,7 +28,7 @@ func withActors(tb testing.TB) func(*api.Config) {
 		r, _ := cfg.Integrations.(*registry.Registry)
 		sender := delivery.NewSender(delivery.SenderConfig{})
 		system, err := actors.New(actors.Config{
-			Node: "n1", Journal: j, Registry: r, Caller: sender, Placement: cluster.NewSolo("another"), Logger: zerolog.Nop(),
+			Node: "n1", Journal: j, Registry: r, Caller: sender, Placement: cluster.NewSolo("another"), Direct: true, Logger: zerolog.Nop(),
 		})
 		must(tb, err)
 		system.Start()
@@ -42,7 +42,7 @@ func withActors(tb testing.TB) func(*api.Config) {
 
 const previewStudio = `{"vendor":"studiocloud","settings":{"url":"https://crm.example.com/hooks"}}`
 
-// previewNode has a studio that gets the timelines of suppliers with more than 100 guests.
+// previewNode has a studio that gets suppliers' timelines for weddings with more than 100 guests.
 func previewNode(t *testing.T) *node {
 	t.Helper()
 	n := start(t, withActors(t))
@@ -133,7 +133,7 @@ func TestPreviewOfAMapping(t *testing.T) {
 		!strings.Contains(string(c.Differences[0].Patch), `"path":"/special_requests"`) {
 		t.Errorf("without fields: %+v", c)
 	}
-	c = ask(`"pattern":"elsewhere:*"`, "") // what is selected no more counts, too
+	c = ask(`"pattern":"elsewhere:*"`, "") // events that no longer match count too
 	if c.Events != 4 || len(c.Integrations) != 1 || c.Integrations[0] != (actors.Changes{Integration: "studio", More: 1, Fewer: 2}) {
 		t.Errorf("another pattern: %+v", c)
 	}
@@ -157,8 +157,8 @@ func TestPreviewOfAMapping(t *testing.T) {
 	}
 }
 
-// TestWrongExpressionIsShownWithItsPlace, for an editor to mark it.
-func TestWrongExpressionIsShownWithItsPlace(t *testing.T) {
+// The error for an invalid expression includes its position, so that an editor can highlight it.
+func TestExpressionErrorHasItsPosition(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	a := n.do(t, "PUT", "/api/mappings/m", `{"pattern":"a:{b}","targets":[{"integration":"x"}],"fields":{"venue":"1 +\n  vars.c"}}`)
@@ -177,8 +177,8 @@ func TestWrongExpressionIsShownWithItsPlace(t *testing.T) {
 	}
 }
 
-// TestPreviewEndsWithTheLog: it says so, and does not hang.
-func TestPreviewEndsWithTheLog(t *testing.T) {
+// If the log is closed, a preview fails instead of hanging.
+func TestPreviewFailsIfTheLogIsClosed(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	if a := n.do(t, "PUT", "/api/integrations/studio", previewStudio); a.status != 200 {

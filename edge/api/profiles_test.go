@@ -48,7 +48,7 @@ func TestSyncClientProfiles(t *testing.T) {
 			t.Errorf("%s: %d %s", id, a.status, a.body)
 		}
 	}
-	// Whoever may manage integrations may not for that reason send clients' data out.
+	// Permission to manage integrations does not include sending client data.
 	key, _ := n.key(t, access.Key{Name: "manager", Scopes: []access.Scope{access.IntegrationsWrite, access.IntegrationsRead}})
 	if a := n.do(t, "POST", syncPath, `{"profiles":[{"clientId":"c2","name":"Bo"}]}`, as(key)...); a.status != 403 || a.code(t) != problem.ScopeMissing {
 		t.Errorf("%d %s", a.status, a.body)

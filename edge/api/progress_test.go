@@ -18,7 +18,7 @@ type progressAnswer struct {
 	Deliveries []actors.Progress
 }
 
-func TestWhatBecameOfAnEvent(t *testing.T) {
+func TestEventDeliveryStatus(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	n.engine.progress = []actors.Progress{
@@ -50,8 +50,8 @@ func TestWhatBecameOfAnEvent(t *testing.T) {
 	}
 }
 
-// TestWhatTheLogHasForgotten is looked up in ClickHouse.
-func TestWhatTheLogHasForgotten(t *testing.T) {
+// An outcome that the log no longer has is looked up in ClickHouse.
+func TestOldDeliveryStatusComesFromClickHouse(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	n.engine.progress = []actors.Progress{{ID: "dlv_1", Integration: "studio", Outcome: actors.Unknown}}
@@ -67,7 +67,7 @@ func TestWhatTheLogHasForgotten(t *testing.T) {
 	}
 }
 
-func TestWaitingIsRefusedBeforeAnythingIsPublished(t *testing.T) {
+func TestInvalidWaitPublishesNothing(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	publishes, _ := n.key(t, access.Key{Name: "a", Scopes: []access.Scope{access.ChannelsPublish}})

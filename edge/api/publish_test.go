@@ -140,7 +140,7 @@ func TestKeys(t *testing.T) {
 	}
 }
 
-func TestNobodyGetsInWithoutKeysConfigured(t *testing.T) {
+func TestEmptyKeyringRejectsEveryRequest(t *testing.T) {
 	t.Parallel()
 	n := start(t, func(c *api.Config) { c.Keys = emptyKeyring(t) })
 	for _, header := range []string{"", "Bearer ", "Bearer " + apiKey} {
@@ -247,7 +247,7 @@ func TestHistory(t *testing.T) {
 	}
 }
 
-// A key that publishes more than it may is told when to go on; the administrator's goes on.
+// A key that exceeds its rate limit gets Retry-After. The admin key has no limit.
 func TestPublishRate(t *testing.T) {
 	t.Parallel()
 	begun, later := time.Now(), atomic.Int64{}
@@ -264,7 +264,7 @@ func TestPublishRate(t *testing.T) {
 		t.Errorf("the first: %d %s", a.status, a.body)
 	}
 	again := append(as(text), "Idempotency-Key", "one")
-	for range 2 { // the refusal is not kept as the answer
+	for range 2 { // the rejection is not stored as the idempotent response
 		if a := n.do(t, "POST", publishPath, ok, again...); a.status != 429 || a.code(t) != problem.PublishLimited || a.header.Get("Retry-After") != "1" {
 			t.Errorf("the second: %d %s", a.status, a.body)
 		}

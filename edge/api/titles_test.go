@@ -2,8 +2,8 @@ package api_test
 
 import "testing"
 
-// TestMappingsAreCalledByWhatTheyDo where nobody has named them, and never by an id that the node chose.
-func TestMappingsAreCalledByWhatTheyDo(t *testing.T) {
+// A mapping without a name gets a description as its title, never a generated id.
+func TestGeneratedMappingTitles(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	put := func(path, body string) { into[struct{}](t, n.do(t, "PUT", path, body)) }

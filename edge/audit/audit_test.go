@@ -108,7 +108,7 @@ func TestFullLog(t *testing.T) {
 			t.Fatal(err)
 		}
 		l.Audit(event.Audit{Target: "in-hand"})
-		synctest.Wait() // the writer has it
+		synctest.Wait() // the writer has taken the record
 		l.Audit(event.Audit{Target: "waits-1"})
 		l.Audit(event.Audit{Target: "waits-2"})
 		if metric(t, reg, "wedsync_audit_waiting") != 2 {
@@ -135,7 +135,7 @@ func TestFullLog(t *testing.T) {
 	})
 }
 
-func TestCloseWithoutTime(t *testing.T) {
+func TestCloseWithExpiredContext(t *testing.T) {
 	t.Parallel()
 	r, reg := &recorder{full: true}, prometheus.NewRegistry()
 	l, err := audit.New(audit.Config{Log: r, Writers: 1, Metrics: reg})

@@ -57,7 +57,7 @@ func TestCatalogue(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, catalogue := range []*eventtypes.Catalogue{c, open(t, log)} { // the second one has them from the log
+	for _, catalogue := range []*eventtypes.Catalogue{c, open(t, log)} { // the second catalog loads them from the log
 		if err := catalogue.Check("ceremony.moved", []byte(`{"to":"2027-06-12T16:00:00Z","more":1}`)); err != nil {
 			t.Errorf("a good payload: %v", err)
 		}
@@ -77,7 +77,7 @@ func TestCatalogue(t *testing.T) {
 	}
 }
 
-func TestWhatATypeCannotBe(t *testing.T) {
+func TestInvalidTypesAreRejected(t *testing.T) {
 	t.Parallel()
 	for field, wrong := range map[string]eventtypes.Type{
 		"name":    {Name: "A b"},

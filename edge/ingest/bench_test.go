@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
-// plain300 is 300 bytes as a planner's page sends them.
+// plain300 is a typical 300-byte payload from a planner's page.
 const plain300 = `{"coupleId":"c-4711","ceremonyTime":"2026-06-20T16:00:00+02:00","venue":{"name":"Old Mill","guests":120},` +
 	`"schedule":[{"at":"15:00","what":"Guests arrive"},{"at":"16:00","what":"Ceremony"},{"at":"18:30","what":"Dinner & speeches"}],` +
 	`"notes":"Tom and Anna moved it, please confirm the photographer"}`
@@ -46,8 +46,7 @@ func BenchmarkPublish(b *testing.B) {
 	}
 }
 
-// BenchmarkPublishTraced is what traces add to a publish: where there are none, where the sender's is not
-// recorded, where it is.
+// BenchmarkPublishTraced measures the cost of tracing: disabled, with an unsampled parent, and with a sampled one.
 func BenchmarkPublishTraced(b *testing.B) {
 	const sent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-0"
 	on := tracing.New(sdktrace.NewTracerProvider())

@@ -39,7 +39,7 @@ func TestOneEventOnSeveralChannels(t *testing.T) {
 	}
 }
 
-// TestABroadcastIsOnAllChannelsOrNone: one channel that cannot be keeps the event off the others, and off its alone.
+// One invalid channel keeps the event off all of its channels, but does not affect other events.
 func TestABroadcastIsOnAllChannelsOrNone(t *testing.T) {
 	t.Parallel()
 	for code, wrong := range map[string]ingest.Broadcast{
@@ -60,7 +60,7 @@ func TestABroadcastIsOnAllChannelsOrNone(t *testing.T) {
 	}
 }
 
-// TestABroadcastCountsOnceForEachChannel on the sender's rate, all or none.
+// A broadcast counts toward the rate limit once per channel, and is accepted or rejected as a whole.
 func TestABroadcastCountsOnceForEachChannel(t *testing.T) {
 	t.Parallel()
 	log := &memoryLog{}
@@ -74,8 +74,8 @@ func TestABroadcastCountsOnceForEachChannel(t *testing.T) {
 	}
 }
 
-// TestOrderHoldsOverAFailure: what follows an event that the log did not confirm is not stored before it.
-func TestOrderHoldsOverAFailure(t *testing.T) {
+// After an event that the log did not confirm, later events on that channel are not stored.
+func TestOrderIsPreservedAfterAFailure(t *testing.T) {
 	t.Parallel()
 	log := &failing{at: "e2"}
 	in := newIngest(t, ingest.Config{Log: log})
@@ -105,7 +105,7 @@ func TestOrderHoldsOverAFailure(t *testing.T) {
 	}
 }
 
-// failing does not confirm one event of the channel a:1.
+// failing is a log that does not confirm one event on the channel a:1.
 type failing struct {
 	memoryLog
 	at string
@@ -118,7 +118,7 @@ func (l *failing) Append(ctx context.Context, ev *event.Event) (journal.Appended
 	return l.memoryLog.Append(ctx, ev)
 }
 
-// BenchmarkPublishAll is what a list costs for each event, beside the log.
+// BenchmarkPublishAll measures the cost per event in a list, without the log.
 func BenchmarkPublishAll(b *testing.B) {
 	in := newIngest(b, ingest.Config{Log: nowhere{}})
 	all := make([]ingest.Broadcast, 500)

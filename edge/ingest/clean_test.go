@@ -105,7 +105,7 @@ func TestTextIsCleaned(t *testing.T) {
 	}
 }
 
-func TestPayloadStaysAsItIs(t *testing.T) {
+func TestCleanPayloadIsUnchanged(t *testing.T) {
 	t.Parallel()
 	for _, p := range []string{
 		`{}`,
@@ -123,7 +123,7 @@ func TestPayloadStaysAsItIs(t *testing.T) {
 	}
 }
 
-func TestPayloadIsChangedWhereItMust(t *testing.T) {
+func TestPayloadIsSanitized(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ in, want string }{
 		{" { \"a\" :\t[ 1 ,\r\n2 ] , \"b\" : \"x y\" } ", `{"a":[1,2],"b":"x y"}`},
@@ -139,7 +139,7 @@ func TestPayloadIsChangedWhereItMust(t *testing.T) {
 	}
 }
 
-// checkPlain fails the test where text holds what a browser or a terminal would take for more than text.
+// checkPlain fails the test if text contains anything that a browser or terminal would interpret.
 func checkPlain(t *testing.T, text string) {
 	t.Helper()
 	if !utf8.ValidString(text) {
@@ -158,7 +158,7 @@ func checkPlain(t *testing.T, text string) {
 	}
 }
 
-// firstTag returns the first thing in s that does more in a page than to be not seen.
+// firstTag returns the first tag in s that would have an effect in a page, other than being invisible.
 func firstTag(s string) string {
 	z := xhtml.NewTokenizer(strings.NewReader(s))
 	seen := 0
@@ -169,7 +169,7 @@ func firstTag(s string) string {
 		switch kind {
 		case xhtml.ErrorToken:
 			if seen < len(s) {
-				return s[seen:] // an unclosed tag is eaten
+				return s[seen:] // a browser swallows an unclosed tag
 			}
 			return ""
 		case xhtml.TextToken:
@@ -187,7 +187,7 @@ func firstTag(s string) string {
 	}
 }
 
-// idle reports whether a page does nothing with a tag.
+// idle reports whether a tag has no effect in a page.
 func idle(t xhtml.Token) bool {
 	switch t.DataAtom {
 	case atom.Script, atom.Style, atom.Iframe, atom.Textarea, atom.Title, atom.Template, atom.Svg, atom.Math, atom.Select, atom.Plaintext,
@@ -213,8 +213,8 @@ func walkStrings(v any, f func(string)) {
 	}
 }
 
-// FuzzPayload: whatever comes in, what reaches the log is a compact JSON object of plain text with the
-// same numbers, and cleaning it again changes nothing; everything else is refused with a code.
+// FuzzPayload checks that any input is either rejected with a code, or stored as a compact JSON object with
+// plain text and the same numbers. Cleaning the result again must change nothing.
 func FuzzPayload(f *testing.F) {
 	for _, s := range []string{
 		`{"a":"Tom & Anna < 3 pm"}`, `{"a":"<b>x</b>"}`, `{"a":"&amp;lt;script&amp;gt;"}`, `{"a":"<<b>script>"}`,
@@ -277,7 +277,7 @@ func decode(t *testing.T, raw []byte, v any) {
 	}
 }
 
-// numbers counts the numbers in v as they are written, in no order.
+// numbers counts the numbers in v by their exact spelling.
 func numbers(v any) string {
 	count := map[string]int{}
 	var walk func(any)

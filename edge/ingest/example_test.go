@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
-// An event for everybody on a channel: checked, cleaned, and durable when Publish returns.
+// Publish validates and sanitizes an event, and returns once it is durable.
 func ExampleIngest_Publish() {
 	ctx := context.Background()
 	dir := must(os.MkdirTemp("", "wedsync"))

@@ -38,7 +38,7 @@ func draft(payload string) ingest.Draft {
 	return ingest.Draft{Channel: "couple:updates:7", Type: "timeline.updated", Source: "api", Payload: json.RawMessage(payload)}
 }
 
-func TestWhatIsLeftOutIsFilledIn(t *testing.T) {
+func TestOmittedFieldsGetDefaults(t *testing.T) {
 	t.Parallel()
 	log := &memoryLog{}
 	in := newIngest(t, ingest.Config{Log: log})
@@ -63,7 +63,7 @@ func TestWhatIsLeftOutIsFilledIn(t *testing.T) {
 	}
 }
 
-func TestWhatIsGivenIsKept(t *testing.T) {
+func TestProvidedFieldsAreKept(t *testing.T) {
 	t.Parallel()
 	log := &memoryLog{}
 	in := newIngest(t, ingest.Config{Log: log})
@@ -86,7 +86,7 @@ func TestWhatIsGivenIsKept(t *testing.T) {
 	}
 }
 
-func TestWedding(t *testing.T) {
+func TestWeddingIDComesFromThePayload(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ payload, want string }{
 		{`{"weddingId":"w","coupleId":"c"}`, "w"},
@@ -136,7 +136,7 @@ func TestTraceParent(t *testing.T) {
 	}
 }
 
-// What is appended hangs on the span of the publish, and that on the sender's; a refusal is a span too.
+// The stored event's parent is the publish span, whose parent is the sender's span. A rejection gets a span too.
 func TestPublishIsTraced(t *testing.T) {
 	t.Parallel()
 	spans := tracetest.NewSpanRecorder()
@@ -160,7 +160,7 @@ func TestPublishIsTraced(t *testing.T) {
 	}
 }
 
-// TestConcurrentUse is for the race detector: scanners are reused.
+// Scanners are reused, so this test gives the race detector something to check.
 func TestConcurrentUse(t *testing.T) {
 	t.Parallel()
 	log := &memoryLog{}

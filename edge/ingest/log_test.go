@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// memoryLog stands in for the journal where only what arrives there matters.
+// memoryLog is a fake journal that records the appended events.
 type memoryLog struct {
 	mu     sync.Mutex
 	events []event.Event
@@ -42,7 +42,7 @@ func (l *memoryLog) all() []event.Event {
 	return append([]event.Event(nil), l.events...)
 }
 
-// nowhere takes everything and keeps nothing.
+// nowhere accepts and discards every event.
 type nowhere struct{}
 
 func (nowhere) Append(context.Context, *event.Event) (journal.Appended, error) {

@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
-// pieces is what text that hides markup is made of.
+// pieces are fragments that can combine to hide markup.
 var pieces = []string{
 	"<", ">", "&", ";", "#", "=", "/", "!", "?", "-", "--", " ", "\n", "\"", "'", "x", "3c", "60", "X3C", "38", "26", "a",
 	"b", "lt", "gt", "amp", "quot", "copy", "not", "script", "style", "textarea", "plaintext", "title", "svg", "br", "p", "iframe",
@@ -16,7 +16,7 @@ var pieces = []string{
 	"@x.yz", "semi", "nbsp", "vegan", "https:", "onclick=", "menu", "</menu>", "</", "#8238", "Tab", "NewLine", "bsol", "É",
 }
 
-// FuzzPieces looks for text that stays markup, or becomes it when unescaped.
+// FuzzPieces looks for text that contains markup after cleaning, or after cleaning and unescaping.
 func FuzzPieces(f *testing.F) {
 	f.Add([]byte{0, 22, 1})
 	f.Add([]byte{2, 23, 3, 22, 2, 24, 3})

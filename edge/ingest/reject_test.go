@@ -135,7 +135,7 @@ func refused(t *testing.T, d ingest.Draft, code, says string) {
 	}
 }
 
-// counted returns wedsync_ingest_events_total of that result.
+// counted returns the value of wedsync_ingest_events_total for a result.
 func counted(t *testing.T, reg prometheus.Gatherer, result string) float64 {
 	t.Helper()
 	families, err := reg.Gather()
@@ -202,8 +202,8 @@ func TestLimitsAreChecked(t *testing.T) {
 	}
 }
 
-// A sender that has published as much as it may is told when to go on; others, and those without a rate, go on.
-func TestPace(t *testing.T) {
+// A sender that exceeds its rate limit gets a retry delay. Other senders and unlimited ones are not affected.
+func TestRateLimit(t *testing.T) {
 	t.Parallel()
 	now, reg := noon, prometheus.NewRegistry()
 	in := newIngest(t, ingest.Config{Log: nowhere{}, Metrics: reg, PerSecond: 2, Now: func() time.Time { return now }})

@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/edge/input"
 )
 
-func TestJSONFilesAreReadAsTheyWereSaved(t *testing.T) {
+func TestJSONFileEncodings(t *testing.T) {
 	t.Parallel()
 	const text = "[\n  {\"name\": \"Zo\\u00eb \\ud83d\\udc8d\", \"table\": 3},\n  {\"name\": 7.10, \"table\": \"4\"}\n]"
 	for name, raw := range map[string][]byte{
@@ -53,7 +53,7 @@ func TestWrongJSONIsRefusedWithLineFieldAndRemedy(t *testing.T) {
 	}
 }
 
-func TestBodiesAreRefusedInWordsOfTheBody(t *testing.T) {
+func TestBodyErrorsUseJSONTerms(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"\uFEFF{\"name\":\"a\"}":  "",

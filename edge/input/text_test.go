@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/edge/input"
 )
 
-// in16 writes a text in UTF-16.
+// in16 encodes text as UTF-16.
 func in16(text string, little bool) []byte {
 	var out []byte
 	for _, u := range utf16.Encode([]rune(text)) {
@@ -21,7 +21,7 @@ func in16(text string, little bool) []byte {
 	return out
 }
 
-func TestTextIsReadAsItWasSaved(t *testing.T) {
+func TestTextEncodings(t *testing.T) {
 	t.Parallel()
 	const text = "name: Zoë 💍\n"
 	for name, raw := range map[string][]byte{

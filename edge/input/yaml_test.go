@@ -35,7 +35,7 @@ type Common struct {
 	Phone int    `json:"phone"` // hidden
 }
 
-func TestWhatWasTypedStays(t *testing.T) {
+func TestYAMLKeepsValuesAsTyped(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"id: 0079":                                     `{"id":"0079"}`,
@@ -86,7 +86,7 @@ func inJSON(t *testing.T, v any) string {
 	return string(text)
 }
 
-func TestAliasesAndMergesStandForWhatTheyName(t *testing.T) {
+func TestAliasesAndMergesAreExpanded(t *testing.T) {
 	t.Parallel()
 	docs, err := input.YAML[party]([]byte(`
 guests:
@@ -103,7 +103,7 @@ guests:
 	}
 }
 
-// TestNoBreakSpaces come with what is copied from a web page. In a value they stay.
+// Text copied from a web page can be indented with no-break spaces. Those inside a value are kept.
 func TestNoBreakSpaces(t *testing.T) {
 	t.Parallel()
 	docs, err := input.YAML[party]([]byte("id:\u00a0a\u00a0b\nguests:\n\u00a0 -\u00a0name:\u00a0 c\n\u00a0\u00a0\u00a0 table: 4\n"))
