@@ -93,6 +93,7 @@ func (c *Client) run(l *link) {
 			c.finish(err)
 			return
 		}
+		c.cfg.Logger.Debug().Err(err).Str("url", c.cfg.URL).Msg("connection lost; reconnecting")
 		if l, err = c.reconnect(); err != nil {
 			c.finish(err)
 			return
@@ -139,6 +140,7 @@ func (c *Client) reconnect() (*link, error) {
 		if c.terminal(err) {
 			return nil, err
 		}
+		c.cfg.Logger.Debug().Err(err).Str("url", c.cfg.URL).Msg("cannot connect; retrying")
 	}
 }
 

@@ -1,6 +1,7 @@
 package wsclient
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,9 +47,6 @@ func (d *dialer) Dial(network, addr string) (net.Conn, error) {
 	return conn, err
 }
 
-// maxReadBytes limits the size of one incoming message.
-const maxReadBytes = 64 << 20
-
 // nopLogger discards gws's log messages. The same errors are returned to the caller.
 type nopLogger struct{}
 
@@ -63,7 +61,8 @@ func dial(ctx context.Context, c *Client, token string) (*link, error) {
 	conn, resp, err := gws.NewClient(l, &gws.ClientOption{
 		Addr:               c.cfg.URL,
 		HandshakeTimeout:   c.cfg.DialTimeout,
-		ReadMaxPayloadSize: maxReadBytes,
+		ReadMaxPayloadSize: c.cfg.MaxReadBytes,
+		RequestHeader:      c.cfg.Header.Clone(),
 		Logger:             nopLogger{},
 		NewDialer:          func() (gws.Dialer, error) { return d, nil },
 	})
@@ -94,7 +93,8 @@ func (l *link) login(ctx context.Context, token string) error {
 	res := reply.Connect
 	if res.GetPing() > 0 {
 		l.mu.Lock()
-		l.silence = time.Duration(res.Ping) * 3 / 2 * time.Second // a ping may be late by half an interval
+		interval := time.Duration(res.Ping) * time.Second
+		l.silence = interval + cmp.Or(l.client.cfg.PingSlack, interval/2)
 		_ = l.conn.NetConn().SetReadDeadline(time.Now().Add(l.silence))
 		l.mu.Unlock()
 	}
@@ -123,13 +123,14 @@ func (l *link) renewIn(expires bool, ttl uint32) {
 	})
 }
 
-// renew refreshes the token. Errors are ignored: the server will close the connection, and reconnecting gets a
+// renew refreshes the token. Errors are only logged: the server will close the connection, and reconnecting gets a
 // new token.
 func (l *link) renew() {
 	ctx, cancel := context.WithTimeout(l.ctx, l.client.cfg.CommandTimeout)
 	defer cancel()
 	token, err := l.client.newToken(ctx)
 	if err != nil {
+		l.client.cfg.Logger.Warn().Err(err).Msg("cannot refresh the token")
 		return
 	}
 	if reply, err := l.do(ctx, &protocol.Command{Refresh: &protocol.RefreshRequest{Token: token}}); err == nil {
@@ -207,6 +208,7 @@ func (l *link) OnMessage(_ *gws.Conn, m *gws.Message) {
 		case errors.Is(err, io.EOF):
 			return
 		case err != nil: // not the protocol; perhaps a proxy's error page
+			l.client.cfg.Logger.Warn().Err(err).Msg("the server sent a malformed reply")
 			l.close()
 			return
 		}
