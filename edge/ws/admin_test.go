@@ -7,8 +7,8 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// A token that the server makes lets its bearer listen to the one channel, as whoever it is for.
-func TestTokensForListening(t *testing.T) {
+// A token from Server.Token allows subscribing to one channel as the given user, and nothing else.
+func TestServerToken(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.Issuer, c.Audience = "us", "clients" })
 	token, err := n.server.Token("admin:x", channel, time.Minute)
@@ -59,7 +59,7 @@ func TestPresent(t *testing.T) {
 	if p, err := n.server.Present(t.Context(), "supplier:nobody:1"); err != nil || p.Clients != 0 || p.Items == nil {
 		t.Errorf("of nobody: %+v, %v", p, err)
 	}
-	s, nodes := startStreet(t, []string{"n1", "n2"})
+	s, nodes := startCluster(t, []string{"n1", "n2"})
 	s.mu.Lock()
 	s.away = "n2"
 	s.mu.Unlock()

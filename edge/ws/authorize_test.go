@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// newBackend knows one session, whose user may have one channel, and one guest, who may have another for its invitation.
+// newBackend starts an application that accepts one session cookie, and one invitation to a further channel.
 func newBackend(t *testing.T) *httptest.Server {
 	t.Helper()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -39,8 +39,8 @@ func newBackend(t *testing.T) *httptest.Server {
 	return s
 }
 
-// Without tokens, the application says by a cookie who connects, and whether a client may subscribe.
-func TestApplicationIsAsked(t *testing.T) {
+// For clients without a token, the application authorizes connections by cookie, and then subscriptions.
+func TestApplicationAuthorizesClients(t *testing.T) {
 	t.Parallel()
 	app := newBackend(t)
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.AskConnect, c.AskSubscribe = app.URL, app.URL })

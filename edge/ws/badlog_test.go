@@ -10,15 +10,15 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// badLog is the real log with faults: each function, where set, stands between it and the server.
+// badLog wraps the real log to inject faults. Each function that is set intercepts the corresponding call.
 type badLog struct {
 	*journal.Journal
 	mu      sync.Mutex
 	live    func(e journal.Entry, fn func(journal.Entry))
 	listen  func() error
 	bounds  func() error
-	first   uint64                                                                 // of what the log still has; 0: as it is
-	history func(ctx context.Context, after uint64) ([]journal.Entry, bool, error) // true: this is the answer
+	first   uint64                                                                 // overrides the first stored sequence; 0: no override
+	history func(ctx context.Context, after uint64) ([]journal.Entry, bool, error) // true: return this result
 }
 
 func (l *badLog) set(change func(*badLog)) {
@@ -79,7 +79,7 @@ func startBad(t *testing.T, change ...func(*ws.Config)) (*node, *badLog) {
 	return n, l
 }
 
-// wantNumbers reads publications until the last of the range, and checks each.
+// wantNumbers checks that the next publications are numbered from from to to.
 func wantNumbers(t *testing.T, c *rawConn, from, to int) {
 	t.Helper()
 	for i := from; i <= to; i++ {

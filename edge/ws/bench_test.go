@@ -15,13 +15,13 @@ import (
 	"time"
 )
 
-// reader counts publications off a socket at little cost: it walks the frames' headers and counts
-// the newlines that join publications in a message.
+// reader counts a socket's publications cheaply. It parses frame headers and counts the newlines between
+// publications.
 type reader struct {
 	conn  net.Conn
 	buf   []byte
-	head  []byte // of a header that is not complete
-	left  uint64 // of the frame's payload
+	head  []byte // an incomplete header
+	left  uint64 // payload bytes remaining
 	count atomic.Int64
 }
 
@@ -110,7 +110,7 @@ func BenchmarkFanOut(b *testing.B) {
 				default:
 				}
 			})
-			// No more than so many publications are under way, so that queues stay short.
+			// Limit the publications in flight, so that queues stay short.
 			const window = 32
 			b.ResetTimer()
 			start, spent := time.Now(), cpuTime()
@@ -128,14 +128,14 @@ func BenchmarkFanOut(b *testing.B) {
 			}
 			took, messages := time.Since(start), float64(b.N)*float64(clients)
 			b.ReportMetric(messages/took.Seconds(), "msgs/s")
-			b.ReportMetric(float64((cpuTime()-spent).Nanoseconds())/messages, "cpu-ns/msg") // both sides; does not suffer from what else runs
+			b.ReportMetric(float64((cpuTime()-spent).Nanoseconds())/messages, "cpu-ns/msg") // server and clients; unaffected by other processes
 			b.ReportMetric(float64(b.N)/took.Seconds(), "events/s")
 			b.ReportMetric(metric(b, node, "wedsync_ws_frames_total")/metric(b, node, "wedsync_ws_messages_total"), "frames/write")
 		})
 	}
 }
 
-// cpuTime returns what this process has used.
+// cpuTime returns this process's CPU time.
 func cpuTime() time.Duration {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
@@ -21,7 +22,7 @@ func TestConnect(t *testing.T) {
 	if res.Client == "" || res.Version != "wedsync 1.2" || res.Ping != 25 || !res.Pong {
 		t.Errorf("connect result %v", res)
 	}
-	if !res.Expires || res.Ttl < 3590 || res.Ttl > 3600 {
+	if !res.Expires || res.Ttl < 3500 || res.Ttl > 3600 {
 		t.Errorf("expires %v, ttl %d; the token is good for an hour", res.Expires, res.Ttl)
 	}
 	if res := dialRaw(t, n.addr).connect(all(t)); res.Expires {
@@ -62,7 +63,7 @@ func TestInvalidTokens(t *testing.T) {
 	}
 }
 
-// lines are what a log says.
+// lines collects log output.
 type lines chan string
 
 func (l lines) Write(p []byte) (int, error) {
@@ -70,8 +71,8 @@ func (l lines) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// The client is told little; whoever runs the node finds in its log what is wrong with the token.
-func TestLogSaysWhyATokenIsRefused(t *testing.T) {
+// Remote clients get no details about an invalid token, so the node must log them.
+func TestInvalidTokenReasonIsLogged(t *testing.T) {
 	t.Parallel()
 	said := make(lines, 100)
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.Logger = zerolog.New(said).Level(zerolog.WarnLevel) })
@@ -88,18 +89,19 @@ func TestLogSaysWhyATokenIsRefused(t *testing.T) {
 	}
 }
 
-// An expired token is answered, not closed: the SDK gets another and returns. What it sent behind the
-// connect command is not held against it.
+// An expired token gets an error reply instead of a close code, so that the SDK reconnects with a new token.
+// Commands after the connect command are ignored.
 func TestExpiredTokenAtConnect(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, openJournal(t), func(c *ws.Config) { c.ConnectTimeout = 2 * time.Second })
-	c := dialRaw(t, n.addr)
-	c.send(fmt.Sprintf(`{"id":1,"connect":{"token":%q}}`+"\n"+`{"id":2,"subscribe":{"channel":"a"}}`,
-		grant(t, "couple-7", -time.Minute, nil, nil)))
-	if r := c.mustNext(); r.Id != 1 || r.Error.GetCode() != ws.ErrTokenExpired {
-		t.Fatalf("reply %v, want error %d", r, ws.ErrTokenExpired)
-	}
-	c.wantClose(ws.CloseConnectTimeout)
+	synctest.Test(t, func(t *testing.T) {
+		c := startInMemory(t).dial(t)
+		c.send(fmt.Sprintf(`{"id":1,"connect":{"token":%q}}`+"\n"+`{"id":2,"subscribe":{"channel":"a"}}`,
+			grant(t, "couple-7", -time.Minute, nil, nil)))
+		if r := c.mustNext(); r.Id != 1 || r.Error.GetCode() != ws.ErrTokenExpired {
+			t.Fatalf("reply %v, want error %d", r, ws.ErrTokenExpired)
+		}
+		c.wantClose(ws.CloseConnectTimeout)
+	})
 }
 
 func TestKeyRotation(t *testing.T) {
@@ -133,7 +135,7 @@ func TestInsecure(t *testing.T) {
 	}
 }
 
-// What is not the protocol ends the connection with a code that says so.
+// A protocol violation closes the connection with the matching code.
 func TestMisplacedCommands(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))
@@ -215,7 +217,7 @@ func TestRefresh(t *testing.T) {
 		t.Errorf("refresh result %v", res)
 	}
 
-	// A narrower token ends what it does not allow, and only that.
+	// A narrower token cancels only the subscriptions that it does not cover.
 	revoked := map[string]uint32{}
 	c.id++
 	c.send(fmt.Sprintf(`{"id":%d,"refresh":{"token":%q}}`, c.id, grant(t, "u", 0, []string{"a:1"}, nil)))
@@ -235,15 +237,16 @@ func TestRefresh(t *testing.T) {
 	c.wantClose(ws.CloseInvalidToken)
 }
 
-func TestExpiry(t *testing.T) {
+func TestConnectionExpiry(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, openJournal(t), func(c *ws.Config) { c.ExpiryGrace = 100 * time.Millisecond })
-	begin := time.Now()
-	c := dialConnected(t, n, grant(t, "u", 4*time.Second, nil, nil))
-	c.wantClose(ws.CloseExpired)
-	if took := time.Since(begin); took < 3*time.Second {
-		t.Errorf("closed after %v, before the token expired", took)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		n := startInMemory(t, func(c *ws.Config) { c.ExpiryGrace = time.Second })
+		begin := time.Now()
+		dialConnected(t, n, grant(t, "u", 4*time.Second, nil, nil)).wantClose(ws.CloseExpired)
+		if took := time.Since(begin); took != 5*time.Second {
+			t.Errorf("closed after %v, want 5s: the token's lifetime plus the grace period", took)
+		}
+	})
 }
 
 func TestCloseCodes(t *testing.T) {

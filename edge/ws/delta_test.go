@@ -14,20 +14,20 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// seating is a payload that changes little from one n to the next. Its letters share bytes of UTF-8.
+// seating returns a payload that changes little with n. The changing letters share UTF-8 lead bytes.
 func seating(n int) string {
 	return fmt.Sprintf(`{"n":%d,"tables":%q,"note":"стол %c","host":"Bé"}`, n, strings.Repeat("Anna, Bо́ris & Zoë <7>; ", 40), 'а'+rune(n%30))
 }
 
-// The JavaScript SDK takes differences, loses its connection, recovers, and has every payload as it was published.
-func TestSDKTakesDifferences(t *testing.T) {
+// The JavaScript SDK reconstructs every payload from deltas, including after a reconnect.
+func TestSDKAppliesDeltas(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))
 	s := startSDK(t)
 	s.connect(n, all(t))
 	n.publish(channel, seating(0))
 	s.subscribe(channel, "delta", "fossil")
-	plain := dialConnected(t, n, all(t)) // is sent no differences
+	plain := dialConnected(t, n, all(t)) // does not ask for deltas
 	plain.subscribe(channel)
 	next := 1
 	take := func(count int) {
@@ -61,8 +61,8 @@ func TestSDKTakesDifferences(t *testing.T) {
 	take(10)
 }
 
-// So does the Go SDK, in both encodings.
-func TestGoSDKTakesDifferences(t *testing.T) {
+// The Go SDK reconstructs every payload from deltas, in both encodings.
+func TestGoSDKAppliesDeltas(t *testing.T) {
 	t.Parallel()
 	for name, protobuf := range map[string]bool{"JSON": false, "protobuf": true} {
 		t.Run(name, func(t *testing.T) {
@@ -85,7 +85,7 @@ func TestGoSDKTakesDifferences(t *testing.T) {
 	}
 }
 
-// FuzzDifference has another implementation of the format put texts together again.
+// FuzzDifference checks that an independent implementation of the format can apply every patch.
 func FuzzDifference(f *testing.F) {
 	f.Add([]byte(seating(1)), []byte(seating(2)))
 	f.Add([]byte(strings.Repeat("a", 100)), []byte(strings.Repeat("a", 4200)+"b"))
@@ -102,7 +102,7 @@ func FuzzDifference(f *testing.F) {
 	})
 }
 
-// BenchmarkDifference has texts that would take long if every place were compared with every other.
+// BenchmarkDifference uses inputs on which a naive algorithm takes quadratic time.
 func BenchmarkDifference(b *testing.B) {
 	for name, text := range map[string]string{"one letter": strings.Repeat("a", 256<<10), "blocks": strings.Repeat("00000000000000001", 15<<10)} {
 		b.Run(name, func(b *testing.B) {

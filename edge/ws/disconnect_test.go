@@ -13,9 +13,9 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-func TestAUserIsDisconnected(t *testing.T) {
+func TestDisconnectUser(t *testing.T) {
 	t.Parallel()
-	_, nodes := startStreet(t, []string{"a", "b"})
+	_, nodes := startCluster(t, []string{"a", "b"})
 	here, there := dialConnected(t, nodes[0], grant(t, "eve", 0, nil, nil)), dialConnected(t, nodes[1], grant(t, "eve", 0, nil, nil))
 	other := dialConnected(t, nodes[1], grant(t, "amelie", 0, nil, nil))
 	if ended, err := nodes[0].server.Disconnect(t.Context(), "eve", false); ended != 2 || err != nil {
@@ -31,11 +31,10 @@ func TestAUserIsDisconnected(t *testing.T) {
 	}
 }
 
-// After a user's tokens were revoked at one node, no node takes those that were issued before, of connections and of
-// subscriptions, and the clients that may return get others.
+// After a revocation on one node, all nodes reject the user's earlier connection and subscription tokens.
 func TestRevokedTokens(t *testing.T) {
 	t.Parallel()
-	_, nodes := startStreet(t, []string{"a", "b"}, func(c *ws.Config) {
+	_, nodes := startCluster(t, []string{"a", "b"}, func(c *ws.Config) {
 		bucket := must(c.Log.(*journal.Journal).KV(t.Context(), "config"))
 		r := must(access.OpenRevocations(t.Context(), access.RevocationConfig{Bucket: bucket, Nodes: c.Nodes, Logger: zerolog.Nop()}))
 		t.Cleanup(r.Close)
@@ -64,12 +63,12 @@ func TestRevokedTokens(t *testing.T) {
 		dialConnected(t, n, token("amelie", before))
 		c = dialRaw(t, n.addr)
 		c.send(fmt.Sprintf(`{"id":1,"connect":{"token":%q}}`, grant(t, "eve", time.Hour, nil, nil)))
-		c.wantClose(ws.CloseInvalidToken) // nobody knows when it was issued
+		c.wantClose(ws.CloseInvalidToken) // the token has no iat claim
 	}
 }
 
-// Tokens that do not say when they end are good for so long from when they were made.
-func TestTokensWithoutAnEnd(t *testing.T) {
+// A token without an exp claim expires MaxTokenAge after its iat.
+func TestMaxTokenAge(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.MaxTokenAge = time.Hour })
 	for name, c := range map[string]struct {

@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// startProxy starts a proxy that lets no WebSocket through. Streams go to one node, and what clients send to another.
+// startProxy starts a proxy that blocks WebSockets. It sends streams to one node and client messages to another.
 func startProxy(t *testing.T, streams, messages *node) *httptest.Server {
 	t.Helper()
 	to := func(n *node) http.Handler {
@@ -24,8 +24,8 @@ func startProxy(t *testing.T, streams, messages *node) *httptest.Server {
 			FlushInterval: -1,
 		}
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			// It reads a request before it passes it on, as most do. Go's would look for more of it while the answer begins, and
-			// take the end that it finds then for a broken request.
+			// Buffer the request, as most proxies do. Go's proxy would keep reading the body after the response
+			// starts, and treat its end as a broken request.
 			body, err := io.ReadAll(r.Body)
 			if err != nil {
 				return
@@ -45,8 +45,8 @@ func startProxy(t *testing.T, streams, messages *node) *httptest.Server {
 	return p
 }
 
-// Where a proxy refuses WebSockets, the SDK goes on to the next transport of its list, and everything works, also where the
-// proxy sends its messages to another node than the one that has its stream.
+// If a proxy blocks WebSockets, the SDK falls back to its next transport. That works even if its messages reach
+// a different node than its stream.
 func TestSDKWithoutWebSocket(t *testing.T) {
 	t.Parallel()
 	for name, how := range map[string]struct {
@@ -59,7 +59,7 @@ func TestSDKWithoutWebSocket(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			_, nodes := startStreet(t, []string{"n1", "n2"})
+			_, nodes := startCluster(t, []string{"n1", "n2"})
 			proxy := startProxy(t, nodes[0], nodes[1])
 			var s *sdk
 			if how.browser {
@@ -98,10 +98,10 @@ func TestSDKWithoutWebSocket(t *testing.T) {
 	}
 }
 
-// What is wrong with a message is told by the status, by which the SDK decides whether to connect anew.
+// The SDK uses the status of a rejected message to decide whether to reconnect.
 func TestEmulationRefusals(t *testing.T) {
 	t.Parallel()
-	s, nodes := startStreet(t, []string{"n1", "n2", "n3"}, func(c *ws.Config) { c.MaxMessageBytes = 1 << 10 })
+	s, nodes := startCluster(t, []string{"n1", "n2", "n3"}, func(c *ws.Config) { c.MaxMessageBytes = 1 << 10 })
 	s.mu.Lock()
 	s.away = "n3"
 	s.mu.Unlock()

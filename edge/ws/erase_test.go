@@ -25,7 +25,7 @@ func (n *node) erase(those ...int) {
 	}
 }
 
-// Who recovers over what was erased gets the rest, also while others still follow the channel.
+// A client that recovers across erased events gets the remaining ones, even while others follow the channel.
 func TestRecoveryOverErasedEvents(t *testing.T) {
 	t.Parallel()
 	for name, erased := range map[string][]int{

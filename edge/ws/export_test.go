@@ -1,6 +1,6 @@
 package ws
 
-// Difference is difference.
+// Difference exposes difference to the tests.
 func Difference(before, after []byte) []byte { return difference(before, after) }
 
 // ParseJWKS returns how many keys a document has.

@@ -12,8 +12,8 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// FuzzCommands gives bytes of a client to the command decoder through a real connection: whatever
-// they are, the server answers, or closes with a code of its own, and still serves others.
+// FuzzCommands sends arbitrary bytes over a real connection. The server must reply or close with a protocol
+// code.
 func FuzzCommands(f *testing.F) {
 	n := startNode(f, openJournal(f), func(c *ws.Config) { c.TokenKeys, c.Insecure = nil, true })
 	for _, seed := range []string{
@@ -54,7 +54,7 @@ func FuzzCommands(f *testing.F) {
 	})
 }
 
-// FuzzProtobufCommands does the same with protobuf.
+// FuzzProtobufCommands is like FuzzCommands, for protobuf.
 func FuzzProtobufCommands(f *testing.F) {
 	n := startNode(f, openJournal(f), func(c *ws.Config) { c.TokenKeys, c.Insecure = nil, true })
 	for _, c := range []*protocol.Command{
@@ -104,7 +104,7 @@ func FuzzProtobufCommands(f *testing.F) {
 	})
 }
 
-// protobufFrame is a command with its length before it.
+// protobufFrame encodes a length-prefixed command.
 func protobufFrame(tb testing.TB, c *protocol.Command) []byte {
 	tb.Helper()
 	b, err := c.MarshalCF()

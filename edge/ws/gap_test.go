@@ -12,8 +12,8 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// An entry that was lost is seen although none comes after it.
-func TestLostEntryWithoutAnother(t *testing.T) {
+// The sweep finds a lost entry even if no later entry reveals the gap.
+func TestSweepFindsLostFinalEntry(t *testing.T) {
 	t.Parallel()
 	n, l := startBad(t, func(c *ws.Config) { c.CheckInterval = 20 * time.Millisecond })
 	c := dialConnected(t, n, all(t))
@@ -22,7 +22,7 @@ func TestLostEntryWithoutAnother(t *testing.T) {
 	publishN(n, channel, 1, 3)
 	wantNumbers(t, c, 1, 3)
 
-	// The log may fail now and then, and the live feed may be whole all the time.
+	// The sweep retries after log errors, and adds no duplicates once the live feed works again.
 	l.set(func(l *badLog) {
 		failures := 2
 		l.history = func(context.Context, uint64) ([]journal.Entry, bool, error) {
@@ -38,7 +38,7 @@ func TestLostEntryWithoutAnother(t *testing.T) {
 }
 
 // Live entries that were lost are read from the log before the next is delivered.
-func TestGapIsMended(t *testing.T) {
+func TestGapIsRepaired(t *testing.T) {
 	t.Parallel()
 	n, l := startBad(t)
 	c := dialConnected(t, n, all(t))
@@ -46,7 +46,7 @@ func TestGapIsMended(t *testing.T) {
 	count := 0
 	l.set(func(l *badLog) {
 		l.live = func(e journal.Entry, fn func(journal.Entry)) {
-			if count++; count%5 == 0 { // of each five, one arrives, and it twice
+			if count++; count%5 == 0 { // deliver only every fifth entry, and deliver it twice
 				fn(e)
 				fn(e)
 			}
@@ -59,7 +59,7 @@ func TestGapIsMended(t *testing.T) {
 	}
 }
 
-// The log may answer a moment behind; the gap is read again until it is whole.
+// A lagging replica may not have the missing entries yet, so the gap is read again.
 func TestGapIsReadAgain(t *testing.T) {
 	t.Parallel()
 	n, l := startBad(t)
@@ -86,7 +86,7 @@ func TestGapIsReadAgain(t *testing.T) {
 	}
 }
 
-// Where a gap cannot be read, subscribers are told to subscribe again, and then recover.
+// If a gap cannot be read, subscribers are asked to resubscribe, and then recover.
 func TestGapThatCannotBeRead(t *testing.T) {
 	t.Parallel()
 	for name, history := range map[string]func(context.Context, uint64) ([]journal.Entry, bool, error){
@@ -125,9 +125,8 @@ func TestGapThatCannotBeRead(t *testing.T) {
 	}
 }
 
-// Once the log no longer has what came right after a position, nothing is called recovered: whether
-// something is missing cannot be known.
-func TestRecoveryOfWhatIsGone(t *testing.T) {
+// If the entries after a position have expired, recovery must fail, because events may be missing.
+func TestRecoveryFailsAfterEventsExpire(t *testing.T) {
 	t.Parallel()
 	n, l := startBad(t)
 	seqs := publishN(n, channel, 1, 5)
@@ -139,8 +138,8 @@ func TestRecoveryOfWhatIsGone(t *testing.T) {
 	}
 }
 
-// What comes while a history is read is kept, and joined to it.
-func TestHistoryIsJoinedToWhatComesMeanwhile(t *testing.T) {
+// Live entries that arrive during a history read are buffered and merged with the history.
+func TestHistoryIsMergedWithLiveEntries(t *testing.T) {
 	t.Parallel()
 	n, l := startBad(t)
 	publishN(n, channel, 1, 3)
@@ -162,7 +161,7 @@ func TestHistoryIsJoinedToWhatComesMeanwhile(t *testing.T) {
 	c.send(fmt.Sprintf(`{"id":2,"subscribe":{"channel":%q,"recover":true,"epoch":%q}}`, channel, n.journal.Epoch()))
 	<-asked
 	publishN(n, channel, 4, 6)
-	wantNumbers(t, watcher, 4, 6) // so they have come through the feed
+	wantNumbers(t, watcher, 4, 6) // proves that the feed has processed them
 	close(goOn)
 	r := c.mustNext()
 	if got := numbers(t, r.Subscribe.GetPublications()); fmt.Sprint(got) != "[1 2 3 4 5 6]" {
@@ -172,9 +171,9 @@ func TestHistoryIsJoinedToWhatComesMeanwhile(t *testing.T) {
 	wantNumbers(t, c, 7, 7)
 }
 
-// A history that lags behind what the feed has shown is not taken for whole.
+// A history read that lags behind the feed is not treated as complete.
 //
-//nolint:tparallel // its parts come one after the other
+//nolint:tparallel // the subtests depend on each other
 func TestHistoryThatLags(t *testing.T) {
 	t.Parallel()
 	n, l := startBad(t)
@@ -207,7 +206,7 @@ func TestHistoryThatLags(t *testing.T) {
 		}
 	})
 	t.Run("unseen until the next event", func(t *testing.T) {
-		// Nobody was there when 4 came, so only what follows it can show that it is missing.
+		// Event 4 arrives without subscribers, so only a later event can reveal that it is missing.
 		watcher.ok(fmt.Sprintf(`"unsubscribe":{"channel":%q}`, channel))
 		from := publishN(n, channel, 4, 5)[0]
 		res := dialConnected(t, n, all(t))
@@ -222,8 +221,8 @@ func TestHistoryThatLags(t *testing.T) {
 	})
 }
 
-// What may be held back is bounded, for a feed that reads a gap and for a client that joins one.
-func TestTooMuchHeldBack(t *testing.T) {
+// Buffering is bounded, both for a feed that repairs a gap and for a client that is joining.
+func TestBufferLimits(t *testing.T) {
 	t.Parallel()
 	t.Run("while a gap is read", func(t *testing.T) {
 		t.Parallel()
@@ -245,7 +244,7 @@ func TestTooMuchHeldBack(t *testing.T) {
 			}
 			l.history = func(context.Context, uint64) ([]journal.Entry, bool, error) {
 				<-goOn
-				return nil, true, nil // once more, and the feed sees how much it holds
+				return nil, true, nil // forces a retry, which detects the overflow
 			}
 		})
 		for range events {
@@ -289,8 +288,8 @@ func TestTooMuchHeldBack(t *testing.T) {
 	})
 }
 
-// Who waits for a feed that another client opens does not wait longer than a command may take.
-func TestWaitingForAnotherToOpen(t *testing.T) {
+// A client that waits for another client to open a feed gives up after CommandTimeout.
+func TestTimeoutWhileFeedOpens(t *testing.T) {
 	t.Parallel()
 	n, l := startBad(t, func(c *ws.Config) { c.CommandTimeout = 300 * time.Millisecond })
 	entered, goOn := make(chan struct{}), make(chan struct{})
@@ -311,13 +310,13 @@ func TestWaitingForAnotherToOpen(t *testing.T) {
 	}
 	close(goOn)
 	opener.mustNext()
-	c.subscribe("another")
+	c.ok(`"unsubscribe":{"channel":"another"}`) // the connection is still usable
 }
 
-// When the log does not answer, subscribing fails for now, and works afterwards.
+// While the log fails, commands return temporary errors. They succeed once it recovers.
 func TestLogFailures(t *testing.T) {
 	t.Parallel()
-	n, l := startBad(t, func(c *ws.Config) { c.CommandTimeout = 5 * time.Second })
+	n, l := startBad(t)
 	seq := n.publish(channel, `{"n":1}`)
 	n.publish(channel, `{"n":2}`)
 	c := dialConnected(t, n, all(t))
@@ -350,7 +349,7 @@ func TestLogFailures(t *testing.T) {
 	}
 }
 
-// An entry that is not JSON would break every client's parser; the next one is unharmed.
+// An entry that is not JSON is skipped, because it would break every client's parser.
 func TestEntryThatIsNotJSON(t *testing.T) {
 	t.Parallel()
 	n, l := startBad(t)

@@ -13,9 +13,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// goSDK is the real Go SDK; what happens to it is told through events, by name.
+// goSDK wraps the real Go SDK and reports its callbacks as named events.
 type goSDK struct {
 	t *testing.T
 	*centrifuge.Client
@@ -25,10 +26,10 @@ type goSDK struct {
 
 type goEvent struct {
 	name string
-	of   any // what the SDK tells of it
+	of   any // the callback's argument
 }
 
-// goKinds are the ways in which the Go SDK can speak.
+// goKinds are the Go SDK's encodings.
 var goKinds = map[string]struct{ protobuf, compressed bool }{
 	"JSON": {}, "JSON compressed": {compressed: true}, "protobuf": {protobuf: true}, "protobuf compressed": {true, true},
 }
@@ -36,7 +37,7 @@ var goKinds = map[string]struct{ protobuf, compressed bool }{
 func startGoSDK(t *testing.T, n *node, protobuf bool, change ...func(*centrifuge.Config)) *goSDK {
 	t.Helper()
 	cfg := centrifuge.Config{
-		Token: all(t), ReadTimeout: 20 * time.Second, HandshakeTimeout: 20 * time.Second, WriteTimeout: 20 * time.Second,
+		Token: all(t), ReadTimeout: testkit.Timeout, HandshakeTimeout: testkit.Timeout, WriteTimeout: testkit.Timeout,
 		MinReconnectDelay: 20 * time.Millisecond, MaxReconnectDelay: 200 * time.Millisecond,
 	}
 	for _, c := range change {
@@ -60,10 +61,10 @@ func startGoSDK(t *testing.T, n *node, protobuf bool, change ...func(*centrifuge
 	return s
 }
 
-// want returns the next event of that name; the others that may come before it are named, too.
+// want returns the next event with the given name. Only the events in passing may precede it.
 func (s *goSDK) want(name string, passing ...string) any {
 	s.t.Helper()
-	deadline := time.After(2 * time.Minute)
+	deadline := time.After(testkit.Timeout)
 	for {
 		select {
 		case e := <-s.events:
@@ -72,7 +73,7 @@ func (s *goSDK) want(name string, passing ...string) any {
 				return e.of
 			}
 			if e, ok := e.of.(centrifuge.SubscribingEvent); ok && e.Code == 0 {
-				continue // that Subscribe was called; the SDK may tell it late
+				continue // the SDK may report the initial Subscribe call late
 			}
 			if !strings.Contains(strings.Join(passing, " ")+" connecting error", e.name) {
 				s.t.Fatalf("%s %v, want %s", e.name, e.of, name)
@@ -83,7 +84,7 @@ func (s *goSDK) want(name string, passing ...string) any {
 	}
 }
 
-// subscribe returns the subscription once it is there.
+// subscribe subscribes and waits for the server's confirmation.
 func (s *goSDK) subscribe(channel string, change ...func(*centrifuge.SubscriptionConfig)) *centrifuge.Subscription {
 	s.t.Helper()
 	cfg := centrifuge.SubscriptionConfig{MinResubscribeDelay: 20 * time.Millisecond, MaxResubscribeDelay: 200 * time.Millisecond}
@@ -112,7 +113,7 @@ func (s *goSDK) wantPublication(passing ...string) centrifuge.Publication {
 	return s.want("publication", passing...).(centrifuge.Publication)
 }
 
-// The Go SDK publishes, receives, reads history and recovers after a restart of the node, however it speaks.
+// In every encoding, the Go SDK publishes, receives, reads history, and recovers after a node restart.
 func TestGoSDK(t *testing.T) {
 	t.Parallel()
 	compress := func(c *ws.Config) { c.Deflate = true }
@@ -122,7 +123,7 @@ func TestGoSDK(t *testing.T) {
 			n := startNode(t, openJournal(t), compress)
 			s := startGoSDK(t, n, kind.protobuf, func(c *centrifuge.Config) { c.EnableCompression = kind.compressed })
 			sub := s.subscribe(channel)
-			filler := strings.Repeat("ceremony ", 1000) // of which compression makes little
+			filler := strings.Repeat("ceremony ", 1000) // compresses well
 			if _, err := sub.Publish(t.Context(), []byte(fmt.Sprintf(`{"type":"a.b","payload":{"n":1,"x":%q}}`, filler))); err != nil {
 				t.Fatal(err)
 			}
@@ -161,13 +162,13 @@ func TestGoSDK(t *testing.T) {
 	}
 }
 
-// What the SDK is refused it is told with the code, in protobuf, too.
+// The SDK receives error codes in protobuf too.
 func TestGoSDKRefusals(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))
 	s := startGoSDK(t, n, true, func(c *centrifuge.Config) { c.Token = grant(t, "u", 0, []string{"a"}, nil) })
 	s.want("connected")
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	for want, do := range map[uint32]func() error{
 		ws.ErrPermissionDenied: func() error { _, err := s.Publish(ctx, "a", []byte(`{"type":"a.b","payload":{}}`)); return err },
@@ -178,20 +179,22 @@ func TestGoSDKRefusals(t *testing.T) {
 			t.Errorf("%v, want code %d", err, want)
 		}
 	}
-	_ = n.server.Shutdown(ctx) // what the SDK tells counts
+	_ = n.server.Shutdown(ctx) // only the SDK's event is checked
 	if e := s.want("connecting").(centrifuge.ConnectingEvent); e.Code != uint32(ws.CloseShutdown) {
 		t.Errorf("after shutdown: %+v", e)
 	}
 }
 
-// The SDK gets tokens for a subscription when they are needed: at first, before one expires, and after one has.
+// The SDK requests a subscription token after one is rejected as expired, and again whenever one is about to
+// expire.
 func TestGoSDKSubscriptionTokens(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, openJournal(t), func(c *ws.Config) { c.ExpiryGrace = 5 * time.Second })
+	n := startNode(t, openJournal(t), frozenClock)
 	closed := make(chan struct{})
-	t.Cleanup(func() { close(closed) }) // the SDK minds (race) being closed while it sends a token, so it gets none before
+	t.Cleanup(func() { close(closed) }) // the SDK has a data race if it is closed while sending a token
 	s := startGoSDK(t, n, true, func(c *centrifuge.Config) { c.Token = grant(t, "u", 0, nil, nil) })
-	const tokens = 3
+	const tokens = 2
+	short := subToken(t, "u", channel, 2*time.Second)
 	asked, calls := make(chan string, 10), 0
 	s.subscribe(channel, func(c *centrifuge.SubscriptionConfig) {
 		c.Token = subToken(t, "u", channel, -time.Hour) // which the server refuses, so that the SDK asks
@@ -200,7 +203,7 @@ func TestGoSDKSubscriptionTokens(t *testing.T) {
 			if calls++; calls > tokens {
 				<-closed
 			}
-			return subToken(t, "u", e.Channel, 2*time.Second), nil
+			return short, nil
 		}
 	})
 	for range tokens + 1 {

@@ -19,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 const (
@@ -53,8 +54,7 @@ func newEvent(channel, kind, payload string) *event.Event {
 	}
 }
 
-// door is an address that stays while the node behind it goes and another comes, so that no other
-// test gets its port meanwhile.
+// door is a listener that outlives the node behind it, so that no other test can take the port during a restart.
 type door struct {
 	http   *http.Server
 	addr   string
@@ -82,7 +82,7 @@ func newDoor(tb testing.TB) *door {
 		s.Mount(inner)
 		inner.ServeHTTP(w, r)
 	})
-	d.http = &http.Server{Handler: mux, ReadHeaderTimeout: time.Minute, ReadTimeout: time.Second, WriteTimeout: time.Second, ConnState: func(c net.Conn, state http.ConnState) {
+	d.http = &http.Server{Handler: mux, ReadHeaderTimeout: testkit.Timeout, ConnState: func(c net.Conn, state http.ConnState) {
 		if state == http.StateNew {
 			d.mu.Lock()
 			defer d.mu.Unlock()
@@ -106,7 +106,7 @@ func (d *door) cut() {
 	d.conns = nil
 }
 
-// node is an edge behind a door, over a log that may outlive it.
+// node is a ws.Server behind a door. Its log may outlive it.
 type node struct {
 	tb      testing.TB
 	journal *journal.Journal
@@ -115,10 +115,11 @@ type node struct {
 	door    *door
 	addr    string
 	url     string
-	stop    func() // as SIGTERM would
+	stop    func()        // as SIGTERM would
+	pipes   *pipeListener // replaces the door of an in-memory node
 }
 
-// startNode serves over j behind a door of its own.
+// startNode starts a server for j behind a new door.
 func startNode(tb testing.TB, j *journal.Journal, change ...func(*ws.Config)) *node {
 	tb.Helper()
 	return startBehind(tb, newDoor(tb), j, change...)
@@ -133,7 +134,8 @@ func startBehind(tb testing.TB, d *door, j *journal.Journal, change ...func(*ws.
 	}
 	cfg := ws.Config{
 		Log: j, Publisher: in, TokenKeys: []event.Secret{event.SecretOf(key)},
-		PingInterval: time.Hour, PongTimeout: time.Minute, // tests that want pings say so
+		PingInterval: time.Hour, PongTimeout: time.Minute, // tests that need pings override these
+		ConnectTimeout: testkit.Timeout, CommandTimeout: testkit.Timeout, CloseTimeout: testkit.Timeout, ExpiryGrace: testkit.Timeout,
 		Registerer: reg, Logger: zerolog.New(zerolog.NewTestWriter(tb)).Level(zerolog.WarnLevel),
 	}
 	for _, c := range change {
@@ -146,7 +148,7 @@ func startBehind(tb testing.TB, d *door, j *journal.Journal, change ...func(*ws.
 	n := &node{tb: tb, journal: j, metrics: reg, server: s, door: d, addr: d.addr, url: "ws://" + d.addr + ws.Path}
 	n.stop = sync.OnceFunc(func() {
 		d.behind.CompareAndSwap(s, nil)
-		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
+		ctx, cancel := context.WithTimeout(context.Background(), testkit.Timeout)
 		defer cancel()
 		if err := s.Shutdown(ctx); err != nil {
 			tb.Errorf("shutdown: %v", err)
@@ -157,7 +159,13 @@ func startBehind(tb testing.TB, d *door, j *journal.Journal, change ...func(*ws.
 	return n
 }
 
-// publish appends an event with that payload and returns its sequence.
+// frozenClock stops the server's clock, so that a short-lived token is valid however late it arrives.
+func frozenClock(c *ws.Config) {
+	now := time.Now()
+	c.Now = func() time.Time { return now }
+}
+
+// publish appends an event with the given payload and returns its sequence.
 func (n *node) publish(channel, payload string) uint64 {
 	n.tb.Helper()
 	a, err := n.journal.Append(context.Background(), newEvent(channel, "timeline.updated", payload))
@@ -167,7 +175,7 @@ func (n *node) publish(channel, payload string) uint64 {
 	return a.Seq
 }
 
-// grant makes a token; lifetime 0 is without expiry.
+// grant creates a token. A lifetime of 0 means that it does not expire.
 func grant(tb testing.TB, user string, lifetime time.Duration, channels, publish []string) string {
 	tb.Helper()
 	c := jwt.MapClaims{"sub": user, "channels": channels, "publish": publish, "info": map[string]string{"name": user}}

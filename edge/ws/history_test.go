@@ -11,12 +11,12 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// A channel is paged in both directions, among others that have more, and each page ends where the next one begins.
+// Paging through a channel works in both directions, even among busier channels.
 func TestHistoryPages(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))
 	const events, page = 300, 70
-	for i := range events { // rare at first, and dense in the end
+	for i := range events { // sparse at first, dense at the end
 		for range max(0, 40-i) {
 			n.publish("noise:"+fmt.Sprint(i%3), `{}`)
 		}
@@ -60,36 +60,36 @@ func TestHistoryPages(t *testing.T) {
 	}
 }
 
-// weighed notes how much of the log was read at once.
-type weighed struct {
+// meteredLog records the size of the largest read.
+type meteredLog struct {
 	ws.Log
 	most atomic.Int64
 }
 
-func (l *weighed) note(entries []journal.Entry) {
+func (l *meteredLog) note(entries []journal.Entry) {
 	size := int64(0)
 	for _, e := range entries {
 		size += int64(len(e.Data))
 	}
-	l.most.Store(max(l.most.Load(), size)) // of one connection's commands, one after the other
+	l.most.Store(max(l.most.Load(), size)) // no race: one connection's commands run one at a time
 }
 
-func (l *weighed) History(ctx context.Context, channel string, after uint64, limit int) ([]journal.Entry, error) {
+func (l *meteredLog) History(ctx context.Context, channel string, after uint64, limit int) ([]journal.Entry, error) {
 	entries, err := l.Log.History(ctx, channel, after, limit)
 	l.note(entries)
 	return entries, err
 }
 
-func (l *weighed) HistoryLast(ctx context.Context, channel string, limit int) ([]journal.Entry, error) {
+func (l *meteredLog) HistoryLast(ctx context.Context, channel string, limit int) ([]journal.Entry, error) {
 	entries, err := l.Log.HistoryLast(ctx, channel, limit)
 	l.note(entries)
 	return entries, err
 }
 
-// However many are asked for, little more is read than fits into one answer.
-func TestHistoryReadsWhatItTells(t *testing.T) {
+// Whatever the requested limit, the server reads little more than fits in one reply.
+func TestHistoryReadSizeIsBounded(t *testing.T) {
 	t.Parallel()
-	log := &weighed{}
+	log := &meteredLog{}
 	const events, most = 300, 64 << 10
 	n := startNode(t, openJournal(t), func(c *ws.Config) {
 		log.Log, c.Log, c.MaxRecoverBytes = c.Log, log, most

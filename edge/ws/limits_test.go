@@ -10,12 +10,14 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestMessageTooLarge(t *testing.T) {
@@ -33,70 +35,76 @@ func TestMessageTooLarge(t *testing.T) {
 
 func TestConnectTimeout(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, openJournal(t), func(c *ws.Config) { c.ConnectTimeout = time.Second })
-	dialRaw(t, n.addr).wantClose(ws.CloseConnectTimeout)
-	waitMetric(t, n, 1, "wedsync_ws_connections_closed_total", "code", "4000")
+	synctest.Test(t, func(t *testing.T) {
+		n := startInMemory(t)
+		n.dial(t).wantClose(ws.CloseConnectTimeout)
+		waitMetric(t, n, 1, "wedsync_ws_connections_closed_total", "code", "4000")
+	})
 }
 
-// fastPings leaves a busy machine most of the interval to send a pong.
+// fastPings shortens the heartbeat. Use it only with synctest's fake clock.
 func fastPings(c *ws.Config) { c.PingInterval, c.PongTimeout = time.Second, 800*time.Millisecond }
 
 func TestNoPong(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, openJournal(t), fastPings)
-	c := dialConnected(t, n, all(t))
-	if r := c.mustNext(); r.Id != 0 || r.Push != nil || r.Error != nil {
-		t.Fatalf("got %v, want a ping", r)
-	}
-	c.wantClose(ws.CloseNoPong)
+	synctest.Test(t, func(t *testing.T) {
+		n := startInMemory(t, fastPings)
+		c := dialConnected(t, n, all(t))
+		if r := c.mustNext(); r.Id != 0 || r.Push != nil || r.Error != nil {
+			t.Fatalf("got %v, want a ping", r)
+		}
+		c.wantClose(ws.CloseNoPong)
+	})
 }
 
 func TestPong(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, openJournal(t), fastPings)
-	c := dialConnected(t, n, all(t))
-	for range 3 { // a second without a pong would end it
-		c.mustNext()
-		c.send(`{}`)
-	}
-	if _, err := c.conn.Write(frame(9, "are you there")); err != nil { // the WebSocket's own ping
-		t.Fatal(err)
-	}
-	if r := c.mustNext(); string(r.Push.GetMessage().GetData()) != "are you there" {
-		t.Errorf("got %v, want a pong", r)
-	}
-	if _, err := c.conn.Write(frame(10, "unasked")); err != nil {
-		t.Fatal(err)
-	}
-	c.ok(`"history":{"channel":"a"}`)
+	synctest.Test(t, func(t *testing.T) {
+		n := startInMemory(t, fastPings)
+		c := dialConnected(t, n, all(t))
+		for range 3 { // a missing pong would close the connection
+			c.mustNext()
+			c.send(`{}`)
+		}
+		if _, err := c.conn.Write(frame(9, "are you there")); err != nil { // the WebSocket's own ping
+			t.Fatal(err)
+		}
+		if r := c.mustNext(); string(r.Push.GetMessage().GetData()) != "are you there" {
+			t.Errorf("got %v, want a pong", r)
+		}
+		if _, err := c.conn.Write(frame(10, "unasked")); err != nil {
+			t.Fatal(err)
+		}
+		c.ok(`"history":{"channel":"a"}`)
+	})
 }
 
-// A pong is not missed while the command before it waits for the log.
+// A pong that is queued behind a slow command does not count as missing.
 func TestPongBehindACommand(t *testing.T) {
 	t.Parallel()
-	goOn := make(chan struct{})
-	n := startNode(t, openJournal(t), fastPings, func(c *ws.Config) {
-		c.Publisher = publisherFunc(func(context.Context, ingest.Draft) (ingest.Receipt, error) {
-			<-goOn
-			return ingest.Receipt{}, nil
+	synctest.Test(t, func(t *testing.T) {
+		goOn := make(chan struct{})
+		n := startInMemory(t, fastPings, func(c *ws.Config) {
+			c.Publisher = publisherFunc(func(context.Context, ingest.Draft) (ingest.Receipt, error) {
+				<-goOn
+				return ingest.Receipt{}, nil
+			})
 		})
+		c := dialConnected(t, n, all(t))
+		c.send(fmt.Sprintf(`{"id":7,"publish":{"channel":%q,"data":{"type":"a.b","payload":{}}}}`, channel))
+		c.mustNext()                                        // the ping
+		go func() { _, _ = c.conn.Write(frame(1, `{}`)) }() // blocks until the server reads again
+		<-time.After(5 * time.Second)                       // well past PongTimeout
+		close(goOn)
+		if r := c.mustNext(); r.Id != 7 || r.Error != nil {
+			t.Fatalf("got %v, want the answer to the publish command", r)
+		}
+		c.mustNext() // the next ping
+		c.wantClose(ws.CloseNoPong)
 	})
-	c := dialConnected(t, n, all(t))
-	c.send(fmt.Sprintf(`{"id":7,"publish":{"channel":%q,"data":{"type":"a.b","payload":{}}}}`, channel))
-	c.mustNext() // the ping
-	c.send(`{}`)
-	watcher := dialConnected(t, n, all(t))
-	watcher.mustNext()
-	watcher.wantClose(ws.CloseNoPong) // by now the other one's time is over, too
-	close(goOn)
-	if r := c.mustNext(); r.Id != 7 || r.Error != nil {
-		t.Fatalf("got %v, want the answer to the publish command", r)
-	}
-	c.mustNext() // the next ping
-	c.wantClose(ws.CloseNoPong)
 }
 
-// A client that does not read is closed once its queue is full; others are not held up.
+// A client that does not read is closed when its queue is full. Other clients are not delayed.
 func TestSlowClient(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t), func(c *ws.Config) {
@@ -115,7 +123,7 @@ func TestSlowClient(t *testing.T) {
 			t.Fatalf("the other client got %v, want publication %d", r, published)
 		}
 	}
-	// What had been written arrives, in order; the connection ended in the midst of something.
+	// The data that was already written arrives in order, and then the connection ends.
 	for i := 1; ; i++ {
 		r, err := slow.next()
 		if err != nil {
@@ -128,10 +136,10 @@ func TestSlowClient(t *testing.T) {
 }
 
 // A slow client that reads again in time learns why it was closed.
-func TestSlowClientIsToldWhy(t *testing.T) {
+func TestSlowClientGetsCloseCode(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t), func(c *ws.Config) {
-		c.QueueBytes, c.CloseTimeout = 64<<10, 20*time.Second
+		c.QueueBytes = 64 << 10
 	})
 	slow := dialConnected(t, n, all(t))
 	slow.subscribe(channel)
@@ -171,7 +179,7 @@ func TestTooManyClients(t *testing.T) {
 	dialConnected(t, n, all(t))
 }
 
-// handshake asks for a WebSocket with these headers and returns the answer and its problem.
+// handshake sends a WebSocket handshake and returns the response and its problem, if any.
 func handshake(t *testing.T, n *node, change func(*http.Request)) (*http.Response, problem.Problem) {
 	t.Helper()
 	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+n.addr+ws.Path, nil)
@@ -276,7 +284,7 @@ func TestOrigins(t *testing.T) {
 	}
 }
 
-// A server behind a ResponseWriter that cannot be taken over says so.
+// A ResponseWriter that cannot be hijacked causes an internal error response.
 func TestNoHijack(t *testing.T) {
 	t.Parallel()
 	j := openJournal(t)
@@ -285,7 +293,7 @@ func TestNoHijack(t *testing.T) {
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			n.server.ServeHTTP(struct{ http.ResponseWriter }{w}, r)
 		}),
-		ReadHeaderTimeout: time.Second,
+		ReadHeaderTimeout: testkit.Timeout,
 	}
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -305,15 +313,13 @@ func TestShutdown(t *testing.T) {
 	c := dialConnected(t, n, all(t))
 	c.subscribe(channel)
 	early := dialRaw(t, n.addr) // not connected yet
-	// What was published before is written before the close frame.
+	// Earlier publications are written before the close frame.
 	publishN(n, channel, 1, 1)
 	wantNumbers(t, c, 1, 1)
 	done := make(chan error, 1)
 	go func() { done <- n.server.Shutdown(context.Background()) }()
 	c.wantClose(ws.CloseShutdown)
 	early.wantClose(ws.CloseShutdown)
-	_, _ = c.conn.Write(frame(8, "\x0b\xb9"))
-	_ = early.conn.Close()
 	if err := <-done; err != nil {
 		t.Errorf("shutdown: %v", err)
 	}
@@ -328,7 +334,7 @@ func TestShutdown(t *testing.T) {
 	}
 }
 
-// Who does not close its side is cut off when the time is over.
+// Shutdown drops clients that have not closed their side when its context expires.
 func TestShutdownDeadline(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.CloseTimeout = time.Hour })
@@ -340,7 +346,7 @@ func TestShutdownDeadline(t *testing.T) {
 	}
 }
 
-// The peer's own close is answered, and counted as the peer's.
+// A client's close frame is answered, and counted with the label "peer".
 func TestPeerCloses(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))

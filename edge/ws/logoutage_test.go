@@ -13,28 +13,29 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/ws"
 	"github.com/wedsync/wedsync/loadtest/natstest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
-// far is an edge whose log is elsewhere, behind a relay, and another node at the same log, whose events it shows.
-type far struct {
+// remoteLogNode is a node that reaches its log through a relay. A second connection to the log publishes events.
+type remoteLogNode struct {
 	*node
 	other *journal.Journal
 	relay *natstest.Relay
 }
 
-func startFar(t *testing.T, checkInterval, patience time.Duration) *far {
+func startRemoteLogNode(t *testing.T, checkInterval, patience time.Duration) *remoteLogNode {
 	t.Helper()
 	log := natstest.Serve(t)
 	relay := natstest.Between(t, log.Addr())
-	open := func(url string) *journal.Journal {
+	open := func(url string, patience time.Duration) *journal.Journal {
 		return openJournal(t, func(cfg *journal.Config) { cfg.Dir, cfg.URL, cfg.Patience = "", url, patience })
 	}
-	return &far{startNode(t, open(relay.URL()), func(c *ws.Config) { c.CheckInterval = checkInterval }), open(log.URL()), relay}
+	return &remoteLogNode{startNode(t, open(relay.URL(), patience), func(c *ws.Config) { c.CheckInterval = checkInterval }), open(log.URL(), 0), relay}
 }
 
-// publish has the other node append numbered events.
-func (f *far) publish(t *testing.T, channel string, from, to int) {
+// publish appends numbered events through the second connection.
+func (f *remoteLogNode) publish(t *testing.T, channel string, from, to int) {
 	t.Helper()
 	for i := from; i <= to; i++ {
 		if _, err := f.other.Append(t.Context(), newEvent(channel, "timeline.updated", fmt.Sprintf(`{"n":%d}`, i))); err != nil {
@@ -43,16 +44,12 @@ func (f *far) publish(t *testing.T, channel string, from, to int) {
 	}
 }
 
-// listen returns the numbers of a channel's events as a client gets them.
-func (f *far) listen(t *testing.T, channel string) <-chan int {
+// listen subscribes a client and returns the numbers of the events that it receives.
+func (f *remoteLogNode) listen(t *testing.T, channel string) <-chan int {
 	t.Helper()
-	c, err := wsclient.Dial(t.Context(), f.url, all(t))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = c.Close() })
+	c := dialClient(t, f.node, all(t))
 	heard := make(chan int, 1000)
-	err = c.Subscribe(t.Context(), wsclient.Subscribe{
+	err := c.Subscribe(t.Context(), wsclient.Subscribe{
 		Channel:     channel,
 		Publication: func(p wsclient.Publication) { heard <- number(t, p.Data) },
 		Lost:        func(err error) { t.Logf("%s: %v", channel, err) },
@@ -71,17 +68,17 @@ func hear(t *testing.T, heard <-chan int, from, to int) {
 			if got != i {
 				t.Fatalf("heard %d, want %d", got, i)
 			}
-		case <-time.After(2 * time.Minute):
+		case <-time.After(testkit.Timeout):
 			t.Fatalf("%d is not heard", i)
 		}
 	}
 }
 
-// What is stored and never republished, as by a leader that dies in between, is shown all the same, once and in
-// order, though nothing comes after it.
-func TestNotRepublished(t *testing.T) {
+// An entry can be stored but never republished, if the leader dies in between. Clients must still get it once
+// and in order, even if no later entry arrives.
+func TestEntryStoredButNotRepublished(t *testing.T) {
 	t.Parallel()
-	f := startFar(t, 50*time.Millisecond, 0)
+	f := startRemoteLogNode(t, 50*time.Millisecond, 0)
 	quiet, busy := f.listen(t, "quiet"), f.listen(t, "busy")
 	f.publish(t, "quiet", 1, 2)
 	f.publish(t, "busy", 1, 2)
@@ -90,7 +87,7 @@ func TestNotRepublished(t *testing.T) {
 	f.relay.Suppress(" live.")
 	f.publish(t, "quiet", 3, 3)
 	hear(t, quiet, 3, 3)
-	f.publish(t, "busy", 3, 600) // more than is read at once
+	f.publish(t, "busy", 3, 600) // more than one page
 	hear(t, busy, 3, 600)
 	f.relay.Suppress("")
 	f.publish(t, "busy", 601, 603)
@@ -105,10 +102,10 @@ func TestNotRepublished(t *testing.T) {
 	}
 }
 
-// When the connection to the log is back, what came meanwhile is read at once.
-func TestConnectionMoves(t *testing.T) {
+// When the log connection is restored, missed entries are read immediately.
+func TestCatchUpAfterLogReconnect(t *testing.T) {
 	t.Parallel()
-	f := startFar(t, time.Hour, 0)
+	f := startRemoteLogNode(t, time.Hour, 0)
 	var heard []<-chan int
 	for i := range 20 {
 		heard = append(heard, f.listen(t, fmt.Sprint("c:", i)))
@@ -132,17 +129,17 @@ func TestConnectionMoves(t *testing.T) {
 	}
 }
 
-// Who subscribes while the log is away gets what came meanwhile, and before.
-func TestSubscribeWhileTheLogIsAway(t *testing.T) {
+// A subscribe during a log outage succeeds afterward, and recovers the earlier events.
+func TestSubscribeDuringLogOutage(t *testing.T) {
 	t.Parallel()
-	f := startFar(t, time.Hour, 0)
+	f := startRemoteLogNode(t, time.Hour, 0)
 	f.publish(t, channel, 1, 2)
 	c := dialConnected(t, f.node, all(t))
 	f.relay.Shut(true)
 	f.publish(t, channel, 3, 4)
 	c.send(fmt.Sprintf(`{"id":2,"subscribe":{"channel":%q,"recover":true,"offset":2,"epoch":%q}}`, channel, f.journal.Epoch()))
 	c.send(fmt.Sprintf(`{"id":3,"history":{"channel":%q,"limit":10}}`, channel))
-	waiting := dialConnected(t, f.node, all(t)) // its answer shows that the others' are on their way
+	waiting := dialConnected(t, f.node, all(t)) // a round trip, to give c's commands time to arrive
 	waiting.ok(`"unsubscribe":{"channel":"a"}`)
 	f.relay.Shut(false)
 	r := c.mustNext()
@@ -156,10 +153,10 @@ func TestSubscribeWhileTheLogIsAway(t *testing.T) {
 	wantNumbers(t, c, 5, 5)
 }
 
-// What cannot be published while the log is away for longer than is waited for may be published again.
-func TestPublishWithoutALog(t *testing.T) {
+// A publish that times out during a log outage gets a temporary error, and a retry stores the event once.
+func TestPublishDuringLogOutage(t *testing.T) {
 	t.Parallel()
-	f := startFar(t, time.Hour, 200*time.Millisecond)
+	f := startRemoteLogNode(t, time.Hour, 200*time.Millisecond)
 	c := dialConnected(t, f.node, all(t))
 	publish := func() *protocol.Reply {
 		return c.do(fmt.Sprintf(`"publish":{"channel":%q,"data":{"type":"a.b","id":"e1","payload":{}}}`, channel))
@@ -169,8 +166,10 @@ func TestPublishWithoutALog(t *testing.T) {
 		t.Errorf("got %v, want the temporary error %d %s", r, http.StatusServiceUnavailable, problem.LogUnavailable)
 	}
 	f.relay.Shut(false)
-	for publish().Error != nil { // until the connection is back
-	}
+	testkit.Eventually(t, "a publish to succeed", func() (*protocol.Reply, bool) {
+		r := publish()
+		return r, r.Error == nil
+	})
 	if entries, err := f.other.History(t.Context(), channel, 0, 10); err != nil || len(entries) != 1 {
 		t.Errorf("%d events are in the log, %v; want 1", len(entries), err)
 	}

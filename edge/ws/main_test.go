@@ -8,7 +8,7 @@ import (
 
 func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m,
-		// The Go SDK has one for each command, which lives for the time that an answer may take.
+		// The Go SDK starts one of these per command. It lives until the reply timeout.
 		goleak.IgnoreTopFunction("github.com/centrifugal/centrifuge-go.(*Client).sendAsync.func1"),
 	)
 }

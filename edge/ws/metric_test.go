@@ -1,10 +1,12 @@
 package ws_test
 
 import (
+	"fmt"
 	"testing"
-	"time"
 
 	dto "github.com/prometheus/client_model/go"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // metric returns a metric's value, summed over those of its label sets that have all the pairs given.
@@ -28,19 +30,12 @@ func metric(tb testing.TB, n *node, name string, pairs ...string) float64 {
 	return sum
 }
 
-// waitMetric waits until a metric has that value.
+// waitMetric waits until a metric has the wanted value.
 func waitMetric(tb testing.TB, n *node, want float64, name string, pairs ...string) {
 	tb.Helper()
-	deadline := time.After(2 * time.Minute)
-	again := time.NewTicker(2 * time.Millisecond)
-	defer again.Stop()
-	for metric(tb, n, name, pairs...) != want {
-		select {
-		case <-again.C:
-		case <-deadline:
-			tb.Fatalf("%s %v is %v, want %v", name, pairs, metric(tb, n, name, pairs...), want)
-		}
-	}
+	testkit.EventuallyEqual(tb, fmt.Sprint("the metric ", name, " ", pairs), want, func() float64 {
+		return metric(tb, n, name, pairs...)
+	})
 }
 
 func has(m *dto.Metric, pairs []string) bool {

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// What is written to a client that has no room, in parts, is not broken by what it is answered meanwhile.
+// Pongs must not interleave with a frame that is being written in parts to a full socket.
 func TestPongsBetweenFrames(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.QueueBytes = 64 << 20 })
@@ -48,7 +48,7 @@ func TestPongsBetweenFrames(t *testing.T) {
 	}
 }
 
-// A server may stand behind TLS, whose connections have no socket that can be written to without waiting.
+// TLS connections have no raw socket for non-blocking writes, so they take a different path.
 func TestOverTLS(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))

@@ -19,27 +19,27 @@ import (
 	"github.com/wedsync/wedsync/loadtest/natstest"
 )
 
-// street is several nodes over one log, in one process: they hear each other through the log's server, and ask
-// each other by calls. (Real ones ask over protoactor's remote, of which a process can have one; see loadtest/e2e.)
-type street struct {
-	mu    sync.Mutex
-	doors map[string]map[string]peers.Handler // by node and kind
-	away  string                              // does not answer
+// fakeCluster connects several in-process nodes that share a log. Broadcasts go through the log's server, and
+// requests are direct function calls. Package e2e tests real clusters.
+type fakeCluster struct {
+	mu       sync.Mutex
+	handlers map[string]map[string]peers.Handler // by node and kind
+	away     string                              // the name of a node that does not respond
 }
 
-type neighbour struct {
+type clusterMember struct {
 	*journal.Journal
-	street *street
-	name   string
+	cluster *fakeCluster
+	name    string
 }
 
-var _ ws.Nodes = neighbour{}
+var _ ws.Nodes = clusterMember{}
 
-func (n neighbour) Others() []string {
-	n.street.mu.Lock()
-	defer n.street.mu.Unlock()
+func (n clusterMember) Others() []string {
+	n.cluster.mu.Lock()
+	defer n.cluster.mu.Unlock()
 	var others []string
-	for name := range n.street.doors {
+	for name := range n.cluster.handlers {
 		if name != n.name {
 			others = append(others, name)
 		}
@@ -47,29 +47,29 @@ func (n neighbour) Others() []string {
 	return others
 }
 
-func (n neighbour) Handle(kind string, h peers.Handler) {
-	n.street.mu.Lock()
-	defer n.street.mu.Unlock()
-	if n.street.doors[n.name] == nil {
-		n.street.doors[n.name] = map[string]peers.Handler{}
+func (n clusterMember) Handle(kind string, h peers.Handler) {
+	n.cluster.mu.Lock()
+	defer n.cluster.mu.Unlock()
+	if n.cluster.handlers[n.name] == nil {
+		n.cluster.handlers[n.name] = map[string]peers.Handler{}
 	}
-	n.street.doors[n.name][kind] = h
+	n.cluster.handlers[n.name][kind] = h
 }
 
-func (n neighbour) Ask(ctx context.Context, node, kind string, body []byte) ([]byte, error) {
-	n.street.mu.Lock()
-	h, away := n.street.doors[node][kind], n.street.away == node
-	n.street.mu.Unlock()
+func (n clusterMember) Ask(ctx context.Context, node, kind string, body []byte) ([]byte, error) {
+	n.cluster.mu.Lock()
+	h, away := n.cluster.handlers[node][kind], n.cluster.away == node
+	n.cluster.mu.Unlock()
 	if away {
 		return nil, peers.ErrUnreachable
 	}
 	return h(ctx, n.name, body)
 }
 
-// startStreet starts nodes over one log.
-func startStreet(t *testing.T, names []string, change ...func(*ws.Config)) (*street, []*node) {
+// startCluster starts nodes over one log.
+func startCluster(t *testing.T, names []string, change ...func(*ws.Config)) (*fakeCluster, []*node) {
 	t.Helper()
-	s, url := &street{doors: map[string]map[string]peers.Handler{}}, fmt.Sprintf("nats://127.0.0.1:%d", natstest.Serve(t).Options.Port)
+	s, url := &fakeCluster{handlers: map[string]map[string]peers.Handler{}}, fmt.Sprintf("nats://127.0.0.1:%d", natstest.Serve(t).Options.Port)
 	var nodes []*node
 	for _, name := range names {
 		j, err := journal.Open(t.Context(), journal.Config{URL: url, Shards: 1, Logger: zerolog.Nop()})
@@ -81,7 +81,7 @@ func startStreet(t *testing.T, names []string, change ...func(*ws.Config)) (*str
 				t.Error(err)
 			}
 		})
-		among := func(c *ws.Config) { c.Nodes, c.Node = neighbour{j, s, name}, name }
+		among := func(c *ws.Config) { c.Nodes, c.Node = clusterMember{j, s, name}, name }
 		nodes = append(nodes, startNode(t, j, append([]func(*ws.Config){among}, change...)...))
 	}
 	return s, nodes
@@ -94,13 +94,13 @@ func watchToken(t *testing.T, user string) string {
 	}, key)
 }
 
-// joinLeave subscribes and is told who comes and goes.
+// joinLeave subscribes with joins and leaves enabled.
 func (c *rawConn) joinLeave(channel string) {
 	c.tb.Helper()
 	c.ok(fmt.Sprintf(`"subscribe":{"channel":%q,"join_leave":true}`, channel))
 }
 
-// wantArrival returns the client that the next push tells of: that joined, or that left.
+// wantArrival checks that the next push is a join or leave of the user, and returns the client ID.
 func (c *rawConn) wantArrival(user string, left bool) string {
 	c.tb.Helper()
 	p := c.mustNext().Push
@@ -116,7 +116,7 @@ func (c *rawConn) wantArrival(user string, left bool) string {
 
 func TestPresence(t *testing.T) {
 	t.Parallel()
-	s, nodes := startStreet(t, []string{"n1", "n2", "n3"})
+	s, nodes := startCluster(t, []string{"n1", "n2", "n3"})
 	here, there := dialRaw(t, nodes[0].addr), dialRaw(t, nodes[1].addr)
 	id := here.connect(watchToken(t, "bride")).Client
 	here.joinLeave(channel)
@@ -132,9 +132,9 @@ func TestPresence(t *testing.T) {
 	again.connect(watchToken(t, "guest"))
 	again.subscribe(channel)
 	here.wantArrival("guest", false)
-	there.subscribe("supplier:**") // who listens to a pattern is on none of its channels
+	there.subscribe("supplier:**") // a pattern subscriber is not present on any channel
 
-	// Each node tells the same, also one where nobody is.
+	// Every node reports the same presence, including the one without subscribers.
 	for i, n := range nodes {
 		c := dialConnected(t, n, watchToken(t, "asks"))
 		stats := c.ok(fmt.Sprintf(`"presence_stats":{"channel":%q}`, channel)).PresenceStats
@@ -154,7 +154,7 @@ func TestPresence(t *testing.T) {
 	_ = again.conn.Close()
 	here.wantArrival("guest", true)
 
-	// A node that does not answer is not passed over in silence.
+	// A node that does not respond causes an error instead of an incomplete result.
 	s.mu.Lock()
 	s.away = "n2"
 	s.mu.Unlock()
@@ -165,7 +165,7 @@ func TestPresence(t *testing.T) {
 	}
 }
 
-// keepAs keeps a list of who is on the channel, as apps do, until it has exactly these users.
+// keepAs applies joins and leaves to list, as an app would, until it contains exactly these users.
 func (c *rawConn) keepAs(list map[string]string, users ...string) {
 	c.tb.Helper()
 	for !slices.Equal(slices.Sorted(maps.Values(list)), users) {
@@ -183,10 +183,10 @@ func (c *rawConn) keep(list map[string]string) {
 	}
 }
 
-// A node dies without a word: the others tell that its clients are gone, and that they are there if it was only away.
+// When a node disappears, the others send leaves for its clients. If it returns, they send joins.
 func TestClientsOfADeadNodeLeave(t *testing.T) {
 	t.Parallel()
-	s, nodes := startStreet(t, []string{"n1", "n2"}, func(c *ws.Config) { c.CheckInterval = 10 * time.Millisecond })
+	s, nodes := startCluster(t, []string{"n1", "n2"}, func(c *ws.Config) { c.CheckInterval = 10 * time.Millisecond })
 	dialConnected(t, nodes[1], watchToken(t, "early")).subscribe(channel)
 	c, list := dialConnected(t, nodes[0], watchToken(t, "watcher")), map[string]string{}
 	c.joinLeave(channel)
@@ -196,22 +196,22 @@ func TestClientsOfADeadNodeLeave(t *testing.T) {
 	}
 	for range 2 {
 		s.mu.Lock()
-		n2 := s.doors["n2"]
-		delete(s.doors, "n2")
+		n2 := s.handlers["n2"]
+		delete(s.handlers, "n2")
 		s.mu.Unlock()
 		c.keepAs(list, "watcher")
 		s.mu.Lock()
-		s.doors["n2"] = n2
+		s.handlers["n2"] = n2
 		s.mu.Unlock()
 		c.keepAs(list, "early", "late", "watcher")
 	}
 
-	// It starts anew before anybody has missed it.
-	startNode(t, nodes[1].journal, func(c *ws.Config) { c.Nodes, c.Node = neighbour{nodes[1].journal, s, "n2"}, "n2" })
+	// The node restarts before the others notice that it was gone.
+	startNode(t, nodes[1].journal, func(c *ws.Config) { c.Nodes, c.Node = clusterMember{nodes[1].journal, s, "n2"}, "n2" })
 	c.keepAs(list, "watcher")
 }
 
-func TestPresenceIsGuarded(t *testing.T) {
+func TestPresenceRequiresClaim(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))
 	watcher := dialConnected(t, n, watchToken(t, "watcher"))
@@ -222,7 +222,7 @@ func TestPresenceIsGuarded(t *testing.T) {
 			}
 		}
 	}
-	// Whoever may not know who is there is not told, though it asks for it.
+	// Without the presence claim, a client gets no joins or leaves even if it asks for them.
 	watcher.joinLeave("couple:updates:7")
 	watcher.joinLeave("supplier:*:*")
 	other := dialConnected(t, n, watchToken(t, "other"))
@@ -237,7 +237,7 @@ func TestPresenceIsGuarded(t *testing.T) {
 	}
 }
 
-// Whoever refreshes with a token that no longer allows to know who is there is told no more.
+// Joins and leaves stop when a refreshed token lacks the presence claim.
 func TestPresenceEndsWithTheClaim(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))
@@ -254,12 +254,12 @@ func TestPresenceEndsWithTheClaim(t *testing.T) {
 	}
 }
 
-// Of very many there are the numbers, and no list.
-func TestPresenceOfMany(t *testing.T) {
+// Above MaxPresent, only the counts are available.
+func TestPresenceListLimit(t *testing.T) {
 	t.Parallel()
 	const most = 20
-	_, nodes := startStreet(t, []string{"n1", "n2"}, func(c *ws.Config) { c.MaxPresent = most })
-	for i := range most + 1 { // some here, some there; more than are listed only together
+	_, nodes := startCluster(t, []string{"n1", "n2"}, func(c *ws.Config) { c.MaxPresent = most })
+	for i := range most + 1 { // only the total exceeds the limit
 		c := dialConnected(t, nodes[i%2], all(t))
 		c.subscribe(channel)
 	}
@@ -272,7 +272,7 @@ func TestPresenceOfMany(t *testing.T) {
 			t.Errorf("%v", r)
 		}
 	}
-	for range most { // more than are listed at one node alone
+	for range most { // now one node alone exceeds it
 		dialConnected(t, nodes[0], all(t)).subscribe(channel)
 	}
 	for _, n := range nodes {
@@ -282,7 +282,7 @@ func TestPresenceOfMany(t *testing.T) {
 	}
 }
 
-// The Go SDK is told of others, in both protocols.
+// The Go SDK receives presence, joins and leaves in both encodings.
 func TestGoSDKPresence(t *testing.T) {
 	t.Parallel()
 	for _, protobuf := range []bool{false, true} {
@@ -316,12 +316,12 @@ func TestGoSDKPresence(t *testing.T) {
 	}
 }
 
-// What another node could tell, of whatever version, is told on or passed over.
+// Any broadcast from another node is either forwarded as valid pushes or ignored.
 func FuzzArrivals(f *testing.F) {
 	j := openJournal(f)
 	heard := make(chan func([]byte), 1)
 	n := startNode(f, j, func(c *ws.Config) {
-		c.Nodes = eavesdropper{neighbour{j, &street{doors: map[string]map[string]peers.Handler{}}, "n1"}, heard}
+		c.Nodes = eavesdropper{clusterMember{j, &fakeCluster{handlers: map[string]map[string]peers.Handler{}}, "n1"}, heard}
 	})
 	tell := <-heard
 	c := dialConnected(f, n, all(f))
@@ -336,16 +336,16 @@ func FuzzArrivals(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		c.tb = t
 		tell(data)
-		c.ok(`"history":{"channel":"end"}`) // what was told before could be read
+		c.ok(`"history":{"channel":"end"}`) // proves that the earlier pushes could be decoded
 	})
 }
 
 type eavesdropper struct {
-	neighbour
+	clusterMember
 	heard chan<- func([]byte)
 }
 
 func (e eavesdropper) Join(ctx context.Context, topic string, heard func([]byte), present func() [][]byte) (*journal.Topic, error) {
 	e.heard <- heard
-	return e.neighbour.Join(ctx, topic, heard, present)
+	return e.clusterMember.Join(ctx, topic, heard, present)
 }

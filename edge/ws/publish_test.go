@@ -41,7 +41,7 @@ func TestPublish(t *testing.T) {
 	}
 }
 
-// Every refusal has a code, says what was wrong, and changes nothing.
+// Every rejected publish has a code and an explanation, and stores nothing.
 func TestPublishRefusals(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))
@@ -88,7 +88,7 @@ func (f publisherFunc) Publish(ctx context.Context, d ingest.Draft) (ingest.Rece
 	return f(ctx, d)
 }
 
-// A user who publishes more than may be is told so on each of their connections, and others are not.
+// The publish rate limit applies to all of a user's connections, and not to other users.
 func TestPublishRate(t *testing.T) {
 	t.Parallel()
 	j, noon := openJournal(t), time.Now()
@@ -140,7 +140,7 @@ func TestPublisherErrors(t *testing.T) {
 	}
 }
 
-// A command that panics costs its client the connection, and nobody else anything.
+// A panic in a command closes only that client's connection.
 func TestPanic(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t), func(c *ws.Config) {
@@ -207,9 +207,9 @@ func TestHistory(t *testing.T) {
 	}
 }
 
-// Live, in the history and after a recovery, subscribers are told which client published; an event that came in another way
-// has none.
-func TestWhoPublished(t *testing.T) {
+// Publications name the client that published them, whether live, in history or recovered. Events from other
+// sources name no client.
+func TestPublicationNamesPublisher(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))
 	author := dialRaw(t, n.addr)

@@ -17,6 +17,7 @@ import (
 	"github.com/centrifugal/protocol"
 
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // rawConn speaks WebSocket and the protocol by hand, so that tests see every frame.
@@ -44,9 +45,24 @@ func dialRaw(tb testing.TB, addr string, query ...string) *rawConn {
 	if err != nil {
 		tb.Fatal(err)
 	}
+	return upgradeRaw(tb, conn, addr, query...)
+}
+
+// dial opens a WebSocket to the node.
+func (n *node) dial(tb testing.TB) *rawConn {
+	tb.Helper()
+	conn, err := n.dialContext(tb.Context(), "tcp", n.addr)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return upgradeRaw(tb, conn, n.addr)
+}
+
+func upgradeRaw(tb testing.TB, conn net.Conn, addr string, query ...string) *rawConn {
+	tb.Helper()
 	tb.Cleanup(func() { _ = conn.Close() })
-	_ = conn.SetDeadline(time.Now().Add(time.Minute))
-	_, err = fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"+
+	_ = conn.SetDeadline(time.Now().Add(2 * testkit.Timeout))
+	_, err := fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"+
 		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n", ws.Path+strings.Join(query, ""), addr)
 	if err != nil {
 		tb.Fatal(err)
@@ -62,7 +78,7 @@ func dialRaw(tb testing.TB, addr string, query ...string) *rawConn {
 	return &rawConn{tb: tb, conn: conn, br: br}
 }
 
-// frame masks a payload with zeros, which leaves it as it is.
+// frame encodes a client frame with an all-zero mask, which leaves the payload unchanged.
 func frame(opcode byte, payload string) []byte {
 	b := []byte{0x80 | opcode}
 	switch n := len(payload); {
@@ -158,7 +174,7 @@ func (c *rawConn) mustNext() *protocol.Reply {
 	return r
 }
 
-// do sends a command and returns its reply; pushes that come before are given to seen.
+// do sends a command and returns its reply. Earlier pushes are passed to seen.
 func (c *rawConn) do(command string, seen ...func(*protocol.Push)) *protocol.Reply {
 	c.tb.Helper()
 	c.id++
@@ -198,7 +214,7 @@ func (c *rawConn) recover(channel string, offset uint64, epoch string) *protocol
 	return c.ok(fmt.Sprintf(`"subscribe":{"channel":%q,"recover":true,"offset":%d,"epoch":%q}`, channel, offset, epoch)).Subscribe
 }
 
-// wantClose reads until the connection is closed, and checks the code.
+// wantClose reads until the close frame, checks its code, and closes the client's side.
 func (c *rawConn) wantClose(code ws.CloseCode) {
 	c.tb.Helper()
 	for {
@@ -213,13 +229,14 @@ func (c *rawConn) wantClose(code ws.CloseCode) {
 		if closed.code != uint16(code) || !strings.Contains(closed.reason, code.Reason()) {
 			c.tb.Fatalf("%v; want %d %q", closed, code, code.Reason())
 		}
+		_ = c.conn.Close()
 		return
 	}
 }
 
 func dialConnected(tb testing.TB, n *node, token string) *rawConn {
 	tb.Helper()
-	c := dialRaw(tb, n.addr)
+	c := n.dial(tb)
 	c.connect(token)
 	return c
 }

@@ -2,7 +2,6 @@ package ws_test
 
 import (
 	"bufio"
-	"context"
 	"fmt"
 	"net"
 	"net/http"
@@ -12,10 +11,11 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// A client whose backend gives it a token that has expired is sent away with a code after which it comes back, and so
-// is a single subscription.
+// Refreshing with an expired token uses codes after which the SDK retries, for connections and for
+// subscriptions.
 func TestExpiredTokenAtRefresh(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))
@@ -26,7 +26,7 @@ func TestExpiredTokenAtRefresh(t *testing.T) {
 	c.ok(subscribe(time.Hour))
 	c.id++
 	c.send(fmt.Sprintf(`{"id":%d,"sub_refresh":{"channel":%q,"token":%q}}`, c.id, channel, subToken(t, "guest", channel, -time.Second)))
-	if r := c.mustNext(); r.Push.GetUnsubscribe().GetCode() != ws.UnsubscribeExpired { // comes first: the SDK heeds no error after it
+	if r := c.mustNext(); r.Push.GetUnsubscribe().GetCode() != ws.UnsubscribeExpired { // must come first: the SDK ignores the error after it
 		t.Errorf("got %v, want unsubscribed with %d", r, ws.UnsubscribeExpired)
 	}
 	if r := c.mustNext(); r.Error.GetCode() != ws.ErrExpired {
@@ -38,8 +38,8 @@ func TestExpiredTokenAtRefresh(t *testing.T) {
 	c.wantClose(ws.CloseExpired)
 }
 
-// Tokens of other systems' clocks and habits: made a moment ahead, good for ever, or with an end in milliseconds.
-func TestTokensOfOtherClocks(t *testing.T) {
+// Tokens are accepted if nbf is slightly ahead, or if exp is in the far future or in milliseconds.
+func TestUnusualTokenTimes(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))
 	for name, claims := range map[string]jwt.MapClaims{
@@ -52,14 +52,14 @@ func TestTokensOfOtherClocks(t *testing.T) {
 			claims["sub"], claims["channel"] = "guest", channel
 			c := dialConnected(t, n, sign(t, claims, key))
 			c.ok(fmt.Sprintf(`"subscribe":{"channel":%q,"token":%q}`, channel, sign(t, claims, key)))
-			for range 3 { // it would be closed, or told that the subscription has ended
+			for range 3 { // fails if the connection was closed
 				c.ok(`"unsubscribe":{"channel":"nothing"}`)
 			}
 		})
 	}
 }
 
-// A node for development needs no tokens, and does not mind those that it is shown.
+// Insecure mode ignores tokens, even invalid ones.
 func TestInsecureIgnoresTokens(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.TokenKeys, c.Insecure = nil, true })
@@ -68,7 +68,7 @@ func TestInsecureIgnoresTokens(t *testing.T) {
 	c.ok(fmt.Sprintf(`"subscribe":{"channel":%q,"token":%q}`, channel, subToken(t, "somebody", channel, -time.Hour)))
 }
 
-// Where nothing happens on a channel, clients get newer positions all the same: the log has forgotten old ones.
+// Subscribers of an idle channel get recent positions, because old ones expire from the log.
 func TestPositionsOfQuietChannels(t *testing.T) {
 	t.Parallel()
 	log := openJournal(t)
@@ -80,16 +80,12 @@ func TestPositionsOfQuietChannels(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	for offset := first; offset < end; offset = comes.subscribe("quiet:1").Offset {
-		if ctx.Err() != nil {
-			t.Fatalf("a new subscriber begins at %d, and the log ends at %d", offset, end)
-		}
-		comes.ok(`"unsubscribe":{"channel":"quiet:1"}`)
-	}
+	testkit.EventuallyEqual(t, "a new subscriber to start at the log's end", end, func() uint64 {
+		defer comes.ok(`"unsubscribe":{"channel":"quiet:1"}`)
+		return comes.subscribe("quiet:1").Offset
+	})
 
-	again := startNode(t, log) // after a restart all come back with what they had
+	again := startNode(t, log) // after a restart, clients return with their old positions
 	c := dialConnected(t, again, all(t))
 	r := c.ok(fmt.Sprintf(`"subscribe":{"channel":"quiet:1","recover":true,"offset":%d,"epoch":%q}`, first, log.Epoch())).Subscribe
 	if !r.Recovered || r.Offset < end || len(r.Publications) > 0 {
@@ -97,7 +93,7 @@ func TestPositionsOfQuietChannels(t *testing.T) {
 	}
 }
 
-// A page that stays on a quiet channel gets a newer position before the log forgets the one it has.
+// A client that stays on an idle channel gets a new position before its old one expires.
 func TestOldPositionsAreRenewed(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.CheckInterval, c.LogAge = 10*time.Millisecond, 100*time.Millisecond })
@@ -113,7 +109,7 @@ func TestOldPositionsAreRenewed(t *testing.T) {
 	}
 }
 
-// A client that can read small compression windows only is not sent others.
+// Compression is disabled for a client that supports only a small window.
 func TestSmallCompressionWindow(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.Deflate = true })

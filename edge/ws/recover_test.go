@@ -13,9 +13,9 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// After a storm what was missed is read once for all who wait, and each gets what it missed itself: also beside one
-// that gets it in parts.
-func TestRecoveriesShareOneReading(t *testing.T) {
+// Clients that recover at the same time share history reads, and each gets exactly what it missed. That includes
+// a client that must catch up in pages.
+func TestRecoveriesShareOneRead(t *testing.T) {
 	t.Parallel()
 	log := &badLog{Journal: openJournal(t)}
 	n := startNode(t, log.Journal, func(c *ws.Config) { c.Log, c.MaxRecover = log, 20 })
@@ -49,7 +49,7 @@ func TestRecoveriesShareOneReading(t *testing.T) {
 	conns := make([]*rawConn, clients)
 	for i := range conns {
 		conns[i] = dialConnected(t, n, all(t))
-		conns[i].send(recovering(seqs[events-1-i%15])) // who is current waits for nothing
+		conns[i].send(recovering(seqs[events-1-i%15])) // an up-to-date client needs no read
 	}
 	waitMetric(t, n, clients+1, "wedsync_ws_subscriptions")
 	late := dialConnected(t, n, all(t))
@@ -68,7 +68,7 @@ func TestRecoveriesShareOneReading(t *testing.T) {
 	if r := result(late); !r.Recovered || len(r.Publications) != 0 || r.Offset != seqs[0] {
 		t.Errorf("in parts: %v", r)
 	}
-	// One was under way, one was for all others, which is too much for one of them, and a few are for the rest.
+	// Expect the first read, one shared read that is too large, and a few retries.
 	if got := readings.Load(); got > clients/2 {
 		t.Errorf("%d readings for %d clients", got, clients+2)
 	}
@@ -80,9 +80,8 @@ func TestRecoveriesShareOneReading(t *testing.T) {
 	}
 }
 
-// A client that recovers in parts, and takes so long that the log forgets the next one, is told to subscribe again, and
-// then that events are missing.
-func TestForgottenWhileCatchingUp(t *testing.T) {
+// If events expire while a client catches up, it is asked to resubscribe, and that recovery then fails.
+func TestEventsExpireDuringCatchUp(t *testing.T) {
 	t.Parallel()
 	log := &badLog{Journal: openJournal(t)}
 	n := startNode(t, log.Journal, func(c *ws.Config) { c.Log, c.MaxRecover = log, 5 })
@@ -90,7 +89,7 @@ func TestForgottenWhileCatchingUp(t *testing.T) {
 	reads := 0
 	log.set(func(l *badLog) {
 		l.history = func(context.Context, uint64) ([]journal.Entry, bool, error) {
-			if reads++; reads == 3 { // one for the answer, and one part
+			if reads++; reads == 3 { // after the read for the reply and one page
 				log.set(func(l *badLog) { l.first = seqs[15] })
 			}
 			return nil, false, nil
@@ -119,8 +118,8 @@ func TestForgottenWhileCatchingUp(t *testing.T) {
 	}
 }
 
-// Who asks for it gets the newest event at once, and after a recovery what was missed instead.
-func TestLatestAtOnce(t *testing.T) {
+// A subscriber can ask for the latest event. After a successful recovery it gets the missed events instead.
+func TestSubscribeWithLatestEvent(t *testing.T) {
 	t.Parallel()
 	const elsewhere = 4 // the events 1 to 3 are those of the channel
 	for name, tt := range map[string]struct {
@@ -137,7 +136,7 @@ func TestLatestAtOnce(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			n := startNode(t, openJournal(t)) // one each: who shares a reading with another may be told an earlier position
+			n := startNode(t, openJournal(t)) // one node each: a shared read may return an earlier position
 			publishN(n, channel, 1, 3)
 			n.publish("elsewhere", `{}`)
 			on := channel

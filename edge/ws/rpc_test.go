@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/edge/ws"
 )
 
-// newApplication answers each call with what was sent, or as the method says.
+// newApplication starts an application that echoes each call, unless the method selects another response.
 func newApplication(t *testing.T) *httptest.Server {
 	t.Helper()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -72,7 +72,7 @@ func TestRPC(t *testing.T) {
 	}
 }
 
-// A megabyte goes both ways, however the SDK speaks; in protobuf it can be anything.
+// A 1 MB call works in every encoding. With protobuf, the data need not be JSON.
 func TestGoSDKLargeCalls(t *testing.T) {
 	t.Parallel()
 	app := newApplication(t)
@@ -93,7 +93,7 @@ func TestGoSDKLargeCalls(t *testing.T) {
 					t.Errorf("got %x, %v", res.Data, err)
 				}
 			}
-			// As an event it is too much, which the client is told, and no more.
+			// The same data is too large for an event. The publish fails, but the connection stays open.
 			_, err = s.Publish(t.Context(), channel, must(json.Marshal(map[string]any{"type": "a.b", "payload": map[string]string{"x": text}})))
 			var refused *centrifuge.Error
 			if !errors.As(err, &refused) || refused.Code != http.StatusRequestEntityTooLarge {
@@ -111,8 +111,8 @@ func TestGoSDKLargeCalls(t *testing.T) {
 	waitMetric(t, n, 1, "wedsync_ws_connections_closed_total", "code", "1009")
 }
 
-// An application that takes its time holds up neither other commands of the client nor its other calls.
-func TestSlowCallsHoldNothingUp(t *testing.T) {
+// A slow RPC call does not block the client's other commands or calls.
+func TestSlowRPCDoesNotBlockCommands(t *testing.T) {
 	t.Parallel()
 	release := make(chan struct{})
 	app := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

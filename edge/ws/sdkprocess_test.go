@@ -12,10 +12,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
-// sdk is the real centrifuge SDK in a process of its own; loadtest/js/operations.mjs says what it does.
+// sdk runs the real Centrifuge JavaScript SDK in a child process. loadtest/js/operations.mjs defines its
+// operations.
 type sdk struct {
 	t      *testing.T
 	in     io.Writer
@@ -50,6 +52,7 @@ func startBrowser(t *testing.T, page string) *sdk {
 
 func startScript(t *testing.T, script string, env ...string) *sdk {
 	t.Helper()
+	testkit.Integration(t)
 	dir := filepath.Join("..", "..", "loadtest", "js")
 	for _, module := range []string{"centrifuge", "ws"} {
 		if _, err := os.Stat(filepath.Join(dir, "node_modules", module)); err != nil {
@@ -94,13 +97,13 @@ func startScript(t *testing.T, script string, env ...string) *sdk {
 		}
 	}()
 	t.Cleanup(func() {
-		_ = in.Close() // which ends it
+		_ = in.Close() // makes the process exit
 		<-read
 		if err := cmd.Wait(); err != nil {
 			t.Errorf("node: %v\n%s", err, stderr.String())
 		}
 		if t.Failed() {
-			t.Logf("the SDK told: %s", strings.Join(s.seen, " "))
+			t.Logf("the SDK reported: %s", strings.Join(s.seen, " "))
 		}
 	})
 	s.want("ready")
@@ -136,8 +139,8 @@ func (s *sdk) next() sdkEvent {
 		}
 		s.seen = append(s.seen, note)
 		return e
-	case <-time.After(2 * time.Minute):
-		s.t.Fatal("the SDK told nothing for 30 s")
+	case <-time.After(testkit.Timeout):
+		s.t.Fatalf("the SDK reported nothing for %v", testkit.Timeout)
 	}
 	panic("unreachable")
 }
@@ -160,7 +163,7 @@ func (s *sdk) want(kind string, passing ...string) sdkEvent {
 	}
 }
 
-// call runs an operation that is answered, and returns the answer.
+// call runs an operation and waits for its result.
 func (s *sdk) call(op string, pairs ...any) sdkEvent {
 	s.t.Helper()
 	s.ref++
@@ -186,7 +189,10 @@ func (s *sdk) subscribe(channel string, pairs ...any) sdkEvent {
 
 func dialClient(tb testing.TB, n *node, token string, change ...func(*wsclient.Config)) *wsclient.Client {
 	tb.Helper()
-	cfg := wsclient.Config{URL: n.url, Token: token, MinDelay: 5 * time.Millisecond, MaxDelay: 50 * time.Millisecond}
+	cfg := wsclient.Config{
+		URL: n.url, Token: token, MinDelay: 5 * time.Millisecond, MaxDelay: 50 * time.Millisecond,
+		DialTimeout: testkit.Timeout, CommandTimeout: testkit.Timeout,
+	}
 	for _, c := range change {
 		c(&cfg)
 	}

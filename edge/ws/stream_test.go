@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/centrifugal/protocol"
@@ -29,7 +30,7 @@ type listener struct {
 	id   string // of the last event that had one
 }
 
-// ask sends a request for a stream; a POST request where the path is PathStream.
+// ask requests a stream, with POST for PathStream and GET otherwise.
 func ask(t *testing.T, n *node, path, connect string, header ...string) *http.Response {
 	t.Helper()
 	method, target, body := http.MethodGet, "http://"+n.addr+path+"?cf_connect="+url.QueryEscape(connect), ""
@@ -40,7 +41,7 @@ func ask(t *testing.T, n *node, path, connect string, header ...string) *http.Re
 	for i := 0; i < len(header); i += 2 {
 		r.Header.Set(header[i], header[i+1])
 	}
-	transport := &http.Transport{DisableKeepAlives: true}
+	transport := &http.Transport{DisableKeepAlives: true, DialContext: n.dialContext}
 	t.Cleanup(transport.CloseIdleConnections)
 	resp, err := transport.RoundTrip(r)
 	if err != nil {
@@ -118,14 +119,14 @@ func TestStreams(t *testing.T) {
 		t.Run(path, func(t *testing.T) {
 			t.Parallel()
 			n := startNode(t, openJournal(t))
-			// Two channels, one of them the server's idea.
+			// Two channels, one of them from the token's subs claim.
 			token := sign(t, jwt.MapClaims{"sub": "u", "channels": []string{"supplier:**"}, "subs": map[string]any{"couple:updates:7": nil}}, key)
 			l := listen(t, n, path, connectTo(token, fmt.Sprintf(`%q:{}`, channel)))
 			c := l.mustNext().GetConnect()
 			if c == nil || c.Client == "" || c.Pong || c.Ping == 0 || len(c.Subs) != 2 || !c.Subs[channel].GetRecoverable() {
 				t.Fatalf("connected %v", c)
 			}
-			publishN(n, channel, 1, 300) // more than the times that the server gives to other answers would allow
+			publishN(n, channel, 1, 300)
 			l.wantNumbers(1, 300)
 			n.publish("couple:updates:7", `{"n":301}`)
 			if p := l.mustNext(); p.Channel != "couple:updates:7" || number(t, p.Pub.Data) != 301 {
@@ -139,7 +140,7 @@ func TestStreams(t *testing.T) {
 			waitMetric(t, n, 0, "wedsync_ws_connections")
 			waitMetric(t, n, 0, "wedsync_ws_subscriptions")
 
-			// Back, with the position.
+			// Reconnect with a position.
 			seq := n.publish(channel, `{"n":302}`)
 			l = listen(t, n, path, connectTo(token, fmt.Sprintf(`%q:{"recover":true,"offset":%d,"epoch":%q}`, channel, seq-1, n.journal.Epoch())))
 			s := l.mustNext().GetConnect().GetSubs()[channel]
@@ -151,7 +152,7 @@ func TestStreams(t *testing.T) {
 				t.Errorf("another log's position: %v", s)
 			}
 
-			// The node stops, and says so.
+			// The node announces its shutdown.
 			go n.stop()
 			if p := l.mustNext(); p.GetDisconnect().GetCode() != uint32(ws.CloseShutdown) {
 				t.Errorf("got %v", p)
@@ -163,7 +164,7 @@ func TestStreams(t *testing.T) {
 	}
 }
 
-// A browser comes back by itself with the id of the last event.
+// A browser reconnects automatically and sends the ID of the last event.
 func TestSSEIDs(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))
@@ -247,31 +248,33 @@ func TestStreamsAcrossOrigins(t *testing.T) {
 	}
 }
 
-// Who only listens is pinged, and needs no pong; the stream ends with its token.
-func TestStreamTimes(t *testing.T) {
+// A receive-only client gets pings but need not answer them. Its stream ends when its token expires.
+func TestStreamPingsAndExpiry(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, openJournal(t), fastPings, func(c *ws.Config) { c.ExpiryGrace = time.Millisecond })
-	l := listen(t, n, ws.PathStream, connectTo(grant(t, "u", 4*time.Second, nil, nil)))
-	l.mustNext()
-	for range 2 {
-		if p := l.mustNext(); p.Channel != "" || p.Pub != nil || p.Disconnect != nil {
-			t.Errorf("got %v, want a ping", p)
+	synctest.Test(t, func(t *testing.T) {
+		n := startInMemory(t, fastPings, func(c *ws.Config) { c.ExpiryGrace = time.Millisecond })
+		l := listen(t, n, ws.PathStream, connectTo(grant(t, "u", 4*time.Second, nil, nil)))
+		l.mustNext()
+		for range 2 {
+			if p := l.mustNext(); p.Channel != "" || p.Pub != nil || p.Disconnect != nil {
+				t.Errorf("got %v, want a ping", p)
+			}
 		}
-	}
-	for {
-		p := l.mustNext()
-		if p.Disconnect == nil {
-			continue
+		for {
+			p := l.mustNext()
+			if p.Disconnect == nil {
+				continue
+			}
+			if p.Disconnect.Code != uint32(ws.CloseExpired) {
+				t.Errorf("got %v", p)
+			}
+			break
 		}
-		if p.Disconnect.Code != uint32(ws.CloseExpired) {
-			t.Errorf("got %v", p)
-		}
-		break
-	}
-	waitMetric(t, n, 1, "wedsync_ws_connections_closed_total", "code", "3005")
+		waitMetric(t, n, 1, "wedsync_ws_connections_closed_total", "code", "3005")
+	})
 }
 
-// A listener that does not read is cut off, and the server can stop all the same.
+// A receive-only client that does not read is disconnected, and does not block shutdown.
 func TestSlowListener(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t), func(c *ws.Config) {
@@ -285,14 +288,14 @@ func TestSlowListener(t *testing.T) {
 	waitMetric(t, n, 0, "wedsync_ws_connections")
 }
 
-func TestConnectionsOfOneAddressAndUser(t *testing.T) {
+func TestPerAddressAndPerUserLimits(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t), func(c *ws.Config) {
 		c.MaxPerAddress, c.MaxPerUser = 3, 2
 		c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 	})
 	first, second, third := dialConnected(t, n, all(t)), dialConnected(t, n, all(t)), dialConnected(t, n, all(t))
-	first.wantClose(ws.CloseUserLimit) // the oldest gives way, and nobody else
+	first.wantClose(ws.CloseUserLimit) // only the oldest connection is closed
 	waitMetric(t, n, 2, "wedsync_ws_connections")
 	listen(t, n, ws.PathSSE, connectTo(all(t)))
 	second.wantClose(ws.CloseUserLimit)
@@ -306,45 +309,47 @@ func TestConnectionsOfOneAddressAndUser(t *testing.T) {
 		t.Errorf("a fourth connection: %s %v", refused.Status, p)
 	}
 	waitMetric(t, n, 1, "wedsync_ws_handshakes_refused_total", "code", problem.TooManyOfAddress)
-	// A trusted proxy says who it is for; whatever that one claims of others does not count.
+	// The client's address comes from the trusted proxy. Earlier X-Forwarded-For entries are ignored.
 	for forwarded, status := range map[string]int{"10.1.1.1": 101, "9.9.9.9, 10.1.1.1": 101, "10.1.1.1, 127.0.0.1": 101, "nonsense": 429} {
 		resp, _ := handshake(t, n, func(r *http.Request) { r.Header.Set("X-Forwarded-For", forwarded) })
 		if resp.StatusCode != status {
 			t.Errorf("for %s: %s, want %d", forwarded, resp.Status, status)
 		}
 	}
-	_ = third.conn.Close() // gives its places back
+	_ = third.conn.Close() // frees its slots
 	waitMetric(t, n, 2, "wedsync_ws_connections")
 	dialConnected(t, n, all(t))
 }
 
-// Clients are told to go elsewhere one after the other.
+// Shutdown spreads its disconnects over DrainTime.
 func TestDrainTime(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, openJournal(t), func(c *ws.Config) { c.DrainTime = time.Second })
-	const clients = 20
-	ended := make(chan time.Time, clients)
-	for range clients {
-		c := dialConnected(t, n, all(t))
-		go func() {
-			for {
-				if _, err := c.next(); err != nil {
-					ended <- time.Now()
-					_ = c.conn.Close()
-					return
+	synctest.Test(t, func(t *testing.T) {
+		n := startInMemory(t, func(c *ws.Config) { c.DrainTime = time.Second })
+		const clients = 20
+		ended := make(chan time.Time, clients)
+		for range clients {
+			c := dialConnected(t, n, all(t))
+			go func() {
+				for {
+					if _, err := c.next(); err != nil {
+						ended <- time.Now()
+						_ = c.conn.Close()
+						return
+					}
 				}
-			}
-		}()
-	}
-	go n.stop()
-	var first, last time.Time
-	for i := range clients {
-		last = <-ended
-		if i == 0 {
-			first = last
+			}()
 		}
-	}
-	if took := last.Sub(first); took < 200*time.Millisecond {
-		t.Errorf("all were told within %v, want about a second", took)
-	}
+		go n.stop()
+		var first, last time.Time
+		for i := range clients {
+			last = <-ended
+			if i == 0 {
+				first = last
+			}
+		}
+		if took := last.Sub(first); took < 900*time.Millisecond || took > time.Second {
+			t.Errorf("all clients were closed within %v, want about a second", took)
+		}
+	})
 }

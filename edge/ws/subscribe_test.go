@@ -63,7 +63,7 @@ func TestSubscribeAndReceive(t *testing.T) {
 	if push.GetChannel() != channel || push.GetPub().GetOffset() != stored.Seq || push.Pub.Channel != "" {
 		t.Errorf("push %v, want offset %d", push, stored.Seq)
 	}
-	// The data is the event as the log has it.
+	// The publication's data is the stored event.
 	var got event.Event
 	if err := json.Unmarshal(push.Pub.Data, &got); err != nil {
 		t.Fatal(err)
@@ -147,7 +147,7 @@ func TestRecovery(t *testing.T) {
 	seqs := publishN(n, channel, 1, 8)
 	last := seqs[7]
 	token := all(t)
-	// Another subscriber keeps the channel open, so that the feed's own position is in play.
+	// Another subscriber keeps the feed open, so that the feed's own position matters.
 	other := dialConnected(t, n, token)
 	other.subscribe(channel)
 	elsewhere := n.publish("elsewhere", `{}`)
@@ -190,7 +190,7 @@ func TestRecovery(t *testing.T) {
 	}
 }
 
-// A client that asks for it is refused rather than subscribed with a hole.
+// With flagRejectUnrecovered, a failed recovery rejects the subscription.
 func TestRejectUnrecovered(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))
@@ -205,7 +205,7 @@ func TestRejectUnrecovered(t *testing.T) {
 	c.subscribe("a")
 }
 
-// An answer is bounded by size, too, as it has to fit a client's queue; what does not fit comes after it.
+// A recovery reply is limited by size too. Events that do not fit follow as pushes.
 func TestRecoveryBytes(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.MaxRecoverBytes = 10 << 10 })
@@ -248,7 +248,7 @@ func TestPatternSubscription(t *testing.T) {
 		if err := json.Unmarshal(p.GetPub().GetData(), &ev); err != nil {
 			t.Fatal(err)
 		}
-		// The SDK finds the subscription by the push's channel; the event tells its own.
+		// The SDK finds the subscription by the push's channel. The event carries its own channel.
 		if p.Channel != "supplier:dashboard:*" || p.Pub.Channel != want || ev.Channel != want {
 			t.Errorf("push %d on %q, of %q, event of %q; want %q", i, p.Channel, p.Pub.Channel, ev.Channel, want)
 		}
@@ -262,12 +262,11 @@ func TestPatternSubscription(t *testing.T) {
 	}
 }
 
-// While events keep coming, clients come, recover from where they were, and go: each of them sees
-// every event once and in order.
+// Clients repeatedly disconnect and recover while events are published. Each sees every event once and in order.
 func TestRecoveryWhileEventsFlow(t *testing.T) {
 	t.Parallel()
 	const events, clients = 2000, 8
-	n := startNode(t, openJournal(t), func(c *ws.Config) { c.MaxRecover = 50 }) // often the missed ones come in parts
+	n := startNode(t, openJournal(t), func(c *ws.Config) { c.MaxRecover = 50 }) // forces frequent catch-ups in pages
 	token := all(t)
 	var followers sync.WaitGroup
 	for range clients {

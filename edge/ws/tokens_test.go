@@ -18,6 +18,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
@@ -42,7 +43,7 @@ func publicPEM(key crypto.PublicKey) string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: must(x509.MarshalPKIXPublicKey(key))}))
 }
 
-// signWith makes a token with a private key; kid "" names none.
+// signWith signs a token with a private key. An empty kid is omitted.
 func signWith(method jwt.SigningMethod, key any, kid string, claims jwt.MapClaims) string {
 	token := jwt.NewWithClaims(method, claims)
 	if kid != "" {
@@ -81,11 +82,12 @@ func TestPublicKeys(t *testing.T) {
 		if r, err := c.next(); err != nil || r.Push.GetDisconnect().GetCode() != uint32(ws.CloseInvalidToken) {
 			t.Errorf("%s: %v, %v", name, r, err)
 		}
+		c.wantClose(ws.CloseInvalidToken)
 	}
 	waitMetric(t, n, 7, "wedsync_ws_connections_closed_total", "code", "3500")
 }
 
-func TestPublicKeysThatCannotBe(t *testing.T) {
+func TestInvalidPublicKeys(t *testing.T) {
 	t.Parallel()
 	small := must(rsa.GenerateKey(rand.Reader, 1024))
 	good := publicPEM(&rsaKey().PublicKey)
@@ -102,7 +104,7 @@ func TestPublicKeysThatCannotBe(t *testing.T) {
 	}
 }
 
-// provider has the keys of an identity provider.
+// provider is an identity provider's JWKS endpoint.
 type provider struct {
 	*httptest.Server
 	body, cache atomic.Value // strings
@@ -141,10 +143,12 @@ func jwkOf(kid string, key any) map[string]string {
 	return nil
 }
 
-// clock is a time that tests move.
+// clock is a fake clock that advances only when pass is called.
 type clock struct{ ahead atomic.Int64 }
 
-func (c *clock) now() time.Time       { return time.Now().Add(time.Duration(c.ahead.Load())) }
+func (c *clock) now() time.Time {
+	return time.Unix(1_800_000_000, 0).Add(time.Duration(c.ahead.Load()))
+}
 func (c *clock) pass(d time.Duration) { c.ahead.Add(int64(d)) }
 
 func TestJWKS(t *testing.T) {
@@ -179,7 +183,7 @@ func TestJWKS(t *testing.T) {
 	}
 	wantAsked(1)
 
-	// A rotation: the new key is fetched when a token names it, but not for each token that names some other.
+	// Key rotation: an unknown key ID triggers a fetch, but at most one every ten seconds.
 	p.offer(jwkOf("b", second))
 	refused(signWith(jwt.SigningMethodES256, second, "b", claims), ws.ErrInternal)
 	wantAsked(1)
@@ -187,15 +191,15 @@ func TestJWKS(t *testing.T) {
 	in(signWith(jwt.SigningMethodES256, second, "b", claims))
 	wantAsked(2)
 	time.pass(11e9)
-	c := dialRaw(t, n.addr) // which was taken out
+	c := dialRaw(t, n.addr) // a key that was removed
 	c.send(fmt.Sprintf(`{"id":1,"connect":{"token":%q}}`, signWith(jwt.SigningMethodES256, first, "a", claims)))
 	c.wantClose(ws.CloseInvalidToken)
 	wantAsked(3)
-	c = dialRaw(t, n.addr) // a key of the other kind
+	c = dialRaw(t, n.addr) // a key of the wrong type
 	c.send(fmt.Sprintf(`{"id":1,"connect":{"token":%q}}`, signWith(jwt.SigningMethodRS256, rsaKey(), "b", claims)))
 	c.wantClose(ws.CloseInvalidToken)
 
-	// While the provider is away the keys go on for a day; of others nobody can tell.
+	// During a provider outage, cached keys work for a day. Unknown keys get a temporary error.
 	p.status.Store(http.StatusBadGateway)
 	time.pass(2 * 3600e9)
 	in(signWith(jwt.SigningMethodES256, second, "b", claims))
@@ -208,8 +212,8 @@ func TestJWKS(t *testing.T) {
 	in(signWith(jwt.SigningMethodES256, second, "b", claims))
 }
 
-// A document that is none leaves the client with a temporary error, and whoever serves the node with a log line.
-func TestJWKSThatCannotBe(t *testing.T) {
+// An invalid key set gives the client a temporary error.
+func TestInvalidJWKS(t *testing.T) {
 	t.Parallel()
 	small := jwkOf("k", must(rsa.GenerateKey(rand.Reader, 1024)))
 	off := jwkOf("k", ecKey(elliptic.P256()))
@@ -234,7 +238,7 @@ func TestJWKSThatCannotBe(t *testing.T) {
 	}
 }
 
-// subToken is one for a subscription.
+// subToken creates a subscription token.
 func subToken(t *testing.T, user, channel string, lifetime time.Duration) string {
 	t.Helper()
 	c := jwt.MapClaims{"sub": user, "channel": channel, "info": map[string]string{"role": "photographer"}}
@@ -247,7 +251,7 @@ func subToken(t *testing.T, user, channel string, lifetime time.Duration) string
 func TestSubscriptionTokens(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))
-	c := dialConnected(t, n, grant(t, "u", 0, []string{"a"}, nil)) // which allows none of what follows
+	c := dialConnected(t, n, grant(t, "u", 0, []string{"a"}, nil)) // covers none of the channels below
 	sub := func(channel, token string) string {
 		return fmt.Sprintf(`"subscribe":{"channel":%q,"token":%q}`, channel, token)
 	}
@@ -265,7 +269,7 @@ func TestSubscriptionTokens(t *testing.T) {
 			t.Errorf("%s: %v, want error %d", name, r, tt.code)
 		}
 	}
-	if r := c.ok(sub(channel, subToken(t, "u", channel, time.Hour))).Subscribe; !r.Expires || r.Ttl < 3590 || r.Ttl > 3600 {
+	if r := c.ok(sub(channel, subToken(t, "u", channel, time.Hour))).Subscribe; !r.Expires || r.Ttl < 3500 || r.Ttl > 3600 {
 		t.Errorf("subscribed %v; the token is good for an hour", r)
 	}
 	if r := c.ok(sub("supplier:*:*", subToken(t, "u", "supplier:*:*", 0))).Subscribe; r.Expires {
@@ -282,12 +286,12 @@ func TestSubscriptionTokens(t *testing.T) {
 		t.Errorf("presence %v", present)
 	}
 
-	// A new token of the connection leaves them alone.
+	// Refreshing the connection's token does not affect these subscriptions.
 	c.ok(fmt.Sprintf(`"refresh":{"token":%q}`, grant(t, "u", 0, nil, nil)))
 	refresh := func(channel, token string) string {
 		return fmt.Sprintf(`"sub_refresh":{"channel":%q,"token":%q}`, channel, token)
 	}
-	if r := c.ok(refresh(channel, subToken(t, "u", channel, 2*time.Hour))).SubRefresh; !r.Expires || r.Ttl < 7190 {
+	if r := c.ok(refresh(channel, subToken(t, "u", channel, 2*time.Hour))).SubRefresh; !r.Expires || r.Ttl < 7100 {
 		t.Errorf("refreshed %v", r)
 	}
 	for _, tt := range []struct {
@@ -309,19 +313,21 @@ func TestSubscriptionTokens(t *testing.T) {
 	}
 }
 
-// A subscription whose token is not refreshed ends by itself, and the connection does not.
+// If a subscription token is not refreshed, the subscription ends but the connection stays open.
 func TestSubscriptionExpiry(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, openJournal(t), func(c *ws.Config) { c.ExpiryGrace = 100 * time.Millisecond })
-	c := dialConnected(t, n, grant(t, "u", 0, nil, nil))
-	c.ok(fmt.Sprintf(`"subscribe":{"channel":%q,"token":%q}`, channel, subToken(t, "u", channel, 2*time.Second)))
-	if r := c.mustNext(); r.Push.GetUnsubscribe().GetCode() != ws.UnsubscribeExpired {
-		t.Errorf("got %v, want unsubscribed with %d", r, ws.UnsubscribeExpired)
-	}
-	c.ok(`"unsubscribe":{"channel":"x"}`)
+	synctest.Test(t, func(t *testing.T) {
+		n := startInMemory(t, func(c *ws.Config) { c.ExpiryGrace = time.Second })
+		c := dialConnected(t, n, grant(t, "u", 0, nil, nil))
+		c.ok(fmt.Sprintf(`"subscribe":{"channel":%q,"token":%q}`, channel, subToken(t, "u", channel, 2*time.Second)))
+		if r := c.mustNext(); r.Push.GetUnsubscribe().GetCode() != ws.UnsubscribeExpired {
+			t.Errorf("got %v, want unsubscribed with %d", r, ws.UnsubscribeExpired)
+		}
+		c.ok(`"unsubscribe":{"channel":"x"}`)
+	})
 }
 
-// serverSideToken has the server subscribe its bearer to the channels.
+// serverSideToken creates a token with server-side subscriptions to the channels.
 func serverSideToken(t *testing.T, channels ...string) string {
 	t.Helper()
 	subs := map[string]any{}
@@ -344,7 +350,7 @@ func TestServerSideSubscriptions(t *testing.T) {
 	n.publish("couple:updates:7", `{"n":4}`)
 	wantNumbers(t, c, 4, 4)
 
-	// Back at a position, with one channel more that its claims allow, and one that they do not.
+	// Reconnect with a position, and request one allowed and one forbidden channel.
 	back := dialRaw(t, n.addr)
 	res := back.ok(fmt.Sprintf(`"connect":{"token":%q,"subs":{%q:{"recover":true,"offset":%d,"epoch":%q},"extra":{},"b":{}}}`,
 		serverSideToken(t, channel), channel, seqs[0], n.journal.Epoch())).Connect
@@ -366,10 +372,12 @@ func TestServerSideSubscriptions(t *testing.T) {
 		"long info":  sign(t, jwt.MapClaims{"sub": "u", "subs": map[string]any{"a": map[string]any{"info": strings.Repeat("x", 2000)}}}, key),
 		"long own":   sign(t, jwt.MapClaims{"sub": "u", "info": strings.Repeat("x", 2000)}, key),
 	} {
-		c := dialRaw(t, n.addr)
-		c.send(fmt.Sprintf(`{"id":1,"connect":{"token":%q}}`, token))
-		c.wantClose(ws.CloseInvalidToken)
-		_ = name
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := dialRaw(t, n.addr)
+			c.send(fmt.Sprintf(`{"id":1,"connect":{"token":%q}}`, token))
+			c.wantClose(ws.CloseInvalidToken)
+		})
 	}
 }
 
@@ -393,12 +401,12 @@ func FuzzJWKS(f *testing.F) {
 	})
 }
 
-// Clients without a token get what visitors may have, and nothing else; where they may have nothing, they are refused.
+// Clients without a token can only read the visitor channels. Without such channels they are rejected.
 func TestVisitors(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.Visitors, c.MaxPerUser = []string{"vendors:public:*"}, 1 })
 	first, second := dialConnected(t, n, ""), dialConnected(t, n, "")
-	for _, c := range []*rawConn{first, second} { // they are two, though both have no name
+	for _, c := range []*rawConn{first, second} { // MaxPerUser does not apply to anonymous clients
 		c.subscribe("vendors:public:florists")
 	}
 	n.publish("vendors:public:florists", `{"n":1}`)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/loadtest/checker"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestWrongArguments(t *testing.T) {
@@ -69,7 +70,7 @@ func TestMarks(t *testing.T) {
 	}
 }
 
-func TestLeave(t *testing.T) {
+func TestFilesKeptAfterRun(t *testing.T) {
 	t.Parallel()
 	clean := &result{Fault: "none", Report: &checker.Report{Accepted: 1}, history: &checker.History{}}
 	lossy := &result{Fault: "kill all", Report: &checker.Report{Lost: 1, Findings: []string{"crm never got e1"}}, history: &checker.History{}}
@@ -125,9 +126,10 @@ func TestTable(t *testing.T) {
 	}
 }
 
-// The Go that builds this is one whose clock can be made wrong.
-func TestTheClockIsKnown(t *testing.T) {
+// The clock fault patches the source of time.Now, so that source must match this Go version.
+func TestClockPatchMatchesGoSource(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	root, err := exec.CommandContext(t.Context(), "go", "env", "GOROOT").Output()
 	if err != nil {
 		t.Fatal(err)

@@ -15,9 +15,9 @@ var start = time.Date(2026, 6, 6, 15, 0, 0, 0, time.UTC)
 
 func at(ms int) time.Time { return start.Add(time.Duration(ms) * time.Millisecond) }
 
-// sound is a history of four events, published one after the other, 100 ms apart, in which all is well: one
-// integration, one subscriber, one fault of the node n1 in the first half second; they are published at n2.
-func sound() *checker.History {
+// validHistory returns a history without violations: four events published on n2, 100 ms apart, with one
+// integration and one subscriber. Node n1 has a fault during the first half second.
+func validHistory() *checker.History {
 	h := &checker.History{
 		Routes:   map[string][]string{channel: {"crm"}},
 		Watchers: map[string][]string{channel: {"bride"}},
@@ -37,7 +37,7 @@ func sound() *checker.History {
 	return h
 }
 
-// flaw is a change of a sound history, and what the checker must say of it.
+// flaw is a change to a valid history, and the report that it must produce.
 type flaw struct {
 	change                                         func(h *checker.History)
 	lost, reordered, duplicates, wrong, notAllowed int
@@ -45,13 +45,13 @@ type flaw struct {
 	says                                           string // a finding
 }
 
-// check runs the checker on each.
+// check runs the checker on each flawed history.
 func check(t *testing.T, flaws map[string]flaw) {
 	t.Helper()
 	for name, c := range flaws {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			h := sound()
+			h := validHistory()
 			c.change(h)
 			r := checker.Check(h)
 			if r.Lost != c.lost || r.Reordered != c.reordered || r.Duplicates != c.duplicates || r.Wrong != c.wrong || r.NotAllowed != c.notAllowed {

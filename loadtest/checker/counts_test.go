@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
-// again has the integration get an event another time.
+// again adds a duplicate receipt.
 func again(h *checker.History, i int, when time.Time, delivery string) {
 	g := h.Receipts[i]
 	g.At, g.DeliveryID = when, delivery
@@ -21,7 +21,7 @@ func publish(h *checker.History, outcome checker.Outcome, node string, start, en
 	h.Ops = append(h.Ops, checker.Op{Channel: channel, ID: "e5", Node: node, Outcome: outcome, Start: start, End: end})
 }
 
-// unanswered has the broken node not answer for an event.
+// unanswered turns a publish into one that the faulty node did not answer.
 func unanswered(h *checker.History, i int) {
 	h.Ops[i].Node, h.Ops[i].Outcome, h.Ops[i].Seq = "n1", checker.Unanswered, 0
 	h.Logs = nil
@@ -29,7 +29,7 @@ func unanswered(h *checker.History, i int) {
 
 func TestMissing(t *testing.T) {
 	t.Parallel()
-	h := sound()
+	h := validHistory()
 	if n := checker.Missing(h); n != 0 {
 		t.Errorf("%d are missing, where all arrived", n)
 	}
@@ -50,7 +50,7 @@ func TestMissing(t *testing.T) {
 
 func TestCounts(t *testing.T) {
 	t.Parallel()
-	h := sound()
+	h := validHistory()
 	h.Ops[2].End = at(900)
 	for i, outcome := range []checker.Outcome{checker.Refused, checker.Unsent, checker.Unanswered, checker.Failed} {
 		h.Ops = append(h.Ops, checker.Op{Channel: channel, ID: fmt.Sprintf("e%d", 5+i), Node: "n1", Outcome: outcome, Start: at(450), End: at(460)})
@@ -64,7 +64,7 @@ func TestCounts(t *testing.T) {
 
 func TestGaps(t *testing.T) {
 	t.Parallel()
-	h := sound()
+	h := validHistory()
 	h.Ops[2].Outcome, h.Ops[2].Seq = checker.Unanswered, 0
 	h.Routes[channel] = []string{"crm", "venue"}
 	for i, ms := range []int{130, 230, 330, 930} { // while crm gets its own
@@ -83,7 +83,7 @@ func TestGaps(t *testing.T) {
 
 func TestFindingsAreBounded(t *testing.T) {
 	t.Parallel()
-	h := sound()
+	h := validHistory()
 	h.Receipts, h.Rows, h.Logs = nil, nil, nil
 	for i := range 200 {
 		h.Ops = append(h.Ops, checker.Op{Channel: "other", ID: fmt.Sprint(i), Outcome: checker.Accepted, Seq: uint64(100 + i), Start: at(i), End: at(i)},

@@ -29,7 +29,7 @@ func Plan(p *Profile, seed uint64, run string) (all []Planned) {
 // Seats are the channels of each client.
 func Seats(p *Profile, seed uint64) [][]string { return newPlan(p, seed, "r").people.channels }
 
-// Draw draws how long a vendor takes for n deliveries.
+// Draw returns the latencies of n calls.
 func (l Latency) Draw(seed uint64, n int) (all []time.Duration) {
 	for i := range n {
 		all = append(all, l.draw(seed, fmt.Sprint("dlv_", i)))
@@ -37,7 +37,7 @@ func (l Latency) Draw(seed uint64, n int) (all []time.Duration) {
 	return all
 }
 
-// Delays are what vendors of a latency take for the first deliveries of a plan, each tried so often.
+// Delays returns the latency of each attempt of a plan's first deliveries.
 func (l Latency) Delays(p *Profile, seed uint64, run string, deliveries, tries int) (all [][]time.Duration) {
 	t := newLedger(newPlan(p, seed, run))
 	draw := t.delays(l)
@@ -55,8 +55,8 @@ func (l Latency) Delays(p *Profile, seed uint64, run string, deliveries, tries i
 	return all
 }
 
-// Missing is what is missing of a plan that was accepted, where became says what came of each delivery: "" that it
-// waits, "taken", or else why it died.
+// Missing accepts every event of a plan and returns the missing deliveries. became gives each delivery's
+// outcome: "" for pending, "taken" for delivered, or else its dead letter reason.
 func (p *Profile) Missing(seed uint64, became func(n int) string) ([]Missing, map[string][]string) {
 	t := newLedger(newPlan(p, seed, "r"))
 	var dead []checker.Receipt
@@ -67,7 +67,7 @@ func (p *Profile) Missing(seed uint64, became func(n int) string) ([]Missing, ma
 			id := event.DeliveryID(a.channel, a.id, to)
 			switch how := became(n); how {
 			case "":
-				t.received(vendors.Receipt{ID: id}) // in vain
+				t.received(vendors.Receipt{ID: id}) // a failed attempt
 			case "taken":
 				t.received(vendors.Receipt{ID: id, Taken: true})
 			default:
@@ -80,8 +80,8 @@ func (p *Profile) Missing(seed uint64, became func(n int) string) ([]Missing, ma
 	return t.missing()
 }
 
-// Unseen is how many sightings are waited for when each client has seen each event of a plan so often, after it was
-// accepted or before.
+// Unseen returns how many client messages are still expected after every client has seen every event the given
+// number of times, before or after the event was accepted.
 func (p *Profile) Unseen(seed uint64, sightings int, before bool) int {
 	t := newLedger(newPlan(p, seed, "r"))
 	see := func(a *arrival) {
@@ -104,7 +104,7 @@ func (p *Profile) Unseen(seed uint64, sightings int, before bool) int {
 	return t.counts().unseen
 }
 
-// Victim is the one of nodes that dies, which are edges and have so many clients.
+// Victim returns the node to kill, given which nodes are edges and their client counts.
 func Victim(edges []bool, clients []int) int {
 	c := &crowd{conns: map[*clientConn]bool{}}
 	s := &script{crowd: c}
@@ -117,19 +117,19 @@ func Victim(edges []bool, clients []int) int {
 	return s.victim()
 }
 
-// Fits reports whether so many open files are enough.
+// Fits returns an error if the open file limit is too low.
 func (p *Profile) Fits(files uint64) error { return p.fits(files) }
 
-// Evenly puts samples of some times into n steps of a second.
+// Evenly resamples a series into n steps of one second.
 func Evenly(seconds, samples []float64, n int) []float64 {
 	return (&sampler{step: time.Second, Seconds: seconds}).evenly(n)(samples)
 }
 
-// BusyIn reads how long processors were busy.
+// BusyIn parses the machine's busy CPU time.
 var BusyIn = busyIn
 
-// ParseMetrics reads the numbers of a node.
+// ParseMetrics parses a node's metrics.
 var ParseMetrics = parseMetrics
 
-// Judge holds a report against thresholds.
+// Judge compares a report with thresholds.
 func (rep *Report) Judge(t Thresholds) { rep.judge(t) }

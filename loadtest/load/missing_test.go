@@ -15,7 +15,7 @@ func TestMissing(t *testing.T) {
 	if found, _ := p.Missing(1, func(int) string { return "taken" }); len(found) > 0 {
 		t.Errorf("all was taken, and missing are %+v", found)
 	}
-	// Of eight deliveries one waits, one is dead, and the others were taken.
+	// Of every eight deliveries, one is pending, one is dead-lettered and the rest are delivered.
 	waiting, dead := 0, 0
 	found, reasons := p.Missing(1, func(n int) string {
 		switch n % 8 {
@@ -44,8 +44,8 @@ func TestMissing(t *testing.T) {
 	}
 }
 
-// What a client sees twice is not seen by another one.
-func TestUnseen(t *testing.T) {
+// A duplicate at one client must not count for another client.
+func TestDuplicateSightingsCountOnce(t *testing.T) {
 	t.Parallel()
 	p := profile(t, small)
 	if p.Unseen(1, 0, true) == 0 {
@@ -68,7 +68,7 @@ func TestVictim(t *testing.T) {
 		want    int
 	}{
 		{[]bool{false, false, false, true}, []int{5, 5, 5, 1}, 3},
-		{[]bool{false, false, false, true}, []int{5, 8, 5, 0}, 1}, // it died before, and nobody came back to it
+		{[]bool{false, false, false, true}, []int{5, 8, 5, 0}, 1}, // the edge has no clients since its last crash
 		{[]bool{false}, []int{0}, 0},
 	} {
 		if got := load.Victim(c.edges, c.clients); got != c.want {
@@ -91,7 +91,7 @@ func TestClientsNeedOpenFiles(t *testing.T) {
 	}
 }
 
-func TestSamplesThatComeLate(t *testing.T) {
+func TestLateSamplesAreResampled(t *testing.T) {
 	t.Parallel()
 	got := load.Evenly([]float64{-0.1, 1.02, 1.98, 4.5, 5.01}, []float64{1, 2, 3, 4, 5}, 6)
 	if want := []float64{1, 3, 3, 3, 4, 5}; !slices.Equal(got, want) {

@@ -23,7 +23,7 @@ func profile(t *testing.T, text string) *load.Profile {
 	return p
 }
 
-func TestTheSameSeedPlansTheSame(t *testing.T) {
+func TestPlanIsDeterministic(t *testing.T) {
 	t.Parallel()
 	p := profile(t, small)
 	a, b := load.Plan(p, 7, "r"), load.Plan(p, 7, "r")
@@ -33,7 +33,7 @@ func TestTheSameSeedPlansTheSame(t *testing.T) {
 	if reflect.DeepEqual(a, load.Plan(p, 8, "r")) {
 		t.Error("two seeds planned one run")
 	}
-	// Another run of it is the same but for the names.
+	// Another run of the same plan differs only in its names.
 	other := load.Plan(p, 7, "q")
 	if len(other) != len(a) {
 		t.Fatalf("%d events, and %d", len(a), len(other))
@@ -105,7 +105,7 @@ func TestEveryEventCanBeDelivered(t *testing.T) {
 	}
 }
 
-func TestSeats(t *testing.T) {
+func TestClientChannelAssignment(t *testing.T) {
 	t.Parallel()
 	p := profile(t, small)
 	kinds := map[string]int{}
@@ -123,7 +123,7 @@ func TestSeats(t *testing.T) {
 	}
 }
 
-func TestLatencyIsTheDistributionThatWasAskedFor(t *testing.T) {
+func TestLatencyDistribution(t *testing.T) {
 	t.Parallel()
 	l := load.Latency{P50: 50 * time.Millisecond, P99: 800 * time.Millisecond}
 	drawn := l.Draw(3, 20_000)
@@ -140,7 +140,7 @@ func TestLatencyIsTheDistributionThatWasAskedFor(t *testing.T) {
 	}
 }
 
-func TestEachTryTakesItsTimeAndTheSameInEachRun(t *testing.T) {
+func TestAttemptLatenciesAreReproducible(t *testing.T) {
 	t.Parallel()
 	p, l := profile(t, small), load.Latency{P50: 50 * time.Millisecond, P99: 800 * time.Millisecond}
 	a := l.Delays(p, 7, "r", 20, 3)

@@ -24,7 +24,7 @@ vendors: {slack: {latency: {p50: 10ms, p99: 1s}, faults: [{from: Sat 10:00, to: 
 thresholds: {success: 0.999}
 `
 
-func TestProfilesThatAreBuiltIn(t *testing.T) {
+func TestBuiltInProfiles(t *testing.T) {
 	t.Parallel()
 	names := load.Profiles()
 	for _, want := range []string{"saturday", "smoke", "soak", "storm"} {
@@ -42,7 +42,7 @@ func TestProfilesThatAreBuiltIn(t *testing.T) {
 	}
 }
 
-func TestProfileOfAFile(t *testing.T) {
+func TestProfileFromFile(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "small.yaml")
 	if err := os.WriteFile(path, []byte(small), 0o600); err != nil {
@@ -79,7 +79,7 @@ func TestProfileOfAFile(t *testing.T) {
 	}
 }
 
-func TestWrongProfiles(t *testing.T) {
+func TestInvalidProfiles(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ change, to, says string }{
 		{small, "", "is empty"},

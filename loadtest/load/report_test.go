@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/load"
 )
 
-// fine is the report of a run in which all was well.
+// fine returns the report of a successful run.
 func fine() *load.Report {
 	return &load.Report{
 		Profile: "small", About: `An "afternoon" </script>`, Seed: 7, Lasts: 24, Story: [2]string{"Fri 18:00", "Sat 18:00"}, Nodes: []string{"node-1"},
@@ -157,7 +157,7 @@ func TestCompare(t *testing.T) {
 	}
 }
 
-func TestReportsThatAreNone(t *testing.T) {
+func TestReadReportRejectsInvalidFiles(t *testing.T) {
 	t.Parallel()
 	for text, says := range map[string]string{"{": "is not a wedsync load report", `{"planned":3}`: "it has no verdicts"} {
 		path := filepath.Join(t.TempDir(), "a.json")

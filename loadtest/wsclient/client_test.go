@@ -5,11 +5,13 @@ import (
 	"errors"
 	"net"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
@@ -116,7 +118,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// Connections break in every way while events go on: each event is seen once and in order.
+// The client sees each event once and in order across connection resets and node restarts.
 func TestRecovers(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, openJournal(t))
@@ -199,7 +201,7 @@ func TestDialFailures(t *testing.T) {
 		t.Error("connected to nobody")
 	}
 
-	// Somebody listens, and says nothing.
+	// A server that accepts connections but never responds.
 	mute, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -237,9 +239,10 @@ func TestClose(t *testing.T) {
 	if err := c.Close(); err != nil {
 		t.Errorf("second close: %v", err)
 	}
-	// While it looks for a server, too.
+	// Close also works while the client is reconnecting.
 	away := dial(t, wsclient.Config{URL: n.url, Token: token(t, "u", 0, "**")})
 	n.stop()
+	testkit.EventuallyEqual(t, "the client to notice the disconnect", false, away.Connected)
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
 	if err := away.Subscribe(ctx, newInbox(t).request(channel, nil)); !errors.Is(err, context.DeadlineExceeded) {
@@ -248,20 +251,22 @@ func TestClose(t *testing.T) {
 	if err := away.Publish(ctx, channel, wsclient.Event{Type: "x", Payload: []byte(`{}`)}); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("publish without a server: %v", err)
 	}
-	if away.Connected() {
-		t.Error("it is connected, without a server")
-	}
 	_ = away.Close()
 }
 
-// A token that expires is renewed on the same connection; one that has expired, before the next.
+// An expiring token is refreshed on the same connection. An expired token is replaced before connecting.
 func TestNewToken(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, openJournal(t), func(c *ws.Config) { c.ExpiryGrace = 5 * time.Second })
+	var ahead atomic.Int64
+	start := time.Now()
+	n := startNode(t, openJournal(t), func(c *ws.Config) {
+		c.Now = func() time.Time { return start.Add(time.Duration(ahead.Load())) }
+	})
 	asked := make(chan struct{}, 10)
-	next := make(chan func() (string, error), 10) // called when it is asked for: a token made before may have expired
+	next := make(chan func() (string, error), 10) // each call of NewToken takes one
 	short := func(channels ...string) func() (string, error) {
-		return func() (string, error) { return token(t, "u", 2*time.Second, channels...), nil }
+		expiring := token(t, "u", 2*time.Second, channels...)
+		return func() (string, error) { return expiring, nil }
 	}
 	next <- short(channel, "a")
 	c := dial(t, wsclient.Config{
@@ -287,11 +292,13 @@ func TestNewToken(t *testing.T) {
 	if err := take(t, other.lost); !errors.As(err, &refused) || refused.Code != ws.UnsubscribeRevoked {
 		t.Errorf("lost to %v, want code %d", err, ws.UnsubscribeRevoked)
 	}
-	// No token: closed, and back with the one after it.
+	// If the refresh fails, the client gets a new token when it next reconnects.
 	take(t, box.subscribed)
 	next <- func() (string, error) { return "", errors.New("no token today") }
 	take(t, asked)
 	next <- func() (string, error) { return token(t, "u", time.Hour, channel), nil }
+	ahead.Store(int64(30 * time.Minute))
+	n.door.cut()
 	take(t, asked)
 	n.publish(1, 1)
 	box.want(1, 1)
@@ -300,16 +307,25 @@ func TestNewToken(t *testing.T) {
 	}
 }
 
-// A close code that forbids to return ends the client, and it says so.
+// A terminal close code stops the client, and Err reports it.
 func TestTerminalClose(t *testing.T) {
 	t.Parallel()
-	n := startNode(t, openJournal(t), func(c *ws.Config) { c.ExpiryGrace = time.Hour })
+	start := time.Now()
+	n := startNode(t, openJournal(t), func(c *ws.Config) { c.Now = func() time.Time { return start } })
+	subscribed := make(chan struct{})
 	c := dial(t, wsclient.Config{
 		URL: n.url, Token: token(t, "u", 2*time.Second, "**"),
-		NewToken: func(context.Context) (string, error) { return token(t, "somebody else", time.Hour, "**"), nil },
+		NewToken: func(ctx context.Context) (string, error) {
+			select {
+			case <-subscribed:
+			case <-ctx.Done():
+			}
+			return token(t, "another user", time.Hour, "**"), nil
+		},
 	})
 	box := newInbox(t)
 	box.subscribe(c, channel, nil)
+	close(subscribed)
 	var closed *wsclient.CloseError
 	if err := take(t, box.lost); !errors.As(err, &closed) || closed.Code != uint16(ws.CloseInvalidToken) {
 		t.Errorf("lost to %v", err)
@@ -320,13 +336,13 @@ func TestTerminalClose(t *testing.T) {
 	}
 }
 
-// unsteady is the log, except that some calls fail.
-type unsteady struct {
+// flakyLog wraps the log so that some calls fail.
+type flakyLog struct {
 	*journal.Journal
 	fail chan error
 }
 
-func (u unsteady) Bounds(ctx context.Context) (uint64, uint64, error) {
+func (u flakyLog) Bounds(ctx context.Context) (uint64, uint64, error) {
 	select {
 	case err := <-u.fail:
 		return 0, 0, err
@@ -338,7 +354,7 @@ func (u unsteady) Bounds(ctx context.Context) (uint64, uint64, error) {
 func TestTemporaryRefusal(t *testing.T) {
 	t.Parallel()
 	j := openJournal(t)
-	u := unsteady{j, make(chan error, 3)}
+	u := flakyLog{j, make(chan error, 3)}
 	for range 3 {
 		u.fail <- errors.New("not now")
 	}

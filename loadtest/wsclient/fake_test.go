@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
-// fake is a server that says what a test wants: answer gets each message of the client.
+// fake is a scripted server. It calls answer with each message from the client.
 type fake struct {
 	gws.BuiltinEventHandler
 	answer func(conn *gws.Conn, message string)
@@ -53,7 +53,7 @@ func (nopLogger) Error(...any) {}
 
 const welcome = `{"id":1,"connect":{"client":"c","ping":1,"pong":true}}`
 
-// A server that falls silent is left for another connection.
+// The client reconnects if the server stops sending pings.
 func TestSilentServer(t *testing.T) {
 	t.Parallel()
 	connects := make(chan struct{}, 10)
@@ -78,7 +78,7 @@ func TestPing(t *testing.T) {
 	pongs := make(chan string, 1)
 	f := startFake(t, func(conn *gws.Conn, m string) {
 		if strings.Contains(m, "connect") {
-			_ = conn.WriteString(welcome + "\n{}")
+			_ = conn.WriteString(`{"id":1,"connect":{"client":"c"}}` + "\n{}")
 			return
 		}
 		pongs <- m
@@ -89,13 +89,13 @@ func TestPing(t *testing.T) {
 	}
 }
 
-// holey is the log, except that live entries get lost and gaps cannot be read, while broken.
-type holey struct {
+// lossyLog wraps the log. Until it recovers, it loses the first live entry and fails history reads.
+type lossyLog struct {
 	*journal.Journal
-	broken chan struct{} // closed: whole again
+	broken chan struct{} // closed when the log has recovered
 }
 
-func (h holey) whole() bool {
+func (h lossyLog) whole() bool {
 	select {
 	case <-h.broken:
 		return true
@@ -104,7 +104,7 @@ func (h holey) whole() bool {
 	}
 }
 
-func (h holey) Live(pattern string, fn func(journal.Entry)) (func(), error) {
+func (h lossyLog) Live(pattern string, fn func(journal.Entry)) (func(), error) {
 	return h.Journal.Live(pattern, func(e journal.Entry) {
 		if h.whole() || e.Prev != 0 {
 			fn(e)
@@ -112,7 +112,7 @@ func (h holey) Live(pattern string, fn func(journal.Entry)) (func(), error) {
 	})
 }
 
-func (h holey) History(ctx context.Context, channel string, after uint64, limit int) ([]journal.Entry, error) {
+func (h lossyLog) History(ctx context.Context, channel string, after uint64, limit int) ([]journal.Entry, error) {
 	if !h.whole() {
 		close(h.broken)
 		return nil, errors.New("not now")
@@ -120,11 +120,11 @@ func (h holey) History(ctx context.Context, channel string, after uint64, limit 
 	return h.Journal.History(ctx, channel, after, limit)
 }
 
-// Told to subscribe again, the client does, and recovers.
+// The client resubscribes and recovers when the server asks it to.
 func TestInsufficientState(t *testing.T) {
 	t.Parallel()
 	j := openJournal(t)
-	n := startNode(t, j, func(c *ws.Config) { c.Log = holey{j, make(chan struct{})} })
+	n := startNode(t, j, func(c *ws.Config) { c.Log = lossyLog{j, make(chan struct{})} })
 	c := dial(t, wsclient.Config{URL: n.url, Token: token(t, "u", 0, "**")})
 	box := newInbox(t)
 	box.subscribe(c, channel, nil)
@@ -136,15 +136,14 @@ func TestInsufficientState(t *testing.T) {
 	}
 }
 
-func TestPublicationThatIsNoEvent(t *testing.T) {
+func TestPublicationThatIsNotAnEvent(t *testing.T) {
 	t.Parallel()
 	if _, err := (wsclient.Publication{Channel: "a", Offset: 7, Data: []byte(`[]`)}).Event(); err == nil || !strings.Contains(err.Error(), "7 of a") {
 		t.Errorf("decoded: %v", err)
 	}
 }
 
-// FuzzReplies gives a client whatever bytes a server may send: it stays whole, and connects again
-// where they were no replies.
+// FuzzReplies checks that no bytes from a server can make the client panic or hang.
 func FuzzReplies(f *testing.F) {
 	for _, seed := range []string{
 		`{}`, ``, "\n\n", `{"id":2}`, `{"id":1,"error":{"code":100}}`, `{"push":{"channel":"a","pub":{"data":{"x":1},"offset":7}}}`,

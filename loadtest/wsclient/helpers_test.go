@@ -19,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/ws"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
@@ -43,8 +44,7 @@ func openJournal(t *testing.T) *journal.Journal {
 	return j
 }
 
-// door is an address that stays while the node behind it goes and another comes, so that no other
-// test gets its port meanwhile.
+// door is a listener that outlives the node behind it, so that no other test can take the port during a restart.
 type door struct {
 	http   *http.Server
 	addr   string
@@ -112,7 +112,10 @@ func startBehind(t *testing.T, d *door, j *journal.Journal, change ...func(*ws.C
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := ws.Config{Log: j, Publisher: in, TokenKeys: []event.Secret{event.SecretOf(key)}}
+	cfg := ws.Config{
+		Log: j, Publisher: in, TokenKeys: []event.Secret{event.SecretOf(key)},
+		ConnectTimeout: testkit.Timeout, CommandTimeout: testkit.Timeout, CloseTimeout: testkit.Timeout, ExpiryGrace: testkit.Timeout,
+	}
 	for _, c := range change {
 		c(&cfg)
 	}
@@ -123,7 +126,7 @@ func startBehind(t *testing.T, d *door, j *journal.Journal, change ...func(*ws.C
 	n := &node{t: t, journal: j, door: d, url: "ws://" + d.addr + ws.Path}
 	n.stop = sync.OnceFunc(func() {
 		d.behind.CompareAndSwap(s, nil)
-		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
+		ctx, cancel := context.WithTimeout(context.Background(), testkit.Timeout)
 		defer cancel()
 		if err := s.Shutdown(ctx); err != nil {
 			t.Errorf("shutdown: %v", err)
@@ -167,6 +170,7 @@ func token(t *testing.T, user string, lifetime time.Duration, channels ...string
 func dial(t *testing.T, cfg wsclient.Config) *wsclient.Client {
 	t.Helper()
 	cfg.MinDelay, cfg.MaxDelay = 5*time.Millisecond, 50*time.Millisecond
+	cfg.DialTimeout, cfg.CommandTimeout = testkit.Timeout, testkit.Timeout
 	c, err := cfg.Dial(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -179,7 +183,7 @@ func dial(t *testing.T, cfg wsclient.Config) *wsclient.Client {
 	return c
 }
 
-// inbox keeps what a subscription was told.
+// inbox records the calls of a subscription's handlers.
 type inbox struct {
 	t          *testing.T
 	pubs       chan wsclient.Publication
@@ -211,7 +215,7 @@ func (b *inbox) request(channel string, since *wsclient.Position) wsclient.Subsc
 	}
 }
 
-// want takes the events from to to, in this order and each once.
+// want checks that the next events are numbered from from to to.
 func (b *inbox) want(from, to int) (last wsclient.Publication) {
 	b.t.Helper()
 	for i := from; i <= to; i++ {
@@ -232,7 +236,7 @@ func take[T any](t *testing.T, from <-chan T) T {
 	select {
 	case v := <-from:
 		return v
-	case <-time.After(2 * time.Minute):
+	case <-time.After(testkit.Timeout):
 		t.Fatalf("no %T came", *new(T))
 	}
 	panic("unreachable")
