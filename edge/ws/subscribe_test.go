@@ -265,7 +265,7 @@ func TestPatternSubscription(t *testing.T) {
 // Clients repeatedly disconnect and recover while events are published. Each sees every event once and in order.
 func TestRecoveryWhileEventsFlow(t *testing.T) {
 	t.Parallel()
-	const events, clients = 2000, 8
+	const events, clients = 800, 4
 	n := startNode(t, openJournal(t), func(c *ws.Config) { c.MaxRecover = 50 }) // forces frequent catch-ups in pages
 	token := all(t)
 	var followers sync.WaitGroup

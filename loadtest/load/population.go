@@ -96,7 +96,7 @@ func (p *population) routing() []event.Mapping {
 	}
 }
 
-// due returns the integrations among own, those of the channel's owner, that must receive an event.
+// due returns the integrations that must receive an event. own lists the channel owner's integrations.
 func (p *population) due(routing []event.Mapping, channel, kind string, own []int) (ids []string) {
 	for _, m := range routing {
 		pattern, err := event.ParsePattern(m.Pattern)
