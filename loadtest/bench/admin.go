@@ -265,7 +265,7 @@ func (n *node) watch(ctx context.Context, cookie *http.Cookie, page string, begu
 	lines := bufio.NewScanner(unzipped)
 	lines.Buffer(nil, 1<<20)
 	for first := true; lines.Scan(); {
-		if first && strings.HasPrefix(lines.Text(), "event: pages") {
+		if first && strings.HasPrefix(lines.Text(), "event: ") {
 			first = false
 			begun()
 		}
