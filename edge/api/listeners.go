@@ -16,8 +16,8 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// recentEvents is how many of the newest events are scanned to find channels and event types.
-const recentEvents = 500
+// foundAmong is how many of the newest events are scanned to find channels and event types.
+const foundAmong = 500
 
 // ListenFor is the lifetime of a token from [Local.Listen].
 const ListenFor = 2 * time.Minute
@@ -93,7 +93,7 @@ func (a *API) findChannels(ctx context.Context, in *channelsInput) (*body[page[f
 	if _, err := event.ParsePattern(in.Pattern); err != nil {
 		return nil, problem.New(problem.FieldInvalid, "pattern: %v", err)
 	}
-	entries, err := newest(recentEvents, func(limit int) ([]journal.Entry, error) { return a.cfg.History.HistoryOf(ctx, in.Pattern, limit) })
+	entries, err := newest(foundAmong, func(limit int) ([]journal.Entry, error) { return a.cfg.History.HistoryOf(ctx, in.Pattern, limit) })
 	if err != nil {
 		return nil, err
 	}

@@ -43,7 +43,7 @@ func (l Local) KnownTypes(ctx context.Context) []KnownType {
 
 // recentTypes returns the types of the newest events that the caller can read.
 func (a *API) recentTypes(ctx context.Context, _ *struct{}) (*map[string]bool, error) {
-	entries, err := newest(recentEvents, func(limit int) ([]journal.Entry, error) { return a.cfg.History.HistoryOf(ctx, "**", limit) })
+	entries, err := newest(foundAmong, func(limit int) ([]journal.Entry, error) { return a.cfg.History.HistoryOf(ctx, "**", limit) })
 	if err != nil {
 		return nil, err
 	}

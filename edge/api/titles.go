@@ -121,8 +121,8 @@ func (a *API) targetTitle(t event.Target) string {
 	return t.Integration // it may be created later
 }
 
-// maxListed is the most items that inWords lists. It summarizes longer lists with a count.
-const maxListed = 3
+// itemsInTitle is the most items that inWords lists. It summarizes longer lists with a count.
+const itemsInTitle = 3
 
 // inWords joins the distinct items as "a, b and c".
 func inWords(all []string) string {
@@ -132,8 +132,8 @@ func inWords(all []string) string {
 			some = append(some, one)
 		}
 	}
-	if len(some) > maxListed {
-		some = append(some[:maxListed-1:maxListed-1], strconv.Itoa(len(some)-maxListed+1)+" more")
+	if len(some) > itemsInTitle {
+		some = append(some[:itemsInTitle-1:itemsInTitle-1], strconv.Itoa(len(some)-itemsInTitle+1)+" more")
 	}
 	last := len(some) - 1
 	if last < 1 {

@@ -13,9 +13,9 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// maxParallelAppends is the most channels that one call appends to concurrently. It matches the log's batch
+// parallelAppends is the most channels that one call appends to concurrently. It matches the log's batch
 // size, and bounds memory use with the largest payloads.
-const maxParallelAppends = 128
+const parallelAppends = 128
 
 // Broadcast is one event for several channels. The draft's own channel is not used.
 type Broadcast struct {
@@ -56,7 +56,7 @@ func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
 	}
 	var mu sync.Mutex // guards Outcome.Refused
 	var running errgroup.Group
-	running.SetLimit(maxParallelAppends)
+	running.SetLimit(parallelAppends)
 	for channel, copies := range lanes {
 		running.Go(func() error {
 			in.appendInOrder(ctx, channel, copies, func(c channelCopy, r Receipt, rej *Reject) {

@@ -8,7 +8,7 @@ func CheckObject(body []byte, l Limits) error {
 	if len(body) > l.Bytes {
 		return reject(problem.BodyTooLarge, "the body is %d bytes; the limit is %d", len(body), l.Bytes)
 	}
-	var names [maxLinearKeys][]byte
+	var names [linearSearchKeys][]byte
 	s := scanner{limits: l, names: names[:0]}
 	if _, rej := s.run(body); rej != nil {
 		return rej

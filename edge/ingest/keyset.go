@@ -2,14 +2,14 @@ package ingest
 
 import "bytes"
 
-// maxLinearKeys is the number of keys up to which duplicates are found by linear search.
-const maxLinearKeys = 16
+// linearSearchKeys is the number of keys up to which duplicates are found by linear search.
+const linearSearchKeys = 16
 
 // names is the set of keys in the object being scanned. It detects duplicates.
 type names struct {
 	s    *scanner
 	from int
-	many map[string]struct{} // used once there are more than maxLinearKeys
+	many map[string]struct{} // used once there are more than linearSearchKeys
 }
 
 func newNames(s *scanner) names { return names{s: s, from: len(s.names)} }
@@ -27,8 +27,8 @@ func (n *names) add(key []byte) bool {
 		}
 	}
 	n.s.names = append(n.s.names, key)
-	if len(open) == maxLinearKeys {
-		n.many = make(map[string]struct{}, 4*maxLinearKeys)
+	if len(open) == linearSearchKeys {
+		n.many = make(map[string]struct{}, 4*linearSearchKeys)
 		for _, k := range n.s.names[n.from:] {
 			n.many[string(k)] = struct{}{}
 		}
