@@ -12,82 +12,85 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Adapter speaks one vendor's protocol. It is stateless and safe for concurrent use.
+// Adapter implements one vendor's protocol. It is stateless and safe for concurrent use.
 type Adapter interface {
-	// Describe tells what the vendor is, what must be entered, and what it understands.
+	// Describe returns the vendor's name, its settings and secrets, and the event types it supports.
 	Describe() Description
-	// Connect binds the adapter to one integration. It fails with a *SettingsError that names every
-	// setting and secret that is missing or wrong; it calls nobody.
+	// Connect binds the adapter to one integration, without any network request. It returns a *SettingsError
+	// that lists every missing or invalid setting and secret.
 	Connect(in event.Integration, secrets event.Secrets) (Connection, error)
 }
 
-// Addresser is an Adapter whose deliveries go to a recipient that a mapping names, where it names one.
+// Addresser is an Adapter that lets a mapping choose the recipient of a delivery.
 type Addresser interface {
-	// CheckRecipient returns an error unless the address is in the form that the service has.
+	// CheckRecipient returns an error if address is not a valid recipient for this vendor.
 	CheckRecipient(address string) error
 }
 
-// Connection is an adapter bound to the settings of one integration: immutable but for an access token
-// that it may hold, and safe for concurrent use. It may also be a [Receiver], a [Handshaker], a [Prober],
+// Connection is an adapter bound to the settings of one integration. It is safe for concurrent use, and
+// immutable except for a cached access token. It may also be a [Receiver], a [Handshaker], a [Prober],
 // a [Reporter] or an [Exchanger].
 type Connection interface {
-	// Encode makes the vendor's body of an event. It fails with ErrUnsupported where the vendor has
-	// nothing to do with that event type, and with an *EncodeError where the payload lacks something.
+	// Encode converts an event to the vendor's request body. It returns ErrUnsupported if the vendor does not
+	// accept the event type, and an *EncodeError if a payload field is missing or invalid.
 	Encode(ev *event.Event) (json.RawMessage, error)
-	// Call builds one attempt: addressed, signed as of now. An error is final for the delivery.
+	// Call builds the request for one attempt and signs it with the time now. An error is permanent: the
+	// delivery is not retried.
 	Call(d *event.Delivery, now time.Time) (*event.Call, error)
-	// Classify says what an answer means for the delivery.
+	// Classify decides from the vendor's response what happens to the delivery next.
 	Classify(d *event.Delivery, a *event.Answer) Verdict
 }
 
-// ProfileKeeper is a Connection whose vendor keeps profiles of clients, so that they can be synced there.
+// ProfileKeeper is a Connection whose vendor stores client profiles, so that profiles can be synced to it.
 type ProfileKeeper interface {
-	// EncodeProfile makes the vendor's body of a client's profile, for a delivery of
-	// event.TypeClientProfile; the same for the same profile. It fails with an *EncodeError.
+	// EncodeProfile converts a profile to the request body of an event.TypeClientProfile delivery. Equal
+	// profiles produce equal bodies. It returns an *EncodeError if the vendor cannot accept the profile.
 	EncodeProfile(p *event.Profile) (json.RawMessage, error)
 }
 
-// Reporter is a Connection whose vendor may say later, in a delivery.status, that what it had taken did not arrive.
+// Reporter is a Connection whose vendor can accept a message and report later, in a delivery.status event,
+// that it did not arrive.
 type Reporter interface {
-	// ClassifyLater says what that means for the delivery, as Classify does of an answer with the same code.
+	// ClassifyLater is like Classify, for a failure that the vendor reported after accepting the message.
 	ClassifyLater(d *event.Delivery, f *event.Failure) Verdict
 }
 
-// Multicaster is a Connection whose deliveries go to several recipients at once, where the mapping names none.
+// Multicaster is a Connection that sends each delivery to several recipients, unless the mapping names one.
 type Multicaster interface {
-	// Recipients returns them, in the form of Verdict.Left and event.Delivery.Recipient.
+	// Recipients returns the default recipients, in the format of Verdict.Left and event.Delivery.Recipient.
 	Recipients() []string
 }
 
-// Warner is a Connection that can do what is wanted of it, though perhaps not as people expect.
+// Warner is a Connection that can warn about settings that are valid but may not work as expected.
 type Warner interface {
 	Warnings() []Problem
 }
 
-// Renewer is a Connection whose vendor gives secrets new values.
+// Renewer is a Connection whose vendor rotates secrets, such as OAuth refresh tokens.
 type Renewer interface {
-	// Renewed returns the values that are to be stored, by name, once each; nil: there are none.
+	// Renewed returns the new secret values that the caller must store, by name, or nil if there are none.
+	// Each value is returned only once.
 	Renewed() map[string]event.Secret
 }
 
-// Receiver takes the vendor's webhooks.
+// Receiver verifies and decodes the vendor's webhooks.
 type Receiver interface {
 	// Verify checks the signature over the raw bytes, in constant time, and fails closed with a
-	// *VerifyError. It returns the sender's message id, or "" where the protocol has none.
+	// *VerifyError. It returns the sender's message ID, or "" if the protocol has none.
 	Verify(r *Inbound, now time.Time) (id string, err error)
 	// Decode reads a verified webhook. It fails with a *DecodeError and never panics.
 	Decode(r *Inbound) (Reception, error)
-	// ReplayWindow is how long ids must be remembered: beyond it Verify refuses a replay by itself.
+	// ReplayWindow returns how long the caller must remember message IDs to detect duplicates.
 	ReplayWindow() time.Duration
 }
 
-// Handshaker answers the vendor's check, by GET, that the webhook address is ours.
+// Handshaker responds to the GET request with which a vendor verifies the webhook URL.
 type Handshaker interface {
-	// Handshake returns the text to answer with, or a *VerifyError.
+	// Handshake returns the response body, or a *VerifyError.
 	Handshake(query url.Values) (string, error)
 }
 
-// Prober has something to ask the vendor that changes nothing.
+// Prober builds a read-only request that tests the connection to the vendor.
 type Prober interface {
 	Probe(now time.Time) (*event.Call, error)
 }
@@ -95,66 +98,66 @@ type Prober interface {
 // Inbound is a webhook as it arrived.
 type Inbound struct {
 	Header http.Header
-	Body   []byte // raw, but that Decode gets a form as a JSON object of texts; not to be kept or changed
-	URL    string // as the vendor called it, without its scheme: "example.com/api/webhooks/sms/1?x=y"
+	Body   []byte // the raw bytes, except that Decode gets a form as a JSON object; do not retain or modify
+	URL    string // the URL that the vendor requested, without the scheme: "example.com/api/webhooks/sms/1?x=y"
 }
 
-// Reception is what a webhook said.
+// Reception is a decoded webhook.
 type Reception struct {
-	Reply    []byte // answered with 200 as it stands, such as a challenge; nil: the server's own 202
+	Reply    []byte // the body of a 200 response, such as a challenge; if nil, the server sends its usual 202
 	Messages []Message
 }
 
 // Message becomes an event on the integration's channel.
 type Message struct {
-	ID         string // the vendor's id of this message, for replays; "": the webhook's own
+	ID         string // the vendor's message ID, for deduplication; if empty, the webhook's ID is used
 	Type       string // event type
 	Payload    json.RawMessage
-	OccurredAt time.Time // zero: now
+	OccurredAt time.Time // zero means now
 	WeddingID  string
-	Err        error // a *DecodeError: this message cannot be read, and does not keep the others from it
+	Err        error // a *DecodeError if this message is unreadable; the other messages are still processed
 }
 
-// Description is shown to admins and drives forms, validation and tests.
+// Description describes a vendor. It is shown to admins and drives forms, validation and tests.
 type Description struct {
-	Vendor     string         `json:"vendor"`             // the id, such as "studiocloud"
+	Vendor     string         `json:"vendor"`             // the ID, such as "studiocloud"
 	Name       string         `json:"name"`               // such as "Studio Cloud"
-	Category   event.Category `json:"category"`           // "": each integration gives its own
-	Documented string         `json:"documented"`         // what of the protocol is the vendor's own, and where it is written
-	Internal   bool           `json:"internal,omitempty"` // there is no system outside: deliveries become events on a channel
-	Sends      []string       `json:"sends"`              // event types that Encode understands; nil: all
-	Receives   []string       `json:"receives"`           // event types that Decode gives, or AnyType; nil: none
-	Profiles   bool           `json:"profiles,omitempty"` // it keeps clients' profiles: its connections are ProfileKeepers
+	Category   event.Category `json:"category"`           // empty if each integration sets its own
+	Documented string         `json:"documented"`         // which parts of the protocol the vendor documents, and where
+	Internal   bool           `json:"internal,omitempty"` // deliveries become events on a channel instead of going to an external system
+	Sends      []string       `json:"sends"`              // event types that Encode accepts; nil means all
+	Receives   []string       `json:"receives"`           // event types that Decode produces, or AnyType; nil means none
+	Profiles   bool           `json:"profiles,omitempty"` // the vendor stores client profiles, and its connections are ProfileKeepers
 	Settings   []Field        `json:"settings"`
 	Secrets    []Field        `json:"secrets"`
 	Limits     event.Limits   `json:"limits"`
-	Samples    []event.Event  `json:"samples"` // one an event type it sends, encodable
+	Samples    []event.Event  `json:"samples"` // one valid sample for each event type that it sends
 }
 
 // Field is one setting or secret to enter.
 type Field struct {
 	Name     string `json:"name"`
-	Label    string `json:"label"` // in the vendor's words
+	Label    string `json:"label"` // the name that the vendor uses for it
 	Help     string `json:"help"`
 	Required bool   `json:"required"`
 	Default  string `json:"default,omitempty"`
 	Example  string `json:"example,omitempty"`
-	Makeable bool   `json:"makeable,omitempty"` // a secret whose form is ours, so that NewSecret makes one
-	Lines    bool   `json:"lines,omitempty"`    // a text of several lines
-	Seldom   bool   `json:"seldom,omitempty"`   // most do without it, so that forms fold it
-	Uncalled bool   `json:"-"`                  // an address that is only told to the vendor, so that no secret goes there
+	Makeable bool   `json:"makeable,omitempty"` // NewSecret can generate this secret
+	Lines    bool   `json:"lines,omitempty"`    // the value can have several lines
+	Seldom   bool   `json:"seldom,omitempty"`   // rarely needed, so forms collapse it
+	Uncalled bool   `json:"-"`                  // a URL that is passed to the vendor but never requested, so no secret is sent to it
 }
 
-// Kind is what becomes of a delivery after an attempt.
+// Kind is the action to take on a delivery after an attempt.
 type Kind uint8
 
-// The kinds.
+// The kinds of verdict.
 const (
-	KindRetry     Kind = iota // try again, after a while; where that is not its fault, it uses up no attempt
-	KindDelivered             // done
-	KindPause                 // the vendor refuses whatever it is sent: everything waits, and one is tried now and then
-	KindDead                  // never try this one again
-	KindInstead               // send Verdict.Instead at once, in its place
+	KindRetry     Kind = iota // retry later; a failure that the delivery did not cause does not count as an attempt
+	KindDelivered             // the vendor accepted the delivery
+	KindPause                 // the vendor rejects every request: pause all deliveries and probe periodically
+	KindDead                  // dead-letter the delivery
+	KindInstead               // immediately send Verdict.Instead in place of the original body
 )
 
 func (k Kind) String() string {
@@ -173,24 +176,24 @@ func (k Kind) String() string {
 	return fmt.Sprintf("Kind(%d)", uint8(k))
 }
 
-// Verdict is what an answer means.
+// Verdict is the classification of a vendor's response.
 type Verdict struct {
 	Kind       Kind
-	Reason     string          // the vendor's code, or one of package event; "" when delivered
-	Detail     string          // the vendor's words, at most 1 KiB, without secrets
-	RetryAfter time.Duration   // not before; 0: as the retry policy says
-	Growth     int             // RetryAfter is so many times longer after each further try; 0: it is not
-	Fault      bool            // the vendor's fault: counts against its breaker. Not a 4xx about this one event
-	Throttled  bool            // it takes no calls for now, whatever they are about: none is made before RetryAfter
-	Instead    json.RawMessage // for KindInstead
-	Left       []string        // of several recipients, those that a delivered one did not reach: each gets one of its own
-	// Kept tells, of a profile that was delivered, whether the vendor had the client: created or updated;
-	// "": its answer does not say.
+	Reason     string          // the vendor's error code, or a reason from package event; empty when delivered
+	Detail     string          // the vendor's error message, at most 1 KiB, with secrets redacted
+	RetryAfter time.Duration   // the minimum delay before a retry; zero leaves it to the retry policy
+	Growth     int             // the factor by which RetryAfter grows with each further attempt; zero means no growth
+	Fault      bool            // the vendor is at fault, so the failure counts toward its circuit breaker
+	Throttled  bool            // the vendor is rate limiting: send it no request at all until RetryAfter has passed
+	Instead    json.RawMessage // the replacement body, for KindInstead
+	Left       []string        // recipients that a delivered message did not reach; each gets a separate delivery
+	// Kept reports whether a delivered profile created or updated the client at the vendor. It is empty if the
+	// response does not say.
 	Kept event.ProfileOutcome
 }
 
-// After is how long to wait at least after having been put off so many times, the first included; 0: as the retry
-// policy says.
+// After returns the minimum delay after the given number of failed attempts, counting from 1. Zero leaves
+// the delay to the retry policy.
 func (v Verdict) After(failed int) time.Duration {
 	wait := v.RetryAfter
 	for i := 1; i < failed && v.Growth > 1 && wait < event.MaxRetryAfter; i++ {
@@ -199,15 +202,15 @@ func (v Verdict) After(failed int) time.Duration {
 	return wait
 }
 
-// ErrUnsupported is returned by Encode for event types that the vendor has nothing to do with.
-var ErrUnsupported = errors.New("the vendor takes no events of this type")
+// ErrUnsupported is returned by Encode for event types that the vendor does not accept.
+var ErrUnsupported = errors.New("the vendor does not accept events of this type")
 
-// EncodeError says which field of a payload was missing or wrong.
+// EncodeError reports a missing or invalid payload field.
 type EncodeError struct{ Field, Reason string }
 
 func (e *EncodeError) Error() string { return fmt.Sprintf("payload field %q: %s", e.Field, e.Reason) }
 
-// VerifyError says why a webhook is not taken for the vendor's. Code is one of the Verify codes.
+// VerifyError reports why a webhook failed verification. Code is one of the Code constants.
 type VerifyError struct{ Code, Reason string }
 
 func (e *VerifyError) Error() string { return e.Reason }
@@ -220,7 +223,7 @@ const (
 	CodeTimestampOld     = "timestamp_outside_tolerance"
 )
 
-// DecodeError says what in a verified webhook could not be read.
+// DecodeError reports which part of a verified webhook could not be decoded.
 type DecodeError struct{ Field, Reason string }
 
 func (e *DecodeError) Error() string {
@@ -230,13 +233,13 @@ func (e *DecodeError) Error() string {
 	return fmt.Sprintf("field %q: %s", e.Field, e.Reason)
 }
 
-// SettingsError names everything that is wrong with an integration's settings and secrets.
+// SettingsError lists every problem with an integration's settings and secrets.
 type SettingsError struct {
 	Vendor   string
 	Problems []Problem
 }
 
-// Problem is one field and what is wrong with it.
+// Problem describes one invalid field.
 type Problem struct {
 	Field  string `json:"field"` // "settings.url", "secrets.signing"
 	Reason string `json:"reason"`

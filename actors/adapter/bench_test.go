@@ -47,7 +47,7 @@ func BenchmarkCall(b *testing.B) {
 	}
 }
 
-// BenchmarkReceive verifies and decodes a webhook of each vendor that sends any.
+// BenchmarkReceive verifies and decodes one webhook from each vendor that sends webhooks.
 func BenchmarkReceive(b *testing.B) {
 	set, err := vendors.StartAll(b.Context(), vendors.Config{})
 	if err != nil {

@@ -23,12 +23,11 @@ func init() {
 	}
 }
 
-// channelVendor is a target of wedsync's own: a delivery becomes an event on another channel. The
-// event is the one delivered, with its payload, time, correlation and trace, under an id that derives
-// from the delivery's.
+// channelVendor is an internal target: each delivery becomes an event on another channel. The new event keeps
+// the original's payload, time, correlation ID and trace. Its ID is derived from the delivery ID.
 //
-// Settings: channel, a template whose names are looked up among the owner variables, what the
-// mapping's pattern captured, and the payload's fields, in this order; type. No secrets.
+// The channel setting is a template. Its variables are looked up first in the owner variables, then in the
+// captures of the mapping's pattern, then in the payload. The type setting overrides the event type.
 type channelVendor struct{ desc Description }
 
 var (
@@ -41,16 +40,16 @@ func newChannelVendor(category event.Category, name string) *channelVendor {
 		Vendor:     string(category),
 		Name:       name,
 		Category:   category,
-		Documented: "All of it: the far side is a channel of wedsync itself.",
+		Documented: "Everything: the target is another wedsync channel.",
 		Internal:   true,
 		Settings: []Field{
 			{
 				Name: "channel", Label: "Channel", Required: true, Example: "supplier:dashboard:{supplierId}",
-				Help: "where the event goes; {name} is an owner variable, what the mapping's pattern captured, or a field of the payload",
+				Help: "the target channel; {name} is replaced by an owner variable, a capture of the mapping's pattern, or a payload field",
 			},
 			{
 				Name: "type", Label: "Event type", Example: "schedule.changed",
-				Help: "of the event there; without it that of the event delivered",
+				Help: "the type of the new event; leave empty to keep the original type",
 			},
 		},
 		Samples: samples(sampleTypes()...),
@@ -84,10 +83,10 @@ type channelConn struct {
 	id        string
 	owner     map[string]string
 	channel   event.Template
-	eventType string // "": as it comes
+	eventType string // empty keeps the original type
 }
 
-// channelBody is what a delivery does not know of the event that it will become.
+// channelBody holds the fields of the new event that the delivery itself does not carry.
 type channelBody struct {
 	Type       string          `json:"type"`
 	Payload    json.RawMessage `json:"payload"`
@@ -95,14 +94,14 @@ type channelBody struct {
 	Via        []string        `json:"via"`
 }
 
-// Encode keeps the event's payload, and adds this integration to the way it came.
+// Encode keeps the event's payload and appends this integration to the event's Via list.
 func (c *channelConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	if _, err := readPayload(ev); err != nil {
 		return nil, err
 	}
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false) // which would make the payload larger than what was accepted
+	e.SetEscapeHTML(false) // escaping could push the payload over the size limit
 	err := e.Encode(channelBody{
 		Type: cmp.Or(c.eventType, ev.Type), Payload: ev.Payload, OccurredAt: ev.OccurredAt,
 		Via: append(slices.Clone(ev.Via), c.id),
@@ -110,8 +109,7 @@ func (c *channelConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	return bytes.TrimSpace(b.Bytes()), err
 }
 
-// Call fills in the channel, and an id that is the same on every try, so that the log takes the event
-// once.
+// Call builds the new event. Its ID is the same on every attempt, so the log stores it only once.
 func (c *channelConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
 	var b channelBody
 	if err := json.Unmarshal(d.Body, &b); err != nil || b.Type == "" || len(b.Payload) == 0 {
@@ -142,14 +140,14 @@ func (c *channelConn) Call(d *event.Delivery, now time.Time) (*event.Call, error
 	}}, nil
 }
 
-// The reasons of what did not become an event.
+// Reasons why the log rejected the new event.
 const (
 	reasonEventTooLarge = "event_too_large"
 	reasonLogFull       = "log_full"
 )
 
-// Classify reads what the log answered. A log that is full or silent takes the event later: deliveries
-// wait for it as they do for a vendor that is down.
+// Classify interprets the log's response. If the log is full or unavailable, deliveries stay pending, as they
+// do when a vendor is down.
 func (c *channelConn) Classify(_ *event.Delivery, a *event.Answer) Verdict {
 	switch a.Status {
 	case http.StatusCreated, http.StatusOK:

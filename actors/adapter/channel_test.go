@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// appended is the event that a delivery of ev becomes.
+// appended returns the event that a delivery of ev publishes.
 func appended(t *testing.T, in event.Integration, vars map[string]string, ev *event.Event) (*event.Event, error) {
 	t.Helper()
 	a, err := adapter.Lookup("supplier-dashboards")
@@ -34,7 +34,7 @@ func appended(t *testing.T, in event.Integration, vars map[string]string, ev *ev
 	return call.Event, nil
 }
 
-// TestChannelTemplate: what the owner is comes before what was captured, and that before the payload.
+// Owner variables take precedence over captures, and captures over the payload.
 func TestChannelTemplate(t *testing.T) {
 	t.Parallel()
 	in := event.Integration{ID: "dash", Settings: json.RawMessage(`{"channel":"a:{supplierId}:{coupleId}"}`)}
@@ -72,8 +72,8 @@ func TestChannelTemplate(t *testing.T) {
 	}
 }
 
-// No payload leads to where only the system publishes.
-func TestChannelOfTheSystem(t *testing.T) {
+// A payload cannot direct an event to a system channel.
+func TestChannelRejectsSystemChannels(t *testing.T) {
 	t.Parallel()
 	in := event.Integration{ID: "dash", Settings: json.RawMessage(`{"channel":"{a}:{b}:slack"}`)}
 	for payload, want := range map[string]bool{`{"a":"slo","b":"burn"}`: false, `{"a":"integration","b":"health"}`: false, `{"a":"slo","b":"burnt"}`: true} {
@@ -84,7 +84,7 @@ func TestChannelOfTheSystem(t *testing.T) {
 	}
 }
 
-// TestChannelEvent: the type may be another, and the way is told.
+// The new event can have a different type, and Via gains the integration.
 func TestChannelEvent(t *testing.T) {
 	t.Parallel()
 	in := event.Integration{ID: "dash", Settings: json.RawMessage(`{"channel":"a","type":"schedule.changed"}`)}

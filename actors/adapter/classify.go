@@ -8,11 +8,12 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// byStatus says what an HTTP answer means where the vendor's body does not say more. Standard
-// Webhooks 1.0: only 2xx is success, 3xx is a failure and never followed, 410 disables the endpoint,
-// 429, 502 and 504 ask for fewer calls. What is refused whatever it is about pauses, which may be a proxy's doing and pass.
+// byStatus classifies an HTTP response by its status alone. It follows Standard Webhooks 1.0: only 2xx is a
+// success, redirects are failures and are never followed, 410 disables the endpoint, and 429, 502 and 504 ask
+// the sender to slow down. A status that would reject any request, such as 401, pauses the integration,
+// because the cause may be a temporary fault in a proxy.
 //
-// An answer that broke off in its body is judged by its status alone: a 2xx means taken.
+// A 2xx response counts as delivered even if its body was cut off.
 func byStatus(a *event.Answer) Verdict {
 	if a.Status == 0 {
 		return noAnswer()
@@ -22,9 +23,9 @@ func byStatus(a *event.Answer) Verdict {
 	case s >= 200 && s < 300:
 		return Verdict{Kind: KindDelivered}
 	case isRedirect(a):
-		v.Kind, v.Detail = KindPause, "moved to "+detail(a.Header.Get("Location"))+": enter that address; redirects are not followed"
+		v.Kind, v.Detail = KindPause, "moved to "+detail(a.Header.Get("Location"))+"; redirects are not followed, so change the integration to that URL"
 	case s == http.StatusMovedPermanently, s == http.StatusPermanentRedirect:
-		v.Kind, v.Detail = KindPause, "the address has moved; redirects are not followed, enter the new address"
+		v.Kind, v.Detail = KindPause, "the URL has moved; redirects are not followed, so enter the new URL"
 	case s == http.StatusUnauthorized, s == http.StatusForbidden, s == http.StatusProxyAuthRequired, s == http.StatusGone:
 		v.Kind, v.RetryAfter = KindPause, retryAfter(a)
 	case s == http.StatusTooManyRequests:
@@ -37,7 +38,7 @@ func byStatus(a *event.Answer) Verdict {
 	return v
 }
 
-// isRedirect reports whether the answer names another address, as 301, 302, 303, 307 and 308 do.
+// isRedirect reports whether the response is a 301, 302, 303, 307 or 308 with a Location header.
 func isRedirect(a *event.Answer) bool {
 	switch a.Status {
 	case http.StatusMovedPermanently, http.StatusFound, http.StatusSeeOther, http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
@@ -46,11 +47,11 @@ func isRedirect(a *event.Answer) bool {
 	return false
 }
 
-// noAnswer is the verdict where no answer came, or too little of one. Who made the call knows why.
+// noAnswer is the verdict for a missing or incomplete response. The caller fills in the reason.
 func noAnswer() Verdict { return Verdict{Kind: KindRetry, Fault: true} }
 
-// retryAfter reads the answer's Retry-After. An HTTP date in it counts from the answer's own Date,
-// the vendor's clock; without one it says nothing.
+// retryAfter parses the Retry-After header. An HTTP date is measured from the response's Date header, which is
+// the vendor's clock, and is ignored if there is no Date header.
 func retryAfter(a *event.Answer) time.Duration {
 	sent, err := http.ParseTime(a.Header.Get("Date"))
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// TestRetryAfter reads both forms; a date counts from the answer's own.
+// Retry-After can be seconds or a date. A date is measured from the response's Date header.
 func TestRetryAfter(t *testing.T) {
 	t.Parallel()
 	const date = "Sat, 14 Mar 2026 09:26:53 GMT"
@@ -37,8 +37,8 @@ func TestRetryAfter(t *testing.T) {
 	}
 }
 
-// TestNoAnswer is the vendor's fault, with a reason that only the caller knows.
-func TestNoAnswer(t *testing.T) {
+// A missing response is the vendor's fault. The caller fills in the reason.
+func TestNoResponse(t *testing.T) {
 	t.Parallel()
 	for _, vendor := range adapter.Vendors() {
 		for _, a := range []*event.Answer{{}, {Err: errors.New("reset")}} {
@@ -47,7 +47,7 @@ func TestNoAnswer(t *testing.T) {
 			}
 		}
 	}
-	// A success whose body broke off: a signed webhook was taken; of the others nobody can say.
+	// A 200 with a truncated body counts as delivered only for signed webhooks, whose body does not matter.
 	broken := &event.Answer{Status: 200, Err: errors.New("unexpected EOF"), Body: []byte(`{"ok":tr`)}
 	for vendor, want := range map[string]adapter.Kind{
 		"venuemaster": adapter.KindDelivered, "whatsapp": adapter.KindRetry, "slack": adapter.KindRetry,
@@ -58,22 +58,22 @@ func TestNoAnswer(t *testing.T) {
 	}
 }
 
-// Where an endpoint has gone to is told, in the vendor's words but on one line, and nobody goes there.
-func TestRedirectsAreTold(t *testing.T) {
+// A redirect is not followed. The detail reports its target on one line.
+func TestRedirectsAreReported(t *testing.T) {
 	t.Parallel()
 	for _, vendor := range []string{"venuemaster", "webhook", "vsco"} {
 		for _, status := range []int{301, 302, 303, 307, 308} {
 			a := &event.Answer{Status: status, Header: http.Header{"Location": {"https://new.example.com/in?a=b\n"}}, Body: []byte("Moved")}
 			v := connected(t, vendor).Classify(nil, a)
-			const want = "moved to https://new.example.com/in?a=b: enter that address; redirects are not followed"
-			if v.Kind != adapter.KindPause || v.Detail != want || v.Reason != "http_"+strconv.Itoa(status) {
+			const want = "moved to https://new.example.com/in?a=b; "
+			if v.Kind != adapter.KindPause || !strings.HasPrefix(v.Detail, want) || v.Reason != "http_"+strconv.Itoa(status) {
 				t.Errorf("%s, %d: %+v", vendor, status, v)
 			}
 		}
 	}
 }
 
-// An endpoint that is not there may be on its way; for a vendor with one address for each thing, the thing is gone.
+// A 404 from a webhook endpoint may be temporary. From a REST API it means that the resource is gone.
 func TestMissingEndpoints(t *testing.T) {
 	t.Parallel()
 	for vendor, want := range map[string]adapter.Kind{"webhook": adapter.KindRetry, "irisworks": adapter.KindRetry, "tripleseat": adapter.KindDead} {
@@ -83,10 +83,10 @@ func TestMissingEndpoints(t *testing.T) {
 	}
 }
 
-// TestDetail is bounded, on one line, and without secrets.
+// The detail is limited in size, is on one line, and contains no secrets.
 func TestDetail(t *testing.T) {
 	t.Parallel()
-	settings, secrets := settled("whatsapp")
+	settings, secrets := validConfig("whatsapp")
 	secrets["access_token"] = []event.Secret{event.SecretOf("EAAGtoken")}
 	v := connect(t, "whatsapp", settings, secrets).Classify(nil, &event.Answer{
 		Status: 401, Body: []byte(`{"error":{"code":190,"message":"bad\n\ttoken EAAGtoken ` + strings.Repeat("é", 3000) + `"}}`),
@@ -95,7 +95,7 @@ func TestDetail(t *testing.T) {
 		!strings.HasPrefix(v.Detail, "bad token [secret] é") {
 		t.Errorf("verdict %+v", v)
 	}
-	settings, secrets = settled("slack")
+	settings, secrets = validConfig("slack")
 	v = connect(t, "slack", settings, secrets).Classify(nil, &event.Answer{
 		Status: 502, Body: []byte("<html>cannot reach /services/T/B/X \xff</html>"),
 	})
@@ -108,7 +108,7 @@ func TestDetail(t *testing.T) {
 	}
 }
 
-func TestSlackAnswers(t *testing.T) {
+func TestSlackResponses(t *testing.T) {
 	t.Parallel()
 	bot := connect(t, "slack", `{"channel":"C1"}`, event.Secrets{"bot_token": {event.SecretOf("xoxb-1")}})
 	hook := connected(t, "slack")
@@ -137,7 +137,7 @@ func TestSlackAnswers(t *testing.T) {
 	}
 }
 
-func TestWhatsAppAnswers(t *testing.T) {
+func TestWhatsAppResponses(t *testing.T) {
 	t.Parallel()
 	conn := connected(t, "whatsapp")
 	text := &event.Delivery{Body: []byte(`{"text":{"body":"x"},"template":{"name":"t"}}`)}
@@ -165,7 +165,7 @@ func TestWhatsAppAnswers(t *testing.T) {
 	}
 }
 
-func TestSMTPAnswers(t *testing.T) {
+func TestSMTPReplies(t *testing.T) {
 	t.Parallel()
 	conn := connected(t, "email")
 	for _, test := range []struct {
@@ -183,13 +183,13 @@ func TestSMTPAnswers(t *testing.T) {
 			t.Errorf("%d %s: %+v, want %s", test.status, test.body, v, test.kind)
 		}
 	}
-	// Before the server knows for whom the mail is, it says what it would say to every one.
+	// A rejection that comes before the server knows the recipient applies to every mail.
 	for status, kind := range map[int]adapter.Kind{451: adapter.KindRetry, 502: adapter.KindPause, 550: adapter.KindPause, 554: adapter.KindPause} {
 		if v := conn.Classify(nil, &event.Answer{Status: status, General: true}); v.Kind != kind || v.Fault != (kind == adapter.KindRetry) {
 			t.Errorf("%d to every mail: %+v, want %s", status, v, kind)
 		}
 	}
-	// A full mailbox is tried for days, without asking every minute.
+	// A full mailbox is retried for days, with exponential backoff.
 	full := conn.Classify(nil, &event.Answer{Status: 452, Body: []byte("mailbox full")})
 	if full.Kind != adapter.KindRetry || full.Fault || full.After(3) != 4*time.Second || full.After(13) < time.Hour {
 		t.Errorf("a full mailbox: %+v", full)
@@ -216,15 +216,15 @@ func TestHandshake(t *testing.T) {
 			t.Errorf("%s: %q, %v; want a VerifyError", name, got, err)
 		}
 	}
-	settings, secrets := settled("whatsapp")
+	settings, secrets := validConfig("whatsapp")
 	delete(secrets, "verify_token")
 	if got, err := connect(t, "whatsapp", settings, secrets).(adapter.Handshaker).Handshake(query("subscribe", "", "1")); err == nil {
 		t.Errorf("without a verify token every handshake is answered: %q", got)
 	}
 }
 
-// TestWhatsAppWaits: 131056 asks to wait 4^n s, and 131049 for a day that must not end the delivery.
-func TestWhatsAppWaits(t *testing.T) {
+// Code 131056 backs off by 4^n s. Code 131049 defers for a day, which must not expire the delivery.
+func TestWhatsAppBackoff(t *testing.T) {
 	t.Parallel()
 	conn := connected(t, "whatsapp")
 	verdict := func(code string) adapter.Verdict {

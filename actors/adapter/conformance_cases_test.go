@@ -10,15 +10,15 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// way is one way of connecting a vendor: its golden files lie in testdata/<vendor>/<name>.
+// way is one way of connecting a vendor. Its golden files are in testdata/<vendor>/<name>.
 type way struct {
 	name     string
 	connect  func(v vendors.Vendor, id string) (event.Integration, event.Secrets)
-	outgoing string // the secret that what is sent depends on
+	outgoing string // the secret that authenticates outgoing requests
 	faults   []faultCase
 }
 
-// faultCase is what a fault must come to.
+// faultCase is a fault and the verdict that it must produce.
 type faultCase struct {
 	name    string
 	fault   vendors.Fault
@@ -31,7 +31,7 @@ type faultCase struct {
 
 func plain(v vendors.Vendor, id string) (event.Integration, event.Secrets) { return v.Integration(id) }
 
-// ways must have an entry for each vendor that is registered.
+// ways must have an entry for every registered vendor.
 func ways() map[string][]way {
 	signed := []way{{name: "webhook", connect: plain, outgoing: "signing", faults: signedFaults()}}
 	return map[string][]way{
@@ -76,8 +76,8 @@ func ways() map[string][]way {
 	}
 }
 
-// everywhere are the faults below any protocol.
-func everywhere() []faultCase {
+// transportFaults returns the faults that apply to every protocol.
+func transportFaults() []faultCase {
 	return []faultCase{
 		{name: "slow", fault: vendors.Fault{Latency: event.Duration(time.Millisecond), Jitter: event.Duration(time.Millisecond)}, kind: adapter.KindDelivered, taken: true},
 		{name: "reset", fault: vendors.Fault{Reset: true}, kind: adapter.KindRetry, faulted: true},
@@ -104,13 +104,13 @@ func httpFaults() []faultCase {
 	}
 }
 
-// signedFaults are httpFaults, but that an endpoint which is not there may come back.
+// signedFaults is like httpFaults, but a 404 is retried.
 func signedFaults() []faultCase {
 	all := slices.DeleteFunc(httpFaults(), func(f faultCase) bool { return f.fault.Status == 404 })
 	return append(all, faultCase{name: "404", fault: vendors.Fault{Status: 404}, kind: adapter.KindRetry, faulted: true, reason: "http_404"})
 }
 
-// tripleseatFaults are httpFaults, but that a 401 has a second token asked for, which is refused too.
+// tripleseatFaults is like httpFaults, but a 401 triggers a token request, which is also rejected.
 func tripleseatFaults() []faultCase {
 	all := slices.DeleteFunc(httpFaults(), func(f faultCase) bool { return f.fault.Status == 401 })
 	return append(all, faultCase{name: "401", fault: vendors.Fault{Status: 401, Code: "invalid_client"}, kind: adapter.KindPause, reason: "invalid_client"})
@@ -134,7 +134,7 @@ func whatsAppFaults() []faultCase {
 		coded(adapter.KindRetry, false, 24*time.Hour, "131049"),
 		coded(adapter.KindPause, false, 0, "0", "10", "190", "200", "299", "368", "131031", "131042", "131048"),
 		coded(adapter.KindDead, false, 0, "100", "131008", "131009", "131026", "131051", "131062", "132000", "132001", "132005", "132007", "132012", "132015"),
-		coded(adapter.KindDead, false, 0, "131047"), // a template needs no window, so this makes no sense
+		coded(adapter.KindDead, false, 0, "131047"), // a template has no 24-hour window, so there is no fallback
 		[]faultCase{
 			{name: "429", fault: vendors.Fault{Status: 429, RetryAfter: event.Duration(3 * time.Second)}, kind: adapter.KindRetry, reason: "130429", after: 3 * time.Second},
 			{name: "131050", fault: vendors.Fault{Code: "131050"}, kind: adapter.KindDead, reason: event.ReasonOptedOut},

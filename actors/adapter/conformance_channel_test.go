@@ -16,20 +16,21 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// inside is a target of wedsync's own and its far side: the channels of a real log.
-type inside struct {
+// internalTarget is a channel vendor together with the real log that it publishes to.
+type internalTarget struct {
 	vendor string
 	conn   adapter.Connection
 	log    *journal.Journal
 	caller actors.LogCaller
 }
 
-// conformInside holds a vendor that has no system outside against the log.
-func conformInside(t *testing.T, vendor string, rep *report, sender *delivery.Sender) {
+// conformInternal tests an internal vendor against the log.
+func conformInternal(t *testing.T, vendor string, rep *report, sender *delivery.Sender) {
 	t.Helper()
-	in := &inside{vendor: vendor, conn: connected(t, vendor), log: openLog(t, journal.Config{})}
+	in := &internalTarget{vendor: vendor, conn: connected(t, vendor), log: openLog(t, journal.Config{})}
 	in.caller = actors.LogCaller{Log: in.log, Next: sender}
 	step := func(operation, result string, f func(t *testing.T)) {
 		t.Run(strings.ReplaceAll(operation, " ", "_"), func(t *testing.T) {
@@ -61,7 +62,7 @@ func openLog(t *testing.T, cfg journal.Config) *journal.Journal {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
+		ctx, cancel := context.WithTimeout(context.Background(), testkit.Timeout)
 		defer cancel()
 		if err := log.Close(ctx); err != nil {
 			t.Error(err)
@@ -70,14 +71,14 @@ func openLog(t *testing.T, cfg journal.Config) *journal.Journal {
 	return log
 }
 
-func (in *inside) delivery(t *testing.T, ev *event.Event) *event.Delivery {
+func (in *internalTarget) delivery(t *testing.T, ev *event.Event) *event.Delivery {
 	t.Helper()
 	d := (&conformance{vendor: in.vendor}).delivery(t, in.conn, ev)
 	d.CorrelationID = ev.CorrelationID
 	return d
 }
 
-func (in *inside) golden(t *testing.T, ev *event.Event) {
+func (in *internalTarget) golden(t *testing.T, ev *event.Event) {
 	t.Helper()
 	d := in.delivery(t, ev)
 	call, err := in.conn.Call(d, time.Unix(1773480413, 0))
@@ -96,7 +97,7 @@ func (in *inside) golden(t *testing.T, ev *event.Event) {
 	checkGolden(t, filepath.Join(dir, ev.Type+".call.txt"), string(text)+"\n")
 }
 
-func (in *inside) try(t *testing.T, caller actors.LogCaller, d *event.Delivery) adapter.Verdict {
+func (in *internalTarget) try(t *testing.T, caller actors.LogCaller, d *event.Delivery) adapter.Verdict {
 	t.Helper()
 	call, err := in.conn.Call(d, time.Now())
 	if err != nil {
@@ -105,8 +106,8 @@ func (in *inside) try(t *testing.T, caller actors.LogCaller, d *event.Delivery) 
 	return in.conn.Classify(d, caller.Do(t.Context(), call))
 }
 
-// send delivers twice, as after an answer that was lost, and reads the channel.
-func (in *inside) send(t *testing.T, ev *event.Event) {
+// send delivers an event twice, as a retry after a lost response would, and reads the channel.
+func (in *internalTarget) send(t *testing.T, ev *event.Event) {
 	t.Helper()
 	const channel = "couple:updates:cpl_7Qm2x"
 	before, err := in.log.Last(t.Context(), channel)
@@ -138,8 +139,8 @@ func (in *inside) send(t *testing.T, ev *event.Event) {
 	}
 }
 
-// refused asserts a verdict on a delivery that caller cannot make.
-func (in *inside) refused(t *testing.T, caller actors.LogCaller, ev *event.Event, kind adapter.Kind, fault bool, reason string) {
+// refused checks the verdict for a delivery that caller fails to publish.
+func (in *internalTarget) refused(t *testing.T, caller actors.LogCaller, ev *event.Event, kind adapter.Kind, fault bool, reason string) {
 	t.Helper()
 	v := in.try(t, caller, in.delivery(t, ev))
 	if v.Kind != kind || v.Fault != fault || v.Reason != reason || v.Reason != "" && v.Detail == "" {
@@ -147,13 +148,13 @@ func (in *inside) refused(t *testing.T, caller actors.LogCaller, ev *event.Event
 	}
 }
 
-func (in *inside) tooLarge(t *testing.T) {
+func (in *internalTarget) tooLarge(t *testing.T) {
 	t.Helper()
 	ev := withPayload(t, sampleOf(t, in.vendor, adapter.TypeTimelineUpdated), map[string]any{"notes": strings.Repeat("x", 4<<20)})
 	in.refused(t, in.caller, ev, adapter.KindDead, false, "event_too_large")
 }
 
-func (in *inside) full(t *testing.T) {
+func (in *internalTarget) full(t *testing.T) {
 	t.Helper()
 	small := actors.LogCaller{Log: openLog(t, journal.Config{EventBytes: 1 << 18})}
 	ev := withPayload(t, sampleOf(t, in.vendor, adapter.TypeTimelineUpdated), map[string]any{"notes": strings.Repeat("x", 200<<10)})
@@ -164,7 +165,7 @@ func (in *inside) full(t *testing.T) {
 	in.refused(t, small, ev, adapter.KindRetry, true, "log_full")
 }
 
-func (in *inside) closed(t *testing.T) {
+func (in *internalTarget) closed(t *testing.T) {
 	t.Helper()
 	log := openLog(t, journal.Config{})
 	if err := log.Close(t.Context()); err != nil {

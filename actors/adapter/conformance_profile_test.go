@@ -18,7 +18,7 @@ func sampleProfile(client string) *event.Profile {
 	}
 }
 
-// profileDelivery is a client's profile on its way, in a sync of its own.
+// profileDelivery returns the delivery of a client profile in the given sync.
 func (c *conformance) profileDelivery(t *testing.T, keeper adapter.ProfileKeeper, p *event.Profile, syncID string) *event.Delivery {
 	t.Helper()
 	body, err := keeper.EncodeProfile(p)
@@ -48,7 +48,7 @@ func (c *conformance) goldenProfile(t *testing.T, conn adapter.Connection, keepe
 	checkGolden(t, filepath.Join(dir, event.TypeClientProfile+".call.txt"), c.callText(call))
 }
 
-// profiles tells the vendor of two clients, and of one of them again.
+// profiles sends two client profiles to the vendor, and then one of them again.
 func (c *conformance) profiles(t *testing.T, conn adapter.Connection, keeper adapter.ProfileKeeper) {
 	t.Helper()
 	sim := c.sim.(vendors.Keeper)
@@ -76,7 +76,7 @@ func (c *conformance) profiles(t *testing.T, conn adapter.Connection, keeper ada
 	if got := sim.Clients(); len(got) != before+2 || got[first.ClientID] == nil || got[second.ClientID] == nil {
 		t.Errorf("the vendor has %v", got)
 	}
-	// What is no profile's delivery tells nothing of clients.
+	// The verdict for an ordinary delivery has no profile outcome.
 	if v := c.try(t.Context(), t, conn, c.fresh(t, conn)); v.Kept != "" {
 		t.Errorf("verdict %+v of an event", v)
 	}

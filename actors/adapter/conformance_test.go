@@ -24,23 +24,23 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// net/http's ends by itself, half a second after a body was refused.
+	// This net/http goroutine exits half a second after a request body is rejected.
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("net/http.(*conn).closeWriteAndWait"),
-		// nats-server's ends with the process: it refreshes the clock that stamps all accounts' sources.
+		// This nats-server goroutine runs until the process exits.
 		goleak.IgnoreTopFunction("github.com/nats-io/nats-server/v2/server.(*fileStore).syncBlocks"),
-		// glog's, which a dependency of protoactor's starts on import.
+		// A dependency of protoactor starts this glog goroutine on import.
 		goleak.IgnoreTopFunction("github.com/golang/glog.(*fileSink).flushDaemon"),
 	)
 }
 
-// report is the table of what was tried, shown with -v.
+// report is the table of tested cases that -v prints.
 type report struct {
 	mu   sync.Mutex
 	rows []string
 }
 
-// asked names the operations that planners ask for, by category and as the table has them.
-func asked() map[event.Category]map[string]string {
+// requiredOperations returns, by category, the operations that planners need and their names in the report.
+func requiredOperations() map[event.Category]map[string]string {
 	return map[event.Category]map[string]string{
 		event.PhotographyCRM: {
 			"send " + adapter.TypeTimelineUpdated:     "SendTimelineUpdate",
@@ -61,7 +61,7 @@ func asked() map[event.Category]map[string]string {
 func (r *report) add(t *testing.T, vendor, way, operation, result string) {
 	t.Helper()
 	if a, err := adapter.Lookup(vendor); err == nil {
-		if name := asked()[a.Describe().Category][operation]; name != "" {
+		if name := requiredOperations()[a.Describe().Category][operation]; name != "" {
 			operation += " (" + name + ")"
 		}
 	}
@@ -90,9 +90,9 @@ func (r *report) print(t *testing.T) {
 	t.Log(b.String())
 }
 
-// TestConformance holds every registered vendor against its simulator and its golden files.
+// TestConformance tests every registered vendor against its simulator and its golden files.
 //
-//nolint:tparallel // what one vendor is put through comes one after the other: the faults are the simulator's
+//nolint:tparallel // One vendor's cases run in sequence, because they share the simulator's faults.
 func TestConformance(t *testing.T) {
 	t.Parallel()
 	seen := &arrivals{waiting: map[string]chan struct{}{}}
@@ -113,7 +113,7 @@ func TestConformance(t *testing.T) {
 				checkDescription(t, name)
 				rep.add(t, name, "", "description", "complete")
 				if a, _ := adapter.Lookup(name); a.Describe().Internal {
-					conformInside(t, name, rep, sender)
+					conformInternal(t, name, rep, sender)
 					return
 				}
 				sim := set.Lookup(name)
@@ -124,7 +124,7 @@ func TestConformance(t *testing.T) {
 					t.Fatalf("%s has no entry in ways()", name)
 				}
 				for _, w := range ways()[name] {
-					// One after another: they share the simulator's faults.
+					// These run in sequence, because they share the simulator's faults.
 					t.Run(w.name, func(t *testing.T) {
 						c := &conformance{vendor: name, way: w, sim: sim, sender: sender, report: rep, seen: seen}
 						c.run(t)
@@ -146,7 +146,7 @@ type conformance struct {
 	count  int
 }
 
-// arrivals tells when a simulator is done with a call, which can be after the caller has given up.
+// arrivals signals when a simulator has finished a request, which can be after the client has given up.
 type arrivals struct {
 	mu      sync.Mutex
 	waiting map[string]chan struct{} // by id
@@ -200,7 +200,7 @@ func (c *conformance) run(t *testing.T) {
 	}
 	step("unsupported type", "refused", func(t *testing.T) { t.Helper(); c.unsupported(t, a, conn) })
 	step("wrong "+c.way.outgoing, "pause", func(t *testing.T) { t.Helper(); c.wrongSecret(t, a, in, secrets) })
-	for _, f := range append(everywhere(), c.way.faults...) {
+	for _, f := range append(transportFaults(), c.way.faults...) {
 		step("fault "+f.name, verdictText(f.kind, f.faulted, f.after), func(t *testing.T) { t.Helper(); c.fault(t, conn, f) })
 	}
 	if p, ok := conn.(adapter.Prober); ok {
@@ -236,7 +236,7 @@ func (c *conformance) delivery(t *testing.T, conn adapter.Connection, ev *event.
 	return stored(t, d)
 }
 
-// stored is the delivery as it comes out of the log.
+// stored returns the delivery after a round trip through the log's encoding.
 func stored(t *testing.T, d *event.Delivery) *event.Delivery {
 	t.Helper()
 	var raw bytes.Buffer
@@ -255,7 +255,7 @@ func stored(t *testing.T, d *event.Delivery) *event.Delivery {
 	return &back
 }
 
-// fresh gives each delivery of a test an id of its own.
+// fresh returns a delivery with a unique ID.
 func (c *conformance) fresh(t *testing.T, conn adapter.Connection) *event.Delivery {
 	t.Helper()
 	a, _ := adapter.Lookup(c.vendor)
@@ -296,7 +296,7 @@ func (c *conformance) send(t *testing.T, conn adapter.Connection, ev *event.Even
 	t.Helper()
 	before := c.sim.Counts()
 	d := c.delivery(t, conn, ev)
-	for range 2 { // a retry has the same id, and is taken for the same
+	for range 2 { // a retry has the same ID, so the vendor sees a duplicate
 		if v := c.try(t.Context(), t, conn, d); v.Kind != adapter.KindDelivered || v.Reason != "" {
 			t.Fatalf("verdict %+v, want delivered", v)
 		}
@@ -370,7 +370,7 @@ func flip(s string) string {
 func (c *conformance) fault(t *testing.T, conn adapter.Connection, f faultCase) {
 	t.Helper()
 	ctx := t.Context()
-	if f.fault.Hang { // give up as soon as it does
+	if f.fault.Hang { // cancel as soon as the request hangs
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithCancel(ctx)
 		defer cancel()
@@ -382,7 +382,7 @@ func (c *conformance) fault(t *testing.T, conn adapter.Connection, f faultCase) 
 	done := c.seen.expect(d.ID)
 	v := c.try(ctx, t, conn, d)
 	remove()
-	if f.fault.Hang { // whether the vendor goes on with it then is not for us to know
+	if f.fault.Hang { // the vendor may or may not process the cancelled request
 		<-done
 		f.taken = c.sim.Counts().Taken > before
 	}

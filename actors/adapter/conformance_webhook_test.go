@@ -16,7 +16,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// webhooks holds the receiving side against what the simulator sends.
+// webhooks tests verification and decoding against the simulator's webhooks.
 func (c *conformance) webhooks(t *testing.T, a adapter.Adapter, in event.Integration, secrets event.Secrets, step func(string, string, func(*testing.T))) {
 	t.Helper()
 	conn, err := a.Connect(in, secrets)
@@ -45,7 +45,7 @@ func (c *conformance) webhooks(t *testing.T, a adapter.Adapter, in event.Integra
 		defer sim.Faults().Clear()
 		c.refused(t, box, sim, adapter.CodeSignatureInvalid)
 	})
-	if c.vendor != "whatsapp" && c.vendor != "sms" { // which sign no time
+	if c.vendor != "whatsapp" && c.vendor != "sms" { // these do not sign a timestamp
 		step("old webhook", "refused", func(t *testing.T) {
 			t.Helper()
 			sim.Faults().SpoilWebhooks(vendors.WebhookFault{Age: event.Duration(6 * time.Minute)})
@@ -114,7 +114,7 @@ func (c *conformance) webhook(t *testing.T, a adapter.Adapter, box *inbox, sim v
 		t.Fatal(err)
 	}
 	if status := sent[0].Status; status != http.StatusAccepted && status != http.StatusOK {
-		t.Fatalf("answered %d", status)
+		t.Fatalf("response: %d", status)
 	}
 	got := box.take()
 	if len(got) != 1 || len(got[0].received.Messages) != 1 {
@@ -171,7 +171,7 @@ func (c *conformance) refused(t *testing.T, box *inbox, sim vendors.Sender, code
 		t.Fatalf("got %+v, want a VerifyError of code %s", got, code)
 	}
 	if sent[0].Status != http.StatusUnauthorized {
-		t.Errorf("answered %d", sent[0].Status)
+		t.Errorf("response: %d", sent[0].Status)
 	}
 }
 

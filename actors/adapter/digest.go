@@ -9,9 +9,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Digester is a Connection that can tell several events in one message.
+// Digester is a Connection that can combine several events into one message.
 type Digester interface {
-	// EncodeDigest makes the vendor's body of events, the oldest first, as Encode does of one.
+	// EncodeDigest is like Encode, for several events ordered oldest first.
 	EncodeDigest(events []*event.Event) (json.RawMessage, error)
 }
 
@@ -21,15 +21,15 @@ var (
 	_ Digester = (*emailConn)(nil)
 )
 
-// typeDigest is what a digest is called where a message has an event type, such as in template names.
+// typeDigest is the event type used for a digest, for example in template names.
 const typeDigest = "digest"
 
-// tellAll makes one notice of several events, with a line for each, and gives the last one's payload.
-func (t *teller) tellAll(events []*event.Event) (*notice, payload, error) {
+// buildDigest builds one notice with a line for each event. It also returns the last event's payload.
+func (t *noticeBuilder) buildDigest(events []*event.Event) (*notice, payload, error) {
 	all := &notice{words: t.words, title: fmt.Sprintf(t.words.updates, len(events))}
 	var last payload
 	for i, ev := range events {
-		n, p, err := t.tell(ev)
+		n, p, err := t.build(ev)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -47,13 +47,13 @@ func (t *teller) tellAll(events []*event.Event) (*notice, payload, error) {
 		last = p
 	}
 	if extra := len(all.lines) - maxNoticeLines; extra > 0 {
-		// The newest are those that still hold.
+		// Keep the newest lines, because they supersede the older ones.
 		all.lines = append([]line{{t.words.before, fmt.Sprintf(t.words.more, extra+1)}}, all.lines[extra+1:]...)
 	}
 	return all, last, nil
 }
 
-// summary gives a notice's facts on one line.
+// summary returns the notice's facts on one line.
 func (n *notice) summary() string {
 	facts := make([]string, len(n.lines))
 	for i, l := range n.lines {
@@ -62,9 +62,9 @@ func (n *notice) summary() string {
 	return cmp.Or(strings.Join(facts, "; "), oneLine(n.notes), n.title)
 }
 
-// EncodeDigest implements Digester. The template is the one of the type digest.
+// EncodeDigest implements Digester. It uses the template for the type "digest".
 func (c *whatsAppConn) EncodeDigest(events []*event.Event) (json.RawMessage, error) {
-	n, p, err := c.teller.tellAll(events)
+	n, p, err := c.builder.buildDigest(events)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func (c *whatsAppConn) EncodeDigest(events []*event.Event) (json.RawMessage, err
 
 // EncodeDigest implements Digester.
 func (c *slackConn) EncodeDigest(events []*event.Event) (json.RawMessage, error) {
-	n, _, err := c.teller.tellAll(events)
+	n, _, err := c.builder.buildDigest(events)
 	if err != nil {
 		return nil, err
 	}
@@ -82,15 +82,15 @@ func (c *slackConn) EncodeDigest(events []*event.Event) (json.RawMessage, error)
 	return c.message(&last, n)
 }
 
-// EncodeDigest implements Digester. The last invitation among the events goes with it.
+// EncodeDigest implements Digester. It attaches the calendar invitation of the last event that has one.
 func (c *emailConn) EncodeDigest(events []*event.Event) (json.RawMessage, error) {
-	n, p, err := c.teller.tellAll(events)
+	n, p, err := c.builder.buildDigest(events)
 	if err != nil {
 		return nil, err
 	}
 	var calendar *invitation
 	for _, ev := range events {
-		one, p, err := c.teller.tell(ev)
+		one, p, err := c.builder.build(ev)
 		if err != nil {
 			return nil, err
 		}

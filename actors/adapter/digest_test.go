@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Several events are one message, with a line for each; the mail has the last invitation.
+// A digest is one message with a line per event. The mail carries the last invitation.
 func TestDigests(t *testing.T) {
 	t.Parallel()
 	moved := sampleOf(t, "email", adapter.TypeTimelineUpdated)
@@ -41,7 +41,7 @@ func TestDigests(t *testing.T) {
 			t.Errorf("%s: a payload that is no object is told", name)
 		}
 	}
-	// Of very many the newest are told, and of several weddings it says so.
+	// A long digest keeps the newest events, and its heading says if it covers several weddings.
 	var many []*event.Event
 	for i := range 60 {
 		many = append(many, withPayload(t, moved, map[string]any{"venue": fmt.Sprint("Hall-", i, "."), "coupleName": fmt.Sprint("Couple ", i/30)}))

@@ -1,8 +1,9 @@
-// Package adapter speaks the vendors' protocols: it turns events into their bodies, addresses and
-// signs calls, says what their answers mean, and verifies and reads their webhooks. It sends
-// nothing, holds no state but access tokens, starts no goroutine and knows no clock but the now it is
-// given. What a vendor wants beside a call, such as a token, is asked for through the same sender.
+// Package adapter implements the vendors' protocols. An adapter encodes events as request bodies, builds and
+// signs requests, classifies responses, and verifies and decodes webhooks.
 //
-// A vendor has a file that registers it in init, and files for its webhooks or sign-in where it needs them; a test, and
-// golden files.
+// The package performs no I/O and starts no goroutines. Its only state is cached access tokens, and the caller
+// passes in the current time. Additional requests, such as for a token, go through the caller's [Doer].
+//
+// Each vendor has a file that registers it in init, further files for its webhooks or authentication if it
+// needs them, a test, and golden files.
 package adapter

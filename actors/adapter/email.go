@@ -19,12 +19,12 @@ import (
 
 func init() { register(newEmail()) }
 
-// email sends mail by SMTP (RFC 5321), with an invitation (RFC 5545, 5546 and 6047) where the
-// wedding's time is told. It receives nothing.
+// email sends mail by SMTP (RFC 5321). If an event has the wedding's time, the mail includes a calendar
+// invitation (RFC 5545, 5546 and 6047). It does not receive mail.
 type email struct {
-	desc    Description
-	tellers tellers
-	html    *template.Template
+	desc     Description
+	builders noticeBuilders
+	html     *template.Template
 }
 
 var (
@@ -40,17 +40,17 @@ var (
 
 const maxSubject = 200 // characters
 
-// emailTimeout has room for the minutes that a server may take to accept a message; until it has that, a shorter limit
-// holds (delivery.SenderConfig.CallTimeout).
+// emailTimeout allows for the minutes that a server may take to accept a message after receiving it. Until
+// the message has been transmitted, the shorter delivery.SenderConfig.CallTimeout applies.
 const emailTimeout = 12 * time.Minute
 
-// lockout is how long a server that refuses to sign in is left alone: many lock accounts that fail too often.
+// lockout is the delay after a failed sign-in. Many servers lock an account after repeated failures.
 const lockout = 5 * time.Minute
 
 func newEmail() *email {
 	return &email{
-		tellers: newTellers(),
-		html:    template.Must(template.New("mail").Parse(emailHTML)),
+		builders: newNoticeBuilders(),
+		html:     template.Must(template.New("mail").Parse(emailHTML)),
 		desc: Description{
 			Vendor:   "email",
 			Name:     "E-mail",
@@ -58,16 +58,16 @@ func newEmail() *email {
 			Documented: "SMTP in RFC 5321, reply codes in RFC 5321 4.2 and RFC 3463, invitations in RFC 5545, " +
 				"5546 and 6047; any mail server.",
 			Settings: append([]Field{
-				{Name: "host", Label: "SMTP server", Required: true, Example: "smtp.example.com", Help: "the server that takes outgoing mail"},
-				{Name: "port", Label: "Port", Default: "587", Help: "587 with starttls, 465 with implicit"},
-				{Name: "tls", Label: "Encryption", Default: "starttls", Help: "starttls, implicit, or none for a test server only"},
-				{Name: "username", Label: "User name", Help: "leave empty where the server asks for none"},
+				{Name: "host", Label: "SMTP server", Required: true, Example: "smtp.example.com", Help: "the host name of the outgoing mail server"},
+				{Name: "port", Label: "Port", Default: "587", Help: "usually 587 for starttls and 465 for implicit TLS"},
+				{Name: "tls", Label: "Encryption", Default: "starttls", Help: "use starttls or implicit; none is only for test servers"},
+				{Name: "username", Label: "User name", Help: "leave empty if the server does not require authentication"},
 				{Name: "from", Label: "From", Required: true, Example: "Weddings <weddings@example.com>", Help: "the sender's address, with or without a name"},
 				{Name: "to", Label: "To", Required: true, Example: "Amélie <amelie@example.com>, jonas@example.com", Help: "the recipients' addresses, separated by commas"},
 				languageField(),
 				timeZoneField(),
-			}, seldom(oauthSettings()...)...),
-			Secrets: append([]Field{{Name: "password", Label: "Password", Help: "goes with the user name"}}, seldom(oauthSecrets()...)...),
+			}, advanced(oauthSettings()...)...),
+			Secrets: append([]Field{{Name: "password", Label: "Password", Help: "the password for the user name"}}, advanced(oauthSecrets()...)...),
 			Limits:  event.Limits{Timeout: event.Duration(emailTimeout)},
 			Samples: samples(sampleTypes()...),
 		},
@@ -76,13 +76,13 @@ func newEmail() *email {
 
 func (e *email) Describe() Description { return e.desc }
 
-// CheckRecipient takes addresses, with or without a name.
+// CheckRecipient accepts an email address, with or without a display name.
 func (e *email) CheckRecipient(address string) error {
 	_, err := readAddress(address)
 	return err
 }
 
-// readAddress reads an address and writes its domain in ASCII (RFC 5891), which every server takes.
+// readAddress parses an address and converts its domain to ASCII (RFC 5891), which every server accepts.
 func readAddress(text string) (*mail.Address, error) {
 	a, err := mail.ParseAddress(text)
 	if err == nil {
@@ -104,13 +104,13 @@ func toASCII(a *mail.Address) error {
 	return err
 }
 
-// Connect checks the server and the addresses; it does not ask whether they exist.
+// Connect validates the syntax of the server and the addresses. It does not check that they exist.
 func (e *email) Connect(in event.Integration, secrets event.Secrets) (Connection, error) {
 	f := openForm(&e.desc, in, secrets)
 	c := &emailConn{
 		email:    e,
-		teller:   e.tellers.chosen(f),
-		calendar: calendarOf{id: in.ID, own: !in.Created.IsZero()},
+		builder:  e.builders.fromSettings(f),
+		calendar: calendarSource{id: in.ID, uniqueUID: !in.Created.IsZero()},
 		host:     f.matching("host", `^[A-Za-z0-9._:-]{1,253}$`, "a host name or an IP address"),
 		port:     f.port("port"),
 		tls:      f.oneOf("tls", "starttls", "implicit", "none"),
@@ -152,22 +152,22 @@ func (e *email) Connect(in event.Integration, secrets event.Secrets) (Connection
 	return c, nil
 }
 
-// emailConn is e-mail bound to one integration.
+// emailConn is the email adapter bound to one integration.
 type emailConn struct {
 	*email
-	teller   *teller
-	calendar calendarOf
+	builder  *noticeBuilder
+	calendar calendarSource
 	host     string
 	port     int
 	tls      string
 	username string
 	password event.Secret
-	tokens   *tokens // nil: it signs in by password, or not at all
+	tokens   *tokens // nil unless the connection uses OAuth
 	from     *mail.Address
 	to       []*mail.Address
 }
 
-// Recipients returns the addresses of the settings.
+// Recipients returns the addresses in the "to" setting.
 func (c *emailConn) Recipients() []string {
 	all := make([]string, len(c.to))
 	for i, a := range c.to {
@@ -176,29 +176,29 @@ func (c *emailConn) Recipients() []string {
 	return all
 }
 
-// Warnings tells that an invitation to the organizer's own address cannot be answered.
+// Warnings warns if a recipient is also the sender, because organizers cannot reply to their own invitations.
 func (c *emailConn) Warnings() []Problem {
 	for _, a := range c.to {
 		if strings.EqualFold(a.Address, c.from.Address) {
 			return []Problem{{"settings.to", "is the sender's own address, " + a.Address +
-				": calendars offer no answer to an invitation from oneself, and some drop it; send from another address"}}
+				": calendars do not let you reply to your own invitation, and some discard it; send from another address"}}
 		}
 	}
 	return nil
 }
 
-// emailBody is what Encode makes: what is said, not yet to whom.
+// emailBody is the stored form of a mail. Call adds the recipients.
 type emailBody struct {
 	Subject  string      `json:"subject"`
 	Text     string      `json:"text"`
 	HTML     string      `json:"html"`
 	Calendar *invitation `json:"calendar,omitempty"`
-	Thread   string      `json:"thread,omitempty"` // the same in all mails about a wedding
+	Thread   string      `json:"thread,omitempty"` // the same in all mails about one wedding
 }
 
-// Encode makes the mail's parts, and an invitation where the event tells the wedding's time.
+// Encode builds the parts of the mail, including an invitation if the event has the wedding's time.
 func (c *emailConn) Encode(ev *event.Event) (json.RawMessage, error) {
-	n, p, err := c.teller.tell(ev)
+	n, p, err := c.builder.build(ev)
 	if err != nil {
 		return nil, err
 	}
@@ -209,11 +209,11 @@ func (c *emailConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	return c.mail(ev, n, p, calendar)
 }
 
-// mail makes the parts of a notice's mail.
+// mail renders a notice as an emailBody.
 func (e *email) mail(ev *event.Event, n *notice, p payload, calendar *invitation) (json.RawMessage, error) {
 	var html bytes.Buffer
 	if err := e.html.Execute(&html, emailView(n)); err != nil {
-		return nil, fmt.Errorf("write the HTML of %s: %w", ev.Type, err)
+		return nil, fmt.Errorf("render the HTML for %s: %w", ev.Type, err)
 	}
 	b := emailBody{
 		Subject: shorten(n.heading(), maxSubject),
@@ -225,14 +225,14 @@ func (e *email) mail(ev *event.Event, n *notice, p payload, calendar *invitation
 	}
 	raw, err := json.Marshal(b)
 	if err != nil {
-		return nil, fmt.Errorf("write the mail of %s: %w", ev.Type, err)
+		return nil, fmt.Errorf("encode the mail for %s: %w", ev.Type, err)
 	}
 	return raw, nil
 }
 
-// Call addresses the mail: to the address that the mapping names, else to those that are set when it is
-// sent, also where the delivery waited or is replayed. Message-ID and Date come from the delivery, so that they are the same in
-// every try.
+// Call addresses the mail to the recipient that the mapping names. Without one it uses the current "to"
+// setting, even for a delayed or replayed delivery. Message-ID and Date come from the delivery, so they are the
+// same on every attempt.
 func (c *emailConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
 	var b emailBody
 	if err := json.Unmarshal(d.Body, &b); err != nil {
@@ -267,8 +267,8 @@ func (c *emailConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) 
 	return &event.Call{Mail: m}, nil
 }
 
-// Classify goes by the SMTP reply code: 4yz may pass another time, 5yz never will. What the server says before it knows
-// for whom a mail is, it would say to every mail.
+// Classify uses the SMTP reply code: 4yz is temporary and 5yz is permanent. A rejection that comes before the
+// server knows the recipient applies to every mail.
 func (c *emailConn) Classify(_ *event.Delivery, a *event.Answer) Verdict {
 	if none := (*tokenError)(nil); errors.As(a.Err, &none) {
 		return c.tokens.verdict(a)
@@ -285,9 +285,9 @@ func (c *emailConn) Classify(_ *event.Delivery, a *event.Answer) Verdict {
 		return Verdict{Kind: KindDelivered, Left: a.Left, Detail: v.Detail}
 	case s < 500 && (a.General || s == 421):
 		v.Kind, v.Fault = KindRetry, true
-	case s < 500: // this mailbox is full or busy, or the server greylists: it is tried ever more rarely
+	case s < 500: // the mailbox is full or busy, or the server is greylisting: back off exponentially
 		v.Kind, v.RetryAfter, v.Growth = KindRetry, time.Second, 2
-	case a.General, s == 530, s == 534, s == 535, s == 538: // credentials, encryption or sender that the server does not take
+	case a.General, s == 530, s == 534, s == 535, s == 538: // the server rejects the credentials, the encryption or the sender
 		v.Kind, v.RetryAfter = KindPause, lockout
 	default:
 		v.Kind = KindDead

@@ -38,7 +38,7 @@ func mailOf(t *testing.T, conn adapter.Connection, ev *event.Event) *event.Mail 
 	return call.Mail
 }
 
-// property gives the value of a line of the calendar, unfolded; "" where it is missing.
+// property returns the unfolded value of a calendar property, or "" if it is missing.
 func property(m *event.Mail, name string) string {
 	for line := range strings.SplitSeq(strings.ReplaceAll(m.Calendar, "\r\n ", ""), "\r\n") {
 		if value, ok := strings.CutPrefix(line, name+":"); ok {
@@ -80,15 +80,14 @@ func TestEmailInvitation(t *testing.T) {
 	}
 }
 
-// An integration names its entries to all the world, but for those that were made by an earlier release, and for
-// deliveries that one stored.
-func TestEmailEntriesAreTheirSenders(t *testing.T) {
+// UIDs are globally unique, except for integrations and stored deliveries from an earlier release.
+func TestEmailInvitationUID(t *testing.T) {
 	t.Parallel()
 	a, err := adapter.Lookup("email")
 	if err != nil {
 		t.Fatal(err)
 	}
-	settings, secrets := settled("email")
+	settings, secrets := validConfig("email")
 	ev := sampleOf(t, "email", adapter.TypeWeddingDateChanged)
 	for _, c := range []struct {
 		id      string
@@ -183,8 +182,8 @@ func TestEmailEncodeErrors(t *testing.T) {
 	encodeError(t, conn, &nobody, "coupleId")
 }
 
-// TestEmailIsInert puts what could break out of a header, of HTML or of a calendar into every text.
-func TestEmailIsInert(t *testing.T) {
+// TestEmailPreventsInjection fills every field with text that could break out of a header, HTML or a calendar.
+func TestEmailPreventsInjection(t *testing.T) {
 	t.Parallel()
 	evil := "x\r\nBcc: all@example.com\r\n<script>alert(1)</script>;END:VEVENT,\u2028"
 	in := event.Integration{Settings: json.RawMessage(`{"host":"h","from":"\"W;X:Y, \\\"Z\\\"\" <w@example.com>","to":"a@example.com"}`)}
@@ -217,7 +216,7 @@ func TestEmailIsInert(t *testing.T) {
 	}
 }
 
-// What people type as an address, and what they are told of it.
+// TestEmailAddresses checks addresses as people type them, and the resulting errors and warnings.
 func TestEmailAddresses(t *testing.T) {
 	t.Parallel()
 	for to, want := range map[string]struct {
@@ -239,7 +238,7 @@ func TestEmailAddresses(t *testing.T) {
 	}
 }
 
-// Without a password it takes an application, and what it may do.
+// OAuth sign-in requires an application and its credentials instead of a password.
 func TestEmailSignIn(t *testing.T) {
 	t.Parallel()
 	a, err := adapter.Lookup("email")
@@ -293,11 +292,10 @@ func TestEmailDate(t *testing.T) {
 	}
 }
 
-// TestEmailOverSTARTTLS: the password and the mail go over TLS to a server that is trusted, and
-// nowhere else.
+// The password and the mail are sent only over TLS, and only to a trusted server.
 func TestEmailOverSTARTTLS(t *testing.T) {
 	t.Parallel()
-	web := httptest.NewTLSServer(nil) // for its certificate of 127.0.0.1
+	web := httptest.NewTLSServer(nil) // only for its certificate for 127.0.0.1
 	defer web.Close()
 	roots := x509.NewCertPool()
 	roots.AddCert(web.Certificate())

@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// How to sign in to a mail server.
+// Values of the sign_in setting.
 const (
 	signInPassword  = "password"
 	signInMicrosoft = "microsoft365" // learn.microsoft.com: "Authenticate an IMAP, POP or SMTP connection using OAuth"
@@ -17,23 +17,23 @@ const (
 
 func oauthSettings() []Field {
 	return []Field{
-		{Name: "sign_in", Label: "Sign-in", Default: signInPassword, Help: "password, or microsoft365 or google: by OAuth 2.0, without a password"},
-		{Name: "client_id", Label: "Client ID", Help: "of the OAuth 2.0 application that may send mail"},
-		{Name: "tenant", Label: "Tenant", Default: "organizations", Help: "the ID or domain of the Microsoft 365 directory that the mailbox is in"},
-		{Name: "token_url", Label: "Token address", Help: "where access tokens are asked for; other than the provider's own for a test server only"},
+		{Name: "sign_in", Label: "Sign-in", Default: signInPassword, Help: "use password, or choose microsoft365 or google to sign in with OAuth 2.0"},
+		{Name: "client_id", Label: "Client ID", Help: "the ID of the OAuth 2.0 application that is allowed to send mail"},
+		{Name: "tenant", Label: "Tenant", Default: "organizations", Help: "the ID or domain of the Microsoft 365 directory that contains the mailbox"},
+		{Name: "token_url", Label: "Token address", Help: "the URL that issues access tokens; set it only to use a test server"},
 	}
 }
 
 func oauthSecrets() []Field {
 	return []Field{
-		{Name: "client_secret", Label: "Client secret", Help: "of the OAuth 2.0 application"},
-		{Name: "refresh_token", Label: "Refresh token", Help: "of the mailbox; Microsoft 365 may do without, where the application itself may send"},
+		{Name: "client_secret", Label: "Client secret", Help: "the secret of the OAuth 2.0 application"},
+		{Name: "refresh_token", Label: "Refresh token", Help: "the mailbox's refresh token; optional for Microsoft 365 if the application itself has permission to send"},
 	}
 }
 
-// mailTokens reads how access tokens for a mailbox are obtained.
+// mailTokens reads the OAuth settings of a mailbox.
 func mailTokens(f *form, provider string) *tokens {
-	client := f.matching("client_id", `^[!-~]{1,200}$`, "a client's ID; copy it again")
+	client := f.matching("client_id", `^[!-~]{1,200}$`, "a valid client ID; copy it again")
 	tenant := f.matching("tenant", `^[A-Za-z0-9.-]{1,100}$`, "the ID or domain of a directory")
 	url, scope := "https://oauth2.googleapis.com/token", ""
 	t := newTokens("", client, first(f.secret("client_secret", checkToken)), time.Hour)
@@ -57,7 +57,7 @@ func mailTokens(f *form, provider string) *tokens {
 	return t
 }
 
-// Exchange hands the mail over, with an access token where the server wants one.
+// Exchange sends the mail, first obtaining an access token if the connection uses OAuth.
 func (c *emailConn) Exchange(ctx context.Context, call *event.Call, now time.Time, do Doer) *event.Answer {
 	if c.tokens == nil {
 		return do(ctx, call)
@@ -65,10 +65,10 @@ func (c *emailConn) Exchange(ctx context.Context, call *event.Call, now time.Tim
 	return c.tokens.exchange(ctx, call, now, do)
 }
 
-// Renewed returns a new refresh token.
+// Renewed returns the new refresh token, if the provider issued one.
 func (c *emailConn) Renewed() map[string]event.Secret {
 	if c.tokens == nil {
 		return nil
 	}
-	return c.tokens.stored()
+	return c.tokens.takeRenewed()
 }

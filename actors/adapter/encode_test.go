@@ -93,10 +93,10 @@ func TestVenueMasterBody(t *testing.T) {
 	encodeError(t, conn, withPayload(t, sampleOf(t, "venuemaster", adapter.TypeSetupChanged), map[string]any{"layout": ""}), "layout")
 }
 
-// TestVenueDetails tells each venue system the same, and is told the same, in the system's own words.
+// TestVenueDetails sends and receives the same details under each venue system's field names.
 func TestVenueDetails(t *testing.T) {
 	t.Parallel()
-	for vendor, words := range map[string][]string{ // of couple, venue, start, end, guests, layout, set-up
+	for vendor, words := range map[string][]string{ // names for couple, venue, start, end, guests, layout, setup
 		"venuemaster":   {"client_id", "venue_id", "event_date", "event_end", "guest_count", "layout", "setup_time"},
 		"partyrental":   {"customer_id", "site_id", "event_start", "event_end", "head_count", "floor_plan", "delivery_time"},
 		"eventplanning": {"clientId", "venueId", "startsAt", "endsAt", "attendees", "seatingPlan", "setupAt"},
@@ -129,7 +129,7 @@ func TestVenueDetails(t *testing.T) {
 	}
 }
 
-// slackBlocks is as much of a message as the tests look at.
+// slackBlocks holds the message fields that the tests inspect.
 type slackBlocks struct {
 	Text   string
 	Blocks []struct {
@@ -157,7 +157,7 @@ func slackMessage(t *testing.T, ev *event.Event) slackBlocks {
 	return m
 }
 
-// TestSlackSizes fills everything beyond what Slack takes.
+// TestSlackSizes fills every field beyond Slack's limits.
 func TestSlackSizes(t *testing.T) {
 	t.Parallel()
 	long := strings.Repeat("&é<", 1500)
@@ -233,7 +233,7 @@ func TestSlackText(t *testing.T) {
 	}
 }
 
-// TestNotice tells an event of a type that no adapter knows.
+// TestNotice renders an event whose type no adapter knows.
 func TestNotice(t *testing.T) {
 	t.Parallel()
 	ev := sampleOf(t, "email", adapter.TypeTimelineUpdated)
@@ -266,7 +266,7 @@ Friday 1 May 2026, 12:00 (UTC+02:00)  Icing and more
 	}
 }
 
-// wire gives the message that would be sent.
+// whatsAppWire returns the message that would be sent.
 func whatsAppWire(t *testing.T, conn adapter.Connection, ev *event.Event) (wire struct {
 	To       string
 	Type     string
@@ -301,7 +301,7 @@ func whatsAppWire(t *testing.T, conn adapter.Connection, ev *event.Event) (wire 
 
 func TestWhatsAppTemplates(t *testing.T) {
 	t.Parallel()
-	settings, secrets := settled("whatsapp")
+	settings, secrets := validConfig("whatsapp")
 	in := withSetting(event.Integration{Settings: json.RawMessage(settings)}, "templates", map[string]any{
 		"timeline.updated":  map[string]any{"name": "timeline_v2", "language": "fr", "parameters": []string{"coupleName", "ceremonyTime", "$title", "guestCount"}},
 		"wedding.cancelled": map[string]any{"name": "goodbye"},
@@ -350,7 +350,7 @@ func TestWhatsAppTemplates(t *testing.T) {
 
 func TestWhatsAppSizes(t *testing.T) {
 	t.Parallel()
-	settings, secrets := settled("whatsapp")
+	settings, secrets := validConfig("whatsapp")
 	long := strings.Repeat("né ", 5000)
 	fields := map[string]any{"coupleName": long, "venue": long, "notes": long, "reason": long, "layout": long}
 	for _, mode := range []string{"template", "text"} {
@@ -376,7 +376,7 @@ func TestWhatsAppSizes(t *testing.T) {
 	}
 }
 
-// TestStoredBody refuses a body that another adapter, or a bug, left in the log.
+// A stored body that another adapter or a bug produced is rejected.
 func TestStoredBody(t *testing.T) {
 	t.Parallel()
 	bot := connect(t, "slack", `{"channel":"C1"}`, event.Secrets{"bot_token": {event.SecretOf("xoxb-1")}})

@@ -1,7 +1,7 @@
 package adapter
 
-// EventPlanning.com, an event planner's system. No API documentation of it
-// was found, so nothing here is the vendor's own protocol; see newVenue.
+// EventPlanning.com is a system for event planners. It has no known API documentation, so this adapter uses
+// generic signed webhooks; see newVenue.
 func init() {
 	register(newVenue("eventplanning", "EventPlanning.com", venueWords{
 		fieldCoupleID: "clientId", fieldVenueID: "venueId", fieldVenue: "venueName", fieldRoom: "space",

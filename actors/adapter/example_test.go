@@ -24,7 +24,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// moved is an event that every vendor takes.
+// moved is an event that every vendor accepts.
 var moved = event.Event{
 	ID: "evt-1", Channel: "supplier:dashboard:42", Type: adapter.TypeTimelineUpdated,
 	Payload:    json.RawMessage(`{"coupleId":"c1","coupleName":"Ana & Ben","ceremonyTime":"2027-06-12T16:00:00+02:00","venue":"Old Mill"}`),
@@ -37,7 +37,7 @@ func connection(vendor vendors.Vendor) adapter.Connection {
 	return must(must(adapter.Lookup(in.Vendor)).Connect(in, secrets))
 }
 
-// The vendor's body of an event.
+// Encode converts an event to the vendor's request body.
 func ExampleConnection_Encode() {
 	sims := must(vendors.StartAll(context.Background(), vendors.Config{}))
 	defer sims.Close()
@@ -52,7 +52,7 @@ func ExampleConnection_Encode() {
 	// true
 }
 
-// One event to WhatsApp, Slack and e-mail: addressed, signed, sent.
+// This example builds and sends the requests for one event to WhatsApp, Slack and email.
 func ExampleConnection_Call() {
 	ctx := context.Background()
 	sims := must(vendors.StartAll(ctx, vendors.Config{}))
@@ -71,7 +71,7 @@ func ExampleConnection_Call() {
 	// email delivered
 }
 
-// What an answer means for the delivery.
+// Classify decides what a response means for the delivery.
 func ExampleConnection_Classify() {
 	sims := must(vendors.StartAll(context.Background(), vendors.Config{}))
 	defer sims.Close()
@@ -87,7 +87,7 @@ func ExampleConnection_Classify() {
 	// 422 dead false
 }
 
-// A vendor's webhook: its signature, and what it says.
+// A Receiver verifies a webhook's signature and then decodes it.
 func ExampleReceiver() {
 	ctx := context.Background()
 	sims := must(vendors.StartAll(ctx, vendors.Config{}))
@@ -111,5 +111,5 @@ func ExampleReceiver() {
 	must(sims.VenueMaster.Send(ctx, server.URL, hook))
 	// Output:
 	// capacity.changed {"capacity":110,"venueId":"v1"}
-	// refused: no signature of version v1 fits the body and this integration's secret
+	// refused: no v1 signature matches the body and this integration's secret
 }

@@ -16,8 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// fuzzDecode feeds a vendor's decoder, which must give either an error of its own or messages that
-// can stand in the log.
+// fuzzDecode checks that a vendor's decoder returns either a DecodeError or messages that are valid in the log.
 func fuzzDecode(f *testing.F, vendor string) {
 	f.Helper()
 	files, err := filepath.Glob(filepath.Join("testdata", vendor, "inbound", "*.json"))
@@ -102,10 +101,10 @@ func FuzzVerify(f *testing.F) {
 	})
 }
 
-// FuzzConnect decodes settings; what it takes must be able to build a call.
+// FuzzConnect checks that any settings that Connect accepts can build a call.
 func FuzzConnect(f *testing.F) {
 	for i, vendor := range adapter.Vendors() {
-		settings, _ := settled(vendor)
+		settings, _ := validConfig(vendor)
 		f.Add(i, settings, testSecret)
 	}
 	f.Add(slices.Index(adapter.Vendors(), "whatsapp"), `{"phone_number_id":"106540352242922","to":"+33612345678","mode":"text","templates":{"*":{"name":"x","parameters":["$title"]}}}`, "t")
@@ -143,13 +142,13 @@ func FuzzConnect(f *testing.F) {
 	})
 }
 
-// noChannel reports that an event cannot fill the template of the channel that it is to go to.
+// noChannel reports whether err says that an event cannot fill in the channel template.
 func noChannel(err error) bool {
 	var channel *event.ChannelError
 	return errors.As(err, &channel)
 }
 
-// FuzzReceiptOf reads any payload; what it takes must be one of the four statuses of a delivery's id.
+// FuzzReceiptOf checks that every receipt has a valid delivery ID and one of the four statuses.
 func FuzzReceiptOf(f *testing.F) {
 	f.Add([]byte(`{"status":"failed","deliveryId":"dlv_089318c064e34e185cf701a2f985e98e","errors":[{"code":131026,"detail":"x"}]}`))
 	f.Add([]byte(`{"status":7}`))
@@ -162,7 +161,7 @@ func FuzzReceiptOf(f *testing.F) {
 	})
 }
 
-// FuzzEncode gives each adapter a payload of any form; it must give JSON or an EncodeError.
+// FuzzEncode checks that each adapter returns JSON or an EncodeError for any payload.
 func FuzzEncode(f *testing.F) {
 	for _, vendor := range adapter.Vendors() {
 		a, err := adapter.Lookup(vendor)
@@ -196,7 +195,7 @@ func FuzzEncode(f *testing.F) {
 	})
 }
 
-// FuzzClassify answers with anything; every verdict must be one that the actor can act on.
+// FuzzClassify checks that any response produces a verdict that the actor can act on.
 func FuzzClassify(f *testing.F) {
 	f.Add(200, []byte(`ok`), "1")
 	f.Add(400, []byte(`{"error":{"code":131047,"message":"x","error_data":{"details":"y"}}}`), "")
@@ -225,8 +224,8 @@ func FuzzClassify(f *testing.F) {
 	})
 }
 
-// FuzzToken has the token endpoint answer with anything: either a token comes of it that a call can
-// bear, or a verdict that is not delivered.
+// FuzzToken checks that any response from the token endpoint yields either a usable token or a verdict other
+// than delivered.
 func FuzzToken(f *testing.F) {
 	f.Add(200, []byte(`{"access_token":"a","token_type":"Bearer","expires_in":7200}`))
 	f.Add(200, []byte(`{"access_token":"a\nb"}`))

@@ -35,7 +35,7 @@ func checkGolden(t *testing.T, path, got string) {
 	}
 }
 
-// callText writes a call for a golden file, without what is of this run only.
+// callText formats a call for a golden file, without values that change between runs.
 func (c *conformance) callText(call *event.Call) string {
 	var b strings.Builder
 	if m := call.Mail; m != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// withSetting returns the integration with one setting changed; nil takes it away.
+// withSetting returns the integration with one setting changed. A nil value removes the setting.
 func withSetting(in event.Integration, name string, value any) event.Integration {
 	var settings map[string]any
 	if err := json.Unmarshal(in.Settings, &settings); err != nil {
@@ -30,8 +30,8 @@ func withSetting(in event.Integration, name string, value any) event.Integration
 
 const testSecret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
 
-// settled gives settings and secrets that connect.
-func settled(vendor string) (settings string, secrets event.Secrets) {
+// validConfig returns valid settings and secrets for a vendor.
+func validConfig(vendor string) (settings string, secrets event.Secrets) {
 	switch vendor {
 	case "studiocloud", "irisworks", "shootq", "venuemaster", "partyrental", "eventplanning", "webhook":
 		return `{"url":"https://vendor.example.com/hook"}`, event.Secrets{"signing": {event.SecretOf(testSecret)}, "webhook": {event.SecretOf(testSecret)}}
@@ -69,7 +69,7 @@ func connect(tb testing.TB, vendor, settings string, secrets event.Secrets) adap
 
 func connected(tb testing.TB, vendor string) adapter.Connection {
 	tb.Helper()
-	settings, secrets := settled(vendor)
+	settings, secrets := validConfig(vendor)
 	return connect(tb, vendor, settings, secrets)
 }
 
@@ -88,7 +88,7 @@ func sampleOf(tb testing.TB, vendor, eventType string) *event.Event {
 	return nil
 }
 
-// withPayload returns the event with other fields in its payload; nil takes one away.
+// withPayload returns the event with some payload fields changed. A nil value removes the field.
 func withPayload(tb testing.TB, ev *event.Event, fields map[string]any) *event.Event {
 	tb.Helper()
 	var p map[string]any
@@ -132,7 +132,7 @@ func encoded(t *testing.T, conn adapter.Connection, ev *event.Event) map[string]
 	return body
 }
 
-// receives reports whether the vendor says that Decode gives events of the type.
+// receives reports whether the vendor's description lists the event type under Receives.
 func receives(d adapter.Description, eventType string) bool {
 	return slices.Contains(d.Receives, eventType) || slices.Contains(d.Receives, adapter.AnyType)
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 )
 
-// TestInboundGolden reads testdata/<vendor>/inbound/*.json, written after the vendors' documentation,
-// and compares what becomes of each.
+// TestInboundGolden decodes testdata/<vendor>/inbound/*.json, which follow the vendors' documentation, and
+// compares the results with golden files.
 func TestInboundGolden(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob("testdata/*/inbound/*.json")
@@ -54,7 +54,7 @@ func TestInboundGolden(t *testing.T) {
 	}
 }
 
-// TestInboundRefused says of each webhook that cannot be read what is wrong with it.
+// The error for an undecodable webhook says what is wrong with it.
 func TestInboundRefused(t *testing.T) {
 	t.Parallel()
 	venue := func(data string) string { return `{"type":"capacity.changed","data":` + data + `}` }
@@ -125,8 +125,8 @@ func TestInboundRefused(t *testing.T) {
 	}
 }
 
-// TestInboundNothing are webhooks that are taken, and say nothing for a channel.
-func TestInboundNothing(t *testing.T) {
+// Some webhooks are accepted but produce no event.
+func TestInboundWithoutEvents(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct{ vendor, body string }{
 		{"slack", `{"type":"app_rate_limited"}`},
@@ -144,7 +144,7 @@ func TestInboundNothing(t *testing.T) {
 	}
 }
 
-// TestInboundTime takes the time that the vendor signed, within what JSON can write.
+// An event gets the time that the vendor signed, if JSON can represent it.
 func TestInboundTime(t *testing.T) {
 	t.Parallel()
 	body := []byte(`{"type":"capacity.changed","data":{"venue_id":"v","capacity":1}}`)
@@ -165,7 +165,7 @@ func TestInboundTime(t *testing.T) {
 	}
 }
 
-func TestLongTextIsCut(t *testing.T) {
+func TestInboundTextIsTruncated(t *testing.T) {
 	t.Parallel()
 	long := strings.Repeat("é", 5000)
 	got, err := connected(t, "venuemaster").(adapter.Receiver).Decode(&adapter.Inbound{Header: http.Header{}, Body: []byte(

@@ -15,7 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 )
 
-// inbox is the webhook address: it keeps what came, verified and decoded.
+// inbox is a webhook endpoint that verifies, decodes and records its requests.
 type inbox struct {
 	*httptest.Server
 	mu   sync.Mutex
@@ -26,7 +26,7 @@ type inbox struct {
 type arrival struct {
 	in       *adapter.Inbound
 	id       string
-	err      error // of Verify
+	err      error // from Verify
 	received adapter.Reception
 	decode   error
 }
@@ -75,7 +75,7 @@ func (b *inbox) serve(w http.ResponseWriter, req *http.Request) {
 	}
 }
 
-// formAsJSON gives a form as Decode gets it.
+// formAsJSON converts a form to the JSON that Decode receives.
 func formAsJSON(body string) []byte {
 	form, _ := url.ParseQuery(body)
 	fields := map[string]string{}

@@ -13,36 +13,37 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// invitation is a wedding's entry in calendars (RFC 5545), without organizer and attendees, which
-// are those of the settings when it is sent.
+// invitation is a wedding's calendar entry (RFC 5545). The organizer and attendees are added from the current
+// settings when it is sent.
 //
-// All invitations of one wedding by one integration have the same UID, which is made whole when they are sent.
-// Sequence is the payload's field "sequence", where there is one; otherwise it is made of the time, which grows on
-// every node, by more than one: what counts for calendars is that it is higher (RFC 5546, 2.1.4). A sender who
-// gives sequences must give them in every event, since they are lower.
+// All invitations that one integration sends for one wedding have the same UID; see uid.
+//
+// Sequence is the payload's "sequence" field if present. Otherwise it is derived from the time, which increases
+// on every node. Calendars need only a higher number, not a consecutive one (RFC 5546, 2.1.4). A publisher
+// that sets "sequence" must set it in every event, because its numbers are lower than the time-based ones.
 type invitation struct {
 	Method      string    `json:"method"` // REQUEST or CANCEL
-	UID         string    `json:"uid"`    // before its "@"; of an earlier release whole
+	UID         string    `json:"uid"`    // the part before "@"; earlier releases stored the whole UID
 	Sequence    int       `json:"sequence"`
 	Stamp       time.Time `json:"stamp"`
 	Start       time.Time `json:"start,omitzero"`
 	End         time.Time `json:"end,omitzero"`
-	AllDay      bool      `json:"allDay,omitempty"` // Start and End are dates, End the first that is free again
+	AllDay      bool      `json:"allDay,omitempty"` // Start and End are dates, and End is exclusive
 	Summary     string    `json:"summary"`
 	Location    string    `json:"location,omitempty"`
 	Description string    `json:"description,omitempty"`
 }
 
-// invitedFor is how long a wedding is entered for that tells no end.
-const invitedFor = time.Hour
+// defaultDuration is the length of a calendar entry whose event has no end time.
+const defaultDuration = time.Hour
 
-// invite gives the invitation of an event, or nil where it tells nothing for calendars.
+// invite returns the invitation for an event, or nil if the event does not affect calendars.
 func invite(ev *event.Event, n *notice, p payload) (*invitation, error) {
 	i := &invitation{Method: string(ics.MethodRequest)}
 	switch ev.Type {
 	case TypeWeddingCancelled:
 		i.Method = string(ics.MethodCancel)
-	case TypeBookingCancelled: // which withdraws what its confirmation entered
+	case TypeBookingCancelled: // withdraws the entry that booking.confirmed created
 		if weddingOf(ev, p) == "" {
 			return nil, nil
 		}
@@ -57,7 +58,7 @@ func invite(ev *event.Event, n *notice, p payload) (*invitation, error) {
 	}
 	id := weddingOf(ev, p)
 	if id == "" {
-		return nil, &EncodeError{Field: fieldCoupleID, Reason: "is missing; the invitation is told by it"}
+		return nil, &EncodeError{Field: fieldCoupleID, Reason: "is missing; it is needed to identify the calendar entry"}
 	}
 	i.UID = weddingKey(id)
 	i.Stamp = ev.OccurredAt.UTC().Truncate(time.Second)
@@ -86,26 +87,27 @@ func (i *invitation) sequence(ev *event.Event, p payload) error {
 	return err
 }
 
-// sequenceFrom is when sequences made of the time begin. In quarters of a second they fit the 31 bits of an iCalendar
-// integer until 2037, and are above the positions in the log that earlier releases took.
+// sequenceFrom is the epoch of time-based sequence numbers. Counted in quarter seconds, they fit a 31-bit
+// iCalendar integer until 2037, and they exceed the log positions that earlier releases used.
 var sequenceFrom = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// uid names a wedding's entry to all calendars of the world: by the wedding, the integration and the sender's domain.
-// Integrations that were made by an earlier release keep its form, so that the entries which it sent are found.
-func (i *invitation) uid(in calendarOf, domain string) string {
+// uid returns the globally unique ID of the entry, built from the wedding, the integration and the sender's
+// domain. Integrations created by an earlier release keep the old format, so that updates still match the
+// entries they sent.
+func (i *invitation) uid(in calendarSource, domain string) string {
 	switch {
 	case strings.Contains(i.UID, "@"):
 		return i.UID
-	case !in.own:
+	case !in.uniqueUID:
 		return i.UID + "@wedsync"
 	}
 	return i.UID + "." + in.id + "@" + domain
 }
 
-// calendarOf is what an integration adds to the entries that it sends.
-type calendarOf struct {
-	id  string
-	own bool // it names its entries itself
+// calendarSource identifies the integration that sends a calendar entry.
+type calendarSource struct {
+	id        string
+	uniqueUID bool // UIDs include the integration ID; false for integrations created by an earlier release
 }
 
 func (i *invitation) times(p payload) error {
@@ -116,7 +118,7 @@ func (i *invitation) times(p payload) error {
 	if err != nil {
 		return err
 	}
-	i.AllDay, i.Start, i.End = start.AllDay, start.UTC(), start.Add(invitedFor).UTC()
+	i.AllDay, i.Start, i.End = start.AllDay, start.UTC(), start.Add(defaultDuration).UTC()
 	if start.AllDay {
 		i.End = start.AddDate(0, 0, 1)
 	}
@@ -130,7 +132,7 @@ func (i *invitation) times(p payload) error {
 	case start.AllDay:
 		year, month, day := end.Date()
 		end.Time = time.Date(year, month, day+1, 0, 0, 0, 0, time.UTC)
-	case end.AllDay: // it does not say when
+	case end.AllDay: // a date alone gives no end time
 		return nil
 	}
 	if !end.After(start.Time) {
@@ -140,8 +142,8 @@ func (i *invitation) times(p payload) error {
 	return nil
 }
 
-// text writes the iCalendar object.
-func (i *invitation) text(in calendarOf, from *mail.Address, to []*mail.Address) string {
+// text serializes the invitation as an iCalendar object.
+func (i *invitation) text(in calendarSource, from *mail.Address, to []*mail.Address) string {
 	cal := ics.NewCalendar()
 	cal.SetProductId("-//wedsync//wedsync//EN")
 	cal.SetMethod(ics.Method(i.Method))
@@ -168,15 +170,15 @@ func (i *invitation) text(in calendarOf, from *mail.Address, to []*mail.Address)
 	if i.Method == string(ics.MethodCancel) {
 		e.SetStatus(ics.ObjectStatusCancelled)
 	}
-	e.SetOrganizer(from.Address, named(from)...)
+	e.SetOrganizer(from.Address, nameParameter(from)...)
 	for _, a := range to {
-		e.AddAttendee(a.Address, append(named(a), ics.ParticipationStatusNeedsAction, ics.WithRSVP(true))...)
+		e.AddAttendee(a.Address, append(nameParameter(a), ics.ParticipationStatusNeedsAction, ics.WithRSVP(true))...)
 	}
 	return cal.Serialize(ics.WithNewLine("\r\n"))
 }
 
-// named gives the name parameter, without the characters that a parameter cannot hold unquoted.
-func named(a *mail.Address) []ics.PropertyParameter {
+// nameParameter returns the CN parameter for an address, without the characters that would need quoting.
+func nameParameter(a *mail.Address) []ics.PropertyParameter {
 	name := oneLine(strings.NewReplacer(`"`, " ", `\`, " ", ";", " ", ":", " ", ",", " ").Replace(a.Name))
 	if name == "" {
 		return nil
@@ -184,7 +186,7 @@ func named(a *mail.Address) []ics.PropertyParameter {
 	return []ics.PropertyParameter{ics.WithCN(name)}
 }
 
-// weddingOf tells which wedding an event is about, or "".
+// weddingOf returns the ID of the wedding that an event is about, or "".
 func weddingOf(ev *event.Event, p payload) string {
 	if ev.WeddingID != "" {
 		return ev.WeddingID
@@ -193,7 +195,7 @@ func weddingOf(ev *event.Event, p payload) string {
 	return id
 }
 
-// weddingKey makes of a wedding's id what can stand before the "@" of a Message-ID or UID.
+// weddingKey converts a wedding ID to a string that is valid before the "@" of a Message-ID or UID.
 func weddingKey(id string) string {
 	if !event.ValidSegment(id) {
 		sum := sha256.Sum256([]byte(id))

@@ -1,8 +1,8 @@
 package adapter
 
-// Iris Works, a CRM for photographers. No API documentation of it was found, so nothing here is the
-// vendor's own protocol; see newPhotoCRM.
+// Iris Works is a CRM for photographers. It has no known API documentation, so this adapter uses generic signed
+// webhooks; see newPhotoCRM.
 func init() {
-	register(newPhotoCRM("irisworks", "Iris Works", "Nothing: no API documentation of the vendor was found. Calls are signed by "+
-		"Standard Webhooks 1.0; the body has the fields that photo CRMs use."))
+	register(newPhotoCRM("irisworks", "Iris Works", "Nothing: the vendor has no known API documentation. Requests are signed with "+
+		"Standard Webhooks 1.0, and the body uses field names that are common in photography CRMs."))
 }

@@ -10,59 +10,59 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// notice is an event told to people: what Slack, WhatsApp and e-mail have in common. It is the same
-// for the same event, whatever the order of the payload's keys.
+// notice is the human-readable form of an event, shared by Slack, WhatsApp, SMS and email. It does not depend
+// on the order of the payload's keys.
 type notice struct {
 	words    *words
 	title    string // such as "Timeline updated"
-	couple   string // who it is about, or a system; or ""
-	lines    []line // facts, those that people look for first coming first
+	couple   string // the couple, or the system for an outage; may be empty
+	lines    []line // facts, the most important first
 	schedule []string
 	notes    string
-	alert    bool // the title says all, and it is about nobody
+	alert    bool // an alert: the title is the whole message, and there is no couple
 }
 
 type line struct{ label, value string }
 
-// Bounds on a notice; the vendors' own come on top.
+// Size limits of a notice. Each vendor's limits apply in addition.
 const (
 	maxNoticeLines    = 40
 	maxNoticeSchedule = 100
 	maxNoticeValue    = 2000 // characters
 )
 
-// known are the payload fields that are shown first, in this order.
-func known() []string {
+// leadingFields returns the payload fields that are shown first, in order.
+func leadingFields() []string {
 	return []string{
 		fieldCeremonyTime, fieldEndTime, fieldDate, fieldAvailable, fieldVenue, fieldRoom, fieldCapacity, fieldGuestCount, fieldLayout,
 		fieldSetupTime, fieldStatus, fieldReason,
 	}
 }
 
-// teller makes notices in one language. It is immutable.
-type teller struct {
-	words   *words
-	known   []string
-	isKnown map[string]bool // by field
+// noticeBuilder builds notices in one language. It is immutable.
+type noticeBuilder struct {
+	words     *words
+	leading   []string
+	isLeading map[string]bool // by field
 }
 
-func newTeller(w *words) *teller {
-	t := &teller{words: w, known: known(), isKnown: map[string]bool{}}
-	for _, k := range t.known {
-		t.isKnown[k] = true
+func newNoticeBuilder(w *words) *noticeBuilder {
+	t := &noticeBuilder{words: w, leading: leadingFields(), isLeading: map[string]bool{}}
+	for _, k := range t.leading {
+		t.isLeading[k] = true
 	}
 	return t
 }
 
-// tell makes the notice of an event, with its decoded payload.
-func (t *teller) tell(ev *event.Event) (*notice, payload, error) {
+// build returns the notice for an event, and the decoded payload.
+func (t *noticeBuilder) build(ev *event.Event) (*notice, payload, error) {
 	p, err := readPayload(ev)
 	if err != nil {
 		return nil, nil, err
 	}
 	n := &notice{words: t.words, title: t.words.title(ev.Type)}
 	if status, _ := scalar(p[fieldStatus]); status != "" && event.IsAlert(ev.Type) {
-		n.alert, n.title, n.notes = true, oneLine(status), notesOf(p) // that says all; the rest is for programs
+		n.alert, n.title, n.notes = true, oneLine(status), notesOf(p) // the other fields are meant for programs
 		return n, p, nil
 	}
 	about := []string{fieldCoupleName, fieldCoupleID}
@@ -75,14 +75,14 @@ func (t *teller) tell(ev *event.Event) (*notice, payload, error) {
 		}
 	}
 	if n.notes = notesOf(p); n.notes == "" && ev.Type == event.OutageStarted {
-		n.notes = t.words.mend
+		n.notes = t.words.outageAdvice
 	}
 	n.schedule = t.words.schedules(p[fieldSchedule])
-	for _, k := range t.known {
+	for _, k := range t.leading {
 		n.add(p, k)
 	}
 	for _, name := range sortedKeys(p) {
-		if !t.isKnown[name] && !hidden(p, name) && !slices.Contains(about, name) {
+		if !t.isLeading[name] && !hidden(p, name) && !slices.Contains(about, name) {
 			n.add(p, name)
 		}
 	}
@@ -94,7 +94,7 @@ func notesOf(p payload) string {
 	return shorten(strings.TrimSpace(s), maxNoticeValue)
 }
 
-// add appends a field that is a plain value, with what it was before if that is told.
+// add appends a line for a scalar field, including its previous value if the payload has one.
 func (n *notice) add(p payload, name string) {
 	value, ok := scalar(p[name])
 	if !ok || value == "" || len(n.lines) == maxNoticeLines {
@@ -107,7 +107,7 @@ func (n *notice) add(p payload, name string) {
 	n.lines = append(n.lines, line{n.words.label(name), shorten(value, maxNoticeValue)})
 }
 
-// hidden reports whether a field says nothing to people, or is told in another place.
+// hidden reports whether a field gets no line, because it is an ID or is shown elsewhere in the notice.
 func hidden(p payload, name string) bool {
 	switch name {
 	case "", fieldCoupleName, fieldSchedule, fieldNotes, fieldSequence:
@@ -122,8 +122,8 @@ func hidden(p payload, name string) bool {
 
 func previous(name string) string { return "previous" + strings.ToUpper(name[:1]) + name[1:] }
 
-// schedules gives one text for each entry of a schedule: a text, an array of texts or of objects
-// {time, title}. Anything else gives none.
+// schedules returns one string per schedule entry. A schedule is a string, or an array of strings or of
+// {time, title} objects. Other values are ignored.
 func (w *words) schedules(raw json.RawMessage) []string {
 	if s, ok := scalar(raw); ok {
 		if s = strings.TrimSpace(s); s == "" {
@@ -154,7 +154,7 @@ func (w *words) schedules(raw json.RawMessage) []string {
 	return all
 }
 
-// plain gives the notice as text of several lines.
+// plain renders the notice as multi-line plain text.
 func (n *notice) plain() string {
 	var b strings.Builder
 	b.WriteString(n.heading())
@@ -173,7 +173,7 @@ func (n *notice) plain() string {
 	return b.String()
 }
 
-// brief gives the notice in a text of at most so many characters: the facts that fit, and no half ones.
+// brief renders the notice within a limit of characters. It drops facts that do not fit instead of cutting them.
 func (n *notice) brief(most int) string {
 	text := shorten(n.heading(), most)
 	for _, l := range n.lines {
@@ -186,13 +186,13 @@ func (n *notice) brief(most int) string {
 	if len(n.lines) == 0 && n.notes != "" {
 		text = shorten(text+"\n"+n.notes, most)
 	}
-	return strings.ReplaceAll(text, nbsp, " ") // which would make a text message twice as dear
+	return strings.ReplaceAll(text, nbsp, " ") // a non-breaking space is outside GSM-7 and would double the cost of an SMS
 }
 
-// fact is a line with its label.
+// fact formats a line as "label: value".
 func (n *notice) fact(l line) string { return l.label + n.words.colon + l.value }
 
-// heading is the notice in a few words.
+// heading returns the title, followed by the couple if there is one.
 func (n *notice) heading() string {
 	if n.couple == "" {
 		return n.title
@@ -200,8 +200,8 @@ func (n *notice) heading() string {
 	return n.title + n.words.colon + n.couple
 }
 
-// humanise makes words of a field's or type's name: "guestCount" and "guest_count" give "Guest count".
-func humanise(name string) string {
+// humanize converts a field or type name to words: "guestCount" and "guest_count" become "Guest count".
+func humanize(name string) string {
 	var b strings.Builder
 	for i, r := range shorten(oneLine(name), 64) {
 		switch {
@@ -219,7 +219,7 @@ func humanise(name string) string {
 	return b.String()
 }
 
-// oneLineKeep is oneLine that keeps runs of spaces.
+// oneLineKeep is like oneLine, but it keeps runs of spaces.
 func oneLineKeep(s string) string {
 	return strings.Map(func(r rune) rune {
 		if isControl(r) {

@@ -13,22 +13,23 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// tokens obtains access tokens by OAuth 2.0, with client credentials (RFC 6749, section 4.4), a refresh token
-// (section 6) or a code (section 4.1), and keeps one while it is good. It is safe for concurrent use.
+// tokens obtains OAuth 2.0 access tokens with client credentials (RFC 6749, section 4.4), a refresh token
+// (section 6) or an authorization code (section 4.1). It caches a token until it expires, and is safe for
+// concurrent use.
 type tokens struct {
-	url    string // the token endpoint
-	client string
-	scope  string // "": the client's own
-	secret event.Secret
-	lives  time.Duration // a token whose answer does not say
-	turn   chan struct{} // holds one: whoever fetches, so that nobody else does
-	held   atomic.Pointer[token]
+	url       string // the token endpoint
+	client    string
+	scope     string // empty requests the client's default scope
+	secret    event.Secret
+	lifetime  time.Duration // the token lifetime to assume if the response has no expires_in
+	fetchLock chan struct{} // a semaphore that allows one token request at a time
+	cached    atomic.Pointer[token]
 
-	refresh event.Secret // of whoever has the turn; empty: client credentials
-	once    bool         // a refresh token is good once, so that what comes with it is stored each time
+	refresh   event.Secret // guarded by fetchLock; empty means client credentials
+	singleUse bool         // refresh tokens are single-use, so the tokens are stored after every grant
 
-	code     event.Secret // to be used in the place of the first refresh token; likewise
-	redirect string       // where the code was sent to
+	code     event.Secret // an authorization code, used until there is a refresh token; guarded by fetchLock
+	redirect string       // the redirect URI that received the code
 	renewed  atomic.Pointer[event.Secret]
 }
 
@@ -38,33 +39,33 @@ type token struct {
 }
 
 const (
-	tokenMargin  = time.Minute    // a token is not used so shortly before it ends
-	maxTokenLife = 24 * time.Hour // whatever its answer says
+	tokenMargin  = time.Minute    // a token is replaced this long before it expires
+	maxTokenLife = 24 * time.Hour // caps the lifetime that the token endpoint reports
 )
 
-func newTokens(url, client string, secret event.Secret, lives time.Duration) *tokens {
-	return &tokens{url: url, client: client, secret: secret, lives: lives, turn: make(chan struct{}, 1)}
+func newTokens(url, client string, secret event.Secret, lifetime time.Duration) *tokens {
+	return &tokens{url: url, client: client, secret: secret, lifetime: lifetime, fetchLock: make(chan struct{}, 1)}
 }
 
-// exchange makes the call with a token, and once more with another one where the first is refused: it
-// may have been revoked before its time.
+// exchange performs the call with an access token. If the token is rejected it may have been revoked early, so
+// exchange retries once with a new token.
 func (t *tokens) exchange(ctx context.Context, call *event.Call, now time.Time, do Doer) *event.Answer {
-	held, refused := t.get(ctx, nil, now, do)
+	cached, refused := t.get(ctx, nil, now, do)
 	if refused != nil {
 		return refused
 	}
-	answer := do(ctx, held.bear(call))
-	if answer.Status != http.StatusUnauthorized && (!answer.General || answer.Status < 500) { // the latter of a mail server
+	answer := do(ctx, cached.attachTo(call))
+	if answer.Status != http.StatusUnauthorized && (!answer.General || answer.Status < 500) { // SMTP rejects a token with a general 5yz reply
 		return answer
 	}
-	if held, refused = t.get(ctx, held, now, do); refused != nil {
+	if cached, refused = t.get(ctx, cached, now, do); refused != nil {
 		return refused
 	}
-	return do(ctx, held.bear(call))
+	return do(ctx, cached.attachTo(call))
 }
 
-// bear returns the call with the token in it.
-func (t *token) bear(call *event.Call) *event.Call {
+// attachTo returns a copy of the call that carries the token.
+func (t *token) attachTo(call *event.Call) *event.Call {
 	if call.Mail != nil {
 		m := *call.Mail
 		m.Token = t.value
@@ -76,26 +77,26 @@ func (t *token) bear(call *event.Call) *event.Call {
 	return &event.Call{HTTP: &c, Recipient: call.Recipient}
 }
 
-// get returns a token other than the one that was refused, or the answer that kept it from one, with a
-// *tokenError.
+// get returns a valid token other than refused. If it cannot obtain one, it returns the failed response, whose
+// Err is a *tokenError.
 func (t *tokens) get(ctx context.Context, refused *token, now time.Time, do Doer) (*token, *event.Answer) {
 	good := func() *token {
-		if held := t.held.Load(); held != nil && held != refused && now.Before(held.until) {
-			return held
+		if cached := t.cached.Load(); cached != nil && cached != refused && now.Before(cached.until) {
+			return cached
 		}
 		return nil
 	}
-	if held := good(); held != nil {
-		return held, nil
+	if cached := good(); cached != nil {
+		return cached, nil
 	}
 	select {
-	case t.turn <- struct{}{}:
-		defer func() { <-t.turn }()
+	case t.fetchLock <- struct{}{}:
+		defer func() { <-t.fetchLock }()
 	case <-ctx.Done():
 		return nil, &event.Answer{Err: &tokenError{ctx.Err()}}
 	}
-	if held := good(); held != nil { // somebody else has fetched one meanwhile
-		return held, nil
+	if cached := good(); cached != nil { // another goroutine fetched one in the meantime
+		return cached, nil
 	}
 	return t.fetch(ctx, now, do)
 }
@@ -129,53 +130,54 @@ func (t *tokens) fetch(ctx context.Context, now time.Time, do Doer) (*token, *ev
 		Seconds int64  `json:"expires_in"`
 	}
 	if answer.Status != http.StatusOK || json.Unmarshal(answer.Body, &granted) != nil || granted.Token == "" || checkToken(granted.Token) != "" {
-		answer.Err = &tokenError{errors.New("the answer holds no access_token")}
+		answer.Err = &tokenError{errors.New("the response has no access_token")}
 		return nil, &answer
 	}
-	life := t.lives
+	life := t.lifetime
 	if granted.Seconds > 0 {
 		life = time.Duration(min(granted.Seconds, int64(maxTokenLife/time.Second))) * time.Second
 	}
-	held := &token{value: event.SecretOf(granted.Token), until: now.Add(life - min(tokenMargin, life/2))}
-	t.renew(granted.Refresh, held)
-	t.held.Store(held)
-	return held, nil
+	cached := &token{value: event.SecretOf(granted.Token), until: now.Add(life - min(tokenMargin, life/2))}
+	t.renew(granted.Refresh, cached)
+	t.cached.Store(cached)
+	return cached, nil
 }
 
-// renew takes the refresh token that came with an access token. It is to be stored, but not the first time: whatever is
-// stored makes a new connection, which has to ask for an access token again, unless that is stored with it.
+// renew records the refresh token that came with an access token, and marks it to be stored. Storing a secret
+// creates a new connection, which needs a new access token. To avoid an endless cycle, the refresh token from a
+// connection's first grant is stored only if it is single-use, and then together with the access token.
 func (t *tokens) renew(refresh string, access *token) {
 	if refresh == "" || refresh == t.refresh.Reveal() || checkToken(refresh) != "" {
 		return
 	}
 	t.refresh, t.code = event.SecretOf(refresh), event.Secret{}
-	if t.once {
-		all := authorized(refresh, access)
+	if t.singleUse {
+		all := formatAuthorization(refresh, access)
 		t.renewed.Store(&all)
 		return
 	}
-	if t.held.Load() != nil {
+	if t.cached.Load() != nil {
 		t.renewed.Store(&t.refresh)
 	}
 }
 
-// stored returns, once, the new value of the secret refresh_token, where there is one.
-func (t *tokens) stored() map[string]event.Secret {
+// takeRenewed returns the new value of the refresh_token secret, or nil. Each value is returned only once.
+func (t *tokens) takeRenewed() map[string]event.Secret {
 	if refresh := t.renewed.Swap(nil); refresh != nil {
 		return map[string]event.Secret{"refresh_token": *refresh}
 	}
 	return nil
 }
 
-// tokenError says that a call was not made, since no token was to be had for it.
+// tokenError reports that a call was not sent because no access token could be obtained.
 type tokenError struct{ cause error }
 
 func (e *tokenError) Error() string { return "no access token: " + e.cause.Error() }
 
 func (e *tokenError) Unwrap() error { return e.cause }
 
-// verdict says what it means that the token endpoint gave this answer: what it refuses for good, it
-// refuses to all deliveries.
+// verdict classifies a failed response from the token endpoint. A permanent rejection affects every delivery,
+// so it pauses the integration.
 func (t *tokens) verdict(a *event.Answer) Verdict {
 	v := byStatus(a)
 	switch {

@@ -1,7 +1,7 @@
 package adapter
 
-// PartyRental, a rental company for tents, tables and chairs. No API documentation of it
-// was found, so nothing here is the vendor's own protocol; see newVenue.
+// PartyRental rents out tents, tables and chairs. It has no known API documentation, so this adapter uses
+// generic signed webhooks; see newVenue.
 func init() {
 	register(newVenue("partyrental", "PartyRental", venueWords{
 		fieldCoupleID: "customer_id", fieldVenueID: "site_id", fieldVenue: "site_name", fieldRoom: "area",

@@ -25,16 +25,16 @@ func readPayload(ev *event.Event) (payload, error) {
 	return p, nil
 }
 
-// has reports whether the field says something.
-func (p payload) has(name string) bool { return says(p[name]) }
+// has reports whether the field has a value.
+func (p payload) has(name string) bool { return hasValue(p[name]) }
 
-// says reports whether a value is neither missing, null nor an empty text.
-func says(raw json.RawMessage) bool {
+// hasValue reports whether raw is present and is neither null nor an empty string.
+func hasValue(raw json.RawMessage) bool {
 	text := string(raw)
 	return text != "" && text != "null" && text != `""`
 }
 
-// raw returns the field as it stands, or nil where it says nothing.
+// raw returns the field's JSON, or nil if the field has no value.
 func (p payload) raw(name string) json.RawMessage {
 	if !p.has(name) {
 		return nil
@@ -42,7 +42,7 @@ func (p payload) raw(name string) json.RawMessage {
 	return p[name]
 }
 
-// text returns a field that is a text or a number, or "" where it is missing.
+// text returns a scalar field as a string, or "" if it is missing.
 func (p payload) text(name string) (string, error) {
 	if !p.has(name) {
 		return "", nil
@@ -50,10 +50,10 @@ func (p payload) text(name string) (string, error) {
 	if s, ok := scalar(p[name]); ok {
 		return s, nil
 	}
-	return "", &EncodeError{Field: name, Reason: "must be a text"}
+	return "", &EncodeError{Field: name, Reason: "must be a string"}
 }
 
-// need is text of a field that must not be missing or empty.
+// need is like text, but the field is required.
 func (p payload) need(name string) (string, error) {
 	s, err := p.text(name)
 	if err == nil && s == "" {
@@ -62,7 +62,7 @@ func (p payload) need(name string) (string, error) {
 	return s, err
 }
 
-// needMoment is need of a field that is a time, or a date.
+// needMoment returns a required field that is a time or a date.
 func (p payload) needMoment(name string) (event.Moment, error) {
 	s, err := p.need(name)
 	if err != nil {
@@ -75,16 +75,16 @@ func (p payload) needMoment(name string) (event.Moment, error) {
 	return m, nil
 }
 
-// needTime is need of a field that is a time, for those who can do nothing with a date alone.
+// needTime returns a required field that must include a time of day. The error names the vendor who.
 func (p payload) needTime(name, who string) (time.Time, error) {
 	m, err := p.needMoment(name)
 	if err == nil && m.AllDay {
-		err = &EncodeError{Field: name, Reason: "is a date; " + who + " needs the time, too, such as 2026-06-20T16:00:00+02:00"}
+		err = &EncodeError{Field: name, Reason: "is only a date, but " + who + " needs a date and time, such as 2026-06-20T16:00:00+02:00"}
 	}
 	return m.Time, err
 }
 
-// needInt is need of a field that is a whole number of at least 0.
+// needInt returns a required field that is a non-negative integer.
 func (p payload) needInt(name string) (int, error) {
 	n, given, err := p.int(name)
 	if err == nil && !given {
@@ -105,7 +105,7 @@ func (p payload) int(name string) (n int, given bool, err error) {
 	return int(v), true, nil
 }
 
-// scalar gives a JSON text, number or boolean as plain text.
+// scalar converts a JSON string, number or boolean to a Go string.
 func scalar(raw json.RawMessage) (string, bool) {
 	if len(raw) == 0 {
 		return "", false
@@ -124,18 +124,18 @@ func scalar(raw json.RawMessage) (string, bool) {
 	return string(raw), true
 }
 
-// looseText is a text, or what vendors write as a number and as a text.
+// looseText is a string that vendors may also send as a JSON number.
 type looseText string
 
-// UnmarshalJSON takes any plain value.
+// UnmarshalJSON accepts any scalar.
 func (t *looseText) UnmarshalJSON(raw []byte) error {
 	s, _ := scalar(raw)
 	*t = looseText(s)
 	return nil
 }
 
-// joinObjects gives one JSON object with the fields of both, those of a first. Neither is checked:
-// both were written by this package.
+// joinObjects merges two JSON objects, with the fields of a first. It does not validate them, because this
+// package wrote both.
 func joinObjects(a, b json.RawMessage) (json.RawMessage, error) {
 	a, b = bytes.TrimSpace(a), bytes.TrimSpace(b)
 	if len(a) < 2 || len(b) < 2 || a[0] != '{' || b[0] != '{' {

@@ -8,8 +8,8 @@ import (
 
 var e164 = regexp.MustCompile(`^\+[1-9][0-9]{6,14}$`)
 
-// phoneNumber gives a number as E.164 has it, from any of the ways in which people write one with its country
-// code: "+1 (212) 555-0100", "+44 (0)20 7946 0958", "0033 6 12 34 56 78". It returns "" for anything else.
+// phoneNumber normalizes a number with a country code to E.164. It accepts common notations such as
+// "+1 (212) 555-0100", "+44 (0)20 7946 0958" and "0033 6 12 34 56 78", and returns "" for anything else.
 func phoneNumber(s string) string {
 	s = strings.Map(func(r rune) rune {
 		if strings.ContainsRune(" -./()\u00a0\u2010\u2011\u2013", r) {

@@ -7,9 +7,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// photoCRM connects a CRM for photography studios that has no API for what we send: generic signed
-// webhooks (see signed.go) for a service that the studio puts before its account. The body is the
-// photo-CRM body: client_id, shoot_date, location, timeline, special_requests. Documented says what of it is the vendor's own.
+// photoCRM connects a photography CRM that has no suitable API. It sends generic signed webhooks (see
+// signed.go) to a service that the studio runs in front of its account. The body is a photoBody.
 //
 // Settings: url. Secrets: signing, webhook.
 type photoCRM struct{ *signedVendor }
@@ -36,11 +35,11 @@ func newPhotoCRM(vendor, name, documented string) *photoCRM {
 			Samples:    samples(sends...),
 		},
 		encode: encodePhoto,
-		decode: func(body []byte) (Message, error) { return incoming(body, rules) },
+		decode: func(body []byte) (Message, error) { return decodeByRules(body, rules) },
 	}}
 }
 
-// Connect is signedVendor's.
+// Connect is like signedVendor.Connect, but the connection also encodes profiles.
 func (v *photoCRM) Connect(in event.Integration, secrets event.Secrets) (Connection, error) {
 	f := openForm(&v.desc, in, secrets)
 	c := &photoConn{v.bind(f)}
@@ -53,7 +52,7 @@ func (v *photoCRM) Connect(in event.Integration, secrets event.Secrets) (Connect
 // photoConn is a photoCRM bound to one integration.
 type photoConn struct{ *signedConn }
 
-// photoProfile is the body of a client's profile. Its order of fields is the order on the wire.
+// photoProfile is the request body for a client profile. Fields are sent in this order.
 type photoProfile struct {
 	ClientID    string `json:"client_id"`
 	Name        string `json:"name"`
@@ -64,7 +63,7 @@ type photoProfile struct {
 	Notes       string `json:"notes,omitempty"`
 }
 
-// EncodeProfile makes a body of the fields that the profile has.
+// EncodeProfile encodes the profile, omitting empty fields.
 func (c *photoConn) EncodeProfile(p *event.Profile) (json.RawMessage, error) {
 	return writeJSON(photoProfile{
 		ClientID: p.ClientID, Name: p.Name, Email: p.Email, Phone: p.Phone,
@@ -72,15 +71,15 @@ func (c *photoConn) EncodeProfile(p *event.Profile) (json.RawMessage, error) {
 	})
 }
 
-// Classify reads of a profile's answer, too, whether the client was new: 201 says so, 200 that it was not.
+// Classify also reports whether a delivered profile created or updated the client.
 func (c *photoConn) Classify(d *event.Delivery, a *event.Answer) Verdict {
 	v := c.signedConn.Classify(d, a)
-	v.Kept = keptByStatus(d, a)
+	v.Kept = profileOutcome(d, a)
 	return v
 }
 
-// keptByStatus goes by what RFC 9110 says of an answer to a PUT or POST: 201, something was created.
-func keptByStatus(d *event.Delivery, a *event.Answer) event.ProfileOutcome {
+// profileOutcome interprets the status of a profile delivery as RFC 9110 does: 201 is created, 200 is updated.
+func profileOutcome(d *event.Delivery, a *event.Answer) event.ProfileOutcome {
 	switch {
 	case d == nil || d.EventType != event.TypeClientProfile:
 	case a.Status == http.StatusCreated:
@@ -91,14 +90,14 @@ func keptByStatus(d *event.Delivery, a *event.Answer) event.ProfileOutcome {
 	return ""
 }
 
-// photoBody is the photo-CRM body. Its order of fields is the order on the wire. What an event does not say is
-// left out: CRMs erase what is null.
+// photoBody is the request body for an event. Fields are sent in this order. Fields that the event lacks are
+// omitted, because CRMs erase a field that is null.
 type photoBody struct {
 	ClientID        string          `json:"client_id"`                  // coupleId
 	ShootDate       string          `json:"shoot_date,omitempty"`       // ceremonyTime: RFC 3339 with its offset kept, or a date
 	Location        string          `json:"location,omitempty"`         // venue
-	Timeline        json.RawMessage `json:"timeline,omitempty"`         // schedule, as it stands
-	SpecialRequests json.RawMessage `json:"special_requests,omitempty"` // notes, or what somebody wrote
+	Timeline        json.RawMessage `json:"timeline,omitempty"`         // schedule, unchanged
+	SpecialRequests json.RawMessage `json:"special_requests,omitempty"` // notes, or the text of a client.message
 }
 
 func encodePhoto(ev *event.Event) (json.RawMessage, error) {
@@ -116,7 +115,7 @@ func encodePhoto(ev *event.Event) (json.RawMessage, error) {
 		}
 		b.SpecialRequests = p.raw(fieldText)
 	}
-	if ev.Type != TypeClientMessage || p.has(fieldCeremonyTime) { // who writes need not say when the wedding is
+	if ev.Type != TypeClientMessage || p.has(fieldCeremonyTime) { // ceremonyTime is optional in a client.message
 		date, err := p.needMoment(fieldCeremonyTime)
 		if err != nil {
 			return nil, err
@@ -129,8 +128,7 @@ func encodePhoto(ev *event.Event) (json.RawMessage, error) {
 	return writeJSON(b)
 }
 
-// photoRules are the webhooks taken from a studio: bookings, by the type of the event that
-// they become.
+// photoRules returns the rules for decoding a studio's booking webhooks, by event type.
 func photoRules() map[string][]rule {
 	booking := []rule{
 		{theirs: "client_id", ours: fieldCoupleID, read: readID, required: true},

@@ -16,7 +16,7 @@ type statusPayload struct {
 	MessageID  string        `json:"messageId"`
 	Recipient  string        `json:"recipient"`
 	DeliveryID string        `json:"deliveryId,omitempty"`
-	Reference  string        `json:"reference,omitempty"` // as it was given to the vendor, where it says more than deliveryId
+	Reference  string        `json:"reference,omitempty"` // the full reference, if it contains more than the delivery ID
 	Errors     []statusError `json:"errors,omitempty"`
 }
 
@@ -25,9 +25,9 @@ type statusError struct {
 	Detail string `json:"detail"`
 }
 
-// ReceiptOf returns what an event, that a vendor's webhook became, says of a delivery; false where it
-// says nothing of one. Its Vendor is not set. The message's id and its recipient stay in the event:
-// both tell who it is.
+// ReceiptOf extracts the delivery receipt from a delivery.status event that a vendor's webhook produced. It
+// returns false for any other event. The receipt's Vendor is not set. The vendor's message ID and the recipient
+// are left out, because both identify a person.
 func ReceiptOf(ev *event.Event) (event.Receipt, Reference, bool) {
 	integration, ok := strings.CutPrefix(ev.Source, event.WebhookSource)
 	if !ok || ev.Type != TypeDeliveryStatus {

@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// TestReceiptOf takes what WhatsApp's decoder gives, and nothing that anybody else says.
+// ReceiptOf accepts the events of WhatsApp's decoder, and no events from other sources.
 func TestReceiptOf(t *testing.T) {
 	t.Parallel()
 	const id = "dlv_089318c064e34e185cf701a2f985e98e"

@@ -12,8 +12,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// A call goes to the recipient that the mapping names, and without one to whom the settings name.
-func TestCallsGoToTheRecipientThatIsNamed(t *testing.T) {
+// A call goes to the mapping's recipient, or else to the recipient in the settings.
+func TestCallUsesMappingRecipient(t *testing.T) {
 	t.Parallel()
 	slack := connect(t, "slack", `{"channel":"C024BE91L"}`, event.Secrets{"bot_token": {event.SecretOf("xoxb-1")}})
 	ev := sampleOf(t, "email", adapter.TypeTimelineUpdated)
@@ -59,7 +59,7 @@ func TestCallsGoToTheRecipientThatIsNamed(t *testing.T) {
 	}
 }
 
-func TestWhoCannotAddressSaysSo(t *testing.T) {
+func TestUnusableRecipientIsAnError(t *testing.T) {
 	t.Parallel()
 	var settings *adapter.SettingsError
 	_, err := connected(t, "slack").Call(&event.Delivery{ID: "dlv_1", Recipient: "#vendors", Body: []byte(`{}`)}, time.Now())
@@ -84,7 +84,7 @@ func TestWhoCannotAddressSaysSo(t *testing.T) {
 	}
 }
 
-// Who shows no number is written to by the user id that came with a message.
+// A user who hides their number is addressed by the user ID from their message.
 func TestWhatsAppUserIDs(t *testing.T) {
 	t.Parallel()
 	const user = "FR.13491208655302741918"

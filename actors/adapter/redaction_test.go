@@ -14,8 +14,8 @@ import (
 
 const plantedSecret = "planted-secret-of-32-bytes-xyz-0"
 
-// planted gives settings and secrets with the planted text in every secret that the vendor has; the
-// second set is of Slack's other mode.
+// planted returns settings and secrets with a marker in each of the vendor's secrets. Slack has a second set for
+// its other mode.
 func planted(vendor string) (sets map[string]event.Secrets) {
 	key := event.SecretOf("whsec_" + base64.StdEncoding.EncodeToString([]byte(plantedSecret)))
 	plain := event.SecretOf(plantedSecret)
@@ -29,19 +29,19 @@ func planted(vendor string) (sets map[string]event.Secrets) {
 			},
 		}
 	case "studiocloud", "irisworks", "shootq", "venuemaster", "partyrental", "eventplanning":
-		settings, _ := settled(vendor)
+		settings, _ := validConfig(vendor)
 		return map[string]event.Secrets{settings: {"signing": {key, key}, "webhook": {key}}}
 	case "tripleseat":
-		settings, _ := settled(vendor)
+		settings, _ := validConfig(vendor)
 		return map[string]event.Secrets{settings: {"client_secret": {plain}, "refresh_token": {plain}, "signing_key": {plain, plain}}}
 	case "vsco":
-		settings, _ := settled(vendor)
+		settings, _ := validConfig(vendor)
 		return map[string]event.Secrets{settings: {"api_key": {plain}}}
 	case "whatsapp":
-		settings, _ := settled(vendor)
+		settings, _ := validConfig(vendor)
 		return map[string]event.Secrets{settings: {"access_token": {plain}, "app_secret": {plain, plain}, "verify_token": {plain}}}
 	case "sms":
-		settings, _ := settled(vendor)
+		settings, _ := validConfig(vendor)
 		return map[string]event.Secrets{
 			settings: {"auth_token": {plain, plain}},
 			settings[:len(settings)-1] + `,"api_key_sid":"SK0123456789abcdef0123456789abcdef"}`: {"auth_token": {plain}, "api_key_secret": {plain}},
@@ -61,7 +61,7 @@ func planted(vendor string) (sets map[string]event.Secrets) {
 	panic(vendor)
 }
 
-// TestConnectionsPrintNoSecret prints every connection in every way that fmt has.
+// TestConnectionsPrintNoSecret prints every connection with each of fmt's verbs.
 func TestConnectionsPrintNoSecret(t *testing.T) {
 	t.Parallel()
 	bytes := fmt.Sprintf("%d", []byte(plantedSecret))

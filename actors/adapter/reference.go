@@ -9,23 +9,24 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Reference is what a vendor gets with a message and gives back with what it says of that later: the log has let go of
-// the delivery by then, so that it is made again from its events if it did not arrive.
+// Reference is sent to a vendor with a message, and comes back in the vendor's status reports. By then the
+// delivery is no longer in the log, so a failed delivery is rebuilt from the events that the reference lists.
 type Reference struct {
 	DeliveryID string
 	Replay     int
-	Failed     int      // how often the delivery has come back
-	Events     []uint64 // their positions in the log; none: it cannot be made again
+	Failed     int      // how many times the vendor has reported this delivery as failed
+	Events     []uint64 // positions in the log; if empty, the delivery cannot be rebuilt
 }
 
-// deliveryID is the form of event.DeliveryID.
+// deliveryID matches the IDs that event.DeliveryID returns.
 var deliveryID = regexp.MustCompile(`^dlv_[0-9a-f]{32}$`)
 
-// referenceBytes is how long a reference may be, in bytes: WhatsApp takes 512.
+// referenceBytes is the maximum length of a reference. WhatsApp accepts 512 bytes.
 const referenceBytes = 500
 
-// referenceOf writes the reference to a delivery, such as "dlv_416a26aadbd636c83cf4c25d98bc3545.0.0.1207", which an
-// address can hold, too. It is the id alone where the delivery is of no event in the log, or of more than there is room for.
+// referenceOf returns a URL-safe reference to a delivery, such as
+// "dlv_416a26aadbd636c83cf4c25d98bc3545.0.0.1207". It returns only the delivery ID if the delivery has no event
+// in the log, or too many events to fit.
 func referenceOf(d *event.Delivery) string {
 	events := d.Digest
 	if len(events) == 0 {
@@ -48,7 +49,7 @@ func referenceOf(d *event.Delivery) string {
 	return string(b)
 }
 
-// readReference reads what referenceOf wrote.
+// readReference parses the output of referenceOf.
 func readReference(s string) (Reference, bool) {
 	parts := strings.Split(s, ".")
 	r := Reference{DeliveryID: parts[0]}
@@ -71,7 +72,7 @@ func readReference(s string) (Reference, bool) {
 	return r, true
 }
 
-// refer notes whose status it is.
+// refer records which delivery the status belongs to.
 func (p *statusPayload) refer(reference string) {
 	p.DeliveryID = reference
 	if ref, ok := readReference(reference); ok && ref.DeliveryID != reference {

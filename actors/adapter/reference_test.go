@@ -10,8 +10,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// What WhatsApp is given to send back with statuses tells how to make the delivery again.
-func TestReferenceComesBack(t *testing.T) {
+// The reference that WhatsApp returns with a status is enough to rebuild the delivery.
+func TestReferenceRoundTrip(t *testing.T) {
 	t.Parallel()
 	const id = "dlv_089318c064e34e185cf701a2f985e98e"
 	conn := connected(t, "whatsapp")

@@ -6,10 +6,10 @@ import (
 	"slices"
 )
 
-// vendors is written by init functions alone and read ever after.
+// vendors is written only by init functions.
 var vendors = map[string]Adapter{}
 
-// register adds a vendor; each vendor's file does it once, in init.
+// register adds a vendor. Each vendor's file calls it once, in init.
 func register(a Adapter) {
 	id := a.Describe().Vendor
 	if _, dup := vendors[id]; dup {
@@ -26,7 +26,7 @@ func Lookup(vendor string) (Adapter, error) {
 	return nil, &UnknownVendorError{Vendor: vendor}
 }
 
-// Vendors returns the ids of all vendors, sorted.
+// Vendors returns the IDs of all vendors, sorted.
 func Vendors() []string { return slices.Sorted(maps.Keys(vendors)) }
 
 // UnknownVendorError names a vendor that has no adapter.

@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// samples gives one realistic event of each type; the same text every time, for golden files.
+// samples returns one realistic event of each type. The events never vary, so golden files can rely on them.
 func samples(types ...string) []event.Event {
 	all := make([]event.Event, len(types))
 	for i, t := range types {
@@ -35,7 +35,7 @@ func samples(types ...string) []event.Event {
 	return all
 }
 
-// sampleTypes are the types that an adapter which takes all of them has samples of.
+// sampleTypes returns the sample event types for adapters that accept every type.
 func sampleTypes() []string {
 	return []string{
 		TypeTimelineUpdated, TypeWeddingDateChanged, TypeGuestCountChanged, TypeCapacityChanged,

@@ -11,21 +11,21 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	_ "time/tzdata" // the same places on every machine
+	_ "time/tzdata" // so that time zones do not depend on the machine
 
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// seldom marks fields that most do without.
-func seldom(fields ...Field) []Field {
+// advanced marks fields that are rarely needed.
+func advanced(fields ...Field) []Field {
 	for i := range fields {
 		fields[i].Seldom = true
 	}
 	return fields
 }
 
-// form reads the settings and secrets of one integration as a Description declares them, and
-// gathers everything that is wrong. Reads of what is missing or wrong give the zero value.
+// form reads and validates one integration's settings and secrets against a Description, and collects every
+// problem. Reading a missing or invalid field returns the zero value.
 type form struct {
 	desc     *Description
 	values   map[string]json.RawMessage
@@ -38,18 +38,18 @@ func openForm(desc *Description, in event.Integration, secrets event.Secrets) *f
 	f.readObject(in.Settings)
 	for _, name := range slices.Sorted(maps.Keys(f.values)) {
 		if find(desc.Settings, name) == nil {
-			f.problem("settings."+clip(name, 64), "is not known; allowed are "+names(desc.Settings))
+			f.problem("settings."+clip(name, 64), "is not known; use one of "+names(desc.Settings))
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(secrets)) {
 		if find(desc.Secrets, name) == nil {
-			f.problem("secrets."+clip(name, 64), "is not known; allowed are "+names(desc.Secrets))
+			f.problem("secrets."+clip(name, 64), "is not known; use one of "+names(desc.Secrets))
 		}
 	}
 	return f
 }
 
-// readObject walks the object by tokens, so that a key given twice is seen.
+// readObject parses the settings token by token, to detect duplicate keys.
 func (f *form) readObject(raw json.RawMessage) {
 	if text := bytes.TrimSpace(raw); len(text) == 0 || string(text) == "null" {
 		return
@@ -69,7 +69,7 @@ func (f *form) readObject(raw json.RawMessage) {
 			f.problem("settings", "is not valid JSON: "+clip(err.Error(), 200))
 			return
 		}
-		name, _ := key.(string) // the decoder gives no other key
+		name, _ := key.(string) // object keys are always strings
 		if _, twice := f.values[name]; twice {
 			f.problem("settings."+clip(name, 64), "is given twice")
 		}
@@ -78,7 +78,7 @@ func (f *form) readObject(raw json.RawMessage) {
 	if _, err := dec.Token(); err != nil {
 		f.problem("settings", "is not valid JSON: "+clip(err.Error(), 200))
 	} else if rest := bytes.TrimSpace(raw[dec.InputOffset():]); len(rest) > 0 {
-		f.problem("settings", "has something after the object")
+		f.problem("settings", "has extra data after the JSON object")
 	}
 }
 
@@ -86,7 +86,7 @@ func (f *form) problem(field, reason string) {
 	f.problems = append(f.problems, Problem{Field: field, Reason: reason})
 }
 
-// err returns a *SettingsError with all that was found, or nil.
+// err returns a *SettingsError with all problems found so far, or nil.
 func (f *form) err() error {
 	if len(f.problems) == 0 {
 		return nil
@@ -94,7 +94,7 @@ func (f *form) err() error {
 	return &SettingsError{Vendor: f.desc.Vendor, Problems: f.problems}
 }
 
-// decode reads a setting into the value that into points to; kind is what to call it.
+// decode unmarshals a setting into the pointer into. kind describes the expected type in error messages.
 func (f *form) decode(name, kind string, into any) (given bool) {
 	raw, ok := f.values[name]
 	if !ok || string(raw) == "null" {
@@ -112,10 +112,10 @@ func (f *form) decode(name, kind string, into any) (given bool) {
 	return true
 }
 
-// text reads a text setting, trimmed; where it is not given, its default.
+// text returns a string setting with spaces trimmed, or its default if it is not set.
 func (f *form) text(name string) string {
 	var s string
-	if !f.decode(name, "a text", &s) {
+	if !f.decode(name, "a string", &s) {
 		return find(f.desc.Settings, name).Default
 	}
 	s = strings.TrimSpace(s)
@@ -124,7 +124,7 @@ func (f *form) text(name string) string {
 	case s == "" && field.Required:
 		f.problem("settings."+name, "is empty: "+field.Help)
 	case strings.ContainsFunc(s, isControl):
-		f.problem("settings."+name, "holds a control character")
+		f.problem("settings."+name, "contains a control character")
 		return ""
 	}
 	if s == "" {
@@ -133,7 +133,7 @@ func (f *form) text(name string) string {
 	return s
 }
 
-// oneOf reads a text setting that has a few allowed values.
+// oneOf returns a string setting that must be one of the allowed values.
 func (f *form) oneOf(name string, allowed ...string) string {
 	s := f.text(name)
 	if s != "" && !slices.Contains(allowed, s) {
@@ -142,7 +142,8 @@ func (f *form) oneOf(name string, allowed ...string) string {
 	return s
 }
 
-// matching reads a text setting of a certain form, which like describes.
+// matching returns a string setting that must match the regular expression form. like describes the format in
+// error messages.
 func (f *form) matching(name, form, like string) string {
 	s := f.text(name)
 	if s != "" && !regexp.MustCompile(form).MatchString(s) {
@@ -151,18 +152,18 @@ func (f *form) matching(name, form, like string) string {
 	return s
 }
 
-// timeZone reads a text setting that names one.
+// timeZone returns the time zone that a setting names.
 func (f *form) timeZone(name string) *time.Location {
 	s := f.text(name)
 	zone, err := time.LoadLocation(s)
 	if err != nil || s == "Local" {
-		f.problem("settings."+name, fmt.Sprintf("%.80q is no time zone such as Europe/Paris", s))
+		f.problem("settings."+name, fmt.Sprintf("%.80q is not a time zone such as Europe/Paris", s))
 		return time.UTC
 	}
 	return zone
 }
 
-// port reads a port number, which a form may give as text.
+// port returns a port number, given as a JSON number or string.
 func (f *form) port(name string) int {
 	text := find(f.desc.Settings, name).Default
 	if raw, ok := f.values[name]; ok {
@@ -176,7 +177,7 @@ func (f *form) port(name string) int {
 	return int(n)
 }
 
-// address reads a text setting that is an http or https URL.
+// address returns a setting that must be an http or https URL.
 func (f *form) address(name string) string {
 	s := f.text(name)
 	if s == "" {
@@ -188,8 +189,8 @@ func (f *form) address(name string) string {
 	return s
 }
 
-// checkURL says what keeps s from being an address to call, or "". What it may resolve to is for
-// the sender to judge, when it dials.
+// checkURL returns the reason why s is not a usable URL, or "". The sender checks the resolved IP address when
+// it connects.
 func checkURL(s string) string {
 	u, err := url.Parse(s)
 	switch {
@@ -200,15 +201,15 @@ func checkURL(s string) string {
 	case u.Hostname() == "":
 		return "has no host"
 	case u.User != nil:
-		return "must not hold a user name or password"
+		return "must not contain a user name or password"
 	case u.Fragment != "":
-		return "must not hold a fragment (#...)"
+		return "must not contain a fragment (#...)"
 	}
 	return ""
 }
 
-// secret reads all values of a secret, the one in force first, trimmed. check says what is wrong
-// with a value (never quoting it), or "".
+// secret returns all values of a secret, current value first, with spaces trimmed. check returns the reason why
+// a value is invalid, or "". It must never quote the value.
 func (f *form) secret(name string, check func(string) string) []event.Secret {
 	var values []event.Secret
 	for _, s := range f.secrets[name] {
@@ -228,15 +229,15 @@ func (f *form) secret(name string, check func(string) string) []event.Secret {
 	return values
 }
 
-// given reports whether a secret was entered, right or wrong.
+// given reports whether a secret was entered, whether or not it is valid.
 func (f *form) given(name string) bool {
 	return strings.TrimSpace(f.secrets.Current(name).Reveal()) != ""
 }
 
-// checkToken allows what can stand in an Authorization header.
+// checkToken accepts strings that are valid in an Authorization header.
 func checkToken(s string) string {
 	if strings.ContainsFunc(s, func(r rune) bool { return r <= ' ' || r > '~' }) {
-		return "holds a space or a character that no token has; copy it again"
+		return "contains a space or another character that is not valid in a token; copy it again"
 	}
 	return ""
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// problems connects and returns the fields that are wrong, sorted.
+// problems connects a vendor and returns the invalid fields, sorted, and the error message.
 func problems(t *testing.T, vendor, settings string, secrets event.Secrets) ([]string, string) {
 	t.Helper()
 	a, err := adapter.Lookup(vendor)
@@ -38,8 +38,8 @@ func problems(t *testing.T, vendor, settings string, secrets event.Secrets) ([]s
 	return fields, err.Error()
 }
 
-// TestSettingsNothing names everything that must be entered, in one error.
-func TestSettingsNothing(t *testing.T) {
+// Empty settings produce one error that lists every required field.
+func TestEmptySettings(t *testing.T) {
 	t.Parallel()
 	for vendor, want := range map[string][]string{
 		"studiocloud":   {"secrets.signing", "settings.url"},
@@ -64,11 +64,11 @@ func TestSettingsNothing(t *testing.T) {
 	}
 }
 
-// TestSettingsStrict refuses what it does not know and what is not JSON, for every vendor.
+// Every vendor rejects unknown fields and invalid JSON.
 func TestSettingsStrict(t *testing.T) {
 	t.Parallel()
 	for _, vendor := range adapter.Vendors() {
-		settings, secrets := settled(vendor)
+		settings, secrets := validConfig(vendor)
 		if got, text := problems(t, vendor, settings, secrets); got != nil {
 			t.Fatalf("%s: %s", vendor, text)
 		}
@@ -99,8 +99,8 @@ func TestSettingsStrict(t *testing.T) {
 	}
 }
 
-// TestSettingsOne tries one wrong setting or secret at a time.
-func TestSettingsOne(t *testing.T) {
+// TestInvalidSettings tries one invalid setting or secret at a time.
+func TestInvalidSettings(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
 		vendor, name string
@@ -109,7 +109,7 @@ func TestSettingsOne(t *testing.T) {
 	}{
 		{"studiocloud", "url", "", "is empty"},
 		{"studiocloud", "url", nil, "is required"},
-		{"studiocloud", "url", 7, "is not a text"},
+		{"studiocloud", "url", 7, "is not a string"},
 		{"studiocloud", "url", "ftp://x.example/", "https://"},
 		{"studiocloud", "url", "/hook", "https://"},
 		{"studiocloud", "url", "https://", "no host"},
@@ -121,21 +121,21 @@ func TestSettingsOne(t *testing.T) {
 		{"vsco", "job_id", "42", "26"},
 		{"vsco", "base_url", "workspace.vsco.co", "https://"},
 		{"tripleseat", "client_id", "u i d", "UID"},
-		{"tripleseat", "event_id", "evt_1", "digits"},
+		{"tripleseat", "event_id", "evt_1", "numeric"},
 		{"tripleseat", "base_url", "api.tripleseat.com", "https://"},
 		{"webhook", "format", "xml", "standard, cloudevents"},
-		{"whatsapp", "phone_number_id", "abc", "digits"},
+		{"whatsapp", "phone_number_id", "abc", "numeric"},
 		{"whatsapp", "to", "0612345678", "+33612345678"},
 		{"whatsapp", "to", "+0612345678", "+33612345678"},
 		{"whatsapp", "to", "+33 6 12", "+33612345678"},
 		{"whatsapp", "mode", "poem", "template, text"},
-		{"sms", "account_sid", "SK0123456789abcdef0123456789abcdef", "AC and 32"},
+		{"sms", "account_sid", "SK0123456789abcdef0123456789abcdef", "Account SID"},
 		{"sms", "from", "Amélie & Jonas", "11 letters"},
 		{"sms", "from", "12", "short code"},
 		{"sms", "to", "0612345678", "+33612345678"},
 		{"slack", "language", "nl", "en, fr, de, es, it"},
 		{"sms", "time_zone", "Nowhere", "Europe/Paris"},
-		{"sms", "webhook_url", "https://example.com/?a=b", "must not hold a ?"},
+		{"sms", "webhook_url", "https://example.com/?a=b", "query string"},
 		{"whatsapp", "language", "english", "en_US"},
 		{"whatsapp", "version", "24", "v24.0"},
 		{"whatsapp", "base_url", "graph", "https://"},
@@ -149,10 +149,10 @@ func TestSettingsOne(t *testing.T) {
 		{"email", "tls", "ssl", "starttls, implicit, none"},
 		{"email", "from", "Weddings", "is not an address"},
 		{"email", "to", "a@example.com; b@example.com", "separated by commas"},
-		{"slack", "channel", "C1", "goes with a bot_token"},
+		{"slack", "channel", "C1", "with a bot_token"},
 		{"slack", "base_url", "slack", "https://"},
 	} {
-		settings, secrets := settled(test.vendor)
+		settings, secrets := validConfig(test.vendor)
 		in := withSetting(event.Integration{Settings: json.RawMessage(settings)}, test.name, test.value)
 		want := "settings." + test.name
 		if got, text := problems(t, test.vendor, string(in.Settings), secrets); !slices.Equal(got, []string{want}) || !strings.Contains(text, test.says) {
@@ -167,7 +167,7 @@ func TestSettingsOne(t *testing.T) {
 
 func TestSettingsTemplates(t *testing.T) {
 	t.Parallel()
-	settings, secrets := settled("whatsapp")
+	settings, secrets := validConfig("whatsapp")
 	many := make([]string, 21)
 	for i := range many {
 		many[i] = "venue"
@@ -193,7 +193,7 @@ func TestSettingsTemplates(t *testing.T) {
 	}
 }
 
-// TestSecrets tries wrong secrets; no error shows any of them.
+// An invalid secret is rejected, and the error does not reveal it.
 func TestSecrets(t *testing.T) {
 	t.Parallel()
 	short, long := "whsec_"+strings.Repeat("QUJD", 7), "whsec_"+strings.Repeat("QUJD", 22)
@@ -206,13 +206,13 @@ func TestSecrets(t *testing.T) {
 		{"studiocloud", "webhook", long, "66 bytes"},
 		{"studiocloud", "signing", " ", "is required"},
 		{"whatsapp", "access_token", "two words", "copy it again"},
-		{"tripleseat", "refresh_token", "https://studio.example/connected?error=access_denied", "copy the whole address"},
+		{"tripleseat", "refresh_token", "https://studio.example/connected?error=access_denied", "without a code"},
 		{"tripleseat", "refresh_token", "two words", "copy it again"},
 		{"whatsapp", "app_secret", "naïve", "copy it again"},
 		{"slack", "webhook_url", "hooks.slack.com/services", "https://"},
 		{"email", "password", "alone", "settings.username"},
 	} {
-		settings, secrets := settled(test.vendor)
+		settings, secrets := validConfig(test.vendor)
 		secrets[test.name] = []event.Secret{event.SecretOf(test.value)}
 		got, text := problems(t, test.vendor, settings, secrets)
 		if len(got) != 1 || !strings.Contains(text, test.says) || len(test.value) > 1 && strings.Contains(text, test.value) {
@@ -220,7 +220,7 @@ func TestSecrets(t *testing.T) {
 		}
 	}
 	for _, n := range []int{8, 21} { // 24 and 63 bytes
-		settings, secrets := settled("studiocloud")
+		settings, secrets := validConfig("studiocloud")
 		secrets["signing"] = []event.Secret{event.SecretOf("  whsec_" + strings.Repeat("QUJD", n) + "\n")}
 		if got, text := problems(t, "studiocloud", settings, secrets); got != nil {
 			t.Errorf("a secret of %d bytes: %s", 3*n, text)
@@ -228,7 +228,7 @@ func TestSecrets(t *testing.T) {
 	}
 }
 
-func TestSlackWays(t *testing.T) {
+func TestSlackModes(t *testing.T) {
 	t.Parallel()
 	hook, bot := event.SecretOf("https://hooks.slack.com/services/T/B/X"), event.SecretOf("xoxb-1")
 	for _, test := range []struct {
@@ -249,7 +249,7 @@ func TestSlackWays(t *testing.T) {
 
 func TestEmailCredentials(t *testing.T) {
 	t.Parallel()
-	settings, _ := settled("email")
+	settings, _ := validConfig("email")
 	in := withSetting(event.Integration{Settings: json.RawMessage(settings)}, "username", "me")
 	if got, _ := problems(t, "email", string(in.Settings), nil); !slices.Equal(got, []string{"secrets.password"}) {
 		t.Errorf("a user name alone: problems %v", got)

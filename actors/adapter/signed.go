@@ -23,27 +23,27 @@ const (
 	headerTimestamp = "Webhook-Timestamp" // Unix seconds of this attempt
 	headerSignature = "Webhook-Signature" // "v1,<base64>", several separated by spaces
 
-	secretPrefix   = "whsec_"
-	minSecretBytes = 24
-	maxSecretBytes = 64
-	signedFor      = 5 * time.Minute // either way
-	maxSignatures  = 16              // looked at, of one webhook
+	secretPrefix       = "whsec_"
+	minSecretBytes     = 24
+	maxSecretBytes     = 64
+	signatureTolerance = 5 * time.Minute // in the past or the future
+	maxSignatures      = 16              // the most signatures checked per webhook
 
-	// A sender following the specification's example schedule gives up after some 76 hours; each
-	// retry is signed anew, with the same id.
+	// A sender that follows the specification's example schedule retries for about 76 hours. Each retry has a new
+	// signature but the same ID.
 	signedReplayWindow = 96 * time.Hour
 )
 
-// Headers that tell a receiver what it got, beside the body. The delivery's id has one of its own where
-// the protocol has no place for it.
+// Headers that identify a request. headerDeliveryID is for protocols that have no other place for the
+// delivery ID.
 const (
 	headerDeliveryID = "Wedsync-Delivery-Id"
 	headerEventID    = "Wedsync-Event-Id"
 	headerEventType  = "Wedsync-Event-Type"
 )
 
-// signedVendor is an adapter whose vendor publishes no API of its own: generic signed webhooks with
-// bodies of the vendor's field names.
+// signedVendor is the adapter for vendors that publish no API. It sends generic signed webhooks whose bodies
+// use the vendor's field names.
 type signedVendor struct {
 	desc   Description
 	encode func(*event.Event) (json.RawMessage, error)
@@ -81,26 +81,26 @@ func (s *signedVendor) bind(f *form) *signedConn {
 func signedSettings(example string) []Field {
 	return []Field{{
 		Name: "url", Label: "Webhook address", Required: true, Example: example,
-		Help: "where the vendor, or the service that connects it, takes webhooks; https",
+		Help: "the https URL that receives webhooks, at the vendor or at a service that connects to it",
 	}}
 }
 
 func signedSecrets() []Field {
-	const format = "whsec_ and base64 of 24 to 64 random bytes"
+	const format = "paste an existing secret or generate one (whsec_ followed by 24 to 64 bytes in base64)"
 	return []Field{
-		{Name: "signing", Label: "Signing secret", Required: true, Help: "signs what is sent; " + format, Example: "whsec_...", Makeable: true},
-		{Name: "webhook", Label: "Webhook secret", Help: "verifies what the vendor sends; " + format + "; without it every webhook is refused", Example: "whsec_...", Makeable: true},
+		{Name: "signing", Label: "Signing secret", Required: true, Help: "the key that signs outgoing webhooks; " + format, Example: "whsec_...", Makeable: true},
+		{Name: "webhook", Label: "Webhook secret", Help: "the key that verifies incoming webhooks, which are rejected without it; " + format, Example: "whsec_...", Makeable: true},
 	}
 }
 
-// NewSecret makes a secret of Standard Webhooks: 32 random bytes.
+// NewSecret generates a Standard Webhooks secret from 32 random bytes.
 func NewSecret() event.Secret {
 	var key [32]byte
 	_, _ = rand.Read(key[:]) // it never fails
 	return event.SecretOf(secretPrefix + base64.StdEncoding.EncodeToString(key[:]))
 }
 
-// checkSecret says what is wrong with a Standard Webhooks secret, or "".
+// checkSecret returns the reason why s is not a valid Standard Webhooks secret, or "".
 func checkSecret(s string) string {
 	key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(s, secretPrefix))
 	if !strings.HasPrefix(s, secretPrefix) || err != nil {
@@ -112,7 +112,7 @@ func checkSecret(s string) string {
 	return ""
 }
 
-// keys decodes checked secrets.
+// keys decodes secrets that checkSecret has accepted.
 func keys(secrets []event.Secret) []event.Secret {
 	all := make([]event.Secret, len(secrets))
 	for i, s := range secrets {
@@ -127,11 +127,11 @@ type signedConn struct {
 	*signedVendor
 	encode  func(*event.Event) (json.RawMessage, error)
 	url     string
-	signing []event.Secret // the key in force first; during a rotation all of them sign
+	signing []event.Secret // the current key first; during a rotation, requests are signed with every key
 	webhook []event.Secret
 }
 
-// Encode makes the vendor's body of the event types it takes.
+// Encode converts an event to the vendor's body, if the vendor accepts its type.
 func (c *signedConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	if c.desc.Sends != nil && !slices.Contains(c.desc.Sends, ev.Type) {
 		return nil, ErrUnsupported
@@ -139,8 +139,8 @@ func (c *signedConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	return c.encode(ev)
 }
 
-// Call signs the body as of now. Its type goes by the body, which may have been made before the
-// integration's format was changed.
+// Call signs the body with the time now. The content type is derived from the body, which may have been encoded
+// before the integration's format setting changed.
 func (c *signedConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
 	stamp := strconv.FormatInt(now.Unix(), 10)
 	media := "application/json"
@@ -161,8 +161,8 @@ func (c *signedConn) Call(d *event.Delivery, now time.Time) (*event.Call, error)
 	return &event.Call{HTTP: &event.HTTPCall{Method: http.MethodPost, URL: c.url, Header: h, Body: d.Body}}, nil
 }
 
-// Classify goes by the status; the detail is what the vendor wrote. One address takes everything, so that an answer
-// which knows nothing of it is about the endpoint, such as while that is deployed, and not about the event.
+// Classify uses the status, and the response body as the detail. All events go to one URL, so a 404 or 405
+// indicates a problem with the endpoint (during a deployment, for example) and is retried.
 func (c *signedConn) Classify(_ *event.Delivery, a *event.Answer) Verdict {
 	v := byStatus(a)
 	if a.Status == http.StatusNotFound || a.Status == http.StatusMethodNotAllowed {
@@ -174,7 +174,7 @@ func (c *signedConn) Classify(_ *event.Delivery, a *event.Answer) Verdict {
 	return v
 }
 
-// Verify checks the three headers; the id is the webhook's.
+// Verify checks the three Standard Webhooks headers and returns the webhook ID.
 func (c *signedConn) Verify(r *Inbound, now time.Time) (string, error) {
 	if len(c.webhook) == 0 {
 		return "", &VerifyError{CodeSignatureInvalid, "this integration has no webhook secret, so no webhook can be verified"}
@@ -182,7 +182,7 @@ func (c *signedConn) Verify(r *Inbound, now time.Time) (string, error) {
 	return verifySigned(c.webhook, r, now)
 }
 
-// Decode reads the body as the vendor's own decoder does, with the header's time for a default.
+// Decode decodes the body. If the body has no timestamp, it uses the timestamp header.
 func (c *signedConn) Decode(r *Inbound) (Reception, error) {
 	m, err := c.decode(r.Body)
 	if err != nil {
@@ -196,10 +196,10 @@ func (c *signedConn) Decode(r *Inbound) (Reception, error) {
 	return Reception{Messages: []Message{m}}, nil
 }
 
-// ReplayWindow covers the retries of a patient sender.
+// ReplayWindow covers the retry schedule that Standard Webhooks suggests.
 func (c *signedConn) ReplayWindow() time.Duration { return signedReplayWindow }
 
-// signAll gives the signature header: one HMAC-SHA256 over "{id}.{timestamp}.{body}" a key.
+// signAll returns the signature header: one HMAC-SHA256 of "{id}.{timestamp}.{body}" per key.
 func signAll(keys []event.Secret, id, stamp string, body []byte) string {
 	all := make([]string, len(keys))
 	for i, key := range keys {
@@ -208,11 +208,11 @@ func signAll(keys []event.Secret, id, stamp string, body []byte) string {
 	return strings.Join(all, " ")
 }
 
-// verifySigned accepts a webhook if any signature of a known version fits any key.
+// verifySigned accepts a webhook if any v1 signature matches any key.
 func verifySigned(keys []event.Secret, r *Inbound, now time.Time) (string, error) {
 	id, stamp, given := signedHeader(r, headerID), signedHeader(r, headerTimestamp), signedHeader(r, headerSignature)
 	if id == "" || stamp == "" || given == "" {
-		return "", &VerifyError{CodeSignatureMissing, "webhook-id, webhook-timestamp and webhook-signature must all be given"}
+		return "", &VerifyError{CodeSignatureMissing, "webhook-id, webhook-timestamp and webhook-signature are all required"}
 	}
 	if len(id) > event.MaxIDBytes {
 		return "", &VerifyError{CodeSignatureInvalid, "webhook-id is longer than 128 bytes"}
@@ -225,21 +225,21 @@ func verifySigned(keys []event.Secret, r *Inbound, now time.Time) (string, error
 	if signedBy(keys, sha256.New, signatures, []byte(id+"."+stamp+"."), r.Body) != nil {
 		return id, nil
 	}
-	return "", &VerifyError{CodeSignatureInvalid, "no signature of version v1 fits the body and this integration's secret"}
+	return "", &VerifyError{CodeSignatureInvalid, "no v1 signature matches the body and this integration's secret"}
 }
 
-// signedHeader reads a header of Standard Webhooks, by its name or the one that it had at Svix before.
+// signedHeader returns a Standard Webhooks header, falling back to its older Svix name.
 func signedHeader(r *Inbound, name string) string {
 	return cmp.Or(r.Header.Get(name), r.Header.Get("Svix-"+strings.TrimPrefix(name, "Webhook-")))
 }
 
-// checkStamp refuses a time of sending, in Unix seconds, more than five minutes off either way.
+// checkStamp rejects a Unix timestamp that is more than five minutes in the past or the future.
 func checkStamp(stamp, header string, now time.Time) error {
 	seconds, err := strconv.ParseInt(stamp, 10, 64)
 	if err != nil {
 		return &VerifyError{CodeTimestampInvalid, header + " is not a whole number of seconds"}
 	}
-	if off := now.Unix() - seconds; off > int64(signedFor/time.Second) || off < -int64(signedFor/time.Second) {
+	if off := now.Unix() - seconds; off > int64(signatureTolerance/time.Second) || off < -int64(signatureTolerance/time.Second) {
 		return &VerifyError{CodeTimestampOld, header + " is more than five minutes from now"}
 	}
 	return nil

@@ -67,11 +67,11 @@ func TestSignedAgainstLibrary(t *testing.T) {
 	}
 }
 
-// TestSignedRotation signs with the new and the old secret, and takes either.
+// During a rotation, both secrets sign and either one verifies.
 func TestSignedRotation(t *testing.T) {
 	t.Parallel()
 	fresh := "whsec_" + base64.StdEncoding.EncodeToString([]byte(strings.Repeat("n", 24)))
-	settings, _ := settled("studiocloud")
+	settings, _ := validConfig("studiocloud")
 	both := []event.Secret{event.SecretOf(fresh), event.SecretOf(testSecret)}
 	conn := connect(t, "studiocloud", settings, event.Secrets{"signing": both, "webhook": both})
 	now := time.Now()
@@ -166,7 +166,7 @@ func TestSignedHeaders(t *testing.T) {
 	}
 }
 
-// TestSignedBy signs by hand, with the key that the secret stands for.
+// TestSignedBy computes the signature independently, with the decoded secret as the key.
 func TestSignedBy(t *testing.T) {
 	t.Parallel()
 	key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(testSecret, "whsec_"))
@@ -176,7 +176,7 @@ func TestSignedBy(t *testing.T) {
 	mac := hmac.New(sha256.New, key)
 	mac.Write([]byte("channel.type.1.{}"))
 	sum := mac.Sum(nil)
-	settings, secrets := settled("venuemaster")
+	settings, secrets := validConfig("venuemaster")
 	signs := connect(t, "venuemaster", settings, secrets).(adapter.Keyholder)
 	if !signs.SignedBy(sum, []byte("channel.type."), []byte("1."), []byte("{}")) {
 		t.Error("a good signature is refused")

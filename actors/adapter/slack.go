@@ -16,10 +16,10 @@ import (
 func init() { register(newSlack()) }
 
 // slack posts Block Kit messages, either to an incoming webhook (docs.slack.dev, "Sending messages
-// using incoming webhooks") or by chat.postMessage with a bot token, and takes the Events API.
+// using incoming webhooks") or by chat.postMessage with a bot token, and receives Events API webhooks.
 type slack struct {
-	desc    Description
-	tellers tellers
+	desc     Description
+	builders noticeBuilders
 }
 
 var (
@@ -31,23 +31,23 @@ var (
 )
 
 func newSlack() *slack {
-	return &slack{tellers: newTellers(), desc: Description{
+	return &slack{builders: newNoticeBuilders(), desc: Description{
 		Vendor:   "slack",
 		Name:     "Slack",
 		Category: event.SlackNotifications,
-		Documented: "All of it, at docs.slack.dev: incoming webhooks, chat.postMessage, Block Kit, " +
+		Documented: "Everything, at docs.slack.dev: incoming webhooks, chat.postMessage, Block Kit, " +
 			"the Events API and request signing.",
 		Receives: []string{TypeMessageReceived, TypeReactionReceived},
 		Settings: []Field{
-			{Name: "channel", Seldom: true, Label: "Channel ID", Example: "C024BE91L", Help: "with a bot token: the channel to post to; an incoming webhook has its channel already"},
+			{Name: "channel", Seldom: true, Label: "Channel ID", Example: "C024BE91L", Help: "the channel to post to when using a bot token; an incoming webhook has a fixed channel"},
 			languageField(),
 			timeZoneField(),
-			{Name: "base_url", Label: "API address", Default: "https://slack.com/api", Help: "other than Slack's own for a test server only"},
+			{Name: "base_url", Label: "API address", Default: "https://slack.com/api", Help: "change this only to use a test server"},
 		},
 		Secrets: []Field{
-			{Name: "webhook_url", Label: "Incoming webhook URL", Example: "https://hooks.slack.com/services/T000/B000/XXXX", Help: "post by incoming webhook; either this or a bot token"},
-			{Name: "bot_token", Seldom: true, Label: "Bot User OAuth Token", Example: "xoxb-...", Help: "post by chat.postMessage, with the scope chat:write; either this or an incoming webhook"},
-			{Name: "signing_secret", Seldom: true, Label: "Signing Secret", Help: "verifies what the Events API sends; without it every webhook is refused"},
+			{Name: "webhook_url", Label: "Incoming webhook URL", Example: "https://hooks.slack.com/services/T000/B000/XXXX", Help: "the URL to post messages to; enter either this or a bot token"},
+			{Name: "bot_token", Seldom: true, Label: "Bot User OAuth Token", Example: "xoxb-...", Help: "a token with the chat:write scope; enter either this or an incoming webhook URL"},
+			{Name: "signing_secret", Seldom: true, Label: "Signing Secret", Help: "the key that verifies Events API webhooks, which are rejected without it"},
 		},
 		// "Generally 1 message per second per channel, short bursts allowed."
 		Limits:  event.Limits{PerSecond: 1, Burst: 3},
@@ -57,10 +57,10 @@ func newSlack() *slack {
 
 func (s *slack) Describe() Description { return s.desc }
 
-// slackChannel is a channel's name, or the id of a channel, a conversation or a user.
+// slackChannel matches a channel name, or the ID of a channel, conversation or user.
 var slackChannel = regexp.MustCompile(`^(#[^\s#@.A-Z]{1,80}|[CDGUW][A-Z0-9]{2,30})$`)
 
-// CheckRecipient takes channels.
+// CheckRecipient accepts a channel name or ID.
 func (s *slack) CheckRecipient(address string) error {
 	if !slackChannel.MatchString(address) {
 		return fmt.Errorf("%.80q is not a channel such as #weddings or C024BE91L", address)
@@ -68,12 +68,12 @@ func (s *slack) CheckRecipient(address string) error {
 	return nil
 }
 
-// Connect takes either the secret webhook_url, or the secret bot_token and the setting channel.
+// Connect requires either the webhook_url secret, or the bot_token secret and the channel setting.
 func (s *slack) Connect(in event.Integration, secrets event.Secrets) (Connection, error) {
 	f := openForm(&s.desc, in, secrets)
 	c := &slackConn{
 		slack:   s,
-		teller:  s.tellers.chosen(f),
+		builder: s.builders.fromSettings(f),
 		id:      in.ID,
 		channel: f.text("channel"),
 		base:    strings.TrimSuffix(f.address("base_url"), "/"),
@@ -85,11 +85,11 @@ func (s *slack) Connect(in event.Integration, secrets event.Secrets) (Connection
 	case !hook && !bot:
 		f.problem("secrets.webhook_url", "is required, unless a bot_token is given")
 	case hook && bot:
-		f.problem("secrets.webhook_url", "give either this or a bot_token, not both")
+		f.problem("secrets.webhook_url", "set either this or a bot_token, not both")
 	case bot && c.channel == "":
 		f.problem("settings.channel", "is required with a bot_token: the channel to post to")
 	case hook && c.channel != "":
-		f.problem("settings.channel", "goes with a bot_token; an incoming webhook posts to its own channel")
+		f.problem("settings.channel", "can only be used with a bot_token; an incoming webhook always posts to its own channel")
 	}
 	if err := f.err(); err != nil {
 		return nil, err
@@ -102,9 +102,9 @@ func (s *slack) Connect(in event.Integration, secrets event.Secrets) (Connection
 
 // slackConn is Slack bound to one integration.
 type slackConn struct {
-	teller *teller
+	builder *noticeBuilder
 	*slack
-	id      string // the integration's
+	id      string // the integration ID
 	channel string
 	base    string
 	hook    event.Secret // "" in bot mode
@@ -115,7 +115,7 @@ type slackConn struct {
 // slackBot is a slackConn with a bot token, which can be tested without posting anything.
 type slackBot struct{ *slackConn }
 
-// Probe asks auth.test who the token belongs to.
+// Probe calls auth.test, which checks the token.
 func (b *slackBot) Probe(time.Time) (*event.Call, error) {
 	return &event.Call{HTTP: &event.HTTPCall{
 		Method: http.MethodPost, URL: b.base + "/auth.test", Header: b.header(),
@@ -130,14 +130,14 @@ func (c *slackConn) header() http.Header {
 	return h
 }
 
-// slackMetadata marks a message for programs: the event's id lets a reader see a message posted twice.
+// slackMetadata is machine-readable message metadata. Its event ID lets a reader detect duplicates.
 type slackMetadata struct {
 	EventType    string            `json:"event_type"`
 	EventPayload map[string]string `json:"event_payload"`
 }
 
-// Call posts the message. In bot mode it is addressed here, not in Encode: to the channel that the mapping
-// names, else to the one that is set when it is sent, also where the delivery waited.
+// Call builds the request that posts the message. In bot mode it posts to the channel that the mapping names.
+// Without one it uses the current channel setting, even for a delayed delivery.
 func (c *slackConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 	if c.hook.Reveal() != "" && d.Recipient != "" {
 		return nil, &SettingsError{c.desc.Vendor, []Problem{
@@ -166,8 +166,8 @@ func (c *slackConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 	}, nil
 }
 
-// Classify goes by Slack's error code: the whole body of an incoming webhook's answer, the field
-// "error" of an API answer, which mostly comes with 200.
+// Classify uses Slack's error code. An incoming webhook returns the code as the whole body. The Web API returns
+// it in the "error" field, usually with status 200.
 func (c *slackConn) Classify(d *event.Delivery, a *event.Answer) Verdict {
 	if a.Err != nil || a.Status == 0 {
 		return noAnswer()
@@ -195,8 +195,8 @@ func (c *slackConn) Classify(d *event.Delivery, a *event.Answer) Verdict {
 		words = "needs the scope " + answer.Needed + "; " + words
 	}
 	v := slackVerdict(answer.Error)
-	if v.Kind == KindPause && d != nil && d.Recipient != "" && ofChannel(answer.Error) {
-		v.Kind = KindDead // it is the channel that the mapping names; the others go on
+	if v.Kind == KindPause && d != nil && d.Recipient != "" && isChannelError(answer.Error) {
+		v.Kind = KindDead // only the mapping's channel is affected, so other deliveries continue
 	}
 	v.RetryAfter, v.Detail = retryAfter(a), detail(words, c.token.Reveal())
 	return v
@@ -220,7 +220,7 @@ func (c *slackConn) classifyHook(a *event.Answer, text string) Verdict {
 	return v
 }
 
-// unreadable is an answer that is not Slack's: a proxy's page, or an address that is not Slack.
+// unreadable classifies a response that did not come from Slack, such as a proxy's error page.
 func (c *slackConn) unreadable(a *event.Answer, text string) Verdict {
 	v := byStatus(a)
 	if v.Kind == KindDelivered {
@@ -240,8 +240,8 @@ func (c *slackConn) hookPath() string {
 	return ""
 }
 
-// ofChannel reports whether an error code concerns the channel posted to, and no other.
-func ofChannel(code string) bool {
+// isChannelError reports whether an error code affects only the channel that was posted to.
+func isChannelError(code string) bool {
 	switch code {
 	case "channel_not_found", "not_in_channel", "is_archived":
 		return true
@@ -249,15 +249,15 @@ func ofChannel(code string) bool {
 	return strings.HasPrefix(code, "restricted_action")
 }
 
-// slackVerdict sorts the error codes of chat.postMessage and auth.test (docs.slack.dev, "Errors" of
-// either method).
+// slackVerdict classifies the error codes of chat.postMessage and auth.test (docs.slack.dev, "Errors" on each
+// method's page).
 func slackVerdict(code string) Verdict {
 	v := Verdict{Reason: cmp.Or(clip(oneLine(code), 64), "unexpected_answer")}
 	switch code {
 	case "ratelimited", "rate_limited", "message_limit_exceeded":
 		v.Kind, v.Throttled = KindRetry, true
 	case "service_unavailable", "request_timeout", "team_added_to_org",
-		"fatal_error", "internal_error": // these two may have posted it; the metadata tells
+		"fatal_error", "internal_error": // the message may have been posted; its metadata identifies duplicates
 		v.Kind, v.Fault = KindRetry, true
 	case "not_authed", "invalid_auth", "account_inactive", "token_expired", "token_revoked",
 		"no_permission", "missing_scope", "not_allowed_token_type", "org_login_required",

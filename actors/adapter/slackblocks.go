@@ -9,19 +9,19 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Sizes of Block Kit, in characters (docs.slack.dev, reference of each block).
+// Block Kit size limits, in characters (docs.slack.dev, reference of each block).
 const (
 	slackMaxBlocks  = 50
 	slackMaxHeader  = 150
 	slackMaxSection = 3000
 	slackMaxFields  = 10 // in one section
 	slackMaxField   = 2000
-	slackMaxText    = 40000 // cut off by Slack beyond
+	slackMaxText    = 40000 // Slack truncates longer text
 	slackMaxBlockID = 255
 )
 
 type slackMessage struct {
-	Text   string       `json:"text"` // for notifications, and readers without blocks
+	Text   string       `json:"text"` // for notifications and clients that cannot show blocks
 	Blocks []slackBlock `json:"blocks"`
 }
 
@@ -36,23 +36,23 @@ type slackBlock struct {
 type slackText struct {
 	Type     string `json:"type"`
 	Text     string `json:"text"`
-	Verbatim bool   `json:"verbatim,omitempty"` // so that "@channel" in a note calls nobody
+	Verbatim bool   `json:"verbatim,omitempty"` // so that "@channel" in a note does not notify the channel
 }
 
 func mrkdwn(s string) slackText { return slackText{Type: "mrkdwn", Text: s, Verbatim: true} }
 
-// Encode makes a message: a header, the facts as fields, the schedule, the notes, and a context
-// line. An incoming webhook takes no metadata, so block ids mark the message for programs: the
-// header's is the event's id, the context line's the delivery's.
+// Encode builds a message from a header, the facts as fields, the schedule, the notes and a context line.
+// Incoming webhooks do not accept metadata, so block IDs identify the message: the header has the event ID, and
+// the context line has the delivery ID.
 func (c *slackConn) Encode(ev *event.Event) (json.RawMessage, error) {
-	n, _, err := c.teller.tell(ev)
+	n, _, err := c.builder.build(ev)
 	if err != nil {
 		return nil, err
 	}
 	return c.message(ev, n)
 }
 
-// message makes the message of a notice, marked with the event that it tells of.
+// message renders the notice for ev as a Block Kit message.
 func (c *slackConn) message(ev *event.Event, n *notice) (json.RawMessage, error) {
 	m := slackMessage{
 		Text: slackEscape(n.heading(), slackMaxText),
@@ -87,8 +87,8 @@ func (c *slackConn) message(ev *event.Event, n *notice) (json.RawMessage, error)
 	return writeJSON(m)
 }
 
-// slackEscape escapes the three characters that control mrkdwn and cuts to at most n characters,
-// neither inside a character nor inside an escape.
+// slackEscape escapes the three mrkdwn control characters and truncates the result to n characters. It never
+// cuts inside a character or an escape sequence.
 func slackEscape(s string, n int) string {
 	var b strings.Builder
 	count := 0

@@ -10,19 +10,19 @@ import (
 	"time"
 )
 
-// Slack's Events API retries at once, after a minute and after five; with "delayed events" hourly
-// for a day.
+// Slack's Events API retries immediately, after one minute and after five. With "delayed events" enabled, it
+// then retries hourly for a day.
 const slackReplayWindow = 25 * time.Hour
 
 // Verify checks X-Slack-Signature: v0=hex(HMAC-SHA256(signing secret, "v0:{timestamp}:{body}"))
-// (docs.slack.dev, "Verifying requests from Slack"). The ids are in the messages.
+// (docs.slack.dev, "Verifying requests from Slack"). It returns no ID, because each message has its own.
 func (c *slackConn) Verify(r *Inbound, now time.Time) (string, error) {
 	if len(c.signing) == 0 {
 		return "", &VerifyError{CodeSignatureInvalid, "this integration has no signing_secret, so no webhook can be verified"}
 	}
 	stamp, given := r.Header.Get("X-Slack-Request-Timestamp"), r.Header.Get("X-Slack-Signature")
 	if stamp == "" || given == "" {
-		return "", &VerifyError{CodeSignatureMissing, "X-Slack-Request-Timestamp and X-Slack-Signature must both be given"}
+		return "", &VerifyError{CodeSignatureMissing, "X-Slack-Request-Timestamp and X-Slack-Signature are both required"}
 	}
 	if err := checkStamp(stamp, "X-Slack-Request-Timestamp", now); err != nil {
 		return "", err
@@ -31,7 +31,7 @@ func (c *slackConn) Verify(r *Inbound, now time.Time) (string, error) {
 	if signedBy(c.signing, sha256.New, signatures, []byte("v0:"+stamp+":"), r.Body) != nil {
 		return "", nil
 	}
-	return "", &VerifyError{CodeSignatureInvalid, "X-Slack-Signature does not fit the body and this integration's signing secret"}
+	return "", &VerifyError{CodeSignatureInvalid, "X-Slack-Signature does not match the body and this integration's signing secret"}
 }
 
 // ReplayWindow covers Slack's delayed events.
@@ -61,8 +61,8 @@ type slackEnvelope struct {
 	} `json:"event"`
 }
 
-// Decode answers the url_verification challenge, and gives what people wrote and how they reacted.
-// What bots wrote, this one among them, and edits give no message.
+// Decode responds to the url_verification challenge, and decodes users' messages and reactions. It ignores
+// edits and messages from bots, including this one.
 func (c *slackConn) Decode(r *Inbound) (Reception, error) {
 	var e slackEnvelope
 	if err := json.Unmarshal(r.Body, &e); err != nil {
@@ -85,33 +85,33 @@ func (c *slackConn) Decode(r *Inbound) (Reception, error) {
 func (e *slackEnvelope) messages() (Reception, error) {
 	ev := &e.Event
 	m := Message{OccurredAt: unixTime(e.EventTime)}
-	said := map[string]string{"vendor": "slack", "from": ev.User, "team": e.TeamID, "channel": ev.Channel}
+	result := map[string]string{"vendor": "slack", "from": ev.User, "team": e.TeamID, "channel": ev.Channel}
 	switch {
 	case ev.User == "" || ev.BotID != "" || ev.Subtype != "" && ev.Subtype != "thread_broadcast" && ev.Subtype != "file_share":
 		return Reception{}, nil
 	case ev.Type == "message" || ev.Type == "app_mention":
 		if ev.Channel == "" || ev.TS == "" {
-			return Reception{}, &DecodeError{Field: "event.ts", Reason: "channel and ts must both be given"}
+			return Reception{}, &DecodeError{Field: "event.ts", Reason: "channel and ts are both required"}
 		}
-		// A mention comes as both types; they are one message.
+		// Slack sends a mention as both event types. The shared ID deduplicates them.
 		m.Type, m.ID = TypeMessageReceived, ev.Channel+":"+ev.TS
 		m.OccurredAt = slackTime(ev.TS, m.OccurredAt)
-		said["messageId"], said["text"] = ev.TS, slackPlain(ev.Text)
+		result["messageId"], result["text"] = ev.TS, slackPlain(ev.Text)
 		if ev.ThreadTS != "" {
-			said["threadId"] = ev.ThreadTS
+			result["threadId"] = ev.ThreadTS
 		}
 	case ev.Type == "reaction_added":
 		if e.EventID == "" {
 			return Reception{}, &DecodeError{Field: "event_id", Reason: "is missing"}
 		}
 		m.Type, m.ID = TypeReactionReceived, e.EventID
-		said["channel"], said["messageId"], said["reaction"] = ev.Item.Channel, ev.Item.TS, ev.Reaction
+		result["channel"], result["messageId"], result["reaction"] = ev.Item.Channel, ev.Item.TS, ev.Reaction
 	default:
 		return Reception{}, nil
 	}
-	raw, err := writeJSON(said)
+	raw, err := writeJSON(result)
 	if err != nil {
-		return Reception{}, fmt.Errorf("write the payload of %s: %w", m.Type, err)
+		return Reception{}, fmt.Errorf("encode the payload of %s: %w", m.Type, err)
 	}
 	m.Payload = raw
 	return Reception{Messages: []Message{m}}, nil
@@ -126,14 +126,14 @@ func slackTime(ts string, otherwise time.Time) time.Time {
 	return otherwise
 }
 
-// checkChallenge says what keeps a challenge from being answered as it stands, or "".
+// checkChallenge returns the reason why a challenge is not safe to echo, or "".
 func checkChallenge(s string) string {
 	const maxChallenge = 512
 	if s == "" || len(s) > maxChallenge {
-		return "must have 1 to 512 bytes"
+		return "must be 1 to 512 bytes long"
 	}
 	if strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' || strings.ContainsRune(`<>&"'`, r) }) {
-		return "holds a character that no challenge has"
+		return "contains a character that is not allowed in a challenge"
 	}
 	return ""
 }

@@ -7,11 +7,11 @@ import (
 	"unicode"
 )
 
-// slackMarkup is what Slack puts in angle brackets: a link, a mention, a date; each with a label or without. What
-// people themselves wrote in such brackets is escaped (docs.slack.dev, "Formatting message text").
+// slackMarkup matches a link, mention or date in angle brackets, with an optional label. Slack escapes angle
+// brackets that users type (docs.slack.dev, "Formatting message text").
 var slackMarkup = regexp.MustCompile(`<([^<>|]+)(?:\|([^<>]*))?>`)
 
-// slackPlain makes plain text of a message: of links their text and address, of mentions the name.
+// slackPlain converts a message to plain text. A link becomes its label and URL, and a mention becomes the name.
 func slackPlain(s string) string {
 	s = slackMarkup.ReplaceAllStringFunc(s, func(markup string) string {
 		parts := slackMarkup.FindStringSubmatch(markup)
@@ -30,7 +30,7 @@ func slackPlain(s string) string {
 		switch {
 		case label == "", strings.HasSuffix(strings.TrimSuffix(address, "/"), label):
 			return address
-		case letters(label) == letters(address): // a number as people write it
+		case letters(label) == letters(address): // the label is the same phone number, formatted
 			return label
 		}
 		return label + " (" + address + ")"
@@ -38,7 +38,7 @@ func slackPlain(s string) string {
 	return strings.NewReplacer("&lt;", "<", "&gt;", ">", "&amp;", "&").Replace(s)
 }
 
-// letters gives the letters and digits of s.
+// letters returns the letters and digits of s.
 func letters(s string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {

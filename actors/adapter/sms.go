@@ -17,11 +17,11 @@ import (
 
 func init() { register(newSMS()) }
 
-// sms sends text messages by Twilio's Programmable Messaging and takes its webhooks
+// sms sends text messages with Twilio Programmable Messaging and receives its webhooks
 // (twilio.com/docs/messaging/api/message-resource).
 type sms struct {
-	desc    Description
-	tellers tellers
+	desc     Description
+	builders noticeBuilders
 }
 
 var (
@@ -34,33 +34,34 @@ var (
 	_ Reporter   = (*smsConn)(nil)
 )
 
-// smsMaxText is up to how many characters Twilio recommends, though it takes 1600: each 153 of them, or 67 where one is
-// beyond GSM-7, are paid as a message.
+// smsMaxText is the maximum length that Twilio recommends, although it accepts 1600 characters. Twilio bills
+// one message per 153 characters, or per 67 if any character is outside GSM-7.
 const smsMaxText = 320
 
 func newSMS() *sms {
-	return &sms{tellers: newTellers(), desc: Description{
+	return &sms{builders: newNoticeBuilders(), desc: Description{
 		Vendor:     "sms",
 		Name:       "SMS (Twilio)",
 		Category:   event.SMSNotifications,
-		Documented: "All of it, at twilio.com/docs: the Messages resource, error codes, webhooks and how they are signed.",
+		Documented: "Everything, at twilio.com/docs: the Messages resource, error codes, webhooks and how they are signed.",
 		Receives:   []string{TypeDeliveryStatus, TypeMessageReceived},
 		Settings: []Field{
-			{Name: "account_sid", Label: "Account SID", Required: true, Example: "AC0123456789abcdef0123456789abcdef", Help: "from the first page of the Twilio Console"},
-			{Name: "from", Label: "Sender", Example: "+15557122661", Help: "a number of the account, a short code or a sender's name; either this or a messaging service"},
-			{Name: "messaging_service_sid", Label: "Messaging Service SID", Example: "MG0123456789abcdef0123456789abcdef", Help: "which chooses the sender; either this or a sender"},
-			{Name: "to", Label: "Recipient", Required: true, Example: "+33612345678", Help: "the number that gets the messages, with + and its country code first"},
+			{Name: "account_sid", Label: "Account SID", Required: true, Example: "AC0123456789abcdef0123456789abcdef", Help: "shown on the home page of the Twilio Console"},
+			{Name: "from", Label: "Sender", Example: "+15557122661", Help: "one of the account's phone numbers, a short code or a sender name; enter either this or a messaging service"},
+			{Name: "messaging_service_sid", Label: "Messaging Service SID", Example: "MG0123456789abcdef0123456789abcdef", Help: "the messaging service that chooses the sender; enter either this or a sender"},
+			{Name: "to", Label: "Recipient", Required: true, Example: "+33612345678", Help: "the phone number that receives the messages, starting with + and the country code"},
 			languageField(),
 			timeZoneField(),
-			{Name: "api_key_sid", Label: "API key SID", Example: "SK0123456789abcdef0123456789abcdef", Help: "signs in with the secret api_key_secret in the place of the auth token"},
-			{Name: "webhook_url", Label: "Webhook address", Uncalled: true, Example: "https://weddings.example.com/api/webhooks/sms/ID", Help: "this integration's own, as Twilio reaches it; without it Twilio does not say what became of messages"},
-			{Name: "base_url", Label: "API address", Default: "https://api.twilio.com", Help: "other than Twilio's own for a test server only"},
+			{Name: "api_key_sid", Label: "API key SID", Example: "SK0123456789abcdef0123456789abcdef", Help: "set this and api_key_secret to authenticate with an API key instead of the auth token"},
+			{Name: "webhook_url", Label: "Webhook address", Uncalled: true, Example: "https://weddings.example.com/api/webhooks/sms/ID", Help: "this integration's public webhook URL; without it, Twilio does not report delivery status"},
+			{Name: "base_url", Label: "API address", Default: "https://api.twilio.com", Help: "change this only to use a test server"},
 		},
 		Secrets: []Field{
-			{Name: "auth_token", Label: "Auth token", Help: "of the account: signs in, and verifies webhooks; without it every webhook is refused"},
-			{Name: "api_key_secret", Label: "API key secret", Help: "goes with the API key SID"},
+			{Name: "auth_token", Label: "Auth token", Help: "the account's auth token; it authenticates requests and verifies webhooks, which are rejected without it"},
+			{Name: "api_key_secret", Label: "API key secret", Help: "the secret that belongs to the API key SID"},
 		},
-		// Twilio queues what a sender cannot send at once. Each message can come back as sent and delivered, and be answered.
+		// Twilio queues messages that it cannot send immediately. Each message can cause three webhooks: sent,
+		// delivered and a reply.
 		Limits:  event.Limits{PerSecond: 10, Burst: 10, ParkLimit: event.Duration(48 * time.Hour), WebhooksPerHour: 3 * 10 * 3600},
 		Samples: samples(sampleTypes()...),
 	}}
@@ -68,19 +69,19 @@ func newSMS() *sms {
 
 func (s *sms) Describe() Description { return s.desc }
 
-// CheckRecipient takes numbers with their country code.
+// CheckRecipient accepts a phone number with a country code.
 func (s *sms) CheckRecipient(address string) error { return checkPhone(address) }
 
-// Connect checks the ids, the sender and how to sign in.
+// Connect validates the SIDs, the sender and the credentials.
 func (s *sms) Connect(in event.Integration, secrets event.Secrets) (Connection, error) {
 	f := openForm(&s.desc, in, secrets)
 	to := f.text("to")
 	c := &smsConn{
 		sms:      s,
-		teller:   s.tellers.chosen(f),
-		account:  f.matching("account_sid", `^AC[0-9a-fA-F]{32}$`, "an Account SID: AC and 32 digits or letters from a to f"),
-		service:  f.matching("messaging_service_sid", `^MG[0-9a-fA-F]{32}$`, "a Messaging Service SID: MG and 32 digits or letters from a to f"),
-		key:      f.matching("api_key_sid", `^SK[0-9a-fA-F]{32}$`, "an API key SID: SK and 32 digits or letters from a to f"),
+		builder:  s.builders.fromSettings(f),
+		account:  f.matching("account_sid", `^AC[0-9a-fA-F]{32}$`, "an Account SID (AC followed by 32 hexadecimal digits)"),
+		service:  f.matching("messaging_service_sid", `^MG[0-9a-fA-F]{32}$`, "a Messaging Service SID (MG followed by 32 hexadecimal digits)"),
+		key:      f.matching("api_key_sid", `^SK[0-9a-fA-F]{32}$`, "an API key SID (SK followed by 32 hexadecimal digits)"),
 		to:       phoneNumber(to),
 		callback: f.address("webhook_url"),
 		base:     strings.TrimSuffix(f.address("base_url"), "/"),
@@ -89,7 +90,7 @@ func (s *sms) Connect(in event.Integration, secrets event.Secrets) (Connection, 
 	}
 	if from := f.text("from"); from != "" {
 		if c.from = cmp.Or(phoneNumber(from), smsSender(from)); c.from == "" {
-			f.problem("settings.from", fmt.Sprintf("%.80q is neither a number such as +15557122661, nor a short code, nor a name of up to 11 letters and digits", from))
+			f.problem("settings.from", fmt.Sprintf("%.80q is not a number such as +15557122661, a short code, or a name of up to 11 letters and digits", from))
 		}
 	}
 	if to != "" && c.to == "" {
@@ -99,7 +100,7 @@ func (s *sms) Connect(in event.Integration, secrets event.Secrets) (Connection, 
 	case !sender && !service:
 		f.problem("settings.from", "is required, unless a messaging_service_sid is given")
 	case sender && service:
-		f.problem("settings.from", "give either this or a messaging_service_sid, not both")
+		f.problem("settings.from", "set either this or a messaging_service_sid, not both")
 	}
 	switch key, secret := f.text("api_key_sid") != "", f.given("api_key_secret"); {
 	case key && !secret:
@@ -110,7 +111,7 @@ func (s *sms) Connect(in event.Integration, secrets event.Secrets) (Connection, 
 		f.problem("secrets.auth_token", "is required, unless an api_key_sid is given")
 	}
 	if strings.Contains(c.callback, "?") {
-		f.problem("settings.webhook_url", "must not hold a ?; what is needed is added to it")
+		f.problem("settings.webhook_url", "must not contain a query string, because wedsync adds its own")
 	}
 	if err := f.err(); err != nil {
 		return nil, err
@@ -118,7 +119,8 @@ func (s *sms) Connect(in event.Integration, secrets event.Secrets) (Connection, 
 	return c, nil
 }
 
-// smsSender gives a short code, or a sender's name (docs/glossary/what-alphanumeric-sender-id), or "".
+// smsSender returns s if it is a short code or an alphanumeric sender ID, and "" otherwise
+// (docs/glossary/what-alphanumeric-sender-id).
 func smsSender(s string) string {
 	const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 	const allowed = letters + "0123456789 +-_&"
@@ -131,27 +133,27 @@ func smsSender(s string) string {
 
 // smsConn is Twilio bound to one integration.
 type smsConn struct {
-	teller *teller
+	builder *noticeBuilder
 	*sms
 	account  string
-	from     string // "": service chooses
+	from     string // empty if the messaging service chooses the sender
 	service  string
 	to       string
-	key      string // "": it signs in by auth token
+	key      string // the API key SID; if empty, the auth token is used
 	callback string
 	base     string
-	tokens   []event.Secret // the one in force first
-	secret   event.Secret   // of the key
+	tokens   []event.Secret // auth tokens, the current one first
+	secret   event.Secret   // the API key's secret
 }
 
-// smsBody is what Encode makes: what is said, not yet to whom.
+// smsBody is the stored form of a message. Call adds the recipient.
 type smsBody struct {
 	Text string `json:"text"`
 }
 
-// Encode makes a short text.
+// Encode renders the event as a short text message.
 func (c *smsConn) Encode(ev *event.Event) (json.RawMessage, error) {
-	n, _, err := c.teller.tell(ev)
+	n, _, err := c.builder.build(ev)
 	if err != nil {
 		return nil, err
 	}
@@ -160,15 +162,15 @@ func (c *smsConn) Encode(ev *event.Event) (json.RawMessage, error) {
 
 // EncodeDigest implements Digester.
 func (c *smsConn) EncodeDigest(events []*event.Event) (json.RawMessage, error) {
-	n, _, err := c.teller.tellAll(events)
+	n, _, err := c.builder.buildDigest(events)
 	if err != nil {
 		return nil, err
 	}
 	return writeJSON(smsBody{n.brief(smsMaxText)})
 }
 
-// Call addresses the message: to the number that the mapping names, else to the one that is set when it is sent. There
-// is no idempotency key; the status callback's address has a reference to the delivery.
+// Call addresses the message to the number that the mapping names, or else to the current "to" setting. Twilio
+// has no idempotency key. The status callback URL carries a reference to the delivery.
 func (c *smsConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 	var b smsBody
 	if err := json.Unmarshal(d.Body, &b); err != nil || b.Text == "" {
@@ -191,10 +193,10 @@ func (c *smsConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 	}}, nil
 }
 
-// smsReference is the parameter of the status callback's address.
+// smsReference is the query parameter of the status callback URL that carries the reference.
 const smsReference = "delivery"
 
-// Probe reads the account's latest message, which a restricted API key for messages may do.
+// Probe fetches the account's latest message, which even an API key restricted to messages can do.
 func (c *smsConn) Probe(time.Time) (*event.Call, error) {
 	return &event.Call{HTTP: &event.HTTPCall{Method: http.MethodGet, URL: c.resource() + "/Messages.json?PageSize=1", Header: c.header()}}, nil
 }
@@ -209,7 +211,7 @@ func (c *smsConn) header() http.Header {
 	return http.Header{"Authorization": {"Basic " + base64.StdEncoding.EncodeToString([]byte(user+":"+password.Reveal()))}}
 }
 
-// Classify goes by Twilio's code, and by the status where there is none.
+// Classify uses Twilio's error code, or the HTTP status if there is no code.
 func (c *smsConn) Classify(_ *event.Delivery, a *event.Answer) Verdict {
 	if a.Err != nil || a.Status == 0 {
 		return noAnswer()
@@ -217,7 +219,7 @@ func (c *smsConn) Classify(_ *event.Delivery, a *event.Answer) Verdict {
 	v := byStatus(a)
 	var answer struct {
 		SID      string            `json:"sid"`
-		Messages []json.RawMessage `json:"messages"` // of a probe
+		Messages []json.RawMessage `json:"messages"` // in the response to a probe
 		Code     int               `json:"code"`
 		Message  string            `json:"message"`
 	}
@@ -226,31 +228,31 @@ func (c *smsConn) Classify(_ *event.Delivery, a *event.Answer) Verdict {
 	case v.Kind == KindDelivered && err == nil && (answer.SID != "" || answer.Messages != nil):
 		v.Detail = detail(answer.SID)
 	case v.Kind == KindDelivered:
-		v = Verdict{Kind: KindRetry, Reason: "unexpected_answer", Detail: c.words(string(a.Body)), Fault: true}
+		v = Verdict{Kind: KindRetry, Reason: "unexpected_answer", Detail: c.redact(string(a.Body)), Fault: true}
 	case err == nil && answer.Code != 0:
 		v = smsVerdict(answer.Code, v)
-		v.Detail = c.words(answer.Message)
+		v.Detail = c.redact(answer.Message)
 		if v.RetryAfter == 0 && v.Kind == KindRetry {
 			v.RetryAfter = retryAfter(a)
 		}
 	case v.Detail == "":
-		v.Detail = c.words(string(a.Body))
+		v.Detail = c.redact(string(a.Body))
 	}
 	return v
 }
 
-// ClassifyLater goes by the code of a message that is undelivered or failed.
+// ClassifyLater uses the error code of an undelivered or failed message.
 func (c *smsConn) ClassifyLater(_ *event.Delivery, f *event.Failure) Verdict {
 	code, err := strconv.Atoi(f.Code)
 	if err != nil {
 		return Verdict{Kind: KindDead, Reason: "failed", Detail: f.Detail}
 	}
 	v := smsVerdict(code, Verdict{Kind: KindDead})
-	v.Detail = c.words(f.Detail)
+	v.Detail = c.redact(f.Detail)
 	return v
 }
 
-func (c *smsConn) words(text string) string {
+func (c *smsConn) redact(text string) string {
 	secrets := []string{c.secret.Reveal()}
 	for _, t := range c.tokens {
 		secrets = append(secrets, t.Reveal())
@@ -258,19 +260,19 @@ func (c *smsConn) words(text string) string {
 	return detail(text, secrets...)
 }
 
-// smsVerdict sorts the error codes (twilio.com/docs/api/errors). Codes that are not listed here are judged by the HTTP
-// status.
+// smsVerdict classifies Twilio's error codes (twilio.com/docs/api/errors). Unlisted codes keep the verdict for
+// the HTTP status.
 func smsVerdict(code int, byStatus Verdict) Verdict {
 	v := Verdict{Reason: strconv.Itoa(code)}
 	switch code {
-	case 20429, 14107, 30001, 30022: // too many calls, or more than the sender's queue holds
+	case 20429, 14107, 30001, 30022: // rate limited, or the sender's queue is full
 		v.Kind, v.Throttled = KindRetry, true
-	case 20500, 20503, 30017: // Twilio's or a carrier's own trouble
+	case 20500, 20503, 30017: // an outage at Twilio or a carrier
 		v.Kind, v.Fault = KindRetry, true
-	case 30003, 30008: // the phone is switched off or out of reach, or the carrier does not say
+	case 30003, 30008: // the phone is off or unreachable, or the carrier gave no reason
 		v.Kind, v.RetryAfter = KindRetry, 15*time.Minute
-	case 10001, 20003, 20005, 20008, 30002, // the account, or how it signs in
-		21212, 21603, 21606, 21659, 21660, 21701, 21703, 21705, 30032, 30034: // the sender
+	case 10001, 20003, 20005, 20008, 30002, // a problem with the account or its credentials
+		21212, 21603, 21606, 21659, 21660, 21701, 21703, 21705, 30032, 30034: // a problem with the sender
 		v.Kind = KindPause
 	case 21610:
 		v.Kind, v.Reason = KindDead, event.ReasonOptedOut

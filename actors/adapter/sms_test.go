@@ -59,7 +59,7 @@ func TestSMSSenders(t *testing.T) {
 	}
 }
 
-// A text is short, and ends with a whole fact.
+// A message is short and never ends in the middle of a fact.
 func TestSMSIsShort(t *testing.T) {
 	t.Parallel()
 	conn := connected(t, "sms")
@@ -74,7 +74,7 @@ func TestSMSIsShort(t *testing.T) {
 	}
 }
 
-// Twilio's own example of a signature, and what proxies make of an address.
+// TestSMSSignature verifies Twilio's documented example, also with URLs that a proxy has rewritten.
 func TestSMSSignature(t *testing.T) {
 	t.Parallel()
 	body := url.Values{

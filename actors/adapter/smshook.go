@@ -2,7 +2,7 @@ package adapter
 
 import (
 	"cmp"
-	"crypto/sha1" //nolint:gosec // what Twilio signs with; HMAC does not need more of it
+	"crypto/sha1" //nolint:gosec // Twilio signs with HMAC-SHA1, which does not rely on collision resistance.
 	"encoding/base64"
 	"encoding/json"
 	"net/url"
@@ -13,18 +13,18 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// smsReplayWindow is for how long a webhook is told from a replay by the message's id and status alone: no time is signed.
+// smsReplayWindow is how long duplicates are detected by message ID and status. Twilio does not sign a timestamp.
 const smsReplayWindow = 8 * 24 * time.Hour
 
-// Verify checks X-Twilio-Signature: base64 of the HMAC-SHA1, with the auth token, over the address as Twilio called it and
-// the form's fields in order of their names (twilio.com/docs/usage/webhooks/webhooks-security).
+// Verify checks X-Twilio-Signature: the base64 HMAC-SHA1, keyed with the auth token, of the requested URL
+// followed by the form fields sorted by name (twilio.com/docs/usage/webhooks/webhooks-security).
 func (c *smsConn) Verify(r *Inbound, _ time.Time) (string, error) {
 	if len(c.tokens) == 0 {
 		return "", &VerifyError{CodeSignatureInvalid, "this integration has no auth_token, so no webhook can be verified"}
 	}
 	given := r.Header.Get("X-Twilio-Signature")
 	if given == "" {
-		return "", &VerifyError{CodeSignatureMissing, "X-Twilio-Signature must be given"}
+		return "", &VerifyError{CodeSignatureMissing, "X-Twilio-Signature is required"}
 	}
 	signatures := readSignatures([]string{given}, "", base64.StdEncoding.DecodeString)
 	if form, err := url.ParseQuery(string(r.Body)); err == nil {
@@ -40,12 +40,12 @@ func (c *smsConn) Verify(r *Inbound, _ time.Time) (string, error) {
 	}
 	return "", &VerifyError{
 		CodeSignatureInvalid,
-		"X-Twilio-Signature does not fit the body, this integration's auth_token and the address called; behind a proxy, enter that address as webhook_url",
+		"X-Twilio-Signature does not match the body, the requested URL and this integration's auth_token; behind a proxy, set webhook_url to the public URL",
 	}
 }
 
-// addresses are what Twilio may have signed for an address that was called: a proxy may have changed the scheme and
-// the host, and the port of the scheme is sometimes there.
+// addresses returns the URLs that Twilio may have signed for a request. A proxy may have changed the scheme and
+// the host, and Twilio sometimes includes the default port.
 func (c *smsConn) addresses(called string) []string {
 	all := []string{"https://" + called, "http://" + called}
 	if _, query, _ := strings.Cut(called, "?"); c.callback != "" {
@@ -72,7 +72,7 @@ func (c *smsConn) addresses(called string) []string {
 	return all
 }
 
-// ReplayWindow is long, since Twilio signs no time.
+// ReplayWindow is long because Twilio does not sign a timestamp.
 func (c *smsConn) ReplayWindow() time.Duration { return smsReplayWindow }
 
 // smsForm is what Twilio posts.
@@ -88,12 +88,12 @@ type smsMessagePayload struct {
 	Vendor    string `json:"vendor"`
 	MessageID string `json:"messageId"`
 	From      string `json:"from"`
-	Kind      string `json:"kind"` // text, or media: Twilio has the pictures
+	Kind      string `json:"kind"` // text, or media (the files stay at Twilio)
 	Text      string `json:"text,omitempty"`
 }
 
-// Decode reads an incoming message, or what became of one that was sent. The answer is empty, since Twilio sends any text
-// in it to who wrote.
+// Decode decodes an incoming message or the status of a sent message. The reply is empty, because Twilio would
+// send any text in it back to the author.
 func (c *smsConn) Decode(r *Inbound) (Reception, error) {
 	var form smsForm
 	if err := json.Unmarshal(r.Body, &form); err != nil {
@@ -121,17 +121,17 @@ func (c *smsConn) Decode(r *Inbound) (Reception, error) {
 	return got, err
 }
 
-// smsStatus gives a delivery.status; none of a status that says only that the message waits.
+// smsStatus returns a delivery.status message, or nothing for an intermediate status such as "queued".
 func smsStatus(id, status string, form smsForm, called string) ([]Message, error) {
-	said := event.ReceiptStatus(status)
-	switch said {
+	receipt := event.ReceiptStatus(status)
+	switch receipt {
 	case event.ReceiptSent, event.ReceiptDelivered, event.ReceiptRead, event.ReceiptFailed:
 	case "undelivered", "canceled":
-		said = event.ReceiptFailed
+		receipt = event.ReceiptFailed
 	default:
 		return nil, nil
 	}
-	p := statusPayload{Vendor: "sms", Status: string(said), MessageID: id, Recipient: form.text("To")}
+	p := statusPayload{Vendor: "sms", Status: string(receipt), MessageID: id, Recipient: form.text("To")}
 	if code, err := strconv.Atoi(form.text("ErrorCode")); err == nil && code != 0 {
 		p.Errors = []statusError{{Code: code, Detail: cmp.Or(form.text("ErrorMessage"), status)}}
 	}

@@ -11,7 +11,7 @@ import (
 // maxDetail bounds Verdict.Detail, in bytes.
 const maxDetail = 1 << 10
 
-// clip cuts s to at most n bytes, between runes.
+// clip truncates s to at most n bytes, at a rune boundary.
 func clip(s string, n int) string {
 	if len(s) <= n {
 		return s
@@ -22,7 +22,7 @@ func clip(s string, n int) string {
 	return s[:n]
 }
 
-// shorten cuts s to at most n characters; a cut one ends with "…".
+// shorten truncates s to at most n characters. A truncated string ends with "…".
 func shorten(s string, n int) string {
 	if len(s) <= n || utf8.RuneCountInString(s) <= n {
 		return s
@@ -46,8 +46,8 @@ func oneLine(s string) string {
 
 func isControl(r rune) bool { return unicode.IsControl(r) || r == utf8.RuneError }
 
-// detail makes Verdict.Detail of the vendor's words: one line of valid UTF-8, at most 1 KiB, and
-// without the secrets, should the vendor echo them.
+// detail converts a vendor's message to a Verdict.Detail: one line of valid UTF-8, at most 1 KiB long. It
+// redacts the secrets, in case the vendor echoed them.
 func detail(words string, secrets ...string) string {
 	words = clip(words, 4*maxDetail)
 	for _, s := range secrets {
@@ -58,7 +58,7 @@ func detail(words string, secrets ...string) string {
 	return clip(oneLine(words), maxDetail)
 }
 
-// isCode reports whether text is an error code rather than words or a page.
+// isCode reports whether text looks like an error code rather than a sentence or an HTML page.
 func isCode(text string) bool {
 	return text != "" && len(text) <= 64 && strings.Trim(text, "abcdefghijklmnopqrstuvwxyz_0123456789") == ""
 }

@@ -16,7 +16,7 @@ import (
 
 func init() { register(newTripleseat()) }
 
-// tripleseat brings events of a venue at Tripleseat up to date by its REST API, and takes its webhooks
+// tripleseat updates a venue's events through the Tripleseat REST API, and receives its webhooks
 // (support.tripleseat.com: "API Authentication", "Events API", "API Webhooks").
 //
 // Settings: client_id, event_id, base_url. Secrets: client_secret, refresh_token, signing_key.
@@ -37,21 +37,21 @@ func newTripleseat() *tripleseat {
 		Vendor:   "tripleseat",
 		Name:     "Tripleseat",
 		Category: event.VenueManagement,
-		Documented: "OAuth 2.0, the Events API and webhooks, at support.tripleseat.com. How webhooks are signed " +
-			"is known from those who receive them.",
+		Documented: "OAuth 2.0, the Events API and webhooks, at support.tripleseat.com. The webhook signature " +
+			"format is known only from third parties that receive these webhooks.",
 		Sends: sends,
 		Receives: []string{
 			TypeBookingCancelled, TypeBookingConfirmed, TypeBookingUpdated, TypeEventDetails, TypeGuestCountChanged, TypeWeddingDateChanged,
 		},
 		Settings: []Field{
-			{Name: "client_id", Label: "UID", Required: true, Help: "of the OAuth 2.0 client application, in Settings > Tripleseat API & Webhooks"},
-			{Name: "event_id", Label: "Event ID", Example: "61680687", Help: "the event at Tripleseat, where the integration is for one wedding; else each payload must have it as venueEventId"},
-			{Name: "base_url", Label: "API address", Default: "https://api.tripleseat.com", Help: "other than Tripleseat's own for a test server only"},
+			{Name: "client_id", Label: "UID", Required: true, Help: "the UID of the OAuth 2.0 client application, shown in Settings > Tripleseat API & Webhooks"},
+			{Name: "event_id", Label: "Event ID", Example: "61680687", Help: "the Tripleseat event, if this integration is for one wedding; otherwise every payload must include venueEventId"},
+			{Name: "base_url", Label: "API address", Default: "https://api.tripleseat.com", Help: "change this only to use a test server"},
 		},
 		Secrets: []Field{
-			{Name: "client_secret", Label: "Secret", Required: true, Help: "of the OAuth 2.0 client application"},
-			{Name: "refresh_token", Label: "Authorization", Help: "the whole address that the browser was sent to after an admin of the venue allowed access, or a refresh token; without it the application signs in by itself"},
-			{Name: "signing_key", Label: "Signing key", Help: "of the webhook endpoint; verifies what Tripleseat sends; without it every webhook is refused"},
+			{Name: "client_secret", Label: "Secret", Required: true, Help: "the secret of the OAuth 2.0 client application"},
+			{Name: "refresh_token", Label: "Authorization", Help: "the full URL that the browser was redirected to after a venue admin granted access, or a refresh token; leave empty to use client credentials"},
+			{Name: "signing_key", Label: "Signing key", Help: "the key that verifies Tripleseat's webhooks, which are rejected without it"},
 		},
 		Limits:  event.Limits{PerSecond: 10}, // on the events endpoint
 		Samples: samples(sends...),
@@ -60,16 +60,16 @@ func newTripleseat() *tripleseat {
 
 func (t *tripleseat) Describe() Description { return t.desc }
 
-// tripleseatTokenLife is how long an access token is good ("API Authentication").
+// tripleseatTokenLife is the lifetime of an access token ("API Authentication").
 const tripleseatTokenLife = 7200 * time.Second
 
-// Connect reads settings and secrets. An owner's coupleId says whose wedding the webhooks are about.
+// Connect reads the settings and secrets. The owner variable coupleId, if set, assigns webhooks to a wedding.
 func (t *tripleseat) Connect(in event.Integration, secrets event.Secrets) (Connection, error) {
 	f := openForm(&t.desc, in, secrets)
-	client := f.matching("client_id", `^[!-~]{1,200}$`, "a client's UID; copy it again")
+	client := f.matching("client_id", `^[!-~]{1,200}$`, "a valid client UID; copy it again")
 	c := &tripleseatConn{
 		tripleseat: t,
-		eventID:    f.matching("event_id", `^[0-9]{1,18}$`, "the digits of an event's id"),
+		eventID:    f.matching("event_id", `^[0-9]{1,18}$`, "a numeric event ID"),
 		coupleID:   in.Owner[fieldCoupleID],
 		base:       strings.TrimSuffix(f.address("base_url"), "/"),
 		keys:       f.secret("signing_key", checkToken),
@@ -82,26 +82,26 @@ func (t *tripleseat) Connect(in event.Integration, secrets event.Secrets) (Conne
 	return c, nil
 }
 
-// Renewed returns what the last grant has left to go on with.
-func (c *tripleseatConn) Renewed() map[string]event.Secret { return c.tokens.stored() }
+// Renewed returns the authorization from the latest grant, if it has not been stored yet.
+func (c *tripleseatConn) Renewed() map[string]event.Secret { return c.tokens.takeRenewed() }
 
 // tripleseatConn is Tripleseat bound to one integration.
 type tripleseatConn struct {
 	*tripleseat
-	eventID  string // "": as each payload says
-	coupleID string // "": not known
+	eventID  string // if empty, each payload names the event
+	coupleID string // empty if unknown
 	base     string
-	keys     []event.Secret // of webhooks, the one in force first
+	keys     []event.Secret // webhook signing keys, the current one first
 	tokens   *tokens
 }
 
-// tripleseatBody is what is stored of a delivery. Where it goes is settled when it is sent.
+// tripleseatBody is the stored form of a delivery. Call chooses the URL.
 type tripleseatBody struct {
-	ID    string          `json:"id,omitempty"` // "": the integration's event
+	ID    string          `json:"id,omitempty"` // if empty, the event_id setting is used
 	Event tripleseatEvent `json:"event"`
 }
 
-// tripleseatEvent is the part of an event that we change ("Events API"). Times are the venue's own.
+// tripleseatEvent holds the event fields that wedsync updates ("Events API"). Times are local to the venue.
 type tripleseatEvent struct {
 	Start      string `json:"event_start,omitempty"` // MM/DD/YYYY hh:mm AM
 	End        string `json:"event_end,omitempty"`
@@ -111,7 +111,7 @@ type tripleseatEvent struct {
 
 const tripleseatTime = "01/02/2006 03:04 PM"
 
-// Encode says what is to change of the event.
+// Encode returns the changes to apply to the Tripleseat event.
 func (c *tripleseatConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	var b tripleseatBody
 	p, err := readPayload(ev)
@@ -171,22 +171,22 @@ func (e *tripleseatEvent) times(p payload) error {
 		}
 		minutes := int(start.Sub(setup) / time.Minute)
 		if minutes < 0 || minutes > 24*60 {
-			return &EncodeError{Field: fieldSetupTime, Reason: "must be before ceremonyTime, by a day at most"}
+			return &EncodeError{Field: fieldSetupTime, Reason: "must be within the 24 hours before ceremonyTime"}
 		}
 		e.SetupTime = &minutes
 	}
 	return nil
 }
 
-// Call puts the changes to the event. Repeated, it changes nothing more, so that it needs no
-// idempotency key; the delivery's id is there for the logs.
+// Call builds a PUT request that updates the event. The request is idempotent, so it needs no idempotency key.
+// The delivery ID is sent only for logging.
 func (c *tripleseatConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 	var stored struct {
 		ID    string          `json:"id"`
 		Event json.RawMessage `json:"event"`
 	}
 	if err := json.Unmarshal(d.Body, &stored); err != nil || len(stored.Event) == 0 {
-		return nil, errors.New("the stored body is not an event's; it was not written by this adapter")
+		return nil, errors.New("the stored body is not a Tripleseat event; it was not written by this adapter")
 	}
 	id := cmp.Or(stored.ID, c.eventID)
 	if id == "" {
@@ -205,26 +205,26 @@ func (c *tripleseatConn) Call(d *event.Delivery, _ time.Time) (*event.Call, erro
 	}}, nil
 }
 
-// Probe asks for the sites that the token may see.
+// Probe lists the sites that the token can access.
 func (c *tripleseatConn) Probe(time.Time) (*event.Call, error) {
 	return &event.Call{HTTP: &event.HTTPCall{
 		Method: http.MethodGet, URL: c.base + "/v1/sites.json", Header: http.Header{"Accept": {"application/json"}},
 	}}, nil
 }
 
-// Exchange makes the call with an access token.
+// Exchange performs the call with an access token.
 func (c *tripleseatConn) Exchange(ctx context.Context, call *event.Call, now time.Time, do Doer) *event.Answer {
 	return c.tokens.exchange(ctx, call, now, do)
 }
 
-// Classify goes by the status; the errors in the body are not documented.
+// Classify uses the status, because Tripleseat does not document its error bodies.
 func (c *tripleseatConn) Classify(_ *event.Delivery, a *event.Answer) Verdict {
 	if _, ok := errors.AsType[*tokenError](a.Err); ok {
 		return c.tokens.verdict(a)
 	}
 	v := byStatus(a)
 	if v.Kind == KindDelivered && bytes.HasPrefix(bytes.TrimSpace(a.Body), []byte("<")) {
-		v = Verdict{Kind: KindRetry, Fault: true, Reason: "unexpected_answer"} // a page to log in, or a proxy's
+		v = Verdict{Kind: KindRetry, Fault: true, Reason: "unexpected_answer"} // a login page or a proxy's page
 	}
 	if v.Kind != KindDelivered && v.Detail == "" {
 		v.Detail = detail(string(a.Body), c.tokens.secret.Reveal())

@@ -21,7 +21,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// tripleseatRun is a connection with a simulator, and the guarded sender.
+// tripleseatRun is a connection to a simulator, with a guarded sender.
 type tripleseatRun struct {
 	sim    *vendors.Tripleseat
 	conn   adapter.Connection
@@ -49,7 +49,7 @@ func newTripleseatRun(t *testing.T, allowed ...netip.Prefix) *tripleseatRun {
 
 var loopback = netip.MustParsePrefix("127.0.0.0/8")
 
-// try sends a delivery as of now, through do.
+// try sends a delivery through do, at the time r.now.
 func (r *tripleseatRun) try(ctx context.Context, t *testing.T, do adapter.Doer) (*event.Answer, adapter.Verdict) {
 	t.Helper()
 	d := &event.Delivery{ID: "dlv_1", Body: r.body}
@@ -78,13 +78,13 @@ func TestTripleseatTokens(t *testing.T) {
 	t.Parallel()
 	r := newTripleseatRun(t, loopback)
 	var all sync.WaitGroup
-	for range 20 { // all at once, and one token
+	for range 20 { // concurrent calls share one token
 		all.Go(func() { r.delivered(t, 1) })
 	}
 	all.Wait()
 	r.now = r.now.Add(7200*time.Second - time.Minute - time.Second)
 	r.delivered(t, 1)
-	r.now = r.now.Add(2 * time.Second) // it would end within the minute
+	r.now = r.now.Add(2 * time.Second) // the token now expires within a minute
 	r.delivered(t, 2)
 	r.sim.Revoke()
 	r.delivered(t, 3)
@@ -104,7 +104,7 @@ func TestTripleseatTokens(t *testing.T) {
 	}
 }
 
-// TestTripleseatWithoutToken: the verdict on a call that was never made, as no token was to be had.
+// TestTripleseatWithoutToken checks the verdicts for failed token requests.
 func TestTripleseatWithoutToken(t *testing.T) {
 	t.Parallel()
 	r := newTripleseatRun(t, loopback)
@@ -136,17 +136,17 @@ func TestTripleseatWithoutToken(t *testing.T) {
 			t.Errorf("%s: verdict %+v, want %+v", name, v, test.want)
 		}
 	}
-	r.delivered(t, 1) // none of it was kept
+	r.delivered(t, 1) // none of the failures was cached
 
-	// The guard stands before the token endpoint too.
+	// The address guard also applies to the token endpoint.
 	answer, _ := newTripleseatRun(t).try(t.Context(), t, delivery.NewSender(delivery.SenderConfig{}).Do)
 	if delivery.Reason(answer.Err) != event.ReasonBlocked {
 		t.Errorf("an address that is not public gives %v", answer.Err)
 	}
 }
 
-// TestTripleseatWaits: who waits for another's token gives up when its time is over.
-func TestTripleseatWaits(t *testing.T) {
+// A call that waits for another call's token request returns when its context is cancelled.
+func TestTripleseatTokenWaitIsCancelled(t *testing.T) {
 	t.Parallel()
 	r := newTripleseatRun(t, loopback)
 	asked, hold := make(chan struct{}), make(chan struct{})
@@ -172,7 +172,7 @@ func TestTripleseatWaits(t *testing.T) {
 	r.delivered(t, 1)
 }
 
-// TestTokenLife: a token is kept for as long as its answer says, within reason.
+// A token is cached for the lifetime in the response, up to a limit.
 func TestTokenLife(t *testing.T) {
 	t.Parallel()
 	for says, life := range map[string]time.Duration{
@@ -200,7 +200,7 @@ func TestTokenLife(t *testing.T) {
 
 func TestTripleseatBody(t *testing.T) {
 	t.Parallel()
-	_, secrets := settled("tripleseat")
+	_, secrets := validConfig("tripleseat")
 	open := connect(t, "tripleseat", `{"client_id":"uid"}`, secrets)
 	bound := connected(t, "tripleseat")
 	details := sampleOf(t, "tripleseat", adapter.TypeEventDetails)
@@ -249,7 +249,7 @@ func TestTripleseatBody(t *testing.T) {
 	}
 }
 
-// TestTripleseatSignature takes the header apart in every way.
+// TestTripleseatSignature tries valid and malformed signature headers.
 func TestTripleseatSignature(t *testing.T) {
 	t.Parallel()
 	now := time.Unix(1773480413, 0)
@@ -288,14 +288,14 @@ func TestTripleseatSignature(t *testing.T) {
 	}
 }
 
-// TestTripleseatOfACouple: an integration of one couple says whose webhooks they are.
-func TestTripleseatOfACouple(t *testing.T) {
+// If a couple owns the integration, its webhooks are assigned to their wedding.
+func TestTripleseatOwnedByCouple(t *testing.T) {
 	t.Parallel()
 	a, err := adapter.Lookup("tripleseat")
 	if err != nil {
 		t.Fatal(err)
 	}
-	settings, secrets := settled("tripleseat")
+	settings, secrets := validConfig("tripleseat")
 	conn, err := a.Connect(event.Integration{ID: "i", Owner: map[string]string{"coupleId": "cpl_1"}, Settings: json.RawMessage(settings)}, secrets)
 	if err != nil {
 		t.Fatal(err)
@@ -310,7 +310,7 @@ func TestTripleseatOfACouple(t *testing.T) {
 	}
 }
 
-// TestTripleseatSetup: the set-up begins so many minutes before the start, where both are known.
+// setup_time is the number of minutes before the start, and is ignored unless both are known.
 func TestTripleseatSetup(t *testing.T) {
 	t.Parallel()
 	for fields, want := range map[string]string{

@@ -10,37 +10,36 @@ import (
 	"time"
 )
 
-// Tripleseat sends a webhook that was not answered 200 again, up to 5 times; it does not say over what
-// time.
+// Tripleseat retries a webhook up to 5 times until it gets a 200. It does not document over what period.
 const tripleseatReplayWindow = 24 * time.Hour
 
 const tripleseatSignature = "X-Signature" // t=<Unix seconds>,v1=<hex>
 
-// Verify checks X-Signature: HMAC-SHA256(signing key, "{t}.{body}"). Webhooks have no ids; the signature
-// is one, of this body at this time: the same body can be true again later.
+// Verify checks X-Signature: HMAC-SHA256(signing key, "{t}.{body}"). Webhooks have no ID, so Verify returns the
+// signature. A hash of the body would not do, because a later change can produce the same body again.
 func (c *tripleseatConn) Verify(r *Inbound, now time.Time) (string, error) {
 	if len(c.keys) == 0 {
 		return "", &VerifyError{CodeSignatureInvalid, "this integration has no signing_key, so no webhook can be verified"}
 	}
 	given := r.Header.Get(tripleseatSignature)
 	if given == "" {
-		return "", &VerifyError{CodeSignatureMissing, tripleseatSignature + " must be given"}
+		return "", &VerifyError{CodeSignatureMissing, tripleseatSignature + " is required"}
 	}
 	stamp, signatures := readTripleseatSignature(given)
 	if stamp == "" || len(signatures) == 0 {
 		return "", &VerifyError{CodeSignatureInvalid, tripleseatSignature + " is not t=<seconds>,v1=<signature>"}
 	}
-	if err := checkStamp(stamp, "t of "+tripleseatSignature, now); err != nil {
+	if err := checkStamp(stamp, "the t value of "+tripleseatSignature, now); err != nil {
 		return "", err
 	}
 	signature := signedBy(c.keys, sha256.New, readSignatures(signatures, "", hex.DecodeString), []byte(stamp+"."), r.Body)
 	if signature != nil {
 		return hex.EncodeToString(signature), nil
 	}
-	return "", &VerifyError{CodeSignatureInvalid, tripleseatSignature + " does not fit the body and this integration's signing key"}
+	return "", &VerifyError{CodeSignatureInvalid, tripleseatSignature + " does not match the body and this integration's signing key"}
 }
 
-// readTripleseatSignature takes the header apart: its time, and its signatures of version v1.
+// readTripleseatSignature splits the header into its timestamp and its v1 signatures.
 func readTripleseatSignature(header string) (stamp string, signatures []string) {
 	parts := strings.SplitN(header, ",", maxSignatures+2)
 	for _, part := range parts[:min(len(parts), maxSignatures+1)] {
@@ -56,11 +55,11 @@ func readTripleseatSignature(header string) (stamp string, signatures []string) 
 	return stamp, signatures
 }
 
-// ReplayWindow covers the vendor's resends.
+// ReplayWindow covers Tripleseat's retries.
 func (c *tripleseatConn) ReplayWindow() time.Duration { return tripleseatReplayWindow }
 
-// Decode gives an event for each webhook that tells what a couple would want to know. Tripleseat takes
-// nothing but 200 for received, hence the reply.
+// Decode returns a message if the webhook is relevant to a couple. It sets a reply because Tripleseat treats
+// any status other than 200 as a failure.
 func (c *tripleseatConn) Decode(r *Inbound) (Reception, error) {
 	var hook struct {
 		Trigger string                     `json:"webhook_trigger_type"`
@@ -79,39 +78,38 @@ func (c *tripleseatConn) Decode(r *Inbound) (Reception, error) {
 	case hook.Event == nil:
 		return Reception{}, &DecodeError{Field: "event", Reason: "is missing"}
 	}
-	if !says(hook.Event["guest_count"]) && says(hook.Event["guaranteed_guest_count"]) {
+	if !hasValue(hook.Event["guest_count"]) && hasValue(hook.Event["guaranteed_guest_count"]) {
 		hook.Event["guest_count"] = hook.Event["guaranteed_guest_count"]
 	}
-	said, err := translate(hook.Event, "event.", rules)
+	result, err := translate(hook.Event, "event.", rules)
 	if err != nil {
 		return Reception{}, err
 	}
-	if c.eventID != "" && said[fieldVenueEventID] != c.eventID {
-		return got, nil // of another wedding at the same venue
+	if c.eventID != "" && result[fieldVenueEventID] != c.eventID {
+		return got, nil // another wedding at the same venue
 	}
-	if at := tripleseatSetup(hook.Event["setup_time"], said[fieldCeremonyTime]); at != "" {
-		said[fieldSetupTime] = at
+	if at := tripleseatSetup(hook.Event["setup_time"], result[fieldCeremonyTime]); at != "" {
+		result[fieldSetupTime] = at
 	}
 	m := Message{Type: kind, WeddingID: c.coupleID}
 	if kind == TypeBookingUpdated {
-		m.Type = tripleseatStatus(fmt.Sprint(said["status"]))
+		m.Type = tripleseatStatus(fmt.Sprint(result["status"]))
 	}
 	if c.coupleID != "" {
-		said[fieldCoupleID] = c.coupleID
+		result[fieldCoupleID] = c.coupleID
 	}
 	stamp, _ := readTripleseatSignature(r.Header.Get(tripleseatSignature))
 	if seconds, err := strconv.ParseInt(stamp, 10, 64); err == nil {
 		m.OccurredAt = unixTime(seconds)
 	}
-	if m.Payload, err = writeJSON(said); err != nil {
+	if m.Payload, err = writeJSON(result); err != nil {
 		return Reception{}, err
 	}
 	got.Messages = []Message{m}
 	return got, nil
 }
 
-// tripleseatSetup is when the set-up begins, so many minutes before the start; "" where either is not
-// known.
+// tripleseatSetup returns the setup time, the given number of minutes before start, or "" if either is unknown.
 func tripleseatSetup(minutes json.RawMessage, start any) string {
 	text, _ := scalar(minutes)
 	n, err := strconv.ParseUint(text, 10, 16)
@@ -123,7 +121,7 @@ func tripleseatSetup(minutes json.RawMessage, start any) string {
 	return at.Add(-time.Duration(n) * time.Minute).Format(time.RFC3339)
 }
 
-// tripleseatStatus is the event type that a change to a status becomes.
+// tripleseatStatus returns the event type for a change to the given booking status.
 func tripleseatStatus(status string) string {
 	switch strings.ToUpper(status) {
 	case "DEFINITE":
@@ -134,8 +132,8 @@ func tripleseatStatus(status string) string {
 	return TypeBookingUpdated
 }
 
-// tripleseatRules are the rules for the event in a webhook, and the event type that it becomes; "" of
-// triggers that are not for couples.
+// tripleseatRules returns the event type and the field rules for a webhook trigger. The type is "" if the
+// trigger is not relevant to couples.
 func tripleseatRules(trigger string) (kind string, rules []rule) {
 	var need string
 	switch trigger {
@@ -169,16 +167,16 @@ func tripleseatRules(trigger string) (kind string, rules []rule) {
 	return kind, rules
 }
 
-// readDigits takes one of Tripleseat's ids: a number, or its digits as text.
+// readDigits accepts a Tripleseat ID: a number or a string of digits.
 func readDigits(raw json.RawMessage) (string, string) {
 	s, ok := scalar(raw)
 	if !ok || s == "" || len(s) > 18 || strings.Trim(s, "0123456789") != "" {
-		return "", "must be the digits of an id"
+		return "", "must be a numeric ID"
 	}
 	return s, ""
 }
 
-// readNames takes the names of one object or several.
+// readNames returns the name of an object, or the joined names of an array of objects.
 func readNames(raw json.RawMessage) (any, string) {
 	type named struct {
 		Name string `json:"name"`
@@ -188,7 +186,7 @@ func readNames(raw json.RawMessage) (any, string) {
 	if json.Unmarshal(raw, &one) == nil {
 		several = []named{one}
 	} else if json.Unmarshal(raw, &several) != nil {
-		return nil, "must be an object with a name, or an array of such"
+		return nil, "must be an object with a name, or an array of such objects"
 	}
 	names := make([]string, 0, len(several))
 	for _, n := range several {

@@ -1,6 +1,6 @@
 package adapter
 
-// Event types that adapters know by name. Others pass through the adapters that take all types.
+// Event types that adapters handle specifically. Adapters that accept every type pass other types through.
 const (
 	TypeTimelineUpdated     = "timeline.updated"
 	TypeWeddingDateChanged  = "wedding.date_changed"
@@ -12,15 +12,15 @@ const (
 	TypeCapacityChanged     = "capacity.changed"
 	TypeAvailabilityChanged = "availability.changed"
 	TypeSetupChanged        = "setup.changed"
-	TypeEventDetails        = "event.details"     // all that a venue and the couple must agree on, as one of them has it
-	TypeClientMessage       = "client.message"    // somebody wrote to a couple, or about them
-	TypeDeliveryStatus      = "delivery.status"   // what a vendor says became of a message it had accepted
-	TypeMessageReceived     = "message.received"  // somebody wrote
-	TypeAddressCode         = "address.code"      // a code for who reads what comes to an address
-	TypeReactionReceived    = "reaction.received" // somebody reacted to a message
+	TypeEventDetails        = "event.details"     // all details that the venue and the couple must agree on, as one side has them
+	TypeClientMessage       = "client.message"    // a message to a couple, or about them
+	TypeDeliveryStatus      = "delivery.status"   // a vendor's report on a message that it accepted earlier
+	TypeMessageReceived     = "message.received"  // a user sent a message through the vendor
+	TypeAddressCode         = "address.code"      // a verification code for an email address or phone number
+	TypeReactionReceived    = "reaction.received" // a user reacted to a message
 )
 
-// AnyType stands for every event type in what a vendor receives.
+// AnyType in Description.Receives matches every event type.
 const AnyType = "*"
 
 // The names of payload fields that several adapters read or write.
@@ -32,7 +32,7 @@ const (
 	fieldEndTime              = "endTime"
 	fieldVenue                = "venue"
 	fieldVenueID              = "venueId"
-	fieldVenueEventID         = "venueEventId" // the venue's own id of the event
+	fieldVenueEventID         = "venueEventId" // the venue's own ID for the event
 	fieldRoom                 = "room"
 	fieldGuestCount           = "guestCount"
 	fieldPreviousGuestCount   = "previousGuestCount"
@@ -50,7 +50,7 @@ const (
 	fieldNotes                = "notes"
 	fieldText                 = "text"
 	fieldSequence             = "sequence"
-	fieldSystem               = "system" // of event.Outage, as are the next two
+	fieldSystem               = "system" // this field and the next two belong to event.Outage
 	fieldSince                = "since"
 	fieldWaiting              = "waiting"
 )

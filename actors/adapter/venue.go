@@ -6,11 +6,11 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// venueWords are a venue system's names of fields, by ours.
+// venueWords maps wedsync's field names to a venue system's field names.
 type venueWords map[string]string
 
-// newVenue connects a venue system that publishes no API: generic signed webhooks (see signed.go) in
-// both directions with the body {type, timestamp, data}, data in the words that such a system uses.
+// newVenue returns the adapter for a venue system that publishes no API. Both directions use generic signed
+// webhooks (see signed.go) with the body {type, timestamp, data}, where data uses the system's field names.
 //
 // Settings: url. Secrets: signing, webhook.
 func newVenue(vendor, name string, words venueWords) *signedVendor {
@@ -21,7 +21,7 @@ func newVenue(vendor, name string, words venueWords) *signedVendor {
 			Vendor:   vendor,
 			Name:     name,
 			Category: event.VenueManagement,
-			Documented: "Nothing: no API documentation of the vendor was found. Both directions are " +
+			Documented: "Nothing: the vendor has no known API documentation. Both directions use " +
 				"Standard Webhooks 1.0 with the body {type, timestamp, data}.",
 			Sends:    sends,
 			Receives: sortedKeys(in),
@@ -29,28 +29,28 @@ func newVenue(vendor, name string, words venueWords) *signedVendor {
 			Secrets:  signedSecrets(),
 			Samples:  samples(sends...),
 		},
-		encode: func(ev *event.Event) (json.RawMessage, error) { return outgoingBy(ev, out) },
-		decode: func(body []byte) (Message, error) { return incoming(body, in) },
+		encode: func(ev *event.Event) (json.RawMessage, error) { return encodeByRules(ev, out) },
+		decode: func(body []byte) (Message, error) { return decodeByRules(body, in) },
 	}
 }
 
-// rule gives the rule of a field, as it is optional.
+// rule returns the rule for an optional field.
 func (w venueWords) rule(ours string, read func(json.RawMessage) (any, string)) rule {
 	theirs, ok := w[ours]
 	if !ok {
-		panic("adapter: a venue system has no word for " + ours)
+		panic("adapter: a venue system has no field name for " + ours)
 	}
 	return rule{theirs: theirs, ours: ours, read: read}
 }
 
-// need is rule of a field that must be there.
+// need returns the rule for a required field.
 func (w venueWords) need(ours string, read func(json.RawMessage) (any, string)) rule {
 	r := w.rule(ours, read)
 	r.required = true
 	return r
 }
 
-// venueOut are the rules for what a venue is told, by event type.
+// venueOut returns the rules for outgoing webhooks, by event type.
 func venueOut(w venueWords) map[string][]rule {
 	with := func(more ...rule) []rule {
 		return append([]rule{w.need(fieldCoupleID, readText), w.rule(fieldVenueID, readText), w.rule(fieldNotes, readAny)}, more...)
@@ -69,7 +69,7 @@ func venueOut(w venueWords) map[string][]rule {
 	}
 }
 
-// venueIn are the rules for what a venue tells, by the type of the event that it becomes.
+// venueIn returns the rules for incoming webhooks, by event type.
 func venueIn(w venueWords) map[string][]rule {
 	with := func(more ...rule) []rule {
 		return append(more, w.need(fieldVenueID, readID), w.rule(fieldCoupleID, readID), w.rule(fieldVenue, readText),
@@ -84,7 +84,7 @@ func venueIn(w venueWords) map[string][]rule {
 	}
 }
 
-// venueDetails are the rules for what an event is made of, the same in both directions.
+// venueDetails returns the rules for event.details that are shared by both directions.
 func venueDetails(w venueWords) []rule {
 	return []rule{
 		w.need(fieldCeremonyTime, readTime), w.rule(fieldEndTime, readTime), w.rule(fieldGuestCount, readPeople),

@@ -1,7 +1,7 @@
 package adapter
 
-// VenueMaster, a venue management system. No API documentation of it
-// was found, so nothing here is the vendor's own protocol; see newVenue.
+// VenueMaster is a venue management system. It has no known API documentation, so this adapter uses generic
+// signed webhooks; see newVenue.
 func init() {
 	register(newVenue("venuemaster", "VenueMaster", venueWords{
 		fieldCoupleID: "client_id", fieldVenueID: "venue_id", fieldVenue: "venue_name", fieldRoom: "room",

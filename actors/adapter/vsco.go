@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 	"time"
-	_ "time/tzdata" // the same places on every machine
+	_ "time/tzdata" // so that time zones do not depend on the machine
 	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -19,18 +19,18 @@ import (
 
 func init() { register(newVSCO()) }
 
-// vsco keeps one calendar entry a wedding in a studio at VSCO Workspace, formerly Tave, by its REST API
-// (workspace.vsco.co/api, version v2: ApiKeyAuth, /event, ExternalMapping, Error), and a contact a client
-// in its address book (vscoprofile.go). The API has no idempotency key: the entry is looked up by the
-// couple's id before it is made.
+// vsco maintains one calendar entry per wedding, and one contact per client (vscoprofile.go), in VSCO Workspace,
+// formerly Tave. It uses the REST API (workspace.vsco.co/api, version v2: ApiKeyAuth, /event, ExternalMapping,
+// Error). The API has no idempotency key, so the adapter looks for the couple's entry before creating one.
 //
-// Its REST hooks have no documented signature, so nothing is received. A note cannot be looked up by an
-// id of ours, and a second one would be made by each retry: notes go into the entry's description.
+// The adapter receives no webhooks, because Workspace does not document how its REST hooks are signed. Notes go
+// into the entry's description: Workspace notes cannot be looked up by an external ID, so each retry would
+// create a duplicate.
 //
 // Settings: link, job_id, time_zone, base_url. Secrets: api_key.
 type vsco struct {
-	desc   Description
-	teller *teller
+	desc    Description
+	builder *noticeBuilder
 }
 
 var (
@@ -42,22 +42,22 @@ var (
 
 func newVSCO() *vsco {
 	sends := []string{TypeTimelineUpdated, TypeWeddingDateChanged, TypeBookingConfirmed}
-	return &vsco{teller: newTeller(english()), desc: Description{
+	return &vsco{builder: newNoticeBuilder(english()), desc: Description{
 		Vendor:   "vsco",
 		Name:     "VSCO Workspace (Tave)",
 		Category: event.PhotographyCRM,
-		Documented: "The REST API v2, at workspace.vsco.co/api. How REST hooks are signed is not, so none are taken; " +
-			"nor whether an update keeps the fields that it leaves out.",
+		Documented: "The REST API v2, at workspace.vsco.co/api. REST hook signatures are not documented, so wedsync accepts no webhooks. " +
+			"It is also not documented whether an update preserves omitted fields.",
 		Sends:    sends,
 		Profiles: true,
 		Settings: []Field{
-			{Name: "link", Uncalled: true, Label: "Link", Required: true, Example: "https://weddings.example.com/couples", Help: "where the studio can look at what we send; Workspace keeps it beside the entry, 12 to 255 characters"},
-			{Name: "job_id", Label: "Job ID", Example: "01h35ccwymj5ctckp8px1azhg6", Help: "the job at Workspace, where the integration is for one wedding; else the entry belongs to no job"},
-			{Name: "time_zone", Label: "Time zone", Example: "Europe/Paris", Help: "the studio's, as set at Workspace; without it times are entered by the wedding's own clock"},
-			{Name: "base_url", Label: "API address", Default: "https://workspace.vsco.co/api/v2", Help: "other than Workspace's own for a test server only"},
+			{Name: "link", Uncalled: true, Label: "Link", Required: true, Example: "https://weddings.example.com/couples", Help: "the URL of a page where the studio can view its weddings, 12 to 255 characters; Workspace stores it with each entry"},
+			{Name: "job_id", Label: "Job ID", Example: "01h35ccwymj5ctckp8px1azhg6", Help: "the Workspace job, if this integration is for one wedding; otherwise entries are not linked to a job"},
+			{Name: "time_zone", Label: "Time zone", Example: "Europe/Paris", Help: "the studio's time zone as set in Workspace; if empty, entries use the wedding's local time"},
+			{Name: "base_url", Label: "API address", Default: "https://workspace.vsco.co/api/v2", Help: "change this only to use a test server"},
 		},
 		Secrets: []Field{
-			{Name: "api_key", Label: "API key", Required: true, Help: "with Read/Write permission, from Settings > API Integrations"},
+			{Name: "api_key", Label: "API key", Required: true, Help: "a key with Read/Write permission, from Settings > API Integrations"},
 		},
 		Samples: samples(sends...),
 	}}
@@ -65,14 +65,14 @@ func newVSCO() *vsco {
 
 func (v *vsco) Describe() Description { return v.desc }
 
-// Bounds of the vendor's fields, in characters (ExternalMapping, Event, Address).
+// Size limits of the vendor's fields, in characters (ExternalMapping, Event, Address).
 const (
 	vscoMaxMapping = 64
 	vscoMinLink    = 12
 	vscoMaxLink    = 255
 	vscoMaxName    = 255
 	vscoMaxStreet  = 512
-	vscoMaxText    = 8000 // ours: the look-up's answer holds the description, and must fit what is read of one
+	vscoMaxText    = 8000 // wedsync's own limit: the lookup response includes the description and must fit the read limit
 )
 
 // Connect reads settings and secrets.
@@ -81,7 +81,7 @@ func (v *vsco) Connect(in event.Integration, secrets event.Secrets) (Connection,
 	c := &vscoConn{
 		vsco:  v,
 		link:  f.address("link"),
-		jobID: f.matching("job_id", `^[0-9a-z]{26}$`, "a job's id: 26 digits and small letters"),
+		jobID: f.matching("job_id", `^[0-9a-z]{26}$`, "a job ID (26 digits and lowercase letters)"),
 		base:  strings.TrimSuffix(f.address("base_url"), "/"),
 		key:   first(f.secret("api_key", checkToken)),
 	}
@@ -104,18 +104,18 @@ func (v *vsco) Connect(in event.Integration, secrets event.Secrets) (Connection,
 type vscoConn struct {
 	*vsco
 	link, jobID, base string
-	zone              *time.Location // nil: as each time's own offset says
+	zone              *time.Location // if nil, each time keeps its own offset
 	key               event.Secret
 }
 
-// vscoBody is what is stored of a delivery. Job, link and key are added when it is sent.
+// vscoBody is the stored form of a delivery. Call adds the job, the link and the API key.
 type vscoBody struct {
 	CoupleID string    `json:"coupleId"`
 	Event    vscoEvent `json:"event"`
 }
 
-// vscoEvent is the part of an entry that we write (Event). Dates have no time and times no offset: they are by
-// the studio's clock. An end that is not known is left out.
+// vscoEvent holds the fields of an entry that wedsync writes (Event). Dates and times are separate, and are in
+// the studio's time zone without an offset. An unknown end is omitted.
 type vscoEvent struct {
 	Name        string        `json:"name"`
 	StartDate   string        `json:"startDate"`
@@ -129,12 +129,12 @@ type vscoEvent struct {
 	Mappings    []vscoMapping `json:"externalMappings,omitempty"`
 }
 
-// nullable is a text that is null where it has to go, and left out where it is "".
+// nullable is a string that can be sent as JSON null to clear a field. An empty string is omitted.
 type nullable string
 
 const null nullable = "null"
 
-// MarshalJSON writes null as such.
+// MarshalJSON encodes the constant null as JSON null.
 func (n nullable) MarshalJSON() ([]byte, error) {
 	if n == null {
 		return []byte("null"), nil
@@ -153,7 +153,7 @@ func (n *nullable) UnmarshalJSON(raw []byte) error {
 
 type vscoLocation struct {
 	Address struct {
-		Street string `json:"streetAddress"` // the only writable field that takes a venue's name
+		Street string `json:"streetAddress"` // the only writable field that can hold a venue's name
 	} `json:"address"`
 }
 
@@ -162,14 +162,14 @@ type vscoMapping struct {
 	URL string `json:"url"`
 }
 
-// Encode makes the wedding's entry of an event.
+// Encode converts an event to the wedding's calendar entry.
 func (c *vscoConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	switch ev.Type {
 	case TypeTimelineUpdated, TypeWeddingDateChanged, TypeBookingConfirmed:
 	default:
 		return nil, ErrUnsupported
 	}
-	n, p, err := c.teller.tell(ev)
+	n, p, err := c.builder.build(ev)
 	if err != nil {
 		return nil, err
 	}
@@ -197,7 +197,7 @@ func (c *vscoConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	return writeJSON(b)
 }
 
-// times fills in when it is, by the clock of the zone. A date without a time is all of that day.
+// times sets the start and end in the given zone. A date without a time covers the whole day.
 func (e *vscoEvent) times(p payload, zone *time.Location) error {
 	start, err := p.needMoment(fieldCeremonyTime)
 	if err != nil {
@@ -219,7 +219,7 @@ func (e *vscoEvent) times(p payload, zone *time.Location) error {
 		return nil
 	}
 	end, err := p.needMoment(fieldEndTime)
-	if err != nil || end.AllDay { // the latter does not say when
+	if err != nil || end.AllDay { // a date alone gives no end time
 		return err
 	}
 	date, at := clock(end)
@@ -227,21 +227,21 @@ func (e *vscoEvent) times(p payload, zone *time.Location) error {
 	return nil
 }
 
-// follow takes an end away that an update may keep, and that would lie before the new start.
-func (e *vscoEvent) follow(found *vscoFound) {
+// clearStaleEnd clears the existing entry's end if the update has none and the old end is not after the new start.
+func (e *vscoEvent) clearStaleEnd(found *vscoRecord) {
 	if e.EndDate == "" && found.EndDate != "" && found.EndDate+" "+found.EndTime <= e.StartDate+" "+e.StartTime {
 		e.EndDate, e.EndTime = null, null
 	}
 }
 
-// Call makes the entry; Exchange turns it into an update where there is one already.
+// Call builds a request that creates the entry. Exchange turns it into an update if the entry exists.
 func (c *vscoConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 	if d.EventType == event.TypeClientProfile {
 		return c.profileCall(d)
 	}
 	var stored vscoBody
 	if err := json.Unmarshal(d.Body, &stored); err != nil || stored.CoupleID == "" {
-		return nil, errors.New("the stored body is not an entry's; it was not written by this adapter")
+		return nil, errors.New("the stored body is not a calendar entry; it was not written by this adapter")
 	}
 	stored.Event.JobID = c.jobID
 	stored.Event.Mappings = []vscoMapping{{ID: stored.CoupleID, URL: c.link}}
@@ -263,18 +263,18 @@ func (c *vscoConn) header() http.Header {
 	return http.Header{"Accept": {"application/json"}, "X-Api-Key": {c.key.Reveal()}}
 }
 
-// Probe asks for a page of entries, the smallest there is.
+// Probe requests the smallest possible page of entries.
 func (c *vscoConn) Probe(time.Time) (*event.Call, error) {
 	return &event.Call{HTTP: &event.HTTPCall{Method: http.MethodGet, URL: c.base + "/event?pageSize=10", Header: c.header()}}, nil
 }
 
-// Exchange looks the couple's entry, or contact, up before it makes one, so that a try whose answer was lost
-// is not made twice. What is there already is updated: repeated, that changes nothing more.
+// Exchange looks for the couple's entry or contact and updates it if it exists. This keeps a retry after a lost
+// response from creating a duplicate.
 func (c *vscoConn) Exchange(ctx context.Context, call *event.Call, _ time.Time, do Doer) *event.Answer {
 	if call.HTTP.Method != http.MethodPost {
 		return do(ctx, call)
 	}
-	write, err := c.writing(call.HTTP)
+	write, err := c.planWrite(call.HTTP)
 	if err != nil {
 		return &event.Answer{Err: &lookupError{err}}
 	}
@@ -294,17 +294,17 @@ func (c *vscoConn) Exchange(ctx context.Context, call *event.Call, _ time.Time, 
 	return do(ctx, &event.Call{HTTP: &update, Recipient: call.Recipient})
 }
 
-// vscoWrite is what is to be written, and how to find what is there of it.
+// vscoWrite describes how to find an existing record and how to update it.
 type vscoWrite struct {
 	path, client string
 	query        url.Values
-	// update makes what is written over that, without mappings, that "can not be updated currently"
-	// (ExternalMapping).
-	update func(found *vscoFound) ([]byte, error)
+	// update returns the body that overwrites the record. It omits the mappings, which "can not be updated
+	// currently" (ExternalMapping).
+	update func(found *vscoRecord) ([]byte, error)
 }
 
-// vscoFound is the part of an entry, or a contact, that is looked up.
-type vscoFound struct {
+// vscoRecord holds the fields that a lookup reads from an entry or a contact.
+type vscoRecord struct {
 	ID        string        `json:"id"`
 	Confirmed bool          `json:"confirmed"`
 	EndDate   string        `json:"endDate"`
@@ -312,45 +312,46 @@ type vscoFound struct {
 	Mappings  []vscoMapping `json:"externalMappings"`
 }
 
-// writing reads what a call of ours makes.
-func (c *vscoConn) writing(call *event.HTTPCall) (vscoWrite, error) {
+// planWrite derives the vscoWrite from a request that Call built.
+func (c *vscoConn) planWrite(call *event.HTTPCall) (vscoWrite, error) {
 	path := strings.TrimPrefix(call.URL, c.base)
 	if path == vscoAddressBook {
-		return writingPerson(call)
+		return planContactWrite(call)
 	}
 	var entry vscoEvent
 	if err := json.Unmarshal(call.Body, &entry); err != nil || len(entry.Mappings) == 0 {
-		return vscoWrite{}, errors.New("the call holds no entry")
+		return vscoWrite{}, errors.New("the request contains no calendar entry")
 	}
 	client := entry.Mappings[0].ID
 	return vscoWrite{
 		path: path, client: client, query: url.Values{"externalMappingId": {client}, "pageSize": {"10"}},
-		update: func(found *vscoFound) ([]byte, error) {
-			entry.Confirmed = entry.Confirmed || found.Confirmed // only a booking says so, and later events must not undo it
+		update: func(found *vscoRecord) ([]byte, error) {
+			entry.Confirmed = entry.Confirmed || found.Confirmed // only a booking sets it, and later events must not clear it
 			entry.Mappings = nil
-			entry.follow(found)
+			entry.clearStaleEnd(found)
 			return writeJSON(entry)
 		},
 	}, nil
 }
 
-// lookUp returns what is mapped to the client, nil where there is nothing, or the answer that kept it from
-// being known, with a *lookupError. What is hidden counts: it would else be made again each time.
-func (c *vscoConn) lookUp(ctx context.Context, w vscoWrite, do Doer) (entry *vscoFound, refused *event.Answer) {
+// lookUp returns the record that is mapped to the client, or nil if there is none. If the lookup fails, it
+// returns the response, whose Err is a *lookupError. Hidden records are included, because they would otherwise
+// be created again on every delivery.
+func (c *vscoConn) lookUp(ctx context.Context, w vscoWrite, do Doer) (entry *vscoRecord, refused *event.Answer) {
 	w.query.Set("includeHidden", "true")
 	answer := *do(ctx, &event.Call{HTTP: &event.HTTPCall{
 		Method: http.MethodGet, URL: c.base + w.path + "?" + w.query.Encode(), Header: c.header(),
 	}})
 	var found struct {
-		Items []vscoFound `json:"items"`
+		Items []vscoRecord `json:"items"`
 	}
 	cause := answer.Err
 	switch {
 	case cause != nil:
 	case answer.Status != http.StatusOK:
-		cause = fmt.Errorf("answered %d", answer.Status)
+		cause = fmt.Errorf("status %d", answer.Status)
 	case json.Unmarshal(answer.Body, &found) != nil || found.Items == nil:
-		cause = errors.New("the answer is not a list of entries")
+		cause = errors.New("the response is not a list of entries")
 	}
 	for i, item := range found.Items {
 		switch mine := slices.ContainsFunc(item.Mappings, func(m vscoMapping) bool { return m.ID == w.client }); {
@@ -359,8 +360,8 @@ func (c *vscoConn) lookUp(ctx context.Context, w vscoWrite, do Doer) (entry *vsc
 			return &found.Items[i], nil
 		case mine:
 			cause = errors.New("the entry found has no usable id")
-		case w.path != vscoAddressBook: // others may well have that address
-			cause = errors.New("the entry found is not the couple's") // rather than write over another one
+		case w.path != vscoAddressBook: // several contacts can share an email address
+			cause = errors.New("the entry found belongs to another couple") // never overwrite it
 		}
 	}
 	if cause == nil {
@@ -370,24 +371,24 @@ func (c *vscoConn) lookUp(ctx context.Context, w vscoWrite, do Doer) (entry *vsc
 	return nil, &answer
 }
 
-// lookupError says that a call was not made, since it is not known whether it was made before.
+// lookupError reports that a call was not sent because the lookup for an existing record failed.
 type lookupError struct{ cause error }
 
 func (e *lookupError) Error() string { return "look-up: " + e.cause.Error() }
 
 func (e *lookupError) Unwrap() error { return e.cause }
 
-// Classify goes by the status; the detail is that of the vendor's error {type, title, detail, status}.
+// Classify uses the status. The detail is the vendor's error body {type, title, detail, status}.
 func (c *vscoConn) Classify(d *event.Delivery, a *event.Answer) Verdict {
 	v := byStatus(a)
 	var lookup *lookupError
 	if missed := errors.As(a.Err, &lookup); missed && v.Kind == KindDelivered {
 		v = Verdict{Kind: KindRetry, Fault: true, Reason: "unexpected_answer"}
 	} else if missed && v.Kind == KindDead {
-		v.Kind = KindPause // what the look-up refuses, it refuses to all deliveries
+		v.Kind = KindPause // a rejected lookup affects every delivery
 	}
 	if v.Kind == KindDelivered {
-		v.Kept = keptByStatus(d, a)
+		v.Kept = profileOutcome(d, a)
 	} else if v.Detail == "" && a.Status != 0 {
 		v.Detail = detail(string(a.Body), c.key.Reveal())
 	}

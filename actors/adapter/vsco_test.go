@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// vscoStudio is a simulated studio and a connection with it.
+// vscoStudio is a simulated studio and a connection to it.
 type vscoStudio struct {
 	sim    *vendors.VSCO
 	conn   adapter.Connection
@@ -58,8 +58,8 @@ func (s *vscoStudio) send(t *testing.T, ev *event.Event) adapter.Verdict {
 	return s.conn.Classify(d, adapter.Exchange(t.Context(), s.conn, call, time.Now(), s.sender.Do))
 }
 
-// TestVSCOOneEntry makes one entry a couple, whatever is lost and repeated, and keeps it up to date, whether an
-// update keeps what it leaves out or not.
+// Each couple has exactly one up-to-date entry despite lost responses and retries, whether or not updates
+// preserve omitted fields.
 func TestVSCOOneEntry(t *testing.T) {
 	t.Parallel()
 	for name, prepare := range map[string]func(*vendors.VSCO){"merging": func(*vendors.VSCO) {}, "replacing": (*vendors.VSCO).ReplaceEntries} {
@@ -105,7 +105,7 @@ func TestVSCOOneEntry(t *testing.T) {
 	}
 }
 
-// TestVSCOQuota waits as long as the vendor asks, whichever of the two calls was one too many.
+// A rate-limited delivery is retried after the delay that the vendor asks for.
 func TestVSCOQuota(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
@@ -121,7 +121,7 @@ func TestVSCOQuota(t *testing.T) {
 	}
 }
 
-// TestVSCOLookUp writes nothing unless it is known whether there is an entry already.
+// Nothing is written if the lookup fails.
 func TestVSCOLookUp(t *testing.T) {
 	t.Parallel()
 	conn := connected(t, "vsco")
@@ -193,7 +193,7 @@ func TestVSCOEncode(t *testing.T) {
 	if got["startDate"] != "2026-06-20" || got["startTime"] != "00:00:00" || got["endDate"] != "2026-06-20" || got["endTime"] != "23:59:00" {
 		t.Errorf("a date is not all of that day: %v", got)
 	}
-	_, secrets := settled("vsco")
+	_, secrets := validConfig("vsco")
 	abroad := connect(t, "vsco", `{"link":"https://weddings.example.com/couples","time_zone":"America/New_York"}`, secrets)
 	got = encoded(t, abroad, withPayload(t, ev, map[string]any{"ceremonyTime": "2026-06-21T03:30+0200", "endTime": nil}))["event"].(map[string]any)
 	if got["startDate"] != "2026-06-20" || got["startTime"] != "21:30:00" || got["endDate"] != nil {
@@ -212,8 +212,8 @@ func TestVSCOEncode(t *testing.T) {
 	}
 }
 
-// tell sends a client's profile.
-func (s *vscoStudio) tell(t *testing.T, p event.Profile) adapter.Verdict {
+// sendProfile sends a client profile.
+func (s *vscoStudio) sendProfile(t *testing.T, p event.Profile) adapter.Verdict {
 	t.Helper()
 	body, err := s.conn.(adapter.ProfileKeeper).EncodeProfile(&p)
 	if err != nil {
@@ -227,8 +227,7 @@ func (s *vscoStudio) tell(t *testing.T, p event.Profile) adapter.Verdict {
 	return s.conn.Classify(d, adapter.Exchange(t.Context(), s.conn, call, time.Now(), s.sender.Do))
 }
 
-// TestVSCOOneContact makes one contact a client, also where several have one address, and writes over none
-// that is not the client's.
+// Each client has exactly one contact, even if several share an email address. Other contacts are not overwritten.
 func TestVSCOOneContact(t *testing.T) {
 	t.Parallel()
 	s := newVSCOStudio(t, vendors.Config{})
@@ -236,7 +235,7 @@ func TestVSCOOneContact(t *testing.T) {
 	other := planner
 	other.ClientID, other.Name = "c2", "Bo"
 	remove := s.sim.Faults().Add(vendors.Fault{LoseAnswer: true})
-	if v := s.tell(t, planner); v.Kind != adapter.KindRetry || v.Kept != "" {
+	if v := s.sendProfile(t, planner); v.Kind != adapter.KindRetry || v.Kept != "" {
 		t.Errorf("a lost answer: %+v", v)
 	}
 	remove()
@@ -246,7 +245,7 @@ func TestVSCOOneContact(t *testing.T) {
 		profile event.Profile
 		kept    event.ProfileOutcome
 	}{{planner, event.ProfileUpdated}, {other, event.ProfileCreated}, {changed, event.ProfileUpdated}, {other, event.ProfileUpdated}} {
-		if v := s.tell(t, c.profile); v.Kind != adapter.KindDelivered || v.Kept != c.kept {
+		if v := s.sendProfile(t, c.profile); v.Kind != adapter.KindDelivered || v.Kept != c.kept {
 			t.Errorf("%d: %+v, want %s", i, v, c.kept)
 		}
 	}

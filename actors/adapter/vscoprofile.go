@@ -12,9 +12,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// The address book of VSCO Workspace (version v2: /address-book, Contact, Person). It cannot be filtered by
-// a mapping, as calendar entries can, but by e-mail: so a client without one cannot be told of, and one with
-// another address is another contact.
+// The address book of VSCO Workspace (version v2: /address-book, Contact, Person). Unlike calendar entries,
+// contacts can be searched only by email address. A client without an address therefore cannot be synced, and
+// a client whose address changes becomes a new contact.
 const (
 	vscoAddressBook   = "/address-book"
 	vscoMaxPersonName = 48 // of a first or last name, in characters
@@ -23,13 +23,13 @@ const (
 
 var _ ProfileKeeper = (*vscoConn)(nil)
 
-// vscoProfile is what is stored of a profile's delivery. The mapping is added when it is sent.
+// vscoProfile is the stored form of a profile delivery. Call adds the external mapping.
 type vscoProfile struct {
 	ClientID string     `json:"clientId"`
 	Person   vscoPerson `json:"person"`
 }
 
-// vscoPerson is the part of a contact that we write (Person). Fields that are left out are the studio's.
+// vscoPerson holds the contact fields that wedsync writes (Person). The studio manages the others.
 type vscoPerson struct {
 	Kind        string        `json:"kind"`
 	FirstName   string        `json:"firstName"`
@@ -40,16 +40,16 @@ type vscoPerson struct {
 	Mappings    []vscoMapping `json:"externalMappings,omitempty"`
 }
 
-// vscoPhone is a number in one of two forms; the vendor prefers the first.
+// vscoPhone is a phone number in one of two formats. The vendor prefers E164.
 type vscoPhone struct {
 	E164      string `json:"e164,omitempty"`
 	Formatted string `json:"formatted,omitempty"`
 }
 
-// EncodeProfile makes a contact. Its venue and notes have no place in one.
+// EncodeProfile converts a profile to a contact. Contacts have no fields for the venue and the notes.
 func (c *vscoConn) EncodeProfile(p *event.Profile) (json.RawMessage, error) {
 	if p.Email == "" {
-		return nil, &EncodeError{Field: "email", Reason: "is missing; VSCO Workspace finds contacts by nothing else"}
+		return nil, &EncodeError{Field: "email", Reason: "is missing; VSCO Workspace can find a contact only by its email address"}
 	}
 	b := vscoProfile{ClientID: p.ClientID, Person: vscoPerson{Kind: "person", Email: strings.ToLower(p.Email)}}
 	b.Person.FirstName, b.Person.LastName = vscoNames(oneLine(p.Name))
@@ -57,18 +57,18 @@ func (c *vscoConn) EncodeProfile(p *event.Profile) (json.RawMessage, error) {
 		b.Person.CellPhone = &vscoPhone{E164: digits}
 	} else if p.Phone != "" {
 		if utf8.RuneCountInString(p.Phone) > vscoMaxPhone {
-			return nil, &EncodeError{Field: "phone", Reason: "is longer than the 24 characters that VSCO Workspace takes"}
+			return nil, &EncodeError{Field: "phone", Reason: "is longer than the 24 characters that VSCO Workspace accepts"}
 		}
 		b.Person.CellPhone = &vscoPhone{Formatted: p.Phone}
 	}
 	if day := p.Wedding(); !day.IsZero() {
-		b.Person.Anniversary = day.Format(time.DateOnly) // by its own clock
+		b.Person.Anniversary = day.Format(time.DateOnly) // in the wedding's own time zone
 	}
 	return writeJSON(b)
 }
 
-// vscoNames gives a name as a first and a last one, of which the vendor makes one again. A couple's has no such
-// parts: it is parted only where it is too long.
+// vscoNames splits a name into first and last name, which the vendor joins again for display. A couple's name
+// has no such parts, so it is split only if it is too long for one field.
 func vscoNames(name string) (first, last string) {
 	runes := []rune(name)
 	if len(runes) <= vscoMaxPersonName {
@@ -80,11 +80,11 @@ func vscoNames(name string) (first, last string) {
 	return shorten(name, vscoMaxPersonName), ""
 }
 
-// profileCall makes the contact; Exchange turns it into an update where there is one already.
+// profileCall builds a request that creates the contact. Exchange turns it into an update if the contact exists.
 func (c *vscoConn) profileCall(d *event.Delivery) (*event.Call, error) {
 	var stored vscoProfile
 	if err := json.Unmarshal(d.Body, &stored); err != nil || stored.ClientID == "" {
-		return nil, errors.New("the stored body is not a profile's; it was not written by this adapter")
+		return nil, errors.New("the stored body is not a profile; it was not written by this adapter")
 	}
 	stored.Person.Mappings = []vscoMapping{{ID: stored.ClientID, URL: c.link}}
 	body, err := writeJSON(stored.Person)
@@ -94,16 +94,16 @@ func (c *vscoConn) profileCall(d *event.Delivery) (*event.Call, error) {
 	return c.post(d, vscoAddressBook, body), nil
 }
 
-// writingPerson reads what a call of profileCall makes.
-func writingPerson(call *event.HTTPCall) (vscoWrite, error) {
+// planContactWrite derives the vscoWrite from a request that profileCall built.
+func planContactWrite(call *event.HTTPCall) (vscoWrite, error) {
 	var person vscoPerson
 	if err := json.Unmarshal(call.Body, &person); err != nil || len(person.Mappings) == 0 {
-		return vscoWrite{}, errors.New("the call holds no contact")
+		return vscoWrite{}, errors.New("the request contains no contact")
 	}
 	client := person.Mappings[0].ID
 	return vscoWrite{
 		path: vscoAddressBook, client: client, query: url.Values{"email": {person.Email}, "pageSize": {"100"}},
-		update: func(*vscoFound) ([]byte, error) {
+		update: func(*vscoRecord) ([]byte, error) {
 			person.Mappings = nil
 			return writeJSON(person)
 		},

@@ -11,35 +11,35 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-func init() { register(newAnySystem()) }
+func init() { register(newGenericWebhook()) }
 
-// The formats of what is sent to a system that is not listed.
+// Values of the format setting.
 const (
-	formatStandard    = "standard"    // {type, timestamp, data} of Standard Webhooks 1.0, and more of the event
+	formatStandard    = "standard"    // {type, timestamp, data} as in Standard Webhooks 1.0, plus more event fields
 	formatCloudEvents = "cloudevents" // CloudEvents 1.0, structured mode
 )
 
-// anySystem connects a system that has no adapter of its own: generic signed webhooks (see signed.go)
-// of every event type in both directions, with our own names of fields.
+// genericWebhook connects a system that has no adapter of its own. It sends and receives signed webhooks (see
+// signed.go) for every event type, with wedsync's field names.
 //
-// It can do without signatures, with a system's own headers instead, and verify what a sender signs its own way.
-type anySystem struct{ signedVendor }
+// It can also authenticate with custom headers instead of a signature, and verify a sender's own signature scheme.
+type genericWebhook struct{ signedVendor }
 
-func newAnySystem() *anySystem {
-	return &anySystem{signedVendor{
+func newGenericWebhook() *genericWebhook {
+	return &genericWebhook{signedVendor{
 		desc: Description{
 			Vendor: "webhook",
 			Name:   "Signed webhook",
-			Documented: "All of it: Standard Webhooks 1.0 (standardwebhooks.com) with the body {type, timestamp, data}, " +
+			Documented: "Everything: Standard Webhooks 1.0 (standardwebhooks.com) with the body {type, timestamp, data}, " +
 				"or CloudEvents 1.0 (cloudevents.io) in JSON.",
 			Receives: []string{AnyType},
-			Settings: slices.Concat(signedSettings("https://example.com/webhooks/wedsync"), seldom(slices.Concat([]Field{
-				{Name: "format", Label: "Format", Default: formatStandard, Help: "of what is sent: standard, or cloudevents for CloudEvents 1.0"},
+			Settings: slices.Concat(signedSettings("https://example.com/webhooks/wedsync"), advanced(slices.Concat([]Field{
+				{Name: "format", Label: "Format", Default: formatStandard, Help: "the format of outgoing webhooks: standard, or cloudevents for CloudEvents 1.0"},
 				bodySetting(),
-				{Name: "signature", Label: "Signature", Default: signatureStandard, Help: "of what is sent: standard, or none"},
-				{Name: "event_type", Label: "Event type", Example: "form.submitted", Help: "of what comes in, where the sender names none: all of the body becomes the payload"},
+				{Name: "signature", Label: "Signature", Default: signatureStandard, Help: "how outgoing webhooks are signed: standard or none"},
+				{Name: "event_type", Label: "Event type", Example: "form.submitted", Help: "the event type of incoming webhooks, for senders that include none; the whole body then becomes the payload"},
 			}, credentialSettings(), schemeSettings())...)),
-			Secrets: append(optional(signedSecrets()), seldom(credentialSecrets()...)...),
+			Secrets: append(optional(signedSecrets()), advanced(credentialSecrets()...)...),
 			Samples: samples(sampleTypes()...),
 		},
 		encode: encodeStandard,
@@ -47,13 +47,13 @@ func newAnySystem() *anySystem {
 	}}
 }
 
-// Whether what is sent is signed.
+// Values of the signature setting.
 const (
 	signatureStandard = "standard"
 	signatureNone     = "none"
 )
 
-// optional has none of the fields required: the signing secret is, but only where there is a signature.
+// optional marks all fields as not required. Connect requires the signing secret only if requests are signed.
 func optional(fields []Field) []Field {
 	for i := range fields {
 		fields[i].Required = false
@@ -61,26 +61,26 @@ func optional(fields []Field) []Field {
 	return fields
 }
 
-// anyConn is anySystem bound to one integration.
-type anyConn struct {
+// genericConn is genericWebhook bound to one integration.
+type genericConn struct {
 	*signedConn
 	credentials credentials
-	scheme      *scheme // nil: Standard Webhooks
-	eventType   string  // of what comes in; "": as the body says
+	scheme      *scheme // nil means Standard Webhooks
+	eventType   string  // the type of incoming events; if empty, the body names it
 }
 
 var (
-	_ Handshaker = (*anyConn)(nil)
-	_ Receiver   = (*anyConn)(nil)
+	_ Handshaker = (*genericConn)(nil)
+	_ Receiver   = (*genericConn)(nil)
 )
 
-// Connect is signedVendor's, with the settings that only any system has.
-func (a *anySystem) Connect(in event.Integration, secrets event.Secrets) (Connection, error) {
+// Connect is like signedVendor.Connect, and also reads the settings that only the generic webhook has.
+func (a *genericWebhook) Connect(in event.Integration, secrets event.Secrets) (Connection, error) {
 	f := openForm(&a.desc, in, secrets)
-	c := &anyConn{scheme: readScheme(f), credentials: readCredentials(f), eventType: f.text("event_type")}
+	c := &genericConn{scheme: readScheme(f), credentials: readCredentials(f), eventType: f.text("event_type")}
 	c.signedConn = &signedConn{signedVendor: &a.signedVendor, encode: a.encode, url: f.address("url"), signing: keys(f.secret("signing", checkSecret))}
 	if strings.Contains(c.url, secretMark) != f.given("url_secret") {
-		f.problem("secrets.url_secret", "must be given exactly where the setting url has "+secretMark)
+		f.problem("secrets.url_secret", "must be set if the url setting contains "+secretMark+", and must be empty otherwise")
 	}
 	if c.scheme != nil {
 		c.webhook = f.secret("webhook", anyText)
@@ -91,7 +91,7 @@ func (a *anySystem) Connect(in event.Integration, secrets event.Secrets) (Connec
 	if f.oneOf("format", formatStandard, formatCloudEvents) == formatCloudEvents {
 		c.encode = encodeCloudEvent
 		if body != nil {
-			f.problem("settings.format", "cannot go with body; remove one of them")
+			f.problem("settings.format", "cannot be combined with body; remove one of them")
 		}
 	}
 	if body != nil {
@@ -102,7 +102,7 @@ func (a *anySystem) Connect(in event.Integration, secrets event.Secrets) (Connec
 		c.signing = nil
 	case signatureStandard:
 		if !f.given("signing") {
-			f.problem("secrets.signing", "is required, unless the setting signature is none: "+find(a.desc.Secrets, "signing").Help)
+			f.problem("secrets.signing", "is required, unless the signature setting is none: "+find(a.desc.Secrets, "signing").Help)
 		}
 	}
 	if c.eventType != "" && event.CheckType(c.eventType) != nil {
@@ -114,8 +114,8 @@ func (a *anySystem) Connect(in event.Integration, secrets event.Secrets) (Connec
 	return c, nil
 }
 
-// Call is signedConn's, with the system's own headers.
-func (c *anyConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
+// Call is like signedConn.Call, and adds the configured headers and credentials.
+func (c *genericConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
 	call, err := c.callWith(d, now)
 	if err != nil {
 		return nil, err
@@ -127,8 +127,8 @@ func (c *anyConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) {
 	return call, nil
 }
 
-// Classify is signedConn's, without the secrets that the system may repeat.
-func (c *anyConn) Classify(d *event.Delivery, a *event.Answer) Verdict {
+// Classify is like signedConn.Classify, and redacts any credentials that the response echoes.
+func (c *genericConn) Classify(d *event.Delivery, a *event.Answer) Verdict {
 	v := c.signedConn.Classify(d, a)
 	if v.Detail != "" {
 		v.Detail = detail(v.Detail, c.credentials.secrets()...)
@@ -136,24 +136,25 @@ func (c *anyConn) Classify(d *event.Delivery, a *event.Answer) Verdict {
 	return v
 }
 
-// Verify goes by the sender's own scheme, where it has one.
-func (c *anyConn) Verify(r *Inbound, now time.Time) (string, error) {
+// Verify uses the sender's own signature scheme if one is configured.
+func (c *genericConn) Verify(r *Inbound, now time.Time) (string, error) {
 	if c.scheme == nil || len(c.webhook) == 0 {
 		return c.signedConn.Verify(r, now)
 	}
 	return "", c.scheme.verify(c.webhook, r, now)
 }
 
-// ReplayWindow is shorter where webhooks may have no id: two that say the same may be two all the same, a day later.
-func (c *anyConn) ReplayWindow() time.Duration {
+// ReplayWindow is shorter for custom schemes, whose webhooks may have no ID. An identical body a day later is
+// probably a new message.
+func (c *genericConn) ReplayWindow() time.Duration {
 	if c.scheme == nil {
 		return c.signedConn.ReplayWindow()
 	}
 	return 24 * time.Hour
 }
 
-// Decode adds the message's id, where the sender's own scheme has one.
-func (c *anyConn) Decode(r *Inbound) (Reception, error) {
+// Decode also sets the message ID if the sender's own scheme defines one.
+func (c *genericConn) Decode(r *Inbound) (Reception, error) {
 	got, err := c.read(r)
 	if err == nil && c.scheme != nil {
 		got.Messages[0].ID = c.scheme.messageID(r)
@@ -161,8 +162,8 @@ func (c *anyConn) Decode(r *Inbound) (Reception, error) {
 	return got, err
 }
 
-// read takes all of the body where the sender names no type.
-func (c *anyConn) read(r *Inbound) (Reception, error) {
+// read uses the whole body as the payload if the event_type setting is set.
+func (c *genericConn) read(r *Inbound) (Reception, error) {
 	if c.eventType == "" {
 		return c.signedConn.Decode(r)
 	}
@@ -173,8 +174,8 @@ func (c *anyConn) read(r *Inbound) (Reception, error) {
 	return Reception{Messages: []Message{{Type: c.eventType, Payload: slices.Clone(r.Body)}}}, nil
 }
 
-// Handshake answers a check of the address: with the challenge, where there is one.
-func (c *anyConn) Handshake(query url.Values) (string, error) {
+// Handshake responds to a URL verification request with its challenge, or with "ok" if it has none.
+func (c *genericConn) Handshake(query url.Values) (string, error) {
 	for _, name := range []string{"challenge", "hub.challenge", "validationToken"} {
 		if challenge := query.Get(name); challenge != "" {
 			if reason := checkChallenge(challenge); reason != "" {
@@ -186,12 +187,12 @@ func (c *anyConn) Handshake(query url.Values) (string, error) {
 	return "ok", nil
 }
 
-// standardEvent is an event as a webhookBody with more beside its three fields, which the
-// specification allows. Who sent it stays with us.
+// standardEvent is a webhookBody with additional fields, which the specification allows. It deliberately omits
+// the event's source.
 type standardEvent struct {
 	Type          string          `json:"type"`
 	Timestamp     string          `json:"timestamp"` // RFC 3339
-	ID            string          `json:"id"`        // the event's, unique on its channel
+	ID            string          `json:"id"`        // the event ID, unique within its channel
 	Channel       string          `json:"channel"`
 	WeddingID     string          `json:"weddingId,omitempty"`
 	CorrelationID string          `json:"correlationId,omitempty"`
@@ -205,13 +206,13 @@ func encodeStandard(ev *event.Event) (json.RawMessage, error) {
 	})
 }
 
-// cloudEvent is an event in the JSON format of CloudEvents 1.0 (cloudevents/formats/json-format.md);
-// traceparent is its extension for distributed tracing, weddingid and correlationid are ours. Its first
-// field tells a stored body of this format.
+// cloudEvent is an event in the JSON format of CloudEvents 1.0 (cloudevents/formats/json-format.md). traceparent
+// is the distributed tracing extension; weddingid and correlationid are wedsync's own. SpecVersion must stay
+// first, because Call recognizes a stored body by it.
 type cloudEvent struct {
 	SpecVersion     string          `json:"specversion"`
 	ID              string          `json:"id"`
-	Source          string          `json:"source"` // with id, unique
+	Source          string          `json:"source"` // source and id together are unique
 	Type            string          `json:"type"`
 	Time            string          `json:"time"`
 	DataContentType string          `json:"datacontenttype"`
@@ -234,19 +235,19 @@ func encodeCloudEvent(ev *event.Event) (json.RawMessage, error) {
 	})
 }
 
-// encodeWhole writes a body that holds the event's payload as it is.
+// encodeWhole encodes a body that contains the event's unchanged payload.
 func encodeWhole(ev *event.Event, body any) (json.RawMessage, error) {
 	if !bytes.HasPrefix(bytes.TrimLeft(ev.Payload, " \t\r\n"), []byte("{")) {
 		return nil, errNoObject
 	}
 	raw, err := writeJSON(body)
-	if err != nil { // nothing but the payload can be wrong
+	if err != nil { // only the payload can be invalid
 		return nil, errNoObject
 	}
 	return raw, nil
 }
 
-// decodeAny takes a webhookBody as it is, whatever its type.
+// decodeAny decodes a webhookBody of any type and keeps its data unchanged.
 func decodeAny(body []byte) (Message, error) {
 	b, m, err := readWebhookBody(body)
 	if err != nil {

@@ -16,8 +16,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// TestWebhookAgainstLibrary rotates both secrets. The official library, with either the new or the old
-// secret, verifies what we send and signs what we accept; with another it does neither.
+// TestWebhookAgainstLibrary rotates both secrets. The reference library must interoperate in both directions
+// with the new or the old secret, and with no other.
 func TestWebhookAgainstLibrary(t *testing.T) {
 	t.Parallel()
 	secret := func(letter string) string {
@@ -57,10 +57,10 @@ func TestWebhookAgainstLibrary(t *testing.T) {
 	}
 }
 
-// TestWebhookFormats says the same event in both formats.
+// TestWebhookFormats encodes the same event in both formats.
 func TestWebhookFormats(t *testing.T) {
 	t.Parallel()
-	_, secrets := settled("webhook")
+	_, secrets := validConfig("webhook")
 	ev := *sampleOf(t, "webhook", adapter.TypeGuestCountChanged)
 	ev.Type = "cake.layers_changed" // no adapter knows it
 	for format, want := range map[string]map[string]string{
@@ -91,10 +91,10 @@ func TestWebhookFormats(t *testing.T) {
 	}
 }
 
-// TestWebhookFormatChanges: what was made before the format was changed is still said to be what it is.
+// A body that was encoded before the format changed keeps its original content type.
 func TestWebhookFormatChanges(t *testing.T) {
 	t.Parallel()
-	settings, secrets := settled("webhook")
+	settings, secrets := validConfig("webhook")
 	standard := connect(t, "webhook", settings, secrets)
 	cloud := connect(t, "webhook", string(withSetting(event.Integration{Settings: json.RawMessage(settings)}, "format", "cloudevents").Settings), secrets)
 	for media, maker := range map[string]adapter.Connection{"application/json": standard, "application/cloudevents+json": cloud} {

@@ -9,29 +9,29 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// credentials are what a system wants with each webhook, beside or instead of a signature.
+// credentials authenticate outgoing webhooks, in addition to or instead of a signature.
 type credentials struct {
-	headers map[string]string // with secretMark where the secret goes
+	headers map[string]string // values may contain secretMark
 	secret  event.Secret
-	address event.Secret // goes where the URL has secretMark
+	address event.Secret // replaces secretMark in the URL
 	bearer  event.Secret
 	basic   event.Secret // user:password
 }
 
-// secretMark stands in a header's value for the secret header_secret.
+// secretMark is the placeholder for header_secret in a header value, and for url_secret in the URL.
 const secretMark = "{secret}"
 
 func credentialSettings() []Field {
 	return []Field{{
 		Name: "headers", Label: "Headers", Example: `{"X-Api-Key": "{secret}"}`,
-		Help: "sent with each webhook, an object of texts; {secret} stands for the secret header_secret",
+		Help: "extra headers to send with each webhook, as a JSON object of strings; {secret} is replaced by header_secret",
 	}}
 }
 
 func credentialSecrets() []Field {
 	return []Field{
-		{Name: "url_secret", Label: "Secret of the address", Help: "goes where the setting url has {secret}, for addresses that are secret themselves"},
-		{Name: "header_secret", Label: "Secret for headers", Help: "goes where the setting headers has {secret}"},
+		{Name: "url_secret", Label: "Secret for the address", Help: "replaces {secret} in the url setting; use it if the URL contains a token"},
+		{Name: "header_secret", Label: "Secret for headers", Help: "replaces {secret} in the headers setting"},
 		{Name: "bearer_token", Label: "Bearer token", Help: "sent as Authorization: Bearer"},
 		{Name: "basic_auth", Label: "Basic authentication", Example: "user:password", Help: "sent as Authorization: Basic"},
 	}
@@ -51,17 +51,17 @@ func readCredentials(f *form) credentials {
 		})),
 	}
 	var given map[string]string
-	f.decode("headers", "an object of texts", &given)
+	f.decode("headers", "an object of strings", &given)
 	c.headers = make(map[string]string, len(given))
 	for _, name := range sortedKeys(given) {
 		own := textproto.CanonicalMIMEHeaderKey(name)
 		switch {
 		case !headerName.MatchString(name):
-			f.problem("settings.headers", clip(name, 64)+" is not the name of a header")
+			f.problem("settings.headers", clip(name, 64)+" is not a valid header name")
 		case own == "Host" || own == "Content-Length" || own == "Transfer-Encoding" || own == "Connection" || strings.HasPrefix(own, "Webhook-"):
 			f.problem("settings.headers", own+" is set by wedsync itself")
 		case own == "Authorization" && (f.given("bearer_token") || f.given("basic_auth")):
-			f.problem("settings.headers", "Authorization is made of the secret bearer_token or basic_auth already")
+			f.problem("settings.headers", "Authorization is already set from the secret bearer_token or basic_auth")
 		case checkHeader(given[name]) != "":
 			f.problem("settings.headers", own+" "+checkHeader(given[name]))
 		case strings.Contains(given[name], secretMark) && !f.given("header_secret"):
@@ -70,15 +70,15 @@ func readCredentials(f *form) credentials {
 		c.headers[own] = given[name]
 	}
 	if f.given("bearer_token") && f.given("basic_auth") {
-		f.problem("secrets.basic_auth", "cannot go with bearer_token; remove one of them")
+		f.problem("secrets.basic_auth", "cannot be combined with bearer_token; remove one of them")
 	}
 	return c
 }
 
-// checkHeader allows what can stand in a header.
+// checkHeader accepts strings that are valid in a header value.
 func checkHeader(s string) string {
 	if strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' }) {
-		return "holds a character that no header can have"
+		return "contains a character that is not allowed in a header"
 	}
 	return ""
 }
@@ -97,7 +97,7 @@ func (c *credentials) addTo(call *event.HTTPCall) {
 	}
 }
 
-// secrets are those that an answer may repeat.
+// secrets returns the values to redact from responses.
 func (c *credentials) secrets() []string {
 	return []string{c.address.Reveal(), c.secret.Reveal(), c.bearer.Reveal(), c.basic.Reveal()}
 }

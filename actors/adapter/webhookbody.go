@@ -19,20 +19,20 @@ type webhookBody struct {
 	Data      json.RawMessage `json:"data"`
 }
 
-// outgoing wraps data in a webhookBody.
-func outgoing(ev *event.Event, data any) (json.RawMessage, error) {
+// encodeEnvelope wraps data in a webhookBody.
+func encodeEnvelope(ev *event.Event, data any) (json.RawMessage, error) {
 	raw, err := writeJSON(data)
 	if err != nil {
-		return nil, fmt.Errorf("write the data of %s: %w", ev.Type, err)
+		return nil, fmt.Errorf("encode the data of %s: %w", ev.Type, err)
 	}
 	return writeJSON(webhookBody{
 		Type: ev.Type, Timestamp: looseText(ev.OccurredAt.Format(time.RFC3339)), Data: raw,
 	})
 }
 
-// outgoingBy is outgoing of the payload's fields, each by the rule for the event's type. Fields without
-// a rule are left out.
-func outgoingBy(ev *event.Event, rules map[string][]rule) (json.RawMessage, error) {
+// encodeByRules translates the payload with the rules for the event's type and wraps it in a webhookBody.
+// Fields without a rule are dropped.
+func encodeByRules(ev *event.Event, rules map[string][]rule) (json.RawMessage, error) {
 	p, err := readPayload(ev)
 	if err != nil {
 		return nil, err
@@ -51,10 +51,10 @@ func outgoingBy(ev *event.Event, rules map[string][]rule) (json.RawMessage, erro
 		}
 		data[f.theirs] = v
 	}
-	return outgoing(ev, data)
+	return encodeEnvelope(ev, data)
 }
 
-// readWebhookBody reads a webhookBody, and begins the message with what is not in its data.
+// readWebhookBody parses a webhookBody. The returned message has its type and time set, but no payload yet.
 func readWebhookBody(body []byte) (b webhookBody, m Message, err error) {
 	if err := json.Unmarshal(body, &b); err != nil {
 		return b, m, &DecodeError{Reason: "the body is not a webhook {type, timestamp, data}: " + jsonReason(err)}
@@ -67,13 +67,12 @@ func readWebhookBody(body []byte) (b webhookBody, m Message, err error) {
 		}
 	}
 	if len(b.Data) == 0 {
-		b.Data, err = besides(body)
+		b.Data, err = remainingFields(body)
 	}
 	return b, m, err
 }
 
-// readStamp reads when something happened: a time, or Unix seconds, or thousandths of them and less, as many
-// languages count.
+// readStamp parses a timestamp: a date and time, or a Unix time in seconds, milliseconds or a finer unit.
 func readStamp(s string) (time.Time, error) {
 	if since, err := strconv.ParseFloat(s, 64); err == nil && math.Abs(since) <= math.MaxInt64 {
 		const year5138 = 1e11
@@ -92,8 +91,9 @@ func readStamp(s string) (time.Time, error) {
 	return at.Time, nil
 }
 
-// besides gives what stands beside type and timestamp, for senders without data; nil where there is nothing.
-func besides(body []byte) (json.RawMessage, error) {
+// remainingFields returns all fields except type and timestamp, or nil if there are none. They serve as the
+// data of a webhook that has no data field.
+func remainingFields(body []byte) (json.RawMessage, error) {
 	var fields map[string]json.RawMessage
 	if err := json.Unmarshal(body, &fields); err != nil {
 		return nil, err
@@ -106,7 +106,7 @@ func besides(body []byte) (json.RawMessage, error) {
 	return writeJSON(fields)
 }
 
-// jsonReason says what is wrong with JSON, in the sender's terms.
+// jsonReason describes a JSON error without mentioning Go types.
 func jsonReason(err error) string {
 	if kind, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && kind.Field != "" {
 		return clip(kind.Field, 100) + " must not be a " + kind.Value
@@ -114,7 +114,7 @@ func jsonReason(err error) string {
 	return clip(err.Error(), 200)
 }
 
-// fields gives the data, which must be an object.
+// fields decodes the data, which must be an object.
 func (b *webhookBody) fields() (map[string]json.RawMessage, error) {
 	var data map[string]json.RawMessage
 	if err := json.Unmarshal(b.Data, &data); err != nil || data == nil {
@@ -123,9 +123,9 @@ func (b *webhookBody) fields() (map[string]json.RawMessage, error) {
 	return data, nil
 }
 
-// incoming translates a webhookBody: each of its data fields by the rule for its type. Fields
-// without a rule are left out, so that nothing unknown passes.
-func incoming(body []byte, rules map[string][]rule) (Message, error) {
+// decodeByRules translates a webhookBody with the rules for its type. Fields without a rule are dropped, so
+// unknown data never gets through.
+func decodeByRules(body []byte, rules map[string][]rule) (Message, error) {
 	b, m, err := readWebhookBody(body)
 	if err != nil {
 		return Message{}, err
@@ -138,21 +138,21 @@ func incoming(body []byte, rules map[string][]rule) (Message, error) {
 	if err != nil {
 		return Message{}, err
 	}
-	said, err := translate(data, "data.", fields)
+	result, err := translate(data, "data.", fields)
 	if err != nil {
 		return Message{}, err
 	}
-	m.WeddingID, _ = said[fieldCoupleID].(string)
-	m.Payload, err = writeJSON(said)
+	m.WeddingID, _ = result[fieldCoupleID].(string)
+	m.Payload, err = writeJSON(result)
 	return m, err
 }
 
-// translate makes our fields of a vendor's, each by its rule. within is what errors put before a name.
+// translate converts a vendor's fields to wedsync's. In errors, field names are prefixed with within.
 func translate(data map[string]json.RawMessage, within string, rules []rule) (map[string]any, error) {
-	said := make(map[string]any, len(rules))
+	result := make(map[string]any, len(rules))
 	for _, f := range rules {
 		raw, given := data[f.theirs]
-		if !given || !says(raw) {
+		if !given || !hasValue(raw) {
 			if f.required {
 				return nil, &DecodeError{Field: within + f.theirs, Reason: "is missing"}
 			}
@@ -162,40 +162,40 @@ func translate(data map[string]json.RawMessage, within string, rules []rule) (ma
 		if reason != "" {
 			return nil, &DecodeError{Field: within + f.theirs, Reason: reason}
 		}
-		said[f.ours] = v
+		result[f.ours] = v
 	}
-	return said, nil
+	return result, nil
 }
 
-// rule says how one field of a vendor's data becomes one of ours.
+// rule maps a vendor's field (theirs) to a wedsync field (ours).
 type rule struct {
 	theirs, ours string
 	read         func(json.RawMessage) (v any, reason string)
 	required     bool
 }
 
-// Bounds on what a webhook may say.
+// Limits on the values in a webhook.
 const (
 	maxWebhookText = 2000 // characters
 	maxPeople      = 1_000_000
 )
 
-// readAny takes what is there as it stands; of what we send only.
+// readAny accepts any value unchanged. Use it only for outgoing data.
 func readAny(raw json.RawMessage) (any, string) { return raw, "" }
 
 func readText(raw json.RawMessage) (any, string) {
 	s, ok := scalar(raw)
 	if !ok || raw[0] == 't' || raw[0] == 'f' {
-		return nil, "must be a text"
+		return nil, "must be a string"
 	}
 	return shorten(s, maxWebhookText), ""
 }
 
-// readID takes what identifies something: a text that can stand in a channel name, or a number.
+// readID accepts an ID: a number, or a string that is valid as a segment of a channel name.
 func readID(raw json.RawMessage) (any, string) {
 	s, ok := scalar(raw)
 	if !ok || !event.ValidSegment(s) {
-		return nil, "must be 1 to 64 of A-Z a-z 0-9 _ - and ."
+		return nil, "must be 1 to 64 characters from A-Z a-z 0-9 _ - and ."
 	}
 	return s, ""
 }
@@ -210,7 +210,7 @@ func readPeople(raw json.RawMessage) (any, string) {
 }
 
 func readBool(raw json.RawMessage) (any, string) {
-	s, _ := scalar(raw) // a text in a form
+	s, _ := scalar(raw) // form values are strings
 	switch strings.ToLower(strings.TrimSpace(s)) {
 	case "true", "1":
 		return true, ""
@@ -238,7 +238,8 @@ func readDate(raw json.RawMessage) (any, string) {
 	return m.Format(time.DateOnly), ""
 }
 
-// unixTime gives the zero time, which stands for now, where JSON could not write the year.
+// unixTime converts Unix seconds to a time. It returns the zero time, which means now, if seconds is not
+// positive or the year is too large for JSON.
 func unixTime(seconds int64) time.Time {
 	const year10000 = 253402300800
 	if seconds <= 0 || seconds >= year10000 {

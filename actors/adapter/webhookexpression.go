@@ -13,29 +13,29 @@ import (
 func bodySetting() Field {
 	return Field{
 		Name: "body", Label: "Body", Lines: true, Example: `{"text": payload.coupleName + ": " + type}`,
-		Help: "an expression that makes what is sent, instead of a format: an object or an array for JSON, or a text that is sent as it stands",
+		Help: "an expression that builds the request body, replacing the format; an object or array is sent as JSON, and a string as plain text",
 	}
 }
 
-// readBody compiles the expression of the setting body; nil where there is none.
+// readBody compiles the expression in the body setting. It returns nil if there is none.
 func readBody(f *form) *expression.Expression {
 	var source string
-	if !f.decode("body", "a text", &source) || source == "" {
+	if !f.decode("body", "a string", &source) || source == "" {
 		return nil
 	}
 	if len(source) > event.MaxExpressionBytes {
 		f.problem("settings.body", fmt.Sprintf("has %d bytes, at most %d are allowed", len(source), event.MaxExpressionBytes))
 		return nil
 	}
-	made, err := expression.Compile(source, expression.NamesOf("id"))
+	compiled, err := expression.Compile(source, expression.NamesOf("id"))
 	if err != nil {
 		f.problem("settings.body", err.Error())
 		return nil
 	}
-	return made
+	return compiled
 }
 
-// encodeBy makes bodies by an expression.
+// encodeBy returns an encoder that evaluates the body expression.
 func encodeBy(body *expression.Expression) func(*event.Event) (json.RawMessage, error) {
 	return func(ev *event.Event) (json.RawMessage, error) {
 		values, err := expression.FactsOf(ev).Values(ev.Wedding(nil))
@@ -45,7 +45,7 @@ func encodeBy(body *expression.Expression) func(*event.Event) (json.RawMessage, 
 		values["id"] = ev.ID
 		raw, err := body.JSON(values)
 		if err == nil && raw[0] != '{' && raw[0] != '[' && raw[0] != '"' {
-			err = body.Fail(errors.New("it comes to " + clip(string(raw), 40) + "; a body is an object, an array or a text"))
+			err = body.Fail(errors.New("the result is " + clip(string(raw), 40) + ", but a body must be an object, an array or a string"))
 		}
 		if err != nil {
 			return nil, fmt.Errorf("settings.body: %w", err)
@@ -54,7 +54,7 @@ func encodeBy(body *expression.Expression) func(*event.Event) (json.RawMessage, 
 	}
 }
 
-// callWith builds a call; a body that is a text, which the log keeps as JSON, is sent as it stands.
+// callWith is like Call, but sends a body that is stored as a JSON string as plain text.
 func (c *signedConn) callWith(d *event.Delivery, now time.Time) (*event.Call, error) {
 	var text string
 	if len(d.Body) == 0 || d.Body[0] != '"' || json.Unmarshal(d.Body, &text) != nil {

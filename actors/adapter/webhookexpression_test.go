@@ -11,16 +11,16 @@ import (
 	"github.com/wedsync/wedsync/actors/expression"
 )
 
-// TestOwnBody sends what an expression makes of an event, and says where it fails.
-func TestOwnBody(t *testing.T) {
+// The body expression builds the request body, and its errors say where it failed.
+func TestCustomBody(t *testing.T) {
 	t.Parallel()
 	ev := sampleOf(t, "webhook", adapter.TypeGuestCountChanged)
 	for source, want := range map[string]struct{ body, media, fails string }{
 		`{"n": payload.guestCount, "who": payload.coupleName, "id": id}`: {body: `{"id":"` + ev.ID + `","n":118,"who":"Amélie & Jonas"}`, media: "application/json"},
 		`[weddingId]`: {body: `["cpl_7Qm2x"]`, media: "application/json"},
 		"\"<Guests>\" +\n string(payload.guestCount) + \"</Guests>\"": {body: "<Guests>118</Guests>", media: "text/plain; charset=utf-8"},
-		`payload.missing`:                  {fails: "it comes to null; a body is an object, an array or a text"},
-		`payload.guestCount`:               {fails: "it comes to 118;"},
+		`payload.missing`:                  {fails: "the result is null"},
+		`payload.guestCount`:               {fails: "the result is 118"},
 		`payload.coupleName.first.letter`:  {fails: "line 1, column"},
 		`[reduce(1..60, [#acc, #acc], 1)]`: {fails: "larger than a payload"},
 	} {
@@ -55,7 +55,7 @@ func TestOwnBody(t *testing.T) {
 	}
 }
 
-// TestSecretAddress keeps what is secret of an address apart from it.
+// The secret part of a URL is stored separately from the URL.
 func TestSecretAddress(t *testing.T) {
 	t.Parallel()
 	secrets := event.Secrets{"url_secret": {event.SecretOf("a%2Fb")}}

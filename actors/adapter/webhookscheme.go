@@ -1,7 +1,7 @@
 package adapter
 
 import (
-	"crypto/sha1" //nolint:gosec // what some senders sign with; HMAC does not need more of it
+	"crypto/sha1" //nolint:gosec // Some senders sign with HMAC-SHA1, which does not rely on collision resistance.
 	"crypto/sha256"
 	"crypto/sha512"
 	"encoding/base64"
@@ -14,38 +14,38 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// scheme is how a sender signs webhooks that does not follow Standard Webhooks: HMAC over the body, perhaps with the
-// time in front, in a header.
+// scheme describes the signatures of a sender that does not follow Standard Webhooks: a header with an HMAC of
+// the body and, optionally, a timestamp.
 type scheme struct {
 	header   string
 	hash     func() hash.Hash
 	decode   func(string) ([]byte, error)
 	prefix   string // before the signature
-	stamp    string // the header that has the time; "": none is signed
-	template string // what is signed, with {timestamp} and {body}
-	id       string // the header that has the message's id, or bodyPrefix and the path to it; "": there is none
+	stamp    string // the timestamp header; empty if no timestamp is signed
+	template string // the signed text, with the placeholders {timestamp} and {body}
+	id       string // the message ID header, or bodyPrefix and a field path; empty if there is no ID
 }
 
-// bodyPrefix begins the path to a field of the body.
+// bodyPrefix marks a verify_id value as a field path in the body.
 const bodyPrefix = "body."
 
 func schemeSettings() []Field {
 	return []Field{
-		{Name: "verify_header", Label: "Signature header", Example: "X-Hub-Signature-256", Help: "where a sender that does not follow Standard Webhooks puts its signature; the secret webhook is then its key as it stands. Without a message id, a body that repeats within 24 hours is taken for the same message"},
-		{Name: "verify_id", Label: "Message id", Example: "X-GitHub-Delivery", Help: "the header that has it, or its place in the body, such as body.event.id: two messages that say the same are told apart by it"},
-		{Name: "verify_algorithm", Label: "Signature algorithm", Default: "sha256", Help: "of the HMAC: sha256, sha1 or sha512"},
-		{Name: "verify_encoding", Label: "Signature encoding", Default: "hex", Help: "hex or base64"},
-		{Name: "verify_prefix", Label: "Signature prefix", Example: "sha256=", Help: "what stands before the signature"},
-		{Name: "verify_timestamp", Label: "Timestamp header", Help: "where the time of sending is, in Unix seconds; in the signature's own header it is t="},
-		{Name: "verify_signed", Label: "What is signed", Example: "v0:{timestamp}:{body}", Help: "by default {body}, or {timestamp}.{body} where there is a time"},
+		{Name: "verify_header", Label: "Signature header", Example: "X-Hub-Signature-256", Help: "the header with the signature, for senders that do not follow Standard Webhooks. The webhook secret is then used as the key without decoding. Without a message ID, an identical body within 24 hours counts as a duplicate"},
+		{Name: "verify_id", Label: "Message id", Example: "X-GitHub-Delivery", Help: "the header or body field (such as body.event.id) with the message ID, which distinguishes messages that have identical bodies"},
+		{Name: "verify_algorithm", Label: "Signature algorithm", Default: "sha256", Help: "the HMAC hash function: sha256, sha1 or sha512"},
+		{Name: "verify_encoding", Label: "Signature encoding", Default: "hex", Help: "how the signature is encoded: hex or base64"},
+		{Name: "verify_prefix", Label: "Signature prefix", Example: "sha256=", Help: "the text that precedes the signature in the header"},
+		{Name: "verify_timestamp", Label: "Timestamp header", Help: "the header with the send time in Unix seconds; if this is the signature header, its t= value is used"},
+		{Name: "verify_signed", Label: "Signed text", Example: "v0:{timestamp}:{body}", Help: "the template of the signed text; the default is {body}, or {timestamp}.{body} if a timestamp header is set"},
 	}
 }
 
-// readScheme returns nil where the sender follows Standard Webhooks.
+// readScheme reads the verify_ settings. It returns nil if the sender follows Standard Webhooks.
 func readScheme(f *form) *scheme {
 	const name = `^[A-Za-z0-9-]{1,64}$`
 	s := &scheme{
-		header: f.matching("verify_header", name, "the name of a header"), stamp: f.matching("verify_timestamp", name, "the name of a header"),
+		header: f.matching("verify_header", name, "a valid header name"), stamp: f.matching("verify_timestamp", name, "a valid header name"),
 		prefix: f.text("verify_prefix"), template: f.text("verify_signed"), hash: sha256.New, decode: hex.DecodeString,
 	}
 	switch f.oneOf("verify_algorithm", "sha256", "sha1", "sha512") {
@@ -64,19 +64,19 @@ func readScheme(f *form) *scheme {
 		}
 	}
 	if strings.Count(s.template, "{body}") != 1 || strings.Contains(s.template, "{timestamp}") != (s.stamp != "") {
-		f.problem("settings.verify_signed", "must hold {body} once, and {timestamp} exactly where verify_timestamp is given")
+		f.problem("settings.verify_signed", "must contain {body} once, and must contain {timestamp} if and only if verify_timestamp is set")
 	}
-	s.id = f.matching("verify_id", `^([A-Za-z0-9-]{1,64}|body(\.[^.]{1,64}){1,8})$`, "the name of a header, or a place in the body such as body.event.id")
+	s.id = f.matching("verify_id", `^([A-Za-z0-9-]{1,64}|body(\.[^.]{1,64}){1,8})$`, "a header name or a body field such as body.event.id")
 	if s.header == "" {
 		if s.id != "" {
-			f.problem("settings.verify_id", "goes with verify_header; by Standard Webhooks the id is in webhook-id")
+			f.problem("settings.verify_id", "requires verify_header; with Standard Webhooks the ID is always in the webhook-id header")
 		}
 		return nil
 	}
 	return s
 }
 
-// messageID returns the message's own id; "" where it has none: then a repeat is told by the body.
+// messageID returns the sender's message ID. If it returns "", duplicates are detected by the body.
 func (s *scheme) messageID(r *Inbound) string {
 	path, inBody := strings.CutPrefix(s.id, bodyPrefix)
 	id := ""
@@ -99,7 +99,7 @@ func (s *scheme) messageID(r *Inbound) string {
 	return id
 }
 
-// verify accepts a webhook if a signature in the header fits a key.
+// verify accepts a webhook if any signature in the header matches any key.
 func (s *scheme) verify(keys []event.Secret, r *Inbound, now time.Time) error {
 	given := r.Header.Get(s.header)
 	if given == "" {
@@ -125,5 +125,5 @@ func (s *scheme) verify(keys []event.Secret, r *Inbound, now time.Time) error {
 	if signedBy(keys, s.hash, readSignatures(parts, s.prefix, s.decode), []byte(before), r.Body, []byte(after)) != nil {
 		return nil
 	}
-	return &VerifyError{CodeSignatureInvalid, "no signature in " + s.header + " fits the body and this integration's secret"}
+	return &VerifyError{CodeSignatureInvalid, "no signature in " + s.header + " matches the body and this integration's secret"}
 }

@@ -19,8 +19,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// TestOwnSchemes verifies what senders sign as GitHub, Shopify, Slack and Stripe document it.
-func TestOwnSchemes(t *testing.T) {
+// TestCustomSignatureSchemes verifies signatures in the formats that GitHub, Shopify, Slack and Stripe document.
+func TestCustomSignatureSchemes(t *testing.T) {
 	t.Parallel()
 	now := time.Unix(1773480413, 0)
 	stamp := strconv.FormatInt(now.Unix(), 10)
@@ -86,8 +86,8 @@ func TestOwnSchemes(t *testing.T) {
 	}
 }
 
-// TestOwnHeaders sends what a system wants instead of a signature, and tells of what cannot be.
-func TestOwnHeaders(t *testing.T) {
+// Custom headers are sent in place of a signature, and invalid ones are rejected.
+func TestCustomHeaders(t *testing.T) {
 	t.Parallel()
 	secrets := func(pairs ...string) event.Secrets {
 		s := event.Secrets{}
@@ -133,19 +133,19 @@ func TestOwnHeaders(t *testing.T) {
 	}
 }
 
-// TestAddressChecks: whoever asks whether the address is there is answered.
-func TestAddressChecks(t *testing.T) {
+// URL verification requests get a response.
+func TestURLVerification(t *testing.T) {
 	t.Parallel()
 	h := connected(t, "webhook").(adapter.Handshaker)
 	for query, want := range map[string]string{"": "ok", "challenge=a1": "a1", "hub.challenge=7": "7", "challenge=<b>": ""} {
 		name, value, _ := strings.Cut(query, "=")
 		if got, err := h.Handshake(map[string][]string{name: {value}}); got != want || (err == nil) != (want != "") {
-			t.Errorf("%q is answered %q, %v", query, got, err)
+			t.Errorf("%q got %q, %v", query, got, err)
 		}
 	}
 }
 
-// TestMessageIDs tells two messages apart that say the same, by what their sender calls them.
+// The sender's message ID distinguishes two messages with identical bodies.
 func TestMessageIDs(t *testing.T) {
 	t.Parallel()
 	settings := func(id string) string {

@@ -16,11 +16,11 @@ import (
 
 func init() { register(newWhatsApp()) }
 
-// whatsApp sends messages by the WhatsApp Business Cloud API and takes its webhooks
+// whatsApp sends messages with the WhatsApp Business Cloud API and receives its webhooks
 // (developers.facebook.com/docs/whatsapp/cloud-api).
 type whatsApp struct {
-	desc    Description
-	tellers tellers
+	desc     Description
+	builders noticeBuilders
 }
 
 var (
@@ -33,50 +33,50 @@ var (
 	_ Reporter   = (*whatsAppConn)(nil)
 )
 
-// Sizes, in characters (reference of messages and of templates).
+// Size limits, in characters (API reference for messages and templates).
 const (
 	whatsAppMaxText = 4096
-	// A template's body may have 1024 with its parameters filled in. Its own words are not known
-	// here; a quarter is left to them.
+	// A template body may have 1024 characters after its parameters are filled in. The template's own text is
+	// unknown here, so a quarter is reserved for it.
 	whatsAppMaxParameters = 768
 	whatsAppMaxParamCount = 20
-	whatsAppMaxHeader     = 45 // of 60, likewise
+	whatsAppMaxHeader     = 45 // of 60, with a quarter reserved in the same way
 )
 
 func newWhatsApp() *whatsApp {
-	return &whatsApp{tellers: newTellers(), desc: Description{
+	return &whatsApp{builders: newNoticeBuilders(), desc: Description{
 		Vendor:   "whatsapp",
 		Name:     "WhatsApp Business",
 		Category: event.WhatsAppBusiness,
-		Documented: "All of it, at developers.facebook.com/docs/whatsapp/cloud-api: messages, templates, " +
+		Documented: "Everything, at developers.facebook.com/docs/whatsapp/cloud-api: messages, templates, " +
 			"error codes, throughput, webhooks.",
 		Receives: []string{TypeDeliveryStatus, TypeMessageReceived},
 		Settings: []Field{
-			{Name: "phone_number_id", Label: "Phone number ID", Required: true, Example: "106540352242922", Help: "of the business's number, from WhatsApp > API Setup"},
-			{Name: "to", Label: "Recipient", Required: true, Example: "+33612345678", Help: "the number that gets the messages, with + and its country code first; or the user id of who shows none"},
-			{Name: "mode", Label: "Mode", Default: "template", Help: "template, or text; text reaches only who wrote within 24 hours, others get the template"},
-			{Name: "language", Label: "Template language", Default: "en_US", Example: "en_US", Help: "of the approved templates; texts and summaries are in it, too, if it is English, French, German, Spanish or Italian"},
+			{Name: "phone_number_id", Label: "Phone number ID", Required: true, Example: "106540352242922", Help: "the ID of the business phone number, shown in WhatsApp > API Setup"},
+			{Name: "to", Label: "Recipient", Required: true, Example: "+33612345678", Help: "the phone number that receives the messages, starting with + and the country code, or the user ID of a user who hides their number"},
+			{Name: "mode", Label: "Mode", Default: "template", Help: "use template or text; a text reaches only recipients who wrote to you in the last 24 hours, and the others get the template"},
+			{Name: "language", Label: "Template language", Default: "en_US", Example: "en_US", Help: "the language of the approved templates; texts and summaries also use it if it is English, French, German, Spanish or Italian"},
 			timeZoneField(),
 			{
 				Name: "templates", Label: "Templates", Example: `{"timeline.updated":{"name":"timeline_updated","parameters":["$couple","ceremonyTime"]}}`,
-				Help: `name and parameters by event type, or "*" for all others; a parameter is a payload field, $title, $couple or $summary; ` +
-					`parameters are those of the body, as a list or by name, header that of the header, buttons those of buttons with an address; ` +
-					`without: the type's name with _ for . and the parameters $couple and $summary`,
+				Help: `the template for each event type, or "*" for all other types. Each template has a name and may set parameters ` +
+					`(for the body, as a list or by name), header and buttons (for URL buttons). A parameter is a payload field, $title, $couple or $summary. ` +
+					`By default the name is the event type with _ instead of dots, and the parameters are $couple and $summary`,
 			},
-			{Name: "version", Label: "Graph API version", Default: "v24.0", Help: "such as v24.0"},
-			{Name: "base_url", Label: "Graph API address", Default: "https://graph.facebook.com", Help: "other than Meta's own for a test server only"},
+			{Name: "version", Label: "Graph API version", Default: "v24.0", Help: "the API version to call, such as v24.0"},
+			{Name: "base_url", Label: "Graph API address", Default: "https://graph.facebook.com", Help: "change this only to use a test server"},
 		},
 		Secrets: []Field{
-			{Name: "access_token", Label: "Access token", Required: true, Help: "of a system user, with whatsapp_business_messaging"},
-			{Name: "app_secret", Label: "App secret", Help: "verifies webhooks; without it every webhook is refused"},
-			{Name: "verify_token", Label: "Verify token", Help: "the text entered beside the webhook address at Meta"},
+			{Name: "access_token", Label: "Access token", Required: true, Help: "a system user's token with the whatsapp_business_messaging permission"},
+			{Name: "app_secret", Label: "App secret", Help: "the key that verifies webhooks, which are rejected without it"},
+			{Name: "verify_token", Label: "Verify token", Help: "the token that you entered next to the webhook URL at Meta"},
 		},
-		// 80 messages a second for a number, and one to each recipient every 6 s, up to 45 of them at
-		// once. What must wait for a day (131049) must not die of having waited for a day.
+		// Meta allows 80 messages per second per number, and one per recipient every 6 s with bursts of 45. ParkLimit
+		// exceeds a day so that a delivery that Meta defers for 24 hours (131049) does not expire.
 		Limits: event.Limits{
 			PerSecond: 80, Burst: 80, PerRecipient: event.Duration(6 * time.Second), RecipientBurst: 45,
 			ParkLimit: event.Duration(48 * time.Hour),
-			// Each message can come back as sent, delivered and read.
+			// Each message can cause three webhooks: sent, delivered and read.
 			WebhooksPerHour: 3 * 80 * 3600,
 		},
 		Samples: samples(sampleTypes()...),
@@ -91,17 +91,17 @@ func (w *whatsApp) Connect(in event.Integration, secrets event.Secrets) (Connect
 	to := f.text("to")
 	c := &whatsAppConn{
 		whatsApp:    w,
-		numberID:    f.matching("phone_number_id", `^[0-9]{5,32}$`, "digits, such as 106540352242922"),
+		numberID:    f.matching("phone_number_id", `^[0-9]{5,32}$`, "a numeric ID such as 106540352242922"),
 		to:          whatsAppAddress(to),
 		textMode:    f.oneOf("mode", "template", "text") == "text",
-		language:    f.matching("language", whatsAppLanguage, "a language such as en_US or fr"),
+		language:    f.matching("language", whatsAppLanguage, "a language code such as en_US or fr"),
 		base:        strings.TrimSuffix(f.address("base_url"), "/"),
 		version:     f.matching("version", `^v[0-9]{1,3}\.[0-9]{1,2}$`, "a version such as v24.0"),
 		token:       first(f.secret("access_token", checkToken)),
 		appSecrets:  f.secret("app_secret", checkToken),
 		verifyToken: f.secret("verify_token", anyText),
 	}
-	c.teller = w.tellers.in(c.language).at(f.timeZone("time_zone"))
+	c.builder = w.builders.in(c.language).at(f.timeZone("time_zone"))
 	if to != "" && c.to == "" {
 		f.problem("settings.to", w.CheckRecipient(to).Error())
 	}
@@ -121,19 +121,19 @@ func (w *whatsApp) Connect(in event.Integration, secrets event.Secrets) (Connect
 
 const whatsAppLanguage = `^[a-z]{2,3}(_[A-Z]{2,4})?$`
 
-// CheckRecipient takes numbers with their country code, and user ids.
+// CheckRecipient accepts a phone number with a country code, or a user ID.
 func (w *whatsApp) CheckRecipient(address string) error {
 	if whatsAppAddress(address) == "" {
-		return fmt.Errorf("%.80q is not a number with its country code, such as +33612345678, nor a user id such as FR.13491208655302741918", address)
+		return fmt.Errorf("%.80q is not a number with its country code, such as +33612345678, or a user ID such as FR.13491208655302741918", address)
 	}
 	return nil
 }
 
-// whatsAppUser is the id of a user for one business, who may show no number, or that for several ones of its owner
+// whatsAppUser matches a user ID scoped to one business or, with ENT, to several businesses of one owner
 // (business-messaging/whatsapp/business-scoped-user-ids).
 var whatsAppUser = regexp.MustCompile(`^[A-Z]{2}\.(ENT\.)?[0-9A-Za-z]{1,128}$`)
 
-// whatsAppAddress gives a number, or a user id as it is; "" for anything else.
+// whatsAppAddress returns a normalized phone number, an unchanged user ID, or "" if s is neither.
 func whatsAppAddress(s string) string {
 	if whatsAppUser.MatchString(s) {
 		return s
@@ -143,7 +143,7 @@ func whatsAppAddress(s string) string {
 
 // whatsAppConn is WhatsApp bound to one integration.
 type whatsAppConn struct {
-	teller *teller
+	builder *noticeBuilder
 	*whatsApp
 	numberID    string
 	to          string
@@ -157,8 +157,8 @@ type whatsAppConn struct {
 	verifyToken []event.Secret
 }
 
-// whatsAppContent is what Encode makes: what is said, not yet to whom. With both, the text is sent,
-// and the template in its place where the recipient's 24 hours are over.
+// whatsAppContent is the stored form of a message. Call adds the recipient. If both fields are set, the text is
+// sent first, and the template is the fallback when the recipient's 24-hour window has closed.
 type whatsAppContent struct {
 	Text     json.RawMessage `json:"text,omitempty"`
 	Template json.RawMessage `json:"template,omitempty"`
@@ -179,27 +179,27 @@ type (
 	}
 	whatsAppComponent struct {
 		Type       string              `json:"type"`
-		SubType    string              `json:"sub_type,omitempty"` // of a button: url
-		Index      string              `json:"index,omitempty"`    // of a button, from 0
+		SubType    string              `json:"sub_type,omitempty"` // for a button: "url"
+		Index      string              `json:"index,omitempty"`    // for a button: its position, from 0
 		Parameters []whatsAppParameter `json:"parameters"`
 	}
 	whatsAppParameter struct {
 		Type string `json:"type"`
-		Name string `json:"parameter_name,omitempty"` // of a template whose parameters have names
+		Name string `json:"parameter_name,omitempty"` // for templates with named parameters
 		Text string `json:"text"`
 	}
 )
 
-// Encode makes the template, and in text mode the text too.
+// Encode fills in the template. In text mode it also renders the text.
 func (c *whatsAppConn) Encode(ev *event.Event) (json.RawMessage, error) {
-	n, p, err := c.teller.tell(ev)
+	n, p, err := c.builder.build(ev)
 	if err != nil {
 		return nil, err
 	}
 	return c.content(ev.Type, n, p)
 }
 
-// content makes the template of a type, and in text mode the text too.
+// content renders a notice as a whatsAppContent, using the template for eventType.
 func (c *whatsAppConn) content(eventType string, n *notice, p payload) (json.RawMessage, error) {
 	template, err := c.template(eventType, n, p)
 	if err != nil {
@@ -207,12 +207,12 @@ func (c *whatsAppConn) content(eventType string, n *notice, p payload) (json.Raw
 	}
 	var content whatsAppContent
 	if content.Template, err = writeJSON(template); err != nil {
-		return nil, fmt.Errorf("write the template of %s: %w", eventType, err)
+		return nil, fmt.Errorf("encode the template for %s: %w", eventType, err)
 	}
 	if c.textMode {
 		content.Text, err = writeJSON(whatsAppText{Body: shorten(n.plain(), whatsAppMaxText)})
 		if err != nil {
-			return nil, fmt.Errorf("write the text of %s: %w", eventType, err)
+			return nil, fmt.Errorf("encode the text for %s: %w", eventType, err)
 		}
 	}
 	return writeJSON(content)
@@ -223,16 +223,16 @@ type whatsAppMessage struct {
 	Product      string          `json:"messaging_product"`
 	RecipientTyp string          `json:"recipient_type"`
 	To           string          `json:"to,omitempty"`
-	User         string          `json:"recipient,omitempty"` // of who has no number here
+	User         string          `json:"recipient,omitempty"` // a user ID, if the phone number is unknown
 	Type         string          `json:"type"`
 	Text         json.RawMessage `json:"text,omitempty"`
 	Template     json.RawMessage `json:"template,omitempty"`
-	CallbackData string          `json:"biz_opaque_callback_data"` // comes back in statuses
+	CallbackData string          `json:"biz_opaque_callback_data"` // returned in status webhooks
 }
 
-// Call addresses the message: to the number that the mapping names, else to the one that is set when it
-// is sent, also where the delivery waited or is replayed. There is no idempotency key; biz_opaque_callback_data carries a reference to the
-// delivery, so that statuses tell what became of a call that timed out.
+// Call addresses the message to the number that the mapping names. Without one it uses the current "to"
+// setting, even for a delayed or replayed delivery. The API has no idempotency key. biz_opaque_callback_data
+// carries a reference to the delivery, so status webhooks reveal the outcome of a request that timed out.
 func (c *whatsAppConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 	var content whatsAppContent
 	if err := json.Unmarshal(d.Body, &content); err != nil {
@@ -262,7 +262,7 @@ func (c *whatsAppConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error)
 	}}, nil
 }
 
-// Probe reads the number's own id.
+// Probe fetches the ID of the business phone number.
 func (c *whatsAppConn) Probe(time.Time) (*event.Call, error) {
 	return &event.Call{HTTP: &event.HTTPCall{
 		Method: http.MethodGet, URL: c.endpoint() + "?fields=id",
@@ -272,9 +272,9 @@ func (c *whatsAppConn) Probe(time.Time) (*event.Call, error) {
 
 func (c *whatsAppConn) endpoint() string { return c.base + "/" + c.version + "/" + c.numberID }
 
-// whatsAppAnswer is what the Graph API answers.
+// whatsAppAnswer is a Graph API response.
 type whatsAppAnswer struct {
-	ID       string `json:"id"` // of a probe
+	ID       string `json:"id"` // in the response to a probe
 	Messages []struct {
 		ID     string `json:"id"`
 		Status string `json:"message_status"`
@@ -288,7 +288,7 @@ type whatsAppAnswer struct {
 	} `json:"error"`
 }
 
-// Classify goes by error.code, as Meta asks, and by the status only where there is none.
+// Classify uses error.code, as Meta recommends, or the HTTP status if there is no code.
 func (c *whatsAppConn) Classify(d *event.Delivery, a *event.Answer) Verdict {
 	if a.Err != nil || a.Status == 0 {
 		return noAnswer()
@@ -298,7 +298,7 @@ func (c *whatsAppConn) Classify(d *event.Delivery, a *event.Answer) Verdict {
 	err := json.Unmarshal(a.Body, &answer)
 	switch {
 	case err == nil && answer.Error != nil && answer.Error.Code != nil:
-		v = c.coded(d, *answer.Error.Code, cmp.Or(answer.Error.Data.Details, answer.Error.Message), v)
+		v = c.classifyCode(d, *answer.Error.Code, cmp.Or(answer.Error.Data.Details, answer.Error.Message), v)
 		if v.RetryAfter == 0 && v.Kind == KindRetry {
 			v.RetryAfter = retryAfter(a)
 		}
@@ -312,31 +312,31 @@ func (c *whatsAppConn) Classify(d *event.Delivery, a *event.Answer) Verdict {
 	return v
 }
 
-// ClassifyLater goes by the code of a status "failed".
+// ClassifyLater uses the error code of a "failed" status.
 func (c *whatsAppConn) ClassifyLater(d *event.Delivery, f *event.Failure) Verdict {
 	code, err := strconv.Atoi(f.Code)
 	if err != nil {
 		return Verdict{Kind: KindDead, Reason: "failed", Detail: f.Detail}
 	}
-	return c.coded(d, code, f.Detail, Verdict{Kind: KindDead})
+	return c.classifyCode(d, code, f.Detail, Verdict{Kind: KindDead})
 }
 
-// coded is the verdict on an error code, with the vendor's words on it.
-func (c *whatsAppConn) coded(d *event.Delivery, code int, words string, byStatus Verdict) Verdict {
+// classifyCode returns the verdict for an error code, with the vendor's message as the detail.
+func (c *whatsAppConn) classifyCode(d *event.Delivery, code int, words string, byStatus Verdict) Verdict {
 	v := whatsAppVerdict(code, byStatus)
 	if v.Reason != event.ReasonOptedOut {
 		v.Reason = strconv.Itoa(code)
 	}
 	v.Detail = detail(words, c.token.Reveal())
 	if v.Kind == KindInstead {
-		v = c.instead(d, v)
+		v = c.fallBackToTemplate(d, v)
 	}
 	return v
 }
 
-// instead puts the template in the place of a text that came too late. A template needs no open
-// window, so it is never replaced.
-func (c *whatsAppConn) instead(d *event.Delivery, v Verdict) Verdict {
+// fallBackToTemplate replaces a text message with its template after the 24-hour window has closed. If there is
+// nothing to fall back to, the delivery is dead-lettered.
+func (c *whatsAppConn) fallBackToTemplate(d *event.Delivery, v Verdict) Verdict {
 	var content whatsAppContent
 	if d != nil && json.Unmarshal(d.Body, &content) == nil && content.Text != nil && content.Template != nil {
 		raw, err := writeJSON(whatsAppContent{Template: content.Template})
@@ -349,21 +349,21 @@ func (c *whatsAppConn) instead(d *event.Delivery, v Verdict) Verdict {
 	return v
 }
 
-// whatsAppVerdict sorts the error codes (cloud-api/support/error-codes). Codes that are not listed
-// there are judged by the HTTP status.
+// whatsAppVerdict classifies Meta's error codes (cloud-api/support/error-codes). Unlisted codes keep the verdict
+// for the HTTP status.
 func whatsAppVerdict(code int, byStatus Verdict) Verdict {
 	switch code {
-	case 2, 131000, 131016, 131057, 133004: // Meta's own trouble, or maintenance
+	case 2, 131000, 131016, 131057, 133004: // an outage or maintenance at Meta
 		return Verdict{Kind: KindRetry, Fault: true}
-	case 4, 80007, 130429: // too many calls
+	case 4, 80007, 130429: // rate limited
 		return Verdict{Kind: KindRetry, Throttled: true}
-	case 131056: // too many to this recipient: wait 4^n s
+	case 131056: // too many messages to this recipient: wait 4^n s
 		return Verdict{Kind: KindRetry, RetryAfter: 4 * time.Second, Growth: 4}
-	case 131049: // Meta spares this recipient: not before 24 h
+	case 131049: // Meta is limiting messages to this recipient: wait 24 h
 		return Verdict{Kind: KindRetry, RetryAfter: 24 * time.Hour}
-	case 0, 10, 33, 190, 368, 131031, 131037, 131042, 131048, 133010: // the account, its number or its name
+	case 0, 10, 33, 190, 368, 131031, 131037, 131042, 131048, 133010: // a problem with the account, its number or its display name
 		return Verdict{Kind: KindPause}
-	case 131047: // the 24 hours since the recipient wrote are over
+	case 131047: // the recipient last wrote more than 24 hours ago
 		return Verdict{Kind: KindInstead}
 	case 131050:
 		return Verdict{Kind: KindDead, Reason: event.ReasonOptedOut}
@@ -373,7 +373,7 @@ func whatsAppVerdict(code int, byStatus Verdict) Verdict {
 	if code >= 200 && code <= 299 { // a permission is missing
 		return Verdict{Kind: KindPause}
 	}
-	if byStatus.Kind == KindDelivered { // an error all the same
+	if byStatus.Kind == KindDelivered { // an error body with a 2xx status
 		return Verdict{Kind: KindDead}
 	}
 	return byStatus

@@ -13,20 +13,20 @@ import (
 	"time"
 )
 
-// Meta retries a webhook for up to 7 days and signs no time: what it sends is told from a replay by
-// its id and status alone.
+// Meta retries a webhook for up to 7 days and does not sign a timestamp, so duplicates can be detected only by
+// message ID and status.
 const whatsAppReplayWindow = 8 * 24 * time.Hour
 
-// Handshake answers Meta's GET with hub.challenge, if hub.verify_token is ours.
+// Handshake responds to Meta's GET request with hub.challenge if hub.verify_token matches.
 func (c *whatsAppConn) Handshake(query url.Values) (string, error) {
 	if query.Get("hub.mode") != "subscribe" {
 		return "", &VerifyError{CodeSignatureMissing, "hub.mode must be subscribe"}
 	}
-	given, known := []byte(query.Get("hub.verify_token")), false
+	given, matches := []byte(query.Get("hub.verify_token")), false
 	for _, token := range c.verifyToken {
-		known = subtle.ConstantTimeCompare(given, []byte(token.Reveal())) == 1 || known
+		matches = subtle.ConstantTimeCompare(given, []byte(token.Reveal())) == 1 || matches
 	}
-	if !known {
+	if !matches {
 		return "", &VerifyError{CodeSignatureInvalid, "hub.verify_token is not this integration's verify_token"}
 	}
 	challenge := query.Get("hub.challenge")
@@ -36,20 +36,20 @@ func (c *whatsAppConn) Handshake(query url.Values) (string, error) {
 	return challenge, nil
 }
 
-// Verify checks X-Hub-Signature-256: sha256=hex(HMAC-SHA256(app secret, raw body)). The ids are in
-// the messages.
+// Verify checks X-Hub-Signature-256: sha256=hex(HMAC-SHA256(app secret, raw body)). It returns no ID, because
+// each message has its own.
 func (c *whatsAppConn) Verify(r *Inbound, _ time.Time) (string, error) {
 	if len(c.appSecrets) == 0 {
 		return "", &VerifyError{CodeSignatureInvalid, "this integration has no app_secret, so no webhook can be verified"}
 	}
 	given := r.Header.Get("X-Hub-Signature-256")
 	if given == "" {
-		return "", &VerifyError{CodeSignatureMissing, "X-Hub-Signature-256 must be given"}
+		return "", &VerifyError{CodeSignatureMissing, "X-Hub-Signature-256 is required"}
 	}
 	if signedBy(c.appSecrets, sha256.New, readSignatures([]string{given}, "sha256=", hex.DecodeString), r.Body) != nil {
 		return "", nil
 	}
-	return "", &VerifyError{CodeSignatureInvalid, "X-Hub-Signature-256 does not fit the body and this integration's app secret"}
+	return "", &VerifyError{CodeSignatureInvalid, "X-Hub-Signature-256 does not match the body and this integration's app secret"}
 }
 
 // ReplayWindow covers the 7 days in which Meta retries.
@@ -61,7 +61,7 @@ type whatsAppHook struct {
 	Entry  []struct {
 		Changes []struct {
 			Field string          `json:"field"`
-			Value json.RawMessage `json:"value"` // of messages: whatsAppValue
+			Value json.RawMessage `json:"value"` // a whatsAppValue if Field is "messages"
 		} `json:"changes"`
 	} `json:"entry"`
 }
@@ -86,7 +86,7 @@ type whatsAppStatus struct {
 	Status        string    `json:"status"`
 	Timestamp     looseText `json:"timestamp"` // Unix seconds
 	Recipient     string    `json:"recipient_id"`
-	RecipientUser string    `json:"recipient_user_id"` // of who shows no number
+	RecipientUser string    `json:"recipient_user_id"` // set if the user hides their number
 	Callback      string    `json:"biz_opaque_callback_data"`
 	Errors        []struct {
 		Code  int    `json:"code"`
@@ -97,8 +97,8 @@ type whatsAppStatus struct {
 	} `json:"errors"`
 }
 
-// Decode gives an event for each status and each message. What concerns other numbers of the same
-// account, and other fields, gives none. Meta takes nothing but 200 for received, hence the reply.
+// Decode returns a message for each status and each incoming message. It ignores other webhook fields and the
+// account's other phone numbers. It sets a reply because Meta treats any status other than 200 as a failure.
 func (c *whatsAppConn) Decode(r *Inbound) (Reception, error) {
 	var hook whatsAppHook
 	if err := json.Unmarshal(r.Body, &hook); err != nil {
@@ -125,17 +125,17 @@ func (c *whatsAppConn) Decode(r *Inbound) (Reception, error) {
 	return got, nil
 }
 
-// add reads each status and message by itself, so that one that cannot be read keeps no other from it.
+// add decodes each status and message separately, so that an unreadable item does not affect the others.
 func (v *whatsAppValue) add(got *Reception) {
 	read := func(field string, items []json.RawMessage, message func(json.RawMessage) (Message, error)) {
 		for i, raw := range items {
 			m, err := message(raw)
 			if err != nil {
-				var its struct {
+				var item struct {
 					ID string `json:"id"`
 				}
-				_ = json.Unmarshal(raw, &its) // what it can tell of itself
-				m = Message{ID: its.ID, Err: &DecodeError{Field: fmt.Sprintf("%s[%d]", field, i), Reason: jsonReason(err)}}
+				_ = json.Unmarshal(raw, &item) // best effort, to name the item in the error
+				m = Message{ID: item.ID, Err: &DecodeError{Field: fmt.Sprintf("%s[%d]", field, i), Reason: jsonReason(err)}}
 			}
 			got.Messages = append(got.Messages, m)
 		}
@@ -150,7 +150,7 @@ func readWhatsAppStatus(raw json.RawMessage) (Message, error) {
 		return Message{}, err
 	}
 	if s.ID == "" || s.Status == "" {
-		return Message{}, errors.New("id and status must both be given")
+		return Message{}, errors.New("id and status are both required")
 	}
 	p := statusPayload{
 		Vendor: "whatsapp", Status: s.Status, MessageID: s.ID, Recipient: cmp.Or(s.Recipient, s.RecipientUser),
@@ -165,7 +165,7 @@ func readWhatsAppStatus(raw json.RawMessage) (Message, error) {
 	}, err
 }
 
-// secondsText reads Unix seconds written as text; the zero time stands for now.
+// secondsText parses a string of Unix seconds. On failure it returns the zero time, which means now.
 func secondsText(s string) time.Time {
 	seconds, err := strconv.ParseInt(s, 10, 64)
 	if err != nil {

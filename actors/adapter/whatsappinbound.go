@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// whatsAppInbound is what somebody wrote, sent or did (webhooks/reference/messages).
+// whatsAppInbound is an incoming message of any type (webhooks/reference/messages).
 type whatsAppInbound struct {
 	ID        string    `json:"id"`
-	From      string    `json:"from"`         // a number, which may be left out of who has a user name
-	FromUser  string    `json:"from_user_id"` // such as FR.13491208655302741918; the same for one business only
+	From      string    `json:"from"`         // a phone number; may be omitted for users who have a username
+	FromUser  string    `json:"from_user_id"` // such as FR.13491208655302741918; scoped to one business
 	Timestamp looseText `json:"timestamp"`
 	Type      string    `json:"type"`
 	Context   struct {
@@ -37,7 +37,7 @@ type whatsAppInbound struct {
 	Document whatsAppMedia `json:"document"`
 	Reaction struct {
 		MessageID string `json:"message_id"`
-		Emoji     string `json:"emoji"` // none: it was taken back
+		Emoji     string `json:"emoji"` // empty if the reaction was removed
 	} `json:"reaction"`
 	Location whatsAppPlace     `json:"location"`
 	Contacts []whatsAppContact `json:"contacts"`
@@ -61,7 +61,7 @@ type whatsAppPlace struct {
 	Longitude looseText `json:"longitude"`
 }
 
-// String gives the place as people write it: name, address and co-ordinates, which every map finds.
+// String returns the name, the address and the coordinates, in a format that map applications accept.
 func (p *whatsAppPlace) String() string {
 	at := ""
 	if p.Latitude != "" && p.Longitude != "" {
@@ -82,7 +82,7 @@ type whatsAppContact struct {
 	} `json:"emails"`
 }
 
-// String gives the contact on one line: name, numbers, addresses.
+// String returns the contact's name, phone numbers and email addresses on one line.
 func (c *whatsAppContact) String() string {
 	parts := []string{c.Name.Formatted}
 	for _, p := range c.Phones {
@@ -94,7 +94,7 @@ func (c *whatsAppContact) String() string {
 	return joinGiven(", ", parts...)
 }
 
-// joinGiven joins the texts that are not empty.
+// joinGiven joins the non-empty strings.
 func joinGiven(separator string, texts ...string) string {
 	var given []string
 	for _, s := range texts {
@@ -105,7 +105,7 @@ func joinGiven(separator string, texts ...string) string {
 	return strings.Join(given, separator)
 }
 
-// text is what the message says, whatever its kind.
+// text returns the readable content of a message of any type.
 func (m *whatsAppInbound) text() string {
 	contacts := make([]string, len(m.Contacts))
 	for i := range m.Contacts {
@@ -120,15 +120,15 @@ func (m *whatsAppInbound) text() string {
 type whatsAppMessagePayload struct {
 	Vendor    string `json:"vendor"`
 	MessageID string `json:"messageId"`
-	From      string `json:"from"`             // the number, or the user id of who shows none
-	UserID    string `json:"userId,omitempty"` // the user id, where it is known
+	From      string `json:"from"`             // the phone number, or the user ID if the number is hidden
+	UserID    string `json:"userId,omitempty"` // the user ID, if known
 	Name      string `json:"name,omitempty"`
 	Kind      string `json:"kind"` // text, button, interactive, image, reaction, location, contacts, ...
 	Text      string `json:"text,omitempty"`
-	ReplyTo   string `json:"replyTo,omitempty"` // the message answered, or reacted to
+	ReplyTo   string `json:"replyTo,omitempty"` // the ID of the message that this one replies or reacts to
 }
 
-// readMessage reads one message, of one of the contacts.
+// readMessage decodes one message and takes the author's name from v.Contacts.
 func (v *whatsAppValue) readMessage(raw json.RawMessage) (Message, error) {
 	var m whatsAppInbound
 	if err := json.Unmarshal(raw, &m); err != nil {
@@ -136,7 +136,7 @@ func (v *whatsAppValue) readMessage(raw json.RawMessage) (Message, error) {
 	}
 	from := cmp.Or(m.From, m.FromUser)
 	if m.ID == "" || from == "" {
-		return Message{}, errors.New("id, and from or from_user_id, must be given")
+		return Message{}, errors.New("id and either from or from_user_id are required")
 	}
 	p := whatsAppMessagePayload{
 		Vendor: "whatsapp", MessageID: m.ID, From: from, UserID: m.FromUser, Kind: m.Type,

@@ -12,26 +12,27 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// The parameters that a template can have beside the payload's fields.
+// Template parameters that are available in addition to payload fields.
 const (
-	paramTitle   = "$title"   // what happened
-	paramCouple  = "$couple"  // who it is about
+	paramTitle   = "$title"   // the notice's title
+	paramCouple  = "$couple"  // the couple's name
 	paramSummary = "$summary" // the facts, on one line
 )
 
 // anyTemplate is the key of the template for event types that have none of their own.
 const anyTemplate = "*"
 
-// whatsAppTemplate is a template as the settings name it.
+// whatsAppTemplate is one entry of the templates setting.
 type whatsAppTemplate struct {
 	Name       string             `json:"name"`
-	Language   string             `json:"language"`   // "": the setting language
-	Parameters whatsAppParameters `json:"parameters"` // of the body
-	Header     whatsAppParameters `json:"header"`     // of a header of text, which has one at most
-	Buttons    []string           `json:"buttons"`    // by button, the end of its address; "": it has none
+	Language   string             `json:"language"`   // if empty, the language setting is used
+	Parameters whatsAppParameters `json:"parameters"` // the body's parameters
+	Header     whatsAppParameters `json:"header"`     // at most one parameter, for a text header
+	Buttons    []string           `json:"buttons"`    // the URL suffix of each button; empty if a button has none
 }
 
-// whatsAppParameters are what fills a template's parameters: a list, or an object by the parameters' names.
+// whatsAppParameters lists the values of a template's parameters. In JSON it is an array, or an object keyed by
+// parameter name.
 type whatsAppParameters []struct{ name, value string }
 
 // UnmarshalJSON reads either form.
@@ -46,7 +47,7 @@ func (p *whatsAppParameters) UnmarshalJSON(raw []byte) error {
 	}
 	var list []string
 	if json.Unmarshal(raw, &list) != nil {
-		return errors.New("parameters must be a list of texts, or an object of texts")
+		return errors.New("parameters must be an array of strings or an object of strings")
 	}
 	for _, value := range list {
 		*p = append(*p, struct{ name, value string }{value: value})
@@ -63,16 +64,16 @@ func (t *whatsAppTemplate) check(eventType string) string {
 		}
 	}
 	if !templateName.MatchString(t.Name) {
-		return fmt.Sprintf("name %.80q: a template's name has a-z, 0-9 and _", t.Name)
+		return fmt.Sprintf("name %.80q: a template name may contain only a-z, 0-9 and _", t.Name)
 	}
 	if t.Language != "" && !regexp.MustCompile(whatsAppLanguage).MatchString(t.Language) {
-		return fmt.Sprintf("language %.40q: write a language such as en_US or fr", t.Language)
+		return fmt.Sprintf("language %.40q: use a language code such as en_US or fr", t.Language)
 	}
 	if len(t.Parameters) > whatsAppMaxParamCount {
 		return fmt.Sprintf("has %d parameters; at most %d are allowed", len(t.Parameters), whatsAppMaxParamCount)
 	}
 	if len(t.Header) > 1 {
-		return "header: a template's header has one parameter at most"
+		return "header: a template header can have at most one parameter"
 	}
 	if len(t.Buttons) > whatsAppMaxButtons {
 		return fmt.Sprintf("has %d buttons; at most %d are allowed", len(t.Buttons), whatsAppMaxButtons)
@@ -82,7 +83,7 @@ func (t *whatsAppTemplate) check(eventType string) string {
 			return reason
 		}
 		if p.name != "" && !templateName.MatchString(p.name) {
-			return fmt.Sprintf("parameter %.80q: a parameter's name has a-z, 0-9 and _", p.name)
+			return fmt.Sprintf("parameter %.80q: a parameter name may contain only a-z, 0-9 and _", p.name)
 		}
 	}
 	for _, b := range t.Buttons {
@@ -156,18 +157,18 @@ func (c *whatsAppConn) template(eventType string, n *notice, p payload) (*whatsA
 	return body, nil
 }
 
-// parameter gives a parameter's text on one line: it may hold no new line, tab or more than four
-// spaces in a row, and may not be empty.
+// parameter returns the value of a template parameter. Meta rejects values that are empty or contain a newline,
+// a tab or more than four consecutive spaces.
 func (n *notice) parameter(name string, p payload) (string, error) {
 	switch name {
 	case paramTitle:
 		return n.title, nil
 	case paramCouple:
-		if n.couple == "" && n.alert { // the usual parameters are to do for it, too
+		if n.couple == "" && n.alert { // so that the default parameters also work for alerts
 			return n.title, nil
 		}
 		if n.couple == "" {
-			return "", &EncodeError{Field: fieldCoupleName, Reason: "is missing; the template's $couple needs it, or coupleId"}
+			return "", &EncodeError{Field: fieldCoupleName, Reason: "is missing; the template parameter $couple needs coupleName or coupleId"}
 		}
 		return n.couple, nil
 	case paramSummary:
@@ -178,7 +179,7 @@ func (n *notice) parameter(name string, p payload) (string, error) {
 		return "", err
 	}
 	if s = n.words.value(s); s == "" {
-		return "", &EncodeError{Field: name, Reason: "is empty; a template parameter must not be"}
+		return "", &EncodeError{Field: name, Reason: "is empty, which is not allowed for a template parameter"}
 	}
 	return s, nil
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// TestBodiesAreWrittenPlainly gives receivers that read JSON and write it again the bytes that were signed.
-func TestBodiesAreWrittenPlainly(t *testing.T) {
+// A receiver that parses and re-encodes the JSON gets the bytes that were signed.
+func TestBodiesHaveNoOptionalEscapes(t *testing.T) {
 	t.Parallel()
 	const said = `{"coupleId":"c1","ceremonyTime":"2027-05-01","venue":"Smith \u0026 Sons \u003cbarn\u003e","notes":"caf\u00e9 \\u0026 \"bar\" 1\/2 \ud83d\ude00 \u0007\n"}`
 	for _, vendor := range []string{"studiocloud", "webhook", "slack", "whatsapp"} {
@@ -35,8 +35,8 @@ func TestBodiesAreWrittenPlainly(t *testing.T) {
 	}
 }
 
-// TestWebhooksInOtherWords are understood as they are meant.
-func TestWebhooksInOtherWords(t *testing.T) {
+// Webhooks may write the same value in different formats.
+func TestWebhookValueFormats(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ vendor, body, eventType, payload string }{
 		{
@@ -66,8 +66,8 @@ func TestWebhooksInOtherWords(t *testing.T) {
 	}
 }
 
-// TestProfilesInOtherWords gives each vendor the wedding's date in the form that it knows.
-func TestProfilesInOtherWords(t *testing.T) {
+// Each vendor gets the wedding date in the format that it expects.
+func TestProfileDateFormats(t *testing.T) {
 	t.Parallel()
 	for given, want := range map[string]map[string]string{
 		"2027-05-01T23:30+0200": {"studiocloud": `"wedding_date":"2027-05-01T23:30:00+02:00"`, "vsco": `"anniversary":"2027-05-01"`},
@@ -86,7 +86,7 @@ func TestProfilesInOtherWords(t *testing.T) {
 	}
 }
 
-// TestWebhookTimes reads the clocks of other languages.
+// TestWebhookTimes parses the timestamp formats of other programming languages.
 func TestWebhookTimes(t *testing.T) {
 	t.Parallel()
 	want := time.Date(2026, 3, 14, 9, 26, 53, 0, time.UTC)
@@ -135,7 +135,7 @@ func TestWhatsAppNumbers(t *testing.T) {
 
 func TestWhatsAppTemplateParts(t *testing.T) {
 	t.Parallel()
-	_, secrets := settled("whatsapp")
+	_, secrets := validConfig("whatsapp")
 	conn := connect(t, "whatsapp", `{"phone_number_id":"106540352242922","to":"+33612345678","templates":{"*":{
 		"name":"news","header":["$title"],"parameters":{"who":"$couple","place":"venue"},"buttons":["","coupleId"]}}}`, secrets)
 	body, err := conn.Encode(sampleOf(t, "whatsapp", adapter.TypeTimelineUpdated))
@@ -147,8 +147,9 @@ func TestWhatsAppTemplateParts(t *testing.T) {
 	}
 }
 
-// TestSlackChannelOfOne ends a message to a channel that a mapping names, and pauses where it is the integration's.
-func TestSlackChannelOfOne(t *testing.T) {
+// A Slack channel error dead-letters the delivery if a mapping named the channel, and pauses the integration if
+// it is the default channel.
+func TestSlackChannelErrors(t *testing.T) {
 	t.Parallel()
 	conn := connect(t, "slack", `{"channel":"C024BE91L"}`, event.Secrets{"bot_token": {event.SecretOf("xoxb-1")}})
 	for _, c := range []struct {

@@ -10,10 +10,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// speaking connects a vendor whose notices are in a language.
-func speaking(t *testing.T, vendor, language string) adapter.Connection {
+// connectIn connects a vendor with the given language setting.
+func connectIn(t *testing.T, vendor, language string) adapter.Connection {
 	t.Helper()
-	settings, secrets := settled(vendor)
+	settings, secrets := validConfig(vendor)
 	return connect(t, vendor, string(withSetting(event.Integration{Settings: json.RawMessage(settings)}, "language", language).Settings), secrets)
 }
 
@@ -30,7 +30,7 @@ func TestNoticesInTheReadersLanguage(t *testing.T) {
 		"it": "Programma aggiornato: Amélie & Jonas\nCerimonia: sabato 1º agosto 2026, 16:00 (UTC+02:00) (prima: venerdì 31 luglio 2026)\nDisponibile: sì\n\nProgramma\n…\n\nNote: Hi <3\n",
 	} {
 		want = strings.ReplaceAll(want, "~", "\u00a0")
-		mail := encoded(t, speaking(t, "email", language), withPayload(t, ev, map[string]any{"schedule": []string{"…"}}))
+		mail := encoded(t, connectIn(t, "email", language), withPayload(t, ev, map[string]any{"schedule": []string{"…"}}))
 		if got := mail["text"].(string); got != want {
 			t.Errorf("%s:\n%s\nwant\n%s", language, got, want)
 		}
@@ -42,11 +42,11 @@ func TestNoticesInTheReadersLanguage(t *testing.T) {
 		if strings.Contains(html, fmt.Sprintf("<html lang=%q>", language)) != (language != "en") || language != "en" && strings.Contains(html, "Schedule") {
 			t.Errorf("%s: %s", language, html)
 		}
-		if text := encoded(t, speaking(t, "sms", language), ev)["text"].(string); !strings.HasPrefix(text, strings.ReplaceAll(heading, "\u00a0", " ")+"\n") {
+		if text := encoded(t, connectIn(t, "sms", language), ev)["text"].(string); !strings.HasPrefix(text, strings.ReplaceAll(heading, "\u00a0", " ")+"\n") {
 			t.Errorf("%s by SMS: %s", language, text)
 		}
 		for _, vendor := range []string{"slack", "whatsapp"} {
-			raw, err := speaking(t, vendor, language).Encode(ev)
+			raw, err := connectIn(t, vendor, language).Encode(ev)
 			fact, _, _ := strings.Cut(strings.Split(want, "\n")[1], " (")
 			if _, value, _ := strings.Cut(fact, ": "); err != nil || !strings.Contains(string(raw), value) {
 				t.Errorf("%s by %s: %s, %v", language, vendor, raw, err)
@@ -55,34 +55,34 @@ func TestNoticesInTheReadersLanguage(t *testing.T) {
 	}
 }
 
-// A notice about a system is headed by its name, which is also the first parameter of WhatsApp's template.
-func TestOutagesAreToldInPlainWords(t *testing.T) {
+// An outage notice has the system's name in its heading and as the first WhatsApp template parameter.
+func TestOutageNotices(t *testing.T) {
 	t.Parallel()
 	ev := withPayload(t, sampleOf(t, "email", adapter.TypeTimelineUpdated), nil)
 	ev.Type = event.OutageStarted
 	ev.Payload = json.RawMessage(`{"integrationId":"int_1","system":"Studio Cloud","since":"2027-06-12T14:02:00Z","waiting":12}`)
 	const want = "Ihr System nimmt nichts mehr an: Studio Cloud\nSeit: Samstag, 12. Juni 2027, 14:02\u00a0Uhr (UTC+00:00)\nEs warten: 12\n\n" +
 		"Anmerkungen: Wir versuchen es weiter und senden alles der Reihe nach, sobald es geht. Bitte prüfen Sie, ob das System läuft und fertig eingerichtet ist.\n"
-	if got := encoded(t, speaking(t, "email", "de"), ev)["text"]; got != want {
+	if got := encoded(t, connectIn(t, "email", "de"), ev)["text"]; got != want {
 		t.Errorf("told\n%s\nwant\n%s", got, want)
 	}
-	settings, secrets := settled("email")
+	settings, secrets := validConfig("email")
 	there := withSetting(event.Integration{Settings: json.RawMessage(settings)}, "time_zone", "America/New_York")
 	if got := encoded(t, connect(t, "email", string(there.Settings), secrets), ev)["text"].(string); !strings.Contains(got, "Saturday 12 June 2027, 10:02 (UTC-04:00)") {
 		t.Errorf("in New York told\n%s", got)
 	}
-	raw, err := speaking(t, "whatsapp", "en").Encode(ev)
+	raw, err := connectIn(t, "whatsapp", "en").Encode(ev)
 	if err != nil || !strings.Contains(string(raw), `"integration_outage_started"`) || !strings.Contains(string(raw), `"text":"Studio Cloud"`) {
 		t.Errorf("%s, %v", raw, err)
 	}
 }
 
-// Whatever is told in English has words of its own in the others.
-func TestWordsAreComplete(t *testing.T) {
+// All English text has a translation in every other language.
+func TestTranslationsAreComplete(t *testing.T) {
 	t.Parallel()
 	moved := sampleOf(t, "email", adapter.TypeTimelineUpdated)
 	for _, language := range []string{"fr", "de", "es", "it"} {
-		own, english := speaking(t, "email", language), speaking(t, "email", "en")
+		own, english := connectIn(t, "email", language), connectIn(t, "email", "en")
 		for _, eventType := range []string{
 			adapter.TypeTimelineUpdated, adapter.TypeWeddingDateChanged, adapter.TypeWeddingCancelled, adapter.TypeGuestCountChanged, adapter.TypeBookingConfirmed,
 			adapter.TypeBookingUpdated, adapter.TypeBookingCancelled, adapter.TypeCapacityChanged, adapter.TypeAvailabilityChanged, adapter.TypeSetupChanged,

@@ -8,25 +8,25 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// words are all texts of notices in one language: titles by event type, labels by payload field. What is not among them
-// is called by its name. nbsp stands where a language wants a space at which no line breaks.
+// words holds the text of notices in one language: titles by event type, and labels by payload field. Types and
+// fields without an entry are shown by their humanized names.
 type words struct {
 	code   string
 	titles map[string]string
 	labels map[string]string
 
-	mend             string // what to do about a system that takes nothing
+	outageAdvice     string // what the recipient should do when their system is down
 	schedule, notes  string
-	wedding          string // what a calendar calls it
-	updates          string // with their number
+	wedding          string // the title of a calendar entry
+	updates          string // a format string that takes the count
 	severalWeddings  string
-	before, more     string // of a digest: the line that stands for the oldest, with their number
-	was              string // what a value was before, with it
+	before, more     string // label and format string of the line that replaces a digest's oldest entries
+	was              string // a format string that takes the previous value
 	yes, no          string
 	colon            string
 	weekdays, months []string // Sunday first
-	date, dateTime   string   // with weekday, day, month, year, and hour and offset
-	firstDay         string   // the first of a month, where it is not 1
+	date, dateTime   string   // templates with {weekday}, {day}, {month}, {year}, {time} and {offset}
+	firstDay         string   // how the first day of a month is written, if not "1"
 	zone             *time.Location
 }
 
@@ -59,8 +59,8 @@ func english() *words {
 			fieldRoom: "Room", fieldCapacity: "Capacity", fieldGuestCount: "Guests", fieldLayout: "Layout", fieldSetupTime: "Set-up",
 			fieldStatus: "Status", fieldReason: "Reason",
 		},
-		mend:     "We keep trying, and send everything in order once it works. Please check that the system runs and is set up completely.",
-		schedule: "Schedule", notes: "Notes", wedding: "Wedding", updates: "%d updates", severalWeddings: "several weddings",
+		outageAdvice: "We keep trying, and send everything in order once it works. Please check that the system runs and is set up completely.",
+		schedule:     "Schedule", notes: "Notes", wedding: "Wedding", updates: "%d updates", severalWeddings: "several weddings",
 		before: "Before", more: "%d more", was: "(was %s)", yes: "yes", no: "no", colon: ": ",
 		weekdays: []string{"Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"},
 		months: []string{
@@ -98,8 +98,8 @@ func french() *words {
 			fieldStatus: "Statut", fieldReason: "Motif", fieldEffectiveFrom: "À partir du", fieldText: "Texte", fieldWeddingDate: "Date du mariage",
 			fieldSince: "Depuis", fieldWaiting: "En attente",
 		},
-		mend:     "Nous réessayons et enverrons tout dans l’ordre dès qu’il fonctionnera. Veuillez vérifier qu’il est en marche et entièrement configuré.",
-		schedule: "Programme", notes: "Remarques", wedding: "Mariage", updates: "%d mises à jour", severalWeddings: "plusieurs mariages",
+		outageAdvice: "Nous réessayons et enverrons tout dans l’ordre dès qu’il fonctionnera. Veuillez vérifier qu’il est en marche et entièrement configuré.",
+		schedule:     "Programme", notes: "Remarques", wedding: "Mariage", updates: "%d mises à jour", severalWeddings: "plusieurs mariages",
 		before: "Avant", more: "%d autres", was: "(avant" + nbsp + ": %s)", yes: "oui", no: "non", colon: nbsp + ": ",
 		weekdays: []string{"dimanche", "lundi", "mardi", "mercredi", "jeudi", "vendredi", "samedi"},
 		months: []string{
@@ -137,8 +137,8 @@ func german() *words {
 			fieldStatus: "Status", fieldReason: "Grund", fieldEffectiveFrom: "Gültig ab", fieldText: "Text", fieldWeddingDate: "Hochzeitstermin",
 			fieldSince: "Seit", fieldWaiting: "Es warten",
 		},
-		mend:     "Wir versuchen es weiter und senden alles der Reihe nach, sobald es geht. Bitte prüfen Sie, ob das System läuft und fertig eingerichtet ist.",
-		schedule: "Ablauf", notes: "Anmerkungen", wedding: "Hochzeit", updates: "%d Änderungen", severalWeddings: "mehrere Hochzeiten",
+		outageAdvice: "Wir versuchen es weiter und senden alles der Reihe nach, sobald es geht. Bitte prüfen Sie, ob das System läuft und fertig eingerichtet ist.",
+		schedule:     "Ablauf", notes: "Anmerkungen", wedding: "Hochzeit", updates: "%d Änderungen", severalWeddings: "mehrere Hochzeiten",
 		before: "Davor", more: "%d weitere", was: "(bisher: %s)", yes: "ja", no: "nein", colon: ": ",
 		weekdays: []string{"Sonntag", "Montag", "Dienstag", "Mittwoch", "Donnerstag", "Freitag", "Samstag"},
 		months: []string{
@@ -176,8 +176,8 @@ func spanish() *words {
 			fieldStatus: "Estado", fieldReason: "Motivo", fieldEffectiveFrom: "A partir del", fieldText: "Texto", fieldWeddingDate: "Fecha de la boda",
 			fieldSince: "Desde", fieldWaiting: "En espera",
 		},
-		mend:     "Seguimos intentándolo y lo enviaremos todo en orden cuando funcione. Compruebe que está en marcha y configurado por completo.",
-		schedule: "Programa", notes: "Notas", wedding: "Boda", updates: "%d novedades", severalWeddings: "varias bodas",
+		outageAdvice: "Seguimos intentándolo y lo enviaremos todo en orden cuando funcione. Compruebe que está en marcha y configurado por completo.",
+		schedule:     "Programa", notes: "Notas", wedding: "Boda", updates: "%d novedades", severalWeddings: "varias bodas",
 		before: "Antes", more: "%d más", was: "(antes: %s)", yes: "sí", no: "no", colon: ": ",
 		weekdays: []string{"domingo", "lunes", "martes", "miércoles", "jueves", "viernes", "sábado"},
 		months: []string{
@@ -215,8 +215,8 @@ func italian() *words {
 			fieldStatus: "Stato", fieldReason: "Motivo", fieldEffectiveFrom: "A partire dal", fieldText: "Testo", fieldWeddingDate: "Data del matrimonio",
 			fieldSince: "Da", fieldWaiting: "In attesa",
 		},
-		mend:     "Continuiamo a provare e invieremo tutto in ordine appena funzionerà. Verifichi che sia attivo e impostato del tutto.",
-		schedule: "Programma", notes: "Note", wedding: "Matrimonio", updates: "%d aggiornamenti", severalWeddings: "più matrimoni",
+		outageAdvice: "Continuiamo a provare e invieremo tutto in ordine appena funzionerà. Verifichi che sia attivo e impostato del tutto.",
+		schedule:     "Programma", notes: "Note", wedding: "Matrimonio", updates: "%d aggiornamenti", severalWeddings: "più matrimoni",
 		before: "Prima", more: "altri %d", was: "(prima: %s)", yes: "sì", no: "no", colon: ": ",
 		weekdays: []string{"domenica", "lunedì", "martedì", "mercoledì", "giovedì", "venerdì", "sabato"},
 		months: []string{
@@ -226,7 +226,8 @@ func italian() *words {
 	}
 }
 
-// value shows a time as people write it; everything else on one line.
+// value formats a payload value for display. It localizes booleans, dates and times, and puts other values on
+// one line.
 func (w *words) value(s string) string {
 	switch s {
 	case "true":
@@ -241,7 +242,7 @@ func (w *words) value(s string) string {
 	if err != nil {
 		return oneLine(s)
 	}
-	if w.zone != nil && strings.HasSuffix(s, "Z") { // else it has the offset of its place
+	if w.zone != nil && strings.HasSuffix(s, "Z") { // other times already have a local offset
 		m.Time = m.In(w.zone)
 	}
 	form, day := w.dateTime, m.Format("2")
@@ -257,42 +258,42 @@ func (w *words) value(s string) string {
 	).Replace(form)
 }
 
-// title names what happened.
+// title returns the heading for an event type.
 func (w *words) title(eventType string) string {
-	return cmp.Or(w.titles[eventType], humanise(eventType))
+	return cmp.Or(w.titles[eventType], humanize(eventType))
 }
 
-// label names a payload field.
-func (w *words) label(field string) string { return cmp.Or(w.labels[field], humanise(field)) }
+// label returns the label for a payload field.
+func (w *words) label(field string) string { return cmp.Or(w.labels[field], humanize(field)) }
 
-// languageField is the setting of vendors whose notices people read.
+// languageField returns the language setting of vendors that send notices to people.
 func languageField() Field {
-	return Field{Name: "language", Label: "Language", Default: "en", Help: "of the texts: en, fr, de, es or it"}
+	return Field{Name: "language", Label: "Language", Default: "en", Help: "the language of the messages: en, fr, de, es or it"}
 }
 
-// timeZoneField is a setting of the same vendors.
+// timeZoneField returns the time_zone setting of vendors that send notices to people.
 func timeZoneField() Field {
-	return Field{Name: "time_zone", Label: "Time zone", Default: "UTC", Example: "Europe/Paris", Help: "of those who read it; times that come in UTC are written in it"}
+	return Field{Name: "time_zone", Label: "Time zone", Default: "UTC", Example: "Europe/Paris", Help: "the recipients' time zone; times given in UTC are shown in this zone"}
 }
 
-// tellers are who tells, by language.
-type tellers map[string]*teller
+// noticeBuilders holds one noticeBuilder per language code.
+type noticeBuilders map[string]*noticeBuilder
 
-func newTellers() tellers {
-	all := tellers{}
+func newNoticeBuilders() noticeBuilders {
+	all := noticeBuilders{}
 	for _, w := range []*words{english(), french(), german(), spanish(), italian()} {
-		all[w.code] = newTeller(w)
+		all[w.code] = newNoticeBuilder(w)
 	}
 	return all
 }
 
-// chosen reads the settings language and time_zone.
-func (t tellers) chosen(f *form) *teller {
+// fromSettings returns the builder for the language and time_zone settings.
+func (t noticeBuilders) fromSettings(f *form) *noticeBuilder {
 	return t.in(f.oneOf("language", "en", "fr", "de", "es", "it")).at(f.timeZone("time_zone"))
 }
 
-// in gives who tells in a language such as fr or fr_CA; in English where there is no other.
-func (t tellers) in(language string) *teller {
+// in returns the builder for a language such as fr or fr_CA, falling back to English.
+func (t noticeBuilders) in(language string) *noticeBuilder {
 	code, _, _ := strings.Cut(language, "_")
 	if own := t[code]; own != nil {
 		return own
@@ -300,8 +301,8 @@ func (t tellers) in(language string) *teller {
 	return t["en"]
 }
 
-// at gives the same teller for people in a time zone.
-func (t *teller) at(zone *time.Location) *teller {
+// at returns a copy of the builder that shows times in zone.
+func (t *noticeBuilder) at(zone *time.Location) *noticeBuilder {
 	own, words := *t, *t.words
 	words.zone, own.words = zone, &words
 	return &own

@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// readSignatures decodes those of the texts that begin with a prefix, and are in that encoding.
+// readSignatures decodes the strings that start with prefix, skipping any that decode rejects.
 func readSignatures(texts []string, prefix string, decode func(string) ([]byte, error)) (all [][]byte) {
 	for _, text := range texts {
 		if code, ok := strings.CutPrefix(text, prefix); ok {
@@ -21,7 +21,7 @@ func readSignatures(texts []string, prefix string, decode func(string) ([]byte, 
 	return all
 }
 
-// macOf is the HMAC over the parts, one after the other.
+// macOf returns the HMAC of the concatenated parts.
 func macOf(key event.Secret, with func() hash.Hash, parts ...[]byte) []byte {
 	mac := hmac.New(with, []byte(key.Reveal()))
 	for _, p := range parts {
@@ -30,8 +30,8 @@ func macOf(key event.Secret, with func() hash.Hash, parts ...[]byte) []byte {
 	return mac.Sum(nil)
 }
 
-// signedBy returns that of the signatures which is the HMAC over the parts by any of the keys, or nil. It compares in
-// constant time and fails closed: without a key nothing is signed.
+// signedBy returns the signature that matches the HMAC of parts under any of the keys, or nil. It compares in
+// constant time and fails closed: with no keys, nothing matches.
 func signedBy(keys []event.Secret, with func() hash.Hash, signatures [][]byte, parts ...[]byte) []byte {
 	for _, key := range keys {
 		mac := macOf(key, with, parts...)
@@ -44,17 +44,17 @@ func signedBy(keys []event.Secret, with func() hash.Hash, signatures [][]byte, p
 	return nil
 }
 
-// Keyholder is a connection whose webhook secret signs more than its vendor's own webhooks: the
-// neutral channel events, which carry their signature in the body.
+// Keyholder is a Connection whose webhook secret can also verify vendor-neutral channel events, which carry
+// their signature in the body.
 type Keyholder interface {
-	// SignedBy reports, in constant time, whether mac is HMAC-SHA256 over the parts one after the
-	// other, by any webhook secret in force. It fails closed: without a secret nothing is signed.
+	// SignedBy reports, in constant time, whether mac is the HMAC-SHA256 of the concatenated parts under any
+	// active webhook secret. It returns false if there is no secret.
 	SignedBy(mac []byte, parts ...[]byte) bool
 }
 
 var _ Keyholder = (*signedConn)(nil)
 
-// SignedBy takes the decoded bytes of the webhook secrets as keys, as Standard Webhooks does.
+// SignedBy uses the decoded bytes of the webhook secrets as keys, as Standard Webhooks does.
 func (c *signedConn) SignedBy(mac []byte, parts ...[]byte) bool {
 	return signedBy(c.webhook, sha256.New, [][]byte{mac}, parts...) != nil
 }
