@@ -1,5 +1,5 @@
-// Package signs draws a small sign for each vendor, so that a person finds hers at a glance: the picture says what the
-// system is for, the colour which one it is. They are drawings of our own, and no vendor's logo.
+// Package signs draws a small icon for each vendor, so that users can find their system at a glance. The picture
+// shows the kind of system, and the color identifies the vendor. The icons are original drawings, not logos.
 package signs
 
 import (
@@ -9,7 +9,7 @@ import (
 	"github.com/a-h/templ"
 )
 
-// Pictures are paths on a square of 24, drawn with a pen.
+// Pictures are stroked SVG paths on a 24 by 24 grid.
 const (
 	envelope  = "M4 6.500h16v11H4zM4 7l8 6 8-6"
 	bubble    = "M4 5h16v11h-9l-4 4v-4H4zM8 10.500h8"
@@ -25,9 +25,9 @@ const (
 
 type sign struct{ colour, picture string }
 
-// drawn are the signs by vendor. White on each colour, and each colour on a light and a dark page, differ by 3:1 and more
-// (WCAG 1.4.11).
-var drawn = map[string]sign{
+// icons maps each vendor to its icon. Every color has a contrast of at least 3:1 with white and with both the
+// light and the dark page background (WCAG 1.4.11).
+var icons = map[string]sign{
 	"email":         {"#3b6fd4", envelope},
 	"eventplanning": {"#a86a10", clipboard},
 	"irisworks":     {"#6b62d6", camera},
@@ -43,9 +43,9 @@ var drawn = map[string]sign{
 	"whatsapp":      {"#0f8577", bubble},
 }
 
-// Of returns a vendor's sign. The vendor's name must stand beside it: it says nothing to who cannot see it.
+// Of returns a vendor's icon. Screen readers ignore it, so the caller must show the vendor's name next to it.
 func Of(vendor string) templ.Component {
-	s := drawn[vendor]
+	s := icons[vendor]
 	return templ.Raw(fmt.Sprintf(`<svg class="sign" viewBox="0 0 32 32" width="32" height="32" aria-hidden="true" focusable="false">`+
 		`<rect width="32" height="32" rx="7" fill="%s"/><path transform="translate(4 4)" d="%s" fill="none" stroke="#fff" stroke-width="1.8" stroke-linecap="round" stroke-linejoin="round"/></svg>`,
 		cmp.Or(s.colour, "#66758a"), cmp.Or(s.picture, waves)))

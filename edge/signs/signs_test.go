@@ -17,7 +17,7 @@ func draw(t *testing.T, vendor string) string {
 	return b.String()
 }
 
-// Each vendor that can be connected has a sign that no other one has.
+// Every vendor that can be connected has a distinct icon.
 func TestVendorsHaveSigns(t *testing.T) {
 	t.Parallel()
 	whose := map[string]string{draw(t, "nobody"): "nobody"}

@@ -21,7 +21,7 @@ import (
 	"github.com/wedsync/wedsync/edge/webhook"
 )
 
-// scripted is a vendor that says what a test wants.
+// scripted is a vendor whose results the test controls.
 type scripted struct {
 	adapter.Connection
 	id        string
@@ -74,11 +74,11 @@ func TestBatch(t *testing.T) {
 	if audits := n.audited(); len(audits) != 3 || audits[2].Outcome != "ok" || audits[2].Detail != "2 events" || !strings.Contains(audits[0].Detail, "message 2 of 4") {
 		t.Errorf("audited %+v", audits)
 	}
-	// The whole of it again: what is in is known, what was refused is refused again.
+	// Resending the batch: accepted messages are duplicates, and rejected ones are rejected again.
 	if a := post(`{"n":1}`); a.status != 202 || a.events(t).Duplicate || !a.events(t).Events[0].Duplicate || n.appended(t) != 2 {
 		t.Errorf("again: %d %s", a.status, a.body)
 	}
-	// The message without an id is told by the webhook that it came in.
+	// A message without an ID is identified by the webhook that contains it.
 	if a := post(`{"n":2}`); a.status != 202 || a.events(t).Events[1].Duplicate || n.appended(t) != 3 {
 		t.Errorf("in another webhook: %d %s", a.status, a.body)
 	}
@@ -92,7 +92,7 @@ func TestBatch(t *testing.T) {
 	}
 }
 
-// A webhook of more messages than are taken at once makes no event; one of as many does.
+// A webhook at the message limit is accepted. One above it produces no events.
 func TestTooManyMessages(t *testing.T) {
 	t.Parallel()
 	s := &scripted{reception: adapter.Reception{Messages: make([]adapter.Message, 1001)}}
@@ -128,7 +128,7 @@ func TestReplies(t *testing.T) {
 	}
 }
 
-func TestLogThatFails(t *testing.T) {
+func TestLogFailure(t *testing.T) {
 	t.Parallel()
 	s := &scripted{reception: adapter.Reception{Messages: []adapter.Message{message("m1", `{"coupleId":"c1"}`), message("m2", `{"coupleId":"c1"}`)}}}
 	n := scriptedNode(t, s)
@@ -148,7 +148,7 @@ func TestLogThatFails(t *testing.T) {
 	}
 }
 
-func TestAdapterErrorsOfAnotherKind(t *testing.T) {
+func TestUnexpectedAdapterErrors(t *testing.T) {
 	t.Parallel()
 	s := &scripted{verify: errors.New("odd secret")}
 	n := scriptedNode(t, s)
@@ -161,7 +161,7 @@ func TestAdapterErrorsOfAnotherKind(t *testing.T) {
 	}
 }
 
-// TestManySources: each source is counted by itself, a /64 of IPv6 as one, and their number is bounded.
+// Each source is counted separately, an IPv6 /64 is one source, and the number of tracked sources is bounded.
 func TestManySources(t *testing.T) {
 	t.Parallel()
 	c := &collector{}
@@ -193,7 +193,7 @@ func TestManySources(t *testing.T) {
 			t.Fatalf("source %d: %d", i, got)
 		}
 		if i == 25_000 {
-			now = now.Add(2 * time.Minute) // the first ones are empty by now
+			now = now.Add(2 * time.Minute) // the earliest windows have now expired
 		}
 	}
 }
@@ -224,7 +224,7 @@ func TestConfig(t *testing.T) {
 	}
 }
 
-func TestSourceOfTheConnection(t *testing.T) {
+func TestDefaultSourceIsRemoteAddress(t *testing.T) {
 	t.Parallel()
 	for remote, want := range map[string]string{"192.0.2.7:1234": "192.0.2.7", "[::ffff:192.0.2.7]:1": "192.0.2.7", "[fe80::1%eth0]:1": "fe80::1", "@": ""} {
 		c := &auditing{}

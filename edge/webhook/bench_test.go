@@ -12,13 +12,12 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// BenchmarkWebhook is the whole way over a real connection: verified, cleaned, durable in a real log,
-// remembered, answered. The signing is paid too.
+// BenchmarkWebhook measures the whole path over a real connection and a real log, including the client's signing.
 func BenchmarkWebhook(b *testing.B) {
 	for _, clients := range []int{1, 8, 32} {
 		b.Run(fmt.Sprintf("clients=%d", clients), func(b *testing.B) { benchmarkWebhook(b, clients, 0) })
 	}
-	// Latency counts from when a webhook was due, so that a stall shows in all that it held up.
+	// Latency is measured from each webhook's scheduled time, so a stall counts for every webhook that it delays.
 	b.Run("paced=1000", func(b *testing.B) { benchmarkWebhook(b, 64, time.Millisecond) })
 }
 
@@ -74,7 +73,7 @@ func benchmarkWebhook(b *testing.B, clients int, every time.Duration) {
 	b.ReportMetric(took[len(took)*99/100].Seconds()*1e3, "p99-ms")
 }
 
-// cpu is what the process has used, client and log included: it says more than time on a busy machine.
+// cpu returns the CPU time of the whole process, which is more reliable than wall time on a busy machine.
 func cpu() time.Duration {
 	var r syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &r)

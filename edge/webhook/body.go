@@ -10,11 +10,11 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// byteOrderMark begins what some systems write in UTF-8.
+// byteOrderMark is the UTF-8 byte order mark, which some senders put at the start of the body.
 var byteOrderMark = []byte("\xef\xbb\xbf")
 
-// verify checks a webhook's signature, and returns it as text to decode: unpacked, without a byte-order mark. Some
-// senders sign the text that they pack, others what they send.
+// verify checks a webhook's signature and returns the webhook, decompressed and without a byte order mark. The
+// signature may cover either the compressed or the decompressed body, because senders differ.
 func (h *Handler) verify(c *call, receiver adapter.Receiver, sent []byte) (_ *adapter.Inbound, id string, err error) {
 	text, err := unpack(sent, c.r.Header.Get("Content-Encoding"), h.cfg.MaxBytes)
 	if err != nil {
@@ -31,25 +31,25 @@ func (h *Handler) verify(c *call, receiver adapter.Receiver, sent []byte) (_ *ad
 	return in, id, nil
 }
 
-// unpack returns the text of a body that was sent in an encoding, within the limit for bodies.
+// unpack decompresses a body according to its Content-Encoding. The result must not exceed limit bytes.
 func unpack(sent []byte, encoding string, limit int) ([]byte, error) {
 	switch strings.ToLower(strings.TrimSpace(encoding)) {
 	case "", "identity":
 		return sent, nil
 	case "gzip", "x-gzip":
 	default:
-		return nil, problem.New(problem.BodyUnreadable, "the Content-Encoding %.40q is not known; send the body as it is, or by gzip", encoding)
+		return nil, problem.New(problem.BodyUnreadable, "the Content-Encoding %.40q is not supported; send the body uncompressed or with gzip", encoding)
 	}
 	z, err := gzip.NewReader(bytes.NewReader(sent))
 	if err != nil {
-		return nil, problem.New(problem.BodyUnreadable, "the body is not gzip, as its Content-Encoding says").Because(err)
+		return nil, problem.New(problem.BodyUnreadable, "the Content-Encoding is gzip, but the body is not gzip data").Because(err)
 	}
 	text, err := io.ReadAll(io.LimitReader(z, int64(limit)+1))
 	if err != nil {
-		return nil, problem.New(problem.BodyUnreadable, "the body's gzip is broken").Because(err)
+		return nil, problem.New(problem.BodyUnreadable, "the body's gzip data is corrupt").Because(err)
 	}
 	if len(text) > limit {
-		return nil, problem.New(problem.BodyTooLarge, "the body has more than %d bytes when it is unpacked", limit)
+		return nil, problem.New(problem.BodyTooLarge, "the body is larger than %d bytes after decompression", limit)
 	}
 	return text, nil
 }

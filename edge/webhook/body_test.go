@@ -22,8 +22,8 @@ func packed(t *testing.T, text []byte) []byte {
 	return b.Bytes()
 }
 
-// TestBodiesAsTheyAreSent takes a webhook however its sender packs, marks and addresses it.
-func TestBodiesAsTheyAreSent(t *testing.T) {
+// Webhooks are accepted with compression, byte order marks and variations of the URL.
+func TestBodyEncodings(t *testing.T) {
 	t.Parallel()
 	n := start(t, func(c *webhook.Config) { c.MaxBytes = 64 << 10 })
 	n.venue(t, nil)
@@ -73,7 +73,7 @@ func TestBodiesAsTheyAreSent(t *testing.T) {
 	}
 }
 
-// TestOneUnreadableMessage is told by its own id, and keeps no other from becoming an event.
+// An unreadable message is reported by its ID and does not affect the other messages.
 func TestOneUnreadableMessage(t *testing.T) {
 	t.Parallel()
 	s := &scripted{reception: adapter.Reception{Messages: []adapter.Message{

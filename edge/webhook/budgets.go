@@ -12,80 +12,81 @@ import (
 )
 
 const (
-	// budgetTopic is where the nodes tell each other what they have counted.
+	// budgetTopic is the topic on which nodes share their counts.
 	budgetTopic = "webhooks"
-	// tellEvery is how long what was counted is gathered before the others are told.
-	tellEvery = 50 * time.Millisecond
-	// askTimeout bounds how long a node that starts waits to hear what counts.
-	askTimeout = time.Second
-	// toldBytes is about how much is told in one message; one count is far smaller than what is left.
-	toldBytes = journal.MaxTold / 2
+	// broadcastInterval is how long counts accumulate before they are sent to the other nodes.
+	broadcastInterval = 50 * time.Millisecond
+	// joinTimeout limits how long a starting node waits for the other nodes' counts.
+	joinTimeout = time.Second
+	// maxMessageBytes is the approximate size limit of one message. It leaves ample room for one more count.
+	maxMessageBytes = journal.MaxTold / 2
 )
 
-// Peers are the other nodes; *journal.Journal leads to them.
+// Peers connects a node to the other nodes. *journal.Journal implements it.
 type Peers interface {
-	Join(ctx context.Context, topic string, heard func([]byte), present func() [][]byte) (*journal.Topic, error)
+	Join(ctx context.Context, topic string, merge func([]byte), snapshot func() [][]byte) (*journal.Topic, error)
 }
 
-// budgets count each integration's webhooks of an hour, over all nodes. Each node allows by what it knows and
-// tells the others what it has allowed; what is on its way to them may be allowed beyond the limit.
+// budgets enforces each integration's hourly webhook limit across all nodes. Each node decides from the counts
+// it has and broadcasts what it allowed, so the limit can be exceeded by the counts that are still in transit.
 type budgets struct {
 	*windows[string]
 	now   func() time.Time
-	topic *journal.Topic // nil: there are no others
+	topic *journal.Topic // nil on a single node
 
-	mu     sync.Mutex
-	untold map[string]*counted
-	timer  *time.Timer // runs while there is something untold
-	tells  sync.WaitGroup
-	closed bool
+	mu         sync.Mutex
+	unsent     map[string]*webhookCount
+	timer      *time.Timer // runs while unsent is not empty
+	broadcasts sync.WaitGroup
+	closed     bool
 }
 
-// told is a message of the topic.
-type told struct {
-	V      int       `json:"v"`
-	Counts []counted `json:"counts"`
+// countsMessage is a message on budgetTopic.
+type countsMessage struct {
+	V      int            `json:"v"`
+	Counts []webhookCount `json:"counts"`
 }
 
-// counted is how many webhooks of an integration were allowed, and when. A node that has another limit keeps it.
-type counted struct {
+// webhookCount is the number of an integration's webhooks that were allowed at one time. Limit is used only if
+// the receiving node has no window for the integration yet.
+type webhookCount struct {
 	ID    string `json:"id"`
 	Limit int    `json:"limit"`
 	N     int    `json:"n"`
 	Age   int    `json:"age,omitempty"` // in seconds
 }
 
-// newBudgets returns budgets that know what the peers have counted already.
+// newBudgets returns budgets that start with the other nodes' current counts.
 func newBudgets(peers Peers, now func() time.Time) (*budgets, error) {
-	b := &budgets{windows: newWindows[string](time.Hour), now: now, untold: map[string]*counted{}}
+	b := &budgets{windows: newWindows[string](time.Hour), now: now, unsent: map[string]*webhookCount{}}
 	if peers == nil {
 		return b, nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), askTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), joinTimeout)
 	defer cancel()
 	var err error
-	if b.topic, err = peers.Join(ctx, budgetTopic, b.heard, b.present); err != nil {
+	if b.topic, err = peers.Join(ctx, budgetTopic, b.merge, b.snapshot); err != nil {
 		return nil, fmt.Errorf("webhook: %w", err)
 	}
 	return b, nil
 }
 
-// close tells the others what they were not told yet.
+// close broadcasts any unsent counts and leaves the topic.
 func (b *budgets) close() {
 	b.mu.Lock()
 	b.closed = true
 	if b.timer != nil && b.timer.Stop() {
-		b.tells.Done()
+		b.broadcasts.Done()
 	}
 	b.mu.Unlock()
-	b.tells.Wait()
+	b.broadcasts.Wait()
 	if b.topic != nil {
-		b.tell()
+		b.broadcast()
 		b.topic.Leave()
 	}
 }
 
-// spend is allow, and has the others know.
+// spend is like allow, and also schedules a broadcast of the new count.
 func (b *budgets) spend(id string, limit int, now time.Time) (ok bool, after time.Duration) {
 	ok, after = b.allow(id, limit, now)
 	if !ok || b.topic == nil {
@@ -93,46 +94,46 @@ func (b *budgets) spend(id string, limit int, now time.Time) (ok bool, after tim
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	c := b.untold[id]
+	c := b.unsent[id]
 	if c == nil {
-		c = &counted{ID: id, Limit: limit}
-		b.untold[id] = c
+		c = &webhookCount{ID: id, Limit: limit}
+		b.unsent[id] = c
 	}
 	c.N++
 	if b.timer == nil && !b.closed {
-		b.tells.Add(1)
-		b.timer = time.AfterFunc(tellEvery, func() {
-			defer b.tells.Done()
-			b.tell()
+		b.broadcasts.Add(1)
+		b.timer = time.AfterFunc(broadcastInterval, func() {
+			defer b.broadcasts.Done()
+			b.broadcast()
 		})
 	}
 	return ok, after
 }
 
-// tell gives what was counted to the others. What does not reach them they do not count.
-func (b *budgets) tell() {
+// broadcast sends the unsent counts to the other nodes. Lost messages are not resent.
+func (b *budgets) broadcast() {
 	b.mu.Lock()
-	counts := make([]counted, 0, len(b.untold))
-	for _, c := range b.untold {
+	counts := make([]webhookCount, 0, len(b.unsent))
+	for _, c := range b.unsent {
 		counts = append(counts, *c)
 	}
-	clear(b.untold)
+	clear(b.unsent)
 	b.timer = nil
 	b.mu.Unlock()
-	for _, message := range messages(counts) {
-		_ = b.topic.Tell(message) // the connection is lost: nothing is accepted here until it is back
+	for _, message := range encodeCounts(counts) {
+		_ = b.topic.Tell(message) // fails only without a connection to the log, when this node accepts no webhooks anyway
 	}
 }
 
-// messages writes counts down.
-func messages(counts []counted) [][]byte {
+// encodeCounts encodes counts as messages of at most about maxMessageBytes each.
+func encodeCounts(counts []webhookCount) [][]byte {
 	var out [][]byte
 	for size, from, i := 0, 0, 0; i < len(counts); i++ {
 		size += len(counts[i].ID) + 64
-		if size < toldBytes && i < len(counts)-1 {
+		if size < maxMessageBytes && i < len(counts)-1 {
 			continue
 		}
-		data, err := json.Marshal(told{event.Version, counts[from : i+1]})
+		data, err := json.Marshal(countsMessage{event.Version, counts[from : i+1]})
 		if err == nil {
 			out = append(out, data)
 		}
@@ -141,9 +142,9 @@ func messages(counts []counted) [][]byte {
 	return out
 }
 
-// heard counts what another node tells. What cannot be read, as of a later version, counts for nothing.
-func (b *budgets) heard(data []byte) {
-	var m told
+// merge adds another node's counts. It ignores messages that it cannot read, such as those of a newer version.
+func (b *budgets) merge(data []byte) {
+	var m countsMessage
 	if json.Unmarshal(data, &m) != nil || m.V != event.Version {
 		return
 	}
@@ -155,11 +156,11 @@ func (b *budgets) heard(data []byte) {
 	}
 }
 
-// present is what a node is told that starts.
-func (b *budgets) present() [][]byte {
-	var counts []counted
+// snapshot returns all current counts, for a node that is starting.
+func (b *budgets) snapshot() [][]byte {
+	var counts []webhookCount
 	b.each(b.now(), func(id string, limit, n int, age time.Duration) {
-		counts = append(counts, counted{id, limit, n, int(age / time.Second)})
+		counts = append(counts, webhookCount{id, limit, n, int(age / time.Second)})
 	})
-	return messages(counts)
+	return encodeCounts(counts)
 }

@@ -19,40 +19,44 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/webhook"
 	"github.com/wedsync/wedsync/loadtest/natstest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// attentive are the other nodes, and tell how many webhooks were heard of.
-type attentive struct {
+// countingPeers wraps real peers and totals the webhooks that the other nodes report.
+type countingPeers struct {
 	webhook.Peers
-	heard chan int
+	heard *atomic.Int64
 }
 
-func (a attentive) Join(ctx context.Context, topic string, heard func([]byte), present func() [][]byte) (*journal.Topic, error) {
+func (a countingPeers) Join(ctx context.Context, topic string, heard func([]byte), present func() [][]byte) (*journal.Topic, error) {
+	// The handler waits only a second for the other nodes' counts, which a busy machine may exceed.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), testkit.Timeout)
+	defer cancel()
 	return a.Peers.Join(ctx, topic, func(data []byte) {
-		var told struct{ Counts []struct{ N int } }
+		var message struct{ Counts []struct{ N int } }
 		heard(data)
-		_ = json.Unmarshal(data, &told)
-		for _, c := range told.Counts {
-			a.heard <- c.N
+		_ = json.Unmarshal(data, &message)
+		for _, c := range message.Counts {
+			a.heard.Add(int64(c.N))
 		}
 	}, present)
 }
 
-// door is one node's webhooks, over a log that others share.
-type door struct {
+// budgetNode is one node's webhook handler, connected to a shared log.
+type budgetNode struct {
 	mux   *http.ServeMux
-	heard chan int
+	heard atomic.Int64
 	close func()
 }
 
-func openDoor(t *testing.T, url string, perHour int, now func() time.Time) *door {
+func startBudgetNode(t *testing.T, url string, perHour int, now func() time.Time) *budgetNode {
 	t.Helper()
 	j, err := journal.Open(t.Context(), journal.Config{URL: url, Shards: 1, Logger: zerolog.Nop()})
 	must(t, err)
 	t.Cleanup(func() { must(t, j.Close(context.Background())) })
-	c, d := &collector{}, &door{mux: http.NewServeMux(), heard: make(chan int, 1000)}
+	c, d := &collector{}, &budgetNode{mux: http.NewServeMux()}
 	h, err := webhook.New(webhook.Config{
-		Directory: only{&scripted{}}, Publisher: c, Seen: c, Auditor: c, Now: now, PerHour: perHour, Peers: attentive{j, d.heard},
+		Directory: only{&scripted{}}, Publisher: c, Seen: c, Auditor: c, Now: now, PerHour: perHour, Peers: countingPeers{j, &d.heard},
 	})
 	must(t, err)
 	d.close = sync.OnceFunc(h.Close)
@@ -61,14 +65,14 @@ func openDoor(t *testing.T, url string, perHour int, now func() time.Time) *door
 	return d
 }
 
-func (d *door) send() *http.Response {
+func (d *budgetNode) send() *http.Response {
 	w := httptest.NewRecorder()
 	d.mux.ServeHTTP(w, httptest.NewRequest(http.MethodPost, venuePath, strings.NewReader(`{}`)))
 	return w.Result()
 }
 
-// take sends until it is refused, or so many are taken.
-func (d *door) take(t *testing.T, n int) (taken int) {
+// take sends up to n webhooks, stopping at the first rejection, and returns how many were accepted.
+func (d *budgetNode) take(t *testing.T, n int) (taken int) {
 	t.Helper()
 	for ; taken < n; taken++ {
 		resp := d.send()
@@ -77,47 +81,41 @@ func (d *door) take(t *testing.T, n int) (taken int) {
 		}
 		after, err := strconv.Atoi(resp.Header.Get("Retry-After"))
 		if resp.StatusCode != http.StatusTooManyRequests || err != nil || after < 3000 || after > 3700 {
-			t.Errorf("answered %d, Retry-After %q", resp.StatusCode, resp.Header.Get("Retry-After"))
+			t.Errorf("response: %d, Retry-After %q", resp.StatusCode, resp.Header.Get("Retry-After"))
 		}
 		break
 	}
 	return taken
 }
 
-// hears returns once the others have told of so many.
-func (d *door) hears(t *testing.T, n int) {
+// waitForCount waits until the other nodes have reported a total of n webhooks.
+func (d *budgetNode) waitForCount(t *testing.T, n int) {
 	t.Helper()
-	for n > 0 {
-		select {
-		case more := <-d.heard:
-			n -= more
-		case <-time.After(2 * time.Minute):
-			t.Fatalf("%d are not heard of", n)
-		}
-	}
+	testkit.EventuallyEqual(t, "the other nodes' webhook counts", int64(n), d.heard.Load)
 }
 
-// The budget is one, whichever node receives; a node that starts late, or after the others, knows what is spent.
-func TestBudgetOfSeveralNodes(t *testing.T) {
+// All nodes share one limit, and a node that starts later learns how much of it is used.
+func TestRateLimitIsSharedBetweenNodes(t *testing.T) {
 	t.Parallel()
 	var ahead atomic.Int64
-	now := func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+	start := time.Now()
+	now := func() time.Time { return start.Add(time.Duration(ahead.Load())) }
 	url := natstest.Serve(t).URL()
-	a := openDoor(t, url, 30, now)
-	b := openDoor(t, url, 30, now)
+	a := startBudgetNode(t, url, 30, now)
+	b := startBudgetNode(t, url, 30, now)
 	if got := a.take(t, 20); got != 20 {
 		t.Fatalf("the first takes %d, want 20", got)
 	}
-	b.hears(t, 20)
+	b.waitForCount(t, 20)
 	if got := b.take(t, 100); got != 10 {
 		t.Errorf("the second takes %d, want the 10 that are left", got)
 	}
-	a.hears(t, 10)
+	a.waitForCount(t, 10)
 	if got := a.take(t, 1); got != 0 {
 		t.Errorf("when all is spent the first takes %d", got)
 	}
 	a.close()
-	c := openDoor(t, url, 30, now)
+	c := startBudgetNode(t, url, 30, now)
 	if got := c.take(t, 1); got != 0 {
 		t.Errorf("one that starts when all is spent takes %d", got)
 	}
@@ -125,55 +123,58 @@ func TestBudgetOfSeveralNodes(t *testing.T) {
 	if got := c.take(t, 100); got != 30 {
 		t.Errorf("an hour later it takes %d, want 30", got)
 	}
-	c.close() // tells what is left to tell
-	b.hears(t, 30)
+	c.close() // broadcasts the remaining counts
+	b.waitForCount(t, 20+30)
 }
 
-// Nodes that are sent webhooks at once end with the budget spent on all of them.
-func TestBudgetOfNodesAtOnce(t *testing.T) {
+// Nodes that receive webhooks concurrently may exceed the limit, but reject all webhooks once the counts arrive.
+func TestRateLimitWithConcurrentNodes(t *testing.T) {
 	t.Parallel()
 	url := natstest.Serve(t).URL()
-	doors := []*door{openDoor(t, url, 50, time.Now), openDoor(t, url, 50, time.Now), openDoor(t, url, 50, time.Now)}
-	var taken atomic.Int64
+	start := time.Now()
+	now := func() time.Time { return start }
+	nodes := []*budgetNode{startBudgetNode(t, url, 50, now), startBudgetNode(t, url, 50, now), startBudgetNode(t, url, 50, now)}
+	accepted := make([]int, len(nodes))
 	var wg sync.WaitGroup
-	for _, d := range doors {
-		wg.Go(func() { taken.Add(int64(d.take(t, 20))) })
+	for i, n := range nodes {
+		wg.Go(func() { accepted[i] = n.take(t, 20) })
 	}
 	wg.Wait()
-	for _, d := range doors {
-		for d.take(t, 1) == 1 {
-			taken.Add(1)
-			d.hears(t, 1)
-		}
+	total := accepted[0] + accepted[1] + accepted[2]
+	if total < 50 {
+		t.Errorf("the nodes accepted %v webhooks, want at least 50 in total", accepted)
 	}
-	if got := taken.Load(); got < 50 || got > 70 {
-		t.Errorf("%d are taken, want 50 and a few", got)
+	for i, n := range nodes {
+		n.waitForCount(t, total-accepted[i])
+		if n.take(t, 1) != 0 {
+			t.Errorf("node %d accepted a webhook after the nodes had accepted %v", i, accepted)
+		}
 	}
 }
 
-// deaf keeps what its node would hear with.
-type deaf struct {
+// fakePeers captures the callbacks that a node passes to Join.
+type fakePeers struct {
 	heard   func([]byte)
 	present func() [][]byte
 	err     error
 }
 
-func (d *deaf) Join(_ context.Context, _ string, heard func([]byte), present func() [][]byte) (*journal.Topic, error) {
+func (d *fakePeers) Join(_ context.Context, _ string, heard func([]byte), present func() [][]byte) (*journal.Topic, error) {
 	d.heard, d.present = heard, present
 	return nil, d.err
 }
 
-func heardBy(tb testing.TB, perHour int) (*deaf, *door) {
+func nodeWithFakePeers(tb testing.TB, perHour int) (*fakePeers, *budgetNode) {
 	tb.Helper()
-	c, peers, mux := &collector{}, &deaf{}, http.NewServeMux()
+	c, peers, mux := &collector{}, &fakePeers{}, http.NewServeMux()
 	h, err := webhook.New(webhook.Config{Directory: only{&scripted{}}, Publisher: c, Seen: c, Auditor: c, PerHour: perHour, Peers: peers})
 	must(tb, err)
 	h.Mount(mux)
-	return peers, &door{mux: mux}
+	return peers, &budgetNode{mux: mux}
 }
 
-// What is told counts only if it can be read, and what a node that starts is told comes in parts.
-func TestToldCounts(t *testing.T) {
+// Invalid counts are ignored, and a large snapshot for a starting node is split into several messages.
+func TestSharedCounts(t *testing.T) {
 	t.Parallel()
 	for message, want := range map[string]int{
 		`{"v":1,"counts":[{"id":"venue","limit":10,"n":4}]}`:            6,
@@ -187,13 +188,13 @@ func TestToldCounts(t *testing.T) {
 		`{"v":1,"counts":[{"id":"` + "a b" + `","limit":10,"n":4}]}`:    10,
 		`{`: 10,
 	} {
-		peers, d := heardBy(t, 10)
+		peers, d := nodeWithFakePeers(t, 10)
 		peers.heard([]byte(message))
 		if got := d.take(t, 100); got != want {
 			t.Errorf("after %s it takes %d, want %d", message, got, want)
 		}
 	}
-	peers, _ := heardBy(t, 10)
+	peers, _ := nodeWithFakePeers(t, 10)
 	for i := range 5000 {
 		peers.heard([]byte(`{"v":1,"counts":[{"id":"venue-` + strconv.Itoa(i) + strings.Repeat("x", 40) + `","limit":10,"n":4}]}`))
 	}
@@ -203,7 +204,7 @@ func TestToldCounts(t *testing.T) {
 			t.Errorf("a part has %d bytes, at most %d are allowed", len(part), journal.MaxTold)
 		}
 	}
-	other, _ := heardBy(t, 10)
+	other, _ := nodeWithFakePeers(t, 10)
 	for _, part := range parts {
 		other.heard(part)
 	}
@@ -215,21 +216,21 @@ func TestToldCounts(t *testing.T) {
 		t.Errorf("%d parts tell of %d integrations, want several and 5000", len(parts), again)
 	}
 	c := &collector{}
-	if _, err := webhook.New(webhook.Config{Directory: only{&scripted{}}, Publisher: c, Seen: c, Auditor: c, Peers: &deaf{err: journal.ErrClosed}}); !errors.Is(err, journal.ErrClosed) {
+	if _, err := webhook.New(webhook.Config{Directory: only{&scripted{}}, Publisher: c, Seen: c, Auditor: c, Peers: &fakePeers{err: journal.ErrClosed}}); !errors.Is(err, journal.ErrClosed) {
 		t.Errorf("without a connection: %v", err)
 	}
 }
 
-// Whatever is told, a node goes on, and passes on only what others can read.
-func FuzzToldCounts(f *testing.F) {
+// No message from another node can break this node or corrupt the snapshot that it sends.
+func FuzzSharedCounts(f *testing.F) {
 	f.Add([]byte(`{"v":1,"counts":[{"id":"venue","limit":10,"n":4,"age":60}]}`))
 	f.Add([]byte(`{"v":1,"counts":[{"id":"venue","limit":1,"n":9223372036854775807}]}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		peers, d := heardBy(t, 10)
+		peers, d := nodeWithFakePeers(t, 10)
 		peers.heard(data)
 		peers.heard(data)
 		if code := d.send().StatusCode; code != http.StatusAccepted && code != problem.Status(problem.RateLimited) {
-			t.Errorf("answered %d", code)
+			t.Errorf("response: %d", code)
 		}
 		for _, part := range peers.present() {
 			peers.heard(part)

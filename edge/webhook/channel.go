@@ -8,8 +8,8 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// channelOf fills the integration's template: with its owner's variables, and with the payload's
-// top-level texts and numbers for the rest.
+// channelOf fills in the integration's channel template. Variables come from the owner variables first, then
+// from the payload's top-level strings and numbers.
 func channelOf(in event.Integration, payload json.RawMessage) (string, error) {
 	template, err := templateOf(in)
 	if err != nil {
@@ -27,7 +27,7 @@ func channelOf(in event.Integration, payload json.RawMessage) (string, error) {
 	})
 	if err != nil {
 		if bad, ok := errors.AsType[*event.ChannelError](err); ok {
-			return "", problem.New(problem.ChannelUnfilled, "channel %q: %s, neither in the owner variables nor in the webhook", in.Channel, bad.Reason)
+			return "", problem.New(problem.ChannelUnfilled, "channel %q: %s; provide the value as an owner variable or in the webhook", in.Channel, bad.Reason)
 		}
 		return "", err
 	}
@@ -36,28 +36,27 @@ func channelOf(in event.Integration, payload json.RawMessage) (string, error) {
 
 func templateOf(in event.Integration) (event.Template, error) {
 	if in.Channel == "" {
-		return event.Template{}, unset(in)
+		return event.Template{}, noChannel(in)
 	}
 	t, err := event.ParseTemplate(in.Channel)
 	if err != nil {
-		return event.Template{}, unset(in).Because(err)
+		return event.Template{}, noChannel(in).Because(err)
 	}
 	return t, nil
 }
 
-func unset(in event.Integration) *problem.Problem {
-	return problem.New(problem.ChannelUnset, "the integration %q has no channel for what it receives; an admin sets one", in.ID)
+func noChannel(in event.Integration) *problem.Problem {
+	return problem.New(problem.ChannelUnset, "the integration %q has no channel for incoming events; ask an admin to set one", in.ID)
 }
 
-// mayPublish checks that a channel is one of those that the integration's template selects, with the
-// owner's values in place.
+// mayPublish checks that a channel matches the integration's template with the owner variables filled in.
 func mayPublish(in event.Integration, channel string) error {
 	if in.Channel == "" {
-		return unset(in)
+		return noChannel(in)
 	}
 	pattern, err := event.ParsePattern(in.Channel)
 	if err != nil {
-		return unset(in).Because(err)
+		return noChannel(in).Because(err)
 	}
 	vars, ok := pattern.Match(channel)
 	for name, v := range vars {
@@ -66,24 +65,25 @@ func mayPublish(in event.Integration, channel string) error {
 		}
 	}
 	if !ok {
-		return problem.New(problem.ChannelNotAllowed, "the integration %q publishes on %q, as its owner's; %.300q is not among these", in.ID, in.Channel, channel)
+		return problem.New(problem.ChannelNotAllowed, "the integration %q may publish only on its owner's channels that match %q, which excludes %.300q", in.ID, in.Channel, channel)
 	}
 	return nil
 }
 
-// ownChannel refuses a channel of another owner than the integration's: what fills a template comes from outside.
+// ownChannel rejects a channel that belongs to a different owner. The values in a template come from the sender
+// and cannot be trusted.
 func (h *Handler) ownChannel(in event.Integration, channel string) error {
 	party, ok := h.cfg.Directory.Find(in.ID)
 	if !ok || party.Strays == nil {
 		return nil
 	}
 	if of := party.Strays(channel); of != "" {
-		return problem.New(problem.ChannelNotAllowed, "the channel %.300q belongs to %s, and the integration %q to another", channel, of, in.ID)
+		return problem.New(problem.ChannelNotAllowed, "the channel %.300q belongs to %s, but the integration %q has a different owner", channel, of, in.ID)
 	}
 	return nil
 }
 
-// scalar returns a JSON text or number as text.
+// scalar converts a JSON string or number to a Go string.
 func scalar(raw json.RawMessage) (string, bool) {
 	if len(raw) == 0 {
 		return "", false

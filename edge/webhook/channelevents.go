@@ -16,27 +16,27 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// IntegrationHeader names the integration that sends a channel event; so does the query parameter
-// "integration".
+// IntegrationHeader names the integration that sends a channel event. The query parameter "integration" is an
+// alternative.
 const IntegrationHeader = "X-Integration-Id"
 
-// tolerance is how far the time of an in-body signature may lie from now, as in Standard Webhooks.
+// tolerance is how far the timestamp of a signature in the body may differ from now, as in Standard Webhooks.
 const tolerance = 5 * time.Minute
 
 // channelEvent is the body of POST /api/webhooks/channel-events.
 type channelEvent struct {
 	Channel   string          `json:"channelName"`
 	Type      string          `json:"eventType"`
-	Payload   json.RawMessage `json:"payload"` // byte for byte as it stands in the body
+	Payload   json.RawMessage `json:"payload"` // the exact bytes from the body
 	Timestamp json.RawMessage `json:"timestamp"`
 	Signature string          `json:"signature"`
 
-	stamp string    // the timestamp's text, which is signed
-	at    time.Time // zero where there is none
+	stamp string    // the timestamp exactly as it was signed
+	at    time.Time // zero if there is no timestamp
 }
 
-// channelEvent takes POST /api/webhooks/channel-events.
-func (h *Handler) channelEvent(ctx context.Context, c *call) (*answer, error) {
+// channelEvent handles POST /api/webhooks/channel-events.
+func (h *Handler) channelEvent(ctx context.Context, c *call) (*response, error) {
 	c.action = "webhook.channel_event"
 	in, conn, err := h.channelParty(c)
 	body, err := receive(c, h.channel.Bytes, err)
@@ -54,11 +54,11 @@ func (h *Handler) channelEvent(ctx context.Context, c *call) (*answer, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.know()
+	c.markVerified()
 	if err := h.spend(c, in); err != nil {
 		return nil, err
 	}
-	if err := event.CheckChannel(ev.Channel); err == nil { // a bad name is for ingest to refuse
+	if err := event.CheckChannel(ev.Channel); err == nil { // ingest rejects invalid names
 		if err := mayPublish(in, ev.Channel); err != nil {
 			return nil, err
 		}
@@ -80,8 +80,8 @@ func (h *Handler) channelParty(c *call) (event.Integration, adapter.Connection, 
 	return h.party(c, id)
 }
 
-// decodeChannelEvent reads a body. It checks what the signature is made of and no more: the rest is
-// said to a sender that is known.
+// decodeChannelEvent parses a body. It validates only the fields that the signature covers, because other errors
+// are reported only to a verified sender.
 func decodeChannelEvent(body []byte, limits ingest.Limits) (*channelEvent, error) {
 	if err := ingest.CheckObject(body, limits); err != nil {
 		return nil, err
@@ -89,7 +89,7 @@ func decodeChannelEvent(body []byte, limits ingest.Limits) (*channelEvent, error
 	ev := &channelEvent{}
 	if err := json.Unmarshal(body, ev); err != nil {
 		if kind, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-			return nil, problem.New(problem.FieldInvalid, "%s is a %s; it must be a text", kind.Field, kind.Value)
+			return nil, problem.New(problem.FieldInvalid, "%s is a %s; it must be a string", kind.Field, kind.Value)
 		}
 		return nil, problem.New(problem.JSONMalformed, "%v", err)
 	}
@@ -107,7 +107,7 @@ func decodeChannelEvent(body []byte, limits ingest.Limits) (*channelEvent, error
 	return ev, nil
 }
 
-// readTime reads the timestamp: RFC 3339, or Unix seconds as a number or a text.
+// readTime parses the timestamp: RFC 3339, or Unix seconds as a number or a string.
 func (ev *channelEvent) readTime() error {
 	if len(ev.Timestamp) == 0 || string(ev.Timestamp) == "null" {
 		return nil
@@ -129,22 +129,22 @@ func (ev *channelEvent) readTime() error {
 	return nil
 }
 
-// verify checks the headers' signature, the body's, or both where both are given. It returns what
-// tells this event from others of its sender, and for how long it could come again.
+// verify checks the signature in the headers, in the body, or both if both are present. It returns the ID by
+// which to deduplicate the event, and how long duplicates can arrive.
 func (ev *channelEvent) verify(conn adapter.Connection, in *adapter.Inbound, now time.Time) (id string, window time.Duration, err error) {
 	if ev.Signature != "" {
 		if err := ev.verifyBody(conn, now); err != nil {
 			return "", 0, err
 		}
 		if in.Header.Get("Webhook-Signature") == "" {
-			// The texts that are signed run into each other, so one signature may fit two ways to cut
-			// them; as one signature is one id, it is good for one event.
+			// The signed fields can contain the separator, so one signature may match two different splits. Using the
+			// signature as the ID ensures that it produces only one event.
 			return "signature:" + strings.ToLower(ev.Signature), tolerance, nil
 		}
 	}
 	receiver, ok := conn.(adapter.Receiver)
 	if !ok {
-		return "", 0, problem.New(problem.SignatureMissing, "there is no signature in the body, and this integration knows no other")
+		return "", 0, problem.New(problem.SignatureMissing, "the body has no signature, and this integration does not support signatures in headers")
 	}
 	if id, err = receiver.Verify(in, now); err != nil {
 		return "", 0, verifyFailed(err)
@@ -154,19 +154,19 @@ func (ev *channelEvent) verify(conn adapter.Connection, in *adapter.Inbound, now
 
 func (ev *channelEvent) verifyBody(conn adapter.Connection, now time.Time) error {
 	if ev.at.IsZero() {
-		return problem.New(problem.TimestampInvalid, "timestamp is missing; a signature in the body needs one")
+		return problem.New(problem.TimestampInvalid, "timestamp is missing; a signature in the body requires a timestamp")
 	}
 	if off := now.Sub(ev.at).Abs(); off > tolerance {
-		return problem.New(problem.TimestampOld, "timestamp %.40s is %v from now; at most %v are allowed", ev.stamp, off.Round(time.Second), tolerance)
+		return problem.New(problem.TimestampOld, "timestamp %.40s is %v from now; the limit is %v", ev.stamp, off.Round(time.Second), tolerance)
 	}
 	keys, ok := conn.(adapter.Keyholder)
 	if !ok {
-		return problem.New(problem.SignatureInvalid, "this integration verifies no signatures in the body")
+		return problem.New(problem.SignatureInvalid, "this integration does not support signatures in the body")
 	}
 	mac, err := hex.DecodeString(ev.Signature)
 	if err != nil || !keys.SignedBy(mac, []byte(ev.Channel+"."+ev.Type+"."+ev.stamp+"."), ev.Payload) {
 		return problem.New(problem.SignatureInvalid,
-			"signature is not the hex HMAC-SHA256 of {channelName}.{eventType}.{timestamp}.{payload} by this integration's webhook secret")
+			"signature is not the hex HMAC-SHA256 of {channelName}.{eventType}.{timestamp}.{payload} with this integration's webhook secret")
 	}
 	return nil
 }

@@ -25,7 +25,7 @@ import (
 
 const channelEvents = "/api/webhooks/channel-events"
 
-// inBody signs the way the documentation of channel events says, with code of its own.
+// inBody signs a channel event as documented, independently of the code under test.
 func inBody(secret, channel, kind, timestamp, payload string) string {
 	key, _ := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, "whsec_"))
 	mac := hmac.New(sha256.New, key)
@@ -42,7 +42,7 @@ func TestChannelEventSignedInTheBody(t *testing.T) {
 	n := start(t, nil)
 	n.venue(t, nil)
 	now := n.clock.now().Truncate(time.Second)
-	payload := "{ \"coupleId\" : \"c9\",\n\t\"notes\":\"caf\\u00e9 <b>x</b>\", \"n\": 1.50 }" // signed as it stands
+	payload := "{ \"coupleId\" : \"c9\",\n\t\"notes\":\"caf\\u00e9 <b>x</b>\", \"n\": 1.50 }" // signed byte for byte
 	for i, c := range []struct{ inJSON, text string }{
 		{strconv.Quote(now.UTC().Format(time.RFC3339)), now.UTC().Format(time.RFC3339)},
 		{strconv.FormatInt(now.Unix(), 10), strconv.FormatInt(now.Unix(), 10)},
@@ -57,7 +57,7 @@ func TestChannelEventSignedInTheBody(t *testing.T) {
 		}
 		got := a.events(t).Events[0]
 		if got.Seq != uint64(i+1) {
-			t.Errorf("answered %s", a.body)
+			t.Errorf("response: %s", a.body)
 		}
 		ev := n.event(t, got.Seq)
 		if string(ev.Payload) != `{"coupleId":"c9","notes":"caf\u00e9 <b>x</b>","n":1.50}` && string(ev.Payload) != `{"coupleId":"c9","notes":"café x","n":1.50}` {
@@ -78,8 +78,8 @@ func TestChannelEventSignedInTheBody(t *testing.T) {
 	}
 }
 
-// TestSignatureIsGoodForOneEvent: "a:b.c" + "d" and "a:b" + "c.d" are signed alike.
-func TestSignatureIsGoodForOneEvent(t *testing.T) {
+// "a:b.c" + "d" and "a:b" + "c.d" have the same signature, so only one of them may be accepted.
+func TestBodySignatureIsSingleUse(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	n.venue(t, func(in *event.Integration) { in.Channel = "a:{x}" })
@@ -114,7 +114,7 @@ func TestChannelEventSignedInHeaders(t *testing.T) {
 	if a.status != 202 {
 		t.Fatalf("%d %s", a.status, a.body)
 	}
-	if ev := n.event(t, a.events(t).Events[0].Seq); ev.Channel != "couple:c1" || ev.OccurredAt.Before(time.Now().Add(-time.Minute)) {
+	if ev := n.event(t, a.events(t).Events[0].Seq); ev.Channel != "couple:c1" || ev.OccurredAt.Before(n.clock.now().Add(-time.Minute)) {
 		t.Errorf("appended %+v", ev)
 	}
 	if _, err := n.seen.Get(t.Context(), a.events(t).Events[0].ID); err != nil {
@@ -203,7 +203,7 @@ func TestChannelEventsRefused(t *testing.T) {
 	} {
 		n.audited()
 		a := n.do(t, "POST", channelEvents, from(c.integration), []byte(c.body))
-		if got := a.code(t); got != told(c.code, c.status) || a.status != c.status {
+		if got := a.code(t); got != publicCode(c.code, c.status) || a.status != c.status {
 			t.Errorf("%s: got %d %s\nwant %d %s", c.name, a.status, a.body, c.status, c.code)
 		}
 		if audits := n.audited(); len(audits) != 1 || audits[0].Outcome != c.code {
@@ -218,7 +218,7 @@ func TestChannelEventsRefused(t *testing.T) {
 	}
 }
 
-// openKeys is a connection whose every signature fits.
+// openKeys is a connection that accepts every signature.
 type openKeys struct{ adapter.Connection }
 
 func (openKeys) SignedBy([]byte, ...[]byte) bool { return true }
@@ -245,8 +245,8 @@ func (*collector) Claim(context.Context, string, string) (uint64, bool, error) {
 
 func (*collector) Put(context.Context, string, []byte) (uint64, error) { return 1, nil }
 
-// FuzzChannelEvent: whatever the body is, the answer is a problem with a code and nothing is
-// published, or what is published is exactly what the body says, on a channel that is allowed.
+// FuzzChannelEvent checks that any body is either rejected with an error code and not published, or published
+// unchanged on an allowed channel.
 func FuzzChannelEvent(f *testing.F) {
 	now := time.Date(2026, 6, 1, 12, 0, 0, 0, time.UTC)
 	stamp := strconv.FormatInt(now.Unix(), 10)
@@ -273,7 +273,7 @@ func FuzzChannelEvent(f *testing.F) {
 		if w.Code != http.StatusAccepted {
 			var p problem.Problem
 			if err := json.Unmarshal(w.Body.Bytes(), &p); err != nil || p.Code == "" || p.Status != w.Code || w.Code >= 500 {
-				t.Fatalf("%q is answered %d %s", body, w.Code, w.Body)
+				t.Fatalf("%q got %d %s", body, w.Code, w.Body)
 			}
 			if len(c.drafts) != 0 {
 				t.Fatalf("%q is refused and published", body)

@@ -17,21 +17,21 @@ import (
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
-// Directory knows the integrations. It is safe for concurrent use.
+// Directory looks up integrations. It is safe for concurrent use.
 type Directory interface {
 	Find(id string) (Party, bool)
 }
 
-// Party is an integration and how to connect to it. Connection fails where settings or secrets are
-// incomplete.
+// Party is an integration and its connection. Connection returns an error if settings or secrets are incomplete.
 type Party struct {
 	Integration event.Integration
 	Connection  func() (adapter.Connection, error)
-	// Strays says whose a channel is where it is not the integration's owner's, such as "supplierId 77". nil: never.
+	// Strays returns a channel's owner, such as "supplierId 77", if it differs from the integration's owner, and ""
+	// otherwise. If Strays is nil, the check is skipped.
 	Strays func(channel string) string
 }
 
-// Registry makes a Directory of the registry.
+// Registry adapts the integration registry to Directory.
 type Registry struct {
 	From interface {
 		Lookup(id string) (*registry.Entry, bool)
@@ -41,7 +41,7 @@ type Registry struct {
 
 var _ Directory = Registry{}
 
-// Find returns the integration of that id.
+// Find returns the integration with the given ID.
 func (r Registry) Find(id string) (Party, bool) {
 	e, ok := r.From.Lookup(id)
 	if !ok {
@@ -52,50 +52,52 @@ func (r Registry) Find(id string) (Party, bool) {
 	}}, true
 }
 
-// Publisher takes events in; *ingest.Ingest is one.
+// Publisher appends events to the log. *ingest.Ingest implements it.
 type Publisher interface {
 	Publish(ctx context.Context, d ingest.Draft) (ingest.Receipt, error)
 }
 
-// Seen remembers ids for longer than the log does; the journal's bucket "seen" is one.
+// Seen remembers event IDs for longer than the log's deduplication window. The journal's "seen" bucket
+// implements it.
 type Seen interface {
-	// Claim makes room for the id of an event that is about to be appended, or tells where it was appended before.
+	// Claim reserves the ID of an event that is about to be appended. If the event is already in the log, Claim
+	// returns its sequence number and true.
 	Claim(ctx context.Context, id, channel string) (seq uint64, known bool, err error)
-	// Put keeps where the event is.
+	// Put records the event's sequence number.
 	Put(ctx context.Context, id string, seq []byte) (revision uint64, err error)
 }
 
 var _ Seen = (*journal.Bucket)(nil)
 
-// Inboxes keep what came of integrations' webhooks; registry.Inboxes are some.
+// Inboxes stores the recent outcomes of each integration's webhooks. registry.Inboxes implements it.
 type Inboxes interface {
 	Change(ctx context.Context, id string, change func(*event.Inbox)) error
 }
 
 var _ Inboxes = registry.Inboxes{}
 
-// Auditor takes audit records and never blocks; *audit.Log is one.
+// Auditor accepts audit records and never blocks. *audit.Log implements it.
 type Auditor interface{ Audit(a event.Audit) }
 
-// Config is what New needs. Directory, Publisher, Seen and Auditor are required.
+// Config configures a Handler. Directory, Publisher, Seen and Auditor are required.
 type Config struct {
 	Directory Directory
 	Publisher Publisher
 	Seen      Seen
 	Auditor   Auditor
 
-	Inboxes Inboxes               // tell how webhooks fare; nil: nothing is kept
-	Peers   Peers                 // share the budgets; nil: this node is alone
+	Inboxes Inboxes               // records webhook outcomes; optional
+	Peers   Peers                 // shares rate limit counts between nodes; nil on a single node
 	Now     func() time.Time      // default time.Now
-	Metrics prometheus.Registerer // nil: none
+	Metrics prometheus.Registerer // optional
 
-	MaxBytes          int           // of a body; default 3 MiB, the largest any vendor sends
-	PerHour           int           // verified webhooks an hour and integration, where neither it nor its vendor says; default 1000
-	RefusalsPerMinute int           // refused webhooks a minute and source address that are each answered and audited; default 60
-	Timeout           time.Duration // of the work on one webhook; default 20 s, more than the log lets an event wait
+	MaxBytes          int           // maximum body size; default 3 MiB, the largest that any vendor sends
+	PerHour           int           // verified webhooks per hour and integration, unless it or its vendor sets a limit; default 1000
+	RefusalsPerMinute int           // rejected webhooks per minute and source address that get a full response and audit record; default 60
+	Timeout           time.Duration // time limit for one webhook; default 20 s, which exceeds the log's own append timeout
 
-	// Source tells where a request comes from; default: its connection's address. A node behind a
-	// proxy has to look further.
+	// Source returns the client address of a request. The default is the connection's remote address, so a node
+	// behind a proxy must override it.
 	Source func(r *http.Request) netip.Addr
 }
 

@@ -1,44 +1,52 @@
-// Package webhook is the door for vendors: it takes webhooks at
+// Package webhook receives vendors' webhooks at these routes:
 //
-//	POST /api/webhooks/{vendor}/{integrationId}   in the vendor's own protocol
-//	GET  /api/webhooks/{vendor}/{integrationId}   the vendor's check that the address is ours
-//	POST /api/webhooks/channel-events             the neutral one, for any sender
+//	POST /api/webhooks/{vendor}/{integrationId}   a webhook in the vendor's own protocol
+//	GET  /api/webhooks/{vendor}/{integrationId}   the vendor's verification of the URL
+//	POST /api/webhooks/channel-events             a vendor-neutral event from any sender
 //
-// in this order: integration known and enabled; size; signature over the raw bytes; budget of verified
-// webhooks an hour; a form made a JSON object; well-formed; decoded by the vendor's adapter; known before;
-// cleaned and appended (package ingest); 202. Until the signature was verified, the sender is told the same
-// whether or not the integration exists (strangers.go); afterwards each step has its own error codes
-// (package problem).
+// The handler processes a webhook in this order:
 //
-// What is refused before its signature was verified counts against the address it came from, and
-// against nothing else: without the secret nobody spends an integration's budget, and a webhook that
-// is signed rightly passes, however much rubbish came from the same address.
+//  1. Check that the integration exists and is enabled, and that the body is within the size limit.
+//  2. Verify the signature over the raw bytes.
+//  3. Apply the integration's hourly rate limit.
+//  4. Convert a form to a JSON object, validate the JSON, and decode it with the vendor's adapter.
+//  5. Drop duplicates.
+//  6. Sanitize and append the events (package ingest), and respond with 202.
 //
-// # Budgets
+// Until the signature is verified, the response does not reveal whether the integration exists (unverified.go).
+// After that, each step has its own error codes (package problem).
 //
-// The budget of an integration is one over all nodes: each counts what it has allowed, and tells the others
-// every 50 ms (budgets.go), outside of the log. What two nodes allow at once, before they have heard of each
-// other, may go beyond the limit. A node that starts asks what counts; who cannot be reached has no say, and
-// accepts nothing either, as it does not reach the log.
+// A request that is rejected before verification counts only against its source address. A sender without the
+// secret therefore cannot use up an integration's rate limit, and a correctly signed webhook is accepted no
+// matter how many invalid requests came from the same address.
 //
-// # Replays
+// # Rate limits
 //
-// An event's id is derived from the integration and the vendor's message id, so that the log drops
-// what comes twice within ten minutes, whichever channel it would go to. Where a vendor's signatures
-// stay good for longer, ids are kept in the bucket "seen": claimed before the append, and given the
-// event's sequence after it. After a crash in between, the vendor's retry finds the event in the log.
+// An integration's hourly limit applies to all nodes together. Each node counts the webhooks it allowed and
+// broadcasts the counts every 50 ms, without storing them in the log (budgets.go). Webhooks that two nodes allow
+// within that interval can exceed the limit. A starting node asks the others for their counts. It ignores
+// unreachable nodes, which cannot reach the log either and so accept no webhooks.
+//
+// # Duplicates
+//
+// An event's ID is derived from the integration and the vendor's message ID, so the log drops a duplicate that
+// arrives within ten minutes, on any channel. If a vendor can resend for longer, IDs are also kept in the "seen"
+// bucket. An ID is claimed before the append and updated with the event's sequence number afterwards. If the
+// node crashes in between, the vendor's retry finds the event in the log.
 //
 // # Channel events
 //
-// The body is {channelName, eventType, payload, timestamp, signature}. The sender names its
-// integration in the header X-Integration-Id or the query parameter integration. It signs with the
-// Standard Webhooks headers, or puts lowercase hex HMAC-SHA256 over
-// "{channelName}.{eventType}.{timestamp}.{payload}" into signature: timestamp as in the body (RFC 3339
-// or Unix seconds, within five minutes), payload byte for byte as in the body, and for a key the
-// decoded bytes of the integration's webhook secret (what follows whsec_, in base64).
+// The body is {channelName, eventType, payload, timestamp, signature}. The sender names its integration in the
+// X-Integration-Id header or the integration query parameter. It either signs with the Standard Webhooks headers,
+// or sets signature to the lowercase hex HMAC-SHA256 of "{channelName}.{eventType}.{timestamp}.{payload}".
+// The timestamp (RFC 3339 or Unix seconds, within five minutes of now) and the payload are signed exactly as
+// they appear in the body. The key is the base64-decoded part of the integration's webhook secret after whsec_.
 //
-// An integration publishes only where its vendor webhooks would go too: on channels that its Channel
-// template selects, with its owner's values in the places that the owner variables name.
+// An integration can publish only on the channels that its vendor webhooks could reach: those that match its
+// Channel template with the owner variables filled in.
 //
-// The package starts no goroutine but for timers, which Close ends; the log's connection has two more.
+// # Goroutines
+//
+// The package starts only timers, which Close stops. Joining the other nodes starts two more goroutines on the
+// log's connection.
 package webhook

@@ -16,12 +16,12 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// auditor prints what is to be audited.
+// auditor prints audit records.
 type auditor struct{}
 
 func (auditor) Audit(a event.Audit) { fmt.Println("audit:", a.Actor, a.Action, a.Outcome) }
 
-// The addresses for vendors' webhooks on a mux of one's own: a venue's becomes an event on the couple's channel.
+// This example mounts the webhook routes on a mux. A venue's webhook becomes an event on the couple's channel.
 func ExampleHandler_Mount() {
 	ctx := context.Background()
 	dir := get(os.MkdirTemp("", "wedsync"))

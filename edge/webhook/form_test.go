@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// TestForms takes webhooks that are forms, signed as they are sent.
+// Webhooks can be forms, and the signature covers the form as it was sent.
 func TestForms(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
@@ -48,14 +48,14 @@ func TestForms(t *testing.T) {
 		}
 	}
 	for body, want := range map[string]string{
-		"coupleId=c1&name=Am%E9lie": `the form's field \"name\" is not in UTF-8`,
-		"coupleId=%zz":              "no form as its Content-Type says",
+		"coupleId=c1&name=Am%E9lie": `\"name\" is not valid UTF-8`,
+		"coupleId=%zz":              "not a valid form",
 	} {
 		if a := send(body, "application/x-www-form-urlencoded"); a.code(t) != problem.BodyUnreadable || !strings.Contains(a.body, want) {
 			t.Errorf("%s: %d %s", body, a.status, a.body)
 		}
 	}
-	for _, method := range []string{"GET", "HEAD"} { // by which senders check the address
+	for _, method := range []string{"GET", "HEAD"} { // senders use these to verify the URL
 		if a := n.do(t, method, path+"?challenge=a1", nil, nil); a.status != 200 || (a.body == "a1") != (method == "GET") {
 			t.Errorf("%s: %d %s", method, a.status, a.body)
 		}

@@ -15,27 +15,27 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// Handler serves the webhook addresses. It is safe for concurrent use.
+// Handler serves the webhook routes. It is safe for concurrent use.
 type Handler struct {
 	cfg      Config
 	metrics  metrics
 	budgets  *budgets
 	refusals *refusals
-	notes    *windows[string] // of inboxes, by integration and outcome
-	perHour  map[string]int   // by vendor, where it has a limit of its own
-	limits   ingest.Limits    // of a webhook's body
-	channel  ingest.Limits    // of a channel event's body
+	notes    *windows[string] // limits inbox writes, by integration and outcome
+	perHour  map[string]int   // the vendors' own hourly limits
+	limits   ingest.Limits    // for the body of a vendor webhook
+	channel  ingest.Limits    // for the body of a channel event
 }
 
-// Bounds on a webhook's body, before it is taken apart. Batches are wide; nothing that a vendor sends is
-// half as deep.
+// Limits on a webhook's JSON body, checked before decoding. Batches need many keys and elements, but no vendor
+// nests even half this deep.
 const (
 	maxDepth    = 24
 	maxKeys     = 100_000
 	maxElements = 100_000
 )
 
-// New returns a handler, which Close ends, or an error that names what is wrong with the configuration.
+// New returns a handler, or an error if the configuration is invalid. The caller must call Close when done.
 func New(cfg Config) (*Handler, error) {
 	cfg = cfg.WithDefaults()
 	if err := cfg.Validate(); err != nil {
@@ -67,53 +67,53 @@ func New(cfg Config) (*Handler, error) {
 	return h, nil
 }
 
-// Close has the other nodes know of all that was counted here, and hears no more of them. No webhook may come
-// afterwards. It need not be called where there are no Peers.
+// Close sends the remaining rate limit counts to the other nodes and stops receiving theirs. The handler must
+// not be used afterwards. Calling Close is optional if Config.Peers is nil.
 func (h *Handler) Close() { h.budgets.close() }
 
-// Mount puts the addresses into the mux.
+// Mount registers the webhook routes on mux.
 func (h *Handler) Mount(mux *http.ServeMux) {
 	mux.HandleFunc("POST /api/webhooks/channel-events", h.serve(h.channelEvent))
-	for _, end := range []string{"", "/{$}"} { // some senders end every address with a slash
+	for _, end := range []string{"", "/{$}"} { // some senders add a trailing slash
 		mux.HandleFunc("POST /api/webhooks/{vendor}/{integrationId}"+end, h.serve(h.webhook))
 		mux.HandleFunc("GET /api/webhooks/{vendor}/{integrationId}"+end, h.serve(h.handshake))
 	}
 }
 
-// call is one webhook on its way through the steps.
+// call is the state of one webhook request.
 type call struct {
 	r        *http.Request
 	w        http.ResponseWriter
-	action   string            // for the audit
-	vendor   string            // "" until it is known to be one
-	id       string            // the integration's; "" until it can be one
-	owner    map[string]string // the integration's, when it is known
+	action   string            // the action in the audit record
+	vendor   string            // empty until the vendor name is validated
+	id       string            // the integration ID; empty until its syntax is validated
+	owner    map[string]string // the integration's owner, once it is found
 	from     netip.Addr
 	now      time.Time
-	known    bool // the integration is there
-	read     bool // there is an integration, and its body was read
-	verified bool // the signature was good: what follows is the integration's own
+	known    bool // the integration exists
+	read     bool // the integration exists and the body was read
+	verified bool // the signature is valid, so the request is attributed to the integration
 }
 
-// answer is what a call that was taken is answered.
-type answer struct {
-	Duplicate bool             `json:"duplicate,omitempty"` // all of it was known before, and nothing was applied
-	Events    []ingest.Receipt `json:"events"`
-	Refused   []refused        `json:"refused,omitempty"` // messages that cannot become events; others did
+// response is the response to an accepted webhook.
+type response struct {
+	Duplicate bool              `json:"duplicate,omitempty"` // every message was a duplicate, so nothing was appended
+	Events    []ingest.Receipt  `json:"events"`
+	Refused   []rejectedMessage `json:"refused,omitempty"` // the rejected messages of a partly accepted webhook
 
-	reply []byte // stands in for all that
-	first string // type of the first event; "": there is none
+	reply []byte // if not nil, sent instead of the JSON fields
+	first string // the type of the first event, if any
 }
 
-type refused struct {
-	Message int    `json:"message"`      // its place in the webhook, from 0
-	ID      string `json:"id,omitempty"` // the vendor's
+type rejectedMessage struct {
+	Message int    `json:"message"`      // the message's index in the webhook, from 0
+	ID      string `json:"id,omitempty"` // the vendor's message ID
 	Code    string `json:"code"`
 	Detail  string `json:"detail"`
 }
 
-// serve runs the steps and does once what belongs to each outcome: answer, metric, audit.
-func (h *Handler) serve(steps func(context.Context, *call) (*answer, error)) http.HandlerFunc {
+// serve runs steps, then writes the response, the metrics and the audit record for the outcome.
+func (h *Handler) serve(steps func(context.Context, *call) (*response, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		start := time.Now()
 		c := &call{r: r, w: w, from: h.cfg.Source(r), now: h.cfg.Now()}
@@ -128,10 +128,10 @@ func (h *Handler) serve(steps func(context.Context, *call) (*answer, error)) htt
 		if a.Duplicate {
 			verdict = "duplicate"
 		}
-		h.metrics.taken(c.vendor, verdict, time.Since(start))
+		h.metrics.accepted(c.vendor, verdict, time.Since(start))
 		h.audit(c, verdict, a.summary())
 		if a.first != "" {
-			h.taken(c, a)
+			h.recordAccepted(c, a)
 		}
 		a.write(w)
 	}
@@ -146,10 +146,10 @@ func (h *Handler) refuse(c *call, err error) {
 	h.metrics.verdicts.WithLabelValues(c.vendor, p.Code).Inc()
 	if audited {
 		h.audit(c, p.Code, auditDetail(c, p))
-		h.refused(c, p)
+		h.recordRejected(c, p)
 	}
 	if !c.verified {
-		p = c.toStranger(p)
+		p = c.publicProblem(p)
 	}
 	problem.Write(c.w, c.r, p)
 }
@@ -165,8 +165,8 @@ func (h *Handler) audit(c *call, outcome, detail string) {
 	h.cfg.Auditor.Audit(a)
 }
 
-// auditDetail is the problem's detail where that cannot hold anything of a payload, which audit
-// records must not; else what leads to the request.
+// auditDetail returns the detail for an audit record, which must never contain payload data. If the problem's
+// own detail might, auditDetail returns the request ID instead.
 func auditDetail(c *call, p *problem.Problem) string {
 	switch p.Code {
 	case problem.VendorUnknown, problem.VendorMismatch, problem.IntegrationUnknown, problem.IntegrationUnnamed,
@@ -177,19 +177,19 @@ func auditDetail(c *call, p *problem.Problem) string {
 	}
 	request := "request " + c.w.Header().Get(problem.RequestIDHeader)
 	if bad, ok := errors.AsType[*adapter.DecodeError](p); ok {
-		return unreadable(bad) + "; " + request
+		return describeDecodeError(bad) + "; " + request
 	}
 	return request
 }
 
-func (a *answer) summary() string {
+func (a *response) summary() string {
 	if len(a.Events) == 1 {
 		return a.Events[0].ID
 	}
 	return fmt.Sprintf("%d events", len(a.Events))
 }
 
-func (a *answer) write(w http.ResponseWriter) {
+func (a *response) write(w http.ResponseWriter) {
 	h := w.Header()
 	if a.reply != nil {
 		h.Set("Content-Type", "text/plain; charset=utf-8")
@@ -208,7 +208,7 @@ func (a *answer) write(w http.ResponseWriter) {
 	_ = json.NewEncoder(w).Encode(a)
 }
 
-// party returns the integration that the call is for, known and enabled, and its connection.
+// party returns the integration and its connection, or an error if it is unknown, disabled or incomplete.
 func (h *Handler) party(c *call, id string) (event.Integration, adapter.Connection, error) {
 	none := event.Integration{}
 	if event.CheckID(id) != nil {
@@ -221,7 +221,7 @@ func (h *Handler) party(c *call, id string) (event.Integration, adapter.Connecti
 	case !ok:
 		return none, nil, problem.New(problem.IntegrationUnknown, "there is no integration %q", id)
 	case c.vendor != "" && p.Integration.Vendor != c.vendor:
-		return none, nil, problem.New(problem.VendorMismatch, "the integration %q is not one with %s", id, c.vendor)
+		return none, nil, problem.New(problem.VendorMismatch, "the integration %q does not use the vendor %s", id, c.vendor)
 	case p.Integration.Disabled:
 		return none, nil, problem.New(problem.IntegrationDisabled, "the integration %q is disabled; an admin can enable it", id)
 	}
@@ -229,12 +229,12 @@ func (h *Handler) party(c *call, id string) (event.Integration, adapter.Connecti
 	conn, err := p.Connection()
 	if err != nil {
 		return none, nil, problem.New(problem.IntegrationBroken,
-			"the integration %q cannot verify anything until an admin completes it", id).After(time.Minute).Because(err)
+			"the integration %q cannot verify webhooks until an admin completes its settings", id).After(time.Minute).Because(err)
 	}
 	return p.Integration, conn, nil
 }
 
-// verifyFailed is the problem of what Verify or Handshake returned.
+// verifyFailed converts an error from Verify or Handshake to a problem.
 func verifyFailed(err error) error {
 	if bad, ok := errors.AsType[*adapter.VerifyError](err); ok {
 		return problem.New(bad.Code, "%s", bad.Reason)

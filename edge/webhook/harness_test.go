@@ -23,15 +23,16 @@ import (
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/problem"
 	"github.com/wedsync/wedsync/edge/webhook"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
 func TestMain(m *testing.M) {
-	// net/http's ends by itself, half a second after a body was refused.
+	// This net/http goroutine exits half a second after a request body is rejected.
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("net/http.(*conn).closeWriteAndWait"))
 }
 
-// node is a server with the webhook addresses before a real log and a real registry.
+// node serves the webhook routes with a real log and a real registry.
 type node struct {
 	url      string
 	journal  *journal.Journal
@@ -39,29 +40,29 @@ type node struct {
 	metrics  *prometheus.Registry
 	client   *http.Client
 	clock    *clock
-	publish  func(context.Context, ingest.Draft) (ingest.Receipt, error) // stands before ingest, if set
-	seen     *memory
+	publish  func(context.Context, ingest.Draft) (ingest.Receipt, error) // ingest's Publish, unless a test replaces it
+	seen     *seenBucket
 
 	mu     sync.Mutex
 	audits []event.Audit
 }
 
-// clock is real time, moved on by hand.
+// clock is a fake clock that moves only when a test advances it.
 type clock struct {
-	mu    sync.Mutex
-	ahead time.Duration
+	mu sync.Mutex
+	at time.Time
 }
 
 func (c *clock) now() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return time.Now().Add(c.ahead)
+	return c.at
 }
 
 func (c *clock) advance(d time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.ahead += d
+	c.at = c.at.Add(d)
 }
 
 func (n *node) Audit(a event.Audit) {
@@ -83,27 +84,27 @@ func (n *node) Publish(ctx context.Context, d ingest.Draft) (ingest.Receipt, err
 	return n.publish(ctx, d)
 }
 
-// memory is the bucket "seen", which can be made to fail.
-type memory struct {
+// seenBucket wraps the "seen" bucket so that tests can make it fail.
+type seenBucket struct {
 	*journal.Bucket
 	mu         sync.Mutex
 	claim, put error
-	last       string // id that was claimed
+	last       string // the most recently claimed ID
 }
 
-func (m *memory) asked() string {
+func (m *seenBucket) asked() string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.last
 }
 
-func (m *memory) fail(claim, put error) {
+func (m *seenBucket) fail(claim, put error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.claim, m.put = claim, put
 }
 
-func (m *memory) Claim(ctx context.Context, id, channel string) (uint64, bool, error) {
+func (m *seenBucket) Claim(ctx context.Context, id, channel string) (uint64, bool, error) {
 	m.mu.Lock()
 	err := m.claim
 	m.last = id
@@ -114,7 +115,7 @@ func (m *memory) Claim(ctx context.Context, id, channel string) (uint64, bool, e
 	return m.Bucket.Claim(ctx, id, channel)
 }
 
-func (m *memory) Put(ctx context.Context, id string, seq []byte) (uint64, error) {
+func (m *seenBucket) Put(ctx context.Context, id string, seq []byte) (uint64, error) {
 	m.mu.Lock()
 	err := m.put
 	m.mu.Unlock()
@@ -129,7 +130,7 @@ func start(tb testing.TB, change func(*webhook.Config)) *node {
 	j, err := journal.Open(tb.Context(), journal.Config{Dir: tb.TempDir(), Shards: 1, Logger: zerolog.Nop()})
 	must(tb, err)
 	tb.Cleanup(func() { must(tb, j.Close(context.Background())) })
-	n := &node{journal: j, metrics: prometheus.NewRegistry(), clock: &clock{}, seen: &memory{}}
+	n := &node{journal: j, metrics: prometheus.NewRegistry(), clock: &clock{at: time.Now()}, seen: &seenBucket{}}
 	n.openRegistry(tb)
 	in, err := ingest.New(ingest.Config{Log: j, Now: n.clock.now})
 	must(tb, err)
@@ -153,7 +154,7 @@ func start(tb testing.TB, change func(*webhook.Config)) *node {
 	n.url = "http://" + addr.String()
 	tr := &http.Transport{MaxIdleConnsPerHost: 64}
 	tb.Cleanup(tr.CloseIdleConnections)
-	n.client = &http.Client{Transport: tr, Timeout: time.Minute}
+	n.client = &http.Client{Transport: tr, Timeout: testkit.Timeout}
 	return n
 }
 
@@ -263,7 +264,7 @@ func (n *node) do(tb testing.TB, method, path string, header http.Header, body [
 	return answer{resp.StatusCode, resp.Header, string(got)}
 }
 
-// sign makes Standard Webhooks headers by the specification's own library.
+// sign creates Standard Webhooks headers with the specification's reference library.
 func sign(tb testing.TB, secret, id string, at time.Time, body []byte) http.Header {
 	tb.Helper()
 	wh, err := standardwebhooks.NewWebhook(secret)

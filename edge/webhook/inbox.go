@@ -11,19 +11,19 @@ import (
 )
 
 const (
-	// inboxNotes is how many webhooks of an integration are noted a minute, of each outcome: a note is a write.
+	// inboxNotes limits inbox writes per minute, for each integration and outcome.
 	inboxNotes = 3
-	// inboxTimeout bounds such a write; no webhook fails for it.
+	// inboxTimeout limits one inbox write. A failed write does not fail the webhook.
 	inboxTimeout = 2 * time.Second
 )
 
-// taken notes that an integration's webhook was taken.
-func (h *Handler) taken(c *call, a *answer) {
+// recordAccepted records an accepted webhook in the integration's inbox.
+func (h *Handler) recordAccepted(c *call, a *response) {
 	h.note(c, "", func(b *event.Inbox) { b.TakenAt, b.Taken = c.now.UTC(), a.first })
 }
 
-// refused notes that one was refused, if that was not our fault.
-func (h *Handler) refused(c *call, p *problem.Problem) {
+// recordRejected records a rejected webhook in the integration's inbox, unless the cause is a server error.
+func (h *Handler) recordRejected(c *call, p *problem.Problem) {
 	if p.Status >= 500 {
 		return
 	}
@@ -40,13 +40,13 @@ func (h *Handler) note(c *call, code string, change func(*event.Inbox)) {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(c.r.Context()), inboxTimeout)
 	defer cancel()
-	_ = h.cfg.Inboxes.Change(ctx, c.id, change) // the next one tells it again
+	_ = h.cfg.Inboxes.Change(ctx, c.id, change) // best effort; the next webhook updates the inbox again
 }
 
 var quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"?`)
 
-// unreadable says which field of a webhook is wrong and why, without what it held.
-func unreadable(bad *adapter.DecodeError) string {
+// describeDecodeError names the invalid field and the reason, with quoted values removed.
+func describeDecodeError(bad *adapter.DecodeError) string {
 	reason := quoted.ReplaceAllString(bad.Reason, "…")
 	if bad.Field == "" {
 		return reason

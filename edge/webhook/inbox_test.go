@@ -10,12 +10,12 @@ import (
 	"github.com/wedsync/wedsync/edge/webhook"
 )
 
-// TestInbox keeps what came of an integration's webhooks: which field was wrong, but nothing that it held.
+// The inbox records webhook outcomes, including which field was invalid but not its value.
 func TestInbox(t *testing.T) {
 	t.Parallel()
 	var inboxes registry.Inboxes
 	n := start(t, func(c *webhook.Config) {
-		inboxes.Bucket = c.Seen.(*memory).Bucket
+		inboxes.Bucket = c.Seen.(*seenBucket).Bucket
 		c.Inboxes = inboxes
 	})
 	n.venue(t, nil)
@@ -36,7 +36,7 @@ func TestInbox(t *testing.T) {
 		t.Errorf("before any: %+v", h)
 	}
 	n.do(t, "POST", "/api/webhooks/venuemaster/nobody", nil, []byte(`{}`))
-	n.do(t, "POST", venuePath, nil, []byte(`{}`)) // by whomever
+	n.do(t, "POST", venuePath, nil, []byte(`{}`)) // unsigned, so it could be from anyone
 	if h := health(); h.State != event.Healthy || len(h.Inbox.Refused) != 1 || h.Inbox.Refused[0].Verified || h.Inbox.Refused[0].Code != problem.SignatureMissing {
 		t.Errorf("after one that is not signed: %+v", h)
 	}
@@ -58,7 +58,7 @@ func TestInbox(t *testing.T) {
 	if h := health(); h.State != event.Healthy || h.Inbox.Taken != "capacity.changed" || h.Inbox.TakenAt.IsZero() || len(h.Inbox.Refused) != 2 {
 		t.Errorf("after a good one: %+v", h)
 	}
-	n.clock.advance(2 * time.Minute) // only some a minute are noted
+	n.clock.advance(2 * time.Minute) // inbox writes are limited per minute
 	n.send(t, "type", `{"type":"Amélie & Jonas","data":{}}`)
 	if h := health(); h.Inbox.Refused[0].Detail[:len("field type … is not one of")] != "field type … is not one of" {
 		t.Errorf("what it held is told: %+v", h.Inbox.Refused[0])

@@ -15,11 +15,11 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 	m := metrics{
 		verdicts: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "wedsync_webhooks_total",
-			Help: `Webhooks by vendor ("" where it is none) and verdict: "ok", "duplicate", or the code of the refusal.`,
+			Help: `Webhooks received, by vendor (empty if unknown) and verdict: "ok", "duplicate" or an error code.`,
 		}, []string{"vendor", "verdict"}),
 		latency: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "wedsync_webhook_seconds",
-			Help:    "Time until a webhook was verified, cleaned and durable.",
+			Help:    "Time to verify, sanitize and durably store a webhook.",
 			Buckets: prometheus.ExponentialBuckets(0.0002, 2.5, 12),
 		}),
 	}
@@ -34,7 +34,7 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 	return m, nil
 }
 
-func (m metrics) taken(vendor, verdict string, took time.Duration) {
+func (m metrics) accepted(vendor, verdict string, took time.Duration) {
 	m.verdicts.WithLabelValues(vendor, verdict).Inc()
 	m.latency.Observe(took.Seconds())
 }

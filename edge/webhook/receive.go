@@ -14,17 +14,17 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// maxMessages bounds what one webhook makes events of; WhatsApp, which joins the most, sends up to 1,000
+// maxMessages limits the messages in one webhook. WhatsApp sends the largest batches, with up to 1,000 messages
 // (developers.facebook.com/docs/graph-api/webhooks/getting-started, "updates are aggregated").
 const maxMessages = 1000
 
-// webhook takes POST /api/webhooks/{vendor}/{integrationId}.
-func (h *Handler) webhook(ctx context.Context, c *call) (*answer, error) {
+// webhook handles POST /api/webhooks/{vendor}/{integrationId}.
+func (h *Handler) webhook(ctx context.Context, c *call) (*response, error) {
 	c.action = "webhook.receive"
 	in, conn, err := h.vendorParty(c)
 	receiver, ok := conn.(adapter.Receiver)
 	if err == nil && !ok {
-		err = problem.New(problem.NotAReceiver, "%s sends no webhooks", c.vendor)
+		err = problem.New(problem.NotAReceiver, "%s does not send webhooks", c.vendor)
 	}
 	body, err := receive(c, h.cfg.MaxBytes, err)
 	if err != nil {
@@ -34,7 +34,7 @@ func (h *Handler) webhook(ctx context.Context, c *call) (*answer, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.know()
+	c.markVerified()
 	if err := h.spend(c, in); err != nil {
 		return nil, err
 	}
@@ -50,12 +50,12 @@ func (h *Handler) webhook(ctx context.Context, c *call) (*answer, error) {
 		return nil, decodeFailed(err)
 	}
 	if n := len(got.Messages); n > maxMessages {
-		return nil, problem.New(problem.TooManyMessages, "the webhook holds %d messages, at most %d are taken at once; send it in parts", n, maxMessages)
+		return nil, problem.New(problem.TooManyMessages, "the webhook contains %d messages, but the limit is %d; send it in parts", n, maxMessages)
 	}
 	return h.publish(ctx, c, in, receiver.ReplayWindow(), batch{id: id, body: body, Reception: got})
 }
 
-// vendorParty is party for an address that names the vendor too.
+// vendorParty is like party, for routes that also name the vendor.
 func (h *Handler) vendorParty(c *call) (event.Integration, adapter.Connection, error) {
 	vendor := c.r.PathValue("vendor")
 	if _, err := adapter.Lookup(vendor); err != nil {
@@ -65,8 +65,8 @@ func (h *Handler) vendorParty(c *call) (event.Integration, adapter.Connection, e
 	return h.party(c, c.r.PathValue("integrationId"))
 }
 
-// handshake takes GET /api/webhooks/{vendor}/{integrationId}.
-func (h *Handler) handshake(_ context.Context, c *call) (*answer, error) {
+// handshake handles GET /api/webhooks/{vendor}/{integrationId}.
+func (h *Handler) handshake(_ context.Context, c *call) (*response, error) {
 	c.action = "webhook.handshake"
 	_, conn, err := h.vendorParty(c)
 	if err != nil {
@@ -74,17 +74,17 @@ func (h *Handler) handshake(_ context.Context, c *call) (*answer, error) {
 	}
 	hs, ok := conn.(adapter.Handshaker)
 	if !ok {
-		return nil, problem.New(problem.NoHandshake, "%s checks no addresses; send webhooks by POST", c.vendor)
+		return nil, problem.New(problem.NoHandshake, "%s does not verify URLs with GET; send webhooks with POST", c.vendor)
 	}
 	text, err := hs.Handshake(c.r.URL.Query())
 	if err != nil {
 		return nil, verifyFailed(err)
 	}
 	c.verified = true
-	return &answer{reply: []byte(text)}, nil
+	return &response{reply: []byte(text)}, nil
 }
 
-// spend takes one webhook from the integration's budget.
+// spend counts one webhook against the integration's hourly limit.
 func (h *Handler) spend(c *call, in event.Integration) error {
 	limit := in.Limits.WebhooksPerHour
 	if limit == 0 {
@@ -97,7 +97,7 @@ func (h *Handler) spend(c *call, in event.Integration) error {
 	if ok {
 		return nil
 	}
-	return problem.New(problem.RateLimited, "the integration %q has sent the %d webhooks an hour that it may", in.ID, limit).After(after)
+	return problem.New(problem.RateLimited, "the integration %q has reached its limit of %d webhooks per hour", in.ID, limit).After(after)
 }
 
 func decodeFailed(err error) error {
@@ -109,18 +109,18 @@ func decodeFailed(err error) error {
 
 // batch is a decoded webhook.
 type batch struct {
-	id   string // the webhook's own; "" where the protocol has none
+	id   string // the webhook ID; empty if the protocol has none
 	body []byte
 	adapter.Reception
-	channel string // where all of it goes; "": as the integration's template says
+	channel string // the channel for all messages; if empty, the integration's template is used
 }
 
-// publish makes events of the messages. One that can never become an event does not keep the others
-// from it; where the log fails, the sender has to come again with all, and those that are in are known. All that
-// it asks of the log together waits for that no longer than one publish does.
-func (h *Handler) publish(ctx context.Context, c *call, in event.Integration, window time.Duration, b batch) (*answer, error) {
+// publish appends the messages as events. An invalid message does not affect the others. If the log fails, the
+// sender must resend the whole webhook, and the messages already appended are deduplicated. All log operations
+// together wait for an unavailable log no longer than a single publish does.
+func (h *Handler) publish(ctx context.Context, c *call, in event.Integration, window time.Duration, b batch) (*response, error) {
 	ctx = journal.Patient(ctx)
-	a := &answer{Events: make([]ingest.Receipt, 0, len(b.Messages)), reply: b.Reply}
+	a := &response{Events: make([]ingest.Receipt, 0, len(b.Messages)), reply: b.Reply}
 	var first error
 	known := 0
 	for i := range b.Messages {
@@ -133,9 +133,9 @@ func (h *Handler) publish(ctx context.Context, c *call, in event.Integration, wi
 			if first == nil {
 				first = err
 			}
-			a.Refused = append(a.Refused, refused{Message: i, ID: b.Messages[i].ID, Code: p.Code, Detail: p.Detail})
+			a.Refused = append(a.Refused, rejectedMessage{Message: i, ID: b.Messages[i].ID, Code: p.Code, Detail: p.Detail})
 			if len(b.Messages) > 1 {
-				h.refused(c, p)
+				h.recordRejected(c, p)
 				h.audit(c, p.Code, fmt.Sprintf("message %d of %d %.128s, %s", i+1, len(b.Messages), b.Messages[i].ID, auditDetail(c, p)))
 			}
 			continue
@@ -171,18 +171,18 @@ func (h *Handler) publishOne(ctx context.Context, c *call, in event.Integration,
 	if err := h.ownChannel(in, channel); err != nil {
 		return ingest.Receipt{}, err
 	}
-	if window > logRemembers { // before it is appended: else it might not be known the next time
+	if window > logDedupWindow { // claim before appending, so that a crash cannot hide a later duplicate
 		if seq, known, err := h.cfg.Seen.Claim(ctx, id, channel); err != nil || known {
-			return ingest.Receipt{ID: id, Seq: seq, Duplicate: known}, forgetful(err)
+			return ingest.Receipt{ID: id, Seq: seq, Duplicate: known}, dedupFailed(err)
 		}
 	}
 	receipt, err := h.cfg.Publisher.Publish(ctx, ingest.Draft{
 		Channel: channel, Type: m.Type, Payload: m.Payload, ID: id, OccurredAt: m.OccurredAt,
 		Source: event.WebhookSource + in.ID, TraceParent: c.r.Header.Get(problem.TraceHeader), WeddingID: weddingOf(in, channel, m),
 	})
-	if err != nil || window <= logRemembers {
+	if err != nil || window <= logDedupWindow {
 		return receipt, err
 	}
 	_, err = h.cfg.Seen.Put(ctx, id, strconv.AppendUint(nil, receipt.Seq, 10))
-	return receipt, forgetful(err)
+	return receipt, dedupFailed(err)
 }

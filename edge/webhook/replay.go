@@ -11,17 +11,17 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-// logRemembers is how long the log itself drops events of a webhook with an id that it has.
-const logRemembers = 10 * time.Minute
+// logDedupWindow is how long the log itself drops webhook events with a duplicate ID.
+const logDedupWindow = 10 * time.Minute
 
-// eventID derives an event's id from what the vendor calls the message: "whk_" and 32 hex digits.
+// eventID derives an event ID from the vendor's message ID: "whk_" followed by 32 hex digits.
 func eventID(integration, message string) string {
 	sum := sha256.Sum256([]byte(integration + "\x00" + message))
 	return "whk_" + hex.EncodeToString(sum[:16])
 }
 
-// messageID tells the message at i from all others of the integration: by its own id, else by the
-// webhook's and its place in it, else, where the protocol has no ids, by what the webhook says.
+// messageID identifies message i among all messages of the integration. It prefers the message's own ID, then
+// the webhook ID with the index, and finally a hash of the body with the index.
 func (b *batch) messageID(i int) string {
 	if id := b.Messages[i].ID; id != "" {
 		return id
@@ -37,16 +37,16 @@ func (b *batch) messageID(i int) string {
 	return id + "\x00" + strconv.Itoa(i)
 }
 
-// forgetful answers so that the sender comes again: whether it came before cannot be told, or could
-// not be told the next time.
-func forgetful(err error) error {
+// dedupFailed converts an error from Seen to a problem that makes the sender retry. Without Seen, duplicates
+// could go undetected.
+func dedupFailed(err error) error {
 	switch {
 	case err == nil:
 		return nil
 	case errors.Is(err, journal.ErrFull):
-		return problem.New(problem.LogFull, "the event log has no room").After(30 * time.Second).Because(err)
+		return problem.New(problem.LogFull, "the event log is full").After(30 * time.Second).Because(err)
 	case errors.Is(err, journal.ErrClosed):
-		return problem.New(problem.ShuttingDown, "the node is stopping; send it again").After(5 * time.Second).Because(err)
+		return problem.New(problem.ShuttingDown, "the node is shutting down; retry the request").After(5 * time.Second).Because(err)
 	}
-	return problem.New(problem.LogUnavailable, "the event log did not answer in time; send it again").After(time.Second).Because(err)
+	return problem.New(problem.LogUnavailable, "the event log did not respond in time; retry the request").After(time.Second).Because(err)
 }

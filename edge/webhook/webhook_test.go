@@ -30,7 +30,7 @@ func TestWebhookBecomesAnEvent(t *testing.T) {
 	}
 	got := a.events(t)
 	if len(got.Events) != 1 || got.Duplicate || !strings.HasPrefix(got.Events[0].ID, "whk_") {
-		t.Fatalf("answered %s", a.body)
+		t.Fatalf("response: %s", a.body)
 	}
 	ev := n.event(t, got.Events[0].Seq)
 	if ev.ID != got.Events[0].ID || ev.Channel != "supplier:dashboard:42" || ev.Type != "capacity.changed" ||
@@ -53,9 +53,9 @@ func TestWebhookBecomesAnEvent(t *testing.T) {
 	}
 }
 
-// TestRefused holds each rejection to its code, its status, one audit record, one count, and that
-// nothing was appended.
-func TestRefused(t *testing.T) { //nolint:tparallel // one log is watched over all of them, in order
+// TestRefused checks each rejection's code and status, and that it produces one audit record, one metric
+// increment and no event.
+func TestRefused(t *testing.T) { //nolint:tparallel // The cases share one log, so they run in sequence.
 	t.Parallel()
 	n := start(t, func(c *webhook.Config) { c.MaxBytes = 64 << 10 })
 	n.venue(t, nil)
@@ -107,15 +107,15 @@ func TestRefused(t *testing.T) { //nolint:tparallel // one log is watched over a
 		{"sends no webhooks", "/api/webhooks/email/mail", signed(capacity("")), problem.NotAReceiver, 401, "email"},
 		{"no webhook secret", "/api/webhooks/venuemaster/nosecret", signed(capacity("")), problem.SignatureInvalid, 401, "no webhook secret"},
 		{"unsigned", venuePath, altered(func(h http.Header) { h.Del("Webhook-Signature") }), problem.SignatureMissing, 401, "webhook-signature"},
-		{"wrong signature", venuePath, altered(func(h http.Header) { h.Set("Webhook-Id", "msg_y") }), problem.SignatureInvalid, 401, "no signature"},
+		{"wrong signature", venuePath, altered(func(h http.Header) { h.Set("Webhook-Id", "msg_y") }), problem.SignatureInvalid, 401, "no v1 signature"},
 		{"another secret", venuePath, func(t *testing.T) (http.Header, string) {
 			t.Helper()
 			return sign(t, "whsec_C2FVsBQIhrscChlQIMV+b5sSYspob7oD", "m", now, []byte(capacity(""))), capacity("")
-		}, problem.SignatureInvalid, 401, "no signature"},
+		}, problem.SignatureInvalid, 401, "no v1 signature"},
 		{"altered body", venuePath, func(t *testing.T) (http.Header, string) {
 			t.Helper()
 			return sign(t, venueSecret, "m", now, []byte(capacity(""))), capacity(" ")
-		}, problem.SignatureInvalid, 401, "no signature"},
+		}, problem.SignatureInvalid, 401, "no v1 signature"},
 		{"bad timestamp", venuePath, altered(func(h http.Header) { h.Set("Webhook-Timestamp", "noon") }), problem.TimestampInvalid, 401, "seconds"},
 		{"old timestamp", venuePath, func(t *testing.T) (http.Header, string) {
 			t.Helper()
@@ -149,10 +149,10 @@ func TestRefused(t *testing.T) { //nolint:tparallel // one log is watched over a
 			a := n.do(t, "POST", c.path, header, []byte(body))
 			audits := n.audited()
 			says := a.body
-			if c.status == 401 && len(audits) == 1 && c.code != problem.TimestampInvalid { // of which no more is told than that it is so
+			if c.status == 401 && len(audits) == 1 && c.code != problem.TimestampInvalid { // unverified senders are not given the reason
 				says = strconv.Quote(audits[0].Detail)
 			}
-			if got := a.code(t); got != told(c.code, c.status) || a.status != c.status || c.code != problem.TimestampInvalid && !strings.Contains(says, strings.Trim(strconv.Quote(c.says), `"`)) {
+			if got := a.code(t); got != publicCode(c.code, c.status) || a.status != c.status || c.code != problem.TimestampInvalid && !strings.Contains(says, strings.Trim(strconv.Quote(c.says), `"`)) {
 				t.Errorf("got %d %s, audited %+v\nwant %d %s saying %q", a.status, a.body, audits, c.status, c.code, c.says)
 			}
 			if len(audits) != 1 || audits[0].Outcome != c.code || strings.Contains(audits[0].Detail, "cake") {
@@ -171,15 +171,15 @@ func TestRefused(t *testing.T) { //nolint:tparallel // one log is watched over a
 	}
 }
 
-// told is the code that the sender of a refused webhook sees: who has not signed is not told what exists.
-func told(code string, status int) string {
+// publicCode returns the error code that the sender sees. An unverified sender cannot learn what exists.
+func publicCode(code string, status int) string {
 	if status == http.StatusUnauthorized {
 		return problem.SignatureInvalid
 	}
 	return code
 }
 
-func TestReplayIsAnsweredOnce(t *testing.T) {
+func TestDuplicateIsAppendedOnce(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	n.venue(t, nil)
@@ -204,9 +204,8 @@ func TestReplayIsAnsweredOnce(t *testing.T) {
 	}
 }
 
-// TestReplayBeyondTheLogsMemory: what is in the bucket is known, even where the log's own window
-// would have let it in again.
-func TestReplayBeyondTheLogsMemory(t *testing.T) {
+// An ID in the "seen" bucket is a duplicate even after the log's own deduplication window.
+func TestDuplicateAfterLogDedupWindow(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	n.venue(t, nil)
@@ -226,7 +225,7 @@ func TestReplayBeyondTheLogsMemory(t *testing.T) {
 	}
 }
 
-// eventIDOf learns the id that a message gets: the bucket is asked for it before anything is appended.
+// eventIDOf returns a message's event ID, which the handler claims in the bucket before it appends anything.
 func eventIDOf(t *testing.T, n *node, message string) string {
 	t.Helper()
 	n.seen.fail(journal.ErrUnavailable, nil)
@@ -237,7 +236,7 @@ func eventIDOf(t *testing.T, n *node, message string) string {
 	return n.seen.asked()
 }
 
-func TestForgetfulNodeRefuses(t *testing.T) {
+func TestSeenBucketFailure(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	n.venue(t, nil)
@@ -252,7 +251,7 @@ func TestForgetfulNodeRefuses(t *testing.T) {
 	if n.appended(t) != 0 {
 		t.Error("appended without looking whether it is known")
 	}
-	// Appended and not remembered: the sender comes again, and finds it applied once.
+	// The event is appended but its ID is not recorded. The sender's retry must not append it again.
 	n.seen.fail(nil, journal.ErrUnavailable)
 	if a := n.send(t, "msg_1", capacity("")); a.status != 503 {
 		t.Errorf("not remembered: %d %s", a.status, a.body)
@@ -268,11 +267,11 @@ func TestForgetfulNodeRefuses(t *testing.T) {
 	}
 }
 
-func TestBudget(t *testing.T) {
+func TestRateLimit(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	n.venue(t, func(in *event.Integration) { in.Limits.WebhooksPerHour = 3 })
-	for i := range 10 { // refused ones cost nothing
+	for i := range 10 { // rejected webhooks do not count toward the limit
 		body := []byte(capacity(""))
 		n.do(t, "POST", venuePath, sign(t, "whsec_C2FVsBQIhrscChlQIMV+b5sSYspob7oD", "bad"+strconv.Itoa(i), n.clock.now(), body), body)
 	}
@@ -298,7 +297,7 @@ func TestBudget(t *testing.T) {
 	}
 }
 
-func TestDefaultBudgetIsOneThousand(t *testing.T) {
+func TestDefaultRateLimitIsOneThousand(t *testing.T) {
 	t.Parallel()
 	c := &collector{}
 	now := time.Now()
@@ -354,7 +353,7 @@ func TestRefusalsAreLimitedBySource(t *testing.T) {
 	}
 }
 
-// What comes in says whose it is, also where its payload does not.
+// An event is assigned to a wedding even if its payload does not name one.
 func TestMessagesCarryTheirWedding(t *testing.T) {
 	t.Parallel()
 	s := &scripted{window: time.Minute}

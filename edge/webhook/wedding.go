@@ -8,13 +8,13 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// weddingOf returns the couple that a message is about, so that it is found when their data is exported or erased: as
-// the vendor or the payload says, else whose the integration is, else whose the channel is. "" leaves it to what the
-// payload says.
+// weddingOf returns the wedding that a message is about, so that exports and erasures find the event. It uses
+// the ID from the vendor or the payload first, then the integration's owner, then the channel. It returns "" if
+// the ID is to be taken from the payload.
 func weddingOf(in event.Integration, channel string, m *adapter.Message) string {
-	var said struct{ WeddingID, CoupleID any }
-	_ = json.Unmarshal(m.Payload, &said) // one that is no object says nothing, and is refused later
-	if m.WeddingID != "" || said.WeddingID != nil || said.CoupleID != nil {
+	var ids struct{ WeddingID, CoupleID any }
+	_ = json.Unmarshal(m.Payload, &ids) // a payload that is not an object is rejected later
+	if m.WeddingID != "" || ids.WeddingID != nil || ids.CoupleID != nil {
 		return m.WeddingID
 	}
 	var captured map[string]string

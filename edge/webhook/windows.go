@@ -8,10 +8,10 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 )
 
-// maxWindows bounds how many keys are counted at once; a window takes about 350 bytes.
+// maxWindows limits how many keys are tracked at the same time. A window takes about 350 bytes.
 const maxWindows = 20_000
 
-// windows are sliding windows by key. It is safe for concurrent use.
+// windows is a set of sliding-window rate limiters, one per key. It is safe for concurrent use.
 type windows[K comparable] struct {
 	per time.Duration
 
@@ -29,8 +29,8 @@ func newWindows[K comparable](per time.Duration) *windows[K] {
 	return &windows[K]{per: per, all: map[K]*window{}}
 }
 
-// allow counts one for the key and returns true, or counts nothing and returns how long until one
-// may be allowed. A changed limit begins a new window.
+// allow counts one request for key and returns true. If the limit is reached, it returns false and the time
+// until the next request is allowed. Changing the limit starts a new window.
 func (w *windows[K]) allow(key K, limit int, now time.Time) (ok bool, after time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -42,7 +42,7 @@ func (w *windows[K]) allow(key K, limit int, now time.Time) (ok bool, after time
 	return win.Allow(now)
 }
 
-// add counts what was allowed elsewhere, some time before now.
+// add counts n requests that another node allowed age ago.
 func (w *windows[K]) add(key K, limit, n int, age time.Duration, now time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -54,7 +54,7 @@ func (w *windows[K]) add(key K, limit, n int, age time.Duration, now time.Time) 
 	win.Add(now, age, n)
 }
 
-// each calls fn with what counts.
+// each calls fn for every count that is still inside its window.
 func (w *windows[K]) each(now time.Time, fn func(key K, limit, n int, age time.Duration)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -72,7 +72,7 @@ func (w *windows[K]) open(key K, limit int, now time.Time) *window {
 	return win
 }
 
-// makeRoom forgets windows that are empty by now, and where there are none, some of the others.
+// makeRoom deletes expired windows, and then arbitrary ones until a tenth of the capacity is free.
 func (w *windows[K]) makeRoom(now time.Time) {
 	maps.DeleteFunc(w.all, func(_ K, win *window) bool { return now.Sub(win.used) > w.per+w.per/30 })
 	spare := len(w.all) - maxWindows*9/10
