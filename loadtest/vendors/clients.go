@@ -8,15 +8,15 @@ import (
 	"sync"
 )
 
-// profileType is the type of a call that carries a client's profile.
+// profileType is the event type of a request that carries a client profile.
 const profileType = "client.profile"
 
-// clients are those of a studio whose service takes profiles by webhook. A client that is new is answered
-// 201, one that is known 200, and a repeat of the same webhook what it was answered first.
+// clients stores the profiles that a studio's service received by webhook. It responds with 201 for a new client
+// and 200 for a known one. A duplicate webhook gets the same status as the original.
 type clients struct {
 	mu      sync.Mutex
 	byID    map[string]map[string]any
-	answers map[string]int // by webhook
+	answers map[string]int // statuses by webhook ID
 }
 
 func newClients() *clients {
@@ -61,7 +61,7 @@ func readClient(body []byte) (map[string]any, error) {
 	}
 	for _, f := range fields {
 		if _, ok := b[f].(string); b[f] != nil && !ok {
-			return nil, errors.New(f + " must be a text")
+			return nil, errors.New(f + " must be a string")
 		}
 	}
 	return b, missing(b, "client_id", "name")

@@ -10,7 +10,7 @@ import (
 	"strconv"
 )
 
-// control serves what lies below /_sim/ (see the package's documentation).
+// control registers the /_sim/ routes that the package documentation lists.
 func control(mux *http.ServeMux, s *web, v Vendor) {
 	mux.HandleFunc("GET /_sim/received", func(w http.ResponseWriter, req *http.Request) {
 		limit := 100
@@ -57,7 +57,7 @@ func control(mux *http.ServeMux, s *web, v Vendor) {
 		switch {
 		case !readControl(w, req, &f):
 		case !CanAnswer(f.Status):
-			refuse(w, fmt.Errorf("status %d: must be one of 200 to 599", f.Status))
+			refuse(w, fmt.Errorf("status %d: must be from 200 to 599", f.Status))
 		default:
 			s.faults.Add(f)
 			write(w, jsonReply(http.StatusOK, s.faults.List()))
@@ -105,10 +105,11 @@ func send(w http.ResponseWriter, req *http.Request, v Sender) {
 	write(w, jsonReply(http.StatusOK, sent))
 }
 
-// readControl reads an order. It must be JSON by its type, which keeps web pages from giving any.
+// readControl decodes a control request. It requires the JSON content type, so that web pages cannot send such
+// requests across origins.
 func readControl(w http.ResponseWriter, req *http.Request, into any) bool {
 	if media, _, err := mime.ParseMediaType(req.Header.Get("Content-Type")); err != nil || media != "application/json" {
-		refuse(w, fmt.Errorf("send it as application/json"))
+		refuse(w, fmt.Errorf("the Content-Type must be application/json"))
 		return false
 	}
 	dec := json.NewDecoder(http.MaxBytesReader(w, req.Body, maxCallBytes))

@@ -53,7 +53,7 @@ func TestControl(t *testing.T) {
 	}
 	status, h, _ := do(t, http.MethodPost, v.URL()+"/webhooks/wedding", signedCall(t, v, "three", guests), guests)
 	if status != 503 || h.Get("Retry-After") != "2" {
-		t.Errorf("answered %d, %v", status, h)
+		t.Errorf("response: %d, %v", status, h)
 	}
 	if got := call(http.MethodGet, "faults", "", 200); got != `[]` {
 		t.Errorf("faults %s", got)
@@ -64,7 +64,7 @@ func TestControl(t *testing.T) {
 	}
 	call(http.MethodPost, "faults", `{"statuss":503}`, 400)
 	call(http.MethodPost, "faults", `{`, 400)
-	if got := call(http.MethodPost, "faults", `{"status":5030}`, 400); got != `{"error":"status 5030: must be one of 200 to 599"}` {
+	if got := call(http.MethodPost, "faults", `{"status":5030}`, 400); got != `{"error":"status 5030: must be from 200 to 599"}` {
 		t.Errorf("faults %s", got)
 	}
 	to := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusAccepted) }))
@@ -75,9 +75,9 @@ func TestControl(t *testing.T) {
 	if err := json.Unmarshal([]byte(call(http.MethodPost, "send", `{"to":"`+to.URL+`","type":"capacity.changed","data":{"venue_id":"v","capacity":1}}`, 200)), &sent); err != nil || len(sent) != 2 || sent[0].Status != 202 {
 		t.Errorf("sent %+v, %v", sent, err)
 	}
-	call(http.MethodPost, "send", `{"to":"http://127.0.0.1:1","type":"x","data":{}}`, 400)
+	call(http.MethodPost, "send", `{"to":"`+brokenServer(t)+`","type":"x","data":{}}`, 400)
 	call(http.MethodPost, "send", `{"from":"x"}`, 400)
-	// A web page can post text without being asked; it must have no say here.
+	// A web page can post plain text across origins, so the control routes must reject it.
 	asJSON = http.Header{"Content-Type": {"text/plain"}}
 	call(http.MethodPost, "faults", `{"reset":true}`, 400)
 }

@@ -21,16 +21,15 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Email simulates a mail server that asks for a user name and a password or access token, over
-// STARTTLS where [Config].Certificate is set. It takes mails
-// that are put together rightly, invitations among them; see [InvitationOf].
+// Email simulates a mail server that requires a user name and a password or access token. It offers STARTTLS if
+// [Config].Certificate is set. It accepts only well-formed mails and invitations; see [InvitationOf].
 type Email struct {
 	*web
 	smtp     *smtp.Server
 	listener net.Listener
 	host     string
 	port     int
-	tls      string // the setting that goes with it
+	tls      string // the value for the integration's tls setting
 	password string
 	tokens   mailTokens
 }
@@ -43,14 +42,14 @@ const (
 	emailTo   = "Amélie <amelie@couple.test>, jonas@couple.test"
 )
 
-// StartEmail starts the simulator; with a fixed Config.Port mail is taken at the port after it. ctx
-// bounds the start only.
+// StartEmail starts the simulator. If Config.Port is set, the SMTP server listens on the next port. ctx applies
+// only to startup.
 func StartEmail(ctx context.Context, cfg Config) (*Email, error) {
 	v := &Email{tls: "none", password: secret("email", "password")}
 	v.tokens.access, v.tokens.refresh = map[string]bool{}, "refresh-first"
 	web, err := startWeb(ctx, "email", cfg, func(mux *http.ServeMux, s *web) {
 		control(mux, s, v)
-		mux.HandleFunc("POST /oauth2/token", s.handle(taker{take: v.grant, fail: signedFailure, probe: true}))
+		mux.HandleFunc("POST /oauth2/token", s.handle(endpoint{take: v.grant, fail: signedFailure, probe: true}))
 	})
 	if err != nil {
 		return nil, err
@@ -63,7 +62,7 @@ func StartEmail(ctx context.Context, cfg Config) (*Email, error) {
 	var listen net.ListenConfig
 	ln, err := listen.Listen(ctx, "tcp", net.JoinHostPort(cfg.Host, strconv.Itoa(port)))
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("start the simulator of email: %w", err), v.web.Close())
+		return nil, errors.Join(fmt.Errorf("start the email simulator: %w", err), v.web.Close())
 	}
 	v.host = cfg.Host
 	if at, ok := ln.Addr().(*net.TCPAddr); ok {
@@ -84,13 +83,13 @@ func StartEmail(ctx context.Context, cfg Config) (*Email, error) {
 	return v, nil
 }
 
-// quiet drops what go-smtp says of broken connections: they are broken on purpose.
+// quiet discards go-smtp's log messages about broken connections, which the simulator breaks on purpose.
 type quiet struct{}
 
 func (quiet) Printf(string, ...any) {}
 func (quiet) Println(...any)        {}
 
-// Integration gives an integration with this simulator and its secrets.
+// Integration returns an integration for this simulator, and its secrets.
 func (v *Email) Integration(id string) (event.Integration, event.Secrets) {
 	in := v.integrationOf(id, "E-mail", event.EmailService, map[string]any{
 		"host": v.host, "port": v.port, "tls": v.tls, "username": emailUser, "from": emailFrom, "to": emailTo,
@@ -98,14 +97,14 @@ func (v *Email) Integration(id string) (event.Integration, event.Secrets) {
 	return in, event.Secrets{"password": {event.SecretOf(v.password)}}
 }
 
-// Close stops the simulator, lets go of what hangs, and waits for its goroutines.
+// Close stops the simulator, releases hanging requests, and waits for its goroutines.
 func (v *Email) Close() error {
-	v.shut() // before the mail server, so that nothing hangs in it, nor is its end an error
+	v.shut() // first, to release hanging sessions and so that the SMTP server's exit is not logged as an error
 	err := v.smtp.Close()
 	if errors.Is(err, smtp.ErrServerClosed) {
 		err = nil
 	}
-	// The server closes only a listener that it has begun to serve.
+	// The SMTP server closes the listener only if Serve has already started.
 	if closing := v.listener.Close(); !errors.Is(closing, net.ErrClosed) {
 		err = errors.Join(err, closing)
 	}
@@ -150,21 +149,21 @@ func (s *mailSession) Mail(string, *smtp.MailOptions) error {
 	return nil
 }
 
-// Rcpt adds a recipient, unless a fault of the stage "rcpt" refuses it.
+// Rcpt adds a recipient, unless a fault with the stage "rcpt" rejects it.
 func (s *mailSession) Rcpt(to string, _ *smtp.RcptOptions) error {
 	r := &Receipt{At: s.v.cfg.Now(), Vendor: s.v.name, Body: []byte(to)}
 	_, end := s.v.faults.pick(r, stageRcpt, false)
 	if end != nil {
 		err := s.fail(end)
 		r.Status = err.Code
-		s.v.record(r, taker{})
+		s.v.record(r, endpoint{})
 		return err
 	}
 	s.to = append(s.to, to)
 	return nil
 }
 
-// Data takes the message.
+// Data receives the message.
 func (s *mailSession) Data(body io.Reader) error {
 	if !s.v.enter() {
 		return &smtp.SMTPError{Code: 421, EnhancedCode: smtp.EnhancedCode{4, 3, 2}, Message: "shutting down"}
@@ -194,7 +193,7 @@ func (s *mailSession) Data(body io.Reader) error {
 	default:
 		err := s.fail(end)
 		r.Status = err.Code
-		s.v.record(r, taker{})
+		s.v.record(r, endpoint{})
 		return err
 	}
 	if !s.v.cfg.Discard {
@@ -207,24 +206,24 @@ func (s *mailSession) Data(body io.Reader) error {
 		return s.drop(r)
 	}
 	r.Status = 250
-	s.v.record(r, taker{})
+	s.v.record(r, endpoint{})
 	return nil
 }
 
-// drop records the call and breaks the connection.
+// drop records the request and breaks the connection.
 func (s *mailSession) drop(r *Receipt) error {
-	s.v.record(r, taker{})
+	s.v.record(r, endpoint{})
 	breakOff(s.conn)
 	return errors.New("the simulator broke the connection")
 }
 
 func (s *mailSession) refuse(r *Receipt, why string) error {
 	r.Status = 554
-	s.v.record(r, taker{})
+	s.v.record(r, endpoint{})
 	return &smtp.SMTPError{Code: 554, EnhancedCode: smtp.EnhancedCode{5, 6, 0}, Message: strings.ReplaceAll(why, "\n", " ")}
 }
 
-// fail makes the reply of a fault: its status, 451 for none.
+// fail returns the SMTP error for a fault. The default code is 451.
 func (s *mailSession) fail(f *activeFault) *smtp.SMTPError {
 	code := f.Status
 	if code == 0 {
@@ -237,7 +236,7 @@ func (s *mailSession) fail(f *activeFault) *smtp.SMTPError {
 	return &smtp.SMTPError{Code: code, EnhancedCode: smtp.EnhancedCode{code / 100, 0, 0}, Message: text}
 }
 
-// Reset drops the message begun.
+// Reset discards the current message.
 func (s *mailSession) Reset() { s.to = nil }
 
 // Logout ends the connection.

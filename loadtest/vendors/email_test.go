@@ -15,8 +15,8 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// send hands a message to the simulator and returns its refusal's code: 0 where it is taken, -1 where
-// the connection broke.
+// send submits a message to the simulator. It returns the SMTP error code, 0 if the message was accepted, or -1
+// if the connection broke.
 func send(t *testing.T, v *vendors.Email, password, message string) int {
 	t.Helper()
 	in, secrets := v.Integration("i")
@@ -54,7 +54,7 @@ Subject: Timeline updated
 Message-ID: <dlv_1@planner.test>
 `
 
-// invited is a mail with an invitation; lines are the calendar's.
+// invited returns a mail that contains the given calendar.
 func invited(encoding, method, calendar string) string {
 	return head + `MIME-Version: 1.0
 Content-Type: multipart/alternative; boundary=b
@@ -89,7 +89,7 @@ ATTENDEE:mailto:b@couple.test
 END:VEVENT
 END:VCALENDAR`
 
-func TestEmailTakes(t *testing.T) {
+func TestEmailAccepts(t *testing.T) {
 	t.Parallel()
 	v := start(t, vendors.StartEmail, vendors.Config{})
 	if code := send(t, v, "", head+"\nhello"); code != 0 {
@@ -122,10 +122,10 @@ func TestEmailRefuses(t *testing.T) {
 	t.Parallel()
 	v := start(t, vendors.StartEmail, vendors.Config{})
 	if code := send(t, v, "guess", head+"\nx"); code != 535 {
-		t.Errorf("a wrong password is answered %d", code)
+		t.Errorf("a wrong password got %d", code)
 	}
 	if code := send(t, v, "none", head+"\nx"); code != 530 {
-		t.Errorf("no password is answered %d", code)
+		t.Errorf("no password got %d", code)
 	}
 	without := func(name string) string {
 		var kept []string

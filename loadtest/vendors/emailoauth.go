@@ -14,18 +14,18 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// xoauth2 is the mechanism of Google and Microsoft 365: "user=" the mailbox, "auth=Bearer " an access token, each ended
-// by \x01, and \x01.
+// xoauth2 is the SASL mechanism of Google and Microsoft 365. The client sends
+// "user={mailbox}\x01auth=Bearer {token}\x01\x01".
 const xoauth2 = "XOAUTH2"
 
-// mailTokens are the access tokens of the simulated mailbox, given out for a refresh token, which changes each time.
+// mailTokens holds the simulated mailbox's tokens. Every grant issues a new access token and a new refresh token.
 type mailTokens struct {
 	mu      sync.Mutex
 	access  map[string]bool
 	refresh string
 }
 
-// OAuthIntegration gives an integration that signs in with access tokens, as Microsoft 365 and Google want it.
+// OAuthIntegration returns an integration that signs in with access tokens, as Microsoft 365 and Google require.
 func (v *Email) OAuthIntegration(id string) (event.Integration, event.Secrets) {
 	in := v.integrationOf(id, "E-mail", event.EmailService, map[string]any{
 		"host": v.host, "port": v.port, "tls": v.tls, "username": emailUser, "from": emailFrom, "to": emailTo,
@@ -36,7 +36,7 @@ func (v *Email) OAuthIntegration(id string) (event.Integration, event.Secrets) {
 	return in, event.Secrets{"client_secret": {event.SecretOf(v.password)}, "refresh_token": {event.SecretOf(v.tokens.refresh)}}
 }
 
-// Revoke makes every access token that was given out worthless.
+// Revoke invalidates all access tokens issued so far.
 func (v *Email) Revoke() {
 	v.tokens.mu.Lock()
 	defer v.tokens.mu.Unlock()
@@ -52,7 +52,7 @@ func (v *Email) grant(_ *http.Request, body []byte) reply {
 		return jsonReply(http.StatusBadRequest, map[string]string{"error": "unsupported_grant_type"})
 	case form.Get("client_id") != "mailer" || form.Get("client_secret") != v.password:
 		return jsonReply(http.StatusUnauthorized, map[string]string{"error": "invalid_client"})
-	case !strings.HasPrefix(form.Get("refresh_token"), "refresh-"): // earlier ones stay good, as Microsoft's do
+	case !strings.HasPrefix(form.Get("refresh_token"), "refresh-"): // earlier refresh tokens stay valid, as they do at Microsoft
 		return jsonReply(http.StatusBadRequest, map[string]string{"error": "invalid_grant"})
 	}
 	token := uuid.NewString()
@@ -63,7 +63,7 @@ func (v *Email) grant(_ *http.Request, body []byte) reply {
 	})
 }
 
-// bearer is the server's side of XOAUTH2.
+// bearer is the server side of XOAUTH2.
 type bearer struct {
 	session *mailSession
 	refused bool
@@ -72,7 +72,7 @@ type bearer struct {
 var _ sasl.Server = (*bearer)(nil)
 
 func (b *bearer) Next(response []byte) (challenge []byte, done bool, err error) {
-	if b.refused { // the client has read why
+	if b.refused { // the client has acknowledged the error challenge
 		return nil, false, smtp.ErrAuthFailed
 	}
 	user, rest, _ := strings.Cut(strings.TrimPrefix(string(response), "user="), "\x01")

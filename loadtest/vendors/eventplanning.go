@@ -7,7 +7,7 @@ type EventPlanning struct{ *venue }
 
 var _ Sender = (*EventPlanning)(nil)
 
-// StartEventPlanning starts the simulator. ctx bounds the start only.
+// StartEventPlanning starts the simulator. ctx applies only to startup.
 func StartEventPlanning(ctx context.Context, cfg Config) (*EventPlanning, error) {
 	return startVenue(ctx, "eventplanning", "EventPlanning.com", cfg, venueWords{
 		client: "clientId", venue: "venueId", name: "venueName", room: "space",

@@ -11,37 +11,37 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Fault is one way to fail. Several can be in force: their delays add up, and the first that ends a
-// call does.
+// Fault describes a simulated failure. If several faults match a request, their delays add up, and the first
+// fault that fails the request decides how.
 type Fault struct {
-	Latency event.Duration `json:"latency,omitzero"` // before anything else
-	Jitter  event.Duration `json:"jitter,omitzero"`  // up to so much more
-	// Delay is what a call waits besides; nil: nothing.
+	Latency event.Duration `json:"latency,omitzero"` // a delay before the request is handled
+	Jitter  event.Duration `json:"jitter,omitzero"`  // the maximum random addition to Latency
+	// Delay, if set, returns an additional delay for a request.
 	Delay func(*Receipt) time.Duration `json:"-"`
 
-	Hang       bool           `json:"hang,omitempty"`       // no answer until the fault is removed; then as if nothing had been
-	Reset      bool           `json:"reset,omitempty"`      // the connection breaks before the vendor acts
-	LoseAnswer bool           `json:"loseAnswer,omitempty"` // the vendor acts, then the connection breaks
-	Status     int            `json:"status,omitempty"`     // answer this HTTP status or SMTP code
-	Code       string         `json:"code,omitempty"`       // the vendor's error code; default: what goes with Status
+	Hang       bool           `json:"hang,omitempty"`       // block until the fault is removed, then handle the request normally
+	Reset      bool           `json:"reset,omitempty"`      // break the connection before handling the request
+	LoseAnswer bool           `json:"loseAnswer,omitempty"` // handle the request, then break the connection
+	Status     int            `json:"status,omitempty"`     // respond with this HTTP status or SMTP code
+	Code       string         `json:"code,omitempty"`       // the vendor's error code; the default depends on Status
 	RetryAfter event.Duration `json:"retryAfter,omitzero"`  // a Retry-After header, in whole seconds
-	Stage      string         `json:"stage,omitempty"`      // of a mail: "rcpt", or "data" (default)
-	// LaterTo has the vendor take the message and say by webhook to this address that it failed with Code.
+	Stage      string         `json:"stage,omitempty"`      // for mail: "rcpt", or "data" (default)
+	// LaterTo makes the vendor accept the message, and then report by webhook to this URL that it failed with Code.
 	LaterTo string `json:"laterTo,omitempty"`
 
-	Times    int                 `json:"times,omitempty"`    // so many calls; 0: until it is removed. Probes do not count
-	Contains string              `json:"contains,omitempty"` // only calls whose ID, event id or body has this
-	Match    func(*Receipt) bool `json:"-"`                  // only these calls
+	Times    int                 `json:"times,omitempty"`    // how many requests to affect, not counting probes; 0 means no limit
+	Contains string              `json:"contains,omitempty"` // affect only requests whose ID, event ID or body contains this
+	Match    func(*Receipt) bool `json:"-"`                  // affect only requests for which this returns true
 }
 
-// CanAnswer reports whether a simulator can end a call with a status; 0 stands for none.
+// CanAnswer reports whether status is valid for Fault.Status. Zero, meaning no status, is valid.
 func CanAnswer(status int) bool { return status == 0 || status >= 200 && status <= 599 }
 
-func (f *Fault) ends() bool {
+func (f *Fault) failsRequest() bool {
 	return f.Hang || f.Reset || f.LoseAnswer || f.Status != 0 || f.Code != ""
 }
 
-func (f *Fault) concerns(r *Receipt, stage string) bool {
+func (f *Fault) matches(r *Receipt, stage string) bool {
 	if f.Stage != stage && (f.Stage != "" || stage != stageData) {
 		return false
 	}
@@ -52,20 +52,20 @@ func (f *Fault) concerns(r *Receipt, stage string) bool {
 	return f.Match == nil || f.Match(r)
 }
 
-// The stages of a call. HTTP has the one.
+// The stages at which a fault can apply. HTTP has only stageData.
 const (
 	stageData = "data"
 	stageRcpt = "rcpt"
 )
 
-// WebhookFault spoils the webhooks that the vendor sends.
+// WebhookFault describes a defect in the webhooks that the vendor sends.
 type WebhookFault struct {
 	Duplicate      bool           `json:"duplicate,omitempty"`      // each is sent twice
 	WrongSignature bool           `json:"wrongSignature,omitempty"` // signed with another secret
-	Age            event.Duration `json:"age,omitzero"`             // signed so long ago, where the time is signed
+	Age            event.Duration `json:"age,omitzero"`             // backdates the signed timestamp, if the protocol has one
 }
 
-// Faults are the faults of one simulator. It is safe for concurrent use.
+// Faults is the set of a simulator's active faults. It is safe for concurrent use.
 type Faults struct {
 	mu      sync.Mutex
 	active  []*activeFault
@@ -78,10 +78,11 @@ type activeFault struct {
 	removed chan struct{}
 }
 
-// spent faults concern no further call; one that hangs stays until it is removed.
+// spent reports whether the fault has affected all the requests it may. A spent Hang fault stays in the list
+// until it is removed.
 func (a *activeFault) spent() bool { return a.Times > 0 && a.used >= a.Times }
 
-// Add switches a fault on. remove switches it off and lets go of what hangs on it.
+// Add activates a fault. The returned function removes it and releases the requests that hang on it.
 func (f *Faults) Add(fault Fault) (remove func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -97,7 +98,7 @@ func (f *Faults) Add(fault Fault) (remove func()) {
 	}
 }
 
-// remove is called with the lock held.
+// remove releases hanging requests. The caller must hold Faults.mu.
 func (a *activeFault) remove() {
 	select {
 	case <-a.removed:
@@ -106,7 +107,7 @@ func (a *activeFault) remove() {
 	}
 }
 
-// Clear switches all faults off, those of webhooks too, and lets go of what hangs.
+// Clear removes all faults, including the webhook fault, and releases hanging requests.
 func (f *Faults) Clear() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -116,7 +117,7 @@ func (f *Faults) Clear() {
 	f.active, f.webhook = nil, WebhookFault{}
 }
 
-// List returns the faults in force, with the calls that are left to them.
+// List returns the active faults, with Times set to the number of remaining requests.
 func (f *Faults) List() []Fault {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -131,7 +132,7 @@ func (f *Faults) List() []Fault {
 	return all
 }
 
-// SpoilWebhooks spoils webhooks from now on; the zero WebhookFault ends it.
+// SpoilWebhooks applies a fault to all later webhooks. The zero WebhookFault turns it off.
 func (f *Faults) SpoilWebhooks(w WebhookFault) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -144,12 +145,13 @@ func (f *Faults) webhooks() WebhookFault {
 	return f.webhook
 }
 
-// pick takes the faults that concern a call: how long it is delayed, and what ends it, if anything.
+// pick applies the matching faults to a request. It returns the total delay and the fault, if any, that fails
+// the request.
 func (f *Faults) pick(r *Receipt, stage string, probe bool) (delay time.Duration, end *activeFault) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, a := range slices.Clone(f.active) {
-		if a.spent() || end != nil && a.ends() || !a.concerns(r, stage) {
+		if a.spent() || end != nil && a.failsRequest() || !a.matches(r, stage) {
 			continue
 		}
 		delay += time.Duration(a.Latency)
@@ -159,7 +161,7 @@ func (f *Faults) pick(r *Receipt, stage string, probe bool) (delay time.Duration
 		if a.Delay != nil {
 			delay += a.Delay(r)
 		}
-		if a.ends() {
+		if a.failsRequest() {
 			end = a
 		}
 		if a.Times > 0 && !probe {
@@ -172,7 +174,7 @@ func (f *Faults) pick(r *Receipt, stage string, probe bool) (delay time.Duration
 	return delay, end
 }
 
-// pause waits for d, or for the call or the simulator to end, and reports whether d passed.
+// pause waits for d. It returns false if the request is cancelled or the simulator closes first.
 func pause(ctx context.Context, closing <-chan struct{}, d time.Duration) bool {
 	if d <= 0 {
 		return true
@@ -188,8 +190,8 @@ func pause(ctx context.Context, closing <-chan struct{}, d time.Duration) bool {
 	return false
 }
 
-// hang waits until the fault is removed, and reports whether it was before the call or the
-// simulator ended.
+// hang waits until the fault is removed. It returns false if the request is cancelled or the simulator closes
+// first.
 func (a *activeFault) hang(ctx context.Context, closing <-chan struct{}) bool {
 	select {
 	case <-a.removed:

@@ -21,13 +21,13 @@ func TestFaultTimes(t *testing.T) {
 	for i, want := range []int{503, 503, 418, 204} {
 		status, h, body := postShoot(t, v, "a")
 		if status != want {
-			t.Errorf("call %d is answered %d %s, want %d", i+1, status, body, want)
+			t.Errorf("call %d got %d %s, want %d", i+1, status, body, want)
 		}
 		if status == 503 && (h.Get("Retry-After") != "1" || !strings.Contains(body, `"down"`)) {
-			t.Errorf("answered %v %s", h, body)
+			t.Errorf("response: %v %s", h, body)
 		}
 	}
-	remove() // what is over can be removed
+	remove() // removing a spent fault is harmless
 	if c := v.Counts(); c.Taken != 1 || c.Refused != 3 {
 		t.Errorf("counts %+v", c)
 	}
@@ -36,31 +36,31 @@ func TestFaultTimes(t *testing.T) {
 	}
 }
 
-func TestFaultSelects(t *testing.T) {
+func TestFaultFilters(t *testing.T) {
 	t.Parallel()
 	v := start(t, vendors.StartStudioCloud, vendors.Config{})
 	defer v.Faults().Add(vendors.Fault{Status: 400, Contains: "bad"})()
 	defer v.Faults().Add(vendors.Fault{Status: 403, Match: func(r *vendors.Receipt) bool { return r.ID == "mine" }})()
 	defer v.Faults().Add(vendors.Fault{Status: 404, Contains: "shoot_date", Match: func(r *vendors.Receipt) bool { return r.ID == "body" }})()
-	defer v.Faults().Add(vendors.Fault{Status: 500, Stage: "rcpt"})() // of mails alone
+	defer v.Faults().Add(vendors.Fault{Status: 500, Stage: "rcpt"})() // applies only to mail
 	for id, want := range map[string]int{"bad1": 400, "mine": 403, "body": 404, "good": 204} {
 		if status, _, _ := postShoot(t, v, id); status != want {
-			t.Errorf("%s is answered %d, want %d", id, status, want)
+			t.Errorf("%s got %d, want %d", id, status, want)
 		}
 	}
 }
 
-func TestFaultBreaks(t *testing.T) {
+func TestFaultBreaksConnection(t *testing.T) {
 	t.Parallel()
 	v := start(t, vendors.StartStudioCloud, vendors.Config{})
 	remove := v.Faults().Add(vendors.Fault{Reset: true})
 	if status, _, _ := postShoot(t, v, "a"); status != 0 {
-		t.Errorf("answered %d, want a broken connection", status)
+		t.Errorf("response: %d, want a broken connection", status)
 	}
 	remove()
 	remove = v.Faults().Add(vendors.Fault{LoseAnswer: true})
 	if status, _, _ := postShoot(t, v, "b"); status != 0 {
-		t.Errorf("answered %d, want a broken connection", status)
+		t.Errorf("response: %d, want a broken connection", status)
 	}
 	remove()
 	all := v.Received()
@@ -76,14 +76,13 @@ func TestFaultLatency(t *testing.T) {
 	v.Faults().Add(vendors.Fault{Latency: event.Duration(30 * time.Millisecond)})
 	began := time.Now()
 	if status, _, _ := postShoot(t, v, "a"); status != 204 {
-		t.Errorf("answered %d", status)
+		t.Errorf("response: %d", status)
 	}
 	if took := time.Since(began); took < 60*time.Millisecond {
 		t.Errorf("it took %s, want at least 60 ms", took)
 	}
 }
 
-// TestFaultHang lets a call go again: by removing the fault, by clearing all, by closing.
 func TestFaultDelays(t *testing.T) {
 	t.Parallel()
 	v := start(t, vendors.StartStudioCloud, vendors.Config{})
@@ -94,10 +93,11 @@ func TestFaultDelays(t *testing.T) {
 	}})()
 	begun := time.Now()
 	if status, _, _ := postShoot(t, v, "a"); status != 204 || asked != "a" || time.Since(begun) < 60*time.Millisecond {
-		t.Errorf("answered %d after %v; asked how long %q waits", status, time.Since(begun), asked)
+		t.Errorf("response: %d after %v; asked how long %q waits", status, time.Since(begun), asked)
 	}
 }
 
+// A hanging request is released by removing the fault, clearing all faults, or closing the simulator.
 func TestFaultHang(t *testing.T) {
 	t.Parallel()
 	for name, release := range map[string]func(v *vendors.StudioCloud, remove func()){
@@ -115,7 +115,7 @@ func TestFaultHang(t *testing.T) {
 					fault.Hang, fault.Latency = false, event.Duration(time.Hour)
 				}
 				if slow && name != "close" {
-					continue // a delay is not let go of
+					continue // removing a fault does not cut a delay short
 				}
 				remove := v.Faults().Add(fault)
 				answered := make(chan int)
@@ -125,18 +125,18 @@ func TestFaultHang(t *testing.T) {
 				}()
 				<-hangs
 				if status, _, _ := postShoot(t, v, "b"); !slow && status != 204 {
-					t.Errorf("another call is answered %d meanwhile", status)
+					t.Errorf("another call got %d meanwhile", status)
 				}
 				release(v, remove)
 				if status, want := <-answered, map[bool]int{false: 204, true: 0}[name == "close"]; status != want {
-					t.Errorf("after %s it is answered %d, want %d", name, status, want)
+					t.Errorf("after %s it got %d, want %d", name, status, want)
 				}
 			}
 		})
 	}
 }
 
-// TestFaultProbes: what is down is down for probes too, but they use nothing up.
+// Faults apply to probes too, but probes do not count toward Times.
 func TestFaultProbes(t *testing.T) {
 	t.Parallel()
 	v := start(t, vendors.StartWhatsApp, vendors.Config{})
@@ -146,18 +146,18 @@ func TestFaultProbes(t *testing.T) {
 	probe := v.URL() + "/v24.0/106540352242922"
 	for range 3 {
 		if status, _, body := do(t, http.MethodGet, probe, h, ""); status != 503 || !strings.Contains(body, "131016") {
-			t.Errorf("answered %d %s", status, body)
+			t.Errorf("response: %d %s", status, body)
 		}
 	}
 	v.Faults().Clear()
 	if status, _, _ := do(t, http.MethodGet, probe, h, ""); status != 200 {
-		t.Errorf("answered %d", status)
+		t.Errorf("response: %d", status)
 	}
 	if status, _, body := do(t, http.MethodGet, probe, nil, ""); status != 401 || !strings.Contains(body, "190") {
-		t.Errorf("answered %d %s", status, body)
+		t.Errorf("response: %d %s", status, body)
 	}
 	if status, _, body := do(t, http.MethodGet, v.URL()+"/v24.0/other", h, ""); status != 400 || !strings.Contains(body, `"code":100`) {
-		t.Errorf("answered %d %s", status, body)
+		t.Errorf("response: %d %s", status, body)
 	}
 	if c := v.Counts(); c.Calls != 0 {
 		t.Errorf("counts %+v", c)

@@ -16,20 +16,19 @@ import (
 	"time"
 )
 
-// Invitation is what a mail puts into calendars.
+// Invitation is the calendar entry in a mail.
 type Invitation struct {
 	Method    string // REQUEST or CANCEL
 	UID       string
 	Sequence  int
 	Stamp     time.Time
-	Start     time.Time // zero where none is told
+	Start     time.Time // zero if there is no DTSTART
 	Summary   string
 	Location  string
 	Attendees []string // addresses
 }
 
-// InvitationOf returns the invitation in a mail that was received, or ok false where it has none
-// that can be read.
+// InvitationOf returns the invitation in a received mail. ok is false if the mail has no valid invitation.
 func InvitationOf(r Receipt) (i Invitation, ok bool) {
 	msg, err := mail.ReadMessage(bytes.NewReader(r.Body))
 	if err != nil {
@@ -42,7 +41,7 @@ func InvitationOf(r Receipt) (i Invitation, ok bool) {
 	return *found, true
 }
 
-// checkMail says what is wrong with a message.
+// checkMail returns an error if a message is malformed.
 func checkMail(msg *mail.Message) error {
 	for _, name := range []string{"From", "To", "Date", "Subject", "Message-Id"} {
 		if msg.Header.Get(name) == "" {
@@ -61,7 +60,7 @@ func checkMail(msg *mail.Message) error {
 	return err
 }
 
-// readMail returns the invitation, or nil where there is none.
+// readMail returns the mail's invitation, or nil if there is none.
 func readMail(msg *mail.Message) (*Invitation, error) {
 	var found *Invitation
 	err := eachPart(textproto.MIMEHeader(msg.Header), msg.Body, func(media string, params map[string]string, body []byte) error {
@@ -81,7 +80,7 @@ func readMail(msg *mail.Message) (*Invitation, error) {
 	return found, err
 }
 
-// eachPart walks the parts of a message, decoded.
+// eachPart calls visit with each decoded part of a message.
 func eachPart(header textproto.MIMEHeader, body io.Reader, visit func(media string, params map[string]string, body []byte) error) error {
 	kind := header.Get("Content-Type")
 	if kind == "" {
@@ -119,8 +118,8 @@ func eachPart(header textproto.MIMEHeader, body io.Reader, visit func(media stri
 	return visit(media, params, raw)
 }
 
-// readCalendar reads an iCalendar object with one event (RFC 5545), and asks for what RFC 5546
-// requires of a REQUEST and a CANCEL.
+// readCalendar parses an iCalendar object with one event (RFC 5545). It checks the properties that RFC 5546
+// requires for REQUEST and CANCEL.
 func readCalendar(text string) (*Invitation, error) {
 	i := &Invitation{Sequence: -1}
 	text = strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\n ", "") // unfold

@@ -7,7 +7,7 @@ type PartyRental struct{ *venue }
 
 var _ Sender = (*PartyRental)(nil)
 
-// StartPartyRental starts the simulator. ctx bounds the start only.
+// StartPartyRental starts the simulator. ctx applies only to startup.
 func StartPartyRental(ctx context.Context, cfg Config) (*PartyRental, error) {
 	return startVenue(ctx, "partyrental", "PartyRental", cfg, venueWords{
 		client: "customer_id", venue: "site_id", name: "site_name", room: "area",

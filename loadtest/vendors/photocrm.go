@@ -12,12 +12,12 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// photoCRM simulates the service before a studio's account. It takes the photo-CRM body {client_id,
-// shoot_date, location, timeline, special_requests} and clients' profiles, and nothing else, and sends bookings.
-type photoCRM struct{ *signed }
+// photoCRM simulates the service in front of a studio's account. It accepts only client profiles and the body
+// {client_id, shoot_date, location, timeline, special_requests}, and it sends booking webhooks.
+type photoCRM struct{ *signedService }
 
 func startPhotoCRM[V Sender](ctx context.Context, name, title string, cfg Config, outer func(*photoCRM) V) (V, error) {
-	return startSigned(ctx, name, title, event.PhotographyCRM, cfg, checkShoot, func(s *signed) V {
+	return startSigned(ctx, name, title, event.PhotographyCRM, cfg, checkShoot, func(s *signedService) V {
 		s.clients = newClients()
 		return outer(&photoCRM{s})
 	})
@@ -32,18 +32,18 @@ func checkShoot(body []byte) error {
 		return err
 	}
 	if _, ok := b["location"].(string); b["location"] != nil && !ok {
-		return errors.New("location must be a text")
+		return errors.New("location must be a string")
 	}
-	if b["shoot_date"] == nil { // a message
+	if b["shoot_date"] == nil { // a client.message
 		return missing(b, "client_id", "special_requests")
 	}
-	if text, _ := b["shoot_date"].(string); len(text) == len(time.DateOnly) { // the day alone
+	if text, _ := b["shoot_date"].(string); len(text) == len(time.DateOnly) { // a date without a time
 		b["shoot_date"] = text + "T00:00:00Z"
 	}
 	return errors.Join(missing(b, "client_id"), isTime(b, "shoot_date"))
 }
 
-// onlyKnown refuses fields that are not known. Null, which nodes of an earlier release send, says nothing.
+// onlyKnown rejects unknown fields. It allows null values, which nodes of an earlier release send.
 func onlyKnown(b map[string]any, fields ...string) error {
 	for _, name := range slices.Sorted(maps.Keys(b)) {
 		if !slices.Contains(fields, name) {
@@ -53,10 +53,10 @@ func onlyKnown(b map[string]any, fields ...string) error {
 	return nil
 }
 
-// Clients gives the studio's clients by id, as they were told of last.
+// Clients returns the latest profile of each client, by ID.
 func (v *photoCRM) Clients() map[string]map[string]any { return v.clients.all() }
 
-// Webhooks gives a realistic webhook of each type that the vendor sends.
+// Webhooks returns a realistic webhook of each type that the vendor sends.
 func (v *photoCRM) Webhooks() []Webhook {
 	data := func(status string) map[string]any {
 		return map[string]any{

@@ -61,7 +61,7 @@ func TestWhatsAppRefuses(t *testing.T) {
 			t.Errorf("%.120s: answered %d %s, want code %d", test.body, status, body, test.code)
 		}
 		if test.code == 0 && !strings.Contains(body, `"id":"wamid.`) {
-			t.Errorf("answered %s", body)
+			t.Errorf("response: %s", body)
 		}
 	}
 	if c := v.Counts(); c.Taken != 3 || c.Distinct != 1 {
@@ -73,20 +73,20 @@ func TestWhatsAppRefuses(t *testing.T) {
 	for code, want := range map[string]int{"2": 503, "131000": 500, "80007": 429, "190": 401, "131047": 400} {
 		remove := v.Faults().Add(vendors.Fault{Code: code})
 		if status, _, body := do(t, http.MethodPost, url, h, text("x")); status != want || !strings.Contains(body, `"code":`+code) {
-			t.Errorf("code %s is answered %d %s, want %d", code, status, body, want)
+			t.Errorf("code %s got %d %s, want %d", code, status, body, want)
 		}
 		remove()
 	}
 	for status, code := range map[int]string{400: "100", 403: "10", 429: "130429", 500: "131000", 503: "131016", 418: "131000"} {
 		remove := v.Faults().Add(vendors.Fault{Status: status})
 		if got, _, body := do(t, http.MethodPost, url, h, text("x")); got != status || !strings.Contains(body, `"code":`+code) {
-			t.Errorf("status %d is answered %d %s, want code %s", status, got, body, code)
+			t.Errorf("status %d got %d %s, want code %s", status, got, body, code)
 		}
 		remove()
 	}
 }
 
-// TestWhatsAppRates: a burst of 45 to one recipient, then one every six seconds.
+// WhatsApp allows a burst of 45 messages to one recipient, then one every six seconds.
 func TestWhatsAppRates(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
@@ -106,7 +106,7 @@ func TestWhatsAppRates(t *testing.T) {
 	if body := send("+33612345678"); !strings.Contains(body, "131056") {
 		t.Errorf("message 46 to one recipient: %s", body)
 	}
-	for i := range 34 { // with the 46 before, 80 in this second
+	for i := range 34 { // with the previous 46, that is 80 in this second
 		if body := send(fmt.Sprintf("+336123456%02d", i)); strings.Contains(body, "error") {
 			t.Fatalf("to another, %d: %s", i, body)
 		}
@@ -151,7 +151,7 @@ func TestVSCORefuses(t *testing.T) {
 	}
 	for range 2 { // it has no idempotency key
 		if status, _, answer := do(t, "POST", v.URL()+"/event", key, entry+`}`); status != 201 {
-			t.Errorf("answered %d %s", status, answer)
+			t.Errorf("response: %d %s", status, answer)
 		}
 	}
 	if n := len(v.Entries()); n != 2 {
@@ -220,7 +220,7 @@ func TestTripleseatRefuses(t *testing.T) {
 			t.Errorf("%s %s: answered %d %s, want %d", test.path, test.body, status, body, test.status)
 		}
 	}
-	for range 3 { // with the seven before that had a token, ten in this second
+	for range 3 { // with the previous seven authorized requests, that is ten in this second
 		do(t, http.MethodPut, v.URL()+path, bearer, guests)
 	}
 	if status, h, _ := do(t, http.MethodPut, v.URL()+path, bearer, guests); status != 429 || h.Get("Retry-After") != "1" {
@@ -231,12 +231,12 @@ func TestTripleseatRefuses(t *testing.T) {
 	}
 	remove := v.Faults().Add(vendors.Fault{Code: "server_error"})
 	if status, _, body := do(t, http.MethodPut, v.URL()+path, bearer, guests); status != 500 || !strings.Contains(body, "server_error") {
-		t.Errorf("answered %d %s", status, body)
+		t.Errorf("response: %d %s", status, body)
 	}
 	remove()
 	now = now.Add(7200 * time.Second)
 	if status, _, _ := do(t, http.MethodGet, v.URL()+"/v1/sites.json", bearer, ""); status != 401 {
-		t.Errorf("a token that has ended is answered %d", status)
+		t.Errorf("a token that has ended got %d", status)
 	}
 }
 
@@ -286,7 +286,7 @@ func TestSlackRefuses(t *testing.T) {
 	check := func(want string, h http.Header, body string) {
 		t.Helper()
 		if _, _, got := do(t, http.MethodPost, post, h, body); !strings.Contains(got, want) {
-			t.Errorf("answered %s, want %s", got, want)
+			t.Errorf("response: %s, want %s", got, want)
 		}
 	}
 	check("not_authed", nil, section("x"))
@@ -302,18 +302,18 @@ func TestSlackRefuses(t *testing.T) {
 	for code, want := range map[string]int{"": 400, "rollup_error": 500, "no_service": 404} {
 		remove := v.Faults().Add(vendors.Fault{Code: code, Status: map[string]int{"": 400}[code]})
 		if status, _, _ := do(t, http.MethodPost, hook, nil, section("x")); status != want {
-			t.Errorf("code %q is answered %d, want %d", code, status, want)
+			t.Errorf("code %q got %d, want %d", code, status, want)
 		}
 		remove()
 	}
 	remove := v.Faults().Add(vendors.Fault{Status: 500})
 	if status, _, body := do(t, http.MethodPost, post, bot, section("x")); status != 500 || !strings.Contains(body, "internal_error") {
-		t.Errorf("answered %d %s", status, body)
+		t.Errorf("response: %d %s", status, body)
 	}
 	remove()
 }
 
-// TestSlackRates: about one a second, with short bursts.
+// Slack allows about one message per second, with short bursts.
 func TestSlackRates(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
@@ -329,11 +329,11 @@ func TestSlackRates(t *testing.T) {
 	status, h, body := do(t, http.MethodPost, v.URL()+"/api/chat.postMessage",
 		http.Header{"Authorization": {"Bearer " + botSecrets.Current("bot_token").Reveal()}}, `{}`)
 	if status != 429 || h.Get("Retry-After") != "1" || !strings.Contains(body, "ratelimited") {
-		t.Errorf("answered %d %s", status, body)
+		t.Errorf("response: %d %s", status, body)
 	}
 }
 
-// BenchmarkTake is what a simulator costs, client included.
+// BenchmarkTake measures the cost of one simulated request, including the client.
 func BenchmarkTake(b *testing.B) {
 	for name, cfg := range map[string]vendors.Config{"kept": {}, "discarded": {Discard: true}} {
 		b.Run(name, func(b *testing.B) {

@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// receipts keeps what a simulator received, in the order in which it was acted upon.
+// receipts records a simulator's requests, in the order in which they were handled.
 type receipts struct {
 	cfg Config
 
@@ -27,7 +27,7 @@ func newReceipts(cfg Config) *receipts {
 	return &receipts{cfg: cfg, taken: map[string]int{}}
 }
 
-// add records a call; it fills in Repeat.
+// add records a request and sets its Repeat field.
 func (l *receipts) add(r *Receipt) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -78,14 +78,14 @@ func (l *receipts) reached() int {
 	return l.counts.Distinct
 }
 
-// Received returns the receipts kept, oldest first.
+// Received returns the retained receipts, oldest first.
 func (l *receipts) Received() []Receipt {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.Clone(l.kept[max(0, len(l.kept)-l.cfg.Keep):])
 }
 
-// Counts returns how many calls came, of all time.
+// Counts returns the request totals.
 func (l *receipts) Counts() Counts {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -99,7 +99,7 @@ func (l *receipts) Forget() {
 	l.kept, l.taken, l.counts = nil, map[string]int{}, Counts{}
 }
 
-// Wait returns when n different deliveries were taken, or with the context's error.
+// Wait blocks until n distinct deliveries have been accepted, or ctx is done.
 func (l *receipts) Wait(ctx context.Context, n int) error {
 	l.mu.Lock()
 	if l.reached() >= n {
@@ -117,5 +117,5 @@ func (l *receipts) Wait(ctx context.Context, n int) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.waiters = slices.DeleteFunc(l.waiters, func(o waiter) bool { return o.done == w.done })
-	return fmt.Errorf("%d of %d deliveries were taken: %w", l.reached(), n, context.Cause(ctx))
+	return fmt.Errorf("%d of %d deliveries were accepted: %w", l.reached(), n, context.Cause(ctx))
 }

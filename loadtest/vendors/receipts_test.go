@@ -27,7 +27,7 @@ func TestReceipts(t *testing.T) {
 	go func() { waited <- v.Wait(t.Context(), 6) }()
 	for _, id := range []string{"a", "b", "a", "c", "d", "e", "a", "f"} {
 		if status, _, body := postShoot(t, v, id); status != http.StatusNoContent {
-			t.Fatalf("answered %d %s", status, body)
+			t.Fatalf("response: %d %s", status, body)
 		}
 	}
 	if err := <-waited; err != nil {
@@ -88,6 +88,6 @@ func TestDiscard(t *testing.T) {
 		t.Errorf("receipt %+v", r)
 	}
 	if status, _, _ := do(t, http.MethodPost, v.URL()+"/webhooks/wedding", signedCall(t, v, "a", shoot), guests); status != http.StatusUnauthorized {
-		t.Errorf("a wrong signature is answered %d", status)
+		t.Errorf("a wrong signature got %d", status)
 	}
 }

@@ -17,22 +17,22 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// signed is a vendor without an API of its own: Standard Webhooks in both directions. It signs and
-// verifies by the specification's own library, not by the code under test.
-type signed struct {
+// signedService simulates a vendor without an API of its own, using Standard Webhooks in both directions. It
+// signs and verifies with the specification's reference library, independently of the code under test.
+type signedService struct {
 	*web
 	title    string
 	category event.Category
-	check    func(body []byte) error // what is wrong with a body
-	clients  *clients                // of a CRM that keeps them; nil: it takes no profiles
-	signing  string                  // secret of what comes in
-	webhook  string                  // secret of what is sent
+	check    func(body []byte) error // validates a request body
+	clients  *clients                // nil if the vendor does not accept profiles
+	signing  string                  // verifies incoming requests
+	webhook  string                  // signs outgoing webhooks
 	verify   *standardwebhooks.Webhook
 	sign     *standardwebhooks.Webhook
 	wrong    *standardwebhooks.Webhook
 }
 
-// secret makes a text that is the same on every start.
+// secret returns a secret that is the same on every start.
 func secret(name, use string) string {
 	sum := sha256.Sum256([]byte("wedsync simulator " + name + " " + use))
 	return base64.RawURLEncoding.EncodeToString(sum[:24])
@@ -45,9 +45,9 @@ func webhookSecret(name, use string) string {
 
 const signedPath = "/webhooks/wedding"
 
-// startSigned starts a simulator; outer makes what it is to the tests of it.
-func startSigned[V Vendor](ctx context.Context, name, title string, category event.Category, cfg Config, check func([]byte) error, outer func(*signed) V) (started V, err error) {
-	v := &signed{
+// startSigned starts a simulator. outer wraps it in the vendor's exported type.
+func startSigned[V Vendor](ctx context.Context, name, title string, category event.Category, cfg Config, check func([]byte) error, outer func(*signedService) V) (started V, err error) {
+	v := &signedService{
 		title: title, category: category, check: check,
 		signing: webhookSecret(name, "signing"), webhook: webhookSecret(name, "webhook"),
 	}
@@ -62,22 +62,22 @@ func startSigned[V Vendor](ctx context.Context, name, title string, category eve
 		v.web = s
 		started = outer(v)
 		control(mux, s, started)
-		mux.HandleFunc("POST "+signedPath, s.handle(taker{read: v.read, take: v.take, fail: signedFailure}))
+		mux.HandleFunc("POST "+signedPath, s.handle(endpoint{read: v.read, take: v.take, fail: signedFailure}))
 	})
 	return started, err
 }
 
-// Integration gives an integration with this simulator and its secrets.
-func (v *signed) Integration(id string) (event.Integration, event.Secrets) {
+// Integration returns an integration for this simulator, and its secrets.
+func (v *signedService) Integration(id string) (event.Integration, event.Secrets) {
 	in := v.integrationOf(id, v.title, v.category, map[string]any{"url": v.url + signedPath})
 	return in, event.Secrets{"signing": {event.SecretOf(v.signing)}, "webhook": {event.SecretOf(v.webhook)}}
 }
 
-func (v *signed) read(h http.Header, r *Receipt) {
+func (v *signedService) read(h http.Header, r *Receipt) {
 	r.ID, r.EventID, r.EventType = h.Get("Webhook-Id"), h.Get("Wedsync-Event-Id"), h.Get("Wedsync-Event-Type")
 }
 
-func (v *signed) take(req *http.Request, body []byte) reply {
+func (v *signedService) take(req *http.Request, body []byte) reply {
 	if err := v.verify.Verify(body, req.Header); err != nil {
 		return signedError(http.StatusUnauthorized, "signature_invalid", err)
 	}
@@ -93,7 +93,7 @@ func (v *signed) take(req *http.Request, body []byte) reply {
 	return reply{status: http.StatusNoContent, taken: true}
 }
 
-// checkMedia holds a body against its type: CloudEvents have one of their own.
+// checkMedia checks that the content type matches the body. CloudEvents have their own content type.
 func checkMedia(media string, body []byte) error {
 	var b struct {
 		SpecVersion string `json:"specversion"`
@@ -123,7 +123,7 @@ func signedFailure(status int, code string) reply {
 }
 
 // Send posts a signed webhook {type, timestamp, data}.
-func (v *signed) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) {
+func (v *signedService) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) {
 	if w.ID == "" {
 		w.ID = "msg_" + uuid.NewString()
 	}
@@ -131,7 +131,7 @@ func (v *signed) Send(ctx context.Context, to string, w Webhook) ([]Sent, error)
 		"type": w.Type, "timestamp": v.cfg.Now().UTC().Format(time.RFC3339), "data": w.Data,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("%s: write the webhook: %w", v.name, err)
+		return nil, fmt.Errorf("%s: encode the webhook: %w", v.name, err)
 	}
 	return v.sendSigned(ctx, to, w.ID, body, func(at time.Time, wrong string) http.Header {
 		key := v.sign
@@ -147,7 +147,7 @@ func (v *signed) Send(ctx context.Context, to string, w Webhook) ([]Sent, error)
 	})
 }
 
-// missing names the first field that is not there as a text.
+// missing returns an error for the first field that is not a non-empty string.
 func missing(data map[string]any, fields ...string) error {
 	for _, f := range fields {
 		if s, ok := data[f].(string); !ok || s == "" {
@@ -157,7 +157,7 @@ func missing(data map[string]any, fields ...string) error {
 	return nil
 }
 
-// isTime checks an RFC 3339 time, where the field is there.
+// isTime checks that a field, if present, is an RFC 3339 time.
 func isTime(data map[string]any, field string) error {
 	v, given := data[field]
 	if !given {

@@ -22,28 +22,28 @@ import (
 type Slack struct {
 	*web
 	hook, token, signing string
-	limits               *pace // nil without Config.RateLimits
+	limits               *rateLimit // nil without Config.RateLimits
 }
 
 var _ Sender = (*Slack)(nil)
 
 const slackChannel = "C024BE91L"
 
-// StartSlack starts the simulator. ctx bounds the start only.
+// StartSlack starts the simulator. ctx applies only to startup.
 func StartSlack(ctx context.Context, cfg Config) (*Slack, error) {
 	v := &Slack{
 		hook:  "/services/T024BE7LD/B024BE91L/" + secret("slack", "hook"),
 		token: "xoxb-" + secret("slack", "token"), signing: secret("slack", "signing"),
 	}
 	if cfg.RateLimits {
-		v.limits = newPace(1, 5, 0, 0)
+		v.limits = newRateLimit(1, 5, 0, 0)
 	}
 	_, err := startWeb(ctx, "slack", cfg, func(mux *http.ServeMux, s *web) {
 		v.web = s
 		control(mux, s, v)
-		mux.HandleFunc("POST /services/", s.handle(taker{read: readSlack, take: v.takeHook, fail: slackHookFailure}))
-		mux.HandleFunc("POST /api/chat.postMessage", s.handle(taker{read: readSlack, take: v.takePost, fail: slackFailure}))
-		mux.HandleFunc("POST /api/auth.test", s.handle(taker{take: v.takeTest, fail: slackFailure, probe: true}))
+		mux.HandleFunc("POST /services/", s.handle(endpoint{read: readSlack, take: v.takeHook, fail: slackHookFailure}))
+		mux.HandleFunc("POST /api/chat.postMessage", s.handle(endpoint{read: readSlack, take: v.takePost, fail: slackFailure}))
+		mux.HandleFunc("POST /api/auth.test", s.handle(endpoint{take: v.takeTest, fail: slackFailure, probe: true}))
 	})
 	if err != nil {
 		return nil, err
@@ -51,7 +51,7 @@ func StartSlack(ctx context.Context, cfg Config) (*Slack, error) {
 	return v, nil
 }
 
-// Integration gives an integration that posts to this simulator's incoming webhook.
+// Integration returns an integration that posts to this simulator's incoming webhook.
 func (v *Slack) Integration(id string) (event.Integration, event.Secrets) {
 	in := v.integrationOf(id, "Slack", event.SlackNotifications, map[string]any{"base_url": v.url + "/api"})
 	return in, event.Secrets{
@@ -60,7 +60,7 @@ func (v *Slack) Integration(id string) (event.Integration, event.Secrets) {
 	}
 }
 
-// BotIntegration gives an integration that posts by chat.postMessage.
+// BotIntegration returns an integration that posts with chat.postMessage.
 func (v *Slack) BotIntegration(id string) (event.Integration, event.Secrets) {
 	in := v.integrationOf(id, "Slack bot", event.SlackNotifications, map[string]any{
 		"base_url": v.url + "/api", "channel": slackChannel,
@@ -71,7 +71,7 @@ func (v *Slack) BotIntegration(id string) (event.Integration, event.Secrets) {
 	}
 }
 
-// readSlack finds the ids in the metadata, or in the block ids of the header and the context line.
+// readSlack reads the IDs from the metadata, or else from the block IDs of the header and the context line.
 func readSlack(_ http.Header, r *Receipt) {
 	var m slackMessage
 	if json.Unmarshal(r.Body, &m) != nil {
@@ -155,7 +155,7 @@ func (v *Slack) checkToken(req *http.Request) string {
 	return ""
 }
 
-// slackHookFailure is an incoming webhook's error: a code as plain text.
+// slackHookFailure returns an incoming webhook error, which is a code in plain text.
 func slackHookFailure(status int, code string) reply {
 	if code == "" {
 		code = map[int]string{
@@ -174,7 +174,7 @@ func slackHookFailure(status int, code string) reply {
 	return reply{status: status, header: http.Header{"Content-Type": {"text/html"}}, body: []byte(code)}
 }
 
-// slackFailure is an API error: mostly with status 200.
+// slackFailure returns a Web API error, by default with status 200.
 func slackFailure(status int, code string) reply {
 	if code == "" {
 		code = map[int]string{401: "invalid_auth", 429: "ratelimited", 503: "service_unavailable"}[status]
@@ -188,8 +188,8 @@ func slackFailure(status int, code string) reply {
 	return jsonReply(status, map[string]any{"ok": false, "error": code})
 }
 
-// Send posts an Events API request. The type is that of the inner event: "message", "app_mention" or
-// "reaction_added", with its data; "url_verification" has data challenge.
+// Send posts an Events API request. w.Type and w.Data describe the inner event: "message", "app_mention" or
+// "reaction_added". For the type "url_verification", w.Data holds the challenge.
 func (v *Slack) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) {
 	if w.ID == "" {
 		w.ID = "Ev" + strings.ToUpper(strings.ReplaceAll(uuid.NewString(), "-", "")[:10])
@@ -204,7 +204,7 @@ func (v *Slack) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) 
 	}
 	body, err := json.Marshal(envelope)
 	if err != nil {
-		return nil, fmt.Errorf("slack: write the event: %w", err)
+		return nil, fmt.Errorf("slack: encode the event: %w", err)
 	}
 	try := 0
 	return v.sendSigned(ctx, to, w.ID, body, func(at time.Time, wrong string) http.Header {
@@ -224,7 +224,7 @@ func (v *Slack) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) 
 	})
 }
 
-// Handshake verifies the request URL as Slack does when it is entered.
+// Handshake verifies a request URL, as Slack does when an admin enters one.
 func (v *Slack) Handshake(ctx context.Context, to string) error {
 	challenge := strings.ReplaceAll(uuid.NewString()+uuid.NewString(), "-", "")
 	sent, err := v.Send(ctx, to, Webhook{Type: "url_verification", Data: map[string]any{"challenge": challenge}})
@@ -232,12 +232,12 @@ func (v *Slack) Handshake(ctx context.Context, to string) error {
 		return err
 	}
 	if body := string(sent[0].Body); sent[0].Status != http.StatusOK || !strings.Contains(body, challenge) {
-		return fmt.Errorf("slack: the address answered %d %.200q, not the challenge", sent[0].Status, body)
+		return fmt.Errorf("slack: the URL responded with %d %.200q instead of the challenge", sent[0].Status, body)
 	}
 	return nil
 }
 
-// Webhooks gives a realistic webhook of each type that the vendor sends.
+// Webhooks returns a realistic webhook of each type that the vendor sends.
 func (v *Slack) Webhooks() []Webhook {
 	return []Webhook{
 		{Type: "message", Data: map[string]any{

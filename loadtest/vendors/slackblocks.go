@@ -2,7 +2,7 @@ package vendors
 
 import "unicode/utf8"
 
-// slackMessage is as much of a message as Slack checks.
+// slackMessage holds the message fields that Slack validates.
 type slackMessage struct {
 	Channel  string       `json:"channel"`
 	Text     string       `json:"text"`
@@ -26,7 +26,7 @@ type slackText struct {
 	Text string `json:"text"`
 }
 
-// check gives Slack's error code for what is wrong with a message, or "".
+// check returns Slack's error code for an invalid message, or "".
 func (m *slackMessage) check() string {
 	switch {
 	case m.Text == "" && len(m.Blocks) == 0:

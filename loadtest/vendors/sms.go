@@ -3,7 +3,7 @@ package vendors
 import (
 	"context"
 	"crypto/hmac"
-	"crypto/sha1" // what Twilio signs with
+	"crypto/sha1" // Twilio signs with HMAC-SHA1
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -36,16 +36,16 @@ const (
 	smsTo      = "+33612345678"
 )
 
-// StartSMS starts the simulator. ctx bounds the start only.
+// StartSMS starts the simulator. ctx applies only to startup.
 func StartSMS(ctx context.Context, cfg Config) (*SMS, error) {
 	v := &SMS{token: secret("sms", "token"), keySecret: secret("sms", "key")}
 	_, err := startWeb(ctx, "sms", cfg, func(mux *http.ServeMux, s *web) {
 		v.web = s
 		control(mux, s, v)
 		const at = "/2010-04-01/Accounts/" + smsAccount + "/Messages.json"
-		mux.HandleFunc("POST "+at, s.handle(taker{read: readSMS, take: v.take, fail: smsFailure, later: v.failLater}))
-		mux.HandleFunc("GET "+at, s.handle(taker{take: v.list, fail: smsFailure, probe: true}))
-		mux.HandleFunc("/", s.handle(taker{probe: true, fail: smsFailure, take: func(*http.Request, []byte) reply {
+		mux.HandleFunc("POST "+at, s.handle(endpoint{read: readSMS, take: v.take, fail: smsFailure, later: v.failLater}))
+		mux.HandleFunc("GET "+at, s.handle(endpoint{take: v.list, fail: smsFailure, probe: true}))
+		mux.HandleFunc("/", s.handle(endpoint{probe: true, fail: smsFailure, take: func(*http.Request, []byte) reply {
 			return smsFailure(http.StatusNotFound, "20404")
 		}}))
 	})
@@ -55,7 +55,7 @@ func StartSMS(ctx context.Context, cfg Config) (*SMS, error) {
 	return v, nil
 }
 
-// Integration gives an integration with this simulator that signs in by API key, and its secrets.
+// Integration returns an integration that authenticates with an API key, and its secrets.
 func (v *SMS) Integration(id string) (event.Integration, event.Secrets) {
 	in := v.integrationOf(id, "SMS", event.SMSNotifications, map[string]any{
 		"account_sid": smsAccount, "api_key_sid": smsKey, "from": smsFrom, "to": smsTo, "base_url": v.url,
@@ -63,7 +63,7 @@ func (v *SMS) Integration(id string) (event.Integration, event.Secrets) {
 	return in, event.Secrets{"auth_token": {event.SecretOf(v.token)}, "api_key_secret": {event.SecretOf(v.keySecret)}}
 }
 
-// readSMS finds the delivery in the status callback's address, where there is one; Twilio has no other place for it.
+// readSMS reads the delivery ID from the status callback URL, the only place that Twilio offers for it.
 func readSMS(_ http.Header, r *Receipt) {
 	form, _ := url.ParseQuery(string(r.Body))
 	callback, err := url.Parse(form.Get("StatusCallback"))
@@ -104,7 +104,7 @@ func (v *SMS) take(req *http.Request, body []byte) reply {
 	return r
 }
 
-// checkSMS gives the error code for what is wrong, or "".
+// checkSMS returns Twilio's error code for an invalid request, or "".
 func checkSMS(form url.Values) string {
 	callback, err := url.Parse(form.Get("StatusCallback"))
 	switch n := utf8.RuneCountInString(form.Get("Body")); {
@@ -128,7 +128,7 @@ func checkSMS(form url.Values) string {
 
 func smsID() string { return "SM" + strings.ReplaceAll(uuid.NewString(), "-", "") }
 
-// smsFailure fills in what a fault leaves open: the code that goes with a status, and the other way round.
+// smsFailure returns a Twilio error. If the status or the code is missing, it is derived from the other.
 func smsFailure(status int, code string) reply {
 	n, err := strconv.Atoi(code)
 	if err != nil {
@@ -145,7 +145,7 @@ func smsFailure(status int, code string) reply {
 	})
 }
 
-// failLater tells the message's own callback, or else the address given, that no carrier took the message.
+// failLater reports a message as undelivered. It uses the message's status callback, or else the given URL.
 func (v *SMS) failLater(ctx context.Context, to string, body []byte, code string) error {
 	form, err := url.ParseQuery(string(body))
 	if err != nil {
@@ -160,8 +160,8 @@ func (v *SMS) failLater(ctx context.Context, to string, body []byte, code string
 	return err
 }
 
-// Send posts a form. The type is "status", with data MessageStatus, ErrorCode and so on, or "message", with data From and
-// Body.
+// Send posts a webhook as a form. For the type "status", w.Data holds fields such as MessageStatus and ErrorCode.
+// For the type "message", it holds From and Body.
 func (v *SMS) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) {
 	if w.ID == "" {
 		w.ID = smsID()
@@ -180,12 +180,12 @@ func (v *SMS) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) {
 	for name, value := range w.Data {
 		text, ok := value.(string)
 		if !ok {
-			return nil, errors.New("sms: " + name + " must be a text")
+			return nil, errors.New("sms: " + name + " must be a string")
 		}
 		form.Set(name, text)
 	}
 	if u, err := url.Parse(to); err == nil && u.Path == "" {
-		to += "/" // as it is called
+		to += "/" // the signature must cover the URL as requested
 	}
 	return v.sendSigned(ctx, to, w.ID, []byte(form.Encode()), func(_ time.Time, wrong string) http.Header {
 		mac := hmac.New(sha1.New, []byte(v.token+wrong))
@@ -199,7 +199,7 @@ func (v *SMS) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) {
 	})
 }
 
-// Webhooks gives a realistic webhook of each type that the vendor sends.
+// Webhooks returns a realistic webhook of each type that the vendor sends.
 func (v *SMS) Webhooks() []Webhook {
 	return []Webhook{
 		{Type: "status", Data: map[string]any{"MessageStatus": "delivered", "To": smsTo, "From": smsFrom}},

@@ -26,12 +26,12 @@ import (
 type Tripleseat struct {
 	*web
 	client, clientSecret, signing string
-	limits                        *pace // nil without Config.RateLimits
+	limits                        *rateLimit // nil without Config.RateLimits
 
-	mu      sync.Mutex
-	granted map[string]time.Time // until when, by token
-	grants  int                  // of all time
-	good    string               // the code or refresh token that is good, once
+	mu         sync.Mutex
+	granted    map[string]time.Time // expiry by access token
+	grants     int                  // the total number of grants
+	validGrant string               // the single-use code or refresh token that is currently valid
 }
 
 var _ Sender = (*Tripleseat)(nil)
@@ -42,21 +42,21 @@ const (
 	tripleseatClock     = "01/02/2006 03:04 PM" // MM/DD/YYYY hh:mm AM
 )
 
-// StartTripleseat starts the simulator. ctx bounds the start only.
+// StartTripleseat starts the simulator. ctx applies only to startup.
 func StartTripleseat(ctx context.Context, cfg Config) (*Tripleseat, error) {
 	v := &Tripleseat{
 		client: secret("tripleseat", "client"), clientSecret: secret("tripleseat", "client_secret"),
 		signing: secret("tripleseat", "signing"), granted: map[string]time.Time{},
 	}
 	if cfg.RateLimits {
-		v.limits = newPace(10, 10, 0, 0)
+		v.limits = newRateLimit(10, 10, 0, 0)
 	}
 	_, err := startWeb(ctx, "tripleseat", cfg, func(mux *http.ServeMux, s *web) {
 		v.web = s
 		control(mux, s, v)
-		mux.HandleFunc("POST /oauth2/token", s.handle(taker{take: v.grant, fail: tripleseatFailure, probe: true}))
-		mux.HandleFunc("GET /v1/sites.json", s.handle(taker{take: v.sites, fail: tripleseatFailure, probe: true}))
-		mux.HandleFunc("PUT /v1/events/", s.handle(taker{read: readWedsync, take: v.put, fail: tripleseatFailure}))
+		mux.HandleFunc("POST /oauth2/token", s.handle(endpoint{take: v.grant, fail: tripleseatFailure, probe: true}))
+		mux.HandleFunc("GET /v1/sites.json", s.handle(endpoint{take: v.sites, fail: tripleseatFailure, probe: true}))
+		mux.HandleFunc("PUT /v1/events/", s.handle(endpoint{read: readWedsync, take: v.put, fail: tripleseatFailure}))
 	})
 	if err != nil {
 		return nil, err
@@ -64,7 +64,7 @@ func StartTripleseat(ctx context.Context, cfg Config) (*Tripleseat, error) {
 	return v, nil
 }
 
-// Integration gives an integration with this simulator's one event.
+// Integration returns an integration for the simulator's only event, and its secrets.
 func (v *Tripleseat) Integration(id string) (event.Integration, event.Secrets) {
 	in := v.integrationOf(id, "Tripleseat", event.VenueManagement, map[string]any{
 		"base_url": v.url, "client_id": v.client, "event_id": tripleseatEvent,
@@ -72,26 +72,26 @@ func (v *Tripleseat) Integration(id string) (event.Integration, event.Secrets) {
 	return in, event.Secrets{"client_secret": {event.SecretOf(v.clientSecret)}, "signing_key": {event.SecretOf(v.signing)}}
 }
 
-// AuthorizedIntegration gives one that acts for an admin of the venue, who has just allowed it.
+// AuthorizedIntegration returns an integration that a venue admin has just authorized, and its secrets.
 func (v *Tripleseat) AuthorizedIntegration(id string) (event.Integration, event.Secrets) {
 	in, secrets := v.Integration(id)
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.good = uuid.NewString()
-	secrets["refresh_token"] = []event.Secret{event.SecretOf(tripleseatRedirect + "?code=" + v.good + "&state=x")}
+	v.validGrant = uuid.NewString()
+	secrets["refresh_token"] = []event.Secret{event.SecretOf(tripleseatRedirect + "?code=" + v.validGrant + "&state=x")}
 	return in, secrets
 }
 
 const tripleseatRedirect = "https://studio.example/connected"
 
-// Revoke makes every token that was given out worthless.
+// Revoke invalidates all access tokens issued so far.
 func (v *Tripleseat) Revoke() {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	clear(v.granted)
 }
 
-// Grants is how many tokens were given out.
+// Grants returns the number of access tokens issued.
 func (v *Tripleseat) Grants() int {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -125,11 +125,11 @@ func (v *Tripleseat) grant(req *http.Request, body []byte) reply {
 		}
 		fallthrough
 	case "refresh_token":
-		if given == "" || given != v.good {
+		if given == "" || given != v.validGrant {
 			return tripleseatRefusal(http.StatusBadRequest, "invalid_grant", "The provided authorization grant is invalid, expired or revoked")
 		}
-		v.good = uuid.NewString()
-		granted["refresh_token"] = v.good
+		v.validGrant = uuid.NewString()
+		granted["refresh_token"] = v.validGrant
 	default:
 		return tripleseatRefusal(http.StatusBadRequest, "unsupported_grant_type", "The authorization grant type is not supported")
 	}
@@ -138,7 +138,7 @@ func (v *Tripleseat) grant(req *http.Request, body []byte) reply {
 	return jsonReply(http.StatusOK, granted)
 }
 
-func (v *Tripleseat) knows(req *http.Request) bool {
+func (v *Tripleseat) hasValidToken(req *http.Request) bool {
 	token, _ := strings.CutPrefix(req.Header.Get("Authorization"), "Bearer ")
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -146,7 +146,7 @@ func (v *Tripleseat) knows(req *http.Request) bool {
 }
 
 func (v *Tripleseat) sites(req *http.Request, _ []byte) reply {
-	if !v.knows(req) {
+	if !v.hasValidToken(req) {
 		return tripleseatFailure(http.StatusUnauthorized, "")
 	}
 	return jsonReply(http.StatusOK, []any{map[string]any{"site": map[string]any{"id": 4, "name": "Château de Vaux"}}})
@@ -154,7 +154,7 @@ func (v *Tripleseat) sites(req *http.Request, _ []byte) reply {
 
 func (v *Tripleseat) put(req *http.Request, body []byte) reply {
 	switch {
-	case !v.knows(req):
+	case !v.hasValidToken(req):
 		return tripleseatFailure(http.StatusUnauthorized, "")
 	case v.limits != nil && v.limits.allow(v.cfg.Now(), "") != allowed:
 		return tripleseatFailure(http.StatusTooManyRequests, "")
@@ -198,7 +198,7 @@ func checkTripleseat(fields map[string]any) error {
 	return nil
 }
 
-// tripleseatFailure is an error with a body that is not documented.
+// tripleseatFailure returns an error response. The body is a guess, because Tripleseat does not document it.
 func tripleseatFailure(status int, code string) reply {
 	if status == 0 {
 		status = http.StatusInternalServerError
@@ -218,7 +218,7 @@ func tripleseatRefusal(status int, code, words string) reply {
 	return jsonReply(status, body)
 }
 
-// Send posts a webhook. The type is the trigger's; the data is the event's, beside what every event has.
+// Send posts a webhook. w.Type is the trigger, and w.Data overrides the fields of a sample event.
 func (v *Tripleseat) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) {
 	of := map[string]any{
 		"id": 61680687, "name": "Wedding of Amélie & Jonas", "status": "TENTATIVE", "guest_count": 124, "setup_time": 60,
@@ -231,13 +231,13 @@ func (v *Tripleseat) Send(ctx context.Context, to string, w Webhook) ([]Sent, er
 	maps.Copy(of, w.Data)
 	body, err := json.Marshal(map[string]any{"webhook_trigger_type": w.Type, "message": "Event changed", "event": of})
 	if err != nil {
-		return nil, fmt.Errorf("tripleseat: write the webhook: %w", err)
+		return nil, fmt.Errorf("tripleseat: encode the webhook: %w", err)
 	}
 	id := w.ID
 	if id == "" {
-		id = "ts_" + uuid.NewString() // for the caller alone: Tripleseat's webhooks have none
+		id = "ts_" + uuid.NewString() // only returned to the caller; Tripleseat's webhooks have no ID
 	}
-	var header http.Header // a resend is the same POST
+	var header http.Header // a retry repeats the same headers
 	return v.sendSigned(ctx, to, id, body, func(at time.Time, wrong string) http.Header {
 		if header != nil {
 			return header
@@ -250,7 +250,7 @@ func (v *Tripleseat) Send(ctx context.Context, to string, w Webhook) ([]Sent, er
 	})
 }
 
-// Webhooks gives a realistic webhook of each type that the adapter takes.
+// Webhooks returns a realistic webhook of each type that the adapter accepts.
 func (v *Tripleseat) Webhooks() []Webhook {
 	return []Webhook{
 		{Type: "CREATE_EVENT"},

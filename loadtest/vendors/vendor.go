@@ -16,53 +16,53 @@ import (
 
 // Vendor is a running simulator. It is safe for concurrent use.
 type Vendor interface {
-	// Name is the adapter's id of the vendor, such as "studiocloud".
+	// Name returns the vendor's adapter ID, such as "studiocloud".
 	Name() string
-	// URL is where the simulator listens, by HTTP. Mail is taken at a port of its own; see
-	// Integration's settings.
+	// URL returns the simulator's HTTP address. The mail server has a separate port, which appears in the
+	// settings that Integration returns.
 	URL() string
-	// Integration gives an integration with this simulator and its secrets, ready to be connected.
+	// Integration returns an integration for this simulator, and its secrets, ready to be connected.
 	Integration(id string) (event.Integration, event.Secrets)
-	// Received returns the receipts kept, oldest first.
+	// Received returns the retained receipts, oldest first.
 	Received() []Receipt
-	// Counts returns how many calls came, of all time.
+	// Counts returns the request totals.
 	Counts() Counts
-	// Wait returns when n different deliveries were taken (with Config.Discard: n calls), or with
-	// the context's error.
+	// Wait blocks until n distinct deliveries have been accepted, or ctx is done. With Config.Discard, duplicates
+	// count too.
 	Wait(ctx context.Context, n int) error
-	// Forget drops receipts and counts, so that a next part can be counted from zero.
+	// Forget drops all receipts and resets the counts to zero.
 	Forget()
-	// Faults are the faults to switch on and off.
+	// Faults returns the simulator's faults, which the caller can add to and clear.
 	Faults() *Faults
-	// Close stops the simulator, lets go of what hangs, and waits for its goroutines.
+	// Close stops the simulator, releases hanging requests, and waits for its goroutines.
 	Close() error
 }
 
 // Sender is a vendor that sends webhooks.
 type Sender interface {
 	Vendor
-	// Send posts a signed webhook to an address and returns each answer: one, or two where a
-	// WebhookFault duplicates it. It fails where no answer came.
+	// Send posts a signed webhook to a URL. It returns one response, or two if a WebhookFault duplicates the
+	// webhook. It returns an error if there is no response.
 	Send(ctx context.Context, to string, w Webhook) ([]Sent, error)
-	// Webhooks gives a realistic webhook of each type that the vendor sends.
+	// Webhooks returns a realistic webhook of each type that the vendor sends.
 	Webhooks() []Webhook
 }
 
-// Keeper is a vendor that keeps clients.
+// Keeper is a vendor that stores client profiles.
 type Keeper interface {
 	Vendor
-	// Clients gives the clients by our id of them, as the vendor was told of them last.
+	// Clients returns the latest profile of each client, by wedsync's client ID.
 	Clients() map[string]map[string]any
 }
 
-// Webhook is what a vendor says, in the vendor's own words.
+// Webhook is a webhook to send, with the vendor's own types and field names.
 type Webhook struct {
-	ID   string         `json:"id"` // the vendor's id; "": a new one
+	ID   string         `json:"id"` // the vendor's message ID; generated if empty
 	Type string         `json:"type"`
 	Data map[string]any `json:"data"`
 }
 
-// Sent is the answer to a webhook.
+// Sent is the response to a webhook.
 type Sent struct {
 	ID     string      `json:"id"`
 	Status int         `json:"status"`
@@ -70,39 +70,39 @@ type Sent struct {
 	Body   []byte      `json:"-"` // at most 64 KiB
 }
 
-// Receipt is one call as the vendor saw it.
+// Receipt records one request as the vendor received it.
 type Receipt struct {
 	At        time.Time   `json:"at"`
 	Vendor    string      `json:"vendor"`
-	ID        string      `json:"id,omitempty"`        // the delivery's, or what else the protocol tells repeats by
-	EventID   string      `json:"eventId,omitempty"`   // where the protocol carries it
-	EventType string      `json:"eventType,omitempty"` // likewise
-	Status    int         `json:"status"`              // answered: HTTP status or SMTP code; 0: none
-	Taken     bool        `json:"taken"`               // the vendor acted on it, even if the answer was lost
-	Repeat    int         `json:"repeat,omitempty"`    // how often the same ID had been taken before
+	ID        string      `json:"id,omitempty"`        // the delivery ID, or whatever else the protocol deduplicates by
+	EventID   string      `json:"eventId,omitempty"`   // set if the protocol carries it
+	EventType string      `json:"eventType,omitempty"` // set if the protocol carries it
+	Status    int         `json:"status"`              // the HTTP status or SMTP code of the response; 0 if there was none
+	Taken     bool        `json:"taken"`               // the vendor accepted the request, even if the response was lost
+	Repeat    int         `json:"repeat,omitempty"`    // how many times the same ID had been accepted before
 	Body      []byte      `json:"-"`
 	Header    http.Header `json:"-"`
 }
 
-// Counts are totals of calls. Probes are not counted.
+// Counts holds request totals. Probes are not counted.
 type Counts struct {
 	Calls    int `json:"calls"`
-	Taken    int `json:"taken"`    // acted upon, repeats among them
-	Distinct int `json:"distinct"` // different IDs taken
-	Repeats  int `json:"repeats"`  // taken with an ID that had been taken before
-	Refused  int `json:"refused"`  // answered with an error, or not at all
+	Taken    int `json:"taken"`    // accepted requests, including duplicates
+	Distinct int `json:"distinct"` // distinct IDs accepted
+	Repeats  int `json:"repeats"`  // accepted duplicates
+	Refused  int `json:"refused"`  // requests that were not accepted
 }
 
 // Config configures a simulator.
 type Config struct {
 	Host       string         // default 127.0.0.1
-	Port       int            // default 0: any free one; StartAll counts on from it
-	Keep       int            // receipts kept, the oldest go first; default 10,000
-	Discard    bool           // only count: keep no receipt and no ID, for benchmarks
-	RateLimits bool           // answer as the vendor does to more calls than its limits allow
-	Notify     func(Receipt)  // called with each receipt, one after the other; must not block, nor ask the simulator
+	Port       int            // default 0, any free port; StartAll uses consecutive ports from here
+	Keep       int            // how many of the newest receipts to retain; default 10,000
+	Discard    bool           // only count requests, without retaining receipts or IDs; for benchmarks
+	RateLimits bool           // enforce the vendor's rate limits
+	Notify     func(Receipt)  // called serially with each receipt; must not block or call the simulator
 	Logger     zerolog.Logger // default: silent
-	// Certificate has the mail server offer STARTTLS and take no password without it; default: no TLS.
+	// Certificate makes the mail server offer STARTTLS and require it for authentication. The default is no TLS.
 	Certificate *tls.Certificate
 	Now         func() time.Time // default time.Now
 }
@@ -121,7 +121,7 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
-// maxSimulators is at least how many ports StartAll takes in a row.
+// maxSimulators is an upper bound on the consecutive ports that StartAll uses.
 const maxSimulators = 20
 
 // Validate returns an error that names the first bad field, its value and what is allowed.
@@ -154,9 +154,9 @@ type Set struct {
 	started []Vendor
 }
 
-// StartAll starts one simulator of each vendor. With a fixed Config.Port the HTTP ports are, in the
-// order of Set's fields, that one and those after it; mail is taken at the port after Email's. ctx bounds
-// the start only; Close ends them.
+// StartAll starts one simulator for each vendor. If Config.Port is set, they listen on consecutive ports in the
+// order of Set's fields, and the SMTP server uses the port after Email's HTTP port. ctx applies only to startup;
+// call Close to stop them.
 func StartAll(ctx context.Context, cfg Config) (*Set, error) {
 	s := &Set{}
 	for _, start := range []func(Config) error{
@@ -187,7 +187,7 @@ func StartAll(ctx context.Context, cfg Config) (*Set, error) {
 	return s, nil
 }
 
-// begin starts a simulator of the set.
+// begin starts a simulator and adds it to the set.
 func begin[V Vendor](ctx context.Context, s *Set, cfg Config, start func(context.Context, Config) (V, error), into *V) error {
 	v, err := start(ctx, cfg)
 	if err != nil {
@@ -211,7 +211,7 @@ func (s *Set) Lookup(name string) Vendor {
 	return nil
 }
 
-// Close closes all of them.
+// Close closes all simulators.
 func (s *Set) Close() error {
 	var errs []error
 	for _, v := range s.All() {

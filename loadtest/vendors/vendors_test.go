@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -25,7 +26,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// net/http's ends by itself, half a second after a body was refused.
+	// This net/http goroutine exits half a second after a request body is rejected.
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("net/http.(*conn).closeWriteAndWait"))
 }
 
@@ -43,7 +44,7 @@ func start[V vendors.Vendor](tb testing.TB, f func(context.Context, vendors.Conf
 	return v
 }
 
-// do makes a request, and gives the status 0 where no answer came.
+// do sends a request. The status is 0 if there was no response.
 func do(tb testing.TB, method, url string, header http.Header, body string) (status int, h http.Header, answer string) {
 	tb.Helper()
 	req, err := http.NewRequestWithContext(tb.Context(), method, url, strings.NewReader(body))
@@ -64,7 +65,7 @@ func do(tb testing.TB, method, url string, header http.Header, body string) (sta
 	return resp.StatusCode, resp.Header, string(raw)
 }
 
-// signedCall makes the headers of a Standard Webhook.
+// signedCall returns Standard Webhooks headers for a body.
 func signedCall(tb testing.TB, v vendors.Vendor, id, body string) http.Header {
 	tb.Helper()
 	_, secrets := v.Integration("i")
@@ -120,7 +121,7 @@ func TestStartAll(t *testing.T) {
 		}
 	}
 	slices.Sort(names)
-	if want := outside(t); !slices.Equal(names, want) {
+	if want := externalVendors(t); !slices.Equal(names, want) {
 		t.Errorf("simulators of %v, adapters of %v", names, want)
 	}
 	if v := set.Lookup("fax"); v != nil {
@@ -136,18 +137,14 @@ func TestStartAll(t *testing.T) {
 	}
 }
 
-// freeRange finds n ports in a row that are free now.
+// freeRange returns the first of n consecutive free ports. It chooses them below the ephemeral range, so that
+// other tests' connections and listeners cannot take one before the caller does.
 func freeRange(t *testing.T, n int) int {
 	t.Helper()
 	var listen net.ListenConfig
 	for range 50 {
-		first, err := listen.Listen(t.Context(), "tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		base := first.Addr().(*net.TCPAddr).Port
-		first.Close()
-		free := base < 65000
+		base := 20_000 + rand.IntN(10_000)
+		free := true
 		for port := base; free && port < base+n; port++ {
 			ln, err := listen.Listen(t.Context(), "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 			if free = err == nil; free {
@@ -162,8 +159,8 @@ func freeRange(t *testing.T, n int) int {
 	return 0
 }
 
-// outside returns the vendors that are systems outside wedsync.
-func outside(t *testing.T) []string {
+// externalVendors returns the vendors that are systems outside wedsync.
+func externalVendors(t *testing.T) []string {
 	t.Helper()
 	return slices.DeleteFunc(adapter.Vendors(), func(vendor string) bool {
 		a, err := adapter.Lookup(vendor)
@@ -176,7 +173,7 @@ func outside(t *testing.T) []string {
 
 func TestFixedPorts(t *testing.T) {
 	t.Parallel()
-	ports := len(outside(t)) + 1 // the mail server has two
+	ports := len(externalVendors(t)) + 1 // the mail server has two
 	base := freeRange(t, ports)
 	set, err := vendors.StartAll(t.Context(), vendors.Config{Port: base})
 	if err != nil {
@@ -197,12 +194,12 @@ func TestFixedPorts(t *testing.T) {
 			at++
 		}
 	}
-	// Started again, the secrets are the same.
+	// The secrets are the same after a restart.
 	other := start(t, vendors.StartEmail, vendors.Config{})
 	if _, again := other.Integration("i"); again.Current("password").Reveal() != secrets.Current("password").Reveal() {
 		t.Error("the secrets change from start to start")
 	}
-	for offset := range ports { // every port but one is free: whatever had started is closed again
+	for offset := range ports { // with one port in use, StartAll must fail and close the simulators that it started
 		at := freeRange(t, ports)
 		var listen net.ListenConfig
 		ln, err := listen.Listen(t.Context(), "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(at+offset)))
@@ -249,7 +246,7 @@ func TestSignedRefuses(t *testing.T) {
 		{studio, strings.Replace(shoot, "{", `{"more":1,`, 1), "more is not one of"},
 		{studio, strings.Replace(shoot, `"c"`, `""`, 1), "client_id is missing"},
 		{studio, strings.Replace(shoot, `:00+02:00`, ``, 1), "RFC 3339"},
-		{studio, strings.Replace(shoot, "{", `{"location":{},`, 1), "location must be a text"},
+		{studio, strings.Replace(shoot, "{", `{"location":{},`, 1), "location must be a string"},
 		{venue, `[]`, "unmarshal"},
 		{venue, strings.Replace(guests, "09:26", "9", 1), "RFC 3339"},
 		{venue, strings.Replace(guests, `"c"`, `7`, 1), "client_id"},
@@ -294,7 +291,7 @@ func TestSignedRefuses(t *testing.T) {
 	}
 }
 
-// TestWebhooks sends each sample to an address that always answers the same.
+// TestWebhooks sends each sample webhook to a server with a fixed response.
 func TestWebhooks(t *testing.T) {
 	t.Parallel()
 	set, err := vendors.StartAll(t.Context(), vendors.Config{})
@@ -330,7 +327,7 @@ func TestWebhooks(t *testing.T) {
 		if err != nil || len(sent) != 2 || sent[0].ID != "mine" || sent[1].ID != "mine" {
 			t.Errorf("%s: %+v, %v", v.Name(), sent, err)
 		}
-		if _, err := sender.Send(t.Context(), "http://127.0.0.1:1/", sender.Webhooks()[0]); err == nil {
+		if _, err := sender.Send(t.Context(), brokenServer(t), sender.Webhooks()[0]); err == nil {
 			t.Errorf("%s sends to nobody", v.Name())
 		}
 		if _, err := sender.Send(t.Context(), "::", sender.Webhooks()[0]); err == nil {
@@ -365,14 +362,22 @@ func TestWebhooks(t *testing.T) {
 		t.Error("WhatsApp sends a webhook of an unknown type")
 	}
 	for name, check := range map[string]func(context.Context, string) error{"slack": set.Slack.Handshake, "whatsapp": set.WhatsApp.Handshake} {
-		if err := check(t.Context(), to.URL); err == nil || !strings.Contains(err.Error(), "not the challenge") {
+		if err := check(t.Context(), to.URL); err == nil || !strings.Contains(err.Error(), "instead of the challenge") {
 			t.Errorf("%s takes an address that echoes nothing: %v", name, err)
 		}
-		if err := check(t.Context(), "http://127.0.0.1:1/"); err == nil {
-			t.Errorf("%s takes an address where nobody is", name)
+		if err := check(t.Context(), brokenServer(t)); err == nil {
+			t.Errorf("%s accepts a URL that does not respond", name)
 		}
 		if err := check(t.Context(), "::"); err == nil {
 			t.Errorf("%s takes no address", name)
 		}
 	}
+}
+
+// brokenServer returns the URL of a server that closes every connection without responding.
+func brokenServer(t *testing.T) string {
+	t.Helper()
+	s := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
+	t.Cleanup(s.Close)
+	return s.URL
 }

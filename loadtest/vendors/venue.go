@@ -9,14 +9,14 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// venue simulates a venue system that takes webhooks {type, timestamp, data} and sends capacity,
-// availability, set-up and the details of events, in words of its own.
+// venue simulates a venue system that exchanges {type, timestamp, data} webhooks with its own field names. It
+// sends capacity, availability, setup and event details.
 type venue struct {
-	*signed
+	*signedService
 	words venueWords
 }
 
-// venueWords are the names of fields.
+// venueWords holds a venue system's field names.
 type venueWords struct {
 	client, venue, name, room            string
 	guests, start, previousStart, end    string
@@ -26,7 +26,7 @@ type venueWords struct {
 }
 
 func startVenue[V Sender](ctx context.Context, name, title string, cfg Config, words venueWords, outer func(*venue) V) (V, error) {
-	return startSigned(ctx, name, title, event.VenueManagement, cfg, words.check, func(s *signed) V { return outer(&venue{s, words}) })
+	return startSigned(ctx, name, title, event.VenueManagement, cfg, words.check, func(s *signedService) V { return outer(&venue{s, words}) })
 }
 
 func (w *venueWords) check(body []byte) error {
@@ -70,7 +70,7 @@ func isCount(data map[string]any, field string) error {
 	return nil
 }
 
-// Webhooks gives a realistic webhook of each type that the vendor sends.
+// Webhooks returns a realistic webhook of each type that the vendor sends.
 func (v *venue) Webhooks() []Webhook {
 	w := &v.words
 	with := func(more map[string]any) map[string]any {

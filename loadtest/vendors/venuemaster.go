@@ -7,7 +7,7 @@ type VenueMaster struct{ *venue }
 
 var _ Sender = (*VenueMaster)(nil)
 
-// StartVenueMaster starts the simulator. ctx bounds the start only.
+// StartVenueMaster starts the simulator. ctx applies only to startup.
 func StartVenueMaster(ctx context.Context, cfg Config) (*VenueMaster, error) {
 	return startVenue(ctx, "venuemaster", "VenueMaster", cfg, venueWords{
 		client: "client_id", venue: "venue_id", name: "venue_name", room: "room",

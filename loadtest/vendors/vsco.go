@@ -19,60 +19,60 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// VSCO simulates a studio at VSCO Workspace: the part of API v2 that keeps calendar entries and the address
-// book. It has no idempotency key, so whoever posts twice has two of it.
+// VSCO simulates the calendar and the address book of VSCO Workspace (API v2). The API has no idempotency key,
+// so posting twice creates two records.
 type VSCO struct {
 	*web
 	key    string
-	limits *pace // nil without Config.RateLimits
+	limits *rateLimit // nil without Config.RateLimits
 
 	mu       sync.Mutex
-	entries  vscoShelf
-	contacts vscoShelf
-	replace  bool // an update leaves nothing that it does not say
+	entries  vscoCollection
+	contacts vscoCollection
+	replace  bool // an update clears the fields that it omits
 }
 
-// vscoShelf is a collection of the API.
-type vscoShelf struct {
+// vscoCollection is one collection of the API: calendar entries or contacts.
+type vscoCollection struct {
 	kind    string
 	read    func(body []byte, isNew bool) (map[string]any, error)
 	selects func(item map[string]any, query url.Values) bool
-	items   []map[string]any // as they were made, the oldest first
+	items   []map[string]any // in order of creation
 }
 
 var _ Keeper = (*VSCO)(nil)
 
-// vscoPerSecond is a quota of the simulator's own: Workspace documents that there is one, but not which.
+// vscoPerSecond is an assumed quota. Workspace documents that it has one, but not its size.
 const vscoPerSecond = 10
 
-// StartVSCO starts the simulator. ctx bounds the start only.
+// StartVSCO starts the simulator. ctx applies only to startup.
 func StartVSCO(ctx context.Context, cfg Config) (*VSCO, error) {
 	v := &VSCO{
 		key: secret("vsco", "api_key"),
-		entries: vscoShelf{kind: "event-collection", read: readVSCO, selects: func(e map[string]any, q url.Values) bool {
+		entries: vscoCollection{kind: "event-collection", read: readVSCO, selects: func(e map[string]any, q url.Values) bool {
 			return !q.Has("externalMappingId") || vscoMapped(e, q.Get("externalMappingId"))
 		}},
-		contacts: vscoShelf{kind: "addressbook-collection", read: readVSCOPerson, selects: func(e map[string]any, q url.Values) bool {
+		contacts: vscoCollection{kind: "addressbook-collection", read: readVSCOPerson, selects: func(e map[string]any, q url.Values) bool {
 			return !q.Has("email") || e["email"] == q.Get("email")
 		}},
 	}
 	if cfg.RateLimits {
-		v.limits = newPace(vscoPerSecond, vscoPerSecond, 0, 0)
+		v.limits = newRateLimit(vscoPerSecond, vscoPerSecond, 0, 0)
 	}
 	_, err := startWeb(ctx, "vsco", cfg, func(mux *http.ServeMux, s *web) {
 		v.web = s
 		control(mux, s, v)
-		for path, shelf := range map[string]*vscoShelf{"/event": &v.entries, "/address-book": &v.contacts} {
-			list := s.handle(taker{take: v.list(shelf), fail: vscoFailure, probe: true})
+		for path, collection := range map[string]*vscoCollection{"/event": &v.entries, "/address-book": &v.contacts} {
+			list := s.handle(endpoint{take: v.list(collection), fail: vscoFailure, probe: true})
 			mux.HandleFunc("GET "+path, func(w http.ResponseWriter, req *http.Request) {
-				if q := req.URL.Query(); q.Has("externalMappingId") || q.Has("email") { // goes before a write, which is what the faults are for
-					write(w, v.list(shelf)(req, nil))
+				if q := req.URL.Query(); q.Has("externalMappingId") || q.Has("email") { // a lookup before a write; faults apply to the write
+					write(w, v.list(collection)(req, nil))
 					return
 				}
 				list(w, req)
 			})
-			mux.HandleFunc("POST "+path, s.handle(taker{read: readWedsync, take: v.post(shelf), fail: vscoFailure}))
-			mux.HandleFunc("PUT "+path+"/{id}", s.handle(taker{read: readWedsync, take: v.put(shelf), fail: vscoFailure}))
+			mux.HandleFunc("POST "+path, s.handle(endpoint{read: readWedsync, take: v.post(collection), fail: vscoFailure}))
+			mux.HandleFunc("PUT "+path+"/{id}", s.handle(endpoint{read: readWedsync, take: v.put(collection), fail: vscoFailure}))
 		}
 	})
 	if err != nil {
@@ -81,7 +81,7 @@ func StartVSCO(ctx context.Context, cfg Config) (*VSCO, error) {
 	return v, nil
 }
 
-// Integration gives an integration with this simulator and its key.
+// Integration returns an integration for this simulator, and its API key.
 func (v *VSCO) Integration(id string) (event.Integration, event.Secrets) {
 	in := v.integrationOf(id, "VSCO Workspace", event.PhotographyCRM, map[string]any{
 		"base_url": v.url, "link": "https://weddings.example.com/couples",
@@ -89,28 +89,28 @@ func (v *VSCO) Integration(id string) (event.Integration, event.Secrets) {
 	return in, event.Secrets{"api_key": {event.SecretOf(v.key)}}
 }
 
-// ReplaceEntries has updates replace the entry from now on, but for what cannot be updated. At first they keep
-// what they leave out: Workspace does not document which it does.
+// ReplaceEntries makes later updates clear the fields that they omit, except for read-only fields. By default,
+// updates preserve omitted fields. Workspace does not document which of the two it does.
 func (v *VSCO) ReplaceEntries() {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.replace = true
 }
 
-// Entries gives the studio's calendar, the oldest entry first.
-func (v *VSCO) Entries() []map[string]any { return v.on(&v.entries) }
+// Entries returns the studio's calendar entries, oldest first.
+func (v *VSCO) Entries() []map[string]any { return v.snapshot(&v.entries) }
 
-func (v *VSCO) on(shelf *vscoShelf) []map[string]any {
+func (v *VSCO) snapshot(collection *vscoCollection) []map[string]any {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return slices.Clone(shelf.items)
+	return slices.Clone(collection.items)
 }
 
-// Clients gives the contacts of the address book that are mapped to a client of ours; of two that are
-// mapped to one client, the later one.
+// Clients returns the contacts that are mapped to a wedsync client, by client ID. If two contacts are mapped to
+// one client, it returns the newer one.
 func (v *VSCO) Clients() map[string]map[string]any {
 	all := map[string]map[string]any{}
-	for _, contact := range v.on(&v.contacts) {
+	for _, contact := range v.snapshot(&v.contacts) {
 		mappings, _ := contact["externalMappings"].([]any)
 		for _, m := range mappings {
 			if mapping, ok := m.(map[string]any); ok {
@@ -121,11 +121,11 @@ func (v *VSCO) Clients() map[string]map[string]any {
 	return all
 }
 
-// Contacts gives the address book, the oldest contact first.
-func (v *VSCO) Contacts() []map[string]any { return v.on(&v.contacts) }
+// Contacts returns the address book, oldest contact first.
+func (v *VSCO) Contacts() []map[string]any { return v.snapshot(&v.contacts) }
 
-// barred answers a call without the key, or one too many.
-func (v *VSCO) barred(req *http.Request) (reply, bool) {
+// reject returns an error response and true if the request has the wrong key or exceeds the rate limit.
+func (v *VSCO) reject(req *http.Request) (reply, bool) {
 	switch {
 	case !hmac.Equal([]byte(req.Header.Get("X-Api-Key")), []byte(v.key)):
 		return vscoFailure(http.StatusUnauthorized, ""), true
@@ -135,9 +135,9 @@ func (v *VSCO) barred(req *http.Request) (reply, bool) {
 	return reply{}, false
 }
 
-func (v *VSCO) list(shelf *vscoShelf) func(*http.Request, []byte) reply {
+func (v *VSCO) list(collection *vscoCollection) func(*http.Request, []byte) reply {
 	return func(req *http.Request, _ []byte) reply {
-		if r, barred := v.barred(req); barred {
+		if r, rejected := v.reject(req); rejected {
 			return r
 		}
 		query := req.URL.Query()
@@ -145,12 +145,12 @@ func (v *VSCO) list(shelf *vscoShelf) func(*http.Request, []byte) reply {
 			return vscoInvalid(map[string]string{"pageSize": "must be from 10 to 100"})
 		}
 		found := []map[string]any{}
-		for _, e := range v.on(shelf) {
-			if shelf.selects(e, query) {
+		for _, e := range v.snapshot(collection) {
+			if collection.selects(e, query) {
 				found = append(found, e)
 			}
 		}
-		return jsonReply(http.StatusOK, map[string]any{"type": shelf.kind, "items": found})
+		return jsonReply(http.StatusOK, map[string]any{"type": collection.kind, "items": found})
 	}
 }
 
@@ -159,53 +159,53 @@ func vscoMapped(entry map[string]any, id string) bool {
 	return slices.ContainsFunc(mappings, func(m any) bool { f, _ := m.(map[string]any); return f["id"] == id })
 }
 
-func (v *VSCO) post(shelf *vscoShelf) func(*http.Request, []byte) reply {
+func (v *VSCO) post(collection *vscoCollection) func(*http.Request, []byte) reply {
 	return func(req *http.Request, body []byte) reply {
-		if r, barred := v.barred(req); barred {
+		if r, rejected := v.reject(req); rejected {
 			return r
 		}
-		e, err := shelf.read(body, true)
+		e, err := collection.read(body, true)
 		if err != nil {
 			return vscoInvalid(err.Error())
 		}
 		v.mu.Lock()
 		defer v.mu.Unlock()
-		e["id"] = fmt.Sprintf("01h35ccwymj5ctckp8%08d", len(shelf.items))
-		shelf.items = append(shelf.items, e)
+		e["id"] = fmt.Sprintf("01h35ccwymj5ctckp8%08d", len(collection.items))
+		collection.items = append(collection.items, e)
 		r := jsonReply(http.StatusCreated, e)
 		r.taken = true
 		return r
 	}
 }
 
-func (v *VSCO) put(shelf *vscoShelf) func(*http.Request, []byte) reply {
+func (v *VSCO) put(collection *vscoCollection) func(*http.Request, []byte) reply {
 	return func(req *http.Request, body []byte) reply {
-		if r, barred := v.barred(req); barred {
+		if r, rejected := v.reject(req); rejected {
 			return r
 		}
-		changes, err := shelf.read(body, false)
+		changes, err := collection.read(body, false)
 		if err != nil {
 			return vscoInvalid(err.Error())
 		}
 		v.mu.Lock()
 		defer v.mu.Unlock()
-		i := slices.IndexFunc(shelf.items, func(e map[string]any) bool { return e["id"] == req.PathValue("id") })
+		i := slices.IndexFunc(collection.items, func(e map[string]any) bool { return e["id"] == req.PathValue("id") })
 		if i < 0 {
 			return vscoFailure(http.StatusNotFound, "")
 		}
-		changed := maps.Clone(shelf.items[i])
+		changed := maps.Clone(collection.items[i])
 		if v.replace {
 			changed = map[string]any{"id": changed["id"], "externalMappings": changed["externalMappings"]}
 		}
 		maps.Copy(changed, changes)
-		shelf.items[i] = changed
+		collection.items[i] = changed
 		r := jsonReply(http.StatusOK, changed)
 		r.taken = true
 		return r
 	}
 }
 
-// readVSCO checks an entry against the fields of the schema Event that may be written.
+// readVSCO validates an entry against the writable fields of the Event schema.
 func readVSCO(body []byte, isNew bool) (map[string]any, error) {
 	var e map[string]any
 	if err := json.Unmarshal(body, &e); err != nil {
@@ -241,7 +241,7 @@ func readVSCO(body []byte, isNew bool) (map[string]any, error) {
 	return e, missing(e, "startDate", "startTime", "descriptionHtml")
 }
 
-// readVSCOPerson checks a contact against the fields of the schemas Contact and Person that we write.
+// readVSCOPerson validates a contact against the fields of the Contact and Person schemas that wedsync writes.
 func readVSCOPerson(body []byte, isNew bool) (map[string]any, error) {
 	var p map[string]any
 	if err := json.Unmarshal(body, &p); err != nil {
@@ -257,7 +257,7 @@ func readVSCOPerson(body []byte, isNew bool) (map[string]any, error) {
 			}
 		case "firstName", "lastName":
 			if !isText || len([]rune(text)) > 48 {
-				err = errors.New("must be a text of at most 48 characters")
+				err = errors.New("must be a string of at most 48 characters")
 			}
 		case "email":
 			_, err = mail.ParseAddress(text)
@@ -289,7 +289,7 @@ func checkVSCOPhone(value any) error {
 	return nil
 }
 
-// vscoFailure is an error of the schema Error. Faults may give it a type.
+// vscoFailure returns a response in the Error schema. A fault's code becomes the error's type.
 func vscoFailure(status int, kind string) reply {
 	if status == 0 {
 		status = http.StatusInternalServerError

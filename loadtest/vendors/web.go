@@ -16,11 +16,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// maxCallBytes bounds the body of a call; vendors refuse larger ones.
+// maxCallBytes limits the size of a request body.
 const maxCallBytes = 1 << 20
 
-// web is the HTTP server that every simulator has: it applies the faults, keeps the receipts and
-// takes what is said at /_sim/.
+// web is the HTTP server that every simulator embeds. It applies faults, records receipts and serves /_sim/.
 type web struct {
 	*receipts
 	name    string
@@ -33,10 +32,10 @@ type web struct {
 
 	mu      sync.Mutex
 	closed  bool
-	running sync.WaitGroup // the servers, and their calls; added to under mu while not closed
+	running sync.WaitGroup // servers and requests; incremented under mu, and only while not closed
 }
 
-// reply is what a vendor answers.
+// reply is a vendor's response.
 type reply struct {
 	status int
 	header http.Header
@@ -44,17 +43,17 @@ type reply struct {
 	taken  bool
 }
 
-// taker is what a vendor does with calls at one path.
-type taker struct {
-	// read fills in the receipt's ID, EventID and EventType, as far as they can be seen.
+// endpoint defines how a vendor handles requests to one path.
+type endpoint struct {
+	// read sets the receipt's ID, EventID and EventType if the request has them.
 	read func(h http.Header, r *Receipt)
-	// take checks the call and answers it.
+	// take validates the request and returns the response.
 	take func(req *http.Request, body []byte) reply
-	// fail is the vendor's own error for a status and a code of its own; either may be left to it.
+	// fail returns the vendor's error response. Either status or code may be zero, to use a default.
 	fail func(status int, code string) reply
-	// later tells an address by webhook that a message which was taken failed with a code; nil: the vendor has no such.
+	// later reports by webhook that an accepted message failed with code. It is nil if the vendor cannot do that.
 	later func(ctx context.Context, to string, body []byte, code string) error
-	// probe calls change nothing and are not counted.
+	// probe marks read-only requests, which are not counted.
 	probe bool
 }
 
@@ -66,7 +65,7 @@ func startWeb(ctx context.Context, name string, cfg Config, routes func(*http.Se
 	var listen net.ListenConfig
 	ln, err := listen.Listen(ctx, "tcp", net.JoinHostPort(cfg.Host, strconv.Itoa(cfg.Port)))
 	if err != nil {
-		return nil, fmt.Errorf("start the simulator of %s: %w", name, err)
+		return nil, fmt.Errorf("start the %s simulator: %w", name, err)
 	}
 	s := &web{
 		receipts: newReceipts(cfg), name: name, cfg: cfg, faults: &Faults{},
@@ -90,12 +89,12 @@ func (s *web) serve(run func() error) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if !s.closed {
-			s.cfg.Logger.Error().Err(err).Str("vendor", s.name).Msg("the simulator's server ended by itself")
+			s.cfg.Logger.Error().Err(err).Str("vendor", s.name).Msg("the simulator's server stopped unexpectedly")
 		}
 	})
 }
 
-// enter notes that a call goes on, until leave; it reports false once the simulator is closing.
+// enter registers a request in progress, which must then call leave. It returns false if the simulator is closing.
 func (s *web) enter() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -107,16 +106,16 @@ func (s *web) enter() bool {
 
 func (s *web) leave() { s.running.Done() }
 
-// Name is the adapter's id of the vendor.
+// Name returns the vendor's adapter ID.
 func (s *web) Name() string { return s.name }
 
-// URL is where the simulator listens.
+// URL returns the simulator's HTTP address.
 func (s *web) URL() string { return s.url }
 
-// Faults are the faults to switch on and off.
+// Faults returns the simulator's faults, which the caller can add to and clear.
 func (s *web) Faults() *Faults { return s.faults }
 
-// Close stops the simulator, lets go of what hangs, and waits for its goroutines.
+// Close stops the simulator, releases hanging requests, and waits for its goroutines.
 func (s *web) Close() error {
 	s.shut()
 	err := s.server.Close()
@@ -125,7 +124,7 @@ func (s *web) Close() error {
 	return err
 }
 
-// shut marks the simulator as closing and lets go of what hangs.
+// shut marks the simulator as closing and releases hanging requests.
 func (s *web) shut() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -136,7 +135,7 @@ func (s *web) shut() {
 }
 
 // handle serves a path of the vendor's API.
-func (s *web) handle(t taker) http.HandlerFunc {
+func (s *web) handle(t endpoint) http.HandlerFunc {
 	return func(w http.ResponseWriter, req *http.Request) {
 		if !s.enter() {
 			return
@@ -174,7 +173,7 @@ func (s *web) handle(t taker) http.HandlerFunc {
 	}
 }
 
-// afterwards runs what goes on once a call is answered, until the simulator closes.
+// afterwards calls run in the background, with a context that is cancelled when the simulator closes.
 func (s *web) afterwards(run func(context.Context) error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	s.running.Go(func() {
@@ -187,13 +186,14 @@ func (s *web) afterwards(run func(context.Context) error) {
 	s.running.Go(func() {
 		defer cancel()
 		if err := run(ctx); err != nil {
-			s.cfg.Logger.Error().Err(err).Str("vendor", s.name).Msg("the failure of a message could not be told")
+			s.cfg.Logger.Error().Err(err).Str("vendor", s.name).Msg("could not send the webhook that reports a failed message")
 		}
 	})
 }
 
-// answer acts as the fault says, or as the vendor does. lost tells that the connection breaks.
-func (s *web) answer(req *http.Request, body []byte, t taker, end *activeFault) (answer reply, lost bool) {
+// answer handles the request, applying the fault end if it is not nil. lost reports that the connection must be
+// broken instead of responding.
+func (s *web) answer(req *http.Request, body []byte, t endpoint, end *activeFault) (answer reply, lost bool) {
 	switch {
 	case end == nil:
 		return t.take(req, body), false
@@ -220,7 +220,7 @@ func (s *web) answer(req *http.Request, body []byte, t taker, end *activeFault) 
 	return answer, false
 }
 
-func (s *web) record(r *Receipt, t taker) {
+func (s *web) record(r *Receipt, t endpoint) {
 	if t.probe {
 		return
 	}
@@ -233,7 +233,7 @@ func (s *web) record(r *Receipt, t taker) {
 func write(w http.ResponseWriter, r reply) {
 	maps.Copy(w.Header(), r.header)
 	w.WriteHeader(r.status)
-	_, _ = w.Write(r.body) // who called may be gone
+	_, _ = w.Write(r.body) // the client may have disconnected
 }
 
 // reset breaks the connection with a TCP reset, as a crashing server does.
@@ -259,10 +259,10 @@ func (s *web) post(ctx context.Context, to string, header http.Header, body []by
 		return Sent{}, fmt.Errorf("%s: send a webhook: %w", s.name, err)
 	}
 	req.Header = header
-	return s.ask(req)
+	return s.do(req)
 }
 
-func (s *web) ask(req *http.Request) (Sent, error) {
+func (s *web) do(req *http.Request) (Sent, error) {
 	resp, err := s.client.Do(req)
 	if err != nil {
 		return Sent{}, fmt.Errorf("%s: send a webhook: %w", s.name, err)
@@ -270,12 +270,13 @@ func (s *web) ask(req *http.Request) (Sent, error) {
 	defer func() { _ = resp.Body.Close() }()
 	answer, err := io.ReadAll(io.LimitReader(resp.Body, 64<<10))
 	if err != nil {
-		return Sent{}, fmt.Errorf("%s: read the answer to a webhook: %w", s.name, err)
+		return Sent{}, fmt.Errorf("%s: read the response to a webhook: %w", s.name, err)
 	}
 	return Sent{Status: resp.StatusCode, Header: resp.Header, Body: answer}, nil
 }
 
-// sendSigned posts a webhook, twice if the faults say so. sign makes the headers of one try, by a key that wrong is added to.
+// sendSigned posts a webhook, twice if the Duplicate fault is set. sign returns the headers for one attempt, and
+// must append wrong to its key.
 func (s *web) sendSigned(ctx context.Context, to, id string, body []byte, sign func(at time.Time, wrong string) http.Header) ([]Sent, error) {
 	fault := s.faults.webhooks()
 	tries, wrong := 1, ""
@@ -301,7 +302,7 @@ func (s *web) sendSigned(ctx context.Context, to, id string, body []byte, sign f
 	return all, nil
 }
 
-// jsonReply writes v; it is called with values of this package alone.
+// jsonReply returns a response with v as its JSON body.
 func jsonReply(status int, v any) reply {
 	body, err := json.Marshal(v)
 	if err != nil {
@@ -310,11 +311,11 @@ func jsonReply(status int, v any) reply {
 	return reply{status: status, header: http.Header{"Content-Type": {"application/json"}}, body: body}
 }
 
-// integrationOf puts together an integration with this simulator.
+// integrationOf builds an integration for this simulator.
 func (s *web) integrationOf(id, name string, category event.Category, settings map[string]any) event.Integration {
 	raw, err := json.Marshal(settings)
 	if err != nil {
-		raw = nil // a map of texts and numbers can be written
+		raw = nil // unreachable: the settings are strings and numbers
 	}
 	return event.Integration{
 		V: event.Version, ID: id, Name: name + " (simulator)", Vendor: s.name, Category: category, Settings: raw,

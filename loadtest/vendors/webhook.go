@@ -13,18 +13,18 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// AnySystem simulates a system that is not listed: it takes generic signed webhooks of every type,
-// as {type, timestamp, data} or as CloudEvents, and sends what it likes.
-type AnySystem struct{ *signed }
+// AnySystem simulates a system without its own adapter. It accepts generic signed webhooks of every type, as
+// {type, timestamp, data} or as CloudEvents, and can send any type.
+type AnySystem struct{ *signedService }
 
 var _ Sender = (*AnySystem)(nil)
 
-// StartAnySystem starts the simulator. ctx bounds the start only.
+// StartAnySystem starts the simulator. ctx applies only to startup.
 func StartAnySystem(ctx context.Context, cfg Config) (*AnySystem, error) {
-	return startSigned(ctx, "webhook", "Any system", event.ProjectManagement, cfg, checkAny, func(s *signed) *AnySystem { return &AnySystem{s} })
+	return startSigned(ctx, "webhook", "Any system", event.ProjectManagement, cfg, checkAny, func(s *signedService) *AnySystem { return &AnySystem{s} })
 }
 
-// CloudEventsIntegration gives an integration that sends CloudEvents to this simulator.
+// CloudEventsIntegration returns an integration that sends CloudEvents to this simulator.
 func (v *AnySystem) CloudEventsIntegration(id string) (event.Integration, event.Secrets) {
 	in, secrets := v.Integration(id)
 	in.Settings = v.integrationOf(id, v.title, v.category, map[string]any{"url": v.url + signedPath, "format": "cloudevents"}).Settings
@@ -45,7 +45,7 @@ func checkAny(body []byte) error {
 	return errors.Join(missing(b, "type", "timestamp", "id", "channel"), isTime(b, "timestamp"))
 }
 
-// attribute is what CloudEvents 1.0 allows for the name of an attribute (spec.md, "Naming Conventions").
+// attribute matches a valid CloudEvents 1.0 attribute name (spec.md, "Naming Conventions").
 var attribute = regexp.MustCompile(`^[a-z0-9]{1,20}$`)
 
 func checkCloudEvent(b map[string]any) error {
@@ -67,7 +67,7 @@ func checkCloudEvent(b map[string]any) error {
 	return errors.Join(missing(b, "id", "source", "type"), isTime(b, "time"))
 }
 
-// Webhooks gives a few of what such a system may send.
+// Webhooks returns a few sample webhooks.
 func (v *AnySystem) Webhooks() []Webhook {
 	return []Webhook{
 		{Type: "capacity.changed", Data: map[string]any{"coupleId": "cpl_7Qm2x", "venueId": "ven_41", "capacity": 110}},

@@ -21,12 +21,12 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// WhatsApp simulates the WhatsApp Business Cloud API for one number. It takes texts and templates,
-// and sends statuses and messages in Meta's escaped form.
+// WhatsApp simulates the WhatsApp Business Cloud API for one number. It accepts texts and templates, and sends
+// statuses and messages with Meta's JSON escaping.
 type WhatsApp struct {
 	*web
 	token, appSecret, verifyToken string
-	limits                        *pace // nil without Config.RateLimits
+	limits                        *rateLimit // nil without Config.RateLimits
 }
 
 var _ Sender = (*WhatsApp)(nil)
@@ -37,21 +37,21 @@ const (
 	whatsAppVersion   = "v24.0"
 )
 
-// StartWhatsApp starts the simulator. ctx bounds the start only.
+// StartWhatsApp starts the simulator. ctx applies only to startup.
 func StartWhatsApp(ctx context.Context, cfg Config) (*WhatsApp, error) {
 	v := &WhatsApp{
 		token: secret("whatsapp", "token"), appSecret: secret("whatsapp", "app"), verifyToken: secret("whatsapp", "verify"),
 	}
 	if cfg.RateLimits {
-		v.limits = newPace(80, 80, 6*time.Second, 45)
+		v.limits = newRateLimit(80, 80, 6*time.Second, 45)
 	}
 	_, err := startWeb(ctx, "whatsapp", cfg, func(mux *http.ServeMux, s *web) {
 		v.web = s
 		control(mux, s, v)
 		at := "/" + whatsAppVersion + "/" + whatsAppNumberID
-		mux.HandleFunc("POST "+at+"/messages", s.handle(taker{read: readWhatsApp, take: v.take, fail: whatsAppFailure, later: v.failLater}))
-		mux.HandleFunc("GET "+at, s.handle(taker{take: v.probe, fail: whatsAppFailure, probe: true}))
-		mux.HandleFunc("/", s.handle(taker{probe: true, fail: whatsAppFailure, take: func(*http.Request, []byte) reply {
+		mux.HandleFunc("POST "+at+"/messages", s.handle(endpoint{read: readWhatsApp, take: v.take, fail: whatsAppFailure, later: v.failLater}))
+		mux.HandleFunc("GET "+at, s.handle(endpoint{take: v.probe, fail: whatsAppFailure, probe: true}))
+		mux.HandleFunc("/", s.handle(endpoint{probe: true, fail: whatsAppFailure, take: func(*http.Request, []byte) reply {
 			return whatsAppError(http.StatusBadRequest, 100, "Unsupported request: the path has no such object")
 		}}))
 	})
@@ -61,7 +61,7 @@ func StartWhatsApp(ctx context.Context, cfg Config) (*WhatsApp, error) {
 	return v, nil
 }
 
-// Integration gives an integration with this simulator and its secrets.
+// Integration returns an integration for this simulator, and its secrets.
 func (v *WhatsApp) Integration(id string) (event.Integration, event.Secrets) {
 	in := v.integrationOf(id, "WhatsApp Business", event.WhatsAppBusiness, map[string]any{
 		"phone_number_id": whatsAppNumberID, "to": whatsAppRecipient, "base_url": v.url, "version": whatsAppVersion,
@@ -78,11 +78,11 @@ func readWhatsApp(_ http.Header, r *Receipt) {
 		Callback string `json:"biz_opaque_callback_data"`
 	}
 	if json.Unmarshal(r.Body, &m) == nil {
-		r.ID, _, _ = strings.Cut(m.Callback, ".") // more of it is wedsync's to understand
+		r.ID, _, _ = strings.Cut(m.Callback, ".") // the rest of the reference is opaque to the vendor
 	}
 }
 
-// failLater sends the status of a message that could not be handed over.
+// failLater sends a "failed" status for a message.
 func (v *WhatsApp) failLater(ctx context.Context, to string, body []byte, code string) error {
 	var m whatsAppMessage
 	if err := json.Unmarshal(body, &m); err != nil {
@@ -90,7 +90,7 @@ func (v *WhatsApp) failLater(ctx context.Context, to string, body []byte, code s
 	}
 	n, err := strconv.Atoi(code)
 	if err != nil {
-		return fmt.Errorf("code %q is no number", code)
+		return fmt.Errorf("code %q is not a number", code)
 	}
 	_, err = v.Send(ctx, to, Webhook{Type: "status", Data: map[string]any{
 		"status": "failed", "recipient_id": strings.TrimPrefix(m.To, "+"), "recipient_user_id": m.User, "biz_opaque_callback_data": m.Callback,
@@ -171,14 +171,14 @@ type whatsAppMessage struct {
 	} `json:"template"`
 }
 
-// A template's parameter may hold no new line, tab or more than four spaces in a row.
+// badParameter matches what a template parameter must not contain: a newline, a tab or five consecutive spaces.
 var badParameter = regexp.MustCompile("[\n\r\t]| {5}")
 
 var whatsAppUser = regexp.MustCompile(`^[A-Z]{2}\.(ENT\.)?[0-9A-Za-z]{1,128}$`)
 
 var phoneNumber = regexp.MustCompile(`^\+?[1-9][0-9]{6,14}$`)
 
-// check gives the error code for what is wrong, or 0.
+// check returns Meta's error code for an invalid message, or 0.
 func (m *whatsAppMessage) check() (code int, details string) {
 	switch {
 	case m.Product != "whatsapp":
@@ -246,8 +246,7 @@ func whatsAppError(status, code int, details string) reply {
 	}})
 }
 
-// whatsAppFailure fills in what a fault leaves open: the code that goes with a status, and the
-// other way round.
+// whatsAppFailure returns a Graph API error. If the status or the code is missing, it is derived from the other.
 func whatsAppFailure(status int, code string) reply {
 	n, err := strconv.Atoi(code)
 	if err != nil {
@@ -272,7 +271,7 @@ func whatsAppFailure(status int, code string) reply {
 	return whatsAppError(status, n, "simulated")
 }
 
-// Handshake verifies the webhook address as Meta does when it is entered.
+// Handshake verifies a webhook URL, as Meta does when an admin enters one.
 func (v *WhatsApp) Handshake(ctx context.Context, to string) error {
 	challenge := strconv.FormatInt(v.cfg.Now().UnixNano(), 10)
 	query := url.Values{"hub.mode": {"subscribe"}, "hub.challenge": {challenge}, "hub.verify_token": {v.verifyToken}}
@@ -280,15 +279,15 @@ func (v *WhatsApp) Handshake(ctx context.Context, to string) error {
 	if err != nil {
 		return fmt.Errorf("whatsapp: verify the webhook address: %w", err)
 	}
-	sent, err := v.ask(req)
+	sent, err := v.do(req)
 	if err == nil && (sent.Status != http.StatusOK || string(sent.Body) != challenge) {
-		err = fmt.Errorf("whatsapp: the address answered %d %.200q, not the challenge", sent.Status, sent.Body)
+		err = fmt.Errorf("whatsapp: the URL responded with %d %.200q instead of the challenge", sent.Status, sent.Body)
 	}
 	return err
 }
 
-// Send posts a webhook of the field messages. The type is "status", with data id, status,
-// recipient_id and so on, or "message", with data id, from, text and name.
+// Send posts a webhook for the "messages" field. For the type "status", w.Data holds fields such as id, status
+// and recipient_id. For the type "message", it holds from, text and name.
 func (v *WhatsApp) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) {
 	if w.ID == "" {
 		w.ID = "wamid." + strings.ReplaceAll(uuid.NewString(), "-", "")
@@ -313,7 +312,7 @@ func (v *WhatsApp) Send(ctx context.Context, to string, w Webhook) ([]Sent, erro
 		"id": "102290129340398", "changes": []any{map[string]any{"field": "messages", "value": value}},
 	}}})
 	if err != nil {
-		return nil, fmt.Errorf("whatsapp: write the webhook: %w", err)
+		return nil, fmt.Errorf("whatsapp: encode the webhook: %w", err)
 	}
 	body = escapeUnicode(body)
 	return v.sendSigned(ctx, to, w.ID, body, func(_ time.Time, wrong string) http.Header {
@@ -323,8 +322,7 @@ func (v *WhatsApp) Send(ctx context.Context, to string, w Webhook) ([]Sent, erro
 	})
 }
 
-// escapeUnicode writes JSON as Meta does: every character beyond ASCII as \uXXXX, in lower case, and
-// a slash as \/.
+// escapeUnicode escapes JSON as Meta does: non-ASCII characters as lowercase \uXXXX, and a slash as \/.
 func escapeUnicode(body []byte) []byte {
 	var b strings.Builder
 	for _, r := range string(body) {
@@ -343,7 +341,7 @@ func escapeUnicode(body []byte) []byte {
 	return []byte(b.String())
 }
 
-// Webhooks gives a realistic webhook of each type that the vendor sends.
+// Webhooks returns a realistic webhook of each type that the vendor sends.
 func (v *WhatsApp) Webhooks() []Webhook {
 	return []Webhook{
 		{Type: "status", Data: map[string]any{

@@ -7,9 +7,8 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// pace is how many calls a vendor allows: so many a second in all, and one every so often to each
-// recipient, with bursts.
-type pace struct {
+// rateLimit simulates a vendor's limits on requests: one overall and one per recipient, both with bursts.
+type rateLimit struct {
 	all      *rate.Limiter
 	every    time.Duration
 	oneBurst int
@@ -26,15 +25,15 @@ const (
 	tooManyForOne
 )
 
-// newPace makes a pace; with every 0 recipients are not told apart.
-func newPace(perSecond float64, burst int, every time.Duration, oneBurst int) *pace {
-	return &pace{
+// newRateLimit returns a rateLimit. If every is 0, there is no limit per recipient.
+func newRateLimit(perSecond float64, burst int, every time.Duration, oneBurst int) *rateLimit {
+	return &rateLimit{
 		all: rate.NewLimiter(rate.Limit(perSecond), burst), every: every, oneBurst: oneBurst,
 		one: map[string]*rate.Limiter{},
 	}
 }
 
-func (p *pace) allow(now time.Time, recipient string) allowance {
+func (p *rateLimit) allow(now time.Time, recipient string) allowance {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.all.AllowN(now, 1) {
