@@ -1,17 +1,17 @@
-// Package guides tells people how to connect each vendor's system: where to click there, what to enter here, and how to
-// see that it works. Both pages show these texts, and the pages in docs/vendors have them from here.
+// Package guides provides step-by-step instructions for connecting each vendor's system. The admin page and the
+// portal show them, and this package's test copies them into docs/vendors.
 package guides
 
 import "fmt"
 
-// Guide is how one system is connected.
+// Guide explains how to connect one vendor's system.
 type Guide struct {
-	Steps  []string // until the form is filled in, one after the other
-	Secret string   // where the secret that is made here is entered; "": none is
-	Works  string   // what is seen there after a test
+	Steps  []string // the steps that lead to a completed form, in order
+	Secret string   // where to enter the generated secret; empty if the vendor needs none
+	Works  string   // what the user sees in the vendor's system after a successful test
 }
 
-// For returns the guide of a vendor in a language, "en" or "de". It is false for one that has none.
+// For returns a vendor's guide in language, which is "en" or "de". It returns false if there is no such guide.
 func For(vendor, language string) (Guide, bool) {
 	g, has := texts[language][vendor]
 	return g, has
@@ -19,175 +19,175 @@ func For(vendor, language string) (Guide, bool) {
 
 var texts = map[string]map[string]Guide{"en": english(), "de": german()}
 
-// What all say who take webhooks for a system that takes none by itself.
+// Steps shared by the vendors that are connected through generic webhooks.
 const (
-	pasteURL = "Paste the address into “Webhook address”."
-	handOn   = "Give it to whoever gave you the address. By it they know that a message is from us."
+	pasteURL    = "Paste the address into “Webhook address”."
+	shareSecret = "Send it to the person or service that gave you the address. They use it to check that a message comes from us."
 
-	pasteURLGerman = "Fügen Sie die Adresse bei „Webhook-Adresse“ ein."
-	handOnGerman   = "Geben Sie es dorthin weiter, woher Sie die Adresse haben. Daran ist zu erkennen, dass eine Nachricht von uns ist."
+	pasteURLGerman    = "Fügen Sie die Adresse bei „Webhook-Adresse“ ein."
+	shareSecretGerman = "Geben Sie den Schlüssel an die Person oder den Dienst weiter, von dem Sie die Adresse haben. Damit lässt sich prüfen, ob eine Nachricht von uns stammt."
 )
 
 func english() map[string]Guide {
-	const shoot = "“The schedule changes” moves %s in %s to 20 June 2026, 16:00, at Château de Vaux."
-	const guests = "“The number of guests changes” sets it to 118 in %s."
+	const shoot = "The test for a schedule change moves %s in %s to 20 June 2026, 16:00, at Château de Vaux."
+	const guests = "The test for a new guest count sets the number of guests to 118 for %s."
 	return map[string]Guide{
 		"studiocloud": {
 			Steps: []string{
-				"Studio Cloud's own interface for other programs has ended. Ask the service, or the person, that enters data there for you for an address that takes webhooks.",
+				"Studio Cloud no longer offers an API. Ask the person or service that enters your data into Studio Cloud for a webhook address.",
 				pasteURL,
 			},
-			Secret: handOn, Works: fmt.Sprintf(shoot, "a shoot", "Studio Cloud"),
+			Secret: shareSecret, Works: fmt.Sprintf(shoot, "a shoot", "Studio Cloud"),
 		},
 		"irisworks": {
 			Steps: []string{
-				"Iris Works has no page for this that we know of. Ask its support, or the service that you automate it with, for an address that takes webhooks.",
+				"As far as we know, Iris Works has no setting for this. Ask Iris Works support, or the automation service you use with it, for a webhook address.",
 				pasteURL,
 			},
-			Secret: handOn, Works: fmt.Sprintf(shoot, "a session", "Iris Works"),
+			Secret: shareSecret, Works: fmt.Sprintf(shoot, "a session", "Iris Works"),
 		},
 		"shootq": {
 			Steps: []string{
-				"Do not use the address of ShootQ's contact form: each change would become a new lead. Ask ShootQ's support, or the service that keeps your jobs up to date, for an address that takes webhooks.",
+				"Ask ShootQ support, or the service that keeps your jobs up to date, for a webhook address. Do not use the address of the ShootQ contact form, because every change would create a new lead.",
 				pasteURL,
 			},
-			Secret: handOn, Works: fmt.Sprintf(shoot, "a job", "ShootQ"),
+			Secret: shareSecret, Works: fmt.Sprintf(shoot, "a job", "ShootQ"),
 		},
 		"venuemaster": {
 			Steps: []string{
-				"Ask whoever looks after VenueMaster at your venue for an address that takes changes to events by webhook.",
+				"Ask the person who manages VenueMaster at your venue for a webhook address that accepts changes to events.",
 				pasteURL,
 			},
-			Secret: handOn, Works: fmt.Sprintf(guests, "the event in VenueMaster"),
+			Secret: shareSecret, Works: fmt.Sprintf(guests, "the event in VenueMaster"),
 		},
 		"partyrental": {
 			Steps: []string{
-				"Ask whoever looks after PartyRental at your company for an address that takes changes to orders by webhook.",
+				"Ask the person who manages PartyRental at your company for a webhook address that accepts changes to orders.",
 				pasteURL,
 			},
-			Secret: handOn, Works: fmt.Sprintf(guests, "the order in PartyRental"),
+			Secret: shareSecret, Works: fmt.Sprintf(guests, "the order in PartyRental"),
 		},
 		"eventplanning": {
 			Steps: []string{
-				"Ask the support of EventPlanning.com, or whoever set up your account, for its address for webhooks.",
+				"Ask EventPlanning.com support, or the person who set up your account, for the account's webhook address.",
 				pasteURL,
 			},
-			Secret: handOn, Works: fmt.Sprintf(guests, "the event at EventPlanning.com"),
+			Secret: shareSecret, Works: fmt.Sprintf(guests, "the event on EventPlanning.com"),
 		},
-		"webhook": { // #nosec G101 -- words, and no credentials
+		"webhook": { // #nosec G101 -- instructions, not credentials
 			Steps: []string{
-				"In your software, look for “Webhooks”, often under Settings or Integrations, and add an endpoint. It has to follow Standard Webhooks; whoever makes the software knows.",
+				"In your software, look for “Webhooks”, often under Settings or Integrations, and add an endpoint. It must support Standard Webhooks. If you are not sure, ask the maker of the software.",
 				pasteURL,
 			},
-			Secret: "Paste it where the endpoint asks for its signing secret.",
-			Works:  "Your software lists the test among the webhooks that came.",
+			Secret: "Paste it into the endpoint's signing secret field.",
+			Works:  "The test appears in your software's list of received webhooks.",
 		},
 		"slack": {
 			Steps: []string{
-				"Open api.slack.com/apps, press “Create New App”, then “From scratch”, and choose your workspace.",
-				"In the app, open “Incoming Webhooks”, and switch on “Activate Incoming Webhooks”.",
-				"Press “Add New Webhook”, choose the channel that should get the news, and press “Allow”.",
-				"Copy the address of the webhook, and paste it into “Incoming webhook URL”.",
+				"Open api.slack.com/apps, click “Create New App”, then “From scratch”, and choose your workspace.",
+				"In the app, open “Incoming Webhooks” and turn on “Activate Incoming Webhooks”.",
+				"Click “Add New Webhook”, choose the channel that should receive the updates, and click “Allow”.",
+				"Copy the webhook URL and paste it into “Incoming webhook URL”.",
 			},
-			Works: "It appears in that channel at once.",
+			Works: "The test message appears in that channel immediately.",
 		},
 		"tripleseat": {
 			Steps: []string{
 				"Sign in to Tripleseat as an admin, and open Settings, then “Tripleseat API & Webhooks”.",
-				"Press “View or Edit Client Applications”, then “+ New Application”. It needs the scopes events:read and events:write.",
-				"Save it, copy its “UID” and “Secret”, and paste them into the fields of these names.",
+				"Click “View or Edit Client Applications”, then “+ New Application”. Give the application the scopes events:read and events:write.",
+				"Save the application. Copy its “UID” and “Secret” into the fields with the same names.",
 			},
-			Works: "“The number of guests changes” sets it to 118 in the event whose number stands in “Event ID”.",
+			Works: fmt.Sprintf(guests, "the event that you entered under “Event ID”"),
 		},
 		"vsco": {
 			Steps: []string{
 				"In VSCO Workspace, open Settings, then “API Integrations”.",
-				"Make a key with the permission Read/Write, and paste it into “API key”.",
-				"Into “Link”, paste the address of the page where you look at your weddings with your planner.",
+				"Create a key with Read/Write permission and paste it into “API key”.",
+				"Under “Link”, enter the address of the page where you and your planner view your weddings.",
 			},
-			Works: "Your calendar in Workspace then has “Amélie & Jonas” on 20 June 2026. You can delete it.",
+			Works: "Your Workspace calendar then shows “Amélie & Jonas” on 20 June 2026. You can delete this entry.",
 		},
 	}
 }
 
 func german() map[string]Guide {
-	const shoot = "„Der Ablauf ändert sich“ verlegt %s in %s auf den 20. Juni 2026, 16:00 Uhr, Château de Vaux."
-	const guests = "„Die Zahl der Gäste ändert sich“ setzt sie %s auf 118."
+	const shoot = "Der Test für eine Ablaufänderung verschiebt %s in %s auf den 20. Juni 2026, 16:00 Uhr, Château de Vaux."
+	const guests = "Der Test für eine neue Gästezahl setzt die Gästezahl %s auf 118."
 	return map[string]Guide{
 		"studiocloud": {
 			Steps: []string{
-				"Die eigene Schnittstelle von Studio Cloud gibt es nicht mehr. Fragen Sie den Dienst oder die Person, von der Ihre Daten dort eingetragen werden, nach einer Adresse, die Webhooks annimmt.",
+				"Studio Cloud bietet keine Schnittstelle mehr an. Bitten Sie die Person oder den Dienst, der Ihre Daten in Studio Cloud einträgt, um eine Webhook-Adresse.",
 				pasteURLGerman,
 			},
-			Secret: handOnGerman, Works: fmt.Sprintf(shoot, "ein Shooting", "Studio Cloud"),
+			Secret: shareSecretGerman, Works: fmt.Sprintf(shoot, "ein Shooting", "Studio Cloud"),
 		},
 		"irisworks": {
 			Steps: []string{
-				"In Iris Works kennen wir keine Seite dafür. Fragen Sie den Kundendienst, oder den Dienst, mit dem Sie es automatisieren, nach einer Adresse, die Webhooks annimmt.",
+				"Soweit wir wissen, hat Iris Works dafür keine Einstellung. Bitten Sie den Support von Iris Works oder Ihren Automatisierungsdienst um eine Webhook-Adresse.",
 				pasteURLGerman,
 			},
-			Secret: handOnGerman, Works: fmt.Sprintf(shoot, "eine Session", "Iris Works"),
+			Secret: shareSecretGerman, Works: fmt.Sprintf(shoot, "eine Session", "Iris Works"),
 		},
 		"shootq": {
 			Steps: []string{
-				"Nehmen Sie nicht die Adresse des Kontaktformulars von ShootQ: Jede Änderung würde eine neue Anfrage. Fragen Sie den Kundendienst, oder den Dienst, der Ihre Aufträge aktuell hält, nach einer Adresse, die Webhooks annimmt.",
+				"Bitten Sie den Support von ShootQ oder den Dienst, der Ihre Aufträge aktuell hält, um eine Webhook-Adresse. Verwenden Sie nicht die Adresse des ShootQ-Kontaktformulars, sonst entsteht bei jeder Änderung eine neue Anfrage.",
 				pasteURLGerman,
 			},
-			Secret: handOnGerman, Works: fmt.Sprintf(shoot, "einen Auftrag", "ShootQ"),
+			Secret: shareSecretGerman, Works: fmt.Sprintf(shoot, "einen Auftrag", "ShootQ"),
 		},
 		"venuemaster": {
 			Steps: []string{
-				"Fragen Sie, wer VenueMaster bei Ihnen betreut, nach einer Adresse, die Änderungen an Veranstaltungen als Webhook annimmt.",
+				"Bitten Sie die Person, die VenueMaster bei Ihnen betreut, um eine Webhook-Adresse für Änderungen an Veranstaltungen.",
 				pasteURLGerman,
 			},
-			Secret: handOnGerman, Works: fmt.Sprintf(guests, "bei der Veranstaltung in VenueMaster"),
+			Secret: shareSecretGerman, Works: fmt.Sprintf(guests, "bei der Veranstaltung in VenueMaster"),
 		},
 		"partyrental": {
 			Steps: []string{
-				"Fragen Sie, wer PartyRental bei Ihnen betreut, nach einer Adresse, die Änderungen an Aufträgen als Webhook annimmt.",
+				"Bitten Sie die Person, die PartyRental bei Ihnen betreut, um eine Webhook-Adresse für Änderungen an Aufträgen.",
 				pasteURLGerman,
 			},
-			Secret: handOnGerman, Works: fmt.Sprintf(guests, "beim Auftrag in PartyRental"),
+			Secret: shareSecretGerman, Works: fmt.Sprintf(guests, "beim Auftrag in PartyRental"),
 		},
 		"eventplanning": {
 			Steps: []string{
-				"Fragen Sie den Kundendienst von EventPlanning.com, oder wer Ihr Konto eingerichtet hat, nach dessen Adresse für Webhooks.",
+				"Bitten Sie den Support von EventPlanning.com oder die Person, die Ihr Konto eingerichtet hat, um die Webhook-Adresse des Kontos.",
 				pasteURLGerman,
 			},
-			Secret: handOnGerman, Works: fmt.Sprintf(guests, "bei der Veranstaltung auf EventPlanning.com"),
+			Secret: shareSecretGerman, Works: fmt.Sprintf(guests, "bei der Veranstaltung auf EventPlanning.com"),
 		},
-		"webhook": { // #nosec G101 -- words, and no credentials
+		"webhook": { // #nosec G101 -- instructions, not credentials
 			Steps: []string{
-				"Suchen Sie in Ihrer Software nach „Webhooks“, oft unter Einstellungen oder Integrationen, und fügen Sie einen Endpunkt hinzu. Er muss Standard Webhooks folgen; das weiß der Hersteller.",
+				"Suchen Sie in Ihrer Software nach „Webhooks“, meist unter Einstellungen oder Integrationen, und fügen Sie einen Endpunkt hinzu. Er muss Standard Webhooks unterstützen. Fragen Sie im Zweifel den Hersteller.",
 				pasteURLGerman,
 			},
-			Secret: "Fügen Sie es ein, wo der Endpunkt nach seinem Signing Secret fragt.",
-			Works:  "Ihre Software zeigt die Probe unter den Webhooks, die angekommen sind.",
+			Secret: "Fügen Sie den Schlüssel beim Endpunkt als „Signing Secret“ ein.",
+			Works:  "Der Test erscheint in Ihrer Software in der Liste der empfangenen Webhooks.",
 		},
 		"slack": {
 			Steps: []string{
-				"Öffnen Sie api.slack.com/apps, drücken Sie „Create New App“, dann „From scratch“, und wählen Sie Ihren Workspace.",
-				"Öffnen Sie in der App „Incoming Webhooks“, und schalten Sie „Activate Incoming Webhooks“ ein.",
-				"Drücken Sie „Add New Webhook“, wählen Sie den Kanal, der die Neuigkeiten bekommen soll, und erlauben Sie es.",
-				"Kopieren Sie die Adresse des Webhooks, und fügen Sie sie bei „Incoming webhook URL“ ein.",
+				"Öffnen Sie api.slack.com/apps, klicken Sie auf „Create New App“, dann auf „From scratch“, und wählen Sie Ihren Workspace.",
+				"Öffnen Sie in der App „Incoming Webhooks“ und schalten Sie „Activate Incoming Webhooks“ ein.",
+				"Klicken Sie auf „Add New Webhook“, wählen Sie den Kanal für die Nachrichten und erlauben Sie den Zugriff.",
+				"Kopieren Sie die Webhook-Adresse und fügen Sie sie bei „Incoming webhook URL“ ein.",
 			},
-			Works: "Sie erscheint sofort in diesem Kanal.",
+			Works: "Die Testnachricht erscheint sofort in diesem Kanal.",
 		},
 		"tripleseat": {
 			Steps: []string{
-				"Melden Sie sich bei Tripleseat als Admin an, und öffnen Sie Settings, dann „Tripleseat API & Webhooks“.",
-				"Drücken Sie „View or Edit Client Applications“, dann „+ New Application“. Sie braucht die Scopes events:read und events:write.",
-				"Speichern Sie, kopieren Sie „UID“ und „Secret“, und fügen Sie beide in die Felder dieser Namen ein.",
+				"Melden Sie sich bei Tripleseat als Admin an und öffnen Sie „Settings“, dann „Tripleseat API & Webhooks“.",
+				"Klicken Sie auf „View or Edit Client Applications“, dann auf „+ New Application“. Geben Sie der Anwendung die Scopes events:read und events:write.",
+				"Speichern Sie die Anwendung. Kopieren Sie „UID“ und „Secret“ in die gleichnamigen Felder.",
 			},
-			Works: "„Die Zahl der Gäste ändert sich“ setzt sie auf 118, bei der Veranstaltung, deren Nummer bei „Event ID“ steht.",
+			Works: fmt.Sprintf(guests, "bei der unter „Event ID“ eingetragenen Veranstaltung"),
 		},
 		"vsco": {
 			Steps: []string{
-				"Öffnen Sie in VSCO Workspace Settings, dann „API Integrations“.",
-				"Machen Sie einen Schlüssel mit der Berechtigung Read/Write, und fügen Sie ihn bei „API key“ ein.",
-				"Fügen Sie bei „Link“ die Adresse der Seite ein, auf der Sie Ihre Hochzeiten mit Ihrer Planung sehen.",
+				"Öffnen Sie in VSCO Workspace „Settings“, dann „API Integrations“.",
+				"Erstellen Sie einen Schlüssel mit der Berechtigung Read/Write und fügen Sie ihn bei „API key“ ein.",
+				"Tragen Sie bei „Link“ die Adresse der Seite ein, auf der Sie und Ihre Hochzeitsplanung Ihre Hochzeiten einsehen.",
 			},
-			Works: "In Ihrem Kalender bei Workspace steht dann „Amélie & Jonas“ am 20. Juni 2026. Sie können es löschen.",
+			Works: "Ihr Workspace-Kalender zeigt dann „Amélie & Jonas“ am 20. Juni 2026. Sie können den Eintrag wieder löschen.",
 		},
 	}
 }

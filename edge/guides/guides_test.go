@@ -17,14 +17,14 @@ var update = flag.Bool("update", false, "write the guides into the pages of docs
 
 const (
 	heading = "## Connect it, step by step\n"
-	intro   = "\nThe [suppliers' page](../portal.md) shows these steps beside the form:\n\n"
+	intro   = "\nThe [portal](../portal.md) shows these steps next to the form:\n\n"
 )
 
-// section is what a vendor's page has of its guide.
+// section returns the guide as it must appear in the vendor's page.
 func section(g guides.Guide) string {
 	steps := slices.Clone(g.Steps)
 	if g.Secret != "" {
-		steps = append(steps, "Have a secret made. "+g.Secret)
+		steps = append(steps, "Generate a secret. "+g.Secret)
 	}
 	steps = append(steps, "Send a test. "+g.Works)
 	var b strings.Builder
@@ -35,7 +35,7 @@ func section(g guides.Guide) string {
 	return b.String()
 }
 
-// TestEachVendorHasAGuide of its own, in each language, and its page in the docs says the same.
+// TestEachVendorHasAGuide checks that every guide exists in both languages and matches its page in the docs.
 func TestEachVendorHasAGuide(t *testing.T) {
 	t.Parallel()
 	for _, vendor := range adapter.Vendors() {
@@ -44,24 +44,24 @@ func TestEachVendorHasAGuide(t *testing.T) {
 			t.Fatal(err)
 		}
 		d := a.Describe()
-		tells := slices.ContainsFunc(d.Settings, func(f adapter.Field) bool { return f.Name == "to" })
+		hasRecipient := slices.ContainsFunc(d.Settings, func(f adapter.Field) bool { return f.Name == "to" })
 		g, has := guides.For(vendor, "en")
-		if has == (d.Internal || tells) {
+		if has == (d.Internal || hasRecipient) {
 			t.Errorf("%s has a guide: %v", vendor, has)
 		}
 		if !has {
 			continue
 		}
-		makes := slices.ContainsFunc(d.Secrets, func(f adapter.Field) bool { return f.Makeable })
+		hasGeneratedSecret := slices.ContainsFunc(d.Secrets, func(f adapter.Field) bool { return f.Makeable })
 		other, translated := guides.For(vendor, "de")
-		if !translated || len(other.Steps) != len(g.Steps) || (g.Secret != "") != makes || (other.Secret != "") != makes || g.Works == "" || other.Works == "" {
-			t.Errorf("%s lacks something: %+v, %+v", vendor, g, other)
+		if !translated || len(other.Steps) != len(g.Steps) || (g.Secret != "") != hasGeneratedSecret || (other.Secret != "") != hasGeneratedSecret || g.Works == "" || other.Works == "" {
+			t.Errorf("the guide for %s is incomplete: %+v, %+v", vendor, g, other)
 		}
 		inDocs(t, filepath.Join("..", "..", "docs", "vendors", vendor+".md"), section(g))
 	}
 }
 
-// inDocs checks that a page has a section, or writes it there, before the next heading or at the end.
+// inDocs checks that a page contains the section. With -update, it writes the section to the page instead.
 func inDocs(t *testing.T, path, want string) {
 	t.Helper()
 	text, err := os.ReadFile(path)
@@ -82,7 +82,7 @@ func inDocs(t *testing.T, path, want string) {
 		return
 	}
 	if !*update {
-		t.Errorf("%s does not have the guide as it is; run: go test ./edge/guides -update", path)
+		t.Errorf("%s has an outdated guide; run: go test ./edge/guides -update", path)
 		return
 	}
 	if err := os.WriteFile(path, []byte(page), 0o600); err != nil {
