@@ -179,7 +179,7 @@ func TestSettingsTemplates(t *testing.T) {
 	}{
 		{"timeline.updated", map[string]any{"name": "Timeline"}, "a-z, 0-9 and _"},
 		{"timeline.updated", map[string]any{}, "a-z, 0-9 and _"},
-		{"Timeline", map[string]any{"name": "x"}, "write it like timeline.updated"},
+		{"Timeline", map[string]any{"name": "x"}, "timeline.updated"},
 		{"timeline.updated", map[string]any{"name": "x", "language": "?"}, "en_US"},
 		{"*", map[string]any{"name": "x", "parameters": []string{"$everything"}}, "$summary"},
 		{"*", map[string]any{"name": "x", "parameters": []string{""}}, "payload field"},

@@ -22,7 +22,7 @@ func TestCustomBody(t *testing.T) {
 		`payload.missing`:                  {fails: "the result is null"},
 		`payload.guestCount`:               {fails: "the result is 118"},
 		`payload.coupleName.first.letter`:  {fails: "line 1, column"},
-		`[reduce(1..60, [#acc, #acc], 1)]`: {fails: "larger than a payload"},
+		`[reduce(1..60, [#acc, #acc], 1)]`: {fails: "262144"},
 	} {
 		settings := string(withSetting(event.Integration{Settings: []byte(`{"url":"https://x.example","signature":"none"}`)}, "body", source).Settings)
 		conn := connect(t, "webhook", settings, nil)

@@ -126,7 +126,7 @@ func TestRefused(t *testing.T) { //nolint:tparallel // The cases share one log, 
 			return sign(t, venueSecret, "m", now.Add(6*time.Minute), []byte(capacity(""))), capacity("")
 		}, problem.TimestampOld, 401, "five minutes"},
 		{"malformed JSON", venuePath, signed(`{"type":`), problem.JSONMalformed, 400, "byte 8"},
-		{"empty", venuePath, signed(``), problem.JSONMalformed, 400, "ends"},
+		{"empty", venuePath, signed(``), problem.JSONMalformed, 400, "byte 0"},
 		{"not UTF-8", venuePath, signed(capacity(",\"notes\":\"caf\xe9\"")), problem.UTF8Invalid, 400, "0xe9"},
 		{"not an object", venuePath, signed(`[1]`), problem.PayloadNotObject, 422, "array"},
 		{"nested deeply", venuePath, signed(capacity(deep)), problem.PayloadTooDeep, 422, "24"},
