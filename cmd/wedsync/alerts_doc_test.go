@@ -17,8 +17,8 @@ func TestAlertsDocument(t *testing.T) {
 		args := shellWords(strings.ReplaceAll(strings.TrimSpace(line), "alerts.yaml", file))
 		out = append(out, d.do(args[1:]...))
 	}
-	if len(out) != 3 || !strings.Contains(out[1], "Deliveries to Studio Cloud have failed since 14:02 UTC: 31 of 300 were not delivered in 5 min") ||
-		!strings.Contains(out[2], "wedsync_alert") || !strings.Contains(out[2], "The node n3 is gone since 14:02 UTC") {
+	if len(out) != 3 || !strings.Contains(out[1], "Deliveries to Studio Cloud have been failing since 14:02 UTC: 31 of 300 deliveries failed in 5 min") ||
+		!strings.Contains(out[2], "wedsync_alert") || !strings.Contains(out[2], "The node n3 has been down since 14:02 UTC") {
 		t.Errorf("the commands print %q", out)
 	}
 	_, metrics := get(t, d.node.URL()+"/metrics")
