@@ -103,20 +103,3 @@ func (j *Journal) DeadLetter(ctx context.Context, seq uint64) (*StoredDeadLetter
 func (j *Journal) RemoveDeadLetter(ctx context.Context, seq uint64) error {
 	return j.remove(ctx, streamDead, seq)
 }
-
-// Buried is a dead letter in the log.
-//
-// Deprecated: Use StoredDeadLetter.
-type Buried = StoredDeadLetter
-
-// Bury stores a dead letter.
-//
-// Deprecated: Use AddDeadLetter.
-func (j *Journal) Bury(ctx context.Context, l *event.DeadLetter) error {
-	return j.AddDeadLetter(ctx, l)
-}
-
-// Exhume removes a dead letter.
-//
-// Deprecated: Use RemoveDeadLetter.
-func (j *Journal) Exhume(ctx context.Context, seq uint64) error { return j.RemoveDeadLetter(ctx, seq) }
