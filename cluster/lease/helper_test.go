@@ -10,17 +10,14 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/lease"
 	"github.com/wedsync/wedsync/loadtest/natstest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-const (
-	// leaseTTL is short, and long enough for a busy machine.
-	leaseTTL = 600 * time.Millisecond
-	// within bounds every wait of a test; reaching it is a failure.
-	within = 2 * time.Minute
-)
+// within is the timeout for anything that should happen.
+const within = testkit.Timeout
 
-// leasesOf opens a log, and returns the leases of its node and what they are kept in.
-func leasesOf(tb testing.TB, cfg journal.Config, change ...func(*lease.Config)) (*lease.Leases, *journal.Bucket) {
+// leasesOf opens a real log and returns a node's leases and their bucket. The leases do not expire during a test.
+func leasesOf(tb testing.TB, cfg journal.Config) (*lease.Leases, *journal.Bucket) {
 	tb.Helper()
 	cfg.Logger = zerolog.Nop()
 	j, err := journal.Open(tb.Context(), cfg)
@@ -31,11 +28,7 @@ func leasesOf(tb testing.TB, cfg journal.Config, change ...func(*lease.Config)) 
 	if err != nil {
 		tb.Fatal(err)
 	}
-	c := lease.Config{Store: store, Node: cfg.Node, TTL: leaseTTL, Alone: cfg.Dir != "", Logger: cfg.Logger}
-	for _, f := range change {
-		f(&c)
-	}
-	l := lease.New(c)
+	l := lease.New(lease.Config{Store: store, Node: cfg.Node, TTL: time.Hour, Alone: cfg.Dir != "", Logger: cfg.Logger})
 	tb.Cleanup(func() {
 		l.Close()
 		if err := j.Close(context.Background()); err != nil {
@@ -45,15 +38,7 @@ func leasesOf(tb testing.TB, cfg journal.Config, change ...func(*lease.Config)) 
 	return l, store
 }
 
-// relayed are the leases of a node that reaches the log in a server over a way of its own.
-func relayed(tb testing.TB, n *natstest.Server, node string, change ...func(*lease.Config)) (*lease.Leases, *natstest.Relay) {
-	tb.Helper()
-	way := natstest.Between(tb, n.Addr())
-	l, _ := leasesOf(tb, journal.Config{URL: way.URL(), Node: node}, change...)
-	return l, way
-}
-
-// eachMode runs a test on a node that is alone with its log, and on one that others may share.
+// eachMode runs a test on an embedded log and on a shared one.
 func eachMode(t *testing.T, test func(t *testing.T, l *lease.Leases)) {
 	t.Helper()
 	for name, cfg := range map[string]journal.Config{"alone": {Dir: t.TempDir(), Node: "a"}, "shared": {URL: natstest.Serve(t).URL(), Node: "a"}} {
@@ -76,7 +61,7 @@ func mustClaim(tb testing.TB, l *lease.Leases, name string) *lease.Lease {
 	return claimed
 }
 
-// claims waits for the lease in another goroutine.
+// claims calls Claim in the background.
 func claims(t *testing.T, l *lease.Leases, name string) <-chan *lease.Lease {
 	t.Helper()
 	claimed := make(chan *lease.Lease, 1)
