@@ -155,7 +155,7 @@ func TestSoloOwnsEverything(t *testing.T) {
 	}
 }
 
-func TestChangesAreTold(t *testing.T) {
+func TestSubscribersAreNotified(t *testing.T) {
 	t.Parallel()
 	var b cluster.Board
 	before := b.View()
@@ -178,7 +178,7 @@ func TestChangesAreTold(t *testing.T) {
 	}
 }
 
-func TestChangesAreToldConcurrently(t *testing.T) {
+func TestSubscribeConcurrently(t *testing.T) {
 	t.Parallel()
 	var b cluster.Board
 	var wg sync.WaitGroup
@@ -198,7 +198,7 @@ func TestChangesAreToldConcurrently(t *testing.T) {
 	}
 }
 
-func TestNames(t *testing.T) {
+func TestStateAndRoleNames(t *testing.T) {
 	t.Parallel()
 	for got, want := range map[string]string{
 		cluster.Joining.String(): "joining", cluster.Up.String(): "up", cluster.Draining.String(): "draining",

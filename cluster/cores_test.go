@@ -12,7 +12,7 @@ func TestCoresMissing(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		cores   int
-		members string // h: holds the log, e: is empty, x: an edge
+		members string // h: has log data, e: is empty, x: is an edge node
 		self    int
 		want    string
 	}{
@@ -22,7 +22,7 @@ func TestCoresMissing(t *testing.T) {
 		{3, "hhe", 2, ""},
 		{3, "he", 1, "1 are running with log data"},
 		{3, "hee", 1, "1 are running with log data and 2 are running without"},
-		{3, "hee", 0, ""}, // it holds it
+		{3, "hee", 0, ""}, // this node has log data
 		{3, "hhhe", 3, ""},
 		{1, "e", 0, ""},
 		{1, "he", 1, ""},

@@ -7,13 +7,16 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// ReadMeta reads a node's metadata.
+// IPPort resolves a bind address.
+var IPPort = ipPort
+
+// ReadMeta decodes a node's metadata.
 func ReadMeta(data []byte, name, addr string) (Member, error) {
 	m, err := decodeMeta(data)
 	return m.member(name, addr), err
 }
 
-// Yields reports whether the node of the first metadata gives its name to the other.
+// Yields reports whether the node with the first metadata must give up its name to the other.
 func Yields(mine, theirs []byte) (bool, error) {
 	a, err := decodeMeta(mine)
 	if err != nil {
@@ -23,13 +26,13 @@ func Yields(mine, theirs []byte) (bool, error) {
 	return a.yieldsTo(b), err
 }
 
-// Board holds a view.
+// Board exposes viewPublisher.
 type Board struct{ viewPublisher }
 
-// Show is show.
+// Show publishes a view.
 func (b *Board) Show(v *View) { b.setView(v) }
 
-// Told returns the members after memberlist has told of nodes, one after the other.
+// Told returns the members after memberlist has reported the given nodes in order.
 func Told(nodes ...*memberlist.Node) []Member {
 	r := newRoster("self", zerolog.Nop())
 	for _, n := range nodes {

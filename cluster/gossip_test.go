@@ -18,12 +18,13 @@ import (
 
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// limit is how long a test waits for what should come at once or within seconds.
-const limit = 2 * time.Minute
+// limit is the timeout for anything that should happen.
+const limit = testkit.Timeout
 
-// ring returns a keyring in memory.
+// ring returns a keyring that is not saved.
 func ring(tb testing.TB, keys ...cluster.Key) *cluster.Keyring {
 	tb.Helper()
 	r, err := cluster.NewKeyring(nil, keys...)
@@ -33,12 +34,14 @@ func ring(tb testing.TB, keys ...cluster.Key) *cluster.Keyring {
 	return r
 }
 
-// seat is the configuration of a node on a free port of this machine.
-func seat(tb testing.TB, name string, key cluster.Key, join ...string) cluster.GossipConfig {
+// nodeConfig returns the configuration of a node on a free loopback port. The node never probes the others, so a
+// busy machine cannot make it declare them dead.
+func nodeConfig(tb testing.TB, name string, key cluster.Key, join ...string) cluster.GossipConfig {
 	tb.Helper()
 	return cluster.GossipConfig{
 		Name: name, Bind: "127.0.0.1:0", Join: join, Roles: cluster.Core | cluster.Edge, Keyring: ring(tb, key),
-		Logger: zerolog.New(zerolog.NewTestWriter(tb)).Level(zerolog.FatalLevel),
+		ProbeInterval: time.Hour,
+		Logger:        zerolog.New(zerolog.NewTestWriter(tb)).Level(zerolog.FatalLevel),
 	}
 }
 
@@ -54,27 +57,16 @@ func gossip(tb testing.TB, cfg cluster.GossipConfig) *cluster.Gossip {
 	return g
 }
 
-// await waits until a view is as wanted.
+// await waits until the view satisfies is.
 func await(tb testing.TB, m cluster.Membership, want string, is func(*cluster.View) bool) {
 	tb.Helper()
-	changed := make(chan struct{}, 1)
-	defer m.Subscribe(func() {
-		select {
-		case changed <- struct{}{}:
-		default:
-		}
-	})()
-	late := time.After(limit)
-	for !is(m.View()) {
-		select {
-		case <-changed:
-		case <-late:
-			tb.Fatalf("the members are %+v; want %s", m.View().Members(), want)
-		}
-	}
+	testkit.Eventually(tb, want, func() ([]cluster.Member, bool) {
+		v := m.View()
+		return v.Members(), is(v)
+	})
 }
 
-// awaitAll waits until each node sees these members up, and no others.
+// awaitAll waits until each node sees exactly these members, all up.
 func awaitAll(tb testing.TB, names []string, nodes ...*cluster.Gossip) {
 	tb.Helper()
 	for _, g := range nodes {
@@ -93,19 +85,21 @@ func awaitAll(tb testing.TB, names []string, nodes ...*cluster.Gossip) {
 	}
 }
 
-// seats are n nodes, named node-1 and so on, that all join the first three.
-func seats(tb testing.TB, n int, key cluster.Key) []cluster.GossipConfig {
+// clusterConfigs configures n nodes, named node-1 and so on, that use the first three as seeds. These nodes
+// probe each other at the default interval.
+func clusterConfigs(tb testing.TB, n int, key cluster.Key) []cluster.GossipConfig {
 	tb.Helper()
+	testkit.Integration(tb)
 	list := make([]cluster.GossipConfig, n)
 	addrs := freeAddrs(tb, n)
 	for i := range list {
-		list[i] = seat(tb, fmt.Sprintf("node-%d", i+1), key, addrs[:min(n, 3)]...)
-		list[i].Bind = addrs[i]
+		list[i] = nodeConfig(tb, fmt.Sprintf("node-%d", i+1), key, addrs[:min(n, 3)]...)
+		list[i].Bind, list[i].ProbeInterval = addrs[i], 0
 	}
 	return list
 }
 
-// freeAddrs returns addresses that nodes which join each other can know before they are there.
+// freeAddrs returns n unused addresses, so that nodes can know their seeds before those start.
 func freeAddrs(tb testing.TB, n int) []string {
 	tb.Helper()
 	var addrs []string
@@ -121,8 +115,8 @@ func freeAddrs(tb testing.TB, n int) []string {
 	return addrs
 }
 
-// together starts nodes at the same time, each up at once.
-func together(tb testing.TB, list []cluster.GossipConfig) []*cluster.Gossip {
+// startNodes starts nodes concurrently and marks each as up.
+func startNodes(tb testing.TB, list []cluster.GossipConfig) []*cluster.Gossip {
 	tb.Helper()
 	nodes := make([]*cluster.Gossip, len(list))
 	errs := make([]error, len(list))
@@ -156,13 +150,13 @@ func namesOf(list []cluster.GossipConfig) []string {
 	return names
 }
 
-// aloneEnv makes the test's binary a node of its own, with this configuration.
+// aloneEnv makes the test binary run as a node. Its value is a childNode in JSON.
 const aloneEnv = "WEDSYNC_TEST_NODE"
 
-// childNode is what a node in a process of its own is told.
+// childNode configures a node in a child process.
 type childNode struct{ Name, Key, Join string }
 
-// runChild is a node, up, until its input ends.
+// runChild runs a node until its standard input is closed.
 func runChild(config string) error {
 	var c childNode
 	if err := json.Unmarshal([]byte(config), &c); err != nil {
@@ -188,7 +182,7 @@ func runChild(config string) error {
 	return err
 }
 
-// child starts such a node.
+// child starts a node in a child process.
 func child(tb testing.TB, c childNode) *os.Process {
 	tb.Helper()
 	config, err := json.Marshal(c)

@@ -22,19 +22,19 @@ func TestGossipConfig(t *testing.T) {
 		t.Fatal(err)
 	}
 	for says, change := range map[string]func(*cluster.GossipConfig){
-		`Name is "n 1"`:        func(c *cluster.GossipConfig) { c.Name = "n 1" },
-		`Name is ""`:           func(c *cluster.GossipConfig) { c.Name = "" },
-		`Name is "` + long:     func(c *cluster.GossipConfig) { c.Name = long },
-		`Bind is ""`:           func(c *cluster.GossipConfig) { c.Bind = "" },
+		`Name is "n 1"`:           func(c *cluster.GossipConfig) { c.Name = "n 1" },
+		`Name is ""`:              func(c *cluster.GossipConfig) { c.Name = "" },
+		`Name is "` + long:        func(c *cluster.GossipConfig) { c.Name = long },
+		`Bind is ""`:              func(c *cluster.GossipConfig) { c.Bind = "" },
 		`"x" is not a port`:       func(c *cluster.GossipConfig) { c.Bind = "h:x" },
-		`Advertise is "h"`:     func(c *cluster.GossipConfig) { c.Advertise = "h" },
-		`Join contains "b:70000"`:   func(c *cluster.GossipConfig) { c.Join = []string{"a:1", "b:70000"} },
-		"Roles is 0":           func(c *cluster.GossipConfig) { c.Roles = 0 },
-		"Roles is 4":           func(c *cluster.GossipConfig) { c.Roles = 4 },
-		"Keyring is required":   func(c *cluster.GossipConfig) { c.Keyring = nil },
-		"NameWait is -1s":      func(c *cluster.GossipConfig) { c.NameWait = -time.Second },
-		"SyncInterval is -1s":  func(c *cluster.GossipConfig) { c.SyncInterval = -time.Second },
-		"ProbeInterval is -1s": func(c *cluster.GossipConfig) { c.ProbeInterval = -time.Second },
+		`Advertise is "h"`:        func(c *cluster.GossipConfig) { c.Advertise = "h" },
+		`Join contains "b:70000"`: func(c *cluster.GossipConfig) { c.Join = []string{"a:1", "b:70000"} },
+		"Roles is 0":              func(c *cluster.GossipConfig) { c.Roles = 0 },
+		"Roles is 4":              func(c *cluster.GossipConfig) { c.Roles = 4 },
+		"Keyring is required":     func(c *cluster.GossipConfig) { c.Keyring = nil },
+		"NameWait is -1s":         func(c *cluster.GossipConfig) { c.NameWait = -time.Second },
+		"SyncInterval is -1s":     func(c *cluster.GossipConfig) { c.SyncInterval = -time.Second },
+		"ProbeInterval is -1s":    func(c *cluster.GossipConfig) { c.ProbeInterval = -time.Second },
 	} {
 		bad := good
 		change(&bad)
@@ -49,17 +49,17 @@ func TestGossipConfig(t *testing.T) {
 
 var long = strings.Repeat("n", 65)
 
-func TestGossipNamesTheAddressThatItCannotUse(t *testing.T) {
+func TestGossipErrorNamesTheBadAddress(t *testing.T) {
 	t.Parallel()
 	key := cluster.GenerateKey()
-	a := gossip(t, seat(t, "a", key))
+	a := gossip(t, nodeConfig(t, "a", key))
 	_, port, _ := strings.Cut(a.Addr(), ":")
 	for says, change := range map[string]func(*cluster.GossipConfig){
-		port:                       func(c *cluster.GossipConfig) { c.Bind = a.Addr() }, // in use
-		`Bind "no.invalid:1"`:      func(c *cluster.GossipConfig) { c.Bind = "no.invalid:1" },
-		`Advertise "no.invalid:1"`: func(c *cluster.GossipConfig) { c.Advertise = "no.invalid:1" },
+		port:                      func(c *cluster.GossipConfig) { c.Bind = a.Addr() }, // in use
+		`Bind "bad..name:1"`:      func(c *cluster.GossipConfig) { c.Bind = "bad..name:1" },
+		`Advertise "bad..name:1"`: func(c *cluster.GossipConfig) { c.Advertise = "bad..name:1" },
 	} {
-		cfg := seat(t, "b", key)
+		cfg := nodeConfig(t, "b", key)
 		change(&cfg)
 		if _, err := cluster.StartGossip(t.Context(), cfg); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("got %v, want an error that names %s", err, says)
@@ -67,20 +67,27 @@ func TestGossipNamesTheAddressThatItCannotUse(t *testing.T) {
 	}
 }
 
-func TestGossipAdvertisesAnotherAddress(t *testing.T) {
+func TestClusterNodeAdvertisesAnotherAddress(t *testing.T) {
 	t.Parallel()
 	key := cluster.GenerateKey()
-	cfg := seats(t, 1, key)[0]
+	cfg := clusterConfigs(t, 1, key)[0]
 	_, port, _ := strings.Cut(cfg.Bind, ":")
-	cfg.Bind, cfg.Advertise, cfg.Join = ":"+port, "localhost:"+port, nil
+	cfg.Advertise, cfg.Join = "localhost:"+port, nil
 	a := gossip(t, cfg)
-	if !strings.HasSuffix(a.Addr(), ":"+port) || strings.HasPrefix(a.Addr(), "0.0.0.0") {
+	if !strings.HasSuffix(a.Addr(), ":"+port) {
 		t.Fatalf("it is at %s", a.Addr())
 	}
-	b := gossip(t, seat(t, "b", key, "localhost:"+port))
+	b := gossip(t, nodeConfig(t, "b", key, "localhost:"+port))
 	a.SetState(cluster.Up)
 	b.SetState(cluster.Up)
 	awaitAll(t, []string{"node-1", "b"}, a, b)
+}
+
+func TestEmptyBindHostMeansAllInterfaces(t *testing.T) {
+	t.Parallel()
+	if ip, port, err := cluster.IPPort(t.Context(), ":7946"); err != nil || ip != "0.0.0.0" || port != 7946 {
+		t.Errorf("got %s, %d, %v; want 0.0.0.0 and 7946", ip, port, err)
+	}
 }
 
 func TestGossipLog(t *testing.T) {

@@ -48,8 +48,8 @@ func TestParseKey(t *testing.T) {
 	}
 }
 
-// A key may stand on a command line, where a text that begins with "-" is a flag.
-func TestGeneratedKeyIsNoFlag(t *testing.T) {
+// A key may be passed on a command line, where a leading "-" would be parsed as a flag.
+func TestGeneratedKeyIsNotAFlag(t *testing.T) {
 	t.Parallel()
 	for range 2000 {
 		if text := cluster.GenerateKey().Reveal(); text[0] == '-' {
@@ -87,7 +87,7 @@ func TestKeyShowsItsIDOnly(t *testing.T) {
 	}
 }
 
-func TestKeyringKeepsWhatChanges(t *testing.T) {
+func TestKeyringSavesChanges(t *testing.T) {
 	t.Parallel()
 	a, b, c := cluster.GenerateKey(), cluster.GenerateKey(), cluster.GenerateKey()
 	var kept string

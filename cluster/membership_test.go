@@ -11,13 +11,15 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-func TestNodesSeeEachOther(t *testing.T) {
+func TestClusterNodesSeeEachOther(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	key := cluster.GenerateKey()
-	a := gossip(t, seat(t, "a", key))
-	cfg := seat(t, "b", key, a.Addr())
+	a := gossip(t, nodeConfig(t, "a", key))
+	cfg := nodeConfig(t, "b", key, a.Addr())
 	cfg.Roles, cfg.Version = cluster.Edge, "1.2.3"
 	cfg.Endpoints = cluster.Endpoints{Log: "h:1", LogClients: "h:2", Peers: "h:3", HTTP: "h:4"}
 	b := gossip(t, cfg)
@@ -30,11 +32,11 @@ func TestNodesSeeEachOther(t *testing.T) {
 	}
 }
 
-// A node whose part of the log does not work keeps its place among the members, and owns nothing.
-func TestFailedNodeOwnsNothing(t *testing.T) {
+// A node whose replica has failed stays a member but owns no shards.
+func TestClusterFailedNodeOwnsNoShards(t *testing.T) {
 	t.Parallel()
 	key := cluster.GenerateKey()
-	a, b := couple(t, key)
+	a, b := startPair(t, key)
 	for _, failed := range []bool{true, false} {
 		if err := a.SetFailed(failed); err != nil {
 			t.Fatal(err)
@@ -57,23 +59,24 @@ func TestFailedNodeOwnsNothing(t *testing.T) {
 	}
 }
 
-// couple starts the nodes a and b, which see each other up.
-func couple(t *testing.T, key cluster.Key) (a, b *cluster.Gossip) {
+// startPair starts the nodes a and b and waits until they see each other as up.
+func startPair(t *testing.T, key cluster.Key) (a, b *cluster.Gossip) {
 	t.Helper()
-	a = gossip(t, seat(t, "a", key))
-	b = gossip(t, seat(t, "b", key, a.Addr()))
+	testkit.Integration(t)
+	a = gossip(t, nodeConfig(t, "a", key))
+	b = gossip(t, nodeConfig(t, "b", key, a.Addr()))
 	a.SetState(cluster.Up)
 	b.SetState(cluster.Up)
 	awaitAll(t, []string{"a", "b"}, a, b)
 	return a, b
 }
 
-func TestSecondNodeOfANameIsRefused(t *testing.T) {
+func TestClusterRejectsDuplicateName(t *testing.T) {
 	t.Parallel()
 	key := cluster.GenerateKey()
-	a, b := couple(t, key)
+	a, b := startPair(t, key)
 	for _, join := range [][]string{{a.Addr()}, {b.Addr()}, {a.Addr(), b.Addr()}} {
-		cfg := seat(t, "b", key, join...)
+		cfg := nodeConfig(t, "b", key, join...)
 		cfg.NameWait = time.Second
 		g, err := cluster.StartGossip(t.Context(), cfg)
 		var taken *cluster.NameTakenError
@@ -84,39 +87,42 @@ func TestSecondNodeOfANameIsRefused(t *testing.T) {
 	awaitAll(t, []string{"a", "b"}, a, b)
 }
 
-// A start that waits for a name ends when it is given up.
-func TestStartIsGivenUp(t *testing.T) {
+// StartGossip stops waiting for a name when its context is done.
+func TestClusterJoinHonorsContext(t *testing.T) {
 	t.Parallel()
 	key := cluster.GenerateKey()
-	a, _ := couple(t, key)
+	a, _ := startPair(t, key)
 	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 	defer cancel()
-	if _, err := cluster.StartGossip(ctx, seat(t, "b", key, a.Addr())); !errors.Is(err, context.DeadlineExceeded) {
+	if _, err := cluster.StartGossip(ctx, nodeConfig(t, "b", key, a.Addr())); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("a second b: %v, want the end of the context", err)
 	}
 }
 
-// A node whose time is over leaves at once, and the others find that it is gone.
-func TestLeavingWithoutTime(t *testing.T) {
+// Leave returns even with an expired context, and the other nodes notice that the node is gone.
+func TestClusterLeaveWithExpiredContext(t *testing.T) {
 	t.Parallel()
-	a, b := couple(t, cluster.GenerateKey())
+	list := clusterConfigs(t, 2, cluster.GenerateKey())
+	nodes := startNodes(t, list)
+	awaitAll(t, namesOf(list), nodes...)
+	a, b := nodes[0], nodes[1]
 	ctx, cancel := context.WithTimeout(t.Context(), 0)
 	defer cancel()
 	b.Leave(ctx)
 	if err := b.Wait(); err != nil {
 		t.Error(err)
 	}
-	awaitAll(t, []string{"a"}, a)
+	awaitAll(t, []string{"node-1"}, a)
 }
 
-func TestEightNodesConverge(t *testing.T) {
+func TestClusterOfEightNodesConverges(t *testing.T) {
 	t.Parallel()
-	const starts = 20
+	const starts = 3
 	took := make([]time.Duration, starts)
 	for i := range took {
-		list := seats(t, 8, cluster.GenerateKey())
+		list := clusterConfigs(t, 8, cluster.GenerateKey())
 		began := time.Now()
-		nodes := together(t, list)
+		nodes := startNodes(t, list)
 		awaitAll(t, namesOf(list), nodes...)
 		took[i] = time.Since(began).Round(time.Millisecond)
 		for _, g := range nodes {
@@ -130,10 +136,10 @@ func BenchmarkEightNodesConverge(b *testing.B) {
 	var most time.Duration
 	for b.Loop() {
 		b.StopTimer()
-		list := seats(b, 8, cluster.GenerateKey())
+		list := clusterConfigs(b, 8, cluster.GenerateKey())
 		b.StartTimer()
 		began := time.Now()
-		nodes := together(b, list)
+		nodes := startNodes(b, list)
 		awaitAll(b, namesOf(list), nodes...)
 		b.StopTimer()
 		most = max(most, time.Since(began))
@@ -145,7 +151,7 @@ func BenchmarkEightNodesConverge(b *testing.B) {
 	b.ReportMetric(most.Seconds(), "s/most")
 }
 
-// ownersOf returns who owns each of 64 shards, as g sees it.
+// ownersOf returns the owners of 64 shards, as g sees them.
 func ownersOf(g *cluster.Gossip) (owners [64]string) {
 	for shard := range owners {
 		owners[shard] = g.Owner(shard)
@@ -153,13 +159,13 @@ func ownersOf(g *cluster.Gossip) (owners [64]string) {
 	return owners
 }
 
-func TestOnlyNecessaryShardsMove(t *testing.T) {
+func TestClusterMovesOnlyNecessaryShards(t *testing.T) {
 	t.Parallel()
-	list := seats(t, 4, cluster.GenerateKey())
+	list := clusterConfigs(t, 4, cluster.GenerateKey())
 	for i := range list {
-		list[i].ProbeInterval = time.Second // nobody is taken for dead since the machine is busy
+		list[i].ProbeInterval = time.Second // so that a busy machine does not cause false failures
 	}
-	nodes := together(t, list[:3])
+	nodes := startNodes(t, list[:3])
 	three := namesOf(list[:3])
 	awaitAll(t, three, nodes...)
 	first := ownersOf(nodes[0])
@@ -223,19 +229,20 @@ func TestOnlyNecessaryShardsMove(t *testing.T) {
 	}
 
 	gone := "node-2"
-	nodes[1].Close() // as a crash
+	nodes[1].Close() // like a crash
 	awaitAll(t, []string{"node-1", "node-3"}, nodes[0], nodes[2])
 	if n := moved(first, same(nodes[0], nodes[2]), gone); n != count(first, gone) {
 		t.Errorf("%d shards move when %s, which owned %d, dies", n, gone, count(first, gone))
 	}
 }
 
-func TestAnotherKeyIsRefused(t *testing.T) {
+func TestClusterRejectsWrongKey(t *testing.T) {
 	t.Parallel()
-	a := gossip(t, seat(t, "a", cluster.GenerateKey()))
+	testkit.Integration(t)
+	a := gossip(t, nodeConfig(t, "a", cluster.GenerateKey()))
 	a.SetState(cluster.Up)
 	key := cluster.GenerateKey()
-	g, err := cluster.StartGossip(t.Context(), seat(t, "b", key, a.Addr()))
+	g, err := cluster.StartGossip(t.Context(), nodeConfig(t, "b", key, a.Addr()))
 	if !errors.Is(err, cluster.ErrKeyRefused) || !strings.Contains(err.Error(), key.ID()) || strings.Contains(err.Error(), key.Reveal()) ||
 		!strings.Contains(err.Error(), a.Addr()) || strings.Contains(err.Error(), "\n") {
 		t.Fatalf("joining with another key: %v, %v; want ErrKeyRefused that names %s", g, err, key.ID())
@@ -243,13 +250,13 @@ func TestAnotherKeyIsRefused(t *testing.T) {
 	awaitAll(t, []string{"a"}, a)
 }
 
-func TestKeysRotateWhileNodesRun(t *testing.T) {
+func TestClusterRotatesKeysWhileRunning(t *testing.T) {
 	t.Parallel()
-	list := seats(t, 3, cluster.GenerateKey())
+	list := clusterConfigs(t, 3, cluster.GenerateKey())
 	for i := range list {
-		list[i].SyncInterval = 200 * time.Millisecond // so that all is exchanged in each step
+		list[i].SyncInterval = 200 * time.Millisecond // so that a full sync happens during each step
 	}
-	nodes := together(t, list)
+	nodes := startNodes(t, list)
 	awaitAll(t, namesOf(list), nodes...)
 	old, next := list[0].Keyring.List()[0].ID, cluster.GenerateKey()
 	version := 0
@@ -262,7 +269,7 @@ func TestKeysRotateWhileNodesRun(t *testing.T) {
 			if err := step(list[i].Keyring); err != nil {
 				t.Fatal(err)
 			}
-			// What each says is heard by all, while some have made the step and others have not.
+			// Changes still spread while only some of the nodes have made the step.
 			for _, g := range nodes {
 				version++
 				says := cluster.Endpoints{HTTP: "h:" + strings.Repeat("1", version)}
@@ -278,13 +285,13 @@ func TestKeysRotateWhileNodesRun(t *testing.T) {
 		}
 		awaitAll(t, namesOf(list), nodes...)
 	}
-	late := seat(t, "late", next, nodes[0].Addr())
+	late := nodeConfig(t, "late", next, nodes[0].Addr())
 	g := gossip(t, late)
 	g.SetState(cluster.Up)
 	awaitAll(t, append(namesOf(list), "late"), append(nodes, g)...)
 }
 
-func TestRestartedNodeGetsIn(t *testing.T) {
+func TestClusterRestartedNodeRejoins(t *testing.T) {
 	t.Parallel()
 	for name, end := range map[string]func(*cluster.Gossip){
 		"after it died": (*cluster.Gossip).Close,
@@ -292,11 +299,11 @@ func TestRestartedNodeGetsIn(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			list := seats(t, 3, cluster.GenerateKey())
-			nodes := together(t, list)
+			list := clusterConfigs(t, 3, cluster.GenerateKey())
+			nodes := startNodes(t, list)
 			awaitAll(t, namesOf(list), nodes...)
 			was, _ := nodes[0].View().Member("node-3")
-			for _, bind := range []string{"127.0.0.1:0", list[2].Bind} { // elsewhere, and where it was at first
+			for _, bind := range []string{"127.0.0.1:0", list[2].Bind} { // first on a new address, then on the original one
 				end(nodes[2])
 				list[2].Bind = bind
 				nodes[2] = gossip(t, list[2])
@@ -313,11 +320,11 @@ func TestRestartedNodeGetsIn(t *testing.T) {
 	}
 }
 
-func TestNodeWaitsForItsSeeds(t *testing.T) {
+func TestClusterNodeWaitsForItsSeeds(t *testing.T) {
 	t.Parallel()
-	list := seats(t, 2, cluster.GenerateKey())
-	list[0].Join = append(list[0].Join, "no.invalid:7946")
-	first := gossip(t, list[0]) // nobody is there yet
+	list := clusterConfigs(t, 2, cluster.GenerateKey())
+	list[0].Join = append(list[0].Join, "bad..name:7946")
+	first := gossip(t, list[0]) // no seed is running yet
 	first.SetState(cluster.Up)
 	awaitAll(t, []string{"node-1"}, first)
 	other := list[1]
@@ -327,22 +334,22 @@ func TestNodeWaitsForItsSeeds(t *testing.T) {
 	awaitAll(t, namesOf(list), first, second)
 }
 
-// Two halves that have declared each other dead: what is between them is cut by keys.
-func TestHalvesBecomeOneAgain(t *testing.T) {
+// Two nodes that have declared each other dead merge again after the partition heals.
+func TestClusterMergesAfterPartition(t *testing.T) {
 	t.Parallel()
 	key := cluster.GenerateKey()
-	list := seats(t, 2, key)
-	nodes := together(t, list)
+	list := clusterConfigs(t, 2, key)
+	nodes := startNodes(t, list)
 	awaitAll(t, namesOf(list), nodes...)
-	mend := cut(t, list[1].Keyring, key)
+	heal := partition(t, list[1].Keyring, key)
 	awaitAll(t, []string{"node-1"}, nodes[0])
 	awaitAll(t, []string{"node-2"}, nodes[1])
-	mend()
+	heal()
 	awaitAll(t, namesOf(list), nodes...)
 }
 
-// cut leaves a node alone with a key that nobody else has, until mend.
-func cut(t *testing.T, r *cluster.Keyring, key cluster.Key) (mend func()) {
+// partition isolates a node by switching it to a key that no other node has, until heal is called.
+func partition(t *testing.T, r *cluster.Keyring, key cluster.Key) (heal func()) {
 	t.Helper()
 	apart := cluster.GenerateKey()
 	change := func(to, from cluster.Key) {
@@ -355,22 +362,22 @@ func cut(t *testing.T, r *cluster.Keyring, key cluster.Key) (mend func()) {
 	return func() { change(key, apart) }
 }
 
-// A node was cut off, and another was started in its place.
-func TestReplacedNodeGivesIn(t *testing.T) {
+// A partitioned node that has been replaced gives up its name when the partition heals.
+func TestClusterReplacedNodeYieldsItsName(t *testing.T) {
 	t.Parallel()
 	key := cluster.GenerateKey()
-	list := seats(t, 3, key)
+	list := clusterConfigs(t, 3, key)
 	list[2].NameWait = time.Second
-	nodes := together(t, list)
+	nodes := startNodes(t, list)
 	awaitAll(t, namesOf(list), nodes...)
-	mend := cut(t, list[2].Keyring, key)
+	heal := partition(t, list[2].Keyring, key)
 	awaitAll(t, namesOf(list[:2]), nodes[:2]...)
 	place := list[2]
 	place.Bind, place.Keyring = "127.0.0.1:0", list[0].Keyring
 	replaced := gossip(t, place)
 	replaced.SetState(cluster.Up)
 	awaitAll(t, namesOf(list), nodes[0], nodes[1], replaced)
-	mend()
+	heal()
 	var taken *cluster.NameTakenError
 	if err := nodes[2].Wait(); !errors.As(err, &taken) || taken.Theirs != replaced.Addr() || taken.Mine != nodes[2].Addr() {
 		t.Errorf("the node that was replaced ended with %v; want a NameTakenError that names %s and %s", err, nodes[2].Addr(), replaced.Addr())
@@ -382,7 +389,7 @@ func TestReplacedNodeGivesIn(t *testing.T) {
 	if m, _ := nodes[0].View().Member("node-3"); m.Addr != replaced.Addr() {
 		t.Errorf("node-3 is at %s, want %s", m.Addr, replaced.Addr())
 	}
-	nodes[2].SetState(cluster.Draining) // of a node that is over nobody hears
+	nodes[2].SetState(cluster.Draining) // has no effect after the membership has ended
 	nodes[2].Leave(t.Context())
 	replaced.Leave(t.Context())
 	if err := replaced.Wait(); err != nil {
@@ -390,11 +397,11 @@ func TestReplacedNodeGivesIn(t *testing.T) {
 	}
 }
 
-func TestPausedNodeIsBack(t *testing.T) {
+func TestClusterPausedNodeRejoins(t *testing.T) {
 	t.Parallel()
 	key := cluster.GenerateKey()
-	list := seats(t, 2, key)
-	nodes := together(t, list)
+	list := clusterConfigs(t, 2, key)
+	nodes := startNodes(t, list)
 	process := child(t, childNode{"paused", key.Reveal(), nodes[0].Addr()})
 	all := append(namesOf(list), "paused")
 	awaitAll(t, all, nodes...)

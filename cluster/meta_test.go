@@ -10,13 +10,13 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 )
 
-func TestNodesReadWhatNewerOnesSay(t *testing.T) {
+func TestMetadataOfNewerReleaseIsReadable(t *testing.T) {
 	t.Parallel()
 	want := cluster.Member{
 		Name: "n", Addr: "h:1", Roles: cluster.Core, State: cluster.Up, Incarnation: 7,
 		Endpoints: cluster.Endpoints{Log: "h:2", LogClients: "h:3", Peers: "h:4", HTTP: "h:5"}, Version: "2.0",
 	}
-	// As release 1 writes it, with what a later one might add.
+	// The format of the first release, plus fields that a later one might add.
 	const said = `{"r":1,"s":1,"t":7,"in":true,"l":"h:2","c":"h:3","p":"h:4","h":"h:5","v":"2.0","zone":{"a":[1]},"in2":0}`
 	got, err := cluster.ReadMeta([]byte(said), "n", "h:1")
 	if err != nil || got != want {
@@ -33,8 +33,8 @@ func TestNodesReadWhatNewerOnesSay(t *testing.T) {
 	}
 }
 
-// A node that says what nobody can read is no member, whatever it said before.
-func TestNodeThatCannotBeRead(t *testing.T) {
+// A node with undecodable metadata is not a member, even if its earlier metadata was valid.
+func TestNodeWithUndecodableMetadataIsIgnored(t *testing.T) {
 	t.Parallel()
 	node := func(name, meta string) *memberlist.Node { return &memberlist.Node{Name: name, Meta: []byte(meta)} }
 	got := cluster.Told(node("a", `{"r":1,"s":1}`), node("b", `{"r":1,"s":1}`), node("a", `{"r":"core"}`), node("c", ""))
@@ -43,9 +43,9 @@ func TestNodeThatCannotBeRead(t *testing.T) {
 	}
 }
 
-func TestWhatANodeSaysIsBounded(t *testing.T) {
+func TestMetadataSizeIsLimited(t *testing.T) {
 	t.Parallel()
-	cfg := seat(t, "a", cluster.GenerateKey())
+	cfg := nodeConfig(t, "a", cluster.GenerateKey())
 	long := cluster.Endpoints{HTTP: strings.Repeat("h", 500) + ":80"}
 	g := gossip(t, cfg)
 	g.SetState(cluster.Up)
@@ -68,7 +68,7 @@ func TestWhatANodeSaysIsBounded(t *testing.T) {
 	}
 }
 
-func TestWhoseNameItIs(t *testing.T) {
+func TestNameConflictResolution(t *testing.T) {
 	t.Parallel()
 	type says struct {
 		T  int  `json:"t"`

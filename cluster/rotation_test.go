@@ -12,13 +12,13 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 )
 
-// rotations are nodes that reach each other, but for those that are deaf.
+// rotations is a set of nodes that can reach each other, except for the one named in down.
 type rotations struct {
 	nodes    map[string]*cluster.Rotation
-	resealed []string // the ring of the first node, at each call
+	resealed []string // the first node's primary key at each call of Reseal
 
 	mu   sync.Mutex
-	deaf string
+	down string
 }
 
 type fixed []cluster.Member
@@ -38,7 +38,7 @@ func rotating(t *testing.T, key cluster.Key, names ...string) *rotations {
 			Ask: func(ctx context.Context, node, kind string, body []byte) ([]byte, error) {
 				r.mu.Lock()
 				defer r.mu.Unlock()
-				if _, bounded := ctx.Deadline(); !bounded || kind != cluster.KeysKind || node == r.deaf {
+				if _, bounded := ctx.Deadline(); !bounded || kind != cluster.KeysKind || node == r.down {
 					return nil, errors.New("no answer")
 				}
 				return r.nodes[node].Serve(ctx, name, body)
@@ -52,13 +52,13 @@ func rotating(t *testing.T, key cluster.Key, names ...string) *rotations {
 	return r
 }
 
-func (r *rotations) hush(node string) {
+func (r *rotations) setDown(node string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.deaf = node
+	r.down = node
 }
 
-// rings is each node with its keys, the primary one first.
+// rings lists each node's keys, with the primary key first.
 func (r *rotations) rings() string {
 	var all []string
 	for name, n := range r.nodes {
@@ -100,7 +100,7 @@ func TestRotationOverAllNodes(t *testing.T) {
 	ctx := t.Context()
 	_, err := a.Use(ctx, two.ID())
 	step("use what nobody has", all(one), err, cluster.ErrNoKey, "")
-	r.hush("c")
+	r.setDown("c")
 	nodes, err := a.Add(ctx, two)
 	step("add, and one is deaf", strings.TrimSuffix(all(one, two), " "+two.ID()), err, nil, "have not added the key "+two.ID()+": c: no answer")
 	if len(nodes) != 3 || len(nodes[0].Keys) != 2 || len(nodes[2].Keys) != 0 {
@@ -108,7 +108,7 @@ func TestRotationOverAllNodes(t *testing.T) {
 	}
 	_, err = b.Use(ctx, two.ID())
 	step("use, and one is deaf", strings.TrimSuffix(all(one, two), " "+two.ID()), err, nil, "did not report their keys: c: no answer")
-	r.hush("")
+	r.setDown("")
 	_, err = b.Use(ctx, two.ID())
 	step("use, and one lacks it", strings.TrimSuffix(all(one, two), " "+two.ID()), err, nil, "do not have the key "+two.ID()+": c")
 	_, err = b.Add(ctx, two)
@@ -134,7 +134,7 @@ func TestRotationOverAllNodes(t *testing.T) {
 	step("remove again", all(two), err, cluster.ErrNoKey, "")
 }
 
-// What a node is asked to do and cannot is refused, without a word of what may be a key.
+// An invalid request is rejected with an error that never quotes a possible key.
 func TestRotationRefuses(t *testing.T) {
 	t.Parallel()
 	key := cluster.GenerateKey()
@@ -149,7 +149,7 @@ func TestRotationRefuses(t *testing.T) {
 	}
 }
 
-func TestKeyStaysWhileItSealsWhatIsKept(t *testing.T) {
+func TestKeyIsKeptIfResealFails(t *testing.T) {
 	t.Parallel()
 	one, two := cluster.GenerateKey(), cluster.GenerateKey()
 	r := rotating(t, one, "a", "b")

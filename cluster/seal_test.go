@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 )
 
-// What is sealed is opened by whoever has the key, for the same purpose, as it was.
+// Sealed data opens only with the same key and purpose, and only if it is unmodified.
 func TestSealed(t *testing.T) {
 	t.Parallel()
 	one, two := cluster.GenerateKey(), cluster.GenerateKey()

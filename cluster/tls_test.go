@@ -10,8 +10,8 @@ import (
 	"github.com/wedsync/wedsync/cluster"
 )
 
-// shake connects a client with a server and returns what each says of the other, or why it did not.
-func shake(tb testing.TB, server, client *tls.Config) (atServer, atClient tls.ConnectionState, serverErr, clientErr error) {
+// handshake connects a client to a server and returns the connection state and error of each side.
+func handshake(tb testing.TB, server, client *tls.Config) (atServer, atClient tls.ConnectionState, serverErr, clientErr error) {
 	tb.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -41,7 +41,7 @@ func shake(tb testing.TB, server, client *tls.Config) (atServer, atClient tls.Co
 	}
 	c := tls.Client(conn, client)
 	defer func() { _ = c.Close() }()
-	// In TLS 1.3 a client hears of its refusal when it reads.
+	// In TLS 1.3, a client learns that it was rejected only when it reads.
 	if clientErr = c.HandshakeContext(ctx); clientErr == nil {
 		_, clientErr = c.Read(make([]byte, 1))
 	}
@@ -51,9 +51,9 @@ func shake(tb testing.TB, server, client *tls.Config) (atServer, atClient tls.Co
 	return atServer, atClient, serverErr, clientErr
 }
 
-func shakes(tb testing.TB, server, client *tls.Config) bool {
+func canConnect(tb testing.TB, server, client *tls.Config) bool {
 	tb.Helper()
-	_, _, serverErr, clientErr := shake(tb, server, client)
+	_, _, serverErr, clientErr := handshake(tb, server, client)
 	if (serverErr == nil) != (clientErr == nil) {
 		tb.Fatalf("the server says %v, the client %v", serverErr, clientErr)
 	}
@@ -64,24 +64,24 @@ func TestNodesKnowEachOtherByTLS(t *testing.T) {
 	t.Parallel()
 	key := cluster.GenerateKey()
 	server, client := ring(t, key).TLS("n1"), ring(t, key).TLS("n2")
-	atServer, atClient, serverErr, clientErr := shake(t, server, client)
+	atServer, atClient, serverErr, clientErr := handshake(t, server, client)
 	if serverErr != nil || clientErr != nil {
 		t.Fatalf("the server says %v, the client %v", serverErr, clientErr)
 	}
 	if nodeOf(atServer) != "n2" || nodeOf(atClient) != "n1" || atServer.Version != tls.VersionTLS13 {
 		t.Errorf("the server sees %q, the client %q, by version %x", nodeOf(atServer), nodeOf(atClient), atServer.Version)
 	}
-	// The log's server gives the name that it dials, and has one configuration for both directions.
+	// NATS sets ServerName to the address that it dials, and uses one configuration for both directions.
 	named, both := client.Clone(), ring(t, key).TLS("n3")
 	named.ServerName = "10.1.2.3"
-	if !shakes(t, server, named) || !shakes(t, both, both.Clone()) {
+	if !canConnect(t, server, named) || !canConnect(t, both, both.Clone()) {
 		t.Error("a client that gives a server's name, or a server's own configuration, is refused")
 	}
-	// A node's clock does not count.
+	// A wrong clock does not matter.
 	for _, year := range []int{1970, 2200} {
 		wrong := client.Clone()
 		wrong.Time = func() time.Time { return time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC) }
-		if !shakes(t, server, wrong) {
+		if !canConnect(t, server, wrong) {
 			t.Errorf("in the year %d a client does not take the server's certificate", year)
 		}
 	}
@@ -100,7 +100,7 @@ func TestStrangersAreRefusedByTLS(t *testing.T) {
 		"a client with no certificate":  {node, bare},
 		"a client of an older protocol": {node, old},
 	} {
-		if shakes(t, pair[0], pair[1]) {
+		if canConnect(t, pair[0], pair[1]) {
 			t.Errorf("%s is taken", name)
 		}
 	}
@@ -113,7 +113,7 @@ func TestTLSFollowsTheRing(t *testing.T) {
 	n1, n2 := r1.TLS("n1"), r2.TLS("n2")
 	both := func(when string, want bool) {
 		t.Helper()
-		if shakes(t, n1, n2) != want || shakes(t, n2, n1) != want {
+		if canConnect(t, n1, n2) != want || canConnect(t, n2, n1) != want {
 			t.Fatalf("%s: n1 and n2 connect: %v", when, !want)
 		}
 	}
@@ -134,7 +134,7 @@ func TestTLSFollowsTheRing(t *testing.T) {
 	both("n1 has it alone", true)
 	must(r2.Remove(a.ID()))
 	both("both have it alone", true)
-	if shakes(t, n1, ring(t, a).TLS("n3")) || shakes(t, ring(t, a).TLS("n3"), n1) {
+	if canConnect(t, n1, ring(t, a).TLS("n3")) || canConnect(t, ring(t, a).TLS("n3"), n1) {
 		t.Error("the removed key still opens")
 	}
 	must(r1.Add(a))
@@ -142,7 +142,7 @@ func TestTLSFollowsTheRing(t *testing.T) {
 	both("n1 uses a key that n2 has not", false)
 }
 
-func TestCertificateIsMadeOnceAKey(t *testing.T) {
+func TestCertificateIsCachedPerKey(t *testing.T) {
 	t.Parallel()
 	r := ring(t, cluster.GenerateKey())
 	c := r.TLS("n1")
@@ -168,7 +168,7 @@ func TestCertificateIsMadeOnceAKey(t *testing.T) {
 	}
 }
 
-// nodeOf is the name in the other side's certificate.
+// nodeOf returns the name in the remote side's certificate.
 func nodeOf(s tls.ConnectionState) string {
 	if len(s.PeerCertificates) == 0 {
 		return ""

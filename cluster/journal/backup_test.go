@@ -20,6 +20,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // folder is a backup in memory.
@@ -75,15 +76,15 @@ func backUp(tb testing.TB, j *journal.Journal, online bool) folder {
 	return f
 }
 
-// used is what a log holds of everything: on one channel of shard, an event that is routed and delivered,
-// one that is routed and waits, one that was given out, and one that nobody has seen.
-type used struct {
+// sampleLog describes the data that populate stores. One channel has four events: one routed and delivered, one
+// routed with a pending delivery, one handed out but not acknowledged, and one not yet read.
+type sampleLog struct {
 	shard, delivers int
 	events          [4]journal.Appended
-	waits           string // the id of the delivery that waits
+	waits           string // id of the pending delivery
 }
 
-func use(tb testing.TB, j *journal.Journal) (u used) {
+func populate(tb testing.TB, j *journal.Journal) (u sampleLog) {
 	tb.Helper()
 	u.shard, u.delivers = j.ShardOf("a:b"), j.ShardOf("crm")
 	for i := range u.events {
@@ -93,7 +94,7 @@ func use(tb testing.TB, j *journal.Journal) (u used) {
 	d := mustShard(tb, j, u.delivers)
 	for i, e := range events(tb, s, 3) {
 		if i == 2 {
-			break // it is under way
+			break // leave it unacknowledged
 		}
 		delivery := newDelivery(e.Event.Seq, "crm")
 		must(tb, j.Enqueue(tb.Context(), delivery))
@@ -105,9 +106,9 @@ func use(tb testing.TB, j *journal.Journal) (u used) {
 			must(tb, w.Ack())
 		}
 	}
-	waitFor(tb, func() bool {
+	testkit.EventuallyEqual(tb, "the event and delivery backlog", [2]uint64{2, 1}, func() [2]uint64 {
 		shards := status(tb, j).Shards
-		return shards[u.shard].RouteLag == 2 && shards[u.delivers].DeliveryLag == 1
+		return [2]uint64{shards[u.shard].RouteLag, shards[u.delivers].DeliveryLag}
 	})
 	must(tb, j.AddDeadLetter(tb.Context(), &event.DeadLetter{V: event.Version, Delivery: *newDelivery(9, "crm"), Event: *newEvent("a:b")}))
 	must(tb, j.Record(tb.Context(), "r1", newRecord("x")))
@@ -118,8 +119,8 @@ func use(tb testing.TB, j *journal.Journal) (u used) {
 	return u
 }
 
-// check fails unless the log has what was used, and gives out nothing twice.
-func (u used) check(tb testing.TB, j *journal.Journal) {
+// check fails unless j contains the sample data and redelivers only the unfinished work.
+func (u sampleLog) check(tb testing.TB, j *journal.Journal) {
 	tb.Helper()
 	all, err := j.History(tb.Context(), "a:b", 0, 10)
 	must(tb, err)
@@ -135,14 +136,14 @@ func (u used) check(tb testing.TB, j *journal.Journal) {
 		}
 		e.Ack()
 	}
-	nothing(tb, s.NextEvents)
+	expectNothing(tb, s.NextEvents)
 	d := mustShard(tb, j, u.delivers)
 	if w := deliveries(tb, d, 1)[0]; w.Delivery.ID != u.waits {
 		tb.Errorf("%s comes to be delivered, want %s", w.Delivery.ID, u.waits)
 	} else {
 		must(tb, w.Ack())
 	}
-	nothing(tb, d.NextDeliveries)
+	expectNothing(tb, d.NextDeliveries)
 	letters, err := j.DeadLetters(tb.Context(), journal.DeadQuery{Limit: 10})
 	must(tb, err)
 	records, err := j.Records(tb.Context(), 0, 10, time.Millisecond)
@@ -157,10 +158,10 @@ func (u used) check(tb testing.TB, j *journal.Journal) {
 	}
 }
 
-func TestRestoreIsTheSameLog(t *testing.T) {
+func TestRestoreReproducesTheLog(t *testing.T) {
 	t.Parallel()
 	old := open(t)
-	u := use(t, old)
+	u := populate(t, old)
 	mustClaim(t, old, "0")
 	epoch := old.Epoch()
 	stopped := func(dir string) (backup folder, err error) {
@@ -214,17 +215,17 @@ func TestRestoreIsTheSameLog(t *testing.T) {
 	}
 }
 
-// A log that went on: clients may know of events that are gone, and deliveries may be there whose events
-// are not.
-func TestRestoreOfALogThatWentOn(t *testing.T) {
+// A restore from an online backup starts a new epoch and skips sequences, because clients and deliveries may
+// refer to events that the backup lacks.
+func TestRestoreOfOnlineBackupStartsNewEpoch(t *testing.T) {
 	t.Parallel()
 	for name, empty := range map[string]bool{"empty": true, "used": false} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			old := open(t)
-			var u used
+			var u sampleLog
 			if !empty {
-				u = use(t, old)
+				u = populate(t, old)
 			}
 			backup := backUp(t, old, true)
 			cfg := journal.Config{Dir: t.TempDir(), Logger: logger(t)}
@@ -249,10 +250,10 @@ func TestRestoreOfALogThatWentOn(t *testing.T) {
 	}
 }
 
-func TestRestoreRefusesOtherBackups(t *testing.T) {
+func TestRestoreRejectsInvalidBackups(t *testing.T) {
 	t.Parallel()
 	j := open(t)
-	use(t, j)
+	populate(t, j)
 	backup := backUp(t, j, false)
 	manifest := func(change func(m map[string]any)) []byte {
 		var m map[string]any
@@ -300,11 +301,11 @@ func TestRestoreRefusesOtherBackups(t *testing.T) {
 	}
 }
 
-// A restore that was cut short leaves a store that nobody can open, and that can be restored into again.
-func TestRestoreCutShort(t *testing.T) {
+// An interrupted restore leaves a store that cannot be opened but can be restored into again.
+func TestInterruptedRestore(t *testing.T) {
 	t.Parallel()
 	old := open(t)
-	u := use(t, old)
+	u := populate(t, old)
 	backup := backUp(t, old, false)
 	cfg := journal.Config{Dir: t.TempDir(), Logger: logger(t)}
 	reads := 0
@@ -312,7 +313,7 @@ func TestRestoreCutShort(t *testing.T) {
 	err := backup.restore(t, cfg, func(r *journal.Restore) {
 		r.Open = func(file string) (io.ReadCloser, error) {
 			if file == "DL.snapshot" {
-				if reads++; reads == 2 { // the first time it is checked
+				if reads++; reads == 2 { // the first read verifies the checksum
 					return nil, broken
 				}
 			}
@@ -334,21 +335,21 @@ func TestRestoreCutShort(t *testing.T) {
 	u.check(t, openWith(t, cfg))
 }
 
-// full is a file on a disk that is.
-type full struct{ err error }
+// failingWriter is a file on a full disk.
+type failingWriter struct{ err error }
 
-func (f full) Write([]byte) (int, error) { return 0, f.err }
+func (f failingWriter) Write([]byte) (int, error) { return 0, f.err }
 
-// A backup that cannot be written has no manifest, and what it was made of can be backed up again.
+// A backup that fails to write leaves no manifest, and the next backup still works.
 func TestBackupThatCannotBeWritten(t *testing.T) {
 	t.Parallel()
 	j := open(t)
-	u := use(t, j)
+	u := populate(t, j)
 	broken := errors.New("no space left on device")
 	for _, file := range []string{"EV.snapshot", journal.ManifestFile} {
 		for name, fail := range map[string]func() (io.Writer, error){
 			"created": func() (io.Writer, error) { return nil, broken },
-			"written": func() (io.Writer, error) { return full{broken}, nil },
+			"written": func() (io.Writer, error) { return failingWriter{broken}, nil },
 		} {
 			f := folder{}
 			err := j.Backup(t.Context(), true, func(name string) (io.Writer, error) {
@@ -367,11 +368,11 @@ func TestBackupThatCannotBeWritten(t *testing.T) {
 	u.check(t, openWith(t, cfg))
 }
 
-// A lone node's log becomes that of three, of which two wait until it is there.
-func TestRestoreIntoACluster(t *testing.T) {
+// A single node's backup is restored into a three-node cluster. The other two nodes wait for the restore.
+func TestClusterRestoreFromSingleNode(t *testing.T) {
 	t.Parallel()
 	old := open(t)
-	u := use(t, old)
+	u := populate(t, old)
 	epoch := old.Epoch()
 	backup := backUp(t, old, false)
 	closeJournal(t, old)
@@ -395,8 +396,7 @@ func TestRestoreIntoACluster(t *testing.T) {
 			return err
 		}
 	}))
-	// As docs/backup.md says: the node is started where the restore ran. Until then the others may wait, for
-	// what they have yet to take over from it.
+	// As docs/backup.md requires, start the node on which the restore ran. The others may still need its data.
 	n.start(0)
 	waiting.Wait()
 	if t.Failed() || !finished {
@@ -408,13 +408,13 @@ func TestRestoreIntoACluster(t *testing.T) {
 		}
 	}
 	u.check(t, n.nodes[2])
-	next := hear(t, n.nodes[1], "new:one") // a lone node's log republishes nothing
+	next := expectLive(t, n.nodes[1], "new:one") // the backup of a single node has no republish setting
 	next(mustAppend(t, n.nodes[0], newEvent("new:one")).Seq, 0)
 	if err := backup.restore(t, n.cfgs[0]); !errors.Is(err, journal.ErrLocked) {
 		t.Errorf("restoring beside a node that runs: %v", err)
 	}
-	visitor := n.visitor()
-	if err := backup.restore(t, visitor); !errors.Is(err, journal.ErrNotEmpty) {
+	edgeConfig := n.edgeConfig()
+	if err := backup.restore(t, edgeConfig); !errors.Is(err, journal.ErrNotEmpty) {
 		t.Errorf("restoring into a cluster that runs: %v", err)
 	}
 
@@ -422,7 +422,7 @@ func TestRestoreIntoACluster(t *testing.T) {
 		t.Errorf("backing up one node's part: %v", err)
 	}
 
-	// And back: a cluster's log, with what its nodes share, into another log that is shared.
+	// Also restore the cluster's backup, with its shared secrets, into an external server.
 	again := backUp(t, n.nodes[1], false)
 	cfg := journal.Config{URL: startNATS(t).url(), Logger: logger(t)}
 	must(t, again.restore(t, cfg))
@@ -437,14 +437,14 @@ func TestRestoreIntoACluster(t *testing.T) {
 	}
 }
 
-// What is restored is to have a copy on every node: one that is away is waited for.
-func TestRestoreWaitsForAllNodes(t *testing.T) {
+// A restore needs a replica on every node, so it waits for a node that is down.
+func TestClusterRestoreWaitsForAllNodes(t *testing.T) {
 	t.Parallel()
 	old := open(t)
-	u := use(t, old)
+	u := populate(t, old)
 	backup := backUp(t, old, false)
 
-	// They have met before, without a log.
+	// First let the nodes form a cluster without creating a log.
 	n := newTrio(t)
 	met, part := context.WithCancel(t.Context())
 	var meeting, waiting sync.WaitGroup
@@ -458,16 +458,16 @@ func TestRestoreWaitsForAllNodes(t *testing.T) {
 			}
 		})
 	}
-	waitFor(t, func() bool {
+	awaitSuccess(t, "the nodes to elect a leader", func() error {
 		nc, err := nats.Connect("nats://" + n.cfgs[1].Cluster.Clients)
 		if err != nil {
-			return false
+			return err
 		}
 		defer nc.Close()
 		js, err := jetstream.New(nc)
 		must(t, err)
 		_, err = js.AccountInfo(t.Context())
-		return err == nil
+		return err
 	})
 	part()
 	meeting.Wait()

@@ -13,8 +13,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// meter starts measuring; the function it returns reports a rate and the processor time of one
-// operation, which tells more than the rate where others use the machine.
+// meter starts a measurement. The returned function reports the rate and the CPU time per operation, which is
+// more reliable than the rate on a shared machine.
 func meter(b *testing.B) func(rate string) {
 	b.Helper()
 	cpu := cpuTime(b)
@@ -133,7 +133,7 @@ func BenchmarkHistory(b *testing.B) {
 	}
 }
 
-// What a look for missed events costs an edge with 10,000 channels, by how many have news.
+// BenchmarkNews measures a check for missed events on an edge node with 10,000 channels, by how many changed.
 func BenchmarkNews(b *testing.B) {
 	j := open(b)
 	const channels = 10_000

@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func bucket(t *testing.T, j *journal.Journal, name string) *journal.Bucket {
@@ -157,7 +158,7 @@ func TestWatchKeys(t *testing.T) {
 	}
 }
 
-func TestBucketSizesAreKnown(t *testing.T) {
+func TestEveryStreamHasASizeLimit(t *testing.T) {
 	t.Parallel()
 	j := open(t)
 	var names []string
@@ -173,8 +174,8 @@ func TestBucketSizesAreKnown(t *testing.T) {
 	}
 }
 
-// What an earlier release kept of values that were replaced is gone once the log is opened.
-func TestBucketsForgetWhatWasReplaced(t *testing.T) {
+// Opening the log removes the old revisions that an earlier release kept.
+func TestOpenDropsOldBucketRevisions(t *testing.T) {
 	t.Parallel()
 	srv := startNATS(t)
 	nc, err := nats.Connect(srv.url())
@@ -195,39 +196,48 @@ func TestBucketsForgetWhatWasReplaced(t *testing.T) {
 	if v, err := bucket(t, j, "config").Get(t.Context(), "integration.mail"); err != nil || string(v.Data) != "cleo@example.com" {
 		t.Errorf("it is %+v, %v", v, err)
 	}
-	if s := stream(t, j, "KV_config"); s.Messages != 2 { // the value, and that the other is gone
+	if s := stream(t, j, "KV_config"); s.Messages != 2 { // one value and one delete marker
 		t.Errorf("there are %d messages, want 2", s.Messages)
 	}
 }
 
-// Deleting from a full bucket works, and makes room, on one node and on several.
-func TestDeletingMakesRoom(t *testing.T) {
+func TestDeleteFreesSpaceInAFullBucket(t *testing.T) {
 	t.Parallel()
-	for name, start := range map[string]func(*testing.T) *journal.Journal{
-		"one node":    func(t *testing.T) *journal.Journal { t.Helper(); return open(t, small) },
-		"three nodes": func(t *testing.T) *journal.Journal { t.Helper(); return startTrio(t, small).nodes[0] },
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			b, value, stored := bucket(t, start(t), "config"), make([]byte, 100_000), 0
-			var err error
-			for ; err == nil && stored < 1000; stored++ {
-				_, err = b.Put(t.Context(), fmt.Sprint("k.", stored), value)
-			}
-			for i := 99_000; i > 0; i /= 2 { // up to the last byte, about
-				_, _ = b.Put(t.Context(), fmt.Sprint("rest.", i), value[:i])
-			}
-			if !errors.Is(err, journal.ErrFull) {
-				t.Fatalf("after %d values: %v, want ErrFull", stored, err)
-			}
-			must(t, b.Delete(t.Context(), "k.3"))
-			waitFor(t, func() bool { _, err := b.Get(t.Context(), "k.3"); return isNotFound(err) })
-			if _, err := b.Put(t.Context(), "k.new", value[:99_000]); err != nil {
-				t.Errorf("in its place: %v", err)
-			}
-		})
+	checkDeleteFreesSpace(t, open(t, small))
+}
+
+func TestClusterDeleteFreesSpaceInAFullBucket(t *testing.T) {
+	t.Parallel()
+	checkDeleteFreesSpace(t, startTrio(t, small).nodes[0])
+}
+
+func checkDeleteFreesSpace(t *testing.T, j *journal.Journal) {
+	t.Helper()
+	b, value, stored := bucket(t, j, "config"), make([]byte, 100_000), 0
+	var err error
+	for ; err == nil && stored < 1000; stored++ {
+		_, err = b.Put(t.Context(), fmt.Sprint("k.", stored), value)
+	}
+	for i := 99_000; i > 0; i /= 2 { // fill the remaining bytes
+		_, _ = b.Put(t.Context(), fmt.Sprint("rest.", i), value[:i])
+	}
+	if !errors.Is(err, journal.ErrFull) {
+		t.Fatalf("after %d values: %v, want ErrFull", stored, err)
+	}
+	must(t, b.Delete(t.Context(), "k.3"))
+	awaitDeleted(t, b, "k.3")
+	if _, err := b.Put(t.Context(), "k.new", value[:99_000]); err != nil {
+		t.Errorf("Put after Delete: %v", err)
 	}
 }
 
-// small has a log whose buckets are soon full.
+func awaitDeleted(t *testing.T, b *journal.Bucket, key string) {
+	t.Helper()
+	testkit.Eventually(t, key+" to be deleted", func() (string, bool) {
+		v, err := b.Get(t.Context(), key)
+		return fmt.Sprintf("revision %d, error %v", v.Revision, err), isNotFound(err)
+	})
+}
+
+// small configures a log whose buckets fill up quickly.
 func small(c *journal.Config) { c.MaxStore = 64 << 20 }

@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// hashOfClient is what is remembered of the profile that the vendor has.
+// hashOfClient returns the stored hash of the profile that the vendor has.
 func hashOfClient(t *testing.T, j *journal.Journal, integration, id string) string {
 	t.Helper()
 	c, err := j.Client(t.Context(), integration, id)
@@ -30,7 +30,7 @@ func TestClients(t *testing.T) {
 			t.Errorf("one that is not known has %s", got)
 		}
 		var all sync.WaitGroup
-		for range 8 { // on top of each other
+		for range 8 { // concurrent updates
 			all.Go(func() {
 				if err := j.ChangeClient(t.Context(), "crm", "c.1", func(c *journal.Client) { c.Hash += "x" }); err != nil {
 					t.Error(err)
@@ -66,11 +66,11 @@ func TestSynced(t *testing.T) {
 		part.Outcome = event.ProfileCreated
 		must(t, j.PutSynced(t.Context(), "crm", "s", part))
 		part.Outcome = event.ProfilePending
-		must(t, j.AddSynced(t.Context(), "crm", "s", part)) // there is one already
+		must(t, j.AddSynced(t.Context(), "crm", "s", part)) // does not replace the existing result
 		if got, err := j.SyncedClient(t.Context(), "crm", "s", "c.1"); got.Outcome != event.ProfileCreated || err != nil {
 			t.Errorf("%+v, %v", got, err)
 		}
-		for i := range 1200 { // more than the log is asked for at once
+		for i := range 1200 { // more than one page
 			must(t, j.AddSynced(t.Context(), "crm", "s2", journal.Synced{ID: fmt.Sprint(i)}))
 		}
 		must(t, j.AddSynced(t.Context(), "other", "s", part))
@@ -114,7 +114,7 @@ func TestForgetAndEraseClients(t *testing.T) {
 			t.Errorf("Erase(only %v): %+v, %v", only, got, err)
 		}
 	}
-	for range 2 { // what is gone is no error
+	for range 2 { // forgetting twice is not an error
 		must(t, j.ForgetClient(t.Context(), "crm", "s", "c2"))
 	}
 	for at, want := range map[[2]string]string{{"crm", "c.1"}: "", {"other", "c.1"}: "", {"crm", "c2"}: "", {"other", "c2"}: "h"} {
@@ -127,7 +127,7 @@ func TestForgetAndEraseClients(t *testing.T) {
 			t.Errorf("%s has %+v, %v", integration, got, err)
 		}
 	}
-	// It can come back.
+	// An erased client can be added again.
 	must(t, j.ChangeClient(t.Context(), "crm", "c.1", func(c *journal.Client) { c.Hash = "new" }))
 	must(t, j.AddSynced(t.Context(), "crm", "s", journal.Synced{ID: "c.1"}))
 	if got := hashOfClient(t, j, "crm", "c.1"); got != "new" {
@@ -135,7 +135,7 @@ func TestForgetAndEraseClients(t *testing.T) {
 	}
 }
 
-// What cannot be read is passed over, and written anew.
+// Undecodable entries are skipped and can be overwritten.
 func TestUnreadableClients(t *testing.T) {
 	t.Parallel()
 	j := open(t)

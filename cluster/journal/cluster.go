@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -162,7 +163,7 @@ func (j *Journal) openInCluster(ctx context.Context, s sizes) error {
 		err := stream.Bounded(ctx, useTimeout, j.useAssets)
 		leads := j.server != nil && j.server.JetStreamIsLeader()
 		awaited := j.cfg.Cluster.Await && j.marker.Assets == 0
-		if isTransient(err) && !awaited && (leads || time.Since(began) > createFallback) {
+		if isTransient(err) && !awaited && (leads || time.Since(began) > cmp.Or(j.cfg.createFallback, createFallback)) {
 			err = stream.Bounded(ctx, createFallback, func(ctx context.Context) error { return j.ensureAssets(ctx, s) })
 		}
 		if err == nil || ctx.Err() != nil || !isTransient(err) {

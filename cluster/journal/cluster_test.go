@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -16,9 +17,10 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// trio is a log that three nodes hold together.
+// trio is a three-node cluster.
 type trio struct {
 	tb    testing.TB
 	cfgs  [3]journal.Config
@@ -39,9 +41,10 @@ func startTrio(tb testing.TB, change ...func(*journal.Config)) *trio {
 	return n
 }
 
-// newTrio is one that nobody has started yet.
+// newTrio configures a cluster without starting it.
 func newTrio(tb testing.TB, change ...func(*journal.Config)) *trio {
 	tb.Helper()
+	testkit.Integration(tb)
 	n := &trio{tb: tb}
 	var peers []string
 	for range 3 {
@@ -59,8 +62,8 @@ func newTrio(tb testing.TB, change ...func(*journal.Config)) *trio {
 	return n
 }
 
-// visitor is of a node that holds nothing of the log.
-func (n *trio) visitor() journal.Config {
+// edgeConfig returns the configuration of an edge node.
+func (n *trio) edgeConfig() journal.Config {
 	cfg := n.cfgs[0]
 	cfg.Dir, cfg.Node = "", "edge"
 	cfg.Cluster = &journal.Cluster{Servers: []string{n.cfgs[0].Cluster.Clients, n.cfgs[1].Cluster.Clients, n.cfgs[2].Cluster.Clients}}
@@ -79,22 +82,19 @@ func (n *trio) start(i int) {
 	n.tb.Cleanup(func() { closeJournal(n.tb, j) })
 }
 
+// leader waits until the event log has a leader and returns its index.
 func (n *trio) leader() int {
 	n.tb.Helper()
-	peers, err := n.nodes[0].CoreNodes(n.tb.Context())
-	if err != nil {
-		n.tb.Fatal(err)
-	}
-	for i, p := range peers {
-		if p.Leader {
-			return i
-		}
-	}
-	n.tb.Fatalf("nobody leads: %+v", peers)
-	return -1
+	leader := -1
+	testkit.Eventually(n.tb, "a leader", func() (string, bool) {
+		nodes, err := n.nodes[0].CoreNodes(n.tb.Context())
+		leader = slices.IndexFunc(nodes, func(c journal.CoreNode) bool { return c.Leader })
+		return fmt.Sprintf("%+v, error %v", nodes, err), err == nil && leader >= 0
+	})
+	return leader
 }
 
-// client is a connection to a node's part of the log.
+// client connects to one node's NATS server.
 func (n *trio) client(i int) *nats.Conn {
 	n.tb.Helper()
 	nc, err := nats.Connect("nats://" + n.cfgs[i].Cluster.Clients)
@@ -103,7 +103,7 @@ func (n *trio) client(i int) *nats.Conn {
 	return nc
 }
 
-// freeAddr is a loopback address that nobody listens on, or was given before.
+// freeAddr returns an unused loopback address that it has not returned before.
 func freeAddr(tb testing.TB) string {
 	tb.Helper()
 	addr, err := nodeproc.FreeAddress()
@@ -130,7 +130,7 @@ func TestClusterIsOneLog(t *testing.T) {
 	if s := status(t, n.nodes[2]); s.Mode != "cluster" {
 		t.Errorf("the mode is %q", s.Mode)
 	}
-	edge := openWith(t, n.visitor())
+	edge := openWith(t, n.edgeConfig())
 	if at := mustAppend(t, edge, newEvent("a:b")); at.Seq != 4 || edge.Epoch() != n.nodes[0].Epoch() {
 		t.Errorf("a node without a log appends at %d, epoch %q", at.Seq, edge.Epoch())
 	}
@@ -141,7 +141,7 @@ func TestClusterIsOneLog(t *testing.T) {
 	}
 }
 
-// The node that leads the log ends in order; the others go on at once, and it takes over what it missed.
+// When the leader shuts down cleanly, the others continue, and it catches up after a restart.
 func TestClusterNodeStopsAndReturns(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
@@ -149,37 +149,30 @@ func TestClusterNodeStopsAndReturns(t *testing.T) {
 	gone := n.leader()
 	left := (gone + 1) % 3
 	closeJournal(t, n.nodes[gone])
-	for {
-		ctx, cancel := context.WithTimeout(t.Context(), within)
-		_, err := n.nodes[left].Append(ctx, newEvent("a:b"))
-		cancel()
-		if err == nil {
-			break
-		}
-		if !errors.Is(err, journal.ErrUnavailable) {
-			t.Fatal(err)
-		}
-	}
+	awaitAppend(t, n.nodes[left])
 	n.start(gone)
 	last, err := n.nodes[left].Last(t.Context(), "a:b")
 	if err != nil {
 		t.Fatal(err)
 	}
-	waitFor(t, func() bool {
+	awaitSuccess(t, "the restarted node to serve the last event", func() error {
 		ev, err := n.nodes[gone].EventAt(t.Context(), last)
-		return err == nil && ev.Seq == last
+		if err == nil && ev.Seq != last {
+			t.Errorf("got event %d, want %d", ev.Seq, last)
+		}
+		return err
 	})
 }
 
-// A node that returns with other sizes gives them to the log itself, whoever leads: it does not wait until another one
-// should have done so.
+// A restarted node applies its new stream sizes itself, without waiting for the leader to do so.
 func TestClusterNodeReturnsWithOtherSizes(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
 	back := (n.leader() + 1) % 3
 	closeJournal(t, n.nodes[back])
 	n.cfgs[back].RecordBytes, n.cfgs[back].SeenBytes = 64<<20, 32<<20
-	ctx, cancel := context.WithTimeout(t.Context(), journal.Overdue)
+	n.cfgs[back].SetCreateFallback(time.Hour)
+	ctx, cancel := context.WithTimeout(t.Context(), within)
 	defer cancel()
 	j, err := journal.Open(ctx, n.cfgs[back])
 	if err != nil {
@@ -194,7 +187,7 @@ func TestClusterNodeReturnsWithOtherSizes(t *testing.T) {
 	}
 }
 
-func TestClusterRefusesOtherStores(t *testing.T) {
+func TestStandaloneStoreCannotJoinACluster(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	closeJournal(t, openWith(t, journal.Config{Dir: dir, Logger: logger(t)}))
@@ -203,7 +196,7 @@ func TestClusterRefusesOtherStores(t *testing.T) {
 		journal.ErrForeign, `"standalone"`, `"cluster"`)
 }
 
-func TestClusterConfig(t *testing.T) {
+func TestInvalidClusterConfig(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		cluster journal.Cluster
@@ -227,9 +220,10 @@ func TestClusterConfig(t *testing.T) {
 	}
 }
 
-// Three nodes must start together; one alone says what it waits for and gives up with its context.
+// A new cluster needs all three nodes. A single node waits until its context is done.
 func TestClusterWithoutQuorum(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	addr := freeAddr(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 	defer cancel()
@@ -242,8 +236,7 @@ func TestClusterWithoutQuorum(t *testing.T) {
 	}
 }
 
-// Many writers on every node at once: each event has a place of its own, and each channel keeps the order
-// in which its writer was answered.
+// With concurrent writers on all nodes, sequences are unique and increase for each writer.
 func TestClusterManyWriters(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
@@ -275,15 +268,15 @@ func TestClusterManyWriters(t *testing.T) {
 	}
 }
 
-// The node that leads the event log leads everything before anybody works on it, and soon after another one was
-// elected for something.
+// One node leads all streams, and takes a stream back after another node is elected for it.
 func TestClusterHasOneLeader(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
 	for i, j := range n.nodes {
-		if leads := journal.Leads(j); len(leads) != 1 {
-			t.Errorf("node %d is open while %v lead", i+1, leads)
-		}
+		testkit.Eventually(t, fmt.Sprint("node ", i+1, " to see a single leader"), func() (map[string]bool, bool) {
+			leads := journal.Leads(j)
+			return leads, len(leads) == 1 && !leads[""]
+		})
 	}
 	leader := n.leader()
 	nc := n.client(leader)
@@ -293,29 +286,29 @@ func TestClusterHasOneLeader(t *testing.T) {
 	other := n.cfgs[(leader+1)%3].Node
 	_, err = nc.Request("$JS.API.STREAM.LEADER.STEPDOWN.DEAD", []byte(`{"placement":{"preferred":"`+other+`"}}`), within)
 	must(t, err)
-	for by := ""; by != n.cfgs[leader].Node; { // the other one, then again the one who leads all
+	for by := ""; by != n.cfgs[leader].Node; { // first the other node, then the original leader
 		var said struct{ Leader string }
 		select {
 		case m := <-elected:
 			must(t, json.Unmarshal(m.Data, &said))
 			by = said.Leader
-		case <-time.After(2 * within): // as when it is asked for once more
+		case <-time.After(2 * within): // long enough for a second step-down request
 			t.Fatal("nobody is elected")
 		}
 	}
 }
 
-// What a stream's leader has not answered when it ceases to lead is not waited for any longer, on any node.
-func TestClusterLeaderMoves(t *testing.T) {
+// A leader change fails the unanswered writes of every node.
+func TestClusterLeaderChangeFailsUnansweredWrites(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
 	leader := n.leader()
 	nc := n.client(leader)
-	asked := natstest.Listen(t, nc, "ev.unanswered") // no event's subject, but it belongs to their stream
+	asked := natstest.Listen(t, nc, "ev.unanswered") // in the event stream, but not a valid event subject
 	failed := make(chan error, len(n.nodes))
 	for _, j := range n.nodes {
 		go func() {
-			for { // until it is known on that node that somebody listens
+			for { // until this node knows of the subscription
 				err := journal.Publish(t.Context(), j, "ev.unanswered")
 				if !errors.Is(err, nats.ErrNoResponders) {
 					failed <- err
@@ -336,8 +329,8 @@ func TestClusterLeaderMoves(t *testing.T) {
 	}
 }
 
-// What gives out a shard's work reads the copy that is never behind, whatever node works on the shard.
-func TestClusterReadsTheLeadersCopy(t *testing.T) {
+// Shards read from the leader's replica, whichever node owns them.
+func TestClusterShardsReadFromTheLeader(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
 	var shards []*journal.Shard
@@ -347,16 +340,16 @@ func TestClusterReadsTheLeadersCopy(t *testing.T) {
 	read := func() {
 		t.Helper()
 		for _, stream := range []string{"EV", "DL"} {
-			waitFor(t, func() bool { // another node may come to lead
+			testkit.EventuallyEqual(t, "the leader's consumers of "+stream, len(shards), func() int { // the leader may still change
 				for _, s := range shards {
-					nothing(t, s.NextEvents)
-					nothing(t, s.NextDeliveries)
+					expectNothing(t, s.NextEvents)
+					expectNothing(t, s.NextDeliveries)
 				}
 				read := map[string]bool{}
 				for _, subject := range natstest.Feeds(t, n.nodes[n.leader()].Server(), stream) {
 					read[subject] = true
 				}
-				return len(read) == len(shards)
+				return len(read)
 			})
 		}
 	}

@@ -56,7 +56,8 @@ type Config struct {
 	// before claiming them; default 2 s. It may differ between nodes.
 	LeaseTTL time.Duration
 
-	ackTimeout time.Duration // acknowledgement timeout; stream.AckTimeout except in tests
+	ackTimeout     time.Duration // acknowledgement timeout; stream.AckTimeout except in tests
+	createFallback time.Duration // overrides the constant of that name in tests
 
 	Logger  zerolog.Logger
 	Metrics prometheus.Registerer // nil disables metrics

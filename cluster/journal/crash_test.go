@@ -17,13 +17,14 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // childDir names the environment variable that turns the test binary into a process that appends
 // until it is killed.
 const childDir = "WEDSYNC_JOURNAL_CHILD_DIR"
 
-// child appends from many goroutines and writes the id of each event that was acknowledged.
+// child appends from many goroutines and prints the id of each acknowledged event.
 func child(dir string) int {
 	j, err := journal.Open(context.Background(), journal.Config{Dir: dir, Logger: zerolog.New(os.Stderr)})
 	if err != nil {
@@ -57,7 +58,7 @@ func child(dir string) int {
 	return 0
 }
 
-func TestKillLosesNothingAcknowledged(t *testing.T) {
+func TestCrashLosesNoAcknowledgedWrite(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	acknowledged := map[uint64]string{}
@@ -84,10 +85,11 @@ func TestKillLosesNothingAcknowledged(t *testing.T) {
 	t.Logf("%d acknowledged, %d stored", len(acknowledged), stream(t, j, "EV").Messages)
 }
 
-// killChild runs a child until it has acknowledged so many, kills it in the middle of its work, and
-// adds what it had acknowledged by then.
+// killChild kills a child process in mid-write after count acknowledgements, and records the acknowledged
+// events.
 func killChild(t *testing.T, dir string, count int, acknowledged map[uint64]string) {
 	t.Helper()
+	testkit.Integration(t)
 	cmd := exec.CommandContext(t.Context(), os.Args[0])
 	cmd.Env = append(os.Environ(), childDir+"="+dir)
 	var stderr strings.Builder
@@ -108,7 +110,7 @@ func killChild(t *testing.T, dir string, count int, acknowledged map[uint64]stri
 		}
 		line, err := lines.ReadString('\n')
 		if errors.Is(err, io.EOF) {
-			break // a last line that was cut short does not count
+			break // ignore a truncated last line
 		}
 		if err != nil {
 			t.Fatal(err)

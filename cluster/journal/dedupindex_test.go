@@ -9,11 +9,12 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// What JetStream has forgotten is still known as a duplicate: of what this process has appended, of what somebody else has, after
-// missed acknowledgements, and after a restart.
-func TestDuplicatesAreKnownLongerThanJetStreamKnowsThem(t *testing.T) {
+// The journal detects duplicates after JetStream has forgotten their ids, also after a missed acknowledgement
+// and after a restart.
+func TestDeduplicationOutlastsJetStreamWindow(t *testing.T) {
 	t.Parallel()
 	cfg := journal.Config{Dir: t.TempDir(), Logger: logger(t)}
 	j := openWith(t, cfg)
@@ -22,16 +23,13 @@ func TestDuplicatesAreKnownLongerThanJetStreamKnowsThem(t *testing.T) {
 		t.Helper()
 		must(t, j.ForgetIDs(t.Context()))
 		id := fmt.Sprint("probe-", len(all))
-		waitFor(t, func() bool { // the first one is new, too
-			known, err := j.AppendPast(t.Context(), "x:y", id)
-			must(t, err)
-			return !known
-		})
-		waitFor(t, func() bool {
-			known, err := j.AppendPast(t.Context(), "x:y", id)
-			must(t, err)
-			return !known
-		})
+		for range 2 { // the first call stores the probe, and the second succeeds once JetStream has forgotten it
+			testkit.EventuallyEqual(t, "JetStream to report "+id+" as new (duplicate = false)", false, func() bool {
+				duplicate, err := j.AppendPast(t.Context(), "x:y", id)
+				must(t, err)
+				return duplicate
+			})
+		}
 	}
 	again := func(when string) {
 		t.Helper()
@@ -62,13 +60,13 @@ func TestDuplicatesAreKnownLongerThanJetStreamKnowsThem(t *testing.T) {
 	again("a while later")
 }
 
-// After a restart the ids of events come from a file, but for the latest. The first event was erased from the log: so only the file knows
-// it. Where the file cannot be used, the log is read.
+// After a restart, all but the newest ids come from the saved index. The first event is deleted from the log, so
+// only the file knows its id. If the file is unusable, the index is rebuilt from the log.
 func TestIDsAreReadFromAFile(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		change func(*testing.T, string)
-		erased bool // is known
+		erased bool // the deleted event is still detected as a duplicate
 	}{
 		"as written": {func(*testing.T, string) {}, true},
 		"gone":       {func(t *testing.T, file string) { t.Helper(); must(t, os.Remove(file)) }, false},

@@ -12,13 +12,13 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// together joins all, and fails to take note of it as often as it is told.
-type together struct {
+// joinAll combines all deliveries. Joined fails until failures is used up.
+type joinAll struct {
 	failures int
 	joined   [][]uint64
 }
 
-func (g *together) Join(_ context.Context, ds []*event.Delivery) (*event.Delivery, error) {
+func (g *joinAll) Join(_ context.Context, ds []*event.Delivery) (*event.Delivery, error) {
 	one := *ds[len(ds)-1]
 	one.Digest = nil
 	for _, d := range ds {
@@ -27,7 +27,7 @@ func (g *together) Join(_ context.Context, ds []*event.Delivery) (*event.Deliver
 	return &one, nil
 }
 
-func (g *together) Joined(_ context.Context, ds []*event.Delivery) error {
+func (g *joinAll) Joined(_ context.Context, ds []*event.Delivery) error {
 	var seqs []uint64
 	for _, d := range ds {
 		seqs = append(seqs, d.EventSeq)
@@ -39,7 +39,7 @@ func (g *together) Joined(_ context.Context, ds []*event.Delivery) error {
 	return nil
 }
 
-// A digest is stored once, also where it was broken off after that; what is no digest is moved as it is.
+// A digest is stored once even if its release is interrupted. Other deliveries are moved unchanged.
 func TestDigestIsStoredOnce(t *testing.T) {
 	t.Parallel()
 	j := open(t)
@@ -52,10 +52,10 @@ func TestDigestIsStoredOnce(t *testing.T) {
 	}
 	others := newHeld(9, "crm", "", due)
 	others.WeddingID, others.Digest = "another", []uint64{9}
-	if until := behind(t, j, others); !until.Equal(due) {
+	if until := heldUntil(t, j, others); !until.Equal(due) {
 		t.Errorf("another wedding's digest is open until %v", until)
 	}
-	g := &together{failures: 1}
+	g := &joinAll{failures: 1}
 	if _, err := s.Release(t.Context(), due, g); err == nil {
 		t.Error("what failed is not told")
 	}
@@ -73,11 +73,11 @@ func TestDigestIsStoredOnce(t *testing.T) {
 	if fmt.Sprint(got) != "[3 [1 2 3] apart1 [] apart2 [] apart3 []]" {
 		t.Errorf("given out %q", got)
 	}
-	nothing(t, s.NextDeliveries)
+	expectNothing(t, s.NextDeliveries)
 }
 
-// A digest that a crash broke off, wherever that was, tells the same when it goes on, once and under one id;
-// what came meanwhile is told by the next one.
+// A digest keeps its contents and id wherever a crash interrupts its release. Later entries go into the next
+// digest.
 func TestDigestStaysTheSameAfterACrash(t *testing.T) {
 	t.Parallel()
 	due := time.UnixMilli(1812862800000)
@@ -101,7 +101,7 @@ func TestDigestStaysTheSameAfterACrash(t *testing.T) {
 			for _, seq := range c.first {
 				enqueue(t, j, gathered(seq))
 			}
-			if _, err := mustShard(t, j, j.ShardOf("crm")).Release(t.Context(), due, &together{failures: 1}); err == nil {
+			if _, err := mustShard(t, j, j.ShardOf("crm")).Release(t.Context(), due, &joinAll{failures: 1}); err == nil {
 				t.Fatal("it was not broken off")
 			}
 			told := gathered(3)
@@ -113,7 +113,7 @@ func TestDigestStaysTheSameAfterACrash(t *testing.T) {
 			closeJournal(t, j)
 			j = openWith(t, journal.Config{Dir: dir, Logger: logger(t)})
 			s := mustShard(t, j, j.ShardOf("crm"))
-			if next, err := s.Release(t.Context(), due, &together{}); err != nil || !next.IsZero() {
+			if next, err := s.Release(t.Context(), due, &joinAll{}); err != nil || !next.IsZero() {
 				t.Errorf("the second time: %v, %v", next, err)
 			}
 			var got []string
@@ -123,7 +123,7 @@ func TestDigestStaysTheSameAfterACrash(t *testing.T) {
 			if fmt.Sprint(got) != "[true [1 2 3] true [4 5]]" {
 				t.Errorf("told %q", got)
 			}
-			nothing(t, s.NextDeliveries)
+			expectNothing(t, s.NextDeliveries)
 			if n := stream(t, j, "DL").Messages; n != 2 {
 				t.Errorf("%d deliveries are stored, want 2", n)
 			}
@@ -131,9 +131,9 @@ func TestDigestStaysTheSameAfterACrash(t *testing.T) {
 	}
 }
 
-// A digest that was opened by a clock that was ahead is told once that shows, with what was gathered for it since, and
-// after what was held before.
-func TestDigestOfAWrongClock(t *testing.T) {
+// A digest that was opened while the clock ran ahead is released early, with the entries added since, and after
+// the deliveries held before it.
+func TestDigestOpenedWithAFastClock(t *testing.T) {
 	t.Parallel()
 	j := open(t)
 	s := mustShard(t, j, j.ShardOf("crm"))
@@ -147,7 +147,7 @@ func TestDigestOfAWrongClock(t *testing.T) {
 	enqueue(t, j, gathered(1, "", time.Second, before), gathered(2, "", time.Second, due), gathered(3, "", time.Second, due),
 		gathered(4, "other", 2*time.Hour, later), gathered(5, "older", 0, later))
 	for _, at := range []struct{ now, next time.Time }{{now, before}, {before, later}, {before, later}} {
-		if next, err := s.Release(t.Context(), at.now, &together{}); err != nil || !next.Equal(at.next) {
+		if next, err := s.Release(t.Context(), at.now, &joinAll{}); err != nil || !next.Equal(at.next) {
 			t.Errorf("at %v next is %v, %v; want %v", at.now, next, err, at.next)
 		}
 	}
@@ -158,11 +158,11 @@ func TestDigestOfAWrongClock(t *testing.T) {
 	if fmt.Sprint(got) != "[[1] [2 3]]" {
 		t.Errorf("told %v", got)
 	}
-	nothing(t, s.NextDeliveries)
+	expectNothing(t, s.NextDeliveries)
 }
 
-// More than one digest may tell is told by several, each event once and in order.
-func TestLongDigestsAreSeveral(t *testing.T) {
+// More than MaxJoined entries are split into several digests, with each event once and in order.
+func TestLargeDigestIsSplit(t *testing.T) {
 	t.Parallel()
 	j := open(t)
 	s := mustShard(t, j, j.ShardOf("crm"))
@@ -174,7 +174,7 @@ func TestLongDigestsAreSeveral(t *testing.T) {
 		all = append(all, d)
 	}
 	enqueue(t, j, all...)
-	if _, err := s.Release(t.Context(), due, &together{}); err != nil {
+	if _, err := s.Release(t.Context(), due, &joinAll{}); err != nil {
 		t.Fatal(err)
 	}
 	next := uint64(1)
@@ -189,5 +189,5 @@ func TestLongDigestsAreSeveral(t *testing.T) {
 			next++
 		}
 	}
-	nothing(t, s.NextDeliveries)
+	expectNothing(t, s.NextDeliveries)
 }

@@ -19,8 +19,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// holds reports in which file of a folder a text stands.
-func holds(t *testing.T, dir, text string) (where string) {
+// fileContaining returns a file under dir that contains text, or "".
+func fileContaining(t *testing.T, dir, text string) (where string) {
 	t.Helper()
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
@@ -38,7 +38,7 @@ func holds(t *testing.T, dir, text string) (where string) {
 	return where
 }
 
-// What is erased is gone from the log and from the bytes on disk; the rest stays where it was.
+// Erased data is gone from both the log and the disk. Other data is unchanged.
 func TestErase(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -93,7 +93,7 @@ func TestErase(t *testing.T) {
 			t.Errorf("HasEvent(%d): %v, %v", seq, there, err)
 		}
 	}
-	// History goes on over the holes, also from what is gone.
+	// History skips the gaps, even when it starts at an erased event.
 	if entries, err = j.History(t.Context(), "couple:updates:c1", seqs[2], 100); err != nil || len(entries) != 2 {
 		t.Errorf("behind an erased event are %d, %v; want 2", len(entries), err)
 	}
@@ -104,48 +104,48 @@ func TestErase(t *testing.T) {
 	if w := deliveries(t, s, 1)[0]; w.Delivery.EventSeq != 3 {
 		t.Errorf("given out is %d, want 3", w.Delivery.EventSeq)
 	}
-	nothing(t, s.NextDeliveries)
+	expectNothing(t, s.NextDeliveries)
 	if err := j.Close(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	if there, err := j.HasEvent(t.Context(), seqs[1]); there || !errors.Is(err, journal.ErrClosed) {
 		t.Errorf("HasEvent of a closed log: %v, %v", there, err)
 	}
-	if where := holds(t, dir, mark); where != "" {
+	if where := fileContaining(t, dir, mark); where != "" {
 		t.Errorf("%s still holds what was erased", where)
 	}
-	if holds(t, dir, "16:00") == "" {
+	if fileContaining(t, dir, "16:00") == "" {
 		t.Error("nothing of the others can be found: the test looks in the wrong place")
 	}
 }
 
-// dying is a context that ends when it was asked for its deadline so often, once it is armed.
-type dying struct {
+// expiringContext, once armed, cancels itself after a number of Deadline calls.
+type expiringContext struct {
 	context.Context
 	die   context.CancelFunc
 	armed atomic.Bool
 	left  atomic.Int32
 }
 
-func (d *dying) Deadline() (time.Time, bool) {
+func (d *expiringContext) Deadline() (time.Time, bool) {
 	if d.armed.Load() && d.left.Add(-1) == 0 {
 		d.die()
 	}
 	return d.Context.Deadline()
 }
 
-// dies returns a context that ends, once it is armed, after so many requests.
-func dies(t *testing.T, after int) *dying {
+// cancelAfterRequests returns a context that, once armed, is cancelled after the given number of requests.
+func cancelAfterRequests(t *testing.T, after int) *expiringContext {
 	t.Helper()
-	d := &dying{}
+	d := &expiringContext{}
 	d.Context, d.die = context.WithCancel(t.Context())
 	t.Cleanup(d.die)
 	d.left.Store(int32(after + 1))
 	return d
 }
 
-// Of records that were written together, only those are erased that are selected.
-func TestEraseFromRecordsWrittenTogether(t *testing.T) {
+// Erasing from a batch of records keeps the records that are not selected.
+func TestEraseFromRecordBatch(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
@@ -190,8 +190,9 @@ func TestEraseFromRecordsWrittenTogether(t *testing.T) {
 	})
 }
 
-// An erasure writes other couples' records anew, behind what vendors said of them. Their own erasure finds that all the same.
-func TestEraseWhatWasSaidBeforeItsRecord(t *testing.T) {
+// An erasure rewrites other weddings' records, which then follow their receipts. A later erasure still finds
+// those receipts.
+func TestEraseReceiptThatPrecedesItsDelivery(t *testing.T) {
 	t.Parallel()
 	j := open(t)
 	of := func(wedding string) *event.Record {
@@ -221,9 +222,9 @@ func TestEraseWhatWasSaidBeforeItsRecord(t *testing.T) {
 	}
 }
 
-// Wherever an erasure of records is broken off, no record is there twice, and the next one finds the rest: what a
-// vendor said goes before the delivery that tells whose it is.
-func TestErasingRecordsIsBrokenOff(t *testing.T) {
+// Wherever an erasure is interrupted, no record is duplicated and the next erasure finds the rest. This works
+// because a receipt is erased before the delivery that links it to a wedding.
+func TestInterruptedRecordErasure(t *testing.T) {
 	t.Parallel()
 	of := func(id, wedding string) *event.Record {
 		return &event.Record{V: event.Version, Delivery: &event.DeliveryRecord{ID: id, WeddingID: wedding}}
@@ -241,9 +242,9 @@ func TestErasingRecordsIsBrokenOff(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		ctx := dies(t, after)
+		ctx := cancelAfterRequests(t, after)
 		if after == theirs {
-			ctx = dies(t, math.MaxInt32-1) // the events are looked through, too
+			ctx = cancelAfterRequests(t, math.MaxInt32-1) // the events are scanned too
 		}
 		c1 := func() journal.Selection {
 			ids, seen := map[string]bool{}, 0
@@ -261,7 +262,7 @@ func TestErasingRecordsIsBrokenOff(t *testing.T) {
 			}
 		}
 		e, err := j.Erase(ctx, c1(), false)
-		if (err == nil) != (after == theirs) || e.Records != after && e.Records != after+1 { // the last request may have been heard
+		if (err == nil) != (after == theirs) || e.Records != after && e.Records != after+1 { // the last request may have been applied
 			t.Fatalf("broken off after %d: %+v, %v", after, e, err)
 		}
 		if err := j.Close(context.Background()); err != nil {

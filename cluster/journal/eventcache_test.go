@@ -10,10 +10,11 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// A shard's owner gets what was just appended without reading it from the log, and reads that where it has to: at first, when it is
-// far behind, and when an acknowledgement was missed. Nothing is lost, comes twice or out of order.
+// A shard's owner gets new events from memory. It reads the log only at the start, when it is far behind, and
+// after a missed acknowledgement. No event is lost, duplicated or reordered.
 func TestRecentEventsAreNotReadAgain(t *testing.T) {
 	t.Parallel()
 	j := open(t)
@@ -31,10 +32,10 @@ func TestRecentEventsAreNotReadAgain(t *testing.T) {
 	read := func() bool { return journal.ReadsEvents(s) }
 	live := func(what string) {
 		t.Helper()
-		waitFor(t, func() bool { // the first one may come from the log yet
+		testkit.EventuallyEqual(t, "the shard to stop reading from the log "+what, false, func() bool {
 			fillChannel(t, j, "a:b", 1)
 			expect(1)
-			return !read()
+			return read()
 		})
 		fillChannel(t, j, "a:b", 50)
 		expect(50)
@@ -54,7 +55,7 @@ func TestRecentEventsAreNotReadAgain(t *testing.T) {
 	expect(journal.RecentBytes/len(big.Payload) + 5)
 	live("once it has caught up again")
 
-	for range 20 { // clients that went away meanwhile
+	for range 20 { // publishers that give up before the acknowledgement
 		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Microsecond)
 		_, _ = j.Append(ctx, newEvent("a:b"))
 		cancel()
@@ -69,15 +70,15 @@ func TestRecentEventsAreNotReadAgain(t *testing.T) {
 
 	j.MissAcknowledgement()
 	live("after an acknowledgement was missed")
-	nothing(t, s.NextEvents)
+	expectNothing(t, s.NextEvents)
 	s.Close()
 	if again := seqs(t, mustShard(t, j, j.ShardOf("a:b")), 3); !slices.Equal(again, []uint64{1, 2, 3}) {
 		t.Errorf("%v come again first, want what was not routed", again)
 	}
 }
 
-// What a shard's owner gets of an event that was just appended is what the log has of it, whatever becomes of the publisher's own.
-func TestRecentEventIsThatOfTheLog(t *testing.T) {
+// The cached event equals the stored event, even if the publisher modifies its own copy afterward.
+func TestCachedEventEqualsStoredEvent(t *testing.T) {
 	t.Parallel()
 	j := open(t)
 	s := mustShard(t, j, j.ShardOf("a:b"))

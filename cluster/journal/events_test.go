@@ -28,7 +28,7 @@ func TestAppendAndRead(t *testing.T) {
 			t.Fatalf("the first event is at %+v", a)
 		}
 		second := newEvent("couple:v1.2:c-1")
-		other := newEvent("couple:v1:2:c-1") // must not be taken for the first
+		other := newEvent("couple:v1:2:c-1") // must not collide with the first channel
 		otherAt, secondAt := mustAppend(t, j, other), mustAppend(t, j, second)
 
 		got, err := j.EventAt(t.Context(), a.Seq)
@@ -133,7 +133,7 @@ func TestLargestDeadLetterFits(t *testing.T) {
 func TestConcurrentAppends(t *testing.T) {
 	t.Parallel()
 	j := open(t)
-	const callers, each = 3000, 3 // more callers than there are places under way
+	const callers, each = 3000, 3 // more callers than may be in flight
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	seqs := map[uint64]string{}
@@ -171,7 +171,7 @@ func TestConcurrentAppends(t *testing.T) {
 func TestHistoryPages(t *testing.T) {
 	t.Parallel()
 	j := open(t)
-	const total = 2500 // more than JetStream is asked for at once
+	const total = 2500 // more than one page
 	fill(t, j, 2*total, 2)
 	var all []journal.Entry
 	for after := uint64(0); ; {
@@ -208,8 +208,7 @@ func TestHistoryPages(t *testing.T) {
 	}
 }
 
-// Each channel of this log is spread in another way, so that the search for its end begins at good
-// and at bad guesses.
+// The channels are distributed differently, so that the search starts from both good and bad estimates.
 func TestHistoryLast(t *testing.T) {
 	t.Parallel()
 	j := open(t)
@@ -434,11 +433,11 @@ func TestHistoryFrom(t *testing.T) {
 	}
 }
 
-// Whoever is asked may be on a node that is stopped, and answers nobody: the question is put again.
-func TestQuestionsArePutAgain(t *testing.T) {
+// A read is retried if no response arrives, because the replica that received it may be frozen.
+func TestUnansweredReadsAreRetried(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
-	a, way := relayed(t, n, "a")
+	a, relay := relayed(t, n, "a")
 	at := mustAppend(t, a, newEvent("a:b"))
 	asking := n.Connect(t)
 	for _, c := range []struct {
@@ -455,12 +454,12 @@ func TestQuestionsArePutAgain(t *testing.T) {
 		}},
 	} {
 		asked := natstest.Listen(t, asking, "$JS.API."+c.subject)
-		way.Suppress(c.answer)
+		relay.Suppress(c.answer)
 		answered := make(chan error, 1)
 		go func() { answered <- c.ask() }()
 		receive(t, asked)
 		receive(t, asked)
-		way.Suppress("")
+		relay.Suppress("")
 		if err := receive(t, answered); err != nil {
 			t.Errorf("%s: %v", c.what, err)
 		}

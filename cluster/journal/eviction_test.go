@@ -12,8 +12,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// What tells of the past gives way to what is new, the oldest first, and the removed are counted.
-func TestFullPartsGiveWay(t *testing.T) {
+// Full history streams evict their oldest entries and count them.
+func TestFullStreamsEvictOldestEntries(t *testing.T) {
 	t.Parallel()
 	reg := prometheus.NewRegistry()
 	const bytes, writers, each = 100_000, 8, 150
@@ -36,7 +36,7 @@ func TestFullPartsGiveWay(t *testing.T) {
 			if err == nil {
 				_, err = answers.Update(t.Context(), id, []byte(text), revision)
 			}
-			if errors.Is(err, journal.ErrConflict) { // it has given way by now
+			if errors.Is(err, journal.ErrConflict) { // already evicted
 				return nil
 			}
 			return err
@@ -58,7 +58,7 @@ func TestFullPartsGiveWay(t *testing.T) {
 		if s.Bytes > bytes || s.Bytes < bytes/2 {
 			t.Errorf("%s: %d bytes are left of %d", part, s.Bytes, bytes)
 		}
-		removed := counted(t, reg, "wedsync_log_removed_total", part)
+		removed := partMetric(t, reg, "wedsync_log_removed_total", part)
 		kept := s.Messages
 		if part == "answers" {
 			kept-- // the session
@@ -72,8 +72,8 @@ func TestFullPartsGiveWay(t *testing.T) {
 	}
 }
 
-// counted is what a metric says of a part of the log.
-func counted(t *testing.T, from prometheus.Gatherer, metric, part string) float64 {
+// partMetric returns a metric's value for one part of the log.
+func partMetric(t *testing.T, from prometheus.Gatherer, metric, part string) float64 {
 	t.Helper()
 	families, err := from.Gather()
 	if err != nil {

@@ -15,13 +15,13 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// For the tests of what no real disk or server gives on demand.
+// Internal functions that are tested directly.
 var (
 	Sequences = sequences
 	Redact    = redact
 )
 
-// What may wait for the log at once.
+// Limits on writes that wait for the log.
 const (
 	MaxWaiting      = stream.MaxWaiting
 	MaxWaitingBytes = stream.MaxWaitingBytes
@@ -30,19 +30,19 @@ const (
 // NewServerLog returns what the embedded server logs to.
 func NewServerLog(log zerolog.Logger) server.Logger { return &serverLog{log: log} }
 
-// SetDiskFree has the log believe that so many bytes are free.
+// SetDiskFree overrides the free disk space that the journal sees.
 func (j *Journal) SetDiskFree(free *atomic.Int64) {
 	j.disk.free = func(string) (int64, error) { return free.Load(), nil }
 	j.disk.next.Store(0)
 }
 
-// Overdue is when a node makes what is missing though it does not lead.
-const Overdue = createFallback
+// SetCreateFallback sets how long a node waits for the leader to create the assets.
+func (c *Config) SetCreateFallback(d time.Duration) { c.createFallback = d }
 
-// Examine looks once whether this node's part of the log works.
+// Examine updates the result of Failed.
 func (j *Journal) Examine() { j.updateFailed() }
 
-// Server is the embedded one.
+// Server returns the embedded server.
 func (j *Journal) Server() *server.Server { return j.server }
 
 // Disable has the embedded server stop the log, as it does on a full disk.
@@ -51,10 +51,10 @@ func (j *Journal) Disable() error { return j.server.DisableJetStream() }
 // DiskReserve returns what the log keeps free.
 func (j *Journal) DiskReserve() int64 { return j.disk.reserve }
 
-// LookAgain has the log look at the disk at its next write.
+// LookAgain discards the cached free disk space.
 func (j *Journal) LookAgain() { j.disk.next.Store(0) }
 
-// RunDecoders runs every decoder of stored bytes, and of what other nodes send.
+// RunDecoders runs every decoder of stored data and of messages from other nodes.
 func RunDecoders(data []byte) {
 	_, _ = decodeEvent(data)
 	_, _ = decodeDelivery(data)
@@ -73,7 +73,7 @@ func ChooseSizes(cfg Config, room int64) (store int64, streams [4]int64, buckets
 	return s.store, [4]int64{s.events, s.work, s.records, s.dead}, s.config + s.secrets + s.shards + s.routed + s.seen, err
 }
 
-// Move puts deliveries into the work queue as Release does, and leaves them where they are held.
+// Move copies held deliveries into the work queue, like an interrupted Release.
 func (j *Journal) Move(ctx context.Context, ds ...*event.Delivery) error {
 	_, err := j.putWork(ctx, "releasing", heldPrefix, j.workSubject, ds)
 	return err
@@ -84,16 +84,16 @@ func (j *Journal) DeleteEvent(ctx context.Context, seq uint64) error {
 	return j.remove(ctx, streamEvents, seq)
 }
 
-// PatientSince is Patient, called at some time.
+// PatientSince is like Patient, with a given start time.
 var PatientSince = stream.PatientSince
 
-// Publish stores a message past the line.
+// Publish stores a message without the retrier.
 func Publish(ctx context.Context, j *Journal, subject string) error {
 	_, err := j.writer.Publish(ctx, subject, "", nil)
 	return err
 }
 
-// Leads are the names of the nodes that lead a stream.
+// Leads returns the names of the nodes that lead any stream.
 func Leads(j *Journal) map[string]bool {
 	leads := map[string]bool{}
 	for _, l := range j.raftGroups() {
@@ -102,7 +102,7 @@ func Leads(j *Journal) map[string]bool {
 	return leads
 }
 
-// Whole fails unless there are as many copies of the log as there are to be.
+// Whole returns an error unless all replicas are complete.
 func Whole(ctx context.Context, j *Journal) error {
 	missing, err := j.missingReplicas(ctx)
 	if err == nil && missing != "" {
@@ -111,30 +111,30 @@ func Whole(ctx context.Context, j *Journal) error {
 	return err
 }
 
-// What lets nodes connect in turn.
+// Route staggering.
 var (
 	InTurn = staggerRoutes
 	TurnOf = staggerDelay
 )
 
-// ListEvery has watches tell all again so often.
+// ListEvery sets how often watches list all keys again.
 func ListEvery(j *Journal, d time.Duration) { j.listEvery = d }
 
-// AppendedSince is what Claim does with a claim that is older than what Append knows.
+// AppendedSince is the search that Claim uses for a claim older than the deduplication window.
 func (j *Journal) AppendedSince(ctx context.Context, channel, id string, since time.Time) (uint64, error) {
 	return j.appendedSince(ctx, channel, id, since)
 }
 
-// SetAckTimeout says how long the log waits for an answer that never comes.
+// SetAckTimeout sets the acknowledgement timeout.
 func (c *Config) SetAckTimeout(d time.Duration) { c.ackTimeout = d }
 
-// GiveLead has another node lead what this one leads.
+// GiveLead hands this node's leaderships to another node.
 func GiveLead(ctx context.Context, j *Journal, next string) { j.giveLead(ctx, next) }
 
-// RecentBytes is how much of a shard is kept for its owner.
+// RecentBytes is the size of a shard's event cache.
 const RecentBytes = recentBytes
 
-// MissAcknowledgement has the log believe that one came too late.
+// MissAcknowledgement simulates an acknowledgement that arrived too late.
 func (j *Journal) MissAcknowledgement() { j.stored(nil, stream.Ack{}) }
 
 // ForgetIDs has JetStream forget the ids of events after a tenth of a second.
@@ -145,16 +145,16 @@ func (j *Journal) ForgetIDs(ctx context.Context) error {
 	return err
 }
 
-// AppendPast appends an event of that id past all that knows ids but JetStream, and reports whether that knew it.
+// AppendPast appends directly to JetStream, bypassing the journal, and reports whether it was a duplicate.
 func (j *Journal) AppendPast(ctx context.Context, channel, id string) (bool, error) {
 	a, err := j.js.PublishMsg(ctx, stream.NewMessage(j.eventSubject(channel), id, nil))
 	return err == nil && a.Duplicate, err
 }
 
-// SaveIDs writes the file of ids.
+// SaveIDs saves the deduplication index.
 func (j *Journal) SaveIDs() error { return j.saveKnown(j.known.all()) }
 
-// IDsFile is that file, in DirOf the log.
+// IDsFile is the name of the saved index in the store's directory.
 const IDsFile = idsFile
 
 func DirOf(j *Journal) string { return j.dir.path }
@@ -167,7 +167,8 @@ func KnownFor(d time.Duration) bool {
 	return seq == 1
 }
 
-// PreviousKnownFor reports whether a channel's event of some hour is known so many hours later, while another channel has one every hour.
+// PreviousKnownFor reports whether a channel's event from hour begun is still known hours later, while another
+// channel gets an event every hour.
 func PreviousKnownFor(kept time.Duration, begun, hours int) bool {
 	p := previous{kept: kept}
 	at := func(hour int) time.Time { return time.Unix(0, 0).Add(time.Duration(hour) * time.Hour) }

@@ -17,6 +17,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestExternalMarker(t *testing.T) {
@@ -85,7 +86,7 @@ func TestExternalLogLost(t *testing.T) {
 	}
 }
 
-// Somebody else's stream with our subjects is refused, not taken over.
+// Another application's stream that uses our subjects is reported, not taken over.
 func TestExternalSubjectsTaken(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
@@ -115,13 +116,13 @@ func TestExternalWithoutJetStream(t *testing.T) {
 	n.start() // for the cleanup
 }
 
-// The server goes away and comes back: calls fail soon and clearly, and everything goes on by itself.
+// While the server is down, calls fail with ErrUnavailable. After its restart, everything resumes automatically.
 func TestExternalServerRestarts(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
 	j := openWith(t, journal.Config{URL: n.url(), Logger: logger(t).Level(5), Patience: 100 * time.Millisecond})
 	s := mustShard(t, j, j.ShardOf("crm"))
-	nothing(t, s.NextDeliveries) // leaves a request open, which the restart forgets
+	expectNothing(t, s.NextDeliveries) // leaves a consumer open, which the restart removes
 	heard := make(chan journal.Entry, 100)
 	stop, err := j.Live("a:b", func(e journal.Entry) { heard <- e })
 	if err != nil {
@@ -153,35 +154,33 @@ func TestExternalServerRestarts(t *testing.T) {
 		t.Errorf("History: %v, want ErrUnavailable", err)
 	}
 	n.start()
-	var last journal.Appended
-	waitFor(t, func() bool { last, err = j.Append(t.Context(), newEvent("a:b")); return err == nil })
-	if err := j.Enqueue(t.Context(), newDelivery(1, "crm")); err != nil {
-		t.Fatal(err)
-	}
+	last := awaitAppend(t, j)
+	awaitSuccess(t, "Enqueue", func() error { return j.Enqueue(t.Context(), newDelivery(1, "crm")) })
 	if err := receive(t, waiting); err != nil {
 		t.Errorf("waiting over the restart: %v", err)
 	}
-	// Live comes back too; what was missed shows in Prev, and the history has it. The event that was unavailable may be there as well.
+	// Live resumes too. Prev reveals the missed events, and History returns them. The append that failed may
+	// have been stored as well.
 	if e := receive(t, heard); e.Seq != held.Seq {
 		t.Fatalf("the first entry is %d, want %d", e.Seq, held.Seq)
 	}
-	waitFor(t, func() bool {
+	testkit.Eventually(t, "a live entry after appending up to this sequence", func() (uint64, bool) {
 		if len(heard) > 0 {
-			return true
+			return last.Seq, true
 		}
 		last = mustAppend(t, j, newEvent("a:b"))
-		return false
+		return last.Seq, false
 	})
 	e := receive(t, heard)
 	var all []journal.Entry
-	waitFor(t, func() bool { all, err = j.History(t.Context(), "a:b", 0, 1000); return err == nil })
+	awaitSuccess(t, "History", func() error { all, err = j.History(t.Context(), "a:b", 0, 1000); return err })
 	i := slices.IndexFunc(all, func(h journal.Entry) bool { return h.Seq == e.Seq })
 	if i < 1 || all[0].Seq != held.Seq || e.Prev != all[i-1].Seq || e.Seq > last.Seq {
 		t.Errorf("after the restart the first entry is %d after %d; want what the history has before it", e.Seq, e.Prev)
 	}
 }
 
-// What is no republished event is passed over.
+// Live skips messages that are not republished events.
 func TestExternalNoiseOnLive(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
@@ -207,7 +206,7 @@ func TestExternalNoiseOnLive(t *testing.T) {
 	}
 }
 
-// What is acknowledged while the server is away is acknowledged when it is back, and does not come again.
+// Acknowledgements made during an outage are saved once the server is back.
 func TestAcknowledgementsOutliveAnOutage(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
@@ -225,13 +224,13 @@ func TestAcknowledgementsOutliveAnOutage(t *testing.T) {
 		}
 	}
 	n.start()
-	waitFor(t, func() bool {
+	testkit.Eventually(t, "an empty work queue", func() (string, bool) {
 		s, err := j.Status(t.Context())
-		return err == nil && s.Shards[j.ShardOf("crm")].DeliveryLag == 0
+		return fmt.Sprintf("%+v, error %v", s.Shards, err), err == nil && s.Shards[j.ShardOf("crm")].DeliveryLag == 0
 	})
 }
 
-// An older server would fail in use.
+// Open rejects an old server, which would otherwise fail later.
 func TestExternalTooOld(t *testing.T) {
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")

@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// A full stream of work refuses what is new and keeps what it has.
+// A full stream refuses new entries and keeps the existing ones.
 func TestFullStreams(t *testing.T) {
 	t.Parallel()
 	reg := prometheus.NewRegistry()
@@ -52,19 +52,19 @@ func TestFullStreams(t *testing.T) {
 	}
 	for _, f := range fills {
 		full := f.Part == "events" || f.Part == "work" || f.Part == "dead"
-		if f.Ratio > 0.8 != full || full && f.GivesWay || counted(t, reg, "wedsync_log_fill_ratio", f.Part) != f.Ratio {
+		if f.Ratio > 0.8 != full || full && f.GivesWay || partMetric(t, reg, "wedsync_log_fill_ratio", f.Part) != f.Ratio {
 			t.Errorf("full are events, work and dead, and it says %+v", f)
 		}
 	}
-	// Room that is made is used.
+	// Freed space can be used again.
 	w := deliveries(t, mustShard(t, j, j.ShardOf("crm")), 5)
 	for _, w := range w {
-		ack2(t, w)
+		mustAck(t, w)
 	}
-	waitFor(t, func() bool { return park(t, j, newDelivery(1, "crm")) == nil })
+	awaitSuccess(t, "room to park", func() error { return park(t, j, newDelivery(1, "crm")) })
 }
 
-// What is refused when it is parked lets nothing behind it pass.
+// If a delivery cannot be parked, no later delivery is parked.
 func TestParkingInAFullStreamKeepsTheOrder(t *testing.T) {
 	t.Parallel()
 	j := open(t, func(c *journal.Config) { c.WorkBytes = 100_000 })
@@ -78,7 +78,7 @@ func TestParkingInAFullStreamKeepsTheOrder(t *testing.T) {
 	}
 }
 
-// What there is room for is parked, and Park says how much that is.
+// Park stores as many deliveries as fit and returns their number.
 func TestParkingUntilTheStreamIsFull(t *testing.T) {
 	t.Parallel()
 	j := open(t, func(c *journal.Config) { c.WorkBytes = 100_000 })
@@ -95,7 +95,7 @@ func TestParkingUntilTheStreamIsFull(t *testing.T) {
 	}
 }
 
-// However little the streams leave, every shard can be held.
+// Even in the smallest store there is room for the lease of every shard.
 func TestLeasesInASmallStore(t *testing.T) {
 	t.Parallel()
 	j := open(t, func(c *journal.Config) {
@@ -109,14 +109,14 @@ func TestLeasesInASmallStore(t *testing.T) {
 	}
 }
 
-func ack2(t *testing.T, w *journal.Work) {
+func mustAck(t *testing.T, w *journal.Work) {
 	t.Helper()
 	if err := w.Ack(); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// All streams together are bounded too, also where they were promised more before.
+// MaxStore limits the sum of all streams, even if they were created with larger sizes.
 func TestFullStore(t *testing.T) {
 	t.Parallel()
 	cfg := journal.Config{Dir: t.TempDir(), Logger: logger(t)}
@@ -146,7 +146,7 @@ func TestFullStore(t *testing.T) {
 	}
 }
 
-// Before the disk is full, new events are refused first, then everything.
+// As the disk fills up, new events are refused first, and then all writes.
 func TestDiskReserve(t *testing.T) {
 	t.Parallel()
 	j := open(t)
@@ -181,7 +181,7 @@ func TestDiskReserve(t *testing.T) {
 		t.Errorf("the status says %d are free", got)
 	}
 	free.Store(j.DiskReserve())
-	waitFor(t, func() bool { _, err := j.Append(t.Context(), newEvent("a:b")); return err == nil })
+	awaitAppend(t, j)
 	if n := stream(t, j, "EV").Messages; n != 2 {
 		t.Errorf("%d events, want 2", n)
 	}
@@ -194,7 +194,7 @@ func TestDiskReserveConcurrently(t *testing.T) {
 	for range 50 {
 		wg.Go(func() {
 			if _, err := j.Append(t.Context(), newEvent("a:b")); err != nil {
-				t.Error(err) // nobody may see the disk before the first look
+				t.Error(err) // no caller may see zero free bytes before the first reading
 			}
 		})
 	}

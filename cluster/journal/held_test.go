@@ -13,22 +13,22 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// newHeld is a delivery that is not to be sent before its time.
+// newHeld returns a delivery that is held until due.
 func newHeld(seq uint64, integration, recipient string, due time.Time) *event.Delivery {
 	d := newDelivery(seq, integration)
 	d.Recipient, d.ID, d.NotBefore = recipient, event.AddressedID(d.ID, recipient), due
 	return d
 }
 
-// apart joins nothing.
-type apart struct{}
+// joinNone never combines deliveries.
+type joinNone struct{}
 
-func (apart) Join(context.Context, []*event.Delivery) (*event.Delivery, error) { return nil, nil }
-func (apart) Joined(context.Context, []*event.Delivery) error                  { return nil }
+func (joinNone) Join(context.Context, []*event.Delivery) (*event.Delivery, error) { return nil, nil }
+func (joinNone) Joined(context.Context, []*event.Delivery) error                  { return nil }
 
 func release(t *testing.T, s *journal.Shard, now time.Time) time.Time {
 	t.Helper()
-	next, err := s.Release(t.Context(), now, apart{})
+	next, err := s.Release(t.Context(), now, joinNone{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,8 +42,8 @@ func enqueue(t *testing.T, j *journal.Journal, ds ...*event.Delivery) {
 	}
 }
 
-// behind is until when a delivery has to wait for what is held of its lane, an hour before midnight.
-func behind(t *testing.T, j *journal.Journal, d *event.Delivery) time.Time {
+// heldUntil returns how long a delivery must wait for the held deliveries of its lane, as of evening.
+func heldUntil(t *testing.T, j *journal.Journal, d *event.Delivery) time.Time {
 	t.Helper()
 	h, err := j.HeldOn(t.Context(), d.Channel)
 	if err != nil {
@@ -54,9 +54,9 @@ func behind(t *testing.T, j *journal.Journal, d *event.Delivery) time.Time {
 
 var evening = time.UnixMilli(1812834000000).UTC()
 
-// Whatever rules hold it, nothing is released before what was held of its lane; a digest is joined while it is
-// open and nothing is behind it.
-func TestHeldBehindWhatIsHeld(t *testing.T) {
+// No delivery is released before earlier held deliveries of its lane. A digest accepts entries while it is open
+// and nothing is held behind it.
+func TestHeldDeliveriesKeepLaneOrder(t *testing.T) {
 	t.Parallel()
 	j := open(t)
 	at := func(minutes int) time.Time { return evening.Add(time.Duration(minutes) * time.Minute) }
@@ -95,13 +95,13 @@ func TestHeldBehindWhatIsHeld(t *testing.T) {
 			d.EventSeq = seq
 		}
 		enqueue(t, j, c.held...)
-		if got := behind(t, j, c.d); !got.Equal(c.want) {
+		if got := heldUntil(t, j, c.d); !got.Equal(c.want) {
 			t.Errorf("%s: held until %v, want %v", c.name, got, c.want)
 		}
 	}
 }
 
-// What is held is neither given out nor parked until it is due, and then comes in order, once.
+// A held delivery is neither handed out nor parked until it is due. It is then handed out once, in order.
 func TestHeldUntilItIsDue(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
@@ -119,10 +119,10 @@ func TestHeldUntilItIsDue(t *testing.T) {
 			enqueue(t, j, all...)
 		}
 		receive(t, s.Earlier())
-		if until := behind(t, j, newHeld(1000, "crm", all[0].Recipient, time.Time{})); !until.Equal(dawn.Add(time.Hour)) {
+		if until := heldUntil(t, j, newHeld(1000, "crm", all[0].Recipient, time.Time{})); !until.Equal(dawn.Add(time.Hour)) {
 			t.Errorf("its lane is held until %v", until)
 		}
-		if until := behind(t, j, newDelivery(1, "crm")); !until.IsZero() {
+		if until := heldUntil(t, j, newDelivery(1, "crm")); !until.IsZero() {
 			t.Errorf("another lane is held until %v", until)
 		}
 		counts, err := j.HeldFor(t.Context(), "")
@@ -134,11 +134,12 @@ func TestHeldUntilItIsDue(t *testing.T) {
 		if next := release(t, s, dawn.Add(-time.Millisecond)); !next.Equal(dawn) {
 			t.Errorf("the next is due at %v, want %v", next, dawn)
 		}
-		nothing(t, s.NextDeliveries)
+		expectNothing(t, s.NextDeliveries)
 		if n, err := j.ParkedCount(t.Context(), "crm"); err != nil || n != 0 {
 			t.Errorf("%d are parked, %v", n, err)
 		}
-		// Broken off after some were moved: they are there, and not yet gone from where they were held.
+		// Simulate an interrupted release: some deliveries are queued but not yet removed from the held
+		// subjects.
 		if err := j.Move(t.Context(), all[0], all[2], all[4]); err != nil {
 			t.Fatal(err)
 		}
@@ -152,11 +153,11 @@ func TestHeldUntilItIsDue(t *testing.T) {
 			}
 			next[w.Delivery.Recipient] += 2
 		}
-		nothing(t, s.NextDeliveries)
+		expectNothing(t, s.NextDeliveries)
 		if n := stream(t, j, "DL").Messages; n != 600 {
 			t.Errorf("%d deliveries are stored, want 600", n)
 		}
-		// Something that is due sooner is noticed.
+		// The owner is signaled when a delivery is due sooner.
 		enqueue(t, j, newHeld(1000, "crm", "", dawn.Add(time.Minute)))
 		receive(t, s.Earlier())
 		if next := release(t, s, dawn.Add(2*time.Hour)); !next.IsZero() {
@@ -166,7 +167,7 @@ func TestHeldUntilItIsDue(t *testing.T) {
 	})
 }
 
-// A closed shard moves nothing any more, and its next owner all of it.
+// A closed shard releases nothing, and the next owner releases everything.
 func TestHeldGoesToTheNextOwner(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -175,11 +176,11 @@ func TestHeldGoesToTheNextOwner(t *testing.T) {
 	old := mustShard(t, j, j.ShardOf("crm"))
 	enqueue(t, j, newHeld(1, "crm", "", dawn), newHeld(2, "crm", "", dawn))
 	s := mustShard(t, j, j.ShardOf("crm"))
-	if _, err := old.Release(t.Context(), dawn, apart{}); err == nil {
+	if _, err := old.Release(t.Context(), dawn, joinNone{}); err == nil {
 		t.Error("a shard that was taken over releases what is held")
 	}
 	closeJournal(t, j)
-	if _, err := s.Release(t.Context(), dawn, apart{}); err == nil {
+	if _, err := s.Release(t.Context(), dawn, joinNone{}); err == nil {
 		t.Error("a closed log releases what is held")
 	}
 	if _, err := j.HeldOn(t.Context(), "couple:c"); err == nil {
@@ -200,7 +201,7 @@ func TestHeldGoesToTheNextOwner(t *testing.T) {
 	}
 }
 
-// What is held leaves room in the log to be released.
+// Held deliveries leave enough space for their own release.
 func TestHeldLeavesRoom(t *testing.T) {
 	t.Parallel()
 	const size = 100_000
@@ -214,11 +215,11 @@ func TestHeldLeavesRoom(t *testing.T) {
 	if bytes := stream(t, j, "DL").Bytes; !errors.Is(err, journal.ErrFull) || bytes < size/8*7 || bytes > size/8*7+2000 {
 		t.Fatalf("after %d deliveries of %d bytes: %v", seq, bytes, err)
 	}
-	enqueue(t, j, newDelivery(1000, "crm")) // what is to be made at once still goes in
+	enqueue(t, j, newDelivery(1000, "crm")) // deliveries that are due are still accepted
 	s := mustShard(t, j, j.ShardOf("crm"))
 	deliveries(t, s, 1)
 	for made := uint64(0); made < seq-1; {
-		_, _ = s.Release(t.Context(), dawn, apart{}) // as far as there is room
+		_, _ = s.Release(t.Context(), dawn, joinNone{}) // releases as many as fit
 		for _, w := range deliveries(t, s, 1) {
 			made++
 			if err := w.Ack(); err != nil {

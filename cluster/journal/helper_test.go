@@ -19,19 +19,21 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/natstest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestMain(m *testing.M) {
 	if dir := os.Getenv(childDir); dir != "" {
 		os.Exit(child(dir))
 	}
-	// A server of a cluster that ends while it still opens a copy of a stream leaves this loop of it, and the clock that
-	// stores share (nats-server 2.15.2).
+	// A clustered server that stops while it is opening a replica leaks this loop and the stores' shared clock
+	// (nats-server 2.15.2).
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/nats-io/nats-server/v2/server.(*fileStore).flushStreamStateLoop"),
 		goleak.IgnoreAnyFunction("github.com/nats-io/nats-server/v2/server/ats.Register.func1"))
 }
 
-// within bounds every wait of a test; reaching it is a failure.
+// within is the timeout for anything that should happen. It is longer than testkit.Timeout because a cluster on
+// a busy machine may need several elections.
 const within = 2 * time.Minute
 
 // open opens an embedded log in a directory of its own and closes it when the test ends.
@@ -76,6 +78,7 @@ type natsServer struct {
 
 func startNATS(tb testing.TB) *natsServer {
 	tb.Helper()
+	testkit.Integration(tb)
 	return &natsServer{natstest.Serve(tb), tb}
 }
 
@@ -85,7 +88,7 @@ func (n *natsServer) stop() { n.Stop() }
 
 func (n *natsServer) url() string { return n.URL() }
 
-// put writes bytes of no meaning into the log behind its back.
+// put publishes raw bytes to a stream, bypassing the journal.
 func (n *natsServer) put(subject, data string) {
 	n.tb.Helper()
 	nc, err := nats.Connect(n.url())
@@ -153,10 +156,15 @@ func mustAppend(tb testing.TB, j *journal.Journal, ev *event.Event) journal.Appe
 // mustShard claims a shard's lease and takes the shard over.
 func mustShard(tb testing.TB, j *journal.Journal, n int) *journal.Shard {
 	tb.Helper()
-	s, err := j.Shard(tb.Context(), n, mustClaim(tb, j, journal.ShardLease(n)))
-	if err != nil {
-		tb.Fatalf("Shard(%d): %v", n, err)
-	}
+	lease := mustClaim(tb, j, journal.ShardLease(n))
+	var s *journal.Shard
+	awaitSuccess(tb, fmt.Sprint("the takeover of shard ", n), func() (err error) {
+		// Both errors are part of Shard's contract when the machine is slow, and real callers retry too.
+		if s, err = j.Shard(tb.Context(), n, lease); err != nil && !errors.Is(err, journal.ErrLost) && !errors.Is(err, journal.ErrUnavailable) {
+			tb.Fatalf("Shard(%d): %v", n, err)
+		}
+		return err
+	})
 	return s
 }
 
@@ -200,8 +208,8 @@ func take[T any](tb testing.TB, n int, next func(context.Context, int) ([]T, err
 	return all
 }
 
-// nothing fails the test if next gives anything soon.
-func nothing[T any](tb testing.TB, next func(context.Context, int) ([]T, error)) {
+// expectNothing fails the test if next returns anything within a short time.
+func expectNothing[T any](tb testing.TB, next func(context.Context, int) ([]T, error)) {
 	tb.Helper()
 	ctx, cancel := context.WithTimeout(tb.Context(), 100*time.Millisecond)
 	defer cancel()
@@ -219,6 +227,38 @@ func receive[T any](tb testing.TB, from <-chan T) T {
 		tb.Fatal("nothing came")
 		panic("unreachable")
 	}
+}
+
+// awaitSuccess calls do until it succeeds. A timeout prints the last error.
+func awaitSuccess(tb testing.TB, description string, do func() error) {
+	tb.Helper()
+	testkit.EventuallyWithin(tb, within, description, func() (any, bool) {
+		err := do()
+		return err, err == nil
+	})
+}
+
+// awaitAppend appends a new event as soon as the log accepts one.
+func awaitAppend(tb testing.TB, j *journal.Journal) (at journal.Appended) {
+	tb.Helper()
+	awaitSuccess(tb, "Append", func() (err error) {
+		at, err = j.Append(tb.Context(), newEvent("a:b"))
+		if err != nil && !errors.Is(err, journal.ErrUnavailable) && !errors.Is(err, journal.ErrFull) && !errors.Is(err, journal.ErrClosed) {
+			tb.Fatal(err)
+		}
+		return err
+	})
+	return at
+}
+
+func awaitQueued(tb testing.TB, j *journal.Journal, want uint64) {
+	tb.Helper()
+	testkit.EventuallyEqual(tb, "stored deliveries", want, func() uint64 { return stream(tb, j, "DL").Messages })
+}
+
+func awaitRouteLag(tb testing.TB, j *journal.Journal, shard int, want uint64) {
+	tb.Helper()
+	testkit.EventuallyEqual(tb, "unrouted events", want, func() uint64 { return status(tb, j).Shards[shard].RouteLag })
 }
 
 func status(tb testing.TB, j *journal.Journal) journal.Status {
@@ -258,16 +298,13 @@ func fill(tb testing.TB, j *journal.Journal, events, channels int) {
 	wg.Wait()
 }
 
-// leaseTTL is short, and long enough for a busy machine.
-const leaseTTL = 600 * time.Millisecond
-
-// relayed opens the log in a server as a node of its own, which reaches it through a relay of its own.
+// relayed opens the log as the named node, connected through its own relay.
 func relayed(tb testing.TB, n *natsServer, node string, change ...func(*journal.Config)) (*journal.Journal, *natstest.Relay) {
 	tb.Helper()
-	way := natstest.Between(tb, n.Addr())
-	cfg := journal.Config{URL: way.URL(), Node: node, LeaseTTL: leaseTTL, Logger: logger(tb).Level(5)}
+	relay := natstest.Between(tb, n.Addr())
+	cfg := journal.Config{URL: relay.URL(), Node: node, LeaseTTL: time.Hour, Logger: logger(tb).Level(5)}
 	for _, c := range change {
 		c(&cfg)
 	}
-	return openWith(tb, cfg), way
+	return openWith(tb, cfg), relay
 }

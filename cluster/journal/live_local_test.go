@@ -9,8 +9,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// hear returns a function that expects the next entry of a pattern.
-func hear(t *testing.T, j *journal.Journal, pattern string) func(seq, prev uint64) {
+// expectLive subscribes to a pattern and returns a function that checks the next entry.
+func expectLive(t *testing.T, j *journal.Journal, pattern string) func(seq, prev uint64) {
 	t.Helper()
 	got := make(chan journal.Entry, 16)
 	stop, err := j.Live(pattern, func(e journal.Entry) { got <- e })
@@ -24,11 +24,11 @@ func hear(t *testing.T, j *journal.Journal, pattern string) func(seq, prev uint6
 	}
 }
 
-// Events whose acknowledgement did not come are heard of all the same, once and in order.
+// Listeners receive events whose acknowledgement was lost, once and in order.
 func TestLiveWithoutAcknowledgement(t *testing.T) {
 	t.Parallel()
 	j := open(t)
-	next, ids := hear(t, j, "a:*"), 0
+	next, ids := expectLive(t, j, "a:*"), 0
 	unacknowledged := func(channel string) {
 		t.Helper()
 		ids++
@@ -38,17 +38,17 @@ func TestLiveWithoutAcknowledgement(t *testing.T) {
 	mustAppend(t, j, newEvent("a:b"))
 	unacknowledged("a:b")
 	unacknowledged("a:c")
-	mustAppend(t, j, newEvent("a:b")) // which shows that some are missing
+	mustAppend(t, j, newEvent("a:b")) // reveals the gap
 	next(1, 0)
 	next(2, 1)
 	next(3, 0)
 	next(4, 2)
 
 	unacknowledged("a:c")
-	j.MissAcknowledgement() // and nothing follows
+	j.MissAcknowledgement() // with no later event to reveal the gap
 	next(5, 3)
 
-	j.MissAcknowledgement() // of something else than an event
+	j.MissAcknowledgement() // the lost acknowledgement was not for an event
 	mustAppend(t, j, newEvent("a:c"))
 	next(6, 5)
 }
@@ -60,14 +60,14 @@ func TestLiveAfterARestart(t *testing.T) {
 	mustAppend(t, j, newEvent("a:b"))
 	closeJournal(t, j)
 	j = open(t, func(c *journal.Config) { c.Dir = dir })
-	next := hear(t, j, "**")
+	next := expectLive(t, j, "**")
 	j.MissAcknowledgement()
 	mustAppend(t, j, newEvent("a:c"))
 	next(2, 0)
 }
 
-// A client that has all of a channel's history would take an entry that points to an erased event for a gap.
-func TestLivePointsToNoErasedEvent(t *testing.T) {
+// Prev never names an erased event, because a client with the full history would see that as a gap.
+func TestLivePrevSkipsErasedEvents(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
@@ -75,7 +75,7 @@ func TestLivePointsToNoErasedEvent(t *testing.T) {
 		mustAppend(t, j, newEvent("a:c"))
 		_, err := j.Erase(t.Context(), journal.Selection{Event: func(ev *event.Event) bool { return ev.Channel == "a:b" }}, false)
 		must(t, err)
-		next := hear(t, j, "a:*")
+		next := expectLive(t, j, "a:*")
 		mustAppend(t, j, newEvent("a:b"))
 		mustAppend(t, j, newEvent("a:c"))
 		next(3, 0)
@@ -83,7 +83,7 @@ func TestLivePointsToNoErasedEvent(t *testing.T) {
 	})
 }
 
-func TestPreviousIsKnownWhileTheLogKeepsIt(t *testing.T) {
+func TestPrevIsKnownForTheRetentionTime(t *testing.T) {
 	t.Parallel()
 	for hours, want := range map[int]bool{1: true, 72: true, 145: false} {
 		for begun := range 72 {

@@ -8,13 +8,14 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestLiveFollowsAChannel(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
-		mustAppend(t, j, newEvent("a:b.c")) // before: not heard of
+		mustAppend(t, j, newEvent("a:b.c")) // before the subscription, so not received
 		got := make(chan journal.Entry, 16)
 		stop, err := j.Live("a:b.c", func(e journal.Entry) { got <- e })
 		if err != nil {
@@ -23,7 +24,7 @@ func TestLiveFollowsAChannel(t *testing.T) {
 		ev := newEvent("a:b.c")
 		mustAppend(t, j, newEvent("a:b:c"))
 		first := mustAppend(t, j, ev)
-		mustAppend(t, j, ev) // a duplicate: not heard of again
+		mustAppend(t, j, ev) // a duplicate, so not received again
 		second := mustAppend(t, j, newEvent("a:b.c"))
 
 		e := receive(t, got)
@@ -88,14 +89,14 @@ func TestLivePatterns(t *testing.T) {
 	for _, c := range channels {
 		mustAppend(t, j, newEvent(c))
 	}
-	waitFor(t, func() bool {
+	testkit.Eventually(t, fmt.Sprint(total, " live entries"), func() (int, bool) {
 		mu.Lock()
 		defer mu.Unlock()
 		n := 0
 		for _, channels := range heard {
 			n += len(channels)
 		}
-		return n >= total
+		return n, n >= total
 	})
 	mu.Lock()
 	defer mu.Unlock()
@@ -153,7 +154,7 @@ func TestLiveInOrderForMany(t *testing.T) {
 	}
 }
 
-// A listener that is too slow loses entries, is told so by Prev, and can read them from the history.
+// A slow listener misses entries, detects the gap from Prev, and can fill it from the history.
 func TestLiveGapIsSeenAndFilled(t *testing.T) {
 	t.Parallel()
 	j := open(t)
@@ -167,7 +168,7 @@ func TestLiveGapIsSeenAndFilled(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer stop()
-	const total = 9000 // more than may wait for a listener
+	const total = 9000 // more than the listener's queue holds
 	var wg sync.WaitGroup
 	for range 100 {
 		wg.Go(func() {
@@ -179,9 +180,9 @@ func TestLiveGapIsSeenAndFilled(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	// One more event after those, once the lane has room again, tells that no more will come.
+	// Once the queue has drained, one more event marks the end.
 	close(release)
-	waitFor(t, func() bool { return len(got)+int(status(t, j).LiveMissed) == total })
+	testkit.EventuallyEqual(t, "received plus missed entries", total, func() int { return len(got) + int(status(t, j).LiveMissed) })
 	missed := int(status(t, j).LiveMissed)
 	if missed == 0 {
 		t.Fatal("nothing was missed")

@@ -62,7 +62,7 @@ func TestNews(t *testing.T) {
 	})
 }
 
-// An answer that is cut short says how far it goes.
+// A truncated response reports the sequence up to which it is complete.
 func TestNewsOfLargeEvents(t *testing.T) {
 	t.Parallel()
 	j := open(t)
@@ -87,9 +87,10 @@ func TestNewsOfLargeEvents(t *testing.T) {
 	}
 }
 
-func TestNewsOfALogThatIsAway(t *testing.T) {
+func TestNewsWhileLogIsUnavailable(t *testing.T) {
 	t.Parallel()
 	n, j, _ := patientLog(t, 100*time.Millisecond)
+	resumed := j.Resumed() // before the restart, or the signal could be missed
 	n.stop()
 	if _, upTo, err := j.News(t.Context(), []string{"a"}, 7); !errors.Is(err, journal.ErrUnavailable) || upTo != 7 {
 		t.Errorf("up to %d, %v; want 7, ErrUnavailable", upTo, err)
@@ -98,26 +99,23 @@ func TestNewsOfALogThatIsAway(t *testing.T) {
 		t.Errorf("Bounds: %v, want ErrUnavailable", err)
 	}
 	n.start()
-	receiveClosed(t, j.Resumed())
+	receive(t, resumed)
 }
 
-func receiveClosed(t *testing.T, c <-chan struct{}) {
-	t.Helper()
-	select {
-	case <-c:
-	case <-time.After(within):
-		t.Fatal("nothing is said")
-	}
-}
-
-// Who reads at a node whose copy of the log is behind gets all that was appended at another one.
-func TestClusterReadsWhatWasAppended(t *testing.T) {
+// Each check uses a different stream, so they can share one cluster.
+func TestClusterReadsAreNeverStale(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
-	visitor := n.cfgs[0]
-	visitor.Dir, visitor.Node = "", "edge"
-	visitor.Cluster = &journal.Cluster{Servers: []string{n.cfgs[0].Cluster.Clients, n.cfgs[1].Cluster.Clients, n.cfgs[2].Cluster.Clients}}
-	readers := append(n.nodes[:], openWith(t, visitor))
+	readers := append(n.nodes[:], openWith(t, n.edgeConfig()))
+	checkReadsSeeEarlierAppends(t, n, readers)
+	checkReadsAllRecords(t, n, readers)
+	checkReadsSkipRemovedDeadLetters(t, n, readers)
+	checkReadsSkipFinishedDeliveries(t, n, readers)
+}
+
+// A read on a node with a lagging replica still sees everything that another node has appended.
+func checkReadsSeeEarlierAppends(t *testing.T, n *trio, readers []*journal.Journal) {
+	t.Helper()
 	var all []string
 	for i := range 20 {
 		all = append(all, fmt.Sprint("c:", i))
@@ -152,11 +150,9 @@ func TestClusterReadsWhatWasAppended(t *testing.T) {
 	}
 }
 
-// Where a node is told that there are no more records there are none, also where the copy that answers is behind.
-func TestClusterReadsAllRecords(t *testing.T) {
-	t.Parallel()
-	n := startTrio(t)
-	readers := append(n.nodes[:], openWith(t, n.visitor()))
+// An empty result from Records means that there are no more records, even if a lagging replica served it.
+func checkReadsAllRecords(t *testing.T, n *trio, readers []*journal.Journal) {
+	t.Helper()
 	for i := range 300 {
 		must(t, n.nodes[i%3].Record(t.Context(), "", &event.Record{V: 1, Audit: &event.Audit{Action: "a", Target: fmt.Sprint(i)}}))
 		last := uint64(i + 1)
@@ -170,13 +166,12 @@ func TestClusterReadsAllRecords(t *testing.T) {
 	}
 }
 
-// A dead letter that was replayed on one node is not there to replay on another one whose copy of the log still has it.
-func TestClusterReadsNoDeadLetterThatIsGone(t *testing.T) {
-	t.Parallel()
-	n := startTrio(t)
+// A dead letter that was removed on one node is not returned by a node with a lagging replica.
+func checkReadsSkipRemovedDeadLetters(t *testing.T, n *trio, readers []*journal.Journal) {
+	t.Helper()
 	for i := range 200 {
 		must(t, n.nodes[i%3].AddDeadLetter(t.Context(), &event.DeadLetter{V: event.Version, Delivery: *newDelivery(uint64(i+1), "crm"), Event: *newEvent("a:b")}))
-		reader := n.nodes[(i+1)%3]
+		reader := readers[(i+1)%4]
 		letters, err := reader.DeadLetters(t.Context(), journal.DeadQuery{})
 		if err != nil || len(letters) != 1 {
 			t.Fatalf("there are %+v, %v", letters, err)
@@ -195,11 +190,9 @@ func TestClusterReadsNoDeadLetterThatIsGone(t *testing.T) {
 	}
 }
 
-// A delivery that was made on one node is not read as work to do on another one whose copy of the log still has it.
-func TestClusterReadsNoWorkThatIsDone(t *testing.T) {
-	t.Parallel()
-	n := startTrio(t)
-	readers := append(n.nodes[:], openWith(t, n.visitor()))
+// A delivery that was finished on one node is not returned as pending by a node with a lagging replica.
+func checkReadsSkipFinishedDeliveries(t *testing.T, n *trio, readers []*journal.Journal) {
+	t.Helper()
 	for i := range 300 {
 		done, left := newDelivery(uint64(2*i+1), "crm"), newDelivery(uint64(2*i+2), "crm")
 		_, err := n.nodes[i%3].Park(t.Context(), done, left)

@@ -5,16 +5,18 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// The first node leads when the third one comes back and does not reach it any more: the second one, which reaches both, leads
-// everything, and all can write.
-func TestClusterIsLedByWhoReachesAll(t *testing.T) {
+// Node 1 leads, and node 3 restarts and cannot reach it. Node 2, which reaches both, takes over all streams, and
+// every node can write.
+func TestClusterPartitionMovesLeadership(t *testing.T) {
 	t.Parallel()
 	ring, err := cluster.NewKeyring(nil, cluster.GenerateKey())
 	must(t, err)
@@ -32,7 +34,9 @@ func TestClusterIsLedByWhoReachesAll(t *testing.T) {
 	})
 	lead := func(name string) {
 		t.Helper()
-		waitFor(t, func() bool { return slices.Equal(slices.Collect(maps.Keys(journal.Leads(n.nodes[1]))), []string{name}) })
+		testkit.EventuallyEqual(t, "the leaders of all streams", name, func() string {
+			return strings.Join(slices.Sorted(maps.Keys(journal.Leads(n.nodes[1]))), ",")
+		})
 	}
 	if leader := n.leader(); leader != 0 {
 		journal.GiveLead(t.Context(), n.nodes[leader], "n1")

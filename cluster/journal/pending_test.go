@@ -43,7 +43,7 @@ func TestBounds(t *testing.T) {
 	}
 }
 
-func TestWhatIsWaiting(t *testing.T) {
+func TestPendingDeliveryQueries(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()

@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Posts come to the node that they are for, in order. Whoever posts to a node that takes none is told.
+// Posts reach their node in order. The sender is notified if a node is not listening.
 func TestPost(t *testing.T) {
 	t.Parallel()
 	url := startNATS(t).url()

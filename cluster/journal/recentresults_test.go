@@ -9,8 +9,9 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// The next owner of a shard learns from the records which deliveries have ended, though their events come again.
-func TestEndedDeliveriesAreKnownFromRecords(t *testing.T) {
+// A shard's next owner learns from the records which deliveries have finished, even though their events are
+// redelivered.
+func TestTakeoverSkipsRecordedDeliveries(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()

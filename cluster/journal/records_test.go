@@ -28,7 +28,7 @@ func TestRecords(t *testing.T) {
 			if i%100 == 0 {
 				id = ""
 			}
-			for range 1 + i%2 { // twice: once
+			for range 1 + i%2 { // a duplicate is stored once
 				if err := j.Record(t.Context(), id, newRecord(fmt.Sprint(i))); err != nil {
 					t.Fatal(err)
 				}
@@ -99,7 +99,7 @@ func TestRecordsWaits(t *testing.T) {
 	}
 }
 
-// Another process's records have no way to wake the reader but its own looking.
+// Records polls, because records from another process cannot wake the reader.
 func TestRecordsOfAnotherProcess(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
@@ -133,8 +133,8 @@ func recordAll(t *testing.T, j *journal.Journal, rs ...*event.Record) {
 	}
 }
 
-// Records of deliveries that are written together are there once each, in order, however often they are written. In a log that others
-// write to, that holds for each by itself.
+// A batch of records is stored once and in order, however often it is written. In a shared log, each record is
+// deduplicated individually.
 func TestRecordDeliveries(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {

@@ -5,15 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// load appends on several nodes until it is stopped, and keeps what was answered.
+// load appends events on several nodes until it is stopped, and records the acknowledged sequences.
 type load struct {
 	stop chan struct{}
 	done sync.WaitGroup
@@ -58,14 +60,17 @@ func (l *load) run(tb testing.TB, j *journal.Journal, channel string) {
 	}
 }
 
-// more waits until so many more were answered.
+// more waits for n more acknowledgements.
 func (l *load) more(tb testing.TB, n int64) {
 	tb.Helper()
-	until := l.many.Load() + n
-	waitFor(tb, func() bool { return l.many.Load() >= until })
+	want := l.many.Load() + n
+	testkit.EventuallyWithin(tb, within, fmt.Sprint(want, " acknowledged events"), func() (int64, bool) {
+		got := l.many.Load()
+		return got, got >= want
+	})
 }
 
-// end stops it, and fails unless a node has everything that was answered.
+// end stops the load and checks that j has every acknowledged event.
 func (l *load) end(tb testing.TB, j *journal.Journal) {
 	tb.Helper()
 	close(l.stop)
@@ -78,10 +83,9 @@ func (l *load) check(tb testing.TB, j *journal.Journal) {
 	found := map[uint64]bool{}
 	for after := uint64(0); ; {
 		var page []journal.Entry
-		waitFor(tb, func() (ok bool) {
-			var err error
+		awaitSuccess(tb, "HistoryFrom", func() (err error) {
 			page, err = j.HistoryFrom(tb.Context(), "load:*", after, 1000)
-			return err == nil
+			return err
 		})
 		if len(page) == 0 {
 			break
@@ -102,38 +106,25 @@ func (l *load) check(tb testing.TB, j *journal.Journal) {
 	}
 }
 
-// whole waits until every stream has its three copies, on these nodes.
-func whole(tb testing.TB, j *journal.Journal, names ...string) {
+// awaitReplicas waits until the named nodes have complete replicas of every stream.
+func awaitReplicas(tb testing.TB, j *journal.Journal, names ...string) {
 	tb.Helper()
-	var peers []journal.CoreNode
-	ok := func() bool {
-		ctx, cancel := context.WithTimeout(tb.Context(), 2*time.Second)
+	testkit.EventuallyWithin(tb, 4*within, fmt.Sprint("complete replicas on ", names), func() (string, bool) {
+		ctx, cancel := context.WithTimeout(tb.Context(), 10*time.Second)
 		defer cancel()
-		var err error
-		if peers, err = j.CoreNodes(ctx); err != nil || len(peers) != len(names) {
-			return false
+		nodes, err := j.CoreNodes(ctx)
+		current := slices.EqualFunc(nodes, names, func(c journal.CoreNode, name string) bool {
+			return c.Name == name && c.Online && c.Current
+		})
+		if err == nil && current {
+			err = journal.Whole(ctx, j)
 		}
-		for i, p := range peers {
-			if p.Name != names[i] || !p.Online || !p.Current {
-				return false
-			}
-		}
-		return journal.Whole(ctx, j) == nil
-	}
-	deadline := time.After(4 * within)
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
-	for !ok() {
-		select {
-		case <-tick.C:
-		case <-deadline:
-			tb.Fatalf("the log's nodes are %+v, want %v, all current", peers, names)
-		}
-	}
+		return fmt.Sprintf("%+v, error %v", nodes, err), err == nil && current
+	})
 }
 
-// A node that has lost its disk returns under its name, while the others are written to, and has all of it
-// again: the log goes on with it and one of the others.
+// A node that lost its disk rejoins under load and recovers all data. It then forms a quorum with one other
+// node.
 func TestClusterNodeReturnsEmpty(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
@@ -146,29 +137,24 @@ func TestClusterNodeReturnsEmpty(t *testing.T) {
 	n.cfgs[gone].Dir = filepath.Join(t.TempDir(), "log")
 	n.start(gone)
 	l.more(t, 1000)
-	whole(t, n.nodes[left], "n1", "n2", "n3")
+	awaitReplicas(t, n.nodes[left], "n1", "n2", "n3")
 	closeJournal(t, n.nodes[other])
 	l.more(t, 200)
 	l.end(t, n.nodes[gone])
 }
 
-// A core node beyond the copies counts, too: one that left is told of until it is removed, by nodes that hold
-// nothing of the log as well.
-func TestClusterTellsOfNodesWithoutACopy(t *testing.T) {
+// A fourth core node without a replica is listed by every node, including edge nodes, until it is removed.
+func TestClusterListsNodesWithoutAReplica(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
-	edge := openWith(t, n.visitor())
+	edge := openWith(t, n.edgeConfig())
 	fourth := n.cfgs[2]
 	fourth.Dir, fourth.Node = filepath.Join(t.TempDir(), "log"), "n4"
 	fourth.Cluster = &journal.Cluster{Routes: freeAddr(t), Peers: n.cfgs[2].Cluster.Peers, Clients: freeAddr(t)}
 	told := func(online, there bool) {
 		t.Helper()
 		for _, j := range []*journal.Journal{n.nodes[0], n.nodes[1], edge} {
-			waitFor(t, func() bool {
-				peers, err := j.CoreNodes(t.Context())
-				if err != nil || len(peers) < 3 {
-					return false
-				}
+			awaitCoreNodes(t, j, fmt.Sprintf("n4 listed: %t, online: %t", there, online), func(peers []journal.CoreNode) bool {
 				copies := 0
 				for _, p := range peers {
 					if p.Copy {
@@ -188,11 +174,11 @@ func TestClusterTellsOfNodesWithoutACopy(t *testing.T) {
 	told(true, true)
 	closeJournal(t, j)
 	told(false, true)
-	waitFor(t, func() bool { return n.nodes[0].RemovePeer(t.Context(), "n4") == nil })
+	awaitSuccess(t, "RemovePeer", func() error { return n.nodes[0].RemovePeer(t.Context(), "n4") })
 	told(false, false)
 }
 
-// A node that will not come back is removed, and another one takes its place: before or after.
+// A lost node is removed, and its replacement starts either before or after the removal.
 func TestClusterNodeIsReplaced(t *testing.T) {
 	t.Parallel()
 	for name, first := range map[string]bool{"removed first": true, "started first": false} {
@@ -203,7 +189,7 @@ func TestClusterNodeIsReplaced(t *testing.T) {
 			l.more(t, 1000)
 			closeJournal(t, n.nodes[2])
 			remove := func() {
-				waitFor(t, func() bool { return n.nodes[0].RemovePeer(t.Context(), "n3") == nil })
+				awaitSuccess(t, "RemovePeer", func() error { return n.nodes[0].RemovePeer(t.Context(), "n3") })
 			}
 			if first {
 				remove()
@@ -215,7 +201,7 @@ func TestClusterNodeIsReplaced(t *testing.T) {
 			if !first {
 				remove()
 			}
-			whole(t, n.nodes[0], "n1", "n2", "n4")
+			awaitReplicas(t, n.nodes[0], "n1", "n2", "n4")
 			closeJournal(t, n.nodes[1])
 			l.more(t, 200)
 			l.end(t, n.nodes[2])
@@ -226,8 +212,7 @@ func TestClusterNodeIsReplaced(t *testing.T) {
 	}
 }
 
-// A core node whose disk is lost is removed by its name though the others were restarted, and by a node that holds
-// nothing of the log.
+// An edge node can remove a lost core node by name, even after the other core nodes have restarted.
 func TestClusterLostNodeIsKnownByName(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
@@ -239,13 +224,23 @@ func TestClusterLostNodeIsKnownByName(t *testing.T) {
 		closeJournal(t, n.nodes[i])
 		n.start(i)
 	}
-	edge := openWith(t, n.visitor())
+	edge := openWith(t, n.edgeConfig())
 	for _, j := range []*journal.Journal{n.nodes[0], edge} {
-		waitFor(t, func() bool {
-			peers, err := j.CoreNodes(t.Context())
-			return err == nil && len(peers) == 3 && peers[2].Name == "n3" && !peers[2].Online
+		awaitCoreNodes(t, j, "n3 offline", func(peers []journal.CoreNode) bool {
+			return len(peers) == 3 && peers[2].Name == "n3" && !peers[2].Online
 		})
 	}
-	waitFor(t, func() bool { return edge.RemovePeer(t.Context(), "n3") == nil })
-	waitFor(t, func() bool { return errors.Is(edge.RemovePeer(t.Context(), "n3"), journal.ErrNotFound) })
+	awaitSuccess(t, "RemovePeer", func() error { return edge.RemovePeer(t.Context(), "n3") })
+	testkit.Eventually(t, "ErrNotFound from a second RemovePeer", func() (any, bool) {
+		err := edge.RemovePeer(t.Context(), "n3")
+		return err, errors.Is(err, journal.ErrNotFound)
+	})
+}
+
+func awaitCoreNodes(t *testing.T, j *journal.Journal, description string, ok func([]journal.CoreNode) bool) {
+	t.Helper()
+	testkit.EventuallyWithin(t, within, description, func() (string, bool) {
+		nodes, err := j.CoreNodes(t.Context())
+		return fmt.Sprintf("%+v, error %v", nodes, err), err == nil && ok(nodes)
+	})
 }

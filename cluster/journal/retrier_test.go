@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/natstest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // gauge reads one of the log's metrics.
@@ -51,8 +52,8 @@ type appended struct {
 	err error
 }
 
-// begin appends an event and returns once it waits in line.
-func begin(ctx context.Context, t *testing.T, j *journal.Journal, reg *prometheus.Registry, ev *event.Event) <-chan appended {
+// startWaitingAppend starts an Append and returns once it is waiting for the log.
+func startWaitingAppend(ctx context.Context, t *testing.T, j *journal.Journal, reg *prometheus.Registry, ev *event.Event) <-chan appended {
 	t.Helper()
 	before := gauge(t, reg, "wedsync_log_waiting")
 	done := make(chan appended, 1)
@@ -60,12 +61,20 @@ func begin(ctx context.Context, t *testing.T, j *journal.Journal, reg *prometheu
 		at, err := j.Append(ctx, ev)
 		done <- appended{at, err}
 	}()
-	waitFor(t, func() bool { return gauge(t, reg, "wedsync_log_waiting") > before })
+	testkit.Eventually(t, fmt.Sprint("more than ", before, " waiting writes"), func() (float64, bool) {
+		got := gauge(t, reg, "wedsync_log_waiting")
+		return got, got > before
+	})
 	return done
 }
 
-// Calls that belong together wait no longer than one of them alone.
-func TestPatienceOfSeveralCalls(t *testing.T) {
+func awaitWaiting(t *testing.T, reg *prometheus.Registry, want float64) {
+	t.Helper()
+	testkit.EventuallyEqual(t, "waiting writes", want, func() float64 { return gauge(t, reg, "wedsync_log_waiting") })
+}
+
+// Calls that share a Patient context share one time limit.
+func TestPatientContextSharesOneLimit(t *testing.T) {
 	t.Parallel()
 	const patience = 24 * time.Hour
 	n, j, reg := patientLog(t, patience)
@@ -76,7 +85,7 @@ func TestPatienceOfSeveralCalls(t *testing.T) {
 	n.stop()
 	fresh, cancel := context.WithCancel(journal.Patient(t.Context()))
 	defer cancel()
-	waits := begin(fresh, t, j, reg, newEvent("a:b"))
+	waits := startWaitingAppend(fresh, t, j, reg, newEvent("a:b"))
 	ctx := journal.PatientSince(t.Context(), time.Now().Add(-patience))
 	if _, err := j.Append(ctx, newEvent("a:b")); !errors.Is(err, journal.ErrUnavailable) || !strings.Contains(err.Error(), patience.String()) {
 		t.Errorf("appending: %v", err)
@@ -90,8 +99,8 @@ func TestPatienceOfSeveralCalls(t *testing.T) {
 	}
 }
 
-// Publishers that wait for each answer notice nothing of a log that is away for a while but the time.
-func TestAppendRidesThroughARestart(t *testing.T) {
+// Publishers see a server restart only as a delay.
+func TestAppendSurvivesServerRestart(t *testing.T) {
 	t.Parallel()
 	n, j, reg := patientLog(t, within)
 	const publishers = 8
@@ -119,14 +128,14 @@ func TestAppendRidesThroughARestart(t *testing.T) {
 		receive(t, busy)
 	}
 	n.stop()
-	waitFor(t, func() bool { return gauge(t, reg, "wedsync_log_waiting") == publishers })
+	awaitWaiting(t, reg, publishers)
 	n.start()
-	waitFor(t, func() bool { return gauge(t, reg, "wedsync_log_waiting") == 0 })
+	awaitWaiting(t, reg, 0)
 	over.Store(true)
 	wg.Wait()
 	for p := range publishers {
 		var got []string
-		waitFor(t, func() bool {
+		awaitSuccess(t, "History", func() error {
 			h, err := j.History(t.Context(), fmt.Sprint("c:", p), 0, 1<<20)
 			got = nil
 			for _, e := range h {
@@ -134,7 +143,7 @@ func TestAppendRidesThroughARestart(t *testing.T) {
 				id, _, _ = strings.Cut(id, `"`)
 				got = append(got, id)
 			}
-			return err == nil
+			return err
 		})
 		if !slices.Equal(got, ids[p]) {
 			t.Errorf("publisher %d: the log has %v, want %v", p, got, ids[p])
@@ -148,18 +157,18 @@ func TestAppendRidesThroughARestart(t *testing.T) {
 	}
 }
 
-// What waits goes into the log in the order in which it came.
+// Waiting events are stored in arrival order.
 func TestRetrierKeepsTheOrder(t *testing.T) {
 	t.Parallel()
 	n, j, reg := patientLog(t, within)
 	n.stop()
 	var waiting []<-chan appended
 	for i := range 30 {
-		waiting = append(waiting, begin(t.Context(), t, j, reg, newEvent(fmt.Sprint("c:", i%3))))
+		waiting = append(waiting, startWaitingAppend(t.Context(), t, j, reg, newEvent(fmt.Sprint("c:", i%3))))
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	gone := begin(ctx, t, j, reg, newEvent("c:0"))
-	waiting = append(waiting, begin(t.Context(), t, j, reg, newEvent("c:0")))
+	gone := startWaitingAppend(ctx, t, j, reg, newEvent("c:0"))
+	waiting = append(waiting, startWaitingAppend(t.Context(), t, j, reg, newEvent("c:0")))
 	cancel()
 	if a := receive(t, gone); !errors.Is(a.err, context.Canceled) {
 		t.Errorf("who has gone is told %v", a.err)
@@ -172,7 +181,7 @@ func TestRetrierKeepsTheOrder(t *testing.T) {
 	}
 }
 
-func TestRetrierIsPatientForSoLong(t *testing.T) {
+func TestRetrierGivesUpAfterPatience(t *testing.T) {
 	t.Parallel()
 	n, j, reg := patientLog(t, 300*time.Millisecond)
 	seen, err := j.KV(t.Context(), "seen")
@@ -196,10 +205,10 @@ func TestRetrierIsPatientForSoLong(t *testing.T) {
 		t.Error("something waits still")
 	}
 	n.start()
-	waitFor(t, func() bool { _, err := j.Append(t.Context(), newEvent("a:b")); return err == nil })
+	awaitAppend(t, j)
 }
 
-// No more wait than there is room for, in number and in bytes.
+// Waiting writes are limited in number and in bytes.
 func TestRetrierIsBounded(t *testing.T) {
 	t.Parallel()
 	const beyond = 20
@@ -224,7 +233,9 @@ func TestRetrierIsBounded(t *testing.T) {
 					}
 				})
 			}
-			waitFor(t, func() bool { return int(gauge(t, reg, "wedsync_log_waiting"))+len(refused) == c.room+beyond })
+			testkit.EventuallyEqual(t, "waiting plus refused writes", c.room+beyond, func() int {
+				return int(gauge(t, reg, "wedsync_log_waiting")) + len(refused)
+			})
 			if got := len(refused); got < beyond-1 || got > beyond {
 				t.Errorf("%d are refused, want %d or one less", got, beyond)
 			}
@@ -240,7 +251,7 @@ func TestRetrierIsBounded(t *testing.T) {
 	}
 }
 
-// A node that stops keeps nobody waiting.
+// StopWaiting fails all waiting writes.
 func TestStopWaiting(t *testing.T) {
 	t.Parallel()
 	n, j, reg := patientLog(t, within)
@@ -249,10 +260,10 @@ func TestStopWaiting(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.stop()
-	waiting := begin(t.Context(), t, j, reg, newEvent("a:b"))
+	waiting := startWaitingAppend(t.Context(), t, j, reg, newEvent("a:b"))
 	put := make(chan error, 1)
 	go func() { _, err := answers.Patient().Put(t.Context(), "k", nil); put <- err }()
-	waitFor(t, func() bool { return gauge(t, reg, "wedsync_log_waiting") == 2 })
+	awaitWaiting(t, reg, 2)
 	j.StopWaiting()
 	j.StopWaiting()
 	if a := receive(t, waiting); !errors.Is(a.err, journal.ErrClosed) {
@@ -265,10 +276,10 @@ func TestStopWaiting(t *testing.T) {
 		t.Errorf("later: %v, want ErrClosed", err)
 	}
 	n.start()
-	waitFor(t, func() bool { _, err := j.Append(t.Context(), newEvent("a:b")); return err == nil })
+	awaitAppend(t, j)
 }
 
-// A bucket that is patient reads and writes over a restart.
+// Reads and writes on a Patient bucket survive a server restart.
 func TestPatientBucket(t *testing.T) {
 	t.Parallel()
 	n, j, reg := patientLog(t, within)
@@ -298,7 +309,7 @@ func TestPatientBucket(t *testing.T) {
 			t.Errorf("Delete: %v", err)
 		}
 	})
-	waitFor(t, func() bool { return gauge(t, reg, "wedsync_log_waiting") == 3 })
+	awaitWaiting(t, reg, 3)
 	n.start()
 	wg.Wait()
 	if _, err := b.Update(t.Context(), "k", []byte("3"), revision); err != nil {
@@ -312,12 +323,12 @@ func TestPatientBucket(t *testing.T) {
 	}
 }
 
-// An event whose acknowledgement is lost is stored once, and is no duplicate of itself.
+// An event whose acknowledgement is lost is stored once and is not reported as a duplicate.
 func TestAcknowledgementLost(t *testing.T) {
 	t.Parallel()
 	n, reg := startNATS(t), prometheus.NewRegistry()
 	relay := natstest.Between(t, n.Addr())
-	j := openWith(t, journal.Config{URL: relay.URL(), Logger: logger(t).Level(5), Metrics: reg})
+	j := openWith(t, journal.Config{URL: relay.URL(), Logger: logger(t).Level(5), Patience: within, Metrics: reg})
 	before := newEvent("a:b")
 	mustAppend(t, j, before)
 	relay.Mute(true)
@@ -328,14 +339,15 @@ func TestAcknowledgementLost(t *testing.T) {
 		lost <- appended{at, err}
 	}()
 	js := n.jetStream()
-	waitFor(t, func() bool {
+	testkit.EventuallyEqual(t, "the last sequence", 2, func() uint64 {
 		s, err := js.Stream(t.Context(), "EV")
-		return err == nil && s.CachedInfo().State.LastSeq == 2
+		must(t, err)
+		return s.CachedInfo().State.LastSeq
 	})
 	relay.Cut()
 	other := *before
 	other.AcceptedAt = other.AcceptedAt.Add(time.Second)
-	again := begin(t.Context(), t, j, reg, &other)
+	again := startWaitingAppend(t.Context(), t, j, reg, &other)
 	relay.Mute(false)
 	relay.Cut()
 	if a := receive(t, lost); a.err != nil || a.at != (journal.Appended{Seq: 2}) {

@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// seqs are the sequences of the next n events.
+// seqs returns the sequences of the next n events.
 func seqs(t *testing.T, s *journal.Shard, n int) (got []uint64) {
 	t.Helper()
 	for _, ev := range events(t, s, n) {
@@ -23,8 +23,8 @@ func seqs(t *testing.T, s *journal.Shard, n int) (got []uint64) {
 	return got
 }
 
-// Exactly what was not routed comes again, whatever was routed out of order.
-func TestEventsComeAgainUnlessTheyAreRouted(t *testing.T) {
+// Exactly the unacknowledged events are redelivered, even if others were acknowledged out of order.
+func TestUnroutedEventsAreRedelivered(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
@@ -60,15 +60,15 @@ func TestEventsComeAgainUnlessTheyAreRouted(t *testing.T) {
 		if got := seqs(t, s, len(want)-10+1); !slices.Equal(got, append(slices.Clone(want[10:]), count+1)) {
 			t.Errorf("%v come again, want %v and a new one", got, want[10:])
 		}
-		nothing(t, s.NextEvents)
+		expectNothing(t, s.NextEvents)
 	})
 }
 
-// The consumer of a shard's events may go away at any time: nothing comes twice, and nothing is lost.
-func TestEventsComeOnWithoutTheirConsumer(t *testing.T) {
+// Losing the event consumer neither loses nor duplicates events.
+func TestEventsSurviveConsumerLoss(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
-	j, way := relayed(t, n, "a")
+	j, relay := relayed(t, n, "a")
 	s := mustShard(t, j, j.ShardOf("a:b"))
 	var next uint64
 	expect := func(what string) {
@@ -83,16 +83,16 @@ func TestEventsComeOnWithoutTheirConsumer(t *testing.T) {
 	expect("at first")
 	deleteConsumers(t, n, "EV")
 	expect("without a consumer")
-	way.Hold(true, true)
-	way.Hold(false, false)
+	relay.Hold(true, true)
+	relay.Hold(false, false)
 	expect("after the connection was held up")
 	n.stop()
 	n.start()
 	expect("after the server was away")
 }
 
-// Who takes a shard over has the word on how far it is routed; the owner before is told when it says more.
-func TestRoutedByAnother(t *testing.T) {
+// The new owner controls the routing progress. The old owner gets ErrTaken when it tries to save its own.
+func TestNewOwnerFencesRoutingProgress(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
 	a, _ := relayed(t, n, "a")
@@ -101,7 +101,7 @@ func TestRoutedByAnother(t *testing.T) {
 	fillChannel(t, a, "a:b", 3)
 	evs := events(t, s, 3)
 	evs[0].Ack()
-	waitFor(t, func() bool { return status(t, a).Shards[shard].RouteLag == 2 })
+	awaitRouteLag(t, a, shard, 2)
 	setMark(t, n, shard, `{"v":1,"epoch":99,"next":3,"open":[2]}`)
 	evs[1].Ack()
 	if _, err := s.NextEvents(t.Context(), 1); !errors.Is(err, journal.ErrTaken) {
@@ -112,7 +112,7 @@ func TestRoutedByAnother(t *testing.T) {
 	}
 }
 
-// setMark writes how far a shard is routed.
+// setMark overwrites a shard's routing progress.
 func setMark(t *testing.T, n *natsServer, shard int, mark string) {
 	t.Helper()
 	kv, err := n.jetStream().KeyValue(t.Context(), "routed")
@@ -124,7 +124,7 @@ func setMark(t *testing.T, n *natsServer, shard int, mark string) {
 	}
 }
 
-func TestMarkThatCannotBeRead(t *testing.T) {
+func TestUndecodableRoutingProgress(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
 	j, _ := relayed(t, n, "a")
@@ -140,8 +140,8 @@ func TestMarkThatCannotBeRead(t *testing.T) {
 	}
 }
 
-// An event log that was made anew is routed from its beginning.
-func TestRoutedIsOfOneLog(t *testing.T) {
+// A recreated event log is routed from its start.
+func TestRecreatedLogResetsRoutingProgress(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
 	j := openWith(t, journal.Config{URL: n.url(), Logger: logger(t).Level(5)})
@@ -162,8 +162,8 @@ func TestRoutedIsOfOneLog(t *testing.T) {
 	}
 }
 
-// A log of an earlier release, which had consumers say how far events are routed, goes on there.
-func TestRoutedBefore(t *testing.T) {
+// Routing resumes at the position of the durable consumer that an earlier release used.
+func TestRoutingProgressOfEarlierRelease(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
 	j := openWith(t, journal.Config{URL: n.url(), Logger: logger(t).Level(5)})
@@ -189,8 +189,8 @@ func TestRoutedBefore(t *testing.T) {
 	}
 }
 
-// What is noted of how far a shard is routed is one small value, however many events there were.
-func TestRoutedIsSmall(t *testing.T) {
+// The routing progress is one small value, regardless of the number of events.
+func TestRoutingProgressIsCompact(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
 	j, _ := relayed(t, n, "a")

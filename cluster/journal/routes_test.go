@@ -11,19 +11,19 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// far is a connection whose writes arrive late.
-type far struct {
+// slowConn is a connection that delays its writes.
+type slowConn struct {
 	net.Conn
 	delay time.Duration
 }
 
-func (f far) Write(p []byte) (int, error) {
+func (f slowConn) Write(p []byte) (int, error) {
 	<-time.After(f.delay)
 	return f.Conn.Write(p)
 }
 
-// Of two nodes that are far from each other and connect at once, one lets the other wait.
-func TestRoutesComeInTurn(t *testing.T) {
+// When two distant nodes connect at the same time, one delays the other's handshake.
+func TestRouteHandshakesAreStaggered(t *testing.T) {
 	t.Parallel()
 	ring, err := cluster.NewKeyring(nil, cluster.GenerateKey())
 	if err != nil {
@@ -41,10 +41,10 @@ func TestRoutesComeInTurn(t *testing.T) {
 			here, there := net.Pipe()
 			connected := make(chan error)
 			go func() {
-				connected <- tls.Client(far{here, c.delay}, journal.InTurn(ring.TLS(c.from), c.from)).HandshakeContext(t.Context())
+				connected <- tls.Client(slowConn{here, c.delay}, journal.InTurn(ring.TLS(c.from), c.from)).HandshakeContext(t.Context())
 			}()
 			begun := time.Now()
-			if err := tls.Server(far{there, c.delay}, journal.InTurn(ring.TLS(c.to), c.to)).HandshakeContext(t.Context()); err != nil {
+			if err := tls.Server(slowConn{there, c.delay}, journal.InTurn(ring.TLS(c.to), c.to)).HandshakeContext(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			if err := <-connected; err != nil {

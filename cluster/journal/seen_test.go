@@ -8,14 +8,14 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// An id is claimed, its event appended, and then it is known; whoever did not come so far leaves no id that is taken for
-// known, neither here nor by a node of an earlier release.
+// An id counts as known only after its event is appended. A bare claim does not count, for this release or for
+// an earlier one.
 func TestClaims(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
 		seen, ev := bucket(t, j, "seen"), newEvent("venue:capacity:7")
-		for range 2 { // the second one comes after a crash
+		for range 2 { // the second claim follows a crash
 			if seq, known, err := seen.Claim(t.Context(), ev.ID, ev.Channel); err != nil || known {
 				t.Fatalf("a new id: %d, %v, %v", seq, known, err)
 			}
@@ -40,7 +40,7 @@ func TestClaims(t *testing.T) {
 		if seq, known, err := seen.Claim(t.Context(), ev.ID, ev.Channel); err != nil || !known || seq != at.Seq {
 			t.Errorf("the event is known at %d, %v, %v; want %d", seq, known, err, at.Seq)
 		}
-		// A node of an earlier release keeps the id of an event with Create.
+		// An earlier release stores an event's id with Create.
 		if _, _, err := seen.Claim(t.Context(), "old", ev.Channel); err != nil {
 			t.Fatal(err)
 		}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -47,13 +46,12 @@ func TestEventsAreRoutedByTheirShard(t *testing.T) {
 				}
 				ev.Ack()
 			}
-			nothing(t, s.NextEvents)
+			expectNothing(t, s.NextEvents)
 		}
 	})
 }
 
-// What an owner held when it went away comes to the next one at once and in order, and nothing that
-// was done comes with it.
+// The next owner immediately gets the unacknowledged deliveries, in order, and none of the finished ones.
 func TestTakeOver(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
@@ -79,8 +77,8 @@ func TestTakeOver(t *testing.T) {
 		for i := 31; i <= total; i++ {
 			want = append(want, uint64(i))
 		}
-		// Acknowledgements are not waited for; the reset must not overtake these.
-		waitFor(t, func() bool { return stream(t, j, "DL").Messages == uint64(len(want)) })
+		// Acknowledgements are asynchronous, so wait for them before the takeover.
+		awaitQueued(t, j, uint64(len(want)))
 
 		blocked := make(chan error, 1)
 		go func() { _, err := s.NextEvents(t.Context(), 1); blocked <- err }()
@@ -102,11 +100,11 @@ func TestTakeOver(t *testing.T) {
 		if _, err := s.NextDeliveries(t.Context(), 1); !over(err) {
 			t.Errorf("the owner before still gets work: %v", err)
 		}
-		nothing(t, next.NextDeliveries)
+		expectNothing(t, next.NextDeliveries)
 	})
 }
 
-// What was acknowledged before a shard was given up does not come again.
+// Deliveries that were acknowledged before Close are not redelivered.
 func TestTakeOverAfterAcks(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
@@ -120,10 +118,10 @@ func TestTakeOverAfterAcks(t *testing.T) {
 			}
 		}
 		for _, w := range deliveries(t, s, count) {
-			ack2(t, w)
+			mustAck(t, w)
 		}
 		s.Close()
-		nothing(t, mustShard(t, j, shard).NextDeliveries)
+		expectNothing(t, mustShard(t, j, shard).NextDeliveries)
 	})
 }
 
@@ -139,7 +137,7 @@ func TestTakeOverOfEvents(t *testing.T) {
 	for _, ev := range events(t, s, 10)[:4] {
 		ev.Ack()
 	}
-	waitFor(t, func() bool { return status(t, j).Shards[shard].RouteLag == 6 })
+	awaitRouteLag(t, j, shard, 6)
 	s.Close()
 	s.Close()
 	for i, ev := range events(t, mustShard(t, j, shard), 6) {
@@ -149,13 +147,13 @@ func TestTakeOverOfEvents(t *testing.T) {
 	}
 }
 
-// One request stands for many calls: what it still owes must come to later ones.
+// Events that a consumer has already fetched are returned by later calls.
 func TestSmallCallsGetEverything(t *testing.T) {
 	t.Parallel()
 	j := open(t)
 	s := mustShard(t, j, j.ShardOf("a:b"))
-	nothing(t, s.NextEvents) // leaves a request open
-	const total = 1500       // more than one request asks for
+	expectNothing(t, s.NextEvents) // leaves a consumer open
+	const total = 1500             // more than one batch
 	fillChannel(t, j, "a:b", total)
 	var last uint64
 	for i := range total {
@@ -168,7 +166,7 @@ func TestSmallCallsGetEverything(t *testing.T) {
 			ev.Ack()
 		}
 	}
-	nothing(t, s.NextEvents)
+	expectNothing(t, s.NextEvents)
 	ctx := t.Context()
 	fillChannel(t, j, "a:b", 700)
 	for n := 0; n < 700; {
@@ -184,18 +182,6 @@ func fillChannel(t *testing.T, j *journal.Journal, channel string, n int) {
 	t.Helper()
 	for range n {
 		mustAppend(t, j, newEvent(channel))
-	}
-}
-
-// waitFor waits until something that the log does on its own is done.
-func waitFor(t testing.TB, done func() bool) {
-	t.Helper()
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for end := time.Now().Add(within); !done(); <-tick.C {
-		if time.Now().After(end) {
-			t.Fatal("it does not happen")
-		}
 	}
 }
 
@@ -268,7 +254,7 @@ func TestRestartKeepsEverything(t *testing.T) {
 	}
 }
 
-func TestUnreadableWorkIsPassedOver(t *testing.T) {
+func TestUndecodableMessagesAreSkipped(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
 	j := openWith(t, journal.Config{URL: n.url(), Logger: logger(t).Level(5)})
@@ -293,7 +279,7 @@ func TestUnreadableWorkIsPassedOver(t *testing.T) {
 	if w := deliveries(t, s, 1)[0]; w.Delivery.EventSeq != 1 {
 		t.Errorf("delivery %d comes, want 1", w.Delivery.EventSeq)
 	}
-	nothing(t, s.NextEvents)
+	expectNothing(t, s.NextEvents)
 	if p, err := j.ParkedNext(t.Context(), "crm", 0, 2); err != nil || len(p) != 1 || p[0].Delivery.EventSeq != 2 {
 		t.Errorf("parked are %v, %v; want delivery 2", p, err)
 	}
@@ -312,7 +298,7 @@ func TestUnreadableWorkIsPassedOver(t *testing.T) {
 	if _, err := j.EventAt(t.Context(), 1); err == nil {
 		t.Error("an event that cannot be read is read")
 	}
-	waitFor(t, func() bool { return status(t, j).Shards[shard].RouteLag == 0 }) // they were not given back
+	awaitRouteLag(t, j, shard, 0) // undecodable events count as routed
 	if got := status(t, j).Undecodable; got != 18 {
 		t.Errorf("%d unreadable records were counted, want 18", got)
 	}

@@ -59,8 +59,8 @@ func TestRedact(t *testing.T) {
 	}
 }
 
-// refused checks that the store is refused for that reason, with its path and a way out, and that
-// nothing in it was changed.
+// refused checks that Open fails with want, that the error gives the path and a remedy, and that the directory
+// is unchanged.
 func refused(t *testing.T, cfg journal.Config, want error, words ...string) {
 	t.Helper()
 	before := tree(t, cfg.Dir)
@@ -105,7 +105,7 @@ func TestLockedStore(t *testing.T) {
 	if !errors.Is(err, journal.ErrLocked) || !strings.Contains(err.Error(), pid) || !strings.Contains(err.Error(), cfg.Dir) {
 		t.Errorf("opening it twice: %v, want ErrLocked with %s", err, pid)
 	}
-	share(t, filepath.Join(cfg.Dir, "wedsync.lock"))
+	dupDescriptor(t, filepath.Join(cfg.Dir, "wedsync.lock"))
 	closeJournal(t, j)
 	if err := os.WriteFile(filepath.Join(cfg.Dir, "wedsync.lock"), []byte("nonsense, but nobody holds it"), 0o600); err != nil {
 		t.Fatal(err)
@@ -113,8 +113,8 @@ func TestLockedStore(t *testing.T) {
 	openWith(t, cfg)
 }
 
-// share opens a file that this process has open once more, as a process has it that is being started.
-func share(t *testing.T, path string) {
+// dupDescriptor duplicates an open file's descriptor, as a child process holds it between fork and exec.
+func dupDescriptor(t *testing.T, path string) {
 	t.Helper()
 	links, _ := filepath.Glob("/proc/self/fd/*")
 	for _, link := range links {
@@ -203,11 +203,11 @@ func TestDirectoryThatCannotBeUsed(t *testing.T) {
 	}
 }
 
-func TestWhatAFirstStartMayFind(t *testing.T) {
+func TestFirstStartIgnoresLeftovers(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "made", "on", "the", "way")
 	write(t, filepath.Join(dir, "wedsync.lock"), "")
-	write(t, filepath.Join(dir, "wedsync.json.123"), "{")                     // a start that was cut short
+	write(t, filepath.Join(dir, "wedsync.json.123"), "{")                     // left by an interrupted start
 	if err := os.Mkdir(filepath.Join(dir, "lost+found"), 0o700); err != nil { // a fresh file system
 		t.Fatal(err)
 	}
@@ -251,7 +251,7 @@ func TestShardCountIsKept(t *testing.T) {
 	openWith(t, journal.Config{Dir: dir, Shards: 3, Logger: logger(t)})
 }
 
-// A log that was removed is another log: sequences begin again, so it must not have the old epoch.
+// A recreated log reuses sequences, so it needs a new epoch.
 func TestLostLogGetsANewEpoch(t *testing.T) {
 	t.Parallel()
 	cfg := journal.Config{Dir: t.TempDir(), Logger: logger(t)}
@@ -314,7 +314,7 @@ func TestSizesFitTheDisk(t *testing.T) {
 	}
 }
 
-// Less room than last time must neither delete what is stored nor keep the log from opening.
+// Lowering the size limits neither deletes data nor prevents the log from opening.
 func TestSmallerSizesDeleteNothing(t *testing.T) {
 	t.Parallel()
 	cfg := journal.Config{Dir: t.TempDir(), Logger: logger(t)}

@@ -13,15 +13,15 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// joined is a node at a topic.
-type joined struct {
+// subscriber is a node that has joined a topic.
+type subscriber struct {
 	topic *journal.Topic
 	heard chan string
 }
 
-func join(t *testing.T, j *journal.Journal, knows ...string) joined {
+func join(t *testing.T, j *journal.Journal, knows ...string) subscriber {
 	t.Helper()
-	n := joined{heard: make(chan string, 100)}
+	n := subscriber{heard: make(chan string, 100)}
 	ctx, cancel := context.WithTimeout(t.Context(), within)
 	defer cancel()
 	var err error
@@ -37,7 +37,7 @@ func join(t *testing.T, j *journal.Journal, knows ...string) joined {
 	return n
 }
 
-func (n joined) hears(t *testing.T, want ...string) {
+func (n subscriber) hears(t *testing.T, want ...string) {
 	t.Helper()
 	for _, w := range want {
 		if got := receive(t, n.heard); got != w {
@@ -52,19 +52,19 @@ func TestTopic(t *testing.T) {
 	open := func() *journal.Journal { return openWith(t, journal.Config{URL: url, Logger: logger(t)}) }
 	a := join(t, open(), "1", "2", "3")
 	b := join(t, open(), "1", "2", "3")
-	b.hears(t, "1", "2", "3") // from the one, or the other
+	b.hears(t, "1", "2", "3") // from a
 	c := join(t, open())
 	c.hears(t, "1", "2", "3")
 	a.topic.Leave()
-	d := join(t, open()) // c says that it knows nothing, or b tells
+	d := join(t, open()) // the snapshot comes from b, or is c's empty one
 	for i := range 3 {
-		for _, n := range []joined{b, c, d} {
+		for _, n := range []subscriber{b, c, d} {
 			if err := n.topic.Tell(fmt.Append(nil, "told ", i)); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	for _, n := range []joined{b, c, d} {
+	for _, n := range []subscriber{b, c, d} {
 		heard := map[string]int{}
 		for len(heard) < 3 || heard["told 0"] < 2 || heard["told 1"] < 2 || heard["told 2"] < 2 {
 			got := receive(t, n.heard)
@@ -84,7 +84,7 @@ func TestTopic(t *testing.T) {
 	}
 }
 
-// Who answers with what is no answer keeps nobody from joining, nor does who does not answer.
+// Join succeeds even if the snapshot response is malformed or never arrives.
 func TestTopicWithoutAnswer(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)

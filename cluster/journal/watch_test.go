@@ -13,9 +13,10 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/natstest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// follower has what a watch tells of.
+// follower collects the changes that a watch reports.
 type follower struct {
 	mu      sync.Mutex
 	values  map[string]string
@@ -47,13 +48,23 @@ func (f *follower) change(c journal.Change) {
 	}
 }
 
-func (f *follower) has(want map[string]string) bool {
+func (f *follower) snapshot() map[string]string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return maps.Equal(f.values, want)
+	return maps.Clone(f.values)
 }
 
-// Whatever is lost on the way, a watch tells of each change, and of nothing twice.
+func (f *follower) has(want map[string]string) bool { return maps.Equal(f.snapshot(), want) }
+
+func (f *follower) await(t *testing.T, want map[string]string) {
+	t.Helper()
+	testkit.Eventually(t, fmt.Sprint("the watch to report ", want), func() (map[string]string, bool) {
+		got := f.snapshot()
+		return got, maps.Equal(got, want)
+	})
+}
+
+// A watch reports every change once, even if messages or the connection are lost.
 func TestWatchMissesNothing(t *testing.T) {
 	t.Parallel()
 	srv := startNATS(t)
@@ -91,7 +102,7 @@ func TestWatchMissesNothing(t *testing.T) {
 		put("venue.new", "lost on its way "+name)
 		fault(false)
 		put("venue.4", "free")
-		waitFor(t, func() bool { return f.has(want) })
+		f.await(t, want)
 		changes += 4
 	}
 	f.mu.Lock()
@@ -101,39 +112,38 @@ func TestWatchMissesNothing(t *testing.T) {
 	}
 }
 
-// A copy may be behind, and lack keys: all watches ask the server that leads, whatever node they are on, and whoever
-// leads next.
-func TestClusterWatchReadsTheLeadersCopy(t *testing.T) {
+// Watches read from the current leader on every node, because a lagging replica may lack keys.
+func TestClusterWatchReadsFromTheLeader(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
 	want := map[string]string{"florist": "1"}
 	_, err := bucket(t, n.nodes[0], "secrets").Put(t.Context(), "florist", []byte("1"))
 	must(t, err)
 	var all []*follower
-	for _, j := range append(n.nodes[:], openWith(t, n.visitor())) {
+	for _, j := range append(n.nodes[:], openWith(t, n.edgeConfig())) {
 		all = append(all, follow(t, bucket(t, j, "secrets")))
 	}
 	for i := range 2 {
 		for _, f := range all {
-			waitFor(t, func() bool { return f.has(want) })
+			f.await(t, want)
 		}
-		waitFor(t, func() bool {
-			return len(natstest.Feeds(t, n.nodes[n.leader()].Server(), "KV_secrets")) == len(all)
+		testkit.EventuallyEqual(t, "the leader's consumers", len(all), func() int {
+			return len(natstest.Feeds(t, n.nodes[n.leader()].Server(), "KV_secrets"))
 		})
 		if i == 0 {
 			_, err := n.client(0).Request("$JS.API.STREAM.LEADER.STEPDOWN.KV_secrets", nil, within)
 			must(t, err)
-			waitFor(t, func() bool {
+			awaitSuccess(t, "Put", func() error {
 				_, err := bucket(t, n.nodes[1], "secrets").Put(t.Context(), "florist", []byte("2"))
-				return err == nil
+				return err
 			})
 			want["florist"] = "2"
 		}
 	}
 }
 
-// A node whose own copy of a bucket is not there, or is still being filled, knows all of it before anybody works.
-func TestClusterWatchIsCompleteWhereTheCopyIsNot(t *testing.T) {
+// A watch is complete even on a node whose own replica is missing or still being filled.
+func TestClusterWatchIsCompleteWithoutLocalReplica(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
 	gone := (n.leader() + 1) % 3
@@ -148,7 +158,7 @@ func TestClusterWatchIsCompleteWhereTheCopyIsNot(t *testing.T) {
 	}
 	copied := filepath.Join(n.cfgs[gone].Dir, "log", "jetstream", "$G", "streams", "KV_config")
 	must(t, os.RemoveAll(copied))
-	must(t, os.WriteFile(copied, nil, 0o600)) // so that it cannot be made
+	must(t, os.WriteFile(copied, nil, 0o600)) // a file in its place keeps the replica from being created
 	n.start(gone)
 	for range 5 {
 		if f := follow(t, bucket(t, n.nodes[gone], "config")); !f.has(want) {
@@ -162,6 +172,6 @@ func TestClusterWatchIsCompleteWhereTheCopyIsNot(t *testing.T) {
 	}
 	must(t, b.Delete(t.Context(), "caterer.1"))
 	for _, key := range []string{"caterer.1", "caterer.never"} {
-		waitFor(t, func() bool { _, err := b.Get(t.Context(), key); return isNotFound(err) })
+		awaitDeleted(t, b, key)
 	}
 }

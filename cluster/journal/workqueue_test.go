@@ -38,7 +38,7 @@ func TestEnqueueTwiceStoresOnce(t *testing.T) {
 		if err := got[0].Ack(); err != nil {
 			t.Fatal(err)
 		}
-		waitFor(t, func() bool { return stream(t, j, "DL").Messages == 4 })
+		awaitQueued(t, j, 4)
 		if err := j.Enqueue(t.Context(), d); err != nil {
 			t.Fatal(err)
 		}
@@ -69,8 +69,8 @@ func TestEnqueueManyKeepsOrder(t *testing.T) {
 	}
 }
 
-// More at once than may be under way: callers must not wait for each other's places for ever.
-func TestManyEnqueueMany(t *testing.T) {
+// Callers that together exceed the limit on messages in flight must not deadlock.
+func TestConcurrentLargeEnqueues(t *testing.T) {
 	t.Parallel()
 	j := open(t)
 	const callers, each = 40, 100
@@ -128,7 +128,7 @@ func park(t *testing.T, j *journal.Journal, ds ...*event.Delivery) error {
 	return err
 }
 
-// parkedSeqs returns the event sequences of what is parked, in order.
+// parkedSeqs returns the event sequences of the parked deliveries, in order.
 func parkedSeqs(t *testing.T, j *journal.Journal, integration string) []uint64 {
 	t.Helper()
 	var seqs []uint64
@@ -147,8 +147,7 @@ func parkedSeqs(t *testing.T, j *journal.Journal, integration string) []uint64 {
 	}
 }
 
-// What is parked once more, after a crash between parking and its acknowledgement, keeps its place;
-// what is larger than a batch is parked in several.
+// A delivery that is parked again after a crash keeps its position. Large inputs are split into several batches.
 func TestParkingAgain(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
@@ -192,12 +191,12 @@ func TestParkedWorkWaitsInOrder(t *testing.T) {
 		if n, err := j.ParkedCount(t.Context(), "none"); err != nil || n != 0 {
 			t.Errorf("%d are parked for nobody, %v", n, err)
 		}
-		// Parked ones are not given out, only what was enqueued.
+		// Only the enqueued delivery is handed out, not the parked ones.
 		s := mustShard(t, j, j.ShardOf("crm"))
 		if w := deliveries(t, s, 1)[0]; w.Delivery.EventSeq != 1 {
 			t.Errorf("delivery %d is given out, want 1", w.Delivery.EventSeq)
 		}
-		nothing(t, s.NextDeliveries)
+		expectNothing(t, s.NextDeliveries)
 
 		var got []uint64
 		for after := uint64(0); ; {

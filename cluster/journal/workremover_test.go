@@ -13,8 +13,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// line puts numbered deliveries before an integration.
-func line(t *testing.T, j *journal.Journal, from, to int) {
+// enqueueRange enqueues one delivery for each event sequence in the inclusive range.
+func enqueueRange(t *testing.T, j *journal.Journal, from, to int) {
 	t.Helper()
 	for i := from; i <= to; i++ {
 		if err := j.Enqueue(t.Context(), newDelivery(uint64(i), "crm")); err != nil {
@@ -23,7 +23,7 @@ func line(t *testing.T, j *journal.Journal, from, to int) {
 	}
 }
 
-// numbers are those of the next n deliveries.
+// numbers returns the event sequences of the next n deliveries.
 func numbers(t *testing.T, s *journal.Shard, n int) (got []uint64) {
 	t.Helper()
 	for _, w := range deliveries(t, s, n) {
@@ -39,13 +39,14 @@ func upTo(n int) (all []uint64) {
 	return all
 }
 
-// What is done leaves the log, also behind something that is not; exactly the rest comes again.
-func TestDeliveriesLeaveTheLog(t *testing.T) {
+// Finished deliveries are removed even if an earlier one is unfinished. Only the unfinished ones are
+// redelivered.
+func TestFinishedDeliveriesAreRemoved(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
 		const count = 300
-		line(t, j, 1, count)
+		enqueueRange(t, j, 1, count)
 		s := mustShard(t, j, j.ShardOf("crm"))
 		var want []uint64
 		for i, w := range deliveries(t, s, count) {
@@ -53,11 +54,11 @@ func TestDeliveriesLeaveTheLog(t *testing.T) {
 				want = append(want, w.Delivery.EventSeq)
 				continue
 			}
-			ack2(t, w)
-			ack2(t, w)
+			mustAck(t, w)
+			mustAck(t, w)
 		}
-		waitFor(t, func() bool { return stream(t, j, "DL").Messages == uint64(len(want)) })
-		line(t, j, count+1, count+1)
+		awaitQueued(t, j, uint64(len(want)))
+		enqueueRange(t, j, count+1, count+1)
 		if got := numbers(t, s, 1); got[0] != count+1 {
 			t.Errorf("then comes %v", got)
 		}
@@ -66,11 +67,11 @@ func TestDeliveriesLeaveTheLog(t *testing.T) {
 		if got := numbers(t, next, len(want)); !slices.Equal(got, want) {
 			t.Errorf("the next owner gets %v, want %v", got, want)
 		}
-		nothing(t, next.NextDeliveries)
+		expectNothing(t, next.NextDeliveries)
 	})
 }
 
-// More than one feed sends ahead comes all the same, in order and once, to a reader that takes it as it comes.
+// A backlog larger than the consumer's read-ahead is delivered completely, once and in order.
 func TestBacklog(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
@@ -88,16 +89,16 @@ func TestBacklog(t *testing.T) {
 	})
 }
 
-// What is done when a shard is given up does not come again, whatever it was behind.
-func TestClosingTakesOutWhatIsDone(t *testing.T) {
+// Close removes finished deliveries, even those behind an unfinished one.
+func TestShardCloseRemovesFinishedDeliveries(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
-		line(t, j, 1, 200)
+		enqueueRange(t, j, 1, 200)
 		s := mustShard(t, j, j.ShardOf("crm"))
 		for i, w := range deliveries(t, s, 200) {
 			if i > 0 {
-				ack2(t, w)
+				mustAck(t, w)
 			}
 		}
 		s.Close()
@@ -107,17 +108,17 @@ func TestClosingTakesOutWhatIsDone(t *testing.T) {
 	})
 }
 
-// The consumer of a shard's deliveries may go away at any time: nothing comes twice, and nothing is lost.
-func TestDeliveriesComeOnWithoutTheirConsumer(t *testing.T) {
+// Losing the delivery consumer neither loses nor duplicates deliveries.
+func TestDeliveriesSurviveConsumerLoss(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
-	j, way := relayed(t, n, "a")
+	j, relay := relayed(t, n, "a")
 	s := mustShard(t, j, j.ShardOf("crm"))
 	sent := 0
 	expect := func(what string) {
 		t.Helper()
-		waitFor(t, func() bool { return j.Enqueue(t.Context(), newDelivery(uint64(sent+1), "crm")) == nil })
-		line(t, j, sent+2, sent+3)
+		awaitSuccess(t, "Enqueue", func() error { return j.Enqueue(t.Context(), newDelivery(uint64(sent+1), "crm")) })
+		enqueueRange(t, j, sent+2, sent+3)
 		if got := numbers(t, s, 3); !slices.Equal(got, upTo(sent + 3)[sent:]) {
 			t.Errorf("%s: %v come after %d", what, got, sent)
 		}
@@ -126,15 +127,15 @@ func TestDeliveriesComeOnWithoutTheirConsumer(t *testing.T) {
 	expect("at first")
 	deleteConsumers(t, n, "DL")
 	expect("without a consumer")
-	way.Hold(true, true)
-	way.Hold(false, false)
+	relay.Hold(true, true)
+	relay.Hold(false, false)
 	expect("after the connection was held up")
 	n.stop()
 	n.start()
 	expect("after the server was away")
-	waitFor(t, func() bool { // the connection that asks may be the last to come back
+	awaitSuccess(t, "Status", func() error { // the query connection may be the last to reconnect
 		_, err := j.Status(t.Context())
-		return err == nil
+		return err
 	})
 	if n := stream(t, j, "DL").Messages; n != uint64(sent) {
 		t.Errorf("%d are in the log, want %d", n, sent)
@@ -154,20 +155,19 @@ func deleteConsumers(t *testing.T, n *natsServer, stream string) {
 	}
 }
 
-// An owner that was stopped while it asked for work gets some when it goes on: it hands out nothing of that, and the
-// next owner lacks nothing.
-func TestLateRequest(t *testing.T) {
+// An owner that was frozen during a read hands out nothing when it resumes, and the next owner gets everything.
+func TestFrozenOwnerGetsNoWork(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
-	a, way := relayed(t, n, "a")
+	a, relay := relayed(t, n, "a", func(c *journal.Config) { c.LeaseTTL = 600 * time.Millisecond })
 	b, _ := relayed(t, n, "b")
 	shard := a.ShardOf("crm")
 	paused := mustShard(t, a, shard)
-	nothing(t, paused.NextDeliveries) // leaves a request open
-	way.Hold(true, true)
+	expectNothing(t, paused.NextDeliveries) // leaves a consumer open
+	relay.Hold(true, true)
 	next := mustShard(t, b, shard)
-	line(t, b, 1, 4)
-	way.Hold(false, false)
+	enqueueRange(t, b, 1, 4)
+	relay.Hold(false, false)
 	if got, err := paused.NextDeliveries(t.Context(), 10); !errors.Is(err, journal.ErrLost) {
 		t.Errorf("the one who was stopped gets %v, %v; want ErrLost", got, err)
 	}
@@ -176,38 +176,38 @@ func TestLateRequest(t *testing.T) {
 	}
 }
 
-// What a deposed owner has done is done, whether or not the next one has it in hand.
-func TestLateAnswers(t *testing.T) {
+// A former owner's acknowledgement counts, whether or not the next owner has read the delivery.
+func TestFormerOwnerCanAcknowledge(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
 	a, _ := relayed(t, n, "a")
 	b, _ := relayed(t, n, "b")
 	shard := a.ShardOf("crm")
 	s := mustShard(t, a, shard)
-	line(t, a, 1, 4)
+	enqueueRange(t, a, 1, 4)
 	old := deliveries(t, s, 4)
 	if err := mustClaim(t, a, journal.ShardLease(shard)).Release(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	s.Close()
-	ack2(t, old[0]) // before it is given out again
+	mustAck(t, old[0]) // before the redelivery
 	next := mustShard(t, b, shard)
 	works := deliveries(t, next, 3)
-	ack2(t, old[1]) // afterwards
+	mustAck(t, old[1]) // after the redelivery
 	if n := stream(t, b, "DL").Messages; n != 2 {
 		t.Errorf("%d are in the log, want those that nobody has done", n)
 	}
 	for _, w := range append(works, old...) {
-		ack2(t, w)
+		mustAck(t, w)
 	}
-	waitFor(t, func() bool { return stream(t, b, "DL").Messages == 0 })
-	line(t, a, 5, 6)
+	awaitQueued(t, b, 0)
+	enqueueRange(t, a, 5, 6)
 	if got := numbers(t, next, 2); !slices.Equal(got, []uint64{5, 6}) {
 		t.Errorf("then come %v", got)
 	}
 }
 
-// The work queue of an earlier release is replaced, unless there is something in it.
+// The work queue of an earlier release is recreated only if it is empty.
 func TestWorkOfAnEarlierRelease(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
@@ -230,26 +230,26 @@ func TestWorkOfAnEarlierRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	j := openWith(t, cfg)
-	line(t, j, 1, 1)
+	enqueueRange(t, j, 1, 1)
 	if got := numbers(t, mustShard(t, j, j.ShardOf("crm")), 1); got[0] != 1 {
 		t.Errorf("%v comes", got)
 	}
 }
 
-// A log that does not answer when a shard is given up holds nobody up for long.
+// Shard.Close returns even if the log does not respond.
 func TestClosingWithoutTheLog(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
-	a, way := relayed(t, n, "a", func(c *journal.Config) { c.LeaseTTL = time.Hour })
+	a, relay := relayed(t, n, "a")
 	s := mustShard(t, a, a.ShardOf("crm"))
-	line(t, a, 1, 2)
+	enqueueRange(t, a, 1, 2)
 	works := deliveries(t, s, 2)
-	way.Hold(true, true)
-	ack2(t, works[1])
+	relay.Hold(true, true)
+	mustAck(t, works[1])
 	closed := make(chan struct{})
 	go func() { s.Close(); close(closed) }()
 	receive(t, closed)
-	way.Hold(false, false)
+	relay.Hold(false, false)
 	ctx, cancel := context.WithTimeout(t.Context(), within)
 	defer cancel()
 	if _, err := s.NextDeliveries(ctx, 1); !errors.Is(err, journal.ErrClosed) {

@@ -8,13 +8,13 @@ import (
 // ParseAck is parseAck.
 var ParseAck = parseAck
 
-// MaxUnderway is how many messages a publisher has under way at most.
+// MaxUnderway is the limit on a publisher's messages in flight.
 const MaxUnderway = maxUnderway
 
-// GiveUp gives up the calls sent before a time, as is done with those that are overdue.
+// GiveUp fails the calls that were sent before a time, as if they had timed out.
 func (p *Publisher) GiveUp(before time.Time) { p.expire(before) }
 
-// Put publishes a message without a meaning.
+// Put publishes a placeholder message.
 func (p *Publisher) Put(ctx context.Context, subject, id string) (Ack, error) {
 	return p.Publish(ctx, subject, id, []byte("{}"))
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// The fast path must read what a JSON decoder reads, and nothing else.
+// The fast path must accept only what a JSON decoder accepts, with the same result.
 func FuzzParseAck(f *testing.F) {
 	for _, seed := range []string{
 		`{"stream":"EV","seq":7}`, `{"stream":"EV","seq":18446744073709551615}`, `{"stream":"EV","seq":18446744073709551616}`,

@@ -14,10 +14,11 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/stream"
 	"github.com/wedsync/wedsync/loadtest/natstest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// within bounds every wait of a test; reaching it is a failure.
-const within = 2 * time.Minute
+// within is the timeout for anything that should happen.
+const within = testkit.Timeout
 
 func receive[T any](t *testing.T, from <-chan T) T {
 	t.Helper()
@@ -30,12 +31,12 @@ func receive[T any](t *testing.T, from <-chan T) T {
 	}
 }
 
-// publisherTo returns a publisher whose messages to "quiet" come out of asked, unanswered.
+// publisherTo returns a publisher whose messages to "quiet" arrive on asked and are not acknowledged.
 func publisherTo(t *testing.T) (n *natstest.Server, p *stream.Publisher, asked <-chan *nats.Msg) {
 	t.Helper()
 	n = natstest.Serve(t)
 	asked = natstest.Listen(t, n.Connect(t), "quiet")
-	p, err := stream.NewPublisher(n.Connect(t), stream.AckTimeout, nil, nil)
+	p, err := stream.NewPublisher(n.Connect(t), within, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +48,7 @@ func TestPublisher(t *testing.T) {
 	n := natstest.Serve(t)
 	nc := n.Connect(t)
 	asked := natstest.Listen(t, n.Connect(t), "quiet")
-	p, err := stream.NewPublisher(nc, stream.AckTimeout, nil, nil)
+	p, err := stream.NewPublisher(nc, within, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,7 +69,7 @@ func TestPublisher(t *testing.T) {
 		t.Errorf("no answer: %v, want the context's error", err)
 	}
 
-	// An answer that comes too late must reach nobody, least of all the next caller.
+	// A late acknowledgement must not reach any caller, especially not the next one.
 	type answer struct {
 		at  stream.Ack
 		err error
@@ -133,7 +134,7 @@ func TestPublisherIsBounded(t *testing.T) {
 	}
 }
 
-func TestPublisherGivesUp(t *testing.T) {
+func TestPublisherExpiresOverdueCalls(t *testing.T) {
 	t.Parallel()
 	_, p, asked := publisherTo(t)
 	defer p.Close()
@@ -155,14 +156,13 @@ func TestPublisherGivesUp(t *testing.T) {
 	}
 }
 
-// What a stream's leader was sent before it ceased to be one is tried again; what waits behind it is sent then, and
-// other streams have nothing to do with it.
-func TestPublisherWhenALeaderMoves(t *testing.T) {
+// A leader change fails the stream's calls in flight. Later messages are sent, and other streams are unaffected.
+func TestPublisherAfterLeaderChange(t *testing.T) {
 	t.Parallel()
 	n := natstest.Serve(t)
 	nc := n.Connect(t)
 	events, records := natstest.Listen(t, nc, "ev.>"), natstest.Listen(t, nc, "rec")
-	p, err := stream.NewPublisher(n.Connect(t), stream.AckTimeout, func(subject string) string { return subject[:2] }, nil)
+	p, err := stream.NewPublisher(n.Connect(t), within, func(subject string) string { return subject[:2] }, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

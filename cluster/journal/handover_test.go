@@ -10,12 +10,13 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// While the nodes hand the lead of the log to each other, nothing waits for the answer of one that does not lead any more.
-func TestClusterChangesItsLeaderUnnoticed(t *testing.T) {
+// During leadership handovers, no call waits for a response from a former leader.
+func TestClusterHandoverDoesNotStallCalls(t *testing.T) {
 	t.Parallel()
-	const limit = within // an answer that does not come is waited for longer
+	const limit = within // shorter than the acknowledgement timeout set below
 	n := startTrio(t, func(cfg *journal.Config) { cfg.SetAckTimeout(2 * limit) })
 	var numbers atomic.Uint64
 	next := func() *event.Delivery {
@@ -78,10 +79,13 @@ func TestClusterChangesItsLeaderUnnoticed(t *testing.T) {
 			})
 		}
 	}
-	for i := range 6 { // whoever leads by then
+	for i := range 6 { // does nothing if that node is not the leader
 		journal.GiveLead(t.Context(), n.nodes[i%3], n.cfgs[(i+1)%3].Node)
-		so := answered.Load()
-		waitFor(t, func() bool { return answered.Load() > so+200 })
+		want := answered.Load() + 200
+		testkit.EventuallyWithin(t, limit, fmt.Sprint(want, " finished calls"), func() (int64, bool) {
+			got := answered.Load()
+			return got, got >= want
+		})
 	}
 	close(handedOver)
 	calling.Wait()

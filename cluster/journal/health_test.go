@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// A disk without room to finish anything makes a node's part of the log useless, until there is room to begin something.
+// A replica fails when the disk is too full to finish work, and recovers when there is room for new events.
 func TestFailedWithAFullDisk(t *testing.T) {
 	t.Parallel()
 	j := open(t)
@@ -42,8 +42,8 @@ func TestFailedWithAFullDisk(t *testing.T) {
 	}
 }
 
-// A log that has stopped itself says so, unasked.
-func TestFailedWithoutALog(t *testing.T) {
+// A node signals FailedChanged when its JetStream stops.
+func TestClusterNodeReportsStoppedLog(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t, func(c *journal.Config) { c.Logger = c.Logger.Level(zerolog.Disabled) })
 	j := n.nodes[0]
