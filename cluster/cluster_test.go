@@ -163,7 +163,7 @@ func TestSubscribersAreNotified(t *testing.T) {
 	defer b.Subscribe(func() {
 		calls++
 		if b.Owner(0) != "n1" {
-			t.Errorf("told of the change while shard 0 still is %q's", b.Owner(0))
+			t.Errorf("notified of the change while shard 0 still belongs to %q", b.Owner(0))
 		}
 	})()
 	stop := b.Subscribe(func() { stopped++ })
@@ -171,7 +171,7 @@ func TestSubscribersAreNotified(t *testing.T) {
 	stop()
 	b.Show(cluster.NewView(core("n1")))
 	if calls != 1 || stopped != 0 {
-		t.Errorf("told %d times of one change, and %d times after stop", calls, stopped)
+		t.Errorf("notified %d times of one change, and %d times after stop", calls, stopped)
 	}
 	if before.Owner(0) != "" || len(before.Members()) != 0 {
 		t.Error("a view taken earlier has changed")

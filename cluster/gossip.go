@@ -175,18 +175,18 @@ func (g *Gossip) SetState(s State) {
 	_ = g.change(func(m *meta) { m.State = s }) // cannot fail: the metadata does not grow
 }
 
-// SetHolding announces that this node now has log data on disk. The change spreads like that of SetState.
+// SetHolding announces that this node now has log data on disk. The change spreads as described for SetState.
 func (g *Gossip) SetHolding() {
 	_ = g.change(func(m *meta) { m.Empty = false }) // cannot fail: the metadata does not grow
 }
 
-// SetFailed announces whether this node's replica of the log has failed. The change spreads like that of
-// SetState.
+// SetFailed announces whether this node's replica of the log has failed. The change spreads as
+// described for SetState.
 func (g *Gossip) SetFailed(failed bool) error {
 	return g.change(func(m *meta) { m.Failed = failed })
 }
 
-// SetEndpoints announces this node's endpoints. The change spreads like that of SetState. It fails if the
+// SetEndpoints announces this node's endpoints, as SetState announces its state. It fails if the
 // endpoints do not fit in the gossip metadata.
 func (g *Gossip) SetEndpoints(e Endpoints) error {
 	return g.change(func(m *meta) { m.setEndpoints(e) })

@@ -104,7 +104,7 @@ func TestRotationOverAllNodes(t *testing.T) {
 	nodes, err := a.Add(ctx, two)
 	step("add, and one is deaf", strings.TrimSuffix(all(one, two), " "+two.ID()), err, nil, "have not added the key "+two.ID()+": c: no answer")
 	if len(nodes) != 3 || len(nodes[0].Keys) != 2 || len(nodes[2].Keys) != 0 {
-		t.Errorf("told of %+v", nodes)
+		t.Errorf("Add returned %+v", nodes)
 	}
 	_, err = b.Use(ctx, two.ID())
 	step("use, and one is deaf", strings.TrimSuffix(all(one, two), " "+two.ID()), err, nil, "did not report their keys: c: no answer")
@@ -120,15 +120,15 @@ func TestRotationOverAllNodes(t *testing.T) {
 	_, err = b.Use(ctx, two.ID())
 	step("use", all(two, one), err, nil, "")
 	if len(r.resealed) != 0 {
-		t.Errorf("sealed anew with %v before a key goes", r.resealed)
+		t.Errorf("Reseal was called with %v before a key was removed", r.resealed)
 	}
 	nodes, err = a.Remove(ctx, one.ID())
 	step("remove", all(two), err, nil, "")
 	if len(nodes) != 3 || nodes[1].Node != "b" || len(nodes[1].Keys) != 1 || nodes[1].Keys[0] != (cluster.KeyInfo{ID: two.ID(), Primary: true}) {
-		t.Errorf("told of %+v", nodes)
+		t.Errorf("Remove returned %+v", nodes)
 	}
 	if !slices.Equal(r.resealed, []string{two.ID()}) {
-		t.Errorf("sealed anew with %v, want once, with %s", r.resealed, two.ID())
+		t.Errorf("Reseal was called with %v, want once with %s", r.resealed, two.ID())
 	}
 	_, err = a.Remove(ctx, one.ID())
 	step("remove again", all(two), err, cluster.ErrNoKey, "")

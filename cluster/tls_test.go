@@ -101,7 +101,7 @@ func TestStrangersAreRefusedByTLS(t *testing.T) {
 		"a client of an older protocol": {node, old},
 	} {
 		if canConnect(t, pair[0], pair[1]) {
-			t.Errorf("%s is taken", name)
+			t.Errorf("%s was accepted", name)
 		}
 	}
 }

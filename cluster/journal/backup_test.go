@@ -189,7 +189,7 @@ func TestRestoreReproducesTheLog(t *testing.T) {
 	var told []journal.Progress
 	must(t, backup.restore(t, cfg, func(r *journal.Restore) { r.Told = func(p journal.Progress) { told = append(told, p) } }))
 	if last := told[len(told)-1]; !last.Done || last.File != "KV_secrets.snapshot" || last.Bytes != int64(backup[last.File].Len()) {
-		t.Errorf("the last that was told is %+v", last)
+		t.Errorf("the last progress report is %+v", last)
 	}
 	j := openWith(t, cfg)
 	if j.Epoch() != epoch {
@@ -291,7 +291,7 @@ func TestRestoreRejectsInvalidBackups(t *testing.T) {
 				t.Errorf("%v, want %v that says %q", err, c.kind, c.says)
 			}
 			if found, _ := filepath.Glob(dir); len(found) > 0 {
-				t.Error("it has made the store all the same")
+				t.Error("the failed restore created the store")
 			}
 		})
 	}

@@ -65,7 +65,7 @@ func TestBucket(t *testing.T) {
 				t.Errorf("%s: creating a deleted key: %v", name, err)
 			}
 			if _, err := b.Put(t.Context(), "no such key", nil); err == nil {
-				t.Errorf("%s: a key with spaces is taken", name)
+				t.Errorf("%s: a key with spaces was accepted", name)
 			}
 		}
 		if _, err := j.KV(t.Context(), "other"); !isNotFound(err) {

@@ -293,7 +293,7 @@ func TestClusterHasOneLeader(t *testing.T) {
 			must(t, json.Unmarshal(m.Data, &said))
 			by = said.Leader
 		case <-time.After(2 * within): // long enough for a second step-down request
-			t.Fatal("nobody is elected")
+			t.Fatal("timed out waiting for an election")
 		}
 	}
 }

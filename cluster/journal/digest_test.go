@@ -57,7 +57,7 @@ func TestDigestIsStoredOnce(t *testing.T) {
 	}
 	g := &joinAll{failures: 1}
 	if _, err := s.Release(t.Context(), due, g); err == nil {
-		t.Error("what failed is not told")
+		t.Error("Release did not return the joiner's error")
 	}
 	if next, err := s.Release(t.Context(), due, g); err != nil || !next.IsZero() {
 		t.Errorf("the second time: %v, %v", next, err)
@@ -71,7 +71,7 @@ func TestDigestIsStoredOnce(t *testing.T) {
 	}
 	slices.Sort(got)
 	if fmt.Sprint(got) != "[3 [1 2 3] apart1 [] apart2 [] apart3 []]" {
-		t.Errorf("given out %q", got)
+		t.Errorf("got deliveries %q", got)
 	}
 	expectNothing(t, s.NextDeliveries)
 }
@@ -102,7 +102,7 @@ func TestDigestStaysTheSameAfterACrash(t *testing.T) {
 				enqueue(t, j, gathered(seq))
 			}
 			if _, err := mustShard(t, j, j.ShardOf("crm")).Release(t.Context(), due, &joinAll{failures: 1}); err == nil {
-				t.Fatal("it was not broken off")
+				t.Fatal("Release was not interrupted")
 			}
 			told := gathered(3)
 			told.Digest = c.first
@@ -121,7 +121,7 @@ func TestDigestStaysTheSameAfterACrash(t *testing.T) {
 				got = append(got, fmt.Sprint(w.Delivery.ID == gathered(w.Delivery.EventSeq).ID, w.Delivery.Digest))
 			}
 			if fmt.Sprint(got) != "[true [1 2 3] true [4 5]]" {
-				t.Errorf("told %q", got)
+				t.Errorf("got digests %q", got)
 			}
 			expectNothing(t, s.NextDeliveries)
 			if n := stream(t, j, "DL").Messages; n != 2 {
@@ -156,7 +156,7 @@ func TestDigestOpenedWithAFastClock(t *testing.T) {
 		got = append(got, fmt.Sprint(w.Delivery.Digest))
 	}
 	if fmt.Sprint(got) != "[[1] [2 3]]" {
-		t.Errorf("told %v", got)
+		t.Errorf("got digests %v", got)
 	}
 	expectNothing(t, s.NextDeliveries)
 }
@@ -180,11 +180,11 @@ func TestLargeDigestIsSplit(t *testing.T) {
 	next := uint64(1)
 	for i, w := range deliveries(t, s, 3) {
 		if n := len(w.Delivery.Digest); n != journal.MaxJoined && i < 2 || i == 2 && n != 1 {
-			t.Errorf("digest %d tells %d", i, n)
+			t.Errorf("digest %d has %d entries", i, n)
 		}
 		for _, seq := range w.Delivery.Digest {
 			if seq != next {
-				t.Fatalf("%d is told where %d was due", seq, next)
+				t.Fatalf("got event %d, want %d", seq, next)
 			}
 			next++
 		}

@@ -57,7 +57,7 @@
 //   - on a core node, three that watch the server and manage leadership;
 //   - one while events are waiting for the log;
 //   - two for each joined topic, and two for each shard, which save acknowledgements;
-//   - those of package lease, after the first call of Leases.
+//   - two for leases, after the first call of Leases.
 //
 // Close stops them all and waits for them. NextEvents, NextDeliveries, Release, Records and Watch run on the
 // caller's goroutine. Every method of Journal is safe for concurrent use.

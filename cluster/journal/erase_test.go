@@ -102,7 +102,7 @@ func TestErase(t *testing.T) {
 	}
 	s := mustShard(t, j, j.ShardOf("crm"))
 	if w := deliveries(t, s, 1)[0]; w.Delivery.EventSeq != 3 {
-		t.Errorf("given out is %d, want 3", w.Delivery.EventSeq)
+		t.Errorf("got delivery %d, want 3", w.Delivery.EventSeq)
 	}
 	expectNothing(t, s.NextDeliveries)
 	if err := j.Close(context.Background()); err != nil {
@@ -172,7 +172,7 @@ func TestEraseFromRecordBatch(t *testing.T) {
 			told = nil
 			e, err := j.Erase(t.Context(), c1, only)
 			if want := []string{"records d1", "records d4", "records d7", "records d10"}; err != nil || e.Records != 4 || !slices.Equal(told, want) {
-				t.Errorf("%d records are erased, %v, and told of %q; want %q", e.Records, err, told, want)
+				t.Errorf("erased %d records, %v, and reported %q; want %q", e.Records, err, told, want)
 			}
 		}
 		entries, err := j.Records(t.Context(), 0, 100, time.Minute)
@@ -263,7 +263,7 @@ func TestInterruptedRecordErasure(t *testing.T) {
 		}
 		e, err := j.Erase(ctx, c1(), false)
 		if (err == nil) != (after == theirs) || e.Records != after && e.Records != after+1 { // the last request may have been applied
-			t.Fatalf("broken off after %d: %+v, %v", after, e, err)
+			t.Fatalf("interrupted after %d: %+v, %v", after, e, err)
 		}
 		if err := j.Close(context.Background()); err != nil {
 			t.Fatal(err)
@@ -275,14 +275,14 @@ func TestInterruptedRecordErasure(t *testing.T) {
 		}
 		entries, err := j.Records(t.Context(), 0, 100, time.Second)
 		if err != nil || len(entries) != others+left.Records || left.Records > theirs-e.Records {
-			t.Errorf("broken off after %d: %d records are there, of which %d theirs, %v", after, len(entries), left.Records, err)
+			t.Errorf("interrupted after %d: %d records remain, %d of them selected, %v", after, len(entries), left.Records, err)
 		}
 		if e, err := j.Erase(t.Context(), c1(), false); e != left || err != nil {
-			t.Errorf("broken off after %d, and again: %+v, %v; want %+v", after, e, err, left)
+			t.Errorf("interrupted after %d, then erased again: %+v, %v; want %+v", after, e, err, left)
 		}
 		entries, err = j.Records(t.Context(), 0, 100, time.Second)
 		if err != nil || len(entries) != others || entries[0].Seq != 2 || entries[1].Seq != 4 || entries[2].Seq != 7 {
-			t.Errorf("broken off after %d, left are %+v, %v", after, entries, err)
+			t.Errorf("interrupted after %d: the remaining records are %+v, %v", after, entries, err)
 		}
 	}
 }

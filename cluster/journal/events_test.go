@@ -163,7 +163,7 @@ func TestConcurrentAppends(t *testing.T) {
 	}
 	for seq := uint64(1); seq <= callers*each; seq += 53 {
 		if ev, err := j.EventAt(t.Context(), seq); err != nil || ev.Channel != seqs[seq] {
-			t.Errorf("event %d: %v, %v; its caller was told it is of %s", seq, ev, err, seqs[seq])
+			t.Errorf("event %d: %v, %v; want channel %s", seq, ev, err, seqs[seq])
 		}
 	}
 }

@@ -68,7 +68,7 @@ func TestFullStreamsEvictOldestEntries(t *testing.T) {
 		}
 	}
 	if _, err := answers.Get(t.Context(), "session.of-somebody"); err != nil {
-		t.Errorf("a session gave way to answers: %v", err)
+		t.Errorf("a session was evicted: %v", err)
 	}
 }
 

@@ -111,7 +111,7 @@ func TestExternalWithoutJetStream(t *testing.T) {
 	url := n.url()
 	n.stop()
 	if _, err := journal.Open(t.Context(), journal.Config{URL: strings.Replace(url, "://", "://me:secret@", 1)}); !errors.Is(err, journal.ErrUnavailable) || strings.Contains(err.Error(), "secret") {
-		t.Errorf("nobody listens: %v, want ErrUnavailable without the password", err)
+		t.Errorf("stopped server: %v, want ErrUnavailable without the password", err)
 	}
 	n.start() // for the cleanup
 }

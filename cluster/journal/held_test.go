@@ -184,7 +184,7 @@ func TestHeldGoesToTheNextOwner(t *testing.T) {
 		t.Error("a closed log releases what is held")
 	}
 	if _, err := j.HeldOn(t.Context(), "couple:c"); err == nil {
-		t.Error("a closed log tells what is held")
+		t.Error("HeldOn succeeded on a closed log")
 	}
 	j = openWith(t, journal.Config{Dir: dir, Logger: logger(t)})
 	s = mustShard(t, j, j.ShardOf("crm"))
@@ -194,7 +194,7 @@ func TestHeldGoesToTheNextOwner(t *testing.T) {
 		got = append(got, w.Delivery.EventSeq)
 	}
 	if !slices.Equal(got, []uint64{1, 2}) {
-		t.Errorf("given out %v", got)
+		t.Errorf("got deliveries %v", got)
 	}
 	if _, err := j.HeldFor(t.Context(), "a.b"); err == nil {
 		t.Error("of an integration that cannot be something is held")

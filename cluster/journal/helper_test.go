@@ -224,7 +224,7 @@ func receive[T any](tb testing.TB, from <-chan T) T {
 	case v := <-from:
 		return v
 	case <-time.After(within):
-		tb.Fatal("nothing came")
+		tb.Fatal("timed out waiting for a value on the channel")
 		panic("unreachable")
 	}
 }

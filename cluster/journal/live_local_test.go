@@ -19,7 +19,7 @@ func expectLive(t *testing.T, j *journal.Journal, pattern string) func(seq, prev
 	return func(seq, prev uint64) {
 		t.Helper()
 		if e := receive(t, got); e.Seq != seq || e.Prev != prev {
-			t.Fatalf("heard of %d after %d, want %d after %d", e.Seq, e.Prev, seq, prev)
+			t.Fatalf("got entry %d with Prev %d, want %d with Prev %d", e.Seq, e.Prev, seq, prev)
 		}
 	}
 }

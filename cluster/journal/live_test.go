@@ -51,7 +51,7 @@ func TestLiveFollowsAChannel(t *testing.T) {
 			t.Errorf("a new listener hears of %d, want %d", e.Seq, third.Seq)
 		}
 		if len(got) != 0 {
-			t.Error("a stopped listener heard of an event")
+			t.Error("a stopped listener received an event")
 		}
 	})
 }
@@ -107,7 +107,7 @@ func TestLivePatterns(t *testing.T) {
 	}
 	for _, bad := range []string{"", "a:>", "a:**:b", "a b"} {
 		if _, err := j.Live(bad, func(journal.Entry) {}); err == nil {
-			t.Errorf("the pattern %q is taken", bad)
+			t.Errorf("the pattern %q was accepted", bad)
 		}
 	}
 }
@@ -200,7 +200,7 @@ func TestLiveGapIsSeenAndFilled(t *testing.T) {
 		t.Errorf("%d entries were missed, and %d after the listener had gone", missed, n)
 	}
 	if len(have) != total-missed+1 {
-		t.Errorf("heard of %d events, and missed %d of %d", len(have), missed, total+1)
+		t.Errorf("received %d events and missed %d of %d", len(have), missed, total+1)
 	}
 	gaps := 0
 	for i := 1; i < len(have); i++ {

@@ -56,7 +56,7 @@ func (j *Journal) News(ctx context.Context, channels []string, after uint64) (ne
 }
 
 // newsOf asks one replica for the newest event of each subject (ADR-31, multi_last), and returns the sequence up
-// to which the response is complete. The subjects include that of the log's last event, so a replica that finds
+// to which the response is complete. The subjects include the last event's subject, so a replica that finds
 // nothing is lagging.
 func (j *Journal) newsOf(ctx context.Context, subjects []string, after uint64, newest map[string]uint64) (upTo uint64, err error) {
 	body, err := json.Marshal(map[string]any{"multi_last": subjects, "seq": after + 1, "max_bytes": newsBytes})
@@ -98,7 +98,7 @@ func (j *Journal) newsOf(ctx context.Context, subjects []string, after uint64, n
 }
 
 // endOfNews returns the sequence up to which a response is complete: the replica's last sequence or, if the
-// response was truncated, that of its last event.
+// response was truncated, the sequence of its last event.
 func endOfNews(h nats.Header) (uint64, error) {
 	if h.Get("Nats-Num-Pending") != "0" {
 		return headerNumber(h, "Nats-Last-Sequence")

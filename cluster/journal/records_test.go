@@ -95,7 +95,7 @@ func TestRecordsWaits(t *testing.T) {
 		t.Errorf("cancelled while waiting: %v", err)
 	}
 	if err := j.Record(t.Context(), "a\nb", newRecord("x")); err == nil {
-		t.Error("a message id with a line break is taken")
+		t.Error("a message id with a line break was accepted")
 	}
 }
 

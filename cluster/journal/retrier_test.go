@@ -95,7 +95,7 @@ func TestPatientContextSharesOneLimit(t *testing.T) {
 	}
 	cancel()
 	if got := receive(t, waits); !errors.Is(got.err, context.Canceled) {
-		t.Errorf("who has just begun to wait: %v", got.err)
+		t.Errorf("the call with a fresh time limit: %v, want context.Canceled", got.err)
 	}
 }
 
@@ -171,7 +171,7 @@ func TestRetrierKeepsTheOrder(t *testing.T) {
 	waiting = append(waiting, startWaitingAppend(t.Context(), t, j, reg, newEvent("c:0")))
 	cancel()
 	if a := receive(t, gone); !errors.Is(a.err, context.Canceled) {
-		t.Errorf("who has gone is told %v", a.err)
+		t.Errorf("the cancelled call returned %v", a.err)
 	}
 	n.start()
 	for i, w := range waiting {

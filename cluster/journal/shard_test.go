@@ -95,7 +95,7 @@ func TestTakeOver(t *testing.T) {
 		}
 		over := func(err error) bool { return errors.Is(err, journal.ErrLost) || errors.Is(err, journal.ErrClosed) }
 		if err := receive(t, blocked); !over(err) {
-			t.Errorf("the owner before is told %v, want ErrLost or ErrClosed", err)
+			t.Errorf("the former owner got %v, want ErrLost or ErrClosed", err)
 		}
 		if _, err := s.NextDeliveries(t.Context(), 1); !over(err) {
 			t.Errorf("the owner before still gets work: %v", err)
@@ -287,7 +287,7 @@ func TestUndecodableMessagesAreSkipped(t *testing.T) {
 		t.Errorf("%d are parked, %v; want what can be read", n, err)
 	}
 	if r, err := j.Records(t.Context(), 0, 9, within); err != nil || len(r) != 5 || r[0].Record != nil || string(r[0].Data) != "{" || r[4].Record == nil {
-		t.Errorf("%d records, %v; want one, behind four that their reader tells of", len(r), err)
+		t.Errorf("%d records, %v; want four undecodable records and then a valid one", len(r), err)
 	}
 	if d, err := j.DeadLetters(t.Context(), journal.DeadQuery{Limit: 1}); err != nil || len(d) != 0 {
 		t.Errorf("%d dead letters, %v; want none", len(d), err)

@@ -41,7 +41,7 @@ func (n subscriber) hears(t *testing.T, want ...string) {
 	t.Helper()
 	for _, w := range want {
 		if got := receive(t, n.heard); got != w {
-			t.Errorf("heard %q, want %q", got, w)
+			t.Errorf("received %q, want %q", got, w)
 		}
 	}
 }
@@ -73,11 +73,11 @@ func TestTopic(t *testing.T) {
 			}
 		}
 		if len(heard) != 3 {
-			t.Errorf("heard %v", heard)
+			t.Errorf("received %v", heard)
 		}
 	}
 	if len(a.heard) != 0 {
-		t.Error("who has left hears on")
+		t.Error("a node received messages after Leave")
 	}
 	if err := b.topic.Tell(make([]byte, journal.MaxTold+1)); !errors.Is(err, journal.ErrTooLarge) {
 		t.Errorf("too much: %v, want ErrTooLarge", err)
@@ -102,7 +102,7 @@ func TestTopicWithoutAnswer(t *testing.T) {
 		}
 		j := openWith(t, journal.Config{URL: n.url(), Logger: logger(t).Level(5)})
 		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
-		topic, err := j.Join(ctx, "test", func([]byte) { t.Errorf("%s: something is heard", name) }, func() [][]byte { return nil })
+		topic, err := j.Join(ctx, "test", func([]byte) { t.Errorf("%s: received an unexpected message", name) }, func() [][]byte { return nil })
 		cancel()
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)

@@ -89,7 +89,7 @@ func TestWatchMissesNothing(t *testing.T) {
 	}
 	f := follow(t, bucket(t, reader, "config"))
 	if !f.has(want) {
-		t.Errorf("when it is ready it has told of %v", f.values)
+		t.Errorf("the initial values are %v", f.values)
 	}
 	changes := 20
 	for name, fault := range map[string]func(on bool){
@@ -108,7 +108,7 @@ func TestWatchMissesNothing(t *testing.T) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.changes > changes {
-		t.Errorf("it told of %d changes, there were %d", f.changes, changes)
+		t.Errorf("the watch reported %d changes, but there were only %d", f.changes, changes)
 	}
 }
 
@@ -162,7 +162,7 @@ func TestClusterWatchIsCompleteWithoutLocalReplica(t *testing.T) {
 	n.start(gone)
 	for range 5 {
 		if f := follow(t, bucket(t, n.nodes[gone], "config")); !f.has(want) {
-			t.Errorf("it is told of %d keys, want %d", len(f.values), len(want))
+			t.Errorf("the watch reported %d keys, want %d", len(f.values), len(want))
 		}
 	}
 	for key := range want {

@@ -189,12 +189,12 @@ func TestParkedWorkWaitsInOrder(t *testing.T) {
 			t.Fatalf("%d are parked, %v; want 30", n, err)
 		}
 		if n, err := j.ParkedCount(t.Context(), "none"); err != nil || n != 0 {
-			t.Errorf("%d are parked for nobody, %v", n, err)
+			t.Errorf("%d deliveries are parked for an unknown integration, %v", n, err)
 		}
 		// Only the enqueued delivery is handed out, not the parked ones.
 		s := mustShard(t, j, j.ShardOf("crm"))
 		if w := deliveries(t, s, 1)[0]; w.Delivery.EventSeq != 1 {
-			t.Errorf("delivery %d is given out, want 1", w.Delivery.EventSeq)
+			t.Errorf("got delivery %d, want 1", w.Delivery.EventSeq)
 		}
 		expectNothing(t, s.NextDeliveries)
 

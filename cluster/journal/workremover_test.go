@@ -169,7 +169,7 @@ func TestFrozenOwnerGetsNoWork(t *testing.T) {
 	enqueueRange(t, b, 1, 4)
 	relay.Hold(false, false)
 	if got, err := paused.NextDeliveries(t.Context(), 10); !errors.Is(err, journal.ErrLost) {
-		t.Errorf("the one who was stopped gets %v, %v; want ErrLost", got, err)
+		t.Errorf("the frozen owner got %v, %v; want ErrLost", got, err)
 	}
 	if got := numbers(t, next, 4); !slices.Equal(got, upTo(4)) {
 		t.Errorf("the next owner gets %v, want all", got)
@@ -195,7 +195,7 @@ func TestFormerOwnerCanAcknowledge(t *testing.T) {
 	works := deliveries(t, next, 3)
 	mustAck(t, old[1]) // after the redelivery
 	if n := stream(t, b, "DL").Messages; n != 2 {
-		t.Errorf("%d are in the log, want those that nobody has done", n)
+		t.Errorf("%d deliveries are stored, want the 2 unfinished ones", n)
 	}
 	for _, w := range append(works, old...) {
 		mustAck(t, w)

@@ -26,7 +26,7 @@ func receive[T any](t *testing.T, from <-chan T) T {
 	case v := <-from:
 		return v
 	case <-time.After(within):
-		t.Fatal("nothing came")
+		t.Fatal("timed out waiting for a value on the channel")
 		panic("unreachable")
 	}
 }
@@ -54,7 +54,7 @@ func TestPublisher(t *testing.T) {
 	}
 	defer p.Close()
 	if _, err := p.Put(t.Context(), "nobody", ""); !errors.Is(stream.KindOf(err), stream.ErrUnavailable) {
-		t.Errorf("nobody takes it: %v, want ErrUnavailable", err)
+		t.Errorf("no responders: %v, want ErrUnavailable", err)
 	}
 	ctx, giveUp := context.WithCancel(t.Context())
 	defer giveUp()
@@ -90,7 +90,7 @@ func TestPublisher(t *testing.T) {
 		}
 	}
 	if a := receive(t, next); a.err != nil || a.at.Seq != 3 {
-		t.Errorf("the next caller is told %+v, %v; want 3", a.at, a.err)
+		t.Errorf("the next caller got %+v, %v; want 3", a.at, a.err)
 	}
 	go func() {
 		at, err := p.Put(t.Context(), "quiet", "")
@@ -238,7 +238,7 @@ func TestKindsOfErrors(t *testing.T) {
 		{errors.New("else"), nil},
 	} {
 		if got := stream.KindOf(tc.err); !errors.Is(got, tc.want) {
-			t.Errorf("%v is taken for %v, want %v", tc.err, got, tc.want)
+			t.Errorf("KindOf(%v) = %v, want %v", tc.err, got, tc.want)
 		}
 	}
 }

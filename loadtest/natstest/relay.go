@@ -30,7 +30,7 @@ type Relay struct {
 // Between starts a relay to the address to. The relay stops when the test ends.
 func Between(tb testing.TB, to string) *Relay {
 	tb.Helper()
-	ln, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // it is there at once
+	ln, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // does not block
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -100,7 +100,7 @@ func (r *Relay) accept() {
 			_ = client.Close()
 			continue
 		}
-		server, err := net.Dial("tcp", r.to) //nolint:noctx // it listens, or does not, at once
+		server, err := net.Dial("tcp", r.to) //nolint:noctx // a loopback dial does not block
 		if err != nil {
 			_ = client.Close()
 			continue
