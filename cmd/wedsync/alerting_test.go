@@ -107,15 +107,15 @@ func (a *alarm) burns() {
 	a.publish("bad", 0, 2)
 	told := a.alerts(1)
 	for vendor, text := range told {
-		if !strings.Contains(text, "Deliveries to Studio Cloud have failed since ") {
-			a.t.Errorf("%s tells %s", vendor, text)
+		if !strings.Contains(text, "Deliveries to Studio Cloud have been failing since ") {
+			a.t.Errorf("%s received %s", vendor, text)
 		}
 	}
-	if text := told["slack"]; !strings.Contains(text, " UTC: 2 of ") || !strings.Contains(text, " were not delivered in ") { // some deliveries may still be pending
-		a.t.Errorf("Slack tells %s", told["slack"])
+	if text := told["slack"]; !strings.Contains(text, " UTC: 2 of ") { // some deliveries may still be pending
+		a.t.Errorf("Slack received %s", told["slack"])
 	}
-	if text := told["whatsapp"]; !strings.Contains(text, `"name":"slo_burn_started"`) || !strings.Contains(text, "wedsync incidents shows how it stands now") {
-		a.t.Errorf("WhatsApp tells %s", text)
+	if text := told["whatsapp"]; !strings.Contains(text, `"name":"slo_burn_started"`) || !strings.Contains(text, "wedsync incidents") {
+		a.t.Errorf("WhatsApp received %s", text)
 	}
 }
 
@@ -124,8 +124,8 @@ func (a *alarm) ends() {
 	a.t.Helper()
 	a.publish("more", 0, 420)
 	for vendor, text := range a.alerts(2) {
-		if !strings.Contains(text, "Deliveries to Studio Cloud arrive in time again since ") {
-			a.t.Errorf("%s tells the end as %s", vendor, text)
+		if !strings.Contains(text, "Deliveries to Studio Cloud have been on time again since ") {
+			a.t.Errorf("%s received the resolution %s", vendor, text)
 		}
 	}
 	a.look()

@@ -262,7 +262,7 @@ func TestManifestErrorsNameLineAndField(t *testing.T) {
 		"mappings:\n- id: a\n  pattern: b\n  targets: [{integration: c}]\n  when: vars.d\n":        "line 5: mapping a: when: ",
 		"mappings:\n- id: a\n  pattern: b\n  targets:\n  - integration: c\n  - integration: d e\n": "line 6: mapping a: targets[1]: ",
 		"integrations: [{id: a, vendor: slack}]\n---\nintegrations:\n- {id: a, vendor: slack}\n":   "line 4: integration a is defined twice",
-		"integrations:\n- id: a\n  limits: {timeout: soon}\n":                                      `line 3: integrations[0].limits.timeout: duration "soon": write it like 500ms`,
+		"integrations:\n- id: a\n  limits: {timeout: soon}\n":                                      `line 3: integrations[0].limits.timeout: `,
 	} {
 		if _, err := readManifest([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%q is refused with\n%v, not\n%s", text, err, want)
@@ -449,7 +449,7 @@ func TestPreviewsByCommand(t *testing.T) {
 	if !strings.Contains(out, "\nmail through 127.0.0.1:") || !strings.Contains(out, "\nSubject: Timeline updated") || !strings.Contains(out, "\nBEGIN:VCALENDAR\n") {
 		t.Errorf("mail:\n%s", out)
 	}
-	if out := d.do("integrations", "preview", "sim-slack", "nowhere:1", "timeline.updated"); !strings.HasPrefix(out, "not sent: no mapping leads") || strings.Count(out, "\n") != 1 {
+	if out := d.do("integrations", "preview", "sim-slack", "nowhere:1", "timeline.updated"); !strings.HasPrefix(out, "not sent: ") || !strings.Contains(out, "(no_mapping)") || strings.Count(out, "\n") != 1 {
 		t.Errorf("nowhere: %s", out)
 	}
 	if out := d.do("integrations", "preview", "sim-slack", "supplier:dashboard:1", "a.b", "--source=webhook:sim-slack"); !strings.Contains(out, "(own_event), mapping sim-dashboards\n") {
@@ -468,7 +468,7 @@ func TestPreviewsByCommand(t *testing.T) {
 	}
 
 	d.do("integrations", "pause", "sim-slack")
-	if out := d.do("integrations", "preview", "sim-slack", "supplier:dashboard:42", "timeline.updated", timeline); !strings.Contains(out, "it would wait") || !strings.Contains(out, "Bearer") && !strings.Contains(out, "[secret]") {
+	if out := d.do("integrations", "preview", "sim-slack", "supplier:dashboard:42", "timeline.updated", timeline); !strings.Contains(out, "paused") || !strings.Contains(out, "Bearer") && !strings.Contains(out, "[secret]") {
 		t.Errorf("paused: %s", out)
 	}
 

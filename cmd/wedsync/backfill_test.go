@@ -58,7 +58,7 @@ mappings:
 			t.Errorf("sent was %q, want %q", note, want)
 		}
 	}
-	if out := d.answering(nil, "integrations", "backfill", "new", "--since", "yesterday"); out.code == 0 || !strings.Contains(out.errors, `since "yesterday" is neither`) {
+	if out := d.answering(nil, "integrations", "backfill", "new", "--since", "yesterday"); out.code == 0 || !strings.Contains(out.errors, "field_invalid") {
 		t.Errorf("yesterday: %+v", out)
 	}
 }

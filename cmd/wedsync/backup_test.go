@@ -107,7 +107,7 @@ func TestIncompleteBackupIsRejected(t *testing.T) {
 			if _, err := os.Stat(filepath.Join(to, journal.ManifestFile)); !os.IsNotExist(err) {
 				t.Errorf("there is a manifest: %v", err)
 			}
-			if got := wedsync(t, "log", "restore", "--from", to, "--data", n.Config().Data, "--log-level=error"); got.code != exitFailed || !strings.Contains(got.errors, "no whole backup") {
+			if got := wedsync(t, "log", "restore", "--from", to, "--data", n.Config().Data, "--log-level=error"); got.code != exitFailed || !strings.Contains(got.errors, "missing or incomplete") {
 				t.Errorf("restored: %+v", got)
 			}
 		})

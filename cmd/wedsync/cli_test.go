@@ -76,18 +76,19 @@ func (s *standIn) called() []apiCall {
 
 func TestHelpListsCommands(t *testing.T) {
 	t.Parallel()
-	for _, args := range [][]string{{}, {"--help"}} {
-		got := wedsync(t, args...)
-		if got.code != exitOK || got.errors != "" {
-			t.Errorf("%q: %+v", args, got)
+	got := wedsync(t, "--help")
+	if got.code != exitOK || got.errors != "" {
+		t.Errorf("--help: %+v", got)
+	}
+	if bare := wedsync(t); bare != got {
+		t.Errorf("without arguments: %+v, want the help", bare)
+	}
+	for _, name := range []string{"serve", "sim", "load", "publish", "tail", "slo", "analytics", "dead", "integrations", "mappings", "apply", "export", "deliveries", "keys", "audit", "members", "drain", "cluster-keys", "master-key", "log", "erase", "export-data", "version"} {
+		if !strings.Contains(got.out, "\n  "+name+" ") {
+			t.Errorf("the help does not list %s", name)
 		}
-		for _, name := range []string{"serve", "sim", "load", "publish", "tail", "slo", "analytics", "dead", "integrations", "mappings", "apply", "export", "deliveries", "keys", "audit", "members", "drain", "cluster-keys", "master-key", "log", "erase", "export-data", "version"} {
-			if !strings.Contains(got.out, "\n  "+name+" ") {
-				t.Errorf("%q does not list %s", args, name)
-			}
-			if sub := wedsync(t, name, "--help"); sub.code != exitOK || !strings.Contains(sub.out, "Usage: wedsync "+name) || !strings.Contains(sub.out, "--json") {
-				t.Errorf("%s --help: %+v", name, sub)
-			}
+		if sub := wedsync(t, name, "--help"); sub.code != exitOK || !strings.Contains(sub.out, "Usage: wedsync "+name) || !strings.Contains(sub.out, "--json") {
+			t.Errorf("%s --help: %+v", name, sub)
 		}
 	}
 }

@@ -46,11 +46,11 @@ func eraseDemo(t *testing.T, addr, data string, total uint64) {
 	var report analytics.SLOReport
 	out := wedsync(t, "slo", "--json", "--since=1h", "--by=wedding", "--addr", addr, "--data", data)
 	if err := json.Unmarshal([]byte(out.out), &report); err != nil || len(report.Rows) != 0 {
-		t.Errorf("after it slo tells %s, %v", out.out, err)
+		t.Errorf("after it slo reports %s, %v", out.out, err)
 	}
 	out = wedsync(t, "slo", "--json", "--since=1h", "--addr", addr, "--data", data)
 	if err := json.Unmarshal([]byte(out.out), &report); err != nil || len(report.Rows) != 1 || report.Rows[0].Total != total {
-		t.Errorf("after it slo tells %s, %v", out.out, err)
+		t.Errorf("after it slo reports %s, %v", out.out, err)
 	}
 	if got := wedsync(t, "audit", "--action=wedding.erase", "--addr", addr, "--data", data); strings.Contains(got.out, couple) {
 		t.Errorf("the audit names the couple: %s", got.out)
@@ -59,7 +59,7 @@ func eraseDemo(t *testing.T, addr, data string, total uint64) {
 
 // The demo runs the whole system with the embedded ClickHouse. A node then starts on the demo's data, to report
 // the SLO and to erase the couple.
-func TestDemoThenSLO(t *testing.T) {
+func TestLongDemoThenSLOAndErase(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
 	kept := t.TempDir()

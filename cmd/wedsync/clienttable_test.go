@@ -32,7 +32,7 @@ func TestSyncProfilesFromCSV(t *testing.T) {
 	}
 	d.do(append(sync, "--dry-run")...)
 	if got := len(d.sims.StudioCloud.Clients()); got != 0 {
-		t.Fatalf("the vendor was told of %d clients", got)
+		t.Fatalf("the vendor received %d clients", got)
 	}
 	d.do(append(sync, "--yes", "--wait")...)
 	if got := d.sims.StudioCloud.Clients(); len(got) != 1 {

@@ -1,8 +1,3 @@
-//go:build !race
-
-// Several nodes in one process: each starts protoactor's remote, which sets gRPC's global logger
-// (remote/server.go, Start) while the others use it. The race detector reports that.
-
 package main
 
 import (
@@ -91,7 +86,6 @@ func taken(v received) []string {
 // A single node's backup restores completely into a cluster, and nothing is sent twice.
 func TestClusterRestoresFromSingleNodeBackup(t *testing.T) {
 	t.Parallel()
-	testkit.Integration(t)
 	d := newDesk(t)
 	crm := d.sims.StudioCloud
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline, "--id=sent")

@@ -1,7 +1,3 @@
-//go:build !race
-
-// Several nodes in one process; see three_test.go.
-
 package main
 
 import (
@@ -39,13 +35,13 @@ func TestClusterAlertsOnLostNodes(t *testing.T) {
 	if err := nodes[2].Close(); err != nil {
 		t.Fatal(err)
 	}
-	d.waitAlert("The node n3 is gone since ")
+	d.waitAlert("The node n3 has been down since ")
 	if err := nodes[1].Close(); err != nil {
 		t.Fatal(err)
 	}
-	d.waitAlert("the nodes n2 and n3 are gone")
+	d.waitAlert("the nodes n2 and n3 are down")
 	startAll(t, all[1], all[2])
-	d.waitAlert("Over: nothing could be stored from ")
-	d.waitAlert("Over: the node n3 was gone from ")
-	d.waitAlert("The node n3 is gone since ")
+	d.waitAlert("Resolved: the log was unable to store events from ")
+	d.waitAlert("Resolved: the node n3 was down from ")
+	d.waitAlert("The node n3 has been down since ")
 }

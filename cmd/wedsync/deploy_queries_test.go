@@ -91,11 +91,11 @@ func (s series) check(t *testing.T, where, query string) {
 			}
 		case *metricsql.FuncExpr:
 			if !slices.Contains(promQL, e.Name) || len(e.Args) == 0 {
-				t.Errorf("%s: %s is none of %v", where, e.Name, promQL)
+				t.Errorf("%s: %s is not one of %v", where, e.Name, promQL)
 			}
 		case *metricsql.AggrFuncExpr:
 			if !slices.Contains(promQL, e.Name) || len(e.Args) != 1 {
-				t.Errorf("%s: %s is none of %v, of one argument", where, e.Name, promQL)
+				t.Errorf("%s: %s is not one of %v, of one argument", where, e.Name, promQL)
 				return
 			}
 			for _, label := range e.Modifier.Args {
@@ -128,7 +128,7 @@ func (s series) checkFilters(t *testing.T, where string, filters []metricsql.Lab
 	name := filters[0]
 	labels, known := s[name.Value]
 	if name.Label != "__name__" || name.IsRegexp || !known {
-		t.Errorf("%s: no node tells %s", where, name.AppendString(nil))
+		t.Errorf("%s: nodes do not export %s", where, name.AppendString(nil))
 		return
 	}
 	for _, f := range filters[1:] {
@@ -202,7 +202,7 @@ func TestDeployedQueries(t *testing.T) {
 			if r.Alert != "" {
 				known.check(t, name, r.Expr)
 				if text := summary.ReplaceAllString(r.Annotations["summary"], ""); text == "" || strings.Contains(text, "{{") || r.Labels["severity"] == "" {
-					t.Errorf("%s is told as %q, with %v", name, r.Annotations["summary"], r.Labels)
+					t.Errorf("%s has the summary %q, with %v", name, r.Annotations["summary"], r.Labels)
 				}
 			}
 			if want := wanted[name]; strings.Join(strings.Fields(r.Expr), " ") != want {

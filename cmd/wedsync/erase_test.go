@@ -71,7 +71,7 @@ func TestErasePrintsProgress(t *testing.T) {
 		select {
 		case <-waits.ch:
 		case <-time.After(testkit.Timeout):
-			t.Error("nothing is told to who waits")
+			t.Error("no progress was printed")
 		}
 		fmt.Fprint(w, `{"analytics":true,"removed":{"events":2},"left":{"rows":1}}`)
 	}))
@@ -80,7 +80,7 @@ func TestErasePrintsProgress(t *testing.T) {
 	code := command(t.Context(), []string{"erase", "c1", "--yes", "--addr", node.URL, "--key", "key"},
 		world{stdin: strings.NewReader(""), stdout: &out, stderr: waits})
 	if code != exitFailed || !strings.HasPrefix(waits.text, "the node is searching its log (") || !strings.Contains(out.String(), "removed") {
-		t.Errorf("%d, told %q and %q; want a failure, since something is left", code, waits.text, out.String())
+		t.Errorf("exit code %d, printed %q and %q; want a failure, since something is left", code, waits.text, out.String())
 	}
 }
 
@@ -133,7 +133,7 @@ mappings:
 	}
 	out := d.do("erase", "c9", "--yes")
 	if !strings.Contains(out, "backups") || !strings.Contains(out, "until you delete them") {
-		t.Errorf("backups are not told of: %s", out)
+		t.Errorf("the output does not mention backups: %s", out)
 	}
 	for channel, want := range map[string]int{"couple:updates:c9": 0, "supplier:42:messages:c9": 0, "supplier:42": 1, "couple:updates:c99": 1} {
 		if left, err := d.node.Journal.History(t.Context(), channel, 0, 10); err != nil || len(left) != want {

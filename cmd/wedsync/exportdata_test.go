@@ -28,7 +28,7 @@ integrations:
 		t.Errorf("as JSON: %s, %v", out, err)
 	}
 	if strings.Contains(out, "somebody else") || strings.Contains(out, "whsec_") {
-		t.Errorf("it tells too much: %s", out)
+		t.Errorf("the export contains a secret or another couple's data: %s", out)
 	}
 	page := filepath.Join(t.TempDir(), "c9.html")
 	d.do("export-data", "c9", "--output", page)

@@ -67,12 +67,12 @@ func TestFullLogAlerts(t *testing.T) {
 	if err := fill(16 << 20 / len(text) * 85 / 100); err != nil {
 		t.Fatal(err)
 	}
-	d.waitAlert("The log's part for events is nearly full since ")
+	d.waitAlert("Log storage for events has been nearly full since ")
 	if err := fill(1000); err == nil {
 		t.Fatal("the log is never full")
 	}
-	d.waitAlert("Nothing can be stored since ")
-	if out := d.do("incidents"); !strings.Contains(out, ": the log's part for events is full\n") {
+	d.waitAlert("The log has been unable to store events since ")
+	if out := d.do("incidents"); !strings.Contains(out, ": log storage for events is full\n") {
 		t.Errorf("incidents: %s", out)
 	}
 	if err := d.node.Close(); err != nil {
@@ -81,8 +81,8 @@ func TestFullLogAlerts(t *testing.T) {
 	cfg := d.node.Config()
 	cfg.Log.EventBytes = 64 << 20
 	d.node = startNode(t, cfg)
-	d.waitAlert("Over: nothing could be stored from ")
-	d.waitAlert("Over: the log's part for events was nearly full from ")
-	d.waitAlert("Nothing can be stored since ")
+	d.waitAlert("Resolved: the log was unable to store events from ")
+	d.waitAlert("Resolved: log storage for events was nearly full from ")
+	d.waitAlert("The log has been unable to store events since ")
 	d.waitOutput("No active incidents.\n", "incidents")
 }

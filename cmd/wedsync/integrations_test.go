@@ -39,13 +39,13 @@ mappings:
 	}
 	for text, want := range map[string]string{
 		"a: [":                      "line 1: a value is missing",
-		"things: []":                "line 1: things: there is no such key",
+		"things: []":                "line 1: things: unknown key",
 		"mappings: []":              "no integrations, mappings or event types",
 		"mappings: [{}]":            "mapping: id",
 		"integrations: [{id: a b}]": `line 1: id "a b"`,
-		"integrations: [{id: a, sekrets: {a: b}}]":                                                                           "integrations[0].sekrets: there is no such key; did you mean secrets?",
+		"integrations: [{id: a, sekrets: {a: b}}]":                                                                           "integrations[0].sekrets: unknown key; did you mean secrets?",
 		"integrations: [{id: a, owner: {x: [1]}}]":                                                                           "owner",
-		"mappings: [{id: a, pattern: 'b', targets: [{category: nope}]}]":                                                     `"nope" is no category`,
+		"mappings: [{id: a, pattern: 'b', targets: [{category: nope}]}]":                                                     `targets[0]: "nope"`,
 		"mappings: [{id: a, pattern: 'b', targets: [{integration: c}], when: '1 +'}]":                                        "when: line 1, column 3",
 		"mappings: [{id: a, pattern: 'b', targets: [{integration: c}]}, {id: a, pattern: 'b', targets: [{integration: c}]}]": "mapping a is defined twice",
 		"integrations: [{id: a, vendor: slack}, {id: a, vendor: slack}]":                                                     "integration a is defined twice",
@@ -73,12 +73,12 @@ func TestVendorsAreDescribed(t *testing.T) {
 		text := wedsync(t, "integrations", "vendors", d.Vendor).out
 		for _, f := range d.Settings {
 			if !strings.Contains(text, "\nsettings."+f.Name+" ") {
-				t.Errorf("%s does not tell of settings.%s", d.Vendor, f.Name)
+				t.Errorf("%s does not mention settings.%s", d.Vendor, f.Name)
 			}
 		}
 		for _, f := range d.Secrets {
 			if !strings.Contains(text, "\nsecrets."+f.Name+" ") {
-				t.Errorf("%s does not tell of secrets.%s", d.Vendor, f.Name)
+				t.Errorf("%s does not mention secrets.%s", d.Vendor, f.Name)
 			}
 		}
 		var one adapter.Description

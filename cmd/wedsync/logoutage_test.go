@@ -31,6 +31,7 @@ type publisher struct {
 // While the log is down, publishers wait. Subscribers then receive every event once and in order.
 func TestPublishersWaitThroughLogOutage(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	log := natstest.Serve(t)
 	d := newDesk(t, func(c *node.Config) {
 		c.Log.URL, c.WS.Insecure, c.Delivery.WebhooksPerHour = log.URL(), true, 1_000_000
@@ -100,6 +101,7 @@ func TestPublishersWaitThroughLogOutage(t *testing.T) {
 // A request that is waiting for the log during shutdown succeeds if the log returns soon.
 func TestShutdownServesWaitingRequests(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	log := natstest.Serve(t)
 	d := newDesk(t, func(c *node.Config) { c.Log.URL, c.WS.Insecure, c.Shutdown = log.URL(), true, time.Minute })
 	client := dial(t, d.node)
@@ -154,7 +156,7 @@ func TestLongShutdownRejectsWaitingRequests(t *testing.T) {
 	go func() { _ = d.node.Close() }()
 	for range 2 {
 		if err := <-answers; err == nil || !strings.Contains(err.Error(), "shutting_down") && !strings.Contains(err.Error(), "3001") {
-			t.Errorf("who waits is told %v", err)
+			t.Errorf("a waiting request got %v", err)
 		}
 	}
 	log.Start()

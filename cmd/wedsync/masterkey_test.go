@@ -150,19 +150,19 @@ func TestMasterKeyCommandErrors(t *testing.T) {
 	}
 	node := newStandIn(t, map[string]answer{"GET /api/master-key": {200, string(nobody)}})
 	for says, args := range map[string][]string{
-		"not a tink keyset":              {"add", "--file", bad},
+		"not a Tink keyset":              {"add", "--file", bad},
 		"no such file":                   {"promote", "--file", filepath.Join(dir, "none")},
 		"has reported which keys it has": {"promote", "--file", file, "--addr", node.URL},
 		"cannot reach a node at":         {"promote", "--file", file, "--addr", downAddr(t)},
 		"master-key promote":             {"retire", "--file", file, "--addr", node.URL},
-		"not a tink keyset in JSON":      {"retire", "--file", bad},
+		"not a Tink keyset in JSON":      {"retire", "--file", bad},
 	} {
 		if got := wedsync(t, append([]string{"master-key"}, args...)...); got.code != exitFailed || !strings.Contains(got.errors, says) || strings.Contains(got.errors, "planted") {
 			t.Errorf("%q: %+v", args, got)
 		}
 	}
 	if now, err := os.ReadFile(file); err != nil || !bytes.Equal(now, key) {
-		t.Errorf("the file was changed by what was refused: %v", err)
+		t.Errorf("a rejected command changed the file: %v", err)
 	}
 }
 

@@ -92,7 +92,7 @@ func (c integrationsSyncCmd) Run(ctx context.Context, w world, p printer) error 
 func readProfiles(raw []byte) ([]event.Profile, error) {
 	doc, err := input.JSON[[]event.Profile](raw)
 	if err == nil && len(doc.Value) == 0 {
-		err = errors.New(`there are none; write them like [{"clientId":"c1","name":"the list is empty; expected an array such as [{\"clientId\":\"c1\",\"name\":\"Amélie & Jonas\"}]"}]`)
+		err = errors.New(`the list is empty; expected an array such as [{"clientId":"c1","name":"Amélie & Jonas"}]`)
 	}
 	if err != nil {
 		return nil, usageError{fmt.Errorf("profiles: %w", err)}

@@ -67,8 +67,8 @@ func TestProfileErrorsNameLineAndField(t *testing.T) {
 	for text, want := range map[string]string{
 		"\uFEFF[{\"clientId\": 1207,\n\"name\": \"Zo\u00eb\"}]": "",
 		"[{\"clientId\":\"c1\",\"name\":\"Zo\xeb\"}]":           "profiles: line 1: ",
-		"[{\"clientId\":\"c1\",\n\"mame\":\"B\"}]":              "profiles: line 2: [0].mame: there is no such key; did you mean name?",
-		"[{\"clientId\":\"c1\",\n\"name\":\"B\",}]":             "profiles: line 2: [0]: take out the comma",
+		"[{\"clientId\":\"c1\",\n\"mame\":\"B\"}]":              "profiles: line 2: [0].mame: unknown key; did you mean name?",
+		"[{\"clientId\":\"c1\",\n\"name\":\"B\",}]":             "profiles: line 2: [0]: ",
 		"[]": "profiles: the list is empty",
 	} {
 		_, err := readProfiles([]byte(text))

@@ -26,8 +26,10 @@ type desk struct {
 	sims *vendors.Set
 }
 
+// newDesk starts a node and every vendor simulator, and connects them with "wedsync apply".
 func newDesk(t *testing.T, change ...func(*node.Config)) *desk {
 	t.Helper()
+	testkit.Integration(t)
 	c := testConfig(t)
 	c.Delivery.AllowPrivate = []string{"127.0.0.0/8"}
 	c.Delivery.RetryWaits = []time.Duration{10 * time.Millisecond}
@@ -358,17 +360,17 @@ func TestSecretsAreRotatedByCommand(t *testing.T) {
 		}
 	}
 	if out := d.do("integrations", "test", "sim-venuemaster"); !strings.Contains(out, "delivered") {
-		t.Errorf("within the overlap, what is sent: %s", out)
+		t.Errorf("within the overlap, an outgoing request: %s", out)
 	}
 	if status := sends(); status != http.StatusAccepted {
-		t.Errorf("within the overlap, what comes in is answered %d", status)
+		t.Errorf("within the overlap, an incoming webhook got status %d", status)
 	}
 	d.do("integrations", "secrets", "retire", "sim-venuemaster")
 	if got := d.run("integrations", "test", "sim-venuemaster"); got.code != exitFailed || !strings.Contains(got.out, "401") {
-		t.Errorf("after it, what is sent: %+v", got)
+		t.Errorf("after it, an outgoing request: %+v", got)
 	}
 	if status := sends(); status != http.StatusUnauthorized {
-		t.Errorf("after it, what comes in is answered %d", status)
+		t.Errorf("after it, an incoming webhook got status %d", status)
 	}
 	const entered = "webhook=whsec_C2FVsBQIhrscChlQIMV+b5sSYspob7oD"
 	d.do("integrations", "secrets", "set", "sim-venuemaster", entered, "--overlap", "7d")

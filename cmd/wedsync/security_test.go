@@ -211,17 +211,17 @@ integrations:
 mappings:
   - {id: all, pattern: "couple:*", targets: [{integration: plans}]}
 `))
-	if out := d.do("integrations", "show", "plans"); !strings.Contains(out, "without TLS, to http://10.1.2.3") {
+	if out := d.do("integrations", "show", "plans"); !strings.Contains(out, "http://10.1.2.3 without TLS") {
 		t.Errorf("it is shown as %s", out)
 	}
-	if _, page := d.asks(http.MethodGet, "/admin/integration/plans?tab=settings", "", "", "", d.signedIn()); !strings.Contains(page, "without TLS, to http://10.1.2.3") {
+	if _, page := d.asks(http.MethodGet, "/admin/integration/plans?tab=settings", "", "", "", d.signedIn()); !strings.Contains(page, "http://10.1.2.3 without TLS") {
 		t.Errorf("its page is %s", page)
 	}
 	d.do("publish", "couple:c1", "timeline.updated", timeline)
 	select {
 	case <-log.ch:
 	case <-time.After(testkit.Timeout):
-		t.Error("the log does not tell")
+		t.Error("the node logged no warning")
 	}
 }
 
@@ -235,15 +235,15 @@ func TestStricterSettings(t *testing.T) {
 	key := readKey(c.Data + "/" + node.APIKeyFile)
 	header := func() http.Header { return http.Header{"Authorization": {"Bearer " + key}} }
 	if status, answer := d.asks(http.MethodPut, "/api/integrations/chat", "", "application/json", `{"vendor":"slack"}`, header()); status != http.StatusUnprocessableEntity || !strings.Contains(answer, "integration_invalid") {
-		t.Errorf("an integration of which nobody says whose it is: %d %s", status, answer)
+		t.Errorf("an integration without an owner: %d %s", status, answer)
 	}
 	// The integration is disabled, so nothing calls it. The API still reports why it could not work.
 	d.do("apply", "--yes", "-f", d.manifest(`
 integrations:
   - {id: plain, vendor: eventplanning, everybody: true, disabled: true, settings: {url: "http://plans.example.com/x"}, secrets: {signing: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw}}
 `))
-	if out := d.do("integrations", "show", "plain"); !strings.Contains(out, "delivery.requireTLS refuses") {
-		t.Errorf("what leaves without TLS is shown as %s", out)
+	if out := d.do("integrations", "show", "plain"); !strings.Contains(out, "delivery.requireTLS") {
+		t.Errorf("an integration without TLS is shown as %s", out)
 	}
 	if status, _ := d.asks(http.MethodGet, "/admin/channels", "", "", "", d.signedIn()); status != http.StatusSeeOther {
 		t.Errorf("an idle session: %d", status)

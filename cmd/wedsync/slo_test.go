@@ -65,7 +65,7 @@ func TestSLOTextOutput(t *testing.T) {
 		}
 	}
 	if strings.Contains(got.out, "over 30m") || strings.Contains(got.out, "by reason") {
-		t.Errorf("it tells of what does not burn:\n%s", got.out)
+		t.Errorf("the report lists a budget that is not burning:\n%s", got.out)
 	}
 	if got := wedsync(t, "slo", "--by=wedding", "--limit=1", "--addr", node.URL); !strings.Contains(got.out, "\nwedding  total  dead  ") || !strings.Contains(got.out, "\nand 19900 others ") || !strings.Contains(got.out, "\nnone     1000   100  ") || strings.Contains(got.out, " 7d ") {
 		t.Errorf("by wedding\n%s", got.out)
@@ -74,7 +74,7 @@ func TestSLOTextOutput(t *testing.T) {
 		t.Errorf("live only\n%s", got.out)
 	}
 	if strings.Contains(got.out, "LIVE") {
-		t.Errorf("what is recorded is called live:\n%s", got.out)
+		t.Errorf("a report from ClickHouse is labeled live:\n%s", got.out)
 	}
 	if got := wedsync(t, "slo", "--watch=1ms", "--addr", node.URL); got.code != exitUsage || !strings.Contains(got.errors, "use 1s or more") {
 		t.Errorf("watching too closely: %+v", got)
@@ -184,7 +184,7 @@ func TestSLOEqualsTheRecomputation(t *testing.T) {
 		return all, all.Recovered == 2 && all.Total+all.Excluded == 2*(good+refused)
 	})
 	if all.Dead != refused-2 || all.Delivered != all.Total-all.Dead {
-		t.Errorf("%d were refused, 2 of them replayed, and slo tells %+v", refused, all)
+		t.Errorf("%d were refused, 2 of them replayed, and slo reports %+v", refused, all)
 	}
 	for by, key := range keys {
 		want := recount(t, d.node, key)
@@ -206,7 +206,7 @@ func TestSLOEqualsTheRecomputation(t *testing.T) {
 			}
 		}
 		if !reflect.DeepEqual(got, want) {
-			t.Errorf("by %s slo tells\n%+v\ncounted again\n%+v", by, got, want)
+			t.Errorf("by %s slo reports\n%+v\ncounted again\n%+v", by, got, want)
 		}
 	}
 }
@@ -215,7 +215,6 @@ func TestSLOEqualsTheRecomputation(t *testing.T) {
 // happening.
 func TestAnOutageCountsWhileItLasts(t *testing.T) {
 	t.Parallel()
-	testkit.Integration(t) // it waits for five seconds
 	d := newDesk(t, func(c *node.Config) { c.Alerts.Every = 100 * time.Millisecond })
 	d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 503})
 	const events = 8
@@ -238,7 +237,7 @@ func TestAnOutageCountsWhileItLasts(t *testing.T) {
 		`wedsync_integrations{state="healthy",vendor="studiocloud"} 1`: false,
 	} {
 		if strings.Contains(told, "\n"+line+"\n") != want {
-			t.Errorf("metrics tell %s: %t, want %t", line, !want, want)
+			t.Errorf("metrics contain %s: %t, want %t", line, !want, want)
 		}
 	}
 	testkit.Eventually(t, "a burn alert", func() (string, bool) {

@@ -38,6 +38,6 @@ func TestSMSBothWays(t *testing.T) {
 	}
 	sent, err := d.sims.SMS.Send(t.Context(), hook, vendors.Webhook{Type: "message", Data: map[string]any{"Body": "Oui !"}})
 	if err != nil || sent[0].Status != http.StatusOK || len(sent[0].Body) > 0 {
-		t.Errorf("an answer to a text is answered %+v, %v", sent, err)
+		t.Errorf("the webhook for a reply got %+v, %v", sent, err)
 	}
 }

@@ -227,7 +227,7 @@ func TestOneEventIsOneTrace(t *testing.T) {
 		t.Errorf("the vendor was called with %q, the spans are %q", received, calls)
 	}
 	if !sink.services["wedsync/test"] || len(sink.services) != 1 {
-		t.Errorf("spans came of %v", sink.services)
+		t.Errorf("spans came from %v", sink.services)
 	}
 }
 
@@ -251,7 +251,7 @@ func TestWebhooksAndProblemsAreTraced(t *testing.T) {
 	}
 	root := only(t, sink.of(refused.TraceID, ""), "", "GET /api/integrations")
 	if text(root.Attributes, "wedsync.request_id") != refused.RequestID || number(root, "http.response.status_code") != 401 {
-		t.Errorf("the refusal is told as %v", root)
+		t.Errorf("the span of the rejected request is %v", root)
 	}
 	for _, s := range sink.spans {
 		if s.Name == "POST /api/webhooks/{vendor}/{integrationId}" {

@@ -77,7 +77,7 @@ func TestSecretsAreNotSentToAChangedAddress(t *testing.T) {
 		put(id, settings)
 	}
 	if err := d.sims.WhatsApp.Wait(ctx, 1); err != nil {
-		t.Errorf("what waited does not arrive: %v", err)
+		t.Errorf("the pending delivery did not arrive: %v", err)
 	}
 	if n := calls.Load(); n != 0 {
 		t.Errorf("%d calls went elsewhere", n)

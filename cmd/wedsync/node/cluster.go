@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -61,16 +60,9 @@ func (n *Node) openCluster(ctx context.Context) error {
 
 // openPeers sets up requests between nodes.
 func (n *Node) openPeers() error {
-	host, _, err := net.SplitHostPort(n.cfg.Cluster.Bind)
-	if err != nil {
-		return err
-	}
-	known, _, err := net.SplitHostPort(n.gossip.Addr())
-	if err != nil {
-		return err
-	}
+	var err error
 	n.peers, err = peers.New(peers.Config{
-		Node: n.cfg.Node.Name, Host: cmp.Or(host, "0.0.0.0"), Advertise: known, TLS: n.ring.TLS(n.cfg.Node.Name), Errors: actors.PeerErrors,
+		Node: n.cfg.Node.Name, Errors: actors.PeerErrors,
 		Resolve: func(name string) (string, bool) {
 			m, ok := n.members.View().Member(name)
 			return m.Endpoints.Peers, ok

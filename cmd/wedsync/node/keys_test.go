@@ -87,6 +87,6 @@ func TestNodeAdoptsSharedKeys(t *testing.T) {
 		t.Errorf("an empty file: %v", err)
 	}
 	if _, err := node.GenerateShared(filepath.Join(dir, node.APIKeyFile)); err == nil {
-		t.Error("keys are read from a folder that is none")
+		t.Error("reading keys from a file instead of a folder succeeded")
 	}
 }

@@ -356,7 +356,7 @@ func (n *Node) checks() []edge.Check {
 		}},
 		{Name: "shards", Vital: true, State: func(context.Context) string {
 			if held, wanted := n.System.Ready(); held != wanted {
-				return fmt.Sprintf("%d of %d are owned", held, wanted)
+				return fmt.Sprintf("it owns %d of %d shards", held, wanted)
 			}
 			return ""
 		}},
