@@ -30,9 +30,9 @@ func TestIncidentBannerAppearsOnEveryPage(t *testing.T) {
 	n.happen(t, "c:1", `{"coupleId":"c1","coupleName":"Amélie & Jonas","ceremonyTime":"2099-07-04T15:00:00+02:00"}`)
 	n.happen(t, "c:2", `{"coupleId":"c2","coupleName":"Ada & Bo","ceremonyTime":"2099-06-06T15:00:00+02:00"}`)
 	n.happen(t, "c:3", `{"coupleId":"c2","guestCount":90}`)
-	s.next("incident", "is down</strong> since")
+	s.next("incident", "down</strong> since")
 	const waiting = "/admin/deliveries?outcome=waiting&amp;vendor=webhook"
-	b.get("/admin/mappings").shows(t, "Signed webhook is down", waiting, "Show affected weddings")
+	b.get("/admin/mappings").shows(t, "<strong>Signed webhook", waiting, "Show affected weddings")
 	b.await("/admin/deliveries?outcome=waiting&vendor=webhook&wedding=jonas", "Amélie &amp; Jonas")
 	testkit.Eventually(t, "the affected weddings, soonest first", func() (string, bool) {
 		body := b.get("/admin/deliveries?outcome=waiting").body

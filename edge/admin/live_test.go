@@ -65,7 +65,7 @@ func (b *browser) hear(ctx context.Context, path string, header ...string) (*str
 // next returns the data of the next event with that name that contains has.
 func (s *stream) next(name, has string) string {
 	s.t.Helper()
-	at, data := "", ""
+	at, data, last := "", "", ""
 	for s.lines.Scan() {
 		line := s.lines.Text()
 		switch {
@@ -73,11 +73,13 @@ func (s *stream) next(name, has string) string {
 			at, data = line[7:], ""
 		case strings.HasPrefix(line, "data: "):
 			data += line[6:]
-		case line == "" && at == name && strings.Contains(data, has):
-			return data
+		case line == "" && at == name:
+			if last = data; strings.Contains(data, has) {
+				return data
+			}
 		}
 	}
-	s.t.Fatalf("the stream ended before %q with %q", name, has)
+	s.t.Fatalf("the stream closed before a %q event with %q; last one: %s", name, has, last)
 	return ""
 }
 

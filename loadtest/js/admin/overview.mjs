@@ -59,7 +59,7 @@ export const flows = {
     t.must(await t.page.locator('#fleet tbody tr').first().getAttribute('id') === `row-${id}`, 'the failing integration is not listed first');
     await t.eventually('the badge', async () => (await t.page.locator('#badge-fleet .badge').allInnerTexts()).some((text) => text.startsWith('1')));
     const incident = t.page.locator('#incident');
-    await incident.getByText('Alice’s CRM is down').waitFor();
+    await incident.getByText('Alice’s CRM has been down').waitFor();
     await t.page.screenshot({ path: `${t.shots}/incident.png`, caret: 'initial' });
     await incident.getByRole('link', { name: 'Show affected weddings' }).click();
     await t.page.locator('#hurt tbody tr').first().getByText('Ada & Bo 12').waitFor(); // the next wedding
@@ -71,7 +71,7 @@ export const flows = {
     await t.page.getByRole('link', { name: 'Overview' }).click();
     await crm.recover();
     await t.eventually('the row to recover', async () => /Healthy|Failing/.test(await row.innerText()));
-    await t.eventually('the incident to close', async () => !(await incident.innerText()).includes('is down'));
+    await t.eventually('the incident to close', async () => !(await incident.innerText()).includes('has been down'));
     await t.eventually('the badge to go', async () => (await t.page.locator('#badge-fleet .badge').count()) === 0);
     await turnTo('Updates');
     await t.eventually('all to have arrived', async () => !(await says('Not sent yet')) && (await supplier.getByText('Delivered', { exact: true }).count()) === 6);
