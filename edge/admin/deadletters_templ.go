@@ -1309,7 +1309,7 @@ func deadLetterBody(v *visit, x *letterView) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if v.may(access.DeadReplay) {
-			templ_7745c5c3_Err = confirm("replay", "Replay this failed delivery?", "The delivery is rebuilt with the current mappings and settings, and leaves this list. It keeps its idempotency ID. The integration "+x.effect.words,
+			templ_7745c5c3_Err = confirm("replay", "Replay this failed delivery?", "The delivery is rebuilt with the current mappings and settings, and leaves the list of failed deliveries. It keeps its idempotency ID. The integration "+x.effect.words,
 				deadURL(x.Seq, "/replay"), "#letter", "Replay", false).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

@@ -153,6 +153,8 @@ for (const file of files) {
         if (wrong.length) throw new Error(wrong.join('\n'));
       } catch (e) {
         await page.screenshot({ path: `${config.shots}/failed-${name.replace(/\W+/g, '-')}.png` }).catch(() => {});
+        // A fault that is left behind would make the later flows time out too.
+        for (const vendor of Object.keys(config.vendors)) await tools(page).vendor(vendor).recover().catch(() => {});
         throw e;
       } finally {
         await c.close();

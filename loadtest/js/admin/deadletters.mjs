@@ -35,7 +35,7 @@ export const flows = {
     await t.page.getByText('The vendor responded with HTTP 422').waitFor();
     await t.page.getByRole('button', { name: 'Replay…' }).click();
     const dialog = t.page.locator('dialog#replay');
-    t.must((await dialog.innerText()).includes('same idempotency ID'), 'the dialog does not say what it does');
+    t.must((await dialog.innerText()).includes('idempotency ID'), 'the dialog does not say what it does');
     await dialog.getByRole('button', { name: 'Replay' }).click();
     await t.page.getByText(/Queued for delivery|1 pending|The replay was delivered/).waitFor();
     await t.eventually('the vendor to have it', async () => (await t.vendor('webhook').received()).length > before);

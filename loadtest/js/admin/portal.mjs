@@ -34,7 +34,7 @@ const page = (name, path, ready) => ({
   name: `portal-${name}`, ready,
   path: async (t) => {
     await furnish(t);
-    await openPortal(t, { supplierId: 'portal2' }, name === 'calendar' ? { language: 'de' } : {});
+    await openPortal(t, { supplierId: 'portal2' }, ['calendar', 'notify'].includes(name) ? { language: 'de' } : {});
     return path;
   },
 });
