@@ -15,11 +15,11 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// maxDetail bounds what is kept of a vendor's words, in bytes.
+// maxDetail limits the length of a stored vendor error message, in bytes.
 const maxDetail = 1 << 10
 
-// try starts a worker that makes one call and records it. After a success the worker takes the delivery out of the log,
-// too. Any other answer goes to the actor, which decides what it means.
+// try starts a worker that makes one attempt and records it. After a success, the worker also removes the delivery
+// from the log. It reports any other response to the actor, which decides what to do next.
 func (in *integration) try(t *task, probe bool) {
 	in.inFlight++
 	conn, timeout := in.conn, time.Duration(in.limits.Timeout)
@@ -35,7 +35,7 @@ func (in *integration) try(t *task, probe bool) {
 		t.reported, t.spent, t.putOff = true, d.Failed.Times-1, d.Failed.Times-1
 	}
 	sent := in.work(func(ctx context.Context) any {
-		if !in.own.valid() { // this node may have been stopped for a while just now
+		if !in.own.valid() { // the process may have been stalled since the last check
 			in.sys.gate.Release(in.id)
 			return withheld{incarnation: in.incarnation, task: t, probe: probe}
 		}
@@ -55,7 +55,7 @@ func (in *integration) try(t *task, probe bool) {
 			describe(span, d, number, verdict)
 		}
 		if ctx.Err() != nil {
-			return nil // called off: the delivery stays in the log
+			return nil // cancelled: the delivery stays in the log
 		}
 		in.sys.live.Attempted(d.Vendor, d.Integration, verdict.Kind == adapter.KindDelivered)
 		attempt.Number, attempt.Probe = number, probe
@@ -82,8 +82,8 @@ func (in *integration) try(t *task, probe bool) {
 	}
 }
 
-// exchange makes one call and says what came of it, and whether the vendor was heard of: it answered,
-// or is at fault that it did not.
+// exchange makes one call and returns the attempt and its verdict. heard reports whether the result says anything
+// about the vendor's health: either the vendor responded, or the lack of a response is its fault.
 func (s *System) exchange(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration) (_ event.Attempt, _ adapter.Verdict, heard bool) {
 	attempt := event.Attempt{StartedAt: s.cfg.Now().UTC()}
 	span := s.cfg.Tracer.Start(d.TraceParent, "attempt", tracing.Client)
@@ -105,7 +105,7 @@ func (s *System) exchange(ctx context.Context, conn adapter.Connection, d *event
 	return attempt, verdict, status != 0 || verdict.Fault
 }
 
-// under returns the delivery as the span's hop passes it on.
+// under returns the delivery with span as its trace parent. It copies d if that changes anything.
 func under(span tracing.Span, d *event.Delivery) *event.Delivery {
 	if span.TraceParent() == d.TraceParent {
 		return d
@@ -115,14 +115,14 @@ func under(span tracing.Span, d *event.Delivery) *event.Delivery {
 	return &own
 }
 
-// describe says in the span of one try what was tried, and how it went.
+// describe adds the delivery's attributes and the verdict to the span of an attempt.
 func describe(span tracing.Span, d *event.Delivery, number int, v adapter.Verdict) {
 	span.Set(tracing.EventID.String(d.EventID), tracing.EventType.String(d.EventType), tracing.Channel.String(d.Channel),
 		tracing.DeliveryID.String(d.ID), tracing.Integration.String(d.Integration), tracing.Vendor.String(d.Vendor), tracing.Attempt.Int(number))
 	judged(span, v)
 }
 
-// judged tells the verdict, without the vendor's words, which may repeat what it was sent.
+// judged adds the verdict to a span. It omits the vendor's error message, which may echo the payload.
 func judged(span tracing.Span, v adapter.Verdict) {
 	span.Set(tracing.Verdict.String(v.Kind.String()))
 	if v.Kind != adapter.KindDelivered {
@@ -131,8 +131,7 @@ func judged(span tracing.Span, v adapter.Verdict) {
 	}
 }
 
-// call makes the call and has the adapter read the answer. Whatever panics on the way is a defect that
-// this delivery has met; the others go on.
+// call makes the call and lets the adapter classify the response. A panic dead-letters only this delivery.
 func (s *System) call(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration) (status int, verdict adapter.Verdict) {
 	var err error
 	defer func() {
@@ -165,7 +164,8 @@ func (s *System) call(ctx context.Context, conn adapter.Connection, d *event.Del
 	return status, timely(verdict, answer, now)
 }
 
-// encoded returns a delivery with its body, of one that was routed before its integration could make that.
+// encoded returns a copy of d with its body. It is for deliveries that were routed while their integration was
+// misconfigured.
 func (s *System) encoded(ctx context.Context, d *event.Delivery) (*event.Delivery, error) {
 	entry, ok := s.cfg.Registry.Lookup(d.Integration)
 	if !ok {
@@ -188,8 +188,8 @@ func (s *System) encoded(ctx context.Context, d *event.Delivery) (*event.Deliver
 	return &own, err
 }
 
-// strays says whose channel a call would publish on, where that is not the integration's owner's: its template may
-// be filled by whoever publishes the event.
+// strays returns the owner of the channel that a call would publish on, if that is not the integration's owner.
+// The check is needed because the publisher of an event controls the values in the channel template.
 func (s *System) strays(d *event.Delivery, call *event.Call) string {
 	if call.Event == nil {
 		return ""
@@ -201,12 +201,12 @@ func (s *System) strays(d *event.Delivery, call *event.Call) string {
 	return s.cfg.Registry.OtherChannel(call.Event.Channel, &entry.Integration, nil)
 }
 
-// maxSkew is how far a vendor's clock may be from this node's before a refusal is put down to that. Whoever verifies
-// signatures takes those of the last 5 minutes (Standard Webhooks 1.0), which leaves room for a slow call.
+// maxSkew is the clock difference from the vendor at which a rejection is blamed on this node's clock. Receivers
+// accept signatures up to 5 minutes old (Standard Webhooks 1.0), so this leaves room for a slow call.
 const maxSkew = 2 * time.Minute
 
-// timely has a delivery tried again that a vendor refused as not signed by us while this node's clock is wrong: no
-// admin need mend the integration for it. It goes by the answer's Date, which is the vendor's clock.
+// timely turns an authentication failure into a retry if this node's clock is wrong, because the integration's
+// configuration is then not at fault. It reads the vendor's clock from the Date header of the response.
 func timely(v adapter.Verdict, a *event.Answer, now time.Time) adapter.Verdict {
 	if v.Kind != adapter.KindPause || a.Status != http.StatusUnauthorized && a.Status != http.StatusForbidden {
 		return v
@@ -226,8 +226,8 @@ func timely(v adapter.Verdict, a *event.Answer, now time.Time) adapter.Verdict {
 	}
 }
 
-// unanswered completes the verdict on a call that no answer came to. One that was never made, since
-// it cannot be or its address must not be called, waits for an admin whatever the adapter says.
+// unanswered completes the verdict for a call that got no response. If the call was invalid or its address was
+// blocked, the verdict pauses the integration, whatever the adapter decided.
 func unanswered(v adapter.Verdict, err error) adapter.Verdict {
 	if v.Reason == "" {
 		v.Reason = delivery.Reason(err)

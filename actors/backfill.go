@@ -10,16 +10,16 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Backfill says which events an integration is to get again.
+// Backfill selects past events to send to an integration again.
 type Backfill struct {
-	Run    string    // id of the run; the same one again makes the same deliveries
-	Since  time.Time // events that were accepted then or later
-	Until  time.Time // and before that
-	After  uint64    // goes on behind this event: Next of the part before; 0: at the beginning
-	DryRun bool      // only counts
+	Run    string    // ID of the run; repeating a run produces the same delivery IDs
+	Since  time.Time // start of the range of acceptance times, inclusive
+	Until  time.Time // end of the range, exclusive
+	After  uint64    // continue after this event, given by Next of the previous part; 0 for the first part
+	DryRun bool      // count the events without sending them
 }
 
-// BackfillPart is what came of a part of a run.
+// BackfillPart is the result of one part of a backfill run.
 type BackfillPart struct {
 	Events     []BackfillCount `json:"events" nullable:"false" doc:"Number of events sent, by channel and type."`
 	Sent       int             `json:"sent" doc:"Number of deliveries. An event has one delivery for each recipient."`
@@ -28,27 +28,31 @@ type BackfillPart struct {
 	Next       uint64          `json:"next,omitempty" doc:"To continue, repeat the request with after set to this value and the same run, since and until. Absent when the run is complete."`
 }
 
-// BackfillCount is how many events of a type on a channel are sent.
+// BackfillCount is the number of events sent for one channel and event type.
 type BackfillCount struct {
 	Channel string `json:"channel"`
 	Type    string `json:"type"`
 	Events  int    `json:"events"`
 }
 
-// Bounds on one part of a run.
+// Limits on one part of a run.
 const (
 	backfillSends = 300
 	backfillReads = 20_000
 	backfillPage  = 200
-	// Events are in the log by when they were appended, and their times by the clocks of several nodes.
+	// backfillSkew widens time ranges. The log is in append order, but acceptance times come from the clocks of
+	// different nodes.
 	backfillSkew = time.Minute
 )
 
-// Backfill puts a part of the log's events before an integration once more, as the mappings lead there now: in order,
-// also those that it was sent before, and at once, whatever the quiet hours. It returns when they are durable. A run's
-// deliveries have ids of their own, so that a recipient that remembers ids takes them again. An event is left out where
-// something newer of the same thing, from after the run's end, goes to the same recipient. It fails with ErrUnknown, or
-// ErrPassedOver where the integration is disabled.
+// Backfill sends one batch of past events to an integration, using the current mappings. It returns once the
+// deliveries are durable.
+//
+// Events are sent in order and regardless of quiet hours, even if they were sent before. Each run uses new delivery
+// IDs, so that a recipient does not discard them as duplicates. An event is skipped if the recipient gets a newer
+// update on the same subject from after the end of the range.
+//
+// Backfill returns ErrUnknown if the integration does not exist, and ErrPassedOver if it is disabled.
 func (s *System) Backfill(ctx context.Context, id string, b Backfill) (BackfillPart, error) {
 	part := BackfillPart{Events: []BackfillCount{}}
 	entry, ok := s.cfg.Registry.Lookup(id)
@@ -76,13 +80,13 @@ func (s *System) Backfill(ctx context.Context, id string, b Backfill) (BackfillP
 	return part, nil
 }
 
-// backfill is a part of a run under way.
+// backfill is the state of one call to System.Backfill.
 type backfill struct {
 	Backfill
 	sys    *System
 	id     string
-	first  uint64 // event of the run
-	end    uint64 // the first event from after it
+	first  uint64 // sequence number of the first event in the range
+	end    uint64 // sequence number of the first event after the range
 	counts map[BackfillCount]int
 	part   *BackfillPart
 }
@@ -125,7 +129,7 @@ func (f *backfill) run(ctx context.Context) (err error) {
 	return nil
 }
 
-// again makes an event's deliveries to the integration.
+// again creates an event's deliveries to the integration.
 func (f *backfill) again(ctx context.Context, ev *event.Event) error {
 	now := f.sys.cfg.Now().UTC()
 	p := &plan{sys: f.sys, event: ev, ordered: true}
@@ -143,7 +147,7 @@ func (f *backfill) again(ctx context.Context, ev *event.Event) error {
 			continue
 		}
 		told, err := f.sys.toldBetween(ctx, ev, d, f.end-1, newest)
-		if err == nil && !told && ev.AcceptedAt.Sub(ev.OccurredAt) >= supersedeSame { // it came late itself
+		if err == nil && !told && ev.AcceptedAt.Sub(ev.OccurredAt) >= supersedeSame { // the event itself arrived late, so an earlier one may supersede it
 			told, err = f.sys.toldBetween(ctx, ev, d, f.first-1, ev.Seq)
 		}
 		if err != nil {

@@ -9,8 +9,9 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// channel routes the events of one channel, one after the other. The deliveries of an event are in the log before those
-// of the next event are made, so that no failure can swap them.
+// channel is the actor that routes the events of one channel, one at a time. Before it routes the next event, each
+// delivery of the current one is either written to the log or handed directly to its integration's actor. A direct
+// delivery is not in the log, so its event stays unacknowledged until the delivery finishes or is queued.
 type channel struct {
 	own         *ownership
 	child       *child

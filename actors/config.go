@@ -16,53 +16,53 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Caller makes one call and returns what came of it. It never returns nil and ends when ctx does.
+// Caller makes calls to vendors. Do never returns nil, and must return when ctx is done.
 type Caller interface {
 	Do(ctx context.Context, call *event.Call) *event.Answer
 }
 
 var _ Caller = (*delivery.Sender)(nil)
 
-// Placement says which node should work on a shard. Its methods may be called concurrently.
+// Placement assigns shards to nodes. Its methods may be called concurrently.
 type Placement interface {
-	// Owner is the name of the node that should own the shard; "" when nobody can.
+	// Owner returns the name of the node that should own the shard, or "" if no node can.
 	Owner(shard int) string
-	// Subscribe has changed called, without blocking, after owners may have changed.
+	// Subscribe arranges for changed to be called whenever the assignment may have changed. changed must not block.
 	Subscribe(changed func()) (stop func())
 }
 
-// Config is what a System is made of. The first five are required.
+// Config configures a System. Node, Journal, Registry, Caller and Placement are required.
 type Config struct {
-	Node      string             // stable name of this node, as the journal has it
+	Node      string             // stable name of this node; must match the journal's
 	Journal   *journal.Journal   // the log
 	Registry  *registry.Registry // integrations and mappings
 	Caller    Caller             // makes the calls to vendors
-	Placement Placement          // says which shards are this node's
-	Peers     Peers              // the other nodes; nil: there are none
+	Placement Placement          // assigns shards to nodes
+	Peers     Peers              // the other nodes; nil if there are none
 
 	Logger  zerolog.Logger
-	Metrics prometheus.Registerer // nil: none are kept
-	Tracer  *tracing.Tracer       // nil: nothing is traced
+	Metrics prometheus.Registerer // if nil, metrics are not exported
+	Tracer  *tracing.Tracer       // if nil, nothing is traced
 	Now     func() time.Time      // default time.Now
 
-	// Direct has deliveries that can be made at once pass the work queue by, which takes a third less processor time. An
-	// event that a mapping leads to an integration may then reach it once more when Deliver sends it there, too.
+	// Direct lets deliveries that can be sent immediately bypass the work queue, which saves a third of the CPU
+	// time. If it is set, an event can reach an integration twice when both a mapping and Deliver send it there.
 	Direct bool
 
-	MaxInFlight    int                    // calls to vendors at once, on this node; default 100
-	Hold           int                    // deliveries an integration holds in memory; default 256, and more if they are small
-	HoldBytes      int                    // those more may have so many bytes together; default 2 MiB where Hold is not set, else none
-	MaxHops        int                    // an event that came of so many deliveries, and one more, goes nowhere; default 8
-	Timeout        time.Duration          // of an attempt, where the integration sets none; default 30 s
-	ParkLimit      time.Duration          // how long a delivery may wait, likewise; default 48 h
-	PassivateAfter time.Duration          // an actor without work is stopped after this; default 1 min
-	ProbeEvery     time.Duration          // an integration with an actor has its vendor probed so often; default 1 min
-	Breaker        delivery.BreakerConfig // defaults as there
-	Retry          delivery.RetryPolicy   // defaults as there
-	Restart        RestartPolicy          // defaults as there
+	MaxInFlight    int                    // concurrent calls to vendors on this node; default 100
+	Hold           int                    // deliveries that an integration keeps in memory; default 256
+	HoldBytes      int                    // it may keep more while their total size is below this; default 2 MiB if Hold is not set, otherwise 0
+	MaxHops        int                    // events caused by a longer chain of deliveries are skipped; default 8
+	Timeout        time.Duration          // timeout of an attempt, unless the integration sets one; default 30 s
+	ParkLimit      time.Duration          // how long a delivery may stay pending, unless the integration sets a limit; default 48 h
+	PassivateAfter time.Duration          // idle time after which an actor is stopped; default 1 min
+	ProbeEvery     time.Duration          // interval between health probes of an active integration; default 1 min
+	Breaker        delivery.BreakerConfig // see BreakerConfig for defaults
+	Retry          delivery.RetryPolicy   // see RetryPolicy for defaults
+	Restart        RestartPolicy          // see RestartPolicy for defaults
 }
 
-// WithDefaults returns the configuration with zero fields filled in.
+// WithDefaults returns the config with each zero field set to its default.
 func (c Config) WithDefaults() Config {
 	if c.Metrics == nil {
 		c.Metrics = prometheus.NewRegistry()
@@ -93,7 +93,7 @@ func setDefault[T comparable](field *T, value T) {
 	}
 }
 
-// Validate returns an error that names what is missing or out of range.
+// Validate returns an error that names a field that is missing or out of range.
 func (c *Config) Validate() error {
 	if c.Node == "" || c.Journal == nil || c.Registry == nil || c.Caller == nil || c.Placement == nil {
 		return errors.New("actors: Node, Journal, Registry, Caller and Placement are required")

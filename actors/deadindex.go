@@ -8,16 +8,16 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// deadIndex knows which deliveries of one integration at a time are dead letters, so that a replay of thousands reads each
-// letter once.
+// deadIndex caches which deliveries are dead letters, for one integration at a time. It lets a replay of thousands
+// of dead letters read each of them only once.
 type deadIndex struct {
 	mu          sync.Mutex
 	integration string
-	last        uint64            // the newest letter that was read
-	letters     map[string]uint64 // by delivery
+	last        uint64            // sequence number of the newest dead letter read
+	letters     map[string]uint64 // dead letter sequence numbers by delivery ID
 }
 
-// has reports whether a delivery is a dead letter now.
+// has reports whether a delivery is currently a dead letter.
 func (b *deadIndex) has(ctx context.Context, log *journal.Journal, integration, delivery string) (bool, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

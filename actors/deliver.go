@@ -10,11 +10,13 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 )
 
-// Deliver puts an event of the log before one integration, whatever the mappings say, and returns the
-// delivery once that is durable. It is made like any other: in its channel's order, signed, retried and
-// recorded; and once, also where a mapping leads there too. It fails with ErrUnknown, with
-// ErrPassedOver (disabled, or the event came of that integration or is of another owner), or with what the adapter has against
-// the event, such as adapter.ErrUnsupported.
+// Deliver sends an event from the log to one integration, regardless of the mappings. It returns the delivery once
+// it is durable. Like any other delivery, it is ordered within its channel, signed, retried and recorded. If a
+// mapping also routes the event there, the two deliveries are deduplicated (but see Config.Direct).
+//
+// Deliver returns ErrUnknown if the integration does not exist. It returns ErrPassedOver if the integration is
+// disabled, is the source of the event or has a different owner. It can also return an error from the adapter,
+// such as adapter.ErrUnsupported.
 func (s *System) Deliver(ctx context.Context, id string, ev *event.Event) (*event.Delivery, error) {
 	if ev.Seq == 0 {
 		return nil, errors.New("actors: deliver: the event has no sequence number; append it to the log first")
@@ -31,7 +33,7 @@ func (s *System) Deliver(ctx context.Context, id string, ev *event.Event) (*even
 	if d.Body, err = routing.Encode(registry.Match{Entry: entry}, ev); err != nil {
 		return nil, fmt.Errorf("actors: deliver %s to %s: %w", ev.ID, id, err)
 	}
-	p := plan{sys: s, event: ev, deliveries: []*event.Delivery{d}, ordered: true} // whoever asks for it wants this very event
+	p := plan{sys: s, event: ev, deliveries: []*event.Delivery{d}, ordered: true} // the caller asked for this event, so it is never superseded
 	if err := p.commit(ctx); err != nil {
 		return nil, fmt.Errorf("actors: deliver %s to %s: %w", ev.ID, id, err)
 	}

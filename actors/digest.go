@@ -14,14 +14,14 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// digests makes one delivery of those that are to be told together.
+// digests combines held deliveries into one digest delivery.
 type digests struct{ sys *System }
 
 var _ journal.Joiner = digests{}
 
-// Join implements journal.Joiner. The last event's delivery tells all of them: its id is the same for the
-// same events, and another one if an event was added. Where they cannot be told together, each is told as
-// it was encoded.
+// Join implements journal.Joiner. The digest is based on the last delivery, so its ID is stable for the same events
+// and changes if an event is added. If the events cannot be combined, Join returns nil and each delivery is sent
+// separately.
 func (g digests) Join(ctx context.Context, ds []*event.Delivery) (*event.Delivery, error) {
 	body, err := g.encode(ctx, ds)
 	if err != nil {
@@ -67,9 +67,9 @@ func (g digests) encode(ctx context.Context, ds []*event.Delivery) (_ json.RawMe
 	return digester.EncodeDigest(events)
 }
 
-// Joined implements journal.Joiner: it records those that another one tells.
+// Joined implements journal.Joiner. It records the deliveries that a digest replaced as skipped.
 func (g digests) Joined(ctx context.Context, ds []*event.Delivery) error {
-	var all errgroup.Group // side by side, since each write waits for the copies of the log
+	var all errgroup.Group // write concurrently, because each write waits for the log's replicas
 	for _, d := range ds {
 		all.Go(func() error {
 			r := event.RecordOf(d)

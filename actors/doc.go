@@ -1,29 +1,33 @@
 // Package actors is the supervision tree that moves events from the log to the vendors.
 //
 //	system
-//	└── shard host        claims the shards that placement gives this node, and gives up those that it loses
-//	    └── shard         reads the shard's events and deliveries, and sends each to its actor
-//	        ├── channel       routes its events in order: resolve, encode, enqueue
-//	        └── integration   delivers: lanes, attempts, breaker, park, dead letters
+//	└── shard host           claims the shards assigned to this node and releases the others
+//	    └── shard            reads the shard's events and deliveries and sends each to its actor
+//	        ├── channel      routes its events in order: resolve, encode, enqueue
+//	        └── integration  sends deliveries: lanes, attempts, circuit breaker, parking, dead letters
 //
-// Channel and integration actors are created for their first message and stopped when idle. Receive never blocks: a
-// worker goroutine waits for the log or a vendor and reports back by message. An event or a delivery leaves the log when
-// its work is done and recorded, never before. What an actor has in memory survives the actor's restart (kept.go).
+// Channel and integration actors start on their first message and stop when idle. Receive never blocks: a worker
+// goroutine waits for the log or the vendor and reports back with a message. An event or delivery is removed from
+// the log only after its work is done and recorded. An actor's in-memory deliveries survive its restart (tasks.go).
 //
-// A delivery gets to its integration in one of two ways. While nothing waits for the integration, the channel's actor hands
-// it over in memory, or in a message to the integration's node, and its event stays open in the log until it has ended (direct.go,
-// away.go, queuing.go). Otherwise it is written into the work queue, from where the shard reads it. Both keep the order of a lane.
+// A delivery reaches its integration in one of two ways, both of which preserve the order of its lane:
 //
-// An integration's life:
+//   - If the integration has no backlog, the channel's actor hands the delivery over directly, in memory or in a
+//     message to the integration's node. The event stays unacknowledged until the delivery has finished (direct.go,
+//     direct_remote.go, direct_fallback.go).
+//   - Otherwise the delivery is written to the work queue, and the shard reads it from there.
 //
-//	         5 faults in a row           probe due
+// The states of an integration:
+//
+//	      5 consecutive faults         probe due
 //	healthy ───────────────────> open ─────────────> one probe ──ok──> healthy
-//	   │  ^                        ^                     │
-//	   │  │ resume                 └──────fault──────────┘
-//	   v  │
-//	  paused   by an admin, or by an answer that only an admin can mend
+//	 │   ^                         ^                     │
+//	 │   │ resume                  └──────fault──────────┘
+//	 v   │
+//	paused by an admin, or after a response that only an admin can fix
 //
-// Goroutines: one writes records, one puts into the work queue what takes long, one sends what other nodes are to make. For each
-// shard, two read the log, one releases held deliveries, one watches the lease; workers, bounded by what the shard has in memory; and
-// those of the actor system. All end before [System.Stop] returns.
+// A System runs one goroutine that writes records, one that moves slow direct deliveries to the work queue, and one
+// that sends deliveries to other nodes. Each shard adds two that read the log, one that releases held deliveries and
+// one that watches the lease. The number of workers is bounded by the deliveries in memory. These goroutines and
+// those of the actor system all exit before [System.Stop] returns.
 package actors

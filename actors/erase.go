@@ -9,39 +9,40 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// erasure is of a couple or a person: what was accepted before of them is delivered no more, although an
-// actor may still hold it in memory.
+// erasure is an erased couple or person. Their events from before the erasure are not delivered, even if an actor
+// still has the deliveries in memory.
 type erasure struct {
 	eraseRequest
 	who      *event.DataSubject
 	concerns func(*event.Event) bool
-	seqs     map[uint64]bool // their events: what came of these is theirs too, whatever it says
-	ids      map[string]bool // the same, by channel and id
+	seqs     map[uint64]bool // sequence numbers of their events; a delivery of one of these is theirs, whatever its body
+	ids      map[string]bool // the same events, by eventKey
 }
 
-// erasePasses bounds how often the log is gone through: what was on its way from the event log to the
-// work queue in one pass is found in the next.
+// erasePasses limits the number of passes over the log. Several are needed because an event that is being routed
+// during one pass shows up in the work queue only in the next.
 const erasePasses = 5
 
-// Erase says what is to be erased: a wedding's data, or a person's.
+// Erase selects the data to erase, either a wedding's or a person's.
 type Erase struct {
 	Wedding string
-	Person  string // an e-mail address or a phone number
-	Records bool   // also records in the log, which no ClickHouse takes
-	Only    bool   // only count what there is
-	// Found is told of all that there is, as the log has it. nil: nobody is. See journal.Selection.
+	Person  string // an email address or a phone number
+	Records bool   // also erase the records in the log, for nodes without ClickHouse
+	Only    bool   // count the data without erasing it
+	// Found, if not nil, is called with each matching item in its stored form. See journal.Selection.
 	Found func(kind string, data []byte)
 }
 
-// Erase removes a couple or a person from the log: the events that name them, what came of these and waits to be
-// delivered, the dead letters, what is remembered of a couple's profiles, and the records if that is asked for. What
-// the actors hold in memory is skipped, with the reason event.ReasonErased; a call that is under way is not called
-// back. It looks again until nothing is left, and returns what was removed and what is left, which is nothing unless
-// it is still being published. After an error or a crash, call it again.
+// Erase removes a couple's or a person's data from the log: the events that mention them, the pending deliveries
+// and dead letters of those events, a couple's profile sync state and, if requested, the records. Deliveries in
+// memory are skipped with the reason event.ReasonErased. Calls in flight are not cancelled.
+//
+// Erase repeats until it finds nothing more, and returns the counts of removed and remaining items. Items remain
+// only if matching events are still being published. After an error or a crash, call it again.
 func (s *System) Erase(ctx context.Context, what Erase) (removed, left journal.Erased, err error) {
 	request := eraseRequest{Wedding: what.Wedding, Person: what.Person, Before: s.cfg.Now()}
 	if what.Person != "" {
-		request.Wedding = "a person" // which is no wedding's id: nodes of the first release take "" for all that have none
+		request.Wedding = "a person" // never a valid ID; nodes of the first release would match "" to all events without a wedding
 	}
 	e, err := s.erasureOf(request)
 	if err != nil {
@@ -96,14 +97,14 @@ func (s *System) erasureOf(r eraseRequest) (erasure, error) {
 
 func eventKey(channel, id string) string { return channel + "\x00" + id }
 
-// noteErasure has what is accepted until now of a couple or a person be skipped, and recorded without their name.
+// noteErasure makes this node skip the subject's earlier deliveries and record them anonymously.
 func (s *System) noteErasure(e erasure) {
 	s.erasing.Lock()
 	defer s.erasing.Unlock()
 	all := []erasure{e}
 	if old := s.erased.Load(); old != nil {
 		for _, o := range *old {
-			if o.Wedding != e.Wedding || o.Person != e.Person { // else the new one takes all that it took
+			if o.Wedding != e.Wedding || o.Person != e.Person { // a new erasure of the same subject replaces the old one
 				all = append(all, o)
 			}
 		}
@@ -111,7 +112,7 @@ func (s *System) noteErasure(e erasure) {
 	s.erased.Store(&all)
 }
 
-// selection returns what to erase, for one pass through the log.
+// selection returns the filters for one pass over the log.
 func (e erasure) selection(records bool) journal.Selection {
 	s := journal.Selection{
 		Event: func(ev *event.Event) bool {
@@ -123,7 +124,7 @@ func (e erasure) selection(records bool) journal.Selection {
 		},
 	}
 	if records {
-		theirs := map[string]bool{} // ids of deliveries; what vendors say of these comes behind
+		theirs := map[string]bool{} // IDs of the subject's deliveries, for matching the receipts that follow them
 		s.Record = func(r *event.Record) bool {
 			if d := r.Delivery; d != nil && e.takesRecord(d) {
 				theirs[d.ID] = true
@@ -135,7 +136,7 @@ func (e erasure) selection(records bool) journal.Selection {
 	return s
 }
 
-// ofRecord is as much of a delivery as tells whose it is.
+// ofRecord returns a delivery with only the fields of r that identify a data subject.
 func ofRecord(r *event.DeliveryRecord) *event.Delivery {
 	return &event.Delivery{Channel: r.Channel, EventID: r.EventID, WeddingID: r.WeddingID, AcceptedAt: r.AcceptedAt}
 }
@@ -144,7 +145,7 @@ func (e erasure) takesRecord(r *event.DeliveryRecord) bool {
 	return e.takes(ofRecord(r)) || !r.AcceptedAt.After(e.Before) && slices.ContainsFunc(r.Attempts, func(a event.Attempt) bool { return e.who.In(a.Detail) })
 }
 
-// takes reports whether a delivery is theirs: it comes of an event of theirs, also among others in a digest, or names them.
+// takes reports whether a delivery mentions the subject or carries one of their events, alone or in a digest.
 func (e erasure) takes(d *event.Delivery) bool {
 	if d.AcceptedAt.After(e.Before) {
 		return false
@@ -153,7 +154,7 @@ func (e erasure) takes(d *event.Delivery) bool {
 		e.who.In(d.Recipient) || e.concerns(&event.Event{Channel: d.Channel, WeddingID: d.WeddingID, Payload: d.Body})
 }
 
-// isErased reports whether a delivery is of a couple or a person who was erased after its event was accepted.
+// isErased reports whether a delivery belongs to a couple or person who was erased after its event was accepted.
 func (s *System) isErased(d *event.Delivery) bool {
 	return s.isErasedAs(func(e erasure) bool { return e.takes(d) })
 }
@@ -163,7 +164,7 @@ func (s *System) isErasedAs(takes func(erasure) bool) bool {
 	return all != nil && slices.ContainsFunc(*all, takes)
 }
 
-// anonymous takes out of a record what tells whom it was about.
+// anonymous removes the identifying fields from a record if its subject was erased.
 func (s *System) anonymous(r *event.DeliveryRecord) {
 	if !s.isErasedAs(func(e erasure) bool { return e.takesRecord(r) }) && (r.Result == nil || r.Result.Reason != event.ReasonErased) {
 		return

@@ -10,8 +10,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// acceptedAt returns the place in the log of the first event that was accepted then or later; one behind the newest
-// where there is none.
+// acceptedAt returns the sequence number of the first event accepted at or after the given time. If there is none,
+// it returns the last sequence number plus one.
 func (s *System) acceptedAt(ctx context.Context, at time.Time) (uint64, error) {
 	first, last, err := s.cfg.Journal.Bounds(ctx)
 	if err != nil {
@@ -27,7 +27,7 @@ func (s *System) acceptedAt(ctx context.Context, at time.Time) (uint64, error) {
 	})
 }
 
-// recordedBefore returns the place in the record log behind which all is that was recorded then or later.
+// recordedBefore returns the position in the record log just before the first record written at or after at.
 func (s *System) recordedBefore(ctx context.Context, at time.Time) (uint64, error) {
 	first, last, err := s.cfg.Journal.RecordBounds(ctx)
 	if err != nil {
@@ -43,8 +43,8 @@ func (s *System) recordedBefore(ctx context.Context, at time.Time) (uint64, erro
 	return place - min(place, 1), err
 }
 
-// halve searches a log for the first place that is not too early, last+1 where all are. Next returns the entry behind a
-// place and whether it is too early, which none is where the log has ended.
+// halve does a binary search of a log for the first position that is not too early. It returns last+1 if there is
+// none. next returns the entry after a position and whether that entry is too early, or false at the end of the log.
 func halve(first, last uint64, next func(after uint64) (seq uint64, early bool, err error)) (uint64, error) {
 	low := max(first, 1)
 	for high := last + 1; low < high; {
@@ -62,12 +62,12 @@ func halve(first, last uint64, next func(after uint64) (seq uint64, early bool, 
 	return low, nil
 }
 
-// ErrTooFar means that an event was not found among as many as are looked through.
+// ErrTooFar means that the search for an event ran out of time before it reached the start of the log.
 var ErrTooFar = errors.New("actors: the search for the event timed out")
 
-// FindEvent returns the events of an id on all channels that the pattern selects: an event that was published on several
-// has a copy on each. The newest are looked through first. It fails with ErrTooFar where it has not got to the oldest
-// before the context ends, and with journal.ErrNotFound where there is none.
+// FindEvent returns the events with the given ID on all channels that match pattern. An event that was published
+// on several channels has a copy on each. The search starts with the newest events. It returns ErrTooFar if ctx
+// ends first, and journal.ErrNotFound if there is no such event.
 func (s *System) FindEvent(ctx context.Context, id, pattern string) ([]*event.Event, error) {
 	first, last, err := s.cfg.Journal.Bounds(ctx)
 	if err != nil {
@@ -76,7 +76,7 @@ func (s *System) FindEvent(ctx context.Context, id, pattern string) ([]*event.Ev
 	for end, span := last+1, uint64(1000); end > first; span *= 4 {
 		begin := max(first, end-min(end, span))
 		found, err := s.eventsBetween(ctx, id, pattern, begin, end)
-		if len(found) > 0 { // its copies were stored at about the same time
+		if len(found) > 0 { // the other copies were stored at about the same time
 			return s.eventsBetween(ctx, id, pattern, max(first, found[0].Seq-min(found[0].Seq, span)), last+1)
 		}
 		if ctx.Err() != nil {
@@ -90,7 +90,7 @@ func (s *System) FindEvent(ctx context.Context, id, pattern string) ([]*event.Ev
 	return nil, journal.ErrNotFound
 }
 
-// eventsBetween returns the events of an id from one place in the log up to another.
+// eventsBetween returns the events with the given ID whose sequence numbers are in [from, to).
 func (s *System) eventsBetween(ctx context.Context, id, pattern string, from, to uint64) (found []*event.Event, err error) {
 	for after := from - min(from, 1); after+1 < to; {
 		entries, err := s.cfg.Journal.HistoryFrom(ctx, pattern, after, progressPage)

@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// healthMetrics asks the integrations' actors on this node, when it is asked itself, how they do.
+// healthMetrics collects the health of this node's integration actors on each scrape.
 type healthMetrics struct{ sys *System }
 
 var (
@@ -32,7 +32,7 @@ func (h healthMetrics) Collect(out chan<- prometheus.Metric) {
 		late[health.Vendor] += health.Late
 		states[[2]string{health.Vendor, string(health.State)}]++
 	}
-	for _, vendor := range adapter.Vendors() { // rules add it to what there is of each
+	for _, vendor := range adapter.Vendors() { // report zeros too, because Prometheus rules add this to other per-vendor series
 		out <- prometheus.MustNewConstMetric(lateCount, prometheus.GaugeValue, float64(late[vendor]), vendor)
 	}
 	for key, n := range states {
@@ -40,7 +40,7 @@ func (h healthMetrics) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-// heldMetrics asks the log, when it is asked itself, what it holds for integrations of this node's shards.
+// heldMetrics counts, on each scrape, the held deliveries of the integrations in this node's shards.
 type heldMetrics struct{ sys *System }
 
 var (

@@ -2,11 +2,11 @@ package actors
 
 import "sync/atomic"
 
-// restingMost bounds how many goroutines wait for something to do.
+// restingMost is the maximum number of idle goroutines in the pool.
 const restingMost = 64
 
-// goroutines run what actors and workers do. One that has done something is kept for the next: a new one would have to grow
-// its stack first, each time. It is a dispatcher of protoactor's.
+// goroutines is a pool that runs actors and workers. Reusing a goroutine avoids growing a new stack for every task.
+// It implements actor.Dispatcher.
 type goroutines struct {
 	tasks   chan func()
 	resting atomic.Int32
@@ -15,7 +15,7 @@ type goroutines struct {
 
 func newGoroutines() *goroutines { return &goroutines{tasks: make(chan func())} }
 
-// Schedule does something in a goroutine, and returns at once.
+// Schedule runs do on a pooled or new goroutine and returns immediately.
 func (g *goroutines) Schedule(do func()) {
 	select {
 	case g.tasks <- do:
@@ -24,7 +24,7 @@ func (g *goroutines) Schedule(do func()) {
 	}
 }
 
-// throughput is how many messages an actor takes before others have their turn.
+// throughput is the number of messages that an actor processes before it yields.
 const throughput = 300
 
 // Throughput implements actor.Dispatcher.
@@ -42,7 +42,7 @@ func (g *goroutines) run(do func()) {
 	}
 }
 
-// stop ends those that rest; the others end when they have done what they do.
+// stop ends the idle goroutines. Busy ones exit when they finish their task.
 func (g *goroutines) stop() {
 	g.over.Store(true)
 	for g.resting.Load() > 0 {

@@ -16,7 +16,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// An integration is degraded below this success rate, once so many attempts tell, or while the last of fewer has failed.
+// An integration is degraded if its success rate is below degradedBelow. With fewer than degradedAfter attempts,
+// the last attempt must also have failed.
 const (
 	degradedBelow = 0.95
 	degradedAfter = 10
@@ -41,7 +42,7 @@ func (in *integration) health() event.Health {
 	return h
 }
 
-// inLine counts what waits, in memory or in the log, and tells since when.
+// inLine returns the number of pending deliveries, in memory or parked, and when the oldest in memory was routed.
 func (in *integration) inLine() (n uint64, since time.Time) {
 	n = in.park.Count() + uint64(len(in.kept.arrived))
 	for _, t := range in.kept.tasks {
@@ -55,8 +56,8 @@ func (in *integration) inLine() (n uint64, since time.Time) {
 	return n - min(n, uint64(in.inFlight)), since.UTC()
 }
 
-// late counts the deliveries that have not ended and miss the latency objective already. Those that are parked wait
-// behind the ones in memory: they count as soon as one of these does.
+// late counts the pending deliveries that have already missed the latency objective. Parked deliveries are queued
+// behind those in memory, so they all count as late as soon as one in memory is late.
 func (in *integration) late(now time.Time) (n uint64) {
 	if _, over := in.over(); over {
 		return 0 // they will be skipped
@@ -68,7 +69,7 @@ func (in *integration) late(now time.Time) (n uint64) {
 	for _, t := range in.kept.tasks {
 		if late(t.d) {
 			parked = true
-			if t.parkSeq == 0 { // else it is among those that are parked
+			if t.parkSeq == 0 { // parked deliveries are counted below
 				n++
 			}
 		}
@@ -84,8 +85,8 @@ func (in *integration) late(now time.Time) (n uint64) {
 	return n
 }
 
-// Late counts the deliveries that have not ended and are late already, on all nodes, by the keys of a dimension: overall,
-// vendor, category or integration. By others there is none.
+// Late counts the pending deliveries on all nodes that have already missed the latency objective. It groups them
+// overall or by vendor, category or integration. For any other dimension the result is empty.
 func (s *System) Late(ctx context.Context, by analytics.Dimension) map[string]uint64 {
 	live := s.surveyHere(ctx)
 	s.surveyRemote(ctx, live)
@@ -135,7 +136,8 @@ func (in *integration) stateNow() (event.State, string) {
 	return event.Healthy, ""
 }
 
-// failing reports whether too many of the last minutes' attempts failed, or the last one before, of what still waits.
+// failing reports whether too many recent attempts failed. If there were no recent attempts, it reports whether the
+// last attempt failed and deliveries are still pending.
 func (in *integration) failing() bool {
 	rate, n := in.rate.Rate(in.sys.cfg.Now())
 	if n == 0 {
@@ -146,7 +148,7 @@ func (in *integration) failing() bool {
 
 // announce records a change of state, and publishes it on integration:health:{id}.
 func (in *integration) announce() {
-	if !in.park.Known() || in.telling { // it is not known how it was before, or told yet
+	if !in.park.Known() || in.telling { // the previous state is not loaded yet, or an announcement is in progress
 		return
 	}
 	state, _ := in.stateNow()
@@ -189,7 +191,8 @@ func (s *System) publishHealth(ctx context.Context, h event.Health) error {
 	return err
 }
 
-// surveyHere returns what the integrations' actors on this node know and answer within a second.
+// surveyHere returns the health of this node's integration actors. An actor that does not reply within a second is
+// reported as Unknown.
 func (s *System) surveyHere(ctx context.Context) map[string]event.Health {
 	collector := newCollector()
 	for i := range s.shards {
@@ -210,12 +213,12 @@ func (s *System) surveyHere(ctx context.Context) map[string]event.Health {
 	return found
 }
 
-// Healths returns how every integration does, by id: what the actors of all nodes know, Unknown for those whose
-// node or actor does not answer soon, and Idle for those without an actor.
+// Healths returns the health of every integration on all nodes, sorted by ID. An integration is Unknown if its node
+// or actor does not respond in time, and Idle if it has no actor.
 func (s *System) Healths(ctx context.Context) []event.Health {
 	live := s.surveyHere(ctx)
 	silent := s.surveyRemote(ctx, live)
-	asking, cancel := context.WithTimeout(ctx, 2*time.Second) // a log without a leader does not answer, and the rest holds
+	asking, cancel := context.WithTimeout(ctx, 2*time.Second) // a log without a leader does not respond; report the rest anyway
 	defer cancel()
 	held, heard, kept, now := s.heldBack(asking, ""), s.heard(asking, ""), s.keptHealths(asking), s.cfg.Now()
 	all := s.cfg.Registry.Integrations()
@@ -227,7 +230,7 @@ func (s *System) Healths(ctx context.Context) []event.Health {
 			if owner := s.cfg.Placement.Owner(s.cfg.Journal.ShardOf(h.Integration)); h.State == event.Idle && silent[owner] {
 				h.State, h.Reason = event.Unknown, "node "+owner+" is not responding"
 			}
-			if k := kept[h.Integration]; h.State == event.Idle && k != nil && k.State == event.Open { // its next actor has yet to begin
+			if k := kept[h.Integration]; h.State == event.Idle && k != nil && k.State == event.Open { // its new actor has not started yet
 				h.State, h.Reason, h.LastError, h.LastErrorAt, h.Since = k.State, k.Reason, k.LastError, k.LastErrorAt, k.Since
 			}
 		}
@@ -239,7 +242,7 @@ func (s *System) Healths(ctx context.Context) []event.Health {
 	return out
 }
 
-// checkSettings says of an integration that would look well what keeps it from working.
+// checkSettings marks a healthy or idle integration as degraded if it is misconfigured.
 func (s *System) checkSettings(h *event.Health) {
 	entry, ok := s.cfg.Registry.Lookup(h.Integration)
 	if !ok || h.State != event.Healthy && h.State != event.Idle {
@@ -250,7 +253,7 @@ func (s *System) checkSettings(h *event.Health) {
 	}
 }
 
-// heldBack returns what the log holds for an integration, or for each where none is named.
+// heldBack counts the held deliveries of one integration, or of all if integration is empty.
 func (s *System) heldBack(ctx context.Context, integration string) map[string]journal.HeldCount {
 	counts, err := s.cfg.Journal.HeldFor(ctx, integration)
 	if err != nil && ctx.Err() == nil {
@@ -259,7 +262,7 @@ func (s *System) heldBack(ctx context.Context, integration string) map[string]jo
 	return counts
 }
 
-// heard returns what came of an integration's webhooks, or of each one's where none is named.
+// heard returns the webhook inbox of one integration, or of all if integration is empty.
 func (s *System) heard(ctx context.Context, integration string) map[string]*event.Inbox {
 	bucket, err := s.cfg.Journal.KV(ctx, "seen")
 	var all map[string]*event.Inbox
@@ -277,7 +280,7 @@ func (s *System) heard(ctx context.Context, integration string) map[string]*even
 	return all
 }
 
-// atRest is the health of an integration that has no actor, since it has nothing to do.
+// atRest returns the health of an integration that has no actor.
 func atRest(in *event.Integration) event.Health {
 	h := event.Health{Integration: in.ID, Vendor: in.Vendor, State: event.Idle, SuccessRate: 1}
 	switch {
@@ -289,11 +292,12 @@ func atRest(in *event.Integration) event.Health {
 	return h
 }
 
-// collector collects answers of a number of actors that only they themselves know.
+// collector gathers health reports from actors. The number of reports is not known in advance, because each shard
+// adds its own children.
 type collector struct {
 	mu      sync.Mutex
 	missing int
-	asked   map[string]bool // integrations
+	asked   map[string]bool // IDs of the integrations that were asked
 	found   map[string]event.Health
 	full    chan struct{}
 }
@@ -302,7 +306,7 @@ func newCollector() *collector {
 	return &collector{missing: 1, asked: map[string]bool{}, found: map[string]event.Health{}, full: make(chan struct{})}
 }
 
-// expect counts one more that is asked: an integration's actor, or "" for a shard's.
+// expect registers one more expected reply, from an integration's actor or, if integration is empty, from a shard.
 func (c *collector) expect(integration string) {
 	c.mu.Lock()
 	if c.missing++; integration != "" {
@@ -326,7 +330,8 @@ func (c *collector) done() {
 	}
 }
 
-// wait returns what is known when all have answered, limit is over or ctx has ended, and which integrations are silent.
+// wait blocks until all actors have replied, limit has passed or ctx is done. It returns the reports received and
+// the IDs of the integrations that did not reply.
 func (c *collector) wait(ctx context.Context, limit time.Duration) (found map[string]event.Health, silent []string) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()

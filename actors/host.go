@@ -11,19 +11,19 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// faultGrace is how long calls in flight have to end when a shard was lost, or has to be taken over again.
+// faultGrace is how long calls in flight may take to finish after a shard is lost or has to be restarted.
 const faultGrace = 500 * time.Millisecond
 
-// host holds the shards that placement gives this node. Placement says which it should hold; the
-// lease in the log says which it does hold, and only those have an actor.
+// host is the actor that manages this node's shards. Placement decides which shards it should own, and the leases
+// in the log decide which it does own. Only owned shards have an actor.
 type host struct {
 	sys      *System
 	log      zerolog.Logger
 	shards   map[int]*ownership
-	busy     map[int]bool               // a claim or an end is under way
-	claims   map[int]context.CancelFunc // ends the claim under way
+	busy     map[int]bool               // the shard is being claimed or released
+	claims   map[int]context.CancelFunc // cancels a claim in progress
 	leaving  bool
-	waiting  *actor.PID // asked for the hand-over
+	waiting  *actor.PID // the sender of handOver, waiting for the reply
 	deadline time.Time
 	workers  *workers
 }
@@ -69,7 +69,7 @@ func (h *host) reconcile(self *actor.PID) {
 		case o != nil && o.over():
 			h.log.Warn().Int("shard", shard).Bool("lost", o.lease.Lost()).Msg("stopping the shard's actors; this node will claim the shard again if it is still assigned here")
 			h.end(self, o, time.Now().Add(faultGrace))
-		case o != nil && !mine && h.sys.cfg.Journal.Failed() != nil: // nothing can be finished here
+		case o != nil && !mine && h.sys.cfg.Journal.Failed() != nil: // the log has failed, so no work can finish on this node
 			h.end(self, o, time.Now().Add(faultGrace))
 		case o != nil && !mine:
 			h.end(self, o, h.deadline)
@@ -77,7 +77,8 @@ func (h *host) reconcile(self *actor.PID) {
 	}
 }
 
-// claim waits for the shard's lease and takes the shard over, until placement gives it to another node.
+// claim starts a worker that waits for the shard's lease and takes the shard over. The claim is cancelled if
+// placement assigns the shard to another node.
 func (h *host) claim(self *actor.PID, shard int) {
 	wanted, giveUp := context.WithCancel(context.Background())
 	h.claims[shard] = giveUp
@@ -88,7 +89,7 @@ func (h *host) claim(self *actor.PID, shard int) {
 	})
 }
 
-// takeOver claims a shard's lease and opens its work, as long as it is wanted.
+// takeOver claims a shard's lease and opens its queues. It retries until wanted is cancelled.
 func (h *host) takeOver(wanted context.Context, shard int) (*ownership, error) {
 	lease, err := h.sys.cfg.Journal.Leases().Claim(wanted, journal.ShardLease(shard))
 	if err != nil {
@@ -109,7 +110,7 @@ func (h *host) takeOver(wanted context.Context, shard int) (*ownership, error) {
 	}
 }
 
-// takeOverPause is how long to wait before the log is asked again for a shard's work.
+// takeOverPause is the delay between attempts to open a shard's queues.
 const takeOverPause = 100 * time.Millisecond
 
 func (h *host) claimed(c actor.Context, m claimed) {
@@ -132,8 +133,8 @@ func (h *host) claimed(c actor.Context, m claimed) {
 	h.reconcile(c.Self())
 }
 
-// end lets go of a shard, with what is in flight finished by the deadline (zero: the attempt time-out from now),
-// and gives its lease back, so that whoever waits for it can go on.
+// end stops a shard and releases its lease to the next owner. Calls in flight have until the deadline to finish. A
+// zero deadline means one attempt timeout from now.
 func (h *host) end(self *actor.PID, o *ownership, deadline time.Time) {
 	delete(h.shards, o.shard)
 	h.sys.owned(o.shard, nil)
@@ -162,8 +163,8 @@ func (h *host) maybeHandedOver() {
 	}
 }
 
-// HandleFailure implements actor.SupervisorStrategy for the shards: they are restarted for ever, with
-// growing pauses, since nobody else would do their work.
+// HandleFailure implements actor.SupervisorStrategy. Shards are restarted indefinitely, with backoff, because no
+// other node would do their work.
 func (h *host) HandleFailure(_ *actor.ActorSystem, supervisor actor.Supervisor, child *actor.PID, rs *actor.RestartStatistics, _, _ any) {
 	wait, _ := h.sys.cfg.Restart.failed(rs)
 	restartAfter(supervisor, child, wait)

@@ -12,11 +12,12 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// A vendor may take a message and say later, by webhook, that it did not arrive. The delivery has left the log by then. It
-// is made again from its events and comes back as a replay that carries what the vendor said; the integration's actor acts
-// on that, before it calls, as if it had been the answer.
+// A vendor may accept a message and later report by webhook that it did not arrive. By then the delivery has been
+// removed from the log. It is rebuilt from its events and requeued as a replay that carries the vendor's report.
+// The integration's actor first handles that report as if it were the response to a call.
 
-// failedLater has a delivery come back that did not arrive after all. Where that cannot be, its receipt still tells.
+// failedLater requeues a delivery that the vendor reported as failed. If that is not possible, only the receipt
+// records the failure.
 func (s *System) failedLater(ctx context.Context, r *event.Receipt, ref *adapter.Reference) error {
 	entry, ok := s.cfg.Registry.Lookup(r.Integration)
 	if !ok || len(ref.Events) == 0 {
@@ -48,7 +49,8 @@ func (s *System) failedLater(ctx context.Context, r *event.Receipt, ref *adapter
 	return s.comeBack(ctx, match, ev, r, ref)
 }
 
-// matchOf finds how a delivery came from its event to an integration. Its id tells: the reference to it has been abroad.
+// matchOf finds the match that produced a delivery, by recomputing delivery IDs. This also validates the reference,
+// which is untrusted because it came back from the vendor.
 func (s *System) matchOf(entry *registry.Entry, ev *event.Event, delivery string) (registry.Match, bool) {
 	id := event.DeliveryID(ev.Channel, ev.ID, entry.Integration.ID)
 	for _, m := range s.cfg.Registry.Resolve(ev) {
@@ -59,7 +61,7 @@ func (s *System) matchOf(entry *registry.Entry, ev *event.Event, delivery string
 	return registry.Match{Entry: entry}, id == delivery
 }
 
-// comeBack puts the delivery into the log once more, unless its recipient was told something newer meanwhile.
+// comeBack requeues the delivery, unless the recipient has since received a newer update on the same subject.
 func (s *System) comeBack(ctx context.Context, match registry.Match, ev *event.Event, r *event.Receipt, ref *adapter.Reference) error {
 	now := s.cfg.Now().UTC()
 	d := routing.NewDelivery(ev, &match.Entry.Integration, match.Vars, now)
@@ -98,8 +100,8 @@ func (s *System) comeBack(ctx context.Context, match registry.Match, ev *event.E
 	return nil
 }
 
-// reported is the verdict on a delivery that came back. Each time counts as a failed attempt, whatever the vendor's
-// answers were in between, so that it ends.
+// reported returns the verdict for a late failure. Each late failure uses up one retry, even if the vendor accepted
+// the calls in between, so that the retries eventually stop.
 func (in *integration) reported(conn adapter.Connection, d *event.Delivery) (a event.Attempt, v adapter.Verdict) {
 	v = adapter.Verdict{Kind: adapter.KindRetry, Reason: d.Failed.Code, Detail: d.Failed.Detail}
 	if reporter, ok := conn.(adapter.Reporter); ok {
@@ -110,7 +112,7 @@ func (in *integration) reported(conn adapter.Connection, d *event.Delivery) (a e
 	case !more && v.Kind != adapter.KindDead:
 		v = adapter.Verdict{Kind: adapter.KindDead, Reason: event.ReasonExhausted, Detail: told(v)}
 	case v.Kind == adapter.KindPause:
-		v.RetryAfter = wait // an answer that takes the next message proves nothing here
+		v.RetryAfter = wait // back off, because acceptance of the next message does not show that the problem is fixed
 	}
 	a = event.Attempt{StartedAt: in.sys.cfg.Now().UTC(), Verdict: v.Kind.String(), Reason: v.Reason, Detail: v.Detail}
 	return a, v

@@ -10,11 +10,11 @@ import (
 	"github.com/wedsync/wedsync/cluster/peers"
 )
 
-// livePage is how many rows one answer holds, unless they are too large together.
+// livePage is the maximum number of rows in one response to another node.
 const livePage = 1024
 
-// Live returns what all nodes have counted in the last hour, and the nodes that did not tell, whose numbers are
-// missing. What a node counted that has ended since is missing too. The query is valid.
+// Live returns the sum of all nodes' statistics for the last hour, and the names of the nodes that did not respond.
+// The sum omits those nodes and any that have stopped. q must be valid.
 func (s *System) Live(ctx context.Context, q live.Query) (sum live.Report, silent []string) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
@@ -39,7 +39,7 @@ func (s *System) Live(ctx context.Context, q live.Query) (sum live.Report, silen
 	return sum, silent
 }
 
-// liveOf returns what another node has counted.
+// liveOf fetches another node's statistics.
 func (s *System) liveOf(ctx context.Context, node string, q live.Query) (all live.Report, err error) {
 	for more := true; more; {
 		body, err := json.Marshal(q)
@@ -61,7 +61,7 @@ func (s *System) liveOf(ctx context.Context, node string, q live.Query) (all liv
 	return all, nil
 }
 
-// liveHere answers another node's question, with as many rows as an answer takes.
+// liveHere serves another node's query, with as many rows as fit in one response.
 func (s *System) liveHere(question []byte) ([]byte, error) {
 	var q live.Query
 	if err := json.Unmarshal(question, &q); err != nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// LogCaller makes the calls whose far side is a channel, by appending their event to the log, and
-// leaves all others to Next. A System puts one before its Caller.
+// LogCaller handles calls that publish an event, by appending the event to the log. It passes all other calls to
+// Next. A System wraps its Caller in a LogCaller.
 type LogCaller struct {
 	Log  *journal.Journal
 	Next Caller
@@ -18,9 +18,9 @@ type LogCaller struct {
 
 var _ Caller = LogCaller{}
 
-// Do answers an event as HTTP would: 201 when it was appended, 200 when the log had it already, 413
-// when it is too large for the log and 507 while that is full. Answer.Err is set when the log did not
-// answer; the event may be there all the same, and is not appended twice within ten minutes.
+// Do reports the result of an append as an HTTP status: 201 if the event was appended, 200 if it was a duplicate,
+// 413 if it is too large, and 507 if the log is full. Answer.Err is set if the log did not respond. The event may
+// still have been stored, but a retry within ten minutes is deduplicated.
 func (c LogCaller) Do(ctx context.Context, call *event.Call) *event.Answer {
 	if call.Event == nil {
 		return c.Next.Do(ctx, call)

@@ -9,14 +9,14 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Between the feeders, the shard and its children.
+// Messages between the log readers, the shard and its children.
 type (
 	eventsPulled struct{ events []*journal.RoutedEvent }
 	worksPulled  struct{ works []*journal.Work }
 
-	// askIdle asks a child that had no work for a while whether it has any left; one that has none
-	// answers idle with the number of work messages it has seen, by which the shard knows that none
-	// is still on its way.
+	// askIdle asks a child that has received no work for a while whether it can be stopped. If so, the child replies
+	// with idle and the number of work messages it has seen. The shard uses that number to check that no work is
+	// still in the child's mailbox.
 	askIdle struct{}
 	idle    struct {
 		child *child
@@ -24,20 +24,20 @@ type (
 	}
 	tick struct{}
 
-	// resume tells that the lease is valid again: what was left meanwhile goes on.
+	// resume reports that the lease is valid again, so that work can continue.
 	resume struct{}
 )
 
-// To the shard, about one integration.
+// Messages to the shard about its integrations.
 type (
-	// toIntegration passes a message on to the integration's actor, which is created if need be.
+	// toIntegration forwards a message to an integration's actor, and starts the actor if necessary.
 	toIntegration struct {
 		id      string
 		message any
 	}
-	// configChanged tells an integration's actor, if there is one, that its configuration changed.
+	// configChanged notifies an integration's actor, if it is running, that its configuration changed.
 	configChanged struct{ id string }
-	// parkedFound names integrations that have deliveries in the park.
+	// parkedFound lists the integrations that have parked deliveries.
 	parkedFound struct {
 		ids []string
 		err error
@@ -46,7 +46,7 @@ type (
 	survey struct{ to *collector }
 )
 
-// To the integration's actor.
+// Messages to an integration's actor.
 type (
 	getHealth    struct{}
 	resetBreaker struct{}
@@ -54,28 +54,29 @@ type (
 	wake         struct{ generation uint64 }
 	slotFree     struct{}
 	reload       struct{}
-	lookAgain    struct{} // into the park
-	// queueAhead tells that something was put into the work queue that did not come from a channel's actor.
+	lookAgain    struct{} // check for parked deliveries again
+	// queueAhead reports that something other than a channel's actor added deliveries to the work queue.
 	queueAhead struct{}
 
-	// getAwaited asks when deliveries are tried next; awaited answers for those that are in memory.
+	// getAwaited asks when deliveries will next be attempted. The reply, awaited, covers those in memory.
 	getAwaited struct{ Deliveries []string }
 	awaited    struct {
-		Reason     string               `json:"reason,omitempty"` // why none is tried now
-		Next       time.Time            `json:"next,omitzero"`    // when one is
-		Waiting    uint64               `json:"waiting"`          // how many wait, in memory or parked
+		Reason     string               `json:"reason,omitempty"` // why nothing is being sent now
+		Next       time.Time            `json:"next,omitzero"`    // when the next attempt can start
+		Waiting    uint64               `json:"waiting"`          // pending deliveries, in memory or parked
 		Deliveries map[string]time.Time `json:"deliveries"`
 	}
 )
 
-// From an actor's workers. Each carries the incarnation that sent the worker out; a later one ignores it.
+// Reports from an actor's workers. Each names the incarnation that started the worker, so that a restarted actor
+// can ignore it.
 type (
 	routed struct {
 		incarnation uint64
 		plan        *plan
 		err         error
 	}
-	withheld struct { // the lease was not valid any more when the call was to be made
+	withheld struct { // the call was not made because the lease was no longer valid
 		incarnation uint64
 		task        *task
 		probe       bool
@@ -85,44 +86,44 @@ type (
 		task        *task
 		attempt     event.Attempt
 		verdict     adapter.Verdict
-		heard       bool // of the vendor
-		more        bool // it was followed by others, in the work queue
+		heard       bool // the result says something about the vendor's health
+		more        bool // follow-up deliveries were added to the work queue
 	}
-	announced struct{ incarnation uint64 } // a change of state
+	announced struct{ incarnation uint64 } // a state change was published
 	settled   struct {
 		incarnation uint64
 		task        *task
 	}
 	probed struct {
 		incarnation uint64
-		entry       *registry.Entry // that was asked with
+		entry       *registry.Entry // the configuration that the probe used
 		outcome     event.Probe
 	}
 	ahead struct {
 		incarnation uint64
-		position    uint64 // of the newest in the work queue
+		position    uint64 // position of the newest delivery in the work queue
 	}
 	comingBack struct {
 		incarnation uint64
-		next        uint64 // position of the next one in the work queue; 0: there is none
+		next        uint64 // position of the next delivery in the work queue; 0 if there is none
 	}
 	parked struct {
 		incarnation uint64
-		count       int   // so many of the oldest
-		err         error // why not more
+		count       int   // how many of the oldest deliveries were parked
+		err         error // why the rest were not
 	}
 	unparked struct {
 		incarnation uint64
-		count       uint64        // in the park, when it was first looked into
-		newest      uint64        // position of the newest in the work queue, then
-		before      *event.Health // what was told of the integration, then; nil: nothing
+		count       uint64        // first read only: number of parked deliveries
+		newest      uint64        // first read only: position of the newest delivery in the work queue
+		before      *event.Health // first read only: the integration's last stored health, or nil
 		items       []journal.Parked
-		limit       int // there are more, if as many as that were read
+		limit       int // if len(items) equals limit, there may be more
 		err         error
 	}
 )
 
-// Between the system, the host and its workers.
+// Messages between the system, the host and the host's workers.
 type (
 	reconcile struct{}
 	claimed   struct {

@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// metrics are labelled by vendor, never by integration: there may be 100,000 of those.
+// metrics are labeled by vendor and never by integration, because there may be 100,000 integrations.
 type metrics struct {
 	routed     prometheus.Counter
 	restarts   prometheus.Counter
@@ -20,7 +20,7 @@ type metrics struct {
 	parked     prometheus.Counter
 	breakers   *prometheus.CounterVec
 	retries    prometheus.Counter
-	limits     map[string]prometheus.Counter // by the reason that a limit gives
+	limits     map[string]prometheus.Counter // by reason code
 }
 
 func newMetrics(s *System, reg prometheus.Registerer) *metrics {
@@ -36,7 +36,7 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 		ends: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_slo_deliveries_total", Help: "Finished deliveries by vendor and SLO result: in_time, late, dead, or excluded (not counted toward the SLO)."}, []string{"vendor", "end"}),
 		latency: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "wedsync_delivery_seconds", Help: "Time from accepting an event to the vendor's response, for successful deliveries that count toward the SLO.",
-			// One bound is the objective's.
+			// One bucket boundary equals the latency objective.
 			Buckets: []float64{.01, .05, .1, .5, 1, 2.5, analytics.LatencyLimit.Seconds(), 10, 30, 60, 300, 3600, 86400},
 		}, []string{"vendor"}),
 		parked:   prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_deliveries_parked_total", Help: "Deliveries parked in the log because their vendor was slow or down."}),
@@ -59,7 +59,7 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 		m.limits[reason] = limits.WithLabelValues(reason)
 	}
 	for _, vendor := range adapter.Vendors() {
-		m.latency.WithLabelValues(vendor) // a rate needs the 0 before the first
+		m.latency.WithLabelValues(vendor) // rate() misses the first increase unless the series starts at 0
 		m.seconds.WithLabelValues(vendor)
 		for _, end := range []string{endInTime, endLate, endDead, endExcluded} {
 			m.ends.WithLabelValues(vendor, end)
@@ -69,21 +69,21 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 	return m
 }
 
-// How deliveries end, as the objectives count them.
+// Values of the "end" label, which classifies finished deliveries for the SLO.
 const (
 	endInTime   = "in_time"
 	endLate     = "late"
 	endDead     = "dead"
-	endExcluded = "excluded" // it counts neither for nor against them
+	endExcluded = "excluded" // does not count toward the SLO
 )
 
-// ended counts a delivery that has a result.
+// ended counts a finished delivery.
 func (m *metrics) ended(r *event.DeliveryRecord) {
 	took := r.Result.FinishedAt.Sub(r.CountsFrom())
 	end, excluded := endInTime, r.Excluded()
 	switch {
 	case excluded == event.ExcludedReplay:
-		return // its first end counted
+		return // the original delivery was already counted
 	case excluded != "":
 		end = endExcluded
 	case r.Result.Outcome == event.Dead:
@@ -97,7 +97,7 @@ func (m *metrics) ended(r *event.DeliveryRecord) {
 	}
 }
 
-// limit counts a delivery that ended, or a call that was cut off, if the reason is a limit's.
+// limit counts a delivery or call that was stopped by a limit. It ignores other reasons.
 func (m *metrics) limit(reason string) {
 	if c := m.limits[reason]; c != nil {
 		c.Inc()

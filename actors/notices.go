@@ -14,20 +14,20 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// What the team's own backend should know becomes an event like all others: mappings say who gets it.
+// Notifications for the product's own backend are ordinary events, so mappings decide who receives them.
 
 const (
-	// noticesKey is where it stands, among the configuration, up to which dead letter people were told.
+	// noticesKey is the key in the config bucket that stores the sequence number of the last reported dead letter.
 	noticesKey = "notices.dead"
-	// failuresEvery is how often it is looked for deliveries that were given up. When some were told, the next wait until
-	// failuresPause is over: a thousand make a few events.
+	// failuresEvery is the interval between checks for new dead letters. After a notification, the next check waits
+	// for failuresPause instead, so that a thousand dead letters produce only a few events.
 	failuresEvery = 5 * time.Second
 	failuresPause = time.Minute
-	// maxFailures are told one by one in an event, and of more how many they are.
+	// maxFailures is the number of dead letters that one event lists. Further ones are only counted.
 	maxFailures = 20
 )
 
-// TellFailures publishes event.DeliveriesFailed for what was given up, until ctx ends. One node does it for all.
+// TellFailures publishes event.DeliveriesFailed for new dead letters until ctx is done. Run it on only one node.
 func (s *System) TellFailures(ctx context.Context) error {
 	for {
 		wait := failuresEvery
@@ -44,14 +44,15 @@ func (s *System) TellFailures(ctx context.Context) error {
 	}
 }
 
-// tellFailures looks once. What it does again after a crash has the same id, unless more was given up meanwhile.
+// tellFailures checks once for new dead letters. If it repeats after a crash, it uses the same event IDs, unless
+// there are more dead letters by then.
 func (s *System) tellFailures(ctx context.Context) (told bool, err error) {
 	config, err := s.cfg.Journal.KV(ctx, "config")
 	if err != nil {
 		return false, err
 	}
 	at, err := config.Get(ctx, noticesKey)
-	if errors.Is(err, journal.ErrNotFound) { // what was given up before anybody could be told is old
+	if errors.Is(err, journal.ErrNotFound) { // first run: do not report existing dead letters
 		newest, err := s.cfg.Journal.NewestDead(ctx)
 		if err == nil {
 			_, err = config.Create(ctx, noticesKey, strconv.AppendUint(nil, newest, 10))
@@ -79,8 +80,8 @@ func (s *System) tellFailures(ctx context.Context) (told bool, err error) {
 	return len(failed) > 0, err
 }
 
-// failures returns what was given up after a dead letter, by integration, and the last one. Of a notice that could not be
-// delivered there is none.
+// failures returns the dead letters after a sequence number, grouped by integration, and the last sequence number.
+// It omits dead letters of system events, so that a failed notification does not cause another one.
 func (s *System) failures(ctx context.Context, after uint64) (all map[string]*event.Failures, last uint64, err error) {
 	all = map[string]*event.Failures{}
 	for {
@@ -108,7 +109,8 @@ func (s *System) failures(ctx context.Context, after uint64) (all map[string]*ev
 	}
 }
 
-// tellErased publishes that a couple was erased, if a mapping says to whom: else its id would stay for nobody.
+// tellErased publishes that a wedding was erased. It does so only if a mapping routes the event, to avoid storing
+// the wedding's ID needlessly.
 func (s *System) tellErased(ctx context.Context, wedding string) error {
 	if wedding == "" || len(s.cfg.Registry.Resolve(&event.Event{Channel: event.ErasedChannel, Type: event.WeddingErased})) == 0 {
 		return nil
@@ -121,7 +123,7 @@ func (s *System) tellErased(ctx context.Context, wedding string) error {
 	return err
 }
 
-// publishNotice returns the event with its place in the log.
+// publishNotice appends a system event and returns it with its sequence number.
 func (s *System) publishNotice(ctx context.Context, id, channel, kind string, about any) (*event.Event, error) {
 	payload, err := json.Marshal(about)
 	if err != nil {

@@ -17,28 +17,30 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// An owner is told when a system of their own has taken nothing for an hour, and when it works again. The ways are the
-// owner's integrations that use an account of somebody else. Nothing is told of these themselves.
+// An owner is notified when one of their own systems has accepted nothing for an hour, and again when it recovers.
+// Notifications go through the owner's integrations that use a shared account. Outages of those integrations are
+// not reported.
 
 const (
-	// outagePrefix and an integration's id are the key, among the configuration, of what is known of its outage.
+	// outagePrefix, followed by an integration's ID, is the key of its outage state in the config bucket.
 	outagePrefix = "outage."
-	outagesEvery = time.Minute // from one look at all systems to the next
-	outageAfter  = time.Hour   // from when a system takes nothing until its owner is told
-	// outageOver is how long a system seems to work before its owner is told: an actor that has just begun knows of no
-	// failure yet.
+	outagesEvery = time.Minute // interval between checks of all systems
+	outageAfter  = time.Hour   // how long an outage lasts before the owner is notified
+	// outageOver is how long a system must appear to work before its recovery is reported. The delay is needed
+	// because a newly started actor has not seen any failures yet.
 	outageOver = 2 * time.Minute
 )
 
-// outage is what is known of one. The zero value stands for none.
+// outage is the stored state of an outage. The zero value means that there is no outage.
 type outage struct {
 	V     int       `json:"v"`
-	Since time.Time `json:"since"`          // when the system began to take nothing
-	Told  bool      `json:"told,omitempty"` // its owner knows
-	Works time.Time `json:"works,omitzero"` // since when it seems to work
+	Since time.Time `json:"since"`          // when the outage began
+	Told  bool      `json:"told,omitempty"` // the owner has been notified
+	Works time.Time `json:"works,omitzero"` // since when the system has appeared to work again
 }
 
-// after returns what is known after a look at the system, and the type of the event to tell its owner; "": none.
+// after returns the next state, given the integration's current health. It also returns the type of the event to
+// send to the owner, or "" if there is nothing to report.
 func (o outage) after(h *event.Health, now time.Time) (_ outage, tell string) {
 	switch {
 	case !o.Told && tookSome(h):
@@ -67,10 +69,10 @@ func (o outage) after(h *event.Health, now time.Time) (_ outage, tell string) {
 	return o, ""
 }
 
-// tookSome reports whether some of the last minutes' attempts succeeded. A rate of 1 may stand for no attempt.
+// tookSome reports whether some, but not all, recent attempts succeeded. A rate of 1 can also mean no attempts.
 func tookSome(h *event.Health) bool { return h.SuccessRate > 0 && h.SuccessRate < 1 }
 
-// takesNothing reports whether nothing gets through to the system, as far as its actor knows.
+// takesNothing reports whether no deliveries are reaching the system, as far as its actor knows.
 func takesNothing(h *event.Health) bool {
 	switch h.State {
 	case event.Open, event.Paused, event.Suspended:
@@ -81,7 +83,7 @@ func takesNothing(h *event.Health) bool {
 	return false
 }
 
-// works reports whether the system takes what comes, and nothing from before waits.
+// works reports whether the system accepts deliveries and has no old backlog.
 func works(h *event.Health, now time.Time) bool {
 	switch h.State {
 	case event.Idle:
@@ -92,7 +94,7 @@ func works(h *event.Health, now time.Time) bool {
 	return false
 }
 
-// TellOutages tells owners of the outages of their systems, until ctx ends. One node does it for all.
+// TellOutages notifies owners of outages of their systems until ctx is done. Run it on only one node.
 func (s *System) TellOutages(ctx context.Context) error {
 	for {
 		if err := s.tellOutages(ctx); err != nil && ctx.Err() == nil {
@@ -104,7 +106,7 @@ func (s *System) TellOutages(ctx context.Context) error {
 	}
 }
 
-// tellOutages looks once. What it does again after a crash has the same id.
+// tellOutages checks all systems once. If it repeats after a crash, it uses the same event IDs.
 func (s *System) tellOutages(ctx context.Context) error {
 	config, err := s.cfg.Journal.KV(ctx, "config")
 	if err != nil {
@@ -127,32 +129,33 @@ func (s *System) tellOutages(ctx context.Context) error {
 			failed = append(failed, s.followOutage(ctx, config, system, before, &h))
 		}
 	}
-	for id := range known { // it was deleted or paused, or nobody can be told any more
+	for id := range known { // deleted or paused, or the owner can no longer be notified
 		failed = append(failed, config.Delete(ctx, outagePrefix+id))
 	}
 	return errors.Join(failed...)
 }
 
-// outagesIn returns what is known, by integration.
+// outagesIn returns the stored outages by integration ID.
 func outagesIn(ctx context.Context, config *journal.Bucket) (map[string]outage, error) {
 	stored, err := config.List(ctx, outagePrefix+"*")
 	all := map[string]outage{}
 	for _, v := range stored {
 		var o outage
-		if json.Unmarshal(v.Data, &o) == nil { // else it begins anew
+		if json.Unmarshal(v.Data, &o) == nil { // an unreadable record is treated as no outage
 			all[strings.TrimPrefix(v.Key, outagePrefix)] = o
 		}
 	}
 	return all, err
 }
 
-// ownSystem is an integration whose owner can be told of it.
+// ownSystem is an integration whose outages can be reported to its owner.
 type ownSystem struct {
 	event.Integration
-	ways []string // ids of the integrations by which the owner is told
+	ways []string // IDs of the integrations that notify the owner
 }
 
-// systemsWithWays returns those that are meant to work, by id.
+// systemsWithWays returns, by ID, the integrations to watch: those that are enabled, are not paused by an admin
+// and have an owner who can be notified.
 func (s *System) systemsWithWays() map[string]*ownSystem {
 	all := s.cfg.Registry.Integrations()
 	ways := map[string][]string{}
@@ -171,13 +174,13 @@ func (s *System) systemsWithWays() map[string]*ownSystem {
 	return systems
 }
 
-// ownerKey is the same for integrations of the same owner.
+// ownerKey returns a key that identifies the integration's owner.
 func ownerKey(in *event.Integration) string {
-	text, _ := json.Marshal(in.Owner) // a map of texts, written in the order of its keys
+	text, _ := json.Marshal(in.Owner) // cannot fail, and the keys are sorted
 	return string(text)
 }
 
-// followOutage tells the owner what is new, and keeps what is known then.
+// followOutage advances the outage state of a system, notifies the owner if necessary and stores the new state.
 func (s *System) followOutage(ctx context.Context, config *journal.Bucket, system *ownSystem, before outage, h *event.Health) error {
 	after, tell := before.after(h, s.cfg.Now())
 	if after == before {
@@ -208,7 +211,7 @@ func (s *System) followOutage(ctx context.Context, config *journal.Bucket, syste
 	return err
 }
 
-// systemName is what its owner calls it, or the vendor's name.
+// systemName returns the integration's name, or the vendor's if it has none.
 func systemName(in *event.Integration) string {
 	name := in.Vendor
 	if vendor, err := adapter.Lookup(in.Vendor); err == nil {
@@ -217,7 +220,7 @@ func systemName(in *event.Integration) string {
 	return cmp.Or(in.Name, name)
 }
 
-// tellOwner makes the deliveries of an event of the log to the owner's ways. They wait for the end of quiet hours there.
+// tellOwner delivers an event from the log through the given integrations, respecting their quiet hours.
 func (s *System) tellOwner(ctx context.Context, ev *event.Event, ways []string) error {
 	now := s.cfg.Now().UTC()
 	p := &plan{sys: s, event: ev, ordered: true}
@@ -244,7 +247,7 @@ func (s *System) tellOwner(ctx context.Context, ev *event.Event, ways []string) 
 	return nil
 }
 
-// keepQuiet gives a delivery the quiet hours that the mappings to its integration have.
+// keepQuiet applies to d the quiet hours of the first mapping that sets any for its integration.
 func (s *System) keepQuiet(d *event.Delivery, now time.Time) {
 	for _, m := range s.cfg.Registry.Mappings() {
 		at := slices.IndexFunc(m.Targets, func(t event.Target) bool { return t.Integration == d.Integration && t.QuietHours != nil })
@@ -254,7 +257,7 @@ func (s *System) keepQuiet(d *event.Delivery, now time.Time) {
 		hours := m.Targets[at].QuietHours
 		quiet, err := delivery.NewQuiet(*hours)
 		if err != nil {
-			continue // cannot be: the registry has read them before
+			continue // unreachable: the registry has validated them
 		}
 		if d.Quiet = hours; quiet.Until(now).After(now) {
 			d.NotBefore = quiet.Until(now)

@@ -12,23 +12,23 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// How much a shard takes from the log ahead of its actors.
+// Limits on how far a shard reads ahead of its actors: per read, and in total.
 const (
 	pullBatch   = 128
 	shardCredit = 1024
 )
 
-// ownership is what this node has while it owns a shard: the lease, the goroutines that read the log, and the workers.
-// While the lease is not valid, as during an election of the log's leader, nothing new begins. When it becomes valid
-// again, work goes on where it was.
+// ownership is this node's state for a shard that it owns: the lease, the log readers and the workers. No new work
+// starts while the lease is not valid, for example during a leader election in the log. Work resumes when the
+// lease is valid again.
 type ownership struct {
 	sys     *System
 	shard   int
 	queue   *journal.Shard
 	lease   *journal.Lease
-	closing atomic.Bool // the shard is being handed over: no delivery begins
-	broken  atomic.Bool // an actor has lost what it had in memory: the shard must be taken over again
-	lapsed  atomic.Bool // something waits until the lease is valid again
+	closing atomic.Bool // the shard is being handed over, so no new attempt starts
+	broken  atomic.Bool // an actor lost its in-memory state, so the shard must be taken over again
+	lapsed  atomic.Bool // an actor is waiting for the lease to become valid again
 
 	workers *workers
 	events  *credit
@@ -39,10 +39,10 @@ type ownership struct {
 	host    *actor.PID
 	pid     *actor.PID
 
-	arrived    atomic.Uint64 // position in the work queue up to which its actors have what is there of the shard
-	confirmed  atomic.Uint64 // likewise, though it may be of other shards
+	arrived    atomic.Uint64 // the shard's actors have received its deliveries up to this work queue position
+	confirmed  atomic.Uint64 // like arrived, but the position may be that of another shard's delivery
 	confirming atomic.Bool
-	unrecorded atomic.Bool // a record was given up after the shard had moved; all later ones are, too
+	unrecorded atomic.Bool // a record was dropped after the shard moved, so all later ones are dropped too
 
 	past *past
 }
@@ -57,11 +57,11 @@ func newOwnership(sys *System, shard int, lease *journal.Lease, queue *journal.S
 	return o
 }
 
-// valid reports whether a delivery may be begun: the lease is valid and the shard is not being handed over.
+// valid reports whether an attempt may start: the lease is valid and the shard is not being handed over.
 func (o *ownership) valid() bool { return !o.closing.Load() && o.routes() }
 
-// routes reports whether this node may act for the shard, also while it hands the shard over. Actors that wait because of
-// it get the message resume when the lease is valid again.
+// routes reports whether this node may act for the shard, which it still may during a handover. After it returns
+// false, the actors receive a resume message when the lease is valid again.
 func (o *ownership) routes() bool {
 	if o.broken.Load() {
 		return false
@@ -70,11 +70,11 @@ func (o *ownership) routes() bool {
 		return true
 	}
 	o.lapsed.Store(true)
-	return o.lease.Valid() // it may have become so before that could be noticed
+	return o.lease.Valid() // the lease may have become valid before watch could see lapsed
 }
 
-// caughtUp reports whether the shard's actors have all of its deliveries up to a position in the work queue. If that is not
-// known, it is found out, for the next time.
+// caughtUp reports whether the shard's actors have received all of its deliveries up to a work queue position. If
+// that is not known, it returns false and starts a background check for the benefit of later calls.
 func (o *ownership) caughtUp(position uint64) bool {
 	if position <= max(o.arrived.Load(), o.confirmed.Load()) {
 		return true
@@ -97,19 +97,19 @@ func (o *ownership) caughtUp(position uint64) bool {
 	return false
 }
 
-// confirmPause is how long what is on its way from the work queue is waited for before the log is asked again.
+// confirmPause is the interval at which caughtUp polls the log.
 const confirmPause = 10 * time.Millisecond
 
-// over reports whether the shard is lost, or must be taken over again.
+// over reports whether the shard is lost or must be taken over again.
 func (o *ownership) over() bool { return o.broken.Load() || o.lease.Lost() }
 
-// spoil has the host give the shard up, and take it over again if it is still this node's.
+// spoil makes the host release the shard, and take it over again if it is still assigned to this node.
 func (o *ownership) spoil() {
 	o.broken.Store(true)
 	o.sys.root.Send(o.host, reconcile{})
 }
 
-// persist is System.persist for writes that only the shard's owner may make. It waits while the lease is not valid.
+// persist is like System.persist, for writes that only the shard's owner may make. It waits for a valid lease.
 func (o *ownership) persist(ctx context.Context, what string, write func(context.Context) error) error {
 	return o.sys.persist(ctx, what, func(ctx context.Context) error {
 		if err := o.lease.Wait(ctx); err != nil {
@@ -119,7 +119,7 @@ func (o *ownership) persist(ctx context.Context, what string, write func(context
 	})
 }
 
-// begin starts the goroutines that read the log and send what they read to the shard's actor.
+// begin starts the shard's background goroutines, including those that read the log and feed the shard's actor.
 func (o *ownership) begin(host, pid *actor.PID) {
 	o.host, o.pid = host, pid
 	o.feeders.Go(o.watch)
@@ -132,7 +132,7 @@ func (o *ownership) begin(host, pid *actor.PID) {
 	})
 }
 
-// watch tells the actors when the lease is valid again, and the host when it is lost.
+// watch notifies the actors when the lease is valid again, and the host when the lease is lost.
 func (o *ownership) watch() {
 	for {
 		changed := o.lease.Changed()
@@ -151,8 +151,8 @@ func (o *ownership) watch() {
 	}
 }
 
-// feed reads as much as there is credit for and sends it to the shard's actor, until the shard is handed over. What it
-// reads too late stays unacknowledged, so the next owner gets it.
+// feed reads as many items as it has credit for and sends them to the shard's actor, until the shard is handed
+// over. Items read during the handover stay unacknowledged, so the next owner receives them.
 func feed[T any](o *ownership, c *credit, next func(context.Context, int) ([]T, error), message func([]T) any) {
 	for {
 		n := c.take(o.pull, pullBatch)
@@ -182,14 +182,14 @@ func feed[T any](o *ownership, c *credit, next func(context.Context, int) ([]T, 
 	}
 }
 
-// The pauses between looks at what is held: after an error, and at most, lest a notice was missed or the
-// wall's clock was set.
+// Delays between checks for held deliveries. releaseRetry applies after an error. releaseLook is the maximum, in
+// case a notification was missed or the wall clock changed.
 const (
 	releaseRetry = time.Second
 	releaseLook  = time.Minute
 )
 
-// release has what is held moved into the work queue when it is due.
+// release moves held deliveries to the work queue when they are due.
 func (o *ownership) release() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -213,7 +213,7 @@ func (o *ownership) release() {
 				wait = min(next.Sub(now), releaseLook)
 			case o.pull.Err() == nil:
 				o.sys.log.Warn().Err(err).Int("shard", o.shard).Msg("cannot release all held deliveries that are due; retrying")
-				pause(o.pull, releaseRetry) // also where something else is due before
+				pause(o.pull, releaseRetry) // back off even if another delivery becomes due sooner
 				wait = 0
 			}
 		}
@@ -221,10 +221,10 @@ func (o *ownership) release() {
 	}
 }
 
-// releaseLimit bounds how long the log may take for what the actors of a shard leave.
+// releaseLimit is the timeout for writing the remaining results and deliveries of a stopped shard to the log.
 const releaseLimit = 2 * time.Second
 
-// pause waits, and reports false when ctx ended first.
+// pause waits for d. It returns false if ctx is done first.
 func pause(ctx context.Context, d time.Duration) bool {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -236,8 +236,8 @@ func pause(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// end stops reading, waits until ctx ends for the events that are being routed and for calls in flight, and then stops the
-// shard's actors. Unfinished work stays in the log for the next owner.
+// end stops reading, waits for routing and calls in flight until ctx is done, and then stops the shard's actors.
+// Unfinished work stays in the log for the next owner.
 func (o *ownership) end(ctx context.Context) {
 	o.closing.Store(true)
 	o.stop()
@@ -248,7 +248,7 @@ func (o *ownership) end(ctx context.Context) {
 		cancel()
 	}
 	o.sys.endings.write(ctx)
-	_ = o.sys.directs.enqueue(ctx, func(d *direct) bool { return d.event.own == o }) // else their events come again
+	_ = o.sys.directs.enqueue(ctx, func(d *direct) bool { return d.event.own == o }) // on failure, the events are redelivered
 	o.workers.finish(ctx)
 	if o.pid != nil {
 		_ = o.sys.root.StopFuture(o.pid).Wait()

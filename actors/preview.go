@@ -8,31 +8,31 @@ import (
 )
 
 type (
-	// Preview is what [System.Preview] returns.
+	// Preview is the result of [System.Preview].
 	Preview = routing.Preview
-	// Comparison is what [System.Compare] returns; it has Changes and Differences, with a Fate before and after.
+	// Comparison is the result of [System.Compare].
 	Comparison = routing.Comparison
-	// Difference is a part of a Comparison.
+	// Difference describes how one delivery in a Comparison would change.
 	Difference = routing.Difference
-	// Changes is a part of a Comparison.
+	// Changes counts the differences in a Comparison for one integration.
 	Changes = routing.Changes
-	// Fate is a part of a Difference.
+	// Fate is the result of routing an event, before or after the change in a Difference.
 	Fate = routing.Fate
 )
 
-// Reasons for which a preview has no delivery, or a later one.
+// Reason codes for a preview in which the event is delayed or not sent.
 const (
 	ReasonNoMapping = routing.ReasonNoMapping
 	ReasonCondition = routing.ReasonCondition
 	ReasonHeld      = routing.ReasonHeld
 )
 
-// Preview tells what the event would become for an integration; see [routing.Router.Preview].
+// Preview returns the delivery that the event would produce for an integration; see [routing.Router.Preview].
 func (s *System) Preview(ev *event.Event, id string) (Preview, error) {
 	return s.router.Preview(ev, id)
 }
 
-// Compare tells what a changed mapping would do otherwise with some events; see [routing.Router.Compare].
+// Compare returns how a changed mapping would affect the deliveries of events; see [routing.Router.Compare].
 func (s *System) Compare(ctx context.Context, m event.Mapping, events []*event.Event) (Comparison, error) {
 	return s.router.Compare(ctx, m, events)
 }

@@ -12,12 +12,12 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 )
 
-// slotPause is how long a probe waits that found no call slot free.
+// slotPause is the delay before a probe tries again to get a call slot.
 const slotPause = time.Second
 
-// probe asks the vendor now and then whether it would take a delivery, where it has something to ask
-// that changes nothing. The answer is told in the integration's health; deliveries, breaker and the
-// actor's idleness know nothing of it. While the breaker is open its own probes ask.
+// probe periodically checks the vendor's health, if the adapter has a request without side effects for that. The
+// result appears in the integration's health. It does not affect deliveries or the circuit breaker, and does not
+// keep the actor alive. No health probes are sent while the breaker is open, because it sends its own.
 func (in *integration) probe() {
 	prober, ok := in.conn.(adapter.Prober)
 	if !ok || in.probing || in.breaker.State() != delivery.Closed || !in.own.valid() {
@@ -27,7 +27,7 @@ func (in *integration) probe() {
 		return
 	}
 	now := in.sys.cfg.Now()
-	if in.nextProbe.IsZero() { // begun a moment ago, perhaps with many others
+	if in.nextProbe.IsZero() { // spread the first probes, because many actors may have started together
 		in.nextProbe = now.Add(time.Duration(rand.Float64() * float64(in.sys.cfg.ProbeEvery)))
 	}
 	if !now.Before(in.nextProbe) && !in.sendProbe(prober) {
@@ -38,9 +38,9 @@ func (in *integration) probe() {
 	}
 }
 
-// sendProbe sends out a worker that makes the call, or reports that there is no slot for it.
+// sendProbe starts a worker that probes the vendor. It returns false if no call slot is available.
 func (in *integration) sendProbe(prober adapter.Prober) bool {
-	if in.queued { // deliveries are in line for the next slot
+	if in.queued { // deliveries have priority for the next slot
 		return false
 	}
 	if !in.sys.gate.TryAcquire(in.id, in.limits.MaxInFlight) {
@@ -51,11 +51,11 @@ func (in *integration) sendProbe(prober adapter.Prober) bool {
 	in.probing = in.work(func(ctx context.Context) any {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
-		defer context.AfterFunc(in.own.pull, cancel)() // a shard that is handed over does not wait for it
+		defer context.AfterFunc(in.own.pull, cancel)() // a probe must not delay a shard handover
 		outcome := in.askProbe(ctx, prober, conn)
 		in.sys.gate.Release(in.id)
 		if in.own.pull.Err() != nil {
-			return nil // called off
+			return nil // cancelled
 		}
 		return probed{incarnation: in.incarnation, entry: entry, outcome: outcome}
 	})
@@ -65,7 +65,7 @@ func (in *integration) sendProbe(prober adapter.Prober) bool {
 	return true
 }
 
-// askProbe makes the call and has the adapter read the answer; a panic on the way is an answer too.
+// askProbe makes the call and lets the adapter classify the response. A panic counts as a failed probe.
 func (in *integration) askProbe(ctx context.Context, prober adapter.Prober, conn adapter.Connection) (outcome event.Probe) {
 	outcome.At = in.sys.cfg.Now().UTC()
 	begun := time.Now()
@@ -95,20 +95,20 @@ func (in *integration) askProbe(ctx context.Context, prober adapter.Prober, conn
 	return outcome
 }
 
-// forgetProbe drops what the last probe told, which no longer holds: the vendor is asked anew.
+// forgetProbe discards an outdated probe result, so that the vendor is probed again.
 func (in *integration) forgetProbe() { in.lastProbe, in.nextProbe = nil, time.Time{} }
 
-// probed takes note of an answer, unless the integration was changed since it was asked.
+// probed records a probe result, unless the integration has changed since the probe started.
 func (in *integration) probed(m probed) {
 	in.probing = false
 	if m.entry != in.entry {
 		return
 	}
 	if in.lastProbe == nil || in.lastProbe.OK != m.outcome.OK {
-		in.log.Info().Bool("ok", m.outcome.OK).Str("reason", m.outcome.Reason).Msg("probe of the vendor")
+		in.log.Info().Bool("ok", m.outcome.OK).Str("reason", m.outcome.Reason).Msg("health probe result")
 	}
 	in.lastProbe = &m.outcome
-	const jitter = 0.1 // up and down
+	const jitter = 0.1 // in either direction
 	every := float64(in.sys.cfg.ProbeEvery)
 	in.nextProbe = in.sys.cfg.Now().Add(time.Duration(every * (1 + jitter*(2*rand.Float64()-1))))
 }

@@ -21,23 +21,24 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Errors of syncing profiles.
+// Errors from syncing client profiles.
 var (
-	// ErrNoProfiles means that the integration's vendor keeps no profiles of clients.
+	// ErrNoProfiles means that the integration's vendor does not support client profiles.
 	ErrNoProfiles = errors.New("actors: the vendor does not support client profiles")
-	// ErrSyncReused means that the sync has another profile of a client already.
+	// ErrSyncReused means that the sync already contains a different profile for one of the clients.
 	ErrSyncReused = errors.New("actors: this sync already has a different profile for the client; use a new sync ID for changed profiles")
 )
 
-// SyncClientProfiles has an integration's vendor told of clients, and returns once that is durable, with how the
-// sync stands; ClientProfileSync returns that later. Each profile that the vendor does not have already
-// becomes a delivery like any other, in the client's order: signed, retried and recorded. The same call
-// again tells nothing twice, so after an error, or a crash, it is made again; more clients can be added to
-// a sync. An empty syncID begins a new one.
+// SyncClientProfiles sends client profiles to an integration's vendor. It returns the status of the sync once the
+// deliveries are durable; use ClientProfileSync to follow it. An empty syncID starts a new sync, and an existing
+// one adds clients to that sync.
 //
-// It fails with ErrUnknown, ErrPassedOver (disabled), ErrNoProfiles, ErrSyncReused, an *event.FieldError where
-// no profile is right, or with what keeps the integration from working, such as an *adapter.SettingsError.
-// Nothing is told then. One profile among others that is wrong, or that the vendor has no form for, fails by itself.
+// Each profile that the vendor does not have yet becomes a normal delivery, which is ordered per client, signed,
+// retried and recorded. The call is idempotent, so repeat it after an error or a crash.
+//
+// A profile that is invalid or cannot be encoded fails on its own. The whole call fails, and sends nothing, with
+// ErrUnknown, ErrPassedOver (the integration is disabled), ErrNoProfiles, ErrSyncReused, an *event.FieldError if no
+// profile is valid, or a configuration error such as *adapter.SettingsError.
 func (s *System) SyncClientProfiles(ctx context.Context, id, syncID string, profiles []event.Profile) (event.ProfileSync, error) {
 	if syncID == "" {
 		syncID = "sync_" + strings.ToLower(rand.Text()[:16])
@@ -54,7 +55,7 @@ func (s *System) SyncClientProfiles(ctx context.Context, id, syncID string, prof
 	if err != nil {
 		return event.ProfileSync{}, err
 	}
-	for some := range slices.Chunk(rest, profilesAtOnce) { // if the time runs out, whoever asks again goes on from here
+	for some := range slices.Chunk(rest, profilesAtOnce) { // work in chunks, so that a retry after a timeout continues where this call stopped
 		if err := b.tell(ctx, some); err != nil {
 			return event.ProfileSync{}, fmt.Errorf("actors: sync %s with %s: %w", syncID, id, err)
 		}
@@ -70,8 +71,8 @@ func (s *System) SyncClientProfiles(ctx context.Context, id, syncID string, prof
 	return sync, err
 }
 
-// ClientProfileSync returns how a sync stands, for a week from its last change. It fails with journal.ErrNotFound
-// where there is none.
+// ClientProfileSync returns the status of a sync, which is kept for a week after its last change. It returns
+// journal.ErrNotFound if the sync does not exist.
 func (s *System) ClientProfileSync(ctx context.Context, id, syncID string) (event.ProfileSync, error) {
 	sync := event.ProfileSync{SyncID: syncID}
 	parts, err := s.cfg.Journal.Synced(ctx, id, syncID)
@@ -88,7 +89,7 @@ func (s *System) ClientProfileSync(ctx context.Context, id, syncID string) (even
 	return sync, nil
 }
 
-// checkProfiles parts the profiles that are right from what is wrong with the others. It fails where none is.
+// checkProfiles returns the valid profiles and a result for each invalid one. It fails if no profile is valid.
 func checkProfiles(syncID string, profiles []event.Profile) (right []event.Profile, wrong []event.ProfileResult, err error) {
 	if event.CheckID(syncID) != nil {
 		return nil, nil, &event.FieldError{Field: "syncId", Reason: "must be 1 to 64 characters from A-Z a-z 0-9 _ and -"}
@@ -122,7 +123,7 @@ func checkProfiles(syncID string, profiles []event.Profile) (right []event.Profi
 	return right, wrong, err
 }
 
-// briefing tells one integration's vendor of clients.
+// briefing is the state of one call to SyncClientProfiles.
 type briefing struct {
 	sys    *System
 	syncID string
@@ -146,11 +147,11 @@ func (b *briefing) connect(id string) error {
 	if err != nil {
 		return err
 	}
-	b.entry, b.keeper = entry, conn.(adapter.ProfileKeeper) //nolint:errcheck // its adapter says so, and a test holds it to that
+	b.entry, b.keeper = entry, conn.(adapter.ProfileKeeper) //nolint:errcheck // the adapter declares profile support, and a test verifies that
 	return nil
 }
 
-// notYet returns the profiles of clients that the sync does not have yet.
+// notYet returns the profiles that are not part of the sync yet.
 func (b *briefing) notYet(ctx context.Context, profiles []event.Profile) ([]event.Profile, error) {
 	parts, err := b.sys.cfg.Journal.Synced(ctx, b.entry.Integration.ID, b.syncID)
 	if err != nil {
@@ -164,7 +165,7 @@ func (b *briefing) notYet(ctx context.Context, profiles []event.Profile) ([]even
 	for i := range profiles {
 		hash := known[profiles[i].ClientID]
 		switch {
-		case hash == "": // also of one that was wrong before
+		case hash == "": // new, or rejected as invalid before
 			rest = append(rest, profiles[i])
 		case hash != hashOf(&profiles[i]):
 			return nil, fmt.Errorf("%w: %q", ErrSyncReused, profiles[i].ClientID)
@@ -173,8 +174,8 @@ func (b *briefing) notYet(ctx context.Context, profiles []event.Profile) ([]even
 	return rest, nil
 }
 
-// tell enqueues what the vendor does not have, and notes how each client stands. The notes come after the
-// deliveries: after a crash between the two the same delivery is enqueued again, which has no effect.
+// tell enqueues the profiles that the vendor does not have, and then stores each client's status. After a crash
+// between the two steps, a retry enqueues the same deliveries again and they are deduplicated.
 func (b *briefing) tell(ctx context.Context, profiles []event.Profile) error {
 	parts, due := make([]journal.Synced, len(profiles)), make([]*event.Delivery, len(profiles))
 	err := sideBySide(ctx, len(profiles), func(ctx context.Context, i int) error {
@@ -203,10 +204,10 @@ func (b *briefing) tell(ctx context.Context, profiles []event.Profile) error {
 	return sideBySide(ctx, len(parts), func(ctx context.Context, i int) error { return b.note(ctx, parts[i]) })
 }
 
-// profilesAtOnce is how many clients the log is asked about side by side.
+// profilesAtOnce is the number of clients that are processed concurrently.
 const profilesAtOnce = 32
 
-// sideBySide calls do for each of n clients.
+// sideBySide calls do concurrently for each of n clients.
 func sideBySide(ctx context.Context, n int, do func(ctx context.Context, i int) error) error {
 	all, ctx := errgroup.WithContext(ctx)
 	all.SetLimit(profilesAtOnce)
@@ -216,8 +217,8 @@ func sideBySide(ctx context.Context, n int, do func(ctx context.Context, i int) 
 	return all.Wait()
 }
 
-// refuse notes the clients whose profiles are wrong, and returns those of which that cannot be: their ids are
-// wrong, or another profile of theirs is in the sync.
+// refuse stores the results of invalid profiles. It returns those that it cannot store, because the client ID is
+// invalid or the sync already has a valid profile for the client.
 func (b *briefing) refuse(ctx context.Context, wrong []event.ProfileResult) (unnoted []event.ProfileResult, err error) {
 	for _, r := range wrong {
 		if !event.ValidSegment(r.ClientID) {
@@ -236,7 +237,7 @@ func (b *briefing) refuse(ctx context.Context, wrong []event.ProfileResult) (unn
 	return unnoted, nil
 }
 
-// note notes how a client stands, unless the client was erased since the sync was asked for.
+// note stores a client's status, and removes it again if the client was erased after the sync was requested.
 func (b *briefing) note(ctx context.Context, part journal.Synced) error {
 	id := b.entry.Integration.ID
 	err := b.sys.cfg.Journal.AddSynced(ctx, id, b.syncID, part)
@@ -258,13 +259,13 @@ func (b *briefing) delivery(p *event.Profile) (_ *event.Delivery, err error) {
 		WeddingID: p.ClientID, CorrelationID: b.syncID, AcceptedAt: b.now,
 	}, in, nil, b.now)
 	d.Body = body
-	// Under other settings it may be another account, which has nothing yet.
+	// Include the settings, because different settings may point to an account that does not have the profile.
 	d.Profile = hash(string(in.Settings)) + "." + hashOf(p)
 	return d, nil
 }
 
-// has reports whether the vendor has that very profile for sure. If not, it notes that it is on its way:
-// until it has ended, an older one is not what the vendor has in the end.
+// has reports whether the vendor is known to have exactly this profile. If not, it marks the delivery as queued for
+// the client. Until that delivery finishes, no profile of the client counts as unchanged.
 func (b *briefing) has(ctx context.Context, d *event.Delivery) (bool, error) {
 	c, err := b.sys.cfg.Journal.Client(ctx, d.Integration, d.WeddingID)
 	if err != nil || c.Queued == "" && c.Hash == d.Profile {
@@ -276,7 +277,7 @@ func (b *briefing) has(ctx context.Context, d *event.Delivery) (bool, error) {
 }
 
 func hashOf(p *event.Profile) string {
-	text, _ := json.Marshal(p) // a struct of texts can always be written
+	text, _ := json.Marshal(p) // encoding a struct of strings cannot fail
 	return hash(string(text))
 }
 
@@ -285,9 +286,9 @@ func hash(text string) string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// briefed notes what the vendor has now, and how the delivery of a client's profile ended. It may be done
-// twice: what was said of a profile that arrived stays; broken off between the two, one that the vendor never
-// had counts as updated. Of a wedding that was erased meanwhile nothing is noted.
+// briefed stores the result of a profile delivery and which profile the vendor now has. It is safe to repeat: a
+// stored created or updated outcome is kept. A crash between its two writes can report a new client as updated.
+// Nothing is stored for a wedding that has been erased.
 func (s *System) briefed(ctx context.Context, d *event.Delivery, result *event.Result, kept event.ProfileOutcome) error {
 	if s.isErased(d) {
 		return s.cfg.Journal.ForgetClient(ctx, d.Integration, d.EventID, d.WeddingID)
@@ -313,20 +314,20 @@ func (s *System) briefed(ctx context.Context, d *event.Delivery, result *event.R
 		part.Outcome, part.Reason = event.ProfileCreated, ""
 	}
 	part.V, part.ID, part.At = event.Version, d.WeddingID, s.cfg.Now().UTC()
-	_, part.Hash, _ = strings.Cut(d.Profile, ".") // as tell, which may not have come so far yet
+	_, part.Hash, _ = strings.Cut(d.Profile, ".") // tell stores this too, but may not have done so yet
 	err = s.cfg.Journal.ChangeClient(ctx, d.Integration, d.WeddingID, func(c *journal.Client) {
 		switch {
 		case arrived:
 			c.Had, c.Hash = true, d.Profile
 		case result.Attempts > 0:
-			c.Hash = "" // the vendor may have taken it all the same
+			c.Hash = "" // the vendor may have stored the profile despite the failure
 		}
 		if c.Queued == d.ID {
 			c.Queued = ""
 		}
 		c.At = part.At
 	})
-	if err == nil { // only then: who hears that the sync has ended may ask for the next one
+	if err == nil { // write this last, because a caller that sees the sync finish may start the next one
 		err = s.cfg.Journal.PutSynced(ctx, d.Integration, d.EventID, part)
 	}
 	if err != nil || !s.isErased(d) {
@@ -335,14 +336,14 @@ func (s *System) briefed(ctx context.Context, d *event.Delivery, result *event.R
 	return s.cfg.Journal.ForgetClient(ctx, d.Integration, d.EventID, d.WeddingID)
 }
 
-// briefAgain notes that a profile is on its way once more.
+// briefAgain marks a replayed profile delivery as pending.
 func (s *System) briefAgain(ctx context.Context, d *event.Delivery) error {
 	part, err := s.cfg.Journal.SyncedClient(ctx, d.Integration, d.EventID, d.WeddingID)
 	switch {
 	case err == nil:
 		part.Outcome, part.Reason, part.At = event.ProfilePending, "", d.RoutedAt
 		err = s.cfg.Journal.PutSynced(ctx, d.Integration, d.EventID, part)
-	case errors.Is(err, journal.ErrNotFound): // it is long ago
+	case errors.Is(err, journal.ErrNotFound): // the sync has expired
 		err = nil
 	}
 	if err != nil {

@@ -11,14 +11,14 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 )
 
-// Progress is how far one delivery of an event is.
+// Progress is the current status of one delivery of an event.
 type Progress struct {
 	ID          string         `json:"id"`
 	EventID     string         `json:"eventId"`
 	Channel     string         `json:"channel"`
 	Integration string         `json:"integration"`
 	Vendor      string         `json:"vendor"`
-	Recipient   string         `json:"recipient,omitempty"` // whom the mapping names
+	Recipient   string         `json:"recipient,omitempty"` // the recipient that the mapping names
 	Outcome     event.Outcome  `json:"outcome" enum:"waiting,delivered,dead,skipped,unknown" doc:"The delivery's status. It is unknown if the delivery finished so long ago that its record has expired."`
 	Reason      string         `json:"reason,omitempty" doc:"Why the delivery is pending, dead-lettered or skipped."`
 	Attempts    int            `json:"attempts" doc:"Number of calls made to the vendor."`
@@ -29,26 +29,27 @@ type Progress struct {
 	replay int
 }
 
-// The outcomes of deliveries that have not ended, and of those that are forgotten.
+// Additional outcomes for a pending delivery and for one whose record has expired.
 const (
 	Waiting event.Outcome = "waiting"
 	Unknown event.Outcome = "unknown"
 )
 
-// Ended reports whether nothing more will come of the delivery by itself.
+// Ended reports whether the delivery has finished.
 func (p *Progress) Ended() bool { return p.Outcome != Waiting }
 
-// Bounds on what Progress reads of the record log at once, and in all before it says what it knows.
+// Limits on the records that Progress reads: per request, and in total.
 const (
 	progressPage  = 1000
 	progressReads = 500_000
-	// routedWithin is how long after an event the records of deliveries are looked for that are not due any more, since
-	// mappings have changed.
+	// routedWithin is how long routing is assumed to take. Progress reads records up to this long after an event, to
+	// find deliveries that the current mappings would no longer produce.
 	routedWithin = 5 * time.Second
 )
 
-// Progress tells how far the deliveries of events of the log are, those that sees lets through: from the record log, and
-// from the integrations' actors where they have not ended. It waits until all have ended, for as long as wait.
+// Progress returns the status of the deliveries of events in the log, limited to those for which sees returns true.
+// It reads the record log and asks the integrations' actors about pending deliveries. It waits up to wait for all
+// deliveries to finish.
 func (s *System) Progress(ctx context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) ([]Progress, error) {
 	f := follower{sys: s, sees: sees, events: map[string]*event.Event{}, known: map[string]*Progress{}}
 	until := time.Now().Add(wait)
@@ -70,26 +71,26 @@ func (s *System) Progress(ctx context.Context, events []*event.Event, wait time.
 		return f.all(), nil
 	}
 	f.askActors(ctx)
-	if _, err := f.read(ctx, 0); err != nil { // what has ended while they were asked
+	if _, err := f.read(ctx, 0); err != nil { // pick up deliveries that finished in the meantime
 		return nil, err
 	}
 	return f.all(), nil
 }
 
-// follower reads what becomes of events in the record log.
+// follower tracks the deliveries of a set of events through the record log.
 type follower struct {
 	sys    *System
 	sees   func(integration, channel string) bool
-	events map[string]*event.Event // by channel and id
-	known  map[string]*Progress    // by delivery
-	oldest time.Time               // when the first of the events was accepted
-	newest time.Time               // and the last
-	after  uint64                  // the record that was read last
-	passed bool                    // it is from well after the events, which were routed by then
+	events map[string]*event.Event // by eventKey
+	known  map[string]*Progress    // by delivery ID
+	oldest time.Time               // earliest acceptance time of the events
+	newest time.Time               // latest acceptance time of the events
+	after  uint64                  // position of the last record read
+	passed bool                    // that record was written more than routedWithin after the events
 	reads  int
 }
 
-// begin notes which deliveries are due, as the mappings lead now, and where in the record log to begin.
+// begin registers the deliveries that the current mappings produce, and finds the starting point in the record log.
 func (f *follower) begin(ctx context.Context, events []*event.Event) (err error) {
 	for _, ev := range events {
 		f.events[eventKey(ev.Channel, ev.ID)] = ev
@@ -113,7 +114,7 @@ func (f *follower) begin(ctx context.Context, events []*event.Event) (err error)
 	return err
 }
 
-// of returns how far the delivery of a record is known to be; nil of one that is not seen.
+// of returns the Progress for a record's delivery, creating it if necessary. It returns nil if sees rejects it.
 func (f *follower) of(r *event.DeliveryRecord) *Progress {
 	if p := f.known[r.ID]; p != nil {
 		return p
@@ -135,7 +136,7 @@ func (f *follower) settled() bool {
 	return true
 }
 
-// read takes in the next records, and waits for some where there are none. It reports whether there may be more.
+// read processes the next page of records, waiting up to wait if there are none. It reports whether there may be more.
 func (f *follower) read(ctx context.Context, wait time.Duration) (more bool, err error) {
 	entries, err := f.sys.cfg.Journal.Records(ctx, f.after, progressPage, wait)
 	if err != nil {
@@ -162,7 +163,7 @@ func (f *follower) note(r *event.DeliveryRecord) {
 	if p == nil || r.Replay < p.replay {
 		return
 	}
-	if r.Replay > p.replay { // it was sent again
+	if r.Replay > p.replay { // the delivery was replayed
 		p.replay, p.Outcome, p.Reason, p.FinishedAt, p.Attempts = r.Replay, Waiting, "", time.Time{}, 0
 	}
 	for _, a := range r.Attempts {
@@ -176,7 +177,7 @@ func (f *follower) note(r *event.DeliveryRecord) {
 	}
 }
 
-// askActors has the integrations say when what waits is tried next, and why it is not yet.
+// askActors asks the integrations' actors why each delivery is pending and when it will next be attempted.
 func (f *follower) askActors(ctx context.Context) {
 	waiting := map[string][]*Progress{}
 	for _, p := range f.known {
@@ -191,7 +192,7 @@ func (f *follower) askActors(ctx context.Context) {
 		}
 		answer, err := f.sys.ask(ctx, id, question)
 		a, known := answer.(awaited)
-		if err != nil || !known { // it is on its way to another node, or deleted; what is recorded stands
+		if err != nil || !known { // the integration is moving to another node or was deleted; keep the recorded status
 			continue
 		}
 		held := f.sys.heldBack(ctx, id)[id]
@@ -205,13 +206,13 @@ func (f *follower) askActors(ctx context.Context) {
 			case held.Count > 0:
 				p.NextAttempt = held.Next
 			case f.sys.cfg.Now().Sub(f.newest) > backfillSkew:
-				p.Outcome = Unknown // the log has forgotten it
+				p.Outcome = Unknown // its record has expired
 			}
 		}
 	}
 }
 
-// awaited returns when the actor tries deliveries next that wait, and why it does not try any now.
+// awaited returns when the given pending deliveries will next be attempted, and why nothing is being sent now.
 func (in *integration) awaited(deliveries []string) awaited {
 	a := awaited{Next: in.rest, Deliveries: map[string]time.Time{}}
 	a.Waiting, _ = in.inLine()

@@ -7,20 +7,20 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// What waited for its vendor, or for an admin, until the quiet hours began waits on where it is until they
-// end, in its place in the lane.
+// A delivery that is still pending when quiet hours begin, for example because the vendor was down, keeps its
+// place in its lane. The lane is paused until the quiet hours end.
 
-// pausedRoom is how many times Hold may be in memory of what is not to be sent yet, for quiet hours or since its lane's
-// head is tried again later, beside what may: that must not have to wait behind it.
+// pausedRoom is the extra memory for deliveries in paused lanes, as a multiple of Config.Hold. It prevents lanes that
+// are waiting for a retry or for the end of quiet hours from crowding out deliveries that can be sent.
 const pausedRoom = 15
 
-// quietHours are those of some deliveries, and until when they held any, last.
+// quietHours are parsed quiet hours, and the end of the last period in which they held a delivery.
 type quietHours struct {
 	delivery.Quiet
 	held time.Time
 }
 
-// hours returns the quiet hours of a delivery; nil when it has none.
+// hours returns the quiet hours of a delivery, or nil if it has none.
 func (in *integration) hours(d *event.Delivery) *quietHours {
 	if d.Quiet == nil {
 		return nil
@@ -29,7 +29,7 @@ func (in *integration) hours(d *event.Delivery) *quietHours {
 	if q == nil {
 		read, err := delivery.NewQuiet(*d.Quiet)
 		if err != nil {
-			return nil // cannot be: the registry has read them before
+			return nil // unreachable: the registry has validated them
 		}
 		q = &quietHours{Quiet: read}
 		in.quiets[*d.Quiet] = q
@@ -37,7 +37,7 @@ func (in *integration) hours(d *event.Delivery) *quietHours {
 	return q
 }
 
-// quietUntil is when the quiet hours end in which a delivery is now; zero when it is in none.
+// quietUntil returns the end of a delivery's current quiet hours, or the zero time if it is not in quiet hours.
 func (in *integration) quietUntil(d *event.Delivery, now time.Time) time.Time {
 	if q := in.hours(d); q != nil {
 		if until := q.Until(now); until.After(now) {
@@ -47,14 +47,14 @@ func (in *integration) quietUntil(d *event.Delivery, now time.Time) time.Time {
 	return time.Time{}
 }
 
-// holdQuiet holds a lane until its head's quiet hours end, but for what passes them.
+// holdQuiet pauses a lane until the quiet hours of its first delivery end. Critical deliveries can still pass.
 func (in *integration) holdQuiet(key string, d *event.Delivery, until time.Time) {
 	in.hours(d).held = until
 	in.lanes.Pause(key, until)
 	in.overtake(key)
 }
 
-// overtake lets the first critical delivery of a lane go before a head that is in its quiet hours.
+// overtake moves the first critical delivery of a lane to the front if the lane's head is in quiet hours.
 func (in *integration) overtake(key string) {
 	now := in.sys.cfg.Now()
 	in.lanes.Overtake(key, func(head, t **task) bool {
@@ -62,7 +62,7 @@ func (in *integration) overtake(key string) {
 	})
 }
 
-// push puts a delivery into its lane.
+// push adds a delivery to its lane.
 func (in *integration) push(t *task) {
 	in.lanes.Push(t.d.Lane(), in.kept.add(t))
 	in.sys.inMemory.Add(int64(t.bytes))
@@ -71,7 +71,7 @@ func (in *integration) push(t *task) {
 	}
 }
 
-// quiet returns how many deliveries in memory are in their quiet hours, and when the first of these ends.
+// quiet returns the number of deliveries in memory that are in quiet hours, and when the first of them is due.
 func (in *integration) quiet(now time.Time) (n uint64, until time.Time) {
 	for _, t := range in.kept.tasks {
 		if end := in.quietUntil(t.d, now); !end.IsZero() {
@@ -83,12 +83,12 @@ func (in *integration) quiet(now time.Time) (n uint64, until time.Time) {
 	return n, until
 }
 
-// crowd is how many deliveries in memory leave no room to others.
+// crowd returns the number of deliveries in memory that count against Config.Hold.
 func (in *integration) crowd() int {
 	return len(in.kept.tasks) - min(in.lanes.Paused(), pausedRoom*in.sys.cfg.Hold)
 }
 
-// record returns a record of a delivery that counts from when neither quiet hours nor an admin's pause held it.
+// record returns a record for a delivery. Its latency excludes delays caused by quiet hours or an admin's pause.
 func (in *integration) record(d *event.Delivery) *event.DeliveryRecord {
 	r := event.RecordOf(d)
 	if q := in.hours(d); q != nil && d.Due().Before(q.held) {
@@ -107,7 +107,7 @@ func (in *integration) record(d *event.Delivery) *event.DeliveryRecord {
 	return r
 }
 
-// waited is how long a delivery could have been sent, were it for nothing but its vendor and its admin.
+// waited returns how long a delivery has been due, excluding quiet hours.
 func (in *integration) waited(d *event.Delivery, now time.Time) time.Duration {
 	if q := in.hours(d); q != nil {
 		return q.Outside(d.Due(), now)

@@ -10,11 +10,11 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// healthPrefix and an integration's id are the key, in the bucket "seen", of its health when that changed last. Of one that
-// is healthy there is none.
+// healthPrefix, followed by an integration's ID, is the key of its health in the "seen" bucket. The value is the
+// health at the last state change. Healthy integrations have no entry.
 const healthPrefix = "health."
 
-// keepHealth has the log keep how an integration is, for its next actor.
+// keepHealth stores an integration's health in the log for its next actor.
 func (s *System) keepHealth(ctx context.Context, h *event.Health) error {
 	bucket, err := s.cfg.Journal.KV(ctx, "seen")
 	if err != nil {
@@ -30,7 +30,7 @@ func (s *System) keepHealth(ctx context.Context, h *event.Health) error {
 	return err
 }
 
-// keptHealth returns what is kept of an integration; nil: nothing is, or it cannot be read.
+// keptHealth returns the stored health of an integration, or nil if there is none or it cannot be decoded.
 func (s *System) keptHealth(ctx context.Context, id string) (*event.Health, error) {
 	bucket, err := s.cfg.Journal.KV(ctx, "seen")
 	if err != nil {
@@ -43,7 +43,7 @@ func (s *System) keptHealth(ctx context.Context, id string) (*event.Health, erro
 	return readHealth(v.Data), err
 }
 
-// keptHealths returns what is kept of all integrations, by id.
+// keptHealths returns the stored health of all integrations, by ID.
 func (s *System) keptHealths(ctx context.Context) map[string]*event.Health {
 	var stored []journal.Value
 	bucket, err := s.cfg.Journal.KV(ctx, "seen")
@@ -70,8 +70,8 @@ func readHealth(data []byte) *event.Health {
 	return h
 }
 
-// recall goes on from how the integration was under its former actor: one whose vendor was down is still down until a
-// probe succeeds, which is sent at once.
+// recall restores the health that the integration's previous actor stored. If the vendor was down, it stays down
+// until a probe succeeds. That probe is due immediately.
 func (in *integration) recall(last *event.Health) {
 	if last == nil {
 		return
@@ -84,22 +84,22 @@ func (in *integration) recall(last *event.Health) {
 	case event.Degraded:
 		if !last.LastErrorAt.IsZero() {
 			if in.breaker.Failure(last.LastErrorAt, false) {
-				in.breaker.Reset() // it was closed, and nothing may wait that would close it
+				in.breaker.Reset() // the breaker was closed, and there may be no pending delivery to close it again
 			}
-			in.rate.Add(last.LastErrorAt, false) // which tells for some minutes
+			in.rate.Add(last.LastErrorAt, false) // keeps the integration degraded for a few minutes
 		}
 		if p := last.LastProbe; p != nil && !p.OK {
 			in.lastProbe = p
 		}
 	}
 	in.lastError, in.lastErrorAt = last.LastError, last.LastErrorAt
-	in.state = last.State // if it is another one now, that is told
+	in.state = last.State // so that announce reports a change from this state
 	if state, _ := in.stateNow(); state == last.State {
 		in.since = last.Since
 	}
 }
 
-// tellHealth answers with the integration's health, as soon as it is known how it was under its former actor.
+// tellHealth calls answer with the integration's health, as soon as the previous actor's state has been restored.
 func (in *integration) tellHealth(answer func(event.Health)) {
 	if !in.park.Known() {
 		in.askers = append(in.askers, answer)
@@ -108,7 +108,7 @@ func (in *integration) tellHealth(answer func(event.Health)) {
 	answer(in.health())
 }
 
-// tellAskers answers those who asked before.
+// tellAskers answers the health requests that tellHealth deferred.
 func (in *integration) tellAskers() {
 	askers := in.askers
 	in.askers = nil

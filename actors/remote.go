@@ -14,20 +14,20 @@ import (
 	"github.com/wedsync/wedsync/cluster/peers"
 )
 
-// Peers are the other nodes; *peers.Peers is one. Both methods may be called concurrently.
+// Peers exchanges requests with the other nodes. *peers.Peers implements it. Its methods may be called concurrently.
 type Peers interface {
-	// Handle has requests of a kind, from other nodes, answered by h.
+	// Handle registers h as the handler for requests of the given kind from other nodes.
 	Handle(kind string, h peers.Handler)
-	// Ask has another node answer a request before ctx ends, which has a deadline.
+	// Ask sends a request to another node and returns its response. ctx always has a deadline.
 	Ask(ctx context.Context, node, kind string, body []byte) ([]byte, error)
 }
 
 var _ Peers = (*peers.Peers)(nil)
 
-// PeerErrors are the errors that must survive the way between nodes, by code.
+// PeerErrors lists, by code, the errors that must keep their identity when they are returned from another node.
 var PeerErrors = map[string]error{"not_owned": ErrNotOwned}
 
-// The kinds of requests.
+// Kinds of requests between nodes.
 const (
 	kindIntegration = "actors.integration"
 	kindHealths     = "actors.healths"
@@ -36,27 +36,27 @@ const (
 )
 
 const (
-	// askTimeout bounds a command whose context has no earlier deadline.
+	// askTimeout is the timeout of a command, unless its context has an earlier deadline.
 	askTimeout = 5 * time.Second
-	// movePause is how long a command waits while the shard that it is for changes its owner.
+	// movePause is the delay between retries of a command while its shard is moving to another node.
 	movePause = 100 * time.Millisecond
-	// healthsPage is how many healths one answer holds: some 400 bytes each.
+	// healthsPage is the number of health reports in one response. Each is about 400 bytes.
 	healthsPage = 1000
 )
 
-// remoteCommands are the commands that an integration's actor takes from other nodes, by name.
+// remoteCommands lists, by name, the commands that other nodes can send to an integration's actor.
 var remoteCommands = map[string]any{"health": getHealth{}, "reset-breaker": resetBreaker{}, "reinstate": reinstate{}, "queue-ahead": queueAhead{}}
 
 type integrationRequest struct {
 	Integration string   `json:"integration"`
 	Do          string   `json:"do"`
-	Deliveries  []string `json:"deliveries,omitempty"` // that it is about
+	Deliveries  []string `json:"deliveries,omitempty"` // delivery IDs, for doAwaited
 }
 
-// doAwaited is the request for getAwaited, which has something to say beside its name.
+// doAwaited is the name of getAwaited, the only command that has an argument.
 const doAwaited = "awaited"
 
-// message returns what the integration's actor is to be told.
+// message returns the actor message for the request.
 func (r *integrationRequest) message() (message any, ok bool) {
 	if r.Do == doAwaited {
 		return getAwaited{r.Deliveries}, true
@@ -66,7 +66,7 @@ func (r *integrationRequest) message() (message any, ok bool) {
 }
 
 type healthsRequest struct {
-	After string `json:"after"` // those of integrations behind this one
+	After string `json:"after"` // return the integrations whose IDs sort after this one
 }
 
 type healthsAnswer struct {
@@ -78,10 +78,10 @@ type eraseRequest struct {
 	Wedding string    `json:"wedding"`
 	Person  string    `json:"person,omitempty"`
 	Before  time.Time `json:"before"`
-	Events  []uint64  `json:"events,omitempty"` // the sequences of theirs
+	Events  []uint64  `json:"events,omitempty"` // sequence numbers of the subject's events
 }
 
-// serve answers what other nodes ask.
+// serve registers the handlers for requests from other nodes.
 func (s *System) serve(p Peers) {
 	p.Handle(kindIntegration, func(ctx context.Context, _ string, body []byte) ([]byte, error) {
 		var r integrationRequest
@@ -131,10 +131,10 @@ func (s *System) serve(p Peers) {
 	p.Handle(kindLive, func(_ context.Context, _ string, body []byte) ([]byte, error) { return s.liveHere(body) })
 }
 
-// askRemote has the owner of the integration's shard do it.
+// askRemote sends a command to the node that owns the integration's shard.
 func (s *System) askRemote(ctx context.Context, id string, message any) (any, error) {
 	owner := s.cfg.Placement.Owner(s.cfg.Journal.ShardOf(id))
-	if owner == "" || owner == s.cfg.Node { // nobody, or this node as soon as it has the lease
+	if owner == "" || owner == s.cfg.Node { // the shard has no owner, or this node is still waiting for its lease
 		return nil, ErrNotOwned
 	}
 	r := integrationRequest{Integration: id}
@@ -152,7 +152,7 @@ func (s *System) askRemote(ctx context.Context, id string, message any) (any, er
 	}
 	answer, err := s.cfg.Peers.Ask(ctx, owner, kindIntegration, body)
 	for _, away := range []error{peers.ErrUnreachable, peers.ErrBusy, context.DeadlineExceeded} {
-		if errors.Is(err, away) { // it, or its successor, may be there the next time
+		if errors.Is(err, away) { // a retry may reach that node or its successor
 			return nil, fmt.Errorf("%w: %w", ErrNotOwned, err)
 		}
 	}
@@ -172,7 +172,7 @@ func (s *System) askRemote(ctx context.Context, id string, message any) (any, er
 	return nil, nil
 }
 
-// others returns the nodes besides this one that should own shards now.
+// others returns the other nodes that currently have shards assigned.
 func (s *System) others() []string {
 	if s.cfg.Peers == nil {
 		return nil
@@ -186,7 +186,7 @@ func (s *System) others() []string {
 	return nodes
 }
 
-// surveyRemote adds what the actors of other nodes know, and returns the nodes that did not tell all of it.
+// surveyRemote adds the health reports of other nodes to live. It returns the nodes that did not respond completely.
 func (s *System) surveyRemote(ctx context.Context, live map[string]event.Health) map[string]bool {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
@@ -211,7 +211,7 @@ func (s *System) surveyRemote(ctx context.Context, live map[string]event.Health)
 	return silent
 }
 
-// healthsOf returns what the actors of a node know; with an error, as much of it as came before.
+// healthsOf fetches the health reports of a node. On an error, it also returns the reports received so far.
 func (s *System) healthsOf(ctx context.Context, node string) (all []event.Health, err error) {
 	for r, more := (healthsRequest{}), true; more; {
 		body, err := json.Marshal(r)
@@ -233,7 +233,7 @@ func (s *System) healthsOf(ctx context.Context, node string) (all []event.Health
 	return all, nil
 }
 
-// noteErasureRemote has the other nodes skip what they hold of an erased wedding.
+// noteErasureRemote makes the other nodes skip the erased subject's deliveries that they have in memory.
 func (s *System) noteErasureRemote(ctx context.Context, e erasure) error {
 	body, err := json.Marshal(e.eraseRequest)
 	if err != nil {

@@ -10,11 +10,14 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 )
 
-// Replay sends a dead letter once more on its way, through the same lane, breaker and limits and
-// under the same id, encoded anew so that what was mended takes effect: with the fields of the mapping
-// that leads there now, or as the event is where none does any more. It fails, and leaves the
-// letter where it is, where the letter does not exist (journal.ErrNotFound), its integration is gone
-// (ErrUnknown) or another owner's (ErrPassedOver), or the event still cannot be encoded. Where the recipient is told something
+// Replay requeues a dead letter under its original delivery ID. The delivery goes through its usual lane, circuit
+// breaker and rate limits. The event is encoded again with the current mapping, so that fixes take effect. If no
+// mapping matches any more, the event is encoded unchanged.
+//
+// Replay returns journal.ErrNotFound if the dead letter does not exist. It keeps the dead letter and returns an
+// error if the integration is gone (ErrUnknown), has a different owner (ErrPassedOver) or still cannot encode the
+// event. If the recipient has a newer update on the same subject, Replay records the delivery as superseded and
+// returns it with ErrSuperseded.
 // newer of the same thing, it ends the delivery as superseded, and returns it with ErrSuperseded.
 func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error) {
 	stored, err := s.cfg.Journal.DeadLetter(ctx, seq)
@@ -30,8 +33,8 @@ func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error
 	d.Replay++
 	d.Failed = nil
 	d.RoutedAt, d.NotBefore = s.cfg.Now().UTC(), time.Time{}
-	d.Quiet, d.Critical = nil, true                 // whoever replays it wants it sent now
-	if letter.Event.ID != "" && len(d.Digest) < 2 { // a digest tells more than the letter's event
+	d.Quiet, d.Critical = nil, true                 // a replay is sent immediately, even in quiet hours
+	if letter.Event.ID != "" && len(d.Digest) < 2 { // a digest keeps its body, which covers more than this one event
 		letter.Event.Seq = letter.EventSeq
 		match := s.match(entry, d.Recipient, &letter.Event)
 		if of := s.cfg.Registry.NotFor(&letter.Event, &entry.Integration, match.Vars); of != "" {
@@ -63,7 +66,7 @@ func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error
 	return &d, nil
 }
 
-// endSuperseded records that a dead letter is not sent any more, and removes it.
+// endSuperseded records a dead letter as superseded and removes it.
 func (s *System) endSuperseded(ctx context.Context, d *event.Delivery, seq uint64) error {
 	r := event.RecordOf(d)
 	r.Result = &event.Result{Outcome: event.Skipped, Reason: event.ReasonSuperseded, FinishedAt: s.cfg.Now().UTC()}
@@ -78,8 +81,8 @@ func (s *System) endSuperseded(ctx context.Context, d *event.Delivery, seq uint6
 	return fmt.Errorf("%w: dead letter %d", ErrSuperseded, seq)
 }
 
-// match returns how an event comes to an integration and recipient that it goes to whatever the mappings
-// say.
+// match returns the match of an event for an integration and recipient. If no mapping routes the event there, it
+// returns a match without a mapping.
 func (s *System) match(entry *registry.Entry, recipient string, ev *event.Event) registry.Match {
 	for _, m := range s.cfg.Registry.Resolve(ev) {
 		if m.Entry.Integration.ID == entry.Integration.ID && m.Recipient == recipient {

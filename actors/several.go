@@ -7,12 +7,13 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// A delivery to several recipients at once, such as a mail, may reach only some of them. The others then get one of their
-// own each, which is tried, and dies, by itself. Until that has ended, what comes later on the channel is kept from them and
-// follows it the same way, so that each of them is told in order.
+// A delivery with several recipients, such as an email, may reach only some of them. Each of the others then gets
+// a separate delivery, which is retried and dead-lettered independently. Until that delivery finishes, later
+// deliveries on the channel leave the recipient out and queue a separate copy too. This keeps each recipient's
+// messages in order.
 
-// later returns those of a delivery's recipients whom an earlier one of its channel still waits for, and whether there
-// is nobody else.
+// later returns the recipients of d that still have an earlier delivery pending on the channel, and reports whether
+// that is all of them.
 func (in *integration) later(d *event.Delivery) (who []string, all bool) {
 	several, ok := in.conn.(adapter.Multicaster)
 	if !ok || d.Recipient != "" {
@@ -30,7 +31,7 @@ func (in *integration) later(d *event.Delivery) (who []string, all bool) {
 	return who, len(who) == len(recipients)
 }
 
-// goOn puts the deliveries to whom d did not reach into the log.
+// goOn enqueues a separate delivery for each recipient that d did not reach.
 func (s *System) goOn(ctx context.Context, d *event.Delivery, left []string) error {
 	if len(left) == 0 {
 		return nil
@@ -46,7 +47,7 @@ func (s *System) goOn(ctx context.Context, d *event.Delivery, left []string) err
 	})
 }
 
-// keep stores the secrets that the vendor has given new values. Those in force still do, for now, if it fails.
+// keep stores secrets that the vendor has renewed. If that fails, the current secrets still work for a while.
 func (s *System) keep(ctx context.Context, id string, conn adapter.Connection) {
 	renewer, ok := conn.(adapter.Renewer)
 	if !ok {

@@ -178,9 +178,9 @@ func (s *shard) idle(c actor.Context, m idle) {
 	c.Stop(ch.pid)
 }
 
-// HandleFailure implements actor.SupervisorStrategy. An integration that keeps panicking is
-// suspended: its deliveries wait in the log until an admin reinstates it. A channel is not, since
-// its events would wait unseen: it is restarted for ever, with growing pauses.
+// HandleFailure implements actor.SupervisorStrategy. An integration that keeps panicking is suspended, and its
+// deliveries stay in the log until an admin reinstates it. A channel is restarted indefinitely, with backoff,
+// because a suspended channel would not be visible to admins.
 func (s *shard) HandleFailure(_ *actor.ActorSystem, supervisor actor.Supervisor, pid *actor.PID, rs *actor.RestartStatistics, reason, _ any) {
 	wait, spent := s.own.sys.cfg.Restart.failed(rs)
 	ch := s.byPID[pid.Id]

@@ -11,23 +11,24 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Handler is given an event, and what the pattern captured of its channel (nil: nothing). ctx ends with
-// the system or the subscription. The event is the handler's to keep.
+// Handler receives an event and the variables that the pattern captured from its channel, or nil if there are none.
+// ctx is cancelled when the system or the subscription stops. The handler may keep the event.
 type Handler func(ctx context.Context, ev *event.Event, vars map[string]string)
 
 const (
-	// subscribedPage is how many events are read at once.
+	// subscribedPage is the number of events read per request.
 	subscribedPage = 256
-	// subscribedPoll is how often the log is looked into without a sign from it, since one can be lost
-	// with the connection to the log.
+	// subscribedPoll is the interval at which a subscription polls the log. Polling is needed because notifications
+	// can be lost when the connection to the log drops.
 	subscribedPoll = time.Second
 )
 
-// Subscribe calls handler with each event that is appended, from now on, to the channels that the pattern
-// selects (as in event.ParsePattern), on whichever node: in the log's order, each once, one after the
-// other. The events are read from the log, so none is missed however slow the handler is, as long as the
-// log keeps them. It ends with the system, or when stop is called, which waits for a call under way; so
-// the handler must not call it.
+// Subscribe calls handler for each event that any node appends from now on to a channel that matches pattern (see
+// event.ParsePattern). Events are passed once each, one at a time and in log order. They are read from the log, so
+// a slow handler misses none as long as the log retains them.
+//
+// The subscription ends when the system stops or stop is called. stop waits for a running handler, so the handler
+// must not call it.
 func (s *System) Subscribe(pattern string, handler Handler) (stop func(), err error) {
 	p, err := event.ParsePattern(pattern)
 	if err != nil {
@@ -64,12 +65,11 @@ type subscription struct {
 	sys     *System
 	pattern event.Pattern
 	handler Handler
-	last    uint64        // of the log; all up to here was handed on, or is from before
-	news    chan struct{} // there may be more
+	last    uint64        // sequence number of the last event that was handled or that predates the subscription
+	news    chan struct{} // signals that there may be new events
 }
 
-// notice is what the log calls with each live entry. It tells when to read, not what: entries can be
-// missed there.
+// notice is the callback for live entries. It only triggers a read of the log, because live entries can be lost.
 func (s *subscription) notice(journal.Entry) {
 	select {
 	case s.news <- struct{}{}:
@@ -96,7 +96,7 @@ func (s *subscription) run(ctx context.Context) {
 	}
 }
 
-// catchUp hands on all that the log has.
+// catchUp passes all new events in the log to the handler.
 func (s *subscription) catchUp(ctx context.Context) error {
 	for {
 		entries, err := s.sys.cfg.Journal.HistoryFrom(ctx, s.pattern.String(), s.last, subscribedPage)

@@ -13,15 +13,16 @@ import (
 )
 
 const (
-	// supersedeLook is how many of a channel's newest events are looked at for one that holds instead of a late one.
+	// supersedeLook is the number of a channel's latest events that are searched for one that supersedes a late event.
 	supersedeLook = 500
-	// Times that one sender gives are told apart by the second; those of two senders are by two clocks.
+	// An event must be this much newer to supersede another. The margin is larger if the events have different
+	// sources, because their clocks may differ.
 	supersedeSame  = time.Second
 	supersedeOther = 5 * time.Minute
 )
 
-// things groups the event types that tell how the same thing stands, so that a newer one holds instead of an older.
-// All other types tell what happened, which stays true.
+// things maps event types to the subject whose current state they report. A newer event on the same subject
+// supersedes an older one. All other types report facts that stay true, and are never superseded.
 var things = map[string]string{
 	adapter.TypeWeddingDateChanged: "date", adapter.TypeTimelineUpdated: "date", adapter.TypeWeddingCancelled: "date",
 	adapter.TypeBookingConfirmed: "booking", adapter.TypeBookingUpdated: "booking", adapter.TypeBookingCancelled: "booking",
@@ -30,14 +31,14 @@ var things = map[string]string{
 	adapter.TypeEventDetails:      adapter.TypeEventDetails,
 }
 
-// late reports that something newer may have been told.
+// late reports whether the event arrived late enough that a newer one may already have been sent.
 func (p *plan) late() bool {
 	ev := p.event
 	return !p.ordered && len(p.deliveries) > 0 && ev.AcceptedAt.Sub(ev.OccurredAt) >= supersedeSame && things[ev.Type] != "" && ev.WeddingID != ""
 }
 
-// supersede skips the deliveries of an event that comes late, such as a webhook that is sent again, to whoever was
-// told something newer of the same thing on its channel. It asks the log for late events only.
+// supersede skips the deliveries of a late event, such as a retried webhook, to recipients that already have a newer
+// update on the same subject and channel. It reads the log only for late events.
 func (p *plan) supersede(ctx context.Context) error {
 	if !p.late() {
 		return nil
@@ -72,11 +73,11 @@ func (p *plan) supersede(ctx context.Context) error {
 	return nil
 }
 
-// newest stands for the end of the log.
+// newest is a position after the end of the log.
 const newest = math.MaxUint64
 
-// toldBetween reports whether an event of the channel between two places in the log tells the delivery's recipient how the
-// same thing stood at a later time: sent behind it, the delivery would undo that. An event that is a dead letter itself has told nothing.
+// toldBetween reports whether the recipient of d gets a newer update on the same subject from an event on the channel
+// between two log positions. Sending d afterwards would undo that update. Dead-lettered events do not count.
 func (s *System) toldBetween(ctx context.Context, ev *event.Event, d *event.Delivery, after, before uint64) (bool, error) {
 	if things[ev.Type] == "" || ev.WeddingID == "" {
 		return false, nil
@@ -118,15 +119,15 @@ func (s *System) toldBetween(ctx context.Context, ev *event.Event, d *event.Deli
 	}
 }
 
-// Supersedes reports whether a dead letter tells the same recipient how the same thing stood at a later time than another
-// one. Of these two, the newer is to be replayed first.
+// Supersedes reports whether newer is a later update than older for the same recipient and subject. If it is,
+// replay newer first.
 func Supersedes(newer, older *event.DeadLetter) bool {
 	a, b := &newer.Delivery, &older.Delivery
 	return a.Integration == b.Integration && a.Recipient == b.Recipient && a.Channel == b.Channel && newer.EventSeq > older.EventSeq &&
 		things[older.Event.Type] != "" && older.Event.WeddingID != "" && len(b.Digest) < 2 && supersedes(&newer.Event, &older.Event)
 }
 
-// supersedes reports whether a tells how the same thing stands as b does, at a later time.
+// supersedes reports whether a is a later update than b on the same subject.
 func supersedes(a, b *event.Event) bool {
 	apart := supersedeOther
 	if a.Source == b.Source {
@@ -135,7 +136,7 @@ func supersedes(a, b *event.Event) bool {
 	return a.OccurredAt.Sub(b.OccurredAt) >= apart && a.WeddingID == b.WeddingID && things[a.Type] == things[b.Type] && thingOf(a) == thingOf(b)
 }
 
-// thingOf tells the things of one kind apart that a wedding can have several of: bookings, rooms, venues.
+// thingOf identifies the booking, venue or room that an event is about, because a wedding can have several.
 func thingOf(ev *event.Event) string {
 	if things[ev.Type] == "date" {
 		return ""
@@ -146,6 +147,6 @@ func thingOf(ev *event.Event) string {
 		Event   json.RawMessage `json:"venueEventId"`
 		Room    json.RawMessage `json:"room"`
 	}
-	_ = json.Unmarshal(ev.Payload, &its) // of what is no object nothing is told
+	_ = json.Unmarshal(ev.Payload, &its) // a payload that is not an object identifies nothing
 	return string(its.Booking) + string(its.Venue) + string(its.Event) + string(its.Room)
 }

@@ -10,16 +10,16 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// RestartPolicy says what becomes of an actor that panics. It replaces protoactor's own strategies,
-// whose back-off is linear and without a cap.
+// RestartPolicy controls how an actor is restarted after a panic. It replaces protoactor's strategies, whose backoff
+// is linear and unbounded.
 type RestartPolicy struct {
-	Initial time.Duration // wait before the first restart; default 100 ms
-	Max     time.Duration // the longest wait; default 30 s
+	Initial time.Duration // delay before the first restart; default 100 ms
+	Max     time.Duration // maximum delay; default 30 s
 	Budget  int           // restarts within Window before an integration is suspended; default 5
 	Window  time.Duration // default 1 min
 }
 
-// WithDefaults returns the policy with zero fields filled in.
+// WithDefaults returns the policy with each zero field set to its default.
 func (p RestartPolicy) WithDefaults() RestartPolicy {
 	if p.Initial == 0 {
 		p.Initial = 100 * time.Millisecond
@@ -36,8 +36,8 @@ func (p RestartPolicy) WithDefaults() RestartPolicy {
 	return p
 }
 
-// wait is how long to wait before restart number n, from 1: doubling, capped, then spread over the
-// upper half, so that actors that broke together do not come back together. rnd is in [0, 1).
+// wait returns the delay before restart number n, counting from 1. The delay doubles up to Max, and is then
+// randomized within its upper half so that actors that failed together do not restart together. rnd is in [0, 1).
 func (p RestartPolicy) wait(n int, rnd float64) time.Duration {
 	d := p.Initial
 	for i := 1; i < n && d < p.Max; i++ {
@@ -47,8 +47,7 @@ func (p RestartPolicy) wait(n int, rnd float64) time.Duration {
 	return d/2 + time.Duration(rnd*float64(d/2))
 }
 
-// failed counts a failure and tells whether the budget of restarts is spent, and if not, how long to
-// wait before the next one.
+// failed counts a failure. It returns the delay before the restart and whether the restart budget is exhausted.
 func (p RestartPolicy) failed(rs *actor.RestartStatistics) (wait time.Duration, spent bool) {
 	if rs.NumberOfFailures(p.Window) == 0 {
 		rs.Reset()
@@ -58,14 +57,13 @@ func (p RestartPolicy) failed(rs *actor.RestartStatistics) (wait time.Duration, 
 	return p.wait(n, rand.Float64()), n > p.Budget
 }
 
-// restartAfter restarts the child once the wait is over; until then its mailbox stays suspended and
-// keeps what arrives.
+// restartAfter restarts the child after the delay. Until then, its mailbox is suspended and queues new messages.
 func restartAfter(supervisor actor.Supervisor, child *actor.PID, wait time.Duration) {
 	time.AfterFunc(wait, func() { supervisor.RestartChildren(child) })
 }
 
-// logPanics logs a panic in Receive once, with its stack, and lets supervision have it: protoactor
-// itself logs neither at a level anybody reads nor the stack.
+// logPanics logs a panic in Receive with its stack trace, then panics again so that the supervisor handles it.
+// Protoactor itself logs panics only at a low level and without the stack.
 func logPanics(log zerolog.Logger) actor.ReceiverMiddleware {
 	return func(next actor.ReceiverFunc) actor.ReceiverFunc {
 		return func(c actor.ReceiverContext, envelope *actor.MessageEnvelope) {

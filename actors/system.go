@@ -18,15 +18,15 @@ import (
 	"github.com/wedsync/wedsync/analytics/live"
 )
 
-// Errors of a System.
+// Errors that a System returns.
 var (
-	// ErrNotOwned means that no node that can be reached holds the shard of what was asked for, at present.
+	// ErrNotOwned means that no reachable node currently owns the shard that the request needs.
 	ErrNotOwned = errors.New("actors: no reachable node owns the shard right now; try again")
 	// ErrUnknown means that there is no such integration.
 	ErrUnknown = routing.ErrUnknown
-	// ErrPassedOver means that the event is not for that integration, though somebody sends it there.
+	// ErrPassedOver means that an event was sent explicitly to an integration that must not receive it.
 	ErrPassedOver = errors.New("actors: the integration cannot receive this event")
-	// ErrSuperseded means that the recipient is told something newer of the same thing, which a dead letter would undo.
+	// ErrSuperseded means that replaying a dead letter would undo a newer update that the recipient already has.
 	ErrSuperseded = errors.New("actors: the recipient already has a newer update on the same subject")
 )
 
@@ -48,15 +48,15 @@ type System struct {
 	shards     []atomic.Pointer[actor.PID]
 	stopped    atomic.Bool
 	inMemory   atomic.Int64 // bytes of the deliveries in memory
-	erasing    sync.Mutex   // held to add to erased
+	erasing    sync.Mutex   // serializes updates of erased
 	erased     atomic.Pointer[[]erasure]
 	unwatch    func()
-	plain      sync.Map // integrations of which was logged that they are told without TLS, by id: at which revision
+	plain      sync.Map // by integration ID, the revision for which the missing-TLS warning was logged
 	full       sync.Map // fullLog by integration
 	deadIndex  deadIndex
 }
 
-// New returns a System that does nothing yet. It fails where the configuration is not valid.
+// New returns a System that has not been started. It returns an error if the configuration is invalid.
 func New(cfg Config) (*System, error) {
 	cfg = cfg.WithDefaults()
 	if err := cfg.Validate(); err != nil {
@@ -71,19 +71,19 @@ func New(cfg Config) (*System, error) {
 	s.directs, s.endings = newDirects(s), newEndings(s)
 	s.cfg.Caller = LogCaller{Log: cfg.Journal, Next: cfg.Caller}
 	s.metrics = newMetrics(s, cfg.Metrics)
-	quiet := slog.New(slog.DiscardHandler) // panics are logged by logPanics, the rest is protoactor's own
+	quiet := slog.New(slog.DiscardHandler) // logPanics logs panics; protoactor's other output is internal
 	s.actors = actor.NewActorSystem(
 		actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return quiet }),
-		// A message to an actor that has stopped leaves a goroutine for so long, to count what is not logged.
+		// After a message to a stopped actor, protoactor keeps a goroutine for this long to throttle its logging.
 		actor.WithDeadLetterThrottleInterval(time.Millisecond),
 	)
 	s.root = s.actors.Root
 	return s, nil
 }
 
-// Start begins to claim shards and to work on them; it returns at once. [System.Ready] tells when.
+// Start begins claiming and processing shards, and returns immediately. Use [System.Ready] to follow its progress.
 func (s *System) Start() {
-	s.cfg.Journal.Leases() // what others hold is watched before it is needed
+	s.cfg.Journal.Leases() // start watching leases before they are needed
 	if s.cfg.Peers != nil {
 		s.serve(s.cfg.Peers)
 	}
@@ -105,8 +105,8 @@ func (s *System) Start() {
 	s.unwatch = func() { moved(); edited() }
 }
 
-// Stop hands the shards over: nothing new is begun, calls in flight are finished until ctx ends and
-// called off then, and what is not done stays in the log. It may be called twice.
+// Stop hands the shards over to other nodes. No new work starts. Calls in flight may finish until the deadline of
+// ctx and are then cancelled. Unfinished work stays in the log. It is safe to call Stop more than once.
 func (s *System) Stop(ctx context.Context) error {
 	if s.stopped.Swap(true) || s.host == nil {
 		return nil
@@ -116,7 +116,7 @@ func (s *System) Stop(ctx context.Context) error {
 	if !ok {
 		deadline = time.Now().Add(s.cfg.Timeout)
 	}
-	// A little more than the deadline, for the actors to stop once the calls were called off.
+	// Wait slightly past the deadline, so that the actors can stop after their calls are cancelled.
 	err := s.root.RequestFuture(s.host, handOver{deadline}, time.Until(deadline)+5*time.Second).Wait()
 	if err != nil {
 		err = fmt.Errorf("actors: shard handover timed out; the remaining work resumes when the leases expire: %w", err)
@@ -130,7 +130,7 @@ func (s *System) Stop(ctx context.Context) error {
 	return err
 }
 
-// Ready reports how many shards this node holds, and how many it should hold.
+// Ready returns the number of shards that this node owns and the number assigned to it.
 func (s *System) Ready() (held, wanted int) {
 	for shard := range s.shards {
 		if s.shards[shard].Load() != nil {
@@ -143,18 +143,18 @@ func (s *System) Ready() (held, wanted int) {
 	return held, wanted
 }
 
-// InFlight is how many calls to vendors are under way on this node.
+// InFlight returns the number of calls to vendors in progress on this node.
 func (s *System) InFlight() int { return s.gate.InUse() }
 
-// ResetBreaker closes the integration's breaker, so that what waits is tried at once.
+// ResetBreaker closes the integration's circuit breaker, so that its pending deliveries are retried immediately.
 func (s *System) ResetBreaker(ctx context.Context, id string) error {
 	return s.tell(ctx, id, resetBreaker{})
 }
 
-// Reinstate lets a suspended integration work again.
+// Reinstate resumes a suspended integration.
 func (s *System) Reinstate(ctx context.Context, id string) error { return s.tell(ctx, id, reinstate{}) }
 
-// Health asks the integration's actor how it does, and the log how much of its it holds.
+// Health returns the health of an integration, including its held deliveries and recent webhooks.
 func (s *System) Health(ctx context.Context, id string) (event.Health, error) {
 	answer, err := s.ask(ctx, id, getHealth{})
 	if err != nil {
@@ -176,9 +176,9 @@ func (s *System) tell(ctx context.Context, id string, message any) error {
 	return err
 }
 
-// ask sends a command to an integration's actor, which is created if need be, on whatever node it is, and waits
-// for the answer until ctx ends or askTimeout is over: a message to an actor that stops is lost, so none is
-// waited for without an end. While the shard changes its owner it tries again; commands bear that.
+// ask sends a command to an integration's actor on any node, and starts the actor if necessary. It waits for the
+// reply until ctx is done or askTimeout has passed, because a message to a stopping actor is lost. It retries while
+// the shard is moving to another node, so commands must be idempotent.
 func (s *System) ask(ctx context.Context, id string, message any) (any, error) {
 	if _, ok := s.cfg.Registry.Lookup(id); !ok {
 		return nil, fmt.Errorf("%w: %q", ErrUnknown, id)
@@ -199,7 +199,7 @@ func (s *System) ask(ctx context.Context, id string, message any) (any, error) {
 	}
 }
 
-// askHere is ask for an integration whose shard this node holds; for others it fails with ErrNotOwned.
+// askHere is like ask, but returns ErrNotOwned unless this node owns the integration's shard.
 func (s *System) askHere(ctx context.Context, id string, message any) (any, error) {
 	pid := s.shardOf(id)
 	if pid == nil {
@@ -220,7 +220,7 @@ func (s *System) shardOf(id string) *actor.PID {
 	return s.shards[s.cfg.Journal.ShardOf(id)].Load()
 }
 
-// owned publishes who works on a shard; nil when nobody here does.
+// owned records the actor of a shard. A nil pid means that this node does not own the shard.
 func (s *System) owned(shard int, pid *actor.PID) { s.shards[shard].Store(pid) }
 
 func (s *System) props(produce actor.Producer, more ...actor.PropsOption) *actor.Props {

@@ -13,9 +13,11 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
-// TellNow tells an event to those whom the mappings name, at once and outside the log, as when that stores nothing. Of
-// breaker and limits nothing is asked, and nothing is recorded. told has the deliveries that need not be made any more, and
-// those that were made are added. What failed, or would come in quiet hours, is left for another call; the error says why.
+// TellNow sends an event to its mapped integrations immediately, without using the log. It is meant for alerts while
+// the log is unavailable. It ignores circuit breakers and rate limits, and records nothing.
+//
+// told is the set of delivery IDs to skip, and TellNow adds the deliveries that succeed. Deliveries that fail, are
+// paused or fall in quiet hours are left for a later call. The error describes the failures.
 func (s *System) TellNow(ctx context.Context, ev event.Event, told map[string]bool) error {
 	now := s.cfg.Now().UTC()
 	ev.V, ev.AcceptedAt = event.Version, now
@@ -47,7 +49,7 @@ func (s *System) TellNow(ctx context.Context, ev event.Event, told map[string]bo
 	return errors.Join(failed...)
 }
 
-// isQuiet reports whether nobody is told anything now.
+// isQuiet reports whether now is within the quiet hours.
 func isQuiet(hours *event.QuietHours, now time.Time) bool {
 	if hours == nil {
 		return false
@@ -56,7 +58,7 @@ func isQuiet(hours *event.QuietHours, now time.Time) bool {
 	return err == nil && quiet.Until(now).After(now)
 }
 
-// tellOne makes one call, and another one where the vendor wants something else instead.
+// tellOne sends one delivery. If the adapter returns a replacement body, it sends that in a second call.
 func (s *System) tellOne(ctx context.Context, match registry.Match, d *event.Delivery) error {
 	conn, err := match.Entry.Callable()
 	if err != nil {

@@ -15,14 +15,16 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 )
 
-// ErrUntestable means that there is no vendor to send a test to.
+// ErrUntestable means that the integration has no external vendor or no sample to test with.
 var ErrUntestable = errors.New("actors: cannot send a test message")
 
-// Test sends an integration's vendor one of its adapter's samples, at once and outside the log, and
-// returns what came of it: the vendor receives a real message. Neither breaker nor limits nor a pause are
-// asked or told, and nothing is recorded. An empty type means the first sample. It fails with ErrUnknown, with
-// ErrUntestable where there is no sample of that type or the target is a channel of our own, or with what
-// keeps the message from being made, such as an *adapter.SettingsError.
+// Test sends one of the adapter's sample events to an integration's vendor and returns the attempt. The vendor
+// receives a real message. The call bypasses the log, the circuit breaker, rate limits and pauses, and is not
+// recorded. An empty eventType selects the first sample.
+//
+// Test returns ErrUnknown if the integration does not exist, and ErrUntestable if there is no sample of that type
+// or the integration publishes to a wedsync channel. It can also return an error from building the message, such
+// as an *adapter.SettingsError.
 func (s *System) Test(ctx context.Context, id, eventType string) (event.Attempt, error) {
 	entry, ok := s.cfg.Registry.Lookup(id)
 	if !ok {
@@ -41,7 +43,7 @@ func (s *System) Test(ctx context.Context, id, eventType string) (event.Attempt,
 	return s.Tell(ctx, entry, ev)
 }
 
-// Tell is Test with an event of the caller's, for an integration that need not be stored.
+// Tell is like Test, but sends the given event. The integration does not have to be stored.
 func (s *System) Tell(ctx context.Context, entry *registry.Entry, ev event.Event) (event.Attempt, error) {
 	in, now := &entry.Integration, s.cfg.Now().UTC()
 	ev.V, ev.ID, ev.OccurredAt, ev.AcceptedAt = event.Version, "test-"+uuid.NewString(), now, now
@@ -63,7 +65,7 @@ func (s *System) Tell(ctx context.Context, entry *registry.Entry, ev event.Event
 	return attempt, nil
 }
 
-// address has a sample name the integration's owner where it names one: no other's is for its vendor.
+// address replaces the owner IDs in a sample with the integration's own, so that the vendor never sees another owner.
 func address(ev *event.Event, owner map[string]string) {
 	if id := owner["supplierId"]; id != "" {
 		ev.Channel = "supplier:dashboard:" + id
@@ -77,7 +79,7 @@ func address(ev *event.Event, owner map[string]string) {
 			payload[name] = id
 		}
 	}
-	ev.Payload, _ = json.Marshal(payload) // it was read as JSON
+	ev.Payload, _ = json.Marshal(payload) // cannot fail: the value was decoded from JSON
 }
 
 func sampleOf(vendor adapter.Description, eventType string) (event.Event, error) {

@@ -5,8 +5,7 @@ import (
 	"sync"
 )
 
-// workers are goroutines with a common end: they are counted, so that somebody can wait for them,
-// and can call them off.
+// workers is a group of goroutines that can be cancelled and waited for together.
 type workers struct {
 	run    *goroutines
 	ctx    context.Context
@@ -21,7 +20,7 @@ func newWorkers(run *goroutines) *workers {
 	return &workers{run: run, ctx: ctx, cancel: cancel}
 }
 
-// Go runs the work in a goroutine of its own and reports whether it did: after finish it takes none.
+// Go runs work in its own goroutine and returns true. After finish has been called, it returns false instead.
 func (w *workers) Go(work func(ctx context.Context)) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -36,8 +35,7 @@ func (w *workers) Go(work func(ctx context.Context)) bool {
 	return true
 }
 
-// finish takes no more work, waits for what is under way until ctx ends, then calls it off and waits
-// for it to return.
+// finish stops accepting work and waits for all running work to return. If ctx is done first, it cancels the work.
 func (w *workers) finish(ctx context.Context) {
 	w.mu.Lock()
 	w.closed = true
@@ -48,17 +46,18 @@ func (w *workers) finish(ctx context.Context) {
 	w.cancel()
 }
 
-// credit bounds how many items may be on their way from the log to the actor that holds them. One takes, any give.
+// credit limits the number of items between the log and the actors that process them. Only one goroutine may take
+// credit, but any may give it back.
 type credit struct {
 	size  int
 	mu    sync.Mutex
 	free  int
-	given chan struct{} // roused when there is more
+	given chan struct{} // signaled when credit is given back
 }
 
 func newCredit(n int) *credit { return &credit{size: n, free: n, given: make(chan struct{}, 1)} }
 
-// take waits for at least one and takes at most limit; 0 when ctx ended first.
+// take waits for credit and takes up to limit. It returns 0 if ctx is done first.
 func (c *credit) take(ctx context.Context, limit int) int {
 	for {
 		c.mu.Lock()
@@ -76,7 +75,7 @@ func (c *credit) take(ctx context.Context, limit int) int {
 	}
 }
 
-// await returns when all is given back or ctx has ended. Nobody may take meanwhile.
+// await waits until all credit has been given back or ctx is done. No other goroutine may call take meanwhile.
 func (c *credit) await(ctx context.Context) {
 	for missing := c.size; missing > 0; {
 		n := c.take(ctx, missing)

@@ -7,9 +7,9 @@ import (
 
 // BreakerConfig configures a Breaker.
 type BreakerConfig struct {
-	Threshold  int           // failures in a row that open it; default 5
-	OpenFor    time.Duration // from opening to the first probe; default 5 s
-	MaxOpenFor time.Duration // the wait doubles with each failed probe up to this; default 60 s
+	Threshold  int           // consecutive failures that open the breaker; default 5
+	OpenFor    time.Duration // delay from opening to the first probe; default 5 s
+	MaxOpenFor time.Duration // the delay doubles after each failed probe, up to this limit; default 60 s
 }
 
 // WithDefaults returns the config with each zero field set to its default.
@@ -39,14 +39,14 @@ func (c BreakerConfig) Validate() error {
 	return nil
 }
 
-// BreakerState is where a Breaker stands.
+// BreakerState is the state of a Breaker.
 type BreakerState uint8
 
-// The states.
+// Breaker states.
 const (
-	Closed   BreakerState = iota // calls are made
-	Open                         // no call is made until NextProbe
-	HalfOpen                     // one call, the probe, is out; no other is made
+	Closed   BreakerState = iota // calls are allowed
+	Open                         // no call is allowed until NextProbe
+	HalfOpen                     // the probe is in flight, and no other call is allowed
 )
 
 func (s BreakerState) String() string {
@@ -61,13 +61,13 @@ func (s BreakerState) String() string {
 	return fmt.Sprintf("BreakerState(%d)", uint8(s))
 }
 
-// Breaker stops calls to a vendor after a number of failures in a row, and lets one probe through
-// at growing intervals until one succeeds. It is not safe for concurrent use.
+// Breaker is a circuit breaker. It blocks calls to a vendor after a number of consecutive failures, then allows
+// single probes at growing intervals until one succeeds. It is not safe for concurrent use.
 type Breaker struct {
 	cfg      BreakerConfig
 	state    BreakerState
-	failures int           // in a row, while closed
-	wait     time.Duration // from the last opening to its probe
+	failures int           // consecutive failures while closed
+	wait     time.Duration // the current delay between opening and probing
 	next     time.Time     // when the probe is due, while open
 }
 
@@ -76,15 +76,15 @@ func NewBreaker(cfg BreakerConfig) Breaker {
 	return Breaker{cfg: cfg.WithDefaults()}
 }
 
-// State returns where the breaker stands. An open one whose probe is due is still open.
+// State returns the current state. An open breaker stays open, even if its probe is due, until Allow is called.
 func (b *Breaker) State() BreakerState { return b.state }
 
-// Failures is how many calls in a row have failed through the vendor's fault, while it is closed.
+// Failures returns the number of consecutive failures while the breaker is closed.
 func (b *Breaker) Failures() int { return b.failures }
 
-// Allow reports whether a call may be made. When it makes an open breaker half-open, the call
-// allowed is the probe: its result goes to Success or Failure with probe true, or, if it is not
-// made after all, Cancel must be called.
+// Allow reports whether a call may be made. If the breaker is open and its probe is due, it becomes half-open and
+// the allowed call is the probe. The caller must then report the result to Success or Failure with probe set, or
+// call Cancel if it does not make the call.
 func (b *Breaker) Allow(now time.Time) bool {
 	switch {
 	case b.state == Closed:
@@ -96,8 +96,8 @@ func (b *Breaker) Allow(now time.Time) bool {
 	return false
 }
 
-// Success takes in a call that did not fail, and reports whether that closed the breaker. Only the
-// probe closes it: a call that began before it opened and succeeds late proves nothing about now.
+// Success records a successful call and reports whether it closed the breaker. Only the probe can close it. A
+// call that started before the breaker opened does not show that the vendor has recovered.
 func (b *Breaker) Success(_ time.Time, probe bool) (changed bool) {
 	switch {
 	case b.state == Closed:
@@ -109,8 +109,8 @@ func (b *Breaker) Success(_ time.Time, probe bool) (changed bool) {
 	return false
 }
 
-// Failure takes in a call that failed through the vendor's fault, and reports whether that opened
-// the breaker. While it is open or half-open, late failures of calls other than the probe change nothing.
+// Failure records a failure caused by the vendor and reports whether it opened the breaker. While the breaker is
+// open or half-open, failures of calls other than the probe are ignored.
 func (b *Breaker) Failure(now time.Time, probe bool) (changed bool) {
 	switch {
 	case b.state == Closed:
@@ -130,12 +130,12 @@ func (b *Breaker) Failure(now time.Time, probe bool) (changed bool) {
 
 func (b *Breaker) open(until time.Time) { b.state, b.failures, b.next = Open, 0, until }
 
-// longestRefusal is what the waits between probes grow to while the vendor refuses every call: somebody has to mend
-// that, and who is asked too often may lock the account.
+// longestRefusal is the longest delay between probes while the vendor rejects every call. A person has to fix
+// such a problem, and a vendor may lock an account after too many rejected calls.
 const longestRefusal = time.Hour
 
-// Refuse takes in a call that the vendor refused whatever it was about, such as for its credentials: one is enough
-// to open the breaker. The probe comes no sooner than after atLeast.
+// Refuse records a rejection that would apply to any call, such as invalid credentials. One rejection opens the
+// breaker. The next probe is delayed by at least atLeast.
 func (b *Breaker) Refuse(now time.Time, probe bool, atLeast time.Duration) {
 	switch {
 	case b.state == Closed:
@@ -148,21 +148,21 @@ func (b *Breaker) Refuse(now time.Time, probe bool, atLeast time.Duration) {
 	b.open(now.Add(max(b.wait, atLeast)))
 }
 
-// Ask opens the breaker with a probe due at once, as if nothing had happened before.
+// Ask opens the breaker, resets its delay and makes a probe due immediately.
 func (b *Breaker) Ask(now time.Time) {
 	b.wait = b.cfg.OpenFor
 	b.open(now)
 }
 
-// Cancel gives back a probe that was allowed and not made: the breaker is open, and a probe due at
-// once. In any other state it does nothing.
+// Cancel reports that an allowed probe was not sent. The breaker opens again, with a probe due immediately.
+// Cancel does nothing unless the breaker is half-open.
 func (b *Breaker) Cancel() {
 	if b.state == HalfOpen {
 		b.state = Open
 	}
 }
 
-// NextProbe is when an open breaker allows a probe; zero in the other states.
+// NextProbe returns when an open breaker allows its next probe. In other states it returns the zero time.
 func (b *Breaker) NextProbe() time.Time {
 	if b.state != Open {
 		return time.Time{}
@@ -170,7 +170,7 @@ func (b *Breaker) NextProbe() time.Time {
 	return b.next
 }
 
-// Reset closes the breaker as if nothing had happened.
+// Reset closes the breaker and clears its history.
 func (b *Breaker) Reset() {
 	*b = Breaker{cfg: b.cfg}
 }

@@ -2,16 +2,16 @@ package delivery
 
 import "time"
 
-// buckets cuts time into slots of one width and tells which slots of a ring have passed since the
-// last look. It counts from the first time it sees, so that with Go's monotonic clock a step of the
-// wall clock does not matter; a time before the latest seen counts as the latest.
+// buckets divides time into slots of equal width, for use with a ring buffer of counters. It measures from the
+// first time it sees, using Go's monotonic clock, so wall clock changes have no effect. A time earlier than the
+// latest one seen is treated as the latest.
 type buckets struct {
 	base time.Time
 	last int64 // slot of the latest time seen, counted from base
 }
 
-// advance moves to now in a ring of n slots and calls reset with each slot that is entered anew.
-// It returns the current slot's number, not yet taken modulo n.
+// advance moves to now in a ring of n slots, and calls reset for each slot that it enters. It returns the number
+// of the current slot, not reduced modulo n.
 func (b *buckets) advance(now time.Time, width time.Duration, n int64, reset func(slot int64)) int64 {
 	if b.base.IsZero() {
 		b.base = now

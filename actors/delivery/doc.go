@@ -1,34 +1,34 @@
-// Package delivery holds what carries a delivery to its vendor: the state machines that decide
-// when a call may be made, and the one sender that makes it.
+// Package delivery provides the state machines that decide when a vendor may be called, and the sender that
+// makes the call.
 //
-// Plain values, which take the time as an argument, start nothing and lock nothing; each belongs to
-// one actor, which also owns the timers:
+// These types are plain values. They take the time as an argument and use no goroutines or locks. Each belongs
+// to one actor, which also owns the timers:
 //
-//	Breaker      stops calling a vendor that fails, and finds out when it is back
-//	RetryPolicy  how long a failed delivery waits, and when it has been tried enough
-//	Limiter      calls a second; KeyedLimiter the same for each recipient
-//	Window       never more than so many within an hour
-//	SuccessRate  of the attempts of the last five minutes
-//	Lanes        order: one first-in-first-out line a channel, served in turn
+//	Breaker       stops calls to a failing vendor and detects its recovery
+//	RetryPolicy   sets the delay before each retry and the number of retries
+//	Limiter       limits calls per second; KeyedLimiter does so per recipient
+//	Window        limits the number of events in a sliding window
+//	SuccessRate   tracks the share of successful attempts in the last five minutes
+//	Lanes         keeps one FIFO queue per channel and serves the queues round-robin
 //
-// Shared by all integrations of a node, and safe for concurrent use:
+// These types are shared by all integrations of a node and are safe for concurrent use:
 //
-//	Gate         the node's call slots, and a fair share of them for each integration
-//	Guard        refuses addresses that no vendor can have (SSRF)
-//	Sender       HTTP and SMTP, through the guard
+//	Gate          divides the node's call slots fairly among integrations
+//	Guard         blocks private and reserved addresses, to prevent SSRF
+//	Sender        makes HTTP and SMTP calls through the Guard
 //
-// The package starts no goroutine of its own; the HTTP transport inside Sender keeps two for each
-// open connection, and Sender.Close ends those of idle connections.
+// The package starts no goroutines itself. The HTTP transport in Sender runs two for each open connection, and
+// Sender.Close stops those of idle connections.
 //
-// The breaker:
+// The states of the circuit breaker:
 //
 //	          Threshold failures in a row
 //	closed ────────────────────────────────> open <──────────────┐
-//	   ^                                       │ due, and asked   │ the probe fails: twice the
+//	   ^                                       │ probe is due     │ the probe fails: twice the
 //	   │                                       v                  │ wait, at most MaxOpenFor
 //	   └──────── the probe succeeds ──────── half-open ───────────┘
-//	                                      (one probe is out)
+//	                                      (probe in flight)
 //
-// A vendor that refuses every call, such as for its credentials, opens it at once (Refuse), and is probed ever more
-// rarely, down to once an hour.
+// If a vendor rejects every call, for example because the credentials are invalid, Refuse opens the breaker
+// immediately. The interval between probes then grows to one hour.
 package delivery

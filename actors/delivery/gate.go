@@ -5,46 +5,47 @@ import (
 	"time"
 )
 
-// promiseTerm is how long a woken integration may take to answer before its slot goes to the next.
+// promiseTerm is how long a slot stays reserved for a woken integration before it is offered to the next one.
 const promiseTerm = time.Second
 
-// Gate hands out the node's call slots to integrations, so that none can take them from the others:
-// an integration may take a slot only while it has fewer in flight than are free. One hog then ends
-// at half of the slots, n hogs at capacity/(n+1) each, and as many are left.
+// Gate divides the node's call slots among integrations, so that none can starve the others. An integration may
+// take a slot only while it has fewer calls in flight than there are free slots. One busy integration therefore
+// gets at most half of the slots. With n busy integrations, each gets capacity/(n+1), and as many stay free.
 //
-// An integration that is refused stands in line from then on, once. When slots come free, those in
-// line that may have one are woken in turn; each wake-up comes with the promise of a slot, which no
-// newcomer can snatch. Whoever is woken answers with TryAcquire or, if it has nothing to start any
-// more, with Leave; without an answer the promise lapses after a second.
+// An integration that is refused joins a queue. When slots become free, eligible integrations in the queue are
+// woken in order, each with a slot reserved for it. A woken integration must call TryAcquire, or Leave if it has
+// nothing to send. Otherwise its reservation expires after a second.
 //
-//	if gate.TryAcquire(id, limit) { start the call, and Release(id) when it has ended }
-//	else                          { gate.Wait(id, wake) } // wake: try again
-//	nothing to start (any more):  gate.Leave(id)          // at any time, in line or not
+//	if gate.TryAcquire(id, limit) {
+//		// Start the call, and call Release(id) when it finishes.
+//	} else {
+//		gate.Wait(id, wake) // wake should trigger another TryAcquire
+//	}
 //
-// Gate is safe for concurrent use. It keeps nothing of integrations that have no call in flight and
-// do not stand in line.
+// Gate is safe for concurrent use. It keeps no state for integrations that are not queued and have no calls in
+// flight.
 type Gate struct {
 	mu       sync.Mutex
 	capacity int
 	taken    int
 	guests   map[string]*guest
-	waiting  guestList // in line, the longest first
-	woken    guestList // promised a slot each, the oldest promise first
+	waiting  guestList // the queue, longest waiting first
+	woken    guestList // integrations with a reserved slot, oldest reservation first
 }
 
-// guest is what the gate knows of an integration.
+// guest is the gate's state for one integration.
 type guest struct {
 	id       string
 	inFlight int
-	limit    int // of the last TryAcquire; 0: none
+	limit    int // from the last TryAcquire; 0 means no limit
 	wake     func()
 	wokenAt  time.Time
-	list     *guestList // the one it is on, or nil
+	list     *guestList // the list that contains it, or nil
 	before   *guest
 	after    *guest
 }
 
-// NewGate returns a gate with so many slots; 0 or less is 100.
+// NewGate returns a gate with the given number of slots. If capacity is not positive, it uses 100.
 func NewGate(capacity int) *Gate {
 	if capacity <= 0 {
 		capacity = 100
@@ -52,12 +53,12 @@ func NewGate(capacity int) *Gate {
 	return &Gate{capacity: capacity, guests: make(map[string]*guest)}
 }
 
-// TryAcquire takes a slot for an integration if it may have one, and reports whether it did. It may
-// if it has fewer calls in flight than there are slots that are neither taken nor promised to
-// others, and fewer than limit, where 0 is no limit. If it may not, it stands in line; see Wait.
+// TryAcquire tries to take a slot for an integration and reports whether it succeeded. The integration must have
+// fewer calls in flight than limit (0 means no limit), and fewer than the number of free, unreserved slots. If it
+// is refused, it joins the queue; see Wait.
 func (g *Gate) TryAcquire(id string, limit int) bool {
 	var wakes wakeList
-	defer wakes.run() // after the lock is let go
+	defer wakes.run() // runs after the mutex is unlocked
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.lapse(&wakes)
@@ -70,7 +71,7 @@ func (g *Gate) TryAcquire(id string, limit int) bool {
 		if v.list == nil {
 			g.waiting.push(v)
 		}
-		g.promise(&wakes) // what was promised to v, if anything, is free again
+		g.promise(&wakes) // any slot reserved for v is free again
 		return false
 	}
 	if v.list != nil {
@@ -82,7 +83,7 @@ func (g *Gate) TryAcquire(id string, limit int) bool {
 	return true
 }
 
-// Release gives back a slot that the integration took. Without one it does nothing.
+// Release returns a slot that the integration acquired. It does nothing if the integration has none.
 func (g *Gate) Release(id string) {
 	var wakes wakeList
 	defer wakes.run()
@@ -99,9 +100,10 @@ func (g *Gate) Release(id string) {
 	g.forget(v)
 }
 
-// Wait has wake called once, when the integration may try again: from a later call of any method by
-// any goroutine, or at once if its turn has come since it was refused. wake must not block, and the
-// caller must hold no lock that wake takes. A second Wait takes the place of the first.
+// Wait arranges for wake to be called once, when the integration should try again. If a slot is already reserved
+// for it, wake is called immediately. Otherwise it runs during a later call to the gate, on that caller's
+// goroutine. wake must not block, and the caller must not hold a lock that wake takes. A second Wait replaces
+// the first.
 func (g *Gate) Wait(id string, wake func()) {
 	var wakes wakeList
 	defer wakes.run()
@@ -120,8 +122,9 @@ func (g *Gate) Wait(id string, wake func()) {
 	}
 }
 
-// Leave takes the integration out of the line and lets go of the slot it was promised, if any. The
-// slots it took stay taken. Call it when there is nothing to start, or the integration ends.
+// Leave removes the integration from the queue and cancels its reservation, if it has one. Slots that it has
+// acquired are not released. Call Leave when the integration stops or has nothing to send. It is safe to call at
+// any time.
 func (g *Gate) Leave(id string) {
 	var wakes wakeList
 	defer wakes.run()
@@ -145,14 +148,14 @@ func (g *Gate) InUse() int {
 	return g.taken
 }
 
-// Waiting returns the number of integrations in line.
+// Waiting returns the number of integrations in the queue.
 func (g *Gate) Waiting() int {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.waiting.n
 }
 
-// guest returns what is known of an integration.
+// guest returns the state of an integration, creating it if necessary.
 func (g *Gate) guest(id string) *guest {
 	v := g.guests[id]
 	if v == nil {
@@ -162,22 +165,22 @@ func (g *Gate) guest(id string) *guest {
 	return v
 }
 
-// forget drops an integration of which nothing needs to be known.
+// forget drops the state of an integration that is not queued and has no calls in flight.
 func (g *Gate) forget(v *guest) {
 	if v.inFlight == 0 && v.list == nil {
 		delete(g.guests, v.id)
 	}
 }
 
-// open is the number of slots that are neither taken nor promised.
+// open returns the number of slots that are neither taken nor reserved.
 func (g *Gate) open() int { return g.capacity - g.taken - g.woken.n }
 
 func (g *Gate) mayTake(v *guest) bool {
 	return v.inFlight < g.open() && (v.limit <= 0 || v.inFlight < v.limit)
 }
 
-// promise wakes those in line that may take a slot. Who stands in line and may not has a call in
-// flight itself, or nothing is open, so that it looks at no more than capacity of them in vain.
+// promise reserves slots for eligible integrations in the queue and wakes them. While a slot is free, only
+// integrations with a call in flight are ineligible, so the loop skips at most capacity entries.
 func (g *Gate) promise(wakes *wakeList) {
 	for v := g.waiting.first; v != nil && g.open() > 0; {
 		next := v.after
@@ -192,7 +195,7 @@ func (g *Gate) promise(wakes *wakeList) {
 	}
 }
 
-// lapse takes back the promises that were not answered in time.
+// lapse cancels the reservations that were not used in time.
 func (g *Gate) lapse(wakes *wakeList) {
 	if g.woken.first == nil {
 		return
@@ -208,7 +211,7 @@ func (g *Gate) lapse(wakes *wakeList) {
 	}
 }
 
-// wakeList collects what to call once the lock is let go.
+// wakeList collects callbacks to run after the mutex is unlocked.
 type wakeList []func()
 
 func (w *wakeList) add(wake func()) {

@@ -8,10 +8,9 @@ import (
 	"syscall"
 )
 
-// blockedRanges are the addresses that no vendor can have: IANA's special-purpose registries
-// (RFC 6890 and its successors), what embeds IPv4 addresses in IPv6, and the addresses at which
-// clouds serve their machines' secrets. The first range that holds an address names the reason; the
-// last three take in whatever is not global unicast.
+// blockedRanges lists the addresses that a vendor cannot have: IANA's special-purpose ranges (RFC 6890 and its
+// successors), IPv6 ranges that embed IPv4 addresses, and cloud metadata endpoints. The first matching range
+// gives the reason. The last three cover everything that is not global unicast.
 var blockedRanges = func() []blockedRange {
 	list := []struct{ prefix, why string }{
 		{"0.0.0.0/8", "this network"},
@@ -70,10 +69,10 @@ type blockedRange struct {
 	why    string
 }
 
-// BlockedError says that the guard refused an address.
+// BlockedError reports that the guard blocked an address.
 type BlockedError struct {
-	Address string // as it was to be dialled
-	Range   string // what it belongs to, such as "127.0.0.0/8 (loopback)"
+	Address string // the address that was to be dialed
+	Range   string // the blocked range, such as "127.0.0.0/8 (loopback)"
 }
 
 func (e *BlockedError) Error() string {
@@ -81,15 +80,14 @@ func (e *BlockedError) Error() string {
 		"or on the allow-list", e.Address, e.Range)
 }
 
-// Guard refuses connections to addresses that no vendor can have. It sees the address that is
-// really dialled, after name resolution, so that no name can point it elsewhere. It is immutable and
-// safe for concurrent use.
+// Guard blocks connections to private and reserved addresses. It checks the address that is dialed, after name
+// resolution, so DNS cannot be used to bypass it. It is immutable and safe for concurrent use.
 type Guard struct {
 	allow []netip.Prefix
 }
 
-// NewGuard returns a guard that lets through public addresses and those of allow, which is for
-// development and for vendors inside one's own network.
+// NewGuard returns a guard that allows public addresses and the prefixes in allow. Use allow for development and
+// for vendors on a private network.
 func NewGuard(allow []netip.Prefix) *Guard {
 	g := &Guard{allow: slices.Clone(allow)}
 	for i, p := range g.allow {
@@ -101,8 +99,8 @@ func NewGuard(allow []netip.Prefix) *Guard {
 	return g
 }
 
-// Control is for net.Dialer.ControlContext. It returns a *BlockedError unless the address may be
-// dialled; what it cannot read it refuses.
+// Control is a net.Dialer.ControlContext function. It returns a *BlockedError if the address is blocked or cannot
+// be parsed.
 func (g *Guard) Control(_ context.Context, network, address string, _ syscall.RawConn) error {
 	if network != "tcp4" && network != "tcp6" {
 		return &BlockedError{Address: address, Range: fmt.Sprintf("network %q is not TCP", network)}
@@ -115,7 +113,7 @@ func (g *Guard) Control(_ context.Context, network, address string, _ syscall.Ra
 }
 
 func (g *Guard) check(address string, ip netip.Addr) error {
-	ip = ip.Unmap().WithZone("") // a prefix contains no address with a zone
+	ip = ip.Unmap().WithZone("") // Prefix.Contains never matches an address with a zone
 	holds := func(p netip.Prefix) bool { return p.Contains(ip) }
 	if slices.ContainsFunc(g.allow, holds) {
 		return nil

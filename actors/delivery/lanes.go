@@ -5,34 +5,36 @@ import (
 	"time"
 )
 
-// Lanes keeps items in order: first in, first out for each key, at most one item of a key in flight,
-// and different keys side by side. A lane whose head is waiting is either ready, in a line that is
-// served in turn, or paused until some time. Every operation but All, Expire, Overtake and Release costs at most
-// the logarithm of the number of paused lanes, and a lane without items takes no memory.
+// Lanes is a set of FIFO queues, one per key. Each lane has at most one item in flight, and different lanes
+// proceed concurrently. A lane with nothing in flight is either ready or paused until a given time. Ready lanes
+// are served round-robin.
+//
+// All operations except All, Expire, Overtake and Release take at most O(log n) time for n paused lanes. An empty
+// lane uses no memory.
 //
 // The zero Lanes is empty and ready for use. It is not safe for concurrent use.
 type Lanes[T any] struct {
 	lanes    map[string]*lane[T]
-	most     int // lanes at once since the map was made
+	most     int // peak number of lanes since the map was allocated
 	ready    line[T]
 	paused   pausedLanes[T]
 	items    int
 	inFlight int
 	behind   int    // items in paused lanes
-	pauses   uint64 // how many were set, to serve equal ones in order
+	pauses   uint64 // number of pauses so far; breaks ties between equal end times
 }
 
-// lane is one key's items.
+// lane is the queue of one key.
 type lane[T any] struct {
 	key        string
 	head, tail *laneItem[T]
 	items      int
-	inFlight   bool // the head is; the lane is neither ready nor paused
-	// While paused: until when, which pause it was, and where it is in the heap; index is -1 otherwise.
+	inFlight   bool // the head is in flight, so the lane is neither ready nor paused
+	// For a paused lane: the end of the pause, its number, and the lane's heap index. Otherwise index is -1.
 	until time.Time
 	pause uint64
 	index int
-	// While ready: the neighbours in the line.
+	// For a ready lane: its neighbors in the ready list.
 	before, after *lane[T]
 }
 
@@ -41,10 +43,10 @@ type laneItem[T any] struct {
 	next *laneItem[T]
 }
 
-// keepMap is how many lanes the map may have had to be kept when it is empty; a map does not shrink.
+// keepMap is the largest peak size at which an empty map is reused. Larger maps are dropped, as maps never shrink.
 const keepMap = 64
 
-// Push puts an item at the end of a key's lane.
+// Push appends an item to the lane of key.
 func (l *Lanes[T]) Push(key string, item T) {
 	l.items++
 	one := &laneItem[T]{item: item}
@@ -66,9 +68,8 @@ func (l *Lanes[T]) Push(key string, item T) {
 	l.ready.push(ln)
 }
 
-// Next returns the head of the next lane that may start, lanes taking turns, and marks it in
-// flight; or false when none may start now. The item may be changed through the pointer, which is
-// good until Done.
+// Next returns the head of the next ready lane and marks it as in flight. It returns false if no lane is ready.
+// The caller may modify the item through the pointer, which is valid until Done.
 func (l *Lanes[T]) Next(now time.Time) (key string, item *T, ok bool) {
 	for len(l.paused) > 0 && !l.paused[0].until.After(now) {
 		l.ready.push(l.resume(0))
@@ -83,7 +84,7 @@ func (l *Lanes[T]) Next(now time.Time) (key string, item *T, ok bool) {
 	return ln.key, &ln.head.item, true
 }
 
-// Done removes the head of a key's lane, which is in flight. It does nothing when none is.
+// Done removes the in-flight item from the lane of key. It does nothing if no item is in flight.
 func (l *Lanes[T]) Done(key string) {
 	ln := l.lanes[key]
 	if ln == nil || !ln.inFlight {
@@ -97,7 +98,8 @@ func (l *Lanes[T]) Done(key string) {
 	l.settle(ln)
 }
 
-// settle makes a lane that is neither in flight, ready nor paused ready, or removes it if it is empty.
+// settle adds a lane to the ready list, or deletes it if it is empty. The lane must not be in flight, ready or
+// paused.
 func (l *Lanes[T]) settle(ln *lane[T]) {
 	if ln.head != nil {
 		l.ready.push(ln)
@@ -109,8 +111,8 @@ func (l *Lanes[T]) settle(ln *lane[T]) {
 	}
 }
 
-// Pause puts a key's head back to waiting, if it was in flight, and pauses its lane until then; the
-// zero time pauses nothing, so that the lane waits for its turn. A pause takes the place of an earlier one.
+// Pause pauses the lane of key until the given time, replacing any earlier pause. An item in flight stays at the
+// head and is no longer in flight. If until is zero, the lane becomes ready immediately.
 func (l *Lanes[T]) Pause(key string, until time.Time) {
 	ln := l.lanes[key]
 	switch {
@@ -123,7 +125,7 @@ func (l *Lanes[T]) Pause(key string, until time.Time) {
 		l.resume(ln.index)
 	default:
 		if until.IsZero() {
-			return // ready already; it keeps its place
+			return // already ready; keep its position
 		}
 		l.ready.remove(ln)
 	}
@@ -137,15 +139,16 @@ func (l *Lanes[T]) Pause(key string, until time.Time) {
 	l.paused.push(ln)
 }
 
-// resume ends the pause at a place of the heap.
+// resume ends the pause of the lane at heap index i.
 func (l *Lanes[T]) resume(i int) *lane[T] {
 	ln := l.paused.remove(i)
 	l.behind -= ln.items
 	return ln
 }
 
-// Overtake puts the first item of a key that may go before the head there, and ends the head's pause; or
-// reports false when none may, or the head is in flight. It costs the number of the key's items.
+// Overtake moves the first item for which may returns true to the head of the lane of key, and ends the lane's
+// pause. It returns false if there is no such item or the head is in flight. It takes time linear in the length
+// of the lane.
 func (l *Lanes[T]) Overtake(key string, may func(head, item *T) bool) bool {
 	ln := l.lanes[key]
 	if ln == nil || ln.inFlight {
@@ -167,15 +170,15 @@ func (l *Lanes[T]) Overtake(key string, may func(head, item *T) bool) bool {
 	return false
 }
 
-// Release ends every pause, the earliest first. It costs n log n in the number of paused lanes.
+// Release ends all pauses, earliest first. It takes O(n log n) time for n paused lanes.
 func (l *Lanes[T]) Release() {
 	for len(l.paused) > 0 {
 		l.ready.push(l.resume(0))
 	}
 }
 
-// Wake returns when Next will have something: now if it has, else when the first pause ends; false
-// if only Push, Done or Pause can change that.
+// Wake returns the earliest time at which Next can return an item: now, or the end of the first pause. It returns
+// false if no lane is ready or paused.
 func (l *Lanes[T]) Wake(now time.Time) (at time.Time, ok bool) {
 	switch {
 	case l.ready.first != nil:
@@ -201,7 +204,7 @@ func (l *Lanes[T]) Waiting() int { return l.items - l.inFlight }
 // Has reports whether a key has items, in flight or waiting.
 func (l *Lanes[T]) Has(key string) bool { return l.lanes[key] != nil }
 
-// PausedUntil returns until when a key's lane is paused; zero when it is not.
+// PausedUntil returns the end of the pause of the lane of key, or the zero time if the lane is not paused.
 func (l *Lanes[T]) PausedUntil(key string) time.Time {
 	if ln := l.lanes[key]; ln != nil && ln.index >= 0 {
 		return ln.until
@@ -209,11 +212,11 @@ func (l *Lanes[T]) PausedUntil(key string) time.Time {
 	return time.Time{}
 }
 
-// Paused returns the number of items whose lanes are paused: none of them can start before the pause ends.
+// Paused returns the number of items in paused lanes.
 func (l *Lanes[T]) Paused() int { return l.behind }
 
-// All yields every item with its key, those of a key in order and together, keys in any order. The
-// lanes must not be changed meanwhile; the items may be.
+// All yields every item with its key, lane by lane. Items within a lane are in order, but the order of lanes is
+// unspecified. The caller may modify the items during iteration, but not the lanes.
 func (l *Lanes[T]) All() iter.Seq2[string, *T] {
 	return func(yield func(string, *T) bool) {
 		for key, ln := range l.lanes {
@@ -226,8 +229,8 @@ func (l *Lanes[T]) All() iter.Seq2[string, *T] {
 	}
 }
 
-// Expire removes and returns the heads that are waiting and for which gone says so, and those that
-// become heads by that. A lane whose head is removed is no longer paused: the pause was the head's.
+// Expire removes items from the front of each lane for as long as gone returns true, and returns them. It skips
+// lanes with an item in flight. Removing a lane's head also ends its pause, because the pause was for that item.
 func (l *Lanes[T]) Expire(gone func(*T) bool) []T {
 	var out []T
 	for _, ln := range l.lanes {
@@ -281,7 +284,7 @@ func (q *line[T]) remove(ln *lane[T]) {
 	ln.before, ln.after = nil, nil
 }
 
-// pausedLanes is a heap of paused lanes, the earliest end first, equal ones in the order of their pauses.
+// pausedLanes is a min-heap of paused lanes, ordered by the end of the pause and then by when it was set.
 type pausedLanes[T any] []*lane[T]
 
 func (h pausedLanes[T]) less(i, j int) bool {

@@ -5,19 +5,20 @@ import (
 	"time"
 )
 
-// maxInterval keeps the arithmetic of very low rates in range.
+// maxInterval prevents overflow at very low rates.
 const maxInterval = 24 * time.Hour
 
-// Limiter lets through a number of calls a second, and a burst of calls at once after a pause
-// (GCRA: it keeps one point in time). The zero Limiter limits nothing. It is not safe for
-// concurrent use.
+// Limiter limits the number of calls per second and allows a burst after an idle period. It uses the generic cell
+// rate algorithm (GCRA), whose only state is one timestamp. The zero Limiter allows everything. It is not safe
+// for concurrent use.
 type Limiter struct {
-	interval  time.Duration // between calls at the rate; 0: no limit
+	interval  time.Duration // time between calls at the steady rate; 0 means no limit
 	tolerance time.Duration // how far ahead of the rate a burst may run
-	due       time.Time     // when the calls so far would be done at the rate
+	due       time.Time     // when the calls so far would have finished at the steady rate
 }
 
-// NewLimiter returns a limiter of so many calls a second; 0 or less is no limit. burst below 1 is 1.
+// NewLimiter returns a limiter that allows perSecond calls per second. If perSecond is not positive, there is no
+// limit. A burst below 1 is treated as 1.
 func NewLimiter(perSecond float64, burst int) Limiter {
 	if !(perSecond > 0) {
 		return Limiter{}
@@ -29,7 +30,7 @@ func NewLimiter(perSecond float64, burst int) Limiter {
 	return Limiter{interval: interval, tolerance: tolerance(interval, burst)}
 }
 
-// tolerance is how far ahead of the rate a burst may run.
+// tolerance returns how far ahead of the steady rate a burst may run.
 func tolerance(interval time.Duration, burst int) time.Duration {
 	ahead := max(burst, 1) - 1
 	if interval > 0 && ahead > int(math.MaxInt64/4/interval) {
@@ -38,10 +39,11 @@ func tolerance(interval time.Duration, burst int) time.Duration {
 	return time.Duration(ahead) * interval
 }
 
-// Take takes one call and returns 0, or takes nothing and returns how long to wait before trying again.
+// Take counts one call and returns 0 if the call is allowed. Otherwise it returns how long to wait.
 func (l *Limiter) Take(now time.Time) (wait time.Duration) { return l.TakeAll(now, 1) }
 
-// TakeAll is Take for n calls at once, all or none. More than a burst count as a burst: they could never be taken.
+// TakeAll is like Take for n calls, and allows all of them or none. It caps n at the burst size, because a larger
+// request could never succeed.
 func (l *Limiter) TakeAll(now time.Time, n int) (wait time.Duration) {
 	if l.interval == 0 {
 		return 0
@@ -61,20 +63,20 @@ func (l *Limiter) TakeAll(now time.Time, n int) (wait time.Duration) {
 	return 0
 }
 
-// KeyedLimiter is a Limiter for each key, such as a recipient. It remembers a key for as long as it
-// matters and at most twice as long, so its memory is bounded by the calls that it let through in
-// that time. The zero KeyedLimiter limits nothing. It is not safe for concurrent use.
+// KeyedLimiter applies a separate rate limit to each key, such as a recipient. It remembers a key for at most
+// twice as long as the key can affect a decision, so its memory is bounded by the calls allowed in that time. The
+// zero KeyedLimiter allows everything. It is not safe for concurrent use.
 type KeyedLimiter struct {
 	every     time.Duration
 	tolerance time.Duration
-	// The keys taken since turned, and those of the span before. What was taken earlier than that
-	// can delay nothing any more: a key's due time is never further ahead than one span.
+	// recent holds the keys used since turned, and older those of the previous period. Keys from before that
+	// cannot delay a call, because a key's due time is at most one period ahead.
 	recent, older map[string]time.Time
 	turned        time.Time
 }
 
-// NewKeyedLimiter returns a limiter that lets a call through every so often for each key, and so
-// many at once after a pause, borrowed from the future. 0 or less is no limit; burst below 1 is 1.
+// NewKeyedLimiter returns a limiter that allows one call per interval for each key, with bursts of the given size.
+// If every is not positive, there is no limit. A burst below 1 is treated as 1.
 func NewKeyedLimiter(every time.Duration, burst int) KeyedLimiter {
 	if every <= 0 {
 		return KeyedLimiter{}
@@ -83,12 +85,12 @@ func NewKeyedLimiter(every time.Duration, burst int) KeyedLimiter {
 	return KeyedLimiter{every: every, tolerance: tolerance(every, burst)}
 }
 
-// Take takes one call for the key and returns 0, or takes nothing and returns how long to wait.
+// Take counts one call for key and returns 0 if the call is allowed. Otherwise it returns how long to wait.
 func (l *KeyedLimiter) Take(key string, now time.Time) (wait time.Duration) {
 	return l.TakeAll(key, now, 1)
 }
 
-// TakeAll is Take for n calls at once, as Limiter.TakeAll does it.
+// TakeAll is like Take for n calls; see Limiter.TakeAll.
 func (l *KeyedLimiter) TakeAll(key string, now time.Time, n int) (wait time.Duration) {
 	if l.every == 0 {
 		return 0
@@ -109,7 +111,7 @@ func (l *KeyedLimiter) TakeAll(key string, now time.Time, n int) (wait time.Dura
 	return 0
 }
 
-// turn forgets, once a span, the keys that were not taken since the turn before.
+// turn rotates the maps once per period, which drops the keys that were not used in the last full period.
 func (l *KeyedLimiter) turn(now time.Time) {
 	span := l.every + l.tolerance
 	since := now.Sub(l.turned)

@@ -23,18 +23,18 @@ import (
 )
 
 const (
-	// acceptTime is how long a mail server has to take a message that it has whole (RFC 5321 section 4.5.3.2.6). Who
-	// gives up before sends it twice.
+	// acceptTime is how long a mail server may take to accept a complete message (RFC 5321 section 4.5.3.2.6).
+	// Giving up earlier risks sending the message twice.
 	acceptTime = 10 * time.Minute
-	quitTime   = time.Second // to answer QUIT
+	quitTime   = time.Second // timeout for the reply to QUIT
 )
 
-// doMail hands a mail to its server, for the recipients that it takes. The server's reply code becomes the status: 250,
-// or what it refused with and its text as the body.
+// doMail sends an email to the recipients that the server accepts. The status is the server's reply code: 250, or
+// an error code with the reply text as the body.
 //
-// The protocol is driven step by step rather than by go-mail's client: that one reports an accepted
-// mail as failed when the RSET after it fails, leaks the connection when the greeting does, and
-// forgets the code when there are several refusals.
+// It drives the protocol directly because go-mail's client has three problems. It reports an accepted message as
+// failed if the following RSET fails, leaks the connection if the greeting fails, and loses the reply code if
+// several recipients are rejected.
 func (s *Sender) doMail(ctx context.Context, m *event.Mail) *event.Answer {
 	msg, err := s.message(m)
 	if err != nil {
@@ -47,10 +47,10 @@ func (s *Sender) doMail(ctx context.Context, m *event.Mail) *event.Answer {
 	return s.handOver(ctx, conn, m, msg)
 }
 
-// handOver hands a mail over by a new connection, which it closes.
+// handOver sends a message over a new connection and closes the connection.
 func (s *Sender) handOver(ctx context.Context, conn net.Conn, m *event.Mail, msg *mail.Msg) *event.Answer {
 	defer func() { _ = conn.Close() }()
-	// The end of ctx ends whatever read or write is going on.
+	// Closing the connection interrupts any read or write when ctx is done.
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	_ = conn.SetDeadline(time.Now().Add(s.cfg.CallTimeout))
 
@@ -69,13 +69,13 @@ func (s *Sender) handOver(ctx context.Context, conn net.Conn, m *event.Mail, msg
 			return answer
 		}
 	}
-	// The mail is accepted or refused; how the server takes leave changes nothing, and is not waited for long.
+	// The outcome is already decided, so the reply to QUIT is ignored and gets only a short timeout.
 	_ = conn.SetDeadline(time.Now().Add(quitTime))
 	_ = client.Quit()
 	return answer
 }
 
-// mailAnswer tells a server's refusal, which is an answer, from the want of one.
+// mailAnswer converts an error to an Answer. An SMTP error reply becomes a status, and any other error becomes Err.
 func mailAnswer(ctx context.Context, err error) *event.Answer {
 	var reply *textproto.Error
 	if errors.As(err, &reply) {
@@ -84,7 +84,7 @@ func mailAnswer(ctx context.Context, err error) *event.Answer {
 	return &event.Answer{Err: failure(ctx, err)}
 }
 
-// dialMail connects through the guard, with TLS from the start if the mail says so.
+// dialMail connects through the guard, using implicit TLS if m requests it.
 func (s *Sender) dialMail(ctx context.Context, m *event.Mail) (net.Conn, error) {
 	addr := mailAddr(m)
 	if m.TLS == "implicit" {
@@ -94,7 +94,7 @@ func (s *Sender) dialMail(ctx context.Context, m *event.Mail) (net.Conn, error) 
 	return s.dialer.DialContext(ctx, "tcp", addr)
 }
 
-// mailAddr fills in the ports of RFC 8314 section 3: 587, or 465 where TLS comes first.
+// mailAddr returns the server's address. The default port is 587, or 465 for implicit TLS (RFC 8314 section 3).
 func mailAddr(m *event.Mail) string {
 	port := m.Port
 	switch {
@@ -112,7 +112,7 @@ func (s *Sender) tlsFor(host string) *tls.Config {
 	return cfg
 }
 
-// greet brings a new connection to where mail can be handed over.
+// greet performs the greeting, STARTTLS and authentication on a new connection.
 func (s *Sender) greet(conn net.Conn, m *event.Mail) (*smtp.Client, error) {
 	client, err := smtp.NewClient(conn, m.Host)
 	if err != nil {
@@ -148,7 +148,7 @@ func (s *Sender) greet(conn net.Conn, m *event.Mail) (*smtp.Client, error) {
 	return client, nil
 }
 
-// literal writes a connection's address as RFC 5321 section 4.1.3 has hosts without a name do.
+// literal formats addr as an address literal, which hosts without a name use in EHLO (RFC 5321 section 4.1.3).
 func literal(addr net.Addr) string {
 	ap, err := netip.ParseAddrPort(addr.String())
 	if err != nil {
@@ -168,8 +168,8 @@ func isLoopback(addr net.Addr) bool {
 
 var errNoPassword = &CallError{Field: "tls", Reason: "refusing to send a password without TLS; use starttls or implicit"}
 
-// chooseAuth picks the best of the mechanisms that the server offers. PLAIN and LOGIN refuse by
-// themselves to show the password without TLS, except on loopback.
+// chooseAuth picks the strongest mechanism that the server offers. The PLAIN and LOGIN implementations refuse to
+// send the password without TLS, except on loopback.
 func chooseAuth(client *smtp.Client, m *event.Mail) (smtp.Auth, error) {
 	if token := m.Token.Reveal(); token != "" {
 		return smtp.XOAuth2Auth(m.Username, token), nil
@@ -195,8 +195,8 @@ func chooseAuth(client *smtp.Client, m *event.Mail) (smtp.Auth, error) {
 		"the server offers no supported authentication mechanism (it offers %q); remove the username if none is needed", offered)}
 }
 
-// begin names the sender. SMTPUTF8 is asked for only where an address needs it (RFC 6531 section 3.4): some servers that
-// offer it refuse it.
+// begin sends MAIL FROM. It requests SMTPUTF8 only if an address needs it (RFC 6531 section 3.4), because some
+// servers advertise the extension and then reject it.
 func begin(client *smtp.Client, m *event.Mail) error {
 	from := bare(m.From)
 	client.SkipSMTPUTF8(isASCII(from) && !slices.ContainsFunc(m.To, func(to string) bool { return !isASCII(bare(to)) }))
@@ -206,7 +206,7 @@ func begin(client *smtp.Client, m *event.Mail) error {
 	return nil
 }
 
-// transmit hands the message over for the recipients that the server takes, and fails where it takes none.
+// transmit sends the message to the recipients that the server accepts. It fails if the server accepts none.
 func transmit(conn net.Conn, client *smtp.Client, m *event.Mail, msg *mail.Msg) (*event.Answer, error) {
 	var left, refusals []string
 	code := 0
@@ -223,7 +223,7 @@ func transmit(conn net.Conn, client *smtp.Client, m *event.Mail, msg *mail.Msg) 
 		if refused != nil {
 			left = append(left, to)
 			refusals = append(refusals, fmt.Sprintf("<%s>: %d %s", to, refused.Code, refused.Msg))
-			if code == 0 || refused.Code < 500 { // where none is taken, one that may be later has all of it tried again
+			if code == 0 || refused.Code < 500 { // prefer a temporary code, so that the message is retried if no recipient is accepted
 				code = refused.Code
 			}
 		}
@@ -249,19 +249,19 @@ func transmit(conn net.Conn, client *smtp.Client, m *event.Mail, msg *mail.Msg) 
 	return &event.Answer{Status: 250, Body: []byte(text), Left: left}, nil
 }
 
-// name names a recipient, and returns the server's refusal if it is about that one.
+// name sends RCPT TO. It returns the server's reply if the server rejects that particular recipient.
 func name(client *smtp.Client, to string) (refused *textproto.Error, err error) {
 	if able, _ := client.Extension("SMTPUTF8"); !able && !isASCII(to) {
 		return &textproto.Error{Code: 553, Msg: "the server does not support non-ASCII addresses (no SMTPUTF8)"}, nil
 	}
 	err = client.Rcpt("<" + to + ">")
-	if errors.As(err, &refused) && refused.Code != 421 { // which is about the connection
+	if errors.As(err, &refused) && refused.Code != 421 { // 421 concerns the connection, not the recipient
 		return refused, nil
 	}
 	return nil, err
 }
 
-// bare is an address without the name. Those of a mail were read before.
+// bare strips the display name from an address. The addresses of a Mail have already been validated.
 func bare(address string) string {
 	a, err := netmail.ParseAddress(address)
 	if err != nil {

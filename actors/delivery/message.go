@@ -9,9 +9,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// message makes the MIME message of a mail: text, HTML and calendar as alternatives of one another,
-// and the calendar again as an attachment, since some clients look for the invitation in the one
-// place and some in the other. It fails with a *CallError.
+// message builds the MIME message, with text, HTML and calendar as alternative parts. The calendar is also
+// attached, because email clients differ in where they look for an invitation. Errors are of type *CallError.
 func (s *Sender) message(m *event.Mail) (*mail.Msg, error) {
 	if err := checkMail(m); err != nil {
 		return nil, err
@@ -60,7 +59,7 @@ func (s *Sender) message(m *event.Mail) (*mail.Msg, error) {
 	return msg, nil
 }
 
-// checkMail refuses what would break the protocol or smuggle a header into the message.
+// checkMail rejects values that would break the protocol or inject a header into the message.
 func checkMail(m *event.Mail) error {
 	switch m.TLS {
 	case "", "starttls", "implicit", "none":

@@ -2,38 +2,38 @@ package delivery
 
 import "time"
 
-// The pauses after the log refused to park, which double.
+// Limits of the exponential backoff after the log fails to park deliveries.
 const (
 	minParkPause = 50 * time.Millisecond
 	maxParkPause = 2 * time.Second
 )
 
-// Park is what an integration's actor knows of the deliveries that it has parked in the log. While some may be there,
-// whatever arrives is parked behind them.
+// Park tracks the deliveries that an integration's actor has parked in the log. While any may be parked, new
+// deliveries must be parked behind them to preserve their order.
 //
 //	unknown ──Look: none──> empty ──Store──> some ──HasRead: to the end──> empty
 //	   └─────Look: some────────────────────> some <──LookAgain── empty
 //
 // It is not safe for concurrent use.
 type Park struct {
-	known   bool // the log has said what is there
-	some    bool // something may be there
-	storing bool // deliveries are on their way there
-	reading bool // the oldest are on their way here
-	behind  bool // something was parked since these set out
-	doubt   bool // what was given to the log last may be there, though it did not say so
+	known   bool // the log has reported the initial count
+	some    bool // deliveries may be parked
+	storing bool // a write is in progress
+	reading bool // a read is in progress
+	behind  bool // more deliveries were parked since the read started
+	doubt   bool // the last write was not confirmed, but may have succeeded
 	count   uint64
 	pause   time.Duration
-	after   time.Time // not before this is anything parked again
+	after   time.Time // earliest time for the next write
 }
 
-// NewPark returns one of which nothing is known yet.
+// NewPark returns a Park in the unknown state.
 func NewPark() Park { return Park{some: true} }
 
-// Known reports whether the log has said what was there.
+// Known reports whether the log has reported how many deliveries were parked initially.
 func (p *Park) Known() bool { return p.known }
 
-// Clear reports whether nothing is parked, so that what arrives need not be.
+// Clear reports whether nothing is parked, so that new deliveries can stay in memory.
 func (p *Park) Clear() bool { return !p.some && !p.doubt }
 
 // Storing reports whether deliveries are being parked.
@@ -42,20 +42,20 @@ func (p *Park) Storing() bool { return p.storing }
 // Reading reports whether parked deliveries are being read.
 func (p *Park) Reading() bool { return p.reading }
 
-// Idle reports whether nothing is parked, or about to be.
+// Idle reports whether nothing is parked and no read or write is in progress.
 func (p *Park) Idle() bool { return p.known && !p.some && !p.storing && !p.reading }
 
-// Count is how many deliveries are parked, as far as is known.
+// Count returns the known number of parked deliveries.
 func (p *Park) Count() uint64 { return p.count }
 
-// StoresAt is when deliveries may be parked: later than now after the log refused some.
+// StoresAt returns the earliest time for the next write. It is in the future after a write has failed.
 func (p *Park) StoresAt() time.Time { return p.after }
 
-// Store notes that deliveries are given to the log, unless nobody could take them there.
+// Store records an attempt to park deliveries. given reports whether the write was actually started.
 func (p *Park) Store(given bool) { p.some, p.storing = true, given }
 
-// Stored notes how many of them are parked, and returns how long the rest waits. Those may be there too where the log
-// did not answer: then doubt is set, and nothing is taken past them.
+// Stored records that a write parked n deliveries. If the log refused the rest, it returns the delay before the
+// next write. Set doubt if the log did not respond: the rest may then be parked too, so no delivery may pass them.
 func (p *Park) Stored(now time.Time, n int, refused, doubt bool) (pause time.Duration) {
 	p.storing, p.behind, p.doubt = false, p.behind || n > 0, doubt
 	p.count += uint64(n) // #nosec G115 -- never negative
@@ -68,33 +68,33 @@ func (p *Park) Stored(now time.Time, n int, refused, doubt bool) (pause time.Dur
 	return p.pause
 }
 
-// MayRead reports whether there may be something to read.
+// MayRead reports whether deliveries may be parked and no read is in progress.
 func (p *Park) MayRead() bool { return p.some && !p.reading }
 
-// Read notes that the oldest are asked for, unless nobody could ask.
+// Read records an attempt to read the oldest parked deliveries. asked reports whether the read was actually started.
 func (p *Park) Read(asked bool) { p.behind, p.reading = false, asked }
 
-// Look notes how many were there at first.
+// Look records the initial number of parked deliveries.
 func (p *Park) Look(count uint64) { p.known, p.count = true, count }
 
-// HasRead notes that what was asked for is here, and whether more may be there. loaded is how many of those in memory are
-// parked still: all that there are once the end was reached.
+// HasRead records that a read has finished. more reports whether further deliveries may be parked. loaded is the
+// number of parked deliveries in memory, which becomes the count once the end of the park is reached.
 func (p *Park) HasRead(more bool, loaded uint64) {
 	p.reading = false
 	if p.some = more || p.storing || p.behind; !p.some {
-		p.count = loaded // what was erased was counted, too
+		p.count = loaded // the old count included erased deliveries
 	}
 }
 
-// NotRead notes that the log was asked in vain.
+// NotRead records that a read failed.
 func (p *Park) NotRead() { p.reading = false }
 
-// Remove notes that a parked delivery has ended.
+// Remove records that a parked delivery has finished.
 func (p *Park) Remove() {
 	if p.count > 0 {
 		p.count--
 	}
 }
 
-// LookAgain has the log asked once more: something may be there of which nobody told.
+// LookAgain forces another read, because the log may contain parked deliveries that this Park has not seen.
 func (p *Park) LookAgain() { p.some = true }

@@ -8,10 +8,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Quiet is a part of the day in which nobody is to be told anything, by the clock on the recipient's wall:
-// from one time until another, over midnight where the second is not later. It is immutable.
+// Quiet is a daily period, in the recipient's local time, during which nothing is sent. It spans midnight if it
+// ends at an earlier time of day than it starts. It is immutable.
 type Quiet struct {
-	from, to time.Duration // since midnight, by the wall's clock
+	from, to time.Duration // local time since midnight
 	zone     *time.Location
 }
 
@@ -20,7 +20,7 @@ const (
 	wallClock = "15:04"
 )
 
-// NewQuiet reads quiet hours, or returns an *event.FieldError.
+// NewQuiet parses quiet hours. Errors are of type *event.FieldError.
 func NewQuiet(q event.QuietHours) (Quiet, error) {
 	var out Quiet
 	for _, t := range []struct {
@@ -43,8 +43,8 @@ func NewQuiet(q event.QuietHours) (Quiet, error) {
 	return out, nil
 }
 
-// Until returns now, or when the quiet hours end in which now is: the first moment at which the wall's clock
-// is outside of them, also where it is put forward or back meanwhile.
+// Until returns the end of the quiet hours that contain now, or now if it is outside quiet hours. The end is the
+// first instant at which the local time is outside the period, taking daylight saving changes into account.
 func (q Quiet) Until(now time.Time) time.Time {
 	for at := now; ; {
 		left := q.left(at)
@@ -56,17 +56,17 @@ func (q Quiet) Until(now time.Time) time.Time {
 		if change.IsZero() || !change.Before(end) {
 			return end
 		}
-		at = change // the wall's clock jumps before: look again from there
+		at = change // the UTC offset changes first; recompute from there
 	}
 }
 
-// Outside returns how much of the time from one moment to another is outside of quiet hours.
+// Outside returns how much of the time between from and to is outside quiet hours.
 func (q Quiet) Outside(from, to time.Time) time.Duration {
 	var sum time.Duration
 	for at := q.Until(from); at.Before(to); {
 		next := at.Add((q.from - q.wall(at) + day) % day)
 		if _, change := at.In(q.zone).ZoneBounds(); !change.IsZero() && change.Before(next) {
-			next = change // the wall's clock jumps before: look again from there
+			next = change // the UTC offset changes first; recompute from there
 		}
 		if next.After(to) {
 			next = to
@@ -77,13 +77,13 @@ func (q Quiet) Outside(from, to time.Time) time.Duration {
 	return sum
 }
 
-// wall is the time since midnight by the wall's clock.
+// wall returns the local time of day as a duration since midnight.
 func (q Quiet) wall(at time.Time) time.Duration {
 	h, m, s := at.In(q.zone).Clock()
 	return time.Duration(h)*time.Hour + time.Duration(m)*time.Minute + time.Duration(s)*time.Second + time.Duration(at.Nanosecond())
 }
 
-// left is how long the quiet hours last from then on if the wall's clock does not jump; 0 outside of them.
+// left returns the remaining quiet time, assuming that the UTC offset does not change. Outside quiet hours it is 0.
 func (q Quiet) left(at time.Time) time.Duration {
 	since, length := (q.wall(at)-q.from+day)%day, (q.to-q.from+day)%day
 	return max(length-since, 0)

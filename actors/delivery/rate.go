@@ -7,14 +7,14 @@ const (
 	rateBuckets = 30
 )
 
-// SuccessRate is the part of the attempts that succeeded in the last five minutes, give or take
-// ten seconds. The zero SuccessRate is ready for use. It is not safe for concurrent use.
+// SuccessRate tracks the fraction of attempts that succeeded in the last five minutes, with a resolution of ten
+// seconds. The zero SuccessRate is ready for use. It is not safe for concurrent use.
 type SuccessRate struct {
 	time   buckets
 	counts [rateBuckets]struct{ ok, all uint32 }
 }
 
-// Add takes in an attempt.
+// Add records an attempt.
 func (r *SuccessRate) Add(now time.Time, ok bool) {
 	c := &r.counts[r.advance(now)]
 	c.all++
@@ -23,7 +23,7 @@ func (r *SuccessRate) Add(now time.Time, ok bool) {
 	}
 }
 
-// Rate returns the rate, from 0 to 1, and the number of attempts it stands on; 1 with none.
+// Rate returns the success rate, from 0 to 1, and the number of attempts. The rate is 1 if there were no attempts.
 func (r *SuccessRate) Rate(now time.Time) (rate float64, n int) {
 	r.advance(now)
 	ok := 0

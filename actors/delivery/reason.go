@@ -15,24 +15,26 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Reasons for a call without an answer, beside those of package event.
+// Reason codes for a call that got no response, in addition to those in package event.
 const (
 	ReasonTLS      = "tls_failed"
 	ReasonDNS      = "dns_failed"
-	ReasonCanceled = "call_canceled" // by us, such as when the node stops; not the vendor's fault
+	ReasonCanceled = "call_canceled" // cancelled by wedsync, for example at shutdown; not the vendor's fault
 )
 
-// CallError says that a call could not be made because of what is in it.
+// CallError reports that a call could not be made because one of its fields is invalid.
 type CallError struct {
 	Field  string // such as "url" or "to"
 	Reason string
 }
 
-func (e *CallError) Error() string { return fmt.Sprintf("invalid %s in the call: %s", e.Field, e.Reason) }
+func (e *CallError) Error() string {
+	return fmt.Sprintf("invalid %s in the call: %s", e.Field, e.Reason)
+}
 
-// Reason gives the short reason for an Answer's Err: event.ReasonTimeout, event.ReasonBlocked,
-// event.ReasonMisconfigured (a *CallError), ReasonDNS, ReasonTLS, ReasonCanceled, or
-// event.ReasonConnection for the rest; "" for nil.
+// Reason returns the reason code for an Answer's Err: event.ReasonTimeout, event.ReasonBlocked,
+// event.ReasonMisconfigured (for a *CallError), ReasonDNS, ReasonTLS or ReasonCanceled. Any other error gives
+// event.ReasonConnection, and nil gives "".
 func Reason(err error) string {
 	if err == nil {
 		return ""
@@ -60,7 +62,8 @@ func Reason(err error) string {
 	return event.ReasonConnection
 }
 
-// Why tells people why an integration is not well: its health's reason, with the code of the last error in words.
+// Why explains why an integration is unhealthy. It returns h.Reason with the last error code replaced by a
+// description.
 func Why(h *event.Health) string {
 	if h.LastError == "" {
 		return h.Reason
@@ -68,7 +71,7 @@ func Why(h *event.Health) string {
 	return strings.Replace(h.Reason, h.LastError, inWords(h.LastError), 1)
 }
 
-// inWords says what went wrong with a call, by the reason that an attempt has. Reasons of vendors' own stay as they are.
+// inWords returns a description of an attempt's reason code. Vendor-specific codes are returned unchanged.
 func inWords(reason string) string {
 	if code, ok := strings.CutPrefix(reason, "http_"); ok {
 		status, _ := strconv.Atoi(code)
@@ -86,7 +89,7 @@ func inWords(reason string) string {
 	return cmp.Or(words, reason)
 }
 
-// errNoTLS is a TLS failure of our own making: the server offers none.
+// errNoTLS means that the server does not offer STARTTLS. Its prefix makes isTLS classify it as a TLS failure.
 var errNoTLS = errors.New("tls: the server does not offer STARTTLS; use implicit TLS, or none on a trusted network")
 
 func isTLS(err error) bool {
@@ -99,7 +102,7 @@ func isTLS(err error) bool {
 	case errors.As(err, &verify), errors.As(err, &record), errors.As(err, &host):
 		return true
 	}
-	// The rest of crypto/tls's errors have no type, only this beginning, and net/http's one text.
+	// The remaining TLS errors of crypto/tls and net/http have no type, so they are recognized by their text.
 	text := err.Error()
 	return strings.Contains(text, "tls: ") || strings.Contains(text, "HTTP response to HTTPS client")
 }

@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// RetryPolicy says how long a failed delivery waits before each retry, and how many there are.
+// RetryPolicy sets the number of retries of a failed delivery and the delay before each.
 type RetryPolicy struct {
-	Waits  []time.Duration // before the first, second, ... retry; default 1 s to an hour, over half a day
-	Jitter float64         // each wait varies by this part of it, up and down; default 0.2
+	Waits  []time.Duration // delay before each retry; the default grows from 1 s to 1 h and totals over half a day
+	Jitter float64         // each delay varies randomly by up to this fraction; default 0.2
 }
 
 // WithDefaults returns the policy with each zero field set to its default.
@@ -30,15 +30,15 @@ func (p RetryPolicy) Validate() error {
 	if i := slices.IndexFunc(p.Waits, func(d time.Duration) bool { return d <= 0 }); i >= 0 {
 		return fmt.Errorf("retry: waits[%d] is %s; it must be greater than 0", i, p.Waits[i])
 	}
-	if !(p.Jitter >= 0 && p.Jitter <= 1) { // NaN too
+	if !(p.Jitter >= 0 && p.Jitter <= 1) { // also rejects NaN
 		return fmt.Errorf("retry: jitter is %v; it must be between 0 and 1", p.Jitter)
 	}
 	return nil
 }
 
-// Next returns how long to wait after so many failed attempts (the first included, so 1 after the
-// first try), or false when no retry is left. retryAfter, what the vendor asked for, is a lower
-// bound; rnd is a random number from [0, 1).
+// Next returns the delay before the next retry, or false if no retries are left. failed is the number of failed
+// attempts, including the first. retryAfter is the minimum delay that the vendor requested. rnd is a random number
+// in [0, 1).
 func (p RetryPolicy) Next(failed int, retryAfter time.Duration, rnd float64) (wait time.Duration, ok bool) {
 	if failed > len(p.Waits) {
 		return 0, false
@@ -46,11 +46,12 @@ func (p RetryPolicy) Next(failed int, retryAfter time.Duration, rnd float64) (wa
 	return max(p.jittered(p.Waits[max(failed, 1)-1], rnd), retryAfter), true
 }
 
-// longestPutOff is what the waits of a delivery that is put off grow to, unless the first of the policy is longer.
+// longestPutOff caps the delay that PutOff returns, unless the policy's first delay is longer.
 const longestPutOff = time.Minute
 
-// PutOff returns how long to wait after the vendor has put a delivery off so many times, 1 or more: the policy's first
-// wait, and then twice as long each time, up to a minute. There is no last time.
+// PutOff returns the delay after the vendor has asked to postpone a delivery the given number of times (1 or more).
+// The delay starts at the policy's first delay and doubles up to a minute. A delivery can be postponed any number
+// of times.
 func (p RetryPolicy) PutOff(times int, retryAfter time.Duration, rnd float64) time.Duration {
 	wait := p.Waits[0]
 	for ; times > 1 && wait < longestPutOff; times-- {

@@ -19,21 +19,21 @@ import (
 )
 
 const (
-	maxAnswer = 64 << 10 // bytes of a body that are kept
-	maxDrain  = 64 << 10 // bytes beyond that are read to reuse the connection
+	maxAnswer = 64 << 10 // bytes of a response body that are kept
+	maxDrain  = 64 << 10 // further bytes that are discarded so that the connection can be reused
 )
 
 // SenderConfig configures a Sender.
 type SenderConfig struct {
 	Guard          *Guard           // default: public addresses only
-	UserAgent      string           // where a call brings none of its own; default "wedsync"
-	Hostname       string           // how mail servers are greeted (EHLO); default: the connection's own address
-	MaxIdlePerHost int              // connections kept open to one host between calls; default 100
-	IdleTimeout    time.Duration    // how long they are kept; default 90 s
-	DialTimeout    time.Duration    // to connect, and again for the TLS handshake; default 10 s
-	CallTimeout    time.Duration    // of a call whose context has no deadline, and until a mail is handed over; default 30 s
-	RootCAs        *x509.CertPool   // default: the system's
-	Now            func() time.Time // for the date of mails that bring none; default time.Now
+	UserAgent      string           // used if a call sets none; default "wedsync"
+	Hostname       string           // name sent to mail servers in EHLO; default: the connection's local address
+	MaxIdlePerHost int              // idle connections kept per host; default 100
+	IdleTimeout    time.Duration    // how long an idle connection is kept; default 90 s
+	DialTimeout    time.Duration    // applies separately to connecting and to the TLS handshake; default 10 s
+	CallTimeout    time.Duration    // for a call whose context has no deadline, and for SMTP commands before the message body; default 30 s
+	RootCAs        *x509.CertPool   // default: the system's roots
+	Now            func() time.Time // supplies the date of an email that has none; default time.Now
 }
 
 // WithDefaults returns the config with each zero field set to its default; RootCAs may stay nil.
@@ -95,26 +95,26 @@ func NewSender(cfg SenderConfig) *Sender {
 		tls:    &tls.Config{RootCAs: cfg.RootCAs, MinVersion: tls.VersionTLS12},
 	}
 	s.transport = &http.Transport{
-		Proxy:                  nil, // not from the environment: a proxy would dial for us, past the guard
+		Proxy:                  nil, // ignore proxy environment variables, because a proxy would bypass the guard
 		DialContext:            s.dialer.DialContext,
 		TLSClientConfig:        s.tls.Clone(),
 		TLSHandshakeTimeout:    cfg.DialTimeout,
-		ForceAttemptHTTP2:      true, // which a DialContext of one's own switches off
+		ForceAttemptHTTP2:      true, // a custom DialContext disables HTTP/2 by default
 		HTTP2:                  &http.HTTP2Config{SendPingTimeout: 15 * time.Second, PingTimeout: 10 * time.Second},
 		MaxIdleConnsPerHost:    cfg.MaxIdlePerHost,
 		IdleConnTimeout:        cfg.IdleTimeout,
 		MaxResponseHeaderBytes: maxAnswer,
-		DisableCompression:     true, // answers are short, and an unpacked one can be long
+		DisableCompression:     true, // responses are short, and a compressed one could expand to a large size
 	}
 	return s
 }
 
-// Close ends idle connections. Call it when the last Do has returned.
+// Close closes idle connections. Call it after the last Do has returned.
 func (s *Sender) Close() { s.transport.CloseIdleConnections() }
 
-// Do makes a call and returns what came of it, never nil, when it has ended or ctx has. Answer.Err
-// is for Reason; with a *CallError the call was not made and never can be. Where an HTTP answer broke
-// off in its body, Status, Header and the part of the body that came are there beside Err.
+// Do makes a call and returns the response, which is never nil. It returns when the call finishes or ctx is done.
+// Use Reason to classify Answer.Err. A *CallError means that the call is invalid and was not made. If reading an
+// HTTP response body fails, the Answer has Status, Header and the partial body as well as Err.
 func (s *Sender) Do(ctx context.Context, call *event.Call) *event.Answer {
 	if _, ok := ctx.Deadline(); !ok {
 		var cancel context.CancelFunc
@@ -135,7 +135,7 @@ func (s *Sender) doHTTP(ctx context.Context, call *event.HTTPCall) *event.Answer
 	if err != nil {
 		return &event.Answer{Err: err}
 	}
-	// The transport itself: a client would follow redirects.
+	// Use the transport directly, because an http.Client would follow redirects.
 	resp, err := s.transport.RoundTrip(req)
 	switch {
 	case err != nil && strings.HasPrefix(err.Error(), "net/http: invalid header"):
@@ -151,11 +151,11 @@ func (s *Sender) doHTTP(ctx context.Context, call *event.HTTPCall) *event.Answer
 	return a
 }
 
-// request makes the request; it fails with a *CallError.
+// request builds the HTTP request. Errors are of type *CallError.
 func (s *Sender) request(ctx context.Context, call *event.HTTPCall) (*http.Request, error) {
 	u, err := url.Parse(call.URL)
 	if err != nil {
-		return nil, &CallError{Field: "url", Reason: errors.Unwrap(err).Error()} // without the URL, which may be a secret
+		return nil, &CallError{Field: "url", Reason: errors.Unwrap(err).Error()} // omit the URL, which may be a secret
 	}
 	if u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" {
 		return nil, &CallError{Field: "url", Reason: "must start with http:// or https:// and include a host"}
@@ -165,7 +165,7 @@ func (s *Sender) request(ctx context.Context, call *event.HTTPCall) (*http.Reque
 		return nil, &CallError{Field: "method", Reason: err.Error()}
 	}
 	req.URL, req.Host = u, u.Host
-	maps.Copy(req.Header, call.Header) // the call's own stays as it is: the adapter may share it
+	maps.Copy(req.Header, call.Header) // copy, because the adapter may share the call's header
 	if _, ok := req.Header["User-Agent"]; !ok {
 		req.Header["User-Agent"] = []string{s.cfg.UserAgent}
 	}
@@ -176,10 +176,10 @@ func (s *Sender) request(ctx context.Context, call *event.HTTPCall) (*http.Reque
 	return req, nil
 }
 
-// readBody returns what is kept of a body, and reads a little of the rest, so that the connection
-// can be used again.
+// readBody returns up to maxAnswer bytes of the body. It discards up to maxDrain more, so that the connection can
+// be reused.
 func readBody(resp *http.Response) ([]byte, error) {
-	// A switch of protocols has no body; the connection is all there is to read, and ctx no longer ends it.
+	// After a protocol switch, Body is the raw connection, and ctx would no longer interrupt a read from it.
 	if resp.Body == http.NoBody || resp.StatusCode == http.StatusSwitchingProtocols {
 		return nil, nil
 	}
@@ -190,14 +190,14 @@ func readBody(resp *http.Response) ([]byte, error) {
 	}
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
 	if err == nil && len(body) == maxAnswer {
-		// What fails here takes nothing from the answer; the connection is closed instead.
+		// An error here does not affect the response. The connection is just not reused.
 		_, _ = io.CopyN(io.Discard, resp.Body, maxDrain)
 	}
 	return body, err
 }
 
-// failure makes a call's error say what ctx had to do with it: a cut connection is how its end
-// shows inside.
+// failure wraps err with the context's error if ctx is done. Otherwise a timeout or cancellation would look like a
+// dropped connection.
 func failure(ctx context.Context, err error) error {
 	if ended := ctx.Err(); ended != nil && !errors.Is(err, ended) {
 		return fmt.Errorf("%w: %w", ended, err)

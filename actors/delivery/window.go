@@ -5,31 +5,30 @@ import (
 	"time"
 )
 
-// windowBuckets is how finely a Window cuts its time.
+// windowBuckets is the number of buckets that a Window divides its period into.
 const windowBuckets = 60
 
-// Window allows at most a number of events within any span of a given length, wherever it begins.
-// It counts in buckets of a sixtieth of the span and errs on the strict side: an event counts for
-// up to one bucket longer than the span. It takes about 300 bytes and is not safe for concurrent use.
+// Window is a sliding-window rate limiter: it allows a limited number of events in any period of a given length.
+// It counts in buckets of one sixtieth of the period, so an event may count for up to one bucket longer than the
+// period. It uses about 300 bytes and is not safe for concurrent use.
 type Window struct {
 	limit int
 	total int
 	width time.Duration
 	time  buckets
-	// The current bucket, which is not over, and the sixty before it: any span that ends now
-	// lies within these.
+	// The current bucket and the sixty before it, which together cover any period that ends now.
 	counts [windowBuckets + 1]uint32
 }
 
-// NewWindow returns a window that allows limit events within any span of length per. A limit below
-// 1 allows nothing; per is at least one nanosecond.
+// NewWindow returns a window that allows limit events in any period of length per. A limit below 1 allows nothing.
+// A period below one nanosecond is treated as one nanosecond.
 func NewWindow(limit int, per time.Duration) Window {
 	width := (max(per, 1)-1)/windowBuckets + 1 // rounded up
 	return Window{limit: limit, width: width}
 }
 
-// Allow counts an event and returns true, or counts nothing and returns false and how long until
-// one may be allowed again.
+// Allow counts an event and returns true if it is within the limit. Otherwise it returns false and the time until
+// the next event is allowed.
 func (w *Window) Allow(now time.Time) (ok bool, retryAfter time.Duration) {
 	n := int64(len(w.counts))
 	slot := w.advance(now)
@@ -48,7 +47,7 @@ func (w *Window) Allow(now time.Time) (ok bool, retryAfter time.Duration) {
 	return false, w.time.start(oldest+n, w.width).Sub(now)
 }
 
-// advance moves to now and returns the current slot, which has as many before it as are counted.
+// advance moves to now and returns the current slot. Slots start high enough that earlier ones are never negative.
 func (w *Window) advance(now time.Time) int64 {
 	n := int64(len(w.counts))
 	if w.time.base.IsZero() {
@@ -60,8 +59,7 @@ func (w *Window) advance(now time.Time) int64 {
 	})
 }
 
-// Add counts n events of some time before now, whether or not they are allowed. Those that are older than
-// the span count for nothing.
+// Add counts n events that happened age ago, even if they exceed the limit. It ignores events older than the period.
 func (w *Window) Add(now time.Time, age time.Duration, n int) {
 	slot, back := w.advance(now), int64(max(age, 0)/w.width)
 	if back >= int64(len(w.counts)) {
@@ -73,8 +71,7 @@ func (w *Window) Add(now time.Time, age time.Duration, n int) {
 	w.total += n
 }
 
-// Counts calls fn for each bucket that holds something: how long ago its events were, about, and how many
-// they are.
+// Counts calls fn for each non-empty bucket, with the approximate age and the number of its events.
 func (w *Window) Counts(now time.Time, fn func(age time.Duration, n int)) {
 	slot := w.advance(now)
 	for back := range int64(len(w.counts)) {

@@ -9,17 +9,17 @@ import (
 	"time"
 )
 
-// Call is one attempt's request as an adapter built it, addressed and signed. Exactly one of HTTP,
-// Mail and Event is set.
+// Call is the request for one delivery attempt, addressed and signed by an adapter. Exactly one of HTTP, Mail
+// and Event is set.
 type Call struct {
 	HTTP  *HTTPCall
 	Mail  *Mail
-	Event *Event // to be appended to the log
-	// Recipient names who receives it, where the vendor limits the rate for each; else "".
+	Event *Event // an event to append to the log
+	// Recipient identifies the recipient if the vendor has a per-recipient rate limit. Otherwise it is empty.
 	Recipient string
 }
 
-// HTTPCall is a request. Body is sent as it stands.
+// HTTPCall is an HTTP request. Body is sent unchanged.
 type HTTPCall struct {
 	Method string
 	URL    string
@@ -27,7 +27,7 @@ type HTTPCall struct {
 	Body   []byte
 }
 
-// Format writes where the call goes and no more: its URL's path, header and body may hold secrets.
+// Format prints only the method, host and body size, because the URL path, headers and body may contain secrets.
 func (c HTTPCall) Format(f fmt.State, _ rune) {
 	host := "?"
 	if u, err := url.Parse(c.URL); err == nil {
@@ -36,52 +36,53 @@ func (c HTTPCall) Format(f fmt.State, _ rune) {
 	_, _ = fmt.Fprintf(f, "%s %s (%d bytes)", c.Method, host, len(c.Body))
 }
 
-// Mail is a message and the server that takes it.
+// Mail is an email message and the SMTP server to send it through.
 type Mail struct {
 	Host       string // SMTP server
 	Port       int    // default 587, or 465 with implicit TLS
 	TLS        string // "starttls" (default, required), "implicit" or "none"
 	Username   string // "" for no authentication
 	Password   Secret
-	Token      Secret // an access token to sign in with, instead of the password (XOAUTH2)
+	Token      Secret // access token that replaces the password (XOAUTH2)
 	From       string // RFC 5322 address, with or without a name
 	To         []string
-	Later      []string // those of To, without names, that are not sent it now
+	Later      []string // addresses in To, without display names, to leave out of this attempt
 	MessageID  string   // without angle brackets; the same across retries
 	Date       time.Time
 	Subject    string
 	Text       string
 	HTML       string
 	Calendar   string // an iCalendar object, or ""
-	CalMethod  string // its METHOD: "REQUEST" or "CANCEL"
+	CalMethod  string // METHOD of Calendar: "REQUEST" or "CANCEL"
 	References string // Message-ID of the thread's first message, or ""
 }
 
-// Format writes which mail it is and no more: the rest is personal, or secret.
+// Format prints only the message ID, server and number of recipients. The other fields are personal or secret.
 func (m Mail) Format(f fmt.State, _ rune) {
 	_, _ = fmt.Fprintf(f, "mail %s through %s to %d recipients", m.MessageID, m.Host, len(m.To))
 }
 
-// Answer is what came of a call. Err is set when no answer came: nothing was sent, it timed out, or
-// the connection broke.
+// Answer is the response to a Call. Err is set if there was no response: nothing was sent, the call timed out,
+// or the connection broke.
 type Answer struct {
-	Status int // HTTP status, SMTP reply code (250 when accepted), or what HTTP would say of an event: 201, or 200 when it was in the log
+	Status int // HTTP status or SMTP reply code (250 if accepted); for an event, 201 if appended and 200 if a duplicate
 	Header http.Header
-	Body   []byte // at most 64 KiB of it
+	Body   []byte // truncated to 64 KiB
 	Err    error
 
-	// Of a mail. General is set where it was refused before any recipient was named: every other one would be. Left are
-	// the recipients, without names, that an accepted mail does not go to; Body says why.
+	// General and Left apply only to email. General is set if the server rejected the message before it saw any
+	// recipient, so it would reject any other message too. Left lists the addresses, without display names,
+	// that an accepted message was not sent to. Body says why.
 	General bool
 	Left    []string
 }
 
-// MaxRetryAfter bounds what a Retry-After header can ask for.
+// MaxRetryAfter is the longest delay that a Retry-After header can request.
 const MaxRetryAfter = 24 * time.Hour
 
-// RetryAfter is how long the answer's Retry-After header (RFC 9110 section 10.2.3) asks to wait, as
-// of now: seconds, which may have a fraction, or an HTTP date. It is at most MaxRetryAfter, and 0
-// where the header is missing, unreadable or in the past.
+// RetryAfter returns the delay, measured from now, that the Retry-After header requests (RFC 9110 section
+// 10.2.3). The header holds an HTTP date or a number of seconds, which may have a fraction. The result is at
+// most MaxRetryAfter. It is 0 if the header is missing, malformed or in the past.
 func (a *Answer) RetryAfter(now time.Time) time.Duration {
 	text := strings.TrimSpace(a.Header.Get("Retry-After"))
 	if text == "" {
@@ -90,7 +91,7 @@ func (a *Answer) RetryAfter(now time.Time) time.Duration {
 	if strings.Trim(text, "0123456789.") == "" {
 		seconds, err := strconv.ParseFloat(text, 64)
 		switch {
-		case seconds >= MaxRetryAfter.Seconds(): // out of range too
+		case seconds >= MaxRetryAfter.Seconds(): // includes values that overflow a float64
 			return MaxRetryAfter
 		case err != nil:
 			return 0

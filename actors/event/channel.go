@@ -13,9 +13,9 @@ const (
 	MaxSegmentBytes    = 64
 )
 
-// ChannelError says what is wrong with a channel name or a pattern.
+// ChannelError describes an invalid channel name or pattern.
 type ChannelError struct {
-	Name   string // as given, cut to MaxChannelBytes
+	Name   string // the invalid name, truncated to MaxChannelBytes
 	Reason string
 }
 
@@ -23,16 +23,17 @@ func (e *ChannelError) Error() string {
 	return fmt.Sprintf("channel %q: %s", e.Name, e.Reason)
 }
 
-// CheckChannel returns a *ChannelError unless name is a channel: one to eight segments separated by
-// ":", each 1 to 64 of A-Za-z0-9_-. and the whole at most 256 bytes. A pattern is not a channel.
+// CheckChannel returns a *ChannelError if name is not a valid channel name. A valid name has one to eight
+// segments separated by ":" and is at most 256 bytes long. Each segment has 1 to 64 characters from
+// A-Za-z0-9_-. Wildcards and captures are not allowed.
 func CheckChannel(name string) error {
 	return eachSegment(name, checkSegment)
 }
 
-// ValidSegment reports whether s can stand as one segment of a channel name.
+// ValidSegment reports whether s is a valid segment of a channel name.
 func ValidSegment(s string) bool { return checkSegment(s) == "" }
 
-// checkSegment returns what is wrong with s as a segment, or "".
+// checkSegment returns the reason why s is not a valid segment, or "" if it is valid.
 func checkSegment(s string) string {
 	switch {
 	case s == "":
@@ -46,7 +47,7 @@ func checkSegment(s string) string {
 	return ""
 }
 
-// firstOther returns the first character of s that is not made of the bytes allowed, or "".
+// firstOther returns the first character of s that allowed rejects, or "" if there is none.
 func firstOther(s string, allowed func(byte) bool) string {
 	for i := range len(s) {
 		if !allowed(s[i]) {
@@ -61,7 +62,7 @@ func segmentByte(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '-' || c == '.'
 }
 
-// eachSegment bounds a name and calls check with its segments until that finds something wrong.
+// eachSegment checks the length of name, then calls check for each segment and stops at the first problem.
 func eachSegment(name string, check func(string) string) error {
 	fail := func(reason string) error {
 		return &ChannelError{Name: name[:min(len(name), MaxChannelBytes)], Reason: reason}

@@ -8,22 +8,23 @@ import (
 	jsonv1 "github.com/go-json-experiment/json/v1"
 )
 
-// stored has values written as encoding/json writes them, without its escapes for HTML, which would make a payload
-// larger than what was accepted; and read as leniently, but for names in another case. It is what encoding/json is to
-// be, for a third of the time.
+// stored holds the JSON options for the log. The output matches encoding/json, except that HTML characters are
+// not escaped, because escaping could grow a payload beyond the size that was accepted. Decoding is as lenient
+// as encoding/json, except that field names are case-sensitive. This preview of encoding/json/v2 takes about a
+// third of the time of encoding/json.
 var stored = json.JoinOptions(
 	json.Deterministic(true), json.FormatNilSliceAsNull(true), json.FormatNilMapAsNull(true), jsonv1.OmitEmptyWithLegacySemantics(true),
 	jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true), jsontext.PreserveRawStrings(true),
 )
 
-// Encode writes a value as the log has it.
+// Encode encodes v in the JSON format of the log.
 func Encode(v any) ([]byte, error) { return json.Marshal(v, stored) }
 
-// Decode reads into v what the log has.
+// Decode decodes JSON from the log into v.
 func Decode(data []byte, v any) error { return json.Unmarshal(data, v, stored) }
 
-// DecodeRecord reads a record. One of a newer release is read as far as this one knows it; what is no record, or tells
-// of nothing that this release knows, is an error.
+// DecodeRecord decodes a record. It ignores unknown fields, so it can read records from a newer release. It
+// returns an error if data is not a record or has no content that this release recognizes.
 func DecodeRecord(data []byte) (*Record, error) {
 	r := new(Record)
 	if err := Decode(data, r); err != nil {

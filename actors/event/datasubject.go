@@ -9,25 +9,28 @@ import (
 	"strings"
 )
 
-// DataSubject is whose personal data is looked for, to be exported or erased: a couple, or one person. It tells
-// what names them. It is safe for concurrent use.
+// DataSubject is a couple or a person whose personal data is to be exported or erased. Its methods report
+// whether a piece of data mentions the subject. It is safe for concurrent use.
 type DataSubject struct {
-	Wedding string // the couple's id, as weddingId or coupleId of events; "" of a person
-	Person  string // the e-mail address or phone number, as given; "" of a couple
+	Wedding string // the couple's ID (weddingId or coupleId in events); empty for a person
+	Person  string // the email address or phone number as given; empty for a couple
 
-	// How a text is searched, in RE2, as ClickHouse does it too: Pattern finds what may be a name, by its group if it
-	// has one; what Ignored finds in that does not count; Fold has letters' case not count. Name is what is left.
+	// These fields describe how to search a string, with RE2 patterns that ClickHouse can run too. Pattern finds
+	// candidates, using its capture group if it has one. Matches of Ignored are removed from each candidate, and
+	// the rest must equal Name. If Fold is set, the comparison ignores case.
 	Pattern, Ignored, Name string
 	Fold                   bool
 
 	pattern, ignored *regexp.Regexp
-	number           *regexp.Regexp // a phone number however it is spaced, also beside others
-	labelled         bool           // only what is said to be a couple's is meant: others have such ids too
+	number           *regexp.Regexp // matches the phone number with any spacing, even next to other numbers
+	labelled         bool           // the ID is ambiguous, so it counts only where it is labeled as a couple's ID
 }
 
-// The patterns, without a backslash, which ClickHouse reads twice. An id with letters and digits is the couple's wherever
-// it stands. A number may be another's, and a word anything: of these, only those in channels of couples are meant, the
-// first number or the last word.
+// Search patterns. They contain no backslashes, because ClickHouse unescapes patterns twice.
+//
+// An ID with both letters and digits is distinctive, so it matches anywhere. An ID that is only a number or only
+// a word could mean something else, so it matches only in a couple's channel: as the first number or the last
+// word of the channel name.
 const (
 	distinctID = `[A-Za-z0-9_-]+(?:[.][A-Za-z0-9_-]+)*`
 	numberID   = `(?:^|[^A-Za-z0-9_.-])(?:couple|wedding)s?(?::[A-Za-z_.-]+)*:([0-9]+)(?:[^A-Za-z0-9_.-]|$)`
@@ -36,19 +39,20 @@ const (
 	mailBox    = mailSigns + `(?:'` + mailSigns + `)*@[A-Za-z0-9-]+(?:[.][A-Za-z0-9-]+)*`
 	phone      = `[0-9](?:[().-]{0,2}[0-9])+`
 	phoneSigns = `^00|[^0-9]`
-	blank      = ` ` // which neither ids nor addresses have
+	blank      = ` ` // matches nothing, because IDs and addresses contain no spaces
 )
 
-// How many digits a phone number has with its country's code (ITU-T E.164, section 6.1, for the most).
+// Length limits of a phone number, including its country code. The maximum is from ITU-T E.164, section 6.1.
 const (
 	leastDigits = 7
 	mostDigits  = 15
 )
 
-// coupleField is the name of a field whose value is a couple.
+// coupleField matches the names of fields that hold a couple's ID.
 var coupleField = regexp.MustCompile(`(?i)^(?:couple|wedding)s?[_-]?(?:ids?)?$`)
 
-// CoupleOf returns the id in a channel of a couple, such as couple:updates:c9: the first that has a digit; "" for others.
+// CoupleOf returns the couple's ID in a channel such as couple:updates:c9, which is the first segment that
+// contains a digit. It returns "" if the channel does not belong to a couple.
 func CoupleOf(channel string) string {
 	kind, rest, _ := strings.Cut(channel, ":")
 	if !coupleField.MatchString(kind) {
@@ -62,7 +66,7 @@ func CoupleOf(channel string) string {
 	return ""
 }
 
-// Couple returns the data subject that a wedding's id names.
+// Couple returns the data subject for a wedding ID.
 func Couple(id string) (*DataSubject, error) {
 	if id == "" || len(id) > MaxIDBytes {
 		return nil, fmt.Errorf("wedding %.80q: the ID must be 1 to %d bytes long", id, MaxIDBytes)
@@ -78,7 +82,7 @@ func Couple(id string) (*DataSubject, error) {
 	return s.compiled(), nil
 }
 
-// Person returns the data subject that an e-mail address or a phone number names, the number with its country's code.
+// Person returns the data subject for an email address or a phone number. A number must include its country code.
 func Person(address string) (*DataSubject, error) {
 	s := &DataSubject{Person: address, Fold: true, Pattern: mailBox, Ignored: blank}
 	address = strings.TrimSpace(address)
@@ -103,10 +107,10 @@ func (s *DataSubject) compiled() *DataSubject {
 	return s
 }
 
-// In reports whether a text, such as a channel, names them.
+// In reports whether text, such as a channel name, mentions the subject.
 func (s *DataSubject) In(text string) bool {
 	if s.Wedding != "" && !strings.Contains(text, s.Name) {
-		return false // which is most of them
+		return false // fast path for the common case
 	}
 	if s.number != nil {
 		return s.number.MatchString(text)
@@ -122,7 +126,7 @@ func (s *DataSubject) In(text string) bool {
 	return false
 }
 
-// InJSON reports whether a value names them: in any text, or in a field that is said to be a couple.
+// InJSON reports whether a JSON value mentions the subject, in any string or in a field that holds a couple's ID.
 func (s *DataSubject) InJSON(data []byte) bool {
 	if s.Wedding != "" && !bytes.Contains(data, []byte(s.Name)) && !bytes.ContainsRune(data, '\\') {
 		return false
@@ -133,7 +137,8 @@ func (s *DataSubject) InJSON(data []byte) bool {
 	return d.Decode(&value) == nil && s.inValue("", value)
 }
 
-// inValue looks through what a field has. The id of {"couple": {"id": 42}} is the couple's.
+// inValue searches the value of a field. An "id" field inherits the name of its parent, so that
+// {"couple": {"id": 42}} mentions couple 42.
 func (s *DataSubject) inValue(field string, value any) bool {
 	switch v := value.(type) {
 	case string:
@@ -160,7 +165,7 @@ func (s *DataSubject) inValue(field string, value any) bool {
 	return false
 }
 
-// InAudit reports whether an audit record names them.
+// InAudit reports whether an audit record mentions the subject.
 func (s *DataSubject) InAudit(a *Audit) bool {
 	for name, value := range a.Owner {
 		if s.isCouple(name, value) || s.In(value) {

@@ -7,8 +7,10 @@ import (
 	"time"
 )
 
-// Delivery is one event on its way to one integration, or a client's profile, which is of no event: its EventID
-// is the sync's and its WeddingID the client's. It is immutable once it is in the log.
+// Delivery is one event to be sent to one integration and recipient. It is immutable once it is in the log.
+//
+// A delivery can also carry a client profile instead of an event. EventID is then the ID of the sync, and
+// WeddingID is the ID of the client.
 type Delivery struct {
 	V             int               `json:"v"`
 	ID            string            `json:"id"` // see DeliveryID; the receiver's idempotency key
@@ -22,36 +24,35 @@ type Delivery struct {
 	WeddingID     string            `json:"weddingId,omitempty"`
 	CorrelationID string            `json:"correlationId,omitempty"`
 	TraceParent   string            `json:"traceparent,omitempty"`
-	Recipient     string            `json:"recipient,omitempty"` // whom the mapping names; "": whom the integration's settings do
-	Vars          map[string]string `json:"vars,omitempty"`      // what the mapping's pattern captured of the channel
-	AcceptedAt    time.Time         `json:"acceptedAt"`          // the event's
-	RoutedAt      time.Time         `json:"routedAt"`            // when it was put before the integration
-	NotBefore     time.Time         `json:"notBefore,omitzero"`  // it is held until then; zero: it is not
-	Quiet         *QuietHours       `json:"quiet,omitempty"`     // in which no attempt begins
-	Critical      bool              `json:"critical,omitempty"`  // it passes what quiet hours or a digest hold
-	Replay        int               `json:"replay,omitempty"`    // how often it came back, from the dead letters or with Failed
-	Run           string            `json:"run,omitempty"`       // the backfill that it is of
-	Died          time.Time         `json:"died,omitzero"`       // of one that came back: when it first ended, if that counts against the objectives
-	Queued        uint64            `json:"queued,omitempty"`    // position in the work queue, of one that was parked
-	Digest        []uint64          `json:"digest,omitempty"`    // the events that it tells of together, or its own, to be told with others
-	Window        Duration          `json:"window,omitzero"`     // for how long, after it was routed, a digest of it may be open
-	Profile       string            `json:"profile,omitempty"`   // of a client's profile: what tells it from another one
-	Failed        *Failure          `json:"failed,omitempty"`    // of one that came back since it had not arrived after all
-	Unencoded     bool              `json:"unencoded,omitempty"` // its integration was incomplete when it was routed: the body is made for each call
-	Body          json.RawMessage   `json:"body"`                // what the adapter encoded
-	Later         []string          `json:"-"`                   // of several recipients, those that an earlier delivery of the channel still waits for
+	Recipient     string            `json:"recipient,omitempty"` // recipient named by the mapping; if empty, the integration's settings decide
+	Vars          map[string]string `json:"vars,omitempty"`      // variables that the mapping's pattern captured from the channel
+	AcceptedAt    time.Time         `json:"acceptedAt"`          // when the event was accepted
+	RoutedAt      time.Time         `json:"routedAt"`            // when the delivery was created
+	NotBefore     time.Time         `json:"notBefore,omitzero"`  // the delivery is held until this time; zero if it is not held
+	Quiet         *QuietHours       `json:"quiet,omitempty"`     // no attempt starts during these hours
+	Critical      bool              `json:"critical,omitempty"`  // bypasses quiet hours and digests
+	Replay        int               `json:"replay,omitempty"`    // number of times it was requeued, as a dead letter or after a late failure
+	Run           string            `json:"run,omitempty"`       // ID of the backfill run that created it
+	Died          time.Time         `json:"died,omitzero"`       // for a replay: when the delivery first failed, if that counts against the SLO
+	Queued        uint64            `json:"queued,omitempty"`    // for a parked delivery: its former position in the work queue
+	Digest        []uint64          `json:"digest,omitempty"`    // sequence numbers of the events in a digest; only its own until the digest is built
+	Window        Duration          `json:"window,omitzero"`     // how long after routing the delivery's digest may stay open
+	Profile       string            `json:"profile,omitempty"`   // for a client profile: a hash of the profile and the settings
+	Failed        *Failure          `json:"failed,omitempty"`    // the late failure that caused it to be requeued
+	Unencoded     bool              `json:"unencoded,omitempty"` // the integration was misconfigured at routing time, so each attempt encodes the body
+	Body          json.RawMessage   `json:"body"`                // as encoded by the adapter
+	Later         []string          `json:"-"`                   // recipients to leave out, because an earlier delivery on the channel is still pending for them
 }
 
-// DeliveryID derives the id of the delivery of an event to an integration: "dlv_" and 32 hex digits,
-// the same on every node and every try. The channel is part of it, since an event's id is its own on
-// its channel only.
+// DeliveryID returns the ID of the delivery of an event to an integration: "dlv_" followed by 32 hex digits. The
+// ID is the same on every node and for every attempt. It includes the channel, because event IDs are unique only
+// within a channel.
 func DeliveryID(channel, eventID, integration string) string {
 	sum := sha256.Sum256([]byte(channel + "\x00" + eventID + "\x00" + integration))
 	return "dlv_" + hex.EncodeToString(sum[:16])
 }
 
-// AddressedID derives the id of a delivery to a recipient that the mapping names from the id that it has
-// without one.
+// AddressedID derives the ID of a delivery to a specific recipient from the base ID that DeliveryID returns.
 func AddressedID(id, recipient string) string {
 	if recipient == "" {
 		return id
@@ -60,7 +61,7 @@ func AddressedID(id, recipient string) string {
 	return "dlv_" + hex.EncodeToString(sum[:16])
 }
 
-// Due is when it could be sent at the earliest; parkLimit counts from here.
+// Due returns the earliest time at which the delivery can be sent. The parkLimit is measured from this time.
 func (d *Delivery) Due() time.Time {
 	if d.NotBefore.After(d.RoutedAt) {
 		return d.NotBefore
@@ -68,7 +69,8 @@ func (d *Delivery) Due() time.Time {
 	return d.RoutedAt
 }
 
-// Lane names the deliveries to one integration among which order holds: those of one channel and recipient.
+// Lane returns the key of the delivery's lane. An integration sends the deliveries that share a channel and a
+// recipient in order.
 func (d *Delivery) Lane() string {
 	if d.Recipient == "" {
 		return d.Channel
@@ -76,43 +78,43 @@ func (d *Delivery) Lane() string {
 	return d.Channel + "\x00" + d.Recipient
 }
 
-// Failure is why a message did not arrive that its vendor had taken: the vendor says so later.
+// Failure is a vendor's later report that a message it had accepted did not arrive.
 type Failure struct {
-	Code   string `json:"code"`             // the vendor's
-	Detail string `json:"detail,omitempty"` // its words, at most 1 KiB
-	Times  int    `json:"times"`            // how often the delivery has come back with one, this time included
+	Code   string `json:"code"`             // the vendor's error code
+	Detail string `json:"detail,omitempty"` // the vendor's error message, at most 1 KiB
+	Times  int    `json:"times"`            // number of late failures of the delivery, including this one
 }
 
-// Outcome is how a delivery ended.
+// Outcome is the final status of a delivery.
 type Outcome string
 
-// The outcomes. Dead and skipped ones have a reason.
+// Delivery outcomes. Dead and Skipped come with a reason.
 const (
 	Delivered Outcome = "delivered"
 	Dead      Outcome = "dead"
 	Skipped   Outcome = "skipped"
 )
 
-// Reasons that the system itself gives; adapters give those of their vendors.
+// Reason codes that wedsync itself uses. Adapters add vendor-specific codes.
 const (
-	ReasonExhausted     = "attempts_exhausted" // first try and all retries failed while the vendor was up
-	ReasonExpired       = "park_limit"         // waited longer than the integration's parkLimit
-	ReasonEncode        = "encode_failed"      // the adapter could not make the vendor's body from the event
-	ReasonExpression    = "expression_failed"  // an expression of the mapping failed on it
-	ReasonPanic         = "adapter_panic"      // the adapter broke on it
-	ReasonUnsupported   = "unsupported_type"   // skipped: the vendor has nothing to do with that event type
-	ReasonEcho          = "own_event"          // skipped: the event came from that very integration
-	ReasonLoop          = "loop"               // skipped: the event came of one that had gone through that integration
-	ReasonHops          = "hop_limit"          // skipped: the event came of too many others, one after the other
-	ReasonOther         = "other_owner"        // skipped: the event is of another owner than the integration
-	ReasonErased        = "wedding_erased"     // skipped: its wedding was erased while it waited
-	ReasonDigested      = "digested"           // skipped: a later event's delivery tells it too
-	ReasonSuperseded    = "superseded"         // skipped: the recipient was told something newer of the same thing
-	ReasonOptedOut      = "opted_out"          // the recipient told the vendor to be left alone
+	ReasonExhausted     = "attempts_exhausted" // the first attempt and all retries failed while the vendor was up
+	ReasonExpired       = "park_limit"         // pending for longer than the integration's parkLimit
+	ReasonEncode        = "encode_failed"      // the adapter could not encode the event for the vendor
+	ReasonExpression    = "expression_failed"  // a mapping expression failed for the event
+	ReasonPanic         = "adapter_panic"      // the adapter panicked
+	ReasonUnsupported   = "unsupported_type"   // skipped: the vendor does not support the event type
+	ReasonEcho          = "own_event"          // skipped: the event came from the same integration
+	ReasonLoop          = "loop"               // skipped: an earlier delivery to the same integration caused the event
+	ReasonHops          = "hop_limit"          // skipped: the chain of deliveries that caused the event is too long
+	ReasonOther         = "other_owner"        // skipped: the event and the integration belong to different owners
+	ReasonErased        = "wedding_erased"     // skipped: the wedding was erased while the delivery was pending
+	ReasonDigested      = "digested"           // skipped: the event is included in a later delivery's digest
+	ReasonSuperseded    = "superseded"         // skipped: the recipient has a newer update on the same subject
+	ReasonOptedOut      = "opted_out"          // the recipient opted out with the vendor
 	ReasonDisabled      = "integration_disabled"
 	ReasonDeleted       = "integration_deleted"
 	ReasonMisconfigured = "integration_misconfigured"
-	ReasonClock         = "clock_wrong" // the vendor refused what was signed at a time that is not the vendor's
+	ReasonClock         = "clock_wrong" // the vendor rejected the signature because the clocks differ
 	ReasonTimeout       = "timeout"
 	ReasonConnection    = "connection_failed"
 	ReasonBlocked       = "address_blocked" // the SSRF guard refused the address
@@ -120,17 +122,17 @@ const (
 
 // Attempt is one call to the vendor.
 type Attempt struct {
-	Number    int       `json:"number"` // from 1, over the delivery's life
+	Number    int       `json:"number"` // counts from 1 over the life of the delivery
 	StartedAt time.Time `json:"startedAt"`
 	Duration  Duration  `json:"duration"`
-	Status    int       `json:"status,omitempty"` // HTTP status or SMTP reply code; 0: no answer
+	Status    int       `json:"status,omitempty"` // HTTP status or SMTP reply code; 0 if there was no response
 	Verdict   string    `json:"verdict"`          // "delivered", "retry", "pause", "dead"
-	Reason    string    `json:"reason,omitempty"` // the vendor's code, or one of ours
-	Detail    string    `json:"detail,omitempty"` // the vendor's words, at most 1 KiB
-	Probe     bool      `json:"probe,omitempty"`  // the one call that a half-open breaker let through
+	Reason    string    `json:"reason,omitempty"` // the vendor's error code, or one of the Reason constants
+	Detail    string    `json:"detail,omitempty"` // the vendor's error message, at most 1 KiB
+	Probe     bool      `json:"probe,omitempty"`  // the call was the probe of a half-open circuit breaker
 }
 
-// Result is how a delivery stands, or ended.
+// Result is the final status of a delivery, with its reason and time.
 type Result struct {
 	Outcome    Outcome   `json:"outcome"`
 	Reason     string    `json:"reason,omitempty"`
@@ -138,10 +140,10 @@ type Result struct {
 	Attempts   int       `json:"attempts"`
 }
 
-// DeadLetter is a delivery that ended dead, with everything needed to see why and to replay it.
+// DeadLetter is a delivery that failed permanently, with the data needed to diagnose and replay it.
 type DeadLetter struct {
 	V        int       `json:"v"`
-	Delivery Delivery  `json:"delivery"` // Body is what was sent last
+	Delivery Delivery  `json:"delivery"` // Body is the last body that was sent
 	Event    Event     `json:"event"`
 	EventSeq uint64    `json:"eventSeq"`
 	Attempts []Attempt `json:"attempts"`

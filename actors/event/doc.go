@@ -1,7 +1,6 @@
-// Package event is the model that every other package shares: channels and patterns, events,
-// integrations, mappings, deliveries, attempts and what is recorded of them.
+// Package event defines the data model that all other packages share: channels and patterns, events,
+// integrations, mappings, deliveries, attempts and analytics records.
 //
-// It imports no other package of wedsync, starts no goroutine and holds no state. Values are plain
-// data; those that travel through the log carry a version V, so that nodes of neighbouring releases
-// can read each other's records.
+// It imports no other wedsync package, starts no goroutines and has no state. Types that are stored in the log
+// have a version field V, so that nodes of adjacent releases can read each other's records.
 package event

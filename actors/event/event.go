@@ -19,45 +19,47 @@ const (
 	MaxIDBytes      = 128
 )
 
-// Event is something that happened on a channel. Its position is the log's sequence.
+// Event is something that happened on a channel. Events are ordered by their sequence number in the log.
 type Event struct {
 	V             int             `json:"v"`
-	ID            string          `json:"id"` // UUIDv7, or the sender's; its own on its channel, see DedupKey
+	ID            string          `json:"id"` // a UUIDv7, or chosen by the sender; unique per channel, see DedupKey
 	Channel       string          `json:"channel"`
 	Type          string          `json:"type"`                    // such as "timeline.updated"
 	Payload       json.RawMessage `json:"payload"`                 // a JSON object, at most MaxPayloadBytes
-	OccurredAt    time.Time       `json:"occurredAt"`              // as the sender says
-	AcceptedAt    time.Time       `json:"acceptedAt"`              // when a node took it in; latency counts from here
+	OccurredAt    time.Time       `json:"occurredAt"`              // as reported by the sender
+	AcceptedAt    time.Time       `json:"acceptedAt"`              // when a node accepted it; latency is measured from here
 	Source        string          `json:"source"`                  // "client:<user>", "api", "webhook:<integration>", "integration:<id>", "system"
-	Client        string          `json:"client,omitempty"`        // the connection over which a client published it
-	CorrelationID string          `json:"correlationId,omitempty"` // follows an event through all it causes
+	Client        string          `json:"client,omitempty"`        // ID of the client connection that published it
+	CorrelationID string          `json:"correlationId,omitempty"` // shared by the event and everything it causes
 	TraceParent   string          `json:"traceparent,omitempty"`   // W3C trace context
-	WeddingID     string          `json:"weddingId,omitempty"`     // the couple it is about
-	Via           []string        `json:"via,omitempty"`           // integrations whose deliveries led to it, the first first: one a hop
+	WeddingID     string          `json:"weddingId,omitempty"`     // ID of the couple that the event is about
+	Via           []string        `json:"via,omitempty"`           // integrations whose deliveries caused the event, oldest first; one per hop
 
 	Seq uint64 `json:"-"` // position in the event log; 0 before it is appended
 }
 
-// What comes of an integration has one of these and its id for a source.
+// Prefixes of Event.Source for events that come from an integration. The integration's ID follows the prefix.
 const (
-	WebhookSource     = "webhook:"     // its webhooks say so
-	IntegrationSource = "integration:" // it is a delivery that became an event
+	WebhookSource     = "webhook:"     // the event came from the integration's webhook
+	IntegrationSource = "integration:" // the event was published by a delivery to the integration
 )
 
-// DedupKey is the same for two events of which the log keeps the first only, 22 of A-Za-z0-9_-: they
-// have one id and one channel, as clients choose their ids without knowing of each other. Of a webhook
-// the id is derived from its signature or message, which is good for one event wherever it goes.
+// DedupKey returns the key by which the log deduplicates events: 22 characters from A-Za-z0-9_-.
+//
+// The key covers the ID and the channel, because clients choose their IDs independently. For a webhook, the key
+// covers the source instead of the channel. Its ID is derived from the signature or the message, which must
+// produce only one event on any channel.
 func (ev *Event) DedupKey() string {
 	scope := ev.Channel
 	if strings.HasPrefix(ev.Source, WebhookSource) {
-		scope = "/" + ev.Source // no channel begins so
+		scope = "/" + ev.Source // cannot collide with a channel name
 	}
 	sum := sha256.Sum256([]byte(scope + "\x00" + ev.ID))
 	return base64.RawURLEncoding.EncodeToString(sum[:16])
 }
 
-// CheckType returns an error unless t can name an event type: 1 to 64 of a-z 0-9 _ . -, beginning
-// with a letter.
+// CheckType returns an error if t is not a valid event type. A valid type has 1 to 64 characters from a-z 0-9 _ .
+// and -, and starts with a letter.
 func CheckType(t string) error {
 	if t == "" || len(t) > MaxTypeBytes {
 		return fmt.Errorf("event type %.80q: must be 1 to %d bytes long", t, MaxTypeBytes)
@@ -72,8 +74,9 @@ func CheckType(t string) error {
 	return nil
 }
 
-// Wedding returns the couple that an event is about: as the event says, else the captured
-// weddingId or coupleId, else the payload's coupleId, else "".
+// Wedding returns the ID of the couple that the event is about. It uses the first of these that is set: the
+// event's WeddingID, the captured variable weddingId or coupleId, and the payload's coupleId. It returns "" if
+// none is set.
 func (ev *Event) Wedding(vars map[string]string) string {
 	for _, id := range []string{ev.WeddingID, vars["weddingId"], vars["coupleId"]} {
 		if id != "" {

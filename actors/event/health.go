@@ -2,22 +2,22 @@ package event
 
 import "time"
 
-// State is how an integration does.
+// State is the health state of an integration.
 type State string
 
-// The states. Healthy and degraded ones are sent to; the others are not, or only to probe.
+// Integration states. Healthy and degraded integrations receive deliveries. Blocked ones receive at most probes.
 const (
 	Healthy       State = "healthy"
-	Degraded      State = "degraded" // failing, or the last probe of its vendor failed
-	Open          State = "open"     // the breaker is open or half-open
-	Paused        State = "paused"   // by an admin, or by an answer that only an admin can mend
+	Degraded      State = "degraded" // attempts are failing, or the last health probe failed
+	Open          State = "open"     // the circuit breaker is open or half-open
+	Paused        State = "paused"   // by an admin, or after a response that only an admin can fix
 	DisabledState State = "disabled"
-	Suspended     State = "suspended" // its actor failed too often; an admin reinstates it
-	Idle          State = "idle"      // no actor: nothing to do at the moment
-	Unknown       State = "unknown"   // its node does not answer, or no call to its vendor has ended yet while deliveries are late
+	Suspended     State = "suspended" // its actor crashed too often; an admin must reinstate it
+	Idle          State = "idle"      // it has no actor because it has no work
+	Unknown       State = "unknown"   // its node is not responding, or deliveries are late and no call has finished yet
 )
 
-// Words is the state as people are told of it, wherever that is.
+// Words returns the label that user interfaces show for the state.
 func (s State) Words() string {
 	switch s {
 	case Degraded:
@@ -32,7 +32,7 @@ func (s State) Words() string {
 	return string(s)
 }
 
-// Health is what an integration's actor knows of it.
+// Health is the current status of an integration, as reported by its actor.
 type Health struct {
 	Integration string    `json:"integration"`
 	Vendor      string    `json:"vendor"`
@@ -40,33 +40,33 @@ type Health struct {
 	Reason      string    `json:"reason,omitempty"` // why it is not healthy
 	LastError   string    `json:"lastError,omitempty"`
 	LastErrorAt time.Time `json:"lastErrorAt,omitzero"`
-	SuccessRate float64   `json:"successRate"` // of the attempts of the last five minutes; 1 with none
-	Waiting     int       `json:"waiting"`     // held in memory
-	Parked      uint64    `json:"parked"`      // waiting in the log; the next of them are held in memory, too
-	Queued      uint64    `json:"queued"`      // all that wait, each once; held ones apart
+	SuccessRate float64   `json:"successRate"` // over the attempts of the last five minutes; 1 if there were none
+	Waiting     int       `json:"waiting"`     // pending deliveries in memory
+	Parked      uint64    `json:"parked"`      // pending deliveries parked in the log; the oldest may also be in memory
+	Queued      uint64    `json:"queued"`      // all pending deliveries, each counted once, except held ones
 	InFlight    int       `json:"inFlight"`
-	Held        uint64    `json:"held"`                // by quiet hours or a digest; what waited before these began is among the others, too
-	HeldUntil   time.Time `json:"heldUntil,omitzero"`  // when the next of the held ones may be sent
-	NextProbe   time.Time `json:"nextProbe,omitzero"`  // while the breaker is open; zero while a probe is under way
-	LastProbe   *Probe    `json:"lastProbe,omitempty"` // nil: not probed yet, or the vendor has nothing to probe
-	Inbox       *Inbox    `json:"inbox,omitempty"`     // what came of its webhooks; nil: it sent none lately
+	Held        uint64    `json:"held"`                // held by quiet hours or a digest; those pending before quiet hours began are also in the counts above
+	HeldUntil   time.Time `json:"heldUntil,omitzero"`  // when the next held delivery is due
+	NextProbe   time.Time `json:"nextProbe,omitzero"`  // set while the circuit breaker is open; zero while a probe is in flight
+	LastProbe   *Probe    `json:"lastProbe,omitempty"` // nil if not probed yet, or if the vendor has no health probe
+	Inbox       *Inbox    `json:"inbox,omitempty"`     // status of recent webhooks; nil if there were none
 	Since       time.Time `json:"since"`               // when the state began
-	Late        uint64    `json:"late,omitempty"`      // deliveries that have not ended, and miss the latency objective already
+	Late        uint64    `json:"late,omitempty"`      // pending deliveries that have already missed the latency objective
 	// WaitingSince is when the oldest delivery in memory was routed.
 	WaitingSince time.Time `json:"waitingSince,omitzero"`
 }
 
-// HealthChange tells how an integration does from now on.
+// HealthChange records that an integration changed state.
 type HealthChange struct {
 	Integration string    `json:"integration"`
 	Vendor      string    `json:"vendor"`
-	Before      State     `json:"before"` // healthy, when its actor has just begun
+	Before      State     `json:"before"` // Healthy if the actor has just started
 	State       State     `json:"state"`
 	Reason      string    `json:"reason,omitempty"` // why it is not healthy
 	At          time.Time `json:"at"`
 }
 
-// AddHeld counts more that is held, the next of it until then.
+// AddHeld adds count held deliveries, the first of which is due at until.
 func (h *Health) AddHeld(count uint64, until time.Time) {
 	if count == 0 {
 		return
@@ -77,14 +77,16 @@ func (h *Health) AddHeld(count uint64, until time.Time) {
 	}
 }
 
-// Probe is how the vendor answered a question that changes nothing. It is asked every minute while
-// the integration has an actor, and when the health of one that was not probed yet is asked for.
+// Probe is the result of a health check: a request to the vendor that has no side effects. A vendor is probed
+// every minute while its integration has an actor. Requesting the health of an integration that has not been
+// probed yet also starts a probe.
 type Probe struct {
 	At       time.Time `json:"at"`
 	OK       bool      `json:"ok"`
-	Reason   string    `json:"reason,omitempty"` // why it is not
+	Reason   string    `json:"reason,omitempty"` // why the probe failed
 	Duration Duration  `json:"duration"`
 }
 
-// InLine is how many deliveries wait, held ones apart; nodes of earlier releases do not tell Queued.
+// InLine returns the number of pending deliveries, except held ones. It also works for reports from earlier
+// releases, which do not set Queued.
 func (h *Health) InLine() uint64 { return max(h.Queued, h.Parked, uint64(max(h.Waiting, 0))) }

@@ -5,29 +5,29 @@ import (
 	"time"
 )
 
-// Inbox is what came of an integration's webhooks lately.
+// Inbox summarizes the webhooks recently received from an integration.
 type Inbox struct {
-	TakenAt time.Time `json:"takenAt,omitzero"`  // when the last one was taken, to some seconds
-	Taken   string    `json:"taken,omitempty"`   // type of its event, or of the first of them
-	Refused []Refusal `json:"refused,omitempty"` // the last one of each code, the newest first
+	TakenAt time.Time `json:"takenAt,omitzero"`  // when the last webhook was accepted, accurate to a few seconds
+	Taken   string    `json:"taken,omitempty"`   // type of that webhook's first event
+	Refused []Refusal `json:"refused,omitempty"` // the latest rejection for each code, newest first
 }
 
-// Refusal is a webhook that was refused.
+// Refusal describes a rejected webhook.
 type Refusal struct {
 	At       time.Time `json:"at"`
 	Code     string    `json:"code"`             // such as webhook_undecodable, see /api/problems
-	Detail   string    `json:"detail,omitempty"` // the field and what is wrong with it, without what it held
-	Verified bool      `json:"verified"`         // its signature was good; else anybody may have sent it
+	Detail   string    `json:"detail,omitempty"` // the invalid field and its problem, without the field's value
+	Verified bool      `json:"verified"`         // the signature was valid; if false, anyone could have sent the webhook
 }
 
-// Bounds on an inbox.
+// Limits on an inbox.
 const (
 	maxRefusals    = 8
 	maxRefusalText = 300
 	inboxTellsFor  = 24 * time.Hour
 )
 
-// Refuse notes a refusal.
+// Refuse records a rejected webhook.
 func (b *Inbox) Refuse(r Refusal) {
 	if text := []rune(r.Detail); len(text) > maxRefusalText {
 		r.Detail = string(text[:maxRefusalText]) + "…"
@@ -37,8 +37,8 @@ func (b *Inbox) Refuse(r Refusal) {
 	b.Refused = b.Refused[:min(len(b.Refused), maxRefusals)]
 }
 
-// Hear adds what came of the integration's webhooks: one whose last was refused within a day is degraded. Webhooks that
-// were not verified say nothing of it.
+// Hear adds the status of recent webhooks to h. The integration becomes degraded if its last webhook was
+// rejected within the past day. Webhooks without a valid signature do not affect the state.
 func (h *Health) Hear(b *Inbox, now time.Time) {
 	h.Inbox = b
 	if b == nil || h.State != Healthy && h.State != Idle {

@@ -12,10 +12,10 @@ import (
 	"unicode/utf8"
 )
 
-// Category groups vendors by what they are to a wedding; mappings target categories.
+// Category groups vendors by their role in a wedding. A mapping can target a whole category.
 type Category string
 
-// The categories.
+// Vendor categories.
 const (
 	PhotographyCRM       Category = "photography-crm"
 	VenueManagement      Category = "venue-management"
@@ -29,7 +29,7 @@ const (
 	ClientCommunications Category = "client-communications"
 )
 
-// Categories returns all of them.
+// Categories returns all categories.
 func Categories() []Category {
 	return []Category{
 		PhotographyCRM, VenueManagement, WhatsAppBusiness, SlackNotifications, EmailService, SMSNotifications,
@@ -37,62 +37,64 @@ func Categories() []Category {
 	}
 }
 
-// Integration is one connection to one vendor for one owner. Its secrets are kept apart.
+// Integration is one connection to one vendor for one owner. Its secrets are stored separately.
 type Integration struct {
 	V        int               `json:"v"`
 	ID       string            `json:"id"` // see CheckID
 	Name     string            `json:"name,omitempty"`
 	Vendor   string            `json:"vendor"`
-	Category Category          `json:"category"`        // filled in from the vendor's adapter, unless that has none
-	Owner    map[string]string `json:"owner,omitempty"` // such as supplierId=42; it gets no events of others
-	// Everybody is chosen for one without an owner, which gets everybody's events. Older ones do so without it.
+	Category Category          `json:"category"`        // set from the vendor's adapter, unless the adapter has no category
+	Owner    map[string]string `json:"owner,omitempty"` // such as supplierId=42; it receives no events of other owners
+	// Everybody confirms that an integration without an owner should receive the events of all owners. Older
+	// integrations without an owner receive them even if it is not set.
 	Everybody bool `json:"everybody,omitempty"`
-	// Account is the id of another integration whose settings and secrets it uses, but for whom it tells and in which
-	// language.
+	// Account is the ID of another integration whose settings and secrets this one shares. This integration keeps
+	// its own recipient, language and time zone.
 	Account  string          `json:"account,omitempty"`
-	Settings json.RawMessage `json:"settings"`          // an object of the adapter's schema
+	Settings json.RawMessage `json:"settings"`          // a JSON object that follows the adapter's schema
 	Channel  string          `json:"channel,omitempty"` // Template of the channel that inbound webhooks go to
 	Limits   Limits          `json:"limits,omitzero"`
 	Disabled bool            `json:"disabled,omitempty"` // neither sends nor receives; its deliveries are skipped
-	Paused   *Pause          `json:"paused,omitempty"`   // nothing is sent; its deliveries wait
+	Paused   *Pause          `json:"paused,omitempty"`   // nothing is sent; its deliveries stay pending
 	Resumed  time.Time       `json:"resumed,omitzero"`   // when an admin's pause last ended
-	Created  time.Time       `json:"created,omitzero"`   // zero: by a release that did not note it
+	Created  time.Time       `json:"created,omitzero"`   // zero if created by a release that did not record it
 
-	// SecretsFor are the addresses that its secrets were entered for, where its settings have others by now.
+	// SecretsFor lists the addresses that the secrets were entered for. It is set only if the settings have since
+	// changed to other addresses.
 	SecretsFor []string `json:"secretsFor,omitempty"`
-	// OldSecretsEnd is when secrets from before a rotation stop working; zero: when somebody ends them.
+	// OldSecretsEnd is when secrets replaced by a rotation expire. If it is zero, they work until they are retired.
 	OldSecretsEnd time.Time `json:"oldSecretsEnd,omitzero"`
 
-	Revision uint64 `json:"-"` // of the configuration store; 0 before it is stored
+	Revision uint64 `json:"-"` // revision in the configuration store; 0 if not stored yet
 }
 
-// Pause says why an integration sends nothing for now.
+// Pause records why an integration is paused, by whom and since when.
 type Pause struct {
 	Reason string    `json:"reason"`
 	By     string    `json:"by"` // "admin:<name>", or PausedBySystem
 	At     time.Time `json:"at"`
 }
 
-// PausedBySystem is who paused after an answer that only an admin can mend.
+// PausedBySystem is the value of Pause.By for an automatic pause, after a response that only an admin can fix.
 const PausedBySystem = "system"
 
-// Wanted reports that an admin wants it, and not the system, which would rather send.
+// Wanted reports whether an admin requested the pause. It returns false for an automatic pause and for nil.
 func (p *Pause) Wanted() bool { return p != nil && p.By != PausedBySystem }
 
-// Limits bound one integration. A zero field takes the vendor's default, then the node's.
+// Limits are the limits of one integration. A zero field uses the vendor's default, or else the node's.
 type Limits struct {
-	PerSecond       float64  `json:"perSecond,omitzero"`       // calls a second
-	Burst           int      `json:"burst,omitzero"`           // calls at once above the rate
-	PerRecipient    Duration `json:"perRecipient,omitzero"`    // at least so long between calls to one recipient
-	RecipientBurst  int      `json:"recipientBurst,omitzero"`  // calls to one recipient at once after a pause; default 1
-	MaxInFlight     int      `json:"maxInFlight,omitzero"`     // calls at once; default: a fair share
+	PerSecond       float64  `json:"perSecond,omitzero"`       // calls per second
+	Burst           int      `json:"burst,omitzero"`           // calls allowed in one burst
+	PerRecipient    Duration `json:"perRecipient,omitzero"`    // minimum interval between calls to one recipient
+	RecipientBurst  int      `json:"recipientBurst,omitzero"`  // calls allowed in one burst to one recipient; default 1
+	MaxInFlight     int      `json:"maxInFlight,omitzero"`     // concurrent calls; default: a fair share of the node's call slots
 	WebhooksPerHour int      `json:"webhooksPerHour,omitzero"` // inbound, verified; default 1000
-	Timeout         Duration `json:"timeout,omitzero"`         // of one attempt; default 30 s
-	ParkLimit       Duration `json:"parkLimit,omitzero"`       // what waited longer dies; default 48 h
+	Timeout         Duration `json:"timeout,omitzero"`         // timeout of one attempt; default 30 s
+	ParkLimit       Duration `json:"parkLimit,omitzero"`       // a delivery pending for longer is dead-lettered; default 48 h
 }
 
-// Or returns the limits with each zero field taken from other, but for one: a rate given without a
-// burst has none, as a burst made for another rate would undo it.
+// Or returns l with each zero field taken from other. As an exception, if l sets a rate, the matching burst is
+// not taken from other, because a burst chosen for a different rate could defeat the limit.
 func (l Limits) Or(other Limits) Limits {
 	or := func(a *Duration, b Duration) {
 		if *a == 0 {
@@ -122,16 +124,16 @@ func (l Limits) Or(other Limits) Limits {
 	return l
 }
 
-// Duration is a time.Duration that JSON writes as text, such as "1m30s".
+// Duration is a time.Duration that is encoded in JSON as a string, such as "1m30s".
 type Duration time.Duration
 
-// MarshalText writes the duration as time.Duration.String does; a negative one, which a clock that
-// was set back can make, as 0s, so that what is written can be read.
+// MarshalText formats the duration like time.Duration.String. A negative duration, which can result from a clock
+// adjustment, is written as 0s so that UnmarshalText accepts it.
 func (d Duration) MarshalText() ([]byte, error) {
 	return []byte(time.Duration(max(d, 0)).String()), nil
 }
 
-// UnmarshalText reads what time.ParseDuration reads; a negative duration is refused.
+// UnmarshalText parses a duration like time.ParseDuration, but rejects negative values.
 func (d *Duration) UnmarshalText(text []byte) error {
 	v, err := time.ParseDuration(string(text))
 	if err != nil || v < 0 {
@@ -141,7 +143,7 @@ func (d *Duration) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// ParseSpan reads what time.ParseDuration reads, and whole days, such as 7d.
+// ParseSpan is like time.ParseDuration, but also accepts whole days, such as 7d.
 func ParseSpan(text string) (time.Duration, error) {
 	if days, ok := strings.CutSuffix(text, "d"); ok {
 		if n, err := strconv.ParseUint(days, 10, 16); err == nil {
@@ -151,7 +153,7 @@ func ParseSpan(text string) (time.Duration, error) {
 	return time.ParseDuration(text)
 }
 
-// CheckID returns an error unless id can name an integration or a mapping: 1 to 64 of A-Za-z0-9_-.
+// CheckID returns an error if id is not a valid integration or mapping ID: 1 to 64 characters from A-Za-z0-9_-.
 func CheckID(id string) error {
 	if id == "" || len(id) > MaxSegmentBytes {
 		return fmt.Errorf("id %.80q: must be 1 to %d bytes long", id, MaxSegmentBytes)
@@ -162,20 +164,20 @@ func CheckID(id string) error {
 	return nil
 }
 
-// Mapping says which events go to whom: events of these types on channels that the pattern selects
-// go to the integrations named, and to those of the categories named whose owner variables agree
-// with what the pattern captured.
+// Mapping routes events to integrations. It applies to events of the listed types on channels that match Pattern.
+// A target is an integration or a category. For a category, the event goes to each integration whose owner
+// variables equal the values that the pattern captured.
 type Mapping struct {
 	V       int      `json:"v"`
 	ID      string   `json:"id"`             // see CheckID
-	Name    string   `json:"name,omitempty"` // for people; "": they read what it does
+	Name    string   `json:"name,omitempty"` // display name; if empty, a description of the mapping is shown
 	Pattern string   `json:"pattern"`
-	Types   []string `json:"types,omitempty"` // empty: all
+	Types   []string `json:"types,omitempty"` // empty means all types
 	Targets []Target `json:"targets"`
-	// When is an expression: events for which it is false are not delivered by this mapping; "": all are.
+	// When is an optional condition. The mapping ignores events for which the expression is false.
 	When string `json:"when,omitempty"`
-	// Fields are expressions by the name of the payload's field that each makes, or makes anew, in what
-	// is delivered. The event itself stays as it is.
+	// Fields maps payload field names to expressions. Each expression adds or replaces that field in the
+	// delivered payload. The stored event is not changed.
 	Fields map[string]string `json:"fields,omitempty"`
 
 	Revision uint64 `json:"-"`
@@ -185,13 +187,13 @@ type Mapping struct {
 const (
 	MaxMappingNameBytes  = 128
 	MaxTargets           = 100
-	MaxMappingTypes      = 100 // also of a target's types, and of those that are critical
+	MaxMappingTypes      = 100 // also limits a target's Types and Critical
 	MaxExpressionBytes   = 4 << 10
 	MaxMappingFields     = 32
 	MaxMappingFieldBytes = 64
 )
 
-// Validate returns an error that names the first thing wrong with the mapping.
+// Validate returns an error that describes the first problem with the mapping.
 func (m *Mapping) Validate() error {
 	if err := CheckID(m.ID); err != nil {
 		return fmt.Errorf("mapping: %w", err)
@@ -224,7 +226,7 @@ func (m *Mapping) Validate() error {
 	return m.checkExpressions()
 }
 
-// checkExpressions checks what can be checked without understanding them.
+// checkExpressions checks the names and sizes of the expressions without compiling them.
 func (m *Mapping) checkExpressions() error {
 	if len(m.When) > MaxExpressionBytes {
 		return fmt.Errorf("mapping %s: when: has %d bytes; the maximum is %d", m.ID, len(m.When), MaxExpressionBytes)

@@ -6,30 +6,30 @@ import (
 	"time"
 )
 
-// Moment is a point in time, or a date of which the time is not known.
+// Moment is a point in time, or a date without a time of day.
 type Moment struct {
 	time.Time
 	AllDay bool   // Time is midnight, in UTC
-	Text   string // RFC 3339 with the offset as it was given, or 2027-06-12
+	Text   string // RFC 3339 with the original offset, or a date such as 2027-06-12
 }
 
-// The forms of ISO 8601 that can mean one thing only, beside RFC 3339.
+// momentForms are the unambiguous ISO 8601 layouts other than RFC 3339.
 var momentForms = []string{
 	"2006-01-02T15:04Z07:00", "2006-01-02T15:04:05Z0700", "2006-01-02T15:04Z0700", "2006-01-02T15:04:05Z07", "2006-01-02T15:04Z07",
 	"20060102T150405Z0700", "20060102T1504Z0700", "20060102T150405Z07",
 }
 
-// The forms of a date that begin with the year.
+// dateForms are the date layouts that start with the year.
 var dateForms = []string{"2006-1-2", "2006/1/2", "2006.1.2", "20060102"}
 
-// slashed is a date whose day and month may stand in either order.
+// slashed matches dates in which day and month could be in either order.
 var slashed = regexp.MustCompile(`^\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}`)
 
-// ReadMoment reads a time with its offset, or a date. The error says what is wrong with the text, and what to write.
+// ReadMoment parses a time with a UTC offset, or a date. The error describes the problem and the expected format.
 func ReadMoment(s string) (Moment, *FieldError) {
 	s = strings.TrimSpace(s)
 	if t, err := time.Parse(time.RFC3339, s); err == nil {
-		return Moment{Time: t, Text: strings.ReplaceAll(s, ",", ".")}, nil // ISO 8601 has either before parts of a second
+		return Moment{Time: t, Text: strings.ReplaceAll(s, ",", ".")}, nil // ISO 8601 allows a comma as the decimal separator
 	}
 	for _, form := range dateForms {
 		if t, err := time.Parse(form, s); err == nil {

@@ -1,19 +1,19 @@
 package event
 
-// Exclusion says why the end of a delivery counts neither for nor against the objectives; docs/slo.md has
-// the reasons. It is "" of one that counts.
+// Exclusion is the reason why a finished delivery does not count toward the SLO. It is empty for a delivery that
+// counts. See docs/slo.md.
 type Exclusion string
 
-// The exclusions.
+// Reasons for excluding a delivery from the SLO.
 const (
-	ExcludedSkipped Exclusion = "skipped"   // nothing was to be sent
-	ExcludedReplay  Exclusion = "replay"    // its first end counted already
-	ExcludedOptOut  Exclusion = "opted_out" // the recipient does not want it
-	ExcludedPaused  Exclusion = "paused"    // it waited too long, and an admin's pause was part of that
+	ExcludedSkipped Exclusion = "skipped"   // there was nothing to send
+	ExcludedReplay  Exclusion = "replay"    // the original delivery was already counted
+	ExcludedOptOut  Exclusion = "opted_out" // the recipient opted out
+	ExcludedPaused  Exclusion = "paused"    // it expired, and an admin had paused the integration for part of that time
 )
 
-// Excluded tells whether the end that the record tells of counts, and why not. A record without a result has
-// no end to count.
+// Excluded returns why the record does not count toward the SLO, or "" if it counts. A record without a result
+// never counts.
 func (r *DeliveryRecord) Excluded() Exclusion {
 	switch {
 	case r.Replay > 0:

@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// Pattern selects channels. In a pattern, "*" stands for any one segment, a final "**" for all that
-// remain (one or more), "{name}" for one segment that is captured under that name; everything else
-// stands for itself. The zero Pattern matches nothing.
+// Pattern matches channel names. "*" matches any one segment, and a final "**" matches one or more segments.
+// "{name}" matches one segment and captures it under that name. Any other segment matches itself. The zero
+// Pattern matches nothing.
 type Pattern struct {
 	text     string
 	segments []segment
@@ -27,7 +27,7 @@ const (
 	anyRest
 )
 
-// ParsePattern returns the pattern, or a *ChannelError that says what is wrong with it.
+// ParsePattern parses a pattern. It returns a *ChannelError if the pattern is invalid.
 func ParsePattern(text string) (Pattern, error) {
 	p := Pattern{text: text}
 	seen := map[string]bool{}
@@ -79,7 +79,7 @@ func validName(s string) bool {
 // String returns the pattern as it was parsed.
 func (p Pattern) String() string { return p.text }
 
-// IsChannel reports whether the pattern selects exactly one channel, its own text.
+// IsChannel reports whether the pattern is a plain channel name, without wildcards or captures.
 func (p Pattern) IsChannel() bool {
 	for _, s := range p.segments {
 		if s.kind != literal {
@@ -89,8 +89,8 @@ func (p Pattern) IsChannel() bool {
 	return len(p.segments) > 0
 }
 
-// Match reports whether the channel is selected, with what was captured (nil if nothing was). The
-// channel is one that CheckChannel accepts; of other texts it may select some.
+// Match reports whether channel matches the pattern, and returns the captured variables or nil. The channel must
+// be valid according to CheckChannel. For other strings the result is unspecified.
 func (p Pattern) Match(channel string) (vars map[string]string, ok bool) {
 	if len(p.segments) == 0 {
 		return nil, false
@@ -120,8 +120,8 @@ func (p Pattern) Match(channel string) (vars map[string]string, ok bool) {
 	return vars, true
 }
 
-// Covers reports whether the pattern selects every channel that the other selects. What the zero
-// Pattern selects, nothing, is covered by none.
+// Covers reports whether p matches every channel that other matches. It returns false if other is the zero
+// Pattern.
 func (p Pattern) Covers(other Pattern) bool {
 	for i, s := range p.segments {
 		if i >= len(other.segments) {
@@ -138,10 +138,11 @@ func (p Pattern) Covers(other Pattern) bool {
 	return len(p.segments) > 0 && len(p.segments) == len(other.segments)
 }
 
-// Template is a channel name with {name} holes, such as "couple:updates:{coupleId}".
+// Template is a channel name with {name} placeholders, such as "couple:updates:{coupleId}".
 type Template struct{ pattern Pattern }
 
-// ParseTemplate returns the template, or a *ChannelError; wildcards are not allowed in it, nor are the system's channels.
+// ParseTemplate parses a template. It returns a *ChannelError if the template is invalid, contains a wildcard or
+// names a system channel.
 func ParseTemplate(text string) (Template, error) {
 	p, err := ParsePattern(text)
 	if err != nil {
@@ -158,8 +159,8 @@ func ParseTemplate(text string) (Template, error) {
 	return Template{p}, nil
 }
 
-// Fill puts values in the holes. It fails, with a *ChannelError, where lookup has no value for a
-// name, the value cannot be a segment, or the channel becomes too long.
+// Fill replaces the placeholders with values from lookup. It returns a *ChannelError if a value is missing or is
+// not a valid segment, or if the resulting name is too long.
 func (t Template) Fill(lookup func(name string) (string, bool)) (string, error) {
 	var b strings.Builder
 	for i, s := range t.pattern.segments {

@@ -2,16 +2,16 @@ package event
 
 import "encoding/json"
 
-// Presence is who listens to a channel, on all nodes.
+// Presence describes the subscribers of a channel across all nodes.
 type Presence struct {
-	Clients int       `json:"clients"` // connections
+	Clients int       `json:"clients"` // number of connections
 	Users   int       `json:"users"`
-	Items   []Present `json:"items" nullable:"false"` // of each client; none where they are too many to be listed
+	Items   []Present `json:"items" nullable:"false"` // one for each client; empty if there are too many to list
 }
 
-// Present is a client that listens.
+// Present is a client that is subscribed to a channel.
 type Present struct {
-	Client string          `json:"client"` // the connection
+	Client string          `json:"client"` // connection ID
 	User   string          `json:"user"`
-	Info   json.RawMessage `json:"info,omitempty"` // what its token tells others
+	Info   json.RawMessage `json:"info,omitempty"` // data from the client's token that other subscribers may see
 }

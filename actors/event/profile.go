@@ -6,10 +6,10 @@ import (
 	"unicode/utf8"
 )
 
-// TypeClientProfile is the type of a delivery that carries a client's profile. No event has it.
+// TypeClientProfile is the event type of a delivery that carries a client profile. No actual event has this type.
 const TypeClientProfile = "client.profile"
 
-// Limits on profiles. The texts' are in characters.
+// Limits on profiles. Text lengths are in characters.
 const (
 	MaxProfiles        = 500 // in one request
 	MaxProfileName     = 255
@@ -19,8 +19,8 @@ const (
 	maxPhoneCharacters = 32
 )
 
-// Profile is what the planning product knows of a client and a vendor may know too. All but ClientID and
-// Name may be left out.
+// Profile is the information about a client that the planning product shares with a vendor. Only ClientID and
+// Name are required.
 type Profile struct {
 	ClientID    string `json:"clientId" doc:"The couple's ID, which events call coupleId. 1 to 64 characters from A-Za-z0-9_-."`
 	Name        string `json:"name" required:"false" doc:"Required; at most 255 characters." example:"Amélie & Jonas"`
@@ -31,7 +31,7 @@ type Profile struct {
 	Notes       string `json:"notes,omitempty" doc:"At most 8000 characters."`
 }
 
-// Check returns what is wrong with the profile, or nil.
+// Check returns the first invalid field of the profile, or nil.
 func (p *Profile) Check() *FieldError {
 	for _, f := range []struct {
 		name, text string
@@ -60,7 +60,7 @@ func (p *Profile) Check() *FieldError {
 	return nil
 }
 
-// Wedding returns the wedding's date in its one form, however it was written; the zero Moment where there is none.
+// Wedding returns the parsed WeddingDate, or the zero Moment if there is none.
 func (p *Profile) Wedding() Moment {
 	m, _ := ReadMoment(p.WeddingDate)
 	return m
@@ -86,26 +86,26 @@ func dateOrTime(s string) bool {
 	return err == nil
 }
 
-// ProfileOutcome is how a client fares in a sync.
+// ProfileOutcome is the status of one client in a sync.
 type ProfileOutcome string
 
-// The outcomes. Failed has a reason: one of a delivery's.
+// Profile outcomes. ProfileFailed comes with a reason.
 const (
-	ProfilePending   ProfileOutcome = "pending"   // on its way
-	ProfileCreated   ProfileOutcome = "created"   // the vendor did not have the client
-	ProfileUpdated   ProfileOutcome = "updated"   // the vendor had the client
-	ProfileUnchanged ProfileOutcome = "unchanged" // the vendor has that very profile; it was not called
+	ProfilePending   ProfileOutcome = "pending"   // not delivered yet
+	ProfileCreated   ProfileOutcome = "created"   // the client was new to the vendor
+	ProfileUpdated   ProfileOutcome = "updated"   // the vendor already had the client
+	ProfileUnchanged ProfileOutcome = "unchanged" // the vendor already has an identical profile, so no call was made
 	ProfileFailed    ProfileOutcome = "failed"
 )
 
-// ProfileResult is one client's part of a sync.
+// ProfileResult is the result of a sync for one client.
 type ProfileResult struct {
 	ClientID string         `json:"clientId"`
 	Outcome  ProfileOutcome `json:"outcome" enum:"pending,created,updated,unchanged,failed"`
 	Reason   string         `json:"reason,omitempty" doc:"Why the profile failed: the invalid field and its problem, or an error code. If there is a dead letter, it has more detail."`
 }
 
-// ProfileSync is how a sync stands.
+// ProfileSync is the current status of a sync.
 type ProfileSync struct {
 	SyncID    string          `json:"syncId"`
 	Total     int             `json:"total"`
@@ -117,7 +117,7 @@ type ProfileSync struct {
 	Results   []ProfileResult `json:"results" nullable:"false" doc:"One result for each client."`
 }
 
-// Add counts a result.
+// Add appends a result and updates the totals.
 func (s *ProfileSync) Add(r ProfileResult) {
 	s.Results = append(s.Results, r)
 	s.Total++
@@ -135,6 +135,6 @@ func (s *ProfileSync) Add(r ProfileResult) {
 	}
 }
 
-// ProfileChannel names the lane of a client's profiles, and stands for a channel in their deliveries. Nothing
-// is published there.
+// ProfileChannel returns the pseudo-channel of a client's profile deliveries, which keeps them in order. No
+// events are published on it.
 func ProfileChannel(clientID string) string { return "client:profile:" + clientID }

@@ -5,19 +5,19 @@ import (
 	"time"
 )
 
-// Record is one entry of the record log on its way to analytics: what became of a delivery, what its
-// vendor said of it later, an audited action, or how an integration does from now on. It holds no payload and no secret.
+// Record is an entry in the record log, which feeds analytics. It describes a delivery, a vendor's receipt, an
+// audited action or a change in an integration's health. It never contains payloads or secrets.
 type Record struct {
 	V          int               `json:"v"`
 	Node       string            `json:"node"`
 	Delivery   *DeliveryRecord   `json:"delivery,omitempty"`
-	Deliveries []*DeliveryRecord `json:"deliveries,omitempty"` // several that were written together, each a record of its own: see Each
+	Deliveries []*DeliveryRecord `json:"deliveries,omitempty"` // a batch of delivery records; see Each
 	Receipt    *Receipt          `json:"receipt,omitempty"`
 	Audit      *Audit            `json:"audit,omitempty"`
 	Health     *HealthChange     `json:"health,omitempty"`
 }
 
-// Each returns the records that were written together, or the only one.
+// Each splits a batch into one record per delivery. If r is not a batch, it returns just r.
 func (r *Record) Each() []*Record {
 	if len(r.Deliveries) == 0 {
 		return []*Record{r}
@@ -29,8 +29,8 @@ func (r *Record) Each() []*Record {
 	return all
 }
 
-// RecordEntry is a record as the record log holds it. Record is nil where Data, its JSON, is not decoded or cannot be.
-// Data is the reader's to keep. Records that were written together have one sequence, and only the first has Data.
+// RecordEntry is a record read from the record log. Data is its JSON, which the caller may keep. Record is nil if
+// Data was not decoded or is invalid. The records of a batch share one Seq, and only the first has Data.
 type RecordEntry struct {
 	Seq    uint64
 	At     time.Time // when it was written
@@ -38,7 +38,7 @@ type RecordEntry struct {
 	Data   []byte
 }
 
-// DeliveryRecord tells of attempts made and, when it has ended, of the result.
+// DeliveryRecord describes attempts of a delivery and, once the delivery has finished, its result.
 type DeliveryRecord struct {
 	ID          string    `json:"id"`
 	Replay      int       `json:"replay,omitempty"`
@@ -49,18 +49,19 @@ type DeliveryRecord struct {
 	Vendor      string    `json:"vendor"`
 	Category    Category  `json:"category"`
 	WeddingID   string    `json:"weddingId,omitempty"`
-	TraceParent string    `json:"traceparent,omitempty"` // of the last try
+	TraceParent string    `json:"traceparent,omitempty"` // of the last attempt
 	AcceptedAt  time.Time `json:"acceptedAt"`
 	RoutedAt    time.Time `json:"routedAt"`
-	NotBefore   time.Time `json:"notBefore,omitzero"`   // of one that a rule held back
-	PausedUntil time.Time `json:"pausedUntil,omitzero"` // of one that waited while an admin paused the integration: when that ended, or the delivery did
-	Died        time.Time `json:"died,omitzero"`        // the delivery's
-	Attempts    []Attempt `json:"attempts,omitempty"`   // calls that no earlier record tells of; one at least while there is no result
-	Result      *Result   `json:"result,omitempty"`     // nil while it goes on
+	NotBefore   time.Time `json:"notBefore,omitzero"`   // set if quiet hours or a digest held the delivery
+	PausedUntil time.Time `json:"pausedUntil,omitzero"` // if an admin's pause delayed the delivery: when the pause or the delivery ended
+	Died        time.Time `json:"died,omitzero"`        // see Delivery.Died
+	Attempts    []Attempt `json:"attempts,omitempty"`   // attempts that no earlier record contains; at least one if Result is nil
+	Result      *Result   `json:"result,omitempty"`     // nil while the delivery is pending
 }
 
-// CountsFrom is when its latency begins to count: when the event was accepted, or when the delivery was no
-// longer held back by a rule or an admin, since a night's quiet hours say nothing of how fast anybody was.
+// CountsFrom returns the time from which the delivery's latency is measured. That is when the event was accepted
+// or, if later, when quiet hours, a digest or an admin's pause stopped delaying it. Intentional delays are not
+// latency.
 func (r *DeliveryRecord) CountsFrom() time.Time {
 	from := r.AcceptedAt
 	for _, held := range []time.Time{r.NotBefore, r.PausedUntil} {
@@ -71,7 +72,7 @@ func (r *DeliveryRecord) CountsFrom() time.Time {
 	return from
 }
 
-// RecordOf returns a record of the delivery with what it has in common with it filled in.
+// RecordOf returns a record for d, without attempts or a result.
 func RecordOf(d *Delivery) *DeliveryRecord {
 	return &DeliveryRecord{
 		ID: d.ID, Replay: d.Replay, EventID: d.EventID, EventType: d.EventType, Channel: d.Channel,
@@ -80,8 +81,8 @@ func RecordOf(d *Delivery) *DeliveryRecord {
 	}
 }
 
-// MessageID is the id under which the record enters the log, once: that of the result, or of its attempt while there is
-// none.
+// MessageID returns the ID by which the log deduplicates the record. It identifies the result or, if there is no
+// result yet, the first attempt in the record.
 func (r *DeliveryRecord) MessageID() string {
 	id := ResultID(r.ID, r.Replay)
 	if r.Result == nil {
@@ -90,15 +91,15 @@ func (r *DeliveryRecord) MessageID() string {
 	return id
 }
 
-// Empty reports that the record tells of nothing.
+// Empty reports whether the record has no content.
 func (r *Record) Empty() bool {
 	return r.Delivery == nil && len(r.Deliveries) == 0 && r.Receipt == nil && r.Audit == nil && r.Health == nil
 }
 
-// ReceiptStatus is what a vendor says became of a message that it had accepted.
+// ReceiptStatus is the status that a vendor reports for a message after accepting it.
 type ReceiptStatus string
 
-// The statuses. One can be left out: a message that is read at once may never be called delivered.
+// Receipt statuses. A vendor may skip some: a message that is read immediately may never be reported as delivered.
 const (
 	ReceiptSent      ReceiptStatus = "sent"
 	ReceiptDelivered ReceiptStatus = "delivered"
@@ -106,37 +107,38 @@ const (
 	ReceiptFailed    ReceiptStatus = "failed"
 )
 
-// Receipt is one status of a delivery's message. It is the integration's word: a delivery to another one
-// is none of its business, whatever id it gives.
+// Receipt is a vendor's status report for a delivered message. It applies only to deliveries of the integration
+// that reported it, whichever DeliveryID it names.
 type Receipt struct {
 	DeliveryID  string        `json:"deliveryId"`
 	Integration string        `json:"integration"`
 	Vendor      string        `json:"vendor"`
-	EventID     string        `json:"eventId"` // of the delivery.status that said so; its own for each status of a message
+	EventID     string        `json:"eventId"` // ID of the delivery.status event; unique for each status of a message
 	Status      ReceiptStatus `json:"status"`
 	At          time.Time     `json:"at"`               // by the vendor's clock
-	Reason      string        `json:"reason,omitempty"` // the vendor's code, where it failed
-	Detail      string        `json:"detail,omitempty"` // the vendor's words, at most 1 KiB
+	Reason      string        `json:"reason,omitempty"` // the vendor's error code, if the message failed
+	Detail      string        `json:"detail,omitempty"` // the vendor's error message, at most 1 KiB
 }
 
-// Erased stands in records for what identified a wedding that was erased.
+// Erased is the placeholder that replaces the identifiers of an erased wedding in records.
 const Erased = "erased"
 
-// Audit is one admin action or webhook verdict.
+// Audit records an admin action, or the acceptance or rejection of a webhook.
 type Audit struct {
 	At      time.Time `json:"at"`
 	Actor   string    `json:"actor"`   // "admin:<key>", "webhook:<integration>", "system"
 	Action  string    `json:"action"`  // such as "integration.put", "webhook.receive", "dead.replay"
-	Target  string    `json:"target"`  // the id acted upon
+	Target  string    `json:"target"`  // ID of the object that was acted on
 	Outcome string    `json:"outcome"` // "ok" or an error code
 	Detail  string    `json:"detail,omitempty"`
 	From    string    `json:"from,omitempty"` // remote address
-	// Owner are the owner variables of what was acted upon, as they were then; of nobody's, those of who acted.
+	// Owner holds the target's owner variables at the time of the action. If the target has no owner, it holds
+	// the actor's.
 	Owner map[string]string `json:"owner,omitempty"`
 }
 
-// ResultID is the id under which the result of a delivery, replayed so many times, enters the log: it
-// does so once, even when a crash between the vendor's answer and the record makes it known twice.
+// ResultID returns the deduplication ID of a delivery's result for the given replay number. The log then stores
+// the result once, even if a crash after the vendor's response causes it to be written again.
 func ResultID(delivery string, replay int) string {
 	return delivery + ":" + strconv.Itoa(replay)
 }

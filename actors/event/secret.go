@@ -4,14 +4,14 @@ import "fmt"
 
 const redacted = "[secret]"
 
-// Secret is a text that shows itself nowhere: format verbs, JSON and text give "[secret]".
+// Secret is a string that is never printed. Formatting it, or encoding it as JSON or text, gives "[secret]".
 //
-// Not every printer asks: fmt calls no method of an unexported field nor for %p and %w, a panic prints a
-// text as it is, dumpers follow pointers by reflection. So the text is where none of them reaches: of a
-// function they show the address. Secrets have no ==; see Equal.
+// Methods alone cannot ensure that: fmt calls none for unexported fields or for %p and %w, a panic prints strings
+// directly, and debug dumpers follow pointers by reflection. The value is therefore kept in a closure, for which
+// all of these print only an address. Secrets cannot be compared with ==; use Equal.
 type Secret struct{ open func() string }
 
-// SecretOf keeps a text secret.
+// SecretOf returns a Secret that holds text.
 func SecretOf(text string) Secret {
 	if text == "" {
 		return Secret{}
@@ -19,7 +19,7 @@ func SecretOf(text string) Secret {
 	return Secret{func() string { return text }}
 }
 
-// Reveal returns the text itself.
+// Reveal returns the secret value.
 func (s Secret) Reveal() string {
 	if s.open == nil {
 		return ""
@@ -27,8 +27,8 @@ func (s Secret) Reveal() string {
 	return s.open()
 }
 
-// Equal reports whether two secrets are the same text. Its time tells how far they are: it is for
-// secrets that are both ours, not for what a stranger gives.
+// Equal reports whether two secrets have the same value. It does not run in constant time, so do not use it to
+// check untrusted input.
 func (s Secret) Equal(other Secret) bool { return s.Reveal() == other.Reveal() }
 
 // Format writes "[secret]".
@@ -37,17 +37,17 @@ func (s Secret) Format(f fmt.State, _ rune) { _, _ = f.Write([]byte(redacted)) }
 // MarshalText writes "[secret]".
 func (s Secret) MarshalText() ([]byte, error) { return []byte(redacted), nil }
 
-// UnmarshalText takes the text as it is.
+// UnmarshalText sets the secret to text.
 func (s *Secret) UnmarshalText(text []byte) error {
 	*s = SecretOf(string(text))
 	return nil
 }
 
-// Secrets are an integration's secrets by the adapter's field name. The first of a name is in
-// force; others are from before a rotation and still verify what comes in.
+// Secrets holds an integration's secrets, keyed by the adapter's field name. The first value of each name is the
+// current one. The others predate a rotation and are still used to verify inbound requests.
 type Secrets map[string][]Secret
 
-// Current returns the secret of that name that is in force, or an empty one.
+// Current returns the current value of the named secret, or the zero Secret if there is none.
 func (s Secrets) Current(name string) Secret {
 	if v := s[name]; len(v) > 0 {
 		return v[0]

@@ -6,18 +6,18 @@ import (
 	"time"
 )
 
-// The channels on which the system tells how it does itself, and nobody else may publish.
+// System channels. Only wedsync itself may publish on them.
 const (
-	HealthChannel    = "integration:health:" // what state an integration is in; its id follows
-	BurnChannel      = "slo:burn:"           // that an error budget burns; the vendor follows
-	IncidentsChannel = "wedsync:incidents"   // that something is wrong with the nodes or their log
-	ErasedChannel    = "wedsync:erased"      // which couples were erased
+	HealthChannel    = "integration:health:" // prefix for an integration's state changes, followed by its ID
+	BurnChannel      = "slo:burn:"           // prefix for error budget alerts, followed by the vendor
+	IncidentsChannel = "wedsync:incidents"   // incidents that affect the nodes or the log
+	ErasedChannel    = "wedsync:erased"      // erased weddings
 )
 
-// SystemSource is the source of what the system tells.
+// SystemSource is the Source of events that wedsync itself publishes.
 const SystemSource = "system"
 
-// CheckNotSystem returns a *ChannelError where nobody but the system may publish on a channel.
+// CheckNotSystem returns a *ChannelError if name is a system channel.
 func CheckNotSystem(name string) error {
 	if strings.HasPrefix(name, HealthChannel) || strings.HasPrefix(name, BurnChannel) || name == IncidentsChannel || name == ErasedChannel {
 		return &ChannelError{Name: name, Reason: "this channel is reserved for system events"}
@@ -25,50 +25,50 @@ func CheckNotSystem(name string) error {
 	return nil
 }
 
-// The events by which the system itself tells that an error budget burns, and that it does not any more.
+// Event types for the start and end of an error budget burn alert.
 const (
 	BurnStarted = "slo.burn_started"
 	BurnEnded   = "slo.burn_ended"
 )
 
-// The events by which it tells that something is wrong with the nodes or their log, and that it is over.
+// Event types for the start and end of an incident that affects the nodes or the log.
 const (
 	IncidentStarted = "incident.started"
 	IncidentEnded   = "incident.ended"
 )
 
-// IsAlert reports whether an event of a type tells people all that there is to say in the status of its payload. Such events
-// are about no wedding.
+// IsAlert reports whether eventType is an alert. An alert is not about a wedding, and the status field of its
+// payload holds the complete message.
 func IsAlert(eventType string) bool {
 	return slices.Contains([]string{BurnStarted, BurnEnded, IncidentStarted, IncidentEnded}, eventType)
 }
 
-// What else the system tells.
+// Other system event types.
 const (
-	HealthChanged    = "integration.health_changed" // of Health
+	HealthChanged    = "integration.health_changed" // the payload is a Health
 	DeliveriesFailed = "integration.deliveries_failed"
 	WeddingErased    = "wedding.erased"
-	OutageStarted    = "integration.outage_started" // of Outage
-	OutageEnded      = "integration.outage_ended"   // of Outage
+	OutageStarted    = "integration.outage_started" // the payload is an Outage
+	OutageEnded      = "integration.outage_ended"   // the payload is an Outage
 )
 
-// Outage is what an owner is told of a system of theirs that has taken nothing for an hour, or that works again.
+// Outage notifies an owner that one of their systems has accepted no deliveries for an hour, or has recovered.
 type Outage struct {
 	Integration string    `json:"integrationId"`
-	System      string    `json:"system"`            // its name
-	Since       time.Time `json:"since"`             // when it began to take nothing, or to work again
-	Waiting     uint64    `json:"waiting,omitempty"` // deliveries
+	System      string    `json:"system"`            // display name of the system
+	Since       time.Time `json:"since"`             // when the outage began, or when the system recovered
+	Waiting     uint64    `json:"waiting,omitempty"` // number of pending deliveries
 }
 
-// Failures are deliveries of an integration that were given up.
+// Failures summarizes the new dead letters of an integration.
 type Failures struct {
 	Integration string           `json:"integration"`
 	Vendor      string           `json:"vendor"`
 	Count       int              `json:"count"`
-	Deliveries  []FailedDelivery `json:"deliveries"` // the first of them
+	Deliveries  []FailedDelivery `json:"deliveries"` // only the first few
 }
 
-// FailedDelivery is one of them. The dead letter has the rest.
+// FailedDelivery identifies a dead-lettered delivery. Its dead letter has the details.
 type FailedDelivery struct {
 	ID        string    `json:"id"`
 	EventID   string    `json:"eventId"`

@@ -6,32 +6,32 @@ import (
 	"time"
 )
 
-// Target is either a category or one integration, and the rules by which what goes there is told.
+// Target is a destination of a mapping, either a category or one integration, together with its delivery rules.
 type Target struct {
 	Category    Category `json:"category,omitempty"`
 	Integration string   `json:"integration,omitempty"`
 
-	// Types are those of the mapping's that go to this target; empty: all of them.
+	// Types restricts the target to some of the mapping's event types. Empty means all of them.
 	Types []string `json:"types,omitempty"`
-	// Recipients are addresses as the service writes them, each told by a delivery of its own: a number in
-	// E.164, a mail address, a Slack channel. Empty: whom the integration's settings name.
+	// Recipients lists addresses in the vendor's format: an E.164 number, an email address or a Slack channel.
+	// Each gets its own delivery. If it is empty, the integration's settings name the recipient.
 	Recipients []string `json:"recipients,omitempty"`
-	// QuietHours are when nobody is told; what comes in them is sent when they end.
+	// QuietHours is a daily period in which nothing is sent. Deliveries are held until it ends.
 	QuietHours *QuietHours `json:"quietHours,omitempty"`
-	// Digest makes one message of what comes within a while.
+	// Digest combines the events within a time window into one message.
 	Digest *Digest `json:"digest,omitempty"`
-	// Critical are the event types that are sent at once all the same.
+	// Critical lists the event types that are sent immediately, despite QuietHours and Digest.
 	Critical []string `json:"critical,omitempty"`
 }
 
-// QuietHours are a part of the recipient's day.
+// QuietHours is a daily period in the recipient's time zone.
 type QuietHours struct {
-	From     string `json:"from"`     // such as "22:00", by the clock there
+	From     string `json:"from"`     // local time, such as "22:00"
 	To       string `json:"to"`       // such as "07:00": the first minute that is not quiet
 	TimeZone string `json:"timeZone"` // an IANA name, such as "Europe/Paris"
 }
 
-// Digest says how long events are gathered, from the first of them, to be told together.
+// Digest sets how long events are collected for one message. The window starts with the first event.
 type Digest struct {
 	Window Duration `json:"window"` // such as "15m"
 }
@@ -42,10 +42,10 @@ const (
 	MaxDigest = 24 * time.Hour
 
 	MaxRecipients     = 50
-	MaxRecipientBytes = 254 // a mail address has no more (RFC 5321, 4.5.3.1.3)
+	MaxRecipientBytes = 254 // the maximum length of an email address (RFC 5321, 4.5.3.1.3)
 )
 
-// FieldError says which field is wrong, such as "targets[0].recipients[1]", and why.
+// FieldError describes an invalid field. Field is a path such as "targets[0].recipients[1]".
 type FieldError struct{ Field, Reason string }
 
 func (e *FieldError) Error() string {
@@ -55,7 +55,7 @@ func (e *FieldError) Error() string {
 	return e.Field + ": " + e.Reason
 }
 
-// In puts the field into another one.
+// In returns a copy of the error with field prepended to its path.
 func (e *FieldError) In(field string) *FieldError {
 	if e.Field != "" {
 		field += "." + e.Field
@@ -67,7 +67,7 @@ func wrong(field, format string, args ...any) *FieldError {
 	return &FieldError{field, fmt.Sprintf(format, args...)}
 }
 
-// check returns what is wrong with a target of a mapping of these types.
+// check validates the target. types are the event types of its mapping.
 func (t *Target) check(types []string) *FieldError {
 	switch {
 	case (t.Category == "") == (t.Integration == ""):
@@ -107,7 +107,7 @@ func (t *Target) check(types []string) *FieldError {
 	return t.checkRecipients()
 }
 
-// checkRecipients checks what can be checked without knowing the service.
+// checkRecipients applies the checks that do not depend on the vendor.
 func (t *Target) checkRecipients() *FieldError {
 	if len(t.Recipients) > MaxRecipients {
 		return wrong("recipients", "has %d items; the maximum is %d", len(t.Recipients), MaxRecipients)
@@ -124,7 +124,7 @@ func (t *Target) checkRecipients() *FieldError {
 	return nil
 }
 
-// Takes reports whether events of a type that the mapping selects go to this target.
+// Takes reports whether the target receives an event type that its mapping has already matched.
 func (t *Target) Takes(eventType string) bool {
 	return len(t.Types) == 0 || slices.Contains(t.Types, eventType)
 }

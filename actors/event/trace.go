@@ -2,7 +2,7 @@ package event
 
 import "strings"
 
-// The places of a traceparent's parts: 00-<32 hex: trace>-<16 hex: span>-<2 hex: flags>, W3C Trace Context 3.2.
+// Offsets in a traceparent, 00-<32 hex: trace>-<16 hex: span>-<2 hex: flags> (W3C Trace Context, section 3.2).
 const (
 	traceParentBytes = 55
 	traceStart       = len("00-")
@@ -10,8 +10,8 @@ const (
 	spanEnd          = traceEnd + len("-") + 16
 )
 
-// TraceID returns the id of the trace that a W3C traceparent names, 32 hex digits; "" where it is malformed,
-// which means as much as none. Of a version to come nothing is known here.
+// TraceID returns the trace ID in a W3C traceparent, as 32 hex digits. It returns "" if the traceparent is
+// malformed or its version is not 00.
 func TraceID(traceparent string) string {
 	t := traceparent
 	if len(t) != traceParentBytes || !strings.HasPrefix(t, "00-") || t[traceEnd] != '-' || t[spanEnd] != '-' {

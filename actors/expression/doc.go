@@ -1,6 +1,6 @@
-// Package expression compiles and evaluates the expressions that people write: the conditions and fields of
-// mappings, and the bodies of webhooks. The language is Expr's (expr-lang.org), without clock and chance, and bounded in
-// work and memory: the same event comes to the same result on every node and every try.
+// Package expression compiles and evaluates user-written expressions: the conditions and fields of mappings, and
+// the bodies of webhooks. The language is Expr (expr-lang.org), with limits on work and memory and without access
+// to the clock or to randomness. An event therefore gives the same result on every node and in every attempt.
 //
-// It starts no goroutine, and all of it is safe for concurrent use but for Values, which are one evaluation's.
+// The package starts no goroutines. All types are safe for concurrent use, except Facts and Values.
 package expression

@@ -15,36 +15,36 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Error says what is wrong with an expression, and where in it.
+// Error describes a problem in an expression and its position.
 type Error struct {
-	Line   int    // from 1
-	Column int    // of the line, in characters from 1
-	Text   string // the piece of the expression that is at fault, at most 80 characters of it
-	Reason string // at most 300 characters and a sign that there were more
+	Line   int    // starts at 1
+	Column int    // in characters, starting at 1
+	Text   string // the offending part of the expression, at most 80 characters
+	Reason string // truncated to 300 characters, followed by an ellipsis
 }
 
 func (e *Error) Error() string {
 	return fmt.Sprintf("line %d, column %d, at %q: %s", e.Line, e.Column, e.Text, e.Reason)
 }
 
-// maxNodes bounds one expression's syntax tree. Outside of loops, which are charged for, each node is
-// evaluated once at most.
+// maxNodes limits the size of an expression's syntax tree. Each node is evaluated at most once, except in loops,
+// which are charged to the work budget.
 const maxNodes = 500
 
-// maxReason bounds what is told of an error, in characters.
+// maxReason limits the length of Error.Reason, in characters.
 const maxReason = 300
 
-// Expression is compiled, and immutable.
+// Expression is a compiled expression. It is immutable.
 type Expression struct {
 	source  string
 	program *vm.Program
 }
 
-// Compile compiles an expression that sees the names. It fails with an *Error.
+// Compile compiles an expression that may use the given names. Errors are of type *Error.
 func Compile(source string, names Names) (e *Expression, err error) {
 	e = &Expression{source: source}
 	defer func() {
-		if broke := recover(); broke != nil { // the compiler's own mistake, whatever it was given
+		if broke := recover(); broke != nil { // a bug in the compiler must not crash the node
 			err = e.fail(file.Location{}, fmt.Sprintf("cannot compile the expression: %.200v", broke))
 		}
 	}()
@@ -59,7 +59,7 @@ func Compile(source string, names Names) (e *Expression, err error) {
 	return e, nil
 }
 
-// Condition compiles an expression that is true or false. It fails with an *Error.
+// Condition compiles a boolean expression. Errors are of type *Error.
 func Condition(source string, names Names) (*Expression, error) {
 	e, err := Compile(source, names)
 	if err != nil {
@@ -71,8 +71,7 @@ func Condition(source string, names Names) (*Expression, error) {
 	return e, nil
 }
 
-// Holds evaluates a condition; one that comes to nil, such as a field that is missing, does not hold. It fails with
-// an *Error.
+// Holds evaluates a condition. A nil result, such as a missing field, counts as false. Errors are of type *Error.
 func (e *Expression) Holds(values Values) (bool, error) {
 	out, err := e.run(values)
 	if err != nil {
@@ -87,14 +86,14 @@ func (e *Expression) Holds(values Values) (bool, error) {
 	return false, e.Fail(fmt.Errorf("the result is %s, but a condition must be true or false", kindOf(out)))
 }
 
-// JSON evaluates the expression and writes what it comes to, at most as large as a payload may be. It fails with an
-// *Error.
+// JSON evaluates the expression and returns the result as JSON. The result must fit the payload size limit.
+// Errors are of type *Error.
 func (e *Expression) JSON(values Values) (json.RawMessage, error) {
 	out, err := e.run(values)
 	if err != nil {
 		return nil, err
 	}
-	size := &work{left: event.MaxPayloadBytes} // it may hold one part many times, so it is measured first
+	size := &work{left: event.MaxPayloadBytes} // measure before encoding, because the value may reference one part many times
 	if size.look(out, 1) != nil {
 		return nil, e.Fail(fmt.Errorf("the value exceeds the payload limit of %d bytes", event.MaxPayloadBytes))
 	}
@@ -114,7 +113,7 @@ func (e *Expression) run(values Values) (any, error) {
 	return out, nil
 }
 
-// Fail makes an *Error of what went wrong, at the place that err names or of the expression as a whole.
+// Fail converts err to an *Error. It uses the position in err if there is one, and the whole expression otherwise.
 func (e *Expression) Fail(err error) error {
 	var at *file.Error
 	if !errors.As(err, &at) {
@@ -123,7 +122,7 @@ func (e *Expression) Fail(err error) error {
 	return e.fail(at.Location, at.Message)
 }
 
-// fail makes the error of a place, which expr gives in characters.
+// fail returns an *Error for a location, which expr measures in characters.
 func (e *Expression) fail(at file.Location, reason string) *Error {
 	runes := []rune(e.source)
 	from := min(max(at.From, 0), len(runes))
@@ -131,7 +130,7 @@ func (e *Expression) fail(at file.Location, reason string) *Error {
 	before := string(runes[:from])
 	line := before[strings.LastIndexByte(before, '\n')+1:]
 	if said := []rune(reason); len(said) > maxReason {
-		reason = string(said[:maxReason]) + "…" // it may quote the payload
+		reason = string(said[:maxReason]) + "…" // the reason may quote the payload
 	}
 	return &Error{
 		Line: strings.Count(before, "\n") + 1, Column: len([]rune(line)) + 1,

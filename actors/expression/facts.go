@@ -12,13 +12,14 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Names are what an expression sees, with their types.
+// Names lists the variables that an expression may use, with their types.
 type Names types.Map
 
-// Values are the names' for one event, and what is left of the work that all expressions evaluated with them may take.
+// Values holds the variables for one event. It also holds the remaining work budget, which all expressions that
+// are evaluated with these values share.
 type Values map[string]any
 
-// NamesOf returns what an expression sees of an event, and the names of more texts.
+// NamesOf returns the variables that describe an event, plus a string variable for each name in texts.
 func NamesOf(texts ...string) Names {
 	names := Names{
 		"type": types.String, "channel": types.String, "payload": types.TypeOf(map[string]any{}),
@@ -30,17 +31,17 @@ func NamesOf(texts ...string) Names {
 	return names
 }
 
-// Facts are an event as expressions see it. Its payload is decoded once, when it is first asked for.
+// Facts provides the data of an event to expressions. It decodes the payload once, on first use.
 type Facts struct {
 	ev      *event.Event
 	payload map[string]any
 	err     error
 }
 
-// FactsOf returns the event's.
+// FactsOf returns the Facts for an event.
 func FactsOf(ev *event.Event) *Facts { return &Facts{ev: ev} }
 
-// Values returns the values of NamesOf. It fails where the payload is no JSON object.
+// Values returns the event's values for the variables of NamesOf. It fails if the payload is not a JSON object.
 func (f *Facts) Values(weddingID string) (Values, error) {
 	if err := f.read(); err != nil {
 		return nil, err
@@ -51,7 +52,7 @@ func (f *Facts) Values(weddingID string) (Values, error) {
 	}, nil
 }
 
-// read decodes the payload. Whole numbers stay whole, so that an id of 19 digits keeps them all.
+// read decodes the payload. Integers stay integers, so that a 19-digit ID keeps its precision.
 func (f *Facts) read() error {
 	if f.payload != nil || f.err != nil {
 		return f.err
@@ -72,7 +73,7 @@ func (f *Facts) read() error {
 	return nil
 }
 
-// numbers replaces the numbers of a decoded value.
+// numbers converts each json.Number in a decoded value to an int or a float64.
 func numbers(v any) any {
 	switch v := v.(type) {
 	case json.Number:
@@ -81,7 +82,7 @@ func numbers(v any) any {
 		}
 		n, err := v.Float64()
 		if err != nil {
-			return v.String() // beyond what a number can hold; JSON has no bound
+			return v.String() // JSON allows numbers beyond the range of float64
 		}
 		return n
 	case []any:

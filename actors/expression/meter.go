@@ -15,19 +15,19 @@ import (
 	"github.com/expr-lang/expr/file"
 )
 
-// Bounds on evaluating all expressions of one mapping for one event. Neither looks at a clock: the
-// same event comes to the same end on every machine and every try.
+// Limits on evaluating all expressions of one mapping for one event. They do not depend on elapsed time, so an
+// event gives the same result on every machine and in every attempt.
 const (
-	// workBudget is in units of a byte of text looked at; measured, all of it is up to 80 ms.
+	// workBudget is measured in bytes of text examined. Spending all of it took up to 80 ms in benchmarks.
 	workBudget = 4 << 20
-	// memoryBudget is expr's own, for one expression: elements of arrays and objects made.
+	// memoryBudget is expr's limit on the array and object elements that one expression creates.
 	memoryBudget = 100_000
-	// maxText bounds a text that is made of others, in bytes.
+	// maxText limits the length of a string that an expression builds, in bytes.
 	maxText = 256 << 10
 )
 
-// What a loop costs each time around and each node in it, what a value costs beside its bytes, and how
-// often a method of a time, or a function of ours, looks at what it is given.
+// Costs in units of the work budget: per loop iteration, per node in a loop body, and per value in addition to its
+// bytes. callCost multiplies the size of the arguments of a time method or a function defined in this package.
 const (
 	loopCost  = 24
 	nodeCost  = 8
@@ -35,7 +35,7 @@ const (
 	callCost  = 4
 )
 
-// Names that no expression can use itself: the meter puts them in.
+// Reserved names that the meter inserts. Expressions cannot use them.
 const (
 	workName  = "$work"
 	spendName = "$spend"
@@ -46,7 +46,7 @@ var (
 	errText = fmt.Errorf("the expression builds a string of more than %d bytes", maxText)
 )
 
-// work is what is left of an evaluation's budget.
+// work is the remaining budget of an evaluation.
 type work struct{ left int }
 
 func (w *work) spend(units int) error {
@@ -56,8 +56,8 @@ func (w *work) spend(units int) error {
 	return nil
 }
 
-// look charges for looking at all of a value, each times over. It stops where the budget ends, so that
-// a value that holds one part many times is no trap.
+// look charges the size of v, multiplied by each. It stops when the budget runs out, so that measuring a value
+// that references one part many times cannot take unbounded time.
 func (w *work) look(v any, each int) error {
 	switch v := v.(type) {
 	case string:
@@ -89,8 +89,8 @@ func (w *work) look(v any, each int) error {
 	return w.spend(each * valueCost)
 }
 
-// spendFunction is what the meter puts around a node: $spend($work, value, each, flat) is the value,
-// charged for.
+// spendFunction is the call that the meter wraps around a node. $spend($work, value, each, flat) charges flat plus
+// each times the size of value, and returns value.
 var spendFunction = &builtin.Function{
 	Name: spendName,
 	Func: func(args ...any) (any, error) {
@@ -110,9 +110,9 @@ var spendFunction = &builtin.Function{
 	Validate: func(args []reflect.Type) (reflect.Type, error) { return args[1], nil },
 }
 
-// allowed are the functions of expr that expressions may use, and how often each looks at what it is
-// given, more or less. Those left out depend on clock or chance (now, keys, values, groupBy), cost more than
-// what they are given (uniq), are done here in a bounded way (repeat, replace, join, toJSON), or are of no use.
+// allowed lists the expr built-ins that expressions may use, each with its approximate cost per byte of input.
+// The others are not deterministic (now, keys, values, groupBy), cost more than linear time (uniq), have bounded
+// replacements in this package (repeat, replace, join, toJSON), or are not useful.
 var allowed = map[string]int{
 	"all": 0, "none": 0, "any": 0, "one": 0, "filter": 0, "map": 0, "find": 0, "findIndex": 0, "findLast": 0,
 	"findLastIndex": 0, "count": 0, "sum": 1, "sortBy": 20, "reduce": 0,
@@ -124,7 +124,7 @@ var allowed = map[string]int{
 	"date": 10, "duration": 2, "timezone": 0,
 }
 
-// language sets which functions there are.
+// language configures the available functions.
 func language(c *conf.Config) {
 	for name := range c.Builtins {
 		if _, ok := allowed[name]; !ok {
@@ -132,15 +132,15 @@ func language(c *conf.Config) {
 		}
 	}
 	c.Functions[spendName] = spendFunction
-	expr.Optimize(false)(c) // what the meter puts in stays where it is
+	expr.Optimize(false)(c) // the optimizer could move or remove the meter's calls
 	expr.Function("toJSON", toJSON, new(func(any) string))(c)
 	expr.Function("repeat", repeat, strings.Repeat)(c)
 	expr.Function("replace", replace, strings.ReplaceAll, strings.Replace)(c)
 	expr.Function("join", join, new(func([]any) string), new(func([]any, string) string), new(func([]string) string), new(func([]string, string) string))(c)
 }
 
-// meter goes through an expression before it is compiled, refuses what cannot be bounded, and has all
-// that takes longer for a larger payload charged for.
+// meter rewrites an expression before it is compiled. It rejects constructs whose cost cannot be bounded, and adds
+// a charge to every operation whose cost grows with the payload.
 type meter struct{ refused *file.Error }
 
 func (m *meter) refuse(n ast.Node, format string, args ...any) {
@@ -149,7 +149,7 @@ func (m *meter) refuse(n ast.Node, format string, args ...any) {
 	}
 }
 
-// Visit implements ast.Visitor; the nodes below were visited before.
+// Visit implements ast.Visitor. It is called for a node's children before the node.
 func (m *meter) Visit(node *ast.Node) {
 	switch n := (*node).(type) {
 	case *ast.IdentifierNode:
@@ -167,8 +167,8 @@ func (m *meter) Visit(node *ast.Node) {
 	}
 }
 
-// binary charges for operators that look at all of their operands. Comparing with a number or a short
-// text that stands there costs no more than that text.
+// binary charges for operators that read all of their operands. A comparison with a literal is free, because its
+// cost is bounded by the length of the literal.
 func (m *meter) binary(n *ast.BinaryNode) {
 	switch n.Operator {
 	case "matches":
@@ -224,7 +224,7 @@ func (m *meter) builtin(node *ast.Node, n *ast.BuiltinNode) {
 				m.refuse(n.Arguments[1], "the characters to trim must be a string literal")
 				return
 			}
-			each += len(characters.Value) // each byte is looked for among them
+			each += len(characters.Value) // each input byte is compared with each of these characters
 		}
 	}
 	for i := range n.Arguments {
@@ -243,10 +243,10 @@ func (m *meter) call(n *ast.CallNode) {
 	}
 }
 
-// charge has a node's value charged for when it is there.
+// charge wraps a node in a call to spendFunction.
 func (m *meter) charge(node *ast.Node, each, flat int) {
 	switch (*node).(type) {
-	case *ast.PredicateNode, *ast.ConstantNode: // what a loop does is charged for as often as it does it
+	case *ast.PredicateNode, *ast.ConstantNode: // a loop body is already charged per iteration
 		return
 	}
 	if each+flat == 0 {
@@ -281,7 +281,7 @@ func count(n ast.Node) int {
 	return int(c)
 }
 
-// maxRegexp bounds a regular expression, in instructions: each may be looked at for each byte.
+// maxRegexp limits the number of instructions in a regular expression. Matching may run each one for each byte.
 const maxRegexp = 1000
 
 func regexpSize(pattern string) (int, error) {

@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// The functions here are expr's, which would make a text of any length.
+// The functions in this file replace expr built-ins that could build strings of unlimited length.
 
-// toJSON writes without indentation, which is quadratic in the depth.
+// toJSON encodes without indentation, because the size of indentation is quadratic in the nesting depth.
 func toJSON(args ...any) (any, error) {
 	raw, err := json.Marshal(args[0])
 	return string(raw), err
@@ -105,7 +105,7 @@ func numberArg(args []any, i int) (int, error) {
 	return n, nil
 }
 
-// kindOf names what a value is, in words of the payload.
+// kindOf returns the JSON type of v, for error messages.
 func kindOf(v any) string {
 	switch v.(type) {
 	case nil:

@@ -10,21 +10,21 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// An integration can use the account of another one with the same vendor: a supplier is told by the planner's mail server.
-// It is connected with that one's settings and secrets, as they are at the time, and has of its own whom it tells, in which
-// language and in which time zone.
+// An integration can share the account of another integration with the same vendor. For example, a supplier can
+// be notified through the planner's mail server. The integration then connects with the account's current
+// settings and secrets, and sets only its own recipient, language and time zone.
 
-// ownSettings are what an integration has beside those of its account.
+// ownSettings returns the settings that an integration may set when it shares an account.
 func ownSettings() []string { return []string{"to", "language", "time_zone"} }
 
-// Draft returns an integration as it would be if it were stored, without secrets of its own.
+// Draft returns the Entry that in would have if it were stored, without any secrets of its own.
 func (r *Registry) Draft(in event.Integration) *Entry {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return r.index.bind(cloneIntegration(in), nil, 0)
 }
 
-// borrow has an integration connected with the account of another one; nil: there is none.
+// borrow makes e use the settings and secrets of account. A nil account means that it does not exist.
 func (e *Entry) borrow(account *Entry) {
 	if account == nil || !lends(&account.Integration, &e.Integration) {
 		e.refused = &adapter.SettingsError{Vendor: e.Integration.Vendor, Problems: []adapter.Problem{{
@@ -36,16 +36,16 @@ func (e *Entry) borrow(account *Entry) {
 	e.complete = func(in event.Integration) event.Integration { return completed(in, &account.Integration) }
 }
 
-// lends reports whether one integration can use the account of another.
+// lends reports whether in may share account.
 func lends(account, in *event.Integration) bool {
 	return account.Vendor == in.Vendor && account.Account == ""
 }
 
-// completed puts the settings of an account around an integration's own.
+// completed returns in with the account's settings merged under its own.
 func completed(in event.Integration, account *event.Integration) event.Integration {
 	var all, own map[string]json.RawMessage
 	if json.Unmarshal(account.Settings, &all) != nil || json.Unmarshal(in.Settings, &own) != nil {
-		return in // the adapter says what is wrong with them
+		return in // the adapter reports invalid settings
 	}
 	if all == nil {
 		all = map[string]json.RawMessage{}
@@ -62,7 +62,7 @@ func completed(in event.Integration, account *event.Integration) event.Integrati
 	return in
 }
 
-// checkAccount returns what is wrong with the account that an integration is to use. It need not be there yet.
+// checkAccount validates an integration's use of a shared account. The account does not have to exist yet.
 func (r *Registry) checkAccount(in *event.Integration) error {
 	if in.Account == "" {
 		return nil
@@ -71,7 +71,7 @@ func (r *Registry) checkAccount(in *event.Integration) error {
 		return fmt.Errorf("account: %s must be an integration with vendor %s that has its own account", in.Account, in.Vendor)
 	}
 	var own map[string]json.RawMessage
-	_ = json.Unmarshal(in.Settings, &own) // the adapter says what is wrong with them
+	_ = json.Unmarshal(in.Settings, &own) // the adapter reports invalid settings
 	refused := &adapter.SettingsError{Vendor: in.Vendor}
 	for _, name := range slices.Sorted(maps.Keys(own)) {
 		if !slices.Contains(ownSettings(), name) {
@@ -84,16 +84,17 @@ func (r *Registry) checkAccount(in *event.Integration) error {
 	return nil
 }
 
-// settingsProblems returns what the adapter finds wrong with the settings of one that uses an account, if that is there.
+// settingsProblems validates the merged settings of an integration that shares an account. It returns nil if the
+// account is not usable yet.
 func (e *Entry) settingsProblems(a adapter.Adapter) error {
 	if e.refused != nil {
 		return nil
 	}
-	secrets, _ := e.secrets() // that they do not open is no reason to refuse settings
+	secrets, _ := e.secrets() // secrets that cannot be decrypted do not make the settings invalid
 	return settingsProblems(a, e.complete(e.Integration), secrets)
 }
 
-// lend notes whose account an integration uses; "": its own.
+// lend records which account the integration in s shares. An empty account means none.
 func (x *index) lend(s *slot, account string) {
 	if s.account == account {
 		return
@@ -112,7 +113,7 @@ func (x *index) lend(s *slot, account string) {
 	x.borrowers[account][s.id] = struct{}{}
 }
 
-// renew has the integrations that use an account connected anew, since it has changed, and returns their ids.
+// renew invalidates the cached entries of the integrations that share a changed account, and returns their IDs.
 func (x *index) renew(account string) []string {
 	ids := slices.Sorted(maps.Keys(x.borrowers[account]))
 	for _, id := range ids {

@@ -15,12 +15,12 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// A secret goes only where it was entered for. An integration whose address changes keeps its secrets, and the
-// addresses that they were entered for: until they are entered again its vendor is not called, and deliveries wait.
-// Secrets that only sign go nowhere, so they stay in force.
+// A secret is sent only to the address that it was entered for. If an integration's address changes, the registry
+// keeps its secrets and remembers the old addresses. The vendor is not called, and deliveries stay pending, until
+// the secrets are entered again. Signing secrets are never transmitted, so they remain valid.
 
-// Callable is Connection for who calls the vendor. It fails with an *adapter.SettingsError also where the secrets were
-// entered for another address, and where TLS is required and the address has none.
+// Callable is like Connection, for callers that will contact the vendor. It also returns an *adapter.SettingsError
+// if the secrets were entered for a different address, or if TLS is required and the address does not use it.
 func (e *Entry) Callable() (adapter.Connection, error) {
 	conn, err := e.Connection()
 	if err != nil {
@@ -53,7 +53,7 @@ func (e *Entry) Callable() (adapter.Connection, error) {
 	return conn, nil
 }
 
-// Plain returns the addresses at which the integration's vendor is called without TLS, but for those of this machine.
+// Plain returns the vendor addresses that are called without TLS, except loopback addresses.
 func (e *Entry) Plain() (all []string) {
 	called := e.complete(e.Integration)
 	for _, to := range addresses(&called) {
@@ -68,15 +68,15 @@ func (e *Entry) Plain() (all []string) {
 	return all
 }
 
-// addresses returns where an integration's settings have its vendor called, each as a scheme and a host: that of each
-// URL, and smtps://host:port for a mail server, or smtp:// where that is called without TLS.
+// addresses returns the scheme and host of each address that the integration's settings point to. A mail server
+// appears as smtps://host:port, or as smtp://host:port if TLS is off.
 func addresses(in *event.Integration) (all []string) {
 	vendor, err := adapter.Lookup(in.Vendor)
 	if err != nil {
 		return nil
 	}
 	var given map[string]json.RawMessage
-	_ = json.Unmarshal(in.Settings, &given) // the adapter says what is wrong with them
+	_ = json.Unmarshal(in.Settings, &given) // the adapter reports invalid settings
 	setting := map[string]string{}
 	for _, f := range vendor.Describe().Settings {
 		var text string
@@ -102,14 +102,14 @@ func addresses(in *event.Integration) (all []string) {
 	return slices.Compact(all)
 }
 
-// sent reports whether a vendor is sent a secret itself, and not only what it signs.
+// sent reports whether a secret is transmitted to the vendor, as opposed to being used only for signing.
 func sent(vendor, secret string) bool {
 	a, err := adapter.Lookup(vendor)
 	return err != nil || !slices.ContainsFunc(a.Describe().Secrets, func(f adapter.Field) bool { return f.Name == secret && f.Makeable })
 }
 
-// enteredFor returns the addresses that the stored secrets were entered for, where those of the integration that is to
-// be stored are others.
+// enteredFor returns the addresses that the stored secrets were entered for, if in adds a different address.
+// Otherwise it returns nil.
 func (r *Registry) enteredFor(in *event.Integration) []string {
 	was := r.secretsOf(in.ID)
 	if was.entry == nil || was.sealed == nil {
@@ -125,7 +125,7 @@ func (r *Registry) enteredFor(in *event.Integration) []string {
 	return entered
 }
 
-// entered notes that the secrets were entered for these addresses.
+// entered records that the secrets were entered for the addresses in to.
 func (r *Registry) entered(ctx context.Context, id string, to []string) error {
 	return r.change(ctx, id, func(in *event.Integration) bool {
 		was := in.SecretsFor

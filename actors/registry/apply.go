@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Names of the log's buckets, as errors and problems give them.
+// Names of the key-value buckets, as they appear in errors and in Problem.
 const (
 	configBucket  = "config"
 	secretsBucket = "secrets"
@@ -17,8 +17,8 @@ const (
 // recordKey names a stored record.
 type recordKey struct{ bucket, key string }
 
-// Problem is a stored record that cannot be read and is ignored: it is damaged, or a newer release
-// wrote it. What was read under that key before, if anything, stays in force until a restart.
+// Problem is a stored record that the registry ignores, because it is corrupt or was written by a newer release.
+// If an earlier value of the key was loaded, it stays in effect until the node restarts.
 type Problem struct {
 	Bucket   string `json:"bucket"` // "config" or "secrets"
 	Key      string `json:"key"`
@@ -26,7 +26,7 @@ type Problem struct {
 	Reason   string `json:"reason"`
 }
 
-// Problems returns the stored records that are ignored, by bucket and key.
+// Problems returns the ignored records, sorted by bucket and key.
 func (r *Registry) Problems() []Problem {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -40,9 +40,9 @@ func (r *Registry) Problems() []Problem {
 	return all
 }
 
-// read decodes a change without the lock and returns what brings it into the index under the lock
-// and reports whether anything is different now; nil for a key that is not the registry's. The id is
-// that of the integration it is about, "" for a mapping.
+// read decodes a change without holding r.mu. It returns a function that applies the change to the index and
+// reports whether anything changed; that function must be called with r.mu held. apply is nil if the key does not
+// belong to the registry. integration is the affected integration's ID, or "" for a mapping.
 func (r *Registry) read(bucket string, c journal.Change) (apply func() bool, integration string) {
 	key := recordKey{bucket, c.Key}
 	good := func(apply func() bool) func() bool {

@@ -7,8 +7,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Check returns the error with which Put, and SetSecrets after it, would refuse an integration and its secrets. It
-// stores nothing.
+// Check validates an integration and its secrets without storing them. It returns the error that Put followed by
+// SetSecrets would return.
 func (r *Registry) Check(in event.Integration, values map[string]event.Secret) error {
 	in = cloneIntegration(in)
 	if len(in.Settings) == 0 {
@@ -25,7 +25,7 @@ func (r *Registry) Check(in event.Integration, values map[string]event.Secret) e
 	return nil
 }
 
-// CheckAmong returns the error with which PutMapping would refuse a mapping once these integrations are stored.
+// CheckAmong returns the error that PutMapping would return for m if the given integrations were stored.
 func (r *Registry) CheckAmong(m event.Mapping, integrations []event.Integration) error {
 	_, err := checkMapping(m, func(id string) string {
 		if i := slices.IndexFunc(integrations, func(in event.Integration) bool { return in.ID == id }); i >= 0 {

@@ -6,8 +6,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Concerns returns what tells whether an event is about a couple or a person: by what it says itself, by its
-// channel, or by who sent it. A mapping can say which segment of a channel is a couple.
+// Concerns returns a function that reports whether an event is about a couple or a person. The function examines
+// the event's payload, IDs, channel and source. It uses the mappings' patterns to find a couple's ID in a channel.
 func (r *Registry) Concerns(who *event.DataSubject) func(*event.Event) bool {
 	var patterns []event.Pattern
 	for _, m := range r.Mappings() {

@@ -1,26 +1,26 @@
-// Package registry holds the configuration of integrations and mappings, and answers which
-// integrations an event goes to.
+// Package registry stores the configuration of integrations and mappings, and resolves which integrations an
+// event goes to.
 //
-// The log's "config" bucket (keys integration.<id> and mapping.<id>) and its "secrets" bucket (keys
-// integration.<id>, sealed) are the truth. Every node watches both and keeps an index of them in
-// memory; writes go to the buckets and come back through the same watch, so there is one way into
-// the index, and a writer waits until its own write has come by.
+// The source of truth is two buckets in the log: "config" (keys integration.<id> and mapping.<id>) and "secrets"
+// (keys integration.<id>, encrypted). Every node watches both and keeps an in-memory index. Writes go to the
+// buckets and reach the index only through the watch. A write returns once it is visible in the index.
 //
-//	Put, SetSecrets, PutMapping ... ──> buckets ──watch──> index <── Resolve, Lookup
-//	                                                         └─────> Subscribe
+//	Put, SetSecrets, PutMapping ...  ──>  buckets  ──watch──>  index  <──  Resolve, Lookup
+//	                                                   └─────>  Subscribe
 //
-// The index holds an integration as the bytes it is stored as, and decodes it when it is first
-// asked for: of 100,000 configured integrations most are idle. Mappings are a trie by segment of
-// their patterns; integrations are grouped by category and owner, so that resolving an event costs
-// what it matches, not what is configured.
+// The index keeps each integration in its encoded form and decodes it on first use, because most of 100,000
+// integrations are idle. Mappings are stored in a trie of pattern segments, and integrations are grouped by
+// category and owner. The cost of resolving an event thus depends on the number of matches, not on the size of
+// the configuration.
 //
-// A mapping's expressions are compiled when it comes into the index, and evaluated when it is resolved,
-// without the lock: a condition that is false leaves an integration to the next mapping, fields make the
-// payload that is delivered. What an evaluation may cost is counted, see package expression.
+// A mapping's expressions are compiled when it enters the index, and are evaluated outside the lock. If its
+// condition is false, the next matching mapping is tried. Its fields produce the delivered payload. Package
+// expression limits the cost of an evaluation.
 //
-// Secrets are sealed with the master key's primary key. What nodes say in the secrets bucket of the keys that
-// they have (keys node.<name>) keeps a node from sealing what another cannot open, see masterkey.go.
+// Secrets are sealed (encrypted) with the primary key of the master key. Each node reports the keys that it has
+// in the secrets bucket, under node.<name>. Secrets are not re-encrypted with a new key until every node has it;
+// see masterkey.go.
 //
-// Goroutines: one for each bucket's watch, and one that says which keys the node has, from Open until Close. Functions given to Subscribe run
-// on them.
+// From Open until Close, one goroutine watches each bucket and runs the functions passed to Subscribe. If
+// Config.Node is set, one more reports the node's keys and another retires expired secrets.
 package registry

@@ -11,32 +11,31 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Entry is an integration as it stood at one revision of its configuration and of its secrets. It
-// is immutable, shared, and safe for concurrent use; its maps and bytes must not be changed (Copy
-// may be). A change to settings or secrets makes a new Entry: compare pointers to notice.
+// Entry is a snapshot of an integration's configuration and secrets. It is shared and safe for concurrent use, so
+// callers must not modify its maps or slices; use Copy instead. Each change to the settings or secrets creates a
+// new Entry, so callers can compare pointers to detect a change.
 type Entry struct {
 	Integration     event.Integration
-	Revision        uint64 // of the configuration, as Integration.Revision
-	SecretsRevision uint64 // of the secrets; 0: it has none
+	Revision        uint64 // revision of the configuration; equals Integration.Revision
+	SecretsRevision uint64 // revision of the secrets; 0 if there are none
 
 	connect func() (adapter.Connection, error)
 	secrets func() (event.Secrets, error)
 
-	// Of one that uses another's account; see account.go.
+	// For an integration that shares an account; see account.go.
 	complete func(event.Integration) event.Integration // adds the account's settings
-	refused  error                                     // there is none
+	refused  error                                     // set if the account is missing or cannot be shared
 
-	requireTLS bool // of calls to its vendor
+	requireTLS bool // calls to the vendor must use TLS
 }
 
-// Connection returns the integration's adapter, bound to its settings and secrets. It is made on
-// first use and kept. The error is an *adapter.SettingsError where settings or secrets are missing
-// or wrong, an *adapter.UnknownVendorError, or wraps ErrSeal: until somebody mends it, the
-// integration is misconfigured.
+// Connection returns the integration's adapter, bound to its settings and secrets. The result is computed on first
+// use and cached. An error means that the integration is misconfigured. It is an *adapter.SettingsError for
+// missing or invalid settings or secrets, an *adapter.UnknownVendorError, or an error that wraps ErrSeal.
 func (e *Entry) Connection() (adapter.Connection, error) { return e.connect() }
 
-// Check returns what Connection would with other settings, and with these secrets over those in force. It stores
-// nothing.
+// Check returns the error that Connection would return if the settings were replaced and values were added to the
+// current secrets. It stores nothing.
 func (e *Entry) Check(settings json.RawMessage, values map[string]event.Secret) error {
 	a, err := adapter.Lookup(e.Integration.Vendor)
 	if err != nil {
@@ -58,7 +57,7 @@ func (e *Entry) Check(settings json.RawMessage, values map[string]event.Secret) 
 	return err
 }
 
-// SecretNames are the secrets that it has, in order.
+// SecretNames returns the sorted names of the integration's own secrets.
 func (e *Entry) SecretNames() ([]string, error) {
 	if e.Integration.Account != "" {
 		return nil, nil
@@ -67,33 +66,33 @@ func (e *Entry) SecretNames() ([]string, error) {
 	return slices.Sorted(maps.Keys(secrets)), err
 }
 
-// Copy returns the integration for the caller to change and Put.
+// Copy returns a copy of the integration, which the caller may modify and pass to Put.
 func (e *Entry) Copy() event.Integration { return cloneIntegration(e.Integration) }
 
-// String names the entry.
+// String returns the integration's ID, vendor and revision.
 func (e *Entry) String() string {
 	return fmt.Sprintf("integration %s (%s, revision %d)", e.Integration.ID, e.Integration.Vendor, e.Revision)
 }
 
-// Match is an integration that an event goes to, and whom it tells.
+// Match is an integration and recipient that an event is routed to.
 type Match struct {
 	Entry     *Entry
-	Recipient string            // whom the mapping's target names; "": whom the integration's settings do
-	Vars      map[string]string // what the mapping's pattern captured; shared, not to be changed; nil: nothing
-	Mapping   string            // id of the mapping that chose it: the first whose condition holds, where several do
+	Recipient string            // recipient named by the mapping's target; if empty, the integration's settings decide
+	Vars      map[string]string // variables that the mapping's pattern captured, or nil; shared, do not modify
+	Mapping   string            // ID of the first matching mapping whose condition is not false
 
-	rules   *rules   // of the target; nil: none
-	outcome *outcome // what the mapping's expressions make of the event; nil: it has none
+	rules   *rules   // the target's quiet hours and digest; nil if it has neither
+	outcome *outcome // result of the mapping's expressions; nil if it has none
 }
 
-// same reports whether two matches are of one integration and recipient.
+// same reports whether two matches have the same integration and recipient.
 func (m *Match) same(other *Match) bool {
 	return m.Entry == other.Entry && m.Recipient == other.Recipient
 }
 
-// Event returns the event, for which the match was found, as the mapping's fields make it: that is what is
-// to be encoded. It fails with an *ExpressionError where the mapping's condition or a field cannot be
-// evaluated: then the event cannot be delivered.
+// Event returns ev with the mapping's fields applied, ready to be encoded. ev must be the event that produced the
+// match. If the condition or a field could not be evaluated, Event returns an *ExpressionError and the event
+// cannot be delivered.
 func (m Match) Event(ev *event.Event) (*event.Event, error) {
 	if m.outcome == nil {
 		return ev, nil
@@ -101,7 +100,7 @@ func (m Match) Event(ev *event.Event) (*event.Event, error) {
 	return m.outcome.event, m.outcome.err
 }
 
-// newEntry binds an integration to its vendor's adapter and its sealed secrets, opening nothing yet.
+// newEntry binds an integration to its adapter and its sealed secrets. The secrets are decrypted only when needed.
 func newEntry(in event.Integration, sealer *Sealer, sealed []byte, secretsRevision uint64) *Entry {
 	open := func() (event.Secrets, error) { return sealer.Open(in.ID, sealed) }
 	e := &Entry{

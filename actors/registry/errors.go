@@ -8,28 +8,27 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Errors that callers tell apart.
+// Errors that callers can test for with errors.Is.
 var (
-	// ErrNotFound: no integration or mapping has that id.
+	// ErrNotFound means that no integration or mapping has the given ID.
 	ErrNotFound = errors.New("not found")
-	// ErrConflict: it was changed since the revision that was given; read it again.
+	// ErrConflict means that the record has changed since the given revision. Read it again and retry.
 	ErrConflict = errors.New("modified by another request since it was read")
-	// ErrClosed: the registry is closed.
+	// ErrClosed means that the registry is closed.
 	ErrClosed = errors.New("the registry is closed")
 )
 
-// InvalidError says why an integration or mapping was refused. It wraps the cause: an
-// *adapter.SettingsError where settings or secrets are wrong, an *adapter.UnknownVendorError, an
-// *event.ChannelError or a plain error.
+// InvalidError reports why an integration or mapping was rejected. It wraps the cause: an *adapter.SettingsError
+// for invalid settings or secrets, an *adapter.UnknownVendorError, an *event.ChannelError or a plain error.
 type InvalidError struct {
 	What string // "integration" or "mapping"
-	ID   string // as given, possibly wrong itself
+	ID   string // as given; it may itself be invalid
 	Err  error
 }
 
 func (e *InvalidError) Error() string {
 	if e.What == "mapping" {
-		return e.Err.Error() // names it already
+		return e.Err.Error() // the error already names the mapping
 	}
 	return fmt.Sprintf("%s %.80s: %v", e.What, e.ID, e.Err)
 }
@@ -37,15 +36,15 @@ func (e *InvalidError) Error() string {
 // Unwrap returns the cause.
 func (e *InvalidError) Unwrap() error { return e.Err }
 
-// storeError words what a bucket answered to a write of key.
+// storeError converts the error of a bucket write to a registry error.
 func storeError(key string, err error) error {
 	if errors.Is(err, journal.ErrConflict) {
 		return fmt.Errorf("%s: %w", key, ErrConflict)
 	}
-	return err // it names the bucket and the key
+	return err // the error already names the bucket and the key
 }
 
-// unseenError words a write that is stored, but whose coming back was not waited for to the end.
+// unseenError returns the error for a write that was stored, but did not reach the index before the wait ended.
 func unseenError(key string, cause error) error {
 	if errors.Is(cause, context.DeadlineExceeded) || errors.Is(cause, context.Canceled) {
 		return fmt.Errorf("%s: stored, but not yet visible on this node: %w", key, cause)

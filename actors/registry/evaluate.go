@@ -9,20 +9,19 @@ import (
 	"github.com/wedsync/wedsync/actors/expression"
 )
 
-// outcome is what one mapping's expressions make of one event. Until it is settled it holds the
-// expressions only.
+// outcome is the result of evaluating one mapping's expressions for one event. It is computed lazily.
 type outcome struct {
 	formulas *formulas
 	values   expression.Values
 	settled  bool
-	passed   bool // the condition is false
+	passed   bool // the condition is false, so the mapping is skipped
 	event    *event.Event
 	err      error
 }
 
-// choose takes, of the matches of an event that are ordered by integration, recipient and mapping, the
-// first of each integration and recipient whose condition is not false. One whose condition cannot be evaluated is taken: whether the
-// event was to be delivered is not known, and must not be decided in silence.
+// choose picks, for each integration and recipient, the first match whose condition is not false. found must be
+// sorted by integration, recipient and mapping. A match whose condition fails to evaluate is picked too, so that
+// the failure becomes a dead letter and the event is not dropped silently.
 func choose(ev *event.Event, found []Match) (chosen, passed []Match) {
 	f := expression.FactsOf(ev)
 	for len(found) > 0 {
@@ -49,7 +48,7 @@ func choose(ev *event.Event, found []Match) (chosen, passed []Match) {
 	return chosen, passed
 }
 
-// judge evaluates the condition, once.
+// judge evaluates the condition, unless it has been evaluated already.
 func (o *outcome) judge(ev *event.Event, f *expression.Facts, vars map[string]string) {
 	if o.settled {
 		return
@@ -76,7 +75,7 @@ func (o *outcome) judge(ev *event.Event, f *expression.Facts, vars map[string]st
 	o.passed = !holds
 }
 
-// apply makes the event as the mapping's fields have it, once.
+// apply builds the event with the mapping's fields applied, unless it has been built already.
 func (o *outcome) apply(ev *event.Event) {
 	if o.event != nil || o.err != nil {
 		return
@@ -87,7 +86,7 @@ func (o *outcome) apply(ev *event.Event) {
 	}
 	var fields map[string]json.RawMessage
 	if o.err = json.Unmarshal(ev.Payload, &fields); o.err != nil {
-		return // cannot be: it was read before
+		return // unreachable: judge has decoded the payload
 	}
 	if fields == nil {
 		fields = map[string]json.RawMessage{}

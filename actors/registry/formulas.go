@@ -12,10 +12,10 @@ import (
 	"github.com/wedsync/wedsync/actors/expression"
 )
 
-// ExpressionError says which expression of a mapping is wrong, or fails for an event.
+// ExpressionError reports that a mapping's expression is invalid or failed for an event.
 type ExpressionError struct {
 	Mapping string
-	Field   string // "when", or "fields." and the payload's field
+	Field   string // "when", or "fields." followed by the name of the payload field
 	At      *expression.Error
 }
 
@@ -25,15 +25,16 @@ func (e *ExpressionError) Error() string {
 
 func (e *ExpressionError) Unwrap() error { return e.At }
 
-// formulas are a mapping's expressions, compiled.
+// formulas holds the compiled expressions of a mapping.
 type formulas struct {
 	mapping string
-	when    *expression.Expression // nil: always
+	when    *expression.Expression // nil if there is no condition
 	fields  []*expression.Expression
-	names   []string // of the payload fields that fields make
+	names   []string // names[i] is the payload field that fields[i] sets
 }
 
-// compileMapping compiles a mapping's expressions; nil if it has none. It fails with an *ExpressionError.
+// compileMapping compiles a mapping's expressions, or returns nil if it has none. Errors are of type
+// *ExpressionError.
 func compileMapping(m *event.Mapping, captures []captured) (*formulas, error) {
 	if m.When == "" && len(m.Fields) == 0 {
 		return nil, nil
@@ -61,7 +62,7 @@ func compileMapping(m *event.Mapping, captures []captured) (*formulas, error) {
 	return f, nil
 }
 
-// fail names the mapping and the field in an error of package expression.
+// fail wraps err in an *ExpressionError that names the mapping and the field.
 func (f *formulas) fail(field string, err error) error {
 	at, ok := errors.AsType[*expression.Error](err)
 	if !ok {

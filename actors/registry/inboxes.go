@@ -10,14 +10,14 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Inboxes keep what came of integrations' webhooks, for all nodes, in the bucket "seen". What is older than that keeps
-// is gone. They are safe for concurrent use.
+// Inboxes stores the status of each integration's recent webhooks in the "seen" bucket, which all nodes share.
+// Entries expire with the bucket's retention period. It is safe for concurrent use.
 type Inboxes struct{ Bucket *journal.Bucket }
 
-// inboxPrefix begins the keys; the bucket's others have no ".".
+// inboxPrefix is the prefix of inbox keys. The integration's ID follows it.
 const inboxPrefix = "inbox."
 
-// Change changes an integration's inbox.
+// Change applies change to an integration's inbox, and retries if there is a concurrent update.
 func (b Inboxes) Change(ctx context.Context, id string, change func(*event.Inbox)) error {
 	for {
 		old, err := b.Bucket.Get(ctx, inboxPrefix+id)
@@ -41,7 +41,7 @@ func (b Inboxes) Change(ctx context.Context, id string, change func(*event.Inbox
 	}
 }
 
-// Get returns an integration's inbox; nil where no webhook came lately.
+// Get returns an integration's inbox, or nil if it has no recent webhooks.
 func (b Inboxes) Get(ctx context.Context, id string) (*event.Inbox, error) {
 	v, err := b.Bucket.Get(ctx, inboxPrefix+id)
 	if errors.Is(err, journal.ErrNotFound) {
@@ -53,7 +53,7 @@ func (b Inboxes) Get(ctx context.Context, id string) (*event.Inbox, error) {
 	return readInbox(v.Data), nil
 }
 
-// All returns the inboxes by integration.
+// All returns all inboxes, keyed by integration ID.
 func (b Inboxes) All(ctx context.Context) (map[string]*event.Inbox, error) {
 	stored, err := b.Bucket.List(ctx, inboxPrefix+"*")
 	if err != nil {
@@ -66,7 +66,8 @@ func (b Inboxes) All(ctx context.Context) (map[string]*event.Inbox, error) {
 	return all, nil
 }
 
-// readInbox takes what cannot be read for empty: it tells of the past only, and the next webhook writes it anew.
+// readInbox decodes an inbox. It treats invalid data as empty, because an inbox is only informational and the next
+// webhook overwrites it.
 func readInbox(data []byte) *event.Inbox {
 	box := new(event.Inbox)
 	if json.Unmarshal(data, box) != nil {

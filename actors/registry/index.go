@@ -13,34 +13,34 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// index is what the registry knows. Its methods that change it want it to themselves; those that
-// read it may run side by side. It is a plain value: the registry has the lock.
+// index is the in-memory view of the configuration. It has no lock of its own. Callers must hold Registry.mu: for
+// writing if they modify the index, and for reading otherwise.
 type index struct {
 	sealer *Sealer
-	tls    bool              // is required of calls to vendors
-	names  map[string]string // one copy of each vendor and category, read only
+	tls    bool              // calls to vendors must use TLS
+	names  map[string]string // interned vendor and category names; read-only
 
 	integrations map[string]*slot
-	deleted      map[string]struct{} // ids whose deletion was seen, and that were not stored again
+	deleted      map[string]struct{} // IDs that were deleted and not stored again
 	groups       map[string][]*slot  // by groupKey
 	mappings     map[string]*route
 	patterns     node
-	ends         map[string]time.Time           // of old secrets, by integration, where it is said
-	borrowers    map[string]map[string]struct{} // ids of the integrations that use an account, by that one's id
+	ends         map[string]time.Time           // when each integration's old secrets expire, if a time is set
+	borrowers    map[string]map[string]struct{} // for each shared account, the IDs of the integrations that use it
 }
 
-// slot is what is held of one integration id: its configuration, its secrets, or both.
+// slot holds the data for one integration ID: its configuration, its secrets or both.
 type slot struct {
 	id              string
-	data            []byte // the configuration as it is stored; nil: only secrets are known
+	data            []byte // the stored configuration; nil if only the secrets are known
 	revision        uint64
-	sealed          []byte // nil: no secrets
+	sealed          []byte // nil if there are no secrets
 	secretsRevision uint64
-	group           string // key of the group it is in
-	at              int    // its place there
-	account         string // whose account it uses; "": its own
-	// What was decoded, for as long as somebody uses it: an integration's actor keeps its own, and a
-	// hundred thousand that are at rest take no room.
+	group           string // key of its group in index.groups
+	at              int    // its position in that group
+	account         string // ID of the account that it shares, if any
+	// entry caches the decoded integration for as long as something else, such as its actor, references it. The
+	// pointer is weak so that idle integrations use no memory for it.
 	entry atomic.Pointer[weak.Pointer[Entry]]
 }
 
@@ -63,7 +63,7 @@ func newIndex(sealer *Sealer) *index {
 	}
 }
 
-// entry returns the integration, decoded unless somebody uses it already; nil if there is none.
+// entry returns the integration, decoding it if it is not cached. It returns nil if the integration does not exist.
 func (x *index) entry(id string) *Entry {
 	s := x.integrations[id]
 	if s == nil || s.data == nil {
@@ -81,7 +81,7 @@ func (x *index) open(s *slot) *Entry {
 	}
 	in, err := decodeIntegration(s.id, s.data, s.revision)
 	if err != nil {
-		return nil // cannot be: the same bytes were decoded before they came into the index
+		return nil // unreachable: the data was decoded before it was added to the index
 	}
 	if name, ok := x.names[in.Vendor]; ok {
 		in.Vendor = name
@@ -91,12 +91,12 @@ func (x *index) open(s *slot) *Entry {
 	}
 	e := x.bind(in, s.sealed, s.secretsRevision)
 	if w := weak.Make(e); !s.entry.CompareAndSwap(known, &w) {
-		return x.open(s) // somebody was faster
+		return x.open(s) // another goroutine cached it first
 	}
 	return e
 }
 
-// bind makes an integration ready to be connected.
+// bind creates the Entry for an integration and links it to its shared account, if it has one.
 func (x *index) bind(in event.Integration, sealed []byte, secretsRevision uint64) *Entry {
 	e := newEntry(in, x.sealer, sealed, secretsRevision)
 	e.requireTLS = x.tls
@@ -115,8 +115,8 @@ func (x *index) slot(id string) *slot {
 	return s
 }
 
-// putIntegration takes in what is stored; in is data, decoded. Like all that change the index, it
-// reports whether that is news.
+// putIntegration adds or replaces an integration. in is the decoded form of data. Like the other methods that
+// modify the index, it reports whether anything changed.
 func (x *index) putIntegration(in event.Integration, data []byte) bool {
 	s := x.slot(in.ID)
 	delete(x.deleted, in.ID)
@@ -156,7 +156,7 @@ func (x *index) dropIntegration(id string) bool {
 	return true
 }
 
-// putSecrets takes in sealed secrets; nil means that there are none any more.
+// putSecrets replaces an integration's sealed secrets. A nil value removes them.
 func (x *index) putSecrets(id string, sealed []byte, revision uint64) bool {
 	s := x.slot(id)
 	if s.secretsRevision == revision {
@@ -169,7 +169,7 @@ func (x *index) putSecrets(id string, sealed []byte, revision uint64) bool {
 	return true
 }
 
-// forget drops a slot that holds nothing.
+// forget removes a slot if it is empty.
 func (x *index) forget(s *slot) {
 	if s.data == nil && s.sealed == nil {
 		delete(x.integrations, s.id)
@@ -181,7 +181,7 @@ func (x *index) join(s *slot, group string) {
 	x.groups[group] = append(x.groups[group], s)
 }
 
-// leave fills the slot's place with the group's last, so that it costs the same in a group of 100,000.
+// leave removes a slot from its group in constant time, by moving the group's last member into its place.
 func (x *index) leave(s *slot) {
 	members := x.groups[s.group]
 	last := len(members) - 1
@@ -212,9 +212,9 @@ func (x *index) dropMapping(id string) bool {
 	return true
 }
 
-// resolve returns the integrations that an event may go to, by id, recipient and mapping, and reports
-// whether expressions have a say in it; if not, each integration and recipient is there once. A trial takes the place of the
-// stored mapping of its id.
+// resolve returns the candidate matches for an event, sorted by integration, recipient and mapping. open reports
+// whether expressions still have to be evaluated. If it is false, each integration and recipient appears once. A
+// non-nil trial replaces the stored mapping with the same ID.
 func (x *index) resolve(channel, eventType string, trial *Trial) (found []Match, open bool) {
 	var segmentBuf [event.MaxChannelSegments]string
 	segments := split(channel, segmentBuf[:0])
@@ -244,7 +244,7 @@ func (x *index) resolve(channel, eventType string, trial *Trial) (found []Match,
 	return slices.CompactFunc(found, func(a, b Match) bool { return a.same(&b) }), false
 }
 
-// follow appends the integrations that one mapping chooses for events of a type.
+// follow appends the matches of one mapping for an event type to found.
 func (x *index) follow(r *route, segments []string, eventType string, found []Match) []Match {
 	var vars map[string]string
 	var out *outcome
@@ -280,8 +280,8 @@ func (x *index) follow(r *route, segments []string, eventType string, found []Ma
 			add(x.entry(t.Integration), i)
 			continue
 		}
-		// An integration's owner variables agree with the captured ones if they are a subset of
-		// them: so look up each subset. One or two variables are usual, eight the most.
+		// An integration matches if its owner variables are a subset of the captured ones, so look up every
+		// subset. There are usually one or two variables, and at most eight.
 		for set := range 1 << len(r.captures) {
 			key := append(buf[:0], t.Category...)
 			for at, c := range r.captures {
@@ -297,7 +297,7 @@ func (x *index) follow(r *route, segments []string, eventType string, found []Ma
 	return found
 }
 
-// groupKey names the integrations of one category and owner.
+// groupKey returns the key of the group of integrations with the given category and owner.
 func groupKey(c event.Category, owner map[string]string) string {
 	key := []byte(c)
 	for _, name := range slices.Sorted(maps.Keys(owner)) {
@@ -306,8 +306,8 @@ func groupKey(c event.Category, owner map[string]string) string {
 	return string(key)
 }
 
-// appendVar writes one variable in a way that cannot be mistaken: neither separator may stand in a
-// category, a name or a segment.
+// appendVar appends one variable to a group key. The key is unambiguous, because neither separator can appear in a
+// category, a variable name or a segment.
 func appendVar(key []byte, name, value string) []byte {
 	key = append(key, ';')
 	key = append(key, name...)
@@ -315,7 +315,7 @@ func appendVar(key []byte, name, value string) []byte {
 	return append(key, value...)
 }
 
-// split appends the segments of a channel; nil if there are more than a channel has.
+// split appends the segments of channel to a slice. It returns nil if there are too many segments.
 func split(channel string, to []string) []string {
 	for {
 		head, tail, more := strings.Cut(channel, ":")

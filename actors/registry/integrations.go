@@ -13,13 +13,12 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Put stores an integration: a new one, or in place of the one with its id. With a Revision above
-// zero it fails with ErrConflict if that is no longer the revision stored; with zero it replaces
-// whatever is there. It returns the integration as stored, with its category and new revision.
+// Put creates or replaces an integration, and returns it as stored, with its category and new revision. If
+// in.Revision is not zero and differs from the stored revision, Put returns ErrConflict.
 //
-// Settings that the vendor's adapter refuses are an *InvalidError; secrets may follow later with
-// SetSecrets, and until then Entry.Connection tells what is missing. An integration's vendor cannot
-// change, as its secrets would go to another vendor. Where its address changes, they must be set again.
+// Put returns an *InvalidError if the vendor's adapter rejects the settings. Secrets can be set later with
+// SetSecrets; until then, Entry.Connection reports which are missing. The vendor cannot be changed, because the
+// secrets would then be sent to a different vendor. If the address changes, the secrets must be set again.
 func (r *Registry) Put(ctx context.Context, in event.Integration) (event.Integration, error) {
 	in = cloneIntegration(in)
 	if len(in.Settings) == 0 {
@@ -35,7 +34,7 @@ func (r *Registry) Put(ctx context.Context, in event.Integration) (event.Integra
 	return r.write(ctx, in)
 }
 
-// check completes and checks an integration that is to be stored.
+// check sets the category of an integration and validates it.
 func (r *Registry) check(in *event.Integration) error {
 	a, err := adapter.Lookup(in.Vendor)
 	if err != nil {
@@ -57,12 +56,12 @@ func (r *Registry) check(in *event.Integration) error {
 	if in.Account != "" {
 		return r.Draft(*in).settingsProblems(a)
 	}
-	// Secrets that do not open are not a reason to refuse settings.
+	// Secrets that cannot be decrypted do not make the settings invalid.
 	secrets, _ := r.config.Sealer.Open(in.ID, held.sealed)
 	return settingsProblems(a, *in, secrets)
 }
 
-// categoryOf is the vendor's category or, of a vendor that has none, the one given.
+// categoryOf returns the vendor's category, or the given one if the vendor has none.
 func categoryOf(vendor adapter.Description, given event.Category) (event.Category, error) {
 	switch {
 	case vendor.Category == "" && !slices.Contains(event.Categories(), given):
@@ -73,8 +72,7 @@ func categoryOf(vendor adapter.Description, given event.Category) (event.Categor
 	return "", fmt.Errorf("category: %s belongs to %q, not %q; omit the category", vendor.Vendor, vendor.Category, given)
 }
 
-// settingsProblems returns what the adapter finds wrong with the settings, leaving out what it finds
-// wrong with the secrets.
+// settingsProblems returns the adapter's validation errors for the settings, and omits those for the secrets.
 func settingsProblems(a adapter.Adapter, in event.Integration, secrets event.Secrets) error {
 	_, err := a.Connect(in, secrets)
 	var refused *adapter.SettingsError
@@ -93,7 +91,7 @@ func settingsProblems(a adapter.Adapter, in event.Integration, secrets event.Sec
 	return &adapter.SettingsError{Vendor: refused.Vendor, Problems: problems}
 }
 
-// write stores a checked integration and waits until it can be seen.
+// write stores a validated integration and waits until it is visible.
 func (r *Registry) write(ctx context.Context, in event.Integration) (event.Integration, error) {
 	in.V = event.Version
 	if e, ok := r.Lookup(in.ID); !ok {
@@ -116,8 +114,8 @@ func (r *Registry) write(ctx context.Context, in event.Integration) (event.Integ
 	return in, nil
 }
 
-// Delete removes an integration and its secrets; ErrNotFound if there is none. Its secrets go first:
-// what is left if it fails between the two is an integration that lacks them, and can be deleted again.
+// Delete removes an integration and its secrets. It returns ErrNotFound if the integration does not exist. The
+// secrets are removed first, so after a partial failure the integration still exists and Delete can be retried.
 func (r *Registry) Delete(ctx context.Context, id string) error {
 	key := integrationPrefix + id
 	if !r.isStored(recordKey{configBucket, key}) {
@@ -130,8 +128,8 @@ func (r *Registry) Delete(ctx context.Context, id string) error {
 	return r.remove(ctx, recordKey{configBucket, key})
 }
 
-// Pause stops sending to an integration: its deliveries wait. The reason and who paused it must be
-// given; a zero At is now. What the system pauses does not replace a pause that an admin wants.
+// Pause stops sending to an integration. Its deliveries stay pending. p.Reason and p.By are required, and p.At
+// defaults to the current time. An automatic pause does not replace an admin's pause.
 func (r *Registry) Pause(ctx context.Context, id string, p event.Pause) error {
 	if p.Reason == "" || p.By == "" {
 		return &InvalidError{What: "integration", ID: id, Err: errors.New("pause: a reason and the name of who paused it are required")}
@@ -160,7 +158,7 @@ func (r *Registry) Resume(ctx context.Context, id string) error {
 	})
 }
 
-// ResumeBySystem ends a pause of the system's, if there is one. What an admin has paused stays.
+// ResumeBySystem ends an automatic pause, if there is one. It leaves an admin's pause in place.
 func (r *Registry) ResumeBySystem(ctx context.Context, id string) error {
 	return r.change(ctx, id, func(in *event.Integration) bool {
 		if in.Paused == nil || in.Paused.Wanted() {
@@ -171,8 +169,8 @@ func (r *Registry) ResumeBySystem(ctx context.Context, id string) error {
 	})
 }
 
-// change stores an integration as edit leaves it, unless that returns false. When somebody else was
-// faster it edits what they stored.
+// change applies edit to an integration and stores the result, unless edit returns false. After a concurrent
+// update, it applies edit again to the new version.
 func (r *Registry) change(ctx context.Context, id string, edit func(*event.Integration) bool) error {
 	key := recordKey{configBucket, integrationPrefix + id}
 	for {

@@ -10,15 +10,15 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// CheckMapping returns an *InvalidError unless the mapping can be stored, as far as that does not depend on
-// the integrations that are there; it wraps an *ExpressionError where an expression is wrong, and an
-// *event.FieldError where a target is.
+// CheckMapping validates a mapping without looking at the stored integrations. It returns an *InvalidError, which
+// wraps an *ExpressionError for an invalid expression and an *event.FieldError for an invalid target.
 func CheckMapping(m event.Mapping) error {
 	_, err := checkMapping(m, func(string) string { return "" })
 	return err
 }
 
-// checkMapping is CheckMapping with the integrations' vendors; "" is one that is not there.
+// checkMapping is like CheckMapping, but also checks recipients against their vendors. vendorOf returns "" for an
+// unknown integration.
 func checkMapping(m event.Mapping, vendorOf func(id string) string) (*route, error) {
 	err := m.Validate()
 	if err == nil {
@@ -34,7 +34,7 @@ func checkMapping(m event.Mapping, vendorOf func(id string) string) (*route, err
 	return r, nil
 }
 
-// checkRecipients checks that the services take the recipients that are named.
+// checkRecipients checks that each target's vendors accept its recipients.
 func checkRecipients(m *event.Mapping, vendorOf func(id string) string) error {
 	for i, t := range m.Targets {
 		vendors := []string{vendorOf(t.Integration)}
@@ -59,7 +59,7 @@ func checkRecipients(m *event.Mapping, vendorOf func(id string) string) error {
 func checkRecipient(vendor, address string) error {
 	a, err := adapter.Lookup(vendor)
 	if err != nil {
-		return nil // not there yet: its deliveries will tell
+		return nil // the integration does not exist yet; a bad recipient will fail on delivery
 	}
 	to, ok := a.(adapter.Addresser)
 	if !ok {
@@ -68,7 +68,7 @@ func checkRecipient(vendor, address string) error {
 	return to.CheckRecipient(address)
 }
 
-// vendorOf returns an integration's vendor; "" where there is none.
+// vendorOf returns an integration's vendor, or "" if the integration does not exist.
 func (r *Registry) vendorOf(id string) string {
 	if e, ok := r.Lookup(id); ok {
 		return e.Integration.Vendor
@@ -76,8 +76,8 @@ func (r *Registry) vendorOf(id string) string {
 	return ""
 }
 
-// PutMapping stores a mapping, as Put does an integration. A target need not exist yet; expressions are
-// compiled, and refused as CheckMapping does.
+// PutMapping creates or replaces a mapping, and handles its revision like Put. Its targets do not have to exist
+// yet. It validates the mapping like CheckMapping.
 func (r *Registry) PutMapping(ctx context.Context, m event.Mapping) (event.Mapping, error) {
 	m.V = event.Version
 	if _, err := checkMapping(m, r.vendorOf); err != nil {
@@ -93,7 +93,7 @@ func (r *Registry) PutMapping(ctx context.Context, m event.Mapping) (event.Mappi
 	return m, nil
 }
 
-// DeleteMapping removes a mapping; ErrNotFound if there is none.
+// DeleteMapping removes a mapping. It returns ErrNotFound if the mapping does not exist.
 func (r *Registry) DeleteMapping(ctx context.Context, id string) error {
 	return r.remove(ctx, recordKey{configBucket, mappingPrefix + id})
 }

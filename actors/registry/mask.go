@@ -8,12 +8,11 @@ import (
 	"strings"
 )
 
-// masked stands where a secret was.
+// masked is the placeholder for a secret.
 const masked = "[secret]"
 
-// Mask returns the text without the integration's secrets, in force or from before a rotation, however
-// they are written into it: as they are, in a URL, in JSON or in base64. It fails, wrapping ErrSeal, where
-// the secrets cannot be opened.
+// Mask replaces the integration's current and previous secrets in text with "[secret]". It recognizes them in
+// plain, URL-encoded, JSON-escaped and base64 form. If they cannot be decrypted, the error wraps ErrSeal.
 func (e *Entry) Mask(text string) (string, error) {
 	secrets, err := e.secrets()
 	if err != nil {
@@ -25,7 +24,7 @@ func (e *Entry) Mask(text string) (string, error) {
 			forms = append(forms, formsOf(strings.TrimSpace(s.Reveal()))...)
 		}
 	}
-	// The longest first: one secret may be a part of another.
+	// Replace the longest first, because one secret may contain another.
 	slices.SortFunc(forms, func(a, b string) int { return len(b) - len(a) })
 	for _, form := range forms {
 		if form != "" {
@@ -39,13 +38,13 @@ func formsOf(secret string) []string {
 	if secret == "" {
 		return nil
 	}
-	quoted, _ := json.Marshal(secret) // a string never fails
+	quoted, _ := json.Marshal(secret) // encoding a string cannot fail
 	forms := []string{
 		secret, url.QueryEscape(secret), url.PathEscape(secret), string(quoted[1 : len(quoted)-1]),
 		base64.StdEncoding.EncodeToString([]byte(secret)),
 	}
 	if u, err := url.Parse(secret); err == nil && u.Host != "" && len(u.Path) > 1 {
-		forms = append(forms, u.Path) // of a secret address the path is what nobody may know
+		forms = append(forms, u.Path) // in a secret URL, the path is the confidential part
 	}
 	return forms
 }

@@ -14,19 +14,19 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// nodePrefix begins the keys of the secrets bucket under which nodes say which master keys they have.
+// nodePrefix is the key prefix in the secrets bucket under which each node reports its master keys.
 const nodePrefix = "node."
 
-// sayEvery is how often a node says which master keys it has.
+// sayEvery is how often a node reports its master keys.
 const sayEvery = time.Minute
 
-// SaidFor is how long it is believed: a node that went without a word may be one that comes back.
+// SaidFor is how long a node's key report stays valid. It outlasts the node, because a crashed node may restart.
 const SaidFor = 5 * time.Minute
 
-// closeTimeout is for taking back what the node said.
+// closeTimeout limits how long Close tries to remove the node's key report.
 const closeTimeout = 5 * time.Second
 
-// KeyHolder is what a node on the log says of its master key, by the ids of the keys in it.
+// KeyHolder is a node's report of the key IDs in its master key.
 type KeyHolder struct {
 	Node    string    `json:"node"`
 	Primary uint32    `json:"primary" doc:"ID of the key that the node encrypts with."`
@@ -34,25 +34,25 @@ type KeyHolder struct {
 	SaidAt  time.Time `json:"saidAt" doc:"Time of the node's last report. Nodes report every minute and are considered gone after five minutes without a report."`
 }
 
-// keyRecord is a KeyHolder as it is stored.
+// keyRecord is the stored form of a KeyHolder.
 type keyRecord struct {
 	V int `json:"v"`
 	KeyHolder
 }
 
-// SealedBy counts the integrations whose secrets a key sealed.
+// SealedBy counts the integrations whose secrets are encrypted with one key.
 type SealedBy struct {
 	Key          uint32 `json:"key" doc:"ID of the key, or 0 if the encrypted data does not identify its key."`
 	Integrations int    `json:"integrations"`
 }
 
-// MasterKeys is how the log and the nodes on it stand to the master key.
+// MasterKeys describes which keys the stored secrets need and which keys each node has.
 type MasterKeys struct {
 	Sealed []SealedBy  `json:"sealed" nullable:"false" doc:"Number of integrations with stored secrets, by encryption key."`
 	Nodes  []KeyHolder `json:"nodes" nullable:"false" doc:"Nodes connected to the log, sorted by name."`
 }
 
-// MasterKeys reads the log: what it answers does not depend on what this node knows.
+// MasterKeys returns the current use of master keys. It reads the log directly, not this node's index.
 func (r *Registry) MasterKeys(ctx context.Context) (MasterKeys, error) {
 	all, err := journal.Listed(ctx, r.config.Store.Secrets.Watch)
 	if err != nil {
@@ -75,7 +75,7 @@ func (r *Registry) MasterKeys(ctx context.Context) (MasterKeys, error) {
 	return out, bad
 }
 
-// Sealed returns by which keys the secrets in a log's bucket are sealed. It needs none of them.
+// Sealed counts the secrets in a bucket by the key that encrypted them. It does not need the keys.
 func Sealed(ctx context.Context, secrets Bucket) ([]SealedBy, error) {
 	all, err := journal.Listed(ctx, secrets.Watch)
 	return countSealed(all), err
@@ -95,7 +95,7 @@ func countSealed(all []journal.Value) []SealedBy {
 	return out
 }
 
-// Without returns the names of the nodes that do not have a key.
+// Without returns the names of the nodes that do not have the given key.
 func (m MasterKeys) Without(key uint32) (nodes []string) {
 	for _, n := range m.Nodes {
 		if !slices.Contains(n.Keys, key) {
@@ -105,12 +105,12 @@ func (m MasterKeys) Without(key uint32) (nodes []string) {
 	return nodes
 }
 
-// lost reports that no node on the log has a key.
+// lost reports whether no node has the given key.
 func (m MasterKeys) lost(key uint32) bool {
 	return !slices.ContainsFunc(m.Nodes, func(n KeyHolder) bool { return slices.Contains(n.Keys, key) })
 }
 
-// NotSealing returns the names of the nodes that seal with another key.
+// NotSealing returns the names of the nodes whose primary key is not the given key.
 func (m MasterKeys) NotSealing(key uint32) (nodes []string) {
 	for _, n := range m.Nodes {
 		if n.Primary != key {
@@ -120,7 +120,7 @@ func (m MasterKeys) NotSealing(key uint32) (nodes []string) {
 	return nodes
 }
 
-// SealedByOthers returns how many integrations have secrets that another key sealed.
+// SealedByOthers returns the number of integrations whose secrets are encrypted with a different key.
 func (m MasterKeys) SealedByOthers(key uint32) (integrations int) {
 	for _, s := range m.Sealed {
 		if s.Key != key {
@@ -130,8 +130,8 @@ func (m MasterKeys) SealedByOthers(key uint32) (integrations int) {
 	return integrations
 }
 
-// keepSealed says which keys this node has, and seals anew what another key than the primary one sealed, now
-// and again until ctx ends: other nodes may get the key later.
+// keepSealed periodically reports this node's keys and re-encrypts secrets with the primary key, until ctx is
+// done. It repeats the re-encryption because other nodes may receive the new key later.
 func (r *Registry) keepSealed(ctx context.Context) {
 	tick := time.NewTicker(sayEvery)
 	defer tick.Stop()
@@ -168,7 +168,7 @@ func (r *Registry) say(ctx context.Context) error {
 	return err
 }
 
-// unsay takes back what the node said: it is about to end.
+// unsay removes this node's key report at shutdown.
 func (r *Registry) unsay() {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
@@ -177,9 +177,9 @@ func (r *Registry) unsay() {
 	}
 }
 
-// Reseal seals anew what was sealed with another key than the primary one, and returns how much that
-// was. It may be cut short anywhere: both keys open until the old one is retired. It fails, and seals
-// nothing, while a node is there that could not open it then.
+// Reseal re-encrypts all secrets that do not use the primary key, and returns the number of integrations that it
+// updated. It is safe to interrupt, because both keys can decrypt until the old one is retired. If any node lacks
+// the primary key, Reseal changes nothing and returns an error.
 func (r *Registry) Reseal(ctx context.Context) (int, error) {
 	ids := r.stale()
 	if len(ids) == 0 {
@@ -220,7 +220,7 @@ func (r *Registry) resealOne(ctx context.Context, id string) (bool, error) {
 	revision, err := r.config.Store.Secrets.Update(ctx, key.key, sealed, was.revision)
 	switch {
 	case errors.Is(err, journal.ErrConflict):
-		return false, nil // somebody stored it meanwhile, sealed with the primary key or to be found the next time
+		return false, nil // a concurrent write won; if it used an old key, the next run re-encrypts it
 	case err != nil:
 		return false, storeError(key.key, err)
 	}

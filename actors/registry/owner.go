@@ -11,17 +11,18 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// An event names an owner, such as a supplierId, in two places:
+// An event can name an owner, such as a supplierId, in two places:
 //
-//   - its channel, in the segment that a mapping of that channel captures as {supplierId}. Where none does, a
-//     channel that begins with "supplier" names suppliers by the segments that are ids: those with a digit, and those
-//     that integrations are owned by. Else it is the segment where the integration's own channel has {supplierId}.
-//   - its payload, in the field supplierId; a couple also by the event's weddingId.
+//   - In its channel. The owner is the segment that a mapping for that channel captures as {supplierId}. If no
+//     mapping captures it and the channel starts with "supplier", the owners are the segments that look like IDs:
+//     those that contain a digit or that own an integration. Failing that, the owner is the segment at the position
+//     of {supplierId} in the integration's own channel template.
+//   - In its payload, in the field supplierId. A couple can also be named by the event's weddingId.
 //
-// One that names another owner than the integration's is not for that integration.
+// An integration does not receive an event that names a different owner.
 
-// NotFor says of whom an event is, such as "supplierId 77", where that is not the integration's owner, else "". The
-// variables are those that the mapping captured, if one leads there.
+// NotFor returns the owner of an event, such as "supplierId 77", if it differs from the integration's owner.
+// Otherwise it returns "". vars holds the variables that the matching mapping captured, if there is one.
 func (r *Registry) NotFor(ev *event.Event, in *event.Integration, vars map[string]string) string {
 	if of := r.OtherChannel(ev.Channel, in, vars); of != "" {
 		return of
@@ -39,7 +40,8 @@ func (r *Registry) NotFor(ev *event.Event, in *event.Integration, vars map[strin
 	return of
 }
 
-// OtherChannel is NotFor as far as the channel tells: an integration neither gets events from there nor publishes there.
+// OtherChannel is like NotFor, but examines only the channel. An integration neither receives events from another
+// owner's channel nor publishes on it.
 func (r *Registry) OtherChannel(channel string, in *event.Integration, vars map[string]string) string {
 	segments, of := strings.Split(channel, ":"), ""
 	for name, own := range in.Owner {
@@ -57,17 +59,17 @@ func (r *Registry) OtherChannel(channel string, in *event.Integration, vars map[
 			continue
 		}
 		if other := name + " " + named[0]; of == "" || other < of {
-			of = other // whichever comes first in the map, the same is said each time
+			of = other // pick the smallest, so that the result does not depend on map order
 		}
 	}
 	return of
 }
 
-// placed returns what stands in a channel where an integration's own has the variable.
+// placed returns the segment of channel at the position of the variable name in the template own.
 func placed(own, channel, name string) []string {
 	p, err := event.ParsePattern(own)
 	if err != nil {
-		return nil // it has none
+		return nil // the integration has no channel template
 	}
 	if vars, ok := p.Match(channel); ok && vars[name] != "" {
 		return []string{vars[name]}
@@ -75,7 +77,8 @@ func placed(own, channel, name string) []string {
 	return nil
 }
 
-// Unreachable says which targets of a mapping get nothing of it, since its channels are another owner's.
+// Unreachable returns an error for each target of m that can never receive an event, because the mapping's
+// channels belong to a different owner.
 func (r *Registry) Unreachable(m *event.Mapping) (all []*event.FieldError) {
 	for i, t := range m.Targets {
 		e, ok := r.Lookup(t.Integration)
@@ -99,7 +102,7 @@ func (r *Registry) Unreachable(m *event.Mapping) (all []*event.FieldError) {
 	return all
 }
 
-// named returns the values of an owner variable that a channel, or a pattern's literal segments, name.
+// named returns the values of an owner variable that appear in the segments of a channel or a pattern.
 func (r *Registry) named(name string, segments []string) (values []string) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -127,7 +130,7 @@ func (r *Registry) named(name string, segments []string) (values []string) {
 	return values
 }
 
-// owns reports whether some integration belongs to that owner.
+// owns reports whether any integration belongs to the given owner.
 func (x *index) owns(name, value string) bool {
 	var buf [128]byte
 	for _, c := range event.Categories() {
@@ -138,10 +141,10 @@ func (x *index) owns(name, value string) bool {
 	return false
 }
 
-// payloadID returns a text or number that stands in a field of a payload, else "".
+// payloadID returns the string or number in a payload field, or "" if there is none.
 func payloadID(payload json.RawMessage, name string) string {
 	if !bytes.Contains(payload, []byte(name)) && !bytes.Contains(payload, []byte(`\u`)) {
-		return "" // which is most of them, and costs less than reading them
+		return "" // fast path that avoids decoding most payloads
 	}
 	var fields map[string]json.RawMessage
 	if event.Decode(payload, &fields) != nil {
@@ -152,6 +155,6 @@ func payloadID(payload json.RawMessage, name string) string {
 		return id
 	}
 	var number json.Number
-	_ = json.Unmarshal(fields[name], &number) // else it is no id
+	_ = json.Unmarshal(fields[name], &number) // any other type is not an ID
 	return number.String()
 }

@@ -10,14 +10,14 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Prefixes of the buckets' keys; an id follows. Keys with other prefixes are not the registry's.
+// Key prefixes in the buckets, each followed by an ID. The index ignores keys with other prefixes.
 const (
 	integrationPrefix = "integration."
 	mappingPrefix     = "mapping."
 )
 
-// Limits on what is stored for one integration. They keep 100,000 of them small, and are far above
-// what any vendor needs.
+// Limits on the stored data of one integration. They keep the memory for 100,000 integrations small, and are far
+// above what any vendor needs.
 const (
 	MaxNameBytes     = 128
 	MaxSettingsBytes = 16 << 10
@@ -25,8 +25,8 @@ const (
 	MaxOwnerVars     = event.MaxChannelSegments // a pattern cannot capture more
 )
 
-// decodeIntegration reads a stored integration; id is the key's. What this release cannot know to
-// be wrong, such as an unknown vendor, is not an error: Entry.Connection tells of it.
+// decodeIntegration decodes a stored integration. id is the ID in its key. A value that a newer release might
+// support, such as an unknown vendor, is not an error here; Entry.Connection reports it.
 func decodeIntegration(id string, data []byte, revision uint64) (event.Integration, error) {
 	var in event.Integration
 	if err := decodeRecord(data, &in, &in.V); err != nil {
@@ -57,8 +57,8 @@ func decodeMapping(id string, data []byte, revision uint64) (event.Mapping, erro
 	return m, nil
 }
 
-// decodeRecord reads a record of this release's version or below. A newer one may have another shape,
-// so where a record does not fit, its version is looked at first.
+// decodeRecord decodes a record of the current version or an older one. A newer record may have a different
+// structure, so a version mismatch is reported in preference to a decoding error.
 func decodeRecord(data []byte, into any, version *int) error {
 	err := json.Unmarshal(data, into)
 	if err != nil {
@@ -81,7 +81,7 @@ func decodeRecord(data []byte, into any, version *int) error {
 	return nil
 }
 
-// checkIntegration checks what does not depend on the vendor.
+// checkIntegration applies the checks that do not depend on the vendor.
 func checkIntegration(in event.Integration) error {
 	if err := event.CheckID(in.ID); err != nil {
 		return err
@@ -134,7 +134,7 @@ func checkLimits(l event.Limits) error {
 	return nil
 }
 
-// validVar reports whether a pattern can capture under that name.
+// validVar reports whether name is a valid name for a capture in a pattern.
 func validVar(name string) bool {
 	_, err := event.ParsePattern("{" + name + "}")
 	return err == nil

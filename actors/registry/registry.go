@@ -16,8 +16,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Bucket is one of the log's key-value buckets; *journal.Bucket is one. Its methods are safe for
-// concurrent use. Revisions rise over the whole bucket.
+// Bucket is a key-value bucket in the log, implemented by *journal.Bucket. Its methods are safe for concurrent use.
+// Revisions increase across all keys of the bucket.
 type Bucket interface {
 	Put(ctx context.Context, key string, data []byte) (revision uint64, err error)
 	// Create fails with journal.ErrConflict if the key has a value.
@@ -25,32 +25,32 @@ type Bucket interface {
 	// Update fails with journal.ErrConflict unless the key's value has that revision.
 	Update(ctx context.Context, key string, data []byte, revision uint64) (uint64, error)
 	Delete(ctx context.Context, key string) error
-	// Watch calls change for each value there is, then ready, then change for each change, in order
-	// and one at a time, until ctx ends. What it has told before ready is complete.
+	// Watch calls change for every existing value, then calls ready. After that it calls change for each update,
+	// in order and one at a time, until ctx is done.
 	Watch(ctx context.Context, change func(journal.Change), ready func()) error
 }
 
 var _ Bucket = (*journal.Bucket)(nil)
 
-// Store is where the registry's truth is.
+// Store holds the buckets that are the registry's source of truth.
 type Store struct {
 	Config  Bucket // integrations and mappings
 	Secrets Bucket // sealed secrets
 }
 
-// Config is what a Registry needs. Store and Sealer must be given.
+// Config configures a Registry. Store and Sealer are required.
 type Config struct {
 	Store  Store
 	Sealer *Sealer
-	Node   string        // name on the log; "": nobody is told of this node's master key, and nothing is sealed anew
-	Nodes  journal.Nodes // nil: there are no others
+	Node   string        // this node's name; if empty, the node neither reports its keys nor re-encrypts or retires secrets
+	Nodes  journal.Nodes // the other nodes; nil if there are none
 	Logger zerolog.Logger
 	Now    func() time.Time // default time.Now
-	// RequireTLS has no vendor called without TLS, but on this machine.
+	// RequireTLS blocks calls to vendors without TLS, except on loopback.
 	RequireTLS bool
 }
 
-// WithDefaults returns the config with what was left out filled in.
+// WithDefaults returns the config with each zero field set to its default.
 func (c Config) WithDefaults() Config {
 	if c.Now == nil {
 		c.Now = time.Now
@@ -58,7 +58,7 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
-// Validate returns an error that names a field that must be given and was not.
+// Validate returns an error that names the first missing required field.
 func (c Config) Validate() error {
 	switch {
 	case c.Store.Config == nil:
@@ -71,8 +71,8 @@ func (c Config) Validate() error {
 	return nil
 }
 
-// Registry is the configuration of all integrations and mappings, kept up to date from the log. It
-// is safe for concurrent use; reads take a read lock for microseconds and ask nobody.
+// Registry holds the configuration of all integrations and mappings, and keeps it up to date from the log. It is
+// safe for concurrent use. Lookups use only memory and hold a read lock for microseconds.
 type Registry struct {
 	config  Config
 	log     zerolog.Logger
@@ -81,18 +81,18 @@ type Registry struct {
 	watches sync.WaitGroup
 	readers *journal.Readers
 
-	mu       sync.RWMutex // guards what follows
+	mu       sync.RWMutex // guards the four fields below
 	index    *index
 	problems map[recordKey]Problem
-	applied  map[string]uint64             // by bucket: the last revision that its watch brought
-	waiters  map[recordKey][]chan struct{} // closed at the key's next change; without a key, at the bucket's
+	applied  map[string]uint64             // the last revision received from each bucket's watch
+	waiters  map[recordKey][]chan struct{} // closed when the key next changes; an empty key stands for the whole bucket
 
-	changing    sync.Mutex // one change at a time is taken in and told of
+	changing    sync.Mutex // serializes applying changes and notifying subscribers
 	subscribers subscribers
 }
 
-// Open loads the configuration and keeps it up to date until Close. It returns when all that was
-// stored is loaded; ctx bounds that alone. Records that cannot be read do not fail it: see Problems.
+// Open loads the configuration and keeps it up to date until Close. It returns once all stored records are loaded.
+// ctx applies only to this initial load. Unreadable records do not cause an error; see Problems.
 func Open(ctx context.Context, config Config) (*Registry, error) {
 	config = config.WithDefaults()
 	if err := config.Validate(); err != nil {
@@ -126,8 +126,8 @@ func Open(ctx context.Context, config Config) (*Registry, error) {
 	return r, nil
 }
 
-// Close stops following the log and waits until that has ended. Reads go on to answer with what was
-// known; writes fail with ErrClosed. It may be called twice.
+// Close stops watching the log and waits for the registry's goroutines to exit. Afterwards, reads return the last
+// known configuration and writes return ErrClosed. It is safe to call Close more than once.
 func (r *Registry) Close() {
 	r.cancel()
 	r.watches.Wait()
@@ -136,18 +136,20 @@ func (r *Registry) Close() {
 	}
 }
 
-// Resolve returns the integrations that an event goes to, by id, each once, or once for each recipient that
-// the mapping's target names: those that a mapping of its channel and type names, and those of the categories that it names whose owner variables all
-// have the values that the mapping's pattern captured. Disabled and misconfigured ones are among
-// them, for the caller to skip and record. Where several mappings lead to an integration and recipient, the
-// first by id whose condition is not false chooses it, and its fields apply.
+// Resolve returns one Match for each integration and recipient that an event goes to, sorted by integration ID.
+//
+// A mapping that matches the event's channel and type selects the integrations that it names. In each category
+// that it names, it selects the integrations whose owner variables all equal the captured values. If several
+// mappings select the same integration and recipient, Resolve uses the first by ID whose condition is not false.
+//
+// Disabled and misconfigured integrations are included, so that the caller can record them.
 func (r *Registry) Resolve(ev *event.Event) []Match {
 	chosen, _ := r.Explain(ev)
 	return chosen
 }
 
-// Explain is Resolve that tells too, as passed, which integrations the event does not go to since the
-// conditions of all mappings that lead there are false, each with the first of these mappings.
+// Explain is like Resolve, but also returns in passed the integrations that were excluded because the conditions
+// of all their mappings are false. Each of those matches names the first such mapping.
 func (r *Registry) Explain(ev *event.Event) (chosen, passed []Match) { return r.explain(ev, nil) }
 
 func (r *Registry) explain(ev *event.Event, trial *Trial) (chosen, passed []Match) {
@@ -157,10 +159,10 @@ func (r *Registry) explain(ev *event.Event, trial *Trial) (chosen, passed []Matc
 	if !open {
 		return found, nil
 	}
-	return choose(ev, found) // without the lock: expressions may take a while
+	return choose(ev, found) // outside the lock, because expressions can be slow
 }
 
-// Lookup returns an integration as it stands.
+// Lookup returns the current version of an integration.
 func (r *Registry) Lookup(id string) (*Entry, bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -168,8 +170,8 @@ func (r *Registry) Lookup(id string) (*Entry, bool) {
 	return e, e != nil
 }
 
-// Deleted reports whether an integration's deletion was seen. One that is neither found nor deleted may be stored in a
-// way that this node cannot read.
+// Deleted reports whether this node has seen the integration's deletion. An integration that is neither found nor
+// deleted may be stored in a format that this node cannot read.
 func (r *Registry) Deleted(id string) bool {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -177,7 +179,7 @@ func (r *Registry) Deleted(id string) bool {
 	return deleted
 }
 
-// Integrations returns all integrations by id, for the caller to keep and change.
+// Integrations returns a copy of every integration, sorted by ID.
 func (r *Registry) Integrations() []event.Integration {
 	type stored struct {
 		id       string
@@ -192,8 +194,8 @@ func (r *Registry) Integrations() []event.Integration {
 		}
 	}
 	r.mu.RUnlock()
-	// Decoded anew and without the lock: a listing of 100,000 takes a while, and should neither hold
-	// up events nor leave all of them in memory.
+	// Decode outside the lock and bypass the cache. Listing 100,000 integrations is slow, and should neither delay
+	// events nor leave them all in memory.
 	slices.SortFunc(records, func(a, b stored) int { return strings.Compare(a.id, b.id) })
 	all := make([]event.Integration, 0, len(records))
 	for _, s := range records {
@@ -204,7 +206,7 @@ func (r *Registry) Integrations() []event.Integration {
 	return all
 }
 
-// Mappings returns all mappings by id, for the caller to keep and change.
+// Mappings returns a copy of every mapping, sorted by ID.
 func (r *Registry) Mappings() []event.Mapping {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

@@ -8,10 +8,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// retireEvery is between two looks for old secrets whose time is over.
+// retireEvery is the interval between checks for expired secrets.
 const retireEvery = time.Minute
 
-// RetireSecrets ends a rotation: values from before it neither sign nor verify any more.
+// RetireSecrets completes a rotation by removing the previous values, so that they no longer sign or verify.
 func (r *Registry) RetireSecrets(ctx context.Context, id string) error {
 	err := r.changeSecrets(ctx, id, func(_ *Entry, secrets event.Secrets) error {
 		for name, values := range secrets {
@@ -25,7 +25,7 @@ func (r *Registry) RetireSecrets(ctx context.Context, id string) error {
 	return r.RetireSecretsAt(ctx, id, time.Time{})
 }
 
-// RetireSecretsAt has RetireSecrets called at a time, on whatever node; the zero time: by somebody.
+// RetireSecretsAt schedules RetireSecrets for the given time, on any node. The zero time cancels the schedule.
 func (r *Registry) RetireSecretsAt(ctx context.Context, id string, at time.Time) error {
 	if e, ok := r.Lookup(id); ok && e.Integration.OldSecretsEnd.Equal(at) {
 		return nil
@@ -37,12 +37,12 @@ func (r *Registry) RetireSecretsAt(ctx context.Context, id string, at time.Time)
 	})
 }
 
-// OldSecrets are the names of the secrets whose value from before a rotation still works.
+// OldSecrets returns the names of the secrets whose previous value is still valid after a rotation.
 func (e *Entry) OldSecrets() (names []string) {
 	if e.Integration.Account != "" {
 		return nil
 	}
-	secrets, _ := e.secrets() // its problems tell of those that cannot be opened
+	secrets, _ := e.secrets() // Connection reports secrets that cannot be decrypted
 	for name, values := range secrets {
 		if len(values) > 1 {
 			names = append(names, name)
@@ -52,7 +52,7 @@ func (e *Entry) OldSecrets() (names []string) {
 	return names
 }
 
-// keepRetiring ends old secrets when their time is over, until ctx ends.
+// keepRetiring calls RetireDue periodically until ctx is done.
 func (r *Registry) keepRetiring(ctx context.Context) {
 	tick := time.NewTicker(retireEvery)
 	defer tick.Stop()
@@ -66,7 +66,7 @@ func (r *Registry) keepRetiring(ctx context.Context) {
 	}
 }
 
-// RetireDue ends the old secrets whose time is over. The registry does so every minute.
+// RetireDue retires the previous secrets that have expired. The registry calls it every minute.
 func (r *Registry) RetireDue(ctx context.Context) {
 	now := r.config.Now()
 	var due []string

@@ -12,15 +12,15 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// rules are a target's that say when something is sent.
+// rules are the settings of a target that decide when a delivery is sent.
 type rules struct {
-	hours    *event.QuietHours // nil: none
-	quiet    delivery.Quiet    // the same, if there are any
-	window   time.Duration     // 0: each event is told by itself
+	hours    *event.QuietHours // nil if there are no quiet hours
+	quiet    delivery.Quiet    // the parsed form of hours
+	window   time.Duration     // digest window; 0 if each event is sent separately
 	critical []string
 }
 
-// newRules reads the rules of a mapping's targets, or returns an *event.FieldError.
+// newRules parses the rules of each of a mapping's targets. Errors wrap an *event.FieldError.
 func newRules(m *event.Mapping) ([]*rules, error) {
 	all := make([]*rules, len(m.Targets))
 	for i, t := range m.Targets {
@@ -44,12 +44,12 @@ func newRules(m *event.Mapping) ([]*rules, error) {
 	return all, nil
 }
 
-// Critical reports whether the event passes what quiet hours or a digest hold.
+// Critical reports whether events of this type bypass quiet hours and digests.
 func (m Match) Critical(eventType string) bool {
 	return m.rules != nil && slices.Contains(m.rules.critical, eventType)
 }
 
-// Quiet returns the hours in which the event is not sent; nil when it always is.
+// Quiet returns the quiet hours that apply to events of this type, or nil if there are none.
 func (m Match) Quiet(eventType string) *event.QuietHours {
 	if m.rules == nil || m.Critical(eventType) {
 		return nil
@@ -57,7 +57,7 @@ func (m Match) Quiet(eventType string) *event.QuietHours {
 	return m.rules.hours
 }
 
-// When says in words what the rules do with events of a type; "": they are sent at once.
+// When describes how the target's rules delay events of this type. It returns "" if they are sent immediately.
 func (m Match) When(eventType string) string {
 	var all []string
 	if m.Digests(eventType) {
@@ -69,7 +69,7 @@ func (m Match) When(eventType string) string {
 	return strings.Join(all, ", ")
 }
 
-// Held returns until when the rules hold the event if it is routed now; zero: they do not.
+// Held returns the time until which an event routed now is held, or the zero time if it is not held.
 func (m Match) Held(eventType string, now time.Time) time.Time {
 	until := now
 	if m.Digests(eventType) {
@@ -84,7 +84,8 @@ func (m Match) Held(eventType string, now time.Time) time.Time {
 	return time.Time{}
 }
 
-// Digests reports whether the event is told together with others: the rules say so, and the vendor can.
+// Digests reports whether events of this type go into a digest. The target must request one and the vendor must
+// support it.
 func (m Match) Digests(eventType string) bool {
 	if m.rules == nil || m.rules.window == 0 || m.Critical(eventType) {
 		return false

@@ -17,22 +17,22 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// sealedV1 begins a sealed value; what follows is tink's ciphertext of the secrets as JSON.
+// sealedV1 is the first byte of a sealed value. Tink's ciphertext of the JSON-encoded secrets follows it.
 const sealedV1 = 1
 
-// ErrSeal is returned where sealed secrets cannot be opened: they were sealed with another key, for
-// another integration, or are damaged.
+// ErrSeal means that sealed secrets cannot be decrypted. They were encrypted with a different key or for a
+// different integration, or they are corrupt.
 var ErrSeal = errors.New("cannot decrypt the secrets with this node's master key; start the node with the key that encrypted them")
 
-// Sealer seals integrations' secrets with the master key. It is safe for concurrent use.
+// Sealer seals (encrypts) and opens (decrypts) secrets with the master key. It is safe for concurrent use.
 type Sealer struct {
 	aead    tink.AEAD
-	primary uint32   // id of the key that seals
-	keys    []uint32 // ids of all, which open
+	primary uint32   // ID of the key that encrypts
+	keys    []uint32 // IDs of all keys, any of which can decrypt
 }
 
-// GenerateKey returns a new master key for NewSealer: a tink keyset of one AES-256-GCM key, in
-// JSON. Whoever reads it reads every secret: store it with mode 0600.
+// GenerateKey returns a new master key for NewSealer: a Tink keyset in JSON with one AES-256-GCM key. Anyone who
+// can read it can decrypt every secret, so store it with mode 0600.
 func GenerateKey() ([]byte, error) {
 	handle, err := keyset.NewHandle(aead.AES256GCMKeyTemplate())
 	if err != nil {
@@ -41,7 +41,7 @@ func GenerateKey() ([]byte, error) {
 	return writeKeyset(handle)
 }
 
-// NewestKey returns the id of the key that was added to a master key last, and whether it seals already.
+// NewestKey returns the ID of the key most recently added to a master key, and whether it is the primary key.
 func NewestKey(keysetJSON []byte) (id uint32, seals bool, err error) {
 	handle, err := readKeyset(keysetJSON)
 	if err != nil {
@@ -49,12 +49,12 @@ func NewestKey(keysetJSON []byte) (id uint32, seals bool, err error) {
 	}
 	info := handle.KeysetInfo()
 	keys := info.GetKeyInfo()
-	id = keys[len(keys)-1].GetKeyId() // an empty keyset cannot be read
+	id = keys[len(keys)-1].GetKeyId() // readKeyset rejects an empty keyset
 	return id, id == info.GetPrimaryKeyId(), nil
 }
 
-// AddKey returns a master key with one more key, which opens but does not seal yet: nodes that share a log
-// must all have it first.
+// AddKey returns the master key with a new key added. The new key can decrypt but is not the primary key yet,
+// because every node that shares the log must have it first.
 func AddKey(keysetJSON []byte) ([]byte, error) {
 	handle, err := readKeyset(keysetJSON)
 	if err != nil {
@@ -70,8 +70,8 @@ func AddKey(keysetJSON []byte) ([]byte, error) {
 	return writeKeyset(handle)
 }
 
-// PromoteKey returns a master key whose newest key seals; those that it had go on opening. A node that
-// starts with it seals everything anew; see [Registry.Reseal].
+// PromoteKey returns the master key with its newest key as the primary key. The older keys can still decrypt. A
+// node that starts with the result re-encrypts all secrets; see [Registry.Reseal].
 func PromoteKey(keysetJSON []byte) ([]byte, error) {
 	id, _, err := NewestKey(keysetJSON)
 	if err != nil {
@@ -91,8 +91,8 @@ func PromoteKey(keysetJSON []byte) ([]byte, error) {
 	return writeKeyset(handle)
 }
 
-// RetireKeys returns a master key with its primary one alone, and how many others are gone: what is
-// still sealed with those opens no more.
+// RetireKeys returns the master key with only its primary key, and the number of keys removed. Secrets that are
+// still encrypted with a removed key can no longer be decrypted.
 func RetireKeys(keysetJSON []byte) (alone []byte, gone int, err error) {
 	handle, err := readKeyset(keysetJSON)
 	if err != nil {
@@ -118,7 +118,7 @@ func RetireKeys(keysetJSON []byte) (alone []byte, gone int, err error) {
 
 func writeKeyset(handle *keyset.Handle) ([]byte, error) {
 	var b bytes.Buffer
-	// The text is the master key itself: there is no key above it to encrypt it with.
+	// This is the master key itself, so there is no other key to encrypt it with.
 	if err := insecurecleartextkeyset.Write(handle, keyset.NewJSONWriter(&b)); err != nil {
 		return nil, fmt.Errorf("write master key: %w", err)
 	}
@@ -128,14 +128,14 @@ func writeKeyset(handle *keyset.Handle) ([]byte, error) {
 func readKeyset(keysetJSON []byte) (*keyset.Handle, error) {
 	handle, err := insecurecleartextkeyset.Read(keyset.NewJSONReader(bytes.NewReader(keysetJSON)))
 	if err != nil {
-		// The parser's own words may quote the key.
+		// Drop the parser's error, which may quote the key.
 		return nil, errors.New("master key: not a Tink keyset in JSON; generate one, or check the file or variable it comes from")
 	}
 	return handle, nil
 }
 
-// NewSealer reads a master key that GenerateKey made, or tinkey. A keyset with several keys seals
-// with its primary one and opens with each, so a key can be replaced without opening anything first.
+// NewSealer parses a master key created by GenerateKey or by tinkey. The Sealer encrypts with the primary key and
+// decrypts with any key in the keyset, so keys can be rotated without decrypting everything first.
 func NewSealer(keysetJSON []byte) (*Sealer, error) {
 	handle, err := readKeyset(keysetJSON)
 	if err != nil {
@@ -155,8 +155,8 @@ func NewSealer(keysetJSON []byte) (*Sealer, error) {
 	return s, nil
 }
 
-// sealedBy returns the id of the key that sealed a value, 0 where it does not tell. Tink's ciphertext begins
-// with the byte 1 and the key's id (developers.google.com/tink/wire-format).
+// sealedBy returns the ID of the key that sealed a value, or 0 if the value does not identify it. Tink's
+// ciphertext starts with the byte 1 and the key ID (developers.google.com/tink/wire-format).
 func sealedBy(sealed []byte) uint32 {
 	if len(sealed) <= 6 || sealed[0] != sealedV1 || sealed[1] != 1 {
 		return 0
@@ -164,10 +164,10 @@ func sealedBy(sealed []byte) uint32 {
 	return binary.BigEndian.Uint32(sealed[2:6])
 }
 
-// Opens reports whether it has the key of that id.
+// Opens reports whether the Sealer has the key with the given ID.
 func (s *Sealer) Opens(key uint32) bool { return slices.Contains(s.keys, key) }
 
-// Seal encrypts the secrets of an integration. What it returns opens for the same id only.
+// Seal encrypts the secrets of an integration. The result can be decrypted only with the same id.
 func (s *Sealer) Seal(id string, secrets event.Secrets) ([]byte, error) {
 	open := make(map[string][]string, len(secrets))
 	for name, values := range secrets {
@@ -187,8 +187,8 @@ func (s *Sealer) Seal(id string, secrets event.Secrets) ([]byte, error) {
 	return append([]byte{sealedV1}, sealed...), nil
 }
 
-// Open decrypts what Seal returned for the same id. An empty blob holds no secrets. It fails with
-// ErrSeal; the error names the integration.
+// Open decrypts a value that Seal returned for the same id. An empty value gives no secrets. If decryption fails,
+// the error wraps ErrSeal and names the integration.
 func (s *Sealer) Open(id string, sealed []byte) (event.Secrets, error) {
 	if len(sealed) == 0 {
 		return nil, nil
@@ -208,10 +208,10 @@ func (s *Sealer) Open(id string, sealed []byte) (event.Secrets, error) {
 	return secrets, nil
 }
 
-// associated ties a sealed value to its integration, so that it opens nowhere else.
+// associated returns the associated data that binds a sealed value to its integration.
 func associated(id string) []byte { return []byte("integration/" + id) }
 
-// checkSealed says why a stored value is not one of Seal's, without opening it.
+// checkSealed checks the format version of a sealed value without decrypting it.
 func checkSealed(sealed []byte) error {
 	switch {
 	case len(sealed) == 0:

@@ -13,14 +13,13 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// secretField begins the name of a secret in an adapter.Problem.
+// secretField is the prefix of adapter.Problem.Field for a secret.
 const secretField = "secrets."
 
-// maxSecretValues is how many values of a secret are kept: the one in force, and the one before it
-// that still verifies.
+// maxSecretValues is the number of values kept per secret: the current one and the previous one.
 const maxSecretValues = 2
 
-// held is what the index knows of an integration's secrets.
+// held is a snapshot of an integration's sealed secrets in the index.
 type held struct {
 	entry    *Entry
 	sealed   []byte
@@ -37,19 +36,19 @@ func (r *Registry) secretsOf(id string) held {
 	return held{r.index.entry(id), s.sealed, s.secretsRevision}
 }
 
-// SetSecrets gives an integration's secrets new values. Names that are left out keep theirs; an
-// empty value removes the secret. The value that was in force until now is kept beside the new one,
-// so that what the vendor still signs with it verifies, until the next rotation or RetireSecrets. A
-// value that is in force already changes nothing, so that a call can be repeated.
+// SetSecrets updates an integration's secrets. Omitted secrets keep their values, and an empty value removes a
+// secret. The previous value stays valid for verifying the vendor's signatures until the next rotation or
+// RetireSecrets. Setting the current value again has no effect, so the call is safe to retry.
 //
-// Secrets that were sealed with a key which no node on the log has any more are replaced by the new ones.
+// If the stored secrets were encrypted with a key that no node has any more, the new ones replace them all.
 //
-// Where the integration's address changed since they were set, those that are left out go, as they were not meant for it.
+// If the integration's address has changed since the secrets were set, omitted secrets are removed, because they
+// were meant for the old address. Signing secrets are kept.
 //
-// A secret that the adapter does not know or refuses is an *InvalidError; ones that are still
-// missing are not, so that they can be set one after the other.
+// SetSecrets returns an *InvalidError if the adapter does not know or rejects a secret. Missing secrets are not
+// an error, so that they can be set one at a time.
 func (r *Registry) SetSecrets(ctx context.Context, id string, values map[string]event.Secret) error {
-	var to []string // what they are entered for, where that is news
+	var to []string // the new addresses, if they have changed
 	err := r.changeSecrets(ctx, id, func(e *Entry, secrets event.Secrets) error {
 		if to = nil; len(e.Integration.SecretsFor) > 0 {
 			to = addresses(&e.Integration)
@@ -63,7 +62,7 @@ func (r *Registry) SetSecrets(ctx context.Context, id string, values map[string]
 	return r.entered(ctx, id, to)
 }
 
-// setSecrets puts new values into secrets.
+// setSecrets validates values and adds them to secrets.
 func setSecrets(in event.Integration, secrets event.Secrets, values map[string]event.Secret) error {
 	a, err := adapter.Lookup(in.Vendor)
 	if err != nil {
@@ -95,7 +94,7 @@ func rotate(secrets event.Secrets, name string, value event.Secret) {
 	}
 }
 
-// secretProblems returns what the adapter finds wrong with the secrets of the names given.
+// secretProblems returns the adapter's validation errors for the secrets in given.
 func secretProblems(a adapter.Adapter, in event.Integration, secrets event.Secrets, given map[string]event.Secret) error {
 	_, err := a.Connect(in, secrets)
 	var refused *adapter.SettingsError
@@ -115,8 +114,8 @@ func secretProblems(a adapter.Adapter, in event.Integration, secrets event.Secre
 	return &adapter.SettingsError{Vendor: refused.Vendor, Problems: problems}
 }
 
-// changeSecrets stores an integration's secrets as edit leaves them, and waits until that can be
-// seen. When somebody else was faster it edits what they stored.
+// changeSecrets applies edit to an integration's secrets, stores the result and waits until it is visible. After a
+// concurrent update, it applies edit again to the new version.
 func (r *Registry) changeSecrets(ctx context.Context, id string, edit func(*Entry, event.Secrets) error) error {
 	key := recordKey{secretsBucket, integrationPrefix + id}
 	for {
@@ -149,7 +148,7 @@ func (r *Registry) changeSecrets(ctx context.Context, id string, edit func(*Entr
 	}
 }
 
-// edit opens secrets, has them edited and seals them again; nil if they stayed the same.
+// edit decrypts the secrets, applies edit and encrypts the result. It returns nil if nothing changed.
 func (r *Registry) edit(ctx context.Context, was held, id string, edit func(*Entry, event.Secrets) error) ([]byte, error) {
 	before, err := r.config.Sealer.Open(id, was.sealed)
 	if errors.Is(err, ErrSeal) && !r.config.Sealer.Opens(sealedBy(was.sealed)) {

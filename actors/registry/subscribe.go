@@ -5,13 +5,12 @@ import (
 	"sync"
 )
 
-// Subscribe calls fn with an integration's id whenever its configuration or its secrets have
-// changed, or it was deleted, after the change can be seen by Lookup. Calls come one at a time, in
-// the order of the changes; fn must not block and must not write to the registry. After stop no new
-// call begins; one may still be running.
+// Subscribe calls fn with an integration's ID whenever the integration or its secrets are changed or deleted. The
+// change is visible to Lookup by then. Calls are made one at a time, in the order of the changes. fn must not
+// block or write to the registry. No new call starts after stop returns, but one may still be running.
 func (r *Registry) Subscribe(fn func(id string)) (stop func()) { return r.subscribers.add(fn) }
 
-// subscribers are told of changes. The list is replaced, never changed, so it is read without a copy.
+// subscribers is the list of change callbacks. The list is copy-on-write, so it can be iterated without the lock.
 type subscribers struct {
 	mu   sync.Mutex
 	list []*func(string)

@@ -2,15 +2,15 @@ package registry
 
 import "github.com/wedsync/wedsync/actors/event"
 
-// Trial is a mapping that is not stored, to see what it would do in the place of the stored one of its
-// id, or beside the others. It is safe for concurrent use.
+// Trial resolves events as if an unsaved mapping had been stored. The mapping replaces any stored mapping with the
+// same ID. It is safe for concurrent use.
 type Trial struct {
 	registry *Registry
 	id       string
 	pattern  node
 }
 
-// Try returns a trial of the mapping, or an *InvalidError as PutMapping does.
+// Try returns a Trial for m. It returns the same *InvalidError as PutMapping if m is invalid.
 func (r *Registry) Try(m event.Mapping) (*Trial, error) {
 	m.V = event.Version
 	route, err := checkMapping(m, r.vendorOf)
@@ -22,13 +22,13 @@ func (r *Registry) Try(m event.Mapping) (*Trial, error) {
 	return t, nil
 }
 
-// Resolve is Registry.Resolve as it would be if the mapping were stored.
+// Resolve is like Registry.Resolve, as if the trial mapping were stored.
 func (t *Trial) Resolve(ev *event.Event) []Match {
 	chosen, _ := t.registry.explain(ev, t)
 	return chosen
 }
 
-// among returns the routes with the trial's own, if that selects the event too, in the stored one's place.
+// among removes the stored version of the trial mapping from routes, and adds the trial version if it matches.
 func (t *Trial) among(routes []*route, segments []string, eventType string) []*route {
 	all := t.pattern.match(segments, eventType, nil)
 	for _, r := range routes {

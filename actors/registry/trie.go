@@ -7,22 +7,22 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// route is a mapping, ready to be matched.
+// route is a compiled mapping.
 type route struct {
 	mapping  event.Mapping
 	segments []string   // of the pattern
 	captures []captured // sorted by name
-	formulas *formulas  // nil: it has no expressions
-	rules    []*rules   // of each target; nil: it has none
+	formulas *formulas  // nil if the mapping has no expressions
+	rules    []*rules   // one for each target; nil for a target without rules
 }
 
-// captured says which segment of a channel a variable holds.
+// captured is a variable in a pattern and the index of the segment that it captures.
 type captured struct {
 	name string
 	at   int
 }
 
-// newRoute compiles a mapping that is valid; it fails with an *ExpressionError, or an *event.FieldError.
+// newRoute compiles a validated mapping. Errors wrap an *ExpressionError or an *event.FieldError.
 func newRoute(m event.Mapping) (*route, error) {
 	r := &route{mapping: m, segments: strings.Split(m.Pattern, ":")}
 	for i, s := range r.segments {
@@ -39,7 +39,7 @@ func newRoute(m event.Mapping) (*route, error) {
 	return r, err
 }
 
-// types returns the event types under which the route is filed; "" stands for all.
+// types returns the event types under which the route is indexed. "" means all types.
 func (r *route) types() []string {
 	if len(r.mapping.Types) == 0 {
 		return []string{""}
@@ -47,16 +47,15 @@ func (r *route) types() []string {
 	return slices.Compact(slices.Sorted(slices.Values(r.mapping.Types)))
 }
 
-// node is a place in the trie of patterns: the segments that lead to it are its path. "*" and
-// {name} share one way, as they select alike.
+// node is a node in the trie of pattern segments. "*" and {name} share one branch, because both match any segment.
 type node struct {
 	literal map[string]*node
 	any     *node
 	end     routes // patterns that end here
-	rest    routes // patterns that go on with "**"
+	rest    routes // patterns that continue with "**"
 }
 
-// routes are the routes of one place by event type.
+// routes holds the routes at one position in the trie, by event type.
 type routes map[string][]*route
 
 func (n *node) insert(r *route) {
@@ -83,8 +82,7 @@ func (n *node) remove(r *route) {
 	})
 }
 
-// at calls change with the place of a pattern, made if there is none, and drops what change left
-// empty on the way back.
+// at calls change with the routes for a pattern, creating trie nodes as needed. It then prunes empty nodes.
 func (n *node) at(segments []string, change func(*routes)) {
 	if len(segments) == 0 {
 		change(&n.end)
@@ -121,11 +119,11 @@ func (n *node) empty() bool {
 	return len(n.literal) == 0 && n.any == nil && len(n.end) == 0 && len(n.rest) == 0
 }
 
-// everyType stands for all event types, of which it is none.
+// everyType makes match return the routes of all event types. It is not a valid event type itself.
 const everyType = "*"
 
-// match appends the routes that select the channel, given as its segments, and the event type. With everyType, a
-// route is there once for each of its types.
+// match appends the routes that match the channel's segments and the event type. With everyType, a route appears
+// once for each of its types.
 func (n *node) match(segments []string, eventType string, to []*route) []*route {
 	if len(segments) == 0 {
 		return n.end.of(eventType, to)

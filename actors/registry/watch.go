@@ -2,7 +2,7 @@ package registry
 
 import "github.com/wedsync/wedsync/cluster/journal"
 
-// take brings one change into the index, wakes who waits for it, and tells the subscribers.
+// take applies one change to the index, wakes the goroutines that are waiting for it and notifies subscribers.
 func (r *Registry) take(bucket string, c journal.Change) {
 	apply, id := r.read(bucket, c)
 	r.changing.Lock()

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// put writes a record of the config bucket and waits until it is in force.
+// put writes a record to the config bucket and waits until it takes effect.
 func (r *Registry) put(ctx context.Context, key string, data []byte, revision uint64) (uint64, error) {
 	if r.isClosed() {
 		return 0, fmt.Errorf("%s: %w", key, ErrClosed)
@@ -24,7 +24,7 @@ func (r *Registry) put(ctx context.Context, key string, data []byte, revision ui
 	return revision, r.enforce(ctx, recordKey{configBucket, key}, revision)
 }
 
-// enforce waits until the write that gave the revision is in force, here and on the other nodes.
+// enforce waits until this node and all others have applied the given revision.
 func (r *Registry) enforce(ctx context.Context, key recordKey, revision uint64) error {
 	if err := r.awaitRevision(ctx, key, revision); err != nil {
 		return err
@@ -33,7 +33,8 @@ func (r *Registry) enforce(ctx context.Context, key recordKey, revision uint64) 
 	return nil
 }
 
-// remove deletes a record, readable or not, and waits until it is gone; ErrNotFound if there is none.
+// remove deletes a record, even an unreadable one, and waits until the deletion takes effect. It returns
+// ErrNotFound if the record does not exist.
 func (r *Registry) remove(ctx context.Context, key recordKey) error {
 	r.mu.RLock()
 	was := r.revision(key)
@@ -58,8 +59,8 @@ func (r *Registry) remove(ctx context.Context, key recordKey) error {
 	return nil
 }
 
-// everywhere waits until what is in force here is so on the other nodes: an event that is published once a mapping
-// was stored must go by it, whoever owns its channel.
+// everywhere waits until the other nodes have caught up with this node's view of a bucket. An event that is
+// published after a mapping was stored must be routed by that mapping, whichever node owns its channel.
 func (r *Registry) everywhere(ctx context.Context, bucket string) {
 	r.mu.RLock()
 	revision := r.applied[bucket]
@@ -67,8 +68,7 @@ func (r *Registry) everywhere(ctx context.Context, bucket string) {
 	r.readers.Await(ctx, bucket, revision)
 }
 
-// await waits until done, called with the lock held, is true; it is asked again whenever the key
-// has changed.
+// await waits until done returns true. It calls done with r.mu held, initially and after each change to key.
 func (r *Registry) await(ctx context.Context, key recordKey, done func() bool) error {
 	for {
 		r.mu.Lock()
@@ -102,7 +102,7 @@ func (r *Registry) unwait(key recordKey, changed chan struct{}) {
 	}
 }
 
-// awaitRevision waits until the write that gave the revision has come by.
+// awaitRevision waits until this node has applied the given revision.
 func (r *Registry) awaitRevision(ctx context.Context, key recordKey, revision uint64) error {
 	if err := r.await(ctx, key, func() bool { return r.applied[key.bucket] >= revision }); err != nil {
 		return unseenError(key.key, err)
@@ -110,8 +110,7 @@ func (r *Registry) awaitRevision(ctx context.Context, key recordKey, revision ui
 	return nil
 }
 
-// awaitOther waits, after a conflict, until what somebody else wrote in place of revision was has
-// come by.
+// awaitOther waits, after a conflict, until this node has applied the write that replaced revision was.
 func (r *Registry) awaitOther(ctx context.Context, key recordKey, was uint64) error {
 	if err := r.await(ctx, key, func() bool { return r.revision(key) != was }); err != nil {
 		return fmt.Errorf("%s: %w: waiting for the other write: %w", key.key, ErrConflict, err)
@@ -119,7 +118,7 @@ func (r *Registry) awaitOther(ctx context.Context, key recordKey, was uint64) er
 	return nil
 }
 
-// revision returns that of the last record seen under the key, 0 if there is none. It wants the lock.
+// revision returns the last revision seen for key, or 0 if there is none. The caller must hold r.mu.
 func (r *Registry) revision(key recordKey) uint64 {
 	if p, ok := r.problems[key]; ok {
 		return p.Revision
@@ -147,8 +146,8 @@ func (r *Registry) isStored(key recordKey) bool {
 	return r.revision(key) != 0
 }
 
-// writable fails where the record under the key is one of Problems: what is in force instead is
-// older, and must not be written over it.
+// writable returns an error if the record under key is unreadable (see Problems). The index then holds an older
+// version, which must not overwrite the stored one.
 func (r *Registry) writable(key recordKey) error {
 	if r.isClosed() {
 		return fmt.Errorf("%s: %w", key.key, ErrClosed)

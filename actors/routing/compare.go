@@ -15,13 +15,13 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
-// Bounds on what a comparison shows; it counts all.
+// Limits on the details in a comparison. Its counts are always complete.
 const (
 	maxDifferences = 100
 	maxPatchBytes  = 4 << 10
 )
 
-// Comparison is what a changed mapping would do otherwise than what is stored.
+// Comparison describes how deliveries would change if a mapping were stored.
 type Comparison struct {
 	Events       int          `json:"events" doc:"Number of events compared."`
 	FirstSeq     uint64       `json:"firstSeq,omitempty" doc:"Sequence number of the oldest event compared."`
@@ -32,7 +32,7 @@ type Comparison struct {
 	More         int          `json:"more,omitempty" doc:"Number of further differences that are counted but not listed."`
 }
 
-// Changes counts what changes for one integration.
+// Changes counts the differences for one integration.
 type Changes struct {
 	Integration string `json:"integration"`
 	More        int    `json:"more" doc:"Number of events that the integration would start to receive."`
@@ -42,7 +42,7 @@ type Changes struct {
 	Later       int    `json:"later,omitempty" doc:"Number of events whose quiet hours or digest would change."`
 }
 
-// Difference is what changes of one event for one integration.
+// Difference describes how the delivery of one event to one integration would change.
 type Difference struct {
 	Seq         uint64          `json:"seq"`
 	EventID     string          `json:"eventId"`
@@ -57,7 +57,7 @@ type Difference struct {
 	PatchBytes  int             `json:"patchBytes,omitempty" doc:"Size of the patch in bytes, if it is too large to include."`
 }
 
-// Fate is what becomes of an event for an integration.
+// Fate is the result of routing an event to one integration.
 type Fate struct {
 	Mapping string `json:"mapping,omitempty" doc:"The mapping that selects the integration."`
 	Outcome string `json:"outcome" enum:"sent,skipped,dead,none"`
@@ -75,9 +75,8 @@ const (
 	fateNone    = "none"
 )
 
-// Compare runs events through the mappings as they are, and as they would be with m, and tells the
-// differences. It calls nobody and stores nothing. It fails with a *registry.InvalidError where m could
-// not be stored, and with ctx.
+// Compare routes events with the stored mappings and again with m applied, and returns the differences. It makes
+// no calls and stores nothing. It returns a *registry.InvalidError if m is invalid, or the error of ctx.
 func (r *Router) Compare(ctx context.Context, m event.Mapping, events []*event.Event) (Comparison, error) {
 	draft, err := r.Registry.Try(m)
 	if err != nil {
@@ -111,14 +110,14 @@ func (r *Router) Compare(ctx context.Context, m event.Mapping, events []*event.E
 	return c, nil
 }
 
-// addressee is whom an event is delivered to.
+// addressee is the destination of a delivery.
 type addressee struct{ integration, recipient string }
 
 func (a addressee) compare(b addressee) int {
 	return cmp.Or(strings.Compare(a.integration, b.integration), strings.Compare(a.recipient, b.recipient))
 }
 
-// fates says what becomes of an event for each integration and recipient that it goes to.
+// fates routes an event to each matched integration and recipient, and returns the results.
 func (r *Router) fates(matches []registry.Match, ev *event.Event) map[addressee]Fate {
 	all := make(map[addressee]Fate, len(matches))
 	for _, m := range matches {
@@ -137,7 +136,7 @@ func (r *Router) fates(matches []registry.Match, ev *event.Event) map[addressee]
 	return all
 }
 
-// add counts what becomes of one event for one addressee before and after, and keeps it if it changes.
+// add compares the results for one event and addressee, updates the counts, and lists the difference if there is one.
 func (c *Comparison) add(changes map[string]*Changes, ev *event.Event, to addressee, before, after Fate) {
 	before.Outcome, after.Outcome = cmp.Or(before.Outcome, fateNone), cmp.Or(after.Outcome, fateNone)
 	d := Difference{Seq: ev.Seq, EventID: ev.ID, Channel: ev.Channel, Type: ev.Type, Integration: to.integration, Recipient: to.recipient, Before: before, After: after}
@@ -179,11 +178,11 @@ func (c *Comparison) add(changes map[string]*Changes, ev *event.Event, to addres
 	c.Differences = append(c.Differences, d)
 }
 
-// patch describes how the body changes, unless that takes too much room.
+// patch sets Patch to the difference between the bodies. If the patch is too large, it sets only PatchBytes.
 func (d *Difference) patch(before, after []byte) {
 	patch, err := jsondiff.CompareJSON(before, after, jsondiff.Invertible())
 	if err != nil {
-		return // a body that is no JSON
+		return // one of the bodies is not JSON
 	}
 	raw, err := json.Marshal(patch)
 	if err != nil {

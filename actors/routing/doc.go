@@ -1,4 +1,4 @@
-// Package routing decides which deliveries an event becomes: to which integrations and recipients, with which body, and
-// why others get none. It also tells this without delivering anything, for one event (Preview) and for a changed mapping
-// (Compare). It calls nobody, writes nothing and starts no goroutine.
+// Package routing turns an event into deliveries. It decides which integrations and recipients get the event,
+// encodes each body, and explains why others are skipped. It can also do a dry run for one event (Preview) or for
+// a changed mapping (Compare). It makes no calls, writes nothing and starts no goroutines.
 package routing

@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
-// masker takes secrets out of texts until the first error.
+// masker removes secrets from strings and remembers the first error.
 type masker struct {
 	entry *registry.Entry
 	err   error
@@ -26,7 +26,7 @@ func (m *masker) text(s string) string {
 	return out
 }
 
-// url masks too what an address holds of a user's name and password.
+// url masks secrets in a URL, including its user name and password.
 func (m *masker) url(s string) string {
 	if scheme, rest, ok := strings.Cut(s, "://"); ok {
 		authority, path, _ := strings.Cut(rest, "/")
@@ -37,7 +37,7 @@ func (m *masker) url(s string) string {
 	return m.text(s)
 }
 
-// header masks too what is made of a secret: what proves who sends.
+// header masks secrets in headers, including credentials and signatures derived from them.
 func (m *masker) header(h http.Header) map[string][]string {
 	out := make(map[string][]string, len(h))
 	for name, values := range h {
@@ -51,7 +51,7 @@ func (m *masker) header(h http.Header) map[string][]string {
 	return out
 }
 
-// proves reports whether a header of that name holds a secret, or what is made of one.
+// proves reports whether the named header carries a secret or a value derived from one.
 func proves(name string) bool {
 	name = strings.ToLower(name)
 	for _, part := range []string{"authorization", "signature", "secret", "token", "api-key", "apikey", "password", "cookie", "hmac"} {

@@ -9,14 +9,14 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
-// Reasons for which a preview has no delivery, beside those of package event.
+// Reason codes of a preview, in addition to those in package event.
 const (
-	ReasonNoMapping = "no_mapping"      // no mapping leads from the event to the integration
-	ReasonCondition = "condition_false" // the conditions of all that do are false
-	ReasonHeld      = "held"            // it is sent, but later: by the rules of the mapping's target
+	ReasonNoMapping = "no_mapping"      // no mapping routes the event to the integration
+	ReasonCondition = "condition_false" // the conditions of all matching mappings are false
+	ReasonHeld      = "held"            // the delivery is held for quiet hours or a digest
 )
 
-// Preview is what an event would become for one integration.
+// Preview describes the delivery that an event would produce for one integration.
 type Preview struct {
 	Integration string          `json:"integration"`
 	Mapping     string          `json:"mapping,omitempty" doc:"The mapping that selects the integration or, if none does, the first mapping whose condition is false."`
@@ -45,8 +45,8 @@ type PreviewMail struct {
 	Calendar string            `json:"calendar,omitempty"`
 }
 
-// Preview tells what the event would become for an integration, down to the request, without calling
-// anybody or storing anything. It fails with ErrUnknown where there is no such integration.
+// Preview returns the delivery that the event would produce for an integration, including the request. It makes
+// no calls and stores nothing. It returns ErrUnknown if the integration does not exist.
 func (r *Router) Preview(ev *event.Event, id string) (Preview, error) {
 	if _, ok := r.Registry.Lookup(id); !ok {
 		return Preview{}, fmt.Errorf("%w: %q", ErrUnknown, id)
@@ -75,7 +75,7 @@ func matchOf(matches []registry.Match, id string) (registry.Match, bool) {
 	return registry.Match{}, false
 }
 
-// preview completes the preview of a match. What would make a dead letter is told, and is no error.
+// preview fills in p for a match. A failure that would cause a dead letter is reported in p, not returned.
 func (r *Router) preview(p *Preview, match registry.Match, ev *event.Event) error {
 	entry := match.Entry
 	now := r.Now().UTC()
@@ -117,7 +117,7 @@ func inWords(skipped string) string {
 	return "the vendor does not accept events of this type"
 }
 
-// show builds the delivery's call and takes its secrets out.
+// show builds the delivery's call and adds it to p with its secrets masked.
 func show(p *Preview, entry *registry.Entry, d *event.Delivery, now time.Time) (err error) {
 	defer Recovered(&err)
 	conn, err := entry.Connection()

@@ -9,19 +9,19 @@ import (
 	"github.com/wedsync/wedsync/actors/expression"
 )
 
-// panicError is what an adapter broke with.
+// panicError wraps the value that an adapter panicked with.
 type panicError struct{ reason any }
 
 func (e *panicError) Error() string { return fmt.Sprintf("the adapter panicked: %.500v", e.reason) }
 
-// Recovered makes an error of a panic of an adapter. It is called with defer.
+// Recovered recovers from an adapter's panic and stores it in *err. It must be called directly by defer.
 func Recovered(err *error) {
 	if reason := recover(); reason != nil {
 		*err = &panicError{reason}
 	}
 }
 
-// Reason returns the reason that a delivery which failed with an error is recorded with.
+// Reason returns the reason code to record for a delivery that failed with err.
 func Reason(err error) string {
 	var settings *adapter.SettingsError
 	var broke *panicError

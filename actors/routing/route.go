@@ -13,15 +13,15 @@ import (
 // ErrUnknown means that there is no such integration.
 var ErrUnknown = errors.New("actors: no such integration")
 
-// Router decides what becomes of an event for each integration. It is safe for concurrent use.
+// Router turns events into deliveries. It is safe for concurrent use.
 type Router struct {
 	Registry *registry.Registry
 	Now      func() time.Time
-	MaxHops  int // an event that came of so many deliveries, one after the other, and one more is not delivered
+	MaxHops  int // events caused by a longer chain of deliveries are skipped
 }
 
-// Route makes the delivery of an event to one integration and recipient. It tells why there is none where it is
-// skipped, and fails where it cannot be made.
+// Route builds the delivery of an event to one integration and recipient. If the delivery must not be sent,
+// skipped is the reason code. It returns an error if the body cannot be encoded.
 func (r *Router) Route(match registry.Match, ev *event.Event, now time.Time) (d *event.Delivery, skipped string, err error) {
 	d = NewDelivery(ev, &match.Entry.Integration, match.Vars, now)
 	d.Recipient, d.ID = match.Recipient, event.AddressedID(d.ID, match.Recipient)
@@ -35,7 +35,7 @@ func (r *Router) Route(match registry.Match, ev *event.Event, now time.Time) (d 
 	return d, "", err
 }
 
-// NewDelivery returns the delivery of an event to an integration, but for its body.
+// NewDelivery returns the delivery of an event to an integration, without a body.
 func NewDelivery(ev *event.Event, in *event.Integration, vars map[string]string, now time.Time) *event.Delivery {
 	return &event.Delivery{
 		V: event.Version, ID: event.DeliveryID(ev.Channel, ev.ID, in.ID), EventID: ev.ID, EventSeq: ev.Seq, EventType: ev.Type,
@@ -45,7 +45,7 @@ func NewDelivery(ev *event.Event, in *event.Integration, vars map[string]string,
 	}
 }
 
-// ReceiptOf is what an event says of a delivery by the integration whose webhook it was; nil for others.
+// ReceiptOf returns the delivery receipt in an event from an integration's webhook, or nil if there is none.
 func (r *Router) ReceiptOf(ev *event.Event) (*event.Receipt, adapter.Reference) {
 	receipt, ref, ok := adapter.ReceiptOf(ev)
 	if !ok {
@@ -57,20 +57,20 @@ func (r *Router) ReceiptOf(ev *event.Event) (*event.Receipt, adapter.Reference) 
 	}
 	a, err := adapter.Lookup(entry.Integration.Vendor)
 	if err != nil || !slices.Contains(a.Describe().Receives, adapter.TypeDeliveryStatus) {
-		return nil, ref // whoever may send events of any type has no word on deliveries
+		return nil, ref // a vendor that can send arbitrary event types must not be able to forge receipts
 	}
 	receipt.Vendor = entry.Integration.Vendor
 	return &receipt, ref
 }
 
-// PassOver tells why an event is not for an integration that a mapping leads to; "" when it is.
+// PassOver returns the reason to skip a matched integration, or "" if the integration should receive the event.
 func (r *Router) PassOver(match registry.Match, ev *event.Event) (reason string) {
 	in := &match.Entry.Integration
 	switch {
 	case in.Disabled:
 		return event.ReasonDisabled
 	case ev.Source == event.WebhookSource+in.ID:
-		return event.ReasonEcho // it would be told what it said, and say it again
+		return event.ReasonEcho // sending the event back could make the vendor report it again
 	case slices.Contains(ev.Via, in.ID):
 		return event.ReasonLoop
 	case len(ev.Via) > r.MaxHops:
@@ -81,8 +81,8 @@ func (r *Router) PassOver(match registry.Match, ev *event.Event) (reason string)
 	return ""
 }
 
-// Encode makes the vendor's body of an event, as the mapping has it; a panic of the adapter is an error
-// like another.
+// Encode applies the mapping's fields to an event and encodes it for the vendor. If the adapter panics, Encode
+// returns an error.
 func Encode(match registry.Match, ev *event.Event) (body []byte, err error) {
 	defer Recovered(&err)
 	conn, err := match.Entry.Connection()

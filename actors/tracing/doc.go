@@ -1,16 +1,15 @@
-// Package tracing draws the way of an event as one OpenTelemetry trace, a span a hop:
+// Package tracing records the path of an event as one OpenTelemetry trace, with one span per step:
 //
-//	POST /api/channels/{name}/publish   the request; of a vendor's webhook its address
-//	└── publish                         checked, cleaned, in the event log
-//	    └── route                       mappings resolved, deliveries in the log
-//	        └── deliver                 one try of one integration, up to its record in the log
-//	            ├── attempt             the call to the vendor
-//	            └── record              on its way into ClickHouse
+//	POST /api/channels/{name}/publish    the HTTP request, or a vendor's webhook
+//	└── publish                          validate, sanitize and append the event
+//	    └── route                        resolve mappings and create deliveries
+//	        └── deliver                  one attempt for one integration, until it is recorded
+//	            ├── attempt              the call to the vendor
+//	            └── record               the transfer to ClickHouse
 //
-// From hop to hop goes a W3C traceparent and nothing else: as a header, or in the records of the log.
-// A hop keeps no span open over time that it only waits, so that whatever node goes on after a crash
-// goes on with the same trace.
+// The steps share only a W3C traceparent, in a header or in the log. No span stays open while work is merely
+// pending, so any node can continue the trace after a crash.
 //
-// A nil *Tracer traces nothing and passes on what it is given. The package starts no goroutine; what
-// exports spans is the provider's.
+// A nil *Tracer records nothing and passes the traceparent on unchanged. The package starts no goroutines; the
+// provider exports the spans.
 package tracing

@@ -12,10 +12,10 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// scope names what makes the spans.
+// scope is the OpenTelemetry instrumentation scope.
 const scope = "github.com/wedsync/wedsync"
 
-// Tracer begins spans. It is safe for concurrent use; a nil one begins none.
+// Tracer starts spans. It is safe for concurrent use. A nil *Tracer records nothing.
 type Tracer struct{ tracer trace.Tracer }
 
 // New returns a tracer whose spans go to the provider.
@@ -23,7 +23,7 @@ func New(provider trace.TracerProvider) *Tracer {
 	return &Tracer{provider.Tracer(scope)}
 }
 
-// The sides of a span: who takes a request, makes one, puts something into the log, and takes it out.
+// Span kinds, for handling a request, making a request, writing to the log and reading from the log.
 const (
 	Server   = trace.SpanKindServer
 	Client   = trace.SpanKindClient
@@ -31,8 +31,8 @@ const (
 	Consumer = trace.SpanKindConsumer
 )
 
-// Start begins a span under the one that traceparent names, or a new trace where that is malformed or "".
-// It must be ended.
+// Start starts a child of the span in traceparent. If traceparent is empty or malformed, it starts a new trace.
+// The caller must end the span.
 func (t *Tracer) Start(traceparent, name string, kind trace.SpanKind) Span {
 	if t == nil {
 		return Span{traceparent: traceparent}
@@ -40,7 +40,7 @@ func (t *Tracer) Start(traceparent, name string, kind trace.SpanKind) Span {
 	return t.start(traceparent, name, trace.WithSpanKind(kind))
 }
 
-// Past makes a span of what is over.
+// Past records a span that has already ended.
 func (t *Tracer) Past(traceparent, name string, kind trace.SpanKind, from, to time.Time, attrs ...attribute.KeyValue) {
 	if t == nil {
 		return
@@ -55,40 +55,40 @@ func (t *Tracer) start(traceparent, name string, options ...trace.SpanStartOptio
 		ctx = trace.ContextWithRemoteSpanContext(ctx, parent)
 	}
 	_, span := t.tracer.Start(ctx, name, options...)
-	if c := span.SpanContext(); c.IsValid() { // else the provider has been shut down
+	if c := span.SpanContext(); c.IsValid() { // invalid after the provider has shut down
 		traceparent = format(c)
 	}
 	return Span{span: span, traceparent: traceparent}
 }
 
-// Span is one hop. The zero one is of nobody's who traces. It may be ended on another goroutine than it
-// was begun, and is used by one at a time.
+// Span is one step of a trace. The zero Span records nothing. A Span may be passed between goroutines, but must
+// not be used concurrently.
 type Span struct {
-	span        trace.Span // nil: none
+	span        trace.Span // nil if tracing is off
 	traceparent string
 }
 
-// TraceParent is what the next hop is given: this span or, where nothing is traced, what this one was given.
+// TraceParent returns the traceparent to pass to the next step. If tracing is off, it is the one given to Start.
 func (s Span) TraceParent() string { return s.traceparent }
 
-// Recording reports whether the span goes anywhere, so that it is worth saying more of it.
+// Recording reports whether the span is being recorded.
 func (s Span) Recording() bool { return s.span != nil && s.span.IsRecording() }
 
-// Name names the span anew, where that is only known by now.
+// Name renames the span.
 func (s Span) Name(name string) {
 	if s.span != nil {
 		s.span.SetName(name)
 	}
 }
 
-// Set says more of the span. Whoever computes what it says asks Recording first.
+// Set adds attributes to the span. Check Recording first if they are expensive to compute.
 func (s Span) Set(attrs ...attribute.KeyValue) {
 	if s.span != nil {
 		s.span.SetAttributes(attrs...)
 	}
 }
 
-// Fail says that the hop failed, and why: a code of ours or a vendor's.
+// Fail marks the span as failed, with a reason code from wedsync or the vendor.
 func (s Span) Fail(reason string) {
 	if s.span != nil {
 		s.span.SetStatus(codes.Error, reason)
@@ -102,13 +102,13 @@ func (s Span) End() {
 	}
 }
 
-// Sampled reports whether the traceparent asks those who follow to record their spans.
+// Sampled reports whether the traceparent has the sampled flag set.
 func Sampled(traceparent string) bool {
 	parent, ok := parse(traceparent)
 	return ok && parent.IsSampled()
 }
 
-// parse reads a traceparent; false where there is none that could be read.
+// parse parses a traceparent. It returns false if the traceparent is empty or malformed.
 func parse(traceparent string) (trace.SpanContext, bool) {
 	if event.TraceID(traceparent) == "" {
 		return trace.SpanContext{}, false
@@ -119,7 +119,7 @@ func parse(traceparent string) (trace.SpanContext, bool) {
 		into []byte
 		at   int
 	}{{c.TraceID[:], 3}, {c.SpanID[:], 36}, {flags[:], 53}} {
-		// They are hex digits: TraceID has said so.
+		// TraceID has verified that these are hex digits.
 		_, _ = hex.Decode(part.into, []byte(traceparent[part.at:part.at+2*len(part.into)]))
 	}
 	c.TraceFlags, c.Remote = trace.TraceFlags(flags[0]), true
