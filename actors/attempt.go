@@ -18,13 +18,13 @@ import (
 // maxDetail limits the length of a stored vendor error message, in bytes.
 const maxDetail = 1 << 10
 
-// try starts a worker that makes one attempt and records it. After a success, the worker also removes the delivery
+// startAttempt starts a worker that makes one attempt and records it. After a success, the worker also removes the delivery
 // from the log. It reports any other response to the actor, which decides what to do next.
-func (in *integration) try(t *task, probe bool) {
+func (in *integration) startAttempt(t *task, probe bool) {
 	in.inFlight++
 	conn, timeout := in.conn, time.Duration(in.limits.Timeout)
 	d, work, parkSeq, direct := t.d, t.work, t.parkSeq, t.direct
-	if later, _ := in.later(d); len(later) > 0 {
+	if later, _ := in.blockedRecipients(d); len(later) > 0 {
 		own := *d
 		own.Later = later
 		d = &own
@@ -46,13 +46,13 @@ func (in *integration) try(t *task, probe bool) {
 		var verdict adapter.Verdict
 		heard := false
 		if back {
-			attempt, verdict = in.reported(conn, d)
+			attempt, verdict = in.lateFailureVerdict(conn, d)
 		} else {
-			attempt, verdict, heard = in.sys.exchange(ctx, conn, under(span, d), timeout)
+			attempt, verdict, heard = in.sys.exchange(ctx, conn, withTraceParent(span, d), timeout)
 		}
 		in.sys.gate.Release(in.id)
 		if span.Recording() {
-			describe(span, d, number, verdict)
+			traceAttempt(span, d, number, verdict)
 		}
 		if ctx.Err() != nil {
 			return nil // cancelled: the delivery stays in the log
@@ -67,7 +67,7 @@ func (in *integration) try(t *task, probe bool) {
 			}
 			return m
 		}
-		if in.sys.goOn(ctx, d, verdict.Left) != nil {
+		if in.sys.enqueueUnreached(ctx, d, verdict.Left) != nil {
 			return nil
 		}
 		m.more = len(verdict.Left) > 0
@@ -89,24 +89,24 @@ func (s *System) exchange(ctx context.Context, conn adapter.Connection, d *event
 	span := s.cfg.Tracer.Start(d.TraceParent, "attempt", tracing.Client)
 	defer span.End()
 	begun := time.Now()
-	status, verdict := s.call(ctx, conn, under(span, d), timeout)
+	status, verdict := s.call(ctx, conn, withTraceParent(span, d), timeout)
 	attempt.Duration = event.Duration(time.Since(begun))
 	attempt.Status, attempt.Verdict, attempt.Reason = status, verdict.Kind.String(), verdict.Reason
 	attempt.Detail = verdict.Detail[:min(len(verdict.Detail), maxDetail)]
 	s.metrics.attempts.WithLabelValues(d.Vendor, attempt.Verdict).Inc()
 	if attempt.Reason == event.ReasonTimeout {
-		s.metrics.limit(attempt.Reason)
+		s.metrics.countLimit(attempt.Reason)
 	}
 	s.metrics.seconds.WithLabelValues(d.Vendor).Observe(time.Duration(attempt.Duration).Seconds())
 	if span.Recording() {
 		span.Set(tracing.Vendor.String(d.Vendor), tracing.Integration.String(d.Integration), tracing.Status.Int(status))
-		judged(span, verdict)
+		traceVerdict(span, verdict)
 	}
 	return attempt, verdict, status != 0 || verdict.Fault
 }
 
-// under returns the delivery with span as its trace parent. It copies d if that changes anything.
-func under(span tracing.Span, d *event.Delivery) *event.Delivery {
+// withTraceParent returns the delivery with span as its trace parent. It copies d if that changes anything.
+func withTraceParent(span tracing.Span, d *event.Delivery) *event.Delivery {
 	if span.TraceParent() == d.TraceParent {
 		return d
 	}
@@ -115,15 +115,15 @@ func under(span tracing.Span, d *event.Delivery) *event.Delivery {
 	return &own
 }
 
-// describe adds the delivery's attributes and the verdict to the span of an attempt.
-func describe(span tracing.Span, d *event.Delivery, number int, v adapter.Verdict) {
+// traceAttempt adds the delivery's attributes and the verdict to the span of an attempt.
+func traceAttempt(span tracing.Span, d *event.Delivery, number int, v adapter.Verdict) {
 	span.Set(tracing.EventID.String(d.EventID), tracing.EventType.String(d.EventType), tracing.Channel.String(d.Channel),
 		tracing.DeliveryID.String(d.ID), tracing.Integration.String(d.Integration), tracing.Vendor.String(d.Vendor), tracing.Attempt.Int(number))
-	judged(span, v)
+	traceVerdict(span, v)
 }
 
-// judged adds the verdict to a span. It omits the vendor's error message, which may echo the payload.
-func judged(span tracing.Span, v adapter.Verdict) {
+// traceVerdict adds the verdict to a span. It omits the vendor's error message, which may echo the payload.
+func traceVerdict(span tracing.Span, v adapter.Verdict) {
 	span.Set(tracing.Verdict.String(v.Kind.String()))
 	if v.Kind != adapter.KindDelivered {
 		span.Set(tracing.ErrorType.String(v.Reason))
@@ -141,7 +141,7 @@ func (s *System) call(ctx context.Context, conn adapter.Connection, d *event.Del
 	}()
 	defer routing.Recovered(&err)
 	if d.Unencoded {
-		if d, err = s.encoded(ctx, d); err != nil {
+		if d, err = s.encodeLate(ctx, d); err != nil {
 			return 0, verdict
 		}
 	}
@@ -150,23 +150,23 @@ func (s *System) call(ctx context.Context, conn adapter.Connection, d *event.Del
 	if err != nil {
 		return 0, verdict
 	}
-	if of := s.strays(d, call); of != "" {
+	if of := s.foreignChannelOwner(d, call); of != "" {
 		return 0, adapter.Verdict{Kind: adapter.KindDead, Reason: event.ReasonOther, Detail: call.Event.Channel + " belongs to " + of}
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	answer := adapter.Exchange(ctx, conn, call, now, s.cfg.Caller.Do)
-	s.keep(ctx, d.Integration, conn)
+	s.storeRenewedSecrets(ctx, d.Integration, conn)
 	status, verdict = answer.Status, conn.Classify(d, answer)
 	if answer.Err != nil && verdict.Kind != adapter.KindDelivered {
-		verdict = unanswered(verdict, answer.Err)
+		verdict = noResponseVerdict(verdict, answer.Err)
 	}
-	return status, timely(verdict, answer, now)
+	return status, retryOnClockSkew(verdict, answer, now)
 }
 
-// encoded returns a copy of d with its body. It is for deliveries that were routed while their integration was
+// encodeLate returns a copy of d with its body. It is for deliveries that were routed while their integration was
 // misconfigured.
-func (s *System) encoded(ctx context.Context, d *event.Delivery) (*event.Delivery, error) {
+func (s *System) encodeLate(ctx context.Context, d *event.Delivery) (*event.Delivery, error) {
 	entry, ok := s.cfg.Registry.Lookup(d.Integration)
 	if !ok {
 		return d, fmt.Errorf("%w: %q", ErrUnknown, d.Integration)
@@ -188,9 +188,9 @@ func (s *System) encoded(ctx context.Context, d *event.Delivery) (*event.Deliver
 	return &own, err
 }
 
-// strays returns the owner of the channel that a call would publish on, if that is not the integration's owner.
+// foreignChannelOwner returns the owner of the channel that a call would publish on, if that is not the integration's owner.
 // The check is needed because the publisher of an event controls the values in the channel template.
-func (s *System) strays(d *event.Delivery, call *event.Call) string {
+func (s *System) foreignChannelOwner(d *event.Delivery, call *event.Call) string {
 	if call.Event == nil {
 		return ""
 	}
@@ -205,9 +205,9 @@ func (s *System) strays(d *event.Delivery, call *event.Call) string {
 // accept signatures up to 5 minutes old (Standard Webhooks 1.0), so this leaves room for a slow call.
 const maxSkew = 2 * time.Minute
 
-// timely turns an authentication failure into a retry if this node's clock is wrong, because the integration's
+// retryOnClockSkew turns an authentication failure into a retry if this node's clock is wrong, because the integration's
 // configuration is then not at fault. It reads the vendor's clock from the Date header of the response.
-func timely(v adapter.Verdict, a *event.Answer, now time.Time) adapter.Verdict {
+func retryOnClockSkew(v adapter.Verdict, a *event.Answer, now time.Time) adapter.Verdict {
 	if v.Kind != adapter.KindPause || a.Status != http.StatusUnauthorized && a.Status != http.StatusForbidden {
 		return v
 	}
@@ -226,9 +226,9 @@ func timely(v adapter.Verdict, a *event.Answer, now time.Time) adapter.Verdict {
 	}
 }
 
-// unanswered completes the verdict for a call that got no response. If the call was invalid or its address was
+// noResponseVerdict completes the verdict for a call that got no response. If the call was invalid or its address was
 // blocked, the verdict pauses the integration, whatever the adapter decided.
-func unanswered(v adapter.Verdict, err error) adapter.Verdict {
+func noResponseVerdict(v adapter.Verdict, err error) adapter.Verdict {
 	if v.Reason == "" {
 		v.Reason = delivery.Reason(err)
 	}

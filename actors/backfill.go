@@ -115,7 +115,7 @@ func (f *backfill) run(ctx context.Context) (err error) {
 			ev := new(event.Event)
 			if err := event.Decode(entry.Data, ev); err == nil && !ev.AcceptedAt.Before(f.Since) && ev.AcceptedAt.Before(f.Until) {
 				ev.Seq = entry.Seq
-				if err := f.again(ctx, ev); err != nil {
+				if err := f.resend(ctx, ev); err != nil {
 					return err
 				}
 			}
@@ -129,8 +129,8 @@ func (f *backfill) run(ctx context.Context) (err error) {
 	return nil
 }
 
-// again creates an event's deliveries to the integration.
-func (f *backfill) again(ctx context.Context, ev *event.Event) error {
+// resend creates an event's deliveries to the integration.
+func (f *backfill) resend(ctx context.Context, ev *event.Event) error {
 	now := f.sys.cfg.Now().UTC()
 	p := &plan{sys: f.sys, event: ev, ordered: true}
 	for _, match := range f.sys.cfg.Registry.Resolve(ev) {
@@ -146,9 +146,9 @@ func (f *backfill) again(ctx context.Context, ev *event.Event) error {
 			p.giveUp(d, err, now)
 			continue
 		}
-		told, err := f.sys.toldBetween(ctx, ev, d, f.end-1, newest)
+		told, err := f.sys.supersededBetween(ctx, ev, d, f.end-1, endOfLog)
 		if err == nil && !told && ev.AcceptedAt.Sub(ev.OccurredAt) >= supersedeSame { // the event itself arrived late, so an earlier one may supersede it
-			told, err = f.sys.toldBetween(ctx, ev, d, f.first-1, ev.Seq)
+			told, err = f.sys.supersededBetween(ctx, ev, d, f.first-1, ev.Seq)
 		}
 		if err != nil {
 			return err

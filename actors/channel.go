@@ -78,7 +78,7 @@ func (ch *channel) Receive(c actor.Context) {
 
 // route works on the oldest event until one needs the log.
 func (ch *channel) route() {
-	for len(ch.kept.queue) > 0 && !ch.committing && ch.own.routes() {
+	for len(ch.kept.queue) > 0 && !ch.committing && ch.own.mayAct() {
 		if ch.own.closing.Load() { // the next owner routes the rest: routing it here would delay the hand-over
 			ch.own.events.give(len(ch.kept.queue))
 			ch.kept.queue = nil

@@ -14,15 +14,15 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// digests combines held deliveries into one digest delivery.
-type digests struct{ sys *System }
+// digestJoiner combines held deliveries into one digest delivery.
+type digestJoiner struct{ sys *System }
 
-var _ journal.Joiner = digests{}
+var _ journal.Joiner = digestJoiner{}
 
 // Join implements journal.Joiner. The digest is based on the last delivery, so its ID is stable for the same events
 // and changes if an event is added. If the events cannot be combined, Join returns nil and each delivery is sent
 // separately.
-func (g digests) Join(ctx context.Context, ds []*event.Delivery) (*event.Delivery, error) {
+func (g digestJoiner) Join(ctx context.Context, ds []*event.Delivery) (*event.Delivery, error) {
 	body, err := g.encode(ctx, ds)
 	if err != nil {
 		if ctx.Err() != nil || errors.Is(err, journal.ErrUnavailable) {
@@ -40,7 +40,7 @@ func (g digests) Join(ctx context.Context, ds []*event.Delivery) (*event.Deliver
 	return &joined, nil
 }
 
-func (g digests) encode(ctx context.Context, ds []*event.Delivery) (_ json.RawMessage, err error) {
+func (g digestJoiner) encode(ctx context.Context, ds []*event.Delivery) (_ json.RawMessage, err error) {
 	defer routing.Recovered(&err)
 	entry, ok := g.sys.cfg.Registry.Lookup(ds[0].Integration)
 	if !ok {
@@ -68,7 +68,7 @@ func (g digests) encode(ctx context.Context, ds []*event.Delivery) (_ json.RawMe
 }
 
 // Joined implements journal.Joiner. It records the deliveries that a digest replaced as skipped.
-func (g digests) Joined(ctx context.Context, ds []*event.Delivery) error {
+func (g digestJoiner) Joined(ctx context.Context, ds []*event.Delivery) error {
 	var all errgroup.Group // write concurrently, because each write waits for the log's replicas
 	for _, d := range ds {
 		all.Go(func() error {

@@ -73,7 +73,7 @@ func (s *System) Erase(ctx context.Context, what Erase) (removed, left journal.E
 			return removed, left, err
 		}
 		if gone.Sum() == 0 {
-			return removed, left, s.tellErased(ctx, what.Wedding)
+			return removed, left, s.notifyErased(ctx, what.Wedding)
 		}
 	}
 	left, err = s.cfg.Journal.Erase(ctx, e.selection(what.Records), true)
@@ -118,15 +118,15 @@ func (e erasure) selection(records bool) journal.Selection {
 		Event: func(ev *event.Event) bool {
 			return !ev.AcceptedAt.After(e.Before) && (e.seqs[ev.Seq] || e.concerns(ev))
 		},
-		Delivery: e.takes,
+		Delivery: e.matchesDelivery,
 		Client: func(id string, at time.Time) bool {
-			return e.takes(&event.Delivery{WeddingID: id, Channel: event.ProfileChannel(id), AcceptedAt: at})
+			return e.matchesDelivery(&event.Delivery{WeddingID: id, Channel: event.ProfileChannel(id), AcceptedAt: at})
 		},
 	}
 	if records {
 		theirs := map[string]bool{} // IDs of the subject's deliveries, for matching the receipts that follow them
 		s.Record = func(r *event.Record) bool {
-			if d := r.Delivery; d != nil && e.takesRecord(d) {
+			if d := r.Delivery; d != nil && e.matchesRecord(d) {
 				theirs[d.ID] = true
 				return true
 			}
@@ -136,17 +136,17 @@ func (e erasure) selection(records bool) journal.Selection {
 	return s
 }
 
-// ofRecord returns a delivery with only the fields of r that identify a data subject.
-func ofRecord(r *event.DeliveryRecord) *event.Delivery {
+// identityOf returns a delivery with only the fields of r that identify a data subject.
+func identityOf(r *event.DeliveryRecord) *event.Delivery {
 	return &event.Delivery{Channel: r.Channel, EventID: r.EventID, WeddingID: r.WeddingID, AcceptedAt: r.AcceptedAt}
 }
 
-func (e erasure) takesRecord(r *event.DeliveryRecord) bool {
-	return e.takes(ofRecord(r)) || !r.AcceptedAt.After(e.Before) && slices.ContainsFunc(r.Attempts, func(a event.Attempt) bool { return e.who.In(a.Detail) })
+func (e erasure) matchesRecord(r *event.DeliveryRecord) bool {
+	return e.matchesDelivery(identityOf(r)) || !r.AcceptedAt.After(e.Before) && slices.ContainsFunc(r.Attempts, func(a event.Attempt) bool { return e.who.In(a.Detail) })
 }
 
-// takes reports whether a delivery mentions the subject or carries one of their events, alone or in a digest.
-func (e erasure) takes(d *event.Delivery) bool {
+// matchesDelivery reports whether a delivery mentions the subject or carries one of their events, alone or in a digest.
+func (e erasure) matchesDelivery(d *event.Delivery) bool {
 	if d.AcceptedAt.After(e.Before) {
 		return false
 	}
@@ -156,7 +156,7 @@ func (e erasure) takes(d *event.Delivery) bool {
 
 // isErased reports whether a delivery belongs to a couple or person who was erased after its event was accepted.
 func (s *System) isErased(d *event.Delivery) bool {
-	return s.isErasedAs(func(e erasure) bool { return e.takes(d) })
+	return s.isErasedAs(func(e erasure) bool { return e.matchesDelivery(d) })
 }
 
 func (s *System) isErasedAs(takes func(erasure) bool) bool {
@@ -164,9 +164,9 @@ func (s *System) isErasedAs(takes func(erasure) bool) bool {
 	return all != nil && slices.ContainsFunc(*all, takes)
 }
 
-// anonymous removes the identifying fields from a record if its subject was erased.
-func (s *System) anonymous(r *event.DeliveryRecord) {
-	if !s.isErasedAs(func(e erasure) bool { return e.takesRecord(r) }) && (r.Result == nil || r.Result.Reason != event.ReasonErased) {
+// anonymize removes the identifying fields from a record if its subject was erased.
+func (s *System) anonymize(r *event.DeliveryRecord) {
+	if !s.isErasedAs(func(e erasure) bool { return e.matchesRecord(r) }) && (r.Result == nil || r.Result.Reason != event.ReasonErased) {
 		return
 	}
 	r.WeddingID, r.Channel, r.EventID, r.TraceParent = event.Erased, event.Erased, event.Erased, ""

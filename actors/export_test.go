@@ -15,7 +15,7 @@ import (
 // What tests outside the package look into.
 var (
 	NewCredit = newCredit
-	Timely    = timely
+	Timely    = retryOnClockSkew
 )
 
 // NewWorkers returns some whose goroutines end with the test.
@@ -59,17 +59,17 @@ func (s *System) Recording() bool { return len(s.endings.writing) > 0 }
 
 // TellFailuresOnce looks once for what was given up.
 func (s *System) TellFailuresOnce(ctx context.Context) (told bool, err error) {
-	return s.tellFailures(ctx)
+	return s.notifyFailures(ctx)
 }
 
 // TellOutagesOnce looks once for systems that take nothing.
-func (s *System) TellOutagesOnce(ctx context.Context) error { return s.tellOutages(ctx) }
+func (s *System) TellOutagesOnce(ctx context.Context) error { return s.notifyOutages(ctx) }
 
 // Outage is what is known of one.
 type Outage = outage
 
 // After is what is known after a look at the system, and what its owner is told.
-func (o outage) After(h event.Health, now time.Time) (Outage, string) { return o.after(&h, now) }
+func (o outage) After(h event.Health, now time.Time) (Outage, string) { return o.next(&h, now) }
 
 // HoldIntegration keeps the actor of an integration whose door is open from going on behind the messages that it has.
 func (s *System) HoldIntegration(id string) (release func()) {

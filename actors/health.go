@@ -33,17 +33,17 @@ func (in *integration) health() event.Health {
 		Waiting: len(in.kept.tasks) - in.inFlight + len(in.kept.arrived), Parked: in.park.Count(), InFlight: in.inFlight,
 		LastProbe: in.lastProbe, Since: in.since.UTC(),
 	}
-	h.Queued, h.WaitingSince = in.inLine()
-	h.Late = in.late(now)
-	h.AddHeld(in.quiet(now))
+	h.Queued, h.WaitingSince = in.pending()
+	h.Late = in.countLate(now)
+	h.AddHeld(in.countQuiet(now))
 	if in.breaker.State() == delivery.Open {
 		h.NextProbe = in.breaker.NextProbe().UTC()
 	}
 	return h
 }
 
-// inLine returns the number of pending deliveries, in memory or parked, and when the oldest in memory was routed.
-func (in *integration) inLine() (n uint64, since time.Time) {
+// pending returns the number of pending deliveries, in memory or parked, and when the oldest in memory was routed.
+func (in *integration) pending() (n uint64, since time.Time) {
 	n = in.park.Count() + uint64(len(in.kept.arrived))
 	for _, t := range in.kept.tasks {
 		if t.parkSeq == 0 {
@@ -56,9 +56,9 @@ func (in *integration) inLine() (n uint64, since time.Time) {
 	return n - min(n, uint64(in.inFlight)), since.UTC()
 }
 
-// late counts the pending deliveries that have already missed the latency objective. Parked deliveries are queued
+// countLate counts the pending deliveries that have already missed the latency objective. Parked deliveries are queued
 // behind those in memory, so they all count as late as soon as one in memory is late.
-func (in *integration) late(now time.Time) (n uint64) {
+func (in *integration) countLate(now time.Time) (n uint64) {
 	if _, over := in.over(); over {
 		return 0 // they will be skipped
 	}
@@ -130,7 +130,7 @@ func (in *integration) stateNow() (event.State, string) {
 	if p := in.lastProbe; p != nil && !p.OK {
 		return event.Degraded, "the last health probe failed: " + p.Reason
 	}
-	if _, tries := in.rate.Rate(in.sys.cfg.Now()); tries == 0 && in.late(in.sys.cfg.Now()) > 0 {
+	if _, tries := in.rate.Rate(in.sys.cfg.Now()); tries == 0 && in.countLate(in.sys.cfg.Now()) > 0 {
 		return event.Unknown, "not known yet: deliveries are late and no call to the vendor has finished"
 	}
 	return event.Healthy, ""
@@ -159,14 +159,14 @@ func (in *integration) announce() {
 	in.state, in.since = state, in.sys.cfg.Now()
 	h := in.health()
 	in.telling = in.work(func(ctx context.Context) any {
-		if err := in.sys.keepHealth(ctx, &h); err != nil {
+		if err := in.sys.storeHealth(ctx, &h); err != nil {
 			in.log.Warn().Err(err).Str("state", string(h.State)).Msg("cannot store the integration's new state; it will be detected again after a restart")
 		}
 		change := event.HealthChange{Integration: h.Integration, Vendor: h.Vendor, Before: before, State: h.State, Reason: h.Reason, At: h.Since}
 		if err := in.sys.cfg.Journal.Record(ctx, "", &event.Record{V: event.Version, Node: in.sys.cfg.Node, Health: &change}); err != nil {
 			in.log.Warn().Err(err).Str("state", string(h.State)).Msg("cannot record the integration's state change")
 		}
-		held := in.sys.heldBack(ctx, h.Integration)[h.Integration]
+		held := in.sys.heldCounts(ctx, h.Integration)[h.Integration]
 		h.AddHeld(held.Count, held.Next)
 		if err := in.sys.publishHealth(ctx, h); err != nil {
 			in.log.Warn().Err(err).Str("state", string(h.State)).Msg("cannot publish the integration's state change")
@@ -220,13 +220,13 @@ func (s *System) Healths(ctx context.Context) []event.Health {
 	silent := s.surveyRemote(ctx, live)
 	asking, cancel := context.WithTimeout(ctx, 2*time.Second) // a log without a leader does not respond; report the rest anyway
 	defer cancel()
-	held, heard, kept, now := s.heldBack(asking, ""), s.heard(asking, ""), s.keptHealths(asking), s.cfg.Now()
+	held, heard, kept, now := s.heldCounts(asking, ""), s.inboxes(asking, ""), s.storedHealths(asking), s.cfg.Now()
 	all := s.cfg.Registry.Integrations()
 	out := make([]event.Health, 0, len(all))
 	for i := range all {
 		h, ok := live[all[i].ID]
 		if !ok {
-			h = atRest(&all[i])
+			h = idleHealth(&all[i])
 			if owner := s.cfg.Placement.Owner(s.cfg.Journal.ShardOf(h.Integration)); h.State == event.Idle && silent[owner] {
 				h.State, h.Reason = event.Unknown, "node "+owner+" is not responding"
 			}
@@ -253,8 +253,8 @@ func (s *System) checkSettings(h *event.Health) {
 	}
 }
 
-// heldBack counts the held deliveries of one integration, or of all if integration is empty.
-func (s *System) heldBack(ctx context.Context, integration string) map[string]journal.HeldCount {
+// heldCounts counts the held deliveries of one integration, or of all if integration is empty.
+func (s *System) heldCounts(ctx context.Context, integration string) map[string]journal.HeldCount {
 	counts, err := s.cfg.Journal.HeldFor(ctx, integration)
 	if err != nil && ctx.Err() == nil {
 		s.log.Warn().Err(err).Msg("cannot count held deliveries; health reports omit them")
@@ -262,8 +262,8 @@ func (s *System) heldBack(ctx context.Context, integration string) map[string]jo
 	return counts
 }
 
-// heard returns the webhook inbox of one integration, or of all if integration is empty.
-func (s *System) heard(ctx context.Context, integration string) map[string]*event.Inbox {
+// inboxes returns the webhook inbox of one integration, or of all if integration is empty.
+func (s *System) inboxes(ctx context.Context, integration string) map[string]*event.Inbox {
 	bucket, err := s.cfg.Journal.KV(ctx, "seen")
 	var all map[string]*event.Inbox
 	switch inboxes := (registry.Inboxes{Bucket: bucket}); {
@@ -280,8 +280,8 @@ func (s *System) heard(ctx context.Context, integration string) map[string]*even
 	return all
 }
 
-// atRest returns the health of an integration that has no actor.
-func atRest(in *event.Integration) event.Health {
+// idleHealth returns the health of an integration that has no actor.
+func idleHealth(in *event.Integration) event.Health {
 	h := event.Health{Integration: in.ID, Vendor: in.Vendor, State: event.Idle, SuccessRate: 1}
 	switch {
 	case in.Disabled:

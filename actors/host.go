@@ -43,8 +43,8 @@ func (h *host) Receive(c actor.Context) {
 	case *actor.Started, reconcile:
 		h.reconcile(self)
 	case claimed:
-		h.claimed(c, m)
-	case ended:
+		h.finishClaim(c, m)
+	case shardStopped:
 		delete(h.busy, m.shard)
 		h.reconcile(self)
 		h.maybeHandedOver()
@@ -113,7 +113,7 @@ func (h *host) takeOver(wanted context.Context, shard int) (*ownership, error) {
 // takeOverPause is the delay between attempts to open a shard's queues.
 const takeOverPause = 100 * time.Millisecond
 
-func (h *host) claimed(c actor.Context, m claimed) {
+func (h *host) finishClaim(c actor.Context, m claimed) {
 	delete(h.busy, m.shard)
 	h.claims[m.shard]()
 	delete(h.claims, m.shard)
@@ -128,7 +128,7 @@ func (h *host) claimed(c actor.Context, m claimed) {
 	h.shards[m.shard] = o
 	pid := c.SpawnPrefix(h.sys.props(func() actor.Actor { return newShard(o) }), "shard")
 	o.begin(c.Self(), pid)
-	h.sys.owned(m.shard, pid)
+	h.sys.setShardActor(m.shard, pid)
 	h.log.Debug().Int("shard", m.shard).Uint64("epoch", o.lease.Epoch).Msg("shard owned")
 	h.reconcile(c.Self())
 }
@@ -137,7 +137,7 @@ func (h *host) claimed(c actor.Context, m claimed) {
 // zero deadline means one attempt timeout from now.
 func (h *host) end(self *actor.PID, o *ownership, deadline time.Time) {
 	delete(h.shards, o.shard)
-	h.sys.owned(o.shard, nil)
+	h.sys.setShardActor(o.shard, nil)
 	if deadline.IsZero() {
 		deadline = time.Now().Add(h.sys.cfg.Timeout)
 	}
@@ -146,7 +146,7 @@ func (h *host) end(self *actor.PID, o *ownership, deadline time.Time) {
 		o.end(stopping)
 		cancel()
 		h.release(o.shard, o.lease)
-		h.sys.root.Send(self, ended{o.shard})
+		h.sys.root.Send(self, shardStopped{o.shard})
 	})
 }
 

@@ -61,7 +61,7 @@ func (in *integration) intake() {
 // lastPage reports that the park is being read, and perhaps to its end: what arrives meanwhile need not be parked, too, if
 // there is room for it. Otherwise a steady stream of deliveries would go through the park for ever.
 func (in *integration) lastPage() bool {
-	return in.park.Reading() && in.crowd()+len(in.kept.arrived) < in.sys.cfg.Hold
+	return in.park.Reading() && in.memoryLoad()+len(in.kept.arrived) < in.sys.cfg.Hold
 }
 
 // takeIn puts the oldest that arrived into its lane.
@@ -145,7 +145,7 @@ func (in *integration) takeParked(items []journal.Parked) {
 
 // room reports whether a delivery that arrives may be kept in memory.
 func (in *integration) room() bool {
-	if !in.park.Clear() || in.crowd() >= in.sys.cfg.Hold && (in.kept.bytes >= in.sys.cfg.HoldBytes || in.sys.inMemory.Load() >= maxMemory) {
+	if !in.park.Clear() || in.memoryLoad() >= in.sys.cfg.Hold && (in.kept.bytes >= in.sys.cfg.HoldBytes || in.sys.inMemory.Load() >= maxMemory) {
 		return false
 	}
 	if _, over := in.over(); over {
@@ -214,7 +214,7 @@ func (in *integration) load() {
 	if !in.park.MayRead() || in.found != nil {
 		return
 	}
-	crowd := in.crowd()
+	crowd := in.memoryLoad()
 	if crowd > in.sys.cfg.Hold/2 {
 		return
 	}
@@ -232,7 +232,7 @@ func (in *integration) load() {
 		m := unparked{incarnation: in.incarnation, limit: limit}
 		m.err = in.sys.persist(ctx, "reading parked deliveries", func(ctx context.Context) (err error) {
 			if first {
-				m.before, _ = in.sys.keptHealth(ctx, in.id) // without it, the next call tells
+				m.before, _ = in.sys.storedHealth(ctx, in.id) // without it, the next call tells
 				if m.newest, err = in.sys.cfg.Journal.LastWork(ctx, in.id); err != nil {
 					return err
 				}
@@ -256,8 +256,8 @@ func (in *integration) unparked(m unparked) {
 	if !in.park.Known() {
 		m.items = in.kept.notTaken(m.items)
 		in.park.Look(m.count)
-		in.recall(m.before)
-		defer in.tellAskers()
+		in.restoreHealth(m.before)
+		defer in.replyDeferredHealth()
 		in.sys.directs.expect(&in.kept.door, m.newest)
 		if len(m.items) > 0 {
 			in.park.HasRead(true, 0)

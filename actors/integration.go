@@ -15,7 +15,7 @@ import (
 )
 
 // integration is the actor of one integration: it owns its lanes, breaker, limits, parked deliveries and health.
-// A delivery is taken in by intake.go, started by pump.go, tried by attempt.go and ended by settle.go; probe.go asks the
+// A delivery is taken in by intake.go, started by dispatch.go, tried by attempt.go and ended by verdict.go; probe.go asks the
 // vendor whether it is up.
 type integration struct {
 	own         *ownership
@@ -137,7 +137,7 @@ func (in *integration) Receive(c actor.Context) {
 		}
 	case probed:
 		if m.incarnation == in.incarnation {
-			in.probed(m)
+			in.recordProbe(m)
 			in.proceed()
 		}
 	case announced:
@@ -170,15 +170,15 @@ func (in *integration) command(c actor.Context, message any) {
 	switch m := message.(type) {
 	case getHealth:
 		to := c.Sender()
-		in.tellHealth(func(h event.Health) { in.sys.root.Send(to, h) })
+		in.replyHealth(func(h event.Health) { in.sys.root.Send(to, h) })
 		if in.lastProbe == nil { // asked for: there is an answer the next time
 			in.nextProbe = in.sys.cfg.Now()
 			in.probe()
 		}
-	case getAwaited:
-		c.Respond(in.awaited(m.Deliveries))
+	case getPendingStatus:
+		c.Respond(in.pendingStatus(m.Deliveries))
 	case survey:
-		in.tellHealth(m.to.add)
+		in.replyHealth(m.to.add)
 	case resetBreaker:
 		in.askAgain()
 		in.rest = time.Time{}

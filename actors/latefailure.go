@@ -16,9 +16,9 @@ import (
 // removed from the log. It is rebuilt from its events and requeued as a replay that carries the vendor's report.
 // The integration's actor first handles that report as if it were the response to a call.
 
-// failedLater requeues a delivery that the vendor reported as failed. If that is not possible, only the receipt
+// handleLateFailure requeues a delivery that the vendor reported as failed. If that is not possible, only the receipt
 // records the failure.
-func (s *System) failedLater(ctx context.Context, r *event.Receipt, ref *adapter.Reference) error {
+func (s *System) handleLateFailure(ctx context.Context, r *event.Receipt, ref *adapter.Reference) error {
 	entry, ok := s.cfg.Registry.Lookup(r.Integration)
 	if !ok || len(ref.Events) == 0 {
 		return nil
@@ -46,7 +46,7 @@ func (s *System) failedLater(ctx context.Context, r *event.Receipt, ref *adapter
 	if reason := s.router.PassOver(match, ev); reason != "" {
 		return lost(reason)
 	}
-	return s.comeBack(ctx, match, ev, r, ref)
+	return s.requeueFailed(ctx, match, ev, r, ref)
 }
 
 // matchOf finds the match that produced a delivery, by recomputing delivery IDs. This also validates the reference,
@@ -61,15 +61,15 @@ func (s *System) matchOf(entry *registry.Entry, ev *event.Event, delivery string
 	return registry.Match{Entry: entry}, id == delivery
 }
 
-// comeBack requeues the delivery, unless the recipient has since received a newer update on the same subject.
-func (s *System) comeBack(ctx context.Context, match registry.Match, ev *event.Event, r *event.Receipt, ref *adapter.Reference) error {
+// requeueFailed requeues the delivery, unless the recipient has since received a newer update on the same subject.
+func (s *System) requeueFailed(ctx context.Context, match registry.Match, ev *event.Event, r *event.Receipt, ref *adapter.Reference) error {
 	now := s.cfg.Now().UTC()
 	d := routing.NewDelivery(ev, &match.Entry.Integration, match.Vars, now)
 	d.ID, d.Recipient, d.Replay = r.DeliveryID, match.Recipient, ref.Replay+1
 	d.Quiet, d.Critical = match.Quiet(ev.Type), match.Critical(ev.Type)
 	d.Failed = &event.Failure{Code: r.Reason, Detail: r.Detail, Times: ref.Failed + 1}
 	p := &plan{sys: s, event: ev, ordered: true}
-	newer, err := s.toldBetween(ctx, ev, d, ev.Seq, newest)
+	newer, err := s.supersededBetween(ctx, ev, d, ev.Seq, endOfLog)
 	if err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func (s *System) comeBack(ctx context.Context, match registry.Match, ev *event.E
 		for i, seq := range ref.Events {
 			all[i] = &event.Delivery{Integration: d.Integration, Recipient: d.Recipient, EventSeq: seq}
 		}
-		if d.Body, err = (digests{s}).encode(ctx, all); errors.Is(err, journal.ErrUnavailable) {
+		if d.Body, err = (digestJoiner{s}).encode(ctx, all); errors.Is(err, journal.ErrUnavailable) {
 			return err
 		}
 	}
@@ -100,9 +100,9 @@ func (s *System) comeBack(ctx context.Context, match registry.Match, ev *event.E
 	return nil
 }
 
-// reported returns the verdict for a late failure. Each late failure uses up one retry, even if the vendor accepted
+// lateFailureVerdict returns the verdict for a late failure. Each late failure uses up one retry, even if the vendor accepted
 // the calls in between, so that the retries eventually stop.
-func (in *integration) reported(conn adapter.Connection, d *event.Delivery) (a event.Attempt, v adapter.Verdict) {
+func (in *integration) lateFailureVerdict(conn adapter.Connection, d *event.Delivery) (a event.Attempt, v adapter.Verdict) {
 	v = adapter.Verdict{Kind: adapter.KindRetry, Reason: d.Failed.Code, Detail: d.Failed.Detail}
 	if reporter, ok := conn.(adapter.Reporter); ok {
 		v = reporter.ClassifyLater(d, d.Failed)

@@ -58,9 +58,9 @@ type (
 	// queueAhead reports that something other than a channel's actor added deliveries to the work queue.
 	queueAhead struct{}
 
-	// getAwaited asks when deliveries will next be attempted. The reply, awaited, covers those in memory.
-	getAwaited struct{ Deliveries []string }
-	awaited    struct {
+	// getPendingStatus asks when deliveries will next be attempted. The reply, awaited, covers those in memory.
+	getPendingStatus struct{ Deliveries []string }
+	pendingStatus    struct {
 		Reason     string               `json:"reason,omitempty"` // why nothing is being sent now
 		Next       time.Time            `json:"next,omitzero"`    // when the next attempt can start
 		Waiting    uint64               `json:"waiting"`          // pending deliveries, in memory or parked
@@ -131,7 +131,7 @@ type (
 		own   *ownership
 		err   error
 	}
-	ended      struct{ shard int }
-	handOver   struct{ deadline time.Time }
-	handedOver struct{}
+	shardStopped struct{ shard int }
+	handOver     struct{ deadline time.Time }
+	handedOver   struct{}
 )

@@ -77,8 +77,8 @@ const (
 	endExcluded = "excluded" // does not count toward the SLO
 )
 
-// ended counts a finished delivery.
-func (m *metrics) ended(r *event.DeliveryRecord) {
+// countFinished counts a finished delivery.
+func (m *metrics) countFinished(r *event.DeliveryRecord) {
 	took := r.Result.FinishedAt.Sub(r.CountsFrom())
 	end, excluded := endInTime, r.Excluded()
 	switch {
@@ -97,8 +97,8 @@ func (m *metrics) ended(r *event.DeliveryRecord) {
 	}
 }
 
-// limit counts a delivery or call that was stopped by a limit. It ignores other reasons.
-func (m *metrics) limit(reason string) {
+// countLimit counts a delivery or call that was stopped by a limit. It ignores other reasons.
+func (m *metrics) countLimit(reason string) {
 	if c := m.limits[reason]; c != nil {
 		c.Inc()
 	}

@@ -31,7 +31,7 @@ const (
 func (s *System) TellFailures(ctx context.Context) error {
 	for {
 		wait := failuresEvery
-		told, err := s.tellFailures(ctx)
+		told, err := s.notifyFailures(ctx)
 		if told {
 			wait = failuresPause
 		}
@@ -44,9 +44,9 @@ func (s *System) TellFailures(ctx context.Context) error {
 	}
 }
 
-// tellFailures checks once for new dead letters. If it repeats after a crash, it uses the same event IDs, unless
+// notifyFailures checks once for new dead letters. If it repeats after a crash, it uses the same event IDs, unless
 // there are more dead letters by then.
-func (s *System) tellFailures(ctx context.Context) (told bool, err error) {
+func (s *System) notifyFailures(ctx context.Context) (told bool, err error) {
 	config, err := s.cfg.Journal.KV(ctx, "config")
 	if err != nil {
 		return false, err
@@ -109,9 +109,9 @@ func (s *System) failures(ctx context.Context, after uint64) (all map[string]*ev
 	}
 }
 
-// tellErased publishes that a wedding was erased. It does so only if a mapping routes the event, to avoid storing
+// notifyErased publishes that a wedding was erased. It does so only if a mapping routes the event, to avoid storing
 // the wedding's ID needlessly.
-func (s *System) tellErased(ctx context.Context, wedding string) error {
+func (s *System) notifyErased(ctx context.Context, wedding string) error {
 	if wedding == "" || len(s.cfg.Registry.Resolve(&event.Event{Channel: event.ErasedChannel, Type: event.WeddingErased})) == 0 {
 		return nil
 	}

@@ -39,13 +39,13 @@ type outage struct {
 	Works time.Time `json:"works,omitzero"` // since when the system has appeared to work again
 }
 
-// after returns the next state, given the integration's current health. It also returns the type of the event to
+// next returns the next state, given the integration's current health. It also returns the type of the event to
 // send to the owner, or "" if there is nothing to report.
-func (o outage) after(h *event.Health, now time.Time) (_ outage, tell string) {
+func (o outage) next(h *event.Health, now time.Time) (_ outage, tell string) {
 	switch {
-	case !o.Told && tookSome(h):
+	case !o.Told && partlySucceeded(h):
 		return outage{}, ""
-	case takesNothing(h):
+	case isDown(h):
 		o.V, o.Works = event.Version, time.Time{}
 		if o.Since.IsZero() {
 			o.Since = now.UTC()
@@ -57,7 +57,7 @@ func (o outage) after(h *event.Health, now time.Time) (_ outage, tell string) {
 			o.Told = true
 			return o, event.OutageStarted
 		}
-	case o.Since.IsZero() || !works(h, now):
+	case o.Since.IsZero() || !hasRecovered(h, now):
 	case o.Works.IsZero():
 		o.Works = now.UTC()
 	case now.Sub(o.Works) >= outageOver:
@@ -69,27 +69,27 @@ func (o outage) after(h *event.Health, now time.Time) (_ outage, tell string) {
 	return o, ""
 }
 
-// tookSome reports whether some, but not all, recent attempts succeeded. A rate of 1 can also mean no attempts.
-func tookSome(h *event.Health) bool { return h.SuccessRate > 0 && h.SuccessRate < 1 }
+// partlySucceeded reports whether some, but not all, recent attempts succeeded. A rate of 1 can also mean no attempts.
+func partlySucceeded(h *event.Health) bool { return h.SuccessRate > 0 && h.SuccessRate < 1 }
 
-// takesNothing reports whether no deliveries are reaching the system, as far as its actor knows.
-func takesNothing(h *event.Health) bool {
+// isDown reports whether no deliveries are reaching the system, as far as its actor knows.
+func isDown(h *event.Health) bool {
 	switch h.State {
 	case event.Open, event.Paused, event.Suspended:
 		return true
 	case event.Degraded:
-		return h.SuccessRate == 0 || !tookSome(h) && h.InLine() > 0
+		return h.SuccessRate == 0 || !partlySucceeded(h) && h.InLine() > 0
 	}
 	return false
 }
 
-// works reports whether the system accepts deliveries and has no old backlog.
-func works(h *event.Health, now time.Time) bool {
+// hasRecovered reports whether the system accepts deliveries and has no old backlog.
+func hasRecovered(h *event.Health, now time.Time) bool {
 	switch h.State {
 	case event.Idle:
 		return true
 	case event.Healthy, event.Degraded:
-		return (h.State == event.Healthy || tookSome(h)) && (h.WaitingSince.IsZero() || now.Sub(h.WaitingSince) < outagesEvery)
+		return (h.State == event.Healthy || partlySucceeded(h)) && (h.WaitingSince.IsZero() || now.Sub(h.WaitingSince) < outagesEvery)
 	}
 	return false
 }
@@ -97,7 +97,7 @@ func works(h *event.Health, now time.Time) bool {
 // TellOutages notifies owners of outages of their systems until ctx is done. Run it on only one node.
 func (s *System) TellOutages(ctx context.Context) error {
 	for {
-		if err := s.tellOutages(ctx); err != nil && ctx.Err() == nil {
+		if err := s.notifyOutages(ctx); err != nil && ctx.Err() == nil {
 			s.log.Warn().Err(err).Msg("cannot notify all owners of their integrations' outages; retrying")
 		}
 		if !pause(ctx, outagesEvery) {
@@ -106,8 +106,8 @@ func (s *System) TellOutages(ctx context.Context) error {
 	}
 }
 
-// tellOutages checks all systems once. If it repeats after a crash, it uses the same event IDs.
-func (s *System) tellOutages(ctx context.Context) error {
+// notifyOutages checks all systems once. If it repeats after a crash, it uses the same event IDs.
+func (s *System) notifyOutages(ctx context.Context) error {
 	config, err := s.cfg.Journal.KV(ctx, "config")
 	if err != nil {
 		return err
@@ -116,7 +116,7 @@ func (s *System) tellOutages(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	systems := s.systemsWithWays()
+	systems := s.watchedSystems()
 	var failed []error
 	if len(systems) > 0 {
 		for _, h := range s.Healths(ctx) {
@@ -148,15 +148,15 @@ func outagesIn(ctx context.Context, config *journal.Bucket) (map[string]outage, 
 	return all, err
 }
 
-// ownSystem is an integration whose outages can be reported to its owner.
-type ownSystem struct {
+// watchedSystem is an integration whose outages can be reported to its owner.
+type watchedSystem struct {
 	event.Integration
-	ways []string // IDs of the integrations that notify the owner
+	notifiers []string // IDs of the integrations that notify the owner
 }
 
-// systemsWithWays returns, by ID, the integrations to watch: those that are enabled, are not paused by an admin
+// watchedSystems returns, by ID, the integrations to watch: those that are enabled, are not paused by an admin
 // and have an owner who can be notified.
-func (s *System) systemsWithWays() map[string]*ownSystem {
+func (s *System) watchedSystems() map[string]*watchedSystem {
 	all := s.cfg.Registry.Integrations()
 	ways := map[string][]string{}
 	for i := range all {
@@ -164,11 +164,11 @@ func (s *System) systemsWithWays() map[string]*ownSystem {
 			ways[ownerKey(in)] = append(ways[ownerKey(in)], in.ID)
 		}
 	}
-	systems := map[string]*ownSystem{}
+	systems := map[string]*watchedSystem{}
 	for i := range all {
 		in := &all[i]
 		if to := ways[ownerKey(in)]; len(to) > 0 && in.Account == "" && !in.Disabled && !in.Paused.Wanted() {
-			systems[in.ID] = &ownSystem{*in, to}
+			systems[in.ID] = &watchedSystem{*in, to}
 		}
 	}
 	return systems
@@ -181,8 +181,8 @@ func ownerKey(in *event.Integration) string {
 }
 
 // followOutage advances the outage state of a system, notifies the owner if necessary and stores the new state.
-func (s *System) followOutage(ctx context.Context, config *journal.Bucket, system *ownSystem, before outage, h *event.Health) error {
-	after, tell := before.after(h, s.cfg.Now())
+func (s *System) followOutage(ctx context.Context, config *journal.Bucket, system *watchedSystem, before outage, h *event.Health) error {
+	after, tell := before.next(h, s.cfg.Now())
 	if after == before {
 		return nil
 	}
@@ -195,7 +195,7 @@ func (s *System) followOutage(ctx context.Context, config *journal.Bucket, syste
 		}
 		ev, err := s.publishNotice(ctx, fmt.Sprintf("%s-%s-%d", tell, system.ID, began.UnixMilli()), event.HealthChannel+system.ID, tell, about)
 		if err == nil {
-			err = s.tellOwner(ctx, ev, system.ways)
+			err = s.notifyOwner(ctx, ev, system.notifiers)
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", system.ID, err)
@@ -220,8 +220,8 @@ func systemName(in *event.Integration) string {
 	return cmp.Or(in.Name, name)
 }
 
-// tellOwner delivers an event from the log through the given integrations, respecting their quiet hours.
-func (s *System) tellOwner(ctx context.Context, ev *event.Event, ways []string) error {
+// notifyOwner delivers an event from the log through the given integrations, respecting their quiet hours.
+func (s *System) notifyOwner(ctx context.Context, ev *event.Event, ways []string) error {
 	now := s.cfg.Now().UTC()
 	p := &plan{sys: s, event: ev, ordered: true}
 	for _, id := range ways {
@@ -234,7 +234,7 @@ func (s *System) tellOwner(ctx context.Context, ev *event.Event, ways []string) 
 		case err != nil:
 			p.giveUp(d, err, now)
 		case skipped == "":
-			s.keepQuiet(d, now)
+			s.applyQuietHours(d, now)
 			p.deliveries = append(p.deliveries, d)
 		}
 	}
@@ -247,8 +247,8 @@ func (s *System) tellOwner(ctx context.Context, ev *event.Event, ways []string) 
 	return nil
 }
 
-// keepQuiet applies to d the quiet hours of the first mapping that sets any for its integration.
-func (s *System) keepQuiet(d *event.Delivery, now time.Time) {
+// applyQuietHours applies to d the quiet hours of the first mapping that sets any for its integration.
+func (s *System) applyQuietHours(d *event.Delivery, now time.Time) {
 	for _, m := range s.cfg.Registry.Mappings() {
 		at := slices.IndexFunc(m.Targets, func(t event.Target) bool { return t.Integration == d.Integration && t.QuietHours != nil })
 		if at < 0 {

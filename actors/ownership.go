@@ -35,7 +35,7 @@ type ownership struct {
 	works   *credit
 	pull    context.Context
 	stop    context.CancelFunc
-	feeders sync.WaitGroup
+	readers sync.WaitGroup
 	host    *actor.PID
 	pid     *actor.PID
 
@@ -58,11 +58,11 @@ func newOwnership(sys *System, shard int, lease *journal.Lease, queue *journal.S
 }
 
 // valid reports whether an attempt may start: the lease is valid and the shard is not being handed over.
-func (o *ownership) valid() bool { return !o.closing.Load() && o.routes() }
+func (o *ownership) valid() bool { return !o.closing.Load() && o.mayAct() }
 
-// routes reports whether this node may act for the shard, which it still may during a handover. After it returns
+// mayAct reports whether this node may act for the shard, which it still may during a handover. After it returns
 // false, the actors receive a resume message when the lease is valid again.
-func (o *ownership) routes() bool {
+func (o *ownership) mayAct() bool {
 	if o.broken.Load() {
 		return false
 	}
@@ -103,8 +103,8 @@ const confirmPause = 10 * time.Millisecond
 // over reports whether the shard is lost or must be taken over again.
 func (o *ownership) over() bool { return o.broken.Load() || o.lease.Lost() }
 
-// spoil makes the host release the shard, and take it over again if it is still assigned to this node.
-func (o *ownership) spoil() {
+// markBroken makes the host release the shard, and take it over again if it is still assigned to this node.
+func (o *ownership) markBroken() {
 	o.broken.Store(true)
 	o.sys.root.Send(o.host, reconcile{})
 }
@@ -122,12 +122,12 @@ func (o *ownership) persist(ctx context.Context, what string, write func(context
 // begin starts the shard's background goroutines, including those that read the log and feed the shard's actor.
 func (o *ownership) begin(host, pid *actor.PID) {
 	o.host, o.pid = host, pid
-	o.feeders.Go(o.watch)
-	o.feeders.Go(func() {
+	o.readers.Go(o.watch)
+	o.readers.Go(func() {
 		feed(o, o.events, o.queue.NextEvents, func(events []*journal.RoutedEvent) any { return eventsPulled{events} })
 	})
-	o.feeders.Go(o.release)
-	o.feeders.Go(func() {
+	o.readers.Go(o.releaseHeld)
+	o.readers.Go(func() {
 		feed(o, o.works, o.queue.NextDeliveries, func(works []*journal.Work) any { return worksPulled{works} })
 	})
 }
@@ -166,7 +166,7 @@ func feed[T any](o *ownership, c *credit, next func(context.Context, int) ([]T, 
 		}
 		c.give(n - len(items))
 		if errors.Is(err, journal.ErrTaken) {
-			o.spoil()
+			o.markBroken()
 			return
 		}
 		if err != nil {
@@ -182,15 +182,15 @@ func feed[T any](o *ownership, c *credit, next func(context.Context, int) ([]T, 
 	}
 }
 
-// Delays between checks for held deliveries. releaseRetry applies after an error. releaseLook is the maximum, in
+// Delays between checks for held deliveries. releaseRetry applies after an error. maxReleaseDelay is the maximum, in
 // case a notification was missed or the wall clock changed.
 const (
-	releaseRetry = time.Second
-	releaseLook  = time.Minute
+	releaseRetry    = time.Second
+	maxReleaseDelay = time.Minute
 )
 
-// release moves held deliveries to the work queue when they are due.
-func (o *ownership) release() {
+// releaseHeld moves held deliveries to the work queue when they are due.
+func (o *ownership) releaseHeld() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
@@ -204,13 +204,13 @@ func (o *ownership) release() {
 		if o.lease.Wait(o.pull) == nil {
 			now := o.sys.cfg.Now()
 			while, end := o.lease.Context(o.pull)
-			next, err := o.queue.Release(while, now, digests{o.sys})
+			next, err := o.queue.Release(while, now, digestJoiner{o.sys})
 			end()
 			switch {
 			case err == nil && next.IsZero():
-				wait = releaseLook
+				wait = maxReleaseDelay
 			case err == nil:
-				wait = min(next.Sub(now), releaseLook)
+				wait = min(next.Sub(now), maxReleaseDelay)
 			case o.pull.Err() == nil:
 				o.sys.log.Warn().Err(err).Int("shard", o.shard).Msg("cannot release all held deliveries that are due; retrying")
 				pause(o.pull, releaseRetry) // back off even if another delivery becomes due sooner
@@ -221,8 +221,8 @@ func (o *ownership) release() {
 	}
 }
 
-// releaseLimit is the timeout for writing the remaining results and deliveries of a stopped shard to the log.
-const releaseLimit = 2 * time.Second
+// shutdownWriteTimeout is the timeout for writing the remaining results and deliveries of a stopped shard to the log.
+const shutdownWriteTimeout = 2 * time.Second
 
 // pause waits for d. It returns false if ctx is done first.
 func pause(ctx context.Context, d time.Duration) bool {
@@ -241,8 +241,8 @@ func pause(ctx context.Context, d time.Duration) bool {
 func (o *ownership) end(ctx context.Context) {
 	o.closing.Store(true)
 	o.stop()
-	o.feeders.Wait()
-	if o.routes() {
+	o.readers.Wait()
+	if o.mayAct() {
 		routing, cancel := o.lease.Context(ctx)
 		o.events.await(routing)
 		cancel()
@@ -253,7 +253,7 @@ func (o *ownership) end(ctx context.Context) {
 	if o.pid != nil {
 		_ = o.sys.root.StopFuture(o.pid).Wait()
 	}
-	releasing, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseLimit)
+	releasing, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownWriteTimeout)
 	defer cancel()
 	o.sys.endings.write(releasing)
 	o.sys.directs.release(releasing, o)

@@ -58,12 +58,12 @@ func (s *System) logFull(integration string) string {
 
 // record appends a delivery's record, once however often it is called with it.
 func (s *System) record(ctx context.Context, r *event.DeliveryRecord) error {
-	s.anonymous(r)
+	s.anonymize(r)
 	return s.cfg.Journal.Record(ctx, r.MessageID(), &event.Record{V: event.Version, Node: s.cfg.Node, Delivery: r})
 }
 
 // ended counts a delivery whose result is in the log, as analytics will.
 func (s *System) ended(r *event.DeliveryRecord) {
-	s.metrics.ended(r)
+	s.metrics.countFinished(r)
 	s.live.Ended(r)
 }

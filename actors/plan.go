@@ -76,7 +76,7 @@ func (p *plan) commit(ctx context.Context) error {
 			}
 		}
 		if p.receipt.Status == event.ReceiptFailed {
-			return p.sys.failedLater(ctx, p.receipt, &p.reference)
+			return p.sys.handleLateFailure(ctx, p.receipt, &p.reference)
 		}
 	}
 	return nil
@@ -157,5 +157,5 @@ func (p *plan) end(d *event.Delivery, outcome event.Outcome, reason string, now 
 	r.Result = &event.Result{Outcome: outcome, Reason: reason, FinishedAt: now}
 	p.records = append(p.records, r)
 	p.sys.metrics.deliveries.WithLabelValues(d.Vendor, string(outcome)).Inc()
-	p.sys.metrics.limit(reason)
+	p.sys.metrics.countLimit(reason)
 }

@@ -84,10 +84,10 @@ func (in *integration) askProbe(ctx context.Context, prober adapter.Prober, conn
 		return outcome
 	}
 	answer := adapter.Exchange(ctx, conn, call, now, in.sys.cfg.Caller.Do)
-	in.sys.keep(ctx, in.id, conn)
+	in.sys.storeRenewedSecrets(ctx, in.id, conn)
 	verdict := conn.Classify(nil, answer)
 	if answer.Err != nil {
-		verdict = unanswered(verdict, answer.Err)
+		verdict = noResponseVerdict(verdict, answer.Err)
 	}
 	if outcome.OK = verdict.Kind == adapter.KindDelivered; !outcome.OK {
 		outcome.Reason = strings.TrimSuffix(verdict.Reason+": "+verdict.Detail, ": ")
@@ -98,8 +98,8 @@ func (in *integration) askProbe(ctx context.Context, prober adapter.Prober, conn
 // forgetProbe discards an outdated probe result, so that the vendor is probed again.
 func (in *integration) forgetProbe() { in.lastProbe, in.nextProbe = nil, time.Time{} }
 
-// probed records a probe result, unless the integration has changed since the probe started.
-func (in *integration) probed(m probed) {
+// recordProbe records a probe result, unless the integration has changed since the probe started.
+func (in *integration) recordProbe(m probed) {
 	in.probing = false
 	if m.entry != in.entry {
 		return

@@ -47,20 +47,20 @@ func (s *System) SyncClientProfiles(ctx context.Context, id, syncID string, prof
 	if err != nil {
 		return event.ProfileSync{}, err
 	}
-	b := &briefing{sys: s, syncID: syncID, now: s.cfg.Now().UTC()}
+	b := &profileSyncer{sys: s, syncID: syncID, now: s.cfg.Now().UTC()}
 	if err := b.connect(id); err != nil {
 		return event.ProfileSync{}, err
 	}
-	rest, err := b.notYet(ctx, profiles)
+	rest, err := b.newProfiles(ctx, profiles)
 	if err != nil {
 		return event.ProfileSync{}, err
 	}
-	for some := range slices.Chunk(rest, profilesAtOnce) { // work in chunks, so that a retry after a timeout continues where this call stopped
-		if err := b.tell(ctx, some); err != nil {
+	for some := range slices.Chunk(rest, profileConcurrency) { // work in chunks, so that a retry after a timeout continues where this call stopped
+		if err := b.enqueue(ctx, some); err != nil {
 			return event.ProfileSync{}, fmt.Errorf("actors: sync %s with %s: %w", syncID, id, err)
 		}
 	}
-	unnoted, err := b.refuse(ctx, wrong)
+	unnoted, err := b.storeInvalid(ctx, wrong)
 	if err != nil {
 		return event.ProfileSync{}, fmt.Errorf("actors: sync %s with %s: %w", syncID, id, err)
 	}
@@ -123,8 +123,8 @@ func checkProfiles(syncID string, profiles []event.Profile) (right []event.Profi
 	return right, wrong, err
 }
 
-// briefing is the state of one call to SyncClientProfiles.
-type briefing struct {
+// profileSyncer is the state of one call to SyncClientProfiles.
+type profileSyncer struct {
 	sys    *System
 	syncID string
 	now    time.Time
@@ -132,7 +132,7 @@ type briefing struct {
 	keeper adapter.ProfileKeeper
 }
 
-func (b *briefing) connect(id string) error {
+func (b *profileSyncer) connect(id string) error {
 	entry, ok := b.sys.cfg.Registry.Lookup(id)
 	if !ok {
 		return fmt.Errorf("%w: %q", ErrUnknown, id)
@@ -151,8 +151,8 @@ func (b *briefing) connect(id string) error {
 	return nil
 }
 
-// notYet returns the profiles that are not part of the sync yet.
-func (b *briefing) notYet(ctx context.Context, profiles []event.Profile) ([]event.Profile, error) {
+// newProfiles returns the profiles that are not part of the sync yet.
+func (b *profileSyncer) newProfiles(ctx context.Context, profiles []event.Profile) ([]event.Profile, error) {
 	parts, err := b.sys.cfg.Journal.Synced(ctx, b.entry.Integration.ID, b.syncID)
 	if err != nil {
 		return nil, fmt.Errorf("actors: sync %s: %w", b.syncID, err)
@@ -174,11 +174,11 @@ func (b *briefing) notYet(ctx context.Context, profiles []event.Profile) ([]even
 	return rest, nil
 }
 
-// tell enqueues the profiles that the vendor does not have, and then stores each client's status. After a crash
+// enqueue enqueues the profiles that the vendor does not have, and then stores each client's status. After a crash
 // between the two steps, a retry enqueues the same deliveries again and they are deduplicated.
-func (b *briefing) tell(ctx context.Context, profiles []event.Profile) error {
+func (b *profileSyncer) enqueue(ctx context.Context, profiles []event.Profile) error {
 	parts, due := make([]journal.Synced, len(profiles)), make([]*event.Delivery, len(profiles))
-	err := sideBySide(ctx, len(profiles), func(ctx context.Context, i int) error {
+	err := forEachClient(ctx, len(profiles), func(ctx context.Context, i int) error {
 		p := &profiles[i]
 		parts[i] = journal.Synced{V: event.Version, ID: p.ClientID, Hash: hashOf(p), Outcome: event.ProfilePending, At: b.now}
 		d, err := b.delivery(p)
@@ -186,7 +186,7 @@ func (b *briefing) tell(ctx context.Context, profiles []event.Profile) error {
 			parts[i].Outcome, parts[i].Reason = event.ProfileFailed, routing.Reason(err)
 			return nil
 		}
-		has, err := b.has(ctx, d)
+		has, err := b.vendorHas(ctx, d)
 		if has {
 			parts[i].Outcome = event.ProfileUnchanged
 		} else {
@@ -201,31 +201,31 @@ func (b *briefing) tell(ctx context.Context, profiles []event.Profile) error {
 	if err := b.sys.cfg.Journal.Enqueue(ctx, due...); err != nil {
 		return err
 	}
-	return sideBySide(ctx, len(parts), func(ctx context.Context, i int) error { return b.note(ctx, parts[i]) })
+	return forEachClient(ctx, len(parts), func(ctx context.Context, i int) error { return b.storeStatus(ctx, parts[i]) })
 }
 
-// profilesAtOnce is the number of clients that are processed concurrently.
-const profilesAtOnce = 32
+// profileConcurrency is the number of clients that are processed concurrently.
+const profileConcurrency = 32
 
-// sideBySide calls do concurrently for each of n clients.
-func sideBySide(ctx context.Context, n int, do func(ctx context.Context, i int) error) error {
+// forEachClient calls do concurrently for each of n clients.
+func forEachClient(ctx context.Context, n int, do func(ctx context.Context, i int) error) error {
 	all, ctx := errgroup.WithContext(ctx)
-	all.SetLimit(profilesAtOnce)
+	all.SetLimit(profileConcurrency)
 	for i := range n {
 		all.Go(func() error { return do(ctx, i) })
 	}
 	return all.Wait()
 }
 
-// refuse stores the results of invalid profiles. It returns those that it cannot store, because the client ID is
+// storeInvalid stores the results of invalid profiles. It returns those that it cannot store, because the client ID is
 // invalid or the sync already has a valid profile for the client.
-func (b *briefing) refuse(ctx context.Context, wrong []event.ProfileResult) (unnoted []event.ProfileResult, err error) {
+func (b *profileSyncer) storeInvalid(ctx context.Context, wrong []event.ProfileResult) (unnoted []event.ProfileResult, err error) {
 	for _, r := range wrong {
 		if !event.ValidSegment(r.ClientID) {
 			unnoted = append(unnoted, r)
 			continue
 		}
-		err := b.note(ctx, journal.Synced{V: event.Version, ID: r.ClientID, Outcome: r.Outcome, Reason: r.Reason, At: b.now})
+		err := b.storeStatus(ctx, journal.Synced{V: event.Version, ID: r.ClientID, Outcome: r.Outcome, Reason: r.Reason, At: b.now})
 		if err != nil {
 			return nil, err
 		}
@@ -237,8 +237,8 @@ func (b *briefing) refuse(ctx context.Context, wrong []event.ProfileResult) (unn
 	return unnoted, nil
 }
 
-// note stores a client's status, and removes it again if the client was erased after the sync was requested.
-func (b *briefing) note(ctx context.Context, part journal.Synced) error {
+// storeStatus stores a client's status, and removes it again if the client was erased after the sync was requested.
+func (b *profileSyncer) storeStatus(ctx context.Context, part journal.Synced) error {
 	id := b.entry.Integration.ID
 	err := b.sys.cfg.Journal.AddSynced(ctx, id, b.syncID, part)
 	if err != nil || !b.sys.isErased(&event.Delivery{Channel: event.ProfileChannel(part.ID), WeddingID: part.ID, AcceptedAt: b.now}) {
@@ -247,7 +247,7 @@ func (b *briefing) note(ctx context.Context, part journal.Synced) error {
 	return b.sys.cfg.Journal.ForgetClient(ctx, id, b.syncID, part.ID)
 }
 
-func (b *briefing) delivery(p *event.Profile) (_ *event.Delivery, err error) {
+func (b *profileSyncer) delivery(p *event.Profile) (_ *event.Delivery, err error) {
 	defer routing.Recovered(&err)
 	body, err := b.keeper.EncodeProfile(p)
 	if err != nil {
@@ -264,9 +264,9 @@ func (b *briefing) delivery(p *event.Profile) (_ *event.Delivery, err error) {
 	return d, nil
 }
 
-// has reports whether the vendor is known to have exactly this profile. If not, it marks the delivery as queued for
+// vendorHas reports whether the vendor is known to have exactly this profile. If not, it marks the delivery as queued for
 // the client. Until that delivery finishes, no profile of the client counts as unchanged.
-func (b *briefing) has(ctx context.Context, d *event.Delivery) (bool, error) {
+func (b *profileSyncer) vendorHas(ctx context.Context, d *event.Delivery) (bool, error) {
 	c, err := b.sys.cfg.Journal.Client(ctx, d.Integration, d.WeddingID)
 	if err != nil || c.Queued == "" && c.Hash == d.Profile {
 		return err == nil, err
@@ -286,10 +286,10 @@ func hash(text string) string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// briefed stores the result of a profile delivery and which profile the vendor now has. It is safe to repeat: a
+// finishProfile stores the result of a profile delivery and which profile the vendor now has. It is safe to repeat: a
 // stored created or updated outcome is kept. A crash between its two writes can report a new client as updated.
 // Nothing is stored for a wedding that has been erased.
-func (s *System) briefed(ctx context.Context, d *event.Delivery, result *event.Result, kept event.ProfileOutcome) error {
+func (s *System) finishProfile(ctx context.Context, d *event.Delivery, result *event.Result, kept event.ProfileOutcome) error {
 	if s.isErased(d) {
 		return s.cfg.Journal.ForgetClient(ctx, d.Integration, d.EventID, d.WeddingID)
 	}
@@ -336,8 +336,8 @@ func (s *System) briefed(ctx context.Context, d *event.Delivery, result *event.R
 	return s.cfg.Journal.ForgetClient(ctx, d.Integration, d.EventID, d.WeddingID)
 }
 
-// briefAgain marks a replayed profile delivery as pending.
-func (s *System) briefAgain(ctx context.Context, d *event.Delivery) error {
+// markProfilePending marks a replayed profile delivery as pending.
+func (s *System) markProfilePending(ctx context.Context, d *event.Delivery) error {
 	part, err := s.cfg.Journal.SyncedClient(ctx, d.Integration, d.EventID, d.WeddingID)
 	switch {
 	case err == nil:

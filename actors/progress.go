@@ -51,23 +51,23 @@ const (
 // It reads the record log and asks the integrations' actors about pending deliveries. It waits up to wait for all
 // deliveries to finish.
 func (s *System) Progress(ctx context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) ([]Progress, error) {
-	f := follower{sys: s, sees: sees, events: map[string]*event.Event{}, known: map[string]*Progress{}}
+	f := progressTracker{sys: s, sees: sees, events: map[string]*event.Event{}, deliveries: map[string]*Progress{}}
 	until := time.Now().Add(wait)
 	if err := f.begin(ctx, events); err != nil || len(f.events) == 0 {
 		return nil, err
 	}
 	for over := false; !over; {
 		left := max(time.Until(until), 0)
-		if f.settled() {
+		if f.allFinished() {
 			left = 0
 		}
 		more, err := f.read(ctx, left)
 		if err != nil {
 			return nil, err
 		}
-		over = f.settled() && (!more || f.passed) || !more && !time.Now().Before(until)
+		over = f.allFinished() && (!more || f.passed) || !more && !time.Now().Before(until)
 	}
-	if f.settled() {
+	if f.allFinished() {
 		return f.all(), nil
 	}
 	f.askActors(ctx)
@@ -77,21 +77,21 @@ func (s *System) Progress(ctx context.Context, events []*event.Event, wait time.
 	return f.all(), nil
 }
 
-// follower tracks the deliveries of a set of events through the record log.
-type follower struct {
-	sys    *System
-	sees   func(integration, channel string) bool
-	events map[string]*event.Event // by eventKey
-	known  map[string]*Progress    // by delivery ID
-	oldest time.Time               // earliest acceptance time of the events
-	newest time.Time               // latest acceptance time of the events
-	after  uint64                  // position of the last record read
-	passed bool                    // that record was written more than routedWithin after the events
-	reads  int
+// progressTracker tracks the deliveries of a set of events through the record log.
+type progressTracker struct {
+	sys        *System
+	sees       func(integration, channel string) bool
+	events     map[string]*event.Event // by eventKey
+	deliveries map[string]*Progress    // by delivery ID
+	oldest     time.Time               // earliest acceptance time of the events
+	newest     time.Time               // latest acceptance time of the events
+	after      uint64                  // position of the last record read
+	passed     bool                    // that record was written more than routedWithin after the events
+	reads      int
 }
 
 // begin registers the deliveries that the current mappings produce, and finds the starting point in the record log.
-func (f *follower) begin(ctx context.Context, events []*event.Event) (err error) {
+func (f *progressTracker) begin(ctx context.Context, events []*event.Event) (err error) {
 	for _, ev := range events {
 		f.events[eventKey(ev.Channel, ev.ID)] = ev
 		if f.oldest.IsZero() || ev.AcceptedAt.Before(f.oldest) {
@@ -103,7 +103,7 @@ func (f *follower) begin(ctx context.Context, events []*event.Event) (err error)
 		for _, match := range f.sys.cfg.Registry.Resolve(ev) {
 			d := routing.NewDelivery(ev, &match.Entry.Integration, match.Vars, ev.AcceptedAt)
 			d.Recipient, d.ID = match.Recipient, event.AddressedID(d.ID, match.Recipient)
-			if p := f.of(event.RecordOf(d)); p != nil {
+			if p := f.progressFor(event.RecordOf(d)); p != nil {
 				p.Recipient = d.Recipient
 			}
 		}
@@ -114,21 +114,21 @@ func (f *follower) begin(ctx context.Context, events []*event.Event) (err error)
 	return err
 }
 
-// of returns the Progress for a record's delivery, creating it if necessary. It returns nil if sees rejects it.
-func (f *follower) of(r *event.DeliveryRecord) *Progress {
-	if p := f.known[r.ID]; p != nil {
+// progressFor returns the Progress for a record's delivery, creating it if necessary. It returns nil if sees rejects it.
+func (f *progressTracker) progressFor(r *event.DeliveryRecord) *Progress {
+	if p := f.deliveries[r.ID]; p != nil {
 		return p
 	}
 	if !f.sees(r.Integration, r.Channel) {
 		return nil
 	}
 	p := &Progress{ID: r.ID, EventID: r.EventID, Channel: r.Channel, Integration: r.Integration, Vendor: r.Vendor, Outcome: Waiting}
-	f.known[r.ID] = p
+	f.deliveries[r.ID] = p
 	return p
 }
 
-func (f *follower) settled() bool {
-	for _, p := range f.known {
+func (f *progressTracker) allFinished() bool {
+	for _, p := range f.deliveries {
 		if !p.Ended() {
 			return false
 		}
@@ -137,7 +137,7 @@ func (f *follower) settled() bool {
 }
 
 // read processes the next page of records, waiting up to wait if there are none. It reports whether there may be more.
-func (f *follower) read(ctx context.Context, wait time.Duration) (more bool, err error) {
+func (f *progressTracker) read(ctx context.Context, wait time.Duration) (more bool, err error) {
 	entries, err := f.sys.cfg.Journal.Records(ctx, f.after, progressPage, wait)
 	if err != nil {
 		return false, err
@@ -145,7 +145,7 @@ func (f *follower) read(ctx context.Context, wait time.Duration) (more bool, err
 	for _, e := range entries {
 		f.after = e.Seq
 		if e.Record != nil && e.Record.Delivery != nil {
-			f.note(e.Record.Delivery)
+			f.apply(e.Record.Delivery)
 		}
 	}
 	if n := len(entries); n > 0 {
@@ -155,11 +155,11 @@ func (f *follower) read(ctx context.Context, wait time.Duration) (more bool, err
 	return len(entries) > 0 && f.reads < progressReads, nil
 }
 
-func (f *follower) note(r *event.DeliveryRecord) {
+func (f *progressTracker) apply(r *event.DeliveryRecord) {
 	if f.events[eventKey(r.Channel, r.EventID)] == nil {
 		return
 	}
-	p := f.of(r)
+	p := f.progressFor(r)
 	if p == nil || r.Replay < p.replay {
 		return
 	}
@@ -178,24 +178,24 @@ func (f *follower) note(r *event.DeliveryRecord) {
 }
 
 // askActors asks the integrations' actors why each delivery is pending and when it will next be attempted.
-func (f *follower) askActors(ctx context.Context) {
+func (f *progressTracker) askActors(ctx context.Context) {
 	waiting := map[string][]*Progress{}
-	for _, p := range f.known {
+	for _, p := range f.deliveries {
 		if !p.Ended() {
 			waiting[p.Integration] = append(waiting[p.Integration], p)
 		}
 	}
 	for id, all := range waiting {
-		question := getAwaited{Deliveries: make([]string, len(all))}
+		question := getPendingStatus{Deliveries: make([]string, len(all))}
 		for i, p := range all {
 			question.Deliveries[i] = p.ID
 		}
 		answer, err := f.sys.ask(ctx, id, question)
-		a, known := answer.(awaited)
+		a, known := answer.(pendingStatus)
 		if err != nil || !known { // the integration is moving to another node or was deleted; keep the recorded status
 			continue
 		}
-		held := f.sys.heldBack(ctx, id)[id]
+		held := f.sys.heldCounts(ctx, id)[id]
 		for _, p := range all {
 			next, inMemory := a.Deliveries[p.ID]
 			switch {
@@ -212,10 +212,10 @@ func (f *follower) askActors(ctx context.Context) {
 	}
 }
 
-// awaited returns when the given pending deliveries will next be attempted, and why nothing is being sent now.
-func (in *integration) awaited(deliveries []string) awaited {
-	a := awaited{Next: in.rest, Deliveries: map[string]time.Time{}}
-	a.Waiting, _ = in.inLine()
+// pendingStatus returns when the given pending deliveries will next be attempted, and why nothing is being sent now.
+func (in *integration) pendingStatus(deliveries []string) pendingStatus {
+	a := pendingStatus{Next: in.rest, Deliveries: map[string]time.Time{}}
+	a.Waiting, _ = in.pending()
 	if state, why := in.stateNow(); state != event.Healthy && state != event.Idle {
 		a.Reason = why
 	}
@@ -244,9 +244,9 @@ func (in *integration) awaited(deliveries []string) awaited {
 	return a
 }
 
-func (f *follower) all() []Progress {
-	all := make([]Progress, 0, len(f.known))
-	for _, p := range f.known {
+func (f *progressTracker) all() []Progress {
+	all := make([]Progress, 0, len(f.deliveries))
+	for _, p := range f.deliveries {
 		all = append(all, *p)
 	}
 	slices.SortFunc(all, func(a, b Progress) int {

@@ -71,8 +71,8 @@ func (in *integration) push(t *task) {
 	}
 }
 
-// quiet returns the number of deliveries in memory that are in quiet hours, and when the first of them is due.
-func (in *integration) quiet(now time.Time) (n uint64, until time.Time) {
+// countQuiet returns the number of deliveries in memory that are in quiet hours, and when the first of them is due.
+func (in *integration) countQuiet(now time.Time) (n uint64, until time.Time) {
 	for _, t := range in.kept.tasks {
 		if end := in.quietUntil(t.d, now); !end.IsZero() {
 			if n++; until.IsZero() || end.Before(until) {
@@ -83,8 +83,8 @@ func (in *integration) quiet(now time.Time) (n uint64, until time.Time) {
 	return n, until
 }
 
-// crowd returns the number of deliveries in memory that count against Config.Hold.
-func (in *integration) crowd() int {
+// memoryLoad returns the number of deliveries in memory that count against Config.Hold.
+func (in *integration) memoryLoad() int {
 	return len(in.kept.tasks) - min(in.lanes.Paused(), pausedRoom*in.sys.cfg.Hold)
 }
 

@@ -50,16 +50,16 @@ var remoteCommands = map[string]any{"health": getHealth{}, "reset-breaker": rese
 type integrationRequest struct {
 	Integration string   `json:"integration"`
 	Do          string   `json:"do"`
-	Deliveries  []string `json:"deliveries,omitempty"` // delivery IDs, for doAwaited
+	Deliveries  []string `json:"deliveries,omitempty"` // delivery IDs, for doPendingStatus
 }
 
-// doAwaited is the name of getAwaited, the only command that has an argument.
-const doAwaited = "awaited"
+// doPendingStatus is the name of getPendingStatus, the only command that has an argument.
+const doPendingStatus = "awaited"
 
 // message returns the actor message for the request.
 func (r *integrationRequest) message() (message any, ok bool) {
-	if r.Do == doAwaited {
-		return getAwaited{r.Deliveries}, true
+	if r.Do == doPendingStatus {
+		return getPendingStatus{r.Deliveries}, true
 	}
 	message, ok = remoteCommands[r.Do]
 	return message, ok
@@ -69,7 +69,7 @@ type healthsRequest struct {
 	After string `json:"after"` // return the integrations whose IDs sort after this one
 }
 
-type healthsAnswer struct {
+type healthsResponse struct {
 	Healths []event.Health `json:"healths"`
 	More    bool           `json:"more"`
 }
@@ -97,7 +97,7 @@ func (s *System) serve(p Peers) {
 			return nil, err
 		}
 		switch answer.(type) {
-		case event.Health, awaited:
+		case event.Health, pendingStatus:
 			return json.Marshal(answer)
 		}
 		return nil, nil
@@ -110,7 +110,7 @@ func (s *System) serve(p Peers) {
 		live := s.surveyHere(ctx)
 		maps.DeleteFunc(live, func(id string, _ event.Health) bool { return id <= r.After })
 		ids := slices.Sorted(maps.Keys(live))
-		a := healthsAnswer{More: len(ids) > healthsPage}
+		a := healthsResponse{More: len(ids) > healthsPage}
 		for _, id := range ids[:min(len(ids), healthsPage)] {
 			a.Healths = append(a.Healths, live[id])
 		}
@@ -138,8 +138,8 @@ func (s *System) askRemote(ctx context.Context, id string, message any) (any, er
 		return nil, ErrNotOwned
 	}
 	r := integrationRequest{Integration: id}
-	if m, ok := message.(getAwaited); ok {
-		r.Do, r.Deliveries = doAwaited, m.Deliveries
+	if m, ok := message.(getPendingStatus); ok {
+		r.Do, r.Deliveries = doPendingStatus, m.Deliveries
 	}
 	for name, m := range remoteCommands {
 		if m == message {
@@ -164,16 +164,16 @@ func (s *System) askRemote(ctx context.Context, id string, message any) (any, er
 		var h event.Health
 		err = json.Unmarshal(answer, &h)
 		return h, err
-	case getAwaited:
-		var a awaited
+	case getPendingStatus:
+		var a pendingStatus
 		err = json.Unmarshal(answer, &a)
 		return a, err
 	}
 	return nil, nil
 }
 
-// others returns the other nodes that currently have shards assigned.
-func (s *System) others() []string {
+// otherNodes returns the other nodes that currently have shards assigned.
+func (s *System) otherNodes() []string {
 	if s.cfg.Peers == nil {
 		return nil
 	}
@@ -193,7 +193,7 @@ func (s *System) surveyRemote(ctx context.Context, live map[string]event.Health)
 	silent := map[string]bool{}
 	var mu sync.Mutex
 	var all sync.WaitGroup
-	for _, node := range s.others() {
+	for _, node := range s.otherNodes() {
 		all.Go(func() {
 			healths, err := s.healthsOf(ctx, node)
 			mu.Lock()
@@ -221,7 +221,7 @@ func (s *System) healthsOf(ctx context.Context, node string) (all []event.Health
 		if body, err = s.cfg.Peers.Ask(ctx, node, kindHealths, body); err != nil {
 			return all, err
 		}
-		var a healthsAnswer
+		var a healthsResponse
 		if err := json.Unmarshal(body, &a); err != nil {
 			return all, err
 		}
@@ -242,7 +242,7 @@ func (s *System) noteErasureRemote(ctx context.Context, e erasure) error {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	var errs []error
-	for _, node := range s.others() {
+	for _, node := range s.otherNodes() {
 		if _, err := s.cfg.Peers.Ask(ctx, node, kindErase, body); err != nil {
 			errs = append(errs, fmt.Errorf("node %s may still send deliveries that it has in memory; repeat the erasure: %w", node, err))
 		}

@@ -40,7 +40,7 @@ func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error
 		if of := s.cfg.Registry.NotFor(&letter.Event, &entry.Integration, match.Vars); of != "" {
 			return nil, fmt.Errorf("%w: %q: %s: dead letter %d belongs to %s", ErrPassedOver, entry.Integration.ID, event.ReasonOther, seq, of)
 		}
-		told, err := s.toldBetween(ctx, &letter.Event, &d, letter.EventSeq, newest)
+		told, err := s.supersededBetween(ctx, &letter.Event, &d, letter.EventSeq, endOfLog)
 		if err != nil {
 			return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
 		}
@@ -52,7 +52,7 @@ func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error
 		}
 	}
 	if d.Profile != "" {
-		if err := s.briefAgain(ctx, &d); err != nil {
+		if err := s.markProfilePending(ctx, &d); err != nil {
 			return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
 		}
 	}

@@ -46,7 +46,7 @@ func (s *shard) Receive(c actor.Context) {
 	case *actor.Restarting:
 		// What its children held is in nobody's hands now. Taking the shard over again brings it back.
 		s.timer.Stop()
-		s.own.spoil()
+		s.own.markBroken()
 	case eventsPulled:
 		now := s.own.sys.cfg.Now()
 		for _, ev := range m.events {

@@ -16,11 +16,11 @@ import (
 type Handler func(ctx context.Context, ev *event.Event, vars map[string]string)
 
 const (
-	// subscribedPage is the number of events read per request.
-	subscribedPage = 256
-	// subscribedPoll is the interval at which a subscription polls the log. Polling is needed because notifications
+	// subscriptionPage is the number of events read per request.
+	subscriptionPage = 256
+	// subscriptionPoll is the interval at which a subscription polls the log. Polling is needed because notifications
 	// can be lost when the connection to the log drops.
-	subscribedPoll = time.Second
+	subscriptionPoll = time.Second
 )
 
 // Subscribe calls handler for each event that any node appends from now on to a channel that matches pattern (see
@@ -78,7 +78,7 @@ func (s *subscription) notice(journal.Entry) {
 }
 
 func (s *subscription) run(ctx context.Context) {
-	poll := time.NewTicker(subscribedPoll)
+	poll := time.NewTicker(subscriptionPoll)
 	defer poll.Stop()
 	failing := false
 	for {
@@ -99,7 +99,7 @@ func (s *subscription) run(ctx context.Context) {
 // catchUp passes all new events in the log to the handler.
 func (s *subscription) catchUp(ctx context.Context) error {
 	for {
-		entries, err := s.sys.cfg.Journal.HistoryFrom(ctx, s.pattern.String(), s.last, subscribedPage)
+		entries, err := s.sys.cfg.Journal.HistoryFrom(ctx, s.pattern.String(), s.last, subscriptionPage)
 		if err != nil {
 			return err
 		}
@@ -108,15 +108,15 @@ func (s *subscription) catchUp(ctx context.Context) error {
 				return ctx.Err()
 			}
 			s.last = e.Seq
-			s.handOn(ctx, e)
+			s.dispatch(ctx, e)
 		}
-		if len(entries) < subscribedPage {
+		if len(entries) < subscriptionPage {
 			return nil
 		}
 	}
 }
 
-func (s *subscription) handOn(ctx context.Context, e journal.Entry) {
+func (s *subscription) dispatch(ctx context.Context, e journal.Entry) {
 	ev := &event.Event{}
 	if err := json.Unmarshal(e.Data, ev); err != nil {
 		s.sys.log.Error().Err(err).Str("channel", e.Channel).Uint64("seq", e.Seq).Msg("skipping a log entry that is not a valid event")

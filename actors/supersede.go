@@ -13,17 +13,17 @@ import (
 )
 
 const (
-	// supersedeLook is the number of a channel's latest events that are searched for one that supersedes a late event.
-	supersedeLook = 500
+	// supersedeWindow is the number of a channel's latest events that are searched for one that supersedes a late event.
+	supersedeWindow = 500
 	// An event must be this much newer to supersede another. The margin is larger if the events have different
 	// sources, because their clocks may differ.
 	supersedeSame  = time.Second
 	supersedeOther = 5 * time.Minute
 )
 
-// things maps event types to the subject whose current state they report. A newer event on the same subject
+// subjects maps event types to the subject whose current state they report. A newer event on the same subject
 // supersedes an older one. All other types report facts that stay true, and are never superseded.
-var things = map[string]string{
+var subjects = map[string]string{
 	adapter.TypeWeddingDateChanged: "date", adapter.TypeTimelineUpdated: "date", adapter.TypeWeddingCancelled: "date",
 	adapter.TypeBookingConfirmed: "booking", adapter.TypeBookingUpdated: "booking", adapter.TypeBookingCancelled: "booking",
 	adapter.TypeGuestCountChanged: adapter.TypeGuestCountChanged,
@@ -34,7 +34,7 @@ var things = map[string]string{
 // late reports whether the event arrived late enough that a newer one may already have been sent.
 func (p *plan) late() bool {
 	ev := p.event
-	return !p.ordered && len(p.deliveries) > 0 && ev.AcceptedAt.Sub(ev.OccurredAt) >= supersedeSame && things[ev.Type] != "" && ev.WeddingID != ""
+	return !p.ordered && len(p.deliveries) > 0 && ev.AcceptedAt.Sub(ev.OccurredAt) >= supersedeSame && subjects[ev.Type] != "" && ev.WeddingID != ""
 }
 
 // supersede skips the deliveries of a late event, such as a retried webhook, to recipients that already have a newer
@@ -44,7 +44,7 @@ func (p *plan) supersede(ctx context.Context) error {
 		return nil
 	}
 	ev := p.event
-	entries, err := p.sys.cfg.Journal.HistoryLast(ctx, ev.Channel, supersedeLook)
+	entries, err := p.sys.cfg.Journal.HistoryLast(ctx, ev.Channel, supersedeWindow)
 	if err != nil {
 		return fmt.Errorf("look for newer events: %w", err)
 	}
@@ -73,17 +73,17 @@ func (p *plan) supersede(ctx context.Context) error {
 	return nil
 }
 
-// newest is a position after the end of the log.
-const newest = math.MaxUint64
+// endOfLog is a position after the end of the log.
+const endOfLog = math.MaxUint64
 
-// toldBetween reports whether the recipient of d gets a newer update on the same subject from an event on the channel
+// supersededBetween reports whether the recipient of d gets a newer update on the same subject from an event on the channel
 // between two log positions. Sending d afterwards would undo that update. Dead-lettered events do not count.
-func (s *System) toldBetween(ctx context.Context, ev *event.Event, d *event.Delivery, after, before uint64) (bool, error) {
-	if things[ev.Type] == "" || ev.WeddingID == "" {
+func (s *System) supersededBetween(ctx context.Context, ev *event.Event, d *event.Delivery, after, before uint64) (bool, error) {
+	if subjects[ev.Type] == "" || ev.WeddingID == "" {
 		return false, nil
 	}
 	for {
-		entries, err := s.cfg.Journal.History(ctx, ev.Channel, after, supersedeLook)
+		entries, err := s.cfg.Journal.History(ctx, ev.Channel, after, supersedeWindow)
 		if err != nil {
 			return false, fmt.Errorf("look for newer events: %w", err)
 		}
@@ -113,7 +113,7 @@ func (s *System) toldBetween(ctx context.Context, ev *event.Event, d *event.Deli
 				}
 			}
 		}
-		if len(entries) < supersedeLook {
+		if len(entries) < supersedeWindow {
 			return false, nil
 		}
 	}
@@ -124,7 +124,7 @@ func (s *System) toldBetween(ctx context.Context, ev *event.Event, d *event.Deli
 func Supersedes(newer, older *event.DeadLetter) bool {
 	a, b := &newer.Delivery, &older.Delivery
 	return a.Integration == b.Integration && a.Recipient == b.Recipient && a.Channel == b.Channel && newer.EventSeq > older.EventSeq &&
-		things[older.Event.Type] != "" && older.Event.WeddingID != "" && len(b.Digest) < 2 && supersedes(&newer.Event, &older.Event)
+		subjects[older.Event.Type] != "" && older.Event.WeddingID != "" && len(b.Digest) < 2 && supersedes(&newer.Event, &older.Event)
 }
 
 // supersedes reports whether a is a later update than b on the same subject.
@@ -133,12 +133,12 @@ func supersedes(a, b *event.Event) bool {
 	if a.Source == b.Source {
 		apart = supersedeSame
 	}
-	return a.OccurredAt.Sub(b.OccurredAt) >= apart && a.WeddingID == b.WeddingID && things[a.Type] == things[b.Type] && thingOf(a) == thingOf(b)
+	return a.OccurredAt.Sub(b.OccurredAt) >= apart && a.WeddingID == b.WeddingID && subjects[a.Type] == subjects[b.Type] && subjectID(a) == subjectID(b)
 }
 
-// thingOf identifies the booking, venue or room that an event is about, because a wedding can have several.
-func thingOf(ev *event.Event) string {
-	if things[ev.Type] == "date" {
+// subjectID identifies the booking, venue or room that an event is about, because a wedding can have several.
+func subjectID(ev *event.Event) string {
+	if subjects[ev.Type] == "date" {
 		return ""
 	}
 	var its struct {

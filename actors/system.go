@@ -42,7 +42,7 @@ type System struct {
 	root       *actor.RootContext
 	host       *actor.PID
 	workers    *workers
-	goroutines *goroutines
+	goroutines *goroutinePool
 	directs    *directs
 	endings    *endings
 	shards     []atomic.Pointer[actor.PID]
@@ -148,11 +148,13 @@ func (s *System) InFlight() int { return s.gate.InUse() }
 
 // ResetBreaker closes the integration's circuit breaker, so that its pending deliveries are retried immediately.
 func (s *System) ResetBreaker(ctx context.Context, id string) error {
-	return s.tell(ctx, id, resetBreaker{})
+	return s.command(ctx, id, resetBreaker{})
 }
 
 // Reinstate resumes a suspended integration.
-func (s *System) Reinstate(ctx context.Context, id string) error { return s.tell(ctx, id, reinstate{}) }
+func (s *System) Reinstate(ctx context.Context, id string) error {
+	return s.command(ctx, id, reinstate{})
+}
 
 // Health returns the health of an integration, including its held deliveries and recent webhooks.
 func (s *System) Health(ctx context.Context, id string) (event.Health, error) {
@@ -164,14 +166,14 @@ func (s *System) Health(ctx context.Context, id string) (event.Health, error) {
 	if !ok {
 		return event.Health{}, fmt.Errorf("actors: integration %s returned an unexpected %T", id, answer)
 	}
-	held := s.heldBack(ctx, id)[id]
+	held := s.heldCounts(ctx, id)[id]
 	h.AddHeld(held.Count, held.Next)
-	h.Hear(s.heard(ctx, id)[id], s.cfg.Now())
+	h.Hear(s.inboxes(ctx, id)[id], s.cfg.Now())
 	s.checkSettings(&h)
 	return h, nil
 }
 
-func (s *System) tell(ctx context.Context, id string, message any) error {
+func (s *System) command(ctx context.Context, id string, message any) error {
 	_, err := s.ask(ctx, id, message)
 	return err
 }
@@ -220,8 +222,8 @@ func (s *System) shardOf(id string) *actor.PID {
 	return s.shards[s.cfg.Journal.ShardOf(id)].Load()
 }
 
-// owned records the actor of a shard. A nil pid means that this node does not own the shard.
-func (s *System) owned(shard int, pid *actor.PID) { s.shards[shard].Store(pid) }
+// setShardActor records the actor of a shard. A nil pid means that this node does not own the shard.
+func (s *System) setShardActor(shard int, pid *actor.PID) { s.shards[shard].Store(pid) }
 
 func (s *System) props(produce actor.Producer, more ...actor.PropsOption) *actor.Props {
 	return actor.PropsFromProducer(produce, append([]actor.PropsOption{

@@ -39,7 +39,7 @@ func (s *System) Test(ctx context.Context, id, eventType string) (event.Attempt,
 	if err != nil {
 		return event.Attempt{}, err
 	}
-	address(&ev, in.Owner)
+	addressToOwner(&ev, in.Owner)
 	return s.Tell(ctx, entry, ev)
 }
 
@@ -65,8 +65,8 @@ func (s *System) Tell(ctx context.Context, entry *registry.Entry, ev event.Event
 	return attempt, nil
 }
 
-// address replaces the owner IDs in a sample with the integration's own, so that the vendor never sees another owner.
-func address(ev *event.Event, owner map[string]string) {
+// addressToOwner replaces the owner IDs in a sample with the integration's own, so that the vendor never sees another owner.
+func addressToOwner(ev *event.Event, owner map[string]string) {
 	if id := owner["supplierId"]; id != "" {
 		ev.Channel = "supplier:dashboard:" + id
 	}

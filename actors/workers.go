@@ -7,7 +7,7 @@ import (
 
 // workers is a group of goroutines that can be cancelled and waited for together.
 type workers struct {
-	run    *goroutines
+	run    *goroutinePool
 	ctx    context.Context
 	cancel context.CancelFunc
 	mu     sync.Mutex
@@ -15,7 +15,7 @@ type workers struct {
 	wg     sync.WaitGroup
 }
 
-func newWorkers(run *goroutines) *workers {
+func newWorkers(run *goroutinePool) *workers {
 	ctx, cancel := context.WithCancel(context.Background())
 	return &workers{run: run, ctx: ctx, cancel: cancel}
 }

@@ -130,9 +130,9 @@ func (b *Breaker) Failure(now time.Time, probe bool) (changed bool) {
 
 func (b *Breaker) open(until time.Time) { b.state, b.failures, b.next = Open, 0, until }
 
-// longestRefusal is the longest delay between probes while the vendor rejects every call. A person has to fix
+// maxRefusalDelay is the longest delay between probes while the vendor rejects every call. A person has to fix
 // such a problem, and a vendor may lock an account after too many rejected calls.
-const longestRefusal = time.Hour
+const maxRefusalDelay = time.Hour
 
 // Refuse records a rejection that would apply to any call, such as invalid credentials. One rejection opens the
 // breaker. The next probe is delayed by at least atLeast.
@@ -141,7 +141,7 @@ func (b *Breaker) Refuse(now time.Time, probe bool, atLeast time.Duration) {
 	case b.state == Closed:
 		b.wait = b.cfg.OpenFor
 	case b.state == HalfOpen && probe:
-		b.wait = min(2*b.wait, max(b.cfg.MaxOpenFor, longestRefusal))
+		b.wait = min(2*b.wait, max(b.cfg.MaxOpenFor, maxRefusalDelay))
 	default:
 		return
 	}

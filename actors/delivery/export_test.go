@@ -17,7 +17,7 @@ func Held(l *KeyedLimiter) int { return len(l.recent) + len(l.older) }
 func Guests(g *Gate) int {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return len(g.guests)
+	return len(g.entries)
 }
 
 // Kept reports whether the lanes keep a map.
@@ -32,5 +32,5 @@ func (s *Sender) HandOver(ctx context.Context, conn net.Conn, m *event.Mail) *ev
 	if err != nil {
 		return &event.Answer{Err: err}
 	}
-	return s.handOver(ctx, conn, m, msg)
+	return s.sendMail(ctx, conn, m, msg)
 }

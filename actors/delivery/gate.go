@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// promiseTerm is how long a slot stays reserved for a woken integration before it is offered to the next one.
-const promiseTerm = time.Second
+// reservationTTL is how long a slot stays reserved for a woken integration before it is offered to the next one.
+const reservationTTL = time.Second
 
 // Gate divides the node's call slots among integrations, so that none can starve the others. An integration may
 // take a slot only while it has fewer calls in flight than there are free slots. One busy integration therefore
@@ -28,21 +28,21 @@ type Gate struct {
 	mu       sync.Mutex
 	capacity int
 	taken    int
-	guests   map[string]*guest
-	waiting  guestList // the queue, longest waiting first
-	woken    guestList // integrations with a reserved slot, oldest reservation first
+	entries  map[string]*gateEntry
+	waiting  gateList // the queue, longest waiting first
+	reserved gateList // integrations with a reserved slot, oldest reservation first
 }
 
-// guest is the gate's state for one integration.
-type guest struct {
-	id       string
-	inFlight int
-	limit    int // from the last TryAcquire; 0 means no limit
-	wake     func()
-	wokenAt  time.Time
-	list     *guestList // the list that contains it, or nil
-	before   *guest
-	after    *guest
+// gateEntry is the gate's state for one integration.
+type gateEntry struct {
+	id         string
+	inFlight   int
+	limit      int // from the last TryAcquire; 0 means no limit
+	wake       func()
+	reservedAt time.Time
+	list       *gateList // the list that contains it, or nil
+	prev       *gateEntry
+	next       *gateEntry
 }
 
 // NewGate returns a gate with the given number of slots. If capacity is not positive, it uses 100.
@@ -50,7 +50,7 @@ func NewGate(capacity int) *Gate {
 	if capacity <= 0 {
 		capacity = 100
 	}
-	return &Gate{capacity: capacity, guests: make(map[string]*guest)}
+	return &Gate{capacity: capacity, entries: make(map[string]*gateEntry)}
 }
 
 // TryAcquire tries to take a slot for an integration and reports whether it succeeded. The integration must have
@@ -61,17 +61,17 @@ func (g *Gate) TryAcquire(id string, limit int) bool {
 	defer wakes.run() // runs after the mutex is unlocked
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.lapse(&wakes)
-	v := g.guest(id)
+	g.expireReservations(&wakes)
+	v := g.entry(id)
 	v.limit = limit
-	if v.list == &g.woken {
-		g.woken.remove(v)
+	if v.list == &g.reserved {
+		g.reserved.remove(v)
 	}
 	if !g.mayTake(v) {
 		if v.list == nil {
 			g.waiting.push(v)
 		}
-		g.promise(&wakes) // any slot reserved for v is free again
+		g.reserve(&wakes) // any slot reserved for v is free again
 		return false
 	}
 	if v.list != nil {
@@ -89,14 +89,14 @@ func (g *Gate) Release(id string) {
 	defer wakes.run()
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.lapse(&wakes)
-	v := g.guests[id]
+	g.expireReservations(&wakes)
+	v := g.entries[id]
 	if v == nil || v.inFlight == 0 {
 		return
 	}
 	v.inFlight--
 	g.taken--
-	g.promise(&wakes)
+	g.reserve(&wakes)
 	g.forget(v)
 }
 
@@ -109,16 +109,16 @@ func (g *Gate) Wait(id string, wake func()) {
 	defer wakes.run()
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.lapse(&wakes)
-	v := g.guest(id)
-	if v.list == &g.woken {
+	g.expireReservations(&wakes)
+	v := g.entry(id)
+	if v.list == &g.reserved {
 		wakes.add(wake)
 		return
 	}
 	v.wake = wake
 	if v.list == nil {
 		g.waiting.push(v)
-		g.promise(&wakes)
+		g.reserve(&wakes)
 	}
 }
 
@@ -130,14 +130,14 @@ func (g *Gate) Leave(id string) {
 	defer wakes.run()
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.lapse(&wakes)
-	v := g.guests[id]
+	g.expireReservations(&wakes)
+	v := g.entries[id]
 	if v == nil || v.list == nil {
 		return
 	}
 	v.list.remove(v)
 	v.wake = nil
-	g.promise(&wakes)
+	g.reserve(&wakes)
 	g.forget(v)
 }
 
@@ -155,39 +155,39 @@ func (g *Gate) Waiting() int {
 	return g.waiting.n
 }
 
-// guest returns the state of an integration, creating it if necessary.
-func (g *Gate) guest(id string) *guest {
-	v := g.guests[id]
+// entry returns the state of an integration, creating it if necessary.
+func (g *Gate) entry(id string) *gateEntry {
+	v := g.entries[id]
 	if v == nil {
-		v = &guest{id: id}
-		g.guests[id] = v
+		v = &gateEntry{id: id}
+		g.entries[id] = v
 	}
 	return v
 }
 
 // forget drops the state of an integration that is not queued and has no calls in flight.
-func (g *Gate) forget(v *guest) {
+func (g *Gate) forget(v *gateEntry) {
 	if v.inFlight == 0 && v.list == nil {
-		delete(g.guests, v.id)
+		delete(g.entries, v.id)
 	}
 }
 
-// open returns the number of slots that are neither taken nor reserved.
-func (g *Gate) open() int { return g.capacity - g.taken - g.woken.n }
+// free returns the number of slots that are neither taken nor reserved.
+func (g *Gate) free() int { return g.capacity - g.taken - g.reserved.n }
 
-func (g *Gate) mayTake(v *guest) bool {
-	return v.inFlight < g.open() && (v.limit <= 0 || v.inFlight < v.limit)
+func (g *Gate) mayTake(v *gateEntry) bool {
+	return v.inFlight < g.free() && (v.limit <= 0 || v.inFlight < v.limit)
 }
 
-// promise reserves slots for eligible integrations in the queue and wakes them. While a slot is free, only
+// reserve reserves slots for eligible integrations in the queue and wakes them. While a slot is free, only
 // integrations with a call in flight are ineligible, so the loop skips at most capacity entries.
-func (g *Gate) promise(wakes *wakeList) {
-	for v := g.waiting.first; v != nil && g.open() > 0; {
-		next := v.after
+func (g *Gate) reserve(wakes *wakeList) {
+	for v := g.waiting.first; v != nil && g.free() > 0; {
+		next := v.next
 		if g.mayTake(v) {
 			g.waiting.remove(v)
-			g.woken.push(v)
-			v.wokenAt = time.Now()
+			g.reserved.push(v)
+			v.reservedAt = time.Now()
 			wakes.add(v.wake)
 			v.wake = nil
 		}
@@ -195,19 +195,19 @@ func (g *Gate) promise(wakes *wakeList) {
 	}
 }
 
-// lapse cancels the reservations that were not used in time.
-func (g *Gate) lapse(wakes *wakeList) {
-	if g.woken.first == nil {
+// expireReservations cancels the reservations that were not used in time.
+func (g *Gate) expireReservations(wakes *wakeList) {
+	if g.reserved.first == nil {
 		return
 	}
 	lapsed := false
-	for now := time.Now(); g.woken.first != nil && now.Sub(g.woken.first.wokenAt) > promiseTerm; lapsed = true {
-		v := g.woken.first
-		g.woken.remove(v)
+	for now := time.Now(); g.reserved.first != nil && now.Sub(g.reserved.first.reservedAt) > reservationTTL; lapsed = true {
+		v := g.reserved.first
+		g.reserved.remove(v)
 		g.forget(v)
 	}
 	if lapsed {
-		g.promise(wakes)
+		g.reserve(wakes)
 	}
 }
 
@@ -226,34 +226,34 @@ func (w *wakeList) run() {
 	}
 }
 
-// guestList is a doubly linked list.
-type guestList struct {
-	first, last *guest
+// gateList is a doubly linked list.
+type gateList struct {
+	first, last *gateEntry
 	n           int
 }
 
-func (l *guestList) push(v *guest) {
-	v.list, v.before, v.after = l, l.last, nil
+func (l *gateList) push(v *gateEntry) {
+	v.list, v.prev, v.next = l, l.last, nil
 	if l.last == nil {
 		l.first = v
 	} else {
-		l.last.after = v
+		l.last.next = v
 	}
 	l.last = v
 	l.n++
 }
 
-func (l *guestList) remove(v *guest) {
-	if v.before == nil {
-		l.first = v.after
+func (l *gateList) remove(v *gateEntry) {
+	if v.prev == nil {
+		l.first = v.next
 	} else {
-		v.before.after = v.after
+		v.prev.next = v.next
 	}
-	if v.after == nil {
-		l.last = v.before
+	if v.next == nil {
+		l.last = v.prev
 	} else {
-		v.after.before = v.before
+		v.next.prev = v.prev
 	}
-	v.list, v.before, v.after = nil, nil, nil
+	v.list, v.prev, v.next = nil, nil, nil
 	l.n--
 }

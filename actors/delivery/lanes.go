@@ -14,14 +14,14 @@ import (
 //
 // The zero Lanes is empty and ready for use. It is not safe for concurrent use.
 type Lanes[T any] struct {
-	lanes    map[string]*lane[T]
-	most     int // peak number of lanes since the map was allocated
-	ready    line[T]
-	paused   pausedLanes[T]
-	items    int
-	inFlight int
-	behind   int    // items in paused lanes
-	pauses   uint64 // number of pauses so far; breaks ties between equal end times
+	lanes       map[string]*lane[T]
+	peak        int // peak number of lanes since the map was allocated
+	ready       readyList[T]
+	paused      pausedLanes[T]
+	items       int
+	inFlight    int
+	pausedItems int    // items in paused lanes
+	pauses      uint64 // number of pauses so far; breaks ties between equal end times
 }
 
 // lane is the queue of one key.
@@ -35,7 +35,7 @@ type lane[T any] struct {
 	pause uint64
 	index int
 	// For a ready lane: its neighbors in the ready list.
-	before, after *lane[T]
+	prev, next *lane[T]
 }
 
 type laneItem[T any] struct {
@@ -43,8 +43,8 @@ type laneItem[T any] struct {
 	next *laneItem[T]
 }
 
-// keepMap is the largest peak size at which an empty map is reused. Larger maps are dropped, as maps never shrink.
-const keepMap = 64
+// maxReusedMap is the largest peak size at which an empty map is reused. Larger maps are dropped, as maps never shrink.
+const maxReusedMap = 64
 
 // Push appends an item to the lane of key.
 func (l *Lanes[T]) Push(key string, item T) {
@@ -55,7 +55,7 @@ func (l *Lanes[T]) Push(key string, item T) {
 		ln.tail = one
 		ln.items++
 		if ln.index >= 0 {
-			l.behind++
+			l.pausedItems++
 		}
 		return
 	}
@@ -64,7 +64,7 @@ func (l *Lanes[T]) Push(key string, item T) {
 		l.lanes = make(map[string]*lane[T])
 	}
 	l.lanes[key] = ln
-	l.most = max(l.most, len(l.lanes))
+	l.peak = max(l.peak, len(l.lanes))
 	l.ready.push(ln)
 }
 
@@ -95,19 +95,19 @@ func (l *Lanes[T]) Done(key string) {
 	l.items--
 	ln.items--
 	ln.head = ln.head.next
-	l.settle(ln)
+	l.requeue(ln)
 }
 
-// settle adds a lane to the ready list, or deletes it if it is empty. The lane must not be in flight, ready or
+// requeue adds a lane to the ready list, or deletes it if it is empty. The lane must not be in flight, ready or
 // paused.
-func (l *Lanes[T]) settle(ln *lane[T]) {
+func (l *Lanes[T]) requeue(ln *lane[T]) {
 	if ln.head != nil {
 		l.ready.push(ln)
 		return
 	}
 	delete(l.lanes, ln.key)
-	if len(l.lanes) == 0 && l.most > keepMap {
-		l.lanes, l.most = nil, 0
+	if len(l.lanes) == 0 && l.peak > maxReusedMap {
+		l.lanes, l.peak = nil, 0
 	}
 }
 
@@ -135,14 +135,14 @@ func (l *Lanes[T]) Pause(key string, until time.Time) {
 	}
 	l.pauses++
 	ln.until, ln.pause = until, l.pauses
-	l.behind += ln.items
+	l.pausedItems += ln.items
 	l.paused.push(ln)
 }
 
 // resume ends the pause of the lane at heap index i.
 func (l *Lanes[T]) resume(i int) *lane[T] {
 	ln := l.paused.remove(i)
-	l.behind -= ln.items
+	l.pausedItems -= ln.items
 	return ln
 }
 
@@ -213,7 +213,7 @@ func (l *Lanes[T]) PausedUntil(key string) time.Time {
 }
 
 // Paused returns the number of items in paused lanes.
-func (l *Lanes[T]) Paused() int { return l.behind }
+func (l *Lanes[T]) Paused() int { return l.pausedItems }
 
 // All yields every item with its key, lane by lane. Items within a lane are in order, but the order of lanes is
 // unspecified. The caller may modify the items during iteration, but not the lanes.
@@ -251,37 +251,37 @@ func (l *Lanes[T]) Expire(gone func(*T) bool) []T {
 			l.ready.remove(ln)
 		}
 		ln.items -= len(out) - before
-		l.settle(ln)
+		l.requeue(ln)
 	}
 	l.items -= len(out)
 	return out
 }
 
-// line is a doubly linked list of ready lanes.
-type line[T any] struct{ first, last *lane[T] }
+// readyList is a doubly linked list of ready lanes.
+type readyList[T any] struct{ first, last *lane[T] }
 
-func (q *line[T]) push(ln *lane[T]) {
-	ln.before, ln.after = q.last, nil
+func (q *readyList[T]) push(ln *lane[T]) {
+	ln.prev, ln.next = q.last, nil
 	if q.last == nil {
 		q.first = ln
 	} else {
-		q.last.after = ln
+		q.last.next = ln
 	}
 	q.last = ln
 }
 
-func (q *line[T]) remove(ln *lane[T]) {
-	if ln.before == nil {
-		q.first = ln.after
+func (q *readyList[T]) remove(ln *lane[T]) {
+	if ln.prev == nil {
+		q.first = ln.next
 	} else {
-		ln.before.after = ln.after
+		ln.prev.next = ln.next
 	}
-	if ln.after == nil {
-		q.last = ln.before
+	if ln.next == nil {
+		q.last = ln.prev
 	} else {
-		ln.after.before = ln.before
+		ln.next.prev = ln.prev
 	}
-	ln.before, ln.after = nil, nil
+	ln.prev, ln.next = nil, nil
 }
 
 // pausedLanes is a min-heap of paused lanes, ordered by the end of the pause and then by when it was set.

@@ -72,7 +72,7 @@ type KeyedLimiter struct {
 	// recent holds the keys used since turned, and older those of the previous period. Keys from before that
 	// cannot delay a call, because a key's due time is at most one period ahead.
 	recent, older map[string]time.Time
-	turned        time.Time
+	rotatedAt     time.Time
 }
 
 // NewKeyedLimiter returns a limiter that allows one call per interval for each key, with bursts of the given size.
@@ -95,7 +95,7 @@ func (l *KeyedLimiter) TakeAll(key string, now time.Time, n int) (wait time.Dura
 	if l.every == 0 {
 		return 0
 	}
-	l.turn(now)
+	l.rotate(now)
 	due, ok := l.recent[key]
 	if !ok {
 		due = l.older[key]
@@ -111,10 +111,10 @@ func (l *KeyedLimiter) TakeAll(key string, now time.Time, n int) (wait time.Dura
 	return 0
 }
 
-// turn rotates the maps once per period, which drops the keys that were not used in the last full period.
-func (l *KeyedLimiter) turn(now time.Time) {
+// rotate rotates the maps once per period, which drops the keys that were not used in the last full period.
+func (l *KeyedLimiter) rotate(now time.Time) {
 	span := l.every + l.tolerance
-	since := now.Sub(l.turned)
+	since := now.Sub(l.rotatedAt)
 	switch {
 	case since < span:
 		return
@@ -123,5 +123,5 @@ func (l *KeyedLimiter) turn(now time.Time) {
 	default:
 		l.older = nil
 	}
-	l.recent, l.turned = nil, now
+	l.recent, l.rotatedAt = nil, now
 }

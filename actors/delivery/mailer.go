@@ -23,10 +23,10 @@ import (
 )
 
 const (
-	// acceptTime is how long a mail server may take to accept a complete message (RFC 5321 section 4.5.3.2.6).
+	// acceptTimeout is how long a mail server may take to accept a complete message (RFC 5321 section 4.5.3.2.6).
 	// Giving up earlier risks sending the message twice.
-	acceptTime = 10 * time.Minute
-	quitTime   = time.Second // timeout for the reply to QUIT
+	acceptTimeout = 10 * time.Minute
+	quitTimeout   = time.Second // timeout for the reply to QUIT
 )
 
 // doMail sends an email to the recipients that the server accepts. The status is the server's reply code: 250, or
@@ -44,11 +44,11 @@ func (s *Sender) doMail(ctx context.Context, m *event.Mail) *event.Answer {
 	if err != nil {
 		return mailAnswer(ctx, fmt.Errorf("connect: %w", err))
 	}
-	return s.handOver(ctx, conn, m, msg)
+	return s.sendMail(ctx, conn, m, msg)
 }
 
-// handOver sends a message over a new connection and closes the connection.
-func (s *Sender) handOver(ctx context.Context, conn net.Conn, m *event.Mail, msg *mail.Msg) *event.Answer {
+// sendMail sends a message over a new connection and closes the connection.
+func (s *Sender) sendMail(ctx context.Context, conn net.Conn, m *event.Mail, msg *mail.Msg) *event.Answer {
 	defer func() { _ = conn.Close() }()
 	// Closing the connection interrupts any read or write when ctx is done.
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
@@ -56,7 +56,7 @@ func (s *Sender) handOver(ctx context.Context, conn net.Conn, m *event.Mail, msg
 
 	client, err := s.greet(conn, m)
 	if err == nil {
-		err = begin(client, m)
+		err = sendMailFrom(client, m)
 	}
 	if err != nil {
 		answer := mailAnswer(ctx, err)
@@ -70,7 +70,7 @@ func (s *Sender) handOver(ctx context.Context, conn net.Conn, m *event.Mail, msg
 		}
 	}
 	// The outcome is already decided, so the reply to QUIT is ignored and gets only a short timeout.
-	_ = conn.SetDeadline(time.Now().Add(quitTime))
+	_ = conn.SetDeadline(time.Now().Add(quitTimeout))
 	_ = client.Quit()
 	return answer
 }
@@ -81,7 +81,7 @@ func mailAnswer(ctx context.Context, err error) *event.Answer {
 	if errors.As(err, &reply) {
 		return &event.Answer{Status: reply.Code, Body: []byte(reply.Msg)}
 	}
-	return &event.Answer{Err: failure(ctx, err)}
+	return &event.Answer{Err: withContextError(ctx, err)}
 }
 
 // dialMail connects through the guard, using implicit TLS if m requests it.
@@ -118,7 +118,7 @@ func (s *Sender) greet(conn net.Conn, m *event.Mail) (*smtp.Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("greeting: %w", err)
 	}
-	if err := client.Hello(cmp.Or(s.cfg.Hostname, literal(conn.LocalAddr()))); err != nil {
+	if err := client.Hello(cmp.Or(s.cfg.Hostname, addressLiteral(conn.LocalAddr()))); err != nil {
 		return nil, err
 	}
 	if m.TLS == "" || m.TLS == "starttls" {
@@ -148,8 +148,8 @@ func (s *Sender) greet(conn net.Conn, m *event.Mail) (*smtp.Client, error) {
 	return client, nil
 }
 
-// literal formats addr as an address literal, which hosts without a name use in EHLO (RFC 5321 section 4.1.3).
-func literal(addr net.Addr) string {
+// addressLiteral formats addr as an address literal, which hosts without a name use in EHLO (RFC 5321 section 4.1.3).
+func addressLiteral(addr net.Addr) string {
 	ap, err := netip.ParseAddrPort(addr.String())
 	if err != nil {
 		return "localhost"
@@ -195,11 +195,11 @@ func chooseAuth(client *smtp.Client, m *event.Mail) (smtp.Auth, error) {
 		"the server offers no supported authentication mechanism (it offers %q); remove the username if none is needed", offered)}
 }
 
-// begin sends MAIL FROM. It requests SMTPUTF8 only if an address needs it (RFC 6531 section 3.4), because some
+// sendMailFrom sends MAIL FROM. It requests SMTPUTF8 only if an address needs it (RFC 6531 section 3.4), because some
 // servers advertise the extension and then reject it.
-func begin(client *smtp.Client, m *event.Mail) error {
-	from := bare(m.From)
-	client.SkipSMTPUTF8(isASCII(from) && !slices.ContainsFunc(m.To, func(to string) bool { return !isASCII(bare(to)) }))
+func sendMailFrom(client *smtp.Client, m *event.Mail) error {
+	from := bareAddress(m.From)
+	client.SkipSMTPUTF8(isASCII(from) && !slices.ContainsFunc(m.To, func(to string) bool { return !isASCII(bareAddress(to)) }))
 	if err := client.Mail("<" + from + ">"); err != nil {
 		return fmt.Errorf("sender: %w", err)
 	}
@@ -211,12 +211,12 @@ func transmit(conn net.Conn, client *smtp.Client, m *event.Mail, msg *mail.Msg) 
 	var left, refusals []string
 	code := 0
 	for _, to := range m.To {
-		to = bare(to)
+		to = bareAddress(to)
 		if slices.Contains(m.Later, to) {
 			left = append(left, to)
 			continue
 		}
-		refused, err := name(client, to)
+		refused, err := sendRcptTo(client, to)
 		if err != nil {
 			return nil, fmt.Errorf("recipient: %w", err)
 		}
@@ -235,7 +235,7 @@ func transmit(conn net.Conn, client *smtp.Client, m *event.Mail, msg *mail.Msg) 
 	if err != nil {
 		return nil, fmt.Errorf("data: %w", err)
 	}
-	_ = conn.SetDeadline(time.Now().Add(acceptTime))
+	_ = conn.SetDeadline(time.Now().Add(acceptTimeout))
 	if _, err := msg.WriteTo(w); err != nil {
 		return nil, fmt.Errorf("data: %w", err)
 	}
@@ -249,8 +249,8 @@ func transmit(conn net.Conn, client *smtp.Client, m *event.Mail, msg *mail.Msg) 
 	return &event.Answer{Status: 250, Body: []byte(text), Left: left}, nil
 }
 
-// name sends RCPT TO. It returns the server's reply if the server rejects that particular recipient.
-func name(client *smtp.Client, to string) (refused *textproto.Error, err error) {
+// sendRcptTo sends RCPT TO. It returns the server's reply if the server rejects that particular recipient.
+func sendRcptTo(client *smtp.Client, to string) (refused *textproto.Error, err error) {
 	if able, _ := client.Extension("SMTPUTF8"); !able && !isASCII(to) {
 		return &textproto.Error{Code: 553, Msg: "the server does not support non-ASCII addresses (no SMTPUTF8)"}, nil
 	}
@@ -261,8 +261,8 @@ func name(client *smtp.Client, to string) (refused *textproto.Error, err error) 
 	return nil, err
 }
 
-// bare strips the display name from an address. The addresses of a Mail have already been validated.
-func bare(address string) string {
+// bareAddress strips the display name from an address. The addresses of a Mail have already been validated.
+func bareAddress(address string) string {
 	a, err := netmail.ParseAddress(address)
 	if err != nil {
 		return address

@@ -16,25 +16,25 @@ const (
 //
 // It is not safe for concurrent use.
 type Park struct {
-	known   bool // the log has reported the initial count
-	some    bool // deliveries may be parked
-	storing bool // a write is in progress
-	reading bool // a read is in progress
-	behind  bool // more deliveries were parked since the read started
-	doubt   bool // the last write was not confirmed, but may have succeeded
-	count   uint64
-	pause   time.Duration
-	after   time.Time // earliest time for the next write
+	known           bool // the log has reported the initial count
+	nonEmpty        bool // deliveries may be parked
+	storing         bool // a write is in progress
+	reading         bool // a read is in progress
+	storedSinceRead bool // more deliveries were parked since the read started
+	unconfirmed     bool // the last write was not confirmed, but may have succeeded
+	count           uint64
+	pause           time.Duration
+	nextStore       time.Time // earliest time for the next write
 }
 
 // NewPark returns a Park in the unknown state.
-func NewPark() Park { return Park{some: true} }
+func NewPark() Park { return Park{nonEmpty: true} }
 
 // Known reports whether the log has reported how many deliveries were parked initially.
 func (p *Park) Known() bool { return p.known }
 
 // Clear reports whether nothing is parked, so that new deliveries can stay in memory.
-func (p *Park) Clear() bool { return !p.some && !p.doubt }
+func (p *Park) Clear() bool { return !p.nonEmpty && !p.unconfirmed }
 
 // Storing reports whether deliveries are being parked.
 func (p *Park) Storing() bool { return p.storing }
@@ -43,36 +43,36 @@ func (p *Park) Storing() bool { return p.storing }
 func (p *Park) Reading() bool { return p.reading }
 
 // Idle reports whether nothing is parked and no read or write is in progress.
-func (p *Park) Idle() bool { return p.known && !p.some && !p.storing && !p.reading }
+func (p *Park) Idle() bool { return p.known && !p.nonEmpty && !p.storing && !p.reading }
 
 // Count returns the known number of parked deliveries.
 func (p *Park) Count() uint64 { return p.count }
 
 // StoresAt returns the earliest time for the next write. It is in the future after a write has failed.
-func (p *Park) StoresAt() time.Time { return p.after }
+func (p *Park) StoresAt() time.Time { return p.nextStore }
 
 // Store records an attempt to park deliveries. given reports whether the write was actually started.
-func (p *Park) Store(given bool) { p.some, p.storing = true, given }
+func (p *Park) Store(given bool) { p.nonEmpty, p.storing = true, given }
 
 // Stored records that a write parked n deliveries. If the log refused the rest, it returns the delay before the
 // next write. Set doubt if the log did not respond: the rest may then be parked too, so no delivery may pass them.
 func (p *Park) Stored(now time.Time, n int, refused, doubt bool) (pause time.Duration) {
-	p.storing, p.behind, p.doubt = false, p.behind || n > 0, doubt
+	p.storing, p.storedSinceRead, p.unconfirmed = false, p.storedSinceRead || n > 0, doubt
 	p.count += uint64(n) // #nosec G115 -- never negative
 	if !refused {
-		p.pause, p.after = 0, time.Time{}
+		p.pause, p.nextStore = 0, time.Time{}
 		return 0
 	}
 	p.pause = min(max(2*p.pause, minParkPause), maxParkPause)
-	p.after = now.Add(p.pause)
+	p.nextStore = now.Add(p.pause)
 	return p.pause
 }
 
 // MayRead reports whether deliveries may be parked and no read is in progress.
-func (p *Park) MayRead() bool { return p.some && !p.reading }
+func (p *Park) MayRead() bool { return p.nonEmpty && !p.reading }
 
 // Read records an attempt to read the oldest parked deliveries. asked reports whether the read was actually started.
-func (p *Park) Read(asked bool) { p.behind, p.reading = false, asked }
+func (p *Park) Read(asked bool) { p.storedSinceRead, p.reading = false, asked }
 
 // Look records the initial number of parked deliveries.
 func (p *Park) Look(count uint64) { p.known, p.count = true, count }
@@ -81,7 +81,7 @@ func (p *Park) Look(count uint64) { p.known, p.count = true, count }
 // number of parked deliveries in memory, which becomes the count once the end of the park is reached.
 func (p *Park) HasRead(more bool, loaded uint64) {
 	p.reading = false
-	if p.some = more || p.storing || p.behind; !p.some {
+	if p.nonEmpty = more || p.storing || p.storedSinceRead; !p.nonEmpty {
 		p.count = loaded // the old count included erased deliveries
 	}
 }
@@ -97,4 +97,4 @@ func (p *Park) Remove() {
 }
 
 // LookAgain forces another read, because the log may contain parked deliveries that this Park has not seen.
-func (p *Park) LookAgain() { p.some = true }
+func (p *Park) LookAgain() { p.nonEmpty = true }

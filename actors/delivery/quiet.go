@@ -47,7 +47,7 @@ func NewQuiet(q event.QuietHours) (Quiet, error) {
 // first instant at which the local time is outside the period, taking daylight saving changes into account.
 func (q Quiet) Until(now time.Time) time.Time {
 	for at := now; ; {
-		left := q.left(at)
+		left := q.remaining(at)
 		if left == 0 {
 			return at
 		}
@@ -64,7 +64,7 @@ func (q Quiet) Until(now time.Time) time.Time {
 func (q Quiet) Outside(from, to time.Time) time.Duration {
 	var sum time.Duration
 	for at := q.Until(from); at.Before(to); {
-		next := at.Add((q.from - q.wall(at) + day) % day)
+		next := at.Add((q.from - q.timeOfDay(at) + day) % day)
 		if _, change := at.In(q.zone).ZoneBounds(); !change.IsZero() && change.Before(next) {
 			next = change // the UTC offset changes first; recompute from there
 		}
@@ -77,14 +77,14 @@ func (q Quiet) Outside(from, to time.Time) time.Duration {
 	return sum
 }
 
-// wall returns the local time of day as a duration since midnight.
-func (q Quiet) wall(at time.Time) time.Duration {
+// timeOfDay returns the local time of day as a duration since midnight.
+func (q Quiet) timeOfDay(at time.Time) time.Duration {
 	h, m, s := at.In(q.zone).Clock()
 	return time.Duration(h)*time.Hour + time.Duration(m)*time.Minute + time.Duration(s)*time.Second + time.Duration(at.Nanosecond())
 }
 
-// left returns the remaining quiet time, assuming that the UTC offset does not change. Outside quiet hours it is 0.
-func (q Quiet) left(at time.Time) time.Duration {
-	since, length := (q.wall(at)-q.from+day)%day, (q.to-q.from+day)%day
+// remaining returns the remaining quiet time, assuming that the UTC offset does not change. Outside quiet hours it is 0.
+func (q Quiet) remaining(at time.Time) time.Duration {
+	since, length := (q.timeOfDay(at)-q.from+day)%day, (q.to-q.from+day)%day
 	return max(length-since, 0)
 }

@@ -68,11 +68,11 @@ func Why(h *event.Health) string {
 	if h.LastError == "" {
 		return h.Reason
 	}
-	return strings.Replace(h.Reason, h.LastError, inWords(h.LastError), 1)
+	return strings.Replace(h.Reason, h.LastError, describeReason(h.LastError), 1)
 }
 
-// inWords returns a description of an attempt's reason code. Vendor-specific codes are returned unchanged.
-func inWords(reason string) string {
+// describeReason returns a description of an attempt's reason code. Vendor-specific codes are returned unchanged.
+func describeReason(reason string) string {
 	if code, ok := strings.CutPrefix(reason, "http_"); ok {
 		status, _ := strconv.Atoi(code)
 		return strings.TrimSpace("it responded with " + code + " " + http.StatusText(status))

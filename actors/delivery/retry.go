@@ -46,16 +46,16 @@ func (p RetryPolicy) Next(failed int, retryAfter time.Duration, rnd float64) (wa
 	return max(p.jittered(p.Waits[max(failed, 1)-1], rnd), retryAfter), true
 }
 
-// longestPutOff caps the delay that PutOff returns, unless the policy's first delay is longer.
-const longestPutOff = time.Minute
+// maxPostponeDelay caps the delay that PutOff returns, unless the policy's first delay is longer.
+const maxPostponeDelay = time.Minute
 
 // PutOff returns the delay after the vendor has asked to postpone a delivery the given number of times (1 or more).
 // The delay starts at the policy's first delay and doubles up to a minute. A delivery can be postponed any number
 // of times.
 func (p RetryPolicy) PutOff(times int, retryAfter time.Duration, rnd float64) time.Duration {
 	wait := p.Waits[0]
-	for ; times > 1 && wait < longestPutOff; times-- {
-		wait = min(2*wait, longestPutOff)
+	for ; times > 1 && wait < maxPostponeDelay; times-- {
+		wait = min(2*wait, maxPostponeDelay)
 	}
 	return max(p.jittered(wait, rnd), retryAfter)
 }

@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	maxAnswer = 64 << 10 // bytes of a response body that are kept
-	maxDrain  = 64 << 10 // further bytes that are discarded so that the connection can be reused
+	maxResponseBytes = 64 << 10 // bytes of a response body that are kept
+	maxDrain         = 64 << 10 // further bytes that are discarded so that the connection can be reused
 )
 
 // SenderConfig configures a Sender.
@@ -103,7 +103,7 @@ func NewSender(cfg SenderConfig) *Sender {
 		HTTP2:                  &http.HTTP2Config{SendPingTimeout: 15 * time.Second, PingTimeout: 10 * time.Second},
 		MaxIdleConnsPerHost:    cfg.MaxIdlePerHost,
 		IdleConnTimeout:        cfg.IdleTimeout,
-		MaxResponseHeaderBytes: maxAnswer,
+		MaxResponseHeaderBytes: maxResponseBytes,
 		DisableCompression:     true, // responses are short, and a compressed one could expand to a large size
 	}
 	return s
@@ -141,12 +141,12 @@ func (s *Sender) doHTTP(ctx context.Context, call *event.HTTPCall) *event.Answer
 	case err != nil && strings.HasPrefix(err.Error(), "net/http: invalid header"):
 		return &event.Answer{Err: &CallError{Field: "header", Reason: err.Error()}}
 	case err != nil:
-		return &event.Answer{Err: failure(ctx, err)}
+		return &event.Answer{Err: withContextError(ctx, err)}
 	}
 	defer func() { _ = resp.Body.Close() }()
 	a := &event.Answer{Status: resp.StatusCode, Header: resp.Header}
 	if a.Body, err = readBody(resp); err != nil {
-		a.Err = failure(ctx, fmt.Errorf("read the response body: %w", err))
+		a.Err = withContextError(ctx, fmt.Errorf("read the response body: %w", err))
 	}
 	return a
 }
@@ -176,29 +176,29 @@ func (s *Sender) request(ctx context.Context, call *event.HTTPCall) (*http.Reque
 	return req, nil
 }
 
-// readBody returns up to maxAnswer bytes of the body. It discards up to maxDrain more, so that the connection can
+// readBody returns up to maxResponseBytes bytes of the body. It discards up to maxDrain more, so that the connection can
 // be reused.
 func readBody(resp *http.Response) ([]byte, error) {
 	// After a protocol switch, Body is the raw connection, and ctx would no longer interrupt a read from it.
 	if resp.Body == http.NoBody || resp.StatusCode == http.StatusSwitchingProtocols {
 		return nil, nil
 	}
-	if n := resp.ContentLength; n > 0 && n <= maxAnswer {
+	if n := resp.ContentLength; n > 0 && n <= maxResponseBytes {
 		body := make([]byte, n)
 		got, err := io.ReadFull(resp.Body, body)
 		return body[:got], err
 	}
-	body, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
-	if err == nil && len(body) == maxAnswer {
+	body, err := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes))
+	if err == nil && len(body) == maxResponseBytes {
 		// An error here does not affect the response. The connection is just not reused.
 		_, _ = io.CopyN(io.Discard, resp.Body, maxDrain)
 	}
 	return body, err
 }
 
-// failure wraps err with the context's error if ctx is done. Otherwise a timeout or cancellation would look like a
+// withContextError wraps err with the context's error if ctx is done. Otherwise a timeout or cancellation would look like a
 // dropped connection.
-func failure(ctx context.Context, err error) error {
+func withContextError(ctx context.Context, err error) error {
 	if ended := ctx.Err(); ended != nil && !errors.Is(err, ended) {
 		return fmt.Errorf("%w: %w", ended, err)
 	}

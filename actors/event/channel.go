@@ -41,14 +41,14 @@ func checkSegment(s string) string {
 	case len(s) > MaxSegmentBytes:
 		return fmt.Sprintf("a segment has %d bytes; the maximum is %d", len(s), MaxSegmentBytes)
 	}
-	if bad := firstOther(s, segmentByte); bad != "" {
+	if bad := firstDisallowed(s, segmentByte); bad != "" {
 		return fmt.Sprintf("%q is not allowed; a segment may contain only A-Z a-z 0-9 _ - and .", bad)
 	}
 	return ""
 }
 
-// firstOther returns the first character of s that allowed rejects, or "" if there is none.
-func firstOther(s string, allowed func(byte) bool) string {
+// firstDisallowed returns the first character of s that allowed rejects, or "" if there is none.
+func firstDisallowed(s string, allowed func(byte) bool) string {
 	for i := range len(s) {
 		if !allowed(s[i]) {
 			_, size := utf8.DecodeRuneInString(s[i:])

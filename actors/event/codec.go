@@ -8,20 +8,20 @@ import (
 	jsonv1 "github.com/go-json-experiment/json/v1"
 )
 
-// stored holds the JSON options for the log. The output matches encoding/json, except that HTML characters are
+// logJSONOptions holds the JSON options for the log. The output matches encoding/json, except that HTML characters are
 // not escaped, because escaping could grow a payload beyond the size that was accepted. Decoding is as lenient
 // as encoding/json, except that field names are case-sensitive. This preview of encoding/json/v2 takes about a
 // third of the time of encoding/json.
-var stored = json.JoinOptions(
+var logJSONOptions = json.JoinOptions(
 	json.Deterministic(true), json.FormatNilSliceAsNull(true), json.FormatNilMapAsNull(true), jsonv1.OmitEmptyWithLegacySemantics(true),
 	jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true), jsontext.PreserveRawStrings(true),
 )
 
 // Encode encodes v in the JSON format of the log.
-func Encode(v any) ([]byte, error) { return json.Marshal(v, stored) }
+func Encode(v any) ([]byte, error) { return json.Marshal(v, logJSONOptions) }
 
 // Decode decodes JSON from the log into v.
-func Decode(data []byte, v any) error { return json.Unmarshal(data, v, stored) }
+func Decode(data []byte, v any) error { return json.Unmarshal(data, v, logJSONOptions) }
 
 // DecodeRecord decodes a record. It ignores unknown fields, so it can read records from a newer release. It
 // returns an error if data is not a record or has no content that this release recognizes.

@@ -23,7 +23,7 @@ type DataSubject struct {
 
 	pattern, ignored *regexp.Regexp
 	number           *regexp.Regexp // matches the phone number with any spacing, even next to other numbers
-	labelled         bool           // the ID is ambiguous, so it counts only where it is labeled as a couple's ID
+	needsLabel       bool           // the ID is ambiguous, so it counts only where it is labeled as a couple's ID
 }
 
 // Search patterns. They contain no backslashes, because ClickHouse unescapes patterns twice.
@@ -32,20 +32,20 @@ type DataSubject struct {
 // a word could mean something else, so it matches only in a couple's channel: as the first number or the last
 // word of the channel name.
 const (
-	distinctID = `[A-Za-z0-9_-]+(?:[.][A-Za-z0-9_-]+)*`
-	numberID   = `(?:^|[^A-Za-z0-9_.-])(?:couple|wedding)s?(?::[A-Za-z_.-]+)*:([0-9]+)(?:[^A-Za-z0-9_.-]|$)`
-	wordID     = `(?:^|[^A-Za-z0-9_.-])(?:couple|wedding)s?(?::[A-Za-z0-9_.-]+)*:([A-Za-z_.-]+)(?:[^:A-Za-z0-9_.-]|$)`
-	mailSigns  = "[A-Za-z0-9.!#$%&*+/=?^_`{|}~\u0080-\U0010FFFF-]+" // RFC 5322, section 3.2.3, and RFC 6531
-	mailBox    = mailSigns + `(?:'` + mailSigns + `)*@[A-Za-z0-9-]+(?:[.][A-Za-z0-9-]+)*`
-	phone      = `[0-9](?:[().-]{0,2}[0-9])+`
-	phoneSigns = `^00|[^0-9]`
-	blank      = ` ` // matches nothing, because IDs and addresses contain no spaces
+	distinctID     = `[A-Za-z0-9_-]+(?:[.][A-Za-z0-9_-]+)*`
+	numberID       = `(?:^|[^A-Za-z0-9_.-])(?:couple|wedding)s?(?::[A-Za-z_.-]+)*:([0-9]+)(?:[^A-Za-z0-9_.-]|$)`
+	wordID         = `(?:^|[^A-Za-z0-9_.-])(?:couple|wedding)s?(?::[A-Za-z0-9_.-]+)*:([A-Za-z_.-]+)(?:[^:A-Za-z0-9_.-]|$)`
+	localPartChars = "[A-Za-z0-9.!#$%&*+/=?^_`{|}~\u0080-\U0010FFFF-]+" // RFC 5322, section 3.2.3, and RFC 6531
+	mailBox        = localPartChars + `(?:'` + localPartChars + `)*@[A-Za-z0-9-]+(?:[.][A-Za-z0-9-]+)*`
+	phone          = `[0-9](?:[().-]{0,2}[0-9])+`
+	phoneIgnored   = `^00|[^0-9]`
+	blank          = ` ` // matches nothing, because IDs and addresses contain no spaces
 )
 
 // Length limits of a phone number, including its country code. The maximum is from ITU-T E.164, section 6.1.
 const (
-	leastDigits = 7
-	mostDigits  = 15
+	minPhoneDigits = 7
+	maxPhoneDigits = 15
 )
 
 // coupleField matches the names of fields that hold a couple's ID.
@@ -74,12 +74,12 @@ func Couple(id string) (*DataSubject, error) {
 	s := &DataSubject{Wedding: id, Name: id, Ignored: blank, Pattern: distinctID}
 	letters := strings.ContainsFunc(id, func(r rune) bool { return r < '0' || r > '9' })
 	if digits := strings.ContainsAny(id, "0123456789"); !digits || !letters {
-		s.labelled, s.Pattern = true, wordID
+		s.needsLabel, s.Pattern = true, wordID
 		if digits {
 			s.Pattern = numberID
 		}
 	}
-	return s.compiled(), nil
+	return s.compile(), nil
 }
 
 // Person returns the data subject for an email address or a phone number. A number must include its country code.
@@ -87,22 +87,22 @@ func Person(address string) (*DataSubject, error) {
 	s := &DataSubject{Person: address, Fold: true, Pattern: mailBox, Ignored: blank}
 	address = strings.TrimSpace(address)
 	if strings.Contains(address, "@") {
-		if s.compiled().pattern.FindString(address) != address {
+		if s.compile().pattern.FindString(address) != address {
 			return nil, fmt.Errorf("%.80q is not a valid email address; use a form such as amelie@example.com", s.Person)
 		}
 		s.Name = strings.ToLower(address)
 		return s, nil
 	}
-	s.Pattern, s.Ignored = phone, phoneSigns
-	s.Name = s.compiled().ignored.ReplaceAllString(address, "")
-	if !phoneNumber(address) || len(s.Name) < leastDigits || len(s.Name) > mostDigits {
+	s.Pattern, s.Ignored = phone, phoneIgnored
+	s.Name = s.compile().ignored.ReplaceAllString(address, "")
+	if !validPhone(address) || len(s.Name) < minPhoneDigits || len(s.Name) > maxPhoneDigits {
 		return nil, errors.New("identify a person by an email address or by a phone number with a country code, such as +33 6 12 34 56 78; got " + fmt.Sprintf("%.80q", s.Person))
 	}
 	s.number = regexp.MustCompile(`(?:^|[^0-9])(?:00)?` + strings.Join(strings.Split(s.Name, ""), `[ ().\x{A0}/-]{0,3}`) + `(?:[^0-9]|$)`)
 	return s, nil
 }
 
-func (s *DataSubject) compiled() *DataSubject {
+func (s *DataSubject) compile() *DataSubject {
 	s.pattern, s.ignored = regexp.MustCompile(s.Pattern), regexp.MustCompile(s.Ignored)
 	return s
 }
@@ -157,7 +157,7 @@ func (s *DataSubject) inValue(field string, value any) bool {
 			if strings.EqualFold(name, "id") {
 				within = field
 			}
-			if !s.labelled && s.In(name) || s.inValue(within, item) {
+			if !s.needsLabel && s.In(name) || s.inValue(within, item) {
 				return true
 			}
 		}

@@ -22,9 +22,9 @@ type Refusal struct {
 
 // Limits on an inbox.
 const (
-	maxRefusals    = 8
-	maxRefusalText = 300
-	inboxTellsFor  = 24 * time.Hour
+	maxRefusals     = 8
+	maxRefusalText  = 300
+	refusalLifetime = 24 * time.Hour
 )
 
 // Refuse records a rejected webhook.
@@ -45,7 +45,7 @@ func (h *Health) Hear(b *Inbox, now time.Time) {
 		return
 	}
 	for _, r := range b.Refused {
-		if r.Verified && r.At.After(b.TakenAt) && now.Sub(r.At) < inboxTellsFor {
+		if r.Verified && r.At.After(b.TakenAt) && now.Sub(r.At) < refusalLifetime {
 			h.State, h.Since, h.Reason = Degraded, r.At, "its last webhook was rejected: "+r.Code
 			if r.Detail != "" {
 				h.Reason += ", " + r.Detail

@@ -158,7 +158,7 @@ func CheckID(id string) error {
 	if id == "" || len(id) > MaxSegmentBytes {
 		return fmt.Errorf("id %.80q: must be 1 to %d bytes long", id, MaxSegmentBytes)
 	}
-	if bad := firstOther(id, func(c byte) bool { return segmentByte(c) && c != '.' }); bad != "" {
+	if bad := firstDisallowed(id, func(c byte) bool { return segmentByte(c) && c != '.' }); bad != "" {
 		return fmt.Errorf("id %q: %q is not allowed; an id may contain only A-Z a-z 0-9 _ and -", id, bad)
 	}
 	return nil

@@ -22,8 +22,8 @@ var momentForms = []string{
 // dateForms are the date layouts that start with the year.
 var dateForms = []string{"2006-1-2", "2006/1/2", "2006.1.2", "20060102"}
 
-// slashed matches dates in which day and month could be in either order.
-var slashed = regexp.MustCompile(`^\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}`)
+// ambiguousDate matches dates in which day and month could be in either order.
+var ambiguousDate = regexp.MustCompile(`^\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}`)
 
 // ReadMoment parses a time with a UTC offset, or a date. The error describes the problem and the expected format.
 func ReadMoment(s string) (Moment, *FieldError) {
@@ -46,11 +46,11 @@ func ReadMoment(s string) (Moment, *FieldError) {
 		}
 	}
 	const write = "a time with a UTC offset, such as 2026-06-20T16:00:00+02:00, or a date such as 2026-06-20"
-	if slashed.MatchString(s) {
-		return Moment{}, wrong("", "is ambiguous because day and month could be in either order; use %s", write)
+	if ambiguousDate.MatchString(s) {
+		return Moment{}, fieldErrorf("", "is ambiguous because day and month could be in either order; use %s", write)
 	}
 	if _, err := time.Parse("2006-01-02T15:04", iso[:min(len(iso), 16)]); err == nil {
-		return Moment{}, wrong("", "has no UTC offset; use %s", write)
+		return Moment{}, fieldErrorf("", "has no UTC offset; use %s", write)
 	}
-	return Moment{}, wrong("", "must be %s", write)
+	return Moment{}, fieldErrorf("", "must be %s", write)
 }

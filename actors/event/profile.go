@@ -42,20 +42,20 @@ func (p *Profile) Check() *FieldError {
 		{"notes", p.Notes, MaxProfileNotes},
 	} {
 		if n := utf8.RuneCountInString(f.text); n > f.most {
-			return wrong(f.name, "has %d characters; the maximum is %d", n, f.most)
+			return fieldErrorf(f.name, "has %d characters; the maximum is %d", n, f.most)
 		}
 	}
 	switch {
 	case checkSegment(p.ClientID) != "":
-		return wrong("clientId", "must be 1 to %d characters from A-Z a-z 0-9 _ - and .", MaxSegmentBytes)
+		return fieldErrorf("clientId", "must be 1 to %d characters from A-Z a-z 0-9 _ - and .", MaxSegmentBytes)
 	case strings.TrimSpace(p.Name) == "":
-		return wrong("name", "is missing")
-	case !plainAddress(p.Email):
-		return wrong("email", "must be an email address such as amelie@example.com")
-	case !phoneNumber(p.Phone):
-		return wrong("phone", "must be at most %d characters and contain only digits, spaces and + - . ( ) /", maxPhoneCharacters)
-	case !dateOrTime(p.WeddingDate):
-		return wrong("weddingDate", "must be a date such as 2027-06-12, or a time with a UTC offset")
+		return fieldErrorf("name", "is missing")
+	case !validEmail(p.Email):
+		return fieldErrorf("email", "must be an email address such as amelie@example.com")
+	case !validPhone(p.Phone):
+		return fieldErrorf("phone", "must be at most %d characters and contain only digits, spaces and + - . ( ) /", maxPhoneCharacters)
+	case !validMoment(p.WeddingDate):
+		return fieldErrorf("weddingDate", "must be a date such as 2027-06-12, or a time with a UTC offset")
 	}
 	return nil
 }
@@ -66,7 +66,7 @@ func (p *Profile) Wedding() Moment {
 	return m
 }
 
-func plainAddress(s string) bool {
+func validEmail(s string) bool {
 	if s == "" {
 		return true
 	}
@@ -74,11 +74,11 @@ func plainAddress(s string) bool {
 	return err == nil && a.Address == s && len(s) <= maxEmailBytes
 }
 
-func phoneNumber(s string) bool {
+func validPhone(s string) bool {
 	return len(s) <= maxPhoneCharacters && strings.Trim(s, "0123456789 +-.()/") == "" && (s == "" || strings.ContainsAny(s, "0123456789"))
 }
 
-func dateOrTime(s string) bool {
+func validMoment(s string) bool {
 	if s == "" {
 		return true
 	}

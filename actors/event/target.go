@@ -63,7 +63,7 @@ func (e *FieldError) In(field string) *FieldError {
 	return &FieldError{field, e.Reason}
 }
 
-func wrong(field, format string, args ...any) *FieldError {
+func fieldErrorf(field, format string, args ...any) *FieldError {
 	return &FieldError{field, fmt.Sprintf(format, args...)}
 }
 
@@ -71,37 +71,37 @@ func wrong(field, format string, args ...any) *FieldError {
 func (t *Target) check(types []string) *FieldError {
 	switch {
 	case (t.Category == "") == (t.Integration == ""):
-		return wrong("", "set exactly one of category and integration")
+		return fieldErrorf("", "set exactly one of category and integration")
 	case t.Category != "" && !slices.Contains(Categories(), t.Category):
-		return wrong("", "%q is not a valid category; use one of %v", t.Category, Categories())
+		return fieldErrorf("", "%q is not a valid category; use one of %v", t.Category, Categories())
 	case t.Integration != "":
 		if err := CheckID(t.Integration); err != nil {
-			return wrong("", "%v", err)
+			return fieldErrorf("", "%v", err)
 		}
 	}
 	for field, types := range map[string][]string{"types": t.Types, "critical": t.Critical} {
 		if len(types) > MaxMappingTypes {
-			return wrong(field, "has %d items; the maximum is %d", len(types), MaxMappingTypes)
+			return fieldErrorf(field, "has %d items; the maximum is %d", len(types), MaxMappingTypes)
 		}
 	}
 	for i, name := range t.Types {
 		field := fmt.Sprintf("types[%d]", i)
 		if err := CheckType(name); err != nil {
-			return wrong(field, "%v", err)
+			return fieldErrorf(field, "%v", err)
 		}
 		if len(types) > 0 && !slices.Contains(types, name) {
-			return wrong(field, "%s is not one of the mapping's types %v, so this target would never receive it", name, types)
+			return fieldErrorf(field, "%s is not one of the mapping's types %v, so this target would never receive it", name, types)
 		}
 	}
 	if t.Digest != nil && (time.Duration(t.Digest.Window) < MinDigest || time.Duration(t.Digest.Window) > MaxDigest) {
-		return wrong("digest.window", "is %v; it must be between %v and %v", time.Duration(t.Digest.Window), MinDigest, MaxDigest)
+		return fieldErrorf("digest.window", "is %v; it must be between %v and %v", time.Duration(t.Digest.Window), MinDigest, MaxDigest)
 	}
 	if len(t.Critical) > 0 && t.QuietHours == nil && t.Digest == nil {
-		return wrong("critical", "has no effect unless quietHours or digest is set")
+		return fieldErrorf("critical", "has no effect unless quietHours or digest is set")
 	}
 	for i, name := range t.Critical {
 		if err := CheckType(name); err != nil {
-			return wrong(fmt.Sprintf("critical[%d]", i), "%v", err)
+			return fieldErrorf(fmt.Sprintf("critical[%d]", i), "%v", err)
 		}
 	}
 	return t.checkRecipients()
@@ -110,15 +110,15 @@ func (t *Target) check(types []string) *FieldError {
 // checkRecipients applies the checks that do not depend on the vendor.
 func (t *Target) checkRecipients() *FieldError {
 	if len(t.Recipients) > MaxRecipients {
-		return wrong("recipients", "has %d items; the maximum is %d", len(t.Recipients), MaxRecipients)
+		return fieldErrorf("recipients", "has %d items; the maximum is %d", len(t.Recipients), MaxRecipients)
 	}
 	for i, r := range t.Recipients {
 		field := fmt.Sprintf("recipients[%d]", i)
 		switch {
 		case r == "" || len(r) > MaxRecipientBytes || !printable(r):
-			return wrong(field, "%.80q: an address must be 1 to %d bytes of printable UTF-8", r, MaxRecipientBytes)
+			return fieldErrorf(field, "%.80q: an address must be 1 to %d bytes of printable UTF-8", r, MaxRecipientBytes)
 		case slices.Contains(t.Recipients[:i], r):
-			return wrong(field, "%s is listed twice", r)
+			return fieldErrorf(field, "%s is listed twice", r)
 		}
 	}
 	return nil

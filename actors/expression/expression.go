@@ -49,10 +49,10 @@ func Compile(source string, names Names) (e *Expression, err error) {
 		}
 	}()
 	m := &meter{}
-	e.program, err = expr.Compile(source, expr.Env(types.Map(names)), language, expr.MaxNodes(maxNodes), expr.Patch(m))
+	e.program, err = expr.Compile(source, expr.Env(types.Map(names)), configureLanguage, expr.MaxNodes(maxNodes), expr.Patch(m))
 	switch {
-	case m.refused != nil:
-		return nil, e.fail(m.refused.Location, m.refused.Message)
+	case m.rejection != nil:
+		return nil, e.fail(m.rejection.Location, m.rejection.Message)
 	case err != nil:
 		return nil, e.Fail(err)
 	}
@@ -93,8 +93,8 @@ func (e *Expression) JSON(values Values) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	size := &work{left: event.MaxPayloadBytes} // measure before encoding, because the value may reference one part many times
-	if size.look(out, 1) != nil {
+	size := &budget{left: event.MaxPayloadBytes} // measure before encoding, because the value may reference one part many times
+	if size.chargeSize(out, 1) != nil {
 		return nil, e.Fail(fmt.Errorf("the value exceeds the payload limit of %d bytes", event.MaxPayloadBytes))
 	}
 	raw, err := json.Marshal(out)

@@ -48,7 +48,7 @@ func (f *Facts) Values(weddingID string) (Values, error) {
 	}
 	return Values{
 		"type": f.ev.Type, "channel": f.ev.Channel, "payload": f.payload, "occurredAt": f.ev.OccurredAt,
-		"source": f.ev.Source, "weddingId": weddingID, workName: &work{left: workBudget},
+		"source": f.ev.Source, "weddingId": weddingID, workName: &budget{left: workBudget},
 	}, nil
 }
 
@@ -64,7 +64,7 @@ func (f *Facts) read() error {
 		return f.err
 	}
 	for name, v := range payload {
-		payload[name] = numbers(v)
+		payload[name] = convertNumbers(v)
 	}
 	f.payload = payload
 	if payload == nil {
@@ -73,8 +73,8 @@ func (f *Facts) read() error {
 	return nil
 }
 
-// numbers converts each json.Number in a decoded value to an int or a float64.
-func numbers(v any) any {
+// convertNumbers converts each json.Number in a decoded value to an int or a float64.
+func convertNumbers(v any) any {
 	switch v := v.(type) {
 	case json.Number:
 		if n, err := strconv.Atoi(v.String()); err == nil {
@@ -87,11 +87,11 @@ func numbers(v any) any {
 		return n
 	case []any:
 		for i := range v {
-			v[i] = numbers(v[i])
+			v[i] = convertNumbers(v[i])
 		}
 	case map[string]any:
 		for name, item := range v {
-			v[name] = numbers(item)
+			v[name] = convertNumbers(item)
 		}
 	}
 	return v

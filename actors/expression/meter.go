@@ -46,25 +46,25 @@ var (
 	errText = fmt.Errorf("the expression builds a string of more than %d bytes", maxText)
 )
 
-// work is the remaining budget of an evaluation.
-type work struct{ left int }
+// budget is the remaining budget of an evaluation.
+type budget struct{ left int }
 
-func (w *work) spend(units int) error {
+func (w *budget) spend(units int) error {
 	if w.left -= units; w.left < 0 {
 		return errWork
 	}
 	return nil
 }
 
-// look charges the size of v, multiplied by each. It stops when the budget runs out, so that measuring a value
+// chargeSize charges the size of v, multiplied by each. It stops when the budget runs out, so that measuring a value
 // that references one part many times cannot take unbounded time.
-func (w *work) look(v any, each int) error {
+func (w *budget) chargeSize(v any, each int) error {
 	switch v := v.(type) {
 	case string:
 		return w.spend(each * (valueCost + len(v)))
 	case []any:
 		for _, item := range v {
-			if err := w.look(item, each); err != nil {
+			if err := w.chargeSize(item, each); err != nil {
 				return err
 			}
 		}
@@ -73,7 +73,7 @@ func (w *work) look(v any, each int) error {
 			if err := w.spend(each * (valueCost + len(name))); err != nil {
 				return err
 			}
-			if err := w.look(item, each); err != nil {
+			if err := w.chargeSize(item, each); err != nil {
 				return err
 			}
 		}
@@ -94,14 +94,14 @@ func (w *work) look(v any, each int) error {
 var spendFunction = &builtin.Function{
 	Name: spendName,
 	Func: func(args ...any) (any, error) {
-		w, _ := args[0].(*work)
+		w, _ := args[0].(*budget)
 		each, _ := args[2].(int)
 		flat, _ := args[3].(int)
 		if err := w.spend(flat); err != nil {
 			return nil, err
 		}
 		if each > 0 {
-			if err := w.look(args[1], each); err != nil {
+			if err := w.chargeSize(args[1], each); err != nil {
 				return nil, err
 			}
 		}
@@ -110,10 +110,10 @@ var spendFunction = &builtin.Function{
 	Validate: func(args []reflect.Type) (reflect.Type, error) { return args[1], nil },
 }
 
-// allowed lists the expr built-ins that expressions may use, each with its approximate cost per byte of input.
+// builtinCosts lists the expr built-ins that expressions may use, each with its approximate cost per byte of input.
 // The others are not deterministic (now, keys, values, groupBy), cost more than linear time (uniq), have bounded
 // replacements in this package (repeat, replace, join, toJSON), or are not useful.
-var allowed = map[string]int{
+var builtinCosts = map[string]int{
 	"all": 0, "none": 0, "any": 0, "one": 0, "filter": 0, "map": 0, "find": 0, "findIndex": 0, "findLast": 0,
 	"findLastIndex": 0, "count": 0, "sum": 1, "sortBy": 20, "reduce": 0,
 	"first": 0, "last": 0, "get": 0, "take": 0, "len": 1, "reverse": 1, "concat": 1, "flatten": 2, "sort": 20,
@@ -124,10 +124,10 @@ var allowed = map[string]int{
 	"date": 10, "duration": 2, "timezone": 0,
 }
 
-// language configures the available functions.
-func language(c *conf.Config) {
+// configureLanguage configures the available functions.
+func configureLanguage(c *conf.Config) {
 	for name := range c.Builtins {
-		if _, ok := allowed[name]; !ok {
+		if _, ok := builtinCosts[name]; !ok {
 			c.Disabled[name] = true
 		}
 	}
@@ -141,11 +141,11 @@ func language(c *conf.Config) {
 
 // meter rewrites an expression before it is compiled. It rejects constructs whose cost cannot be bounded, and adds
 // a charge to every operation whose cost grows with the payload.
-type meter struct{ refused *file.Error }
+type meter struct{ rejection *file.Error }
 
-func (m *meter) refuse(n ast.Node, format string, args ...any) {
-	if m.refused == nil {
-		m.refused = &file.Error{Location: n.Location(), Message: fmt.Sprintf(format, args...)}
+func (m *meter) reject(n ast.Node, format string, args ...any) {
+	if m.rejection == nil {
+		m.rejection = &file.Error{Location: n.Location(), Message: fmt.Sprintf(format, args...)}
 	}
 }
 
@@ -154,7 +154,7 @@ func (m *meter) Visit(node *ast.Node) {
 	switch n := (*node).(type) {
 	case *ast.IdentifierNode:
 		if strings.HasPrefix(n.Value, "$") {
-			m.refuse(n, "unknown name %s", n.Value)
+			m.reject(n, "unknown name %s", n.Value)
 		}
 	case *ast.PredicateNode:
 		m.charge(&n.Node, 0, loopCost+nodeCost*count(n.Node))
@@ -174,17 +174,17 @@ func (m *meter) binary(n *ast.BinaryNode) {
 	case "matches":
 		pattern, ok := n.Right.(*ast.StringNode)
 		if !ok {
-			m.refuse(n.Right, "the pattern after matches must be a string literal, so that it can be validated")
+			m.reject(n.Right, "the pattern after matches must be a string literal, so that it can be validated")
 			return
 		}
 		size, err := regexpSize(pattern.Value)
 		if err != nil {
-			m.refuse(n.Right, "%v", err)
+			m.reject(n.Right, "%v", err)
 			return
 		}
 		m.charge(&n.Left, size, 0)
 	case "==", "!=", "<", "<=", ">", ">=":
-		if !literal(n.Left) && !literal(n.Right) {
+		if !isLiteral(n.Left) && !isLiteral(n.Right) {
 			m.charge(&n.Left, 1, 0)
 			m.charge(&n.Right, 1, 0)
 		}
@@ -195,17 +195,17 @@ func (m *meter) binary(n *ast.BinaryNode) {
 }
 
 func (m *meter) builtin(node *ast.Node, n *ast.BuiltinNode) {
-	each := allowed[n.Name]
+	each := builtinCosts[n.Name]
 	switch n.Name {
 	case "timezone":
 		name, ok := n.Arguments[0].(*ast.StringNode)
 		if !ok {
-			m.refuse(n, `the time zone must be a string literal, as in timezone("Europe/Paris")`)
+			m.reject(n, `the time zone must be a string literal, as in timezone("Europe/Paris")`)
 			return
 		}
 		place, err := time.LoadLocation(name.Value)
 		if err != nil || name.Value == "Local" {
-			m.refuse(name, "unknown time zone %q; use an IANA name such as Europe/Paris", name.Value)
+			m.reject(name, "unknown time zone %q; use an IANA name such as Europe/Paris", name.Value)
 			return
 		}
 		constant := &ast.ConstantNode{Value: place}
@@ -214,14 +214,14 @@ func (m *meter) builtin(node *ast.Node, n *ast.BuiltinNode) {
 		return
 	case "date":
 		if _, zoned := n.Arguments[0].(*ast.ConstantNode); !zoned && len(n.Arguments) > 2 {
-			m.refuse(n, `pass the time zone first, as in date(timezone("Europe/Paris"), text, layout)`)
+			m.reject(n, `pass the time zone first, as in date(timezone("Europe/Paris"), text, layout)`)
 			return
 		}
 	case "trim":
 		if len(n.Arguments) > 1 {
 			characters, ok := n.Arguments[1].(*ast.StringNode)
 			if !ok {
-				m.refuse(n.Arguments[1], "the characters to trim must be a string literal")
+				m.reject(n.Arguments[1], "the characters to trim must be a string literal")
 				return
 			}
 			each += len(characters.Value) // each input byte is compared with each of these characters
@@ -235,7 +235,7 @@ func (m *meter) builtin(node *ast.Node, n *ast.BuiltinNode) {
 func (m *meter) call(n *ast.CallNode) {
 	if method, ok := n.Callee.(*ast.MemberNode); ok {
 		if name, ok := method.Property.(*ast.StringNode); ok && name.Value == "Local" {
-			m.refuse(name, `local time differs between nodes; use In(timezone("Europe/Paris")) instead`)
+			m.reject(name, `local time differs between nodes; use In(timezone("Europe/Paris")) instead`)
 		}
 	}
 	for i := range n.Arguments {
@@ -262,7 +262,7 @@ func (m *meter) charge(node *ast.Node, each, flat int) {
 	}})
 }
 
-func literal(n ast.Node) bool {
+func isLiteral(n ast.Node) bool {
 	switch n.(type) {
 	case *ast.StringNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.NilNode:
 		return true

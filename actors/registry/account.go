@@ -24,25 +24,25 @@ func (r *Registry) Draft(in event.Integration) *Entry {
 	return r.index.bind(cloneIntegration(in), nil, 0)
 }
 
-// borrow makes e use the settings and secrets of account. A nil account means that it does not exist.
-func (e *Entry) borrow(account *Entry) {
-	if account == nil || !lends(&account.Integration, &e.Integration) {
-		e.refused = &adapter.SettingsError{Vendor: e.Integration.Vendor, Problems: []adapter.Problem{{
+// useAccount makes e use the settings and secrets of account. A nil account means that it does not exist.
+func (e *Entry) useAccount(account *Entry) {
+	if account == nil || !canShareAccount(&account.Integration, &e.Integration) {
+		e.accountErr = &adapter.SettingsError{Vendor: e.Integration.Vendor, Problems: []adapter.Problem{{
 			Field: "account", Reason: e.Integration.Account + " is not an integration with the same vendor and its own account; create it, or name another one",
 		}}}
 		return
 	}
 	e.secrets = account.secrets
-	e.complete = func(in event.Integration) event.Integration { return completed(in, &account.Integration) }
+	e.complete = func(in event.Integration) event.Integration { return withAccountSettings(in, &account.Integration) }
 }
 
-// lends reports whether in may share account.
-func lends(account, in *event.Integration) bool {
+// canShareAccount reports whether in may share account.
+func canShareAccount(account, in *event.Integration) bool {
 	return account.Vendor == in.Vendor && account.Account == ""
 }
 
-// completed returns in with the account's settings merged under its own.
-func completed(in event.Integration, account *event.Integration) event.Integration {
+// withAccountSettings returns in with the account's settings merged under its own.
+func withAccountSettings(in event.Integration, account *event.Integration) event.Integration {
 	var all, own map[string]json.RawMessage
 	if json.Unmarshal(account.Settings, &all) != nil || json.Unmarshal(in.Settings, &own) != nil {
 		return in // the adapter reports invalid settings
@@ -67,7 +67,7 @@ func (r *Registry) checkAccount(in *event.Integration) error {
 	if in.Account == "" {
 		return nil
 	}
-	if e, ok := r.Lookup(in.Account); ok && !lends(&e.Integration, in) {
+	if e, ok := r.Lookup(in.Account); ok && !canShareAccount(&e.Integration, in) {
 		return fmt.Errorf("account: %s must be an integration with vendor %s that has its own account", in.Account, in.Vendor)
 	}
 	var own map[string]json.RawMessage
@@ -87,35 +87,35 @@ func (r *Registry) checkAccount(in *event.Integration) error {
 // settingsProblems validates the merged settings of an integration that shares an account. It returns nil if the
 // account is not usable yet.
 func (e *Entry) settingsProblems(a adapter.Adapter) error {
-	if e.refused != nil {
+	if e.accountErr != nil {
 		return nil
 	}
 	secrets, _ := e.secrets() // secrets that cannot be decrypted do not make the settings invalid
 	return settingsProblems(a, e.complete(e.Integration), secrets)
 }
 
-// lend records which account the integration in s shares. An empty account means none.
-func (x *index) lend(s *slot, account string) {
+// setAccount records which account the integration in s shares. An empty account means none.
+func (x *index) setAccount(s *slot, account string) {
 	if s.account == account {
 		return
 	}
-	if of := x.borrowers[s.account]; of != nil {
+	if of := x.accountUsers[s.account]; of != nil {
 		if delete(of, s.id); len(of) == 0 {
-			delete(x.borrowers, s.account)
+			delete(x.accountUsers, s.account)
 		}
 	}
 	if s.account = account; account == "" {
 		return
 	}
-	if x.borrowers[account] == nil {
-		x.borrowers[account] = map[string]struct{}{}
+	if x.accountUsers[account] == nil {
+		x.accountUsers[account] = map[string]struct{}{}
 	}
-	x.borrowers[account][s.id] = struct{}{}
+	x.accountUsers[account][s.id] = struct{}{}
 }
 
-// renew invalidates the cached entries of the integrations that share a changed account, and returns their IDs.
-func (x *index) renew(account string) []string {
-	ids := slices.Sorted(maps.Keys(x.borrowers[account]))
+// invalidateAccountUsers invalidates the cached entries of the integrations that share a changed account, and returns their IDs.
+func (x *index) invalidateAccountUsers(account string) []string {
+	ids := slices.Sorted(maps.Keys(x.accountUsers[account]))
 	for _, id := range ids {
 		x.integrations[id].entry.Store(nil)
 	}

@@ -39,7 +39,7 @@ func (e *Entry) Callable() (adapter.Connection, error) {
 			return nil, err
 		}
 		for _, name := range slices.Sorted(maps.Keys(secrets)) {
-			if sent(e.Integration.Vendor, name) {
+			if isTransmitted(e.Integration.Vendor, name) {
 				refused.Problems = append(refused.Problems, adapter.Problem{
 					Field: secretField + name, Reason: fmt.Sprintf("was entered for %s, not for %s; enter it again",
 						strings.Join(entered, " and "), strings.Join(addresses(&called), " and ")),
@@ -102,8 +102,8 @@ func addresses(in *event.Integration) (all []string) {
 	return slices.Compact(all)
 }
 
-// sent reports whether a secret is transmitted to the vendor, as opposed to being used only for signing.
-func sent(vendor, secret string) bool {
+// isTransmitted reports whether a secret is transmitted to the vendor, as opposed to being used only for signing.
+func isTransmitted(vendor, secret string) bool {
 	a, err := adapter.Lookup(vendor)
 	return err != nil || !slices.ContainsFunc(a.Describe().Secrets, func(f adapter.Field) bool { return f.Name == secret && f.Makeable })
 }
@@ -125,8 +125,8 @@ func (r *Registry) enteredFor(in *event.Integration) []string {
 	return entered
 }
 
-// entered records that the secrets were entered for the addresses in to.
-func (r *Registry) entered(ctx context.Context, id string, to []string) error {
+// recordSecretAddresses records that the secrets were entered for the addresses in to.
+func (r *Registry) recordSecretAddresses(ctx context.Context, id string, to []string) error {
 	return r.change(ctx, id, func(in *event.Integration) bool {
 		was := in.SecretsFor
 		if in.SecretsFor = to; slices.Equal(to, addresses(in)) {

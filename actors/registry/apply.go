@@ -40,10 +40,10 @@ func (r *Registry) Problems() []Problem {
 	return all
 }
 
-// read decodes a change without holding r.mu. It returns a function that applies the change to the index and
+// decodeChange decodes a change without holding r.mu. It returns a function that applies the change to the index and
 // reports whether anything changed; that function must be called with r.mu held. apply is nil if the key does not
 // belong to the registry. integration is the affected integration's ID, or "" for a mapping.
-func (r *Registry) read(bucket string, c journal.Change) (apply func() bool, integration string) {
+func (r *Registry) decodeChange(bucket string, c journal.Change) (apply func() bool, integration string) {
 	key := recordKey{bucket, c.Key}
 	good := func(apply func() bool) func() bool {
 		return func() bool {

@@ -23,8 +23,8 @@ type Entry struct {
 	secrets func() (event.Secrets, error)
 
 	// For an integration that shares an account; see account.go.
-	complete func(event.Integration) event.Integration // adds the account's settings
-	refused  error                                     // set if the account is missing or cannot be shared
+	complete   func(event.Integration) event.Integration // adds the account's settings
+	accountErr error                                     // set if the account is missing or cannot be shared
 
 	requireTLS bool // calls to the vendor must use TLS
 }
@@ -81,8 +81,8 @@ type Match struct {
 	Vars      map[string]string // variables that the mapping's pattern captured, or nil; shared, do not modify
 	Mapping   string            // ID of the first matching mapping whose condition is not false
 
-	rules   *rules   // the target's quiet hours and digest; nil if it has neither
-	outcome *outcome // result of the mapping's expressions; nil if it has none
+	rules      *rules      // the target's quiet hours and digest; nil if it has neither
+	evaluation *evaluation // result of the mapping's expressions; nil if it has none
 }
 
 // same reports whether two matches have the same integration and recipient.
@@ -94,10 +94,10 @@ func (m *Match) same(other *Match) bool {
 // match. If the condition or a field could not be evaluated, Event returns an *ExpressionError and the event
 // cannot be delivered.
 func (m Match) Event(ev *event.Event) (*event.Event, error) {
-	if m.outcome == nil {
+	if m.evaluation == nil {
 		return ev, nil
 	}
-	return m.outcome.event, m.outcome.err
+	return m.evaluation.event, m.evaluation.err
 }
 
 // newEntry binds an integration to its adapter and its sealed secrets. The secrets are decrypted only when needed.
@@ -108,8 +108,8 @@ func newEntry(in event.Integration, sealer *Sealer, sealed []byte, secretsRevisi
 		secrets: open, complete: func(in event.Integration) event.Integration { return in },
 	}
 	e.connect = sync.OnceValues(func() (adapter.Connection, error) {
-		if e.refused != nil {
-			return nil, e.refused
+		if e.accountErr != nil {
+			return nil, e.accountErr
 		}
 		a, err := adapter.Lookup(in.Vendor)
 		if err != nil {

@@ -44,8 +44,8 @@ func storeError(key string, err error) error {
 	return err // the error already names the bucket and the key
 }
 
-// unseenError returns the error for a write that was stored, but did not reach the index before the wait ended.
-func unseenError(key string, cause error) error {
+// notVisibleError returns the error for a write that was stored, but did not reach the index before the wait ended.
+func notVisibleError(key string, cause error) error {
 	if errors.Is(cause, context.DeadlineExceeded) || errors.Is(cause, context.Canceled) {
 		return fmt.Errorf("%s: stored, but not yet visible on this node: %w", key, cause)
 	}

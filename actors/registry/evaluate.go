@@ -9,14 +9,14 @@ import (
 	"github.com/wedsync/wedsync/actors/expression"
 )
 
-// outcome is the result of evaluating one mapping's expressions for one event. It is computed lazily.
-type outcome struct {
-	formulas *formulas
-	values   expression.Values
-	settled  bool
-	passed   bool // the condition is false, so the mapping is skipped
-	event    *event.Event
-	err      error
+// evaluation is the result of evaluating one mapping's expressions for one event. It is computed lazily.
+type evaluation struct {
+	expressions    *mappingExpressions
+	values         expression.Values
+	evaluated      bool
+	conditionFalse bool // the condition is false, so the mapping is skipped
+	event          *event.Event
+	err            error
 }
 
 // choose picks, for each integration and recipient, the first match whose condition is not false. found must be
@@ -30,16 +30,16 @@ func choose(ev *event.Event, found []Match) (chosen, passed []Match) {
 			same++
 		}
 		at := slices.IndexFunc(found[:same], func(m Match) bool {
-			if m.outcome != nil {
-				m.outcome.judge(ev, f, m.Vars)
+			if m.evaluation != nil {
+				m.evaluation.evalCondition(ev, f, m.Vars)
 			}
-			return m.outcome == nil || !m.outcome.passed
+			return m.evaluation == nil || !m.evaluation.conditionFalse
 		})
 		if at < 0 {
 			passed = append(passed, found[0])
 		} else {
-			if m := found[at]; m.outcome != nil {
-				m.outcome.apply(ev)
+			if m := found[at]; m.evaluation != nil {
+				m.evaluation.applyFields(ev)
 			}
 			chosen = append(chosen, found[at])
 		}
@@ -48,15 +48,15 @@ func choose(ev *event.Event, found []Match) (chosen, passed []Match) {
 	return chosen, passed
 }
 
-// judge evaluates the condition, unless it has been evaluated already.
-func (o *outcome) judge(ev *event.Event, f *expression.Facts, vars map[string]string) {
-	if o.settled {
+// evalCondition evaluates the condition, unless it has been evaluated already.
+func (o *evaluation) evalCondition(ev *event.Event, f *expression.Facts, vars map[string]string) {
+	if o.evaluated {
 		return
 	}
-	o.settled = true
+	o.evaluated = true
 	values, err := f.Values(ev.Wedding(vars))
 	if err != nil {
-		o.err = o.formulas.fail("payload", err)
+		o.err = o.expressions.fail("payload", err)
 		return
 	}
 	captured := make(map[string]any, len(vars))
@@ -64,24 +64,24 @@ func (o *outcome) judge(ev *event.Event, f *expression.Facts, vars map[string]st
 		captured[name] = value
 	}
 	values["vars"], o.values = captured, values
-	if o.formulas.when == nil {
+	if o.expressions.when == nil {
 		return
 	}
-	holds, err := o.formulas.when.Holds(values)
+	holds, err := o.expressions.when.Holds(values)
 	if err != nil {
-		o.err = o.formulas.fail("when", err)
+		o.err = o.expressions.fail("when", err)
 		return
 	}
-	o.passed = !holds
+	o.conditionFalse = !holds
 }
 
-// apply builds the event with the mapping's fields applied, unless it has been built already.
-func (o *outcome) apply(ev *event.Event) {
+// applyFields builds the event with the mapping's fields applied, unless it has been built already.
+func (o *evaluation) applyFields(ev *event.Event) {
 	if o.event != nil || o.err != nil {
 		return
 	}
 	o.event = ev
-	if len(o.formulas.fields) == 0 {
+	if len(o.expressions.fields) == 0 {
 		return
 	}
 	var fields map[string]json.RawMessage
@@ -91,21 +91,21 @@ func (o *outcome) apply(ev *event.Event) {
 	if fields == nil {
 		fields = map[string]json.RawMessage{}
 	}
-	for i, e := range o.formulas.fields {
+	for i, e := range o.expressions.fields {
 		value, err := e.JSON(o.values)
 		if err != nil {
-			o.err = o.formulas.fail("fields."+o.formulas.names[i], err)
+			o.err = o.expressions.fail("fields."+o.expressions.names[i], err)
 			return
 		}
-		fields[o.formulas.names[i]] = value
+		fields[o.expressions.names[i]] = value
 	}
 	payload, err := json.Marshal(fields)
 	if err == nil && len(payload) > event.MaxPayloadBytes {
 		err = fmt.Errorf("the resulting payload has %d bytes; the maximum is %d", len(payload), event.MaxPayloadBytes)
 	}
 	if err != nil {
-		last := len(o.formulas.fields) - 1
-		o.err = o.formulas.fail("fields."+o.formulas.names[last], o.formulas.fields[last].Fail(err))
+		last := len(o.expressions.fields) - 1
+		o.err = o.expressions.fail("fields."+o.expressions.names[last], o.expressions.fields[last].Fail(err))
 		return
 	}
 	mapped := *ev

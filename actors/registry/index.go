@@ -16,17 +16,17 @@ import (
 // index is the in-memory view of the configuration. It has no lock of its own. Callers must hold Registry.mu: for
 // writing if they modify the index, and for reading otherwise.
 type index struct {
-	sealer *Sealer
-	tls    bool              // calls to vendors must use TLS
-	names  map[string]string // interned vendor and category names; read-only
+	sealer     *Sealer
+	requireTLS bool              // calls to vendors must use TLS
+	names      map[string]string // interned vendor and category names; read-only
 
-	integrations map[string]*slot
-	deleted      map[string]struct{} // IDs that were deleted and not stored again
-	groups       map[string][]*slot  // by groupKey
-	mappings     map[string]*route
-	patterns     node
-	ends         map[string]time.Time           // when each integration's old secrets expire, if a time is set
-	borrowers    map[string]map[string]struct{} // for each shared account, the IDs of the integrations that use it
+	integrations   map[string]*slot
+	deleted        map[string]struct{} // IDs that were deleted and not stored again
+	groups         map[string][]*slot  // by groupKey
+	mappings       map[string]*route
+	patterns       node
+	secretExpiries map[string]time.Time           // when each integration's old secrets expire, if a time is set
+	accountUsers   map[string]map[string]struct{} // for each shared account, the IDs of the integrations that use it
 }
 
 // slot holds the data for one integration ID: its configuration, its secrets or both.
@@ -54,12 +54,12 @@ func newIndex(sealer *Sealer) *index {
 	}
 	return &index{
 		sealer: sealer, names: names,
-		integrations: map[string]*slot{},
-		deleted:      map[string]struct{}{},
-		groups:       map[string][]*slot{},
-		mappings:     map[string]*route{},
-		ends:         map[string]time.Time{},
-		borrowers:    map[string]map[string]struct{}{},
+		integrations:   map[string]*slot{},
+		deleted:        map[string]struct{}{},
+		groups:         map[string][]*slot{},
+		mappings:       map[string]*route{},
+		secretExpiries: map[string]time.Time{},
+		accountUsers:   map[string]map[string]struct{}{},
 	}
 }
 
@@ -99,9 +99,9 @@ func (x *index) open(s *slot) *Entry {
 // bind creates the Entry for an integration and links it to its shared account, if it has one.
 func (x *index) bind(in event.Integration, sealed []byte, secretsRevision uint64) *Entry {
 	e := newEntry(in, x.sealer, sealed, secretsRevision)
-	e.requireTLS = x.tls
+	e.requireTLS = x.requireTLS
 	if in.Account != "" && in.Account != in.ID {
-		e.borrow(x.entry(in.Account))
+		e.useAccount(x.entry(in.Account))
 	}
 	return e
 }
@@ -130,11 +130,11 @@ func (x *index) putIntegration(in event.Integration, data []byte) bool {
 	if s.data == nil || s.group != group {
 		x.join(s, group)
 	}
-	x.lend(s, in.Account)
+	x.setAccount(s, in.Account)
 	if s.data, s.revision = data, in.Revision; in.OldSecretsEnd.IsZero() {
-		delete(x.ends, in.ID)
+		delete(x.secretExpiries, in.ID)
 	} else {
-		x.ends[in.ID] = in.OldSecretsEnd
+		x.secretExpiries[in.ID] = in.OldSecretsEnd
 	}
 	s.entry.Store(nil)
 	return true
@@ -148,8 +148,8 @@ func (x *index) dropIntegration(id string) bool {
 		return !known
 	}
 	x.leave(s)
-	x.lend(s, "")
-	delete(x.ends, id)
+	x.setAccount(s, "")
+	delete(x.secretExpiries, id)
 	s.data, s.revision = nil, 0
 	s.entry.Store(nil)
 	x.forget(s)
@@ -224,15 +224,15 @@ func (x *index) resolve(channel, eventType string, trial *Trial) (found []Match,
 	var routeBuf [16]*route
 	routes := x.patterns.match(segments, eventType, routeBuf[:0])
 	if trial != nil {
-		routes = trial.among(routes, segments, eventType)
+		routes = trial.substitute(routes, segments, eventType)
 	}
 	if len(routes) == 0 {
 		return nil, false
 	}
 	found = make([]Match, 0, 4)
 	for _, r := range routes {
-		found = x.follow(r, segments, eventType, found)
-		open = open || r.formulas != nil
+		found = x.appendMatches(r, segments, eventType, found)
+		open = open || r.expressions != nil
 	}
 	slices.SortStableFunc(found, func(a, b Match) int {
 		return cmp.Or(strings.Compare(a.Entry.Integration.ID, b.Entry.Integration.ID),
@@ -244,12 +244,12 @@ func (x *index) resolve(channel, eventType string, trial *Trial) (found []Match,
 	return slices.CompactFunc(found, func(a, b Match) bool { return a.same(&b) }), false
 }
 
-// follow appends the matches of one mapping for an event type to found.
-func (x *index) follow(r *route, segments []string, eventType string, found []Match) []Match {
+// appendMatches appends the matches of one mapping for an event type to found.
+func (x *index) appendMatches(r *route, segments []string, eventType string, found []Match) []Match {
 	var vars map[string]string
-	var out *outcome
-	if r.formulas != nil {
-		out = &outcome{formulas: r.formulas}
+	var out *evaluation
+	if r.expressions != nil {
+		out = &evaluation{expressions: r.expressions}
 	}
 	add := func(e *Entry, target int) {
 		if e == nil {
@@ -261,7 +261,7 @@ func (x *index) follow(r *route, segments []string, eventType string, found []Ma
 				vars[c.name] = segments[c.at]
 			}
 		}
-		m := Match{Entry: e, Vars: vars, Mapping: r.mapping.ID, rules: r.rules[target], outcome: out}
+		m := Match{Entry: e, Vars: vars, Mapping: r.mapping.ID, rules: r.rules[target], evaluation: out}
 		recipients := r.mapping.Targets[target].Recipients
 		if len(recipients) == 0 {
 			found = append(found, m)

@@ -189,7 +189,7 @@ func (r *Registry) change(ctx context.Context, id string, edit func(*event.Integ
 		if !errors.Is(err, ErrConflict) {
 			return err
 		}
-		if err := r.awaitOther(ctx, key, e.Revision); err != nil {
+		if err := r.awaitConflictingWrite(ctx, key, e.Revision); err != nil {
 			return err
 		}
 	}

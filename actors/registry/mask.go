@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// masked is the placeholder for a secret.
-const masked = "[secret]"
+// secretPlaceholder is the placeholder for a secret.
+const secretPlaceholder = "[secret]"
 
 // Mask replaces the integration's current and previous secrets in text with "[secret]". It recognizes them in
 // plain, URL-encoded, JSON-escaped and base64 form. If they cannot be decrypted, the error wraps ErrSeal.
@@ -28,7 +28,7 @@ func (e *Entry) Mask(text string) (string, error) {
 	slices.SortFunc(forms, func(a, b string) int { return len(b) - len(a) })
 	for _, form := range forms {
 		if form != "" {
-			text = strings.ReplaceAll(text, form, masked)
+			text = strings.ReplaceAll(text, form, secretPlaceholder)
 		}
 	}
 	return text, nil

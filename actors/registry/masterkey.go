@@ -17,8 +17,8 @@ import (
 // nodePrefix is the key prefix in the secrets bucket under which each node reports its master keys.
 const nodePrefix = "node."
 
-// sayEvery is how often a node reports its master keys.
-const sayEvery = time.Minute
+// keyReportInterval is how often a node reports its master keys.
+const keyReportInterval = time.Minute
 
 // SaidFor is how long a node's key report stays valid. It outlasts the node, because a crashed node may restart.
 const SaidFor = 5 * time.Minute
@@ -130,23 +130,23 @@ func (m MasterKeys) SealedByOthers(key uint32) (integrations int) {
 	return integrations
 }
 
-// keepSealed periodically reports this node's keys and re-encrypts secrets with the primary key, until ctx is
+// resealLoop periodically reports this node's keys and re-encrypts secrets with the primary key, until ctx is
 // done. It repeats the re-encryption because other nodes may receive the new key later.
-func (r *Registry) keepSealed(ctx context.Context) {
-	tick := time.NewTicker(sayEvery)
+func (r *Registry) resealLoop(ctx context.Context) {
+	tick := time.NewTicker(keyReportInterval)
 	defer tick.Stop()
 	for {
 		select {
 		case <-tick.C:
-			r.sayAndSeal(ctx)
+			r.reportAndReseal(ctx)
 		case <-ctx.Done():
 			return
 		}
 	}
 }
 
-func (r *Registry) sayAndSeal(ctx context.Context) {
-	if err := r.say(ctx); err != nil {
+func (r *Registry) reportAndReseal(ctx context.Context) {
+	if err := r.reportKeys(ctx); err != nil {
 		r.log.Warn().Err(err).Msg("cannot report this node's master key IDs to the other nodes")
 	}
 	sealed, err := r.Reseal(ctx)
@@ -158,7 +158,7 @@ func (r *Registry) sayAndSeal(ctx context.Context) {
 	}
 }
 
-func (r *Registry) say(ctx context.Context) error {
+func (r *Registry) reportKeys(ctx context.Context) error {
 	s := r.config.Sealer
 	data, err := json.Marshal(keyRecord{event.Version, KeyHolder{r.config.Node, s.primary, s.keys, r.config.Now().UTC()}})
 	if err != nil {
@@ -168,8 +168,8 @@ func (r *Registry) say(ctx context.Context) error {
 	return err
 }
 
-// unsay removes this node's key report at shutdown.
-func (r *Registry) unsay() {
+// removeKeyReport removes this node's key report at shutdown.
+func (r *Registry) removeKeyReport() {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
 	if err := r.config.Store.Secrets.Delete(ctx, nodePrefix+r.config.Node); err != nil {
@@ -181,7 +181,7 @@ func (r *Registry) unsay() {
 // updated. It is safe to interrupt, because both keys can decrypt until the old one is retired. If any node lacks
 // the primary key, Reseal changes nothing and returns an error.
 func (r *Registry) Reseal(ctx context.Context) (int, error) {
-	ids := r.stale()
+	ids := r.staleSecretIDs()
 	if len(ids) == 0 {
 		return 0, nil
 	}
@@ -227,7 +227,7 @@ func (r *Registry) resealOne(ctx context.Context, id string) (bool, error) {
 	return true, r.awaitRevision(ctx, key, revision)
 }
 
-func (r *Registry) stale() (ids []string) {
+func (r *Registry) staleSecretIDs() (ids []string) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	for id, s := range r.index.integrations {

@@ -30,7 +30,7 @@ func (r *Registry) NotFor(ev *event.Event, in *event.Integration, vars map[strin
 	of := ""
 	for name, own := range in.Owner {
 		told := payloadID(ev.Payload, name)
-		if told == "" && (name == "coupleId" || name == "weddingId") && len(r.named(name, strings.Split(ev.Channel, ":"))) == 0 {
+		if told == "" && (name == "coupleId" || name == "weddingId") && len(r.namedOwners(name, strings.Split(ev.Channel, ":"))) == 0 {
 			told = ev.WeddingID
 		}
 		if other := name + " " + told; told != "" && told != own && (of == "" || other < of) {
@@ -50,10 +50,10 @@ func (r *Registry) OtherChannel(channel string, in *event.Integration, vars map[
 		}
 		named := []string{vars[name]}
 		if named[0] == "" {
-			named = r.named(name, segments)
+			named = r.namedOwners(name, segments)
 		}
 		if len(named) == 0 {
-			named = placed(in.Channel, channel, name)
+			named = ownerAtTemplatePosition(in.Channel, channel, name)
 		}
 		if len(named) == 0 || slices.Contains(named, own) {
 			continue
@@ -65,8 +65,8 @@ func (r *Registry) OtherChannel(channel string, in *event.Integration, vars map[
 	return of
 }
 
-// placed returns the segment of channel at the position of the variable name in the template own.
-func placed(own, channel, name string) []string {
+// ownerAtTemplatePosition returns the segment of channel at the position of the variable name in the template own.
+func ownerAtTemplatePosition(own, channel, name string) []string {
 	p, err := event.ParsePattern(own)
 	if err != nil {
 		return nil // the integration has no channel template
@@ -90,7 +90,7 @@ func (r *Registry) Unreachable(m *event.Mapping) (all []*event.FieldError) {
 			if slices.Contains(segments, "{"+name+"}") {
 				continue
 			}
-			if named := r.named(name, segments); len(named) > 0 && !slices.Contains(named, own) {
+			if named := r.namedOwners(name, segments); len(named) > 0 && !slices.Contains(named, own) {
 				all = append(all, &event.FieldError{
 					Field: fmt.Sprintf("targets[%d]", i),
 					Reason: fmt.Sprintf("%s receives no events from these channels: it belongs to %s %s, but the channels belong to %s. Choose an integration of that owner, or one for everybody",
@@ -102,8 +102,8 @@ func (r *Registry) Unreachable(m *event.Mapping) (all []*event.FieldError) {
 	return all
 }
 
-// named returns the values of an owner variable that appear in the segments of a channel or a pattern.
-func (r *Registry) named(name string, segments []string) (values []string) {
+// namedOwners returns the values of an owner variable that appear in the segments of a channel or a pattern.
+func (r *Registry) namedOwners(name string, segments []string) (values []string) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	take := func(segment string) {

@@ -106,22 +106,22 @@ func Open(ctx context.Context, config Config) (*Registry, error) {
 		applied:  map[string]uint64{},
 		waiters:  map[recordKey][]chan struct{}{},
 	}
-	r.index.tls = config.RequireTLS
+	r.index.requireTLS = config.RequireTLS
 	r.readers = journal.NewReaders(config.Nodes, "registry.applied", r.log, func(ctx context.Context, bucket string, revision uint64) error {
 		return r.awaitRevision(ctx, recordKey{bucket: bucket}, revision)
 	})
 	for name, bucket := range map[string]Bucket{configBucket: config.Store.Config, secretsBucket: config.Store.Secrets} {
 		if err := journal.Follow(ctx, watching, &r.watches, func(ctx context.Context, ready func()) error {
-			return bucket.Watch(ctx, func(c journal.Change) { r.take(name, c) }, ready)
+			return bucket.Watch(ctx, func(c journal.Change) { r.applyChange(name, c) }, ready)
 		}); err != nil {
 			r.Close()
 			return nil, fmt.Errorf("load bucket %s: %w", name, err)
 		}
 	}
 	if config.Node != "" {
-		r.sayAndSeal(ctx)
-		r.watches.Go(func() { r.keepSealed(watching) })
-		r.watches.Go(func() { r.keepRetiring(watching) })
+		r.reportAndReseal(ctx)
+		r.watches.Go(func() { r.resealLoop(watching) })
+		r.watches.Go(func() { r.retireLoop(watching) })
 	}
 	return r, nil
 }
@@ -132,7 +132,7 @@ func (r *Registry) Close() {
 	r.cancel()
 	r.watches.Wait()
 	if r.config.Node != "" {
-		r.unsay()
+		r.removeKeyReport()
 	}
 }
 

@@ -52,8 +52,8 @@ func (e *Entry) OldSecrets() (names []string) {
 	return names
 }
 
-// keepRetiring calls RetireDue periodically until ctx is done.
-func (r *Registry) keepRetiring(ctx context.Context) {
+// retireLoop calls RetireDue periodically until ctx is done.
+func (r *Registry) retireLoop(ctx context.Context) {
 	tick := time.NewTicker(retireEvery)
 	defer tick.Stop()
 	for {
@@ -71,7 +71,7 @@ func (r *Registry) RetireDue(ctx context.Context) {
 	now := r.config.Now()
 	var due []string
 	r.mu.RLock()
-	for id, at := range r.index.ends {
+	for id, at := range r.index.secretExpiries {
 		if !now.Before(at) {
 			due = append(due, id)
 		}

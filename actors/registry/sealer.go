@@ -180,7 +180,7 @@ func (s *Sealer) Seal(id string, secrets event.Secrets) ([]byte, error) {
 		return nil, fmt.Errorf("integration %s: encrypt secrets: %w", id, err)
 	}
 	defer clear(plain)
-	sealed, err := s.aead.Encrypt(plain, associated(id))
+	sealed, err := s.aead.Encrypt(plain, associatedData(id))
 	if err != nil {
 		return nil, fmt.Errorf("integration %s: encrypt secrets: %w", id, err)
 	}
@@ -196,7 +196,7 @@ func (s *Sealer) Open(id string, sealed []byte) (event.Secrets, error) {
 	if err := checkSealed(sealed); err != nil {
 		return nil, fmt.Errorf("integration %s: %w", id, err)
 	}
-	plain, err := s.aead.Decrypt(sealed[1:], associated(id))
+	plain, err := s.aead.Decrypt(sealed[1:], associatedData(id))
 	if err != nil {
 		return nil, fmt.Errorf("integration %s: %w", id, ErrSeal)
 	}
@@ -208,8 +208,8 @@ func (s *Sealer) Open(id string, sealed []byte) (event.Secrets, error) {
 	return secrets, nil
 }
 
-// associated returns the associated data that binds a sealed value to its integration.
-func associated(id string) []byte { return []byte("integration/" + id) }
+// associatedData returns the associated data that binds a sealed value to its integration.
+func associatedData(id string) []byte { return []byte("integration/" + id) }
 
 // checkSealed checks the format version of a sealed value without decrypting it.
 func checkSealed(sealed []byte) error {

@@ -19,21 +19,21 @@ const secretField = "secrets."
 // maxSecretValues is the number of values kept per secret: the current one and the previous one.
 const maxSecretValues = 2
 
-// held is a snapshot of an integration's sealed secrets in the index.
-type held struct {
+// secretsSnapshot is a snapshot of an integration's sealed secrets in the index.
+type secretsSnapshot struct {
 	entry    *Entry
 	sealed   []byte
 	revision uint64
 }
 
-func (r *Registry) secretsOf(id string) held {
+func (r *Registry) secretsOf(id string) secretsSnapshot {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	s := r.index.integrations[id]
 	if s == nil {
-		return held{}
+		return secretsSnapshot{}
 	}
-	return held{r.index.entry(id), s.sealed, s.secretsRevision}
+	return secretsSnapshot{r.index.entry(id), s.sealed, s.secretsRevision}
 }
 
 // SetSecrets updates an integration's secrets. Omitted secrets keep their values, and an empty value removes a
@@ -52,14 +52,14 @@ func (r *Registry) SetSecrets(ctx context.Context, id string, values map[string]
 	err := r.changeSecrets(ctx, id, func(e *Entry, secrets event.Secrets) error {
 		if to = nil; len(e.Integration.SecretsFor) > 0 {
 			to = addresses(&e.Integration)
-			maps.DeleteFunc(secrets, func(name string, _ []event.Secret) bool { return sent(e.Integration.Vendor, name) })
+			maps.DeleteFunc(secrets, func(name string, _ []event.Secret) bool { return isTransmitted(e.Integration.Vendor, name) })
 		}
 		return setSecrets(e.Integration, secrets, values)
 	})
 	if err != nil || to == nil {
 		return err
 	}
-	return r.entered(ctx, id, to)
+	return r.recordSecretAddresses(ctx, id, to)
 }
 
 // setSecrets validates values and adds them to secrets.
@@ -77,7 +77,7 @@ func setSecrets(in event.Integration, secrets event.Secrets, values map[string]e
 			return fmt.Errorf("%s%.80s: has %d bytes; the maximum is %d", secretField, name, n, MaxSecretBytes)
 		}
 		if !slices.ContainsFunc(known, func(f adapter.Field) bool { return f.Name == name }) {
-			return fmt.Errorf("%s%.80s: %s has no such secret; its secrets are: %s", secretField, name, in.Vendor, names(known))
+			return fmt.Errorf("%s%.80s: %s has no such secret; its secrets are: %s", secretField, name, in.Vendor, fieldNames(known))
 		}
 		rotate(secrets, name, v)
 	}
@@ -137,19 +137,19 @@ func (r *Registry) changeSecrets(ctx context.Context, id string, edit func(*Entr
 			revision, err = r.config.Store.Secrets.Update(ctx, key.key, sealed, was.revision)
 		}
 		if err == nil {
-			return r.enforce(ctx, key, revision)
+			return r.awaitAllNodes(ctx, key, revision)
 		}
 		if !errors.Is(err, journal.ErrConflict) {
 			return storeError(key.key, err)
 		}
-		if err := r.awaitOther(ctx, key, was.revision); err != nil {
+		if err := r.awaitConflictingWrite(ctx, key, was.revision); err != nil {
 			return err
 		}
 	}
 }
 
 // edit decrypts the secrets, applies edit and encrypts the result. It returns nil if nothing changed.
-func (r *Registry) edit(ctx context.Context, was held, id string, edit func(*Entry, event.Secrets) error) ([]byte, error) {
+func (r *Registry) edit(ctx context.Context, was secretsSnapshot, id string, edit func(*Entry, event.Secrets) error) ([]byte, error) {
 	before, err := r.config.Sealer.Open(id, was.sealed)
 	if errors.Is(err, ErrSeal) && !r.config.Sealer.Opens(sealedBy(was.sealed)) {
 		all, unknown := r.MasterKeys(ctx)
@@ -190,7 +190,7 @@ func equalSecrets(a, b event.Secrets) bool {
 	return true
 }
 
-func names(fields []adapter.Field) string {
+func fieldNames(fields []adapter.Field) string {
 	if len(fields) == 0 {
 		return "none"
 	}

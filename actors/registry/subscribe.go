@@ -27,7 +27,7 @@ func (s *subscribers) add(fn func(string)) (stop func()) {
 	}
 }
 
-func (s *subscribers) tell(id string) {
+func (s *subscribers) notify(id string) {
 	s.mu.Lock()
 	list := s.list
 	s.mu.Unlock()

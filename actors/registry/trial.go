@@ -28,8 +28,8 @@ func (t *Trial) Resolve(ev *event.Event) []Match {
 	return chosen
 }
 
-// among removes the stored version of the trial mapping from routes, and adds the trial version if it matches.
-func (t *Trial) among(routes []*route, segments []string, eventType string) []*route {
+// substitute removes the stored version of the trial mapping from routes, and adds the trial version if it matches.
+func (t *Trial) substitute(routes []*route, segments []string, eventType string) []*route {
 	all := t.pattern.match(segments, eventType, nil)
 	for _, r := range routes {
 		if r.mapping.ID != t.id {

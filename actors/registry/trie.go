@@ -9,15 +9,15 @@ import (
 
 // route is a compiled mapping.
 type route struct {
-	mapping  event.Mapping
-	segments []string   // of the pattern
-	captures []captured // sorted by name
-	formulas *formulas  // nil if the mapping has no expressions
-	rules    []*rules   // one for each target; nil for a target without rules
+	mapping     event.Mapping
+	segments    []string            // of the pattern
+	captures    []capture           // sorted by name
+	expressions *mappingExpressions // nil if the mapping has no expressions
+	rules       []*rules            // one for each target; nil for a target without rules
 }
 
-// captured is a variable in a pattern and the index of the segment that it captures.
-type captured struct {
+// capture is a variable in a pattern and the index of the segment that it captures.
+type capture struct {
 	name string
 	at   int
 }
@@ -27,15 +27,15 @@ func newRoute(m event.Mapping) (*route, error) {
 	r := &route{mapping: m, segments: strings.Split(m.Pattern, ":")}
 	for i, s := range r.segments {
 		if s[0] == '{' {
-			r.captures = append(r.captures, captured{name: s[1 : len(s)-1], at: i})
+			r.captures = append(r.captures, capture{name: s[1 : len(s)-1], at: i})
 		}
 	}
-	slices.SortFunc(r.captures, func(a, b captured) int { return strings.Compare(a.name, b.name) })
+	slices.SortFunc(r.captures, func(a, b capture) int { return strings.Compare(a.name, b.name) })
 	var err error
 	if r.rules, err = newRules(&m); err != nil {
 		return nil, err
 	}
-	r.formulas, err = compileMapping(&m, r.captures)
+	r.expressions, err = compileMapping(&m, r.captures)
 	return r, err
 }
 

@@ -2,9 +2,9 @@ package registry
 
 import "github.com/wedsync/wedsync/cluster/journal"
 
-// take applies one change to the index, wakes the goroutines that are waiting for it and notifies subscribers.
-func (r *Registry) take(bucket string, c journal.Change) {
-	apply, id := r.read(bucket, c)
+// applyChange applies one change to the index, wakes the goroutines that are waiting for it and notifies subscribers.
+func (r *Registry) applyChange(bucket string, c journal.Change) {
+	apply, id := r.decodeChange(bucket, c)
 	r.changing.Lock()
 	defer r.changing.Unlock()
 
@@ -13,7 +13,7 @@ func (r *Registry) take(bucket string, c journal.Change) {
 	changed := apply != nil && apply()
 	var borrowers []string
 	if changed && id != "" {
-		borrowers = r.index.renew(id)
+		borrowers = r.index.invalidateAccountUsers(id)
 	}
 	r.applied[bucket] = max(r.applied[bucket], c.Revision)
 	for _, key := range []recordKey{key, {bucket: bucket}} {
@@ -25,9 +25,9 @@ func (r *Registry) take(bucket string, c journal.Change) {
 	r.mu.Unlock()
 
 	if changed && id != "" {
-		r.subscribers.tell(id)
+		r.subscribers.notify(id)
 		for _, id := range borrowers {
-			r.subscribers.tell(id)
+			r.subscribers.notify(id)
 		}
 	}
 }

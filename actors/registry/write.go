@@ -21,15 +21,15 @@ func (r *Registry) put(ctx context.Context, key string, data []byte, revision ui
 	if err != nil {
 		return 0, storeError(key, err)
 	}
-	return revision, r.enforce(ctx, recordKey{configBucket, key}, revision)
+	return revision, r.awaitAllNodes(ctx, recordKey{configBucket, key}, revision)
 }
 
-// enforce waits until this node and all others have applied the given revision.
-func (r *Registry) enforce(ctx context.Context, key recordKey, revision uint64) error {
+// awaitAllNodes waits until this node and all others have applied the given revision.
+func (r *Registry) awaitAllNodes(ctx context.Context, key recordKey, revision uint64) error {
 	if err := r.awaitRevision(ctx, key, revision); err != nil {
 		return err
 	}
-	r.everywhere(ctx, key.bucket)
+	r.awaitOtherNodes(ctx, key.bucket)
 	return nil
 }
 
@@ -53,15 +53,15 @@ func (r *Registry) remove(ctx context.Context, key recordKey) error {
 		return storeError(key.key, err)
 	}
 	if err := r.await(ctx, key, func() bool { return r.revision(key) != was }); err != nil {
-		return unseenError(key.key, err)
+		return notVisibleError(key.key, err)
 	}
-	r.everywhere(ctx, key.bucket)
+	r.awaitOtherNodes(ctx, key.bucket)
 	return nil
 }
 
-// everywhere waits until the other nodes have caught up with this node's view of a bucket. An event that is
+// awaitOtherNodes waits until the other nodes have caught up with this node's view of a bucket. An event that is
 // published after a mapping was stored must be routed by that mapping, whichever node owns its channel.
-func (r *Registry) everywhere(ctx context.Context, bucket string) {
+func (r *Registry) awaitOtherNodes(ctx context.Context, bucket string) {
 	r.mu.RLock()
 	revision := r.applied[bucket]
 	r.mu.RUnlock()
@@ -105,13 +105,13 @@ func (r *Registry) unwait(key recordKey, changed chan struct{}) {
 // awaitRevision waits until this node has applied the given revision.
 func (r *Registry) awaitRevision(ctx context.Context, key recordKey, revision uint64) error {
 	if err := r.await(ctx, key, func() bool { return r.applied[key.bucket] >= revision }); err != nil {
-		return unseenError(key.key, err)
+		return notVisibleError(key.key, err)
 	}
 	return nil
 }
 
-// awaitOther waits, after a conflict, until this node has applied the write that replaced revision was.
-func (r *Registry) awaitOther(ctx context.Context, key recordKey, was uint64) error {
+// awaitConflictingWrite waits, after a conflict, until this node has applied the write that replaced revision was.
+func (r *Registry) awaitConflictingWrite(ctx context.Context, key recordKey, was uint64) error {
 	if err := r.await(ctx, key, func() bool { return r.revision(key) != was }); err != nil {
 		return fmt.Errorf("%s: %w: waiting for the other write: %w", key.key, ErrConflict, err)
 	}

@@ -127,7 +127,7 @@ func (r *Router) fates(matches []registry.Match, ev *event.Event) map[addressee]
 		case err != nil:
 			f.Outcome, f.Reason, f.Detail = fateDead, Reason(err), err.Error()
 		case skipped != "":
-			f.Outcome, f.Reason, f.Detail = fateSkipped, skipped, inWords(skipped)
+			f.Outcome, f.Reason, f.Detail = fateSkipped, skipped, describeSkip(skipped)
 		default:
 			f.Detail = m.When(ev.Type)
 		}

@@ -42,7 +42,7 @@ func (m *masker) header(h http.Header) map[string][]string {
 	out := make(map[string][]string, len(h))
 	for name, values := range h {
 		for _, v := range values {
-			if v = m.text(v); proves(name) {
+			if v = m.text(v); isSensitiveHeader(name) {
 				v = "[secret]"
 			}
 			out[name] = append(out[name], v)
@@ -51,8 +51,8 @@ func (m *masker) header(h http.Header) map[string][]string {
 	return out
 }
 
-// proves reports whether the named header carries a secret or a value derived from one.
-func proves(name string) bool {
+// isSensitiveHeader reports whether the named header carries a secret or a value derived from one.
+func isSensitiveHeader(name string) bool {
 	name = strings.ToLower(name)
 	for _, part := range []string{"authorization", "signature", "secret", "token", "api-key", "apikey", "password", "cookie", "hmac"} {
 		if strings.Contains(name, part) {

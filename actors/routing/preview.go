@@ -81,14 +81,14 @@ func (r *Router) preview(p *Preview, match registry.Match, ev *event.Event) erro
 	now := r.Now().UTC()
 	d, skipped, err := r.Route(match, ev, now)
 	if skipped != "" {
-		p.Reason, p.Detail = skipped, inWords(skipped)
+		p.Reason, p.Detail = skipped, describeSkip(skipped)
 		return nil
 	}
 	if err == nil {
 		if mapped, _ := match.Event(ev); mapped != ev {
 			p.Payload = mapped.Payload
 		}
-		err = show(p, entry, d, now)
+		err = addCall(p, entry, d, now)
 	}
 	if err != nil {
 		p.Reason, p.Detail = Reason(err), err.Error()
@@ -105,7 +105,7 @@ func (r *Router) preview(p *Preview, match registry.Match, ev *event.Event) erro
 	return nil
 }
 
-func inWords(skipped string) string {
+func describeSkip(skipped string) string {
 	switch skipped {
 	case event.ReasonDisabled:
 		return "the integration is disabled"
@@ -117,8 +117,8 @@ func inWords(skipped string) string {
 	return "the vendor does not accept events of this type"
 }
 
-// show builds the delivery's call and adds it to p with its secrets masked.
-func show(p *Preview, entry *registry.Entry, d *event.Delivery, now time.Time) (err error) {
+// addCall builds the delivery's call and adds it to p with its secrets masked.
+func addCall(p *Preview, entry *registry.Entry, d *event.Delivery, now time.Time) (err error) {
 	defer Recovered(&err)
 	conn, err := entry.Connection()
 	if err != nil {

@@ -145,7 +145,7 @@ func (l *directs) sendPosts(ctx context.Context) {
 }
 
 func (l *directs) send(node string, p *post) {
-	p.Make = slices.DeleteFunc(p.Make, func(h handed) bool { return !h.own.routes() }) // another node may have the event by now
+	p.Make = slices.DeleteFunc(p.Make, func(h handed) bool { return !h.own.mayAct() }) // another node may have the event by now
 	data, err := event.Encode(p)
 	if err == nil {
 		err = l.sys.cfg.Journal.Post(node, data)

@@ -14,8 +14,8 @@ import (
 // health at the last state change. Healthy integrations have no entry.
 const healthPrefix = "health."
 
-// keepHealth stores an integration's health in the log for its next actor.
-func (s *System) keepHealth(ctx context.Context, h *event.Health) error {
+// storeHealth stores an integration's health in the log for its next actor.
+func (s *System) storeHealth(ctx context.Context, h *event.Health) error {
 	bucket, err := s.cfg.Journal.KV(ctx, "seen")
 	if err != nil {
 		return err
@@ -30,8 +30,8 @@ func (s *System) keepHealth(ctx context.Context, h *event.Health) error {
 	return err
 }
 
-// keptHealth returns the stored health of an integration, or nil if there is none or it cannot be decoded.
-func (s *System) keptHealth(ctx context.Context, id string) (*event.Health, error) {
+// storedHealth returns the stored health of an integration, or nil if there is none or it cannot be decoded.
+func (s *System) storedHealth(ctx context.Context, id string) (*event.Health, error) {
 	bucket, err := s.cfg.Journal.KV(ctx, "seen")
 	if err != nil {
 		return nil, err
@@ -43,8 +43,8 @@ func (s *System) keptHealth(ctx context.Context, id string) (*event.Health, erro
 	return readHealth(v.Data), err
 }
 
-// keptHealths returns the stored health of all integrations, by ID.
-func (s *System) keptHealths(ctx context.Context) map[string]*event.Health {
+// storedHealths returns the stored health of all integrations, by ID.
+func (s *System) storedHealths(ctx context.Context) map[string]*event.Health {
 	var stored []journal.Value
 	bucket, err := s.cfg.Journal.KV(ctx, "seen")
 	if err == nil {
@@ -70,9 +70,9 @@ func readHealth(data []byte) *event.Health {
 	return h
 }
 
-// recall restores the health that the integration's previous actor stored. If the vendor was down, it stays down
+// restoreHealth restores the health that the integration's previous actor stored. If the vendor was down, it stays down
 // until a probe succeeds. That probe is due immediately.
-func (in *integration) recall(last *event.Health) {
+func (in *integration) restoreHealth(last *event.Health) {
 	if last == nil {
 		return
 	}
@@ -99,8 +99,8 @@ func (in *integration) recall(last *event.Health) {
 	}
 }
 
-// tellHealth calls answer with the integration's health, as soon as the previous actor's state has been restored.
-func (in *integration) tellHealth(answer func(event.Health)) {
+// replyHealth calls answer with the integration's health, as soon as the previous actor's state has been restored.
+func (in *integration) replyHealth(answer func(event.Health)) {
 	if !in.park.Known() {
 		in.askers = append(in.askers, answer)
 		return
@@ -108,8 +108,8 @@ func (in *integration) tellHealth(answer func(event.Health)) {
 	answer(in.health())
 }
 
-// tellAskers answers the health requests that tellHealth deferred.
-func (in *integration) tellAskers() {
+// replyDeferredHealth answers the health requests that replyHealth deferred.
+func (in *integration) replyDeferredHealth() {
 	askers := in.askers
 	in.askers = nil
 	for _, answer := range askers {

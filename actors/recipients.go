@@ -12,9 +12,9 @@ import (
 // deliveries on the channel leave the recipient out and queue a separate copy too. This keeps each recipient's
 // messages in order.
 
-// later returns the recipients of d that still have an earlier delivery pending on the channel, and reports whether
+// blockedRecipients returns the recipients of d that still have an earlier delivery pending on the channel, and reports whether
 // that is all of them.
-func (in *integration) later(d *event.Delivery) (who []string, all bool) {
+func (in *integration) blockedRecipients(d *event.Delivery) (who []string, all bool) {
 	several, ok := in.conn.(adapter.Multicaster)
 	if !ok || d.Recipient != "" {
 		return nil, false
@@ -31,8 +31,8 @@ func (in *integration) later(d *event.Delivery) (who []string, all bool) {
 	return who, len(who) == len(recipients)
 }
 
-// goOn enqueues a separate delivery for each recipient that d did not reach.
-func (s *System) goOn(ctx context.Context, d *event.Delivery, left []string) error {
+// enqueueUnreached enqueues a separate delivery for each recipient that d did not reach.
+func (s *System) enqueueUnreached(ctx context.Context, d *event.Delivery, left []string) error {
 	if len(left) == 0 {
 		return nil
 	}
@@ -47,8 +47,8 @@ func (s *System) goOn(ctx context.Context, d *event.Delivery, left []string) err
 	})
 }
 
-// keep stores secrets that the vendor has renewed. If that fails, the current secrets still work for a while.
-func (s *System) keep(ctx context.Context, id string, conn adapter.Connection) {
+// storeRenewedSecrets stores secrets that the vendor has renewed. If that fails, the current secrets still work for a while.
+func (s *System) storeRenewedSecrets(ctx context.Context, id string, conn adapter.Connection) {
 	renewer, ok := conn.(adapter.Renewer)
 	if !ok {
 		return

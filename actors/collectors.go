@@ -59,7 +59,7 @@ func (h heldMetrics) Collect(out chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	byVendor := map[string]*event.Health{}
-	for id, held := range h.sys.heldBack(ctx, "") {
+	for id, held := range h.sys.heldCounts(ctx, "") {
 		entry, ok := h.sys.cfg.Registry.Lookup(id)
 		if !ok || h.sys.shardOf(id) == nil {
 			continue

@@ -21,7 +21,7 @@ func (s *System) Live(ctx context.Context, q live.Query) (sum live.Report, silen
 	sum = s.live.Report(q)
 	var mu sync.Mutex
 	var all sync.WaitGroup
-	for _, node := range s.others() {
+	for _, node := range s.otherNodes() {
 		all.Go(func() {
 			r, err := s.liveOf(ctx, node, q)
 			mu.Lock()

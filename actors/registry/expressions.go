@@ -25,8 +25,8 @@ func (e *ExpressionError) Error() string {
 
 func (e *ExpressionError) Unwrap() error { return e.At }
 
-// formulas holds the compiled expressions of a mapping.
-type formulas struct {
+// mappingExpressions holds the compiled expressions of a mapping.
+type mappingExpressions struct {
 	mapping string
 	when    *expression.Expression // nil if there is no condition
 	fields  []*expression.Expression
@@ -35,7 +35,7 @@ type formulas struct {
 
 // compileMapping compiles a mapping's expressions, or returns nil if it has none. Errors are of type
 // *ExpressionError.
-func compileMapping(m *event.Mapping, captures []captured) (*formulas, error) {
+func compileMapping(m *event.Mapping, captures []capture) (*mappingExpressions, error) {
 	if m.When == "" && len(m.Fields) == 0 {
 		return nil, nil
 	}
@@ -45,7 +45,7 @@ func compileMapping(m *event.Mapping, captures []captured) (*formulas, error) {
 	}
 	names := expression.NamesOf()
 	names["vars"] = vars
-	f := &formulas{mapping: m.ID}
+	f := &mappingExpressions{mapping: m.ID}
 	var err error
 	if m.When != "" {
 		if f.when, err = expression.Condition(m.When, names); err != nil {
@@ -63,7 +63,7 @@ func compileMapping(m *event.Mapping, captures []captured) (*formulas, error) {
 }
 
 // fail wraps err in an *ExpressionError that names the mapping and the field.
-func (f *formulas) fail(field string, err error) error {
+func (f *mappingExpressions) fail(field string, err error) error {
 	at, ok := errors.AsType[*expression.Error](err)
 	if !ok {
 		at = &expression.Error{Line: 1, Column: 1, Reason: err.Error()}

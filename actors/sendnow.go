@@ -34,7 +34,7 @@ func (s *System) TellNow(ctx context.Context, ev event.Event, told map[string]bo
 		}
 		all.Go(func() {
 			if err == nil {
-				err = s.tellOne(ctx, match, d)
+				err = s.sendNow(ctx, match, d)
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -58,8 +58,8 @@ func isQuiet(hours *event.QuietHours, now time.Time) bool {
 	return err == nil && quiet.Until(now).After(now)
 }
 
-// tellOne sends one delivery. If the adapter returns a replacement body, it sends that in a second call.
-func (s *System) tellOne(ctx context.Context, match registry.Match, d *event.Delivery) error {
+// sendNow sends one delivery. If the adapter returns a replacement body, it sends that in a second call.
+func (s *System) sendNow(ctx context.Context, match registry.Match, d *event.Delivery) error {
 	conn, err := match.Entry.Callable()
 	if err != nil {
 		return err

@@ -17,7 +17,7 @@ func (s *System) acceptedAt(ctx context.Context, at time.Time) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	return halve(first, last, func(after uint64) (uint64, bool, error) {
+	return searchLog(first, last, func(after uint64) (uint64, bool, error) {
 		entries, err := s.cfg.Journal.HistoryFrom(ctx, "**", after, 1)
 		if err != nil || len(entries) == 0 {
 			return 0, false, err
@@ -33,7 +33,7 @@ func (s *System) recordedBefore(ctx context.Context, at time.Time) (uint64, erro
 	if err != nil {
 		return 0, err
 	}
-	place, err := halve(first, last, func(after uint64) (uint64, bool, error) {
+	place, err := searchLog(first, last, func(after uint64) (uint64, bool, error) {
 		entries, err := s.cfg.Journal.Records(ctx, after, 1, 0)
 		if err != nil || len(entries) == 0 {
 			return 0, false, err
@@ -43,9 +43,9 @@ func (s *System) recordedBefore(ctx context.Context, at time.Time) (uint64, erro
 	return place - min(place, 1), err
 }
 
-// halve does a binary search of a log for the first position that is not too early. It returns last+1 if there is
+// searchLog does a binary search of a log for the first position that is not too early. It returns last+1 if there is
 // none. next returns the entry after a position and whether that entry is too early, or false at the end of the log.
-func halve(first, last uint64, next func(after uint64) (seq uint64, early bool, err error)) (uint64, error) {
+func searchLog(first, last uint64, next func(after uint64) (seq uint64, early bool, err error)) (uint64, error) {
 	low := max(first, 1)
 	for high := last + 1; low < high; {
 		middle := low + (high-low)/2

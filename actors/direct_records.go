@@ -119,7 +119,7 @@ func stillOurs(all []ending) []ending {
 func (l *endings) record(ctx context.Context, some []ending) error {
 	records := make([]*event.Record, len(some))
 	for i, e := range some {
-		l.sys.anonymous(e.record)
+		l.sys.anonymize(e.record)
 		records[i] = &event.Record{V: event.Version, Node: l.sys.cfg.Node, Delivery: e.record}
 	}
 	return l.sys.persist(ctx, "recording deliveries", func(ctx context.Context) error {

@@ -204,7 +204,7 @@ func (in *integration) settle(t *task, outcome event.Outcome, reason, detail str
 	r := in.record(t.d)
 	r.Result = &event.Result{Outcome: outcome, Reason: reason, FinishedAt: now, Attempts: t.made}
 	in.sys.metrics.deliveries.WithLabelValues(t.d.Vendor, string(outcome)).Inc()
-	in.sys.metrics.limit(reason)
+	in.sys.metrics.countLimit(reason)
 	var letter *event.DeadLetter
 	if outcome == event.Dead {
 		in.log.Warn().Str("event_id", t.d.EventID).Str("channel", t.d.Channel).Str("vendor", t.d.Vendor).
@@ -282,7 +282,7 @@ func (o *ownership) finish(ctx context.Context, e ending) error {
 			return err
 		}
 		if e.delivery.Profile != "" {
-			if err := s.briefed(ctx, e.delivery, e.record.Result, e.kept); err != nil {
+			if err := s.finishProfile(ctx, e.delivery, e.record.Result, e.kept); err != nil {
 				return err
 			}
 		}

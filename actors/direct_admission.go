@@ -74,7 +74,7 @@ func (in *integration) lookAhead() {
 // later event passes it.
 func (s *System) cameFirst(ctx context.Context, id string) {
 	if s.cfg.Direct {
-		_ = s.tell(ctx, id, queueAhead{}) // else its actor begins anew, and looks itself
+		_ = s.command(ctx, id, queueAhead{}) // else its actor begins anew, and looks itself
 	}
 }
 

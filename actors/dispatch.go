@@ -59,7 +59,7 @@ func (in *integration) startNext(now time.Time) bool {
 		in.holdQuiet(key, (*item).d, until)
 		return true
 	}
-	if _, all := in.later((*item).d); all {
+	if _, all := in.blockedRecipients((*item).d); all {
 		in.sys.gate.Release(in.id)
 		in.lanes.Pause(key, now.Add(slotPause))
 		return true
@@ -76,7 +76,7 @@ func (in *integration) startNext(now time.Time) bool {
 		return false
 	}
 	in.breaker.Allow(now)
-	in.try(*item, in.breaker.State() == delivery.HalfOpen)
+	in.startAttempt(*item, in.breaker.State() == delivery.HalfOpen)
 	return true
 }
 
