@@ -17,6 +17,15 @@ type ExpressionError struct {
 	Mapping string
 	Field   string // "when", or "fields." followed by the name of the payload field
 	At      *expression.Error
+
+	// Deprecated: Use At.Line.
+	Line int
+	// Deprecated: Use At.Column.
+	Column int
+	// Deprecated: Use At.Text.
+	Text string
+	// Deprecated: Use At.Reason.
+	Reason string
 }
 
 func (e *ExpressionError) Error() string {
@@ -68,5 +77,8 @@ func (f *mappingExpressions) fail(field string, err error) error {
 	if !ok {
 		at = &expression.Error{Line: 1, Column: 1, Reason: err.Error()}
 	}
-	return &ExpressionError{Mapping: f.mapping, Field: field, At: at}
+	return &ExpressionError{
+		Mapping: f.mapping, Field: field, At: at,
+		Line: at.Line, Column: at.Column, Text: at.Text, Reason: at.Reason,
+	}
 }
