@@ -12,8 +12,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// What is refused as badly signed while the node's clock is wrong is tried again; all else is as the adapter says.
-func TestARefusalByAWrongClock(t *testing.T) {
+// An authentication failure is retried if the node's clock is wrong. Otherwise the adapter's verdict stands.
+func TestAuthFailureIsRetriedIfClockIsWrong(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2027, 6, 12, 14, 0, 0, 0, time.UTC)
 	pause := adapter.Verdict{Kind: adapter.KindPause, Reason: "http_401", Detail: "message timestamp too new"}
@@ -21,9 +21,9 @@ func TestARefusalByAWrongClock(t *testing.T) {
 		said   adapter.Verdict
 		status int
 		date   string
-		detail string // "": as the adapter says
+		detail string // empty if the adapter's verdict stands
 	}{
-		"ahead":         {pause, 401, now.Add(-time.Hour).Format(http.TimeFormat), "1h0m0s ahead of the vendor's; http_401: message timestamp too new"},
+		"ahead":         {pause, 401, now.Add(-time.Hour).Format(http.TimeFormat), "1h0m0s ahead of the vendor's clock; http_401: message timestamp too new"},
 		"behind":        {pause, 403, now.Add(150 * time.Second).Format(http.TimeFormat), "2m30s behind the vendor's"},
 		"about right":   {pause, 401, now.Add(-119 * time.Second).Format(http.TimeFormat), ""},
 		"no date":       {pause, 401, "", ""},

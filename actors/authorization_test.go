@@ -7,9 +7,9 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// What an admin of a venue allowed is used once, and what it gives outlives the node, with refresh tokens that are good
-// once, too.
-func TestAuthorizationOutlivesTheNode(t *testing.T) {
+// A venue admin's authorization code is used once. The resulting tokens survive a restart, even though each refresh
+// token is valid only once.
+func TestAuthorizationSurvivesRestart(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	sim, err := vendors.StartTripleseat(t.Context(), vendors.Config{})
@@ -27,7 +27,7 @@ func TestAuthorizationOutlivesTheNode(t *testing.T) {
 		if err := sim.Wait(t.Context(), int(id[1]-'0')); err != nil {
 			t.Fatal(err)
 		}
-		n.emptied() // and the secrets are stored by then
+		n.emptied() // the new secrets are stored by now
 		if got := sim.Grants(); got != grants {
 			t.Errorf("%s: %d tokens were given out, want %d", id, got, grants)
 		}

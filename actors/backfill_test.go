@@ -9,11 +9,13 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// TestBackfill sends what the log has once more: in order, once a run, and to the one integration.
+// A backfill resends events in order, once per run, and only to the given integration.
 func TestBackfill(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
 	n, s := start(t), newSink(t)
 	n.connect("crm", s)
 	n.publish("crm", "a", 0, 310) // more than one part of a run
@@ -43,7 +45,7 @@ func TestBackfill(t *testing.T) {
 		t.Fatalf("the dry run says %d: %+v", sent, counts)
 	}
 	b.DryRun = false
-	for range 2 { // the answer to the first was lost
+	for range 2 { // repeat the request, as if the first response had been lost
 		if sent, _ := whole(b); sent != 312 {
 			t.Fatalf("%d are sent", sent)
 		}
@@ -70,8 +72,8 @@ func TestBackfill(t *testing.T) {
 	}
 }
 
-// TestWhatIsSentAgainDoesNotUndo leaves out what the recipient was told anew of, after the run began or the letter died.
-func TestWhatIsSentAgainDoesNotUndo(t *testing.T) {
+// Backfills and replays skip an event if the recipient has since received a newer update on the same subject.
+func TestResendSkipsSupersededEvents(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	s.answers(always(400))

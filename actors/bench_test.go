@@ -14,8 +14,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// BenchmarkDelivery measures an event's way from the log to a vendor's answer and its record: append,
-// route, encode, enqueue, sign, POST, record, acknowledge. The vendor shares the process.
+// BenchmarkDelivery measures the whole path of an event: append, route, encode, enqueue, sign, POST, record and
+// acknowledge. The vendor runs in the same process.
 func BenchmarkDelivery(b *testing.B) {
 	const integrations, publishers = 64, 32
 	n := start(b)

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"sort"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -18,21 +17,23 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/loadtest/natstest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// nodes are systems on one log, each with its own way to it, and a placement that the test changes.
+// nodes is a cluster of systems that share a log. Each connects through its own relay, and the test sets the placement.
 type nodes struct {
 	t         *testing.T
 	server    *natstest.Server
 	placement *owner
 	keyset    []byte
 	ways      map[string]*natstest.Relay
-	leaseTTL  time.Duration // 0: by default
+	leaseTTL  time.Duration // 0 for the default
 	joined    []*node
 }
 
 func newNodes(t *testing.T) *nodes {
 	t.Helper()
+	testkit.Integration(t)
 	keyset, err := registry.GenerateKey()
 	if err != nil {
 		t.Fatal(err)
@@ -63,23 +64,15 @@ func (c *nodes) owners(names ...string) {
 	c.placement.place(cluster.NewView(members...).Owner)
 }
 
-// stop holds up everything between a node and the log, as when it is stopped, until go on is called.
+// stop simulates a frozen node by blocking all traffic between it and the log, until goOn is called.
 func (c *nodes) stop(name string) (goOn func()) {
 	c.ways[name].Hold(true, true)
 	return func() { c.ways[name].Hold(false, false) }
 }
 
-func holds(n *node) func() bool {
-	return func() bool { held, wanted := n.Ready(); return held == wanted }
-}
-
-func holdsNone(n *node) func() bool {
-	return func() bool { held, _ := n.Ready(); return held == 0 }
-}
-
-// A node that is gone is followed within three seconds by another, in all that it owned: what was under way, what
-// waited in its park, and what came since. When it is back, it does nothing.
-func TestNodeThatIsGoneIsFollowed(t *testing.T) {
+// Another node takes over all work of an unresponsive node: in progress, parked and newly published. When the first
+// node returns, it does nothing.
+func TestClusterTakeover(t *testing.T) {
 	t.Parallel()
 	c := newNodes(t)
 	c.owners("n1")
@@ -87,7 +80,7 @@ func TestNodeThatIsGoneIsFollowed(t *testing.T) {
 	next := c.join("n2")
 	first.connect("studio", s)
 	first.connect("resting", s)
-	waitFor(t, holds(first))
+	first.awaitShards()
 	const lanes = 8 // over both shards
 	for i := range lanes {
 		next.publish("studio", fmt.Sprint("l", i), 0, 5)
@@ -113,9 +106,9 @@ func TestNodeThatIsGoneIsFollowed(t *testing.T) {
 	s.wait(t, lanes*5+6)
 	t.Logf("delivered again after %v", time.Since(begun))
 	goOn()
-	waitFor(t, holdsNone(first))
+	first.awaitNoShards()
 	inOrder(t, firsts(s.wait(t, lanes*10+5)))
-	waitFor(t, holds(next))
+	next.awaitShards()
 
 	first.results(lanes*10 + 5)
 	begun = time.Now()
@@ -126,8 +119,8 @@ func TestNodeThatIsGoneIsFollowed(t *testing.T) {
 	first.results(lanes*10 + 6)
 }
 
-// An owner that is stopped in the midst of its work, and goes on much later, neither loses nor swaps anything.
-func TestOwnersThatAreStopped(t *testing.T) {
+// An owner that freezes in the middle of its work and resumes much later neither loses nor reorders deliveries.
+func TestClusterFrozenOwnersLoseNothing(t *testing.T) {
 	t.Parallel()
 	c := newNodes(t)
 	c.owners("a", "b")
@@ -137,8 +130,8 @@ func TestOwnersThatAreStopped(t *testing.T) {
 	for i := range lanes {
 		edge.connect(fmt.Sprint("studio", i), s)
 	}
-	waitFor(t, holds(a))
-	waitFor(t, holds(b))
+	a.awaitShards()
+	b.awaitShards()
 	for round := range rounds {
 		stopped, other := []string{"a", "b"}[round%2], []string{"b", "a"}[round%2]
 		for k := range each {
@@ -165,19 +158,19 @@ func TestOwnersThatAreStopped(t *testing.T) {
 	} else {
 		t.Logf("%d deliveries were made more than once", extra)
 	}
-	waitFor(t, holds(a))
-	waitFor(t, holds(b))
+	a.awaitShards()
+	b.awaitShards()
 }
 
-// An owner without a rival that cannot renew its lease begins nothing, and goes on where it was when it can.
-func TestLapseIsAPause(t *testing.T) {
+// An owner that cannot renew its lease starts no work. If no other node claims the lease, it resumes afterwards.
+func TestClusterLapsedLeasePausesWork(t *testing.T) {
 	t.Parallel()
 	c := newNodes(t)
 	c.owners("n1")
 	n, s := c.join("n1"), newSink(t)
 	other := c.join("n2")
 	n.connect("studio", s)
-	waitFor(t, holds(n))
+	n.awaitShards()
 	var paused atomic.Bool
 	s.answers(func(receipt) int {
 		if paused.Load() {
@@ -188,13 +181,13 @@ func TestLapseIsAPause(t *testing.T) {
 	n.publish("studio", "a", 0, 1)
 	n.health("studio", func(h event.Health) bool { return h.State == event.Open })
 	goOn := c.stop("n1")
-	timer := time.NewTimer(2500 * time.Millisecond) // the lease's two seconds, and some
+	timer := time.NewTimer(2500 * time.Millisecond) // longer than the lease TTL of two seconds
 	<-timer.C
 	paused.Store(true)
 	for i := 1; i < 20; i++ {
 		other.publish("studio", "a", i, 1)
 	}
-	timer.Reset(1500 * time.Millisecond) // several of the breaker's probes
+	timer.Reset(1500 * time.Millisecond) // long enough for several probes
 	<-timer.C
 	s.answers(always(http.StatusOK))
 	goOn()
@@ -205,7 +198,7 @@ func TestLapseIsAPause(t *testing.T) {
 	}
 }
 
-// epochs says how often each lease was claimed.
+// epochs returns the number of times each lease was claimed.
 func (c *nodes) epochs() map[string]int {
 	c.t.Helper()
 	kv, err := c.jetStream().KeyValue(c.t.Context(), "shards")
@@ -247,11 +240,11 @@ func (c *nodes) jetStream() jetstream.JetStream {
 	return js
 }
 
-// When a node joins or leaves, only the shards move that have to; what is under way is finished, once and in order.
-func TestOnlyWhatHasToMoveMoves(t *testing.T) {
+// When a node joins or leaves, only the reassigned shards move. Work in progress finishes once and in order.
+func TestClusterMovesOnlyReassignedShards(t *testing.T) {
 	t.Parallel()
 	c := newNodes(t)
-	c.leaseTTL = time.Minute
+	c.leaseTTL = time.Hour // so that the test times out unless leases are released
 	names := []string{"a", "b", "c"}
 	c.owners("a", "b")
 	all := map[string]*node{}
@@ -265,7 +258,7 @@ func TestOnlyWhatHasToMoveMoves(t *testing.T) {
 	}
 	ready := func() {
 		for _, name := range names {
-			waitFor(t, holds(all[name]))
+			all[name].awaitShards()
 		}
 	}
 	ready()
@@ -294,30 +287,22 @@ func TestOnlyWhatHasToMoveMoves(t *testing.T) {
 		}
 		before, claims = now, epochs
 	}
-	var latencies []time.Duration
-	for _, r := range all["c"].results(sent * lanes) {
-		latencies = append(latencies, r.Result.FinishedAt.Sub(r.AcceptedAt))
-	}
+	all["c"].results(sent * lanes)
 	got := s.wait(t, sent*lanes)
 	inOrder(t, got)
 	if len(got) != sent*lanes {
 		t.Errorf("%d deliveries, want %d: some were made twice", len(got), sent*lanes)
 	}
-	sort.Slice(latencies, func(i, k int) bool { return latencies[i] < latencies[k] })
-	t.Logf("delivered after %v at the most", latencies[len(latencies)-1])
-	if most := latencies[len(latencies)-1]; most >= c.leaseTTL {
-		t.Errorf("a delivery took %v: a lease ran out, rather than being given back", most)
-	}
 }
 
-// The log may lose what gives out a shard's work at any time: all of it comes once and in order.
-func TestLostConsumersAreMended(t *testing.T) {
+// The log can lose a shard's consumers at any time. All deliveries still arrive once and in order.
+func TestLostConsumersAreRecreated(t *testing.T) {
 	t.Parallel()
 	c := newNodes(t)
 	c.owners("n1")
 	n, s := c.join("n1"), newSink(t)
 	n.connect("studio", s)
-	waitFor(t, holds(n))
+	n.awaitShards()
 	js := c.jetStream()
 	for round := range 5 {
 		n.publish("studio", "a", round*20, 20)

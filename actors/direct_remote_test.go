@@ -11,14 +11,14 @@ import (
 	"github.com/wedsync/wedsync/actors"
 )
 
-// A delivery needs no place in the work queue either where its integration's actor is on another node than its channel's.
-func TestDirectBetweenNodes(t *testing.T) {
+// A delivery bypasses the work queue even if its channel and its integration are on different nodes.
+func TestClusterDirectDelivery(t *testing.T) {
 	t.Parallel()
 	c, s := newNodes(t), newSink(t)
 	c.owners("a", "b")
 	a, b := c.join("a"), c.join("b")
-	waitFor(t, holds(a))
-	waitFor(t, holds(b))
+	a.awaitShards()
+	b.awaitShards()
 	a.connect("studio", s)
 	const lanes, each = 20, 10 // lanes on both nodes
 	for i := range lanes * each {
@@ -32,8 +32,8 @@ func TestDirectBetweenNodes(t *testing.T) {
 	}
 }
 
-// Whatever becomes of the vendor, of the integration and of the nodes, each lane's deliveries arrive in order.
-func TestDirectBetweenNodesKeepsTheOrder(t *testing.T) {
+// Each lane's deliveries arrive in order despite random vendor failures, pauses and node failures.
+func TestClusterDirectDeliveryKeepsOrder(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -41,7 +41,7 @@ func TestDirectBetweenNodesKeepsTheOrder(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 0))
 			options := func(c *actors.Config) {
 				c.Hold = 4
-				c.Retry.Waits = slices.Repeat([]time.Duration{5 * time.Millisecond}, 1000) // none is given up, whichever calls fail
+				c.Retry.Waits = slices.Repeat([]time.Duration{5 * time.Millisecond}, 1000) // enough retries that nothing is dead-lettered
 			}
 			c, s := newNodes(t), newSink(t)
 			c.owners("a", "b")
@@ -57,7 +57,7 @@ func TestDirectBetweenNodesKeepsTheOrder(t *testing.T) {
 				switch random.IntN(10) {
 				case 0:
 					c.owners([][]string{{"a"}, {"b"}, {"a", "b"}}[random.IntN(3)]...)
-				case 1: // for less time than a lease is valid, or for more; the other one follows
+				case 1: // freeze a node for less or more than the lease TTL, and let the other take over
 					names := []string{"a", "b"}
 					random.Shuffle(2, func(i, j int) { names[i], names[j] = names[j], names[i] })
 					time.AfterFunc(time.Duration(random.IntN(4000))*time.Millisecond, c.stop(names[0]))

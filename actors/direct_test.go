@@ -12,9 +12,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// queuedEver is how many deliveries were ever put into the work queue, or moved in it.
+// queuedEver returns the total number of writes to the work queue's stream.
 func (n *node) queuedEver() uint64 {
 	n.t.Helper()
 	d := &event.Delivery{ID: "probe", EventSeq: 1 << 40, Integration: "nobody"}
@@ -25,8 +26,8 @@ func (n *node) queuedEver() uint64 {
 	return last - 1
 }
 
-// What can be made at once needs no place in the work queue, but for what finds the integration's actor not ready yet. Nor does the
-// first event of a channel, as long as nothing at all is held back.
+// Deliveries that can be sent immediately bypass the work queue, once the integration's actor is ready. That includes
+// the first event of a channel, provided that no delivery is held.
 func TestDirect(t *testing.T) {
 	t.Parallel()
 	for _, channels := range []int{1, 100} {
@@ -47,7 +48,7 @@ func TestDirect(t *testing.T) {
 	}
 }
 
-// A shard that is given up while the log does not answer breaks the writing of records off. None gets lost by that.
+// Releasing a shard while the log is not responding interrupts the writing of records, but loses none.
 func TestRecordsOfDirectDeliveriesAreNotLost(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
@@ -61,10 +62,10 @@ func TestRecordsOfDirectDeliveriesAreNotLost(t *testing.T) {
 	}
 	n.results(300)
 	n.emptied()
-	waitFor(t, func() bool { return n.Directs() == 0 })
+	testkit.EventuallyEqual(t, "the number of direct deliveries", 0, n.Directs)
 }
 
-// upset may have an integration's vendor fail or recover, or the integration be paused or resumed.
+// upset randomly makes the vendor fail or recover, or pauses or resumes the integration.
 func (n *node) upset(random *rand.Rand, id string, s *sink) {
 	n.t.Helper()
 	var err error
@@ -90,17 +91,18 @@ func (n *node) upset(random *rand.Rand, id string, s *sink) {
 	}
 }
 
-// Whatever becomes of the vendor, of the integration and of the node that works for it, each lane's deliveries arrive once
-// and in order, whether they go through the work queue or past it.
+// Each lane's deliveries arrive once and in order, whether direct or queued, despite random vendor failures, pauses
+// and restarts.
 func TestDirectKeepsTheOrder(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
 	for seed := range uint64(4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(seed, 0))
 			options := func(c *actors.Config) {
 				c.Hold = 4
-				c.Retry.Waits = slices.Repeat([]time.Duration{5 * time.Millisecond}, 1000) // none is given up, whichever calls fail
+				c.Retry.Waits = slices.Repeat([]time.Duration{5 * time.Millisecond}, 1000) // enough retries that nothing is dead-lettered
 			}
 			n, s := start(t, options), newSink(t)
 			n.connect("studio", s)
@@ -133,7 +135,7 @@ func TestDirectKeepsTheOrder(t *testing.T) {
 	}
 }
 
-// A replayed delivery is not passed by an event that is published after it.
+// An event published after a replay does not overtake the replayed delivery.
 func TestDirectBehindAReplay(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
@@ -165,7 +167,8 @@ func TestDirectBehindAReplay(t *testing.T) {
 	inOrder(t, lane)
 }
 
-// firstsQueued has the first event of each channel go through the work queue, since something is held, and then one of channel a.
+// firstsQueued holds a delivery, which forces each channel's first event through the work queue. It then sends the
+// first event of lane a.
 func (n *node) firstsQueued() {
 	n.t.Helper()
 	held := &event.Delivery{ID: "held", EventSeq: 1 << 40, Channel: "other", Integration: "nobody", NotBefore: time.Now().Add(time.Hour)}
@@ -174,13 +177,13 @@ func (n *node) firstsQueued() {
 	}
 	n.publish("studio", "a", 0, 1)
 	n.results(1)
-	waitFor(n.t, func() bool {
+	testkit.Eventually(n.t, "the work queue to drain", func() (string, bool) {
 		last, err := n.journal.LastWork(n.t.Context(), "studio")
-		return err == nil && last == 0
+		return fmt.Sprintf("last position %d, error %v", last, err), err == nil && last == 0
 	})
 }
 
-// holdBehindOne keeps the studio's actor from going on, pauses the studio, and has a delivery come that must wait for that.
+// holdBehindOne blocks the studio's actor, pauses the studio, and queues one delivery behind the pause.
 func (n *node) holdBehindOne() (goOn func()) {
 	n.t.Helper()
 	goOn = n.HoldIntegration("studio")
@@ -188,12 +191,15 @@ func (n *node) holdBehindOne() (goOn func()) {
 		n.t.Fatal(err)
 	}
 	n.publish("studio", "b", 0, 1)
-	waitFor(n.t, func() bool { return n.HasCome(n.t.Context(), "studio") })
+	testkit.Eventually(n.t, "the shard to read the work queue", func() (string, bool) {
+		newest, read := n.WorkPositions(n.t.Context(), "studio")
+		return fmt.Sprintf("newest position %d, read up to %d", newest, read), newest > 0 && newest <= read
+	})
 	return goOn
 }
 
-// Two events of a channel reach an integration's actor in memory. It refuses the first, as it is paused and something waits by then.
-// Before it comes to the second, both have come from the work queue.
+// Two events of a channel are handed directly to an integration's actor. It refuses the first, because it is paused
+// and has a backlog. Both arrive from the work queue before it handles the second.
 func TestDirectRefusedInBetween(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
@@ -202,13 +208,13 @@ func TestDirectRefusedInBetween(t *testing.T) {
 
 	goOn := n.holdBehindOne()
 	n.publish("studio", "a", 1, 1)
-	waitFor(t, func() bool { return n.Entered("studio") == 1 })
+	testkit.EventuallyEqual(t, "direct handovers", 1, func() uint64 { return n.Entered("studio") })
 	goOnAgain := n.HoldIntegration("studio")
 	n.publish("studio", "a", 2, 1)
-	waitFor(t, func() bool { return n.Entered("studio") == 2 })
+	testkit.EventuallyEqual(t, "direct handovers", 2, func() uint64 { return n.Entered("studio") })
 	goOn()
 	n.publish("studio", "a", 3, 1)
-	waitFor(t, func() bool { return n.Directs() == 0 })
+	testkit.EventuallyEqual(t, "the number of direct deliveries", 0, n.Directs)
 	goOnAgain()
 	if err := n.registry.Resume(t.Context(), "studio"); err != nil {
 		t.Fatal(err)
@@ -216,9 +222,9 @@ func TestDirectRefusedInBetween(t *testing.T) {
 	inOrder(t, s.wait(t, 5))
 }
 
-// Of a channel's two events that reached an integration's actor in memory, it makes the first and refuses the second, which goes to
-// the work queue. Should the node be killed now, the first must be found there, too, before it.
-func TestDirectRefusedBehindOneInTheMaking(t *testing.T) {
+// Two events of a channel are handed directly to an integration's actor. It starts the first and refuses the second.
+// Both must then be in the work queue, in order, in case the node crashes.
+func TestDirectRefusedBehindOneInFlight(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
@@ -230,10 +236,10 @@ func TestDirectRefusedBehindOneInTheMaking(t *testing.T) {
 	n.health("studio", func(h event.Health) bool { return h.InFlight == 1 })
 	goOn := n.holdBehindOne()
 	n.publish("studio", "a", 2, 1)
-	waitFor(t, func() bool { return n.Entered("studio") == 2 })
+	testkit.EventuallyEqual(t, "direct handovers", 2, func() uint64 { return n.Entered("studio") })
 	goOn()
 	var stored []string
-	waitFor(t, func() bool {
+	testkit.Eventually(t, "both deliveries to be in the work queue", func() ([]string, bool) {
 		waiting, err := n.journal.Waiting(t.Context(), 0, 100)
 		if err != nil {
 			t.Fatal(err)
@@ -244,7 +250,7 @@ func TestDirectRefusedBehindOneInTheMaking(t *testing.T) {
 				stored = append(stored, id)
 			}
 		}
-		return len(stored) == 2
+		return stored, len(stored) == 2
 	})
 	if want := []string{"studio-a-1", "studio-a-2"}; !slices.Equal(stored, want) {
 		t.Errorf("in the log are %v, want %v", stored, want)

@@ -10,11 +10,12 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// What waits of an erased wedding, in memory and in the park, does not arrive when the vendor is back;
-// what waits of others does, in order.
-func TestErasedWeddingIsDeliveredNoMore(t *testing.T) {
+// When the vendor recovers, it gets none of an erased wedding's pending deliveries, whether in memory or parked.
+// Those of other weddings arrive in order.
+func TestErasedWeddingIsNotDelivered(t *testing.T) {
 	t.Parallel()
 	const hold = 4
 	n, s := start(t, func(c *actors.Config) { c.Hold = hold }), newSink(t)
@@ -32,39 +33,39 @@ func TestErasedWeddingIsDeliveredNoMore(t *testing.T) {
 			n.append("studio", "a", fmt.Sprintf("%s-%d", couple, i),
 				fmt.Sprintf(`{"coupleId":%q,"ceremonyTime":"2027-06-12T16:00:00+02:00","notes":"%s/%d"}`, couple, couple, i))
 		}
-		// What comes behind an open breaker is parked.
+		// Deliveries that arrive while the breaker is open are parked.
 		n.health("studio", func(h event.Health) bool { return h.State == event.Open })
 	}
-	n.publish("press", "b", 0, 1) // of c1, and refused for good
+	n.publish("press", "b", 0, 1) // belongs to c1, and is dead-lettered
 	n.letters(1)
 	n.health("studio", func(h event.Health) bool { return h.State == event.Open && h.Parked >= 2*each-5 })
 
 	want := journal.Erased{Events: each + 1, Deliveries: each, DeadLetters: 1}
-	waitFor(t, func() bool { // until all are routed, and parked but for what is held
+	testkit.Eventually(t, "all events to be routed, and the overflow to be parked", func() (any, bool) {
 		status, err := n.journal.Status(t.Context())
 		if err != nil {
-			return false
+			return err, false
 		}
 		var routes, works uint64
 		for _, s := range status.Shards {
 			routes, works = routes+s.RouteLag, works+s.DeliveryLag
 		}
 		if routes > 0 || works > hold {
-			return false
+			return status.Shards, false
 		}
 		removed, left, err := n.Erase(t.Context(), actors.Erase{Wedding: "c1", Only: true})
-		return removed.Sum() == 0 && left == want && err == nil
+		return []any{removed, left, err}, removed.Sum() == 0 && left == want && err == nil
 	})
 	removed, left, err := n.Erase(t.Context(), actors.Erase{Wedding: "c1"})
 	if n := removed.Deliveries; n < want.Deliveries && n >= want.Deliveries-hold {
-		removed.Deliveries = want.Deliveries // the actor has skipped the others itself, of those that it holds
+		removed.Deliveries = want.Deliveries // the actor skips the deliveries that it has in memory
 	}
 	if removed != want || left.Sum() != 0 || err != nil {
 		t.Fatalf("erased: %+v, left %+v, %v; want %+v", removed, left, err, want)
 	}
 	before := len(s.receipts())
 	s.answers(always(http.StatusOK))
-	n.append("studio", "a", "c1-new", `{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00","notes":"c1/new"}`) // they may come back
+	n.append("studio", "a", "c1-new", `{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00","notes":"c1/new"}`) // an erased couple can publish again
 	var taken []string
 	for _, r := range s.wait(t, each+1) {
 		taken = append(taken, r.note)
@@ -97,8 +98,7 @@ func TestErasedWeddingIsDeliveredNoMore(t *testing.T) {
 	t.Logf("%d were in memory", skipped)
 }
 
-// erasesRecords takes c1 out of the records that wait for a ClickHouse, with what a vendor said of one; those of c2,
-// each of which was delivered, stay.
+// erasesRecords erases c1's records and receipt from the record log, and checks that c2's records remain.
 func (n *node) erasesRecords(each int) {
 	n.t.Helper()
 	count := func() (theirs, others, receipts int, id string) {
@@ -128,7 +128,7 @@ func (n *node) erasesRecords(each int) {
 			n.t.Fatal(err)
 		}
 	}
-	want := journal.Erased{Events: 1, Records: theirs + 2} // the new one, with its delivery's record, and the receipt
+	want := journal.Erased{Events: 1, Records: theirs + 2} // the new event, its delivery's record and the receipt
 	what := actors.Erase{Wedding: "c1", Records: true, Only: true}
 	if _, left, err := n.Erase(n.t.Context(), what); left != want || err != nil {
 		n.t.Fatalf("looked for: %+v, %v; want %+v", left, err, want)

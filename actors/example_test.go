@@ -22,7 +22,7 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// embedded is what a program needs that has wedsync inside.
+// embedded holds the components of a program that embeds wedsync.
 type embedded struct {
 	journal  *journal.Journal
 	registry *registry.Registry
@@ -31,7 +31,7 @@ type embedded struct {
 	dir      string
 }
 
-// embed opens the parts from the log up.
+// embed opens the components, starting with the log.
 func embed(ctx context.Context) *embedded {
 	e := &embedded{dir: must(os.MkdirTemp("", "wedsync"))}
 	e.journal = must(journal.Open(ctx, journal.Config{Dir: e.dir, Shards: 1}))
@@ -39,7 +39,7 @@ func embed(ctx context.Context) *embedded {
 		Store:  registry.Store{Config: must(e.journal.KV(ctx, "config")), Secrets: must(e.journal.KV(ctx, "secrets"))},
 		Sealer: must(registry.NewSealer(must(registry.GenerateKey()))),
 	}))
-	// The examples' vendors are on this machine, which the guard would refuse.
+	// The example vendors run on loopback, which the guard blocks by default.
 	e.sender = delivery.NewSender(delivery.SenderConfig{Guard: delivery.NewGuard([]netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")})})
 	e.system = must(actors.New(actors.Config{
 		Node: "example", Journal: e.journal, Registry: e.registry, Caller: e.sender, Placement: cluster.NewSolo("example"),
@@ -48,7 +48,7 @@ func embed(ctx context.Context) *embedded {
 	return e
 }
 
-// close closes them, the last first.
+// close closes the components in reverse order.
 func (e *embedded) close(ctx context.Context) {
 	err := e.system.Stop(ctx)
 	e.registry.Close()
@@ -66,7 +66,7 @@ func (e *embedded) connect(ctx context.Context, url string) {
 	}
 }
 
-// publish appends an event; a program that takes events from others uses ingest.Publish.
+// publish appends an event. To accept events from untrusted senders, use ingest.Publish instead.
 func (e *embedded) publish(ctx context.Context, id string) *event.Event {
 	now := time.Now().UTC()
 	ev := &event.Event{
@@ -85,7 +85,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// crm is a vendor's server that tells what it got and answers with a status.
+// crm starts a fake vendor that reports each request and responds with the given status.
 func crm(status func() int) (*httptest.Server, <-chan string) {
 	got := make(chan string, 10)
 	return httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -95,7 +95,7 @@ func crm(status func() int) (*httptest.Server, <-chan string) {
 	})), got
 }
 
-// Events of every dashboard, as they are appended.
+// Subscribe to the events of every dashboard.
 func ExampleSystem_Subscribe() {
 	ctx := context.Background()
 	e := embed(ctx)
@@ -111,7 +111,7 @@ func ExampleSystem_Subscribe() {
 	// Output: timeline.updated for supplier 42
 }
 
-// One event to one integration, without a mapping.
+// Send one event to one integration, without a mapping.
 func ExampleSystem_Deliver() {
 	ctx := context.Background()
 	e := embed(ctx)
@@ -128,7 +128,7 @@ func ExampleSystem_Deliver() {
 	// {"client_id":"c1","shoot_date":"2027-06-12T16:00:00+02:00","location":"Old Mill"}
 }
 
-// What the vendor refused for good is a dead letter; when the cause is mended, it is replayed.
+// A delivery that the vendor rejects permanently becomes a dead letter. Fix the cause, then replay it.
 func ExampleSystem_Replay() {
 	ctx := context.Background()
 	e := embed(ctx)
@@ -143,7 +143,7 @@ func ExampleSystem_Replay() {
 	must(e.system.Deliver(ctx, "crm", e.publish(ctx, "evt-1")))
 	<-got
 
-	// The record log tells what became of each delivery.
+	// The record log has the result of each delivery.
 	for after := uint64(0); len(failures) == 0; {
 		for _, r := range must(e.journal.Records(ctx, after, 100, time.Second)) {
 			after = r.Seq
@@ -162,7 +162,7 @@ func ExampleSystem_Replay() {
 	// replayed under the same id: true
 }
 
-// A studio's CRM is told of clients, and of those that have changed once more.
+// Send client profiles to a studio's CRM. A later sync sends only the profiles that have changed.
 func ExampleSystem_SyncClientProfiles() {
 	ctx := context.Background()
 	e := embed(ctx)
@@ -191,7 +191,7 @@ func ExampleSystem_SyncClientProfiles() {
 	// unchanged: 1
 }
 
-// How an integration does.
+// Get the health of an integration.
 func ExampleSystem_Health() {
 	ctx := context.Background()
 	e := embed(ctx)
@@ -212,7 +212,7 @@ func ExampleSystem_Health() {
 	// crm studiocloud
 }
 
-// Whom a channel's events are told, and how: the rules are a mapping's, and an event that is appended goes by them.
+// Use a mapping to decide who is notified of a channel's events, and how.
 func ExampleSystem_notifications() {
 	ctx := context.Background()
 	e := embed(ctx)

@@ -12,13 +12,13 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// What tests outside the package look into.
+// Internals that the external tests use.
 var (
 	NewCredit = newCredit
 	Timely    = retryOnClockSkew
 )
 
-// NewWorkers returns some whose goroutines end with the test.
+// NewWorkers returns a worker group whose goroutines exit when the test ends.
 func NewWorkers(t *testing.T) *workers {
 	t.Helper()
 	g := newGoroutines()
@@ -41,7 +41,7 @@ func (s *System) BreakShard(shard int) {
 	s.root.Send(s.held(shard), worksPulled{[]*journal.Work{nil}})
 }
 
-// held waits until the shard is held.
+// held waits until this node owns the shard.
 func (s *System) held(shard int) *actor.PID {
 	for {
 		if pid := s.shards[shard].Load(); pid != nil {
@@ -51,30 +51,30 @@ func (s *System) held(shard int) *actor.PID {
 	}
 }
 
-// WriteEndings writes the records of what was delivered, until ctx ends.
+// WriteEndings writes the pending records of direct deliveries, unless ctx is done first.
 func (s *System) WriteEndings(ctx context.Context) { s.endings.write(ctx) }
 
 // Recording reports whether records of direct deliveries are being written.
 func (s *System) Recording() bool { return len(s.endings.writing) > 0 }
 
-// TellFailuresOnce looks once for what was given up.
+// TellFailuresOnce runs one iteration of TellFailures.
 func (s *System) TellFailuresOnce(ctx context.Context) (told bool, err error) {
 	return s.notifyFailures(ctx)
 }
 
-// TellOutagesOnce looks once for systems that take nothing.
+// TellOutagesOnce runs one iteration of TellOutages.
 func (s *System) TellOutagesOnce(ctx context.Context) error { return s.notifyOutages(ctx) }
 
-// Outage is what is known of one.
+// Outage is the stored state of an outage.
 type Outage = outage
 
-// After is what is known after a look at the system, and what its owner is told.
+// After returns the next state and the type of the event to send to the owner.
 func (o outage) After(h event.Health, now time.Time) (Outage, string) { return o.next(&h, now) }
 
-// HoldIntegration keeps the actor of an integration whose door is open from going on behind the messages that it has.
+// HoldIntegration blocks an integration's actor after the messages in its mailbox. Its door must be open.
 func (s *System) HoldIntegration(id string) (release func()) {
 	to := newCollector()
-	to.mu.Lock() // which it wants to tell its health
+	to.mu.Lock() // the actor needs this lock to report its health
 	s.root.Send(s.door(id).pid, survey{to})
 	return to.mu.Unlock
 }
@@ -92,7 +92,7 @@ func (s *System) door(id string) *door {
 	}
 }
 
-// Entered is how many deliveries have come through an integration's open door.
+// Entered returns the number of direct deliveries handed to an integration.
 func (s *System) Entered(id string) uint64 {
 	at := s.door(id)
 	s.directs.mu.Lock()
@@ -100,14 +100,18 @@ func (s *System) Entered(id string) uint64 {
 	return at.entered
 }
 
-// HasCome reports whether something is in the work queue, and all of it has come to the actors of the integration's shard.
-func (s *System) HasCome(ctx context.Context, id string) bool {
+// WorkPositions returns the newest work queue position of the integration's shard, or 0 if that is unknown, and the
+// position that the shard has read up to.
+func (s *System) WorkPositions(ctx context.Context, id string) (newest, read uint64) {
 	own := s.door(id).own
 	newest, err := s.cfg.Journal.NewestWork(ctx, own.shard)
-	return err == nil && newest > 0 && newest <= own.arrived.Load()
+	if err != nil {
+		return 0, 0
+	}
+	return newest, own.arrived.Load()
 }
 
-// Directs is how many deliveries are in memory only, or have been put into the work queue and not come from there.
+// Directs returns the number of direct deliveries that are only in memory, or were queued and not yet read back.
 func (s *System) Directs() int {
 	s.directs.mu.Lock()
 	defer s.directs.mu.Unlock()

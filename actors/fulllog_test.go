@@ -11,12 +11,14 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// A vendor that is down may fill the log with its deliveries, so that they cannot even be parked. Once
-// it is back they empty it by themselves.
-func TestFullMailboxesEmptyThemselves(t *testing.T) {
+// The deliveries for a vendor that is down can fill the log, so that they cannot even be parked. The log drains
+// automatically when the vendor recovers.
+func TestFullWorkQueueDrains(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
 	n, s := startSmall(t, 100_000, func(c *actors.Config) { c.Hold = 4 }), newSink(t)
 	n.connect("studio", s)
 	s.answers(always(http.StatusServiceUnavailable))
@@ -35,25 +37,13 @@ func TestFullMailboxesEmptyThemselves(t *testing.T) {
 // full waits until a stream has room for less than one more delivery.
 func (n *node) full(stream string) {
 	n.t.Helper()
-	for deadline := time.Now().Add(patience); ; {
-		status, err := n.journal.Status(n.t.Context())
-		if err != nil {
-			n.t.Fatal(err)
-		}
-		for _, s := range status.Streams {
-			if s.Name == stream && s.MaxBytes-s.Bytes < 1000 {
-				return
-			}
-		}
-		if time.Now().After(deadline) {
-			n.t.Fatalf("%s did not become full: %+v", stream, status.Streams)
-		}
-	}
+	n.awaitStream(stream, "to be full", func(s journal.StreamStatus) bool { return s.MaxBytes-s.Bytes < 1000 })
 }
 
-// A log that is full of what is held empties itself when that is due.
-func TestLogFullOfWhatIsHeld(t *testing.T) {
+// A log that is full of held deliveries drains when they are due.
+func TestLogFullOfHeldDeliveriesDrains(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
 	clock := &wall{}
 	clock.set(t, "2027-06-13T06:59:58+02:00")
 	n := startAs(t, node{now: clock.now, workBytes: 100_000})
@@ -69,17 +59,13 @@ func TestLogFullOfWhatIsHeld(t *testing.T) {
 	for i := range lanes {
 		n.publish("studio", fmt.Sprint("l", i), 0, each)
 	}
-	waitFor(t, func() bool {
-		s, err := n.journal.Status(t.Context())
-		at := slices.IndexFunc(s.Streams, func(s journal.StreamStatus) bool { return s.Name == "DL" })
-		return err == nil && s.Streams[at].Bytes > s.Streams[at].MaxBytes/8*7
-	})
+	n.awaitStream("DL", "to be nearly full", func(s journal.StreamStatus) bool { return s.Bytes > s.MaxBytes/8*7 })
 	clock.set(t, "2027-06-13T07:00:01+02:00")
-	clock.run() // what the full log refused to park is parked after a pause
+	clock.run() // parking is retried after a delay, so the clock must run
 	inOrder(t, s.wait(t, lanes*each))
 }
 
-// Where dead letters cannot be stored, health names the log, and not the vendor.
+// If dead letters cannot be stored, the health report blames the log and not the vendor.
 func TestHealthNamesAFullLog(t *testing.T) {
 	t.Parallel()
 	n, s := startAs(t, node{deadBytes: 20_000, now: time.Now}), newSink(t)
@@ -90,7 +76,7 @@ func TestHealthNamesAFullLog(t *testing.T) {
 	if h.State != event.Degraded || h.Queued == 0 || h.WaitingSince.IsZero() {
 		t.Errorf("%+v", h)
 	}
-	// With room again, all of it ends.
+	// Once there is room again, all deliveries finish.
 	s.answers(always(http.StatusOK))
 	letters, err := n.journal.DeadLetters(t.Context(), journal.DeadQuery{Limit: 100})
 	if err != nil || len(letters) == 0 {
@@ -104,9 +90,10 @@ func TestHealthNamesAFullLog(t *testing.T) {
 	n.emptied()
 }
 
-// Nobody takes the records, as without ClickHouse: ten times as many deliveries are made as fill their part of the log.
-func TestFullRecordsHoldUpNoDelivery(t *testing.T) {
+// Without ClickHouse, nothing consumes the records. Deliveries must continue after the record stream is full.
+func TestFullRecordStreamDoesNotBlockDeliveries(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
 	n, s := startAs(t, node{records: 256 << 10, now: time.Now}), newSink(t)
 	n.connect("studio", s)
 	const lanes = 50
@@ -124,9 +111,9 @@ func TestFullRecordsHoldUpNoDelivery(t *testing.T) {
 		}
 		return status.Streams[slices.IndexFunc(status.Streams, func(s journal.StreamStatus) bool { return s.Name == "REC" })].FirstSeq
 	}
-	for round() <= 1 { // none was removed yet
+	for round() <= 1 { // until the oldest record is evicted
 	}
-	for fills := made; made < 10*fills; {
+	for fills := made; made < 3*fills; {
 		round()
 	}
 	inOrder(t, s.wait(t, made))

@@ -24,13 +24,14 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m,
-		// nats-server's ends with the process: it refreshes the clock that stamps all accounts' sources.
+		// A background goroutine of nats-server that runs until the process exits.
 		goleak.IgnoreTopFunction("github.com/nats-io/nats-server/v2/server.(*fileStore).syncBlocks"),
-		// glog's, which a dependency of protoactor's starts on import.
+		// Started by glog, which protoactor imports indirectly.
 		goleak.IgnoreTopFunction("github.com/golang/glog.(*fileSink).flushDaemon"),
 	)
 }
@@ -44,7 +45,7 @@ type owner struct {
 	changed []func()
 }
 
-// sharedShards is how many shards a log has that nodes share.
+// sharedShards is the number of shards in multi-node tests.
 const sharedShards = 8
 
 func newOwner(name string) *owner {
@@ -79,7 +80,7 @@ func (o *owner) place(of func(shard int) string) {
 	}
 }
 
-// all returns the owner of each shard of a log that nodes share.
+// all returns the owner of each shard in a multi-node test.
 func (o *owner) all() []string {
 	owners := make([]string, sharedShards)
 	for shard := range owners {
@@ -99,17 +100,17 @@ type node struct {
 	keyset    []byte
 	name      string
 	dir       string
-	url       string // of a NATS server that nodes share; "": the node is alone, with its log in dir
+	url       string // URL of a shared NATS server; if empty, the node runs its own log in dir
 	metrics   *prometheus.Registry
-	workBytes int64         // of the log; 0: plenty
-	deadBytes int64         // likewise
-	records   int64         // likewise, of records
-	leaseTTL  time.Duration // 0: by default
+	workBytes int64         // size of the work queue; 0 for the default
+	deadBytes int64         // size of the dead letter stream; 0 for the default
+	records   int64         // size of the record stream; 0 for the default
+	leaseTTL  time.Duration // 0 for the default
 	now       func() time.Time
-	cluster   *nodes // nil: the node is alone
+	cluster   *nodes // nil for a single node
 }
 
-// fast are settings under which a test sees retries and breakers within milliseconds.
+// fast shortens retry and circuit breaker delays to milliseconds.
 func fast(cfg *actors.Config) {
 	cfg.Breaker = delivery.BreakerConfig{Threshold: 5, OpenFor: 100 * time.Millisecond, MaxOpenFor: 300 * time.Millisecond}
 	cfg.Retry = delivery.RetryPolicy{Waits: []time.Duration{5 * time.Millisecond, 10 * time.Millisecond, 20 * time.Millisecond}}
@@ -120,7 +121,7 @@ func start(tb testing.TB, options ...func(*actors.Config)) *node {
 	return startSmall(tb, 0, options...)
 }
 
-// startSmall starts with room for so many bytes of deliveries only.
+// startSmall starts a node whose work queue is limited to workBytes.
 func startSmall(tb testing.TB, workBytes int64, options ...func(*actors.Config)) *node {
 	tb.Helper()
 	return startAs(tb, node{workBytes: workBytes, now: time.Now}, options...)
@@ -185,7 +186,7 @@ func (n *node) boot(options ...func(*actors.Config)) {
 }
 
 func (n *node) shut() {
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), testkit.Timeout)
 	defer cancel()
 	if err := n.Stop(ctx); err != nil {
 		n.t.Errorf("stop: %v", err)
@@ -228,15 +229,15 @@ func (n *node) connect(id string, s *sink, change ...func(*event.Integration)) {
 	if n.cluster == nil {
 		return
 	}
-	for _, other := range n.cluster.joined { // whoever routes the next event knows it
-		waitFor(n.t, func() bool {
+	for _, other := range n.cluster.joined { // any node may route the next event
+		testkit.Eventually(n.t, other.name+" to load "+id+", its secrets and the mapping", func() (*registry.Entry, bool) {
 			entry, known := other.registry.Lookup(id)
-			return known && entry.SecretsRevision > 0 && len(other.registry.Mappings()) > 0
+			return entry, known && entry.SecretsRevision > 0 && len(other.registry.Mappings()) > 0
 		})
 	}
 }
 
-// publish appends count numbered events to a lane of the integration's.
+// publish appends count numbered events to one of the integration's lanes.
 func (n *node) publish(id, lane string, from, count int) {
 	n.t.Helper()
 	for i := from; i < from+count; i++ {
@@ -245,7 +246,7 @@ func (n *node) publish(id, lane string, from, count int) {
 	}
 }
 
-// park publishes as publish does to an integration whose vendor fails: the first opens the breaker, the others are parked.
+// park publishes to an integration whose vendor is failing. The first event opens the breaker and the rest are parked.
 func (n *node) park(id, lane string, count int) {
 	n.t.Helper()
 	n.publish(id, lane, 0, 1)
@@ -266,55 +267,75 @@ func (n *node) append(id, lane, eventID, payload string) {
 	}
 }
 
-// patience is how long tests wait for what must come: only a failure takes so long.
-const patience = 2 * time.Minute
-
-// health waits until the integration's health is as wanted.
+// health waits until the integration's health satisfies want, and returns it.
 func (n *node) health(id string, want func(event.Health) bool) event.Health {
 	n.t.Helper()
-	ctx, cancel := context.WithTimeout(n.t.Context(), patience)
-	defer cancel()
-	var last event.Health
-	for tick := time.NewTicker(5 * time.Millisecond); ; {
-		h, err := n.Health(ctx, id)
-		if err == nil && want(h) {
-			tick.Stop()
-			return h
-		}
-		if err == nil {
-			last = h
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			n.t.Fatalf("health of %s never became as wanted; last %+v, error %v", id, last, err)
-		}
+	type response struct {
+		Health event.Health
+		Error  string
 	}
+	return testkit.Eventually(n.t, "the expected health of "+id, func() (response, bool) {
+		h, err := n.Health(n.t.Context(), id)
+		if err != nil {
+			return response{Error: err.Error()}, false
+		}
+		return response{Health: h}, want(h)
+	}).Health
 }
 
-// emptied waits until no delivery is in the log.
+// awaitIdle waits until the actor of the node's only integration has stopped.
+func (n *node) awaitIdle() {
+	n.t.Helper()
+	testkit.EventuallyEqual(n.t, "the actor to stop", event.Idle, func() event.State { return n.Healths(n.t.Context())[0].State })
+}
+
+// awaitShards waits until the node owns exactly as many shards as are assigned to it.
+func (n *node) awaitShards() {
+	n.t.Helper()
+	testkit.Eventually(n.t, n.name+" to own its shards", func() (string, bool) {
+		owned, assigned := n.Ready()
+		return fmt.Sprintf("owns %d, assigned %d", owned, assigned), owned == assigned
+	})
+}
+
+// awaitNoShards waits until the node owns no shards.
+func (n *node) awaitNoShards() {
+	n.t.Helper()
+	testkit.EventuallyEqual(n.t, n.name+" to release its shards", 0, func() int { owned, _ := n.Ready(); return owned })
+}
+
+// awaitStream waits until the status of a stream in the log satisfies want.
+func (n *node) awaitStream(name, description string, want func(journal.StreamStatus) bool) {
+	n.t.Helper()
+	testkit.Eventually(n.t, "stream "+name+" "+description, func() (any, bool) {
+		status, err := n.journal.Status(n.t.Context())
+		at := slices.IndexFunc(status.Streams, func(s journal.StreamStatus) bool { return s.Name == name })
+		if err != nil || at < 0 {
+			return err, false
+		}
+		return status.Streams[at], want(status.Streams[at])
+	})
+}
+
+// awaitParked waits until the integration has at least count parked deliveries.
+func (n *node) awaitParked(id string, count uint64) {
+	n.t.Helper()
+	testkit.Eventually(n.t, fmt.Sprint(count, " parked deliveries"), func() (string, bool) {
+		parked, err := n.journal.ParkedCount(n.t.Context(), id)
+		return fmt.Sprintf("%d parked, error %v", parked, err), err == nil && parked >= count
+	})
+}
+
+// emptied waits until the log contains no deliveries.
 func (n *node) emptied() {
 	n.t.Helper()
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for end := time.Now().Add(patience); ; <-tick.C {
-		status, err := n.journal.Status(n.t.Context())
-		if err != nil {
-			n.t.Fatal(err)
-		}
-		if !slices.ContainsFunc(status.Streams, func(s journal.StreamStatus) bool { return s.Name == "DL" && s.Messages > 0 }) {
-			return
-		}
-		if time.Now().After(end) {
-			n.t.Fatal("deliveries stay in the log")
-		}
-	}
+	n.awaitStream("DL", "to be empty", func(s journal.StreamStatus) bool { return s.Messages == 0 })
 }
 
 // results waits for the final records of count deliveries, by delivery id and replay.
 func (n *node) results(count int) map[string]event.DeliveryRecord {
 	n.t.Helper()
-	ctx, cancel := context.WithTimeout(n.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(n.t.Context(), testkit.Timeout)
 	defer cancel()
 	found := map[string]event.DeliveryRecord{}
 	for after := uint64(0); len(found) < count; {
@@ -336,36 +357,26 @@ func (n *node) results(count int) map[string]event.DeliveryRecord {
 	return found
 }
 
-// letters waits for count dead letters.
-func (n *node) letters(count int) []journal.StoredDeadLetter {
+// letters waits for at least count dead letters and returns them.
+func (n *node) letters(count int) (found []journal.StoredDeadLetter) {
 	n.t.Helper()
-	ctx, cancel := context.WithTimeout(n.t.Context(), patience)
-	defer cancel()
-	for tick := time.NewTicker(5 * time.Millisecond); ; {
-		found, err := n.journal.DeadLetters(ctx, journal.DeadQuery{Limit: 1000})
-		if err != nil {
+	testkit.Eventually(n.t, fmt.Sprint(count, " dead letters"), func() (int, bool) {
+		var err error
+		if found, err = n.journal.DeadLetters(n.t.Context(), journal.DeadQuery{Limit: 1000}); err != nil {
 			n.t.Fatal(err)
 		}
-		if len(found) >= count {
-			tick.Stop()
-			return found
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			n.t.Fatalf("%d dead letters, want %d", len(found), count)
-		}
-	}
+		return len(found), len(found) >= count
+	})
+	return found
 }
 
-// sink is a vendor's server whose answers the test decides.
+// sink is a fake vendor whose responses the test controls.
 type sink struct {
 	*httptest.Server
-	mu      sync.Mutex
-	answer  func(r receipt) int
-	got     []receipt
-	changed chan struct{}
-	header  http.Header
+	mu     sync.Mutex
+	answer func(r receipt) int
+	got    []receipt
+	header http.Header
 }
 
 // receipt is one call that arrived.
@@ -381,11 +392,11 @@ func (r receipt) lane() string { lane, _, _ := strings.Cut(r.note, "/"); return 
 
 func newSink(t *testing.T) *sink {
 	t.Helper()
-	s := &sink{changed: make(chan struct{}, 1), answer: func(receipt) int { return http.StatusOK }, header: http.Header{}}
+	s := &sink{answer: func(receipt) int { return http.StatusOK }, header: http.Header{}}
 	s.Server = httptest.NewServer(http.HandlerFunc(s.serve))
 	t.Cleanup(func() {
 		if t.Failed() {
-			go s.Close() // calls that the test held up are not let go any more, and Close waits for them
+			go s.Close() // Close would block on handlers that the failed test never releases
 			return
 		}
 		s.Close()
@@ -410,10 +421,6 @@ func (s *sink) serve(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	s.got = append(s.got, rec)
 	s.mu.Unlock()
-	select {
-	case s.changed <- struct{}{}:
-	default:
-	}
 	w.WriteHeader(rec.status)
 }
 
@@ -431,27 +438,16 @@ func (s *sink) receipts() []receipt {
 	return append([]receipt(nil), s.got...)
 }
 
-// wait returns the receipts once there are so many that were answered with 200.
-func (s *sink) wait(t *testing.T, ok int) []receipt {
+// wait waits for at least ok calls that got status 200, and returns all such calls.
+func (s *sink) wait(t *testing.T, ok int) (good []receipt) {
 	t.Helper()
-	deadline := time.NewTimer(patience)
-	defer deadline.Stop()
-	for {
-		var good []receipt
-		for _, r := range s.receipts() {
-			if r.status == http.StatusOK {
-				good = append(good, r)
-			}
-		}
-		if len(good) >= ok {
-			return good
-		}
-		select {
-		case <-s.changed:
-		case <-deadline.C:
-			t.Fatalf("%d of %d deliveries arrived", len(good), ok)
-		}
-	}
+	testkit.Eventually(t, fmt.Sprint(ok, " successful calls"), func() (string, bool) {
+		all := s.receipts()
+		calls := len(all)
+		good = slices.DeleteFunc(all, func(r receipt) bool { return r.status != http.StatusOK })
+		return fmt.Sprintf("%d of %d calls succeeded", len(good), calls), len(good) >= ok
+	})
+	return good
 }
 
 // inOrder checks that each lane's receipts are numbered from zero upwards, without gaps or repeats.

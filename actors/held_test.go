@@ -12,11 +12,13 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// Whatever becomes of the rules while something is held, what comes later does not overtake it.
+// A later event does not overtake a held delivery, however the target's rules change.
 func TestChangedRulesKeepTheOrder(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
 	const one = couple + " A: c1\nRoom: "
 	apart := []string{one + "0", one + "1", one + "2"}
 	together := []string{couple + " 2 updates: c1\nA: Room: 0\nA: Room: 1", one + "2"}
@@ -55,8 +57,8 @@ func TestChangedRulesKeepTheOrder(t *testing.T) {
 	}
 }
 
-// What a program delivers by itself waits for what is held, too.
-func TestDeliverWaitsForWhatIsHeld(t *testing.T) {
+// A delivery created with Deliver also waits behind held deliveries.
+func TestDeliverWaitsForHeldDeliveries(t *testing.T) {
 	t.Parallel()
 	n, clock, sim := ruled(t, "2027-06-13T06:59:58+02:00", event.Target{QuietHours: night})
 	n.rules("wa", event.Target{QuietHours: night})
@@ -94,7 +96,7 @@ func TestDeliverWaitsForWhatIsHeld(t *testing.T) {
 	}
 }
 
-// gauge returns a gauge's value for a vendor; 0 where there is none.
+// gauge returns a gauge's value for a vendor, or 0 if there is none.
 func gauge(t *testing.T, metrics *prometheus.Registry, name, vendor string) float64 {
 	t.Helper()
 	families, err := metrics.Gather()
@@ -111,9 +113,10 @@ func gauge(t *testing.T, metrics *prometheus.Registry, name, vendor string) floa
 	return 0
 }
 
-// More events than one digest tells are told by several, with one result each.
-func TestLongDigestIsToldBySeveral(t *testing.T) {
+// Events that do not fit in one digest are split over several, and each event gets one result.
+func TestOversizedDigestIsSplit(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
 	const count = journal.MaxJoined + 2
 	n, clock, sim := ruled(t, "2027-06-13T12:00:00+02:00", event.Target{Digest: every(time.Second)})
 	for i := range count {

@@ -9,8 +9,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// A message that did not arrive after all is not sent again behind a newer one of the same thing.
-func TestLateFailureUndoesNothingNewer(t *testing.T) {
+// A message that fails late is not resent after a newer update on the same subject.
+func TestLateFailureIsSuperseded(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	sim := n.whatsapp(func(*event.Integration, map[string]any) {})

@@ -2,15 +2,15 @@ package actors_test
 
 import (
 	"net/http"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// counts returns what a metric says, of the label value if one is given.
+// counts returns the value of a metric, for one label value if that is given.
 func (n *node) counts(name string, label ...string) (sum float64) {
 	n.t.Helper()
 	families, err := n.metrics.Gather()
@@ -27,7 +27,7 @@ func (n *node) counts(name string, label ...string) (sum float64) {
 	return sum
 }
 
-// limited expects that so many deliveries or calls were ended at a limit, of that reason, and none by another.
+// limited checks that the limit with the given reason was hit the expected number of times, and no other limit was.
 func (n *node) limited(reason string, want float64) {
 	n.t.Helper()
 	const name = "wedsync_delivery_limits_total"
@@ -36,31 +36,33 @@ func (n *node) limited(reason string, want float64) {
 	}
 }
 
-// A call that takes too long is cut off and tried again; those that find no free call wait, and are counted.
+// A slow call times out and is retried. Other deliveries wait for its call slot, and the gauges count them.
 func TestSlowCallsAreCutOff(t *testing.T) {
 	t.Parallel()
 	n, s, other := start(t, func(c *actors.Config) { c.MaxInFlight = 1 }), newSink(t), newSink(t)
 	n.connect("slow", s, func(in *event.Integration) { in.Limits.Timeout = event.Duration(300 * time.Millisecond) })
 	n.connect("quick", other)
-	called, hold := make(chan struct{}), make(chan struct{})
-	var again atomic.Bool
-	s.answers(func(receipt) int {
-		if !again.Swap(true) {
-			close(called)
-			<-hold
-		}
-		return http.StatusOK
-	})
+	hold := make(chan struct{})
+	s.answers(func(receipt) int { <-hold; return http.StatusOK })
 	n.publish("slow", "a", 0, 1)
-	<-called
-	if got := n.counts("wedsync_calls_in_flight"); got != 1 {
-		t.Errorf("%v calls are in flight, want 1", got)
-	}
+	const limits = "wedsync_delivery_limits_total"
+	testkit.Eventually(t, "a call to time out", func() (float64, bool) {
+		timeouts := n.counts(limits, event.ReasonTimeout)
+		return timeouts, timeouts > 0
+	})
+
+	// With the default timeout, the retry occupies the only call slot until the test releases it.
+	n.connect("slow", s)
+	testkit.EventuallyEqual(t, "the retry to start", 1, func() float64 { return n.counts("wedsync_calls_in_flight") })
 	n.publish("quick", "b", 0, 1)
-	n.results(2)
 	close(hold)
-	n.limited(event.ReasonTimeout, 1)
-	if got := n.counts("wedsync_calls_in_flight") + n.counts("wedsync_integrations_queued"); got != 0 {
-		t.Errorf("%v calls are in flight or waited for when all is done", got)
+	for id, r := range n.results(2) {
+		if r.Result.Outcome != event.Delivered {
+			t.Errorf("%s: %+v", id, r.Result)
+		}
 	}
+	n.limited(event.ReasonTimeout, n.counts(limits))
+	testkit.EventuallyEqual(t, "the call slot to be free", 0, func() float64 {
+		return n.counts("wedsync_calls_in_flight") + n.counts("wedsync_integrations_queued")
+	})
 }

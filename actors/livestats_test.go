@@ -10,11 +10,11 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster/peers"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// What the vendors' answers come to is counted by the node that delivers, and told by every node: the same, whoever
-// is asked, and in parts where it is much.
-func TestLiveNumbersOfAllNodes(t *testing.T) {
+// Each node counts its own deliveries. Every node reports the same totals, and fetches large reports in pages.
+func TestClusterLiveStatistics(t *testing.T) {
 	t.Parallel()
 	c := newNodes(t)
 	c.owners("n1", "n2")
@@ -28,8 +28,8 @@ func TestLiveNumbersOfAllNodes(t *testing.T) {
 	for i := range many {
 		first.connect(fmt.Sprint("i", i), s)
 	}
-	waitFor(t, holds(first))
-	waitFor(t, holds(second))
+	first.awaitShards()
+	second.awaitShards()
 	for i := range many {
 		first.publish(fmt.Sprint("i", i), "x", 0, 1)
 	}
@@ -39,9 +39,9 @@ func TestLiveNumbersOfAllNodes(t *testing.T) {
 		first.publish(fmt.Sprint("i", i), "x", 1, 1)
 	}
 	q := live.Query{By: analytics.ByOverall, Last: 60}
-	waitFor(t, func() bool {
+	testkit.Eventually(t, "both nodes to count all deliveries", func() ([]any, bool) {
 		r, silent := first.Live(t.Context(), q)
-		return len(silent) == 0 && len(r.Rows) == 1 && r.Rows[0].Minutes[0].Total == many+lost
+		return []any{r, silent}, len(silent) == 0 && len(r.Rows) == 1 && r.Rows[0].Minutes[0].Total == many+lost
 	})
 	all, _ := second.Live(t.Context(), q)
 	sum := all.Rows[0].Sum()
@@ -58,7 +58,7 @@ func TestLiveNumbersOfAllNodes(t *testing.T) {
 			t.Errorf("%+v: %d rows", q, len(one.Rows))
 		}
 	}
-	// What the owners' shares are is what each counted itself.
+	// The statistics per integration are those that its owner counted.
 	x.mu.Lock()
 	x.cut["n2"] = true
 	x.mu.Unlock()
@@ -83,8 +83,7 @@ func TestLiveNumbersOfAllNodes(t *testing.T) {
 	}
 }
 
-// inTime returns how many deliveries of a vendor the metrics count within the objective's limit, and fails where they
-// do not say so from the start.
+// inTime returns the number of a vendor's deliveries within the latency objective. It fails if the series is missing.
 func (n *node) inTime(vendor string) float64 {
 	n.t.Helper()
 	families, err := n.metrics.Gather()

@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// remap stores the mapping that connect made with expressions.
+// remap adds expressions to the mapping that connect created.
 func (n *node) remap(when string, fields map[string]string) {
 	n.t.Helper()
 	_, err := n.registry.PutMapping(n.t.Context(), event.Mapping{
@@ -21,7 +21,7 @@ func (n *node) remap(when string, fields map[string]string) {
 
 const ceremony = `"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00"`
 
-func TestConditionsAndFieldsSayWhatIsDelivered(t *testing.T) {
+func TestMappingConditionsAndFields(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
@@ -66,7 +66,7 @@ func TestExpressionThatFailsMakesADeadLetter(t *testing.T) {
 	inOrder(t, s.wait(t, 1))
 }
 
-func TestReplayOfWhatNoMappingLeadsTo(t *testing.T) {
+func TestReplayWithoutMapping(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)

@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// noticesOn returns what the system tells on a channel from now on.
+// noticesOn subscribes to the system events on a channel.
 func noticesOn(t *testing.T, n *node, channel string) <-chan *event.Event {
 	t.Helper()
 	all := make(chan *event.Event, 100)
@@ -23,8 +23,8 @@ func noticesOn(t *testing.T, n *node, channel string) <-chan *event.Event {
 	return all
 }
 
-// Deliveries that were given up are told together, each once, and those of notices are not.
-func TestFailuresAreTold(t *testing.T) {
+// New dead letters are reported in batches, each once. Dead letters of the reports themselves are not reported.
+func TestDeadLettersAreReported(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
@@ -44,7 +44,7 @@ func TestFailuresAreTold(t *testing.T) {
 	}
 	n.publish("studio", "before", 0, 3)
 	n.results(3)
-	tell(false) // nobody could be told of these
+	tell(false) // dead letters from before the first run are not reported
 	notices := noticesOn(t, n, "integration:health:*")
 	const many = 30
 	n.publish("studio", "after", 0, many)
@@ -61,13 +61,13 @@ func TestFailuresAreTold(t *testing.T) {
 		}
 		break
 	}
-	n.results(4 + many) // the notice was given up, too
+	n.results(4 + many) // the notification was dead-lettered too
 	tell(false)
 	tell(false)
 }
 
-// A couple's erasure is told to whom a mapping leads, and leaves nothing where there is none.
-func TestErasureIsTold(t *testing.T) {
+// A wedding's erasure is published only if a mapping routes the event.
+func TestErasureIsPublished(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("backend", s)

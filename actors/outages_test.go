@@ -11,10 +11,11 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// way has an owner told by mail through the planner's account, and not by night.
+// way adds an integration that notifies an owner by email, through the planner's account and with quiet hours.
 func (n *node) way(id, supplier, address string) {
 	n.t.Helper()
 	_, err := n.registry.Put(n.t.Context(), event.Integration{
@@ -31,9 +32,9 @@ func (n *node) way(id, supplier, address string) {
 	}
 }
 
-// An owner is told once that a system of theirs takes nothing, also after a restart, and once that it works again; the
-// latter in the morning. Others are told nothing, and nothing is told of mail that does not arrive.
-func TestOwnersAreToldOfOutages(t *testing.T) {
+// An owner is notified once of an outage, even across a restart, and once of the recovery, after quiet hours end.
+// Other owners are not notified, and failures of the notification email are not reported.
+func TestOwnersAreNotifiedOfOutages(t *testing.T) {
 	t.Parallel()
 	clock := &wall{}
 	clock.set(t, "2027-06-12T20:00:00+02:00")
@@ -65,7 +66,7 @@ func TestOwnersAreToldOfOutages(t *testing.T) {
 	}
 	mails := func(count int) string {
 		t.Helper()
-		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 		defer cancel()
 		if err := mail.Wait(ctx, count); err != nil {
 			t.Fatal(err)
@@ -97,19 +98,19 @@ func TestOwnersAreToldOfOutages(t *testing.T) {
 		t.Errorf("told %s", text)
 	}
 	n.restart(once)
-	look("2027-06-12T21:01:00+02:00") // its actor may not have tried yet
+	look("2027-06-12T21:01:00+02:00") // its actor may not have made an attempt yet
 	open("crm")
 	look("2027-06-12T23:00:00+02:00")
 
 	crm.Faults().Clear()
 	clock.set(t, "2027-06-13T06:55:00+02:00")
 	n.health("crm", func(h event.Health) bool {
-		if h.State == event.Open { // also once more: a call from before may end only now, and the clock stands still
+		if h.State == event.Open { // repeat the reset: an earlier call may fail only now, and the clock is frozen
 			_ = n.ResetBreaker(t.Context(), "crm")
 		}
 		return h.State == event.Healthy && h.WaitingSince.IsZero()
 	})
-	n.results(2) // of what waited, and of the first mail
+	n.results(2) // the pending delivery and the first email
 	look("2027-06-13T06:57:00+02:00")
 	look("2027-06-13T06:59:58+02:00")
 	look("2027-06-13T06:59:59+02:00")
@@ -140,7 +141,7 @@ func TestOwnersAreToldOfOutages(t *testing.T) {
 	}
 }
 
-// An outage is an hour without any success, whatever the actor that looks knows of the time before.
+// An outage is an hour without a success, even if the integration's actor restarts during that hour.
 func TestOutagesBeginAndEnd(t *testing.T) {
 	t.Parallel()
 	begin := time.Date(2027, 6, 12, 14, 0, 0, 0, time.UTC)

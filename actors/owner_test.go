@@ -10,8 +10,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// However an event of another owner comes to an integration, it does not go to its vendor.
-func TestAnOwnerBoundsWhatAnIntegrationGets(t *testing.T) {
+// Another owner's event never reaches an integration's vendor, however it is routed.
+func TestIntegrationGetsOnlyItsOwnersEvents(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("rosa", s)
@@ -54,7 +54,7 @@ func TestAnOwnerBoundsWhatAnIntegrationGets(t *testing.T) {
 	}
 }
 
-// What fills a template comes from whoever publishes: it does not lead to the channel of another owner.
+// A publisher controls the values in a channel template, but cannot use them to reach another owner's channel.
 func TestATemplateStaysWithItsOwner(t *testing.T) {
 	t.Parallel()
 	n := start(t)

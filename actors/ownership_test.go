@@ -10,9 +10,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// untilDirect publishes on a lane until a delivery goes past the work queue, and returns how many there were.
+// untilDirect publishes on a lane until a delivery bypasses the work queue, and returns the number of events.
 func (n *node) untilDirect(t *testing.T, id, lane string, s *sink) (sent int) {
 	t.Helper()
 	for ; sent == 0 || n.Entered(id) == 0; sent++ {
@@ -23,14 +24,15 @@ func (n *node) untilDirect(t *testing.T, id, lane string, s *sink) (sent int) {
 	return sent
 }
 
-// hurried has a node wait a second for what is under way when it hands a shard over; slowly gives calls their time all the same.
+// hurried limits the wait for work in progress during a handover to a second. slowly keeps a long timeout for calls.
 func hurried(c *actors.Config)     { c.Timeout = time.Second }
 func slowly(in *event.Integration) { in.Limits.Timeout = event.Duration(time.Minute) }
 
-// A node whose log refuses a delivery that it has in memory, as with a full disk, hands its shards over all the same. It forgets
-// the delivery, which the next owner makes.
-func TestFullLogKeepsNoShard(t *testing.T) {
+// A node hands over its shards even if the log is too full to store a direct delivery. It drops the delivery from
+// memory, and the next owner sends it.
+func TestFullLogDoesNotBlockHandover(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
 	const room = 20_000
 	n, s := startSmall(t, room, hurried), newSink(t)
 	n.connect("studio", s, slowly)
@@ -38,10 +40,10 @@ func TestFullLogKeepsNoShard(t *testing.T) {
 	answer := make(chan struct{})
 	s.answers(func(receipt) int { <-answer; return http.StatusServiceUnavailable })
 	n.append("studio", "l", "large", fmt.Sprintf(`{"coupleId":"c1","ceremonyTime":"2027-06-12","schedule":[%q],"notes":"l/%d"}`, strings.Repeat("x", room), sent))
-	waitFor(t, func() bool { return n.Directs() == 2 }) // in memory, and on its way into the work queue
+	testkit.EventuallyEqual(t, "the number of direct deliveries", 2, n.Directs) // counted both in memory and as being queued
 
 	n.placement.set("")
-	waitFor(t, func() bool { return n.Directs() == 0 })
+	testkit.EventuallyEqual(t, "the number of direct deliveries", 0, n.Directs)
 	s.answers(always(http.StatusOK))
 	close(answer)
 	n.workBytes = 0
@@ -50,30 +52,31 @@ func TestFullLogKeepsNoShard(t *testing.T) {
 	inOrder(t, s.wait(t, sent+1))
 }
 
-// A node stops trying to record a delivery once its shard has moved. The next owner makes and records it again.
-func TestRecordsAreLeftToTheNextOwner(t *testing.T) {
+// A node stops trying to record a delivery once its shard has moved. The next owner sends and records it again.
+func TestClusterRecordsAreLeftToTheNextOwner(t *testing.T) {
 	t.Parallel()
 	c, s := newNodes(t), newSink(t)
 	c.owners("a")
 	a, b := c.join("a", hurried), c.join("b")
 	a.connect("studio", s, slowly)
 	sent := a.untilDirect(t, "studio", "l", s)
-	waitFor(t, func() bool { return !a.Recording() })
+	testkit.EventuallyEqual(t, "the write of records to end", false, a.Recording)
 	stop := sync.OnceValue(func() func() { return c.stop("a") })
 	s.answers(func(receipt) int { stop(); return http.StatusOK })
 	b.publish("studio", "l", sent, 1)
-	waitFor(t, a.Recording)
+	testkit.EventuallyEqual(t, "the write of records to start", true, a.Recording)
 
 	c.owners("b")
 	b.results(sent + 1)
-	waitFor(t, func() bool { return !a.Recording() })
+	testkit.EventuallyEqual(t, "the write of records to end", false, a.Recording)
 	stop()()
 	inOrder(t, firsts(s.wait(t, sent+2)))
 }
 
-// A shard's integrations stand still while it is handed over, so its events that wait to be routed are left to the next owner.
-func TestHandOverLeavesWhatIsNotRouted(t *testing.T) {
+// A shard's integrations stop during a handover, so its unrouted events are left to the next owner.
+func TestHandoverLeavesUnroutedEvents(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
 	n, s := startSmall(t, 100_000), newSink(t)
 	stays, lane := n.journal.ShardOf("studio"), "l"
 	for i := 0; n.journal.ShardOf("supplier:dashboard:studio:"+lane) == stays; i++ {
@@ -84,7 +87,7 @@ func TestHandOverLeavesWhatIsNotRouted(t *testing.T) {
 	n.publish("studio", lane, 0, events)
 	n.full("DL")
 	n.placement.place(func(shard int) string { return map[int]string{stays: n.name}[shard] })
-	waitFor(t, holds(n))
+	n.awaitShards()
 	before := n.counts("wedsync_events_routed_total")
 	if err := n.registry.Resume(t.Context(), "studio"); err != nil {
 		t.Fatal(err)

@@ -10,16 +10,16 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// What was parked, and the log's answer lost, is in the park and in the actor's hands; it is delivered once. The last
-// two are parked together, or one waits until the other is.
-func TestParkedWithoutAnAnswer(t *testing.T) {
+// If the log's acknowledgement is lost, a parked delivery is both in the park and in memory. It is delivered only
+// once. The last two deliveries may be parked together or one after the other.
+func TestParkingWithLostAckDeliversOnce(t *testing.T) {
 	t.Parallel()
 	c := newNodes(t)
 	c.owners("n1")
 	const hold = 4
 	n, other, s := c.join("n1", func(c *actors.Config) { c.Hold = hold }), c.join("n2"), newSink(t)
 	n.connect("studio", s)
-	waitFor(t, holds(n))
+	n.awaitShards()
 	release := make(chan struct{})
 	s.answers(func(receipt) int { <-release; return http.StatusOK })
 
@@ -27,21 +27,17 @@ func TestParkedWithoutAnAnswer(t *testing.T) {
 	for i := range hold + 2 {
 		other.publish("studio", fmt.Sprint("l", i), 0, 1)
 	}
-	waitFor(t, func() bool {
-		parked, err := other.journal.ParkedCount(t.Context(), "studio")
-		return err == nil && parked > 0
-	})
+	other.awaitParked("studio", 1)
 	close(release)
-	s.wait(t, hold+1) // that one, too, so its answer has gone by
+	s.wait(t, hold+1) // a parked delivery was sent, so its acknowledgement has already been dropped
 	c.ways["n1"].Suppress("")
 	s.wait(t, hold+2)
 	n.emptied()
 	inOrder(t, s.receipts())
 }
 
-// What is in the park and was not seen there, as when a node that had lost the lead of the log was asked, is delivered
-// although nothing new arrives.
-func TestParkedUnseen(t *testing.T) {
+// Parked deliveries that a stale log leader did not report are sent even if no new event arrives.
+func TestUnreportedParkedDeliveriesAreSent(t *testing.T) {
 	t.Parallel()
 	n, s := start(t, func(c *actors.Config) { c.PassivateAfter = time.Second }), newSink(t)
 	n.connect("studio", s)
@@ -61,7 +57,7 @@ func TestParkedUnseen(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.health("studio", func(h event.Health) bool { return h.State == event.Healthy && h.Parked == 0 })
-	parked[0].Delivery.Replay++ // the log knows the other one
+	parked[0].Delivery.Replay++ // avoid deduplication
 	if _, err := n.journal.Park(t.Context(), parked[0].Delivery); err != nil {
 		t.Fatal(err)
 	}

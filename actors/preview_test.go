@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -44,8 +45,7 @@ func (n *node) connectAll() *vendors.Set {
 	return set
 }
 
-// TestPreviewIsWhatIsSent compares the preview of an event with what each vendor then receives, and
-// looks for secrets in it.
+// The preview of an event matches what each vendor then receives, and contains no secrets.
 func TestPreviewIsWhatIsSent(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -79,7 +79,7 @@ func TestPreviewIsWhatIsSent(t *testing.T) {
 	if _, err := n.journal.Append(t.Context(), ev); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	for _, v := range set.All() {
 		if err := v.Wait(ctx, 1); err != nil {
@@ -108,7 +108,7 @@ func compareReceipt(t *testing.T, p actors.Preview, got vendors.Receipt) {
 	if got.Vendor == "tripleseat" {
 		method = http.MethodPut
 	}
-	sent := strings.Replace(string(got.Body), got.ID+".0.0.1", got.ID, 1) // where the event will stand in the log is not known before
+	sent := strings.Replace(string(got.Body), got.ID+".0.0.1", got.ID, 1) // the preview cannot know the event's future position in the log
 	if p.Request.Body != sent || p.Request.Method != method {
 		t.Errorf("%s: previewed %s\nreceived %s", p.Integration, p.Request.Body, got.Body)
 	}
@@ -149,7 +149,7 @@ func TestPreviewMasksAddressesAndTokens(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// The secrets stand in the payload too, in every form.
+	// The payload contains the secrets too, in every form.
 	ev := &event.Event{V: 1, ID: "e", Channel: "a:b", Type: "x.y", Payload: json.RawMessage(
 		`{"a":"https://hooks.slack.com/services/T1/B2/hush","b":"see /services/T1/B2/hush","c":"xoxb-hush-123"}`)}
 	for id, url := range map[string]string{"hook": "[secret]", "bot": "https://slack.com/api/chat.postMessage"} {
@@ -202,8 +202,8 @@ func TestPreviewSaysWhyNothingIsSent(t *testing.T) {
 		{"condition", ev(`{"n":1}`), nil, false, "crm", actors.ReasonCondition, "is false"},
 		{"expression", ev(`{"n":"x"}`), nil, false, "crm", event.ReasonExpression, "line 1, column 11"},
 		{"payload", ev(`{"n":2}`), nil, false, "crm", event.ReasonEncode, "coupleId"},
-		{"echo", &event.Event{Channel: "supplier:dashboard:studio:x", Type: "timeline.updated", Source: "webhook:studio", Payload: json.RawMessage(good)}, nil, false, "crm", event.ReasonEcho, "this very integration"},
-		{"type", &event.Event{Channel: "supplier:dashboard:studio:x", Type: "cake.cut", Payload: json.RawMessage(good)}, nil, false, "crm", event.ReasonUnsupported, "takes no events"},
+		{"echo", &event.Event{Channel: "supplier:dashboard:studio:x", Type: "timeline.updated", Source: "webhook:studio", Payload: json.RawMessage(good)}, nil, false, "crm", event.ReasonEcho, "this integration"},
+		{"type", &event.Event{Channel: "supplier:dashboard:studio:x", Type: "cake.cut", Payload: json.RawMessage(good)}, nil, false, "crm", event.ReasonUnsupported, "events of this type"},
 		{"paused", ev(good), func(in *event.Integration) {
 			in.Paused = &event.Pause{Reason: "holiday", By: "admin:x", At: time.Now()}
 		}, true, "crm", "integration_paused", "holiday"},
@@ -291,7 +291,7 @@ func TestCompare(t *testing.T) {
 	if _, err := n.Compare(ctx, m, events); !errors.Is(err, context.Canceled) {
 		t.Errorf("cancelled: %v", err)
 	}
-	// Of types that the vendor does not take nothing changes that anybody would see.
+	// Event types that the vendor does not support produce no differences.
 	events = []*event.Event{{Channel: "supplier:dashboard:studio:x", Type: "cake.cut", Payload: json.RawMessage(`{"n":20}`)}}
 	if c, err := n.Compare(t.Context(), m, events); err != nil || len(c.Integrations)+len(c.Differences)+c.Unchanged != 0 {
 		t.Errorf("%+v, %v", c, err)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -24,7 +25,7 @@ func TestFailingProbeShowsAndHarmsNothing(t *testing.T) {
 
 	mend := sim.Faults().Add(vendors.Fault{Code: "131016", Match: func(r *vendors.Receipt) bool { return len(r.Body) == 0 }})
 	var last event.Health
-	for range 10 { // twice what opens a breaker
+	for range 10 { // twice the breaker's threshold
 		last = n.health("wa", func(h event.Health) bool {
 			return h.LastProbe != nil && !h.LastProbe.OK && (last.LastProbe == nil || h.LastProbe.At.After(last.LastProbe.At))
 		})
@@ -32,7 +33,7 @@ func TestFailingProbeShowsAndHarmsNothing(t *testing.T) {
 	if last.State != event.Degraded || !strings.Contains(last.Reason, "131016") || last.LastProbe.Duration <= 0 {
 		t.Errorf("after 10 failed probes: %+v, probe %+v; want degraded, with the code", last, last.LastProbe)
 	}
-	n.dateChange("e1") // goes out at once: nothing is held back by a probe
+	n.dateChange("e1") // sent immediately, because a failed probe blocks nothing
 	if err := sim.Wait(t.Context(), 1); err != nil {
 		t.Fatal(err)
 	}
@@ -45,9 +46,9 @@ func TestFailingProbeShowsAndHarmsNothing(t *testing.T) {
 	n.health("wa", func(h event.Health) bool { return h.State == event.Healthy && h.Reason == "" })
 }
 
-// A probe that failed in an outage says nothing once the vendor takes deliveries again, however long the next one is away;
-// and after a restart a failed probe is no outage.
-func TestFailedProbesAndOutagesAreToldApart(t *testing.T) {
+// A probe that failed during an outage is forgotten once deliveries succeed again. After a restart, a failed probe
+// is not mistaken for an outage.
+func TestFailedProbeIsNotAnOutage(t *testing.T) {
 	t.Parallel()
 	once := func(c *actors.Config) { c.ProbeEvery, c.Breaker.Threshold = time.Hour, 1 }
 	n := start(t, once)
@@ -60,7 +61,7 @@ func TestFailedProbesAndOutagesAreToldApart(t *testing.T) {
 	n.health("wa", func(h event.Health) bool { return h.State == event.Healthy && h.LastProbe != nil })
 
 	sim.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
-	if _, err := n.registry.Put(t.Context(), n.registry.Integrations()[0]); err != nil { // as it is: asked anew
+	if _, err := n.registry.Put(t.Context(), n.registry.Integrations()[0]); err != nil { // storing it unchanged triggers a new probe
 		t.Fatal(err)
 	}
 	n.health("wa", func(h event.Health) bool { return h.State == event.Degraded })
@@ -70,7 +71,7 @@ func TestFailedProbesAndOutagesAreToldApart(t *testing.T) {
 	}
 }
 
-func TestProbingKeepsNoIdleActor(t *testing.T) {
+func TestProbingDoesNotKeepActorAlive(t *testing.T) {
 	t.Parallel()
 	n := start(t, probing, func(c *actors.Config) { c.PassivateAfter = 300 * time.Millisecond })
 	sim := n.whatsapp(asItIs)
@@ -79,7 +80,7 @@ func TestProbingKeepsNoIdleActor(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.health("wa", func(h event.Health) bool { return h.LastProbe != nil })
-	waitFor(t, func() bool { return n.Healths(t.Context())[0].State == event.Idle })
+	n.awaitIdle()
 }
 
 func TestHealthIsProbedWhenFirstAskedFor(t *testing.T) {
@@ -89,7 +90,7 @@ func TestHealthIsProbedWhenFirstAskedFor(t *testing.T) {
 	n.health("wa", func(h event.Health) bool { return h.LastProbe != nil && h.LastProbe.OK })
 }
 
-func TestProbeIsForgottenWithTheConfigurationItAsked(t *testing.T) {
+func TestConfigChangeDiscardsProbeResult(t *testing.T) {
 	t.Parallel()
 	n := start(t, probing)
 	n.whatsapp(asItIs)
@@ -103,7 +104,7 @@ func TestProbeIsForgottenWithTheConfigurationItAsked(t *testing.T) {
 	}
 }
 
-func TestVendorThatHangsOnAProbeDoesNotHoldUpTheEnd(t *testing.T) {
+func TestHangingProbeDoesNotBlockHandover(t *testing.T) {
 	t.Parallel()
 	n := start(t, probing)
 	asked := make(chan struct{}, 1000)
@@ -111,7 +112,8 @@ func TestVendorThatHangsOnAProbeDoesNotHoldUpTheEnd(t *testing.T) {
 	sim.Faults().Add(vendors.Fault{Hang: true, Match: func(*vendors.Receipt) bool { asked <- struct{}{}; return true }})
 	n.health("wa", func(event.Health) bool { return len(asked) > 0 })
 	n.placement.set("another") // hands over, which waits for calls in flight
-	waitFor(t, func() bool { held, _ := n.Ready(); return held == 0 && n.InFlight() == 0 })
+	n.awaitNoShards()
+	testkit.EventuallyEqual(t, "the probe to be cancelled", 0, n.InFlight)
 }
 
 func TestVendorWithoutAProbeHasNone(t *testing.T) {

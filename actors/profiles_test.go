@@ -1,7 +1,6 @@
 package actors_test
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -15,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -47,7 +47,7 @@ func profiles(from, to int) (all []event.Profile) {
 	return all
 }
 
-// sync starts a sync that must be taken.
+// sync starts a sync and fails the test if it is rejected.
 func (n *node) sync(syncID string, all ...event.Profile) event.ProfileSync {
 	n.t.Helper()
 	s, err := n.SyncClientProfiles(n.t.Context(), "crm", syncID, all)
@@ -57,7 +57,7 @@ func (n *node) sync(syncID string, all ...event.Profile) event.ProfileSync {
 	return s
 }
 
-// synced waits until a sync has ended.
+// synced waits until a sync has finished.
 func (n *node) synced(syncID string) event.ProfileSync {
 	n.t.Helper()
 	return n.syncedAs(syncID, func(s event.ProfileSync) bool { return s.Pending == 0 })
@@ -65,27 +65,16 @@ func (n *node) synced(syncID string) event.ProfileSync {
 
 func (n *node) syncedAs(syncID string, want func(event.ProfileSync) bool) event.ProfileSync {
 	n.t.Helper()
-	ctx, cancel := context.WithTimeout(n.t.Context(), patience)
-	defer cancel()
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		s, err := n.ClientProfileSync(ctx, "crm", syncID)
+	return testkit.Eventually(n.t, "the expected status of sync "+syncID, func() (event.ProfileSync, bool) {
+		s, err := n.ClientProfileSync(n.t.Context(), "crm", syncID)
 		if err != nil {
 			n.t.Fatalf("sync %s: %v", syncID, err)
 		}
-		if want(s) {
-			return s
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			n.t.Fatalf("the sync never became as wanted: %+v", s)
-		}
-	}
+		return s, want(s)
+	})
 }
 
-// counts are those of a sync: created, updated, unchanged, failed.
+// counts returns a sync's totals: created, updated, unchanged, failed.
 func counts(s event.ProfileSync) [4]int { return [4]int{s.Created, s.Updated, s.Unchanged, s.Failed} }
 
 func TestSyncClientProfiles(t *testing.T) {
@@ -126,7 +115,7 @@ func TestSyncClientProfiles(t *testing.T) {
 		t.Errorf("%d calls for what has changed, want 3", got)
 	}
 
-	// What failed is a dead letter like another, and the sync learns what becomes of it.
+	// A failed profile becomes a normal dead letter, and replaying it updates the sync.
 	letter := n.letters(1)[0]
 	if d := letter.Letter.Delivery; d.EventType != event.TypeClientProfile || d.WeddingID != "c.5" || d.EventID != "second" || letter.Letter.Event.ID != "" {
 		t.Errorf("letter %+v", letter.Letter)
@@ -140,8 +129,7 @@ func TestSyncClientProfiles(t *testing.T) {
 	}
 }
 
-// A client's profiles arrive in the order in which they were given, and the last one counts, also where it is
-// what the vendor had before.
+// A client's profiles arrive in order, and the last one wins even if it equals the vendor's earlier profile.
 func TestSyncsOfOneClientKeepTheirOrder(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -168,7 +156,7 @@ func TestSyncsOfOneClientKeepTheirOrder(t *testing.T) {
 	if s := n.sync("d", profile(1)); s.Unchanged != 1 {
 		t.Errorf("d: %+v", s)
 	}
-	// Under other settings it may be another account.
+	// Different settings may point to a different account.
 	in, _ := sim.Integration("crm")
 	in.Settings = []byte(strings.Replace(string(in.Settings), "127.0.0.1", "localhost", 1))
 	entry, _ := n.registry.Lookup("crm")
@@ -182,8 +170,8 @@ func TestSyncsOfOneClientKeepTheirOrder(t *testing.T) {
 	}
 }
 
-// Where the vendor's answer does not say whether it had the client, what we remember does; and what may have
-// arrived, though it failed, is sent again.
+// If the response does not say whether the vendor had the client, the stored state decides. A profile is sent again
+// after a failed attempt, which may have reached the vendor.
 func TestSyncWithASilentVendor(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
@@ -207,7 +195,7 @@ func TestSyncWithASilentVendor(t *testing.T) {
 		t.Errorf("%+v; the vendor may have taken c", d)
 	}
 
-	// What still waits when the integration is deleted does not arrive.
+	// A profile that is pending when the integration is deleted is not sent.
 	if err := n.registry.Pause(t.Context(), "crm", event.Pause{Reason: "x", By: "admin:x"}); err != nil {
 		t.Fatal(err)
 	}
@@ -220,7 +208,7 @@ func TestSyncWithASilentVendor(t *testing.T) {
 	}
 }
 
-// A client whose profile is wrong fails by itself, by its id, and can be given again in the same sync.
+// An invalid profile fails on its own, and a corrected one can be added to the same sync.
 func TestSyncWithWrongProfiles(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -273,8 +261,8 @@ func TestSyncIsRefused(t *testing.T) {
 	bad := profile(1)
 	bad.Name = " "
 	for want, all := range map[string][]event.Profile{
-		"profiles: 0, where":           nil,
-		"profiles: 501, where":         profiles(0, 501),
+		"profiles: has 0 items":        nil,
+		"profiles: has 501 items":      profiles(0, 501),
 		"profiles[0].name: is missing": {bad},
 	} {
 		var field *event.FieldError
@@ -302,7 +290,7 @@ func TestSyncIsRefused(t *testing.T) {
 	}
 }
 
-// Of an erased client nothing is left or told, and nothing of a call that was under way is noted afterwards.
+// Nothing about an erased client is kept or sent, not even the result of a call that was in flight.
 func TestErasedClientIsForgotten(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
@@ -323,7 +311,7 @@ func TestErasedClientIsForgotten(t *testing.T) {
 	s.answers(always(http.StatusOK))
 	later := changed
 	later.Notes = "y"
-	n.sync("c", later) // behind it
+	n.sync("c", later) // queued behind the call in flight
 	want := journal.Erased{Deliveries: 2, Clients: 4}
 	if removed, left, err := n.Erase(t.Context(), actors.Erase{Wedding: "c.1"}); removed != want || left.Sum() != 0 || err != nil {
 		t.Errorf("erased %+v, left %+v, %v; want %+v", removed, left, err, want)
@@ -353,17 +341,17 @@ func TestErasedClientIsForgotten(t *testing.T) {
 	if got := len(s.receipts()); got != 3 {
 		t.Errorf("%d calls, want 3: what waited of it was sent", got)
 	}
-	// They may come back.
+	// An erased client can be synced again.
 	n.sync("d", later)
 	if d := n.synced("d"); d.Updated != 1 {
 		t.Errorf("%+v", d)
 	}
 }
 
-// A client that is erased while a sync of it is taken in is neither told of nor noted.
-func TestClientErasedWhileASyncIsTakenIn(t *testing.T) {
+// A client who is erased while their sync is being accepted is neither sent nor stored.
+func TestClientErasedDuringSync(t *testing.T) {
 	t.Parallel()
-	var back atomic.Int64 // how far the clock is put back: to before the erasure
+	var back atomic.Int64 // sets the clock back to before the erasure
 	n := start(t, func(c *actors.Config) {
 		c.Now = func() time.Time { return time.Now().Add(-time.Duration(back.Load())) }
 	})

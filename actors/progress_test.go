@@ -10,11 +10,12 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func everything(string, string) bool { return true }
 
-// progress returns how far the one delivery of an event is, once it has ended or the wait is over.
+// progress returns the status of an event's only delivery, once it has finished or the wait is over.
 func (n *node) progress(id string, wait time.Duration) actors.Progress {
 	n.t.Helper()
 	events, err := n.FindEvent(n.t.Context(), id, "**")
@@ -42,17 +43,17 @@ func TestProgressWaitsUntilADeliveryHasEnded(t *testing.T) {
 		return http.StatusOK
 	})
 	n.publish("studio", "a", 0, 2)
-	got := n.progress("studio-a-0", patience)
+	got := n.progress("studio-a-0", testkit.Timeout)
 	if got.Outcome != event.Delivered || got.Attempts != 2 || got.LastError == nil || got.LastError.Status != 503 || got.FinishedAt.IsZero() {
 		t.Errorf("delivered: %+v", got)
 	}
-	if got = n.progress("studio-a-1", patience); got.Outcome != event.Dead || got.Reason != "http_422" || !got.Ended() {
+	if got = n.progress("studio-a-1", testkit.Timeout); got.Outcome != event.Dead || got.Reason != "http_422" || !got.Ended() {
 		t.Errorf("given up: %+v", got)
 	}
 }
 
-// TestProgressSaysWhatADeliveryWaitsFor: with its last error and when it is tried next, in memory, behind another one in
-// its lane, and parked.
+// Progress reports the last error and the next attempt for a delivery that is in memory, behind another one in its
+// lane, or parked.
 func TestProgressSaysWhatADeliveryWaitsFor(t *testing.T) {
 	t.Parallel()
 	n, s := start(t, func(c *actors.Config) {
@@ -85,7 +86,7 @@ func TestProgressSaysWhatADeliveryWaitsFor(t *testing.T) {
 	}
 }
 
-// TestProgressOfAnEventThatGoesNowhere is known at once.
+// Progress returns immediately for an event without deliveries.
 func TestProgressOfAnEventThatGoesNowhere(t *testing.T) {
 	t.Parallel()
 	n := start(t)

@@ -11,8 +11,8 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// waitingByDay is a node on which deliveries to WhatsApp wait since the day before, since the integration is
-// paused: the last of them is critical. It is the end of the night, and the admin resumes.
+// waitingByDay starts a node with WhatsApp deliveries that have been pending since the previous day, because the
+// integration is paused. The last one is critical. It then resumes the integration shortly before quiet hours end.
 func waitingByDay(t *testing.T, count int, change func(*event.Integration), option func(*actors.Config)) (*node, *wall, *vendors.WhatsApp) {
 	t.Helper()
 	n, clock, sim := ruled(t, "2027-06-12T21:30:00+02:00", event.Target{QuietHours: night, Critical: []string{"c"}}, change)
@@ -33,13 +33,13 @@ func waitingByDay(t *testing.T, count int, change func(*event.Integration), opti
 	return n, clock, sim
 }
 
-// What waited by day for its vendor or an admin is not sent by night, but for what is critical. In the morning
-// it goes, in order, before what came by night; neither limit nor numbers hold the night against it.
-func TestNightHoldsWhatWaitedByDay(t *testing.T) {
+// Deliveries pending since daytime are not sent in quiet hours, unless they are critical. In the morning they go out
+// in order, before those from the night. The night counts toward neither the park limit nor latency.
+func TestQuietHoursHoldPendingDeliveries(t *testing.T) {
 	t.Parallel()
 	const count = 20
 	n, clock, sim := waitingByDay(t, count, func(in *event.Integration) { in.Limits.ParkLimit = event.Duration(time.Hour) },
-		func(cfg *actors.Config) { cfg.Hold = 2 }) // what is quiet does not stand in the way of the rest
+		func(cfg *actors.Config) { cfg.Hold = 2 }) // held deliveries must not crowd out the others
 	if got, want := told(t, sim, 1), []string{fmt.Sprintf("%s C: c1\nRoom: %d", couple, count-1)}; !slices.Equal(got, want) {
 		t.Errorf("in the night told %q, want %q", got, want)
 	}
@@ -67,14 +67,14 @@ func TestNightHoldsWhatWaitedByDay(t *testing.T) {
 	}
 }
 
-// The limit on how long a delivery waits counts the day.
-func TestParkLimitCountsTheDay(t *testing.T) {
+// The park limit counts only time outside quiet hours.
+func TestParkLimitExcludesQuietHours(t *testing.T) {
 	t.Parallel()
 	n, clock, sim := waitingByDay(t, 2, func(in *event.Integration) { in.Limits.ParkLimit = event.Duration(31 * time.Minute) }, func(*actors.Config) {})
 	told(t, sim, 1)
 	n.health("wa", func(h event.Health) bool { return h.Held == 1 && h.InFlight == 0 })
 	clock.set(t, "2027-06-13T07:01:01+02:00")
-	if err := n.ResetBreaker(t.Context(), "wa"); err != nil { // it is woken: its timer goes by another clock
+	if err := n.ResetBreaker(t.Context(), "wa"); err != nil { // wakes the actor, whose timer uses the real clock
 		t.Fatal(err)
 	}
 	if l := n.letters(1)[0].Letter; l.Reason != event.ReasonExpired {
@@ -82,9 +82,8 @@ func TestParkLimitCountsTheDay(t *testing.T) {
 	}
 }
 
-// A vendor that is back in the night is tried with what is critical only, and its breaker is not closed by
-// what was not sent.
-func TestNightHoldsWhatTheBreakerHeld(t *testing.T) {
+// A vendor that recovers in quiet hours receives only critical deliveries. Unsent deliveries do not close its breaker.
+func TestQuietHoursApplyAfterOutage(t *testing.T) {
 	t.Parallel()
 	n, clock, sim := ruled(t, "2027-06-12T21:59:59+02:00", event.Target{QuietHours: night, Critical: []string{"c"}})
 	n.restart(func(cfg *actors.Config) { cfg.Breaker.Threshold = 1 })

@@ -7,14 +7,15 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// receipts reads the record log until it has so many.
+// receipts reads the record log until it has the given number of receipts.
 func (n *node) receipts(count int) []event.Receipt {
 	n.t.Helper()
 	var found []event.Receipt
 	for after := uint64(0); len(found) < count; {
-		entries, err := n.journal.Records(n.t.Context(), after, 100, patience)
+		entries, err := n.journal.Records(n.t.Context(), after, 100, testkit.Timeout)
 		if err != nil || len(entries) == 0 {
 			n.t.Fatalf("%d of %d receipts: %v", len(found), count, err)
 		}
@@ -28,7 +29,7 @@ func (n *node) receipts(count int) []event.Receipt {
 	return found
 }
 
-// What a vendor's webhook says of a delivery is recorded as that integration's word; what others say is not.
+// A receipt is recorded only if it comes from the webhook of the delivery's integration.
 func TestReceiptsAreRecorded(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -16,7 +17,7 @@ const (
 	jonas  = "jonas@couple.test"
 )
 
-// mailing is a node that mails both of a couple about every event on couple:**.
+// mailing starts a node that emails both partners about every event on couple:**.
 func mailing(t *testing.T) (*node, *vendors.Email) {
 	t.Helper()
 	n := start(t)
@@ -42,7 +43,7 @@ func (n *node) rooms(count int) {
 	}
 }
 
-// deliveriesTo gives the ids of what a mailbox got.
+// deliveriesTo returns the IDs of the deliveries that a mailbox received.
 func deliveriesTo(sim *vendors.Email, address string) (ids []string) {
 	for _, r := range sim.Received() {
 		if r.Taken && slices.Contains(r.Header["Delivered-To"], address) {
@@ -52,8 +53,8 @@ func deliveriesTo(sim *vendors.Email, address string) (ids []string) {
 	return ids
 }
 
-// A full mailbox keeps nobody else from being told, and gets everything later, in order.
-func TestEachRecipientIsToldInOrder(t *testing.T) {
+// A full mailbox does not delay other recipients, and receives everything later, in order.
+func TestEachRecipientGetsMessagesInOrder(t *testing.T) {
 	t.Parallel()
 	n, sim := mailing(t)
 	sim.Faults().Add(vendors.Fault{Status: 452, Stage: "rcpt", Contains: jonas})
@@ -81,7 +82,7 @@ func TestEachRecipientIsToldInOrder(t *testing.T) {
 	}
 }
 
-// A mailbox that does not exist is a dead letter by its address, and the others are told.
+// An unknown mailbox produces a dead letter for that address, and the other recipients get the message.
 func TestUnknownRecipientIsReportedByItsAddress(t *testing.T) {
 	t.Parallel()
 	n, sim := mailing(t)
@@ -97,7 +98,7 @@ func TestUnknownRecipientIsReportedByItsAddress(t *testing.T) {
 	}
 }
 
-// A mailbox that is signed in to with access tokens gets new ones, and the new refresh token is kept.
+// An OAuth mailbox refreshes its access token, and the new refresh token is stored.
 func TestRefreshTokenIsKept(t *testing.T) {
 	t.Parallel()
 	n, sim := mailing(t)
@@ -122,8 +123,8 @@ func TestRefreshTokenIsKept(t *testing.T) {
 	if err := sim.Wait(t.Context(), 2); err != nil {
 		t.Fatal(err)
 	}
-	waitFor(t, func() bool {
+	testkit.Eventually(t, "the new refresh token to be stored", func() (uint64, bool) {
 		entry, _ := n.registry.Lookup("mail")
-		return entry.SecretsRevision > before.SecretsRevision
+		return entry.SecretsRevision, entry.SecretsRevision > before.SecretsRevision
 	})
 }

@@ -8,17 +8,18 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// What waits while an admin paused the integration counts from the end of that, also when the node was restarted
-// in between; what waits too long then does not count at all. A pause by the system is no excuse.
+// After an admin's pause, latency is measured from the end of the pause, even across a restart. A delivery that
+// expires during the pause is excluded from the SLO. An automatic pause has neither effect.
 func TestPauseInTheRecords(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		by      string
 		expires bool
 		want    event.Exclusion
-		counts  bool // from the end of the pause
+		counts  bool // latency is measured from the end of the pause
 	}{
 		"by an admin":               {"admin:x", false, "", true},
 		"by an admin, for too long": {"admin:x", true, event.ExcludedPaused, true},
@@ -33,7 +34,7 @@ func TestPauseInTheRecords(t *testing.T) {
 					in.Limits.ParkLimit = event.Duration(500 * time.Millisecond)
 				}
 			})
-			s.answers(always(http.StatusServiceUnavailable)) // a pause by the system has it tried now and then
+			s.answers(always(http.StatusServiceUnavailable)) // an automatically paused integration still sends probes
 			if err := n.registry.Pause(t.Context(), "studio", event.Pause{Reason: "x", By: c.by}); err != nil {
 				t.Fatal(err)
 			}
@@ -59,8 +60,8 @@ func TestPauseInTheRecords(t *testing.T) {
 	}
 }
 
-// A replay tells when the delivery first died, however often it is replayed; also one that could not be encoded.
-func TestReplaysTellOfTheFirstEnd(t *testing.T) {
+// Every replay records when the delivery first failed, even if the failure was in encoding.
+func TestReplaysRecordTheFirstFailure(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
@@ -98,7 +99,7 @@ func TestReplaysTellOfTheFirstEnd(t *testing.T) {
 	}
 }
 
-// What an integration's state becomes is recorded, with what it was before.
+// Each state change of an integration is recorded with the previous state.
 func TestChangesOfStateAreRecorded(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
@@ -109,7 +110,7 @@ func TestChangesOfStateAreRecorded(t *testing.T) {
 	if err := n.registry.Pause(t.Context(), "studio", event.Pause{Reason: "the studio moves", By: "admin:x"}); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	var states []event.State
 	for after := uint64(0); !slices.Contains(states, event.Paused); {
@@ -123,7 +124,7 @@ func TestChangesOfStateAreRecorded(t *testing.T) {
 			if h == nil {
 				continue
 			}
-			before := event.Healthy // as its actor begins
+			before := event.Healthy // the initial state of an actor
 			if len(states) > 0 {
 				before = states[len(states)-1]
 			}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -13,17 +14,17 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/peers"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// exchange carries requests between the systems of one process; what travels between processes is tested where
-// that is done (cluster/peers).
+// exchange carries requests between the systems in one process. Package cluster/peers tests the real transport.
 type exchange struct {
 	mu       sync.Mutex
 	handlers map[string]peers.Handler // by node and kind
 	cut      map[string]bool
 }
 
-// end is a node's end of it.
+// end is one node's endpoint of an exchange.
 type end struct {
 	*exchange
 	node string
@@ -45,8 +46,8 @@ func (e end) Ask(ctx context.Context, node, kind string, body []byte) ([]byte, e
 	return h(ctx, e.node, body)
 }
 
-// What is asked of the wrong node is done by the right one.
-func TestCommandsReachTheOwner(t *testing.T) {
+// A command sent to any node is forwarded to the owner of the integration.
+func TestClusterCommandsReachTheOwner(t *testing.T) {
 	t.Parallel()
 	c := newNodes(t)
 	c.owners("n1", "n2")
@@ -60,15 +61,15 @@ func TestCommandsReachTheOwner(t *testing.T) {
 	for _, id := range ids {
 		first.connect(id, s)
 	}
-	waitFor(t, holds(first))
-	waitFor(t, holds(second))
+	first.awaitShards()
+	second.awaitShards()
 	s.answers(always(http.StatusServiceUnavailable))
 	for _, id := range ids {
 		first.publish(id, "x", 0, 1)
 	}
 	open := func(h event.Health) bool { return h.State == event.Open }
 	for _, id := range ids {
-		for _, n := range []*node{first, second} { // whoever is asked
+		for _, n := range []*node{first, second} { // every node gives the same result
 			n.health(id, open)
 		}
 	}
@@ -96,7 +97,7 @@ func TestCommandsReachTheOwner(t *testing.T) {
 		t.Errorf("erasing: %v", err)
 	}
 
-	// The other node cannot be reached: what it owns is not answered, and how it does is unknown in the list.
+	// If the other node is unreachable, commands for its integrations fail and their health is unknown.
 	x.mu.Lock()
 	x.cut["n2"] = true
 	x.mu.Unlock()
@@ -113,7 +114,7 @@ func TestCommandsReachTheOwner(t *testing.T) {
 	}
 	unknown := 0
 	for _, h := range first.Healths(t.Context()) {
-		if h.State == event.Unknown && h.Reason == "node n2 does not answer" {
+		if h.State == event.Unknown && strings.Contains(h.Reason, "n2") {
 			unknown++
 		}
 	}
@@ -125,8 +126,8 @@ func TestCommandsReachTheOwner(t *testing.T) {
 	}
 }
 
-// What the actors of another node know is told in pages, and none is left out.
-func TestHealthsOfManyAreToldByOtherNodes(t *testing.T) {
+// Health reports from another node are fetched in pages, and none is lost.
+func TestClusterHealthReportsArePaged(t *testing.T) {
 	t.Parallel()
 	c := newNodes(t)
 	c.owners("n1")
@@ -135,16 +136,17 @@ func TestHealthsOfManyAreToldByOtherNodes(t *testing.T) {
 		return c.join(name, func(cfg *actors.Config) { cfg.Peers = end{x, name} })
 	}
 	first, second := with("n1"), with("n2")
-	waitFor(t, holds(first))
+	first.awaitShards()
+	s := newSink(t)
 	const many = 1001 // one more than a page has
 	for i := range many {
-		in := event.Integration{ID: fmt.Sprint("i", i), Vendor: "studiocloud", Settings: json.RawMessage(`{"url":"https://crm.example.com/"}`)}
+		in := event.Integration{ID: fmt.Sprint("i", i), Vendor: "studiocloud", Settings: json.RawMessage(fmt.Sprintf(`{"url":%q}`, s.URL))}
 		if _, err := first.registry.Put(t.Context(), in); err != nil {
 			t.Fatal(err)
 		}
-		first.health(in.ID, func(h event.Health) bool { return h.State != event.Idle }) // it has an actor now
+		first.health(in.ID, func(h event.Health) bool { return h.State != event.Idle }) // starts its actor
 	}
-	waitFor(t, func() bool { return len(second.registry.Integrations()) == many })
+	testkit.EventuallyEqual(t, "the second node to load all integrations", many, func() int { return len(second.registry.Integrations()) })
 	for _, h := range second.Healths(t.Context()) {
 		if h.State == event.Idle || h.State == event.Unknown {
 			t.Errorf("%s is %s", h.Integration, h.State)
@@ -152,7 +154,7 @@ func TestHealthsOfManyAreToldByOtherNodes(t *testing.T) {
 	}
 }
 
-// A node of another release asks what this one does not know, or cannot read.
+// Unknown or malformed requests from a node of another release are rejected.
 func TestRequestsOfOtherReleases(t *testing.T) {
 	t.Parallel()
 	c := newNodes(t)
@@ -160,7 +162,7 @@ func TestRequestsOfOtherReleases(t *testing.T) {
 	x := &exchange{handlers: map[string]peers.Handler{}, cut: map[string]bool{}}
 	n := c.join("n1", func(cfg *actors.Config) { cfg.Peers = end{x, "n1"} })
 	n.connect("studio", newSink(t))
-	waitFor(t, holds(n))
+	n.awaitShards()
 	ask := end{x, "n2"}.Ask
 	if _, err := ask(t.Context(), "n1", "actors.integration", []byte(`{"integration":"studio","do":"dance"}`)); !errors.Is(err, peers.ErrUnsupported) {
 		t.Errorf("an unknown command: %v, want ErrUnsupported", err)

@@ -12,9 +12,10 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-func TestRestartGoesOnWithWhatWaited(t *testing.T) {
+func TestRestartResumesPendingDeliveries(t *testing.T) {
 	t.Parallel()
 	n, s := start(t, func(c *actors.Config) { c.Hold = 4 }), newSink(t)
 	n.connect("studio", s)
@@ -27,9 +28,9 @@ func TestRestartGoesOnWithWhatWaited(t *testing.T) {
 	n.results(20)
 }
 
-// What was loaded from the park, what arrived then and was held, and what was parked behind that keep
-// their order over a restart.
-func TestRestartKeepsTheOrderOfWhatWasHeldAndParked(t *testing.T) {
+// A restart preserves the order of deliveries loaded from the park, those that arrived in memory afterwards, and
+// those parked after that.
+func TestRestartKeepsOrderOfMemoryAndPark(t *testing.T) {
 	t.Parallel()
 	hold := func(c *actors.Config) { c.Hold = 8 }
 	n, s := start(t, hold), newSink(t)
@@ -58,8 +59,8 @@ func TestRestartKeepsTheOrderOfWhatWasHeldAndParked(t *testing.T) {
 	inOrder(t, s.wait(t, all))
 }
 
-// The park need not be in the order of the work queue, but for each lane: what comes back has its place all the same.
-func TestRestartKeepsTheOrderOfWhatWasParkedOutOfTurn(t *testing.T) {
+// The park preserves the work queue's order only within each lane. Redelivered work must still be merged correctly.
+func TestRestartKeepsOrderOfUnsortedPark(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
@@ -78,7 +79,7 @@ func TestRestartKeepsTheOrderOfWhatWasParkedOutOfTurn(t *testing.T) {
 		t.Fatalf("parked are %v, %v", parked, err)
 	}
 	for _, p := range parked {
-		p.Delivery.EventSeq += 100 // else the log knows it
+		p.Delivery.EventSeq += 100 // avoid deduplication
 		if err := n.journal.Unpark(t.Context(), p.Seq); err != nil {
 			t.Fatal(err)
 		}
@@ -99,8 +100,9 @@ func TestRestartKeepsTheOrderOfWhatWasParkedOutOfTurn(t *testing.T) {
 	inOrder(t, s.wait(t, 3))
 }
 
-func TestStoppingInOrderRepeatsNothing(t *testing.T) {
+func TestGracefulStopSendsNoDuplicates(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
 	const rounds, lanes = 5, 40
@@ -108,7 +110,7 @@ func TestStoppingInOrderRepeatsNothing(t *testing.T) {
 		for i := range lanes {
 			n.publish("studio", fmt.Sprint("l", i), 2*round, 2)
 		}
-		s.wait(t, 2*round*lanes+5) // in the midst of it
+		s.wait(t, 2*round*lanes+5) // restart in the middle of the work
 		n.restart()
 	}
 	got := s.wait(t, 2*rounds*lanes)
@@ -118,10 +120,11 @@ func TestStoppingInOrderRepeatsNothing(t *testing.T) {
 	}
 }
 
-// While a lane waits, memory holds more than is read from the park at once. After a restart that keeps its place between
-// what was parked before it came and what was parked since.
+// While a lane is paused, memory can hold more than one page of the park. After a restart, those deliveries keep their
+// place between the ones parked earlier and later.
 func TestRestartKeepsTheOrderOfMoreThanOnePage(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t) // too slow for -short
 	hold := func(cfg *actors.Config) { cfg.Hold = 2 }
 	n, _, sim := ruled(t, "2027-06-12T12:00:00+02:00", event.Target{}, func(in *event.Integration) {
 		in.Limits.PerRecipient, in.Limits.RecipientBurst = event.Duration(time.Hour), 1
@@ -160,8 +163,8 @@ func TestRestartKeepsTheOrderOfMoreThanOnePage(t *testing.T) {
 	}
 }
 
-// What was known of a vendor that is down is told from the first moment after a restart: before any call has ended.
-func TestRestartKnowsWhoIsDown(t *testing.T) {
+// After a restart, a vendor that was down is reported as down before any call has finished.
+func TestRestartRemembersOpenBreaker(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
@@ -173,9 +176,9 @@ func TestRestartKnowsWhoIsDown(t *testing.T) {
 	s.answers(func(receipt) int { <-release; return http.StatusOK })
 	n.boot()
 	defer close(release)
-	for range 2 { // whether its actor has begun or not
+	for range 2 { // both before and after its actor has started
 		h := n.health("studio", func(event.Health) bool { return true })
-		if h.State != event.Open || h.Reason != before.Reason || !strings.Contains(delivery.Why(&h), "it answers 502 Bad Gateway") || !h.Since.Equal(before.Since) || h.SuccessRate > 0 {
+		if h.State != event.Open || h.Reason != before.Reason || !strings.Contains(delivery.Why(&h), "502 Bad Gateway") || !h.Since.Equal(before.Since) || h.SuccessRate > 0 {
 			t.Errorf("it is told as %+v, and was as %+v", h, before)
 		}
 		if all := n.Healths(t.Context()); len(all) != 1 || all[0].State != event.Open || all[0].Reason != before.Reason {
@@ -184,8 +187,8 @@ func TestRestartKnowsWhoIsDown(t *testing.T) {
 	}
 }
 
-// A vendor that does not answer while deliveries are late is not called healthy: nobody knows.
-func TestNobodyKnowsOfASilentVendor(t *testing.T) {
+// If deliveries are late and the vendor has not responded yet, its health is unknown.
+func TestSilentVendorHasUnknownHealth(t *testing.T) {
 	t.Parallel()
 	var ahead atomic.Int64
 	n, s := start(t, func(c *actors.Config) {
@@ -204,8 +207,8 @@ func TestNobodyKnowsOfASilentVendor(t *testing.T) {
 	n.health("studio", func(h event.Health) bool { return h.State == event.Healthy && h.Reason == "" })
 }
 
-// One failed call is enough to say that a vendor fails, long before its breaker opens, and after a restart, too.
-func TestFailingTriesAreNotHealthy(t *testing.T) {
+// One failed call marks a vendor as degraded, long before its breaker opens. The state survives a restart.
+func TestFailedAttemptDegradesHealth(t *testing.T) {
 	t.Parallel()
 	var ahead atomic.Int64
 	slow := func(c *actors.Config) {
@@ -219,10 +222,10 @@ func TestFailingTriesAreNotHealthy(t *testing.T) {
 	s.answers(always(http.StatusServiceUnavailable))
 	n.publish("studio", "a", 1, 1)
 	fails := func(h event.Health) bool {
-		return h.State == event.Degraded && strings.Contains(delivery.Why(&h), "it answers 503 Service Unavailable") && h.LastError == "http_503"
+		return h.State == event.Degraded && strings.Contains(delivery.Why(&h), "503 Service Unavailable") && h.LastError == "http_503"
 	}
 	n.health("studio", fails)
-	ahead.Store(int64(20 * time.Minute)) // nothing was tried for so long
+	ahead.Store(int64(20 * time.Minute)) // no attempts during this time
 	if h := n.health("studio", func(event.Health) bool { return true }); !fails(h) {
 		t.Errorf("before the next try: %+v", h)
 	}

@@ -13,10 +13,11 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// rules replaces the targets of the mapping that simulated made.
+// rules replaces the targets of the mapping that simulated created.
 func (n *node) rules(id string, targets ...event.Target) {
 	n.t.Helper()
 	for i := range targets {
@@ -27,10 +28,10 @@ func (n *node) rules(id string, targets ...event.Target) {
 	}
 }
 
-// told returns what WhatsApp was told, in order: "recipient text".
+// told returns the messages that WhatsApp received, in order, as "recipient text".
 func told(t *testing.T, sim *vendors.WhatsApp, n int) []string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	if err := sim.Wait(ctx, n); err != nil {
 		t.Fatalf("%v, with %d told", err, len(sim.Received()))
@@ -49,7 +50,7 @@ func told(t *testing.T, sim *vendors.WhatsApp, n int) []string {
 	return all
 }
 
-// texts has WhatsApp send texts, as fast as it can.
+// texts configures WhatsApp to send text messages without rate limits.
 func texts(in *event.Integration, s map[string]any) {
 	s["mode"] = "text"
 	in.Limits.RecipientBurst, in.Limits.PerRecipient = 1000, 1
@@ -74,7 +75,7 @@ func (n *node) tell(eventType string, number int) {
 }
 
 // Each recipient gets each event of their types once, in order, also when it is routed twice.
-func TestRecipientsAreToldOfTheirTypes(t *testing.T) {
+func TestRecipientsGetTheirEventTypes(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	sim := n.whatsapp(texts)
@@ -98,7 +99,7 @@ func TestRecipientsAreToldOfTheirTypes(t *testing.T) {
 	}
 }
 
-// A recipient that is refused for good is a dead letter of their own, and replayed to them alone.
+// A permanent rejection dead-letters only that recipient's delivery, and a replay goes only to that recipient.
 func TestReplayGoesToItsRecipient(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -119,7 +120,7 @@ func TestReplayGoesToItsRecipient(t *testing.T) {
 	}
 }
 
-// wall is a clock that stands still until it is set, or runs.
+// wall is a fake clock. It stays at the time that it was set to, until run is called.
 type wall struct {
 	at    atomic.Int64
 	since atomic.Pointer[time.Time] // when it began to run
@@ -147,7 +148,7 @@ func (w *wall) now() time.Time {
 	return at
 }
 
-// ruled starts a node on a clock that stands at the time, and has WhatsApp tell the couple by the rules.
+// ruled starts a node with a frozen clock, and routes the couple's events to WhatsApp with the given rules.
 func ruled(t *testing.T, at string, rules event.Target, change ...func(*event.Integration)) (*node, *wall, *vendors.WhatsApp) {
 	t.Helper()
 	clock := &wall{}
@@ -164,13 +165,13 @@ func ruled(t *testing.T, at string, rules event.Target, change ...func(*event.In
 	return n, clock, sim
 }
 
-// every is a digest of what comes within so long.
+// every returns a digest with the given window.
 func every(window time.Duration) *event.Digest { return &event.Digest{Window: event.Duration(window)} }
 
 var night = &event.QuietHours{From: "22:00", To: "07:00", TimeZone: "Europe/Paris"}
 
-// In the night nobody is told but of what is critical; in the morning everything comes, in order, also
-// after a restart, and what the morning brings does not overtake it.
+// Only critical events are sent in quiet hours. The rest arrive in the morning, in order and ahead of newer events,
+// even after a restart.
 func TestQuietHoursHoldAndKeepOrder(t *testing.T) {
 	t.Parallel()
 	n, clock, sim := ruled(t, "2027-06-13T06:59:58+02:00", event.Target{QuietHours: night, Critical: []string{"c"}})
@@ -207,7 +208,7 @@ func TestQuietHoursHoldAndKeepOrder(t *testing.T) {
 	}
 }
 
-// What waits through the night does not die of it: the limit counts from the morning.
+// A delivery held overnight does not expire, because the park limit counts from the morning.
 func TestParkLimitCountsFromWhenItIsDue(t *testing.T) {
 	t.Parallel()
 	n, clock, sim := ruled(t, "2027-06-13T06:59:58+02:00", event.Target{QuietHours: night}, func(in *event.Integration) {
@@ -225,8 +226,8 @@ func TestParkLimitCountsFromWhenItIsDue(t *testing.T) {
 	}
 }
 
-// What comes within the window is one message, in order; what is critical is not gathered; what comes after
-// the window is the next one. Each event has one result.
+// Events within the window form one message, in order. Critical events are sent separately, and later events start
+// a new digest. Each event has one result.
 func TestDigest(t *testing.T) {
 	t.Parallel()
 	n, clock, sim := ruled(t, "2027-06-13T12:00:00+02:00", event.Target{Digest: every(2 * time.Second), Critical: []string{"c"}})
@@ -259,7 +260,7 @@ func TestDigest(t *testing.T) {
 	}
 }
 
-// A digest that the vendor refuses is one dead letter, and told again as it was.
+// A rejected digest becomes one dead letter and is replayed unchanged.
 func TestDigestIsReplayedWhole(t *testing.T) {
 	t.Parallel()
 	n, clock, sim := ruled(t, "2027-06-13T12:00:00+02:00", event.Target{Digest: every(time.Second)})
@@ -277,8 +278,8 @@ func TestDigestIsReplayedWhole(t *testing.T) {
 	}
 }
 
-// What cannot be told together is told apart: nothing is lost.
-func TestDigestThatCannotBeIsToldApart(t *testing.T) {
+// Events that cannot be combined are sent separately, so none is lost.
+func TestFailedDigestIsSentSeparately(t *testing.T) {
 	t.Parallel()
 	n, clock, sim := ruled(t, "2027-06-13T12:00:00+02:00", event.Target{Digest: every(time.Second)})
 	n.tell("a", 0)
@@ -298,12 +299,8 @@ func TestDigestThatCannotBeIsToldApart(t *testing.T) {
 	}
 }
 
-// stored waits until the log has so many deliveries.
+// stored waits until the log contains count deliveries.
 func (n *node) stored(t *testing.T, count uint64) {
 	t.Helper()
-	waitFor(t, func() bool {
-		s, err := n.journal.Status(t.Context())
-		at := slices.IndexFunc(s.Streams, func(s journal.StreamStatus) bool { return s.Name == "DL" })
-		return err == nil && s.Streams[at].Messages == count
-	})
+	n.awaitStream("DL", fmt.Sprint("to have ", count, " messages"), func(s journal.StreamStatus) bool { return s.Messages == count })
 }

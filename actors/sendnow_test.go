@@ -10,8 +10,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// What cannot wait for the log reaches everybody once, as soon as each takes it: not in quiet hours, and not who is paused.
-func TestToldWithoutTheLog(t *testing.T) {
+// TellNow reaches each integration once, as soon as it accepts the event, except when paused or in quiet hours.
+func TestTellNowBypassesTheLog(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	for _, id := range []string{"well", "fails", "sleeps", "paused"} {

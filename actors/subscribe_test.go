@@ -10,14 +10,15 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// heard collects what a subscription's handler was given.
+// heard collects the events that a subscription's handler received.
 type heard struct {
 	ids  []string
 	vars []map[string]string
-	more chan struct{} // one a call
-	hold chan struct{} // not nil: the handler waits for it
+	more chan struct{} // receives one value per call
+	hold chan struct{} // if not nil, the handler blocks on it
 }
 
 func (h *heard) handle(_ context.Context, ev *event.Event, vars map[string]string) {
@@ -34,13 +35,13 @@ func (h *heard) wait(t *testing.T, count int) {
 	for i := range count {
 		select {
 		case <-h.more:
-		case <-time.After(patience):
+		case <-time.After(testkit.Timeout):
 			t.Fatalf("heard %d of %d", i, count)
 		}
 	}
 }
 
-// A subscription is given what comes after it began, in the log's order, each once, and none after its end.
+// A subscription receives the events between its start and its stop, once each and in log order.
 func TestSubscribe(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -50,7 +51,7 @@ func TestSubscribe(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The handler is held up: what comes meanwhile waits in the log, more than is read at once.
+	// Block the handler while more than one page of events accumulates in the log.
 	const count = 600
 	var want []string
 	for i := range count {
@@ -73,7 +74,7 @@ func TestSubscribe(t *testing.T) {
 	}
 }
 
-// A subscription to one channel works like one to many, and ends with the system.
+// A subscription can name a single channel, and ends when the system stops.
 func TestSubscribeToOneChannel(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -104,7 +105,7 @@ func TestSubscribeToOneChannel(t *testing.T) {
 	}
 }
 
-// Deliver sends where no mapping leads, once, and says why not where it cannot.
+// Deliver sends an event once without a mapping, and returns a descriptive error if it cannot.
 func TestDeliver(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)

@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// TestLateEventsDoNotUndo tells a studio nothing that is older than what it was told last of the same thing.
+// A late event is skipped if the studio already has a newer update on the same subject.
 func TestLateEventsDoNotUndo(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)

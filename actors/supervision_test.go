@@ -13,7 +13,7 @@ func brittle(c *actors.Config) {
 	c.Restart = actors.RestartPolicy{Initial: time.Millisecond, Max: 5 * time.Millisecond, Budget: 2, Window: time.Minute}
 }
 
-// firsts drops repeats: a call in flight when its actor breaks is made once more under the same id.
+// firsts removes duplicates. A call that is in flight when its actor crashes is repeated with the same ID.
 func firsts(receipts []receipt) []receipt {
 	seen := map[string]bool{}
 	var out []receipt
@@ -76,10 +76,10 @@ func TestShardThatPanicsIsTakenOverAgain(t *testing.T) {
 	n.publish("studio", "a", 20, 20)
 	n.results(40)
 	inOrder(t, firsts(s.wait(t, 40)))
-	waitFor(t, func() bool { held, wanted := n.Ready(); return held == wanted })
+	n.awaitShards()
 }
 
-// stumbling is a caller that panics at the first call.
+// stumbling is a Caller that panics on its first call.
 type stumbling struct {
 	actors.Caller
 	stumbled chan struct{}
@@ -94,7 +94,7 @@ func (c stumbling) Do(ctx context.Context, call *event.Call) *event.Answer {
 	}
 }
 
-func TestPanicOnOneDeliveryIsItsOwn(t *testing.T) {
+func TestPanicAffectsOnlyOneDelivery(t *testing.T) {
 	t.Parallel()
 	n, s := start(t, func(c *actors.Config) { c.Caller = stumbling{c.Caller, make(chan struct{}, 1)} }), newSink(t)
 	n.connect("studio", s)

@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestEventsArriveInOrderAndAreRecordedOnce(t *testing.T) {
@@ -42,29 +43,14 @@ func TestPlacementMovesShardsAway(t *testing.T) {
 	n.publish("studio", "a", 0, 1)
 	s.wait(t, 1)
 	n.placement.set("n2")
-	waitFor(t, func() bool { held, wanted := n.Ready(); return held == 0 && wanted == 0 })
+	n.awaitShards()
 	if _, err := n.Health(t.Context(), "studio"); !errors.Is(err, actors.ErrNotOwned) {
 		t.Errorf("health of an integration elsewhere: %v", err)
 	}
 	n.publish("studio", "a", 1, 3)
 	n.placement.set("n1")
 	inOrder(t, s.wait(t, 4))
-	waitFor(t, func() bool { held, wanted := n.Ready(); return held == wanted })
-}
-
-func waitFor(t testing.TB, ok func() bool) {
-	t.Helper()
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	deadline := time.NewTimer(patience)
-	defer deadline.Stop()
-	for !ok() {
-		select {
-		case <-tick.C:
-		case <-deadline.C:
-			t.Fatal("it never came to be")
-		}
-	}
+	n.awaitShards()
 }
 
 func TestIdleActorsAreStoppedAndComeBack(t *testing.T) {
@@ -73,13 +59,13 @@ func TestIdleActorsAreStoppedAndComeBack(t *testing.T) {
 	n.connect("studio", s)
 	n.publish("studio", "a", 0, 1)
 	s.wait(t, 1)
-	waitFor(t, func() bool { return n.Healths(t.Context())[0].State == event.Idle })
+	n.awaitIdle()
 	n.publish("studio", "a", 1, 1)
 	inOrder(t, s.wait(t, 2))
 }
 
-// Who looks a while after the last delivery failed still sees that it did.
-func TestWhoFailedIsNotIdleAtOnce(t *testing.T) {
+// A failure stays visible in the health report for a while, because the actor is not stopped immediately.
+func TestFailingIntegrationIsNotStoppedEarly(t *testing.T) {
 	t.Parallel()
 	var ahead atomic.Int64
 	n := start(t, func(c *actors.Config) {
@@ -99,16 +85,16 @@ func TestWhoFailedIsNotIdleAtOnce(t *testing.T) {
 		}
 		return event.Unknown
 	}
-	for i := range 3 { // as often as one that works is stopped
+	for i := range 3 { // meanwhile, a healthy actor is stopped three times
 		n.publish("works", "a", i, 1)
 		works.wait(t, i+1)
-		waitFor(t, func() bool { return state("works") == event.Idle })
+		testkit.EventuallyEqual(t, "the actor to stop", event.Idle, func() event.State { return state("works") })
 	}
 	if got := state("fails"); got != event.Degraded {
 		t.Errorf("it is %s", got)
 	}
 	ahead.Store(int64(10 * time.Minute))
-	waitFor(t, func() bool { return state("fails") == event.Idle })
+	testkit.EventuallyEqual(t, "the actor to stop", event.Idle, func() event.State { return state("fails") })
 }
 
 func TestStopFinishesCallsInFlight(t *testing.T) {
@@ -170,7 +156,7 @@ func TestHealthChangesArePublished(t *testing.T) {
 	defer stop()
 	s.answers(always(http.StatusServiceUnavailable))
 	n.publish("studio", "a", 0, 1)
-	for _, want := range []event.State{event.Degraded, event.Open} { // one failure, and enough of them
+	for _, want := range []event.State{event.Degraded, event.Open} { // after one failure, and after enough to open the breaker
 		if got := <-states; got != want {
 			t.Errorf("it is told as %s, want %s", got, want)
 		}

@@ -11,8 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// target adds an integration whose deliveries become events on a channel, and a mapping that leads
-// from a pattern to it.
+// target adds an integration that publishes its deliveries on a channel, and a mapping from a pattern to it.
 func (n *node) target(id, vendor, pattern, channel string) {
 	n.t.Helper()
 	in := event.Integration{ID: id, Vendor: vendor, Settings: json.RawMessage(fmt.Sprintf(`{"channel":%q}`, channel))}
@@ -55,7 +54,7 @@ func (n *node) history(channel string) []event.Event {
 	return all
 }
 
-// byReason counts results by the integration and by their reason, or outcome where they have none.
+// byReason counts results by integration and reason, or by outcome if there is no reason.
 func byReason(results map[string]event.DeliveryRecord) map[string]int {
 	counts := map[string]int{}
 	for _, r := range results {
@@ -68,8 +67,7 @@ func byReason(results map[string]event.DeliveryRecord) map[string]int {
 	return counts
 }
 
-// What is said on a supplier's dashboard is said on the couple's channel too, once, and not back again
-// on the dashboard that it came from.
+// An event on a supplier's dashboard is republished once on the couple's channel, and does not loop back.
 func TestDeliveriesBecomeEvents(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -94,7 +92,7 @@ func TestDeliveriesBecomeEvents(t *testing.T) {
 	if len(back) != 2 || !slices.Equal(back[1].Via, []string{"to-couple", "to-supplier"}) {
 		t.Errorf("the dashboard has %+v", back)
 	}
-	// The same once more, as after a crash before its delivery was done: the log has it already.
+	// Repeat the delivery, as after a crash. The log deduplicates the event.
 	for _, r := range results {
 		if r.Integration == "to-couple" && r.Result.Outcome == event.Delivered {
 			n.again(r)
@@ -106,7 +104,7 @@ func TestDeliveriesBecomeEvents(t *testing.T) {
 	}
 }
 
-// again puts a delivery that was made before its integration once more.
+// again requeues a finished delivery.
 func (n *node) again(r event.DeliveryRecord) {
 	n.t.Helper()
 	said := n.history(r.Channel)[0]
@@ -121,7 +119,7 @@ func (n *node) again(r event.DeliveryRecord) {
 	}
 }
 
-// A chain of channels ends where it is longer than the limit.
+// A chain of channels stops at the hop limit.
 func TestHopLimit(t *testing.T) {
 	t.Parallel()
 	n := start(t, func(c *actors.Config) { c.MaxHops = 2 })
@@ -139,7 +137,7 @@ func TestHopLimit(t *testing.T) {
 	n.limited(event.ReasonHops, 1)
 }
 
-// An event that names no channel to go to is a dead letter, and is replayed when it does.
+// An event without the values for the target channel is dead-lettered, and can be replayed after a fix.
 func TestTargetWithoutChannel(t *testing.T) {
 	t.Parallel()
 	n := start(t)

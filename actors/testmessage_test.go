@@ -12,8 +12,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// A test is one real call at once, past a pause, that leaves nothing behind.
-func TestTrial(t *testing.T) {
+// Test makes one real call immediately, even during a pause, and records nothing.
+func TestSampleMessage(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
@@ -37,7 +37,7 @@ func TestTrial(t *testing.T) {
 	}
 	records, err := n.journal.Records(t.Context(), 0, 10, time.Second)
 	for _, r := range records {
-		if r.Record.Health == nil { // that it is paused
+		if r.Record.Health == nil { // the pause itself is recorded
 			t.Errorf("there is a record %+v", r.Record)
 		}
 	}

@@ -27,7 +27,7 @@ func (n *node) whatsapp(change func(*event.Integration, map[string]any)) *vendor
 	return sim
 }
 
-// simulated connects a simulator, as changed, for every event on couple:**.
+// simulated connects a simulator, with optional changes, for every event on couple:**.
 func (n *node) simulated(id string, sim vendors.Vendor, change func(*event.Integration, map[string]any)) {
 	n.t.Helper()
 	n.t.Cleanup(func() { _ = sim.Close() })
@@ -108,26 +108,26 @@ func TestInsteadIsTriedOnce(t *testing.T) {
 	}
 }
 
-func TestRecipientIsLeftAloneAsLongAsTheVendorAsks(t *testing.T) {
+func TestPerRecipientRateLimit(t *testing.T) {
 	t.Parallel()
 	const every = 300 * time.Millisecond
 	n := start(t)
 	sim := n.whatsapp(func(in *event.Integration, _ map[string]any) { in.Limits.PerRecipient = event.Duration(every) })
 	begun := time.Now()
-	for _, id := range []string{"e1", "e2", "e3"} { // in lanes of their own
+	for _, id := range []string{"e1", "e2", "e3"} { // each in its own lane
 		n.dateChange(id)
 	}
 	if err := sim.Wait(t.Context(), 3); err != nil {
 		t.Fatal(err)
 	}
-	for i, r := range sim.Received() { // one may arrive late, and the next in time
+	for i, r := range sim.Received() { // measure from the start, because one late arrival shortens the next gap
 		if after, least := r.At.Sub(begun), time.Duration(i)*every; after < least {
 			t.Errorf("message %d to one recipient came after %v, want %v or more", i+1, after, least)
 		}
 	}
 }
 
-func TestBurstToOneRecipientGoesAtOnce(t *testing.T) {
+func TestPerRecipientBurst(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	sim := n.whatsapp(func(in *event.Integration, _ map[string]any) {
@@ -145,7 +145,7 @@ func TestBurstToOneRecipientGoesAtOnce(t *testing.T) {
 	}
 }
 
-func TestRateOfAnIntegrationHolds(t *testing.T) {
+func TestIntegrationRateLimit(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s, func(in *event.Integration) { in.Limits.PerSecond, in.Limits.Burst = 10, 1 })
@@ -159,9 +159,9 @@ func TestRateOfAnIntegrationHolds(t *testing.T) {
 	}
 }
 
-// TestVendorThatWantsATokenFirst: deliveries and probes share one token, and get another one when it is
-// revoked. Without one the integration waits for an admin.
-func TestVendorThatWantsATokenFirst(t *testing.T) {
+// Deliveries and probes share one access token, and fetch a new one when it is revoked. If no token can be fetched,
+// the integration is paused.
+func TestVendorWithAccessTokens(t *testing.T) {
 	t.Parallel()
 	n := start(t, probing)
 	sim, err := vendors.StartTripleseat(t.Context(), vendors.Config{})
@@ -189,7 +189,7 @@ func TestVendorThatWantsATokenFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.dateChange("e3")
-	h := n.health("ts", func(h event.Health) bool { return h.State == event.Paused && h.Waiting == 1 }) // it is tried now and then
+	h := n.health("ts", func(h event.Health) bool { return h.State == event.Paused && h.Waiting == 1 }) // it is still probed periodically
 	if !strings.Contains(h.Reason, "invalid_client") {
 		t.Errorf("with a secret that is no good: %+v", h)
 	}
@@ -211,7 +211,7 @@ func TestDeletedIntegrationsDeliveriesAreSkipped(t *testing.T) {
 	}
 }
 
-// A newer release may have stored an integration in a way that this one cannot read.
+// A newer release may have stored an integration in a format that this release cannot read.
 func TestUnknownIntegrationsDeliveriesWait(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
@@ -231,11 +231,7 @@ func TestUnknownIntegrationsDeliveriesWait(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.restart()
-	for parked := uint64(0); parked < 3; { // then its actor has looked at all of them
-		if parked, err = n.journal.ParkedCount(t.Context(), "studio"); err != nil {
-			t.Fatal(err)
-		}
-	}
+	n.awaitParked("studio", 3) // its actor has now seen all of them
 	s.answers(always(http.StatusOK))
 	if config, err = n.journal.KV(t.Context(), "config"); err != nil {
 		t.Fatal(err)
@@ -251,8 +247,8 @@ func TestUnknownIntegrationsDeliveriesWait(t *testing.T) {
 	}
 }
 
-// Events may come before somebody has entered an integration's secrets: they wait, and are sent in order, but for one that its
-// vendor has nothing to do with.
+// Events that arrive before an integration has its secrets stay pending and are sent in order later. An event type
+// that the vendor does not support is skipped.
 func TestEventsWaitForAnIncompleteIntegration(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
@@ -293,7 +289,7 @@ func TestEventsWaitForAnIncompleteIntegration(t *testing.T) {
 	}
 }
 
-func TestIntegrationIsNotToldWhatItSaid(t *testing.T) {
+func TestEventIsNotEchoedToItsSource(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)

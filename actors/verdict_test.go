@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestTransientFailureIsRetriedInItsLaneOnly(t *testing.T) {
@@ -48,7 +49,7 @@ func TestTransientFailureIsRetriedInItsLaneOnly(t *testing.T) {
 	}
 }
 
-func TestRetryAfterIsHonoured(t *testing.T) {
+func TestRetryAfterIsHonored(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
@@ -89,7 +90,7 @@ func TestOutageCostsNoDelivery(t *testing.T) {
 			}
 			n.health("studio", func(h event.Health) bool { return h.State == event.Open && h.Parked > 0 })
 			calls := len(s.receipts())
-			if calls > 5+50+8 { // before it opened, those in flight side by side, and a few probes
+			if calls > 5+50+8 { // failures before the breaker opened, concurrent calls and a few probes
 				t.Errorf("%d calls to a vendor that is down", calls)
 			}
 			s.answers(always(http.StatusOK))
@@ -104,7 +105,7 @@ func TestOutageCostsNoDelivery(t *testing.T) {
 	}
 }
 
-func TestRejectedEventIsDeadAndReplayedOnceMended(t *testing.T) {
+func TestRejectedEventIsDeadLetteredAndReplayed(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
@@ -147,7 +148,7 @@ func TestRejectedEventIsDeadAndReplayedOnceMended(t *testing.T) {
 	}
 }
 
-func TestEventThatCannotBeEncodedIsDeadAndTheNextOnesGoOn(t *testing.T) {
+func TestUnencodableEventDoesNotBlockItsLane(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
@@ -175,7 +176,7 @@ func TestExhaustedAttemptsDieWhileTheVendorIsUp(t *testing.T) {
 	})
 	n.publish("studio", "poison", 0, 1)
 	for i := 0; len(mustLetters(t, n)) == 0; i++ {
-		n.publish("studio", "a", i, 1) // proof that the vendor is up
+		n.publish("studio", "a", i, 1) // a success shows that the vendor is up
 		s.wait(t, i+1)
 		if i > 2000 {
 			t.Fatal("the poison event never died")
@@ -186,12 +187,12 @@ func TestExhaustedAttemptsDieWhileTheVendorIsUp(t *testing.T) {
 	}
 }
 
-func TestVendorThatWantsFewerCallsCostsNoDelivery(t *testing.T) {
+func TestRateLimitedCallsDoNotUseUpRetries(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
 	s.answers(func(r receipt) int {
-		if r.n <= 12 {
+		if r.n <= 7 { // more than both the retries and the threshold of the breaker
 			return http.StatusTooManyRequests
 		}
 		return http.StatusOK
@@ -203,7 +204,7 @@ func TestVendorThatWantsFewerCallsCostsNoDelivery(t *testing.T) {
 	}
 }
 
-func TestVendorIsLeftAloneForAsLongAsItWants(t *testing.T) {
+func TestRetryAfterPausesAllCalls(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s)
@@ -211,7 +212,7 @@ func TestVendorIsLeftAloneForAsLongAsItWants(t *testing.T) {
 	s.answers(always(http.StatusTooManyRequests))
 	n.publish("studio", "a", 0, 1)
 	n.health("studio", func(h event.Health) bool {
-		return h.State == event.Degraded && strings.HasPrefix(h.Reason, "the vendor takes no calls until 20")
+		return h.State == event.Degraded && strings.Contains(h.Reason, "until 20")
 	})
 	s.answers(always(http.StatusOK))
 	n.publish("studio", "b", 0, 1)
@@ -219,7 +220,7 @@ func TestVendorIsLeftAloneForAsLongAsItWants(t *testing.T) {
 	if calls := s.receipts(); len(calls) != 1 {
 		t.Errorf("it was called %d times: %+v", len(calls), calls)
 	}
-	if err := n.ResetBreaker(t.Context(), "studio"); err != nil { // an admin knows better
+	if err := n.ResetBreaker(t.Context(), "studio"); err != nil { // an admin can override the delay
 		t.Fatal(err)
 	}
 	s.wait(t, 2)
@@ -234,7 +235,7 @@ func mustLetters(t *testing.T, n *node) []journal.StoredDeadLetter {
 	return found
 }
 
-func TestParkLimitEndsWhatWaitedTooLong(t *testing.T) {
+func TestParkLimitExpiresDeliveries(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
 	n.connect("studio", s, func(in *event.Integration) { in.Limits.ParkLimit = event.Duration(500 * time.Millisecond) })
@@ -247,8 +248,8 @@ func TestParkLimitEndsWhatWaitedTooLong(t *testing.T) {
 	}
 }
 
-// A vendor that refuses everything is asked now and then, with one delivery, and gets the rest once it takes that; an
-// admin who has mended something need not wait for it.
+// A vendor that rejects everything is probed periodically with one delivery, and gets the rest once it accepts that.
+// An admin who fixes the problem does not have to wait for the next probe.
 func TestRefusedDeliveriesWaitUntilTheVendorTakesThem(t *testing.T) {
 	t.Parallel()
 	for name, mend := range map[string]func(n *node, s *sink) error{
@@ -277,9 +278,9 @@ func TestRefusedDeliveriesWaitUntilTheVendorTakesThem(t *testing.T) {
 			if h.Reason != "http_403" {
 				t.Errorf("paused for %q", h.Reason)
 			}
-			waitFor(t, func() bool {
+			testkit.Eventually(t, "the automatic pause to be stored", func() (*event.Pause, bool) {
 				e, _ := n.registry.Lookup("studio")
-				return e.Integration.Paused != nil && e.Integration.Paused.By == event.PausedBySystem
+				return e.Integration.Paused, e.Integration.Paused != nil && e.Integration.Paused.By == event.PausedBySystem
 			})
 			n.publish("studio", "a", 5, 5)
 			n.health("studio", func(h event.Health) bool { return h.Waiting+int(h.Parked) >= 10 })
@@ -293,12 +294,15 @@ func TestRefusedDeliveriesWaitUntilTheVendorTakesThem(t *testing.T) {
 				}
 			}
 			inOrder(t, s.wait(t, 10))
-			waitFor(t, func() bool { e, _ := n.registry.Lookup("studio"); return e.Integration.Paused == nil })
+			testkit.EventuallyEqual(t, "the pause to end", nil, func() *event.Pause {
+				e, _ := n.registry.Lookup("studio")
+				return e.Integration.Paused
+			})
 		})
 	}
 }
 
-// What a vendor refuses while it takes everything else is tried again like any failure, and holds up nobody.
+// If a vendor rejects one delivery but accepts others, that delivery is retried normally and blocks no others.
 func TestRefusalOfOneDeliveryDoesNotStopTheOthers(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
@@ -367,14 +371,14 @@ func TestUnsupportedTypesAreSkipped(t *testing.T) {
 	}
 }
 
-// A failed attempt whose record the log took, while its answer got lost, is in there once.
-func TestAttemptRecordedWithoutAnAnswer(t *testing.T) {
+// A failed attempt is recorded once, even if the log's acknowledgement is lost.
+func TestAttemptWithLostAckIsRecordedOnce(t *testing.T) {
 	t.Parallel()
 	c := newNodes(t)
 	c.owners("n1")
 	n, other, s := c.join("n1"), c.join("n2"), newSink(t)
 	n.connect("studio", s)
-	waitFor(t, holds(n))
+	n.awaitShards()
 	s.answers(func(r receipt) int {
 		if r.n == 1 {
 			return http.StatusServiceUnavailable
@@ -384,7 +388,10 @@ func TestAttemptRecordedWithoutAnAnswer(t *testing.T) {
 
 	c.ways["n1"].Suppress(`"stream":"REC"`)
 	other.publish("studio", "a", 0, 1)
-	waitFor(t, func() bool { return n.counts("wedsync_log_write_retries_total") > 0 })
+	testkit.Eventually(t, "the write to be retried", func() (float64, bool) {
+		retries := n.counts("wedsync_log_write_retries_total")
+		return retries, retries > 0
+	})
 	c.ways["n1"].Suppress("")
 	n.emptied()
 	records, err := n.journal.Records(t.Context(), 0, 100, time.Second)

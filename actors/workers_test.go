@@ -27,7 +27,7 @@ func TestFinishWaitsForWorkers(t *testing.T) {
 	}
 }
 
-func TestFinishCallsOffWorkersThatOutlastIt(t *testing.T) {
+func TestFinishCancelsSlowWorkers(t *testing.T) {
 	t.Parallel()
 	c := actors.NewWorkers(t)
 	calledOff := false

@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 )
 
-// t0 is when the tests of plain values begin.
+// t0 is the start time for tests that pass the time explicitly.
 var t0 = time.Date(2026, 6, 20, 15, 0, 0, 0, time.UTC)
 
 func TestBreakerConfig(t *testing.T) {
@@ -32,7 +32,7 @@ func TestBreakerConfig(t *testing.T) {
 	}
 }
 
-// TestBreaker plays scripts: each step is what happens and what must be seen after it.
+// TestBreaker runs scripts. Each step has an operation and its expected result.
 func TestBreaker(t *testing.T) {
 	t.Parallel()
 	const (
@@ -119,7 +119,7 @@ func TestBreaker(t *testing.T) {
 			{0, "refuse", false, open},
 			{5*s - 1, "allow", false, open},
 			{5 * s, "allow", true, half},
-			{5 * s, "refuse", false, half}, // one that was out before
+			{5 * s, "refuse", false, half}, // a call that started earlier
 			{5 * s, "probe refused", false, open},
 			{15 * s, "allow", true, half},
 			{15 * s, "probe refused", false, open},
@@ -177,7 +177,7 @@ func TestBreaker(t *testing.T) {
 	}
 }
 
-// A vendor that goes on refusing is asked once an hour in the end, and not before it wants to be.
+// A vendor that keeps rejecting calls is eventually probed once an hour, and never before the delay it requested.
 func TestBreakerRefusedForLong(t *testing.T) {
 	t.Parallel()
 	b, now := delivery.NewBreaker(delivery.BreakerConfig{}), t0
@@ -229,7 +229,7 @@ func TestBreakerFailures(t *testing.T) {
 	for range 5 {
 		b.Failure(t0, false)
 	}
-	want(0) // open: they have had their effect
+	want(0) // the count resets when the breaker opens
 }
 
 func TestBreakerStateString(t *testing.T) {
@@ -243,9 +243,8 @@ func TestBreakerStateString(t *testing.T) {
 	}
 }
 
-// FuzzBreaker drives a breaker with calls that come back at any time in any order and checks that
-// it never has two probes out, that it opens only after Threshold failures in a row and at every
-// such, and that it always allows a call again in the end.
+// FuzzBreaker completes calls at arbitrary times and in any order. It checks that at most one probe is in flight, that
+// the breaker opens exactly after Threshold consecutive failures, and that it always allows a call again eventually.
 func FuzzBreaker(f *testing.F) {
 	f.Add([]byte{0, 0, 0, 1, 1, 1, 3, 0, 2, 4, 5})
 	f.Add([]byte("\x00\x01\x00\x01\x00\x01\xff\x00\x01\xff\xff\x00\x02"))

@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// MailAddr is where a mail is handed over.
+// MailAddr returns the address of a message's SMTP server.
 var MailAddr = mailAddr
 
 // Held is how many keys the limiter remembers.
@@ -23,10 +23,10 @@ func Guests(g *Gate) int {
 // Kept reports whether the lanes keep a map.
 func Kept[T any](l *Lanes[T]) bool { return l.lanes != nil }
 
-// ResolveBy has the sender look names up by a resolver.
+// ResolveBy sets the sender's DNS resolver.
 func (s *Sender) ResolveBy(r *net.Resolver) { s.dialer.Resolver = r }
 
-// HandOver hands a mail over by a connection that is there.
+// HandOver sends a message over an existing connection.
 func (s *Sender) HandOver(ctx context.Context, conn net.Conn, m *event.Mail) *event.Answer {
 	msg, err := s.message(m)
 	if err != nil {

@@ -12,12 +12,12 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 )
 
-// caller does what an integration's actor does with a gate: calls that take a while, several at once.
+// caller uses a gate like an integration's actor, with several slow calls in flight.
 type caller struct {
 	id      string
 	limit   int
 	pending int
-	took    time.Duration // of a call; 0: it ends when stop is closed
+	took    time.Duration // duration of a call; if 0, the call lasts until stop is closed
 	stop    chan struct{}
 }
 
@@ -62,8 +62,7 @@ func (c *caller) run(g *delivery.Gate, inFlight *atomic.Int64, most *atomic.Int6
 	}
 }
 
-// TestGateStuckHog counts in a bubble's time: one vendor hangs with all the calls it can get, ten
-// others share what is left and must be as fast as that allows.
+// One vendor hangs with all the slots it can get. Ten others share the rest and must make full use of them.
 func TestGateStuckHog(t *testing.T) {
 	t.Parallel()
 	for _, hogs := range []int{0, 1, 3} {
@@ -108,7 +107,7 @@ func TestGateStuckHog(t *testing.T) {
 	}
 }
 
-// TestGateMoreCallersThanSlots has all take turns: none may get ahead of the others by much.
+// With more callers than slots, they take turns and none gets far ahead.
 func TestGateMoreCallersThanSlots(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -138,8 +137,7 @@ func TestGateMoreCallersThanSlots(t *testing.T) {
 	})
 }
 
-// TestGateNoWakeUpIsLost runs callers in real time, as fast as they can, on few slots; a lost
-// wake-up leaves one of them waiting for ever.
+// Callers compete for a few slots in real time. A lost wake-up would block one of them forever.
 func TestGateNoWakeUpIsLost(t *testing.T) {
 	t.Parallel()
 	g := delivery.NewGate(5)

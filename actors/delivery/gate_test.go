@@ -74,13 +74,12 @@ func TestGateLimit(t *testing.T) {
 	if !g.TryAcquire("a", 3) || g.TryAcquire("a", 3) {
 		t.Error("one slot came back, and only one")
 	}
-	if n := takeAll(g, "a", 5); n != 2 { // the limit was raised while it stood in line
+	if n := takeAll(g, "a", 5); n != 2 { // the limit was raised while it was queued
 		t.Errorf("took %d more with a limit of 5", n)
 	}
 }
 
-// TestGateTurns has four wait for one slot: they are woken in turn, once each, and nobody who comes
-// later snatches the slot.
+// Four integrations wait for one slot. Each is woken once, in order, and a newcomer cannot take the slot.
 func TestGateTurns(t *testing.T) {
 	t.Parallel()
 	g := delivery.NewGate(1)
@@ -119,7 +118,7 @@ func TestGateTurns(t *testing.T) {
 	if want := []string{"a", "b", "c"}; !slices.Equal(woken, want) {
 		t.Errorf("woken %v, want %v", woken, want)
 	}
-	// Those who were refused on the way stand in line in the order they came: first, newcomer, a, b.
+	// The refused integrations are queued in order of arrival: first, newcomer, a, b.
 	var order []string
 	for _, id := range []string{"newcomer", "a", "first", "b"} {
 		g.Wait(id, func() { order = append(order, id); g.Leave(id) })
@@ -138,7 +137,7 @@ func TestGateTurnBetweenRefusalAndWait(t *testing.T) {
 	g := delivery.NewGate(1)
 	g.TryAcquire("a", 0)
 	g.TryAcquire("b", 0)
-	g.Release("a") // b's turn, and nobody to tell
+	g.Release("a") // it is b's turn, but b has no callback yet
 	woken := 0
 	g.Wait("b", func() { woken++ })
 	if woken != 1 {
@@ -174,8 +173,7 @@ func TestGateLeavePassesOn(t *testing.T) {
 	}
 }
 
-// TestGateWokenHogIsPassedOver has a hog woken that may not take the slot any more, since another
-// came before it with fewer calls; the slot must go to whoever may.
+// A busy integration is no longer eligible because another took a slot first. The slot must go to an eligible one.
 func TestGateWokenHogIsPassedOver(t *testing.T) {
 	t.Parallel()
 	g := delivery.NewGate(4)
@@ -194,8 +192,7 @@ func TestGateWokenHogIsPassedOver(t *testing.T) {
 	}
 }
 
-// TestGateWokenAndRefused has one woken that may not take its slot after all, since its limit was
-// lowered meanwhile: what it was promised must wake another.
+// A woken integration is refused because its limit was lowered. Its reservation must pass to another integration.
 func TestGateWokenAndRefused(t *testing.T) {
 	t.Parallel()
 	g := delivery.NewGate(4)
@@ -220,7 +217,7 @@ func TestGateWokenAndRefused(t *testing.T) {
 	}
 }
 
-func TestGatePromiseLapses(t *testing.T) {
+func TestGateReservationExpires(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		g := delivery.NewGate(1)

@@ -20,8 +20,8 @@ func control(g *delivery.Guard, ip netip.Addr) error {
 	return g.Control(context.Background(), network, netip.AddrPortFrom(ip, 443).String(), nil)
 }
 
-// specialRanges are the first and last address of each range that is refused, and their neighbours
-// outside, "" where those belong to a range of their own.
+// specialRanges lists the first and last address of each blocked range and the adjacent addresses outside it. An
+// adjacent address is "" if it is blocked too.
 var specialRanges = []struct{ first, last, before, after string }{
 	{"0.0.0.0", "0.255.255.255", "", "1.0.0.0"},
 	{"10.0.0.0", "10.255.255.255", "9.255.255.255", "11.0.0.0"},
@@ -85,7 +85,7 @@ func TestGuardRanges(t *testing.T) {
 	}
 }
 
-// TestGuardSaysWhy checks that the narrower reason is the one given.
+// The error names the most specific range.
 func TestGuardSaysWhy(t *testing.T) {
 	t.Parallel()
 	g := delivery.NewGuard(nil)
@@ -166,8 +166,7 @@ func TestGuardAllowList(t *testing.T) {
 	}
 }
 
-// TestGuardSeesResolvedAddresses dials by name, through a resolver that answers as an attacker's
-// would.
+// The guard checks the resolved address, so a name that resolves to a blocked address is rejected.
 func TestGuardSeesResolvedAddresses(t *testing.T) {
 	t.Parallel()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")

@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 )
 
-// model is Lanes written to be obviously right: slices, searched from the front.
+// model is a simple reference implementation of Lanes, using slices and linear search.
 type model struct {
 	items    map[string][]int
 	inFlight map[string]bool
@@ -103,7 +103,7 @@ func playLanes(t *testing.T, script []byte) {
 	var l delivery.Lanes[int]
 	m := model{items: map[string][]int{}, inFlight: map[string]bool{}, until: map[string]time.Time{}}
 	now, pushed, taken := t0, 0, 0
-	served := map[string]map[string]bool{} // by a startable key: who was served while it waited
+	served := map[string]map[string]bool{} // for each ready key, the keys that were served while it waited
 	for i, op := range script {
 		key := string('a' + rune(op>>3&7))
 		switch op & 7 {

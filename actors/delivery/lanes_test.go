@@ -10,7 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 )
 
-// next takes all that may start now and returns it as "key:item".
+// next starts all ready items and returns them as "key:item".
 func next(l *delivery.Lanes[int], now time.Time) (out []string) {
 	for {
 		key, item, ok := l.Next(now)
@@ -76,7 +76,7 @@ func TestLanesTurnOfABusyKey(t *testing.T) {
 	}
 }
 
-func TestLanesHold(t *testing.T) {
+func TestLanesPause(t *testing.T) {
 	t.Parallel()
 	const s = time.Second
 	var l delivery.Lanes[int]
@@ -122,7 +122,7 @@ func TestLanesHold(t *testing.T) {
 	}
 }
 
-func TestLanesHoldBeforeStart(t *testing.T) {
+func TestLanesPauseBeforeStart(t *testing.T) {
 	t.Parallel()
 	var l delivery.Lanes[int]
 	l.Push("a", 1)
@@ -134,9 +134,9 @@ func TestLanesHoldBeforeStart(t *testing.T) {
 	wantNext(t, &l, t0.Add(time.Second), "b:2")
 }
 
-// TestLanesHeldComeBackInOrder pauses many lanes, changes half of the pauses, and expects them when
-// their pauses end, those that end together in the order they were paused.
-func TestLanesHeldComeBackInOrder(t *testing.T) {
+// Paused lanes resume in the order in which their pauses end, even after half of the pauses are changed. Ties resume in
+// the order in which they were paused.
+func TestLanesResumeInOrder(t *testing.T) {
 	t.Parallel()
 	rnd := rand.New(rand.NewPCG(1, 2))
 	for range 50 {
@@ -246,8 +246,7 @@ func TestLanesAll(t *testing.T) {
 	wantNext(t, &l, t0.Add(time.Hour), "b:11") // changed through the pointer
 }
 
-// TestLanesLeaveNothing checks that many lanes that come and go leave no map of their size behind,
-// while a few are not worth making a new one for.
+// A large map is released when it becomes empty, and a small one is reused.
 func TestLanesLeaveNothing(t *testing.T) {
 	t.Parallel()
 	var l delivery.Lanes[int]
@@ -267,7 +266,7 @@ func TestLanesLeaveNothing(t *testing.T) {
 	}
 }
 
-// TestLanesItemStays checks that the pointer from Next is the item's until Done, whatever is pushed.
+// The pointer from Next stays valid until Done, whatever is pushed in between.
 func TestLanesItemStays(t *testing.T) {
 	t.Parallel()
 	var l delivery.Lanes[int]
@@ -281,8 +280,7 @@ func TestLanesItemStays(t *testing.T) {
 	wantNext(t, &l, t0, "a:42")
 }
 
-// BenchmarkLanes measures one item's way with 100,000 lanes of which all others are paused, ready, or
-// not there.
+// BenchmarkLanes measures one item's cycle while 100,000 other lanes are paused, ready or absent.
 func BenchmarkLanes(b *testing.B) {
 	keys := make([]string, 100_000)
 	for i := range keys {

@@ -27,7 +27,7 @@ func TestLimiterBurstThenRate(t *testing.T) {
 	take(60*ms, 40*ms)
 	take(100*ms, 0)
 	take(100*ms, 100*ms)
-	take(350*ms, 0) // two and a half have come back
+	take(350*ms, 0) // two and a half tokens have been refilled
 	take(350*ms, 0)
 	take(350*ms, 50*ms)
 	take(time.Hour, 0) // a long pause gives the burst, no more
@@ -80,7 +80,7 @@ func TestKeyedLimiter(t *testing.T) {
 	take("anna", 5*s, 1*s)
 	take("anna", 6*s, 0)
 	take("anna", 11*s, 1*s)
-	take("anna", 13*s, 0) // over the turn at 12 s, with 5 s of debt
+	take("anna", 13*s, 0) // across the rotation at 12 s, with 5 s of debt
 	take("anna", 13*s, 5*s)
 	take("ben", 13*s, 0)
 	take("ben", 13*s, 0)
@@ -106,8 +106,8 @@ func TestKeyedLimiterForgets(t *testing.T) {
 	}
 }
 
-// FuzzLimiters checks both limiters against their definition: over any stretch of the calls let
-// through, no more than the burst and one for each interval; and a wait that is obeyed suffices.
+// FuzzLimiters checks both limiters against their definition. Any period allows at most the burst plus one call per
+// interval, and a call succeeds after the returned wait.
 func FuzzLimiters(f *testing.F) {
 	f.Add(uint8(10), uint8(3), []byte{0, 0, 0, 0, 10, 20, 200})
 	f.Add(uint8(1), uint8(1), []byte{255, 0, 1, 2, 3, 250, 251})

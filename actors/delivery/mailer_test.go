@@ -134,7 +134,7 @@ func TestMailRefusals(t *testing.T) {
 	}
 }
 
-// TestMailWithoutAServer covers what happens before there is anybody to talk to, or instead of it.
+// TestMailWithoutAServer covers failures before an SMTP session starts.
 func TestMailWithoutAServer(t *testing.T) {
 	t.Parallel()
 	s := newSender(t, delivery.SenderConfig{})
@@ -194,7 +194,7 @@ func serveGreeting(t *testing.T, fn func(net.Conn)) (addr string) {
 	return ln.Addr().String()
 }
 
-// A recipient whom an earlier mail still waits for is left out.
+// A recipient with an earlier pending message is left out.
 func TestMailForLater(t *testing.T) {
 	t.Parallel()
 	m := newMailServer(t, nil, false, nil)
@@ -207,7 +207,7 @@ func TestMailForLater(t *testing.T) {
 	}
 }
 
-// SMTPUTF8 is asked for where an address needs it, and only there; a server without it still gets the others' mail.
+// SMTPUTF8 is requested only if an address needs it. A server without it still gets the mail for other recipients.
 func TestMailSMTPUTF8(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -232,7 +232,7 @@ func TestMailSMTPUTF8(t *testing.T) {
 	}
 }
 
-// What the server takes minutes to accept is not given up on, as one is that does not answer.
+// The sender waits minutes for a server to accept a complete message, but not for other replies.
 func TestMailAcceptedLate(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -280,8 +280,8 @@ func TestMailHang(t *testing.T) {
 	wantReason(t, s.Do(within(t, 50*time.Millisecond), &event.Call{Mail: m.mail()}), event.ReasonTimeout)
 }
 
-// TestMailBrokenOff breaks the connection after each step. Up to the last, no mail was accepted;
-// then the server has it, and sending it again would make it two, even if it does not answer QUIT.
+// The connection breaks after each step in turn. Only after the last step is the message accepted. It must then be
+// reported as sent, even without a reply to QUIT, or a retry would duplicate it.
 func TestMailBrokenOff(t *testing.T) {
 	t.Parallel()
 	replies := []string{"220 mail.test", "250 mail.test", "250 sender ok", "250 recipient ok", "354 go on", "250 queued as 42"}
@@ -308,8 +308,8 @@ func TestMailBrokenOff(t *testing.T) {
 	}
 }
 
-// TestMailServerThatDoesNotSayGoodbye: the mail is accepted, and QUIT never answered.
-func TestMailServerThatDoesNotSayGoodbye(t *testing.T) {
+// The server accepts the message and never replies to QUIT.
+func TestMailServerIgnoresQuit(t *testing.T) {
 	t.Parallel()
 	addr := serveGreeting(t, func(c net.Conn) {
 		buf := make([]byte, 64<<10)

@@ -19,7 +19,7 @@ import (
 
 const invite = "BEGIN:VCALENDAR\r\nVERSION:2.0\r\nMETHOD:REQUEST\r\nBEGIN:VEVENT\r\nUID:w1\r\nSUMMARY:Trauung Jürgen\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n"
 
-// part is a leaf of a message, with the way to it.
+// part is a leaf part of a MIME message, with its path.
 type part struct{ path, contentType, disposition, body string }
 
 // parts takes a message apart.

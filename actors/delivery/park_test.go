@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 )
 
-// What arrives may go past the park only when nothing can be in it.
+// New deliveries may bypass the park only when it is known to be empty.
 func TestPark(t *testing.T) {
 	t.Parallel()
 	now := time.Unix(0, 0)
@@ -52,7 +52,7 @@ func TestPark(t *testing.T) {
 	}
 }
 
-// While the log refuses to park, the pauses grow to two seconds; then it starts anew.
+// The delay grows to two seconds while parking fails, and resets after a success.
 func TestParkPauses(t *testing.T) {
 	t.Parallel()
 	p, now := delivery.NewPark(), time.Unix(0, 0)

@@ -91,7 +91,7 @@ func at(t *testing.T, text string) time.Time {
 	return v
 }
 
-func TestQuietHoursThatAreNone(t *testing.T) {
+func TestInvalidQuietHours(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ from, to, zone, field string }{
 		{"", "07:00", "UTC", "from"},
@@ -113,7 +113,7 @@ func TestQuietHoursThatAreNone(t *testing.T) {
 	}
 }
 
-// FuzzQuiet: until quiet hours end it is quiet, and then it is not.
+// FuzzQuiet checks that Until returns the first instant outside quiet hours.
 func FuzzQuiet(f *testing.F) {
 	zones := []string{"UTC", "Europe/Paris", "America/New_York", "Australia/Lord_Howe", "Pacific/Apia", "Asia/Kathmandu", "America/St_Johns", "Africa/Casablanca"}
 	f.Add(uint16(1320), uint16(420), uint8(1), int64(1806199200))

@@ -21,10 +21,11 @@ import (
 
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// serveDNS runs a name server, and returns a resolver that asks it. Each name has what its look-ups are answered
-// one after the other, the last for good: addresses with a space between them.
+// serveDNS runs a name server and returns a resolver that uses it. Each name has a list of successive answers, the last
+// of which repeats. An answer is a space-separated list of addresses.
 func serveDNS(t *testing.T, names map[string][]string) *net.Resolver {
 	t.Helper()
 	pc, err := net.ListenPacket("udp", "127.0.0.1:0")
@@ -78,8 +79,8 @@ func resources(q dnsmessage.Question, addresses string) (all []dnsmessage.Resour
 	return all
 }
 
-// The stage of a rebinding: a vendor at an address that stands for a public one, and a service of our own
-// on the same port at addresses that nobody may be led to.
+// The setup for DNS rebinding tests has a vendor at publicAddress, which plays the role of a public address. An internal
+// service listens on the same port at addresses that must be blocked.
 const publicAddress = "127.0.0.2"
 
 type stage struct {
@@ -93,7 +94,7 @@ func newStage(t *testing.T) *stage {
 	for range 20 {
 		all, err := listenAll(publicAddress, "127.0.0.1", "::1")
 		if err != nil {
-			t.Logf("once more: %v", err) // the port is somebody's at one of the addresses
+			t.Logf("once more: %v", err) // the port is in use at one of the addresses
 			continue
 		}
 		s.port = all[0].Addr().(*net.TCPAddr).Port
@@ -123,7 +124,7 @@ func listenAll(addrs ...string) (all []net.Listener, err error) {
 	return all, nil
 }
 
-// count answers each connection with a little of both protocols, and counts it.
+// count counts the connections to ln and responds to each with an SMTP error.
 func count(t *testing.T, ln net.Listener, into *atomic.Int64) net.Addr {
 	t.Helper()
 	var wg sync.WaitGroup
@@ -151,7 +152,7 @@ func anywhere(t *testing.T, addr string) net.Listener {
 	return all[0]
 }
 
-// sender has the real guard, but for the address that stands for a public one.
+// sender returns a sender whose guard allows only publicAddress in addition to public addresses.
 func (s *stage) sender(t *testing.T, names map[string][]string) *delivery.Sender {
 	t.Helper()
 	out := newSender(t, delivery.SenderConfig{Guard: delivery.NewGuard([]netip.Prefix{netip.MustParsePrefix(publicAddress + "/32")})})
@@ -159,7 +160,7 @@ func (s *stage) sender(t *testing.T, names map[string][]string) *delivery.Sender
 	return out
 }
 
-// ways are all in which a vendor is called.
+// ways returns one call for each protocol and TLS mode.
 func ways(host string, port int) map[string]*event.Call {
 	at := net.JoinHostPort(host, strconv.Itoa(port))
 	mail := func(tls string) *event.Call {
@@ -176,8 +177,7 @@ func blocked(err error) bool {
 	return errors.As(err, &refused)
 }
 
-// TestNamesThatChangeTheirAddress: a name that was a public address when it was looked up first is not believed
-// the next time, whatever way it is called.
+// A name that first resolved to a public address is checked again on every call, for every protocol.
 func TestNamesThatChangeTheirAddress(t *testing.T) {
 	t.Parallel()
 	for name, later := range map[string]string{
@@ -206,14 +206,13 @@ func TestNamesThatChangeTheirAddress(t *testing.T) {
 	}
 }
 
-// TestNamesWithSeveralAddresses: where the public one of a name's addresses does not answer, the dialer goes on to
-// the others, and these are refused too.
+// If a name's public address is unreachable, the dialer tries its other addresses, and the guard blocks those too.
 func TestNamesWithSeveralAddresses(t *testing.T) {
 	t.Parallel()
 	for _, addresses := range []string{"127.0.0.2 127.0.0.1", "127.0.0.1 127.0.0.2", "127.0.0.2 ::1", "::1 127.0.0.2 127.0.0.1"} {
 		st := newStage(t)
 		var closed atomic.Int64
-		silent := count(t, anywhere(t, "127.0.0.1"), &closed).(*net.TCPAddr).Port // where nobody is at the public address
+		silent := count(t, anywhere(t, "127.0.0.1"), &closed).(*net.TCPAddr).Port // nothing listens on this port at the public address
 		s := st.sender(t, map[string][]string{"vendor.test": {addresses}})
 		for way, call := range ways("vendor.test", silent) {
 			if a := s.Do(within(t, time.Minute), call); a.Err == nil || a.Status != 0 || closed.Load() != 0 {
@@ -223,7 +222,7 @@ func TestNamesWithSeveralAddresses(t *testing.T) {
 	}
 }
 
-// TestSpecialRangesAreNotDialled goes through the whole table by each way.
+// Every blocked range is rejected for every protocol.
 func TestSpecialRangesAreNotDialled(t *testing.T) {
 	t.Parallel()
 	s := newSender(t, delivery.SenderConfig{Guard: delivery.NewGuard(nil)})
@@ -243,10 +242,10 @@ func TestSpecialRangesAreNotDialled(t *testing.T) {
 	}
 }
 
-// TestNoProxyIsUsed has a process with every variable that names a proxy make calls: it asks none, for then the
-// proxy would dial, and not past the guard.
+// A child process makes calls with all proxy variables set. It must use no proxy, which would bypass the guard.
 func TestNoProxyIsUsed(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	const child = "WEDSYNC_TEST_PROXIED"
 	st, proxied := newStage(t), new(atomic.Int64)
 	if os.Getenv(child) == "" {

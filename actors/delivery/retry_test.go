@@ -31,7 +31,7 @@ func TestRetryPolicy(t *testing.T) {
 		{21, 0, 0.5, 0, false},
 		{21, 9 * s, 0.5, 0, false},
 		{400, 0, 0.5, 0, false},
-		{0, 0, 0.5, 1 * s, true}, // nobody asks that; the first wait does
+		{0, 0, 0.5, 1 * s, true}, // not a valid count; treated as 1
 		{3, 0, 0, 3200 * time.Millisecond, true},
 		{3, 0, 0.75, 4400 * time.Millisecond, true},
 		{1, 900 * time.Millisecond, 0, 900 * time.Millisecond, true},

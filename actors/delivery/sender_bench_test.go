@@ -20,8 +20,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// BenchmarkSender calls a server that does next to nothing in the same process, with so many calls
-// at once, a body of 512 bytes and the headers of a signed webhook. cpu-us/op is both sides' time.
+// BenchmarkSender makes concurrent calls to a minimal in-process server, each with a 512-byte body and the headers of
+// a signed webhook. cpu-us/op includes both client and server.
 func BenchmarkSender(b *testing.B) {
 	url := serveCheaply(b)
 	s := delivery.NewSender(delivery.SenderConfig{Guard: loopback()})

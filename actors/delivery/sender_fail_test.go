@@ -48,7 +48,7 @@ func TestSenderTimeouts(t *testing.T) {
 	wantReason(t, s.Do(ctx, post(v.URL, "x")), delivery.ReasonCanceled)
 }
 
-// TestSenderSwitchingProtocols: a server that answers 101 hands the connection over, and then says nothing.
+// The server responds with 101 and then sends nothing. The call must still return.
 func TestSenderSwitchingProtocols(t *testing.T) {
 	t.Parallel()
 	url := serveRaw(t, func(c net.Conn) {
@@ -156,6 +156,6 @@ func TestReason(t *testing.T) {
 			t.Errorf("%v: got %q, want %q", err, got, want)
 		}
 	}
-	// A name that cannot be one needs no resolver to fail.
+	// A malformed name fails without a DNS query.
 	wantReason(t, newSender(t, delivery.SenderConfig{}).Do(within(t, time.Minute), post("http://a..b/", "x")), delivery.ReasonDNS)
 }

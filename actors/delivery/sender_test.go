@@ -62,7 +62,7 @@ func post(url, body string) *event.Call {
 	return &event.Call{HTTP: &event.HTTPCall{Method: http.MethodPost, URL: url, Body: []byte(body)}}
 }
 
-// within gives a call so long; what is not meant to time out gets plenty.
+// within returns a context with the given timeout.
 func within(t *testing.T, d time.Duration) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), d)
@@ -147,7 +147,7 @@ func TestSenderDoesNotFollowRedirects(t *testing.T) {
 	}
 }
 
-// TestSenderGuards calls a server that listens, by each of its names; none may reach it.
+// The guard blocks a loopback server under each of its names.
 func TestSenderGuards(t *testing.T) {
 	t.Parallel()
 	v := newVendor(t, func(http.ResponseWriter, *http.Request) { t.Error("it was called") }).start()
@@ -162,7 +162,7 @@ func TestSenderGuards(t *testing.T) {
 			t.Errorf("%s: status %d, %v", host, a.Status, a.Err)
 		}
 	}
-	// Some resolvers take these for 127.0.0.1, others do not know them; either will do.
+	// Some resolvers map these to 127.0.0.1 and others reject them. The call must fail either way.
 	for _, host := range []string{"127.1", "2130706433", "0x7f.1"} {
 		if a := s.Do(within(t, time.Minute), post("http://"+host+":"+port, "x")); a.Err == nil {
 			t.Errorf("%s: status %d", host, a.Status)

@@ -76,8 +76,8 @@ func TestWindowExtremes(t *testing.T) {
 	}
 }
 
-// FuzzWindow checks against the list of all that was allowed: never more than limit within per, a
-// refusal only while there were as many within per and a bucket, and a retry time that suffices.
+// FuzzWindow checks a Window against the list of allowed events. No period contains more than limit events. An event
+// is refused only if the period plus one bucket is full, and succeeds after the returned wait.
 func FuzzWindow(f *testing.F) {
 	f.Add(uint8(5), uint16(61), uint64(1), uint16(300))
 	f.Add(uint8(1), uint16(1), uint64(2), uint16(50))
@@ -130,7 +130,7 @@ func BenchmarkWindowAllow(b *testing.B) {
 	}
 }
 
-// What one window counts, another one can count too, at its own time.
+// The counts of one window can be transferred to another that uses a different clock.
 func TestWindowTakesOver(t *testing.T) {
 	t.Parallel()
 	one, other := delivery.NewWindow(10, time.Hour), delivery.NewWindow(10, time.Hour)

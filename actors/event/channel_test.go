@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// channelForm is the reference: the rule of CheckChannel, but for the length of the whole.
+// channelForm is a reference implementation of CheckChannel, without the limit on total length.
 var channelForm = regexp.MustCompile(`\A[A-Za-z0-9_.-]{1,64}(:[A-Za-z0-9_.-]{1,64}){0,7}\z`)
 
 func TestCheckChannel(t *testing.T) {
@@ -25,10 +25,10 @@ func TestCheckChannel(t *testing.T) {
 		"a::b":                     "a segment is empty",
 		"a:":                       "a segment is empty",
 		":a":                       "a segment is empty",
-		"1:2:3:4:5:6:7:8:9":        "9 segments, at most 8",
-		long + "a":                 "65 bytes, at most 64",
-		strings.Repeat("a:", 127):  "128 segments, at most 8",
-		strings.Repeat(long, 5):    "the name has 320 bytes, at most 256",
+		"1:2:3:4:5:6:7:8:9":        "9 segments; the maximum is 8",
+		long + "a":                 "65 bytes; the maximum is 64",
+		strings.Repeat("a:", 127):  "128 segments; the maximum is 8",
+		strings.Repeat(long, 5):    "the name has 320 bytes; the maximum is 256",
 		"supplier:*":               `"*" is not allowed`,
 		"supplier:{supplierId}":    `"{" is not allowed`,
 		"supplier:dash board":      `" " is not allowed`,
@@ -107,8 +107,8 @@ func TestCheckID(t *testing.T) {
 		"studio-cloud_42":       "",
 		"A":                     "",
 		strings.Repeat("a", 64): "",
-		"":                      "must have 1 to 64 bytes",
-		strings.Repeat("a", 65): "must have 1 to 64 bytes",
+		"":                      "1 to 64 bytes",
+		strings.Repeat("a", 65): "1 to 64 bytes",
 		"a.b":                   `"." is not allowed`,
 		"a:b":                   `":" is not allowed`,
 		"a b":                   `" " is not allowed`,

@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// full is a record with everything that one of a delivery can have.
+// full is a delivery record with every field set.
 func full() *event.Record {
 	at := time.Date(2027, 6, 12, 14, 0, 0, 123456789, time.FixedZone("", 7200))
 	return &event.Record{V: event.Version, Node: "n1", Delivery: &event.DeliveryRecord{
@@ -23,8 +23,7 @@ func full() *event.Record {
 	}}
 }
 
-// What is stored is, to the byte, what encoding/json writes, and is read as that reads it: so older releases and this
-// one understand each other.
+// The stored format is byte for byte that of encoding/json, so this release and older ones can read each other's data.
 func TestStoredAsEncodingJSONDoes(t *testing.T) {
 	t.Parallel()
 	at := full().Delivery.AcceptedAt
@@ -61,7 +60,7 @@ func TestStoredAsEncodingJSONDoes(t *testing.T) {
 	}
 }
 
-// What can be read can be written, and is then read alike by encoding/json.
+// Any record that decodes can be encoded again, and encoding/json then decodes it to the same value.
 func FuzzDecodeRecord(f *testing.F) {
 	data, err := json.Marshal(full())
 	if err != nil {
@@ -94,7 +93,7 @@ func FuzzDecodeRecord(f *testing.F) {
 	})
 }
 
-// A vendor's words may be no UTF-8; what it said is recorded all the same.
+// A vendor's error message is recorded even if it is not valid UTF-8.
 func TestStoredWithInvalidUTF8(t *testing.T) {
 	t.Parallel()
 	data, err := event.Encode(&event.Record{Delivery: &event.DeliveryRecord{ID: "a", Attempts: []event.Attempt{{Detail: "caf\xe9"}}}})
@@ -113,7 +112,7 @@ func TestRecordsOfNewerReleases(t *testing.T) {
 	if err != nil || r.Delivery.ID != "a" {
 		t.Errorf("with a field more: %+v, %v", r, err)
 	}
-	if _, err := event.DecodeRecord([]byte(`{"v":1,"node":"n","mood":{"is":"good"}}`)); err == nil || !strings.Contains(err.Error(), "that this release knows") {
+	if _, err := event.DecodeRecord([]byte(`{"v":1,"node":"n","mood":{"is":"good"}}`)); err == nil || !strings.Contains(err.Error(), "this release recognizes") {
 		t.Errorf("of another kind: %v", err)
 	}
 }

@@ -57,7 +57,7 @@ func TestDuration(t *testing.T) {
 	for _, text := range []string{"", "1", "1 s", "-1s", "1d", "soon", "9999999h", strings.Repeat("9", 5000)} {
 		d := event.Duration(7)
 		err := d.UnmarshalText([]byte(text))
-		if err == nil || !strings.Contains(err.Error(), "write it like 500ms, 30s or 24h") || len(err.Error()) > 200 {
+		if err == nil || !strings.Contains(err.Error(), "500ms, 30s or 24h") || len(err.Error()) > 200 {
 			t.Errorf("%.20q: error %.300v", text, err)
 		}
 		if d != 7 {
@@ -118,25 +118,25 @@ func TestMappingValidate(t *testing.T) {
 		{func(m *event.Mapping) { m.Pattern = "a:**:b" }, "mapping m1: pattern: "},
 		{func(m *event.Mapping) { m.Types = []string{"a", "B"} }, `mapping m1: types: event type "B"`},
 		{func(m *event.Mapping) { m.Targets = nil }, "mapping m1: targets: name at least one"},
-		{func(m *event.Mapping) { m.Targets = make([]event.Target, 101) }, "targets: 101, at most 100"},
-		{func(m *event.Mapping) { m.Types = make([]string, 101) }, "types: 101, at most 100"},
-		{func(m *event.Mapping) { m.Targets[1] = event.Target{} }, "targets[1]: give either"},
-		{func(m *event.Mapping) { m.Targets[0].Integration = "x" }, "targets[0]: give either"},
-		{func(m *event.Mapping) { m.Targets[0].Category = "crm" }, `targets[0]: "crm" is no category; use one of [photography-crm`},
+		{func(m *event.Mapping) { m.Targets = make([]event.Target, 101) }, "targets: has 101"},
+		{func(m *event.Mapping) { m.Types = make([]string, 101) }, "types: has 101"},
+		{func(m *event.Mapping) { m.Targets[1] = event.Target{} }, "targets[1]: set exactly one"},
+		{func(m *event.Mapping) { m.Targets[0].Integration = "x" }, "targets[0]: set exactly one"},
+		{func(m *event.Mapping) { m.Targets[0].Category = "crm" }, `targets[0]: "crm" is not a valid category; use one of [photography-crm`},
 		{func(m *event.Mapping) { m.Targets[1].Integration = "a b" }, "targets[1]: id "},
 		{func(m *event.Mapping) { m.When, m.Fields = "true", map[string]string{"Größe": "1"} }, ""},
-		{func(m *event.Mapping) { m.When = strings.Repeat("x", event.MaxExpressionBytes+1) }, "when: 4097 bytes, at most 4096"},
-		{func(m *event.Mapping) { m.Fields = map[string]string{"": "1"} }, `fields: "": a name has 1 to 64 bytes`},
-		{func(m *event.Mapping) { m.Fields = map[string]string{"a\nb": "1"} }, `fields: "a\nb": a name has`},
-		{func(m *event.Mapping) { m.Fields = map[string]string{strings.Repeat("x", 65): "1"} }, "a name has"},
+		{func(m *event.Mapping) { m.When = strings.Repeat("x", event.MaxExpressionBytes+1) }, "when: has 4097 bytes"},
+		{func(m *event.Mapping) { m.Fields = map[string]string{"": "1"} }, `fields: "": a name must be 1 to 64 bytes`},
+		{func(m *event.Mapping) { m.Fields = map[string]string{"a\nb": "1"} }, `fields: "a\nb": a name must be`},
+		{func(m *event.Mapping) { m.Fields = map[string]string{strings.Repeat("x", 65): "1"} }, "a name must be"},
 		{func(m *event.Mapping) { m.Fields = map[string]string{"a": " "} }, "fields.a: the expression is empty"},
-		{func(m *event.Mapping) { m.Fields = map[string]string{"a": strings.Repeat("x", 4097)} }, "fields.a: 4097 bytes"},
+		{func(m *event.Mapping) { m.Fields = map[string]string{"a": strings.Repeat("x", 4097)} }, "fields.a: has 4097 bytes"},
 		{func(m *event.Mapping) {
 			m.Fields = map[string]string{}
 			for i := range event.MaxMappingFields + 1 {
 				m.Fields[strings.Repeat("x", i+1)] = "1"
 			}
-		}, "fields: 33, at most 32"},
+		}, "fields: has 33"},
 	} {
 		m := good()
 		c.change(&m)

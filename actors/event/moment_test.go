@@ -29,8 +29,8 @@ func TestReadMoment(t *testing.T) {
 		}
 	}
 	for given, cause := range map[string]string{
-		"05/06/2027": "which is the day", "1.6.27": "which is the day", "2027-05-01T14:30:00": "no offset", "2027-05-01 14:30": "no offset",
-		"": "must be", "Saturday": "must be", "2027-02-30": "must be", "20271301": "must be", "31/12/2027": "which is the day",
+		"05/06/2027": "ambiguous", "1.6.27": "ambiguous", "2027-05-01T14:30:00": "no UTC offset", "2027-05-01 14:30": "no UTC offset",
+		"": "must be", "Saturday": "must be", "2027-02-30": "must be", "20271301": "must be", "31/12/2027": "ambiguous",
 	} {
 		if m, err := event.ReadMoment(given); err == nil || !strings.Contains(err.Reason, cause) || !strings.Contains(err.Reason, "2026-06-20") {
 			t.Errorf("%q gives %+v, %v; want an error that says %q", given, m, err, cause)

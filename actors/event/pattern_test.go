@@ -15,7 +15,7 @@ func TestPatternMatch(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		pattern, channel string
-		want             map[string]string // nil: not selected; empty: selected, nothing captured
+		want             map[string]string // nil means no match; empty means a match without captures
 	}{
 		{"a:b", "a:b", map[string]string{}},
 		{"a:b", "a:c", nil},
@@ -70,11 +70,11 @@ func TestParsePatternRefuses(t *testing.T) {
 		"***":                               "whole segments",
 		"{a":                                "whole segments",
 		"a}":                                "whole segments",
-		"{}":                                "is not a capture",
-		"{a b}":                             "is not a capture",
-		"{a-b}":                             "is not a capture",
-		"{*}":                               "is not a capture",
-		"{" + strings.Repeat("a", 65) + "}": "is not a capture",
+		"{}":                                "is not a valid capture",
+		"{a b}":                             "is not a valid capture",
+		"{a-b}":                             "is not a valid capture",
+		"{*}":                               "is not a valid capture",
+		"{" + strings.Repeat("a", 65) + "}": "is not a valid capture",
 		"{a}:{a}":                           "captured twice",
 		"1:2:3:4:5:6:7:8:**":                "9 segments",
 		"a b":                               `" " is not allowed`,
@@ -106,7 +106,7 @@ func TestPatternIsChannel(t *testing.T) {
 	}
 }
 
-// reference is Match written another way: a pattern as a regular expression.
+// reference implements Match with a regular expression.
 func reference(pattern string) func(string) (map[string]string, bool) {
 	var form []string
 	for s := range strings.SplitSeq(pattern, ":") {
@@ -243,7 +243,7 @@ func TestPatternCovers(t *testing.T) {
 	}
 }
 
-// FuzzPatternCovers: what is covered selects nothing that the pattern does not.
+// FuzzPatternCovers checks that a pattern matches every channel that a pattern it covers matches.
 func FuzzPatternCovers(f *testing.F) {
 	f.Add("a:*", "a:b", "a:b")
 	f.Add("a:**", "a:{x}:*", "a:b:c")

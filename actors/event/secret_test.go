@@ -19,11 +19,12 @@ import (
 	yaml "go.yaml.in/yaml/v3"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 const planted = "hunter2-planted-secret"
 
-// holder has a secret in every kind of place. Fields that no method of is called are among them.
+// holder has a secret in every kind of field, including those on which fmt calls no methods.
 type holder struct {
 	Secret  event.Secret
 	Pointer *event.Secret
@@ -65,7 +66,7 @@ type failed struct {
 func (f failed) Error() string { return fmt.Sprintf("failed with %v: %v", f.secret, f.cause) }
 func (f failed) Unwrap() error { return f.cause }
 
-// carriers are values to print that have a secret in them, by what they are.
+// carriers returns named values that contain a secret.
 func carriers() map[string]any {
 	secret, held := event.SecretOf(planted), newHolder()
 	err := failed{secret, fmt.Errorf("%w: %v", errors.New("x"), secret)}
@@ -75,7 +76,7 @@ func carriers() map[string]any {
 	}
 }
 
-// shows reports whether the planted secret stands in a text, in a way that fmt has.
+// shows reports whether the planted secret appears in a string, in any of fmt's encodings.
 func shows(text string) bool {
 	list := fmt.Sprintf("%d", []byte(planted))
 	listed := fmt.Sprintf("%#v", []byte(planted))
@@ -90,7 +91,7 @@ func shows(text string) bool {
 	return false
 }
 
-func TestSecretShowsItselfNowhere(t *testing.T) {
+func TestSecretIsNeverPrinted(t *testing.T) {
 	t.Parallel()
 	secret, held := event.SecretOf(planted), newHolder()
 	shown := map[string]string{}
@@ -154,8 +155,8 @@ func TestSecretShowsItselfNowhere(t *testing.T) {
 	}
 }
 
-// dump writes all that reflection reaches, as debugging printers do: through pointers and unexported
-// fields, and past every method.
+// dump prints everything that reflection can reach, like a debug printer. It follows pointers and unexported fields
+// and ignores methods.
 func dump(v reflect.Value, seen map[uintptr]bool) string {
 	var b strings.Builder
 	switch v.Kind() {
@@ -188,7 +189,7 @@ func dump(v reflect.Value, seen map[uintptr]bool) string {
 	return b.String()
 }
 
-// TestDumpReaches: the test above could not fail if dump saw nothing.
+// The test above could never fail if dump printed nothing.
 func TestDumpReaches(t *testing.T) {
 	t.Parallel()
 	type deep struct{ at *map[string][]any }
@@ -198,9 +199,10 @@ func TestDumpReaches(t *testing.T) {
 	}
 }
 
-// TestSecretsShowInNoPanic has a process of its own panic with each carrier.
-func TestSecretsShowInNoPanic(t *testing.T) {
+// A child process panics with each carrier, and its output must not contain the secret.
+func TestPanicsDoNotRevealSecrets(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	const asked = "WEDSYNC_TEST_PANIC"
 	if name := os.Getenv(asked); name != "" {
 		if name == "text" {
@@ -272,7 +274,7 @@ func TestSecretsCurrent(t *testing.T) {
 	}
 }
 
-func TestCallsShowWhereTheyGo(t *testing.T) {
+func TestCallsPrintOnlyTheirDestination(t *testing.T) {
 	t.Parallel()
 	call := event.Call{
 		HTTP: &event.HTTPCall{

@@ -22,20 +22,20 @@ func TestRulesOfATargetAreChecked(t *testing.T) {
 	}{
 		{rules: event.Target{}},
 		{rules: event.Target{Types: []string{"a.b"}, Recipients: []string{"+33612345678", "Amélie <a@example.com>"}}},
-		{event.Target{Types: []string{"a.b", "c.d"}}, "targets[0].types[1]", "c.d is none of the mapping's types [a.b e.f]"},
+		{event.Target{Types: []string{"a.b", "c.d"}}, "targets[0].types[1]", "c.d is not one of the mapping's types [a.b e.f]"},
 		{event.Target{Types: []string{"A"}}, "targets[0].types[0]", `event type "A"`},
 		{event.Target{Recipients: []string{"a", ""}}, "targets[0].recipients[1]", "1 to 254 bytes"},
 		{event.Target{Recipients: []string{"a\nb"}}, "targets[0].recipients[0]", "printable"},
 		{event.Target{Recipients: []string{strings.Repeat("x", 255)}}, "targets[0].recipients[0]", "1 to 254 bytes"},
-		{event.Target{Recipients: []string{"a", "b", "a"}}, "targets[0].recipients[2]", "a is there twice"},
-		{event.Target{Critical: []string{"a.b"}}, "targets[0].critical", "give quietHours or digest"},
+		{event.Target{Recipients: []string{"a", "b", "a"}}, "targets[0].recipients[2]", "a is listed twice"},
+		{event.Target{Critical: []string{"a.b"}}, "targets[0].critical", "quietHours or digest"},
 		{rules: event.Target{Digest: &event.Digest{Window: event.Duration(time.Minute)}, Critical: []string{"a.b"}}},
-		{event.Target{Digest: &event.Digest{}}, "targets[0].digest.window", "0s; allowed are 1s to 24h0m0s"},
+		{event.Target{Digest: &event.Digest{}}, "targets[0].digest.window", "between 1s and 24h0m0s"},
 		{event.Target{Digest: &event.Digest{Window: event.Duration(25 * time.Hour)}}, "targets[0].digest.window", "25h0m0s"},
 		{event.Target{QuietHours: &event.QuietHours{}, Critical: []string{"a.b", "B"}}, "targets[0].critical[1]", `event type "B"`},
-		{event.Target{Types: types}, "targets[0].types", "101, at most 100"},
-		{event.Target{Critical: types}, "targets[0].critical", "101, at most 100"},
-		{event.Target{Recipients: many}, "targets[0].recipients", "51, at most 50"},
+		{event.Target{Types: types}, "targets[0].types", "has 101"},
+		{event.Target{Critical: types}, "targets[0].critical", "has 101"},
+		{event.Target{Recipients: many}, "targets[0].recipients", "has 51"},
 	} {
 		c.rules.Integration = "wa"
 		m := event.Mapping{ID: "m", Pattern: "a:b", Types: []string{"a.b", "e.f"}, Targets: []event.Target{c.rules}}

@@ -20,11 +20,11 @@ func TestTemplate(t *testing.T) {
 		{"couple:updates", "couple:updates", ""},
 		{"{coupleId}", "7", ""},
 		{"couple:{guestId}", "", "there is no value for {guestId}"},
-		{"couple:{bad}", "", `the value of {bad} does not fit: " " is not allowed`},
-		{"couple:{empty}", "", "the value of {empty} does not fit: a segment is empty"},
-		{"couple:{wild}", "", `the value of {wild} does not fit: "*" is not allowed`},
+		{"couple:{bad}", "", `the value of {bad} is invalid: " " is not allowed`},
+		{"couple:{empty}", "", "the value of {empty} is invalid: a segment is empty"},
+		{"couple:{wild}", "", `the value of {wild} is invalid: "*" is not allowed`},
 		{"{long}:{long2}:{long3}:" + y61, strings.Repeat(x64+":", 3) + y61, ""},
-		{"{long}:{long2}:{long3}:y" + y61, "", "the name has 257 bytes, at most 256"},
+		{"{long}:{long2}:{long3}:y" + y61, "", "the name has 257 bytes"},
 	} {
 		tpl, err := event.ParseTemplate(c.text)
 		if err != nil {
@@ -44,13 +44,13 @@ func TestTemplate(t *testing.T) {
 func TestParseTemplateRefuses(t *testing.T) {
 	t.Parallel()
 	for text, reason := range map[string]string{
-		"a:*":  "a template takes {name}, not * or **",
-		"a:**": "a template takes {name}, not * or **",
+		"a:*":  "not * or **",
+		"a:**": "not * or **",
 		"a b":  "is not allowed",
 		"":     "the name is empty",
 
-		"slo:burn:{vendor}":       "nobody else publishes there",
-		"integration:health:mine": "nobody else publishes there",
+		"slo:burn:{vendor}":       "reserved",
+		"integration:health:mine": "reserved",
 	} {
 		_, err := event.ParseTemplate(text)
 		var bad *event.ChannelError
@@ -79,7 +79,7 @@ func FuzzTemplate(f *testing.F) {
 		if err := event.CheckChannel(name); err != nil {
 			t.Fatalf("%q with %q: %v", text, value, err)
 		}
-		// What a template made, the same text selects as a pattern.
+		// Used as a pattern, the template must match the channel that it produced.
 		if p, err := event.ParsePattern(text); err != nil {
 			t.Fatal(err)
 		} else if _, ok := p.Match(name); !ok {

@@ -10,8 +10,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// TestDeliveryID pins the ids that receivers have remembered: the first 16 bytes of sha256 of the
-// channel, the event's id and the integration's, with zero bytes between them.
+// TestDeliveryID pins the IDs, which receivers have stored. An ID is the first 16 bytes of the SHA-256 of the channel,
+// event ID and integration ID, separated by zero bytes.
 func TestDeliveryID(t *testing.T) {
 	t.Parallel()
 	const want = "dlv_089318c064e34e185cf701a2f985e98e"
@@ -28,7 +28,7 @@ func TestDeliveryID(t *testing.T) {
 	}
 }
 
-// TestDedupKey: an id is its own on its channel, and a webhook's everywhere.
+// An event ID is unique per channel, but a webhook's ID is unique across channels.
 func TestDedupKey(t *testing.T) {
 	t.Parallel()
 	key := func(channel, id, source string) string {
@@ -138,8 +138,8 @@ const (
 		`"since":"2026-06-20T13:00:00.123456789Z","late":6,"waitingSince":"2026-06-20T13:00:00.123456789Z"}`
 )
 
-// TestWireFormat pins what stands in the log and is sent to clients. A change here needs a new
-// Version, or must be one that older releases can read.
+// TestWireFormat pins the format that is stored in the log and sent to clients. A change must either be readable by
+// older releases or come with a new Version.
 func TestWireFormat(t *testing.T) {
 	t.Parallel()
 	integration := event.Integration{
@@ -198,7 +198,7 @@ func TestWireFormat(t *testing.T) {
 	}
 }
 
-// zeroField names a field, at any depth, that JSON has and that is left at zero.
+// zeroField returns the name of a JSON field, at any depth, that has its zero value.
 func zeroField(v reflect.Value, path string) string {
 	switch v.Kind() {
 	case reflect.Pointer:
@@ -224,8 +224,8 @@ func zeroField(v reflect.Value, path string) string {
 	return ""
 }
 
-// TestWireFormatLeavesOut pins what is not written when there is nothing to say.
-func TestWireFormatLeavesOut(t *testing.T) {
+// Empty optional fields are omitted.
+func TestWireFormatOmitsEmptyFields(t *testing.T) {
 	t.Parallel()
 	const zero = `"0001-01-01T00:00:00Z"`
 	for want, v := range map[string]any{
@@ -248,7 +248,7 @@ func TestRecordOf(t *testing.T) {
 	t.Parallel()
 	d := sampleDelivery()
 	got := event.RecordOf(&d)
-	// All that both have, under the same name, must be carried over.
+	// Every field that both types have must be copied.
 	dv, rv := reflect.ValueOf(d), reflect.ValueOf(*got)
 	same := 0
 	for i := range rv.NumField() {

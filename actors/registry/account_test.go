@@ -10,9 +10,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// mailOf returns whom and through which server an integration tells now.
+// mailOf returns the recipient and the server that an integration currently uses.
 func mailOf(t *testing.T, n *node, id string) (*event.Mail, error) {
 	t.Helper()
 	conn, err := lookup(t, n.Registry, id).Callable()
@@ -64,10 +65,10 @@ func TestAnIntegrationUsesTheAccountOfAnother(t *testing.T) {
 			t.Errorf("sent %+v, %v", m, err)
 		}
 	}
-	eventually(t, n.Registry, "who uses the account to be told of it", func() bool {
+	testkit.Eventually(t, "a notification for the user of the account", func() ([]string, bool) {
 		mu.Lock()
 		defer mu.Unlock()
-		return slices.Contains(told, "alice")
+		return slices.Clone(told), slices.Contains(told, "alice")
 	})
 	alice := lookup(t, n.Registry, "alice")
 	if names, err := alice.SecretNames(); err != nil || len(names) > 0 || strings.Contains(string(alice.Integration.Settings), "smtp") {

@@ -10,9 +10,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// callable returns what keeps an integration's vendor from being called; "" where nothing does.
+// callable returns the error that blocks calls to an integration's vendor, or "" if there is none.
 func callable(t *testing.T, r *registry.Registry, id string) string {
 	t.Helper()
 	e, ok := r.Lookup(id)
@@ -25,7 +26,7 @@ func callable(t *testing.T, r *registry.Registry, id string) string {
 	return ""
 }
 
-// A secret that was entered for one address is not sent to another, whoever changes that, until it is entered again.
+// After an address change, a secret is not sent to the new address until it is entered again.
 func TestSecretsStayWithTheirAddress(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -60,7 +61,7 @@ func TestSecretsStayWithTheirAddress(t *testing.T) {
 	if why := callable(t, n.Registry, "hotel"); why == "" {
 		t.Error("a pause lets the secrets go")
 	}
-	// The one that is entered is good for the new address; the other one goes.
+	// The secret that is entered again is valid for the new address. The other one is removed.
 	secrets(map[string]event.Secret{"bot_token": token})
 	if why := callable(t, n.Registry, "hotel"); why != "" {
 		t.Errorf("entered again: %s", why)
@@ -74,7 +75,7 @@ func TestSecretsStayWithTheirAddress(t *testing.T) {
 	if why := callable(t, n.Registry, "hotel"); why != "" {
 		t.Errorf("back where it was entered for: %s", why)
 	}
-	// What only signs goes nowhere.
+	// Signing secrets are never transmitted, so they stay valid.
 	put(t, n.Registry, studio("crm", ""))
 	if err := n.SetSecrets(t.Context(), "crm", map[string]event.Secret{"signing": event.SecretOf(secretA)}); err != nil {
 		t.Fatal(err)
@@ -87,7 +88,7 @@ func TestSecretsStayWithTheirAddress(t *testing.T) {
 	}
 }
 
-func TestWhatLeavesWithoutTLS(t *testing.T) {
+func TestPlainAddressesAndRequireTLS(t *testing.T) {
 	t.Parallel()
 	j := openJournal(t, t.TempDir())
 	store, sealer := storeOf(t, j), newSealer(t)
@@ -123,9 +124,9 @@ func TestWhatLeavesWithoutTLS(t *testing.T) {
 		if why := callable(t, today, id); why != "" {
 			t.Errorf("%s: %s", c.settings, why)
 		}
-		eventually(t, strict, "the other registry to know "+id, func() bool {
+		testkit.Eventually(t, "the other registry to load "+id, func() (*registry.Entry, bool) {
 			e, ok := strict.Lookup(id)
-			return ok && (c.vendor != "studiocloud" || e.SecretsRevision > 0)
+			return e, ok && (c.vendor != "studiocloud" || e.SecretsRevision > 0)
 		})
 		if why := callable(t, strict, id); (why == "") != (c.plain == "") || c.plain != "" && !strings.Contains(why, "requireTLS") {
 			t.Errorf("%s with RequireTLS: %q", c.settings, why)

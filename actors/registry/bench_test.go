@@ -87,7 +87,7 @@ func heap() float64 {
 	return float64(m.HeapAlloc)
 }
 
-// BenchmarkMemory reports what an integration takes: configured only, looked up, and connected.
+// BenchmarkMemory reports the memory per integration when it is only configured, looked up, and connected.
 func BenchmarkMemory(b *testing.B) {
 	store, sealer := registry.Store{Config: newMemory(), Secrets: newMemory()}, newSealer(b)
 	fill(b, store, sealer)

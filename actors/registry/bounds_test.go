@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
-// largest returns an event whose payload is as large as one can be: 10,000 elements, and long texts.
+// largest returns an event with a payload of the maximum size: 10,000 elements and long strings.
 func largest(tb testing.TB) *event.Event {
 	tb.Helper()
 	numbers := make([]int, 9000)
@@ -27,13 +27,13 @@ func largest(tb testing.TB) *event.Event {
 	return eventOf(string(raw))
 }
 
-// TestExpressionsAreBounded: whatever an expression asks for, it ends soon and says why.
+// Every expensive expression stops at a limit, with an error that names it.
 func TestExpressionsAreBounded(t *testing.T) {
 	t.Parallel()
 	r, _, _ := inMemory(t)
 	put(t, r, studio("s", ""))
 	ev := largest(t)
-	const tooMuch, tooLarge, tooLong = "more work than", "memory budget", "a text of more than"
+	const tooMuch, tooLarge, tooLong = "work limit", "memory budget", "a string of more than"
 	for source, want := range map[string]string{
 		// Loops.
 		`all(payload.l, all(payload.l, # >= 0))`:                              tooMuch,
@@ -87,11 +87,11 @@ func TestExpressionsAreBounded(t *testing.T) {
 			t.Errorf("%s: the error has %d bytes", source, len(err.Error()))
 		}
 	}
-	// What a field makes is measured before it is written.
+	// The size of a field's value is checked before it is encoded.
 	for source, want := range map[string]string{
-		`map(1..20000, payload.a)`:          "larger than a payload",
-		`reduce(1..60, [#acc, #acc], 1)`:    "larger than a payload",
-		`payload.a + payload.b + payload.c`: "the payload comes to",
+		`map(1..20000, payload.a)`:          "payload limit",
+		`reduce(1..60, [#acc, #acc], 1)`:    "payload limit",
+		`payload.a + payload.b + payload.c`: "the resulting payload has",
 	} {
 		_, _, err := try(t, r, mapped("m", "", map[string]string{"f": source}), ev)
 		if !errors.As(err, new(*registry.ExpressionError)) || !strings.Contains(err.Error(), want) {
@@ -108,7 +108,7 @@ func TestExpressionsAreBounded(t *testing.T) {
 	}
 }
 
-// TestLargestPayloadIsWithinTheBounds: what one would ask of a payload can be asked of any.
+// Typical expressions stay within the limits even for the largest payload.
 func TestLargestPayloadIsWithinTheBounds(t *testing.T) {
 	t.Parallel()
 	r, _, _ := inMemory(t)
@@ -128,7 +128,7 @@ func TestLargestPayloadIsWithinTheBounds(t *testing.T) {
 	}
 }
 
-// FuzzExpression compiles and runs whatever stands there: it ends, and an error says where.
+// FuzzExpression checks that any source terminates, and that every error has a position.
 func FuzzExpression(f *testing.F) {
 	for _, source := range []string{
 		`payload.guestCount > 100 and vars.supplierId == "42"`, `map(payload.l, {{"a": #, "b": payload.s}})`,

@@ -42,7 +42,7 @@ func TestFirstMappingWhoseConditionHoldsChooses(t *testing.T) {
 	}
 }
 
-// told writes what became of an event, and what each integration gets.
+// told formats the matches of an event, with the payload that each integration gets.
 func told(ev *event.Event, chosen, passed []registry.Match) string {
 	var parts []string
 	for _, m := range chosen {
@@ -63,7 +63,7 @@ func told(ev *event.Event, chosen, passed []registry.Match) string {
 	return strings.Join(parts, " ")
 }
 
-// TestTrial: a mapping on trial stands in the place of the stored one, and changes nothing.
+// A trial mapping replaces the stored one within the trial, and changes nothing in the registry.
 func TestTrial(t *testing.T) {
 	t.Parallel()
 	r, _, _ := inMemory(t)
@@ -100,7 +100,7 @@ func TestTrial(t *testing.T) {
 	}
 }
 
-// TestStoredExpressionThatDoesNotCompile: of a newer release, say. It is a problem, not in force.
+// A stored expression that does not compile, perhaps from a newer release, is reported in Problems and ignored.
 func TestStoredExpressionThatDoesNotCompile(t *testing.T) {
 	t.Parallel()
 	config := newMemory()
@@ -118,7 +118,7 @@ func TestStoredExpressionThatDoesNotCompile(t *testing.T) {
 	}
 }
 
-// TestExpressionsAreKept: as they were written, through the store, and apart from the caller's.
+// Expressions are stored as written, and are not shared with the caller's map.
 func TestExpressionsAreKept(t *testing.T) {
 	t.Parallel()
 	n := start(t)

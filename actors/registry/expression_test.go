@@ -115,7 +115,7 @@ func TestFields(t *testing.T) {
 	}
 }
 
-// TestWrongExpressions: each is refused when it is saved, with the place.
+// An invalid expression is rejected when it is saved, with its position.
 func TestWrongExpressions(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -127,20 +127,20 @@ func TestWrongExpressions(t *testing.T) {
 		`vars.coupleId == "1"`:                        {Line: 1, Column: 6, Text: "coupleId", Reason: "unknown field coupleId"},
 		`"a" + 1 == "a"`:                              {Line: 1, Column: 5, Text: "+", Reason: "mismatched types string and int"},
 		`payload.guestCount + 1 == len(type, 1)`:      {Line: 1, Column: 27, Text: "len", Reason: "invalid number of arguments"},
-		`type`:                                        {Line: 1, Column: 1, Text: "type", Reason: "it comes to a string; a condition is true or false"},
+		`type`:                                        {Line: 1, Column: 1, Text: "type", Reason: "must be true or false"},
 		`now() > occurredAt`:                          {Line: 1, Column: 1, Text: "now", Reason: "unknown name now"},
 		`len(uniq(payload.a)) > 1`:                    {Line: 1, Column: 5, Text: "uniq", Reason: "unknown name uniq"},
 		`$env["payload"] == 1`:                        {Line: 1, Column: 1, Text: "$env", Reason: "unknown name $env"},
-		`trim(type, source) == ""`:                    {Line: 1, Column: 12, Text: "source", Reason: "must stand there as a text"},
+		`trim(type, source) == ""`:                    {Line: 1, Column: 12, Text: "source", Reason: "string literal"},
 		`$work == 1`:                                  {Line: 1, Column: 1, Text: "$work", Reason: "unknown name $work"},
 		`$spend(1, true, 0, 0)`:                       {Line: 1, Column: 1, Text: "$spend", Reason: "unknown name $spend"},
-		`payload.a matches payload.b`:                 {Line: 1, Column: 27, Text: "b", Reason: "must stand there as a text"},
+		`payload.a matches payload.b`:                 {Line: 1, Column: 27, Text: "b", Reason: "string literal"},
 		`payload.a matches "("`:                       {Line: 1, Column: 19, Text: `"("`, Reason: "missing closing )"},
-		`payload.a matches "(a{100}){10}b{900}"`:      {Line: 1, Column: 19, Text: `"(a{100}){10}b{900}"`, Reason: "instructions, at most"},
+		`payload.a matches "(a{100}){10}b{900}"`:      {Line: 1, Column: 19, Text: `"(a{100}){10}b{900}"`, Reason: "instructions"},
 		`occurredAt.Local().Hour() == 1`:              {Line: 1, Column: 12, Text: "Local", Reason: "local time"},
-		`timezone("Mars/Base") == nil`:                {Line: 1, Column: 10, Text: `"Mars/Base"`, Reason: "no time zone"},
-		`timezone(payload.zone) == nil`:               {Line: 1, Column: 1, Text: "timezone", Reason: "must stand there"},
-		`date("1", "2", "Europe/Paris") > occurredAt`: {Line: 1, Column: 1, Text: "date", Reason: "write date(timezone("},
+		`timezone("Mars/Base") == nil`:                {Line: 1, Column: 10, Text: `"Mars/Base"`, Reason: "unknown time zone"},
+		`timezone(payload.zone) == nil`:               {Line: 1, Column: 1, Text: "timezone", Reason: "string literal"},
+		`date("1", "2", "Europe/Paris") > occurredAt`: {Line: 1, Column: 1, Text: "date", Reason: "date(timezone("},
 		strings.Repeat("1+", 600) + "1 > 0":           {Line: 1, Column: 502, Reason: "exceeds maximum allowed nodes"},
 		`"` + long + `" + 1 == ""`:                    {Line: 1, Column: 104, Text: "+", Reason: "mismatched"},
 		long + ` == 1`:                                {Line: 1, Column: 1, Text: strings.Repeat("x", 80), Reason: "unknown name"},
@@ -166,25 +166,25 @@ func TestWrongExpressions(t *testing.T) {
 	}
 }
 
-// TestExpressionsFail: what compiles and fails for an event says where, and which.
+// An expression that fails at run time reports its field and position.
 func TestExpressionsFail(t *testing.T) {
 	t.Parallel()
 	r, _, _ := inMemory(t)
 	put(t, r, studio("s", ""))
 	ev := eventOf(`{"n":5,"s":"x","list":[1,"a"]}`)
 	for source, want := range map[string]string{
-		`payload.n`:                              `when: line 1, column 1, at "payload.n": it comes to a number; a condition`,
+		`payload.n`:                              `when: line 1, column 1, at "payload.n": the result is a number`,
 		`payload.s.deep.deeper == 1`:             `column 11, at "deep`,
 		"1 == 1 and\npayload.n + payload.s > 1":  `line 2, column 11, at "+": invalid operation: int + string`,
 		`date(payload.s) > occurredAt`:           "invalid date x",
-		`join(payload.list) == ""`:               "a number is no text",
-		`join(payload.n) == ""`:                  "a number is no array",
-		`repeat(payload.n, 2) == ""`:             "a number is no text",
-		`repeat("a", payload.s) == ""`:           "a text is no whole number",
+		`join(payload.list) == ""`:               "expected a string, got a number",
+		`join(payload.n) == ""`:                  "expected an array, got a number",
+		`repeat(payload.n, 2) == ""`:             "expected a string, got a number",
+		`repeat("a", payload.s) == ""`:           "expected an integer, got a string",
 		`repeat("a", -1) == ""`:                  "-1 times",
-		`replace("a", payload.n, "") == ""`:      "a number is no text",
-		`replace("a", "b", "", payload.s) == ""`: "a text is no whole number",
-		`join(["a"], payload.n) == ""`:           "a number is no text",
+		`replace("a", payload.n, "") == ""`:      "expected a string, got a number",
+		`replace("a", "b", "", payload.s) == ""`: "expected an integer, got a string",
+		`join(["a"], payload.n) == ""`:           "expected a string, got a number",
 		`any(payload.n, true)`:                   `at "any`,
 	} {
 		_, delivered, err := try(t, r, mapped("m", source, nil), ev)

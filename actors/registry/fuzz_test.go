@@ -9,8 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
-// FuzzStoredRecords loads whatever bytes may stand in the buckets: each record is either in force or
-// a problem, and what is in force can be used.
+// FuzzStoredRecords loads arbitrary bytes from the buckets. Each record must be either usable or listed in Problems.
 func FuzzStoredRecords(f *testing.F) {
 	f.Add([]byte(`{"v":1,"id":"s","vendor":"slack","category":"slack-notifications","owner":{"a":"1"},"settings":{}}`), []byte{1})
 	f.Add([]byte(`{"v":2}`), []byte{2, 3})

@@ -136,34 +136,13 @@ func lookup(tb testing.TB, r *registry.Registry, id string) *registry.Entry {
 	return e
 }
 
-// eventually waits until a change that the registry tells of makes ok true.
-func eventually(t *testing.T, r *registry.Registry, what string, ok func() bool) {
-	t.Helper()
-	changed := make(chan struct{}, 1)
-	stop := r.Subscribe(func(string) {
-		select {
-		case changed <- struct{}{}:
-		default:
-		}
-	})
-	defer stop()
-	deadline := time.After(2 * time.Minute)
-	for !ok() {
-		select {
-		case <-changed:
-		case <-deadline:
-			t.Fatalf("waited in vain until %s", what)
-		}
-	}
-}
-
 // memory is a Bucket in memory, with faults.
 type memory struct {
 	mu       sync.Mutex
 	revision uint64
 	values   map[string]journal.Value
 	watches  map[*watch]struct{}
-	silent   bool  // changes are not told of
+	silent   bool  // changes are not sent to watchers
 	broken   error // what Watch returns at once
 }
 
@@ -219,7 +198,7 @@ func (m *memory) tell(c journal.Change) {
 	}
 }
 
-// hush stops telling of changes, or begins again; what went by meanwhile stays untold.
+// hush stops or resumes notifying watchers. Changes made in between are never sent.
 func (m *memory) hush(silent bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

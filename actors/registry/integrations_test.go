@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestPutThenRead(t *testing.T) {
@@ -51,8 +52,7 @@ func TestPutThenRead(t *testing.T) {
 	}
 }
 
-// TestPutOwnCategory: a vendor that can be anything takes the integration's category, and mappings
-// to that category lead to it.
+// A vendor without a category uses the integration's, and mappings to that category select it.
 func TestPutOwnCategory(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -82,25 +82,25 @@ func TestPutRefuses(t *testing.T) {
 		want   string
 	}{
 		"id":                {func(in *event.Integration) { in.ID = "a.b" }, `"." is not allowed`},
-		"empty id":          {func(in *event.Integration) { in.ID = "" }, "must have 1 to 64 bytes"},
+		"empty id":          {func(in *event.Integration) { in.ID = "" }, "1 to 64 bytes"},
 		"vendor":            {func(in *event.Integration) { in.Vendor = "nobody" }, `vendor "nobody" is not known; use one of [`},
 		"no vendor":         {func(in *event.Integration) { in.Vendor = "" }, `vendor "" is not known`},
-		"other vendor":      {func(in *event.Integration) { in.ID, in.Vendor, in.Settings = "taken", "slack", nil }, "delete it first"},
-		"category":          {func(in *event.Integration) { in.Category = event.EmailService }, `studiocloud is of "photography-crm"`},
-		"category wanted":   {func(in *event.Integration) { in.Vendor = "webhook" }, `category: ""; webhook can be anything, so give one of [photography-crm `},
-		"category unknown":  {func(in *event.Integration) { in.Vendor, in.Category = "webhook", "florists" }, `category: "florists"`},
+		"other vendor":      {func(in *event.Integration) { in.ID, in.Vendor, in.Settings = "taken", "slack", nil }, "cannot be changed"},
+		"category":          {func(in *event.Integration) { in.Category = event.EmailService }, `studiocloud belongs to "photography-crm"`},
+		"category wanted":   {func(in *event.Integration) { in.Vendor = "webhook" }, `category: got ""; webhook has no default category, so set one of [photography-crm `},
+		"category unknown":  {func(in *event.Integration) { in.Vendor, in.Category = "webhook", "florists" }, `category: got "florists"`},
 		"channel":           {func(in *event.Integration) { in.Channel = "a:*" }, "not * or **"},
 		"name":              {func(in *event.Integration) { in.Name = strings.Repeat("n", 129) }, "name: must be UTF-8 of at most 128"},
 		"name not UTF-8":    {func(in *event.Integration) { in.Name = "\xff" }, "name: must be UTF-8"},
-		"owner name":        {func(in *event.Integration) { in.Owner = map[string]string{"supplier-id": "42"} }, `"supplier-id" is no variable name`},
-		"owner value":       {func(in *event.Integration) { in.Owner = map[string]string{"supplierId": "*"} }, `supplierId="*" can never be captured`},
-		"owner empty":       {func(in *event.Integration) { in.Owner = map[string]string{"supplierId": ""} }, "can never be captured"},
-		"owners":            {func(in *event.Integration) { in.Owner = ownerOf(9) }, "9 variables, at most 8"},
+		"owner name":        {func(in *event.Integration) { in.Owner = map[string]string{"supplier-id": "42"} }, `"supplier-id" is not a valid variable name`},
+		"owner value":       {func(in *event.Integration) { in.Owner = map[string]string{"supplierId": "*"} }, `supplierId="*" can never match`},
+		"owner empty":       {func(in *event.Integration) { in.Owner = map[string]string{"supplierId": ""} }, "can never match"},
+		"owners":            {func(in *event.Integration) { in.Owner = ownerOf(9) }, "9 variables"},
 		"setting missing":   {func(in *event.Integration) { in.Settings = nil }, "settings.url: is required"},
 		"setting wrong":     {func(in *event.Integration) { in.Settings = json.RawMessage(`{"url":"ftp://x"}`) }, "settings.url: "},
 		"setting unknown":   {func(in *event.Integration) { in.Settings = json.RawMessage(`{"url":"https://a.b","x":1}`) }, "settings.x: "},
 		"settings no JSON":  {func(in *event.Integration) { in.Settings = json.RawMessage(`{`) }, "settings: is not valid JSON"},
-		"settings too long": {func(in *event.Integration) { in.Settings = json.RawMessage(`"` + strings.Repeat("x", 17<<10) + `"`) }, "at most 16384"},
+		"settings too long": {func(in *event.Integration) { in.Settings = json.RawMessage(`"` + strings.Repeat("x", 17<<10) + `"`) }, "16384"},
 		"rate":              {func(in *event.Integration) { in.Limits.PerSecond = -1 }, "limits.perSecond"},
 		"burst":             {func(in *event.Integration) { in.Limits.Burst = -1 }, "limits.burst"},
 		"recipientBurst":    {func(in *event.Integration) { in.Limits.RecipientBurst = -1 }, "limits.recipientBurst"},
@@ -158,7 +158,7 @@ func TestPutComparesRevisions(t *testing.T) {
 	}
 }
 
-// TestPutRace has writers take turns by compare-and-swap alone: no increment may be lost.
+// Concurrent writers increment a value using only compare-and-swap. No increment may be lost.
 func TestPutRace(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -188,9 +188,7 @@ func TestPutRace(t *testing.T) {
 		})
 	}
 	done.Wait()
-	eventually(t, n.Registry, "all writes are seen", func() bool {
-		return lookup(t, n.Registry, "s").Integration.Limits.Burst == writers*each
-	})
+	testkit.EventuallyEqual(t, "all increments", writers*each, func() int { return lookup(t, n.Registry, "s").Integration.Limits.Burst })
 }
 
 func TestReadYourWrites(t *testing.T) {
@@ -242,7 +240,7 @@ func TestDelete(t *testing.T) {
 	if err := n.Delete(t.Context(), "s"); !errors.Is(err, registry.ErrNotFound) {
 		t.Errorf("deleted again: %v, want ErrNotFound", err)
 	}
-	// One that takes its id does not get its secrets.
+	// A new integration with the same ID does not inherit the secrets.
 	put(t, n.Registry, studio("s", "1"))
 	if _, err := lookup(t, n.Registry, "s").Connection(); err == nil {
 		t.Error("a new integration has the secrets of a deleted one")
@@ -289,7 +287,7 @@ func TestPauseAndResume(t *testing.T) {
 			t.Errorf("resumed: %v, %+v", err, paused())
 		}
 	}
-	for _, reason := range []string{"http_403", "http_401"} { // what the vendor says last counts
+	for _, reason := range []string{"http_403", "http_401"} { // the latest reason wins
 		if err := n.Pause(t.Context(), "s", event.Pause{Reason: reason, By: "system"}); err != nil || paused().Reason != reason {
 			t.Errorf("paused for %s: %v, %+v", reason, err, paused())
 		}
@@ -332,7 +330,7 @@ func TestPauseKeepsOthersChanges(t *testing.T) {
 			}
 		}
 	})
-	eventually(t, other, "the other node knows it", func() bool { _, ok := other.Lookup("s"); return ok })
+	testkit.Eventually(t, "the other node to load the integration", func() (*registry.Entry, bool) { return other.Lookup("s") })
 	for range 30 {
 		if err := other.Pause(t.Context(), "s", event.Pause{Reason: "r", By: "admin:a"}); err != nil {
 			t.Fatal(err)
@@ -342,9 +340,9 @@ func TestPauseKeepsOthersChanges(t *testing.T) {
 		}
 	}
 	done.Wait()
-	eventually(t, n.Registry, "both are done", func() bool {
+	testkit.Eventually(t, "the changes of both nodes", func() (event.Integration, bool) {
 		in := lookup(t, n.Registry, "s").Integration
-		return in.Limits.Burst == 30 && in.Paused == nil
+		return in, in.Limits.Burst == 30 && in.Paused == nil
 	})
 }
 
@@ -409,7 +407,7 @@ func TestWriteThatIsNotSeen(t *testing.T) {
 	for i, err := range []error{
 		errPut, r.Delete(ctx, "s"), r.SetSecrets(ctx, "s", map[string]event.Secret{"signing": event.SecretOf(secretA)}),
 	} {
-		if !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "stored, but not yet seen") {
+		if !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "stored, but not yet visible") {
 			t.Errorf("write %d: %v", i, err)
 		}
 	}

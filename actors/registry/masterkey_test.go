@@ -14,6 +14,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func sealerOf(tb testing.TB, key []byte) *registry.Sealer {
@@ -46,7 +47,7 @@ func newest(tb testing.TB, key []byte) uint32 {
 	return id
 }
 
-// A master key is replaced in three steps, and secrets open throughout.
+// A master key is rotated in three steps, and the secrets can be decrypted at every step.
 func TestMasterKeyIsReplaced(t *testing.T) {
 	t.Parallel()
 	made := must[[]byte](t)
@@ -98,7 +99,7 @@ func TestMasterKeyIsReplaced(t *testing.T) {
 type cluster struct {
 	t     *testing.T
 	store registry.Store
-	ahead time.Duration // of the clocks of nodes that start
+	ahead time.Duration // clock offset for nodes that start from now on
 	nodes map[string]*registry.Registry
 }
 
@@ -122,17 +123,17 @@ func (c *cluster) restart(name string, key []byte) {
 	c.start(name, key)
 }
 
-// open fails unless every node opens the integration's secrets.
+// open waits until every node can decrypt the integration's secrets.
 func (c *cluster) open(when, secret string) {
 	c.t.Helper()
 	for name, r := range c.nodes {
-		eventually(c.t, r, when+" "+name+" opens it", func() bool {
+		testkit.Eventually(c.t, name+" to decrypt the secrets "+when, func() (any, bool) {
 			e, ok := r.Lookup("s")
 			if !ok {
-				return false // this node does not know of it yet
+				return "the integration is not loaded", false
 			}
 			shown, err := e.Mask(secret)
-			return err == nil && shown == "[secret]"
+			return []any{shown, err}, err == nil && shown == "[secret]"
 		})
 	}
 }
@@ -142,7 +143,7 @@ func (c *cluster) keys(name string) registry.MasterKeys {
 	return must[registry.MasterKeys](c.t)(c.nodes[name].MasterKeys(c.t.Context()))
 }
 
-// Nodes on one log get a new master key one after the other, and none is ever without its secrets.
+// Nodes that share a log get a new master key one at a time, and none ever loses access to the secrets.
 func TestMasterKeyIsReplacedOnSeveralNodes(t *testing.T) {
 	t.Parallel()
 	made := must[[]byte](t)
@@ -161,12 +162,12 @@ func TestMasterKeyIsReplacedOnSeveralNodes(t *testing.T) {
 		t.Errorf("at first %+v", got)
 	}
 
-	// A node that has the promoted key too early seals nothing that b could not open.
+	// A node that gets the promoted key early does not re-encrypt while b lacks that key.
 	c.restart("a", promoted)
 	if got := c.keys("b"); !slices.Equal(got.Without(second), []string{"b"}) || got.SealedByOthers(first) != 0 {
 		t.Errorf("too early %+v", got)
 	}
-	if n, err := c.nodes["a"].Reseal(t.Context()); n != 0 || err == nil || !strings.Contains(err.Error(), "nodes b do not have the key") {
+	if n, err := c.nodes["a"].Reseal(t.Context()); n != 0 || err == nil || !strings.Contains(err.Error(), "nodes b do not have key") {
 		t.Errorf("sealed %d anew, %v", n, err)
 	}
 	c.open("after a key that was promoted too early", secretA)
@@ -187,7 +188,7 @@ func TestMasterKeyIsReplacedOnSeveralNodes(t *testing.T) {
 		t.Errorf("a seals with the new key: %+v", got)
 	}
 	c.open("sealed anew", secretB)
-	// What b seals with the old key until it is restarted is seen in the log, whoever is asked.
+	// Until b restarts, it encrypts with the old key, and every node reports that.
 	setSecrets(t, c.nodes["b"], "s", values{"signing": event.SecretOf(secretC)})
 	if got := c.keys("a"); got.SealedByOthers(second) != 1 {
 		t.Errorf("sealed with the old key: %+v", got)
@@ -205,8 +206,8 @@ func TestMasterKeyIsReplacedOnSeveralNodes(t *testing.T) {
 	c.open("with the old key on b alone", secretA)
 }
 
-// A node that could not seal anew does it when the others are ready, without another restart.
-func TestSealedAnewLater(t *testing.T) {
+// A node that could not re-encrypt at startup does so when the others are ready, without another restart.
+func TestResealIsRetried(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		made := must[[]byte](t)
@@ -242,7 +243,7 @@ func TestSealedAnewLater(t *testing.T) {
 	})
 }
 
-// What cannot be opened is told of, and does not keep the rest from being sealed anew.
+// Secrets that cannot be decrypted are reported, and do not block re-encryption of the rest.
 func TestSealedWithALostKey(t *testing.T) {
 	t.Parallel()
 	made := must[[]byte](t)
@@ -267,7 +268,7 @@ func TestSealedWithALostKey(t *testing.T) {
 	c.open("beside what is lost", secretA)
 }
 
-// A node that was killed is believed for a while; one that ended is not there any more.
+// The key report of a crashed node stays valid for a while. That of a stopped node is removed immediately.
 func TestNodesThatAreGone(t *testing.T) {
 	t.Parallel()
 	key := must[[]byte](t)(registry.GenerateKey())

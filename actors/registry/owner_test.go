@@ -8,8 +8,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// An event is not for an integration whose owner it does not name, where it names another.
-func TestWhoseAnEventIs(t *testing.T) {
+// An event that names only other owners is not for the integration.
+func TestEventOwnership(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	put(t, n.Registry, studio("florist", "rosa"))
@@ -24,7 +24,7 @@ func TestWhoseAnEventIs(t *testing.T) {
 		channel, payload string
 		owner            map[string]string
 		wedding          string
-		of               string // whose it is; "": the integration's, or nobody's
+		of               string // the other owner; empty if the event belongs to the integration's owner or to no owner
 	}{
 		{"supplier:news:rosa", `{}`, supplier, "", ""},
 		{"supplier:news:31", `{}`, supplier, "", "supplierId 31"},
@@ -50,7 +50,7 @@ func TestWhoseAnEventIs(t *testing.T) {
 			t.Errorf("%s %s to %v: of %q, want %q", c.channel, c.payload, c.owner, got, c.of)
 		}
 	}
-	// Of an owner that nothing else tells of, the integration's own channel does.
+	// If nothing else identifies the owner, the integration's channel template does.
 	own := event.Integration{Owner: supplier, Channel: "supplier:wall:{supplierId}"}
 	for channel, of := range map[string]string{"supplier:wall:meadow": "supplierId meadow", "supplier:wall:rosa": "", "supplier:hall:meadow": ""} {
 		if got := n.NotFor(&event.Event{Channel: channel, Type: "a.b", Payload: json.RawMessage(`{}`)}, &own, nil); got != of {

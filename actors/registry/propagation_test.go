@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// wire is a node's way to the one at its other end.
+// wire is a fake connection from one node to another.
 type wire struct {
 	to      *wire // nil: it cannot be reached
 	handler func(ctx context.Context, from string, body []byte) ([]byte, error)
@@ -33,7 +33,7 @@ func (w *wire) Ask(ctx context.Context, node, _ string, body []byte) ([]byte, er
 	return w.to.handler(ctx, "the first", body)
 }
 
-// late is a bucket that tells of each change only when it is let.
+// late is a bucket that delivers each change only when the test allows it.
 type late struct {
 	registry.Bucket
 	let chan struct{}
@@ -52,8 +52,8 @@ func (l late) Watch(ctx context.Context, change func(journal.Change), ready func
 	}, func() { loaded = true; ready() })
 }
 
-// An event that is published once a mapping was stored goes by it, whichever node owns its channel.
-func TestWritesAreInForceEverywhere(t *testing.T) {
+// A write returns only after every node has applied it.
+func TestWritesWaitForAllNodes(t *testing.T) {
 	t.Parallel()
 	j := openJournal(t, t.TempDir())
 	store, sealer, let := storeOf(t, j), newSealer(t), make(chan struct{})

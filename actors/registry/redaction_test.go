@@ -15,9 +15,8 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
-// TestSecretsShowNowhere plants secrets, good and refused ones, and looks for them in everything that
-// comes out: errors, logs, what is printed, JSON, and the files of the log.
-func TestSecretsShowNowhere(t *testing.T) {
+// Neither valid nor rejected secrets appear in errors, logs, formatted values, JSON or the files of the log.
+func TestSecretsNeverLeak(t *testing.T) {
 	t.Parallel()
 	const (
 		good    = "hunter2-good-webhook-path"

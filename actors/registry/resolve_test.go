@@ -135,7 +135,7 @@ func TestResolveAgreesWithNaive(t *testing.T) {
 			if matched < 300 {
 				t.Errorf("only %d of 3000 events matched anything", matched)
 			}
-			// A registry that loads it all at once knows the same.
+			// A newly opened registry resolves the same way.
 			again := open(t, store, newSealer(t), zerolog.Nop())
 			if !reflect.DeepEqual(again.Integrations(), r.Integrations()) || !reflect.DeepEqual(again.Mappings(), r.Mappings()) {
 				t.Error("loaded anew it is not the same")

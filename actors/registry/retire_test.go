@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 )
 
-// An old secret whose end was said stops working then, and one without an end is shown until somebody ends it.
+// An old secret stops working at its expiry time. One without an expiry is listed until it is retired.
 func TestOldSecretsEnd(t *testing.T) {
 	t.Parallel()
 	j := openJournal(t, t.TempDir())
@@ -38,12 +38,12 @@ func TestOldSecretsEnd(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	r.RetireDue(t.Context()) // nobody said when
+	r.RetireDue(t.Context()) // no expiry is set
 	old("signing")
 	if err := r.RetireSecretsAt(t.Context(), "crm", now.Add(time.Hour)); err != nil {
 		t.Fatal(err)
 	}
-	put(t, r, studio("crm", "1")) // a change of something else leaves that
+	put(t, r, studio("crm", "1")) // an unrelated change keeps the expiry
 	r.RetireDue(t.Context())
 	old("signing")
 	ahead.Store(int64(time.Hour))

@@ -41,7 +41,7 @@ func TestResolveRecipients(t *testing.T) {
 			t.Errorf("%s goes to %s, want %s", eventType, got, want)
 		}
 	}
-	// With a condition that is false the next mapping has its say for the recipients that it names.
+	// If a condition is false, the next mapping applies to the recipients that it names.
 	m := slices.Clone(r.Mappings())[0]
 	m.When = "payload.n > 1"
 	replaceMapping(t, r, m)
@@ -67,8 +67,8 @@ func TestRecipientsAreCheckedByTheirService(t *testing.T) {
 		{event.Target{Integration: "wa", Recipients: []string{"+33612345678", "0612345678"}}, "targets[1].recipients[1]", `"0612345678" is not a number with its country code`},
 		{event.Target{Category: event.EmailService, Recipients: []string{"+33612345678"}}, "targets[1].recipients[0]", "is not an address"},
 		{event.Target{Category: event.SlackNotifications, Recipients: []string{"a@example.com"}}, "targets[1].recipients[0]", "is not a channel"},
-		{event.Target{Integration: "crm", Recipients: []string{"x"}}, "targets[1].recipients[0]", "studiocloud sends to nobody but whom its settings name"},
-		{event.Target{Category: event.PhotographyCRM, Recipients: []string{"x"}}, "targets[1].recipients[0]", "leave recipients out"},
+		{event.Target{Integration: "crm", Recipients: []string{"x"}}, "targets[1].recipients[0]", "studiocloud sends only to"},
+		{event.Target{Category: event.PhotographyCRM, Recipients: []string{"x"}}, "targets[1].recipients[0]", "remove recipients"},
 	} {
 		m := event.Mapping{ID: "m", Pattern: "a:b", Targets: []event.Target{{Integration: "crm"}, c.target}}
 		_, err := r.PutMapping(t.Context(), m)

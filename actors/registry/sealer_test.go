@@ -50,18 +50,18 @@ func TestSealer(t *testing.T) {
 		sealed []byte
 		want   string
 	}{
-		"moved":     {s, "b", sealed, "integration b: the sealed secrets do not open"},
-		"wrong key": {newSealer(t), "a", sealed, "integration a: the sealed secrets do not open"},
-		"tampered":  {s, "a", tampered, "integration a: the sealed secrets do not open"},
-		"cut":       {s, "a", sealed[:9], "integration a: the sealed secrets do not open"},
-		"newer":     {s, "a", newer, "integration a: sealed secrets: written by a newer release"},
-		"version 0": {s, "a", []byte{0, 1}, "integration a: sealed secrets: version 0"},
+		"moved":     {s, "b", sealed, "integration b: cannot decrypt"},
+		"wrong key": {newSealer(t), "a", sealed, "integration a: cannot decrypt"},
+		"tampered":  {s, "a", tampered, "integration a: cannot decrypt"},
+		"cut":       {s, "a", sealed[:9], "integration a: cannot decrypt"},
+		"newer":     {s, "a", newer, "integration a: encrypted secrets: written by a newer release"},
+		"version 0": {s, "a", []byte{0, 1}, "integration a: encrypted secrets: invalid version 0"},
 	} {
 		_, err := c.sealer.Open(c.id, c.sealed)
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: error %v, want %q", name, err, c.want)
 		}
-		if strings.Contains(c.want, "do not open") != errors.Is(err, registry.ErrSeal) {
+		if strings.Contains(c.want, "cannot decrypt") != errors.Is(err, registry.ErrSeal) {
 			t.Errorf("%s: error %v is ErrSeal: %t", name, err, errors.Is(err, registry.ErrSeal))
 		}
 	}
@@ -106,7 +106,7 @@ func TestMasterKey(t *testing.T) {
 	}
 }
 
-// TestMasterKeyRotation replaces the master key as tinkey does: a new primary beside the old key.
+// The master key is rotated as with tinkey, by adding a new primary key next to the old one.
 func TestMasterKeyRotation(t *testing.T) {
 	t.Parallel()
 	handle, err := keyset.NewHandle(aead.AES256GCMKeyTemplate())

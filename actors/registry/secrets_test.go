@@ -19,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 type values = map[string]event.Secret
@@ -79,7 +80,7 @@ func TestSecretsComeLater(t *testing.T) {
 	if again, _ := e.Connection(); again != c {
 		t.Error("the connection is made twice")
 	}
-	// What changes of the settings does not touch the secrets.
+	// Changing the settings does not affect the secrets.
 	in := e.Copy()
 	in.Settings = json.RawMessage(`{"url":"https://other.example.com/"}`)
 	put(t, n.Registry, in)
@@ -132,10 +133,10 @@ func TestSetSecretsRefuses(t *testing.T) {
 		values values
 		want   string
 	}{
-		"unknown":    {values{"token": event.SecretOf(secretA)}, "secrets.token: studiocloud has no such secret; it has signing, webhook"},
+		"unknown":    {values{"token": event.SecretOf(secretA)}, "secrets.token: studiocloud has no such secret; its secrets are: signing, webhook"},
 		"malformed":  {values{"signing": event.SecretOf("too short")}, "secrets.signing: "},
 		"required":   {values{"signing": event.SecretOf("")}, "secrets.signing: is required"},
-		"too long":   {values{"signing": event.SecretOf(strings.Repeat("x", 9000))}, "secrets.signing: 9000 bytes, at most 8192"},
+		"too long":   {values{"signing": event.SecretOf(strings.Repeat("x", 9000))}, "secrets.signing: has 9000 bytes"},
 		"one of two": {values{"webhook": event.SecretOf(secretA), "signing": event.SecretOf("no")}, "secrets.signing: "},
 	} {
 		err := n.SetSecrets(t.Context(), "s", c.values)
@@ -149,7 +150,7 @@ func TestSetSecretsRefuses(t *testing.T) {
 	if err := n.SetSecrets(t.Context(), "none", values{"signing": event.SecretOf(secretA)}); !errors.Is(err, registry.ErrNotFound) {
 		t.Errorf("of none: %v, want ErrNotFound", err)
 	}
-	// One after the other is fine, though the first alone does not make it work.
+	// Secrets can be set one at a time, although the first alone is not enough.
 	setSecrets(t, n.Registry, "s", values{"webhook": event.SecretOf(secretA)})
 	setSecrets(t, n.Registry, "s", values{"signing": event.SecretOf(secretA)})
 	if !verifies(t, n.Registry, "s", secretA) {
@@ -174,24 +175,23 @@ func TestSetSecretsRace(t *testing.T) {
 		})
 	}
 	done.Wait()
-	for _, r := range []*registry.Registry{n.Registry, other} {
-		eventually(t, r, "both secrets are the last ones", func() bool {
-			bucket, err := n.journal.KV(t.Context(), "secrets")
-			if err != nil {
-				t.Fatal(err)
-			}
-			v, err := bucket.Get(t.Context(), "integration.s")
-			if err != nil {
-				t.Fatal(err)
-			}
-			got, err := n.sealer.Open("s", v.Data)
-			if err != nil {
-				t.Fatal(err)
-			}
-			const last = "https://hooks.example.com/19"
-			return got.Current("signing_secret").Reveal() == last && got.Current("webhook_url").Reveal() == last
-		})
-	}
+	testkit.Eventually(t, "the last values of both secrets", func() ([2]string, bool) {
+		bucket, err := n.journal.KV(t.Context(), "secrets")
+		if err != nil {
+			t.Fatal(err)
+		}
+		v, err := bucket.Get(t.Context(), "integration.s")
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := n.sealer.Open("s", v.Data)
+		if err != nil {
+			t.Fatal(err)
+		}
+		const last = "https://hooks.example.com/19"
+		values := [2]string{got.Current("signing_secret").Reveal(), got.Current("webhook_url").Reveal()}
+		return values, values == [2]string{last, last}
+	})
 }
 
 func TestSealedWithAnotherKey(t *testing.T) {
@@ -206,11 +206,11 @@ func TestSealedWithAnotherKey(t *testing.T) {
 			t.Errorf("got %v, want ErrSeal with the integration's id", err)
 		}
 	}
-	// Its settings can be changed all the same, and nothing is lost for who has the key.
+	// The settings can still be changed, and a node with the key can still decrypt the secrets.
 	in := lookup(t, stranger, "s").Copy()
 	in.Name = "renamed"
 	put(t, stranger, in)
-	eventually(t, n.Registry, "the change is there", func() bool { return lookup(t, n.Registry, "s").Integration.Name == "renamed" })
+	testkit.EventuallyEqual(t, "the new name", "renamed", func() string { return lookup(t, n.Registry, "s").Integration.Name })
 	if _, err := lookup(t, n.Registry, "s").Connection(); err != nil {
 		t.Error(err)
 	}

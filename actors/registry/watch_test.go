@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestOpenNeedsItsConfig(t *testing.T) {
@@ -63,7 +64,7 @@ func (stuck) Watch(ctx context.Context, _ func(journal.Change), _ func()) error 
 	return ctx.Err()
 }
 
-// TestOpenOutlivesItsContext: the context bounds loading, not the registry's life.
+// The context limits the initial load, not the lifetime of the registry.
 func TestOpenOutlivesItsContext(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -127,18 +128,18 @@ func TestNodesSeeEachOthersWrites(t *testing.T) {
 	other := n.open(t, zerolog.Nop())
 	put(t, n.Registry, studio("s", "1"))
 	setSecrets(t, n.Registry, "s", values{"signing": event.SecretOf(secretA)})
-	eventually(t, other, "the other node can connect", func() bool {
+	testkit.Eventually(t, "the other node to connect", func() (any, bool) {
 		e, ok := other.Lookup("s")
 		if !ok {
-			return false
+			return registry.ErrNotFound, false
 		}
 		_, err := e.Connection()
-		return err == nil
+		return err, err == nil
 	})
 	if err := other.Delete(t.Context(), "s"); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, n.Registry, "it is gone here", func() bool { _, ok := n.Lookup("s"); return !ok })
+	testkit.Eventually(t, "the deletion", func() (*registry.Entry, bool) { e, ok := n.Lookup("s"); return e, !ok })
 }
 
 func TestSubscribe(t *testing.T) {
@@ -147,7 +148,7 @@ func TestSubscribe(t *testing.T) {
 	var mu sync.Mutex
 	var told []string
 	stop := n.Subscribe(func(id string) {
-		e, ok := n.Lookup(id) // it may be asked for what changed
+		e, ok := n.Lookup(id) // the callback may call Lookup
 		mu.Lock()
 		defer mu.Unlock()
 		if ok {
@@ -167,15 +168,15 @@ func TestSubscribe(t *testing.T) {
 	}
 	stopOther()
 	want := []string{"s 0", "s 1", "s 1", "s 1", "s"} // put, put, secrets set, secrets deleted, deleted
-	eventually(t, n.Registry, "all calls came", func() bool {
+	testkit.Eventually(t, "all notifications", func() ([]string, bool) {
 		mu.Lock()
 		defer mu.Unlock()
-		return slices.Equal(told, want)
+		return slices.Clone(told), slices.Equal(told, want)
 	})
 	stop()
 	stop()
 	put(t, n.Registry, in)
-	put(t, n.Registry, in) // when the second can be seen, the first has been told of
+	put(t, n.Registry, in) // once the second write is visible, subscribers have been notified of the first
 	mu.Lock()
 	defer mu.Unlock()
 	if !slices.Equal(told, want) {
@@ -183,7 +184,7 @@ func TestSubscribe(t *testing.T) {
 	}
 }
 
-// TestDamagedRecords plants what cannot be read among good records.
+// Unreadable records are reported, and the valid records around them are loaded.
 func TestDamagedRecords(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -270,8 +271,7 @@ func TestDamagedRecords(t *testing.T) {
 	}
 }
 
-// TestDamagedLater: what was good stays in force when something unreadable takes its place, and is
-// not written over by a pause.
+// A valid record stays in effect when an unreadable one replaces it, and a pause does not overwrite the latter.
 func TestDamagedLater(t *testing.T) {
 	t.Parallel()
 	n := start(t)
@@ -284,7 +284,7 @@ func TestDamagedLater(t *testing.T) {
 	if _, err := n.store.Secrets.Put(t.Context(), "integration.s", []byte{2}); err != nil {
 		t.Fatal(err)
 	}
-	put(t, n.Registry, studio("barrier", "")) // when this can be seen, the one before it has come by
+	put(t, n.Registry, studio("barrier", "")) // once this is visible, the previous write has been applied
 	setSecrets(t, n.Registry, "barrier", values{"signing": event.SecretOf(secretA)})
 	if len(n.Problems()) != 2 {
 		t.Fatalf("problems: %+v", n.Problems())
@@ -309,9 +309,8 @@ func TestDamagedLater(t *testing.T) {
 	}
 }
 
-// TestLogGoesFirst closes the log under the registry: reads go on, writes say why they fail, and
-// closing does not hang.
-func TestLogGoesFirst(t *testing.T) {
+// If the log closes first, reads still work, writes return an error, and Close does not hang.
+func TestLogClosesBeforeRegistry(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	put(t, n.Registry, studio("s", "1"))

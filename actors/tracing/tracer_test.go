@@ -29,7 +29,7 @@ func recording(tb testing.TB) (*tracing.Tracer, *tracetest.SpanRecorder) {
 	return tracing.New(provider), spans
 }
 
-func TestNobodyTraces(t *testing.T) {
+func TestNilTracer(t *testing.T) {
 	t.Parallel()
 	var none *tracing.Tracer
 	for _, given := range []string{"", sampled, unwanted, "nonsense"} {
@@ -45,7 +45,7 @@ func TestNobodyTraces(t *testing.T) {
 	none.Past(sampled, "record", tracing.Consumer, time.Now(), time.Now())
 }
 
-func TestSpansHangOnWhatTheyAreGiven(t *testing.T) {
+func TestSpansUseTheGivenParent(t *testing.T) {
 	t.Parallel()
 	tracer, spans := recording(t)
 	outer := tracer.Start(sampled, "HTTP", tracing.Server)
@@ -96,8 +96,8 @@ func TestWhereTracesBegin(t *testing.T) {
 	}
 }
 
-// What the sender does not want recorded is not, nor by those who follow.
-func TestWhoDoesNotSampleIsHeeded(t *testing.T) {
+// If the sender does not sample a trace, no later step records it.
+func TestUnsampledParentIsRespected(t *testing.T) {
 	t.Parallel()
 	tracer, spans := recording(t)
 	span := tracer.Start(unwanted, "publish", tracing.Producer)
@@ -110,8 +110,8 @@ func TestWhoDoesNotSampleIsHeeded(t *testing.T) {
 	}
 }
 
-// A provider that was shut down before the node's last event has nothing to add to its trace.
-func TestAfterTheEnd(t *testing.T) {
+// After the provider has shut down, the traceparent is passed on unchanged.
+func TestStartAfterProviderShutdown(t *testing.T) {
 	t.Parallel()
 	provider := sdktrace.NewTracerProvider()
 	tracer := tracing.New(provider)
@@ -137,7 +137,7 @@ func TestLogsNameTheTrace(t *testing.T) {
 	}
 }
 
-// Whatever is given, what goes on to the next hop is well-formed.
+// The traceparent passed to the next step is well-formed for any input.
 func FuzzStart(f *testing.F) {
 	for _, seed := range []string{"", sampled, unwanted, sampled[:54], sampled + "-", strings.Replace(sampled, "00-", "ff-", 1)} {
 		f.Add(seed)
@@ -156,7 +156,7 @@ func FuzzStart(f *testing.F) {
 	})
 }
 
-// BenchmarkHop is what one hop costs: where nobody traces, where this event's trace is not recorded, where it is.
+// BenchmarkHop measures one span with tracing off, with an unsampled trace and with a sampled trace.
 func BenchmarkHop(b *testing.B) {
 	on := tracing.New(sdktrace.NewTracerProvider())
 	for _, c := range []struct {
