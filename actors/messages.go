@@ -58,7 +58,7 @@ type (
 	// queueAhead reports that something other than a channel's actor added deliveries to the work queue.
 	queueAhead struct{}
 
-	// getPendingStatus asks when deliveries will next be attempted. The reply, awaited, covers those in memory.
+	// getPendingStatus asks when deliveries will next be attempted. The reply, pendingStatus, covers those in memory.
 	getPendingStatus struct{ Deliveries []string }
 	pendingStatus    struct {
 		Reason     string               `json:"reason,omitempty"` // why nothing is being sent now

@@ -314,7 +314,7 @@ func (s *System) finishProfile(ctx context.Context, d *event.Delivery, result *e
 		part.Outcome, part.Reason = event.ProfileCreated, ""
 	}
 	part.V, part.ID, part.At = event.Version, d.WeddingID, s.cfg.Now().UTC()
-	_, part.Hash, _ = strings.Cut(d.Profile, ".") // tell stores this too, but may not have done so yet
+	_, part.Hash, _ = strings.Cut(d.Profile, ".") // enqueue stores this too, but may not have done so yet
 	err = s.cfg.Journal.ChangeClient(ctx, d.Integration, d.WeddingID, func(c *journal.Client) {
 		switch {
 		case arrived:

@@ -26,7 +26,7 @@ func (c BreakerConfig) WithDefaults() BreakerConfig {
 	return c
 }
 
-// Validate returns an error that names the first bad field, its value and what is allowed.
+// Validate returns an error that names the first invalid field, its value and the valid range.
 func (c BreakerConfig) Validate() error {
 	switch {
 	case c.Threshold < 1:

@@ -69,7 +69,7 @@ func (l *Limiter) TakeAll(now time.Time, n int) (wait time.Duration) {
 type KeyedLimiter struct {
 	every     time.Duration
 	tolerance time.Duration
-	// recent holds the keys used since turned, and older those of the previous period. Keys from before that
+	// recent holds the keys used since rotatedAt, and older holds the previous period. Keys from before that
 	// cannot delay a call, because a key's due time is at most one period ahead.
 	recent, older map[string]time.Time
 	rotatedAt     time.Time

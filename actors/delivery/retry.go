@@ -25,7 +25,7 @@ func (p RetryPolicy) WithDefaults() RetryPolicy {
 	return p
 }
 
-// Validate returns an error that names the first bad field, its value and what is allowed.
+// Validate returns an error that names the first invalid field, its value and the valid range.
 func (p RetryPolicy) Validate() error {
 	if i := slices.IndexFunc(p.Waits, func(d time.Duration) bool { return d <= 0 }); i >= 0 {
 		return fmt.Errorf("retry: waits[%d] is %s; it must be greater than 0", i, p.Waits[i])

@@ -62,7 +62,7 @@ func (c SenderConfig) WithDefaults() SenderConfig {
 	return c
 }
 
-// Validate returns an error that names the first bad field, its value and what is allowed.
+// Validate returns an error that names the first invalid field, its value and the valid range.
 func (c SenderConfig) Validate() error {
 	switch {
 	case c.MaxIdlePerHost < 0:

@@ -86,7 +86,7 @@ func (o *evaluation) applyFields(ev *event.Event) {
 	}
 	var fields map[string]json.RawMessage
 	if o.err = json.Unmarshal(ev.Payload, &fields); o.err != nil {
-		return // unreachable: judge has decoded the payload
+		return // unreachable: evalCondition has decoded the payload
 	}
 	if fields == nil {
 		fields = map[string]json.RawMessage{}
