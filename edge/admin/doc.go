@@ -21,7 +21,7 @@
 //  4. Write name.templ, run "make generate" and commit both files. Prefer the existing classes in static/app.css.
 //     The content security policy forbids style attributes, inline scripts and hx-on. Use @drawing for a chart.
 //  5. Add a file to loadtest/js/admin that lists the URLs to check and the flows that must work.
-//     TestLongAdminTour in loadtest/e2e runs it and saves screenshots in coverage/admin.
+//     TestLongAdminTour in loadtest/e2e runs it. With WEDSYNC_SHOTS=1, it saves screenshots in coverage/admin.
 //
 // If a page needs an API operation that [api.Local] lacks, add a method there.
 //

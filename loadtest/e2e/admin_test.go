@@ -32,7 +32,7 @@ func TestAdminAndPortalJourney(t *testing.T) {
 }
 
 // TestLongAdminTour runs the other browser flows of loadtest/js/admin, and checks every page of the admin site and
-// the portal at two widths. It saves screenshots in coverage/admin.
+// the portal at two widths. Screenshots of failures go to coverage/admin. Set WEDSYNC_SHOTS=1 to get all of them.
 func TestLongAdminTour(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()

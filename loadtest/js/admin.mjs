@@ -19,6 +19,7 @@
 //   vendor(name)                controls a simulator
 //   open(path)                  opens a page
 //   eventually(what, check)     polls; on timeout, it reports the page's text
+//   shot(name, options)         saves a screenshot if WEDSYNC_SHOTS is set
 //   timed(what, run)            reports how long run took
 //   nodes                       in a trio, [{name, pid}], starting with the node that serves the page
 //
@@ -32,6 +33,7 @@ const only = process.argv[2] || '';
 const suite = config.suite || 'flows';
 const axe = readFileSync(new URL('./node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
 const home = '/admin/integrations/channels';
+const allShots = Boolean(process.env.WEDSYNC_SHOTS); // otherwise only failures get a screenshot
 const patience = 60000; // only a failure waits this long
 mkdirSync(config.shots, { recursive: true });
 
@@ -61,31 +63,38 @@ async function signIn(page, key = config.key, to = home) {
   await page.waitForSelector('#nav');
 }
 
-// checkPage opens a page and returns its problems. The dark theme changes only colors, so it is checked only for
-// contrast, and only at the wide size.
-async function checkPage(page, wrong, { name, path, ready }, width) {
+// Each page is loaded once and checked in two views. The second view differs only in layout and colors.
+const views = [
+  { width: 360, theme: 'dark', rules: {} },
+  { width: 1440, theme: 'light', rules: { runOnly: ['color-contrast'] } },
+];
+
+// checkPage opens a page and returns its problems.
+async function checkPage(page, wrong, { name, path, ready }) {
   wrong.length = 0;
-  await page.emulateMedia({ colorScheme: 'light' });
-  const answer = await page.goto(config.url + (typeof path === 'function' ? await path(tools(page)) : path));
-  if (answer.status() !== 200) wrong.push(`status ${answer.status()}`);
-  await page.waitForSelector(ready || '#content');
-  await page.waitForFunction(() => !document.querySelector('.htmx-request'));
-  const over = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-  if (over > 0) wrong.push(`it is ${over} pixels wider than the screen`);
-  await page.evaluate(axe);
-  for (const theme of width > 1000 ? ['light', 'dark'] : ['light']) {
+  const address = config.url + (typeof path === 'function' ? await path(tools(page)) : path);
+  for (const [i, { width, theme, rules }] of views.entries()) {
+    await page.setViewportSize({ width, height: 900 });
     await page.emulateMedia({ colorScheme: theme });
-    await page.screenshot({ path: `${config.shots}/${name}-${width}-${theme}.png`, fullPage: true });
-    const rules = theme === 'light' ? {} : { runOnly: ['color-contrast'] };
+    if (i === 0) {
+      const response = await page.goto(address);
+      if (response.status() !== 200) wrong.push(`status ${response.status()}`);
+      await page.waitForSelector(ready || '#content');
+      await page.waitForFunction(() => !document.querySelector('.htmx-request'));
+      await page.evaluate(axe);
+    }
+    const over = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+    if (over > 0) wrong.push(`the page is ${over} pixels wider than the screen of ${width}`);
     const found = await page.evaluate((options) => window.axe.run(document, options), { resultTypes: ['violations'], ...rules });
     for (const v of found.violations) wrong.push(`${theme}: axe ${v.id}: ${v.help}: ${v.nodes.slice(0, 3).map((n) => n.html.slice(0, 160) + ' ' + (n.any[0]?.message || '')).join(' | ')}`);
+    if (wrong.length || allShots) await page.screenshot({ path: `${config.shots}/${name}-${width}-${theme}.png`, fullPage: true, caret: 'initial' });
   }
   return wrong.splice(0);
 }
 
 function tools(page) {
   const t = {
-    page, url: config.url, key: config.key, home, browser, shots: config.shots, context, signIn, watch,
+    page, url: config.url, key: config.key, home, browser, context, signIn, watch,
     open: (path) => page.goto(config.url + path),
     async api(method, path, body) {
       const r = await fetch(config.url + path, {
@@ -95,6 +104,7 @@ function tools(page) {
       if (!r.ok) throw new Error(`${method} ${path}: ${r.status} ${answer}`);
       return answer ? JSON.parse(answer) : null;
     },
+    shot: async (name, options, of = page) => { if (allShots) await of.screenshot({ path: `${config.shots}/${name}.png`, caret: 'initial', ...options }); },
     nodes: config.nodes,
     timed: (what, run) => report(what, run, true),
     vendors: Object.keys(config.vendors),
@@ -141,12 +151,14 @@ async function report(name, run, always = false) {
 const files = [];
 for (const file of readdirSync(new URL('./admin/', import.meta.url)).sort()) files.push(await import(`./admin/${file}`));
 
+// The flows and checks share one page, because starting a renderer costs more than most flows do.
+const page = await (await context()).newPage();
+const wrong = watch(page);
+
 for (const file of files) {
   for (const [name, run] of Object.entries(file[suite] || {})) {
     await report(name, async () => {
-      const c = await context();
-      const page = await c.newPage();
-      const wrong = watch(page);
+      wrong.length = 0;
       try {
         await signIn(page);
         await run({ ...tools(page), wrong });
@@ -156,24 +168,20 @@ for (const file of files) {
         // A fault that is left behind would make the later flows time out too.
         for (const vendor of Object.keys(config.vendors)) await tools(page).vendor(vendor).recover().catch(() => {});
         throw e;
-      } finally {
-        await c.close();
       }
     });
   }
 }
 
-for (const width of suite === 'flows' ? [360, 1440] : []) {
-  const c = await context({ viewport: { width, height: 900 } });
-  const page = await c.newPage();
-  const wrong = watch(page);
-  const see = (one) => report(`page ${one.name} ${width}`, async () => {
-    const all = await checkPage(page, wrong, one, width);
+if (suite === 'flows') {
+  const check = (one) => report(`page ${one.name}`, async () => {
+    const all = await checkPage(page, wrong, one);
     if (all.length) throw new Error(all.join('\n'));
   });
-  await see({ name: 'sign-in', path: '/admin/sign-in' });
+  await page.goto('about:blank'); // closes the live stream before its session is gone
+  await page.context().clearCookies();
+  await check({ name: 'sign-in', path: '/admin/sign-in' });
   await signIn(page);
-  for (const { pages = [] } of files) for (const one of pages) await see(one);
-  await c.close();
+  for (const { pages = [] } of files) for (const one of pages) await check(one);
 }
 await browser.close();

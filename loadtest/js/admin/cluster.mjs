@@ -19,7 +19,6 @@ export const trio = {
     const cluster = t.page.locator('#cluster');
     const incident = t.page.locator('#incident');
     await cluster.getByText('All 3 nodes are up').waitFor();
-    const shot = (name) => t.page.screenshot({ path: `${t.shots}/cluster-${name}.png`, caret: 'initial' });
 
     kill(second.pid, 'SIGKILL');
     await t.timed(`the page says that ${second.name} is missing`, async () => {
@@ -27,16 +26,16 @@ export const trio = {
       await cluster.getByText('2 of 3 nodes are up').waitFor();
     });
     await t.timed('each page says that a node is down', () => incident.getByText(second.name).first().waitFor());
-    await shot('2-of-3');
+    await t.shot('cluster-2-of-3');
 
     kill(third.pid, 'SIGKILL');
     await t.timed('the page says that nothing can be stored', () => cluster.getByText('Nothing can be stored').waitFor());
     await t.timed('the banner names the second lost node', () => incident.getByText(third.name).first().waitFor());
-    await shot('1-of-3');
+    await t.shot('cluster-1-of-3');
 
     kill(own.pid, 'SIGKILL');
     await t.timed('the page says that it is stale', () => t.page.locator('#live-state').getByText(/This page is \d+ seconds old/).waitFor());
-    await shot('old');
+    await t.shot('cluster-old');
     t.wrong.length = 0; // failed requests to the dead node are expected
   },
 };

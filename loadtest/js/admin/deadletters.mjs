@@ -68,7 +68,7 @@ export const flows = {
     await t.page.getByRole('heading', { name: 'Replay 3 failed deliveries?' }).waitFor();
     await t.page.getByRole('button', { name: 'Replay all matching…' }).click();
     await t.page.locator('#plan').getByText(/3 to Any system.*, which/).waitFor();
-    await t.page.screenshot({ path: `${t.shots}/replay-plan.png`, fullPage: true, caret: 'initial' });
+    await t.shot('replay-plan', { fullPage: true });
     await t.page.locator('#plan').getByRole('button', { name: 'Replay 3' }).click();
     await t.page.getByText('All 3 were delivered.').waitFor();
     await t.eventually('no rows, live', async () => (await t.page.locator('#letters tbody tr').count()) === 0);

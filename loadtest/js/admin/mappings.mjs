@@ -23,7 +23,7 @@ export const flows = {
     await t.page.locator('#preview').getByText('No changes').waitFor();
     await t.page.getByLabel('Condition').fill('payload.guestCount > 10');
     await t.page.locator('#preview').getByText('Would not be sent').first().waitFor();
-    await t.page.screenshot({ path: `${t.shots}/mapping-preview.png`, fullPage: true, caret: 'initial' });
+    await t.shot('mapping-preview', { fullPage: true });
     await t.page.getByRole('button', { name: 'Save mapping' }).click();
     await t.page.getByText('Condition: payload.guestCount > 10 (was none)').waitFor();
     t.must((await t.api('GET', '/api/mappings/guests')).when === 'payload.guestCount > 10', 'it is not stored');
@@ -48,7 +48,7 @@ export const flows = {
     const list = t.page.getByRole('dialog', { name: 'Event types' });
     t.must(await list.getByLabel('Timeline updated').isChecked(), 'the typed event type is not checked');
     t.must((await list.getByRole('listitem').first().innerText()).includes('seen recently'), 'those seen recently are not first');
-    await t.page.screenshot({ path: `${t.shots}/mapping-types.png`, caret: 'initial' });
+    await t.shot('mapping-types');
     await list.getByLabel('A tasting is booked').check();
     await list.getByLabel('Cake chosen').check();
     await list.getByLabel('Timeline updated').uncheck();

@@ -60,11 +60,11 @@ export const flows = {
     await t.eventually('the badge', async () => (await t.page.locator('#badge-fleet .badge').allInnerTexts()).some((text) => text.startsWith('1')));
     const incident = t.page.locator('#incident');
     await incident.getByText('Alice’s CRM has been down').waitFor();
-    await t.page.screenshot({ path: `${t.shots}/incident.png`, caret: 'initial' });
+    await t.shot('incident');
     await incident.getByRole('link', { name: 'Show affected weddings' }).click();
     await t.page.locator('#hurt tbody tr').first().getByText('Ada & Bo 12').waitFor(); // the next wedding
     await t.eventually('the supplier to see the pending updates', () => says('Not sent yet'));
-    await supplier.screenshot({ path: `${t.shots}/incident-supplier.png`, caret: 'initial' });
+    await t.shot('incident-supplier', {}, supplier);
     await turnTo('My systems');
     await t.eventually('the system to need attention', () => says('Needs attention'));
 
