@@ -30,7 +30,7 @@ func (d *desk) waitAlert(text string) {
 		testkit.Eventually(d.t, v.Name()+" to receive "+strconv.Quote(text), func() (bodies []string, ok bool) {
 			times := 0
 			for _, r := range v.Received() {
-				body := string(r.Body)
+				body := strings.ReplaceAll(string(r.Body), "=\r\n", "") // undo the soft line breaks of quoted-printable email
 				if form, err := url.ParseQuery(body); err == nil && v == vendors.Vendor(d.sims.SMS) {
 					body = form.Get("Body")
 				}

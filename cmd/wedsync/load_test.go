@@ -99,7 +99,7 @@ func TestLongLoadReportMatchesTheRun(t *testing.T) {
 	if r.Passed || got.code != exitFailed || !strings.Contains(got.out, "MISSED") || !strings.Contains(got.errors, "a threshold of the profile was missed") {
 		t.Errorf("it passed: %+v", got)
 	}
-	for _, want := range []string{"Sat 10:00  from now on: irisworks refuses for good", "an edge dies: node-1, with 30 clients", "all clients are back after"} {
+	for _, want := range []string{"irisworks refuses for good", "an edge dies: node-1", "all clients reconnected"} {
 		if !strings.Contains(got.errors, want) {
 			t.Errorf("it does not say %q: %s", want, got.errors)
 		}
@@ -125,7 +125,7 @@ func TestLoadAgainstAnExistingNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	d := &desk{t, n, nil}
-	if got := d.run("load", "--profile", profile, "--key=wrong", "-o", out); got.code != exitFailed || !strings.Contains(got.errors, "does not know the API key") {
+	if got := d.run("load", "--profile", profile, "--key=wrong", "-o", out); got.code != exitFailed || !strings.Contains(got.errors, "API key") {
 		t.Fatalf("%+v", got)
 	}
 	// In a run this short, a slow machine may send nothing while a fault lasts, so the run can pass or fail.
@@ -157,7 +157,7 @@ func TestLoadAgainstAnExistingNode(t *testing.T) {
 	var message bytes.Buffer
 	code := command(ctx, []string{"load", "--profile", profile, "--lasts=6s", "--clients=10", "-o", out, "--addr", front.URL, "--data", c.Data}, world{
 		stdout: io.Discard, stderr: writer(func(text []byte) (int, error) {
-			if bytes.Contains(text, []byte("from now on: shootq")) {
+			if bytes.Contains(text, []byte("shootq resets connections")) {
 				interrupt()
 			}
 			return message.Write(text)

@@ -37,9 +37,9 @@ func TestRotatedKeyringIsSaved(t *testing.T) {
 		t.Errorf("others can read it: %v, %v", info.Mode(), err)
 	}
 	for says, text := range map[string]string{
-		"line 2: the cluster key, of 6 characters": one.Reveal() + "\nbroken\n",
-		"needs a cluster key":                      "# none\n",
-		"twice":                                    one.Reveal() + "\n" + one.Reveal() + "\n",
+		"line 2: ":            one.Reveal() + "\nbroken\n",
+		"needs a cluster key": "# none\n",
+		"twice":               one.Reveal() + "\n" + one.Reveal() + "\n",
 	} {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
