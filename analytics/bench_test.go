@@ -26,9 +26,20 @@ func BenchmarkRecorder(b *testing.B) {
 	}
 }
 
+// indexedEnv is the number of earlier results that BenchmarkRecorder looks for duplicates among. The default is none.
+const indexedEnv = "WEDSYNC_BENCH_INDEXED"
+
 func benchmarkRecorder(b *testing.B, s season) {
 	b.Helper()
 	store, conn := newStore(b)
+	if n := os.Getenv(indexedEnv); n != "" {
+		// The keys are spread evenly and generated in order, as they are in a merged part.
+		const fill = `INSERT INTO result_index SELECT number * intDiv(0xFFFFFFFFFFFFFFFF, toUInt64($1)), toStartOfHour(now())
+			FROM numbers(toUInt64($1)) SETTINGS min_insert_block_size_rows = 20000000`
+		if err := conn.Exec(b.Context(), fill, n); err != nil {
+			b.Fatal(err)
+		}
+	}
 	const size = 400_000
 	records := s.records(0, size)
 	log := newLog()

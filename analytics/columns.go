@@ -90,10 +90,12 @@ type place struct {
 type block struct {
 	table   string
 	columns []column
+	sent    []column // the columns that the table has
 	seq     *values[uint64]
 	pos     *values[uint16]
 }
 
+// newBlock returns an empty block for a table that stores the place of each row.
 func newBlock(table string, columns ...column) *block {
 	b := &block{
 		table: table,
@@ -104,6 +106,14 @@ func newBlock(table string, columns ...column) *block {
 		label("log_epoch", func(o *origin) string { return o.log.epoch }),
 		value("log_generation", func(o *origin) uint16 { return o.log.generation }), b.seq, b.pos,
 	})
+	b.sent = b.columns
+	return b
+}
+
+// newUnplacedBlock returns an empty block for a table that has only the given columns.
+func newUnplacedBlock(table string, columns ...column) *block {
+	b := newBlock(table, columns...)
+	b.sent = columns
 	return b
 }
 

@@ -41,6 +41,13 @@
 // A full log removes its oldest records, recorded or not: the recorder goes on with those that are left, and counts the
 // others as lost.
 //
+// # Duplicate results
+//
+// The log can hold the result of a delivery more than once, for example when a node sends the delivery again
+// after a crash. The recorder stores only the first result for each delivery id and replay number, no matter how
+// much later the duplicate arrives. Before it inserts a batch, it looks up the batch's results in result_index and
+// confirms each hit in deliveries. The rollups and failures get the same rows as deliveries.
+//
 // # Goroutines
 //
 // Recorder.Run works in its caller's, but for the inserts of a batch, one a table, and the reading of the next

@@ -38,8 +38,8 @@ const sentRows = 4096
 
 // insert sends the block, all in one insert, so that each partition of it is there whole or not at all.
 func insert(ctx context.Context, conn driver.Conn, b *block, id, token string) error {
-	headers := make([]string, len(b.columns))
-	for i, c := range b.columns {
+	headers := make([]string, len(b.sent))
+	for i, c := range b.sent {
 		headers[i] = c.header()
 	}
 	out, err := conn.PrepareBatch(insertContext(ctx, id, token),
@@ -54,7 +54,7 @@ func insert(ctx context.Context, conn driver.Conn, b *block, id, token string) e
 				return fmt.Errorf("insert into %s: %w", b.table, err)
 			}
 		}
-		for i, c := range b.columns {
+		for i, c := range b.sent {
 			if err := c.send(out.Column(i), from, min(from+sentRows, b.len())); err != nil {
 				return fmt.Errorf("insert into %s: column %s: %w", b.table, c.header(), err)
 			}
@@ -95,10 +95,9 @@ func settle(ctx context.Context, s *Store, b *block, of batch) (int, error) {
 }
 
 func presentRows(ctx context.Context, conn driver.Conn, table string, of batch) (map[place]struct{}, error) {
-	rows, err := conn.Query(with(ctx, clickhouse.Parameters{
-		"table": table, "epoch": of.log.epoch, "generation": number(of.log.generation),
-		"from": number(of.from), "to": number(of.to),
-	}), queries.Present)
+	parameters := of.parameters()
+	parameters["table"] = table
+	rows, err := conn.Query(with(ctx, parameters), queries.Present)
 	if err != nil {
 		return nil, fmt.Errorf("look what %s has: %w", table, err)
 	}

@@ -52,6 +52,13 @@ func (b batch) name() string {
 	return fmt.Sprintf("%s-%d-%d-%016x", b.log.place(b.from), b.to, b.records, b.digest)
 }
 
+// parameters returns the query parameters that select the rows of the batch.
+func (b batch) parameters() clickhouse.Parameters {
+	return clickhouse.Parameters{
+		"epoch": b.log.epoch, "generation": number(b.log.generation), "from": number(b.from), "to": number(b.to),
+	}
+}
+
 // place names a place in the log.
 func (l logID) place(from uint64) string {
 	return fmt.Sprintf("%s%d-%d", l.prefix(), l.generation, from)
@@ -152,12 +159,12 @@ func (b batch) same(c batch) bool {
 
 func (l ledger) insert(ctx context.Context, b batch, at time.Time, token string) error {
 	out, err := l.conn.PrepareBatch(insertContext(ctx, token, token),
-		"INSERT INTO recorder_batches (log_epoch, generation, from_seq, to_seq, records, digest, recorder, rolled_up, failures, proposed_at)")
+		"INSERT INTO recorder_batches (log_epoch, generation, from_seq, to_seq, records, digest, recorder, rolled_up, failures, indexed, proposed_at)")
 	if err != nil {
 		return fmt.Errorf("insert into recorder_batches: %w", err)
 	}
 	defer out.Close() //nolint:errcheck // Send says it
-	if err := out.Append(b.log.epoch, b.log.generation, b.from, b.to, b.records, b.digest, b.recorder, true, true, at); err != nil {
+	if err := out.Append(b.log.epoch, b.log.generation, b.from, b.to, b.records, b.digest, b.recorder, true, true, true, at); err != nil {
 		return fmt.Errorf("insert into recorder_batches: %w", err)
 	}
 	if err := out.Send(); err != nil {

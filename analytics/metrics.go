@@ -6,10 +6,10 @@ import (
 
 // metrics are the recorder's.
 type metrics struct {
-	records, errors, unreadable, repaired, lost prometheus.Counter
-	lag, connected                              prometheus.Gauge
-	batchRecords                                prometheus.Histogram
-	insertSeconds                               *prometheus.HistogramVec
+	records, errors, unreadable, repaired, lost, duplicates prometheus.Counter
+	lag, connected                                          prometheus.Gauge
+	batchRecords                                            prometheus.Histogram
+	insertSeconds                                           *prometheus.HistogramVec
 }
 
 // newMetrics registers them, with nil nowhere.
@@ -26,6 +26,7 @@ func newMetrics(registerer prometheus.Registerer) (*metrics, error) {
 		unreadable: counter("unreadable_total", "Records that could not be decoded."),
 		repaired:   counter("repaired_rows_total", "Rows inserted to finish interrupted batches."),
 		lost:       counter("lost_records_total", "Records that were removed from the full log before they were in ClickHouse."),
+		duplicates: counter("duplicate_results_total", "Delivery results that were not stored because ClickHouse already had them."),
 		lag:        gauge("lag_records", "Records in the log that are not in ClickHouse yet."),
 		connected:  gauge("connected", "1 while records go to ClickHouse."),
 		batchRecords: prometheus.NewHistogram(prometheus.HistogramOpts{
@@ -41,7 +42,7 @@ func newMetrics(registerer prometheus.Registerer) (*metrics, error) {
 		return m, nil
 	}
 	for _, c := range []prometheus.Collector{
-		m.records, m.errors, m.unreadable, m.repaired, m.lost, m.lag, m.connected, m.batchRecords, m.insertSeconds,
+		m.records, m.errors, m.unreadable, m.repaired, m.lost, m.duplicates, m.lag, m.connected, m.batchRecords, m.insertSeconds,
 	} {
 		if err := registerer.Register(c); err != nil {
 			return nil, err

@@ -303,6 +303,11 @@ func (r *Recorder) insert(ctx context.Context, f *filled, b batch) error {
 	if err != nil {
 		return err
 	}
+	duplicates, err := r.deduplicate(ctx, f.rows, b)
+	if err != nil {
+		return err
+	}
+	r.metrics.duplicates.Add(float64(duplicates))
 	all, inserting := errgroup.WithContext(ctx)
 	for _, block := range append(f.rows.blocks(), f.rows.rollups.block) {
 		if block.len() == 0 {

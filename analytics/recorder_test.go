@@ -61,7 +61,7 @@ func TestRecords(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if n, err := testutil.GatherAndCount(registry, "wedsync_recorder_insert_seconds", "wedsync_recorder_batch_records"); err != nil || n != 7 {
+	if n, err := testutil.GatherAndCount(registry, "wedsync_recorder_insert_seconds", "wedsync_recorder_batch_records"); err != nil || n != 8 {
 		t.Errorf("%d histograms, %v; want one a table, one of the rollups and one of batches", n, err)
 	}
 	if _, err := analytics.NewRecorder(store, log, cfg); err == nil {

@@ -33,7 +33,7 @@ func (r *Recorder) catchUp(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read the record log's bounds: %w", err)
 	}
-	if err := r.server.catchUp(ctx, "recorder_batches"); err != nil {
+	if err := r.server.catchUp(ctx, "recorder_batches", "result_index", "deliveries"); err != nil {
 		return err
 	}
 	b, found, err := r.ledger().last(ctx, log.epoch)
@@ -73,6 +73,9 @@ func (r *Recorder) finish(ctx context.Context, b batch, first, last uint64) (boo
 		return false, nil
 	}
 	f := r.fill(entries)
+	if _, err := r.deduplicate(ctx, f.rows, b); err != nil {
+		return false, err
+	}
 	repaired := 0
 	for _, block := range f.rows.blocks() {
 		if block.len() == 0 {

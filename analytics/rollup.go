@@ -113,9 +113,7 @@ func (r *rollupRows) want(days, months map[uint32]struct{}) {
 
 // rolledUp returns the partitions of a rollup that have a batch, the last of its log.
 func rolledUp(ctx context.Context, conn driver.Conn, query string, of batch) (map[uint32]struct{}, error) {
-	rows, err := conn.Query(with(ctx, clickhouse.Parameters{
-		"epoch": of.log.epoch, "generation": number(of.log.generation), "from": number(of.from),
-	}), query)
+	rows, err := conn.Query(with(ctx, of.parameters()), query)
 	if err != nil {
 		return nil, fmt.Errorf("look what the rollups have: %w", err)
 	}
@@ -143,10 +141,10 @@ func rollUpSettings() clickhouse.Settings {
 	}
 }
 
-// rollUp builds the rollups, and the table failures, anew if an older release has recorded without them since.
+// rollUp rebuilds the rollups, failures and result_index from deliveries if an older release recorded without them.
 func (r *Recorder) rollUp(ctx context.Context) error {
-	var unrolled, unlisted uint64
-	if err := r.server.conn.QueryRow(ctx, queries.Unrolled).Scan(&unrolled, &unlisted); err != nil {
+	var unrolled, unlisted, unindexed uint64
+	if err := r.server.conn.QueryRow(ctx, queries.Unrolled).Scan(&unrolled, &unlisted, &unindexed); err != nil {
 		return fmt.Errorf("look for batches that are not in the rollups: %w", err)
 	}
 	var statements []string
@@ -156,10 +154,14 @@ func (r *Recorder) rollUp(ctx context.Context) error {
 	if unlisted > 0 {
 		statements = append(statements, "TRUNCATE TABLE failures", queries.ListFailures)
 	}
+	if unindexed > 0 {
+		statements = append(statements, "TRUNCATE TABLE result_index", queries.IndexResults)
+	}
 	if len(statements) == 0 {
 		return nil
 	}
-	r.log.Info().Uint64("batches", max(unrolled, unlisted)).Msg("building the rollups from what was recorded without them")
+	r.log.Info().Uint64("batches", max(unrolled, unlisted, unindexed)).
+		Msg("rebuilding derived tables for batches that an older release recorded")
 	if err := r.server.catchUp(ctx, "deliveries"); err != nil {
 		return err
 	}

@@ -28,6 +28,8 @@ type origin struct {
 type rows struct {
 	attempts, deliveries, receipts, audit, health, failures *block
 	rollups                                                 rollupRows
+	index                                                   *block
+	results                                                 []result // one for each row of deliveries, in the order of the log
 }
 
 func newRows() *rows {
@@ -91,6 +93,9 @@ func newRows() *rows {
 			label("reason", func(o *origin) string { return o.Delivery.Result.Reason }),
 			value("wedding_id", wedding)),
 		rollups: newRollupRows(),
+		index: newUnplacedBlock("result_index",
+			value("key", func(o *origin) uint64 { return resultIDOf(o.Delivery).key() }),
+			value("hour", func(o *origin) time.Time { return finishedAt(o).Truncate(time.Hour) })),
 	}
 }
 
@@ -129,9 +134,11 @@ func (r *rows) blocks() []*block {
 }
 
 func (r *rows) reset() {
-	for _, b := range append(r.blocks(), r.rollups.block) {
+	for _, b := range append(r.blocks(), r.rollups.block, r.index) {
 		b.reset()
 	}
+	clear(r.results)
+	r.results = r.results[:0]
 }
 
 // add takes a record, and returns the place of the next one that was written together with it. The same record gives the same rows
@@ -149,6 +156,10 @@ func (r *rows) add(log logID, at place, record *event.Record) (next place) {
 		from.at = at
 		if d.Result != nil {
 			r.deliveries.add(&from)
+			r.index.add(&from)
+			r.results = append(r.results, result{
+				id: resultIDOf(d), finished: finishedAt(&from).UnixMicro(), at: at, attempts: len(d.Attempts),
+			})
 			if recovers(d) || d.Result.Outcome == event.Dead && d.Excluded() == "" {
 				r.failures.add(&from)
 			}

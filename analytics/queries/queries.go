@@ -80,6 +80,12 @@ var (
 	Settled string
 	//go:embed present.sql
 	Present string
+	//go:embed index_lookup.sql
+	IndexLookup string
+	//go:embed stored_results.sql
+	StoredResults string
+	//go:embed index_results.sql
+	IndexResults string
 	//go:embed running.sql
 	Running string
 )

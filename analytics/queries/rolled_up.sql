@@ -1,2 +1,3 @@
--- Notes that all batches are in the rollups and in the table failures.
-ALTER TABLE recorder_batches UPDATE rolled_up = true, failures = true WHERE NOT rolled_up OR NOT failures
+-- Marks all batches as present in the rollups, in failures and in result_index.
+ALTER TABLE recorder_batches UPDATE rolled_up = true, failures = true, indexed = true
+WHERE NOT rolled_up OR NOT failures OR NOT indexed

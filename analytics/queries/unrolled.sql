@@ -1,2 +1,3 @@
--- How many batches are not in the rollups, and how many not in the table failures.
-SELECT countIf(NOT rolled_up) AS rollups, countIf(NOT failures) AS failures FROM recorder_batches
+-- The number of batches that are missing from the rollups, from failures and from result_index.
+SELECT countIf(NOT rolled_up) AS rollups, countIf(NOT failures) AS failures, countIf(NOT indexed) AS result_index
+FROM recorder_batches

@@ -1,0 +1,147 @@
+package analytics
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/ClickHouse/clickhouse-go/v2"
+	"github.com/ClickHouse/clickhouse-go/v2/ext"
+	"github.com/ClickHouse/clickhouse-go/v2/lib/driver"
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/analytics/queries"
+)
+
+// resultID identifies the result of a delivery, or of one of its replays. ClickHouse stores one result for each.
+type resultID struct {
+	delivery string
+	replay   uint16
+}
+
+func resultIDOf(d *event.DeliveryRecord) resultID { return resultID{d.ID, small(d.Replay)} }
+
+// key returns the result's key in the table result_index.
+func (id resultID) key() uint64 { return xxhash.Sum64String(id.delivery) + uint64(id.replay) }
+
+// result locates a delivery's result among the rows of a batch.
+type result struct {
+	id       resultID
+	finished int64 // Unix microseconds, as ClickHouse stores it
+	at       place
+	attempts int // rows of attempts, at consecutive places from at
+}
+
+// deduplicate drops the duplicate results of a batch, adds the others to result_index and returns the number of
+// duplicates. It runs before the batch's rows are inserted, so that deliveries never has a row that the index lacks.
+func (r *Recorder) deduplicate(ctx context.Context, rows *rows, of batch) (duplicates int, err error) {
+	if len(rows.results) == 0 {
+		return 0, nil
+	}
+	err = r.timed(ctx, rows.index.table, func(ctx context.Context) error {
+		if duplicates, err = rows.dropDuplicates(ctx, r.server.conn, of); err != nil || rows.index.len() == 0 {
+			return err
+		}
+		// Repeated rows do no harm in the index, so every insert has a token of its own.
+		return insert(ctx, r.server.conn, rows.index, of.name(), of.name()+"-"+uniqueSuffix())
+	})
+	return duplicates, err
+}
+
+// dropDuplicates removes the results that an earlier batch, or an earlier record of this batch, already has, and
+// returns their number. All earlier batches must be complete.
+//
+// A duplicate that finished at another time was sent to the vendor again, so its attempts stay. A duplicate that
+// finished at the same time is a copy of the same record, and its attempts are removed too.
+func (r *rows) dropDuplicates(ctx context.Context, conn driver.Conn, of batch) (int, error) {
+	finished, err := storedResults(ctx, conn, r.results, of)
+	if err != nil {
+		return 0, fmt.Errorf("look for duplicate results: %w", err)
+	}
+	duplicates, copiedAttempts := map[place]struct{}{}, map[place]struct{}{}
+	for _, res := range r.results {
+		first, seen := finished[res.id]
+		if !seen {
+			finished[res.id] = res.finished
+			continue
+		}
+		duplicates[res.at] = struct{}{}
+		for i := 0; first == res.finished && i < res.attempts; i++ {
+			copiedAttempts[place{res.at.seq, res.at.pos + uint16(i)}] = struct{}{}
+		}
+	}
+	if len(duplicates) > 0 {
+		for _, b := range []*block{r.deliveries, r.failures, r.rollups.block, r.index} {
+			b.without(duplicates)
+		}
+		r.attempts.without(copiedAttempts)
+	}
+	return len(duplicates), nil
+}
+
+// storedResults returns the finishing times of the results that were stored before the batch.
+func storedResults(ctx context.Context, conn driver.Conn, results []result, of batch) (map[resultID]int64, error) {
+	finished := make(map[resultID]int64, len(results))
+	hours, err := lookUpIndex(ctx, conn, results)
+	if err != nil || len(hours) == 0 {
+		return finished, err
+	}
+	hits, err := ext.NewTable("index_hits", ext.Column("delivery_id", "String"), ext.Column("hour", "DateTime('UTC')"))
+	if err != nil {
+		return nil, err
+	}
+	for _, res := range results {
+		for _, hour := range hours[res.id.key()] {
+			if err := hits.Append(res.id.delivery, hour); err != nil {
+				return nil, err
+			}
+		}
+	}
+	rows, err := conn.Query(clickhouse.Context(with(ctx, of.parameters()), clickhouse.WithExternalTable(hits)), queries.StoredResults)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close() //nolint:errcheck // Err reports the error.
+	for rows.Next() {
+		var id resultID
+		var at time.Time
+		if err := rows.Scan(&id.delivery, &id.replay, &at); err != nil {
+			return nil, err
+		}
+		finished[id] = at.UnixMicro()
+	}
+	return finished, rows.Err()
+}
+
+// lookUpIndex returns, by key, the hours in which deliveries may have one of the results.
+func lookUpIndex(ctx context.Context, conn driver.Conn, results []result) (map[uint64][]time.Time, error) {
+	keys := make([]uint64, len(results))
+	for i, res := range results {
+		keys[i] = res.id.key()
+	}
+	slices.Sort(keys) // ClickHouse would sort them too, more slowly
+	wanted, err := ext.NewTable("wanted_keys", ext.Column("key", "UInt64"))
+	if err != nil {
+		return nil, err
+	}
+	if _, err := wanted.Block().Columns[0].Append(keys); err != nil {
+		return nil, err
+	}
+	rows, err := conn.Query(clickhouse.Context(ctx, clickhouse.WithExternalTable(wanted)), queries.IndexLookup)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close() //nolint:errcheck // Err reports the error.
+	hours := map[uint64][]time.Time{}
+	for rows.Next() {
+		var key uint64
+		var hour time.Time
+		if err := rows.Scan(&key, &hour); err != nil {
+			return nil, err
+		}
+		hours[key] = append(hours[key], hour)
+	}
+	return hours, rows.Err()
+}
