@@ -1,0 +1,29 @@
+// Testreport turns the output of "go test -json" into a progress report. It prints a line for each package, the output
+// of each failed test, and a summary with the commands that rerun the failed tests.
+//
+// Usage:
+//
+//	go test -json ./... | go run ./loadtest/internal/testreport [-target test]
+//
+// The exit code is 1 if a test or a package failed, or if no test ran.
+package main
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"time"
+)
+
+func main() {
+	target := flag.String("target", "test", "the make target that reruns a failed test")
+	flag.Parse()
+	r := newReport(os.Stdout, *target, time.Now)
+	if err := r.read(os.Stdin); err != nil {
+		fmt.Fprintln(os.Stderr, "testreport:", err)
+		os.Exit(1)
+	}
+	if !r.summarize() {
+		os.Exit(1)
+	}
+}

@@ -1,0 +1,160 @@
+package main
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+const module = "github.com/wedsync/wedsync/"
+
+// testEvent is one line of "go test -json". See "go doc test2json".
+type testEvent struct {
+	Action, Package, Test, Output string
+	Elapsed                       float64
+}
+
+// testPackage is the state of a package whose tests are running.
+type testPackage struct {
+	output  strings.Builder             // output that belongs to no test
+	running map[string]*strings.Builder // the output of each unfinished top-level test, with its subtests
+	passed  int
+	failed  int
+}
+
+// failure is a failed top-level test, or a package that failed outside its tests if test is empty.
+type failure struct{ dir, test string }
+
+type report struct {
+	out      io.Writer
+	target   string // the make target that reruns a test
+	now      func() time.Time
+	start    time.Time
+	packages map[string]*testPackage
+	passed   int
+	skipped  int
+	failures []failure
+}
+
+func newReport(out io.Writer, target string, now func() time.Time) *report {
+	return &report{out: out, target: target, now: now, start: now(), packages: map[string]*testPackage{}}
+}
+
+// read processes events until the input ends. Lines that are not events are printed as they are.
+func (r *report) read(in io.Reader) error {
+	for lines := bufio.NewReader(in); ; {
+		line, err := lines.ReadBytes('\n')
+		var e testEvent
+		if json.Unmarshal(line, &e) == nil {
+			r.handle(e)
+		} else {
+			fmt.Fprintf(r.out, "%s", line)
+		}
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+func (r *report) handle(e testEvent) {
+	if e.Package == "" { // compiler output
+		fmt.Fprint(r.out, e.Output)
+		return
+	}
+	dir := strings.TrimPrefix(e.Package, module)
+	p := r.packages[dir]
+	if p == nil {
+		p = &testPackage{running: map[string]*strings.Builder{}}
+		r.packages[dir] = p
+	}
+	test, _, isSubtest := strings.Cut(e.Test, "/")
+	switch {
+	case e.Action == "output":
+		p.write(test, e.Output)
+	case isSubtest:
+	case e.Action == "run":
+		p.running[test] = new(strings.Builder)
+	case e.Action != "pass" && e.Action != "fail" && e.Action != "skip":
+	case test != "":
+		r.finishTest(dir, test, e.Action)
+	default:
+		r.finishPackage(dir, e)
+	}
+}
+
+func (p *testPackage) write(test, output string) {
+	for _, marker := range []string{"=== RUN", "=== PAUSE", "=== CONT", "=== NAME", "--- PASS"} {
+		if strings.HasPrefix(strings.TrimSpace(output), marker) {
+			return
+		}
+	}
+	to := p.running[test]
+	if to == nil {
+		to = &p.output
+	}
+	to.WriteString(output)
+}
+
+func (r *report) finishTest(dir, test, action string) {
+	p := r.packages[dir]
+	switch action {
+	case "pass":
+		p.passed++
+		r.passed++
+	case "skip":
+		r.skipped++
+	default:
+		p.failed++
+		r.failures = append(r.failures, failure{dir, test})
+		fmt.Fprintf(r.out, "\n=== %s: %s\n%v\n", dir, test, p.running[test])
+	}
+	delete(p.running, test)
+}
+
+func (r *report) finishPackage(dir string, e testEvent) {
+	p := r.packages[dir]
+	elapsed := r.now().Sub(r.start).Round(time.Second)
+	switch {
+	case e.Action == "fail":
+		// A panic or a timeout leaves tests unfinished.
+		for _, test := range slices.Sorted(maps.Keys(p.running)) {
+			r.finishTest(dir, test, "fail")
+		}
+		if p.failed == 0 {
+			r.failures = append(r.failures, failure{dir: dir})
+		}
+		fmt.Fprintf(r.out, "%s%7v  FAIL  %s\n", &p.output, elapsed, dir)
+	case p.passed == 0:
+	case strings.Contains(p.output.String(), "(cached)"):
+		fmt.Fprintf(r.out, "%7v  ok    %-30s %4d tests, cached\n", elapsed, dir, p.passed)
+	default:
+		fmt.Fprintf(r.out, "%7v  ok    %-30s %4d tests in %.1fs\n", elapsed, dir, p.passed, e.Elapsed)
+	}
+	delete(r.packages, dir)
+}
+
+// summarize prints the summary and reports whether the run succeeded.
+func (r *report) summarize() bool {
+	for _, dir := range slices.Sorted(maps.Keys(r.packages)) { // "go test" was interrupted
+		r.finishPackage(dir, testEvent{Action: "fail"})
+	}
+	fmt.Fprintln(r.out)
+	for _, f := range r.failures {
+		name, command := f.dir, "make "+r.target+" PKG=./"+f.dir
+		if f.test != "" {
+			name, command = name+" "+f.test, command+" RUN="+f.test
+		}
+		fmt.Fprintf(r.out, "FAIL %s\n     rerun: %s\n", name, command)
+	}
+	fmt.Fprintf(r.out, "%d passed, %d failed, %d skipped\n", r.passed, len(r.failures), r.skipped)
+	return len(r.failures) == 0 && r.passed > 0
+}

@@ -1,0 +1,93 @@
+package main
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestReport(t *testing.T) {
+	t.Parallel()
+	const edge = module + "edge"
+	passing := []testEvent{
+		{Action: "run", Package: edge, Test: "TestGood"},
+		{Action: "output", Package: edge, Test: "TestGood", Output: "chatter\n"},
+		{Action: "pass", Package: edge, Test: "TestGood"},
+	}
+	for name, c := range map[string]struct {
+		events []testEvent
+		ok     bool
+		want   []string
+	}{
+		"all pass": {
+			events: []testEvent{{Action: "pass", Package: edge, Elapsed: 1.5}},
+			ok:     true,
+			want:   []string{"ok    edge", "1 tests in 1.5s", "1 passed, 0 failed, 0 skipped"},
+		},
+		"a subtest fails": {
+			events: []testEvent{
+				{Action: "run", Package: edge, Test: "TestBad"},
+				{Action: "run", Package: edge, Test: "TestBad/case"},
+				{Action: "output", Package: edge, Test: "TestBad/case", Output: "got 1, want 2\n"},
+				{Action: "fail", Package: edge, Test: "TestBad/case"},
+				{Action: "fail", Package: edge, Test: "TestBad"},
+				{Action: "fail", Package: edge},
+			},
+			want: []string{"got 1, want 2", "rerun: make race PKG=./edge RUN=TestBad\n1 passed, 1 failed"},
+		},
+		"a test times out": {
+			events: []testEvent{
+				{Action: "run", Package: edge, Test: "TestStuck"},
+				{Action: "output", Package: edge, Test: "TestStuck", Output: "panic: test timed out\n"},
+				{Action: "fail", Package: edge},
+			},
+			want: []string{"panic: test timed out", "RUN=TestStuck\n1 passed, 1 failed"},
+		},
+		"the package fails outside its tests": {
+			events: []testEvent{{Action: "output", Package: edge, Output: "leaked goroutine\n"}, {Action: "fail", Package: edge}},
+			want:   []string{"leaked goroutine", "rerun: make race PKG=./edge\n1 passed, 1 failed"},
+		},
+		"another package does not compile": {
+			events: []testEvent{
+				{Action: "pass", Package: edge},
+				{Action: "build-output", Output: "undefined: x\n"},
+				{Action: "fail", Package: module + "cluster"},
+			},
+			want: []string{"undefined: x", "PKG=./cluster\n1 passed, 1 failed"},
+		},
+		"the input ends early": {want: []string{"FAIL edge"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var in, out strings.Builder
+			for _, events := range [][]testEvent{passing, c.events} {
+				for _, e := range events {
+					if err := json.NewEncoder(&in).Encode(e); err != nil {
+						t.Fatal(err)
+					}
+				}
+			}
+			r := newReport(&out, "race", time.Now)
+			if err := r.read(strings.NewReader(in.String())); err != nil {
+				t.Fatal(err)
+			}
+			if ok := r.summarize(); ok != c.ok {
+				t.Errorf("summarize returned %t, want %t", ok, c.ok)
+			}
+			for _, want := range c.want {
+				if !strings.Contains(out.String(), want) || strings.Contains(out.String(), "chatter") {
+					t.Errorf("want %q and no output of passing tests, got:\n%s", want, &out)
+				}
+			}
+		})
+	}
+}
+
+func TestRunWithoutTestsFails(t *testing.T) {
+	t.Parallel()
+	var out strings.Builder
+	if newReport(&out, "test", time.Now).summarize() {
+		t.Errorf("a run without tests succeeded:\n%s", &out)
+	}
+}
