@@ -1,4 +1,4 @@
-# wedsync: "make" lists what can be made. Recipes stop at the first failure.
+# Run "make" to list the targets. A recipe stops at its first failure.
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
 .ONESHELL:
@@ -6,17 +6,20 @@ SHELL := bash
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-builtin-rules --no-print-directory
 
-# One way to compile for build, tests and the tests that build: what one has compiled serves all of them.
-# With GOGC the compiler takes more memory, a few hundred MB, and a fifth less time.
+# Builds and tests use the same compiler flags, so that they share Go's build cache.
+# GOGC=400 makes the compiler about 20 % faster and costs a few hundred MB.
 export CGO_ENABLED ?= 0
 export GOFLAGS := $(strip $(GOFLAGS) -trimpath '-toolexec=env GOGC=400')
 
+APIDIFF    := v0.0.0-20260908205506-85c1c2202aba
 GOLANGCI   := v2.15.0
 GOFUMPT    := v0.12.0
 GOVULN     := v1.9.0
 HELM       := v4.3.2
 GORELEASER := v2.17.0
 REGCTL     := v0.12.0
+TYPESCRIPT := 5.9.3
+NODE_TYPES := 20.19.0
 TEMPL       = $(shell go list -m -f '{{.Version}}' github.com/a-h/templ)
 
 TOOLS := $(CURDIR)/.tools
@@ -27,21 +30,25 @@ COVER := coverage
 FUZZTIME ?= 20s
 BENCH    ?= .
 COVERMIN ?= 90
-# TESTFLAGS goes to go test, such as: make test TESTFLAGS='-run Timeline'
-TESTFLAGS ?=
+# PKG and RUN select packages and tests. TESTFLAGS passes other flags to "go test".
 PKG       ?= ./...
+RUN       ?=
+TESTFLAGS ?=
 ARGS      ?=
 
-# The faults of the campaign that "make verify" runs, about two minutes.
+# The latest release. The exported Go API must stay compatible with it.
+RELEASED := 5b36841
+
+# The faults that "make verify" injects, in about two minutes.
 CHAOS := kill leader,kill owner,pause owner,cut off one,drain one,join
 
-# The demo and the tests want a real ClickHouse: a server binary, or else the engine from npm.
+# The demo and the tests need a real ClickHouse: a server binary if there is one, otherwise the engine from npm.
 HAVE_CLICKHOUSE := $(shell command -v clickhouse 2>/dev/null)
 CHROMIUM        := $(or $(shell command -v chromium-headless-shell),/usr/bin/chromium-headless-shell)
 NFT             := /usr/sbin/nft
 NSPAWN          := /usr/bin/systemd-nspawn
 
-# The proxies of docs/deploy.md, where none are installed.
+# nginx and Caddy are unpacked here if they are not installed. Tests try the configurations in docs/deploy.md with them.
 PROXIES := $(TOOLS)/proxies
 export PATH := $(PATH):$(PROXIES)/usr/sbin:$(PROXIES)/usr/bin
 
@@ -49,16 +56,17 @@ export PATH := $(PATH):$(PROXIES)/usr/sbin:$(PROXIES)/usr/bin
 help: ## Show this list
 	@echo 'Usage: make TARGET'
 	echo
-	awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 	echo
-	echo 'Settings: FUZZTIME=20s  BENCH=regexp  PKG=./some/package  TESTFLAGS="-run Name"  COVERMIN=90  ARGS="flags of run, demo and bench"'
+	echo 'Settings: PKG=./some/package  RUN=TestName  TESTFLAGS=-count=5  FUZZTIME=20s  BENCH=regexp  COVERMIN=90'
+	echo '          ARGS="flags for run, demo, bench and chaos"'
 
-# ---- what is needed ---------------------------------------------------------------------------
+# ---- dependencies -----------------------------------------------------------------------------
 
 .PHONY: needs deps deps-go deps-js deps-browser deps-net deps-clickhouse deps-proxies
-deps: needs deps-go deps-js deps-browser ## Install once what build and tests need: Go modules, npm packages, Chromium
+deps: needs deps-go deps-js deps-browser ## Install the dependencies of the build and the tests: Go modules, npm packages, Chromium
 
-# What is missing and cannot be installed is said at once, all of it.
+# Lists every missing tool that make cannot install.
 needs:
 	@missing=()
 	command -v go >/dev/null || missing+=('go (https://go.dev/dl; go.mod says which version)')
@@ -78,17 +86,17 @@ endif
 
 $(TOOLS)/modules.stamp: go.mod go.sum
 	@command -v go >/dev/null || { echo 'make: the go command is missing; install Go (go.mod says which version)' >&2; exit 1; }
-	go mod download || { echo 'make: the Go modules could not be had; is the module proxy reachable (go env GOPROXY)?' >&2; exit 1; }
+	go mod download || { echo 'make: could not download the Go modules; is the module proxy reachable (go env GOPROXY)?' >&2; exit 1; }
 	mkdir -p $(@D)
 	touch $@
 
 $(JS)/node_modules/.installed: $(JS)/package-lock.json
 	@command -v npm >/dev/null || { echo 'make: npm is missing; install Node.js 20 or newer with npm 10 or newer, or, for the demo alone, a clickhouse binary' >&2; exit 1; }
 	npm --prefix $(JS) ci --no-audit --no-fund --loglevel=error ||
-		{ echo 'make: the npm packages could not be had; is the npm registry reachable (npm ping)?' >&2; exit 1; }
+		{ echo 'make: could not install the npm packages; is the npm registry reachable (npm ping)?' >&2; exit 1; }
 	touch $@
 
-# Chromium without its windows takes the tests a third of the processor time; the whole one serves as well.
+# The headless shell needs a third of the CPU time of the full browser, which works too.
 $(CHROMIUM):
 	@if [ "$$(id -u)" != 0 ] || ! command -v apt-get >/dev/null; then
 		command -v chromium >/dev/null && exit
@@ -98,19 +106,20 @@ $(CHROMIUM):
 	apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends chromium-headless-shell >/dev/null ||
 		command -v chromium >/dev/null || { echo 'make: apt-get could not install chromium-headless-shell' >&2; exit 1; }
 
-# They are unpacked and not installed: Debian starts at once what is installed, open to the network. Where that cannot be,
-# the tests go on without them. One apt-get runs at a time.
+# The proxies are unpacked rather than installed, because Debian would start them on a public address.
+# This depends on deps-browser because only one apt-get can run at a time.
 deps-proxies: deps-browser
 	@for proxy in nginx caddy; do
 		command -v $$proxy >/dev/null && continue
 		mkdir -p $(PROXIES)
 		cd $(PROXIES)
-		{ [ "$$(id -u)" = 0 ] && apt-get update -qq && apt-get download -qq -o APT::Sandbox::User=root $$proxy && dpkg-deb -x $${proxy}_*.deb . && rm $${proxy}_*.deb; } ||
-			echo "make: $$proxy is missing and could not be fetched, which takes root on Debian; its configuration in docs/deploy.md is not tried"
+		{ apt-get download -qq -o APT::Sandbox::User=root $$proxy || { apt-get update -qq && apt-get download -qq -o APT::Sandbox::User=root $$proxy; }; } &&
+			dpkg-deb -x $${proxy}_*.deb . && rm $${proxy}_*.deb ||
+			{ echo "make: $$proxy is missing and could not be downloaded; run: apt-get install $$proxy" >&2; exit 1; }
 	done
 
 $(NFT):
-	@echo 'The tests that cut nodes off need $@: installing the packages nftables, iproute2 and e2fsprogs'
+	@echo 'The network partition tests need $@: installing the packages nftables, iproute2 and e2fsprogs'
 	if [ "$$(id -u)" != 0 ] || ! command -v apt-get >/dev/null; then
 		echo 'make: $@ is missing and can be installed only by root on Debian; run: apt-get install nftables iproute2 e2fsprogs' >&2; exit 1
 	fi
@@ -119,7 +128,7 @@ $(NFT):
 	test -x $@
 
 $(NSPAWN):
-	@echo 'The test of the packages needs $@: installing the packages systemd-container and rpm'
+	@echo 'The installation test needs $@: installing the packages systemd-container and rpm'
 	apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends systemd-container rpm >/dev/null ||
 		{ echo 'make: apt-get could not install systemd-container and rpm' >&2; exit 1; }
 
@@ -137,40 +146,76 @@ run: build deps-clickhouse ## Run a node on 127.0.0.1:8080 with its data in ./da
 
 # ---- tests ------------------------------------------------------------------------------------
 
-.PHONY: test verify race upgrade cover bench bench-edge chaos microbench fuzz
-# packages are those that PKG says; of all of them, not those that are named here. What takes longest begins first.
-LONGEST  := cluster/journal cmd/wedsync edge/ws loadtest/e2e analytics
-packages = $(if $(filter ./...,$(PKG)),$$({ printf 'github.com/wedsync/wedsync/%s\n' $(LONGEST); go list ./...; } | grep -vE '/loadtest/($(1))$$'),$(PKG))
+.PHONY: check test verify release-check race race-all slow-test upgrade released-test cover bench bench-edge chaos microbench fuzz
 
-# Every package's tests are a program of their own, quicker to link without what only debuggers read.
-quick := -vet=off -ldflags=-w
+# Tests with these prefixes run in "make verify" instead of "make test". See loadtest/testkit.
+SLOW_TESTS := ^Test(Cluster|Crash|Long)
 
-# The end-to-end tests start the binary that WEDSYNC_BINARY names. What is missing is installed while the compiler works.
-# Tests write to memory where it has 8 GB to spare, which takes them a tenth less time; those of "make verify" write to the disk.
-test: needs ## Run every test, unit to browser
-	@! git grep -nE '^(<<<<<<<|>>>>>>>) ' || { echo 'make: merge-conflict markers, see above' >&2; exit 1; }
-	$(MAKE) --jobs build deps deps-proxies
-	if [ -z "$${TMPDIR:-}" ] && [ "$$(df -Pk /dev/shm 2>/dev/null | awk 'END { print $$4 + 0 }')" -gt 8000000 ]; then
-		export TMPDIR=$$(mktemp -d /dev/shm/wedsync-test.XXXXXX)
-		trap 'rm -rf "$$TMPDIR"' EXIT
-	fi
-	WEDSYNC_BINARY=$(CURDIR)/$(BIN) go test $(quick) -shuffle=on -p 4 -timeout=15m $(TESTFLAGS) $(call packages,upgrade)
+# The packages that take longest. They start first, so that they do not finish alone.
+LONGEST := analytics cmd/wedsync loadtest/e2e cluster/journal actors edge/ws
 
-verify: deps-net lint race upgrade install-test ## Check deeper: lint, race detector, upgrades from what was released, installing, a short chaos campaign
+# The packages that "make verify" tests with the race detector.
+CONCURRENT := ./actors ./actors/delivery ./actors/registry ./analytics/alerts ./analytics/live ./analytics/recording ./cluster/... \
+	./edge ./edge/access ./edge/api ./edge/audit ./edge/ingest ./edge/portal ./edge/webhook ./edge/ws
+
+# packages returns PKG if it is set, and otherwise $(1). all lists every package except the upgrade tests.
+packages = $(if $(filter ./...,$(PKG)),$(1),$(PKG))
+all      = $(addprefix ./,$(LONGEST)) $$(go list ./... | grep -v '/loadtest/upgrade$$')
+
+# selected returns the flag that selects the test RUN if it is set, and otherwise $(1).
+selected = $(if $(RUN),-run '^$(RUN)$$',$(1))
+
+# gotest runs "go test" with the arguments $(1) and reports the results. The linter runs vet. -w makes linking faster.
+# End-to-end tests start the binary that WEDSYNC_BINARY names.
+gotest = WEDSYNC_BINARY=$(CURDIR)/$(BIN) go test -json -vet=off -ldflags=-w $(TESTFLAGS) $(1) | go run ./loadtest/internal/testreport -target $@
+
+# in-memory puts temporary files in memory if there is room, which makes syncs cheap. The path is fixed because it is
+# part of the key of Go's test cache. "make verify" writes to the disk.
+define in-memory
+if [ -z "$${TMPDIR:-}" ] && [ "$$(df -Pk /dev/shm 2>/dev/null | awk 'END { print $$4 + 0 }')" -gt 4000000 ]; then
+	mkdir -p -m 700 /dev/shm/wedsync-test-$$UID && [ -O /dev/shm/wedsync-test-$$UID ] && export TMPDIR=/dev/shm/wedsync-test-$$UID
+fi
+endef
+
+check: deps-go ## Run the short tests of the packages that changed; use it while you edit
+	@$(in-memory)
+	$(call gotest,-short -p 4 -timeout=10m $(call selected,-skip '$(SLOW_TESTS)') $(call packages,$(all)))
+
+test: needs ## Test every package with real JetStream, ClickHouse, SDKs and a browser
+	@! git grep -nE '^(<<<<<<<|>>>>>>>) ' || { echo 'make: remove the merge conflict markers above' >&2; exit 1; }
+	$(MAKE) --silent --jobs build deps
+	$(in-memory)
+	$(call gotest,-shuffle=on -p 4 -timeout=15m $(call selected,-skip '$(SLOW_TESTS)') $(call packages,$(all)))
+
+verify: deps-net lint api-check race slow-test upgrade ## Run the linters, the race detector, cluster, crash and upgrade tests, and a short chaos campaign
 	@go run ./loadtest/chaos -binary $(BIN) -seed 1 -lenient -faults '$(CHAOS)'
 
-# The programs that the packages left out here start have no race detector. Tests wait as well as compute, so that three packages
-# at a time keep two processors busy.
-race: deps ## Run the tests with the race detector
-	@command -v cc >/dev/null || { echo 'make: the race detector needs a C compiler; run: apt-get install gcc' >&2; exit 1; }
-	CGO_ENABLED=1 go test -race $(quick) -shuffle=on -p 3 -timeout=30m $(TESTFLAGS) $(call packages,e2e|upgrade)
+release-check: lint-deploy vulnerabilities install-test race-all released-test ## Check before a release: packages, all race tests, the earlier releases' own tests
 
-upgrade: build deps ## Open with this program what the released one stored, and run nodes of both side by side
-	@WEDSYNC_BINARY=$(CURDIR)/$(BIN) go test $(quick) -timeout=20m ./loadtest/upgrade
+has-cc = command -v cc >/dev/null || { echo 'make: the race detector needs a C compiler; run: apt-get install gcc' >&2; exit 1; }
 
-# Test binaries and the child processes of the end-to-end tests write their counters side by side: a line of the profile
-# is "package/file.go:begin,end statements count", and there may be several of a block, which is covered when any of them
-# ran it. shares prints how much is covered of each package and in all, and fails where that is less than wanted.
+race race-all: export CGO_ENABLED = 1
+race: build deps
+	@$(has-cc)
+	$(call gotest,-race -shuffle=on -p 3 -timeout=30m $(call selected,-skip '$(SLOW_TESTS)') $(call packages,$(CONCURRENT)))
+
+race-all: build deps deps-net deps-proxies
+	@$(has-cc)
+	$(call gotest,-race -shuffle=on -p 2 -timeout=60m $(call selected) $(call packages,$(all)))
+
+slow-test: build deps deps-net deps-proxies
+	@packages=$$(git grep -lE '^func $(patsubst ^%,%,$(SLOW_TESTS))' -- '*_test.go' | xargs dirname | sort -u | sed 's,^,./,')
+	$(call gotest,-shuffle=on -p 2 -timeout=30m $(call selected,-run '$(SLOW_TESTS)') $(call packages,$$packages))
+
+upgrade: build deps
+	@$(call gotest,-count=1 -timeout=20m $(call selected,-skip '^TestReleasedSuites$$') ./loadtest/upgrade)
+
+released-test: build deps deps-net
+	@$(call gotest,-count=1 -timeout=60m -run '^TestReleasedSuites$$' ./loadtest/upgrade)
+
+# shares is an awk program that prints the coverage of each package and the total, and fails below COVERMIN.
+# A line of the profile is "package/file.go:begin,end statements count". Test binaries and their child processes write
+# separate counters, so a block can have several lines. It is covered if any of them ran it.
 define shares
 	NR > 1 { statements[$$1] = $$2; runs[$$1] += $$3 }
 	END {
@@ -188,18 +233,18 @@ define shares
 		close("sort -k3")
 		printf "total statement coverage: %.1f %%\n", 100 * covered / total
 		if (100 * covered / total < least) {
-			print "make: that is less than the " least " % asked for (COVERMIN)" >"/dev/stderr"
+			print "make: coverage is below " least " % (COVERMIN)" >"/dev/stderr"
 			exit 1
 		}
 	}
 endef
 
-cover: deps ## Run every test and print the statement coverage over all packages; fails under COVERMIN
+cover: deps deps-net deps-proxies ## Run all tests and print the statement coverage; fails below COVERMIN
 	@rm -rf $(COVER)
 	mkdir -p $(COVER)/test $(COVER)/child
 	go build -cover -covermode=atomic -coverpkg=./... -o $(COVER)/wedsync ./cmd/wedsync
 	WEDSYNC_BINARY=$(CURDIR)/$(COVER)/wedsync GOCOVERDIR=$(CURDIR)/$(COVER)/child \
-		go test -covermode=atomic -coverpkg=./... -shuffle=on -timeout=20m $(TESTFLAGS) $(call packages,upgrade) \
+		go test -covermode=atomic -coverpkg=./... -shuffle=on -timeout=30m $(TESTFLAGS) $(call packages,$(all)) \
 		-args -test.gocoverdir=$(CURDIR)/$(COVER)/test
 	go build -cover -covermode=atomic -coverpkg=./... -o $(COVER)/chaos ./loadtest/chaos
 	GOCOVERDIR=$(CURDIR)/$(COVER)/child $(COVER)/chaos -binary $(COVER)/wedsync -seed 1 -lenient -faults '$(CHAOS)'
@@ -211,10 +256,10 @@ cover: deps ## Run every test and print the statement coverage over all packages
 bench: build deps-js deps-browser ## Measure a node against its targets and print a table (ARGS="-only latency")
 	@exec go run ./loadtest/bench -binary $(BIN) $(ARGS)
 
-bench-edge: build ## Measure what 1,000 to 10,000 WebSocket clients of a node see
+bench-edge: build ## Measure fan-out to between 1,000 and 10,000 WebSocket clients
 	@exec go run ./loadtest/bench -binary $(BIN) -only edge-few,edge-many,edge-crowd,edge-room,edge-steady,edge-storm $(ARGS)
 
-chaos: build deps-net deps-clickhouse ## Break a cluster of three nodes on purpose and check what arrives (ARGS='-faults "kill leader"'; see docs/chaos.md)
+chaos: build deps-net deps-clickhouse ## Inject faults into a three-node cluster and check the deliveries (ARGS='-faults "kill leader"'; see docs/chaos.md)
 	@exec go run ./loadtest/chaos -binary $(BIN) $(ARGS)
 
 microbench: deps-go ## Run the Go benchmarks of the packages (BENCH=regexp, PKG=./package)
@@ -239,7 +284,7 @@ release: deps-go $(packers) ## Build a release's archives, packages, image and c
 
 sign: ## Sign the checksums of the release in dist with an SSH key (KEY=~/.ssh/id_ed25519)
 	@rm -f dist/SHA256SUMS.sig
-	ssh-keygen -Y sign -n file -f $(or $(KEY),$(error say which key signs: make sign KEY=~/.ssh/id_ed25519)) dist/SHA256SUMS
+	ssh-keygen -Y sign -n file -f $(or $(KEY),$(error name the signing key: make sign KEY=~/.ssh/id_ed25519)) dist/SHA256SUMS
 
 install-test: deps-go $(NSPAWN) $(packers) $(TOOLS)/helm-$(HELM)
 	@DIST=bin/release PLATFORMS=linux/$$(go env GOHOSTARCH) $(pack)
@@ -253,35 +298,67 @@ $(TOOLS)/regctl-$(REGCTL):
 
 # ---- lint -------------------------------------------------------------------------------------
 
-.PHONY: lint fmt generate
-lint: $(TOOLS)/golangci-lint-$(GOLANGCI) $(TOOLS)/govulncheck-$(GOVULN) generate ## Check style, import direction, generated code, manifests, known defects and vulnerabilities
-	@git diff --exit-code --stat -- '*_templ.go' deploy/kubernetes || { echo 'make: generated files are not as their templates say; commit what "make generate" wrote' >&2; exit 1; }
+.PHONY: lint lint-go lint-js lint-deploy api-check vulnerabilities generate generate-pages generate-manifests fmt
+lint: lint-go lint-js ## Run the linter and the type checkers, and check the generated pages
+
+# unchanged fails if the files $(1) differ from the last commit after they were generated.
+unchanged = git diff --exit-code --stat -- $(1) || { echo 'make: generated files are out of date; run "make generate" and commit them' >&2; exit 1; }
+
+lint-go: $(TOOLS)/golangci-lint-$(GOLANGCI) generate-pages
+	@$(call unchanged,'*_templ.go')
 	$(TOOLS)/golangci-lint-$(GOLANGCI) run $(PKG)
+
+lint-js: $(TOOLS)/typescript-$(TYPESCRIPT)
+	@$</node_modules/.bin/tsc -p edge/client/js --typeRoots $</node_modules/@types
+
+lint-deploy: generate-manifests
+	@$(call unchanged,deploy/kubernetes)
 	$(TOOLS)/helm-$(HELM) lint --strict --quiet deploy/chart
 	$(TOOLS)/helm-$(HELM) lint --strict --quiet deploy/chart --set core.replicas=1
-	status=0
-	$(TOOLS)/govulncheck-$(GOVULN) $(PKG) >$(TOOLS)/govulncheck.out 2>&1 || status=$$?
+
+api-check: $(TOOLS)/apidiff-$(APIDIFF) $(TOOLS)/api-$(RELEASED)-$(APIDIFF)
+	@broken=$$($(TOOLS)/apidiff-$(APIDIFF) -m -incompatible $(lastword $^) $$(go list -m) 2> >(grep -v '^Ignoring internal package' >&2))
+	[ -z "$$broken" ] || { printf 'make: these changes break the Go API of $(RELEASED):\n%s\n' "$$broken" >&2; exit 1; }
+	echo 'apidiff: the Go API is compatible with $(RELEASED)'
+
+$(TOOLS)/api-$(RELEASED)-$(APIDIFF): | $(TOOLS)/apidiff-$(APIDIFF)
+	@git cat-file -e '$(RELEASED)^{commit}' || { echo 'make: this clone lacks the commit $(RELEASED); run: git fetch --unshallow' >&2; exit 1; }
+	source=$$(mktemp -d)
+	trap 'rm -rf "$$source"' EXIT
+	git archive $(RELEASED) | tar -x -C "$$source"
+	cd "$$source"
+	$(TOOLS)/apidiff-$(APIDIFF) -m -w $@ $$(go list -m)
+
+vulnerabilities: $(TOOLS)/govulncheck-$(GOVULN)
+	@status=0
+	$< $(PKG) >$(TOOLS)/govulncheck.out 2>&1 || status=$$?
 	if [ $$status = 0 ]; then
-		echo 'govulncheck: no vulnerability known'
+		echo 'govulncheck: no known vulnerabilities'
 	elif grep -q 'fetching vulnerabilities' $(TOOLS)/govulncheck.out; then
-		echo 'govulncheck: NOT CHECKED, its database cannot be reached from here'
+		echo 'govulncheck: NOT CHECKED, because its database is unreachable'
 	else
 		cat $(TOOLS)/govulncheck.out >&2; exit $$status
 	fi
 
-# The generator is of the release that the code is linked with.
-generate: deps-go $(TOOLS)/helm-$(HELM) ## Write anew what is made from templates: the pages' Go code, and the manifests for Kustomize
+generate: generate-pages generate-manifests ## Regenerate the pages' Go code and the Kustomize manifests
+
+# The generator has the version of the templ runtime in go.mod.
+generate-pages: deps-go
 	@test -x $(TOOLS)/templ-$(TEMPL) || { $(call install,github.com/a-h/templ/cmd/templ@$(TEMPL)); }
 	for pages in edge/admin edge/portal; do
 		$(TOOLS)/templ-$(TEMPL) fmt -fail=false $$pages >$(TOOLS)/templ.out 2>&1 && $(TOOLS)/templ-$(TEMPL) generate -path $$pages >>$(TOOLS)/templ.out 2>&1 ||
 			{ cat $(TOOLS)/templ.out >&2; exit 1; }
 	done
-	$(TOOLS)/helm-$(HELM) template wedsync deploy/chart >deploy/kubernetes/wedsync.yaml
+
+generate-manifests: $(TOOLS)/helm-$(HELM)
+	@$< template wedsync deploy/chart >deploy/kubernetes/wedsync.yaml
 
 fmt: $(TOOLS)/gofumpt-$(GOFUMPT) ## Format the Go code
 	@$(TOOLS)/gofumpt-$(GOFUMPT) -l -w $$(git ls-files '*.go' ':!*_templ.go')
 
-# Linters are built outside go.mod, each under its version, so that a new version is installed anew.
+# Tools are built outside go.mod. Each file name includes the version, so changing the version installs it again.
+$(TOOLS)/apidiff-$(APIDIFF):
+	@$(call install,golang.org/x/exp/cmd/apidiff@$(APIDIFF))
 $(TOOLS)/golangci-lint-$(GOLANGCI):
 	@$(call install,github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(GOLANGCI))
 $(TOOLS)/gofumpt-$(GOFUMPT):
@@ -290,6 +367,9 @@ $(TOOLS)/govulncheck-$(GOVULN):
 	@$(call install,golang.org/x/vuln/cmd/govulncheck@$(GOVULN))
 $(TOOLS)/helm-$(HELM):
 	@$(call install,helm.sh/helm/v4/cmd/helm@$(HELM))
+$(TOOLS)/typescript-$(TYPESCRIPT):
+	@npm install --prefix $@.new --no-audit --no-fund --loglevel=error typescript@$(TYPESCRIPT) @types/node@$(NODE_TYPES)
+	mv $@.new $@
 
 tool = $(notdir $(patsubst %/v2,%,$(firstword $(subst @, ,$(1)))))
 
@@ -303,6 +383,6 @@ endef
 # ---- clean ------------------------------------------------------------------------------------
 
 .PHONY: clean
-clean: ## Remove what was built and installed here (not ./data)
+clean: ## Remove built files and installed tools (not ./data)
 	@rm -rf bin dist $(COVER) $(TOOLS) $(JS)/node_modules
 	find . \( -path ./.git -o -path ./data \) -prune -o -type f \( -name '*.test' -o -name '*.prof' \) -exec rm -f {} +

@@ -13,10 +13,10 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
-        with: {fetch-depth: 0} # "make verify" builds the released program from the history
+        with: {fetch-depth: 0} # "make verify" builds the earlier releases from the history
       - uses: actions/setup-go@v5
         with: {go-version-file: go.mod}
       - uses: actions/setup-node@v4
         with: {node-version: 22}
-      # As root: it installs packages, and cuts nodes off from each other.
+      # Root is needed to install packages and to partition the network.
       - run: sudo --preserve-env=PATH,HOME make ${{ matrix.target }}

@@ -1,5 +1,5 @@
-# A tag such as v1.2.3 makes a release. It needs two secrets: SIGNING_KEY, an SSH key without a passphrase, and
-# REGISTRY_TOKEN, by which the user wedsync publishes the image.
+# Pushing a tag such as v1.2.3 publishes a release. This needs two secrets: SIGNING_KEY, an SSH key without a
+# passphrase, and REGISTRY_TOKEN, the token with which the user wedsync publishes the image.
 name: release
 on:
   push: {tags: ['v*']}
@@ -8,8 +8,11 @@ jobs:
   check:
     uses: ./.github/workflows/check.yml
     permissions: {contents: read}
+  release-check:
+    uses: ./.github/workflows/release-check.yml
+    permissions: {contents: read}
   release:
-    needs: check
+    needs: [check, release-check]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:

@@ -1,0 +1,19 @@
+name: release-check
+on:
+  schedule: [{cron: '17 3 * * 1'}]
+  workflow_dispatch:
+  workflow_call:
+permissions: {contents: read}
+jobs:
+  release-check:
+    runs-on: ubuntu-latest
+    timeout-minutes: 150
+    steps:
+      - uses: actions/checkout@v4
+        with: {fetch-depth: 0} # the earlier releases are built from the history
+      - uses: actions/setup-go@v5
+        with: {go-version-file: go.mod}
+      - uses: actions/setup-node@v4
+        with: {node-version: 22}
+      # Root is needed to install packages and to start a container.
+      - run: sudo --preserve-env=PATH,HOME make release-check
