@@ -10,7 +10,9 @@ export class Problem extends Error {
   constructor(status, body) {
     const { code = '', title = '', detail = '', retryAfter = 0, requestId = '', errors = [] } = body
     super([detail || title || `status ${status}`, ...errors.map((e) => `${e.field}: ${e.reason}`)].join('; ') + ` (${status} ${code})`)
-    Object.assign(this, { name: 'Problem', status, code, title, detail, retryAfter, requestId, errors })
+    Object.assign(this, { name: 'Problem', code, title, detail, requestId, errors })
+    this.status = status
+    this.retryAfter = retryAfter
   }
 }
 
@@ -24,7 +26,7 @@ export class Wedsync {
     this.#url = new URL(url).href.replace(/\/$/, '')
     this.#key = key.trim()
     this.#retryFor = retryFor
-    this.#fetch = (...args) => fetch(...args)
+    this.#fetch = (url, init) => fetch(url, init)
   }
 
   /** Publishes an event atomically on all of its channels. Resolves once the event is stored durably. */
@@ -54,7 +56,12 @@ export class Wedsync {
     }
   }
 
-  /** Sends one API request, without retries. Throws a Problem for an error response. See /api/openapi.json. */
+  /**
+   * Sends one API request, without retries. Throws a Problem for an error response. See /api/openapi.json.
+   * @param {string} method
+   * @param {string} path
+   * @param {{ query?: Record<string, string>, body?: unknown, headers?: Record<string, string> }} [options]
+   */
   async request(method, path, { query = {}, body, headers = {} } = {}) {
     const search = new URLSearchParams(query).toString()
     const answer = await this.#fetch(this.#url + path + (search && `?${search}`), {
@@ -93,7 +100,7 @@ export class Wedsync {
       try {
         return await what()
       } catch (err) {
-        const wait = Math.max(pause / 2 + (Math.random() * pause) / 2, 1000 * (err.retryAfter ?? 0))
+        const wait = Math.max(pause / 2 + (Math.random() * pause) / 2, 1000 * (err instanceof Problem ? err.retryAfter : 0))
         const again = err instanceof Problem ? err.retryAfter > 0 || [502, 503, 504].includes(err.status) : err instanceof TypeError
         if (!again || Date.now() + wait > end) throw err
         await new Promise((resolve) => setTimeout(resolve, wait))

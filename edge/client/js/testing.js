@@ -17,7 +17,7 @@ export async function startNode({ binary = process.env.WEDSYNC_BINARY || 'wedsyn
   child.stderr.setEncoding('utf8').on('data', (text) => { said = (said + text).slice(-4096) })
   let over = false
   const ended = new Promise((resolve) => {
-    child.on('error', (err) => { said += err.code === 'ENOENT' ? `${binary} not found; set the binary option or WEDSYNC_BINARY` : err.message; resolve() })
+    child.on('error', (err) => { said += 'code' in err && err.code === 'ENOENT' ? `${binary} not found; set the binary option or WEDSYNC_BINARY` : err.message; resolve(null) })
     child.on('close', resolve)
   }).then(() => { over = true })
   const kill = () => child.kill('SIGKILL')
