@@ -1,4 +1,4 @@
-# golangci-lint v2; the version is pinned in the Makefile ("make lint").
+# Configuration for golangci-lint v2. The Makefile pins the version.
 version: "2"
 
 run:
@@ -55,7 +55,7 @@ linters:
   settings:
     # Imports go down only:
     #   event <- tracing, expression <- adapter, delivery, analytics, cluster, cluster/journal <- registry <- actors <- edge <- cmd
-    # and siblings do not know each other. Tests may reach further.
+    # Siblings do not import each other. Tests are exempt.
     depguard:
       rules:
         everywhere:
@@ -67,7 +67,7 @@ linters:
             - { pkg: github.com/pkg/errors, desc: "use errors and fmt.Errorf with %w" }
             - { pkg: github.com/asynkron/protoactor-go/cluster, desc: "not used: it keeps two copies of an actor alive after a false death" }
         one-logger:
-          files: ["!${config-path}/actors/*.go", "!${config-path}/cluster/peers/*.go"] # protoactor asks for a slog.Logger
+          files: ["!${config-path}/actors/*.go"] # protoactor asks for a slog.Logger
           list-mode: lax
           deny:
             - { pkg: log/slog, desc: "use the injected zerolog.Logger" }
@@ -75,11 +75,11 @@ linters:
           files: ["!$test", "!${config-path}/**test/**", "!**/*_suite.go"]
           list-mode: lax
           deny:
-            - { pkg: testing$, desc: "belongs into _test.go files" }
+            - { pkg: testing$, desc: "belongs in _test.go files" }
         event:
           files: ["${config-path}/actors/event/*.go", "!$test"]
           list-mode: strict
-          allow: [$gostd, github.com/go-json-experiment/json] # the latter is encoding/json/v2 to be
+          allow: [$gostd, github.com/go-json-experiment/json] # the future encoding/json/v2
         input:
           files: ["${config-path}/edge/input/*.go", "!$test"]
           list-mode: lax
@@ -133,13 +133,13 @@ linters:
             - github.com/wedsync/wedsync/cluster/stream
             - github.com/wedsync/wedsync/cluster/internal
           deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "journal stands on lease and stream, and knows event only" }
+            - { pkg: github.com/wedsync/wedsync, desc: "journal imports only lease, stream and event" }
         lease:
           files: ["${config-path}/cluster/lease/*.go", "!$test"]
           list-mode: lax
           allow: [github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/cluster/stream, github.com/wedsync/wedsync/cluster/internal]
           deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "lease stands below journal" }
+            - { pkg: github.com/wedsync/wedsync, desc: "lease must not import journal" }
         stream:
           files: ["${config-path}/cluster/stream/*.go", "!$test"]
           list-mode: lax
@@ -166,20 +166,20 @@ linters:
             - github.com/wedsync/wedsync/actors/delivery
             - github.com/wedsync/wedsync/cluster/journal
           deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "registry stands below actors" }
+            - { pkg: github.com/wedsync/wedsync, desc: "registry must not import actors" }
         actors:
           files: ["${config-path}/actors/*.go", "!$test"]
           list-mode: lax
           deny:
             - { pkg: github.com/wedsync/wedsync/edge, desc: "actors reach clients only through the log" }
             - { pkg: github.com/wedsync/wedsync/cmd, desc: "only cmd wires" }
-            - { pkg: github.com/wedsync/wedsync/loadtest, desc: "loadtest stands beside the product" }
+            - { pkg: github.com/wedsync/wedsync/loadtest, desc: "the product must not import loadtest" }
         edge:
           files: ["${config-path}/edge/**/*.go", "${config-path}/edge/*.go", "!$test"]
           list-mode: lax
           deny:
             - { pkg: github.com/wedsync/wedsync/cmd, desc: "only cmd wires" }
-            - { pkg: github.com/wedsync/wedsync/loadtest, desc: "loadtest stands beside the product" }
+            - { pkg: github.com/wedsync/wedsync/loadtest, desc: "the product must not import loadtest" }
         client:
           files: ["${config-path}/edge/client/*.go", "!$test"]
           list-mode: strict
@@ -193,7 +193,7 @@ linters:
             - github.com/wedsync/wedsync/loadtest
             - github.com/wedsync/wedsync/analytics # the demo reads its numbers back
           deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "loadtest looks at the product from outside" }
+            - { pkg: github.com/wedsync/wedsync, desc: "loadtest tests the product from outside" }
         configuration:
           files: ["${config-path}/actors/**/*.go", "${config-path}/analytics/**/*.go", "${config-path}/cluster/**/*.go", "${config-path}/edge/**/*.go", "!$test"]
           list-mode: lax
@@ -219,7 +219,7 @@ linters:
         - pattern: ^os\.(Getenv|LookupEnv|Environ)$
           msg: only cmd reads the environment
         - pattern: ^testing\.\w+\.Skip(f|Now)?$
-          msg: a skipped test looks green; fail where something is missing that make installs
+          msg: a skipped test looks green; fail if a dependency is missing, or use testkit.Integration
         - pattern: ^os\.Exit$
           msg: only main ends the process
     funlen:
@@ -231,15 +231,14 @@ linters:
       disabled-checks: [hugeParam, rangeValCopy, commentedOutCode, sloppyReassign]
     gosec:
       excludes:
-        - G104 # errcheck says it better
-        - G404 # math/rand is for jitter; what must not be guessed comes from crypto/rand
-        - G115 # conversions are bounded where they stand; the rule cannot see it
+        - G104 # errcheck covers this
+        - G404 # math/rand is for jitter; secrets come from crypto/rand
+        - G115 # too many false positives for bounded conversions
     govet:
       enable-all: true
       disable: [fieldalignment, shadow]
     misspell:
-      locale: UK
-      ignore-rules: [canceled, canceling, cancelation, color, colors, center, initialize, initialized, serialize, normalize, normalized, normalizes, sanitize, sanitized, sanitizes, recognize, recognized, authorization, authorize, authorized, unauthorized, behavior, neighbor, catalog, summarize, synchronize, optimize, organization, organizer, favor, honor, honored, program, artifact, acknowledgment, materialized, dialogs, organizations, mariage, decembre]
+      ignore-rules: [mariage, decembre] # French
     nolintlint:
       require-explanation: true
       require-specific: true
@@ -286,7 +285,7 @@ linters:
       - path: _test\.go
         linters: [forbidigo]
         text: (os\.(Getenv|LookupEnv|Environ|Exit)|fmt\.Print)
-      # analytics/embedded turns the process into its child.
+      # analytics/embedded re-executes the process as its child.
       - path: ^(cmd|loadtest|analytics/embedded)/
         linters: [forbidigo]
         text: os\.(Getenv|LookupEnv|Environ|Exit)
@@ -300,7 +299,7 @@ linters:
       # Each vendor's file registers it, once, before main.
       - path: ^actors/adapter/
         linters: [gochecknoinits]
-      # Programs of tests and demo speak to simulators that they started.
+      # The load tools and the demo call only simulators that they started.
       - path: ^loadtest/
         linters: [gosec, bodyclose]
 
