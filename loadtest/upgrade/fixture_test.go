@@ -11,37 +11,38 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// The integrations that are told of events. Each has its vendor's name.
+// The integrations that receive events. Each is named after its vendor.
 const (
-	crm    = "studiocloud" // paused, so that its deliveries wait
-	system = "webhook"     // takes what it is sent, but for one
-	office = "slack"       // told by digest
-	couple = "email"       // in quiet hours all through the test
+	crm    = "studiocloud" // paused, so that its deliveries stay pending
+	system = "webhook"     // accepts all deliveries except one
+	office = "slack"       // receives digests
+	couple = "email"       // in quiet hours throughout the test
 )
 
-// How much is stored. An integration holds 256 deliveries in memory; what is more is parked in the log.
+// How much the release stores. An integration keeps 256 deliveries in memory and parks the rest in the log.
 const (
 	waitingChannels = 3
 	waitingEach     = 100
 	deliveredCount  = 5
 )
 
-// digestWindow is longer than it takes to stop a node and to start one, but the test does not count on that.
+// digestWindow is usually longer than a restart takes, but the test does not depend on that.
 const digestWindow = 20 * time.Second
 
-// shop is a node with one of everything, and the vendors that it calls.
-type shop struct {
+// fixture is a node that stores one of everything, and the simulated vendors that it calls.
+type fixture struct {
 	*place
 	sims      *vendors.Set
-	connected []vendors.Vendor // those that the released program knows
-	key       string           // an API key that it made
-	paused    string           // what pausing was answered
+	connected []vendors.Vendor // the vendors that the release supports
+	key       string           // an API key that the release created
+	paused    string           // the response to the pause request
 }
 
-func newShop(ctx context.Context, t *testing.T) *shop {
+func newFixture(ctx context.Context, t *testing.T) *fixture {
 	t.Helper()
 	sims, err := vendors.StartAll(ctx, vendors.Config{})
 	if err != nil {
@@ -52,11 +53,11 @@ func newShop(ctx context.Context, t *testing.T) *shop {
 			t.Error(err)
 		}
 	})
-	return &shop{place: newPlace(t), sims: sims}
+	return &fixture{place: newPlace(t), sims: sims}
 }
 
-// call sends a request, which has to succeed, with a body as users of the released program write it.
-func (s *shop) call(ctx context.Context, method, path, body string) string {
+// call sends a request that must succeed. The body is literal JSON, as a user of the release would write it.
+func (s *fixture) call(ctx context.Context, method, path, body string) string {
 	s.t.Helper()
 	answer, err := s.api.Send(ctx, method, path, []byte(body))
 	if err != nil {
@@ -65,41 +66,41 @@ func (s *shop) call(ctx context.Context, method, path, body string) string {
 	return string(answer)
 }
 
-func (s *shop) publish(ctx context.Context, channel, kind, id string) {
+func (s *fixture) publish(ctx context.Context, channel, kind, id string) {
 	s.t.Helper()
 	s.call(ctx, http.MethodPost, "/api/channels/"+channel+"/publish", fmt.Sprintf(`{"id":%q,"type":%q,"payload":{"coupleId":"c1",
 		"coupleName":"Amélie & Jonas","venue":"Old Mill","guestCount":120,"ceremonyTime":"2027-06-12T16:00:00+02:00"}}`, id, kind))
 }
 
-// health waits until an integration's health is as wanted.
-func (s *shop) health(ctx context.Context, integration string, wanted func(event.Health) bool) event.Health {
+// health waits until an integration's health satisfies wanted.
+func (s *fixture) health(ctx context.Context, integration string, wanted func(event.Health) bool) event.Health {
 	s.t.Helper()
 	var h event.Health
-	until(ctx, s.t, "the health of "+integration, func() (bool, string) {
+	testkit.Eventually(s.t, "the health of "+integration, func() (string, bool) {
 		var err error
 		h, err = s.api.Health(ctx, integration)
-		return err == nil && wanted(h), fmt.Sprintf("%+v, %v", h, err)
+		return fmt.Sprintf("%+v, %v", h, err), err == nil && wanted(h)
 	})
 	return h
 }
 
-// taken waits until a vendor has taken so many events whose ids begin so, and returns the ids as they came.
-func (s *shop) taken(ctx context.Context, v vendors.Vendor, prefix string, count int) (ids []string) {
+// taken waits until a vendor has accepted count events whose ids have the prefix, and returns the ids in order of arrival.
+func (s *fixture) taken(v vendors.Vendor, prefix string, count int) (ids []string) {
 	s.t.Helper()
-	until(ctx, s.t, v.Name()+" takes "+prefix, func() (bool, string) {
+	testkit.Eventually(s.t, v.Name()+" to accept "+prefix, func() (string, bool) {
 		ids = nil
 		for _, r := range v.Received() {
 			if r.Taken && strings.HasPrefix(r.EventID, prefix) {
 				ids = append(ids, r.EventID)
 			}
 		}
-		return len(ids) >= count, fmt.Sprintf("%d of %d", len(ids), count)
+		return fmt.Sprintf("%d of %d", len(ids), count), len(ids) >= count
 	})
 	return ids
 }
 
-// store has the released program store one of everything.
-func (s *shop) store(ctx context.Context) {
+// store makes the release store one of everything.
+func (s *fixture) store(ctx context.Context) {
 	s.t.Helper()
 	s.connect(ctx)
 	var made struct{ Key string }
@@ -113,10 +114,10 @@ func (s *shop) store(ctx context.Context) {
 	for n := range deliveredCount {
 		s.publish(ctx, "told:c1", "timeline.updated", eventID("told", n))
 	}
-	s.taken(ctx, s.sims.AnySystem, "told-", deliveredCount)
-	until(ctx, s.t, "a dead letter", func() (bool, string) {
-		said := s.call(ctx, http.MethodGet, "/api/dead-letters", "")
-		return strings.Contains(said, "refused-1"), said
+	s.taken(s.sims.AnySystem, "told-", deliveredCount)
+	testkit.Eventually(s.t, "a dead letter", func() (string, bool) {
+		body := s.call(ctx, http.MethodGet, "/api/dead-letters", "")
+		return body, strings.Contains(body, "refused-1")
 	})
 	s.webhook(ctx, false)
 	s.sync(ctx, "night-1", 1)
@@ -143,7 +144,7 @@ func (s *shop) store(ctx context.Context) {
 func eventID(prefix string, n int) string { return fmt.Sprintf("%s-%03d", prefix, n) }
 
 // connect stores an integration with each vendor that the released program knows, and the mappings.
-func (s *shop) connect(ctx context.Context) {
+func (s *fixture) connect(ctx context.Context) {
 	s.t.Helper()
 	known := s.call(ctx, http.MethodGet, "/api/vendors", "")
 	for _, v := range s.sims.All() {
@@ -177,8 +178,8 @@ func (s *shop) connect(ctx context.Context) {
 	}
 }
 
-// webhook has the vendor send the same webhook as ever.
-func (s *shop) webhook(ctx context.Context, again bool) {
+// webhook sends the same webhook on every call. again says whether the node must report it as a duplicate.
+func (s *fixture) webhook(ctx context.Context, again bool) {
 	s.t.Helper()
 	sent, err := s.sims.StudioCloud.Send(ctx, s.URL()+"/api/webhooks/studiocloud/"+crm, vendors.Webhook{
 		ID: "msg_1", Type: "booking.confirmed", Data: map[string]any{"client_id": "c1", "booking_id": "b7"},
@@ -187,12 +188,12 @@ func (s *shop) webhook(ctx context.Context, again bool) {
 		s.t.Fatal(err)
 	}
 	if known := strings.Contains(string(sent[0].Body), `"duplicate":true`); sent[0].Status >= http.StatusMultipleChoices || known != again {
-		s.t.Errorf("a webhook was answered %d %s, want that it is known: %t", sent[0].Status, sent[0].Body, again)
+		s.t.Errorf("webhook: got %d %s, want duplicate = %t", sent[0].Status, sent[0].Body, again)
 	}
 }
 
-// pause pauses the CRM by a request that is answered once, and returns the answer.
-func (s *shop) pause(ctx context.Context) (answer string, replayed bool) {
+// pause pauses the CRM with an idempotency key and returns the response.
+func (s *fixture) pause(ctx context.Context) (answer string, replayed bool) {
 	s.t.Helper()
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.URL()+"/api/integrations/"+crm+"/pause", strings.NewReader(`{"reason":"holiday"}`))
 	if err != nil {
@@ -213,8 +214,8 @@ func (s *shop) pause(ctx context.Context) (answer string, replayed bool) {
 	return string(body), resp.Header.Get("Idempotent-Replayed") == "true"
 }
 
-// sync tells the CRM of clients.
-func (s *shop) sync(ctx context.Context, id string, clients int) {
+// sync sends client profiles to the CRM.
+func (s *fixture) sync(ctx context.Context, id string, clients int) {
 	s.t.Helper()
 	var profiles []string
 	for n := range clients {
@@ -223,11 +224,11 @@ func (s *shop) sync(ctx context.Context, id string, clients int) {
 	s.call(ctx, http.MethodPost, "/api/integrations/"+crm+"/client-profiles/sync", fmt.Sprintf(`{"syncId":%q,"profiles":[%s]}`, id, strings.Join(profiles, ",")))
 }
 
-// synced waits until a sync tells that.
-func (s *shop) synced(ctx context.Context, id, wanted string) {
+// synced waits until the status of a sync contains wanted.
+func (s *fixture) synced(ctx context.Context, id, wanted string) {
 	s.t.Helper()
-	until(ctx, s.t, "the sync "+id, func() (bool, string) {
-		said := s.call(ctx, http.MethodGet, "/api/integrations/"+crm+"/client-profiles/sync/"+id, "")
-		return strings.Contains(said, wanted), said
+	testkit.Eventually(s.t, "the sync "+id, func() (string, bool) {
+		body := s.call(ctx, http.MethodGet, "/api/integrations/"+crm+"/client-profiles/sync/"+id, "")
+		return body, strings.Contains(body, wanted)
 	})
 }

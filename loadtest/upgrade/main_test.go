@@ -1,12 +1,13 @@
-// Package upgrade holds what users of the released program rely on: today's program opens the data that
-// it stored, works beside its nodes, and passes its end-to-end tests.
+// Package upgrade tests compatibility with the released commits: the current program must open their data, offer their
+// commands, settings, routes and metrics, run in a cluster with the latest one, and pass their end-to-end tests.
 //
-// The released program is built from the repository's history. WEDSYNC_BINARY names today's; without it that is
-// built, too.
+// The releases are built from the repository's history. WEDSYNC_BINARY names the current program, which is built if
+// the variable is not set. The tests compare what programs read, and not sentences for people.
 package upgrade_test
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"os"
 	"testing"
@@ -16,10 +17,13 @@ import (
 func TestMain(m *testing.M) { os.Exit(run(m)) }
 
 func run(m *testing.M) int {
+	if flag.Parse(); testing.Short() {
+		return 0 // every test here starts child processes
+	}
 	dir, err := os.MkdirTemp("", "wedsync-upgrade-*")
 	if err == nil {
 		defer func() { _ = os.RemoveAll(dir) }()
-		err = prepare(dir) // here, as no test's time runs yet
+		err = buildPrograms(dir) // before the tests' timeouts start
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -28,29 +32,10 @@ func run(m *testing.M) int {
 	return m.Run()
 }
 
-// within returns a context that ends with the test or after the limit, which is only ever reached by
-// a failure.
+// within returns a context that ends with the test or after limit, which only a failing test reaches.
 func within(t *testing.T, limit time.Duration) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), limit)
 	t.Cleanup(cancel)
 	return ctx
-}
-
-// until asks again and again until done reports true, and fails with what it said last.
-func until(ctx context.Context, t *testing.T, what string, done func() (ok bool, said string)) {
-	t.Helper()
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		ok, said := done()
-		if ok {
-			return
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			t.Fatalf("%s: %v; last seen: %s", what, ctx.Err(), said)
-		}
-	}
 }

@@ -10,16 +10,16 @@ import (
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
-// place is one data folder and one address, where one program runs after the other.
+// place is a data directory and an address at which different programs run in turn.
 type place struct {
-	*nodeproc.Node // the last one started
+	*nodeproc.Node // the node started last
 
 	t   *testing.T
 	cfg nodeproc.Config
 	api *nodeproc.Client
 }
 
-// newPlace returns a place without a node. Flags are those of "wedsync serve".
+// newPlace returns a place without a running node. The flags go to "wedsync serve".
 func newPlace(t *testing.T, flags ...string) *place {
 	t.Helper()
 	addr, err := nodeproc.FreeAddress()
@@ -27,12 +27,12 @@ func newPlace(t *testing.T, flags ...string) *place {
 		t.Fatal(err)
 	}
 	p := &place{t: t}
-	notes, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
+	stderr, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.cfg = nodeproc.Config{
-		Dir: filepath.Join(t.TempDir(), "data"), Addr: addr, Stderr: notes,
+		Dir: filepath.Join(t.TempDir(), "data"), Addr: addr, Stderr: stderr,
 		Flags: append([]string{"--log-format", "json", "--set", "delivery.allowPrivate=127.0.0.0/8"}, flags...),
 	}
 	t.Cleanup(func() {
@@ -42,19 +42,19 @@ func newPlace(t *testing.T, flags ...string) *place {
 		if p.api != nil {
 			p.api.Close()
 		}
-		_ = notes.Close()
-		text, err := os.ReadFile(notes.Name())
+		_ = stderr.Close()
+		text, err := os.ReadFile(stderr.Name())
 		if err != nil || bytes.Contains(text, []byte("\npanic: ")) || bytes.Contains(text, []byte(`"panic":`)) {
 			t.Errorf("a node panicked, or its log cannot be read: %v", err)
 		}
 		if t.Failed() {
-			t.Logf("the last words of the nodes at %s:\n%s", addr, text[max(0, len(text)-20_000):])
+			t.Logf("the end of the log of the nodes at %s:\n%s", addr, text[max(0, len(text)-20_000):])
 		}
 	})
 	return p
 }
 
-// begin starts a program's node on the data that is there.
+// begin starts a node of the program on the existing data.
 func (p *place) begin(program string, flags ...string) {
 	p.t.Helper()
 	cfg := p.cfg
@@ -77,7 +77,7 @@ func (p *place) ready(ctx context.Context) {
 	}
 }
 
-// stop has the node end in order.
+// stop shuts the node down gracefully.
 func (p *place) stop(ctx context.Context) {
 	p.t.Helper()
 	if err := p.Stop(ctx); err != nil {

@@ -7,122 +7,102 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"testing"
 )
 
-// release is the commit that counts as released.
-const release = "c77197bcaf2ec403193110a5666e42d3284a7591"
-
-// programs are what the tests run.
-var programs struct {
-	today, released string
-	source          string // folder with what was released
-	endToEnd        string // the tests of loadtest/e2e in it
-	commands        string // those of cmd/wedsync
+// release is a released commit.
+type release struct {
+	commit  string
+	source  string // the directory into which it is extracted
+	program string
 }
 
-// startToday is added to the released tests of the command line: their binary stands for the program, and becomes
-// today's where that is to be a node.
-const startToday = `package main
+func (r *release) name() string { return r.commit[:7] }
 
-import (
-	"os"
-	"syscall"
+var (
+	firstRelease  = &release{commit: "c77197bcaf2ec403193110a5666e42d3284a7591"}
+	latestRelease = &release{commit: "5b36841a1f0b654a4623d6c91d06de806bf3b339"}
+	releases      = []*release{firstRelease, latestRelease}
+
+	// current is the program under test.
+	current string
 )
 
-func init() {
-	if os.Getenv(asCommand) != "" && len(os.Args) > 1 && os.Args[1] == "serve" {
-		panic(syscall.Exec(os.Getenv("WEDSYNC_BINARY"), os.Args, os.Environ()))
+// root is the root of the repository.
+const root = "../.."
+
+// forEachRelease runs a parallel subtest for each release.
+func forEachRelease(t *testing.T, test func(*testing.T, *release)) {
+	t.Helper()
+	for _, r := range releases {
+		t.Run(r.name(), func(t *testing.T) {
+			t.Parallel()
+			test(t, r)
+		})
 	}
 }
-`
 
-// prepare builds the programs in a folder.
-func prepare(dir string) error {
-	root, err := filepath.Abs(filepath.Join("..", ".."))
+// buildPrograms extracts and builds the releases in dir, and finds or builds the current program.
+func buildPrograms(dir string) error {
+	modules, err := filepath.Abs(filepath.Join(root, "loadtest", "js", "node_modules"))
+	if err == nil {
+		_, err = os.Stat(modules)
+	}
 	if err != nil {
-		return err
-	}
-	for _, commit := range []string{release, lenient} {
-		if _, err := command(root, nil, "git", "cat-file", "-e", commit+"^{commit}"); err != nil {
-			return fmt.Errorf("this clone lacks the commit; run: git fetch --depth=1 origin %s", commit)
-		}
-	}
-	modules := filepath.Join(root, "loadtest", "js", "node_modules")
-	if _, err := os.Stat(modules); err != nil {
 		return fmt.Errorf("ClickHouse and the SDKs are not installed (%w); run: make deps", err)
 	}
-	named := os.Getenv("WEDSYNC_BINARY")
-	if named != "" {
-		if programs.today, err = filepath.Abs(named); err == nil {
-			_, err = os.Stat(programs.today)
+	for _, r := range releases {
+		r.source, r.program = filepath.Join(dir, r.name()), filepath.Join(dir, "wedsync-"+r.name())
+		if err := r.extract(modules); err != nil {
+			return err
 		}
-		if err != nil {
-			return fmt.Errorf("WEDSYNC_BINARY: %w; build it with: make build", err)
-		}
-	}
-
-	programs.source = filepath.Join(dir, "source")
-	if err := extract(root, programs.source, modules); err != nil {
-		return err
-	}
-	build := func(from, name, verb string, args ...string) (path string) {
-		path = filepath.Join(dir, name)
-		if err == nil {
-			_, err = command(from, nil, "go", append([]string{verb, "-trimpath", "-o", path}, args...)...)
-		}
-		return path
-	}
-	programs.released = build(programs.source, "wedsync-released", "build", "./cmd/wedsync")
-	programs.endToEnd = build(programs.source, "e2e.test", "test", "-c", "./loadtest/e2e")
-	programs.commands = build(programs.source, "wedsync.test", "test", "-c", "./cmd/wedsync")
-	if named == "" {
-		programs.today = build(root, "wedsync-today", "build", "./cmd/wedsync")
-	}
-	return err
-}
-
-// strict are the files of the released simulators that want null for what an event does not say, by which CRMs erase
-// what they have. Those of a later commit, which take either, stand in for them.
-var strict = []string{"photocrm.go", "clients.go"}
-
-const lenient = "a167d72e050da699169bb94f5468f62c368abf9e"
-
-// extract writes what was released into a folder, with today's npm modules.
-func extract(root, to, modules string) error {
-	files, err := command(root, nil, "git", "archive", "--format=tar", release)
-	if err != nil {
-		return err
-	}
-	if err := os.Mkdir(to, 0o750); err != nil {
-		return err
-	}
-	if _, err := command(to, files, "tar", "-x"); err != nil {
-		return err
-	}
-	if err := os.Symlink(modules, filepath.Join(to, "loadtest", "js", "node_modules")); err != nil {
-		return err
-	}
-	for _, name := range strict {
-		text, err := command(root, nil, "git", "show", lenient+":loadtest/vendors/"+name)
-		if err == nil {
-			err = os.WriteFile(filepath.Join(to, "loadtest", "vendors", name), text, 0o600)
-		}
-		if err != nil {
+		if err := build(r.source, r.program); err != nil {
 			return err
 		}
 	}
-	return os.WriteFile(filepath.Join(to, "cmd", "wedsync", "today_test.go"), []byte(startToday), 0o600)
+	if current = os.Getenv("WEDSYNC_BINARY"); current == "" {
+		current = filepath.Join(dir, "wedsync")
+		return build(root, current)
+	}
+	if current, err = filepath.Abs(current); err == nil {
+		_, err = os.Stat(current)
+	}
+	if err != nil {
+		return fmt.Errorf("WEDSYNC_BINARY: %w; build it with: make build", err)
+	}
+	return nil
 }
 
-// command runs a command to its end, however long a build takes. What "make build" has compiled is used again.
-func command(dir string, in []byte, name string, args ...string) (out []byte, err error) {
+func build(source, program string) error {
+	_, err := command(source, nil, "go", "build", "-trimpath", "-ldflags=-w", "-o", program, "./cmd/wedsync")
+	return err
+}
+
+// extract writes the release's files to r.source and links the installed npm modules into it.
+func (r *release) extract(modules string) error {
+	files, err := command(root, nil, "git", "archive", "--format=tar", r.commit)
+	if err != nil {
+		return fmt.Errorf("%w\nif this clone lacks the commit, run: git fetch --unshallow", err)
+	}
+	if err := os.Mkdir(r.source, 0o750); err != nil {
+		return err
+	}
+	if _, err := command(r.source, files, "tar", "-x"); err != nil {
+		return err
+	}
+	return os.Symlink(modules, filepath.Join(r.source, "loadtest", "js", "node_modules"))
+}
+
+// command runs a command without a timeout and returns its standard output.
+func command(dir string, in []byte, name string, args ...string) ([]byte, error) {
 	cmd := exec.Command(name, args...)
 	cmd.Dir, cmd.Stdin = dir, bytes.NewReader(in)
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
-	var said bytes.Buffer
-	cmd.Stderr = &said
-	if out, err = cmd.Output(); err != nil {
-		return nil, fmt.Errorf("%s %s: %w\n%s", name, strings.Join(args, " "), err, &said)
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0") // as in "make build", to share its cache
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, fmt.Errorf("%s %s: %w\n%s", name, strings.Join(args, " "), err, &stderr)
 	}
 	return out, nil
 }

@@ -16,13 +16,14 @@ import (
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/history"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
 const (
 	nodes    = 3
-	channels = 6 // each with a publisher, who turns to another node than the one before
+	channels = 6 // each has a publisher, and the publishers start at different nodes
 	pace     = 50 * time.Millisecond
 )
 
@@ -30,7 +31,7 @@ func nodeName(i int) string { return fmt.Sprintf("n%d", i+1) }
 
 func channelName(i int) string { return fmt.Sprintf("upgrade:lane:%d", i) }
 
-// cluster is three nodes under load, and what became of that.
+// cluster is three nodes under load, and the history of their events.
 type cluster struct {
 	t     *testing.T
 	nodes [nodes]*place
@@ -41,7 +42,7 @@ type cluster struct {
 	history checker.History
 }
 
-// TestRollingUpgrade replaces the nodes of the released program by today's under load, one after the other.
+// TestRollingUpgrade upgrades the nodes of the latest release one at a time, under load.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
@@ -57,10 +58,10 @@ func TestRollingUpgrade(t *testing.T) {
 	for i, node := range c.nodes {
 		begun := time.Now()
 		node.stop(ctx)
-		node.begin(programs.today)
+		node.begin(current)
 		node.ready(ctx)
 		c.agreed(ctx)
-		c.connect(ctx, node) // as it writes that now, for nodes of either release to read
+		c.connect(ctx, node) // nodes of both releases must read what the new node writes
 		c.mu.Lock()
 		c.history.Faults = append(c.history.Faults, checker.Window{Fault: "upgrade", From: begun, To: time.Now(), Nodes: []string{nodeName(i)}, InOrder: true})
 		c.mu.Unlock()
@@ -71,7 +72,7 @@ func TestRollingUpgrade(t *testing.T) {
 	c.check(ctx)
 }
 
-// startCluster starts three nodes of the released program, with a vendor that is told of all and a subscriber each.
+// startCluster starts three nodes of the latest release, each with a subscriber, and a vendor that receives every event.
 func startCluster(ctx context.Context, t *testing.T) *cluster {
 	t.Helper()
 	c := &cluster{t: t, changed: make(chan struct{})}
@@ -98,7 +99,7 @@ func startCluster(ctx context.Context, t *testing.T) *cluster {
 	for i, seed := range seeds {
 		c.nodes[i] = newPlace(t, "--insecure", "--name", nodeName(i), "--bind", seed, "--join", strings.Join(seeds, ","),
 			"--cluster-key", base64.StdEncoding.EncodeToString(key), "--clickhouse", "off")
-		c.nodes[i].begin(programs.released)
+		c.nodes[i].begin(latestRelease.program)
 	}
 	for _, node := range c.nodes {
 		node.ready(ctx)
@@ -111,7 +112,7 @@ func startCluster(ctx context.Context, t *testing.T) *cluster {
 	return c
 }
 
-// connect has a node store, or store anew, by whom the vendor is told.
+// connect saves the vendor's integration and mapping through a node.
 func (c *cluster) connect(ctx context.Context, node *place) {
 	c.t.Helper()
 	in, secrets := c.sim.Integration("crm")
@@ -123,11 +124,11 @@ func (c *cluster) connect(ctx context.Context, node *place) {
 	}
 }
 
-// agreed waits until each node lists all as up, and each with a whole copy of the log.
+// agreed waits until each node lists all nodes as up, with a complete replica of the log.
 func (c *cluster) agreed(ctx context.Context) {
 	c.t.Helper()
 	for i, node := range c.nodes {
-		until(ctx, c.t, "members as "+nodeName(i)+" sees them", func() (bool, string) {
+		testkit.Eventually(c.t, "members as "+nodeName(i)+" sees them", func() (string, bool) {
 			var members struct {
 				Items []struct{ Name, State, Log string }
 			}
@@ -138,7 +139,7 @@ func (c *cluster) agreed(ctx context.Context) {
 					well++
 				}
 			}
-			return well == nodes, fmt.Sprintf("%+v, %v", members, err)
+			return fmt.Sprintf("%+v, %v", members, err), well == nodes
 		})
 	}
 }
@@ -171,11 +172,11 @@ func (c *cluster) watch(ctx context.Context, node int) {
 
 func idOf(data []byte) string {
 	var e struct{ ID string }
-	_ = json.Unmarshal(data, &e) // "" is no event that was published
+	_ = json.Unmarshal(data, &e) // the checker reports an empty id as an unknown event
 	return e.ID
 }
 
-// received takes what the vendor tells of each call. An event's id begins with its channel.
+// received records a call to the vendor. An event's id begins with its channel.
 func (c *cluster) received(r vendors.Receipt) {
 	if !r.Taken {
 		return
@@ -186,7 +187,7 @@ func (c *cluster) received(r vendors.Receipt) {
 	})
 }
 
-// arrived notes something in the history.
+// arrived updates the history and wakes the goroutines that wait for it.
 func (c *cluster) arrived(note func(*checker.History)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -195,8 +196,8 @@ func (c *cluster) arrived(note func(*checker.History)) {
 	c.changed = make(chan struct{})
 }
 
-// publish publishes on a channel, one event after the other, until ctx ends. Who gets no answer publishes the next event
-// at another node, and who gets no connection the same one.
+// publish publishes on a channel, one event at a time, until ctx ends. After an error it switches to the next
+// node. It repeats an event only if the request was never sent.
 func (c *cluster) publish(ctx context.Context, channel int) {
 	tick := time.NewTicker(pace)
 	defer tick.Stop()
@@ -220,7 +221,7 @@ func (c *cluster) publish(ctx context.Context, channel int) {
 	}
 }
 
-// wait waits until the history is as wanted.
+// wait waits until the history satisfies wanted.
 func (c *cluster) wait(ctx context.Context, what string, wanted func(*checker.History) bool) {
 	c.t.Helper()
 	for {
@@ -239,7 +240,7 @@ func (c *cluster) wait(ctx context.Context, what string, wanted func(*checker.Hi
 	}
 }
 
-// more waits until a good deal more has come to the vendor.
+// more waits until the vendor has received 20 more events per channel.
 func (c *cluster) more(ctx context.Context) {
 	c.t.Helper()
 	c.mu.Lock()
@@ -248,7 +249,7 @@ func (c *cluster) more(ctx context.Context) {
 	c.wait(ctx, "deliveries go on", func(h *checker.History) bool { return len(h.Receipts) >= enough })
 }
 
-// check fails unless all that was accepted has arrived everywhere, in order.
+// check fails unless every accepted event has arrived everywhere, in order.
 func (c *cluster) check(ctx context.Context) {
 	c.t.Helper()
 	c.wait(ctx, "all has arrived", func(h *checker.History) bool { return checker.Missing(h) == 0 })
@@ -256,8 +257,8 @@ func (c *cluster) check(ctx context.Context) {
 	defer c.mu.Unlock()
 	report := checker.Check(&c.history)
 	if !report.Clean() || report.Accepted == 0 {
-		c.t.Errorf("%d events were accepted, %d lost, %d reordered, %d wrong, %d not answered as they must be:\n%s",
+		c.t.Errorf("%d events were accepted, %d lost, %d reordered, %d wrong, %d with an unexpected response:\n%s",
 			report.Accepted, report.Lost, report.Reordered, report.Wrong, report.NotAllowed, strings.Join(report.Findings, "\n"))
 	}
-	c.t.Logf("%d events; %d deliveries came again", report.Accepted, report.Duplicates)
+	c.t.Logf("%d events; %d duplicate deliveries", report.Accepted, report.Duplicates)
 }

@@ -13,51 +13,62 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// TestStoredDataOpens has today's program go on with what the released one stored, and what that left undone.
+// TestStoredDataOpens checks that the current program opens a release's data and finishes its pending work.
 func TestStoredDataOpens(t *testing.T) {
 	t.Parallel()
-	for name, end := range map[string]func(*shop, context.Context){
-		"stopped": func(s *shop, ctx context.Context) { s.stop(ctx) },
-		"killed":  func(s *shop, _ context.Context) { s.Kill() },
-	} {
-		t.Run(name, func(t *testing.T) {
+	forEachRelease(t, func(t *testing.T, r *release) {
+		t.Helper()
+		t.Run("stopped with records in ClickHouse", func(t *testing.T) {
 			t.Parallel()
-			ctx := within(t, 5*time.Minute)
-			s := newShop(ctx, t)
-			s.begin(programs.released, "--clickhouse", "off")
-			s.ready(ctx)
-			s.store(ctx)
-			before, held := s.shown(ctx), s.health(ctx, couple, func(event.Health) bool { return true })
-			end(s, ctx)
-			s.sims.AnySystem.Faults().Clear()
-
-			s.begin(programs.today, "--clickhouse", "embedded")
-			s.ready(ctx)
-			now := s.shown(ctx)
-			for path, shown := range before {
-				for _, what := range missing(path, shown, now[path]) {
-					t.Error(what)
-				}
-			}
-			s.health(ctx, couple, func(h event.Health) bool { return h.Held == held.Held && h.HeldUntil.Equal(held.HeldUntil) })
-			s.checkAnswers(ctx)
-			s.checkSecrets(ctx)
-			s.checkWaiting(ctx)
-			s.checkDead(ctx)
-			s.checkRecords(ctx)
-			if got, want := s.taken(ctx, s.sims.Slack, "digest-", 2), []string{eventID("digest", 1), eventID("digest", 2)}; !slices.Equal(got, want) {
-				t.Errorf("the digest and what came behind it arrived as %q, want %q", got, want)
-			}
-			s.stop(ctx)
+			testStoredData(t, r, "embedded", func(ctx context.Context, s *fixture) {
+				s.checkRecords(ctx)
+				s.stop(ctx)
+			})
 		})
-	}
+		t.Run("killed with records in the log", func(t *testing.T) {
+			t.Parallel()
+			testStoredData(t, r, "off", func(_ context.Context, s *fixture) { s.Kill() })
+		})
+	})
 }
 
-// shown is what the API shows of what is stored, by path.
-func (s *shop) shown(ctx context.Context) map[string]any {
+func testStoredData(t *testing.T, r *release, clickhouse string, end func(context.Context, *fixture)) {
+	t.Helper()
+	ctx := within(t, 5*time.Minute)
+	s := newFixture(ctx, t)
+	s.begin(r.program, "--clickhouse", clickhouse)
+	s.ready(ctx)
+	s.store(ctx)
+	before, held := s.shown(ctx), s.health(ctx, couple, func(event.Health) bool { return true })
+	end(ctx, s)
+	s.sims.AnySystem.Faults().Clear()
+
+	s.begin(current, "--clickhouse", "embedded")
+	s.ready(ctx)
+	now := s.shown(ctx)
+	for path, shown := range before {
+		for _, difference := range missing(path, shown, now[path]) {
+			t.Error(difference)
+		}
+	}
+	s.health(ctx, couple, func(h event.Health) bool { return h.Held == held.Held && h.HeldUntil.Equal(held.HeldUntil) })
+	s.checkAnswers(ctx)
+	s.checkSecrets(ctx)
+	s.checkWaiting(ctx)
+	s.checkDead(ctx)
+	s.checkRecords(ctx)
+	if got, want := s.taken(s.sims.Slack, "digest-", 2), []string{eventID("digest", 1), eventID("digest", 2)}; !slices.Equal(got, want) {
+		t.Errorf("the digest and the next event arrived as %q, want %q", got, want)
+	}
+	s.stop(ctx)
+}
+
+// shown returns the API's responses about the stored data, by path.
+func (s *fixture) shown(ctx context.Context) map[string]any {
 	s.t.Helper()
 	all := map[string]any{}
 	for _, path := range []string{
@@ -74,7 +85,7 @@ func (s *shop) shown(ctx context.Context) map[string]any {
 	return all
 }
 
-// missing says what was shown before and is not any more. What is shown besides is new.
+// missing lists the values in before that now lacks or has changed. It ignores new fields.
 func missing(path string, before, now any) (all []string) {
 	switch before := before.(type) {
 	case map[string]any:
@@ -98,36 +109,36 @@ func missing(path string, before, now any) (all []string) {
 	return all
 }
 
-// checkAnswers asks for what was answered before, and uses the key that was made.
-func (s *shop) checkAnswers(ctx context.Context) {
+// checkAnswers repeats an idempotent request and a webhook, and uses the API key that the release created.
+func (s *fixture) checkAnswers(ctx context.Context) {
 	s.t.Helper()
 	if answer, replayed := s.pause(ctx); answer != s.paused || !replayed {
-		s.t.Errorf("pausing again was answered %s, replayed: %t; want %s", answer, replayed, s.paused)
+		s.t.Errorf("pausing again returned %s, replayed: %t; want %s", answer, replayed, s.paused)
 	}
 	s.webhook(ctx, true)
 	team := nodeproc.NewClient(s.URL(), s.key)
 	defer team.Close()
 	if _, err := team.Send(ctx, http.MethodGet, "/api/channels/told:c1/history", nil); err != nil {
-		s.t.Errorf("the key that was made: %v", err)
+		s.t.Errorf("the release's key: %v", err)
 	}
 	var refused *nodeproc.StatusError
 	if _, err := team.Send(ctx, http.MethodGet, "/api/keys", nil); !errors.As(err, &refused) || refused.Status != http.StatusForbidden {
-		s.t.Errorf("the key that was made may do more than it was made for: %v", err)
+		s.t.Errorf("the release's key gained a scope: %v", err)
 	}
 }
 
-// checkSecrets has every vendor sent a sample: each verifies its signature or token.
-func (s *shop) checkSecrets(ctx context.Context) {
+// checkSecrets sends a test message to every vendor, which verifies the signature or token.
+func (s *fixture) checkSecrets(ctx context.Context) {
 	s.t.Helper()
 	for _, v := range s.connected {
-		if said := s.call(ctx, http.MethodPost, "/api/integrations/"+v.Name()+"/test", `{}`); !strings.Contains(said, `"verdict":"delivered"`) {
-			s.t.Errorf("a sample for %s: %s", v.Name(), said)
+		if body := s.call(ctx, http.MethodPost, "/api/integrations/"+v.Name()+"/test", `{}`); !strings.Contains(body, `"verdict":"delivered"`) {
+			s.t.Errorf("a sample for %s: %s", v.Name(), body)
 		}
 	}
 }
 
-// checkWaiting lets go of what waits: it must arrive once and in order, and what is published now behind it.
-func (s *shop) checkWaiting(ctx context.Context) {
+// checkWaiting resumes the CRM. The pending deliveries must arrive once and in order, followed by new events.
+func (s *fixture) checkWaiting(ctx context.Context) {
 	s.t.Helper()
 	for c := range waitingChannels {
 		s.publish(ctx, fmt.Sprintf("wait:%d", c), "timeline.updated", eventID(fmt.Sprintf("wait%d", c), waitingEach))
@@ -139,18 +150,18 @@ func (s *shop) checkWaiting(ctx context.Context) {
 		for n := range waitingEach + 1 {
 			want = append(want, eventID(prefix, n))
 		}
-		if got := s.taken(ctx, s.sims.StudioCloud, prefix, len(want)); !slices.Equal(got, want) {
-			s.t.Errorf("what waited arrived as %q", got)
+		if got := s.taken(s.sims.StudioCloud, prefix, len(want)); !slices.Equal(got, want) {
+			s.t.Errorf("the pending deliveries arrived as %q", got)
 		}
 	}
 	s.synced(ctx, "night-2", `"pending":0,"created":1`)
 }
 
 // checkDead replays the dead letter.
-func (s *shop) checkDead(ctx context.Context) {
+func (s *fixture) checkDead(ctx context.Context) {
 	s.t.Helper()
 	s.call(ctx, http.MethodPost, "/api/dead-letters/replay", `{}`)
-	s.taken(ctx, s.sims.AnySystem, "refused-", 1)
+	s.taken(s.sims.AnySystem, "refused-", 1)
 	var first, again vendors.Receipt
 	for _, r := range s.sims.AnySystem.Received() {
 		if r.EventID == "refused-1" && r.Taken {
@@ -160,14 +171,14 @@ func (s *shop) checkDead(ctx context.Context) {
 		}
 	}
 	if first.ID != again.ID {
-		s.t.Errorf("the dead letter came as delivery %s, and before as %s", again.ID, first.ID)
+		s.t.Errorf("the replay has the delivery id %s, want %s", again.ID, first.ID)
 	}
 }
 
-// checkRecords waits until ClickHouse has each delivery that the released program made, once.
-func (s *shop) checkRecords(ctx context.Context) {
+// checkRecords waits until ClickHouse has exactly one row for each delivery that the release sent.
+func (s *fixture) checkRecords(ctx context.Context) {
 	s.t.Helper()
-	until(ctx, s.t, "records in ClickHouse", func() (bool, string) {
+	testkit.Eventually(s.t, "records in ClickHouse", func() (string, bool) {
 		var found struct {
 			Items []struct{ EventID, Outcome string }
 		}
@@ -181,6 +192,6 @@ func (s *shop) checkRecords(ctx context.Context) {
 		for n := range deliveredCount {
 			want = append(want, eventID("told", n)+" delivered")
 		}
-		return slices.Equal(events, want), fmt.Sprintf("%q, %v", events, err)
+		return fmt.Sprintf("%q, %v", events, err), slices.Equal(events, want)
 	})
 }

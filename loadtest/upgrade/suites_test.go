@@ -1,68 +1,140 @@
 package upgrade_test
 
 import (
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
+	"regexp"
 	"strings"
 	"testing"
 )
 
-// leftOut are the released tests that today's program need not pass, each with the reason. Besides the first two these
-// are only tests that want a wrong result, which was corrected.
-var leftOut = map[string]string{
-	"TestRollingUpgrade": "it needs the repository; here is one of the same name",
-	"TestAdminPage":      "it looks for the words of the admin page, which are for people and may change",
-	"TestRecordLogFull":  "it wants deliveries to stand still where the log of records is full",
+// excludedTests returns the release's tests that the current program need not pass.
+func excludedTests(r *release) []string {
+	excluded := []string{
+		"TestAdminPage", "TestClusterPage", // They find elements by their labels, which are text for people.
+		"TestRollingUpgrade", // It needs the repository. This package has its own.
+	}
+	if r == firstRelease {
+		// It expects deliveries to stop while the record log is full, which was a bug.
+		excluded = append(excluded, "TestRecordLogFull")
+	}
+	return excluded
 }
 
-// corrected is what stands in the released documents of wrong results, and what is right: CRMs erase what is null, and who
-// has not signed is not told what exists. The last ones are of answers that tell more.
-var corrected = strings.NewReplacer(
-	`"location":null,`, "", `,"location":null`, "", `,"timeline":null,"special_requests":null`, "",
-	`#signature_missing","title":"The webhook is not signed","status":401,"code":"signature_missing"`,
-	`#signature_invalid","title":"The webhook's signature does not fit","status":401,"code":"signature_invalid"`,
-	`{"v":1,"id":"timelines","pattern"`, `{"v":1,"id":"timelines","title":"Timeline changes to photography CRMs","pattern"`,
+// patch replaces the matches of a regular expression in the files of a release that match a glob.
+type patch struct{ glob, pattern, replacement string }
+
+// sentencePatches keep the released tests from comparing sentences for people.
+var sentencePatches = []patch{
+	// In a document, "..." matches any text.
+	{"docs/*.md", `"(title|detail|reason)":"[^"]* [^"]*"([,}])`, `"$1":"..."$2`},
+	{"docs/workflows.md", `the vendor failed: .*`, `...`},
+	{"loadtest/e2e/*_test.go", `strings\.Contains\(([\w.]+), "[a-z ]+ [a-z]+"\)`, `strings.Contains($1, "")`},
+	{"loadtest/e2e/store_test.go", `strings\.Contains\(o\.complaint\(\), w\)`, `strings.Contains(o.complaint(), "")`},
+	// The one log line that a test waits for is found by its level instead of its message.
+	{"loadtest/e2e/station_test.go", `line\["message"\] == message`, `line["level"] == "warn" && line["error"] != nil`},
+}
+
+// correctionPatches correct wrong results in the documents of the first release: null erases a field in a CRM, and an
+// unsigned request must not learn whether an integration exists. The last patch adds a field that is new in a response.
+var correctionPatches = []patch{
+	{"docs/*.md", `"location":null,|,"location":null|,"timeline":null,"special_requests":null`, ``},
+	{"docs/*.md", `signature_missing`, `signature_invalid`},
+	{"docs/*.md", `\{"v":1,"id":"timelines","pattern"`, `{"v":1,"id":"timelines","title":"...","pattern"`},
+}
+
+// The first release's CRM simulators require those nulls. The simulators of this commit accept both forms.
+const lenientSimulators = "a167d72e050da699169bb94f5468f62c368abf9e"
+
+// serveWithCurrent is added to the released command-line tests, whose test binary acts as the wedsync command.
+// It makes "wedsync serve" run the current program, so the released client talks to the current node.
+const serveWithCurrent = `package main
+
+import (
+	"os"
+	"syscall"
 )
 
-// TestReleasedTests runs, with today's program, the released tests that start a node as users do: the end-to-end
-// tests, and of the command line those that type the released documents and look for secrets in all that is shown.
-func TestReleasedTests(t *testing.T) { //nolint:paralleltest // they keep the machine busy as it is
-	for name, reason := range leftOut {
-		t.Logf("left out: %s: %s", name, reason)
+func init() {
+	if os.Getenv(asCommand) != "" && len(os.Args) > 1 && os.Args[1] == "serve" {
+		panic(syscall.Exec(os.Getenv("WEDSYNC_BINARY"), os.Args, os.Environ()))
 	}
-	skip := "^(" + strings.Join(slices.Sorted(maps.Keys(leftOut)), "|") + ")$"
-	for _, name := range []string{"api.md", "workflows.md"} {
-		path := filepath.Join(programs.source, "docs", name)
-		text, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(corrected.Replace(string(text))), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
+}
+`
+
+// TestReleasedSuites runs the releases' own tests against the current program: the end-to-end tests, the commands in
+// their documents, and the search for leaked secrets.
+func TestReleasedSuites(t *testing.T) { //nolint:paralleltest // Each suite keeps the machine busy.
 	path := os.Getenv("PATH")
-	if shell, err := exec.LookPath("chromium-headless-shell"); err == nil { // they look for chromium only
+	if shell, err := exec.LookPath("chromium-headless-shell"); err == nil { // the first release looks only for chromium
 		dir := t.TempDir()
 		if err := os.Symlink(shell, filepath.Join(dir, "chromium")); err != nil {
 			t.Fatal(err)
 		}
 		path = dir + string(os.PathListSeparator) + path
 	}
-	for _, tests := range []struct{ folder, binary, names string }{
-		{"loadtest/e2e", programs.endToEnd, "."},
-		{"cmd/wedsync", programs.commands, "^(TestDocumentsAsWritten|TestSecretsShowNowhere)$"},
-	} {
-		t.Run(tests.folder, func(t *testing.T) {
-			cmd := exec.CommandContext(t.Context(), tests.binary, "-test.timeout=20m", "-test.run="+tests.names, "-test.skip="+skip)
-			cmd.Dir = filepath.Join(programs.source, tests.folder)
-			cmd.Env = append(os.Environ(), "WEDSYNC_BINARY="+programs.today, "PATH="+path)
-			if said, err := cmd.CombinedOutput(); err != nil {
-				t.Errorf("released tests fail with today's program: %v\n%s", err, said)
+	for _, r := range releases {
+		prepareSuites(t, r)
+		for _, suite := range []struct{ dir, tests string }{
+			{"loadtest/e2e", "."},
+			{"cmd/wedsync", "^(TestDocumentsAsWritten|TestSecretsShowNowhere)$"},
+		} {
+			t.Run(r.name()+"/"+suite.dir, func(t *testing.T) {
+				cmd := exec.CommandContext(t.Context(), "go", "test", "-trimpath", "-vet=off", "-count=1", "-timeout=20m",
+					"-run", suite.tests, "-skip", "^("+strings.Join(excludedTests(r), "|")+")$", "./"+suite.dir)
+				cmd.Dir = r.source
+				cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "WEDSYNC_BINARY="+current, "PATH="+path)
+				if out, err := cmd.CombinedOutput(); err != nil {
+					t.Errorf("the released tests fail with the current program: %v\n%s", err, out)
+				}
+			})
+		}
+	}
+}
+
+// prepareSuites changes the extracted tests of a release so that they can judge the current program.
+func prepareSuites(t *testing.T, r *release) {
+	t.Helper()
+	writeFile(t, filepath.Join(r.source, "cmd", "wedsync", "current_test.go"), []byte(serveWithCurrent))
+	if r == firstRelease {
+		applyPatches(t, r, correctionPatches)
+		for _, name := range []string{"loadtest/vendors/photocrm.go", "loadtest/vendors/clients.go"} {
+			text, err := command(root, nil, "git", "show", lenientSimulators+":"+name)
+			if err != nil {
+				t.Fatal(err)
 			}
-		})
+			writeFile(t, filepath.Join(r.source, name), text)
+		}
+	}
+	applyPatches(t, r, sentencePatches)
+}
+
+func applyPatches(t *testing.T, r *release, patches []patch) {
+	t.Helper()
+	for _, p := range patches {
+		files, err := filepath.Glob(filepath.Join(r.source, p.glob))
+		if err != nil {
+			t.Fatal(err)
+		}
+		pattern, matched := regexp.MustCompile(p.pattern), false
+		for _, file := range files {
+			text, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			matched = matched || pattern.Match(text)
+			writeFile(t, file, pattern.ReplaceAll(text, []byte(p.replacement)))
+		}
+		if !matched {
+			t.Fatalf("%s: nothing in %s matches %s", r.name(), p.glob, p.pattern)
+		}
+	}
+}
+
+func writeFile(t *testing.T, name string, data []byte) {
+	t.Helper()
+	if err := os.WriteFile(name, data, 0o600); err != nil {
+		t.Fatal(err)
 	}
 }
