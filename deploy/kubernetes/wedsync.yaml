@@ -1,7 +1,6 @@
 ---
 # Source: wedsync/templates/network.yaml
-# HTTP is for everybody; all else is for nodes alone. Between them every port is open: that of requests
-# between nodes is another one at each start.
+# The HTTP port is open to all sources. Only other nodes can reach the gossip and log ports.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -17,6 +16,11 @@ spec:
     - from:
         - podSelector:
             matchLabels: {app.kubernetes.io/name: wedsync}
+      ports:
+        - {port: gossip}
+        - {port: gossip-udp, protocol: UDP}
+        - {port: log}
+        - {port: log-clients}
 
 ---
 # Source: wedsync/templates/core.yaml

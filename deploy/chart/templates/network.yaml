@@ -1,5 +1,4 @@
-# HTTP is for everybody; all else is for nodes alone. Between them every port is open: that of requests
-# between nodes is another one at each start.
+# The HTTP port is open to all sources. Only other nodes can reach the gossip and log ports.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -15,3 +14,8 @@ spec:
     - from:
         - podSelector:
             matchLabels: {{ include "labels" . }}
+      ports:
+        - {port: gossip}
+        - {port: gossip-udp, protocol: UDP}
+        - {port: log}
+        - {port: log-clients}
