@@ -1,4 +1,4 @@
-# The programs, archives and packages of a release. deploy/package/release.sh gives the variables and makes the rest.
+# Builds the binaries, archives and packages of a release. deploy/package/release.sh sets the variables and builds the rest.
 version: 2
 project_name: wedsync
 dist: bin/goreleaser
@@ -38,9 +38,9 @@ nfpms:
     section: net
     maintainer: The wedsync authors <maintainers@wedsync.invalid>
     description: |
-      Delivers events of wedding channels to vendors' systems
-      wedsync connects the WebSocket channels of a wedding-planning product with the
-      systems of wedding vendors: live for the couple, by webhook for the vendor.
+      Event gateway that delivers wedding events to vendor systems
+      wedsync connects the WebSocket channels of a wedding-planning product to vendor
+      systems. Couples get live updates, and vendors get webhooks and API calls.
     license: Apache-2.0
     mtime: '{{ .CommitDate }}'
     contents:
@@ -63,6 +63,6 @@ nfpms:
       rpm: { dependencies: [ca-certificates, shadow-utils] }
     rpm: { buildhost: localhost }
 
-checksum: { disable: true } # of all files, the image too, at the end
+checksum: { disable: true } # release.sh computes checksums last, so that they include the image
 changelog: { disable: true }
-release: { disable: true } # who publishes does that by hand, or by a workflow
+release: { disable: true } # releases are published by hand or by a workflow

@@ -1,15 +1,15 @@
-# A cluster to try out: three core nodes, two edges that hold no log, ClickHouse, Prometheus and Grafana.
+# A trial cluster: three core nodes, two edge nodes (which do not store the log), ClickHouse, Prometheus and Grafana.
 #   docker compose up --build
 #   docker compose exec node-1 wedsync members
-# Nodes answer on 127.0.0.1:8080 (edge-1), 8081 (edge-2) and 8091 to 8093 (node-1 to node-3), ClickHouse on 8123, Prometheus
-# on 9090, Grafana on 3000; no other machine reaches them. The cluster's key is made at the first start; give
-# another one by CLUSTER_KEY (wedsync cluster-keys new).
+# All ports are published on 127.0.0.1 only: 8080 (edge-1), 8081 (edge-2), 8091 to 8093 (node-1 to node-3), 8123
+# (ClickHouse), 9090 (Prometheus) and 3000 (Grafana). The cluster key is generated on the first start. To use your own,
+# set CLUSTER_KEY to the output of "wedsync cluster-keys new".
 #
-# One node that is alone, and ClickHouse, instead (also on 8080, with data of its own):
+# To run a standalone node with ClickHouse instead (also on port 8080, with separate data):
 #   docker compose up --build alone
 #
-# A wedding season on the cluster, with vendors failing (docs/load.md). The nodes must be told that they may call the
-# simulators, which are in a container beside them:
+# To simulate a wedding season with failing vendors on the cluster (see docs/load.md), allow the nodes to call the
+# simulators, which run in another container:
 #   ALLOW_PRIVATE=172.16.0.0/12,192.168.0.0/16 docker compose --profile load up --build -d
 #   docker compose --profile load logs -f load
 #   docker compose --profile load cp load:/data/saturday.html .
@@ -18,7 +18,7 @@ x-node: &node
   build:
     context: .
     dockerfile: cmd/wedsync/Dockerfile
-  # Longer than the node's own deadline (shutdown, 20s) and the closing of the log after it.
+  # Long enough for the node's shutdown timeout (20s by default) and for closing the log afterward.
   stop_grace_period: 60s
   restart: unless-stopped
 
@@ -38,7 +38,7 @@ x-member: &member
   WEDSYNC_CLUSTER_KEY: ${CLUSTER_KEY:-}
   WEDSYNC_CLUSTER_JOIN: node-1:7946,node-2:7946,node-3:7946
 
-# A node answers when the log is there: at the first start that needs all three core nodes.
+# A node responds once the log is available. On the first start, that requires all three core nodes.
 x-health: &health
   test: [CMD, curl, -fsS, "http://127.0.0.1:8080/readyz"]
   interval: 5s
@@ -111,7 +111,7 @@ services:
       disable: true
     restart: "no"
 
-  # Makes the cluster's key once, into a file that the nodes read; CLUSTER_KEY goes before it.
+  # Generates the cluster key once and writes it to a file that the nodes read. CLUSTER_KEY overrides it.
   keys:
     <<: *node
     user: root
@@ -164,7 +164,7 @@ services:
   grafana:
     image: grafana/grafana:12.1.0
     environment:
-      # Whoever reaches the port, which only this machine does, may look; admin may change.
+      # Viewing needs no login, because only this machine can reach the port. Editing requires the admin user.
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:-wedsync}
       GF_PLUGINS_PREINSTALL: grafana-clickhouse-datasource

@@ -1,8 +1,8 @@
 apiVersion: v2
 name: wedsync
-description: Delivers events of wedding channels to vendors' systems
+description: Event gateway that delivers wedding events to vendor systems
 type: application
-# "make release" writes the release's version here, and with it the image's.
+# "make release" replaces both with the release version. appVersion is the default image tag.
 version: 0.0.0
 appVersion: latest
-kubeVersion: ">=1.30.0-0" # pods that wait before they stop, without a shell
+kubeVersion: ">=1.30.0-0" # for the preStop sleep action, because the image has no shell

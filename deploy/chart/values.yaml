@@ -1,28 +1,28 @@
-# A Secret that you make first. It has cluster-key (wedsync cluster-keys new) and, where there is a ClickHouse,
-# clickhouse-dsn; without that records wait in the log. "": the one named like the release.
+# Name of a Secret that you create before installing. Defaults to the Helm release name. It contains cluster-key
+# (from "wedsync cluster-keys new") and, optionally, clickhouse-dsn. Without clickhouse-dsn, records wait in the log.
 secret: ""
 
 image:
   repository: wedsync/wedsync
-  tag: "" # "": the release's version
-  pullSecrets: [] # such as [{name: registry}]
+  tag: "" # defaults to the chart's appVersion
+  pullSecrets: [] # for example [{name: registry}]
 
-# Settings of the nodes, as "wedsync config example" prints them. A change restarts the nodes one after the other.
+# Node settings; "wedsync config example" lists them all. A change triggers a rolling restart.
 config:
   logging:
     format: json
 
-# Nodes that hold the log and call vendors.
+# Core nodes store the log and call vendors.
 core:
-  replicas: 3 # 1, 3 or 5. One is in no cluster: it needs no cluster-key, and has no edge nodes
-  separateMachines: true # a machine that is lost must not take two copies of the log with it; false is for trying out
-  storage: 40Gi # for each, more than log.maxStore
-  storageClass: "" # "": the cluster's default
+  replicas: 3 # 1, 3 or 5; a single node runs standalone, without a cluster-key or edge nodes
+  separateMachines: true # keeps the log's replicas on different machines; set to false only for testing
+  storage: 40Gi # per node; must be larger than log.maxStore
+  storageClass: "" # defaults to the cluster's default storage class
   resources:
     requests: {cpu: 250m, memory: 512Mi}
     limits: {memory: 2Gi}
 
-# Nodes that serve clients only, as many as clients need. Where there are none, core nodes serve clients.
+# Edge nodes only serve clients, so scale them with the number of clients. With 0 replicas, core nodes serve clients.
 edge:
   replicas: 2
   resources:

@@ -1,6 +1,7 @@
-# Burn rates of the objectives, and whom to wake by them: docs/alerts.md says when, and the Google SRE workbook, chapter 5,
-# why. A delivery that is dead counts against both objectives (99.5 % delivered, 99 % within 5 s), one that is late
-# against the second, also while it still waits. The nodes tell people of the same by themselves; have one of the two do it.
+# Burn rate rules and alerts for the SLOs. docs/alerts.md lists the thresholds, and chapter 5 of the Google SRE workbook
+# explains them. A dead-lettered delivery counts against both objectives (99.5 % delivered, 99 % within 5 s). A late
+# delivery counts against the latency objective, even while it is still pending. The nodes can send the same alerts
+# themselves; use only one of the two to avoid duplicates.
 groups:
   - name: wedsync-slo
     interval: 15s
@@ -78,7 +79,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "So many deliveries to {{ $labels.vendor }} are not delivered that the error budget burns fast: {{ $value | humanizePercentage }}."
+          summary: "{{ $value | humanizePercentage }} of deliveries to {{ $labels.vendor }} are failing. The error budget is burning fast."
       - alert: DeliveriesFailSlowly
         expr: |
           (wedsync:slo_dead:increase6h / wedsync:slo_counted:increase6h >= 0.005
@@ -87,7 +88,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "So many deliveries to {{ $labels.vendor }} are not delivered that the error budget burns slowly: {{ $value | humanizePercentage }}."
+          summary: "{{ $value | humanizePercentage }} of deliveries to {{ $labels.vendor }} are failing. The error budget is burning slowly."
       - alert: DeliveriesLate
         expr: |
           (wedsync:slo_late:increase1m / wedsync:slo_timed:increase1m >= 0.144
@@ -102,7 +103,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "So many deliveries to {{ $labels.vendor }} come late or not at all that the error budget burns fast: {{ $value | humanizePercentage }}."
+          summary: "{{ $value | humanizePercentage }} of deliveries to {{ $labels.vendor }} are late or failing. The error budget is burning fast."
       - alert: DeliveriesLateSlowly
         expr: |
           (wedsync:slo_late:increase6h / wedsync:slo_timed:increase6h >= 0.01
@@ -111,4 +112,4 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "So many deliveries to {{ $labels.vendor }} come late or not at all that the error budget burns slowly: {{ $value | humanizePercentage }}."
+          summary: "{{ $value | humanizePercentage }} of deliveries to {{ $labels.vendor }} are late or failing. The error budget is burning slowly."

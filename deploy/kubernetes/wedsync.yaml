@@ -66,7 +66,7 @@ data:
 
 ---
 # Source: wedsync/templates/core.yaml
-# Names the core nodes in DNS, before they are ready too: they find each other to become so.
+# Gives the core nodes DNS names even before they are ready, because they must find each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -85,7 +85,7 @@ spec:
 
 ---
 # Source: wedsync/templates/edge.yaml
-# Where clients, publishers and vendors' webhooks come in; an Ingress with TLS goes before it.
+# The entry point for clients, publishers and vendor webhooks. Put an Ingress with TLS in front of it.
 apiVersion: v1
 kind: Service
 metadata:
@@ -105,7 +105,7 @@ metadata:
   name: wedsync-edge
   labels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: edge}
 spec:
-  replicas: 2 # as many as clients need
+  replicas: 2 # scale with the number of clients
   minReadySeconds: 5
   strategy:
     rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
@@ -119,7 +119,7 @@ spec:
     spec:
       enableServiceLinks: false
       automountServiceAccountToken: false
-      # preStop, shutdown and the closing of the log.
+      # Long enough for preStop, the shutdown timeout and closing the log.
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
@@ -140,17 +140,17 @@ spec:
           env:
             - name: WEDSYNC_CONFIG
               value: /etc/wedsync/wedsync.yaml
-            - name: WEDSYNC_NODE_NAME # of a core node it is stable
+            - name: WEDSYNC_NODE_NAME # a core node keeps its name across restarts
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
-            - name: WEDSYNC_CLUSTER_ADVERTISE # another one after each restart; in brackets it may be of IPv6
+            - name: WEDSYNC_CLUSTER_ADVERTISE # changes on each restart; the brackets allow an IPv6 address
               value: "[$(POD_IP)]:7946"
             - name: WEDSYNC_CLUSTER_KEY
               valueFrom: {secretKeyRef: {name: wedsync, key: cluster-key}}
             - name: WEDSYNC_CLICKHOUSE_DSN
               valueFrom: {secretKeyRef: {name: wedsync, key: clickhouse-dsn, optional: true}}
-          # Nothing answers before the log is open: for that the other core nodes must be there.
+          # A node does not respond until the log is open, which requires the other core nodes to be running.
           startupProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 5
@@ -165,7 +165,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           lifecycle:
-            preStop: # until nobody is sent here any more
+            preStop: # gives Kubernetes time to stop routing traffic to this pod
               sleep: {seconds: 5}
           securityContext:
             allowPrivilegeEscalation: false
@@ -181,7 +181,7 @@ spec:
             - {name: gossip-udp, containerPort: 7946, protocol: UDP}
           resources: {"limits":{"memory":"2Gi"},"requests":{"cpu":"250m","memory":"256Mi"}}
       volumes:
-        - name: data # keys alone, which the log has
+        - name: data # contains only keys, which are also stored in the log
           emptyDir: {}
         - name: config
           configMap: {name: wedsync}
@@ -195,21 +195,21 @@ metadata:
   labels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: core}
 spec:
   serviceName: wedsync-core
-  replicas: 3 # as many as cluster.join names; see docs/cluster.md before you change it
-  # The log needs more than half of the nodes, at its first start all: they must not wait for each other.
+  replicas: 3 # must match the addresses in cluster.join; see docs/cluster.md before you change it
+  # Start the pods together: the log needs a majority of the nodes, and all of them on its first start.
   podManagementPolicy: Parallel
-  minReadySeconds: 15 # an update goes on when the node has caught up with the log
+  minReadySeconds: 15 # lets a node catch up with the log before a rolling update continues
   selector:
     matchLabels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: core}
   template:
     metadata:
       labels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: core}
-      annotations: # a changed configuration restarts the nodes
+      annotations: # a configuration change restarts the nodes
         checksum/config: b6d1596b435e7bb0d5ee818e05d9fe8f37b5de645950458a10d6f7d60f195ef5
     spec:
       enableServiceLinks: false
       automountServiceAccountToken: false
-      # preStop, shutdown and the closing of the log.
+      # Long enough for preStop, the shutdown timeout and closing the log.
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
@@ -224,7 +224,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector: {matchLabels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: core}}
       affinity:
-        podAntiAffinity: # a machine that is lost must not take two copies of the log with it
+        podAntiAffinity: # losing one machine must not take down two replicas of the log
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector: {matchLabels: {app.kubernetes.io/name: wedsync, app.kubernetes.io/component: core}}
@@ -235,17 +235,17 @@ spec:
           env:
             - name: WEDSYNC_CONFIG
               value: /etc/wedsync/wedsync.yaml
-            - name: WEDSYNC_NODE_NAME # of a core node it is stable
+            - name: WEDSYNC_NODE_NAME # a core node keeps its name across restarts
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
-            - name: WEDSYNC_CLUSTER_ADVERTISE # another one after each restart; in brackets it may be of IPv6
+            - name: WEDSYNC_CLUSTER_ADVERTISE # changes on each restart; the brackets allow an IPv6 address
               value: "[$(POD_IP)]:7946"
             - name: WEDSYNC_CLUSTER_KEY
               valueFrom: {secretKeyRef: {name: wedsync, key: cluster-key}}
             - name: WEDSYNC_CLICKHOUSE_DSN
               valueFrom: {secretKeyRef: {name: wedsync, key: clickhouse-dsn, optional: true}}
-          # Nothing answers before the log is open: for that the other core nodes must be there.
+          # A node does not respond until the log is open, which requires the other core nodes to be running.
           startupProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 5
@@ -260,7 +260,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           lifecycle:
-            preStop: # until nobody is sent here any more
+            preStop: # gives Kubernetes time to stop routing traffic to this pod
               sleep: {seconds: 5}
           securityContext:
             allowPrivilegeEscalation: false

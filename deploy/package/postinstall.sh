@@ -1,5 +1,5 @@
 #!/bin/sh
-# After the files are there, new or replaced. dpkg says "configure" and the version before, rpm how many are installed.
+# Runs after an install or upgrade. dpkg passes "configure" and the previous version; rpm passes the number of installed versions.
 set -e
 getent group wedsync >/dev/null || groupadd --system wedsync
 getent passwd wedsync >/dev/null ||
@@ -7,5 +7,5 @@ getent passwd wedsync >/dev/null ||
 [ -d /var/lib/wedsync ] || install -d -o wedsync -g wedsync -m 0750 /var/lib/wedsync
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload
-  systemctl try-restart wedsync.service # a node that ran runs the new version
+  systemctl try-restart wedsync.service # a running node switches to the new version
 fi

@@ -1,4 +1,4 @@
 #!/bin/sh
-# After the files went. The data in /var/lib/wedsync and its user stay, even when the package is purged.
+# Runs after removal. The data in /var/lib/wedsync and the wedsync user are kept, even when the package is purged.
 set -e
 [ ! -d /run/systemd/system ] || systemctl daemon-reload

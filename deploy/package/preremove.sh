@@ -1,5 +1,5 @@
 #!/bin/sh
-# Before the files go. An upgrade (dpkg: "upgrade"; rpm: 1) leaves the node running until the new files are there.
+# Runs before removal. During an upgrade (dpkg passes "upgrade", rpm passes 1), the node runs until the new files are installed.
 set -e
 case "$1" in
 remove | 0) [ ! -d /run/systemd/system ] || systemctl disable --now wedsync.service ;;

@@ -1,59 +1,58 @@
 #!/usr/bin/env bash
-# Builds the files of a release: archives, packages, an image, a Helm chart, lists of what is in the program (SBOM, CycloneDX) and
-# checksums. "make release" runs it.
-# They depend on the commit alone: built twice, they are equal.
-# goreleaser makes programs, archives and packages, by .goreleaser.yaml. It has no charts, no images without Docker or a registry,
-# and no SBOM without a scanner.
-#   DIST        folder to write, emptied first
-#   GORELEASER  the program of that name
-#   REGCTL      the program that makes the image
-#   PLATFORMS   such as "linux/amd64 darwin/arm64"
-#   VERSION     such as v1.2.3-rc.1; without it the one that the source names
+# Builds the files of a release: archives, packages, a container image, a Helm chart, CycloneDX SBOMs and checksums.
+# "make release" runs this script. The build is reproducible: the same commit always gives the same files.
+# goreleaser builds the binaries, archives and packages from .goreleaser.yaml. This script builds the rest, because
+# goreleaser does not build charts, needs Docker or a registry for images, and needs a scanner for SBOMs.
+#   DIST        output directory, emptied first
+#   GORELEASER  path of goreleaser
+#   REGCTL      path of regctl, which builds the image
+#   PLATFORMS   for example "linux/amd64 darwin/arm64"
+#   VERSION     for example v1.2.3-rc.1; defaults to the version in the source
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 : "${DIST:=dist}" "${GORELEASER:=goreleaser}" "${REGCTL:=regctl}" "${VERSION:=}"
 : "${PLATFORMS:=linux/amd64 linux/arm64 darwin/amd64 darwin/arm64}"
 
 fail() { echo "release: $*" >&2; exit 1; }
-tar --version 2>/dev/null | grep -q GNU || fail 'GNU tar is missing; others cannot write equal archives twice'
+tar --version 2>/dev/null | grep -q GNU || fail 'GNU tar is missing; it is required for reproducible archives'
 command -v jq >/dev/null || fail 'jq is missing; install the package jq'
 for tool in "$GORELEASER" "$REGCTL"; do
   command -v "$tool" >/dev/null || fail "$tool is missing; \"make release\" installs it"
 done
-revision=$(git rev-parse HEAD) || fail 'this is no git repository; a release is built from a commit'
+revision=$(git rev-parse HEAD) || fail 'this is not a git repository; a release is built from a commit'
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
 COMMITTED=$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y-%m-%dT%H:%M:%SZ)
 export SOURCE_DATE_EPOCH COMMITTED CGO_ENABLED=0
-export SOURCE_DATE_EPOC=$SOURCE_DATE_EPOCH # so regctl calls it
+export SOURCE_DATE_EPOC=$SOURCE_DATE_EPOCH # regctl's spelling
 
 source=$(sed -n 's/^const source = "\(.*\)"$/\1/p' cmd/wedsync/node/version.go)
 if [ -z "$VERSION" ]; then
   VERSION=$source
   tagged=$(git rev-parse --quiet --verify "refs/tags/$source^{commit}") || tagged=$revision
-  # What comes after the release, or is in no commit, is not the release.
+  # Later commits and uncommitted changes get a development version.
   [ "$tagged" = "$revision" ] && [ -z "$(git status --porcelain)" ] || VERSION+=+dev.$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y%m%d%H%M%S)
 fi
 [[ $VERSION =~ ^$source([-+]|$) ]] || fail "the source is for $source, not for $VERSION; change it in cmd/wedsync/node/version.go"
 export VERSION GORELEASER_CURRENT_TAG=$VERSION
 
-pack() { # as GNU tar, but the same each time
+pack() { # tar with reproducible output
   tar --sort=name --owner=0 --group=0 --numeric-owner --mode='u+rw,go+r,go-w,a+X' --mtime="@$SOURCE_DATE_EPOCH" "$@"
 }
 
-# programs has goreleaser build for the platforms that are wanted.
+# programs runs goreleaser for the platforms in PLATFORMS.
 programs() {
   local config target
   config=$(<.goreleaser.yaml)
   for target in linux_amd64 linux_arm64 darwin_amd64 darwin_arm64; do
     [[ " $PLATFORMS " == *" ${target/_//} "* ]] || config=$(sed "s/, $target\>//; s/\<$target, //" <<<"$config")
   done
-  # It wants a remote, which it does not ask.
+  # goreleaser requires a git remote, but never contacts it.
   GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=remote.origin.url GIT_CONFIG_VALUE_0=https://github.com/wedsync/wedsync \
     "$GORELEASER" release --config - --clean --skip=announce,publish,validate <<<"$config"
 }
 
-# image adds the program for a platform to the image. Nothing else is in there, no C library either; the settings are those
-# of the Dockerfile.
+# image builds the container image for one platform. It contains only the binary and the license, and no C library.
+# Its environment variables come from the Dockerfile.
 image() { # platform, program
   local files=$WORK/files name=ocidir://$WORK/image:${1#*/} variable settings=()
   mkdir -p "$files"/{usr/local/bin,data,tmp}
@@ -99,7 +98,7 @@ for platform in $PLATFORMS; do
   sbom "$built" "$DIST/wedsync_${VERSION#v}_${platform/\//_}.cdx.json"
   [[ $platform != linux/* ]] || image "$platform" "$(echo bin/goreleaser/image_"${platform/\//_}"_*/wedsync)"
 done
-tag=$(tr + _ <<<"${VERSION#v}") # a tag has no plus
+tag=$(tr + _ <<<"${VERSION#v}") # image tags cannot contain "+"
 if [ ${#images[@]} != 0 ]; then
   "$REGCTL" index create "ocidir://$WORK/image:all" "${images[@]}"
   "$REGCTL" image export --name "wedsync/wedsync:$tag" "ocidir://$WORK/image:all" "$DIST/wedsync_${VERSION#v}_image.tar"

@@ -1,35 +1,35 @@
 #!/usr/bin/env bash
-# Types what docs/install.md says, on a copy of this machine's Debian that is gone afterwards: installs the packages of the
-# folder that is named, publishes events and sees them delivered, upgrades from the release before, removes.
-# "make install-test" runs it. The copy has a systemd of its own, and no network but loopback.
+# Runs the commands in docs/install.md in a disposable copy of this machine's Debian system. It installs the packages
+# from the given directory, checks that events are delivered, upgrades from an earlier release, and uninstalls.
+# "make install-test" runs this script. The copy has its own systemd, and no network except loopback.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 files=/srv/wedsync-test # in the copy
 manual=$files/install.md
-said=$files/typed.log
+log=$files/commands.log
 
 fail() { echo "install-test: $*" >&2; exit 1; }
 
-outside() { # folder with the release
-  [ "$(id -u)" = 0 ] || fail 'only root can try an installation'
+outside() { # release directory
+  [ "$(id -u)" = 0 ] || fail 'the installation test must run as root'
   for tool in apt-get dpkg-deb rpm systemd-nspawn curl ssh-keygen; do
     command -v "$tool" >/dev/null || fail "$tool is missing; this needs Debian with rpm, systemd-container, curl and openssh-client"
   done
-  ! dpkg-query -W wedsync >/dev/null 2>&1 || fail 'wedsync is installed on this machine; that would be tried, not the new one'
+  ! dpkg-query -W wedsync >/dev/null 2>&1 || fail 'wedsync is already installed on this machine; remove it so that the new package is tested'
   work=$(mktemp -d)
   trap 'rm -rf "$work"' EXIT
   repository=$(realpath "$here/../..")
-  by_go
+  install_with_go
   mkdir "$work/before"
   git -C "$repository" archive "$(sed -n 's/^const release = "\(.*\)"$/\1/p' "$repository/loadtest/upgrade/programs_test.go")" | tar -x -C "$work/before"
   CGO_ENABLED=0 go build -C "$work/before" -trimpath -buildvcs=false -o wedsync ./cmd/wedsync
   unshare --mount "$here/test.sh" inside "$(realpath "$1")" "$work/before/wedsync"
 }
 
-# by_go installs the command from a copy of this repository, which has a tag, instead of the public one, and takes all other
-# modules from the cache.
-by_go() (
-  manual=$repository/docs/install.md said=$work/typed.log
+# install_with_go tests "go install". A tagged local clone replaces the public repository, and all other modules come
+# from the module cache.
+install_with_go() (
+  manual=$repository/docs/install.md log=$work/commands.log
   git clone --quiet --bare --no-tags "$repository" "$work/public"
   git -C "$work/public" tag v1.2.3
   export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=url.file://$work/public.insteadOf GIT_CONFIG_VALUE_0=https://github.com/wedsync/wedsync
@@ -38,12 +38,12 @@ by_go() (
   export GOFLAGS='-modcacherw -trimpath' PATH=$work/bin:$PATH
   mkdir "$work/empty"
   cd "$work/empty"
-  trap '[ $? = 0 ] || tail -n 30 "$said" >&2' EXIT
-  typed 'With Go'
-  [[ $(wedsync version) == 'wedsync v1.2.3 '* ]] || fail 'the program does not know its tag'
+  trap '[ $? = 0 ] || tail -n 30 "$log" >&2' EXIT
+  run_section 'With Go'
+  [[ $(wedsync version) == 'wedsync v1.2.3 '* ]] || fail 'wedsync version does not report the tag v1.2.3'
 )
 
-inside() { # folder with the release, program of the release before
+inside() { # release directory, binary of the earlier release
   local copy=/mnt
   mount -t tmpfs tmpfs "$copy"
   mkdir "$copy"/{changes,work,root}
@@ -61,57 +61,57 @@ FailureAction=exit-force
 [Service]
 Type=oneshot
 Environment=HOME=/root DEBIAN_FRONTEND=noninteractive
-ExecStart=$files/test.sh scenes
-StandardOutput=file:$files/said
+ExecStart=$files/test.sh scenarios
+StandardOutput=file:$files/output
 StandardError=inherit
 UNIT
-  mount -t tmpfs tmpfs /run # which systemd-nspawn writes to
+  mount -t tmpfs tmpfs /run # systemd-nspawn writes there
   status=0
   systemd-nspawn --quiet --directory="$copy" --boot --private-network --register=no --keep-unit --link-journal=no --console=pipe \
     systemd.unit=wedsync-test.service </dev/null || status=$?
-  cat "$copy$files/said"
+  cat "$copy$files/output"
   exit "$status"
 }
 
-# typed runs the commands that the document has under a heading.
-typed() {
+# run_section runs the commands under the given heading of docs/install.md.
+run_section() {
   local commands
   commands=$(awk -v heading="## $1" '/^## / { here = $0 == heading } /^```/ { code = /^```sh$/; next } here && code' "$manual")
   commands=${commands//linux_amd64/linux_${arch:-}}
   [ -n "$commands" ] || fail "docs/install.md has no commands under \"$1\""
   echo "install-test: $1"
-  eval "$commands" >>"$said" 2>&1
+  eval "$commands" >>"$log" 2>&1
 }
 
-# older makes a package of the release before, which had none: of the new one, with its program, another configuration, and
-# without the check of that, for which the program has no command.
-older() {
+# build_old_package builds a package for the earlier release, which shipped without one. It takes the new package, swaps
+# in the old binary, changes the configuration file, and removes "config check", which the old binary lacks.
+build_old_package() {
   dpkg-deb --raw-extract wedsync_*_"$arch".deb ../package
   mv ../older/wedsync ../package/usr/bin
   sed -i 's/^Version: .*/Version: 0.0.0~0/' ../package/DEBIAN/control
   sed -i '/config check/d' ../package/usr/lib/systemd/system/wedsync.service
-  echo '# of the release before' >>../package/etc/wedsync/wedsync.yaml
+  echo '# from the previous release' >>../package/etc/wedsync/wedsync.yaml
   dpkg-deb -Znone --build ../package ../older/wedsync_0.0.0~0_"$arch".deb >/dev/null
 }
 
 ready() { curl -sf --retry 60 --retry-delay 1 --retry-all-errors http://127.0.0.1:8080/readyz >/dev/null; }
 
-# configure lets the node call vendors that are simulated on loopback, which it does only if it is told to.
+# configure allows the node to call the simulated vendors on loopback, which it refuses by default.
 configure() { printf 'delivery:\n  allowPrivate: [127.0.0.0/8]\n' >>/etc/wedsync/wedsync.yaml; }
 
-configured() { grep -q '127.0.0.0/8' /etc/wedsync/wedsync.yaml || fail 'the upgrade changed the configuration'; }
+check_config_kept() { grep -q '127.0.0.0/8' /etc/wedsync/wedsync.yaml || fail 'the upgrade changed the configuration'; }
 
-# vendors simulates them, by the program that is installed.
-vendors() {
+# start_vendors starts the vendor simulators from the installed binary.
+start_vendors() {
   [ -z "${simulator:-}" ] || kill "$simulator"
   exec {vendor}< <(exec wedsync sim --json --season $files/sim.yaml)
   simulator=$!
-  read -r -t 60 <&"$vendor" || fail 'the simulated vendors did not start' # their file is written before they say so
+  read -r -t 60 <&"$vendor" || fail 'the simulated vendors did not start' # sim.yaml is written before the first line of output
   wedsync apply --yes -f $files/sim.yaml >/dev/null
 }
 
-# delivered publishes an event and waits until the simulated vendor, which prints what it receives, has it.
-delivered() {
+# check_delivery publishes an event and waits until the simulator prints that it received it.
+check_delivery() {
   wedsync publish --id "$1" supplier:dashboard:42 timeline.updated '{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00"}' >/dev/null
   local line
   until [[ ${line:-} == *'"studiocloud"'*"\"$1\""* ]]; do
@@ -119,101 +119,101 @@ delivered() {
   done
 }
 
-# gone checks that the program is removed, and nothing else.
-gone() {
-  [ ! -e /usr/bin/wedsync ] && ! systemctl is-active --quiet wedsync || fail 'the program is still there'
-  [ -s /var/lib/wedsync/api.key ] && [ -d /var/lib/wedsync/log ] || fail 'the data is gone'
+# check_removed checks that the binary was removed and the data was kept.
+check_removed() {
+  [ ! -e /usr/bin/wedsync ] && ! systemctl is-active --quiet wedsync || fail 'wedsync is still installed or running after removal'
+  [ -s /var/lib/wedsync/api.key ] && [ -d /var/lib/wedsync/log ] || fail 'removing the package deleted the data'
 }
 
 remove() {
-  typed Remove
-  gone
-  typed 'Remove the data too'
-  [ ! -e /var/lib/wedsync ] && [ ! -e /etc/wedsync ] || fail 'something is left'
+  run_section Remove
+  check_removed
+  run_section 'Remove the data too'
+  [ ! -e /var/lib/wedsync ] && [ ! -e /etc/wedsync ] || fail '/var/lib/wedsync or /etc/wedsync still exists'
 }
 
 install_and_remove() {
-  typed 'Install on Debian'
-  systemd-analyze verify wedsync.service || fail 'systemd finds fault with the unit'
-  systemd-analyze security --no-pager --threshold=20 wedsync.service >>$said || fail 'the service may do more than it needs'
-  [ "$(stat -c '%U:%G %a' /var/lib/wedsync)" = 'wedsync:wedsync 750' ] || fail 'the data folder has another owner or mode'
-  [ -e /usr/share/man/man1/wedsync-serve.1 ] || fail 'the manual is missing'
+  run_section 'Install on Debian'
+  systemd-analyze verify wedsync.service || fail 'systemd-analyze rejected the unit file'
+  systemd-analyze security --no-pager --threshold=20 wedsync.service >>$log || fail 'the service has more privileges than it needs'
+  [ "$(stat -c '%U:%G %a' /var/lib/wedsync)" = 'wedsync:wedsync 750' ] || fail 'the data directory has the wrong owner or mode'
+  [ -e /usr/share/man/man1/wedsync-serve.1 ] || fail 'the man pages are missing'
   configure
-  typed 'Check and start'
-  [ "$(stat -c %U "/proc/$(systemctl show --property=MainPID --value wedsync)")" = wedsync ] || fail 'the node runs as another user'
+  run_section 'Check and start'
+  [ "$(stat -c %U "/proc/$(systemctl show --property=MainPID --value wedsync)")" = wedsync ] || fail 'the node does not run as the wedsync user'
   systemctl reload wedsync || fail 'the service does not reload its configuration'
-  vendors
-  delivered first
+  start_vendors
+  check_delivery first
   remove
 }
 
 upgrade() {
-  older
-  apt-get install --yes ../older/*.deb >>$said 2>&1
+  build_old_package
+  apt-get install --yes ../older/*.deb >>$log 2>&1
   configure
   systemctl --quiet enable --now wedsync
   ready
-  vendors
-  delivered before-upgrade
-  typed Upgrade <<<'' # dpkg asks which configuration to keep
-  configured
+  start_vendors
+  check_delivery before-upgrade
+  run_section Upgrade <<<'' # dpkg asks which configuration to keep
+  check_config_kept
   ready
-  cmp -s /usr/bin/wedsync "/proc/$(systemctl show --property=MainPID --value wedsync)/exe" || fail 'the node still runs the program of before'
+  cmp -s /usr/bin/wedsync "/proc/$(systemctl show --property=MainPID --value wedsync)/exe" || fail 'the node still runs the old binary'
   curl -sf -H "Authorization: Bearer $(cat /var/lib/wedsync/api.key)" http://127.0.0.1:8080/api/channels/supplier:dashboard:42/history |
-    grep -q before-upgrade || fail 'the upgraded node has not the events of the one before'
-  vendors # the older ones want what was corrected
-  delivered after-upgrade
+    grep -q before-upgrade || fail 'the event published before the upgrade is missing'
+  start_vendors # the old simulators expect request formats that have since been corrected
+  check_delivery after-upgrade
   remove
 }
 
-# by_rpm installs without what the rpm needs, since that has other names on Debian.
-by_rpm() {
+# install_rpm skips the rpm's dependencies, because they have different names on Debian.
+install_rpm() {
   echo 'install-test: the rpm'
   local package
   package=$(echo wedsync-*."$(uname -m)".rpm)
-  rpm --install --nodeps "$package" >>$said 2>&1
+  rpm --install --nodeps "$package" >>$log 2>&1
   configure
   systemctl --quiet enable --now wedsync
   ready
-  vendors
-  delivered by-rpm
-  rpm --upgrade --force --nodeps "$package" >>$said 2>&1
-  configured
+  start_vendors
+  check_delivery by-rpm
+  rpm --upgrade --force --nodeps "$package" >>$log 2>&1
+  check_config_kept
   ready
-  rpm --erase wedsync >>$said 2>&1
-  gone
+  rpm --erase wedsync >>$log 2>&1
+  check_removed
 }
 
-# image runs the program in what a container of the image has: its one layer, which is by far the largest part.
+# image unpacks the image's only layer, which is by far its largest blob, and runs the demo in it.
 image() {
   echo 'install-test: the image'
   mkdir ../image ../container
   tar -xf wedsync_*_image.tar -C ../image
   tar -xzf "$(find ../image/blobs -type f -size +1M)" -C ../container
-  chroot --userspec=10001:10001 ../container /usr/local/bin/wedsync demo >>$said 2>&1 || fail 'the demo fails in the image'
-  grep -q 'to have one: ' $said || fail 'the demo does not say how to have ClickHouse, which is not there'
+  chroot --userspec=10001:10001 ../container /usr/local/bin/wedsync demo >>$log 2>&1 || fail 'the demo fails in the image'
+  grep -q 'to install it, run: ' $log || fail 'the image has no ClickHouse, but the demo does not explain how to install it'
 }
 
-scenes() {
-  trap 'status=$?; [ $status = 0 ] || { tail -n 30 $said; journalctl --no-pager --lines=30 --unit=wedsync; echo "install-test: failed" >&2; }' EXIT
+scenarios() {
+  trap 'status=$?; [ $status = 0 ] || { tail -n 30 $log; journalctl --no-pager --lines=30 --unit=wedsync; echo "install-test: failed" >&2; }' EXIT
   arch=$(dpkg --print-architecture)
   cd $files/new
-  typed 'Check the files'
+  run_section 'Check the files'
   ssh-keygen -q -t ed25519 -N '' -f ../key
   ssh-keygen -q -Y sign -n file -f ../key SHA256SUMS # as "make sign" does
   echo "wedsync $(cat ../key.pub)" >allowed_signers
-  typed 'Check who made them'
+  run_section 'Check who made them'
   install_and_remove
   upgrade
-  by_rpm
+  install_rpm
   image
   unset WEDSYNC_DATA
-  typed 'From an archive' &
+  run_section 'From an archive' &
   ready
-  echo 'install-test: docs/install.md works as typed'
+  echo 'install-test: docs/install.md works as written'
 }
 
 case "$1" in
-inside | scenes) "$@" ;;
+inside | scenarios) "$@" ;;
 *) outside "$1" ;;
 esac

@@ -1,5 +1,5 @@
-// launch starts Chromium without a screen: of Debian's two builds the one that has no window, if it is there, since
-// opening a page takes it a third of the processor time.
+// launch starts headless Chromium. It prefers Debian's chromium-headless-shell, which opens a page in a third of the CPU
+// time of the full browser.
 import { chromium } from 'playwright-core';
 import { existsSync } from 'node:fs';
 

@@ -1,14 +1,15 @@
-// A centrifuge client that a Go test drives: it reads the commands of operations.mjs as JSON lines from stdin and writes
-// what happens as JSON lines to stdout. Besides those there are
+// A centrifuge client controlled by a Go test. It reads commands from stdin and writes events to stdout, both as JSON
+// lines. It supports the commands in operations.mjs, and also:
 //
-//   {"op":"drop"}      ends the TCP connection, as a lost network does
-//   {"op":"pause"} {"op":"resume"}   stops reading the socket, and reads on
+//   {"op":"drop"}     closes the TCP connection abruptly, like a network failure
+//   {"op":"pause"}    stops reading from the socket
+//   {"op":"resume"}   resumes reading
 import { createInterface } from 'node:readline';
 import WebSocket from 'ws';
 import { Centrifuge } from 'centrifuge';
 import { operations } from './operations.mjs';
 
-let socket; // the SDK's current one
+let socket; // the SDK's current socket
 
 class TrackedWebSocket extends WebSocket {
   constructor(...args) {

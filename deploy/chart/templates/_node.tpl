@@ -1,16 +1,16 @@
-{{/* Labels of all nodes, of the core nodes and of the edge nodes. They are also what selects pods, so they cannot change. */}}
+{{/* Labels for all nodes, core nodes and edge nodes. Pod selectors use them too, so they must not change. */}}
 {{- define "labels" }}{app.kubernetes.io/name: {{ .Release.Name }}}{{ end }}
 {{- define "labels.core" }}{app.kubernetes.io/name: {{ .Release.Name }}, app.kubernetes.io/component: core}{{ end }}
 {{- define "labels.edge" }}{app.kubernetes.io/name: {{ .Release.Name }}, app.kubernetes.io/component: edge}{{ end }}
 
-{{/* Whether there is one node only. It is in no cluster and serves the clients itself. */}}
+{{/* True for a standalone node, which is not part of a cluster and serves clients itself. */}}
 {{- define "alone" }}{{ if eq (int .Values.core.replicas) 1 }}true{{ end }}{{ end }}
 
-{{/* What the pods of core and edge nodes have in common. */}}
+{{/* Pod settings shared by core and edge nodes. */}}
 {{- define "pod" -}}
 enableServiceLinks: false
 automountServiceAccountToken: false
-# preStop, shutdown and the closing of the log.
+# Long enough for preStop, the shutdown timeout and closing the log.
 terminationGracePeriodSeconds: 60
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets: {{ toJson . }}
@@ -24,26 +24,26 @@ securityContext:
   seccompProfile: {type: RuntimeDefault}
 {{- end }}
 
-{{/* What their containers have in common. */}}
+{{/* Container settings shared by core and edge nodes. */}}
 {{- define "container" -}}
 name: wedsync
 image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 env:
   - name: WEDSYNC_CONFIG
     value: /etc/wedsync/wedsync.yaml
-  - name: WEDSYNC_NODE_NAME # of a core node it is stable
+  - name: WEDSYNC_NODE_NAME # a core node keeps its name across restarts
     valueFrom: {fieldRef: {fieldPath: metadata.name}}
   {{- if not (include "alone" .) }}
   - name: POD_IP
     valueFrom: {fieldRef: {fieldPath: status.podIP}}
-  - name: WEDSYNC_CLUSTER_ADVERTISE # another one after each restart; in brackets it may be of IPv6
+  - name: WEDSYNC_CLUSTER_ADVERTISE # changes on each restart; the brackets allow an IPv6 address
     value: "[$(POD_IP)]:7946"
   - name: WEDSYNC_CLUSTER_KEY
     valueFrom: {secretKeyRef: {name: {{ .Values.secret | default .Release.Name }}, key: cluster-key}}
   {{- end }}
   - name: WEDSYNC_CLICKHOUSE_DSN
     valueFrom: {secretKeyRef: {name: {{ .Values.secret | default .Release.Name }}, key: clickhouse-dsn, optional: true}}
-# Nothing answers before the log is open: for that the other core nodes must be there.
+# A node does not respond until the log is open, which requires the other core nodes to be running.
 startupProbe:
   httpGet: {path: /healthz, port: http}
   periodSeconds: 5
@@ -58,7 +58,7 @@ readinessProbe:
   periodSeconds: 5
   timeoutSeconds: 5
 lifecycle:
-  preStop: # until nobody is sent here any more
+  preStop: # gives Kubernetes time to stop routing traffic to this pod
     sleep: {seconds: 5}
 securityContext:
   allowPrivilegeEscalation: false

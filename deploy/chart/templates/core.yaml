@@ -5,16 +5,16 @@ metadata:
   labels: {{ include "labels.core" . }}
 spec:
   serviceName: {{ .Release.Name }}-core
-  replicas: {{ .Values.core.replicas }} # as many as cluster.join names; see docs/cluster.md before you change it
-  # The log needs more than half of the nodes, at its first start all: they must not wait for each other.
+  replicas: {{ .Values.core.replicas }} # must match the addresses in cluster.join; see docs/cluster.md before you change it
+  # Start the pods together: the log needs a majority of the nodes, and all of them on its first start.
   podManagementPolicy: Parallel
-  minReadySeconds: 15 # an update goes on when the node has caught up with the log
+  minReadySeconds: 15 # lets a node catch up with the log before a rolling update continues
   selector:
     matchLabels: {{ include "labels.core" . }}
   template:
     metadata:
       labels: {{ include "labels.core" . }}
-      annotations: # a changed configuration restarts the nodes
+      annotations: # a configuration change restarts the nodes
         checksum/config: {{ include (print .Template.BasePath "/config.yaml") . | sha256sum }}
     spec:
       {{- include "pod" . | nindent 6 }}
@@ -25,7 +25,7 @@ spec:
           labelSelector: {matchLabels: {{ include "labels.core" . }}}
       {{- if .Values.core.separateMachines }}
       affinity:
-        podAntiAffinity: # a machine that is lost must not take two copies of the log with it
+        podAntiAffinity: # losing one machine must not take down two replicas of the log
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector: {matchLabels: {{ include "labels.core" . }}}
@@ -55,7 +55,7 @@ spec:
           requests:
             storage: {{ .Values.core.storage }}
 ---
-# Names the core nodes in DNS, before they are ready too: they find each other to become so.
+# Gives the core nodes DNS names even before they are ready, because they must find each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -6,7 +6,7 @@ metadata:
   name: {{ .Release.Name }}-edge
   labels: {{ include "labels.edge" . }}
 spec:
-  replicas: {{ .Values.edge.replicas }} # as many as clients need
+  replicas: {{ .Values.edge.replicas }} # scale with the number of clients
   minReadySeconds: 5
   strategy:
     rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
@@ -33,7 +33,7 @@ spec:
             - {name: gossip-udp, containerPort: 7946, protocol: UDP}
           resources: {{ toJson .Values.edge.resources }}
       volumes:
-        - name: data # keys alone, which the log has
+        - name: data # contains only keys, which are also stored in the log
           emptyDir: {}
         - name: config
           configMap: {name: {{ .Release.Name }}}
@@ -49,7 +49,7 @@ spec:
     matchLabels: {{ include "labels.edge" . }}
 ---
 {{ end -}}
-# Where clients, publishers and vendors' webhooks come in; an Ingress with TLS goes before it.
+# The entry point for clients, publishers and vendor webhooks. Put an Ingress with TLS in front of it.
 apiVersion: v1
 kind: Service
 metadata:
