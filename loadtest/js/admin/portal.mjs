@@ -1,4 +1,7 @@
 // The portal, which suppliers and couples open with a link instead of a key.
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+
 const planner = { name: 'Our Planner', color: '#8a3b62', accounts: ['sim-email'] };
 
 // openPortal opens the portal with a new link.
@@ -82,13 +85,16 @@ export const journey = {
     const right = settings.integration.settings.url;
     await t.page.getByRole('link', { name: 'My systems' }).click();
     await t.page.getByRole('link', { name: 'Signed webhook' }).click();
-    await t.page.getByLabel('Webhook address').fill(right.replace(/:\d+\//, ':1/')); // nothing listens on this port
+    const broken = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1').unref(); // drops every connection
+    await once(broken, 'listening');
+    await t.page.getByLabel('Webhook address').fill(`http://127.0.0.1:${broken.address().port}/hooks`);
     await t.page.getByRole('button', { name: 'Connect', exact: true }).click();
     await t.page.getByRole('button', { name: 'Create a key' }).click();
     await t.page.getByText('will not be shown again').waitFor();
     const id = new URL(t.page.url()).pathname.split('/')[3];
     await t.page.getByRole('button', { name: 'Send a test: Schedule changed' }).click();
     await t.page.getByText('check that the address is correct').waitFor();
+    broken.close();
     await t.api('PUT', `/api/integrations/${id}/secrets`, { signing: settings.secrets.signing }); // as if the supplier had entered the key in the CRM
     await t.page.getByLabel('Webhook address').fill(right);
     await t.page.getByRole('button', { name: 'Save' }).click();
