@@ -25,10 +25,10 @@ func TestAdminAndPortalJourney(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, 6*time.Minute)
-	st := newStation(t, "--clickhouse", "off")
-	st.start(ctx)
-	runBrowserSuite(ctx, t, st, map[string]any{"suite": "journey", "vendors": connectAll(ctx, t, st)})
-	st.stop(ctx)
+	node := newTestNode(t, "--clickhouse", "off")
+	node.start(ctx)
+	runBrowserSuite(ctx, t, node, map[string]any{"suite": "journey", "vendors": connectAll(ctx, t, node)})
+	node.stop(ctx)
 }
 
 // TestLongAdminTour runs the other browser flows of loadtest/js/admin, and checks every page of the admin site and
@@ -37,28 +37,28 @@ func TestLongAdminTour(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, 12*time.Minute)
-	st := newStation(
+	node := newTestNode(
 		t, "--set", "delivery.retryWaits=20ms", "--set", "delivery.breakerFailures=3", "--set", "delivery.breakerWait=1s", "--set", "delivery.breakerMaxWait=1s",
 	)
-	st.start(ctx)
-	addresses := connectAll(ctx, t, st)
+	node.start(ctx)
+	addresses := connectAll(ctx, t, node)
 	for _, body := range []string{
 		`{"type":"timeline.updated","payload":{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00"}}`,
 		`{"type":"timeline.updated","payload":{"coupleId":"c2","ceremonyTime":"2027-06-19T15:00:00+02:00"}}`,
 	} {
-		if err := st.api.Publish(ctx, "supplier:dashboard:42", []byte(body)); err != nil {
+		if err := node.api.Publish(ctx, "supplier:dashboard:42", []byte(body)); err != nil {
 			t.Fatal(err)
 		}
 	}
 	testkit.Eventually(t, "both deliveries to reach ClickHouse", func() (string, bool) {
 		var found struct{ Items []json.RawMessage }
-		if err := st.api.Call(ctx, http.MethodGet, "/api/deliveries?integration=sim-webhook", nil, &found); err != nil {
+		if err := node.api.Call(ctx, http.MethodGet, "/api/deliveries?integration=sim-webhook", nil, &found); err != nil {
 			return err.Error(), false
 		}
 		return strconv.Itoa(len(found.Items)) + " deliveries", len(found.Items) == 2
 	})
-	runBrowserSuite(ctx, t, st, map[string]any{"vendors": addresses})
-	st.stop(ctx)
+	runBrowserSuite(ctx, t, node, map[string]any{"vendors": addresses})
+	node.stop(ctx)
 }
 
 // TestClusterPage checks what the admin page shows while the nodes are killed one by one.
@@ -66,18 +66,18 @@ func TestClusterPage(t *testing.T) {
 	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, 6*time.Minute)
-	all := newTrio(ctx, t)
-	agreed(ctx, t, "n1 n2 n3", all...)
+	all := startCluster(ctx, t)
+	awaitMembers(ctx, t, "n1 n2 n3", all...)
 	var nodes []map[string]any
 	for i, s := range all {
-		nodes = append(nodes, map[string]any{"name": "n" + strconv.Itoa(i+1), "pid": s.node.PID()})
+		nodes = append(nodes, map[string]any{"name": "n" + strconv.Itoa(i+1), "pid": s.proc.PID()})
 	}
 	runBrowserSuite(ctx, t, all[0], map[string]any{"suite": "trio", "vendors": map[string]string{}, "nodes": nodes})
 }
 
 // connectAll starts and connects every simulator, and maps timeline updates to all of them. It returns their URLs
 // by name.
-func connectAll(ctx context.Context, t *testing.T, st *station) map[string]string {
+func connectAll(ctx context.Context, t *testing.T, node *testNode) map[string]string {
 	t.Helper()
 	sims, err := vendors.StartAll(ctx, vendors.Config{})
 	if err != nil {
@@ -95,21 +95,21 @@ func connectAll(ctx context.Context, t *testing.T, st *station) map[string]strin
 		if v == sims.StudioCloud {
 			in.Channel = "couple:updates:{coupleId}"
 		}
-		if err := st.api.Connect(ctx, in, secrets); err != nil {
+		if err := node.api.Connect(ctx, in, secrets); err != nil {
 			t.Fatal(err)
 		}
 		m.Targets = append(m.Targets, event.Target{Integration: in.ID})
 		addresses[v.Name()] = v.URL()
 	}
-	if err := st.api.Map(ctx, m); err != nil {
+	if err := node.api.Map(ctx, m); err != nil {
 		t.Fatal(err)
 	}
 	return addresses
 }
 
-func readKey(t *testing.T, st *station) string {
+func readKey(t *testing.T, node *testNode) string {
 	t.Helper()
-	key, err := os.ReadFile(filepath.Join(st.cfg.Dir, "api.key"))
+	key, err := os.ReadFile(filepath.Join(node.cfg.Dir, "api.key"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,9 +124,9 @@ type browserResult struct {
 
 // runBrowserSuite runs loadtest/js/admin.mjs against a node, and fails the test for every page or flow that
 // failed.
-func runBrowserSuite(ctx context.Context, t *testing.T, st *station, config map[string]any) {
+func runBrowserSuite(ctx context.Context, t *testing.T, node *testNode, config map[string]any) {
 	t.Helper()
-	config["url"], config["key"] = st.node.URL(), strings.TrimSpace(readKey(t, st))
+	config["url"], config["key"] = node.proc.URL(), strings.TrimSpace(readKey(t, node))
 	config["shots"] = filepath.Join("..", "..", "coverage", "admin")
 	dir := filepath.Join("..", "js")
 	for _, module := range []string{"playwright-core", "axe-core"} {

@@ -3,7 +3,6 @@ package e2e_test
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -15,28 +14,30 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// page is a couple's page: it follows a channel with the centrifuge SDK, shows what it sees, and tells
-// the test what it shows. The SDK runs as it is.
+// page is a couple's web page. It subscribes to a channel with the unmodified centrifuge SDK and with
+// EventSource, and reports what it receives to the test.
 const page = `<!doctype html>
 <meta charset="utf-8">
 <title>Wedding</title>
 <ol id="seen"></ol>
 <script src="/centrifuge.js"></script>
 <script>
-  const tell = (what) => fetch('/told', {method: 'POST', body: JSON.stringify(what)});
+  const report = (what) => fetch('/report', {method: 'POST', body: JSON.stringify(what)});
   const query = new URLSearchParams(location.search);
   const client = new Centrifuge(query.get('node'));
-  client.on('error', (c) => tell({event: 'error', text: c.error.message}));
-  client.on('disconnected', (c) => tell({event: 'disconnected', text: c.reason}));
+  client.on('error', (c) => report({event: 'error', text: c.error.message}));
+  client.on('disconnected', (c) => report({event: 'disconnected', text: c.reason}));
   const sub = client.newSubscription(query.get('channel'));
-  sub.on('subscribed', () => tell({event: 'subscribed'}));
+  sub.on('subscribed', () => report({event: 'subscribed'}));
   sub.on('publication', (c) => {
     const item = document.createElement('li');
     item.textContent = c.data.id + ' ' + c.data.type + ' ' + c.data.payload.ceremonyTime;
     document.getElementById('seen').append(item);
-    tell({event: 'shown', text: document.getElementById('seen').innerText});
+    report({event: 'shown', text: document.getElementById('seen').innerText});
   });
   sub.subscribe();
   client.connect();
@@ -46,45 +47,45 @@ const page = `<!doctype html>
   events.onmessage = (e) => {
     const push = JSON.parse(e.data);
     const came = push.connect ? push.connect.subs[query.get('channel')].publications || [] : push.pub ? [push.pub] : [];
-    if (push.connect) tell({event: 'listening'});
-    for (const pub of came) tell({event: 'heard', text: pub.data.id});
+    if (push.connect) report({event: 'listening'});
+    for (const pub of came) report({event: 'heard', text: pub.data.id});
   };
 </script>
 `
 
-// told is what the page tells.
-type told struct{ Event, Text string }
+// pageReport is an event that the page reports to the test.
+type pageReport struct{ Event, Text string }
 
-// pageServer serves the page and collects what it tells.
-func pageServer(t *testing.T) (*httptest.Server, <-chan told) {
+// pageServer serves the page and collects its reports.
+func pageServer(t *testing.T) (*httptest.Server, <-chan pageReport) {
 	t.Helper()
 	sdk := filepath.Join("..", "js", "node_modules", "centrifuge", "dist", "centrifuge.js")
 	if _, err := os.Stat(sdk); err != nil {
 		t.Fatalf("the npm package centrifuge is not installed (%v); run: make deps", err)
 	}
-	says := make(chan told, 1000)
+	reports := make(chan pageReport, 1000)
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		_, _ = w.Write([]byte(page))
 	})
 	mux.HandleFunc("GET /centrifuge.js", func(w http.ResponseWriter, r *http.Request) { http.ServeFile(w, r, sdk) })
-	mux.HandleFunc("POST /told", func(_ http.ResponseWriter, r *http.Request) {
-		var what told
+	mux.HandleFunc("POST /report", func(_ http.ResponseWriter, r *http.Request) {
+		var what pageReport
 		if err := json.NewDecoder(r.Body).Decode(&what); err != nil {
-			what = told{"unreadable", err.Error()}
+			what = pageReport{"unreadable", err.Error()}
 		}
 		select {
-		case says <- what:
-		default: // a page that cannot connect says so again and again
+		case reports <- what:
+		default: // a page that cannot connect reports errors endlessly
 		}
 	})
 	server := httptest.NewServer(mux)
 	t.Cleanup(server.Close)
-	return server, says
+	return server, reports
 }
 
-// browse opens an address in a browser without a screen, and closes it with the test.
+// browse opens a URL in a headless browser, which is closed when the test finishes.
 func browse(t *testing.T, address string) {
 	t.Helper()
 	chromium, err := exec.LookPath("chromium-headless-shell")
@@ -109,7 +110,7 @@ func browse(t *testing.T, address string) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) // it is a group of processes, all of them ours
+		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) // the process group contains only this browser's processes
 		_ = cmd.Wait()
 		_ = output.Close()
 		if text, err := os.ReadFile(output.Name()); err == nil && t.Failed() {
@@ -118,83 +119,65 @@ func browse(t *testing.T, address string) {
 	})
 }
 
-// hear waits until the page tells of that event.
-func hear(ctx context.Context, t *testing.T, says <-chan told, event string) told {
-	t.Helper()
-	var before []told
-	for {
-		select {
-		case what := <-says:
-			if what.Event == event {
-				return what
-			}
-			before = append(before, what)
-		case <-ctx.Done():
-			t.Fatalf("the page did not tell of %q: %v; it told %v", event, ctx.Err(), before)
-		}
-	}
-}
-
-// hearAll waits until the page has told of all these events, in whatever order.
-func hearAll(ctx context.Context, t *testing.T, says <-chan told, events ...string) map[string]string {
+// awaitReports waits until the page has reported all the given events, in any order, and returns their texts.
+func awaitReports(ctx context.Context, t *testing.T, reports <-chan pageReport, events ...string) map[string]string {
 	t.Helper()
 	heard := map[string]string{}
+	var others []pageReport
 	for len(heard) < len(events) {
 		select {
-		case what := <-says:
+		case what := <-reports:
 			if slices.Contains(events, what.Event) {
 				heard[what.Event] = what.Text
+			} else {
+				others = append(others, what)
 			}
 		case <-ctx.Done():
-			t.Fatalf("the page did not tell of all %q: %v; it told %v", events, ctx.Err(), heard)
+			t.Fatalf("the page did not report all of %q: %v; it reported %v and %v", events, ctx.Err(), heard, others)
 		}
 	}
 	return heard
 }
 
-// TestBrowserSeesWhatACommandPublishes shows an event that "wedsync publish" sent in a browser's page, over a WebSocket
-// that is compressed and as a server-sent event, also after the node was killed, and none on a page of an origin that
-// was not let in.
-func TestBrowserSeesWhatACommandPublishes(t *testing.T) {
+// TestBrowserReceivesPublishedEvents checks that an event from "wedsync publish" reaches a web page, both over a
+// compressed WebSocket and as a server-sent event, before and after a restart. A page from an origin that is not
+// allowed receives nothing.
+func TestBrowserReceivesPublishedEvents(t *testing.T) {
+	testkit.Integration(t)
 	t.Parallel()
 	ctx := within(t, 3*time.Minute)
-	server, says := pageServer(t)
-	stranger, strangerSays := pageServer(t)
-	st := newStation(t, "--clickhouse", "off", "--set", "ws.origins="+server.URL, "--set", "ws.deflate=true")
-	st.start(ctx)
-	query := url.Values{"node": {st.node.WebSocketURL()}, "channel": {"journey:milestone:c1"}}.Encode()
+	server, reports := pageServer(t)
+	stranger, strangerReports := pageServer(t)
+	node := newTestNode(t, "--clickhouse", "off", "--set", "ws.origins="+server.URL, "--set", "ws.deflate=true")
+	node.start(ctx)
+	query := url.Values{"node": {node.proc.WebSocketURL()}, "channel": {"journey:milestone:c1"}}.Encode()
 	browse(t, server.URL+"/?"+query)
 	browse(t, stranger.URL+"/?"+query)
-	hearAll(ctx, t, says, "subscribed", "listening")
-	hear(ctx, t, strangerSays, "error")
+	awaitReports(ctx, t, reports, "subscribed", "listening")
+	awaitReports(ctx, t, strangerReports, "error")
 
 	shows := ""
 	publish := func(id string) {
 		t.Helper()
 		got := wedsync(ctx, t, "publish", "journey:milestone:c1", "timeline.updated",
-			`{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00"}`, "--id", id, "--addr", st.node.URL(), "--data", st.cfg.Dir)
-		if got.code != 0 || !strings.Contains(got.stdout, id+" is in the log") {
+			`{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00"}`, "--json", "--id", id, "--addr", node.proc.URL(), "--data", node.cfg.Dir)
+		var receipt struct{ ID string }
+		if err := json.Unmarshal([]byte(got.stdout), &receipt); got.code != 0 || err != nil || receipt.ID != id {
 			t.Fatalf("wedsync publish: %+v", got)
 		}
 		shows = strings.TrimSpace(shows + "\n" + id + " timeline.updated 2027-06-12T16:00:00+02:00")
-		if told := hearAll(ctx, t, says, "shown", "heard"); told["shown"] != shows || told["heard"] != id {
-			t.Errorf("the page shows %q and heard %q, want %q and %q", told["shown"], told["heard"], shows, id)
+		if texts := awaitReports(ctx, t, reports, "shown", "heard"); texts["shown"] != shows || texts["heard"] != id {
+			t.Errorf("the page shows %q and EventSource received %q, want %q and %q", texts["shown"], texts["heard"], shows, id)
 		}
 	}
 	publish("evt-browser")
-	st.node.Kill()
-	st.start(ctx)
+	node.proc.Kill()
+	node.start(ctx)
 	publish("evt-after")
-	for {
-		select {
-		case what := <-strangerSays:
-			if what.Event != "error" && what.Event != "disconnected" {
-				t.Errorf("the stranger's page tells %s", fmt.Sprintf("%+v", what))
-			}
-			continue
-		default:
+	for range len(strangerReports) {
+		if what := <-strangerReports; what.Event != "error" && what.Event != "disconnected" {
+			t.Errorf("the page from the other origin reported %+v", what)
 		}
-		break
 	}
-	st.stop(ctx)
+	node.stop(ctx)
 }

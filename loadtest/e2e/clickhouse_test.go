@@ -16,9 +16,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// database is a ClickHouse that this process runs, so that it outlives the node.
+// database is an embedded ClickHouse that the test runs, so that it survives when the node is killed.
 type database struct {
 	t      *testing.T
 	cfg    embedded.Config
@@ -26,9 +27,10 @@ type database struct {
 	dsn    string
 }
 
-// newDatabase starts one. Without an engine the test fails with what is to be done.
+// newDatabase starts a database. If the engine is not installed, the test fails with installation instructions.
 func newDatabase(t *testing.T) *database {
 	t.Helper()
+	testkit.Integration(t)
 	d := &database{t: t, cfg: embedded.Config{Dir: t.TempDir()}}
 	d.start()
 	d.dsn = d.server.DSN()
@@ -42,7 +44,7 @@ func newDatabase(t *testing.T) *database {
 	return d
 }
 
-// start starts the engine: again on the port and the data that it had.
+// start starts the engine. A restart reuses the port and the data.
 func (d *database) start() {
 	d.t.Helper()
 	ctx := within(d.t, 2*time.Minute)
@@ -51,12 +53,12 @@ func (d *database) start() {
 		d.t.Fatal(err)
 	}
 	if d.dsn != "" && server.DSN() != d.dsn {
-		d.t.Fatalf("the engine came back at another address")
+		d.t.Fatal("the engine restarted at a different address")
 	}
 	d.server = server
 }
 
-// kill ends the engine with SIGKILL and keeps it from being started again.
+// kill kills the engine with SIGKILL and prevents its automatic restart.
 func (d *database) kill() {
 	d.t.Helper()
 	if err := syscall.Kill(d.server.PID(), syscall.SIGKILL); err != nil {
@@ -67,8 +69,8 @@ func (d *database) kill() {
 	}
 }
 
-// ask connects to a ClickHouse for questions.
-func ask(t *testing.T, dsn string) driver.Conn {
+// openClickHouse opens a connection that is closed when the test finishes.
+func openClickHouse(t *testing.T, dsn string) driver.Conn {
 	t.Helper()
 	options, err := clickhouse.ParseDSN(dsn)
 	if err != nil {
@@ -82,58 +84,59 @@ func ask(t *testing.T, dsn string) driver.Conn {
 	return conn
 }
 
-// recorded is what ClickHouse holds of an integration.
-type recorded struct {
-	Rows      uint64 `ch:"rows"`      // ended deliveries
-	Different uint64 `ch:"different"` // of these, different ones
+// deliveryCounts summarizes an integration's rows in the deliveries table.
+type deliveryCounts struct {
+	Rows      uint64 `ch:"rows"`      // finished deliveries
+	Distinct  uint64 `ch:"different"` // distinct deliveries
 	Delivered uint64 `ch:"delivered"`
-	Events    uint64 `ch:"events"` // different events
+	Events    uint64 `ch:"events"` // distinct events
 }
 
-func recordedOf(ctx context.Context, conn driver.Conn, integration string) (recorded, error) {
-	var r recorded
+func countDeliveries(ctx context.Context, conn driver.Conn, integration string) (deliveryCounts, error) {
+	var r deliveryCounts
 	err := conn.QueryRow(ctx, `
 		SELECT count() AS rows, uniqExact(delivery_id, replay) AS different, countIf(outcome = 'delivered') AS delivered, uniqExact(event_id) AS events
 		FROM deliveries WHERE integration = $1`, integration).ScanStruct(&r)
 	return r, err
 }
 
-// checkRecords waits until ClickHouse holds as many deliveries of each sink as there were events, and
-// fails unless each is there once, with its id, delivered, and every attempt once.
+// checkRecords waits until ClickHouse has one delivery per accepted event for each sink. It then checks that every
+// delivery and every attempt is stored exactly once, and that every delivery has the expected ID and succeeded.
 func checkRecords(ctx context.Context, t *testing.T, dsn string, accepted []int, sinks ...*sink) {
 	t.Helper()
 	total := uint64(0)
 	for _, n := range accepted {
 		total += uint64(n)
 	}
-	conn := ask(t, dsn)
+	conn := openClickHouse(t, dsn)
 	attemptsOf := func(ctx context.Context, id string) (all, places, successes uint64, err error) {
 		err = conn.QueryRow(ctx, `
 			SELECT count(), uniqExact(log_epoch, log_generation, log_seq, log_pos), uniqExactIf(delivery_id, verdict = 'delivered')
 			FROM attempts WHERE integration = $1`, id).Scan(&all, &places, &successes)
 		return all, places, successes, err
 	}
-	for _, s := range sinks { // a batch's tables are written side by side
-		until(ctx, t, "records of "+s.id, func(ctx context.Context) (bool, string) {
-			r, err := recordedOf(ctx, conn, s.id)
+	for _, s := range sinks { // the two tables are written concurrently, so wait for both
+		testkit.Eventually(t, "the records of "+s.id, func() (string, bool) {
+			r, err := countDeliveries(ctx, conn, s.id)
 			_, _, successes, failed := attemptsOf(ctx, s.id)
-			return err == nil && failed == nil && r.Rows >= total && successes >= total, fmt.Sprintf("%+v and %d attempts that succeeded of %d, %v", r, successes, total, errors.Join(err, failed))
+			return fmt.Sprintf("%+v and %d successful attempts, want %d: %v", r, successes, total, errors.Join(err, failed)),
+				err == nil && failed == nil && r.Rows >= total && successes >= total
 		})
 	}
 	for _, s := range sinks {
-		r, err := recordedOf(ctx, conn, s.id)
-		if want := (recorded{total, total, total, total}); err != nil || r != want {
-			t.Errorf("%s: ClickHouse holds %+v, want %+v: %v", s.id, r, want, err)
+		r, err := countDeliveries(ctx, conn, s.id)
+		if want := (deliveryCounts{total, total, total, total}); err != nil || r != want {
+			t.Errorf("%s: ClickHouse has %+v, want %+v: %v", s.id, r, want, err)
 		}
 		attempts, places, successes, err := attemptsOf(ctx, s.id)
 		if err != nil || attempts != places || successes != total {
-			t.Errorf("%s: ClickHouse holds %d attempts, %d of them once, for %d deliveries that succeeded; want %d: %v", s.id, attempts, places, successes, total, err)
+			t.Errorf("%s: ClickHouse has %d attempts (%d distinct) for %d successful deliveries; want %d: %v", s.id, attempts, places, successes, total, err)
 		}
 		checkIDs(ctx, t, conn, s, accepted)
 	}
 }
 
-// checkIDs fails unless ClickHouse holds just the deliveries of the accepted events.
+// checkIDs checks that ClickHouse has the delivery ID of every accepted event.
 func checkIDs(ctx context.Context, t *testing.T, conn driver.Conn, s *sink, accepted []int) {
 	t.Helper()
 	rows, err := conn.Query(ctx, `SELECT delivery_id FROM deliveries WHERE integration = $1`, s.id)
@@ -142,14 +145,14 @@ func checkIDs(ctx context.Context, t *testing.T, conn driver.Conn, s *sink, acce
 		return
 	}
 	defer func() { _ = rows.Close() }()
-	there := map[string]bool{}
+	stored := map[string]bool{}
 	for rows.Next() {
 		var id string
 		if err := rows.Scan(&id); err != nil {
 			t.Error(err)
 			return
 		}
-		there[id] = true
+		stored[id] = true
 	}
 	if err := rows.Err(); err != nil {
 		t.Error(err)
@@ -158,7 +161,7 @@ func checkIDs(ctx context.Context, t *testing.T, conn driver.Conn, s *sink, acce
 	missing := 0
 	for channel, last := range accepted {
 		for n := 1; n <= last; n++ {
-			if !there[event.DeliveryID(channelName(channel), eventID(channel, n), s.id)] {
+			if !stored[event.DeliveryID(channelName(channel), eventID(channel, n), s.id)] {
 				missing++
 			}
 		}
@@ -168,7 +171,7 @@ func checkIDs(ctx context.Context, t *testing.T, conn driver.Conn, s *sink, acce
 	}
 }
 
-// engineFlags have a node run the embedded engine itself, or fail.
+// engineFlags returns the flags that make a node run its own embedded ClickHouse.
 func engineFlags(t *testing.T) []string {
 	t.Helper()
 	if _, err := exec.LookPath("clickhouse"); err == nil {

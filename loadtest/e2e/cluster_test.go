@@ -3,17 +3,21 @@ package e2e_test
 import (
 	"context"
 	"fmt"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// traffic is what goes on in a cluster while its nodes come and go: publishers and a watcher on each node, and a vendor.
+// traffic is the load on a cluster while nodes join and leave: publishers and a watcher on each node, and one vendor.
 type traffic struct {
 	t        *testing.T
 	load     *load
@@ -21,31 +25,31 @@ type traffic struct {
 	watchers []*watcher
 }
 
-const clusterLanes = 6 // channels, each published on another node than the one before
+const clusterLanes = 6 // number of channels; they are spread over the nodes
 
-func newTraffic(ctx context.Context, t *testing.T, nodes ...*station) *traffic {
+func newTraffic(ctx context.Context, t *testing.T, nodes ...*testNode) *traffic {
 	t.Helper()
 	f := &traffic{t: t, sink: newSink(t, "crm"), load: newLoad(t, nil, clusterLanes)}
 	connect(ctx, t, nodes[0].api, f.sink)
 	for _, s := range nodes {
 		f.load.nodes = append(f.load.nodes, s.api)
-		f.watchers = append(f.watchers, watch(ctx, t, s.node.WebSocketURL(), "watcher at "+s.cfg.Addr, clusterLanes))
+		f.watchers = append(f.watchers, watch(ctx, t, s.proc.WebSocketURL(), "watcher at "+s.cfg.Addr, clusterLanes))
 	}
 	f.load.begin(ctx, 0, 50*time.Millisecond)
 	t.Cleanup(f.load.end)
 	return f
 }
 
-// more waits until a good deal more was published.
-func (f *traffic) more(ctx context.Context) {
+// awaitProgress waits until about ten more events per channel have been accepted.
+func (f *traffic) awaitProgress(ctx context.Context) {
 	f.t.Helper()
-	if err := f.load.more(ctx, f.load.total()+10*clusterLanes); err != nil {
+	if err := f.load.awaitTotal(ctx, f.load.total()+10*clusterLanes); err != nil {
 		f.t.Fatal(err)
 	}
 }
 
-// end ends publishing, and fails unless all that was accepted has come to the vendor and to each watcher.
-func (f *traffic) end(ctx context.Context) {
+// finish stops publishing, and checks that the vendor and every watcher received all accepted events.
+func (f *traffic) finish(ctx context.Context) {
 	f.t.Helper()
 	f.load.end()
 	accepted, total := f.load.byChannel(), f.load.total()
@@ -59,14 +63,14 @@ func (f *traffic) end(ctx context.Context) {
 		}
 		w.verify(f.t, accepted)
 	}
-	f.t.Logf("%d events, of which %d requests were repeated; %d deliveries came again", total, f.load.again.Load(), repeats)
+	f.t.Logf("%d events, %d retried requests, %d duplicate deliveries", total, f.load.retries.Load(), repeats)
 }
 
-// agreed waits until each of these nodes lists the same members, all up and with a whole copy of the log or none.
-func agreed(ctx context.Context, t *testing.T, names string, nodes ...*station) {
+// awaitMembers waits until each node lists exactly the named members as up, with no replica still catching up.
+func awaitMembers(ctx context.Context, t *testing.T, names string, nodes ...*testNode) {
 	t.Helper()
 	for _, s := range nodes {
-		until(ctx, t, "members as "+s.cfg.Addr+" sees them", func(ctx context.Context) (bool, string) {
+		testkit.Eventually(t, s.cfg.Addr+" to list the members "+names, func() (string, bool) {
 			var members struct {
 				Items []struct{ Name, State, Log string }
 			}
@@ -77,51 +81,75 @@ func agreed(ctx context.Context, t *testing.T, names string, nodes ...*station) 
 					seen = append(seen, m.Name)
 				}
 			}
-			return strings.Join(seen, " ") == names, fmt.Sprintf("%+v, %v", members, err)
+			return fmt.Sprintf("%+v, %v", members, err), strings.Join(seen, " ") == names
 		})
 	}
 }
 
-// TestCluster does what docs/cluster.md says, under load: three nodes, an edge that comes and goes, one that is
-// killed and one that is stopped in order.
-func TestCluster(t *testing.T) {
+// brokenClickHouse returns the DSN of a server that closes every connection immediately.
+func brokenClickHouse(t *testing.T) string {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var serving sync.WaitGroup
+	serving.Go(func() {
+		for {
+			conn, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			_ = conn.Close()
+		}
+	})
+	t.Cleanup(func() {
+		_ = listener.Close()
+		serving.Wait()
+	})
+	return "clickhouse://test@" + listener.Addr().String() + "/none"
+}
+
+// TestClusterMembershipChangesUnderLoad follows docs/cluster.md under load. An edge node leaves and rejoins, one
+// core node is killed, and another is shut down gracefully.
+func TestClusterMembershipChangesUnderLoad(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 4*time.Minute)
-	all := newTrio(ctx, t)
-	edge := newStation(t, append(slices.Clone(all[0].cfg.Flags), "--name", "e1", "--bind", seed(t), "--roles", "edge",
-		"--clickhouse", "clickhouse://nobody@127.0.0.1:1/none")...) // nobody answers there: it tells of the records that wait
+	all := startCluster(ctx, t)
+	// With a ClickHouse configured, the edge node exports the recorder metrics that checkMetrics looks for.
+	edge := newTestNode(t, append(slices.Clone(all[0].cfg.Flags), "--name", "e1", "--bind", bindAddress(t), "--roles", "edge",
+		"--clickhouse", brokenClickHouse(t))...)
 	edge.start(ctx)
-	edge.api.HTTP.Timeout = time.Minute
 	nodes := append(slices.Clone(all), edge)
-	agreed(ctx, t, "e1 n1 n2 n3", nodes...)
+	awaitMembers(ctx, t, "e1 n1 n2 n3", nodes...)
 
 	f := newTraffic(ctx, t, nodes...)
-	f.more(ctx)
+	f.awaitProgress(ctx)
 	edge.stop(ctx)
-	agreed(ctx, t, "n1 n2 n3", all...)
-	f.more(ctx)
+	awaitMembers(ctx, t, "n1 n2 n3", all...)
+	f.awaitProgress(ctx)
 	edge.start(ctx)
-	all[0].node.Kill()
-	f.more(ctx)
+	all[0].proc.Kill()
+	f.awaitProgress(ctx)
 	all[0].start(ctx)
-	agreed(ctx, t, "e1 n1 n2 n3", nodes...)
+	awaitMembers(ctx, t, "e1 n1 n2 n3", nodes...)
 	all[1].stop(ctx)
-	f.more(ctx)
+	f.awaitProgress(ctx)
 	all[1].start(ctx)
-	agreed(ctx, t, "e1 n1 n2 n3", nodes...)
+	awaitMembers(ctx, t, "e1 n1 n2 n3", nodes...)
 	checkPresence(ctx, t, nodes...)
-	f.more(ctx)
-	f.end(ctx)
-	checkNoneDead(ctx, t, all[2])
+	f.awaitProgress(ctx)
+	f.finish(ctx)
+	checkNoDeadLetters(ctx, t, all[2])
 	checkLive(ctx, t, nodes...)
 	checkMetrics(ctx, t, nodes...)
 }
 
-// checkLive fails unless all nodes come to tell the same of the last hour: what those that deliver have counted together.
-func checkLive(ctx context.Context, t *testing.T, nodes ...*station) {
+// checkLive waits until all nodes report the same cluster-wide live counts for the last hour.
+func checkLive(ctx context.Context, t *testing.T, nodes ...*testNode) {
 	t.Helper()
-	until(ctx, t, "the same live numbers on all nodes", func(ctx context.Context) (bool, string) {
-		told := map[string]bool{}
+	testkit.Eventually(t, "all nodes to report the same live counts", func() (string, bool) {
+		counts := map[string]bool{}
 		for _, s := range nodes {
 			var live struct {
 				Source string
@@ -130,26 +158,26 @@ func checkLive(ctx context.Context, t *testing.T, nodes ...*station) {
 			}
 			err := s.api.Call(ctx, http.MethodGet, "/api/live", nil, &live)
 			if err != nil || live.Source != "live" || len(live.Silent) > 0 || len(live.Rows) != 1 || live.Rows[0].Total == 0 {
-				return false, fmt.Sprintf("%s tells %+v, %v", s.cfg.Addr, live, err)
+				return fmt.Sprintf("%s reports %+v, %v", s.cfg.Addr, live, err), false
 			}
-			told[fmt.Sprint(live.Rows)] = true
+			counts[fmt.Sprint(live.Rows)] = true
 		}
-		return len(told) == 1, fmt.Sprint(told)
+		return fmt.Sprint(counts), len(counts) == 1
 	})
 }
 
 var metricName = regexp.MustCompile(`wedsync_[a-z_]+`)
 
-// checkMetrics fails where what docs and dashboards tell of is no metric of these nodes.
-func checkMetrics(ctx context.Context, t *testing.T, nodes ...*station) {
+// checkMetrics checks that the nodes export every metric that the cluster's alerts, dashboard and docs mention.
+func checkMetrics(ctx context.Context, t *testing.T, nodes ...*testNode) {
 	t.Helper()
-	var told strings.Builder
+	var exported strings.Builder
 	for _, s := range nodes {
 		text, err := s.api.Send(ctx, http.MethodGet, "/metrics", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		told.Write(text)
+		exported.Write(text)
 	}
 	for _, file := range []string{"deploy/compose/alerts.yml", "deploy/compose/grafana/dashboards/cluster.json", "docs/cluster.md"} {
 		text, err := os.ReadFile(filepath.Join("..", "..", file))
@@ -161,8 +189,8 @@ func checkMetrics(ctx context.Context, t *testing.T, nodes ...*station) {
 			t.Errorf("%s names no metric", file)
 		}
 		for _, name := range names {
-			if !strings.Contains(told.String(), "\n"+name+" ") && !strings.Contains(told.String(), "\n"+name+"{") {
-				t.Errorf("%s names %s, which no node tells", file, name)
+			if !strings.Contains(exported.String(), "\n"+name+" ") && !strings.Contains(exported.String(), "\n"+name+"{") {
+				t.Errorf("%s names %s, which no node exports", file, name)
 			}
 		}
 	}

@@ -7,13 +7,13 @@ import (
 	"testing"
 )
 
-// The JavaScript package starts a node for the tests of others, with the real binary.
+// TestJavaScriptStartsANode tests the JavaScript package's helper that starts a real node for its users' tests.
 func TestJavaScriptStartsANode(t *testing.T) {
 	t.Parallel()
 	cmd := exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=tap", "testing.test.js")
 	cmd.Dir = filepath.Join("..", "..", "edge", "client", "js")
-	cmd.Env = append(os.Environ(), "WEDSYNC_BINARY="+binary(t), "GOCOVERDIR="+counters(t))
-	if said, err := cmd.CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, said)
+	cmd.Env = append(os.Environ(), "WEDSYNC_BINARY="+binary(t), "GOCOVERDIR="+coverageDir(t))
+	if output, err := cmd.CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, output)
 	}
 }

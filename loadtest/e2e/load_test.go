@@ -15,43 +15,43 @@ import (
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
-// load publishes numbered events, one publisher a channel: 1, 2, 3, each again with the same id until
-// it is answered 2xx, and only then the next. So the order of a channel is known, and so is what was
-// accepted.
+// load publishes numbered events, with one publisher per channel. A publisher retries each event with the same ID
+// until it gets a 2xx response, and only then sends the next. The test therefore knows exactly which events were
+// accepted, and in which order.
 type load struct {
-	t        *testing.T
-	api      *nodeproc.Client
-	channels []string
-	extra    int                                            // bytes that each event has more
-	hold     func(ctx context.Context, channel, number int) // called before an event is published; nil: nobody
-	nodes    []*nodeproc.Client                             // of a cluster, instead of api: who gets no answer at one asks the next
+	t             *testing.T
+	api           *nodeproc.Client
+	channels      []string
+	extra         int                                            // bytes of padding in each event
+	beforePublish func(ctx context.Context, channel, number int) // if set, called before each event is published
+	nodes         []*nodeproc.Client                             // if set, used instead of api; a retry goes to the next node
 
 	mu        sync.Mutex
-	taken     int           // events accepted in all
-	changed   chan struct{} // closed and replaced with each of them
+	taken     int           // total number of accepted events
+	changed   chan struct{} // closed and replaced whenever an event is accepted
 	stop      chan struct{}
 	stopOnce  sync.Once
 	running   sync.WaitGroup
-	accepted  []atomic.Int64 // by channel: the last number
-	again     atomic.Int64   // requests that had to be repeated
-	duplicate atomic.Int64   // answered 200: the log had it from an attempt whose answer was lost
+	accepted  []atomic.Int64 // number of the last accepted event, by channel
+	retries   atomic.Int64   // number of retried requests
+	duplicate atomic.Int64   // retries of events that were already in the log because a response was lost
 }
 
-// channelName is the name of a test's channel.
+// channelName returns the name of the ith test channel.
 func channelName(i int) string { return fmt.Sprintf("e2e:lane:%02d", i) }
 
-// eventID names the event with a number of a channel; numberOf reads it.
+// eventID returns the ID of a channel's numbered event. parseEventID is its inverse.
 func eventID(channel, number int) string { return fmt.Sprintf("c%02d-%06d", channel, number) }
 
-func numberOf(id string) (channel, number int, ok bool) {
+func parseEventID(id string) (channel, number int, ok bool) {
 	head, tail, found := strings.Cut(id, "-")
 	channel, err1 := strconv.Atoi(strings.TrimPrefix(head, "c"))
 	number, err2 := strconv.Atoi(tail)
 	return channel, number, found && err1 == nil && err2 == nil && id == eventID(channel, number)
 }
 
-// bulky is an event that the photography CRM understands, with so many bytes more than it needs.
-func bulky(id string, bytes int) []byte {
+// paddedEvent returns an event that the photography CRM accepts, with the given number of padding bytes.
+func paddedEvent(id string, bytes int) []byte {
 	return fmt.Appendf(nil, `{"id":%q,"type":"timeline.updated","payload":{"coupleId":"cpl_7Qm2x","venue":"Château de Vaux, Orangerie",`+
 		`"ceremonyTime":"2027-06-19T16:00:00+02:00","previousCeremonyTime":"2027-06-19T15:00:00+02:00","notes":"Grandmother Odile needs step-free access.%s"}}`, id, strings.Repeat("x", bytes))
 }
@@ -65,8 +65,8 @@ func newLoad(t *testing.T, api *nodeproc.Client, channels int) *load {
 	return l
 }
 
-// begin starts the publishers. Each publishes limit events (0: until end is called), and not faster
-// than one every pace. ctx ends them without more ado.
+// begin starts the publishers. Each publishes limit events, at most one per pace. If limit is 0, they run until end
+// is called. Cancelling ctx stops them without an error.
 func (l *load) begin(ctx context.Context, limit int, pace time.Duration) {
 	for i := range l.channels {
 		l.running.Go(func() { l.publish(ctx, i, limit, pace) })
@@ -84,10 +84,10 @@ func (l *load) publish(ctx context.Context, channel, limit int, pace time.Durati
 				return
 			}
 		}
-		if l.hold != nil {
-			l.hold(ctx, channel, n)
+		if l.beforePublish != nil {
+			l.beforePublish(ctx, channel, n)
 		}
-		if err := l.insist(ctx, channel, n); err != nil {
+		if err := l.publishUntilAccepted(ctx, channel, n); err != nil {
 			if ctx.Err() == nil {
 				l.t.Errorf("publishing %s: %v", eventID(channel, n), err)
 			}
@@ -107,11 +107,11 @@ func (l *load) publish(ctx context.Context, channel, limit int, pace time.Durati
 	}
 }
 
-// insist publishes an event until it is accepted; a refusal that will not pass is an error.
-func (l *load) insist(ctx context.Context, channel, n int) error {
+// publishUntilAccepted retries an event after network errors and 503 responses. It returns any other error.
+func (l *load) publishUntilAccepted(ctx context.Context, channel, n int) error {
 	again := time.NewTicker(50 * time.Millisecond)
 	defer again.Stop()
-	event := bulky(eventID(channel, n), l.extra)
+	event := paddedEvent(eventID(channel, n), l.extra)
 	for try := 0; ; try++ {
 		api := l.api
 		if len(l.nodes) > 0 {
@@ -128,7 +128,7 @@ func (l *load) insist(ctx context.Context, channel, n int) error {
 		case errors.As(err, &refused) && refused.Status != http.StatusServiceUnavailable:
 			return err
 		}
-		l.again.Add(1)
+		l.retries.Add(1)
 		select {
 		case <-again.C:
 		case <-ctx.Done():
@@ -137,24 +137,24 @@ func (l *load) insist(ctx context.Context, channel, n int) error {
 	}
 }
 
-// end lets each publisher finish its event, and waits.
+// end stops the publishers after their current event, and waits for them.
 func (l *load) end() {
 	l.stopOnce.Do(func() { close(l.stop) })
 	l.running.Wait()
 }
 
-// wait waits until the publishers have done what they were to do.
+// wait waits until the publishers have reached their limit.
 func (l *load) wait() { l.running.Wait() }
 
-// total is how many events were accepted.
+// total returns the number of accepted events.
 func (l *load) total() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.taken
 }
 
-// more waits until so many events were accepted.
-func (l *load) more(ctx context.Context, count int) error {
+// awaitTotal waits until count events have been accepted.
+func (l *load) awaitTotal(ctx context.Context, count int) error {
 	for {
 		l.mu.Lock()
 		got, changed := l.taken, l.changed
@@ -170,7 +170,7 @@ func (l *load) more(ctx context.Context, count int) error {
 	}
 }
 
-// byChannel is the same by channel.
+// byChannel returns the number of accepted events on each channel.
 func (l *load) byChannel() []int {
 	all := make([]int, len(l.accepted))
 	for i := range l.accepted {

@@ -1,11 +1,13 @@
-// Package e2e drives the real binary as a child process, in the way of an operator, through bad days:
-// it is killed, told to stop, left without ClickHouse, given vendors that hang and logs that fill up.
-// What must have arrived is counted at the far side: at the vendors' simulators, at WebSocket
-// subscribers and in ClickHouse.
+// Package e2e tests the real wedsync binary as a child process, under the failures that operators meet: kills,
+// shutdowns, ClickHouse outages, hanging vendors and full logs. The tests check the results from the outside, at
+// the vendor simulators, at WebSocket subscribers and in ClickHouse.
 //
-// The binary is built once per run, with the race detector and coverage counters, unless
-// WEDSYNC_BINARY names one; GOCOVERDIR says where its counters go. WEDSYNC_E2E_SEED repeats a run's
-// random moments, WEDSYNC_E2E_KILLS asks for more of them.
+// These environment variables apply:
+//
+//   - WEDSYNC_BINARY is the binary to test. If it is unset, the tests build one with the race detector and coverage.
+//   - GOCOVERDIR is the directory for the binary's coverage counters.
+//   - WEDSYNC_E2E_SEED repeats the random kill times of an earlier run.
+//   - WEDSYNC_E2E_KILLS is the number of kills in TestCrashUnderLoad.
 package e2e_test
 
 import (
@@ -22,13 +24,14 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// scratch is where a run's binary and counters are.
+// scratch is the temporary directory for the binary and its coverage counters.
 var scratch string
 
 func TestMain(m *testing.M) {
-	embedded.MaybeRunChild() // the ClickHouse of these tests is this program again
+	embedded.MaybeRunChild() // the embedded ClickHouse runs as a child process of this test binary
 	os.Exit(run(m))
 }
 
@@ -48,7 +51,7 @@ func run(m *testing.M) int {
 	return code
 }
 
-// build makes the binary.
+// build returns the path of the binary, and builds it first unless WEDSYNC_BINARY is set.
 var build = sync.OnceValues(func() (string, error) {
 	if named := os.Getenv("WEDSYNC_BINARY"); named != "" {
 		path, err := filepath.Abs(named)
@@ -69,8 +72,10 @@ var build = sync.OnceValues(func() (string, error) {
 	return path, nil
 })
 
+// binary returns the path of the binary under test. It skips the test under -short.
 func binary(t *testing.T) string {
 	t.Helper()
+	testkit.Integration(t)
 	path, err := build()
 	if err != nil {
 		t.Fatal(err)
@@ -78,8 +83,8 @@ func binary(t *testing.T) string {
 	return path
 }
 
-// counters is where the binary leaves its coverage counters.
-func counters(t *testing.T) string {
+// coverageDir returns the directory where the binary writes its coverage counters.
+func coverageDir(t *testing.T) string {
 	t.Helper()
 	if dir := os.Getenv("GOCOVERDIR"); dir != "" {
 		return dir
@@ -91,47 +96,25 @@ func counters(t *testing.T) string {
 	return dir
 }
 
-// number returns what an environment variable says, or otherwise.
-func number(t *testing.T, variable string, otherwise uint64) uint64 {
+// envNumber returns the value of an environment variable, or fallback if it is unset.
+func envNumber(t *testing.T, variable string, fallback uint64) uint64 {
 	t.Helper()
 	text := os.Getenv(variable)
 	if text == "" {
-		return otherwise
+		return fallback
 	}
 	n, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {
-		t.Fatalf("%s=%q is no whole number", variable, text)
+		t.Fatalf("%s=%q is not a whole number", variable, text)
 	}
 	return n
 }
 
-// within returns a context that ends with the test or after the limit, which is only ever reached by
-// a failure.
+// within returns a context that is cancelled when the test finishes or the limit passes. Only a failing test
+// reaches the limit.
 func within(t *testing.T, limit time.Duration) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), limit)
 	t.Cleanup(cancel)
 	return ctx
-}
-
-// until asks again and again until done reports true, and fails with what it said last.
-func until(ctx context.Context, t *testing.T, what string, done func(ctx context.Context) (bool, string)) {
-	t.Helper()
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	said := "nothing yet"
-	for {
-		ok, now := done(ctx)
-		if ok {
-			return
-		}
-		if ctx.Err() == nil {
-			said = now
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			t.Fatalf("%s: %v; last seen: %s", what, ctx.Err(), said)
-		}
-	}
 }

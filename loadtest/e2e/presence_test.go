@@ -6,23 +6,25 @@ import (
 	"testing"
 
 	"github.com/centrifugal/centrifuge-go"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// checkPresence connects a client of the Go SDK to each node, and fails unless each node comes to tell of all, and
-// each client that was there before hears of the last one.
-func checkPresence(ctx context.Context, t *testing.T, nodes ...*station) {
+// checkPresence connects one Go SDK client to each node. Every node must list all the clients, and every earlier
+// client must be notified when the last one joins.
+func checkPresence(ctx context.Context, t *testing.T, nodes ...*testNode) {
 	t.Helper()
 	const channel = "presence:here"
 	var clients []*centrifuge.Client
 	var subs []*centrifuge.Subscription
-	joined := make(chan string, 100) // by the clients before the last one
+	joined := make(chan string, 100) // join events received by all clients except the last
 	defer func() {
 		for _, client := range clients {
 			client.Close()
 		}
 	}()
 	for i, s := range nodes {
-		client := centrifuge.NewProtobufClient(s.node.WebSocketURL(), centrifuge.Config{})
+		client := centrifuge.NewProtobufClient(s.proc.WebSocketURL(), centrifuge.Config{})
 		clients = append(clients, client)
 		sub, err := client.NewSubscription(channel, centrifuge.SubscriptionConfig{JoinLeave: true})
 		if err != nil {
@@ -42,39 +44,39 @@ func checkPresence(ctx context.Context, t *testing.T, nodes ...*station) {
 		select {
 		case <-there:
 		case <-ctx.Done():
-			t.Fatalf("%s: nobody can subscribe: %v", s.cfg.Addr, ctx.Err())
+			t.Fatalf("%s: cannot subscribe: %v", s.cfg.Addr, ctx.Err())
 		}
 		subs = append(subs, sub)
 	}
 	for i, sub := range subs {
-		until(ctx, t, "presence as "+nodes[i].cfg.Addr+" tells it", func(ctx context.Context) (bool, string) {
+		testkit.Eventually(t, nodes[i].cfg.Addr+" to count all clients", func() (string, bool) {
 			stats, err := sub.PresenceStats(ctx)
-			return err == nil && stats.NumClients == len(nodes) && stats.NumUsers == 1, fmt.Sprintf("%+v, %v", stats, err)
+			return fmt.Sprintf("%+v, %v", stats, err), err == nil && stats.NumClients == len(nodes) && stats.NumUsers == 1
 		})
 	}
 	all, err := subs[len(subs)-1].Presence(ctx)
 	if err != nil || len(all.Clients) != len(clients) {
 		t.Fatalf("presence %+v, %v", all, err)
 	}
-	told := map[string]int{}
-	for len(told) < len(clients) || len(nodes) > 1 && most(told) < len(nodes)-1 {
+	joins := map[string]int{}
+	for len(joins) < len(clients) || len(nodes) > 1 && maxCount(joins) < len(nodes)-1 {
 		select {
 		case id := <-joined:
-			told[id]++
+			joins[id]++
 		case <-ctx.Done():
-			t.Fatalf("the clients heard of %v only", told)
+			t.Fatalf("the clients received only these join events: %v", joins)
 		}
 	}
-	for id := range told {
+	for id := range joins {
 		if _, ok := all.Clients[id]; !ok {
-			t.Errorf("told of %s, who is not there", id)
+			t.Errorf("got a join event for %s, which is not present", id)
 		}
 	}
 }
 
-// most returns how many were told of the client of which most were: of the last one, all that came before it.
-func most(told map[string]int) (n int) {
-	for _, times := range told {
+// maxCount returns the highest count. The last client to join has it, because all the others were notified.
+func maxCount(joins map[string]int) (n int) {
+	for _, times := range joins {
 		n = max(n, times)
 	}
 	return n

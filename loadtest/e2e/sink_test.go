@@ -11,23 +11,23 @@ import (
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
-// sink is a simulated vendor behind one integration, with what it has taken by channel.
+// sink is a simulated vendor behind one integration. It records the events that it accepts on each channel.
 type sink struct {
 	*vendors.StudioCloud
-	id string // the integration's
+	id string // integration ID
 
-	mu      sync.Mutex
-	arrived map[int][]int // by channel: numbers in the order in which they were taken first
-	repeats int
-	strange []string      // what must not be
-	changed chan struct{} // closed and replaced with each first arrival
+	mu       sync.Mutex
+	arrived  map[int][]int // event numbers by channel, in order of first arrival
+	repeats  int
+	problems []string      // unexpected deliveries
+	changed  chan struct{} // closed and replaced whenever a new event arrives
 }
 
-// newSink starts a vendor for an integration of that id.
+// newSink starts a vendor for the integration with the given ID.
 func newSink(t *testing.T, id string) *sink {
 	t.Helper()
 	s := &sink{id: id, arrived: map[int][]int{}, changed: make(chan struct{})}
-	v, err := vendors.StartStudioCloud(t.Context(), vendors.Config{Keep: 1, Notify: s.note})
+	v, err := vendors.StartStudioCloud(t.Context(), vendors.Config{Keep: 1, Notify: s.record})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,20 +40,20 @@ func newSink(t *testing.T, id string) *sink {
 	return s
 }
 
-// note takes what the simulator tells of each call.
-func (s *sink) note(r vendors.Receipt) {
+// record is called by the simulator for each request.
+func (s *sink) record(r vendors.Receipt) {
 	if !r.Taken {
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	channel, number, ok := numberOf(r.EventID)
+	channel, number, ok := parseEventID(r.EventID)
 	want := event.DeliveryID(channelName(channel), r.EventID, s.id)
 	switch {
 	case !ok:
-		s.strange = append(s.strange, fmt.Sprintf("event %q was never published", r.EventID))
+		s.problems = append(s.problems, fmt.Sprintf("event %q was never published", r.EventID))
 	case r.ID != want:
-		s.strange = append(s.strange, fmt.Sprintf("event %s came as delivery %s, want %s", r.EventID, r.ID, want))
+		s.problems = append(s.problems, fmt.Sprintf("event %s came as delivery %s, want %s", r.EventID, r.ID, want))
 	case r.Repeat > 0:
 		s.repeats++
 	default:
@@ -63,8 +63,8 @@ func (s *sink) note(r vendors.Receipt) {
 	}
 }
 
-// keepUp waits until the sink has taken so many events of a channel, or ctx or the load has ended.
-func (s *sink) keepUp(ctx context.Context, stop <-chan struct{}, channel, count int) {
+// awaitCount waits until the sink has accepted count events on a channel, stop is closed, or ctx is done.
+func (s *sink) awaitCount(ctx context.Context, stop <-chan struct{}, channel, count int) {
 	for {
 		s.mu.Lock()
 		got, changed := len(s.arrived[channel]), s.changed
@@ -82,7 +82,7 @@ func (s *sink) keepUp(ctx context.Context, stop <-chan struct{}, channel, count 
 	}
 }
 
-// connect connects the integration and routes the tests' channels to it.
+// connect creates an integration for each sink and routes the test channels to all of them.
 func connect(ctx context.Context, t *testing.T, api *nodeproc.Client, sinks ...*sink) {
 	t.Helper()
 	m := event.Mapping{ID: "lanes", Pattern: "e2e:lane:*"}
@@ -98,25 +98,25 @@ func connect(ctx context.Context, t *testing.T, api *nodeproc.Client, sinks ...*
 	}
 }
 
-// verify fails unless the sink took each event of each channel, in order by first occurrence, and
-// nothing else. It returns how many came more than once.
+// verify checks that the sink received exactly the accepted events, and that their first arrivals were in order.
+// It returns the number of duplicates.
 func (s *sink) verify(t *testing.T, accepted []int) (repeats int) {
 	t.Helper()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for i, text := range s.strange {
+	for i, text := range s.problems {
 		if i < 10 {
 			t.Errorf("%s: %s", s.id, text)
 		}
 	}
 	for channel, want := range accepted {
-		checkRun(t, fmt.Sprintf("%s, %s", s.id, channelName(channel)), s.arrived[channel], want)
+		checkSequence(t, fmt.Sprintf("%s, %s", s.id, channelName(channel)), s.arrived[channel], want)
 	}
 	return s.repeats
 }
 
-// checkRun fails unless the numbers are 1, 2, 3 up to last, and says what is lost, out of order or too many.
-func checkRun(t *testing.T, what string, got []int, last int) {
+// checkSequence checks that got is 1, 2, ..., last, and reports lost, reordered and extra numbers.
+func checkSequence(t *testing.T, what string, got []int, last int) {
 	t.Helper()
 	seen := map[int]bool{}
 	highest := 0
@@ -137,7 +137,7 @@ func checkRun(t *testing.T, what string, got []int, last int) {
 		}
 	}
 	if len(lost)+len(late)+len(extra) > 0 {
-		t.Errorf("%s: of %d events %d are lost %.120v, %d came after later ones %.120v, %d are too many %.120v",
+		t.Errorf("%s: of %d events, %d were lost %.120v, %d were out of order %.120v, and %d were extra %.120v",
 			what, last, len(lost), fmt.Sprint(lost), len(late), fmt.Sprint(late), len(extra), fmt.Sprint(extra))
 	}
 }

@@ -12,22 +12,23 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
-// outcome is how a command ended.
+// outcome is the output and exit code of a command.
 type outcome struct {
 	stdout, stderr string
 	code           int
 }
 
-// wedsync runs a command to its end.
+// wedsync runs a command and waits for it to exit.
 func wedsync(ctx context.Context, t *testing.T, args ...string) outcome {
 	t.Helper()
 	cmd := exec.CommandContext(ctx, binary(t), args...)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
-	cmd.Env = append(os.Environ(), "GOCOVERDIR="+counters(t))
+	cmd.Env = append(os.Environ(), "GOCOVERDIR="+coverageDir(t))
 	err := cmd.Run()
 	var exit *exec.ExitError
 	if err != nil && !errors.As(err, &exit) {
@@ -36,19 +37,19 @@ func wedsync(ctx context.Context, t *testing.T, args ...string) outcome {
 	return outcome{stdout.String(), stderr.String(), cmd.ProcessState.ExitCode()}
 }
 
-// complaint returns the one line in which a command says what is wrong; log lines are left out.
-func (o outcome) complaint() string {
-	var said []string
+// errorLines returns the command's error messages, without its log lines.
+func (o outcome) errorLines() string {
+	var output []string
 	for line := range strings.Lines(o.stderr) {
 		if strings.HasPrefix(line, "wedsync: ") {
-			said = append(said, strings.TrimSpace(line))
+			output = append(output, strings.TrimSpace(line))
 		}
 	}
-	return strings.Join(said, "\n")
+	return strings.Join(output, "\n")
 }
 
-// TestStoreRefused starts nodes on data folders that they must not touch: each ends at once, with exit
-// code 1 and one line that says why and what to do.
+// TestStoreRefused starts nodes on data directories that they must not use. Each must exit with code 1 and a
+// one-line error that names the cause.
 func TestStoreRefused(t *testing.T) {
 	t.Parallel()
 	serve := func(ctx context.Context, t *testing.T, dir string, flags ...string) outcome {
@@ -61,12 +62,12 @@ func TestStoreRefused(t *testing.T) {
 	}
 	refused := func(t *testing.T, o outcome, words ...string) {
 		t.Helper()
-		if o.code != 1 || strings.Count(o.complaint(), "\n") > 0 {
+		if o.code != 1 || strings.Count(o.errorLines(), "\n") > 0 {
 			t.Errorf("exit code %d, want 1 and one line: %s", o.code, o.stderr)
 		}
 		for _, w := range words {
-			if !strings.Contains(o.complaint(), w) {
-				t.Errorf("it says %q, without %q", o.complaint(), w)
+			if !strings.Contains(o.errorLines(), w) {
+				t.Errorf("the error %q does not contain %q", o.errorLines(), w)
 			}
 		}
 	}
@@ -83,25 +84,25 @@ func TestStoreRefused(t *testing.T) {
 	t.Run("locked", func(t *testing.T) {
 		t.Parallel()
 		ctx := within(t, 2*time.Minute)
-		st := newStation(t, "--clickhouse", "off")
-		st.start(ctx)
-		refused(t, serve(ctx, t, st.cfg.Dir), "in use by another process", "pid "+strconv.Itoa(st.node.PID()), filepath.Join(st.cfg.Dir, "log"), "stop that process")
-		if _, err := st.readiness(ctx); err != nil {
-			t.Errorf("the node that has the folder: %v", err)
+		node := newTestNode(t, "--clickhouse", "off")
+		node.start(ctx)
+		refused(t, serve(ctx, t, node.cfg.Dir), journal.ErrLocked.Error(), "pid "+strconv.Itoa(node.proc.PID()), filepath.Join(node.cfg.Dir, "log"))
+		if _, err := node.readiness(ctx); err != nil {
+			t.Errorf("the node that owns the directory: %v", err)
 		}
-		st.stop(ctx)
-		// What the lock's holder left does not keep the next one out.
-		st.start(ctx)
-		st.stop(ctx)
+		node.stop(ctx)
+		// The leftover lock file does not block the next start.
+		node.start(ctx)
+		node.stop(ctx)
 	})
 	t.Run("foreign", func(t *testing.T) {
 		t.Parallel()
 		ctx := within(t, 2*time.Minute)
 		dir := t.TempDir()
 		write(t, filepath.Join(dir, "log", "holiday.jpg"), "not a log")
-		refused(t, serve(ctx, t, dir), "holiday.jpg", "was not made for this", "use an empty directory")
+		refused(t, serve(ctx, t, dir), "holiday.jpg", journal.ErrForeign.Error())
 		if entries, err := os.ReadDir(filepath.Join(dir, "log")); err != nil || len(entries) != 1 {
-			t.Errorf("the foreign folder was touched: %v, %v", entries, err)
+			t.Errorf("the foreign directory was modified: %v, %v", entries, err)
 		}
 	})
 	t.Run("newer", func(t *testing.T) {
@@ -110,9 +111,9 @@ func TestStoreRefused(t *testing.T) {
 		dir := t.TempDir()
 		marker := filepath.Join(dir, "log", "wedsync.json")
 		write(t, marker, `{"format":2,"mode":"standalone","shards":8,"epoch":"6f2b"}`)
-		refused(t, serve(ctx, t, dir), "written by a newer release", "format 2", "start the newer release")
+		refused(t, serve(ctx, t, dir), journal.ErrNewer.Error(), "format 2")
 		if text, err := os.ReadFile(marker); err != nil || !strings.Contains(string(text), `"format":2`) {
-			t.Errorf("the newer store was touched: %s, %v", text, err)
+			t.Errorf("the newer store was modified: %s, %v", text, err)
 		}
 	})
 	t.Run("other mode", func(t *testing.T) {
@@ -125,10 +126,11 @@ func TestStoreRefused(t *testing.T) {
 	t.Run("other shard count", func(t *testing.T) {
 		t.Parallel()
 		ctx := within(t, 2*time.Minute)
-		st := newStation(t, "--clickhouse", "off")
-		st.start(ctx)
-		st.stop(ctx)
-		refused(t, serve(ctx, t, st.cfg.Dir, "--set", "log.shards=4"), "8 shards", "says 4")
+		node := newTestNode(t, "--clickhouse", "off")
+		node.start(ctx)
+		node.stop(ctx)
+		want := &journal.ShardCountError{Path: filepath.Join(node.cfg.Dir, "log"), Stored: 8, Wanted: 4}
+		refused(t, serve(ctx, t, node.cfg.Dir, "--set", "log.shards=4"), want.Error())
 	})
 	t.Run("not writable", func(t *testing.T) {
 		t.Parallel()

@@ -13,17 +13,17 @@ import (
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
-// watcher is a WebSocket client that follows every channel of a load and comes back by itself.
+// watcher is a WebSocket client that subscribes to every channel of a load and reconnects automatically.
 type watcher struct {
 	name string
 
-	mu        sync.Mutex
-	seen      map[int][]int // by channel, in the order in which they came
-	count     int
-	recovered int // publications that came with a recovery
-	back      int // subscriptions made again
-	strange   []string
-	changed   chan struct{} // closed and replaced with each publication
+	mu           sync.Mutex
+	seen         map[int][]int // event numbers by channel, in order of arrival
+	count        int
+	recovered    int // publications received through recovery
+	resubscribed int // number of resubscriptions
+	problems     []string
+	changed      chan struct{} // closed and replaced with each publication
 }
 
 // watch connects a watcher and returns when it is subscribed to all channels.
@@ -49,7 +49,7 @@ func watch(ctx context.Context, t *testing.T, url, name string, channels int) *w
 	return w
 }
 
-// watchBySDK is watch with the Go SDK of Centrifuge.
+// watchBySDK is like watch, but uses the Centrifuge Go SDK.
 func watchBySDK(ctx context.Context, t *testing.T, url, name string, channels int) *watcher {
 	t.Helper()
 	w := newWatcher(name)
@@ -93,9 +93,9 @@ func (w *watcher) published(channel int, p wsclient.Publication) {
 	err := json.Unmarshal(p.Data, &e)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	of, number, ok := numberOf(e.ID)
+	of, number, ok := parseEventID(e.ID)
 	if err != nil || !ok || of != channel {
-		w.strange = append(w.strange, fmt.Sprintf("%s: %.100s", channelName(channel), p.Data))
+		w.problems = append(w.problems, fmt.Sprintf("%s: %.100s", channelName(channel), p.Data))
 		return
 	}
 	w.seen[channel] = append(w.seen[channel], number)
@@ -111,20 +111,20 @@ func (w *watcher) subscribed(channel int, s wsclient.Subscribed) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if s.WasRecovering {
-		w.back++
+		w.resubscribed++
 	}
 	if !s.Recoverable || s.WasRecovering && !s.Recovered {
-		w.strange = append(w.strange, fmt.Sprintf("%s: subscribed with %+v", channelName(channel), s))
+		w.problems = append(w.problems, fmt.Sprintf("%s: subscribed with %+v", channelName(channel), s))
 	}
 }
 
 func (w *watcher) lost(channel int, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.strange = append(w.strange, fmt.Sprintf("%s: the subscription ended: %v", channelName(channel), err))
+	w.problems = append(w.problems, fmt.Sprintf("%s: the subscription ended: %v", channelName(channel), err))
 }
 
-// wait waits for so many publications.
+// wait waits until the watcher has received count publications.
 func (w *watcher) wait(ctx context.Context, count int) error {
 	for {
 		w.mu.Lock()
@@ -141,17 +141,17 @@ func (w *watcher) wait(ctx context.Context, count int) error {
 	}
 }
 
-// verify fails unless the watcher saw each event once and in order.
+// verify checks that the watcher received each event once and in order.
 func (w *watcher) verify(t *testing.T, accepted []int) {
 	t.Helper()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for i, text := range w.strange {
+	for i, text := range w.problems {
 		if i < 10 {
 			t.Errorf("%s: %s", w.name, text)
 		}
 	}
 	for channel, want := range accepted {
-		checkRun(t, w.name+", "+channelName(channel), w.seen[channel], want)
+		checkSequence(t, w.name+", "+channelName(channel), w.seen[channel], want)
 	}
 }
