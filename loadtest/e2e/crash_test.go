@@ -92,6 +92,9 @@ func TestCrashUnderLoad(t *testing.T) {
 	defer stopFlapping()
 
 	node.start(ctx)
+	// Let the first migration finish. A kill during it leaves the schema locked for a minute, and then no later kill
+	// would interrupt a write to ClickHouse.
+	node.awaitComponent(ctx, "clickhouse", "ok")
 	connect(ctx, t, node.api, sinks...)
 	watchers := []*watcher{
 		watch(ctx, t, node.proc.WebSocketURL(), "watcher 1", lanes), watch(ctx, t, node.proc.WebSocketURL(), "watcher 2", lanes),
