@@ -21,7 +21,9 @@ outside() { # release directory
   repository=$(realpath "$here/../..")
   install_with_go
   mkdir "$work/before"
-  git -C "$repository" archive "$(sed -n 's/^const release = "\(.*\)"$/\1/p' "$repository/loadtest/upgrade/programs_test.go")" | tar -x -C "$work/before"
+  earlier=$(sed -n 's/^\s*firstRelease .*commit: "\([0-9a-f]*\)".*/\1/p' "$repository/loadtest/upgrade/releases_test.go")
+  [ -n "$earlier" ] || fail 'cannot find firstRelease in loadtest/upgrade/releases_test.go'
+  git -C "$repository" archive "$earlier" | tar -x -C "$work/before"
   CGO_ENABLED=0 go build -C "$work/before" -trimpath -buildvcs=false -o wedsync ./cmd/wedsync
   unshare --mount "$here/test.sh" inside "$(realpath "$1")" "$work/before/wedsync"
 }
