@@ -16,9 +16,8 @@ import (
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
-// How fast the recorder drains a log. Records come in the order in which things ended, with 2 rows each, or with 3 where
-// each delivery takes some calls; that each is at any time of a day is the worst for the rollups, which then have a row
-// for nearly each.
+// BenchmarkRecorder measures how fast the recorder drains a log. A record makes 2 rows, or 3 if deliveries need
+// several attempts. Records at random times of a day are the worst case, because nearly each adds a rollup row.
 func BenchmarkRecorder(b *testing.B) {
 	for name, s := range map[string]season{"calm": {days: 1, rate: 20_000, calm: true}, "failing": {days: 1, rate: 20_000}, "any order": {days: 1}} {
 		s.base, s.vendors = newSeason().base, newSeason().vendors
@@ -90,7 +89,7 @@ func benchmarkRecorder(b *testing.B, s season) {
 	b.ReportMetric(float64(want.Attempts+want.Deliveries+want.Receipts+want.Audit)*float64(b.N)/seconds, "rows/s")
 }
 
-// cpuOf is the processor time that a process has used.
+// cpuOf returns the CPU time that a process has used.
 func cpuOf(b *testing.B, pid int) time.Duration {
 	b.Helper()
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
@@ -110,7 +109,7 @@ func cpuOf(b *testing.B, pid int) time.Duration {
 	return time.Duration(ticks) * 10 * time.Millisecond
 }
 
-// deliveriesEnv says among how many deliveries BenchmarkQuestions asks, such as 5000000,20000000; default a million.
+// deliveriesEnv sets the table sizes for BenchmarkQuestions, such as 5000000,20000000. The default is one million.
 const deliveriesEnv = "WEDSYNC_BENCH_DELIVERIES"
 
 func deliveryNumbers(b *testing.B) []int {
@@ -130,10 +129,9 @@ func deliveryNumbers(b *testing.B) []int {
 	return all
 }
 
-// moreDeliveries has the tables hold n deliveries, where there are m already: of 30 days, of 1,000 integrations, 5,000
-// channels and 20,000 weddings, any of which is at any time. They are made a day after the other, or in parts of a day,
-// each with its rollups; those are without latencies, which no question reads, and by the minute for as long as these are
-// kept.
+// moreDeliveries grows the tables from m to n deliveries, spread randomly over 30 days, 1,000 integrations, 5,000
+// channels and 20,000 weddings. It inserts at most a day at a time, with its rollups. The rollups omit latencies,
+// which no query reads, and minutes that would have expired.
 func moreDeliveries(b *testing.B, conn driver.Conn, m, n int) {
 	b.Helper()
 	const days, keptMinutes = 30, 8
@@ -198,8 +196,8 @@ func moreDeliveries(b *testing.B, conn driver.Conn, m, n int) {
 	}
 }
 
-// How long questions take over a month of deliveries: rollups are to answer within 100 ms, and what happened on one
-// channel or to one integration within a day is to be found within 1 s.
+// BenchmarkQuestions measures queries over a month of deliveries. The targets are 100 ms for rollup queries and
+// 1 s for one day of a channel or an integration.
 func BenchmarkQuestions(b *testing.B) {
 	store, conn := newStore(b)
 	made := 0
@@ -247,11 +245,11 @@ func benchmarkQuestions(b *testing.B, store *analytics.Store) {
 	})
 }
 
-// How long after it was logged a record can be queried, with the defaults.
+// BenchmarkFreshness measures the time from logging a record until it can be queried, with the default settings.
 func BenchmarkFreshness(b *testing.B) {
 	log := newLog()
 	r := run(b, openStore(b, freshDSN(b)), log, analytics.RecorderConfig{})
-	eventually(b, 2*time.Minute, "the recorder to work", func() bool { return r.Status().Connected })
+	r.awaitStatus(b, "the recorder to connect", connected)
 	for n := range b.N {
 		log.append(newSeason().record(n))
 		r.reaches(b, uint64(n+1), 2*time.Minute)

@@ -11,23 +11,24 @@ import (
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
-// blocks say how windows are put together from the blocks that a question knows, so that little is read: a month is some
-// days, and a few hours more or less. What is in the same windows is one part, and comes as one number.
+// blocks plans how to assemble windows from the pre-aggregated time blocks in a rollup, so that a query reads few
+// rows. A month, for example, is some 4-day blocks plus or minus a few hours. Blocks with the same weights form
+// a part, and the query returns one sum for each part.
 type blocks struct {
 	counts string              // the query
 	sizes  []int64             // in seconds, ascending, each a multiple of the one before
-	names  []string            // by which the query knows them
-	at     []map[int64]weights // of each size, by when they begin
+	names  []string            // suffix of each size's query parameters
+	at     []map[int64]weights // for each size, the weights by block start time
 	parts  []weights
 }
 
-// weights say how often something counts in each of the windows: once, not at all, or -1 where it was counted too much.
+// weights gives a block's weight in each window: 1 adds it, 0 ignores it, and -1 subtracts it from a larger block.
 type weights [maxWindows]int8
 
-// maxWindows is how many a question is about at most.
+// maxWindows is the maximum number of windows in one query.
 const maxWindows = 5
 
-// newBlocks makes blocks of windows that are all of minutes, or all of hours.
+// newBlocks plans the blocks for windows, which must all have the same step: a minute or an hour.
 func newBlocks(now time.Time, windows []time.Duration) *blocks {
 	b := &blocks{counts: queries.ByMinutes, sizes: []int64{60, 3600}, names: []string{"1", "60"}}
 	if windowStep(windows[0]) == time.Hour {
@@ -50,9 +51,9 @@ func newBlocks(now time.Time, windows []time.Duration) *blocks {
 	return b
 }
 
-// cover makes a window of blocks as large as there are. It may take one too many, and take off what is smaller; but
-// of hours alone, since those come from the same rows, and at the same time, which minutes do not. Behind its end
-// there is nothing yet, commonly.
+// cover assembles a window from the largest possible blocks. In the hourly rollup it may take a block that is too
+// large and subtract smaller ones. That is safe because all sizes are written together, which is not true across
+// the two rollups. A block that extends past the window's end usually has no data there yet.
 func (b *blocks) cover(window int, from, to int64) {
 	for i := range b.sizes {
 		if i+1 < len(b.sizes) {
@@ -73,7 +74,7 @@ func (b *blocks) cover(window int, from, to int64) {
 	}
 }
 
-// weigh counts blocks of one size in a window, or takes them off if the end is before the beginning.
+// weigh adds the blocks of one size in [from, to) to a window, or subtracts them if to is before from.
 func (b *blocks) weigh(window, size int, from, to int64) {
 	weight := int8(1)
 	if to < from {
@@ -86,20 +87,20 @@ func (b *blocks) weigh(window, size int, from, to int64) {
 	}
 }
 
-// within returns a query that adds up the counts.
+// within inserts the counts subquery into query.
 func (b *blocks) within(query string) string { return strings.Replace(query, "{counts}", b.counts, 1) }
 
-// parameters are those of the counts.
+// parameters returns the parameters of the counts subquery.
 func (b *blocks) parameters(q SLOQuery) clickhouse.Parameters {
 	p := clickhouse.Parameters{"by": string(q.By), "all": strconv.FormatBool(q.Among == nil), "among": list(q.Among)}
 	for i, name := range b.names {
-		begin, part := []int64{0}, []int{0} // some block, as there may be none
+		begin, part := []int64{0}, []int{0} // a placeholder, so that the arrays are never empty
 		for at, w := range b.at[i] {
 			if w == (weights{}) {
 				continue
 			}
 			begin, part = append(begin, at), append(part, slices.Index(b.parts, w))
-			if month := monthOf(at + b.sizes[i] - 1); month > at { // the table has two of one that two months share
+			if month := monthOf(at + b.sizes[i] - 1); month > at { // a block that spans two months is stored as two rows
 				begin, part = append(begin, month), append(part, slices.Index(b.parts, w))
 			}
 		}
@@ -108,7 +109,7 @@ func (b *blocks) parameters(q SLOQuery) clickhouse.Parameters {
 	return p
 }
 
-// monthOf is when the month of some time began.
+// monthOf returns the start of the month that contains a Unix time.
 func monthOf(seconds int64) int64 {
 	year, month, _ := time.Unix(seconds, 0).UTC().Date()
 	return time.Date(year, month, 1, 0, 0, 0, 0, time.UTC).Unix()

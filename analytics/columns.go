@@ -6,7 +6,7 @@ import (
 	"github.com/ClickHouse/clickhouse-go/v2/lib/driver"
 )
 
-// column is one column of rows on their way into a table.
+// column buffers one column of the rows to insert.
 type column interface {
 	header() string
 	add(from *origin)
@@ -44,17 +44,17 @@ func (v *values[T]) keep(marked []bool) {
 }
 
 func (v *values[T]) reset() {
-	clear(v.rows) // the texts of the last batch
+	clear(v.rows) // release the previous batch's strings
 	v.rows = v.rows[:0]
 }
 
-// labels is a column of few different texts, for a LowCardinality: clickhouse-go finds pointers in its dictionary for
-// half of what texts take.
+// labels is a LowCardinality column. It stores pointers, because clickhouse-go looks them up in its dictionary
+// twice as fast as strings.
 type labels struct {
 	values[*string]
 	text  func(*origin) string
 	known map[string]*string
-	last  *string // added last, and often the next one too
+	last  *string // the most recent value, which the next row often repeats
 }
 
 func label(name string, text func(*origin) string) *labels {
@@ -80,13 +80,13 @@ func (l *labels) reset() {
 	l.last = nil
 }
 
-// place is where in the log a row comes from; no two rows of a table have the same.
+// place is the position in the log that a row comes from. It is unique within a table.
 type place struct {
 	seq uint64
-	pos uint16 // in what was written together
+	pos uint16 // index among the rows with the same sequence number
 }
 
-// block is the rows of one batch for one table. The last columns are the rows' places.
+// block holds one batch's rows for one table. The last columns are the rows' positions in the log.
 type block struct {
 	table   string
 	columns []column

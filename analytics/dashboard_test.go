@@ -19,12 +19,12 @@ import (
 // timeFilter is a macro of Grafana's plugin for ClickHouse.
 var timeFilter = regexp.MustCompile(`\$__timeFilter\((\w+)\)`)
 
-// shown is what a panel asks for, as Grafana sends it for these hours.
+// shown expands a panel's query for a time range, as Grafana does.
 func shown(query string, from, to time.Time) string {
 	return timeFilter.ReplaceAllString(query, fmt.Sprintf("$1 >= toDateTime(%d) AND $1 <= toDateTime(%d)", from.Unix(), to.Unix()))
 }
 
-// table reads an answer, as a line of "column=value" a row.
+// table runs a query and returns one line of "column=value" pairs for each row.
 func table(t *testing.T, conn driver.Conn, query string) (columns []string, lines []string) {
 	t.Helper()
 	rows, err := conn.Query(t.Context(), query)
@@ -62,7 +62,7 @@ func table(t *testing.T, conn driver.Conn, query string) (columns []string, line
 	return columns, lines
 }
 
-// Each panel of Grafana's dashboard for ClickHouse is answered by it, with the numbers of an hour that is known.
+// Every panel of the Grafana dashboard returns the expected figures for a known hour.
 func TestDashboard(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("../deploy/compose/grafana/dashboards/analytics.json")
@@ -81,7 +81,7 @@ func TestDashboard(t *testing.T) {
 		t.Fatal(err)
 	}
 	now := time.Now().UTC().Truncate(time.Minute)
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	store, log := openStore(t, dsn), newLog()
 	count := uint64(0)
 	end := func(vendor, wedding string, outcome event.Outcome, reason string, took, ago time.Duration) {

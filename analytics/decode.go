@@ -6,7 +6,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// decode returns the entry's record, or why there is none.
+// decode returns the entry's record, decoding it if necessary.
 func decode(e event.RecordEntry) (*event.Record, error) {
 	if e.Record != nil {
 		return e.Record, nil

@@ -1,45 +1,44 @@
-// Package analytics moves what became of deliveries from the record log into ClickHouse and answers
-// questions about it.
+// Package analytics copies delivery results from the record log into ClickHouse and queries them.
 //
-// It owns the tables (schema/*.sql), the queries (queries/*.sql), the objectives (docs/slo.md) and the recorder. Store is a
-// database with those tables; Recorder fills it from a Source, the record log.
+// It owns the tables (schema/*.sql), the queries (queries/*.sql), the SLOs (docs/slo.md) and the recorder.
+// A [Store] is a database with those tables. A [Recorder] fills it from a [Source], the record log.
 //
 // # Exactly once
 //
-// The recorder keeps its position in ClickHouse, in recorder_batches:
+// The recorder keeps its position in ClickHouse, in the table recorder_batches:
 //
 //	collect ──> propose [from, to] ──> insert attempts, deliveries, ... and rollups ──> collect ...
-//	             one row, on disk        each with a token made of the batch
+//	             one row, on disk        each with the batch's deduplication token
 //
-// A batch is proposed only when all before it are committed, so after any crash only the last one
-// can be unfinished, and it says exactly which records it is made of. Whoever comes next reads those
-// again from the log, looks which of their rows are there, and inserts those that are not.
+// A batch is proposed only after all earlier batches are committed. After a crash, only the last batch can be
+// incomplete, and its row says which records it contains. The next recorder reads those records from the log
+// again, checks which of their rows exist, and inserts the rest.
 //
-// Insert tokens alone would not do. ClickHouse keeps them in a file beside the table, apart from the
-// parts. 26.7 writes a token, and then renames its part into place: a kill between the two leaves a
-// token without its rows, and repeating the insert changes nothing, so the rows are lost. (Later
-// releases do it the other way round; then the rows are there without their token, and repeating the
-// insert doubles them. And no release syncs the file: github.com/ClickHouse/ClickHouse/issues/111577.)
-// So the rows decide, by their place in the log, which every row carries; the token decides between
-// two inserts under way at the same time, such as one that a lost connection left behind.
+// Deduplication tokens alone are not enough, because ClickHouse stores them in a file separate from the parts.
+// Version 26.7 writes the token first and then renames the part into place. A crash between the two steps leaves
+// a token without rows, so ClickHouse ignores the retry and the rows are lost. Later releases reverse the order,
+// so a retry can double the rows. No release syncs the file (github.com/ClickHouse/ClickHouse/issues/111577).
+// The recorder therefore identifies rows by their position in the log, which every row carries. Tokens only guard
+// against concurrent inserts, such as one that is still running after its connection was lost.
 //
-// The rollups (slo_minutes, slo_hours) merge their rows, so a row's place does not tell. There the highest place
-// in a row does, which only the last batch has: a partition has all of that batch, in one part, or nothing.
+// The rollups (slo_minutes, slo_hours) merge rows, so they cannot keep each position. They keep the highest
+// sequence number instead, which shows whether a partition has the last batch. A batch reaches a partition as a
+// single part, so the partition has either all of it or none.
 //
-// Two recorders on one log, which placement should prevent, do no harm: both propose for the same
-// place, with the same token, and both go by the proposal that is there afterwards. One that was stopped for so
-// long that the server has forgotten the tokens finds that others have gone on, and begins anew from there.
+// Leader election should prevent two recorders on one log, but they do no harm. Both propose a batch for the same
+// position with the same token, and both follow the proposal that was stored. A recorder may be suspended for so
+// long that the server forgets the tokens. It then sees that others have moved on, and resumes from their position.
 //
-// Where the tables are replicated, a server may be behind another one. So whoever goes by what is there has the server
-// catch up first, and waits for rows that only a server has that is away.
+// With replicated tables, one server may lag behind another. The recorder syncs its replica before it relies on
+// what it reads. If only an unavailable server has some rows, the recorder waits for that server.
 //
-// If the log was set back, by a restore from a backup or a power failure, the digest of the last
-// batch no longer fits the records at its place. (Records that were erased from the log do not count: a log that
-// was set back and goes on has as many as before.) The recorder then begins a new generation after the
-// last batch that fits; rows of the old one stay.
+// A restore from a backup or a power failure can roll the log back. The digest of the last batch then no longer
+// matches the records at that position. The recorder starts a new generation after the last batch that still
+// matches, and the rows of the old generation stay. Erased records are not mistaken for a rollback: an erasure
+// leaves fewer records in a batch's range, while a rolled-back log that has grown again has at least as many.
 //
-// A full log removes its oldest records, recorded or not: the recorder goes on with those that are left, and counts the
-// others as lost.
+// A full log drops its oldest records, even if they have not been recorded. The recorder counts them as lost and
+// continues with the rest.
 //
 // # Duplicate results
 //
@@ -50,6 +49,6 @@
 //
 // # Goroutines
 //
-// Recorder.Run works in its caller's, but for the inserts of a batch, one a table, and the reading of the next
-// batch meanwhile; it waits for these before it goes on.
+// [Recorder.Run] runs in the caller's goroutine. For each batch it starts one goroutine per table to insert rows,
+// and one that reads the next batch. It waits for all of them before it continues.
 package analytics

@@ -102,8 +102,8 @@ func TestErase(t *testing.T) {
 	}
 }
 
-// holds reports in which file of a folder a text stands, other than below some paths. Files may go while
-// it looks.
+// holds returns a file under dir that contains text, or "". It skips the given path prefixes and tolerates
+// files that disappear during the search.
 func holds(t *testing.T, dir, text string, except ...string) (where string) {
 	t.Helper()
 	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error {
@@ -121,11 +121,11 @@ func holds(t *testing.T, dir, text string, except ...string) (where string) {
 	return where
 }
 
-// Nothing that ClickHouse stores tells the wedding any more, its notes on the erasure included; nor does
-// what vendors say of deliveries that have not ended.
+// After an erasure, no ClickHouse file contains the wedding's id, not even the mutation log. Vendor messages
+// about the wedding's pending deliveries are gone too.
 func TestErasedFromClickHouseFiles(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	store, conn, log := openStore(t, dsn), connect(t, dsn), newLog()
 	wedding, words := "couple-"+name(), "no such guest "+name()
 	now := time.Now()
@@ -155,7 +155,7 @@ func TestErasedFromClickHouseFiles(t *testing.T) {
 	if n, left, err := store.Erase(t.Context(), couple(t, wedding)); n != 9 || left != 0 || err != nil {
 		t.Fatalf("erased %d, left %d, %v; want two calls, an end, that it failed, its numbers by minute, hour and two larger blocks, and the receipt", n, left, err)
 	}
-	log.append(said("dlv_1")) // it comes late: the delivery is nobody's already
+	log.append(said("dlv_1")) // arrives late, when the delivery is already anonymous
 	r.reaches(t, 6, time.Minute)
 	report, err := store.SLO(t.Context(), analytics.SLOQuery{Now: now})
 	if b := report.Burnt; err != nil || len(b.Weddings) != 1 || b.Weddings[0].Key != event.Erased || b.Weddings[0].Dead != 1 {
@@ -178,8 +178,8 @@ func TestErasedFromClickHouseFiles(t *testing.T) {
 	}
 }
 
-// What names a couple or a person in a channel, a vendor's words or an audit record goes too; others' stays.
-func TestEraseWhatNamesThem(t *testing.T) {
+// Erase also removes a subject's name from channels, vendor messages and audit records, and leaves other data alone.
+func TestEraseMentionsOfSubject(t *testing.T) {
 	t.Parallel()
 	person := func(address string) *event.DataSubject {
 		who, err := event.Person(address)
@@ -201,7 +201,7 @@ func TestEraseWhatNamesThem(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dsn := freshDSN(t)
+			dsn := migratedDSN(t)
 			store, log, now := openStore(t, dsn), newLog(), time.Now()
 			of := func(id, channel, words string) *event.Record {
 				return &event.Record{Delivery: &event.DeliveryRecord{

@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// TooOld is tooOld.
+// TooOld exports tooOld.
 var TooOld = tooOld
 
 // TestBatch is a batch of records, to be inserted step by step.
@@ -34,10 +34,10 @@ func (b TestBatch) rows() *rows {
 	return r
 }
 
-// ErrSuperseded is what Propose fails with where another recorder went on.
+// ErrSuperseded is returned by Propose if another recorder has moved past the batch.
 var ErrSuperseded = errSuperseded
 
-// Propose writes the batch down as what comes next.
+// Propose writes the batch to recorder_batches.
 func (b TestBatch) Propose(ctx context.Context) error {
 	return ledger{b.store.conn}.propose(ctx, b.batch, time.Now())
 }
@@ -53,23 +53,23 @@ func (b TestBatch) Insert(ctx context.Context, suffix string) error {
 	return nil
 }
 
-// Settle makes each table and rollup have each row once, and returns how many it inserted.
-func (b TestBatch) Settle(ctx context.Context) (int, error) {
+// Repair inserts the rows that the tables and rollups lack, and returns their number.
+func (b TestBatch) Repair(ctx context.Context) (int, error) {
 	sum := 0
 	rows := b.rows()
 	for _, block := range rows.blocks() {
-		n, err := settle(ctx, b.store, block, b.batch)
+		n, err := repairTable(ctx, b.store, block, b.batch)
 		if err != nil {
 			return sum, err
 		}
 		sum += n
 	}
-	n, err := settleRollups(ctx, b.store, &rows.rollups, b.batch)
+	n, err := repairRollups(ctx, b.store, &rows.rollups, b.batch)
 	return sum + n, err
 }
 
 // Decode decodes a record.
 var Decode = decode
 
-// StaleAfter makes the store take a lock on the schema that is so old for one that was left behind.
+// StaleAfter sets the age at which the store treats a schema lock as abandoned.
 func (s *Store) StaleAfter(age time.Duration) { s.stale = age }

@@ -17,27 +17,27 @@ import (
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
-// MaxFound is how many records one query finds at most.
+// MaxFound is the maximum number of records in a page.
 const MaxFound = 1000
 
-// Page says which part of what was found is wanted, the newest first.
+// Page selects one page of a query's results, which are ordered newest first.
 type Page struct {
-	Since time.Time // default: all that is kept
-	Until time.Time // before this; default: no bound
+	Since time.Time // default: no lower bound
+	Until time.Time // exclusive; default: no upper bound
 	After Cursor    // default: from the newest
 	Limit int       // default 100, at most MaxFound
 }
 
-// Cursor names a record: the next page begins behind it. The zero Cursor stands before the newest.
+// Cursor identifies the record after which the next page starts. The zero Cursor starts at the newest record.
 type Cursor struct {
-	At         int64 // microseconds since 1970, as Generation, Seq, Pos and Epoch of the record
+	At         int64 // the record's time in Unix microseconds; the other fields are its position in the log
 	Generation uint16
 	Seq        uint64
-	Pos        uint16 // 0 but for records that were written together
+	Pos        uint16 // distinguishes records that share a sequence number
 	Epoch      string
 }
 
-// String writes the cursor as ParseCursor reads it; the zero one as "".
+// String formats the cursor for ParseCursor. The zero Cursor is "".
 func (c Cursor) String() string {
 	if c == (Cursor{}) {
 		return ""
@@ -49,7 +49,7 @@ func (c Cursor) String() string {
 	return fmt.Sprintf("%d.%d.%s.%s", c.At, c.Generation, seq, c.Epoch)
 }
 
-// ParseCursor reads what String wrote.
+// ParseCursor parses the result of Cursor.String.
 func ParseCursor(text string) (Cursor, error) {
 	if text == "" {
 		return Cursor{}, nil
@@ -71,20 +71,20 @@ func ParseCursor(text string) (Cursor, error) {
 			return c, nil
 		}
 	}
-	return Cursor{}, fmt.Errorf("cursor %.80q is none; give the next of the page before", text)
+	return Cursor{}, fmt.Errorf("invalid cursor %.80q; use the \"next\" value of the previous page", text)
 }
 
-// AuditQuery selects audit records. What is empty selects all.
+// AuditQuery selects audit records. An empty field matches everything.
 type AuditQuery struct {
 	Page
-	Actor   string // also with what follows it behind a "/"
-	Action  string // also with what follows it behind a "."
+	Actor   string // also matches as a prefix that is followed by "/"
+	Action  string // also matches as a prefix that is followed by "."
 	Target  string
 	Outcome string
-	Owner   map[string]string // only records of whoever has all these owner variables
+	Owner   map[string]string // matches records that have all of these owner variables
 }
 
-// AuditRow is an audit record as the audit table has it.
+// AuditRow is an audit record, as stored in the audit table.
 type AuditRow struct {
 	At      time.Time `json:"at"`
 	Actor   string    `json:"actor"`
@@ -96,7 +96,7 @@ type AuditRow struct {
 	Node    string    `json:"node"`
 }
 
-// DeliveryQuery selects deliveries that ended. What is empty selects all.
+// DeliveryQuery selects finished deliveries. An empty field matches everything.
 type DeliveryQuery struct {
 	Page
 	ID          string
@@ -109,14 +109,14 @@ type DeliveryQuery struct {
 	Category    string
 	Reason      string
 	Outcome     event.Outcome
-	SlowerThan  time.Duration // only with a longer latency
-	Among       []string      // only to these integrations; nil: to all
+	SlowerThan  time.Duration // matches deliveries with a higher latency
+	Among       []string      // matches deliveries to these integrations; nil means all
 }
 
-// DeliveryRow is the end of a delivery as the deliveries table has it.
+// DeliveryRow is a delivery's result, as stored in the deliveries table.
 type DeliveryRow struct {
 	ID          string         `json:"id"`
-	Replay      int            `json:"replay"` // how often it had come back from the dead letters
+	Replay      int            `json:"replay"` // number of times it had been replayed from the dead letters
 	Outcome     event.Outcome  `json:"outcome"`
 	Reason      string         `json:"reason,omitempty"`
 	Attempts    int            `json:"attempts"` // calls, since the last replay
@@ -130,11 +130,11 @@ type DeliveryRow struct {
 	AcceptedAt  time.Time      `json:"acceptedAt"`
 	RoutedAt    time.Time      `json:"routedAt"`
 	FinishedAt  time.Time      `json:"finishedAt"`
-	Latency     event.Duration `json:"latency"` // from accepting the event to the end
+	Latency     event.Duration `json:"latency"` // from accepting the event until the delivery finished
 	Node        string         `json:"node"`
 }
 
-// Audit returns audit records, and where the next page begins; the zero Cursor if there is none.
+// Audit returns a page of audit records and the cursor of the next page, which is zero on the last page.
 func (s *Store) Audit(ctx context.Context, q AuditQuery) ([]AuditRow, Cursor, error) {
 	p := clickhouse.Parameters{
 		"actor": param(q.Actor), "action": param(q.Action), "target": param(q.Target), "outcome": param(q.Outcome),
@@ -152,8 +152,7 @@ func (s *Store) Audit(ctx context.Context, q AuditQuery) ([]AuditRow, Cursor, er
 	})
 }
 
-// Deliveries returns deliveries that ended, and where the next page begins; the zero Cursor if there
-// is none.
+// Deliveries returns a page of finished deliveries and the cursor of the next page, which is zero on the last page.
 func (s *Store) Deliveries(ctx context.Context, q DeliveryQuery) ([]DeliveryRow, Cursor, error) {
 	p := clickhouse.Parameters{
 		"delivery": param(q.ID), "channel": param(q.Channel), "integration": param(q.Integration), "event": param(q.EventID),
@@ -173,7 +172,7 @@ func (s *Store) Deliveries(ctx context.Context, q DeliveryQuery) ([]DeliveryRow,
 	})
 }
 
-// find runs a query for one record more than is wanted: that tells whether there is a next page.
+// find runs a paged query. It requests one extra record to learn whether there is a next page.
 func find[T any](
 	ctx context.Context, s *Store, what, query string, p clickhouse.Parameters, page Page,
 	scan func(driver.Rows, *T, *Cursor) error,
@@ -195,7 +194,7 @@ func find[T any](
 	if err != nil {
 		return nil, Cursor{}, fmt.Errorf("%s: %w", what, err)
 	}
-	defer rows.Close() //nolint:errcheck // Err says it
+	defer rows.Close() //nolint:errcheck // Err reports the error.
 	found := []T{}
 	var last, next Cursor
 	for rows.Next() {
@@ -216,12 +215,12 @@ func find[T any](
 	return found, next, nil
 }
 
-// escapes are those of the format in which ClickHouse reads the text of a parameter.
+// escapes applies ClickHouse's escaping rules for query parameter values.
 var escapes = strings.NewReplacer(`\`, `\\`, "'", `\'`, "\t", `\t`, "\n", `\n`, "\r", `\r`, "\x00", `\0`)
 
 func param(text string) string { return escapes.Replace(text) }
 
-// list writes an Array(String).
+// list formats strings as an Array(String) parameter.
 func list(texts []string) string {
 	quoted := make([]string, len(texts))
 	for i, t := range texts {
@@ -230,7 +229,7 @@ func list(texts []string) string {
 	return "[" + strings.Join(quoted, ",") + "]"
 }
 
-// numbers writes an array of them.
+// numbers formats integers as an array parameter.
 func numbers[T int8 | int | int64](all []T) string {
 	texts := make([]string, len(all))
 	for i, n := range all {

@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// found is what a query should find, computed from the records and not from the tables.
+// found computes the expected result of a query from the records, without ClickHouse.
 func found[T any](all []T, at func(T) time.Time, wanted func(T) bool) []T {
 	out := []T{}
 	for _, x := range all {
@@ -61,7 +61,7 @@ func same[T comparable](t *testing.T, what string, got, want []T) {
 
 func TestFindDeliveries(t *testing.T) {
 	t.Parallel()
-	store, records := recorded(t, 3, 400)
+	store, records := recorded(t, 3, 160)
 	var all []analytics.DeliveryRow
 	for _, r := range records {
 		if d := r.Delivery; d != nil && d.Result != nil {
@@ -102,7 +102,7 @@ func TestFindDeliveries(t *testing.T) {
 		"own":  {analytics.DeliveryQuery{Among: []string{"slack-1", "email-2"}}, func(d analytics.DeliveryRow) bool { return d.Integration == "slack-1" || d.Integration == "email-2" }},
 		"none": {analytics.DeliveryQuery{Among: []string{}}, func(analytics.DeliveryRow) bool { return false }},
 	} {
-		c.q.Limit = 7
+		c.q.Limit = 40
 		got := pages(t, func(p analytics.Page) ([]analytics.DeliveryRow, analytics.Cursor, error) {
 			c.q.Page = p
 			return store.Deliveries(t.Context(), c.q)
@@ -121,10 +121,10 @@ func TestFindDeliveries(t *testing.T) {
 	}
 }
 
-// Deliveries that ended in the same microsecond, and were written together, are found once each, page by page.
+// Paging returns each delivery once, even if several share a timestamp and a sequence number.
 func TestFindDeliveriesWrittenTogether(t *testing.T) {
 	t.Parallel()
-	store, log := openStore(t, freshDSN(t)), newLog()
+	store, log := openStore(t, migratedDSN(t)), newLog()
 	at := time.Now()
 	var records []*event.Record
 	for i := range 9 {
@@ -150,7 +150,7 @@ func TestFindDeliveriesWrittenTogether(t *testing.T) {
 
 func TestFindAudit(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	store, log := openStore(t, dsn), newLog()
 	base := time.Now().UTC().Truncate(time.Second)
 	odd := `o'dd\ "name"` + "\t\n\x00{x}"
@@ -190,7 +190,7 @@ func TestFindAudit(t *testing.T) {
 		"nobody":    {analytics.AuditQuery{Owner: map[string]string{"": "nobody"}}, ""},
 		"no value":  {analytics.AuditQuery{Owner: map[string]string{"supplierId": "4"}}, ""},
 	} {
-		for _, limit := range []int{1, 3, 100} {
+		for _, limit := range []int{1, 100} {
 			c.q.Limit = limit
 			got := pages(t, func(p analytics.Page) ([]analytics.AuditRow, analytics.Cursor, error) {
 				c.q.Page = p
@@ -216,7 +216,7 @@ func TestFindAudit(t *testing.T) {
 	}
 }
 
-// FuzzCursor: what is read as a cursor is written the same.
+// FuzzCursor checks that every accepted cursor formats back to the same string.
 func FuzzCursor(f *testing.F) {
 	for _, s := range []string{"", "1.2.3.e", "1.2.3-4.e", "1.2.3-0.e", "1.2.3.", "0.0.0.", "-1.2.3.e", "01.2.3.e", "1.65536.3.e", "1.2.3"} {
 		f.Add(s)

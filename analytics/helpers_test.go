@@ -18,6 +18,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func name() string { return strings.ToLower(rand.Text()) }
@@ -32,7 +33,7 @@ func withDatabase(t testing.TB, dsn, database string) string {
 	return u.String()
 }
 
-// memoryLog is a record log. It keeps the rules that analytics.Source states.
+// memoryLog is an in-memory record log that follows the contract of analytics.Source.
 type memoryLog struct {
 	mu      sync.Mutex
 	epoch   string
@@ -56,12 +57,12 @@ func (l *memoryLog) append(records ...*event.Record) {
 	l.add(all...)
 }
 
-// together appends records as those are that were written together.
+// together appends records that share one sequence number.
 func (l *memoryLog) together(records ...*event.Record) { l.add(entriesOf(records...)) }
 
 func (l *memoryLog) appendRaw(data []byte) { l.add([]event.RecordEntry{{Data: data}}) }
 
-// entriesOf returns records as the log has those of one sequence.
+// entriesOf returns the log entries for records that share one sequence number.
 func entriesOf(records ...*event.Record) []event.RecordEntry {
 	data, err := json.Marshal(records[0])
 	if err != nil {
@@ -183,16 +184,16 @@ func (l *memoryLog) purges() []uint64 {
 	return append([]uint64(nil), l.purged...)
 }
 
-// season is a made-up run of the system: what its records say, in order, the same for the same seed.
+// season generates records. The same index always yields the same record.
 type season struct {
-	base    time.Time // when it ends, about
-	days    int       // over how many it is spread, so that batches have several partitions
-	rate    int       // records a second, each later than the one before; 0: each is at any time
-	calm    bool      // nine of ten deliveries are made at the first call
+	base    time.Time // approximate end
+	days    int       // days that the records span, so that a batch has several partitions
+	rate    int       // records per second, in time order; 0 means random times
+	calm    bool      // nine of ten deliveries succeed on the first attempt
 	vendors []string
 }
 
-// seasonEnd is one for all of a run, also of one during which the hour turns.
+// seasonEnd is fixed for the whole test run, even if the hour changes.
 var seasonEnd = time.Now().UTC().Truncate(time.Hour)
 
 func newSeason() season {
@@ -202,13 +203,20 @@ func newSeason() season {
 	}
 }
 
+// shortSeason returns a season of a few seconds. Its batches touch few partitions, so they are cheap to insert.
+func shortSeason() season {
+	s := newSeason()
+	s.rate = 100
+	return s
+}
+
 var categories = map[string]event.Category{
 	"studiocloud": event.PhotographyCRM, "venuemaster": event.VenueManagement, "whatsapp": event.WhatsAppBusiness,
 	"slack": event.SlackNotifications, "email": event.EmailService,
 }
 
-// record makes the n-th record: mostly a delivery with its attempts and result; some that go on, some
-// skipped, some replayed from the dead; and audit.
+// record returns the nth record. Most are deliveries with attempts and a result. The rest are pending, skipped
+// or replayed deliveries, receipts and audit records.
 func (s season) record(n int) *event.Record {
 	r := mathrand.New(mathrand.NewPCG(uint64(n), 7))
 	record := &event.Record{V: event.Version, Node: fmt.Sprintf("node-%d", r.IntN(3))}
@@ -236,7 +244,7 @@ func (s season) record(n int) *event.Record {
 	integration := fmt.Sprintf("%s-%d", vendor, r.IntN(3))
 	of, replay := n, 0
 	routed := at.Add(time.Millisecond)
-	if n%11 == 5 { // the delivery of the record before, again, later
+	if n%11 == 5 { // a later replay of the previous record's delivery
 		if first := s.record(n - 1).Delivery; first != nil {
 			of, replay = n-1, 1
 			vendor, integration, at = first.Vendor, first.Integration, first.AcceptedAt
@@ -285,7 +293,7 @@ func (s season) record(n int) *event.Record {
 			last.Status, last.Verdict, last.Reason = 422, "dead", "rejected"
 		}
 	}
-	if n%19 == 6 { // goes on
+	if n%19 == 6 { // still pending
 		return record
 	}
 	d.Result = &event.Result{Outcome: outcome, FinishedAt: t, Attempts: len(d.Attempts)}
@@ -303,7 +311,7 @@ func (s season) records(from, n int) []*event.Record {
 	return all
 }
 
-// wanted counts the rows that records make.
+// wanted returns the number of rows that the records produce.
 func wanted(records []*event.Record) analytics.Counts {
 	var c analytics.Counts
 	for _, r := range records {
@@ -323,12 +331,21 @@ func wanted(records []*event.Record) analytics.Counts {
 	return c
 }
 
-// failure tells whether an end is listed: the first one of a delivery that died, or that of the replay which delivers it.
+// wantedAfterRepeat returns the number of rows after some of the records were logged a second time.
+// A finished delivery is deduplicated together with its attempts. Other records are stored again.
+func wantedAfterRepeat(records, repeated []*event.Record) analytics.Counts {
+	stored := slices.DeleteFunc(slices.Clone(repeated), func(r *event.Record) bool {
+		return r.Delivery != nil && r.Delivery.Result != nil
+	})
+	return wanted(slices.Concat(records, stored))
+}
+
+// failure reports whether a result belongs in the table failures: a first dead-lettering, or its successful replay.
 func failure(d *event.DeliveryRecord) bool {
 	return d.Replay == 0 && d.Result.Outcome == event.Dead || d.Replay > 0 && d.Result.Outcome == event.Delivered && !d.Died.IsZero()
 }
 
-// running is a recorder at work.
+// running is a recorder that has been started.
 type running struct {
 	*analytics.Recorder
 	stop func()
@@ -353,29 +370,27 @@ func run(t testing.TB, store *analytics.Store, source analytics.Source, cfg anal
 	return running{r, stop}
 }
 
-// eventually waits until what holds.
-func eventually(t testing.TB, limit time.Duration, what string, holds func() bool) {
+// awaitStatus waits until the recorder's status satisfies ok.
+func (r running) awaitStatus(t testing.TB, description string, ok func(analytics.RecorderStatus) bool) {
 	t.Helper()
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	deadline := time.After(limit)
-	for !holds() {
-		select {
-		case <-tick.C:
-		case <-deadline:
-			t.Fatalf("waited %v for: %s", limit, what)
-		}
-	}
-}
-
-func (r running) reaches(t testing.TB, position uint64, limit time.Duration) {
-	t.Helper()
-	eventually(t, limit, fmt.Sprintf("position %d", position), func() bool {
-		return r.Status().Position >= position
+	testkit.Eventually(t, description, func() (analytics.RecorderStatus, bool) {
+		s := r.Status()
+		return s, ok(s)
 	})
 }
 
-// exactly checks that each table has the rows wanted, each place in the log once.
+func connected(s analytics.RecorderStatus) bool { return s.Connected }
+
+// reaches waits until the recorder has committed the log up to position.
+func (r running) reaches(t testing.TB, position uint64, limit time.Duration) {
+	t.Helper()
+	testkit.EventuallyWithin(t, limit, fmt.Sprintf("position %d", position), func() (analytics.RecorderStatus, bool) {
+		s := r.Status()
+		return s, s.Position >= position
+	})
+}
+
+// exactly checks the number of rows in each table, and that no log position appears twice.
 func exactly(t testing.TB, conn driver.Conn, c analytics.Counts) {
 	t.Helper()
 	for table, want := range map[string]uint64{"attempts": c.Attempts, "deliveries": c.Deliveries, "receipts": c.Receipts, "audit": c.Audit} {

@@ -14,8 +14,8 @@ import (
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
-// insertContext carries what every insert of the recorder needs: a token by which a repetition is
-// known, and no limits that a batch from a strange clock could run into.
+// insertContext sets the deduplication token for an insert. It also lifts the partition limit, which records
+// with wrong timestamps could exceed.
 func insertContext(ctx context.Context, id, token string) context.Context {
 	return clickhouse.Context(ctx,
 		clickhouse.WithQueryID(id+"-"+uniqueSuffix()), // the server refuses an id that is in use
@@ -23,20 +23,20 @@ func insertContext(ctx context.Context, id, token string) context.Context {
 			"insert_deduplicate":         1,
 			"insert_deduplication_token": token,
 			"async_insert":               0,
-			// Before 26.2 the objectives' tables would count a repetition, since materialized views fill them.
+			// Materialized views fill the rollups. Before 26.2 they would count a duplicate insert without this.
 			"deduplicate_blocks_in_dependent_materialized_views": 1,
 			"max_partitions_per_insert_block":                    0,
-			// What is sent in pieces is one block, whatever it takes.
+			// Combine all chunks of the insert into one block, regardless of size.
 			"min_insert_block_size_rows": math.MaxInt32, "min_insert_block_size_bytes": 0,
 		}))
 }
 
 func uniqueSuffix() string { return rand.Text()[:12] }
 
-// sentRows are sent at a time, and their memory is used for the next ones.
+// sentRows is the number of rows in each chunk of an insert. The chunks share one buffer.
 const sentRows = 4096
 
-// insert sends the block, all in one insert, so that each partition of it is there whole or not at all.
+// insert sends the block in a single INSERT, so that each partition gets either all of its rows or none.
 func insert(ctx context.Context, conn driver.Conn, b *block, id, token string) error {
 	headers := make([]string, len(b.sent))
 	for i, c := range b.sent {
@@ -47,7 +47,7 @@ func insert(ctx context.Context, conn driver.Conn, b *block, id, token string) e
 	if err != nil {
 		return fmt.Errorf("insert into %s: %w", b.table, err)
 	}
-	defer out.Close() //nolint:errcheck // Send says it
+	defer out.Close() //nolint:errcheck // Send reports the error.
 	for from := 0; from < b.len(); from += sentRows {
 		if from > 0 {
 			if err := out.Flush(); err != nil {
@@ -66,9 +66,9 @@ func insert(ctx context.Context, conn driver.Conn, b *block, id, token string) e
 	return nil
 }
 
-// settle makes the table have each row of the block once, whatever became of earlier inserts of the
-// batch. It returns how many were missing. The block is used up.
-func settle(ctx context.Context, s *Store, b *block, of batch) (int, error) {
+// repairTable inserts the rows of b that the table lacks, whatever the outcome of earlier inserts of the batch.
+// It returns the number of missing rows. It removes rows from b, so the caller must not reuse it.
+func repairTable(ctx context.Context, s *Store, b *block, of batch) (int, error) {
 	missing := -1
 	for _, token := range []string{of.name(), of.name() + "-" + uniqueSuffix()} {
 		if err := s.catchUp(ctx, b.table); err != nil {
@@ -85,8 +85,8 @@ func settle(ctx context.Context, s *Store, b *block, of batch) (int, error) {
 		if b.len() == 0 {
 			break
 		}
-		// The batch's own token first: if an insert of it is still under way, only one of them counts.
-		// The token may also be there without its rows (see doc.go), hence another afterwards.
+		// Try the batch's own token first, so that an insert that is still running is not doubled.
+		// That token may exist without its rows (see doc.go), so the second round uses a new one.
 		if err := insert(ctx, s.conn, b, of.name(), token); err != nil {
 			return 0, err
 		}
@@ -99,24 +99,24 @@ func presentRows(ctx context.Context, conn driver.Conn, table string, of batch) 
 	parameters["table"] = table
 	rows, err := conn.Query(with(ctx, parameters), queries.Present)
 	if err != nil {
-		return nil, fmt.Errorf("look what %s has: %w", table, err)
+		return nil, fmt.Errorf("find the batch's rows in %s: %w", table, err)
 	}
-	defer rows.Close() //nolint:errcheck // Err says it
+	defer rows.Close() //nolint:errcheck // Err reports the error.
 	present := map[place]struct{}{}
 	for rows.Next() {
 		var p place
 		if err := rows.Scan(&p.seq, &p.pos); err != nil {
-			return nil, fmt.Errorf("look what %s has: %w", table, err)
+			return nil, fmt.Errorf("find the batch's rows in %s: %w", table, err)
 		}
 		present[p] = struct{}{}
 	}
 	if err := rows.Err(); err != nil {
-		return nil, fmt.Errorf("look what %s has: %w", table, err)
+		return nil, fmt.Errorf("find the batch's rows in %s: %w", table, err)
 	}
 	return present, nil
 }
 
-// awaitInserts waits until the server is done with inserts that a lost connection left behind.
+// awaitInserts waits for inserts that are still running on the server after their connection was lost.
 func awaitInserts(ctx context.Context, conn driver.Conn, log logID) error {
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()

@@ -11,17 +11,17 @@ import (
 	"github.com/wedsync/wedsync/analytics/schema"
 )
 
-// SchemaStatus is how a database stands.
+// SchemaStatus describes a database's schema version and tables.
 type SchemaStatus struct {
 	Database string        `json:"database"`
-	Server   string        `json:"server"` // its version
+	Server   string        `json:"server"` // ClickHouse version
 	Version  int           `json:"version"`
-	Latest   int           `json:"latest"`  // what this release knows
+	Latest   int           `json:"latest"`  // newest schema version of this release
 	Pending  []string      `json:"pending"` // the files that Migrate would apply, in order
-	Tables   []TableStatus `json:"tables"`  // none where there is no database yet
+	Tables   []TableStatus `json:"tables"`  // empty if the database does not exist yet
 }
 
-// TableStatus is what one server has of a table.
+// TableStatus describes the size of a table on one server.
 type TableStatus struct {
 	Name  string `json:"name"`
 	Rows  uint64 `json:"rows"`
@@ -29,7 +29,7 @@ type TableStatus struct {
 	Parts uint64 `json:"parts"`
 }
 
-// SchemaStatus tells how the database stands, and changes nothing.
+// SchemaStatus returns the status of the schema without changing anything.
 func (s *Store) SchemaStatus(ctx context.Context) (SchemaStatus, error) {
 	steps, err := schema.Steps()
 	if err != nil {
@@ -63,7 +63,7 @@ func (s *Store) tables(ctx context.Context, status *SchemaStatus) error {
 	if err != nil {
 		return fmt.Errorf("list tables: %w", err)
 	}
-	defer rows.Close() //nolint:errcheck // Err says it
+	defer rows.Close() //nolint:errcheck // Err reports the error.
 	for rows.Next() {
 		var t TableStatus
 		if err := rows.Scan(&t.Name, &t.Rows, &t.Bytes, &t.Parts); err != nil {
@@ -74,7 +74,7 @@ func (s *Store) tables(ctx context.Context, status *SchemaStatus) error {
 	return rows.Err()
 }
 
-// What ClickHouse answers (ErrorCodes.cpp).
+// ClickHouse error codes (ErrorCodes.cpp).
 const (
 	tableExists     = 57 // TABLE_ALREADY_EXISTS
 	unknownTable    = 60 // UNKNOWN_TABLE

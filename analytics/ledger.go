@@ -17,7 +17,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
-// batch is a row of recorder_batches: the records with sequences from to to, both included.
+// batch is a row of recorder_batches. It covers the sequence numbers in [from, to].
 type batch struct {
 	log      logID
 	from, to uint64
@@ -26,7 +26,7 @@ type batch struct {
 	recorder string
 }
 
-// newBatch makes a batch of one entry or more.
+// newBatch returns the batch for entries, which must not be empty.
 func newBatch(log logID, from uint64, entries []event.RecordEntry, recorder string) batch {
 	return batch{
 		log: log, from: from, to: entries[len(entries)-1].Seq,
@@ -34,7 +34,7 @@ func newBatch(log logID, from uint64, entries []event.RecordEntry, recorder stri
 	}
 }
 
-// digest tells batches of records apart.
+// digest returns a hash of the entries' sequence numbers and data.
 func digest(entries []event.RecordEntry) uint64 {
 	h := xxhash.New()
 	var head [16]byte
@@ -47,7 +47,7 @@ func digest(entries []event.RecordEntry) uint64 {
 	return h.Sum64()
 }
 
-// name is the batch's, in query ids and tokens.
+// name identifies the batch in query ids and deduplication tokens.
 func (b batch) name() string {
 	return fmt.Sprintf("%s-%d-%d-%016x", b.log.place(b.from), b.to, b.records, b.digest)
 }
@@ -59,15 +59,15 @@ func (b batch) parameters() clickhouse.Parameters {
 	}
 }
 
-// place names a place in the log.
+// place returns a string that identifies a position in the log.
 func (l logID) place(from uint64) string {
 	return fmt.Sprintf("%s%d-%d", l.prefix(), l.generation, from)
 }
 
-// prefix begins the id of every insert from the log.
+// prefix returns the prefix of the query ids of all inserts from this log.
 func (l logID) prefix() string { return "wedsync-record-" + l.epoch + "-" }
 
-// ledger is the table recorder_batches.
+// ledger reads and writes the table recorder_batches.
 type ledger struct{ conn driver.Conn }
 
 // last returns the latest batch of the log with that epoch, and false when there is none.
@@ -96,7 +96,7 @@ func (l ledger) within(ctx context.Context, epoch string, first, last uint64) ([
 	if err != nil {
 		return nil, fmt.Errorf("read recorder_batches: %w", err)
 	}
-	defer rows.Close() //nolint:errcheck // Err says it
+	defer rows.Close() //nolint:errcheck // Err reports the error.
 	var all []batch
 	for rows.Next() {
 		b, _, err := scanBatch(rows, epoch)
@@ -108,8 +108,8 @@ func (l ledger) within(ctx context.Context, epoch string, first, last uint64) ([
 	return all, rows.Err()
 }
 
-// settled returns a sequence up to which everything was committed before a time; 0 if nothing was.
-func (l ledger) settled(ctx context.Context, log logID, before time.Time) (uint64, error) {
+// committedBefore returns a sequence number up to which all records were committed before the given time, or 0.
+func (l ledger) committedBefore(ctx context.Context, log logID, before time.Time) (uint64, error) {
 	var from uint64
 	err := l.conn.QueryRow(with(ctx, clickhouse.Parameters{
 		"epoch": log.epoch, "generation": number(log.generation), "before": strconv.FormatInt(before.UnixMilli(), 10),
@@ -120,14 +120,13 @@ func (l ledger) settled(ctx context.Context, log logID, before time.Time) (uint6
 	return max(from, 1) - 1, nil
 }
 
-// errSuperseded ends a session: another recorder's batch counts at this place.
-var errSuperseded = errors.New("another recorder works on this log; its batch counts")
+// errSuperseded ends a session when another recorder's batch was stored at the same or a later position.
+var errSuperseded = errors.New("another recorder has already written a batch at this position in the log")
 
-// propose writes the batch down. It returns when the batch is what counts at its place, and nothing comes behind
-// it: one who was stopped for long may propose what another recorder did long ago, when the server has forgotten
-// the tokens by which it would know the rows.
+// propose writes the batch to recorder_batches. It succeeds only if the batch is then the latest one. A recorder
+// that was suspended for a long time might otherwise repeat an old batch whose tokens the server has forgotten.
 func (l ledger) propose(ctx context.Context, b batch, at time.Time) error {
-	// A token that the server has without its row (see doc.go) would swallow the row for ever.
+	// The first token may exist without its row (see doc.go) and would then block the insert forever.
 	for _, token := range []string{b.log.place(b.from), b.log.place(b.from) + "-" + uniqueSuffix()} {
 		if err := l.insert(ctx, b, at, token); err != nil {
 			return err
@@ -146,12 +145,12 @@ func (l ledger) propose(ctx context.Context, b batch, at time.Time) error {
 	return errors.New("recorder_batches does not show the batch that was written to it; if it is replicated, read and write the same replica, or set insert_quorum")
 }
 
-// before reports whether b is of a place before c's.
+// before reports whether b starts at an earlier position than c.
 func (b batch) before(c batch) bool {
 	return b.log.generation < c.log.generation || b.log.generation == c.log.generation && b.from < c.from
 }
 
-// same reports whether both are the same records, whoever proposed them.
+// same reports whether b and c cover the same records, regardless of which recorder proposed them.
 func (b batch) same(c batch) bool {
 	b.recorder, c.recorder = "", ""
 	return b == c
@@ -163,7 +162,7 @@ func (l ledger) insert(ctx context.Context, b batch, at time.Time, token string)
 	if err != nil {
 		return fmt.Errorf("insert into recorder_batches: %w", err)
 	}
-	defer out.Close() //nolint:errcheck // Send says it
+	defer out.Close() //nolint:errcheck // Send reports the error.
 	if err := out.Append(b.log.epoch, b.log.generation, b.from, b.to, b.records, b.digest, b.recorder, true, true, true, at); err != nil {
 		return fmt.Errorf("insert into recorder_batches: %w", err)
 	}

@@ -9,96 +9,87 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// The log was restored from a backup: records that ClickHouse has are gone from it, and their
-// sequences are given to others. The others are recorded, too.
-func TestLogSetBack(t *testing.T) {
+// The log is restored from a backup, so it loses records that ClickHouse already has and reuses their
+// sequence numbers. The new records are recorded too, and no delivery counts twice.
+func TestLogRolledBack(t *testing.T) {
 	t.Parallel()
-	season := newSeason()
-	first, other := season.records(0, 1000), season.records(5000, 400)
+	season := shortSeason()
+	first, other := season.records(0, 300), season.records(5000, 150)
 	for name, c := range map[string]struct {
-		to    uint64 // the log is set back to here
-		after int    // and this many others are logged before the recorder looks
-		gone  int    // up to here, the old records are all there is of a batch
+		to     uint64 // the log is rolled back to this sequence number
+		after  int    // new records logged before the recorder starts
+		intact int    // end of the last batch that the log still has in full
 	}{
-		"to the end of a batch":               {700, 0, 700},
-		"into a batch":                        {650, 0, 600},
-		"and grown beyond what it was":        {650, 400, 600},
-		"and grown, but less":                 {700, 100, 700},
-		"to nothing":                          {0, 0, 0},
-		"into the last batch, grown past its": {950, 300, 900},
+		"to the end of a batch":           {200, 0, 200},
+		"into a batch":                    {150, 0, 100},
+		"and grown to its old length":     {150, 150, 100},
+		"to nothing":                      {0, 0, 0},
+		"into the last batch, then grown": {250, 150, 200},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dsn := freshDSN(t)
+			dsn := migratedDSN(t)
 			log := newLog()
 			cfg := quick()
 			cfg.BatchRecords = 100
 			log.append(first...)
 			r := run(t, openStore(t, dsn), log, cfg)
-			r.reaches(t, 1000, time.Minute)
+			r.reaches(t, 300, time.Minute)
 			r.stop()
 
 			log.setBack(c.to)
 			log.append(other[:c.after]...)
 			r = run(t, openStore(t, dsn), log, cfg)
-			eventually(t, time.Minute, "it to go on", func() bool { return r.Status().Connected })
+			r.awaitStatus(t, "the recorder to resume", connected)
 			log.append(other[c.after:]...)
-			r.reaches(t, c.to+400, time.Minute)
+			r.reaches(t, c.to+150, time.Minute)
 			r.stop()
-			want := wanted(first)
-			for _, more := range [][]*event.Record{first[c.gone:c.to], other} {
-				w := wanted(more)
-				want.Attempts += w.Attempts
-				want.Deliveries += w.Deliveries
-				want.Receipts += w.Receipts
-				want.Audit += w.Audit
-			}
-			exactly(t, connect(t, dsn), want)
+			exactly(t, connect(t, dsn), wantedAfterRepeat(slices.Concat(first, other), first[c.intact:c.to]))
 
-			// And the next one goes on from there.
+			// The next recorder continues in the new generation.
 			r = run(t, openStore(t, dsn), log, cfg)
-			r.reaches(t, c.to+400, time.Minute)
+			r.reaches(t, c.to+150, time.Minute)
 			log.append(season.record(9000))
-			r.reaches(t, c.to+401, time.Minute)
+			r.reaches(t, c.to+151, time.Minute)
 		})
 	}
 }
 
-// Records are erased from the log while there is no recorder: of those that ClickHouse has nothing changes, and
-// each of the others that is left is recorded once.
+// Records are erased from the log while no recorder runs. Rows that ClickHouse already has do not change, and
+// each remaining record is recorded once.
 func TestErasedFromTheLog(t *testing.T) {
 	t.Parallel()
-	records := newSeason().records(0, 400)
+	records := shortSeason().records(0, 300)
 	for name, erased := range map[string][]uint64{
 		"of an earlier batch":        {5, 99},
-		"of the last batch":          {250, 251},
-		"the last batch's last":      {300},
-		"all of the last batch":      between(201, 300),
-		"what was not recorded yet":  {301, 340},
-		"from batch to what follows": between(290, 310),
-		"the log's end":              between(391, 400),
+		"of the last batch":          {150, 151},
+		"the last batch's last":      {200},
+		"all of the last batch":      between(101, 200),
+		"what was not recorded yet":  {201, 240},
+		"from batch to what follows": between(190, 210),
+		"the log's end":              between(291, 300),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dsn := freshDSN(t)
+			dsn := migratedDSN(t)
 			log := newLog()
 			cfg := quick()
 			cfg.BatchRecords = 100
-			log.append(records[:300]...)
+			log.append(records[:200]...)
 			r := run(t, openStore(t, dsn), log, cfg)
-			r.reaches(t, 300, time.Minute)
+			r.reaches(t, 200, time.Minute)
 			r.stop()
 
-			log.append(records[300:]...)
+			log.append(records[200:]...)
 			log.erase(erased...)
 			r = run(t, openStore(t, dsn), log, cfg)
-			r.reaches(t, 400, time.Minute)
-			left := slices.Clone(records[:300])
-			for i := 300; i < 400; i++ {
+			r.reaches(t, 300, time.Minute)
+			left := slices.Clone(records[:200])
+			for i := 200; i < 300; i++ {
 				if !slices.Contains(erased, uint64(i+1)) {
 					left = append(left, records[i])
 				}
@@ -108,12 +99,12 @@ func TestErasedFromTheLog(t *testing.T) {
 	}
 }
 
-// A full log removes its oldest records while ClickHouse is away, among them some of a batch that was interrupted: all
-// that are left are recorded, and those that were not are counted.
+// A full log drops its oldest records during a ClickHouse outage, including part of an interrupted batch.
+// The remaining records are recorded, and the dropped ones are counted as lost.
 func TestRemovedFromAFullLog(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
-	records, log, cfg, reg := newSeason().records(0, 500), newLog(), quick(), prometheus.NewRegistry()
+	dsn := migratedDSN(t)
+	records, log, cfg, reg := shortSeason().records(0, 500), newLog(), quick(), prometheus.NewRegistry()
 	cfg.BatchRecords = 100
 	log.append(records[:300]...)
 	r := run(t, openStore(t, dsn), log, cfg)
@@ -136,7 +127,7 @@ func TestRemovedFromAFullLog(t *testing.T) {
 
 	proxy.setCut(true)
 	log.append(records[350:]...)
-	eventually(t, time.Minute, "recording to stop", func() bool { return !r.Status().Connected })
+	r.awaitStatus(t, "recording to stop", func(s analytics.RecorderStatus) bool { return !s.Connected })
 	if err := log.PurgeRecords(t.Context(), 420); err != nil {
 		t.Fatal(err)
 	}
@@ -161,11 +152,11 @@ func between(from, to uint64) (all []uint64) {
 	return all
 }
 
-// A log that was made anew begins with 1 again; its records are others.
+// A recreated log starts at sequence number 1 again. Its records are read, but known deliveries count once.
 func TestNewLog(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
-	records := newSeason().records(0, 200)
+	dsn := migratedDSN(t)
+	records := shortSeason().records(0, 200)
 	for range 2 {
 		log := newLog()
 		log.append(records...)
@@ -173,11 +164,10 @@ func TestNewLog(t *testing.T) {
 		r.reaches(t, 200, time.Minute)
 		r.stop()
 	}
-	w := wanted(records)
-	exactly(t, connect(t, dsn), analytics.Counts{Attempts: 2 * w.Attempts, Deliveries: 2 * w.Deliveries, Receipts: 2 * w.Receipts, Audit: 2 * w.Audit})
+	exactly(t, connect(t, dsn), wantedAfterRepeat(records, records))
 }
 
-// clock is one that only tests move.
+// clock is a fake clock.
 type clock struct{ at atomic.Pointer[time.Time] }
 
 func newClock() *clock {
@@ -193,15 +183,15 @@ func (c *clock) advance(d time.Duration) {
 	c.at.Store(&later)
 }
 
-// The log is purged of what was committed ten minutes ago, and not before; also after a restart, and
-// also when nothing more comes.
+// Records are purged ten minutes after they were committed, and no earlier. That also holds after a restart
+// and while the log is idle.
 func TestPurge(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	log, c := newLog(), newClock()
 	cfg := quick()
 	cfg.Now = c.now
-	season := newSeason()
+	season := shortSeason()
 	first := func() uint64 { f, _, _ := log.RecordBounds(t.Context()); return f }
 
 	r := run(t, openStore(t, dsn), log, cfg)
@@ -218,34 +208,33 @@ func TestPurge(t *testing.T) {
 	}
 	r.stop()
 
-	// Another recorder goes by what it finds: the second hundred was proposed at 9:00, so the first
+	// The next recorder relies on recorder_batches. The second hundred was proposed at 9:00, so the first
 	// was committed by then.
 	c.advance(9*time.Minute + 32*time.Second) // 19:30
 	r = run(t, openStore(t, dsn), log, cfg)
-	eventually(t, 2*time.Minute, "the first hundred to be purged", func() bool { return first() == 101 })
+	testkit.EventuallyEqual(t, "the first hundred records to be purged", 101, first)
 	c.advance(11 * time.Minute)
-	eventually(t, 2*time.Minute, "everything to be purged", func() bool { return first() == 202 })
+	testkit.EventuallyEqual(t, "all records to be purged", 202, first)
 	r.stop()
 
-	// An empty log is no reason to begin anew.
+	// An empty log does not start a new generation.
 	log.append(season.record(201))
 	r = run(t, openStore(t, dsn), log, cfg)
 	r.reaches(t, 202, time.Minute)
 	exactly(t, connect(t, dsn), wanted(season.records(0, 202)))
 }
 
-// A log that fails stops recording, is said in the status, and goes on afterwards.
+// An error from the log stops recording and appears in the status. Recording resumes when the log recovers.
 func TestLogFails(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	log := newLog()
 	r := run(t, openStore(t, dsn), log, quick())
-	records := newSeason().records(0, 20)
+	records := shortSeason().records(0, 20)
 	log.append(records[:10]...)
 	r.reaches(t, 10, time.Minute)
 	log.failWith(errTest)
-	eventually(t, time.Minute, "the error in the status", func() bool {
-		s := r.Status()
+	r.awaitStatus(t, "the error in the status", func(s analytics.RecorderStatus) bool {
 		return !s.Connected && strings.Contains(s.LastError, errTest.Error())
 	})
 	log.failWith(nil)

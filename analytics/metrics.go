@@ -4,7 +4,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// metrics are the recorder's.
+// metrics holds the recorder's Prometheus metrics.
 type metrics struct {
 	records, errors, unreadable, repaired, lost, duplicates prometheus.Counter
 	lag, connected                                          prometheus.Gauge
@@ -12,7 +12,7 @@ type metrics struct {
 	insertSeconds                                           *prometheus.HistogramVec
 }
 
-// newMetrics registers them, with nil nowhere.
+// newMetrics creates the metrics, and registers them unless registerer is nil.
 func newMetrics(registerer prometheus.Registerer) (*metrics, error) {
 	counter := func(name, help string) prometheus.Counter {
 		return prometheus.NewCounter(prometheus.CounterOpts{Namespace: "wedsync", Subsystem: "recorder", Name: name, Help: help})
@@ -22,13 +22,13 @@ func newMetrics(registerer prometheus.Registerer) (*metrics, error) {
 	}
 	m := &metrics{
 		records:    counter("records_total", "Records committed to ClickHouse."),
-		errors:     counter("errors_total", "Times that recording failed and is tried again."),
+		errors:     counter("errors_total", "Recording errors. The recorder retries after each one."),
 		unreadable: counter("unreadable_total", "Records that could not be decoded."),
 		repaired:   counter("repaired_rows_total", "Rows inserted to finish interrupted batches."),
-		lost:       counter("lost_records_total", "Records that were removed from the full log before they were in ClickHouse."),
+		lost:       counter("lost_records_total", "Records that the full log dropped before they reached ClickHouse."),
 		duplicates: counter("duplicate_results_total", "Delivery results that were not stored because ClickHouse already had them."),
 		lag:        gauge("lag_records", "Records in the log that are not in ClickHouse yet."),
-		connected:  gauge("connected", "1 while records go to ClickHouse."),
+		connected:  gauge("connected", "1 while the recorder is connected to ClickHouse, otherwise 0."),
 		batchRecords: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Namespace: "wedsync", Subsystem: "recorder", Name: "batch_records", Help: "Records in a batch.",
 			Buckets: prometheus.ExponentialBuckets(1, 4, 9), // 1 to 65,536

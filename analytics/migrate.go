@@ -13,8 +13,8 @@ import (
 	"github.com/wedsync/wedsync/analytics/schema"
 )
 
-// ErrNewerSchema is what Migrate returns, wrapped, where a newer release has changed the tables.
-var ErrNewerSchema = errors.New("the tables are of a newer release")
+// ErrNewerSchema is wrapped by the error of Migrate if a newer release has changed the schema.
+var ErrNewerSchema = errors.New("the ClickHouse schema belongs to a newer release")
 
 const versionsTable = `CREATE TABLE IF NOT EXISTS schema_versions
 (
@@ -25,18 +25,18 @@ const versionsTable = `CREATE TABLE IF NOT EXISTS schema_versions
 ENGINE = MergeTree ORDER BY version
 COMMENT 'The schema files that were applied'`
 
-// Migrate creates the database where it is missing and brings its tables up to date. One at a time does so; others
-// wait for it. The user needs CREATE TABLE, ALTER and DROP TABLE on the database, and CREATE DATABASE if it is
-// missing.
+// Migrate creates the database if necessary and applies pending migrations. Concurrent callers wait for each other.
+// The ClickHouse user needs CREATE TABLE, ALTER and DROP TABLE on the database, and CREATE DATABASE if the
+// database does not exist.
 func (s *Store) Migrate(ctx context.Context) error {
 	if err := s.createDatabase(ctx); err != nil {
 		return fmt.Errorf("database %s: %w", s.options.Auth.Database, err)
 	}
-	if err := s.newEnough(ctx); err != nil {
+	if err := s.checkVersion(ctx); err != nil {
 		return err
 	}
 	pending, err := s.pending(ctx)
-	if isException(err, unknownTable) { // else nothing is defined, which would wait for all servers of a cluster
+	if isException(err, unknownTable) { // avoid needless DDL, which waits for all servers of a cluster
 		if err := s.define(ctx, s.conn, versionsTable); err != nil {
 			return fmt.Errorf("create schema_versions: %w", err)
 		}
@@ -50,7 +50,7 @@ func (s *Store) Migrate(ctx context.Context) error {
 		return fmt.Errorf("lock the schema: %w", err)
 	}
 	defer unlock()
-	if pending, err = s.pending(ctx); err != nil { // somebody else may have been faster
+	if pending, err = s.pending(ctx); err != nil { // another process may have migrated in the meantime
 		return err
 	}
 	for _, step := range pending {
@@ -61,13 +61,13 @@ func (s *Store) Migrate(ctx context.Context) error {
 		}
 		err := s.conn.Exec(ctx, "INSERT INTO schema_versions (version, name) VALUES ($1, $2)", step.Version, step.Name)
 		if err != nil {
-			return fmt.Errorf("schema %s: note that it was applied: %w", step.Name, err)
+			return fmt.Errorf("schema %s: record the migration: %w", step.Name, err)
 		}
 	}
 	return nil
 }
 
-// define executes a statement of the schema, on all servers where there are several.
+// define executes a DDL statement, on all servers if the store uses a cluster.
 func (s *Store) define(ctx context.Context, conn driver.Conn, statement string) error {
 	if s.cluster != "" {
 		statement = schema.OnCluster(statement, s.cluster)
@@ -87,23 +87,23 @@ func (s *Store) pending(ctx context.Context) ([]schema.Step, error) {
 		return nil, err
 	}
 	if int(at) > len(steps) {
-		return nil, fmt.Errorf("%w: database %s has version %d, this one knows %d; use the newer release, or another database",
+		return nil, fmt.Errorf("%w: database %s has schema version %d, but this release supports only up to %d; use the newer release, or another database",
 			ErrNewerSchema, s.options.Auth.Database, at, len(steps))
 	}
 	return steps[at:], nil
 }
 
-// The lock is a table: of those who create it at the same time, one succeeds.
+// The schema lock is a table. If several processes create it at the same time, only one succeeds.
 const (
 	lockTable   = "CREATE TABLE schema_lock (x UInt8) ENGINE = Memory COMMENT 'There while the tables are brought up to date'"
 	unlockTable = "DROP TABLE IF EXISTS schema_lock"
 )
 
-// lockStale is how old a lock is that somebody has left behind who was killed. Applying the files takes seconds, and
-// what is done twice does no harm.
+// lockStale is the age at which a schema lock counts as abandoned by a killed process. Migrations take only
+// seconds, and repeating one does no harm.
 const lockStale = time.Minute
 
-// lockSchema waits until nobody else changes the tables. What it returns lets others do so.
+// lockSchema waits for the schema lock and returns a function that releases it.
 func (s *Store) lockSchema(ctx context.Context) (unlock func(), err error) {
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
@@ -114,7 +114,7 @@ func (s *Store) lockSchema(ctx context.Context) (unlock func(), err error) {
 			return func() {
 				ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 				defer cancel()
-				_ = s.define(ctx, s.conn, unlockTable) // else it goes stale
+				_ = s.define(ctx, s.conn, unlockTable) // if this fails, the lock expires
 			}, nil
 		case !isException(err, tableExists):
 			return nil, err
@@ -133,13 +133,13 @@ func (s *Store) lockSchema(ctx context.Context) (unlock func(), err error) {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
-			return nil, fmt.Errorf("somebody else changes the tables, or was killed at it less than %s ago: %w", s.stale, ctx.Err())
+			return nil, fmt.Errorf("another process is migrating the schema, or was killed while migrating less than %s ago: %w", s.stale, ctx.Err())
 		}
 	}
 }
 
-// createDatabase does so only if the database is missing: many users may not, and need not. A database
-// that is missing cannot be connected to, so it goes by the server's default one.
+// createDatabase creates the database only if it is missing, because many users lack that permission.
+// It connects through the server's default database, because a missing database cannot be connected to.
 func (s *Store) createDatabase(ctx context.Context) error {
 	err := s.conn.Ping(ctx)
 	if !isException(err, unknownDatabase) {
@@ -152,6 +152,6 @@ func (s *Store) createDatabase(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer conn.Close() //nolint:errcheck // nothing is lost with it
+	defer conn.Close() //nolint:errcheck // The connection has no pending writes.
 	return s.define(ctx, conn, "CREATE DATABASE IF NOT EXISTS "+s.options.Auth.Database)
 }

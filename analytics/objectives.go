@@ -6,11 +6,11 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// The objectives, over the deliveries that count: see event.DeliveryRecord.Excluded and docs/slo.md.
+// The objectives. They apply to all deliveries that are not excluded; see event.DeliveryRecord.Excluded and docs/slo.md.
 const (
-	SuccessObjective = 0.995           // are delivered
-	LatencyObjective = 0.99            // are delivered within LatencyLimit
-	LatencyLimit     = 5 * time.Second // from accepting the event to the vendor's answer
+	SuccessObjective = 0.995           // share that is delivered
+	LatencyObjective = 0.99            // share that is delivered within LatencyLimit
+	LatencyLimit     = 5 * time.Second // from accepting the event to the vendor's response
 )
 
 // Objective names one of the objectives.
@@ -22,19 +22,19 @@ const (
 	ForLatency Objective = "latency"
 )
 
-// Tally counts deliveries. Each counts once, at the time of its first end.
+// Tally counts deliveries. Each delivery counts once, at the time when it first finished.
 type Tally struct {
 	Total     uint64 `json:"total"` // delivered and dead
 	Delivered uint64 `json:"delivered"`
 	Dead      uint64 `json:"dead"`
 	InTime    uint64 `json:"inTime"`    // delivered within LatencyLimit
-	Recovered uint64 `json:"recovered"` // of Delivered: died first, and a replay delivered them
+	Recovered uint64 `json:"recovered"` // part of Delivered: dead-lettered first, then delivered by a replay
 	Excluded  uint64 `json:"excluded"`  // not in Total
-	// Waiting have not ended, and are late already: they count against latency alone, and are not in Total.
+	// Waiting counts pending deliveries that are already late. They affect only latency and are not in Total.
 	Waiting uint64 `json:"waiting,omitempty"`
 }
 
-// Add counts more.
+// Add adds the counts of more to t.
 func (t *Tally) Add(more Tally) {
 	t.Total += more.Total
 	t.Delivered += more.Delivered
@@ -45,7 +45,7 @@ func (t *Tally) Add(more Tally) {
 	t.Waiting += more.Waiting
 }
 
-// addTimes counts more so many times; -1 takes it off.
+// addTimes adds the counts of more, multiplied by times. A factor of -1 subtracts them.
 func (t *Tally) addTimes(more Tally, times int8) {
 	n := uint64(int64(times)) // sums wrap around
 	t.Delivered += n * more.Delivered
@@ -55,7 +55,7 @@ func (t *Tally) addTimes(more Tally, times int8) {
 	t.Excluded += n * more.Excluded
 }
 
-// Bad is how many count against an objective: whoever is dead misses both.
+// Bad returns the number of deliveries that miss an objective. A dead-lettered delivery misses both.
 func (t Tally) Bad(o Objective) uint64 {
 	if o == ForSuccess {
 		return t.Total - t.Delivered
@@ -63,7 +63,7 @@ func (t Tally) Bad(o Objective) uint64 {
 	return t.Total - t.InTime + t.Waiting
 }
 
-// Of is how many count for an objective.
+// Of returns the number of deliveries that an objective applies to.
 func (t Tally) Of(o Objective) uint64 {
 	if o == ForSuccess {
 		return t.Total
@@ -71,7 +71,7 @@ func (t Tally) Of(o Objective) uint64 {
 	return t.Total + t.Waiting
 }
 
-// Goal is the share of deliveries that an objective asks for.
+// Goal returns the share of deliveries that must meet the objective.
 func (o Objective) Goal() float64 {
 	if o == ForSuccess {
 		return SuccessObjective
@@ -79,7 +79,7 @@ func (o Objective) Goal() float64 {
 	return LatencyObjective
 }
 
-// Budget is the share that may fail.
+// Budget returns the error budget: the share of deliveries that may miss the objective.
 func (o Objective) Budget() float64 {
 	if o == ForSuccess {
 		return 1 - SuccessObjective // a constant, so exact
@@ -87,12 +87,12 @@ func (o Objective) Budget() float64 {
 	return 1 - LatencyObjective
 }
 
-// SLI is a rate against its objective.
+// SLI is a service level indicator: a measured rate compared with its objective.
 type SLI struct {
-	Rate       float64 `json:"rate"` // 1 where nothing counts
+	Rate       float64 `json:"rate"` // 1 if there are no deliveries
 	Objective  float64 `json:"objective"`
 	Met        bool    `json:"met"`
-	BudgetLeft float64 `json:"budgetLeft"` // of the failures that the objective allows: 1 none used, 0 all, below 0 overspent
+	BudgetLeft float64 `json:"budgetLeft"` // share of the error budget: 1 is unused, 0 is used up, negative is overspent
 }
 
 // NewSLI computes the rate of an objective, and what it leaves of the error budget.
@@ -106,25 +106,25 @@ func NewSLI(o Objective, t Tally) SLI {
 	return s
 }
 
-// Severity is how soon somebody should look at a budget that burns.
+// Severity is the urgency of a burn rate alert.
 type Severity string
 
 // The severities.
 const (
-	SeverityPage   Severity = "page"   // now
-	SeverityTicket Severity = "ticket" // in working hours
+	SeverityPage   Severity = "page"   // respond now
+	SeverityTicket Severity = "ticket" // respond during working hours
 )
 
-// BurnPair is two windows, and the rate at which a budget burns: over the long one, so that it matters, and over
-// the short one, so that it still goes on.
+// BurnPair is a burn rate threshold that must be reached in two windows. The long window shows that the problem
+// is significant, and the short window shows that it is still happening.
 type BurnPair struct {
 	Short, Long time.Duration
 	Threshold   float64
 	Severity    Severity
 }
 
-// BurnPairs returns the pairs of windows, the fastest first. They and their thresholds are of the Google SRE
-// workbook, chapter 5, table 5-8: 2 % of the budget of 30 days in an hour, 5 % in six, 10 % in three days.
+// BurnPairs returns the window pairs, fastest first. They come from the Google SRE workbook, chapter 5, table 5-8:
+// 2 % of a 30-day error budget in an hour, 5 % in six hours, and 10 % in three days.
 func BurnPairs() []BurnPair {
 	return []BurnPair{
 		{5 * time.Minute, time.Hour, 14.4, SeverityPage},
@@ -133,7 +133,7 @@ func BurnPairs() []BurnPair {
 	}
 }
 
-// Burn is how fast an objective's budget is spent, over one of BurnPairs.
+// Burn holds an objective's burn rates for one of BurnPairs.
 type Burn struct {
 	Objective Objective  `json:"objective"`
 	Severity  Severity   `json:"severity"`
@@ -143,16 +143,16 @@ type Burn struct {
 	Burning   bool       `json:"burning"` // both rates have reached the threshold
 }
 
-// BurnWindow is how fast a budget was spent in the window that ends now: at rate 1 it lasts exactly the
-// period that the objective is for.
+// BurnWindow is the burn rate in a window that ends now. At rate 1, the error budget lasts exactly as long as
+// the objective's period.
 type BurnWindow struct {
 	Window event.Duration `json:"window"`
 	Total  uint64         `json:"total"`
 	Bad    uint64         `json:"bad"`
-	Rate   float64        `json:"rate"` // 0 where nothing counts
+	Rate   float64        `json:"rate"` // 0 if there are no deliveries
 }
 
-// NewBurns computes the burn of both objectives over all pairs, from what ended in each of their windows.
+// NewBurns computes the burn rates of both objectives for all BurnPairs. in returns the tally for a window.
 func NewBurns(in func(window time.Duration) Tally) []Burn {
 	var all []Burn
 	for _, o := range []Objective{ForSuccess, ForLatency} {
@@ -163,7 +163,7 @@ func NewBurns(in func(window time.Duration) Tally) []Burn {
 	return all
 }
 
-// NewBurn computes the burn of one objective over one pair.
+// NewBurn computes the burn rates of one objective for one pair of windows.
 func NewBurn(o Objective, p BurnPair, in func(window time.Duration) Tally) Burn {
 	b := Burn{
 		Objective: o, Severity: p.Severity, Threshold: p.Threshold,

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// proxy stands before the engine and can be cut.
+// proxy forwards TCP connections to the engine and can cut them.
 type proxy struct {
 	listener net.Listener
 	target   string
@@ -86,7 +86,7 @@ func (p *proxy) remove(conns ...net.Conn) {
 	}
 }
 
-// used reports whether anybody is connected through it.
+// used reports whether the proxy has an open connection.
 func (p *proxy) used() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -17,20 +17,21 @@ import (
 
 // RecorderConfig configures a Recorder.
 type RecorderConfig struct {
-	// Name tells recorders apart in recorder_batches, such as the node's name. Default "wedsync".
+	// Name identifies the recorder in recorder_batches, for example by its node's name. Default "wedsync".
 	Name string
-	// BatchRecords is how many records a batch has at most, but for those written together with its last. Default 50,000, which is the most.
+	// BatchRecords is the maximum number of records in a batch. Records that share a sequence number stay
+	// together, so a batch can exceed it slightly. The default and the maximum are 50,000.
 	BatchRecords int
-	// BatchWait is how long a batch waits for more after its first record. Default 1 s, at most 10 s.
+	// BatchWait is how long the recorder waits for more records after the first one. Default 1 s, at most 10 s.
 	BatchWait time.Duration
-	// PurgeAfter is how long records stay in the log after they were committed, so that the log of a cluster
-	// knows their repetition. Default 10 min, which is also the least.
+	// PurgeAfter is how long committed records stay in the log, so that a cluster's log can detect duplicates.
+	// The default and the minimum are 10 min.
 	PurgeAfter time.Duration
-	// Timeout bounds one statement. Default 1 min.
+	// Timeout limits each statement. Default 1 min.
 	Timeout time.Duration
-	// Tracer gets a span for each record of a delivery whose trace is recorded. Default: none.
+	// Tracer receives a span for each delivery record whose trace is sampled. Default: none.
 	Tracer *tracing.Tracer
-	// Registerer gets the metrics. Default: none.
+	// Registerer receives the recorder's metrics. Default: none.
 	Registerer prometheus.Registerer
 	Logger     zerolog.Logger
 	// Now is the clock. Default time.Now.
@@ -41,12 +42,13 @@ const (
 	maxBatchRecords = 50_000
 	maxBatchWait    = 10 * time.Second
 	minPurgeAfter   = 10 * time.Minute
-	// maxBatchBytes bounds the memory that a batch takes, about three times as much; there are two in a backlog.
+	// maxBatchBytes limits the encoded size of a batch, which takes about three times as much memory.
+	// The recorder keeps two batches in memory while it works through a backlog.
 	maxBatchBytes = 32 << 20
 	purgeEvery    = time.Minute
-	// idleWait is how long the log is asked to wait for a record before the recorder looks up.
+	// idleWait is how long the recorder waits for a record before it updates its status.
 	idleWait = time.Second
-	// topUpWait is for what the log has already, and has only to hand out.
+	// topUpWait is the timeout for reading records that are already in the log.
 	topUpWait = 10 * time.Millisecond
 
 	firstRetry = 100 * time.Millisecond
@@ -76,7 +78,7 @@ func (c RecorderConfig) WithDefaults() RecorderConfig {
 	return c
 }
 
-// Validate returns an error that names the first field that is wrong.
+// Validate returns an error that names the first invalid field.
 func (c RecorderConfig) Validate() error {
 	switch {
 	case c.BatchRecords < 1 || c.BatchRecords > maxBatchRecords:
@@ -84,15 +86,14 @@ func (c RecorderConfig) Validate() error {
 	case c.BatchWait < 0 || c.BatchWait > maxBatchWait:
 		return fmt.Errorf("recorder: BatchWait is %v; use 0 to %v", c.BatchWait, maxBatchWait)
 	case c.PurgeAfter < minPurgeAfter:
-		return fmt.Errorf("recorder: PurgeAfter is %v; at least %v, for which the log of a cluster knows repetitions", c.PurgeAfter, minPurgeAfter)
+		return fmt.Errorf("recorder: PurgeAfter is %v; use at least %v, the time for which a cluster's log detects duplicates", c.PurgeAfter, minPurgeAfter)
 	case c.Timeout < time.Second:
-		return fmt.Errorf("recorder: Timeout is %v; at least 1s", c.Timeout)
+		return fmt.Errorf("recorder: Timeout is %v; use at least 1s", c.Timeout)
 	}
 	return nil
 }
 
-// Recorder moves records from the log into ClickHouse, each exactly once; see the package's
-// documentation for how.
+// Recorder copies each record from the log into ClickHouse exactly once. The package documentation explains how.
 type Recorder struct {
 	store   *Store
 	server  *Store // the one server that the session writes to and reads from
@@ -101,21 +102,21 @@ type Recorder struct {
 	log     zerolog.Logger
 	metrics *metrics
 	status  *status
-	filled  [2]filled // reused in turn: while one is inserted, the next one is made
+	filled  [2]preparedBatch // used alternately: one is inserted while the other is filled
 	turn    int
 
-	// Where the session stands.
-	at        logID
-	position  uint64
-	committed time.Time // when the last batch was
-	purged    time.Time // when the log was last purged
-	seen      uint64    // the log's last sequence, when it was last looked at
-	gone      uint64    // records up to here are not in the log, and were counted as lost or are in ClickHouse
-	together  float64   // how many records have one sequence, on average of the last batch; 0: there was none yet
+	// State of the current session.
+	at            logID
+	position      uint64
+	committed     time.Time // when the last batch was committed
+	purged        time.Time // when the log was last purged
+	seen          uint64    // the log's last sequence number at the previous check
+	accountedFor  uint64    // records up to here are in ClickHouse or were counted as lost
+	recordsPerSeq float64   // average records per sequence number in the last batch; 0 before the first batch
 }
 
-// NewRecorder returns a recorder that does nothing before Run. The error says what is wrong with the
-// configuration, or that its metrics are registered already.
+// NewRecorder returns a recorder that is idle until Run is called. It fails if the configuration is invalid or
+// the metrics are already registered.
 func NewRecorder(store *Store, source Source, cfg RecorderConfig) (*Recorder, error) {
 	cfg = cfg.WithDefaults()
 	if err := cfg.Validate(); err != nil {
@@ -127,21 +128,20 @@ func NewRecorder(store *Store, source Source, cfg RecorderConfig) (*Recorder, er
 	}
 	return &Recorder{
 		store: store, server: store, source: source, cfg: cfg, log: cfg.Logger,
-		metrics: m, status: newStatus(cfg.Now()), filled: [2]filled{{rows: newRows()}, {rows: newRows()}},
+		metrics: m, status: newStatus(cfg.Now()), filled: [2]preparedBatch{{rows: newRows()}, {rows: newRows()}},
 	}, nil
 }
 
-// filled are records as rows.
-type filled struct {
+// preparedBatch is a batch of log entries together with the rows made from them.
+type preparedBatch struct {
 	entries []event.RecordEntry
 	rows    *rows
-	traces  []string // traceparents of those whose traces are recorded
+	traces  []string // traceparents of the sampled records
 }
 
-// Run brings the tables up to date and records until ctx ends, then returns nil. While ClickHouse or
-// the log fails it tries again, with pauses that grow to 2 s; it logs when that begins and when it
-// ends. What was begun when ctx ends is finished by the next Run,
-// of this recorder or another one. Not more than one Run at a time.
+// Run migrates the schema and records until ctx is done, then returns nil. If ClickHouse or the log fails, Run
+// retries with a backoff of up to 2 s, and logs the start and the end of the outage. A batch that is interrupted
+// is completed by the next Run of any recorder. Run must not be called concurrently.
 func (r *Recorder) Run(ctx context.Context) error {
 	pause := firstRetry
 	for {
@@ -166,13 +166,13 @@ func (r *Recorder) Run(ctx context.Context) error {
 	}
 }
 
-// failed notes that recording has stopped. It is logged once, until it works again.
+// failed records an error. Only the first error of an outage is logged.
 func (r *Recorder) failed(err error) {
 	r.metrics.errors.Inc()
 	r.metrics.connected.Set(0)
-	if r.status.away(err, r.cfg.Now()) {
+	if r.status.setFailed(err, r.cfg.Now()) {
 		r.log.Warn().Err(err).Uint64("position", r.position).
-			Msg("recording to ClickHouse has stopped and is tried again; records wait in the log")
+			Msg("recording to ClickHouse failed and will be retried; records wait in the log")
 	}
 }
 
@@ -187,13 +187,13 @@ func (r *Recorder) session(ctx context.Context) error {
 	if err := r.resume(ctx); err != nil {
 		return err
 	}
-	r.observe(ctx, false) // before what comes next hides what was removed from a full log
+	r.observe(ctx, false) // count dropped records before the next batch moves the position past them
 	r.metrics.connected.Set(1)
-	if away, changed := r.status.back(r.cfg.Now()); changed {
+	if away, changed := r.status.setConnected(r.cfg.Now()); changed {
 		r.log.Info().Str("log_epoch", r.at.epoch).Uint64("position", r.position).Dur("away", away).
-			Msg("recording to ClickHouse works")
+			Msg("recording to ClickHouse has started")
 	}
-	var next *filled // read ahead
+	var next *preparedBatch // read ahead
 	for {
 		batch := next
 		if next = nil; batch == nil {
@@ -218,14 +218,14 @@ func (r *Recorder) session(ctx context.Context) error {
 
 func (r *Recorder) ledger() ledger { return ledger{r.server.conn} }
 
-// collect returns the next batch: what comes within BatchWait of its first record, or none if none
-// comes for a while. It asks the log twice and not for every record.
+// collect returns the records that arrive within BatchWait of the first one, or nothing if the log stays idle.
+// It sleeps between two reads instead of waking up for every record.
 func (r *Recorder) collect(ctx context.Context) ([]event.RecordEntry, error) {
 	entries, err := r.read(ctx, r.position, r.cfg.BatchRecords, idleWait)
 	if err != nil || len(entries) == 0 {
 		return nil, err
 	}
-	if len(entries) < min(r.cfg.BatchRecords, readLimit) { // else there is more already
+	if len(entries) < min(r.cfg.BatchRecords, readLimit) { // otherwise more records are probably waiting
 		timer := time.NewTimer(r.cfg.BatchWait)
 		defer timer.Stop()
 		select {
@@ -237,7 +237,7 @@ func (r *Recorder) collect(ctx context.Context) ([]event.RecordEntry, error) {
 	return r.topUp(ctx, entries, entries[len(entries)-1].Seq)
 }
 
-// topUp adds to a batch what the log has after a sequence.
+// topUp adds the records after the given sequence number until the batch is full or the log has no more.
 func (r *Recorder) topUp(ctx context.Context, entries []event.RecordEntry, after uint64) ([]event.RecordEntry, error) {
 	for !r.full(entries) {
 		more, err := r.read(ctx, after, r.cfg.BatchRecords-len(entries), topUpWait)
@@ -253,7 +253,7 @@ func (r *Recorder) topUp(ctx context.Context, entries []event.RecordEntry, after
 	return entries, nil
 }
 
-// full reports whether a batch takes no more, so that there is more probably.
+// full reports whether a batch has reached its size limit, which suggests that the log has more records.
 func (r *Recorder) full(entries []event.RecordEntry) bool {
 	bytes := 0
 	for _, e := range entries {
@@ -262,7 +262,7 @@ func (r *Recorder) full(entries []event.RecordEntry) bool {
 	return len(entries) >= r.cfg.BatchRecords || bytes >= maxBatchBytes
 }
 
-// readLimit is how many records are asked of the log at once.
+// readLimit is the maximum number of records in one read from the log.
 const readLimit = 10_000
 
 func (r *Recorder) read(ctx context.Context, after uint64, limit int, wait time.Duration) ([]event.RecordEntry, error) {
@@ -273,8 +273,8 @@ func (r *Recorder) read(ctx context.Context, after uint64, limit int, wait time.
 	return entries, nil
 }
 
-// record commits the entries as one batch. If there are more, it has them read meanwhile and returns the next batch.
-func (r *Recorder) record(ctx context.Context, f *filled) (next *filled, err error) {
+// record commits f as one batch. If f is full, record reads the next batch concurrently and returns it.
+func (r *Recorder) record(ctx context.Context, f *preparedBatch) (next *preparedBatch, err error) {
 	begun := r.cfg.Now()
 	b := newBatch(r.at, r.position+1, f.entries, r.cfg.Name)
 	all, working := errgroup.WithContext(ctx)
@@ -284,7 +284,7 @@ func (r *Recorder) record(ctx context.Context, f *filled) (next *filled, err err
 			if entries, err := r.topUp(working, nil, b.to); err == nil && len(entries) > 0 {
 				next = r.fill(entries)
 			}
-			return nil // what fails is tried again, and told then
+			return nil // the next collect retries the read and reports the error
 		})
 	}
 	if err := all.Wait(); err != nil {
@@ -296,7 +296,7 @@ func (r *Recorder) record(ctx context.Context, f *filled) (next *filled, err err
 }
 
 // insert proposes the batch and inserts its rows.
-func (r *Recorder) insert(ctx context.Context, f *filled, b batch) error {
+func (r *Recorder) insert(ctx context.Context, f *preparedBatch, b batch) error {
 	propose, cancel := context.WithTimeout(ctx, r.cfg.Timeout)
 	err := r.ledger().propose(propose, b, r.cfg.Now())
 	cancel()
@@ -322,16 +322,16 @@ func (r *Recorder) insert(ctx context.Context, f *filled, b batch) error {
 	return all.Wait()
 }
 
-// trace tells of each record that it has been inserted.
-func (r *Recorder) trace(f *filled, begun time.Time) {
+// trace emits a span for each sampled record of an inserted batch.
+func (r *Recorder) trace(f *preparedBatch, begun time.Time) {
 	now := r.cfg.Now()
 	for _, t := range f.traces {
 		r.cfg.Tracer.Past(t, "record", tracing.Consumer, begun, now, tracing.Records.Int64(int64(len(f.entries))))
 	}
 }
 
-// fill makes the rows of a batch. They last until the next but one.
-func (r *Recorder) fill(entries []event.RecordEntry) *filled {
+// fill converts entries to rows. The result stays valid through the next call, and the call after that reuses it.
+func (r *Recorder) fill(entries []event.RecordEntry) *preparedBatch {
 	r.turn = 1 - r.turn
 	f := &r.filled[r.turn]
 	f.rows.reset()
@@ -344,7 +344,7 @@ func (r *Recorder) fill(entries []event.RecordEntry) *filled {
 		record, err := decode(e)
 		if err != nil {
 			r.metrics.unreadable.Inc()
-			r.log.Error().Err(err).Uint64("seq", e.Seq).Msg("a record cannot be read; the audit table says so in its place")
+			r.log.Error().Err(err).Uint64("seq", e.Seq).Msg("cannot decode a record; writing an audit entry instead")
 			f.rows.addUnreadable(r.at, e.Seq, r.cfg.Now(), err)
 			continue
 		}
@@ -367,44 +367,44 @@ func (r *Recorder) timed(ctx context.Context, table string, do func(context.Cont
 
 func (r *Recorder) commit(b batch) {
 	r.position, r.committed = b.to, r.cfg.Now()
-	r.together = max(1, float64(b.records)/float64(b.to-b.from+1))
+	r.recordsPerSeq = max(1, float64(b.records)/float64(b.to-b.from+1))
 	r.metrics.records.Add(float64(b.records))
 	r.metrics.batchRecords.Observe(float64(b.records))
 }
 
-// observe brings the status up to date. What was there at the last look, and could not be read since, was erased:
-// idle tells that nothing was read. The log's failure to tell is seen elsewhere.
+// observe updates the status and the lag metrics. idle means that the last read returned nothing, so any record
+// that the previous check saw beyond the position has been erased. Errors are ignored, because reads report them.
 func (r *Recorder) observe(ctx context.Context, idle bool) {
 	first, last, err := r.source.RecordBounds(ctx)
 	if err != nil {
 		return
 	}
-	if r.gone = max(r.gone, r.position); r.at.epoch != "" && first > r.gone+1 {
-		r.metrics.lost.Add(float64(r.recordsOf(ctx, first-1-r.gone, last)))
-		r.gone = first - 1
+	if r.accountedFor = max(r.accountedFor, r.position); r.at.epoch != "" && first > r.accountedFor+1 {
+		r.metrics.lost.Add(float64(r.estimateRecords(ctx, first-1-r.accountedFor, last)))
+		r.accountedFor = first - 1
 	}
 	reached := r.position
 	if idle {
 		reached = max(reached, min(r.seen, last))
 	}
 	r.seen = last
-	lag := r.recordsOf(ctx, max(last, reached)-reached, last)
+	lag := r.estimateRecords(ctx, max(last, reached)-reached, last)
 	r.metrics.lag.Set(float64(lag))
 	r.status.observe(reached, lag)
 }
 
-// recordsOf returns how many records so many sequences have, about, in a log that ends with last.
-func (r *Recorder) recordsOf(ctx context.Context, sequences, last uint64) uint64 {
-	if sequences > 0 && last > 0 && r.together == 0 {
+// estimateRecords estimates the number of records in that many sequence numbers. last is the log's last sequence number.
+func (r *Recorder) estimateRecords(ctx context.Context, sequences, last uint64) uint64 {
+	if sequences > 0 && last > 0 && r.recordsPerSeq == 0 {
 		if some, err := r.source.Records(ctx, last-1, 1, 0); err == nil {
-			r.together = float64(len(some))
+			r.recordsPerSeq = float64(len(some))
 		}
 	}
-	return uint64(float64(sequences) * max(1, r.together))
+	return uint64(float64(sequences) * max(1, r.recordsPerSeq))
 }
 
-// purge removes from the log, once a minute, what was committed long enough ago. A log that cannot
-// purge is no reason to stop recording.
+// purge removes records older than PurgeAfter from the log, at most once a minute. An error from the log does not
+// stop recording.
 func (r *Recorder) purge(ctx context.Context) error {
 	now := r.cfg.Now()
 	if now.Sub(r.purged) < purgeEvery {
@@ -414,21 +414,21 @@ func (r *Recorder) purge(ctx context.Context) error {
 	upTo := r.position
 	if !r.committed.Before(before) {
 		var err error
-		if upTo, err = r.ledger().settled(ctx, r.at, before); err != nil {
+		if upTo, err = r.ledger().committedBefore(ctx, r.at, before); err != nil {
 			return err
 		}
 	}
-	r.purged = now // not before: the next session looks at once where ClickHouse did not answer
+	r.purged = now // set after the query, so that the next session retries immediately if it failed
 	first, _, err := r.source.RecordBounds(ctx)
 	if err == nil && upTo > 0 && upTo >= first {
 		err = r.source.PurgeRecords(ctx, upTo)
 	}
 	if err != nil && !errors.Is(err, context.Canceled) {
 		r.metrics.errors.Inc()
-		r.log.Warn().Err(err).Uint64("up_to", upTo).Msg("the record log cannot be purged; it grows")
+		r.log.Warn().Err(err).Uint64("up_to", upTo).Msg("cannot purge the record log; it will grow until a purge succeeds")
 	}
 	return nil
 }
 
-// Status may be called at any time, by any goroutine.
+// Status returns the recorder's current status. It is safe for concurrent use.
 func (r *Recorder) Status() RecorderStatus { return r.status.get() }

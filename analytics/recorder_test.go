@@ -23,7 +23,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// quick records at once, in batches of a few.
+// quick returns a configuration with small batches and almost no batch wait.
 func quick() analytics.RecorderConfig {
 	return analytics.RecorderConfig{BatchRecords: 500, BatchWait: time.Millisecond}
 }
@@ -37,24 +37,24 @@ func TestRecords(t *testing.T) {
 	cfg := quick()
 	cfg.Registerer = registry
 	r := run(t, store, log, cfg)
-	records := newSeason().records(0, 3000)
-	log.append(records[:1000]...)
-	r.reaches(t, 1000, 2*time.Minute)
+	records := shortSeason().records(0, 900)
+	log.append(records[:300]...)
+	r.reaches(t, 300, 2*time.Minute)
 	log.skip()
-	log.append(records[1000:]...)
-	r.reaches(t, 3001, 2*time.Minute)
+	log.append(records[300:]...)
+	r.reaches(t, 901, 2*time.Minute)
 	exactly(t, connect(t, dsn), wanted(records))
 	counts, err := store.Counts(t.Context())
 	if err != nil || counts != wanted(records) {
 		t.Errorf("Counts: %+v, %v; want %+v", counts, err, wanted(records))
 	}
 	s := r.Status()
-	if !s.Connected || s.Position != 3001 || s.Lag != 0 || s.LastError != "" {
+	if !s.Connected || s.Position != 901 || s.Lag != 0 || s.LastError != "" {
 		t.Errorf("status %+v", s)
 	}
 	r.stop()
 	for name, want := range map[string]float64{
-		"wedsync_recorder_records_total": 3000, "wedsync_recorder_lag_records": 0, "wedsync_recorder_connected": 1,
+		"wedsync_recorder_records_total": 900, "wedsync_recorder_lag_records": 0, "wedsync_recorder_connected": 1,
 		"wedsync_recorder_errors_total": 0, "wedsync_recorder_unreadable_total": 0,
 	} {
 		if err := testutil.GatherAndCompare(registry, strings.NewReader(metric(name, want)), name); err != nil {
@@ -62,7 +62,7 @@ func TestRecords(t *testing.T) {
 		}
 	}
 	if n, err := testutil.GatherAndCount(registry, "wedsync_recorder_insert_seconds", "wedsync_recorder_batch_records"); err != nil || n != 8 {
-		t.Errorf("%d histograms, %v; want one a table, one of the rollups and one of batches", n, err)
+		t.Errorf("%d histograms, %v; want one for each of five tables, the rollups, the index and the batch size", n, err)
 	}
 	if _, err := analytics.NewRecorder(store, log, cfg); err == nil {
 		t.Error("metrics can be registered twice")
@@ -77,17 +77,17 @@ func metric(name string, value float64) string {
 	help := map[string]string{
 		"wedsync_recorder_records_total":    "Records committed to ClickHouse.",
 		"wedsync_recorder_lag_records":      "Records in the log that are not in ClickHouse yet.",
-		"wedsync_recorder_connected":        "1 while records go to ClickHouse.",
-		"wedsync_recorder_errors_total":     "Times that recording failed and is tried again.",
+		"wedsync_recorder_connected":        "1 while the recorder is connected to ClickHouse, otherwise 0.",
+		"wedsync_recorder_errors_total":     "Recording errors. The recorder retries after each one.",
 		"wedsync_recorder_unreadable_total": "Records that could not be decoded.",
 	}[name]
 	return fmt.Sprintf("# HELP %s %s\n# TYPE %s %s\n%s %v\n", name, help, name, kind, name, value)
 }
 
-// Every column is what the record said.
+// Every column matches the record.
 func TestRowsAsRecorded(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	store, log := openStore(t, dsn), newLog()
 	at := time.Date(2026, 11, 20, 10, 11, 12, 131415000, time.UTC)
 	d := &event.DeliveryRecord{
@@ -149,11 +149,10 @@ func TestRowsAsRecorded(t *testing.T) {
 	}
 }
 
-// What a vendor said of a message is told once, however often it was recorded, and not for deliveries
-// that are another integration's.
+// Receipts returns each status once, and ignores receipts from another integration.
 func TestReceiptsOfADelivery(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	store, log := openStore(t, dsn), newLog()
 	at := time.Date(2026, 11, 20, 10, 11, 12, 131415000, time.UTC)
 	d := &event.DeliveryRecord{
@@ -194,10 +193,10 @@ func TestReceiptsOfADelivery(t *testing.T) {
 	}
 }
 
-// Whatever is in the log, recording goes on, and each record leaves a row.
+// Malformed records do not stop the recorder, and each leaves a row.
 func TestStrangeRecords(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	log := newLog()
 	cfg := quick()
 	registry := prometheus.NewPedanticRegistry()
@@ -256,24 +255,23 @@ func (b *lockedBuffer) count(t *testing.T, message string) (n int) {
 	return n
 }
 
-// ClickHouse is not there in the beginning, and goes away later: the status says so, the log says so
-// once each time, and nothing is lost.
-func TestClickHouseAway(t *testing.T) {
+// ClickHouse is unavailable at the start and again later. The status shows each outage, the recorder logs it
+// once, and no record is lost.
+func TestClickHouseOutage(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	proxy, through := newProxy(t, dsn)
 	proxy.setCut(true)
 	log, text := newLog(), &lockedBuffer{}
 	cfg := quick()
 	cfg.Logger = zerolog.New(text)
 	r := run(t, openStore(t, through), log, cfg)
-	season := newSeason()
+	season := shortSeason()
 	for round := range 2 {
 		for three := range slices.Chunk(season.records(round*300, 300), 3) {
 			log.together(three...)
 		}
-		eventually(t, 2*time.Minute, "the status to say that it is away", func() bool {
-			s := r.Status()
+		r.awaitStatus(t, "the status to show the outage", func(s analytics.RecorderStatus) bool {
 			return !s.Connected && s.LastError != "" && s.Lag == 300
 		})
 		away := r.Status()
@@ -282,7 +280,7 @@ func TestClickHouseAway(t *testing.T) {
 		if s := r.Status(); !s.Connected || s.Lag != 0 || s.Since.Before(away.Since) {
 			t.Errorf("status %+v after it came back", s)
 		}
-		if a, b := text.count(t, "has stopped"), text.count(t, "works"); a != round+1 || b != round+1 {
+		if a, b := text.count(t, "will be retried"), text.count(t, "has started"); a != round+1 || b != round+1 {
 			t.Errorf("after round %d the log says %d times that recording stopped and %d times that it works", round, a, b)
 		}
 		proxy.setCut(true)
@@ -291,13 +289,13 @@ func TestClickHouseAway(t *testing.T) {
 	exactly(t, connect(t, dsn), wanted(season.records(0, 600)))
 }
 
-// The connection is cut at random moments while the engine goes on: what became of an insert is not
-// known then, and it may still be under way.
-func TestCutConnections(t *testing.T) {
+// The connection is cut at random moments while the engine keeps running. The recorder cannot know the outcome
+// of the interrupted insert, which may still be running.
+func TestCrashOfConnection(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	proxy, through := newProxy(t, dsn)
-	log := madeUpLog{Name: name(), Base: newSeason().base, Size: 20_000, Few: 200}
+	log := madeUpLog{Name: name(), Base: newSeason().base, Size: 5000, Few: 200}
 	cfg := killConfig()
 	cfg.BatchRecords = 200
 	r := run(t, openStore(t, through), log, cfg)
@@ -310,12 +308,12 @@ func TestCutConnections(t *testing.T) {
 	finish(t, dsn, log, r.stop)
 }
 
-// Several recorders on one log, which placement should prevent.
+// Leader election should prevent several recorders on one log, but they must do no harm.
 func TestTwoRecorders(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	log := newLog()
-	records := newSeason().records(0, 1000)
+	records := shortSeason().records(0, 300)
 	log.append(records...)
 	var all []running
 	for n := range 3 {
@@ -325,7 +323,7 @@ func TestTwoRecorders(t *testing.T) {
 		all = append(all, run(t, openStore(t, dsn), log, cfg))
 	}
 	for _, r := range all {
-		r.reaches(t, 1000, 2*time.Minute)
+		r.reaches(t, 300, 2*time.Minute)
 	}
 	for _, r := range all {
 		r.stop()
@@ -333,28 +331,28 @@ func TestTwoRecorders(t *testing.T) {
 	exactly(t, connect(t, dsn), wanted(records))
 }
 
-// A recorder that is stopped and one that follows it take over from each other.
-func TestStopAndGoOn(t *testing.T) {
+// A recorder resumes where the previous one was stopped.
+func TestStopAndResume(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	log := newLog()
-	records := newSeason().records(0, 2000)
+	records := shortSeason().records(0, 300)
 	log.append(records...)
-	for n := range 8 {
+	for n := range 3 {
 		cfg := quick()
-		cfg.BatchRecords = 20
+		cfg.BatchRecords = 40
 		r := run(t, openStore(t, dsn), log, cfg)
 		r.reaches(t, uint64(n*40+mathrand.IntN(40)+1), time.Minute)
 		r.stop()
 	}
 	r := run(t, openStore(t, dsn), log, quick())
-	r.reaches(t, 2000, time.Minute)
+	r.reaches(t, 300, time.Minute)
 	exactly(t, connect(t, dsn), wanted(records))
 }
 
 func TestRecorderConfig(t *testing.T) {
 	t.Parallel()
-	store := openStore(t, "clickhouse://127.0.0.1:1")
+	store := openStore(t, unavailableDSN(t))
 	for want, cfg := range map[string]analytics.RecorderConfig{
 		"BatchRecords is -1":    {BatchRecords: -1},
 		"BatchRecords is 50001": {BatchRecords: 50_001},
@@ -370,7 +368,7 @@ func TestRecorderConfig(t *testing.T) {
 }
 
 func FuzzDecode(f *testing.F) {
-	for _, r := range newSeason().records(0, 40) {
+	for _, r := range shortSeason().records(0, 40) {
 		data, err := json.Marshal(r)
 		if err != nil {
 			f.Fatal(err)

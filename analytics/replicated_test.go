@@ -3,13 +3,12 @@ package analytics_test
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/schema"
 )
 
-// The engine's own parser reads each statement as one for all servers.
+// ClickHouse's own parser accepts each rewritten statement as an ON CLUSTER statement.
 func TestEngineReadsStatementsOnCluster(t *testing.T) {
 	t.Parallel()
 	conn := connect(t, engine.start(t).DSN())
@@ -29,27 +28,28 @@ func TestEngineReadsStatementsOnCluster(t *testing.T) {
 	}
 }
 
-// Statements for a whole cluster wait for its last server, so a node that starts has none where the tables are up to
-// date. The recorder asks other replicas before it believes what it reads, so it wants tables that have some.
-func TestClusterIsAskedOnlyWhenNeeded(t *testing.T) {
+// ON CLUSTER statements wait for every server, so Migrate runs none if the schema is up to date.
+// The recorder syncs with the other replicas before it reads, so it fails on tables that are not replicated.
+func TestOnClusterStatementsRunOnlyWhenNeeded(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
-	store, err := analytics.Open(t.Context(), dsn, analytics.OnCluster("elsewhere"))
-	if err != nil {
-		t.Fatal(err)
+	dsn := migratedDSN(t)
+	onCluster := func(dsn string) *analytics.Store {
+		store, err := analytics.Open(t.Context(), dsn, analytics.OnCluster("elsewhere"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = store.Close() })
+		return store
 	}
-	t.Cleanup(func() { _ = store.Close() })
-	if err := store.Migrate(t.Context()); err == nil {
-		t.Fatal("tables were made on a cluster that the server does not know")
+	if err := onCluster(freshDSN(t)).Migrate(t.Context()); err == nil {
+		t.Fatal("Migrate succeeded on a cluster that the server does not know")
 	}
-	if err := openStore(t, dsn).Migrate(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	store := onCluster(dsn)
 	if err := store.Migrate(t.Context()); err != nil {
 		t.Errorf("with nothing to do: %v", err)
 	}
 	r := run(t, store, newLog(), quick())
-	eventually(t, time.Minute, "the recorder to say what it misses", func() bool {
-		return strings.Contains(r.Status().LastError, "other replicas have of recorder_batches")
+	r.awaitStatus(t, "the replica sync to fail", func(s analytics.RecorderStatus) bool {
+		return strings.Contains(s.LastError, "sync table recorder_batches")
 	})
 }

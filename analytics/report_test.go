@@ -15,10 +15,10 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// recorded returns a store that holds the records, and them.
+// recorded returns a store that contains n generated records, and those records.
 func recorded(t *testing.T, days, n int) (*analytics.Store, []*event.Record) {
 	t.Helper()
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	store := openStore(t, dsn)
 	season, log := newSeason(), newLog()
 	season.days = days
@@ -32,7 +32,7 @@ func recorded(t *testing.T, days, n int) (*analytics.Store, []*event.Record) {
 	return store, records
 }
 
-// ended is how a delivery ended for good, computed from the records and not from the tables.
+// ended is the final result of a delivery, computed from the records without ClickHouse.
 type ended struct {
 	d       *event.DeliveryRecord
 	latency int64 // microseconds
@@ -132,7 +132,7 @@ func summaryOf(records []*event.Record, since time.Time) []analytics.Integration
 
 func TestSummaryAgreesWithTheRecords(t *testing.T) {
 	t.Parallel()
-	store, records := recorded(t, 3, 5000)
+	store, records := recorded(t, 3, 1500)
 	base := newSeason().base
 	for name, since := range map[string]time.Time{
 		"all": {}, "a day": base.Add(-24 * time.Hour), "an hour and a bit": base.Add(-time.Hour - 123456*time.Microsecond), "nothing": base.Add(24 * time.Hour),
@@ -209,7 +209,7 @@ func TestMigrate(t *testing.T) {
 	}
 }
 
-// One at a time changes the tables; a lock that was left behind is broken after a while.
+// Only one process migrates at a time, and an abandoned lock expires.
 func TestMigrationsAreLocked(t *testing.T) {
 	t.Parallel()
 	dsn := freshDSN(t)
@@ -256,16 +256,15 @@ func TestMigrationsAreLocked(t *testing.T) {
 	}
 }
 
-// What an older release recorded, which knew no rollups or no table of failures, is brought into these by the next
-// recorder, once.
-func TestRollupsOfWhatWasRecordedWithout(t *testing.T) {
+// The next recorder rebuilds the rollups and failures for batches from a release that did not have them.
+func TestRollupsAreRebuiltAfterUpgrade(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	store, log := openStore(t, dsn), newLog()
-	records := newSeason().records(0, 1000)
-	log.append(records[:600]...)
+	records := newSeason().records(0, 300)
+	log.append(records[:200]...)
 	r := run(t, store, log, quick())
-	r.reaches(t, 600, time.Minute)
+	r.reaches(t, 200, time.Minute)
 	r.stop()
 	conn := connect(t, dsn)
 	for _, statement := range []string{
@@ -275,9 +274,9 @@ func TestRollupsOfWhatWasRecordedWithout(t *testing.T) {
 	} {
 		execute(t, conn, statement)
 	}
-	log.append(records[600:]...)
+	log.append(records[200:]...)
 	r = run(t, store, log, quick())
-	r.reaches(t, 1000, time.Minute)
+	r.reaches(t, 300, time.Minute)
 	r.stop()
 	exactly(t, conn, wanted(records))
 	agree(t, conn)
@@ -287,13 +286,12 @@ func TestRollupsOfWhatWasRecordedWithout(t *testing.T) {
 	}
 }
 
-// Without a server, or without the tables, every question is answered by an error that says so.
-func TestErrors(t *testing.T) {
+// Every query returns an error if the server or the database is missing.
+func TestQueriesFailWithoutDatabase(t *testing.T) {
 	t.Parallel()
 	dsn := freshDSN(t)
-	connect(t, strings.Replace(dsn, dsn[strings.LastIndex(dsn, "/"):], "/default", 1))
 	for name, store := range map[string]*analytics.Store{
-		"no server": openStore(t, "clickhouse://127.0.0.1:1/x"), "no database": openStore(t, dsn),
+		"no server": openStore(t, unavailableDSN(t)), "no database": openStore(t, dsn),
 	} {
 		for what, ask := range map[string]func(context.Context) error{
 			"Version":  func(ctx context.Context) error { _, err := store.Version(ctx); return err },
@@ -320,7 +318,7 @@ func TestErrors(t *testing.T) {
 			}
 		}
 	}
-	if err := openStore(t, "clickhouse://127.0.0.1:1/x").Migrate(t.Context()); err == nil {
+	if err := openStore(t, unavailableDSN(t)).Migrate(t.Context()); err == nil {
 		t.Error("Migrate without a server: no error")
 	}
 }

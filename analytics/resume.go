@@ -7,8 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// resume begins a session: it brings the tables up to date, finds the last batch of the log, and
-// finishes it.
+// resume starts a session. It migrates the schema, finds the log's last batch and completes it.
 func (r *Recorder) resume(ctx context.Context) error {
 	catchUp, cancel := context.WithTimeout(ctx, 5*r.cfg.Timeout)
 	defer cancel()
@@ -26,8 +25,8 @@ func (r *Recorder) catchUp(ctx context.Context) error {
 	if err := awaitInserts(ctx, r.server.conn, log); err != nil {
 		return err
 	}
-	if err := r.source.SettleRecords(ctx); err != nil { // else it might look as if it had been set back
-		return fmt.Errorf("settle the record log: %w", err)
+	if err := r.source.SettleRecords(ctx); err != nil { // otherwise the log might appear rolled back
+		return fmt.Errorf("wait for pending writes to the record log: %w", err)
 	}
 	first, last, err := r.source.RecordBounds(ctx)
 	if err != nil {
@@ -41,7 +40,7 @@ func (r *Recorder) catchUp(ctx context.Context) error {
 		return err
 	}
 	if !found {
-		r.at, r.position, r.committed, r.gone = log, 0, r.cfg.Now(), first-1
+		r.at, r.position, r.committed, r.accountedFor = log, 0, r.cfg.Now(), first-1
 		return nil
 	}
 	r.at = b.log
@@ -50,19 +49,19 @@ func (r *Recorder) catchUp(ctx context.Context) error {
 		return err
 	}
 	if !fits {
-		return r.regenerate(ctx, b, first, last)
+		return r.startGeneration(ctx, b, first, last)
 	}
 	r.commit(b)
 	return nil
 }
 
-// finish inserts what is missing of a batch, and reports false when the log no longer has it.
+// finish inserts the missing rows of a batch. It reports false if the log no longer matches the batch.
 func (r *Recorder) finish(ctx context.Context, b batch, first, last uint64) (bool, error) {
 	if b.to > last {
 		return false, nil
 	}
 	if b.records == 0 || b.to < first {
-		return true, nil // nothing to do, or nothing that could be done
+		return true, nil // the batch is empty, or the log has dropped all of its records
 	}
 	begun := r.cfg.Now()
 	entries, err := r.reread(ctx, b)
@@ -82,7 +81,7 @@ func (r *Recorder) finish(ctx context.Context, b batch, first, last uint64) (boo
 			continue
 		}
 		if err := r.timed(ctx, block.table, func(ctx context.Context) error {
-			n, err := settle(ctx, r.server, block, b)
+			n, err := repairTable(ctx, r.server, block, b)
 			repaired += n
 			return err
 		}); err != nil {
@@ -91,7 +90,7 @@ func (r *Recorder) finish(ctx context.Context, b batch, first, last uint64) (boo
 	}
 	if f.rows.rollups.len() > 0 {
 		if err := r.timed(ctx, f.rows.rollups.table, func(ctx context.Context) error {
-			n, err := settleRollups(ctx, r.server, &f.rows.rollups, b)
+			n, err := repairRollups(ctx, r.server, &f.rows.rollups, b)
 			repaired += n
 			return err
 		}); err != nil {
@@ -107,14 +106,13 @@ func (r *Recorder) finish(ctx context.Context, b batch, first, last uint64) (boo
 	return true, nil
 }
 
-// fits reports whether the log still has a batch as it was recorded, but for records that were erased from it, or
-// removed when it was full.
-// A log that was set back and goes on has as many in their place, or more, and others.
+// fits reports whether entries match the batch as it was recorded. Fewer entries count as a match, because
+// records can be erased or dropped. A log that was rolled back and has grown again has at least as many.
 func (b batch) fits(entries []event.RecordEntry) bool {
 	return len(entries) < int(b.records) || digest(entries) == b.digest
 }
 
-// reread returns the entries of a batch; fewer when the log does not have them all.
+// reread reads the entries of a batch that are still in the log.
 func (r *Recorder) reread(ctx context.Context, b batch) ([]event.RecordEntry, error) {
 	var entries []event.RecordEntry
 	after := b.from - 1
@@ -136,10 +134,9 @@ func (r *Recorder) reread(ctx context.Context, b batch) ([]event.RecordEntry, er
 	return entries, nil
 }
 
-// regenerate begins a new generation of a log that was set back: after the last batch, of whichever
-// generation, that the log still has as it was recorded, or else at the log's beginning. What the log
-// has of a batch that it has only in part is recorded again.
-func (r *Recorder) regenerate(ctx context.Context, b batch, first, last uint64) error {
+// startGeneration starts a new generation after the log was rolled back. It resumes after the last batch of any
+// generation that still matches the log, or else at the start of the log. A partly surviving batch is recorded again.
+func (r *Recorder) startGeneration(ctx context.Context, b batch, first, last uint64) error {
 	within, err := r.ledger().within(ctx, b.log.epoch, first, last)
 	if err != nil {
 		return err
@@ -156,13 +153,13 @@ func (r *Recorder) regenerate(ctx context.Context, b batch, first, last uint64) 
 		}
 	}
 	log := logID{epoch: b.log.epoch, generation: b.log.generation + 1}
-	// A batch of nothing, at the place before the first, marks the beginning.
+	// An empty batch just before the first record marks the start of the generation.
 	mark := batch{log: log, from: position, to: position, digest: digest(nil), recorder: r.cfg.Name}
 	if err := r.ledger().propose(ctx, mark, r.cfg.Now()); err != nil {
 		return err
 	}
 	r.log.Warn().Uint64("recorded", b.to).Uint64("log", last).Uint64("from", position+1).Uint16("generation", log.generation).
-		Msg("the record log was set back, by a restore or a power failure; recording goes on from where it still agrees")
+		Msg("the record log was rolled back by a restore or a power failure; resuming after the last batch that still matches")
 	r.at, r.position, r.committed = log, position, r.cfg.Now()
 	return nil
 }

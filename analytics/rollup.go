@@ -12,14 +12,14 @@ import (
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
-// rollupRows are the ends of deliveries on their way into the rollups, by the table slo_feed.
+// rollupRows holds delivery results for the rollups. They are inserted through the table slo_feed.
 type rollupRows struct {
 	*block
 	finished       *values[time.Time]
-	minutes, hours *values[bool] // whether it is to go into each of the rollups
+	minutes, hours *values[bool] // whether the row goes into slo_minutes and slo_hours
 }
 
-// end is a delivery's end as the rollups count it.
+// end is a delivery's result as the rollups count it.
 type end struct {
 	finished                             time.Time
 	latency                              time.Duration
@@ -50,7 +50,7 @@ func (r *rollupRows) add(from *origin) {
 	if excluded == event.ExcludedReplay && !recovered {
 		return
 	}
-	// As the deliveries table has them, whose latency_us is made of these.
+	// Use the same times as the deliveries table, so that the latency equals its latency_us.
 	finished, accepted := finishedAt(from), instant(d.CountsFrom())
 	from.end = end{
 		finished: finished, latency: time.Duration(finished.UnixMicro()-accepted.UnixMicro()) * time.Microsecond,
@@ -64,11 +64,11 @@ func (r *rollupRows) add(from *origin) {
 	r.block.add(from)
 }
 
-// settleRollups makes each rollup have each row of a batch once, and returns how many rows were missing in one or
-// both. Of the last batch of a log a partition has all or nothing. The rows are used up.
-func settleRollups(ctx context.Context, s *Store, r *rollupRows, of batch) (int, error) {
+// repairRollups inserts the rows of the log's last batch that the rollups lack, and returns their number.
+// Each partition has either all of that batch or none. It removes rows from r, so the caller must not reuse it.
+func repairRollups(ctx context.Context, s *Store, r *rollupRows, of batch) (int, error) {
 	missing := -1
-	for _, token := range []string{of.name(), of.name() + "-" + uniqueSuffix()} { // as in settle
+	for _, token := range []string{of.name(), of.name() + "-" + uniqueSuffix()} { // see repairTable
 		if err := s.catchUp(ctx, "slo_minutes", "slo_hours"); err != nil {
 			return 0, err
 		}
@@ -94,8 +94,8 @@ func settleRollups(ctx context.Context, s *Store, r *rollupRows, of batch) (int,
 	return missing, nil
 }
 
-// want marks each row for the rollups whose partition of it is not among those that have the batch, and drops what
-// both have.
+// want directs each row to the rollups that lack it, and drops the rows that both have. days and months are the
+// partitions that already contain the batch.
 func (r *rollupRows) want(days, months map[uint32]struct{}) {
 	marked := make([]bool, r.len())
 	for i, at := range r.finished.rows {
@@ -111,29 +111,29 @@ func (r *rollupRows) want(days, months map[uint32]struct{}) {
 	}
 }
 
-// rolledUp returns the partitions of a rollup that have a batch, the last of its log.
+// rolledUp returns the partitions of a rollup that contain the batch, which must be the log's last.
 func rolledUp(ctx context.Context, conn driver.Conn, query string, of batch) (map[uint32]struct{}, error) {
 	rows, err := conn.Query(with(ctx, of.parameters()), query)
 	if err != nil {
-		return nil, fmt.Errorf("look what the rollups have: %w", err)
+		return nil, fmt.Errorf("find the batch in the rollups: %w", err)
 	}
-	defer rows.Close() //nolint:errcheck // Err says it
+	defer rows.Close() //nolint:errcheck // Err reports the error.
 	have := map[uint32]struct{}{}
 	for rows.Next() {
 		var partition uint32
 		if err := rows.Scan(&partition); err != nil {
-			return nil, fmt.Errorf("look what the rollups have: %w", err)
+			return nil, fmt.Errorf("find the batch in the rollups: %w", err)
 		}
 		have[partition] = struct{}{}
 	}
 	if err := rows.Err(); err != nil {
-		return nil, fmt.Errorf("look what the rollups have: %w", err)
+		return nil, fmt.Errorf("find the batch in the rollups: %w", err)
 	}
 	return have, nil
 }
 
-// rollUpSettings let the rollups be built of any number of deliveries: in blocks as small as a batch, since each takes
-// memory for a state of every key.
+// rollUpSettings returns settings that bound memory while the rollups are rebuilt. Blocks are as small as a batch,
+// because each block needs an aggregation state for every key.
 func rollUpSettings() clickhouse.Settings {
 	return clickhouse.Settings{
 		"insert_deduplicate": 0, "max_partitions_per_insert_block": 0, "mutations_sync": 2, "alter_sync": 2,

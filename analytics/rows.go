@@ -9,19 +9,19 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// logID names one run of sequences: a log, since it was last set back.
+// logID identifies one generation of a log. Sequence numbers are unique within it.
 type logID struct {
 	epoch      string
 	generation uint16
 }
 
-// origin is what a row is made of: a record, and where the log has it.
+// origin is the input for one row: a record and its position in the log.
 type origin struct {
 	*event.Record
 	log     logID
 	at      place
-	attempt *event.Attempt // of the delivery, for a row of attempts
-	end     end            // of the delivery, for a row of the rollups
+	attempt *event.Attempt // set for rows of attempts
+	end     end            // set for rows of the rollups
 }
 
 // rows is a batch of records as rows of the tables.
@@ -83,7 +83,7 @@ func newRows() *rows {
 			label("state", func(o *origin) string { return string(o.Health.State) }),
 			label("reason", func(o *origin) string { return o.Health.Reason }),
 			label("node", node)),
-		// What counts against the objective for success, and what replays take back of that.
+		// Deliveries that count against the success objective, and the replays that recover them.
 		failures: newBlock("failures",
 			value("finished_at", finishedAt),
 			value("recovered", func(o *origin) bool { return recovers(o.Delivery) }),
@@ -99,7 +99,7 @@ func newRows() *rows {
 	}
 }
 
-// deliveryColumns are those that attempts and deliveries both have.
+// deliveryColumns returns the columns that attempts and deliveries share.
 func deliveryColumns() []column {
 	return []column{
 		value("accepted_at", func(o *origin) time.Time { return instant(o.Delivery.CountsFrom()) }),
@@ -128,7 +128,7 @@ func finishedAt(o *origin) time.Time {
 	return instant(o.Delivery.Result.FinishedAt, o.Delivery.RoutedAt, o.Delivery.AcceptedAt)
 }
 
-// blocks are the rows of the tables that keep them as they are.
+// blocks returns the blocks of all tables except the rollups and the index.
 func (r *rows) blocks() []*block {
 	return []*block{r.attempts, r.deliveries, r.receipts, r.audit, r.health, r.failures}
 }
@@ -141,8 +141,8 @@ func (r *rows) reset() {
 	r.results = r.results[:0]
 }
 
-// add takes a record, and returns the place of the next one that was written together with it. The same record gives the same rows
-// whenever it is added.
+// add converts a record to rows, and returns the position for the next record with the same sequence number.
+// The same record always yields the same rows.
 func (r *rows) add(log logID, at place, record *event.Record) (next place) {
 	from := origin{Record: record, log: log, at: at}
 	next = place{at.seq, at.pos + 1}
@@ -178,29 +178,29 @@ func (r *rows) add(log logID, at place, record *event.Record) (next place) {
 	return next
 }
 
-// recovers reports whether an end is that of a replay which delivers what counts as dead.
+// recovers reports whether d is a successful replay of a delivery that was counted as dead.
 func recovers(d *event.DeliveryRecord) bool {
 	return d.Replay > 0 && d.Result.Outcome == event.Delivered && !d.Died.IsZero()
 }
 
-// actionUnreadable is the audit action that stands for a record that could not be decoded.
+// actionUnreadable is the audit action for a record that could not be decoded.
 const actionUnreadable = "recorder.unreadable"
 
-// addUnreadable notes that a record was there.
+// addUnreadable adds an audit row in place of a record that could not be decoded.
 func (r *rows) addUnreadable(log logID, seq uint64, now time.Time, err error) {
 	r.add(log, place{seq: seq}, &event.Record{Audit: &event.Audit{
 		At: now, Actor: "system", Action: actionUnreadable, Outcome: "error", Detail: err.Error(),
 	}})
 }
 
-// What ClickHouse's DateTime and DateTime64 both hold.
+// The range that both DateTime and DateTime64 support in ClickHouse.
 var (
 	earliest = time.Unix(0, 0).UTC()
 	latest   = time.Date(2105, 12, 31, 0, 0, 0, 0, time.UTC)
 )
 
-// instant returns the first of the times that is set, within what ClickHouse can hold: a wrong clock
-// must not keep the record, nor those after it, from being recorded.
+// instant returns the first non-zero time, clamped to ClickHouse's range. A wrong timestamp must not block
+// its record or the records after it.
 func instant(times ...time.Time) time.Time {
 	for _, t := range times {
 		switch {

@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
-// SLOSeries says how one group did over time.
+// SLOSeries is a time series of one group's tallies.
 type SLOSeries struct {
 	By     Dimension      `json:"by"`
 	Key    string         `json:"key"`
@@ -22,16 +22,16 @@ type SLOSeries struct {
 	Points []SLOPoint     `json:"points" nullable:"false"`
 }
 
-// SLOPoint is what ended in the step that begins then. Steps in which nothing ended are not there.
+// SLOPoint is the tally of the step that starts at At. A series omits steps without finished deliveries.
 type SLOPoint struct {
 	At time.Time `json:"at"`
 	Tally
 }
 
-// maxPoints is how many steps of a rollup a series shows at most; above, several are added up.
+// maxPoints is the number of points above which a series uses a larger step.
 const maxPoints = 200
 
-// seriesStep is a minute or an hour, as the window is counted, or as many as it takes.
+// seriesStep returns the rollup's step for the window, or a multiple of it if there would be too many points.
 func seriesStep(window time.Duration) time.Duration {
 	step := windowStep(window)
 	for _, times := range []int{1, 6, 24} {
@@ -42,7 +42,7 @@ func seriesStep(window time.Duration) time.Duration {
 	return 7 * 24 * step
 }
 
-// Series tells how a key of the query's dimension did since Since; by ByOverall there is one, "".
+// Series returns the time series for one key of the query's dimension. For ByOverall the key is "".
 func (s *Store) Series(ctx context.Context, q SLOQuery, key string) (SLOSeries, error) {
 	q = q.WithDefaults()
 	if err := q.Validate(); err != nil {
@@ -61,14 +61,14 @@ func (s *Store) Series(ctx context.Context, q SLOQuery, key string) (SLOSeries, 
 	if err != nil {
 		return SLOSeries{}, fmt.Errorf("SLO over time: %w", err)
 	}
-	defer rows.Close() //nolint:errcheck // Err says it
+	defer rows.Close() //nolint:errcheck // Err reports the error.
 	for rows.Next() {
 		var at uint32
 		var t Tally
 		if err := rows.Scan(&at, &t.Delivered, &t.Dead, &t.InTime, &t.Recovered, &t.Excluded); err != nil {
 			return SLOSeries{}, fmt.Errorf("SLO over time: %w", err)
 		}
-		out.Points = append(out.Points, SLOPoint{time.Unix(int64(at), 0).UTC(), t.settled()})
+		out.Points = append(out.Points, SLOPoint{time.Unix(int64(at), 0).UTC(), t.withRecoveries()})
 	}
 	if err := rows.Err(); err != nil {
 		return SLOSeries{}, fmt.Errorf("SLO over time: %w", err)

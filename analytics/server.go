@@ -11,7 +11,7 @@ import (
 	"github.com/ClickHouse/clickhouse-go/v2"
 )
 
-// oldestServer is the first release that knows all settings of the tables.
+// oldestServer is the first ClickHouse release that supports all settings of the tables.
 var oldestServer = []int{24, 8}
 
 // Version returns the server's version, such as "26.7.2.1".
@@ -23,15 +23,15 @@ func (s *Store) Version(ctx context.Context) (string, error) {
 	return version, nil
 }
 
-func (s *Store) newEnough(ctx context.Context) error {
+func (s *Store) checkVersion(ctx context.Context) error {
 	version, err := s.Version(ctx)
 	if err != nil || !tooOld(version) {
 		return err
 	}
-	return fmt.Errorf("the ClickHouse server is of version %s; use %d.%d or newer", version, oldestServer[0], oldestServer[1])
+	return fmt.Errorf("ClickHouse version %s is too old; use %d.%d or newer", version, oldestServer[0], oldestServer[1])
 }
 
-// tooOld takes for new what is no version of the usual form.
+// tooOld reports whether version is older than oldestServer. A version that cannot be parsed counts as new.
 func tooOld(version string) bool {
 	var numbers []int
 	for part := range strings.SplitSeq(version, ".") {
@@ -44,8 +44,8 @@ func tooOld(version string) bool {
 	return slices.Compare(numbers, oldestServer) < 0
 }
 
-// oneServer returns the store on one server alone: the first that answers of those that the DSN names. Who reads what it
-// has written needs that, since connections to several servers are used in any order, and a replica may be behind.
+// oneServer returns a store that uses only the first responding server in the DSN. The recorder must read its own
+// writes, but the driver picks among several servers in any order, and a replica may lag.
 func (s *Store) oneServer(ctx context.Context) (one *Store, release func(), err error) {
 	if len(s.options.Addr) < 2 {
 		return s, func() {}, nil

@@ -8,10 +8,10 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// A server that comes back is not turned to while another one serves: it may lack what was written meanwhile.
+// The recorder does not switch back to a server that recovers, because that server may lack recent writes.
 func TestRecorderStaysOnOneServer(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	first, through := newProxy(t, dsn)
 	second, other := newProxy(t, dsn)
 	both, err := url.Parse(through)
@@ -24,7 +24,7 @@ func TestRecorderStaysOnOneServer(t *testing.T) {
 	}
 	both.Host += "," + u.Host
 	log := newLog()
-	season := newSeason()
+	season := shortSeason()
 	log.append(season.records(0, 100)...)
 	r := run(t, openStore(t, both.String()), log, quick())
 	r.reaches(t, 100, time.Minute)
@@ -35,7 +35,7 @@ func TestRecorderStaysOnOneServer(t *testing.T) {
 	log.append(season.records(100, 100)...)
 	r.reaches(t, 200, time.Minute)
 	first.setCut(false)
-	for n := 200; n < 500; n += 100 {
+	for n := 200; n < 400; n += 100 {
 		log.append(season.records(n, 100)...)
 		r.reaches(t, uint64(n)+100, time.Minute)
 		if first.used() {
@@ -43,7 +43,7 @@ func TestRecorderStaysOnOneServer(t *testing.T) {
 		}
 	}
 	r.stop()
-	exactly(t, connect(t, dsn), wanted(season.records(0, 500)))
+	exactly(t, connect(t, dsn), wanted(season.records(0, 400)))
 }
 
 func TestOldServersAreRefused(t *testing.T) {

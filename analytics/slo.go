@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// DefaultSLOPeriod is how far back an SLO report looks where it is not said.
+// DefaultSLOPeriod is the period of an SLO report whose query has no Since.
 const DefaultSLOPeriod = 30 * 24 * time.Hour
 
 // SLOWindows returns the windows of a report, all ending at its Now.
@@ -40,19 +40,19 @@ func Dimensions() []Dimension {
 	return []Dimension{ByOverall, ByVendor, ByCategory, ByIntegration, ByEventType, ByWedding}
 }
 
-// SLOQuery selects deliveries that ended between Since and Now. Both count as whole minutes or hours, as WindowStart
-// says, so that the rollups answer.
+// SLOQuery selects the deliveries that finished between Since and Now. Both are rounded to whole minutes or
+// hours, as described at WindowStart, so that the rollups can answer the query.
 type SLOQuery struct {
 	By    Dimension // default ByOverall
 	Since time.Time // default DefaultSLOPeriod before Now
 	Now   time.Time // required
-	Among []string  // only these integrations, by integration; nil: all
-	Worst int       // only so many groups: those of which the least is left of a budget since Since; 0: all
-	// Late are deliveries that have not ended and are late already, by key: they count as if they had just ended late.
+	Among []string  // limits a query ByIntegration to these integrations; nil means all
+	Worst int       // limits the result to this many groups with the least error budget left; 0 means all
+	// Late counts, by key, the pending deliveries that are already late. They count as if they had just finished.
 	Late map[string]uint64
 }
 
-// WithLate returns what ended of a group in windows that end now, with what is late already.
+// WithLate wraps ended so that each tally includes the group's late pending deliveries.
 func (q SLOQuery) WithLate(key string, ended func(window time.Duration) Tally) func(window time.Duration) Tally {
 	return func(window time.Duration) Tally {
 		t := ended(window)
@@ -72,10 +72,10 @@ func (q SLOQuery) WithDefaults() SLOQuery {
 	return q
 }
 
-// period is the window since Since.
+// period returns the time from Since to Now.
 func (q SLOQuery) period() time.Duration { return q.Now.Sub(q.Since) }
 
-// Validate returns an error that names what is wrong.
+// Validate returns an error that describes the first invalid field.
 func (q SLOQuery) Validate() error {
 	switch {
 	case !slices.Contains(Dimensions(), q.By):
@@ -87,62 +87,62 @@ func (q SLOQuery) Validate() error {
 	case q.Now.IsZero():
 		return errors.New("SLO: Now is not set")
 	case q.Among != nil && q.By != ByIntegration:
-		return fmt.Errorf("SLO by %s of some integrations: ask by %s", q.By, ByIntegration)
+		return fmt.Errorf("SLO by %s cannot be limited to specific integrations; group by %s instead", q.By, ByIntegration)
 	case !q.Since.Before(q.Now):
 		return fmt.Errorf("SLO since %s: it must be before %s", q.Since.Format(time.RFC3339), q.Now.Format(time.RFC3339))
 	}
 	return nil
 }
 
-// Origin is where the numbers of a report come from.
+// Origin is the data source of a report.
 type Origin string
 
 // The origins.
 const (
 	Recorded Origin = "recorded" // ClickHouse
-	Live     Origin = "live"     // the nodes' memory: of an hour at most, and not exact over restarts
+	Live     Origin = "live"     // the nodes' memory: covers at most an hour, and is lost on restart
 )
 
-// SLOReport says how the objectives are met.
+// SLOReport shows whether the objectives are met.
 type SLOReport struct {
 	Source Origin    `json:"source" enum:"recorded,live"`
-	Why    string    `json:"why,omitempty"`    // of Live: why they are not Recorded
-	Silent []string  `json:"silent,omitempty"` // of Live: nodes that did not answer, whose numbers are missing
+	Why    string    `json:"why,omitempty"`    // Live only: why ClickHouse was not used
+	Silent []string  `json:"silent,omitempty"` // Live only: nodes that did not respond, whose counts are missing
 	By     Dimension `json:"by"`
-	Since  time.Time `json:"since"` // the full minute or hour from which it counts; of Live no more than an hour ago
+	Since  time.Time `json:"since"` // rounded to a minute or an hour; at most an hour ago for Live
 	Now    time.Time `json:"now"`
-	Rows   []SLORow  `json:"rows" nullable:"false"` // ordered by Key; by overall one at most, with Key ""
-	Others uint64    `json:"others,omitempty"`      // groups that are not among Rows, since more is left of their budgets
-	Burnt  Burnt     `json:"burnt"`                 // what spent the budget for failures since Since; of Live nothing is known
+	Rows   []SLORow  `json:"rows" nullable:"false"` // ordered by Key; ByOverall has at most one row, with Key ""
+	Others uint64    `json:"others,omitempty"`      // number of groups omitted because they have more error budget left
+	Burnt  Burnt     `json:"burnt"`                 // what used up the success error budget since Since; empty for Live
 }
 
-// Standing is what ended, against the objectives.
+// Standing compares a tally with the objectives.
 type Standing struct {
 	Tally
 	Success SLI `json:"success"` // Delivered of Total against SuccessObjective
 	Latency SLI `json:"latency"` // InTime of Total against LatencyObjective
 }
 
-// NewStanding holds what ended against the objectives.
+// NewStanding compares t with both objectives.
 func NewStanding(t Tally) Standing {
 	return Standing{t, NewSLI(ForSuccess, t), NewSLI(ForLatency, t)}
 }
 
-// SLORow is how one group stands since the report's Since.
+// SLORow is the standing of one group over the report's period.
 type SLORow struct {
 	Key string `json:"key"`
 	Standing
-	Windows []SLOWindow `json:"windows" nullable:"false"` // one of each of SLOWindows; of Live those of an hour at most
-	Burn    []Burn      `json:"burn" nullable:"false"`    // of both objectives over each of BurnPairs; likewise
+	Windows []SLOWindow `json:"windows" nullable:"false"` // one for each of SLOWindows; Live has only those of up to an hour
+	Burn    []Burn      `json:"burn" nullable:"false"`    // both objectives for each of BurnPairs; Live has only pairs of up to an hour
 }
 
-// SLOWindow is how a group stands in the window that ends at Now.
+// SLOWindow is the standing of a group in a window that ends at the report's Now.
 type SLOWindow struct {
 	Window event.Duration `json:"window"`
 	Standing
 }
 
-// SLO computes a report. It counts what was recorded; that lags behind by a second or two.
+// SLO computes a report from the recorded deliveries, which lag behind by a second or two.
 func (s *Store) SLO(ctx context.Context, q SLOQuery) (SLOReport, error) {
 	q = q.WithDefaults()
 	if err := q.Validate(); err != nil {
@@ -178,14 +178,14 @@ func (s *Store) SLO(ctx context.Context, q SLOQuery) (SLOReport, error) {
 	return report, nil
 }
 
-// BurnRow is how fast one group spends its budgets.
+// BurnRow holds the burn rates of one group.
 type BurnRow struct {
 	Key  string `json:"key"`
-	Burn []Burn `json:"burn" nullable:"false"` // of both objectives over each of BurnPairs
+	Burn []Burn `json:"burn" nullable:"false"` // both objectives for each of BurnPairs
 }
 
-// Burn tells how fast each group spends its budgets, ordered by key: those of which anything ended in the last
-// three days. It asks the rollups alone; Since matters for the worst.
+// Burn returns the burn rates of each group with deliveries in the last three days, ordered by key.
+// It reads only the rollups. q.Since is used only to rank groups for q.Worst.
 func (s *Store) Burn(ctx context.Context, q SLOQuery) ([]BurnRow, error) {
 	q = q.WithDefaults()
 	if err := q.Validate(); err != nil {

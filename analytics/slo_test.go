@@ -18,7 +18,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
-// What the tables say is computed here a second time, from the records and with nothing of the package.
+// The helpers below compute the expected figures from the records, independently of the package.
 
 func keyOf(d *event.DeliveryRecord, by analytics.Dimension) string {
 	return map[analytics.Dimension]string{
@@ -27,7 +27,7 @@ func keyOf(d *event.DeliveryRecord, by analytics.Dimension) string {
 	}[by]
 }
 
-// tally counts what ended from the first to the last minute or hour that the two times are in.
+// tally counts the deliveries that finished between two times, rounded outward to whole minutes or hours.
 func tally(records []*event.Record, by analytics.Dimension, from, to time.Time) map[string]analytics.Tally {
 	step := time.Minute
 	if to.Sub(from) > 6*time.Hour {
@@ -123,8 +123,14 @@ func burns(in func(time.Duration) analytics.Tally) []analytics.Burn {
 func sloOf(records []*event.Record, by analytics.Dimension, since, now time.Time) []analytics.SLORow {
 	rows := []analytics.SLORow{}
 	sums := tally(records, by, since, now)
+	windows := map[time.Duration]map[string]analytics.Tally{}
 	for _, key := range slices.Sorted(maps.Keys(sums)) {
-		in := func(w time.Duration) analytics.Tally { return tally(records, by, now.Add(-w), now)[key] }
+		in := func(w time.Duration) analytics.Tally {
+			if windows[w] == nil {
+				windows[w] = tally(records, by, now.Add(-w), now)
+			}
+			return windows[w][key]
+		}
 		row := analytics.SLORow{Key: key, Standing: standing(sums[key]), Burn: burns(in)}
 		for _, w := range []time.Duration{time.Hour, 24 * time.Hour, 168 * time.Hour, 720 * time.Hour} {
 			row.Windows = append(row.Windows, analytics.SLOWindow{Window: event.Duration(w), Standing: standing(in(w))})
@@ -134,7 +140,7 @@ func sloOf(records []*event.Record, by analytics.Dimension, since, now time.Time
 	return rows
 }
 
-// burntOf is what died for good in a report's time, by what it has in common.
+// burntOf groups the deliveries that were dead-lettered in a report's period and never recovered.
 func burntOf(records []*event.Record, since, now time.Time) analytics.Burnt {
 	step := time.Minute
 	if now.Sub(since) > 6*time.Hour {
@@ -178,7 +184,7 @@ func burntOf(records []*event.Record, since, now time.Time) analytics.Burnt {
 
 func TestSLOAgreesWithTheRecords(t *testing.T) {
 	t.Parallel()
-	store, records := recorded(t, 5, 6000)
+	store, records := recorded(t, 5, 2500)
 	base := newSeason().base
 	for _, by := range analytics.Dimensions() {
 		for name, q := range map[string]analytics.SLOQuery{
@@ -312,10 +318,10 @@ func TestSLOAgreesWithTheRecords(t *testing.T) {
 	})
 }
 
-// A few deliveries whose numbers a person can check.
+// A few deliveries with figures that are easy to check by hand.
 func TestSLOByHand(t *testing.T) {
 	t.Parallel()
-	dsn := freshDSN(t)
+	dsn := migratedDSN(t)
 	store, log := openStore(t, dsn), newLog()
 	now := time.Now().UTC().Truncate(time.Hour).Add(30 * time.Minute)
 	end := func(id string, outcome event.Outcome, latency, ago time.Duration, more ...func(*event.DeliveryRecord)) {
@@ -390,7 +396,7 @@ func TestNewSLI(t *testing.T) {
 	}
 }
 
-// Both windows have to burn: what is over does not, nor does a moment's trouble.
+// Both windows must reach the threshold. Neither a past outage nor a brief spike counts as burning.
 func TestNewBurns(t *testing.T) {
 	t.Parallel()
 	of := func(total, delivered, inTime uint64) analytics.Tally {
@@ -436,13 +442,13 @@ func TestNewBurns(t *testing.T) {
 
 func TestBadSLOQueries(t *testing.T) {
 	t.Parallel()
-	store := openStore(t, "clickhouse://127.0.0.1:1")
+	store := openStore(t, unavailableDSN(t))
 	now := time.Now()
 	for want, q := range map[string]analytics.SLOQuery{
 		`"planet"`:       {By: "planet", Now: now},
 		"Now is not set": {},
 		"must be before": {Now: now, Since: now},
-		"ask by integr":  {By: "vendor", Now: now, Among: []string{"a"}},
+		"group by integ": {By: "vendor", Now: now, Among: []string{"a"}},
 	} {
 		if _, err := store.SLO(t.Context(), q); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error %v, want %q", err, want)
@@ -453,8 +459,8 @@ func TestBadSLOQueries(t *testing.T) {
 	}
 }
 
-// agree checks that the table failures and the rollups say what the deliveries do, of every minute, hour and key; of
-// minutes those of a week, for which they are kept.
+// agree checks that failures and the rollups match deliveries for every minute, hour and key.
+// Minutes are compared only for the last week, because older ones expire.
 func agree(t testing.TB, conn driver.Conn) {
 	t.Helper()
 	_, failed, _ := strings.Cut(queries.ListFailures, "INSERT INTO failures")

@@ -5,20 +5,20 @@ import (
 	"time"
 )
 
-// RecorderStatus is how a recorder does.
+// RecorderStatus describes the state of a recorder.
 type RecorderStatus struct {
-	Connected bool      `json:"connected"`           // it records
+	Connected bool      `json:"connected"`           // the recorder is running and can write to ClickHouse
 	Since     time.Time `json:"since"`               // when Connected last changed
-	LastError string    `json:"lastError,omitempty"` // why it does not, or last did not
-	Position  uint64    `json:"position"`            // every record up to it is in ClickHouse
-	Lag       uint64    `json:"lag"`                 // records in the log beyond it, about
+	LastError string    `json:"lastError,omitempty"` // the most recent error, even if it is resolved
+	Position  uint64    `json:"position"`            // all records up to this sequence number are in ClickHouse
+	Lag       uint64    `json:"lag"`                 // estimated number of records after Position
 }
 
 // status guards a RecorderStatus.
 type status struct {
 	mu     sync.Mutex
 	now    RecorderStatus
-	logged bool // that it is away
+	logged bool // the current outage has been logged
 }
 
 func newStatus(now time.Time) *status { return &status{now: RecorderStatus{Since: now}} }
@@ -29,8 +29,8 @@ func (s *status) get() RecorderStatus {
 	return s.now
 }
 
-// away notes an error and reports whether it is the first since recording worked.
-func (s *status) away(err error, now time.Time) (first bool) {
+// setFailed stores an error and reports whether it is the first of an outage.
+func (s *status) setFailed(err error, now time.Time) (first bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.now.LastError = err.Error()
@@ -42,8 +42,8 @@ func (s *status) away(err error, now time.Time) (first bool) {
 	return first
 }
 
-// back notes that recording works, and for how long it did not.
-func (s *status) back(now time.Time) (away time.Duration, changed bool) {
+// setConnected marks the recorder as connected. If it was disconnected, setConnected returns the length of the outage.
+func (s *status) setConnected(now time.Time) (away time.Duration, changed bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.now.Connected {

@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
-// DefaultDatabase is the database where the DSN names none.
+// DefaultDatabase is the database that is used if the DSN does not name one.
 const DefaultDatabase = "wedsync"
 
 // Store is a database in ClickHouse with the tables of this package. It is safe for concurrent use.
@@ -20,33 +20,33 @@ type Store struct {
 	conn    driver.Conn
 	options *clickhouse.Options
 	cluster string
-	stale   time.Duration // how old a lock on the schema is that was left behind
+	stale   time.Duration // age at which a schema lock counts as abandoned
 }
 
-// replicaWait is for how many seconds a server waits for the others of its cluster: less than a connection waits for the
-// server, so that its error says for whom.
+// replicaWait is how many seconds a server waits for the other servers of its cluster. It is shorter than the
+// connection's read timeout, so that the client receives the error that names the slow server.
 const replicaWait = 30
 
 // Option changes how a store is opened.
 type Option func(*Store)
 
-// OnCluster makes Migrate create replicated tables on all servers of a cluster, by the name that the servers know it
-// by; "": there is one server.
+// OnCluster makes Migrate create replicated tables on all servers of the named ClickHouse cluster.
+// An empty name means a single server.
 func OnCluster(name string) Option { return func(s *Store) { s.cluster = name } }
 
-// DSNError says what is wrong with a DSN, without its password.
+// DSNError describes an invalid DSN. It never includes the password.
 type DSNError struct{ Reason string }
 
 func (e *DSNError) Error() string {
-	return "ClickHouse DSN: " + e.Reason + "; write it like clickhouse://user:password@host:9000/database"
+	return "ClickHouse DSN: " + e.Reason + "; the format is clickhouse://user:password@host:9000/database"
 }
 
-// database names are not quoted anywhere, so they are plain.
+// databaseName allows only plain identifiers, because statements do not quote the name.
 var databaseName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]{0,63}$`)
 
-// Open returns a store for a DSN, clickhouse://user:password@host:port/database, with any parameters
-// of clickhouse-go; the database defaults to DefaultDatabase. It does not connect: what comes of that
-// shows in the first call. The error is a *DSNError.
+// Open returns a store for a DSN of the form clickhouse://user:password@host:port/database, which may have any
+// clickhouse-go parameters. The database defaults to DefaultDatabase. Open does not connect, so connection errors
+// appear on first use. Any error is a *DSNError.
 func Open(_ context.Context, dsn string, choices ...Option) (*Store, error) {
 	options, err := clickhouse.ParseDSN(dsn)
 	if err != nil {
@@ -56,7 +56,7 @@ func Open(_ context.Context, dsn string, choices ...Option) (*Store, error) {
 		options.Auth.Database = DefaultDatabase
 	}
 	if !databaseName.MatchString(options.Auth.Database) {
-		return nil, &DSNError{Reason: fmt.Sprintf("database %.70q: use letters, digits and _", options.Auth.Database)}
+		return nil, &DSNError{Reason: fmt.Sprintf("invalid database name %.70q: use only letters, digits and _", options.Auth.Database)}
 	}
 	if options.Compression == nil {
 		options.Compression = &clickhouse.Compression{Method: clickhouse.CompressionLZ4}
@@ -82,8 +82,8 @@ func Open(_ context.Context, dsn string, choices ...Option) (*Store, error) {
 // Close closes the connections.
 func (s *Store) Close() error { return s.conn.Close() }
 
-// catchUp returns when this server has what any other one had of the tables at the call. Where a replica is behind,
-// what the recorder reads would make it insert once more what another replica has.
+// catchUp waits until this server has all rows that other replicas had in the tables at the time of the call.
+// On a lagging replica, the recorder would otherwise insert rows that already exist elsewhere.
 func (s *Store) catchUp(ctx context.Context, tables ...string) error {
 	if s.cluster == "" {
 		return nil
@@ -91,13 +91,13 @@ func (s *Store) catchUp(ctx context.Context, tables ...string) error {
 	ctx = clickhouse.Context(ctx, clickhouse.WithSettings(clickhouse.Settings{"receive_timeout": replicaWait}))
 	for _, table := range tables {
 		if err := s.conn.Exec(ctx, "SYSTEM SYNC REPLICA "+table+" LIGHTWEIGHT"); err != nil {
-			return fmt.Errorf("wait for what other replicas have of %s: %w", table, err)
+			return fmt.Errorf("sync table %s with the other replicas: %w", table, err)
 		}
 	}
 	return nil
 }
 
-// Counts is how many rows each table has.
+// Counts holds the number of rows in each table.
 type Counts struct {
 	Attempts   uint64 `json:"attempts"`
 	Deliveries uint64 `json:"deliveries"`

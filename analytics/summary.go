@@ -12,8 +12,8 @@ import (
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
-// IntegrationSummary is what became of one integration's deliveries. A delivery counts once, by its
-// latest replay's outcome.
+// IntegrationSummary counts the outcomes of one integration's deliveries. Each delivery counts once, with the
+// outcome of its latest replay.
 type IntegrationSummary struct {
 	Integration string         `json:"integration"`
 	Vendor      string         `json:"vendor"`
@@ -22,21 +22,21 @@ type IntegrationSummary struct {
 	Dead        uint64         `json:"dead"`
 	Skipped     uint64         `json:"skipped"`
 	Attempts    uint64         `json:"attempts"` // calls
-	Reached     uint64         `json:"reached"`  // deliveries whose message the vendor says was delivered or read
-	Read        uint64         `json:"read"`     // of these, read
-	Failed      uint64         `json:"failed"`   // deliveries whose message the vendor accepted, and then says failed
-	P50         event.Duration `json:"p50"`      // from accepting the event to the end of the delivery, of those delivered; exact, to the microsecond
+	Reached     uint64         `json:"reached"`  // deliveries that the vendor reported as delivered or read
+	Read        uint64         `json:"read"`     // part of Reached: reported as read
+	Failed      uint64         `json:"failed"`   // deliveries that the vendor accepted and later reported as failed
+	P50         event.Duration `json:"p50"`      // exact median latency of successful deliveries, from accepting the event
 	P99         event.Duration `json:"p99"`
 }
 
-// Summary tells of each integration what ended and what was tried at or after since, ordered by
-// integration; with the zero time, all of it.
+// Summary returns each integration's results and attempts at or after since, ordered by integration.
+// The zero time selects everything.
 func (s *Store) Summary(ctx context.Context, since time.Time) ([]IntegrationSummary, error) {
 	rows, err := s.conn.Query(with(ctx, clickhouse.Parameters{"since": micros(since)}), queries.Summary)
 	if err != nil {
 		return nil, fmt.Errorf("summary: %w", err)
 	}
-	defer rows.Close() //nolint:errcheck // Err says it
+	defer rows.Close() //nolint:errcheck // Err reports the error.
 	var all []IntegrationSummary
 	for rows.Next() {
 		var i IntegrationSummary
@@ -53,13 +53,13 @@ func (s *Store) Summary(ctx context.Context, since time.Time) ([]IntegrationSumm
 	return all, nil
 }
 
-// micros writes a time for a query; what is before 1970, such as the zero time, is 1970.
+// micros formats a time as Unix microseconds for a query. Times before 1970, such as the zero time, become 0.
 func micros(t time.Time) string { return strconv.FormatInt(max(t.UnixMicro(), 0), 10) }
 
-// seconds does so, too.
+// seconds is like micros, but in seconds.
 func seconds(t time.Time) string { return strconv.FormatInt(max(t.Unix(), 0), 10) }
 
-// AttemptRow is one call to a vendor as the attempts table has it.
+// AttemptRow is one call to a vendor, as stored in the attempts table.
 type AttemptRow struct {
 	DeliveryID  string         `json:"deliveryId"`
 	Replay      int            `json:"replay"`
@@ -80,7 +80,7 @@ type AttemptRow struct {
 	Probe       bool           `json:"probe,omitempty"`
 }
 
-// ReceiptRow is what a vendor said became of a delivery's message.
+// ReceiptRow is a status that a vendor reported for a delivery's message.
 type ReceiptRow struct {
 	DeliveryID  string              `json:"deliveryId"`
 	Integration string              `json:"integration"`
@@ -91,14 +91,14 @@ type ReceiptRow struct {
 	Detail      string              `json:"detail,omitempty"`
 }
 
-// Receipts returns what the vendor said of a delivery's messages, each status once, in order; none if
-// it said nothing, or that is not recorded yet.
+// Receipts returns the statuses that the vendor reported for a delivery, in order and without duplicates.
+// The result is empty if none have been recorded yet.
 func (s *Store) Receipts(ctx context.Context, deliveryID string) ([]ReceiptRow, error) {
 	rows, err := s.conn.Query(with(ctx, clickhouse.Parameters{"delivery": param(deliveryID)}), queries.Receipts)
 	if err != nil {
 		return nil, fmt.Errorf("receipts of %s: %w", deliveryID, err)
 	}
-	defer rows.Close() //nolint:errcheck // Err says it
+	defer rows.Close() //nolint:errcheck // Err reports the error.
 	var all []ReceiptRow
 	for rows.Next() {
 		var r ReceiptRow
@@ -115,14 +115,14 @@ func (s *Store) Receipts(ctx context.Context, deliveryID string) ([]ReceiptRow, 
 	return all, nil
 }
 
-// Attempts returns the calls made for a delivery over all its replays, in order; none if there were
-// none or they are not recorded yet.
+// Attempts returns the calls for a delivery and all its replays, in order. The result is empty if none have
+// been recorded yet.
 func (s *Store) Attempts(ctx context.Context, deliveryID string) ([]AttemptRow, error) {
 	rows, err := s.conn.Query(with(ctx, clickhouse.Parameters{"delivery": param(deliveryID)}), queries.Attempts)
 	if err != nil {
 		return nil, fmt.Errorf("attempts of %s: %w", deliveryID, err)
 	}
-	defer rows.Close() //nolint:errcheck // Err says it
+	defer rows.Close() //nolint:errcheck // Err reports the error.
 	var all []AttemptRow
 	for rows.Next() {
 		var a AttemptRow

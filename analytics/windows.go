@@ -12,16 +12,16 @@ import (
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
-// minuteWindow is the longest window that is counted by the minute; longer ones are by the hour.
+// minuteWindow is the longest window that is counted by the minute. Longer windows are counted by the hour.
 const minuteWindow = 6 * time.Hour
 
-// WindowStart is where a window begins that ends at now: at the full minute at or before, or at the full hour if it
-// is longer than six hours. It ends with the minute, or the hour, that now is in.
+// WindowStart returns the start of a window that ends at now. It rounds down to the minute, or to the hour if the
+// window is longer than six hours. The window includes the whole minute or hour that contains now.
 func WindowStart(now time.Time, window time.Duration) time.Time {
 	return now.Add(-window).Truncate(windowStep(window))
 }
 
-// windowEnd is where it ends.
+// windowEnd returns the end of the minute or hour that contains now.
 func windowEnd(now time.Time, window time.Duration) time.Time {
 	step := windowStep(window)
 	return now.Truncate(step).Add(step)
@@ -34,21 +34,21 @@ func windowStep(window time.Duration) time.Duration {
 	return time.Hour
 }
 
-// groups is what ended of each group, by window.
+// groups holds the tally of each group in each window.
 type groups struct {
 	windows []time.Duration // ascending
 	mu      sync.Mutex
-	tallies map[string][]Tally // each has as many as there are windows
-	others  uint64             // how many were not asked for, since more is left of their budgets
+	tallies map[string][]Tally // one tally per window
+	others  uint64             // number of groups omitted because they have more error budget left
 }
 
-// of returns what ended of a group in a window.
+// of returns a function that gives a group's tally in a window.
 func (g *groups) of(key string) func(window time.Duration) Tally {
 	in := g.tallies[key]
-	return func(window time.Duration) Tally { return in[slices.Index(g.windows, window)].settled() }
+	return func(window time.Duration) Tally { return in[slices.Index(g.windows, window)].withRecoveries() }
 }
 
-// add counts what is in some of these windows.
+// add adds t to a group's tallies, using the weight of each window.
 func (g *groups) add(key string, windows []time.Duration, in weights, t Tally) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -64,7 +64,7 @@ func (g *groups) add(key string, windows []time.Duration, in weights, t Tally) {
 	}
 }
 
-// count tells each group's deliveries over windows that end at the query's Now.
+// count tallies each group's deliveries in windows that end at q.Now.
 func (s *Store) count(ctx context.Context, q SLOQuery, windows []time.Duration) (*groups, error) {
 	windows = slices.Compact(slices.Sorted(slices.Values(windows)))
 	g := &groups{windows: windows, tallies: map[string][]Tally{}}
@@ -85,20 +85,20 @@ func (s *Store) count(ctx context.Context, q SLOQuery, windows []time.Duration) 
 	err := all.Wait()
 	for key := range q.Late {
 		if g.tallies[key] == nil {
-			g.tallies[key] = make([]Tally, len(g.windows)) // nothing has ended
+			g.tallies[key] = make([]Tally, len(g.windows)) // the group has only pending deliveries
 		}
 	}
 	return g, err
 }
 
-// countPart counts in windows that are all of minutes, or all of hours.
+// countPart tallies windows that all have the same step: a minute or an hour.
 func (s *Store) countPart(ctx context.Context, q SLOQuery, g *groups, windows []time.Duration) error {
 	b := newBlocks(q.Now, windows)
 	rows, err := s.conn.Query(with(ctx, b.parameters(q)), b.within(queries.ByParts))
 	if err != nil {
 		return err
 	}
-	defer rows.Close() //nolint:errcheck // Err says it
+	defer rows.Close() //nolint:errcheck // Err reports the error.
 	for rows.Next() {
 		var key string
 		var part uint8
@@ -111,16 +111,16 @@ func (s *Store) countPart(ctx context.Context, q SLOQuery, g *groups, windows []
 	return rows.Err()
 }
 
-// settled makes what a rollup has, first ends and recoveries, into what became of deliveries.
-func (t Tally) settled() Tally {
+// withRecoveries converts a rollup's counts to final outcomes: recovered deliveries move from Dead to Delivered.
+func (t Tally) withRecoveries() Tally {
 	t.Total = t.Delivered + t.Dead
-	t.Recovered = min(t.Recovered, t.Dead) // one that is delivered twice, after a crash, may be told of twice
+	t.Recovered = min(t.Recovered, t.Dead) // a delivery that was replayed twice may have two recoveries
 	t.Delivered, t.Dead = t.Delivered+t.Recovered, t.Dead-t.Recovered
 	return t
 }
 
-// worst returns the keys of which the least is left of a budget since Since. It counts them in that window, if it is asked
-// for, and says how many others there are.
+// worst returns the keys with the least error budget left since q.Since, and stores the number of other keys in g.
+// If that period is one of g's windows, it also adds their tallies.
 func (s *Store) worst(ctx context.Context, q SLOQuery, g *groups) ([]string, error) {
 	period := []time.Duration{q.period()}
 	b := newBlocks(q.Now, period)
@@ -138,7 +138,7 @@ func (s *Store) worst(ctx context.Context, q SLOQuery, g *groups) ([]string, err
 	if err != nil {
 		return nil, err
 	}
-	defer rows.Close() //nolint:errcheck // Err says it
+	defer rows.Close() //nolint:errcheck // Err reports the error.
 	keys, everybody := []string{}, uint64(0)
 	for rows.Next() {
 		var key string

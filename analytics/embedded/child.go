@@ -11,11 +11,11 @@ import (
 // childEnv carries the library's path to the child.
 const childEnv = "WEDSYNC_EMBEDDED_ENGINE"
 
-// canBeChild is set by MaybeRunChild: a program that does not call it would run its own main again as the engine.
+// canBeChild is set by MaybeRunChild. Without that call, the child would run the program's main instead of the engine.
 var canBeChild atomic.Bool
 
-// MaybeRunChild turns the process into the engine if Start has started it as such; then it does not
-// return. Otherwise it does nothing. Call it first thing in main, and in TestMain.
+// MaybeRunChild runs the engine and never returns if this process was launched by Start. Otherwise it returns
+// immediately. Call it at the start of main and of TestMain.
 func MaybeRunChild() {
 	canBeChild.Store(true)
 	library := os.Getenv(childEnv)
@@ -34,13 +34,13 @@ func MaybeRunChild() {
 	os.Exit(0)
 }
 
-// exitOrphan is the exit status of a child that has lost its parent, for whoever reads it.
+// exitOrphan is the exit status of a child whose parent has exited.
 const exitOrphan = 3
 
-// keeper never ends; Stop cancels it. It looks whether it was cancelled five times a second.
+// keeper is a statement that keeps the engine running until Stop cancels it. It checks for that five times a second.
 const keeper = "SELECT sleepEachRow(0.2) FROM system.numbers SETTINGS max_block_size = 1 FORMAT Null"
 
-// arguments are clickhouse-local's.
+// arguments returns the command-line arguments for clickhouse-local.
 func arguments(f files, port int) []string {
 	return []string{
 		"--config-file=" + f.path(configFile),

@@ -10,19 +10,19 @@ import (
 
 // Config configures Start.
 type Config struct {
-	// Dir holds the engine's files in Dir/clickhouse, which is created where it is missing. Required.
+	// Dir is the data directory. The engine's files are in Dir/clickhouse, which is created if necessary. Required.
 	Dir string
-	// Library is libchdb.so or a clickhouse binary. Default: searched for, see Start.
+	// Library is the path of libchdb.so or of a clickhouse binary. By default, Start searches for one.
 	Library string
-	// Port is of the native protocol on 127.0.0.1. Default: the directory's last one if it is free,
-	// else a free one.
+	// Port is the native protocol's port on 127.0.0.1. The default is the port last used with this directory,
+	// or any free port if that is taken.
 	Port int
-	// Memory bounds what the engine allocates, in bytes. Default 1 GiB; at least 256 MiB.
+	// Memory limits the engine's memory, in bytes. Default 1 GiB, at least 256 MiB.
 	Memory int64
-	// LockWait is how long to wait for another engine to leave the directory: that of a node that
-	// was just killed is still ending. Default 10 s.
+	// LockWait is how long to wait for another engine to release the directory. The engine of a node that was
+	// just killed may still be exiting. Default 10 s.
 	LockWait time.Duration
-	// Logger gets the engine's warnings and errors at debug level. Default: none.
+	// Logger receives the engine's warnings and errors at debug level. Default: none.
 	Logger zerolog.Logger
 }
 
@@ -39,17 +39,17 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
-// Validate returns an error that names the first field that is wrong.
+// Validate returns an error that names the first invalid field.
 func (c Config) Validate() error {
 	switch {
 	case c.Dir == "":
-		return errors.New("embedded ClickHouse: Dir is empty; name the data directory")
+		return errors.New("embedded ClickHouse: Dir is empty; set it to the data directory")
 	case c.Port < 0 || c.Port > 65535:
 		return fmt.Errorf("embedded ClickHouse: Port is %d; use 0 for a free one, or 1 to 65535", c.Port)
 	case c.Memory < minMemory:
-		return fmt.Errorf("embedded ClickHouse: Memory is %d bytes; it takes at least %d", c.Memory, int64(minMemory))
+		return fmt.Errorf("embedded ClickHouse: Memory is %d bytes; use at least %d", c.Memory, int64(minMemory))
 	case c.LockWait < 0:
-		return fmt.Errorf("embedded ClickHouse: LockWait is %v; use 0 for 10s, or more", c.LockWait)
+		return fmt.Errorf("embedded ClickHouse: LockWait is %v; use a positive duration, or 0 for the default of 10s", c.LockWait)
 	}
 	return nil
 }

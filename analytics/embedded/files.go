@@ -28,7 +28,7 @@ const (
 	passwordFile = "password"
 )
 
-// user is who connects from outside the engine's process, to database.
+// The user and the database for clients.
 const (
 	user     = "wedsync"
 	database = "wedsync"
@@ -37,7 +37,7 @@ const (
 // files are the paths of one engine.
 type files struct{ dir string }
 
-// newFiles makes the directories, for the owner only.
+// newFiles creates the directories, accessible only to their owner.
 func newFiles(dir string) (files, error) {
 	abs, err := filepath.Abs(filepath.Join(dir, subDir))
 	if err != nil {
@@ -52,7 +52,7 @@ func newFiles(dir string) (files, error) {
 
 func (f files) path(name string) string { return filepath.Join(f.dir, name) }
 
-// configXML bounds memory: the caches default to gigabytes. It is a template for fmt.
+// configXML is a fmt template for the server configuration. It limits the caches, which default to gigabytes.
 const configXML = `<clickhouse>
   <users_config>%s</users_config>
   <max_server_memory_usage>%d</max_server_memory_usage>
@@ -65,9 +65,9 @@ const configXML = `<clickhouse>
 </clickhouse>
 `
 
-// usersXML has two users. The engine's own session is always "default" without a password, and
-// whoever reaches the port could be that, too: so it may do nothing but what that session does.
-// A query uses all processors: by default one takes a thread for each free GiB, of which there is one here.
+// usersXML defines two users. The engine's own session always runs as "default" without a password. Any client that
+// reaches the port could log in as that user, so it has only the grants that the session needs.
+// By default a query gets one thread per free GiB, which would be one here. The profile lets it use all processors.
 const usersXML = `<clickhouse>
   <profiles><default>
     <max_memory_usage>%d</max_memory_usage>
@@ -107,8 +107,7 @@ func (f files) configure(memory int64, password string) error {
 	return replaceFile(f.path(usersFile), []byte(users))
 }
 
-// password returns the directory's password, made at the first start: an engine that is started
-// again answers to the DSN it had.
+// password returns the directory's password, and generates it on first use. Storing it keeps the DSN stable.
 func (f files) password() (string, error) {
 	data, err := os.ReadFile(f.path(passwordFile))
 	if err == nil && len(data) > 0 {
@@ -121,7 +120,7 @@ func (f files) password() (string, error) {
 	return password, replaceFile(f.path(passwordFile), []byte(password))
 }
 
-// replaceFile writes a file that only its owner reads, whole or not at all.
+// replaceFile atomically writes a file that only its owner can read.
 func replaceFile(path string, data []byte) error {
 	temporary := path + ".new"
 	if err := os.WriteFile(temporary, data, 0o600); err != nil {
@@ -130,7 +129,7 @@ func replaceFile(path string, data []byte) error {
 	return os.Rename(temporary, path)
 }
 
-// dsn is of an engine on this machine, where compressing takes longer than sending.
+// dsn returns the DSN of a local engine. Compression is off, because on loopback it costs more than it saves.
 func dsn(port int, password string) string {
 	u := url.URL{
 		Scheme: "clickhouse", User: url.UserPassword(user, password),
@@ -156,8 +155,8 @@ func (f files) lock() (*os.File, error) {
 	return nil, fmt.Errorf("lock %s: %w", f.path(lockFile), err)
 }
 
-// unlock gives the directory's lock back. Closing the file is not enough: a process that is being started at this moment
-// has it open, too, until it runs its own program.
+// unlock releases the directory's lock. Closing the file is not enough, because a process that is being forked
+// at this moment shares the descriptor until it calls exec.
 func unlock(lock *os.File) {
 	_ = syscall.Flock(int(lock.Fd()), syscall.LOCK_UN)
 	_ = lock.Close()
@@ -165,7 +164,7 @@ func unlock(lock *os.File) {
 
 var errLocked = errors.New("locked")
 
-// endpoint is what a running engine leaves for other processes of its user.
+// endpoint is the content of endpoint.json, which lets the user's other processes find a running engine.
 type endpoint struct {
 	DSN     string `json:"dsn"`
 	Port    int    `json:"port"`
@@ -190,11 +189,10 @@ func (f files) readEndpoint() (endpoint, error) {
 	return e, err
 }
 
-// ErrNotRunning is what Find returns where no engine runs on the directory.
-var ErrNotRunning = errors.New("no embedded ClickHouse runs on this directory")
+// ErrNotRunning is wrapped by the error of Find if no engine is running in the directory.
+var ErrNotRunning = errors.New("no embedded ClickHouse is running in this directory")
 
-// Find returns the DSN of the engine that another process runs on the directory, such as for a
-// command that reads what a node has recorded.
+// Find returns the DSN of the engine that another process is running in dir. Commands use it to read a node's data.
 func Find(dir string) (string, error) {
 	f := files{dir: filepath.Join(dir, subDir)}
 	e, err := f.readEndpoint()
@@ -204,7 +202,7 @@ func Find(dir string) (string, error) {
 	lock, err := f.lock()
 	if err == nil {
 		unlock(lock)
-		return "", fmt.Errorf("%w: %s: its process %d has ended", ErrNotRunning, dir, e.PID)
+		return "", fmt.Errorf("%w: %s: its process %d has exited", ErrNotRunning, dir, e.PID)
 	}
 	if !errors.Is(err, errLocked) {
 		return "", err

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// gate is the port that clients see. It lets the engine see only what the engine can bear: see doc.go.
+// gate is the TCP proxy that clients connect to. It shields the engine from input that would crash it; see doc.go.
 type gate struct {
 	listener net.Listener
 	password string
@@ -24,10 +24,10 @@ type gate struct {
 	work    sync.WaitGroup
 }
 
-// helloWait is how long a client may take to say who it is.
+// helloWait is the time limit for a client's Hello packet.
 const helloWait = 10 * time.Second
 
-// openGate listens on the port, or with 0 on the preferred one if it is free, else on another.
+// openGate listens on port. If port is 0, it tries preferred and then any free port.
 func openGate(ctx context.Context, port, preferred int, password string) (*gate, error) {
 	var config net.ListenConfig
 	listen := func(port int) (net.Listener, error) {
@@ -54,14 +54,14 @@ func (g *gate) port() int {
 	return n
 }
 
-// lead sends new clients to an engine; with nil they are turned away.
-func (g *gate) lead(to *instance) {
+// routeTo sends new clients to an instance. If the instance is nil, new clients are disconnected.
+func (g *gate) routeTo(to *instance) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.engine = to
 }
 
-// close turns everybody out and returns when they have gone.
+// close disconnects all clients and waits for their goroutines.
 func (g *gate) close() {
 	_ = g.listener.Close()
 	g.mu.Lock()
@@ -80,7 +80,7 @@ func (g *gate) serve() {
 			return
 		}
 		if err != nil {
-			continue // the client has gone again
+			continue // the client has already disconnected
 		}
 		g.mu.Lock()
 		open := g.clients != nil
@@ -95,7 +95,7 @@ func (g *gate) serve() {
 	}
 }
 
-// pass takes one client through to the engine, until either ends.
+// pass proxies one client until either side disconnects.
 func (g *gate) pass(client net.Conn) {
 	defer func() {
 		_ = client.Close()
@@ -125,7 +125,7 @@ func (g *gate) pass(client net.Conn) {
 	if err != nil {
 		return
 	}
-	defer conn.Close() //nolint:errcheck // both ways have ended
+	defer conn.Close() //nolint:errcheck // Both directions have finished.
 	engine, ok := conn.(*net.TCPConn)
 	if !ok {
 		return
@@ -138,8 +138,8 @@ func (g *gate) pass(client net.Conn) {
 	join(client, engine)
 }
 
-// join copies both ways. However the client ends, the engine sees an orderly end of its words, and
-// somebody who listens until it has finished.
+// join copies data in both directions. However the client disconnects, the engine sees a clean EOF, and its
+// remaining output is drained.
 func join(client net.Conn, engine *net.TCPConn) {
 	var up sync.WaitGroup
 	up.Go(func() {
@@ -154,7 +154,7 @@ func join(client net.Conn, engine *net.TCPConn) {
 	up.Wait()
 }
 
-// refuse answers for the engine where it would end with the answer, and else returns nil.
+// refuse returns an error response if the Hello packet would crash the engine, and nil otherwise.
 func (g *gate) refuse(ctx context.Context, to *instance, h hello) *refusal {
 	known := subtle.ConstantTimeCompare([]byte(h.user), []byte(user)) &
 		subtle.ConstantTimeCompare([]byte(h.password), []byte(g.password))

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"io"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -17,8 +19,8 @@ import (
 	"github.com/wedsync/wedsync/analytics/embedded"
 )
 
-// Whoever has not got the password can do nothing, neither at the gate nor behind it.
-func TestStrangersAreKeptOut(t *testing.T) {
+// A client without the password can do nothing, whether it connects to the gate or directly to the engine.
+func TestPasswordIsRequired(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	s := start(t, embedded.Config{Dir: dir})
@@ -32,9 +34,12 @@ func TestStrangersAreKeptOut(t *testing.T) {
 	}
 	behind := strings.Replace(s.DSN(), portOf(s.DSN()), s.EnginePort(), 1)
 	stranger := open(t, behind, "default", "")
+	file := touch(t, filepath.Join(t.TempDir(), "private"))
+	web := httptest.NewServer(http.NotFoundHandler())
+	defer web.Close()
 	for _, query := range []string{
-		"SELECT count() FROM d.t", "DROP TABLE d.t", "CREATE DATABASE e", "SELECT * FROM file('/etc/passwd', 'LineAsString')",
-		"KILL QUERY WHERE 1 ASYNC", "SYSTEM SHUTDOWN", "SELECT * FROM url('http://127.0.0.1:1/', 'LineAsString')",
+		"SELECT count() FROM d.t", "DROP TABLE d.t", "CREATE DATABASE e", "SELECT * FROM file('" + file + "', 'LineAsString')",
+		"KILL QUERY WHERE 1 ASYNC", "SYSTEM SHUTDOWN", "SELECT * FROM url('" + web.URL + "/', 'LineAsString')",
 	} {
 		err := stranger.Exec(t.Context(), query)
 		var exception *clickhouse.Exception
@@ -56,7 +61,7 @@ func portOf(dsn string) string {
 	return must(url.Parse(dsn)).Port()
 }
 
-// What ends clickhouse-local when it comes from a client does not reach it.
+// The gate shields the engine from client behavior that would crash clickhouse-local.
 func TestGate(t *testing.T) {
 	t.Parallel()
 	s := start(t, embedded.Config{Dir: t.TempDir()})

@@ -8,28 +8,27 @@ import (
 	"io"
 )
 
-// The packets of the native protocol that pass the gate before a connection is let through; see
-// ClickHouse's Core/Protocol.h.
+// Packet types of the native protocol that the gate handles itself; see ClickHouse's Core/Protocol.h.
 const (
 	clientHello     = 0
 	serverException = 2
 )
 
-// What of a hello is read at most; a client's are some 60 bytes.
+// maxHelloText limits each string in a Hello packet. A whole packet is normally about 60 bytes.
 const maxHelloText = 4 << 10
 
-var errNoHello = errors.New("not a hello of the native protocol")
+var errNoHello = errors.New("not a Hello packet of the ClickHouse native protocol")
 
-// hello is how a client of the native protocol begins.
+// hello is the first packet that a client sends in the native protocol.
 type hello struct {
 	database, user, password string
-	raw                      []byte // as it came
+	raw                      []byte // the packet as received
 }
 
-// readHello reads no more from r than the hello.
+// readHello reads exactly one Hello packet from r.
 func readHello(r *bufio.Reader) (hello, error) {
 	var h hello
-	in := &recording{r: r}
+	in := &teeReader{r: r}
 	packet, err := binary.ReadUvarint(in)
 	if err != nil {
 		return h, err
@@ -54,14 +53,14 @@ func readHello(r *bufio.Reader) (hello, error) {
 	return h, nil
 }
 
-// recording keeps what was read.
-type recording struct {
+// teeReader keeps a copy of the bytes that it reads.
+type teeReader struct {
 	r    *bufio.Reader
 	read []byte
 }
 
 // ReadByte implements io.ByteReader.
-func (r *recording) ReadByte() (byte, error) {
+func (r *teeReader) ReadByte() (byte, error) {
 	b, err := r.r.ReadByte()
 	if err == nil {
 		r.read = append(r.read, b)
@@ -69,13 +68,13 @@ func (r *recording) ReadByte() (byte, error) {
 	return b, err
 }
 
-func (r *recording) text() (string, error) {
+func (r *teeReader) text() (string, error) {
 	size, err := binary.ReadUvarint(r)
 	if err != nil {
 		return "", err
 	}
 	if size > maxHelloText {
-		return "", fmt.Errorf("%w: a text of %d bytes", errNoHello, size)
+		return "", fmt.Errorf("%w: a string of %d bytes is too long", errNoHello, size)
 	}
 	text := make([]byte, size)
 	if _, err := io.ReadFull(r.r, text); err != nil {
@@ -85,9 +84,9 @@ func (r *recording) text() (string, error) {
 	return string(text), nil
 }
 
-// refusal is a server's answer to a hello that it does not accept.
+// refusal is the exception that rejects a Hello packet.
 type refusal struct {
-	code int32 // of ClickHouse's ErrorCodes.cpp
+	code int32 // from ClickHouse's ErrorCodes.cpp
 	text string
 }
 
@@ -98,5 +97,5 @@ func (r refusal) packet() []byte {
 		p = binary.AppendUvarint(p, uint64(len(text)))
 		p = append(p, text...)
 	}
-	return append(p, 0) // no nested one
+	return append(p, 0) // no nested exception
 }

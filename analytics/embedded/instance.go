@@ -23,7 +23,7 @@ type launcher struct {
 	log      zerolog.Logger
 }
 
-// instance is one process of the engine that has answered.
+// instance is an engine process that has started successfully.
 type instance struct {
 	process *process
 	conn    driver.Conn
@@ -31,10 +31,10 @@ type instance struct {
 	version string
 }
 
-// portTries bounds how often a free port was taken by somebody else before the engine had it.
+// portTries limits the attempts to start if another process takes the chosen port before the engine binds it.
 const portTries = 5
 
-// launch starts the engine on a free port and waits until it answers or ends.
+// launch starts the engine on a free port and waits until it responds or exits.
 func (l launcher) launch(ctx context.Context) (*instance, error) {
 	for try := 1; ; try++ {
 		port, err := freePort(ctx)
@@ -53,7 +53,7 @@ func freePort(ctx context.Context) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	defer l.Close() //nolint:errcheck // it took nothing
+	defer l.Close() //nolint:errcheck // The listener was never used.
 	_, port, err := net.SplitHostPort(l.Addr().String())
 	if err != nil {
 		return 0, err
@@ -66,7 +66,7 @@ func (l launcher) launchOn(ctx context.Context, port int) (*instance, error) {
 	if err != nil {
 		return nil, err
 	}
-	options.Auth.Database = "default" // the other is not there yet
+	options.Auth.Database = "default" // the wedsync database may not exist yet
 	options.DialTimeout = time.Second
 	options.MaxOpenConns = 4
 	in := &instance{port: port}
@@ -77,7 +77,7 @@ func (l launcher) launchOn(ctx context.Context, port int) (*instance, error) {
 		_ = in.conn.Close()
 		return nil, err
 	}
-	err = in.answer(ctx)
+	err = in.awaitReady(ctx)
 	if err == nil {
 		err = in.conn.Exec(ctx, "CREATE DATABASE IF NOT EXISTS "+database)
 	}
@@ -89,9 +89,8 @@ func (l launcher) launchOn(ctx context.Context, port int) (*instance, error) {
 	return in, nil
 }
 
-// answer waits until the engine answers to the directory's password, so that a stranger on the port
-// is not taken for it.
-func (in *instance) answer(ctx context.Context) error {
+// awaitReady waits until the engine accepts the directory's password. That also rules out another server on the port.
+func (in *instance) awaitReady(ctx context.Context) error {
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
 	for {
@@ -103,7 +102,7 @@ func (in *instance) answer(ctx context.Context) error {
 		case <-in.process.done:
 			return in.process.err
 		case <-ctx.Done():
-			return fmt.Errorf("it does not answer: %w (%w)", ctx.Err(), err)
+			return fmt.Errorf("the engine is not responding: %w (%w)", ctx.Err(), err)
 		case <-tick.C:
 		}
 	}
@@ -120,7 +119,7 @@ func (in *instance) hasDatabase(ctx context.Context, name string) (bool, error) 
 	return n > 0, err
 }
 
-// shutdown asks the engine to end, or kills it where it cannot be asked.
+// shutdown asks the engine to exit, and kills it if the request fails.
 func (in *instance) shutdown(ctx context.Context) {
 	if err := in.endKeeper(ctx); err != nil {
 		in.process.kill()
@@ -128,8 +127,8 @@ func (in *instance) shutdown(ctx context.Context) {
 	_ = in.conn.Close() // the engine waits for its connections to be closed
 }
 
-// endKeeper ends the statement that keeps the engine, and the engine with it. One that has just begun to serve may
-// not run it yet.
+// endKeeper cancels the keeper statement, which makes the engine exit. It retries, because an engine that has just
+// started listening may not be running that statement yet.
 func (in *instance) endKeeper(ctx context.Context) error {
 	for {
 		killed, err := in.conn.Query(ctx, "KILL QUERY WHERE user != $1 AND query = $2 ASYNC", user, keeper)
@@ -150,7 +149,7 @@ func (in *instance) endKeeper(ctx context.Context) error {
 	}
 }
 
-// wait waits for the end of the process and lets go of what was held for it.
+// wait waits for the process to exit and releases its resources.
 func (in *instance) wait() {
 	<-in.process.done
 	_ = in.process.stdin.Close()

@@ -10,14 +10,13 @@ import (
 	"github.com/ebitengine/purego"
 )
 
-// InstallCommand brings the engine to where it is looked for, if it runs in installFolder: the release that tests run with.
-// Older ones, such as the one that npm takes by itself, are no servers.
+// InstallCommand installs the engine release that wedsync is tested with. Run it in the node's working directory.
+// Older releases, including the one that npm picks by default, cannot accept connections.
 const InstallCommand = "npm install @chdb/lib-linux-x64-gnu@26.7.3-stable.1"
 
 const installFolder = "the folder that the node runs in"
 
-// runLibrary runs clickhouse-local with the arguments, the first of which is the program's name,
-// until it ends. It reports what clickhouse-local would print as its error.
+// runLibrary runs clickhouse-local until it exits, and returns its error message, if any. args[0] is the program name.
 func runLibrary(path string, args []string) error {
 	library, err := purego.Dlopen(path, purego.RTLD_NOW|purego.RTLD_GLOBAL)
 	if err != nil {
@@ -28,7 +27,7 @@ func runLibrary(path string, args []string) error {
 	for name, function := range map[string]any{"chdb_query_cmdline": &query, "chdb_result_error": &failure} {
 		symbol, err := purego.Dlsym(library, name)
 		if err != nil {
-			return fmt.Errorf("load %s: %w; use the one of %q", path, err, InstallCommand)
+			return fmt.Errorf("load %s: %w; install a supported library with %q", path, err, InstallCommand)
 		}
 		purego.RegisterFunc(function, symbol)
 	}
@@ -39,7 +38,7 @@ func runLibrary(path string, args []string) error {
 	argv = append(argv, nil)
 	result := query(int32(len(args)), &argv[0])
 	if result == 0 {
-		return errors.New("clickhouse-local failed without saying why")
+		return errors.New("clickhouse-local failed without an error message")
 	}
 	if text := strings.TrimSpace(failure(result)); text != "" {
 		return errors.New(text)

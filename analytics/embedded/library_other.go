@@ -4,14 +4,15 @@ package embedded
 
 import "fmt"
 
-// InstallCommand brings the newest clickhouse binary into the folder that it runs in, on Linux and macOS, amd64 and arm64
+// InstallCommand downloads the latest clickhouse binary to the current directory, on Linux and macOS, amd64 and arm64
 // (clickhouse.com/docs/get-started/setup/self-managed/quick-install).
 const InstallCommand = "curl https://clickhouse.com/ | sh"
 
-// installFolder is not the one that the node runs in: with a service that is the data folder, which has a folder clickhouse.
+// installFolder is not the node's working directory. For a service that is the data directory, where the name
+// clickhouse is already taken.
 const installFolder = "a folder of the PATH"
 
-// runLibrary fails: with the tag static the program runs where there is no C library, and so can load none.
+// runLibrary always fails, because this build cannot load shared libraries.
 func runLibrary(path string, _ []string) error {
-	return fmt.Errorf("load %s: only the program of the packages and archives for linux/amd64 can; use a clickhouse binary", path)
+	return fmt.Errorf("load %s: only the linux/amd64 packages and archives of wedsync can load this library; use a clickhouse binary instead", path)
 }

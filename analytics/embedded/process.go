@@ -16,18 +16,18 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// process is a child: it ends with us, whatever ends us.
+// process is a child process that exits when this process does, for whatever reason.
 type process struct {
 	pid   int
-	stdin io.Closer     // closing it ends a library's child
-	done  chan struct{} // closed when it has ended; err is set before
+	stdin io.Closer     // closing it stops a child that runs the library
+	done  chan struct{} // closed after the process has exited and err is set
 	err   error
 	kill  func()
 }
 
-// startProcess starts the engine. The lock is the child's, too, until it ends.
+// startProcess starts the engine. The child inherits the lock and holds it until it exits.
 func startProcess(e engine, args []string, lock *os.File, log zerolog.Logger) (*process, error) {
-	output := &lines{log: log}
+	output := &outputLog{log: log}
 	cmd := exec.Command(e.path, append([]string{"local"}, args...)...) //nolint:noctx // it outlives Start's context
 	cmd.Args[0] = "clickhouse"
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + os.Getenv("HOME"), "TZ=UTC"}
@@ -42,7 +42,7 @@ func startProcess(e engine, args []string, lock *os.File, log zerolog.Logger) (*
 	cmd.Stderr = output
 	cmd.ExtraFiles = []*os.File{lock}
 	cmd.WaitDelay = time.Second
-	tie(cmd)
+	tieToParent(cmd)
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return nil, err
@@ -51,7 +51,7 @@ func startProcess(e engine, args []string, lock *os.File, log zerolog.Logger) (*
 	p := &process{stdin: stdin, done: make(chan struct{})}
 	started := make(chan error)
 	go func() {
-		// The kernel ties the child to this thread, not to the process: it must live as long.
+		// Pdeathsig fires when this thread exits, so the thread must live as long as the child.
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
 		err := cmd.Start()
@@ -59,7 +59,7 @@ func startProcess(e engine, args []string, lock *os.File, log zerolog.Logger) (*
 		if err != nil {
 			return
 		}
-		p.err = ended(cmd.Wait(), output)
+		p.err = exitError(cmd.Wait(), output)
 		close(p.done)
 	}()
 	if err := <-started; err != nil {
@@ -70,10 +70,10 @@ func startProcess(e engine, args []string, lock *os.File, log zerolog.Logger) (*
 	return p, nil
 }
 
-// ended says why the process ended. The library exits with 0 after some errors.
-func ended(err error, output *lines) error {
+// exitError describes why the process exited. It is never nil, because the library exits with 0 after some errors.
+func exitError(err error, output *outputLog) error {
 	if err == nil {
-		err = errors.New("it ended of itself")
+		err = errors.New("the process exited unexpectedly")
 	}
 	if last := output.lastError(); last != "" {
 		err = fmt.Errorf("%w: %s", err, last)
@@ -81,8 +81,8 @@ func ended(err error, output *lines) error {
 	return err
 }
 
-// lines logs what the engine writes and keeps the last error.
-type lines struct {
+// outputLog logs the engine's output line by line and remembers the last error.
+type outputLog struct {
 	log zerolog.Logger
 
 	mu   sync.Mutex
@@ -93,7 +93,7 @@ type lines struct {
 const maxLine = 4 << 10
 
 // Write takes whole and partial lines; it never fails.
-func (l *lines) Write(p []byte) (int, error) {
+func (l *outputLog) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.rest = append(l.rest, p...)
@@ -112,7 +112,7 @@ func (l *lines) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func (l *lines) line(text string) {
+func (l *outputLog) line(text string) {
 	text = strings.TrimSpace(text)
 	if text == "" || isFrame(text) {
 		return
@@ -123,15 +123,15 @@ func (l *lines) line(text string) {
 	l.log.Debug().Str("engine", "clickhouse").Msg(text)
 }
 
-// isFrame reports whether the line is of a stack trace, such as "12. ? @ 0x000000000f12bc5e"; the
-// engine has no symbols, so they say nothing.
+// isFrame reports whether a line is a stack frame, such as "12. ? @ 0x000000000f12bc5e". The engine has no
+// symbols, so its frames are useless.
 func isFrame(text string) bool {
 	number, rest, ok := strings.Cut(text, ". ")
 	_, err := strconv.Atoi(number)
 	return ok && err == nil && strings.Contains(rest, " @ 0x")
 }
 
-func (l *lines) lastError() string {
+func (l *outputLog) lastError() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.last

@@ -11,11 +11,10 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// ErrLocked is what Start returns, wrapped, while another engine uses the directory.
+// ErrLocked is wrapped by the error of Start if another engine is using the directory.
 var ErrLocked = errors.New("the directory is in use by another embedded ClickHouse")
 
-// Server is an engine that runs, and is started again when it ends unasked. Its methods are safe for
-// concurrent use.
+// Server is a running engine, which is restarted if it exits unexpectedly. Its methods are safe for concurrent use.
 type Server struct {
 	launcher launcher
 	gate     *gate
@@ -23,7 +22,7 @@ type Server struct {
 	version  string
 	log      zerolog.Logger
 
-	ctx    context.Context // ends with Stop
+	ctx    context.Context // cancelled by Stop
 	cancel context.CancelFunc
 	done   chan struct{}
 	err    error // read after done is closed
@@ -34,11 +33,11 @@ type Server struct {
 	stopping bool
 }
 
-// Start starts an engine on the directory and returns when it answers. It looks for the engine in
-// Config.Library, LibraryEnv, the PATH (clickhouse), node_modules and loadtest/js/node_modules from
-// the working directory and from the program's directory upwards, and in the data directory.
+// Start starts an engine and returns when it accepts queries. It searches for the engine in this order:
+// Config.Library, LibraryEnv, the PATH (clickhouse), node_modules and loadtest/js/node_modules in the working
+// directory, the program's directory and their parents, and finally the data directory.
 //
-// Errors: ErrNotAvailable, ErrLocked, or why the engine did not come up.
+// The error wraps ErrNotAvailable or ErrLocked, or describes why the engine failed to start.
 func Start(ctx context.Context, cfg Config) (*Server, error) {
 	cfg = cfg.WithDefaults()
 	if err := cfg.Validate(); err != nil {
@@ -101,12 +100,12 @@ func launch(ctx context.Context, e engine, f files, lock *os.File, cfg Config) (
 		in.wait()
 		return nil, err
 	}
-	g.lead(in)
+	g.routeTo(in)
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	return s, nil
 }
 
-// waitLock waits for an engine whose node was killed to end; the kernel has told it to.
+// waitLock acquires the directory's lock. It waits because the engine of a killed node may still be exiting.
 func waitLock(ctx context.Context, f files, wait time.Duration) (*os.File, error) {
 	deadline := time.NewTimer(wait)
 	defer deadline.Stop()
@@ -131,17 +130,17 @@ func waitLock(ctx context.Context, f files, wait time.Duration) (*os.File, error
 	}
 }
 
-// How an engine that ended is started again: after a pause that doubles each time, and from the
-// beginning when it has lived for long enough. It is given up when it will not come up at all.
+// Restart policy. The pause doubles with each restart, and is reset if the engine ran for longer than stableAfter.
+// The server gives up after launchTries consecutive failures to start.
 const (
 	firstPause  = 50 * time.Millisecond
 	maxPause    = time.Second
-	livedWell   = time.Minute
+	stableAfter = time.Minute
 	launchLimit = 2 * time.Minute
 	launchTries = 5
 )
 
-// supervise waits for the engine to end, and starts it again until Stop.
+// supervise restarts the engine whenever it exits, until Stop is called.
 func (s *Server) supervise(in *instance) {
 	defer close(s.done)
 	defer s.cancel()
@@ -151,17 +150,17 @@ func (s *Server) supervise(in *instance) {
 	for {
 		since := time.Now()
 		in.wait()
-		s.gate.lead(nil)
+		s.gate.routeTo(nil)
 		if s.ctx.Err() != nil {
 			return
 		}
-		if time.Since(since) > livedWell {
+		if time.Since(since) > stableAfter {
 			pause = firstPause
 		}
-		s.log.Warn().Err(in.process.err).Msg("embedded ClickHouse ended and is started again; records wait in the log")
+		s.log.Warn().Err(in.process.err).Msg("embedded ClickHouse exited and is restarting; records wait in the log")
 		next, err := s.relaunch(&pause)
 		if err != nil {
-			s.err = fmt.Errorf("embedded ClickHouse ended and cannot be started again: %w", err)
+			s.err = fmt.Errorf("embedded ClickHouse exited and cannot be restarted: %w", err)
 			return
 		}
 		if next == nil {
@@ -171,7 +170,7 @@ func (s *Server) supervise(in *instance) {
 	}
 }
 
-// relaunch returns the next instance, nil when Stop was called, or why it will not come up.
+// relaunch starts a new instance. It returns nil and no error if Stop was called.
 func (s *Server) relaunch(pause *time.Duration) (*instance, error) {
 	for try := 1; ; try++ {
 		select {
@@ -194,14 +193,14 @@ func (s *Server) relaunch(pause *time.Duration) (*instance, error) {
 	}
 }
 
-// adopt makes the instance the current one, or ends it if Stop was called meanwhile.
+// adopt makes the instance the current one, or kills it if Stop was called in the meantime.
 func (s *Server) adopt(in *instance) bool {
 	s.mu.Lock()
 	stopping := s.stopping
 	if !stopping {
 		s.current = in
 		s.restarts++
-		s.gate.lead(in)
+		s.gate.routeTo(in)
 	}
 	s.mu.Unlock()
 	if stopping {
@@ -211,31 +210,31 @@ func (s *Server) adopt(in *instance) bool {
 	return !stopping
 }
 
-// DSN is what analytics.Open takes. It stays the same while the server lives, and an engine started
-// again on the directory has it, too, unless somebody else has its port by then.
+// DSN returns the DSN for analytics.Open. It does not change while the server runs. A later server on the same
+// directory has the same DSN, unless another process has taken the port.
 func (s *Server) DSN() string { return s.dsn }
 
-// Version is the engine's, such as "26.7.2.1".
+// Version returns the engine's version, such as "26.7.2.1".
 func (s *Server) Version() string { return s.version }
 
-// PID is the process id of the engine as it runs now.
+// PID returns the id of the current engine process.
 func (s *Server) PID() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.current.process.pid
 }
 
-// Restarts is how often the engine ended unasked and was started again.
+// Restarts returns how often the engine was restarted after an unexpected exit.
 func (s *Server) Restarts() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.restarts
 }
 
-// Done is closed when the engine has ended for good: after Stop, or when it would not start again.
+// Done returns a channel that is closed after Stop, or when the engine could not be restarted.
 func (s *Server) Done() <-chan struct{} { return s.done }
 
-// Err is nil until Done is closed, and after Stop; else it says why the engine is gone.
+// Err returns the reason why the engine could not be restarted. It is nil before Done is closed, and after Stop.
 func (s *Server) Err() error {
 	select {
 	case <-s.done:
@@ -245,8 +244,8 @@ func (s *Server) Err() error {
 	}
 }
 
-// Stop ends the engine in order, or kills it when ctx ends first; nothing is lost either way. It
-// returns when the engine has ended, and may be called again.
+// Stop shuts the engine down cleanly, or kills it if ctx is done first. No data is lost in either case.
+// Stop returns when the engine has exited, and may be called more than once.
 func (s *Server) Stop(ctx context.Context) error {
 	s.mu.Lock()
 	first, in := !s.stopping, s.current
@@ -263,6 +262,6 @@ func (s *Server) Stop(ctx context.Context) error {
 	case <-ctx.Done():
 		in.process.kill()
 		<-s.done
-		return fmt.Errorf("embedded ClickHouse was killed, it did not stop: %w", ctx.Err())
+		return fmt.Errorf("embedded ClickHouse did not stop in time and was killed: %w", ctx.Err())
 	}
 }

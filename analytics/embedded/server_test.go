@@ -21,10 +21,12 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func start(t *testing.T, cfg embedded.Config) *embedded.Server {
 	t.Helper()
+	testkit.Integration(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	s, err := embedded.Start(ctx, cfg)
@@ -118,7 +120,7 @@ func TestDataAndDSNOutliveAStop(t *testing.T) {
 }
 
 // A killed engine comes back, on the same DSN and with its data.
-func TestKilledEngineComesBack(t *testing.T) {
+func TestCrashedEngineRestarts(t *testing.T) {
 	t.Parallel()
 	s := start(t, embedded.Config{Dir: t.TempDir()})
 	conn := open(t, s.DSN(), "", "")
@@ -140,22 +142,16 @@ func TestKilledEngineComesBack(t *testing.T) {
 
 func restarted(t *testing.T, s *embedded.Server, times int) {
 	t.Helper()
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	deadline := time.After(2 * time.Minute)
-	for s.Restarts() < times {
-		select {
-		case <-tick.C:
-		case <-s.Done():
-			t.Fatalf("the engine is gone: %v", s.Err())
-		case <-deadline:
-			t.Fatalf("%d restarts, want %d", s.Restarts(), times)
+	testkit.Eventually(t, fmt.Sprintf("restart %d", times), func() (int, bool) {
+		if err := s.Err(); err != nil {
+			t.Fatalf("the engine has exited: %v", err)
 		}
-	}
+		return s.Restarts(), s.Restarts() >= times
+	})
 }
 
-// What cannot be started again is given up, with an error that says why.
-func TestEngineThatCannotComeBack(t *testing.T) {
+// If the engine cannot be restarted, Err reports why.
+func TestCrashedEngineCannotRestart(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	s := start(t, embedded.Config{Dir: dir})
@@ -176,7 +172,7 @@ func TestEngineThatCannotComeBack(t *testing.T) {
 }
 
 // Stop while the engine is being started again.
-func TestStopWhileStarting(t *testing.T) {
+func TestCrashThenStopDuringRestart(t *testing.T) {
 	t.Parallel()
 	s := start(t, embedded.Config{Dir: t.TempDir()})
 	for n := range 4 {
@@ -194,9 +190,10 @@ func TestStopWhileStarting(t *testing.T) {
 	}
 }
 
-// The parent is killed with -9, three times; its engine must go, too, and let go of the directory.
-func TestDiesWithItsParent(t *testing.T) {
+// When the parent is killed with SIGKILL, its engine must exit too and release the directory.
+func TestCrashOfParentStopsEngine(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	dir := t.TempDir()
 	for range 3 {
 		parent := exec.Command(os.Args[0])
@@ -229,13 +226,13 @@ func TestDiesWithItsParent(t *testing.T) {
 	}
 }
 
-// zombie reports whether the process has ended and waits for whoever adopted it.
+// zombie reports whether the process has exited but has not been reaped yet.
 func zombie(pid int) bool {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	return err != nil || strings.Contains(string(stat), ") Z ")
 }
 
-func TestOneEngineADirectory(t *testing.T) {
+func TestOneEnginePerDirectory(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	if _, err := embedded.Find(dir); !errors.Is(err, embedded.ErrNotRunning) {
@@ -262,6 +259,7 @@ func TestOneEngineADirectory(t *testing.T) {
 
 func TestPortTaken(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -306,6 +304,7 @@ func TestStopByForce(t *testing.T) {
 
 func TestStartFails(t *testing.T) {
 	t.Parallel()
+	testkit.Integration(t)
 	broken := filepath.Join(t.TempDir(), "libchdb.so")
 	if err := os.WriteFile(broken, []byte("not a library"), 0o600); err != nil {
 		t.Fatal(err)
@@ -344,7 +343,7 @@ func TestStartFails(t *testing.T) {
 	}
 }
 
-// What the engine takes while it idles: the bound is generous, the value is logged.
+// An idle engine stays under a generous memory limit.
 func TestMemory(t *testing.T) {
 	t.Parallel()
 	s := start(t, embedded.Config{Dir: t.TempDir()})

@@ -5,7 +5,8 @@ import (
 	"syscall"
 )
 
-// tie makes the child die with us, and keeps the terminal's signals from it: it stops when we say so.
-func tie(cmd *exec.Cmd) {
+// tieToParent makes the kernel kill the child when its parent exits. It also shields the child from terminal
+// signals, so that the parent controls the shutdown.
+func tieToParent(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true}
 }

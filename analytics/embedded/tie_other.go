@@ -7,5 +7,5 @@ import (
 	"syscall"
 )
 
-// tie keeps the terminal's signals from the child. Only Linux can also tie its life to ours.
-func tie(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} }
+// tieToParent shields the child from terminal signals. Only Linux can also kill it when its parent exits.
+func tieToParent(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} }

@@ -1,4 +1,4 @@
--- The calls made for one delivery, over all its replays.
+-- The calls for one delivery and all its replays.
 SELECT
     delivery_id, replay, number, node, event_id, trace_id, event_type, channel, integration, vendor,
     started_at, duration_us, status, verdict, reason, detail, probe

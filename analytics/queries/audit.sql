@@ -1,7 +1,7 @@
--- Audit records of [{since}, {until}), in microseconds, the newest first. Filters that are empty select
--- all: an actor also with what follows it behind a "/", an action also with what follows behind a ".".
--- Behind the record that ({before}, {generation}, {seq}, {epoch}) names; {before} 0: from the newest.
--- Only of whom the owner variables {names} have the {values}.
+-- Audit records in [{since}, {until}), in microseconds, newest first. An empty filter matches everything. The
+-- actor also matches as a prefix followed by "/", and the action as a prefix followed by ".". The page starts
+-- after the record ({before}, {generation}, {seq}, {epoch}), or at the newest if {before} is 0. The owner
+-- variables {names} must have the given {values}.
 SELECT at, actor, action, target, outcome, detail, remote, node, log_generation, log_seq, log_epoch
 FROM audit
 WHERE at >= fromUnixTimestamp64Micro({since:Int64}, 'UTC')

@@ -1,4 +1,4 @@
--- The batches of a log that lie between two sequences, of all its generations, the latest first.
+-- The batches of all generations of a log between two sequence numbers, latest first.
 SELECT generation, from_seq, to_seq, records, digest, recorder
 FROM recorder_batches
 WHERE log_epoch = {epoch:String} AND records > 0 AND from_seq >= {first:UInt64} AND to_seq <= {last:UInt64}

@@ -1,6 +1,6 @@
--- What the deliveries have in common that died in [{from}, {until}), in seconds, count, and no replay has delivered since:
--- the vendors, reasons and weddings with the most of them, {top} of each, and how many there are in all. Unless {all}, only
--- those to {among} these integrations.
+-- Groups the deliveries that were dead-lettered in [{from}, {until}), in seconds, and that are neither excluded
+-- nor recovered by a replay. Returns the {top} vendors, reasons and weddings with the most failures, and the
+-- total. Unless {all} is true, only the integrations in {among} count.
 SELECT
     multiIf(grouping(vendor) = 0, 'vendor', grouping(reason) = 0, 'reason', 'wedding') AS what,
     multiIf(what = 'vendor', vendor, what = 'reason', reason, wedding_id) AS key,

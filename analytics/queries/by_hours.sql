@@ -1,7 +1,7 @@
--- Counts by {by}, one of overall, vendor, category, integration, event_type, wedding, in hours and in blocks of 8 hours and
--- of 4 days, as slo_hours has them; several rows may be of the same. {b1}, {b8} and {b96} are when these begin, in seconds,
--- and {p1}, {p8} and {p96} the part that each belongs to, a number. Windows are put together from parts; 0 is none. Unless
--- {all}, only {among} these keys.
+-- Counts from slo_hours for the dimension {by}, which is overall, vendor, category, integration, event_type or
+-- wedding. A key can have several rows. {b1}, {b8} and {b96} list the start times, in seconds, of the 1-hour,
+-- 8-hour and 4-day blocks to read. {p1}, {p8} and {p96} give each block's part number. The caller assembles
+-- windows from parts, and part 0 belongs to no window. Unless {all} is true, only the keys in {among} count.
 SELECT
     key,
     multiIf(

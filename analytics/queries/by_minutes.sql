@@ -1,4 +1,4 @@
--- Counts as by_hours.sql does, in minutes, {b1}, and hours, {b60}.
+-- Like by_hours.sql, but for blocks of one minute, {b1}, and one hour, {b60}.
 SELECT
     key,
     transform(toUInt32(minute), {b1:Array(UInt32)}, {p1:Array(UInt8)}, 0) AS part,

@@ -1,4 +1,4 @@
--- Adds up what by_minutes.sql or by_hours.sql, which comes into the brackets, has of each key and part.
+-- Sums the counts for each key and part. The caller inserts by_minutes.sql or by_hours.sql as the subquery.
 SELECT
     key,
     part,

@@ -1,4 +1,4 @@
--- How many rows each table has.
+-- The number of rows in each table.
 SELECT
     (SELECT count() FROM attempts)   AS attempts,
     (SELECT count() FROM deliveries) AS deliveries,

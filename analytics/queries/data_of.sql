@@ -1,4 +1,4 @@
--- All rows that name a couple or a person, as objects; see names.sql.
+-- All rows that name a couple or a person, as JSON objects. See names.sql.
 WITH
     SHA256(concat({salt:String}, wedding_id)) = unhex({hash:String}) AS theirs
 SELECT kind, row FROM (

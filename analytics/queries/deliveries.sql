@@ -1,14 +1,13 @@
--- Deliveries that ended in [{since}, {until}), in microseconds, the latest first; one that was replayed
--- is there once for each end. Filters that are empty select all. Behind the record that ({before},
--- {generation}, {seq}, {epoch}, {pos}) names; {before} 0: from the latest. Unless {all}, only those to one {among}
--- these integrations.
+-- Deliveries that finished in [{since}, {until}), in microseconds, newest first. Each replay has its own row. An
+-- empty filter matches everything. The page starts after the record ({before}, {generation}, {seq}, {epoch},
+-- {pos}), or at the newest if {before} is 0. Unless {all} is true, only the integrations in {among} match.
 SELECT
     finished_at, accepted_at, routed_at, delivery_id, replay, outcome, reason, attempts, event_id, event_type,
     channel, integration, vendor, category, wedding_id, node, latency_us, log_generation, log_seq, log_epoch, log_pos
 FROM deliveries
 WHERE finished_at >= fromUnixTimestamp64Micro({since:Int64}, 'UTC')
   AND finished_at < fromUnixTimestamp64Micro({until:Int64}, 'UTC')
-  AND toStartOfHour(finished_at) >= toStartOfHour(fromUnixTimestamp64Micro({since:Int64}, 'UTC')) -- by which the table is sorted
+  AND toStartOfHour(finished_at) >= toStartOfHour(fromUnixTimestamp64Micro({since:Int64}, 'UTC')) -- uses the table's sort key
   AND toStartOfHour(finished_at) <= toStartOfHour(fromUnixTimestamp64Micro({until:Int64}, 'UTC'))
   AND ({delivery:String} = '' OR delivery_id = {delivery:String})
   AND ({channel:String} = '' OR channel = {channel:String})

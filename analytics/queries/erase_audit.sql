@@ -1,4 +1,4 @@
--- What was done, without whom it names; see erase_attempts.sql.
+-- Removes the data subject from audit records. See erase_attempts.sql.
 ALTER TABLE audit
 UPDATE actor = if(names(actor), {word:String}, actor),
     target = if(names(target) OR SHA256(concat({salt:String}, target)) = unhex({hash:String}), {word:String}, target),

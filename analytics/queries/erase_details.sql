@@ -1,2 +1,3 @@
--- What vendors said of others' deliveries, where it names them; see erase_attempts.sql.
+-- Removes vendor responses that name the data subject from the calls of other deliveries. See
+-- erase_attempts.sql.
 ALTER TABLE attempts UPDATE detail = '' WHERE names(detail)

@@ -1,3 +1,4 @@
--- A wedding's own numbers by the minute; what it adds to others' stays. See erase_attempts.sql.
+-- Deletes a wedding's own rows from the minute rollup. Other dimensions still count its deliveries. See
+-- erase_attempts.sql.
 ALTER TABLE slo_minutes
 DELETE WHERE dimension = 'wedding' AND SHA256(concat({salt:String}, key)) = unhex({hash:String})

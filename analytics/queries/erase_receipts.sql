@@ -1,5 +1,5 @@
--- What vendors said later of a wedding's deliveries, ended or not, without their words. What they say
--- after an erasure goes with the next one: by then the delivery is nobody's.
+-- Removes the vendor's text from the receipts of a wedding's deliveries, finished or pending. A receipt that
+-- arrives after an erasure belongs to an anonymous delivery, and the next erasure cleans it.
 ALTER TABLE receipts
 UPDATE event_id = {word:String}, detail = ''
 WHERE event_id != {word:String} AND delivery_id IN (

@@ -1,2 +1,2 @@
--- What vendors said later of others' deliveries, where it names them; see erase_attempts.sql.
+-- Removes vendor text that names the data subject from the receipts of other deliveries. See erase_attempts.sql.
 ALTER TABLE receipts UPDATE detail = '' WHERE names(detail)

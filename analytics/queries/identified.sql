@@ -1,5 +1,5 @@
--- How many rows still name a couple or a person, or say more than they may of a couple's deliveries or of those erased
--- before; see names.sql.
+-- Counts the rows that still name a couple or a person, or that contain vendor text about the couple's
+-- deliveries or about deliveries that were erased earlier. See names.sql.
 WITH
     SHA256(concat({salt:String}, wedding_id)) = unhex({hash:String}) AS theirs
 SELECT

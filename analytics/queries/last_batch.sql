@@ -1,4 +1,4 @@
--- The latest batch of a log. Of two recorders that proposed one for the same place, the first counts.
+-- The latest batch of a log. If two recorders proposed a batch for the same position, the first one wins.
 SELECT generation, from_seq, to_seq, records, digest, recorder
 FROM recorder_batches
 WHERE log_epoch = {epoch:String}

@@ -1,4 +1,4 @@
--- Brings what failed among all deliveries into the table failures, which is empty.
+-- Fills the table failures, which must be empty, from all deliveries.
 INSERT INTO failures
 SELECT toDateTime(finished_at), outcome = 'delivered' AS recovered, xxHash64(delivery_id), integration, vendor, reason, wedding_id,
     log_epoch, log_generation, log_seq, log_pos

@@ -1,4 +1,4 @@
--- The partitions of slo_minutes that have the batch of a log that begins at {from}, which is its last.
+-- The partitions of slo_minutes that contain a log's last batch, which starts at {from}.
 SELECT DISTINCT toYYYYMMDD(minute)
 FROM slo_minutes
 WHERE dimension = 'overall' AND log_epoch = {epoch:String} AND log_generation = {generation:UInt16} AND last_seq >= {from:UInt64}

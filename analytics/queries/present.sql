@@ -1,4 +1,4 @@
--- Which rows of a batch a table has.
+-- The log positions of the rows that a table has from one batch.
 SELECT log_seq, log_pos
 FROM {table:Identifier}
 WHERE log_epoch = {epoch:String} AND log_generation = {generation:UInt16}

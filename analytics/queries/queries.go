@@ -1,10 +1,10 @@
-// Package queries holds the questions that analytics asks of ClickHouse, each a file that an analyst
-// can read and run: clickhouse-client --param_since=0 --queries-file summary.sql.
+// Package queries contains the SQL that package analytics runs. Each query is a file that an analyst can read and
+// run, for example: clickhouse-client --param_since=0 --queries-file summary.sql.
 package queries
 
 import _ "embed"
 
-// The queries, each with the named parameters that its text says.
+// The queries. Each file's comment describes its named parameters.
 var (
 	//go:embed summary.sql
 	Summary string
@@ -13,9 +13,9 @@ var (
 	//go:embed by_hours.sql
 	ByHours string
 	//go:embed by_parts.sql
-	ByParts string // with the text of ByMinutes or ByHours in place of {counts}
+	ByParts string // replace {counts} with ByMinutes or ByHours
 	//go:embed worst.sql
-	Worst string // likewise
+	Worst string // replace {counts} with ByMinutes or ByHours
 	//go:embed series_minutes.sql
 	SeriesMinutes string
 	//go:embed series_hours.sql

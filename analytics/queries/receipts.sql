@@ -1,5 +1,5 @@
--- What the vendor said became of one delivery's messages after it had accepted them, each status once.
--- An integration is heard on its own deliveries only, whatever ids it gives.
+-- The statuses that the vendor reported for one delivery's messages, without duplicates. Receipts from another
+-- integration are ignored, even if they carry this delivery's id.
 SELECT delivery_id, integration, vendor, status, at, reason, detail
 FROM receipts
 WHERE delivery_id = {delivery:String}

@@ -1,4 +1,4 @@
--- Brings all deliveries into the rollups, which are empty.
+-- Fills the rollups, which must be empty, from all deliveries.
 INSERT INTO slo_feed
 SELECT
     if(is_recovered, died_at, finished_at)       AS finished_at,

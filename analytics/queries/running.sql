@@ -1,2 +1,2 @@
--- How many inserts of a recorder the server is still busy with.
+-- The number of a recorder's inserts that are still running on the server.
 SELECT count() FROM system.processes WHERE startsWith(query_id, {prefix:String})

@@ -1,4 +1,5 @@
--- How one {key} of {by} did over time, each {step} seconds from {start} to the hour that {now} is in.
+-- The time series for one {key} of the dimension {by}, in steps of {step} seconds, from {start} through the hour
+-- that contains {now}.
 SELECT
     toUInt32(intDiv(toUInt32(hour), {step:UInt32}) * {step:UInt32}) AS at,
     sum(delivered) AS delivered,

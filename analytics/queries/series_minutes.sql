@@ -1,4 +1,5 @@
--- How one {key} of {by} did over time, each {step} seconds from {start} to the minute that {now} is in.
+-- The time series for one {key} of the dimension {by}, in steps of {step} seconds, from {start} through the
+-- minute that contains {now}.
 SELECT
     toUInt32(intDiv(toUInt32(minute), {step:UInt32}) * {step:UInt32}) AS at,
     sum(delivered) AS delivered,

@@ -1,5 +1,5 @@
--- Where the latest batch begins that was proposed before a time. A batch is proposed when all before
--- it are committed, so everything below that place was committed by then.
+-- The start of the latest batch that was proposed before a given time. A batch is proposed only after all
+-- earlier batches are committed, so every record before that position was committed by then.
 SELECT max(from_seq)
 FROM recorder_batches
 WHERE log_epoch = {epoch:String} AND generation = {generation:UInt16}

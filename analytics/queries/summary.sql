@@ -1,7 +1,7 @@
--- What became of each integration's deliveries since {since}, in microseconds. A delivery counts once,
--- by its latest replay's outcome; latency is from accepting the event to the end
--- of a delivery that arrived. A delivery was sent if at least one call was made for it. Reached, read
--- and failed is what the vendor said of its message later. Hours are asked for too, by which tables are sorted.
+-- The outcomes of each integration's deliveries since {since}, in microseconds. A delivery counts once, with the
+-- outcome of its latest replay. Latency runs from accepting the event until the delivery succeeds. A delivery
+-- counts as sent if it has at least one call. Reached, read and failed come from vendor receipts. The conditions
+-- on the hour let ClickHouse use the tables' sort keys.
 WITH
     again AS
     (

@@ -1,6 +1,6 @@
--- The {worst} keys of which the least is left of a budget, what ended of each in the window, and how many keys there are.
--- As in by_parts.sql, something comes into the brackets; {weights} say how often each of its parts counts in the window: 1, or
--- -1 to take it off. {success} and {latency} are the shares that may miss these objectives.
+-- The {worst} keys with the least error budget left, their counts in the window, and the total number of keys.
+-- The caller inserts a subquery, as in by_parts.sql. {weights} gives the weight of each part in the window,
+-- where 1 adds it and -1 subtracts it. {success} and {latency} are the error budgets of the two objectives.
 SELECT
     key,
     toUInt64(sum(weight * delivered)) AS delivered,

@@ -7,24 +7,24 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// Books are what is recorded, and what is about to be.
+// Books gives access to recorded data, including records that have not reached ClickHouse yet.
 type Books struct {
 	*analytics.Store
 	recorder *analytics.Recorder
 	log      analytics.Source
 }
 
-// Books returns what Current does, with its recorder.
+// Books returns the store together with its recorder. It returns nil whenever Current does.
 func (r *Recording) Books() *Books {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.store == nil || r.makesTables() {
+	if r.store == nil || r.migrating() {
 		return nil
 	}
 	return &Books{r.store, r.rec, r.cfg.Source}
 }
 
-// Erase takes a couple or a person out of what is recorded when the records that are on their way are there.
+// Erase waits for pending records to reach ClickHouse, and then erases a couple or a person.
 func (b *Books) Erase(ctx context.Context, who *event.DataSubject) (rows, left uint64, err error) {
 	if err := b.caughtUp(ctx); err != nil {
 		return 0, 0, err
@@ -32,7 +32,7 @@ func (b *Books) Erase(ctx context.Context, who *event.DataSubject) (rows, left u
 	return b.Store.Erase(ctx, who)
 }
 
-// DataOf tells of what is recorded of somebody, with what is on its way.
+// DataOf waits for pending records to reach ClickHouse, and then calls found with each row about the subject.
 func (b *Books) DataOf(ctx context.Context, who *event.DataSubject, found func(kind string, row []byte)) error {
 	if err := b.caughtUp(ctx); err != nil {
 		return err

@@ -1,3 +1,4 @@
-// Package recording keeps ClickHouse running, where it is embedded, and has one node of all record there. It says why
-// records wait in the log, and which numbers alerts can trust: those of ClickHouse, unless that is away or behind.
+// Package recording runs the embedded ClickHouse, if one is configured, and runs the recorder on one elected node.
+// It reports why records are not reaching ClickHouse. It also chooses the data source for alerts: ClickHouse,
+// unless that is unavailable or lagging.
 package recording

@@ -2,10 +2,10 @@ package recording
 
 import "time"
 
-// Headway is headway.
-type Headway = headway
+// LagTracker exports lagTracker.
+type LagTracker = lagTracker
 
-// Late is late.
-func (h *headway) Late(reached, last uint64, now time.Time) time.Duration {
+// Late exports late.
+func (h *lagTracker) Late(reached, last uint64, now time.Time) time.Duration {
 	return h.late(reached, last, now)
 }

@@ -15,42 +15,42 @@ import (
 	"github.com/wedsync/wedsync/analytics/embedded"
 )
 
-// The values of Config.DSN that are no address.
+// Special values of Config.DSN.
 const (
-	Auto     = "auto"     // embedded if the engine is found; else records wait in the log
-	Embedded = "embedded" // embedded, or Recording ends with an error
+	Auto     = "auto"     // use the embedded engine if it is installed; otherwise records wait in the log
+	Embedded = "embedded" // use the embedded engine, and fail if it cannot start
 	Off      = "off"      // records wait in the log
 )
 
-// Config says where to record.
+// Config configures a Recording.
 type Config struct {
-	DSN     string // of ClickHouse, or Auto, Embedded or Off
-	Cluster string // of the servers at DSN, by the name that they know it by; "": there is one
-	Library string // of the embedded engine; "": looked for
-	Dir     string // of the embedded engine's data
+	DSN     string // a ClickHouse DSN, or Auto, Embedded or Off
+	Cluster string // name of the ClickHouse cluster; "" for a single server
+	Library string // path of the embedded engine; "" searches for it
+	Dir     string // data directory of the embedded engine
 	Node    string
 	Alone   bool // no other node shares the log
 	Source  analytics.Source
-	// Lead runs run on one node of all at a time.
+	// Lead calls run while this node owns the named lease, so that only one node runs it at a time.
 	Lead        func(ctx context.Context, name string, run func(ctx context.Context) error) error
-	StopTimeout time.Duration // of the embedded engine
+	StopTimeout time.Duration // how long the embedded engine may take to stop
 	Metrics     prometheus.Registerer
 	Tracer      *tracing.Tracer
 	Logger      zerolog.Logger
 }
 
-// Recording brings records from the log to ClickHouse. Its methods may be called concurrently.
+// Recording copies records from the log to ClickHouse. Its methods are safe for concurrent use.
 type Recording struct {
 	cfg Config
 
-	mu    sync.Mutex
-	state string // why there is no recorder
-	store *analytics.Store
-	rec   *analytics.Recorder
-	held  bool // this node records; else another one does
+	mu      sync.Mutex
+	state   string // why there is no recorder
+	store   *analytics.Store
+	rec     *analytics.Recorder
+	leading bool // this node owns the recorder lease
 }
 
-// New returns one that AddTo starts.
+// New returns a Recording. Use AddTo to run it.
 func New(cfg Config) *Recording {
 	r := &Recording{cfg: cfg}
 	r.state = r.firstState()
@@ -61,20 +61,20 @@ const (
 	stateStarting = "starting: records wait in the log"
 	stateOff      = "off: records wait in the log, which keeps the newest"
 	stateMissing  = "none: records wait in the log"
-	stateShared   = "none: records wait in the log; the nodes of a cluster need one that they all reach (clickhouse.dsn)"
+	stateShared   = "none: records wait in the log; set clickhouse.dsn to a ClickHouse server that all nodes of the cluster can reach"
 )
 
-// Current returns the store to ask, or nil while there is none or its tables are being made.
+// Current returns the store for queries, or nil if there is none or its schema is still being migrated.
 func (r *Recording) Current() *analytics.Store {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.makesTables() {
+	if r.migrating() {
 		return nil
 	}
 	return r.store
 }
 
-// Trouble says why records do not get to ClickHouse at the moment; "" when they do.
+// Trouble returns the reason why records are not reaching ClickHouse, or "" if they are.
 func (r *Recording) Trouble() string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -82,21 +82,21 @@ func (r *Recording) Trouble() string {
 		return r.state
 	}
 	switch status := r.rec.Status(); {
-	case r.makesTables():
+	case r.migrating():
 		return stateStarting
-	case status.Connected, !r.held && !r.cfg.Alone: // another node records
+	case status.Connected, !r.leading && !r.cfg.Alone: // another node records
 		return ""
 	default:
 		return fmt.Sprintf("not connected since %s, %d records wait in the log: %s", status.Since.UTC().Format(time.RFC3339), status.Lag, status.LastError)
 	}
 }
 
-// Starts reports that ClickHouse is not there yet, and will be soon.
+// Starts reports whether ClickHouse is still starting.
 func (r *Recording) Starts() bool { return r.Trouble() == stateStarting }
 
-// makesTables reports whether ClickHouse is there and has yet to get its tables from this node. The caller holds mu.
-func (r *Recording) makesTables() bool {
-	if r.rec == nil || !r.held && !r.cfg.Alone { // another node does
+// migrating reports whether this node has yet to finish migrating the schema. The caller must hold mu.
+func (r *Recording) migrating() bool {
+	if r.rec == nil || !r.leading && !r.cfg.Alone { // another node migrates
 		return false
 	}
 	status := r.rec.Status()
@@ -109,7 +109,7 @@ func (r *Recording) set(state string) {
 	r.state = state
 }
 
-// AddTo adds the engine and the recorder to the group, to be stopped in the opposite order.
+// AddTo adds the engine and the recorder to the group. The recorder is stopped before the engine.
 func (r *Recording) AddTo(group *run.Group) {
 	recorder, stopRecorder := context.WithCancel(context.Background())
 	engine, stopEngine := context.WithCancel(context.Background())
@@ -122,7 +122,7 @@ func (r *Recording) AddTo(group *run.Group) {
 	group.Add(func() error { return r.keepEngine(engine, dsn) }, func(error) { stopEngine() })
 }
 
-// record waits for an address and records there until ctx ends.
+// record waits for a DSN and then runs the recorder until ctx is done.
 func (r *Recording) record(ctx context.Context, dsn <-chan string) error {
 	var address string
 	select {
@@ -143,8 +143,8 @@ func (r *Recording) record(ctx context.Context, dsn <-chan string) error {
 	r.store, r.rec = store, rec
 	r.mu.Unlock()
 	err = r.cfg.Lead(ctx, recorderLease, func(ctx context.Context) error {
-		r.hold(true)
-		defer r.hold(false)
+		r.setLeading(true)
+		defer r.setLeading(false)
 		return rec.Run(ctx)
 	})
 	if err != nil && ctx.Err() == nil {
@@ -153,21 +153,21 @@ func (r *Recording) record(ctx context.Context, dsn <-chan string) error {
 	return nil
 }
 
-// recorderLease is of the node that records for all.
+// recorderLease is the name of the lease that the recording node owns.
 const recorderLease = "recorder"
 
-func (r *Recording) hold(held bool) {
+func (r *Recording) setLeading(leading bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.held = held
+	r.leading = leading
 }
 
-// embeds reports whether the engine is to run in a process of this node's.
+// embeds reports whether the configuration asks for the embedded engine.
 func (r *Recording) embeds() bool {
 	return r.cfg.DSN == Auto || r.cfg.DSN == Embedded
 }
 
-// firstState is told from the start, before the engine had its turn: a node that never records says so at once.
+// firstState returns the state before the engine starts, so that a node that will never record says so immediately.
 func (r *Recording) firstState() string {
 	switch {
 	case r.cfg.DSN == Off:
@@ -179,7 +179,7 @@ func (r *Recording) firstState() string {
 	}
 }
 
-// keepEngine sends the address to record at, and starts the embedded engine again when it crashes.
+// keepEngine sends the DSN for the recorder, after starting the embedded engine if needed. It blocks until ctx is done.
 func (r *Recording) keepEngine(ctx context.Context, dsn chan<- string) error {
 	switch {
 	case r.firstState() != stateStarting:
@@ -192,26 +192,26 @@ func (r *Recording) keepEngine(ctx context.Context, dsn chan<- string) error {
 	return nil
 }
 
-// runEngine runs the embedded engine, which starts itself again after a crash, until ctx ends.
+// runEngine runs the embedded engine until ctx is done. The engine restarts automatically after a crash.
 func (r *Recording) runEngine(ctx context.Context, dsn chan<- string) error {
 	engine, err := embedded.Start(ctx, embedded.Config{Dir: r.cfg.Dir, Library: r.cfg.Library, Logger: r.cfg.Logger})
 	switch {
 	case err == nil:
 	case ctx.Err() != nil:
-		return nil // told to stop while starting
+		return nil // stopped during startup
 	case r.cfg.DSN == Embedded:
 		return fmt.Errorf("clickhouse.dsn is embedded: %w", err)
 	default:
 		r.set(stateMissing + ": " + err.Error())
-		r.cfg.Logger.Warn().Err(err).Msg("without ClickHouse, records wait in the log")
+		r.cfg.Logger.Warn().Err(err).Msg("ClickHouse is not available; records wait in the log")
 		<-ctx.Done()
 		return nil
 	}
-	r.cfg.Logger.Info().Str("version", engine.Version()).Msg("clickhouse engine runs")
+	r.cfg.Logger.Info().Str("version", engine.Version()).Msg("embedded ClickHouse started")
 	dsn <- engine.DSN()
 	select {
 	case <-engine.Done():
-		r.cfg.Logger.Error().Err(engine.Err()).Msg("the clickhouse engine has ended: records wait in the log")
+		r.cfg.Logger.Error().Err(engine.Err()).Msg("embedded ClickHouse has exited; records wait in the log")
 		<-ctx.Done()
 		return nil
 	case <-ctx.Done():

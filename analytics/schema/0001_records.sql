@@ -1,10 +1,10 @@
--- What the recorder writes. Every row carries its place in the record log: the log's epoch, the
--- generation (it rises when the log was set back, by a restore or a power failure), the record's
--- sequence and the row's position in the record. A row is there once for each place.
+-- The tables that the recorder writes. Every row carries its position in the record log: the log's epoch, the
+-- generation, the record's sequence number and the row's index within the record. The generation increases when
+-- a restore or a power failure rolls the log back. A table has at most one row for each position.
 --
--- non_replicated_deduplication_window makes insert tokens work without replication; replicated
--- engines have them by default. fsync_after_insert: an insert that was answered survives a power
--- failure, because the recorder never goes back further than the last batch.
+-- non_replicated_deduplication_window enables deduplication tokens, which replicated engines have by default.
+-- fsync_after_insert makes an acknowledged insert survive a power failure. That is needed because the recorder
+-- repairs only the last batch.
 
 CREATE TABLE IF NOT EXISTS recorder_batches
 (
@@ -13,7 +13,7 @@ CREATE TABLE IF NOT EXISTS recorder_batches
     from_seq    UInt64 CODEC(Delta, ZSTD(1)),
     to_seq      UInt64 CODEC(Delta, ZSTD(1)),
     records     UInt32,
-    digest      UInt64,                                        -- of the records' bytes
+    digest      UInt64,                                        -- hash of the records' bytes
     recorder    LowCardinality(String),
     proposed_at DateTime64(3, 'UTC') CODEC(Delta, ZSTD(1))
 )

@@ -1,4 +1,4 @@
--- What vendors say became of messages that they had accepted.
+-- The statuses that vendors report for messages that they accepted.
 
 CREATE TABLE IF NOT EXISTS receipts
 (

@@ -1,5 +1,5 @@
--- The objectives' numbers by the minute and by the hour, for each key of each dimension (overall, vendor,
--- category, integration, event_type, wedding); not for weddings that were erased. docs/slo.md says what counts.
+-- SLO rollups by minute and by hour, for each key of each dimension (overall, vendor, category, integration,
+-- event_type, wedding). Erased weddings have no rows of their own. docs/slo.md explains which deliveries count.
 
 ALTER TABLE deliveries
     ADD COLUMN IF NOT EXISTS excluded LowCardinality(String) DEFAULT multiIf(replay > 0, 'replay', outcome = 'skipped', 'skipped', '')
@@ -7,12 +7,12 @@ ALTER TABLE deliveries
     ADD COLUMN IF NOT EXISTS died_at DateTime64(6, 'UTC') DEFAULT toDateTime64(0, 6, 'UTC')
     COMMENT 'Of a replay: when the delivery first ended, if that counts; else 1970' CODEC(Delta, ZSTD(1)) AFTER replay;
 
--- Which batches are in the rollups. The recorder builds those anew from what an older release recorded.
+-- Marks the batches that are in the rollups. The recorder rebuilds the rollups if an older release left any out.
 ALTER TABLE recorder_batches
     ADD COLUMN IF NOT EXISTS rolled_up Bool DEFAULT false COMMENT 'The rollups have it, too' AFTER recorder;
 
--- A batch comes into a rollup's partition in one part, or not at all. last_seq is the last record in a row; it
--- stays through merges, and is above those of all batches before: so it tells whether the last batch is there.
+-- A batch reaches each partition of a rollup as a single part. last_seq is the highest sequence number in a row
+-- and survives merges, so it shows whether a partition contains the last batch.
 CREATE TABLE IF NOT EXISTS slo_minutes
 (
     dimension      LowCardinality(String),
@@ -57,8 +57,9 @@ TTL hour + INTERVAL 400 DAY
 SETTINGS non_replicated_deduplication_window = 1000, fsync_after_insert = 1, fsync_part_directory = 1, ttl_only_drop_parts = 1
 COMMENT 'slo_minutes, by the hour';
 
--- What goes into the rollups; minutes and hours say into which. A delivery's first end is delivered, in time or
--- not, or dead, or excluded. A replay that delivers one that counts as dead is recovered, at the time of that end.
+-- The input of the rollups. The columns minutes and hours select the target. A delivery's first result is
+-- delivered (on time or late), dead or excluded. A successful replay of a dead delivery counts as recovered, at
+-- the time of the first result.
 CREATE TABLE IF NOT EXISTS slo_feed
 (
     finished_at    DateTime64(6, 'UTC'),

@@ -1,4 +1,4 @@
--- How integrations did, and from when on.
+-- Changes in the health of integrations.
 
 CREATE TABLE IF NOT EXISTS health_changes
 (

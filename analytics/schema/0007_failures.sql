@@ -1,5 +1,6 @@
--- What failed, apart from all that went well, so that what spent the budget is told without reading the latter: it
--- is one row a minute. A projection is written and merged with its part, and changed with it where a wedding is erased.
+-- A projection with only the failed deliveries, by minute, so that reports on the error budget need not read the
+-- successful ones. ClickHouse writes, merges and mutates a projection together with its part, so erasures cover
+-- it.
 
 ALTER TABLE deliveries
     ADD COLUMN IF NOT EXISTS failed LowCardinality(String) MATERIALIZED
@@ -17,5 +18,5 @@ ALTER TABLE deliveries ADD PROJECTION IF NOT EXISTS failures
     GROUP BY failed, toStartOfHour(finished_at), toStartOfMinute(finished_at), failed_vendor, failed_integration, failed_reason, failed_wedding, failed_delivery
 );
 
--- In the background: until an older part has it, it is read as before.
+-- Runs in the background. Until an older part has the projection, queries read the part itself.
 ALTER TABLE deliveries MATERIALIZE PROJECTION failures SETTINGS mutations_sync = 0

@@ -1,4 +1,4 @@
--- The numbers by the day, in each part of slo_hours, for windows that last many.
+-- Daily sums in each part of slo_hours, for windows of many days.
 
 ALTER TABLE slo_hours MODIFY SETTING deduplicate_merge_projection_mode = 'rebuild';
 

@@ -1,4 +1,4 @@
--- What one insert brings is one file, and not two for each column to be written and synced; merges make it columns.
+-- Each insert writes and syncs one data file instead of two for each column. Merges split it into column files.
 
 ALTER TABLE attempts MODIFY SETTING min_bytes_for_wide_part = 67108864;
 

@@ -1,5 +1,5 @@
--- Windows of hours are made of larger blocks, too: with two sizes of these, a month takes a third of the rows that it
--- took with days. They are in each part of slo_hours.
+-- Two sizes of larger blocks in each part of slo_hours. With them, a query over a month reads a third of the
+-- rows that it read with daily sums.
 
 ALTER TABLE slo_hours DROP PROJECTION IF EXISTS days SETTINGS mutations_sync = 0;
 

@@ -1,6 +1,7 @@
--- The larger blocks are rows of slo_hours, and no projections: those that a window is made of are found in one look, and
--- sums are read as numbers, which halves what a question takes. They have dimensions of their own, such as "vendor by 8
--- hours". A block that two months share is two, so that all that a batch brings comes into one part.
+-- Stores the larger blocks as rows of slo_hours instead of projections. One lookup finds all blocks of a window
+-- and reads the sums as plain numbers, which halves the query time. The blocks have their own dimensions, such
+-- as "vendor by 8 hours". A block that spans two months is split, so that a batch still makes one part in each
+-- partition.
 
 DROP TABLE IF EXISTS slo_minutes_feed;
 
@@ -10,7 +11,7 @@ ALTER TABLE slo_hours DROP PROJECTION IF EXISTS by_8_hours SETTINGS mutations_sy
 
 ALTER TABLE slo_hours DROP PROJECTION IF EXISTS by_4_days SETTINGS mutations_sync = 0;
 
--- What questions read is smaller than it would have to be to be worth ZSTD.
+-- The columns that queries read are too small to benefit from ZSTD.
 ALTER TABLE slo_hours
     MODIFY COLUMN key CODEC(LZ4), MODIFY COLUMN delivered CODEC(T64, LZ4), MODIFY COLUMN dead CODEC(T64, LZ4),
     MODIFY COLUMN in_time CODEC(T64, LZ4), MODIFY COLUMN recovered CODEC(T64, LZ4), MODIFY COLUMN excluded CODEC(T64, LZ4);
@@ -19,7 +20,7 @@ ALTER TABLE slo_minutes
     MODIFY COLUMN key CODEC(LZ4), MODIFY COLUMN delivered CODEC(T64, LZ4), MODIFY COLUMN dead CODEC(T64, LZ4),
     MODIFY COLUMN in_time CODEC(T64, LZ4), MODIFY COLUMN recovered CODEC(T64, LZ4), MODIFY COLUMN excluded CODEC(T64, LZ4);
 
--- What slo_feed is added up to, once for both rollups.
+-- Aggregates slo_feed once for both rollups.
 CREATE TABLE IF NOT EXISTS slo_sums
 (
     dimension      LowCardinality(String),
@@ -86,5 +87,5 @@ ARRAY JOIN [('overall', ''), ('vendor', toString(vendor)), ('category', toString
 WHERE of != ('wedding', 'erased')
 GROUP BY minute, of, log_epoch, log_generation, minutes, hours;
 
--- The next recorder builds the rollups anew, from deliveries.
+-- Makes the next recorder rebuild the rollups from deliveries.
 ALTER TABLE recorder_batches UPDATE rolled_up = false WHERE rolled_up SETTINGS mutations_sync = 2

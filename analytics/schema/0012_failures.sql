@@ -1,5 +1,5 @@
--- What failed is in a table of its own, which is small: what spent the budget is told several times as fast as by a
--- projection of deliveries. The next recorder fills it with what was recorded before.
+-- A small, separate table of failures. Reports on the error budget read it several times faster than a
+-- projection of deliveries. The next recorder fills it from the existing deliveries.
 
 CREATE TABLE IF NOT EXISTS failures
 (
@@ -26,5 +26,5 @@ COMMENT 'One row a delivery that died, if that counts against the objectives, an
 ALTER TABLE recorder_batches
     ADD COLUMN IF NOT EXISTS failures Bool DEFAULT false COMMENT 'The table failures has it, too' AFTER rolled_up;
 
--- The columns that it was made of stay: nodes of the release before ask for them while a cluster is upgraded.
+-- The projection's columns stay, because nodes of the previous release query them during a rolling upgrade.
 ALTER TABLE deliveries DROP PROJECTION IF EXISTS failures SETTINGS mutations_sync = 0

@@ -1,5 +1,5 @@
--- The recorder inserts a part a second, or faster when it catches up. Merged ten at a time rather than a few, rows are
--- written anew less often, which is a large part of what recording costs.
+-- The recorder inserts one part a second, or more while it catches up. Merging ten parts at a time rewrites rows
+-- less often, and that rewriting is a large share of the cost of recording.
 
 ALTER TABLE attempts MODIFY SETTING min_parts_to_merge_at_once = 10;
 

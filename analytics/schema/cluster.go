@@ -8,8 +8,8 @@ var (
 	window     = regexp.MustCompile(`\bnon_replicated_deduplication_window\b`)
 )
 
-// OnCluster returns a statement as the servers of a cluster need it: each executes it, and the tables are replicated,
-// at the path that the servers' default_replica_path says.
+// OnCluster rewrites a statement for a ClickHouse cluster. The result runs on every server and creates replicated
+// tables at the servers' default_replica_path.
 func OnCluster(statement, cluster string) string {
 	statement = definition.ReplaceAllString(statement, "$1 ON CLUSTER '"+cluster+"'")
 	statement = engine.ReplaceAllString(statement, "ENGINE = Replicated${1}MergeTree")

@@ -1,5 +1,5 @@
-// Package schema holds the tables of analytics as numbered files. A file that was released is never
-// changed: what is different comes in the next one. Each statement can be repeated without harm.
+// Package schema contains the ClickHouse migrations as numbered files. Released statements never change, so every
+// change needs a new file. All statements are idempotent.
 package schema
 
 import (
@@ -13,9 +13,9 @@ import (
 //go:embed *.sql
 var files embed.FS
 
-// Step is one file.
+// Step is one migration file.
 type Step struct {
-	Version    uint32 // the number that its name begins with; they count from 1
+	Version    uint32 // the file name's numeric prefix, starting at 1
 	Name       string
 	Statements []string
 }

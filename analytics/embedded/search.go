@@ -11,16 +11,16 @@ import (
 	"time"
 )
 
-// ErrNotAvailable is what Start returns, in a *NotAvailableError, where there is no ClickHouse to run.
+// ErrNotAvailable is wrapped by the error of Start if there is no ClickHouse to run. See also NotAvailableError.
 var ErrNotAvailable = errors.New("there is no ClickHouse on this machine")
 
-// NotAvailableError says what was searched and how to install an engine.
+// NotAvailableError lists the locations that were searched and explains how to install an engine.
 type NotAvailableError struct {
-	Searched []string // a line each: where, and what was found there
+	Searched []string // each location, and what was found there
 }
 
 func (e *NotAvailableError) Error() string {
-	return fmt.Sprintf("%v: put a clickhouse binary on the PATH, or run %q in %s, or name either with %s; searched: %s",
+	return fmt.Sprintf("%v: put a clickhouse binary on the PATH, or run %q in %s, or set %s to the path of the binary or library; searched: %s",
 		ErrNotAvailable, InstallCommand, installFolder, LibraryEnv, strings.Join(e.Searched, "; "))
 }
 
@@ -30,26 +30,26 @@ func (e *NotAvailableError) Unwrap() error { return ErrNotAvailable }
 // LibraryEnv is the environment variable that names libchdb.so, or a clickhouse binary.
 const LibraryEnv = "WEDSYNC_CHDB"
 
-// npmLibrary is where npm puts the library below a directory.
+// npmLibrary is the library's path relative to the directory where npm installed it.
 const npmLibrary = "node_modules/@chdb/lib-linux-x64-gnu/libchdb.so"
 
-// binaries are the names by which one multi-call binary is installed. The last is where ClickHouse's own script puts it.
+// binaries returns the names of the ClickHouse multi-call binary. ClickHouse's install script creates the last one.
 func binaries() []string {
 	return []string{"clickhouse", "clickhouse-local", "clickhouse-server", "./clickhouse"}
 }
 
-// engine is what to run: a library to load, or a program.
+// engine is a ClickHouse library or binary.
 type engine struct {
 	path    string
 	library bool
 }
 
-// search is where an engine is looked for. Its fields are parameters so that each place can be tested.
+// search holds the locations to search for an engine. They are fields so that tests can set each one.
 type search struct {
 	explicit string // from the configuration
 	env      string // from LibraryEnv
 	path     func(name string) (string, error)
-	roots    []string // directories from which to go upwards
+	roots    []string // searched together with their parents
 	dir      string   // the data directory
 	capable  func(ctx context.Context, binary string) error
 }
@@ -68,20 +68,20 @@ func newSearch(cfg Config) search {
 	return s
 }
 
-// find returns the engine to run. What was named is used or refused, never passed over.
+// find returns the engine to run. If an explicitly configured engine is unusable, find fails without searching further.
 func (s search) find(ctx context.Context) (engine, error) {
 	for _, named := range []struct{ by, path string }{{"the configuration", s.explicit}, {LibraryEnv, s.env}} {
 		if named.path == "" {
 			continue
 		}
 		if !isFile(named.path) {
-			return engine{}, fmt.Errorf("%w: %s names %s, which is no file", ErrNotAvailable, named.by, named.path)
+			return engine{}, fmt.Errorf("%w: %s points to %s, which is not a file", ErrNotAvailable, named.by, named.path)
 		}
 		if strings.HasSuffix(named.path, ".so") {
 			return engine{path: named.path, library: true}, nil
 		}
 		if err := s.capable(ctx, named.path); err != nil {
-			return engine{}, fmt.Errorf("%w: %s names %s: %w", ErrNotAvailable, named.by, named.path, err)
+			return engine{}, fmt.Errorf("%w: %s points to %s: %w", ErrNotAvailable, named.by, named.path, err)
 		}
 		return engine{path: named.path}, nil
 	}
@@ -99,7 +99,7 @@ func (s search) find(ctx context.Context) (engine, error) {
 			missing.Searched = append(missing.Searched, fmt.Sprintf("%s: %v", path, err))
 		}
 	}
-	missing.Searched = append(missing.Searched, fmt.Sprintf("the PATH for %s: none that serves", strings.Join(binaries(), ", ")))
+	missing.Searched = append(missing.Searched, fmt.Sprintf("the PATH for %s: no usable binary", strings.Join(binaries(), ", ")))
 
 	for _, root := range s.roots {
 		for _, below := range upwards(root) {
@@ -109,20 +109,19 @@ func (s search) find(ctx context.Context) (engine, error) {
 				}
 			}
 		}
-		missing.Searched = append(missing.Searched, fmt.Sprintf("%s, also below loadtest/js, in %s and upwards: none", npmLibrary, root))
+		missing.Searched = append(missing.Searched, fmt.Sprintf("%s (also under loadtest/js) in %s and its parents: not found", npmLibrary, root))
 	}
 	for _, place := range []string{"libchdb.so", npmLibrary} {
 		path := filepath.Join(s.dir, place)
 		if isFile(path) {
 			return engine{path: path, library: true}, nil
 		}
-		missing.Searched = append(missing.Searched, path+": none")
+		missing.Searched = append(missing.Searched, path+": not found")
 	}
 	return engine{}, missing
 }
 
-// capableBinary returns an error unless the binary's clickhouse-local can be made to listen, which
-// releases before 26 cannot.
+// capableBinary returns an error unless the binary's clickhouse-local can accept connections, which needs release 26.
 func capableBinary(ctx context.Context, binary string) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
@@ -133,7 +132,7 @@ func capableBinary(ctx context.Context, binary string) error {
 		return fmt.Errorf("clickhouse local --help: %w", err)
 	}
 	if !strings.Contains(string(out), "START LISTEN") {
-		return errors.New("too old: its clickhouse-local cannot listen")
+		return errors.New("too old: its clickhouse-local cannot accept connections")
 	}
 	return nil
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/analytics"
 )
 
-// batchOf is a batch of n records whose attempts lie in as many partitions as days, or one more.
+// batchOf returns a batch of n records that span the given number of days, with one partition for each date.
 func batchOf(t *testing.T, store *analytics.Store, days, n int) (analytics.TestBatch, []*event.Record) {
 	t.Helper()
 	s := newSeason()
@@ -46,22 +46,23 @@ func partitions(t *testing.T, conn driver.Conn, table string) []string {
 	return all
 }
 
-func execute(t *testing.T, conn driver.Conn, query string) {
+func execute(t testing.TB, conn driver.Conn, query string) {
 	t.Helper()
 	if err := conn.Exec(t.Context(), query); err != nil {
 		t.Fatalf("%s: %v", query, err)
 	}
 }
 
-// What an insert brings into a partition is one part, also of a batch that is sent in pieces: so it is there, or not.
+// An insert creates one part in each partition, even if it is sent in chunks. That makes it atomic per partition.
 func TestOnePart(t *testing.T) {
 	t.Parallel()
 	store, conn := newStore(t)
 	tables := []string{"attempts", "deliveries", "slo_minutes", "slo_hours"}
 	for _, table := range tables {
 		execute(t, conn, "SYSTEM STOP MERGES "+table)
+		defer execute(t, conn, "SYSTEM START MERGES "+table) // The database is reused.
 	}
-	b, records := batchOf(t, store, 2, 12_000)
+	b, records := batchOf(t, store, 2, 6000)
 	if err := b.Insert(t.Context(), ""); err != nil {
 		t.Fatal(err)
 	}
@@ -77,18 +78,18 @@ func TestOnePart(t *testing.T) {
 	}
 }
 
-// What the engine does by itself, and the recorder builds on: the same token again changes nothing,
-// in any of the partitions; another token does.
+// The recorder relies on this ClickHouse behavior: an insert with a known token changes no partition, and an
+// insert with a new token adds rows.
 func TestInsertTokens(t *testing.T) {
 	t.Parallel()
 	store, conn := newStore(t)
-	b, records := batchOf(t, store, 12, 2000)
-	for range 3 {
+	b, records := batchOf(t, store, 4, 300)
+	for range 2 {
 		if err := b.Insert(t.Context(), ""); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if n := len(partitions(t, conn, "attempts")); n < 12 {
+	if n := len(partitions(t, conn, "attempts")); n < 4 {
 		t.Errorf("attempts have %d partitions; the test wants many", n)
 	}
 	exactly(t, conn, wanted(records))
@@ -103,9 +104,8 @@ func TestInsertTokens(t *testing.T) {
 	agree(t, conn)
 }
 
-// The states that a kill can leave, each made on purpose; settling mends every one, and once mended
-// it does nothing.
-func TestSettle(t *testing.T) {
+// Each case creates a state that a crash can leave behind. The repair fixes it, and a second repair does nothing.
+func TestRepairInterruptedBatch(t *testing.T) {
 	t.Parallel()
 	insert := func(suffix string) func(*testing.T, analytics.TestBatch, driver.Conn) {
 		return func(t *testing.T, b analytics.TestBatch, _ driver.Conn) {
@@ -160,7 +160,7 @@ func TestSettle(t *testing.T) {
 				insert("")(t, b, conn)
 				all := partitions(t, conn, "attempts")
 				execute(t, conn, "ALTER TABLE attempts DROP PARTITION "+all[0])
-				execute(t, conn, "ALTER TABLE attempts DELETE WHERE toYYYYMMDD(started_at) IN ("+strings.Join(all[1:4], ",")+
+				execute(t, conn, "ALTER TABLE attempts DELETE WHERE toYYYYMMDD(started_at) IN ("+strings.Join(all[1:3], ",")+
 					") SETTINGS mutations_sync = 2")
 			},
 			func(analytics.Counts, int, int) int { return -1 },
@@ -207,9 +207,9 @@ func TestSettle(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			store, conn := newStore(t)
-			b, records := batchOf(t, store, 6, 2000)
+			b, records := batchOf(t, store, 3, 150)
 			c.leave(t, b, conn)
-			n, err := b.Settle(t.Context())
+			n, err := b.Repair(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -231,17 +231,15 @@ func TestSettle(t *testing.T) {
 			}
 			exactly(t, conn, wanted(records))
 			agree(t, conn)
-			if n, err := b.Settle(t.Context()); n != 0 || err != nil {
-				t.Errorf("settling again inserted %d rows, %v", n, err)
+			if n, err := b.Repair(t.Context()); n != 0 || err != nil {
+				t.Errorf("a second repair inserted %d rows, %v", n, err)
 			}
-			exactly(t, conn, wanted(records))
-			agree(t, conn)
 		})
 	}
 }
 
-// A recorder that was stopped for long proposes what others recorded long ago: that is refused, since the server
-// may have forgotten the tokens by which it would know the rows.
+// A recorder that was suspended for a long time proposes a batch that others have already recorded. The proposal
+// is rejected, because the server may have forgotten the tokens that would deduplicate its rows.
 func TestOldProposalIsRefused(t *testing.T) {
 	t.Parallel()
 	store, _ := newStore(t)

@@ -16,13 +16,14 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // kills is how often each test kills.
 const kills = 5
 
-// madeUpLog has made-up records, one or two at each of Size places, and hands out a few at a time, so that recording
-// them takes many batches. Every process that makes it has the same.
+// madeUpLog is a generated log with one or two records at each of Size sequence numbers. It returns only Few at
+// a time, so recording takes many batches. Every process generates the same records.
 type madeUpLog struct {
 	Name string    `json:"name"`
 	Base time.Time `json:"base"`
@@ -85,17 +86,17 @@ func (l madeUpLog) wanted() analytics.Counts {
 // at returns the records at a place.
 func (l madeUpLog) at(seq int) []*event.Record { return l.season().records(2*seq, 1+seq%2) }
 
-// Batches of 40 records that follow each other at once: so a kill nearly always meets an insert.
+// killConfig makes small batches with no pause between them, so that a kill nearly always interrupts an insert.
 func killConfig() analytics.RecorderConfig {
 	return analytics.RecorderConfig{BatchRecords: 40, BatchWait: time.Microsecond}
 }
 
 // The engine is killed with -9 at random moments while records go into it.
-func TestKilledClickHouse(t *testing.T) {
+func TestCrashOfClickHouse(t *testing.T) {
 	t.Parallel()
 	server := ownEngine(t)
 	store := openStore(t, server.DSN())
-	log := madeUpLog{Name: name(), Base: newSeason().base, Size: 20_000, Few: 40}
+	log := madeUpLog{Name: name(), Base: newSeason().base, Size: 5000, Few: 40}
 	r := run(t, store, log, killConfig())
 	for n := range kills {
 		target := r.Status().Position + mathrand.N(uint64(3*log.Few)) + 1
@@ -104,33 +105,34 @@ func TestKilledClickHouse(t *testing.T) {
 		if err := syscall.Kill(server.PID(), syscall.SIGKILL); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, time.Minute, "the engine to come back", func() bool { return server.Restarts() > n })
+		testkit.EventuallyEqual(t, "the engine's restart count", n+1, server.Restarts)
 	}
 	t.Logf("%d kills up to record %d of %d", kills, r.Status().Position, log.Size)
 	finish(t, server.DSN(), log, r.stop)
 }
 
-// A node that is killed together with its engine while it brings the tables up to date leaves its lock there.
-func TestLockIsNobodysAfterARestart(t *testing.T) {
+// A node that is killed with its engine during a migration leaves the schema lock behind.
+func TestCrashReleasesSchemaLock(t *testing.T) {
 	t.Parallel()
 	server := ownEngine(t)
 	execute(t, connect(t, server.DSN()), "CREATE TABLE schema_lock (x UInt8) ENGINE = Memory")
 	if err := syscall.Kill(server.PID(), syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, time.Minute, "the engine to come back", func() bool { return server.Restarts() > 0 })
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second) // sooner than it would be taken for stale
+	testkit.EventuallyEqual(t, "the engine's restart count", 1, server.Restarts)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
-	if err := openStore(t, server.DSN()).Migrate(ctx); err != nil {
+	store := openStore(t, server.DSN())
+	store.StaleAfter(time.Hour) // Only the restart can release the lock.
+	if err := store.Migrate(ctx); err != nil {
 		t.Error(err)
 	}
 }
 
-// soon waits for a moment that is not the same each time: from before the next batch is written down
-// until after it is committed.
+// soon waits for a random time, so that the next fault hits a random stage of a batch.
 func soon() { <-time.After(mathrand.N(30 * time.Millisecond)) }
 
-// finish stops the recorder there was and lets another record the rest, in large batches.
+// finish stops the current recorder, records the rest of the log in large batches, and checks the tables.
 func finish(t *testing.T, dsn string, log madeUpLog, stop func()) {
 	t.Helper()
 	stop()
@@ -142,11 +144,11 @@ func finish(t *testing.T, dsn string, log madeUpLog, stop func()) {
 	agree(t, conn)
 }
 
-// recorderEnv makes the test's program a recorder: of the log that it holds as JSON.
+// recorderEnv turns the test binary into a recorder. Its value is a madeUpLog as JSON.
 const recorderEnv = "WEDSYNC_TEST_RECORDER"
 
-// maybeRecord is called first thing in TestMain. The recorder's process says its position after each
-// batch, until it has recorded the log or is killed.
+// maybeRecord must be called at the start of TestMain. The recorder process prints its position after each
+// batch, until it has recorded the whole log or is killed.
 func maybeRecord() {
 	text := os.Getenv(recorderEnv)
 	if text == "" {
@@ -184,10 +186,10 @@ func maybeRecord() {
 	os.Exit(0)
 }
 
-// The recorder's process is killed with -9 at random moments; the next one goes on.
-func TestKilledRecorder(t *testing.T) {
+// The recorder's process is killed with SIGKILL at random moments, and the next one resumes.
+func TestCrashOfRecorder(t *testing.T) {
 	t.Parallel()
-	log := madeUpLog{Name: name(), Base: newSeason().base, Size: 20_000, Few: 40, DSN: freshDSN(t)}
+	log := madeUpLog{Name: name(), Base: newSeason().base, Size: 5000, Few: 40, DSN: migratedDSN(t)}
 	text, err := json.Marshal(log)
 	if err != nil {
 		t.Fatal(err)

@@ -7,10 +7,10 @@ import (
 	"github.com/wedsync/wedsync/analytics/recording"
 )
 
-// Whoever evaluates the alerts sees that records do not get to ClickHouse, on whatever node they are stuck.
-func TestHowLateRecordsAre(t *testing.T) {
+// The node that evaluates alerts detects a stalled recorder, even if the recorder runs on another node.
+func TestLagTracker(t *testing.T) {
 	t.Parallel()
-	var h recording.Headway
+	var h recording.LagTracker
 	at := time.Unix(1_800_000_000, 0)
 	for i, look := range []struct {
 		reached, last uint64

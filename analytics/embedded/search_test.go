@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func touch(t *testing.T, path string) string {
@@ -92,7 +93,7 @@ func TestSearch(t *testing.T) {
 	}
 }
 
-// libraryPath is what the tests run on, so that a stand-in for a binary can use it, too.
+// libraryPath returns the path of the libchdb.so that the tests use.
 func libraryPath(t *testing.T) string {
 	t.Helper()
 	wd, err := os.Getwd()
@@ -109,9 +110,10 @@ func libraryPath(t *testing.T) string {
 	return path
 }
 
-// binary writes a clickhouse program that is the library underneath.
+// binary writes a fake clickhouse binary: a script that runs the library.
 func binary(t *testing.T, help string) string {
 	t.Helper()
+	testkit.Integration(t)
 	path := filepath.Join(t.TempDir(), "clickhouse")
 	script := "#!/bin/sh\n[ \"$1\" = local ] || exit 9\nshift\n" +
 		"if [ \"$1\" = --help ]; then echo '" + help + "'; exit 0; fi\n" +
@@ -152,7 +154,7 @@ func TestRunLibrary(t *testing.T) {
 	}
 }
 
-// What users are told to install is what the tests run with.
+// The install command names the release that the tests use.
 func TestInstallCommandBringsTheTestedRelease(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("../../loadtest/js/package.json")

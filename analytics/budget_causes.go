@@ -10,30 +10,30 @@ import (
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
-// burntTop is how many of each a report names.
+// burntTop is the maximum length of each list in Burnt.
 const burntTop = 10
 
-// Burnt says what the deliveries have in common that spent the budget for failures: the vendors, reasons and
-// weddings of most of them, at most ten of each, the most first.
+// Burnt shows what used up the success error budget. It lists the ten vendors, reasons and weddings with the
+// most failed deliveries, in descending order.
 type Burnt struct {
 	Vendors  []BurntBy `json:"vendors" nullable:"false"`
 	Reasons  []BurntBy `json:"reasons" nullable:"false"`
 	Weddings []BurntBy `json:"weddings" nullable:"false"`
 }
 
-// BurntBy is how many deliveries failed that have something in common.
+// BurntBy counts the failed deliveries of one vendor, reason or wedding.
 type BurntBy struct {
-	Key   string  `json:"key"` // of weddings also "", those of none, and event.Erased
+	Key   string  `json:"key"` // for weddings, also "" (no wedding) or event.Erased
 	Dead  uint64  `json:"dead"`
-	Share float64 `json:"share"` // of all that failed
+	Share float64 `json:"share"` // share of all failed deliveries
 }
 
-// NewBurnt returns one of nothing.
+// NewBurnt returns a Burnt with empty, non-nil lists.
 func NewBurnt() Burnt {
 	return Burnt{Vendors: []BurntBy{}, Reasons: []BurntBy{}, Weddings: []BurntBy{}}
 }
 
-// burnt looks for what the deliveries of a report that failed have in common.
+// burnt groups the failed deliveries in the query's period.
 func (s *Store) burnt(ctx context.Context, q SLOQuery) (Burnt, error) {
 	b := NewBurnt()
 	period := q.period()
@@ -42,22 +42,22 @@ func (s *Store) burnt(ctx context.Context, q SLOQuery) (Burnt, error) {
 		"all": strconv.FormatBool(q.Among == nil), "among": list(q.Among),
 	}), queries.Burnt)
 	if err != nil {
-		return b, fmt.Errorf("what burnt the budget: %w", err)
+		return b, fmt.Errorf("find the causes of error budget use: %w", err)
 	}
-	defer rows.Close() //nolint:errcheck // Err says it
+	defer rows.Close() //nolint:errcheck // Err reports the error.
 	into := map[string]*[]BurntBy{"vendor": &b.Vendors, "reason": &b.Reasons, "wedding": &b.Weddings}
 	for rows.Next() {
 		var what string
 		var by BurntBy
 		var all uint64
 		if err := rows.Scan(&what, &by.Key, &by.Dead, &all); err != nil {
-			return b, fmt.Errorf("what burnt the budget: %w", err)
+			return b, fmt.Errorf("find the causes of error budget use: %w", err)
 		}
 		by.Share = float64(by.Dead) / float64(all)
 		*into[what] = append(*into[what], by)
 	}
 	if err := rows.Err(); err != nil {
-		return b, fmt.Errorf("what burnt the budget: %w", err)
+		return b, fmt.Errorf("find the causes of error budget use: %w", err)
 	}
 	return b, nil
 }
