@@ -59,6 +59,7 @@ type Config struct {
 	ProbeEvery     time.Duration          // interval between health probes of an active integration; default 1 min
 	Breaker        delivery.BreakerConfig // see BreakerConfig for defaults
 	Retry          delivery.RetryPolicy   // see RetryPolicy for defaults
+	Owners         event.OwnerLimits      // see OwnerLimits for defaults
 	Restart        RestartPolicy          // see RestartPolicy for defaults
 }
 
@@ -81,6 +82,7 @@ func (c Config) WithDefaults() Config {
 	setDefault(&c.PassivateAfter, time.Minute)
 	setDefault(&c.ProbeEvery, time.Minute)
 	c.Breaker = c.Breaker.WithDefaults()
+	c.Owners = c.Owners.WithDefaults()
 	c.Retry = c.Retry.WithDefaults()
 	c.Restart = c.Restart.WithDefaults()
 	return c

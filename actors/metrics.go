@@ -20,6 +20,7 @@ type metrics struct {
 	parked     prometheus.Counter
 	breakers   *prometheus.CounterVec
 	retries    prometheus.Counter
+	owners     *prometheus.CounterVec        // by setting, such as owners.callPercent
 	limits     map[string]prometheus.Counter // by reason code
 }
 
@@ -58,6 +59,12 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 	for _, reason := range []string{event.ReasonExhausted, event.ReasonExpired, event.ReasonExpression, event.ReasonHops, event.ReasonTimeout} {
 		m.limits[reason] = limits.WithLabelValues(reason)
 	}
+	m.owners = prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "wedsync_owner_limits_total", Help: "Times that a limit per owner delayed or failed a delivery or removed a dead letter, by setting.",
+	}, []string{"setting"})
+	for _, setting := range []string{"owners.callPercent", "owners.queuePercent", "owners.deadPercent", "owners.messagesPerDay"} {
+		m.owners.WithLabelValues(setting)
+	}
 	for _, vendor := range adapter.Vendors() {
 		m.latency.WithLabelValues(vendor) // rate() misses the first increase unless the series starts at 0
 		m.seconds.WithLabelValues(vendor)
@@ -65,7 +72,7 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 			m.ends.WithLabelValues(vendor, end)
 		}
 	}
-	reg.MustRegister(heldMetrics{s}, healthMetrics{s}, m.routed, m.restarts, m.deliveries, m.attempts, m.seconds, m.ends, m.latency, m.parked, m.breakers, m.retries, inFlight, queued, direct, shards, limits)
+	reg.MustRegister(heldMetrics{s}, healthMetrics{s}, m.routed, m.restarts, m.deliveries, m.attempts, m.seconds, m.ends, m.latency, m.parked, m.breakers, m.retries, inFlight, queued, direct, shards, limits, m.owners)
 	return m
 }
 

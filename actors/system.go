@@ -54,6 +54,7 @@ type System struct {
 	plain      sync.Map // by integration ID, the revision for which the missing-TLS warning was logged
 	full       sync.Map // fullLog by integration
 	deadIndex  deadIndex
+	shares     ownerShares
 }
 
 // New returns a System that has not been started. It returns an error if the configuration is invalid.

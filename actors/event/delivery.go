@@ -111,6 +111,8 @@ const (
 	ReasonDigested      = "digested"           // skipped: the event is included in a later delivery's digest
 	ReasonSuperseded    = "superseded"         // skipped: the recipient has a newer update on the same subject
 	ReasonOptedOut      = "opted_out"          // the recipient opted out with the vendor
+	ReasonQueueShare    = "owner_queue_full"   // the owner's pending deliveries have filled its share of the work queue
+	ReasonBudget        = "owner_budget_spent" // the owner has used up its messages for the day
 	ReasonDisabled      = "integration_disabled"
 	ReasonDeleted       = "integration_deleted"
 	ReasonMisconfigured = "integration_misconfigured"

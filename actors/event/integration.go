@@ -45,6 +45,9 @@ type Integration struct {
 	Vendor   string            `json:"vendor"`
 	Category Category          `json:"category"`        // set from the vendor's adapter, unless the adapter has no category
 	Owner    map[string]string `json:"owner,omitempty"` // such as supplierId=42; it receives no events of other owners
+	// ChargedTo is the tenant whose key stored the integration, if Owner has more variables than that key. It keeps
+	// an owner from escaping the limits by adding variables. See Tenant.
+	ChargedTo string `json:"chargedTo,omitempty"`
 	// Everybody confirms that an integration without an owner should receive the events of all owners. Older
 	// integrations without an owner receive them even if it is not set.
 	Everybody bool `json:"everybody,omitempty"`

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -48,6 +49,8 @@ type Config struct {
 	Now    func() time.Time // default time.Now
 	// RequireTLS blocks calls to vendors without TLS, except on loopback.
 	RequireTLS bool
+	Owners     event.OwnerLimits     // see OwnerLimits for defaults
+	Metrics    prometheus.Registerer // if nil, metrics are not exported
 }
 
 // WithDefaults returns the config with each zero field set to its default.
@@ -55,6 +58,7 @@ func (c Config) WithDefaults() Config {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
+	c.Owners = c.Owners.WithDefaults()
 	return c
 }
 

@@ -197,6 +197,23 @@ delivery:
   # with "tls: none", stay pending until you change the address.
   requireTLS: false
 
+# Limits for each owner (a supplier or a couple), so that one owner cannot exhaust what all of them share.
+# Integrations without an owner are exempt. See docs/limits.md.
+owners:
+  maxIntegrations: 100
+  maxMappings: 500
+  # Share of the space for configuration and secrets.
+  configPercent: 5
+  # Share of delivery.maxConcurrentWebhooks.
+  callPercent: 25
+  # Share of log.workBytes.
+  queuePercent: 5
+  # Share of log.deadBytes.
+  deadPercent: 5
+  # Messages through your accounts per UTC day, including verification codes and tests. Cancellations and date
+  # changes are always sent.
+  messagesPerDay: 500
+
 # Alerts about a vendor's error budget, the nodes and the log. They are published as events on slo:burn:{vendor}
 # and wedsync:incidents. See docs/alerts.md.
 alerts:

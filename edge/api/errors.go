@@ -25,7 +25,10 @@ func problemOf(err error) *problem.Problem {
 	var channel *event.ChannelError
 	var field *event.FieldError
 	var settings *adapter.SettingsError
+	var limit *event.OwnerLimitError
 	switch {
+	case errors.As(err, &limit):
+		return problem.New(problem.OwnerLimited, "%v", limit).Because(err)
 	case errors.As(err, &invalid):
 		return invalidProblem(invalid)
 	case errors.As(err, &settings):

@@ -82,6 +82,7 @@ const (
 	// Limits.
 	RateLimited        = "rate_limited"
 	RefusalsLimited    = "refusals_limited"
+	OwnerLimited       = "owner_limited"
 	PublishLimited     = "publish_limited"
 	StrangersLimited   = "strangers_limited"
 	TooManyConnections = "too_many_connections"
@@ -235,6 +236,7 @@ var table = map[string]Kind{
 
 	RateLimited:        {Status: 429, Title: "Hourly webhook limit exceeded"},
 	RefusalsLimited:    {Status: 429, Title: "Too many rejected requests from this address"},
+	OwnerLimited:       {Status: 429, Title: "The owner has reached a limit"},
 	PublishLimited:     {Status: 429, Title: "Publish rate limit exceeded"},
 	StrangersLimited:   {Status: 503, Title: "Too much unauthenticated traffic"},
 	TooManyConnections: {Status: 503, Title: "Too many connections"},

@@ -26,6 +26,7 @@ type Config struct {
 	Log        LogConfig        `koanf:"log"`
 	ClickHouse ClickHouseConfig `koanf:"clickhouse"`
 	Delivery   DeliveryConfig   `koanf:"delivery"`
+	Owners     OwnersConfig     `koanf:"owners"`
 	Alerts     AlertsConfig     `koanf:"alerts"`
 	Secrets    SecretsConfig    `koanf:"secrets"`
 	Logging    LoggingConfig    `koanf:"logging"`
@@ -147,6 +148,17 @@ type DeliveryConfig struct {
 	AllowPrivate          []string        `koanf:"allowPrivate"`          // private networks (CIDR) that vendor URLs may point to; for development
 }
 
+// OwnersConfig bounds how much of the shared resources one supplier or couple can use. See [event.OwnerLimits].
+type OwnersConfig struct {
+	MaxIntegrations int `koanf:"maxIntegrations"`
+	MaxMappings     int `koanf:"maxMappings"`
+	ConfigPercent   int `koanf:"configPercent"`
+	CallPercent     int `koanf:"callPercent"`
+	QueuePercent    int `koanf:"queuePercent"`
+	DeadPercent     int `koanf:"deadPercent"`
+	MessagesPerDay  int `koanf:"messagesPerDay"`
+}
+
 // AlertsConfig sets the timing and threshold of alerts about error budgets, nodes and the log.
 type AlertsConfig struct {
 	Every        time.Duration `koanf:"every"`        // evaluation interval
@@ -205,6 +217,7 @@ func (c Config) WithDefaults() Config {
 	or(&c.Delivery.ParkLimit, 48*time.Hour)
 	or(&c.Delivery.WebhooksPerHour, 1000)
 	or(&c.Delivery.MaxHops, 8)
+	c.Owners = OwnersConfig(event.OwnerLimits(c.Owners).WithDefaults())
 	or(&c.Tracing.Endpoint, tracingAuto)
 	or(&c.Alerts.Every, alerts.DefaultEvery)
 	or(&c.Alerts.TellAfter, alerts.DefaultTellAfter)

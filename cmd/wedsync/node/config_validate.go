@@ -64,6 +64,7 @@ func (c Config) Validate() []*ValueError {
 	c.Log.validate(v)
 	c.ClickHouse.validate(v)
 	c.Delivery.validate(v)
+	c.Owners.validate(v)
 	c.Alerts.validate(v)
 	c.Secrets.validate(v)
 	c.Tracing.validate(v)
@@ -271,6 +272,16 @@ func (c DeliveryConfig) validate(v *validator) {
 			v.wrong("delivery.allowPrivate", n, "must be a network in CIDR notation, such as 127.0.0.0/8 or 10.1.2.0/24")
 		}
 	}
+}
+
+func (c OwnersConfig) validate(v *validator) {
+	between(v, "owners.maxIntegrations", c.MaxIntegrations, 1, 1_000_000)
+	between(v, "owners.maxMappings", c.MaxMappings, 1, 1_000_000)
+	between(v, "owners.configPercent", c.ConfigPercent, 1, 100)
+	between(v, "owners.callPercent", c.CallPercent, 1, 100)
+	between(v, "owners.queuePercent", c.QueuePercent, 1, 100)
+	between(v, "owners.deadPercent", c.DeadPercent, 1, 100)
+	between(v, "owners.messagesPerDay", c.MessagesPerDay, 1, 1_000_000_000)
 }
 
 func (c AlertsConfig) validate(v *validator) {

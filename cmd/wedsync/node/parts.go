@@ -108,7 +108,7 @@ func (n *Node) openRegistry(ctx context.Context) error {
 	}
 	n.Registry, err = registry.Open(ctx, registry.Config{
 		Store: registry.Store{Config: config, Secrets: secrets}, Sealer: n.keys.seal, Node: n.cfg.Node.Name, Nodes: n.readers(), Logger: n.part("registry"),
-		RequireTLS: n.cfg.Delivery.RequireTLS,
+		RequireTLS: n.cfg.Delivery.RequireTLS, Owners: event.OwnerLimits(n.cfg.Owners), Metrics: n.Metrics,
 	})
 	if err != nil {
 		return fmt.Errorf("integrations: %w", err)
@@ -247,6 +247,7 @@ func (n *Node) openActors(context.Context) error {
 		MaxInFlight: d.MaxConcurrentWebhooks, MaxHops: d.MaxHops, Timeout: d.Timeout, ParkLimit: d.ParkLimit,
 		Breaker: delivery.BreakerConfig{Threshold: d.BreakerFailures, OpenFor: d.BreakerWait, MaxOpenFor: d.BreakerMaxWait},
 		Retry:   delivery.RetryPolicy{Waits: d.RetryWaits},
+		Owners:  event.OwnerLimits(n.cfg.Owners),
 	}
 	if n.peers != nil {
 		config.Peers = n.peers
