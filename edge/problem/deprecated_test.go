@@ -10,7 +10,7 @@ import (
 
 func TestRetiredCodeKeepsItsStatusButIsNotListed(t *testing.T) {
 	t.Parallel()
-	k := problem.Lookup(problem.TooManyOfUser) //nolint:staticcheck // The deprecated name is under test.
+	k := problem.Lookup(problem.TooManyOfUser)
 	if k.Code != "too_many_connections_of_user" || k.Status != http.StatusTooManyRequests {
 		t.Errorf("Lookup returned %+v", k)
 	}
