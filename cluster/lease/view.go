@@ -9,8 +9,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// SessionPrefix, followed by a node name, is the key of that node's session in the lease bucket. All other keys
-// are lease names.
+// SessionPrefix begins the key of a node's session in the lease bucket, and the node's name follows it. All other
+// keys are lease names.
 const SessionPrefix = "node."
 
 // claim is the stored state of a lease.

@@ -21,11 +21,11 @@ var texts = map[string]map[string]Guide{"en": english(), "de": german()}
 
 // Steps shared by the vendors that are connected through generic webhooks.
 const (
-	pasteURL    = "Paste the address into “Webhook address”."
-	shareSecret = "Send it to the person or service that gave you the address. They use it to check that a message comes from us."
+	pasteURL = "Paste the address into “Webhook address”."
+	shareKey = "Send it to the person or service that gave you the address. They use it to check that a message comes from us."
 
-	pasteURLGerman    = "Fügen Sie die Adresse bei „Webhook-Adresse“ ein."
-	shareSecretGerman = "Geben Sie den Schlüssel an die Person oder den Dienst weiter, von dem Sie die Adresse haben. Damit lässt sich prüfen, ob eine Nachricht von uns stammt."
+	pasteURLGerman = "Fügen Sie die Adresse bei „Webhook-Adresse“ ein."
+	shareKeyGerman = "Geben Sie den Schlüssel an die Person oder den Dienst weiter, von dem Sie die Adresse haben. Damit lässt sich prüfen, ob eine Nachricht von uns stammt."
 )
 
 func english() map[string]Guide {
@@ -37,42 +37,42 @@ func english() map[string]Guide {
 				"Studio Cloud no longer offers an API. Ask the person or service that enters your data into Studio Cloud for a webhook address.",
 				pasteURL,
 			},
-			Secret: shareSecret, Works: fmt.Sprintf(shoot, "a shoot", "Studio Cloud"),
+			Secret: shareKey, Works: fmt.Sprintf(shoot, "a shoot", "Studio Cloud"),
 		},
 		"irisworks": {
 			Steps: []string{
 				"As far as we know, Iris Works has no setting for this. Ask Iris Works support, or the automation service you use with it, for a webhook address.",
 				pasteURL,
 			},
-			Secret: shareSecret, Works: fmt.Sprintf(shoot, "a session", "Iris Works"),
+			Secret: shareKey, Works: fmt.Sprintf(shoot, "a session", "Iris Works"),
 		},
 		"shootq": {
 			Steps: []string{
 				"Ask ShootQ support, or the service that keeps your jobs up to date, for a webhook address. Do not use the address of the ShootQ contact form, because every change would create a new lead.",
 				pasteURL,
 			},
-			Secret: shareSecret, Works: fmt.Sprintf(shoot, "a job", "ShootQ"),
+			Secret: shareKey, Works: fmt.Sprintf(shoot, "a job", "ShootQ"),
 		},
 		"venuemaster": {
 			Steps: []string{
 				"Ask the person who manages VenueMaster at your venue for a webhook address that accepts changes to events.",
 				pasteURL,
 			},
-			Secret: shareSecret, Works: fmt.Sprintf(guests, "the event in VenueMaster"),
+			Secret: shareKey, Works: fmt.Sprintf(guests, "the event in VenueMaster"),
 		},
 		"partyrental": {
 			Steps: []string{
 				"Ask the person who manages PartyRental at your company for a webhook address that accepts changes to orders.",
 				pasteURL,
 			},
-			Secret: shareSecret, Works: fmt.Sprintf(guests, "the order in PartyRental"),
+			Secret: shareKey, Works: fmt.Sprintf(guests, "the order in PartyRental"),
 		},
 		"eventplanning": {
 			Steps: []string{
 				"Ask EventPlanning.com support, or the person who set up your account, for the account's webhook address.",
 				pasteURL,
 			},
-			Secret: shareSecret, Works: fmt.Sprintf(guests, "the event on EventPlanning.com"),
+			Secret: shareKey, Works: fmt.Sprintf(guests, "the event on EventPlanning.com"),
 		},
 		"webhook": { // #nosec G101 -- instructions, not credentials
 			Steps: []string{
@@ -119,42 +119,42 @@ func german() map[string]Guide {
 				"Studio Cloud bietet keine Schnittstelle mehr an. Bitten Sie die Person oder den Dienst, der Ihre Daten in Studio Cloud einträgt, um eine Webhook-Adresse.",
 				pasteURLGerman,
 			},
-			Secret: shareSecretGerman, Works: fmt.Sprintf(shoot, "ein Shooting", "Studio Cloud"),
+			Secret: shareKeyGerman, Works: fmt.Sprintf(shoot, "ein Shooting", "Studio Cloud"),
 		},
 		"irisworks": {
 			Steps: []string{
 				"Soweit wir wissen, hat Iris Works dafür keine Einstellung. Bitten Sie den Support von Iris Works oder Ihren Automatisierungsdienst um eine Webhook-Adresse.",
 				pasteURLGerman,
 			},
-			Secret: shareSecretGerman, Works: fmt.Sprintf(shoot, "eine Session", "Iris Works"),
+			Secret: shareKeyGerman, Works: fmt.Sprintf(shoot, "eine Session", "Iris Works"),
 		},
 		"shootq": {
 			Steps: []string{
 				"Bitten Sie den Support von ShootQ oder den Dienst, der Ihre Aufträge aktuell hält, um eine Webhook-Adresse. Verwenden Sie nicht die Adresse des ShootQ-Kontaktformulars, sonst entsteht bei jeder Änderung eine neue Anfrage.",
 				pasteURLGerman,
 			},
-			Secret: shareSecretGerman, Works: fmt.Sprintf(shoot, "einen Auftrag", "ShootQ"),
+			Secret: shareKeyGerman, Works: fmt.Sprintf(shoot, "einen Auftrag", "ShootQ"),
 		},
 		"venuemaster": {
 			Steps: []string{
 				"Bitten Sie die Person, die VenueMaster bei Ihnen betreut, um eine Webhook-Adresse für Änderungen an Veranstaltungen.",
 				pasteURLGerman,
 			},
-			Secret: shareSecretGerman, Works: fmt.Sprintf(guests, "bei der Veranstaltung in VenueMaster"),
+			Secret: shareKeyGerman, Works: fmt.Sprintf(guests, "bei der Veranstaltung in VenueMaster"),
 		},
 		"partyrental": {
 			Steps: []string{
 				"Bitten Sie die Person, die PartyRental bei Ihnen betreut, um eine Webhook-Adresse für Änderungen an Aufträgen.",
 				pasteURLGerman,
 			},
-			Secret: shareSecretGerman, Works: fmt.Sprintf(guests, "beim Auftrag in PartyRental"),
+			Secret: shareKeyGerman, Works: fmt.Sprintf(guests, "beim Auftrag in PartyRental"),
 		},
 		"eventplanning": {
 			Steps: []string{
 				"Bitten Sie den Support von EventPlanning.com oder die Person, die Ihr Konto eingerichtet hat, um die Webhook-Adresse des Kontos.",
 				pasteURLGerman,
 			},
-			Secret: shareSecretGerman, Works: fmt.Sprintf(guests, "bei der Veranstaltung auf EventPlanning.com"),
+			Secret: shareKeyGerman, Works: fmt.Sprintf(guests, "bei der Veranstaltung auf EventPlanning.com"),
 		},
 		"webhook": { // #nosec G101 -- instructions, not credentials
 			Steps: []string{
