@@ -167,7 +167,8 @@ selected = $(if $(RUN),-run '^$(RUN)$$',$(1))
 
 # gotest runs "go test" with the arguments $(1) and reports the results. The linter runs vet. -w makes linking faster.
 # End-to-end tests start the binary that WEDSYNC_BINARY names.
-gotest = WEDSYNC_BINARY=$(CURDIR)/$(BIN) go test -json -vet=off -ldflags=-w $(TESTFLAGS) $(1) | go run ./loadtest/internal/testreport -target $@
+gotest = CGO_ENABLED=0 go build -o $(TOOLS)/testreport ./loadtest/internal/testreport; \
+	WEDSYNC_BINARY=$(CURDIR)/$(BIN) go test -json -vet=off -ldflags=-w $(TESTFLAGS) $(1) | $(TOOLS)/testreport -target $@
 
 # in-memory puts temporary files in memory if there is room, which makes syncs cheap. The path is fixed because it is
 # part of the key of Go's test cache. "make verify" writes to the disk.
