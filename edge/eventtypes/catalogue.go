@@ -1,6 +1,7 @@
 package eventtypes
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -181,5 +182,12 @@ func (c *Catalogue) Check(eventType string, payload []byte) error {
 	if t.schema == nil {
 		return nil
 	}
-	return validatePayload(t.schema, payload)
+	v, err := jsonschema.UnmarshalJSON(bytes.NewReader(payload))
+	if err == nil {
+		err = checkNumbers(v)
+	}
+	if err != nil {
+		return err
+	}
+	return validate(t.schema, v)
 }

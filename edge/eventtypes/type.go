@@ -30,6 +30,14 @@ type Type struct {
 
 // Validate returns an [*event.FieldError] if the type is invalid.
 func (t *Type) Validate() error {
+	// Only new types are checked for large numbers, so that stored types keep working.
+	for field, raw := range map[string]json.RawMessage{"schema": t.Schema, "example": t.Example} {
+		if v, err := jsonschema.UnmarshalJSON(bytes.NewReader(raw)); err == nil { // compile reports syntax errors
+			if err := checkNumbers(v); err != nil {
+				return &event.FieldError{Field: field, Reason: err.Error()}
+			}
+		}
+	}
 	_, err := t.compile()
 	return err
 }
@@ -58,7 +66,11 @@ func (t *Type) compile() (*jsonschema.Schema, error) {
 		return nil, wrong("schema", "%v", err)
 	}
 	if len(t.Example) > 0 {
-		if err := validatePayload(schema, t.Example); err != nil {
+		example, err := jsonschema.UnmarshalJSON(bytes.NewReader(t.Example))
+		if err == nil {
+			err = validate(schema, example)
+		}
+		if err != nil {
 			return nil, wrong("example", "%v", err)
 		}
 	}
@@ -89,14 +101,10 @@ func compile(text json.RawMessage) (*jsonschema.Schema, error) {
 	return c.Compile(schemaURL)
 }
 
-// validatePayload returns an error that lists where a payload violates the schema.
-func validatePayload(schema *jsonschema.Schema, payload []byte) error {
-	v, err := jsonschema.UnmarshalJSON(bytes.NewReader(payload))
-	if err != nil {
-		return err
-	}
+// validate returns an error that lists where a decoded payload violates the schema.
+func validate(schema *jsonschema.Schema, payload any) error {
 	var invalid *jsonschema.ValidationError
-	if err = schema.Validate(v); !errors.As(err, &invalid) {
+	if err := schema.Validate(payload); !errors.As(err, &invalid) {
 		return err
 	}
 	return errors.New(strings.Join(reasons(invalid, nil), "; "))

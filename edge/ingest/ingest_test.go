@@ -96,7 +96,7 @@ func TestWeddingIDComesFromThePayload(t *testing.T) {
 		{`{"weddingId":null,"coupleId":"c"}`, "c"},
 		{`{"weddingId":{"id":"w"}}`, ""},
 		{`{"a":{"weddingId":"w"}}`, ""},
-		{`{"weddingId":"` + strings.Repeat("w", 129) + `","coupleId":"c"}`, "c"},
+		{`{"weddingId":"` + strings.Repeat("w", 128) + `","coupleId":"c"}`, strings.Repeat("w", 128)},
 		{`{"weddingId":"a b"}`, ""},
 		{`{}`, ""},
 	} {

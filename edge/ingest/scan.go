@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"strconv"
 
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/internal/bound"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -168,8 +170,10 @@ func (s *scanner) object() *Reject {
 		if rej != nil {
 			return rej
 		}
-		if s.depth == 1 && v != nil {
-			s.note(key, v)
+		if s.cleans && s.depth == 1 && v != nil {
+			if rej := s.note(key, v); rej != nil {
+				return rej
+			}
 		}
 		s.space()
 		switch s.peek() {
@@ -208,13 +212,19 @@ func (s *scanner) key() ([]byte, *Reject) {
 	return key, nil
 }
 
-func (s *scanner) note(key, v []byte) {
+// note records a payload's top-level wedding ids, and rejects those that are too long. The check ignores the
+// key's case, as encoding/json does when the payload is read later.
+func (s *scanner) note(key, v []byte) *Reject {
+	if len(v) > event.MaxIDBytes && (bytes.EqualFold(key, []byte("weddingId")) || bytes.EqualFold(key, []byte("coupleId"))) {
+		return reject(problem.ContextInvalid, "the payload's %s %.40q… has %d bytes; use an id of at most %d bytes", key, v, len(v), event.MaxIDBytes)
+	}
 	switch string(key) {
 	case "weddingId":
 		s.wedding = string(v)
 	case "coupleId":
 		s.couple = string(v)
 	}
+	return nil
 }
 
 func (s *scanner) array() *Reject {
@@ -247,9 +257,6 @@ func (s *scanner) array() *Reject {
 		}
 	}
 }
-
-// maxNumberBytes is longer than any number that a program needs.
-const maxNumberBytes = 128
 
 func (s *scanner) number() ([]byte, *Reject) {
 	from := s.pos
@@ -284,8 +291,8 @@ func (s *scanner) number() ([]byte, *Reject) {
 			return nil, s.malformed("a digit is expected in a number's exponent")
 		}
 	}
-	if n := s.pos - from; n > maxNumberBytes {
-		return nil, reject(problem.NumberTooLong, "a number has %d characters; the limit is %d", n, maxNumberBytes)
+	if err := bound.Number(s.in[from:s.pos]); err != nil {
+		return nil, reject(problem.NumberTooLong, "%v", err)
 	}
 	return s.in[from:s.pos], nil
 }

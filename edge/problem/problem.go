@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/internal/bound"
 )
 
 // ContentType is the media type of every error body (RFC 9457).
@@ -51,10 +53,10 @@ type Field struct {
 }
 
 // New returns a problem with the given code. The formatted detail is shown to the caller, so it should name
-// the invalid value and the remedy.
+// the invalid value and the remedy. A very long detail is shortened.
 func New(code, format string, args ...any) *Problem {
 	k := Lookup(code)
-	return &Problem{Type: k.Type(), Title: k.Title, Status: k.Status, Code: code, Detail: fmt.Sprintf(format, args...)}
+	return &Problem{Type: k.Type(), Title: k.Title, Status: k.Status, Code: code, Detail: bound.Message(fmt.Sprintf(format, args...))}
 }
 
 // After sets the Retry-After delay, rounded up to a whole second.
@@ -145,7 +147,12 @@ func Write(w http.ResponseWriter, r *http.Request, err error) {
 // For also notifies it.
 func (p *Problem) For(w http.ResponseWriter, r *http.Request) *Problem {
 	q := *p
-	q.Instance = r.URL.EscapedPath()
+	q.Instance = bound.Message(r.URL.EscapedPath())
+	q.Errors = slices.Clone(p.Errors)
+	for i := range q.Errors { // the caller chooses the names of unknown fields
+		f := &q.Errors[i]
+		f.Field, f.Reason = bound.Message(f.Field), bound.Message(f.Reason)
+	}
 	q.RequestID = w.Header().Get(RequestIDHeader)
 	q.TraceID = event.TraceID(r.Header.Get(TraceHeader))
 	if o, ok := w.(Observer); ok {
