@@ -15,6 +15,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/internal/bound"
 )
 
 // maxUserBytes limits the sub claim, which becomes part of an event's source.
@@ -42,6 +43,7 @@ type identity struct {
 	expires   time.Time // zero: never
 	all       bool      // everything is allowed (insecure mode)
 	asked     bool      // granted by the application instead of a token
+	visitor   bool      // has no token, and the application was not asked
 	info      []byte    // JSON; nil: none
 	subscribe []event.Pattern
 	publish   []event.Pattern
@@ -203,7 +205,7 @@ func (a *authority) read(ctx context.Context, token string, into jwt.Claims) err
 	if err == nil && a.revoked != nil {
 		err = a.checkRevoked(into)
 	}
-	return err
+	return bound.Error(err) // the parser quotes claims before it verifies the signature
 }
 
 // checkRevoked rejects a token that was issued before its user's tokens were revoked. It reports the token as
@@ -249,7 +251,7 @@ func (a *authority) identify(ctx context.Context, token string) (*identity, erro
 		return &identity{user: "anonymous", all: true}, nil
 	}
 	if token == "" && len(a.visitors) > 0 {
-		return &identity{subscribe: a.visitors}, nil
+		return &identity{visitor: true, subscribe: a.visitors}, nil
 	}
 	var c claims
 	if err := a.read(ctx, token, &c); err != nil {

@@ -3,7 +3,6 @@ package ws
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"net/http"
 	"strings"
 	"time"
@@ -49,22 +48,9 @@ func (c *client) ask(ctx context.Context, address string, header http.Header, q 
 	}
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	var answer struct {
-		Result json.RawMessage   `json:"result"`
-		Error  *applicationError `json:"error"`
-	}
-	err := c.server.post(ctx, address, header, q, &answer)
-	switch {
-	case err != nil:
-	case answer.Error != nil && answer.Error.Code != 0:
-		return answer.Error.reply()
-	case answer.Result == nil:
-		err = errors.New("the response has neither a result nor an error with a code")
-	default:
-		err = json.Unmarshal(answer.Result, claims)
-	}
+	refused, err := c.server.callApplication(ctx, address, header, q, claims)
 	if err == nil {
-		return nil
+		return refused
 	}
 	c.log().Warn().Err(err).Str("address", address).Msg("authorization request to the application failed")
 	return replyError(ErrInternal, "the request to the application failed")

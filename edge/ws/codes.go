@@ -7,6 +7,7 @@ import (
 	"github.com/centrifugal/protocol"
 
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/internal/bound"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -118,7 +119,7 @@ const (
 )
 
 func replyError(code uint32, message string) *protocol.Error {
-	return &protocol.Error{Code: code, Message: message, Temporary: code == ErrInternal}
+	return &protocol.Error{Code: code, Message: bound.Message(message), Temporary: code == ErrInternal}
 }
 
 // rejected converts a Publisher error to an error reply. It is the only place that maps rejected events to
@@ -135,7 +136,7 @@ func refusal(code, detail string) *protocol.Error {
 	status := problem.Status(code)
 	return &protocol.Error{
 		Code:      uint32(status),
-		Message:   code + ": " + detail,
+		Message:   code + ": " + bound.Message(detail),
 		Temporary: status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable,
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"github.com/centrifugal/protocol"
+
+	"github.com/wedsync/wedsync/edge/internal/bound"
 )
 
 // receive runs the commands of one message.
@@ -16,7 +18,7 @@ func (c *client) receive(data []byte) {
 		return !c.refused && c.out.closedBy() == 0
 	})
 	if err != nil {
-		c.log().Debug().Err(err).Msg("websocket client sent a malformed command")
+		c.log().Debug().Err(bound.Error(err)).Msg("websocket client sent a malformed command")
 		c.server.metrics.command("undecodable", uint32(CloseBadRequest))
 		c.out.close(CloseBadRequest)
 	}
@@ -65,6 +67,10 @@ func (c *client) run(cmd *protocol.Command) {
 		return
 	}
 	if kind == "pong" {
+		return
+	}
+	if c.identity != nil && !c.identity.mayRun(kind) {
+		c.answer(kind, &protocol.Reply{Id: cmd.Id, Error: replyError(ErrPermissionDenied, "a visitor can only subscribe and read history; connect with a token to use "+kind)})
 		return
 	}
 	ctx, cancel := context.WithTimeout(c.server.hub.ctx, c.server.cfg.CommandTimeout)
@@ -132,7 +138,7 @@ func (c *client) answer(kind string, reply *protocol.Reply) {
 	var code uint32
 	if reply != nil && reply.Error != nil {
 		code = reply.Error.Code
-		c.log().Debug().Str("command", kind).Uint32("code", code).Str("reason", reply.Error.Message).Msg("websocket command rejected")
+		c.log().Debug().Str("command", kind).Uint32("code", code).Str("reason", bound.Message(reply.Error.Message)).Msg("websocket command rejected")
 	}
 	c.server.metrics.command(kind, code)
 	if reply != nil && c.out.closedBy() == 0 {

@@ -171,7 +171,7 @@ func (s *Server) pass(ctx context.Context, m *protocol.EmulationRequest) *proble
 	case errors.Is(err, peers.ErrUnreachable): // this status makes the SDK reconnect
 		return problem.New(problem.NotFound, "node %.80q is unreachable; reconnect", m.Node)
 	case errors.Is(err, peers.ErrTooLarge):
-		return problem.New(problem.BodyTooLarge, "the message is too large to forward to node %s", m.Node)
+		return problem.New(problem.BodyTooLarge, "the message is too large to forward to node %.80q", m.Node)
 	}
 	return problem.New(problem.LogUnavailable, "the client's earlier commands have not finished; reconnect").After(tryAgain)
 }

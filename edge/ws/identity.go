@@ -14,6 +14,15 @@ func (id *identity) sender() string {
 	return "client:" + id.user
 }
 
+// mayRun reports whether the client may use a command at all. A visitor may only read.
+func (id *identity) mayRun(kind string) bool {
+	switch kind {
+	case "subscribe", "unsubscribe", "history", "refresh", "sub_refresh":
+		return true
+	}
+	return !id.visitor
+}
+
 // maySubscribe reports whether the token covers p, which is a channel or a pattern.
 func (id *identity) maySubscribe(p event.Pattern) bool { return id.all || within(p, id.subscribe) }
 

@@ -5,24 +5,20 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
-	"maps"
-	"net/http"
 	"strings"
 
 	"github.com/centrifugal/protocol"
 )
 
 const (
-	// maxRPCAnswer limits the size of the application's response.
-	maxRPCAnswer = 1 << 20
+	// maxMethodBytes limits the name of an RPC method.
+	maxMethodBytes = 256
 	// maxCalls limits one client's concurrent RPC calls.
 	maxCalls = 16
 )
 
-// rpcCall and rpcAnswer are the request to the application and its response, in the format of Centrifugo's RPC
+// rpcCall and rpcResult are the request to the application and its result, in the format of Centrifugo's RPC
 // proxy (centrifugal.dev/docs/server/proxy, rpc). Data that is not JSON is base64-encoded.
 type rpcCall struct {
 	Client   string          `json:"client"`
@@ -33,29 +29,18 @@ type rpcCall struct {
 	B64Data  string          `json:"b64data,omitempty"`
 }
 
-type rpcAnswer struct {
-	Result *struct {
-		Data    json.RawMessage `json:"data"`
-		B64Data string          `json:"b64data"`
-	} `json:"result"`
-	Error *applicationError `json:"error"`
-}
-
-// applicationError is an error that the application returns for the client.
-type applicationError struct {
-	Code      uint32 `json:"code"`
-	Message   string `json:"message"`
-	Temporary bool   `json:"temporary"`
-}
-
-func (e *applicationError) reply() *protocol.Error {
-	return &protocol.Error{Code: e.Code, Message: e.Message, Temporary: e.Temporary}
+type rpcResult struct {
+	Data    json.RawMessage `json:"data"`
+	B64Data string          `json:"b64data"`
 }
 
 // rpc forwards command id to the application in the background, so the client's other commands are not blocked.
 func (c *client) rpc(id uint32, req *protocol.RPCRequest) *protocol.Error {
 	if c.server.cfg.RPC == "" {
 		return replyError(ErrNotAvailable, "rpc is not enabled on this server")
+	}
+	if len(req.Method) > maxMethodBytes {
+		return replyError(ErrBadRequest, fmt.Sprintf("the method name has %d bytes; the limit is %d", len(req.Method), maxMethodBytes))
 	}
 	if c.calls.Add(1) > maxCalls {
 		c.calls.Add(-1)
@@ -80,61 +65,21 @@ func (c *client) rpc(id uint32, req *protocol.RPCRequest) *protocol.Error {
 
 // call sends an RPC call to the application and returns its result.
 func (c *client) call(ctx context.Context, call rpcCall) (*protocol.RPCResult, *protocol.Error) {
-	answer, err := c.server.callApplication(ctx, call)
+	var result rpcResult
+	refused, err := c.server.callApplication(ctx, c.server.cfg.RPC, nil, call, &result)
 	if err != nil {
 		c.log().Warn().Err(err).Str("method", call.Method).Msg("rpc call to the application failed")
 		return nil, replyError(ErrInternal, "the request to the application failed")
 	}
-	if e := answer.Error; e != nil {
-		return nil, e.reply()
+	if refused != nil {
+		return nil, refused
 	}
-	data := []byte(answer.Result.Data)
-	if answer.Result.B64Data != "" {
-		if data, err = base64.StdEncoding.DecodeString(answer.Result.B64Data); err != nil || c.wire == wireJSON && !json.Valid(data) {
+	data := []byte(result.Data)
+	if result.B64Data != "" {
+		if data, err = base64.StdEncoding.DecodeString(result.B64Data); err != nil || c.wire == wireJSON && !json.Valid(data) {
 			c.log().Warn().AnErr("cause", err).Str("method", call.Method).Msg("the application returned rpc data that cannot be sent to the client")
 			return nil, replyError(ErrInternal, "the application's response cannot be sent as JSON")
 		}
 	}
 	return &protocol.RPCResult{Data: data}, nil
-}
-
-func (s *Server) callApplication(ctx context.Context, call rpcCall) (rpcAnswer, error) {
-	var answer rpcAnswer
-	err := s.post(ctx, s.cfg.RPC, nil, call, &answer)
-	if err == nil && answer.Result == nil && (answer.Error == nil || answer.Error.Code == 0) {
-		err = errors.New("the response has neither a result nor an error with a code")
-	}
-	return answer, err
-}
-
-// post sends a JSON request to the application and decodes its response.
-func (s *Server) post(ctx context.Context, address string, header http.Header, question, answer any) error {
-	body, err := json.Marshal(question)
-	if err != nil {
-		return err
-	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body)) // #nosec G704 -- the operator chooses the address
-	if err != nil {
-		return err
-	}
-	maps.Copy(req.Header, header)
-	req.Header.Set("Content-Type", "application/json")
-	resp, err := s.application.Do(req) // #nosec G704 -- as above
-	if err != nil {
-		return err
-	}
-	defer func() { _ = resp.Body.Close() }()
-	data, err := io.ReadAll(io.LimitReader(resp.Body, maxRPCAnswer+1))
-	switch {
-	case err != nil:
-		return err
-	case resp.StatusCode != http.StatusOK:
-		return fmt.Errorf("the application responded with %s", resp.Status)
-	case len(data) > maxRPCAnswer:
-		return fmt.Errorf("the response is larger than %d bytes", maxRPCAnswer)
-	}
-	if err := json.Unmarshal(data, answer); err != nil {
-		return fmt.Errorf("decoding the response: %w", err)
-	}
-	return nil
 }

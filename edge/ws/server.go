@@ -16,6 +16,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/internal/bound"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -145,7 +146,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // reject counts a rejected connection request and writes the problem.
 func (s *Server) reject(w http.ResponseWriter, r *http.Request, p *problem.Problem) {
 	s.metrics.refused.WithLabelValues(p.Code).Inc()
-	s.log.Debug().Str("code", p.Code).Str("from", r.RemoteAddr).Str("origin", r.Header.Get("Origin")).Msg("connection refused")
+	s.log.Debug().Str("code", p.Code).Str("from", r.RemoteAddr).Str("origin", bound.Message(r.Header.Get("Origin"))).Msg("connection refused")
 	problem.Write(w, r, p)
 }
 
