@@ -118,6 +118,7 @@ func (o Options) read(rows []row) (*Table, error) {
 // used, except that notes are joined.
 func (o Options) profile(columns []Column, r row) (event.Profile, *event.FieldError) {
 	values := map[string]string{}
+	var notes []string
 	for i, c := range columns {
 		if c.Field == "" || i >= len(r.cells) {
 			continue
@@ -126,15 +127,15 @@ func (o Options) profile(columns []Column, r row) (event.Profile, *event.FieldEr
 		switch {
 		case err != nil:
 			return event.Profile{ClientID: values["clientId"]}, &event.FieldError{Field: c.Title, Reason: err.Error()}
-		case c.Field == "notes" && text != "" && values["notes"] != "":
-			values["notes"] += "\n" + text
+		case c.Field == "notes" && text != "":
+			notes = append(notes, text)
 		case values[c.Field] == "":
 			values[c.Field] = text
 		}
 	}
 	p := event.Profile{
 		ClientID: values["clientId"], Name: values["name"], Email: values["email"], Phone: values["phone"],
-		WeddingDate: values["weddingDate"], Venue: values["venue"], Notes: values["notes"],
+		WeddingDate: values["weddingDate"], Venue: values["venue"], Notes: strings.Join(notes, "\n"),
 	}
 	if p.Name == "" {
 		person := strings.TrimSpace(values["firstName"] + " " + values["lastName"])

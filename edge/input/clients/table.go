@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"strconv"
 	"strings"
 
@@ -20,8 +21,6 @@ func IsExcel(raw []byte) bool { return bytes.HasPrefix(raw, []byte("PK\x03\x04")
 
 func isOldExcel(raw []byte) bool { return bytes.HasPrefix(raw, []byte("\xD0\xCF\x11\xE0")) }
 
-var errTooMany = fmt.Errorf("there are more than %d rows; split the file", MaxRows)
-
 // readCSV tries each separator, and uses the one that yields the most recognized columns.
 func readCSV(raw []byte, o Options) ([]row, error) {
 	text, err := o.decode(raw)
@@ -34,17 +33,14 @@ func readCSV(raw []byte, o Options) ([]row, error) {
 	if first, rest, _ := bytes.Cut(text, []byte("\n")); len(first) >= 5 && strings.EqualFold(string(first[:4]), "sep=") { // Excel's separator declaration
 		text, skipped, separators = rest, 1, string(first[4:5])
 	}
-	var best []row
-	most := -1
-	var failed error
+	best, most := ';', -1
 	for _, separator := range separators {
-		rows, err := parse(text, separator, skipped)
-		_, known := o.header(rows)
-		if known > most {
-			best, most, failed = rows, known, err
+		rows, _ := parse(text, separator, skipped, headerWithin) // the full parse reports errors
+		if _, known := o.header(rows); known > most {
+			best, most = separator, known
 		}
 	}
-	return best, failed
+	return parse(text, best, skipped, math.MaxInt)
 }
 
 func (o Options) decode(raw []byte) ([]byte, error) {
@@ -62,31 +58,58 @@ func (o Options) decode(raw []byte) ([]byte, error) {
 	return text, err
 }
 
-// parse parses CSV. On error, it also returns the rows read so far.
-func parse(text []byte, separator rune, skipped int) ([]row, error) {
+// parse parses up to limit rows of CSV. On error, it also returns the rows read so far.
+func parse(text []byte, separator rune, skipped, limit int) ([]row, error) {
 	d := csv.NewReader(bytes.NewReader(text))
-	d.Comma, d.FieldsPerRecord = separator, -1
-	var rows []row
-	for {
+	d.Comma, d.FieldsPerRecord, d.ReuseRecord = separator, -1, true
+	var g grid
+	for len(g.rows) < limit {
+		if next := bytes.TrimLeft(text[d.InputOffset():], "\n"); tooWide(next, separator) {
+			return g.rows, atLine(skipped+1+bytes.Count(text[:len(text)-len(next)], []byte("\n")), errTooManyColumns)
+		}
 		record, err := d.Read()
 		var wrong *csv.ParseError
 		switch {
 		case errors.Is(err, io.EOF):
-			return rows, nil
+			return g.rows, nil
 		case errors.As(err, &wrong):
-			return rows, &input.Error{Line: wrong.StartLine + skipped, Reason: `unmatched "; if a field contains ", enclose the field in quotes and double each " inside it`}
+			return g.rows, &input.Error{Line: wrong.StartLine + skipped, Reason: `unmatched "; if a field contains ", enclose the field in quotes and double each " inside it`}
 		case err != nil:
-			return rows, err
-		case len(rows) == MaxRows:
-			return rows, errTooMany
+			return g.rows, err
+		}
+		for len(record) > 0 && record[len(record)-1] == "" {
+			record = record[:len(record)-1]
 		}
 		line, _ := d.FieldPos(0)
 		r := row{line + skipped, make([]cell, len(record))}
 		for i, text := range record {
 			r.cells[i] = cell{text, text}
 		}
-		rows = append(rows, r)
+		if err := g.add(r); err != nil {
+			return g.rows, err
+		}
 	}
+	return g.rows, nil
+}
+
+// tooWide reports whether the first record of text is wider than an Excel sheet. Package csv has no such limit,
+// and allocates memory for every field.
+func tooWide(text []byte, separator rune) bool {
+	fields, quoted := 1, false
+	for _, c := range text {
+		switch {
+		case c == '"':
+			quoted = !quoted
+		case quoted:
+		case c == '\n':
+			return false
+		case rune(c) == separator:
+			if fields++; fields > excelColumns {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // readExcel reads the sheet that contains clients.
@@ -94,9 +117,12 @@ func readExcel(raw []byte, o Options) (rows []row, err error) {
 	if isOldExcel(raw) {
 		return nil, errors.New("the workbook is in the old Excel format or has a password; save it as .xlsx without a password")
 	}
+	if err := checkWorkbook(raw); err != nil {
+		return nil, err
+	}
 	f, err := excelize.OpenReader(bytes.NewReader(raw), excelize.Options{UnzipSizeLimit: MaxUnpacked, UnzipXMLSizeLimit: MaxUnpacked})
 	if err != nil {
-		return nil, fmt.Errorf("the workbook cannot be read, or is larger than %d MiB uncompressed: %w", MaxUnpacked>>20, err)
+		return nil, fmt.Errorf("the workbook cannot be read: %w", err)
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
 	var found []string
@@ -138,10 +164,8 @@ func readSheet(f *excelize.File, sheet string) (rows []row, err error) {
 		return nil, err
 	}
 	old := props.Date1904 != nil && *props.Date1904
+	var g grid
 	for line := 1; shown.Next() && stored.Next(); line++ {
-		if line > MaxRows {
-			return nil, errTooMany
-		}
 		texts, err := shown.Columns()
 		if err != nil {
 			return nil, err
@@ -160,9 +184,11 @@ func readSheet(f *excelize.File, sheet string) (rows []row, err error) {
 				}
 			}
 		}
-		rows = append(rows, r)
+		if err := g.add(r); err != nil {
+			return nil, err
+		}
 	}
-	return rows, nil
+	return g.rows, nil
 }
 
 // since1900 converts a date serial from the 1904 system, which old Macs use, to the 1900 system.
