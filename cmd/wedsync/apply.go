@@ -54,6 +54,9 @@ func (c applyCmd) Run(ctx context.Context, w world, p printer) error {
 	if err != nil {
 		return err
 	}
+	if err := s.checkSecrets(c.File); err != nil {
+		return usageError{err}
+	}
 	node, err := c.client()
 	if err != nil {
 		return err

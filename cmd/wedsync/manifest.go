@@ -4,10 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
+	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/cmd/wedsync/internal/placeholder"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/input"
 )
@@ -130,6 +133,21 @@ func (s *manifest) note(at place, kind, id string, wrong error) error {
 	}
 	s.places[name] = at
 	return nil
+}
+
+// checkSecrets returns an error for each secret that contains a placeholder.
+func (s *manifest) checkSecrets(file string) error {
+	var wrong []error
+	for _, in := range s.Integrations {
+		at := s.places["integration "+in.ID]
+		for _, name := range slices.Sorted(maps.Keys(in.Secrets)) {
+			if placeholder.In(in.Secrets[name]) {
+				wrong = append(wrong, fmt.Errorf(`%s: line %d: the secret %s of %s %s; remove it from the file, and run "wedsync integrations secrets set %s %s=@FILE" after applying`,
+					file, at.lines.Of(at.field+".secrets."+name), name, in.ID, placeholder.Reason, in.ID, name))
+			}
+		}
+	}
+	return errors.Join(wrong...)
 }
 
 // printDone prints a confirmation message, or the response as one line of JSON.

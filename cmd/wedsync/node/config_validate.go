@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -38,7 +39,7 @@ type ValueError struct {
 
 func (e *ValueError) Error() string { return fmt.Sprintf("%s: %s %s", e.Key, e.Value, e.Reason) }
 
-// Validate returns an error for each invalid value, in the order of the keys.
+// Validate returns an error for each invalid value, in the order of the keys. Errors for placeholders come last.
 func (c Config) Validate() []*ValueError {
 	v := &validator{}
 	if c.Node.Name != "" && event.CheckID(c.Node.Name) != nil {
@@ -71,6 +72,7 @@ func (c Config) Validate() []*ValueError {
 	v.oneOf("logging.level", c.Logging.Level, "trace", "debug", "info", "warn", "error")
 	v.oneOf("logging.format", c.Logging.Format, "auto", "console", "json")
 	between(v, "shutdown", c.Shutdown, time.Second, 10*time.Minute)
+	v.placeholders("", reflect.ValueOf(c))
 	return v.problems
 }
 
@@ -125,7 +127,7 @@ func (c PortalConfig) validate(v *validator) {
 	}
 	for _, pattern := range c.Channels {
 		if _, err := event.ParsePattern(pattern); err != nil {
-			v.wrong("is not a valid pattern: ", pattern, "is no pattern: "+err.Error())
+			v.wrong("portal.channels", pattern, "is not a valid pattern: "+err.Error())
 		}
 	}
 	for _, id := range c.Accounts {
