@@ -46,9 +46,9 @@ func (s *Store) Erase(ctx context.Context, who *event.DataSubject) (rows, left u
 	return rows, left, err
 }
 
-var namesOf = regexp.MustCompile(`names\((\w+)\)`)
+var namesOf = regexp.MustCompile(`names\(([^()]+)\)`)
 
-// expandNames expands each names(column) in query to the expression in names.sql.
+// expandNames expands each names(expression) in query to the expression in names.sql.
 // The comment at the top of that file must end with "queries.".
 func expandNames(query string) string {
 	_, expression, _ := strings.Cut(queries.Names, "queries.\n")

@@ -29,12 +29,14 @@ type DataSubject struct {
 // Search patterns. They contain no backslashes, because ClickHouse unescapes patterns twice.
 //
 // An ID with both letters and digits is distinctive, so it matches anywhere. An ID that is only a number or only
-// a word could mean something else, so it matches only in a couple's channel: as the first number or the last
-// word of the channel name.
+// a word could mean something else, so it matches only after a label, as in coupleId=42, and in a couple's
+// channel: as the first number or the last word of the channel name. The patterns do not consume the character
+// after an ID, because the next match may need it.
 const (
 	distinctID     = `[A-Za-z0-9_-]+(?:[.][A-Za-z0-9_-]+)*`
-	numberID       = `(?:^|[^A-Za-z0-9_.-])(?:couple|wedding)s?(?::[A-Za-z_.-]+)*:([0-9]+)(?:[^A-Za-z0-9_.-]|$)`
-	wordID         = `(?:^|[^A-Za-z0-9_.-])(?:couple|wedding)s?(?::[A-Za-z0-9_.-]+)*:([A-Za-z_.-]+)(?:[^:A-Za-z0-9_.-]|$)`
+	coupleLabel    = `(?:^|[^A-Za-z0-9_.-])(?:couple|wedding)s?`
+	numberID       = coupleLabel + `(?:(?::[A-Za-z_.-]+)*:|_?[Ii][Dd]=)([0-9][A-Za-z0-9_.-]*)`
+	wordID         = coupleLabel + `(?:(?::[A-Za-z0-9_.-]+)*:|_?[Ii][Dd]=)([A-Za-z0-9_.-]+:?)`
 	localPartChars = "[A-Za-z0-9.!#$%&*+/=?^_`{|}~\u0080-\U0010FFFF-]+" // RFC 5322, section 3.2.3, and RFC 6531
 	mailBox        = localPartChars + `(?:'` + localPartChars + `)*@[A-Za-z0-9-]+(?:[.][A-Za-z0-9-]+)*`
 	phone          = `[0-9](?:[().-]{0,2}[0-9])+`

@@ -18,6 +18,6 @@ SELECT kind, row FROM (
     UNION ALL
     SELECT 'audit', at, toJSONString(map('at', toString(at), 'actor', actor, 'action', toString(action), 'target', target, 'outcome', toString(outcome), 'detail', detail))
     FROM audit WHERE names(actor) OR names(target) OR names(detail) OR SHA256(concat({salt:String}, target)) = unhex({hash:String})
-        OR arrayExists(value -> SHA256(concat({salt:String}, value)) = unhex({hash:String}), mapValues(owner))
+        OR arrayExists((name, value) -> names(name || '=' || value), mapKeys(owner), mapValues(owner))
 )
 ORDER BY kind, at

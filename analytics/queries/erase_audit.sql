@@ -3,6 +3,6 @@ ALTER TABLE audit
 UPDATE actor = if(names(actor), {word:String}, actor),
     target = if(names(target) OR SHA256(concat({salt:String}, target)) = unhex({hash:String}), {word:String}, target),
     detail = if(names(detail), {word:String}, detail),
-    owner = mapFilter((name, value) -> SHA256(concat({salt:String}, value)) != unhex({hash:String}), owner)
+    owner = mapFilter((name, value) -> NOT names(name || '=' || value), owner)
 WHERE names(actor) OR names(target) OR names(detail) OR SHA256(concat({salt:String}, target)) = unhex({hash:String})
-    OR arrayExists(value -> SHA256(concat({salt:String}, value)) = unhex({hash:String}), mapValues(owner))
+    OR arrayExists((name, value) -> names(name || '=' || value), mapKeys(owner), mapValues(owner))
