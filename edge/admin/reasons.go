@@ -86,6 +86,8 @@ func reasonWords(reason string) string {
 		event.ReasonExpression:    "An expression in the mapping failed for this event. Fix the mapping, then replay the delivery.",
 		event.ReasonPanic:         "The adapter crashed on this event. This is a bug in wedsync; please report it.",
 		event.ReasonOptedOut:      "The recipient has opted out with the vendor. A replay will be rejected too.",
+		event.ReasonQueueShare:    "This supplier's pending deliveries had filled their share of the queue. Fix the supplier's systems or raise owners.queuePercent, then replay the delivery.",
+		event.ReasonBudget:        "This supplier had used up the day's messages through your accounts. Replay the delivery after midnight UTC, or raise owners.messagesPerDay.",
 		event.ReasonUnsupported:   "The vendor does not support this event type.",
 		event.ReasonEcho:          "The event came from this same integration.",
 		event.ReasonLoop:          "The event was caused by an earlier event that passed through this integration.",
