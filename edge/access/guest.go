@@ -38,16 +38,22 @@ func (i *Invitation) key() Key {
 	return Key{Name: "portal", Scopes: guestScopes(), Owner: i.Owner, Channels: i.Channels}
 }
 
-// caller returns the guest's identity. Its name in audit records has the form "portal:supplierId=42".
-func (i *Invitation) caller() *Caller {
+// Caller returns the guest's identity. Its name in audit records has the form "portal:supplierId=42".
+func (i *Invitation) Caller() *Caller {
 	k := i.key()
 	c := k.caller()
-	var who []string
-	for _, name := range slices.Sorted(maps.Keys(i.Owner)) {
-		who = append(who, name+"="+i.Owner[name])
-	}
-	c.actor = "portal:" + strings.Join(who, ",")
+	c.actor = "portal:" + event.TenantOf(i.Owner)
 	return c
+}
+
+// Patterns returns the channel patterns with the owner's IDs filled in, sorted and without duplicates.
+func (i *Invitation) Patterns() []string {
+	all := make([]string, len(i.Channels))
+	for n, pattern := range i.Channels {
+		all[n] = fill(pattern, i.Owner)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 // setKey records which API key the caller presented.
@@ -133,17 +139,19 @@ func (s *Sessions) Guest(token string) (*Caller, *Invitation, error) {
 		return nil, nil, err
 	}
 	s.use(name, one, now)
-	return one.Guest.caller(), one.Guest, nil
+	return one.Guest.Caller(), one.Guest, nil
 }
 
-// Dismiss revokes all of an owner's sessions and unused links, and returns their number. It fails with an
-// [*ExceedsError] if the caller cannot access the owner.
+// Dismiss revokes all of an owner's sessions and unused links, and returns their number. This includes those
+// with additional owner variables, which the owner's own API keys can create. It fails with an [*ExceedsError]
+// if the caller cannot access the owner.
 func (s *Sessions) Dismiss(ctx context.Context, by *Caller, owner map[string]string) (ended int, err error) {
 	if !by.Owns(owner) {
 		return 0, exceeds("owner: the calling API key has no access to this owner")
 	}
+	dismissed := (&Invitation{Owner: owner}).Caller()
 	for name, one := range *s.open.Load() {
-		if one.Guest == nil || !maps.Equal(one.Guest.Owner, owner) {
+		if one.Guest == nil || len(owner) == 0 || !dismissed.Owns(one.Guest.Owner) {
 			continue
 		}
 		if err := s.end(ctx, name); err != nil {
@@ -152,4 +160,41 @@ func (s *Sessions) Dismiss(ctx context.Context, by *Caller, owner map[string]str
 		ended++
 	}
 	return ended, nil
+}
+
+// FindGuests counts the stored portal sessions and links that mention a couple or a person, including expired
+// and used ones. If remove is true, it deletes them. Otherwise it passes each as JSON to found, which may be nil.
+func (s *Sessions) FindGuests(ctx context.Context, who *event.DataSubject, remove bool, found func([]byte)) (count int, err error) {
+	all, err := journal.Listed(ctx, func(ctx context.Context, change func(journal.Change), ready func()) error {
+		return s.cfg.Bucket.WatchKeys(ctx, sessionPrefix+">", change, ready)
+	})
+	if err != nil {
+		return 0, err
+	}
+	for _, value := range all {
+		var one session
+		if json.Unmarshal(value.Data, &one) != nil || one.Guest == nil {
+			continue
+		}
+		kind := "session"
+		if one.Link {
+			kind = "link"
+		}
+		channels := slices.DeleteFunc(one.Guest.Patterns(), func(p string) bool { return !who.In(p) }) // the rest concern others
+		data, err := json.Marshal(map[string]any{"kind": kind, "owner": one.Guest.Owner, "channels": channels, "page": one.Guest.Page, "ends": one.Ends})
+		switch {
+		case err != nil:
+			return count, err
+		case !who.InJSON(data):
+			continue
+		case remove:
+			if err := s.end(ctx, strings.TrimPrefix(value.Key, sessionPrefix)); err != nil {
+				return count, err
+			}
+		case found != nil:
+			found(data)
+		}
+		count++
+	}
+	return count, nil
 }

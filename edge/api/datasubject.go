@@ -3,9 +3,11 @@ package api
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/access"
 )
 
 // named is a setting that mentions a couple or a person.
@@ -34,6 +36,52 @@ func (a *API) settingsOf(ctx context.Context, who *event.DataSubject) []named {
 		add("key", k.ID, k)
 	}
 	return all
+}
+
+// inPortal counts the portal's data about a couple or a person.
+type inPortal struct {
+	Calendars int `json:"calendars,omitempty" doc:"Matching weddings in the calendars that suppliers and couples subscribe to."`
+	Portal    int `json:"portal,omitempty" doc:"Matching portal sessions, links, calendar URLs, lists of channels and addresses that await a code."`
+}
+
+// guestFinder searches portal sessions and links.
+type guestFinder interface {
+	FindGuests(ctx context.Context, who *event.DataSubject, remove bool, found func([]byte)) (count int, err error)
+}
+
+var _ guestFinder = (*access.Sessions)(nil)
+
+// searchPortal counts the subject's data in every store of the portal. It deletes the data if remove is true, and
+// otherwise passes it to found, which may be nil.
+func (a *API) searchPortal(ctx context.Context, who *event.DataSubject, remove bool, found func(kind string, data []byte)) (n inPortal, err error) {
+	search := func(kind string, total *int, find func(context.Context, *event.DataSubject, bool, func([]byte)) (int, error)) {
+		count, failed := find(ctx, who, remove, func(data []byte) {
+			if found != nil {
+				found(kind, data)
+			}
+		})
+		*total += count
+		err = errors.Join(err, failed)
+	}
+	if guests, ok := a.cfg.Portal.Guests.(guestFinder); ok { // first, so that no session stores anything afterward
+		search("portal", &n.Portal, guests.FindGuests)
+	}
+	if c := a.cfg.Portal.Calendars; c != nil {
+		search("calendars", &n.Calendars, c.Find)
+	}
+	if store, ok := a.cfg.Portal.Calendars.(PortalStore); ok {
+		search("portal", &n.Portal, store.FindAccess)
+	}
+	return n, err
+}
+
+// finishPortalErasure removes what the portal stored while the events were being erased, and counts what remains.
+func (a *API) finishPortalErasure(ctx context.Context, who *event.DataSubject, before inPortal) (removed, left inPortal, err error) {
+	late, err := a.searchPortal(ctx, who, true, nil)
+	if err == nil && late != (inPortal{}) {
+		left, err = a.searchPortal(ctx, who, false, nil)
+	}
+	return inPortal{before.Calendars + late.Calendars, before.Portal + late.Portal}, left, err
 }
 
 // elsewhere is a place that an erasure cannot clean.

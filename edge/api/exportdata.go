@@ -27,7 +27,7 @@ type exportPersonInput struct {
 type dataOf struct {
 	Of        string                       `json:"of" doc:"The wedding id, or the person's email address or phone number."`
 	At        time.Time                    `json:"at"`
-	Data      map[string][]json.RawMessage `json:"data" doc:"The data, by kind. From the log: events, deliveries (pending), deadLetters, clients, calendars, records. From ClickHouse: calls, outcomes, receipts, audit. Settings that mention the subject: integrations, mappings, keys."`
+	Data      map[string][]json.RawMessage `json:"data" doc:"The data, by kind. From the log: events, deliveries (pending), deadLetters, clients, calendars, portal (sessions, links, calendar URLs, channels and unverified addresses), records. From ClickHouse: calls, outcomes, receipts, audit. Settings that mention the subject: integrations, mappings, keys."`
 	Elsewhere []elsewhere                  `json:"elsewhere" doc:"Other places that may have data which this export does not include."`
 }
 
@@ -63,10 +63,8 @@ func (a *API) export(ctx context.Context, wedding, person string) (_ *body[dataO
 	if _, _, err := a.cfg.Engine.Erase(ctx, actors.Erase{Wedding: wedding, Person: person, Only: true, Records: s == nil, Found: add}); err != nil {
 		return nil, err
 	}
-	if c := a.cfg.Portal.Calendars; c != nil {
-		if _, err := c.Find(ctx, who, false, func(data []byte) { add("calendars", data) }); err != nil {
-			return nil, err
-		}
+	if _, err := a.searchPortal(ctx, who, false, add); err != nil {
+		return nil, err
 	}
 	if s != nil {
 		if err := s.DataOf(ctx, who, add); err != nil {

@@ -54,6 +54,9 @@ func (t *Told) integration(ctx context.Context, a *API) (event.Integration, erro
 		in = stored.Copy()
 		in.Revision = 0 // overwrite the current revision
 	}
+	if err == nil && SettingTexts(in.Settings)["to"] != t.Address { // a stored address has already been verified
+		err = checkOneAddress(in.Vendor, t.Address)
+	}
 	in.Settings = raw
 	if err == nil {
 		err = assignOwner(callerOf(ctx), &in)
@@ -62,6 +65,23 @@ func (t *Told) integration(ctx context.Context, a *API) (event.Integration, erro
 		err = a.cfg.Mappings.Check(in, nil)
 	}
 	return in, err
+}
+
+// checkOneAddress returns a problem unless address is a single recipient. A code verifies only the address of
+// the person who enters it.
+func checkOneAddress(vendor, address string) error {
+	a, err := adapter.Lookup(vendor)
+	if err != nil {
+		return err
+	}
+	to, ok := a.(adapter.Addresser)
+	if !ok {
+		return problem.New(problem.FieldInvalid, "account: %s cannot send to an address; choose an email, WhatsApp or SMS integration", vendor)
+	}
+	if err := to.CheckRecipient(address); err != nil {
+		return problem.New(problem.FieldInvalid, "address: %v; enter exactly one address", err)
+	}
+	return nil
 }
 
 // SendCode sends a verification code to an address. It requires the same scopes as create-integration. The
@@ -145,10 +165,10 @@ func (l Local) TestType(ctx context.Context, id, eventType string) (event.Attemp
 	return bodyOf(call(ctx, l, "test-integration", l.api.test, in))
 }
 
-// PortalLink creates a portal link (create-portal-link). base is the node's URL for browsers, and is used if
-// portal.url is not set.
+// PortalLink creates a portal link (create-portal-link) that keeps the owner's current channels. base is the
+// node's URL for browsers, and is used if portal.url is not set.
 func (l Local) PortalLink(ctx context.Context, owner map[string]string, base string) (url string, err error) {
-	in := &portalLinkInput{base: base}
+	in := &portalLinkInput{base: base, viewOnly: true}
 	in.Body.Owner = owner
 	link, err := bodyOf(call(ctx, l, "create-portal-link", l.api.createPortalLink, in))
 	return link.URL, err

@@ -61,13 +61,17 @@ type PortalPage struct {
 	Accounts []string `json:"accounts,omitempty" maxItems:"10" doc:"The ids of your email, WhatsApp and SMS integrations that may be used to notify the owner. Default: portal.accounts."`
 }
 
+// linkChannels is the number of patterns that a link can have.
+const linkChannels = 32
+
 type portalLinkInput struct {
 	Body struct {
 		Owner    map[string]string `json:"owner" doc:"The owner to sign in, such as supplierId=42."`
 		Channels []string          `json:"channels,omitempty" maxItems:"32" doc:"Patterns of the owner's channels, as for an API key. Default: the patterns in portal.channels that contain one of the owner's variables."`
 		PortalPage
 	}
-	base string
+	base     string
+	viewOnly bool // the link keeps the owner's current channels
 }
 
 // Resolve records the request's scheme and host, which are the default base of the link.
@@ -103,11 +107,13 @@ func (a *API) routePortal(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "create-portal-link", Method: http.MethodPost, Path: "/api/portal-links", Tags: tags, Security: needs(access.PortalsWrite),
 		Summary: "Create a portal link for a supplier or couple", DefaultStatus: http.StatusCreated, Metadata: map[string]any{shownOnce: true},
-		Description: "The link works once, expires after ten minutes and needs no API key. The session lasts at most twelve hours, and ends earlier if the key that created the link is revoked or expires.",
+		Description: "The link works once, expires after ten minutes and needs no API key. The session lasts at most twelve hours, and ends earlier if the key that created the link is revoked or expires. " +
+			"The link's channels immediately replace those of the owner's earlier links: in open sessions, in the calendar and in the owner's mappings.",
 	}, a.createPortalLink)
 	handle(h, huma.Operation{
 		OperationID: "end-portal-visits", Method: http.MethodPost, Path: "/api/portal-links/revoke", Tags: tags, Security: needs(access.PortalsWrite),
-		Summary: "Revoke an owner's portal sessions, unused links and calendar URL",
+		Summary:     "Revoke an owner's portal sessions, unused links and calendar URL",
+		Description: "The owner's integrations, mappings and API keys are not affected. See docs/portal.md for how to cut a supplier off completely.",
 	}, a.endPortalVisits)
 }
 
@@ -124,6 +130,12 @@ func (a *API) createPortalLink(ctx context.Context, in *portalLinkInput) (_ *bod
 		return nil, err
 	}
 	i := access.Invitation{Owner: owner, Channels: in.Body.Channels}
+	if store, ok := a.cfg.Portal.Calendars.(PortalStore); ok && in.viewOnly {
+		if i.Channels, err = store.Channels(ctx, owner); err != nil {
+			return nil, err
+		}
+		i.Channels = i.Channels[:min(len(i.Channels), linkChannels)]
+	}
 	if len(i.Channels) == 0 {
 		i.Channels = channelsNaming(owner, a.cfg.Portal.Channels)
 	}
@@ -133,6 +145,11 @@ func (a *API) createPortalLink(ctx context.Context, in *portalLinkInput) (_ *bod
 	token, until, err := a.cfg.Portal.Guests.Invite(ctx, callerOf(ctx).Caller, i)
 	if err != nil {
 		return nil, noGuest(err)
+	}
+	if !in.viewOnly {
+		if err := a.replaceChannels(ctx, &i); err != nil {
+			return nil, err
+		}
 	}
 	base := strings.TrimSuffix(a.cfg.Portal.URL, "/")
 	if base == "" {

@@ -35,8 +35,8 @@ type erasePersonInput struct {
 // ofWedding counts the stored items about a wedding or a person.
 type ofWedding struct {
 	journal.Erased
-	Calendars int    `json:"calendars,omitempty" doc:"Matching weddings in the calendars that suppliers and couples subscribe to."`
-	Rows      uint64 `json:"rows" doc:"Matching rows in ClickHouse. They are anonymized, not deleted."`
+	inPortal
+	Rows uint64 `json:"rows" doc:"Matching rows in ClickHouse. They are anonymized, not deleted."`
 }
 
 type erasedWedding struct {
@@ -57,7 +57,7 @@ func (a *API) routeWeddings(h huma.API) {
 		OperationID: "erase-wedding", Method: http.MethodPost, Path: "/api/weddings/{id}/erase", Tags: []string{"weddings"},
 		Security: needs(access.WeddingsErase), Metadata: map[string]any{timeoutKey: eraseTimeout},
 		Summary: "Erase a couple's personal data",
-		Description: "Overwrites and deletes all events that mention the couple, their pending deliveries, dead letters and stored profile state. Rows in ClickHouse are " +
+		Description: "Overwrites and deletes all events that mention the couple, their pending deliveries, dead letters, stored profile state, calendar entries and portal access. Rows in ClickHouse are " +
 			"anonymized. Without ClickHouse, the records in the log are deleted too." + looksAgain,
 	}, func(ctx context.Context, in *eraseInput) (*body[erasedWedding], error) {
 		return a.erase(ctx, actors.Erase{Wedding: in.ID, Only: in.Body.DryRun})
@@ -89,17 +89,18 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 		}()
 	}
 	what.Records = a.cfg.Analytics() == nil
+	// The portal is searched first, because it needs the events to identify calendar entries from earlier releases.
+	before, err := a.searchPortal(ctx, who, !what.Only, nil)
+	if err != nil {
+		return nil, err
+	}
 	if out.Removed.Erased, out.Left.Erased, err = a.cfg.Engine.Erase(ctx, what); err != nil {
 		return nil, err
 	}
-	if c := a.cfg.Portal.Calendars; c != nil {
-		count, err := c.Find(ctx, who, !what.Only, nil)
-		if err != nil {
-			return nil, err
-		}
-		if out.Removed.Calendars = count; what.Only {
-			out.Removed.Calendars, out.Left.Calendars = 0, count
-		}
+	if what.Only {
+		out.Left.inPortal = before
+	} else if out.Removed.inPortal, out.Left.inPortal, err = a.finishPortalErasure(ctx, who, before); err != nil {
+		return nil, err
 	}
 	s := a.cfg.Analytics() // check again: ClickHouse may have started and received records since
 	out.Analytics = s != nil

@@ -23,7 +23,7 @@ func (p *Portal) routeCalendar(mux *http.ServeMux) {
 
 // calendar returns the guest's calendar, brought up to date.
 func (v *visit) calendar() (*calendar, error) {
-	return v.portal.cfg.Calendars.forOwner(v.Context(), v.invited, v.patterns(), v.page.Name, v.code)
+	return v.portal.cfg.Calendars.forOwner(v.Context(), v.invited, v.page.Name, v.code)
 }
 
 func (p *Portal) showCalendar(w http.ResponseWriter, v *visit) {

@@ -40,20 +40,23 @@ const (
 // pendingContact is an address that awaits confirmation, with the preferences chosen for it. An owner has at most
 // one.
 type pendingContact struct {
-	V     int         `json:"v"`
-	Told  api.Told    `json:"told"`
-	Wish  preferences `json:"wish"`
-	Code  string      `json:"code,omitempty"`  // empty if no code is valid
-	Spent string      `json:"spent,omitempty"` // the code that was already accepted
-	Tries int         `json:"tries,omitempty"`
-	Until time.Time   `json:"until"`
-	Sent  []time.Time `json:"sent"` // when codes were sent in the last hour
+	V     int               `json:"v"`
+	Owner map[string]string `json:"owner,omitempty"`
+	Told  api.Told          `json:"told"`
+	Wish  preferences       `json:"wish"`
+	Code  string            `json:"code,omitempty"`  // empty if no code is valid
+	Spent string            `json:"spent,omitempty"` // the code that was already accepted
+	Tries int               `json:"tries,omitempty"`
+	Until time.Time         `json:"until"`
+	Sent  []time.Time       `json:"sent"` // when codes were sent in the last hour
 
 	revision uint64 // 0 if not stored yet
 }
 
+const codePrefix = "portal-code."
+
 // codeKey returns the bucket key of the guest's pending contact.
-func (v *visit) codeKey() string { return "portal-code." + ownerID(v.invited.Owner) }
+func (v *visit) codeKey() string { return codePrefix + ownerID(v.invited.Owner) }
 
 // pendingOf returns the guest's pending contact. Its Code is empty if there is none or if it has expired.
 func (p *Portal) pendingOf(v *visit) (found pendingContact, err error) {
@@ -77,12 +80,8 @@ func (p *Portal) pendingOf(v *visit) (found pendingContact, err error) {
 func (p *Portal) savePending(v *visit, one *pendingContact) error {
 	one.V = event.Version
 	data, err := json.Marshal(one)
-	switch {
-	case err != nil:
-	case one.revision == 0:
-		_, err = p.cfg.Codes.Create(v.Context(), v.codeKey(), data)
-	default:
-		_, err = p.cfg.Codes.Update(v.Context(), v.codeKey(), data, one.revision)
+	if err == nil {
+		one.revision, err = save(v.Context(), p.cfg.Codes, v.codeKey(), data, one.revision)
 	}
 	return err
 }
@@ -99,13 +98,21 @@ func (p *Portal) sendCode(v *visit, a account, form *contactForm) string {
 	if len(one.Sent) >= codesPerHour {
 		return v.tooMany
 	}
-	one.Told = api.Told{Account: a.id, Address: form.address, Language: v.language(a.vendor), TimeZone: form.preferences.Zone}
+	one.Owner, one.Told = v.invited.Owner, api.Told{Account: a.id, Address: form.address, Language: v.language(a.vendor), TimeZone: form.preferences.Zone}
 	one.Wish, one.Code, one.Tries, one.Until, one.Sent, one.Spent = form.preferences, newCode(), 0, now.Add(codeFor), append(one.Sent, now), ""
 	if err := p.savePending(v, &one); err != nil { // store first, so that the hourly limit always applies
 		return v.tryAgain
 	}
 	attempt, err := v.SendCode(v.Context(), one.Told, one.Code, v.codeHelp)
+	if err != nil { // nothing was sent, so the page must not ask for a code
+		if err := p.savePending(v, &pendingContact{Owner: one.Owner, Sent: one.Sent, revision: one.revision}); err != nil {
+			return v.tryAgain
+		}
+	}
 	switch {
+	case atLimit(err):
+		form.status = http.StatusTooManyRequests
+		return v.limitText(err)
 	case err != nil && problem.Of(err).Status == http.StatusUnprocessableEntity:
 		return v.wrongAddress
 	case err != nil || attempt.Verdict != adapter.KindDelivered.String():
@@ -152,7 +159,7 @@ func (p *Portal) confirm(w http.ResponseWriter, v *visit) {
 	}
 	in, err := v.StoreTold(v.Context(), one.Told)
 	if err == nil {
-		err = v.applyPreferences(v.Context(), in.ID, &one.Wish)
+		err = v.mapNewSystem(in.ID, &one.Wish)
 	}
 	if err != nil {
 		p.fail(w, v, err)

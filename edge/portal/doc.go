@@ -10,8 +10,10 @@
 //
 //   - Sessions and the planner's branding are stored by [access.Sessions].
 //   - Confirmation codes and unconfirmed addresses are stored in [Codes].
-//   - [Calendars] stores each owner's weddings. It reads events directly from the event log, not through the API,
-//     using the channel patterns of the guest's invitation.
+//   - [Calendars] stores the channel patterns of each owner's newest link, which apply to all of the owner's
+//     sessions. It also stores each owner's weddings, which it reads from those channels directly in the event log.
+//
+// datasubject.go searches these stores for exports and erasures. A new store must be added there.
 //
 // # Pages
 //

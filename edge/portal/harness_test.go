@@ -53,6 +53,8 @@ type node struct {
 	registry  *registry.Registry
 	journal   *journal.Journal
 	ingest    *ingest.Ingest
+	api       *api.API
+	caller    *access.Caller // the holder of adminKey
 	portal    *portal.Portal
 	calendars *portal.Calendars
 	types     *eventtypes.Catalogue
@@ -111,7 +113,7 @@ func start(t *testing.T, change ...func(*portal.Config)) *node {
 	t.Cleanup(func() { must(t, n.engine.Stop(context.Background())) })
 	// Calendars drop past weddings, so their clock stays before the dates that the tests use.
 	today := func() time.Time { return time.Date(2027, time.January, 1, 0, 0, 0, 0, time.UTC) }
-	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{Bucket: buckets["config"], History: n.journal, Logger: zerolog.Nop(), Now: today})
+	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{Bucket: buckets["config"], Codes: buckets["answers"], History: n.journal, Owners: n.registry, Logger: zerolog.Nop(), Now: today})
 	must(t, err)
 	t.Cleanup(n.calendars.Close)
 	n.types, err = eventtypes.Open(t.Context(), buckets["config"], zerolog.Nop())
@@ -123,6 +125,9 @@ func start(t *testing.T, change ...func(*portal.Config)) *node {
 		Dead: n.journal, Integrations: n.registry, Controls: n.registry, Mappings: n.registry, Engine: n.engine, Auditor: n, Node: "n1",
 		Portal: api.PortalConfig{Guests: sessions, Calendars: n.calendars},
 	})
+	must(t, err)
+	n.api = a
+	n.caller, err = keys.Find(adminKey)
 	must(t, err)
 	cfg := portal.Config{API: a, Sessions: sessions, Calendars: n.calendars, Codes: buckets["answers"], Logger: zerolog.Nop()}
 	for _, c := range change {

@@ -181,6 +181,7 @@ type contactForm struct {
 	account, address string
 	preferences      preferences
 	wrong            string // error message for the guest
+	status           int    // HTTP status of that error; default 422
 }
 
 func (p *Portal) showContacts(w http.ResponseWriter, v *visit) {
@@ -229,7 +230,7 @@ func (p *Portal) askForCode(w http.ResponseWriter, v *visit) {
 		form.wrong = p.sendCode(v, accounts[at], &form)
 	}
 	if form.wrong != "" {
-		p.showContactsWith(w, v, http.StatusUnprocessableEntity, form)
+		p.showContactsWith(w, v, cmp.Or(form.status, http.StatusUnprocessableEntity), form)
 		return
 	}
 	redirect(w, v, notifyPath, "code")
@@ -283,7 +284,7 @@ func (v *visit) applyPreferences(ctx context.Context, integration string, w *pre
 	if err != nil {
 		return err
 	}
-	patterns := v.patterns()
+	patterns := v.invited.Patterns()
 	for i := range stored {
 		m := &stored[i]
 		if targetOf(m, integration) == nil || len(m.Targets) > 1 {
@@ -301,12 +302,42 @@ func (v *visit) applyPreferences(ctx context.Context, integration string, w *pre
 			return err
 		}
 	}
+	var created []api.Mapping
 	for _, pattern := range patterns {
-		if _, err := v.CreateMappingOnce(ctx, integration+" "+pattern, api.Mapping{Pattern: pattern, Types: w.Types, Targets: []event.Target{w.target(integration)}}); err != nil {
+		m, err := v.CreateMappingOnce(ctx, integration+" "+pattern, api.Mapping{Pattern: pattern, Types: w.Types, Targets: []event.Target{w.target(integration)}})
+		if err != nil {
+			return err
+		}
+		created = append(created, m)
+	}
+	return v.dropWithdrawn(ctx, created)
+}
+
+// dropWithdrawn deletes the new mappings whose channels a newer link withdrew while they were being stored.
+func (v *visit) dropWithdrawn(ctx context.Context, created []api.Mapping) error {
+	before := v.Local
+	if err := v.loadChannels(); err != nil {
+		return err
+	}
+	for _, m := range created {
+		if v.Caller().Covers(m.Pattern, nil) {
+			continue
+		}
+		if err := before.DeleteMapping(ctx, m.ID); err != nil && problem.Of(err).Code != problem.MappingUnknown {
 			return err
 		}
 	}
 	return nil
+}
+
+// mapNewSystem is like applyPreferences for a new integration. If the guest is at a limit, it deletes the
+// integration, which would otherwise look connected but miss updates.
+func (v *visit) mapNewSystem(integration string, w *preferences) error {
+	err := v.applyPreferences(v.Context(), integration, w)
+	if atLimit(err) {
+		return cmp.Or(v.removeSystem(integration), err)
+	}
+	return err
 }
 
 // testContact sends a test message.
@@ -317,6 +348,10 @@ func (p *Portal) testContact(w http.ResponseWriter, v *visit) {
 		return
 	}
 	attempt, err := v.Test(v.Context(), one.told.ID)
+	if atLimit(err) {
+		p.fail(w, v, err)
+		return
+	}
 	if err != nil || attempt.Verdict != adapter.KindDelivered.String() {
 		redirect(w, v, notifyPath, "untested")
 		return

@@ -175,17 +175,6 @@ func (v *visit) coupleNames() map[string]string {
 	return names
 }
 
-// patterns returns the invitation's channel patterns with the owner's IDs filled in.
-func (v *visit) patterns() []string {
-	all := slices.Clone(v.invited.Channels)
-	for i := range all {
-		for name, value := range v.invited.Owner {
-			all[i] = strings.ReplaceAll(all[i], "{"+name+"}", value)
-		}
-	}
-	return all
-}
-
 // troubles returns the systems that have been failing for an hour or whose setup is incomplete.
 func (v *visit) troubles(all []api.Integration) (found []trouble) {
 	healths, err := v.Healths(v.Context())
@@ -254,6 +243,10 @@ func (v *visit) why(reason string) string {
 		return v.unready
 	case event.ReasonOptedOut:
 		return v.optedOut
+	case event.ReasonQueueShare:
+		return v.queueFull
+	case event.ReasonBudget:
+		return v.budgetSpent
 	}
 	return v.refused
 }

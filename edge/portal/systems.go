@@ -185,7 +185,7 @@ func (p *Portal) connect(w http.ResponseWriter, v *visit) {
 		}
 	}
 	if err == nil {
-		err = v.applyPreferences(v.Context(), made.ID, &preferences{Types: d.Sends})
+		err = v.mapNewSystem(made.ID, &preferences{Types: d.Sends})
 	}
 	if err != nil {
 		p.fail(w, v, err)

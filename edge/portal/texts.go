@@ -36,6 +36,11 @@ type texts struct {
 	incomplete, incompleteText                    string // %s: the system
 	to                                            string
 
+	// Limits.
+	tooLong, tooLongText, limitReached     string
+	setupLimit, messageLimit, backlogLimit string
+	queueFull, budgetSpent                 string // why an update was not delivered
+
 	notifyTitle, notifyIntro, notifyNone      string
 	add, how, address, addressHelp, sendCode  string
 	enterCode, codeSent                       string // %s: the address
@@ -107,6 +112,14 @@ var english = texts{ //nolint:gosec // these are page texts, not credentials
 	broken:    "Something went wrong", tryAgain: "Please try again in a moment. Nothing has been lost.",
 	gone: "Page not found", goneText: "It may have been changed or removed. Please choose a page from the menu.",
 
+	tooLong: "Your entry is too long", tooLongText: "Nothing was saved. Please go back and shorten what you entered.",
+	limitReached: "Limit reached",
+	setupLimit:   "You cannot add any more systems or notifications. Remove one that you no longer need, or ask your planner to raise the limit.",
+	messageLimit: "You have reached your daily message limit, which includes codes and tests. We will still notify you of cancellations and date changes. Please try again tomorrow, or contact your planner.",
+	backlogLimit: "Too many of your updates have not been delivered yet. Please check that your systems are running, and try again later.",
+	queueFull:    "Too many updates were already waiting for your systems. Please check that they are running, then resend this update.",
+	budgetSpent:  "Your daily message limit had been reached. You can resend this update from the next day.",
+
 	sentTitle: "Updates",
 	did: map[string]string{
 		"retried":      "We are sending it again.",
@@ -171,7 +184,7 @@ var english = texts{ //nolint:gosec // these are page texts, not credentials
 	chooseContact: "Please choose how we should contact you.",
 	chooseNews:    "Please choose at least one type of update.",
 	wrongHours:    "Please check the quiet hours and the time zone. Enter times such as 22:00 and 07:00, and a time zone such as Europe/Berlin.",
-	wrongAddress:  "This address or number is not valid. Phone numbers must start with the country code, such as +44.",
+	wrongAddress:  "Please enter one valid email address or phone number. Phone numbers must start with the country code, such as +44.",
 	notSent:       "We could not send the code. Please check the address or number, or choose another contact method.",
 	tooMany:       "You have requested too many codes in the past hour. Please try again later.",
 	wrongCode:     "The code is incorrect or has expired. Please check it, or request a new one.",
@@ -215,6 +228,14 @@ var german = texts{ //nolint:gosec // these are page texts, not credentials
 	kept:      "Ihre Eingaben bleiben erhalten. Öffnen Sie einfach das Formular noch einmal.",
 	broken:    "Das hat leider nicht geklappt", tryAgain: "Bitte versuchen Sie es gleich noch einmal. Es ist nichts verloren gegangen.",
 	gone: "Seite nicht gefunden", goneText: "Der Eintrag wurde möglicherweise geändert oder gelöscht. Bitte wählen Sie eine Seite im Menü.",
+
+	tooLong: "Ihre Eingabe ist zu lang", tooLongText: "Es wurde nichts gespeichert. Bitte gehen Sie zurück und kürzen Sie Ihre Eingabe.",
+	limitReached: "Limit erreicht",
+	setupLimit:   "Sie können keine weiteren Systeme oder Benachrichtigungen einrichten. Entfernen Sie einen Eintrag, den Sie nicht mehr benötigen, oder bitten Sie Ihren Hochzeitsplaner, das Limit zu erhöhen.",
+	messageLimit: "Ihr Tageslimit für Nachrichten ist erreicht. Auch Codes und Tests zählen dazu. Über Absagen und Terminänderungen informieren wir Sie weiterhin. Bitte versuchen Sie es morgen noch einmal oder wenden Sie sich an Ihren Hochzeitsplaner.",
+	backlogLimit: "Zu viele Ihrer Mitteilungen sind noch nicht zugestellt. Bitte prüfen Sie, ob Ihre Systeme laufen, und versuchen Sie es später noch einmal.",
+	queueFull:    "Es warteten bereits zu viele Mitteilungen auf Ihre Systeme. Bitte prüfen Sie, ob diese laufen, und senden Sie die Mitteilung dann erneut.",
+	budgetSpent:  "Ihr Tageslimit für Nachrichten war erreicht. Ab dem Folgetag können Sie die Mitteilung erneut senden.",
 
 	sentTitle: "Mitteilungen",
 	did: map[string]string{
@@ -280,7 +301,7 @@ var german = texts{ //nolint:gosec // these are page texts, not credentials
 	chooseContact: "Bitte wählen Sie aus, wie Sie benachrichtigt werden möchten.",
 	chooseNews:    "Bitte wählen Sie mindestens ein Thema aus.",
 	wrongHours:    "Bitte prüfen Sie Ruhezeit und Zeitzone. Gültig sind Uhrzeiten wie 22:00 oder 07:00 und Zeitzonen wie Europe/Berlin.",
-	wrongAddress:  "Diese Adresse oder Nummer ist ungültig. Handynummern müssen mit der Ländervorwahl beginnen, z. B. +49.",
+	wrongAddress:  "Bitte geben Sie genau eine gültige E-Mail-Adresse oder Handynummer ein. Handynummern müssen mit der Ländervorwahl beginnen, z. B. +49.",
 	notSent:       "Der Code konnte nicht gesendet werden. Bitte prüfen Sie Ihre Eingabe oder wählen Sie einen anderen Kontaktweg.",
 	tooMany:       "Sie haben in der letzten Stunde zu viele Codes angefordert. Bitte versuchen Sie es später noch einmal.",
 	wrongCode:     "Der Code ist falsch oder abgelaufen. Bitte prüfen Sie ihn oder fordern Sie einen neuen an.",

@@ -68,8 +68,28 @@ func (p *Portal) guest(h func(http.ResponseWriter, *visit)) http.Handler {
 			return
 		}
 		w.Header().Set("Content-Security-Policy", p.policy(v.page.Logo))
+		if err = v.loadChannels(); err == nil {
+			err = readForm(r)
+		}
+		if err != nil {
+			p.fail(w, v, err)
+			return
+		}
 		h(w, v)
 	})
+}
+
+// loadChannels gives the visit the channels of the owner's newest link, which may be newer than the session.
+func (v *visit) loadChannels() error {
+	g, err := v.portal.cfg.Calendars.grantOf(v.Context(), ownerID(v.invited.Owner))
+	if err != nil {
+		return problem.New(problem.LogUnavailable, "the event log is unavailable; try again later").Because(err)
+	}
+	if g != nil {
+		v.invited = &access.Invitation{Owner: v.invited.Owner, Channels: g.Channels, Page: v.invited.Page}
+		v.Local = v.portal.cfg.API.As(v.invited.Caller(), v.Request)
+	}
+	return nil
 }
 
 func (p *Portal) visitOf(r *http.Request) (*visit, error) {
@@ -102,6 +122,10 @@ func (p *Portal) showEntry(w http.ResponseWriter, r *http.Request) {
 }
 
 func (p *Portal) enter(w http.ResponseWriter, r *http.Request) {
+	if err := readForm(r); err != nil {
+		p.failBare(w, r, err)
+		return
+	}
 	token, err := p.cfg.Sessions.Accept(r.Context(), r.PostFormValue("link"))
 	switch {
 	case errors.Is(err, access.ErrUnknown), errors.Is(err, access.ErrExpired):
@@ -143,17 +167,34 @@ func (p *Portal) notFound(w http.ResponseWriter, v *visit) {
 	p.fail(w, v, problem.New(problem.NotFound, "there is no page at %.200q", v.URL.Path))
 }
 
-// fail shows a generic error page. The API's error details are meant for operators, so guests do not see them.
+// fail shows an error page. The API's error details are meant for operators, so guests do not see them.
 func (p *Portal) fail(w http.ResponseWriter, v *visit, err error) {
+	status, title, text := v.explain(w, err)
+	p.send(w, v.Request, status, layout(v, title, "", note(title, text)))
+}
+
+// failBare is like fail, for a visitor without a session.
+func (p *Portal) failBare(w http.ResponseWriter, r *http.Request, err error) {
+	t := textsFor(r)
+	status, title, text := t.explain(w, err)
+	p.send(w, r, status, bare(p, t, title, note(title, text)))
+}
+
+// explain reports an error to the server's log and metrics, and returns the contents of its page.
+func (t *texts) explain(w http.ResponseWriter, err error) (status int, title, text string) {
 	told := problem.Of(err)
 	if o, ok := w.(problem.Observer); ok {
 		o.Observe(told)
 	}
-	title, text := v.broken, v.tryAgain
-	if told.Status == http.StatusNotFound {
-		title, text = v.gone, v.goneText
+	switch {
+	case told.Status == http.StatusNotFound:
+		return told.Status, t.gone, t.goneText
+	case told.Status == http.StatusRequestEntityTooLarge:
+		return told.Status, t.tooLong, t.tooLongText
+	case atLimit(err):
+		return told.Status, t.limitReached, t.limitText(err)
 	}
-	p.send(w, v.Request, told.Status, layout(v, title, "", note(title, text)))
+	return told.Status, t.broken, t.tryAgain
 }
 
 // show sends a page in the standard layout.

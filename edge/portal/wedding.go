@@ -26,15 +26,32 @@ type weddingFacts struct {
 	Room         string
 }
 
-// apply updates the calendar with an event's wedding details.
-func (c *calendar) apply(ev *event.Event) {
+func factsOf(ev *event.Event) *weddingFacts {
 	var f weddingFacts
 	_ = json.Unmarshal(ev.Payload, &f) // fields of the wrong type are ignored
-	id := cmp.Or(ev.WeddingID, plainID(f.WeddingID), plainID(f.CoupleID))
-	if id == "" {
+	return &f
+}
+
+// ids returns the IDs of an event's wedding, starting with the one that its entry is stored under. It leaves out
+// oversized IDs.
+func (f *weddingFacts) ids(ev *event.Event) []string {
+	ids := slices.DeleteFunc([]string{ev.WeddingID, plainID(f.WeddingID), plainID(f.CoupleID)}, func(id string) bool {
+		return id == "" || len(id) > event.MaxIDBytes
+	})
+	if len(ids) > 0 {
+		ids = append(ids, cmp.Or(event.CoupleOf(ev.Channel), ids[0]))
+	}
+	return addLinks(nil, ids...)
+}
+
+// apply updates the calendar with an event's wedding details.
+func (c *calendar) apply(ev *event.Event) {
+	f := factsOf(ev)
+	ids := f.ids(ev)
+	if len(ids) == 0 {
 		return
 	}
-	was := c.Weddings[id]
+	was, stored := c.Weddings[ids[0]]
 	w := was
 	if f.CoupleName != "" {
 		w.Couple = clipped(f.CoupleName)
@@ -57,10 +74,26 @@ func (c *calendar) apply(ev *event.Event) {
 	case adapter.TypeWeddingDateChanged, adapter.TypeBookingConfirmed:
 		w.Cancelled = false
 	}
-	if w != was {
+	if w.details != was.details {
 		w.Changed, w.Sequence = ev.AcceptedAt.UTC(), was.Sequence+1
-		c.Weddings[id] = w
+	} else if !stored {
+		if len(ids) == 1 {
+			return
+		}
+		w.Changed = ev.AcceptedAt.UTC() // the entry only records that the IDs belong together
 	}
+	w.Aliases, w.Channels = addLinks(w.Aliases, ids[1:]...), addLinks(w.Channels, ev.Channel)
+	c.Weddings[ids[0]] = w
+}
+
+// addLinks adds the new values to an entry's aliases or channels, as far as they fit.
+func addLinks(all []string, values ...string) []string {
+	for _, v := range values {
+		if len(all) < maxWeddingLinks && !slices.Contains(all, v) {
+			all = append(all, v)
+		}
+	}
+	return all
 }
 
 // plainID reads an ID that is a JSON string or number.
@@ -82,13 +115,18 @@ func clipped(text string) string {
 	return text
 }
 
-// prune drops weddings that are long past, and the earliest ones if there are too many.
+// prune drops weddings that are long past or have an oversized ID. It then drops the earliest ones until the
+// calendar is within its limits.
 func (c *calendar) prune(now time.Time) {
-	maps.DeleteFunc(c.Weddings, func(_ string, w wedding) bool {
-		return now.Sub(cmp.Or(w.Start, w.Changed)) > keptAfter
+	maps.DeleteFunc(c.Weddings, func(id string, w wedding) bool {
+		return now.Sub(cmp.Or(w.Start, w.Changed)) > keptAfter || len(id) > event.MaxIDBytes
 	})
-	for _, id := range c.order()[:max(0, len(c.Weddings)-weddingsKept)] {
-		delete(c.Weddings, id)
+	count, size := 0, 0
+	for _, id := range slices.Backward(c.order()) {
+		data, err := json.Marshal(map[string]wedding{id: c.Weddings[id]})
+		if count, size = count+1, size+len(data); err != nil || count > weddingsKept || size > maxCalendarBytes {
+			delete(c.Weddings, id)
+		}
 	}
 }
 
@@ -97,6 +135,11 @@ func (c *calendar) order() []string {
 	return slices.SortedFunc(maps.Keys(c.Weddings), func(a, b string) int {
 		return cmp.Or(c.Weddings[a].Start.Compare(c.Weddings[b].Start), cmp.Compare(a, b))
 	})
+}
+
+// listed is like order, without the entries that have no details yet.
+func (c *calendar) listed() []string {
+	return slices.DeleteFunc(c.order(), func(id string) bool { return c.Weddings[id].details == details{} })
 }
 
 // ics serializes the calendar (RFC 5545; RFC 7986 for its name and refresh interval).
@@ -111,7 +154,7 @@ func (c *calendar) ics(id string) string {
 	cal.SetMethod(ics.MethodPublish)
 	cal.SetName(name)
 	cal.SetXWRCalName(name)
-	cal.SetRefreshInterval("PT1H", ics.WithValue("DURATION"))
+	cal.SetRefreshInterval("PT1H") // the library adds VALUE=DURATION
 	cal.SetXPublishedTTL("PT1H")
 	for _, wedding := range c.order() {
 		w := c.Weddings[wedding]

@@ -1,0 +1,204 @@
+package portal
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// search is one search for a couple's or a person's data.
+type search struct {
+	who      *event.DataSubject
+	concerns func(*event.Event) bool // nil without CalendarConfig.Owners
+	remove   bool
+	found    func([]byte) // may be nil
+	count    int
+}
+
+func (c *Calendars) newSearch(who *event.DataSubject, remove bool, found func([]byte)) *search {
+	s := &search{who: who, remove: remove, found: found}
+	if c.cfg.Owners != nil {
+		s.concerns = c.cfg.Owners.Concerns(who)
+	}
+	return s
+}
+
+// in reports whether a value mentions the subject when it is encoded as JSON.
+func (s *search) in(value any) bool {
+	data, _ := json.Marshal(value) // the callers' values always encode
+	return s.who.InJSON(data)
+}
+
+// inChannel reports whether a channel or a pattern mentions the subject.
+func (s *search) inChannel(channel string) bool {
+	return s.who.In(channel) || s.concerns != nil && s.concerns(&event.Event{Channel: channel})
+}
+
+// report counts an item and passes it to the caller.
+func (s *search) report(item any) {
+	if s.count++; s.found != nil && !s.remove {
+		data, _ := json.Marshal(item) // the callers' values always encode
+		s.found(data)
+	}
+}
+
+func entryOf(id string, w wedding) map[string]any {
+	return map[string]any{"weddingId": id, "wedding": w}
+}
+
+// weddingsIn returns the subject's entries in a calendar. They include the entries that the same calendar
+// stores under another ID of a matching wedding. IDs are not followed into other calendars, because anyone who
+// can publish an event could then link a stranger's wedding to their own.
+func (s *search) weddingsIn(one *calendar) map[string]wedding {
+	theirs := map[string]wedding{}
+	for id, w := range one.Weddings {
+		if !s.in(entryOf(id, w)) && !slices.ContainsFunc(w.Channels, s.inChannel) {
+			continue
+		}
+		theirs[id] = w
+		for _, alias := range w.Aliases {
+			if other, ok := one.Weddings[alias]; ok && s.who.Wedding != "" {
+				theirs[alias] = other
+			}
+		}
+	}
+	return theirs
+}
+
+// Find counts the calendar entries that refer to a couple or person, under any ID of the wedding. If remove is
+// true, it deletes them. Otherwise it passes each entry as JSON to found, which may be nil.
+//
+// Call Find before the subject's events are erased. It needs them to identify entries from earlier releases.
+func (c *Calendars) Find(ctx context.Context, who *event.DataSubject, remove bool, found func([]byte)) (count int, err error) {
+	s := c.newSearch(who, remove, found)
+	ids, err := c.ids(ctx)
+	for _, id := range ids {
+		var theirs map[string]wedding
+		drop := func(one *calendar) (bool, error) {
+			before := len(one.Weddings)
+			maps.DeleteFunc(one.Weddings, func(id string, _ wedding) bool { _, ok := theirs[id]; return ok })
+			return remove && len(one.Weddings) < before, nil
+		}
+		_, failed := c.change(ctx, id, func(one *calendar) (bool, error) {
+			stored := s.weddingsIn(one) // refresh may drop entries that are still in the log's copy
+			if _, err := c.refresh(ctx, one); err != nil {
+				return false, err
+			}
+			theirs = stored
+			maps.Copy(theirs, s.weddingsIn(one))
+			_, err := drop(one)
+			return remove && len(theirs) > 0, err
+		})
+		if errors.Is(failed, journal.ErrFull) { // a full bucket accepts only a smaller value, so leave out the new events
+			_, failed = c.change(ctx, id, drop)
+		}
+		for _, id := range slices.Sorted(maps.Keys(theirs)) {
+			s.report(entryOf(id, theirs[id]))
+		}
+		err = errors.Join(err, failed)
+	}
+	return s.count, err
+}
+
+// FindAccess is like [Calendars.Find] for the portal's other data: the subject's own calendar URL, lists of
+// channels, and addresses that await a code. It removes the subject's channels from other owners' lists, and
+// never passes a secret or a code to found.
+func (c *Calendars) FindAccess(ctx context.Context, who *event.DataSubject, remove bool, found func([]byte)) (count int, err error) {
+	s := c.newSearch(who, remove, found)
+	err = errors.Join(c.findCalendars(ctx, s), c.findGrants(ctx, s), c.findCodes(ctx, s))
+	return s.count, err
+}
+
+// each calls do for every value whose key has the prefix, and passes the rest of the key.
+func each(ctx context.Context, bucket CalendarBucket, prefix string, do func(id string, data []byte) error) error {
+	all, err := journal.Listed(ctx, func(ctx context.Context, change func(journal.Change), ready func()) error {
+		return bucket.WatchKeys(ctx, prefix+"*", change, ready)
+	})
+	for _, value := range all {
+		err = errors.Join(err, do(strings.TrimPrefix(value.Key, prefix), value.Data))
+	}
+	return err
+}
+
+// otherChannels returns the patterns that do not mention the subject.
+func (s *search) otherChannels(patterns []string) []string {
+	return slices.DeleteFunc(slices.Clone(patterns), s.inChannel)
+}
+
+// theirChannels returns the patterns that mention the subject.
+func (s *search) theirChannels(patterns []string) []string {
+	return slices.DeleteFunc(slices.Clone(patterns), func(p string) bool { return !s.inChannel(p) })
+}
+
+func (c *Calendars) findCalendars(ctx context.Context, s *search) error {
+	return each(ctx, c.cfg.Bucket, calendarPrefix, func(id string, data []byte) error {
+		var one calendar
+		if err := json.Unmarshal(data, &one); err != nil {
+			return err
+		}
+		own, channels := s.in(one.Owner), s.theirChannels(slices.Collect(maps.Keys(one.Read)))
+		if !own && len(channels) == 0 {
+			return nil
+		}
+		s.report(map[string]any{"kind": "calendar", "owner": one.Owner, "channels": channels})
+		switch {
+		case !s.remove:
+			return nil
+		case own:
+			return c.cfg.Bucket.Delete(ctx, calendarPrefix+id)
+		}
+		_, err := c.change(ctx, id, func(one *calendar) (bool, error) {
+			return one.follow(s.otherChannels(slices.Collect(maps.Keys(one.Read)))), nil
+		})
+		return err
+	})
+}
+
+func (c *Calendars) findGrants(ctx context.Context, s *search) error {
+	return each(ctx, c.cfg.Bucket, grantPrefix, func(id string, data []byte) error {
+		var g grant
+		if err := json.Unmarshal(data, &g); err != nil {
+			return err
+		}
+		own, channels := s.in(g.Owner), s.theirChannels(g.Channels)
+		if !own && len(channels) == 0 {
+			return nil
+		}
+		s.report(map[string]any{"kind": "channels", "owner": g.Owner, "channels": channels})
+		switch {
+		case !s.remove:
+			return nil
+		case own:
+			return c.cfg.Bucket.Delete(ctx, grantPrefix+id)
+		}
+		return c.setGrant(ctx, g.Owner, s.otherChannels)
+	})
+}
+
+func (c *Calendars) findCodes(ctx context.Context, s *search) error {
+	if c.cfg.Codes == nil {
+		return nil
+	}
+	// Earlier releases stored no owner with a code, so only its key identifies a couple.
+	ids := []string{ownerID(map[string]string{"coupleId": s.who.Wedding}), ownerID(map[string]string{"weddingId": s.who.Wedding})}
+	return each(ctx, c.cfg.Codes, codePrefix, func(id string, data []byte) error {
+		var one pendingContact
+		if err := json.Unmarshal(data, &one); err != nil {
+			return err
+		}
+		item := map[string]any{"kind": "code", "owner": one.Owner, "address": one.Told.Address, "preferences": one.Wish}
+		if !s.in(one.Owner) && !s.who.In(one.Told.Address) && !slices.Contains(ids, id) {
+			return nil
+		}
+		if s.report(item); s.remove {
+			return c.cfg.Codes.Delete(ctx, codePrefix+id)
+		}
+		return nil
+	})
+}
