@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -108,7 +109,7 @@ func compareReceipt(t *testing.T, p actors.Preview, got vendors.Receipt) {
 	if got.Vendor == "tripleseat" {
 		method = http.MethodPut
 	}
-	sent := strings.Replace(string(got.Body), got.ID+".0.0.1", got.ID, 1) // the preview cannot know the event's future position in the log
+	sent := regexp.MustCompile(regexp.QuoteMeta(got.ID)+`\.0\.0\.1\.0[.0-9]+`).ReplaceAllString(string(got.Body), got.ID) // the preview cannot know the event's future position in the log
 	if p.Request.Body != sent || p.Request.Method != method {
 		t.Errorf("%s: previewed %s\nreceived %s", p.Integration, p.Request.Body, got.Body)
 	}

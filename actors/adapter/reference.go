@@ -3,10 +3,12 @@ package adapter
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/origin"
 )
 
 // Reference is sent to a vendor with a message, and comes back in the vendor's status reports. By then the
@@ -16,18 +18,29 @@ type Reference struct {
 	Replay     int
 	Failed     int      // how many times the vendor has reported this delivery as failed
 	Events     []uint64 // positions in the log; if empty, the delivery cannot be rebuilt
+
+	text, signature string // the signed part and its signature; both are empty if the reference is not signed
 }
 
 // deliveryID matches the IDs that event.DeliveryID returns.
 var deliveryID = regexp.MustCompile(`^dlv_[0-9a-f]{32}$`)
 
-// referenceBytes is the maximum length of a reference. WhatsApp accepts 512 bytes.
-const referenceBytes = 500
+// referenceBytes is the maximum length of a reference, which is the most that WhatsApp accepts.
+const referenceBytes = 512
 
-// referenceOf returns a URL-safe reference to a delivery, such as
-// "dlv_416a26aadbd636c83cf4c25d98bc3545.0.0.1207". It returns only the delivery ID if the delivery has no event
+// signatureMark separates the positions from the signature. No event has position 0.
+const signatureMark = ".0."
+
+// referrer creates and verifies the references of a connection.
+type referrer struct{ keys *origin.Keys }
+
+// UseReferenceKeys sets the signing keys. The registry calls it before it shares the connection.
+func (r *referrer) UseReferenceKeys(keys *origin.Keys) { r.keys = keys }
+
+// referenceOf returns a URL-safe reference to a delivery, such as "dlv_416a26aadbd636c83cf4c25d98bc3545.0.0.1207",
+// followed by signatureMark and the signature. It returns only the delivery ID if the delivery has no event
 // in the log, or too many events to fit.
-func referenceOf(d *event.Delivery) string {
+func (r *referrer) referenceOf(d *event.Delivery) string {
 	events := d.Digest
 	if len(events) == 0 {
 		events = []uint64{d.EventSeq}
@@ -43,18 +56,42 @@ func referenceOf(d *event.Delivery) string {
 	for _, seq := range events {
 		b = strconv.AppendUint(append(b, '.'), seq, 10)
 	}
-	if len(b) > referenceBytes {
+	text := string(b)
+	if signature := r.keys.Sign(origin.Claim{Integration: d.Integration, Reference: text, Unmapped: origin.Unmapped(d)}); signature != "" {
+		text += signatureMark + signature
+	}
+	if len(text) > referenceBytes {
 		return d.ID
 	}
-	return string(b)
+	return text
+}
+
+// VerifyReference reports whether a reference that came back for an integration may be used, and whether its
+// signature proves that the delivery needs no mapping. A reference from an older release has no signature, and one
+// whose key was retired cannot be verified. Both may be used, but prove nothing.
+func (r *referrer) VerifyReference(integration string, ref *Reference) (unmapped, ok bool) {
+	for _, unmapped := range []bool{false, true} {
+		valid, known := r.keys.Verify(origin.Claim{Integration: integration, Reference: ref.text, Unmapped: unmapped}, ref.signature)
+		if valid || !known {
+			return unmapped, true
+		}
+	}
+	return false, false
 }
 
 // readReference parses the output of referenceOf.
 func readReference(s string) (Reference, bool) {
+	if len(s) > referenceBytes {
+		return Reference{}, false
+	}
 	parts := strings.Split(s, ".")
 	r := Reference{DeliveryID: parts[0]}
 	if !deliveryID.MatchString(r.DeliveryID) || len(parts) == 2 || len(parts) == 3 {
 		return Reference{}, false
+	}
+	if at := slices.Index(parts[min(4, len(parts)):], "0"); at >= 0 {
+		r.text, r.signature = strings.Join(parts[:4+at], "."), strings.Join(parts[5+at:], ".")
+		parts = parts[:4+at]
 	}
 	for i, part := range parts[1:] {
 		n, err := strconv.ParseUint(part, 10, 63)

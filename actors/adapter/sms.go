@@ -135,6 +135,7 @@ func smsSender(s string) string {
 type smsConn struct {
 	builder *noticeBuilder
 	*sms
+	referrer
 	account  string
 	from     string // empty if the messaging service chooses the sender
 	service  string
@@ -184,7 +185,7 @@ func (c *smsConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 		form.Set("From", c.from)
 	}
 	if c.callback != "" {
-		form.Set("StatusCallback", c.callback+"?"+smsReference+"="+referenceOf(d))
+		form.Set("StatusCallback", c.callback+"?"+smsReference+"="+c.referenceOf(d))
 	}
 	header := c.header()
 	header.Set("Content-Type", "application/x-www-form-urlencoded")

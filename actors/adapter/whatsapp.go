@@ -145,6 +145,7 @@ func whatsAppAddress(s string) string {
 type whatsAppConn struct {
 	builder *noticeBuilder
 	*whatsApp
+	referrer
 	numberID    string
 	to          string
 	textMode    bool
@@ -240,7 +241,7 @@ func (c *whatsAppConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error)
 	}
 	to := cmp.Or(whatsAppAddress(d.Recipient), d.Recipient, c.to)
 	m := whatsAppMessage{
-		Product: "whatsapp", RecipientTyp: "individual", To: to, CallbackData: referenceOf(d),
+		Product: "whatsapp", RecipientTyp: "individual", To: to, CallbackData: c.referenceOf(d),
 		Type: "text", Text: content.Text,
 	}
 	if whatsAppUser.MatchString(to) {

@@ -119,7 +119,11 @@ func newEntry(in event.Integration, sealer *Sealer, sealed []byte, secretsRevisi
 		if err != nil {
 			return nil, err
 		}
-		return a.Connect(e.complete(in), secrets)
+		conn, err := a.Connect(e.complete(in), secrets)
+		if r, ok := conn.(referrer); ok && err == nil {
+			r.UseReferenceKeys(sealer.references)
+		}
+		return conn, err
 	})
 	return e
 }

@@ -38,6 +38,7 @@ type KeyHolder struct {
 type keyRecord struct {
 	V int `json:"v"`
 	KeyHolder
+	SignedReferences bool `json:"signedReferences,omitempty"` // the node can read signed references
 }
 
 // SealedBy counts the integrations whose secrets are encrypted with one key.
@@ -149,6 +150,9 @@ func (r *Registry) reportAndReseal(ctx context.Context) {
 	if err := r.reportKeys(ctx); err != nil {
 		r.log.Warn().Err(err).Msg("cannot report this node's master key IDs to the other nodes")
 	}
+	if err := r.checkOlderNodes(ctx); err != nil {
+		r.log.Warn().Err(err).Msg("cannot read the other nodes' reports; references stay unsigned until the next attempt")
+	}
 	sealed, err := r.Reseal(ctx)
 	if sealed > 0 {
 		r.log.Info().Int("integrations", sealed).Uint32("key", r.config.Sealer.primary).Msg("secrets re-encrypted with the new master key")
@@ -160,7 +164,7 @@ func (r *Registry) reportAndReseal(ctx context.Context) {
 
 func (r *Registry) reportKeys(ctx context.Context) error {
 	s := r.config.Sealer
-	data, err := json.Marshal(keyRecord{event.Version, KeyHolder{r.config.Node, s.primary, s.keys, r.config.Now().UTC()}})
+	data, err := json.Marshal(keyRecord{event.Version, KeyHolder{r.config.Node, s.primary, s.keys, r.config.Now().UTC()}, true})
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 
 	"github.com/tink-crypto/tink-go/v2/aead"
 	"github.com/tink-crypto/tink-go/v2/insecurecleartextkeyset"
@@ -15,6 +16,7 @@ import (
 	"github.com/tink-crypto/tink-go/v2/tink"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/origin"
 )
 
 // sealedV1 is the first byte of a sealed value. Tink's ciphertext of the JSON-encoded secrets follows it.
@@ -29,6 +31,9 @@ type Sealer struct {
 	aead    tink.AEAD
 	primary uint32   // ID of the key that encrypts
 	keys    []uint32 // IDs of all keys, any of which can decrypt
+
+	references  *origin.Keys // signs the references that are sent to vendors
+	allUpgraded atomic.Bool  // every node can read signed references
 }
 
 // GenerateKey returns a new master key for NewSealer: a Tink keyset in JSON with one AES-256-GCM key. Anyone who
@@ -145,7 +150,7 @@ func NewSealer(keysetJSON []byte) (*Sealer, error) {
 	if err != nil {
 		return nil, errors.New("master key: the keyset has no usable AEAD key; use AES256-GCM or another AEAD key type")
 	}
-	s := &Sealer{aead: a, primary: handle.KeysetInfo().GetPrimaryKeyId()}
+	s := &Sealer{aead: a, primary: handle.KeysetInfo().GetPrimaryKeyId(), references: referenceKeys(handle)}
 	for _, k := range handle.KeysetInfo().GetKeyInfo() {
 		s.keys = append(s.keys, k.GetKeyId())
 		if k.GetKeyId() == s.primary && k.GetOutputPrefixType() != tinkpb.OutputPrefixType_TINK {

@@ -1,0 +1,71 @@
+package origin
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"strings"
+	"sync/atomic"
+)
+
+// Keys signs and verifies the references that vendors return in status reports. It is safe for concurrent use.
+type Keys struct {
+	primary  uint32
+	keys     map[uint32][]byte
+	withheld atomic.Bool
+}
+
+// NewKeys derives one signing key from each master key. The primary key signs, and all keys verify.
+func NewKeys(primary uint32, masterKeys map[uint32][]byte) *Keys {
+	k := &Keys{primary: primary, keys: make(map[uint32][]byte, len(masterKeys))}
+	for id, material := range masterKeys {
+		k.keys[id] = sum(material, "wedsync delivery reference")
+	}
+	return k
+}
+
+// Withhold stops or resumes signing. Nodes of an older release cannot resend a delivery from a signed reference.
+func (k *Keys) Withhold(withheld bool) { k.withheld.Store(withheld) }
+
+// Claim is what a signature vouches for.
+type Claim struct {
+	Integration string
+	Reference   string // without the signature
+	Unmapped    bool   // the delivery was requested without a mapping
+}
+
+// Sign returns the signature of a claim: the key ID and 126 bits of an HMAC-SHA256, as three decimal numbers with
+// dots between them. Older releases accept only such numbers in a reference. Sign returns "" if k is nil or
+// signing is withheld.
+func (k *Keys) Sign(c Claim) string {
+	if k == nil || k.withheld.Load() {
+		return ""
+	}
+	return k.signature(k.primary, c)
+}
+
+// Verify reports whether signature is valid for the claim. known is false if the signature does not name one of
+// the keys, for example because that key has been retired.
+func (k *Keys) Verify(c Claim, signature string) (valid, known bool) {
+	if k == nil {
+		return false, false
+	}
+	for id := range k.keys {
+		if strings.HasPrefix(signature, fmt.Sprintf("%d.", id)) {
+			return hmac.Equal([]byte(signature), []byte(k.signature(id, c))), true
+		}
+	}
+	return false, false
+}
+
+func (k *Keys) signature(id uint32, c Claim) string {
+	mac := sum(k.keys[id], fmt.Sprintf("%s\x00%s\x00%t", c.Integration, c.Reference, c.Unmapped))
+	return fmt.Sprintf("%d.%d.%d", id, binary.BigEndian.Uint64(mac)>>1, binary.BigEndian.Uint64(mac[8:])>>1)
+}
+
+func sum(key []byte, text string) []byte {
+	mac := hmac.New(sha256.New, key)
+	mac.Write([]byte(text))
+	return mac.Sum(nil)
+}

@@ -1,0 +1,22 @@
+// Package origin records and proves how a delivery came about. The adapters, the registry and the actors share it.
+package origin
+
+import "github.com/wedsync/wedsync/actors/event"
+
+// unmappedVar marks a delivery that was requested without a mapping. No pattern can capture a variable with this
+// name. The mark is a variable, because nodes of an older release drop unknown fields when they store a delivery again.
+const unmappedVar = "!unmapped"
+
+// UnmappedVars returns the variables of a delivery that was requested without a mapping.
+func UnmappedVars() map[string]string { return map[string]string{unmappedVar: "true"} }
+
+// Unmapped reports whether d was requested without a mapping.
+func Unmapped(d *event.Delivery) bool { return d.Vars[unmappedVar] != "" }
+
+// RefusalError reports that an integration must not receive a stored event.
+type RefusalError struct {
+	Reason string // a reason code, such as event.ReasonOther
+	Detail string
+}
+
+func (e *RefusalError) Error() string { return e.Reason + ": " + e.Detail }
