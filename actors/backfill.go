@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
 )
 
 // Backfill selects past events to send to an integration again.
@@ -62,7 +63,7 @@ func (s *System) Backfill(ctx context.Context, id string, b Backfill) (BackfillP
 	if entry.Integration.Disabled {
 		return part, fmt.Errorf("%w: %q: %s", ErrPassedOver, id, event.ReasonDisabled)
 	}
-	f := &backfill{Backfill: b, sys: s, id: id, counts: map[BackfillCount]int{}, part: &part}
+	f := &backfill{Backfill: b, sys: s, entry: entry, counts: map[BackfillCount]int{}, part: &part}
 	err := f.run(ctx)
 	if part.Sent > 0 && !b.DryRun {
 		s.cameFirst(ctx, id)
@@ -84,7 +85,7 @@ func (s *System) Backfill(ctx context.Context, id string, b Backfill) (BackfillP
 type backfill struct {
 	Backfill
 	sys    *System
-	id     string
+	entry  *registry.Entry
 	first  uint64 // sequence number of the first event in the range
 	end    uint64 // sequence number of the first event after the range
 	counts map[BackfillCount]int
@@ -133,10 +134,8 @@ func (f *backfill) run(ctx context.Context) (err error) {
 func (f *backfill) resend(ctx context.Context, ev *event.Event) error {
 	now := f.sys.cfg.Now().UTC()
 	p := &plan{sys: f.sys, event: ev, ordered: true}
-	for _, match := range f.sys.cfg.Registry.Resolve(ev) {
-		if match.Entry.Integration.ID != f.id {
-			continue
-		}
+	matches, _ := f.sys.admit(f.entry, ev, false) // most events in the range are for other integrations
+	for _, match := range matches {
 		d, skipped, err := f.sys.router.Route(match, ev, now)
 		if skipped != "" {
 			continue

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/origin"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 )
@@ -25,10 +26,10 @@ func (s *System) Deliver(ctx context.Context, id string, ev *event.Event) (*even
 	if !ok {
 		return nil, fmt.Errorf("%w: %q", ErrUnknown, id)
 	}
-	if reason := s.router.PassOver(registry.Match{Entry: entry}, ev); reason != "" {
-		return nil, fmt.Errorf("%w: %q: %s", ErrPassedOver, id, reason)
+	if _, err := s.admit(entry, ev, true); err != nil {
+		return nil, fmt.Errorf("%w: %q: %w", ErrPassedOver, id, err)
 	}
-	d := routing.NewDelivery(ev, &entry.Integration, nil, s.cfg.Now().UTC())
+	d := routing.NewDelivery(ev, &entry.Integration, origin.UnmappedVars(), s.cfg.Now().UTC())
 	var err error
 	if d.Body, err = routing.Encode(registry.Match{Entry: entry}, ev); err != nil {
 		return nil, fmt.Errorf("actors: deliver %s to %s: %w", ev.ID, id, err)

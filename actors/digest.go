@@ -5,11 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -23,7 +25,7 @@ var _ journal.Joiner = digestJoiner{}
 // and changes if an event is added. If the events cannot be combined, Join returns nil and each delivery is sent
 // separately.
 func (g digestJoiner) Join(ctx context.Context, ds []*event.Delivery) (*event.Delivery, error) {
-	body, err := g.encode(ctx, ds)
+	joined, err := g.join(ctx, ds)
 	if err != nil {
 		if ctx.Err() != nil || errors.Is(err, journal.ErrUnavailable) {
 			return nil, err
@@ -32,20 +34,60 @@ func (g digestJoiner) Join(ctx context.Context, ds []*event.Delivery) (*event.De
 			Msg("cannot combine updates into a digest; sending them separately")
 		return nil, nil
 	}
-	joined := *ds[len(ds)-1]
-	joined.Body, joined.Unencoded, joined.Digest = body, false, nil
-	for _, d := range ds {
-		joined.Digest = append(joined.Digest, d.EventSeq)
-	}
-	return &joined, nil
+	return joined, nil
 }
 
-func (g digestJoiner) encode(ctx context.Context, ds []*event.Delivery) (_ json.RawMessage, err error) {
-	defer routing.Recovered(&err)
+// join builds the digest. It replaces all of ds, but its body leaves out the events that are refused by now.
+func (g digestJoiner) join(ctx context.Context, ds []*event.Delivery) (*event.Delivery, error) {
 	entry, ok := g.sys.cfg.Registry.Lookup(ds[0].Integration)
 	if !ok {
 		return nil, fmt.Errorf("%w: %q", ErrUnknown, ds[0].Integration)
 	}
+	var parts []digestPart
+	var admitted, refused []uint64
+	joined := *ds[len(ds)-1]
+	for _, d := range ds {
+		part, err := g.sys.readPart(ctx, entry, d, d.EventSeq)
+		switch {
+		case refusalOf(err) != nil:
+			refused = append(refused, d.EventSeq)
+		case err != nil:
+			return nil, err
+		default:
+			joined, parts, admitted = *d, append(parts, part), append(admitted, d.EventSeq)
+		}
+	}
+	joined.Digest = slices.Concat(refused, admitted) // a reference ends with the event that the ID is based on
+	// A digest without events gets no body. Its attempt is then refused, which makes it a dead letter.
+	joined.Body, joined.Unencoded = nil, len(parts) == 0
+	var err error
+	if len(parts) > 0 {
+		joined.Body, err = encodeDigest(entry, parts)
+	}
+	return &joined, err
+}
+
+// digestPart is an admitted event of a digest.
+type digestPart struct {
+	event *event.Event
+	match registry.Match
+}
+
+// readPart reads the event at seq and admits it to the recipient of d.
+func (s *System) readPart(ctx context.Context, entry *registry.Entry, d *event.Delivery, seq uint64) (digestPart, error) {
+	ev, err := s.cfg.Journal.EventAt(ctx, seq)
+	if err != nil {
+		return digestPart{}, err
+	}
+	match, err := s.admitTo(entry, d, ev)
+	return digestPart{ev, match}, err
+}
+
+func encodeDigest(entry *registry.Entry, parts []digestPart) (_ json.RawMessage, err error) {
+	if len(parts) == 1 {
+		return routing.Encode(parts[0].match, parts[0].event)
+	}
+	defer routing.Recovered(&err)
 	conn, err := entry.Connection()
 	if err != nil {
 		return nil, err
@@ -54,17 +96,23 @@ func (g digestJoiner) encode(ctx context.Context, ds []*event.Delivery) (_ json.
 	if !ok {
 		return nil, errors.New("the vendor does not support digests")
 	}
-	events := make([]*event.Event, len(ds))
-	for i, d := range ds {
-		ev, err := g.sys.cfg.Journal.EventAt(ctx, d.EventSeq)
-		if err != nil {
-			return nil, err
-		}
-		if events[i], err = g.sys.match(entry, d.Recipient, ev).Event(ev); err != nil {
+	events := make([]*event.Event, len(parts))
+	for i, p := range parts {
+		if events[i], err = p.match.Event(p.event); err != nil {
 			return nil, err
 		}
 	}
 	return digester.EncodeDigest(events)
+}
+
+// skipReason returns the reason to record for a delivery that a digest replaced.
+func (g digestJoiner) skipReason(ctx context.Context, d *event.Delivery) string {
+	if entry, ok := g.sys.cfg.Registry.Lookup(d.Integration); ok {
+		if _, err := g.sys.readPart(ctx, entry, d, d.EventSeq); refusalOf(err) != nil {
+			return refusalOf(err).Reason
+		}
+	}
+	return event.ReasonDigested
 }
 
 // Joined implements journal.Joiner. It records the deliveries that a digest replaced as skipped.
@@ -73,7 +121,7 @@ func (g digestJoiner) Joined(ctx context.Context, ds []*event.Delivery) error {
 	for _, d := range ds {
 		all.Go(func() error {
 			r := event.RecordOf(d)
-			r.Result = &event.Result{Outcome: event.Skipped, Reason: event.ReasonDigested, FinishedAt: g.sys.cfg.Now().UTC()}
+			r.Result = &event.Result{Outcome: event.Skipped, Reason: g.skipReason(ctx, d), FinishedAt: g.sys.cfg.Now().UTC()}
 			if err := g.sys.record(ctx, r); err != nil {
 				return fmt.Errorf("record the deliveries in a digest: %w", err)
 			}

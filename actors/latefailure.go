@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/origin"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -15,6 +17,11 @@ import (
 // A vendor may accept a message and later report by webhook that it did not arrive. By then the delivery has been
 // removed from the log. It is rebuilt from its events and requeued as a replay that carries the vendor's report.
 // The integration's actor first handles that report as if it were the response to a call.
+
+// referenceVerifier is a connection that signs the references that it sends.
+type referenceVerifier interface {
+	VerifyReference(integration string, ref *adapter.Reference) (unmapped, ok bool)
+}
 
 // handleLateFailure requeues a delivery that the vendor reported as failed. If that is not possible, only the receipt
 // records the failure.
@@ -32,6 +39,12 @@ func (s *System) handleLateFailure(ctx context.Context, r *event.Receipt, ref *a
 			Msg("the vendor reported a failed message that will not be resent: " + why)
 		return nil
 	}
+	unmapped := false
+	if verifier, signs := conn.(referenceVerifier); signs {
+		if unmapped, ok = verifier.VerifyReference(r.Integration, ref); !ok {
+			return lost("its reference was changed or belongs to another integration")
+		}
+	}
 	ev, err := s.cfg.Journal.EventAt(ctx, ref.Events[len(ref.Events)-1])
 	if errors.Is(err, journal.ErrNotFound) {
 		return lost("its event is no longer in the log")
@@ -39,26 +52,20 @@ func (s *System) handleLateFailure(ctx context.Context, r *event.Receipt, ref *a
 	if err != nil {
 		return err
 	}
-	match, ok := s.matchOf(entry, ev, r.DeliveryID)
-	if !ok {
+	matches, err := s.admit(entry, ev, unmapped)
+	if err != nil {
+		return lost(err.Error())
+	}
+	id := event.DeliveryID(ev.Channel, ev.ID, r.Integration)
+	at := slices.IndexFunc(matches, func(m registry.Match) bool { return event.AddressedID(id, m.Recipient) == r.DeliveryID })
+	if at < 0 {
 		return lost("no mapping routes its event to its recipient any more")
 	}
-	if reason := s.router.PassOver(match, ev); reason != "" {
-		return lost(reason)
+	match := matches[at]
+	if unmapped {
+		match.Vars = origin.UnmappedVars()
 	}
 	return s.requeueFailed(ctx, match, ev, r, ref)
-}
-
-// matchOf finds the match that produced a delivery, by recomputing delivery IDs. This also validates the reference,
-// which is untrusted because it came back from the vendor.
-func (s *System) matchOf(entry *registry.Entry, ev *event.Event, delivery string) (registry.Match, bool) {
-	id := event.DeliveryID(ev.Channel, ev.ID, entry.Integration.ID)
-	for _, m := range s.cfg.Registry.Resolve(ev) {
-		if m.Entry.Integration.ID == entry.Integration.ID && event.AddressedID(id, m.Recipient) == delivery {
-			return m, true
-		}
-	}
-	return registry.Match{Entry: entry}, id == delivery
 }
 
 // requeueFailed requeues the delivery, unless the recipient has since received a newer update on the same subject.
@@ -73,17 +80,11 @@ func (s *System) requeueFailed(ctx context.Context, match registry.Match, ev *ev
 	if err != nil {
 		return err
 	}
-	if len(ref.Events) == 1 {
-		d.Body, err = routing.Encode(match, ev)
-	} else {
+	if len(ref.Events) > 1 {
 		d.Digest = ref.Events
-		all := make([]*event.Delivery, len(ref.Events))
-		for i, seq := range ref.Events {
-			all[i] = &event.Delivery{Integration: d.Integration, Recipient: d.Recipient, EventSeq: seq}
-		}
-		if d.Body, err = (digestJoiner{s}).encode(ctx, all); errors.Is(err, journal.ErrUnavailable) {
-			return err
-		}
+	}
+	if d.Body, err = s.encodeStored(ctx, match.Entry, d, ev); errors.Is(err, journal.ErrUnavailable) {
+		return err
 	}
 	switch {
 	case newer:

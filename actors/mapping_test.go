@@ -65,19 +65,3 @@ func TestExpressionThatFailsMakesADeadLetter(t *testing.T) {
 	}
 	inOrder(t, s.wait(t, 1))
 }
-
-func TestReplayWithoutMapping(t *testing.T) {
-	t.Parallel()
-	n, s := start(t), newSink(t)
-	n.connect("studio", s)
-	n.remap("", map[string]string{"notes": "payload.missing.deep"})
-	n.append("studio", "a", "e1", `{`+ceremony+`,"notes":"a/0"}`)
-	stored := n.letters(1)[0]
-	if err := n.registry.DeleteMapping(t.Context(), "crm"); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := n.Replay(t.Context(), stored.Seq); err != nil {
-		t.Fatal(err)
-	}
-	inOrder(t, s.wait(t, 1))
-}

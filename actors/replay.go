@@ -2,23 +2,24 @@ package actors
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/origin"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // Replay requeues a dead letter under its original delivery ID. The delivery goes through its usual lane, circuit
-// breaker and rate limits. The event is encoded again with the current mapping, so that fixes take effect. If no
-// mapping matches any more, the event is encoded unchanged.
+// breaker and rate limits. The event is encoded again with the current mapping, so that fixes take effect.
 //
 // Replay returns journal.ErrNotFound if the dead letter does not exist. It keeps the dead letter and returns an
-// error if the integration is gone (ErrUnknown), has a different owner (ErrPassedOver) or still cannot encode the
-// event. If the recipient has a newer update on the same subject, Replay records the delivery as superseded and
-// returns it with ErrSuperseded.
-// newer of the same thing, it ends the delivery as superseded, and returns it with ErrSuperseded.
+// error if the integration is gone (ErrUnknown), if routing would no longer send the event to the integration and
+// recipient (ErrPassedOver), or if the event still cannot be encoded. Client profiles and deliveries from
+// [System.Deliver] need no mapping. If the recipient has a newer update on the same subject, Replay records the
+// delivery as superseded and returns it with ErrSuperseded.
 func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error) {
 	stored, err := s.cfg.Journal.DeadLetter(ctx, seq)
 	if err != nil {
@@ -33,23 +34,16 @@ func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error
 	d.Replay++
 	d.Failed = nil
 	d.RoutedAt, d.NotBefore = s.cfg.Now().UTC(), time.Time{}
-	d.Quiet, d.Critical = nil, true                 // a replay is sent immediately, even in quiet hours
-	if letter.Event.ID != "" && len(d.Digest) < 2 { // a digest keeps its body, which covers more than this one event
-		letter.Event.Seq = letter.EventSeq
-		match := s.match(entry, d.Recipient, &letter.Event)
-		if of := s.cfg.Registry.NotFor(&letter.Event, &entry.Integration, match.Vars); of != "" {
-			return nil, fmt.Errorf("%w: %q: %s: dead letter %d belongs to %s", ErrPassedOver, entry.Integration.ID, event.ReasonOther, seq, of)
-		}
-		told, err := s.supersededBetween(ctx, &letter.Event, &d, letter.EventSeq, endOfLog)
-		if err != nil {
-			return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
-		}
-		if told {
-			return &d, s.endSuperseded(ctx, &d, seq)
-		}
-		if d.Body, err = routing.Encode(match, &letter.Event); err != nil {
-			return nil, fmt.Errorf("actors: dead letter %d still cannot be encoded: %w", seq, err)
-		}
+	d.Quiet, d.Critical = nil, true // a replay is sent immediately, even in quiet hours
+	switch err := s.rebuild(ctx, entry, &d, letter); {
+	case errors.Is(err, ErrSuperseded):
+		return &d, s.endSuperseded(ctx, &d, seq)
+	case refusalOf(err) != nil:
+		return nil, fmt.Errorf("%w: %q: dead letter %d: %w", ErrPassedOver, entry.Integration.ID, seq, err)
+	case errors.Is(err, journal.ErrUnavailable):
+		return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
+	case err != nil:
+		return nil, fmt.Errorf("actors: dead letter %d still cannot be encoded: %w", seq, err)
 	}
 	if d.Profile != "" {
 		if err := s.markProfilePending(ctx, &d); err != nil {
@@ -64,6 +58,36 @@ func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error
 		return nil, fmt.Errorf("actors: dead letter %d was replayed but could not be removed from the list: %w", seq, err)
 	}
 	return &d, nil
+}
+
+// rebuild checks that the integration may still receive a dead letter, and sets the body of its replay d. It
+// returns ErrSuperseded if the recipient has a newer update.
+func (s *System) rebuild(ctx context.Context, entry *registry.Entry, d *event.Delivery, letter *event.DeadLetter) error {
+	if d.Profile != "" { // a profile has no event, and its variables are the owner that it was synced for
+		for name, was := range d.Vars {
+			if own := entry.Integration.Owner[name]; own != "" && own != was {
+				return &origin.RefusalError{Reason: event.ReasonOther, Detail: "the profile was synced for a different owner"}
+			}
+		}
+		return nil
+	}
+	ev := letter.Event
+	if ev.ID == "" { // the event had expired when the delivery failed
+		ev = event.Event{Channel: d.Channel, Type: d.EventType, WeddingID: d.WeddingID}
+	}
+	ev.Seq = letter.EventSeq
+	body, err := s.encodeStored(ctx, entry, d, &ev)
+	if refusalOf(err) == nil && ev.ID != "" && len(d.Digest) < 2 {
+		newer, err := s.supersededBetween(ctx, &ev, d, ev.Seq, endOfLog)
+		if err != nil {
+			return err
+		}
+		if newer {
+			return ErrSuperseded
+		}
+	}
+	d.Body = body
+	return err
 }
 
 // endSuperseded records a dead letter as superseded and removes it.

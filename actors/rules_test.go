@@ -111,7 +111,7 @@ func TestReplayGoesToItsRecipient(t *testing.T) {
 	if letter.Letter.Delivery.Recipient != couple {
 		t.Errorf("the letter was to %q", letter.Letter.Delivery.Recipient)
 	}
-	n.rules("wa", event.Target{Recipients: []string{studio}})
+	n.rules("wa", event.Target{Recipients: []string{studio, couple}})
 	if _, err := n.Replay(t.Context(), letter.Seq); err != nil {
 		t.Fatal(err)
 	}

@@ -79,7 +79,8 @@ const endOfLog = math.MaxUint64
 // supersededBetween reports whether the recipient of d gets a newer update on the same subject from an event on the channel
 // between two log positions. Sending d afterwards would undo that update. Dead-lettered events do not count.
 func (s *System) supersededBetween(ctx context.Context, ev *event.Event, d *event.Delivery, after, before uint64) (bool, error) {
-	if subjects[ev.Type] == "" || ev.WeddingID == "" {
+	to, ok := s.cfg.Registry.Lookup(d.Integration)
+	if !ok || subjects[ev.Type] == "" || ev.WeddingID == "" {
 		return false, nil
 	}
 	for {
@@ -96,8 +97,9 @@ func (s *System) supersededBetween(ctx context.Context, ev *event.Event, d *even
 				continue
 			}
 			newer.Seq = entry.Seq
-			for _, match := range s.cfg.Registry.Resolve(newer) {
-				if match.Entry.Integration.ID != d.Integration || match.Recipient != d.Recipient {
+			matches, _ := s.admit(to, newer, false) // a refused event supersedes nothing
+			for _, match := range matches {
+				if match.Recipient != d.Recipient {
 					continue
 				}
 				told, skipped, err := s.router.Route(match, newer, s.cfg.Now().UTC())

@@ -7,6 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/expression"
+	"github.com/wedsync/wedsync/actors/internal/origin"
 )
 
 // panicError wraps the value that an adapter panicked with.
@@ -26,7 +27,10 @@ func Reason(err error) string {
 	var settings *adapter.SettingsError
 	var broke *panicError
 	var wrong *expression.Error
+	var refusal *origin.RefusalError
 	switch {
+	case errors.As(err, &refusal):
+		return refusal.Reason
 	case errors.As(err, &wrong):
 		return event.ReasonExpression
 	case errors.As(err, &broke):
