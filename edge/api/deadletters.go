@@ -18,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -187,7 +188,7 @@ func (a *API) selectDead(ctx context.Context, f deadFilter, after uint64, limit 
 			return all, err
 		}
 		for _, b := range found {
-			if after = b.Seq; f.takes(b.Letter) && a.sees(callerOf(ctx), b.Letter.Delivery.Integration, b.Letter.Delivery.Channel) {
+			if after = b.Seq; f.takes(b.Letter) && a.seesLetter(callerOf(ctx), b.Letter) {
 				all = append(all, b)
 			}
 			if len(all) == limit {
@@ -229,12 +230,30 @@ func (a *API) sees(c caller, integration, channel string) bool {
 	return a.reachable(c, integration)
 }
 
+// ownerChecker finds events that belong to a different owner than an integration. [*registry.Registry] implements it.
+type ownerChecker interface {
+	NotFor(ev *event.Event, in *event.Integration, vars map[string]string) string
+}
+
+var _ ownerChecker = (*registry.Registry)(nil)
+
+// seesLetter is like sees, for a dead letter. If an integration has changed owners, the new owner does not see the
+// previous owner's dead letters.
+func (a *API) seesLetter(c caller, l *event.DeadLetter) bool {
+	d := &l.Delivery
+	if !a.sees(c, d.Integration, d.Channel) {
+		return false
+	}
+	owners, checks := a.cfg.Integrations.(ownerChecker)
+	e, ok := a.cfg.Integrations.Lookup(d.Integration)
+	return !c.Bound() || !checks || !ok || owners.NotFor(&l.Event, &e.Integration, d.Vars) == ""
+}
 func (a *API) letter(ctx context.Context, seq uint64) (*journal.StoredDeadLetter, error) {
 	b, err := a.cfg.Dead.DeadLetter(ctx, seq)
 	if errors.Is(err, journal.ErrNotFound) {
 		return nil, noLetter(seq)
 	}
-	if err == nil && !a.sees(callerOf(ctx), b.Letter.Delivery.Integration, b.Letter.Delivery.Channel) {
+	if err == nil && !a.seesLetter(callerOf(ctx), b.Letter) {
 		return nil, noLetter(seq)
 	}
 	return b, err
