@@ -84,7 +84,8 @@ type Receiver interface {
 	ReplayWindow() time.Duration
 }
 
-// Handshaker responds to the GET request with which a vendor verifies the webhook URL.
+// Handshaker responds to the GET request with which a vendor verifies the webhook URL. An Adapter
+// implements it if that request carries no credentials; it then responds for every integration ID, known or not.
 type Handshaker interface {
 	// Handshake returns the response body, or a *VerifyError.
 	Handshake(query url.Values) (string, error)

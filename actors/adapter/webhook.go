@@ -174,8 +174,14 @@ func (c *genericConn) read(r *Inbound) (Reception, error) {
 	return Reception{Messages: []Message{{Type: c.eventType, Payload: slices.Clone(r.Body)}}}, nil
 }
 
-// Handshake responds to a URL verification request with its challenge, or with "ok" if it has none.
+// Handshake responds as the adapter does.
 func (c *genericConn) Handshake(query url.Values) (string, error) {
+	return new(genericWebhook).Handshake(query)
+}
+
+// Handshake responds to a URL verification request with its challenge, or with "ok" if it has none. The request
+// carries no credentials, so the response must not depend on an integration.
+func (*genericWebhook) Handshake(query url.Values) (string, error) {
 	for _, name := range []string{"challenge", "hub.challenge", "validationToken"} {
 		if challenge := query.Get(name); challenge != "" {
 			if reason := checkChallenge(challenge); reason != "" {

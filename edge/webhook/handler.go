@@ -103,6 +103,8 @@ type response struct {
 
 	reply []byte // if not nil, sent instead of the JSON fields
 	first string // the type of the first event, if any
+
+	concealed error // a failure that the response must not reveal
 }
 
 type rejectedMessage struct {
@@ -128,8 +130,15 @@ func (h *Handler) serve(steps func(context.Context, *call) (*response, error)) h
 		if a.Duplicate {
 			verdict = "duplicate"
 		}
+		detail := a.summary()
+		if a.concealed != nil {
+			p := problem.Of(a.concealed)
+			verdict, detail = p.Code, auditDetail(c, p)
+		}
 		h.metrics.accepted(c.vendor, verdict, time.Since(start))
-		h.audit(c, verdict, a.summary())
+		if c.verified || h.refusals.allow(c.from, c.now) {
+			h.audit(c, verdict, detail)
+		}
 		if a.first != "" {
 			h.recordAccepted(c, a)
 		}

@@ -69,6 +69,11 @@ func (h *Handler) vendorParty(c *call) (event.Integration, adapter.Connection, e
 func (h *Handler) handshake(_ context.Context, c *call) (*response, error) {
 	c.action = "webhook.handshake"
 	_, conn, err := h.vendorParty(c)
+	if vendor, lookupErr := adapter.Lookup(c.vendor); lookupErr == nil {
+		if open, ok := vendor.(adapter.Handshaker); ok {
+			return openHandshake(c, open, err)
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -82,6 +87,16 @@ func (h *Handler) handshake(_ context.Context, c *call) (*response, error) {
 	}
 	c.verified = true
 	return &response{reply: []byte(text)}, nil
+}
+
+// openHandshake responds to a handshake that carries no credentials. The response is the same whether the
+// integration exists or not. lookupErr is the result of looking it up, and appears only in the audit record.
+func openHandshake(c *call, hs adapter.Handshaker, lookupErr error) (*response, error) {
+	text, err := hs.Handshake(c.r.URL.Query())
+	if err != nil {
+		return nil, verifyFailed(err)
+	}
+	return &response{reply: []byte(text), concealed: lookupErr}, nil
 }
 
 // spend counts one webhook against the integration's hourly limit.

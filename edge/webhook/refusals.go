@@ -31,6 +31,12 @@ func (r *refusals) note(from netip.Addr, now time.Time, p *problem.Problem) (_ *
 		After(after).Because(p), audited
 }
 
+// allow counts an unverified request that is not rejected, and reports whether to write an audit record.
+func (r *refusals) allow(from netip.Addr, now time.Time) bool {
+	ok, _ := r.each.allow(network(from), r.perMinute, now)
+	return ok
+}
+
 // network returns the key for a source address. IPv6 addresses are grouped by /64, the least that a customer gets.
 func network(a netip.Addr) netip.Addr {
 	if a.Is6() {
