@@ -187,14 +187,14 @@ func TestReplayOfAnExpiredEvent(t *testing.T) {
 // A digest leaves out the events that lost their mapping, both when it is built and when it is replayed.
 func TestDigestChecksEachEvent(t *testing.T) {
 	t.Parallel()
-	n, clock, sim := ruled(t, "2027-06-13T12:00:00+02:00", event.Target{Digest: every(time.Minute)})
+	n, clock, sim := ruled(t, "2027-06-13T12:00:00+02:00", event.Target{Digest: every(time.Second)})
 	sim.Faults().Add(vendors.Fault{Code: "131026", Times: 1})
 	for i, eventType := range []string{"a", "b", "a", "c"} {
 		n.tell(eventType, i)
 	}
 	n.stored(t, 4)
 	n.rules("wa", event.Target{Recipients: []string{couple}, Types: []string{"a", "b"}})
-	clock.set(t, "2027-06-13T12:01:01+02:00")
+	clock.set(t, "2027-06-13T12:00:01+02:00")
 	letter := n.letters(1)[0]
 	if body := string(letter.Letter.Delivery.Body); !strings.Contains(body, "3 updates") || strings.Contains(body, "Room: 3") {
 		t.Errorf("the digest is %s", body)
