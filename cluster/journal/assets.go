@@ -130,7 +130,7 @@ func (j *Journal) useBucket(ctx context.Context, name string) error {
 	if err != nil {
 		return j.storeError(fmt.Errorf("bucket %s: %w", name, err))
 	}
-	j.buckets[name] = &Bucket{j: j, kv: kv}
+	j.buckets[name] = newBucket(j, kv)
 	return nil
 }
 
@@ -211,7 +211,7 @@ func (j *Journal) ensureBucket(ctx context.Context, c jetstream.KeyValueConfig) 
 	if err != nil {
 		return err
 	}
-	j.buckets[c.Bucket] = &Bucket{j: j, kv: kv}
+	j.buckets[c.Bucket] = newBucket(j, kv)
 	return nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"sync/atomic"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
@@ -15,14 +16,24 @@ import (
 // Bucket is a key-value store in the log. Keys consist of A-Za-z0-9 and -_/=. and must not start or end with a
 // dot. It is safe for concurrent use.
 type Bucket struct {
-	j       *Journal
-	kv      jetstream.KeyValue
-	patient bool
+	j        *Journal
+	kv       jetstream.KeyValue
+	inFlight *atomic.Int64 // bytes of the writes in progress that must leave the reserve free; shared by all views
+	patient  bool
+	reserved bool
+}
+
+func newBucket(j *Journal, kv jetstream.KeyValue) *Bucket {
+	return &Bucket{j: j, kv: kv, inFlight: new(atomic.Int64)}
 }
 
 // Patient returns a view of the bucket whose calls wait and retry while the log is unavailable, as Append does.
 // A retried Create or Update can fail with ErrConflict because its own first attempt succeeded.
-func (b *Bucket) Patient() *Bucket { return &Bucket{b.j, b.kv, true} }
+func (b *Bucket) Patient() *Bucket {
+	view := *b
+	view.patient = true
+	return &view
+}
 
 func (b *Bucket) call(ctx context.Context, do func(context.Context) error) error {
 	return b.j.withEviction(ctx, streamOf(b.kv.Bucket()), func(ctx context.Context) error {
@@ -92,7 +103,7 @@ func isDeletion(h nats.Header) bool {
 
 // Put sets the key's value unconditionally.
 func (b *Bucket) Put(ctx context.Context, key string, data []byte) (revision uint64, err error) {
-	err = b.call(ctx, func(ctx context.Context) (err error) {
+	err = b.write(ctx, key, len(data), func(ctx context.Context) (err error) {
 		revision, err = b.kv.Put(ctx, key, data)
 		return err
 	})
@@ -101,7 +112,7 @@ func (b *Bucket) Put(ctx context.Context, key string, data []byte) (revision uin
 
 // Create sets the value of a new key. It fails with ErrConflict if the key exists.
 func (b *Bucket) Create(ctx context.Context, key string, data []byte) (revision uint64, err error) {
-	err = b.call(ctx, func(ctx context.Context) (err error) {
+	err = b.write(ctx, key, len(data), func(ctx context.Context) (err error) {
 		revision, err = b.kv.Create(ctx, key, data)
 		return err
 	})
@@ -114,7 +125,7 @@ func (b *Bucket) Create(ctx context.Context, key string, data []byte) (revision 
 // Update sets the key's value if the key is at the given revision. Otherwise it fails with ErrConflict.
 func (b *Bucket) Update(ctx context.Context, key string, data []byte, revision uint64) (uint64, error) {
 	before := revision
-	err := b.call(ctx, func(ctx context.Context) (err error) {
+	err := b.write(ctx, key, len(data), func(ctx context.Context) (err error) {
 		revision, err = b.kv.Update(ctx, key, data, before)
 		return err
 	})
@@ -123,20 +134,29 @@ func (b *Bucket) Update(ctx context.Context, key string, data []byte, revision u
 
 // Delete removes the key and its value, even if the bucket is full. Deleting a missing key is not an error.
 func (b *Bucket) Delete(ctx context.Context, key string) error {
-	note := func(ctx context.Context) error { return b.kv.Delete(ctx, key) } // writes a delete marker for watchers
-	err := b.call(ctx, note)
-	if errors.Is(stream.KindOf(err), ErrFull) { // purge the value to make room for the marker
-		if err = b.call(ctx, func(ctx context.Context) error { return b.purge(ctx, key) }); err == nil {
-			err = b.call(ctx, note)
-		}
-	}
-	return b.fail("deleting", key, err)
+	return b.delete(ctx, key, func(ctx context.Context) error { return b.kv.Delete(ctx, key) })
 }
 
-func (b *Bucket) purge(ctx context.Context, key string) error {
-	s, err := b.j.js.Stream(ctx, streamOf(b.kv.Bucket()))
-	if err != nil {
+// DeleteWithNote is like Delete, but stores a short note in the delete marker. Watch reports the note as the data
+// of the deletion.
+func (b *Bucket) DeleteWithNote(ctx context.Context, key string, note []byte) error {
+	return b.delete(ctx, key, func(ctx context.Context) error {
+		marker := &nats.Msg{Subject: subjectOf(b.kv.Bucket(), key), Header: nats.Header{"KV-Operation": {"DEL"}}, Data: note}
+		_, err := b.j.js.PublishMsg(ctx, marker)
 		return err
+	})
+}
+
+// delete calls mark, which writes the delete marker that watchers need. A missing key gets no marker if the marker
+// could use up the reserve.
+func (b *Bucket) delete(ctx context.Context, key string, mark func(context.Context) error) error {
+	if b.keepsReserve(key) {
+		switch _, err := b.ofLeader(ctx, key); {
+		case errors.Is(err, ErrNotFound):
+			return nil
+		case err != nil:
+			return err
+		}
 	}
-	return s.Purge(ctx, jetstream.WithPurgeSubject(subjectOf(b.kv.Bucket(), key)))
+	return b.fail("deleting", key, b.force(ctx, int64(len(key)+entryOverhead), mark))
 }

@@ -13,7 +13,7 @@ import (
 const (
 	// On a full disk, the embedded server stops responding until it is restarted. The journal therefore keeps a
 	// reserve. It refuses new events when free space falls below the reserve, and refuses writes that finish
-	// existing work below half of it.
+	// existing work below half of it. An erasure may continue down to an eighth.
 	diskReserve    = 256 * mib
 	diskReserveMin = 16 * mib
 	diskCacheTTL   = 200 * time.Millisecond // how long a free space reading is cached
@@ -44,6 +44,7 @@ type purpose int64
 const (
 	beginWork  purpose = 1 // the reserve is divided by this value
 	finishWork purpose = 2
+	eraseData  purpose = 8
 )
 
 // check fails with ErrFull if there is too little free space for the purpose.

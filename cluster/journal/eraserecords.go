@@ -113,6 +113,14 @@ func (j *Journal) recordOthers(ctx context.Context, seq uint64, but []int) error
 			others = append(others, entry.Record)
 		}
 	}
-	_, err = j.RecordDeliveries(ctx, others)
-	return err
+	if len(others) > 1 && j.Alone() {
+		id, one := inOne(others)
+		return j.record(ctx, id, one, eraseData)
+	}
+	for _, r := range others {
+		if err := j.record(ctx, r.Delivery.MessageID(), r, eraseData); err != nil {
+			return err
+		}
+	}
+	return nil
 }

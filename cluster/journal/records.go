@@ -21,11 +21,15 @@ func (j *Journal) Record(ctx context.Context, msgID string, r *event.Record) err
 			return fmt.Errorf("record: %w", err)
 		}
 	}
+	return j.record(ctx, msgID, r, finishWork)
+}
+
+func (j *Journal) record(ctx context.Context, msgID string, r *event.Record, p purpose) error {
 	data, err := encode(r)
 	if err != nil {
 		return err
 	}
-	if err := j.disk.check(finishWork); err != nil {
+	if err := j.disk.check(p); err != nil {
 		return fmt.Errorf("recording: %w", err)
 	}
 	if err := j.withEviction(ctx, streamRecords, func(ctx context.Context) error {

@@ -1,0 +1,137 @@
+package journal
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/wedsync/wedsync/cluster/stream"
+)
+
+// A bucket that cannot evict keeps a reserve, so that access can be revoked when the bucket is full. Deletions,
+// writes that do not grow a value and writes through [Bucket.Reserved] may use the reserve. If the reserve is
+// used up too, or an earlier release filled it, such a write enlarges the bucket.
+
+const (
+	reserveShare = 16 // the reserve is 1/reserveShare of the bucket
+	// A bucket is enlarged by 1/enlargeShare. That is less than the reserve, so ordinary writes gain no room.
+	enlargeShare = 2 * reserveShare
+	// entryOverhead is an upper bound on what JetStream stores with a value, apart from the key.
+	entryOverhead = 128
+)
+
+// Reserved returns a view of the bucket whose writes succeed even if the bucket is full. Use it only for records
+// that take access away, and that only an admin can create.
+func (b *Bucket) Reserved() *Bucket {
+	view := *b
+	view.reserved = true
+	return &view
+}
+
+// Size returns the bucket's size limit in bytes.
+func (b *Bucket) Size(ctx context.Context) (size int64, err error) {
+	err = b.j.retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) error {
+		info, err := b.info(ctx)
+		size = info.Config.MaxBytes
+		return err
+	})
+	return size, b.j.fail("reading the size of "+b.kv.Bucket(), err)
+}
+
+func (b *Bucket) info(ctx context.Context) (info jetstream.StreamInfo, err error) {
+	answer, err := b.j.ofLeader(ctx, "INFO."+streamOf(b.kv.Bucket()), "")
+	if err == nil {
+		err = responseError(answer)
+	}
+	if err == nil {
+		err = json.Unmarshal(answer, &info)
+	}
+	return info, err
+}
+
+// keepsReserve reports whether ordinary writes to the key must leave the reserve free.
+func (b *Bucket) keepsReserve(key string) bool {
+	switch b.kv.Bucket() {
+	case bucketConfig, bucketSecrets:
+		return true
+	case bucketAnswers:
+		return strings.Contains(key, ".") // other keys are evictable
+	}
+	return false
+}
+
+// write calls do, which stores size bytes under the key, unless that would take space from the reserve.
+func (b *Bucket) write(ctx context.Context, key string, size int, do func(context.Context) error) error {
+	need := int64(len(key) + size + entryOverhead)
+	switch {
+	case b.reserved:
+		return b.force(ctx, need, do)
+	case !b.keepsReserve(key):
+		return b.call(ctx, do)
+	}
+	inFlight := b.inFlight.Add(need)
+	defer b.inFlight.Add(-need)
+	replaces := false
+	err := b.call(ctx, func(ctx context.Context) error {
+		asking, cancel := context.WithTimeout(ctx, stream.TryTimeout)
+		defer cancel()
+		info, err := b.info(asking)
+		if err != nil {
+			return err
+		}
+		if limit := info.Config.MaxBytes; limit <= 0 || int64(info.State.Bytes)+inFlight <= limit-limit/reserveShare {
+			return do(ctx)
+		}
+		old, err := b.ofLeader(ctx, key)
+		if err != nil && !errors.Is(err, ErrNotFound) {
+			return err
+		}
+		if replaces = err == nil && size <= len(old.Data); replaces {
+			return nil
+		}
+		return fmt.Errorf("%w: the remaining space is reserved for revocations; delete unused entries, or enlarge the log", ErrFull)
+	})
+	if replaces {
+		return b.force(ctx, need, do)
+	}
+	return err
+}
+
+// force calls do. If the bucket is full, it enlarges the bucket by at least need bytes and calls do again.
+func (b *Bucket) force(ctx context.Context, need int64, do func(context.Context) error) error {
+	err := b.call(ctx, do)
+	if !errors.Is(stream.KindOf(err), ErrFull) {
+		return err
+	}
+	if failed := b.enlarge(ctx, need); failed != nil {
+		return errors.Join(err, failed)
+	}
+	return b.call(ctx, do)
+}
+
+// enlarge raises the bucket's size limit. The new limit depends on the stored bytes and not on the old limit, so
+// that concurrent calls do not add up.
+func (b *Bucket) enlarge(ctx context.Context, need int64) error {
+	b.j.evictor.mu.Lock()
+	defer b.j.evictor.mu.Unlock()
+	s, err := b.j.js.Stream(ctx, streamOf(b.kv.Bucket()))
+	if err != nil {
+		return err
+	}
+	config, used := s.CachedInfo().Config, int64(s.CachedInfo().State.Bytes)
+	size := used + max(used/enlargeShare, need)
+	if size <= config.MaxBytes {
+		return nil
+	}
+	config.MaxBytes = size
+	if _, err := b.j.js.UpdateStream(ctx, config); err != nil {
+		return err
+	}
+	b.j.log.Warn().Str("log_part", b.kv.Bucket()).Int64("bytes", size).
+		Msg("this part of the log is full; enlarged it to store a revocation or a deletion")
+	return nil
+}
