@@ -182,6 +182,8 @@ type Mapping struct {
 	// Fields maps payload field names to expressions. Each expression adds or replaces that field in the
 	// delivered payload. The stored event is not changed.
 	Fields map[string]string `json:"fields,omitempty"`
+	// ChargedTo is the tenant whose limits the mapping counts toward. It is empty if no owner has stored the mapping.
+	ChargedTo string `json:"chargedTo,omitempty"`
 
 	Revision uint64 `json:"-"`
 }

@@ -14,15 +14,20 @@ func (r *Registry) Check(in event.Integration, values map[string]event.Secret) e
 	if len(in.Settings) == 0 {
 		in.Settings = json.RawMessage(`{}`)
 	}
+	var secretsGrowth int
 	err := r.check(&in)
 	if err == nil {
-		secrets, _ := r.config.Sealer.Open(in.ID, r.secretsOf(in.ID).sealed)
-		err = setSecrets(in, cloneSecrets(secrets), values)
+		before, _ := r.config.Sealer.Open(in.ID, r.secretsOf(in.ID).sealed)
+		after := cloneSecrets(before)
+		err = setSecrets(in, after, values)
+		secretsGrowth = currentSize(after) - currentSize(before)
 	}
 	if err != nil {
 		return &InvalidError{What: "integration", ID: in.ID, Err: err}
 	}
-	return nil
+	growth := r.integrationGrowth(in)
+	growth.secrets += secretsGrowth
+	return r.checkQuota(in.Tenant(), growth)
 }
 
 // CheckAmong returns the error that PutMapping would return for m if the given integrations were stored.
@@ -33,5 +38,8 @@ func (r *Registry) CheckAmong(m event.Mapping, integrations []event.Integration)
 		}
 		return r.vendorOf(id)
 	})
-	return err
+	if err != nil {
+		return err
+	}
+	return r.checkQuota(m.ChargedTo, r.mappingGrowth(m))
 }

@@ -17,6 +17,8 @@
 // condition is false, the next matching mapping is tried. Its fields produce the delivered payload. Package
 // expression limits the cost of an evaluation.
 //
+// The index counts what each owner has stored (usage.go), and writes are refused at the owner's limits (quota.go).
+//
 // Secrets are sealed (encrypted) with the primary key of the master key. Each node reports the keys that it has
 // in the secrets bucket, under node.<name>. Secrets are not re-encrypted with a new key until every node has it;
 // see masterkey.go.

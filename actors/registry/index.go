@@ -27,6 +27,8 @@ type index struct {
 	patterns       node
 	secretExpiries map[string]time.Time           // when each integration's old secrets expire, if a time is set
 	accountUsers   map[string]map[string]struct{} // for each shared account, the IDs of the integrations that use it
+	usage          map[tenantID]usage
+	charges        map[recordKey]charge // for the records that are not in a slot; see chargeOf
 }
 
 // slot holds the data for one integration ID: its configuration, its secrets or both.
@@ -39,6 +41,7 @@ type slot struct {
 	group           string // key of its group in index.groups
 	at              int    // its position in that group
 	account         string // ID of the account that it shares, if any
+	tenant          tenantID
 	// entry caches the decoded integration for as long as something else, such as its actor, references it. The
 	// pointer is weak so that idle integrations use no memory for it.
 	entry atomic.Pointer[weak.Pointer[Entry]]
@@ -60,6 +63,8 @@ func newIndex(sealer *Sealer) *index {
 		mappings:       map[string]*route{},
 		secretExpiries: map[string]time.Time{},
 		accountUsers:   map[string]map[string]struct{}{},
+		usage:          map[tenantID]usage{},
+		charges:        map[recordKey]charge{},
 	}
 }
 
@@ -131,6 +136,7 @@ func (x *index) putIntegration(in event.Integration, data []byte) bool {
 		x.join(s, group)
 	}
 	x.setAccount(s, in.Account)
+	s.tenant = idOfTenant(in.Tenant())
 	if s.data, s.revision = data, in.Revision; in.OldSecretsEnd.IsZero() {
 		delete(x.secretExpiries, in.ID)
 	} else {

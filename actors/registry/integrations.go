@@ -19,6 +19,8 @@ import (
 // Put returns an *InvalidError if the vendor's adapter rejects the settings. Secrets can be set later with
 // SetSecrets; until then, Entry.Connection reports which are missing. The vendor cannot be changed, because the
 // secrets would then be sent to a different vendor. If the address changes, the secrets must be set again.
+//
+// Put returns an *event.OwnerLimitError if the integration is new or larger, and its tenant has no room for it.
 func (r *Registry) Put(ctx context.Context, in event.Integration) (event.Integration, error) {
 	in = cloneIntegration(in)
 	if len(in.Settings) == 0 {
@@ -31,7 +33,12 @@ func (r *Registry) Put(ctx context.Context, in event.Integration) (event.Integra
 	if was, ok := r.Lookup(in.ID); ok && in.OldSecretsEnd.IsZero() {
 		in.OldSecretsEnd = was.Integration.OldSecretsEnd
 	}
-	return r.write(ctx, in)
+	var stored event.Integration
+	err := r.withinQuota(ctx, in.Tenant(), func() usage { return r.integrationGrowth(in) }, func() (err error) {
+		stored, err = r.write(ctx, in)
+		return err
+	})
+	return stored, err
 }
 
 // check sets the category of an integration and validates it.

@@ -77,7 +77,7 @@ func (r *Registry) vendorOf(id string) string {
 }
 
 // PutMapping creates or replaces a mapping, and handles its revision like Put. Its targets do not have to exist
-// yet. It validates the mapping like CheckMapping.
+// yet. It validates the mapping like CheckMapping, and applies the limits of m.ChargedTo like Put.
 func (r *Registry) PutMapping(ctx context.Context, m event.Mapping) (event.Mapping, error) {
 	m.V = event.Version
 	if _, err := checkMapping(m, r.vendorOf); err != nil {
@@ -87,7 +87,11 @@ func (r *Registry) PutMapping(ctx context.Context, m event.Mapping) (event.Mappi
 	if err != nil {
 		return event.Mapping{}, &InvalidError{What: "mapping", ID: m.ID, Err: err}
 	}
-	if m.Revision, err = r.put(ctx, mappingPrefix+m.ID, data, m.Revision); err != nil {
+	err = r.withinQuota(ctx, m.ChargedTo, func() usage { return r.mappingGrowth(m) }, func() (err error) {
+		m.Revision, err = r.put(ctx, mappingPrefix+m.ID, data, m.Revision)
+		return err
+	})
+	if err != nil {
 		return event.Mapping{}, err
 	}
 	return m, nil

@@ -84,6 +84,7 @@ type Registry struct {
 	closed  <-chan struct{}
 	watches sync.WaitGroup
 	readers *journal.Readers
+	quota   *quota
 
 	mu       sync.RWMutex // guards the four fields below
 	index    *index
@@ -102,9 +103,13 @@ func Open(ctx context.Context, config Config) (*Registry, error) {
 	if err := config.Validate(); err != nil {
 		return nil, err
 	}
+	quota, err := newQuota(ctx, config)
+	if err != nil {
+		return nil, err
+	}
 	watching, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	r := &Registry{
-		config: config, log: config.Logger, cancel: cancel, closed: watching.Done(),
+		config: config, log: config.Logger, quota: quota, cancel: cancel, closed: watching.Done(),
 		index:    newIndex(config.Sealer),
 		problems: map[recordKey]Problem{},
 		applied:  map[string]uint64{},

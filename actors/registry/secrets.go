@@ -10,7 +10,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // secretField is the prefix of adapter.Problem.Field for a secret.
@@ -46,7 +45,8 @@ func (r *Registry) secretsOf(id string) secretsSnapshot {
 // were meant for the old address. Signing secrets are kept.
 //
 // SetSecrets returns an *InvalidError if the adapter does not know or rejects a secret. Missing secrets are not
-// an error, so that they can be set one at a time.
+// an error, so that they can be set one at a time. It returns an *event.OwnerLimitError if the secrets grow and the
+// integration's tenant has no room for them.
 func (r *Registry) SetSecrets(ctx context.Context, id string, values map[string]event.Secret) error {
 	var to []string // the new addresses, if they have changed
 	err := r.changeSecrets(ctx, id, func(e *Entry, secrets event.Secrets) error {
@@ -126,21 +126,19 @@ func (r *Registry) changeSecrets(ctx context.Context, id string, edit func(*Entr
 		if was.entry == nil {
 			return fmt.Errorf("%s: %w", key.key, ErrNotFound)
 		}
-		sealed, err := r.edit(ctx, was, id, edit)
+		sealed, grows, err := r.edit(ctx, was, id, edit)
 		if sealed == nil || err != nil {
 			return err
 		}
-		var revision uint64
-		if was.revision == 0 {
-			revision, err = r.config.Store.Secrets.Create(ctx, key.key, sealed)
-		} else {
-			revision, err = r.config.Store.Secrets.Update(ctx, key.key, sealed, was.revision)
+		var growth usage
+		if grows {
+			growth.secrets = storedSize(sealed) - storedSize(was.sealed)
 		}
-		if err == nil {
-			return r.awaitAllNodes(ctx, key, revision)
-		}
-		if !errors.Is(err, journal.ErrConflict) {
-			return storeError(key.key, err)
+		err = r.withinQuota(ctx, was.entry.Integration.Tenant(), func() usage { return growth }, func() error {
+			return r.putSealed(ctx, key, sealed, was.revision)
+		})
+		if !errors.Is(err, ErrConflict) {
+			return err
 		}
 		if err := r.awaitConflictingWrite(ctx, key, was.revision); err != nil {
 			return err
@@ -148,8 +146,22 @@ func (r *Registry) changeSecrets(ctx context.Context, id string, edit func(*Entr
 	}
 }
 
-// edit decrypts the secrets, applies edit and encrypts the result. It returns nil if nothing changed.
-func (r *Registry) edit(ctx context.Context, was secretsSnapshot, id string, edit func(*Entry, event.Secrets) error) ([]byte, error) {
+// putSealed replaces the given revision of an integration's secrets, and waits until the change is visible.
+func (r *Registry) putSealed(ctx context.Context, key recordKey, sealed []byte, revision uint64) (err error) {
+	if revision == 0 {
+		revision, err = r.config.Store.Secrets.Create(ctx, key.key, sealed)
+	} else {
+		revision, err = r.config.Store.Secrets.Update(ctx, key.key, sealed, revision)
+	}
+	if err != nil {
+		return storeError(key.key, err)
+	}
+	return r.awaitAllNodes(ctx, key, revision)
+}
+
+// edit decrypts the secrets, applies edit and encrypts the result. sealed is nil if nothing changed. grows reports
+// whether the current values are larger than before.
+func (r *Registry) edit(ctx context.Context, was secretsSnapshot, id string, edit func(*Entry, event.Secrets) error) (sealed []byte, grows bool, err error) {
 	before, err := r.config.Sealer.Open(id, was.sealed)
 	if errors.Is(err, ErrSeal) && !r.config.Sealer.Opens(sealedBy(was.sealed)) {
 		all, unknown := r.MasterKeys(ctx)
@@ -158,16 +170,17 @@ func (r *Registry) edit(ctx context.Context, was secretsSnapshot, id string, edi
 		}
 	}
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	after := cloneSecrets(before)
 	if err := edit(was.entry, after); err != nil {
-		return nil, &InvalidError{What: "integration", ID: id, Err: err}
+		return nil, false, &InvalidError{What: "integration", ID: id, Err: err}
 	}
 	if equalSecrets(before, after) {
-		return nil, nil
+		return nil, false, nil
 	}
-	return r.config.Sealer.Seal(id, after)
+	sealed, err = r.config.Sealer.Seal(id, after)
+	return sealed, currentSize(after) > currentSize(before), err
 }
 
 func cloneSecrets(secrets event.Secrets) event.Secrets {

@@ -5,12 +5,16 @@ import "github.com/wedsync/wedsync/cluster/journal"
 // applyChange applies one change to the index, wakes the goroutines that are waiting for it and notifies subscribers.
 func (r *Registry) applyChange(bucket string, c journal.Change) {
 	apply, id := r.decodeChange(bucket, c)
+	charge := chargeOf(bucket, c)
 	r.changing.Lock()
 	defer r.changing.Unlock()
 
 	key := recordKey{bucket, c.Key}
 	r.mu.Lock()
+	r.index.book(r.index.integrations[id].charge(), -1)
 	changed := apply != nil && apply()
+	r.index.book(r.index.integrations[id].charge(), 1)
+	r.index.setCharge(key, charge)
 	var borrowers []string
 	if changed && id != "" {
 		borrowers = r.index.invalidateAccountUsers(id)

@@ -37,7 +37,7 @@ func (r *Registry) awaitAllNodes(ctx context.Context, key recordKey, revision ui
 // ErrNotFound if the record does not exist.
 func (r *Registry) remove(ctx context.Context, key recordKey) error {
 	r.mu.RLock()
-	was := r.revision(key)
+	was, tenant := r.revision(key), r.index.tenantOf(key)
 	r.mu.RUnlock()
 	switch {
 	case r.isClosed():
@@ -49,7 +49,7 @@ func (r *Registry) remove(ctx context.Context, key recordKey) error {
 	if key.bucket == secretsBucket {
 		bucket = r.config.Store.Secrets
 	}
-	if err := bucket.Delete(ctx, key.key); err != nil {
+	if err := deleteRecord(ctx, bucket, key.key, tenant); err != nil {
 		return storeError(key.key, err)
 	}
 	if err := r.await(ctx, key, func() bool { return r.revision(key) != was }); err != nil {
