@@ -18,6 +18,8 @@ type Caller struct {
 	channels []event.Pattern // if nil, a caller without an owner can access all channels
 	expires  time.Time
 
+	chargedTo string // the tenant of the bound key that created the caller's key or portal link, if any
+
 	// The id and proof of the API key that the caller presented, or empty if there was none. They tie the
 	// sessions that the caller starts to the key's lifetime.
 	key   string

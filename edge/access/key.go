@@ -42,7 +42,8 @@ type Key struct {
 type keyRecord struct {
 	V int `json:"v"`
 	Key
-	Hash string `json:"hash"` // hex SHA-256 of the full key
+	Hash      string `json:"hash"`                // hex SHA-256 of the full key
+	ChargedTo string `json:"chargedTo,omitempty"` // the tenant of the bound key that created this key, if any
 }
 
 // InvalidError reports that the settings for a new key or invitation are invalid.
@@ -220,10 +221,11 @@ func decode(id string, data []byte) (*cachedKey, error) {
 	}
 	k := &cachedKey{s.Key, [sha256.Size]byte(hash), s.caller(), &usage{}}
 	k.caller.setKey(id, k.hash)
+	k.caller.chargedTo = s.ChargedTo
 	return k, nil
 }
 
-func encode(k Key, text event.Secret) ([]byte, error) {
+func encode(k Key, text event.Secret, chargedTo string) ([]byte, error) {
 	sum := sha256.Sum256([]byte(text.Reveal()))
-	return json.Marshal(keyRecord{event.Version, k, hex.EncodeToString(sum[:])})
+	return json.Marshal(keyRecord{event.Version, k, hex.EncodeToString(sum[:]), chargedTo})
 }

@@ -72,6 +72,7 @@ type Config struct {
 	Now        func() time.Time      // default time.Now
 	Metrics    prometheus.Registerer // optional
 	Nodes      journal.Nodes         // the other nodes; nil on a standalone node
+	Quota      Quota                 // limits the keys that owners create; optional
 }
 
 // Keyring stores and authenticates API keys. It is safe for concurrent use.
@@ -158,7 +159,7 @@ func (r *Keyring) find(id string, proof [sha256.Size]byte, of func(hash [sha256.
 func (r *Keyring) Keys(by *Caller) []Key {
 	var all []Key
 	for _, k := range *r.cache.Load() {
-		if by.Owns(k.key.Owner) {
+		if by.Manages(k.key.Owner, k.caller.chargedTo) {
 			all = append(all, k.snapshot())
 		}
 	}
@@ -168,7 +169,7 @@ func (r *Keyring) Keys(by *Caller) []Key {
 
 // Key returns a key that the caller can access, or [ErrUnknown].
 func (r *Keyring) Key(by *Caller, id string) (Key, error) {
-	if k := (*r.cache.Load())[id]; k != nil && by.Owns(k.key.Owner) {
+	if k := (*r.cache.Load())[id]; k != nil && by.Manages(k.key.Owner, k.caller.chargedTo) {
 		return k.snapshot(), nil
 	}
 	return Key{}, ErrUnknown
@@ -188,7 +189,8 @@ func (k Key) clone() Key {
 
 // Create stores a new key and returns it with its secret text, which cannot be retrieved later. The key
 // inherits the caller's owner variables. Create fails with an [*InvalidError], or with an [*ExceedsError] if
-// the key would have more access than the caller. It returns once all reachable nodes know the key.
+// the key would have more access than the caller. The key counts toward the limits of the caller's tenant; see
+// [Quota]. Create returns once all reachable nodes know the key.
 func (r *Keyring) Create(ctx context.Context, by *Caller, k Key) (Key, event.Secret, error) {
 	k = k.clone()
 	for name, v := range by.owner {
@@ -209,11 +211,11 @@ func (r *Keyring) Create(ctx context.Context, by *Caller, k Key) (Key, event.Sec
 	var text event.Secret
 	k.ID, text = newText()
 	k.CreatedBy, k.CreatedAt, k.LastUsedAt = by.actor, now, time.Time{}
-	data, err := encode(k, text)
+	data, err := encode(k, text, by.Tenant())
 	if err != nil {
 		return Key{}, event.Secret{}, err
 	}
-	if _, err := r.cfg.Bucket.Create(ctx, recordPrefix+k.ID, data); err != nil {
+	if err := r.create(ctx, by.Tenant(), recordPrefix+k.ID, data); err != nil {
 		return Key{}, event.Secret{}, err
 	}
 	return k, text, r.enforce(ctx, func() bool { return (*r.cache.Load())[k.ID] != nil })
@@ -230,11 +232,12 @@ func (r *Keyring) Revoke(ctx context.Context, by *Caller, id string) (Key, error
 	if err != nil {
 		return Key{}, err
 	}
-	if err := r.cfg.Bucket.Delete(ctx, recordPrefix+id); err != nil {
+	tenant := r.tenantOf(id)
+	if err := r.delete(ctx, tenant, recordPrefix+id); err != nil {
 		return Key{}, err
 	}
 	err = r.enforce(ctx, func() bool { return (*r.cache.Load())[id] == nil })
-	_ = r.cfg.Bucket.Delete(ctx, recordPrefix+id+usedSuffix) // a leftover record is harmless
+	_ = r.delete(ctx, tenant, recordPrefix+id+usedSuffix) // a leftover record is harmless
 	return k, err
 }
 

@@ -22,7 +22,7 @@ const revokedPrefix = "revoked."
 
 // RevocationConfig configures [OpenRevocations]. Bucket is required.
 type RevocationConfig struct {
-	Bucket Bucket // the log's bucket "config"
+	Bucket Bucket // the log's bucket "config"; pass its Reserved view, so that Revoke works when it is full
 	Logger zerolog.Logger
 	Now    func() time.Time // default time.Now
 	Nodes  journal.Nodes    // the other nodes; nil on a standalone node

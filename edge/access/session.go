@@ -27,6 +27,10 @@ const SessionAge = 12 * time.Hour
 // is closest to expiry.
 const maxSessions = 100
 
+// maxTenantSessions limits the sessions and links that all keys of one tenant have started, in the same way. A
+// bound key could otherwise invite any number of guests by adding variables to its owner.
+const maxTenantSessions = 500
+
 // sessionPrefix begins the bucket key of a session. The rest is the hash of its token.
 const sessionPrefix = "session."
 
@@ -130,7 +134,10 @@ func (s *Sessions) begin(ctx context.Context, one session) (event.Secret, error)
 func (s *Sessions) store(ctx context.Context, one session) (token event.Secret, err error) {
 	data, err := json.Marshal(one)
 	if err == nil {
-		err = s.makeRoom(ctx, &one)
+		err = s.makeRoom(ctx, maxSessions, one.sameIdentity)
+	}
+	if tenant := s.cfg.Keys.tenantOf(one.Key); err == nil && tenant != "" {
+		err = s.makeRoom(ctx, maxTenantSessions, func(other *session) bool { return s.cfg.Keys.tenantOf(other.Key) == tenant })
 	}
 	if err != nil {
 		return token, err
@@ -147,18 +154,18 @@ func (s *Sessions) store(ctx context.Context, one session) (token event.Secret, 
 	return token, nil
 }
 
-// makeRoom ends one session of the same key or guest if it already has maxSessions.
-func (s *Sessions) makeRoom(ctx context.Context, next *session) error {
+// makeRoom ends the counted session that is closest to expiry, if there are at least limit of them.
+func (s *Sessions) makeRoom(ctx context.Context, limit int, counts func(*session) bool) error {
 	count, first, ends := 0, "", time.Time{}
 	for name, one := range *s.open.Load() {
-		if !one.sameIdentity(next) {
+		if !counts(&one) {
 			continue
 		}
 		if count++; count == 1 || one.Ends.Before(ends) {
 			first, ends = name, one.Ends
 		}
 	}
-	if count < maxSessions {
+	if count < limit {
 		return nil
 	}
 	return s.end(ctx, first)

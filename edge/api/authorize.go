@@ -24,7 +24,7 @@ func (a *API) reachable(c caller, id string) bool {
 		return true
 	}
 	e, ok := a.cfg.Integrations.Lookup(id)
-	return ok && c.Owns(e.Integration.Owner)
+	return ok && c.manages(&e.Integration)
 }
 
 // accessibleIDs returns the ids of the integrations that the caller can access, or nil if the caller is
@@ -35,7 +35,7 @@ func (a *API) accessibleIDs(c caller) []string {
 	}
 	ids := []string{}
 	for _, in := range a.cfg.Integrations.Integrations() {
-		if c.Owns(in.Owner) {
+		if c.manages(&in) {
 			ids = append(ids, in.ID)
 		}
 	}
@@ -49,7 +49,18 @@ func (a *API) ownerOf(ctx context.Context, id string) map[string]string {
 	if err != nil {
 		return nil
 	}
-	return maps.Clone(e.Integration.Owner)
+	return auditedOwner(e.Integration.Owner, e.Integration.ChargedTo)
+}
+
+// auditedOwner returns the owner of a resource without the variables that the tenant chargedTo has added, so that
+// one owner cannot write into another's audit log.
+func auditedOwner(owner map[string]string, chargedTo string) map[string]string {
+	owner = maps.Clone(owner)
+	if chargedTo != "" {
+		own := strings.Split(chargedTo, ",")
+		maps.DeleteFunc(owner, func(name, v string) bool { return !slices.Contains(own, name+"="+v) })
+	}
+	return owner
 }
 
 // ownerOfMapping returns the owner of a mapping that the caller can access. The owner consists of the
@@ -66,7 +77,7 @@ func (a *API) ownerOfMapping(ctx context.Context, id string) map[string]string {
 		case !ok: // includes category targets, whose integrations can change
 			return nil
 		case i == 0:
-			owner = maps.Clone(e.Integration.Owner)
+			owner = auditedOwner(e.Integration.Owner, e.Integration.ChargedTo)
 		default:
 			maps.DeleteFunc(owner, func(name, v string) bool { return e.Integration.Owner[name] != v })
 		}
@@ -201,7 +212,7 @@ func (a *API) checkTargetChannels(c caller, m *event.Mapping) error {
 			to := publishesOn(&in)
 			switch {
 			case to == "" || c.Covers(to, in.Owner):
-			case !c.Owns(in.Owner):
+			case !c.manages(&in):
 				return problem.New(problem.MappingInvalid, "targets[%d]: an integration in the category %s publishes on channels that the API key cannot access", i, t.Category)
 			default:
 				return problem.New(problem.MappingInvalid, "targets[%d]: %s publishes on %.300q, and the API key cannot access all of those channels", i, in.ID, to)

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -217,6 +218,9 @@ type Config struct {
 	Insecure bool
 	// RequireOwner rejects an integration that has no owner and does not set everybody.
 	RequireOwner bool
+	// Limits holds the node's Timeout, ParkLimit and WebhooksPerHour, which an owner cannot exceed. The defaults
+	// are 30 s, 48 h and 1000.
+	Limits event.Limits
 
 	Publisher    Publisher
 	History      History
@@ -263,6 +267,9 @@ type Config struct {
 
 // WithDefaults returns the configuration with unset fields filled in.
 func (c Config) WithDefaults() Config {
+	c.Limits.Timeout = cmp.Or(c.Limits.Timeout, event.Duration(30*time.Second))
+	c.Limits.ParkLimit = cmp.Or(c.Limits.ParkLimit, event.Duration(48*time.Hour))
+	c.Limits.WebhooksPerHour = cmp.Or(c.Limits.WebhooksPerHour, 1000)
 	if c.Analytics == nil {
 		c.Analytics = func() Analytics { return nil }
 	}

@@ -78,10 +78,27 @@ func diagnose(e *registry.Entry) (problems, warnings []problem.Field) {
 			warnings = append(warnings, problem.Field{Field: w.Field, Reason: w.Reason})
 		}
 	}
+	if account := e.Integration.Account; account != "" {
+		return withoutAccount(connectProblems(err), account), slices.DeleteFunc(warnings, ofAccount)
+	}
 	for _, to := range e.Plain() {
 		warnings = append(warnings, problem.Field{Field: "settings", Reason: "events are sent to " + to + " without TLS, so anyone on the network path can read them"})
 	}
 	return connectProblems(err), warnings
+}
+
+// ofAccount reports whether a field of an integration that shares an account comes from that account.
+func ofAccount(f problem.Field) bool {
+	return !slices.Contains([]string{"account", "settings.to", "settings.language", "settings.time_zone"}, f.Field)
+}
+
+// withoutAccount replaces the problems of a shared account with a reference to it, because they can quote its
+// settings. The account's own view lists them.
+func withoutAccount(problems []problem.Field, account string) []problem.Field {
+	if !slices.ContainsFunc(problems, ofAccount) {
+		return problems
+	}
+	return append(slices.DeleteFunc(problems, ofAccount), problem.Field{Field: "account", Reason: "the shared account " + account + " has missing or invalid settings; ask its admin to fix them"})
 }
 
 // connectProblems converts an error from connecting an integration to a list of invalid fields.
@@ -142,7 +159,7 @@ func (a *API) routeIntegrations(h huma.API) {
 
 // entry returns an integration if it exists and the caller can access it.
 func (a *API) entry(ctx context.Context, id string) (*registry.Entry, error) {
-	if e, ok := a.cfg.Integrations.Lookup(id); ok && callerOf(ctx).Owns(e.Integration.Owner) {
+	if e, ok := a.cfg.Integrations.Lookup(id); ok && callerOf(ctx).manages(&e.Integration) {
 		return e, nil
 	}
 	return nil, noIntegration(id)
@@ -155,7 +172,7 @@ func noIntegration(id string) error {
 func (a *API) listIntegrations(ctx context.Context, in *listInput) (*body[page[integration]], error) {
 	c := callerOf(ctx)
 	all := slices.DeleteFunc(a.cfg.Integrations.Integrations(), func(x event.Integration) bool {
-		return !c.Owns(x.Owner) || in.Vendor != "" && x.Vendor != in.Vendor || in.Category != "" && x.Category != in.Category
+		return !c.manages(&x) || in.Vendor != "" && x.Vendor != in.Vendor || in.Category != "" && x.Category != in.Category
 	})
 	slice, next := paginate(all, in.After, in.Limit, func(x event.Integration) string { return x.ID })
 	out := page[integration]{Items: make([]integration, 0, len(slice)), Next: next}
@@ -252,17 +269,19 @@ func (a *API) admit(c caller, in *event.Integration) error {
 	if in.Account != "" && !a.reachable(c, in.Account) {
 		return problem.New(problem.IntegrationInvalid, "account: there is no integration %.80q", in.Account)
 	}
-	return a.checkOwnerChosen(in)
+	a.chargeIntegration(c, in)
+	return cmp.Or(a.checkCeilings(c, in), a.checkOwnerChosen(in))
 }
 
 // put stores an integration, and keeps an existing pause unless the request sets one. If the request has no
 // revision, put retries on conflicts.
 func (a *API) put(ctx context.Context, in event.Integration) (event.Integration, error) {
+	a.chargeIntegration(callerOf(ctx), &in)
 	asked, pause := in.Revision, in.Paused
 	for {
 		e, exists := a.cfg.Integrations.Lookup(in.ID)
 		switch {
-		case exists && !callerOf(ctx).Owns(e.Integration.Owner):
+		case exists && !callerOf(ctx).manages(&e.Integration):
 			return in, noIntegration(in.ID)
 		case asked > 0 && (!exists || e.Revision != asked):
 			return in, problem.New(problem.PreconditionFailed, "the integration %q is not at revision %d", in.ID, asked)

@@ -78,7 +78,7 @@ func (a *API) createKey(ctx context.Context, in *createKeyInput) (_ *body[newKey
 		for i, s := range in.Body.Scopes {
 			scopes[i] = string(s)
 		}
-		a.audit(ctx, made.Owner, "key.create", made.ID, truncate(in.Body.Name+": "+strings.Join(scopes, " "), 500), err)
+		a.audit(ctx, auditedOwner(made.Owner, callerOf(ctx).Tenant()), "key.create", made.ID, truncate(in.Body.Name+": "+strings.Join(scopes, " "), 500), err)
 	}()
 	made, text, err := a.cfg.Keys.Create(ctx, callerOf(ctx).Caller, in.Body)
 	var invalid *access.InvalidError
@@ -93,7 +93,7 @@ func (a *API) createKey(ctx context.Context, in *createKeyInput) (_ *body[newKey
 
 func (a *API) revokeKey(ctx context.Context, in *keyInput) (_ *struct{}, err error) {
 	var k access.Key
-	defer func() { a.audit(ctx, k.Owner, "key.revoke", in.ID, k.Name, err) }()
+	defer func() { a.audit(ctx, auditedOwner(k.Owner, callerOf(ctx).Tenant()), "key.revoke", in.ID, k.Name, err) }()
 	k, err = a.cfg.Keys.Revoke(ctx, callerOf(ctx).Caller, in.ID)
 	return nil, noKey(err, in.ID)
 }

@@ -151,11 +151,12 @@ func (a *API) mayPutMapping(ctx context.Context, id string) error {
 	return nil
 }
 
-// admitMapping returns an error if the caller may not use the mapping's pattern or targets.
+// admitMapping sets the tenant of a mapping, and returns an error if the caller may not use its pattern or targets.
 func (a *API) admitMapping(c caller, m *event.Mapping) error {
 	if err := a.mappingProblem(c, m); err != nil {
 		return err
 	}
+	a.chargeMapping(c, m)
 	return a.checkTargetChannels(c, m)
 }
 

@@ -165,7 +165,7 @@ func (n *Node) openAPI(ctx context.Context) error {
 		return err
 	}
 	n.apiKeys, err = access.Open(ctx, access.Config{
-		Bucket: config, Configured: []access.Configured{admin}, Nodes: n.readers(), Logger: n.part("api keys"), Metrics: n.Metrics,
+		Bucket: config, Configured: []access.Configured{admin}, Quota: n.Registry, Nodes: n.readers(), Logger: n.part("api keys"), Metrics: n.Metrics,
 	})
 	if err != nil {
 		return err
@@ -196,6 +196,9 @@ func (n *Node) openAPI(ctx context.Context) error {
 		},
 		AnalyticsStarts: n.records.Starts, EventTypes: n.types,
 		Burning: n.burningNow, Clients: func() api.Clients { return n.clients }, RequireOwner: n.cfg.API.RequireOwner,
+		Limits: event.Limits{
+			Timeout: event.Duration(n.cfg.Delivery.Timeout), ParkLimit: event.Duration(n.cfg.Delivery.ParkLimit), WebhooksPerHour: n.cfg.Delivery.WebhooksPerHour,
+		},
 		Troubles: n.troubles, Filling: n.filling, Began: n.incidentsBegan,
 		Node: n.cfg.Node.Name, Version: ReadVersion().Version, Logger: n.part("api"),
 	}
@@ -275,7 +278,7 @@ func (n *Node) openClients(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	revocations, err := access.OpenRevocations(ctx, access.RevocationConfig{Bucket: config, Nodes: n.readers(), Logger: n.part("revocations")})
+	revocations, err := access.OpenRevocations(ctx, access.RevocationConfig{Bucket: config.Reserved(), Nodes: n.readers(), Logger: n.part("revocations")})
 	if err != nil {
 		return err
 	}
