@@ -13,7 +13,7 @@
 //
 // These types are shared by all integrations of a node and are safe for concurrent use:
 //
-//	Gate          divides the node's call slots fairly among integrations
+//	Gate          divides the node's call slots fairly among owners and their integrations
 //	Guard         blocks private and reserved addresses, to prevent SSRF
 //	Sender        makes HTTP and SMTP calls through the Guard
 //

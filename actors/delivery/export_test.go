@@ -13,11 +13,11 @@ var MailAddr = mailAddr
 // Held is how many keys the limiter remembers.
 func Held(l *KeyedLimiter) int { return len(l.recent) + len(l.older) }
 
-// Guests is how many integrations the gate remembers.
+// Guests is how many integrations and owners the gate remembers.
 func Guests(g *Gate) int {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return len(g.entries)
+	return len(g.entries) + len(g.owners)
 }
 
 // Kept reports whether the lanes keep a map.

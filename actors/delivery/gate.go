@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"container/list"
 	"sync"
 	"time"
 )
@@ -8,13 +9,20 @@ import (
 // reservationTTL is how long a slot stays reserved for a woken integration before it is offered to the next one.
 const reservationTTL = time.Second
 
-// Gate divides the node's call slots among integrations, so that none can starve the others. An integration may
-// take a slot only while it has fewer calls in flight than there are free slots. One busy integration therefore
-// gets at most half of the slots. With n busy integrations, each gets capacity/(n+1), and as many stay free.
+// ownerReserve keeps part of an owner's share free for its other integrations. An integration may take a slot only
+// while it has fewer calls in flight than ownerReserve times the unused part of the share.
+const ownerReserve = 4
+
+// Gate divides the node's call slots among owners, and then among each owner's integrations, so that none can
+// starve the others. An integration without an owner counts as an owner of its own.
 //
-// An integration that is refused joins a queue. When slots become free, eligible integrations in the queue are
-// woken in order, each with a slot reserved for it. A woken integration must call TryAcquire, or Leave if it has
-// nothing to send. Otherwise its reservation expires after a second.
+// An owner may take a slot only while it holds fewer than there are free slots. One busy owner therefore gets at
+// most half of the slots. With n busy owners, each gets capacity/(n+1), and as many stay free. A call cannot be
+// preempted, so NewOwnerGate also sets a fixed share for each owner. One integration gets about four fifths of it.
+//
+// An integration that is refused joins its owner's queue. When slots become free, the owners take turns, and
+// eligible integrations are woken in order, each with a slot reserved for it. A woken integration must call
+// TryAcquire, or Leave if it has nothing to send. Otherwise its reservation expires after a second.
 //
 //	if gate.TryAcquire(id, limit) {
 //		// Start the call, and call Release(id) when it finishes.
@@ -27,15 +35,28 @@ const reservationTTL = time.Second
 type Gate struct {
 	mu       sync.Mutex
 	capacity int
+	share    int // slots that one owner may hold
 	taken    int
+	queued   int // integrations in the owners' queues
 	entries  map[string]*gateEntry
-	waiting  gateList // the queue, longest waiting first
-	reserved gateList // integrations with a reserved slot, oldest reservation first
+	owners   map[string]*gateOwner
+	turns    list.List // of *gateOwner: the owners with a queue, in the order in which they are served
+	reserved gateList  // integrations with a reserved slot, oldest reservation first
+}
+
+// gateOwner is the gate's state for one owner.
+type gateOwner struct {
+	name    string // "" if it stands for one integration without an owner
+	entries int
+	held    int           // slots taken or reserved
+	waiting gateList      // the queue, longest waiting first
+	turn    *list.Element // its place in Gate.turns; nil if the queue is empty
 }
 
 // gateEntry is the gate's state for one integration.
 type gateEntry struct {
 	id         string
+	owner      *gateOwner
 	inFlight   int
 	limit      int // from the last TryAcquire; 0 means no limit
 	wake       func()
@@ -46,41 +67,63 @@ type gateEntry struct {
 }
 
 // NewGate returns a gate with the given number of slots. If capacity is not positive, it uses 100.
-func NewGate(capacity int) *Gate {
+func NewGate(capacity int) *Gate { return NewOwnerGate(capacity, 100) }
+
+// NewOwnerGate is like NewGate, but one owner never holds more than percent of the slots. The share is at least
+// one slot.
+func NewOwnerGate(capacity, percent int) *Gate {
 	if capacity <= 0 {
 		capacity = 100
 	}
-	return &Gate{capacity: capacity, entries: make(map[string]*gateEntry)}
+	return &Gate{
+		capacity: capacity, share: max(capacity*percent/100, 1),
+		entries: make(map[string]*gateEntry), owners: make(map[string]*gateOwner),
+	}
 }
 
-// TryAcquire tries to take a slot for an integration and reports whether it succeeded. The integration must have
-// fewer calls in flight than limit (0 means no limit), and fewer than the number of free, unreserved slots. If it
-// is refused, it joins the queue; see Wait.
-func (g *Gate) TryAcquire(id string, limit int) bool {
+// TryAcquire is like TryAcquireFor for an integration without an owner.
+func (g *Gate) TryAcquire(id string, limit int) bool { return g.TryAcquireFor("", id, limit) }
+
+// TryAcquireFor tries to take a slot for an owner's integration and reports whether it succeeded. The integration
+// must have fewer calls in flight than limit (0 means no limit). If it is refused, it joins the queue; see Wait.
+func (g *Gate) TryAcquireFor(owner, id string, limit int) bool {
 	var wakes wakeList
 	defer wakes.run() // runs after the mutex is unlocked
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.expireReservations(&wakes)
-	v := g.entry(id)
+	v := g.entry(owner, id)
 	v.limit = limit
+	if v.owner.name != owner { // the integration has a new owner, who takes over its calls
+		g.unlist(v)
+		g.disown(v)
+		g.adopt(v, owner)
+		g.reserve(&wakes)
+	}
 	if v.list == &g.reserved {
-		g.reserved.remove(v)
+		g.unlist(v)
 	}
 	if !g.mayTake(v) {
 		if v.list == nil {
-			g.waiting.push(v)
+			g.enqueue(v)
 		}
 		g.reserve(&wakes) // any slot reserved for v is free again
 		return false
 	}
-	if v.list != nil {
-		v.list.remove(v)
-	}
+	g.unlist(v)
 	v.wake = nil
 	v.inFlight++
+	v.owner.held++
 	g.taken++
 	return true
+}
+
+// OwnerLimited reports whether the share of the integration's owner keeps it from taking another slot.
+func (g *Gate) OwnerLimited(id string) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	v := g.entries[id]
+	return v != nil && v.list != &g.reserved && !g.withinShare(v.owner, v.inFlight)
 }
 
 // Release returns a slot that the integration acquired. It does nothing if the integration has none.
@@ -95,6 +138,7 @@ func (g *Gate) Release(id string) {
 		return
 	}
 	v.inFlight--
+	v.owner.held--
 	g.taken--
 	g.reserve(&wakes)
 	g.forget(v)
@@ -110,14 +154,14 @@ func (g *Gate) Wait(id string, wake func()) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.expireReservations(&wakes)
-	v := g.entry(id)
+	v := g.entry("", id)
 	if v.list == &g.reserved {
 		wakes.add(wake)
 		return
 	}
 	v.wake = wake
 	if v.list == nil {
-		g.waiting.push(v)
+		g.enqueue(v)
 		g.reserve(&wakes)
 	}
 }
@@ -135,7 +179,7 @@ func (g *Gate) Leave(id string) {
 	if v == nil || v.list == nil {
 		return
 	}
-	v.list.remove(v)
+	g.unlist(v)
 	v.wake = nil
 	g.reserve(&wakes)
 	g.forget(v)
@@ -152,15 +196,16 @@ func (g *Gate) InUse() int {
 func (g *Gate) Waiting() int {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.waiting.n
+	return g.queued
 }
 
-// entry returns the state of an integration, creating it if necessary.
-func (g *Gate) entry(id string) *gateEntry {
+// entry returns the state of an integration. If there is none, it creates it under the given owner.
+func (g *Gate) entry(owner, id string) *gateEntry {
 	v := g.entries[id]
 	if v == nil {
 		v = &gateEntry{id: id}
 		g.entries[id] = v
+		g.adopt(v, owner)
 	}
 	return v
 }
@@ -169,29 +214,101 @@ func (g *Gate) entry(id string) *gateEntry {
 func (g *Gate) forget(v *gateEntry) {
 	if v.inFlight == 0 && v.list == nil {
 		delete(g.entries, v.id)
+		g.disown(v)
+	}
+}
+
+// adopt counts an integration and its calls toward an owner.
+func (g *Gate) adopt(v *gateEntry, owner string) {
+	if v.owner = g.owners[owner]; v.owner == nil {
+		v.owner = &gateOwner{name: owner}
+		if owner != "" {
+			g.owners[owner] = v.owner
+		}
+	}
+	v.owner.entries++
+	v.owner.held += v.inFlight
+}
+
+// disown undoes adopt. The integration must not be in a list.
+func (g *Gate) disown(v *gateEntry) {
+	v.owner.held -= v.inFlight
+	if v.owner.entries--; v.owner.entries == 0 {
+		delete(g.owners, v.owner.name)
+	}
+}
+
+// enqueue adds an integration to its owner's queue.
+func (g *Gate) enqueue(v *gateEntry) {
+	o := v.owner
+	o.waiting.push(v)
+	g.queued++
+	if o.turn == nil {
+		o.turn = g.turns.PushBack(o)
+	}
+}
+
+// unlist removes an integration from its owner's queue or cancels its reservation.
+func (g *Gate) unlist(v *gateEntry) {
+	switch o := v.owner; v.list {
+	case &g.reserved:
+		g.reserved.remove(v)
+		o.held--
+	case &o.waiting:
+		o.waiting.remove(v)
+		g.queued--
+		if o.waiting.n == 0 {
+			g.turns.Remove(o.turn)
+			o.turn = nil
+		}
 	}
 }
 
 // free returns the number of slots that are neither taken nor reserved.
 func (g *Gate) free() int { return g.capacity - g.taken - g.reserved.n }
 
-func (g *Gate) mayTake(v *gateEntry) bool {
-	return v.inFlight < g.free() && (v.limit <= 0 || v.inFlight < v.limit)
+// withinShare reports whether an owner's share has room for an integration with the given calls in flight.
+func (g *Gate) withinShare(o *gateOwner, inFlight int) bool {
+	return o.name == "" || inFlight < ownerReserve*(g.share-o.held)
 }
 
-// reserve reserves slots for eligible integrations in the queue and wakes them. While a slot is free, only
-// integrations with a call in flight are ineligible, so the loop skips at most capacity entries.
+func (g *Gate) mayTake(v *gateEntry) bool {
+	return v.owner.held < g.free() && g.withinShare(v.owner, v.inFlight) && (v.limit <= 0 || v.inFlight < v.limit)
+}
+
+// firstEligible returns the first integration in an owner's queue that may take a slot, or nil.
+func (g *Gate) firstEligible(o *gateOwner) *gateEntry {
+	if o.held >= g.free() || !g.withinShare(o, 0) {
+		return nil
+	}
+	v := o.waiting.first
+	for v != nil && !g.mayTake(v) {
+		v = v.next
+	}
+	return v
+}
+
+// reserve reserves slots for eligible integrations and wakes them, one for each owner in turn. While a slot is
+// free, it skips only owners and integrations that hold a slot, so its work is bounded by the capacity.
 func (g *Gate) reserve(wakes *wakeList) {
-	for v := g.waiting.first; v != nil && g.free() > 0; {
-		next := v.next
-		if g.mayTake(v) {
-			g.waiting.remove(v)
+	for turn := g.turns.Front(); turn != nil && g.free() > 0; {
+		o, _ := turn.Value.(*gateOwner)
+		next := turn.Next()
+		if v := g.firstEligible(o); v != nil {
+			g.unlist(v)
 			g.reserved.push(v)
+			o.held++
 			v.reservedAt = time.Now()
 			wakes.add(v.wake)
 			v.wake = nil
+			if o.turn != nil {
+				g.turns.MoveToBack(turn)
+				if next == nil {
+					next = turn
+				}
+			}
 		}
-		v = next
+		turn = next
 	}
 }
 
@@ -203,7 +320,7 @@ func (g *Gate) expireReservations(wakes *wakeList) {
 	lapsed := false
 	for now := time.Now(); g.reserved.first != nil && now.Sub(g.reserved.first.reservedAt) > reservationTTL; lapsed = true {
 		v := g.reserved.first
-		g.reserved.remove(v)
+		g.unlist(v)
 		g.forget(v)
 	}
 	if lapsed {
