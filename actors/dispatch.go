@@ -17,12 +17,14 @@ func (in *integration) pump() {
 	}
 	if reason, over := in.over(); over {
 		in.leaveLine()
+		in.returnPermit()
 		in.skipAll(reason)
 		return
 	}
 	in.expire()
 	if _, why := in.resting(); why != "" && !in.asks() {
 		in.leaveLine()
+		in.returnPermit()
 		return
 	}
 	for in.startNext(in.sys.cfg.Now()) {
@@ -43,47 +45,68 @@ func (in *integration) startNext(now time.Time) bool {
 		in.leaveLine()
 		return false
 	}
-	if in.queued = !in.sys.gate.TryAcquire(in.id, in.limits.MaxInFlight); in.queued {
+	if in.queued = !in.acquireSlot(); in.queued {
 		root, self := in.sys.root, in.self
 		in.sys.gate.Wait(in.id, func() { root.Send(self, slotFree{}) })
 		return false
 	}
-	key, item, _ := in.lanes.Next(now)
-	if in.sys.isErased((*item).d) {
+	t := in.permit.task
+	hasPermit := t != nil
+	if in.permit.task = nil; !hasPermit {
+		_, item, _ := in.lanes.Next(now)
+		t = *item
+	}
+	if in.setAside(t, now) {
 		in.sys.gate.Release(in.id)
-		in.settle(*item, event.Skipped, event.ReasonErased, "")
 		return true
 	}
-	if until := in.quietUntil((*item).d, now); !until.IsZero() {
-		in.sys.gate.Release(in.id)
-		in.holdQuiet(key, (*item).d, until)
-		return true
+	if !hasPermit {
+		if wait := in.recipientWait(t, now); wait > 0 {
+			in.sys.gate.Release(in.id)
+			in.lanes.Pause(t.d.Lane(), now.Add(wait))
+			return true
+		}
+		if wait := in.limiter.Take(now); wait > 0 {
+			in.sys.gate.Release(in.id)
+			in.lanes.Pause(t.d.Lane(), time.Time{})
+			in.wakeAt(now.Add(wait))
+			return false
+		}
+		if in.requestPermit(t) {
+			in.sys.gate.Release(in.id)
+			return false
+		}
 	}
-	if _, all := in.blockedRecipients((*item).d); all {
-		in.sys.gate.Release(in.id)
-		in.lanes.Pause(key, now.Add(slotPause))
-		return true
-	}
-	if wait := in.recipientWait(*item, now); wait > 0 {
-		in.sys.gate.Release(in.id)
-		in.lanes.Pause(key, now.Add(wait))
-		return true
-	}
-	if wait := in.limiter.Take(now); wait > 0 {
-		in.sys.gate.Release(in.id)
-		in.lanes.Pause(key, time.Time{})
-		in.wakeAt(now.Add(wait))
-		return false
-	}
+	in.permit.turn = turn{}
 	in.breaker.Allow(now)
-	in.startAttempt(*item, in.breaker.State() == delivery.HalfOpen)
+	in.startAttempt(t, in.breaker.State() == delivery.HalfOpen)
 	return true
+}
+
+// setAside skips a lane's head or pauses the lane if the delivery must not be sent now. It reports whether it did.
+func (in *integration) setAside(t *task, now time.Time) bool {
+	if in.sys.isErased(t.d) {
+		in.settle(t, event.Skipped, event.ReasonErased, "")
+		return true
+	}
+	if until := in.quietUntil(t.d, now); !until.IsZero() {
+		in.holdQuiet(t.d.Lane(), t.d, until)
+		return true
+	}
+	if _, all := in.blockedRecipients(t.d); all {
+		in.lanes.Pause(t.d.Lane(), now.Add(slotPause))
+		return true
+	}
+	return false
 }
 
 // startable reports whether a lane's head and the breaker are ready for an attempt now; if they will
 // be by themselves, the actor is woken then.
 func (in *integration) startable(now time.Time) bool {
 	at, ok := in.lanes.Wake(now)
+	if in.permit.task != nil {
+		at, ok = in.permit.turn.at, true
+	}
 	if in.breaker.State() == delivery.Open && at.Before(in.breaker.NextProbe()) {
 		at = in.breaker.NextProbe()
 	}
@@ -91,6 +114,8 @@ func (in *integration) startable(now time.Time) bool {
 		at = in.rest
 	}
 	switch {
+	case in.permit.asking:
+		return false
 	case !ok, in.breaker.State() == delivery.HalfOpen: // the probe is out; its answer decides
 		return false
 	case at.After(now):

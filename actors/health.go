@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"maps"
@@ -130,6 +131,9 @@ func (in *integration) stateNow() (event.State, string) {
 	if p := in.lastProbe; p != nil && !p.OK {
 		return event.Degraded, "the last health probe failed: " + p.Reason
 	}
+	if in.permit.slow && len(in.kept.tasks) > 0 {
+		return event.Degraded, "deliveries are waiting for the rate limit of the shared account " + cmp.Or(in.entry.Integration.Account, in.id)
+	}
 	if _, tries := in.rate.Rate(in.sys.cfg.Now()); tries == 0 && in.countLate(in.sys.cfg.Now()) > 0 {
 		return event.Unknown, "not known yet: deliveries are late and no call to the vendor has finished"
 	}
@@ -226,7 +230,7 @@ func (s *System) Healths(ctx context.Context) []event.Health {
 	for i := range all {
 		h, ok := live[all[i].ID]
 		if !ok {
-			h = idleHealth(&all[i])
+			h = s.idleHealth(&all[i])
 			if owner := s.cfg.Placement.Owner(s.cfg.Journal.ShardOf(h.Integration)); h.State == event.Idle && silent[owner] {
 				h.State, h.Reason = event.Unknown, "node "+owner+" is not responding"
 			}
@@ -281,13 +285,17 @@ func (s *System) inboxes(ctx context.Context, integration string) map[string]*ev
 }
 
 // idleHealth returns the health of an integration that has no actor.
-func idleHealth(in *event.Integration) event.Health {
+func (s *System) idleHealth(in *event.Integration) event.Health {
 	h := event.Health{Integration: in.ID, Vendor: in.Vendor, State: event.Idle, SuccessRate: 1}
 	switch {
 	case in.Disabled:
 		h.State, h.Reason = event.DisabledState, event.ReasonDisabled
 	case in.Paused != nil:
 		h.State, h.Reason, h.Since = event.Paused, in.Paused.Reason, in.Paused.At
+	default:
+		if err := accountStopped(s.accountOf(in)); err != nil {
+			h.State, h.Reason = event.Paused, err.Error()
+		}
 	}
 	return h
 }

@@ -30,7 +30,9 @@ type integration struct {
 	entry   *registry.Entry // nil: deleted, or not known here
 	deleted bool            // its deletion was seen
 	conn    adapter.Connection
-	connErr error
+	connErr error              // why the vendor cannot be called: invalid settings, or a stopped account
+	tenant  string             // see event.Integration.Tenant
+	account *event.Integration // the account that it shares, or nil
 	limits  event.Limits
 
 	lanes      delivery.Lanes[*task]
@@ -38,6 +40,7 @@ type integration struct {
 	limiter    delivery.Limiter
 	rest       time.Time              // the vendor wants no call before
 	recipients *delivery.KeyedLimiter // nil: no limit
+	permit     permit
 	inFlight   int
 	queued     bool         // in line for a call slot
 	paused     *event.Pause // by an admin, or by an answer of which the registry may not know yet; nil: it is not
@@ -120,6 +123,11 @@ func (in *integration) Receive(c actor.Context) {
 			in.withheld(m)
 			in.proceed()
 		}
+	case permitted:
+		if m.incarnation == in.incarnation {
+			in.permitted(m)
+			in.proceed()
+		}
 	case settled:
 		if m.incarnation == in.incarnation {
 			in.forget(m.task)
@@ -152,6 +160,7 @@ func (in *integration) Receive(c actor.Context) {
 		}
 	case reload:
 		in.configure()
+		in.checkTurn()
 		in.proceed()
 	case lookAgain:
 		if in.kept.fromPark() == 0 { // else those are what was found there
@@ -228,7 +237,7 @@ func (in *integration) proceed() {
 func (in *integration) configure() {
 	entry, ok := in.sys.cfg.Registry.Lookup(in.id)
 	if !ok {
-		in.entry, in.conn, in.paused = nil, nil, nil
+		in.entry, in.conn, in.paused, in.account = nil, nil, nil, nil
 		in.deleted = in.sys.cfg.Registry.Deleted(in.id)
 		in.setLimits(&event.Integration{})
 		return
@@ -240,11 +249,14 @@ func (in *integration) configure() {
 	if in.entry != nil {
 		before = in.entry.Integration.Paused
 	}
-	in.entry = entry
+	in.entry = entry // the registry also replaces the entry when its account changes
+	in.tenant, in.account = entry.Integration.Tenant(), in.sys.accountOf(&entry.Integration)
 	in.forgetProbe()
 	in.conn, in.connErr = entry.Callable()
 	if in.connErr != nil {
 		in.log.Warn().Err(in.connErr).Msg("the integration is misconfigured; its deliveries stay pending until it is fixed")
+	} else {
+		in.connErr = accountStopped(in.account)
 	}
 	in.sys.tellPlain(entry)
 	after := entry.Integration.Paused

@@ -81,6 +81,12 @@ type (
 		task        *task
 		probe       bool
 	}
+	permitted struct {
+		incarnation uint64
+		task        *task
+		turn        turn
+		refusal     *event.OwnerLimitError // set if the owner's budget is spent
+	}
 	attempted struct {
 		incarnation uint64
 		task        *task

@@ -97,12 +97,17 @@ func (in *integration) record(d *event.Delivery) *event.DeliveryRecord {
 	if in.entry == nil {
 		return r
 	}
-	until := in.entry.Integration.Resumed
-	if in.entry.Integration.Paused.Wanted() {
-		until = in.sys.cfg.Now().UTC()
-	}
-	if until.After(r.AcceptedAt) {
-		r.PausedUntil = until
+	for _, of := range []*event.Integration{&in.entry.Integration, in.account} {
+		if of == nil {
+			continue
+		}
+		until := of.Resumed
+		if of.Paused.Wanted() {
+			until = in.sys.cfg.Now().UTC()
+		}
+		if until.After(r.AcceptedAt) && until.After(r.PausedUntil) {
+			r.PausedUntil = until
+		}
 	}
 	return r
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // TellNow sends an event to its mapped integrations immediately, without using the log. It is meant for alerts while
-// the log is unavailable. It ignores circuit breakers and rate limits, and records nothing.
+// the log is unavailable. It ignores circuit breakers, rate limits and budgets, and records nothing.
 //
 // told is the set of delivery IDs to skip, and TellNow adds the deliveries that succeed. Deliveries that fail, are
 // paused or fall in quiet hours are left for a later call. The error describes the failures.
@@ -29,7 +29,9 @@ func (s *System) TellNow(ctx context.Context, ev event.Event, told map[string]bo
 		mu.Lock()
 		done := told[d.ID]
 		mu.Unlock()
-		if done || skipped != "" || match.Entry.Integration.Paused != nil || isQuiet(match.Quiet(ev.Type), now) {
+		in := &match.Entry.Integration
+		paused := in.Paused != nil || accountStopped(s.accountOf(in)) != nil
+		if done || skipped != "" || paused || isQuiet(match.Quiet(ev.Type), now) {
 			continue
 		}
 		all.Go(func() {

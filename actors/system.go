@@ -53,6 +53,7 @@ type System struct {
 	unwatch    func()
 	plain      sync.Map // by integration ID, the revision for which the missing-TLS warning was logged
 	full       sync.Map // fullLog by integration
+	counters   counterLocks
 	deadIndex  deadIndex
 	shares     ownerShares
 }
@@ -65,7 +66,8 @@ func New(cfg Config) (*System, error) {
 	}
 	s := &System{
 		cfg: cfg, log: cfg.Logger, router: &routing.Router{Registry: cfg.Registry, Now: cfg.Now, MaxHops: cfg.MaxHops},
-		live: live.NewBook(live.Config{Now: cfg.Now}), gate: delivery.NewGate(cfg.MaxInFlight), goroutines: newGoroutines(),
+		live: live.NewBook(live.Config{Now: cfg.Now}), goroutines: newGoroutines(),
+		gate:   delivery.NewOwnerGate(cfg.MaxInFlight, cfg.Owners.CallPercent),
 		shards: make([]atomic.Pointer[actor.PID], cfg.Journal.Shards()),
 	}
 	s.workers = newWorkers(s.goroutines)

@@ -15,16 +15,30 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 )
 
-// ErrUntestable means that the integration has no external vendor or no sample to test with.
+// ErrUntestable means that the integration has no external vendor, has no sample to test with, or cannot encode it.
 var ErrUntestable = errors.New("actors: cannot send a test message")
 
+// maxTestWait limits how long a test waits for a shared account's rate limit, and then for a call slot.
+const maxTestWait = 3 * time.Second
+
+// Reasons why a test was not sent.
+const (
+	reasonAccountStopped = "account_stopped"
+	reasonAccountRate    = "account_rate_limit"
+	reasonNoSlot         = "no_call_slot"
+)
+
 // Test sends one of the adapter's sample events to an integration's vendor and returns the attempt. The vendor
-// receives a real message. The call bypasses the log, the circuit breaker, rate limits and pauses, and is not
-// recorded. An empty eventType selects the first sample.
+// receives a real message. The call takes a call slot, but bypasses the log and the integration's own circuit
+// breaker, rate limits and pause. It is not recorded. An empty eventType selects the first sample.
 //
-// Test returns ErrUnknown if the integration does not exist, and ErrUntestable if there is no sample of that type
-// or the integration publishes to a wedsync channel. It can also return an error from building the message, such
-// as an *adapter.SettingsError.
+// If the integration shares an account, the test obeys the account's state and rate limit and counts toward the
+// owner's budget. If the account or a lack of call slots prevents the call, the attempt gives the reason.
+//
+// Test returns ErrUnknown if the integration does not exist, and an *event.OwnerLimitError if its owner has reached
+// a limit. It returns ErrUntestable if there is no sample of that type, the sample cannot be encoded, or the
+// integration publishes to a wedsync channel. If the integration is misconfigured, it returns an error such as an
+// *adapter.SettingsError.
 func (s *System) Test(ctx context.Context, id, eventType string) (event.Attempt, error) {
 	entry, ok := s.cfg.Registry.Lookup(id)
 	if !ok {
@@ -48,14 +62,21 @@ func (s *System) Tell(ctx context.Context, entry *registry.Entry, ev event.Event
 	in, now := &entry.Integration, s.cfg.Now().UTC()
 	ev.V, ev.ID, ev.OccurredAt, ev.AcceptedAt = event.Version, "test-"+uuid.NewString(), now, now
 	d := routing.NewDelivery(&ev, in, in.Owner, now)
-	var err error
-	if d.Body, err = routing.Encode(registry.Match{Entry: entry}, &ev); err != nil {
-		return event.Attempt{}, fmt.Errorf("actors: test of %s: %w", in.ID, err)
-	}
 	conn, err := entry.Callable()
 	if err != nil {
 		return event.Attempt{}, err
 	}
+	if d.Body, err = routing.Encode(registry.Match{Entry: entry}, &ev); err != nil {
+		return event.Attempt{}, fmt.Errorf("%w: %s: %w", ErrUntestable, routing.Reason(err), err)
+	}
+	refusal, err := s.admitTest(ctx, in, d.ID)
+	if err != nil {
+		return event.Attempt{}, err
+	}
+	if refusal != nil {
+		return event.Attempt{Number: 1, StartedAt: now, Verdict: refusal.Kind.String(), Reason: refusal.Reason, Detail: refusal.Detail}, nil
+	}
+	defer s.gate.Release(d.ID)
 	timeout := time.Duration(in.Limits.Timeout)
 	if timeout == 0 {
 		timeout = s.cfg.Timeout
@@ -63,6 +84,43 @@ func (s *System) Tell(ctx context.Context, entry *registry.Entry, ev event.Event
 	attempt, _, _ := s.exchange(ctx, conn, d, timeout)
 	attempt.Number = 1
 	return attempt, nil
+}
+
+// admitTest applies the limits on a test. If it returns neither a refusal nor an error, the caller holds a call slot
+// under id. A test that is not admitted is not charged.
+func (s *System) admitTest(ctx context.Context, in *event.Integration, id string) (refusal *adapter.Verdict, err error) {
+	account := s.accountOf(in)
+	if account != nil && in.Disabled {
+		return &adapter.Verdict{Kind: adapter.KindPause, Reason: event.ReasonDisabled, Detail: "a disabled integration cannot use a shared account; enable it first"}, nil
+	}
+	if stopped := accountStopped(account); stopped != nil {
+		return &adapter.Verdict{Kind: adapter.KindPause, Reason: reasonAccountStopped, Detail: stopped.Error()}, nil //nolint:nilerr // reported as a refusal
+	}
+	if account != nil && account.Limits.PerSecond > 0 {
+		if err := s.chargeTest(ctx, in, true); err != nil { // an owner without budget must not use up the account's rate
+			return nil, err
+		}
+		wait, err := s.reserveCall(ctx, account, maxTestWait)
+		if err != nil {
+			return nil, err
+		}
+		if wait > maxTestWait {
+			detail := fmt.Sprintf("the shared account %s has reached its rate limit; try again in %v", account.ID, wait.Round(time.Second))
+			return &adapter.Verdict{Kind: adapter.KindRetry, Reason: reasonAccountRate, Detail: detail}, nil
+		}
+		if !pause(ctx, wait) {
+			return nil, ctx.Err()
+		}
+	}
+	waiting, cancel := context.WithTimeout(ctx, maxTestWait)
+	defer cancel()
+	if ok, err := s.awaitSlot(waiting, in.Tenant(), id); !ok {
+		return &adapter.Verdict{Kind: adapter.KindRetry, Reason: reasonNoSlot, Detail: "the node has no free call slot; try again"}, err
+	}
+	if err = s.chargeTest(ctx, in, false); err != nil {
+		s.gate.Release(id)
+	}
+	return nil, err
 }
 
 // addressToOwner replaces the owner IDs in a sample with the integration's own, so that the vendor never sees another owner.

@@ -121,3 +121,10 @@ func (x *index) invalidateAccountUsers(account string) []string {
 	}
 	return ids
 }
+
+// IsAccount reports whether another integration shares the account of the integration with the given ID.
+func (r *Registry) IsAccount(id string) bool {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return len(r.index.accountUsers[id]) > 0
+}

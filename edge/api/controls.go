@@ -98,7 +98,8 @@ func (a *API) routeControls(h huma.API) {
 	handle(h, op("reset-breaker", http.MethodPost, "{id}/reset-breaker", "Close the circuit breaker and retry pending deliveries now", access.IntegrationsWrite), a.resetBreaker)
 	handle(h, op("reinstate-integration", http.MethodPost, "{id}/reinstate", "Reinstate a suspended integration", access.IntegrationsWrite), a.reinstate)
 	test := op("test-integration", http.MethodPost, "{id}/test", "Send a sample event to the vendor and return the result", access.IntegrationsWrite)
-	test.Description = "The vendor receives a real message whose event id begins with test-. The message bypasses the circuit breaker, rate limits and any pause, and is not recorded as a delivery."
+	test.Description = "The vendor receives a real message whose event id begins with test-. The message bypasses the integration's circuit breaker, rate limits and pause, and is not recorded as a delivery. " +
+		"If the integration shares an account, the message obeys that account's state and rate limit, and counts toward the owner's message budget."
 	handle(h, test, a.test)
 	secrets := op("set-secrets", http.MethodPut, "{id}/secrets", "Set secrets", access.SecretsWrite)
 	secrets.Description = "Secrets cannot be read back. The previous values still verify incoming webhooks until the overlap ends or the secrets change again."

@@ -1,0 +1,115 @@
+package actors
+
+import (
+	"context"
+	"errors"
+	"math"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/analytics"
+)
+
+// An attempt through a shared account needs a permit: a charge to the owner's budget, and a turn under the account's
+// rate limit. Both are in the log, so a worker obtains them, without holding a call slot. An integration has one
+// permit at a time, so the integrations that share an account take turns. If the log fails, the attempt goes ahead.
+
+// permit is the state of an integration's next attempt through a shared account.
+type permit struct {
+	asking bool  // a worker is obtaining the permit
+	task   *task // the delivery that has the permit; its lane counts it as in flight
+	turn   turn  // kept if the delivery returns to its lane, so that an owner cannot waste the account's rate
+	slow   bool  // the last wait for a turn exceeded the latency objective
+}
+
+// turn is a reserved call through a rate-limited account. The zero value means that there is none.
+type turn struct {
+	at       time.Time
+	revision uint64 // the account's revision; a change to the account voids the turn
+}
+
+// limitedAccount returns the account whose rate limit the integration shares with others, or nil. It may be the
+// integration itself.
+func (in *integration) limitedAccount() *event.Integration {
+	if in.account != nil && in.account.Limits.PerSecond > 0 {
+		return in.account
+	}
+	if in.entry != nil && in.entry.Integration.Limits.PerSecond > 0 && in.sys.cfg.Registry.IsAccount(in.id) {
+		return &in.entry.Integration
+	}
+	return nil
+}
+
+// requestPermit starts a worker that obtains a permit for a delivery. It returns false if none is needed.
+func (in *integration) requestPermit(t *task) bool {
+	if t.d.Failed != nil && !t.reported { // the attempt only handles a late failure, and makes no call
+		return false
+	}
+	charge := t.made == 0 && hasBudget(&in.entry.Integration)
+	account := in.limitedAccount()
+	if !charge && account == nil {
+		return false
+	}
+	d, tenant, held := t.d, in.tenant, in.permit.turn
+	if held.at.Before(in.sys.cfg.Now()) { // saved-up turns would let the account's users send in a burst
+		held = turn{}
+	}
+	in.permit.asking = true
+	in.work(func(ctx context.Context) any {
+		m := permitted{incarnation: in.incarnation, task: t, turn: held}
+		if charge {
+			err := in.sys.chargeDelivery(ctx, tenant, d)
+			if errors.As(err, &m.refusal) {
+				return m
+			}
+			in.warnUnchecked(ctx, err, "the owner's message budget")
+		}
+		if account != nil && held.at.IsZero() {
+			wait, err := in.sys.reserveCall(ctx, account, math.MaxInt64)
+			if err == nil {
+				m.turn = turn{at: in.sys.cfg.Now().Add(wait), revision: account.Revision}
+			}
+			in.warnUnchecked(ctx, err, "the shared account's rate limit")
+		}
+		return m
+	})
+	return true
+}
+
+func (in *integration) warnUnchecked(ctx context.Context, err error, what string) {
+	if err != nil && ctx.Err() == nil {
+		in.log.Warn().Err(err).Msg("cannot check " + what + "; sending the delivery anyway")
+	}
+}
+
+// permitted handles the result of requestPermit.
+func (in *integration) permitted(m permitted) {
+	now := in.sys.cfg.Now()
+	in.permit.asking = false
+	if m.refusal != nil {
+		in.lastError, in.lastErrorAt = event.ReasonBudget, now.UTC()
+		in.settle(m.task, event.Dead, event.ReasonBudget, m.refusal.Error())
+		return
+	}
+	in.permit = permit{task: m.task, turn: m.turn, slow: m.turn.at.Sub(now) > analytics.LatencyLimit}
+	in.checkTurn()
+}
+
+// checkTurn discards the integration's turn if the account has changed since it was reserved.
+func (in *integration) checkTurn() {
+	if in.permit.turn.at.IsZero() {
+		return
+	}
+	if account := in.limitedAccount(); account == nil || account.Revision != in.permit.turn.revision {
+		in.permit.turn, in.permit.slow = turn{}, false
+		in.returnPermit()
+	}
+}
+
+// returnPermit puts the delivery that has the permit back into its lane.
+func (in *integration) returnPermit() {
+	if t := in.permit.task; t != nil {
+		in.permit.task = nil
+		in.lanes.Pause(t.d.Lane(), time.Time{})
+	}
+}
