@@ -283,13 +283,13 @@ func steadily(ctx context.Context, sides ...*side) ([]steadyRun, error) {
 // stuck measures whether a backlog slows other deliveries. It runs two nodes at 500 events a second at the same
 // time. One of them also has 100,000 pending deliveries for a vendor that is down.
 func stuck(ctx context.Context, b *bench) ([]row, error) {
-	quiet, quietVendor, err := b.connected(ctx, true)
+	quiet, quietVendor, err := b.sharedBy(1).connected(ctx, true)
 	if err != nil {
 		return nil, err
 	}
 	defer quietVendor.close()
 	defer func() { _ = quiet.stop(context.WithoutCancel(ctx)) }()
-	n, v, err := b.connected(ctx, true)
+	n, v, err := b.sharedBy(1).connected(ctx, true)
 	if err != nil {
 		return nil, err
 	}

@@ -66,6 +66,7 @@ func run() error {
 		{"edge-steady", onNode(steady)},
 		{"edge-storm", storm},
 		{"stuck", stuck},
+		{"owners", owners},
 		{"configured", onNode(configured)},
 		{"backlog", backlog},
 		{"webhooks", onNode(webhooks)},

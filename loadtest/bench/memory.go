@@ -57,7 +57,7 @@ const dedupExpiry = 13 * time.Minute
 // backlog measures the memory and restart time of a node with a million pending deliveries for a vendor that is
 // down.
 func backlog(ctx context.Context, b *bench) ([]row, error) {
-	n, v, err := b.connected(ctx, false)
+	n, v, err := b.sharedBy(1).connected(ctx, false)
 	if err != nil {
 		return nil, err
 	}

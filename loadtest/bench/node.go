@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -20,6 +21,7 @@ import (
 
 type bench struct {
 	binary string
+	flags  []string // extra flags for nodes
 	env    []string // extra environment for nodes: NAME=value
 }
 
@@ -62,7 +64,7 @@ func (b *bench) launch(more ...string) (_ *node, err error) {
 	if n.dir, err = os.MkdirTemp("", "wedsync-bench-*"); err != nil {
 		return nil, err
 	}
-	n.flags = append([]string{"--clickhouse", "off", "--log-level", "error", "--insecure", "--set", "delivery.allowPrivate=127.0.0.0/8"}, more...)
+	n.flags = append([]string{"--clickhouse", "off", "--log-level", "error", "--insecure", "--set", "delivery.allowPrivate=127.0.0.0/8"}, slices.Concat(b.flags, more)...)
 	if n.Node, err = nodeproc.Start(nodeproc.Config{Binary: b.binary, Dir: n.dir, Flags: n.flags, Env: b.env, Stderr: os.Stderr}); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(n.dir))
 	}

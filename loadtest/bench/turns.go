@@ -54,7 +54,7 @@ func startSides(ctx context.Context, note bool, starts ...startSide) (sides []*s
 // one starts a single node with the given number of integrations. Each channel is routed to one of them.
 func (b *bench) one(integrations int) startSide {
 	return func(ctx context.Context, s *side) error {
-		n, err := b.start(ctx)
+		n, err := b.sharedBy(integrations).start(ctx)
 		if err != nil {
 			return err
 		}
@@ -66,7 +66,7 @@ func (b *bench) one(integrations int) startSide {
 // three starts a three-node cluster with the given number of integrations.
 func (b *bench) three(integrations int) startSide {
 	return func(ctx context.Context, s *side) error {
-		t, err := b.startTrio(ctx)
+		t, err := b.sharedBy(integrations).startTrio(ctx)
 		if err != nil {
 			return err
 		}
