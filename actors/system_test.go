@@ -123,7 +123,7 @@ func TestStopFinishesCallsInFlight(t *testing.T) {
 
 func TestHangingVendorLeavesOthersAlone(t *testing.T) {
 	t.Parallel()
-	n, slow, quick := start(t, func(c *actors.Config) { c.MaxInFlight = 10 }), newSink(t), newSink(t)
+	n, slow, quick := start(t, func(c *actors.Config) { c.MaxInFlight, c.Owners.CallPercent = 10, 100 }), newSink(t), newSink(t)
 	n.connect("slow", slow)
 	n.connect("quick", quick)
 	release := make(chan struct{})

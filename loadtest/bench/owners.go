@@ -9,7 +9,6 @@ import (
 	"net/http/httptest"
 	"strconv"
 	"sync/atomic"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
