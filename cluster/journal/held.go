@@ -63,6 +63,11 @@ func (j *Journal) heldSubject(d *event.Delivery) string {
 	return j.lanePrefix(d) + kindToken(d) + "." + strconv.FormatInt(d.NotBefore.UnixMilli(), 10)
 }
 
+// heldFilterOf returns the subject filter for an integration's held deliveries.
+func (j *Journal) heldFilterOf(integration string) string {
+	return fmt.Sprintf("wait.%d.*.%s.>", j.ShardOf(integration), integration)
+}
+
 // tokenOf is what stands for a text in subjects.
 func tokenOf(text string) string {
 	sum := sha256.Sum256([]byte(text))
@@ -219,7 +224,7 @@ func (j *Journal) HeldFor(ctx context.Context, integration string) (map[string]H
 		if err := event.CheckID(integration); err != nil {
 			return nil, err
 		}
-		filter = fmt.Sprintf("wait.%d.*.%s.>", j.ShardOf(integration), integration)
+		filter = j.heldFilterOf(integration)
 	}
 	subjects, _, err := j.heldSubjects(ctx, filter)
 	counts := map[string]HeldCount{}
