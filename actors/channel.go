@@ -116,7 +116,12 @@ func (ch *channel) handOver(ev *openEvent, p *plan) {
 		if !known {
 			before.queued = ch.own.past.last(d).Load()
 		}
+		room, ok := ch.own.sys.reserveDirect(d)
+		if !ok {
+			return false
+		}
 		one := ch.own.sys.directs.enter(d, ev, max(ch.kept.released, before.queued), before.direct)
+		ch.own.sys.directs.attach(one, room)
 		if one != nil {
 			ch.kept.ways[laneOf(d)] = way{direct: one}
 		}

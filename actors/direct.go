@@ -56,6 +56,7 @@ type direct struct {
 	over          bool          // it has ended
 	left          bool          // given up, since its shard has moved: nothing may follow it here
 	work          *journal.Work // as it came from the work queue
+	reserved      reservation   // in its owner's share of the work queue, until it is settled
 }
 
 // openEvent is an event that is being routed. It is acknowledged when it is routed and its direct deliveries are settled.
@@ -149,6 +150,7 @@ func (l *directs) settle(d *direct) {
 // drop takes a delivery off the list of those that are in memory only. l.mu is held.
 func (l *directs) drop(d *direct) {
 	d.settled = true
+	d.releaseShare()
 	switch {
 	case d.at == nil:
 		delete(l.made, d.delivery.ID)

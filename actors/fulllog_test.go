@@ -19,7 +19,7 @@ import (
 func TestFullWorkQueueDrains(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
-	n, s := startSmall(t, 100_000, func(c *actors.Config) { c.Hold = 4 }), newSink(t)
+	n, s := startSmall(t, 100_000, withoutShares, func(c *actors.Config) { c.Hold = 4 }), newSink(t)
 	n.connect("studio", s)
 	s.answers(always(http.StatusServiceUnavailable))
 	const lanes, each = 20, 20
@@ -46,7 +46,7 @@ func TestLogFullOfHeldDeliveriesDrains(t *testing.T) {
 	testkit.Integration(t) // too slow for -short
 	clock := &wall{}
 	clock.set(t, "2027-06-13T06:59:58+02:00")
-	n := startAs(t, node{now: clock.now, workBytes: 100_000})
+	n := startAs(t, node{now: clock.now, workBytes: 100_000}, withoutShares)
 	s := newSink(t)
 	n.connect("studio", s)
 	if _, err := n.registry.PutMapping(t.Context(), event.Mapping{
@@ -68,7 +68,7 @@ func TestLogFullOfHeldDeliveriesDrains(t *testing.T) {
 // If dead letters cannot be stored, the health report blames the log and not the vendor.
 func TestHealthNamesAFullLog(t *testing.T) {
 	t.Parallel()
-	n, s := startAs(t, node{deadBytes: 20_000, now: time.Now}), newSink(t)
+	n, s := startAs(t, node{deadBytes: 20_000, now: time.Now}, withoutShares), newSink(t)
 	n.connect("studio", s)
 	s.answers(always(http.StatusUnprocessableEntity))
 	n.publish("studio", "a", 0, 100)

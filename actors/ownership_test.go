@@ -34,7 +34,7 @@ func TestFullLogDoesNotBlockHandover(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
 	const room = 20_000
-	n, s := startSmall(t, room, hurried), newSink(t)
+	n, s := startSmall(t, room, withoutShares, hurried), newSink(t)
 	n.connect("studio", s, slowly)
 	sent := n.untilDirect(t, "studio", "l", s)
 	answer := make(chan struct{})
@@ -77,7 +77,7 @@ func TestClusterRecordsAreLeftToTheNextOwner(t *testing.T) {
 func TestHandoverLeavesUnroutedEvents(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
-	n, s := startSmall(t, 100_000), newSink(t)
+	n, s := startSmall(t, 100_000, withoutShares), newSink(t)
 	stays, lane := n.journal.ShardOf("studio"), "l"
 	for i := 0; n.journal.ShardOf("supplier:dashboard:studio:"+lane) == stays; i++ {
 		lane = fmt.Sprint("l", i)
@@ -98,7 +98,7 @@ func TestHandoverLeavesUnroutedEvents(t *testing.T) {
 		t.Errorf("%v events were routed before the hand-over began, and %v when it had ended", before, routed)
 	}
 	n.placement.set(n.name)
-	n.boot()
+	n.boot(withoutShares)
 	inOrder(t, s.wait(t, events))
 	n.results(events)
 }

@@ -19,6 +19,7 @@ type plan struct {
 	ordered    bool // it was looked whether deliveries are superseded
 	span       tracing.Span
 	deliveries []*event.Delivery
+	admitted   int       // number of leading deliveries that fit their owners' shares of the work queue
 	behind     []*direct // earlier deliveries of the channel, which must not be passed by these
 	queued     uint64    // the last position of the deliveries in the work queue
 	noneHeld   bool      // no delivery of the channel is held
@@ -49,17 +50,11 @@ func (p *plan) commit(ctx context.Context) error {
 	if err := p.supersede(ctx); err != nil {
 		return err
 	}
-	if len(p.deliveries) > 0 {
-		if err := p.lineUp(ctx); err != nil {
-			return err
-		}
-		var err error
-		if p.queued, err = p.sys.cfg.Journal.EnqueueAt(ctx, p.deliveries...); err != nil {
-			return fmt.Errorf("enqueue: %w", err)
-		}
+	if err := p.enqueue(ctx); err != nil {
+		return err
 	}
-	for _, letter := range p.letters {
-		if err := p.sys.cfg.Journal.AddDeadLetter(ctx, letter); err != nil {
+	for ; len(p.letters) > 0; p.letters = p.letters[1:] { // a retry must not make room for the same dead letter again
+		if err := p.sys.addDeadLetter(ctx, p.letters[0]); err != nil {
 			return fmt.Errorf("store the dead letter: %w", err)
 		}
 	}
@@ -78,6 +73,26 @@ func (p *plan) commit(ctx context.Context) error {
 		if p.receipt.Status == event.ReceiptFailed {
 			return p.sys.handleLateFailure(ctx, p.receipt, &p.reference)
 		}
+	}
+	return nil
+}
+
+// enqueue writes the deliveries that their owners have room for to the work queue.
+func (p *plan) enqueue(ctx context.Context) error {
+	reserved, err := p.admit(ctx)
+	defer func() {
+		for _, r := range reserved {
+			r.release(true) // after an error, a retry writes them
+		}
+	}()
+	if err != nil || len(p.deliveries) == 0 {
+		return err
+	}
+	if err := p.lineUp(ctx); err != nil {
+		return err
+	}
+	if p.queued, err = p.sys.cfg.Journal.EnqueueAt(ctx, p.deliveries...); err != nil {
+		return fmt.Errorf("enqueue: %w", err)
 	}
 	return nil
 }
@@ -142,12 +157,16 @@ func (s *System) plan(ev *event.Event) *plan {
 
 // giveUp ends a delivery that cannot be made.
 func (p *plan) giveUp(d *event.Delivery, err error, now time.Time) {
-	reason := routing.Reason(err)
+	p.deadLetter(d, routing.Reason(err), err.Error(), now)
+}
+
+// deadLetter ends a delivery as a dead letter, without an attempt.
+func (p *plan) deadLetter(d *event.Delivery, reason, detail string, now time.Time) {
 	if d.Replay == 0 {
 		d.Died = now
 	}
 	p.letters = append(p.letters, &event.DeadLetter{
-		V: event.Version, Delivery: *d, Event: *p.event, EventSeq: p.event.Seq, Reason: reason, Detail: err.Error(), DiedAt: now,
+		V: event.Version, Delivery: *d, Event: *p.event, EventSeq: p.event.Seq, Reason: reason, Detail: detail, DiedAt: now,
 	})
 	p.end(d, event.Dead, reason, now)
 }

@@ -198,6 +198,11 @@ func (b *profileSyncer) enqueue(ctx context.Context, profiles []event.Profile) e
 		return err
 	}
 	due = slices.DeleteFunc(due, func(d *event.Delivery) bool { return d == nil })
+	room, err := b.sys.reserveQueue(ctx, due...)
+	if err != nil {
+		return err
+	}
+	defer room.release(true)
 	if err := b.sys.cfg.Journal.Enqueue(ctx, due...); err != nil {
 		return err
 	}

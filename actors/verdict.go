@@ -274,9 +274,10 @@ func (o *ownership) finish(ctx context.Context, e ending) error {
 			if err := s.completeLetter(ctx, e.letter); err != nil {
 				return err
 			}
-			if err := s.cfg.Journal.AddDeadLetter(ctx, e.letter); err != nil {
+			if err := s.addDeadLetter(ctx, e.letter); err != nil {
 				return err
 			}
+			e.letter = nil // a retry must not make room for it again
 		}
 		if err := s.record(ctx, e.record); err != nil {
 			return err
