@@ -215,7 +215,7 @@ func TestEraseMentionsOfSubject(t *testing.T) {
 				&event.Record{Audit: &event.Audit{At: now, Actor: "admin:ada", Action: "dead.replay", Target: c.target, Outcome: "ok"}},
 				&event.Record{Audit: &event.Audit{At: now, Actor: "admin:ada", Action: "dead.replay_many", Target: "t2", Outcome: "ok", Detail: `words "` + c.words + `"`}},
 				&event.Record{Audit: &event.Audit{At: now, Actor: "admin:ada", Action: "integration.put", Target: "t3", Outcome: "ok", Owner: map[string]string{"coupleId": c.theirOwner}}},
-				&event.Record{Audit: &event.Audit{At: now, Actor: "admin:ada", Action: "integration.put", Target: "other", Outcome: "ok", Detail: "other words", Owner: map[string]string{"coupleId": "c1"}}})
+				&event.Record{Audit: &event.Audit{At: now, Actor: "admin:ada", Action: "integration.put", Target: "other", Outcome: "ok", Detail: "other words", Owner: map[string]string{"coupleId": "c1", "supplierId": "4711"}}})
 			run(t, store, log, analytics.RecorderConfig{BatchWait: time.Millisecond}).reaches(t, 8, time.Minute)
 			var told uint64
 			err := store.DataOf(t.Context(), c.who, func(kind string, row []byte) {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 	"github.com/ClickHouse/clickhouse-go/v2"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
@@ -155,11 +157,34 @@ func plantMarkers(d *desk) {
 	d.do("integrations", "pause", "sim-slack") // pending deliveries
 	d.do("integrations", "sync-profiles", "sim-studiocloud", fmt.Sprintf(`[{"clientId":%q,"name":%q}]`, markerID, markerName), "--wait")
 	d.t.Cleanup(d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 422})) // dead letters
+	whatsApp, _ := d.sims.WhatsApp.Integration("sim-whatsapp")
+	whatsApp.Channel = "status:whatsapp" // for receipts
+	if _, err := d.node.Registry.Put(d.t.Context(), whatsApp); err != nil {
+		d.t.Fatal(err)
+	}
+	digest := event.Mapping{ID: "digest", Pattern: "supplier:dashboard:*", Targets: []event.Target{{Integration: "sim-sms", Digest: &event.Digest{Window: event.Duration(time.Hour)}}}}
+	if _, err := d.node.Registry.PutMapping(d.t.Context(), digest); err != nil { // held deliveries
+		d.t.Fatal(err)
+	}
 	details := fmt.Sprintf(`"coupleName":%q,"ceremonyTime":%q}`, markerName, time.Now().AddDate(0, 6, 0).Format(time.RFC3339))
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", `{"coupleId":"`+markerID+`",`+details)
 	d.do("publish", "supplier:dashboard:43", "timeline.updated", `{"weddingId":"wed_a1","coupleId":`+markerID+`,`+details)
 	d.do("publish", "couple:updates:"+markerID, "timeline.updated", `{"weddingId":"wed_a1",`+details)
 	d.do("publish", "supplier:dashboard:44", "note.added", `{"contact":"`+markerAddress+`"}`)
+	sendChannelEvent(d.t, d, "sim-webhook", `{"channelName":"couple:updates:`+markerID+`","eventType":"note.added","payload":{"text":"From Zephyrine"}}`)
+	ctx, cancel := context.WithTimeout(d.t.Context(), testkit.Timeout)
+	defer cancel()
+	if err := d.sims.WhatsApp.Wait(ctx, 1); err != nil {
+		d.t.Fatal(err)
+	}
+	receipt := vendors.Webhook{ID: "wamid.1", Type: "status", Data: map[string]any{
+		"status": "delivered", "recipient_id": "33612345678", "biz_opaque_callback_data": d.sims.WhatsApp.Received()[0].ID,
+		"errors": []any{map[string]any{"code": 131026, "title": "delayed for coupleId=" + markerID}},
+	}}
+	if sent, err := d.sims.WhatsApp.Send(ctx, d.node.URL()+"/api/webhooks/whatsapp/sim-whatsapp", receipt); err != nil || sent[0].Status/100 != 2 {
+		d.t.Fatalf("the receipt: %+v, %v", sent, err)
+	}
+	d.awaitRecord("the receipt", func(r *event.Record) bool { return r.Receipt != nil })
 
 	code := func(address string) url.Values {
 		return url.Values{"account": {"sim-email"}, "address": {address}, "type": {"timeline.updated"}}
@@ -169,6 +194,21 @@ func plantMarkers(d *desk) {
 	d.portalLink(couple)
 	d.portalGuest(`{"owner":{"supplierId":"42"},"channels":["supplier:dashboard:42","couple:updates:` + markerID + `"]}`)
 	d.portalGuest(`{"owner":{"supplierId":"43"}}`).open("/portal/notify", code(markerAddress))
+
+	// Audit records are stored in the background, in order, so the others precede this one.
+	d.do("integrations", "pause", "sim-email")
+	d.awaitRecord("the last audit record", func(r *event.Record) bool {
+		return r.Audit != nil && r.Audit.Target == "sim-email" && strings.Contains(r.Audit.Action, "pause")
+	})
+}
+
+// awaitRecord waits until the log has a matching record.
+func (d *desk) awaitRecord(what string, matches func(*event.Record) bool) {
+	d.t.Helper()
+	testkit.Eventually(d.t, what, func() (string, bool) {
+		entries, err := d.node.Journal.Records(d.t.Context(), 0, 1000, time.Millisecond)
+		return fmt.Sprintf("%d records, %v", len(entries), err), slices.ContainsFunc(entries, func(e event.RecordEntry) bool { return matches(e.Record) })
+	})
 }
 
 // After an erasure, no store has a marker. If this test fails for a new store, make the erasure cover that store.
@@ -180,7 +220,7 @@ func TestErasureLeavesNoMarker(t *testing.T) {
 	}
 	for name, planted := range map[string][]string{
 		"log":        {"REC"},
-		"ClickHouse": {"table attempts", "table deliveries", "table failures", "table audit"},
+		"ClickHouse": {"table attempts", "table deliveries", "table failures", "table receipts", "table audit"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -206,17 +246,6 @@ func TestErasureLeavesNoMarker(t *testing.T) {
 				found := stores.search()
 				missing := slices.DeleteFunc(slices.Concat(inLog, planted), func(place string) bool { return found[place] != "" })
 				return missing, len(missing) == 0
-			})
-			// An audit record is stored in the background. Records are stored in order, so all precede this one.
-			d.do("integrations", "pause", "sim-email")
-			testkit.Eventually(t, "the last audit record", func() (string, bool) {
-				entries, err := d.node.Journal.Records(t.Context(), 0, 1000, time.Millisecond)
-				for _, e := range entries {
-					if a := e.Record.Audit; a != nil && a.Target == "sim-email" && strings.Contains(a.Action, "pause") {
-						return "", true
-					}
-				}
-				return fmt.Sprint(err), false
 			})
 
 			for _, subject := range [][]string{{markerID}, {"--person", markerAddress}} {
