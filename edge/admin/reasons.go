@@ -29,7 +29,20 @@ func reasonText(reason string) string {
 	return sentence(text)
 }
 
+// notSent explains why wedsync did not send a sample. It returns "" if the vendor was called.
+func notSent(a event.Attempt) string {
+	return map[string]string{
+		event.ReasonDisabled: "A disabled integration cannot send through a shared account. Enable it first.",
+		"account_stopped":    "The shared account is paused or disabled. Resume or enable it first.",
+		"account_rate_limit": "The shared account has reached its rate limit. Try again later.",
+		"no_call_slot":       "The node is busy with other calls to vendors. Try again in a moment.",
+	}[a.Reason]
+}
+
 func testTitle(a event.Attempt) string {
+	if notSent(a) != "" {
+		return "The sample was not sent"
+	}
 	switch a.Verdict {
 	case "delivered":
 		return "The vendor accepted the sample"
@@ -43,6 +56,9 @@ func testTitle(a event.Attempt) string {
 
 // testWords explains a vendor's response to a sample, and what to do about it.
 func testWords(a event.Attempt) string {
+	if why := notSent(a); why != "" {
+		return why
+	}
 	took := " after " + formatDuration(time.Duration(a.Duration)) + "."
 	answer := "It responded with " + strconv.Itoa(a.Status)
 	if a.Status == 0 {
