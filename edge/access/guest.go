@@ -24,6 +24,8 @@ type Invitation struct {
 	Owner    map[string]string `json:"owner"`
 	Channels []string          `json:"channels"`       // patterns of the owner's channels, as in a Key
 	Page     json.RawMessage   `json:"page,omitempty"` // settings for the portal page; opaque to this package
+
+	chargedTo string // the tenant of the key that created the link; set by Sessions.Guest
 }
 
 // guestScopes returns the scopes that the portal needs.
@@ -42,7 +44,7 @@ func (i *Invitation) key() Key {
 func (i *Invitation) Caller() *Caller {
 	k := i.key()
 	c := k.caller()
-	c.actor = "portal:" + event.TenantOf(i.Owner)
+	c.actor, c.chargedTo = "portal:"+event.TenantOf(i.Owner), i.chargedTo
 	return c
 }
 
@@ -135,11 +137,14 @@ func (s *Sessions) Guest(token string) (*Caller, *Invitation, error) {
 	case !now.Before(one.Ends):
 		return nil, nil, ErrExpired
 	}
-	if _, err := s.keyOf(&one); err != nil {
+	by, err := s.keyOf(&one)
+	if err != nil {
 		return nil, nil, err
 	}
 	s.use(name, one, now)
-	return one.Guest.Caller(), one.Guest, nil
+	invited := *one.Guest
+	invited.chargedTo = by.Tenant() // a bound key cannot escape its limits by inviting guests
+	return invited.Caller(), &invited, nil
 }
 
 // Dismiss revokes all of an owner's sessions and unused links, and returns their number. This includes those

@@ -136,6 +136,7 @@ func (a *API) createPortalLink(ctx context.Context, in *portalLinkInput) (_ *bod
 		}
 		i.Channels = i.Channels[:min(len(i.Channels), linkChannels)]
 	}
+	replaces := !in.viewOnly || len(i.Channels) == 0
 	if len(i.Channels) == 0 {
 		i.Channels = channelsNaming(owner, a.cfg.Portal.Channels)
 	}
@@ -146,7 +147,7 @@ func (a *API) createPortalLink(ctx context.Context, in *portalLinkInput) (_ *bod
 	if err != nil {
 		return nil, noGuest(err)
 	}
-	if !in.viewOnly {
+	if replaces {
 		if err := a.replaceChannels(ctx, &i); err != nil {
 			return nil, err
 		}

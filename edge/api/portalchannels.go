@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 )
 
@@ -18,8 +19,9 @@ import (
 type PortalStore interface {
 	// Channels returns the channel patterns of an owner's newest link.
 	Channels(ctx context.Context, owner map[string]string) ([]string, error)
-	// SetChannels replaces these patterns, for the owner's sessions, links and calendar.
-	SetChannels(ctx context.Context, owner map[string]string, patterns []string) error
+	// SetChannels replaces these patterns, for the owner's sessions, links and calendar. If chargedTo is not
+	// empty, a new owner counts toward that tenant's limit, and SetChannels may return an [*event.OwnerLimitError].
+	SetChannels(ctx context.Context, owner map[string]string, patterns []string, chargedTo string) error
 	// FindAccess is like [Calendars].Find, for calendar URLs, lists of channels and verification codes.
 	FindAccess(ctx context.Context, who *event.DataSubject, remove bool, found func([]byte)) (count int, err error)
 }
@@ -36,14 +38,22 @@ func (a *API) replaceChannels(ctx context.Context, link *access.Invitation) erro
 		return err
 	}
 	old := &access.Invitation{Owner: link.Owner, Channels: patterns}
-	if slices.Equal(patterns, link.Patterns()) {
-		return store.SetChannels(ctx, link.Owner, patterns)
+	if len(patterns) == 0 || slices.Equal(patterns, link.Patterns()) {
+		chargedTo := ""
+		if tenant := callerOf(ctx).Tenant(); len(patterns) == 0 && tenant != event.TenantOf(link.Owner) {
+			chargedTo = tenant
+		}
+		// There is nothing to replace, so the link must work even if the log is full.
+		if err := store.SetChannels(ctx, link.Owner, link.Patterns(), chargedTo); !errors.Is(err, journal.ErrFull) {
+			return err
+		}
+		return nil
 	}
 	a.extendMappings(ctx, old, link)
 	if err := a.withdrawMappings(ctx, old, link); err != nil {
 		return err
 	}
-	if err := store.SetChannels(ctx, link.Owner, link.Patterns()); err != nil {
+	if err := store.SetChannels(ctx, link.Owner, link.Patterns(), ""); err != nil {
 		return err
 	}
 	return a.withdrawMappings(ctx, old, link) // an open session may have added one in the meantime
@@ -56,7 +66,7 @@ func (a *API) guestMappings(guest *access.Caller) []event.Mapping {
 		own := false
 		for _, t := range m.Targets {
 			e, exists := a.cfg.Integrations.Lookup(t.Integration)
-			if t.Category != "" || exists && !guest.Owns(e.Integration.Owner) {
+			if t.Category != "" || exists && !guest.Manages(e.Integration.Owner, e.Integration.ChargedTo) {
 				return true
 			}
 			own = own || exists
@@ -103,10 +113,8 @@ func (a *API) extendMappings(ctx context.Context, old, link *access.Invitation) 
 				continue
 			}
 			sum := sha256.Sum256([]byte(id + " " + pattern)) // concurrent links create the same mapping
-			m := event.Mapping{
-				ID:      mappingIDs + strings.ToLower(base32.StdEncoding.EncodeToString(sum[:10])),
-				Pattern: pattern, Types: mappings[0].Types, Targets: mappings[0].Targets,
-			}
+			m := mappings[0]
+			m.ID, m.Pattern, m.Revision = mappingIDs+strings.ToLower(base32.StdEncoding.EncodeToString(sum[:10])), pattern, 0
 			_, err := a.cfg.Mappings.PutMapping(ctx, m)
 			a.audit(ctx, link.Owner, "mapping.put", m.ID, "the newest portal link includes "+pattern, err)
 			if err != nil {

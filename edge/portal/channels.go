@@ -2,6 +2,7 @@ package portal
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,7 +14,12 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-const grantPrefix = "portal-channels."
+const (
+	grantPrefix = "portal-channels."
+	// maxAddedOwners limits the owners that one tenant's keys create by adding variables to their own. Each of
+	// them has a grant and a calendar, which would otherwise fill the log's configuration.
+	maxAddedOwners = 100
+)
 
 // grant holds the channels of an owner's newest link. Sessions and calendars consult it on every request. It is
 // stored apart from the calendar because it must outlive a revocation: the next link compares its channels with it.
@@ -21,6 +27,8 @@ type grant struct {
 	V        int               `json:"v"`
 	Owner    map[string]string `json:"owner"`
 	Channels []string          `json:"channels"` // patterns, with the owner's IDs filled in
+	// ChargedTo is the tenant whose key created the owner's first link, if the owner has more variables than that key.
+	ChargedTo string `json:"chargedTo,omitempty"`
 }
 
 // grantOf returns the grant with the given owner ID. It returns nil if all of the owner's links were created by
@@ -51,9 +59,14 @@ func (c *Calendars) Channels(ctx context.Context, owner map[string]string) ([]st
 	return slices.Sorted(maps.Keys(one.Read)), err
 }
 
-// SetChannels replaces an owner's channel patterns, for open sessions, unused links and the calendar.
-func (c *Calendars) SetChannels(ctx context.Context, owner map[string]string, patterns []string) error {
-	if err := c.setGrant(ctx, owner, func([]string) []string { return patterns }); err != nil {
+// SetChannels replaces an owner's channel patterns, for open sessions, unused links and the calendar. See
+// [api.PortalStore] for chargedTo.
+func (c *Calendars) SetChannels(ctx context.Context, owner map[string]string, patterns []string, chargedTo string) error {
+	if err := c.checkAddedOwner(ctx, owner, chargedTo); err != nil {
+		return err
+	}
+	err := c.setGrant(ctx, owner, func(g *grant) { g.Channels, g.ChargedTo = patterns, cmp.Or(g.ChargedTo, chargedTo) })
+	if err != nil {
 		return err
 	}
 	if _, err := c.update(ctx, ownerID(owner)); err != nil { // the calendar is not served until an update succeeds
@@ -62,11 +75,34 @@ func (c *Calendars) SetChannels(ctx context.Context, owner map[string]string, pa
 	return nil
 }
 
-// setGrant applies edit to an owner's channel patterns. It writes nothing if they stay the same.
-func (c *Calendars) setGrant(ctx context.Context, owner map[string]string, edit func([]string) []string) error {
+// checkAddedOwner returns an error if a tenant cannot add another owner. Concurrent links can exceed the limit
+// by their number.
+func (c *Calendars) checkAddedOwner(ctx context.Context, owner map[string]string, tenant string) error {
+	if tenant == "" {
+		return nil
+	}
+	count := 0
+	err := each(ctx, c.cfg.Bucket, grantPrefix, func(id string, data []byte) error {
+		var g grant
+		if json.Unmarshal(data, &g) == nil && g.ChargedTo == tenant && id != ownerID(owner) {
+			count++
+		}
+		return nil
+	})
+	if err == nil && count >= maxAddedOwners {
+		return &event.OwnerLimitError{
+			Tenant: tenant, Setting: "on portal owners with additional variables", Limit: maxAddedOwners,
+			Remedy: "create the link with an API key that is not bound to an owner",
+		}
+	}
+	return err
+}
+
+// setGrant applies edit to an owner's grant. It writes nothing if the grant stays the same.
+func (c *Calendars) setGrant(ctx context.Context, owner map[string]string, edit func(*grant)) error {
 	key := grantPrefix + ownerID(owner)
 	for {
-		var g grant
+		g := grant{V: event.Version, Owner: owner}
 		stored, err := c.cfg.Bucket.Get(ctx, key)
 		if err == nil {
 			err = json.Unmarshal(stored.Data, &g)
@@ -74,7 +110,8 @@ func (c *Calendars) setGrant(ctx context.Context, owner map[string]string, edit 
 		if err != nil && !errors.Is(err, journal.ErrNotFound) {
 			return err
 		}
-		data, err := json.Marshal(grant{event.Version, owner, edit(g.Channels)})
+		edit(&g)
+		data, err := json.Marshal(g)
 		if err != nil || bytes.Equal(stored.Data, data) {
 			return err
 		}

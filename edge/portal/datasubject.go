@@ -177,7 +177,7 @@ func (c *Calendars) findGrants(ctx context.Context, s *search) error {
 		case own:
 			return c.cfg.Bucket.Delete(ctx, grantPrefix+id)
 		}
-		return c.setGrant(ctx, g.Owner, s.otherChannels)
+		return c.setGrant(ctx, g.Owner, func(g *grant) { g.Channels = s.otherChannels(g.Channels) })
 	})
 }
 

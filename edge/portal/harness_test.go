@@ -74,6 +74,12 @@ func (n *node) Audit(a event.Audit) {
 
 func start(t *testing.T, change ...func(*portal.Config)) *node {
 	t.Helper()
+	return startLimited(t, event.OwnerLimits{}, change...)
+}
+
+// startLimited is like start, with the given limits per owner.
+func startLimited(t *testing.T, limits event.OwnerLimits, change ...func(*portal.Config)) *node {
+	t.Helper()
 	n := &node{}
 	var err error
 	n.journal, err = journal.Open(t.Context(), journal.Config{Dir: t.TempDir(), Shards: 1, Logger: zerolog.Nop()})
@@ -88,7 +94,7 @@ func start(t *testing.T, change ...func(*portal.Config)) *node {
 		buckets[name], err = n.journal.KV(t.Context(), name)
 		must(t, err)
 	}
-	n.registry, err = registry.Open(t.Context(), registry.Config{Store: registry.Store{Config: buckets["config"], Secrets: buckets["secrets"]}, Sealer: sealer, Logger: zerolog.Nop()})
+	n.registry, err = registry.Open(t.Context(), registry.Config{Store: registry.Store{Config: buckets["config"], Secrets: buckets["secrets"]}, Sealer: sealer, Owners: limits, Logger: zerolog.Nop()})
 	must(t, err)
 	t.Cleanup(n.registry.Close)
 	n.ingest, err = ingest.New(ingest.Config{Log: n.journal})
@@ -105,7 +111,7 @@ func start(t *testing.T, change ...func(*portal.Config)) *node {
 	t.Cleanup(sender.Close)
 	n.engine, err = actors.New(actors.Config{
 		Now:  func() time.Time { return time.Now().Add(time.Duration(n.later.Load())) },
-		Node: "n1", Journal: n.journal, Registry: n.registry, Caller: sender, Placement: cluster.NewSolo("n1"), Logger: zerolog.Nop(), Direct: true,
+		Node: "n1", Journal: n.journal, Registry: n.registry, Caller: sender, Placement: cluster.NewSolo("n1"), Logger: zerolog.Nop(), Direct: true, Owners: limits,
 		Retry: delivery.RetryPolicy{Waits: []time.Duration{time.Millisecond}},
 	})
 	must(t, err)

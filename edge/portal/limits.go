@@ -30,9 +30,11 @@ func (t *texts) limitText(err error) string {
 		switch limit.Setting {
 		case "owners.messagesPerDay":
 			return t.messageLimit
-		case "owners.queuePercent", "owners.deadPercent":
+		case "owners.maxIntegrations", "owners.maxMappings", "owners.configPercent":
+			return t.setupLimit
+		case "owners.queuePercent", "owners.deadPercent", "owners.callPercent":
 			return t.backlogLimit
 		}
 	}
-	return t.setupLimit
+	return t.rateLimit
 }

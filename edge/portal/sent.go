@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/api"
@@ -243,6 +244,8 @@ func (v *visit) why(reason string) string {
 		return v.unready
 	case event.ReasonOptedOut:
 		return v.optedOut
+	case actors.ReasonNoMapping:
+		return v.withdrawn
 	case event.ReasonQueueShare:
 		return v.queueFull
 	case event.ReasonBudget:

@@ -39,7 +39,8 @@ type texts struct {
 	// Limits.
 	tooLong, tooLongText, limitReached     string
 	setupLimit, messageLimit, backlogLimit string
-	queueFull, budgetSpent                 string // why an update was not delivered
+	rateLimit                              string
+	queueFull, budgetSpent, withdrawn      string // why an update was not delivered
 
 	notifyTitle, notifyIntro, notifyNone      string
 	add, how, address, addressHelp, sendCode  string
@@ -117,6 +118,8 @@ var english = texts{ //nolint:gosec // these are page texts, not credentials
 	setupLimit:   "You cannot add any more systems or notifications. Remove one that you no longer need, or ask your planner to raise the limit.",
 	messageLimit: "You have reached your daily message limit, which includes codes and tests. We will still notify you of cancellations and date changes. Please try again tomorrow, or contact your planner.",
 	backlogLimit: "Too many of your updates have not been delivered yet. Please check that your systems are running, and try again later.",
+	rateLimit:    "You have sent too many tests or codes in a short time. Please try again in an hour.",
+	withdrawn:    "This update is no longer set up to be sent to you.",
 	queueFull:    "Too many updates were already waiting for your systems. Please check that they are running, then resend this update.",
 	budgetSpent:  "Your daily message limit had been reached. You can resend this update from the next day.",
 
@@ -234,6 +237,8 @@ var german = texts{ //nolint:gosec // these are page texts, not credentials
 	setupLimit:   "Sie können keine weiteren Systeme oder Benachrichtigungen einrichten. Entfernen Sie einen Eintrag, den Sie nicht mehr benötigen, oder bitten Sie Ihren Hochzeitsplaner, das Limit zu erhöhen.",
 	messageLimit: "Ihr Tageslimit für Nachrichten ist erreicht. Auch Codes und Tests zählen dazu. Über Absagen und Terminänderungen informieren wir Sie weiterhin. Bitte versuchen Sie es morgen noch einmal oder wenden Sie sich an Ihren Hochzeitsplaner.",
 	backlogLimit: "Zu viele Ihrer Mitteilungen sind noch nicht zugestellt. Bitte prüfen Sie, ob Ihre Systeme laufen, und versuchen Sie es später noch einmal.",
+	rateLimit:    "Sie haben in kurzer Zeit zu viele Tests oder Codes angefordert. Bitte versuchen Sie es in einer Stunde noch einmal.",
+	withdrawn:    "Der Versand dieser Mitteilung an Sie ist nicht mehr eingerichtet.",
 	queueFull:    "Es warteten bereits zu viele Mitteilungen auf Ihre Systeme. Bitte prüfen Sie, ob diese laufen, und senden Sie die Mitteilung dann erneut.",
 	budgetSpent:  "Ihr Tageslimit für Nachrichten war erreicht. Ab dem Folgetag können Sie die Mitteilung erneut senden.",
 

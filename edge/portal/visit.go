@@ -86,7 +86,8 @@ func (v *visit) loadChannels() error {
 		return problem.New(problem.LogUnavailable, "the event log is unavailable; try again later").Because(err)
 	}
 	if g != nil {
-		v.invited = &access.Invitation{Owner: v.invited.Owner, Channels: g.Channels, Page: v.invited.Page}
+		current := *v.invited
+		current.Channels, v.invited = g.Channels, &current
 		v.Local = v.portal.cfg.API.As(v.invited.Caller(), v.Request)
 	}
 	return nil
