@@ -118,15 +118,15 @@ func TestDashboard(t *testing.T) {
 		"Delivered":                           {"delivered=0.75"},
 		"Within 5 s":                          {"in_time=0.583"},
 		"Success budget left, 30 days":        {"budget_left=-49"},
-		"Weddings hurt":                       {"weddings=2"},
-		"Deliveries by vendor, a minute":      {"time=" + ten + " vendor=slack deliveries=7", "time=" + five + " vendor=email deliveries=3", "time=" + five + " vendor=slack deliveries=2"},
-		"Failed, by vendor":                   {"time=" + ten + " vendor=slack failed=0", "time=" + five + " vendor=email failed=0.667", "time=" + five + " vendor=slack failed=0.5"},
-		"From event to vendor's answer, 99 %": {"time=" + ten + " vendor=slack p99=10000", "time=" + five + " vendor=email p99=1000"},
+		"Affected weddings":                   {"weddings=2"},
+		"Deliveries per minute, by vendor":    {"time=" + ten + " vendor=slack deliveries=7", "time=" + five + " vendor=email deliveries=3", "time=" + five + " vendor=slack deliveries=2"},
+		"Failure rate, by vendor":             {"time=" + ten + " vendor=slack failed=0", "time=" + five + " vendor=email failed=0.667", "time=" + five + " vendor=slack failed=0.5"},
+		"Delivery latency, p99":               {"time=" + ten + " vendor=slack p99=10000", "time=" + five + " vendor=email p99=1000"},
 		"Budget by vendor, 30 days":           {"vendor=email deliveries=3 failed=2 success_budget_left=-132.333 latency_budget_left=-65.667", "vendor=slack deliveries=9 failed=1 success_budget_left=-21.222 latency_budget_left=-32.333"},
 		"Why deliveries failed":               {"vendor=email reason=smtp_550 deliveries=2 weddings=1 last=" + five, "vendor=slack reason=http_422 deliveries=1 weddings=1 last=" + five, "vendor=slack reason=http_500 deliveries=1 weddings=1 last=" + five},
-		"Integrations that failed most":       {"integration=email-1 failed=2 deliveries=3 share=0.667", "integration=slack-1 failed=1 deliveries=9 share=0.111"},
-		"Weddings that failed most":           {"wedding=w3 failed=2 deliveries=2", "wedding=w2 failed=1 deliveries=2"},
-		"Calls that failed, by reason":        {"time=" + five + " why=digested calls=1", "time=" + five + " why=http_422 calls=1", "time=" + five + " why=http_500 calls=1", "time=" + five + " why=smtp_550 calls=2"},
+		"Integrations with the most failures": {"integration=email-1 failed=2 deliveries=3 share=0.667", "integration=slack-1 failed=1 deliveries=9 share=0.111"},
+		"Weddings with the most failures":     {"wedding=w3 failed=2 deliveries=2", "wedding=w2 failed=1 deliveries=2"},
+		"Failed calls, by reason":             {"time=" + five + " why=digested calls=1", "time=" + five + " why=http_422 calls=1", "time=" + five + " why=http_500 calls=1", "time=" + five + " why=smtp_550 calls=2"},
 	}
 	conn := connect(t, dsn)
 	for _, p := range dashboard.Panels {
