@@ -3,7 +3,6 @@ package analytics
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/ClickHouse/clickhouse-go/v2"
@@ -121,7 +120,6 @@ func lookUpIndex(ctx context.Context, conn driver.Conn, results []result) (map[u
 	for i, res := range results {
 		keys[i] = res.id.key()
 	}
-	slices.Sort(keys) // ClickHouse would sort them too, more slowly
 	wanted, err := ext.NewTable("wanted_keys", ext.Column("key", "UInt64"))
 	if err != nil {
 		return nil, err
