@@ -100,9 +100,9 @@ linters:
         adapter:
           files: ["${config-path}/actors/adapter/*.go", "!$test"]
           list-mode: lax
-          allow: [github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/expression]
+          allow: [github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/actors/expression, github.com/wedsync/wedsync/actors/internal/origin]
           deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "adapter imports event and expression only" }
+            - { pkg: github.com/wedsync/wedsync, desc: "adapter imports event, expression and origin only" }
             - { pkg: github.com/rs/zerolog, desc: "adapters are stateless and log nothing" }
         delivery:
           files: ["${config-path}/actors/delivery/*.go", "!$test"]
@@ -152,6 +152,7 @@ linters:
             - github.com/wedsync/wedsync/actors/adapter
             - github.com/wedsync/wedsync/actors/event
             - github.com/wedsync/wedsync/actors/expression
+            - github.com/wedsync/wedsync/actors/internal/origin
             - github.com/wedsync/wedsync/actors/registry
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "routing decides; it knows neither log nor actors" }
@@ -162,6 +163,7 @@ linters:
           allow:
             - github.com/wedsync/wedsync/actors/event
             - github.com/wedsync/wedsync/actors/expression
+            - github.com/wedsync/wedsync/actors/internal/origin
             - github.com/wedsync/wedsync/actors/adapter
             - github.com/wedsync/wedsync/actors/delivery
             - github.com/wedsync/wedsync/cluster/journal

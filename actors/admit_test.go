@@ -215,3 +215,25 @@ func TestDigestChecksEachEvent(t *testing.T) {
 		t.Errorf("replayed as %q, want %q", got, want)
 	}
 }
+
+// A digest whose events have all lost their mapping is not sent. It can be replayed once the mapping is back.
+func TestDigestWithoutAMappingIsDeadLettered(t *testing.T) {
+	t.Parallel()
+	n, clock, sim := ruled(t, "2027-06-13T12:00:00+02:00", event.Target{Digest: every(time.Second)})
+	n.tell("a", 0)
+	n.tell("a", 1)
+	n.stored(t, 2)
+	n.removeMapping("wa")
+	clock.set(t, "2027-06-13T12:00:01+02:00")
+	letter := n.letters(1)[0]
+	if letter.Letter.Reason != actors.ReasonNoMapping || len(sim.Received()) > 0 {
+		t.Fatalf("the reason is %s, after %d messages", letter.Letter.Reason, len(sim.Received()))
+	}
+	n.rules("wa", event.Target{Recipients: []string{couple}})
+	if _, err := n.Replay(t.Context(), letter.Seq); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := told(t, sim, 1)[0], couple+" 2 updates: c1\nA: Room: 0\nA: Room: 1"; got != want {
+		t.Errorf("replayed as %q, want %q", got, want)
+	}
+}

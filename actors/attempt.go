@@ -184,7 +184,7 @@ func (s *System) encodeLate(ctx context.Context, d *event.Delivery) (*event.Deli
 	}
 	own := *d
 	var err error
-	own.Body, err = routing.Encode(s.match(entry, d.Recipient, ev), ev)
+	own.Body, err = s.encodeStored(ctx, entry, d, ev)
 	return &own, err
 }
 

@@ -262,7 +262,7 @@ func (b *profileSyncer) delivery(p *event.Profile) (_ *event.Delivery, err error
 	d := routing.NewDelivery(&event.Event{
 		ID: b.syncID, Channel: event.ProfileChannel(p.ClientID), Type: event.TypeClientProfile,
 		WeddingID: p.ClientID, CorrelationID: b.syncID, AcceptedAt: b.now,
-	}, in, nil, b.now)
+	}, in, in.Owner, b.now) // a replay compares this owner with the current one
 	d.Body = body
 	// Include the settings, because different settings may point to an account that does not have the profile.
 	d.Profile = hash(string(in.Settings)) + "." + hashOf(p)

@@ -104,14 +104,3 @@ func (s *System) endSuperseded(ctx context.Context, d *event.Delivery, seq uint6
 	s.metrics.deliveries.WithLabelValues(d.Vendor, string(event.Skipped)).Inc()
 	return fmt.Errorf("%w: dead letter %d", ErrSuperseded, seq)
 }
-
-// match returns the match of an event for an integration and recipient. If no mapping routes the event there, it
-// returns a match without a mapping.
-func (s *System) match(entry *registry.Entry, recipient string, ev *event.Event) registry.Match {
-	for _, m := range s.cfg.Registry.Resolve(ev) {
-		if m.Entry.Integration.ID == entry.Integration.ID && m.Recipient == recipient {
-			return m
-		}
-	}
-	return registry.Match{Entry: entry}
-}
