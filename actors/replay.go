@@ -45,6 +45,11 @@ func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error
 	case err != nil:
 		return nil, fmt.Errorf("actors: dead letter %d still cannot be encoded: %w", seq, err)
 	}
+	room, err := s.reserveQueue(ctx, &d)
+	if err != nil {
+		return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
+	}
+	defer room.release(true)
 	if d.Profile != "" {
 		if err := s.markProfilePending(ctx, &d); err != nil {
 			return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)

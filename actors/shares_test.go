@@ -159,6 +159,10 @@ func TestQueueShareAfterRestartAndDrain(t *testing.T) {
 	if limit, ok := errors.AsType[*event.OwnerLimitError](err); !ok || limit.Setting != "owners.queuePercent" || len(n.letters(1)) != 1 {
 		t.Errorf("a backfill returned %v, want the limit and no further dead letters", err)
 	}
+	_, err = n.Replay(t.Context(), n.letters(1)[0].Seq)
+	if _, ok := errors.AsType[*event.OwnerLimitError](err); !ok || len(n.letters(0)) != 1 {
+		t.Errorf("a replay returned %v, want the limit and the dead letter kept", err)
+	}
 
 	if err := n.registry.Resume(t.Context(), "studio"); err != nil {
 		t.Fatal(err)
