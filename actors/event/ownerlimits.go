@@ -40,6 +40,9 @@ type OwnerLimitError struct {
 }
 
 func (e *OwnerLimitError) Error() string {
+	if !strings.HasPrefix(e.Setting, "owners.") { // a fixed limit, which Setting describes in words
+		return fmt.Sprintf("%s has reached the limit %s (%d); %s", e.Tenant, e.Setting, e.Limit, e.Remedy)
+	}
 	return fmt.Sprintf("%s has reached the limit %s (%d); %s, or ask an admin to raise the limit", e.Tenant, e.Setting, e.Limit, e.Remedy)
 }
 
