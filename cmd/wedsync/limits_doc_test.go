@@ -41,6 +41,7 @@ func boundsOfCode(t *testing.T) bounds {
 	for name, config := range map[string]any{
 		"ws.Config": ws.Config{}.WithDefaults(), "webhook.Config": webhook.Config{}.WithDefaults(), "edge.Config": edge.Config{}.WithDefaults(),
 		"actors.Config": actors.Config{}.WithDefaults(), "ingest.Limits": ingest.Limits{}.WithDefaults(),
+		"event.OwnerLimits": event.OwnerLimits{}.WithDefaults(),
 	} {
 		v := reflect.ValueOf(config)
 		for f := range v.Type().Fields() {
@@ -152,9 +153,9 @@ func limitRows(t *testing.T, text string) []limitRow {
 	return rows
 }
 
-// parseAmount parses a value such as "20,000", "16 KiB" or "24 h".
+// parseAmount parses a value such as "20,000", "16 KiB", "24 h" or "5%".
 func parseAmount(text string) (int64, error) {
-	digits, unit, _ := strings.Cut(text, " ")
+	digits, unit, _ := strings.Cut(strings.TrimSuffix(text, "%"), " ")
 	n, err := strconv.ParseInt(strings.ReplaceAll(digits, ",", ""), 10, 64)
 	by, ok := map[string]int64{
 		"": 1, "B": 1, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30, "s": int64(time.Second), "h": int64(time.Hour),
@@ -305,5 +306,8 @@ func isKnownError(name string, status int, code bounds) bool {
 	if slices.ContainsFunc(problem.Kinds(), func(k problem.Kind) bool { return k.Code == name }) {
 		return problem.Status(name) == status
 	}
-	return slices.Contains([]string{event.ReasonExhausted, event.ReasonExpired, event.ReasonExpression, event.ReasonHops, event.ReasonTimeout}, name)
+	return slices.Contains([]string{
+		event.ReasonExhausted, event.ReasonExpired, event.ReasonExpression, event.ReasonHops, event.ReasonTimeout,
+		event.ReasonQueueShare, event.ReasonBudget,
+	}, name)
 }
