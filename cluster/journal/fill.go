@@ -47,7 +47,11 @@ func (j *Journal) Fills(ctx context.Context) ([]Fill, error) {
 	for _, s := range streams {
 		if s.MaxBytes > 0 {
 			_, gives := evictable(s.Name)
-			all = append(all, Fill{partOf(s.Name), float64(s.Bytes) / float64(s.MaxBytes), gives, isFull(s.Bytes, s.MaxBytes)})
+			usable := s.MaxBytes
+			if s.Name == streamOf(bucketConfig) || s.Name == streamOf(bucketSecrets) {
+				usable -= usable / reserveShare
+			}
+			all = append(all, Fill{partOf(s.Name), float64(s.Bytes) / float64(s.MaxBytes), gives, isFull(s.Bytes, usable)})
 		}
 	}
 	f.at, f.all = time.Now(), all

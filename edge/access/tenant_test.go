@@ -78,6 +78,22 @@ func TestTenantsLinksAreLimited(t *testing.T) {
 	}
 }
 
+func TestGuestOfABoundKeyHasItsTenant(t *testing.T) {
+	t.Parallel()
+	keys, bucket := smallestKeyring(t)
+	by, _ := createKey(t, keys, access.Everybody("a"), venueKey())
+	sessions := openSessions(t, bucket("answers"), keys, nil)
+	link, _, err := sessions.Invite(t.Context(), by, access.Invitation{Owner: map[string]string{"venueId": "3", "room": "a"}})
+	must(t, err)
+	token, err := sessions.Accept(t.Context(), link.Reveal())
+	must(t, err)
+	guest, _, err := sessions.Guest(token.Reveal())
+	must(t, err)
+	if guest.Tenant() != "venueId=3" {
+		t.Errorf("the guest's tenant is %q, want venueId=3", guest.Tenant())
+	}
+}
+
 func TestRevokingInAFullLog(t *testing.T) {
 	t.Parallel()
 	keys, bucket := smallestKeyring(t)

@@ -62,7 +62,7 @@ func (a *API) incidentsFor(ctx context.Context, c *access.Caller, burning func(c
 	waits := false
 	for _, in := range a.cfg.Integrations.Integrations() {
 		h, ok := healths[in.ID]
-		if !ok || c.Limited() && !c.Owns(in.Owner) {
+		if !ok || c.Limited() && !c.Manages(in.Owner, in.ChargedTo) {
 			continue
 		}
 		s := alerts.Subject{Name: integrationTitle(in.ID, in.Name, in.Vendor, in.Owner), VendorName: in.Vendor, Refused: in.Paused != nil && in.Paused.By == event.PausedBySystem, Health: h}

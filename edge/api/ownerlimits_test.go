@@ -5,7 +5,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -100,14 +104,31 @@ func TestOwnerCannotRaiseLimits(t *testing.T) {
 	}
 }
 
+// privatePreviews is an engine whose previews name the servers of a shared account.
+type privatePreviews struct{ api.Engine }
+
+func (privatePreviews) Preview(*event.Event, string) (actors.Preview, error) {
+	return actors.Preview{
+		Sends: true, Request: &routing.PreviewRequest{URL: "http://private.example.com"},
+		Mail: &routing.PreviewMail{Server: "private.example.com:25", Text: "hello"},
+	}, nil
+}
+
 func TestViewOmitsTheSharedAccountsSettings(t *testing.T) {
 	t.Parallel()
-	n := start(t, nil)
+	n := start(t, func(c *api.Config) { c.Engine = privatePreviews{c.Engine} })
 	into[created](t, n.do(t, "PUT", "/api/integrations/texts", `{"vendor":"sms","settings":{"account_sid":"AC`+strings.Repeat("0", 32)+
 		`","from":"+15550100","to":"+15550101","base_url":"http://private.example.com"}}`))
 	into[created](t, n.do(t, "PUT", "/api/integrations/hers", `{"vendor":"sms","account":"texts","owner":{"supplierId":"dj"},"settings":{"to":"+15550102"}}`))
 	a := n.do(t, "GET", "/api/integrations/hers", "", n.boundKey(t, "supplierId", "dj")...)
 	if strings.Contains(a.body, "private.example.com") || strings.Contains(a.body, "secrets.") || !strings.Contains(a.body, "ask its admin") {
 		t.Errorf("the owner's view: %d %s", a.status, a.body)
+	}
+	const path, ev = "/api/integrations/hers/preview", `{"channel":"own:dj","type":"timeline.updated","payload":{}}`
+	if a := n.do(t, "POST", path, ev, n.boundKey(t, "supplierId", "dj")...); strings.Contains(a.body, "private") || !strings.Contains(a.body, "hello") {
+		t.Errorf("the owner's preview: %d %s", a.status, a.body)
+	}
+	if a := n.do(t, "POST", path, ev); strings.Count(a.body, "private") != 2 {
+		t.Errorf("an admin's preview: %d %s", a.status, a.body)
 	}
 }

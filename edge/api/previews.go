@@ -62,7 +62,8 @@ func (a *API) routePreviews(h huma.API) {
 }
 
 func (a *API) previewIntegration(ctx context.Context, in *previewInput) (*body[actors.Preview], error) {
-	if _, err := a.entry(ctx, in.ID); err != nil {
+	e, err := a.entry(ctx, in.ID)
+	if err != nil {
 		return nil, err
 	}
 	if err := reachChannel(callerOf(ctx).Caller, in.Body.Channel); err != nil {
@@ -76,7 +77,22 @@ func (a *API) previewIntegration(ctx context.Context, in *previewInput) (*body[a
 	if _, unknown := a.mapping(ctx, p.Mapping); unknown != nil {
 		p.Mapping = "" // the caller cannot access this mapping
 	}
+	if account := e.Integration.Account; account != "" && !a.reachable(callerOf(ctx), account) {
+		hideAccount(&p, e)
+	}
 	return &body[actors.Preview]{p}, err
+}
+
+// hideAccount removes the settings of a shared account from a preview. The message of an email remains, because its
+// recipient sees it anyway. An HTTP request can have settings in any part, so all of it is removed.
+func hideAccount(p *actors.Preview, e *registry.Entry) {
+	p.Request = nil
+	if p.Mail != nil {
+		p.Mail.Server = ""
+	}
+	if _, err := e.Connection(); err != nil && !p.Sends {
+		p.Detail = "" // it can quote the account's settings; the integration's problems say what to do
+	}
 }
 
 // previewed reads the stored event, or builds the described one.
