@@ -1,6 +1,7 @@
 package actors_test
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -117,4 +118,26 @@ func TestFullRecordStreamDoesNotBlockDeliveries(t *testing.T) {
 		round()
 	}
 	inOrder(t, s.wait(t, made))
+}
+
+// An erasure succeeds even if the log has no room for the event that announces it.
+func TestErasureSucceedsWhenTheEventLogIsFull(t *testing.T) {
+	t.Parallel()
+	n := startAs(t, node{eventBytes: 100_000})
+	n.connect("backend", newSink(t))
+	_, err := n.registry.PutMapping(t.Context(), event.Mapping{ID: "erased", Pattern: event.ErasedChannel, Targets: []event.Target{{Integration: "backend"}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := 0; err == nil; i++ {
+		_, err = n.journal.Append(t.Context(), &event.Event{
+			V: event.Version, ID: fmt.Sprint(i), Channel: "a:b", Type: "a.b", Payload: []byte(`{}`), AcceptedAt: time.Now(),
+		})
+	}
+	if !errors.Is(err, journal.ErrFull) {
+		t.Fatalf("filling the log: %v", err)
+	}
+	if _, left, err := n.Erase(t.Context(), actors.Erase{Wedding: "couple-1"}); err != nil || left.Sum() != 0 {
+		t.Errorf("Erase left %+v: %v", left, err)
+	}
 }

@@ -120,6 +120,10 @@ func (s *System) notifyErased(ctx context.Context, wedding string) error {
 		return err
 	}
 	_, err = s.publishNotice(ctx, id.String(), event.ErasedChannel, event.WeddingErased, map[string]string{"id": wedding})
+	if errors.Is(err, journal.ErrFull) { // a full log must not stop the rest of the erasure
+		s.log.Error().Err(err).Msg("a wedding was erased, but the log has no room for the notification; repeat the erasure later to send it")
+		return nil
+	}
 	return err
 }
 
