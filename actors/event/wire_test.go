@@ -124,12 +124,12 @@ const (
 	deadLetterJSON = `{"v":1,"delivery":` + deliveryJSON + `,"event":` + eventJSON + `,"eventSeq":99,"attempts":[` + attemptJSON + `],` +
 		`"reason":"attempts_exhausted","detail":"d","diedAt":"2026-06-20T13:00:00.125456789Z"}`
 	integrationJSON = `{"v":1,"id":"studiocloud-42","name":"Studio","vendor":"studiocloud","category":"photography-crm",` +
-		`"owner":{"supplierId":"42"},"everybody":true,"account":"planner","settings":{"url":"https://example.com"},"channel":"couple:{coupleId}",` +
+		`"owner":{"supplierId":"42"},"chargedTo":"agencyId=1","everybody":true,"account":"planner","settings":{"url":"https://example.com"},"channel":"couple:{coupleId}",` +
 		`"limits":{"perSecond":0.5,"burst":2,"perRecipient":"6s","recipientBurst":45,"maxInFlight":3,"webhooksPerHour":4,"timeout":"30s","parkLimit":"24h0m0s"},` +
 		`"disabled":true,"paused":{"reason":"r","by":"admin:ops","at":"2026-06-20T13:00:00.123456789Z"},"resumed":"2026-06-20T13:00:00.125456789Z","created":"2026-06-20T13:00:00.123456789Z",` +
 		`"secretsFor":["https://old.example.com"],"oldSecretsEnd":"2026-06-20T13:00:00.125456789Z"}`
 	mappingJSON = `{"v":1,"id":"m1","name":"n","pattern":"supplier:dashboard:{supplierId}","types":["timeline.updated"],` +
-		`"targets":[{"category":"photography-crm"},{"integration":"slack-1","types":["timeline.updated"],"recipients":["#weddings"],"quietHours":{"from":"22:00","to":"07:00","timeZone":"Europe/Paris"},"digest":{"window":"15m0s"},"critical":["wedding.cancelled"]}],"when":"true","fields":{"notes":"1"}}`
+		`"targets":[{"category":"photography-crm"},{"integration":"slack-1","types":["timeline.updated"],"recipients":["#weddings"],"quietHours":{"from":"22:00","to":"07:00","timeZone":"Europe/Paris"},"digest":{"window":"15m0s"},"critical":["wedding.cancelled"]}],"when":"true","fields":{"notes":"1"},"chargedTo":"supplierId=42"}`
 	healthJSON = `{"integration":"slack-1","vendor":"slack","state":"open","reason":"r","lastError":"e",` +
 		`"lastErrorAt":"2026-06-20T13:00:00.123456789Z","successRate":0.5,"waiting":1,"parked":2,"queued":5,"inFlight":3,"held":4,"heldUntil":"2026-06-20T13:00:00.123456789Z",` +
 		`"nextProbe":"2026-06-20T13:00:00.123456789Z",` +
@@ -144,7 +144,7 @@ func TestWireFormat(t *testing.T) {
 	t.Parallel()
 	integration := event.Integration{
 		V: 1, ID: "studiocloud-42", Name: "Studio", Vendor: "studiocloud", Category: event.PhotographyCRM,
-		Owner: map[string]string{"supplierId": "42"}, Everybody: true, Account: "planner", Settings: json.RawMessage(`{"url":"https://example.com"}`),
+		Owner: map[string]string{"supplierId": "42"}, ChargedTo: "agencyId=1", Everybody: true, Account: "planner", Settings: json.RawMessage(`{"url":"https://example.com"}`),
 		Channel: "couple:{coupleId}", Disabled: true, Paused: &event.Pause{Reason: "r", By: "admin:ops", At: accepted}, Resumed: routed, Created: accepted,
 		SecretsFor: []string{"https://old.example.com"}, OldSecretsEnd: routed,
 		Limits: event.Limits{
@@ -168,7 +168,7 @@ func TestWireFormat(t *testing.T) {
 				Integration: "slack-1", Types: []string{"timeline.updated"}, Recipients: []string{"#weddings"},
 				QuietHours: &event.QuietHours{From: "22:00", To: "07:00", TimeZone: "Europe/Paris"}, Digest: &event.Digest{Window: event.Duration(15 * time.Minute)}, Critical: []string{"wedding.cancelled"},
 			}},
-			When: "true", Fields: map[string]string{"notes": "1"},
+			When: "true", Fields: map[string]string{"notes": "1"}, ChargedTo: "supplierId=42",
 		},
 		healthJSON: event.Health{
 			Integration: "slack-1", Vendor: "slack", State: event.Open, Reason: "r", LastError: "e", LastErrorAt: accepted,

@@ -61,17 +61,17 @@ func (d *desk) manifest(text string) string {
 }
 
 // plan returns the steps of a dry run, keyed by kind and ID.
-func (d *desk) plan(file string, args ...string) map[string]planned {
+func (d *desk) plan(file string, args ...string) map[string]planStep {
 	d.t.Helper()
 	var out struct {
-		Plan    []planned
+		Plan    []planStep
 		Applied bool
 	}
 	d.read(&out, append([]string{"apply", "--dry-run", "-f", file}, args...)...)
 	if out.Applied {
 		d.t.Error("a dry run is applied")
 	}
-	all := map[string]planned{}
+	all := map[string]planStep{}
 	for _, a := range out.Plan {
 		all[a.Kind+" "+a.ID] = a
 	}
@@ -132,7 +132,7 @@ func TestApplyCreatesAndUpdatesResources(t *testing.T) {
 		t.Errorf("%q", a.Changes)
 	}
 	var told struct {
-		Plan    []planned
+		Plan    []planStep
 		Applied bool
 	}
 	if d.read(&told, "apply", "--yes", "-f", changed); !told.Applied || len(told.Plan) != 4 {
@@ -372,7 +372,7 @@ func TestExportRoundTripsEveryVendorAndField(t *testing.T) {
 			QuietHours: &event.QuietHours{From: "22:00", To: "07:00", TimeZone: "Europe/Paris"}, Digest: &event.Digest{Window: event.Duration(time.Minute)},
 		}, {Category: event.EmailService}},
 	}
-	if missing := slices.Concat(unset(in, "V", "Account", "Everybody", "Paused", "Resumed", "Created", "SecretsFor", "OldSecretsEnd", "Revision"), unset(in.Limits), unset(m, "V", "Revision"), unset(m.Targets[0], "Category")); len(missing) > 0 {
+	if missing := slices.Concat(unset(in, "V", "ChargedTo", "Account", "Everybody", "Paused", "Resumed", "Created", "SecretsFor", "OldSecretsEnd", "Revision"), unset(in.Limits), unset(m, "V", "ChargedTo", "Revision"), unset(m.Targets[0], "Category")); len(missing) > 0 {
 		t.Fatalf("give %v values too", missing)
 	}
 	told := event.Integration{ID: "0x1", Vendor: "email", Account: "sim-email", Owner: in.Owner, Settings: json.RawMessage(`{"to":"a@example.com"}`)}
