@@ -26,9 +26,9 @@ import (
 
 const proxyName = "wedsync.example.com"
 
-// Each installed proxy runs in front of a node, with its configuration from docs/deploy.md. The API must work
+// Each proxy runs in front of a node, with its configuration from docs/deploy.md. The API must work
 // over TLS, pages on the proxy's host must be able to open a WebSocket, and /metrics must be blocked.
-func TestProxiesAsDocumented(t *testing.T) {
+func TestLongProxiesAsDocumented(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
 	text, err := os.ReadFile(filepath.Join("..", "..", "docs", "deploy.md"))
@@ -43,7 +43,7 @@ func TestProxiesAsDocumented(t *testing.T) {
 				t.Fatal("docs/deploy.md has no configuration of it")
 			}
 			if _, err := exec.LookPath(name); err != nil {
-				t.Skip("it is not installed, and its configuration was not tried") //nolint:forbidigo // make says why
+				t.Fatalf(`%v; run this test with "make slow-test", which downloads the proxy`, err)
 			}
 			c := testConfig(t)
 			c.WS.Origins = []string{"https://app.example.com"}
