@@ -77,7 +77,7 @@ func (c applyCmd) Run(ctx context.Context, w world, p printer) error {
 	if err := s.refusals(ctx, node, plan); err != nil {
 		return errors.Join(printPlanJSON(p, plan, false), err, fmt.Errorf("the node rejects these entries of %s; nothing was changed", c.File))
 	}
-	idle := !slices.ContainsFunc(plan, func(a planned) bool { return !a.idle() })
+	idle := !slices.ContainsFunc(plan, func(a planStep) bool { return !a.idle() })
 	if c.DryRun || idle {
 		return printPlanJSON(p, plan, false)
 	}
@@ -100,17 +100,17 @@ func (c applyCmd) Run(ctx context.Context, w world, p printer) error {
 }
 
 // printPlanJSON prints the plan if --json is set.
-func printPlanJSON(p printer, plan []planned, applied bool) error {
+func printPlanJSON(p printer, plan []planStep, applied bool) error {
 	if !p.json {
 		return nil
 	}
 	return p.object(struct {
-		Plan    []planned `json:"plan"`
-		Applied bool      `json:"applied"`
+		Plan    []planStep `json:"plan"`
+		Applied bool       `json:"applied"`
 	}{plan, applied})
 }
 
-func showPlan(p printer, plan []planned) error {
+func showPlan(p printer, plan []planStep) error {
 	counts := map[string]int{}
 	var rows [][]string
 	for i := range plan {

@@ -30,8 +30,8 @@ const (
 // kindEventType is the kind of an event type of the catalogue.
 const kindEventType = "event-type"
 
-// planned is one step of a plan: the action for one integration, mapping or event type.
-type planned struct {
+// planStep is one step of a plan: the action for one integration, mapping or event type.
+type planStep struct {
 	Kind    string   `json:"kind"` // "integration", "mapping" or "event-type"
 	ID      string   `json:"id"`
 	Action  string   `json:"action"`
@@ -44,14 +44,14 @@ type planned struct {
 	revision    uint64 // revision of the stored resource that this step updates
 }
 
-func (a *planned) idle() bool { return a.Action == actionUnchanged && len(a.Secrets) == 0 }
+func (a *planStep) idle() bool { return a.Action == actionUnchanged && len(a.Secrets) == 0 }
 
 // plan compares the manifest with the node's resources. Resources that are not in the manifest are deleted if
 // prune is true, and ignored otherwise.
-func (s *manifest) plan(have nodeResources, prune bool) ([]planned, error) {
-	var plan []planned
+func (s *manifest) plan(have nodeResources, prune bool) ([]planStep, error) {
+	var plan []planStep
 	for _, in := range s.Integrations {
-		a := planned{Kind: "integration", ID: in.ID, Action: actionCreate, Secrets: slices.Sorted(maps.Keys(in.Secrets)), integration: in}
+		a := planStep{Kind: "integration", ID: in.ID, Action: actionCreate, Secrets: slices.Sorted(maps.Keys(in.Secrets)), integration: in}
 		if was, ok := have.integrations[in.ID]; ok {
 			a.revision = was.Revision
 			before, after := plainIntegration(was.Integration, in.Paused != nil), plainIntegration(in.Integration, true)
@@ -63,7 +63,7 @@ func (s *manifest) plan(have nodeResources, prune bool) ([]planned, error) {
 		plan = append(plan, a)
 	}
 	for _, m := range s.Mappings {
-		a := planned{Kind: "mapping", ID: m.ID, Action: actionCreate, mapping: m}
+		a := planStep{Kind: "mapping", ID: m.ID, Action: actionCreate, mapping: m}
 		if was, ok := have.mappings[m.ID]; ok {
 			a.revision = was.Revision
 			was.V, m.V = 0, 0
@@ -74,7 +74,7 @@ func (s *manifest) plan(have nodeResources, prune bool) ([]planned, error) {
 		plan = append(plan, a)
 	}
 	for _, t := range s.EventTypes {
-		a := planned{Kind: kindEventType, ID: t.Name, Action: actionCreate, eventType: t}
+		a := planStep{Kind: kindEventType, ID: t.Name, Action: actionCreate, eventType: t}
 		if was, ok := have.eventTypes[t.Name]; ok {
 			if err := a.compare(was, t); err != nil {
 				return nil, err
@@ -87,18 +87,18 @@ func (s *manifest) plan(have nodeResources, prune bool) ([]planned, error) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(have.eventTypes)) {
 		if !slices.ContainsFunc(s.EventTypes, func(t eventtypes.Type) bool { return t.Name == name }) {
-			plan = append(plan, planned{Kind: kindEventType, ID: name, Action: actionDelete})
+			plan = append(plan, planStep{Kind: kindEventType, ID: name, Action: actionDelete})
 		}
 	}
 	// Delete mappings first, so that no mapping points to a deleted integration.
 	for _, id := range slices.Sorted(maps.Keys(have.mappings)) {
 		if !slices.ContainsFunc(s.Mappings, func(m event.Mapping) bool { return m.ID == id }) {
-			plan = append(plan, planned{Kind: "mapping", ID: id, Action: actionDelete})
+			plan = append(plan, planStep{Kind: "mapping", ID: id, Action: actionDelete})
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(have.integrations)) {
 		if !slices.ContainsFunc(s.Integrations, func(in manifestIntegration) bool { return in.ID == id }) {
-			plan = append(plan, planned{Kind: "integration", ID: id, Action: actionDelete})
+			plan = append(plan, planStep{Kind: "integration", ID: id, Action: actionDelete})
 		}
 	}
 	return plan, nil
@@ -160,7 +160,7 @@ func settingsAsText(raw json.RawMessage) json.RawMessage {
 }
 
 // compare sets the step's action and changes from the difference between was and wanted.
-func (a *planned) compare(was, wanted any) error {
+func (a *planStep) compare(was, wanted any) error {
 	patch, err := jsondiff.Compare(was, wanted)
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", a.Kind, a.ID, err)
@@ -227,7 +227,7 @@ func fetchStored(ctx context.Context, node *client) (nodeResources, error) {
 
 // carryOut applies the step and reports its progress through say. If another client changed the resource after
 // the plan was made, it returns an error and changes nothing.
-func (a *planned) carryOut(ctx context.Context, node *client, say func(string)) (err error) {
+func (a *planStep) carryOut(ctx context.Context, node *client, say func(string)) (err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("%s %s: %w", a.Kind, a.ID, err)

@@ -84,8 +84,8 @@ func (c *client) accept(ctx context.Context, who *identity, id uint32, asked map
 
 // serverSide opens the subscriptions that start with the connection. These are the ones in the token's subs
 // claim, and the ones in the connect command that the token allows. They go live after the connect reply.
-func (c *client) serverSide(ctx context.Context, asked map[string]*protocol.SubscribeRequest) ([]opening, *protocol.Error) {
-	var opened []opening
+func (c *client) serverSide(ctx context.Context, asked map[string]*protocol.SubscribeRequest) ([]pendingSubscription, *protocol.Error) {
+	var opened []pendingSubscription
 	open := func(name string, info []byte) *protocol.Error {
 		req := asked[name]
 		if req == nil {

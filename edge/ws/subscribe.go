@@ -11,8 +11,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// opening is a subscription that has been opened but is not live yet.
-type opening struct {
+// pendingSubscription is a subscription that has been opened but is not live yet.
+type pendingSubscription struct {
 	sub    *subscription
 	at     uint64 // the starting position
 	behind bool   // the entries after at must first be read in pages
@@ -60,9 +60,9 @@ func (c *client) subscribe(ctx context.Context, id uint32, req *protocol.Subscri
 }
 
 // admit opens a subscription that is already authorized.
-func (c *client) admit(ctx context.Context, s *subscription, req *protocol.SubscribeRequest) (opening, *protocol.Error) {
+func (c *client) admit(ctx context.Context, s *subscription, req *protocol.SubscribeRequest) (pendingSubscription, *protocol.Error) {
 	if refused := c.enlist(s); refused != nil {
-		return opening{}, refused
+		return pendingSubscription{}, refused
 	}
 	o, refused := c.server.hub.open(ctx, s, req)
 	if refused != nil {

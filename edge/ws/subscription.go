@@ -89,24 +89,24 @@ func (s *subscription) frame(p publication) []byte {
 
 // open adds the subscription to its feed and then reads what it missed. The feed buffers live publications
 // meanwhile, so that none is lost between recovery and live delivery.
-func (h *hub) open(ctx context.Context, s *subscription, req *protocol.SubscribeRequest) (opening, *protocol.Error) {
+func (h *hub) open(ctx context.Context, s *subscription, req *protocol.SubscribeRequest) (pendingSubscription, *protocol.Error) {
 	pattern := event.CheckChannel(s.name) != nil
 	f, err := h.enter(ctx, s.name, pattern)
 	if err != nil {
-		return opening{}, h.failed(s, err)
+		return pendingSubscription{}, h.failed(s, err)
 	}
 	s.feed = f
 	at, newest, open := f.add(s)
 	if !open {
 		h.exit(f)
-		return opening{}, replyError(ErrInternal, "the channel's feed is restarting; subscribe again")
+		return pendingSubscription{}, replyError(ErrInternal, "the channel's feed is restarting; subscribe again")
 	}
 	h.metrics.subscriptions.Inc()
 	r := recovery{position: at}
 	if req.Recover && !pattern {
 		if r, err = h.recoverFrom(ctx, f, req, at, newest); err != nil {
 			h.leave(s)
-			return opening{}, h.failed(s, err)
+			return pendingSubscription{}, h.failed(s, err)
 		}
 		if !s.client.out.takes(r.size) {
 			r = recovery{complete: true, behind: true, position: req.Offset}
@@ -115,22 +115,22 @@ func (h *hub) open(ctx context.Context, s *subscription, req *protocol.Subscribe
 	if !r.complete && !pattern {
 		if r.latest, err = h.latest(ctx, req, f.name, r.position); err != nil {
 			h.leave(s)
-			return opening{}, h.failed(s, err)
+			return pendingSubscription{}, h.failed(s, err)
 		}
 	}
 	if req.Recover {
 		h.metrics.recoveries.WithLabelValues(label(r.complete)).Inc()
 		if !r.complete && req.Flag&flagRejectUnrecovered != 0 {
 			h.leave(s)
-			return opening{}, replyError(ErrUnrecoverable, "unrecoverable position")
+			return pendingSubscription{}, replyError(ErrUnrecoverable, "unrecoverable position")
 		}
 	}
-	return opening{sub: s, at: r.position, behind: r.behind, result: h.result(pattern, req, r)}, nil
+	return pendingSubscription{sub: s, at: r.position, behind: r.behind, result: h.result(pattern, req, r)}, nil
 }
 
 // begin sends the reply, if any, and makes the subscription live. If it cannot, it removes the subscription and
 // returns false.
-func (h *hub) begin(o opening, answer []byte) bool {
+func (h *hub) begin(o pendingSubscription, answer []byte) bool {
 	if !o.sub.feed.begin(o, answer) {
 		h.leave(o.sub)
 		return false
@@ -191,7 +191,7 @@ func (f *feed) add(s *subscription) (position, newest uint64, open bool) {
 }
 
 // begin sends the reply, if any, and makes the subscription live unless it has to catch up first.
-func (f *feed) begin(o opening, reply []byte) bool {
+func (f *feed) begin(o pendingSubscription, reply []byte) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	s := o.sub
