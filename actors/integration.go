@@ -114,45 +114,21 @@ func (in *integration) Receive(c actor.Context) {
 	case comingBack:
 		in.comingBack(m)
 	case attempted:
-		if m.incarnation == in.incarnation {
-			in.attempted(m)
-			in.proceed()
-		}
+		in.report(m.incarnation, func() { in.attempted(m) })
 	case withheld:
-		if m.incarnation == in.incarnation {
-			in.withheld(m)
-			in.proceed()
-		}
+		in.report(m.incarnation, func() { in.withheld(m) })
 	case permitted:
-		if m.incarnation == in.incarnation {
-			in.permitted(m)
-			in.proceed()
-		}
+		in.report(m.incarnation, func() { in.permitted(m) })
 	case settled:
-		if m.incarnation == in.incarnation {
-			in.forget(m.task)
-			in.proceed()
-		}
+		in.report(m.incarnation, func() { in.forget(m.task) })
 	case parked:
-		if m.incarnation == in.incarnation {
-			in.parked(m)
-			in.proceed()
-		}
+		in.report(m.incarnation, func() { in.parked(m) })
 	case unparked:
-		if m.incarnation == in.incarnation {
-			in.unparked(m)
-			in.proceed()
-		}
+		in.report(m.incarnation, func() { in.unparked(m) })
 	case probed:
-		if m.incarnation == in.incarnation {
-			in.recordProbe(m)
-			in.proceed()
-		}
+		in.report(m.incarnation, func() { in.recordProbe(m) })
 	case announced:
-		if m.incarnation == in.incarnation {
-			in.telling = false
-			in.proceed()
-		}
+		in.report(m.incarnation, func() { in.telling = false })
 	case wake:
 		if m.generation == in.generation {
 			in.wakeTime = time.Time{}
@@ -174,7 +150,15 @@ func (in *integration) Receive(c actor.Context) {
 	}
 }
 
-// command answers what admins and the shard ask.
+// report applies a worker's result and continues, unless the actor has restarted since it started the worker.
+func (in *integration) report(incarnation uint64, apply func()) {
+	if incarnation == in.incarnation {
+		apply()
+		in.proceed()
+	}
+}
+
+// command handles requests from admins and the shard.
 func (in *integration) command(c actor.Context, message any) {
 	switch m := message.(type) {
 	case getHealth:
