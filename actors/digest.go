@@ -108,8 +108,9 @@ func encodeDigest(entry *registry.Entry, parts []digestPart) (_ json.RawMessage,
 // skipReason returns the reason to record for a delivery that a digest replaced.
 func (g digestJoiner) skipReason(ctx context.Context, d *event.Delivery) string {
 	if entry, ok := g.sys.cfg.Registry.Lookup(d.Integration); ok {
-		if _, err := g.sys.readPart(ctx, entry, d, d.EventSeq); refusalOf(err) != nil {
-			return refusalOf(err).Reason
+		_, err := g.sys.readPart(ctx, entry, d, d.EventSeq)
+		if refusal := refusalOf(err); refusal != nil {
+			return refusal.Reason
 		}
 	}
 	return event.ReasonDigested

@@ -60,8 +60,12 @@ func TestOnePart(t *testing.T) {
 	tables := []string{"attempts", "deliveries", "slo_minutes", "slo_hours"}
 	for _, table := range tables {
 		execute(t, conn, "SYSTEM STOP MERGES "+table)
-		defer execute(t, conn, "SYSTEM START MERGES "+table) // The database is reused.
 	}
+	defer func() { // The database is reused.
+		for _, table := range tables {
+			execute(t, conn, "SYSTEM START MERGES "+table)
+		}
+	}()
 	b, records := batchOf(t, store, 2, 6000)
 	if err := b.Insert(t.Context(), ""); err != nil {
 		t.Fatal(err)

@@ -248,6 +248,7 @@ func (a *API) seesLetter(c caller, l *event.DeadLetter) bool {
 	e, ok := a.cfg.Integrations.Lookup(d.Integration)
 	return !c.Bound() || !checks || !ok || owners.NotFor(&l.Event, &e.Integration, d.Vars) == ""
 }
+
 func (a *API) letter(ctx context.Context, seq uint64) (*journal.StoredDeadLetter, error) {
 	b, err := a.cfg.Dead.DeadLetter(ctx, seq)
 	if errors.Is(err, journal.ErrNotFound) {

@@ -80,10 +80,10 @@ func (c *Calendars) Find(ctx context.Context, who *event.DataSubject, remove boo
 	ids, err := c.ids(ctx)
 	for _, id := range ids {
 		var theirs map[string]wedding
-		drop := func(one *calendar) (bool, error) {
+		drop := func(one *calendar) bool {
 			before := len(one.Weddings)
 			maps.DeleteFunc(one.Weddings, func(id string, _ wedding) bool { _, ok := theirs[id]; return ok })
-			return remove && len(one.Weddings) < before, nil
+			return remove && len(one.Weddings) < before
 		}
 		_, failed := c.change(ctx, id, func(one *calendar) (bool, error) {
 			stored := s.weddingsIn(one) // refresh may drop entries that are still in the log's copy
@@ -92,11 +92,11 @@ func (c *Calendars) Find(ctx context.Context, who *event.DataSubject, remove boo
 			}
 			theirs = stored
 			maps.Copy(theirs, s.weddingsIn(one))
-			_, err := drop(one)
-			return remove && len(theirs) > 0, err
+			drop(one)
+			return remove && len(theirs) > 0, nil
 		})
 		if errors.Is(failed, journal.ErrFull) { // a full bucket accepts only a smaller value, so leave out the new events
-			_, failed = c.change(ctx, id, drop)
+			_, failed = c.change(ctx, id, func(one *calendar) (bool, error) { return drop(one), nil })
 		}
 		for _, id := range slices.Sorted(maps.Keys(theirs)) {
 			s.report(entryOf(id, theirs[id]))

@@ -49,7 +49,7 @@ func owners(ctx context.Context, b *bench) ([]row, error) {
 		s.targets = []target{noisy}
 		return noisy.connectWebhooks(ctx, s.vendor, 1)
 	}
-	sides, stop, err := startSides(ctx, true, usual, usual)
+	sides, stop, err := startSides(ctx, true, usual, usual) //nolint:gocritic // Both sides start alike.
 	defer stop()
 	if err != nil {
 		return nil, err
