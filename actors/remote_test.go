@@ -101,25 +101,23 @@ func TestClusterCommandsReachTheOwner(t *testing.T) {
 	x.mu.Lock()
 	x.cut["n2"] = true
 	x.mu.Unlock()
-	ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
-	defer cancel()
-	far := 0
-	for _, id := range ids {
-		if _, err := first.Health(ctx, id); errors.Is(err, peers.ErrUnreachable) || errors.Is(err, context.DeadlineExceeded) {
-			far++
-		}
-	}
-	if far == 0 || far == len(ids) {
-		t.Errorf("%d of %d cannot be asked", far, len(ids))
-	}
-	unknown := 0
+	var far []string
 	for _, h := range first.Healths(t.Context()) {
 		if h.State == event.Unknown && strings.Contains(h.Reason, "n2") {
-			unknown++
+			far = append(far, h.Integration)
+		} else if _, err := first.Health(t.Context(), h.Integration); err != nil {
+			t.Errorf("health of the local integration %s: %v", h.Integration, err)
 		}
 	}
-	if unknown != far {
-		t.Errorf("of %d it is not known how they do, want %d", unknown, far)
+	if len(far) == 0 || len(far) == len(ids) {
+		t.Errorf("the health of %q is unknown, want some of %q", far, ids)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond) // only for calls that must fail
+	defer cancel()
+	for _, id := range far {
+		if _, err := first.Health(ctx, id); !errors.Is(err, peers.ErrUnreachable) && !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("health of %s on the unreachable node: %v", id, err)
+		}
 	}
 	if _, _, err := first.Erase(t.Context(), actors.Erase{Wedding: "w1"}); !errors.Is(err, peers.ErrUnreachable) {
 		t.Errorf("erasing while a node cannot be told: %v, want ErrUnreachable", err)

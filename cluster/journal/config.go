@@ -56,6 +56,7 @@ type Config struct {
 	// before claiming them; default 2 s. It may differ between nodes.
 	LeaseTTL time.Duration
 
+	resultsTimeout time.Duration // limit for reading recent results at a takeover; endedTry except in tests
 	ackTimeout     time.Duration // acknowledgement timeout; stream.AckTimeout except in tests
 	createFallback time.Duration // overrides the constant of that name in tests
 
@@ -83,6 +84,9 @@ func (c Config) WithDefaults() Config {
 	}
 	if c.Patience == 0 {
 		c.Patience = defaultPatience
+	}
+	if c.resultsTimeout == 0 {
+		c.resultsTimeout = endedTry
 	}
 	if c.ackTimeout == 0 {
 		c.ackTimeout = stream.AckTimeout

@@ -102,15 +102,19 @@ func (n *natsServer) put(subject, data string) {
 }
 
 // eachMode runs a test on an embedded log and on one in an external server.
-func eachMode(t *testing.T, test func(t *testing.T, j *journal.Journal)) {
+func eachMode(t *testing.T, test func(t *testing.T, j *journal.Journal), change ...func(*journal.Config)) {
 	t.Helper()
 	t.Run("embedded", func(t *testing.T) {
 		t.Parallel()
-		test(t, open(t))
+		test(t, open(t, change...))
 	})
 	t.Run("external", func(t *testing.T) {
 		t.Parallel()
-		test(t, openWith(t, journal.Config{URL: startNATS(t).url(), Logger: logger(t)}))
+		cfg := journal.Config{URL: startNATS(t).url(), Logger: logger(t)}
+		for _, c := range change {
+			c(&cfg)
+		}
+		test(t, openWith(t, cfg))
 	})
 }
 

@@ -78,7 +78,7 @@ func (j *Journal) learnEnded(ctx context.Context) {
 	after := j.ended.upTo
 	j.ended.mu.RUnlock()
 	var ids []string
-	err := stream.Bounded(ctx, endedTry, func(ctx context.Context) (err error) {
+	err := stream.Bounded(ctx, j.cfg.resultsTimeout, func(ctx context.Context) (err error) {
 		if after, err = j.recordsFrom(ctx, after); err != nil {
 			return err
 		}

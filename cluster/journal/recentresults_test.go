@@ -63,5 +63,5 @@ func TestTakeoverSkipsRecordedDeliveries(t *testing.T) {
 		if want := []string{"d7", "d8"}; !slices.Equal(again, want) {
 			t.Errorf("%q come again, want %q: what has not ended, and a profile, whose sync may not know", again, want)
 		}
-	})
+	}, func(c *journal.Config) { c.SetResultsTimeout(within) })
 }
