@@ -96,7 +96,13 @@ type weddingMention struct {
 	id, channel string
 }
 
-const mentionCacheTTL = 10 * time.Second // how long the cache is valid
+const (
+	mentionCacheTTL = 10 * time.Second // how long the cache is valid
+
+	// The cache is filled in small pages with pauses, because one long read would delay every owner's deliveries.
+	mentionsPage  = 100
+	mentionsPause = 2 * time.Millisecond
+)
 
 // recentMentions returns the wedding details in the newest events. The caller must not modify the result.
 func (a *API) recentMentions(ctx context.Context) ([]weddingMention, error) {
@@ -110,12 +116,29 @@ func (a *API) recentMentions(ctx context.Context) ([]weddingMention, error) {
 	if err != nil {
 		return nil, err
 	}
-	from := to - min(to, weddingsPage)
-	entries, err := a.cfg.History.HistoryFrom(ctx, "**", from, int(to-from)) // #nosec G115 -- weddingsPage at most
-	if err != nil {
-		return nil, err
-	}
 	var all []weddingMention
+	for after := to - min(to, weddingsPage); after < to; {
+		entries, err := a.cfg.History.HistoryFrom(ctx, "**", after, mentionsPage)
+		if err != nil {
+			return nil, err
+		}
+		all = appendMentions(all, entries)
+		if len(entries) < mentionsPage {
+			break
+		}
+		after = entries[len(entries)-1].Seq
+		select {
+		case <-time.After(mentionsPause):
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+	b.all, b.stale = all, time.Now().Add(mentionCacheTTL)
+	return all, nil
+}
+
+// appendMentions appends the wedding details in the entries to all.
+func appendMentions(all []weddingMention, entries []journal.Entry) []weddingMention {
 	for _, e := range entries {
 		ev := event.Event{Seq: e.Seq}
 		if !bytes.Contains(e.Data, []byte(`"coupleName"`)) && !bytes.Contains(e.Data, []byte(`"ceremonyTime"`)) || json.Unmarshal(e.Data, &ev) != nil {
@@ -125,8 +148,7 @@ func (a *API) recentMentions(ctx context.Context) ([]weddingMention, error) {
 			all = append(all, weddingMention{w, id, e.Channel})
 		}
 	}
-	b.all, b.stale = all, time.Now().Add(mentionCacheTTL)
-	return all, nil
+	return all
 }
 
 // recentCouples returns the couples' names by wedding id, from the newest events.

@@ -158,7 +158,10 @@ func (a *API) waitingNow(ctx context.Context) ([]waitingDelivery, error) {
 		return nil, err
 	}
 	w.weddings = a.loadWeddings(ctx, found, w.weddings)
-	recently, _ := a.recentMentions(ctx) // best effort: it only supplies missing days
+	var recently []weddingMention
+	if slices.ContainsFunc(found, func(d waitingDelivery) bool { return d.WeddingID != "" && w.weddings[d.WeddingID].day.IsZero() }) {
+		recently, _ = a.recentMentions(ctx) // best effort: it only supplies missing days
+	}
 	days := map[string]event.Moment{}
 	for _, t := range recently {
 		if !t.day.IsZero() {
