@@ -262,12 +262,17 @@ type steadyRun struct {
 
 // steadily publishes 1,000 events a second to each side in turn.
 func steadily(ctx context.Context, sides ...*side) ([]steadyRun, error) {
+	return steadilyFor(ctx, 3*time.Second, sides...)
+}
+
+// steadilyFor is like steadily, with turns of the given length.
+func steadilyFor(ctx context.Context, length time.Duration, sides ...*side) ([]steadyRun, error) {
 	runs := make([]steadyRun, len(sides))
 	for i := range runs {
 		runs[i].latencies = latencies{newHistogram(), newHistogram()}
 	}
 	uses, err := takeTurns(sides, func(i, turn int) error {
-		p, err := pace(ctx, sides[i].targets[0], sides[i].vendor, prefixOf(turn), 1000, 3*time.Second)
+		p, err := pace(ctx, sides[i].targets[0], sides[i].vendor, prefixOf(turn), 1000, length)
 		if err == nil && turn > 0 {
 			runs[i].accept.Merge(p.accept)
 			runs[i].deliver.Merge(p.deliver)

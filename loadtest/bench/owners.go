@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"strconv"
 	"sync/atomic"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -66,7 +67,7 @@ func owners(ctx context.Context, b *bench) ([]row, error) {
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	runs, err := steadily(ctx, sides...)
+	runs, err := steadilyFor(ctx, 9*time.Second, sides...) // the p99 is noisy unless it spans many garbage collections
 	if err != nil {
 		return nil, err
 	}
