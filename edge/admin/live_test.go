@@ -272,5 +272,6 @@ func TestTimelineToleratesForeignEvents(t *testing.T) {
 	n := start(t)
 	n.connect(t, "a", nil)
 	n.publish(t, "integration:health:a", `{"since":"2026-06-20T10:00:00Z"}`)
-	n.signedIn(t, adminKey).get("/admin/integration/a").shows(t, `<rect class="is-"`)
+	// The state is unknown, and covers the whole bar, until the node owns the integration.
+	n.signedIn(t, adminKey).await("/admin/integration/a", `<rect class="is-"`)
 }
