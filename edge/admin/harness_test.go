@@ -126,6 +126,10 @@ func start(t *testing.T, change ...func(*api.Config)) *node {
 	must(t, err)
 	engine.Start()
 	t.Cleanup(func() { must(t, engine.Stop(context.Background())) })
+	testkit.Eventually(t, "the node to own its shards", func() ([2]int, bool) {
+		held, wanted := engine.Ready()
+		return [2]int{held, wanted}, wanted > 0 && held == wanted
+	})
 	clients, err := ws.New(ws.Config{Log: n.journal, Publisher: n.ingest, TokenKeys: []event.Secret{event.SecretOf(strings.Repeat("k", 32))}, Logger: zerolog.Nop()})
 	must(t, err)
 	t.Cleanup(func() { must(t, clients.Shutdown(context.Background())) })
