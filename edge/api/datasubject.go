@@ -39,10 +39,7 @@ func (a *API) settingsOf(ctx context.Context, who *event.DataSubject) []named {
 }
 
 // inPortal counts the portal's data about a couple or a person.
-type inPortal struct {
-	Calendars int `json:"calendars,omitempty" doc:"Matching weddings in the calendars that suppliers and couples subscribe to."`
-	Portal    int `json:"portal,omitempty" doc:"Matching portal sessions, links, calendar URLs, lists of channels and addresses that await a code."`
-}
+type inPortal struct{ Calendars, Portal int }
 
 // guestFinder searches portal sessions and links.
 type guestFinder interface {

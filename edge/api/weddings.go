@@ -35,9 +35,13 @@ type erasePersonInput struct {
 // ofWedding counts the stored items about a wedding or a person.
 type ofWedding struct {
 	journal.Erased
-	inPortal
-	Rows uint64 `json:"rows" doc:"Matching rows in ClickHouse. They are anonymized, not deleted."`
+	Calendars int    `json:"calendars,omitempty" doc:"Matching weddings in the calendars that suppliers and couples subscribe to."`
+	Portal    int    `json:"portal,omitempty" doc:"Matching portal sessions, links, calendar URLs, lists of channels and addresses that await a code."`
+	Rows      uint64 `json:"rows" doc:"Matching rows in ClickHouse. They are anonymized, not deleted."`
 }
+
+// setPortal copies the counts. Embedding them would hide them from the OpenAPI document.
+func (w *ofWedding) setPortal(n inPortal) { w.Calendars, w.Portal = n.Calendars, n.Portal }
 
 type erasedWedding struct {
 	DryRun    bool        `json:"dryRun"`
@@ -98,9 +102,14 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 		return nil, err
 	}
 	if what.Only {
-		out.Left.inPortal = before
-	} else if out.Removed.inPortal, out.Left.inPortal, err = a.finishPortalErasure(ctx, who, before); err != nil {
-		return nil, err
+		out.Left.setPortal(before)
+	} else {
+		removed, left, err := a.finishPortalErasure(ctx, who, before)
+		out.Removed.setPortal(removed)
+		out.Left.setPortal(left)
+		if err != nil {
+			return nil, err
+		}
 	}
 	s := a.cfg.Analytics() // check again: ClickHouse may have started and received records since
 	out.Analytics = s != nil
