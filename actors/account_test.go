@@ -191,14 +191,15 @@ func TestBudgetChargesPendingDeliveryOnceAcrossRestart(t *testing.T) {
 
 func TestBudgetSparesDigestWithCancellation(t *testing.T) {
 	t.Parallel()
-	n := start(t, messagesPerDay(1))
+	clock := &wall{} // frozen, so that both events fall into one window
+	clock.set(t, "2027-06-13T12:00:00Z")
+	n := startAs(t, node{now: clock.now}, messagesPerDay(1))
 	a := newSMSAccount(t, n)
-	a.share("hers", "cpl_lena", &event.Digest{Window: event.Duration(time.Second)})
+	a.share("hers", "cpl_lena", every(time.Second))
 	wantTestReason(t, n, "hers", "")
-	n.placement.set("") // so that both events are routed together
-	n.awaitNoShards()
 	a.publish("hers", adapter.TypeWeddingCancelled, ordinaryNews)
-	n.placement.set(n.name)
+	n.stored(t, 2)
+	clock.set(t, "2027-06-13T12:00:01Z")
 	a.awaitSent(2)
 }
 
