@@ -131,9 +131,11 @@ linters:
             - github.com/wedsync/wedsync/actors/event
             - github.com/wedsync/wedsync/cluster/lease
             - github.com/wedsync/wedsync/cluster/stream
+            - github.com/wedsync/wedsync/cluster/progress
             - github.com/wedsync/wedsync/cluster/internal
+            - github.com/wedsync/wedsync/cluster/journal/internal
           deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "journal imports only lease, stream and event" }
+            - { pkg: github.com/wedsync/wedsync, desc: "journal imports only lease, stream, progress and event" }
         lease:
           files: ["${config-path}/cluster/lease/*.go", "!$test"]
           list-mode: lax

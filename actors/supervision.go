@@ -78,3 +78,9 @@ func logPanics(log zerolog.Logger) actor.ReceiverMiddleware {
 		}
 	}
 }
+
+func (s *System) props(produce actor.Producer, more ...actor.PropsOption) *actor.Props {
+	return actor.PropsFromProducer(produce, append([]actor.PropsOption{
+		actor.WithReceiverMiddleware(logPanics(s.log)), actor.WithDispatcher(s.goroutines),
+	}, more...)...)
+}

@@ -56,6 +56,7 @@ type System struct {
 	counters   counterLocks
 	deadIndex  deadIndex
 	shares     ownerShares
+	observer   observer
 }
 
 // New returns a System that has not been started. It returns an error if the configuration is invalid.
@@ -89,6 +90,7 @@ func (s *System) Start() {
 	s.cfg.Journal.Leases() // start watching leases before they are needed
 	if s.cfg.Peers != nil {
 		s.serve(s.cfg.Peers)
+		s.serveObserver(s.cfg.Peers)
 	}
 	s.workers.Go(s.directs.sweep)
 	if !s.cfg.Journal.Alone() {
@@ -227,9 +229,3 @@ func (s *System) shardOf(id string) *actor.PID {
 
 // setShardActor records the actor of a shard. A nil pid means that this node does not own the shard.
 func (s *System) setShardActor(shard int, pid *actor.PID) { s.shards[shard].Store(pid) }
-
-func (s *System) props(produce actor.Producer, more ...actor.PropsOption) *actor.Props {
-	return actor.PropsFromProducer(produce, append([]actor.PropsOption{
-		actor.WithReceiverMiddleware(logPanics(s.log)), actor.WithDispatcher(s.goroutines),
-	}, more...)...)
-}

@@ -47,6 +47,8 @@ type Journal struct {
 	writer  *stream.Publisher
 	retrier *stream.Retrier
 	evictor *evictor
+	syncer  syncer
+	keeper  retention
 	fills   fills
 	live    live
 	streams map[string]jetstream.Stream // written by Open only
@@ -95,6 +97,12 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 		err = j.openInCluster(ctx, size)
 	} else {
 		err = j.ensureAssets(ctx, size)
+	}
+	if err == nil {
+		err = j.startSyncer(ctx)
+	}
+	if err == nil {
+		err = j.startRetention(ctx)
 	}
 	if err == nil {
 		err = j.measureCoreNodes()
