@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"maps"
 	"slices"
 	"time"
 )
@@ -17,20 +18,21 @@ func (c *check) checkPublished(who, channel, id string, seq uint64) {
 
 // checkRouted reports an event that reached the wrong integration, such as another owner's. If a channel has no
 // entry in Routes, any integration may receive its events.
-func (c *check) checkRouted(g Receipt) {
-	routes, said := c.h.Routes[g.Channel]
-	if said && !slices.Contains(routes, g.Integration) && !slices.Contains(c.ops[at(g.Channel, g.EventID)].To, g.Integration) {
+func (c *check) checkRouted(g *Receipt) {
+	routes, listed := c.h.Routes[g.Channel]
+	if !listed || slices.Contains(routes, g.Integration) {
+		return
+	}
+	if op := c.ops[at(g.Channel, g.EventID)]; op == nil || !slices.Contains(op.To, g.Integration) {
 		c.r.find(&c.r.Wrong, "%s got event %s of %s, which is not routed to it", g.Integration, g.EventID, g.Channel)
 	}
 }
 
-// receipts checks vendors' receipts for duplicates, order and routing.
+// receipts checks vendors' receipts for duplicates, routing and the order of first arrivals.
 func (c *check) receipts() {
-	got := slices.Clone(c.h.Receipts)
-	slices.SortStableFunc(got, func(a, b Receipt) int { return a.At.Compare(b.At) })
-	first := map[place]Receipt{}
+	first := make(map[place]*Receipt, len(c.calls))
 	last := map[place]uint64{}
-	for _, g := range got {
+	for _, g := range c.calls {
 		here := place{g.Integration, g.Channel, g.EventID}
 		if before, ok := first[here]; ok {
 			switch {
@@ -51,7 +53,8 @@ func (c *check) receipts() {
 			continue
 		}
 		lane := place{g.Integration, g.Channel, ""}
-		if seq < last[lane] {
+		if seq < last[lane] && !c.dead[here] { // a dead letter may arrive for the first time as part of a repeat
+			c.overtaken[here] = true
 			c.r.find(&c.r.Reordered, "%s got event %s of %s, sequence %d, at %s, after %d", g.Integration, g.EventID, g.Channel, seq, clock(g.At), last[lane])
 		}
 		last[lane] = max(last[lane], seq)
@@ -80,13 +83,11 @@ func (c *check) sightings() {
 
 // missing reports stored events that did not reach every destination.
 func (c *check) missing() {
-	arrived := map[place]bool{}
+	arrived := make(map[place]bool, len(c.h.Receipts)+len(c.h.Sightings))
 	for _, g := range c.h.Receipts {
 		arrived[place{g.Integration, g.Channel, g.EventID}] = true
 	}
-	for _, d := range c.h.Dead {
-		arrived[place{d.Integration, d.Channel, d.EventID}] = true
-	}
+	maps.Copy(arrived, c.dead)
 	for _, s := range c.h.Sightings {
 		arrived[place{s.Subscriber, s.Channel, s.EventID}] = true
 	}
@@ -94,7 +95,7 @@ func (c *check) missing() {
 		if !c.due[at(op.Channel, op.ID)] {
 			continue
 		}
-		for verb, list := range map[string][]string{"got": slices.Concat(c.h.Routes[op.Channel], op.To), "saw": c.h.Watchers[op.Channel]} {
+		expect := func(verb string, list []string) {
 			for _, who := range list {
 				if !arrived[place{who, op.Channel, op.ID}] {
 					c.r.find(&c.r.Lost, "%s never %s event %s of %s, sequence %d, published at %s",
@@ -102,6 +103,9 @@ func (c *check) missing() {
 				}
 			}
 		}
+		expect("got", c.h.Routes[op.Channel])
+		expect("got", op.To)
+		expect("saw", c.h.Watchers[op.Channel])
 	}
 }
 

@@ -35,7 +35,9 @@ type Op struct {
 // mayHaveHappened reports whether the event may be seen.
 func (op *Op) mayHaveHappened() bool { return op.Outcome != Refused && op.Outcome != Unsent }
 
-// Receipt is one call that a vendor got.
+// Receipt is one event in a call that a vendor accepted. Every repeated call has a receipt too. The events of a
+// digest share their DeliveryID and At, and are listed oldest first. The replay of a dead letter is out of order
+// by design, so it must have no receipt; list the delivery in [History.Dead] instead.
 type Receipt struct {
 	Integration, Channel, EventID, DeliveryID string
 	At                                        time.Time
@@ -83,6 +85,10 @@ type Window struct {
 	InOrder bool
 	// Serving means that the nodes must keep accepting publishes. Only a change of leader is excused.
 	Serving bool
+	// Frozen means that the nodes were suspended until To. A call that they had already begun may reach its
+	// vendor only then, after another node has sent newer events. One repeated call per lane is therefore
+	// excused from the order, if it arrives within Back of To.
+	Frozen bool
 }
 
 // History is everything that was recorded during a run.
@@ -95,7 +101,7 @@ type History struct {
 	Rows      []Row               // nil if ClickHouse was not queried
 	Routes    map[string][]string // integrations by channel; no other integration may receive a listed channel's events
 	Watchers  map[string][]string // subscribers by channel
-	Dead      []Receipt           // dead-lettered deliveries, which need not arrive
+	Dead      []Receipt           // dead-lettered deliveries, which need not arrive or be repeated
 	Faults    []Window
 	Unsteady  []string // integrations that are called irregularly, and are left out of DeliveryGap
 	// Grace is how long after a fault a duplicate delivery is allowed; default 15 s. Under is how long before a
@@ -121,7 +127,7 @@ type Report struct {
 	NotAllowed int           `json:"notAllowed"` // refused; or failed, unanswered or too slow without a fault that excuses it
 
 	Lost       int `json:"lost"`
-	Reordered  int `json:"reordered"`
+	Reordered  int `json:"reordered"`  // first arrivals out of order, and repeats that are not an in-order suffix
 	Duplicates int `json:"duplicates"` // same delivery ID, near a fault
 	Stale      int `json:"stale"`      // reads that missed an accepted event, excused by a fault
 	Wrong      int `json:"wrong"`      // other duplicates, unpublished or misrouted events, and non-linearizable histories
@@ -157,9 +163,13 @@ func at(channel, id string) place { return place{"", channel, id} }
 type check struct {
 	h    *History
 	r    *Report
-	ops  map[place]Op
+	ops  map[place]*Op
 	seqs map[place]uint64 // from responses, the log, or subscribers
 	due  map[place]bool   // events that were accepted or are in the log
+
+	calls     []*Receipt     // in order of arrival
+	dead      map[place]bool // dead-lettered deliveries
+	overtaken map[place]bool // deliveries whose first arrival was out of order
 }
 
 func (h *History) withDefaults() *History {
@@ -179,6 +189,7 @@ func Check(h *History) *Report {
 	c := begin(h)
 	c.logs()
 	c.receipts()
+	c.repeats()
 	c.sightings()
 	c.missing()
 	c.linear()
@@ -188,16 +199,29 @@ func Check(h *History) *Report {
 	return c.r
 }
 
-// Missing counts the events that have yet to arrive at integrations and subscribers.
+// Missing counts the events that have yet to arrive at integrations and subscribers. A lane that is in the
+// middle of a repeat counts as one more, because its newest event must arrive again.
 func Missing(h *History) int {
 	c := begin(h)
 	c.missing()
-	return c.r.Lost
+	return c.r.Lost + c.unfinishedRepeats()
 }
 
 func begin(h *History) *check {
-	c := &check{h: h.withDefaults(), r: &Report{}, ops: map[place]Op{}, seqs: map[place]uint64{}, due: map[place]bool{}}
-	for _, op := range h.Ops {
+	n := len(h.Ops)
+	c := &check{
+		h: h.withDefaults(), r: &Report{}, ops: make(map[place]*Op, n), seqs: make(map[place]uint64, n), due: make(map[place]bool, n),
+		calls: make([]*Receipt, len(h.Receipts)), dead: map[place]bool{}, overtaken: map[place]bool{},
+	}
+	for i := range h.Receipts {
+		c.calls[i] = &h.Receipts[i]
+	}
+	slices.SortStableFunc(c.calls, func(a, b *Receipt) int { return a.At.Compare(b.At) })
+	for _, d := range h.Dead {
+		c.dead[place{d.Integration, d.Channel, d.EventID}] = true
+	}
+	for i := range h.Ops {
+		op := &h.Ops[i]
 		c.ops[at(op.Channel, op.ID)] = op
 		if op.Outcome == Accepted {
 			c.due[at(op.Channel, op.ID)] = true

@@ -257,71 +257,71 @@ func TestArrivals(t *testing.T) {
 			change:    func(h *checker.History) { h.Sightings[1], h.Sightings[2] = h.Sightings[2], h.Sightings[1] },
 			reordered: 1, says: "bride saw sequence 12 of supplier:dashboard:42 at 15:00:00.220, after 13",
 		},
-		"order is of the first arrival": {
-			change:     func(h *checker.History) { again(h, 0, at(700), "d-e1") },
+		"a duplicate near a fault": {
+			change:     func(h *checker.History) { again(h, at(700), "d-e1") },
 			duplicates: 1,
 		},
 		"a duplicate with another id": {
-			change: func(h *checker.History) { again(h, 0, at(140), "d-other") },
+			change: func(h *checker.History) { again(h, at(140), "d-other") },
 			wrong:  1, lost: 1, says: "as delivery d-e1 and as d-other", // and the other one has no row
 		},
 		"a duplicate far from any fault": {
-			change: func(h *checker.History) { again(h, 0, at(1500), "d-e1") },
+			change: func(h *checker.History) { again(h, at(1500), "d-e1") },
 			wrong:  1, says: "again at 15:00:01.500, 1.37s after the first time, which no fault explains",
 		},
 		"a duplicate that took longer than it may, where that is excused": {
 			change: func(h *checker.History) {
 				h.Lenient = true
-				again(h, 0, at(1500), "d-e1")
+				again(h, at(1500), "d-e1")
 			},
 			duplicates: 1,
 		},
 		"a duplicate of what was done long before the fault, where waits are excused": {
 			change: func(h *checker.History) {
 				h.Lenient, h.Under, h.Faults[0].From = true, 100*time.Millisecond, at(231)
-				again(h, 0, at(700), "d-e1")
+				again(h, at(700), "d-e1")
 			},
 			wrong: 1, says: "which no fault explains",
 		},
 		"a duplicate before the fault": {
 			change: func(h *checker.History) {
 				h.Faults[0].From = at(300)
-				again(h, 0, at(299), "d-e1")
+				again(h, at(299), "d-e1")
 			},
 			wrong: 1, says: "which no fault explains",
 		},
 		"a duplicate of what was under way at the fault": {
 			change: func(h *checker.History) {
 				h.Under, h.Faults[0].From = 100*time.Millisecond, at(229)
-				again(h, 0, at(700), "d-e1")
+				again(h, at(700), "d-e1")
 			},
 			duplicates: 1,
 		},
 		"a duplicate of what was done long before the fault": {
 			change: func(h *checker.History) {
 				h.Under, h.Faults[0].From = 100*time.Millisecond, at(231)
-				again(h, 0, at(700), "d-e1")
+				again(h, at(700), "d-e1")
 			},
 			wrong: 1, says: "which no fault explains",
 		},
 		"a duplicate at the next fault of what was under way at one": {
 			change: func(h *checker.History) {
 				h.Faults = append(h.Faults, checker.Window{Fault: "drain", From: at(9000), To: at(9100)})
-				again(h, 0, at(9001), "d-e1")
+				again(h, at(9001), "d-e1")
 			},
 			duplicates: 1,
 		},
 		"a duplicate at a fault of what was done long before": {
 			change: func(h *checker.History) {
 				h.Under, h.Faults = time.Second, []checker.Window{{Fault: "drain", From: at(9000), To: at(9100)}}
-				again(h, 0, at(9001), "d-e1")
+				again(h, at(9001), "d-e1")
 			},
 			wrong: 1, says: "which no fault explains",
 		},
 		"a duplicate between two faults that explain it no more and not yet": {
 			change: func(h *checker.History) {
 				h.Faults = append(h.Faults, checker.Window{Fault: "drain", From: at(1700), To: at(1800)})
-				again(h, 0, at(1600), "d-e1")
+				again(h, at(1600), "d-e1")
 			},
 			wrong: 1, says: "which no fault explains",
 		},

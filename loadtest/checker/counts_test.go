@@ -9,9 +9,12 @@ import (
 	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
-// again adds a duplicate receipt.
-func again(h *checker.History, i int, when time.Time, delivery string) {
-	g := h.Receipts[i]
+// again repeats the first event. The later events arrive after the repeat, so that the lane stays in order.
+func again(h *checker.History, when time.Time, delivery string) {
+	for i := 1; i < len(h.Receipts); i++ {
+		h.Receipts[i].At = when.Add(time.Duration(i) * time.Millisecond)
+	}
+	g := h.Receipts[0]
 	g.At, g.DeliveryID = when, delivery
 	h.Receipts = append(h.Receipts, g)
 }

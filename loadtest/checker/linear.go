@@ -1,6 +1,8 @@
 package checker
 
 import (
+	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -21,7 +23,7 @@ func (c *check) linear() {
 		}
 		end := op.End.UnixNano()
 		if op.Outcome != Accepted {
-			end = 1<<63 - 1 // it may have taken effect at any later time
+			end = math.MaxInt64 // it may have taken effect at any later time
 		}
 		appended[op.Channel] = append(appended[op.Channel], seq)
 		history[op.Channel] = append(history[op.Channel], porcupine.Operation{
@@ -53,13 +55,34 @@ func (c *check) linear() {
 		})
 	}
 	for channel, ops := range history {
-		switch porcupine.CheckOperationsTimeout(log, ops, timeout) {
+		switch linearizable(ops, timeout) {
 		case porcupine.Illegal:
 			c.r.find(&c.r.Wrong, "the appends and reads of %s are not linearizable", channel)
 		case porcupine.Unknown:
 			c.r.find(&c.r.Wrong, "the linearizability check of %s did not finish within %v", channel, timeout)
 		}
 	}
+}
+
+// linearizable checks one channel's operations. Appends alone need no search, because their sequences fix their
+// order: no append may return before an append with a lower sequence is called.
+func linearizable(ops []porcupine.Operation, timeout time.Duration) porcupine.CheckResult {
+	result := func(op porcupine.Operation) entry {
+		e, _ := op.Output.(entry)
+		return e
+	}
+	if slices.ContainsFunc(ops, func(op porcupine.Operation) bool { return result(op).read }) {
+		return porcupine.CheckOperationsTimeout(log, ops, timeout)
+	}
+	slices.SortFunc(ops, func(a, b porcupine.Operation) int { return cmp.Compare(result(a).seq, result(b).seq) })
+	latestCall := int64(math.MinInt64)
+	for i, op := range ops {
+		if op.Return < latestCall || i > 0 && result(op).seq == result(ops[i-1]).seq {
+			return porcupine.Illegal
+		}
+		latestCall = max(latestCall, op.Call)
+	}
+	return porcupine.Ok
 }
 
 // mayBeStale reports whether a fault excuses a stale read. That is the case during and shortly after a fault on

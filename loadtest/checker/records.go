@@ -5,7 +5,7 @@ func (c *check) logs() {
 	if c.h.Logs == nil {
 		return
 	}
-	has := map[place]bool{}
+	has := make(map[place]bool, len(c.h.Ops))
 	for channel, entries := range c.h.Logs {
 		for _, e := range entries {
 			if has[at(channel, e.EventID)] {
