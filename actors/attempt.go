@@ -62,7 +62,7 @@ func (in *integration) startAttempt(t *task, probe bool) {
 		m := attempted{incarnation: in.incarnation, task: t, attempt: attempt, verdict: verdict, heard: heard}
 		r.Attempts = []event.Attempt{attempt}
 		if verdict.Kind != adapter.KindDelivered {
-			if in.sys.persist(ctx, "recording an attempt", func(ctx context.Context) error { return in.sys.record(ctx, r) }) != nil {
+			if in.sys.persist(ctx, "recording an attempt", func(ctx context.Context) error { return in.sys.writer.Record(ctx, r) }) != nil {
 				return nil
 			}
 			return m
@@ -184,7 +184,7 @@ func (s *System) encodeLate(ctx context.Context, d *event.Delivery) (*event.Deli
 	}
 	own := *d
 	var err error
-	own.Body, err = s.encodeStored(ctx, entry, d, ev)
+	own.Body, err = s.admission.Encode(ctx, entry, d, ev)
 	return &own, err
 }
 

@@ -89,8 +89,8 @@ func (ch *channel) route() {
 		plan.leaveOut(head)
 		ch.handOver(head, plan)
 		if !plan.empty() {
-			plan.noneHeld, plan.released = ch.kept.noneHeld, ch.kept.released
-			for _, d := range plan.deliveries {
+			plan.NoneHeld, plan.Released = ch.kept.noneHeld, ch.kept.released
+			for _, d := range plan.Deliveries {
 				if before := ch.kept.ways[laneOf(d)].direct; before != nil {
 					plan.behind = append(plan.behind, before)
 				}
@@ -108,7 +108,7 @@ func (ch *channel) handOver(ev *openEvent, p *plan) {
 	if !ch.own.sys.cfg.Direct || !ev.Fresh || p.late() || !ch.holdsNothing() {
 		return
 	}
-	p.deliveries = slices.DeleteFunc(p.deliveries, func(d *event.Delivery) bool {
+	p.Deliveries = slices.DeleteFunc(p.Deliveries, func(d *event.Delivery) bool {
 		if !d.NotBefore.IsZero() {
 			return false
 		}
@@ -116,7 +116,7 @@ func (ch *channel) handOver(ev *openEvent, p *plan) {
 		if !known {
 			before.queued = ch.own.past.last(d).Load()
 		}
-		room, ok := ch.own.sys.reserveDirect(d)
+		room, ok := ch.own.sys.shares.TryReserve(d)
 		if !ok {
 			return false
 		}
@@ -145,11 +145,11 @@ func (ch *channel) commit(ctx context.Context, plan *plan) {
 			return // this node loses the shard
 		}
 	}
-	plan.holds = func() { ch.own.past.holds.Add(1) }
+	plan.OnHold = func() { ch.own.past.holds.Add(1) }
 	err := ch.own.persist(ctx, "routing an event", plan.commit)
 	if err == nil {
-		for _, r := range plan.records {
-			ch.own.sys.ended(r)
+		for _, r := range plan.Records {
+			ch.own.sys.writer.Finished(r)
 		}
 	}
 	ch.own.sys.root.Send(ch.self, routed{ch.incarnation, plan, err})
@@ -159,13 +159,13 @@ func (ch *channel) routed(m routed) {
 	if m.err != nil {
 		return // this node loses the shard; the event comes back to the next owner
 	}
-	ch.kept.noneHeld, ch.kept.released = m.plan.noneHeld, m.plan.released
-	ch.own.past.enqueue(m.plan.deliveries, m.plan.queued)
-	for _, d := range m.plan.deliveries {
-		ch.kept.ways[laneOf(d)] = way{queued: m.plan.queued}
+	ch.kept.noneHeld, ch.kept.released = m.plan.NoneHeld, m.plan.Released
+	ch.own.past.enqueue(m.plan.Deliveries, m.plan.Queued)
+	for _, d := range m.plan.Deliveries {
+		ch.kept.ways[laneOf(d)] = way{queued: m.plan.Queued}
 	}
 	ch.committing = false
-	ch.done(m.plan.deliveries)
+	ch.done(m.plan.Deliveries)
 	ch.route()
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -49,14 +50,14 @@ type direct struct {
 	since    time.Time
 
 	before, after *direct
-	settled       bool          // its event need not wait for it any more
-	done          chan struct{} // closed then, where somebody waits
-	position      uint64        // in the work queue, or somewhat later; 0: it is not there, as far as is known
-	refused       bool          // by the integration's actor: it is made when it comes from the work queue
-	over          bool          // it has ended
-	left          bool          // given up, since its shard has moved: nothing may follow it here
-	work          *journal.Work // as it came from the work queue
-	reserved      reservation   // in its owner's share of the work queue, until it is settled
+	settled       bool              // its event need not wait for it any more
+	done          chan struct{}     // closed then, where somebody waits
+	position      uint64            // in the work queue, or somewhat later; 0: it is not there, as far as is known
+	refused       bool              // by the integration's actor: it is made when it comes from the work queue
+	over          bool              // it has ended
+	left          bool              // given up, since its shard has moved: nothing may follow it here
+	work          *journal.Work     // as it came from the work queue
+	reserved      quota.Reservation // in its owner's share of the work queue, until it is settled
 }
 
 // openEvent is an event that is being routed. It is acknowledged when it is routed and its direct deliveries are settled.

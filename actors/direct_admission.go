@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/wedsync/wedsync/actors/internal/quota"
 )
 
 // door is where an integration's actor lets direct deliveries in. directs.mu guards it.
@@ -106,4 +108,24 @@ func (l *directs) expect(at *door, position uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	at.behind = max(at.behind, position)
+}
+
+// attach makes a direct delivery release its reservation when it finishes or reaches the work queue. A nil delivery
+// was not admitted.
+func (l *directs) attach(d *direct, r quota.Reservation) {
+	if d == nil || r == (quota.Reservation{}) {
+		r.Release(false)
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if d.reserved = r; d.settled {
+		d.releaseShare()
+	}
+}
+
+// releaseShare releases the reservation of a settled delivery. The caller must hold directs.mu.
+func (d *direct) releaseShare() {
+	d.reserved.Release(d.position > 0)
+	d.reserved = quota.Reservation{}
 }

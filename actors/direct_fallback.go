@@ -117,7 +117,7 @@ func (l *directs) pick(which func(*direct) bool) (some []picked) {
 // write puts deliveries into the work queue, and returns the last one's position.
 func (l *directs) write(ctx context.Context, left []picked) (last uint64, err error) {
 	err = l.sys.persist(ctx, "moving direct deliveries to the work queue", func(ctx context.Context) error {
-		left = slices.DeleteFunc(left, func(p picked) bool { return l.leaves(ctx, p) || l.sys.isErased(p.delivery) })
+		left = slices.DeleteFunc(left, func(p picked) bool { return l.leaves(ctx, p) || l.sys.erased.Has(p.delivery) })
 		if err := ctx.Err(); err != nil {
 			return err
 		}

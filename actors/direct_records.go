@@ -103,7 +103,7 @@ func (l *endings) write(ctx context.Context) {
 		all = all[len(some):]
 		for _, e := range some {
 			_ = l.sys.persist(ctx, "finishing a delivery", func(context.Context) error { return l.sys.directs.end(e.direct) })
-			l.sys.ended(e.record)
+			l.sys.writer.Finished(e.record)
 		}
 	}
 }
@@ -119,7 +119,7 @@ func stillOurs(all []ending) []ending {
 func (l *endings) record(ctx context.Context, some []ending) error {
 	records := make([]*event.Record, len(some))
 	for i, e := range some {
-		l.sys.anonymize(e.record)
+		l.sys.erased.Anonymize(e.record)
 		records[i] = &event.Record{V: event.Version, Node: l.sys.cfg.Node, Delivery: e.record}
 	}
 	return l.sys.persist(ctx, "recording deliveries", func(ctx context.Context) error {

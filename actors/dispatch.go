@@ -85,7 +85,7 @@ func (in *integration) startNext(now time.Time) bool {
 
 // setAside skips a lane's head or pauses the lane if the delivery must not be sent now. It reports whether it did.
 func (in *integration) setAside(t *task, now time.Time) bool {
-	if in.sys.isErased(t.d) {
+	if in.sys.erased.Has(t.d) {
 		in.settle(t, event.Skipped, event.ReasonErased, "")
 		return true
 	}

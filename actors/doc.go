@@ -17,7 +17,7 @@
 //     direct_remote.go, direct_fallback.go).
 //   - Otherwise the delivery is written to the work queue, and the shard reads it from there.
 //
-// Each owner has a share of the work queue and of the dead letters (shares.go). If the first is full, the owner's new
+// Each owner has a share of the work queue and of the dead letters (internal/quota). If the first is full, the owner's new
 // deliveries are dead-lettered. If the second is full, the owner's oldest dead letters are evicted.
 //
 // The states of an integration:

@@ -8,7 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/pool"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -21,8 +21,8 @@ var (
 // NewWorkers returns a worker group whose goroutines exit when the test ends.
 func NewWorkers(t *testing.T) *workers {
 	t.Helper()
-	g := newGoroutines()
-	t.Cleanup(g.stop)
+	g := pool.New()
+	t.Cleanup(g.Stop)
 	return newWorkers(g)
 }
 
@@ -59,17 +59,11 @@ func (s *System) Recording() bool { return len(s.endings.writing) > 0 }
 
 // TellFailuresOnce runs one iteration of TellFailures.
 func (s *System) TellFailuresOnce(ctx context.Context) (told bool, err error) {
-	return s.notifyFailures(ctx)
+	return s.notices.NotifyFailures(ctx)
 }
 
 // TellOutagesOnce runs one iteration of TellOutages.
-func (s *System) TellOutagesOnce(ctx context.Context) error { return s.notifyOutages(ctx) }
-
-// Outage is the stored state of an outage.
-type Outage = outage
-
-// After returns the next state and the type of the event to send to the owner.
-func (o outage) After(h event.Health, now time.Time) (Outage, string) { return o.next(&h, now) }
+func (s *System) TellOutagesOnce(ctx context.Context) error { return s.notices.NotifyOutages(ctx) }
 
 // HoldIntegration blocks an integration's actor after the messages in its mailbox. Its door must be open.
 func (s *System) HoldIntegration(id string) (release func()) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -293,7 +295,7 @@ func (s *System) idleHealth(in *event.Integration) event.Health {
 	case in.Paused != nil:
 		h.State, h.Reason, h.Since = event.Paused, in.Paused.Reason, in.Paused.At
 	default:
-		if err := accountStopped(s.accountOf(in)); err != nil {
+		if err := quota.AccountStopped(quota.AccountOf(s.cfg.Registry, in)); err != nil {
 			h.State, h.Reason = event.Paused, err.Error()
 		}
 	}
@@ -355,4 +357,36 @@ func (c *collector) wait(ctx context.Context, limit time.Duration) (found map[st
 		}
 	}
 	return maps.Clone(c.found), silent
+}
+
+// pendingStatus returns when the given pending deliveries will next be attempted, and why nothing is being sent now.
+func (in *integration) pendingStatus(deliveries []string) pendingStatus {
+	a := pendingStatus{Next: in.rest, Deliveries: map[string]time.Time{}}
+	a.Waiting, _ = in.pending()
+	if state, why := in.stateNow(); state != event.Healthy && state != event.Idle {
+		a.Reason = why
+	}
+	if next := in.breaker.NextProbe(); in.breaker.State() == delivery.Open && next.After(a.Next) {
+		a.Next = next
+	}
+	_, resting := in.resting()
+	for _, t := range in.kept.tasks {
+		if !slices.Contains(deliveries, t.d.ID) {
+			continue
+		}
+		next := in.lanes.PausedUntil(t.d.Lane())
+		if next.Before(a.Next) {
+			next = a.Next
+		}
+		if resting != "" && !in.asks() {
+			next = time.Time{}
+		}
+		a.Deliveries[t.d.ID] = next.UTC()
+	}
+	for _, w := range in.kept.arrived {
+		if slices.Contains(deliveries, w.Delivery.ID) {
+			a.Deliveries[w.Delivery.ID] = a.Next.UTC()
+		}
+	}
+	return a
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -234,13 +235,13 @@ func (in *integration) configure() {
 		before = in.entry.Integration.Paused
 	}
 	in.entry = entry // the registry also replaces the entry when its account changes
-	in.tenant, in.account = entry.Integration.Tenant(), in.sys.accountOf(&entry.Integration)
+	in.tenant, in.account = entry.Integration.Tenant(), quota.AccountOf(in.sys.cfg.Registry, &entry.Integration)
 	in.forgetProbe()
 	in.conn, in.connErr = entry.Callable()
 	if in.connErr != nil {
 		in.log.Warn().Err(in.connErr).Msg("the integration is misconfigured; its deliveries stay pending until it is fixed")
 	} else {
-		in.connErr = accountStopped(in.account)
+		in.connErr = quota.AccountStopped(in.account)
 	}
 	in.sys.tellPlain(entry)
 	after := entry.Integration.Paused

@@ -5,6 +5,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/status"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -60,12 +61,7 @@ type (
 
 	// getPendingStatus asks when deliveries will next be attempted. The reply, pendingStatus, covers those in memory.
 	getPendingStatus struct{ Deliveries []string }
-	pendingStatus    struct {
-		Reason     string               `json:"reason,omitempty"` // why nothing is being sent now
-		Next       time.Time            `json:"next,omitzero"`    // when the next attempt can start
-		Waiting    uint64               `json:"waiting"`          // pending deliveries, in memory or parked
-		Deliveries map[string]time.Time `json:"deliveries"`
-	}
+	pendingStatus    = status.Pending
 )
 
 // Reports from an actor's workers. Each names the incarnation that started the worker, so that a restarted actor

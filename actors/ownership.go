@@ -9,6 +9,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -204,7 +205,7 @@ func (o *ownership) releaseHeld() {
 		if o.lease.Wait(o.pull) == nil {
 			now := o.sys.cfg.Now()
 			while, end := o.lease.Context(o.pull)
-			next, err := o.queue.Release(while, now, digestJoiner{o.sys})
+			next, err := o.queue.Release(while, now, admission.Joiner{Checker: o.sys.admission, Writer: o.sys.writer})
 			end()
 			switch {
 			case err == nil && next.IsZero():

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/analytics"
 )
 
@@ -45,7 +46,7 @@ func (in *integration) requestPermit(t *task) bool {
 	if t.d.Failed != nil && !t.reported { // the attempt only handles a late failure, and makes no call
 		return false
 	}
-	charge := t.made == 0 && hasBudget(&in.entry.Integration)
+	charge := t.made == 0 && quota.HasBudget(&in.entry.Integration)
 	account := in.limitedAccount()
 	if !charge && account == nil {
 		return false
@@ -58,14 +59,14 @@ func (in *integration) requestPermit(t *task) bool {
 	in.work(func(ctx context.Context) any {
 		m := permitted{incarnation: in.incarnation, task: t, turn: held}
 		if charge {
-			err := in.sys.chargeDelivery(ctx, tenant, d)
+			err := in.sys.accounts.ChargeDelivery(ctx, tenant, d)
 			if errors.As(err, &m.refusal) {
 				return m
 			}
 			in.warnUnchecked(ctx, err, "the owner's message budget")
 		}
 		if account != nil && held.at.IsZero() {
-			wait, err := in.sys.reserveCall(ctx, account, math.MaxInt64)
+			wait, err := in.sys.accounts.ReserveCall(ctx, account, math.MaxInt64)
 			if err == nil {
 				m.turn = turn{at: in.sys.cfg.Now().Add(wait), revision: account.Revision}
 			}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -54,16 +53,4 @@ func (s *System) logFull(integration string) string {
 		return f.why
 	}
 	return ""
-}
-
-// record appends a delivery's record, once however often it is called with it.
-func (s *System) record(ctx context.Context, r *event.DeliveryRecord) error {
-	s.anonymize(r)
-	return s.cfg.Journal.Record(ctx, r.MessageID(), &event.Record{V: event.Version, Node: s.cfg.Node, Delivery: r})
-}
-
-// ended counts a delivery whose result is in the log, as analytics will.
-func (s *System) ended(r *event.DeliveryRecord) {
-	s.metrics.countFinished(r)
-	s.live.Ended(r)
 }

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/erasure"
+	"github.com/wedsync/wedsync/actors/internal/status"
 	"github.com/wedsync/wedsync/cluster/peers"
 )
 
@@ -31,8 +33,6 @@ var PeerErrors = map[string]error{"not_owned": ErrNotOwned}
 const (
 	kindIntegration = "actors.integration"
 	kindHealths     = "actors.healths"
-	kindErase       = "actors.erase"
-	kindLive        = "actors.live"
 )
 
 const (
@@ -74,13 +74,6 @@ type healthsResponse struct {
 	More    bool           `json:"more"`
 }
 
-type eraseRequest struct {
-	Wedding string    `json:"wedding"`
-	Person  string    `json:"person,omitempty"`
-	Before  time.Time `json:"before"`
-	Events  []uint64  `json:"events,omitempty"` // sequence numbers of the subject's events
-}
-
 // serve registers the handlers for requests from other nodes.
 func (s *System) serve(p Peers) {
 	p.Handle(kindIntegration, func(ctx context.Context, _ string, body []byte) ([]byte, error) {
@@ -116,19 +109,8 @@ func (s *System) serve(p Peers) {
 		}
 		return json.Marshal(a)
 	})
-	p.Handle(kindErase, func(_ context.Context, _ string, body []byte) ([]byte, error) {
-		var r eraseRequest
-		if err := json.Unmarshal(body, &r); err != nil {
-			return nil, err
-		}
-		e, err := s.erasureOf(r)
-		if err != nil {
-			return nil, err
-		}
-		s.noteErasure(e)
-		return nil, nil
-	})
-	p.Handle(kindLive, func(_ context.Context, _ string, body []byte) ([]byte, error) { return s.liveHere(body) })
+	p.Handle(erasure.Kind, s.eraser.Serve)
+	p.Handle(status.KindLive, s.status.ServeLive)
 }
 
 // askRemote sends a command to the node that owns the integration's shard.
@@ -231,21 +213,4 @@ func (s *System) healthsOf(ctx context.Context, node string) (all []event.Health
 		}
 	}
 	return all, nil
-}
-
-// noteErasureRemote makes the other nodes skip the erased subject's deliveries that they have in memory.
-func (s *System) noteErasureRemote(ctx context.Context, e erasure) error {
-	body, err := json.Marshal(e.eraseRequest)
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	var errs []error
-	for _, node := range s.otherNodes() {
-		if _, err := s.cfg.Peers.Ask(ctx, node, kindErase, body); err != nil {
-			errs = append(errs, fmt.Errorf("node %s may still send deliveries that it has in memory; repeat the erasure: %w", node, err))
-		}
-	}
-	return errors.Join(errs...)
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/wedsync/wedsync/actors/internal/pool"
 )
 
 // shard sends events to channel actors and deliveries to integration actors. It creates these actors for their first
@@ -97,7 +99,7 @@ func (s *shard) work(c actor.Context, ch *child, message any, now time.Time) {
 
 // inline has an actor work in the goroutine that sends it a message, which saves waking another one. That is for actors which
 // never block, and whose senders hold no lock.
-var inline = actor.WithDispatcher(actor.NewSynchronizedDispatcher(throughput))
+var inline = actor.WithDispatcher(actor.NewSynchronizedDispatcher(pool.Throughput))
 
 func (s *shard) channelActor(c actor.Context, name string) *child {
 	ch := s.channels[name]

@@ -14,6 +14,11 @@ import (
 
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/admission"
+	"github.com/wedsync/wedsync/actors/internal/logsearch"
+	"github.com/wedsync/wedsync/actors/internal/oneoff"
+	"github.com/wedsync/wedsync/actors/internal/pool"
+	"github.com/wedsync/wedsync/actors/internal/profiles"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/analytics/live"
 )
@@ -25,13 +30,23 @@ var (
 	// ErrUnknown means that there is no such integration.
 	ErrUnknown = routing.ErrUnknown
 	// ErrPassedOver means that an event was sent explicitly to an integration that must not receive it.
-	ErrPassedOver = errors.New("actors: the integration cannot receive this event")
+	ErrPassedOver = admission.ErrPassedOver
 	// ErrSuperseded means that replaying a dead letter would undo a newer update that the recipient already has.
-	ErrSuperseded = errors.New("actors: the recipient already has a newer update on the same subject")
+	ErrSuperseded = admission.ErrSuperseded
+	// ErrNoProfiles means that the integration's vendor does not support client profiles.
+	ErrNoProfiles = profiles.ErrNoProfiles
+	// ErrSyncReused means that the sync already contains a different profile for one of the clients.
+	ErrSyncReused = profiles.ErrSyncReused
+	// ErrUntestable means that the integration has no external vendor, has no sample to test with, or cannot encode it.
+	ErrUntestable = oneoff.ErrUntestable
+	// ErrTooFar means that the search for an event ran out of time before it reached the start of the log.
+	ErrTooFar = logsearch.ErrTooFar
 )
 
 // System is the supervision tree of one node. Its methods may be called concurrently.
 type System struct {
+	services
+
 	cfg        Config
 	log        zerolog.Logger
 	metrics    *metrics
@@ -42,20 +57,15 @@ type System struct {
 	root       *actor.RootContext
 	host       *actor.PID
 	workers    *workers
-	goroutines *goroutinePool
+	goroutines *pool.Pool
 	directs    *directs
 	endings    *endings
 	shards     []atomic.Pointer[actor.PID]
 	stopped    atomic.Bool
 	inMemory   atomic.Int64 // bytes of the deliveries in memory
-	erasing    sync.Mutex   // serializes updates of erased
-	erased     atomic.Pointer[[]erasure]
 	unwatch    func()
 	plain      sync.Map // by integration ID, the revision for which the missing-TLS warning was logged
 	full       sync.Map // fullLog by integration
-	counters   counterLocks
-	deadIndex  deadIndex
-	shares     ownerShares
 	observer   observer
 }
 
@@ -67,7 +77,7 @@ func New(cfg Config) (*System, error) {
 	}
 	s := &System{
 		cfg: cfg, log: cfg.Logger, router: &routing.Router{Registry: cfg.Registry, Now: cfg.Now, MaxHops: cfg.MaxHops},
-		live: live.NewBook(live.Config{Now: cfg.Now}), goroutines: newGoroutines(),
+		live: live.NewBook(live.Config{Now: cfg.Now}), goroutines: pool.New(),
 		gate:   delivery.NewOwnerGate(cfg.MaxInFlight, cfg.Owners.CallPercent),
 		shards: make([]atomic.Pointer[actor.PID], cfg.Journal.Shards()),
 	}
@@ -75,6 +85,7 @@ func New(cfg Config) (*System, error) {
 	s.directs, s.endings = newDirects(s), newEndings(s)
 	s.cfg.Caller = LogCaller{Log: cfg.Journal, Next: cfg.Caller}
 	s.metrics = newMetrics(s, cfg.Metrics)
+	s.wireServices()
 	quiet := slog.New(slog.DiscardHandler) // logPanics logs panics; protoactor's other output is internal
 	s.actors = actor.NewActorSystem(
 		actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return quiet }),
@@ -131,7 +142,7 @@ func (s *System) Stop(ctx context.Context) error {
 	s.workers.finish(done)
 	_ = s.root.StopFuture(s.host).Wait()
 	s.actors.Shutdown()
-	s.goroutines.stop()
+	s.goroutines.Stop()
 	return err
 }
 

@@ -274,16 +274,16 @@ func (o *ownership) finish(ctx context.Context, e ending) error {
 			if err := s.completeLetter(ctx, e.letter); err != nil {
 				return err
 			}
-			if err := s.addDeadLetter(ctx, e.letter); err != nil {
+			if err := s.shares.AddDeadLetter(ctx, e.letter); err != nil {
 				return err
 			}
 			e.letter = nil // a retry must not make room for it again
 		}
-		if err := s.record(ctx, e.record); err != nil {
+		if err := s.writer.Record(ctx, e.record); err != nil {
 			return err
 		}
 		if e.delivery.Profile != "" {
-			if err := s.finishProfile(ctx, e.delivery, e.record.Result, e.kept); err != nil {
+			if err := s.profiles.Finish(ctx, e.delivery, e.record.Result, e.kept); err != nil {
 				return err
 			}
 		}
@@ -299,7 +299,7 @@ func (o *ownership) finish(ctx context.Context, e ending) error {
 		return nil
 	})
 	if err == nil {
-		s.ended(e.record)
+		s.writer.Finished(e.record)
 	}
 	return err
 }
@@ -320,4 +320,22 @@ func (s *System) completeLetter(ctx context.Context, letter *event.DeadLetter) e
 	}
 	letter.Event = *ev
 	return nil
+}
+
+// lateFailureVerdict returns the verdict for a late failure. Each late failure uses up one retry, even if the vendor accepted
+// the calls in between, so that the retries eventually stop.
+func (in *integration) lateFailureVerdict(conn adapter.Connection, d *event.Delivery) (a event.Attempt, v adapter.Verdict) {
+	v = adapter.Verdict{Kind: adapter.KindRetry, Reason: d.Failed.Code, Detail: d.Failed.Detail}
+	if reporter, ok := conn.(adapter.Reporter); ok {
+		v = reporter.ClassifyLater(d, d.Failed)
+	}
+	wait, more := in.sys.cfg.Retry.Next(d.Failed.Times, v.RetryAfter, rand.Float64())
+	switch {
+	case !more && v.Kind != adapter.KindDead:
+		v = adapter.Verdict{Kind: adapter.KindDead, Reason: event.ReasonExhausted, Detail: told(v)}
+	case v.Kind == adapter.KindPause:
+		v.RetryAfter = wait // back off, because acceptance of the next message does not show that the problem is fixed
+	}
+	a = event.Attempt{StartedAt: in.sys.cfg.Now().UTC(), Verdict: v.Kind.String(), Reason: v.Reason, Detail: v.Detail}
+	return a, v
 }

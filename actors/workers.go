@@ -3,11 +3,13 @@ package actors
 import (
 	"context"
 	"sync"
+
+	"github.com/wedsync/wedsync/actors/internal/pool"
 )
 
 // workers is a group of goroutines that can be cancelled and waited for together.
 type workers struct {
-	run    *goroutinePool
+	run    *pool.Pool
 	ctx    context.Context
 	cancel context.CancelFunc
 	mu     sync.Mutex
@@ -15,7 +17,7 @@ type workers struct {
 	wg     sync.WaitGroup
 }
 
-func newWorkers(run *goroutinePool) *workers {
+func newWorkers(run *pool.Pool) *workers {
 	ctx, cancel := context.WithCancel(context.Background())
 	return &workers{run: run, ctx: ctx, cancel: cancel}
 }

@@ -1,0 +1,180 @@
+package actors
+
+import (
+	"context"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/admission"
+	"github.com/wedsync/wedsync/actors/internal/erasure"
+	"github.com/wedsync/wedsync/actors/internal/logsearch"
+	"github.com/wedsync/wedsync/actors/internal/resend"
+	"github.com/wedsync/wedsync/actors/internal/status"
+	"github.com/wedsync/wedsync/actors/internal/subscription"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Arguments and results of the methods in this file.
+type (
+	// Erase selects the data that [System.Erase] erases, either a wedding's or a person's.
+	Erase = erasure.Erase
+	// Backfill selects the past events that [System.Backfill] sends to an integration again.
+	Backfill = resend.Backfill
+	// BackfillPart is the result of one part of a backfill run.
+	BackfillPart = resend.BackfillPart
+	// BackfillCount is the number of events sent for one channel and event type.
+	BackfillCount = resend.BackfillCount
+	// Progress is the current status of one delivery of an event.
+	Progress = status.Progress
+	// Handler receives an event and the variables that the pattern captured from its channel, or nil if there are none.
+	// ctx is cancelled when the system or the subscription stops. The handler may keep the event.
+	Handler = subscription.Handler
+)
+
+// Additional outcomes for a pending delivery and for one whose record has expired.
+const (
+	Waiting = status.Waiting
+	Unknown = status.Unknown
+)
+
+// Erase removes a couple's or a person's data from the log: the events that mention them, the pending deliveries
+// and dead letters of those events, a couple's profile sync state and, if requested, the records. Deliveries in
+// memory are skipped with the reason event.ReasonErased. Calls in flight are not cancelled.
+//
+// Erase repeats until it finds nothing more, and returns the counts of removed and remaining items. Items remain
+// only if matching events are still being published. After an error or a crash, call it again.
+func (s *System) Erase(ctx context.Context, what Erase) (removed, left journal.Erased, err error) {
+	return s.eraser.Erase(ctx, what)
+}
+
+// SyncClientProfiles sends client profiles to an integration's vendor. It returns the status of the sync once the
+// deliveries are durable; use ClientProfileSync to follow it. An empty syncID starts a new sync, and an existing
+// one adds clients to that sync.
+//
+// Each profile that the vendor does not have yet becomes a normal delivery, which is ordered per client, signed,
+// retried and recorded. The call is idempotent, so repeat it after an error or a crash.
+//
+// A profile that is invalid or cannot be encoded fails on its own. The whole call fails, and sends nothing, with
+// ErrUnknown, ErrPassedOver (the integration is disabled), ErrNoProfiles, ErrSyncReused, an *event.FieldError if no
+// profile is valid, or a configuration error such as *adapter.SettingsError.
+func (s *System) SyncClientProfiles(ctx context.Context, id, syncID string, profiles []event.Profile) (event.ProfileSync, error) {
+	return s.profiles.Sync(ctx, id, syncID, profiles)
+}
+
+// ClientProfileSync returns the status of a sync, which is kept for a week after its last change. It returns
+// journal.ErrNotFound if the sync does not exist.
+func (s *System) ClientProfileSync(ctx context.Context, id, syncID string) (event.ProfileSync, error) {
+	return s.profiles.Status(ctx, id, syncID)
+}
+
+// TellFailures publishes event.DeliveriesFailed for new dead letters until ctx is done. Run it on only one node.
+func (s *System) TellFailures(ctx context.Context) error {
+	s.notices.WatchFailures(ctx)
+	return nil
+}
+
+// TellOutages notifies owners of outages of their systems until ctx is done. Run it on only one node.
+func (s *System) TellOutages(ctx context.Context) error {
+	s.notices.WatchOutages(ctx)
+	return nil
+}
+
+// FindEvent returns the events with the given ID on all channels that match pattern. An event that was published
+// on several channels has a copy on each. The search starts with the newest events. It returns ErrTooFar if ctx
+// ends first, and journal.ErrNotFound if there is no such event.
+func (s *System) FindEvent(ctx context.Context, id, pattern string) ([]*event.Event, error) {
+	return logsearch.FindEvent(ctx, s.cfg.Journal, id, pattern)
+}
+
+// Replay requeues a dead letter under its original delivery ID. The delivery goes through its usual lane, circuit
+// breaker and rate limits. The event is encoded again with the current mapping, so that fixes take effect.
+//
+// Replay returns journal.ErrNotFound if the dead letter does not exist. It keeps the dead letter and returns an
+// error if the integration is gone (ErrUnknown), if routing would no longer send the event to the integration and
+// recipient (ErrPassedOver), or if the event still cannot be encoded. Client profiles and deliveries from
+// [System.Deliver] need no mapping. If the recipient has a newer update on the same subject, Replay records the
+// delivery as superseded and returns it with ErrSuperseded.
+func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error) {
+	return s.resend.Replay(ctx, seq)
+}
+
+// Supersedes reports whether newer is a later update than older for the same recipient and subject. If it is,
+// replay newer first.
+func Supersedes(newer, older *event.DeadLetter) bool { return admission.Supersedes(newer, older) }
+
+// Backfill sends one batch of past events to an integration, using the current mappings. It returns once the
+// deliveries are durable.
+//
+// Events are sent in order and regardless of quiet hours, even if they were sent before. Each run uses new delivery
+// IDs, so that a recipient does not discard them as duplicates. An event is skipped if the recipient gets a newer
+// update on the same subject from after the end of the range.
+//
+// Backfill returns ErrUnknown if the integration does not exist, and ErrPassedOver if it is disabled.
+func (s *System) Backfill(ctx context.Context, id string, b Backfill) (BackfillPart, error) {
+	return s.resend.Backfill(ctx, id, b)
+}
+
+// Deliver sends an event from the log to one integration, regardless of the mappings. It returns the delivery once
+// it is durable. Like any other delivery, it is ordered within its channel, signed, retried and recorded. If a
+// mapping also routes the event there, the two deliveries are deduplicated (but see Config.Direct).
+//
+// Deliver returns ErrUnknown if the integration does not exist. It returns ErrPassedOver if the integration is
+// disabled, is the source of the event or has a different owner. It can also return an error from the adapter,
+// such as adapter.ErrUnsupported.
+func (s *System) Deliver(ctx context.Context, id string, ev *event.Event) (*event.Delivery, error) {
+	return s.resend.Deliver(ctx, id, ev)
+}
+
+// Progress returns the status of the deliveries of events in the log, limited to those for which sees returns true.
+// It reads the record log and asks the integrations' actors about pending deliveries. It waits up to wait for all
+// deliveries to finish.
+func (s *System) Progress(ctx context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) ([]Progress, error) {
+	return s.status.Progress(ctx, events, wait, sees)
+}
+
+// Live returns the sum of all nodes' statistics for the last hour, and the names of the nodes that did not respond.
+// The sum omits those nodes and any that have stopped. q must be valid.
+func (s *System) Live(ctx context.Context, q live.Query) (sum live.Report, silent []string) {
+	return s.status.Live(ctx, q)
+}
+
+// Test sends one of the adapter's sample events to an integration's vendor and returns the attempt. The vendor
+// receives a real message. The call takes a call slot, but bypasses the log and the integration's own circuit
+// breaker, rate limits and pause. It is not recorded. An empty eventType selects the first sample.
+//
+// If the integration shares an account, the test obeys the account's state and rate limit and counts toward the
+// owner's budget. If the account or a lack of call slots prevents the call, the attempt gives the reason.
+//
+// Test returns ErrUnknown if the integration does not exist, and an *event.OwnerLimitError if its owner has reached
+// a limit. It returns ErrUntestable if there is no sample of that type, the sample cannot be encoded, or the
+// integration publishes to a wedsync channel. If the integration is misconfigured, it returns an error such as an
+// *adapter.SettingsError.
+func (s *System) Test(ctx context.Context, id, eventType string) (event.Attempt, error) {
+	return s.oneoff.Test(ctx, id, eventType)
+}
+
+// Tell is like Test, but sends the given event. The integration does not have to be stored.
+func (s *System) Tell(ctx context.Context, entry *registry.Entry, ev event.Event) (event.Attempt, error) {
+	return s.oneoff.Tell(ctx, entry, ev)
+}
+
+// TellNow sends an event to its mapped integrations immediately, without using the log. It is meant for alerts while
+// the log is unavailable. It ignores circuit breakers, rate limits and budgets, and records nothing.
+//
+// told is the set of delivery IDs to skip, and TellNow adds the deliveries that succeed. Deliveries that fail, are
+// paused or fall in quiet hours are left for a later call. The error describes the failures.
+func (s *System) TellNow(ctx context.Context, ev event.Event, told map[string]bool) error {
+	return s.oneoff.TellNow(ctx, ev, told)
+}
+
+// Subscribe calls handler for each event that any node appends from now on to a channel that matches pattern (see
+// event.ParsePattern). Events are passed once each, one at a time and in log order. They are read from the log, so
+// a slow handler misses none as long as the log retains them.
+//
+// The subscription ends when the system stops or stop is called. stop waits for a running handler, so the handler
+// must not call it.
+func (s *System) Subscribe(pattern string, handler Handler) (stop func(), err error) {
+	return s.subscriptions.Subscribe(pattern, handler)
+}

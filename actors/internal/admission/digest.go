@@ -1,0 +1,139 @@
+package admission
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/submit"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Joiner combines held deliveries into one digest delivery.
+type Joiner struct {
+	*Checker
+	Writer *submit.Writer
+}
+
+var _ journal.Joiner = Joiner{}
+
+// Join implements journal.Joiner. The digest is based on the last delivery, so its ID is stable for the same events
+// and changes if an event is added. If the events cannot be combined, Join returns nil and each delivery is sent
+// separately.
+func (j Joiner) Join(ctx context.Context, ds []*event.Delivery) (*event.Delivery, error) {
+	joined, err := j.join(ctx, ds)
+	if err != nil {
+		if ctx.Err() != nil || errors.Is(err, journal.ErrUnavailable) {
+			return nil, err
+		}
+		j.Log.Warn().Err(err).Str("integration", ds[0].Integration).Str("channel", ds[0].Channel).
+			Msg("cannot combine updates into a digest; sending them separately")
+		return nil, nil
+	}
+	return joined, nil
+}
+
+// join builds the digest. It replaces all of ds, but its body leaves out the events that are refused by now.
+func (j Joiner) join(ctx context.Context, ds []*event.Delivery) (*event.Delivery, error) {
+	entry, ok := j.Registry.Lookup(ds[0].Integration)
+	if !ok {
+		return nil, fmt.Errorf("%w: %q", routing.ErrUnknown, ds[0].Integration)
+	}
+	var parts []digestPart
+	var admitted, refused []uint64
+	joined := *ds[len(ds)-1]
+	for _, d := range ds {
+		part, err := j.readPart(ctx, entry, d, d.EventSeq)
+		switch {
+		case RefusalOf(err) != nil:
+			refused = append(refused, d.EventSeq)
+		case err != nil:
+			return nil, err
+		default:
+			joined, parts, admitted = *d, append(parts, part), append(admitted, d.EventSeq)
+		}
+	}
+	joined.Digest = slices.Concat(refused, admitted) // a reference ends with the event that the ID is based on
+	// A digest without events gets no body. Its attempt is then refused, which makes it a dead letter.
+	joined.Body, joined.Unencoded = nil, len(parts) == 0
+	var err error
+	if len(parts) > 0 {
+		joined.Body, err = encodeDigest(entry, parts)
+	}
+	return &joined, err
+}
+
+// digestPart is an admitted event of a digest.
+type digestPart struct {
+	event *event.Event
+	match registry.Match
+}
+
+// readPart reads the event at seq and admits it to the recipient of d.
+func (c *Checker) readPart(ctx context.Context, entry *registry.Entry, d *event.Delivery, seq uint64) (digestPart, error) {
+	ev, err := c.Journal.EventAt(ctx, seq)
+	if err != nil {
+		return digestPart{}, err
+	}
+	match, err := c.admitTo(entry, d, ev)
+	return digestPart{ev, match}, err
+}
+
+func encodeDigest(entry *registry.Entry, parts []digestPart) (_ json.RawMessage, err error) {
+	if len(parts) == 1 {
+		return routing.Encode(parts[0].match, parts[0].event)
+	}
+	defer routing.Recovered(&err)
+	conn, err := entry.Connection()
+	if err != nil {
+		return nil, err
+	}
+	digester, ok := conn.(adapter.Digester)
+	if !ok {
+		return nil, errors.New("the vendor does not support digests")
+	}
+	events := make([]*event.Event, len(parts))
+	for i, p := range parts {
+		if events[i], err = p.match.Event(p.event); err != nil {
+			return nil, err
+		}
+	}
+	return digester.EncodeDigest(events)
+}
+
+// skipReason returns the reason to record for a delivery that a digest replaced.
+func (j Joiner) skipReason(ctx context.Context, d *event.Delivery) string {
+	if entry, ok := j.Registry.Lookup(d.Integration); ok {
+		_, err := j.readPart(ctx, entry, d, d.EventSeq)
+		if refusal := RefusalOf(err); refusal != nil {
+			return refusal.Reason
+		}
+	}
+	return event.ReasonDigested
+}
+
+// Joined implements journal.Joiner. It records the deliveries that a digest replaced as skipped.
+func (j Joiner) Joined(ctx context.Context, ds []*event.Delivery) error {
+	var all errgroup.Group // write concurrently, because each write waits for the log's replicas
+	for _, d := range ds {
+		all.Go(func() error {
+			r := event.RecordOf(d)
+			r.Result = &event.Result{Outcome: event.Skipped, Reason: j.skipReason(ctx, d), FinishedAt: j.Now().UTC()}
+			if err := j.Writer.Record(ctx, r); err != nil {
+				return fmt.Errorf("record the deliveries in a digest: %w", err)
+			}
+			j.Writer.Outcomes.WithLabelValues(d.Vendor, string(event.Skipped)).Inc()
+			j.Writer.Finished(r)
+			return nil
+		})
+	}
+	return all.Wait()
+}

@@ -1,0 +1,263 @@
+package notices
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/delivery"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// An owner is notified when one of their own systems has accepted nothing for an hour, and again when it recovers.
+// Notifications go through the owner's integrations that use a shared account. Outages of those integrations are
+// not reported.
+
+const (
+	// outagePrefix, followed by an integration's ID, is the key of its outage state in the config bucket.
+	outagePrefix = "outage."
+	outagesEvery = time.Minute // interval between checks of all systems
+	outageAfter  = time.Hour   // how long an outage lasts before the owner is notified
+	// outageOver is how long a system must appear to work before its recovery is reported. The delay is needed
+	// because a newly started actor has not seen any failures yet.
+	outageOver = 2 * time.Minute
+)
+
+// outage is the stored state of an outage. The zero value means that there is no outage.
+type outage struct {
+	V     int       `json:"v"`
+	Since time.Time `json:"since"`          // when the outage began
+	Told  bool      `json:"told,omitempty"` // the owner has been notified
+	Works time.Time `json:"works,omitzero"` // since when the system has appeared to work again
+}
+
+// next returns the next state, given the integration's current health. It also returns the type of the event to
+// send to the owner, or "" if there is nothing to report.
+func (o outage) next(h *event.Health, now time.Time) (_ outage, tell string) {
+	switch {
+	case !o.Told && partlySucceeded(h):
+		return outage{}, ""
+	case isDown(h):
+		o.V, o.Works = event.Version, time.Time{}
+		if o.Since.IsZero() {
+			o.Since = now.UTC()
+			if !h.Since.IsZero() {
+				o.Since = h.Since
+			}
+		}
+		if !o.Told && now.Sub(o.Since) >= outageAfter {
+			o.Told = true
+			return o, event.OutageStarted
+		}
+	case o.Since.IsZero() || !hasRecovered(h, now):
+	case o.Works.IsZero():
+		o.Works = now.UTC()
+	case now.Sub(o.Works) >= outageOver:
+		if o.Told {
+			tell = event.OutageEnded
+		}
+		return outage{}, tell
+	}
+	return o, ""
+}
+
+// partlySucceeded reports whether some, but not all, recent attempts succeeded. A rate of 1 can also mean no attempts.
+func partlySucceeded(h *event.Health) bool { return h.SuccessRate > 0 && h.SuccessRate < 1 }
+
+// isDown reports whether no deliveries are reaching the system, as far as its actor knows.
+func isDown(h *event.Health) bool {
+	switch h.State {
+	case event.Open, event.Paused, event.Suspended:
+		return true
+	case event.Degraded:
+		return h.SuccessRate == 0 || !partlySucceeded(h) && h.InLine() > 0
+	}
+	return false
+}
+
+// hasRecovered reports whether the system accepts deliveries and has no old backlog.
+func hasRecovered(h *event.Health, now time.Time) bool {
+	switch h.State {
+	case event.Idle:
+		return true
+	case event.Healthy, event.Degraded:
+		return (h.State == event.Healthy || partlySucceeded(h)) && (h.WaitingSince.IsZero() || now.Sub(h.WaitingSince) < outagesEvery)
+	}
+	return false
+}
+
+// WatchOutages calls NotifyOutages periodically until ctx is done.
+func (s *Service) WatchOutages(ctx context.Context) {
+	for {
+		if err := s.NotifyOutages(ctx); err != nil && ctx.Err() == nil {
+			s.Log.Warn().Err(err).Msg("cannot notify all owners of their integrations' outages; retrying")
+		}
+		select {
+		case <-time.After(outagesEvery):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// NotifyOutages checks all systems once. If it repeats after a crash, it uses the same event IDs.
+func (s *Service) NotifyOutages(ctx context.Context) error {
+	config, err := s.Journal.KV(ctx, "config")
+	if err != nil {
+		return err
+	}
+	known, err := outagesIn(ctx, config)
+	if err != nil {
+		return err
+	}
+	systems := s.watchedSystems()
+	var failed []error
+	if len(systems) > 0 {
+		for _, h := range s.Healths(ctx) {
+			system := systems[h.Integration]
+			if system == nil {
+				continue
+			}
+			before := known[h.Integration]
+			delete(known, h.Integration)
+			failed = append(failed, s.followOutage(ctx, config, system, before, &h))
+		}
+	}
+	for id := range known { // deleted or paused, or the owner can no longer be notified
+		failed = append(failed, config.Delete(ctx, outagePrefix+id))
+	}
+	return errors.Join(failed...)
+}
+
+// outagesIn returns the stored outages by integration ID.
+func outagesIn(ctx context.Context, config *journal.Bucket) (map[string]outage, error) {
+	stored, err := config.List(ctx, outagePrefix+"*")
+	all := map[string]outage{}
+	for _, v := range stored {
+		var o outage
+		if json.Unmarshal(v.Data, &o) == nil { // an unreadable record is treated as no outage
+			all[strings.TrimPrefix(v.Key, outagePrefix)] = o
+		}
+	}
+	return all, err
+}
+
+// watchedSystem is an integration whose outages can be reported to its owner.
+type watchedSystem struct {
+	event.Integration
+	notifiers []string // IDs of the integrations that notify the owner
+}
+
+// watchedSystems returns, by ID, the integrations to watch: those that are enabled, are not paused by an admin
+// and have an owner who can be notified.
+func (s *Service) watchedSystems() map[string]*watchedSystem {
+	all := s.Registry.Integrations()
+	ways := map[string][]string{}
+	for i := range all {
+		if in := &all[i]; in.Account != "" && len(in.Owner) > 0 && !in.Disabled {
+			ways[ownerKey(in)] = append(ways[ownerKey(in)], in.ID)
+		}
+	}
+	systems := map[string]*watchedSystem{}
+	for i := range all {
+		in := &all[i]
+		if to := ways[ownerKey(in)]; len(to) > 0 && in.Account == "" && !in.Disabled && !in.Paused.Wanted() {
+			systems[in.ID] = &watchedSystem{*in, to}
+		}
+	}
+	return systems
+}
+
+// ownerKey returns a key that identifies the integration's owner.
+func ownerKey(in *event.Integration) string {
+	text, _ := json.Marshal(in.Owner) // cannot fail, and the keys are sorted
+	return string(text)
+}
+
+// followOutage advances the outage state of a system, notifies the owner if necessary and stores the new state.
+func (s *Service) followOutage(ctx context.Context, config *journal.Bucket, system *watchedSystem, before outage, h *event.Health) error {
+	after, tell := before.next(h, s.Now())
+	if after == before {
+		return nil
+	}
+	if tell != "" {
+		about, began := event.Outage{Integration: system.ID, System: systemName(&system.Integration)}, after.Since
+		if tell == event.OutageStarted {
+			about.Since, about.Waiting = began, h.InLine()
+		} else {
+			about.Since, began = before.Works, before.Since
+		}
+		ev, err := s.publishNotice(ctx, fmt.Sprintf("%s-%s-%d", tell, system.ID, began.UnixMilli()), event.HealthChannel+system.ID, tell, about)
+		if err == nil {
+			err = s.notifyOwner(ctx, ev, system.notifiers)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", system.ID, err)
+		}
+	}
+	if after == (outage{}) {
+		return config.Delete(ctx, outagePrefix+system.ID)
+	}
+	data, err := json.Marshal(after)
+	if err == nil {
+		_, err = config.Put(ctx, outagePrefix+system.ID, data)
+	}
+	return err
+}
+
+// systemName returns the integration's name, or the vendor's if it has none.
+func systemName(in *event.Integration) string {
+	name := in.Vendor
+	if vendor, err := adapter.Lookup(in.Vendor); err == nil {
+		name = vendor.Describe().Name
+	}
+	return cmp.Or(in.Name, name)
+}
+
+// notifyOwner delivers an event from the log through the given integrations, respecting their quiet hours.
+func (s *Service) notifyOwner(ctx context.Context, ev *event.Event, ways []string) error {
+	now := s.Now().UTC()
+	b := s.Writer.NewBatch(ev)
+	for _, id := range ways {
+		entry, ok := s.Registry.Lookup(id)
+		if !ok {
+			continue
+		}
+		d, skipped, err := s.Router.Route(registry.Match{Entry: entry}, ev, now)
+		switch {
+		case err != nil:
+			b.Fail(d, err, now)
+		case skipped == "":
+			s.applyQuietHours(d, now)
+			b.Deliveries = append(b.Deliveries, d)
+		}
+	}
+	return s.Writer.Commit(ctx, &b)
+}
+
+// applyQuietHours applies to d the quiet hours of the first mapping that sets any for its integration.
+func (s *Service) applyQuietHours(d *event.Delivery, now time.Time) {
+	for _, m := range s.Registry.Mappings() {
+		at := slices.IndexFunc(m.Targets, func(t event.Target) bool { return t.Integration == d.Integration && t.QuietHours != nil })
+		if at < 0 {
+			continue
+		}
+		hours := m.Targets[at].QuietHours
+		quiet, err := delivery.NewQuiet(*hours)
+		if err != nil {
+			continue // unreachable: the registry has validated them
+		}
+		if d.Quiet = hours; quiet.Until(now).After(now) {
+			d.NotBefore = quiet.Until(now)
+		}
+		return
+	}
+}

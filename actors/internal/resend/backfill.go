@@ -1,0 +1,163 @@
+package resend
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/admission"
+	"github.com/wedsync/wedsync/actors/internal/logsearch"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/routing"
+)
+
+// Backfill selects past events to send to an integration again.
+type Backfill struct {
+	Run    string    // ID of the run; repeating a run produces the same delivery IDs
+	Since  time.Time // start of the range of acceptance times, inclusive
+	Until  time.Time // end of the range, exclusive
+	After  uint64    // continue after this event, given by Next of the previous part; 0 for the first part
+	DryRun bool      // count the events without sending them
+}
+
+// BackfillPart is the result of one part of a backfill run.
+type BackfillPart struct {
+	Events     []BackfillCount `json:"events" nullable:"false" doc:"Number of events sent, by channel and type."`
+	Sent       int             `json:"sent" doc:"Number of deliveries. An event has one delivery for each recipient."`
+	Superseded int             `json:"superseded" doc:"Number of deliveries skipped because the recipient already has a newer update on the same subject."`
+	Dead       int             `json:"dead" doc:"Number of events that could not be encoded for the vendor. They became dead letters."`
+	Next       uint64          `json:"next,omitempty" doc:"To continue, repeat the request with after set to this value and the same run, since and until. Absent when the run is complete."`
+}
+
+// BackfillCount is the number of events sent for one channel and event type.
+type BackfillCount struct {
+	Channel string `json:"channel"`
+	Type    string `json:"type"`
+	Events  int    `json:"events"`
+}
+
+// Limits on one part of a run.
+const (
+	backfillSends = 300
+	backfillReads = 20_000
+	backfillPage  = 200
+)
+
+// Backfill sends one part of a backfill run to an integration, and returns once the deliveries are durable.
+func (s *Service) Backfill(ctx context.Context, id string, b Backfill) (BackfillPart, error) {
+	part := BackfillPart{Events: []BackfillCount{}}
+	entry, ok := s.Registry.Lookup(id)
+	if !ok {
+		return part, fmt.Errorf("%w: %q", routing.ErrUnknown, id)
+	}
+	if entry.Integration.Disabled {
+		return part, fmt.Errorf("%w: %q: %s", admission.ErrPassedOver, id, event.ReasonDisabled)
+	}
+	f := &backfill{Backfill: b, service: s, entry: entry, counts: map[BackfillCount]int{}, part: &part}
+	err := f.run(ctx)
+	if part.Sent > 0 && !b.DryRun {
+		s.Writer.Wake(ctx, id)
+	}
+	for of, n := range f.counts {
+		of.Events = n
+		part.Events = append(part.Events, of)
+	}
+	slices.SortFunc(part.Events, func(a, b BackfillCount) int {
+		return cmp.Or(cmp.Compare(a.Channel, b.Channel), cmp.Compare(a.Type, b.Type))
+	})
+	if err != nil {
+		return part, fmt.Errorf("actors: backfill %s: %w", id, err)
+	}
+	return part, nil
+}
+
+// backfill is the state of one call to Service.Backfill.
+type backfill struct {
+	Backfill
+	service *Service
+	entry   *registry.Entry
+	first   uint64 // sequence number of the first event in the range
+	end     uint64 // sequence number of the first event after the range
+	counts  map[BackfillCount]int
+	part    *BackfillPart
+}
+
+func (f *backfill) run(ctx context.Context) (err error) {
+	if f.first, err = logsearch.AcceptedAt(ctx, f.service.Journal, f.Since.Add(-logsearch.Skew)); err != nil {
+		return err
+	}
+	if f.end, err = logsearch.AcceptedAt(ctx, f.service.Journal, f.Until); err != nil {
+		return err
+	}
+	last, err := logsearch.AcceptedAt(ctx, f.service.Journal, f.Until.Add(logsearch.Skew))
+	if err != nil {
+		return err
+	}
+	after := max(f.After, f.first-1)
+	for read := 0; after+1 < last; {
+		entries, err := f.service.Journal.HistoryFrom(ctx, "**", after, backfillPage)
+		if err != nil || len(entries) == 0 {
+			return err
+		}
+		for _, entry := range entries {
+			if entry.Seq >= last {
+				return nil
+			}
+			ev := new(event.Event)
+			if err := event.Decode(entry.Data, ev); err == nil && !ev.AcceptedAt.Before(f.Since) && ev.AcceptedAt.Before(f.Until) {
+				ev.Seq = entry.Seq
+				if err := f.resend(ctx, ev); err != nil {
+					return err
+				}
+			}
+			after = entry.Seq
+			if read++; read >= backfillReads || f.part.Sent >= backfillSends {
+				f.part.Next = after
+				return nil
+			}
+		}
+	}
+	return nil
+}
+
+// resend creates an event's deliveries to the integration.
+func (f *backfill) resend(ctx context.Context, ev *event.Event) error {
+	now := f.service.Now().UTC()
+	b := f.service.Writer.NewBatch(ev)
+	matches, _ := f.service.Admission.Admit(f.entry, ev, false) // most events in the range are for other integrations
+	for _, match := range matches {
+		d, skipped, err := f.service.Router.Route(match, ev, now)
+		if skipped != "" {
+			continue
+		}
+		d.ID, d.Run, d.Replay, d.Critical = event.AddressedID(d.ID, f.Run), f.Run, 1, true
+		if err != nil {
+			b.Fail(d, err, now)
+			continue
+		}
+		told, err := f.service.Admission.SupersededBetween(ctx, ev, d, f.end-1, admission.EndOfLog)
+		if err == nil && !told && admission.Late(ev) { // the event itself arrived late, so an earlier one may supersede it
+			told, err = f.service.Admission.SupersededBetween(ctx, ev, d, f.first-1, ev.Seq)
+		}
+		if err != nil {
+			return err
+		}
+		if told {
+			f.part.Superseded++
+			continue
+		}
+		b.Deliveries = append(b.Deliveries, d)
+	}
+	f.part.Sent += len(b.Deliveries)
+	f.part.Dead += len(b.Letters)
+	if len(b.Deliveries) > 0 {
+		f.counts[BackfillCount{Channel: ev.Channel, Type: ev.Type}]++
+	}
+	if f.DryRun || b.Empty() {
+		return nil
+	}
+	return f.service.Writer.Store(ctx, &b) // Backfill wakes the actor once, at the end
+}

@@ -1,0 +1,119 @@
+// Package resend sends stored events outside of routing: replays of dead letters, backfills, messages that a vendor
+// later reported as failed, and deliveries to one chosen integration.
+package resend
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/admission"
+	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/origin"
+	"github.com/wedsync/wedsync/actors/internal/profiles"
+	"github.com/wedsync/wedsync/actors/internal/submit"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Service sends stored events. Its methods may be called concurrently.
+type Service struct {
+	*deps.Common
+	Admission *admission.Checker
+	Writer    *submit.Writer
+	Profiles  *profiles.Syncer
+}
+
+// Replay requeues a dead letter under its original delivery ID, encoded with the current mapping.
+func (s *Service) Replay(ctx context.Context, seq uint64) (*event.Delivery, error) {
+	stored, err := s.Journal.DeadLetter(ctx, seq)
+	if err != nil {
+		return nil, fmt.Errorf("actors: dead letter %d: %w", seq, err)
+	}
+	letter := stored.Letter
+	entry, ok := s.Registry.Lookup(letter.Delivery.Integration)
+	if !ok {
+		return nil, fmt.Errorf("%w: %q (the integration of dead letter %d)", routing.ErrUnknown, letter.Delivery.Integration, seq)
+	}
+	d := letter.Delivery
+	d.Replay++
+	d.Failed = nil
+	d.RoutedAt, d.NotBefore = s.Now().UTC(), time.Time{}
+	d.Quiet, d.Critical = nil, true // a replay is sent immediately, even in quiet hours
+	switch err := s.rebuild(ctx, entry, &d, letter); {
+	case errors.Is(err, admission.ErrSuperseded):
+		return &d, s.endSuperseded(ctx, &d, seq)
+	case admission.RefusalOf(err) != nil:
+		return nil, fmt.Errorf("%w: %q: dead letter %d: %w", admission.ErrPassedOver, entry.Integration.ID, seq, err)
+	case errors.Is(err, journal.ErrUnavailable):
+		return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
+	case err != nil:
+		return nil, fmt.Errorf("actors: dead letter %d still cannot be encoded: %w", seq, err)
+	}
+	room, err := s.Writer.Shares.ReserveQueue(ctx, &d)
+	if err != nil {
+		return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
+	}
+	defer room.Release(true)
+	if d.Profile != "" {
+		if err := s.Profiles.MarkPending(ctx, &d); err != nil {
+			return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
+		}
+	}
+	if err := s.Journal.Enqueue(ctx, &d); err != nil {
+		return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
+	}
+	s.Writer.Wake(ctx, d.Integration)
+	if err := s.Journal.RemoveDeadLetter(ctx, seq); err != nil {
+		return nil, fmt.Errorf("actors: dead letter %d was replayed but could not be removed from the list: %w", seq, err)
+	}
+	return &d, nil
+}
+
+// rebuild checks that the integration may still receive a dead letter, and sets the body of its replay d. It
+// returns ErrSuperseded if the recipient has a newer update.
+func (s *Service) rebuild(ctx context.Context, entry *registry.Entry, d *event.Delivery, letter *event.DeadLetter) error {
+	if d.Profile != "" { // a profile has no event, and its variables are the owner that it was synced for
+		for name, was := range d.Vars {
+			if own := entry.Integration.Owner[name]; own != "" && own != was {
+				return &origin.RefusalError{Reason: event.ReasonOther, Detail: "the profile was synced for a different owner"}
+			}
+		}
+		return nil
+	}
+	ev := letter.Event
+	if ev.ID == "" { // the event had expired when the delivery failed
+		ev = event.Event{Channel: d.Channel, Type: d.EventType, WeddingID: d.WeddingID}
+	}
+	ev.Seq = letter.EventSeq
+	body, err := s.Admission.Encode(ctx, entry, d, &ev)
+	if admission.RefusalOf(err) == nil && ev.ID != "" && len(d.Digest) < 2 {
+		newer, err := s.Admission.SupersededBetween(ctx, &ev, d, ev.Seq, admission.EndOfLog)
+		if err != nil {
+			return err
+		}
+		if newer {
+			return admission.ErrSuperseded
+		}
+	}
+	d.Body = body
+	return err
+}
+
+// endSuperseded records a dead letter as superseded and removes it.
+func (s *Service) endSuperseded(ctx context.Context, d *event.Delivery, seq uint64) error {
+	r := event.RecordOf(d)
+	r.Result = &event.Result{Outcome: event.Skipped, Reason: event.ReasonSuperseded, FinishedAt: s.Now().UTC()}
+	err := s.Writer.Record(ctx, r)
+	if err == nil {
+		err = s.Journal.RemoveDeadLetter(ctx, seq)
+	}
+	if err != nil {
+		return fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
+	}
+	s.Writer.Outcomes.WithLabelValues(d.Vendor, string(event.Skipped)).Inc()
+	return fmt.Errorf("%w: dead letter %d", admission.ErrSuperseded, seq)
+}

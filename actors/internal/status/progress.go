@@ -1,0 +1,244 @@
+// Package status reports the progress of an event's deliveries and the cluster's live statistics.
+package status
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/logsearch"
+	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Service answers status queries. Its methods may be called concurrently.
+type Service struct {
+	*deps.Common
+	Book *live.Book
+	// AskActor asks an integration's actor about pending deliveries. It returns false if the actor did not respond.
+	AskActor   func(ctx context.Context, integration string, deliveries []string) (Pending, bool)
+	HeldCounts func(ctx context.Context, integration string) map[string]journal.HeldCount
+}
+
+// Pending is an actor's report on when the deliveries in its memory will next be attempted.
+type Pending struct {
+	Reason     string               `json:"reason,omitempty"` // why nothing is being sent now
+	Next       time.Time            `json:"next,omitzero"`    // when the next attempt can start
+	Waiting    uint64               `json:"waiting"`          // pending deliveries, in memory or parked
+	Deliveries map[string]time.Time `json:"deliveries"`
+}
+
+// Progress is the current status of one delivery of an event.
+type Progress struct {
+	ID          string         `json:"id"`
+	EventID     string         `json:"eventId"`
+	Channel     string         `json:"channel"`
+	Integration string         `json:"integration"`
+	Vendor      string         `json:"vendor"`
+	Recipient   string         `json:"recipient,omitempty"` // the recipient that the mapping names
+	Outcome     event.Outcome  `json:"outcome" enum:"waiting,delivered,dead,skipped,unknown" doc:"The delivery's status. It is unknown if the delivery finished so long ago that its record has expired."`
+	Reason      string         `json:"reason,omitempty" doc:"Why the delivery is pending, dead-lettered or skipped."`
+	Attempts    int            `json:"attempts" doc:"Number of calls made to the vendor."`
+	LastError   *event.Attempt `json:"lastError,omitempty" doc:"The last attempt that failed."`
+	NextAttempt time.Time      `json:"nextAttempt,omitzero" doc:"Time of the next attempt, if known. No automatic retry happens before then."`
+	FinishedAt  time.Time      `json:"finishedAt,omitzero"`
+
+	replay int
+}
+
+// Additional outcomes for a pending delivery and for one whose record has expired.
+const (
+	Waiting event.Outcome = "waiting"
+	Unknown event.Outcome = "unknown"
+)
+
+// Ended reports whether the delivery has finished.
+func (p *Progress) Ended() bool { return p.Outcome != Waiting }
+
+// Limits on the records that Progress reads: per request, and in total.
+const (
+	progressPage  = 1000
+	progressReads = 500_000
+	// routedWithin is how long routing is assumed to take. Progress reads records up to this long after an event, to
+	// find deliveries that the current mappings would no longer produce.
+	routedWithin = 5 * time.Second
+)
+
+// Progress returns the status of the events' deliveries for which sees returns true. It waits up to wait for them to finish.
+func (s *Service) Progress(ctx context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) ([]Progress, error) {
+	f := progressTracker{Service: s, sees: sees, events: map[eventKey]*event.Event{}, deliveries: map[string]*Progress{}}
+	until := time.Now().Add(wait)
+	if err := f.begin(ctx, events); err != nil || len(f.events) == 0 {
+		return nil, err
+	}
+	for over := false; !over; {
+		left := max(time.Until(until), 0)
+		if f.allFinished() {
+			left = 0
+		}
+		more, err := f.read(ctx, left)
+		if err != nil {
+			return nil, err
+		}
+		over = f.allFinished() && (!more || f.passed) || !more && !time.Now().Before(until)
+	}
+	if f.allFinished() {
+		return f.all(), nil
+	}
+	f.askActors(ctx)
+	if _, err := f.read(ctx, 0); err != nil { // pick up deliveries that finished in the meantime
+		return nil, err
+	}
+	return f.all(), nil
+}
+
+type eventKey struct{ channel, id string }
+
+// progressTracker tracks the deliveries of a set of events through the record log.
+type progressTracker struct {
+	*Service
+	sees       func(integration, channel string) bool
+	events     map[eventKey]*event.Event
+	deliveries map[string]*Progress // by delivery ID
+	oldest     time.Time            // earliest acceptance time of the events
+	newest     time.Time            // latest acceptance time of the events
+	after      uint64               // position of the last record read
+	passed     bool                 // that record was written more than routedWithin after the events
+	reads      int
+}
+
+// begin registers the deliveries that the current mappings produce, and finds the starting point in the record log.
+func (f *progressTracker) begin(ctx context.Context, events []*event.Event) (err error) {
+	for _, ev := range events {
+		f.events[eventKey{ev.Channel, ev.ID}] = ev
+		if f.oldest.IsZero() || ev.AcceptedAt.Before(f.oldest) {
+			f.oldest = ev.AcceptedAt
+		}
+		if ev.AcceptedAt.After(f.newest) {
+			f.newest = ev.AcceptedAt
+		}
+		for _, match := range f.Registry.Resolve(ev) {
+			d := routing.NewDelivery(ev, &match.Entry.Integration, match.Vars, ev.AcceptedAt)
+			d.Recipient, d.ID = match.Recipient, event.AddressedID(d.ID, match.Recipient)
+			if p := f.progressFor(event.RecordOf(d)); p != nil {
+				p.Recipient = d.Recipient
+			}
+		}
+	}
+	if len(events) > 0 {
+		f.after, err = logsearch.RecordedBefore(ctx, f.Journal, f.oldest.Add(-logsearch.Skew))
+	}
+	return err
+}
+
+// progressFor returns the Progress for a record's delivery, creating it if necessary. It returns nil if sees rejects it.
+func (f *progressTracker) progressFor(r *event.DeliveryRecord) *Progress {
+	if p := f.deliveries[r.ID]; p != nil {
+		return p
+	}
+	if !f.sees(r.Integration, r.Channel) {
+		return nil
+	}
+	p := &Progress{ID: r.ID, EventID: r.EventID, Channel: r.Channel, Integration: r.Integration, Vendor: r.Vendor, Outcome: Waiting}
+	f.deliveries[r.ID] = p
+	return p
+}
+
+func (f *progressTracker) allFinished() bool {
+	for _, p := range f.deliveries {
+		if !p.Ended() {
+			return false
+		}
+	}
+	return true
+}
+
+// read processes the next page of records, waiting up to wait if there are none. It reports whether there may be more.
+func (f *progressTracker) read(ctx context.Context, wait time.Duration) (more bool, err error) {
+	entries, err := f.Journal.Records(ctx, f.after, progressPage, wait)
+	if err != nil {
+		return false, err
+	}
+	for _, e := range entries {
+		f.after = e.Seq
+		if e.Record != nil && e.Record.Delivery != nil {
+			f.apply(e.Record.Delivery)
+		}
+	}
+	if n := len(entries); n > 0 {
+		f.passed = entries[n-1].At.After(f.newest.Add(routedWithin))
+	}
+	f.reads += len(entries)
+	return len(entries) > 0 && f.reads < progressReads, nil
+}
+
+func (f *progressTracker) apply(r *event.DeliveryRecord) {
+	if f.events[eventKey{r.Channel, r.EventID}] == nil {
+		return
+	}
+	p := f.progressFor(r)
+	if p == nil || r.Replay < p.replay {
+		return
+	}
+	if r.Replay > p.replay { // the delivery was replayed
+		p.replay, p.Outcome, p.Reason, p.FinishedAt, p.Attempts = r.Replay, Waiting, "", time.Time{}, 0
+	}
+	for _, a := range r.Attempts {
+		p.Attempts = max(p.Attempts, a.Number)
+		if a.Verdict != string(event.Delivered) {
+			p.LastError = &a
+		}
+	}
+	if r.Result != nil {
+		p.Outcome, p.Reason, p.FinishedAt = r.Result.Outcome, r.Result.Reason, r.Result.FinishedAt
+	}
+}
+
+// askActors asks the integrations' actors why each delivery is pending and when it will next be attempted.
+func (f *progressTracker) askActors(ctx context.Context) {
+	waiting := map[string][]*Progress{}
+	for _, p := range f.deliveries {
+		if !p.Ended() {
+			waiting[p.Integration] = append(waiting[p.Integration], p)
+		}
+	}
+	for id, all := range waiting {
+		ids := make([]string, len(all))
+		for i, p := range all {
+			ids[i] = p.ID
+		}
+		a, known := f.AskActor(ctx, id, ids)
+		if !known { // the integration is moving to another node or was deleted; keep the recorded status
+			continue
+		}
+		held := f.HeldCounts(ctx, id)[id]
+		for _, p := range all {
+			next, inMemory := a.Deliveries[p.ID]
+			switch {
+			case inMemory:
+				p.Reason, p.NextAttempt = a.Reason, next
+			case a.Waiting > 0:
+				p.Reason, p.NextAttempt = a.Reason, a.Next
+			case held.Count > 0:
+				p.NextAttempt = held.Next
+			case f.Now().Sub(f.newest) > logsearch.Skew:
+				p.Outcome = Unknown // its record has expired
+			}
+		}
+	}
+}
+
+func (f *progressTracker) all() []Progress {
+	all := make([]Progress, 0, len(f.deliveries))
+	for _, p := range f.deliveries {
+		all = append(all, *p)
+	}
+	slices.SortFunc(all, func(a, b Progress) int {
+		return cmp.Or(cmp.Compare(a.Channel, b.Channel), cmp.Compare(a.Integration, b.Integration), cmp.Compare(a.ID, b.ID))
+	})
+	return all
+}

@@ -1,0 +1,69 @@
+package actors
+
+import (
+	"context"
+
+	"github.com/wedsync/wedsync/actors/internal/admission"
+	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/erasure"
+	"github.com/wedsync/wedsync/actors/internal/notices"
+	"github.com/wedsync/wedsync/actors/internal/oneoff"
+	"github.com/wedsync/wedsync/actors/internal/profiles"
+	"github.com/wedsync/wedsync/actors/internal/quota"
+	"github.com/wedsync/wedsync/actors/internal/resend"
+	"github.com/wedsync/wedsync/actors/internal/status"
+	"github.com/wedsync/wedsync/actors/internal/submit"
+	"github.com/wedsync/wedsync/actors/internal/subscription"
+)
+
+// services are the parts of a System that are not actors. None of them imports this package.
+type services struct {
+	// The actors call these.
+	erased    *erasure.List
+	shares    *quota.Shares
+	accounts  *quota.Accounts
+	admission *admission.Checker
+	writer    *submit.Writer
+
+	// These are clients of the actors. facade.go exports their methods.
+	eraser        *erasure.Service
+	profiles      *profiles.Syncer
+	notices       *notices.Service
+	resend        *resend.Service
+	status        *status.Service
+	oneoff        *oneoff.Sender
+	subscriptions *subscription.Service
+}
+
+// wireServices creates the services. The workers and the metrics must already exist.
+func (s *System) wireServices() {
+	cfg, m := &s.cfg, s.metrics
+	common := &deps.Common{
+		Node: cfg.Node, Journal: cfg.Journal, Registry: cfg.Registry, Router: s.router, Now: cfg.Now, Log: s.log,
+		Peers: cfg.Peers, OtherNodes: s.otherNodes,
+	}
+	s.erased = new(erasure.List)
+	s.shares = quota.NewShares(s.workers.ctx, common, cfg.Owners, m.owners)
+	s.accounts = &quota.Accounts{Common: common, MessagesPerDay: cfg.Owners.MessagesPerDay, Reached: m.owners}
+	s.admission = &admission.Checker{Common: common}
+	s.writer = &submit.Writer{
+		Common: common, Shares: s.shares, Erased: s.erased, Live: s.live, Wake: s.cameFirst,
+		Outcomes: m.deliveries, CountLimit: m.countLimit, CountFinished: m.countFinished,
+	}
+	s.profiles = &profiles.Syncer{Common: common, Shares: s.shares, Erased: s.erased}
+	s.notices = &notices.Service{Common: common, Writer: s.writer, Healths: s.Healths}
+	s.eraser = &erasure.Service{Common: common, Erased: s.erased, Notify: s.notices.NotifyErased}
+	s.resend = &resend.Service{Common: common, Admission: s.admission, Writer: s.writer, Profiles: s.profiles}
+	s.status = &status.Service{Common: common, Book: s.live, AskActor: s.askPending, HeldCounts: s.heldCounts}
+	s.oneoff = &oneoff.Sender{
+		Common: common, Accounts: s.accounts, Timeout: cfg.Timeout, Exchange: s.exchange, AwaitSlot: s.awaitSlot, ReleaseSlot: s.gate.Release,
+	}
+	s.subscriptions = &subscription.Service{Common: common, Timeout: cfg.Timeout, Go: s.workers.Go}
+}
+
+// askPending asks an integration's actor when it will next attempt the deliveries.
+func (s *System) askPending(ctx context.Context, id string, deliveries []string) (status.Pending, bool) {
+	answer, err := s.ask(ctx, id, getPendingStatus{deliveries})
+	pending, ok := answer.(status.Pending)
+	return pending, ok && err == nil
+}
