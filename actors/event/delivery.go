@@ -40,6 +40,7 @@ type Delivery struct {
 	Profile       string            `json:"profile,omitempty"`   // for a client profile: a hash of the profile and the settings
 	Failed        *Failure          `json:"failed,omitempty"`    // the late failure that caused it to be requeued
 	Unencoded     bool              `json:"unencoded,omitempty"` // the integration was misconfigured at routing time, so each attempt encodes the body
+	Sequenced     bool              `json:"sequenced,omitempty"` // it was routed in the order of the log, so EventSeq identifies duplicates in its lane
 	Body          json.RawMessage   `json:"body"`                // as encoded by the adapter
 	Later         []string          `json:"-"`                   // recipients to leave out, because an earlier delivery on the channel is still pending for them
 }

@@ -1,0 +1,40 @@
+// Package core contains the rules that move a delivery from its event to its vendor, in order and at least once.
+//
+// The rules are two plain values. An [Outbox] belongs to the actor of the shard that routed the event, and an [Inbox]
+// belongs to the actor of the integration. Each has a method Step, which takes an input and the time and returns
+// effects. The package has no locks, goroutines, timers or I/O. The actors carry out the effects, and so does the
+// simulation.
+//
+// # The life of a delivery
+//
+//	          Offer               has room                Next
+//	Offered ────────> Received ──────────────> Waiting ─────────> Sending ──────> Ending
+//	                     │                      ^  │ ^   Postpone   │  │  rejected  │
+//	 backlog, no room,   │                      │  │ └──────────────┘  │            │ the dead letter
+//	 or the lane is held v       read in order  │  │                   │ delivered  │ is stored
+//	                   Stored ──────────────────┘  │ duplicate         v            │
+//	                                               └──────────────> Finished <──────┘
+//	                                                                   │ recorded
+//	                                                                   v
+//	                                                                Released
+//
+// A pending delivery always has a durable source: its event, which stays open in the log until the Inbox
+// acknowledges the offer, or an entry in the integration's queue. The Inbox acknowledges an offer when the delivery
+// is Stored or Released. If a delivery is slow, the Inbox stores a copy and acknowledges the offer, and the delivery
+// keeps its state. This is called spilling.
+//
+// # Why order holds
+//
+//  1. The Outbox numbers its offers, and the Inbox accepts only the next number. After any loss, the Outbox starts a
+//     new link and offers again everything that is unacknowledged.
+//  2. The Inbox is the only writer of routed deliveries to its queue, and it has one [Sync] in progress at a time.
+//  3. An offer enters its lane only if the queue has been read to its end. Otherwise it is stored behind the queue's
+//     entries, and behind the earlier offers of its lane.
+//  4. The Inbox and the Outbox release the sources of a lane in order. What remains after a crash is therefore a
+//     suffix of the lane, and repeating a suffix ends on the newest event.
+//  5. A delivery is a duplicate if its lane has finished an event with the same or a higher sequence number.
+//     Forgetting that number causes repeats, but only of a suffix.
+//
+// The rules rely on the shard's lease in one respect: a call or a write that a node starts under a valid lease must
+// take effect before the next owner starts, or never.
+package core

@@ -1,0 +1,62 @@
+package core
+
+import (
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// historyLanes is the number of lanes that a history remembers at least.
+const historyLanes = 4096
+
+// history remembers how far the most recently used lanes have got, in order to detect duplicates. The zero value is
+// empty and ready for use.
+type history struct{ recent, older map[string]laneMark }
+
+// laneMark is the progress of a lane. Critical deliveries have their own mark, because they pass held deliveries.
+type laneMark struct{ ordinary, critical mark }
+
+type mark struct {
+	seq      uint64    // of the last event that ended
+	accepted time.Time // the latest acceptance time of the events that ended
+}
+
+func (m *laneMark) of(d *event.Delivery) *mark {
+	if d.Critical {
+		return &m.critical
+	}
+	return &m.ordinary
+}
+
+// sequenced reports whether a delivery reaches its lane in the order of the log. Replays, backfills and digests do
+// not.
+func sequenced(d *event.Delivery) bool { return d.Sequenced && d.Replay == 0 && len(d.Digest) == 0 }
+
+func (h *history) get(lane string) laneMark {
+	if m, ok := h.recent[lane]; ok {
+		return m
+	}
+	return h.older[lane]
+}
+
+// covers reports whether a task is a duplicate. A log that lost its tail uses sequence numbers again, so an event
+// that was accepted after all finished ones is new, whatever its number.
+func (h *history) covers(t *Task) bool {
+	d, m := t.Delivery, h.get(t.lane)
+	last := m.of(d)
+	return sequenced(d) && d.EventSeq <= last.seq && !d.AcceptedAt.After(last.accepted)
+}
+
+// add notes that a task has ended. It may move the marks back: once an old event has been sent, no later one may be
+// left out.
+func (h *history) add(t *Task) {
+	d, m := t.Delivery, h.get(t.lane)
+	m.ordinary.seq, m.critical.seq = min(m.ordinary.seq, d.EventSeq), min(m.critical.seq, d.EventSeq)
+	if last := m.of(d); sequenced(d) {
+		*last = mark{d.EventSeq, later(last.accepted, d.AcceptedAt)}
+	}
+	if h.recent == nil || len(h.recent) >= historyLanes {
+		h.older, h.recent = h.recent, map[string]laneMark{}
+	}
+	h.recent[t.lane] = m
+}

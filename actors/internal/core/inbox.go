@@ -1,0 +1,162 @@
+package core
+
+import (
+	"iter"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/delivery"
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// InboxConfig configures an Inbox. All fields are required, except HoldBytes.
+type InboxConfig struct {
+	ID        uint64 // not 0, and different for every Inbox of the integration
+	Hold      int    // number of deliveries that may be in the lanes
+	HoldBytes int    // offers may exceed Hold while the lanes' total size is below this
+	// HoldKey returns the key under which the log lists a delivery's lane if it has held deliveries.
+	HoldKey func(*event.Delivery) string
+	// Quiet returns the end of a delivery's current quiet hours, or the zero time if it may be sent.
+	Quiet func(d *event.Delivery, now time.Time) time.Time
+}
+
+// InboxInput is an input of an Inbox.
+type InboxInput interface{ apply(in *Inbox) }
+
+// Conditions is the input that describes the circumstances of an Inbox. At first all fields are false.
+type Conditions struct {
+	Lease   bool // the shard's lease is valid, so the Inbox may use the log
+	Load    bool // the integration is not paused, so the queue is worth reading
+	Accept  bool // offers may enter their lanes without being stored
+	Spare   bool // the node has memory to spare for InboxConfig.HoldBytes
+	Closing bool // the shard is being handed over, so everything must be stored
+}
+
+func (c Conditions) apply(in *Inbox) { in.when = c }
+
+// Inbox holds the pending deliveries of one integration, and decides what is sent, stored and acknowledged.
+type Inbox struct {
+	cfg  InboxConfig
+	when Conditions
+
+	// Offers (receive.go).
+	sessions map[int]*session // by shard
+	received []*Task          // not examined yet
+	deferred []*Task          // examined, and to be stored
+	blocked  map[string]bool  // lanes with a deferred task
+	volatile []*Task          // offers that entered their lanes, and are neither stored nor released
+	held     map[string]bool  // by HoldKey; includes all lanes that have held deliveries
+
+	// Lanes (send.go).
+	lanes          delivery.Lanes[*Task]
+	bytes          int
+	count          uint64
+	history        history
+	throttled      time.Time
+	restored       map[string]Retry // of deliveries that have not been loaded yet
+	retriesUnsaved bool
+
+	// The log (sync.go).
+	syncing    *syncState
+	finished   []*Task // Ending or Finished, in the order in which they ended
+	releasable bool    // a task has finished since the last Sync
+	removable  []*Task // Released, and still in the queue
+	queue      queueState
+	looks      struct{ wanted, done uint64 }
+	sweeps     sweepState
+
+	now     time.Time
+	effects []Effect
+}
+
+// NewInbox returns an Inbox that knows nothing about the log yet. Its first Sync looks at the log.
+func NewInbox(cfg InboxConfig) *Inbox {
+	in := &Inbox{cfg: cfg, sessions: map[int]*session{}, blocked: map[string]bool{}, held: map[string]bool{}}
+	in.queue.loaded = map[uint64]*Task{}
+	in.looks.wanted = 1
+	return in
+}
+
+// Step applies an input and returns its effects.
+func (in *Inbox) Step(input InboxInput, now time.Time) []Effect {
+	clear(in.effects)
+	in.now, in.effects = now, in.effects[:0]
+	input.apply(in)
+	in.admit()
+	in.startSync()
+	in.scheduleSweep()
+	return in.effects
+}
+
+// Ready reports whether the Inbox has looked at the log.
+func (in *Inbox) Ready() bool { return in.looks.done > 0 }
+
+// Drained reports whether the log has all that a successor needs, as far as it has room.
+func (in *Inbox) Drained() bool {
+	return in.syncing == nil && len(in.finished)+len(in.removable) == 0 && !in.retriesUnsaved &&
+		(len(in.received)+len(in.deferred)+len(in.volatile) == 0 || in.sweeps.full)
+}
+
+// Idle reports whether the integration has no pending deliveries, except held ones.
+func (in *Inbox) Idle() bool {
+	return in.Drained() && in.Len() == 0 && !in.queue.backlog && !in.mustRead()
+}
+
+// Len returns the number of deliveries that Tasks yields.
+func (in *Inbox) Len() int { return in.lanes.Len() + len(in.received) + len(in.deferred) }
+
+// Bytes returns the approximate size of the deliveries in the lanes.
+func (in *Inbox) Bytes() int { return in.bytes }
+
+// Unread returns the number of deliveries that are only in the queue.
+func (in *Inbox) Unread() uint64 { return in.queue.unread }
+
+// Tasks yields the pending deliveries in memory, in no particular order.
+func (in *Inbox) Tasks() iter.Seq[*Task] {
+	return func(yield func(*Task) bool) {
+		for _, t := range in.lanes.All() {
+			if !yield(*t) {
+				return
+			}
+		}
+		for _, list := range [][]*Task{in.deferred, in.received} {
+			for _, t := range list {
+				if !yield(t) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// HasLane reports whether a lane has deliveries in memory.
+func (in *Inbox) HasLane(key string) bool { return in.lanes.Has(key) }
+
+// Throttled returns the time before which the vendor accepts no calls.
+func (in *Inbox) Throttled() time.Time { return in.throttled }
+
+// NextAttempt returns the earliest time at which a task's lane can continue. It may be zero.
+func (in *Inbox) NextAttempt(t *Task) time.Time {
+	return later(in.lanes.PausedUntil(t.lane), t.Retry.At)
+}
+
+// pausedRoom is the extra memory for deliveries in paused lanes, as a multiple of InboxConfig.Hold. It prevents lanes
+// that are waiting for a retry or for the end of quiet hours from crowding out deliveries that can be sent.
+const pausedRoom = 15
+
+// load returns the number of deliveries that count against InboxConfig.Hold.
+func (in *Inbox) load() int { return in.lanes.Len() - min(in.lanes.Paused(), pausedRoom*in.cfg.Hold) }
+
+// crowded reports whether so many results are waiting for the log that the lanes must not be refilled.
+func (in *Inbox) crowded() bool { return len(in.finished) > pausedRoom*in.cfg.Hold }
+
+func (in *Inbox) newTask(d *event.Delivery) *Task {
+	in.count++
+	return &Task{Delivery: d, lane: d.Lane(), number: in.count, size: Size(d)}
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}

@@ -1,0 +1,350 @@
+package core
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+const (
+	// pingAfter is how long a link with unacknowledged deliveries may be silent before the Outbox asks for a reply.
+	pingAfter = 500 * time.Millisecond
+	// firstPing replaces pingAfter while the integration's shard has no owner. It doubles up to pingAfter.
+	firstPing = 10 * time.Millisecond
+	// offerBytes is the size at which an offer is split.
+	offerBytes = 256 << 10
+	// idleLinks is the number of idle links at which the Outbox forgets them.
+	idleLinks = 4096
+)
+
+// OutboxInput is an input of an Outbox.
+type OutboxInput interface{ applyTo(o *Outbox) }
+
+// The inputs of an Outbox, besides Reply.
+type (
+	// Route adds deliveries of an event. The events of a channel must be added in order. If More is set, another
+	// Route for the same event follows.
+	Route struct {
+		Seq        uint64
+		Deliveries []*event.Delivery
+		More       bool
+	}
+	// Absent reports that no Inbox was listening for an offer. OldOwner is set if the integration's shard belongs to a
+	// node that reads only the queue.
+	Absent struct {
+		Link     Link
+		OldOwner bool
+	}
+	// StoodIn reports the result of a StandIn, for each of its deliveries.
+	StoodIn struct {
+		Link   Link
+		Stored []Placement
+	}
+	// Tick is due at the time that Outbox.Wake returns.
+	Tick struct{}
+	// Close makes the Outbox ask for its remaining acknowledgements, and abandon the links that have no Inbox.
+	Close struct{}
+)
+
+// The effects of an Outbox, besides Offer.
+type (
+	// Settle marks a delivery of an open event, so that it is not offered again after a takeover.
+	Settle struct {
+		Seq      uint64
+		Delivery string
+	}
+	// Done marks an event as routed.
+	Done struct{ Seq uint64 }
+	// StandIn writes deliveries to the queue of an integration whose node cannot accept offers.
+	StandIn struct {
+		Link       Link
+		Deliveries []*event.Delivery
+	}
+)
+
+// Outbox offers the deliveries of a shard's events to their integrations, until they are acknowledged.
+type Outbox struct {
+	shard   int
+	epoch   uint64
+	links   map[string]*link // by integration
+	busy    []*link          // includes all links that have unacknowledged deliveries
+	events  map[uint64]openEvent
+	serial  uint64 // numbers both links and deliveries
+	pending int
+	closing bool
+
+	wake    time.Time
+	now     time.Time
+	effects []Effect
+}
+
+type openEvent struct {
+	unsettled int
+	routing   bool
+}
+
+// link is the Outbox's side of a Link.
+type link struct {
+	Link
+	inbox    uint64
+	lanes    map[string][]*offered // unsettled deliveries, in order
+	sent     map[uint64]*offered   // unacknowledged deliveries, by their number on the link
+	next     uint64
+	replies  uint64
+	standIn  bool // a StandIn is in progress
+	listed   bool // it is in Outbox.busy
+	pingAt   time.Time
+	absences int
+}
+
+type offered struct {
+	delivery *event.Delivery
+	serial   uint64
+	acked    bool
+}
+
+// NewOutbox returns the Outbox for one ownership of a shard. epoch must be higher for each later owner.
+func NewOutbox(shard int, epoch uint64) *Outbox {
+	return &Outbox{shard: shard, epoch: epoch, links: map[string]*link{}, events: map[uint64]openEvent{}}
+}
+
+// Step applies an input and returns its effects.
+func (o *Outbox) Step(input OutboxInput, now time.Time) []Effect {
+	clear(o.effects)
+	o.now, o.effects = now, o.effects[:0]
+	input.applyTo(o)
+	return o.effects
+}
+
+// Pending returns the number of deliveries that keep their events open.
+func (o *Outbox) Pending() int { return o.pending }
+
+// Wake returns the time of the next Tick, or the zero time if none is needed.
+func (o *Outbox) Wake() time.Time { return o.wake }
+
+func (r Route) applyTo(o *Outbox) {
+	o.events[r.Seq] = openEvent{unsettled: o.events[r.Seq].unsettled + len(r.Deliveries), routing: r.More}
+	o.closeEvent(r.Seq)
+	for _, d := range r.Deliveries {
+		l := o.linkTo(d.Integration)
+		idle := len(l.lanes) == 0
+		o.serial++
+		o.pending++
+		item, lane := &offered{delivery: d, serial: o.serial}, d.Lane()
+		l.lanes[lane] = append(l.lanes[lane], item)
+		switch {
+		case l.inbox != 0:
+			o.offer(l, []*offered{item})
+		case idle:
+			o.ping(l)
+		}
+		if idle {
+			o.pingIn(l, pingAfter)
+		}
+		if !l.listed {
+			l.listed, o.busy = true, append(o.busy, l)
+		}
+	}
+}
+
+func (o *Outbox) linkTo(integration string) *link {
+	l := o.links[integration]
+	if l == nil {
+		l = &link{Link: Link{Integration: integration, Shard: o.shard, Epoch: o.epoch}, lanes: map[string][]*offered{}}
+		o.links[integration] = l
+		o.renumber(l, 0)
+	}
+	return l
+}
+
+// renumber starts the next link. It returns the deliveries that must be offered on it, in order. They include the
+// acknowledged ones behind an unacknowledged one, because a repeat must continue to the end of its lane.
+func (o *Outbox) renumber(l *link, inbox uint64) (all []*offered) {
+	o.serial++
+	l.Number, l.inbox, l.next, l.replies, l.sent = o.serial, inbox, 0, 0, map[uint64]*offered{}
+	for _, lane := range l.lanes {
+		all = append(all, lane...)
+	}
+	for _, item := range all {
+		item.acked = false
+	}
+	slices.SortFunc(all, func(a, b *offered) int { return cmp.Compare(a.serial, b.serial) })
+	return all
+}
+
+func (o *Outbox) offer(l *link, items []*offered) {
+	for len(items) > 0 {
+		m := Offer{Link: l.Link, Inbox: l.inbox, First: l.next, Flush: o.closing}
+		m.Deliveries, items = l.take(items)
+		o.effects = append(o.effects, m)
+	}
+}
+
+// take numbers the leading items that fit into one message, and returns their deliveries and the remaining items.
+func (l *link) take(items []*offered) (ds []*event.Delivery, rest []*offered) {
+	size := 0
+	for i, item := range items {
+		if size += Size(item.delivery); i > 0 && size > offerBytes {
+			return ds, items[i:]
+		}
+		l.sent[l.next] = item
+		l.next++
+		ds = append(ds, item.delivery)
+	}
+	return ds, nil
+}
+
+func (o *Outbox) ping(l *link) {
+	o.effects = append(o.effects, Offer{Link: l.Link, Inbox: l.inbox, First: l.next, Flush: o.closing})
+}
+
+func (o *Outbox) pingIn(l *link, wait time.Duration) {
+	l.pingAt = o.now.Add(wait)
+	o.wakeAt(l.pingAt)
+}
+
+func (o *Outbox) wakeAt(at time.Time) {
+	if o.wake.IsZero() || at.Before(o.wake) {
+		o.wake = at
+	}
+}
+
+// current returns the link that a message belongs to, or nil if the message is outdated.
+func (o *Outbox) current(id Link) *link {
+	if l := o.links[id.Integration]; l != nil && l.Link == id {
+		return l
+	}
+	return nil
+}
+
+func (r Reply) applyTo(o *Outbox) {
+	l := o.current(r.Link)
+	if l == nil || l.standIn {
+		return
+	}
+	l.absences, l.pingAt = 0, o.now.Add(pingAfter)
+	switch {
+	case r.Restart != 0:
+		o.offer(l, o.renumber(l, r.Restart))
+	case r.Number > l.replies+1: // a reply was lost
+		o.offer(l, o.renumber(l, l.inbox))
+	case r.Number == l.replies+1:
+		l.replies++
+		for _, number := range r.Acks {
+			o.acknowledge(l, number)
+		}
+	}
+}
+
+// acknowledge settles a delivery, as soon as all earlier deliveries of its lane are settled.
+func (o *Outbox) acknowledge(l *link, number uint64) {
+	item := l.sent[number]
+	if item == nil {
+		return
+	}
+	delete(l.sent, number)
+	item.acked = true
+	key := item.delivery.Lane()
+	lane := l.lanes[key]
+	for ; len(lane) > 0 && lane[0].acked; lane = lane[1:] {
+		o.settle(lane[0].delivery)
+		lane[0] = nil
+	}
+	if l.lanes[key] = lane; len(lane) == 0 {
+		delete(l.lanes, key)
+	}
+}
+
+func (o *Outbox) settle(d *event.Delivery) {
+	o.pending--
+	ev := o.events[d.EventSeq]
+	ev.unsettled--
+	o.events[d.EventSeq] = ev
+	if !o.closeEvent(d.EventSeq) {
+		o.effects = append(o.effects, Settle{d.EventSeq, d.ID})
+	}
+}
+
+// closeEvent marks an event as routed if nothing keeps it open, and reports whether it did.
+func (o *Outbox) closeEvent(seq uint64) bool {
+	if ev := o.events[seq]; ev.routing || ev.unsettled > 0 {
+		return false
+	}
+	delete(o.events, seq)
+	o.effects = append(o.effects, Done{seq})
+	return true
+}
+
+func (a Absent) applyTo(o *Outbox) {
+	l := o.current(a.Link)
+	switch {
+	case l == nil || l.standIn || len(l.lanes) == 0:
+	case a.OldOwner:
+		items := o.renumber(l, 0)
+		m := StandIn{Link: l.Link}
+		m.Deliveries, _ = l.take(items)
+		l.standIn, o.effects = true, append(o.effects, m)
+	case o.closing: // the events stay open for the next owner
+		for _, lane := range l.lanes {
+			o.pending -= len(lane)
+		}
+		clear(l.lanes)
+		delete(o.links, l.Integration)
+	default:
+		o.pingIn(l, min(firstPing<<min(l.absences, 10), pingAfter))
+		l.absences++
+	}
+}
+
+func (s StoodIn) applyTo(o *Outbox) {
+	l := o.current(s.Link)
+	if l == nil {
+		return
+	}
+	all := true
+	for number, p := range s.Stored {
+		if all = all && p.Done; p.Done {
+			o.acknowledge(l, uint64(number))
+		}
+	}
+	l.standIn = false
+	o.renumber(l, 0)
+	if o.pingIn(l, pingAfter); all && len(l.lanes) > 0 {
+		o.ping(l)
+	}
+}
+
+func (Tick) applyTo(o *Outbox) {
+	o.wake = time.Time{}
+	o.busy = slices.DeleteFunc(o.busy, func(l *link) bool {
+		if l.listed = len(l.lanes) > 0; !l.listed {
+			return true
+		}
+		if !l.pingAt.After(o.now) {
+			if l.pingAt = o.now.Add(pingAfter); !l.standIn {
+				o.ping(l)
+			}
+		}
+		o.wakeAt(l.pingAt)
+		return false
+	})
+	if soonest := o.now.Add(firstPing); !o.wake.IsZero() && o.wake.Before(soonest) {
+		o.wake = soonest // each Tick visits all busy links
+	}
+	if len(o.links)-len(o.busy) >= idleLinks {
+		maps.DeleteFunc(o.links, func(_ string, l *link) bool { return !l.listed })
+	}
+}
+
+// applyTo closes the Outbox. No Route may follow, because it could pass the deliveries of an abandoned link.
+func (Close) applyTo(o *Outbox) {
+	o.closing = true
+	for _, l := range o.busy {
+		if len(l.lanes) > 0 && !l.standIn {
+			o.ping(l)
+		}
+	}
+}

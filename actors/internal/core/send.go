@@ -1,0 +1,200 @@
+package core
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// The inputs that report what became of a task in the state Sending.
+type (
+	// Postpone returns a task to the head of its lane, which pauses until the given time. Set Failed after an attempt,
+	// so that the time and Task.Retry are saved.
+	Postpone struct {
+		Task   *Task
+		Until  time.Time
+		Failed bool
+	}
+	// Finish gives a task its result. It also applies to a task in the state Ending, once its dead letter is stored.
+	Finish struct {
+		Task   *Task
+		Result Result
+	}
+	// Reject reports that a task failed permanently. Its lane waits for the Finish that follows.
+	Reject struct{ Task *Task }
+)
+
+// The inputs that change when the whole integration is retried.
+type (
+	// Throttle prevents all attempts before the given time.
+	Throttle struct{ Until time.Time }
+	// RetryNow ends all pauses.
+	RetryNow struct{}
+	// Forgive gives back the attempts that the tasks have spent, because the vendor turned out to be down.
+	Forgive struct{}
+	// Restore passes on the retry state that a previous Inbox saved. It must precede the first Synced.
+	Restore struct{ Retries Retries }
+)
+
+// enter adds a task to its lane.
+func (in *Inbox) enter(t *Task) {
+	if len(in.restored) > 0 {
+		key := retryKey(t.Delivery)
+		t.Retry = in.restored[key]
+		delete(in.restored, key)
+	}
+	t.state = Waiting
+	in.bytes += t.size
+	in.lanes.Push(t.lane, t)
+	if t.Delivery.Critical {
+		in.overtake(t.lane)
+	}
+}
+
+// overtake moves the first critical delivery of a lane to the front if the lane's head is in quiet hours.
+func (in *Inbox) overtake(lane string) {
+	in.lanes.Overtake(lane, func(head, t **Task) bool {
+		return (*t).Delivery.Critical && !in.cfg.Quiet((*head).Delivery, in.now).IsZero()
+	})
+}
+
+// Wake returns the earliest time at which Next may return a task, or false if no lane is ready or paused.
+func (in *Inbox) Wake(now time.Time) (time.Time, bool) {
+	at, ok := in.lanes.Wake(now)
+	return later(at, in.throttled), ok
+}
+
+// Next returns the next task to send, in the state Sending, or nil if none is due. It finishes the duplicates that
+// it meets, so a Step must follow.
+func (in *Inbox) Next(now time.Time) *Task {
+	in.now = now
+	for !in.throttled.After(now) {
+		_, head, ok := in.lanes.Next(now)
+		if !ok {
+			break
+		}
+		t := *head
+		if in.history.covers(t) {
+			in.finished = append(in.finished, t)
+			in.finish(t, Result{})
+			continue
+		}
+		if until := later(t.Retry.At, in.cfg.Quiet(t.Delivery, now)); until.After(now) {
+			in.lanes.Pause(t.lane, until)
+			in.overtake(t.lane)
+			continue
+		}
+		t.state = Sending
+		return t
+	}
+	return nil
+}
+
+// Expire removes tasks from the front of each lane for as long as gone returns true. It returns those that need a
+// Finish, in the state Ending. A Step must follow.
+func (in *Inbox) Expire(gone func(*Task) bool) (ending []*Task) {
+	all := in.lanes.Expire(func(t **Task) bool { return gone(*t) })
+	slices.SortStableFunc(all, func(a, b *Task) int { return cmp.Compare(a.lane, b.lane) })
+	for _, t := range all {
+		t.expired = true
+		if in.history.covers(t) {
+			in.finished = append(in.finished, t)
+			in.finish(t, Result{})
+			continue
+		}
+		in.end(t)
+		ending = append(ending, t)
+	}
+	return ending
+}
+
+func (m Postpone) apply(in *Inbox) {
+	t := m.Task
+	t.state = Waiting
+	if m.Failed {
+		t.Retry.At, in.retriesUnsaved = later(m.Until, in.now), true
+	}
+	in.lanes.Pause(t.lane, m.Until)
+}
+
+func (m Reject) apply(in *Inbox) { in.end(m.Task) }
+
+func (m Finish) apply(in *Inbox) {
+	if m.Task.state != Ending {
+		in.end(m.Task)
+	}
+	in.finish(m.Task, m.Result)
+}
+
+// end fixes a task's place in the order of release.
+func (in *Inbox) end(t *Task) {
+	t.state = Ending
+	in.history.add(t)
+	in.finished = append(in.finished, t)
+}
+
+// finish lets the task's lane continue. A duplicate has no result.
+func (in *Inbox) finish(t *Task, r Result) {
+	t.state, t.result = Finished, r
+	in.bytes -= t.size
+	in.releasable = true
+	in.retriesUnsaved = in.retriesUnsaved || !t.Retry.At.IsZero()
+	if !t.expired {
+		in.lanes.Done(t.lane)
+	}
+}
+
+func (m Throttle) apply(in *Inbox) {
+	if m.Until.After(in.throttled) {
+		in.throttled, in.retriesUnsaved = m.Until, true
+	}
+}
+
+func (RetryNow) apply(in *Inbox) {
+	in.throttled = time.Time{}
+	in.lanes.Release()
+	in.changeRetries(func(r *Retry) {
+		if r.At.After(in.now) {
+			r.At = in.now
+		}
+	})
+}
+
+func (Forgive) apply(in *Inbox) { in.changeRetries(func(r *Retry) { r.Spent = 0 }) }
+
+func (in *Inbox) changeRetries(change func(*Retry)) {
+	for t := range in.Tasks() {
+		change(&t.Retry)
+	}
+	for key, r := range in.restored {
+		change(&r)
+		in.restored[key] = r
+	}
+	in.retriesUnsaved = true
+}
+
+func (m Restore) apply(in *Inbox) {
+	in.throttled, in.restored = m.Retries.Throttled, m.Retries.Deliveries
+}
+
+// forgetRetryAfter is how long the retry state of a delivery that never reappears is passed on.
+const forgetRetryAfter = 72 * time.Hour
+
+// retries returns the state to save.
+func (in *Inbox) retries() *Retries {
+	r := &Retries{Deliveries: map[string]Retry{}}
+	if in.throttled.After(in.now) {
+		r.Throttled = in.throttled
+	}
+	for key, retry := range in.restored {
+		if in.now.Sub(retry.At) < forgetRetryAfter {
+			r.Deliveries[key] = retry
+		}
+	}
+	for t := range in.Tasks() {
+		if !t.Retry.At.IsZero() {
+			r.Deliveries[retryKey(t.Delivery)] = t.Retry
+		}
+	}
+	return r
+}

@@ -1,0 +1,81 @@
+package core
+
+import (
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// State is a stage in the life of a delivery. The package documentation has the diagram.
+type State uint8
+
+// The states of a delivery.
+const (
+	Offered  State = iota // in the Outbox, until the Inbox acknowledges it
+	Received              // in the Inbox, which has yet to put it into its lane or store it
+	Stored                // only in the log: in the queue, or held until it is due
+	Waiting               // in its lane
+	Sending               // at the head of its lane, with an attempt in progress
+	Ending                // failed permanently; its dead letter is being stored
+	Finished              // has a result, which is not in the log yet
+	Released              // recorded; its source is acknowledged or removed
+)
+
+// Task is a delivery in an Inbox. Only the Inbox's actor may use it.
+type Task struct {
+	Delivery *event.Delivery
+	Retry    Retry
+
+	// The Inbox does not use these fields.
+	Attempts []event.Attempt // the latest attempts, for the dead letter
+	Replaced bool            // the body has been replaced at the vendor's request
+	Reported bool            // the vendor's late report of a failure has been handled
+	Refused  bool            // the vendor's response to this delivery has paused the integration
+
+	state    State
+	lane     string
+	number   uint64 // counts the Inbox's tasks in order of arrival
+	size     int
+	expired  bool // it left its lane before it finished
+	result   Result
+	position uint64 // of its entry in the queue; 0 if it has none
+
+	// These fields are set if the task came in an offer.
+	session  *session
+	offer    uint64 // its number in the session
+	look     uint64 // the look at the log that must precede it
+	sweep    uint64 // the last sweep before it entered its lane
+	volatile bool   // its only durable source is its open event
+}
+
+// State returns the task's state.
+func (t *Task) State() State { return t.state }
+
+// Parked reports whether the task was read from the queue.
+func (t *Task) Parked() bool { return t.session == nil }
+
+// Size returns the approximate size of a delivery in memory, in bytes.
+func Size(d *event.Delivery) int { return 1<<10 + len(d.Body) }
+
+// Result is how a delivery finished.
+type Result struct {
+	Delivery *event.Delivery
+	Record   *event.DeliveryRecord
+	Profile  event.ProfileOutcome // the vendor's response to a client profile
+}
+
+// Retry is the part of a delivery's history that decides when it is tried again.
+type Retry struct {
+	Made      int       `json:"made"`                // attempts made
+	Spent     int       `json:"spent,omitempty"`     // attempts that count against the retry policy
+	Postponed int       `json:"postponed,omitempty"` // times that the vendor asked for a later attempt
+	At        time.Time `json:"at"`                  // earliest time of the next attempt
+}
+
+// Retries is the retry state of an integration, which outlives its actor.
+type Retries struct {
+	Throttled  time.Time        `json:"throttled,omitzero"`   // the vendor accepts no calls before this time
+	Deliveries map[string]Retry `json:"deliveries,omitempty"` // by event.ResultID
+}
+
+func retryKey(d *event.Delivery) string { return event.ResultID(d.ID, d.Replay) }

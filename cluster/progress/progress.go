@@ -1,0 +1,132 @@
+// Package progress tracks how far the events of a shard have been routed. Its types are plain values without locks or
+// I/O. Package journal stores them in the log.
+package progress
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// ErrInvalid means that a stored mark contradicts itself.
+var ErrInvalid = errors.New("invalid routing progress")
+
+// Mark is the stored routing progress of a shard.
+type Mark struct {
+	V int `json:"v"`
+	// Epoch is that of the lease under which the mark was written. A new owner writes the mark first, which fences
+	// off the previous owner.
+	Epoch uint64 `json:"epoch"`
+	// Next is above all events that were handed out. Open lists those that are not routed, in ascending order.
+	Next uint64   `json:"next"`
+	Open []uint64 `json:"open,omitempty"`
+	// Settled lists, for open events, the IDs of the deliveries that must not be repeated.
+	Settled map[uint64][]string `json:"settled,omitempty"`
+	// Offers is set if the owner accepts deliveries by message. Otherwise it reads them only from the work queue.
+	Offers bool `json:"offers,omitempty"`
+}
+
+// Decode decodes and validates a stored mark.
+func Decode(data []byte) (m Mark, err error) {
+	if err := json.Unmarshal(data, &m); err != nil {
+		return m, err
+	}
+	for i, seq := range m.Open {
+		if seq >= m.Next || i > 0 && seq <= m.Open[i-1] {
+			return m, fmt.Errorf("%w: the unrouted sequence %d is out of order (next is %d)", ErrInvalid, seq, m.Next)
+		}
+	}
+	return m, nil
+}
+
+// Clamp returns the mark without the events after last, the log's last sequence. A mark can be ahead of the log after
+// a power cut. It must be clamped before the log uses those sequences again, or the new events would count as routed.
+func (m Mark) Clamp(last uint64) Mark {
+	if m.Next <= last+1 {
+		return m
+	}
+	kept, _ := slices.BinarySearch(m.Open, last+1)
+	m.Next, m.Open, m.Settled = last+1, m.Open[:kept], maps.Clone(m.Settled)
+	maps.DeleteFunc(m.Settled, func(seq uint64, _ []string) bool { return seq > last })
+	return m
+}
+
+// Tracker follows the events that one owner of a shard hands out. It is not safe for concurrent use.
+type Tracker struct {
+	next    uint64
+	again   []uint64 // open at the takeover, and not handed out since
+	given   []item   // handed out, in ascending order
+	done    int      // number of items that are done
+	settled map[uint64][]string
+}
+
+type item struct {
+	seq  uint64
+	done bool
+}
+
+// Resume returns a Tracker that continues from a mark.
+func Resume(m Mark) *Tracker {
+	t := &Tracker{next: m.Next, again: m.Open, settled: map[uint64][]string{}}
+	maps.Copy(t.settled, m.Settled)
+	return t
+}
+
+// From returns the sequence at which reading continues.
+func (t *Tracker) From() uint64 {
+	if len(t.again) > 0 {
+		return t.again[0]
+	}
+	return t.next
+}
+
+// Give reports whether an event must be handed out, and returns the IDs of its settled deliveries. It returns false if
+// the event is routed or has been handed out already. Events must be given in ascending order.
+func (t *Tracker) Give(seq uint64) (settled []string, ok bool) {
+	for len(t.again) > 0 && t.again[0] < seq { // the event has been erased
+		delete(t.settled, t.again[0])
+		t.again = t.again[1:]
+	}
+	switch {
+	case len(t.again) > 0 && t.again[0] == seq:
+		t.again = t.again[1:]
+	case seq < t.next:
+		return nil, false
+	}
+	t.given, t.next = append(t.given, item{seq: seq}), max(t.next, seq+1)
+	return slices.Clip(t.settled[seq]), true
+}
+
+// Settle notes that a delivery of an open event must not be repeated.
+func (t *Tracker) Settle(seq uint64, delivery string) {
+	t.settled[seq] = append(t.settled[seq], delivery)
+}
+
+// Done marks an event as routed, and reports whether it was open.
+func (t *Tracker) Done(seq uint64) bool {
+	i, found := slices.BinarySearchFunc(t.given, seq, func(i item, seq uint64) int { return cmp.Compare(i.seq, seq) })
+	if !found || t.given[i].done {
+		return false
+	}
+	delete(t.settled, seq)
+	t.given[i].done = true
+	if t.done++; t.done > len(t.given)/2 {
+		t.given, t.done = slices.DeleteFunc(t.given, func(i item) bool { return i.done }), 0
+	}
+	return true
+}
+
+// Mark returns a snapshot of the progress. The caller sets V, Epoch and Offers.
+func (t *Tracker) Mark() Mark {
+	m := Mark{Next: t.next, Settled: maps.Clone(t.settled)}
+	for _, i := range t.given {
+		if !i.done {
+			m.Open = append(m.Open, i.seq)
+		}
+	}
+	m.Open = append(m.Open, t.again...)
+	return m
+}
