@@ -126,7 +126,7 @@ func (h *host) finishClaim(c actor.Context, m claimed) {
 	}
 	o := m.own
 	h.shards[m.shard] = o
-	pid := c.SpawnPrefix(h.sys.props(func() actor.Actor { return newShard(o) }), "shard")
+	pid := c.SpawnPrefix(h.sys.propsFor(shardKind, m.shard, "", func() actor.Actor { return newShard(o) }), "shard")
 	o.begin(c.Self(), pid)
 	h.sys.setShardActor(m.shard, pid)
 	h.log.Debug().Int("shard", m.shard).Uint64("epoch", o.lease.Epoch).Msg("shard owned")
@@ -167,5 +167,5 @@ func (h *host) maybeHandedOver() {
 // other node would do their work.
 func (h *host) HandleFailure(_ *actor.ActorSystem, supervisor actor.Supervisor, child *actor.PID, rs *actor.RestartStatistics, _, _ any) {
 	wait, _ := h.sys.cfg.Restart.failed(rs)
-	restartAfter(supervisor, child, wait)
+	h.sys.restartAfter(supervisor, child, wait)
 }

@@ -216,6 +216,7 @@ func (in *integration) proceed() {
 	}
 	in.openOrShut()
 	in.announce()
+	in.observe()
 }
 
 // configure takes the integration's present configuration.

@@ -5,13 +5,14 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	obs "github.com/wedsync/wedsync/actors/internal/observer"
 	"github.com/wedsync/wedsync/analytics"
 )
 
 // metrics are labeled by vendor and never by integration, because there may be 100,000 integrations.
 type metrics struct {
 	routed     prometheus.Counter
-	restarts   prometheus.Counter
+	restarts   *prometheus.CounterVec
 	deliveries *prometheus.CounterVec
 	attempts   *prometheus.CounterVec
 	seconds    *prometheus.HistogramVec
@@ -27,7 +28,7 @@ type metrics struct {
 func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 	m := &metrics{
 		routed:     prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_events_routed_total", Help: "Events routed to their integrations."}),
-		restarts:   prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_actor_restarts_total", Help: "Actors restarted after a panic."}),
+		restarts:   prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_actor_restarts_total", Help: "Actors restarted after a panic, by kind."}, []string{"kind"}),
 		deliveries: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_deliveries_total", Help: "Finished deliveries, by vendor and outcome."}, []string{"vendor", "outcome"}),
 		attempts:   prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_attempts_total", Help: "Calls to vendors, by vendor and verdict."}, []string{"vendor", "verdict"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
@@ -64,6 +65,9 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 	}, []string{"setting"})
 	for _, setting := range []string{"owners.callPercent", "owners.queuePercent", "owners.deadPercent", "owners.messagesPerDay"} {
 		m.owners.WithLabelValues(setting)
+	}
+	for _, kind := range obs.Kinds() {
+		m.restarts.WithLabelValues(kind)
 	}
 	for _, vendor := range adapter.Vendors() {
 		m.latency.WithLabelValues(vendor) // rate() misses the first increase unless the series starts at 0

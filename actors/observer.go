@@ -1,7 +1,140 @@
 package actors
 
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	obs "github.com/wedsync/wedsync/actors/internal/observer"
+	"github.com/wedsync/wedsync/cluster/peers"
+)
+
+// The parameters and results of [System.Actors].
+type (
+	// ActorQuery selects actors by shard, kind and ID, and limits their number.
+	ActorQuery = obs.ActorQuery
+	// ActorList holds actors, their totals by node and kind, and the nodes that did not respond.
+	ActorList = obs.ActorList
+	// ActorStatus describes one actor.
+	ActorStatus = obs.ActorStatus
+	// ActorTotal sums the actors of one kind on one node.
+	ActorTotal = obs.ActorTotal
+	// ActorPanic describes an actor's last panic.
+	ActorPanic = obs.ActorPanic
+	// MissingNode is a node that did not list its actors.
+	MissingNode = obs.MissingNode
+)
+
 // observer tracks the actors of this node.
-type observer struct{}
+type observer = obs.Table
+
+// Kinds of actors.
+const (
+	hostKind        = obs.Host
+	shardKind       = obs.Shard
+	channelKind     = obs.Channel
+	integrationKind = obs.Integration
+)
+
+const (
+	// kindActors is the kind of the request for another node's actors.
+	kindActors = "actors.list"
+	// actorsTimeout is how long another node has to list its actors.
+	actorsTimeout = 2 * time.Second
+)
+
+// Actors lists the actors of the named nodes that match q, worst first. It does not wait for any actor. A node that
+// does not respond within two seconds is reported in the list's Missing field.
+func (s *System) Actors(ctx context.Context, nodes []string, q ActorQuery) ActorList {
+	ctx, cancel := context.WithTimeout(ctx, actorsTimeout)
+	defer cancel()
+	lists := make([]ActorList, len(nodes))
+	var all sync.WaitGroup
+	for i, node := range nodes {
+		all.Go(func() {
+			list, err := s.actorsOf(ctx, node, q)
+			if err != nil {
+				list = ActorList{Missing: []MissingNode{{Node: node, Reason: missingReason(err)}}}
+			}
+			lists[i] = list
+		})
+	}
+	all.Wait()
+	return obs.Merge(q, lists...)
+}
+
+func (s *System) actorsOf(ctx context.Context, node string, q ActorQuery) (list ActorList, err error) {
+	if node == s.cfg.Node {
+		return s.observer.List(node, q, s.cfg.Now()), nil
+	}
+	if s.cfg.Peers == nil {
+		return list, peers.ErrUnreachable
+	}
+	body, err := json.Marshal(q)
+	if err != nil {
+		return list, err
+	}
+	if body, err = s.cfg.Peers.Ask(ctx, node, kindActors, body); err != nil {
+		return list, err
+	}
+	err = json.Unmarshal(body, &list)
+	return list, err
+}
+
+// missingReason explains to an admin why a node did not list its actors.
+func missingReason(err error) string {
+	switch {
+	case errors.Is(err, peers.ErrUnsupported):
+		return "it runs an older release that cannot list them, or it is still starting"
+	case errors.Is(err, peers.ErrUnreachable):
+		return "it is not reachable"
+	case errors.Is(err, context.DeadlineExceeded):
+		return "it did not respond in time"
+	}
+	return err.Error()
+}
 
 // serveObserver registers the handler that lists this node's actors for other nodes.
-func (s *System) serveObserver(Peers) { _ = s.observer }
+func (s *System) serveObserver(p Peers) {
+	p.Handle(kindActors, func(_ context.Context, _ string, body []byte) ([]byte, error) {
+		var q ActorQuery
+		if err := json.Unmarshal(body, &q); err != nil {
+			return nil, err
+		}
+		return json.Marshal(s.observer.List(s.cfg.Node, q, s.cfg.Now()))
+	})
+}
+
+// observe publishes the integration's breaker and backoff to the observer.
+func (in *integration) observe() {
+	state, _ := in.resting()
+	calls := obs.Calls{Breaker: in.breaker.State().String()}
+	switch {
+	case state == event.Suspended:
+		calls.Suspended = true
+	case state == "", in.asks(): // after a pause that the vendor caused, the integration keeps probing
+		calls.NextAttempt = in.backoffEnd()
+	default:
+		calls.Paused = true
+	}
+	in.sys.observer.SetCalls(in.self, calls)
+}
+
+// backoffEnd returns the time until which a failure keeps the integration from calling its vendor. The time is zero
+// or in the past if there is no backoff.
+func (in *integration) backoffEnd() time.Time {
+	end := in.breaker.NextProbe()
+	if in.rest.After(end) {
+		end = in.rest
+	}
+	if in.breaker.Failures() > 0 {
+		now := in.sys.cfg.Now()
+		if retry, ok := in.lanes.Wake(now); ok && retry.After(now) && retry.After(end) {
+			end = retry
+		}
+	}
+	return end
+}

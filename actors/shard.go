@@ -105,7 +105,7 @@ func (s *shard) channelActor(c actor.Context, name string) *child {
 	ch := s.channels[name]
 	if ch == nil {
 		ch = &child{id: name, channel: &keptEvents{}}
-		ch.pid = c.Spawn(s.own.sys.props(func() actor.Actor { return newChannel(s.own, ch) }, inline))
+		ch.pid = c.Spawn(s.own.sys.propsFor(channelKind, s.own.shard, name, func() actor.Actor { return newChannel(s.own, ch) }, inline))
 		s.channels[name], s.byPID[ch.pid.Id] = ch, ch
 	}
 	return ch
@@ -115,7 +115,7 @@ func (s *shard) integrationActor(c actor.Context, id string) *child {
 	ch := s.integrations[id]
 	if ch == nil {
 		ch = &child{id: id, delivery: newKeptDeliveries(), last: s.own.sys.cfg.Now()}
-		ch.pid = c.Spawn(s.own.sys.props(func() actor.Actor { return newIntegration(s.own, ch) }))
+		ch.pid = c.Spawn(s.own.sys.propsFor(integrationKind, s.own.shard, id, func() actor.Actor { return newIntegration(s.own, ch) }))
 		s.integrations[id], s.byPID[ch.pid.Id] = ch, ch
 	}
 	return ch
@@ -189,11 +189,10 @@ func (s *shard) HandleFailure(_ *actor.ActorSystem, supervisor actor.Supervisor,
 	if ch == nil {
 		return // it was being stopped
 	}
-	s.own.sys.metrics.restarts.Inc()
 	if spent && ch.delivery != nil {
 		why := fmt.Sprintf("the integration's actor crashed %d times within %v; last panic: %.200v", s.own.sys.cfg.Restart.Budget+1, s.own.sys.cfg.Restart.Window, reason)
 		ch.delivery.suspended.Store(&why)
 		s.own.sys.log.Error().Str("integration", ch.id).Str("reason", why).Msg("integration suspended; fix the cause, then reinstate it")
 	}
-	restartAfter(supervisor, pid, wait)
+	s.own.sys.restartAfter(supervisor, pid, wait)
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/rs/zerolog"
+
+	obs "github.com/wedsync/wedsync/actors/internal/observer"
 )
 
 // RestartPolicy controls how an actor is restarted after a panic. It replaces protoactor's strategies, whose backoff
@@ -58,7 +60,8 @@ func (p RestartPolicy) failed(rs *actor.RestartStatistics) (wait time.Duration, 
 }
 
 // restartAfter restarts the child after the delay. Until then, its mailbox is suspended and queues new messages.
-func restartAfter(supervisor actor.Supervisor, child *actor.PID, wait time.Duration) {
+func (s *System) restartAfter(supervisor actor.Supervisor, child *actor.PID, wait time.Duration) {
+	s.observer.SetRestart(child, time.Now().Add(wait))
 	time.AfterFunc(wait, func() { supervisor.RestartChildren(child) })
 }
 
@@ -79,8 +82,15 @@ func logPanics(log zerolog.Logger) actor.ReceiverMiddleware {
 	}
 }
 
-func (s *System) props(produce actor.Producer, more ...actor.PropsOption) *actor.Props {
+// props returns the properties for spawning the host.
+func (s *System) props(produce actor.Producer) *actor.Props {
+	return s.propsFor(hostKind, 0, "", produce)
+}
+
+// propsFor returns the properties for spawning one actor. kind, shard and id identify the actor in [System.Actors].
+func (s *System) propsFor(kind string, shard int, id string, produce actor.Producer, more ...actor.PropsOption) *actor.Props {
+	observed := s.observer.Observe(obs.Name{Kind: kind, Shard: shard, ID: id}, func() { s.metrics.restarts.WithLabelValues(kind).Inc() })
 	return actor.PropsFromProducer(produce, append([]actor.PropsOption{
-		actor.WithReceiverMiddleware(logPanics(s.log)), actor.WithDispatcher(s.goroutines),
+		observed, actor.WithReceiverMiddleware(logPanics(s.log)), actor.WithDispatcher(s.goroutines),
 	}, more...)...)
 }
