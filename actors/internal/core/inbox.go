@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// InboxConfig configures an Inbox. All fields are required, except HoldBytes.
+// InboxConfig configures an Inbox. All fields are required, except HoldBytes and Reserve.
 type InboxConfig struct {
 	ID        uint64 // not 0, and different for every Inbox of the integration
 	Hold      int    // number of deliveries that may be in the lanes
@@ -17,6 +17,9 @@ type InboxConfig struct {
 	HoldKey func(*event.Delivery) string
 	// Quiet returns the end of a delivery's current quiet hours, or the zero time if it may be sent.
 	Quiet func(d *event.Delivery, now time.Time) time.Time
+	// Reserve reserves room in the queue for an offer that enters its lane, in case it is spilled. If it returns false,
+	// the offer is stored instead. The Inbox calls release, unless it is nil, when it knows whether it used the room.
+	Reserve func(*event.Delivery) (release func(used bool), ok bool)
 }
 
 // InboxInput is an input of an Inbox.

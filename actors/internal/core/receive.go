@@ -64,7 +64,9 @@ func (in *Inbox) acknowledge(tasks []*Task) {
 		if !t.volatile {
 			continue
 		}
-		t.volatile = false
+		if t.volatile = false; t.release != nil {
+			t.release(t.position != 0)
+		}
 		if s := t.session; !s.replaced {
 			if len(s.acks) == 0 {
 				sessions = append(sessions, s)
@@ -86,7 +88,7 @@ func (in *Inbox) admit() {
 		in.received = in.received[1:]
 		switch {
 		case t.session.replaced: // the next link offers it again
-		case in.queue.backlog || in.blocked[t.lane] || in.mustLineUp(t) || !in.hasRoom():
+		case in.queue.backlog || in.blocked[t.lane] || in.mustLineUp(t) || !in.hasRoom() || !in.reserve(t):
 			in.blocked[t.lane] = true
 			in.deferred = append(in.deferred, t)
 		default:
@@ -106,6 +108,24 @@ func (in *Inbox) mustLineUp(t *Task) bool {
 func (in *Inbox) hasRoom() bool {
 	return in.when.Accept && !in.when.Closing && !in.crowded() &&
 		(in.load() < in.cfg.Hold || in.when.Spare && in.bytes < in.cfg.HoldBytes)
+}
+
+func (in *Inbox) reserve(t *Task) (ok bool) {
+	if in.cfg.Reserve == nil {
+		return true
+	}
+	t.release, ok = in.cfg.Reserve(t.Delivery)
+	return ok
+}
+
+// Discard releases the reservations of an Inbox that will not be used again.
+func (in *Inbox) Discard() {
+	for _, t := range in.volatile {
+		if t.release != nil {
+			t.release(true) // a write may be in progress
+		}
+	}
+	in.volatile = nil
 }
 
 // reconsider returns the deferred tasks that are not stored to the front of the received ones.

@@ -42,10 +42,11 @@ type Task struct {
 
 	// These fields are set if the task came in an offer.
 	session  *session
-	offer    uint64 // its number in the session
-	look     uint64 // the look at the log that must precede it
-	sweep    uint64 // the last sweep before it entered its lane
-	volatile bool   // its only durable source is its open event
+	offer    uint64          // its number in the session
+	look     uint64          // the look at the log that must precede it
+	sweep    uint64          // the last sweep before it entered its lane
+	volatile bool            // its only durable source is its open event
+	release  func(used bool) // see InboxConfig.Reserve
 }
 
 // State returns the task's state.
