@@ -16,12 +16,13 @@ import (
 // fault breaks something, and repairs it before run returns. The nodes that run returns may fail requests in the
 // meantime; all other nodes must accept every publish. With inOrder, the affected nodes shut down gracefully and
 // may only drop connections. With serving, they must keep responding and may only lose log leadership without
-// noticing.
+// noticing. With frozen, they are suspended, and the calls that they had begun reach the vendors late.
 type fault struct {
 	name    string
 	run     faultFunc
 	inOrder bool
 	serving bool
+	frozen  bool
 }
 
 type faultFunc func(ctx context.Context, s *stage, rng *rand.Rand) (hit []int, err error)
@@ -34,8 +35,8 @@ var faults = []fault{
 	{name: "kill owner", run: killNodes(func(r roles) []int { return []int{r.owner} })},
 	{name: "kill bystander", run: killNodes(func(r roles) []int { return []int{r.bystander} })},
 	{name: "kill all", run: killNodes(func(roles) []int { return all })},
-	{name: "pause leader", run: pauseNode(func(r roles) int { return r.leader })},
-	{name: "pause owner", run: pauseNode(func(r roles) int { return r.owner })},
+	{name: "pause leader", run: pauseNode(func(r roles) int { return r.leader }), frozen: true},
+	{name: "pause owner", run: pauseNode(func(r roles) int { return r.owner }), frozen: true},
 	{name: "cut off one", run: partitionNode(true, true)},
 	{name: "cut one way", run: partitionNode(true, false)},
 	{name: "lose 30 %", run: dropPackets},

@@ -174,7 +174,10 @@ func (l *load) history(faults []checker.Window) *checker.History {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	h := &checker.History{
-		Ops: slices.Clone(l.ops), Sightings: slices.Clone(l.sightings), Receipts: append(l.s.receiptsOf(l.round), l.s.rest(l.logs)...), Reads: slices.Clone(l.reads), Logs: l.logs, Faults: faults, Unsteady: []string{flakyVendor, digestVendor},
+		Ops: slices.Clone(l.ops), Sightings: slices.Clone(l.sightings), Reads: slices.Clone(l.reads), Logs: l.logs,
+		// The events that a digest only counts precede the events that it lists.
+		Receipts: append(l.s.rest(l.logs), l.s.receiptsOf(l.round)...),
+		Faults:   faults, Unsteady: []string{flakyVendor, digestVendor},
 		Routes: map[string][]string{}, Watchers: map[string][]string{},
 	}
 	for ch := range channels {

@@ -206,7 +206,7 @@ func (s *stage) rest(logs map[string][]checker.Entry) []checker.Receipt {
 		at := slices.IndexFunc(log, func(e checker.Entry) bool { return e.EventID == c.first.EventID })
 		for _, e := range log[max(0, at-c.more):max(0, at)] {
 			r := c.first
-			r.EventID, r.At = e.EventID, r.At.Add(-1) // they precede the listed events
+			r.EventID = e.EventID
 			all = append(all, r)
 		}
 	}

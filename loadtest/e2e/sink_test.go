@@ -3,11 +3,15 @@ package e2e_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -17,16 +21,23 @@ type sink struct {
 	id string // integration ID
 
 	mu       sync.Mutex
-	arrived  map[int][]int // event numbers by channel, in order of first arrival
+	arrived  map[int][]int  // event numbers by channel, in order of first arrival
+	calls    map[int][]call // accepted calls by channel, including repeats
 	repeats  int
 	problems []string      // unexpected deliveries
 	changed  chan struct{} // closed and replaced whenever a new event arrives
 }
 
+// call is a request that a sink accepted.
+type call struct {
+	number int
+	at     time.Time
+}
+
 // newSink starts a vendor for the integration with the given ID.
 func newSink(t *testing.T, id string) *sink {
 	t.Helper()
-	s := &sink{id: id, arrived: map[int][]int{}, changed: make(chan struct{})}
+	s := &sink{id: id, arrived: map[int][]int{}, calls: map[int][]call{}, changed: make(chan struct{})}
 	v, err := vendors.StartStudioCloud(t.Context(), vendors.Config{Keep: 1, Notify: s.record})
 	if err != nil {
 		t.Fatal(err)
@@ -49,6 +60,9 @@ func (s *sink) record(r vendors.Receipt) {
 	defer s.mu.Unlock()
 	channel, number, ok := parseEventID(r.EventID)
 	want := event.DeliveryID(channelName(channel), r.EventID, s.id)
+	if ok {
+		s.calls[channel] = append(s.calls[channel], call{number, r.At})
+	}
 	switch {
 	case !ok:
 		s.problems = append(s.problems, fmt.Sprintf("event %q was never published", r.EventID))
@@ -98,10 +112,39 @@ func connect(ctx context.Context, t *testing.T, api *nodeproc.Client, sinks ...*
 	}
 }
 
-// verify checks that the sink received exactly the accepted events, and that their first arrivals were in order.
-// It returns the number of duplicates.
+// lane returns the numbers of all events that the sink accepted on a channel, including repeats, in order of arrival.
+func (s *sink) lane(channel int) []uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	slices.SortStableFunc(s.calls[channel], func(a, b call) int { return a.at.Compare(b.at) })
+	var numbers []uint64
+	for _, c := range s.calls[channel] {
+		numbers = append(numbers, uint64(c.number)) // #nosec G115 -- event numbers are positive
+	}
+	return numbers
+}
+
+// verifyRepeats waits until a repeat that is in progress on the channel has reached the newest event, and checks
+// that all repeats were in order.
+func (s *sink) verifyRepeats(t *testing.T, channel int) {
+	t.Helper()
+	var lane []uint64
+	testkit.Eventually(t, fmt.Sprintf("%s, %s to end on its newest event", s.id, channelName(channel)), func() ([]uint64, bool) {
+		lane = s.lane(channel)
+		return lane[max(0, len(lane)-20):], len(lane) == 0 || lane[len(lane)-1] == slices.Max(lane)
+	})
+	if err := checker.CheckRepeats(lane); err != nil {
+		t.Errorf("%s, %s: %v", s.id, channelName(channel), err)
+	}
+}
+
+// verify checks that the sink received exactly the accepted events, that their first arrivals were in order, and
+// that repeats were an in-order suffix. It returns the number of duplicates.
 func (s *sink) verify(t *testing.T, accepted []int) (repeats int) {
 	t.Helper()
+	for channel := range accepted {
+		s.verifyRepeats(t, channel)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for i, text := range s.problems {
