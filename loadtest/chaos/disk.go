@@ -26,7 +26,7 @@ type disk struct {
 // newDisk creates and mounts a disk.
 func newDisk(ctx context.Context, dir, name string) (*disk, error) {
 	d := &disk{dir: dir, group: groups + name, filler: filepath.Join(dir, "filler")}
-	image := dir + ".img"
+	image := d.image()
 	f, err := os.OpenFile(image, os.O_CREATE|os.O_WRONLY, 0o600)
 	if err == nil {
 		err = errors.Join(f.Truncate(diskSize), f.Close(), os.MkdirAll(dir, 0o700))
@@ -37,18 +37,28 @@ func newDisk(ctx context.Context, dir, name string) (*disk, error) {
 	if err := command(ctx, "mkfs.ext4", "-q", "-m", "0", image); err != nil {
 		return nil, fmt.Errorf("creating a disk: %w", err)
 	}
-	// Unmounting releases the loop device.
-	if err := command(ctx, "mount", "-o", "loop", image, dir); err != nil {
-		return nil, fmt.Errorf("mounting a disk: %w; are loop devices permitted here?", err)
+	if err := d.mount(ctx); err != nil {
+		return nil, err
 	}
 	return d, nil
+}
+
+// image returns the path of the file behind the loop device.
+func (d *disk) image() string { return d.dir + ".img" }
+
+// mount mounts the image on a loop device. Unmounting releases the device.
+func (d *disk) mount(ctx context.Context) error {
+	if err := command(ctx, "mount", "-o", "loop", d.image(), d.dir); err != nil {
+		return fmt.Errorf("mounting a disk: %w; are loop devices permitted here?", err)
+	}
+	return nil
 }
 
 // remove deletes the disk, ignoring parts that do not exist. The node must have exited.
 func (d *disk) remove() {
 	_ = os.Remove(d.group)
 	_ = syscall.Unmount(d.dir, syscall.MNT_DETACH)
-	_ = os.Remove(d.dir + ".img")
+	_ = os.Remove(d.image())
 }
 
 // empty deletes all files, to simulate a replaced disk.

@@ -35,6 +35,8 @@ var faults = []fault{
 	{name: "kill owner", run: killNodes(func(r roles) []int { return []int{r.owner} })},
 	{name: "kill bystander", run: killNodes(func(r roles) []int { return []int{r.bystander} })},
 	{name: "kill all", run: killNodes(func(roles) []int { return all })},
+	{name: "power cut", run: cutPower(func(r roles) []int { return []int{r.leader} })},
+	{name: "power cut all", run: cutPower(func(roles) []int { return all })},
 	{name: "pause leader", run: pauseNode(func(r roles) int { return r.leader }), frozen: true},
 	{name: "pause owner", run: pauseNode(func(r roles) int { return r.owner }), frozen: true},
 	{name: "cut off one", run: partitionNode(true, true)},
@@ -78,34 +80,48 @@ func rollAll(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 	return all, nil
 }
 
-// killNodes kills nodes with SIGKILL at the same moment, and restarts them a few seconds later.
+// killNodes kills nodes, and restarts them a few seconds later.
 func killNodes(whom func(roles) []int) faultFunc {
 	return func(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-		r, err := s.roles(ctx)
+		hit, err := s.kill(ctx, whom)
 		if err != nil {
 			return nil, err
 		}
-		hit := whom(r)
-		var killed sync.WaitGroup
-		for _, i := range hit {
-			killed.Go(s.nodes[i].Kill)
-		}
-		killed.Wait()
-		if err := nodeproc.Sleep(ctx, time.Duration(1+rng.IntN(10))*time.Second); err != nil {
-			return nil, err
-		}
-		for _, i := range hit {
-			if err := s.start(i); err != nil {
-				return nil, err
-			}
-		}
-		for _, i := range hit {
-			if err := s.ready(ctx, i); err != nil {
-				return nil, err
-			}
-		}
-		return hit, nil
+		return hit, s.restartLater(ctx, hit, rng)
 	}
+}
+
+// kill sends SIGKILL to the chosen nodes at the same moment, and returns them once they have exited.
+func (s *stage) kill(ctx context.Context, whom func(roles) []int) ([]int, error) {
+	r, err := s.roles(ctx)
+	if err != nil {
+		return nil, err
+	}
+	hit := whom(r)
+	var killed sync.WaitGroup
+	for _, i := range hit {
+		killed.Go(s.nodes[i].Kill)
+	}
+	killed.Wait()
+	return hit, nil
+}
+
+// restartLater starts killed nodes after 1 to 10 s, and waits until they are ready.
+func (s *stage) restartLater(ctx context.Context, hit []int, rng *rand.Rand) error {
+	if err := nodeproc.Sleep(ctx, time.Duration(1+rng.IntN(10))*time.Second); err != nil {
+		return err
+	}
+	for _, i := range hit {
+		if err := s.start(i); err != nil {
+			return err
+		}
+	}
+	for _, i := range hit {
+		if err := s.ready(ctx, i); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // pauseNode suspends a node with SIGSTOP for longer than the gossip and lease timeouts.

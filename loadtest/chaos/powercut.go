@@ -1,0 +1,90 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"strings"
+
+	"golang.org/x/sys/unix"
+)
+
+// The ext4 shutdown request, from the kernel's include/uapi/linux/ext4.h.
+const (
+	ext4Shutdown   = 0x8004587d // EXT4_IOC_SHUTDOWN
+	ext4NoLogFlush = 2          // EXT4_GOING_FLAGS_NOLOGFLUSH: write neither data nor the journal
+)
+
+// cutPower kills nodes, discards the writes that they had not synced, and restarts them a few seconds later.
+func cutPower(whom func(roles) []int) faultFunc {
+	return func(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+		hit, err := s.kill(ctx, whom)
+		if err != nil {
+			return nil, err
+		}
+		// Stop all disks before the slower restarts, so that the kernel has no time to write anything back.
+		for _, i := range hit {
+			if err := s.disks[i].powerOff(); err != nil {
+				return nil, err
+			}
+		}
+		for _, i := range hit {
+			if err := s.disks[i].powerOn(ctx); err != nil {
+				return nil, err
+			}
+		}
+		return hit, s.restartLater(ctx, hit, rng)
+	}
+}
+
+// powerOff shuts the file system down without writing what it has cached.
+func (d *disk) powerOff() error {
+	root, err := os.Open(d.dir)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = root.Close() }()
+	if !d.holds(root) {
+		return fmt.Errorf("cutting the power: %s is not mounted from %s, so its file system is left running", d.dir, d.image())
+	}
+	if err := unix.IoctlSetPointerInt(int(root.Fd()), ext4Shutdown, ext4NoLogFlush); err != nil {
+		return fmt.Errorf("cutting the power of %s: %w; it needs root and the ext4 shutdown ioctl", d.dir, err)
+	}
+	return nil
+}
+
+// holds reports whether an open file is on this disk's loop device. A shutdown applies to the whole file system
+// of a file, so it must never be sent to any other.
+func (d *disk) holds(f *os.File) bool {
+	var st unix.Stat_t
+	if unix.Fstat(int(f.Fd()), &st) != nil {
+		return false
+	}
+	name, err := os.ReadFile(fmt.Sprintf("/sys/dev/block/%d:%d/loop/backing_file", unix.Major(st.Dev), unix.Minor(st.Dev)))
+	if err != nil {
+		return false
+	}
+	backing, err := os.Stat(strings.TrimSuffix(string(name), "\n"))
+	if err != nil {
+		return false
+	}
+	image, err := os.Stat(d.image())
+	return err == nil && os.SameFile(backing, image)
+}
+
+// powerOn mounts what had reached the disk before powerOff. It mounts a copy of the image, because the mount
+// namespaces of the other nodes can keep the stopped file system attached to the original.
+func (d *disk) powerOn(ctx context.Context) error {
+	copied := d.image() + ".copy"
+	if err := command(ctx, "cp", "--sparse=always", d.image(), copied); err != nil {
+		return err
+	}
+	if err := unix.Unmount(d.dir, unix.MNT_DETACH); err != nil {
+		return fmt.Errorf("unmounting %s: %w", d.dir, err)
+	}
+	if err := os.Rename(copied, d.image()); err != nil {
+		return err
+	}
+	return d.mount(ctx)
+}
