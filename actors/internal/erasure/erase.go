@@ -33,14 +33,13 @@ type erasure struct {
 // during one pass shows up in the work queue only in the next.
 const erasePasses = 5
 
-// Erase selects the data to erase, either a wedding's or a person's.
+// Erase has the same fields as actors.Erase, which documents them.
 type Erase struct {
 	Wedding string
-	Person  string // an email address or a phone number
-	Records bool   // also erase the records in the log, for nodes without ClickHouse
-	Only    bool   // count the data without erasing it
-	// Found, if not nil, is called with each matching item in its stored form. See journal.Selection.
-	Found func(kind string, data []byte)
+	Person  string
+	Records bool
+	Only    bool
+	Found   func(kind string, data []byte)
 }
 
 // Erase removes the selected data, in passes until none is left, and returns the counts of removed and remaining items.

@@ -14,29 +14,29 @@ import (
 	"github.com/wedsync/wedsync/actors/routing"
 )
 
-// Backfill selects past events to send to an integration again.
+// Backfill has the same fields as actors.Backfill, which documents them.
 type Backfill struct {
-	Run    string    // ID of the run; repeating a run produces the same delivery IDs
-	Since  time.Time // start of the range of acceptance times, inclusive
-	Until  time.Time // end of the range, exclusive
-	After  uint64    // continue after this event, given by Next of the previous part; 0 for the first part
-	DryRun bool      // count the events without sending them
+	Run    string
+	Since  time.Time
+	Until  time.Time
+	After  uint64
+	DryRun bool
 }
 
-// BackfillPart is the result of one part of a backfill run.
+// BackfillPart has the same fields as actors.BackfillPart, which documents them.
 type BackfillPart struct {
-	Events     []BackfillCount `json:"events" nullable:"false" doc:"Number of events sent, by channel and type."`
-	Sent       int             `json:"sent" doc:"Number of deliveries. An event has one delivery for each recipient."`
-	Superseded int             `json:"superseded" doc:"Number of deliveries skipped because the recipient already has a newer update on the same subject."`
-	Dead       int             `json:"dead" doc:"Number of events that could not be encoded for the vendor. They became dead letters."`
-	Next       uint64          `json:"next,omitempty" doc:"To continue, repeat the request with after set to this value and the same run, since and until. Absent when the run is complete."`
+	Events     []BackfillCount
+	Sent       int
+	Superseded int
+	Dead       int
+	Next       uint64
 }
 
-// BackfillCount is the number of events sent for one channel and event type.
+// BackfillCount has the same fields as actors.BackfillCount, which documents them.
 type BackfillCount struct {
-	Channel string `json:"channel"`
-	Type    string `json:"type"`
-	Events  int    `json:"events"`
+	Channel string
+	Type    string
+	Events  int
 }
 
 // Limits on one part of a run.
@@ -48,7 +48,7 @@ const (
 
 // Backfill sends one part of a backfill run to an integration, and returns once the deliveries are durable.
 func (s *Service) Backfill(ctx context.Context, id string, b Backfill) (BackfillPart, error) {
-	part := BackfillPart{Events: []BackfillCount{}}
+	var part BackfillPart
 	entry, ok := s.Registry.Lookup(id)
 	if !ok {
 		return part, fmt.Errorf("%w: %q", routing.ErrUnknown, id)

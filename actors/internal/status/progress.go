@@ -32,22 +32,20 @@ type Pending struct {
 	Deliveries map[string]time.Time `json:"deliveries"`
 }
 
-// Progress is the current status of one delivery of an event.
+// Progress has the same fields as actors.Progress, which documents them.
 type Progress struct {
-	ID          string         `json:"id"`
-	EventID     string         `json:"eventId"`
-	Channel     string         `json:"channel"`
-	Integration string         `json:"integration"`
-	Vendor      string         `json:"vendor"`
-	Recipient   string         `json:"recipient,omitempty"` // the recipient that the mapping names
-	Outcome     event.Outcome  `json:"outcome" enum:"waiting,delivered,dead,skipped,unknown" doc:"The delivery's status. It is unknown if the delivery finished so long ago that its record has expired."`
-	Reason      string         `json:"reason,omitempty" doc:"Why the delivery is pending, dead-lettered or skipped."`
-	Attempts    int            `json:"attempts" doc:"Number of calls made to the vendor."`
-	LastError   *event.Attempt `json:"lastError,omitempty" doc:"The last attempt that failed."`
-	NextAttempt time.Time      `json:"nextAttempt,omitzero" doc:"Time of the next attempt, if known. No automatic retry happens before then."`
-	FinishedAt  time.Time      `json:"finishedAt,omitzero"`
-
-	replay int
+	ID          string
+	EventID     string
+	Channel     string
+	Integration string
+	Vendor      string
+	Recipient   string
+	Outcome     event.Outcome
+	Reason      string
+	Attempts    int
+	LastError   *event.Attempt
+	NextAttempt time.Time
+	FinishedAt  time.Time
 }
 
 // Additional outcomes for a pending delivery and for one whose record has expired.
@@ -55,9 +53,6 @@ const (
 	Waiting event.Outcome = "waiting"
 	Unknown event.Outcome = "unknown"
 )
-
-// Ended reports whether the delivery has finished.
-func (p *Progress) Ended() bool { return p.Outcome != Waiting }
 
 // Limits on the records that Progress reads: per request, and in total.
 const (
@@ -70,7 +65,7 @@ const (
 
 // Progress returns the status of the events' deliveries for which sees returns true. It waits up to wait for them to finish.
 func (s *Service) Progress(ctx context.Context, events []*event.Event, wait time.Duration, sees func(integration, channel string) bool) ([]Progress, error) {
-	f := progressTracker{Service: s, sees: sees, events: map[eventKey]*event.Event{}, deliveries: map[string]*Progress{}}
+	f := progressTracker{Service: s, sees: sees, events: map[eventKey]*event.Event{}, deliveries: map[string]*Progress{}, replays: map[string]int{}}
 	until := time.Now().Add(wait)
 	if err := f.begin(ctx, events); err != nil || len(f.events) == 0 {
 		return nil, err
@@ -104,6 +99,7 @@ type progressTracker struct {
 	sees       func(integration, channel string) bool
 	events     map[eventKey]*event.Event
 	deliveries map[string]*Progress // by delivery ID
+	replays    map[string]int       // the latest replay number, by delivery ID
 	oldest     time.Time            // earliest acceptance time of the events
 	newest     time.Time            // latest acceptance time of the events
 	after      uint64               // position of the last record read
@@ -150,7 +146,7 @@ func (f *progressTracker) progressFor(r *event.DeliveryRecord) *Progress {
 
 func (f *progressTracker) allFinished() bool {
 	for _, p := range f.deliveries {
-		if !p.Ended() {
+		if p.Outcome == Waiting {
 			return false
 		}
 	}
@@ -181,11 +177,11 @@ func (f *progressTracker) apply(r *event.DeliveryRecord) {
 		return
 	}
 	p := f.progressFor(r)
-	if p == nil || r.Replay < p.replay {
+	if p == nil || r.Replay < f.replays[r.ID] {
 		return
 	}
-	if r.Replay > p.replay { // the delivery was replayed
-		p.replay, p.Outcome, p.Reason, p.FinishedAt, p.Attempts = r.Replay, Waiting, "", time.Time{}, 0
+	if r.Replay > f.replays[r.ID] { // the delivery was replayed
+		f.replays[r.ID], p.Outcome, p.Reason, p.FinishedAt, p.Attempts = r.Replay, Waiting, "", time.Time{}, 0
 	}
 	for _, a := range r.Attempts {
 		p.Attempts = max(p.Attempts, a.Number)
@@ -202,7 +198,7 @@ func (f *progressTracker) apply(r *event.DeliveryRecord) {
 func (f *progressTracker) askActors(ctx context.Context) {
 	waiting := map[string][]*Progress{}
 	for _, p := range f.deliveries {
-		if !p.Ended() {
+		if p.Outcome == Waiting {
 			waiting[p.Integration] = append(waiting[p.Integration], p)
 		}
 	}

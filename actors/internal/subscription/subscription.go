@@ -13,8 +13,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Handler receives an event and the variables that the pattern captured from its channel, or nil if there are none.
-// ctx is cancelled when the system or the subscription stops. The handler may keep the event.
+// Handler has the same parameters as actors.Handler, which documents them.
 type Handler func(ctx context.Context, ev *event.Event, vars map[string]string)
 
 const (
