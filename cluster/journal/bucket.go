@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -107,7 +108,7 @@ func (b *Bucket) Put(ctx context.Context, key string, data []byte) (revision uin
 		revision, err = b.kv.Put(ctx, key, data)
 		return err
 	})
-	return revision, b.fail("writing", key, err)
+	return revision, b.fail("writing", key, b.sync(ctx, revision, err))
 }
 
 // Create sets the value of a new key. It fails with ErrConflict if the key exists.
@@ -119,7 +120,7 @@ func (b *Bucket) Create(ctx context.Context, key string, data []byte) (revision 
 	if errors.Is(err, jetstream.ErrKeyExists) {
 		return 0, fmt.Errorf("creating %s/%s: %w: the key already exists", b.kv.Bucket(), key, ErrConflict)
 	}
-	return revision, b.fail("creating", key, err)
+	return revision, b.fail("creating", key, b.sync(ctx, revision, err))
 }
 
 // Update sets the key's value if the key is at the given revision. Otherwise it fails with ErrConflict.
@@ -129,7 +130,7 @@ func (b *Bucket) Update(ctx context.Context, key string, data []byte, revision u
 		revision, err = b.kv.Update(ctx, key, data, before)
 		return err
 	})
-	return revision, b.fail("updating", key, err)
+	return revision, b.fail("updating", key, b.sync(ctx, revision, err))
 }
 
 // Delete removes the key and its value, even if the bucket is full. Deleting a missing key is not an error.
@@ -152,11 +153,21 @@ func (b *Bucket) DeleteWithNote(ctx context.Context, key string, note []byte) er
 func (b *Bucket) delete(ctx context.Context, key string, mark func(context.Context) error) error {
 	if b.keepsReserve(key) {
 		switch _, err := b.ofLeader(ctx, key); {
-		case errors.Is(err, ErrNotFound):
-			return nil
+		case errors.Is(err, ErrNotFound): // a concurrent deletion may not be on disk yet
+			return b.fail("deleting", key, b.sync(ctx, disksync.All, nil))
 		case err != nil:
 			return err
 		}
 	}
-	return b.fail("deleting", key, b.force(ctx, int64(len(key)+entryOverhead), mark))
+	err := b.force(ctx, int64(len(key)+entryOverhead), mark)
+	return b.fail("deleting", key, b.sync(ctx, disksync.All, err))
+}
+
+// sync completes a write that returned the given revision and error. If the write succeeded and the bucket is
+// synced on demand, sync waits until the revision is on disk.
+func (b *Bucket) sync(ctx context.Context, revision uint64, err error) error {
+	if err != nil {
+		return err
+	}
+	return b.j.syncStream(ctx, streamOf(b.kv.Bucket()), revision)
 }

@@ -3,6 +3,7 @@ package journal
 import (
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"time"
 
@@ -34,8 +35,9 @@ type Config struct {
 
 	// Shards is fixed when the log is created; default 8.
 	Shards int
-	// SyncAlways syncs the disk before each acknowledgement instead of every 100 ms. It applies only to the
-	// embedded server. A cluster always does this.
+	// SyncAlways syncs events and bucket entries to disk before they are acknowledged, instead of every 100 ms.
+	// Concurrent writes share a sync. It applies only to a single node with the embedded server, which syncs
+	// deliveries and dead letters in either case. A cluster always syncs.
 	SyncAlways bool
 
 	// MaxStore limits the total bytes of all streams in the embedded server. The default is 32 GiB or 80% of the
@@ -59,6 +61,8 @@ type Config struct {
 	resultsTimeout time.Duration // limit for reading recent results at a takeover; endedTry except in tests
 	ackTimeout     time.Duration // acknowledgement timeout; stream.AckTimeout except in tests
 	createFallback time.Duration // overrides the constant of that name in tests
+
+	fsync func(*os.File) error // replaces (*os.File).Sync in tests
 
 	Logger  zerolog.Logger
 	Metrics prometheus.Registerer // nil disables metrics

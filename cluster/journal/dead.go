@@ -37,7 +37,10 @@ func (j *Journal) AddDeadLetter(ctx context.Context, l *event.DeadLetter) error 
 		return fmt.Errorf("dead-lettering %s: %w", l.Delivery.ID, err)
 	}
 	id := l.Delivery.ID + ":" + strconv.Itoa(l.Delivery.Replay)
-	_, err = j.writer.Publish(ctx, deadSubject(l.Delivery.Integration), id, data)
+	_, _, err = j.writeAfterEvents(ctx, streamDead, l.Delivery.EventSeq, func() (uint64, error) {
+		at, err := j.writer.Publish(ctx, deadSubject(l.Delivery.Integration), id, data)
+		return at.Seq, err
+	})
 	return j.fail("dead-lettering "+l.Delivery.ID, err)
 }
 

@@ -25,6 +25,19 @@ type Appended = stream.Ack
 // After any of the last four, the event may still have been stored. Appending it again is safe, because it is
 // deduplicated.
 func (j *Journal) Append(ctx context.Context, ev *event.Event) (Appended, error) {
+	a, err := j.writeEvent(ctx, ev)
+	if err != nil {
+		return Appended{}, err
+	}
+	// A duplicate waits too, because the original may not be on disk yet.
+	if err := j.syncEvents(ctx, a.Seq); err != nil {
+		return Appended{}, j.fail("appending event "+ev.ID, err)
+	}
+	return a, nil
+}
+
+// writeEvent is like Append, but does not sync.
+func (j *Journal) writeEvent(ctx context.Context, ev *event.Event) (Appended, error) {
 	if err := event.CheckChannel(ev.Channel); err != nil {
 		return Appended{}, err
 	}
@@ -90,6 +103,9 @@ func (j *Journal) Last(ctx context.Context, channel string) (uint64, error) {
 		return 0, err
 	}
 	last, err := j.newest(ctx, streamEvents, j.eventSubject(channel))
+	if err == nil {
+		err = j.syncEvents(ctx, last)
+	}
 	return last, j.fail("reading the last event of "+channel, err)
 }
 
@@ -98,6 +114,9 @@ func (j *Journal) EventAt(ctx context.Context, seq uint64) (*event.Event, error)
 	m, err := j.get(ctx, streamEvents, seq)
 	if err != nil {
 		return nil, err
+	}
+	if err := j.syncEvents(ctx, seq); err != nil {
+		return nil, j.fail(fmt.Sprintf("reading event %d", seq), err)
 	}
 	ev, err := decodeEvent(m.Data)
 	if err != nil {

@@ -56,3 +56,35 @@ func (m *coreMetrics) Collect(to chan<- prometheus.Metric) {
 		}
 	}
 }
+
+// syncMetrics counts the syncs that writes on a single node wait for.
+type syncMetrics struct{ count, seconds *prometheus.CounterVec }
+
+func newSyncMetrics(reg prometheus.Registerer) (syncMetrics, error) {
+	m := syncMetrics{
+		count: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "wedsync_log_syncs_total", Help: "Syncs to disk that writes on a single node waited for. Concurrent writes share one sync.",
+		}, []string{"part"}),
+		seconds: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "wedsync_log_sync_seconds_total", Help: "Time spent in the syncs that wedsync_log_syncs_total counts.",
+		}, []string{"part"}),
+	}
+	if reg == nil {
+		return m, nil
+	}
+	for _, c := range []prometheus.Collector{m.count, m.seconds} {
+		if err := reg.Register(c); err != nil {
+			return m, fmt.Errorf("journal: metrics: %w", err)
+		}
+	}
+	return m, nil
+}
+
+// observer returns a function that counts one sync of a part of the log.
+func (m syncMetrics) observer(part string) func(time.Duration) {
+	count, seconds := m.count.WithLabelValues(part), m.seconds.WithLabelValues(part)
+	return func(took time.Duration) {
+		count.Inc()
+		seconds.Add(took.Seconds())
+	}
+}

@@ -29,9 +29,8 @@ func startServer(cfg Config, d *directory) (*server.Server, error) {
 		DisableJetStreamBanner: true,
 		StoreDir:               filepath.Join(d.path, logDir),
 		JetStreamMaxStore:      boundless,
-		JetStreamMaxMemory:     64 << 20, // used only by the consumers of key-value watches
-		SyncInterval:           syncInterval,
-		SyncAlways:             cfg.SyncAlways,
+		JetStreamMaxMemory:     64 << 20,     // used only by the consumers of key-value watches
+		SyncInterval:           syncInterval, // the journal syncs sooner when it needs to; see syncer
 		MaxPayload:             maxMessage,
 	}
 	auth := &authenticator{}

@@ -4,5 +4,5 @@ package journal
 
 import "time"
 
-// syncInterval is how often appended data is flushed to disk.
+// syncInterval is how often the embedded server of a single node syncs each stream to disk.
 const syncInterval = 100 * time.Millisecond

@@ -1,8 +1,127 @@
 package journal
 
-import "context"
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
 
-// syncer syncs the streams of a single node to disk.
-type syncer struct{}
+	"github.com/nats-io/nats-server/v2/server"
 
-func (j *Journal) startSyncer(context.Context) error { _ = j.syncer; return nil }
+	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
+)
+
+// syncer has the streams that a single node syncs on demand, by name. It is empty for a cluster or an external
+// server, and is written by Open only.
+//
+// The embedded server syncs each stream on its own timer, so after a power failure any stream can be ahead of any
+// other. The journal therefore syncs before it lets something else depend on a write:
+//
+//   - Deliveries and dead letters are always synced, because a routing mark or a removal follows them. Their
+//     events are synced before they are written.
+//   - With Config.SyncAlways, events and buckets are synced too, because a response to a client follows them.
+//   - Routing marks, leases, removals and records are left to the timer.
+type syncer map[string]*disksync.Stream
+
+// syncedStreams returns the names of the streams that are synced on demand.
+func (c Config) syncedStreams() []string {
+	names := []string{streamEvents, streamWork, streamDead}
+	if c.SyncAlways {
+		for _, bucket := range []string{bucketConfig, bucketSecrets, bucketSeen, bucketAnswers, bucketClients, bucketSyncs} {
+			names = append(names, streamOf(bucket))
+		}
+	}
+	return names
+}
+
+// startSyncer sets up syncing for a single node. It also syncs the whole store, because the server has just
+// rewritten the streams' definitions, and a killed process may have left unsynced data.
+func (j *Journal) startSyncer(context.Context) error {
+	if !j.Alone() {
+		return nil
+	}
+	metrics, err := newSyncMetrics(j.cfg.Metrics)
+	if err != nil {
+		return err
+	}
+	fsync := j.cfg.fsync
+	if fsync == nil {
+		fsync = (*os.File).Sync
+	}
+	j.syncer = syncer{}
+	defer func() { go j.closeSyncer() }()
+	for _, name := range j.cfg.syncedStreams() {
+		s, err := disksync.Open(disksync.Config{
+			Dir:     filepath.Join(j.dir.path, logDir, server.JetStreamStoreDir, server.DEFAULT_GLOBAL_ACCOUNT, "streams", name),
+			Fsync:   fsync,
+			Timeout: j.cfg.Patience + j.cfg.ackTimeout,
+			Synced:  metrics.observer(partOf(name)),
+			Failed:  j.syncFailed,
+		})
+		if err != nil {
+			return &StoreError{j.path, err, "check that this user can read the whole directory"}
+		}
+		j.syncer[name] = s
+	}
+	if err := disksync.Tree(filepath.Join(j.dir.path, logDir), fsync); err != nil {
+		return &StoreError{j.path, err, "check the disk for errors and free space"}
+	}
+	return nil
+}
+
+// closeSyncer waits until the server has stopped, and then closes the syncer's files.
+func (j *Journal) closeSyncer() {
+	j.server.WaitForShutdown()
+	for _, s := range j.syncer {
+		s.Close()
+	}
+}
+
+// syncFailed stops the log after a failed sync, so that the node reports that it is not ready and stores nothing
+// behind the data that may be missing.
+func (j *Journal) syncFailed(err error) {
+	j.log.Error().Err(err).Msg("stopping the log because a sync failed; check the disk for errors and free space, then restart the machine")
+	if j.alive() != nil {
+		return
+	}
+	if err := j.server.ShutdownJetStream(); err != nil {
+		j.log.Error().Err(err).Msg("failed to stop the log")
+	}
+}
+
+// syncStream returns when a stream's messages up to seq are on disk. It does nothing if the stream is not synced on
+// demand.
+func (j *Journal) syncStream(ctx context.Context, name string, seq uint64) error {
+	s := j.syncer[name]
+	if s == nil {
+		return nil
+	}
+	err := s.Sync(ctx, seq)
+	if err == nil || errors.Is(err, ctx.Err()) {
+		return err
+	}
+	return fmt.Errorf("%w: syncing %s: %w", ErrUnavailable, name, err)
+}
+
+// syncEvents is like syncStream for the event log, but does nothing without Config.SyncAlways. Call it before
+// acknowledging an event or passing it on.
+func (j *Journal) syncEvents(ctx context.Context, seq uint64) error {
+	if !j.cfg.SyncAlways {
+		return nil
+	}
+	return j.syncStream(ctx, streamEvents, seq)
+}
+
+// writeAfterEvents syncs the events up to eventSeq, calls write, and syncs the named stream up to the sequence
+// that write returns. If write fails, its messages are synced all the same. synced is false if they may not be on
+// disk.
+func (j *Journal) writeAfterEvents(ctx context.Context, name string, eventSeq uint64, write func() (uint64, error)) (last uint64, synced bool, err error) {
+	if err := j.syncStream(ctx, streamEvents, eventSeq); err != nil {
+		return 0, false, err
+	}
+	last, err = write()
+	failed := j.syncStream(ctx, name, last)
+	return last, failed == nil, cmp.Or(err, failed)
+}

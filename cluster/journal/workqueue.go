@@ -11,6 +11,7 @@ import (
 	"github.com/synadia-io/orbit.go/jetstreamext"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -45,7 +46,7 @@ func (j *Journal) EnqueueInOrder(ctx context.Context, ds ...*event.Delivery) (st
 	return j.putInOrder(ctx, "enqueueing", "", j.workSubject, ds)
 }
 
-// Bounds on what is parked, or moved, at once.
+// Limits on the deliveries that are parked or moved in one batch.
 const (
 	parkBytes = 4 << 20
 	parkPage  = 256
@@ -59,56 +60,76 @@ func (j *Journal) Park(ctx context.Context, ds ...*event.Delivery) (parked int, 
 	return parked, err
 }
 
-// parkPrefix tells the message id of a parked delivery from that of the same one in the work queue.
+// parkPrefix distinguishes the message id of a parked delivery from its id in the work queue.
 const parkPrefix = "p:"
 
-// putInOrder stores deliveries and returns how many of the first ones are durable, and the last one's position. None is stored behind one
-// that was not: a full log that gets room again in between must not refuse one and take the next.
+// putInOrder stores deliveries in order and stops at the first failure. It returns the number of leading deliveries
+// that are durable, and the position of the last of them. A full log that regains space during the call never
+// stores a delivery behind one that it refused.
 func (j *Journal) putInOrder(ctx context.Context, doing, prefix string, subject func(*event.Delivery) string, ds []*event.Delivery) (stored int, last uint64, err error) {
 	if len(ds) > 1 {
 		if last, err = j.putTogether(ctx, prefix, subject, ds); err == nil {
 			return len(ds), last, nil
 		}
 	}
-	// Some are there already, or there is no room for all: as far as it goes.
-	for i := range ds {
-		at, err := j.putWork(ctx, doing, prefix, subject, ds[i:i+1])
-		if err != nil {
-			return i, last, err
+	// Some deliveries may be stored already, or there may be no room for all of them.
+	last, synced, err := j.writeAfterEvents(ctx, streamWork, newestEvent(ds), func() (last uint64, _ error) {
+		for ; stored < len(ds); stored++ {
+			at, err := j.writeWork(ctx, prefix, subject, ds[stored:stored+1])
+			if err != nil {
+				return last, err
+			}
+			last = max(last, at)
 		}
-		last = max(last, at)
+		return last, nil
+	})
+	if !synced {
+		stored, last = 0, 0
 	}
-	return len(ds), last, nil
+	return stored, last, j.fail(doing, err)
 }
 
-// putTogether stores deliveries in atomic batches of JetStream (ADR-50): in order, and of each batch
-// all or none. A batch with one that is stored already is refused.
+// putTogether stores deliveries in order, in atomic batches (NATS ADR-50), and returns when they are durable.
+// JetStream refuses a batch that contains a delivery that is already stored.
 func (j *Journal) putTogether(ctx context.Context, prefix string, subject func(*event.Delivery) string, ds []*event.Delivery) (last uint64, err error) {
 	if err := j.disk.check(finishWork); err != nil {
 		return 0, err
 	}
-	msgs, size := make([]*nats.Msg, 0, len(ds)), 0
-	for i, d := range ds {
-		data, err := encodeWork(d)
-		if err != nil {
-			return 0, err
+	last, _, err = j.writeAfterEvents(ctx, streamWork, newestEvent(ds), func() (last uint64, _ error) {
+		msgs, size := make([]*nats.Msg, 0, len(ds)), 0
+		for i, d := range ds {
+			data, err := encodeWork(d)
+			if err != nil {
+				return 0, err
+			}
+			msgs = append(msgs, stream.NewMessage(subject(d), prefix+workID(d), data))
+			if size += len(data); size < parkBytes && i < len(ds)-1 {
+				continue
+			}
+			if last, err = j.writeBatch(ctx, msgs); err != nil {
+				return 0, err
+			}
+			msgs, size = msgs[:0], 0
 		}
-		msgs = append(msgs, stream.NewMessage(subject(d), prefix+workID(d), data))
-		if size += len(data); size < parkBytes && i < len(ds)-1 {
-			continue
-		}
-		if last, err = j.publishTogether(ctx, msgs); err != nil {
-			return 0, err
-		}
-		msgs, size = msgs[:0], 0
-	}
-	return last, nil
+		return last, nil
+	})
+	return last, err
 }
 
-// publishTogether stores messages in one atomic batch and returns the position of the last one.
+// publishTogether stores messages in one atomic batch and returns the position of the last one. A batch for the
+// work stream is durable on return.
 func (j *Journal) publishTogether(ctx context.Context, msgs []*nats.Msg) (last uint64, err error) {
+	if len(msgs) == 0 || streamOfSubject(msgs[0].Subject) != streamWork {
+		return j.writeBatch(ctx, msgs)
+	}
+	last, _, err = j.writeAfterEvents(ctx, streamWork, disksync.All, func() (uint64, error) { return j.writeBatch(ctx, msgs) })
+	return last, err
+}
+
+// writeBatch is like publishTogether, but does not sync.
+func (j *Journal) writeBatch(ctx context.Context, msgs []*nats.Msg) (last uint64, err error) {
 	err = j.retrier.Try(ctx, j.cfg.ackTimeout, func(ctx context.Context) error {
-		// Without flow control: the answer to the first message would be waited for whatever becomes of ctx.
+		// Flow control is off, because it would ignore ctx while it waits for the response to the first message.
 		ack, err := jetstreamext.PublishMsgBatch(ctx, j.batches, msgs, jetstreamext.BatchFlowControl{})
 		if err == nil {
 			last = ack.Sequence
@@ -118,9 +139,25 @@ func (j *Journal) publishTogether(ctx context.Context, msgs []*nats.Msg) (last u
 	return last, err
 }
 
+// putWork stores deliveries and returns their highest position when all are durable. After an error, any of them
+// may have been stored.
 func (j *Journal) putWork(ctx context.Context, doing, prefix string, subject func(*event.Delivery) string, ds []*event.Delivery) (last uint64, err error) {
+	last, _, err = j.writeAfterEvents(ctx, streamWork, newestEvent(ds), func() (uint64, error) { return j.writeWork(ctx, prefix, subject, ds) })
+	return last, j.fail(doing, err)
+}
+
+// newestEvent returns the highest sequence of the deliveries' events.
+func newestEvent(ds []*event.Delivery) (seq uint64) {
+	for _, d := range ds {
+		seq = max(seq, d.EventSeq)
+	}
+	return seq
+}
+
+// writeWork is like putWork, but does not sync.
+func (j *Journal) writeWork(ctx context.Context, prefix string, subject func(*event.Delivery) string, ds []*event.Delivery) (last uint64, err error) {
 	if err := j.disk.check(finishWork); err != nil {
-		return 0, fmt.Errorf("%s: %w", doing, err)
+		return 0, err
 	}
 	calls := make([]*stream.Call, 0, len(ds))
 	var failed error
@@ -132,14 +169,14 @@ func (j *Journal) putWork(ctx context.Context, doing, prefix string, subject fun
 		}
 		calls = append(calls, c)
 	}
-	for i, d := range ds[:len(calls)] { // all of them: a call must not be left
+	for i, d := range ds[:len(calls)] { // every started call must be waited for
 		at, err := j.writer.Wait(ctx, calls[i])
 		if err != nil && failed == nil {
 			failed = fmt.Errorf("delivery %s: %w", d.ID, err)
 		}
 		last = max(last, at.Seq)
 	}
-	return last, j.fail(doing, failed)
+	return last, failed
 }
 
 func (j *Journal) startDelivery(ctx context.Context, prefix string, subject func(*event.Delivery) string, d *event.Delivery) (*stream.Call, error) {
@@ -157,8 +194,8 @@ func encodeWork(d *event.Delivery) ([]byte, error) {
 	return encode(d)
 }
 
-// workID is the message id of a delivery: routing an event twice enqueues once, for each recipient that
-// is named, a replay or a backfill anew. A profile, which is of no event, goes by its own id.
+// workID returns the message id of a delivery. Routing an event twice gives the same ids. Each named recipient,
+// replay and backfill has its own id. A profile has no event, so its delivery id identifies it.
 func workID(d *event.Delivery) string {
 	id := strconv.FormatUint(d.EventSeq, 10) + ":" + d.Integration
 	if d.Recipient != "" || d.Profile != "" || d.Run != "" {
@@ -195,8 +232,8 @@ func (j *Journal) ParkedNext(ctx context.Context, integration string, after uint
 	return parked, j.fail("reading the parked deliveries of "+integration, err)
 }
 
-// deliveriesOf returns limit deliveries of a subject with a sequence above after, or all where there are fewer, and removes
-// those that cannot be read.
+// deliveriesOf returns up to limit deliveries of a subject with a sequence above after. It removes deliveries that
+// cannot be decoded.
 func (j *Journal) deliveriesOf(ctx context.Context, subject string, after uint64, limit int) ([]Parked, error) {
 	var found []Parked
 	for {
