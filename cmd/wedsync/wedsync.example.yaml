@@ -123,10 +123,10 @@ log:
   url: ""
   # Number of shards for channels and integrations. It cannot change after the log is created.
   shards: 8
-  # Flush to disk before each acknowledgment instead of every 100 ms. If false, a power failure (but not a
-  # process crash) can lose the last 100 ms. If true, a single node accepts about 3,400 unbatched events per
-  # second.
-  syncAlways: false
+  # Sync events and configuration changes to disk before responding. Concurrent requests share one sync. If
+  # false, a single node syncs them every 100 ms, so a power failure (but not a process crash) can lose what it
+  # accepted since the last sync. A cluster always syncs, and an external server has its own setting.
+  syncAlways: true
   # How long events are kept for history and recovery.
   eventAge: 72h
   # Size limits for the whole log, and for events, pending deliveries and dead letters. When one of these is

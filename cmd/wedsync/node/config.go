@@ -112,7 +112,7 @@ type WSConfig struct {
 type LogConfig struct {
 	URL         string        `koanf:"url"`        // external NATS server with JetStream; empty uses the embedded server
 	Shards      int           `koanf:"shards"`     // fixed when the log is created
-	SyncAlways  bool          `koanf:"syncAlways"` // flush to disk before each acknowledgment instead of every 100 ms
+	SyncAlways  bool          `koanf:"syncAlways"` // sync to disk before responding; default true, see [Config.WithDefaults]
 	EventAge    time.Duration `koanf:"eventAge"`
 	MaxStore    Size          `koanf:"maxStore"` // total size limit; 0 derives it from the disk size
 	EventBytes  Size          `koanf:"eventBytes"`
@@ -123,6 +123,8 @@ type LogConfig struct {
 	AnswerBytes Size          `koanf:"answerBytes"` // responses to requests with an Idempotency-Key, stored for a day
 	// AwaitRestore makes a node of a new cluster wait for "wedsync log restore" instead of creating an empty log.
 	AwaitRestore bool `koanf:"awaitRestore"`
+
+	defaulted bool `koanf:"-"` // the defaults have been applied, so a false SyncAlways is deliberate
 }
 
 // ClickHouseConfig selects the ClickHouse that stores analytics records.
@@ -185,6 +187,9 @@ type TracingConfig struct {
 }
 
 // WithDefaults returns a copy of c in which unset fields have their default values.
+//
+// Log.SyncAlways defaults to true. To turn it off, set it to false in the result of WithDefaults or [ReadConfig].
+// Later calls of WithDefaults, including the one in [Start], keep that value.
 func (c Config) WithDefaults() Config {
 	c.Cluster = c.Cluster.withDefaultBind()
 	if len(c.Cluster.Roles) == 0 {
@@ -203,6 +208,9 @@ func (c Config) WithDefaults() Config {
 	or(&c.WS.MaxMessage, 512<<10)
 	or(&c.WS.ClientBuffer, 1<<20)
 	or(&c.WS.PingInterval, 25*time.Second)
+	if !c.Log.defaulted {
+		c.Log.SyncAlways, c.Log.defaulted = true, true
+	}
 	or(&c.Log.Shards, 8)
 	or(&c.Log.EventAge, 72*time.Hour)
 	or(&c.ClickHouse.DSN, ClickHouseAuto)

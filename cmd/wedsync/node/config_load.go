@@ -58,7 +58,7 @@ func ReadConfig(path string, environ []string, flags []Flag) (Config, error) {
 	if err := errors.Join(l.problems...); err != nil {
 		return Config{}, err
 	}
-	var c Config
+	c := Config{Log: LogConfig{defaulted: true}}
 	l.must(l.k.UnmarshalWithConf("", &c, koanf.UnmarshalConf{Tag: "koanf"}))
 	l.must(c.expandHome())
 	c.Cluster = c.Cluster.withDefaultBind() // the defaults were applied before the cluster settings were read

@@ -75,7 +75,7 @@ delivery:
 ws:
 `)
 	c, err := node.ReadConfig(path, []string{
-		"WEDSYNC_HTTP_ADDR=127.0.0.1:2", "WEDSYNC_DATA=/from/environment", "WEDSYNC_LOG_SYNC_ALWAYS=true",
+		"WEDSYNC_HTTP_ADDR=127.0.0.1:2", "WEDSYNC_DATA=/from/environment", "WEDSYNC_LOG_SYNC_ALWAYS=false",
 		"WEDSYNC_DELIVERY_RETRY_WAITS=1s, 9s", "WEDSYNC_API_KEY=", "WEDSYNC_PORT=tcp://10.0.0.1:80", "HOME=/",
 	}, []node.Flag{{Key: "http.addr", Value: "127.0.0.1:3", Name: "--addr"}})
 	if err != nil {
@@ -84,7 +84,7 @@ ws:
 	want := node.Config{}.WithDefaults()
 	want.Data = "/from/environment"
 	want.HTTP.Addr = "127.0.0.1:3"
-	want.Log.EventBytes, want.Log.EventAge, want.Log.SyncAlways = 1<<30, time.Hour, true
+	want.Log.EventBytes, want.Log.EventAge, want.Log.SyncAlways = 1<<30, time.Hour, false
 	want.Delivery.RetryWaits = []time.Duration{time.Second, 9 * time.Second}
 	want.Delivery.AllowPrivate = []string{"127.0.0.0/8", "10.0.0.0/8"}
 	want.WS.TokenKeys = []event.Secret{}
