@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"strconv"
 	"sync"
 	"time"
 )
@@ -19,8 +20,8 @@ import (
 // bareFlag runs this program as the bare server, the baseline that a node is compared with.
 const bareFlag = "-bare-server"
 
-// bare is the baseline server's process. It accepts events over HTTP, responds once they are synced to a log
-// file, and posts each to a vendor. It provides neither ordering nor retries.
+// bare is the baseline server's process. It accepts events over HTTP, responds once they are in a log file,
+// and posts each to a vendor. It provides neither ordering nor retries.
 type bare struct {
 	cmd  *exec.Cmd
 	addr string
@@ -29,7 +30,8 @@ type bare struct {
 
 var _ target = (*bare)(nil)
 
-func startBare(ctx context.Context, vendor string) (*bare, error) {
+// startBare starts the bare server. If synced is true, the server syncs its log before it responds.
+func startBare(ctx context.Context, vendor string, synced bool) (*bare, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -38,7 +40,7 @@ func startBare(ctx context.Context, vendor string) (*bare, error) {
 	if err != nil {
 		return nil, err
 	}
-	cmd := exec.CommandContext(ctx, self, bareFlag, vendor, dir)
+	cmd := exec.CommandContext(ctx, self, bareFlag, vendor, dir, strconv.FormatBool(synced))
 	cmd.Stderr = os.Stderr
 	out, err := cmd.StdoutPipe()
 	if err == nil {
@@ -62,12 +64,12 @@ func (s *bare) stop(context.Context) error {
 }
 
 // serveBare is the bare server's main function.
-func serveBare(vendor, dir string) error {
+func serveBare(vendor, dir string, synced bool) error {
 	file, err := os.Create(dir + "/log")
 	if err != nil {
 		return err
 	}
-	log := &syncedLog{file: file, more: make(chan struct{}, 1)}
+	log := &bareLog{file: file, synced: synced, more: make(chan struct{}, 1)}
 	go log.write()
 	client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 1000}}
 	calls := make(chan bareEvent, 100_000)
@@ -118,16 +120,18 @@ func callVendor(client *http.Client, url string, p bareEvent) error {
 	return errors.Join(err, resp.Body.Close())
 }
 
-// syncedLog is an append-only file with group commit: concurrent appends share one fsync.
-type syncedLog struct {
-	file *os.File
-	more chan struct{}
-	mu   sync.Mutex
-	buf  []byte
-	done chan struct{}
+// bareLog is an append-only file with group commit: concurrent appends share one write and, if synced is set, one
+// fsync.
+type bareLog struct {
+	file   *os.File
+	synced bool
+	more   chan struct{}
+	mu     sync.Mutex
+	buf    []byte
+	done   chan struct{}
 }
 
-func (l *syncedLog) append(body []byte) {
+func (l *bareLog) append(body []byte) {
 	l.mu.Lock()
 	l.buf = append(append(l.buf, body...), '\n')
 	if l.done == nil {
@@ -142,7 +146,7 @@ func (l *syncedLog) append(body []byte) {
 	<-done
 }
 
-func (l *syncedLog) write() {
+func (l *bareLog) write() {
 	for range l.more {
 		l.mu.Lock()
 		buf, done := l.buf, l.done
@@ -154,8 +158,10 @@ func (l *syncedLog) write() {
 		if _, err := l.file.Write(buf); err != nil {
 			panic(err)
 		}
-		if err := l.file.Sync(); err != nil {
-			panic(err)
+		if l.synced {
+			if err := l.file.Sync(); err != nil {
+				panic(err)
+			}
 		}
 		close(done)
 	}

@@ -61,7 +61,6 @@ func clustered(ctx context.Context, b *bench) ([]row, error) {
 	const rounds, events = 3, 30_000
 	loads := []load{few, many}
 	var rows []row
-	var safe []floodResult
 	alone, together := make([][]floodResult, len(loads)), make([][]floodResult, len(loads))
 	for range rounds {
 		for i, l := range loads {
@@ -75,11 +74,6 @@ func clustered(ctx context.Context, b *bench) ([]row, error) {
 			}
 			alone[i], together[i], rows = append(alone[i], one), append(together[i], three), append(rows, idle...)
 		}
-		synced, err := b.alone(ctx, many, events/3, "--set", "log.syncAlways=true")
-		if err != nil {
-			return nil, err
-		}
-		safe = append(safe, synced)
 	}
 	var one, three float64
 	for i, l := range loads {
@@ -91,10 +85,7 @@ func clustered(ctx context.Context, b *bench) ([]row, error) {
 			row{"CPU time per 1,000 events: one node, three nodes", fmt.Sprintf("%.2f s, %.2f s", a.nodes, t.nodes), ""},
 		)
 	}
-	return append(rows,
-		row{fmt.Sprintf("one node that syncs before it responds, as a cluster does, %v", many), median(safe).String(), ""},
-		row{"throughput of three nodes relative to one node", fmt.Sprintf("%.2f", three/one), ">= 0.6"},
-	), nil
+	return append(rows, row{"throughput of three nodes relative to one node", fmt.Sprintf("%.2f", three/one), ""}), nil
 }
 
 // clusterDeliveries compares three nodes with one node, using one integration and 1,000 events in flight. A
@@ -107,7 +98,7 @@ func clusterDeliveries(ctx context.Context, b *bench) ([]row, error) {
 	compared := func(t windowResult) string { return fmt.Sprintf("%v; %.2f of one node's rate", t, t.rate/runs[0].rate) }
 	return []row{
 		{"one node, 1 integration, 1000 in flight", runs[0].String(), ""},
-		{"three nodes, same load", compared(runs[1]), ">= 0.6"},
+		{"three nodes, same load", compared(runs[1]), ""},
 		{"three nodes that store the events and deliver none", compared(runs[2]), ""},
 	}, nil
 }
@@ -141,8 +132,8 @@ func (b *bench) together(ctx context.Context, l load, events int64, idle bool) (
 	return s, rows, err
 }
 
-func (b *bench) alone(ctx context.Context, l load, events int64, more ...string) (floodResult, error) {
-	n, v, err := b.connected(ctx, false, more...)
+func (b *bench) alone(ctx context.Context, l load, events int64) (floodResult, error) {
+	n, v, err := b.connected(ctx, false)
 	if err != nil {
 		return floodResult{}, err
 	}

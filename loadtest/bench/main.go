@@ -33,8 +33,8 @@ var slow = []string{"lasting", "backlog"}
 const longest = 20 * time.Minute
 
 func main() {
-	if len(os.Args) == 4 && os.Args[1] == bareFlag {
-		fmt.Fprintln(os.Stderr, "bench:", serveBare(os.Args[2], os.Args[3]))
+	if len(os.Args) == 5 && os.Args[1] == bareFlag {
+		fmt.Fprintln(os.Stderr, "bench:", serveBare(os.Args[2], os.Args[3], os.Args[4] == "true"))
 		os.Exit(1)
 	}
 	if err := run(); err != nil {
@@ -57,6 +57,7 @@ func run() error {
 		{"idle", onNode(idle)},
 		{"throughput", throughput},
 		{"deliveries", deliveries},
+		{"unsynced", unsynced},
 		{"lasting", lasting},
 		{"latency", latency},
 		{"edge-few", onNode(fewLarge)},

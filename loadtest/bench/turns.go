@@ -52,9 +52,9 @@ func startSides(ctx context.Context, note bool, starts ...startSide) (sides []*s
 }
 
 // one starts a single node with the given number of integrations. Each channel is routed to one of them.
-func (b *bench) one(integrations int) startSide {
+func (b *bench) one(integrations int, flags ...string) startSide {
 	return func(ctx context.Context, s *side) error {
-		n, err := b.sharedBy(integrations).start(ctx)
+		n, err := b.sharedBy(integrations).start(ctx, flags...)
 		if err != nil {
 			return err
 		}
@@ -75,8 +75,14 @@ func (b *bench) three(integrations int) startSide {
 	}
 }
 
-func bareSide(ctx context.Context, s *side) error {
-	server, err := startBare(ctx, s.vendor.url)
+// syncedBare starts the baseline for a node with the default settings, which syncs before it responds.
+func syncedBare(ctx context.Context, s *side) error { return s.addBare(ctx, true) }
+
+// unsyncedBare starts the baseline for a node with log.syncAlways=false.
+func unsyncedBare(ctx context.Context, s *side) error { return s.addBare(ctx, false) }
+
+func (s *side) addBare(ctx context.Context, synced bool) error {
+	server, err := startBare(ctx, s.vendor.url, synced)
 	if server != nil {
 		s.targets = []target{server}
 	}
