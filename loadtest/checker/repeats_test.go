@@ -147,8 +147,8 @@ func TestAppendsWithoutReads(t *testing.T) {
 	}
 }
 
-// BenchmarkCheck measures a history of the size that a simulation produces.
-func BenchmarkCheck(b *testing.B) {
+// A simulation checks many thousands of histories like this one.
+func TestSmallHistoryIsCheap(t *testing.T) { //nolint:paralleltest // AllocsPerRun counts the allocations of all goroutines
 	h := &checker.History{Routes: map[string][]string{}}
 	for i := range 100 {
 		name, id := fmt.Sprint("channel:", i%4), fmt.Sprint(i)
@@ -158,9 +158,12 @@ func BenchmarkCheck(b *testing.B) {
 			h.Receipts = append(h.Receipts, checker.Receipt{Integration: to, Channel: name, EventID: id, DeliveryID: to + id, At: at(i + 2)})
 		}
 	}
-	for b.Loop() {
+	allocs := testing.AllocsPerRun(100, func() {
 		if r := checker.Check(h); !r.Clean() {
-			b.Fatal(r.Findings)
+			t.Fatal(r.Findings)
 		}
+	})
+	if allocs > 600 {
+		t.Errorf("checking 100 events takes %v allocations, want at most 600", allocs)
 	}
 }
