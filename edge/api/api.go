@@ -65,6 +65,7 @@ func (a *API) Mount(mux *http.ServeMux) {
 	a.routeFindWeddings(h)
 	a.routeExport(h)
 	a.routeMembers(h)
+	a.routeActors(h)
 	a.routeClusterKeys(h)
 	a.routeAbout(h)
 	a.routeBackup(h)

@@ -234,6 +234,9 @@ type Config struct {
 	Answers      Answers // stores responses to requests with an idempotency key
 	// Drain hands this node's shards over to other nodes until it restarts. It returns when they can take over.
 	Drain func(ctx context.Context) error
+	// Actors lists the actors of the named nodes, as [actors.System.Actors] does. Optional: by default, the list is
+	// empty.
+	Actors func(ctx context.Context, nodes []string, q actors.ActorQuery) actors.ActorList
 	// Troubles returns why components are unhealthy, by node and component, as /readyz reports it. It
 	// includes every node that responds. Optional.
 	Troubles func(ctx context.Context) map[string]map[string]string
@@ -270,6 +273,11 @@ func (c Config) WithDefaults() Config {
 	c.Limits.Timeout = cmp.Or(c.Limits.Timeout, event.Duration(30*time.Second))
 	c.Limits.ParkLimit = cmp.Or(c.Limits.ParkLimit, event.Duration(48*time.Hour))
 	c.Limits.WebhooksPerHour = cmp.Or(c.Limits.WebhooksPerHour, 1000)
+	if c.Actors == nil {
+		c.Actors = func(context.Context, []string, actors.ActorQuery) actors.ActorList {
+			return actors.ActorList{Items: []actors.ActorStatus{}, Totals: []actors.ActorTotal{}, Missing: []actors.MissingNode{}}
+		}
+	}
 	if c.Analytics == nil {
 		c.Analytics = func() Analytics { return nil }
 	}

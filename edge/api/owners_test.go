@@ -55,6 +55,7 @@ func crossings(dead uint64, key string) map[string]crossing {
 		"status":             {path: "/api/status", refused: problem.ScopeMissing},
 		"master-key":         {path: "/api/master-key", refused: problem.ScopeMissing},
 		"members":            {path: "/api/cluster/members", refused: problem.ScopeMissing},
+		"actors":             {path: "/api/actors", refused: problem.ScopeMissing},
 		"remove-member":      {path: "/api/cluster/members/n2", refused: problem.ScopeMissing},
 		"cluster-keys":       {path: "/api/cluster/keys", refused: problem.ScopeMissing},
 		"add-cluster-key":    {path: "/api/cluster/keys", body: `{"key":"` + secretA + `"}`, refused: problem.ScopeMissing},

@@ -187,7 +187,7 @@ func (n *Node) openAPI(ctx context.Context) error {
 			Guests: n.sessions, Calendars: n.calendars, URL: n.cfg.Portal.URL, Channels: n.cfg.Portal.Channels, Accounts: n.cfg.Portal.Accounts,
 		},
 		Source: access.Source(proxies), Keys: n.apiKeys, Answers: answers.Patient(), Publisher: n.Ingest, History: n.Journal, Members: n.members, Drain: n.handOver, Dead: n.Journal,
-		Integrations: n.Registry, Controls: n.Registry, Mappings: n.Registry, Engine: n.System, Auditor: n.audit,
+		Integrations: n.Registry, Controls: n.Registry, Mappings: n.Registry, Engine: n.System, Actors: n.System.Actors, Auditor: n.audit,
 		Analytics: func() api.Analytics {
 			if books := n.records.Books(); books != nil {
 				return books
