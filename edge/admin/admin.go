@@ -71,6 +71,7 @@ func (a *Admin) Mount(mux *http.ServeMux) {
 	a.routeKeys(&a.site)
 	a.routePortal(&a.site)
 	a.routeCluster(&a.site)
+	a.routeActors(&a.site)
 	mux.Handle("GET /admin/assets/{name}", http.HandlerFunc(a.assets.serve))
 	mux.Handle("GET /admin", http.RedirectHandler(home, http.StatusSeeOther))
 	mux.Handle("/admin/", a.protect(a.notFound))

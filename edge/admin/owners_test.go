@@ -104,6 +104,7 @@ func routeCases(dead, revision uint64, address, key string) map[string]routeCase
 		"POST /admin/portal/open": {path: "/admin/portal/open", form: formOf("owner", "supplierId=alpha"), refused: true},
 		"POST /admin/portal/end":  {path: "/admin/portal/end", form: formOf("owner", "supplierId=alpha"), refused: true},
 
+		"GET /admin/actors":                       {path: "/admin/actors", refused: true},
 		"GET /admin/cluster":                      {path: "/admin/cluster", refused: true},
 		"POST /admin/cluster/drain":               {path: "/admin/cluster/drain", form: formOf("node", "n1"), refused: true},
 		"POST /admin/cluster/nodes/{name}/remove": {path: "/admin/cluster/nodes/n2/remove", form: formOf("name", "n2"), refused: true},

@@ -1,0 +1,107 @@
+package admin
+
+import (
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+const actorsPath = "/admin/actors"
+
+func (a *Admin) routeActors(s *site) {
+	s.page(page{path: actorsPath, name: "Actors", icon: "actors", scope: access.StatusRead, show: a.actors})
+}
+
+// actorsView is the view model of the actors page.
+type actorsView struct {
+	actors.ActorList
+	filter    api.ActorFilter
+	unhealthy int
+	wrong     string // why the filter is invalid
+}
+
+func (a *Admin) actors(v *visit) (screen, error) {
+	field := func(name string) string { return strings.TrimSpace(v.query(name)) }
+	x := actorsView{filter: api.ActorFilter{Node: field("node"), Shard: field("shard"), Kind: field("kind"), ID: field("id")}}
+	var err error
+	if x.ActorList, err = v.Actors(v.Context(), x.filter); err != nil {
+		p := problem.Of(err)
+		if p.Code != problem.FieldInvalid && p.Code != problem.MemberUnknown {
+			return screen{}, err
+		}
+		x.wrong = sentence(p.Detail)
+	}
+	if kind := x.filter.Kind; kind != "" && !slices.Contains(actorKinds(), kind) {
+		x.wrong = "There is no such kind of actor. Choose one from the list."
+	}
+	for _, t := range x.Totals {
+		x.unhealthy += t.Unhealthy
+	}
+	return screen{title: "Actors", body: actorsBody(v, &x), live: []part{
+		{"actors-summary", actorsSummary(&x)}, {"actors", actorsPart(v, &x)}, {"actor-totals", actorTotals(&x)},
+	}}, nil
+}
+
+func actorKinds() []string { return []string{"host", "shard", "integration", "channel"} }
+
+// counted returns the number of actors with its noun, such as "3 matching actors".
+func (x *actorsView) counted() string {
+	if x.filter == (api.ActorFilter{}) {
+		return count(x.Total) + plural(x.Total, " actor", " actors")
+	}
+	return count(x.Total) + plural(x.Total, " matching actor", " matching actors")
+}
+
+// actorName returns an actor's title. Hosts and shards have no ID.
+func actorName(s *actors.ActorStatus) string {
+	switch {
+	case s.ID != "":
+		return s.ID
+	case s.Shard != nil:
+		return "Shard " + strconv.Itoa(*s.Shard)
+	}
+	return sentence(s.Kind)
+}
+
+// actorPlace describes an actor's kind and where it runs.
+func actorPlace(s *actors.ActorStatus) string {
+	if s.ID == "" || s.Shard == nil { // the title already names the kind
+		return "on " + s.Node
+	}
+	return s.Kind + " on " + s.Node + ", shard " + strconv.Itoa(*s.Shard)
+}
+
+// actorURL returns the page of an actor's integration or channel, or "" if there is none that the key may see.
+func actorURL(v *visit, s *actors.ActorStatus) string {
+	switch {
+	case s.Kind == "integration" && v.may(access.IntegrationsRead):
+		return integrationURL(s.ID)
+	case s.Kind == "channel" && v.may(access.ChannelsRead):
+		return channelURL(s.ID)
+	}
+	return ""
+}
+
+// actorsURL returns the page that lists one kind of actor on one node.
+func actorsURL(node, kind string) string {
+	return actorsPath + "?" + url.Values{"node": {node}, "kind": {kind}}.Encode()
+}
+
+// actorTone returns the state whose icon and color represent an actor.
+func actorTone(s *actors.ActorStatus) string {
+	switch s.State {
+	case "running":
+		return "healthy"
+	case "paused":
+		return "paused"
+	case "backoff":
+		return "degraded"
+	}
+	return "open"
+}
