@@ -42,6 +42,7 @@ type cli struct {
 	Keys         keysCmd         `cmd:"" help:"Create, list and revoke API keys."`
 	Audit        auditCmd        `cmd:"" help:"Search the audit log."`
 	Members      membersCmd      `cmd:"" help:"List the nodes of a cluster with their roles and status."`
+	Actors       actorsCmd       `cmd:"" help:"List the actors of all nodes, worst first."`
 	Drain        drainCmd        `cmd:"" help:"Hand over a node's shards to the other nodes before maintenance."`
 	ClusterKeys  clusterKeysCmd  `cmd:"" help:"Rotate the key that the nodes of a cluster share."`
 	MasterKey    masterKeyCmd    `cmd:"" help:"Rotate the key that encrypts integration secrets."`

@@ -1,0 +1,111 @@
+package main
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+
+	"github.com/wedsync/wedsync/actors"
+)
+
+type actorsCmd struct {
+	nodeFlags
+	Node   string `placeholder:"NAME" help:"Show only the actors of this node."`
+	Shard  string `placeholder:"N" help:"Show only the actors of this shard."`
+	Kind   string `enum:",host,shard,integration,channel" default:"" placeholder:"KIND" help:"Show only one kind: host, shard, integration or channel."`
+	ID     string `name:"id" placeholder:"TEXT" help:"Show only the channels and integrations whose ID contains this text."`
+	Limit  int    `default:"50" help:"Maximum number of actors to list, up to 500."`
+	Totals bool   `help:"Show the totals by node and kind instead of single actors."`
+}
+
+func (actorsCmd) Help() string {
+	return `Each core node has a host actor, which supervises the node's shards. Each shard supervises an actor for every
+active channel and integration. Idle channels and integrations have no actor.
+
+Actors are sorted by state, then by restarts and mailbox depth. The states, from worst to best, are:
+
+    stuck       one message has been in progress for a second or more
+    restarting  the actor panicked and will be restarted
+    suspended   the integration panicked repeatedly and must be reinstated
+    backoff     a call failed, and the integration waits before the next attempt
+    paused      the integration is paused, disabled or misconfigured
+    running     the actor is working normally
+
+The first four count as unhealthy. The mailbox column counts the messages that are waiting. The backoff column
+shows when the actor will be restarted or will next call its vendor. Use --json for more of a panic's text.
+
+Examples:
+
+    wedsync actors
+
+    wedsync actors --kind integration --node n2
+
+    wedsync actors --totals`
+}
+
+func (c actorsCmd) Run(ctx context.Context, p printer) error {
+	node, err := c.client()
+	if err != nil {
+		return err
+	}
+	query := url.Values{"limit": {strconv.Itoa(c.Limit)}}
+	for name, value := range map[string]string{"node": c.Node, "shard": c.Shard, "kind": c.Kind, "id": c.ID} {
+		if value != "" {
+			query.Set(name, value)
+		}
+	}
+	found, raw, err := fetchJSON[actors.ActorList](ctx, node, http.MethodGet, "/api/actors", query, nil)
+	switch {
+	case err != nil:
+		return err
+	case p.json:
+		return p.object(raw)
+	case found.Total == 0:
+		p.say("No actors found. Idle channels and integrations have no actor, and neither do edge nodes.")
+	case c.Totals:
+		err = printActorTotals(p, &found)
+	default:
+		err = printActors(p, &found)
+	}
+	for _, m := range found.Missing {
+		p.say("The actors of node %s are not shown: %s.", plain(m.Node), plain(m.Reason))
+	}
+	return err
+}
+
+func printActors(p printer, found *actors.ActorList) error {
+	head := []string{"node", "shard", "kind", "id", "state", "mailbox", "breaker", "backoff", "restarts", "last panic"}
+	err := list(p, found.Items, head, func(a actors.ActorStatus) []string {
+		shard, state, backoff, lastPanic := "", a.State, "", ""
+		if a.Shard != nil {
+			shard = strconv.Itoa(*a.Shard)
+		}
+		if state == "stuck" {
+			state += " for " + time.Duration(a.BusyFor).Round(time.Second).String()
+		}
+		switch {
+		case !a.RestartAt.IsZero():
+			backoff = "until " + clock(a.RestartAt)
+		case !a.NextAttempt.IsZero():
+			backoff = "until " + clock(a.NextAttempt)
+		}
+		if a.LastPanic != nil {
+			lastPanic = clock(a.LastPanic.At) + " " + short(a.LastPanic.Text, 80)
+		}
+		return []string{a.Node, shard, a.Kind, a.ID, state, strconv.Itoa(a.Mailbox), a.Breaker, backoff, strconv.FormatUint(a.Restarts, 10), lastPanic}
+	})
+	if len(found.Items) < found.Total {
+		p.say("Showing the worst %d of %d actors. Use --limit or a filter to see others.", len(found.Items), found.Total)
+	}
+	return err
+}
+
+func printActorTotals(p printer, found *actors.ActorList) error {
+	var rows [][]string
+	for _, t := range found.Totals {
+		rows = append(rows, []string{t.Node, t.Kind, strconv.Itoa(t.Actors), strconv.Itoa(t.Unhealthy), strconv.Itoa(t.Mailbox), strconv.FormatUint(t.Restarts, 10)})
+	}
+	return p.table([]string{"node", "kind", "actors", "unhealthy", "mailbox", "restarts"}, rows)
+}
