@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -136,7 +137,7 @@ func (j *Journal) awaitQuorum(ctx context.Context) error {
 			return nil
 		}
 		if ctx.Err() != nil {
-			return &StoreError{j.path, fmt.Errorf("%w: %w", ErrUnavailable, err), "start the other core nodes, and check that they can reach each other"}
+			return storeerr.New(j.path, fmt.Errorf("%w: %w", ErrUnavailable, err), "start the other core nodes, and check that they can reach each other")
 		}
 		if time.Since(loggedAt) > 5*time.Second {
 			loggedAt = time.Now()

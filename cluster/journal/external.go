@@ -1,6 +1,10 @@
 package journal
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
+)
 
 // The oldest supported NATS version, which is the first with atomic batch publishing.
 const (
@@ -13,10 +17,10 @@ func (j *Journal) checkExternal() error {
 	version := j.pub.ConnectedServerVersion()
 	var major, minor int
 	if n, _ := fmt.Sscanf(version, "%d.%d", &major, &minor); n == 2 && (major < oldestMajor || major == oldestMajor && minor < oldestMinor) {
-		return &StoreError{
+		return storeerr.New(
 			j.path, fmt.Errorf("%w: the NATS server has version %s", ErrForeign, version),
-			fmt.Sprintf("use %d.%d or newer", oldestMajor, oldestMinor),
-		}
+			fmt.Sprintf("use %d.%d or newer", oldestMajor, oldestMinor))
+
 	}
 	if largest := j.pub.MaxPayload(); largest < maxMessage {
 		j.log.Warn().Int64("max_payload", largest).

@@ -16,6 +16,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/internal/signal"
+	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -184,11 +185,11 @@ func (j *Journal) start() (sizes, error) {
 	j.path, j.marker = j.dir.path, j.dir.marker
 	const access = "check that this user can read the whole directory"
 	if j.disk, err = newDisk(j.path); err != nil {
-		return sizes{}, &StoreError{j.path, err, access}
+		return sizes{}, storeerr.New(j.path, err, access)
 	}
 	room, err := j.disk.room()
 	if err != nil {
-		return sizes{}, &StoreError{j.path, err, access}
+		return sizes{}, storeerr.New(j.path, err, access)
 	}
 	size, err := chooseSizes(j.cfg, j.path, room)
 	if err != nil {

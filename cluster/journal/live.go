@@ -1,6 +1,10 @@
 package journal
 
-import "sync/atomic"
+import (
+	"sync/atomic"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
+)
 
 // laneSize limits the entries that are queued for the callbacks of Live. Further entries are dropped and
 // counted. A listener can detect the gap from Entry.Prev.
@@ -40,7 +44,7 @@ func (j *Journal) Live(pattern string, fn func(Entry)) (stop func(), err error) 
 	if err := j.alive(); err != nil {
 		return nil, err
 	}
-	subject, err := liveSubject(pattern)
+	subject, err := evsubject.LiveFilter(pattern)
 	if err != nil {
 		return nil, err
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -144,7 +145,7 @@ func (a *acknowledged) handOn(seq uint64, subject string, data []byte) {
 	prev := a.previous.swap(subject, seq, time.Now())
 	a.listeners.Match(subject, func(l *listener) {
 		select {
-		case a.lane <- heard{l, Entry{Seq: seq, Prev: prev, Channel: channelOfEvent(subject), Data: bytes.Clone(data)}}:
+		case a.lane <- heard{l, Entry{Seq: seq, Prev: prev, Channel: evsubject.Channel(subject), Data: bytes.Clone(data)}}:
 		default:
 			a.dropped.Add(1)
 		}

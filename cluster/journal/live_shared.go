@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/rs/zerolog"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -109,7 +110,7 @@ func entryOf(m *nats.Msg) (Entry, error) {
 	if err != nil {
 		return Entry{}, err
 	}
-	return Entry{Seq: seq, Prev: prev, Channel: channelOfLive(m.Subject), Data: m.Data}, nil
+	return Entry{Seq: seq, Prev: prev, Channel: evsubject.LiveChannel(m.Subject), Data: m.Data}, nil
 }
 
 func headerNumber(h nats.Header, name string) (uint64, error) {

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
 )
 
 // The files in Config.Dir.
@@ -50,7 +52,7 @@ func newMarker(mode string, cfg Config) marker {
 func parseMarker(path string, data []byte) (marker, error) {
 	var m marker
 	if err := json.Unmarshal(data, &m); err != nil || m.Format < 1 {
-		return m, &StoreError{path, fmt.Errorf("%w: its marker %q is not readable", ErrForeign, markerFile), "restore it from a backup, or use an empty directory"}
+		return m, storeerr.New(path, fmt.Errorf("%w: its marker %q is not readable", ErrForeign, markerFile), "restore it from a backup, or use an empty directory")
 	}
 	return m, nil
 }
@@ -59,13 +61,13 @@ func parseMarker(path string, data []byte) (marker, error) {
 func (m marker) check(path string, wanted marker) error {
 	switch {
 	case m.Format > format:
-		return &StoreError{path, fmt.Errorf("%w (format %d; this release reads up to %d)", ErrNewer, m.Format, format), "start the newer release, or use an empty store"}
+		return storeerr.New(path, fmt.Errorf("%w (format %d; this release reads up to %d)", ErrNewer, m.Format, format), "start the newer release, or use an empty store")
 	case m.Mode != wanted.Mode:
-		return &StoreError{path, fmt.Errorf("%w: it is a %q store but was opened as %q", ErrForeign, m.Mode, wanted.Mode), "start in the mode that the store was created in, or use an empty store"}
+		return storeerr.New(path, fmt.Errorf("%w: it is a %q store but was opened as %q", ErrForeign, m.Mode, wanted.Mode), "start in the mode that the store was created in, or use an empty store")
 	case m.Shards != wanted.Shards:
 		return &ShardCountError{Path: path, Stored: m.Shards, Wanted: wanted.Shards}
 	case m.Restoring && !wanted.Restoring:
-		return &StoreError{path, ErrRestoring, "wait for the restore to finish, or run it again if it was interrupted"}
+		return storeerr.New(path, ErrRestoring, "wait for the restore to finish, or run it again if it was interrupted")
 	}
 	return nil
 }
@@ -86,7 +88,7 @@ func openDirectory(cfg Config, m marker) (_ *directory, err error) {
 	}
 	const access = "check that the path is correct and that this user can write there"
 	if err := os.MkdirAll(path, 0o750); err != nil {
-		return nil, &StoreError{path, err, access}
+		return nil, storeerr.New(path, err, access)
 	}
 	if err := refuseForeign(path); err != nil {
 		return nil, err
@@ -105,10 +107,10 @@ func openDirectory(cfg Config, m marker) (_ *directory, err error) {
 	switch {
 	case errors.Is(err, os.ErrNotExist):
 		if err := d.write(m); err != nil {
-			return nil, &StoreError{path, err, access}
+			return nil, storeerr.New(path, err, access)
 		}
 	case err != nil:
-		return nil, &StoreError{path, err, access}
+		return nil, storeerr.New(path, err, access)
 	default:
 		if d.marker, err = parseMarker(path, data); err != nil {
 			return nil, err
@@ -125,12 +127,12 @@ func refuseForeign(path string) error {
 	}
 	entries, err := os.ReadDir(path)
 	if err != nil {
-		return &StoreError{path, err, "check that this user can read it"}
+		return storeerr.New(path, err, "check that this user can read it")
 	}
 	for _, e := range entries {
 		name := e.Name()
 		if name != lockFile && name != "lost+found" && !strings.HasPrefix(name, markerFile+".") {
-			return &StoreError{path, fmt.Errorf("%w: the directory contains %q but no %s", ErrForeign, name, markerFile), "use an empty directory, or the directory of an existing log"}
+			return storeerr.New(path, fmt.Errorf("%w: the directory contains %q but no %s", ErrForeign, name, markerFile), "use an empty directory, or the directory of an existing log")
 		}
 	}
 	return nil
@@ -185,7 +187,7 @@ func lockDirectory(path string) (*os.File, error) {
 	name := filepath.Join(path, lockFile)
 	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600) // #nosec G304 -- as above
 	if err != nil {
-		return nil, &StoreError{path, err, "check that this user can write there"}
+		return nil, storeerr.New(path, err, "check that this user can write there")
 	}
 	held, err := tryLock(f)
 	if err == nil && !held {
@@ -199,9 +201,9 @@ func lockDirectory(path string) (*os.File, error) {
 	}
 	defer func() { _ = f.Close() }()
 	if !held {
-		return nil, &StoreError{path, fmt.Errorf("locking %s: %w", lockFile, err), "use a directory on a local file system"}
+		return nil, storeerr.New(path, fmt.Errorf("locking %s: %w", lockFile, err), "use a directory on a local file system")
 	}
-	return nil, &StoreError{path, fmt.Errorf("%w (pid %s)", ErrLocked, holderPID(f)), "stop that process, or use another directory"}
+	return nil, storeerr.New(path, fmt.Errorf("%w (pid %s)", ErrLocked, holderPID(f)), "stop that process, or use another directory")
 }
 
 func holderPID(f *os.File) string {

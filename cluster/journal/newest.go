@@ -12,6 +12,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -49,7 +50,7 @@ func (j *Journal) News(ctx context.Context, channels []string, after uint64) (ne
 		}
 		upTo = min(upTo, to)
 	}
-	if c := channelOfEvent(tip.Subject); !slices.Contains(channels, c) {
+	if c := evsubject.Channel(tip.Subject); !slices.Contains(channels, c) {
 		delete(newest, c)
 	}
 	return newest, max(upTo, after), nil
@@ -85,7 +86,7 @@ func (j *Journal) newsOf(ctx context.Context, subjects []string, after uint64, n
 			if err != nil {
 				return 0, err
 			}
-			channel := channelOfEvent(m.Header.Get("Nats-Subject"))
+			channel := evsubject.Channel(m.Header.Get("Nats-Subject"))
 			newest[channel] = max(newest[channel], seq)
 		case "204":
 			return endOfNews(m.Header)
