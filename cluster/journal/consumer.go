@@ -10,6 +10,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nuid"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 )
 
 const (
@@ -44,7 +46,7 @@ type consumer struct {
 // even while the cluster has no meta leader.
 func (j *Journal) consume(ctx context.Context, stream, filter string, policy map[string]any, receive func(inbox string) (*nats.Subscription, error)) (*consumer, error) {
 	c := &consumer{j: j, beat: beatEvery, moves: j.moves[stream]}
-	if j.mode == modeStandalone {
+	if j.mode == datadir.Standalone {
 		c.beat = beatAlone
 	}
 	c.resumes, c.moved = j.resumes.Load(), c.moves.Load()

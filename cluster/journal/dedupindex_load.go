@@ -104,7 +104,7 @@ func (j *Journal) keepKnown() {
 }
 
 func (j *Journal) saveKnown(minutes []minute, upTo uint64) error {
-	return j.dir.replace(idsFile, func(w io.Writer) error {
+	return j.dir.Replace(idsFile, func(w io.Writer) error {
 		out := gob.NewEncoder(w)
 		err := out.Encode(idsHead{j.epoch, upTo})
 		for _, m := range minutes {
@@ -116,7 +116,7 @@ func (j *Journal) saveKnown(minutes []minute, upTo uint64) error {
 
 // loadKnown reads the file, and returns up to which event there are all ids; 0: it has none of this log, which ends with that event.
 func (j *Journal) loadKnown(now time.Time, end uint64) uint64 {
-	minutes, upTo, err := readIDs(filepath.Join(j.dir.path, idsFile), j.epoch, end)
+	minutes, upTo, err := readIDs(filepath.Join(j.dir.Path, idsFile), j.epoch, end)
 	if err != nil {
 		if !errors.Is(err, os.ErrNotExist) {
 			j.log.Warn().Err(err).Msg("cannot use the saved deduplication index; rebuilding it from the log")

@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 )
 
 // eraseRecords erases the selected records. If a message also contains other records, they are first written
@@ -115,10 +116,10 @@ func (j *Journal) recordOthers(ctx context.Context, seq uint64, but []int) error
 	}
 	if len(others) > 1 && j.Alone() {
 		id, one := inOne(others)
-		return j.record(ctx, id, one, eraseData)
+		return j.record(ctx, id, one, datadir.EraseData)
 	}
 	for _, r := range others {
-		if err := j.record(ctx, r.Delivery.MessageID(), r, eraseData); err != nil {
+		if err := j.record(ctx, r.Delivery.MessageID(), r, datadir.EraseData); err != nil {
 			return err
 		}
 	}

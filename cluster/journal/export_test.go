@@ -12,6 +12,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -32,8 +33,8 @@ func NewServerLog(log zerolog.Logger) server.Logger { return &serverLog{log: log
 
 // SetDiskFree overrides the free disk space that the journal sees.
 func (j *Journal) SetDiskFree(free *atomic.Int64) {
-	j.disk.free = func(string) (int64, error) { return free.Load(), nil }
-	j.disk.next.Store(0)
+	j.disk.Free = func(string) (int64, error) { return free.Load(), nil }
+	j.disk.Expire()
 }
 
 // SetCreateFallback sets how long a node waits for the leader to create the assets.
@@ -49,10 +50,10 @@ func (j *Journal) Server() *server.Server { return j.server }
 func (j *Journal) Disable() error { return j.server.DisableJetStream() }
 
 // DiskReserve returns what the log keeps free.
-func (j *Journal) DiskReserve() int64 { return j.disk.reserve }
+func (j *Journal) DiskReserve() int64 { return j.disk.Reserve }
 
 // LookAgain discards the cached free disk space.
-func (j *Journal) LookAgain() { j.disk.next.Store(0) }
+func (j *Journal) LookAgain() { j.disk.Expire() }
 
 // RunDecoders runs every decoder of stored data and of messages from other nodes.
 func RunDecoders(data []byte) {
@@ -60,7 +61,7 @@ func RunDecoders(data []byte) {
 	_, _ = decodeDelivery(data)
 	_, _ = decodeLetter(data)
 	_, _ = decodeMark(data)
-	_, _ = parseMarker("", data)
+	_, _ = datadir.ParseMarker("", data)
 	_ = removed(data)
 	_, _ = ParseManifest(data)
 	_, _ = decodeCores(data)
@@ -160,7 +161,7 @@ func (j *Journal) SaveIDs() error { return j.saveKnown(j.known.all()) }
 // IDsFile is the name of the saved index in the store's directory.
 const IDsFile = idsFile
 
-func DirOf(j *Journal) string { return j.dir.path }
+func DirOf(j *Journal) string { return j.dir.Path }
 
 // KnownFor reports whether the id of an event is known so long after it was appended.
 func KnownFor(d time.Duration) bool {

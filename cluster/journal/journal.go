@@ -16,6 +16,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/internal/signal"
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -120,7 +121,7 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if j.mode == modeStandalone {
+	if j.mode == datadir.Standalone {
 		j.leading.Go(j.keepKnown)
 	}
 	if j.cfg.Cluster != nil && j.server != nil {
@@ -158,36 +159,38 @@ func (j *Journal) startAndConnect(ctx context.Context) (sizes, error) {
 
 // wanted returns the marker that this journal would write for a new log.
 func (j *Journal) wanted() marker {
-	m := newMarker(j.mode, j.cfg)
+	m := datadir.NewMarker(j.mode, j.cfg.Shards)
 	m.Restoring = j.restoring
-	return m
+	return forwardMarker(m)
 }
 
 // start determines the mode. For an embedded log, it also opens the directory and starts the server.
 func (j *Journal) start() (sizes, error) {
-	j.mode = modeStandalone
+	j.mode = datadir.Standalone
 	if j.cfg.URL != "" {
-		j.mode = modeExternal
+		j.mode = datadir.External
 	}
 	if c := j.cfg.Cluster; c != nil {
-		j.mode, j.path = modeCluster, strings.Join(c.Servers, ",")
+		j.mode, j.path = datadir.Cluster, strings.Join(c.Servers, ",")
 	}
 	if j.cfg.Dir == "" {
 		return chooseSizes(j.cfg, j.path, 0)
 	}
 	j.path = j.cfg.Dir
-	var err error
-	m := j.wanted()
-	m.Restoring = m.Restoring && j.mode == modeStandalone // a shared log keeps this flag in its marker bucket
-	if j.dir, err = openDirectory(j.cfg, m); err != nil {
+	m := datadir.NewMarker(j.mode, j.cfg.Shards)
+	m.Restoring = j.restoring && j.Alone() // a shared log keeps this flag in its marker bucket
+	dir, err := datadir.Open(j.cfg.Dir, m)
+	if err != nil {
 		return sizes{}, err
 	}
-	j.path, j.marker = j.dir.path, j.dir.marker
+	j.dir, j.path, j.marker = forwardDir(dir), dir.Path, forwardMarker(dir.Marker)
 	const access = "check that this user can read the whole directory"
-	if j.disk, err = newDisk(j.path); err != nil {
+	disk, err := datadir.NewDisk(j.path)
+	if err != nil {
 		return sizes{}, storeerr.New(j.path, err, access)
 	}
-	room, err := j.disk.room()
+	j.disk = forwardDisk(disk)
+	room, err := disk.Room()
 	if err != nil {
 		return sizes{}, storeerr.New(j.path, err, access)
 	}
@@ -199,11 +202,14 @@ func (j *Journal) start() (sizes, error) {
 	return size, err
 }
 
+// EmptyDir reports whether a directory has no data of a clustered log.
+func EmptyDir(dir string) bool { return datadir.Empty(dir) }
+
 // Epoch identifies the event log. Sequences are comparable only within one epoch.
 func (j *Journal) Epoch() string { return j.epoch }
 
 // Alone reports whether this node is the only one that can use the log.
-func (j *Journal) Alone() bool { return j.mode == modeStandalone }
+func (j *Journal) Alone() bool { return j.mode == datadir.Standalone }
 
 // Shards returns the number of shards, which never changes.
 func (j *Journal) Shards() int { return j.marker.Shards }
@@ -264,7 +270,7 @@ func (j *Journal) shut() error {
 		stopServer(j.server)
 	}
 	if j.dir != nil {
-		return j.dir.close()
+		return j.dir.Close()
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 )
 
 // recordPoll is how often Records checks for records stored by other processes.
@@ -21,15 +22,15 @@ func (j *Journal) Record(ctx context.Context, msgID string, r *event.Record) err
 			return fmt.Errorf("record: %w", err)
 		}
 	}
-	return j.record(ctx, msgID, r, finishWork)
+	return j.record(ctx, msgID, r, datadir.FinishWork)
 }
 
-func (j *Journal) record(ctx context.Context, msgID string, r *event.Record, p purpose) error {
+func (j *Journal) record(ctx context.Context, msgID string, r *event.Record, p datadir.Purpose) error {
 	data, err := encode(r)
 	if err != nil {
 		return err
 	}
-	if err := j.disk.check(p); err != nil {
+	if err := j.disk.Check(p); err != nil {
 		return fmt.Errorf("recording: %w", err)
 	}
 	if err := j.withEviction(ctx, streamRecords, func(ctx context.Context) error {

@@ -8,6 +8,8 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 )
 
 // replicaStateTimeout limits one poll of the servers, because a server that is down never responds.
@@ -93,7 +95,7 @@ func (j *Journal) statesOf(ctx context.Context, nc *nats.Conn) ([]map[string]ser
 
 // awaitReplicas waits until every replica of every stream is complete.
 func (j *Journal) awaitReplicas(ctx context.Context) error {
-	if j.mode != modeCluster {
+	if j.mode != datadir.Cluster {
 		return nil
 	}
 	for {

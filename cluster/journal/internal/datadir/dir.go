@@ -1,0 +1,166 @@
+// Package datadir owns the directory of an embedded log: the lock that keeps other processes out, the marker that
+// identifies the store, and the reserve of free disk space. It starts no goroutines.
+package datadir
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
+)
+
+// The files in the directory.
+const (
+	MarkerFile = "wedsync.json" // identifies the store; written first
+	lockFile   = "wedsync.lock" // locked while a process uses the store; contains its pid
+	LogDir     = "log"          // JetStream's data
+)
+
+// Dir is an embedded store's directory, locked for this process.
+type Dir struct {
+	Path   string // absolute
+	lock   *os.File
+	Marker Marker
+}
+
+// Open locks the directory and reads its marker, or initializes an empty directory. It never writes to
+// a directory that contains other data.
+func Open(dir string, m Marker) (_ *Dir, err error) {
+	path, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, err
+	}
+	const access = "check that the path is correct and that this user can write there"
+	if err := os.MkdirAll(path, 0o750); err != nil {
+		return nil, storeerr.New(path, err, access)
+	}
+	if err := refuseForeign(path); err != nil {
+		return nil, err
+	}
+	lock, err := lockDirectory(path)
+	if err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			_ = unlock(lock)
+		}
+	}()
+	d := &Dir{Path: path, lock: lock}
+	data, err := os.ReadFile(filepath.Join(path, MarkerFile)) // #nosec G304 -- the operator chooses the directory
+	switch {
+	case errors.Is(err, os.ErrNotExist):
+		if err := d.WriteMarker(m); err != nil {
+			return nil, storeerr.New(path, err, access)
+		}
+	case err != nil:
+		return nil, storeerr.New(path, err, access)
+	default:
+		if d.Marker, err = ParseMarker(path, data); err != nil {
+			return nil, err
+		}
+	}
+	return d, d.Marker.Check(path, m)
+}
+
+// refuseForeign fails if the directory has no marker and is not empty. It ignores lost+found and the leftovers
+// of an interrupted first start.
+func refuseForeign(path string) error {
+	if _, err := os.Stat(filepath.Join(path, MarkerFile)); err == nil {
+		return nil
+	}
+	entries, err := os.ReadDir(path)
+	if err != nil {
+		return storeerr.New(path, err, "check that this user can read it")
+	}
+	for _, e := range entries {
+		name := e.Name()
+		if name != lockFile && name != "lost+found" && !strings.HasPrefix(name, MarkerFile+".") {
+			return storeerr.New(path, fmt.Errorf("%w: the directory contains %q but no %s", storeerr.ErrForeign, name, MarkerFile), "use an empty directory, or the directory of an existing log")
+		}
+	}
+	return nil
+}
+
+// Empty reports whether a directory has no data of a clustered log. It checks for the directory in which
+// nats-server stores its meta group.
+func Empty(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, LogDir, "jetstream", "$SYS", "_js_", "_meta_"))
+	return errors.Is(err, os.ErrNotExist)
+}
+
+// WriteMarker replaces the marker.
+func (d *Dir) WriteMarker(m Marker) error {
+	err := d.Replace(MarkerFile, func(w io.Writer) error {
+		out := json.NewEncoder(w)
+		out.SetIndent("", "  ")
+		return out.Encode(m)
+	})
+	if err == nil {
+		d.Marker = m
+	}
+	return err
+}
+
+// Replace writes a file atomically, so that a crash leaves either the old or the new version. Only one goroutine
+// at a time may write a given file.
+func (d *Dir) Replace(name string, write func(io.Writer) error) error {
+	f, err := os.OpenFile(filepath.Join(d.Path, name+".new"), os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600) // #nosec G304 -- as above
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.Remove(f.Name()) }()
+	if err := errors.Join(write(f), f.Sync(), f.Close()); err != nil {
+		return err
+	}
+	if err := os.Rename(f.Name(), filepath.Join(d.Path, name)); err != nil {
+		return err
+	}
+	dir, err := os.Open(d.Path)
+	if err != nil {
+		return err
+	}
+	return errors.Join(dir.Sync(), dir.Close())
+}
+
+// Close unlocks the directory.
+func (d *Dir) Close() error { return unlock(d.lock) }
+
+// lockDirectory takes a lock that the operating system releases when the process exits.
+func lockDirectory(path string) (*os.File, error) {
+	name := filepath.Join(path, lockFile)
+	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600) // #nosec G304 -- as above
+	if err != nil {
+		return nil, storeerr.New(path, err, "check that this user can write there")
+	}
+	held, err := tryLock(f)
+	if err == nil && !held {
+		err = f.Truncate(0)
+		if err == nil {
+			_, err = f.WriteAt([]byte(strconv.Itoa(os.Getpid())+"\n"), 0)
+		}
+		if err == nil {
+			return f, nil
+		}
+	}
+	defer func() { _ = f.Close() }()
+	if !held {
+		return nil, storeerr.New(path, fmt.Errorf("locking %s: %w", lockFile, err), "use a directory on a local file system")
+	}
+	return nil, storeerr.New(path, fmt.Errorf("%w (pid %s)", storeerr.ErrLocked, holderPID(f)), "stop that process, or use another directory")
+}
+
+func holderPID(f *os.File) string {
+	data := make([]byte, 20)
+	n, _ := f.ReadAt(data, 0)
+	if pid, err := strconv.Atoi(strings.TrimSpace(string(data[:n]))); err == nil {
+		return strconv.Itoa(pid)
+	}
+	return "unknown"
+}
