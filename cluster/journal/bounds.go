@@ -2,14 +2,14 @@ package journal
 
 import (
 	"context"
-	"errors"
-	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
-	"github.com/synadia-io/orbit.go/jetstreamext"
 
 	"github.com/wedsync/wedsync/cluster/stream"
 )
+
+// scanPage is the maximum number of messages that one query returns.
+const scanPage = 1000
 
 // Bounds returns the sequences of the oldest and newest stored event across all channels. In an empty log, first
 // is last+1.
@@ -21,7 +21,7 @@ func (j *Journal) Bounds(ctx context.Context) (first, last uint64, err error) {
 // leader may briefly report fewer records. The barrier is an empty purge, which is replicated like any other
 // write.
 func (j *Journal) SettleRecords(ctx context.Context) error {
-	if !j.replicated() {
+	if !j.jet.Replicated() {
 		return nil
 	}
 	return j.fail("waiting for the leader of the record log", j.retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) error {
@@ -35,33 +35,6 @@ func (j *Journal) RecordBounds(ctx context.Context) (first, last uint64, err err
 }
 
 func (j *Journal) bounds(ctx context.Context, name string) (first, last uint64, err error) {
-	info, err := j.info(ctx, name)
-	if err != nil {
-		return 0, 0, j.fail("reading the bounds of "+name, err)
-	}
-	if info.State.Msgs == 0 { // a stream that was never written to reports 0 for both
-		return info.State.LastSeq + 1, info.State.LastSeq, nil
-	}
-	return info.State.FirstSeq, info.State.LastSeq, nil
-}
-
-// since returns the sequence of a subject's first message at or after a time, or 0 if there is none.
-func (j *Journal) since(ctx context.Context, name, subject string, at time.Time) (first uint64, err error) {
-	err = j.retrier.Read(ctx, apiTimeout, func(ctx context.Context) error {
-		found, err := jetstreamext.GetBatch(ctx, j.reader, name, 1, jetstreamext.GetBatchStartTime(at), jetstreamext.GetBatchSubject(subject))
-		if err != nil {
-			return err
-		}
-		for m, err := range found {
-			if err != nil {
-				return err
-			}
-			first = m.Sequence
-		}
-		return nil
-	})
-	if errors.Is(err, jetstreamext.ErrNoMessages) {
-		return 0, nil
-	}
-	return first, err
+	first, last, err = j.jet.Bounds(ctx, name)
+	return first, last, j.fail("reading the bounds of "+name, err)
 }

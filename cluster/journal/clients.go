@@ -182,7 +182,7 @@ func (j *Journal) Synced(ctx context.Context, integration, syncID string) ([]Syn
 	}
 	var found []Synced
 	subject := "$KV." + bucketSyncs + "." + integration + "." + syncID + ".*"
-	err := j.scan(ctx, streamOf(bucketSyncs), subject, 0, 1<<62, func(m *jetstream.RawStreamMsg) {
+	err := j.jet.Scan(ctx, streamOf(bucketSyncs), subject, 0, 1<<62, func(m *jetstream.RawStreamMsg) {
 		s, err := decodeSynced(m.Data)
 		if err != nil {
 			j.logUndecodable(streamOf(bucketSyncs), m.Sequence, m.Subject, err)

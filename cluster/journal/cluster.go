@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -144,7 +145,7 @@ func (j *Journal) awaitQuorum(ctx context.Context) error {
 			j.log.Warn().Strs("peers", j.cfg.Cluster.Peers).Strs("servers", j.cfg.Cluster.Servers).AnErr("because", err).
 				Msg("waiting for core nodes: a new log needs all of them, and an existing log needs a majority")
 		}
-		wait(ctx, 200*time.Millisecond)
+		jsclient.Pause(ctx, 200*time.Millisecond)
 	}
 }
 
@@ -174,7 +175,7 @@ func (j *Journal) openInCluster(ctx context.Context, s sizes) error {
 			loggedAt = time.Now()
 			j.log.Warn().AnErr("because", err).Msg("waiting for the other core nodes before opening the log")
 		}
-		wait(ctx, 300*time.Millisecond)
+		jsclient.Pause(ctx, 300*time.Millisecond)
 	}
 }
 
@@ -240,13 +241,4 @@ func isTransient(err error) bool {
 	return errors.Is(err, ErrUnavailable) || errors.Is(err, ErrConflict) || errors.Is(err, ErrNotFound) || errors.Is(err, ErrRestoring) || errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) ||
 		errors.Is(err, jetstream.ErrBucketExists) || errors.Is(err, jetstream.ErrBucketNotFound) ||
 		errors.Is(err, jetstream.ErrStreamNotFound) || errors.As(err, &api) && api.ErrorCode == codeNoPeers
-}
-
-func wait(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
-	}
 }

@@ -54,7 +54,7 @@ func (j *Journal) readKnown(ctx context.Context) error {
 		return err
 	}
 	if after == 0 {
-		first, err := j.since(ctx, streamEvents, all, now.Add(-dedupWindow))
+		first, err := j.jet.Since(ctx, streamEvents, all, now.Add(-dedupWindow))
 		if err != nil {
 			return err
 		}
@@ -62,7 +62,7 @@ func (j *Journal) readKnown(ctx context.Context) error {
 			after = max(first-1, j.loadKnown(now, end))
 		}
 	}
-	_, last, err := j.scanHere(ctx, streamEvents, all, after, 1<<62, func(m *jetstream.RawStreamMsg) {
+	_, last, err := j.jet.ScanReplica(ctx, streamEvents, all, after, 1<<62, func(m *jetstream.RawStreamMsg) {
 		k.mu.Lock()
 		defer k.mu.Unlock()
 		k.add(m.Header.Get(jetstream.MsgIDHeader), m.Sequence, now.Add(-max(now.Sub(m.Time), 0)))

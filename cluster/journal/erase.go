@@ -121,7 +121,7 @@ func (s Selection) client(_ uint64, data []byte) bool {
 
 func (j *Journal) erase(ctx context.Context, name, subject string, selects func(*jetstream.RawStreamMsg) bool, only bool) (int, error) {
 	var found []uint64
-	err := j.scan(ctx, name, subject, 0, 1<<62, func(m *jetstream.RawStreamMsg) {
+	err := j.jet.Scan(ctx, name, subject, 0, 1<<62, func(m *jetstream.RawStreamMsg) {
 		if selects(m) {
 			found = append(found, m.Sequence)
 		}

@@ -72,7 +72,7 @@ func (j *Journal) selectRecords(ctx context.Context, s Selection) (found []recor
 			s.reportRecords(entries, in.indexes)
 		}
 	}
-	if err := j.scan(ctx, streamRecords, recordSubject, 0, 1<<62, ask); err != nil {
+	if err := j.jet.Scan(ctx, streamRecords, recordSubject, 0, 1<<62, ask); err != nil {
 		return found, err
 	}
 	for _, seq := range again {

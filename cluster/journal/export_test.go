@@ -16,11 +16,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Internal functions that are tested directly.
-var (
-	Sequences = sequences
-	Redact    = redact
-)
+// Redact removes the credentials from a URL.
+var Redact = redact
 
 // Limits on writes that wait for the log.
 const (

@@ -1,10 +1,18 @@
 package journal
 
 import (
+	"context"
 	"io"
+	"sync/atomic"
+	"time"
 
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
 // This file forwards the former names of code that has moved to the internal packages. Delete it when no caller
@@ -61,4 +69,98 @@ func (m marker) check(path string, wanted marker) error {
 func parseMarker(path string, data []byte) (marker, error) {
 	m, err := datadir.ParseMarker(path, data)
 	return marker(m), err
+}
+
+const (
+	minLag = jsclient.MinLag
+)
+
+var (
+	wait          = jsclient.Pause
+	from          = jsclient.From
+	sequences     = jsclient.Sequences
+	isFlowControl = jsclient.IsFlowControl
+)
+
+type (
+	stored   = jsclient.Message
+	position struct{ seq, pending uint64 }
+	visitor  = func(*jetstream.RawStreamMsg)
+)
+
+type forwarders struct {
+	resumed, elected *signal.Signal
+	resumes          *atomic.Uint64
+	moves            map[string]*atomic.Uint64
+}
+
+func (j *Journal) forwardBefore() {
+	j.resumed, j.elected, j.resumes = &j.jet.Resumed, &j.jet.Elected, &j.jet.Resumes
+}
+
+func (j *Journal) forwardAfter() {
+	j.jet.Moves = j.moves
+}
+
+func (j *Journal) replicated() bool { return j.jet.Replicated() }
+
+func (j *Journal) info(ctx context.Context, name string, subjects ...jetstream.StreamInfoOpt) (*jetstream.StreamInfo, error) {
+	return j.jet.Info(ctx, name, subjects...)
+}
+
+func (j *Journal) count(ctx context.Context, name, subject string) (n, first, last uint64, err error) {
+	return j.jet.Count(ctx, name, subject)
+}
+
+func (j *Journal) since(ctx context.Context, name, subject string, at time.Time) (uint64, error) {
+	return j.jet.Since(ctx, name, subject, at)
+}
+
+func (j *Journal) newest(ctx context.Context, name, subject string) (uint64, error) {
+	return j.jet.Newest(ctx, name, subject)
+}
+
+func (j *Journal) getFromLeader(ctx context.Context, name, which string) (stored, error) {
+	return j.jet.GetFromLeader(ctx, name, which)
+}
+
+func (j *Journal) scan(ctx context.Context, name, subject string, after uint64, limit int, fn visitor) error {
+	return j.jet.Scan(ctx, name, subject, after, limit, fn)
+}
+
+func (j *Journal) scanHere(ctx context.Context, name, subject string, after uint64, limit int, fn visitor) (int, uint64, error) {
+	return j.jet.ScanReplica(ctx, name, subject, after, limit, fn)
+}
+
+func (j *Journal) scanLeader(ctx context.Context, name, subject string, after uint64, limit int, fn visitor) error {
+	return j.jet.ScanLeader(ctx, name, subject, after, limit, fn)
+}
+
+func (j *Journal) page(ctx context.Context, name, subject string, after uint64, limit int, fn visitor) (int, position, error) {
+	n, end, err := j.jet.Page(ctx, name, subject, after, limit, fn)
+	return n, position{end.Seq, end.Pending}, err
+}
+
+type consumer struct {
+	real               *jsclient.Consumer
+	over               bool
+	pending, delivered uint64
+	lost               time.Time
+}
+
+func (j *Journal) consume(ctx context.Context, stream, filter string, policy map[string]any, receive func(string) (*nats.Subscription, error)) (*consumer, error) {
+	c, err := j.jet.Consume(ctx, stream, filter, policy, receive)
+	if err != nil {
+		return nil, err
+	}
+	return &consumer{real: c, pending: c.Pending, lost: c.Deadline}, nil
+}
+
+func (c *consumer) close()      { c.real.Close() }
+func (c *consumer) stale() bool { return c.real.Stale() }
+
+func (c *consumer) take(m *nats.Msg) bool {
+	ok := c.real.Take(m)
+	c.over, c.delivered, c.lost = c.real.Over, c.real.Delivered, c.real.Deadline
+	return ok
 }

@@ -17,12 +17,15 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Journal is an open log. It is safe for concurrent use.
 type Journal struct {
+	forwarders
+
 	cfg  Config
 	log  zerolog.Logger
 	id   string // distinguishes this journal's broadcasts from those of other nodes
@@ -46,6 +49,7 @@ type Journal struct {
 	js      jetstream.JetStream
 	reader  jetstream.JetStream
 	batches jetstream.JetStream // atomic batch publishes
+	jet     jsclient.Client
 	writer  *stream.Publisher
 	retrier *stream.Retrier
 	evictor *evictor
@@ -58,13 +62,9 @@ type Journal struct {
 
 	listEvery     time.Duration
 	undecodable   atomic.Uint64
-	recorded      signal.Signal             // this node has stored a record
-	failed        atomic.Bool               // this node's replica has failed; clusters only
-	failedChanged signal.Signal             // failed has changed
-	elected       signal.Signal             // a stream has a new leader
-	moves         map[string]*atomic.Uint64 // number of leader changes, by stream
-	resumed       signal.Signal             // sub has reconnected
-	resumes       atomic.Uint64             // number of such reconnects
+	recorded      signal.Signal // this node has stored a record
+	failed        atomic.Bool   // this node's replica has failed; clusters only
+	failedChanged signal.Signal // failed has changed
 
 	mu      sync.Mutex
 	leases  *Leases // nil until the first call of Leases
@@ -148,10 +148,18 @@ func newJournal(cfg Config) (*Journal, error) {
 // startAndConnect starts the embedded server, if there is one, and returns once the log accepts requests.
 func (j *Journal) startAndConnect(ctx context.Context) (sizes, error) {
 	size, err := j.start()
-	if err == nil {
-		err = j.connect()
+	if err != nil {
+		return size, err
 	}
-	if err == nil && j.cfg.Cluster != nil {
+	j.forwardBefore()
+	if err := j.connect(); err != nil {
+		return size, err
+	}
+	j.forwardAfter()
+	c := &j.jet
+	c.Query, c.Sub, c.Reader, c.Retrier = j.query, j.sub, j.reader, j.retrier
+	c.Streams, c.Main, c.Patience, c.Alone = j.streams, streamEvents, j.cfg.Patience, j.Alone()
+	if j.cfg.Cluster != nil {
 		err = j.awaitQuorum(ctx)
 	}
 	return size, err

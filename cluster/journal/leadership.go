@@ -8,6 +8,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -105,7 +106,7 @@ func (j *Journal) watchServer() {
 			return
 		}
 		j.updateFailed()
-		for name := range j.moves {
+		for name := range j.jet.Moves {
 			leads := j.server.JetStreamIsStreamLeader(globalAccount, name)
 			if led[name] && !leads {
 				j.moved(name)
@@ -134,20 +135,20 @@ func (j *Journal) awaitOneLeader(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, leadWait)
 	defer cancel()
 	for !j.takeLead(ctx) && ctx.Err() == nil {
-		wait(ctx, leadPause)
+		jsclient.Pause(ctx, leadPause)
 	}
 }
 
 // keepOneLeader calls takeLead after each election, until the log is closed. Elections take seconds. If one node
 // leads all streams, only the failure of that node causes an election.
 func (j *Journal) keepOneLeader() {
-	elected := j.elected.Wait()
+	elected := j.jet.Elected.Wait()
 	look := time.NewTimer(0)
 	defer look.Stop()
 	for {
 		select {
 		case <-elected:
-			elected = j.elected.Wait()
+			elected = j.jet.Elected.Wait()
 			look.Reset(leadQuiet)
 			continue
 		case <-look.C:

@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -124,7 +125,7 @@ func (a *acknowledged) catchUp(ctx context.Context) {
 		a.mu.Lock()
 		after := a.last
 		a.mu.Unlock()
-		_, _, err := a.j.scanHere(ctx, streamEvents, "ev.*.>", after, math.MaxInt, func(m *jetstream.RawStreamMsg) {
+		_, _, err := a.j.jet.ScanReplica(ctx, streamEvents, "ev.*.>", after, math.MaxInt, func(m *jetstream.RawStreamMsg) {
 			a.mu.Lock()
 			defer a.mu.Unlock()
 			if m.Sequence > a.last {
@@ -133,7 +134,7 @@ func (a *acknowledged) catchUp(ctx context.Context) {
 		})
 		if err != nil && a.j.alive() == nil {
 			a.j.log.Warn().Err(err).Msg("failed to read events that listeners may have missed; retrying")
-			wait(ctx, time.Second)
+			jsclient.Pause(ctx, time.Second)
 			a.fallBehind()
 		}
 	}

@@ -2,16 +2,15 @@ package journal
 
 import (
 	"context"
-	"fmt"
 	"hash/maphash"
 	"runtime"
-	"strconv"
 	"sync"
 
 	"github.com/nats-io/nats.go"
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -102,23 +101,15 @@ func (l *republished) deliver(m *nats.Msg) {
 }
 
 func entryOf(m *nats.Msg) (Entry, error) {
-	seq, err := headerNumber(m.Header, "Nats-Sequence")
+	seq, err := jsclient.HeaderNumber(m.Header, "Nats-Sequence")
 	if err != nil {
 		return Entry{}, err
 	}
-	prev, err := headerNumber(m.Header, "Nats-Last-Sequence")
+	prev, err := jsclient.HeaderNumber(m.Header, "Nats-Last-Sequence")
 	if err != nil {
 		return Entry{}, err
 	}
 	return Entry{Seq: seq, Prev: prev, Channel: evsubject.LiveChannel(m.Subject), Data: m.Data}, nil
-}
-
-func headerNumber(h nats.Header, name string) (uint64, error) {
-	n, err := strconv.ParseUint(h.Get(name), 10, 64)
-	if err != nil {
-		return 0, fmt.Errorf("header %s: %w", name, err)
-	}
-	return n, nil
 }
 
 // close stops the goroutines. Close the connection first.

@@ -6,13 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
-	"time"
 
 	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -24,7 +21,7 @@ const (
 )
 
 // Resumed returns a channel that is closed when the connection for live events next reconnects.
-func (j *Journal) Resumed() <-chan struct{} { return j.resumed.Wait() }
+func (j *Journal) Resumed() <-chan struct{} { return j.jet.Resumed.Wait() }
 
 // News returns the newest sequence of each given channel that has events above after. The result is complete up
 // to the sequence upTo, which is the end of the log unless a lagging replica served the request.
@@ -50,7 +47,7 @@ func (j *Journal) News(ctx context.Context, channels []string, after uint64) (ne
 		}
 		upTo = min(upTo, to)
 	}
-	if c := evsubject.Channel(tip.Subject); !slices.Contains(channels, c) {
+	if c := channelOfEvent(tip.Subject); !slices.Contains(channels, c) {
 		delete(newest, c)
 	}
 	return newest, max(upTo, after), nil
@@ -82,11 +79,11 @@ func (j *Journal) newsOf(ctx context.Context, subjects []string, after uint64, n
 		}
 		switch status := m.Header.Get("Status"); status {
 		case "":
-			seq, err := headerNumber(m.Header, "Nats-Sequence")
+			seq, err := jsclient.HeaderNumber(m.Header, "Nats-Sequence")
 			if err != nil {
 				return 0, err
 			}
-			channel := evsubject.Channel(m.Header.Get("Nats-Subject"))
+			channel := channelOfEvent(m.Header.Get("Nats-Subject"))
 			newest[channel] = max(newest[channel], seq)
 		case "204":
 			return endOfNews(m.Header)
@@ -102,58 +99,18 @@ func (j *Journal) newsOf(ctx context.Context, subjects []string, after uint64, n
 // response was truncated, the sequence of its last event.
 func endOfNews(h nats.Header) (uint64, error) {
 	if h.Get("Nats-Num-Pending") != "0" {
-		return headerNumber(h, "Nats-Last-Sequence")
+		return jsclient.HeaderNumber(h, "Nats-Last-Sequence")
 	}
-	return headerNumber(h, "Nats-UpTo-Sequence")
-}
-
-// stored is a message as returned by a stream's leader.
-type stored struct {
-	Subject string    `json:"subject"`
-	Seq     uint64    `json:"seq"`
-	Data    []byte    `json:"data"`
-	Header  []byte    `json:"hdrs"`
-	Time    time.Time `json:"time"`
+	return jsclient.HeaderNumber(h, "Nats-UpTo-Sequence")
 }
 
 // tip returns the log's last event. If that event was deleted, it returns the last sequence with an unused
 // subject.
-func (j *Journal) tip(ctx context.Context) (stored, error) {
-	m, err := j.getFromLeader(ctx, streamEvents, `"last_by_subj":">"`)
+func (j *Journal) tip(ctx context.Context) (jsclient.Message, error) {
+	m, err := j.jet.GetFromLeader(ctx, streamEvents, `"last_by_subj":">"`)
 	if !errors.Is(stream.KindOf(err), ErrNotFound) {
 		return m, err
 	}
 	_, last, err := j.bounds(ctx, streamEvents)
-	return stored{Subject: "ev.none", Seq: last}, err
-}
-
-// newest returns the sequence of the newest message that matches subject, or 0 if there is none.
-func (j *Journal) newest(ctx context.Context, name, subject string) (uint64, error) {
-	m, err := j.getFromLeader(ctx, name, `"last_by_subj":`+strconv.Quote(subject))
-	if errors.Is(stream.KindOf(err), ErrNotFound) {
-		return 0, nil
-	}
-	return m.Seq, err
-}
-
-// getFromLeader reads one message from the stream's leader, which never lags.
-func (j *Journal) getFromLeader(ctx context.Context, name, which string) (stored, error) {
-	var a struct {
-		Error   *jetstream.APIError `json:"error"`
-		Message stored              `json:"message"`
-	}
-	err := j.retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) error {
-		answer, err := j.ofLeader(ctx, "MSG.GET."+name, which)
-		if err != nil {
-			return err
-		}
-		if err := json.Unmarshal(answer, &a); err != nil {
-			return err
-		}
-		if a.Error != nil {
-			return a.Error
-		}
-		return nil
-	})
-	return a.Message, err
+	return jsclient.Message{Subject: "ev.none", Seq: last}, err
 }

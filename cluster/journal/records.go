@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
 // recordPoll is how often Records checks for records stored by other processes.
@@ -62,14 +63,14 @@ func (j *Journal) Records(ctx context.Context, after uint64, limit int, wait tim
 		case <-news:
 		case <-poll.C:
 		case <-over.C:
-			newest, err := j.newest(ctx, streamRecords, recordSubject)
+			newest, err := j.jet.Newest(ctx, streamRecords, recordSubject)
 			if err != nil || newest <= after {
 				return nil, j.fail("reading records", err)
 			}
 			if time.Since(begun) > wait+j.cfg.Patience {
 				return nil, fmt.Errorf("reading records: %w: a replica is lagging at sequence %d of %d", ErrUnavailable, after, newest)
 			}
-			over.Reset(minLag)
+			over.Reset(jsclient.MinLag)
 		case <-ctx.Done():
 			return nil, fmt.Errorf("reading records: %w", ctx.Err())
 		case <-j.closed:
@@ -80,12 +81,12 @@ func (j *Journal) Records(ctx context.Context, after uint64, limit int, wait tim
 
 func (j *Journal) recordsNow(ctx context.Context, after uint64, limit int) (entries []event.RecordEntry, err error) {
 	for len(entries) < limit {
-		_, end, err := j.page(ctx, streamRecords, recordSubject, after, limit-len(entries), func(m *jetstream.RawStreamMsg) {
+		_, end, err := j.jet.Page(ctx, streamRecords, recordSubject, after, limit-len(entries), func(m *jetstream.RawStreamMsg) {
 			if len(entries) < limit {
 				entries, after = append(entries, recordsOf(m)...), m.Sequence
 			}
 		})
-		if err != nil || end.pending == 0 { // a lagging replica returns the rest on the next call
+		if err != nil || end.Pending == 0 { // a lagging replica returns the rest on the next call
 			return entries, err
 		}
 	}

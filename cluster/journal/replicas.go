@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
 // replicaStateTimeout limits one poll of the servers, because a server that is down never responds.
@@ -108,6 +109,6 @@ func (j *Journal) awaitReplicas(ctx context.Context) error {
 		case ctx.Err() != nil:
 			return j.storeError(fmt.Errorf("%s: %w", missing, ctx.Err()))
 		}
-		wait(ctx, 200*time.Millisecond)
+		jsclient.Pause(ctx, 200*time.Millisecond)
 	}
 }

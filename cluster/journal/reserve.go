@@ -43,7 +43,7 @@ func (b *Bucket) Size(ctx context.Context) (size int64, err error) {
 }
 
 func (b *Bucket) info(ctx context.Context) (info jetstream.StreamInfo, err error) {
-	answer, err := b.j.ofLeader(ctx, "INFO."+streamOf(b.kv.Bucket()), "")
+	answer, err := b.j.jet.AskLeader(ctx, "INFO."+streamOf(b.kv.Bucket()), "")
 	if err == nil {
 		err = responseError(answer)
 	}

@@ -36,7 +36,7 @@ func (b *Bucket) Claim(ctx context.Context, id, channel string) (seq uint64, kno
 	if !errors.Is(err, ErrConflict) && !errors.Is(stream.KindOf(err), ErrConflict) {
 		return 0, false, b.fail("claiming", id, err)
 	}
-	before, err := b.j.getFromLeader(ctx, streamOf(b.kv.Bucket()), `"last_by_subj":`+strconv.Quote(subject))
+	before, err := b.j.jet.GetFromLeader(ctx, streamOf(b.kv.Bucket()), `"last_by_subj":`+strconv.Quote(subject))
 	switch {
 	case errors.Is(stream.KindOf(err), ErrNotFound): // evicted in the meantime
 		return 0, false, nil
@@ -55,11 +55,11 @@ func (b *Bucket) Claim(ctx context.Context, id, channel string) (seq uint64, kno
 // appendedSince returns the sequence of the channel's first event with the given id since a time, or 0.
 func (j *Journal) appendedSince(ctx context.Context, channel, id string, since time.Time) (seq uint64, err error) {
 	subject := j.eventSubject(channel)
-	first, err := j.since(ctx, streamEvents, subject, since)
+	first, err := j.jet.Since(ctx, streamEvents, subject, since)
 	if err != nil || first == 0 {
 		return 0, err
 	}
-	err = j.scan(ctx, streamEvents, subject, first-1, 1<<62, func(m *jetstream.RawStreamMsg) {
+	err = j.jet.Scan(ctx, streamEvents, subject, first-1, 1<<62, func(m *jetstream.RawStreamMsg) {
 		if ev, err := decodeEvent(m.Data); err == nil && ev.ID == id {
 			seq = cmp.Or(seq, m.Sequence)
 		}

@@ -51,7 +51,7 @@ func (u *Usage) Capacity() int64 {
 
 // Total returns the number of bytes that all integrations use together. It is much cheaper than Measure.
 func (u *Usage) Total(ctx context.Context) (int64, error) {
-	info, err := u.j.info(ctx, u.stream)
+	info, err := u.j.jet.Info(ctx, u.stream)
 	if err != nil {
 		return 0, u.j.fail("reading the size of "+u.stream, err)
 	}
@@ -146,7 +146,7 @@ func (u *Usage) oldest(need, spare int64) (selected []sizeEntry) {
 
 // evictDeadLetter records and removes a dead letter. It returns false if another caller removed it first.
 func (j *Journal) evictDeadLetter(ctx context.Context, seq uint64, record func(context.Context, StoredDeadLetter) error) (bool, error) {
-	m, err := j.getFromLeader(ctx, streamDead, `"seq":`+strconv.FormatUint(seq, 10))
+	m, err := j.jet.GetFromLeader(ctx, streamDead, `"seq":`+strconv.FormatUint(seq, 10))
 	if err == nil {
 		if letter, undecodable := decodeLetter(m.Data); undecodable != nil {
 			j.logUndecodable(streamDead, seq, m.Subject, undecodable)
@@ -180,7 +180,7 @@ type sizeEntry struct {
 
 // update adds the messages that were stored since the last call, and drops those that were removed.
 func (x *sizeIndex) update(ctx context.Context) error {
-	count, _, last, err := x.j.count(ctx, x.stream, x.filter)
+	count, _, last, err := x.j.jet.Count(ctx, x.stream, x.filter)
 	if err != nil {
 		return err
 	}
@@ -189,7 +189,7 @@ func (x *sizeIndex) update(ctx context.Context) error {
 		return nil
 	}
 	if last > x.read {
-		err := x.j.scan(ctx, x.stream, x.filter, x.read, int(count), func(m *jetstream.RawStreamMsg) {
+		err := x.j.jet.Scan(ctx, x.stream, x.filter, x.read, int(count), func(m *jetstream.RawStreamMsg) {
 			if m.Sequence <= last { // count does not include later messages
 				x.entries, x.read = append(x.entries, sizeEntry{m.Sequence, int64(len(m.Data))}), m.Sequence
 			}
@@ -207,7 +207,7 @@ func (x *sizeIndex) update(ctx context.Context) error {
 func (x *sizeIndex) dropRemoved(ctx context.Context, missing int) error {
 	for checked, page := 0, 4; missing > 0 && checked < len(x.entries); page = min(2*page, scanPage) {
 		rest, present, upTo := x.entries[checked:], map[uint64]bool{}, uint64(0)
-		err := x.j.scan(ctx, x.stream, x.filter, rest[0].seq-1, page, func(m *jetstream.RawStreamMsg) {
+		err := x.j.jet.Scan(ctx, x.stream, x.filter, rest[0].seq-1, page, func(m *jetstream.RawStreamMsg) {
 			present[m.Sequence], upTo = true, m.Sequence
 		})
 		if err != nil {

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
 // listEvery is roughly how often a watch lists all keys again, to catch any change that it missed.
@@ -41,7 +43,7 @@ func (b *Bucket) WatchKeys(ctx context.Context, filter string, change func(Chang
 			return b.fail("watching", filter, err)
 		}
 		b.j.log.Warn().Err(err).Str("bucket", f.bucket).Msg("failed to watch a bucket for changes; using the last known values and retrying")
-		wait(ctx, retryEvery)
+		jsclient.Pause(ctx, retryEvery)
 	}
 }
 
@@ -74,20 +76,20 @@ func (f *follower) follow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer c.close()
+	defer c.Close()
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
-		f.completed(c.delivered >= c.pending)
-		resumed, elected, now := f.j.resumed.Wait(), f.j.elected.Wait(), time.Now()
+		f.completed(c.Delivered >= c.Pending)
+		resumed, elected, now := f.j.jet.Resumed.Wait(), f.j.jet.Elected.Wait(), time.Now()
 		if f.complete && now.Sub(f.listed) >= f.j.listEvery {
 			f.last, f.missed = 0, f.last
 			return nil
 		}
-		if c.over || c.stale() || !now.Before(c.lost) {
+		if c.Over || c.Stale() || !now.Before(c.Deadline) {
 			return nil
 		}
-		timer.Reset(c.lost.Sub(now)) // also frequent enough to check whether a new listing is due
+		timer.Reset(c.Deadline.Sub(now)) // also frequent enough to check whether a new listing is due
 		select {
 		case m := <-msgs:
 			f.take(c, m)
@@ -103,13 +105,13 @@ func (f *follower) follow(ctx context.Context) error {
 }
 
 // begin creates a consumer for the changes after f.last or, if f.last is 0, for the latest value of each key.
-func (f *follower) begin(ctx context.Context, receive nats.MsgHandler) (c *consumer, err error) {
-	policy := from(f.last + 1)
+func (f *follower) begin(ctx context.Context, receive nats.MsgHandler) (c *jsclient.Consumer, err error) {
+	policy := jsclient.From(f.last + 1)
 	if f.last == 0 {
 		policy, f.listed = map[string]any{"deliver_policy": "last_per_subject"}, time.Now()
 	}
 	err = f.j.retrier.Read(ctx, f.j.cfg.ackTimeout, func(ctx context.Context) error {
-		c, err = f.j.consume(ctx, streamOf(f.bucket), subjectOf(f.bucket, f.filter), policy, func(inbox string) (*nats.Subscription, error) {
+		c, err = f.j.jet.Consume(ctx, streamOf(f.bucket), subjectOf(f.bucket, f.filter), policy, func(inbox string) (*nats.Subscription, error) {
 			sub, err := f.j.sub.Subscribe(inbox, receive)
 			if err == nil {
 				err = sub.SetPendingLimits(-1, -1) // flow control bounds it
@@ -122,19 +124,19 @@ func (f *follower) begin(ctx context.Context, receive nats.MsgHandler) (c *consu
 }
 
 // take reports the change in m, unless it has already been reported.
-func (f *follower) take(c *consumer, m *nats.Msg) {
-	if isFlowControl(m) {
+func (f *follower) take(c *jsclient.Consumer, m *nats.Msg) {
+	if jsclient.IsFlowControl(m) {
 		_ = m.Respond(nil) // all earlier messages have been processed
 		return
 	}
-	if !c.take(m) {
+	if !c.Take(m) {
 		// A heartbeat means that the consumer has sent everything. That can be fewer messages than it counted at
 		// the start, if a key was replaced or has expired since.
-		f.completed(!c.over && m.Header.Get("Nats-Consumer-Stalled") == "")
-		c.over = c.over || m.Header.Get("Nats-Consumer-Stalled") != "" // our flow control response was lost
+		f.completed(!c.Over && m.Header.Get("Nats-Consumer-Stalled") == "")
+		c.Over = c.Over || m.Header.Get("Nats-Consumer-Stalled") != "" // our flow control response was lost
 		return
 	}
-	revision, _ := sequences(m.Reply)
+	revision, _ := jsclient.Sequences(m.Reply)
 	key := strings.TrimPrefix(m.Subject, subjectOf(f.bucket, ""))
 	f.last = max(f.last, revision)
 	hash := maphash.String(f.seed, key)

@@ -1,0 +1,106 @@
+// Package jsclient reads JetStream streams for the journal. It hides two things from its callers: a replica may lag
+// behind its leader, and the leader or the connection may change during a read.
+//
+// The package starts no goroutines. A Client is safe for concurrent use; a Consumer is not.
+package jsclient
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/wedsync/wedsync/cluster/internal/signal"
+	"github.com/wedsync/wedsync/cluster/stream"
+)
+
+// Timeout limits JetStream requests whose context has no deadline.
+const Timeout = 10 * time.Second
+
+// Client reads the streams of one log. Set its fields before the first read.
+type Client struct {
+	Query    *nats.Conn          // sends API requests
+	Sub      *nats.Conn          // receives the messages of consumers
+	Reader   jetstream.JetStream // serves bulk reads
+	Retrier  *stream.Retrier
+	Streams  map[string]jetstream.Stream // the open streams, by name
+	Main     string                      // name of a stream whose number of replicas applies to all streams
+	Patience time.Duration               // how long a scan waits for a lagging replica
+	Alone    bool                        // the server runs in this process and has no other client
+
+	// The owner of the connections reports changes in these fields. It increments the counter before it notifies.
+	Resumes atomic.Uint64 // number of reconnects of Sub
+	Resumed signal.Signal
+	Moves   map[string]*atomic.Uint64 // number of leader changes, by stream
+	Elected signal.Signal
+}
+
+// Replicated reports whether streams have several replicas, so that a read may be served by a lagging one. It
+// checks the stream, because an edge node's configuration does not say.
+func (c *Client) Replicated() bool {
+	s := c.Streams[c.Main] // nil while the log is being opened
+	return s != nil && s.CachedInfo().Config.Replicas > 1
+}
+
+// Info returns the state of a stream, with the requested subjects. A dead leader never responds, but a live one
+// can be slow if there are many subjects, so the timeout doubles after each attempt that times out.
+func (c *Client) Info(ctx context.Context, name string, subjects ...jetstream.StreamInfoOpt) (info *jetstream.StreamInfo, err error) {
+	within := stream.TryTimeout
+	err = c.Retrier.Read(ctx, Timeout, func(ctx context.Context) error {
+		return stream.Bounded(ctx, within, func(ctx context.Context) (err error) {
+			if info, err = c.Streams[name].Info(ctx, subjects...); errors.Is(ctx.Err(), context.DeadlineExceeded) {
+				within *= 2
+			}
+			return err
+		})
+	})
+	return info, err
+}
+
+// Count returns the number of messages that match subject, and the stream's first and last sequence.
+func (c *Client) Count(ctx context.Context, name, subject string) (n, first, last uint64, err error) {
+	info, err := c.Info(ctx, name, jetstream.WithSubjectFilter(subject))
+	if err != nil {
+		return 0, 0, 0, err
+	}
+	for _, messages := range info.State.Subjects {
+		n += messages
+	}
+	return n, info.State.FirstSeq, info.State.LastSeq, nil
+}
+
+// Bounds returns the sequences of a stream's oldest and newest message. In an empty stream, first is last+1.
+func (c *Client) Bounds(ctx context.Context, name string) (first, last uint64, err error) {
+	info, err := c.Info(ctx, name)
+	if err != nil {
+		return 0, 0, err
+	}
+	if info.State.Msgs == 0 { // a stream that was never written to reports 0 for both
+		return info.State.LastSeq + 1, info.State.LastSeq, nil
+	}
+	return info.State.FirstSeq, info.State.LastSeq, nil
+}
+
+// Pause waits for d, or until ctx is done.
+func Pause(ctx context.Context, d time.Duration) {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+	case <-ctx.Done():
+	}
+}
+
+// HeaderNumber parses a numeric header.
+func HeaderNumber(h nats.Header, name string) (uint64, error) {
+	n, err := strconv.ParseUint(h.Get(name), 10, 64)
+	if err != nil {
+		return 0, fmt.Errorf("header %s: %w", name, err)
+	}
+	return n, nil
+}

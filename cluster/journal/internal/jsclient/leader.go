@@ -1,0 +1,108 @@
+package jsclient
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"strconv"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/wedsync/wedsync/cluster/stream"
+)
+
+// Message is a message as returned by a stream's leader.
+type Message struct {
+	Subject string    `json:"subject"`
+	Seq     uint64    `json:"seq"`
+	Data    []byte    `json:"data"`
+	Header  []byte    `json:"hdrs"`
+	Time    time.Time `json:"time"`
+}
+
+// Newest returns the sequence of the newest message that matches subject, or 0 if there is none.
+func (c *Client) Newest(ctx context.Context, name, subject string) (uint64, error) {
+	m, err := c.GetFromLeader(ctx, name, `"last_by_subj":`+strconv.Quote(subject))
+	if errors.Is(stream.KindOf(err), stream.ErrNotFound) {
+		return 0, nil
+	}
+	return m.Seq, err
+}
+
+// GetFromLeader reads one message from the stream's leader, which never lags. which contains the JSON fields
+// that select the message.
+func (c *Client) GetFromLeader(ctx context.Context, name, which string) (Message, error) {
+	var a struct {
+		Error   *jetstream.APIError `json:"error"`
+		Message Message             `json:"message"`
+	}
+	err := c.Retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) error {
+		answer, err := c.AskLeader(ctx, "MSG.GET."+name, which)
+		if err != nil {
+			return err
+		}
+		if err := json.Unmarshal(answer, &a); err != nil {
+			return err
+		}
+		if a.Error != nil {
+			return a.Error
+		}
+		return nil
+	})
+	return a.Message, err
+}
+
+// AskLeader calls a JetStream stream API and returns the stream leader's response. While there is no meta leader,
+// the other servers respond immediately with an error. AskLeader ignores those and keeps waiting.
+func (c *Client) AskLeader(ctx context.Context, api, what string) (answer []byte, err error) {
+	subject, body := "$JS.API.STREAM."+api, []byte("{"+what+"}")
+	m, err := c.Query.RequestWithContext(ctx, subject, body)
+	if err != nil {
+		return nil, err
+	}
+	if !c.Replicated() || !leaderless(m.Data) {
+		return m.Data, nil
+	}
+	inbox := c.Query.NewInbox()
+	sub, err := c.Query.SubscribeSync(inbox)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = sub.Unsubscribe() }()
+	if err := c.Query.PublishRequest(subject, inbox, body); err != nil {
+		return nil, err
+	}
+	for {
+		m, err := sub.NextMsgWithContext(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if !leaderless(m.Data) {
+			return m.Data, nil
+		}
+	}
+}
+
+// codeNotAvailable means that JetStream is temporarily unavailable; see errors.json of nats-server.
+const codeNotAvailable jetstream.ErrorCode = 10008
+
+// leaderless reports whether a response says that the cluster has no meta leader.
+func leaderless(answer []byte) bool {
+	var api *jetstream.APIError
+	return errors.As(ResponseError(answer), &api) && api.ErrorCode == codeNotAvailable
+}
+
+// ResponseError returns the error in a JetStream API response, if any.
+func ResponseError(answer []byte) error {
+	var a struct {
+		Error *jetstream.APIError `json:"error"`
+	}
+	if err := json.Unmarshal(answer, &a); err != nil {
+		return err
+	}
+	if a.Error != nil {
+		return a.Error
+	}
+	return nil
+}
