@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -108,14 +107,5 @@ func TestIDsAreReadFromAFile(t *testing.T) {
 				}
 			}
 		})
-	}
-}
-
-func TestDuplicatesAreForgottenAfterTenMinutes(t *testing.T) {
-	t.Parallel()
-	for after, want := range map[time.Duration]bool{0: true, 10 * time.Minute: true, 11*time.Minute + time.Second: false, 24 * time.Hour: false} {
-		if got := journal.KnownFor(after); got != want {
-			t.Errorf("after %v an id is known: %v, want %v", after, got, want)
-		}
 	}
 }

@@ -130,7 +130,7 @@ func (j *Journal) erase(ctx context.Context, name, subject string, selects func(
 		return len(found), err
 	}
 	if name == streamEvents && j.Alone() {
-		j.acked.erased(found)
+		j.follower.Live.Forget(found)
 	}
 	for i := range found {
 		if err := j.removeAs(ctx, name, found[len(found)-1-i], overwrite); err != nil {

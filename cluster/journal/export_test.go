@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+	"github.com/wedsync/wedsync/cluster/journal/internal/standalone"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -133,10 +134,10 @@ func (c *Config) SetResultsTimeout(d time.Duration) { c.resultsTimeout = d }
 func GiveLead(ctx context.Context, j *Journal, next string) { j.giveLead(ctx, next) }
 
 // RecentBytes is the size of a shard's event cache.
-const RecentBytes = recentBytes
+const RecentBytes = standalone.QueueBytes
 
 // MissAcknowledgement simulates an acknowledgement that arrived too late.
-func (j *Journal) MissAcknowledgement() { j.stored(nil, stream.Ack{}) }
+func (j *Journal) MissAcknowledgement() { j.follower.Acknowledged(nil, stream.Ack{}) }
 
 // ForgetIDs has JetStream forget the ids of events after a tenth of a second.
 func (j *Journal) ForgetIDs(ctx context.Context) error {
@@ -153,33 +154,12 @@ func (j *Journal) AppendPast(ctx context.Context, channel, id string) (bool, err
 }
 
 // SaveIDs saves the deduplication index.
-func (j *Journal) SaveIDs() error { return j.saveKnown(j.known.all()) }
+func (j *Journal) SaveIDs() error { return j.follower.SaveIndex() }
 
 // IDsFile is the name of the saved index in the store's directory.
-const IDsFile = idsFile
+const IDsFile = standalone.IndexFile
 
 func DirOf(j *Journal) string { return j.dir.Path }
-
-// KnownFor reports whether the id of an event is known so long after it was appended.
-func KnownFor(d time.Duration) bool {
-	k, now := known{}, time.Now()
-	k.stored(stream.NewMessage("ev.0.a:b", "id", nil), stream.Ack{Seq: 1})
-	seq, _ := k.find("id", now.Add(d))
-	return seq == 1
-}
-
-// PreviousKnownFor reports whether a channel's event from hour begun is still known hours later, while another
-// channel gets an event every hour.
-func PreviousKnownFor(kept time.Duration, begun, hours int) bool {
-	p := previous{kept: kept}
-	at := func(hour int) time.Time { return time.Unix(0, 0).Add(time.Duration(hour) * time.Hour) }
-	for hour := range begun + hours {
-		if p.swap("busy", 1, at(hour)); hour == begun {
-			p.swap("quiet", 2, at(hour))
-		}
-	}
-	return p.swap("quiet", 3, at(begun+hours)) == 2
-}
 
 // ReadsEvents reports whether a shard's events are read from the log.
 func ReadsEvents(s *Shard) bool {

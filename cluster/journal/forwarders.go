@@ -3,16 +3,20 @@ package journal
 import (
 	"context"
 	"io"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+	"github.com/rs/zerolog"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // This file forwards the former names of code that has moved to the internal packages. Delete it when no caller
@@ -91,15 +95,20 @@ type (
 type forwarders struct {
 	resumed, elected *signal.Signal
 	resumes          *atomic.Uint64
+	leading          *sync.WaitGroup
+	acked            *hubForwarder
+	live             *hubForwarder
+	recent, known    cacheForwarder
 	moves            map[string]*atomic.Uint64
 }
 
 func (j *Journal) forwardBefore() {
+	j.leading, j.recent = &j.background, cacheForwarder{j}
 	j.resumed, j.elected, j.resumes = &j.jet.Resumed, &j.jet.Elected, &j.jet.Resumes
 }
 
 func (j *Journal) forwardAfter() {
-	j.jet.Moves = j.moves
+	j.jet.Moves, j.live = j.moves, &hubForwarder{j}
 }
 
 func (j *Journal) replicated() bool { return j.jet.Replicated() }
@@ -163,4 +172,23 @@ func (c *consumer) take(m *nats.Msg) bool {
 	ok := c.real.Take(m)
 	c.over, c.delivered, c.lost = c.real.Over, c.real.Delivered, c.real.Deadline
 	return ok
+}
+
+type (
+	latest         = cacheReader
+	hubForwarder   struct{ j *Journal }
+	cacheForwarder struct{ j *Journal }
+)
+
+func newAcknowledged(j *Journal) *hubForwarder                                 { return &hubForwarder{j} }
+func newRepublished(*nats.Conn, *stream.Retrier, zerolog.Logger) *hubForwarder { return nil }
+func (h *hubForwarder) stored(m *nats.Msg, at stream.Ack)                      { h.j.follower.Acknowledged(m, at) }
+func (h *hubForwarder) missed() uint64                                         { return h.j.hub.Dropped() }
+func (cacheForwarder) stored(*nats.Msg, stream.Ack)                            {}
+func (c cacheForwarder) follow(shard int) *latest                              { return c.j.readCache(shard) }
+func (c cacheForwarder) expect(ev *event.Event, data []byte) func() {
+	return c.j.follower.Cache.Expect(ev, data)
+}
+func (j *Journal) appended(ctx context.Context, id string) (uint64, error) {
+	return j.follower.Lookup(ctx, id)
 }

@@ -18,6 +18,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/journal/internal/live"
+	"github.com/wedsync/wedsync/cluster/journal/internal/standalone"
 	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -42,23 +44,24 @@ type Journal struct {
 
 	// The server handles a read request on the goroutine that serves the connection, so a long read would delay
 	// all other traffic on it. Each kind of traffic therefore has its own connection.
-	pub     *nats.Conn // publishes and acknowledges
-	sub     *nats.Conn // receives work and live events
-	query   *nats.Conn // API requests and lease renewals
-	read    *nats.Conn // bulk reads
-	js      jetstream.JetStream
-	reader  jetstream.JetStream
-	batches jetstream.JetStream // atomic batch publishes
-	jet     jsclient.Client
-	writer  *stream.Publisher
-	retrier *stream.Retrier
-	evictor *evictor
-	syncer  syncer
-	keeper  retention
-	fills   fills
-	live    live
-	streams map[string]jetstream.Stream // written by Open only
-	buckets map[string]*Bucket          // written by Open only
+	pub      *nats.Conn // publishes and acknowledges
+	sub      *nats.Conn // receives work and live events
+	query    *nats.Conn // API requests and lease renewals
+	read     *nats.Conn // bulk reads
+	js       jetstream.JetStream
+	reader   jetstream.JetStream
+	batches  jetstream.JetStream // atomic batch publishes
+	jet      jsclient.Client
+	writer   *stream.Publisher
+	retrier  *stream.Retrier
+	evictor  *evictor
+	syncer   syncer
+	keeper   retention
+	fills    fills
+	hub      live.Hub
+	follower *standalone.Follower        // single node only
+	streams  map[string]jetstream.Stream // written by Open only
+	buckets  map[string]*Bucket          // written by Open only
 
 	listEvery     time.Duration
 	undecodable   atomic.Uint64
@@ -66,17 +69,14 @@ type Journal struct {
 	failed        atomic.Bool   // this node's replica has failed; clusters only
 	failedChanged signal.Signal // failed has changed
 
-	mu      sync.Mutex
-	leases  *Leases // nil until the first call of Leases
-	shards  []place
-	recent  *recent
-	acked   *acknowledged // the value of live on a single node
-	known   known
-	ended   ended
-	closed  chan struct{}
-	leading sync.WaitGroup       // keepOneLeader, watchServer, watchPartitions and keepKnown
-	asked   map[string]time.Time // when takeLead last asked each stream's leader to step down
-	once    sync.Once
+	mu         sync.Mutex
+	leases     *Leases // nil until the first call of Leases
+	shards     []place
+	ended      ended
+	closed     chan struct{}
+	background sync.WaitGroup       // goroutines that end when closed is closed
+	asked      map[string]time.Time // when takeLead last asked each stream's leader to step down
+	once       sync.Once
 }
 
 // Open opens the log, and creates it if the directory or NATS account is empty. It fails with a
@@ -116,19 +116,16 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 		err = j.serveCores()
 	}
 	if err == nil && j.Alone() {
-		err = j.acked.start(ctx)
+		err = j.fail("finding the end of the event log", j.follower.Start(ctx))
 	}
 	if err != nil {
 		return nil, err
 	}
-	if j.mode == datadir.Standalone {
-		j.leading.Go(j.keepKnown)
-	}
 	if j.cfg.Cluster != nil && j.server != nil {
 		j.awaitOneLeader(ctx)
-		j.leading.Go(j.keepOneLeader)
-		j.leading.Go(j.watchServer)
-		j.leading.Go(j.watchPartitions)
+		j.background.Go(j.keepOneLeader)
+		j.background.Go(j.watchServer)
+		j.background.Go(j.watchPartitions)
 	}
 	return j, nil
 }
@@ -141,7 +138,7 @@ func newJournal(cfg Config) (*Journal, error) {
 	return &Journal{
 		cfg: cfg, log: cfg.Logger, id: uuid.NewString(), path: redact(cfg.URL), listEvery: listEvery,
 		streams: make(map[string]jetstream.Stream), buckets: make(map[string]*Bucket),
-		shards: make([]place, cfg.Shards), recent: newRecent(cfg.Shards), closed: make(chan struct{}), asked: make(map[string]time.Time),
+		shards: make([]place, cfg.Shards), closed: make(chan struct{}), asked: make(map[string]time.Time),
 	}, nil
 }
 
@@ -159,6 +156,9 @@ func (j *Journal) startAndConnect(ctx context.Context) (sizes, error) {
 	c := &j.jet
 	c.Query, c.Sub, c.Reader, c.Retrier = j.query, j.sub, j.reader, j.retrier
 	c.Streams, c.Main, c.Patience, c.Alone = j.streams, streamEvents, j.cfg.Patience, j.Alone()
+	if !j.Alone() {
+		j.hub = live.NewShared(j.sub, j.retrier, j.log)
+	}
 	if j.cfg.Cluster != nil {
 		err = j.awaitQuorum(ctx)
 	}
@@ -192,6 +192,9 @@ func (j *Journal) start() (sizes, error) {
 		return sizes{}, err
 	}
 	j.dir, j.path, j.marker = forwardDir(dir), dir.Path, forwardMarker(dir.Marker)
+	if j.Alone() {
+		j.followOwnEvents(dir)
+	}
 	const access = "check that this user can read the whole directory"
 	disk, err := datadir.NewDisk(j.path)
 	if err != nil {
@@ -256,7 +259,10 @@ func (j *Journal) shut() error {
 	if leases != nil {
 		leases.Close()
 	}
-	j.leading.Wait()
+	j.background.Wait()
+	if j.follower != nil {
+		j.follower.Close()
+	}
 	j.handOver()
 	if j.writer != nil {
 		j.writer.Close()
@@ -271,8 +277,8 @@ func (j *Journal) shut() error {
 		}
 		nc.Close()
 	}
-	if j.live != nil {
-		j.live.close()
+	if j.hub != nil {
+		j.hub.Close()
 	}
 	if j.server != nil {
 		stopServer(j.server)

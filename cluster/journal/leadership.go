@@ -168,7 +168,7 @@ func (j *Journal) keepOneLeader() {
 // untilClosed returns a context that is cancelled when the log is closed or after d.
 func (j *Journal) untilClosed(d time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithTimeout(context.Background(), d)
-	j.leading.Go(func() {
+	j.background.Go(func() {
 		select {
 		case <-j.closed:
 			cancel()

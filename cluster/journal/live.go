@@ -1,36 +1,12 @@
 package journal
 
 import (
-	"sync/atomic"
-
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
+	"github.com/wedsync/wedsync/cluster/journal/internal/live"
 )
 
-// laneSize limits the entries that are queued for the callbacks of Live. Further entries are dropped and
-// counted. A listener can detect the gap from Entry.Prev.
-const laneSize = 8192
-
 // Entry is one event of a channel. Data is the event's JSON as stored; the receiver may keep it.
-type Entry struct {
-	Seq     uint64
-	Prev    uint64 // sequence of the channel's previous event; 0 if none or unknown
-	Channel string
-	Data    []byte
-}
-
-// live delivers new events to listeners.
-type live interface {
-	// listen calls fn for each event on a subject from liveSubject, until stop is called.
-	listen(subject string, fn func(Entry)) (stop func(), err error)
-	// missed returns how many events were dropped because listeners were too slow.
-	missed() uint64
-	close()
-}
-
-type listener struct {
-	fn      func(Entry)
-	stopped atomic.Bool
-}
+type Entry = live.Entry
 
 // Live calls fn for each event that is appended to a matching channel after Live returns. pattern is a channel
 // name or a pattern with *, ** and {name}, as in event.ParsePattern.
@@ -48,6 +24,6 @@ func (j *Journal) Live(pattern string, fn func(Entry)) (stop func(), err error) 
 	if err != nil {
 		return nil, err
 	}
-	stop, err = j.live.listen(subject, fn)
+	stop, err = j.hub.Listen(subject, fn)
 	return stop, j.fail("listening to "+pattern, err)
 }

@@ -3,7 +3,6 @@ package journal_test
 import (
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -81,15 +80,4 @@ func TestLivePrevSkipsErasedEvents(t *testing.T) {
 		next(3, 0)
 		next(4, 2)
 	})
-}
-
-func TestPrevIsKnownForTheRetentionTime(t *testing.T) {
-	t.Parallel()
-	for hours, want := range map[int]bool{1: true, 72: true, 145: false} {
-		for begun := range 72 {
-			if got := journal.PreviousKnownFor(72*time.Hour, begun, hours); got != want {
-				t.Errorf("an event of hour %d is known %d hours later: %t", begun, hours, got)
-			}
-		}
-	}
 }

@@ -1,4 +1,4 @@
-package journal
+package live
 
 import (
 	"context"
@@ -14,9 +14,9 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// republished delivers the events that JetStream republishes to listeners. Subscriptions share a few queues,
+// Shared delivers the events that JetStream republishes to listeners. Subscriptions share a few queues,
 // each with one goroutine, so that ten thousand subscriptions do not need ten thousand goroutines.
-type republished struct {
+type Shared struct {
 	nc      *nats.Conn
 	retrier *stream.Retrier
 	log     zerolog.Logger
@@ -30,10 +30,11 @@ type republished struct {
 	dropped uint64 // events dropped by subscriptions that have since stopped
 }
 
-var _ live = (*republished)(nil)
+var _ Hub = (*Shared)(nil)
 
-func newRepublished(nc *nats.Conn, retrier *stream.Retrier, log zerolog.Logger) *republished {
-	l := &republished{nc: nc, retrier: retrier, log: log, seed: maphash.MakeSeed(), quit: make(chan struct{}), subs: make(map[*nats.Subscription]*listener)}
+// NewShared starts a hub that subscribes on nc.
+func NewShared(nc *nats.Conn, retrier *stream.Retrier, log zerolog.Logger) *Shared {
+	l := &Shared{nc: nc, retrier: retrier, log: log, seed: maphash.MakeSeed(), quit: make(chan struct{}), subs: make(map[*nats.Subscription]*listener)}
 	for range min(runtime.GOMAXPROCS(0), 4) {
 		lane := make(chan *nats.Msg, laneSize)
 		l.lanes = append(l.lanes, lane)
@@ -42,7 +43,8 @@ func newRepublished(nc *nats.Conn, retrier *stream.Retrier, log zerolog.Logger) 
 	return l
 }
 
-func (l *republished) listen(subject string, fn func(Entry)) (func(), error) {
+// Listen implements Hub.
+func (l *Shared) Listen(subject string, fn func(Entry)) (func(), error) {
 	lane := l.lanes[maphash.String(l.seed, subject)%uint64(len(l.lanes))]
 	entry := &listener{fn: fn}
 	sub, err := l.nc.ChanSubscribe(subject, lane)
@@ -57,7 +59,7 @@ func (l *republished) listen(subject string, fn func(Entry)) (func(), error) {
 			l.drop(sub)
 		}
 	}
-	// Flush, so that the server knows of the subscription before listen returns.
+	// Flush, so that the server knows of the subscription before Listen returns.
 	if err := l.retrier.Read(context.Background(), stream.TryTimeout, l.nc.FlushWithContext); err != nil {
 		stop()
 		return nil, err
@@ -65,7 +67,7 @@ func (l *republished) listen(subject string, fn func(Entry)) (func(), error) {
 	return stop, nil
 }
 
-func (l *republished) drop(sub *nats.Subscription) {
+func (l *Shared) drop(sub *nats.Subscription) {
 	missed := missedBy(sub)
 	_ = sub.Unsubscribe()
 	l.mu.Lock()
@@ -74,7 +76,7 @@ func (l *republished) drop(sub *nats.Subscription) {
 	delete(l.subs, sub)
 }
 
-func (l *republished) run(lane <-chan *nats.Msg) {
+func (l *Shared) run(lane <-chan *nats.Msg) {
 	for {
 		select {
 		case m := <-lane:
@@ -85,7 +87,7 @@ func (l *republished) run(lane <-chan *nats.Msg) {
 	}
 }
 
-func (l *republished) deliver(m *nats.Msg) {
+func (l *Shared) deliver(m *nats.Msg) {
 	l.mu.RLock()
 	to := l.subs[m.Sub]
 	l.mu.RUnlock()
@@ -112,13 +114,14 @@ func entryOf(m *nats.Msg) (Entry, error) {
 	return Entry{Seq: seq, Prev: prev, Channel: evsubject.LiveChannel(m.Subject), Data: m.Data}, nil
 }
 
-// close stops the goroutines. Close the connection first.
-func (l *republished) close() {
+// Close implements Hub. Close the connection first.
+func (l *Shared) Close() {
 	close(l.quit)
 	l.running.Wait()
 }
 
-func (l *republished) missed() uint64 {
+// Dropped implements Hub.
+func (l *Shared) Dropped() uint64 {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	n := l.dropped
