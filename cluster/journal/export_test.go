@@ -62,7 +62,6 @@ func RunDecoders(data []byte) {
 	_, _ = datadir.ParseMarker("", data)
 	_ = removed(data)
 	_, _ = ParseManifest(data)
-	_, _ = decodeCores(data)
 	_ = writeWithGap(io.Discard, bytes.NewReader(data), 1)
 }
 
@@ -93,13 +92,7 @@ func Publish(ctx context.Context, j *Journal, subject string) error {
 }
 
 // Leads returns the names of the nodes that lead any stream.
-func Leads(j *Journal) map[string]bool {
-	leads := map[string]bool{}
-	for _, l := range j.raftGroups() {
-		leads[l.leader] = true
-	}
-	return leads
-}
+func Leads(j *Journal) map[string]bool { return j.cores.Leaders() }
 
 // Whole returns an error unless all replicas are complete.
 func Whole(ctx context.Context, j *Journal) error {
@@ -131,7 +124,7 @@ func (c *Config) SetAckTimeout(d time.Duration) { c.ackTimeout = d }
 func (c *Config) SetResultsTimeout(d time.Duration) { c.resultsTimeout = d }
 
 // GiveLead hands this node's leaderships to another node.
-func GiveLead(ctx context.Context, j *Journal, next string) { j.giveLead(ctx, next) }
+func GiveLead(ctx context.Context, j *Journal, next string) { j.cores.GiveLead(ctx, next) }
 
 // RecentBytes is the size of a shard's event cache.
 const RecentBytes = standalone.QueueBytes

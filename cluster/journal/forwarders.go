@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/internal/signal"
+	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
@@ -192,3 +193,7 @@ func (c cacheForwarder) expect(ev *event.Event, data []byte) func() {
 func (j *Journal) appended(ctx context.Context, id string) (uint64, error) {
 	return j.follower.Lookup(ctx, id)
 }
+
+const globalAccount = cores.Account
+
+func (j *Journal) serveProbes() error { return nil }

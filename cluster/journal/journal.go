@@ -16,6 +16,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/internal/signal"
+	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/live"
@@ -59,6 +60,7 @@ type Journal struct {
 	keeper   retention
 	fills    fills
 	hub      live.Hub
+	cores    *cores.Admin                // clusters only
 	follower *standalone.Follower        // single node only
 	streams  map[string]jetstream.Stream // written by Open only
 	buckets  map[string]*Bucket          // written by Open only
@@ -74,8 +76,7 @@ type Journal struct {
 	shards     []place
 	ended      ended
 	closed     chan struct{}
-	background sync.WaitGroup       // goroutines that end when closed is closed
-	asked      map[string]time.Time // when takeLead last asked each stream's leader to step down
+	background sync.WaitGroup // goroutines that end when closed is closed
 	once       sync.Once
 }
 
@@ -113,19 +114,13 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 		err = j.measureFills()
 	}
 	if err == nil && j.cfg.Cluster != nil && j.server != nil {
-		err = j.serveCores()
+		err = j.cores.Start(ctx)
 	}
 	if err == nil && j.Alone() {
 		err = j.fail("finding the end of the event log", j.follower.Start(ctx))
 	}
 	if err != nil {
 		return nil, err
-	}
-	if j.cfg.Cluster != nil && j.server != nil {
-		j.awaitOneLeader(ctx)
-		j.background.Go(j.keepOneLeader)
-		j.background.Go(j.watchServer)
-		j.background.Go(j.watchPartitions)
 	}
 	return j, nil
 }
@@ -138,7 +133,7 @@ func newJournal(cfg Config) (*Journal, error) {
 	return &Journal{
 		cfg: cfg, log: cfg.Logger, id: uuid.NewString(), path: redact(cfg.URL), listEvery: listEvery,
 		streams: make(map[string]jetstream.Stream), buckets: make(map[string]*Bucket),
-		shards: make([]place, cfg.Shards), closed: make(chan struct{}), asked: make(map[string]time.Time),
+		shards: make([]place, cfg.Shards), closed: make(chan struct{}),
 	}, nil
 }
 
@@ -159,10 +154,13 @@ func (j *Journal) startAndConnect(ctx context.Context) (sizes, error) {
 	if !j.Alone() {
 		j.hub = live.NewShared(j.sub, j.retrier, j.log)
 	}
-	if j.cfg.Cluster != nil {
-		err = j.awaitQuorum(ctx)
+	if j.cfg.Cluster == nil {
+		return size, nil
 	}
-	return size, err
+	if err := j.administerCores(); err != nil {
+		return size, err
+	}
+	return size, j.awaitQuorum(ctx)
 }
 
 // wanted returns the marker that this journal would write for a new log.
@@ -263,7 +261,9 @@ func (j *Journal) shut() error {
 	if j.follower != nil {
 		j.follower.Close()
 	}
-	j.handOver()
+	if j.cores != nil {
+		j.cores.Close()
+	}
 	if j.writer != nil {
 		j.writer.Close()
 		j.retrier.Close()
@@ -287,6 +287,19 @@ func (j *Journal) shut() error {
 		return j.dir.Close()
 	}
 	return nil
+}
+
+// untilClosed returns a context that is cancelled when the log is closed or after d.
+func (j *Journal) untilClosed(d time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithTimeout(context.Background(), d)
+	j.background.Go(func() {
+		select {
+		case <-j.closed:
+			cancel()
+		case <-ctx.Done():
+		}
+	})
+	return ctx, cancel
 }
 
 // lost reports whether the embedded server has disabled JetStream, which is permanent until a restart.

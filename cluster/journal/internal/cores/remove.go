@@ -1,4 +1,4 @@
-package journal
+package cores
 
 import (
 	"context"
@@ -12,7 +12,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/wedsync/wedsync/cluster/lease"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // NATS servers identify each other by id, and forget an absent server's name when they restart. The name can be
@@ -37,24 +38,24 @@ func peerID(name string) string {
 }
 
 // restoreNames replaces placeholders with the nodes' names.
-func (j *Journal) restoreNames(ctx context.Context, nodes []CoreNode) error {
+func (a *Admin) restoreNames(ctx context.Context, nodes []CoreNode) error {
 	var names map[string]string // by id
 	for i := range nodes {
 		if !strings.Contains(nodes[i].Name, unnamed) {
 			continue
 		}
 		if names == nil {
-			s, err := j.js.Stream(ctx, streamOf(bucketShards))
+			s, err := a.JS.Stream(ctx, a.LeaseStream)
 			if err != nil {
 				return err
 			}
-			info, err := s.Info(ctx, jetstream.WithSubjectFilter(subjectOf(bucketShards, lease.SessionPrefix+"*")))
+			info, err := s.Info(ctx, jetstream.WithSubjectFilter(a.SessionPrefix+"*"))
 			if err != nil {
 				return err
 			}
 			names = map[string]string{}
 			for subject := range info.State.Subjects {
-				name := strings.TrimPrefix(subject, subjectOf(bucketShards, lease.SessionPrefix))
+				name := strings.TrimPrefix(subject, a.SessionPrefix)
 				names[peerID(name)] = name
 			}
 		}
@@ -65,21 +66,17 @@ func (j *Journal) restoreNames(ctx context.Context, nodes []CoreNode) error {
 	return nil
 }
 
-// RemovePeer permanently removes a core node from the log's cluster. Its replicas are recreated on a core node
-// that has none. It fails with ErrNotFound if there is no such node.
-func (j *Journal) RemovePeer(ctx context.Context, name string) error {
+// Remove permanently removes a core node from the cluster.
+func (a *Admin) Remove(ctx context.Context, name string) error {
 	doing := "removing " + name + " from the log"
-	if j.cfg.Cluster == nil {
-		return fmt.Errorf("%s: %w: the log is not clustered", doing, ErrNotFound)
-	}
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	ctx, cancel := context.WithTimeout(ctx, jsclient.Timeout)
 	defer cancel()
-	if j.server == nil {
-		return j.fail(doing, j.requestRemoval(ctx, name))
+	if a.Server == nil {
+		return a.Fail(doing, a.requestRemoval(ctx, name))
 	}
-	nc, err := j.dial("manage", nats.UserInfo(systemUser, ""))
+	nc, err := a.DialSystem()
 	if err != nil {
-		return j.fail(doing, err)
+		return a.Fail(doing, err)
 	}
 	defer nc.Close()
 	body, err := json.Marshal(server.JSApiMetaServerRemoveRequest{Server: name, Peer: peerID(name)})
@@ -88,7 +85,7 @@ func (j *Journal) RemovePeer(ctx context.Context, name string) error {
 	}
 	m, err := nc.RequestWithContext(ctx, server.JSApiRemoveServer, body)
 	if err != nil {
-		return j.fail(doing, err)
+		return a.Fail(doing, err)
 	}
 	var answer server.JSApiMetaServerRemoveResponse
 	if err := json.Unmarshal(m.Data, &answer); err != nil {
@@ -98,7 +95,7 @@ func (j *Journal) RemovePeer(ctx context.Context, name string) error {
 	case answer.Error == nil && answer.Success:
 		return nil
 	case answer.Error != nil && answer.Error.ErrCode == uint16(server.JSClusterServerNotMemberErr):
-		return fmt.Errorf("%s: %w", doing, ErrNotFound)
+		return fmt.Errorf("%s: %w", doing, stream.ErrNotFound)
 	case answer.Error != nil:
 		return fmt.Errorf("%s: %s", doing, answer.Error.Description)
 	}
@@ -115,28 +112,28 @@ type removal struct {
 	Error   string `json:"error,omitempty"`   // "" on success
 }
 
-func (j *Journal) serveRemovals() error {
-	_, err := j.sub.QueueSubscribe(removeSubject, "cores", func(m *nats.Msg) {
+func (a *Admin) serveRemovals() error {
+	_, err := a.Client.Sub.QueueSubscribe(removeSubject, "cores", func(m *nats.Msg) {
 		var result removal
-		if err := j.RemovePeer(context.Background(), string(m.Data)); err != nil {
-			result = removal{errors.Is(err, ErrNotFound), err.Error()}
+		if err := a.Remove(context.Background(), string(m.Data)); err != nil {
+			result = removal{errors.Is(err, stream.ErrNotFound), err.Error()}
 		}
 		answer, err := json.Marshal(result)
 		if err == nil {
 			err = m.Respond(answer)
 		}
 		if err != nil {
-			j.log.Warn().Err(err).Msg("failed to respond to a request to remove a core node")
+			a.Logger.Warn().Err(err).Msg("failed to respond to a request to remove a core node")
 		}
 	})
 	return err
 }
 
 // requestRemoval asks a core node to remove another one.
-func (j *Journal) requestRemoval(ctx context.Context, name string) error {
-	m, err := j.query.RequestWithContext(ctx, removeSubject, []byte(name))
+func (a *Admin) requestRemoval(ctx context.Context, name string) error {
+	m, err := a.Client.Query.RequestWithContext(ctx, removeSubject, []byte(name))
 	if errors.Is(err, nats.ErrNoResponders) {
-		return fmt.Errorf("%w: no core node handles forwarded removals; send the request directly to a core node", ErrUnavailable)
+		return fmt.Errorf("%w: no core node handles forwarded removals; send the request directly to a core node", stream.ErrUnavailable)
 	}
 	if err != nil {
 		return err
@@ -146,7 +143,7 @@ func (j *Journal) requestRemoval(ctx context.Context, name string) error {
 	case err != nil:
 		return fmt.Errorf("decoding the core node's response: %w", err)
 	case result.Unknown:
-		return ErrNotFound
+		return stream.ErrNotFound
 	case result.Error != "":
 		return errors.New(result.Error)
 	}

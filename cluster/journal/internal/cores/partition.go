@@ -1,4 +1,4 @@
-package journal
+package cores
 
 import (
 	"context"
@@ -33,9 +33,11 @@ const (
 // names another node, it answers only if that node answers its own probe.
 const probeSubject = "cores.reached."
 
-func (j *Journal) serveProbes() error {
-	_, err := j.sub.Subscribe(probeSubject+j.cfg.Node, func(m *nats.Msg) {
-		if other := string(m.Data); other == "" || j.connectedTo(other) && j.probe(context.Background(), other, "", probeTimeout/2) {
+// ServeProbes makes this core node answer the probes of other nodes. Call it before the log is opened, because the
+// log may need a new leader first.
+func (a *Admin) ServeProbes() error {
+	_, err := a.Client.Sub.Subscribe(probeSubject+a.Node, func(m *nats.Msg) {
+		if other := string(m.Data); other == "" || a.connectedTo(other) && a.probe(context.Background(), other, "", probeTimeout/2) {
 			_ = m.Respond(nil) // the requester may have timed out
 		}
 	})
@@ -43,40 +45,40 @@ func (j *Journal) serveProbes() error {
 }
 
 // connectedTo reports whether this node has had a route to another node for at least connectFor.
-func (j *Journal) connectedTo(node string) bool {
-	routes, err := j.server.Routez(&server.RoutezOptions{})
+func (a *Admin) connectedTo(node string) bool {
+	routes, err := a.Server.Routez(&server.RoutezOptions{})
 	return err == nil && slices.ContainsFunc(routes.Routes, func(r *server.RouteInfo) bool {
 		return r.RemoteName == node && time.Since(r.Start) >= connectFor
 	})
 }
 
 // probe reports whether node responds. If other is not empty, node must also be able to reach other.
-func (j *Journal) probe(ctx context.Context, node, other string, within time.Duration) bool {
+func (a *Admin) probe(ctx context.Context, node, other string, within time.Duration) bool {
 	if event.CheckID(node) != nil {
 		return false // the server reports a placeholder until it knows the node's name
 	}
 	return stream.Bounded(ctx, within, func(ctx context.Context) error {
-		_, err := j.query.RequestWithContext(ctx, probeSubject+node, []byte(other))
+		_, err := a.Client.Query.RequestWithContext(ctx, probeSubject+node, []byte(other))
 		return err
 	}) == nil
 }
 
-// watchPartitions hands leadership to a better connected node when necessary, until the log is closed. After a
+// watchPartitions hands leadership to a better connected node when necessary, until ctx is done. After a
 // handover it pauses for leadEvery. With five nodes, each may reach a node that the others cannot, and
 // leadership would otherwise move constantly.
-func (j *Journal) watchPartitions() {
+func (a *Admin) watchPartitions(ctx context.Context) {
 	look := time.NewTimer(serverPollInterval)
 	defer look.Stop()
 	for {
 		select {
 		case <-look.C:
-		case <-j.closed:
+		case <-ctx.Done():
 			return
 		}
 		next := serverPollInterval
-		if silent, heard := j.splitByActivity(); len(silent) > 0 {
-			ctx, cancel := j.untilClosed(leadTimeout)
-			if j.handOverIfPartitioned(ctx, silent, heard) {
+		if silent, heard := a.splitByActivity(); len(silent) > 0 {
+			ctx, cancel := context.WithTimeout(ctx, leadTimeout)
+			if a.handOverIfPartitioned(ctx, silent, heard) {
 				next = leadEvery
 			}
 			cancel()
@@ -87,15 +89,15 @@ func (j *Journal) watchPartitions() {
 
 // handOverIfPartitioned looks for a silent node that this node cannot reach but a heard node can. If there is
 // one, it hands leadership to that heard node and returns true.
-func (j *Journal) handOverIfPartitioned(ctx context.Context, silent, heard []string) bool {
+func (a *Admin) handOverIfPartitioned(ctx context.Context, silent, heard []string) bool {
 	for _, away := range silent {
-		if j.probe(ctx, away, "", probeTimeout) {
+		if a.probe(ctx, away, "", probeTimeout) {
 			continue // slow, but reachable
 		}
 		for _, next := range heard {
-			if j.probe(ctx, next, away, probeTimeout) {
-				j.log.Warn().Str("unreached", away).Str("leader", next).Msg("cannot reach a core node; handing leadership of the log to a node that can")
-				j.giveLead(ctx, next)
+			if a.probe(ctx, next, away, probeTimeout) {
+				a.Logger.Warn().Str("unreached", away).Str("leader", next).Msg("cannot reach a core node; handing leadership of the log to a node that can")
+				a.GiveLead(ctx, next)
 				return true
 			}
 		}
@@ -104,7 +106,7 @@ func (j *Journal) handOverIfPartitioned(ctx context.Context, silent, heard []str
 }
 
 // splitByActivity splits this leader's followers into those that have been silent for silentFor and the rest.
-func (j *Journal) splitByActivity() (silent, heard []string) {
+func (a *Admin) splitByActivity() (silent, heard []string) {
 	note := func(node string, active time.Duration) {
 		if active == 0 || active > silentFor { // 0 means never heard from
 			silent = append(silent, node)
@@ -112,14 +114,14 @@ func (j *Journal) splitByActivity() (silent, heard []string) {
 			heard = append(heard, node)
 		}
 	}
-	if j.server.JetStreamIsLeader() {
-		for _, c := range j.ownCores() {
+	if a.Server.JetStreamIsLeader() {
+		for _, c := range a.ownCores() {
 			note(c.Name, c.Active)
 		}
 	}
-	if j.server.JetStreamIsStreamLeader(globalAccount, streamEvents) {
-		for _, l := range j.raftGroups() {
-			if l.stream != streamEvents {
+	if a.Server.JetStreamIsStreamLeader(Account, a.Client.Main) {
+		for _, l := range a.raftGroups() {
+			if l.stream != a.Client.Main {
 				continue
 			}
 			for _, c := range l.replicas {

@@ -1,4 +1,4 @@
-package journal
+package cores
 
 import (
 	"context"
@@ -8,33 +8,29 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
-
-	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
-	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
 // replicaStateTimeout limits one poll of the servers, because a server that is down never responds.
 const replicaStateTimeout = 2 * time.Second
 
-// missingReplicas describes a stream that has too few complete replicas, or returns "" if there is none. It asks
+// MissingReplicas describes a named stream that has too few complete replicas, or returns "" if there is none. It asks
 // each server what it has stored. Raft's "current" flag is not enough: it means only that a replica knows what
 // it still has to fetch.
-func (j *Journal) missingReplicas(ctx context.Context) (string, error) {
-	nc, err := j.dial("manage", nats.UserInfo(systemUser, ""))
+func (a *Admin) MissingReplicas(ctx context.Context, names []string) (string, error) {
+	nc, err := a.DialSystem()
 	if err != nil {
 		return "", err
 	}
 	defer nc.Close()
-	names := append(backedUp(), streamOf(bucketShards))
 	last := map[string]uint64{} // read first, so that an up-to-date replica has at least these sequences
 	for _, name := range names {
-		s, err := j.js.Stream(ctx, name)
+		s, err := a.JS.Stream(ctx, name)
 		if err != nil {
 			return "", err
 		}
 		last[name] = s.CachedInfo().State.LastSeq
 	}
-	states, err := j.statesOf(ctx, nc)
+	states, err := a.statesOf(ctx, nc)
 	if err != nil {
 		return "", err
 	}
@@ -45,21 +41,21 @@ func (j *Journal) missingReplicas(ctx context.Context) (string, error) {
 				replicas++
 			}
 		}
-		if replicas < j.cfg.Replicas {
-			return fmt.Sprintf("only %d of %d replicas of %s are complete", replicas, j.cfg.Replicas, name), nil
+		if replicas < a.Replicas {
+			return fmt.Sprintf("only %d of %d replicas of %s are complete", replicas, a.Replicas, name), nil
 		}
 	}
 	return "", nil
 }
 
-// statesOf polls the servers for the state of their streams. It returns after Config.Replicas responses or a
+// statesOf polls the servers for the state of their streams. It returns after Replicas responses or a
 // timeout.
-func (j *Journal) statesOf(ctx context.Context, nc *nats.Conn) ([]map[string]server.StreamState, error) {
+func (a *Admin) statesOf(ctx context.Context, nc *nats.Conn) ([]map[string]server.StreamState, error) {
 	answers, err := nc.SubscribeSync(nc.NewInbox())
 	if err != nil {
 		return nil, err
 	}
-	body, err := json.Marshal(server.JSzOptions{Account: globalAccount, Streams: true})
+	body, err := json.Marshal(server.JSzOptions{Account: Account, Streams: true})
 	if err != nil {
 		return nil, err
 	}
@@ -69,7 +65,7 @@ func (j *Journal) statesOf(ctx context.Context, nc *nats.Conn) ([]map[string]ser
 	ctx, cancel := context.WithTimeout(ctx, replicaStateTimeout)
 	defer cancel()
 	var all []map[string]server.StreamState
-	for len(all) < j.cfg.Replicas {
+	for len(all) < a.Replicas {
 		m, err := answers.NextMsgWithContext(ctx)
 		if ctx.Err() != nil {
 			break
@@ -92,23 +88,4 @@ func (j *Journal) statesOf(ctx context.Context, nc *nats.Conn) ([]map[string]ser
 		all = append(all, has)
 	}
 	return all, nil
-}
-
-// awaitReplicas waits until every replica of every stream is complete.
-func (j *Journal) awaitReplicas(ctx context.Context) error {
-	if j.mode != datadir.Cluster {
-		return nil
-	}
-	for {
-		missing, err := j.missingReplicas(ctx)
-		switch {
-		case err == nil && missing == "":
-			return nil
-		case err != nil && !isTransient(err):
-			return j.storeError(err)
-		case ctx.Err() != nil:
-			return j.storeError(fmt.Errorf("%s: %w", missing, ctx.Err()))
-		}
-		jsclient.Pause(ctx, 200*time.Millisecond)
-	}
 }

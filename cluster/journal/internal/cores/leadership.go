@@ -1,4 +1,4 @@
-package journal
+package cores
 
 import (
 	"context"
@@ -17,38 +17,38 @@ const handOverTimeout = 3 * time.Second
 
 // handOver transfers this node's leaderships to other nodes before shutdown, so that they need not wait for an
 // election timeout. It is best effort: if it fails, a normal election follows.
-func (j *Journal) handOver() {
-	if j.cfg.Cluster == nil || j.server == nil || j.streams[streamEvents] == nil || !j.query.IsConnected() {
+func (a *Admin) handOver() {
+	if a.Server == nil || a.Client.Streams[a.Client.Main] == nil || !a.Client.Query.IsConnected() {
 		return // not a core node, or never opened
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), handOverTimeout)
 	defer cancel()
 	next := "" // one successor for all streams, so that none has to move twice
-	nodes, _ := j.CoreNodes(ctx)
+	nodes, _ := a.List(ctx)
 	for _, p := range nodes {
-		if p.Name != j.cfg.Node && p.Online && p.Current {
+		if p.Name != a.Node && p.Online && p.Current {
 			next = p.Name
 		}
 	}
-	j.giveLead(ctx, next)
+	a.GiveLead(ctx, next)
 }
 
-// giveLead steps down from everything that this node leads, in favor of the preferred node if one is named. The
+// GiveLead steps down from everything that this node leads, in favor of the preferred node if one is named. The
 // event log goes first, because its leader takes over the other streams.
-func (j *Journal) giveLead(ctx context.Context, preferred string) {
-	all := j.raftGroups()
-	first := slices.IndexFunc(all, func(l raftGroup) bool { return l.stream == streamEvents })
+func (a *Admin) GiveLead(ctx context.Context, preferred string) {
+	all := a.raftGroups()
+	first := slices.IndexFunc(all, func(l raftGroup) bool { return l.stream == a.Client.Main })
 	if first > 0 {
 		all[0], all[first] = all[first], all[0]
 	}
 	for _, l := range all {
-		if l.leader == j.cfg.Node {
-			j.stepDown(ctx, j.query, l.stepDown, preferred)
+		if l.leader == a.Node {
+			a.stepDown(ctx, a.Client.Query, l.stepDown, preferred)
 		}
 	}
-	if j.server.JetStreamIsLeader() {
-		if nc, err := j.dial("manage", nats.UserInfo(systemUser, "")); err == nil {
-			j.stepDown(ctx, nc, server.JSApiLeaderStepDown, preferred)
+	if a.Server.JetStreamIsLeader() {
+		if nc, err := a.DialSystem(); err == nil {
+			a.stepDown(ctx, nc, server.JSApiLeaderStepDown, preferred)
 			nc.Close()
 		}
 	}
@@ -62,8 +62,8 @@ type raftGroup struct {
 }
 
 // raftGroups returns the streams that this node has a replica of.
-func (j *Journal) raftGroups() (all []raftGroup) {
-	here, err := j.server.JszAccount(&server.JSzOptions{Account: globalAccount, Streams: true})
+func (a *Admin) raftGroups() (all []raftGroup) {
+	here, err := a.Server.JszAccount(&server.JSzOptions{Account: Account, Streams: true})
 	if err != nil {
 		return nil // JetStream has stopped
 	}
@@ -75,10 +75,17 @@ func (j *Journal) raftGroups() (all []raftGroup) {
 	return all
 }
 
-const globalAccount = "$G" // the NATS account that contains all streams
+// Leaders returns the names of the nodes that lead any stream. It includes "" if a stream has no leader.
+func (a *Admin) Leaders() map[string]bool {
+	leaders := map[string]bool{}
+	for _, l := range a.raftGroups() {
+		leaders[l.leader] = true
+	}
+	return leaders
+}
 
 // stepDown asks a leader to step down, in favor of the preferred node if one is named. It is best effort.
-func (j *Journal) stepDown(ctx context.Context, nc *nats.Conn, subject, preferred string) {
+func (a *Admin) stepDown(ctx context.Context, nc *nats.Conn, subject, preferred string) {
 	var body []byte
 	if preferred != "" {
 		body = []byte(`{"placement":{"preferred":"` + preferred + `"}}`)
@@ -88,28 +95,28 @@ func (j *Journal) stepDown(ctx context.Context, nc *nats.Conn, subject, preferre
 		return err
 	})
 	if err != nil {
-		j.log.Debug().Err(err).Str("subject", subject).Msg("no response to a leader step-down request")
+		a.Logger.Debug().Err(err).Str("subject", subject).Msg("no response to a leader step-down request")
 	}
 }
 
-// watchServer polls the local server, until the log is closed, for changes that the server does not announce:
+// watchServer polls the local server, until ctx is done, for changes that the server does not announce:
 // failure, recovery, and the loss of a stream's leadership. A node that was paused or partitioned misses the
 // announcement of its successor.
-func (j *Journal) watchServer() {
+func (a *Admin) watchServer(ctx context.Context) {
 	look := time.NewTicker(serverPollInterval)
 	defer look.Stop()
 	led := map[string]bool{}
 	for {
 		select {
 		case <-look.C:
-		case <-j.closed:
+		case <-ctx.Done():
 			return
 		}
-		j.updateFailed()
-		for name := range j.jet.Moves {
-			leads := j.server.JetStreamIsStreamLeader(globalAccount, name)
+		a.Poll()
+		for name := range a.Client.Moves {
+			leads := a.Server.JetStreamIsStreamLeader(Account, name)
 			if led[name] && !leads {
-				j.moved(name)
+				a.Moved(name)
 			}
 			led[name] = leads
 		}
@@ -119,7 +126,7 @@ func (j *Journal) watchServer() {
 const serverPollInterval = 500 * time.Millisecond
 
 const (
-	// Open waits up to leadWait for one node to lead all streams, and checks every leadPause.
+	// Start waits up to leadWait for one node to lead all streams, and checks every leadPause.
 	leadWait  = 5 * time.Second
 	leadPause = 100 * time.Millisecond
 	// The event log's leader checks for streams with other leaders leadQuiet after each election, and every
@@ -131,68 +138,54 @@ const (
 
 // awaitOneLeader waits up to leadWait for one node to lead all streams. Moving the leaders after startup would
 // stall reads and writes.
-func (j *Journal) awaitOneLeader(ctx context.Context) {
+func (a *Admin) awaitOneLeader(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, leadWait)
 	defer cancel()
-	for !j.takeLead(ctx) && ctx.Err() == nil {
+	for !a.takeLead(ctx) && ctx.Err() == nil {
 		jsclient.Pause(ctx, leadPause)
 	}
 }
 
-// keepOneLeader calls takeLead after each election, until the log is closed. Elections take seconds. If one node
+// keepOneLeader calls takeLead after each election, until ctx is done. Elections take seconds. If one node
 // leads all streams, only the failure of that node causes an election.
-func (j *Journal) keepOneLeader() {
-	elected := j.jet.Elected.Wait()
+func (a *Admin) keepOneLeader(ctx context.Context) {
+	elected := a.Client.Elected.Wait()
 	look := time.NewTimer(0)
 	defer look.Stop()
 	for {
 		select {
 		case <-elected:
-			elected = j.jet.Elected.Wait()
+			elected = a.Client.Elected.Wait()
 			look.Reset(leadQuiet)
 			continue
 		case <-look.C:
 			look.Reset(leadEvery)
-		case <-j.closed:
+		case <-ctx.Done():
 			return
 		}
-		if !j.server.JetStreamIsStreamLeader(globalAccount, streamEvents) {
+		if !a.Server.JetStreamIsStreamLeader(Account, a.Client.Main) {
 			continue
 		}
-		ctx, cancel := j.untilClosed(leadTimeout)
-		j.takeLead(ctx)
+		ctx, cancel := context.WithTimeout(ctx, leadTimeout)
+		a.takeLead(ctx)
 		cancel()
 	}
-}
-
-// untilClosed returns a context that is cancelled when the log is closed or after d.
-func (j *Journal) untilClosed(d time.Duration) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithTimeout(context.Background(), d)
-	j.background.Go(func() {
-		select {
-		case <-j.closed:
-			cancel()
-		case <-ctx.Done():
-		}
-	})
-	return ctx, cancel
 }
 
 // takeLead reports whether one node already leads all streams. If this node leads the event log, it also asks
 // for the leadership of the other streams. It skips streams whose local replica is lagging, and asks for each
 // stream at most once per leadEvery, because a failed election leaves a stream without a leader for seconds.
-func (j *Journal) takeLead(ctx context.Context) bool {
-	here := j.server.JetStreamIsStreamLeader(globalAccount, streamEvents)
-	leads := map[string]bool{}
-	for _, l := range j.raftGroups() {
-		leads[l.leader] = true
-		if !here || l.leader == "" || l.leader == j.cfg.Node || !j.server.JetStreamIsStreamCurrent(globalAccount, l.stream) {
+func (a *Admin) takeLead(ctx context.Context) bool {
+	here := a.Server.JetStreamIsStreamLeader(Account, a.Client.Main)
+	leaders := a.Leaders()
+	for _, l := range a.raftGroups() {
+		if !here || l.leader == "" || l.leader == a.Node || !a.Server.JetStreamIsStreamCurrent(Account, l.stream) {
 			continue
 		}
-		if last, ok := j.asked[l.stepDown]; !ok || time.Since(last) > leadEvery {
-			j.asked[l.stepDown] = time.Now()
-			j.stepDown(ctx, j.query, l.stepDown, j.cfg.Node)
+		if last, ok := a.asked[l.stepDown]; !ok || time.Since(last) > leadEvery {
+			a.asked[l.stepDown] = time.Now()
+			a.stepDown(ctx, a.Client.Query, l.stepDown, a.Node)
 		}
 	}
-	return len(leads) == 1 && !leads[""]
+	return len(leaders) == 1 && !leaders[""]
 }

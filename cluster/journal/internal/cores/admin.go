@@ -1,0 +1,70 @@
+// Package cores administers the core nodes of a clustered log. It lists and removes them, checks their replicas, and
+// decides which one leads: one node leads all streams, and hands over when it stops or is partitioned from a peer.
+//
+// On a core node, Start starts three goroutines, which watch the server, the elections and the peers until Close.
+// The subscriptions that serve other nodes end with the connection.
+package cores
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+	"github.com/rs/zerolog"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+)
+
+// Account is the NATS account that contains all streams.
+const Account = "$G"
+
+// Admin administers the core nodes from one node of the cluster. Set its fields before the first call. List, Remove
+// and MissingReplicas are safe for concurrent use.
+type Admin struct {
+	Node     string
+	Server   *server.Server   // nil on an edge node
+	Client   *jsclient.Client // its Main stream is the event log
+	JS       jetstream.JetStream
+	Replicas int
+	Logger   zerolog.Logger
+
+	// LeaseStream has a subject for every node that ever had a lease: SessionPrefix followed by the node's name.
+	LeaseStream, SessionPrefix string
+
+	DialSystem func() (*nats.Conn, error)          // connects as the server's administrator
+	Fail       func(doing string, err error) error // wraps the errors that are returned
+	Moved      func(stream string)                 // called when this node has lost a stream's leadership
+	Poll       func()                              // called regularly, to check the health of the local server
+
+	asked   map[string]time.Time // when takeLead last asked each stream's leader to step down
+	stop    context.CancelFunc
+	running sync.WaitGroup
+}
+
+// Start makes this core node serve edge nodes and manage leadership. It waits briefly for one node to lead all
+// streams.
+func (a *Admin) Start(ctx context.Context) error {
+	if err := errors.Join(a.serveRemovals(), a.serveList()); err != nil {
+		return err
+	}
+	a.asked = map[string]time.Time{}
+	a.awaitOneLeader(ctx)
+	ctx, a.stop = context.WithCancel(context.WithoutCancel(ctx))
+	a.running.Go(func() { a.keepOneLeader(ctx) })
+	a.running.Go(func() { a.watchServer(ctx) })
+	a.running.Go(func() { a.watchPartitions(ctx) })
+	return nil
+}
+
+// Close stops the goroutines and hands this node's leaderships to other nodes.
+func (a *Admin) Close() {
+	if a.stop != nil {
+		a.stop()
+		a.running.Wait()
+	}
+	a.handOver()
+}

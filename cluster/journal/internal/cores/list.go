@@ -1,0 +1,126 @@
+package cores
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
+)
+
+// CoreNode describes the replication state of one core node.
+type CoreNode struct {
+	Name    string        `json:"name"`
+	Copy    bool          `json:"copy"`    // has a replica of the event log; with more core nodes than replicas, some do not
+	Leader  bool          `json:"leader"`  // leads the event log
+	Online  bool          `json:"online"`  // was heard from recently
+	Current bool          `json:"current"` // its replica has all committed entries
+	Lag     uint64        `json:"lag"`     // entries that it has yet to replicate
+	Active  time.Duration `json:"active"`  // time since it was last heard from
+}
+
+// List returns the state of the core nodes, sorted by name. If the log is unavailable, it returns this node's own
+// knowledge along with the error.
+func (a *Admin) List(ctx context.Context) ([]CoreNode, error) {
+	info, err := a.Client.Streams[a.Client.Main].Info(ctx)
+	if err != nil {
+		known, _ := a.members(ctx)
+		return known, a.Fail("listing the core nodes", err)
+	}
+	var nodes []CoreNode
+	if c := info.Cluster; c != nil {
+		if c.Leader != "" {
+			nodes = append(nodes, CoreNode{Name: c.Leader, Copy: true, Leader: true, Online: true, Current: true})
+		}
+		for _, r := range c.Replicas {
+			nodes = append(nodes, CoreNode{Name: r.Name, Copy: true, Online: !r.Offline, Current: r.Current, Lag: r.Lag, Active: r.Active})
+		}
+	}
+	members, err := a.members(ctx)
+	if err != nil {
+		return nil, a.Fail("listing the core nodes", err)
+	}
+	for _, p := range members {
+		i := slices.IndexFunc(nodes, func(other CoreNode) bool { return other.Name == p.Name })
+		switch {
+		case i < 0:
+			nodes = append(nodes, p)
+		case !p.Online && !nodes[i].Leader: // the leader has just responded, so it is online
+			nodes[i].Online = false
+		}
+	}
+	if err := a.restoreNames(ctx, nodes); err != nil {
+		return nil, a.Fail("looking up the names of the core nodes", err)
+	}
+	slices.SortFunc(nodes, func(a, b CoreNode) int { return cmp.Compare(a.Name, b.Name) })
+	return nodes, nil
+}
+
+// coresSubject is the subject on which edge nodes request the list of core nodes. The response is JSON.
+const coresSubject = "cores.ask"
+
+// serveList makes this core node handle the requests of edge nodes to list the core nodes.
+func (a *Admin) serveList() error {
+	_, err := a.Client.Sub.QueueSubscribe(coresSubject, "cores", func(m *nats.Msg) {
+		answer, err := json.Marshal(a.ownCores())
+		if err == nil {
+			err = m.Respond(answer)
+		}
+		if err != nil {
+			a.Logger.Warn().Err(err).Msg("failed to send the list of core nodes to another node")
+		}
+	})
+	return err
+}
+
+// members returns the members of the JetStream meta group, including those without a replica of the event log. On
+// an edge node it returns nil if no core node handles coresSubject.
+func (a *Admin) members(ctx context.Context) ([]CoreNode, error) {
+	if a.Server != nil {
+		return a.ownCores(), nil
+	}
+	m, err := a.Client.Query.RequestWithContext(ctx, coresSubject, nil)
+	if errors.Is(err, nats.ErrNoResponders) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return decodeCores(m.Data)
+}
+
+func decodeCores(data []byte) ([]CoreNode, error) {
+	var nodes []CoreNode
+	if err := json.Unmarshal(data, &nodes); err != nil {
+		return nil, fmt.Errorf("decoding the list of core nodes: %w", err)
+	}
+	return nodes, nil
+}
+
+// ownCores returns the core nodes known to the local server, or nil if its JetStream has stopped. A node counts
+// as online only while there is a route to it, because the server can report a dead node as online for minutes
+// (nats-server 2.15.2).
+func (a *Admin) ownCores() []CoreNode {
+	info, err := a.Server.Jsz(&server.JSzOptions{})
+	if err != nil || info.Meta == nil {
+		return nil
+	}
+	routes, err := a.Server.Routez(&server.RoutezOptions{})
+	if err != nil {
+		return nil
+	}
+	connected := map[string]bool{a.Node: true}
+	for _, r := range routes.Routes {
+		connected[r.RemoteName] = true
+	}
+	nodes := make([]CoreNode, len(info.Meta.Replicas))
+	for i, r := range info.Meta.Replicas {
+		nodes[i] = CoreNode{Name: r.Name, Online: !r.Offline && connected[r.Name], Active: r.Active}
+	}
+	return nodes
+}
