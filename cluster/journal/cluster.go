@@ -6,15 +6,12 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"net"
-	"net/url"
-	"strconv"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -52,79 +49,15 @@ func (c *Cluster) validate(bad func(format string, args ...any)) {
 	}
 	for name, list := range addresses {
 		for _, addr := range list {
-			if _, _, err := splitAddr(addr); err != nil {
+			if _, _, err := natsserver.SplitAddr(addr); err != nil {
 				bad("%s: %q is not a valid host:port: %w", name, addr, err)
 			}
 		}
 	}
 }
 
-func splitAddr(addr string) (host string, port int, err error) {
-	host, text, err := net.SplitHostPort(addr)
-	if err != nil {
-		return "", 0, err
-	}
-	n, err := strconv.ParseUint(text, 10, 16)
-	return host, int(n), err
-}
-
-// clustered adds the cluster settings to a server's options.
-func (c *Cluster) clustered(opts *server.Options, auth *authenticator) error {
-	var err error
-	opts.DontListen = false
-	if opts.Host, opts.Port, err = splitAddr(c.Clients); err != nil {
-		return err
-	}
-	opts.Cluster.Name = clusterName
-	if opts.Cluster.Host, opts.Cluster.Port, err = splitAddr(c.Routes); err != nil {
-		return err
-	}
-	for _, peer := range c.Peers { // including this node: the count sets the size of the initial quorum
-		opts.Routes = append(opts.Routes, &url.URL{Scheme: "nats", Host: peer})
-	}
-	opts.Cluster.ConnectBackoff = false // reconnect to a restarted node immediately
-	opts.ConnectErrorReports, opts.ReconnectErrorReports = routeReports, routeReports
-	opts.Cluster.PingInterval, opts.Cluster.MaxPingsOut = routePing, routePingsOut
-	// Raft has a dedicated connection. All other traffic belongs to one account and so uses one pooled
-	// connection. More connections would carry only pings.
-	opts.Cluster.PoolSize = 1
-	// With Raft, an acknowledged write can be lost in a power failure unless it is synced first. That makes the
-	// periodic sync unnecessary, and it would keep an idle node busy.
-	opts.SyncAlways, opts.SyncInterval = true, 0
-	opts.CustomClientAuthentication = auth
-	if c.TLS != nil {
-		opts.TLSConfig, opts.TLSTimeout, opts.TLSVerify = c.TLS, tlsTimeout.Seconds(), true
-		opts.Cluster.TLSConfig, opts.Cluster.TLSTimeout = staggerRoutes(c.TLS, opts.ServerName), tlsTimeout.Seconds()
-	}
-	return nil
-}
-
-const (
-	clusterName = "wedsync"
-	tlsTimeout  = 5 * time.Second
-	// A route is closed if a ping is still unanswered when the next one is due.
-	routePing     = 2 * time.Second
-	routePingsOut = 1
-	// An unreachable node is retried every second. One in routeReports failures is logged.
-	routeReports = 60
-)
-
-// systemUser is the NATS user for server administration. It can connect only from within this process.
-const systemUser = "system"
-
-// authenticator admits every client that has passed the TLS handshake, but restricts systemUser.
-type authenticator struct{ server *server.Server }
-
-// Check implements server.Authentication.
-func (d *authenticator) Check(c server.ClientAuthentication) bool {
-	if c.GetOpts().Username != systemUser {
-		return true
-	}
-	if _, remote := c.RemoteAddress().(*net.TCPAddr); remote {
-		return false
-	}
-	c.RegisterUser(&server.User{Username: systemUser, Account: d.server.SystemAccount()})
-	return true
+func (c *Cluster) network() natsserver.Network {
+	return natsserver.Network{Routes: c.Routes, Clients: c.Clients, Peers: c.Peers, TLS: c.TLS}
 }
 
 // awaitQuorum waits until the log's servers have elected a leader.

@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/lease"
 )
 
@@ -40,7 +41,7 @@ func (j *Journal) administerCores() error {
 	j.cores = &cores.Admin{
 		Node: j.cfg.Node, Server: j.server, Client: &j.jet, JS: j.js, Replicas: j.cfg.Replicas, Logger: j.log,
 		LeaseStream: streamOf(bucketShards), SessionPrefix: subjectOf(bucketShards, lease.SessionPrefix),
-		DialSystem: func() (*nats.Conn, error) { return j.dial("manage", nats.UserInfo(systemUser, "")) },
+		DialSystem: func() (*nats.Conn, error) { return j.dial("manage", nats.UserInfo(natsserver.SystemUser, "")) },
 		Fail:       j.fail, Moved: j.moved, Poll: j.updateFailed,
 	}
 	if j.server == nil || j.cfg.Replicas == 1 {

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
-	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
@@ -25,9 +24,6 @@ const (
 	MaxWaiting      = stream.MaxWaiting
 	MaxWaitingBytes = stream.MaxWaitingBytes
 )
-
-// NewServerLog returns what the embedded server logs to.
-func NewServerLog(log zerolog.Logger) server.Logger { return &serverLog{log: log} }
 
 // SetDiskFree overrides the free disk space that the journal sees.
 func (j *Journal) SetDiskFree(free *atomic.Int64) {
@@ -102,12 +98,6 @@ func Whole(ctx context.Context, j *Journal) error {
 	}
 	return err
 }
-
-// Route staggering.
-var (
-	InTurn = staggerRoutes
-	TurnOf = staggerDelay
-)
 
 // ListEvery sets how often watches list all keys again.
 func ListEvery(j *Journal, d time.Duration) { j.listEvery = d }

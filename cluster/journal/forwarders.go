@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rs/zerolog"
@@ -17,6 +18,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -197,3 +199,28 @@ func (j *Journal) appended(ctx context.Context, id string) (uint64, error) {
 const globalAccount = cores.Account
 
 func (j *Journal) serveProbes() error { return nil }
+
+type authenticator struct{ server *server.Server }
+
+func (a *authenticator) Check(c server.ClientAuthentication) bool {
+	return (&natsserver.Authenticator{Server: a.server}).Check(c)
+}
+
+func (c *Cluster) clustered(opts *server.Options, auth *authenticator) error {
+	err := c.network().Apply(opts, nil)
+	opts.CustomClientAuthentication = auth
+	return err
+}
+
+type serverLog struct {
+	natsserver.Log
+	log zerolog.Logger
+}
+
+func (l *serverLog) Warnf(format string, v ...any) {
+	(&natsserver.Log{Logger: l.log}).Warnf(format, v...)
+}
+func (l *serverLog) Errorf(format string, v ...any) {
+	(&natsserver.Log{Logger: l.log}).Errorf(format, v...)
+}
+func (l *serverLog) reason() string { return l.Fatal() }

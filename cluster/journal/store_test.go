@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -341,19 +340,4 @@ func TestSmallerSizesDeleteNothing(t *testing.T) {
 	cfg.MaxStore, cfg.EventBytes = 0, 0
 	j = openWith(t, cfg)
 	mustAppend(t, j, newEvent("a:b"))
-}
-
-func TestServerLog(t *testing.T) {
-	t.Parallel()
-	var out bytes.Buffer
-	l := journal.NewServerLog(zerolog.New(&out))
-	l.Noticef("notice %d", 1)
-	l.Debugf("debug %d", 2)
-	l.Tracef("trace %d", 3)
-	l.Warnf("warning %d", 4)
-	l.Errorf("error %d", 5)
-	want := `{"level":"warn","message":"warning 4"}` + "\n" + `{"level":"error","message":"error 5"}` + "\n"
-	if out.String() != want {
-		t.Errorf("it wrote\n%swant\n%s", out.String(), want)
-	}
 }

@@ -1,4 +1,4 @@
-package journal
+package natsserver
 
 import (
 	"crypto/tls"

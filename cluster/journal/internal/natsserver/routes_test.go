@@ -1,4 +1,4 @@
-package journal_test
+package natsserver
 
 import (
 	"crypto/tls"
@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // slowConn is a connection that delays its writes.
@@ -33,7 +32,7 @@ func TestRouteHandshakesAreStaggered(t *testing.T) {
 		from, to     string
 		delay, waits time.Duration
 	}{
-		{"n2", "n1", 100 * time.Millisecond, journal.TurnOf(200 * time.Millisecond)},
+		{"n2", "n1", 100 * time.Millisecond, staggerDelay(200 * time.Millisecond)},
 		{"n1", "n2", 100 * time.Millisecond, 0},
 		{"n2", "n1", time.Millisecond, 0},
 	} {
@@ -41,10 +40,10 @@ func TestRouteHandshakesAreStaggered(t *testing.T) {
 			here, there := net.Pipe()
 			connected := make(chan error)
 			go func() {
-				connected <- tls.Client(slowConn{here, c.delay}, journal.InTurn(ring.TLS(c.from), c.from)).HandshakeContext(t.Context())
+				connected <- tls.Client(slowConn{here, c.delay}, staggerRoutes(ring.TLS(c.from), c.from)).HandshakeContext(t.Context())
 			}()
 			begun := time.Now()
-			if err := tls.Server(slowConn{there, c.delay}, journal.InTurn(ring.TLS(c.to), c.to)).HandshakeContext(t.Context()); err != nil {
+			if err := tls.Server(slowConn{there, c.delay}, staggerRoutes(ring.TLS(c.to), c.to)).HandshakeContext(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			if err := <-connected; err != nil {

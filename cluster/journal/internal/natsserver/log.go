@@ -1,4 +1,4 @@
-package journal
+package natsserver
 
 import (
 	"fmt"
@@ -9,42 +9,47 @@ import (
 	"github.com/rs/zerolog"
 )
 
-var _ server.Logger = (*serverLog)(nil)
+var _ server.Logger = (*Log)(nil)
 
-// serverLog forwards the embedded server's warnings and errors, and remembers its first fatal error.
-type serverLog struct {
-	log zerolog.Logger
+// Log forwards the embedded server's warnings and errors, and remembers its first fatal error.
+type Log struct {
+	Logger zerolog.Logger
 
 	mu    sync.Mutex
 	fatal string
 }
 
-func (l *serverLog) Noticef(string, ...any) {}
-func (l *serverLog) Debugf(string, ...any)  {}
-func (l *serverLog) Tracef(string, ...any)  {}
+// Noticef discards the message.
+func (l *Log) Noticef(string, ...any) {}
 
-// Warnf drops expected warnings: that certificates are not checked against host names (see Cluster.TLS), and
+// Debugf discards the message.
+func (l *Log) Debugf(string, ...any) {}
+
+// Tracef discards the message.
+func (l *Log) Tracef(string, ...any) {}
+
+// Warnf drops expected warnings: that certificates are not checked against host names (see journal.Cluster.TLS), and
 // those about streams during shutdown.
-func (l *serverLog) Warnf(format string, v ...any) {
+func (l *Log) Warnf(format string, v ...any) {
 	text := fmt.Sprintf(format, v...)
 	if strings.Contains(text, "will not be verified") || strings.Contains(text, "store is closed") || strings.Contains(text, "blocking snapshot") {
 		return
 	}
-	l.log.Warn().Msg(text)
+	l.Logger.Warn().Msg(text)
 }
 
 // Errorf drops the first failure to connect to a node, which is normal when nodes start or stop together. A
 // lasting failure is logged later (see routeReports).
-func (l *serverLog) Errorf(format string, v ...any) {
+func (l *Log) Errorf(format string, v ...any) {
 	text := fmt.Sprintf(format, v...)
 	if strings.Contains(text, "connect to route (attempt 1)") {
 		return
 	}
-	l.log.Error().Msg(text)
+	l.Logger.Error().Msg(text)
 }
 
 // Fatalf records the error. The server then shuts down, but the process keeps running.
-func (l *serverLog) Fatalf(format string, v ...any) {
+func (l *Log) Fatalf(format string, v ...any) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.fatal == "" {
@@ -52,7 +57,8 @@ func (l *serverLog) Fatalf(format string, v ...any) {
 	}
 }
 
-func (l *serverLog) reason() string {
+// Fatal returns the first fatal error, or "" if there was none.
+func (l *Log) Fatal() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.fatal
