@@ -1,10 +1,8 @@
 package journal
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"io"
 	"sync/atomic"
 	"time"
 
@@ -58,7 +56,6 @@ func RunDecoders(data []byte) {
 	_, _ = datadir.ParseMarker("", data)
 	_ = removed(data)
 	_, _ = ParseManifest(data)
-	_ = writeWithGap(io.Discard, bytes.NewReader(data), 1)
 }
 
 // ChooseSizes returns the bounds of EV, DL, REC, DEAD and of the buckets together.

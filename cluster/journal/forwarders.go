@@ -14,6 +14,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/internal/signal"
+	"github.com/wedsync/wedsync/cluster/journal/internal/backupfile"
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
@@ -224,3 +225,13 @@ func (l *serverLog) Errorf(format string, v ...any) {
 	(&natsserver.Log{Logger: l.log}).Errorf(format, v...)
 }
 func (l *serverLog) reason() string { return l.Fatal() }
+
+const (
+	backupFormat = backupfile.Format
+	epochGap     = backupfile.EpochGap
+)
+
+var (
+	withGap      = backupfile.WithGap
+	snapshotFile = backupfile.SnapshotFile
+)
