@@ -77,6 +77,7 @@ type Journal struct {
 	ended      ended
 	closed     chan struct{}
 	background sync.WaitGroup // goroutines that end when closed is closed
+	markClosed func()         // closes closed; may be called more than once
 	once       sync.Once
 }
 
@@ -130,10 +131,11 @@ func newJournal(cfg Config) (*Journal, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
+	closed := make(chan struct{})
 	return &Journal{
 		cfg: cfg, log: cfg.Logger, id: uuid.NewString(), path: redact(cfg.URL), listEvery: listEvery,
 		streams: make(map[string]jetstream.Stream), buckets: make(map[string]*Bucket),
-		shards: make([]place, cfg.Shards), closed: make(chan struct{}),
+		shards: make([]place, cfg.Shards), closed: closed, markClosed: sync.OnceFunc(func() { close(closed) }),
 	}, nil
 }
 
@@ -232,7 +234,7 @@ func (j *Journal) ShardOf(id string) int { return shardOf(id, j.cfg.Shards) }
 func (j *Journal) Close(ctx context.Context) error {
 	var err error
 	j.once.Do(func() {
-		close(j.closed)
+		j.markClosed()
 		done := make(chan error, 1)
 		go func() { done <- j.shut() }()
 		select {
@@ -246,6 +248,7 @@ func (j *Journal) Close(ctx context.Context) error {
 
 // shut stops everything that Open started.
 func (j *Journal) shut() error {
+	j.markClosed() // after a failed Open, Close has not done so
 	var closing sync.WaitGroup
 	for i := range j.shards {
 		closing.Go(j.shards[i].close) // saves the pending acknowledgements
