@@ -3,6 +3,7 @@ package journal
 import (
 	"context"
 	"errors"
+	"math"
 	"sync/atomic"
 	"time"
 
@@ -134,7 +135,7 @@ func (j *Journal) AppendPast(ctx context.Context, channel, id string) (bool, err
 }
 
 // SaveIDs saves the deduplication index.
-func (j *Journal) SaveIDs() error { return j.follower.SaveIndex() }
+func (j *Journal) SaveIDs() error { return j.follower.SaveIndex(context.Background(), math.MaxUint64) }
 
 // IDsFile is the name of the saved index in the store's directory.
 const IDsFile = standalone.IndexFile

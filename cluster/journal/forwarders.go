@@ -107,7 +107,7 @@ type forwarders struct {
 }
 
 func (j *Journal) forwardBefore() {
-	j.leading, j.recent = &j.background, cacheForwarder{j}
+	j.leading, j.recent, j.known = &j.background, cacheForwarder{j}, cacheForwarder{j}
 	j.resumed, j.elected, j.resumes = &j.jet.Resumed, &j.jet.Elected, &j.jet.Resumes
 }
 
@@ -235,3 +235,13 @@ var (
 	withGap      = backupfile.WithGap
 	snapshotFile = backupfile.SnapshotFile
 )
+
+func (j *Journal) readKnown(context.Context) error { return nil }
+func (j *Journal) saveKnown(_ any, upTo uint64) error {
+	return j.follower.SaveIndex(context.Background(), upTo)
+}
+
+func (c cacheForwarder) all() (any, uint64) {
+	_, last, _ := c.j.jet.Bounds(context.Background(), streamEvents)
+	return nil, last
+}

@@ -46,11 +46,13 @@ type Follower struct {
 
 	cfg     Config
 	index   dedupIndex
-	saved   uint64        // last sequence in the index file; used only by SaveIndex
 	wake    chan struct{} // a gap was found
 	reading chan struct{} // held while the log is read; unlike a mutex, a caller can stop waiting for it
 	stop    context.CancelFunc
 	running sync.WaitGroup
+
+	saving sync.Mutex
+	saved  uint64 // last sequence that SaveIndex has written
 
 	mu     sync.Mutex
 	last   uint64 // every event up to this one was passed on, or is older than the Follower

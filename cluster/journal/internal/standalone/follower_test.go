@@ -61,13 +61,9 @@ type fixture struct {
 
 func newFixture(t *testing.T) *fixture {
 	t.Helper()
-	hub := live.NewLocal(time.Hour)
-	t.Cleanup(hub.Close)
 	f := &fixture{t: t, log: &memoryLog{last: 2}, heard: make(chan uint64, 16)}
-	f.Follower = standalone.NewFollower(standalone.Config{
-		Log: f.log, Stream: "EV", Epoch: func() string { return "epoch" }, Dir: &datadir.Dir{Path: t.TempDir()}, DedupWindow: time.Hour, Live: hub,
-	})
-	if _, err := hub.Listen("live.>", func(e live.Entry) { f.heard <- e.Seq }); err != nil {
+	f.Follower = restart(t, f.log, &datadir.Dir{Path: t.TempDir()})
+	if _, err := f.Live.Listen("live.>", func(e live.Entry) { f.heard <- e.Seq }); err != nil {
 		t.Fatal(err)
 	}
 	f.expectID(2)

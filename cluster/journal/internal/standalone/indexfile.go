@@ -1,11 +1,13 @@
 package standalone
 
 import (
+	"cmp"
 	"context"
 	"encoding/gob"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"time"
@@ -34,7 +36,7 @@ func (f *Follower) loadIndex(ctx context.Context) error {
 		return err
 	}
 	first, err := f.cfg.Log.Since(ctx, f.cfg.Stream, evsubject.All, now.Add(-f.cfg.DedupWindow))
-	if err != nil || first == 0 {
+	if err != nil {
 		return err
 	}
 	// limit caps a stored time at now, in case the clock was set back, and gives it a monotonic reading.
@@ -42,12 +44,16 @@ func (f *Follower) loadIndex(ctx context.Context) error {
 	minutes, upTo, err := readIndex(filepath.Join(f.cfg.Dir.Path, IndexFile), f.cfg.Epoch(), end)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		f.cfg.Logger.Warn().Err(err).Msg("cannot use the saved deduplication index; rebuilding it from the log")
+		// After a power failure, the file may be ahead of the log. It would look valid once the log has grown.
+		if err := f.writeIndex(nil, 0); err != nil {
+			return fmt.Errorf("discarding the saved deduplication index: %w", err)
+		}
 	}
 	for i := range minutes {
 		minutes[i].Begun = limit(minutes[i].Begun)
 	}
 	f.index.restore(minutes, upTo)
-	return f.scan(ctx, max(first-1, upTo), func(m *jetstream.RawStreamMsg) {
+	return f.scan(ctx, max(cmp.Or(first, end+1)-1, upTo), func(m *jetstream.RawStreamMsg) {
 		f.index.add(m.Header.Get(jetstream.MsgIDHeader), m.Sequence, limit(m.Time))
 	})
 }
@@ -62,23 +68,35 @@ func (f *Follower) saveRegularly(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		if err := f.SaveIndex(); err != nil {
+		if err := f.SaveIndex(ctx, math.MaxUint64); err != nil && ctx.Err() == nil {
 			f.cfg.Logger.Warn().Err(err).Msg("failed to save the deduplication index; after a restart, the first event will wait while it is rebuilt from the log")
 		}
 	}
 }
 
-// SaveIndex writes the index file, unless the index is unchanged or not loaded yet. It must not be called
-// concurrently with itself.
-func (f *Follower) SaveIndex() error {
-	if _, filled := f.gaps(); filled == 0 {
+// SaveIndex writes the index file, unless it is up to date or already covers the events up to seq. Call it before
+// removing recent events from the log, because the index could not be rebuilt from them.
+func (f *Follower) SaveIndex(ctx context.Context, seq uint64) error {
+	if err := f.catchUp(ctx); err != nil {
+		return err
+	}
+	f.saving.Lock()
+	defer f.saving.Unlock()
+	if f.saved >= seq {
 		return nil
 	}
 	minutes, upTo := f.index.snapshot()
 	if upTo == f.saved {
 		return nil
 	}
+	if err := f.writeIndex(minutes, upTo); err != nil {
+		return fmt.Errorf("saving the deduplication index: %w", err)
+	}
 	f.saved = upTo
+	return nil
+}
+
+func (f *Follower) writeIndex(minutes []minute, upTo uint64) error {
 	return f.cfg.Dir.Replace(IndexFile, func(w io.Writer) error {
 		out := gob.NewEncoder(w)
 		err := out.Encode(fileHeader{f.cfg.Epoch(), upTo})
