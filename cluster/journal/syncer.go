@@ -51,7 +51,7 @@ func (j *Journal) startSyncer(context.Context) error {
 		fsync = (*os.File).Sync
 	}
 	j.syncer = syncer{}
-	defer func() { go j.closeSyncer() }()
+	defer j.background.Go(j.closeSyncer)
 	for _, name := range j.cfg.syncedStreams() {
 		s, err := disksync.Open(disksync.Config{
 			Dir:     filepath.Join(j.dir.path, logDir, server.JetStreamStoreDir, server.DEFAULT_GLOBAL_ACCOUNT, "streams", name),
@@ -71,9 +71,9 @@ func (j *Journal) startSyncer(context.Context) error {
 	return nil
 }
 
-// closeSyncer waits until the server has stopped, and then closes the syncer's files.
+// closeSyncer waits until the journal is closed, and then closes the syncer's files.
 func (j *Journal) closeSyncer() {
-	j.server.WaitForShutdown()
+	<-j.closed
 	for _, s := range j.syncer {
 		s.Close()
 	}
