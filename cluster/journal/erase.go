@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
 )
 
 // Selection selects the data to erase.
@@ -137,5 +138,5 @@ func (j *Journal) erase(ctx context.Context, name, subject string, selects func(
 			return i, fmt.Errorf("after %d of %d: %w", i, len(found), err)
 		}
 	}
-	return len(found), nil
+	return len(found), j.syncStream(ctx, name, disksync.All)
 }

@@ -151,7 +151,7 @@ func (j *Journal) startAndConnect(ctx context.Context) (sizes, error) {
 	}
 	j.forwardAfter()
 	c := &j.jet
-	c.Query, c.Sub, c.Reader, c.Retrier = j.query, j.sub, j.reader, j.retrier
+	c.Query, c.Sub, c.Reader, c.Retrier, c.Sync = j.query, j.sub, j.reader, j.retrier, j.syncEvents
 	c.Streams, c.Main, c.Patience, c.Alone = j.streams, streamEvents, j.cfg.Patience, j.Alone()
 	if !j.Alone() {
 		j.hub = live.NewShared(j.sub, j.retrier, j.log)

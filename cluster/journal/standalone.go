@@ -17,7 +17,7 @@ func (c Config) retryWindow() time.Duration { return min(c.Patience+2*c.ackTimeo
 
 // followOwnEvents sets up the in-memory state of a single node. It does not use the log yet.
 func (j *Journal) followOwnEvents(dir *datadir.Dir) {
-	hub := live.NewLocal(j.cfg.EventAge)
+	hub := live.NewLocal(j.cfg.EventAge, j.syncEvents)
 	j.hub, j.follower = hub, standalone.NewFollower(standalone.Config{
 		Log: &j.jet, Stream: streamEvents, Epoch: j.Epoch, Dir: dir, DedupWindow: dedupWindow, Live: hub, Logger: j.log,
 	})

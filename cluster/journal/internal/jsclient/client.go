@@ -29,9 +29,12 @@ type Client struct {
 	Reader   jetstream.JetStream // serves bulk reads
 	Retrier  *stream.Retrier
 	Streams  map[string]jetstream.Stream // the open streams, by name
-	Main     string                      // name of a stream whose number of replicas applies to all streams
+	Main     string                      // name of the event stream; its number of replicas applies to all streams
 	Patience time.Duration               // how long a scan waits for a lagging replica
 	Alone    bool                        // the server runs in this process and has no other client
+	// Sync returns when the Main stream is on disk up to seq, if that is required. Page calls it, because its callers
+	// pass events on to clients and vendors.
+	Sync func(ctx context.Context, seq uint64) error
 
 	// The owner of the connections reports changes in these fields. It increments the counter before it notifies.
 	Resumes atomic.Uint64 // number of reconnects of Sub

@@ -129,7 +129,10 @@ func (c *Client) Page(ctx context.Context, name, subject string, after uint64, l
 		}
 		return err
 	})
-	return n, last, cmp.Or(err, begun)
+	if err = cmp.Or(err, begun); err == nil && name == c.Main {
+		err = c.Sync(ctx, last.Seq)
+	}
+	return n, last, err
 }
 
 func (c *Client) pageOnce(ctx context.Context, name, subject string, after uint64, limit int, fn func(*jetstream.RawStreamMsg)) (n int, last Position, err error) {

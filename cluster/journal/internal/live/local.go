@@ -2,6 +2,7 @@ package live
 
 import (
 	"bytes"
+	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -21,7 +22,7 @@ type Local struct {
 	listeners *gsl.GenericSublist[*listener]
 	lane      chan call
 	dropped   atomic.Uint64
-	quit      chan struct{}
+	stop      context.CancelFunc
 	running   sync.WaitGroup
 
 	mu    sync.Mutex
@@ -36,10 +37,12 @@ type call struct {
 	entry Entry
 }
 
-// NewLocal starts a hub for a log that keeps events for eventAge.
-func NewLocal(eventAge time.Duration) *Local {
-	l := &Local{listeners: gsl.NewSublist[*listener](), lane: make(chan call, laneSize), quit: make(chan struct{}), heads: channelHeads{age: eventAge}}
-	l.running.Go(l.run)
+// NewLocal starts a hub for a log that keeps events for eventAge. The hub calls sync before it passes an event to a
+// listener, and drops the event if sync fails.
+func NewLocal(eventAge time.Duration, sync func(ctx context.Context, seq uint64) error) *Local {
+	ctx, stop := context.WithCancel(context.Background())
+	l := &Local{listeners: gsl.NewSublist[*listener](), lane: make(chan call, laneSize), stop: stop, heads: channelHeads{age: eventAge}}
+	l.running.Go(func() { l.run(ctx, sync) })
 	return l
 }
 
@@ -86,18 +89,20 @@ func (l *Local) Dropped() uint64 { return l.dropped.Load() }
 
 // Close implements Hub.
 func (l *Local) Close() {
-	close(l.quit)
+	l.stop()
 	l.running.Wait()
 }
 
-func (l *Local) run() {
+func (l *Local) run(ctx context.Context, sync func(context.Context, uint64) error) {
 	for {
 		select {
 		case c := <-l.lane:
-			if !c.to.stopped.Load() {
+			if sync(ctx, c.entry.Seq) != nil {
+				l.dropped.Add(1) // the listener detects the gap from the next entry's Prev
+			} else if !c.to.stopped.Load() {
 				c.to.fn(c.entry)
 			}
-		case <-l.quit:
+		case <-ctx.Done():
 			return
 		}
 	}

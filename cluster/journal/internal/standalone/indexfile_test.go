@@ -13,7 +13,7 @@ import (
 // restart returns a new Follower of the log, as after a restart of the node.
 func restart(t *testing.T, log standalone.Log, dir *datadir.Dir) *standalone.Follower {
 	t.Helper()
-	hub := live.NewLocal(time.Hour)
+	hub := live.NewLocal(time.Hour, func(context.Context, uint64) error { return nil })
 	t.Cleanup(hub.Close)
 	return standalone.NewFollower(standalone.Config{Log: log, Stream: "EV", Epoch: func() string { return "epoch" }, Dir: dir, DedupWindow: time.Hour, Live: hub})
 }
