@@ -12,7 +12,6 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
-	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -71,7 +70,7 @@ func (j *Journal) awaitQuorum(ctx context.Context) error {
 			return nil
 		}
 		if ctx.Err() != nil {
-			return storeerr.New(j.path, fmt.Errorf("%w: %w", ErrUnavailable, err), "start the other core nodes, and check that they can reach each other")
+			return &StoreError{j.path, fmt.Errorf("%w: %w", ErrUnavailable, err), "start the other core nodes, and check that they can reach each other"}
 		}
 		if time.Since(loggedAt) > 5*time.Second {
 			loggedAt = time.Now()

@@ -8,14 +8,21 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
-	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 	"github.com/wedsync/wedsync/cluster/lease"
 )
 
 // CoreNode describes the replication state of one core node.
-type CoreNode = cores.CoreNode
+type CoreNode struct {
+	Name    string        `json:"name"`
+	Copy    bool          `json:"copy"`    // has a replica of the event log; with more core nodes than replicas, some do not
+	Leader  bool          `json:"leader"`  // leads the event log
+	Online  bool          `json:"online"`  // was heard from recently
+	Current bool          `json:"current"` // its replica has all committed entries
+	Lag     uint64        `json:"lag"`     // entries that it has yet to replicate
+	Active  time.Duration `json:"active"`  // time since it was last heard from
+}
 
 // CoreNodes returns the state of the log's core nodes, sorted by name, or nil if the log is not clustered. A
 // node that has left is listed, and counts toward the quorum size, until it is removed. If the log is
@@ -24,7 +31,12 @@ func (j *Journal) CoreNodes(ctx context.Context) ([]CoreNode, error) {
 	if j.cfg.Cluster == nil {
 		return nil, nil
 	}
-	return j.cores.List(ctx)
+	list, err := j.cores.List(ctx)
+	var nodes []CoreNode
+	for _, n := range list {
+		nodes = append(nodes, CoreNode(n))
+	}
+	return nodes, err
 }
 
 // RemovePeer permanently removes a core node from the log's cluster. Its replicas are recreated on a core node
@@ -57,7 +69,7 @@ func (j *Journal) missingReplicas(ctx context.Context) (string, error) {
 
 // awaitReplicas waits until every replica of every stream is complete.
 func (j *Journal) awaitReplicas(ctx context.Context) error {
-	if j.mode != datadir.Cluster {
+	if j.mode != modeCluster {
 		return nil
 	}
 	for {

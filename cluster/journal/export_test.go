@@ -1,8 +1,10 @@
 package journal
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"io"
 	"math"
 	"sync/atomic"
 	"time"
@@ -10,7 +12,6 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/standalone"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -54,9 +55,10 @@ func RunDecoders(data []byte) {
 	_, _ = decodeDelivery(data)
 	_, _ = decodeLetter(data)
 	_, _ = decodeMark(data)
-	_, _ = datadir.ParseMarker("", data)
+	_, _ = parseMarker("", data)
 	_ = removed(data)
 	_, _ = ParseManifest(data)
+	_ = writeWithGap(io.Discard, bytes.NewReader(data), 1)
 }
 
 // ChooseSizes returns the bounds of EV, DL, REC, DEAD and of the buckets together.

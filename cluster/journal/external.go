@@ -1,10 +1,6 @@
 package journal
 
-import (
-	"fmt"
-
-	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
-)
+import "fmt"
 
 // The oldest supported NATS version, which is the first with atomic batch publishing.
 const (
@@ -17,9 +13,9 @@ func (j *Journal) checkExternal() error {
 	version := j.pub.ConnectedServerVersion()
 	var major, minor int
 	if n, _ := fmt.Sscanf(version, "%d.%d", &major, &minor); n == 2 && (major < oldestMajor || major == oldestMajor && minor < oldestMinor) {
-		return storeerr.New(
+		return &StoreError{
 			j.path, fmt.Errorf("%w: the NATS server has version %s", ErrForeign, version),
-			fmt.Sprintf("use %d.%d or newer", oldestMajor, oldestMinor))
+			fmt.Sprintf("use %d.%d or newer", oldestMajor, oldestMinor)}
 
 	}
 	if largest := j.pub.MaxPayload(); largest < maxMessage {

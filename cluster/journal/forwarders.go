@@ -14,7 +14,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/internal/signal"
-	"github.com/wedsync/wedsync/cluster/journal/internal/backupfile"
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
@@ -32,17 +31,13 @@ var (
 )
 
 const (
-	markerFile     = datadir.MarkerFile
-	logDir         = datadir.LogDir
-	modeStandalone = datadir.Standalone
-	modeCluster    = datadir.Cluster
-	modeExternal   = datadir.External
-	beginWork      = datadir.BeginWork
-	finishWork     = datadir.FinishWork
+	markerFile = datadir.MarkerFile
+	logDir     = datadir.LogDir
+	beginWork  = datadir.BeginWork
+	finishWork = datadir.FinishWork
 )
 
 type (
-	marker    datadir.Marker
 	directory struct {
 		*datadir.Dir
 		path string
@@ -53,10 +48,9 @@ type (
 	}
 )
 
-func forwardMarker(m datadir.Marker) marker { return marker(m) }
-func forwardDir(d *datadir.Dir) *directory  { return &directory{d, d.Path} }
-func forwardDisk(d *datadir.Disk) *disk     { return &disk{d, d.Reserve} }
-func (d *directory) write(m marker) error   { return d.WriteMarker(datadir.Marker(m)) }
+func forwardDir(d *datadir.Dir) *directory { return &directory{d, d.Path} }
+func forwardDisk(d *datadir.Disk) *disk    { return &disk{d, d.Reserve} }
+func (d *directory) write(m marker) error  { return d.Replace(datadir.MarkerFile, m.encode) }
 func (d *directory) replace(name string, write func(io.Writer) error) error {
 	return d.Replace(name, write)
 }
@@ -68,15 +62,6 @@ func (d *disk) Check(p datadir.Purpose) error {
 		return nil
 	}
 	return d.Disk.Check(p)
-}
-
-func (m marker) check(path string, wanted marker) error {
-	return datadir.Marker(m).Check(path, datadir.Marker(wanted))
-}
-
-func parseMarker(path string, data []byte) (marker, error) {
-	m, err := datadir.ParseMarker(path, data)
-	return marker(m), err
 }
 
 const (
@@ -225,16 +210,6 @@ func (l *serverLog) Errorf(format string, v ...any) {
 	(&natsserver.Log{Logger: l.log}).Errorf(format, v...)
 }
 func (l *serverLog) reason() string { return l.Fatal() }
-
-const (
-	backupFormat = backupfile.Format
-	epochGap     = backupfile.EpochGap
-)
-
-var (
-	withGap      = backupfile.WithGap
-	snapshotFile = backupfile.SnapshotFile
-)
 
 func (j *Journal) readKnown(context.Context) error { return nil }
 func (j *Journal) saveKnown(_ any, upTo uint64) error {

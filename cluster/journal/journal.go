@@ -21,7 +21,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/journal/internal/live"
 	"github.com/wedsync/wedsync/cluster/journal/internal/standalone"
-	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -167,43 +166,38 @@ func (j *Journal) startAndConnect(ctx context.Context) (sizes, error) {
 
 // wanted returns the marker that this journal would write for a new log.
 func (j *Journal) wanted() marker {
-	m := datadir.NewMarker(j.mode, j.cfg.Shards)
+	m := newMarker(j.mode, j.cfg)
 	m.Restoring = j.restoring
-	return forwardMarker(m)
+	return m
 }
 
 // start determines the mode. For an embedded log, it also opens the directory and starts the server.
 func (j *Journal) start() (sizes, error) {
-	j.mode = datadir.Standalone
+	j.mode = modeStandalone
 	if j.cfg.URL != "" {
-		j.mode = datadir.External
+		j.mode = modeExternal
 	}
 	if c := j.cfg.Cluster; c != nil {
-		j.mode, j.path = datadir.Cluster, strings.Join(c.Servers, ",")
+		j.mode, j.path = modeCluster, strings.Join(c.Servers, ",")
 	}
 	if j.cfg.Dir == "" {
 		return chooseSizes(j.cfg, j.path, 0)
 	}
-	j.path = j.cfg.Dir
-	m := datadir.NewMarker(j.mode, j.cfg.Shards)
-	m.Restoring = j.restoring && j.Alone() // a shared log keeps this flag in its marker bucket
-	dir, err := datadir.Open(j.cfg.Dir, m)
-	if err != nil {
+	if err := j.openDirectory(); err != nil {
 		return sizes{}, err
 	}
-	j.dir, j.path, j.marker = forwardDir(dir), dir.Path, forwardMarker(dir.Marker)
 	if j.Alone() {
-		j.followOwnEvents(dir)
+		j.followOwnEvents(j.dir.Dir)
 	}
 	const access = "check that this user can read the whole directory"
 	disk, err := datadir.NewDisk(j.path)
 	if err != nil {
-		return sizes{}, storeerr.New(j.path, err, access)
+		return sizes{}, &StoreError{j.path, err, access}
 	}
 	j.disk = forwardDisk(disk)
 	room, err := disk.Room()
 	if err != nil {
-		return sizes{}, storeerr.New(j.path, err, access)
+		return sizes{}, &StoreError{j.path, err, access}
 	}
 	size, err := chooseSizes(j.cfg, j.path, room)
 	if err != nil {
@@ -213,14 +207,11 @@ func (j *Journal) start() (sizes, error) {
 	return size, err
 }
 
-// EmptyDir reports whether a directory has no data of a clustered log.
-func EmptyDir(dir string) bool { return datadir.Empty(dir) }
-
 // Epoch identifies the event log. Sequences are comparable only within one epoch.
 func (j *Journal) Epoch() string { return j.epoch }
 
 // Alone reports whether this node is the only one that can use the log.
-func (j *Journal) Alone() bool { return j.mode == datadir.Standalone }
+func (j *Journal) Alone() bool { return j.mode == modeStandalone }
 
 // Shards returns the number of shards, which never changes.
 func (j *Journal) Shards() int { return j.marker.Shards }

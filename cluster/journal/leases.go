@@ -3,7 +3,6 @@ package journal
 import (
 	"strconv"
 
-	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/lease"
 )
 
@@ -23,7 +22,7 @@ func (j *Journal) Leases() *Leases {
 	defer j.mu.Unlock()
 	if j.leases == nil {
 		j.leases = lease.New(lease.Config{
-			Store: j.buckets[bucketShards], Node: j.cfg.Node, TTL: j.cfg.LeaseTTL, Alone: j.mode == datadir.Standalone, Closed: j.closed,
+			Store: j.buckets[bucketShards], Node: j.cfg.Node, TTL: j.cfg.LeaseTTL, Alone: j.mode == modeStandalone, Closed: j.closed,
 			Logger: j.log.With().Str("component", "leases").Logger(),
 		})
 	}

@@ -6,7 +6,12 @@ import (
 )
 
 // Entry is one event of a channel. Data is the event's JSON as stored; the receiver may keep it.
-type Entry = live.Entry
+type Entry struct {
+	Seq     uint64
+	Prev    uint64 // sequence of the channel's previous event; 0 if none or unknown
+	Channel string
+	Data    []byte
+}
 
 // Live calls fn for each event that is appended to a matching channel after Live returns. pattern is a channel
 // name or a pattern with *, ** and {name}, as in event.ParsePattern.
@@ -24,6 +29,6 @@ func (j *Journal) Live(pattern string, fn func(Entry)) (stop func(), err error) 
 	if err != nil {
 		return nil, err
 	}
-	stop, err = j.hub.Listen(subject, fn)
+	stop, err = j.hub.Listen(subject, func(e live.Entry) { fn(Entry(e)) })
 	return stop, j.fail("listening to "+pattern, err)
 }

@@ -1,20 +1,82 @@
 package journal
 
-import "github.com/wedsync/wedsync/cluster/journal/internal/backupfile"
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+)
 
 // ManifestFile is the file that a backup writes last. A folder without it does not contain a complete backup.
-const ManifestFile = backupfile.ManifestFile
+const ManifestFile = "manifest.json"
+
+// backupFormat is the manifest version that this release writes, and the highest that it can read.
+const backupFormat = 1
 
 // Manifest describes the contents of a backup.
-type Manifest = backupfile.Manifest
+type Manifest struct {
+	Format  int              `json:"format"`
+	Made    time.Time        `json:"made"`
+	Node    string           `json:"node"`
+	Mode    string           `json:"mode"`
+	Epoch   string           `json:"epoch"`
+	Shards  int              `json:"shards"`
+	Online  bool             `json:"online"` // the log stayed in use during and after the backup
+	Streams []BackedUpStream `json:"streams"`
+	// Shared contains the encrypted secrets that the nodes of a cluster share, by name.
+	Shared map[string][]byte `json:"shared,omitempty"`
+}
 
 // BackedUpStream describes one stream in a backup. Each stream is a JetStream snapshot in its own file.
-type BackedUpStream = backupfile.BackedUpStream
+type BackedUpStream struct {
+	Name   string              `json:"name"`
+	Bytes  int64               `json:"bytes"` // size of the file
+	SHA256 string              `json:"sha256"`
+	Config server.StreamConfig `json:"config"`
+	State  server.StreamState  `json:"state"`
+}
+
+// File returns the name of the stream's file in the backup folder.
+func (s BackedUpStream) File() string { return snapshotFile(s.Name) }
+
+func snapshotFile(name string) string { return name + ".snapshot" }
 
 // ParseManifest parses a manifest. It fails with ErrForeign if data is not a valid manifest, and with ErrNewer
 // if a newer release wrote it.
 func ParseManifest(data []byte) (Manifest, error) {
-	return backupfile.ParseManifest(data, backedUp(), MaxShards)
+	var m Manifest
+	if err := json.Unmarshal(data, &m); err != nil || m.Format < 1 {
+		// In a newer manifest, any field except the format may have changed.
+		var newer struct{ Format int }
+		if json.Unmarshal(data, &newer) != nil || newer.Format <= backupFormat {
+			return m, fmt.Errorf("%s: %w: it is not a backup manifest", ManifestFile, ErrForeign)
+		}
+		m.Format = newer.Format
+	}
+	if m.Format > backupFormat {
+		return m, fmt.Errorf("%s: %w (format %d; this release reads up to %d); restore with the newer release", ManifestFile, ErrNewer, m.Format, backupFormat)
+	}
+	known := backedUp()
+	var lacks []string
+	for _, name := range known {
+		if !slices.ContainsFunc(m.Streams, func(s BackedUpStream) bool { return s.Name == name }) {
+			lacks = append(lacks, name)
+		}
+	}
+	for i, s := range m.Streams {
+		if !slices.Contains(known, s.Name) || s.Config.Name != s.Name || slices.ContainsFunc(m.Streams[:i], func(o BackedUpStream) bool { return o.Name == s.Name }) {
+			return m, fmt.Errorf("%s: %w: the stream %.80q is unknown or listed twice", ManifestFile, ErrForeign, s.Name)
+		}
+	}
+	switch {
+	case len(lacks) > 0:
+		return m, fmt.Errorf("%s: %w: the streams %q are missing", ManifestFile, ErrForeign, lacks)
+	case m.Shards < 1 || m.Shards > MaxShards || m.Epoch == "":
+		return m, fmt.Errorf("%s: %w: the shard count %d or the epoch %.80q is invalid", ManifestFile, ErrForeign, m.Shards, m.Epoch)
+	}
+	return m, nil
 }
 
 // backedUp returns the streams of a backup, in the order in which they are copied. The snapshots are taken at

@@ -13,32 +13,32 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// CoreNode describes the replication state of one core node.
-type CoreNode struct {
+// Node is the replication state of one core node; see journal.CoreNode. Edge nodes receive it as JSON.
+type Node struct {
 	Name    string        `json:"name"`
-	Copy    bool          `json:"copy"`    // has a replica of the event log; with more core nodes than replicas, some do not
-	Leader  bool          `json:"leader"`  // leads the event log
-	Online  bool          `json:"online"`  // was heard from recently
-	Current bool          `json:"current"` // its replica has all committed entries
-	Lag     uint64        `json:"lag"`     // entries that it has yet to replicate
-	Active  time.Duration `json:"active"`  // time since it was last heard from
+	Copy    bool          `json:"copy"`
+	Leader  bool          `json:"leader"`
+	Online  bool          `json:"online"`
+	Current bool          `json:"current"`
+	Lag     uint64        `json:"lag"`
+	Active  time.Duration `json:"active"`
 }
 
 // List returns the state of the core nodes, sorted by name. If the log is unavailable, it returns this node's own
 // knowledge along with the error.
-func (a *Admin) List(ctx context.Context) ([]CoreNode, error) {
+func (a *Admin) List(ctx context.Context) ([]Node, error) {
 	info, err := a.Client.Streams[a.Client.Main].Info(ctx)
 	if err != nil {
 		known, _ := a.members(ctx)
 		return known, a.Fail("listing the core nodes", err)
 	}
-	var nodes []CoreNode
+	var nodes []Node
 	if c := info.Cluster; c != nil {
 		if c.Leader != "" {
-			nodes = append(nodes, CoreNode{Name: c.Leader, Copy: true, Leader: true, Online: true, Current: true})
+			nodes = append(nodes, Node{Name: c.Leader, Copy: true, Leader: true, Online: true, Current: true})
 		}
 		for _, r := range c.Replicas {
-			nodes = append(nodes, CoreNode{Name: r.Name, Copy: true, Online: !r.Offline, Current: r.Current, Lag: r.Lag, Active: r.Active})
+			nodes = append(nodes, Node{Name: r.Name, Copy: true, Online: !r.Offline, Current: r.Current, Lag: r.Lag, Active: r.Active})
 		}
 	}
 	members, err := a.members(ctx)
@@ -46,7 +46,7 @@ func (a *Admin) List(ctx context.Context) ([]CoreNode, error) {
 		return nil, a.Fail("listing the core nodes", err)
 	}
 	for _, p := range members {
-		i := slices.IndexFunc(nodes, func(other CoreNode) bool { return other.Name == p.Name })
+		i := slices.IndexFunc(nodes, func(other Node) bool { return other.Name == p.Name })
 		switch {
 		case i < 0:
 			nodes = append(nodes, p)
@@ -57,7 +57,7 @@ func (a *Admin) List(ctx context.Context) ([]CoreNode, error) {
 	if err := a.restoreNames(ctx, nodes); err != nil {
 		return nil, a.Fail("looking up the names of the core nodes", err)
 	}
-	slices.SortFunc(nodes, func(a, b CoreNode) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(nodes, func(a, b Node) int { return cmp.Compare(a.Name, b.Name) })
 	return nodes, nil
 }
 
@@ -80,7 +80,7 @@ func (a *Admin) serveList() error {
 
 // members returns the members of the JetStream meta group, including those without a replica of the event log. On
 // an edge node it returns nil if no core node handles coresSubject.
-func (a *Admin) members(ctx context.Context) ([]CoreNode, error) {
+func (a *Admin) members(ctx context.Context) ([]Node, error) {
 	if a.Server != nil {
 		return a.ownCores(), nil
 	}
@@ -94,8 +94,8 @@ func (a *Admin) members(ctx context.Context) ([]CoreNode, error) {
 	return decodeCores(m.Data)
 }
 
-func decodeCores(data []byte) ([]CoreNode, error) {
-	var nodes []CoreNode
+func decodeCores(data []byte) ([]Node, error) {
+	var nodes []Node
 	if err := json.Unmarshal(data, &nodes); err != nil {
 		return nil, fmt.Errorf("decoding the list of core nodes: %w", err)
 	}
@@ -105,7 +105,7 @@ func decodeCores(data []byte) ([]CoreNode, error) {
 // ownCores returns the core nodes known to the local server, or nil if its JetStream has stopped. A node counts
 // as online only while there is a route to it, because the server can report a dead node as online for minutes
 // (nats-server 2.15.2).
-func (a *Admin) ownCores() []CoreNode {
+func (a *Admin) ownCores() []Node {
 	info, err := a.Server.Jsz(&server.JSzOptions{})
 	if err != nil || info.Meta == nil {
 		return nil
@@ -118,9 +118,9 @@ func (a *Admin) ownCores() []CoreNode {
 	for _, r := range routes.Routes {
 		connected[r.RemoteName] = true
 	}
-	nodes := make([]CoreNode, len(info.Meta.Replicas))
+	nodes := make([]Node, len(info.Meta.Replicas))
 	for i, r := range info.Meta.Replicas {
-		nodes[i] = CoreNode{Name: r.Name, Online: !r.Offline && connected[r.Name], Active: r.Active}
+		nodes[i] = Node{Name: r.Name, Online: !r.Offline && connected[r.Name], Active: r.Active}
 	}
 	return nodes
 }

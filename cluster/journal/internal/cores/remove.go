@@ -38,7 +38,7 @@ func peerID(name string) string {
 }
 
 // restoreNames replaces placeholders with the nodes' names.
-func (a *Admin) restoreNames(ctx context.Context, nodes []CoreNode) error {
+func (a *Admin) restoreNames(ctx context.Context, nodes []Node) error {
 	var names map[string]string // by id
 	for i := range nodes {
 		if !strings.Contains(nodes[i].Name, unnamed) {

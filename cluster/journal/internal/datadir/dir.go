@@ -1,9 +1,8 @@
-// Package datadir owns the directory of an embedded log: the lock that keeps other processes out, the marker that
-// identifies the store, and the reserve of free disk space. It starts no goroutines.
+// Package datadir owns the directory of an embedded log: the lock that keeps other processes out, the atomic
+// replacement of its files, and the reserve of free disk space. It starts no goroutines.
 package datadir
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -11,8 +10,6 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-
-	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
 )
 
 // The files in the directory.
@@ -22,23 +19,38 @@ const (
 	LogDir     = "log"          // JetStream's data
 )
 
-// Dir is an embedded store's directory, locked for this process.
-type Dir struct {
-	Path   string // absolute
-	lock   *os.File
-	Marker Marker
+// Sentinel errors, which package journal exports.
+var (
+	ErrLocked  = errors.New("the store is in use by another process")
+	ErrForeign = errors.New("the data is incompatible or damaged")
+)
+
+// Error reports why a directory cannot be used, and how to fix it.
+type Error struct {
+	Path string
+	Err  error
+	Do   string
 }
 
-// Open locks the directory and reads its marker, or initializes an empty directory. It never writes to
-// a directory that contains other data.
-func Open(dir string, m Marker) (_ *Dir, err error) {
+func (e *Error) Error() string { return fmt.Sprintf("%s: %v; %s", e.Path, e.Err, e.Do) }
+
+// Unwrap returns Err.
+func (e *Error) Unwrap() error { return e.Err }
+
+// Dir is an embedded store's directory, locked for this process.
+type Dir struct {
+	Path string // absolute
+	lock *os.File
+}
+
+// Open creates the directory if necessary, and locks it. It never writes to a directory that contains other data.
+func Open(dir string) (*Dir, error) {
 	path, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, err
 	}
-	const access = "check that the path is correct and that this user can write there"
 	if err := os.MkdirAll(path, 0o750); err != nil {
-		return nil, storeerr.New(path, err, access)
+		return nil, &Error{path, err, "check that the path is correct and that this user can write there"}
 	}
 	if err := refuseForeign(path); err != nil {
 		return nil, err
@@ -47,26 +59,7 @@ func Open(dir string, m Marker) (_ *Dir, err error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() {
-		if err != nil {
-			_ = unlock(lock)
-		}
-	}()
-	d := &Dir{Path: path, lock: lock}
-	data, err := os.ReadFile(filepath.Join(path, MarkerFile)) // #nosec G304 -- the operator chooses the directory
-	switch {
-	case errors.Is(err, os.ErrNotExist):
-		if err := d.WriteMarker(m); err != nil {
-			return nil, storeerr.New(path, err, access)
-		}
-	case err != nil:
-		return nil, storeerr.New(path, err, access)
-	default:
-		if d.Marker, err = ParseMarker(path, data); err != nil {
-			return nil, err
-		}
-	}
-	return d, d.Marker.Check(path, m)
+	return &Dir{Path: path, lock: lock}, nil
 }
 
 // refuseForeign fails if the directory has no marker and is not empty. It ignores lost+found and the leftovers
@@ -77,12 +70,12 @@ func refuseForeign(path string) error {
 	}
 	entries, err := os.ReadDir(path)
 	if err != nil {
-		return storeerr.New(path, err, "check that this user can read it")
+		return &Error{path, err, "check that this user can read it"}
 	}
 	for _, e := range entries {
 		name := e.Name()
 		if name != lockFile && name != "lost+found" && !strings.HasPrefix(name, MarkerFile+".") {
-			return storeerr.New(path, fmt.Errorf("%w: the directory contains %q but no %s", storeerr.ErrForeign, name, MarkerFile), "use an empty directory, or the directory of an existing log")
+			return &Error{path, fmt.Errorf("%w: the directory contains %q but no %s", ErrForeign, name, MarkerFile), "use an empty directory, or the directory of an existing log"}
 		}
 	}
 	return nil
@@ -95,23 +88,10 @@ func Empty(dir string) bool {
 	return errors.Is(err, os.ErrNotExist)
 }
 
-// WriteMarker replaces the marker.
-func (d *Dir) WriteMarker(m Marker) error {
-	err := d.Replace(MarkerFile, func(w io.Writer) error {
-		out := json.NewEncoder(w)
-		out.SetIndent("", "  ")
-		return out.Encode(m)
-	})
-	if err == nil {
-		d.Marker = m
-	}
-	return err
-}
-
 // Replace writes a file atomically, so that a crash leaves either the old or the new version. Only one goroutine
 // at a time may write a given file.
 func (d *Dir) Replace(name string, write func(io.Writer) error) error {
-	f, err := os.OpenFile(filepath.Join(d.Path, name+".new"), os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600) // #nosec G304 -- as above
+	f, err := os.OpenFile(filepath.Join(d.Path, name+".new"), os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600) // #nosec G304 -- the operator chooses the directory
 	if err != nil {
 		return err
 	}
@@ -135,9 +115,9 @@ func (d *Dir) Close() error { return unlock(d.lock) }
 // lockDirectory takes a lock that the operating system releases when the process exits.
 func lockDirectory(path string) (*os.File, error) {
 	name := filepath.Join(path, lockFile)
-	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600) // #nosec G304 -- as above
+	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600) // #nosec G304 -- the operator chooses the directory
 	if err != nil {
-		return nil, storeerr.New(path, err, "check that this user can write there")
+		return nil, &Error{path, err, "check that this user can write there"}
 	}
 	held, err := tryLock(f)
 	if err == nil && !held {
@@ -151,9 +131,9 @@ func lockDirectory(path string) (*os.File, error) {
 	}
 	defer func() { _ = f.Close() }()
 	if !held {
-		return nil, storeerr.New(path, fmt.Errorf("locking %s: %w", lockFile, err), "use a directory on a local file system")
+		return nil, &Error{path, fmt.Errorf("locking %s: %w", lockFile, err), "use a directory on a local file system"}
 	}
-	return nil, storeerr.New(path, fmt.Errorf("%w (pid %s)", storeerr.ErrLocked, holderPID(f)), "stop that process, or use another directory")
+	return nil, &Error{path, fmt.Errorf("%w (pid %s)", ErrLocked, holderPID(f)), "stop that process, or use another directory"}
 }
 
 func holderPID(f *os.File) string {

@@ -10,12 +10,11 @@ import "sync/atomic"
 // listener can detect the gap from Entry.Prev.
 const laneSize = 8192
 
-// Entry is one event of a channel. Data is the event's JSON as stored; the receiver may keep it.
+// Entry is one event of a channel; see journal.Entry.
 type Entry struct {
-	Seq     uint64
-	Prev    uint64 // sequence of the channel's previous event; 0 if none or unknown
-	Channel string
-	Data    []byte
+	Seq, Prev uint64
+	Channel   string
+	Data      []byte
 }
 
 // Hub delivers new events to listeners. It is safe for concurrent use.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
-	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
 )
 
 // IndexFile is the name of the saved index in the data directory. At 1,000 events a second, rebuilding the index
@@ -120,7 +120,7 @@ func readIndex(name, epoch string, end uint64) (minutes []minute, upTo uint64, e
 		return nil, 0, err
 	}
 	if head.Epoch != epoch || head.UpTo > end {
-		return nil, 0, fmt.Errorf("%w: the file belongs to a log with epoch %s and at least %d events, but this log has epoch %s and %d events", storeerr.ErrForeign, head.Epoch, head.UpTo, epoch, end)
+		return nil, 0, fmt.Errorf("%w: the file belongs to a log with epoch %s and at least %d events, but this log has epoch %s and %d events", datadir.ErrForeign, head.Epoch, head.UpTo, epoch, end)
 	}
 	for {
 		var m minute

@@ -1,4 +1,4 @@
-package backupfile
+package journal
 
 import (
 	"bufio"
@@ -10,31 +10,29 @@ import (
 	"github.com/klauspost/compress/s2"
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats-server/v2/server/archive"
-
-	"github.com/wedsync/wedsync/cluster/journal/internal/storeerr"
 )
 
-// EpochGap is the number of sequences to skip when a backup replaces a log that was written to afterward.
+// epochGap is the number of sequences to skip when a backup replaces a log that was written to afterward.
 // Restored deliveries may refer to events that the backup lacks, and a new event must not reuse one of those
 // sequences.
-const EpochGap = 1 << 20
+const epochGap = 1 << 20
 
 // stateEntry is the first entry of a snapshot, as nats-server 2.15 writes it (stream_backup.go there).
 const stateEntry = "state.json"
 
-// WithGap returns the snapshot with a gap before its next sequence. The caller must close the reader.
-func WithGap(snapshot io.Reader, by uint64) io.ReadCloser {
+// withGap returns the snapshot with a gap before its next sequence. The caller must close the reader.
+func withGap(snapshot io.Reader, by uint64) io.ReadCloser {
 	r, w := io.Pipe()
 	go func() { w.CloseWithError(writeWithGap(w, snapshot, by)) }()
 	return r
 }
 
 func writeWithGap(to io.Writer, snapshot io.Reader, by uint64) (err error) {
-	in := bufio.NewReaderSize(s2.NewReader(snapshot), 256<<10) // archive.NewReader reuses this buffer, so the rest can be copied from it
+	in := bufio.NewReaderSize(s2.NewReader(snapshot), snapshotChunk) // archive.NewReader reuses this buffer, so the rest can be copied from it
 	entries := archive.NewReader(in)
 	head, err := entries.Next()
 	if err != nil || head.Name != stateEntry {
-		return fmt.Errorf("%w: the snapshot does not begin with its state; was it made by an older NATS server? %w", storeerr.ErrForeign, err)
+		return fmt.Errorf("%w: the snapshot does not begin with its state; was it made by an older NATS server? %w", ErrForeign, err)
 	}
 	var state server.StreamState
 	data, err := io.ReadAll(entries)
@@ -42,7 +40,7 @@ func writeWithGap(to io.Writer, snapshot io.Reader, by uint64) (err error) {
 		err = json.Unmarshal(data, &state)
 	}
 	if err != nil {
-		return fmt.Errorf("%w: the snapshot's state: %w", storeerr.ErrForeign, err)
+		return fmt.Errorf("%w: the snapshot's state: %w", ErrForeign, err)
 	}
 	if state.FirstSeq = max(state.FirstSeq, 1); state.FirstSeq > state.LastSeq {
 		state.FirstSeq += by // an empty stream's first sequence is one past its last

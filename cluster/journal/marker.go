@@ -1,0 +1,101 @@
+package journal
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+)
+
+// format is the version of the store's layout that this release writes and reads.
+const format = 1
+
+// The modes of a store. A store cannot be opened in a different mode, because JetStream would lose its data.
+const (
+	modeStandalone = "standalone"
+	modeCluster    = "cluster"
+	modeExternal   = "external"
+)
+
+// marker identifies a store and records its fixed settings.
+type marker struct {
+	Format  int       `json:"format"`
+	Mode    string    `json:"mode"`
+	Shards  int       `json:"shards"`
+	Created time.Time `json:"created"`
+	Assets  int       `json:"assets,omitempty"` // assetsVersion of a cluster's log; 0 until all assets exist
+	Epoch   string    `json:"epoch,omitempty"`  // only for event logs created before the epoch moved to the stream metadata
+	// Restoring is true while a restore is in progress, and after an interrupted one.
+	Restoring bool `json:"restoring,omitempty"`
+}
+
+func newMarker(mode string, cfg Config) marker {
+	return marker{
+		Format: format, Mode: mode, Shards: cfg.Shards, Created: time.Now().UTC().Truncate(time.Second),
+	}
+}
+
+func parseMarker(path string, data []byte) (marker, error) {
+	var m marker
+	if err := json.Unmarshal(data, &m); err != nil || m.Format < 1 {
+		return m, &StoreError{path, fmt.Errorf("%w: its marker %q is not readable", ErrForeign, datadir.MarkerFile), "restore it from a backup, or use an empty directory"}
+	}
+	return m, nil
+}
+
+// check returns an error if the store cannot be opened with the wanted settings.
+func (m marker) check(path string, wanted marker) error {
+	switch {
+	case m.Format > format:
+		return &StoreError{path, fmt.Errorf("%w (format %d; this release reads up to %d)", ErrNewer, m.Format, format), "start the newer release, or use an empty store"}
+	case m.Mode != wanted.Mode:
+		return &StoreError{path, fmt.Errorf("%w: it is a %q store but was opened as %q", ErrForeign, m.Mode, wanted.Mode), "start in the mode that the store was created in, or use an empty store"}
+	case m.Shards != wanted.Shards:
+		return &ShardCountError{Path: path, Stored: m.Shards, Wanted: wanted.Shards}
+	case m.Restoring && !wanted.Restoring:
+		return &StoreError{path, ErrRestoring, "wait for the restore to finish, or run it again if it was interrupted"}
+	}
+	return nil
+}
+
+// openDirectory locks the directory of an embedded log and checks its marker. It writes the marker of a new log.
+func (j *Journal) openDirectory() error {
+	dir, err := datadir.Open(j.cfg.Dir)
+	if refused, ok := errors.AsType[*datadir.Error](err); ok {
+		return (*StoreError)(refused)
+	}
+	if err != nil {
+		return err
+	}
+	j.dir, j.path = forwardDir(dir), dir.Path
+	wanted := j.wanted()
+	wanted.Restoring = wanted.Restoring && j.Alone()                    // a shared log keeps this flag in its marker bucket
+	data, err := os.ReadFile(filepath.Join(j.path, datadir.MarkerFile)) // #nosec G304 -- the operator chooses the directory
+	if errors.Is(err, os.ErrNotExist) {
+		j.marker, err = wanted, j.writeMarkerFile(wanted)
+	} else if err == nil {
+		if j.marker, err = parseMarker(j.path, data); err != nil {
+			return err
+		}
+	}
+	if err != nil {
+		return &StoreError{j.path, err, "check that the path is correct and that this user can write there"}
+	}
+	return j.marker.check(j.path, wanted)
+}
+
+func (j *Journal) writeMarkerFile(m marker) error { return j.dir.Replace(datadir.MarkerFile, m.encode) }
+
+func (m marker) encode(w io.Writer) error {
+	out := json.NewEncoder(w)
+	out.SetIndent("", "  ")
+	return out.Encode(m)
+}
+
+// EmptyDir reports whether a directory has no data of a clustered log.
+func EmptyDir(dir string) bool { return datadir.Empty(dir) }
