@@ -31,9 +31,11 @@
 //  3. An offer enters its lane only if the queue has been read to its end. Otherwise it is stored behind the queue's
 //     entries, and behind the earlier offers of its lane.
 //  4. The Inbox and the Outbox release the sources of a lane in order. What remains after a crash is therefore a
-//     suffix of the lane, and repeating a suffix ends on the newest event.
+//     suffix of the lane, and repeating a suffix ends on the newest event. Removals from the queue reach the disk
+//     before a later offer is acknowledged, so the same is true after a power cut.
 //  5. A delivery is a duplicate if its lane has finished an event with the same or a higher sequence number.
 //     Forgetting that number causes repeats, but only of a suffix.
+//  6. A lane goes back to an older event only after the newer queue entries that it has finished are gone for good.
 //
 // The rules rely on the shard's lease in one respect: a call or a write that a node starts under a valid lease must
 // take effect before the next owner starts, or never.

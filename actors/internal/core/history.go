@@ -47,16 +47,31 @@ func (h *history) covers(t *Task) bool {
 	return sequenced(d) && d.EventSeq <= last.seq && !d.AcceptedAt.After(last.accepted)
 }
 
-// add notes that a task has ended. It may move the marks back: once an old event has been sent, no later one may be
-// left out.
+// goesBack reports whether a task's event is not newer than all that its lane has ended.
+func (h *history) goesBack(t *Task) bool {
+	seq, m := t.Delivery.EventSeq, h.get(t.lane)
+	return seq > 0 && seq <= max(m.ordinary.seq, m.critical.seq)
+}
+
+// rewind moves the marks back before a task that goes back. Once an old event is sent, no later one may be left out.
+func (h *history) rewind(t *Task) {
+	before, m := t.Delivery.EventSeq-1, h.get(t.lane)
+	m.ordinary.seq, m.critical.seq = min(m.ordinary.seq, before), min(m.critical.seq, before)
+	h.set(t.lane, m)
+}
+
+// add notes that a task has ended.
 func (h *history) add(t *Task) {
 	d, m := t.Delivery, h.get(t.lane)
-	m.ordinary.seq, m.critical.seq = min(m.ordinary.seq, d.EventSeq), min(m.critical.seq, d.EventSeq)
-	if last := m.of(d); sequenced(d) {
+	if last := m.of(d); sequenced(d) && d.EventSeq > last.seq {
 		*last = mark{d.EventSeq, later(last.accepted, d.AcceptedAt)}
+		h.set(t.lane, m)
 	}
+}
+
+func (h *history) set(lane string, m laneMark) {
 	if h.recent == nil || len(h.recent) >= historyLanes {
 		h.older, h.recent = h.recent, map[string]laneMark{}
 	}
-	h.recent[t.lane] = m
+	h.recent[lane] = m
 }

@@ -84,10 +84,34 @@ func (in *Inbox) Next(now time.Time) *Task {
 			in.overtake(t.lane)
 			continue
 		}
+		if in.history.goesBack(t) && !in.rewind(t) {
+			in.lanes.Pause(t.lane, now.Add(rewindPause))
+			continue
+		}
 		t.state = Sending
 		return t
 	}
 	return nil
+}
+
+// rewindPause is the interval at which a lane checks whether it may go back.
+const rewindPause = 10 * time.Millisecond
+
+// rewind lets a lane go back to an older event, and reports whether it did. It first waits until the tasks that the lane
+// has ended are removed for good. After a crash they would be sent next, and the repeat would skip the events between.
+func (in *Inbox) rewind(t *Task) bool {
+	switch {
+	case slices.ContainsFunc(in.finished, func(ended *Task) bool { return ended.lane == t.lane }):
+		t.barrier = 0
+	case t.barrier == 0:
+		in.looks.wanted++
+		t.barrier = in.looks.wanted
+	case t.barrier <= in.looks.done:
+		t.barrier = 0
+		in.history.rewind(t)
+		return true
+	}
+	return false
 }
 
 // Expire removes tasks from the front of each lane for as long as gone returns true. It returns those that need a

@@ -16,6 +16,8 @@ type Sync struct {
 	// below RemoveBelow may be removed first, in one atomic step.
 	Remove      [][]uint64
 	RemoveBelow uint64
+	// Durable asks for all removals from the queue so far, by any Inbox, to be synced to disk.
+	Durable bool
 	// Retries, unless it is nil, replaces the saved retry state.
 	Retries *Retries
 	// Look asks for the lanes that have held deliveries.
@@ -92,6 +94,7 @@ type queueState struct {
 	unread  uint64
 	noticed uint64 // the highest position that Queued reported
 	known   uint64 // backlog takes all entries up to this position into account
+	durable bool   // all removals are on disk
 }
 
 type sweepState struct {
@@ -161,7 +164,13 @@ func (in *Inbox) startSync() {
 	s := &syncState{look: in.looks.wanted, noticed: in.queue.noticed}
 	s.Look = in.looks.wanted > in.looks.done
 	in.pickFinished(s)
-	in.pickRemovable(s, remove || slices.ContainsFunc(s.recorded, func(t *Task) bool { return t.volatile }))
+	// Released entries must be gone for good before a finished offer is acknowledged, or a crash would repeat them
+	// without it. They must also be gone before a lane goes back, which happens only after a look.
+	forGood := s.Look || slices.ContainsFunc(s.recorded, func(t *Task) bool { return t.volatile })
+	in.pickRemovable(s, remove || forGood)
+	if in.queue.durable = in.queue.durable && len(s.removed) == 0; forGood && !in.queue.durable {
+		s.Durable, in.queue.durable = true, true
+	}
 	if in.retriesUnsaved && in.Ready() {
 		s.Retries, in.retriesUnsaved = in.retries(), false
 	}
@@ -198,8 +207,7 @@ func (in *Inbox) pickFinished(s *syncState) {
 	})
 }
 
-// pickRemovable takes the released queue entries that one purge can remove, or all of them. All must be removed before
-// an offer is acknowledged: after a crash, they would be repeated without it.
+// pickRemovable takes the released queue entries that one purge can remove, or all of them.
 func (in *Inbox) pickRemovable(s *syncState, all bool) {
 	if len(in.removable) == 0 {
 		return
