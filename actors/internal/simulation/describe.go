@@ -1,0 +1,46 @@
+package simulation
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/core"
+)
+
+// describe formats a value for the trace.
+func describe(value any) string {
+	switch v := value.(type) {
+	case *event.Delivery:
+		text := fmt.Sprintf("%s(seq %d)", v.ID, v.EventSeq)
+		if v.Critical {
+			text += "!"
+		}
+		if v.Replay > 0 {
+			text += "(replay)"
+		}
+		return text
+	case *core.Offer:
+		text := fmt.Sprintf("link %v to inbox %d, first %d, flush %t:", v.Link, v.Inbox, v.First, v.Flush)
+		for _, d := range v.Deliveries {
+			text += " " + describe(d)
+		}
+		return text
+	case time.Time:
+		return v.Format(timeLayout)
+	}
+	return fmt.Sprintf("%+v", value)
+}
+
+// Failure describes a failed run, with the command that replays it.
+func Failure(seed uint64, findings []string) string {
+	const shown = 10
+	text := fmt.Sprintf("seed %d failed:\n", seed)
+	for _, finding := range findings[:min(len(findings), shown)] {
+		text += "  " + finding + "\n"
+	}
+	if len(findings) > shown {
+		text += fmt.Sprintf("  and %d more findings\n", len(findings)-shown)
+	}
+	return text + fmt.Sprintf("replay it with: go run ./actors/internal/simulation/simulate -seed %d", seed)
+}

@@ -1,0 +1,186 @@
+package simulation
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/core"
+)
+
+// planFaults enables some kinds of faults, and schedules them. Every fault ends, so the run must settle.
+func (w *world) planFaults() {
+	if w.Calm {
+		return
+	}
+	kinds := []func(){w.handOver, w.fillQueue, w.pause, w.slowDown, w.replay}
+	if w.Loss+w.Reorder+w.LostReceipt > 0 || w.chance(0.5) { // the other runs must have no duplicates
+		kinds = append(kinds, w.kill, w.crashActor, w.lapse, w.loseLease, w.cutPower)
+	}
+	span := int64(w.Duration * pick[time.Duration](w, 1, 2, 4))
+	w.after(nil, time.Duration(span), func() { w.Loss, w.Reorder = 0, 0 })
+	for _, fault := range kinds {
+		for range pick(w, 0, 0, 0, 1, 3, 8) {
+			w.after(nil, time.Duration(w.random.Int64N(span)), fault)
+		}
+	}
+}
+
+// outage returns the length of a fault.
+func (w *world) outage() time.Duration { return w.upTo(pick(w, 100*ms, 2*time.Second)) }
+
+// victim returns the holder of a random shard's lease, or nil if it has none.
+func (w *world) victim() *owner { return pick(w, w.shards...).holder }
+
+func (w *world) handOver() {
+	if o := w.victim(); o != nil && o.outbox != nil && !o.closing {
+		o.handOver()
+	}
+}
+
+func (w *world) kill() {
+	o := w.victim()
+	if o == nil {
+		return
+	}
+	w.disrupt("fault: kill", o)
+	w.nodes[o.node].stopped = true
+	w.after(w.power, w.outage(), func() { w.nodes[o.node] = w.power.child() })
+	for _, s := range w.shards {
+		if s.holder != nil && s.holder.node == o.node {
+			w.acquire(s)
+		}
+	}
+}
+
+// crashActor simulates a panic. The successor starts when the actor's calls and writes have ended.
+func (w *world) crashActor() {
+	in := pick(w, w.integrations...)
+	o := in.shard.holder
+	if o == nil || o.slots[in.index].actor == nil {
+		return
+	}
+	s := &o.slots[in.index]
+	w.disrupt("fault: panic", s.actor)
+	s.actor.stop()
+	s.restart = max(w.now, in.shard.busy) + w.upTo(50*ms)
+	o.withActor(in, func(*actor) {})
+}
+
+// lapse makes a lease invalid for a while, without another node taking it.
+func (w *world) lapse() {
+	o := w.victim()
+	if o == nil || !o.valid {
+		return
+	}
+	w.disrupt("fault: lease lapsed", o)
+	o.valid = false
+	o.refresh()
+	w.after(o.process, w.outage(), func() {
+		if o.shard.holder != o {
+			return
+		}
+		w.note("shard: lease renewed", o)
+		stalled := o.stalled
+		o.valid, o.stalled = true, nil
+		for _, resume := range stalled {
+			resume()
+		}
+		o.refresh()
+	})
+}
+
+// loseLease gives a shard to the next owner, while the previous one keeps running for a while.
+func (w *world) loseLease() {
+	o := w.victim()
+	if o == nil {
+		return
+	}
+	w.disrupt("fault: lease lost", o)
+	o.valid = false
+	o.refresh()
+	w.after(nil, w.outage(), func() { o.process.stopped = true })
+	w.acquire(o.shard)
+}
+
+// cutPower stops all nodes. Each stream loses a tail of its own length.
+func (w *world) cutPower() {
+	w.disrupt("fault: power cut", nil)
+	w.power.stopped, w.power = true, &process{}
+	l := &w.log
+	lose := func(what string, t *tail, limit time.Duration) {
+		if after := w.now - min(limit, w.upTo(pick(w, 0, 100*ms, 3*time.Second))); t.lose(after) {
+			w.note(what, nil, "after", instant(after))
+		}
+	}
+	const unlimited = time.Duration(math.MaxInt64)
+	if w.SyncAlways {
+		lose("fault: unacknowledged events lost", &l.eventTail, 5*w.Log)
+	} else {
+		lose("fault: acknowledged events lost", &l.eventTail, unlimited)
+	}
+	lose("fault: marks lost", &l.markTail, unlimited)
+	lose("fault: removals lost", &l.removalTail, unlimited)
+	lose("fault: retry state lost", &l.retryTail, unlimited)
+	for i := range w.nodes {
+		w.nodes[i] = w.power.child()
+	}
+	for _, s := range w.shards { // the clamped marks are synced before the first append
+		last := uint64(len(l.events))
+		if s.mark.Next > last+1 {
+			w.note("mark: ahead of the log", s, &s.mark)
+		}
+		s.mark = s.mark.Clamp(last)
+		w.acquire(s)
+	}
+}
+
+// during counts a fault in progress for the length of an outage.
+func (w *world) during(count *int, changed func()) {
+	*count++
+	changed()
+	w.after(nil, w.outage(), func() {
+		*count--
+		changed()
+	})
+}
+
+func (w *world) fillQueue() {
+	w.note("fault: queue full", nil)
+	w.during(&w.log.full, func() {})
+}
+
+func (w *world) slowDown() {
+	in := pick(w, w.integrations...)
+	w.note("fault: vendor slow", in)
+	w.during(&in.slow, func() {})
+}
+
+func (w *world) pause() {
+	in := pick(w, w.integrations...)
+	w.note("fault: integration paused", in)
+	w.during(&in.paused, func() {
+		for _, o := range in.shard.running() {
+			o.refresh()
+		}
+	})
+}
+
+// replay writes a dead letter to its queue, as any node may do.
+func (w *world) replay() {
+	l := &w.log
+	if len(l.dead) == 0 {
+		return
+	}
+	i := w.random.IntN(len(l.dead))
+	d := *l.dead[i]
+	l.dead = slices.Delete(l.dead, i, i+1)
+	d.Replay, d.NotBefore = 1, time.Time{}
+	p := w.parcels[d.ID]
+	p.replayed = true
+	in := p.route.integration
+	w.note("fault: dead letter replayed", in, &d)
+	w.serial++
+	w.put(in, writeID{inbox: w.serial}, &d, time.Time{})
+	w.notify(in, core.Look{})
+}

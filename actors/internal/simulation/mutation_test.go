@@ -1,0 +1,153 @@
+package simulation_test
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/wedsync/wedsync/loadtest/testkit"
+)
+
+// mutation is a bug, written as an exact replacement in the product's source.
+type mutation struct {
+	name, file, old, bug string
+	symptom              string // a part of the findings, or "" if the bug has several symptoms
+}
+
+const (
+	coreDir      = "../core/"
+	progressFile = "../../../cluster/progress/progress.go"
+)
+
+var mutations = []mutation{
+	{
+		name: "a repeat leaves out later events", file: coreDir + "send.go",
+		old: "in.history.rewind(t)", bug: "", symptom: "lane of",
+	},
+	{
+		name: "the mark is not clamped", file: progressFile,
+		old: "if m.Next <= last+1 {", bug: "if true {", symptom: "never got",
+	},
+	{
+		name: "an ordinary event passes a held one", file: coreDir + "sync.go",
+		old: "in.held[in.cfg.HoldKey(w.Delivery)] = true", bug: "",
+	},
+	{
+		name: "a new Inbox forgets the held lanes", file: coreDir + "sync.go",
+		old: "range m.Held {", bug: "range m.Held[:0] {",
+	},
+	{
+		name: "an offer enters its lane before the log is read", file: coreDir + "receive.go",
+		old: " && in.received[0].look <= in.looks.done", bug: "",
+	},
+	{
+		name: "an offer passes unread queue entries", file: coreDir + "receive.go",
+		old: "case in.queue.backlog || ", bug: "case ",
+	},
+	{
+		name: "an offer passes a deferred one", file: coreDir + "receive.go",
+		old: "in.blocked[t.lane] || ", bug: "",
+	},
+	{
+		name: "an offer is stored without the earlier ones of its lane", file: coreDir + "sync.go",
+		old: " || in.blocked[t.lane]", bug: "",
+	},
+	{
+		name: "an offer is accepted after a gap", file: coreDir + "receive.go",
+		old: "case m.Inbox != in.cfg.ID || m.First > s.received:", bug: "case m.Inbox != in.cfg.ID:",
+	},
+	{
+		name: "a new link leaves out acknowledged deliveries", file: coreDir + "outbox.go",
+		old: "\t\titem.acked = false\n\t}\n", bug: "\t\t_ = item\n\t}\n\tall = slices.DeleteFunc(all, func(item *offered) bool { return item.acked })\n",
+	},
+	{
+		name: "a delivery is settled before earlier ones", file: coreDir + "outbox.go",
+		old: "\tlane := l.lanes[key]\n",
+		bug: "\tlane := append([]*offered{item}, slices.DeleteFunc(l.lanes[key], func(o *offered) bool { return o == item })...)\n",
+	},
+	{
+		name: "an offer is acknowledged before earlier entries are removed", file: coreDir + "sync.go",
+		old: "in.pickRemovable(s, remove || forGood)", bug: "in.pickRemovable(s, remove || s.Look)", symptom: "lane of",
+	},
+	{
+		name: "a delivery is released before an earlier dead letter is stored", file: coreDir + "sync.go",
+		old: "if t.state == Ending || waits[t.lane] {", bug: "if t.state == Ending {",
+	},
+	{
+		name: "removals are not synced", file: coreDir + "sync.go",
+		old: "s.Durable, in.queue.durable = true, true", bug: "", symptom: "lane of",
+	},
+	{
+		name: "a lane goes back before newer entries are removed", file: coreDir + "send.go",
+		old: "\tswitch {\n\tcase slices.ContainsFunc(in.finished", symptom: "lane of",
+		bug: "\tswitch {\n\tcase true:\n\t\tin.history.rewind(t)\n\t\treturn true\n\tcase slices.ContainsFunc(in.finished",
+	},
+	{
+		name: "a restart forgets Retry-After", file: coreDir + "send.go",
+		old: "r.Throttled = in.throttled", bug: "", symptom: "before its retry time",
+	},
+	{
+		name: "one held lane sends all lanes through the queue", file: coreDir + "receive.go",
+		old: " && in.held[in.cfg.HoldKey(d)]", bug: "", symptom: "its lane is never held",
+	},
+}
+
+// apply returns the absolute path of the mutated file and its new contents.
+func (m mutation) apply(t *testing.T) (path, source string) {
+	t.Helper()
+	path, err := filepath.Abs(m.file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if n := strings.Count(string(data), m.old); n != 1 {
+		t.Fatalf("%s contains %q %d times, want once; update the mutation %q", m.file, m.old, n, m.name)
+	}
+	return path, strings.Replace(string(data), m.old, m.bug, 1)
+}
+
+func TestMutationsApply(t *testing.T) {
+	t.Parallel()
+	for _, m := range mutations {
+		m.apply(t)
+	}
+}
+
+// TestLongSimulationFindsMutations builds the command with each bug, and requires a seed that fails.
+func TestLongSimulationFindsMutations(t *testing.T) {
+	t.Parallel()
+	testkit.Integration(t)
+	const seeds = "10000"
+	for _, m := range mutations {
+		t.Run(m.name, func(t *testing.T) {
+			t.Parallel()
+			dir := t.TempDir()
+			mutant, overlay, binary := filepath.Join(dir, "mutant.go"), filepath.Join(dir, "overlay.json"), filepath.Join(dir, "simulate")
+			path, source := m.apply(t)
+			replace, err := json.Marshal(map[string]map[string]string{"Replace": {path: mutant}})
+			if err := errors.Join(err, os.WriteFile(mutant, []byte(source), 0o600), os.WriteFile(overlay, replace, 0o600)); err != nil {
+				t.Fatal(err)
+			}
+			build := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-w", "-overlay", overlay, "-o", binary, "./simulate")
+			if out, err := build.CombinedOutput(); err != nil {
+				t.Fatalf("building the mutant: %v\n%s", err, out)
+			}
+			out, err := exec.CommandContext(t.Context(), binary, "-seeds", seeds, "-workers", "1").CombinedOutput()
+			_, failure, found := strings.Cut(string(out), "seed ")
+			if err == nil || !found {
+				t.Fatalf("%s seeds did not find the bug: %v\n%s", seeds, err, out[max(0, len(out)-200):])
+			}
+			if !strings.Contains(failure, m.symptom) || strings.Contains(failure, "panic:") {
+				t.Fatalf("want a finding with %q and no panic, got seed %s", m.symptom, failure)
+			}
+			t.Log("seed", strings.Join(strings.SplitN(failure, "\n", 3)[:2], ""))
+		})
+	}
+}
