@@ -3,6 +3,7 @@ package journal
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strconv"
@@ -46,8 +47,8 @@ func streamConfigs(cfg Config, s sizes) []jetstream.StreamConfig {
 	events, work, dead, records := base, base, base, base
 
 	events.Name, events.Subjects = streamEvents, []string{"ev.*.>"}
-	events.MaxAge, events.MaxBytes = cfg.EventAge, s.events
-	if cfg.alone() { // the journal deduplicates older ids itself; see dedupindex.go
+	events.MaxBytes = s.events // the journal removes old events itself; see retention.go
+	if cfg.alone() {           // the journal deduplicates older ids itself; see dedupindex.go
 		events.Duplicates, records.Duplicates = cfg.retryWindow(), cfg.retryWindow()
 	} else { // drop the shard from the subject, so that listeners need not know it
 		events.RePublish = &jetstream.RePublish{Source: "ev.*.>", Destination: "live.>"}
@@ -139,8 +140,48 @@ func (j *Journal) useBucket(ctx context.Context, name string) error {
 const epochKey = "wedsync.epoch"
 
 // assetsVersion is the version of the stream and bucket definitions. Raise it with every change that existing
-// clusters must apply. A node of an older release leaves newer definitions unchanged.
+// clusters must apply. A node applies its definitions if the cluster's marker has a lower version.
 const assetsVersion = 3
+
+// agelessAssets replaces assetsVersion in the marker when the event stream loses its age limit. It is lower than
+// the version of every earlier release, so that their nodes restore the limit when they start. Otherwise a cluster
+// would never remove an event again after a rollback.
+const agelessAssets = 1
+
+// removeAgeLimit converts an event stream with the given configuration from the definition of earlier releases. It is
+// called repeatedly, because a node of such a release restores its definition whenever it starts.
+func (j *Journal) removeAgeLimit(ctx context.Context, c jetstream.StreamConfig) error {
+	if c.MaxAge == 0 {
+		return nil
+	}
+	c.MaxAge = 0
+	return stream.Bounded(ctx, useTimeout, func(ctx context.Context) error { // concurrent updates may go unanswered
+		_, err := j.js.UpdateStream(ctx, c)
+		return err
+	})
+}
+
+// lowerAssetsVersion replaces assetsVersion with agelessAssets in the cluster's marker.
+func (j *Journal) lowerAssetsVersion(ctx context.Context) error {
+	bucket := j.buckets[bucketMarker]
+	v, err := bucket.Get(ctx, markerKey)
+	if err != nil {
+		return err
+	}
+	m, err := parseMarker(j.path, v.Data)
+	if err != nil || m.Assets != assetsVersion {
+		return err
+	}
+	m.Assets = agelessAssets
+	data, err := json.Marshal(m)
+	if err != nil {
+		return err
+	}
+	if _, err = bucket.Update(ctx, markerKey, data, v.Revision); errors.Is(err, ErrConflict) { // another node was faster
+		return nil
+	}
+	return err
+}
 
 func (j *Journal) ensureStream(ctx context.Context, c jetstream.StreamConfig) error {
 	s, err := j.js.Stream(ctx, c.Name)

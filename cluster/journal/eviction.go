@@ -15,6 +15,7 @@ import (
 
 // evictable reports whether a full stream evicts its oldest entries instead of refusing new ones. subject
 // restricts which entries are evicted; "" means all. Only history that no pending work depends on is evictable.
+// Events have their own rules; see retention.go.
 func evictable(name string) (subject string, ok bool) {
 	switch name {
 	case streamRecords, streamOf(bucketSeen):
@@ -44,7 +45,7 @@ func newEvictor(reg prometheus.Registerer) (*evictor, error) {
 	r := &evictor{evictedAt: map[string]time.Time{}, warnedAt: map[string]time.Time{}, removed: prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "wedsync_log_removed_total", Help: "Entries evicted from a full part of the log, oldest first, to make room for new ones.",
 	}, []string{"part"})}
-	for _, name := range []string{streamRecords, streamOf(bucketSeen), streamOf(bucketAnswers)} {
+	for _, name := range []string{streamEvents, streamRecords, streamOf(bucketSeen), streamOf(bucketAnswers)} {
 		r.removed.WithLabelValues(partOf(name))
 	}
 	if reg != nil {

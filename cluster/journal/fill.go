@@ -18,6 +18,8 @@ type Fill struct {
 	Ratio    float64 // 1 is full
 	GivesWay bool    // when full, the part evicts its oldest entries instead of refusing new ones
 	Full     bool    // there is no room for another large entry
+	// MakesRoom is true for the events while enough of them can be removed. A high Ratio is then normal.
+	MakesRoom bool
 }
 
 // isFull reports whether a part has too little room for the largest event. For small parts, the threshold is
@@ -45,14 +47,19 @@ func (j *Journal) Fills(ctx context.Context) ([]Fill, error) {
 	}
 	all := make([]Fill, 0, len(streams))
 	for _, s := range streams {
-		if s.MaxBytes > 0 {
-			_, gives := evictable(s.Name)
-			usable := s.MaxBytes
-			if s.Name == streamOf(bucketConfig) || s.Name == streamOf(bucketSecrets) {
-				usable -= usable / reserveShare
-			}
-			all = append(all, Fill{partOf(s.Name), float64(s.Bytes) / float64(s.MaxBytes), gives, isFull(s.Bytes, usable)})
+		if s.MaxBytes == 0 {
+			continue
 		}
+		fill, usable := Fill{Part: partOf(s.Name), Ratio: float64(s.Bytes) / float64(s.MaxBytes)}, s.MaxBytes
+		switch s.Name {
+		case streamOf(bucketConfig), streamOf(bucketSecrets):
+			usable -= usable / reserveShare
+		case streamEvents:
+			fill.MakesRoom = j.canMakeRoom(ctx, s)
+		}
+		_, fill.GivesWay = evictable(s.Name)
+		fill.Full = !fill.MakesRoom && isFull(s.Bytes, usable)
+		all = append(all, fill)
 	}
 	f.at, f.all = time.Now(), all
 	return all, nil
@@ -60,8 +67,8 @@ func (j *Journal) Fills(ctx context.Context) ([]Fill, error) {
 
 // fillMetrics queries the log on each scrape.
 type fillMetrics struct {
-	j    *Journal
-	fill *prometheus.Desc
+	j                          *Journal
+	fill, retention, shortened *prometheus.Desc
 }
 
 func (j *Journal) measureFills() error {
@@ -69,14 +76,20 @@ func (j *Journal) measureFills() error {
 		return nil
 	}
 	fill := prometheus.NewDesc("wedsync_log_fill_ratio", "Fraction of its size limit that a part of the log uses; 1 means full.", []string{"part"}, nil)
-	if err := j.cfg.Metrics.Register(&fillMetrics{j, fill}); err != nil {
+	retention := prometheus.NewDesc("wedsync_log_retention_seconds", "Age of the oldest event in the log.", nil, nil)
+	shortened := prometheus.NewDesc("wedsync_log_retention_shortened", "1 if events younger than log.eventAge were removed to make room, otherwise 0.", nil, nil)
+	if err := j.cfg.Metrics.Register(&fillMetrics{j, fill, retention, shortened}); err != nil {
 		return fmt.Errorf("journal: metrics: %w", err)
 	}
 	return nil
 }
 
 // Describe implements prometheus.Collector.
-func (m *fillMetrics) Describe(to chan<- *prometheus.Desc) { to <- m.fill }
+func (m *fillMetrics) Describe(to chan<- *prometheus.Desc) {
+	to <- m.fill
+	to <- m.retention
+	to <- m.shortened
+}
 
 // Collect implements prometheus.Collector.
 func (m *fillMetrics) Collect(to chan<- prometheus.Metric) {
@@ -89,4 +102,14 @@ func (m *fillMetrics) Collect(to chan<- prometheus.Metric) {
 	for _, f := range all {
 		to <- prometheus.MustNewConstMetric(m.fill, prometheus.GaugeValue, f.Ratio, f.Part)
 	}
+	r, err := m.j.actualRetention(ctx, time.Now())
+	if err != nil {
+		return
+	}
+	shortened := 0.0
+	if r.Shortened {
+		shortened = 1
+	}
+	to <- prometheus.MustNewConstMetric(m.retention, prometheus.GaugeValue, float64(r.Seconds))
+	to <- prometheus.MustNewConstMetric(m.shortened, prometheus.GaugeValue, shortened)
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // History returns up to limit events of a channel with a sequence above after, in ascending order. The first
-// entry's Prev is 0. Events past the retention time are not included. The result reflects every append that
+// entry's Prev is 0. Events that the log has removed are not included. The result reflects every append that
 // finished before the call, even if a lagging replica serves it.
 func (j *Journal) History(ctx context.Context, channel string, after uint64, limit int) ([]Entry, error) {
 	if err := event.CheckChannel(channel); err != nil {

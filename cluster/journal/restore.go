@@ -163,6 +163,9 @@ func (j *Journal) refill(ctx context.Context, size sizes, m Manifest, from Resto
 		c := s.Config
 		c.Replicas, c.MaxBytes, c.Placement = j.cfg.Replicas, max(bounds[s.Name], int64(s.State.Bytes)), nil
 		c.Retention = server.LimitsPolicy // an earlier release used other policies
+		if s.Name == streamEvents {
+			c.MaxAge = 0 // the age limit of an earlier release would remove unrouted events
+		}
 		var leap uint64
 		if s.Name == streamEvents && (from.UsedSince || m.Online) {
 			c.Metadata, leap = map[string]string{epochKey: uuid.NewString()}, epochGap

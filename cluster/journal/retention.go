@@ -1,8 +1,299 @@
 package journal
 
-import "context"
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
 
-// retention removes routed events from the log.
-type retention struct{}
+	"github.com/nats-io/nats.go/jetstream"
 
-func (j *Journal) startRetention(context.Context) error { _ = j.keeper; return nil }
+	"github.com/wedsync/wedsync/cluster/stream"
+)
+
+// JetStream cannot tell whether an event has been routed, so the event stream has no age limit and never discards.
+// The journal removes events itself: when they are older than Config.EventAge, and earlier if the stream is nearly
+// full (retention_room.go).
+//
+// It always removes a prefix of the stream. A reader can then compare its position with Bounds to find out whether it
+// has missed anything, and JetStream can drop whole files. The prefix ends before the oldest unrouted event. Events
+// in the prefix that pending deliveries need are copied to the work stream first (retention_copies.go).
+//
+// Any node may remove events at any time, because a decision that has become stale only removes too little.
+
+const (
+	// retentionEvery is how often a node checks the size and age of the event stream.
+	retentionEvery = 5 * time.Second
+	// retentionTimeout limits one check. An interrupted check keeps its progress.
+	retentionTimeout = time.Minute
+	// expiryEvery is how often expired events and unneeded copies are removed. Each removal rewrites the stream's index.
+	expiryEvery = time.Minute
+)
+
+// thresholds say when a node starts to remove events.
+type thresholds struct {
+	fill    float64       // the fill ratio of the event stream
+	overdue time.Duration // the time since the oldest event expired
+}
+
+// The leader of the event stream acts first. The other core nodes step in if it does not, for example because it
+// runs an earlier release.
+const (
+	leaderFill, followerFill       = 0.9, 0.95
+	leaderOverdue, followerOverdue = 0, 5 * time.Minute
+)
+
+// retention is a node's state for removing events.
+type retention struct {
+	turn chan struct{} // a lock for the fields below, which a waiter can give up on
+
+	work      workIndex
+	copied    bool      // this node has made copies, and some may still exist
+	blocked   error     // why the last attempt to make room removed nothing
+	blockedAt time.Time // when that attempt began
+	warnedAt  time.Time
+
+	saving sync.Mutex // held while the deduplication index is saved
+	saved  uint64     // the saved index covers the events up to this one
+}
+
+// exclusive calls do while no other goroutine of this node removes events or copies.
+func (r *retention) exclusive(ctx context.Context, do func() error) error {
+	select {
+	case r.turn <- struct{}{}:
+		defer func() { <-r.turn }()
+		return do()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// startRetention starts the periodic removal of events. An edge node removes events only when Append needs room.
+func (j *Journal) startRetention(context.Context) error {
+	j.keeper.turn = make(chan struct{}, 1)
+	if j.mode != modeCluster || j.server != nil {
+		j.leading.Go(j.enforceRetention)
+	}
+	return nil
+}
+
+// enforceRetention checks the event stream until the log is closed.
+func (j *Journal) enforceRetention() {
+	tick := time.NewTicker(retentionEvery)
+	defer tick.Stop()
+	var expiredAt time.Time
+	for failed := false; ; {
+		ctx, cancel := j.untilClosed(retentionTimeout)
+		err := j.checkEvents(ctx)
+		if now := time.Now(); now.Sub(expiredAt) >= expiryEvery {
+			expiredAt, err = now, cmp.Or(j.expire(ctx, now), err)
+		}
+		cancel()
+		// An unavailable log is reported elsewhere.
+		reportable := err != nil && j.alive() == nil && !errors.Is(j.fail("", err), ErrUnavailable)
+		if reportable && !failed {
+			j.log.Warn().Err(err).Msg("failed to remove old events; retrying")
+		}
+		failed = reportable
+		select {
+		case <-tick.C:
+		case <-j.closed:
+			return
+		}
+	}
+}
+
+// leadsRetention reports whether this node is the first to remove events.
+func (j *Journal) leadsRetention() bool {
+	return j.mode != modeCluster || j.server != nil && j.server.JetStreamIsStreamLeader(globalAccount, streamEvents)
+}
+
+func (j *Journal) thresholds() thresholds {
+	if j.leadsRetention() {
+		return thresholds{leaderFill, leaderOverdue}
+	}
+	return thresholds{followerFill, followerOverdue}
+}
+
+// checkEvents corrects the event stream's definition, and makes room if the stream is nearly full.
+func (j *Journal) checkEvents(ctx context.Context) error {
+	info, err := j.info(ctx, streamEvents)
+	if err != nil {
+		return err
+	}
+	err = j.removeAgeLimit(ctx, info.Config)
+	if fill := j.thresholds().fill; j.exceeds(info, 0, fill) {
+		err = errors.Join(err, j.makeRoom(ctx, 0, fill, time.Now()))
+	}
+	return err
+}
+
+// expire removes the routed events that are older than EventAge, and the copies that are no longer needed.
+func (j *Journal) expire(ctx context.Context, now time.Time) error {
+	return j.keeper.exclusive(ctx, func() error {
+		info, err := j.info(ctx, streamEvents)
+		if err != nil {
+			return err
+		}
+		state, cutoff := info.State, now.Add(-j.cfg.EventAge)
+		if j.leadsRetention() || j.keeper.copied { // first, because new copies may need the room
+			if err := j.removeUnneededCopies(ctx, state.FirstSeq); err != nil {
+				return err
+			}
+		}
+		if state.Msgs == 0 || !state.FirstTime.Before(cutoff.Add(-j.thresholds().overdue)) {
+			return nil
+		}
+		end := state.LastSeq + 1
+		if !state.LastTime.Before(cutoff) {
+			if end, err = j.since(ctx, streamEvents, "ev.>", cutoff); err != nil { // a lagging replica returns 0
+				return err
+			}
+		}
+		_, err = j.removeEvents(ctx, state.FirstSeq, end)
+		return err
+	})
+}
+
+// unroutedError reports that the oldest event cannot be removed, because it has not been routed.
+type unroutedError struct {
+	seq    uint64
+	shard  int
+	stored time.Time
+	owned  bool // the shard has had an owner
+}
+
+func (e *unroutedError) Error() string {
+	return fmt.Sprintf("the oldest event (%d, in shard %d) has not been routed", e.seq, e.shard)
+}
+
+// removeEvents removes as many of the events from first to end-1 as it safely can, and returns their number. first
+// is the start of the stream. If it cannot remove any, the error says why. The caller must have the turn.
+func (j *Journal) removeEvents(ctx context.Context, first, end uint64) (removed uint64, err error) {
+	if end <= first {
+		return 0, nil
+	}
+	// Read the marks before the work stream. The deliveries of a routed event are then either finished or stored.
+	unrouted, err := j.oldestUnrouted(ctx, first, end)
+	if err != nil {
+		return 0, err
+	}
+	if unrouted != nil {
+		if end = unrouted.seq; end <= first {
+			return 0, unrouted
+		}
+	}
+	if end, err = j.copyNeededEvents(ctx, first, end); end <= first {
+		return 0, err
+	}
+	if err := j.preserveIDs(ctx, end); err != nil {
+		return 0, err
+	}
+	return j.purge(ctx, streamEvents, fmt.Sprintf(`"seq":%d`, end))
+}
+
+// oldestUnrouted returns the oldest unrouted event from first to end-1, or nil if there is none. It looks for the
+// event itself instead of trusting a position, because the mark of a quiet shard does not advance, and a mark can
+// list events that were erased.
+func (j *Journal) oldestUnrouted(ctx context.Context, first, end uint64) (oldest *unroutedError, err error) {
+	for shard := range j.cfg.Shards {
+		m := mark{Next: 1}
+		v, err := j.noted(ctx, shard)
+		if err == nil && v.Seq > 0 {
+			m, err = decodeMark(v.Data)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("reading the routing progress of shard %d: %w", shard, err)
+		}
+		for _, seq := range append(m.Open, max(m.Next, first)) {
+			if seq < first || seq >= end {
+				continue
+			}
+			next, err := j.getFromLeader(ctx, streamEvents, fmt.Sprintf(`"seq":%d,"next_by_subj":%q`, seq, eventsOf(shard)))
+			if errors.Is(stream.KindOf(err), ErrNotFound) {
+				break
+			}
+			if err != nil {
+				return nil, err
+			}
+			if next.Seq < end && (next.Seq == seq || next.Seq >= m.Next) {
+				oldest, end = &unroutedError{seq: next.Seq, shard: shard, stored: next.Time, owned: v.Seq > 0}, next.Seq
+			}
+		}
+	}
+	return oldest, nil
+}
+
+// preserveIDs saves a single node's deduplication index before the events below end are removed. After a restart, the
+// index could not be rebuilt from those events.
+func (j *Journal) preserveIDs(ctx context.Context, end uint64) error {
+	if !j.Alone() {
+		return nil
+	}
+	recent, err := j.since(ctx, streamEvents, "ev.>", time.Now().Add(-dedupWindow))
+	if err != nil || recent == 0 || recent >= end {
+		return err
+	}
+	if err := j.readKnown(ctx); err != nil {
+		return err
+	}
+	return j.saveIDs(end - 1)
+}
+
+// saveIDs saves the deduplication index, unless the saved one already covers the events up to seq.
+func (j *Journal) saveIDs(seq uint64) error {
+	r := &j.keeper
+	r.saving.Lock()
+	defer r.saving.Unlock()
+	if r.saved >= seq {
+		return nil
+	}
+	minutes, upTo := j.known.all()
+	if upTo <= r.saved {
+		return nil
+	}
+	if err := j.saveKnown(minutes, upTo); err != nil {
+		return fmt.Errorf("saving the deduplication index: %w", err)
+	}
+	r.saved = upTo
+	return nil
+}
+
+// Retention describes how long the log actually keeps events.
+type Retention struct {
+	Seconds           int64 `json:"seconds" doc:"Age of the oldest stored event, or 0 if there is none."`
+	ConfiguredSeconds int64 `json:"configuredSeconds" doc:"This node's log.eventAge."`
+	Shortened         bool  `json:"shortened" doc:"Whether events younger than log.eventAge were removed to make room."`
+}
+
+// removedKey is the key, in the routed bucket, of the time before which events were removed to make room.
+const removedKey = "removed"
+
+// noteRemoval records that events were removed to make room, so that every node can report it.
+func (j *Journal) noteRemoval(ctx context.Context, state jetstream.StreamState) error {
+	_, err := j.buckets[bucketRouted].Put(ctx, removedKey, []byte(state.FirstTime.UTC().Format(time.RFC3339Nano)))
+	return err
+}
+
+// actualRetention returns the retention at the given time.
+func (j *Journal) actualRetention(ctx context.Context, now time.Time) (Retention, error) {
+	const doing = "reading the retention of events"
+	r := Retention{ConfiguredSeconds: int64(j.cfg.EventAge / time.Second)}
+	info, err := j.info(ctx, streamEvents)
+	if err != nil || info.State.Msgs == 0 {
+		return r, j.fail(doing, err)
+	}
+	r.Seconds = int64(max(now.Sub(info.State.FirstTime), 0) / time.Second)
+	v, err := j.buckets[bucketRouted].Get(ctx, removedKey)
+	if errors.Is(err, ErrNotFound) {
+		return r, nil
+	}
+	if err != nil {
+		return r, err
+	}
+	before, err := time.Parse(time.RFC3339Nano, string(v.Data))
+	r.Shortened = now.Sub(before) < j.cfg.EventAge
+	return r, j.fail(doing, err)
+}

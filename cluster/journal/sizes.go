@@ -29,23 +29,24 @@ type sizes struct {
 	routed                        int64
 }
 
-// bytesOf returns the configured size of a stream, or 0 if none is configured.
+// bytesOf returns the size of a stream as set by the configuration, directly or through MaxStore. It returns 0 if the
+// size is automatic. An edge node has no store, so its MaxStore has no effect.
 func (c Config) bytesOf(name string) int64 {
-	switch name {
-	case streamEvents:
-		return c.EventBytes
-	case streamWork:
-		return c.WorkBytes
-	case streamRecords:
-		return c.RecordBytes
-	case streamDead:
-		return c.DeadBytes
-	case streamOf(bucketSeen):
-		return c.SeenBytes
-	case streamOf(bucketAnswers):
-		return c.AnswerBytes
+	s := configuredSizes(c)
+	if edge := c.Cluster != nil && c.Dir == ""; c.MaxStore > 0 && !edge {
+		s, _ = chooseSizes(c, "", 0) // Open has already reported any error
 	}
-	return 0
+	return map[string]int64{
+		streamEvents: s.events, streamWork: s.work, streamRecords: s.records, streamDead: s.dead,
+		streamOf(bucketSeen): s.seen, streamOf(bucketAnswers): s.answers, streamOf(bucketClients): s.clients, streamOf(bucketSyncs): s.syncs,
+	}[name]
+}
+
+func configuredSizes(c Config) sizes {
+	return sizes{
+		events: c.EventBytes, work: c.WorkBytes, records: c.RecordBytes, dead: c.DeadBytes,
+		seen: c.SeenBytes, answers: c.AnswerBytes, store: c.MaxStore,
+	}
 }
 
 // partOf returns the name of a stream as shown to operators.
@@ -63,14 +64,11 @@ func partOf(name string) string {
 	return strings.TrimPrefix(name, "KV_")
 }
 
-// chooseSizes keeps the configured sizes and divides the remaining space among the other streams. Each gets its
-// minimum plus a share in proportion to its default size. room is the disk space available to the store, or 0 if
-// unknown.
+// chooseSizes keeps the configured sizes and divides the remaining space among the other streams, in proportion to
+// their default sizes. No stream gets less than its minimum. Streams exceed their defaults only if MaxStore is set, and
+// only if their contents grow with the traffic. room is the disk space available to the store, or 0 if unknown.
 func chooseSizes(cfg Config, path string, room int64) (sizes, error) {
-	s := sizes{
-		events: cfg.EventBytes, work: cfg.WorkBytes, records: cfg.RecordBytes, dead: cfg.DeadBytes,
-		seen: cfg.SeenBytes, answers: cfg.AnswerBytes, store: cfg.MaxStore,
-	}
+	s := configuredSizes(cfg)
 	if room > 0 && s.store == 0 {
 		s.store = max(min(defaultMaxStore, room/5*4), minStore)
 	}
@@ -78,25 +76,29 @@ func chooseSizes(cfg Config, path string, room int64) (sizes, error) {
 	open := []struct {
 		size         *int64
 		usual, least int64
+		grows        bool
 	}{
-		{&s.events, 8 * gib, least},
-		{&s.work, 4 * gib, least},
-		{&s.records, 10 * gib, least},
-		{&s.dead, gib, least},
-		{&s.config, 256 * mib, leastConfig},
-		{&s.secrets, 64 * mib, least},
-		{&s.shards, 16 * mib, least},
-		{&s.routed, 16 * mib, leastRouted},
-		{&s.seen, 2 * gib, least},
-		{&s.answers, 512 * mib, least},
-		{&s.clients, 256 * mib, least},
-		{&s.syncs, 256 * mib, least},
+		{&s.events, 8 * gib, least, true},
+		{&s.work, 4 * gib, least, true},
+		{&s.records, 10 * gib, least, true},
+		{&s.dead, gib, least, true},
+		{&s.config, 256 * mib, leastConfig, false},
+		{&s.secrets, 64 * mib, least, false},
+		{&s.shards, 16 * mib, least, false},
+		{&s.routed, 16 * mib, leastRouted, false},
+		{&s.seen, 2 * gib, least, true},
+		{&s.answers, 512 * mib, least, true},
+		{&s.clients, 256 * mib, least, true},
+		{&s.syncs, 256 * mib, least, true},
 	}
-	var usual, sure int64
+	var usual, sure, growing int64
 	for _, o := range open {
 		if *o.size == 0 {
 			usual += o.usual
 			sure += o.least
+			if o.grows {
+				growing += o.usual
+			}
 		}
 	}
 	left := s.store - fixed
@@ -106,6 +108,8 @@ func chooseSizes(cfg Config, path string, room int64) (sizes, error) {
 	for _, o := range open {
 		switch {
 		case *o.size > 0:
+		case cfg.MaxStore > 0 && usual <= left && o.grows:
+			*o.size = o.usual + int64(float64(o.usual)/float64(growing)*float64(left-usual))
 		case s.store == 0 || usual <= left:
 			*o.size = o.usual
 		default:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 	"golang.org/x/sync/errgroup"
@@ -16,6 +17,7 @@ type Status struct {
 	Mode        string         `json:"mode"`  // "standalone", "cluster" or "external"
 	Streams     []StreamStatus `json:"streams"`
 	Shards      []ShardStatus  `json:"shards"`
+	Retention   Retention      `json:"retention"`
 	DiskFree    int64          `json:"diskFree,omitempty"` // free bytes on the embedded store's disk
 	Undecodable uint64         `json:"undecodable"`        // stored messages that could not be decoded, since Open
 	LiveMissed  uint64         `json:"liveMissed"`         // live entries dropped because a listener was too slow, since Open
@@ -53,6 +55,9 @@ func (j *Journal) Status(ctx context.Context) (Status, error) {
 	}
 	var err error
 	if s.Streams, err = j.streamStatuses(ctx); err != nil {
+		return Status{}, err
+	}
+	if s.Retention, err = j.actualRetention(ctx, time.Now()); err != nil {
 		return Status{}, err
 	}
 	g, asking := errgroup.WithContext(ctx)

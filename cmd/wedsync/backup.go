@@ -25,6 +25,7 @@ import (
 )
 
 type logCmd struct {
+	Status  logStatusCmd  `cmd:"" help:"Show how long the log keeps events, and how full it is."`
 	Backup  logBackupCmd  `cmd:"" help:"Back up the log to a folder."`
 	Restore logRestoreCmd `cmd:"" help:"Restore the log from a backup."`
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"net/url"
 	"strconv"
 	"strings"
@@ -9,7 +8,6 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
-	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -55,16 +53,16 @@ func quickAlerts(c *node.Config) {
 // with more space, the node remembers both alerts and resolves them.
 func TestFullLogAlerts(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t, quickAlerts, func(c *node.Config) { c.Log.EventBytes = 16 << 20 })
+	d := newDesk(t, quickAlerts, stallRouting)
 	d.do("apply", "--yes", "-f", d.manifest(incidentRules))
-	n, text := 0, strings.Repeat("x", 60<<10)
+	n, publish := 0, d.holdBack()
 	fill := func(most int) (err error) {
 		for ; err == nil && n < most; n++ {
-			_, err = d.node.Ingest.Publish(t.Context(), ingest.Draft{Channel: "a:b", Type: "x.y", Payload: fmt.Appendf(nil, `{"n":%d,"text":%q}`, n, text), Source: "api"})
+			err = publish()
 		}
 		return err
 	}
-	if err := fill(16 << 20 / len(text) * 85 / 100); err != nil {
+	if err := fill(255); err != nil { // 95% of the event stream, of which less than 10% can be routed
 		t.Fatal(err)
 	}
 	d.waitAlert("Log storage for events has been nearly full since ")
@@ -79,10 +77,11 @@ func TestFullLogAlerts(t *testing.T) {
 		t.Fatal(err)
 	}
 	cfg := d.node.Config()
-	cfg.Log.EventBytes = 64 << 20
+	cfg.Log.MaxStore, cfg.Log.EventBytes = 1<<30, 64<<20
 	d.node = startNode(t, cfg)
 	d.waitAlert("Resolved: the log was unable to store events from ")
 	d.waitAlert("Resolved: log storage for events was nearly full from ")
 	d.waitAlert("The log has been unable to store events since ")
+	d.do("integrations", "resume", "sim-"+d.sims.AnySystem.Name())
 	d.waitOutput("No active incidents.\n", "incidents")
 }

@@ -42,3 +42,8 @@ groups:
         for: 1m
         annotations:
           summary: "The disk or a part of the log is nearly full. See /readyz on {{ $labels.instance }} for details."
+      - alert: LogRetentionShort
+        expr: max(wedsync_log_retention_seconds) < 3600 and max(wedsync_log_retention_shortened) == 1
+        for: 5m
+        annotations:
+          summary: "The log removes events after less than an hour to make room, so clients and calendars may miss some. Raise log.maxStore."

@@ -14,6 +14,7 @@ func excludedTests(r *release) []string {
 	excluded := []string{
 		"TestAdminPage", "TestClusterPage", // They find elements by their labels, which are text for people.
 		"TestRollingUpgrade", // It needs the repository. This package has its own.
+		"TestEventLogFull",   // It expects a log of delivered events to reject new ones, which was a bug.
 	}
 	if r == firstRelease {
 		// It expects deliveries to stop while the record log is full, which was a bug.

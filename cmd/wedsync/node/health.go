@@ -53,11 +53,11 @@ func (n *Node) addWatch() {
 	}, func(error) { stop(); <-ended })
 }
 
-// nearlyFullOf returns the parts of the log that are nearly full. It omits the records if ClickHouse is turned
-// off, because that part is then expected to stay full and drop its oldest entries.
+// nearlyFullOf returns the parts of the log that are nearly full. It omits the parts that are expected to stay
+// full: the events while they make room, and the records if ClickHouse is turned off.
 func nearlyFullOf(fills []journal.Fill, clickhouse string) []journal.Fill {
 	return slices.DeleteFunc(slices.Clone(fills), func(f journal.Fill) bool {
-		return f.Ratio < nearlyFull || f.Part == "records" && clickhouse == ClickHouseOff
+		return f.Ratio < nearlyFull || f.MakesRoom || f.Part == "records" && clickhouse == ClickHouseOff
 	})
 }
 

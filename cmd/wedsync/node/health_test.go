@@ -10,6 +10,7 @@ import (
 func TestSpaceTrouble(t *testing.T) {
 	t.Parallel()
 	fills := []journal.Fill{{Part: "dead", Ratio: 0.9}, {Part: "events", Ratio: 0.79}, {Part: "records", Ratio: 0.97, GivesWay: true}}
+	fills = append(fills, journal.Fill{Part: "events", Ratio: 0.95, MakesRoom: true})
 	const dead = "dead is 90 % full; when full, it refuses new entries"
 	for clickhouse, want := range map[string]string{
 		node.ClickHouseOff:  dead,

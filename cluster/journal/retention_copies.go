@@ -1,0 +1,248 @@
+package journal
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/nats-io/nats.go/jetstream"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/wedsync/wedsync/cluster/stream"
+)
+
+// Most pending deliveries contain their request body, and can be sent without their event. A delivery needs events if
+// its body is built later: it is part of a digest, or it is Unencoded.
+//
+// A digest can stay open for hours, and a misconfigured integration can stay so for days. Neither may keep the log
+// from making room for everyone else. A needed event is therefore copied to the work stream before it is removed.
+// EventAt and Erase find it there, and it is deleted when no delivery needs it any more.
+
+// copyPrefix, followed by an event's sequence, is the subject of its copy. No shard reads these subjects.
+const copyPrefix = "dl.copy."
+
+// copyRequests is the number of concurrent requests for copying events and checking the work stream.
+const copyRequests = 16
+
+func copySubject(seq uint64) string { return copyPrefix + strconv.FormatUint(seq, 10) }
+
+// copiedEvent returns the sequence of the event whose copy has the subject, or 0 for any other subject.
+func copiedEvent(subject string) uint64 {
+	digits, ok := strings.CutPrefix(subject, copyPrefix)
+	if !ok {
+		return 0
+	}
+	seq, _ := strconv.ParseUint(digits, 10, 64) // 0 if invalid
+	return seq
+}
+
+// getEvent reads an event from the event stream or, if it was removed, from its copy.
+func (j *Journal) getEvent(ctx context.Context, seq uint64) (*jetstream.RawStreamMsg, error) {
+	m, err := j.get(ctx, streamEvents, seq)
+	if !errors.Is(err, ErrNotFound) {
+		return m, err
+	}
+	c, err := j.getFromLeader(ctx, streamWork, `"last_by_subj":`+strconv.Quote(copySubject(seq)))
+	return &jetstream.RawStreamMsg{Subject: c.Subject, Sequence: seq, Data: c.Data}, j.fail(fmt.Sprintf("reading %s %d", streamEvents, seq), err)
+}
+
+// copyNeededEvents copies the needed events from first to end-1. It returns the sequence below which events may now
+// be removed. If that is less than end, the error says why.
+func (j *Journal) copyNeededEvents(ctx context.Context, first, end uint64) (uint64, error) {
+	inRange := func(seq uint64) bool { return first <= seq && seq < end }
+	needed, copies, err := j.keeper.work.find(ctx, j, inRange)
+	if err != nil {
+		return first, err
+	}
+	for _, seq := range copies {
+		delete(needed, seq)
+	}
+	for batch := range slices.Chunk(slices.Sorted(maps.Keys(needed)), copyRequests) {
+		err := j.roomToHold(ctx) // copies must not use the room that releasing held deliveries needs
+		if err == nil {
+			j.keeper.copied = true
+			err = forEach(ctx, batch, j.copyEvent)
+		}
+		if err != nil {
+			return batch[0], fmt.Errorf("copying event %d, which a pending delivery needs: %w", batch[0], err)
+		}
+	}
+	return end, nil
+}
+
+// copyEvent copies an event to the work stream, if the event still exists.
+func (j *Journal) copyEvent(ctx context.Context, seq uint64) error {
+	m, err := j.getFromLeader(ctx, streamEvents, `"seq":`+strconv.FormatUint(seq, 10))
+	if errors.Is(stream.KindOf(err), ErrNotFound) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if err := j.disk.check(finishWork); err != nil {
+		return err
+	}
+	at, err := j.writer.Publish(ctx, copySubject(seq), "", m.Data)
+	if err == nil {
+		err = j.syncStream(ctx, streamWork, at.Seq)
+	}
+	if err != nil {
+		return err
+	}
+	// If the event is gone now, either an erasure has missed this copy, or another node has made its own.
+	if exists, err := j.HasEvent(ctx, seq); err != nil || exists {
+		return err
+	}
+	return j.removeAs(ctx, streamWork, at.Seq, overwrite)
+}
+
+// removeUnneededCopies deletes the copies that no pending delivery needs. first is the start of the event stream.
+func (j *Journal) removeUnneededCopies(ctx context.Context, first uint64) error {
+	newest, err := j.newest(ctx, streamWork, copyPrefix+"*")
+	if err != nil {
+		return err
+	}
+	if newest == 0 {
+		j.keeper.copied = false
+		j.keeper.work.forget(first)
+		return nil
+	}
+	needed, copies, err := j.keeper.work.find(ctx, j, func(seq uint64) bool { return seq < first })
+	if err != nil {
+		return err
+	}
+	maps.DeleteFunc(copies, func(_, seq uint64) bool { return needed[seq] })
+	_, err = j.removeWork(ctx, slices.Collect(maps.Keys(copies)))
+	return err
+}
+
+// workIndex lists the entries of the work stream that need events or are copies of events. It reads each entry of
+// the stream once.
+type workIndex struct {
+	entries map[uint64]workEntry // by position in the work stream; some may have been deleted since
+	read    uint64               // the last position that was read
+}
+
+type workEntry struct {
+	events []uint64
+	isCopy bool
+}
+
+// find returns the selected events that pending deliveries need, and the copies of selected events by their position
+// in the work stream.
+func (x *workIndex) find(ctx context.Context, j *Journal, selected func(seq uint64) bool) (needed map[uint64]bool, copies map[uint64]uint64, err error) {
+	// A delivery that moves is stored again before it is deleted. In this order, one of its two entries is found.
+	if err := x.dropDeleted(ctx, j, selected); err != nil {
+		return nil, nil, err
+	}
+	if err := x.readNew(ctx, j); err != nil {
+		return nil, nil, err
+	}
+	needed, copies = map[uint64]bool{}, map[uint64]uint64{}
+	for position, e := range x.entries {
+		for _, seq := range e.events {
+			switch {
+			case !selected(seq):
+			case e.isCopy:
+				copies[position] = seq
+			default:
+				needed[seq] = true
+			}
+		}
+	}
+	return needed, copies, nil
+}
+
+// dropDeleted drops the entries of selected events that are no longer in the work stream.
+func (x *workIndex) dropDeleted(ctx context.Context, j *Journal, selected func(seq uint64) bool) error {
+	var positions []uint64
+	for position, e := range x.entries {
+		if slices.ContainsFunc(e.events, selected) {
+			positions = append(positions, position)
+		}
+	}
+	var mu sync.Mutex
+	return forEach(ctx, positions, func(ctx context.Context, position uint64) error {
+		_, err := j.getFromLeader(ctx, streamWork, `"seq":`+strconv.FormatUint(position, 10))
+		if !errors.Is(stream.KindOf(err), ErrNotFound) {
+			return err
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		delete(x.entries, position)
+		return nil
+	})
+}
+
+// readNew adds the entries that were stored since the last call. An entry that was deleted before it was read may
+// have moved to the end of the stream, so readNew continues until it has read a range without gaps.
+func (x *workIndex) readNew(ctx context.Context, j *Journal) error {
+	for {
+		_, last, err := j.bounds(ctx, streamWork)
+		if err != nil {
+			return err
+		}
+		if x.entries == nil || last < x.read { // an external server has lost the end of the stream
+			*x = workIndex{entries: map[uint64]workEntry{}}
+		}
+		missing := last - x.read
+		if missing == 0 {
+			return nil
+		}
+		err = j.scan(ctx, streamWork, ">", x.read, int(missing), func(m *jetstream.RawStreamMsg) {
+			if m.Sequence <= last {
+				x.add(m)
+				missing--
+			}
+		})
+		if err != nil || missing == 0 {
+			return err
+		}
+		x.read = last
+	}
+}
+
+func (x *workIndex) add(m *jetstream.RawStreamMsg) {
+	x.read = m.Sequence
+	if seq := copiedEvent(m.Subject); seq > 0 {
+		x.entries[m.Sequence] = workEntry{events: []uint64{seq}, isCopy: true}
+	} else if events := neededEvents(m.Data); len(events) > 0 {
+		x.entries[m.Sequence] = workEntry{events: events}
+	}
+}
+
+// forget drops the entries whose events are all below first.
+func (x *workIndex) forget(first uint64) {
+	maps.DeleteFunc(x.entries, func(_ uint64, e workEntry) bool { return slices.Max(e.events) < first })
+}
+
+// neededEvents returns the events that a stored delivery needs.
+func neededEvents(data []byte) []uint64 {
+	if !bytes.Contains(data, []byte(`"digest"`)) && !bytes.Contains(data, []byte(`"unencoded"`)) { // avoids decoding most deliveries
+		return nil
+	}
+	d, err := decodeDelivery(data)
+	switch {
+	case err != nil: // the shard's owner reports undecodable deliveries
+		return nil
+	case d.Unencoded:
+		return append(d.Digest, d.EventSeq)
+	}
+	return d.Digest
+}
+
+// forEach calls do for each sequence, copyRequests at a time, and returns the first error.
+func forEach(ctx context.Context, seqs []uint64, do func(context.Context, uint64) error) error {
+	all, ctx := errgroup.WithContext(ctx)
+	all.SetLimit(copyRequests)
+	for _, seq := range seqs {
+		all.Go(func() error { return do(ctx, seq) })
+	}
+	return all.Wait()
+}

@@ -1,0 +1,59 @@
+package journal
+
+import (
+	"context"
+	"encoding/json"
+	"strconv"
+	"time"
+)
+
+// Expire removes what has expired at the given time.
+func (j *Journal) Expire(ctx context.Context, now time.Time) error { return j.expire(ctx, now) }
+
+// CheckEvents runs the periodic check of the event stream.
+func (j *Journal) CheckEvents(ctx context.Context) error { return j.checkEvents(ctx) }
+
+// RetentionAt returns the retention at the given time.
+func (j *Journal) RetentionAt(ctx context.Context, now time.Time) (Retention, error) {
+	return j.actualRetention(ctx, now)
+}
+
+// PutMark stores a shard's routing mark, as its owner does.
+func (j *Journal) PutMark(ctx context.Context, shard int, next uint64, open ...uint64) error {
+	data, err := json.Marshal(mark{V: 1, Next: next, Open: open})
+	if err == nil {
+		_, err = j.buckets[bucketRouted].Put(ctx, strconv.Itoa(shard), data)
+	}
+	return err
+}
+
+// AgeLimit returns the event stream's own age limit.
+func (j *Journal) AgeLimit(ctx context.Context) (time.Duration, error) {
+	info, err := j.info(ctx, streamEvents)
+	if err != nil {
+		return 0, err
+	}
+	return info.Config.MaxAge, nil
+}
+
+// SetAgeLimit gives the event stream an age limit, as earlier releases do.
+func (j *Journal) SetAgeLimit(ctx context.Context, age time.Duration) error {
+	info, err := j.info(ctx, streamEvents)
+	if err != nil {
+		return err
+	}
+	c := info.Config
+	c.MaxAge = age
+	_, err = j.js.UpdateStream(ctx, c)
+	return err
+}
+
+// StoredAssets returns the version of the definitions in a cluster's marker.
+func (j *Journal) StoredAssets(ctx context.Context) (int, error) {
+	v, err := j.buckets[bucketMarker].Get(ctx, markerKey)
+	if err != nil {
+		return 0, err
+	}
+	m, err := parseMarker(j.path, v.Data)
+	return m.Assets, err
+}

@@ -1,0 +1,153 @@
+package journal
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go/jetstream"
+)
+
+const (
+	// roomPause is the pause between the attempts of an Append that waits for room.
+	roomPause = 50 * time.Millisecond
+	// stuckAfter is the age at which an unrouted event counts as stuck. Append does not wait for such an event.
+	stuckAfter = 10 * time.Second
+	// alarmingFill is the share of the event stream that must be irremovable for Fills to report the stream.
+	alarmingFill = 0.8
+)
+
+// appendEvent is like Retrier.Append, but makes room if the event stream is full. Routing marks lag behind the
+// deliveries, so it also waits for recent events to be marked, for up to Config.Patience.
+func (j *Journal) appendEvent(ctx context.Context, subject, id string, data []byte) (at Appended, repeated bool, err error) {
+	for begun, tries := time.Now(), 0; ; tries++ {
+		var again bool
+		at, again, err = j.retrier.Append(ctx, subject, id, data)
+		if repeated = repeated || again; !isStreamFull(err) {
+			return at, repeated, err
+		}
+		full := time.Now()
+		blocked := j.makeRoom(ctx, len(data), leaderFill, full)
+		if blocked != nil && !isBrief(j.fail("", blocked)) || tries > 0 && full.Sub(begun) > j.cfg.Patience {
+			return at, repeated, withCause(err, blocked)
+		}
+		if blocked != nil || tries > 0 {
+			if wait(ctx, roomPause); ctx.Err() != nil {
+				return at, repeated, withCause(err, blocked)
+			}
+		}
+	}
+}
+
+// isStreamFull reports whether a write hit the size limit of its stream. Removing events would not help with the
+// other causes of ErrFull, such as the limit of a NATS account.
+func isStreamFull(err error) bool {
+	return err != nil && strings.Contains(err.Error(), server.ErrMaxBytes.Error())
+}
+
+// isBrief reports whether an obstacle to making room is likely to go away soon.
+func isBrief(err error) bool {
+	if unrouted, ok := errors.AsType[*unroutedError](err); ok {
+		return unrouted.owned && time.Since(unrouted.stored) < stuckAfter
+	}
+	return errors.Is(err, ErrUnavailable)
+}
+
+// withCause adds the reason why no room was made to the error of a full stream. The cause is not wrapped, so that
+// the error remains an ErrFull only.
+func withCause(full, cause error) error {
+	if cause == nil {
+		return full
+	}
+	return fmt.Errorf("%w; cannot make room: %s", full, cause.Error())
+}
+
+// eventCapacity returns the size that the event stream should stay within. It is below the stream's limit if the
+// configured size was lowered while the stream held more.
+func (j *Journal) eventCapacity(info *jetstream.StreamInfo) int64 {
+	if configured := j.cfg.bytesOf(streamEvents); configured > 0 {
+		return min(configured, info.Config.MaxBytes)
+	}
+	return info.Config.MaxBytes
+}
+
+// exceeds reports whether size more bytes would fill the event stream beyond the given ratio.
+func (j *Journal) exceeds(info *jetstream.StreamInfo, size int, ratio float64) bool {
+	capacity := j.eventCapacity(info)
+	return capacity > 0 && float64(info.State.Bytes)+float64(size) > ratio*float64(capacity)
+}
+
+// makeRoom removes the oldest events until size more bytes fit within the given fill ratio. It fails only if that
+// was necessary and it could not remove any. If another attempt has failed after since, it returns that attempt's
+// error, so that many refused events cause few requests.
+func (j *Journal) makeRoom(ctx context.Context, size int, ratio float64, since time.Time) error {
+	r := &j.keeper
+	return r.exclusive(ctx, func() error {
+		if r.blockedAt.After(since) {
+			return r.blocked
+		}
+		begun := time.Now()
+		removed, state, err := j.removeOldest(ctx, size, ratio)
+		if removed == 0 {
+			if err != nil && ctx.Err() == nil {
+				r.blocked, r.blockedAt = err, begun
+			}
+			return err
+		}
+		j.evictor.removed.WithLabelValues(partOf(streamEvents)).Add(float64(removed))
+		if begun.Sub(r.warnedAt) > time.Hour {
+			r.warnedAt = begun
+			j.log.Info().Str("log_part", partOf(streamEvents)).Uint64("removed", removed).Time("oldest", state.FirstTime).
+				Msg("removing routed events before log.eventAge to make room; raise log.maxStore to keep them longer")
+		}
+		if err := j.noteRemoval(ctx, state); err != nil {
+			j.log.Debug().Err(err).Msg("failed to record that events were removed early; the next removal records it")
+		}
+		return nil
+	})
+}
+
+// removeOldest does the work of makeRoom in steps of 1/evictShare of the events. It returns the number of removed
+// events and the last state of the stream that it saw.
+func (j *Journal) removeOldest(ctx context.Context, size int, ratio float64) (removed uint64, state jetstream.StreamState, err error) {
+	for {
+		info, err := j.info(ctx, streamEvents)
+		if err != nil {
+			return removed, state, err
+		}
+		if state = info.State; !j.exceeds(info, size, ratio) {
+			return removed, state, nil
+		}
+		// The newest event always stays. A restarted node loads its deduplication index only if it finds a recent event.
+		end := min(state.FirstSeq+max(state.Msgs/evictShare, 1), state.LastSeq)
+		if end <= state.FirstSeq || int64(size) > info.Config.MaxBytes {
+			return removed, state, fmt.Errorf("the limit of %d bytes is too small for events of this size", info.Config.MaxBytes)
+		}
+		n, err := j.removeEvents(ctx, state.FirstSeq, end)
+		if removed += n; n == 0 {
+			return removed, state, err
+		}
+	}
+}
+
+// canMakeRoom reports whether removing events can keep the event stream from filling up. If the routing marks cannot
+// be read, no event can be removed either.
+func (j *Journal) canMakeRoom(ctx context.Context, events StreamStatus) bool {
+	ratio := float64(events.Bytes) / float64(events.MaxBytes)
+	if ratio < alarmingFill {
+		return true
+	}
+	if ratio > followerFill && errors.Is(j.roomToHold(ctx), ErrFull) { // there is no room for copies
+		return false
+	}
+	unrouted, err := j.oldestUnrouted(ctx, events.FirstSeq, events.LastSeq+1)
+	if err != nil || unrouted == nil {
+		return err == nil
+	}
+	// This assumes events of equal size. It becomes exact once the events before the unrouted one are removed.
+	staying := min(events.LastSeq+1-unrouted.seq, events.Messages)
+	return ratio*float64(staying)/float64(events.Messages) < alarmingFill
+}

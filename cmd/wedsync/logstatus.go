@@ -1,0 +1,47 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+type logStatusCmd struct{ nodeFlags }
+
+func (logStatusCmd) Help() string {
+	return `The log keeps routed events for log.eventAge, but removes the oldest earlier if it needs the room.
+Clients cannot recover events that were removed, and backfills cannot send them.
+
+Example:
+
+    wedsync log status`
+}
+
+func (c logStatusCmd) Run(ctx context.Context, p printer) error {
+	node, err := c.client()
+	if err != nil {
+		return err
+	}
+	status, _, err := fetchJSON[struct{ Log journal.Status }](ctx, node, http.MethodGet, "/api/status", nil, nil)
+	if err != nil {
+		return err
+	}
+	if p.json {
+		return p.object(status.Log)
+	}
+	if r := status.Log.Retention; r.ConfiguredSeconds > 0 { // earlier releases do not report it
+		p.say("Events go back %v; log.eventAge is %v.", time.Duration(r.Seconds)*time.Second, time.Duration(r.ConfiguredSeconds)*time.Second)
+		if r.Shortened {
+			p.say("Routed events are removed early to make room. To keep them longer, raise log.maxStore or log.eventBytes.")
+		}
+		p.say("")
+	}
+	return list(p, status.Log.Streams, []string{"stream", "entries", "used", "limit"}, func(s journal.StreamStatus) []string {
+		return []string{s.Name, fmt.Sprint(s.Messages), mebibytes(s.Bytes), mebibytes(s.MaxBytes)}
+	})
+}
+
+func mebibytes(bytes uint64) string { return fmt.Sprintf("%.1f MiB", float64(bytes)/(1<<20)) }
