@@ -30,9 +30,9 @@
 //  2. The Inbox is the only writer of routed deliveries to its queue, and it has one [Sync] in progress at a time.
 //  3. An offer enters its lane only if the queue has been read to its end. Otherwise it is stored behind the queue's
 //     entries, and behind the earlier offers of its lane.
-//  4. The Inbox and the Outbox release the sources of a lane in order. What remains after a crash is therefore a
-//     suffix of the lane, and repeating a suffix ends on the newest event. Removals from the queue reach the disk
-//     before a later offer is acknowledged, so the same is true after a power cut.
+//  4. The Inbox releases the sources of a lane in order, and the Outbox applies its replies in order. What remains
+//     after a crash is therefore a suffix of the lane, and repeating a suffix ends on the newest event. Removals from
+//     the queue reach the disk before a later offer is acknowledged, so the same is true after a power cut.
 //  5. A delivery is a duplicate if its lane has finished an event with the same or a higher sequence number.
 //     Forgetting that number causes repeats, but only of a suffix.
 //  6. A lane goes back to an older event only after the newer queue entries that it has finished are gone for good.

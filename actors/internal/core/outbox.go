@@ -1,7 +1,6 @@
 package core
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -58,7 +57,8 @@ type (
 	}
 	// Done marks an event as routed.
 	Done struct{ Seq uint64 }
-	// StandIn writes deliveries to the queue of an integration whose node cannot accept offers.
+	// StandIn writes deliveries to the queue of an integration whose node cannot accept offers. If one is not
+	// written, no later one of its lane may be written.
 	StandIn struct {
 		Link       Link
 		Deliveries []*event.Delivery
@@ -72,7 +72,7 @@ type Outbox struct {
 	links   map[string]*link // by integration
 	busy    []*link          // includes all links that have unacknowledged deliveries
 	events  map[uint64]openEvent
-	serial  uint64 // numbers both links and deliveries
+	serial  uint64 // numbers the links
 	pending int
 	closing bool
 
@@ -90,20 +90,13 @@ type openEvent struct {
 type link struct {
 	Link
 	inbox    uint64
-	lanes    map[string][]*offered // unsettled deliveries, in order
-	sent     map[uint64]*offered   // unacknowledged deliveries, by their number on the link
+	unacked  map[uint64]*event.Delivery // by their number on the link
 	next     uint64
 	replies  uint64
 	standIn  bool // a StandIn is in progress
 	listed   bool // it is in Outbox.busy
 	pingAt   time.Time
 	absences int
-}
-
-type offered struct {
-	delivery *event.Delivery
-	serial   uint64
-	acked    bool
 }
 
 // NewOutbox returns the Outbox for one ownership of a shard. epoch must be higher for each later owner.
@@ -130,14 +123,13 @@ func (r Route) applyTo(o *Outbox) {
 	o.closeEvent(r.Seq)
 	for _, d := range r.Deliveries {
 		l := o.linkTo(d.Integration)
-		idle := len(l.lanes) == 0
-		o.serial++
+		idle := len(l.unacked) == 0
 		o.pending++
-		item, lane := &offered{delivery: d, serial: o.serial}, d.Lane()
-		l.lanes[lane] = append(l.lanes[lane], item)
+		l.unacked[l.next] = d
+		l.next++
 		switch {
 		case l.inbox != 0:
-			o.offer(l, []*offered{item})
+			o.offer(l, []*event.Delivery{d})
 		case idle:
 			o.ping(l)
 		}
@@ -153,48 +145,44 @@ func (r Route) applyTo(o *Outbox) {
 func (o *Outbox) linkTo(integration string) *link {
 	l := o.links[integration]
 	if l == nil {
-		l = &link{Link: Link{Integration: integration, Shard: o.shard, Epoch: o.epoch}, lanes: map[string][]*offered{}}
+		l = &link{Link: Link{Integration: integration, Shard: o.shard, Epoch: o.epoch}, unacked: map[uint64]*event.Delivery{}}
 		o.links[integration] = l
 		o.renumber(l, 0)
 	}
 	return l
 }
 
-// renumber starts the next link. It returns the deliveries that must be offered on it, in order. They include the
-// acknowledged ones behind an unacknowledged one, because a repeat must continue to the end of its lane.
-func (o *Outbox) renumber(l *link, inbox uint64) (all []*offered) {
+// renumber starts the next link. It returns the unacknowledged deliveries, in order.
+func (o *Outbox) renumber(l *link, inbox uint64) (ds []*event.Delivery) {
+	for _, number := range slices.Sorted(maps.Keys(l.unacked)) {
+		ds = append(ds, l.unacked[number])
+	}
+	clear(l.unacked)
+	for number, d := range ds {
+		l.unacked[uint64(number)] = d
+	}
 	o.serial++
-	l.Number, l.inbox, l.next, l.replies, l.sent = o.serial, inbox, 0, 0, map[uint64]*offered{}
-	for _, lane := range l.lanes {
-		all = append(all, lane...)
-	}
-	for _, item := range all {
-		item.acked = false
-	}
-	slices.SortFunc(all, func(a, b *offered) int { return cmp.Compare(a.serial, b.serial) })
-	return all
+	l.Number, l.inbox, l.next, l.replies = o.serial, inbox, uint64(len(ds)), 0
+	return ds
 }
 
-func (o *Outbox) offer(l *link, items []*offered) {
-	for len(items) > 0 {
-		m := Offer{Link: l.Link, Inbox: l.inbox, First: l.next, Flush: o.closing}
-		m.Deliveries, items = l.take(items)
-		o.effects = append(o.effects, m)
+// offer sends the link's latest deliveries.
+func (o *Outbox) offer(l *link, ds []*event.Delivery) {
+	for len(ds) > 0 {
+		m := Offer{Link: l.Link, Inbox: l.inbox, First: l.next - uint64(len(ds)), Deliveries: fit(ds), Flush: o.closing}
+		ds, o.effects = ds[len(m.Deliveries):], append(o.effects, m)
 	}
 }
 
-// take numbers the leading items that fit into one message, and returns their deliveries and the remaining items.
-func (l *link) take(items []*offered) (ds []*event.Delivery, rest []*offered) {
+// fit returns the leading deliveries that fit into one message.
+func fit(ds []*event.Delivery) []*event.Delivery {
 	size := 0
-	for i, item := range items {
-		if size += Size(item.delivery); i > 0 && size > offerBytes {
-			return ds, items[i:]
+	for i, d := range ds {
+		if size += Size(d); i > 0 && size > offerBytes {
+			return ds[:i:i]
 		}
-		l.sent[l.next] = item
-		l.next++
-		ds = append(ds, item.delivery)
 	}
-	return ds, nil
+	return ds
 }
 
 func (o *Outbox) ping(l *link) {
@@ -239,26 +227,13 @@ func (r Reply) applyTo(o *Outbox) {
 	}
 }
 
-// acknowledge settles a delivery, as soon as all earlier deliveries of its lane are settled.
+// acknowledge settles a delivery. The Inbox acknowledges each lane in order, and replies are applied in order.
 func (o *Outbox) acknowledge(l *link, number uint64) {
-	item := l.sent[number]
-	if item == nil {
+	d := l.unacked[number]
+	if d == nil {
 		return
 	}
-	delete(l.sent, number)
-	item.acked = true
-	key := item.delivery.Lane()
-	lane := l.lanes[key]
-	for ; len(lane) > 0 && lane[0].acked; lane = lane[1:] {
-		o.settle(lane[0].delivery)
-		lane[0] = nil
-	}
-	if l.lanes[key] = lane; len(lane) == 0 {
-		delete(l.lanes, key)
-	}
-}
-
-func (o *Outbox) settle(d *event.Delivery) {
+	delete(l.unacked, number)
 	o.pending--
 	ev := o.events[d.EventSeq]
 	ev.unsettled--
@@ -281,17 +256,13 @@ func (o *Outbox) closeEvent(seq uint64) bool {
 func (a Absent) applyTo(o *Outbox) {
 	l := o.current(a.Link)
 	switch {
-	case l == nil || l.standIn || len(l.lanes) == 0:
+	case l == nil || l.standIn || len(l.unacked) == 0:
 	case a.OldOwner:
-		items := o.renumber(l, 0)
-		m := StandIn{Link: l.Link}
-		m.Deliveries, _ = l.take(items)
-		l.standIn, o.effects = true, append(o.effects, m)
+		ds := o.renumber(l, 0)
+		l.standIn, o.effects = true, append(o.effects, StandIn{l.Link, fit(ds)})
 	case o.closing: // the events stay open for the next owner
-		for _, lane := range l.lanes {
-			o.pending -= len(lane)
-		}
-		clear(l.lanes)
+		o.pending -= len(l.unacked)
+		clear(l.unacked)
 		delete(o.links, l.Integration)
 	default:
 		o.pingIn(l, min(firstPing<<min(l.absences, 10), pingAfter))
@@ -312,7 +283,7 @@ func (s StoodIn) applyTo(o *Outbox) {
 	}
 	l.standIn = false
 	o.renumber(l, 0)
-	if o.pingIn(l, pingAfter); all && len(l.lanes) > 0 {
+	if o.pingIn(l, pingAfter); all && len(l.unacked) > 0 {
 		o.ping(l)
 	}
 }
@@ -320,7 +291,7 @@ func (s StoodIn) applyTo(o *Outbox) {
 func (Tick) applyTo(o *Outbox) {
 	o.wake = time.Time{}
 	o.busy = slices.DeleteFunc(o.busy, func(l *link) bool {
-		if l.listed = len(l.lanes) > 0; !l.listed {
+		if l.listed = len(l.unacked) > 0; !l.listed {
 			return true
 		}
 		if !l.pingAt.After(o.now) {
@@ -343,7 +314,7 @@ func (Tick) applyTo(o *Outbox) {
 func (Close) applyTo(o *Outbox) {
 	o.closing = true
 	for _, l := range o.busy {
-		if len(l.lanes) > 0 && !l.standIn {
+		if len(l.unacked) > 0 && !l.standIn {
 			o.ping(l)
 		}
 	}
