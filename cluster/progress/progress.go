@@ -45,7 +45,7 @@ func Decode(data []byte) (m Mark, err error) {
 // Clamp returns the mark without the events after last, the log's last sequence. A mark can be ahead of the log after
 // a power cut. It must be clamped before the log uses those sequences again, or the new events would count as routed.
 func (m Mark) Clamp(last uint64) Mark {
-	if m.Next <= last+1 {
+	if m.Next == 0 || m.Next-1 <= last {
 		return m
 	}
 	kept, _ := slices.BinarySearch(m.Open, last+1)
