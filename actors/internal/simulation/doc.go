@@ -12,6 +12,7 @@
 //	sync.go         the steps of a core.Sync, and the release of held deliveries
 //	log.go          the streams and their unsynced tails
 //	judge.go        the checks at the end of a run
+//	describe.go     the text of traces and failures
 //
 // docs/simulation.md explains how to run it.
 package simulation

@@ -13,33 +13,45 @@ func (w *world) planFaults() {
 	if w.Calm {
 		return
 	}
-	kinds := []func(){w.handOver, w.fillQueue, w.pause, w.slowDown, w.replay}
+	kinds := []func(*shard){w.handOver, w.fillQueue, w.pause, w.slowDown, w.replay}
 	if w.Loss+w.Reorder+w.LostReceipt > 0 || w.chance(0.5) { // the other runs must have no duplicates
 		kinds = append(kinds, w.kill, w.crashActor, w.lapse, w.loseLease, w.cutPower)
 	}
+	w.ambushes = map[int][]func(*shard){}
 	span := int64(w.Duration * pick[time.Duration](w, 1, 2, 4))
 	w.after(nil, time.Duration(span), func() { w.Loss, w.Reorder = 0, 0 })
 	for _, fault := range kinds {
 		for range pick(w, 0, 0, 0, 1, 3, 8) {
-			w.after(nil, time.Duration(w.random.Int64N(span)), fault)
+			if w.chance(0.5) {
+				w.after(nil, time.Duration(w.random.Int64N(span)), func() { fault(pick(w, w.shards...)) })
+			} else {
+				at := w.random.IntN(pick(w, 100, 1000))
+				w.ambushes[at] = append(w.ambushes[at], fault)
+			}
 		}
 	}
+}
+
+// ambush starts the faults that wait for a certain call or write. They hit a shard at work, which faults at random
+// times often miss.
+func (w *world) ambush(s *shard) {
+	for _, fault := range w.ambushes[w.effects] {
+		w.after(nil, w.upTo(pick(w, 0, 4*w.Log+4*w.Network)), func() { fault(s) })
+	}
+	w.effects++
 }
 
 // outage returns the length of a fault.
 func (w *world) outage() time.Duration { return w.upTo(pick(w, 100*ms, 2*time.Second)) }
 
-// victim returns the holder of a random shard's lease, or nil if it has none.
-func (w *world) victim() *owner { return pick(w, w.shards...).holder }
-
-func (w *world) handOver() {
-	if o := w.victim(); o != nil && o.outbox != nil && !o.closing {
+func (w *world) handOver(target *shard) {
+	if o := target.holder; o != nil && o.outbox != nil && !o.closing {
 		o.handOver()
 	}
 }
 
-func (w *world) kill() {
-	o := w.victim()
+func (w *world) kill(target *shard) {
+	o := target.holder
 	if o == nil {
 		return
 	}
@@ -54,22 +66,21 @@ func (w *world) kill() {
 }
 
 // crashActor simulates a panic. The successor starts when the actor's calls and writes have ended.
-func (w *world) crashActor() {
-	in := pick(w, w.integrations...)
-	o := in.shard.holder
+func (w *world) crashActor(target *shard) {
+	o, in := target.holder, pick(w, w.integrations...)
 	if o == nil || o.slots[in.index].actor == nil {
 		return
 	}
 	s := &o.slots[in.index]
 	w.disrupt("fault: panic", s.actor)
 	s.actor.stop()
-	s.restart = max(w.now, in.shard.busy) + w.upTo(50*ms)
+	s.restart = max(w.now, target.busy) + w.upTo(50*ms)
 	o.withActor(in, func(*actor) {})
 }
 
 // lapse makes a lease invalid for a while, without another node taking it.
-func (w *world) lapse() {
-	o := w.victim()
+func (w *world) lapse(target *shard) {
+	o := target.holder
 	if o == nil || !o.valid {
 		return
 	}
@@ -91,8 +102,8 @@ func (w *world) lapse() {
 }
 
 // loseLease gives a shard to the next owner, while the previous one keeps running for a while.
-func (w *world) loseLease() {
-	o := w.victim()
+func (w *world) loseLease(target *shard) {
+	o := target.holder
 	if o == nil {
 		return
 	}
@@ -104,7 +115,7 @@ func (w *world) loseLease() {
 }
 
 // cutPower stops all nodes. Each stream loses a tail of its own length.
-func (w *world) cutPower() {
+func (w *world) cutPower(*shard) {
 	w.disrupt("fault: power cut", nil)
 	w.power.stopped, w.power = true, &process{}
 	l := &w.log
@@ -145,18 +156,18 @@ func (w *world) during(count *int, changed func()) {
 	})
 }
 
-func (w *world) fillQueue() {
+func (w *world) fillQueue(*shard) {
 	w.note("fault: queue full", nil)
 	w.during(&w.log.full, func() {})
 }
 
-func (w *world) slowDown() {
+func (w *world) slowDown(*shard) {
 	in := pick(w, w.integrations...)
 	w.note("fault: vendor slow", in)
 	w.during(&in.slow, func() {})
 }
 
-func (w *world) pause() {
+func (w *world) pause(*shard) {
 	in := pick(w, w.integrations...)
 	w.note("fault: integration paused", in)
 	w.during(&in.paused, func() {
@@ -167,7 +178,7 @@ func (w *world) pause() {
 }
 
 // replay writes a dead letter to its queue, as any node may do.
-func (w *world) replay() {
+func (w *world) replay(*shard) {
 	l := &w.log
 	if len(l.dead) == 0 {
 		return

@@ -60,15 +60,20 @@ type actor struct {
 	id         uint64
 	inbox      *core.Inbox
 	calls      int
+	reserved   int
+	refused    []core.Link // links whose offers arrived during the handover
 	wake, idle alarm
 	asked      core.Retries // the retry times that this actor has passed to its Inbox
 }
 
 func (a *actor) String() string { return fmt.Sprintf("n%d/%s#%d", a.owner.node, a.name, a.id) }
 
-// withActor calls use with the integration's actor, which it starts if necessary.
+// withActor calls use with the integration's actor, which it starts if necessary. It does nothing during a handover.
 func (o *owner) withActor(in *integration, use func(*actor)) {
 	w, s := o.w, &o.slots[in.index]
+	if o.closing {
+		return
+	}
 	if s.restart > w.now {
 		w.after(o.working, s.restart-w.now, func() { o.withActor(in, use) })
 		return
@@ -79,6 +84,7 @@ func (o *owner) withActor(in *integration, use func(*actor)) {
 		a.asked.Deliveries = map[string]core.Retry{}
 		a.inbox = core.NewInbox(core.InboxConfig{
 			ID: a.id, Hold: in.hold, HoldBytes: in.holdBytes, HoldKey: (*event.Delivery).Lane, Quiet: in.quietUntil,
+			Reserve: a.reserve,
 		})
 		s.actor = a
 		w.note("inbox: started", a)
@@ -92,7 +98,24 @@ func (a *actor) conditions() core.Conditions {
 	return core.Conditions{Lease: a.owner.valid, Load: running, Accept: running && a.accept, Spare: true, Closing: a.owner.closing}
 }
 
-func (a *actor) stop() { a.process.stopped, a.owner.slots[a.index].actor = true, nil }
+func (a *actor) reserve(*event.Delivery) (release func(used bool), ok bool) {
+	if a.w.chance(a.w.NoShare) {
+		a.w.note("fault: reservation refused", a)
+		return nil, false
+	}
+	a.reserved++
+	return func(bool) { a.reserved-- }, true
+}
+
+func (a *actor) stop() {
+	a.process.stopped, a.owner.slots[a.index].actor = true, nil
+	if a.inbox.Discard(); a.reserved != 0 {
+		a.w.fail("%v stopped with %d reservations", a, a.reserved)
+	}
+	for _, link := range a.refused {
+		a.owner.refuse(a.integration, link)
+	}
+}
 
 // retire stops a drained actor. Its successor must know all retry times.
 func (a *actor) retire() {
@@ -148,7 +171,9 @@ func (a *actor) dispatch() {
 			w.wake(a.process, &a.wake, at, a.dispatch)
 		}
 	}
-	if !a.idle.set && a.inbox.Idle() {
+	if a.owner.closing && a.calls == 0 && a.inbox.Drained() {
+		a.retire()
+	} else if !a.idle.set && a.inbox.Idle() {
 		w.wake(a.process, &a.idle, now.Add(w.upTo(w.Idle)), func() {
 			if a.inbox.Idle() {
 				w.note("inbox: passivated", a)
@@ -184,8 +209,8 @@ func (a *actor) call(t *core.Task) {
 		case rejected:
 			respond(func() {
 				w.note("state: Sending -> Ending", a, d)
-				a.step(core.Reject{Task: t})
 				a.deadLetter(t)
+				a.step(core.Reject{Task: t})
 			})
 		case w.chance(w.Failure):
 			w.note("fault: vendor failed", a, d)
@@ -231,13 +256,7 @@ func (a *actor) postpone(t *core.Task) {
 }
 
 func (a *actor) deadLetter(t *core.Task) {
-	l := &a.w.log
-	a.owner.request(a.process, func() {
-		l.eventTail.sync()
-		if p := a.w.parcels[t.Delivery.ID]; !p.dead {
-			p.dead, l.dead = true, append(l.dead, t.Delivery)
-		}
-	}, func() { a.finish("state: Ending -> Finished", t) })
+	a.owner.request(a.process, func() { a.w.addDeadLetter(t.Delivery) }, func() { a.finish("state: Ending -> Finished", t) })
 }
 
 func (a *actor) finish(transition string, t *core.Task) {

@@ -156,6 +156,13 @@ func (in *integration) heldUntil(d *event.Delivery) time.Time {
 	return time.Time{}
 }
 
+func (w *world) addDeadLetter(d *event.Delivery) {
+	w.log.eventTail.sync()
+	if p := w.parcels[d.ID]; !p.dead {
+		p.dead, w.log.dead = true, append(w.log.dead, d)
+	}
+}
+
 // saveRetries replaces an integration's retry state. From then on, no call may precede the times in it.
 func (w *world) saveRetries(in *integration, r *core.Retries) {
 	old := in.retries

@@ -30,7 +30,7 @@ var mutations = []mutation{
 	},
 	{
 		name: "the mark is not clamped", file: progressFile,
-		old: "if m.Next <= last+1 {", bug: "if true {", symptom: "never got",
+		old: "if m.Next == 0 || m.Next-1 <= last {", bug: "if true {", symptom: "never got",
 	},
 	{
 		name: "an ordinary event passes a held one", file: coreDir + "sync.go",
@@ -61,21 +61,13 @@ var mutations = []mutation{
 		old: "case m.Inbox != in.cfg.ID || m.First > s.received:", bug: "case m.Inbox != in.cfg.ID:",
 	},
 	{
-		name: "a new link leaves out acknowledged deliveries", file: coreDir + "outbox.go",
-		old: "\t\titem.acked = false\n\t}\n", bug: "\t\t_ = item\n\t}\n\tall = slices.DeleteFunc(all, func(item *offered) bool { return item.acked })\n",
-	},
-	{
-		name: "a delivery is settled before earlier ones", file: coreDir + "outbox.go",
-		old: "\tlane := l.lanes[key]\n",
-		bug: "\tlane := append([]*offered{item}, slices.DeleteFunc(l.lanes[key], func(o *offered) bool { return o == item })...)\n",
+		name: "a delivery is settled before earlier ones whose reply was lost", file: coreDir + "outbox.go",
+		old: "case r.Number > l.replies+1: // a reply was lost\n", symptom: "lane of",
+		bug: "case r.Number > l.replies+1:\nfor _, number := range r.Acks { o.acknowledge(l, number) }\n",
 	},
 	{
 		name: "an offer is acknowledged before earlier entries are removed", file: coreDir + "sync.go",
 		old: "in.pickRemovable(s, remove || forGood)", bug: "in.pickRemovable(s, remove || s.Look)", symptom: "lane of",
-	},
-	{
-		name: "a delivery is released before an earlier dead letter is stored", file: coreDir + "sync.go",
-		old: "if t.state == Ending || waits[t.lane] {", bug: "if t.state == Ending {",
 	},
 	{
 		name: "removals are not synced", file: coreDir + "sync.go",
@@ -85,6 +77,14 @@ var mutations = []mutation{
 		name: "a lane goes back before newer entries are removed", file: coreDir + "send.go",
 		old: "\tswitch {\n\tcase slices.ContainsFunc(in.finished", symptom: "lane of",
 		bug: "\tswitch {\n\tcase true:\n\t\tin.history.rewind(t)\n\t\treturn true\n\tcase slices.ContainsFunc(in.finished",
+	},
+	{
+		name: "a handover does not wait for acknowledgements", file: coreDir + "outbox.go",
+		old: "{ return o.pending }", bug: "{ return 0 }", symptom: "which no fault explains",
+	},
+	{
+		name: "a notice of a queue entry is ignored", file: coreDir + "sync.go",
+		old: " || in.queue.noticed > in.queue.known", bug: "",
 	},
 	{
 		name: "a restart forgets Retry-After", file: coreDir + "send.go",
@@ -124,7 +124,7 @@ func TestMutationsApply(t *testing.T) {
 func TestLongSimulationFindsMutations(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t)
-	const seeds = "10000"
+	const seeds = "20000"
 	for _, m := range mutations {
 		t.Run(m.name, func(t *testing.T) {
 			t.Parallel()

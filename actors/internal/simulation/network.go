@@ -36,6 +36,10 @@ func (w *world) offer(m *core.Offer) {
 			w.reply(in, m.Link, core.Absent{Link: m.Link})
 		}
 		for _, o := range owners {
+			if o.closing {
+				o.refuse(in, m.Link)
+				continue
+			}
 			o.withActor(in, func(a *actor) {
 				if !o.valid && w.chance(0.5) {
 					return
@@ -57,7 +61,7 @@ func (w *world) reply(from *integration, link core.Link, m core.OutboxInput) {
 	})
 }
 
-// notify reports a write to an integration's actor. A notice is late, but it is lost only if the shard has no owner.
+// notify reports a write to an integration's actor. A notice is late, but it is lost only between owners.
 func (w *world) notify(in *integration, m core.InboxInput) {
 	w.after(w.power, w.upTo(w.Notice), func() {
 		for _, o := range in.shard.running() {

@@ -126,7 +126,12 @@ func (o *owner) request(p *process, apply, then func()) {
 		o.stalled = append(o.stalled, func() { o.request(p, apply, then) })
 		return
 	}
-	o.launch(p, w.upTo(w.Log), func() {
+	delay := w.upTo(w.Log)
+	if w.chance(w.Stall) {
+		w.note("fault: request stalled", o)
+		delay = w.upTo(time.Second)
+	}
+	o.launch(p, delay, func() {
 		apply()
 		if w.chance(w.LostResponse) {
 			w.note("fault: response of the log lost", o)
@@ -149,6 +154,7 @@ func (o *owner) launch(p *process, delay time.Duration, apply func()) {
 			w.note("fault: effect after its sender stopped", o)
 		}
 		apply()
+		w.ambush(o.shard)
 	})
 }
 
@@ -263,20 +269,21 @@ func (o *owner) handOver() {
 	o.awaitDrained()
 }
 
+// refuse turns an offer away during a handover, once the integration has acknowledged all that it can.
+func (o *owner) refuse(in *integration, link core.Link) {
+	if a := o.slots[in.index].actor; a == nil {
+		o.w.note("link: refused", o, in)
+		o.w.reply(in, link, core.Absent{Link: link})
+	} else if !slices.Contains(a.refused, link) {
+		a.refused = append(a.refused, link)
+	}
+}
+
 func (o *owner) awaitDrained() {
 	w := o.w
-	if w.log.full > 0 {
-		w.disrupt("fault: handover with a full queue", o)
-	}
-	busy := func(s slot) bool { return s.actor != nil && (s.actor.calls > 0 || !s.actor.inbox.Drained()) }
-	if o.outbox.Pending() > 0 || slices.ContainsFunc(o.slots, busy) {
+	if o.outbox.Pending() > 0 || slices.ContainsFunc(o.slots, func(s slot) bool { return s.actor != nil }) {
 		w.after(o.working, w.upTo(100*ms), o.awaitDrained)
 		return
-	}
-	for _, s := range o.slots {
-		if s.actor != nil {
-			s.actor.retire()
-		}
 	}
 	o.working.stopped = true
 	o.save(func() {

@@ -27,7 +27,7 @@ type scenario struct {
 	// Probabilities.
 	Critical, Quiet, Split                      float64 // for each event
 	Loss, Reorder                               float64 // for each message
-	LostResponse                                float64 // for each request to the log
+	LostResponse, Stall, NoShare                float64 // for each request to the log
 	Failure, RetryAfter, Rejection, LostReceipt float64 // for each call or delivery
 }
 
@@ -88,6 +88,7 @@ func (w *world) drawScenario() {
 	s.Network, s.Log, s.Routing = pick(w, ms, 10*ms, 60*ms), pick(w, ms, 5*ms, 40*ms), pick(w, ms, 30*ms)
 	s.Expiry = pick(w, 0, 0, 0, 0, 0, 0, 500*ms, 3000*ms)
 	s.LostResponse, s.Failure = sometimes(0.02, 0.2), sometimes(0.03, 0.3)
+	s.Stall, s.NoShare = sometimes(0.005, 0.05), pick(w, 0, 0, 0, 0.1)
 	s.RetryAfter, s.Rejection = sometimes(0.01, 0.05), sometimes(0.02, 0.2)
 	if w.chance(0.7) {
 		s.Loss, s.Reorder, s.LostReceipt = sometimes(0.01, 0.15), sometimes(0.01, 0.15), sometimes(0.02)

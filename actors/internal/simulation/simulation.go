@@ -61,6 +61,9 @@ type world struct {
 	log          log
 	fifo         map[path]time.Duration // when the latest message on each path arrives
 
+	effects  int                    // counts the calls and writes that have taken effect
+	ambushes map[int][]func(*shard) // faults, by the effect that starts them
+
 	published []*publication
 	parcels   map[string]*parcel // by delivery ID
 	receipts  []checker.Receipt

@@ -12,14 +12,16 @@ import (
 
 // occurrences lists what the fixed seeds must reach, so that a fault or a transition cannot become idle unnoticed.
 var occurrences = []string{
-	"event: settled delivery left out", "inbox: passivated", "link: no owner", "log: held", "log: hold ended",
+	"event: settled delivery left out", "inbox: passivated", "link: no owner", "link: refused",
+	"log: held", "log: hold ended",
 	"log: retry state saved", "log: write deduplicated", "log: write refused", "mark: ahead of the log",
 	"run: no duplicates allowed", "shard: handed over", "shard: lease renewed",
 
 	"fault: acknowledged events lost", "fault: dead letter replayed", "fault: effect after its sender stopped",
-	"fault: handover", "fault: handover with a full queue", "fault: integration paused", "fault: kill",
+	"fault: handover", "fault: integration paused", "fault: kill",
 	"fault: lease lapsed", "fault: lease lost", "fault: marks lost", "fault: message delayed out of order",
 	"fault: message lost", "fault: panic", "fault: power cut", "fault: queue full", "fault: removals lost",
+	"fault: request stalled", "fault: reservation refused", "fault: owner's share of the queue full",
 	"fault: response of the log lost", "fault: response of the vendor lost", "fault: retry state lost",
 	"fault: unacknowledged events lost", "fault: vendor failed", "fault: vendor sent Retry-After", "fault: vendor slow",
 

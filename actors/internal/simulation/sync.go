@@ -95,6 +95,14 @@ func (s *syncer) store() {
 		s.store()
 		return
 	}
+	if !write.Spill && w.chance(w.NoShare/10) {
+		w.note("fault: owner's share of the queue full", s.actor, d)
+		s.do(true, func() {
+			w.addDeadLetter(d)
+			w.parcels[d.ID].recorded[0], s.result.Stored[i].Done = true, true
+		}, s.store)
+		return
+	}
 	s.linedUp[lane] = s.linedUp[lane] || write.LineUp
 	var due time.Time
 	s.do(s.linedUp[lane] && !d.Critical, func() {
