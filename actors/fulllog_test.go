@@ -123,7 +123,7 @@ func TestFullRecordStreamDoesNotBlockDeliveries(t *testing.T) {
 // An erasure succeeds even if the log has no room for the event that announces it.
 func TestErasureSucceedsWhenTheEventLogIsFull(t *testing.T) {
 	t.Parallel()
-	n := startAs(t, node{eventBytes: 100_000})
+	n := startAs(t, node{eventBytes: 100}) // too small for any event
 	n.connect("backend", newSink(t))
 	_, err := n.registry.PutMapping(t.Context(), event.Mapping{ID: "erased", Pattern: event.ErasedChannel, Targets: []event.Target{{Integration: "backend"}}})
 	if err != nil {

@@ -48,7 +48,7 @@ func streamConfigs(cfg Config, s sizes) []jetstream.StreamConfig {
 
 	events.Name, events.Subjects = streamEvents, []string{"ev.*.>"}
 	events.MaxBytes = s.events // the journal removes old events itself; see retention.go
-	if cfg.alone() {           // the journal deduplicates older ids itself; see dedupindex.go
+	if cfg.alone() {           // the journal deduplicates older ids itself; see package standalone
 		events.Duplicates, records.Duplicates = cfg.retryWindow(), cfg.retryWindow()
 	} else { // drop the shard from the subject, so that listeners need not know it
 		events.RePublish = &jetstream.RePublish{Source: "ev.*.>", Destination: "live.>"}
@@ -151,6 +151,11 @@ const agelessAssets = 1
 // removeAgeLimit converts an event stream with the given configuration from the definition of earlier releases. It is
 // called repeatedly, because a node of such a release restores its definition whenever it starts.
 func (j *Journal) removeAgeLimit(ctx context.Context, c jetstream.StreamConfig) error {
+	if j.mode == modeCluster {
+		if err := j.lowerAssetsVersion(ctx); err != nil {
+			return err
+		}
+	}
 	if c.MaxAge == 0 {
 		return nil
 	}

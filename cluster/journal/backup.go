@@ -32,18 +32,18 @@ type Progress struct {
 }
 
 // Backup writes the log to files, with the manifest last. create starts each file, which is complete when create
-// is next called. If told is not nil, it receives progress reports.
+// is next called. If report is not nil, it receives progress reports.
 //
 // Set online if the log stays in use during and after the backup. An idle log is copied exactly. The backup of
 // an active log contains at least everything stored when the backup began. It may list finished work as pending,
 // and that work is repeated after a restore.
-func (j *Journal) Backup(ctx context.Context, online bool, create func(file string) (io.Writer, error), told func(Progress)) error {
+func (j *Journal) Backup(ctx context.Context, online bool, create func(file string) (io.Writer, error), report func(Progress)) error {
 	m := Manifest{
 		Format: backupFormat, Made: time.Now().UTC().Truncate(time.Second), Node: j.cfg.Node, Mode: j.mode, Epoch: j.epoch,
 		Shards: j.marker.Shards, Online: online, Shared: map[string][]byte{},
 	}
 	for _, name := range backedUp() {
-		s, err := j.backUp(ctx, name, create, told)
+		s, err := j.backUp(ctx, name, create, report)
 		if err != nil {
 			return j.fail("backing up "+name, err)
 		}
@@ -64,12 +64,12 @@ func (j *Journal) Backup(ctx context.Context, online bool, create func(file stri
 }
 
 // backUp copies one stream.
-func (j *Journal) backUp(ctx context.Context, name string, create func(string) (io.Writer, error), told func(Progress)) (BackedUpStream, error) {
+func (j *Journal) backUp(ctx context.Context, name string, create func(string) (io.Writer, error), report func(Progress)) (BackedUpStream, error) {
 	w, err := create(snapshotFile(name))
 	if err != nil {
 		return BackedUpStream{}, err
 	}
-	t := NewTally(snapshotFile(name), told)
+	t := NewTally(snapshotFile(name), report)
 	sum := sha256.New()
 	s, err := j.snapshot(ctx, name, io.MultiWriter(w, sum, t))
 	if err != nil {
@@ -82,27 +82,27 @@ func (j *Journal) backUp(ctx context.Context, name string, create func(string) (
 
 // Tally is an io.Writer that counts the bytes of one file and reports the progress.
 type Tally struct {
-	file  string
-	bytes int64
-	told  func(Progress)
+	file   string
+	bytes  int64
+	report func(Progress)
 }
 
-// NewTally returns a Tally for a file. told receives the progress reports and may be nil.
-func NewTally(file string, told func(Progress)) *Tally { return &Tally{file: file, told: told} }
+// NewTally returns a Tally for a file. report receives the progress reports and may be nil.
+func NewTally(file string, report func(Progress)) *Tally { return &Tally{file: file, report: report} }
 
 // Write counts the bytes of p. It never fails.
 func (t *Tally) Write(p []byte) (int, error) {
 	t.bytes += int64(len(p))
-	if t.told != nil {
-		t.told(Progress{File: t.file, Bytes: t.bytes})
+	if t.report != nil {
+		t.report(Progress{File: t.file, Bytes: t.bytes})
 	}
 	return len(p), nil
 }
 
 // Done reports that the file is complete.
 func (t *Tally) Done() {
-	if t.told != nil {
-		t.told(Progress{File: t.file, Bytes: t.bytes, Done: true})
+	if t.report != nil {
+		t.report(Progress{File: t.file, Bytes: t.bytes, Done: true})
 	}
 }
 

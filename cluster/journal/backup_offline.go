@@ -10,14 +10,16 @@ import (
 	"path/filepath"
 
 	"github.com/rs/zerolog"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 )
 
 // BackupStopped is like Backup, for the store of a single node that is not running. It copies the store without
 // modifying it. It fails with the errors of Open, or if dir does not contain a single node's log.
 func BackupStopped(ctx context.Context, dir string, log zerolog.Logger, create func(file string) (io.Writer, error), told func(Progress)) (err error) {
-	data, err := os.ReadFile(filepath.Join(dir, markerFile)) // #nosec G304 -- the operator chooses the directory
+	data, err := os.ReadFile(filepath.Join(dir, datadir.MarkerFile)) // #nosec G304 -- the operator chooses the directory
 	if errors.Is(err, os.ErrNotExist) {
-		return &StoreError{dir, fmt.Errorf("%w: %s is missing", ErrNotFound, markerFile), "specify the node's data folder"}
+		return &StoreError{dir, fmt.Errorf("%w: %s is missing", ErrNotFound, datadir.MarkerFile), "specify the node's data folder"}
 	}
 	if err != nil {
 		return err

@@ -73,7 +73,7 @@ func (b *Bucket) Get(ctx context.Context, key string) (Value, error) {
 		e, err = b.kv.Get(ctx, key)
 		return err
 	})
-	if errors.Is(stream.KindOf(err), ErrNotFound) && b.j.replicated() { // the replica that responded may be lagging
+	if errors.Is(stream.KindOf(err), ErrNotFound) && b.j.jet.Replicated() { // the replica that responded may be lagging
 		return b.ofLeader(ctx, key)
 	}
 	if err != nil {
@@ -84,7 +84,7 @@ func (b *Bucket) Get(ctx context.Context, key string) (Value, error) {
 
 // ofLeader is like Get, but asks the leader of the bucket's stream.
 func (b *Bucket) ofLeader(ctx context.Context, key string) (Value, error) {
-	m, err := b.j.getFromLeader(ctx, streamOf(b.kv.Bucket()), `"last_by_subj":`+strconv.Quote(subjectOf(b.kv.Bucket(), key)))
+	m, err := b.j.jet.GetFromLeader(ctx, streamOf(b.kv.Bucket()), `"last_by_subj":`+strconv.Quote(subjectOf(b.kv.Bucket(), key)))
 	if err == nil && len(m.Header) > 0 {
 		var h nats.Header
 		if h, err = nats.DecodeHeadersMsg(m.Header); err == nil && isDeletion(h) {

@@ -117,7 +117,7 @@ func (j *Journal) useAssets(ctx context.Context) error {
 	if err := j.readMarker(ctx); err != nil {
 		return err
 	}
-	if j.marker.Assets < assetsVersion {
+	if j.marker.Assets < assetsVersion && j.marker.Assets != agelessAssets {
 		return fmt.Errorf("streams and buckets of version %d: %w", assetsVersion, ErrNotFound)
 	}
 	for _, c := range streamConfigs(j.cfg, sizes{}) {

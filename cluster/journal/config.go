@@ -41,9 +41,10 @@ type Config struct {
 	SyncAlways bool
 
 	// MaxStore limits the total bytes of all streams in the embedded server. The default is 32 GiB or 80% of the
-	// free disk space, whichever is less. Sizes below that are left at 0 shrink to fit within it.
+	// free disk space, whichever is less. The sizes below that are left at 0 shrink to fit within it. If
+	// MaxStore is set, they also grow to fill it.
 	MaxStore    int64
-	EventAge    time.Duration // retention of events; default 72 h
+	EventAge    time.Duration // how long routed events are kept if there is room; default 72 h
 	EventBytes  int64         // default 8 GiB
 	WorkBytes   int64         // pending deliveries, including held and parked ones; default 4 GiB
 	RecordBytes int64         // default 10 GiB
@@ -58,7 +59,6 @@ type Config struct {
 	// before claiming them; default 2 s. It may differ between nodes.
 	LeaseTTL time.Duration
 
-	resultsTimeout time.Duration // limit for reading recent results at a takeover; endedTry except in tests
 	ackTimeout     time.Duration // acknowledgement timeout; stream.AckTimeout except in tests
 	createFallback time.Duration // overrides the constant of that name in tests
 
@@ -88,9 +88,6 @@ func (c Config) WithDefaults() Config {
 	}
 	if c.Patience == 0 {
 		c.Patience = defaultPatience
-	}
-	if c.resultsTimeout == 0 {
-		c.resultsTimeout = endedTry
 	}
 	if c.ackTimeout == 0 {
 		c.ackTimeout = stream.AckTimeout

@@ -12,11 +12,12 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // apiTimeout limits JetStream requests whose context has no deadline.
-const apiTimeout = 10 * time.Second
+const apiTimeout = jsclient.Timeout
 
 // A frozen or unreachable server does not close its connections. The client switches to another server after two
 // unanswered pings or a dial timeout.
@@ -25,7 +26,7 @@ const (
 	pingEvery   = 2 * time.Second
 )
 
-// connect opens the NATS connections and sets up the publisher, the retrier and live delivery.
+// connect opens the NATS connections and sets up the publisher and the retrier.
 func (j *Journal) connect() error {
 	var err error
 	for use, nc := range map[string]**nats.Conn{"write": &j.pub, "receive": &j.sub, "query": &j.query, "read": &j.read} {
@@ -41,8 +42,8 @@ func (j *Journal) connect() error {
 	back := j.sub.ReconnectHandler()
 	j.sub.SetReconnectHandler(func(nc *nats.Conn) {
 		back(nc)
-		j.resumes.Add(1)
-		j.resumed.Notify()
+		j.jet.Resumes.Add(1)
+		j.jet.Resumed.Notify()
 	})
 	if j.js, err = jetstream.New(j.query, jetstream.WithDefaultTimeout(apiTimeout)); err != nil {
 		return err
@@ -62,11 +63,11 @@ func (j *Journal) connect() error {
 	}
 	var stored func(*nats.Msg, stream.Ack)
 	if j.Alone() {
-		j.acked, stored = newAcknowledged(j), j.stored
+		stored = j.follower.Acknowledged
 		back := j.pub.ReconnectHandler()
 		j.pub.SetReconnectHandler(func(nc *nats.Conn) {
 			back(nc)
-			j.stored(nil, stream.Ack{})
+			stored(nil, stream.Ack{})
 		})
 	}
 	if j.writer, err = stream.NewPublisher(j.pub, j.cfg.ackTimeout, batched, stored); err != nil {
@@ -75,32 +76,14 @@ func (j *Journal) connect() error {
 	if j.retrier, err = stream.NewRetrier(j.writer, j.cfg.Patience, j.lost, j.cfg.Metrics); err != nil {
 		return err
 	}
-	j.moves = map[string]*atomic.Uint64{}
+	j.jet.Moves = map[string]*atomic.Uint64{}
 	for _, name := range append(backedUp(), streamOf(bucketShards)) {
-		j.moves[name] = new(atomic.Uint64)
-	}
-	if j.Alone() {
-		j.live = j.acked
-	} else {
-		j.live = newRepublished(j.sub, j.retrier, j.log)
+		j.jet.Moves[name] = new(atomic.Uint64)
 	}
 	if j.cfg.Replicas == 1 {
 		return nil // there are no elections to watch
 	}
-	if j.server != nil { // start now, because the log may need a new leader before this node can open it
-		if err = j.serveProbes(); err != nil {
-			return err
-		}
-	}
 	return j.watchElections()
-}
-
-// stored receives every acknowledgement of a single-node log, in order. A nil message means that an
-// acknowledgement may have been missed.
-func (j *Journal) stored(m *nats.Msg, at stream.Ack) {
-	j.recent.stored(m, at)
-	j.known.stored(m, at)
-	j.acked.stored(m, at)
 }
 
 // watchElections calls moved whenever a stream elects a leader.
@@ -115,10 +98,10 @@ func (j *Journal) watchElections() error {
 func (j *Journal) moved(name string) {
 	j.writer.Moved(name)
 	j.retrier.Moved()
-	if n := j.moves[name]; n != nil {
+	if n := j.jet.Moves[name]; n != nil {
 		n.Add(1)
 	}
-	j.elected.Notify()
+	j.jet.Elected.Notify()
 }
 
 // streamElected, followed by a stream name, is the subject on which JetStream announces a new leader
@@ -203,7 +186,7 @@ func (j *Journal) noteAssets(ctx context.Context) error {
 // writeMarker stores j.marker.
 func (j *Journal) writeMarker(ctx context.Context) error {
 	if j.mode == modeStandalone {
-		return j.dir.write(j.marker)
+		return j.writeMarkerFile(j.marker)
 	}
 	data, err := json.Marshal(j.marker)
 	if err == nil {

@@ -8,6 +8,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
 // DeadQuery selects dead letters.
@@ -33,7 +35,7 @@ func (j *Journal) AddDeadLetter(ctx context.Context, l *event.DeadLetter) error 
 	if err != nil {
 		return err
 	}
-	if err := j.disk.check(finishWork); err != nil {
+	if err := j.disk.Check(datadir.FinishWork); err != nil {
 		return fmt.Errorf("dead-lettering %s: %w", l.Delivery.ID, err)
 	}
 	id := l.Delivery.ID + ":" + strconv.Itoa(l.Delivery.Replay)
@@ -60,7 +62,7 @@ func (j *Journal) DeadLetters(ctx context.Context, q DeadQuery) ([]StoredDeadLet
 	var letters []StoredDeadLetter
 	for {
 		last := q.After
-		err := j.scanLeader(ctx, streamDead, subject, q.After, q.Limit, func(m *jetstream.RawStreamMsg) {
+		err := j.jet.ScanLeader(ctx, streamDead, subject, q.After, q.Limit, func(m *jetstream.RawStreamMsg) {
 			last = m.Sequence
 			l, err := decodeLetter(m.Data)
 			if err != nil {
@@ -81,15 +83,15 @@ func (j *Journal) DeadLetters(ctx context.Context, q DeadQuery) ([]StoredDeadLet
 
 // NewestDead returns the sequence of the newest dead letter, or 0 if there is none.
 func (j *Journal) NewestDead(ctx context.Context) (uint64, error) {
-	seq, err := j.newest(ctx, streamDead, "dead.*")
+	seq, err := j.jet.Newest(ctx, streamDead, "dead.*")
 	return seq, j.fail("reading dead letters", err)
 }
 
 // DeadLetter returns the dead letter with that sequence, or ErrNotFound.
 func (j *Journal) DeadLetter(ctx context.Context, seq uint64) (*StoredDeadLetter, error) {
-	m, err := stored{}, ErrNotFound
+	m, err := jsclient.Message{}, ErrNotFound
 	if seq > 0 { // ask the leader, because a lagging replica may still have a dead letter that was replayed
-		m, err = j.getFromLeader(ctx, streamDead, `"seq":`+strconv.FormatUint(seq, 10))
+		m, err = j.jet.GetFromLeader(ctx, streamDead, `"seq":`+strconv.FormatUint(seq, 10))
 	}
 	if err != nil {
 		return nil, j.fail(fmt.Sprintf("reading dead letter %d", seq), err)

@@ -5,11 +5,11 @@ import (
 	"time"
 )
 
-// debouncer calls a function a short time after it is triggered, once for all triggers in that time. It calls
-// the function a final time on close.
+// debouncer calls a function when it is triggered, but waits between calls. It calls the function a final time on
+// close.
 type debouncer struct {
 	every time.Duration
-	do    func(ctx context.Context, last bool) // never called concurrently
+	do    func(ctx context.Context) // never called concurrently
 
 	wake   chan struct{}
 	stop   chan struct{}
@@ -17,7 +17,7 @@ type debouncer struct {
 	cancel context.CancelFunc
 }
 
-func newDebouncer(every time.Duration, do func(ctx context.Context, last bool)) *debouncer {
+func newDebouncer(every time.Duration, do func(ctx context.Context)) *debouncer {
 	b := &debouncer{
 		every: every, do: do,
 		wake: make(chan struct{}, 1), stop: make(chan struct{}), over: make(chan struct{}),
@@ -43,14 +43,14 @@ func (b *debouncer) run(ctx context.Context) {
 	for {
 		select {
 		case <-b.wake:
+			b.do(ctx)
 			delay.Reset(b.every)
 			select {
 			case <-delay.C:
 			case <-b.stop:
 			}
-			b.do(ctx, false)
 		case <-b.stop:
-			b.do(ctx, true)
+			b.do(ctx)
 			return
 		}
 	}

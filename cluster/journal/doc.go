@@ -1,36 +1,36 @@
 // Package journal implements the log, wedsync's only durable store. The log contains events, the work queue, held
-// and parked deliveries, dead letters, records for analytics, configuration and leases. It runs NATS JetStream in
-// the process, or uses an external NATS server.
+// deliveries, dead letters, records for analytics, configuration and leases. It runs NATS JetStream in the process, or
+// uses an external NATS server.
 //
 // # Assets
 //
 // The assets of the log are its streams and key-value buckets:
 //
-//	EV    ev.<shard>.<channel>           events, kept for 72 h; republished to live.<channel> in a shared log
-//	DL    dl.<shard>.<integration>       the work queue; a delivery is deleted when it finishes
-//	      park.<shard>.<integration>     parked deliveries, read and deleted by sequence
+//	EV    ev.<shard>.<channel>           events; republished to live.<channel> in a shared log
+//	DL    dl.<shard>.<integration>       the work queue; an entry is deleted when its delivery finishes (queue.go)
+//	      dl.copy.<event sequence>       copies of removed events that pending deliveries need
+//	      park.<shard>.<integration>     deliveries that an earlier release parked
 //	      wait.<shard>.<channel>...      held deliveries, moved to dl when they are due
 //	DEAD  dead.<integration>             dead letters, kept for 30 days
 //	REC   rec                            records, some in batches (recordbatch.go); purged once analytics has them
 //	KV    config, secrets, seen, answers, clients, syncs, shards (leases), routed (each shard's routing progress)
 //
 // A shard's owner reads EV and DL (shardreader.go), and every node watches the buckets that it caches (watch.go).
-// Both read from the stream's leader (consumer.go), because other replicas may lag. A single node does not read new
-// events back. It passes them to shard owners (eventcache.go) and listeners (live_local.go) as the log acknowledges
-// them.
+// Both read from the stream's leader (package jsclient), because other replicas may lag. A single node does not read
+// new events back. It passes them to shard owners and listeners as the log acknowledges them (package standalone).
 //
-// After a takeover, the new owner repeats the events that are not marked as routed and the deliveries that are
-// still in DL. It skips deliveries whose result it finds in REC (recentresults.go).
+// After a takeover, the new owner repeats the events that are not marked as routed (routeprogress.go) and the
+// deliveries that are still in DL.
 //
-// A full stream refuses new entries with ErrFull. REC, seen and answers evict their oldest entries instead
-// (eviction.go).
+// A full stream refuses new entries with ErrFull. EV first removes routed events (retention.go), and REC, seen and
+// answers evict their oldest entries (eviction.go).
 //
 // # Durability
 //
-// Append, Enqueue, Park, AddDeadLetter and Record return once the log has the data. A single node syncs the disk
-// every 100 ms, or before each acknowledgement with Config.SyncAlways. Killing the process loses nothing in either
-// case. Events with the same id and channel are deduplicated for ten minutes, by JetStream or, on a single node, by
-// the journal (dedupindex.go).
+// Append, Enqueue, AddDeadLetter and Record return once the log has the data, so killing the process loses nothing.
+// A single node also syncs deliveries and dead letters to disk before these calls return. With Config.SyncAlways it
+// does the same for events and buckets. It syncs everything else every 100 ms (syncer.go). Events with the same id
+// and channel are deduplicated for ten minutes, by JetStream or, on a single node, by the journal.
 //
 // # Unavailability
 //
@@ -45,20 +45,22 @@
 //
 // # Messages between nodes
 //
-// A Topic broadcasts to all nodes, at most once. Post sends a one-way message to one node, and Request waits for a
-// response. All three use the log connection and store nothing.
+// A Topic broadcasts to all nodes, at most once. Shard.Send and Post send a one-way message to a shard's owner or to
+// a node, and Request waits for a response. They all use the log connection and store nothing.
 //
 // # Goroutines
 //
 // Open starts the embedded server and four connections, with the goroutines of their libraries. The journal adds:
 //
 //   - one that receives acknowledgements, and one to four that run the callbacks of Live;
-//   - on a single node, one that saves the deduplication index and one that reads events that listeners missed;
+//   - except on an edge node, one that removes old events;
+//   - on a single node, one that saves the deduplication index, one that reads events whose acknowledgement was
+//     missed, one for each stream while it is being synced, and one that closes the synced files;
 //   - on a core node, three that watch the server and manage leadership;
 //   - one while events are waiting for the log;
 //   - two for each joined topic, and two for each shard, which save acknowledgements;
 //   - two for leases, after the first call of Leases.
 //
-// Close stops them all and waits for them. NextEvents, NextDeliveries, Release, Records and Watch run on the
-// caller's goroutine. Every method of Journal is safe for concurrent use.
+// Close stops them all and waits for them. NextEvents, NextQueued, Release, Records and Watch run on the caller's
+// goroutine. Every method of Journal is safe for concurrent use.
 package journal

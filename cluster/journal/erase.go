@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -68,9 +69,10 @@ func (j *Journal) Erase(ctx context.Context, s Selection, only bool) (Erased, er
 		{streamOf(bucketClients), keysOf(bucketClients), "clients", &e.Clients, s.client},
 		{streamOf(bucketSyncs), keysOf(bucketSyncs), "clients", &e.Clients, s.client},
 		{streamEvents, "ev.>", "events", &e.Events, s.event},
+		{streamWork, copyPrefix + "*", "events", &e.Events, s.event}, // after the events, which may be moving here
 	} {
 		n, err := j.erase(ctx, part.stream, part.subject, func(m *jetstream.RawStreamMsg) bool {
-			selected := part.selects(m.Sequence, m.Data)
+			selected := part.selects(cmp.Or(copiedEvent(m.Subject), m.Sequence), m.Data)
 			if selected && s.Found != nil {
 				s.Found(part.kind, m.Data)
 			}
@@ -84,10 +86,17 @@ func (j *Journal) Erase(ctx context.Context, s Selection, only bool) (Erased, er
 	return e, nil
 }
 
-// EachEvent calls found for every stored event, oldest first. The event's Seq is set.
+// EachEvent calls found for every stored event, oldest first, and then for the removed events that pending
+// deliveries need. The event's Seq is set.
 func (j *Journal) EachEvent(ctx context.Context, found func(*event.Event)) error {
 	s := Selection{Event: func(ev *event.Event) bool { found(ev); return false }}
-	_, err := j.erase(ctx, streamEvents, "ev.>", func(m *jetstream.RawStreamMsg) bool { return s.event(m.Sequence, m.Data) }, true)
+	visit := func(m *jetstream.RawStreamMsg) bool {
+		return s.event(cmp.Or(copiedEvent(m.Subject), m.Sequence), m.Data)
+	}
+	_, err := j.erase(ctx, streamEvents, "ev.>", visit, true)
+	if err == nil {
+		_, err = j.erase(ctx, streamWork, copyPrefix+"*", visit, true)
+	}
 	return j.fail("reading events", err)
 }
 

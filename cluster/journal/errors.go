@@ -54,8 +54,5 @@ func (e *ShardCountError) Error() string {
 		"set the shard count to %d, or start with an empty store", e.Path, e.Stored, e.Wanted, e.Stored)
 }
 
-// JetStream error codes that nats.go has no names for; see errors.json of nats-server.
-const (
-	codeNoPeers      jetstream.ErrorCode = 10005 // too few servers are available for the replicas
-	codeNotAvailable jetstream.ErrorCode = 10008 // JetStream system temporarily unavailable
-)
+// codeNoPeers means that too few servers are available for the replicas; see errors.json of nats-server.
+const codeNoPeers jetstream.ErrorCode = 10005

@@ -11,6 +11,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -19,7 +21,8 @@ import (
 type Appended = stream.Ack
 
 // Append stores an event and returns when it is durable. While the log is unavailable, Append waits for up to
-// Config.Patience. Waiting events are stored in the order of their Append calls.
+// Config.Patience. Waiting events are stored in the order of their Append calls. If the event stream is full,
+// Append removes routed events to make room.
 //
 // It fails with a *event.ChannelError, ErrTooLarge, ErrFull, ErrUnavailable, ErrClosed or the context's error.
 // After any of the last four, the event may still have been stored. Appending it again is safe, because it is
@@ -48,17 +51,17 @@ func (j *Journal) writeEvent(ctx context.Context, ev *event.Event) (Appended, er
 	if err != nil {
 		return Appended{}, err
 	}
-	if err := j.disk.check(beginWork); err != nil {
+	if err := j.disk.Check(datadir.BeginWork); err != nil {
 		return Appended{}, fmt.Errorf("appending event %s: %w", ev.ID, err)
 	}
 	begun, key := time.Now(), ev.DedupKey()
 	if j.Alone() && len(data) <= maxMessage { // a larger event is rejected below
-		if seq, err := j.appended(ctx, key); err != nil || seq > 0 {
+		if seq, err := j.follower.Lookup(ctx, key); err != nil || seq > 0 {
 			return Appended{Seq: seq, Duplicate: seq > 0}, j.fail("appending event "+ev.ID, err)
 		}
-		defer j.recent.expect(ev, data)()
+		defer j.follower.Cache.Expect(ev, data)()
 	}
-	a, repeated, err := j.retrier.Append(ctx, j.eventSubject(ev.Channel), key, data)
+	a, repeated, err := j.appendEvent(ctx, j.eventSubject(ev.Channel), key, data)
 	if err != nil {
 		return Appended{}, j.fail("appending event "+ev.ID, err)
 	}
@@ -102,16 +105,17 @@ func (j *Journal) Last(ctx context.Context, channel string) (uint64, error) {
 	if err := event.CheckChannel(channel); err != nil {
 		return 0, err
 	}
-	last, err := j.newest(ctx, streamEvents, j.eventSubject(channel))
+	last, err := j.jet.Newest(ctx, streamEvents, j.eventSubject(channel))
 	if err == nil {
 		err = j.syncEvents(ctx, last)
 	}
 	return last, j.fail("reading the last event of "+channel, err)
 }
 
-// EventAt returns the event with that sequence, or ErrNotFound.
+// EventAt returns the event with that sequence, or ErrNotFound. It also finds a removed event that a pending
+// delivery needs.
 func (j *Journal) EventAt(ctx context.Context, seq uint64) (*event.Event, error) {
-	m, err := j.get(ctx, streamEvents, seq)
+	m, err := j.getEvent(ctx, seq)
 	if err != nil {
 		return nil, err
 	}
@@ -138,9 +142,9 @@ func (j *Journal) get(ctx context.Context, name string, seq uint64) (*jetstream.
 		m, err = j.streams[name].GetMsg(ctx, seq)
 		return err
 	})
-	if j.replicated() && errors.Is(stream.KindOf(err), ErrNotFound) { // the replica that responded may be lagging
-		var of stored
-		of, err = j.getFromLeader(ctx, name, `"seq":`+strconv.FormatUint(seq, 10))
+	if j.jet.Replicated() && errors.Is(stream.KindOf(err), ErrNotFound) { // the replica that responded may be lagging
+		var of jsclient.Message
+		of, err = j.jet.GetFromLeader(ctx, name, `"seq":`+strconv.FormatUint(seq, 10))
 		m = &jetstream.RawStreamMsg{Subject: of.Subject, Sequence: of.Seq, Data: of.Data}
 	}
 	return m, j.fail(doing, err)

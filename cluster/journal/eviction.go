@@ -10,6 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -114,9 +115,9 @@ func (j *Journal) evict(ctx context.Context, name, subject string, since time.Ti
 func (j *Journal) purge(ctx context.Context, name, what string) (removed uint64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
-	answer, err := j.ofLeader(ctx, "PURGE."+name, what)
+	answer, err := j.jet.AskLeader(ctx, "PURGE."+name, what)
 	if err == nil {
-		err = responseError(answer)
+		err = jsclient.ResponseError(answer)
 	}
 	if err != nil {
 		return 0, err

@@ -110,9 +110,6 @@ func (j *Journal) AppendedSince(ctx context.Context, channel, id string, since t
 // SetAckTimeout sets the acknowledgement timeout.
 func (c *Config) SetAckTimeout(d time.Duration) { c.ackTimeout = d }
 
-// SetResultsTimeout sets how long a takeover may read recent results.
-func (c *Config) SetResultsTimeout(d time.Duration) { c.resultsTimeout = d }
-
 // GiveLead hands this node's leaderships to another node.
 func GiveLead(ctx context.Context, j *Journal, next string) { j.cores.GiveLead(ctx, next) }
 

@@ -1,6 +1,10 @@
 package journal
 
-import "errors"
+import (
+	"errors"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+)
 
 // ErrStopped means that the embedded log has shut itself down. It does not recover until the node is restarted.
 var ErrStopped = errors.New("the log stopped itself, most often because the disk is full: free disk space and restart")
@@ -12,7 +16,7 @@ func (j *Journal) Failed() error {
 		return ErrStopped
 	}
 	if j.failed.Load() {
-		return j.disk.check(beginWork) // nil if space has just been freed
+		return j.disk.Check(datadir.BeginWork) // nil if space has just been freed
 	}
 	return nil
 }
@@ -23,7 +27,7 @@ func (j *Journal) Refuses() error {
 	if j.lost() {
 		return ErrStopped
 	}
-	return j.disk.check(beginWork)
+	return j.disk.Check(datadir.BeginWork)
 }
 
 // Disk space counts as low below lowDisk times the reserve.
@@ -35,8 +39,8 @@ func (j *Journal) DiskLow() (left, least int64, low bool) {
 	if j.disk == nil {
 		return 0, 0, false
 	}
-	left = j.disk.available()
-	return left, j.disk.reserve, left < lowDisk*j.disk.reserve
+	left = j.disk.Available()
+	return left, j.disk.Reserve, left < lowDisk*j.disk.Reserve
 }
 
 // FailedChanged returns a channel that is closed when the result of Failed may have changed.
@@ -45,11 +49,11 @@ func (j *Journal) FailedChanged() <-chan struct{} { return j.failedChanged.Wait(
 // updateFailed checks whether this node's replica works. After a full disk, the replica counts as working again
 // only when there is enough space for new events.
 func (j *Journal) updateFailed() {
-	room := finishWork
+	room := datadir.FinishWork
 	if j.failed.Load() {
-		room = beginWork
+		room = datadir.BeginWork
 	}
-	failed := j.lost() || j.disk.check(room) != nil
+	failed := j.lost() || j.disk.Check(room) != nil
 	if j.failed.Swap(failed) != failed {
 		j.failedChanged.Notify()
 	}

@@ -16,41 +16,38 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// Deliveries that are not to be sent before some time are held under
+// A delivery that is not due yet is held under
 //
 //	wait.<shard>.<channel>.<integration>.<recipient>.<kind>.<due, in Unix milliseconds>
 //
-// until the shard's owner moves them into the work queue. The kind is "each" of those that are told by
-// themselves; "open" and a wedding of those that gather for its digest; "told" and that wedding of a digest
-// that is made of some and in which nothing changes any more. JetStream's own message schedules would do the
-// same, but are not to be had in a stream that refuses what it has no room for (nats-server 2.15:
-// "message scheduling cannot use discard new").
+// until the shard's owner moves it to the work queue. JetStream's message schedules cannot do this, because they
+// are not available in a stream that refuses new messages when it is full.
 
-// heldTokens is how many parts such a subject has.
+// heldTokens is the number of tokens in such a subject.
 const heldTokens = 7
 
-// heldPrefix tells the message id of a delivery that was moved from that under which it was held.
+// heldPrefix distinguishes the message id of a released delivery from the id under which it was held.
 const heldPrefix = "w:"
 
-// toldPrefix tells that of a digest from those of the deliveries that it is made of.
+// toldPrefix distinguishes the message id of a digest from those of its members.
 const toldPrefix = "t:"
 
-// noticePrefix begins the subject on which the shard's owner is told of what is held, outside of all streams.
+// noticePrefix begins the subject that notifies a shard's owner of a held delivery. No stream stores it.
 const noticePrefix = "held."
 
-// The kinds of what is held. What is told goes before what is still open.
+// The kinds of held deliveries. The kind of a digest and of its members is followed by a hash of their wedding.
 const (
-	kindEach = "each"
-	kindOpen = "open"
-	kindTold = "told"
+	kindEach = "each" // sent separately
+	kindOpen = "open" // a member of a digest that is still open
+	kindTold = "told" // a closed digest; it is released before the members of the next one
 )
 
-// lanePrefix begins the subjects of what is held of a delivery's lane; the channel's token is its third.
+// lanePrefix returns the common prefix of the subjects of a lane's held deliveries.
 func (j *Journal) lanePrefix(d *event.Delivery) string {
 	return fmt.Sprintf("wait.%d.%s.%s.%s.", j.ShardOf(d.Integration), tokenOf(d.Channel), d.Integration, tokenOf(d.Recipient))
 }
 
-// kindToken names a delivery's kind; a digest tells of one wedding, so that it can be erased with that.
+// kindToken returns a delivery's kind. A digest covers one wedding, so that it can be erased with that wedding.
 func kindToken(d *event.Delivery) string {
 	if len(d.Digest) == 0 {
 		return kindEach
@@ -58,7 +55,7 @@ func kindToken(d *event.Delivery) string {
 	return kindOpen + tokenOf(d.WeddingID)
 }
 
-// heldSubject is where a delivery waits for its time.
+// heldSubject returns the subject under which a delivery is held.
 func (j *Journal) heldSubject(d *event.Delivery) string {
 	return j.lanePrefix(d) + kindToken(d) + "." + strconv.FormatInt(d.NotBefore.UnixMilli(), 10)
 }
@@ -68,7 +65,7 @@ func (j *Journal) heldFilterOf(integration string) string {
 	return fmt.Sprintf("wait.%d.*.%s.>", j.ShardOf(integration), integration)
 }
 
-// tokenOf is what stands for a text in subjects.
+// tokenOf hashes a string for use in a subject.
 func tokenOf(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return base64.RawURLEncoding.EncodeToString(sum[:16])
@@ -80,14 +77,14 @@ func dueOf(subject string) (time.Time, bool) {
 	return time.UnixMilli(ms).UTC(), err == nil
 }
 
-// heldShare is the part, one of so many, of the work stream that is not to be filled by what is held. To
-// release is to store anew: a log that is full of what is held could never be emptied.
+// Held deliveries may not use the last 1/heldShare of the work stream. A release writes a delivery again, so a stream
+// that is full of held deliveries could never be emptied.
 const heldShare = 8
 
-// roomToHold fails with ErrFull where there is no more room to hold deliveries.
+// roomToHold fails with ErrFull if there is no more room to hold deliveries.
 func (j *Journal) roomToHold(ctx context.Context) error {
 	const doing = "storing held deliveries"
-	info, err := j.info(ctx, streamWork)
+	info, err := j.jet.Info(ctx, streamWork)
 	if err != nil {
 		return j.fail(doing, err)
 	}
@@ -109,7 +106,7 @@ type Held struct {
 // before position last in the work queue.
 func (j *Journal) NothingHeld(ctx context.Context) (last uint64, nothing bool, err error) {
 	const doing = "checking for held deliveries"
-	newest, err := j.newest(ctx, streamWork, "wait.>")
+	newest, err := j.jet.Newest(ctx, streamWork, "wait.>")
 	if err != nil || newest > 0 {
 		return 0, false, j.fail(doing, err)
 	}
@@ -153,7 +150,7 @@ func (h Held) Behind(d *event.Delivery, now time.Time) time.Time {
 	}
 	until := d.NotBefore
 	if !others.IsZero() && !others.Before(until) {
-		until = others.Add(time.Millisecond) // what is due at one time comes by kind
+		until = others.Add(time.Millisecond) // deliveries that are due at the same time are released by kind
 	}
 	if own == kindEach && open.After(until) {
 		until = open
@@ -174,7 +171,7 @@ func (s heldSubject) lane() (prefix, kind string) {
 	return rest[:at], rest[at:]
 }
 
-// other is the subject of the same digest in another kind; false where it is not of that kind.
+// other returns the subject with its kind replaced by other. It returns false if the subject's kind is not kind.
 func (s heldSubject) other(kind, other string) (subject string, ok bool) {
 	lane, own := s.lane()
 	wedding, ok := strings.CutPrefix(own, kind)
@@ -183,7 +180,7 @@ func (s heldSubject) other(kind, other string) (subject string, ok bool) {
 
 // heldSubjects returns the subjects that a filter selects, the earliest due first, and the stream's last position.
 func (j *Journal) heldSubjects(ctx context.Context, filter string) (all []heldSubject, last uint64, err error) {
-	info, err := j.info(ctx, streamWork, jetstream.WithSubjectFilter(filter))
+	info, err := j.jet.Info(ctx, streamWork, jetstream.WithSubjectFilter(filter))
 	if err != nil {
 		return nil, 0, j.fail("listing held deliveries", err)
 	}
@@ -193,19 +190,19 @@ func (j *Journal) heldSubjects(ctx context.Context, filter string) (all []heldSu
 			all = append(all, heldSubject{name, due, count})
 		}
 	}
-	// Where a digest is told, that comes before what is gathered for the next one.
+	// A closed digest comes before the members of the next one.
 	slices.SortFunc(all, func(a, b heldSubject) int {
 		return cmp.Or(a.due.Compare(b.due), cmp.Compare(b.name, a.name))
 	})
 	return all, info.State.LastSeq, nil
 }
 
-// noticeHeld tells the shard's owner of what is held now, once it is stored.
+// noticeHeld notifies the shards' owners of held deliveries that have been stored.
 func (j *Journal) noticeHeld(ds []*event.Delivery) {
 	for _, d := range ds {
 		if !d.NotBefore.IsZero() {
 			subject := fmt.Sprintf("%s%d.%d", noticePrefix, j.ShardOf(d.Integration), d.NotBefore.UnixMilli())
-			_ = j.pub.Publish(subject, nil) // the owner looks by itself, too
+			_ = j.pub.Publish(subject, nil) // the owner also checks periodically
 		}
 	}
 }

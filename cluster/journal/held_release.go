@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -15,11 +16,11 @@ import (
 // MaxJoined is the maximum number of deliveries in one digest. More deliveries are split across several digests.
 const MaxJoined = 256
 
-// watchHeld notices what is held with an earlier time than any that Release knows of.
-func (s *Shard) watchHeld() (err error) {
+// watchHeld listens for held deliveries that are due before the time that Release returned.
+func (s *Shard) watchHeld() error {
 	s.earlier = make(chan struct{}, 1)
 	s.nextDue.Store(math.MaxInt64)
-	s.held, err = s.j.sub.Subscribe(fmt.Sprintf("%s%d.*", noticePrefix, s.number), func(m *nats.Msg) {
+	return s.subscribe(s.j.sub, fmt.Sprintf("%s%d.*", noticePrefix, s.number), func(m *nats.Msg) {
 		if due, ok := dueOf(m.Subject); ok && due.UnixMilli() < s.nextDue.Load() {
 			select {
 			case s.earlier <- struct{}{}:
@@ -27,7 +28,6 @@ func (s *Shard) watchHeld() (err error) {
 			}
 		}
 	})
-	return err
 }
 
 // Earlier returns a channel that signals when a delivery may be due before the time that Release returned. A
@@ -49,12 +49,12 @@ type Joiner interface {
 // If Release is interrupted, the next call moves the rest. Deliveries that were already moved are deduplicated
 // for ten minutes, and a digest keeps the same contents.
 func (s *Shard) Release(ctx context.Context, now time.Time, joiner Joiner) (next time.Time, err error) {
-	s.nextDue.Store(math.MaxInt64) // whatever comes from now on is noticed
+	s.nextDue.Store(math.MaxInt64) // signal every delivery that is held from now on
 	subjects, _, err := s.j.heldSubjects(ctx, fmt.Sprintf("wait.%d.>", s.number))
 	if err != nil {
 		return time.Time{}, err
 	}
-	windows, kept := map[string]time.Duration{}, map[string]bool{} // the latter by lane
+	windows, kept := map[string]time.Duration{}, map[string]bool{} // kept has the lanes with a delivery that stays held
 	for _, subject := range subjects {
 		if subject.due.After(now) {
 			over, err := s.over(ctx, subject, now, windows)
@@ -78,15 +78,14 @@ func (s *Shard) Release(ctx context.Context, now time.Time, joiner Joiner) (next
 	return next, nil
 }
 
-// clocksDiffer is how far the clocks of nodes may be apart without any being called wrong.
+// clocksDiffer is the tolerated difference between the clocks of nodes.
 const clocksDiffer = time.Minute
 
-// over reports whether a digest that is not due is to be told all the same, since it is open for longer than it may be
-// from now on: a clock that was ahead has opened it, and all that comes would be gathered for it until then. The windows
-// of open digests are noted, so that each is looked up once.
+// over reports whether a digest must be released although it is not due. That is the case if it is due later than its
+// window allows, because a node whose clock was ahead opened it. It caches the windows of open digests in windows.
 func (s *Shard) over(ctx context.Context, subject heldSubject, now time.Time, windows map[string]time.Duration) (bool, error) {
 	if _, told := subject.other(kindTold, kindTold); told {
-		return true, nil // a crash broke its release off
+		return true, nil // a crash interrupted its release
 	}
 	if _, open := subject.other(kindOpen, kindOpen); !open || subject.due.Sub(now) <= clocksDiffer {
 		return false, nil
@@ -103,7 +102,7 @@ func (s *Shard) over(ctx context.Context, subject heldSubject, now time.Time, wi
 	return window > 0 && subject.due.Sub(now) > window+clocksDiffer, nil
 }
 
-// release moves what is held under one subject.
+// release releases the deliveries that are held under one subject.
 func (s *Shard) release(ctx context.Context, subject heldSubject, joiner Joiner) error {
 	for after := uint64(0); ; {
 		held, err := s.j.deliveriesOf(ctx, subject.name, after, MaxJoined)
@@ -112,7 +111,7 @@ func (s *Shard) release(ctx context.Context, subject heldSubject, joiner Joiner)
 		}
 		select {
 		case <-s.life.Done():
-			return ErrClosed // somebody else moves them
+			return ErrClosed // the next owner releases them
 		default:
 		}
 		after = held[len(held)-1].Seq
@@ -122,21 +121,21 @@ func (s *Shard) release(ctx context.Context, subject heldSubject, joiner Joiner)
 	}
 }
 
-// move puts deliveries into the work queue, a digest in place of all of them where they are one, and only
-// then takes them from where they were held.
+// move writes held deliveries, or their digest, to the work queue, and then removes the held entries.
 func (s *Shard) move(ctx context.Context, subject heldSubject, held []Parked, joiner Joiner) error {
 	if open, told := subject.other(kindTold, kindOpen); told {
-		return s.tell(ctx, held, open, joiner)
+		return s.releaseDigests(ctx, held, open, joiner)
 	}
 	ds := make([]*event.Delivery, len(held))
 	for i, h := range held {
 		ds[i] = h.Delivery
 	}
 	if told, open := subject.other(kindOpen, kindTold); open {
-		one := ds[0]
-		if len(ds) > 1 {
+		members := distinct(ds)
+		one := members[0]
+		if len(members) > 1 {
 			var err error
-			if one, err = joiner.Join(ctx, ds); err != nil {
+			if one, err = joiner.Join(ctx, members); err != nil {
 				return err
 			}
 		}
@@ -144,15 +143,23 @@ func (s *Shard) move(ctx context.Context, subject heldSubject, held []Parked, jo
 			return s.close(ctx, one, subject.name, told, joiner)
 		}
 	}
-	moved, _, err := s.j.putInOrder(ctx, "releasing", heldPrefix, s.j.workSubject, ds)
-	if gone := s.unhold(ctx, held[:moved]); err == nil {
-		err = gone
+	for i, h := range held {
+		prefix := heldPrefix
+		if h.Delivery.Sequenced { // if it is held twice, it must be released twice, or its lane could end on an older one
+			prefix += strconv.FormatUint(h.Seq, 10) + ":"
+		}
+		if _, err := s.j.putWork(ctx, "releasing", prefix, s.j.workSubject, ds[i:i+1]); err != nil {
+			return err
+		}
+		if err := s.j.Unpark(ctx, h.Seq); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
-// close holds a digest beside the deliveries that it is made of. From then on it tells these, whatever else
-// comes in their place and wherever a crash falls: else it might be told again, with another id.
+// close stores a digest beside its members. That fixes its contents and its ID, even if a crash interrupts the release
+// and more members arrive.
 func (s *Shard) close(ctx context.Context, digest *event.Delivery, open, told string, joiner Joiner) error {
 	subject := func(*event.Delivery) string { return told }
 	if _, err := s.j.putWork(ctx, "closing a digest", toldPrefix, subject, []*event.Delivery{digest}); err != nil {
@@ -165,11 +172,11 @@ func (s *Shard) close(ctx context.Context, digest *event.Delivery, open, told st
 	if len(held) == 0 {
 		return fmt.Errorf("closing a digest: %w: the stored digest is not visible yet", ErrUnavailable)
 	}
-	return s.tell(ctx, held, open, joiner)
+	return s.releaseDigests(ctx, held, open, joiner)
 }
 
-// tell takes away what digests are made of, and then moves these.
-func (s *Shard) tell(ctx context.Context, digests []Parked, open string, joiner Joiner) error {
+// releaseDigests removes the members of closed digests, and then moves the digests to the work queue.
+func (s *Shard) releaseDigests(ctx context.Context, digests []Parked, open string, joiner Joiner) error {
 	for _, digest := range digests {
 		members, err := s.j.deliveriesOf(ctx, open, 0, MaxJoined)
 		if err != nil {
@@ -185,29 +192,29 @@ func (s *Shard) tell(ctx context.Context, digests []Parked, open string, joiner 
 			}
 		}
 		if len(joined) > 0 {
-			if err := joiner.Joined(ctx, joined); err != nil {
+			if err := joiner.Joined(ctx, distinct(joined)); err != nil {
 				return err
 			}
 		}
-		if _, err := s.j.removeWork(ctx, seqs); err != nil { // in any order: the digest stands for all
+		if _, err := s.j.removeWork(ctx, seqs); err != nil { // in any order, because the digest replaces them all
 			return err
 		}
 		if _, err := s.j.putWork(ctx, "releasing", heldPrefix, s.j.workSubject, []*event.Delivery{digest.Delivery}); err != nil {
 			return err
 		}
-		if err := s.unhold(ctx, []Parked{digest}); err != nil {
+		if err := s.j.Unpark(ctx, digest.Seq); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// unhold takes deliveries from where they were held.
-func (s *Shard) unhold(ctx context.Context, held []Parked) error {
-	for _, h := range held {
-		if err := s.j.Unpark(ctx, h.Seq); err != nil {
-			return err
-		}
-	}
-	return nil
+// distinct returns the first delivery of each event. An event is held twice if it was routed again after a crash.
+func distinct(ds []*event.Delivery) []*event.Delivery {
+	seen := map[uint64]bool{}
+	return slices.DeleteFunc(slices.Clone(ds), func(d *event.Delivery) bool {
+		repeated := seen[d.EventSeq]
+		seen[d.EventSeq] = true
+		return repeated
+	})
 }

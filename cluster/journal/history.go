@@ -6,6 +6,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 )
 
 // History returns up to limit events of a channel with a sequence above after, in ascending order. The first
@@ -22,26 +23,26 @@ func (j *Journal) History(ctx context.Context, channel string, after uint64, lim
 // HistoryFrom returns up to limit events with a sequence above after from all channels that match the pattern,
 // in ascending order. Prev is 0 in every entry. The newest events may be missing until a later call.
 func (j *Journal) HistoryFrom(ctx context.Context, pattern string, after uint64, limit int) ([]Entry, error) {
-	subject, err := eventsSubject(pattern)
+	subject, err := evsubject.Filter(pattern)
 	if err != nil {
 		return nil, err
 	}
 	var entries []Entry
-	_, _, err = j.scanHere(ctx, streamEvents, subject, after, limit, func(m *jetstream.RawStreamMsg) {
-		entries = append(entries, Entry{Seq: m.Sequence, Channel: channelOfEvent(m.Subject), Data: m.Data})
+	_, _, err = j.jet.ScanReplica(ctx, streamEvents, subject, after, limit, func(m *jetstream.RawStreamMsg) {
+		entries = append(entries, Entry{Seq: m.Sequence, Channel: evsubject.Channel(m.Subject), Data: m.Data})
 	})
 	return entries, j.fail("reading the events of "+pattern, err)
 }
 
 func (j *Journal) history(ctx context.Context, subject string, after uint64, limit int) ([]Entry, error) {
 	var entries []Entry
-	err := j.scan(ctx, streamEvents, subject, after, limit, collect(&entries))
+	err := j.jet.Scan(ctx, streamEvents, subject, after, limit, collect(&entries))
 	return entries, err
 }
 
 func collect(entries *[]Entry) func(*jetstream.RawStreamMsg) {
 	return func(m *jetstream.RawStreamMsg) {
-		e := Entry{Seq: m.Sequence, Channel: channelOfEvent(m.Subject), Data: m.Data}
+		e := Entry{Seq: m.Sequence, Channel: evsubject.Channel(m.Subject), Data: m.Data}
 		if n := len(*entries); n > 0 {
 			e.Prev = (*entries)[n-1].Seq
 		}
@@ -65,7 +66,7 @@ func (j *Journal) HistoryLast(ctx context.Context, channel string, limit int) ([
 // HistoryOf returns the newest limit events from all channels that match the pattern, in ascending order. Prev
 // is 0 in every entry.
 func (j *Journal) HistoryOf(ctx context.Context, pattern string, limit int) ([]Entry, error) {
-	subject, err := eventsSubject(pattern)
+	subject, err := evsubject.Filter(pattern)
 	if err != nil || limit <= 0 {
 		return nil, err
 	}
@@ -103,7 +104,7 @@ func (t tail) last(ctx context.Context) ([]Entry, error) {
 }
 
 func (t tail) read(ctx context.Context) ([]Entry, error) {
-	total, first, last, err := t.j.count(ctx, streamEvents, t.subject)
+	total, first, last, err := t.j.jet.Count(ctx, streamEvents, t.subject)
 	if err != nil || total == 0 {
 		return nil, err
 	}
@@ -130,7 +131,7 @@ func (t tail) read(ctx context.Context) ([]Entry, error) {
 			back = further(back, have, want)
 		case pending > 0:
 			low, dense = at, true
-		case t.j.replicated(): // the replica that responded may be lagging
+		case t.j.jet.Replicated(): // the replica that responded may be lagging
 			return t.j.history(ctx, t.subject, at, 1<<30)
 		default:
 			return entries, nil
@@ -151,6 +152,6 @@ func further(back, have, want uint64) uint64 {
 
 // page reads more entries than needed, so that a starting point that is somewhat too early still succeeds.
 func (t tail) page(ctx context.Context, after uint64) (entries []Entry, pending uint64, err error) {
-	_, end, err := t.j.page(ctx, streamEvents, t.subject, after, 2*t.limit+64, collect(&entries))
-	return entries, end.pending, err
+	_, end, err := t.j.jet.Page(ctx, streamEvents, t.subject, after, 2*t.limit+64, collect(&entries))
+	return entries, end.Pending, err
 }

@@ -26,16 +26,14 @@ import (
 
 // Journal is an open log. It is safe for concurrent use.
 type Journal struct {
-	forwarders
-
 	cfg  Config
 	log  zerolog.Logger
 	id   string // distinguishes this journal's broadcasts from those of other nodes
 	path string // directory or URL, for error messages
 	mode string
 
-	dir    *directory     // embedded only
-	disk   *disk          // embedded only
+	dir    *datadir.Dir   // embedded only
+	disk   *datadir.Disk  // embedded only
 	server *server.Server // embedded only
 	marker marker
 	epoch  string // written by Open only
@@ -73,7 +71,6 @@ type Journal struct {
 	mu         sync.Mutex
 	leases     *Leases // nil until the first call of Leases
 	shards     []place
-	ended      ended
 	closed     chan struct{}
 	background sync.WaitGroup // goroutines that end when closed is closed
 	markClosed func()         // closes closed; may be called more than once
@@ -100,6 +97,9 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 		err = j.openInCluster(ctx, size)
 	} else {
 		err = j.ensureAssets(ctx, size)
+	}
+	if err == nil {
+		err = j.clampMarks(ctx) // before startSyncer, which syncs the result
 	}
 	if err == nil {
 		err = j.startSyncer(ctx)
@@ -144,11 +144,9 @@ func (j *Journal) startAndConnect(ctx context.Context) (sizes, error) {
 	if err != nil {
 		return size, err
 	}
-	j.forwardBefore()
 	if err := j.connect(); err != nil {
 		return size, err
 	}
-	j.forwardAfter()
 	c := &j.jet
 	c.Query, c.Sub, c.Reader, c.Retrier, c.Sync = j.query, j.sub, j.reader, j.retrier, j.syncEvents
 	c.Streams, c.Main, c.Patience, c.Alone = j.streams, streamEvents, j.cfg.Patience, j.Alone()
@@ -187,14 +185,14 @@ func (j *Journal) start() (sizes, error) {
 		return sizes{}, err
 	}
 	if j.Alone() {
-		j.followOwnEvents(j.dir.Dir)
+		j.followOwnEvents(j.dir)
 	}
 	const access = "check that this user can read the whole directory"
 	disk, err := datadir.NewDisk(j.path)
 	if err != nil {
 		return sizes{}, &StoreError{j.path, err, access}
 	}
-	j.disk = forwardDisk(disk)
+	j.disk = disk
 	room, err := disk.Room()
 	if err != nil {
 		return sizes{}, &StoreError{j.path, err, access}

@@ -72,7 +72,7 @@ func (j *Journal) openDirectory() error {
 	if err != nil {
 		return err
 	}
-	j.dir, j.path = forwardDir(dir), dir.Path
+	j.dir, j.path = dir, dir.Path
 	wanted := j.wanted()
 	wanted.Restoring = wanted.Restoring && j.Alone()                    // a shared log keeps this flag in its marker bucket
 	data, err := os.ReadFile(filepath.Join(j.path, datadir.MarkerFile)) // #nosec G304 -- the operator chooses the directory

@@ -9,6 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -47,7 +48,7 @@ func (j *Journal) News(ctx context.Context, channels []string, after uint64) (ne
 		}
 		upTo = min(upTo, to)
 	}
-	if c := channelOfEvent(tip.Subject); !slices.Contains(channels, c) {
+	if c := evsubject.Channel(tip.Subject); !slices.Contains(channels, c) {
 		delete(newest, c)
 	}
 	return newest, max(upTo, after), nil
@@ -83,7 +84,7 @@ func (j *Journal) newsOf(ctx context.Context, subjects []string, after uint64, n
 			if err != nil {
 				return 0, err
 			}
-			channel := channelOfEvent(m.Header.Get("Nats-Subject"))
+			channel := evsubject.Channel(m.Header.Get("Nats-Subject"))
 			newest[channel] = max(newest[channel], seq)
 		case "204":
 			return endOfNews(m.Header)

@@ -7,18 +7,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// Records of deliveries that ended at about the same time are written together. A log that only this process writes to has them in one
-// message, which costs it no more than one record. With others, another node may record the same delivery, and one of an older release
-// may read the records: there each is a message under its own id. Copies take these for less in a batch.
+// The records of deliveries that finish at about the same time are written together. A single node puts them in one
+// message. In a shared log, another node may record the same delivery, so each record is a message with its own id.
 
 // manyPrefix begins the message ids of records that are in one message.
 const manyPrefix = "many:"
@@ -38,19 +37,19 @@ func (j *Journal) RecordDeliveries(ctx context.Context, rs []*event.Record) (lef
 		}
 	}
 	const doing = "recording deliveries"
-	if err := j.disk.check(finishWork); err != nil {
+	if err := j.disk.Check(datadir.FinishWork); err != nil {
 		return rs, fmt.Errorf("%s: %w", doing, err)
 	}
 	msgs, err := recordMessages(rs)
 	if err != nil {
 		return rs, err
 	}
-	if len(rs) > 1 && j.replicated() {
+	if len(rs) > 1 && j.jet.Replicated() {
 		if _, err := j.publishTogether(ctx, msgs); err == nil {
 			j.recorded.Notify()
 			return nil, nil
 		}
-		// One may be there already, or there is no room for all. Each goes by itself, without the headers of the batch.
+		// One may be stored already, or there may be no room for all. Write each separately, without the batch headers.
 		if msgs, err = recordMessages(rs); err != nil {
 			return rs, err
 		}
@@ -67,7 +66,7 @@ func (j *Journal) RecordDeliveries(ctx context.Context, rs []*event.Record) (lef
 	return left, j.fail(doing, err)
 }
 
-// inOne returns records as one, and its message id, which is the same for the same ones.
+// inOne combines records into one, and returns a message id that depends only on them.
 func inOne(rs []*event.Record) (id string, one *event.Record) {
 	ids := sha256.New()
 	one = &event.Record{V: rs[0].V, Node: rs[0].Node, Deliveries: make([]*event.DeliveryRecord, len(rs))}
@@ -90,7 +89,7 @@ func recordMessages(rs []*event.Record) ([]*nats.Msg, error) {
 	return msgs, nil
 }
 
-// pick returns those of all that have these indexes.
+// pick returns the elements at the given indexes.
 func pick[T any](all []T, indexes []int) []T {
 	picked := make([]T, len(indexes))
 	for i, at := range indexes {
@@ -104,7 +103,7 @@ func recordsOf(m *jetstream.RawStreamMsg) []event.RecordEntry {
 	first := event.RecordEntry{Seq: m.Sequence, At: m.Time, Data: m.Data}
 	r, err := event.DecodeRecord(m.Data)
 	if err != nil {
-		return []event.RecordEntry{first} // the reader tells what is wrong with it
+		return []event.RecordEntry{first} // the reader reports the error
 	}
 	all := r.Each()
 	entries := make([]event.RecordEntry, len(all))
@@ -113,26 +112,4 @@ func recordsOf(m *jetstream.RawStreamMsg) []event.RecordEntry {
 		entries[i].Seq, entries[i].At, entries[i].Record = m.Sequence, m.Time, r
 	}
 	return entries
-}
-
-// recordIDs returns the ids of the records in a message.
-func recordIDs(m *jetstream.RawStreamMsg) []string {
-	id := m.Header.Get(jetstream.MsgIDHeader)
-	if !strings.HasPrefix(id, manyPrefix) {
-		return []string{id}
-	}
-	var r struct { // of an event.Record
-		Deliveries []struct {
-			ID     string `json:"id"`
-			Replay int    `json:"replay"`
-		} `json:"deliveries"`
-	}
-	if event.Decode(m.Data, &r) != nil {
-		return nil
-	}
-	ids := make([]string, len(r.Deliveries))
-	for i, d := range r.Deliveries {
-		ids[i] = event.ResultID(d.ID, d.Replay)
-	}
-	return ids
 }

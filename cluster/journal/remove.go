@@ -8,8 +8,7 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/nats-io/nats.go/jetstream"
-
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -61,7 +60,7 @@ func removed(answer []byte) error {
 	var a struct {
 		Success bool `json:"success"`
 	}
-	if err := responseError(answer); err != nil {
+	if err := jsclient.ResponseError(answer); err != nil {
 		return err
 	}
 	if err := json.Unmarshal(answer, &a); err != nil {
@@ -78,7 +77,7 @@ func removed(answer []byte) error {
 func (j *Journal) HasEvent(ctx context.Context, seq uint64) (bool, error) {
 	answer, err := j.messageRequest(ctx, "GET", streamEvents, "", seq)
 	if err == nil {
-		err = responseError(answer)
+		err = jsclient.ResponseError(answer)
 	}
 	if errors.Is(stream.KindOf(err), ErrNotFound) {
 		return false, nil
@@ -89,59 +88,8 @@ func (j *Journal) HasEvent(ctx context.Context, seq uint64) (bool, error) {
 // messageRequest calls one of JetStream's single-message APIs, such as GET or DELETE, on the stream's leader.
 func (j *Journal) messageRequest(ctx context.Context, api, name, how string, seq uint64) (answer []byte, err error) {
 	err = j.retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) (err error) {
-		answer, err = j.ofLeader(ctx, "MSG."+api+"."+name, how+`"seq":`+strconv.FormatUint(seq, 10))
+		answer, err = j.jet.AskLeader(ctx, "MSG."+api+"."+name, how+`"seq":`+strconv.FormatUint(seq, 10))
 		return err
 	})
 	return answer, err
-}
-
-// ofLeader calls a JetStream stream API and returns the stream leader's response. While there is no meta leader,
-// the other servers respond immediately with an error. ofLeader ignores those and keeps waiting.
-func (j *Journal) ofLeader(ctx context.Context, api, what string) (answer []byte, err error) {
-	subject, body := "$JS.API.STREAM."+api, []byte("{"+what+"}")
-	m, err := j.query.RequestWithContext(ctx, subject, body)
-	if err != nil {
-		return nil, err
-	}
-	if !j.replicated() || !leaderless(m.Data) {
-		return m.Data, nil
-	}
-	inbox := j.query.NewInbox()
-	sub, err := j.query.SubscribeSync(inbox)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = sub.Unsubscribe() }()
-	if err := j.query.PublishRequest(subject, inbox, body); err != nil {
-		return nil, err
-	}
-	for {
-		m, err := sub.NextMsgWithContext(ctx)
-		if err != nil {
-			return nil, err
-		}
-		if !leaderless(m.Data) {
-			return m.Data, nil
-		}
-	}
-}
-
-// leaderless reports whether a response says that the cluster has no meta leader.
-func leaderless(answer []byte) bool {
-	var api *jetstream.APIError
-	return errors.As(responseError(answer), &api) && api.ErrorCode == codeNotAvailable
-}
-
-// responseError returns the error in a JetStream API response, if any.
-func responseError(answer []byte) error {
-	var a struct {
-		Error *jetstream.APIError `json:"error"`
-	}
-	if err := json.Unmarshal(answer, &a); err != nil {
-		return err
-	}
-	if a.Error != nil {
-		return a.Error
-	}
-	return nil
 }

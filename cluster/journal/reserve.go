@@ -9,6 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -45,7 +46,7 @@ func (b *Bucket) Size(ctx context.Context) (size int64, err error) {
 func (b *Bucket) info(ctx context.Context) (info jetstream.StreamInfo, err error) {
 	answer, err := b.j.jet.AskLeader(ctx, "INFO."+streamOf(b.kv.Bucket()), "")
 	if err == nil {
-		err = responseError(answer)
+		err = jsclient.ResponseError(answer)
 	}
 	if err == nil {
 		err = json.Unmarshal(answer, &info)

@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -152,7 +153,7 @@ func (j *Journal) claimLog(ctx context.Context) error {
 			loggedAt = time.Now()
 			j.log.Warn().AnErr("because", err).Msg("waiting for the other core nodes before restoring the log")
 		}
-		wait(ctx, 300*time.Millisecond)
+		jsclient.Pause(ctx, 300*time.Millisecond)
 	}
 }
 
@@ -259,7 +260,7 @@ func (j *Journal) sendChunk(ctx context.Context, subject string, chunk []byte) (
 			if !errors.Is(err, nats.ErrNoResponders) || ctx.Err() != nil {
 				return err
 			}
-			wait(ctx, 10*time.Millisecond)
+			jsclient.Pause(ctx, 10*time.Millisecond)
 		}
 	})
 	if err != nil || len(m.Data) == 0 {

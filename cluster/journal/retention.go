@@ -5,11 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
+	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -54,9 +55,6 @@ type retention struct {
 	blocked   error     // why the last attempt to make room removed nothing
 	blockedAt time.Time // when that attempt began
 	warnedAt  time.Time
-
-	saving sync.Mutex // held while the deduplication index is saved
-	saved  uint64     // the saved index covers the events up to this one
 }
 
 // exclusive calls do while no other goroutine of this node removes events or copies.
@@ -74,7 +72,7 @@ func (r *retention) exclusive(ctx context.Context, do func() error) error {
 func (j *Journal) startRetention(context.Context) error {
 	j.keeper.turn = make(chan struct{}, 1)
 	if j.mode != modeCluster || j.server != nil {
-		j.leading.Go(j.enforceRetention)
+		j.background.Go(j.enforceRetention)
 	}
 	return nil
 }
@@ -107,7 +105,7 @@ func (j *Journal) enforceRetention() {
 
 // leadsRetention reports whether this node is the first to remove events.
 func (j *Journal) leadsRetention() bool {
-	return j.mode != modeCluster || j.server != nil && j.server.JetStreamIsStreamLeader(globalAccount, streamEvents)
+	return j.mode != modeCluster || j.server != nil && j.server.JetStreamIsStreamLeader(cores.Account, streamEvents)
 }
 
 func (j *Journal) thresholds() thresholds {
@@ -119,7 +117,7 @@ func (j *Journal) thresholds() thresholds {
 
 // checkEvents corrects the event stream's definition, and makes room if the stream is nearly full.
 func (j *Journal) checkEvents(ctx context.Context) error {
-	info, err := j.info(ctx, streamEvents)
+	info, err := j.jet.Info(ctx, streamEvents)
 	if err != nil {
 		return err
 	}
@@ -133,7 +131,7 @@ func (j *Journal) checkEvents(ctx context.Context) error {
 // expire removes the routed events that are older than EventAge, and the copies that are no longer needed.
 func (j *Journal) expire(ctx context.Context, now time.Time) error {
 	return j.keeper.exclusive(ctx, func() error {
-		info, err := j.info(ctx, streamEvents)
+		info, err := j.jet.Info(ctx, streamEvents)
 		if err != nil {
 			return err
 		}
@@ -148,7 +146,7 @@ func (j *Journal) expire(ctx context.Context, now time.Time) error {
 		}
 		end := state.LastSeq + 1
 		if !state.LastTime.Before(cutoff) {
-			if end, err = j.since(ctx, streamEvents, "ev.>", cutoff); err != nil { // a lagging replica returns 0
+			if end, err = j.jet.Since(ctx, streamEvents, "ev.>", cutoff); err != nil { // a lagging replica returns 0
 				return err
 			}
 		}
@@ -199,11 +197,7 @@ func (j *Journal) removeEvents(ctx context.Context, first, end uint64) (removed 
 // list events that were erased.
 func (j *Journal) oldestUnrouted(ctx context.Context, first, end uint64) (oldest *unroutedError, err error) {
 	for shard := range j.cfg.Shards {
-		m := mark{Next: 1}
-		v, err := j.noted(ctx, shard)
-		if err == nil && v.Seq > 0 {
-			m, err = decodeMark(v.Data)
-		}
+		m, revision, err := j.readMark(ctx, shard)
 		if err != nil {
 			return nil, fmt.Errorf("reading the routing progress of shard %d: %w", shard, err)
 		}
@@ -211,7 +205,7 @@ func (j *Journal) oldestUnrouted(ctx context.Context, first, end uint64) (oldest
 			if seq < first || seq >= end {
 				continue
 			}
-			next, err := j.getFromLeader(ctx, streamEvents, fmt.Sprintf(`"seq":%d,"next_by_subj":%q`, seq, eventsOf(shard)))
+			next, err := j.jet.GetFromLeader(ctx, streamEvents, fmt.Sprintf(`"seq":%d,"next_by_subj":%q`, seq, evsubject.ShardFilter(shard)))
 			if errors.Is(stream.KindOf(err), ErrNotFound) {
 				break
 			}
@@ -219,7 +213,7 @@ func (j *Journal) oldestUnrouted(ctx context.Context, first, end uint64) (oldest
 				return nil, err
 			}
 			if next.Seq < end && (next.Seq == seq || next.Seq >= m.Next) {
-				oldest, end = &unroutedError{seq: next.Seq, shard: shard, stored: next.Time, owned: v.Seq > 0}, next.Seq
+				oldest, end = &unroutedError{seq: next.Seq, shard: shard, stored: next.Time, owned: revision > 0}, next.Seq
 			}
 		}
 	}
@@ -232,33 +226,11 @@ func (j *Journal) preserveIDs(ctx context.Context, end uint64) error {
 	if !j.Alone() {
 		return nil
 	}
-	recent, err := j.since(ctx, streamEvents, "ev.>", time.Now().Add(-dedupWindow))
+	recent, err := j.jet.Since(ctx, streamEvents, "ev.>", time.Now().Add(-dedupWindow))
 	if err != nil || recent == 0 || recent >= end {
 		return err
 	}
-	if err := j.readKnown(ctx); err != nil {
-		return err
-	}
-	return j.saveIDs(end - 1)
-}
-
-// saveIDs saves the deduplication index, unless the saved one already covers the events up to seq.
-func (j *Journal) saveIDs(seq uint64) error {
-	r := &j.keeper
-	r.saving.Lock()
-	defer r.saving.Unlock()
-	if r.saved >= seq {
-		return nil
-	}
-	minutes, upTo := j.known.all()
-	if upTo <= r.saved {
-		return nil
-	}
-	if err := j.saveKnown(minutes, upTo); err != nil {
-		return fmt.Errorf("saving the deduplication index: %w", err)
-	}
-	r.saved = upTo
-	return nil
+	return j.follower.SaveIndex(ctx, end-1)
 }
 
 // Retention describes how long the log actually keeps events.
@@ -281,7 +253,7 @@ func (j *Journal) noteRemoval(ctx context.Context, state jetstream.StreamState) 
 func (j *Journal) actualRetention(ctx context.Context, now time.Time) (Retention, error) {
 	const doing = "reading the retention of events"
 	r := Retention{ConfiguredSeconds: int64(j.cfg.EventAge / time.Second)}
-	info, err := j.info(ctx, streamEvents)
+	info, err := j.jet.Info(ctx, streamEvents)
 	if err != nil || info.State.Msgs == 0 {
 		return r, j.fail(doing, err)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -48,7 +49,7 @@ func (j *Journal) getEvent(ctx context.Context, seq uint64) (*jetstream.RawStrea
 	if !errors.Is(err, ErrNotFound) {
 		return m, err
 	}
-	c, err := j.getFromLeader(ctx, streamWork, `"last_by_subj":`+strconv.Quote(copySubject(seq)))
+	c, err := j.jet.GetFromLeader(ctx, streamWork, `"last_by_subj":`+strconv.Quote(copySubject(seq)))
 	return &jetstream.RawStreamMsg{Subject: c.Subject, Sequence: seq, Data: c.Data}, j.fail(fmt.Sprintf("reading %s %d", streamEvents, seq), err)
 }
 
@@ -78,14 +79,14 @@ func (j *Journal) copyNeededEvents(ctx context.Context, first, end uint64) (uint
 
 // copyEvent copies an event to the work stream, if the event still exists.
 func (j *Journal) copyEvent(ctx context.Context, seq uint64) error {
-	m, err := j.getFromLeader(ctx, streamEvents, `"seq":`+strconv.FormatUint(seq, 10))
+	m, err := j.jet.GetFromLeader(ctx, streamEvents, `"seq":`+strconv.FormatUint(seq, 10))
 	if errors.Is(stream.KindOf(err), ErrNotFound) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	if err := j.disk.check(finishWork); err != nil {
+	if err := j.disk.Check(datadir.FinishWork); err != nil {
 		return err
 	}
 	at, err := j.writer.Publish(ctx, copySubject(seq), "", m.Data)
@@ -104,7 +105,7 @@ func (j *Journal) copyEvent(ctx context.Context, seq uint64) error {
 
 // removeUnneededCopies deletes the copies that no pending delivery needs. first is the start of the event stream.
 func (j *Journal) removeUnneededCopies(ctx context.Context, first uint64) error {
-	newest, err := j.newest(ctx, streamWork, copyPrefix+"*")
+	newest, err := j.jet.Newest(ctx, streamWork, copyPrefix+"*")
 	if err != nil {
 		return err
 	}
@@ -169,7 +170,7 @@ func (x *workIndex) dropDeleted(ctx context.Context, j *Journal, selected func(s
 	}
 	var mu sync.Mutex
 	return forEach(ctx, positions, func(ctx context.Context, position uint64) error {
-		_, err := j.getFromLeader(ctx, streamWork, `"seq":`+strconv.FormatUint(position, 10))
+		_, err := j.jet.GetFromLeader(ctx, streamWork, `"seq":`+strconv.FormatUint(position, 10))
 		if !errors.Is(stream.KindOf(err), ErrNotFound) {
 			return err
 		}
@@ -195,7 +196,7 @@ func (x *workIndex) readNew(ctx context.Context, j *Journal) error {
 		if missing == 0 {
 			return nil
 		}
-		err = j.scan(ctx, streamWork, ">", x.read, int(missing), func(m *jetstream.RawStreamMsg) {
+		err = j.jet.Scan(ctx, streamWork, ">", x.read, int(missing), func(m *jetstream.RawStreamMsg) {
 			if m.Sequence <= last {
 				x.add(m)
 				missing--

@@ -3,6 +3,7 @@ package journal
 import (
 	"context"
 	"encoding/json"
+	"github.com/wedsync/wedsync/cluster/progress"
 	"strconv"
 	"time"
 )
@@ -20,7 +21,7 @@ func (j *Journal) RetentionAt(ctx context.Context, now time.Time) (Retention, er
 
 // PutMark stores a shard's routing mark, as its owner does.
 func (j *Journal) PutMark(ctx context.Context, shard int, next uint64, open ...uint64) error {
-	data, err := json.Marshal(mark{V: 1, Next: next, Open: open})
+	data, err := json.Marshal(progress.Mark{V: 1, Next: next, Open: open})
 	if err == nil {
 		_, err = j.buckets[bucketRouted].Put(ctx, strconv.Itoa(shard), data)
 	}
@@ -29,7 +30,7 @@ func (j *Journal) PutMark(ctx context.Context, shard int, next uint64, open ...u
 
 // AgeLimit returns the event stream's own age limit.
 func (j *Journal) AgeLimit(ctx context.Context) (time.Duration, error) {
-	info, err := j.info(ctx, streamEvents)
+	info, err := j.jet.Info(ctx, streamEvents)
 	if err != nil {
 		return 0, err
 	}
@@ -38,7 +39,7 @@ func (j *Journal) AgeLimit(ctx context.Context) (time.Duration, error) {
 
 // SetAgeLimit gives the event stream an age limit, as earlier releases do.
 func (j *Journal) SetAgeLimit(ctx context.Context, age time.Duration) error {
-	info, err := j.info(ctx, streamEvents)
+	info, err := j.jet.Info(ctx, streamEvents)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,8 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
 const (
@@ -35,7 +37,7 @@ func (j *Journal) appendEvent(ctx context.Context, subject, id string, data []by
 			return at, repeated, withCause(err, blocked)
 		}
 		if blocked != nil || tries > 0 {
-			if wait(ctx, roomPause); ctx.Err() != nil {
+			if jsclient.Pause(ctx, roomPause); ctx.Err() != nil {
 				return at, repeated, withCause(err, blocked)
 			}
 		}
@@ -114,7 +116,7 @@ func (j *Journal) makeRoom(ctx context.Context, size int, ratio float64, since t
 // events and the last state of the stream that it saw.
 func (j *Journal) removeOldest(ctx context.Context, size int, ratio float64) (removed uint64, state jetstream.StreamState, err error) {
 	for {
-		info, err := j.info(ctx, streamEvents)
+		info, err := j.jet.Info(ctx, streamEvents)
 		if err != nil {
 			return removed, state, err
 		}

@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
 )
 
 const (
@@ -19,7 +22,7 @@ const (
 )
 
 // startServer runs JetStream in this process. The server opens ports only if it is part of a cluster.
-func startServer(cfg Config, d *directory) (*server.Server, error) {
+func startServer(cfg Config, d *datadir.Dir) (*server.Server, error) {
 	opts := &server.Options{
 		ServerName:             cfg.Node,
 		DontListen:             true,
@@ -27,33 +30,33 @@ func startServer(cfg Config, d *directory) (*server.Server, error) {
 		NoLog:                  true,
 		JetStream:              true,
 		DisableJetStreamBanner: true,
-		StoreDir:               filepath.Join(d.path, logDir),
+		StoreDir:               filepath.Join(d.Path, datadir.LogDir),
 		JetStreamMaxStore:      boundless,
 		JetStreamMaxMemory:     64 << 20,     // used only by the consumers of key-value watches
 		SyncInterval:           syncInterval, // the journal syncs sooner when it needs to; see syncer
 		MaxPayload:             maxMessage,
 	}
-	auth := &authenticator{}
+	auth := &natsserver.Authenticator{}
 	if cfg.Cluster != nil {
-		if err := cfg.Cluster.clustered(opts, auth); err != nil {
-			return nil, &StoreError{d.path, err, "use the form host:port for each address"}
+		if err := cfg.Cluster.network().Apply(opts, auth); err != nil {
+			return nil, &StoreError{d.Path, err, "use the form host:port for each address"}
 		}
 	}
 	srv, err := server.NewServer(opts)
 	if err != nil {
-		return nil, &StoreError{d.path, err, "please report this as a bug"}
+		return nil, &StoreError{d.Path, err, "please report this as a bug"}
 	}
-	auth.server = srv
-	log := &serverLog{log: cfg.Logger.With().Str("component", "log").Logger()}
+	auth.Server = srv
+	log := &natsserver.Log{Logger: cfg.Logger.With().Str("component", "log").Logger()}
 	srv.SetLoggerV2(log, false, false, false)
 	srv.Start() // returns when the streams are recovered, or with a fatal message
-	if reason := log.reason(); reason != "" || !srv.JetStreamEnabled() || !srv.ReadyForConnections(startTimeout) {
+	if reason := log.Fatal(); reason != "" || !srv.JetStreamEnabled() || !srv.ReadyForConnections(startTimeout) {
 		stopServer(srv)
 		do := "check that the disk is not full and that this user can write there"
 		if cfg.Cluster != nil {
 			do += fmt.Sprintf(", and that %s and %s are free", cfg.Cluster.Routes, cfg.Cluster.Clients)
 		}
-		return nil, &StoreError{d.path, fmt.Errorf("%w: %s", ErrUnavailable, cmp.Or(reason, "the embedded server did not start")), do}
+		return nil, &StoreError{d.Path, fmt.Errorf("%w: %s", ErrUnavailable, cmp.Or(reason, "the embedded server did not start")), do}
 	}
 	return srv, nil
 }

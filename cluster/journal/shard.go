@@ -5,42 +5,45 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
 )
 
-// Shard hands out the work of one shard. NextEvents, NextDeliveries and Release may run concurrently with each
-// other, but each must be called from only one goroutine.
+// Shard hands out the work of one shard. NextEvents, NextQueued and Release may run concurrently with each other, but
+// each must be called from only one goroutine.
 type Shard struct {
 	number int
 	j      *Journal
 	lease  *Lease
-	routed *routed
+	routed *routeProgress
 	events *reader
-	latest *latest // nil: others append, too
-	done   *remover
-	work   *reader
+	cached *cacheReader // single node only
+	queued *reader      // of new entries in the work queue, without their bodies
+	work   *workReader
 
-	life    context.Context // ends when nothing is given out any more
+	nextQueued uint64 // where queued continues
+
+	life    context.Context // done when the shard hands out no more work
 	stop    context.CancelFunc
 	stopped sync.Once
-	why     error // set before life ends
+	why     error // set before life is done
 	once    sync.Once
 
-	held    *nats.Subscription
-	nextDue atomic.Int64             // of what is held, in Unix milliseconds
-	windows map[string]time.Duration // of the digests that are open, by subject; Release's alone
-	earlier chan struct{}            // something is due before
+	nextDue atomic.Int64             // when the first held delivery is due, in Unix milliseconds
+	windows map[string]time.Duration // of the open digests, by subject; used only by Release
+	earlier chan struct{}            // signals a delivery that is due before nextDue
 }
 
-// place is where a shard that was taken over here stands.
+// place holds the Shard that this node last opened for a shard number.
 type place struct {
-	mu    sync.Mutex // held to take it over
+	mu    sync.Mutex // held during a takeover
 	shard *Shard
 }
 
@@ -52,11 +55,8 @@ func (p *place) close() {
 	}
 }
 
-// settleTimeout bounds the wait for what was done to be noted; what was not comes again.
-const settleTimeout = 2 * time.Second
-
-// takeOverTry is how long the log may take to answer when a shard is taken over, before it is asked again: while
-// it elects a leader, it answers nothing that was asked before.
+// takeOverTry is the timeout of one attempt to take over a shard. The log never responds to a request that it got
+// during an election.
 const takeOverTry = 2 * time.Second
 
 // Shard takes over shard n under its lease. Work that was handed out earlier but not acknowledged is redelivered
@@ -96,20 +96,22 @@ func (j *Journal) takeOver(ctx context.Context, n int, lease *Lease) (_ *Shard, 
 			s.stop()
 		}
 	}()
-	if s.routed, err = j.openRouted(ctx, s); err != nil {
+	if _, s.nextQueued, err = j.bounds(ctx, streamWork); err != nil {
 		return nil, err
 	}
+	s.nextQueued++
 	if err = s.watchHeld(); err != nil {
-		s.routed.close(0)
 		return nil, err
 	}
-	j.learnEnded(ctx)
-	s.done = newRemover(s)
-	s.events = &reader{s: s, stream: streamEvents, filter: eventsOf(n), from: s.routed.from}
-	if j.mode == modeStandalone {
-		s.latest = j.recent.follow(n)
+	if s.routed, err = j.openProgress(ctx, s); err != nil {
+		return nil, err
 	}
-	s.work = &reader{s: s, stream: streamWork, filter: workOf(n), from: s.done.from}
+	s.events = &reader{s: s, stream: streamEvents, filter: evsubject.ShardFilter(n), from: s.routed.from}
+	if j.mode == modeStandalone {
+		s.cached = j.readCache(n)
+	}
+	s.queued = &reader{s: s, stream: streamWork, filter: workOf(n), from: func() uint64 { return s.nextQueued }, headersOnly: true}
+	s.work = newWorkReader(s)
 	return s, nil
 }
 
@@ -119,20 +121,19 @@ func (s *Shard) Close() {
 	s.end(ErrClosed)
 	s.once.Do(func() {
 		s.events.close()
-		s.work.close()
-		_ = s.held.Unsubscribe()
-		settle := settleTimeout
-		if !s.lease.Valid() { // the next owner does not wait for it
-			settle = 0
+		s.queued.close()
+		limit := saveTimeout
+		if !s.lease.Valid() { // the next owner does not wait for the final save
+			limit = 0
 		}
-		var settling sync.WaitGroup
-		settling.Go(func() { s.routed.close(settle) })
-		settling.Go(func() { s.done.close(settle) })
-		settling.Wait()
+		var saving sync.WaitGroup
+		saving.Go(func() { s.routed.close(limit) })
+		saving.Go(func() { s.work.close(limit) })
+		saving.Wait()
 	})
 }
 
-// end has nothing given out any more, for the first reason that is given.
+// end stops handing out work. The first reason is kept.
 func (s *Shard) end(why error) {
 	s.stopped.Do(func() {
 		s.why = why
@@ -140,7 +141,7 @@ func (s *Shard) end(why error) {
 	})
 }
 
-// alive returns why nothing is given out any more.
+// alive returns an error if the shard hands out no more work.
 func (s *Shard) alive() error {
 	select {
 	case <-s.life.Done():
@@ -174,8 +175,8 @@ type RoutedEvent struct {
 	// the event.
 	Fresh bool
 
-	settled []string // ids of its deliveries that Settle was called for before the shard was taken over
-	of      *routed
+	settled []string // IDs of the deliveries that were settled before the takeover
+	of      *routeProgress
 }
 
 // Ack marks the event as routed. It does not wait for the log, so the event may be redelivered after a crash.
@@ -185,25 +186,9 @@ func (e *RoutedEvent) Ack() { e.of.done(e.Event.Seq) }
 // Like Ack, it does not wait for the log.
 func (e *RoutedEvent) Settle(delivery string) { e.of.settle(e.Event.Seq, delivery) }
 
-// Ended reports whether one of the event's deliveries can be skipped, because it had finished or was passed to
-// Settle before the takeover.
-func (e *RoutedEvent) Ended(delivery string) bool {
-	return !e.Fresh && (slices.Contains(e.settled, delivery) || e.of.s.j.ended.has(delivery, 0))
-}
-
-// Recorded reports whether a record with the given id was stored shortly before the takeover.
-func (e *RoutedEvent) Recorded(id string) bool { return !e.Fresh && e.of.s.j.ended.knows(id) }
-
-// Work is a delivery to send. It is redelivered after a takeover unless it is acknowledged.
-type Work struct {
-	Seq      uint64 // position in the work queue
-	Delivery *event.Delivery
-	of       *remover
-}
-
-// Ack marks the delivery as finished. It does not wait for the log, so the delivery may be redelivered after a
-// crash. If the shard has been closed, Ack instead removes the delivery from the log synchronously.
-func (w *Work) Ack() error { return w.of.finish(w.Seq) }
+// Ended reports whether one of the event's deliveries must be skipped, because it was passed to Settle before the
+// takeover.
+func (e *RoutedEvent) Ended(delivery string) bool { return slices.Contains(e.settled, delivery) }
 
 // NextEvents waits for events to route and returns between 1 and limit of them. It keeps waiting while the log
 // is unavailable or the lease is temporarily invalid. It fails with the context's error, ErrClosed, ErrLost or
@@ -213,6 +198,11 @@ func (s *Shard) NextEvents(ctx context.Context, limit int) ([]*RoutedEvent, erro
 		msgs, err := s.nextEvents(ctx, limit)
 		if err != nil {
 			return nil, err
+		}
+		if len(msgs) > 0 && s.j.syncEvents(ctx, msgs[len(msgs)-1].seq) != nil {
+			s.events.close() // so that the same events are read again
+			s.pause(ctx)
+			continue
 		}
 		events := make([]*RoutedEvent, 0, len(msgs))
 		for _, m := range msgs {
@@ -238,10 +228,10 @@ func (s *Shard) NextEvents(ctx context.Context, limit int) ([]*RoutedEvent, erro
 	}
 }
 
-// nextEvents returns events that were just appended here, or else what the log has.
+// nextEvents returns events from memory if they were just appended, and otherwise from the log.
 func (s *Shard) nextEvents(ctx context.Context, limit int) ([]message, error) {
-	if s.latest != nil {
-		if msgs, err := s.latest.next(ctx, s, limit); err != nil || len(msgs) > 0 {
+	if s.cached != nil {
+		if msgs, err := s.cached.next(ctx, s, limit); err != nil || len(msgs) > 0 {
 			s.events.close()
 			return msgs, err
 		}
@@ -249,32 +239,45 @@ func (s *Shard) nextEvents(ctx context.Context, limit int) ([]message, error) {
 	return s.events.next(ctx, limit)
 }
 
-// NextDeliveries waits for deliveries to send and returns between 1 and limit of them. It removes deliveries
-// that cannot be decoded from the log. It returns the same errors as NextEvents.
-func (s *Shard) NextDeliveries(ctx context.Context, limit int) ([]*Work, error) {
-	for {
-		msgs, err := s.work.next(ctx, limit)
-		if err != nil {
-			return nil, err
-		}
-		works := make([]*Work, 0, len(msgs))
-		for _, m := range msgs {
-			if !s.done.give(m.seq) {
-				continue
-			}
-			d, err := decodeDelivery(m.data)
-			if err != nil {
-				s.j.logUndecodable(streamWork, m.seq, m.subject, err)
-			}
-			// What had ended has only to leave the queue. A profile is sent again: its sync is told after the record.
-			if err != nil || d.Profile == "" && s.j.ended.has(d.ID, d.Replay) {
-				_ = s.done.finish(m.seq)
-				continue
-			}
-			works = append(works, &Work{m.seq, d, s.done})
-		}
-		if len(works) > 0 {
-			return works, nil
+// Queued is an entry that was added to an integration's queue.
+type Queued struct {
+	Integration string
+	Seq         uint64
+}
+
+// NextQueued waits for entries that were added to the work queue since the takeover. It returns only the newest entry
+// of each integration, and the same errors as NextEvents. Use Integrations for the entries from before the takeover.
+func (s *Shard) NextQueued(ctx context.Context) (entries []Queued, err error) {
+	msgs, err := s.queued.next(ctx, feedRoom)
+	seen := map[string]bool{}
+	for _, m := range slices.Backward(msgs) {
+		s.nextQueued = max(s.nextQueued, m.seq+1)
+		if !seen[m.subject] {
+			seen[m.subject] = true
+			entries = append(entries, Queued{integrationOf(m.subject), m.seq})
 		}
 	}
+	return entries, err
 }
+
+// Integrations returns the sorted IDs of the shard's integrations that have entries in their queues.
+func (s *Shard) Integrations(ctx context.Context) ([]string, error) {
+	return s.j.integrationsWith(ctx, fmt.Sprintf("*.%d.*", s.number))
+}
+
+// integrationsWith returns the sorted IDs of the integrations that have entries whose subjects match filter.
+func (j *Journal) integrationsWith(ctx context.Context, filter string) ([]string, error) {
+	info, err := j.jet.Info(ctx, streamWork, jetstream.WithSubjectFilter(filter))
+	if err != nil {
+		return nil, j.fail("listing pending deliveries", err)
+	}
+	ids := make([]string, 0, len(info.State.Subjects))
+	for subject := range info.State.Subjects {
+		ids = append(ids, integrationOf(subject))
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids), nil
+}
+
+// integrationOf returns the integration in the subject of a queued or parked delivery.
+func integrationOf(subject string) string { return subject[strings.LastIndexByte(subject, '.')+1:] }

@@ -7,32 +7,34 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
 const (
-	// feedRoom is for more messages than a feed sends ahead, which is 2 MiB (a sixteenth of JsFlowControlMaxPending in
-	// nats-server's consumer.go) of at least some hundred bytes each.
+	// feedRoom is larger than the number of messages that a consumer sends ahead. That is 2 MiB (a sixteenth of
+	// JsFlowControlMaxPending in nats-server's consumer.go) in messages of a few hundred bytes. If there are more, the
+	// feed sees a gap and is replaced.
 	feedRoom = 8192
-	// beginTry bounds one request for a feed. Whoever leads the stream answers at once; while nobody does, nobody.
+	// beginTry is the timeout for creating a consumer. A stream's leader responds immediately, if there is one.
 	beginTry = 500 * time.Millisecond
-	// retryEvery is the pause before the log is asked again for what it did not do.
+	// retryEvery is the delay before a failed request to the log is repeated.
 	retryEvery = 250 * time.Millisecond
 )
 
-// reader reads what a stream has for a shard, in order, through feeds: consumers in the memory of the server that leads
-// the stream. They have nothing to remember; what is done is noted by routed and by remover. When a feed is lost, with
-// its server or a message on its way, another one begins behind what was given out.
+// reader reads a shard's messages from a stream, in order. It uses a feed, which is a consumer in the memory of the
+// stream's leader. If a feed or one of its messages is lost, the reader starts another.
 type reader struct {
 	s              *Shard
 	stream, filter string
-	from           func() uint64 // where to begin
+	from           func() uint64 // returns the sequence at which a new feed starts
+	headersOnly    bool
 
-	mu   sync.Mutex // held by next: one caller at a time
-	feed *feed      // nil: none yet
+	mu   sync.Mutex // held by next
+	feed *feed      // nil if there is none
 }
 
-// next returns 1 to limit messages, some of which may have been there before. What has come stays there when a caller
-// gives up.
+// next returns between 1 and limit messages. It may repeat earlier ones.
 func (r *reader) next(ctx context.Context, limit int) ([]message, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -50,9 +52,9 @@ func (r *reader) next(ctx context.Context, limit int) ([]message, error) {
 			}
 		}
 		msgs, err := r.feed.next(ctx, max(limit, 1))
-		fruitless := len(msgs) == 0 && r.feed.delivered == 0
-		if r.feed.over {
-			r.feed.close()
+		fruitless := len(msgs) == 0 && r.feed.Delivered == 0
+		if r.feed.Over {
+			r.feed.Close()
 			r.feed = nil
 		}
 		if err != nil || len(msgs) > 0 {
@@ -64,24 +66,26 @@ func (r *reader) next(ctx context.Context, limit int) ([]message, error) {
 	}
 }
 
-// placed returns messages with the sequences that a consumer tells of them.
+// placed pairs a consumer's messages with their sequences in the stream.
 func placed(msgs []*nats.Msg) []message {
 	some := make([]message, len(msgs))
 	for i, m := range msgs {
-		seq, _ := sequences(m.Reply)
+		seq, _ := jsclient.Sequences(m.Reply)
 		some[i] = message{seq: seq, subject: m.Subject, data: m.Data}
 	}
 	return some
 }
 
-// begin makes a feed.
+// begin starts a feed.
 func (r *reader) begin(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, beginTry)
 	defer cancel()
 	defer context.AfterFunc(r.s.life, cancel)()
 	f := &feed{s: r.s, msgs: make(chan *nats.Msg, feedRoom)}
+	policy := jsclient.From(r.from())
+	policy["headers_only"] = r.headersOnly
 	var err error
-	f.consumer, err = r.s.j.consume(ctx, r.stream, r.filter, from(r.from()), func(inbox string) (*nats.Subscription, error) {
+	f.Consumer, err = r.s.j.jet.Consume(ctx, r.stream, r.filter, policy, func(inbox string) (*nats.Subscription, error) {
 		return r.s.j.sub.ChanSubscribe(inbox, f.msgs)
 	})
 	if err == nil {
@@ -90,33 +94,33 @@ func (r *reader) begin(ctx context.Context) error {
 	return err
 }
 
-// close ends the feed, if there is one. next makes another one.
+// close ends the feed, if there is one. The next call of next starts another.
 func (r *reader) close() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.feed != nil {
-		r.feed.close()
+		r.feed.Close()
 		r.feed = nil
 	}
 }
 
-// feed is what a consumer sends to a shard.
+// feed is a consumer and the messages that it has sent.
 type feed struct {
-	*consumer
+	*jsclient.Consumer
 	s    *Shard
 	msgs chan *nats.Msg
-	full bool // it waits for leave to send on, and does not get it: so it ends, and holds a bounded part of a backlog
+	full bool // the consumer is waiting for flow control; the feed ends instead, which bounds its memory
 }
 
 // next returns 1 to limit messages, or none when the feed is over.
 func (f *feed) next(ctx context.Context, limit int) ([]*nats.Msg, error) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
-	for !f.over {
+	for !f.Over {
 		if err := cmp.Or(ctx.Err(), f.s.alive()); err != nil {
 			return nil, err
 		}
-		changed, resumed, elected := f.s.lease.Changed(), f.s.j.resumed.Wait(), f.s.j.elected.Wait()
+		changed, resumed, elected := f.s.lease.Changed(), f.s.j.jet.Resumed.Wait(), f.s.j.jet.Elected.Wait()
 		in, pause := f.msgs, time.Hour
 		if !f.s.lease.Valid() {
 			in = nil // nothing is handed out
@@ -124,8 +128,8 @@ func (f *feed) next(ctx context.Context, limit int) ([]*nats.Msg, error) {
 			if msgs := f.queued(limit); len(msgs) > 0 {
 				return msgs, nil
 			}
-			pause = time.Until(f.lost)
-			if f.over = f.over || f.full || pause <= 0 || f.stale(); f.over {
+			pause = time.Until(f.Deadline)
+			if f.Over = f.Over || f.full || pause <= 0 || f.Stale(); f.Over {
 				break
 			}
 		}
@@ -147,14 +151,14 @@ func (f *feed) next(ctx context.Context, limit int) ([]*nats.Msg, error) {
 	return nil, nil
 }
 
-// queued takes what has come already.
+// queued returns the messages that have already arrived.
 func (f *feed) queued(limit int) []*nats.Msg {
 	n := min(limit, len(f.msgs))
 	if n == 0 {
 		return nil
 	}
 	msgs := make([]*nats.Msg, 0, n)
-	for len(msgs) < limit && !f.over && f.s.alive() == nil {
+	for len(msgs) < limit && !f.Over && f.s.alive() == nil {
 		select {
 		case m := <-f.msgs:
 			if f.take(m) {
@@ -169,9 +173,9 @@ func (f *feed) queued(limit int) []*nats.Msg {
 
 // take reports whether m may be handed out.
 func (f *feed) take(m *nats.Msg) bool {
-	if isFlowControl(m) {
+	if jsclient.IsFlowControl(m) {
 		f.full = true
 		return false
 	}
-	return f.consumer.take(m)
+	return f.Consumer.Take(m)
 }

@@ -37,7 +37,7 @@ type StreamStatus struct {
 type ShardStatus struct {
 	Shard       int    `json:"shard"`
 	RouteLag    uint64 `json:"routeLag"`    // events
-	DeliveryLag uint64 `json:"deliveryLag"` // deliveries, excluding parked ones
+	DeliveryLag uint64 `json:"deliveryLag"` // deliveries in the work queue, excluding held ones
 }
 
 // statusAtOnce is how many shards Status queries concurrently.
@@ -47,11 +47,11 @@ const statusAtOnce = 16
 func (j *Journal) Status(ctx context.Context) (Status, error) {
 	s := Status{
 		Epoch: j.Epoch(), Store: j.path, Mode: j.mode,
-		Undecodable: j.undecodable.Load(), LiveMissed: j.live.missed(),
+		Undecodable: j.undecodable.Load(), LiveMissed: j.hub.Dropped(),
 		Shards: make([]ShardStatus, j.cfg.Shards),
 	}
 	if j.disk != nil {
-		s.DiskFree = j.disk.available()
+		s.DiskFree = j.disk.Available()
 	}
 	var err error
 	if s.Streams, err = j.streamStatuses(ctx); err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
 )
 
@@ -54,7 +55,7 @@ func (j *Journal) startSyncer(context.Context) error {
 	defer j.background.Go(j.closeSyncer)
 	for _, name := range j.cfg.syncedStreams() {
 		s, err := disksync.Open(disksync.Config{
-			Dir:     filepath.Join(j.dir.path, logDir, server.JetStreamStoreDir, server.DEFAULT_GLOBAL_ACCOUNT, "streams", name),
+			Dir:     filepath.Join(j.dir.Path, datadir.LogDir, server.JetStreamStoreDir, server.DEFAULT_GLOBAL_ACCOUNT, "streams", name),
 			Fsync:   fsync,
 			Timeout: j.cfg.Patience + j.cfg.ackTimeout,
 			Synced:  metrics.observer(partOf(name)),
@@ -65,7 +66,7 @@ func (j *Journal) startSyncer(context.Context) error {
 		}
 		j.syncer[name] = s
 	}
-	if err := disksync.Tree(filepath.Join(j.dir.path, logDir), fsync); err != nil {
+	if err := disksync.Tree(filepath.Join(j.dir.Path, datadir.LogDir), fsync); err != nil {
 		return &StoreError{j.path, err, "check the disk for errors and free space"}
 	}
 	return nil

@@ -23,7 +23,7 @@ func (j *Journal) PublishTogether(ctx context.Context, subject, data string) err
 
 // MessagesIn returns the number of messages in a stream.
 func (j *Journal) MessagesIn(ctx context.Context, name string) (uint64, error) {
-	info, err := j.info(ctx, name)
+	info, err := j.jet.Info(ctx, name)
 	if err != nil {
 		return 0, err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/synadia-io/orbit.go/jetstreamext"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -92,7 +93,7 @@ func (j *Journal) putInOrder(ctx context.Context, doing, prefix string, subject 
 // putTogether stores deliveries in order, in atomic batches (NATS ADR-50), and returns when they are durable.
 // JetStream refuses a batch that contains a delivery that is already stored.
 func (j *Journal) putTogether(ctx context.Context, prefix string, subject func(*event.Delivery) string, ds []*event.Delivery) (last uint64, err error) {
-	if err := j.disk.check(finishWork); err != nil {
+	if err := j.disk.Check(datadir.FinishWork); err != nil {
 		return 0, err
 	}
 	last, _, err = j.writeAfterEvents(ctx, streamWork, newestEvent(ds), func() (last uint64, _ error) {
@@ -156,7 +157,7 @@ func newestEvent(ds []*event.Delivery) (seq uint64) {
 
 // writeWork is like putWork, but does not sync.
 func (j *Journal) writeWork(ctx context.Context, prefix string, subject func(*event.Delivery) string, ds []*event.Delivery) (last uint64, err error) {
-	if err := j.disk.check(finishWork); err != nil {
+	if err := j.disk.Check(datadir.FinishWork); err != nil {
 		return 0, err
 	}
 	calls := make([]*stream.Call, 0, len(ds))
@@ -218,7 +219,7 @@ func (j *Journal) ParkedCount(ctx context.Context, integration string) (uint64, 
 	if err := event.CheckID(integration); err != nil {
 		return 0, err
 	}
-	n, _, _, err := j.count(ctx, streamWork, j.parkSubjectOf(integration))
+	n, _, _, err := j.jet.Count(ctx, streamWork, j.parkSubjectOf(integration))
 	return n, j.fail("counting the parked deliveries of "+integration, err)
 }
 
@@ -238,7 +239,7 @@ func (j *Journal) deliveriesOf(ctx context.Context, subject string, after uint64
 	var found []Parked
 	for {
 		want, seen, unreadable := limit-len(found), 0, []uint64(nil)
-		err := j.scanLeader(ctx, streamWork, subject, after, want, func(m *jetstream.RawStreamMsg) {
+		err := j.jet.ScanLeader(ctx, streamWork, subject, after, want, func(m *jetstream.RawStreamMsg) {
 			seen++
 			after = m.Sequence
 			d, err := decodeDelivery(m.Data)

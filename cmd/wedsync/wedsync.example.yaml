@@ -127,11 +127,12 @@ log:
   # false, a single node syncs them every 100 ms, so a power failure (but not a process crash) can lose what it
   # accepted since the last sync. A cluster always syncs, and an external server has its own setting.
   syncAlways: true
-  # How long events are kept for history and recovery.
+  # How long events are kept for history and recovery. Routed events are removed earlier if the log needs the
+  # room, and unrouted events are never removed. "wedsync log status" shows the actual retention.
   eventAge: 72h
   # Size limits for the whole log, and for events, pending deliveries and dead letters. When one of these is
-  # full, it rejects new entries (503) instead of dropping old ones. auto: 32GiB, 8GiB, 4GiB and 1GiB, or less
-  # on a smaller disk.
+  # full, it rejects new entries (503), except that routed events make room for new ones. auto: 32GiB, 8GiB, 4GiB
+  # and 1GiB, or less on a smaller disk. If maxStore is set, the parts that are auto scale with it.
   maxStore: auto
   eventBytes: auto
   workBytes: auto

@@ -31,13 +31,52 @@ func fill(ctx context.Context, t *testing.T, api *nodeproc.Client, channel, limi
 	return 0, nil
 }
 
-// TestEventLogFull checks that a full event log asks publishers to retry later, still delivers the accepted events,
-// and accepts new events once its limit is raised.
-func TestEventLogFull(t *testing.T) {
+// TestEventLogMakesRoom checks that a log of delivered events accepts more than it can store, and still recognizes
+// the removed events after a restart.
+func TestEventLogMakesRoom(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 4*time.Minute)
 	node := newTestNode(t, "--clickhouse", "off", "--set", "log.eventBytes=16MiB")
 	a := newSink(t, "a")
+	node.start(ctx)
+	connect(ctx, t, node.api, a)
+	const total = 320
+	for n := 1; n <= total; n++ {
+		if err := node.api.Publish(ctx, channelName(0), paddedEvent(eventID(0, n), 60_000)); err != nil {
+			t.Fatalf("event %d: %v", n, err)
+		}
+		if err := a.Wait(ctx, n); err != nil {
+			t.Fatal(err)
+		}
+	}
+	testkit.EventuallyEqual(t, "the retention to be reported as shortened", 1, func() float64 { return node.metric(ctx, "wedsync_log_retention_shortened") })
+
+	node.stop(ctx)
+	node.start(ctx)
+	l := newLoad(t, node.api, 1)
+	l.begin(ctx, total+1, 0)
+	l.wait()
+	if err := a.Wait(ctx, total+1); err != nil {
+		t.Error(err)
+	}
+	if repeats, duplicates := a.verify(t, []int{total + 1}), int(l.duplicate.Load()); repeats > 0 || duplicates != total {
+		t.Errorf("%d deliveries were sent twice, and %d events were reported as duplicates; want 0 and %d", repeats, duplicates, total)
+	}
+	checkNoDeadLetters(ctx, t, node)
+	node.stop(ctx)
+}
+
+// TestEventLogFull fills the log with events that cannot be routed, because a vendor is down and the stream of pending
+// deliveries is full. The node must ask publishers to retry later, deliver the accepted events when the vendor
+// recovers, and then accept new ones.
+func TestEventLogFull(t *testing.T) {
+	t.Parallel()
+	ctx := within(t, 4*time.Minute)
+	node := newTestNode(t, append([]string{
+		"--clickhouse", "off", "--set", "log.maxStore=36MiB", "--set", "log.eventBytes=16MiB", "--set", "log.recordBytes=16MiB",
+	}, fastRetries...)...)
+	a := newSink(t, "a")
+	recovers := a.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
 	node.start(ctx)
 	connect(ctx, t, node.api, a)
 	accepted, refusal := fill(ctx, t, node.api, 0, 1000, 60_000)
@@ -53,29 +92,18 @@ func TestEventLogFull(t *testing.T) {
 		problem.Detail == "" || refusal.Header.Get("Content-Type") != "application/problem+json" || err != nil || seconds < 1 {
 		t.Errorf("refused with %d, Retry-After %q, %s: %+v", refusal.Status, refusal.Header.Get("Retry-After"), refusal.Header.Get("Content-Type"), problem)
 	}
+	recovers()
 	if err := a.Wait(ctx, accepted); err != nil {
 		t.Error(err)
 	}
-	a.verify(t, []int{accepted})
-	if _, again := fill(ctx, t, node.api, 1, 10, 60_000); again.Status != http.StatusServiceUnavailable {
-		t.Errorf("delivered events stay for history, so the log should still be full; got status %d", again.Status)
-	}
-
-	node.stop(ctx)
-	node.addFlags("--set", "log.eventBytes=64MiB")
-	node.start(ctx)
-	l := newLoad(t, node.api, 2)
-	l.begin(ctx, accepted+50, 0) // the events from before the restart are duplicates, and are not delivered again
-	l.wait()
-	if err := a.Wait(ctx, l.total()); err != nil {
+	testkit.Eventually(t, "the log to accept the rejected event", func() (any, bool) {
+		err := node.api.Publish(ctx, channelName(0), paddedEvent(eventID(0, accepted+1), 60_000))
+		return err, err == nil
+	})
+	if err := a.Wait(ctx, accepted+1); err != nil {
 		t.Error(err)
 	}
-	if repeats := a.verify(t, l.byChannel()); repeats > 0 {
-		t.Errorf("%d deliveries were sent twice", repeats)
-	}
-	if got := int(l.duplicate.Load()); got != accepted {
-		t.Errorf("%d events were reported as duplicates, want %d", got, accepted)
-	}
+	a.verify(t, []int{accepted + 1})
 	checkNoDeadLetters(ctx, t, node)
 	node.stop(ctx)
 	t.Logf("%d events filled the log", accepted)

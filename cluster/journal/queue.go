@@ -1,0 +1,226 @@
+package journal
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/nats-io/nats.go/jetstream"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/stream"
+)
+
+// Queue is one integration's part of the work queue, for the owner of its shard. Append may be called concurrently,
+// but the other methods may not.
+//
+// Earlier releases moved the deliveries that did not fit in memory to a separate list (see Journal.Park). Read merges
+// that list back in.
+type Queue struct {
+	j           *Journal
+	integration string
+
+	hasParked bool     // the last Read found parked deliveries
+	parked    []Parked // read from the log and not returned yet, by their former position in the queue
+	lastPark  uint64   // sequence of the last parked delivery that was read
+}
+
+// Queue returns an integration's queue.
+func (j *Journal) Queue(integration string) *Queue { return &Queue{j: j, integration: integration} }
+
+// Append stores deliveries in order, and returns the positions of those that are durable. It stops at the first
+// failure. A delivery with a NotBefore time is held, as with Journal.Enqueue.
+//
+// Calls with the same id and deliveries are deduplicated. If id is empty, Append deduplicates as Enqueue does.
+func (q *Queue) Append(ctx context.Context, id string, ds []*event.Delivery) (positions []uint64, err error) {
+	j := q.j
+	if slices.ContainsFunc(ds, func(d *event.Delivery) bool { return !d.NotBefore.IsZero() }) {
+		if err := j.roomToHold(ctx); err != nil {
+			return nil, err
+		}
+		defer j.noticeHeld(ds)
+	}
+	for len(positions) < len(ds) {
+		batch, prefix := nextBatch(ds[len(positions):]), id
+		if id != "" {
+			prefix += "." + strconv.Itoa(len(positions)) + ":"
+		}
+		if len(batch) > 1 {
+			if last, err := j.putTogether(ctx, prefix, j.queueSubject, batch); err == nil {
+				for before := uint64(len(batch)); before > 0; before-- {
+					positions = append(positions, last-before+1)
+				}
+				continue
+			}
+		}
+		for i := range batch { // some are stored already, or there is no room for all
+			position, err := j.putWork(ctx, "enqueueing", prefix, j.queueSubject, batch[i:i+1])
+			if err != nil {
+				return positions, err
+			}
+			positions = append(positions, position)
+		}
+	}
+	return positions, nil
+}
+
+// nextBatch returns the leading deliveries that fit into one atomic batch, which needs distinct message IDs.
+func nextBatch(ds []*event.Delivery) []*event.Delivery {
+	ids, size := map[string]bool{}, 0
+	for i, d := range ds {
+		id := workID(d)
+		if size += len(d.Body); i > 0 && (ids[id] || size > parkBytes/4 || i == parkPage) {
+			return ds[:i]
+		}
+		ids[id] = true
+	}
+	return ds
+}
+
+// Page is a part of a Queue.
+type Page struct {
+	Entries []Parked
+	Cursor  uint64 // pass it to Read for the next page
+	More    bool   // further entries may follow
+	Total   uint64 // number of entries in the whole queue
+}
+
+// Read returns up to limit entries that follow the cursor, which is 0 at first. They stay in the log until Remove.
+func (q *Queue) Read(ctx context.Context, cursor uint64, limit int) (Page, error) {
+	j, doing := q.j, "reading the pending deliveries of "+q.integration
+	info, err := j.jet.Info(ctx, streamWork, jetstream.WithSubjectFilter(fmt.Sprintf("*.%d.%s", j.ShardOf(q.integration), q.integration)))
+	if err != nil {
+		return Page{}, j.fail(doing, err)
+	}
+	queued, parked := info.State.Subjects[j.workSubjectOf(q.integration)], info.State.Subjects[j.parkSubjectOf(q.integration)]
+	page := Page{Cursor: cursor, Total: queued + parked}
+	if q.hasParked = parked > 0; limit == 0 {
+		return page, nil
+	}
+	if queued > 0 {
+		page.Entries, err = j.deliveriesOf(ctx, j.workSubjectOf(q.integration), cursor, limit)
+	}
+	if err == nil && q.hasParked {
+		err = q.mergeParked(ctx, &page, limit)
+	} else if n := len(page.Entries); n > 0 {
+		page.Cursor, page.More = page.Entries[n-1].Seq, n == limit
+	}
+	return page, j.fail(doing, err)
+}
+
+// parkedWindow is the number of parked deliveries that are sorted together. Different lanes may have been parked out
+// of turn, but by less than this.
+const parkedWindow = 4096
+
+// mergeParked inserts parked deliveries into a page, at the positions that they had in the queue.
+func (q *Queue) mergeParked(ctx context.Context, page *Page, limit int) error {
+	if len(q.parked) < limit {
+		more, err := q.j.deliveriesOf(ctx, q.j.parkSubjectOf(q.integration), q.lastPark, max(parkedWindow, limit))
+		if err != nil {
+			return err
+		}
+		if len(more) > 0 {
+			q.lastPark, q.parked = more[len(more)-1].Seq, append(q.parked, more...)
+			slices.SortStableFunc(q.parked, func(a, b Parked) int { return cmp.Compare(a.Delivery.Queued, b.Delivery.Queued) })
+		}
+	}
+	queued, parked := page.Entries, q.parked
+	page.Entries, page.More = nil, len(queued) == limit
+	for len(page.Entries) < limit && len(queued)+len(parked) > 0 {
+		switch {
+		case len(queued) == 0 || len(parked) > 0 && parked[0].Delivery.Queued < queued[0].Seq:
+			page.Entries, parked = append(page.Entries, parked[0]), parked[1:]
+		case len(parked) > 0 && parked[0].Delivery.Queued == queued[0].Seq: // it was parked, but not removed from the queue
+			if err := q.j.Unpark(ctx, queued[0].Seq); err != nil {
+				return err
+			}
+			page.Entries, page.Cursor = append(page.Entries, parked[0]), queued[0].Seq
+			queued, parked = queued[1:], parked[1:]
+		default:
+			page.Entries, page.Cursor, queued = append(page.Entries, queued[0]), queued[0].Seq, queued[1:]
+		}
+	}
+	q.parked, page.More = parked, len(page.Entries) == limit
+	return nil
+}
+
+// Remove deletes entries by position. The entries of each lane are deleted in order, and none is deleted after an
+// earlier one has failed. The lanes must include all remaining entries below the position below, which are deleted in
+// one request.
+func (q *Queue) Remove(ctx context.Context, below uint64, lanes [][]uint64) error {
+	if q.hasParked || !slices.ContainsFunc(lanes, func(lane []uint64) bool { return slices.Min(lane) < below }) {
+		below = 0
+	} else if err := q.purge(ctx, below); err != nil {
+		return q.j.fail("removing finished deliveries of "+q.integration, err)
+	}
+	var all errgroup.Group
+	all.SetLimit(removeAtOnce)
+	for _, lane := range lanes {
+		if slices.Max(lane) < below {
+			continue
+		}
+		all.Go(func() (err error) {
+			for _, position := range lane {
+				if position >= below && err == nil {
+					err = q.j.remove(ctx, streamWork, position)
+				}
+			}
+			return err
+		})
+	}
+	return all.Wait()
+}
+
+// SyncRemovals returns when all removals from the work queue so far will survive a power cut.
+func (q *Queue) SyncRemovals(ctx context.Context) error {
+	return q.j.syncStream(ctx, streamWork, disksync.All)
+}
+
+func (q *Queue) purge(ctx context.Context, below uint64) error {
+	return q.j.retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) error {
+		answer, err := q.j.jet.AskLeader(ctx, "PURGE."+streamWork, fmt.Sprintf(`"filter":%q,"seq":%d`, q.j.workSubjectOf(q.integration), below))
+		if err != nil {
+			return err
+		}
+		return jsclient.ResponseError(answer)
+	})
+}
+
+// HoldKey identifies a delivery's lane in the result of Queue.HeldLanes.
+func HoldKey(d *event.Delivery) string { return tokenOf(d.Channel) + tokenOf(d.Recipient) }
+
+// HeldLanes returns the HoldKey of each of the integration's lanes that has held deliveries. Keys may be repeated.
+func (q *Queue) HeldLanes(ctx context.Context) (keys []string, err error) {
+	subjects, _, err := q.j.heldSubjects(ctx, q.j.heldFilterOf(q.integration))
+	for _, s := range subjects {
+		if tokens := strings.Split(s.name, "."); len(tokens) == heldTokens {
+			keys = append(keys, tokens[2]+tokens[4])
+		}
+	}
+	return keys, err
+}
+
+// Waiting returns up to limit pending deliveries (queued, parked or held) of all integrations, with a sequence
+// above after. The result may include a delivery that has just finished, and one that is being parked may appear
+// twice.
+func (j *Journal) Waiting(ctx context.Context, after uint64, limit int) ([]Parked, error) {
+	var found []Parked
+	for {
+		want, seen := limit-len(found), 0
+		err := j.jet.Scan(ctx, streamWork, ">", after, want, func(m *jetstream.RawStreamMsg) {
+			after, seen = m.Sequence, seen+1
+			if d, err := decodeDelivery(m.Data); err == nil { // skips copies of events too
+				found = append(found, Parked{m.Sequence, d})
+			}
+		})
+		if err != nil || seen < want || len(found) >= limit {
+			return found, j.fail("reading pending deliveries", err)
+		}
+	}
+}

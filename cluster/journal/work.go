@@ -1,0 +1,169 @@
+package journal
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/stream"
+)
+
+// This file has the methods for programs that take deliveries from the work queue with Shard.NextDeliveries. The
+// actors use Queue instead.
+
+// Work is a delivery to send. It is redelivered after a takeover unless it is acknowledged.
+type Work struct {
+	Seq      uint64 // position in the work queue
+	Delivery *event.Delivery
+	of       *workReader
+}
+
+// removeEvery is the interval at which acknowledged deliveries are removed from the work queue.
+const removeEvery = 50 * time.Millisecond
+
+// workReader hands out the deliveries of a shard's work queue, and removes the acknowledged ones.
+type workReader struct {
+	reader
+	*debouncer
+	position uint64 // where reading continues
+
+	acking sync.Mutex
+	acked  []uint64
+	closed bool
+}
+
+func newWorkReader(s *Shard) *workReader {
+	r := &workReader{position: 1}
+	r.reader = reader{s: s, stream: streamWork, filter: workOf(s.number), from: func() uint64 { return r.position }}
+	r.debouncer = newDebouncer(removeEvery, r.remove)
+	return r
+}
+
+// Ack marks the delivery as finished. It does not wait for the log, so the delivery may be redelivered after a
+// crash. If the shard has been closed, Ack instead removes the delivery from the log synchronously.
+func (w *Work) Ack() error {
+	r := w.of
+	r.acking.Lock()
+	closed := r.closed
+	if !closed {
+		r.acked = append(r.acked, w.Seq)
+		r.trigger()
+	}
+	r.acking.Unlock()
+	if !closed {
+		return nil
+	}
+	return stream.Bounded(context.Background(), stream.TryTimeout, func(ctx context.Context) error {
+		return r.s.j.remove(ctx, streamWork, w.Seq)
+	})
+}
+
+func (r *workReader) remove(ctx context.Context) {
+	r.acking.Lock()
+	left := r.acked
+	r.acked = nil
+	r.acking.Unlock()
+	for len(left) > 0 && ctx.Err() == nil {
+		if left, _ = r.s.j.removeWork(ctx, left); len(left) > 0 {
+			jsclient.Pause(ctx, retryEvery)
+		}
+	}
+}
+
+// close stops reading, and removes the acknowledged deliveries for up to limit.
+func (r *workReader) close(limit time.Duration) {
+	r.reader.close()
+	r.acking.Lock()
+	r.closed = true
+	r.acking.Unlock()
+	r.debouncer.close(limit)
+}
+
+// NextDeliveries waits for deliveries to send and returns between 1 and limit of them. It removes deliveries
+// that cannot be decoded from the log. It returns the same errors as NextEvents, and must be called from only one
+// goroutine.
+func (s *Shard) NextDeliveries(ctx context.Context, limit int) (works []*Work, err error) {
+	for len(works) == 0 {
+		msgs, err := s.work.next(ctx, limit)
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range msgs {
+			if m.seq < s.work.position {
+				continue
+			}
+			s.work.position = m.seq + 1
+			w := &Work{Seq: m.seq, of: s.work}
+			if w.Delivery, err = decodeDelivery(m.data); err != nil {
+				s.j.logUndecodable(streamWork, m.seq, m.subject, err)
+				_ = w.Ack()
+				continue
+			}
+			works = append(works, w)
+		}
+	}
+	return works, nil
+}
+
+// ParkedIntegrations returns the sorted ids of a shard's integrations that have parked deliveries. A new owner
+// must resume these even if no new delivery arrives for them.
+func (j *Journal) ParkedIntegrations(ctx context.Context, shard int) ([]string, error) {
+	return j.integrationsWith(ctx, fmt.Sprintf("park.%d.*", shard))
+}
+
+// NewestWork returns the position of a shard's newest delivery in the work queue, whether or not it has been
+// handed out. It returns 0 if there is none.
+func (j *Journal) NewestWork(ctx context.Context, shard int) (uint64, error) {
+	last, err := j.jet.Newest(ctx, streamWork, workOf(shard))
+	return last, j.fail("looking for the newest delivery of shard "+strconv.Itoa(shard), err)
+}
+
+// LastWork is like NewestWork, for one integration. After a takeover, deliveries up to that position may be
+// redeliveries.
+func (j *Journal) LastWork(ctx context.Context, integration string) (uint64, error) {
+	last, err := j.jet.Newest(ctx, streamWork, j.workSubjectOf(integration))
+	return last, j.fail("looking for the newest delivery of "+integration, err)
+}
+
+// NextWork returns the position of an integration's first delivery in the work queue after the position behind,
+// or 0 if there is none.
+func (j *Journal) NextWork(ctx context.Context, integration string, behind uint64) (uint64, error) {
+	m, err := j.jet.GetFromLeader(ctx, streamWork, fmt.Sprintf(`"seq":%d,"next_by_subj":%q`, behind+1, j.workSubjectOf(integration)))
+	if errors.Is(stream.KindOf(err), ErrNotFound) {
+		return 0, nil
+	}
+	return m.Seq, j.fail("looking for the next delivery of "+integration, err)
+}
+
+// withdrawLimit is how many of an integration's queued deliveries Withdraw examines.
+const withdrawLimit = 4096
+
+// Withdraw removes deliveries from the work queue that have already been sent by the direct path.
+func (j *Journal) Withdraw(ctx context.Context, ds ...*event.Delivery) error {
+	made := map[string]map[string]int{} // Replay by delivery id, by integration
+	for _, d := range ds {
+		if made[d.Integration] == nil {
+			made[d.Integration] = map[string]int{}
+		}
+		made[d.Integration][d.ID] = d.Replay
+	}
+	for integration, ids := range made {
+		queued, err := j.deliveriesOf(ctx, j.workSubjectOf(integration), 0, withdrawLimit)
+		if err != nil {
+			return err
+		}
+		for _, q := range queued {
+			if replay, ok := ids[q.Delivery.ID]; ok && replay == q.Delivery.Replay {
+				if err := j.Unpark(ctx, q.Seq); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
