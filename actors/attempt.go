@@ -10,6 +10,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/core"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/tracing"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -18,68 +19,72 @@ import (
 // maxDetail limits the length of a stored vendor error message, in bytes.
 const maxDetail = 1 << 10
 
-// startAttempt starts a worker that makes one attempt and records it. After a success, the worker also removes the delivery
-// from the log. It reports any other response to the actor, which decides what to do next.
-func (in *integration) startAttempt(t *task, probe bool) {
+// attempt is the result of one attempt.
+type attempt struct {
+	event.Attempt
+	verdict adapter.Verdict
+	heard   bool                  // the result says something about the vendor's health
+	record  *event.DeliveryRecord // if the delivery succeeded, its record, which is not stored yet
+}
+
+// startAttempt starts a worker that makes one attempt, and then passes the result to attempted. The caller must have
+// taken a call slot.
+func (in *integration) startAttempt(t *core.Task, probe bool) {
 	in.inFlight++
-	conn, timeout := in.conn, time.Duration(in.limits.Timeout)
-	d, work, parkSeq, direct := t.d, t.work, t.parkSeq, t.direct
+	conn, timeout, d := in.conn, time.Duration(in.limits.Timeout), t.Delivery
 	if later, _ := in.blockedRecipients(d); len(later) > 0 {
 		own := *d
 		own.Later = later
 		d = &own
 	}
-	number, r := t.made+1, in.record(d)
-	back := d.Failed != nil && !t.reported
-	if back {
-		t.reported, t.spent, t.putOff = true, d.Failed.Times-1, d.Failed.Times-1
+	a := attempt{record: in.record(d)}
+	number, lateFailure := t.Retry.Made+1, reportsLateFailure(t)
+	if lateFailure {
+		t.Retry.Spent, t.Retry.Postponed = d.Failed.Times-1, d.Failed.Times-1
 	}
-	sent := in.work(func(ctx context.Context) any {
+	started := in.workExclusively(func(ctx context.Context) func() {
 		if !in.own.valid() { // the process may have been stalled since the last check
 			in.sys.gate.Release(in.id)
-			return withheld{incarnation: in.incarnation, task: t, probe: probe}
+			return func() { in.withheld(t, probe) }
 		}
 		span := in.sys.cfg.Tracer.Start(d.TraceParent, "deliver", tracing.Consumer)
 		defer span.End()
-		r.TraceParent = span.TraceParent()
-		var attempt event.Attempt
-		var verdict adapter.Verdict
-		heard := false
-		if back {
-			attempt, verdict = in.lateFailureVerdict(conn, d)
+		a.record.TraceParent = span.TraceParent()
+		if lateFailure {
+			a.Attempt, a.verdict = in.lateFailureVerdict(conn, d)
 		} else {
-			attempt, verdict, heard = in.sys.exchange(ctx, conn, withTraceParent(span, d), timeout)
+			a.Attempt, a.verdict, a.heard = in.sys.exchange(ctx, conn, withTraceParent(span, d), timeout)
 		}
 		in.sys.gate.Release(in.id)
 		if span.Recording() {
-			traceAttempt(span, d, number, verdict)
+			traceAttempt(span, d, number, a.verdict)
 		}
-		if ctx.Err() != nil {
-			return nil // cancelled: the delivery stays in the log
+		a.Number, a.Probe = number, probe
+		if ctx.Err() != nil || in.sys.storeAttempt(ctx, d, &a) != nil {
+			return nil // the actor is stopping, and the delivery stays in the log
 		}
-		in.sys.live.Attempted(d.Vendor, d.Integration, verdict.Kind == adapter.KindDelivered)
-		attempt.Number, attempt.Probe = number, probe
-		m := attempted{incarnation: in.incarnation, task: t, attempt: attempt, verdict: verdict, heard: heard}
-		r.Attempts = []event.Attempt{attempt}
-		if verdict.Kind != adapter.KindDelivered {
-			if in.sys.persist(ctx, "recording an attempt", func(ctx context.Context) error { return in.sys.writer.Record(ctx, r) }) != nil {
-				return nil
-			}
-			return m
-		}
-		if in.sys.enqueueUnreached(ctx, d, verdict.Left) != nil {
-			return nil
-		}
-		m.more = len(verdict.Left) > 0
-		r.Result = &event.Result{Outcome: event.Delivered, FinishedAt: attempt.StartedAt.Add(time.Duration(attempt.Duration)), Attempts: number}
-		if in.own.finish(ctx, ending{delivery: d, record: r, kept: verdict.Kept, work: work, parkSeq: parkSeq, direct: direct}) != nil {
-			return nil
-		}
-		return m
+		return func() { in.attempted(t, &a) }
 	})
-	if !sent {
+	if !started {
 		in.sys.gate.Release(in.id)
 	}
+}
+
+// reportsLateFailure reports whether a task's next attempt only handles the vendor's late report of a failure, and
+// makes no call.
+func reportsLateFailure(t *core.Task) bool { return t.Delivery.Failed != nil && t.Retry.Made == 0 }
+
+// storeAttempt records a failed attempt. After a successful one, it completes the record and enqueues the deliveries
+// to the recipients that were not reached.
+func (s *System) storeAttempt(ctx context.Context, d *event.Delivery, a *attempt) error {
+	delivered := a.verdict.Kind == adapter.KindDelivered
+	s.live.Attempted(d.Vendor, d.Integration, delivered)
+	a.record.Attempts = []event.Attempt{a.Attempt}
+	if !delivered {
+		return s.persist(ctx, "recording an attempt", func(ctx context.Context) error { return s.writer.Record(ctx, a.record) })
+	}
+	a.record.Result = &event.Result{Outcome: event.Delivered, FinishedAt: a.StartedAt.Add(time.Duration(a.Duration)), Attempts: a.Number}
+	return s.enqueueUnreached(ctx, d, a.verdict.Left)
 }
 
 // exchange makes one call and returns the attempt and its verdict. heard reports whether the result says anything

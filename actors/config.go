@@ -45,8 +45,9 @@ type Config struct {
 	Tracer  *tracing.Tracer       // if nil, nothing is traced
 	Now     func() time.Time      // default time.Now
 
-	// Direct lets deliveries that can be sent immediately bypass the work queue, which saves a third of the CPU
-	// time. If it is set, an event can reach an integration twice when both a mapping and Deliver send it there.
+	// Direct lets deliveries that can be sent immediately bypass the work queue, which saves a write for each. If it
+	// is set, an event can reach an integration twice when both a mapping and Deliver send it there. If it is not, the
+	// work queue discards such a duplicate for ten minutes.
 	Direct bool
 
 	MaxInFlight    int                    // concurrent calls to vendors on this node; default 100

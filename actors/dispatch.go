@@ -6,13 +6,15 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/core"
 	"github.com/wedsync/wedsync/actors/routing"
 )
 
-// pump starts deliveries: the first of each lane, as far as breaker, rate limits, the node's call slots and the lease
-// allow.
-func (in *integration) pump() {
+// dispatch starts an attempt for the head of each lane, as far as the circuit breaker, the rate limits, the node's
+// call slots and the lease allow.
+func (in *integration) dispatch() {
 	if !in.own.valid() {
+		in.leaveLine()
 		return
 	}
 	if reason, over := in.over(); over {
@@ -39,43 +41,21 @@ func (in *integration) leaveLine() {
 	}
 }
 
-// startNext starts one attempt, or arranges to be woken when one may be started, and reports which.
+// startNext tries to start one attempt, and reports whether it is worth trying another. If it is not, the actor is
+// woken when that changes.
 func (in *integration) startNext(now time.Time) bool {
 	if !in.startable(now) {
 		in.leaveLine()
 		return false
 	}
 	if in.queued = !in.acquireSlot(); in.queued {
-		root, self := in.sys.root, in.self
-		in.sys.gate.Wait(in.id, func() { root.Send(self, slotFree{}) })
+		in.sys.gate.Wait(in.id, func() { in.call(func() {}) })
 		return false
 	}
-	t := in.permit.task
-	hasPermit := t != nil
-	if in.permit.task = nil; !hasPermit {
-		_, item, _ := in.lanes.Next(now)
-		t = *item
-	}
-	if in.setAside(t, now) {
+	t, more := in.nextTask(now)
+	if t == nil {
 		in.sys.gate.Release(in.id)
-		return true
-	}
-	if !hasPermit {
-		if wait := in.recipientWait(t, now); wait > 0 {
-			in.sys.gate.Release(in.id)
-			in.lanes.Pause(t.d.Lane(), now.Add(wait))
-			return true
-		}
-		if wait := in.limiter.Take(now); wait > 0 {
-			in.sys.gate.Release(in.id)
-			in.lanes.Pause(t.d.Lane(), time.Time{})
-			in.wakeAt(now.Add(wait))
-			return false
-		}
-		if in.requestPermit(t) {
-			in.sys.gate.Release(in.id)
-			return false
-		}
+		return more
 	}
 	in.permit.turn = turn{}
 	in.breaker.Allow(now)
@@ -83,40 +63,63 @@ func (in *integration) startNext(now time.Time) bool {
 	return true
 }
 
-// setAside skips a lane's head or pauses the lane if the delivery must not be sent now. It reports whether it did.
-func (in *integration) setAside(t *task, now time.Time) bool {
-	if in.sys.erased.Has(t.d) {
-		in.settle(t, event.Skipped, event.ReasonErased, "")
-		return true
+// nextTask returns a task that may be sent now. If it returns nil, more reports whether another lane may have one.
+func (in *integration) nextTask(now time.Time) (t *core.Task, more bool) {
+	permitted := in.permit.task != nil
+	if t, in.permit.task = in.permit.task, nil; !permitted {
+		t = in.inbox.Next(now)
 	}
-	if until := in.quietUntil(t.d, now); !until.IsZero() {
-		in.holdQuiet(t.d.Lane(), t.d, until)
-		return true
+	if t == nil || in.setAside(t, now) {
+		return nil, true
 	}
-	if _, all := in.blockedRecipients(t.d); all {
-		in.lanes.Pause(t.d.Lane(), now.Add(slotPause))
-		return true
+	if permitted {
+		return t, true
 	}
-	return false
+	if wait := in.recipientWait(t, now); wait > 0 {
+		in.step(core.Postpone{Task: t, Until: now.Add(wait)})
+		return nil, true
+	}
+	if wait := in.limiter.Take(now); wait > 0 {
+		in.step(core.Postpone{Task: t})
+		in.wakeAt(now.Add(wait))
+		return nil, false
+	}
+	if in.requestPermit(t) {
+		return nil, false
+	}
+	return t, true
 }
 
-// startable reports whether a lane's head and the breaker are ready for an attempt now; if they will
-// be by themselves, the actor is woken then.
+// setAside skips or postpones a task that must not be sent now, and reports whether it did.
+func (in *integration) setAside(t *core.Task, now time.Time) bool {
+	_, blocked := in.blockedRecipients(t.Delivery)
+	switch {
+	case in.sys.erased.Has(t.Delivery):
+		in.giveUp(t, event.Skipped, event.ReasonErased, "")
+	case in.expired(t):
+		in.deadLetterExpired(t)
+	case !in.quietUntil(t.Delivery, now).IsZero(): // the quiet hours began while it waited for its permit
+		in.step(core.Postpone{Task: t})
+	case blocked:
+		in.step(core.Postpone{Task: t, Until: now.Add(slotPause)})
+	default:
+		return false
+	}
+	return true
+}
+
+// startable reports whether a lane and the circuit breaker are ready for an attempt. If they will be later, the actor
+// is woken then.
 func (in *integration) startable(now time.Time) bool {
-	at, ok := in.lanes.Wake(now)
+	at, ok := in.inbox.Wake(now)
 	if in.permit.task != nil {
-		at, ok = in.permit.turn.at, true
+		at, ok = later(in.permit.turn.at, in.inbox.Throttled()), true
 	}
-	if in.breaker.State() == delivery.Open && at.Before(in.breaker.NextProbe()) {
-		at = in.breaker.NextProbe()
-	}
-	if at.Before(in.rest) {
-		at = in.rest
+	if in.breaker.State() == delivery.Open {
+		at = later(at, in.breaker.NextProbe())
 	}
 	switch {
-	case in.permit.asking:
-		return false
-	case !ok, in.breaker.State() == delivery.HalfOpen: // the probe is out; its answer decides
+	case !ok, in.permit.asking, in.breaker.State() == delivery.HalfOpen: // the result of the probe decides
 		return false
 	case at.After(now):
 		in.wakeAt(at)
@@ -125,14 +128,21 @@ func (in *integration) startable(now time.Time) bool {
 	return true
 }
 
-// recipientWait is how long the task's recipient must be left alone, where the vendor limits that.
-func (in *integration) recipientWait(t *task, now time.Time) time.Duration {
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
+
+// recipientWait returns how long a task must wait for the vendor's rate limit per recipient.
+func (in *integration) recipientWait(t *core.Task, now time.Time) time.Duration {
 	if in.recipients == nil {
 		return 0
 	}
-	recipient := recipientOf(in.conn, t.d, now)
+	recipient := recipientOf(in.conn, t.Delivery, now)
 	if recipient == "" {
-		return 0 // the attempt itself will tell what is wrong
+		return 0 // the attempt reports the error
 	}
 	return in.recipients.Take(recipient, now)
 }
@@ -147,23 +157,30 @@ func recipientOf(conn adapter.Connection, d *event.Delivery, now time.Time) stri
 	return call.Recipient
 }
 
-// expire ends what has waited longer than the integration's park limit.
+// expire dead-letters the deliveries that have been pending for longer than the integration's park limit.
 func (in *integration) expire() {
 	now, limit := in.sys.cfg.Now(), time.Duration(in.limits.ParkLimit)
 	if now.Before(in.nextExpiry) {
 		return
 	}
 	in.nextExpiry = now.Add(min(max(limit/20, 100*time.Millisecond), time.Minute))
-	for _, t := range in.lanes.Expire(func(t **task) bool { return in.waited((*t).d, now) > limit }) {
-		t.out = true
-		in.settle(t, event.Dead, event.ReasonExpired, "the delivery was pending for longer than the integration's limit of "+limit.String())
+	for _, t := range in.inbox.Expire(in.expired) {
+		in.deadLetterExpired(t)
 	}
 }
 
-// skipAll ends everything that waits, since the integration is no more.
+func (in *integration) expired(t *core.Task) bool {
+	return in.waited(t.Delivery, in.sys.cfg.Now()) > time.Duration(in.limits.ParkLimit)
+}
+
+func (in *integration) deadLetterExpired(t *core.Task) {
+	limit := time.Duration(in.limits.ParkLimit).String()
+	in.giveUp(t, event.Dead, event.ReasonExpired, "the delivery was pending for longer than the integration's limit of "+limit)
+}
+
+// skipAll skips the pending deliveries of a deleted or disabled integration.
 func (in *integration) skipAll(reason string) {
-	for _, t := range in.lanes.Expire(func(**task) bool { return true }) {
-		t.out = true
-		in.settle(t, event.Skipped, reason, "")
+	for _, t := range in.inbox.Expire(func(*core.Task) bool { return true }) {
+		in.giveUp(t, event.Skipped, reason, "")
 	}
 }

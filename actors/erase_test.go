@@ -41,7 +41,7 @@ func TestErasedWeddingIsNotDelivered(t *testing.T) {
 	n.health("studio", func(h event.Health) bool { return h.State == event.Open && h.Parked >= 2*each-5 })
 
 	want := journal.Erased{Events: each + 1, Deliveries: each, DeadLetters: 1}
-	testkit.Eventually(t, "all events to be routed, and the overflow to be parked", func() (any, bool) {
+	testkit.Eventually(t, "all events to be routed, and their deliveries to be stored", func() (any, bool) {
 		status, err := n.journal.Status(t.Context())
 		if err != nil {
 			return err, false
@@ -50,7 +50,7 @@ func TestErasedWeddingIsNotDelivered(t *testing.T) {
 		for _, s := range status.Shards {
 			routes, works = routes+s.RouteLag, works+s.DeliveryLag
 		}
-		if routes > 0 || works > hold {
+		if routes > 0 || works < 2*each {
 			return status.Shards, false
 		}
 		removed, left, err := n.Erase(t.Context(), actors.Erase{Wedding: "c1", Only: true})

@@ -318,12 +318,12 @@ func (n *node) awaitStream(name, description string, want func(journal.StreamSta
 	})
 }
 
-// awaitParked waits until the integration has at least count parked deliveries.
+// awaitParked waits until the integration has at least count deliveries in its queue.
 func (n *node) awaitParked(id string, count uint64) {
 	n.t.Helper()
 	testkit.Eventually(n.t, fmt.Sprint(count, " parked deliveries"), func() (string, bool) {
-		parked, err := n.journal.ParkedCount(n.t.Context(), id)
-		return fmt.Sprintf("%d parked, error %v", parked, err), err == nil && parked >= count
+		page, err := n.journal.Queue(id).Read(n.t.Context(), 0, 0)
+		return fmt.Sprintf("%d stored, error %v", page.Total, err), err == nil && page.Total >= count
 	})
 }
 

@@ -33,10 +33,18 @@ func (in *integration) health() event.Health {
 	h := event.Health{
 		Integration: in.id, Vendor: in.entryVendor(), State: state, Reason: why,
 		LastError: in.lastError, LastErrorAt: in.lastErrorAt, SuccessRate: rate,
-		Waiting: len(in.kept.tasks) - in.inFlight + len(in.kept.arrived), Parked: in.park.Count(), InFlight: in.inFlight,
+		Waiting: in.inbox.Len() - in.inFlight, Parked: in.inbox.Unread(), InFlight: in.inFlight,
 		LastProbe: in.lastProbe, Since: in.since.UTC(),
 	}
-	h.Queued, h.WaitingSince = in.pending()
+	for t := range in.inbox.Tasks() {
+		if t.Parked() {
+			h.Parked++
+		}
+		if routed := t.Delivery.RoutedAt.UTC(); h.WaitingSince.IsZero() || routed.Before(h.WaitingSince) {
+			h.WaitingSince = routed
+		}
+	}
+	h.Queued = in.pending()
 	h.Late = in.countLate(now)
 	h.AddHeld(in.countQuiet(now))
 	if in.breaker.State() == delivery.Open {
@@ -45,18 +53,9 @@ func (in *integration) health() event.Health {
 	return h
 }
 
-// pending returns the number of pending deliveries, in memory or parked, and when the oldest in memory was routed.
-func (in *integration) pending() (n uint64, since time.Time) {
-	n = in.park.Count() + uint64(len(in.kept.arrived))
-	for _, t := range in.kept.tasks {
-		if t.parkSeq == 0 {
-			n++
-		}
-		if since.IsZero() || t.d.RoutedAt.Before(since) {
-			since = t.d.RoutedAt
-		}
-	}
-	return n - min(n, uint64(in.inFlight)), since.UTC()
+// pending returns the number of pending deliveries, except those in flight and those that are held.
+func (in *integration) pending() uint64 {
+	return in.inbox.Unread() + uint64(max(in.inbox.Len()-in.inFlight, 0))
 }
 
 // countLate counts the pending deliveries that have already missed the latency objective. Parked deliveries are queued
@@ -65,25 +64,13 @@ func (in *integration) countLate(now time.Time) (n uint64) {
 	if _, over := in.over(); over {
 		return 0 // they will be skipped
 	}
-	late := func(d *event.Delivery) bool {
-		return d.Replay == 0 && now.Sub(in.record(d).CountsFrom()) > analytics.LatencyLimit
-	}
-	parked := false
-	for _, t := range in.kept.tasks {
-		if late(t.d) {
-			parked = true
-			if t.parkSeq == 0 { // parked deliveries are counted below
-				n++
-			}
-		}
-	}
-	for _, w := range in.kept.arrived {
-		if late(w.Delivery) {
+	for t := range in.inbox.Tasks() {
+		if d := t.Delivery; d.Replay == 0 && now.Sub(in.record(d).CountsFrom()) > analytics.LatencyLimit {
 			n++
 		}
 	}
-	if parked {
-		n += in.park.Count()
+	if n > 0 {
+		n += in.inbox.Unread()
 	}
 	return n
 }
@@ -124,8 +111,8 @@ func (in *integration) stateNow() (event.State, string) {
 	if in.breaker.State() != delivery.Closed {
 		return event.Open, "the vendor failed: " + in.lastError
 	}
-	if in.rest.After(in.sys.cfg.Now()) {
-		return event.Degraded, "the vendor accepts no calls until " + in.rest.UTC().Format(time.RFC3339) + ": " + in.lastError
+	if until := in.inbox.Throttled(); until.After(in.sys.cfg.Now()) {
+		return event.Degraded, "the vendor accepts no calls until " + until.UTC().Format(time.RFC3339) + ": " + in.lastError
 	}
 	if in.failing() {
 		return event.Degraded, "last error: " + in.lastError
@@ -133,7 +120,7 @@ func (in *integration) stateNow() (event.State, string) {
 	if p := in.lastProbe; p != nil && !p.OK {
 		return event.Degraded, "the last health probe failed: " + p.Reason
 	}
-	if in.permit.slow && len(in.kept.tasks) > 0 {
+	if in.permit.slow && in.inbox.Len() > 0 {
 		return event.Degraded, "deliveries are waiting for the rate limit of the shared account " + cmp.Or(in.entry.Integration.Account, in.id)
 	}
 	if _, tries := in.rate.Rate(in.sys.cfg.Now()); tries == 0 && in.countLate(in.sys.cfg.Now()) > 0 {
@@ -147,14 +134,14 @@ func (in *integration) stateNow() (event.State, string) {
 func (in *integration) failing() bool {
 	rate, n := in.rate.Rate(in.sys.cfg.Now())
 	if n == 0 {
-		return in.breaker.Failures() > 0 && len(in.kept.tasks) > 0
+		return in.breaker.Failures() > 0 && in.inbox.Len() > 0
 	}
 	return rate < degradedBelow && (n >= degradedAfter || in.breaker.Failures() > 0)
 }
 
 // announce records a change of state, and publishes it on integration:health:{id}.
 func (in *integration) announce() {
-	if !in.park.Known() || in.telling { // the previous state is not loaded yet, or an announcement is in progress
+	if !in.inbox.Ready() || in.announcing { // the previous state is not loaded yet, or an announcement is in progress
 		return
 	}
 	state, _ := in.stateNow()
@@ -164,7 +151,7 @@ func (in *integration) announce() {
 	before := in.state
 	in.state, in.since = state, in.sys.cfg.Now()
 	h := in.health()
-	in.telling = in.work(func(ctx context.Context) any {
+	in.announcing = in.work(func(ctx context.Context) func() {
 		if err := in.sys.storeHealth(ctx, &h); err != nil {
 			in.log.Warn().Err(err).Str("state", string(h.State)).Msg("cannot store the integration's new state; it will be detected again after a restart")
 		}
@@ -177,7 +164,7 @@ func (in *integration) announce() {
 		if err := in.sys.publishHealth(ctx, h); err != nil {
 			in.log.Warn().Err(err).Str("state", string(h.State)).Msg("cannot publish the integration's state change")
 		}
-		return announced{in.incarnation}
+		return func() { in.announcing = false }
 	})
 }
 
@@ -361,8 +348,7 @@ func (c *collector) wait(ctx context.Context, limit time.Duration) (found map[st
 
 // pendingStatus returns when the given pending deliveries will next be attempted, and why nothing is being sent now.
 func (in *integration) pendingStatus(deliveries []string) pendingStatus {
-	a := pendingStatus{Next: in.rest, Deliveries: map[string]time.Time{}}
-	a.Waiting, _ = in.pending()
+	a := pendingStatus{Next: in.inbox.Throttled(), Waiting: in.pending(), Deliveries: map[string]time.Time{}}
 	if state, why := in.stateNow(); state != event.Healthy && state != event.Idle {
 		a.Reason = why
 	}
@@ -370,23 +356,15 @@ func (in *integration) pendingStatus(deliveries []string) pendingStatus {
 		a.Next = next
 	}
 	_, resting := in.resting()
-	for _, t := range in.kept.tasks {
-		if !slices.Contains(deliveries, t.d.ID) {
+	for t := range in.inbox.Tasks() {
+		if !slices.Contains(deliveries, t.Delivery.ID) {
 			continue
 		}
-		next := in.lanes.PausedUntil(t.d.Lane())
-		if next.Before(a.Next) {
-			next = a.Next
-		}
+		next := later(later(in.inbox.NextAttempt(t), t.Delivery.NotBefore), a.Next)
 		if resting != "" && !in.asks() {
 			next = time.Time{}
 		}
-		a.Deliveries[t.d.ID] = next.UTC()
-	}
-	for _, w := range in.kept.arrived {
-		if slices.Contains(deliveries, w.Delivery.ID) {
-			a.Deliveries[w.Delivery.ID] = a.Next.UTC()
-		}
+		a.Deliveries[t.Delivery.ID] = next.UTC()
 	}
 	return a
 }

@@ -101,18 +101,5 @@ func (in *integration) restoreHealth(last *event.Health) {
 
 // replyHealth calls answer with the integration's health, as soon as the previous actor's state has been restored.
 func (in *integration) replyHealth(answer func(event.Health)) {
-	if !in.park.Known() {
-		in.askers = append(in.askers, answer)
-		return
-	}
-	answer(in.health())
-}
-
-// replyDeferredHealth answers the health requests that replyHealth deferred.
-func (in *integration) replyDeferredHealth() {
-	askers := in.askers
-	in.askers = nil
-	for _, answer := range askers {
-		answer(in.health())
-	}
+	in.onceReady(func() { answer(in.health()) })
 }

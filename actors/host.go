@@ -11,7 +11,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// faultGrace is how long calls in flight may take to finish after a shard is lost or has to be restarted.
+// faultGrace is how long a shard may take to stop after it is lost or the log has failed.
 const faultGrace = 500 * time.Millisecond
 
 // host is the actor that manages this node's shards. Placement decides which shards it should own, and the leases
@@ -42,6 +42,10 @@ func (h *host) Receive(c actor.Context) {
 	switch m := c.Message().(type) {
 	case *actor.Started, reconcile:
 		h.reconcile(self)
+	case *actor.Restarting: // the restart stops the shards' actors, so each shard must be taken over again
+		for _, o := range h.shards {
+			o.markBroken()
+		}
 	case claimed:
 		h.finishClaim(c, m)
 	case shardStopped:
@@ -98,7 +102,13 @@ func (h *host) takeOver(wanted context.Context, shard int) (*ownership, error) {
 	for {
 		queue, err := h.sys.cfg.Journal.Shard(wanted, shard, lease)
 		if err == nil {
-			return newOwnership(h.sys, shard, lease, queue), nil
+			o := newOwnership(h.sys, shard, lease, queue)
+			if err = queue.Listen(wanted, o.receive, o.bounce); err == nil {
+				return o, nil
+			}
+			o.stop()
+			o.workers.cancel()
+			queue.Close()
 		}
 		if wanted.Err() == nil {
 			h.log.Warn().Err(err).Int("shard", shard).Msg("shard takeover failed; retrying")
@@ -126,7 +136,7 @@ func (h *host) finishClaim(c actor.Context, m claimed) {
 	}
 	o := m.own
 	h.shards[m.shard] = o
-	pid := c.SpawnPrefix(h.sys.propsFor(shardKind, m.shard, "", func() actor.Actor { return newShard(o) }), "shard")
+	pid := c.SpawnPrefix(h.sys.props(shardKind, m.shard, "", func() actor.Actor { return newShard(o) }), "shard")
 	o.begin(c.Self(), pid)
 	h.sys.setShardActor(m.shard, pid)
 	h.log.Debug().Int("shard", m.shard).Uint64("epoch", o.lease.Epoch).Msg("shard owned")

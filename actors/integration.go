@@ -1,7 +1,6 @@
 package actors
 
 import (
-	"context"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -10,25 +9,25 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/core"
+	"github.com/wedsync/wedsync/actors/internal/logsync"
 	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/actors/registry"
-	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// integration is the actor of one integration: it owns its lanes, breaker, limits, parked deliveries and health.
-// A delivery is taken in by intake.go, started by dispatch.go, tried by attempt.go and ended by verdict.go; probe.go asks the
-// vendor whether it is up.
+// integration is the actor of one integration. Its Inbox decides the order of its deliveries and when they are stored
+// (inbox.go). The actor adds the circuit breaker, the limits and the health. dispatch.go starts an attempt, attempt.go
+// makes it, verdict.go acts on the response, and probe.go checks whether the vendor is up.
+//
+// After a panic, the actor starts again with an empty Inbox, as it does after a takeover.
 type integration struct {
-	own         *ownership
-	sys         *System
-	child       *child
-	kept        *keptDeliveries
-	id          string
-	incarnation uint64
-	self        *actor.PID
-	log         zerolog.Logger
+	*incarnation
+	child  *child
+	parent *actor.PID
+	id     string
+	log    zerolog.Logger
 
-	entry   *registry.Entry // nil: deleted, or not known here
+	entry   *registry.Entry // nil if the integration is deleted or not known here
 	deleted bool            // its deletion was seen
 	conn    adapter.Connection
 	connErr error              // why the vendor cannot be called: invalid settings, or a stopped account
@@ -36,190 +35,125 @@ type integration struct {
 	account *event.Integration // the account that it shares, or nil
 	limits  event.Limits
 
-	lanes      delivery.Lanes[*task]
-	breaker    delivery.Breaker
-	limiter    delivery.Limiter
-	rest       time.Time              // the vendor wants no call before
-	recipients *delivery.KeyedLimiter // nil: no limit
-	permit     permit
-	inFlight   int
-	queued     bool         // in line for a call slot
-	paused     *event.Pause // by an admin, or by an answer of which the registry may not know yet; nil: it is not
-
-	open     bool // direct deliveries may come
-	refusing bool // one was refused, so that those on their way must be, too
-	looking  bool // a worker looks for what is in the work queue
-	park     delivery.Park
-	found    *returning // what the first look at the park found
-
-	timer      *time.Timer
-	generation uint64
-	wakeTime   time.Time
+	inbox      *core.Inbox
+	store      *logsync.Log
+	bytes      int // the Inbox's share of System.inMemory
+	exclusive  exclusiveWorkers
+	whenReady  []func() // requests that wait until the previous actor's state has been restored
 	nextExpiry time.Time
 
-	probing   bool // a worker asks the vendor whether it is there
-	nextProbe time.Time
-	lastProbe *event.Probe // nil: not asked since the configuration changed
+	breaker    delivery.Breaker
+	limiter    delivery.Limiter
+	recipients *delivery.KeyedLimiter // nil if there is no limit
+	permit     permit
+	inFlight   int
+	queued     bool         // waiting for a call slot
+	paused     *event.Pause // nil unless an admin or the vendor's response paused it; may be ahead of the registry
+	quiets     map[event.QuietHours]*quietHours
 
-	quiets map[event.QuietHours]*quietHours
+	probing   bool // a health probe is in progress
+	nextProbe time.Time
+	lastProbe *event.Probe // nil if there has been no probe since the configuration changed
 
 	rate        delivery.SuccessRate
 	state       event.State
 	since       time.Time
 	lastError   string
 	lastErrorAt time.Time
-	askers      []func(event.Health) // who wait until it is known how it was before
-	telling     bool                 // a worker tells of a change of state
+	announcing  bool // a worker is publishing a change of state
 }
 
 func newIntegration(own *ownership, ch *child) *integration {
-	ch.delivery.incarnations++
 	sys := own.sys
-	return &integration{
-		own: own, sys: sys, child: ch, kept: ch.delivery, id: ch.id, incarnation: ch.delivery.incarnations,
-		log:     sys.log.With().Str("integration", ch.id).Logger(),
-		breaker: delivery.NewBreaker(sys.cfg.Breaker), state: event.Healthy, since: sys.cfg.Now(), park: delivery.NewPark(),
+	in := &integration{
+		incarnation: newIncarnation(own), child: ch, id: ch.id, log: sys.log.With().Str("integration", ch.id).Logger(),
+		breaker: delivery.NewBreaker(sys.cfg.Breaker), state: event.Healthy, since: sys.cfg.Now(),
 		quiets: map[event.QuietHours]*quietHours{},
 	}
+	in.openInbox()
+	return in
 }
 
 // Receive implements actor.Actor.
 func (in *integration) Receive(c actor.Context) {
 	switch m := c.Message().(type) {
 	case *actor.Started:
-		in.self = c.Self()
-		in.kept.door.own, in.kept.door.pid = in.own, in.self
-		in.start()
+		in.self, in.parent = c.Self(), c.Parent()
+		in.configure()
 	case *actor.Stopping, *actor.Restarting:
-		if _, ends := m.(*actor.Stopping); ends {
-			in.sys.inMemory.Add(-int64(in.kept.bytes))
-		}
-		in.sys.directs.shut(in.id, &in.kept.door, 0)
-		in.stopTimer()
+		in.closeInbox()
+		in.stopAlarm()
 		in.sys.gate.Leave(in.id)
-	case *journal.Work:
-		in.kept.seen++
-		in.kept.newest = max(in.kept.newest, m.Seq)
-		in.kept.arrived = append(in.kept.arrived, m)
-		in.proceed()
-	case *direct:
-		in.kept.direct++
-		in.let(m)
-		in.proceed()
-	case ahead:
-		if m.incarnation == in.incarnation {
-			in.looking = false
-			in.sys.directs.expect(&in.kept.door, m.position)
-			in.proceed()
-		}
-	case comingBack:
-		in.comingBack(m)
-	case attempted:
-		in.report(m.incarnation, func() { in.attempted(m) })
-	case withheld:
-		in.report(m.incarnation, func() { in.withheld(m) })
-	case permitted:
-		in.report(m.incarnation, func() { in.permitted(m) })
-	case settled:
-		in.report(m.incarnation, func() { in.forget(m.task) })
-	case parked:
-		in.report(m.incarnation, func() { in.parked(m) })
-	case unparked:
-		in.report(m.incarnation, func() { in.unparked(m) })
-	case probed:
-		in.report(m.incarnation, func() { in.recordProbe(m) })
-	case announced:
-		in.report(m.incarnation, func() { in.telling = false })
-	case wake:
-		if m.generation == in.generation {
-			in.wakeTime = time.Time{}
-			in.proceed()
+		return
+	case *actor.Stopped:
+		return
+	case core.InboxInput:
+		in.child.seen++
+		in.step(m)
+	case callback:
+		if !in.handle(m) {
+			return
 		}
 	case reload:
 		in.configure()
 		in.checkTurn()
-		in.proceed()
-	case lookAgain:
-		if in.kept.fromPark() == 0 { // else those are what was found there
-			in.park.LookAgain()
-			in.proceed()
-		}
-	case slotFree, resume:
-		in.proceed()
 	default:
 		in.command(c, m)
-	}
-}
-
-// report applies a worker's result and continues, unless the actor has restarted since it started the worker.
-func (in *integration) report(incarnation uint64, apply func()) {
-	if incarnation == in.incarnation {
-		apply()
-		in.proceed()
-	}
-}
-
-// command handles requests from admins and the shard.
-func (in *integration) command(c actor.Context, message any) {
-	switch m := message.(type) {
-	case getHealth:
-		to := c.Sender()
-		in.replyHealth(func(h event.Health) { in.sys.root.Send(to, h) })
-		if in.lastProbe == nil { // asked for: there is an answer the next time
-			in.nextProbe = in.sys.cfg.Now()
-			in.probe()
-		}
-	case getPendingStatus:
-		c.Respond(in.pendingStatus(m.Deliveries))
-	case survey:
-		in.replyHealth(m.to.add)
-	case resetBreaker:
-		in.askAgain()
-		in.rest = time.Time{}
-		in.lanes.Release()
-		c.Respond(in.health())
-		in.proceed()
-	case queueAhead:
-		in.lookAhead()
-		c.Respond(in.health())
-	case reinstate:
-		in.kept.suspended.Store(nil)
-		c.Respond(in.health())
-		in.proceed()
-	case askIdle:
-		in.announce()
-		if in.idle() && in.shut() {
-			c.Send(c.Parent(), idle{child: in.child, seen: in.kept.seen})
-		}
-	}
-}
-
-// start begins, after a panic with the deliveries that were kept: calls that were in flight are made once more, with the
-// same id.
-func (in *integration) start() {
-	in.configure()
-	for _, t := range in.kept.inOrder() {
-		in.lanes.Push(t.d.Lane(), t)
 	}
 	in.proceed()
 }
 
-// proceed does whatever can be done now. It is called after every message, so that none needs to know what it makes
-// possible.
-func (in *integration) proceed() {
-	in.intake()
-	in.pump()
-	in.load()
-	in.probe()
-	if len(in.kept.tasks)+len(in.kept.arrived) > 0 {
-		in.wakeAt(in.nextExpiry)
+// command handles requests from admins and the shard.
+func (in *integration) command(c actor.Context, message any) {
+	sender := c.Sender()
+	respond := func(h event.Health) { in.sys.root.Send(sender, h) }
+	switch m := message.(type) {
+	case getHealth:
+		in.replyHealth(respond)
+		if in.lastProbe == nil { // so that the next request gets a result
+			in.nextProbe = in.sys.cfg.Now()
+		}
+	case getPendingStatus:
+		in.onceReady(func() { in.sys.root.Send(sender, in.pendingStatus(m.Deliveries)) })
+	case survey:
+		in.replyHealth(m.to.add)
+	case resetBreaker:
+		in.onceReady(func() {
+			in.askAgain()
+			in.step(core.RetryNow{})
+			respond(in.health())
+		})
+	case queueAhead:
+		in.step(core.Look{})
+		respond(in.health())
+	case reinstate:
+		in.child.suspended.Store(nil)
+		respond(in.health())
+	case askIdle:
+		if in.announce(); in.idle() {
+			c.Send(in.parent, idle{child: in.child, seen: in.child.seen})
+		}
 	}
-	in.openOrShut()
-	in.announce()
-	in.observe()
 }
 
-// configure takes the integration's present configuration.
+// proceed does whatever can be done now. It is called after every message, so that no handler needs to know what its
+// message makes possible.
+func (in *integration) proceed() {
+	in.step(in.conditions())
+	in.dispatch()
+	in.step(in.conditions()) // the Inbox reacts to what dispatch took from its lanes
+	in.probe()
+	if _, over := in.over(); in.inbox.Len() > 0 && in.own.valid() && !over {
+		in.wakeAt(in.nextExpiry)
+	}
+	in.announce()
+	in.observe()
+	if in.own.closing.Load() && in.inFlight == 0 && in.inbox.Drained() && !in.announcing {
+		in.sys.root.Send(in.parent, idle{child: in.child, seen: in.child.seen})
+	}
+}
+
+// configure loads the integration's current configuration.
 func (in *integration) configure() {
 	entry, ok := in.sys.cfg.Registry.Lookup(in.id)
 	if !ok {
@@ -244,7 +178,7 @@ func (in *integration) configure() {
 	} else {
 		in.connErr = quota.AccountStopped(in.account)
 	}
-	in.sys.tellPlain(entry)
+	in.sys.warnPlain(entry)
 	after := entry.Integration.Paused
 	if own := samePause(after, in.paused) && !samePause(after, before); !own && (after != nil || in.paused != nil) {
 		in.paused = after
@@ -257,13 +191,13 @@ func samePause(a, b *event.Pause) bool {
 	return a == b || a != nil && b != nil && a.By == b.By && a.Reason == b.Reason
 }
 
-// tellPlain logs once what leaves without TLS.
-func (s *System) tellPlain(entry *registry.Entry) {
+// warnPlain warns, once per revision, that an integration sends events without TLS.
+func (s *System) warnPlain(entry *registry.Entry) {
 	to := entry.Plain()
 	if len(to) == 0 {
 		return
 	}
-	if was, told := s.plain.Swap(entry.Integration.ID, entry.Revision); !told || was != entry.Revision {
+	if was, warned := s.plain.Swap(entry.Integration.ID, entry.Revision); !warned || was != entry.Revision {
 		s.log.Warn().Str("integration", entry.Integration.ID).Strs("to", to).Msg("events are sent without TLS and can be read in transit")
 	}
 }
@@ -286,9 +220,9 @@ func (in *integration) setLimits(of *event.Integration) {
 	}
 }
 
-// resting tells why nothing is sent at present although the vendor may be up; "" when it may be sent.
+// resting returns why nothing may be sent even if the vendor is up, or "" if deliveries may be sent.
 func (in *integration) resting() (state event.State, why string) {
-	if reason := in.kept.suspended.Load(); reason != nil {
+	if reason := in.child.suspended.Load(); reason != nil {
 		return event.Suspended, *reason
 	}
 	switch {
@@ -306,10 +240,10 @@ func (in *integration) resting() (state event.State, why string) {
 	return "", ""
 }
 
-// over reports that the integration is no more: what waits for it is skipped, with the reason.
+// over reports whether the integration is deleted or disabled, so that its pending deliveries must be skipped.
 func (in *integration) over() (reason string, over bool) {
 	switch {
-	case in.kept.suspended.Load() != nil, in.entry == nil && !in.deleted:
+	case in.child.suspended.Load() != nil, in.entry == nil && !in.deleted:
 		return "", false
 	case in.entry == nil:
 		return event.ReasonDeleted, true
@@ -319,37 +253,10 @@ func (in *integration) over() (reason string, over bool) {
 	return "", false
 }
 
-// idle reports whether the actor may be stopped: not while it has work, nor while it alone knows that the vendor fails.
+// idle reports whether the actor may be stopped. It may not while it has work, or while the vendor is failing.
 func (in *integration) idle() bool {
-	return !in.failing() && !in.telling && len(in.kept.tasks) == 0 && len(in.kept.arrived) == 0 && in.park.Idle() &&
-		in.kept.suspended.Load() == nil && in.breaker.State() == delivery.Closed
+	return in.inbox.Idle() && !in.failing() && !in.announcing && in.child.suspended.Load() == nil && in.breaker.State() == delivery.Closed
 }
 
-// work sends out a worker that reports back to this actor.
-func (in *integration) work(do func(ctx context.Context) any) bool {
-	root, self := in.sys.root, in.self
-	return in.own.workers.Go(func(ctx context.Context) {
-		if report := do(ctx); report != nil {
-			root.Send(self, report)
-		}
-	})
-}
-
-// wakeAt makes the actor proceed at a time, unless it will before.
-func (in *integration) wakeAt(at time.Time) {
-	if !in.wakeTime.IsZero() && !at.Before(in.wakeTime) {
-		return
-	}
-	in.stopTimer()
-	in.generation++
-	message := wake{in.generation}
-	in.wakeTime = at
-	root, self := in.sys.root, in.self
-	in.timer = time.AfterFunc(at.Sub(in.sys.cfg.Now()), func() { root.Send(self, message) })
-}
-
-func (in *integration) stopTimer() {
-	if in.timer != nil {
-		in.timer.Stop()
-	}
-}
+// wakeAt makes the actor proceed at the given time at the latest.
+func (in *integration) wakeAt(at time.Time) { in.setAlarm(at, in.sys.cfg.Now(), func() {}) }

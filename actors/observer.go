@@ -126,13 +126,10 @@ func (in *integration) observe() {
 // backoffEnd returns the time until which a failure keeps the integration from calling its vendor. The time is zero
 // or in the past if there is no backoff.
 func (in *integration) backoffEnd() time.Time {
-	end := in.breaker.NextProbe()
-	if in.rest.After(end) {
-		end = in.rest
-	}
+	end := later(in.breaker.NextProbe(), in.inbox.Throttled())
 	if in.breaker.Failures() > 0 {
 		now := in.sys.cfg.Now()
-		if retry, ok := in.lanes.Wake(now); ok && retry.After(now) && retry.After(end) {
+		if retry, ok := in.inbox.Wake(now); ok && retry.After(now) && retry.After(end) {
 			end = retry
 		}
 	}

@@ -75,8 +75,8 @@ func TestActorsShowAnActorThatWaitsForItsRestart(t *testing.T) {
 	t.Parallel()
 	n := start(t, func(c *actors.Config) { c.Restart = actors.RestartPolicy{Initial: time.Hour, Max: time.Hour} })
 	n.connect("studio", newSink(t))
-	n.BreakIntegration("studio", 1)
-	n.BreakIntegration("studio", 1) // stays in the mailbox
+	n.BreakIntegration("studio")
+	n.BreakIntegration("studio") // stays in the mailbox
 	n.awaitActor("the pending restart", actors.ActorQuery{}, func(a actors.ActorStatus) bool {
 		return a.ID == "studio" && a.State == "restarting" && a.Mailbox > 0 && a.RestartAt.After(time.Now()) && a.LastPanic.Text != ""
 	})
@@ -87,7 +87,7 @@ func TestRestartsAreCountedByKind(t *testing.T) {
 	n := start(t, brittle)
 	n.connect("studio", newSink(t))
 	restarted := func(a actors.ActorStatus) bool { return a.State == "running" && a.Restarts == 1 && a.LastPanic != nil }
-	n.BreakIntegration("studio", 1)
+	n.BreakIntegration("studio")
 	n.awaitActor("the integration's restart", actors.ActorQuery{Kind: "integration"}, restarted)
 	n.BreakShard(0)
 	n.awaitActor("the shard's restart", actors.ActorQuery{Kind: "shard"}, restarted)

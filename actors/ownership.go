@@ -13,10 +13,11 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// Limits on how far a shard reads ahead of its actors: per read, and in total.
 const (
-	pullBatch   = 128
-	shardCredit = 1024
+	// pullBatch is the number of events in one read from the log.
+	pullBatch = 128
+	// maxOpenEvents limits the events of a shard that are being routed or have unacknowledged deliveries.
+	maxOpenEvents = 2048
 )
 
 // ownership is this node's state for a shard that it owns: the lease, the log readers and the workers. No new work
@@ -33,27 +34,19 @@ type ownership struct {
 
 	workers *workers
 	events  *credit
-	works   *credit
 	pull    context.Context
 	stop    context.CancelFunc
 	readers sync.WaitGroup
+	watcher sync.WaitGroup
 	host    *actor.PID
 	pid     *actor.PID
-
-	arrived    atomic.Uint64 // the shard's actors have received its deliveries up to this work queue position
-	confirmed  atomic.Uint64 // like arrived, but the position may be that of another shard's delivery
-	confirming atomic.Bool
-	unrecorded atomic.Bool // a record was dropped after the shard moved, so all later ones are dropped too
-
-	past *past
 }
 
 func newOwnership(sys *System, shard int, lease *journal.Lease, queue *journal.Shard) *ownership {
 	o := &ownership{
 		sys: sys, shard: shard, lease: lease, queue: queue,
-		workers: newWorkers(sys.goroutines), events: newCredit(shardCredit), works: newCredit(shardCredit),
+		workers: newWorkers(sys.goroutines), events: newCredit(maxOpenEvents),
 	}
-	o.past = newPast(o)
 	o.pull, o.stop = context.WithCancel(context.Background())
 	return o
 }
@@ -74,33 +67,6 @@ func (o *ownership) mayAct() bool {
 	return o.lease.Valid() // the lease may have become valid before watch could see lapsed
 }
 
-// caughtUp reports whether the shard's actors have received all of its deliveries up to a work queue position. If
-// that is not known, it returns false and starts a background check for the benefit of later calls.
-func (o *ownership) caughtUp(position uint64) bool {
-	if position <= max(o.arrived.Load(), o.confirmed.Load()) {
-		return true
-	}
-	if !o.confirming.Swap(true) {
-		o.workers.Go(func(context.Context) {
-			defer o.confirming.Store(false)
-			for {
-				newest, err := o.sys.cfg.Journal.NewestWork(o.pull, o.shard)
-				if err == nil && newest <= o.arrived.Load() {
-					o.confirmed.Store(position)
-					return
-				}
-				if !pause(o.pull, confirmPause) {
-					return
-				}
-			}
-		})
-	}
-	return false
-}
-
-// confirmPause is the interval at which caughtUp polls the log.
-const confirmPause = 10 * time.Millisecond
-
 // over reports whether the shard is lost or must be taken over again.
 func (o *ownership) over() bool { return o.broken.Load() || o.lease.Lost() }
 
@@ -110,12 +76,15 @@ func (o *ownership) markBroken() {
 	o.sys.root.Send(o.host, reconcile{})
 }
 
-// persist is like System.persist, for writes that only the shard's owner may make. It waits for a valid lease.
+// persist is like System.persist, for requests that only the shard's owner may make. It makes them only while the
+// lease is valid.
 func (o *ownership) persist(ctx context.Context, what string, write func(context.Context) error) error {
 	return o.sys.persist(ctx, what, func(ctx context.Context) error {
 		if err := o.lease.Wait(ctx); err != nil {
 			return err
 		}
+		ctx, end := o.lease.Context(ctx)
+		defer end()
 		return write(ctx)
 	})
 }
@@ -123,14 +92,11 @@ func (o *ownership) persist(ctx context.Context, what string, write func(context
 // begin starts the shard's background goroutines, including those that read the log and feed the shard's actor.
 func (o *ownership) begin(host, pid *actor.PID) {
 	o.host, o.pid = host, pid
-	o.readers.Go(o.watch)
-	o.readers.Go(func() {
-		feed(o, o.events, o.queue.NextEvents, func(events []*journal.RoutedEvent) any { return eventsPulled{events} })
-	})
+	o.sys.mailboxes[o.shard].Store(pid)
+	o.watcher.Go(o.watch)
 	o.readers.Go(o.releaseHeld)
-	o.readers.Go(func() {
-		feed(o, o.works, o.queue.NextDeliveries, func(works []*journal.Work) any { return worksPulled{works} })
-	})
+	o.readers.Go(func() { o.feed(o.pullEvents) })
+	o.readers.Go(func() { o.feed(o.pullQueued) })
 }
 
 // watch notifies the actors when the lease is valid again, and the host when the lease is lost.
@@ -146,41 +112,42 @@ func (o *ownership) watch() {
 		}
 		select {
 		case <-changed:
-		case <-o.pull.Done():
+		case <-o.workers.ctx.Done():
 			return
 		}
 	}
 }
 
-// feed reads as many items as it has credit for and sends them to the shard's actor, until the shard is handed
-// over. Items read during the handover stay unacknowledged, so the next owner receives them.
-func feed[T any](o *ownership, c *credit, next func(context.Context, int) ([]T, error), message func([]T) any) {
+// feed sends what pull reads from the log to the shard's actor, until the shard is handed over.
+func (o *ownership) feed(pull func() (message any, err error)) {
 	for {
-		n := c.take(o.pull, pullBatch)
-		if n == 0 {
+		message, err := pull()
+		switch {
+		case o.closing.Load(), errors.Is(err, journal.ErrLost):
 			return
-		}
-		items, err := next(o.pull, n)
-		if o.closing.Load() || errors.Is(err, journal.ErrLost) {
-			c.give(n)
-			return
-		}
-		c.give(n - len(items))
-		if errors.Is(err, journal.ErrTaken) {
+		case errors.Is(err, journal.ErrTaken):
 			o.markBroken()
 			return
-		}
-		if err != nil {
+		case err == nil:
+			o.sys.root.Send(o.pid, message)
+		default:
 			o.sys.log.Warn().Err(err).Int("shard", o.shard).Msg("cannot read from the log; retrying")
-			if !pause(o.pull, time.Second) {
-				return
-			}
-			continue
-		}
-		if len(items) > 0 {
-			o.sys.root.Send(o.pid, message(items))
+			pause(o.pull, time.Second)
 		}
 	}
+}
+
+// pullEvents reads as many events as the shard has credit for.
+func (o *ownership) pullEvents() (any, error) {
+	n := o.events.take(o.pull, pullBatch)
+	events, err := o.queue.NextEvents(o.pull, n)
+	o.events.give(n - len(events))
+	return eventsPulled{events}, err
+}
+
+func (o *ownership) pullQueued() (any, error) {
+	entries, err := o.queue.NextQueued(o.pull)
+	return queuedPulled{entries}, err
 }
 
 // Delays between checks for held deliveries. releaseRetry applies after an error. maxReleaseDelay is the maximum, in
@@ -222,9 +189,6 @@ func (o *ownership) releaseHeld() {
 	}
 }
 
-// shutdownWriteTimeout is the timeout for writing the remaining results and deliveries of a stopped shard to the log.
-const shutdownWriteTimeout = 2 * time.Second
-
 // pause waits for d. It returns false if ctx is done first.
 func pause(ctx context.Context, d time.Duration) bool {
 	timer := time.NewTimer(d)
@@ -237,26 +201,46 @@ func pause(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// end stops reading, waits for routing and calls in flight until ctx is done, and then stops the shard's actors.
-// Unfinished work stays in the log for the next owner.
+// end stops reading, lets the shard's actors finish their calls and store their deliveries until ctx is done, and
+// then stops them. Unfinished work stays in the log for the next owner.
 func (o *ownership) end(ctx context.Context) {
 	o.closing.Store(true)
 	o.stop()
 	o.readers.Wait()
-	if o.mayAct() {
-		routing, cancel := o.lease.Context(ctx)
-		o.events.await(routing)
-		cancel()
+	drained := o.drain(ctx)
+	o.sys.mailboxes[o.shard].Store(nil)
+	_ = o.sys.root.StopFuture(o.pid).Wait()
+	if !drained {
+		o.workers.cancel()
 	}
-	o.sys.endings.write(ctx)
-	_ = o.sys.directs.enqueue(ctx, func(d *direct) bool { return d.event.own == o }) // on failure, the events are redelivered
 	o.workers.finish(ctx)
-	if o.pid != nil {
-		_ = o.sys.root.StopFuture(o.pid).Wait()
-	}
-	releasing, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownWriteTimeout)
-	defer cancel()
-	o.sys.endings.write(releasing)
-	o.sys.directs.release(releasing, o)
+	o.watcher.Wait()
 	o.queue.Close()
+}
+
+// leaseGrace is how long a handover waits for a lease that is not valid, for example during an election in the log.
+const leaseGrace = 2 * time.Second
+
+// drain waits until the shard's actors have stored their work, and reports whether they did. Without a lease they
+// cannot.
+func (o *ownership) drain(ctx context.Context) bool {
+	done := make(chan struct{})
+	o.sys.root.Send(o.pid, drain{done})
+	for !o.over() {
+		changed := o.lease.Changed()
+		var expired <-chan time.Time
+		if !o.lease.Valid() {
+			expired = time.After(leaseGrace)
+		}
+		select {
+		case <-done:
+			return true
+		case <-changed:
+		case <-expired:
+			return false
+		case <-ctx.Done():
+			return false
+		}
+	}
+	return false
 }

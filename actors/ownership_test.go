@@ -13,17 +13,6 @@ import (
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// untilDirect publishes on a lane until a delivery bypasses the work queue, and returns the number of events.
-func (n *node) untilDirect(t *testing.T, id, lane string, s *sink) (sent int) {
-	t.Helper()
-	for ; sent == 0 || n.Entered(id) == 0; sent++ {
-		n.publish(id, lane, sent, 1)
-		s.wait(t, sent+1)
-	}
-	n.results(sent)
-	return sent
-}
-
 // hurried limits the wait for work in progress during a handover to a second. slowly keeps a long timeout for calls.
 func hurried(c *actors.Config)     { c.Timeout = time.Second }
 func slowly(in *event.Integration) { in.Limits.Timeout = event.Duration(time.Minute) }
@@ -36,20 +25,22 @@ func TestFullLogDoesNotBlockHandover(t *testing.T) {
 	const room = 20_000
 	n, s := startSmall(t, room, withoutShares, hurried), newSink(t)
 	n.connect("studio", s, slowly)
-	sent := n.untilDirect(t, "studio", "l", s)
 	answer := make(chan struct{})
 	s.answers(func(receipt) int { <-answer; return http.StatusServiceUnavailable })
-	n.append("studio", "l", "large", fmt.Sprintf(`{"coupleId":"c1","ceremonyTime":"2027-06-12","schedule":[%q],"notes":"l/%d"}`, strings.Repeat("x", room), sent))
-	testkit.EventuallyEqual(t, "the number of direct deliveries", 2, n.Directs) // counted both in memory and as being queued
+	n.append("studio", "l", "large", fmt.Sprintf(`{"coupleId":"c1","ceremonyTime":"2027-06-12","schedule":[%q],"notes":"l/0"}`, strings.Repeat("x", room)))
+	testkit.Eventually(t, "the log to refuse the delivery", func() (float64, bool) {
+		refused := n.counts("wedsync_log_write_retries_total")
+		return refused, refused > 0
+	})
 
 	n.placement.set("")
-	testkit.EventuallyEqual(t, "the number of direct deliveries", 0, n.Directs)
+	testkit.EventuallyEqual(t, "the number of offered deliveries", 0, n.Offered)
 	s.answers(always(http.StatusOK))
 	close(answer)
 	n.workBytes = 0
 	n.restart()
 	n.placement.set(n.name)
-	inOrder(t, s.wait(t, sent+1))
+	inOrder(t, s.wait(t, 1))
 }
 
 // A node stops trying to record a delivery once its shard has moved. The next owner sends and records it again.
@@ -59,21 +50,20 @@ func TestClusterRecordsAreLeftToTheNextOwner(t *testing.T) {
 	c.owners("a")
 	a, b := c.join("a", hurried), c.join("b")
 	a.connect("studio", s, slowly)
-	sent := a.untilDirect(t, "studio", "l", s)
-	testkit.EventuallyEqual(t, "the write of records to end", false, a.Recording)
+	a.publish("studio", "l", 0, 1)
+	a.results(1)
 	stop := sync.OnceValue(func() func() { return c.stop("a") })
 	s.answers(func(receipt) int { stop(); return http.StatusOK })
-	b.publish("studio", "l", sent, 1)
-	testkit.EventuallyEqual(t, "the write of records to start", true, a.Recording)
+	b.publish("studio", "l", 1, 1)
+	s.wait(t, 2)
 
 	c.owners("b")
-	b.results(sent + 1)
-	testkit.EventuallyEqual(t, "the write of records to end", false, a.Recording)
+	b.results(2)
 	stop()()
-	inOrder(t, firsts(s.wait(t, sent+2)))
+	inOrder(t, firsts(s.wait(t, 3)))
 }
 
-// A shard's integrations stop during a handover, so its unrouted events are left to the next owner.
+// A handover does not wait for a full log. The events that are still open are left to the next owner.
 func TestHandoverLeavesUnroutedEvents(t *testing.T) {
 	t.Parallel()
 	testkit.Integration(t) // too slow for -short
@@ -88,17 +78,18 @@ func TestHandoverLeavesUnroutedEvents(t *testing.T) {
 	n.full("DL")
 	n.placement.place(func(shard int) string { return map[int]string{stays: n.name}[shard] })
 	n.awaitShards()
-	before := n.counts("wedsync_events_routed_total")
+	testkit.EventuallyEqual(t, "the number of running shards", 1, n.Mailboxes)
+	routed := n.counts("wedsync_events_routed_total")
+	if routed == 0 || routed >= events {
+		t.Errorf("%v of %d events were routed when the shard was handed over", routed, events)
+	}
 	if err := n.registry.Resume(t.Context(), "studio"); err != nil {
 		t.Fatal(err)
 	}
-	s.wait(t, int(before))
+	s.wait(t, int(routed))
 	n.shut()
-	if routed := n.counts("wedsync_events_routed_total"); routed > before+10 {
-		t.Errorf("%v events were routed before the hand-over began, and %v when it had ended", before, routed)
-	}
 	n.placement.set(n.name)
 	n.boot(withoutShares)
-	inOrder(t, s.wait(t, events))
-	n.results(events)
+	testkit.EventuallyEqual(t, "the number of events that arrived", events, func() int { return len(firsts(s.receipts())) })
+	inOrder(t, firsts(s.receipts()))
 }

@@ -1,6 +1,7 @@
 package actors_test
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"testing"
@@ -8,10 +9,10 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-// If the log's acknowledgement is lost, a parked delivery is both in the park and in memory. It is delivered only
-// once. The last two deliveries may be parked together or one after the other.
+// If the log's acknowledgement of a stored delivery is lost, the write is retried and the delivery is sent only once.
 func TestParkingWithLostAckDeliversOnce(t *testing.T) {
 	t.Parallel()
 	c := newNodes(t)
@@ -29,38 +30,47 @@ func TestParkingWithLostAckDeliversOnce(t *testing.T) {
 	}
 	other.awaitParked("studio", 1)
 	close(release)
-	s.wait(t, hold+1) // a parked delivery was sent, so its acknowledgement has already been dropped
+	s.wait(t, hold)
 	c.ways["n1"].Suppress("")
 	s.wait(t, hold+2)
 	n.emptied()
 	inOrder(t, s.receipts())
 }
 
-// Parked deliveries that a stale log leader did not report are sent even if no new event arrives.
+// Deliveries that an earlier release parks after a takeover are sent even if no new event arrives.
 func TestUnreportedParkedDeliveriesAreSent(t *testing.T) {
 	t.Parallel()
 	n, s := start(t, func(c *actors.Config) { c.PassivateAfter = time.Second }), newSink(t)
 	n.connect("studio", s)
-	if err := n.registry.Pause(t.Context(), "studio", event.Pause{Reason: "test", By: "test", At: time.Now()}); err != nil {
-		t.Fatal(err)
-	}
-	n.publish("studio", "l", 0, 1)
-	n.health("studio", func(h event.Health) bool { return h.Parked == 1 })
-	parked, err := n.journal.ParkedNext(t.Context(), "studio", 0, 1)
-	if err != nil || len(parked) != 1 {
-		t.Fatalf("parked are %v, %v", parked, err)
-	}
-	if err := n.journal.Unpark(t.Context(), parked[0].Seq); err != nil {
-		t.Fatal(err)
-	}
-	if err := n.registry.Resume(t.Context(), "studio"); err != nil {
-		t.Fatal(err)
-	}
-	n.health("studio", func(h event.Health) bool { return h.State == event.Healthy && h.Parked == 0 })
-	parked[0].Delivery.Replay++ // avoid deduplication
-	if _, err := n.journal.Park(t.Context(), parked[0].Delivery); err != nil {
+	ds := n.takeQueued("studio", func() { n.publish("studio", "l", 0, 1) }, 1)
+	if _, err := n.journal.Park(t.Context(), ds...); err != nil {
 		t.Fatal(err)
 	}
 	s.wait(t, 1)
 	n.emptied()
+}
+
+// takeQueued returns the deliveries that publish causes, without sending them.
+func (n *node) takeQueued(id string, publish func(), count int) (ds []*event.Delivery) {
+	n.t.Helper()
+	ctx := n.t.Context()
+	if err := n.registry.Pause(ctx, id, event.Pause{Reason: "test", By: "test", At: time.Now()}); err != nil {
+		n.t.Fatal(err)
+	}
+	n.health(id, func(h event.Health) bool { return h.State == event.Paused })
+	publish()
+	n.awaitParked(id, uint64(count))
+	testkit.EventuallyEqual(n.t, "the number of offered deliveries", 0, n.Offered)
+	n.placement.set("")
+	testkit.EventuallyEqual(n.t, "the number of running shards", 0, n.Mailboxes)
+	queued, err := n.journal.Waiting(ctx, 0, count)
+	for _, q := range queued {
+		ds, err = append(ds, q.Delivery), errors.Join(err, n.journal.Unpark(ctx, q.Seq))
+	}
+	if err = errors.Join(err, n.registry.Resume(ctx, id)); err != nil {
+		n.t.Fatal(err)
+	}
+	n.placement.set(n.name)
+	n.awaitShards()
+	return ds
 }

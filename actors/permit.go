@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/core"
 	"github.com/wedsync/wedsync/actors/internal/quota"
 	"github.com/wedsync/wedsync/analytics"
 )
@@ -17,10 +18,10 @@ import (
 
 // permit is the state of an integration's next attempt through a shared account.
 type permit struct {
-	asking bool  // a worker is obtaining the permit
-	task   *task // the delivery that has the permit; its lane counts it as in flight
-	turn   turn  // kept if the delivery returns to its lane, so that an owner cannot waste the account's rate
-	slow   bool  // the last wait for a turn exceeded the latency objective
+	asking bool       // a worker is obtaining the permit
+	task   *core.Task // the delivery that has the permit; its lane counts it as in flight
+	turn   turn       // kept if the delivery returns to its lane, so that an owner cannot waste the account's rate
+	slow   bool       // the last wait for a turn exceeded the latency objective
 }
 
 // turn is a reserved call through a rate-limited account. The zero value means that there is none.
@@ -42,37 +43,36 @@ func (in *integration) limitedAccount() *event.Integration {
 }
 
 // requestPermit starts a worker that obtains a permit for a delivery. It returns false if none is needed.
-func (in *integration) requestPermit(t *task) bool {
-	if t.d.Failed != nil && !t.reported { // the attempt only handles a late failure, and makes no call
+func (in *integration) requestPermit(t *core.Task) bool {
+	if reportsLateFailure(t) {
 		return false
 	}
-	charge := t.made == 0 && quota.HasBudget(&in.entry.Integration)
+	charge := t.Retry.Made == 0 && quota.HasBudget(&in.entry.Integration)
 	account := in.limitedAccount()
 	if !charge && account == nil {
 		return false
 	}
-	d, tenant, held := t.d, in.tenant, in.permit.turn
+	d, tenant, held := t.Delivery, in.tenant, in.permit.turn
 	if held.at.Before(in.sys.cfg.Now()) { // saved-up turns would let the account's users send in a burst
 		held = turn{}
 	}
 	in.permit.asking = true
-	in.work(func(ctx context.Context) any {
-		m := permitted{incarnation: in.incarnation, task: t, turn: held}
+	in.work(func(ctx context.Context) func() {
 		if charge {
 			err := in.sys.accounts.ChargeDelivery(ctx, tenant, d)
-			if errors.As(err, &m.refusal) {
-				return m
+			if refusal, ok := errors.AsType[*event.OwnerLimitError](err); ok {
+				return func() { in.refuseBudget(t, refusal) }
 			}
 			in.warnUnchecked(ctx, err, "the owner's message budget")
 		}
 		if account != nil && held.at.IsZero() {
 			wait, err := in.sys.accounts.ReserveCall(ctx, account, math.MaxInt64)
 			if err == nil {
-				m.turn = turn{at: in.sys.cfg.Now().Add(wait), revision: account.Revision}
+				held = turn{at: in.sys.cfg.Now().Add(wait), revision: account.Revision}
 			}
 			in.warnUnchecked(ctx, err, "the shared account's rate limit")
 		}
-		return m
+		return func() { in.permitted(t, held) }
 	})
 	return true
 }
@@ -83,16 +83,15 @@ func (in *integration) warnUnchecked(ctx context.Context, err error, what string
 	}
 }
 
-// permitted handles the result of requestPermit.
-func (in *integration) permitted(m permitted) {
-	now := in.sys.cfg.Now()
+// refuseBudget dead-letters a task whose owner's budget is spent.
+func (in *integration) refuseBudget(t *core.Task, refusal error) {
 	in.permit.asking = false
-	if m.refusal != nil {
-		in.lastError, in.lastErrorAt = event.ReasonBudget, now.UTC()
-		in.settle(m.task, event.Dead, event.ReasonBudget, m.refusal.Error())
-		return
-	}
-	in.permit = permit{task: m.task, turn: m.turn, slow: m.turn.at.Sub(now) > analytics.LatencyLimit}
+	in.lastError, in.lastErrorAt = event.ReasonBudget, in.sys.cfg.Now().UTC()
+	in.giveUp(t, event.Dead, event.ReasonBudget, refusal.Error())
+}
+
+func (in *integration) permitted(t *core.Task, reserved turn) {
+	in.permit = permit{task: t, turn: reserved, slow: reserved.at.Sub(in.sys.cfg.Now()) > analytics.LatencyLimit}
 	in.checkTurn()
 }
 
@@ -111,6 +110,6 @@ func (in *integration) checkTurn() {
 func (in *integration) returnPermit() {
 	if t := in.permit.task; t != nil {
 		in.permit.task = nil
-		in.lanes.Pause(t.d.Lane(), time.Time{})
+		in.step(core.Postpone{Task: t})
 	}
 }

@@ -8,14 +8,13 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// The pauses between tries to write into the log, which double.
+// The delays between attempts to use the log, which double.
 const (
 	minPause = 50 * time.Millisecond
-	maxPause = 2 * time.Second // after an election the work goes on within it
+	maxPause = 2 * time.Second
 )
 
-// persist writes into the log until it succeeds, with growing pauses, and gives up only with ctx, or a
-// lease that is lost: what is being written must not be lost, and may be written twice.
+// persist calls write until it succeeds, ctx is done or the lease is lost. write must be safe to repeat.
 func (s *System) persist(ctx context.Context, what string, write func(context.Context) error) error {
 	for wait := minPause; ; wait = min(2*wait, maxPause) {
 		err := write(ctx)
@@ -30,23 +29,23 @@ func (s *System) persist(ctx context.Context, what string, write func(context.Co
 	}
 }
 
-// fullFor is for how long an integration is said to wait for room in the log; meanwhile the write is tried again.
+// fullFor is how long the health of an integration mentions a refused write. The write is retried sooner.
 const fullFor = 3 * maxPause
 
-// fullLog is what a full log said when it refused how a delivery ended.
+// fullLog is the error with which a full log refused a delivery's result.
 type fullLog struct {
 	why string
 	at  time.Time
 }
 
-// noteFull keeps that a full log refused how a delivery of an integration ended, which is not its vendor's fault.
+// noteFull remembers an error if it means that the log has no room for an integration's results.
 func (s *System) noteFull(integration string, err error) {
 	if errors.Is(err, journal.ErrFull) {
 		s.full.Store(integration, fullLog{err.Error(), s.cfg.Now()})
 	}
 }
 
-// logFull says why the log does not take how an integration's deliveries ended; "" when it does.
+// logFull returns why the log refuses an integration's results, or "" if it does not.
 func (s *System) logFull(integration string) string {
 	v, _ := s.full.Load(integration)
 	if f, ok := v.(fullLog); ok && s.cfg.Now().Sub(f.at) < fullFor {

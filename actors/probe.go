@@ -9,6 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 )
 
@@ -48,7 +49,7 @@ func (in *integration) sendProbe(prober adapter.Prober) bool {
 		return false
 	}
 	entry, conn, timeout := in.entry, in.conn, time.Duration(in.limits.Timeout)
-	in.probing = in.work(func(ctx context.Context) any {
+	in.probing = in.work(func(ctx context.Context) func() {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
 		defer context.AfterFunc(in.own.pull, cancel)() // a probe must not delay a shard handover
@@ -57,7 +58,7 @@ func (in *integration) sendProbe(prober adapter.Prober) bool {
 		if in.own.pull.Err() != nil {
 			return nil // cancelled
 		}
-		return probed{incarnation: in.incarnation, entry: entry, outcome: outcome}
+		return func() { in.recordProbe(entry, outcome) }
 	})
 	if !in.probing {
 		in.sys.gate.Release(in.id)
@@ -99,15 +100,15 @@ func (in *integration) askProbe(ctx context.Context, prober adapter.Prober, conn
 func (in *integration) forgetProbe() { in.lastProbe, in.nextProbe = nil, time.Time{} }
 
 // recordProbe records a probe result, unless the integration has changed since the probe started.
-func (in *integration) recordProbe(m probed) {
+func (in *integration) recordProbe(probed *registry.Entry, outcome event.Probe) {
 	in.probing = false
-	if m.entry != in.entry {
+	if probed != in.entry {
 		return
 	}
-	if in.lastProbe == nil || in.lastProbe.OK != m.outcome.OK {
-		in.log.Info().Bool("ok", m.outcome.OK).Str("reason", m.outcome.Reason).Msg("health probe result")
+	if in.lastProbe == nil || in.lastProbe.OK != outcome.OK {
+		in.log.Info().Bool("ok", outcome.OK).Str("reason", outcome.Reason).Msg("health probe result")
 	}
-	in.lastProbe = &m.outcome
+	in.lastProbe = &outcome
 	const jitter = 0.1 // in either direction
 	every := float64(in.sys.cfg.ProbeEvery)
 	in.nextProbe = in.sys.cfg.Now().Add(time.Duration(every * (1 + jitter*(2*rand.Float64()-1))))

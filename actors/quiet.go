@@ -10,10 +10,6 @@ import (
 // A delivery that is still pending when quiet hours begin, for example because the vendor was down, keeps its
 // place in its lane. The lane is paused until the quiet hours end.
 
-// pausedRoom is the extra memory for deliveries in paused lanes, as a multiple of Config.Hold. It prevents lanes that
-// are waiting for a retry or for the end of quiet hours from crowding out deliveries that can be sent.
-const pausedRoom = 15
-
 // quietHours are parsed quiet hours, and the end of the last period in which they held a delivery.
 type quietHours struct {
 	delivery.Quiet
@@ -47,45 +43,25 @@ func (in *integration) quietUntil(d *event.Delivery, now time.Time) time.Time {
 	return time.Time{}
 }
 
-// holdQuiet pauses a lane until the quiet hours of its first delivery end. Critical deliveries can still pass.
-func (in *integration) holdQuiet(key string, d *event.Delivery, until time.Time) {
-	in.hours(d).held = until
-	in.lanes.Pause(key, until)
-	in.overtake(key)
-}
-
-// overtake moves the first critical delivery of a lane to the front if the lane's head is in quiet hours.
-func (in *integration) overtake(key string) {
-	now := in.sys.cfg.Now()
-	in.lanes.Overtake(key, func(head, t **task) bool {
-		return (*t).d.Critical && !in.quietUntil((*head).d, now).IsZero()
-	})
-}
-
-// push adds a delivery to its lane.
-func (in *integration) push(t *task) {
-	in.lanes.Push(t.d.Lane(), in.kept.add(t))
-	in.sys.inMemory.Add(int64(t.bytes))
-	if t.d.Critical {
-		in.overtake(t.d.Lane())
+// holdQuiet is like quietUntil, for the head of a lane. It remembers the delay, which does not count as latency.
+func (in *integration) holdQuiet(d *event.Delivery, now time.Time) time.Time {
+	until := in.quietUntil(d, now)
+	if !until.IsZero() {
+		in.hours(d).held = until
 	}
+	return until
 }
 
 // countQuiet returns the number of deliveries in memory that are in quiet hours, and when the first of them is due.
 func (in *integration) countQuiet(now time.Time) (n uint64, until time.Time) {
-	for _, t := range in.kept.tasks {
-		if end := in.quietUntil(t.d, now); !end.IsZero() {
+	for t := range in.inbox.Tasks() {
+		if end := in.quietUntil(t.Delivery, now); !end.IsZero() && t.Delivery.NotBefore.Before(now) { // others count as held
 			if n++; until.IsZero() || end.Before(until) {
 				until = end
 			}
 		}
 	}
 	return n, until
-}
-
-// memoryLoad returns the number of deliveries in memory that count against Config.Hold.
-func (in *integration) memoryLoad() int {
-	return len(in.kept.tasks) - min(in.lanes.Paused(), pausedRoom*in.sys.cfg.Hold)
 }
 
 // record returns a record for a delivery. Its latency excludes delays caused by quiet hours or an admin's pause.

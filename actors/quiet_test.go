@@ -12,7 +12,7 @@ import (
 )
 
 // waitingByDay starts a node with WhatsApp deliveries that have been pending since the previous day, because the
-// integration is paused. The last one is critical. It then resumes the integration shortly before quiet hours end.
+// integration is paused. Shortly before quiet hours end, it adds a critical one and resumes the integration.
 func waitingByDay(t *testing.T, count int, change func(*event.Integration), option func(*actors.Config)) (*node, *wall, *vendors.WhatsApp) {
 	t.Helper()
 	n, clock, sim := ruled(t, "2027-06-12T21:30:00+02:00", event.Target{QuietHours: night, Critical: []string{"c"}}, change)
@@ -24,9 +24,10 @@ func waitingByDay(t *testing.T, count int, change func(*event.Integration), opti
 	for i := range count - 1 {
 		n.tell("a", i)
 	}
+	n.health("wa", func(h event.Health) bool { return int(h.Parked) == count-1 })
+	clock.set(t, "2027-06-13T06:59:57+02:00")
 	n.tell("c", count-1)
 	n.health("wa", func(h event.Health) bool { return int(h.Parked) == count })
-	clock.set(t, "2027-06-13T06:59:57+02:00")
 	if err := n.registry.Resume(t.Context(), "wa"); err != nil {
 		t.Fatal(err)
 	}

@@ -24,7 +24,7 @@ func (in *integration) blockedRecipients(d *event.Delivery) (who []string, all b
 		return nil, false
 	}
 	for _, r := range recipients {
-		if in.lanes.Has((&event.Delivery{Channel: d.Channel, Recipient: r}).Lane()) {
+		if in.inbox.HasLane((&event.Delivery{Channel: d.Channel, Recipient: r}).Lane()) {
 			who = append(who, r)
 		}
 	}
@@ -39,7 +39,7 @@ func (s *System) enqueueUnreached(ctx context.Context, d *event.Delivery, left [
 	own := make([]*event.Delivery, len(left))
 	for i, r := range left {
 		one := *d
-		one.ID, one.Recipient, one.Queued = event.AddressedID(d.ID, r), r, 0
+		one.ID, one.Recipient, one.Queued, one.Sequenced = event.AddressedID(d.ID, r), r, 0, false
 		own[i] = &one
 	}
 	return s.persist(ctx, "queuing a delivery to each recipient that was not reached", func(ctx context.Context) error {

@@ -1,6 +1,7 @@
 package actors_test
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -59,45 +60,41 @@ func TestRestartKeepsOrderOfMemoryAndPark(t *testing.T) {
 	inOrder(t, s.wait(t, all))
 }
 
-// The park preserves the work queue's order only within each lane. Redelivered work must still be merged correctly.
-func TestRestartKeepsOrderOfUnsortedPark(t *testing.T) {
+// An earlier release leaves some deliveries in the queue and others parked, in order only within each lane. They must
+// be merged in the order that they had in the queue.
+func TestParkedDeliveriesAreMergedIntoTheQueue(t *testing.T) {
 	t.Parallel()
-	n, s := start(t), newSink(t)
+	hold := func(c *actors.Config) { c.Hold = 2 }
+	n, s := start(t, hold), newSink(t)
 	n.connect("studio", s)
-	if err := n.registry.Pause(t.Context(), "studio", event.Pause{Reason: "test", By: "test", At: time.Now()}); err != nil {
-		t.Fatal(err)
-	}
-	n.publish("studio", "a", 0, 2)
-	n.health("studio", func(h event.Health) bool { return h.Parked == 2 })
-	n.publish("studio", "b", 0, 1)
-	n.health("studio", func(h event.Health) bool { return h.Parked == 3 })
+	ds := n.takeQueued("studio", func() {
+		n.publish("studio", "a", 0, 9)
+		n.awaitParked("studio", 9)
+		n.publish("studio", "b", 0, 1)
+	}, 10)
 	if err := n.Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	parked, err := n.journal.ParkedNext(t.Context(), "studio", 0, 3)
-	if err != nil || len(parked) != 3 {
-		t.Fatalf("parked are %v, %v", parked, err)
-	}
-	for _, p := range parked {
-		p.Delivery.EventSeq += 100 // avoid deduplication
-		if err := n.journal.Unpark(t.Context(), p.Seq); err != nil {
+	var err error
+	for _, d := range slices.Concat(ds[9:], ds[:9]) {
+		d.Sequenced = false
+		if d.Queued, err = n.journal.EnqueueAt(t.Context(), d); err != nil {
 			t.Fatal(err)
 		}
 	}
-	first, second, other := parked[0].Delivery, parked[1].Delivery, parked[2].Delivery
-	position, err := n.journal.EnqueueAt(t.Context(), first)
+	parked := []*event.Delivery{ds[0], ds[1], ds[4], ds[5], ds[6], ds[9]}
+	_, err = n.journal.Park(t.Context(), parked...)
+	for _, d := range parked {
+		if d != ds[6] { // it was parked just before a crash
+			err = errors.Join(err, n.journal.Unpark(t.Context(), d.Queued))
+		}
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	second.Queued, other.Queued = position+1, position-1
-	if _, err := n.journal.Park(t.Context(), second, other); err != nil {
-		t.Fatal(err)
-	}
-	if err := n.registry.Resume(t.Context(), "studio"); err != nil {
-		t.Fatal(err)
-	}
-	n.restart()
-	inOrder(t, s.wait(t, 3))
+	n.restart(hold)
+	n.emptied()
+	inOrder(t, s.wait(t, 10))
 }
 
 func TestGracefulStopSendsNoDuplicates(t *testing.T) {

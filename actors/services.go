@@ -6,6 +6,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/erasure"
+	"github.com/wedsync/wedsync/actors/internal/logsync"
 	"github.com/wedsync/wedsync/actors/internal/notices"
 	"github.com/wedsync/wedsync/actors/internal/oneoff"
 	"github.com/wedsync/wedsync/actors/internal/profiles"
@@ -24,6 +25,7 @@ type services struct {
 	accounts  *quota.Accounts
 	admission *admission.Checker
 	writer    *submit.Writer
+	syncs     *logsync.Services
 
 	// These are clients of the actors. facade.go exports their methods.
 	eraser        *erasure.Service
@@ -47,10 +49,14 @@ func (s *System) wireServices() {
 	s.accounts = &quota.Accounts{Common: common, MessagesPerDay: cfg.Owners.MessagesPerDay, Reached: m.owners}
 	s.admission = &admission.Checker{Common: common}
 	s.writer = &submit.Writer{
-		Common: common, Shares: s.shares, Erased: s.erased, Live: s.live, Wake: s.cameFirst,
+		Common: common, Shares: s.shares, Erased: s.erased, Live: s.live, Wake: s.wake,
 		Outcomes: m.deliveries, CountLimit: m.countLimit, CountFinished: m.countFinished,
 	}
 	s.profiles = &profiles.Syncer{Common: common, Shares: s.shares, Erased: s.erased}
+	s.syncs = &logsync.Services{
+		Writer: s.writer, Recorder: logsync.NewRecorder(s.writer, s.persist, s.noteFull), Profiles: s.profiles,
+		Parked: m.parked, Retried: m.retries, StableIDs: !cfg.Direct,
+	}
 	s.notices = &notices.Service{Common: common, Writer: s.writer, Healths: s.Healths}
 	s.eraser = &erasure.Service{Common: common, Erased: s.erased, Notify: s.notices.NotifyErased}
 	s.resend = &resend.Service{Common: common, Admission: s.admission, Writer: s.writer, Profiles: s.profiles}

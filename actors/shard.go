@@ -3,196 +3,288 @@ package actors
 import (
 	"context"
 	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/wedsync/wedsync/actors/internal/pool"
+	"github.com/wedsync/wedsync/actors/internal/core"
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// shard sends events to channel actors and deliveries to integration actors. It creates these actors for their first
-// message, stops idle ones, and restarts those that panic.
+// shard is the actor that supervises a shard's channels and integrations. It creates their actors for their first
+// message, stops idle ones, and restarts those that panic. It also runs the shard's Outbox (outbox.go).
 type shard struct {
-	own          *ownership
+	*incarnation
+	ctx          actor.Context
 	channels     map[string]*child
 	integrations map[string]*child
 	byPID        map[string]*child
-	timer        *time.Timer
-	finding      bool // a worker looks for what is parked
+	ticker       *time.Timer
+	listing      bool // a worker is listing the integrations that have pending deliveries
+
+	outbox  *core.Outbox
+	open    map[uint64]*journal.RoutedEvent // the events that are not routed yet, by sequence
+	pending int                             // the Outbox's share of System.offered
+
+	drained  chan struct{} // not nil once the handover has begun
+	giveUpAt time.Time     // when the handover stops waiting for acknowledgements
 }
 
-// child is what a shard knows of one of its actors. channel and delivery outlive the actor's restarts.
+// child is what a shard knows about one of its actors.
 type child struct {
-	id       string
-	pid      *actor.PID
-	sent     uint64          // work messages sent to it
-	last     time.Time       // when it last got work, or was asked whether it has any
-	channel  *keptEvents     // of a channel
-	delivery *keptDeliveries // of an integration
+	id        string
+	pid       *actor.PID
+	sent      uint64      // work messages sent to the actor
+	last      time.Time   // when it last got work, or was asked whether it is idle
+	restartAt time.Time   // when it restarts after its last panic
+	refused   []core.Link // links whose offers arrived during the handover
+
+	// The remaining fields belong to the actor, and outlive its restarts.
+	seen      uint64                 // work messages received
+	events    []unrouted             // a channel's unrouted events, oldest first
+	exclusive *sync.WaitGroup        // the workers that an integration's next incarnation must wait for
+	suspended atomic.Pointer[string] // why an integration is suspended; the shard sets it
 }
 
 var _ actor.SupervisorStrategy = (*shard)(nil)
 
 func newShard(own *ownership) *shard {
-	return &shard{own: own, channels: map[string]*child{}, integrations: map[string]*child{}, byPID: map[string]*child{}}
+	return &shard{
+		incarnation: newIncarnation(own), channels: map[string]*child{}, integrations: map[string]*child{}, byPID: map[string]*child{},
+		outbox: core.NewOutbox(own.shard, own.lease.Epoch), open: map[uint64]*journal.RoutedEvent{},
+	}
 }
 
 // Receive implements actor.Actor.
 func (s *shard) Receive(c actor.Context) {
+	s.ctx = c
 	switch m := c.Message().(type) {
 	case *actor.Started:
-		s.schedule(c.Self())
-		s.findParked(c.Self())
+		s.self = c.Self()
+		s.tick()
 	case *actor.Stopping:
-		s.timer.Stop()
-	case *actor.Restarting:
-		// What its children held is in nobody's hands now. Taking the shard over again brings it back.
-		s.timer.Stop()
+		s.stop()
+	case *actor.Restarting: // the Outbox is lost, so the shard must be taken over again
+		s.stop()
 		s.own.markBroken()
 	case eventsPulled:
-		now := s.own.sys.cfg.Now()
-		for _, ev := range m.events {
-			s.work(c, s.channelActor(c, ev.Event.Channel), &openEvent{RoutedEvent: ev, own: s.own, waiting: 1}, now)
+		s.route(m.events)
+	case queuedPulled:
+		for _, e := range m.entries {
+			s.assign(e.Integration, core.Queued{Position: e.Seq})
 		}
-	case worksPulled:
-		now := s.own.sys.cfg.Now()
-		for _, w := range m.works {
-			if s.own.sys.directs.claim(s.own, w) {
-				s.own.works.give(1)
-				continue
-			}
-			s.work(c, s.integrationActor(c, w.Delivery.Integration), w, now)
+	case core.Offer:
+		s.forward(m)
+	case core.Route:
+		if s.drained != nil && len(m.Deliveries) > 0 {
+			delete(s.open, m.Seq) // the next owner routes it
 		}
-		s.own.arrived.Store(m.works[len(m.works)-1].Seq)
+		if s.open[m.Seq] != nil {
+			s.step(m)
+		}
+	case core.OutboxInput:
+		s.step(m)
+	case bounced:
+		s.checkOwner(m.link)
+	case callback:
+		s.handle(m)
+	default:
+		s.manage(m)
+	}
+	s.finishDrain()
+}
+
+// manage handles the messages that concern the children.
+func (s *shard) manage(message any) {
+	switch m := message.(type) {
 	case toIntegration:
-		c.RequestWithCustomSender(s.integrationActor(c, m.id).pid, m.message, c.Sender())
+		if s.drained == nil || s.integrations[m.id] != nil {
+			s.ctx.RequestWithCustomSender(s.integrationActor(m.id).pid, m.message, s.ctx.Sender())
+		}
 	case configChanged:
 		if ch := s.integrations[m.id]; ch != nil {
-			c.Send(ch.pid, reload{})
+			s.ctx.Send(ch.pid, reload{})
 		}
-	case resume:
-		for _, ch := range s.byPID {
-			c.Send(ch.pid, m)
-		}
-	case parkedFound:
-		s.parkedFound(c, m)
 	case survey:
 		for _, ch := range s.integrations {
 			m.to.expect(ch.id)
-			c.Send(ch.pid, m)
+			s.ctx.Send(ch.pid, m)
 		}
 		m.to.done()
-	case tick:
-		s.passivate(c)
-		s.schedule(c.Self())
-		s.findParked(c.Self())
+	case resume:
+		s.broadcast(m)
+	case drain:
+		s.beginDrain(m)
 	case idle:
-		s.idle(c, m)
+		s.idle(m)
 	}
 }
 
-func (s *shard) work(c actor.Context, ch *child, message any, now time.Time) {
-	ch.sent++
-	ch.last = now
-	c.Send(ch.pid, message)
-}
-
-// inline has an actor work in the goroutine that sends it a message, which saves waking another one. That is for actors which
-// never block, and whose senders hold no lock.
-var inline = actor.WithDispatcher(actor.NewSynchronizedDispatcher(pool.Throughput))
-
-func (s *shard) channelActor(c actor.Context, name string) *child {
-	ch := s.channels[name]
-	if ch == nil {
-		ch = &child{id: name, channel: &keptEvents{}}
-		ch.pid = c.Spawn(s.own.sys.propsFor(channelKind, s.own.shard, name, func() actor.Actor { return newChannel(s.own, ch) }, inline))
-		s.channels[name], s.byPID[ch.pid.Id] = ch, ch
+func (s *shard) broadcast(message any) {
+	for _, ch := range s.byPID {
+		s.ctx.Send(ch.pid, message)
 	}
-	return ch
 }
 
-func (s *shard) integrationActor(c actor.Context, id string) *child {
-	ch := s.integrations[id]
-	if ch == nil {
-		ch = &child{id: id, delivery: newKeptDeliveries(), last: s.own.sys.cfg.Now()}
-		ch.pid = c.Spawn(s.own.sys.propsFor(integrationKind, s.own.shard, id, func() actor.Actor { return newIntegration(s.own, ch) }))
-		s.integrations[id], s.byPID[ch.pid.Id] = ch, ch
-	}
-	return ch
+func (s *shard) stop() {
+	s.ticker.Stop()
+	s.stopAlarm()
+	s.sys.offered.Add(-int64(s.pending))
 }
 
-// findParked looks for integrations with deliveries that wait from before: nothing new need arrive
-// for those to go on. It looks again now and then: a node that has lost the lead of the log, and does not know it yet,
-// does not tell of what was parked since.
-func (s *shard) findParked(self *actor.PID) {
-	if s.finding {
+// route sends events to the actors of their channels.
+func (s *shard) route(events []*journal.RoutedEvent) {
+	if s.drained != nil {
 		return
 	}
-	s.finding = s.own.workers.Go(func(ctx context.Context) {
-		ids, err := s.own.sys.cfg.Journal.ParkedIntegrations(ctx, s.own.shard)
-		if err != nil && !pause(ctx, time.Second) {
-			return
+	for _, ev := range events {
+		s.open[ev.Event.Seq] = ev
+		name := ev.Event.Channel
+		s.send(s.childIn(s.channels, channelKind, name, func(ch *child) actor.Actor { return newChannel(s.own, ch) }), ev)
+	}
+}
+
+// assign sends work to an integration's actor, unless the shard is being handed over.
+func (s *shard) assign(id string, message core.InboxInput) {
+	if s.drained == nil {
+		s.send(s.integrationActor(id), message)
+	}
+}
+
+// forward passes an offer on to its integration. During a handover, the offer is refused once the integration has
+// acknowledged all that it can.
+func (s *shard) forward(m core.Offer) {
+	switch ch := s.integrations[m.Link.Integration]; {
+	case s.drained == nil:
+		s.assign(m.Link.Integration, m)
+	case ch == nil:
+		s.own.refuse(m.Link)
+	case !slices.Contains(ch.refused, m.Link):
+		ch.refused = append(ch.refused, m.Link)
+	}
+}
+
+func (s *shard) send(ch *child, work any) {
+	ch.sent++
+	ch.last = s.sys.cfg.Now()
+	s.ctx.Send(ch.pid, work)
+}
+
+func (s *shard) integrationActor(id string) *child {
+	return s.childIn(s.integrations, integrationKind, id, func(ch *child) actor.Actor { return newIntegration(s.own, ch) })
+}
+
+// childIn returns a child, and starts its actor if necessary.
+func (s *shard) childIn(children map[string]*child, kind, id string, produce func(*child) actor.Actor) *child {
+	if ch := children[id]; ch != nil {
+		return ch
+	}
+	ch := &child{id: id, last: s.sys.cfg.Now()}
+	ch.pid = s.ctx.Spawn(s.sys.props(kind, s.own.shard, id, func() actor.Actor { return produce(ch) }))
+	children[id], s.byPID[ch.pid.Id] = ch, ch
+	return ch
+}
+
+// tick asks the children that have had no work for a while whether they are idle, and looks for pending deliveries.
+func (s *shard) tick() {
+	now := s.sys.cfg.Now()
+	for _, ch := range s.byPID {
+		if now.Sub(ch.last) > s.sys.cfg.PassivateAfter {
+			ch.last = now // a busy child is asked again later
+			s.ctx.Send(ch.pid, askIdle{})
 		}
-		s.own.sys.root.Send(self, parkedFound{ids, err})
+	}
+	s.findPending()
+	s.ticker = time.AfterFunc(s.sys.cfg.PassivateAfter/2, func() { s.call(s.tick) })
+}
+
+// findPending starts the actors of the integrations that have deliveries in their queues. It is repeated because a
+// former leader of the log may have given an outdated answer.
+func (s *shard) findPending() {
+	if s.listing {
+		return
+	}
+	s.listing = s.work(func(context.Context) func() {
+		var ids []string
+		_ = s.sys.persist(s.own.pull, "listing pending deliveries", func(ctx context.Context) (err error) {
+			ids, err = s.own.queue.Integrations(ctx)
+			return err
+		})
+		return func() {
+			s.listing = false
+			for _, id := range ids {
+				s.assign(id, core.Look{})
+			}
+		}
 	})
 }
 
-func (s *shard) parkedFound(c actor.Context, m parkedFound) {
-	s.finding = false
-	if m.err != nil {
-		s.own.sys.log.Warn().Err(m.err).Int("shard", s.own.shard).Msg("cannot list parked deliveries; retrying")
-		s.findParked(c.Self())
-		return
-	}
-	for _, id := range m.ids {
-		c.Send(s.integrationActor(c, id).pid, lookAgain{})
-	}
-}
-
-func (s *shard) schedule(self *actor.PID) {
-	s.timer = time.AfterFunc(s.own.sys.cfg.PassivateAfter/2, func() { s.own.sys.root.Send(self, tick{}) })
-}
-
-func (s *shard) passivate(c actor.Context) {
-	now := s.own.sys.cfg.Now()
-	before := now.Add(-s.own.sys.cfg.PassivateAfter)
-	for _, children := range []map[string]*child{s.channels, s.integrations} {
-		for _, ch := range children {
-			if ch.last.Before(before) {
-				ch.last = now // one that is at work is asked again later
-				c.Send(ch.pid, askIdle{})
-			}
-		}
-	}
-}
-
-func (s *shard) idle(c actor.Context, m idle) {
+func (s *shard) idle(m idle) {
 	ch := m.child
-	if ch.sent != m.seen || s.byPID[ch.pid.Id] != ch {
-		return // work is on its way to it
+	if m.seen >= ch.sent && s.byPID[ch.pid.Id] == ch { // otherwise more work is in its mailbox
+		s.stopChild(ch)
 	}
+}
+
+func (s *shard) stopChild(ch *child) {
 	delete(s.byPID, ch.pid.Id)
-	if ch.channel != nil {
+	if s.channels[ch.id] == ch {
 		delete(s.channels, ch.id)
 	} else {
 		delete(s.integrations, ch.id)
 	}
-	c.Stop(ch.pid)
+	s.ctx.Stop(ch.pid)
+	for _, link := range ch.refused {
+		s.own.refuse(link)
+	}
+}
+
+// flushTimeout is how long a handover waits for other shards to acknowledge this shard's offers.
+const flushTimeout = 2 * time.Second
+
+// beginDrain starts the handover. A child that is waiting for its restart has nothing to store.
+func (s *shard) beginDrain(m drain) {
+	s.drained, s.giveUpAt = m.done, time.Now().Add(flushTimeout)
+	for _, ch := range s.byPID {
+		if time.Now().Before(ch.restartAt) {
+			s.stopChild(ch)
+		}
+	}
+	s.broadcast(m)
+	s.step(core.Close{})
+}
+
+// finishDrain ends the handover when all children have stopped and the Outbox is empty.
+func (s *shard) finishDrain() {
+	if s.giveUpAt.IsZero() || len(s.byPID) > 0 || s.pending > 0 && time.Now().Before(s.giveUpAt) {
+		return
+	}
+	s.giveUpAt = time.Time{}
+	close(s.drained)
 }
 
 // HandleFailure implements actor.SupervisorStrategy. An integration that keeps panicking is suspended, and its
-// deliveries stay in the log until an admin reinstates it. A channel is restarted indefinitely, with backoff,
-// because a suspended channel would not be visible to admins.
+// deliveries stay in the log until an admin reinstates it. A channel is restarted indefinitely, with backoff.
 func (s *shard) HandleFailure(_ *actor.ActorSystem, supervisor actor.Supervisor, pid *actor.PID, rs *actor.RestartStatistics, reason, _ any) {
-	wait, spent := s.own.sys.cfg.Restart.failed(rs)
+	policy := s.sys.cfg.Restart
+	wait, spent := policy.failed(rs)
 	ch := s.byPID[pid.Id]
 	if ch == nil {
 		return // it was being stopped
 	}
-	if spent && ch.delivery != nil {
-		why := fmt.Sprintf("the integration's actor crashed %d times within %v; last panic: %.200v", s.own.sys.cfg.Restart.Budget+1, s.own.sys.cfg.Restart.Window, reason)
-		ch.delivery.suspended.Store(&why)
-		s.own.sys.log.Error().Str("integration", ch.id).Str("reason", why).Msg("integration suspended; fix the cause, then reinstate it")
+	if s.drained != nil {
+		s.stopChild(ch)
+		s.finishDrain()
+		return
 	}
-	s.own.sys.restartAfter(supervisor, pid, wait)
+	ch.restartAt = time.Now().Add(wait)
+	if spent && s.integrations[ch.id] == ch {
+		why := fmt.Sprintf("the integration's actor crashed %d times within %v; last panic: %.200v", policy.Budget+1, policy.Window, reason)
+		ch.suspended.Store(&why)
+		s.sys.log.Error().Str("integration", ch.id).Str("reason", why).Msg("integration suspended; fix the cause, then reinstate it")
+	}
+	s.sys.restartAfter(supervisor, pid, wait)
 }

@@ -108,7 +108,7 @@ func TestSubscribeToOneChannel(t *testing.T) {
 // Deliver sends an event once without a mapping, and returns a descriptive error if it cannot.
 func TestDeliver(t *testing.T) {
 	t.Parallel()
-	n, s := start(t), newSink(t)
+	n, s := start(t, func(c *actors.Config) { c.Direct = false }), newSink(t)
 	n.connect("studio", s)
 	n.publish("studio", "mapped", 0, 1)
 	mapped := &n.history("supplier:dashboard:studio:mapped")[0]

@@ -82,13 +82,8 @@ func logPanics(log zerolog.Logger) actor.ReceiverMiddleware {
 	}
 }
 
-// props returns the properties for spawning the host.
-func (s *System) props(produce actor.Producer) *actor.Props {
-	return s.propsFor(hostKind, 0, "", produce)
-}
-
-// propsFor returns the properties for spawning one actor. kind, shard and id identify the actor in [System.Actors].
-func (s *System) propsFor(kind string, shard int, id string, produce actor.Producer, more ...actor.PropsOption) *actor.Props {
+// props returns the properties for spawning one actor. kind, shard and id identify the actor in [System.Actors].
+func (s *System) props(kind string, shard int, id string, produce actor.Producer, more ...actor.PropsOption) *actor.Props {
 	observed := s.observer.Observe(obs.Name{Kind: kind, Shard: shard, ID: id}, func() { s.metrics.restarts.WithLabelValues(kind).Inc() })
 	return actor.PropsFromProducer(produce, append([]actor.PropsOption{
 		observed, actor.WithReceiverMiddleware(logPanics(s.log)), actor.WithDispatcher(s.goroutines),

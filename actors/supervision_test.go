@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func brittle(c *actors.Config) {
@@ -31,7 +32,7 @@ func TestActorThatPanicsLosesNothing(t *testing.T) {
 	n, s := start(t, brittle), newSink(t)
 	n.connect("studio", s)
 	n.publish("studio", "a", 0, 30)
-	n.BreakIntegration("studio", 1)
+	n.BreakIntegration("studio")
 	n.publish("studio", "a", 30, 30)
 	n.publish("studio", "b", 0, 30)
 	n.results(90)
@@ -43,10 +44,10 @@ func TestIntegrationThatKeepsPanickingIsSuspendedAndReinstated(t *testing.T) {
 	n, s := start(t, brittle), newSink(t)
 	n.connect("studio", s)
 	n.publish("studio", "a", 0, 1)
-	s.wait(t, 1)
-	n.health("studio", func(h event.Health) bool { return h.InFlight == 0 && h.SuccessRate == 1 })
-	for incarnation := range uint64(3) {
-		n.BreakIntegration("studio", incarnation+1)
+	n.results(1)
+	testkit.EventuallyEqual(t, "the number of offered deliveries", 0, n.Offered)
+	for range 3 {
+		n.BreakIntegration("studio")
 		n.health("studio", func(event.Health) bool { return true }) // answered by the next incarnation
 	}
 	h := n.health("studio", func(h event.Health) bool { return h.State == event.Suspended })

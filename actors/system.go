@@ -58,9 +58,9 @@ type System struct {
 	host       *actor.PID
 	workers    *workers
 	goroutines *pool.Pool
-	directs    *directs
-	endings    *endings
-	shards     []atomic.Pointer[actor.PID]
+	shards     []atomic.Pointer[actor.PID] // the actors of the shards that accept commands
+	mailboxes  []atomic.Pointer[actor.PID] // like shards, but includes those that are being handed over
+	offered    atomic.Int64                // deliveries in the shards' Outboxes
 	stopped    atomic.Bool
 	inMemory   atomic.Int64 // bytes of the deliveries in memory
 	unwatch    func()
@@ -79,10 +79,9 @@ func New(cfg Config) (*System, error) {
 		cfg: cfg, log: cfg.Logger, router: &routing.Router{Registry: cfg.Registry, Now: cfg.Now, MaxHops: cfg.MaxHops},
 		live: live.NewBook(live.Config{Now: cfg.Now}), goroutines: pool.New(),
 		gate:   delivery.NewOwnerGate(cfg.MaxInFlight, cfg.Owners.CallPercent),
-		shards: make([]atomic.Pointer[actor.PID], cfg.Journal.Shards()),
+		shards: make([]atomic.Pointer[actor.PID], cfg.Journal.Shards()), mailboxes: make([]atomic.Pointer[actor.PID], cfg.Journal.Shards()),
 	}
 	s.workers = newWorkers(s.goroutines)
-	s.directs, s.endings = newDirects(s), newEndings(s)
 	s.cfg.Caller = LogCaller{Log: cfg.Journal, Next: cfg.Caller}
 	s.metrics = newMetrics(s, cfg.Metrics)
 	s.wireServices()
@@ -103,15 +102,9 @@ func (s *System) Start() {
 		s.serve(s.cfg.Peers)
 		s.serveObserver(s.cfg.Peers)
 	}
-	s.workers.Go(s.directs.sweep)
-	if !s.cfg.Journal.Alone() {
-		if err := s.cfg.Journal.HandlePosts(s.directs.receive, s.directs.takesNone); err != nil {
-			s.log.Warn().Err(err).Msg("cannot hand deliveries directly to other nodes; using the work queue instead")
-		}
-		s.workers.Go(s.directs.sendPosts)
-	}
-	s.workers.Go(s.endings.run)
-	s.host = s.root.Spawn(s.props(func() actor.Actor { return newHost(s) }))
+	s.workers.Go(s.syncs.Recorder.Run)
+	h := newHost(s) // it keeps its leases across restarts
+	s.host = s.root.Spawn(s.props(hostKind, 0, "", func() actor.Actor { return h }))
 	moved := s.cfg.Placement.Subscribe(func() { s.root.Send(s.host, reconcile{}) })
 	edited := s.cfg.Registry.Subscribe(func(id string) {
 		if pid := s.shardOf(id); pid != nil {

@@ -77,17 +77,6 @@ func (c *credit) take(ctx context.Context, limit int) int {
 	}
 }
 
-// await waits until all credit has been given back or ctx is done. No other goroutine may call take meanwhile.
-func (c *credit) await(ctx context.Context) {
-	for missing := c.size; missing > 0; {
-		n := c.take(ctx, missing)
-		if n == 0 {
-			return
-		}
-		missing -= n
-	}
-}
-
 func (c *credit) give(n int) {
 	c.mu.Lock()
 	c.free += n

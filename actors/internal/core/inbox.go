@@ -54,6 +54,7 @@ type Inbox struct {
 	bytes          int
 	count          uint64
 	history        history
+	rewinding      []string // lanes that are waiting to go back
 	throttled      time.Time
 	restored       map[string]Retry // of deliveries that have not been loaded yet
 	retriesUnsaved bool

@@ -86,6 +86,7 @@ func (in *Inbox) Next(now time.Time) *Task {
 		}
 		if in.history.goesBack(t) && !in.rewind(t) {
 			in.lanes.Pause(t.lane, now.Add(rewindPause))
+			in.rewinding = append(in.rewinding, t.lane)
 			continue
 		}
 		t.state = Sending
@@ -94,8 +95,18 @@ func (in *Inbox) Next(now time.Time) *Task {
 	return nil
 }
 
-// rewindPause is the interval at which a lane checks whether it may go back.
-const rewindPause = 10 * time.Millisecond
+// rewindPause is the longest that a lane waits before it checks again whether it may go back. A Synced ends the wait.
+const rewindPause = time.Second
+
+// resumeRewinding ends the pauses of the lanes that are waiting to go back.
+func (in *Inbox) resumeRewinding() {
+	for _, lane := range in.rewinding {
+		if !in.lanes.PausedUntil(lane).IsZero() {
+			in.lanes.Pause(lane, time.Time{})
+		}
+	}
+	in.rewinding = nil
+}
 
 // rewind lets a lane go back to an older event, and reports whether it did. It first waits until the tasks that the lane
 // has ended are removed for good. After a crash they would be sent next, and the repeat would skip the events between.

@@ -274,6 +274,7 @@ func (m Synced) apply(in *Inbox) {
 		in.read(s, m.Page)
 	}
 	in.reconsider()
+	in.resumeRewinding()
 }
 
 // placed applies the results of a Store, and returns the tasks that no longer depend on their events.

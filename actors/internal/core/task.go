@@ -29,7 +29,6 @@ type Task struct {
 	// The Inbox does not use these fields.
 	Attempts []event.Attempt // the latest attempts, for the dead letter
 	Replaced bool            // the body has been replaced at the vendor's request
-	Reported bool            // the vendor's late report of a failure has been handled
 	Refused  bool            // the vendor's response to this delivery has paused the integration
 
 	state    State

@@ -150,7 +150,7 @@ func (sh *share) room(ctx context.Context, want int64) (int64, error) {
 	left := func(used int64) int64 {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		return min(want, sh.limit()-used-sh.reserved-(sh.written-before)) // used may lack what was written meanwhile
+		return min(want, sh.limit()-used-sh.reserved-(sh.written-before)) // the measurement may have missed concurrent writes
 	}
 	total, err := sh.usage.Total(ctx)
 	if err != nil {

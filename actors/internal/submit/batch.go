@@ -14,12 +14,6 @@ type Batch struct {
 	Letters    []*event.DeadLetter
 	Records    []*event.DeliveryRecord // records of the deliveries that have already finished
 
-	// The remaining fields are for a caller that tracks the channel's held deliveries. Store updates them.
-	NoneHeld bool   // no delivery of the channel is held, so Store need not ask the log
-	Released uint64 // deliveries that were held are in the work queue up to this position
-	Queued   uint64 // the highest position of Deliveries in the work queue
-	OnHold   func() // if not nil, it is called before deliveries are stored on a channel that has held ones
-
 	writer   *Writer
 	admitted int // number of leading deliveries that fit their owners' shares of the work queue
 }

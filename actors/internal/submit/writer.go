@@ -77,7 +77,7 @@ func (w *Writer) enqueue(ctx context.Context, b *Batch) error {
 	if err := w.lineUp(ctx, b); err != nil {
 		return err
 	}
-	if b.Queued, err = w.Journal.EnqueueAt(ctx, b.Deliveries...); err != nil {
+	if err := w.Journal.Enqueue(ctx, b.Deliveries...); err != nil {
 		return fmt.Errorf("enqueue: %w", err)
 	}
 	return nil
@@ -109,23 +109,14 @@ func (w *Writer) admit(ctx context.Context, b *Batch) (reserved []quota.Reservat
 // lineUp holds each delivery that is not critical behind the held deliveries of its lane, even if the quiet hours
 // have changed since those were held.
 func (w *Writer) lineUp(ctx context.Context, b *Batch) error {
-	if !b.NoneHeld {
-		held, err := w.Journal.HeldOn(ctx, b.Deliveries[0].Channel)
-		if err != nil {
-			return err
-		}
-		b.NoneHeld, b.Released = held.None(), held.Last
-		for _, d := range b.Deliveries {
-			if !d.Critical {
-				d.NotBefore = held.Behind(d, w.Now())
-			}
-		}
+	held, err := w.Journal.HeldOn(ctx, b.Deliveries[0].Channel)
+	if err != nil {
+		return err
 	}
 	for _, d := range b.Deliveries {
-		b.NoneHeld = b.NoneHeld && d.NotBefore.IsZero()
-	}
-	if !b.NoneHeld && b.OnHold != nil {
-		b.OnHold()
+		if !d.Critical {
+			d.NotBefore = held.Behind(d, w.Now())
+		}
 	}
 	return nil
 }

@@ -1,0 +1,127 @@
+package logsync
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/submit"
+)
+
+const (
+	// linger is how long the Recorder collects records before it writes them.
+	linger = 10 * time.Millisecond
+	// recordBatch is the number of records in one write.
+	recordBatch = 256
+)
+
+// Recorder writes the records of all of a node's integrations in batches.
+type Recorder struct {
+	writer   *submit.Writer
+	persist  Persist
+	failed   func(integration string, err error)
+	requests chan request
+}
+
+type request struct {
+	records   []*event.DeliveryRecord
+	urgent    bool
+	cancelled <-chan struct{}
+	done      chan struct{} // closed when the records are stored
+}
+
+// NewRecorder returns a Recorder. It calls failed for the integrations whose records the log refused.
+func NewRecorder(w *submit.Writer, persist Persist, failed func(integration string, err error)) *Recorder {
+	return &Recorder{writer: w, persist: persist, failed: failed, requests: make(chan request, recordBatch)}
+}
+
+// Record returns when the records of finished deliveries are stored and counted, or when ctx is done. Urgent records
+// do not wait for others.
+func (r *Recorder) Record(ctx context.Context, records []*event.DeliveryRecord, urgent bool) error {
+	if len(records) == 0 {
+		return nil
+	}
+	req := request{records, urgent, ctx.Done(), make(chan struct{})}
+	select {
+	case r.requests <- req:
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	select {
+	case <-req.done:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// Run writes records until ctx is done.
+func (r *Recorder) Run(ctx context.Context) {
+	for ctx.Err() == nil {
+		if batch := r.collect(ctx); r.write(ctx, batch) {
+			for _, req := range batch {
+				close(req.done)
+			}
+		}
+	}
+}
+
+func (r *Recorder) collect(ctx context.Context) (batch []request) {
+	var due <-chan time.Time
+	for urgent := false; len(batch) < recordBatch && (!urgent || len(r.requests) > 0); {
+		select {
+		case req := <-r.requests:
+			if batch, urgent = append(batch, req), urgent || req.urgent; due == nil {
+				due = time.After(linger)
+			}
+		case <-due:
+			urgent = true
+		case <-ctx.Done():
+			return nil
+		}
+	}
+	return batch
+}
+
+// write stores a batch, and reports whether it did. It gives up when no caller is waiting any more: the next owners
+// of their shards send and record those deliveries again.
+func (r *Recorder) write(ctx context.Context, batch []request) bool {
+	var all []*event.Record
+	for _, req := range batch {
+		for _, d := range req.records {
+			r.writer.Erased.Anonymize(d)
+			all = append(all, &event.Record{V: event.Version, Node: r.writer.Node, Delivery: d})
+		}
+	}
+	for chunk := range slices.Chunk(all, recordBatch) {
+		left := chunk
+		err := r.persist(ctx, "recording deliveries", func(ctx context.Context) (err error) {
+			if !slices.ContainsFunc(batch, request.waiting) {
+				return nil
+			}
+			if left, err = r.writer.Journal.RecordDeliveries(ctx, left); err != nil {
+				for _, record := range left {
+					r.failed(record.Delivery.Integration, err)
+				}
+			}
+			return err
+		})
+		if err != nil || len(left) > 0 {
+			return false
+		}
+		for _, record := range chunk {
+			r.writer.Finished(record.Delivery)
+		}
+	}
+	return true
+}
+
+func (r request) waiting() bool {
+	select {
+	case <-r.cancelled:
+		return false
+	default:
+		return true
+	}
+}

@@ -1,0 +1,59 @@
+package actors
+
+import (
+	"context"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/internal/core"
+)
+
+// step applies an input to the shard's Outbox and carries out the effects.
+func (s *shard) step(input core.OutboxInput) {
+	now := time.Now()
+	for _, effect := range s.outbox.Step(input, now) {
+		switch e := effect.(type) {
+		case core.Offer:
+			s.own.offer(e)
+		case core.Settle:
+			s.open[e.Seq].Settle(e.Delivery)
+		case core.Done:
+			s.open[e.Seq].Ack()
+			delete(s.open, e.Seq)
+			s.own.events.give(1)
+			s.sys.metrics.routed.Inc()
+		case core.StandIn:
+			s.standIn(e)
+		}
+	}
+	s.sys.offered.Add(int64(s.outbox.Pending() - s.pending))
+	s.pending = s.outbox.Pending()
+	if at := s.outbox.Wake(); !at.IsZero() {
+		s.setAlarm(at, now, func() { s.step(core.Tick{}) })
+	}
+}
+
+// checkOwner finds out why no node was listening for an offer. Either the integration's shard is between owners, or
+// its owner runs an earlier release.
+func (s *shard) checkOwner(link core.Link) {
+	s.work(func(ctx context.Context) func() {
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		defer cancel()
+		old, err := s.sys.cfg.Journal.HasOldOwner(ctx, s.sys.cfg.Journal.ShardOf(link.Integration))
+		return func() { s.step(core.Absent{Link: link, OldOwner: old && err == nil}) }
+	})
+}
+
+// standIn writes deliveries to the queue of an integration whose node runs an earlier release.
+func (s *shard) standIn(e core.StandIn) {
+	writes := make([]core.Write, len(e.Deliveries))
+	for i, d := range e.Deliveries {
+		writes[i] = core.Write{Delivery: d, LineUp: true}
+	}
+	s.work(func(ctx context.Context) func() {
+		stored, err := s.sys.syncs.Open(e.Link.Integration, s.own.persist).Store(ctx, writes)
+		if err != nil {
+			return nil
+		}
+		return func() { s.step(core.StoodIn{Link: e.Link, Stored: stored}) }
+	})
+}
