@@ -70,23 +70,23 @@ func (a *API) routeMappings(h huma.API) {
 }
 
 // routeMappingsAt registers the mapping operations under path. one and many are the singular and plural used
-// in operation ids, what is the noun used in summaries, and about is the description.
-func (a *API) routeMappingsAt(h huma.API, path, one, many, what, about string) {
+// in operation ids, and noun is used in summaries.
+func (a *API) routeMappingsAt(h huma.API, path, one, many, noun, description string) {
 	op := func(id, method, path, summary string, scope access.Scope) huma.Operation {
 		return huma.Operation{
-			OperationID: id, Method: method, Path: path, Tags: []string{"mappings"}, Summary: summary, Description: about, Security: needs(scope),
+			OperationID: id, Method: method, Path: path, Tags: []string{"mappings"}, Summary: summary, Description: description, Security: needs(scope),
 		}
 	}
 	item := path + "/{id}"
 	handle(h, op("list-"+many, http.MethodGet, path, "List "+strings.ReplaceAll(many, "-", " "), access.MappingsRead), a.listMappings)
-	handle(h, op("get-"+one, http.MethodGet, item, "Get "+what, access.MappingsRead), a.getMapping)
-	create := op("create-"+one, http.MethodPost, path, "Create "+what+" with a generated id", access.MappingsWrite)
+	handle(h, op("get-"+one, http.MethodGet, item, "Get "+noun, access.MappingsRead), a.getMapping)
+	create := op("create-"+one, http.MethodPost, path, "Create "+noun+" with a generated id", access.MappingsWrite)
 	create.DefaultStatus = http.StatusCreated
 	handle(h, create, a.createMapping)
-	put := op("put-"+one, http.MethodPut, item, "Create or replace "+what, access.MappingsWrite)
-	put.Description = strings.TrimSpace(about + " An API key that is bound to an owner can only replace existing mappings here, and must use POST to create one.")
+	put := op("put-"+one, http.MethodPut, item, "Create or replace "+noun, access.MappingsWrite)
+	put.Description = strings.TrimSpace(description + " An API key that is bound to an owner can only replace existing mappings here, and must use POST to create one.")
 	handle(h, put, a.putMapping)
-	handle(h, op("delete-"+one, http.MethodDelete, item, "Delete "+what, access.MappingsWrite), a.deleteMapping)
+	handle(h, op("delete-"+one, http.MethodDelete, item, "Delete "+noun, access.MappingsWrite), a.deleteMapping)
 }
 
 func noMapping(id string) error {
