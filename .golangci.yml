@@ -125,7 +125,7 @@ linters:
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "cluster knows no domain" }
         journal:
-          files: ["${config-path}/cluster/journal/*.go", "!$test"]
+          files: ["${config-path}/cluster/journal/*.go", "${config-path}/cluster/journal/internal/**/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/wedsync/wedsync/actors/event
@@ -171,6 +171,17 @@ linters:
             - github.com/wedsync/wedsync/cluster/journal
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "registry must not import actors" }
+        core:
+          files: ["${config-path}/actors/internal/core/*.go", "${config-path}/cluster/progress/*.go", "!$test"]
+          list-mode: strict # plain values: no locks, goroutines or I/O
+          allow: [cmp, encoding/json, errors, fmt, iter, maps, slices, time, github.com/wedsync/wedsync/actors/delivery, github.com/wedsync/wedsync/actors/event]
+        actors-internal:
+          files: ["${config-path}/actors/internal/**/*.go", "!$test"]
+          list-mode: lax
+          deny:
+            - { pkg: github.com/wedsync/wedsync/actors$, desc: "services receive their dependencies from the actors" }
+            - { pkg: github.com/wedsync/wedsync/edge, desc: "actors reach clients only through the log" }
+            - { pkg: github.com/wedsync/wedsync/cmd, desc: "only cmd wires" }
         actors:
           files: ["${config-path}/actors/*.go", "!$test"]
           list-mode: lax
@@ -199,7 +210,7 @@ linters:
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "loadtest tests the product from outside" }
         configuration:
-          files: ["${config-path}/actors/**/*.go", "${config-path}/analytics/**/*.go", "${config-path}/cluster/**/*.go", "${config-path}/edge/**/*.go", "!$test"]
+          files: ["${config-path}/actors/**/*.go", "${config-path}/analytics/**/*.go", "${config-path}/cluster/**/*.go", "${config-path}/edge/**/*.go", "!${config-path}/actors/internal/simulation/simulate/*.go", "!$test"]
           list-mode: lax
           deny:
             - { pkg: github.com/alecthomas/kong, desc: "only cmd reads flags, environment and files" }
@@ -290,7 +301,7 @@ linters:
         linters: [forbidigo]
         text: (os\.(Getenv|LookupEnv|Environ|Exit)|fmt\.Print)
       # analytics/embedded re-executes the process as its child.
-      - path: ^(cmd|loadtest|analytics/embedded)/
+      - path: ^(cmd|loadtest|analytics/embedded|actors/internal/simulation/simulate)/
         linters: [forbidigo]
         text: os\.(Getenv|LookupEnv|Environ|Exit)
       - path: ^analytics/embedded/

@@ -40,7 +40,7 @@ ARGS      ?=
 RELEASED := 5b36841
 
 # The faults that "make verify" injects, in about two minutes.
-CHAOS := kill leader,kill owner,pause owner,cut off one,drain one,join
+CHAOS := kill leader,kill owner,pause owner,cut off one,drain one,join,power cut all
 
 # The demo and the tests need a real ClickHouse: a server binary if there is one, otherwise the engine from npm.
 HAVE_CLICKHOUSE := $(shell command -v clickhouse 2>/dev/null)
@@ -146,7 +146,7 @@ run: build deps-clickhouse ## Run a node on 127.0.0.1:8080 with its data in ./da
 
 # ---- tests ------------------------------------------------------------------------------------
 
-.PHONY: check test verify release-check race race-all slow-test upgrade released-test cover bench bench-edge chaos microbench fuzz
+.PHONY: check test verify release-check race race-all slow-test upgrade released-test cover bench bench-edge chaos simulate simulate-bugs microbench fuzz
 
 # Tests with these prefixes run in "make verify" instead of "make test". See loadtest/testkit.
 SLOW_TESTS := ^Test(Cluster|Crash|Long)
@@ -155,7 +155,7 @@ SLOW_TESTS := ^Test(Cluster|Crash|Long)
 LONGEST := analytics cmd/wedsync loadtest/e2e cluster/journal actors edge/ws
 
 # The packages that "make verify" tests with the race detector.
-CONCURRENT := ./actors ./actors/delivery ./actors/registry ./analytics/alerts ./analytics/live ./analytics/recording ./cluster/... \
+CONCURRENT := ./actors ./actors/delivery ./actors/internal/observer ./actors/registry ./analytics/alerts ./analytics/live ./analytics/recording ./cluster/... \
 	./edge ./edge/access ./edge/api ./edge/audit ./edge/ingest ./edge/portal ./edge/webhook ./edge/ws
 
 # packages returns PKG if it is set, and otherwise $(1). all lists every package except the upgrade tests.
@@ -262,6 +262,12 @@ bench-edge: build ## Measure fan-out to between 1,000 and 10,000 WebSocket clien
 
 chaos: build deps-net deps-clickhouse ## Inject faults into a three-node cluster and check the deliveries (ARGS='-faults "kill leader"'; see docs/chaos.md)
 	@exec go run ./loadtest/chaos -binary $(BIN) $(ARGS)
+
+simulate: deps-go ## Run the deterministic simulation (ARGS='-for 10m', or '-seed 17' to replay a seed; see docs/simulation.md)
+	@exec go run ./actors/internal/simulation/simulate $(ARGS)
+
+simulate-bugs: deps-go ## Put known bugs into the delivery core and check that the simulation finds each
+	@go test -count=1 -v -run '^TestLongSimulationFindsMutations$$' ./actors/internal/simulation
 
 microbench: deps-go ## Run the Go benchmarks of the packages (BENCH=regexp, PKG=./package)
 	@go test -run '^$$' -bench '$(BENCH)' -benchmem -timeout=30m $(PKG) | grep -v 'no test files'

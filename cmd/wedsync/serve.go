@@ -32,7 +32,7 @@ type configFlags struct {
 	Insecure    *bool    `help:"Accept WebSocket clients without a token, for development (ws.insecure)."`
 	LogLevel    *string  `help:"trace, debug, info, warn or error (logging.level, default info)." placeholder:"LEVEL"`
 	LogFormat   *string  `help:"auto, console or json (logging.format, default auto)." placeholder:"FORMAT"`
-	Set         []string `help:"Set any configuration key, such as --set log.syncAlways=true." placeholder:"KEY=VALUE" sep:"none"`
+	Set         []string `help:"Set any configuration key, such as --set log.syncAlways=false." placeholder:"KEY=VALUE" sep:"none"`
 }
 
 type serveCmd struct {
