@@ -90,6 +90,5 @@ func TestHandoverLeavesUnroutedEvents(t *testing.T) {
 	n.shut()
 	n.placement.set(n.name)
 	n.boot(withoutShares)
-	testkit.EventuallyEqual(t, "the number of events that arrived", events, func() int { return len(firsts(s.receipts())) })
-	inOrder(t, firsts(s.receipts()))
+	inOrder(t, s.waitFirsts(t, events))
 }

@@ -27,6 +27,13 @@ func firsts(receipts []receipt) []receipt {
 	return out
 }
 
+// waitFirsts waits for count different deliveries, and returns the first successful call of each.
+func (s *sink) waitFirsts(t *testing.T, count int) []receipt {
+	t.Helper()
+	testkit.EventuallyEqual(t, "the number of deliveries that arrived", count, func() int { return len(firsts(s.wait(t, 0))) })
+	return firsts(s.wait(t, count))
+}
+
 func TestActorThatPanicsLosesNothing(t *testing.T) {
 	t.Parallel()
 	n, s := start(t, brittle), newSink(t)
@@ -35,8 +42,7 @@ func TestActorThatPanicsLosesNothing(t *testing.T) {
 	n.BreakIntegration("studio")
 	n.publish("studio", "a", 30, 30)
 	n.publish("studio", "b", 0, 30)
-	n.results(90)
-	inOrder(t, firsts(s.wait(t, 90)))
+	inOrder(t, s.waitFirsts(t, 90))
 }
 
 func TestIntegrationThatKeepsPanickingIsSuspendedAndReinstated(t *testing.T) {
@@ -75,8 +81,7 @@ func TestShardThatPanicsIsTakenOverAgain(t *testing.T) {
 		n.BreakShard(shard)
 	}
 	n.publish("studio", "a", 20, 20)
-	n.results(40)
-	inOrder(t, firsts(s.wait(t, 40)))
+	inOrder(t, s.waitFirsts(t, 40))
 	n.awaitShards()
 }
 

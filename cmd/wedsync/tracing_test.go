@@ -170,6 +170,10 @@ func TestOneEventIsOneTrace(t *testing.T) {
 	c := d.node.Config()
 	c.ClickHouse.DSN = dsn
 	d.node = startNode(t, c)
+	testkit.Eventually(t, "the retry to be requested", func() (any, bool) {
+		err := d.node.System.ResetBreaker(t.Context(), "sim-studiocloud")
+		return err, err == nil
+	})
 	var attempts []analytics.AttemptRow
 	delivery := event.DeliveryID("supplier:dashboard:42", "traced", "sim-studiocloud")
 	testkit.EventuallyEqual(t, "two attempts in ClickHouse", 2, func() int {
