@@ -26,6 +26,11 @@ func Kept[T any](l *Lanes[T]) bool { return l.lanes != nil }
 // ResolveBy sets the sender's DNS resolver.
 func (s *Sender) ResolveBy(r *net.Resolver) { s.dialer.Resolver = r }
 
+// DialTo makes the sender use conn for its HTTP calls.
+func (s *Sender) DialTo(conn net.Conn) {
+	s.transport.DialContext = func(context.Context, string, string) (net.Conn, error) { return conn, nil }
+}
+
 // HandOver sends a message over an existing connection.
 func (s *Sender) HandOver(ctx context.Context, conn net.Conn, m *event.Mail) *event.Answer {
 	msg, err := s.message(m)

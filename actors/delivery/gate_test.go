@@ -82,54 +82,56 @@ func TestGateLimit(t *testing.T) {
 // Four integrations wait for one slot. Each is woken once, in order, and a newcomer cannot take the slot.
 func TestGateTurns(t *testing.T) {
 	t.Parallel()
-	g := delivery.NewGate(1)
-	if !g.TryAcquire("first", 0) {
-		t.Fatal("an empty gate refuses")
-	}
-	var woken []string
-	ask := func(id string) {
-		t.Helper()
-		if g.TryAcquire(id, 0) {
-			t.Fatalf("%s takes a slot that is not free", id)
+	synctest.Test(t, func(t *testing.T) { // so that no reservation expires
+		g := delivery.NewGate(1)
+		if !g.TryAcquire("first", 0) {
+			t.Fatal("an empty gate refuses")
 		}
-		g.Wait(id, func() { woken = append(woken, id) })
-	}
-	ask("a")
-	ask("b")
-	ask("c")
-	ask("a") // asking again does not cost the turn
-	if g.Waiting() != 3 {
-		t.Fatalf("%d stand in line, want 3", g.Waiting())
-	}
-	holder := "first"
-	for _, turn := range []string{"a", "b", "c"} {
+		var woken []string
+		ask := func(id string) {
+			t.Helper()
+			if g.TryAcquire(id, 0) {
+				t.Fatalf("%s takes a slot that is not free", id)
+			}
+			g.Wait(id, func() { woken = append(woken, id) })
+		}
+		ask("a")
+		ask("b")
+		ask("c")
+		ask("a") // asking again does not cost the turn
+		if g.Waiting() != 3 {
+			t.Fatalf("%d stand in line, want 3", g.Waiting())
+		}
+		holder := "first"
+		for _, turn := range []string{"a", "b", "c"} {
+			g.Release(holder)
+			if last := woken[len(woken)-1]; last != turn {
+				t.Fatalf("woken %v, want %s next", woken, turn)
+			}
+			if g.TryAcquire(holder, 0) || g.TryAcquire("newcomer", 0) {
+				t.Fatalf("the slot promised to %s was snatched", turn)
+			}
+			if !g.TryAcquire(turn, 0) {
+				t.Fatalf("%s was woken and refused", turn)
+			}
+			holder = turn
+		}
+		if want := []string{"a", "b", "c"}; !slices.Equal(woken, want) {
+			t.Errorf("woken %v, want %v", woken, want)
+		}
+		// The refused integrations are queued in order of arrival: first, newcomer, a, b.
+		var order []string
+		for _, id := range []string{"newcomer", "a", "first", "b"} {
+			g.Wait(id, func() { order = append(order, id); g.Leave(id) })
+		}
 		g.Release(holder)
-		if last := woken[len(woken)-1]; last != turn {
-			t.Fatalf("woken %v, want %s next", woken, turn)
+		if want := []string{"first", "newcomer", "a", "b"}; !slices.Equal(order, want) {
+			t.Errorf("woken %v, want %v", order, want)
 		}
-		if g.TryAcquire(holder, 0) || g.TryAcquire("newcomer", 0) {
-			t.Fatalf("the slot promised to %s was snatched", turn)
+		if n := delivery.Guests(g); n != 0 || g.InUse() != 0 || g.Waiting() != 0 {
+			t.Errorf("%d are remembered, %d slots in use, %d in line", n, g.InUse(), g.Waiting())
 		}
-		if !g.TryAcquire(turn, 0) {
-			t.Fatalf("%s was woken and refused", turn)
-		}
-		holder = turn
-	}
-	if want := []string{"a", "b", "c"}; !slices.Equal(woken, want) {
-		t.Errorf("woken %v, want %v", woken, want)
-	}
-	// The refused integrations are queued in order of arrival: first, newcomer, a, b.
-	var order []string
-	for _, id := range []string{"newcomer", "a", "first", "b"} {
-		g.Wait(id, func() { order = append(order, id); g.Leave(id) })
-	}
-	g.Release(holder)
-	if want := []string{"first", "newcomer", "a", "b"}; !slices.Equal(order, want) {
-		t.Errorf("woken %v, want %v", order, want)
-	}
-	if n := delivery.Guests(g); n != 0 || g.InUse() != 0 || g.Waiting() != 0 {
-		t.Errorf("%d are remembered, %d slots in use, %d in line", n, g.InUse(), g.Waiting())
-	}
+	})
 }
 
 func TestGateTurnBetweenRefusalAndWait(t *testing.T) {
@@ -195,26 +197,28 @@ func TestGateWokenHogIsPassedOver(t *testing.T) {
 // A woken integration is refused because its limit was lowered. Its reservation must pass to another integration.
 func TestGateWokenAndRefused(t *testing.T) {
 	t.Parallel()
-	g := delivery.NewGate(4)
-	var woken []string
-	for _, id := range []string{"a", "b", "x", "y"} {
-		g.TryAcquire(id, 0)
-	}
-	for _, id := range []string{"a", "b"} {
-		g.TryAcquire(id, 0)
-		g.Wait(id, func() { woken = append(woken, id) })
-	}
-	g.Release("x")
-	g.Release("y") // two are free: enough for a, which has one, and then not for b, which has one too
-	if want := []string{"a"}; !slices.Equal(woken, want) {
-		t.Fatalf("woken %v, want %v", woken, want)
-	}
-	if g.TryAcquire("a", 1) {
-		t.Fatal("a is above its limit")
-	}
-	if want := []string{"a", "b"}; !slices.Equal(woken, want) {
-		t.Errorf("woken %v, want %v", woken, want)
-	}
+	synctest.Test(t, func(t *testing.T) { // so that no reservation expires
+		g := delivery.NewGate(4)
+		var woken []string
+		for _, id := range []string{"a", "b", "x", "y"} {
+			g.TryAcquire(id, 0)
+		}
+		for _, id := range []string{"a", "b"} {
+			g.TryAcquire(id, 0)
+			g.Wait(id, func() { woken = append(woken, id) })
+		}
+		g.Release("x")
+		g.Release("y") // two are free: enough for a, which has one, and then not for b, which has one too
+		if want := []string{"a"}; !slices.Equal(woken, want) {
+			t.Fatalf("woken %v, want %v", woken, want)
+		}
+		if g.TryAcquire("a", 1) {
+			t.Fatal("a is above its limit")
+		}
+		if want := []string{"a", "b"}; !slices.Equal(woken, want) {
+			t.Errorf("woken %v, want %v", woken, want)
+		}
+	})
 }
 
 func TestGateReservationExpires(t *testing.T) {

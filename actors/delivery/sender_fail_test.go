@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/delivery"
@@ -20,14 +21,7 @@ import (
 func TestSenderTimeouts(t *testing.T) {
 	t.Parallel()
 	release := make(chan struct{})
-	v := newVendor(t, func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/body" {
-			w.Header().Set("Content-Length", "100")
-			_, _ = io.WriteString(w, "half of")
-			w.(http.Flusher).Flush()
-		}
-		<-release
-	}).start()
+	v := newVendor(t, func(http.ResponseWriter, *http.Request) { <-release }).start()
 	t.Cleanup(func() { close(release) }) // before the server is closed
 	s := newSender(t, delivery.SenderConfig{CallTimeout: 50 * time.Millisecond})
 
@@ -36,16 +30,34 @@ func TestSenderTimeouts(t *testing.T) {
 	if a.Status != 0 {
 		t.Errorf("status %d", a.Status)
 	}
-	a = s.Do(within(t, 2*time.Second), post(v.URL+"/body", "x")) // time enough for the first half
-	wantReason(t, a, event.ReasonTimeout)
-	if a.Status != 200 || string(a.Body) != "half of" {
-		t.Errorf("status %d, body %q; what came of the answer must be there", a.Status, a.Body)
-	}
 	wantReason(t, s.Do(context.Background(), post(v.URL, "x")), event.ReasonTimeout) // CallTimeout
 
 	ctx, cancel := context.WithCancel(within(t, time.Minute))
 	time.AfterFunc(20*time.Millisecond, cancel)
 	wantReason(t, s.Do(ctx, post(v.URL, "x")), delivery.ReasonCanceled)
+}
+
+// The fake clock reaches the deadline only after the sender has read the first part of the body.
+func TestSenderTimeoutKeepsPartialResponse(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		here, there := net.Pipe()
+		var server sync.WaitGroup
+		defer server.Wait()
+		defer func() { _ = there.Close() }()
+		server.Go(func() {
+			_, _ = there.Read(make([]byte, 4096))
+			server.Go(func() { _, _ = io.Copy(io.Discard, there) })
+			_, _ = io.WriteString(there, "HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf of")
+		})
+		s := newSender(t, delivery.SenderConfig{})
+		s.DialTo(here)
+		a := s.Do(within(t, time.Second), post("http://vendor.test/", "x"))
+		wantReason(t, a, event.ReasonTimeout)
+		if a.Status != 200 || string(a.Body) != "half of" {
+			t.Errorf("status %d, body %q; want the part of the response that arrived", a.Status, a.Body)
+		}
+	})
 }
 
 // The server responds with 101 and then sends nothing. The call must still return.
