@@ -2,6 +2,7 @@ package actors_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -114,7 +115,7 @@ func TestClusterTakeover(t *testing.T) {
 	begun = time.Now()
 	c.owners("n1")
 	next.publish("studio", "l0", 10, 1)
-	s.wait(t, len(s.receipts())+1)
+	s.waitFirsts(t, lanes*10+6)
 	t.Logf("handed over after %v", time.Since(begun))
 	first.results(lanes*10 + 6)
 }
@@ -183,6 +184,7 @@ func TestClusterLapsedLeasePausesWork(t *testing.T) {
 	goOn := c.stop("n1")
 	timer := time.NewTimer(2500 * time.Millisecond) // longer than the lease TTL of two seconds
 	<-timer.C
+	testkit.EventuallyEqual(t, "the calls that started under the lease to finish", 0, n.InFlight)
 	paused.Store(true)
 	for i := 1; i < 20; i++ {
 		other.publish("studio", "a", i, 1)
@@ -312,7 +314,8 @@ func TestLostConsumersAreRecreated(t *testing.T) {
 				t.Fatal(err)
 			}
 			for consumer := range stream.ConsumerNames(t.Context()).Name() {
-				if err := js.DeleteConsumer(t.Context(), name, consumer); err != nil {
+				err := js.DeleteConsumer(t.Context(), name, consumer)
+				if err != nil && !errors.Is(err, jetstream.ErrConsumerNotFound) { // the node may have replaced it since it was listed
 					t.Fatal(err)
 				}
 			}

@@ -63,6 +63,7 @@ func TestErasedWeddingIsNotDelivered(t *testing.T) {
 	if removed != want || left.Sum() != 0 || err != nil {
 		t.Fatalf("erased: %+v, left %+v, %v; want %+v", removed, left, err, want)
 	}
+	n.health("studio", func(h event.Health) bool { return h.InFlight == 0 }) // an erasure does not cancel a call
 	before := len(s.receipts())
 	s.answers(always(http.StatusOK))
 	n.append("studio", "a", "c1-new", `{"coupleId":"c1","ceremonyTime":"2027-06-12T16:00:00+02:00","notes":"c1/new"}`) // an erased couple can publish again

@@ -258,7 +258,7 @@ func (n *node) park(id, lane string, count int) {
 
 func (n *node) append(id, lane, eventID, payload string) {
 	n.t.Helper()
-	now := time.Now().UTC()
+	now := n.now().UTC()
 	_, err := n.journal.Append(n.t.Context(), &event.Event{
 		V: event.Version, ID: eventID, Channel: "supplier:dashboard:" + id + ":" + lane, Type: "timeline.updated",
 		Payload: json.RawMessage(payload), OccurredAt: now, AcceptedAt: now, Source: "api",
@@ -266,6 +266,15 @@ func (n *node) append(id, lane, eventID, payload string) {
 	if err != nil {
 		n.t.Fatal(err)
 	}
+}
+
+// awaitRetriedWrite waits until the node has had to retry a write to the log.
+func (n *node) awaitRetriedWrite() {
+	n.t.Helper()
+	testkit.Eventually(n.t, "a write to be retried", func() (float64, bool) {
+		retries := n.counts("wedsync_log_write_retries_total")
+		return retries, retries > 0
+	})
 }
 
 // health waits until the integration's health satisfies want, and returns it.
@@ -282,6 +291,33 @@ func (n *node) health(id string, want func(event.Health) bool) event.Health {
 		}
 		return response{Health: h}, want(h)
 	}).Health
+}
+
+// awaitAnnounced waits until the last published state of the integration is want. Health reports a new state earlier,
+// with the Since of the previous state.
+func (n *node) awaitAnnounced(id string, want event.State) {
+	n.t.Helper()
+	testkit.EventuallyEqual(n.t, "the published state of "+id, want, func() event.State {
+		var h event.Health
+		if all := n.history(event.HealthChannel + id); len(all) > 0 {
+			if err := json.Unmarshal(all[len(all)-1].Payload, &h); err != nil {
+				n.t.Fatal(err)
+			}
+		}
+		return h.State
+	})
+}
+
+// awaitHealths waits until the list of healths is not empty and all of its entries satisfy want. A single list is not
+// reliable, because it leaves out the reports that take longer than a second.
+func (n *node) awaitHealths(description string, want func(event.Health) bool) {
+	n.t.Helper()
+	testkit.Eventually(n.t, n.name+" to list "+description, func() ([]event.Health, bool) {
+		all := n.Healths(n.t.Context())
+		count := len(all)
+		others := slices.DeleteFunc(all, want)
+		return others, count > 0 && len(others) == 0
+	})
 }
 
 // awaitIdle waits until the actor of the node's only integration has stopped.
@@ -327,9 +363,10 @@ func (n *node) awaitParked(id string, count uint64) {
 	})
 }
 
-// emptied waits until the log contains no deliveries.
+// emptied waits until the deliveries that this node has routed are stored or recorded, and the log contains none.
 func (n *node) emptied() {
 	n.t.Helper()
+	testkit.EventuallyEqual(n.t, "the number of offered deliveries", 0, n.Offered)
 	n.awaitStream("DL", "to be empty", func(s journal.StreamStatus) bool { return s.Messages == 0 })
 }
 

@@ -68,13 +68,9 @@ func TestDeliverWaitsForHeldDeliveries(t *testing.T) {
 	n.stored(t, 1)
 	dawn := clock.now().Add(2 * time.Second)
 	n.health("wa", func(h event.Health) bool { return h.Held == 1 && h.HeldUntil.Equal(dawn) && h.Waiting == 0 })
-	if h := n.Healths(t.Context())[0]; h.Held != 1 || !h.HeldUntil.Equal(dawn) {
-		t.Errorf("held are %d until %v", h.Held, h.HeldUntil)
-	}
+	n.awaitHealths("the held delivery", func(h event.Health) bool { return h.Held == 1 && h.HeldUntil.Equal(dawn) })
 	for name, want := range map[string]float64{"wedsync_deliveries_held": 1, "wedsync_deliveries_held_until_seconds": float64(dawn.Unix())} {
-		if got := gauge(t, metrics, name, "whatsapp"); got != want {
-			t.Errorf("%s is %v, want %v", name, got, want)
-		}
+		testkit.EventuallyEqual(t, name, want, func() float64 { return gauge(t, metrics, name, "whatsapp") })
 	}
 	ev := &event.Event{V: 1, ID: "d", Channel: "couple:updates:c", Type: "d", Source: "api", Payload: json.RawMessage(`{"coupleId":"c1","room":"1"}`), OccurredAt: n.now(), AcceptedAt: n.now()}
 	n.rules("wa", event.Target{Types: []string{"none"}})

@@ -91,6 +91,7 @@ func TestOwnersAreNotifiedOfOutages(t *testing.T) {
 	}
 	open("crm")
 	open("bob")
+	n.awaitAnnounced("crm", event.Open) // the outage must begin before the clock moves
 	look("2027-06-12T20:59:00+02:00")
 	look("2027-06-12T21:00:00+02:00")
 	if text := mails(1); !strings.Contains(text, "Ihr System nimmt nichts mehr an: Alices CRM") || !strings.Contains(text, "(UTC+02:00)") {

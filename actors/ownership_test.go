@@ -28,10 +28,7 @@ func TestFullLogDoesNotBlockHandover(t *testing.T) {
 	answer := make(chan struct{})
 	s.answers(func(receipt) int { <-answer; return http.StatusServiceUnavailable })
 	n.append("studio", "l", "large", fmt.Sprintf(`{"coupleId":"c1","ceremonyTime":"2027-06-12","schedule":[%q],"notes":"l/0"}`, strings.Repeat("x", room)))
-	testkit.Eventually(t, "the log to refuse the delivery", func() (float64, bool) {
-		refused := n.counts("wedsync_log_write_retries_total")
-		return refused, refused > 0
-	})
+	n.awaitRetriedWrite()
 
 	n.placement.set("")
 	testkit.EventuallyEqual(t, "the number of offered deliveries", 0, n.Offered)
@@ -76,6 +73,11 @@ func TestHandoverLeavesUnroutedEvents(t *testing.T) {
 	const events = 400 // more than twice as many as the work queue has room for
 	n.publish("studio", lane, 0, events)
 	n.full("DL")
+	n.awaitRetriedWrite() // routed also counts the health event, so the vendor must get one delivery that is not stored
+	testkit.Eventually(t, "the first deliveries to be acknowledged", func() (float64, bool) {
+		routed := n.counts("wedsync_events_routed_total")
+		return routed, routed > 1
+	})
 	n.placement.place(func(shard int) string { return map[int]string{stays: n.name}[shard] })
 	n.awaitShards()
 	testkit.EventuallyEqual(t, "the number of running shards", 1, n.Mailboxes)

@@ -24,8 +24,11 @@ func TestParkingWithLostAckDeliversOnce(t *testing.T) {
 	release := make(chan struct{})
 	s.answers(func(receipt) int { <-release; return http.StatusOK })
 
-	c.ways["n1"].Suppress(`"stream":"DL"`)
 	for i := range hold + 2 {
+		if i == hold { // not earlier, because a spill that is not acknowledged would keep the others out of their lanes
+			n.health("studio", func(h event.Health) bool { return h.InFlight == hold })
+			c.ways["n1"].Suppress(`"stream":"DL"`)
+		}
 		other.publish("studio", fmt.Sprint("l", i), 0, 1)
 	}
 	other.awaitParked("studio", 1)

@@ -51,13 +51,16 @@ func TestFailingProbeShowsAndHarmsNothing(t *testing.T) {
 func TestFailedProbeIsNotAnOutage(t *testing.T) {
 	t.Parallel()
 	once := func(c *actors.Config) { c.ProbeEvery, c.Breaker.Threshold = time.Hour, 1 }
-	n := start(t, once)
+	clock := &wall{} // frozen, because ten failed attempts would keep the integration degraded
+	clock.at.Store(time.Now().UnixNano())
+	n := startAs(t, node{now: clock.now}, once)
 	sim := n.whatsapp(asItIs)
 	mend := sim.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
 	n.health("wa", func(h event.Health) bool { return h.LastProbe != nil && !h.LastProbe.OK })
 	n.dateChange("e1")
 	n.health("wa", func(h event.Health) bool { return h.State == event.Open })
 	mend()
+	clock.at.Add(int64(time.Second))
 	n.health("wa", func(h event.Health) bool { return h.State == event.Healthy && h.LastProbe != nil })
 
 	sim.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})

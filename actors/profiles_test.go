@@ -139,6 +139,7 @@ func TestSyncsOfOneClientKeepTheirOrder(t *testing.T) {
 	if err := n.registry.Pause(t.Context(), "crm", event.Pause{Reason: "x", By: "admin:x"}); err != nil {
 		t.Fatal(err)
 	}
+	n.health("crm", func(h event.Health) bool { return h.State == event.Paused })
 	other := profile(1)
 	other.Phone = "+33 6 12"
 	if s := n.sync("b", other); s.Pending != 1 {
@@ -199,6 +200,7 @@ func TestSyncWithASilentVendor(t *testing.T) {
 	if err := n.registry.Pause(t.Context(), "crm", event.Pause{Reason: "x", By: "admin:x"}); err != nil {
 		t.Fatal(err)
 	}
+	n.health("crm", func(h event.Health) bool { return h.State == event.Paused })
 	n.sync("e", profile(2))
 	if err := n.registry.Delete(t.Context(), "crm"); err != nil {
 		t.Fatal(err)
@@ -312,6 +314,8 @@ func TestErasedClientIsForgotten(t *testing.T) {
 	later := changed
 	later.Notes = "y"
 	n.sync("c", later) // queued behind the call in flight
+	// The actor records only the deliveries that it has read from the queue.
+	n.health("crm", func(h event.Health) bool { return h.InFlight == 1 && h.Waiting == 1 })
 	want := journal.Erased{Deliveries: 2, Clients: 4}
 	if removed, left, err := n.Erase(t.Context(), actors.Erase{Wedding: "c.1"}); removed != want || left.Sum() != 0 || err != nil {
 		t.Errorf("erased %+v, left %+v, %v; want %+v", removed, left, err, want)
@@ -367,7 +371,7 @@ func TestClientErasedDuringSync(t *testing.T) {
 	if s := n.synced("a"); s.Total != 1 || s.Created != 1 || len(sim.Clients()) != 1 {
 		t.Errorf("%+v; the vendor has %v", s, sim.Clients())
 	}
-	n.health("crm", func(h event.Health) bool { return h.Waiting+h.InFlight == 0 })
+	n.emptied()
 	if c, err := n.journal.Client(t.Context(), "crm", "c.1"); c.Queued != "" || c.Had || err != nil {
 		t.Errorf("remembered is %+v, %v", c, err)
 	}

@@ -50,7 +50,9 @@ func TestQuietHoursHoldPendingDeliveries(t *testing.T) {
 		t.Errorf("in the night told %q, want %q", got, want)
 	}
 	n.restart()
-	n.health("wa", func(h event.Health) bool { return h.Held == count && h.HeldUntil.Equal(clock.now().Add(3*time.Second)) })
+	for range 2 { // the actor may send its first report before it has paused the lane for the quiet hours
+		n.health("wa", func(h event.Health) bool { return h.Held == count && h.HeldUntil.Equal(clock.now().Add(3*time.Second)) })
+	}
 	clock.set(t, "2027-06-13T07:00:00+02:00")
 	var want []string
 	for i := range count + 1 {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
@@ -29,11 +30,7 @@ func TestPauseInTheRecords(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			n, s := start(t), newSink(t)
-			n.connect("studio", s, func(in *event.Integration) {
-				if c.expires {
-					in.Limits.ParkLimit = event.Duration(500 * time.Millisecond)
-				}
-			})
+			n.connect("studio", s, func(in *event.Integration) { in.Limits.ParkLimit = event.Duration(time.Hour) })
 			s.answers(always(http.StatusServiceUnavailable)) // an automatically paused integration still sends probes
 			if err := n.registry.Pause(t.Context(), "studio", event.Pause{Reason: "x", By: c.by}); err != nil {
 				t.Fatal(err)
@@ -47,7 +44,11 @@ func TestPauseInTheRecords(t *testing.T) {
 			if err := n.registry.Resume(t.Context(), "studio"); err != nil {
 				t.Fatal(err)
 			}
-			n.restart()
+			n.restart(func(cfg *actors.Config) {
+				if c.expires {
+					cfg.Now = func() time.Time { return time.Now().Add(2 * time.Hour) }
+				}
+			})
 			for _, r := range n.results(1) {
 				if got := r.Excluded(); got != c.want || c.expires != (r.Result.Reason == event.ReasonExpired) {
 					t.Errorf("excluded as %q, want %q; it ended %+v", got, c.want, r.Result)

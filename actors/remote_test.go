@@ -53,7 +53,10 @@ func TestClusterCommandsReachTheOwner(t *testing.T) {
 	c.owners("n1", "n2")
 	x := &exchange{handlers: map[string]peers.Handler{}, cut: map[string]bool{}}
 	with := func(name string) *node {
-		return c.join(name, func(cfg *actors.Config) { cfg.Peers = end{x, name} }, fast)
+		return c.join(name, func(cfg *actors.Config) {
+			cfg.Peers = end{x, name}
+			cfg.Breaker.OpenFor, cfg.Breaker.MaxOpenFor = time.Hour, time.Hour // failed probes would keep the integrations degraded
+		})
 	}
 	first, second := with("n1"), with("n2")
 	s := newSink(t)
@@ -74,11 +77,7 @@ func TestClusterCommandsReachTheOwner(t *testing.T) {
 		}
 	}
 	for _, n := range []*node{first, second} {
-		for _, h := range n.Healths(t.Context()) {
-			if h.State != event.Open {
-				t.Errorf("%s says that %s is %s", n.name, h.Integration, h.State)
-			}
-		}
+		n.awaitHealths("all breakers as open", open)
 	}
 	s.answers(always(http.StatusOK))
 	for _, id := range ids {
@@ -131,7 +130,7 @@ func TestClusterHealthReportsArePaged(t *testing.T) {
 	c.owners("n1")
 	x := &exchange{handlers: map[string]peers.Handler{}, cut: map[string]bool{}}
 	with := func(name string) *node {
-		return c.join(name, func(cfg *actors.Config) { cfg.Peers = end{x, name} })
+		return c.join(name, func(cfg *actors.Config) { cfg.Peers, cfg.PassivateAfter = end{x, name}, time.Hour })
 	}
 	first, second := with("n1"), with("n2")
 	first.awaitShards()
@@ -145,11 +144,7 @@ func TestClusterHealthReportsArePaged(t *testing.T) {
 		first.health(in.ID, func(h event.Health) bool { return h.State != event.Idle }) // starts its actor
 	}
 	testkit.EventuallyEqual(t, "the second node to load all integrations", many, func() int { return len(second.registry.Integrations()) })
-	for _, h := range second.Healths(t.Context()) {
-		if h.State == event.Idle || h.State == event.Unknown {
-			t.Errorf("%s is %s", h.Integration, h.State)
-		}
-	}
+	second.awaitHealths("the reports of all actors", func(h event.Health) bool { return h.State != event.Idle && h.State != event.Unknown })
 }
 
 // Unknown or malformed requests from a node of another release are rejected.

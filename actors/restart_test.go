@@ -55,8 +55,9 @@ func TestRestartKeepsOrderOfMemoryAndPark(t *testing.T) {
 	n.health("studio", func(h event.Health) bool { return int(h.Queued) == all-17 })
 	s.answers(always(http.StatusServiceUnavailable))
 	close(release)
-	n.restart(hold)
-	s.answers(always(http.StatusOK))
+	n.shut()
+	s.answers(always(http.StatusOK)) // before the boot, because spent attempts survive it
+	n.boot(hold)
 	inOrder(t, s.wait(t, all))
 }
 
@@ -167,6 +168,7 @@ func TestRestartRemembersOpenBreaker(t *testing.T) {
 	n.connect("studio", s)
 	s.answers(always(http.StatusBadGateway))
 	n.publish("studio", "a", 0, 3)
+	n.awaitAnnounced("studio", event.Open)
 	before := n.health("studio", func(h event.Health) bool { return h.State == event.Open })
 	n.shut()
 	release := make(chan struct{})
@@ -178,25 +180,22 @@ func TestRestartRemembersOpenBreaker(t *testing.T) {
 		if h.State != event.Open || h.Reason != before.Reason || !strings.Contains(delivery.Why(&h), "502 Bad Gateway") || !h.Since.Equal(before.Since) || h.SuccessRate > 0 {
 			t.Errorf("it is told as %+v, and was as %+v", h, before)
 		}
-		if all := n.Healths(t.Context()); len(all) != 1 || all[0].State != event.Open || all[0].Reason != before.Reason {
-			t.Errorf("among all it is told as %+v", all)
-		}
+		n.awaitHealths("the open breaker", func(h event.Health) bool { return h.State == event.Open && h.Reason == before.Reason })
 	}
 }
 
 // If deliveries are late and the vendor has not responded yet, its health is unknown.
 func TestSilentVendorHasUnknownHealth(t *testing.T) {
 	t.Parallel()
-	var ahead atomic.Int64
-	n, s := start(t, func(c *actors.Config) {
-		c.Now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
-	}), newSink(t)
+	clock := &wall{}
+	clock.set(t, "2027-06-13T12:00:00Z")
+	n, s := startAs(t, node{now: clock.now}), newSink(t)
 	n.connect("studio", s)
 	release := make(chan struct{})
 	s.answers(func(receipt) int { <-release; return http.StatusOK })
 	n.publish("studio", "a", 0, 1)
 	n.health("studio", func(h event.Health) bool { return h.InFlight == 1 && h.State == event.Healthy })
-	ahead.Store(int64(time.Minute))
+	clock.set(t, "2027-06-13T12:01:00Z")
 	n.health("studio", func(h event.Health) bool {
 		return h.State == event.Unknown && strings.HasPrefix(h.Reason, "not known yet")
 	})

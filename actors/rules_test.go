@@ -245,6 +245,7 @@ func TestDigest(t *testing.T) {
 	if got := told(t, sim, 2); got[1] != want {
 		t.Errorf("after the window told %q, want %q", got[1:], want)
 	}
+	n.emptied() // otherwise the queue entry of the digest could be mistaken for the next held delivery
 	n.tell("b", 4)
 	n.stored(t, 1)
 	clock.set(t, "2027-06-13T12:00:04+02:00")

@@ -51,7 +51,7 @@ func TestIntegrationThatKeepsPanickingIsSuspendedAndReinstated(t *testing.T) {
 	n.connect("studio", s)
 	n.publish("studio", "a", 0, 1)
 	n.results(1)
-	testkit.EventuallyEqual(t, "the number of offered deliveries", 0, n.Offered)
+	n.emptied() // otherwise a panic repeats the delivery
 	for range 3 {
 		n.BreakIntegration("studio")
 		n.health("studio", func(event.Health) bool { return true }) // answered by the next incarnation

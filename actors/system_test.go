@@ -90,9 +90,7 @@ func TestFailingIntegrationIsNotStoppedEarly(t *testing.T) {
 		works.wait(t, i+1)
 		testkit.EventuallyEqual(t, "the actor to stop", event.Idle, func() event.State { return state("works") })
 	}
-	if got := state("fails"); got != event.Degraded {
-		t.Errorf("it is %s", got)
-	}
+	testkit.EventuallyEqual(t, "the failing actor to report its state", event.Degraded, func() event.State { return state("fails") })
 	ahead.Store(int64(10 * time.Minute))
 	testkit.EventuallyEqual(t, "the actor to stop", event.Idle, func() event.State { return state("fails") })
 }

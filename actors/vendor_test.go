@@ -3,6 +3,7 @@ package actors_test
 import (
 	"encoding/json"
 	"errors"
+	"maps"
 	"net/http"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -343,14 +345,12 @@ func TestHealthsListEveryIntegration(t *testing.T) {
 	n.connect("resting", s, func(in *event.Integration) { in.Paused = &event.Pause{Reason: "holiday", At: time.Now()} })
 	n.publish("active", "a", 0, 1)
 	n.results(1)
-	states := map[string]event.State{}
-	for _, h := range n.Healths(t.Context()) {
-		states[h.Integration] = h.State
-	}
 	want := map[string]event.State{"active": event.Healthy, "idle": event.Idle, "off": event.DisabledState, "resting": event.Paused}
-	for id, state := range want {
-		if states[id] != state {
-			t.Errorf("%s is %s, want %s", id, states[id], state)
+	testkit.Eventually(t, "the state of each integration", func() (map[string]event.State, bool) {
+		states := map[string]event.State{}
+		for _, h := range n.Healths(t.Context()) {
+			states[h.Integration] = h.State
 		}
-	}
+		return states, maps.Equal(states, want)
+	})
 }

@@ -164,9 +164,13 @@ func TestUnencodableEventDoesNotBlockItsLane(t *testing.T) {
 	n.letters(1)
 }
 
+// tolerant keeps failures from opening the circuit breaker, which would give back the spent attempts whenever the test
+// is slow to publish.
+func tolerant(c *actors.Config) { c.Breaker.Threshold = 1 << 30 }
+
 func TestExhaustedAttemptsDieWhileTheVendorIsUp(t *testing.T) {
 	t.Parallel()
-	n, s := start(t), newSink(t)
+	n, s := start(t, tolerant), newSink(t)
 	n.connect("studio", s)
 	s.answers(func(r receipt) int {
 		if r.note == "poison/0" {
@@ -305,7 +309,7 @@ func TestRefusedDeliveriesWaitUntilTheVendorTakesThem(t *testing.T) {
 // If a vendor rejects one delivery but accepts others, that delivery is retried normally and blocks no others.
 func TestRefusalOfOneDeliveryDoesNotStopTheOthers(t *testing.T) {
 	t.Parallel()
-	n, s := start(t), newSink(t)
+	n, s := start(t, tolerant), newSink(t)
 	n.connect("studio", s)
 	s.answers(func(r receipt) int {
 		if r.lane() == "firewalled" {
@@ -388,11 +392,9 @@ func TestAttemptWithLostAckIsRecordedOnce(t *testing.T) {
 
 	c.ways["n1"].Suppress(`"stream":"REC"`)
 	other.publish("studio", "a", 0, 1)
-	testkit.Eventually(t, "the write to be retried", func() (float64, bool) {
-		retries := n.counts("wedsync_log_write_retries_total")
-		return retries, retries > 0
-	})
+	n.awaitRetriedWrite()
 	c.ways["n1"].Suppress("")
+	n.results(1)
 	n.emptied()
 	records, err := n.journal.Records(t.Context(), 0, 100, time.Second)
 	if err != nil {
