@@ -38,6 +38,13 @@ func startTrio(tb testing.TB, change ...func(*journal.Config)) *trio {
 	if tb.Failed() {
 		tb.FailNow()
 	}
+	// Open waits only briefly for one node to lead all streams. Writes can fail until the leaders have moved.
+	for i, j := range n.nodes {
+		testkit.EventuallyWithin(tb, within, fmt.Sprint("node ", i+1, " to see a single leader"), func() (map[string]bool, bool) {
+			leads := journal.Leads(j)
+			return leads, len(leads) == 1 && !leads[""]
+		})
+	}
 	return n
 }
 
@@ -271,13 +278,7 @@ func TestClusterManyWriters(t *testing.T) {
 // One node leads all streams, and takes a stream back after another node is elected for it.
 func TestClusterHasOneLeader(t *testing.T) {
 	t.Parallel()
-	n := startTrio(t)
-	for i, j := range n.nodes {
-		testkit.Eventually(t, fmt.Sprint("node ", i+1, " to see a single leader"), func() (map[string]bool, bool) {
-			leads := journal.Leads(j)
-			return leads, len(leads) == 1 && !leads[""]
-		})
-	}
+	n := startTrio(t) // fails unless every node sees a single leader
 	leader := n.leader()
 	nc := n.client(leader)
 	elected := make(chan *nats.Msg, 64)

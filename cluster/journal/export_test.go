@@ -110,6 +110,9 @@ func (j *Journal) AppendedSince(ctx context.Context, channel, id string, since t
 // SetAckTimeout sets the acknowledgement timeout.
 func (c *Config) SetAckTimeout(d time.Duration) { c.ackTimeout = d }
 
+// FlushSubscriptions waits until the server knows of the journal's subscriptions.
+func (j *Journal) FlushSubscriptions(ctx context.Context) error { return j.sub.FlushWithContext(ctx) }
+
 // GiveLead hands this node's leaderships to another node.
 func GiveLead(ctx context.Context, j *Journal, next string) { j.cores.GiveLead(ctx, next) }
 

@@ -130,6 +130,9 @@ func TestExternalServerRestarts(t *testing.T) {
 	}
 	defer stop()
 	held := mustAppend(t, j, newEvent("a:b"))
+	if e := receive(t, heard); e.Seq != held.Seq {
+		t.Fatalf("the first entry is %d, want %d", e.Seq, held.Seq)
+	}
 	n.stop()
 
 	waiting := make(chan error, 1)
@@ -161,9 +164,6 @@ func TestExternalServerRestarts(t *testing.T) {
 	}
 	// Live resumes too. Prev reveals the missed events, and History returns them. The append that failed may
 	// have been stored as well.
-	if e := receive(t, heard); e.Seq != held.Seq {
-		t.Fatalf("the first entry is %d, want %d", e.Seq, held.Seq)
-	}
 	testkit.Eventually(t, "a live entry after appending up to this sequence", func() (uint64, bool) {
 		if len(heard) > 0 {
 			return last.Seq, true

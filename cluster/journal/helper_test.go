@@ -1,9 +1,11 @@
 package journal_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"os"
 	"strings"
 	"sync"
@@ -48,6 +50,10 @@ func open(tb testing.TB, change ...func(*journal.Config)) *journal.Journal {
 
 func openWith(tb testing.TB, cfg journal.Config) *journal.Journal {
 	tb.Helper()
+	if cfg.Cluster == nil { // a cluster needs the default timeouts to recover from elections
+		cfg.LeaseTTL = cmp.Or(cfg.LeaseTTL, time.Hour) // a shard with an expired lease saves nothing when it is closed
+		cfg.SetAckTimeout(testkit.Timeout)
+	}
 	j, err := journal.Open(tb.Context(), cfg)
 	if err != nil {
 		tb.Fatalf("opening the log: %v", err)
@@ -79,7 +85,12 @@ type natsServer struct {
 func startNATS(tb testing.TB) *natsServer {
 	tb.Helper()
 	testkit.Integration(tb)
-	return &natsServer{natstest.Serve(tb), tb}
+	// Move the server to a reserved port, so that no other test can take the port while the server is stopped.
+	s := natstest.Serve(tb)
+	s.Stop()
+	s.Options.Port = int(netip.MustParseAddrPort(freeAddr(tb)).Port())
+	s.Start()
+	return &natsServer{s, tb}
 }
 
 func (n *natsServer) start() { n.Start() }

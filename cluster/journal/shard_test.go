@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestShardOfIsFixed(t *testing.T) {
@@ -279,7 +280,10 @@ func TestUndecodableMessagesAreSkipped(t *testing.T) {
 	if w := deliveries(t, s, 1)[0]; w.Delivery.EventSeq != 1 {
 		t.Errorf("delivery %d comes, want 1", w.Delivery.EventSeq)
 	}
-	expectNothing(t, s.NextEvents)
+	testkit.EventuallyEqual(t, "the undecodable events to count as routed", 0, func() uint64 {
+		expectNothing(t, s.NextEvents) // the shard reads events only during this call
+		return status(t, j).Shards[shard].RouteLag
+	})
 	if p, err := j.ParkedNext(t.Context(), "crm", 0, 2); err != nil || len(p) != 1 || p[0].Delivery.EventSeq != 2 {
 		t.Errorf("parked are %v, %v; want delivery 2", p, err)
 	}
@@ -298,7 +302,6 @@ func TestUndecodableMessagesAreSkipped(t *testing.T) {
 	if _, err := j.EventAt(t.Context(), 1); err == nil {
 		t.Error("an event that cannot be read is read")
 	}
-	awaitRouteLag(t, j, shard, 0) // undecodable events count as routed
 	if got := status(t, j).Undecodable; got != 18 {
 		t.Errorf("%d unreadable records were counted, want 18", got)
 	}

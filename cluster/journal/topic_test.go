@@ -34,6 +34,7 @@ func join(t *testing.T, j *journal.Journal, knows ...string) subscriber {
 	if err != nil {
 		t.Fatal(err)
 	}
+	must(t, j.FlushSubscriptions(ctx)) // so that the next node's request for a snapshot reaches this one
 	return n
 }
 

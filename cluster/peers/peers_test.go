@@ -164,6 +164,7 @@ func startOverJetStream(tb testing.TB) testNode {
 	server := natstest.Serve(tb)
 	server.Stop()
 	server.Options.MaxPayload = 4 << 20 // as in the embedded server
+	server.Options.Port = -1            // any free port, because another test may have taken the old one
 	server.Start()
 	n := &network{}
 	start := func(name string) testNode {
