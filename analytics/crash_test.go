@@ -100,7 +100,7 @@ func TestCrashOfClickHouse(t *testing.T) {
 	r := run(t, store, log, killConfig())
 	for n := range kills {
 		target := r.Status().Position + mathrand.N(uint64(3*log.Few)) + 1
-		r.reaches(t, target, time.Minute)
+		r.reaches(t, min(target, uint64(log.Size)), time.Minute)
 		soon()
 		if err := syscall.Kill(server.PID(), syscall.SIGKILL); err != nil {
 			t.Fatal(err)

@@ -30,6 +30,9 @@ func withDatabase(t testing.TB, dsn, database string) string {
 		t.Fatal(err)
 	}
 	u.Path = "/" + database
+	query := u.Query()
+	query.Set("dial_timeout", testkit.Timeout.String()) // a busy engine may need more than the store's default
+	u.RawQuery = query.Encode()
 	return u.String()
 }
 

@@ -300,7 +300,7 @@ func TestCrashOfConnection(t *testing.T) {
 	cfg.BatchRecords = 200
 	r := run(t, openStore(t, through), log, cfg)
 	for range kills {
-		r.reaches(t, r.Status().Position+1, time.Minute)
+		r.reaches(t, min(r.Status().Position+1, uint64(log.Size)), time.Minute)
 		soon()
 		proxy.setCut(true)
 		proxy.setCut(false)

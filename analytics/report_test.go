@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // recorded returns a store that contains n generated records, and those records.
@@ -183,6 +184,14 @@ func TestOpen(t *testing.T) {
 func TestMigrate(t *testing.T) {
 	t.Parallel()
 	dsn := freshDSN(t)
+	// Ages are whole seconds, so a lock from the server's first second can appear older than the server.
+	server := connect(t, engine.start(t).DSN())
+	testkit.Eventually(t, "the server to be one second old", func() (uptime uint32, ok bool) {
+		if err := server.QueryRow(t.Context(), "SELECT uptime()").Scan(&uptime); err != nil {
+			t.Fatal(err)
+		}
+		return uptime, uptime > 0
+	})
 	var all sync.WaitGroup
 	for range 4 {
 		store := openStore(t, dsn)
@@ -239,11 +248,18 @@ func TestMigrationsAreLocked(t *testing.T) {
 		t.Errorf("with nothing to do it wants the lock: %v", err)
 	}
 	execute(t, conn, "TRUNCATE TABLE schema_versions")
-	ended, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
-	defer cancel()
-	if err := store.Migrate(ended); err == nil || !strings.Contains(err.Error(), "lock the schema") {
-		t.Errorf("while somebody else does it: %v", err)
-	}
+	store.StaleAfter(time.Hour)
+	wait := 300 * time.Millisecond
+	testkit.Eventually(t, "Migrate to give up on the lock", func() (string, bool) {
+		ctx, cancel := context.WithTimeout(t.Context(), wait)
+		defer cancel()
+		wait *= 2 // on a busy machine, the context can end before Migrate reaches the lock
+		err := store.Migrate(ctx)
+		if err == nil {
+			t.Fatal("Migrate succeeded while another process had the lock")
+		}
+		return err.Error(), strings.Contains(err.Error(), "lock the schema")
+	})
 	if s := status(); s.Version != 0 {
 		t.Errorf("it was done all the same: %+v", s)
 	}

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/wedsync/wedsync/analytics/embedded"
@@ -118,6 +119,9 @@ func binary(t *testing.T, help string) string {
 	script := "#!/bin/sh\n[ \"$1\" = local ] || exit 9\nshift\n" +
 		"if [ \"$1\" = --help ]; then echo '" + help + "'; exit 0; fi\n" +
 		embedded.ChildEnv + "=" + libraryPath(t) + " exec " + os.Args[0] + " \"$@\"\n"
+	// A process that another test forks while the file is open would make running the script fail with ETXTBSY.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	if err := os.WriteFile(path, []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}

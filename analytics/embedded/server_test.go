@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,6 +22,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/analytics/embedded"
+	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -90,10 +92,20 @@ func await(t *testing.T, what string, done <-chan struct{}) {
 	}
 }
 
+// reservedPort returns a port that no other test can take while the engine is stopped.
+func reservedPort(t *testing.T) int {
+	t.Helper()
+	addr, err := nodeproc.FreeAddress()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return int(netip.MustParseAddrPort(addr).Port())
+}
+
 func TestDataAndDSNOutliveAStop(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	s := start(t, embedded.Config{Dir: dir})
+	s := start(t, embedded.Config{Dir: dir, Port: reservedPort(t)})
 	if !strings.HasPrefix(s.Version(), "2") {
 		t.Errorf("version %q", s.Version())
 	}
@@ -277,7 +289,7 @@ func TestPortTaken(t *testing.T) {
 func TestLastPortTaken(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	s := start(t, embedded.Config{Dir: dir})
+	s := start(t, embedded.Config{Dir: dir, Port: reservedPort(t)})
 	stop(t, s)
 	l, err := net.Listen("tcp", "127.0.0.1:"+portOf(s.DSN()))
 	if err != nil {
