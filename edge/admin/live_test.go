@@ -90,7 +90,8 @@ func TestLivePagesReceiveUpdates(t *testing.T) {
 	b := n.signedIn(t, adminKey)
 	ctx := timeout(t)
 	one, other := b.listen(ctx, home+"/live"), b.listen(ctx, home+"/live")
-	page := b.listen(ctx, "/admin/integration/a/live")
+	// The two parts can change in either order, so each is read from its own stream.
+	health, actions := b.listen(ctx, "/admin/integration/a/live"), b.listen(ctx, "/admin/integration/a/live")
 	one.next("fleet", "row-a")
 	if badge := other.next("badge-fleet", ""); strings.Contains(badge, "not working") {
 		t.Errorf("nothing fails, and the navigation has %s", badge)
@@ -98,8 +99,8 @@ func TestLivePagesReceiveUpdates(t *testing.T) {
 	must(t, n.registry.Pause(t.Context(), "a", event.Pause{Reason: "moving house", By: "system", At: time.Now()}))
 	one.next("fleet", "Moving house")
 	other.next("badge-fleet", "1<span class=\"hidden\"> integration is not working")
-	page.next("health", "Moving house")
-	page.next("actions", "Resume")
+	health.next("health", "Moving house")
+	actions.next("actions", "Resume")
 }
 
 // A compressed stream can still be read one part at a time.

@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // Pending deliveries can be found by couple, vendor and event, and an incident lists its impact. A supplier's
@@ -67,10 +68,14 @@ func TestPendingDeliveriesAndIncidentImpact(t *testing.T) {
 		if c.key != "" {
 			header = []string{"Authorization", c.key}
 		}
-		got := n.do(t, "GET", c.path, "", header...)
-		if got.status != 200 || !strings.Contains(got.body, c.want) || strings.Contains(got.body, c.hidden) {
-			t.Errorf("%s: %d %s, want %s without %s", c.path, got.status, got.body, c.want, c.hidden)
-		}
+		// Wedding details that are not read within half a second follow in a later response.
+		testkit.Eventually(t, c.path+" to contain "+c.want, func() (answer, bool) {
+			got := n.do(t, "GET", c.path, "", header...)
+			if got.status == 200 && strings.Contains(got.body, c.hidden) {
+				t.Fatalf("%s: %s, want it without %s", c.path, got.body, c.hidden)
+			}
+			return got, got.status == 200 && strings.Contains(got.body, c.want)
+		})
 	}
 }
 

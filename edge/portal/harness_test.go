@@ -30,6 +30,7 @@ import (
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/ingest"
 	"github.com/wedsync/wedsync/edge/portal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -117,6 +118,10 @@ func startLimited(t *testing.T, limits event.OwnerLimits, change ...func(*portal
 	must(t, err)
 	n.engine.Start()
 	t.Cleanup(func() { must(t, n.engine.Stop(context.Background())) })
+	testkit.Eventually(t, "the node to own its shards", func() ([2]int, bool) {
+		held, wanted := n.engine.Ready()
+		return [2]int{held, wanted}, wanted > 0 && held == wanted
+	})
 	// Calendars drop past weddings, so their clock stays before the dates that the tests use.
 	today := func() time.Time { return time.Date(2027, time.January, 1, 0, 0, 0, 0, time.UTC) }
 	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{Bucket: buckets["config"], Codes: buckets["answers"], History: n.journal, Owners: n.registry, Logger: zerolog.Nop(), Now: today})

@@ -2,6 +2,7 @@ package portal_test
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -144,11 +145,20 @@ func TestSupplierIsNotifiedOfOutage(t *testing.T) {
 	alice.post("/portal/notify", form).shows(t, "Code eingeben")
 	alice.post("/portal/notify/confirm", url.Values{"code": {sixDigits.FindString(string(mail.Received()[0].Body))}}).shows(t, "E-Mail: alice@example.com")
 	alice.post("/portal/connect/webhook", url.Values{"settings.url": {n.sim.URL()}}).shows(t, "Verbunden.")
+	all := n.registry.Integrations()
+	system := all[slices.IndexFunc(all, func(in event.Integration) bool { return in.Vendor == "webhook" })].ID
 	n.sim.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
 	n.publish(t, "42", "booking.updated", `{"coupleId":"c1"}`)
-	testkit.Eventually(t, "the circuit breaker to open", func() ([]event.Health, bool) {
-		all := n.engine.Healths(t.Context())
-		return all, slices.ContainsFunc(all, func(h event.Health) bool { return h.State == event.Open })
+	// The outage begins when the new state is announced, which can be later than Healths reports it.
+	testkit.Eventually(t, "the open circuit breaker to be announced", func() (string, bool) {
+		last, err := n.journal.HistoryLast(t.Context(), event.HealthChannel+system, 1)
+		must(t, err)
+		if len(last) == 0 {
+			return "", false
+		}
+		var ev struct{ Payload event.Health }
+		must(t, json.Unmarshal(last[0].Data, &ev))
+		return string(last[0].Data), ev.Payload.State == event.Open
 	})
 	n.later.Store(int64(time.Hour))
 	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
