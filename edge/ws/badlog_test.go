@@ -5,6 +5,7 @@ import (
 	"errors"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/ws"
@@ -71,11 +72,13 @@ func (l *badLog) History(ctx context.Context, channel string, after uint64, limi
 	return l.Journal.History(ctx, channel, after, limit)
 }
 
+// startBad starts a node on a badLog. The sweep is off unless a test sets CheckInterval, because it would repair
+// the gaps that the tests create.
 func startBad(t *testing.T, change ...func(*ws.Config)) (*node, *badLog) {
 	t.Helper()
 	j := openJournal(t)
 	l := &badLog{Journal: j}
-	n := startNode(t, j, append([]func(*ws.Config){func(c *ws.Config) { c.Log = l }}, change...)...)
+	n := startNode(t, j, append([]func(*ws.Config){func(c *ws.Config) { c.Log, c.CheckInterval = l, time.Hour }}, change...)...)
 	return n, l
 }
 

@@ -208,6 +208,7 @@ func TestHistoryThatLags(t *testing.T) {
 	t.Run("unseen until the next event", func(t *testing.T) {
 		// Event 4 arrives without subscribers, so only a later event can reveal that it is missing.
 		watcher.ok(fmt.Sprintf(`"unsubscribe":{"channel":%q}`, channel))
+		waitMetric(t, n, 0, "wedsync_ws_feeds") // the earlier subtests' clients have left too
 		from := publishN(n, channel, 4, 5)[0]
 		res := dialConnected(t, n, all(t))
 		got := res.recover(channel, from-1, start.Epoch)

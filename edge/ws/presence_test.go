@@ -60,7 +60,7 @@ func (n clusterMember) Ask(ctx context.Context, node, kind string, body []byte) 
 	n.cluster.mu.Lock()
 	h, away := n.cluster.handlers[node][kind], n.cluster.away == node
 	n.cluster.mu.Unlock()
-	if away {
+	if away || h == nil { // a test may remove a node after Others has listed it
 		return nil, peers.ErrUnreachable
 	}
 	return h(ctx, n.name, body)
@@ -116,7 +116,8 @@ func (c *rawConn) wantArrival(user string, left bool) string {
 
 func TestPresence(t *testing.T) {
 	t.Parallel()
-	s, nodes := startCluster(t, []string{"n1", "n2", "n3"})
+	// The first sweep would query the nodes that started later, and could report a join ahead of its broadcast.
+	s, nodes := startCluster(t, []string{"n1", "n2", "n3"}, func(c *ws.Config) { c.CheckInterval = time.Hour })
 	here, there := dialRaw(t, nodes[0].addr), dialRaw(t, nodes[1].addr)
 	id := here.connect(watchToken(t, "bride")).Client
 	here.joinLeave(channel)

@@ -276,12 +276,12 @@ func TestSDKRenewsItsToken(t *testing.T) {
 	s := startSDK(t)
 	s.do("connect", "url", n.url, "token", short, "renew", true)
 	s.want("connected", "connecting")
+	s.want("token_wanted") // the SDK waits for the reply, so no further request can interrupt the subscription
 	s.subscribe(channel)
 	for range 2 { // each token is renewed on the same connection
-		s.want("token_wanted")
 		s.do("token", "token", short)
+		s.want("token_wanted")
 	}
-	s.want("token_wanted")
 	s.do("token", "token", grant(t, "u", time.Hour, []string{"**"}, nil))
 	n.publish(channel, `{"n":1}`)
 	s.want("publication")

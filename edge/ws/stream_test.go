@@ -175,6 +175,7 @@ func TestSSEIDs(t *testing.T) {
 	publishN(n, channel, 1, 3)
 	l.wantNumbers(1, 1)
 	second := l.id
+	l.wantNumbers(2, 3) // proves that the feed has them; otherwise they would arrive live after the reconnect
 	for id, missed := range map[string]int{first: 3, second: 2} {
 		back := listen(t, n, ws.PathSSE, connect, "Last-Event-ID", id)
 		s := back.mustNext().GetConnect().GetSubs()[channel]

@@ -124,7 +124,10 @@ func (h lossyLog) History(ctx context.Context, channel string, after uint64, lim
 func TestInsufficientState(t *testing.T) {
 	t.Parallel()
 	j := openJournal(t)
-	n := startNode(t, j, func(c *ws.Config) { c.Log = lossyLog{j, make(chan struct{})} })
+	n := startNode(t, j, func(c *ws.Config) {
+		c.Log = lossyLog{j, make(chan struct{})}
+		c.CheckInterval = time.Hour // a sweep would repair the gap without the client
+	})
 	c := dial(t, wsclient.Config{URL: n.url, Token: token(t, "u", 0, "**")})
 	box := newInbox(t)
 	box.subscribe(c, channel, nil)
