@@ -103,8 +103,10 @@ func TestUseDoesNotWaitForTheLog(t *testing.T) {
 		must(t, err)
 		_, err = r.Find(text.Reveal())
 		must(t, err)
+		if i == 0 {
+			<-tried // the first use has left the queue
+		}
 	}
-	<-tried
 	for _, k := range r.Keys(by) {
 		if k.LastUsedAt.IsZero() {
 			t.Errorf("%s was not used", k.Name)

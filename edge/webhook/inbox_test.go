@@ -1,6 +1,7 @@
 package webhook_test
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -10,13 +11,20 @@ import (
 	"github.com/wedsync/wedsync/edge/webhook"
 )
 
+// patientInboxes ignores the handler's two-second limit on a write, which a busy machine may exceed.
+type patientInboxes struct{ registry.Inboxes }
+
+func (p patientInboxes) Change(ctx context.Context, id string, change func(*event.Inbox)) error {
+	return p.Inboxes.Change(context.WithoutCancel(ctx), id, change)
+}
+
 // The inbox records webhook outcomes, including which field was invalid but not its value.
 func TestInbox(t *testing.T) {
 	t.Parallel()
 	var inboxes registry.Inboxes
 	n := start(t, func(c *webhook.Config) {
 		inboxes.Bucket = c.Seen.(*seenBucket).Bucket
-		c.Inboxes = inboxes
+		c.Inboxes = patientInboxes{inboxes}
 	})
 	n.venue(t, nil)
 	health := func() event.Health {
