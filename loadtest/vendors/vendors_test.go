@@ -98,7 +98,8 @@ func postShoot(tb testing.TB, v *vendors.StudioCloud, id string) (int, http.Head
 
 func TestStartAll(t *testing.T) {
 	t.Parallel()
-	set, err := vendors.StartAll(t.Context(), vendors.Config{})
+	// After Close, another test's server could take an ephemeral port and respond in the simulator's place.
+	set, err := vendors.StartAll(t.Context(), vendors.Config{Port: freeRange(t, 10_000, len(externalVendors(t))+1)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -138,12 +139,13 @@ func TestStartAll(t *testing.T) {
 }
 
 // freeRange returns the first of n consecutive free ports. It chooses them below the ephemeral range, so that
-// other tests' connections and listeners cannot take one before the caller does.
-func freeRange(t *testing.T, n int) int {
+// other tests' connections and listeners cannot take one before the caller does. The search covers
+// 3,000 ports from lowest. Parallel tests must search different ranges, and package nodeproc uses 16,000 and up.
+func freeRange(t *testing.T, lowest, n int) int {
 	t.Helper()
 	var listen net.ListenConfig
 	for range 50 {
-		base := 20_000 + rand.IntN(10_000)
+		base := lowest + rand.IntN(3000-n)
 		free := true
 		for port := base; free && port < base+n; port++ {
 			ln, err := listen.Listen(t.Context(), "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
@@ -174,7 +176,7 @@ func externalVendors(t *testing.T) []string {
 func TestFixedPorts(t *testing.T) {
 	t.Parallel()
 	ports := len(externalVendors(t)) + 1 // the mail server has two
-	base := freeRange(t, ports)
+	base := freeRange(t, 13_000, ports)
 	set, err := vendors.StartAll(t.Context(), vendors.Config{Port: base})
 	if err != nil {
 		t.Fatal(err)
@@ -200,7 +202,7 @@ func TestFixedPorts(t *testing.T) {
 		t.Error("the secrets change from start to start")
 	}
 	for offset := range ports { // with one port in use, StartAll must fail and close the simulators that it started
-		at := freeRange(t, ports)
+		at := freeRange(t, 13_000, ports)
 		var listen net.ListenConfig
 		ln, err := listen.Listen(t.Context(), "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(at+offset)))
 		if err != nil {
