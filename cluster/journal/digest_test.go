@@ -191,3 +191,19 @@ func TestLargeDigestIsSplit(t *testing.T) {
 	}
 	expectNothing(t, s.NextDeliveries)
 }
+
+// A member that is routed again after its digest was released opens a second digest, which must not block the shard.
+func TestRepeatedDigestMemberIsReleased(t *testing.T) {
+	t.Parallel()
+	j := open(t)
+	s := mustShard(t, j, j.ShardOf("crm"))
+	d := newHeld(7, "crm", "", evening)
+	d.Digest, d.Sequenced = []uint64{7}, true
+	for _, id := range []string{"first", "repeat"} {
+		if _, err := j.Queue("crm").Append(t.Context(), id, []*event.Delivery{d}); err != nil {
+			t.Fatal(err)
+		}
+		release(t, s, evening)
+	}
+	deliveries(t, s, 2)
+}

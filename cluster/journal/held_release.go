@@ -140,29 +140,38 @@ func (s *Shard) move(ctx context.Context, subject heldSubject, held []Parked, jo
 			}
 		}
 		if one != nil {
-			return s.close(ctx, one, subject.name, told, joiner)
+			return s.close(ctx, one, held[0].Seq, subject.name, told, joiner)
 		}
 	}
-	for i, h := range held {
-		prefix := heldPrefix
-		if h.Delivery.Sequenced { // if it is held twice, it must be released twice, or its lane could end on an older one
-			prefix += strconv.FormatUint(h.Seq, 10) + ":"
-		}
-		if _, err := s.j.putWork(ctx, "releasing", prefix, s.j.workSubject, ds[i:i+1]); err != nil {
-			return err
-		}
-		if err := s.j.Unpark(ctx, h.Seq); err != nil {
+	for _, h := range held {
+		if err := s.enqueue(ctx, h); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// enqueue moves one held entry to the work queue.
+func (s *Shard) enqueue(ctx context.Context, h Parked) error {
+	prefix := heldPrefix
+	if h.Delivery.Sequenced {
+		prefix = entryPrefix(prefix, h.Seq)
+	}
+	if _, err := s.j.putWork(ctx, "releasing", prefix, s.j.workSubject, []*event.Delivery{h.Delivery}); err != nil {
+		return err
+	}
+	return s.j.Unpark(ctx, h.Seq)
+}
+
+// entryPrefix makes a message id specific to one held entry. A delivery that is held twice must be released twice, or
+// its lane could end on an older one.
+func entryPrefix(prefix string, seq uint64) string { return prefix + strconv.FormatUint(seq, 10) + ":" }
+
 // close stores a digest beside its members. That fixes its contents and its ID, even if a crash interrupts the release
-// and more members arrive.
-func (s *Shard) close(ctx context.Context, digest *event.Delivery, open, told string, joiner Joiner) error {
+// and more members arrive. first is the position of its first member.
+func (s *Shard) close(ctx context.Context, digest *event.Delivery, first uint64, open, told string, joiner Joiner) error {
 	subject := func(*event.Delivery) string { return told }
-	if _, err := s.j.putWork(ctx, "closing a digest", toldPrefix, subject, []*event.Delivery{digest}); err != nil {
+	if _, err := s.j.putWork(ctx, "closing a digest", entryPrefix(toldPrefix, first), subject, []*event.Delivery{digest}); err != nil {
 		return err
 	}
 	held, err := s.j.deliveriesOf(ctx, told, 0, MaxJoined)
@@ -199,10 +208,7 @@ func (s *Shard) releaseDigests(ctx context.Context, digests []Parked, open strin
 		if _, err := s.j.removeWork(ctx, seqs); err != nil { // in any order, because the digest replaces them all
 			return err
 		}
-		if _, err := s.j.putWork(ctx, "releasing", heldPrefix, s.j.workSubject, []*event.Delivery{digest.Delivery}); err != nil {
-			return err
-		}
-		if err := s.j.Unpark(ctx, digest.Seq); err != nil {
+		if err := s.enqueue(ctx, digest); err != nil {
 			return err
 		}
 	}
