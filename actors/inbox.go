@@ -96,6 +96,10 @@ func (in *integration) step(input core.InboxInput) {
 // sync starts a worker that uses the log for the Inbox. The first one also reads the previous actor's state.
 func (in *integration) sync(op core.Sync) {
 	first := !in.inbox.Ready()
+	var waiting []func()
+	if op.Look {
+		waiting, in.whenLooked = in.whenLooked, nil
+	}
 	in.workExclusively(func(ctx context.Context) func() {
 		var retries core.Retries
 		var health *event.Health
@@ -114,25 +118,28 @@ func (in *integration) sync(op core.Sync) {
 			in.step(result)
 			if first {
 				in.restoreHealth(health)
-				in.becameReady()
+				waiting, in.whenReady = append(waiting, in.whenReady...), nil
+			}
+			for _, do := range waiting {
+				do()
 			}
 		}
 	})
 }
 
-// onceReady runs do as soon as the previous actor's state has been restored.
-func (in *integration) onceReady(do func()) {
-	if in.whenReady = append(in.whenReady, do); in.inbox.Ready() {
-		in.becameReady()
-	}
+// afterLook runs do once the Inbox has read what is in the log now.
+func (in *integration) afterLook(do func()) {
+	in.whenLooked = append(in.whenLooked, do)
+	in.step(core.Look{})
 }
 
-func (in *integration) becameReady() {
-	waiting := in.whenReady
-	in.whenReady = nil
-	for _, do := range waiting {
+// onceReady runs do as soon as the previous actor's state has been restored.
+func (in *integration) onceReady(do func()) {
+	if in.inbox.Ready() {
 		do()
+		return
 	}
+	in.whenReady = append(in.whenReady, do)
 }
 
 // wake notifies an integration's actor, on any node, that a client has added deliveries to the log, so that no later

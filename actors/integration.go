@@ -40,6 +40,7 @@ type integration struct {
 	bytes      int // the Inbox's share of System.inMemory
 	exclusive  exclusiveWorkers
 	whenReady  []func() // requests that wait until the previous actor's state has been restored
+	whenLooked []func() // see afterLook
 	nextExpiry time.Time
 
 	breaker    delivery.Breaker

@@ -56,10 +56,12 @@ func (in *integration) attempted(t *core.Task, a *attempt) {
 	switch v.Kind {
 	case adapter.KindDelivered:
 		in.sys.metrics.deliveries.WithLabelValues(d.Vendor, string(event.Delivered)).Inc()
-		if len(v.Left) > 0 {
-			in.step(core.Look{})
+		finish := core.Finish{Task: t, Result: core.Result{Delivery: d, Record: a.record, Profile: v.Kept}}
+		if len(v.Left) > 0 { // the lane's next delivery must find the copies for the recipients that were not reached
+			in.afterLook(func() { in.step(finish) })
+		} else {
+			in.step(finish)
 		}
-		in.step(core.Finish{Task: t, Result: core.Result{Delivery: d, Record: a.record, Profile: v.Kept}})
 	case adapter.KindDead:
 		outcome := event.Dead
 		if v.Reason == event.ReasonUnsupported {
