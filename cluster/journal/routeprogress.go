@@ -195,6 +195,12 @@ func (r *routeProgress) save(ctx context.Context) {
 			r.s.j.log.Warn().Int("shard", r.s.number).Msg("another node has taken over the shard and saved its routing progress")
 			r.s.end(ErrTaken)
 			return
+		case errors.Is(err, ErrTooLarge), errors.Is(err, ErrFull): // a later mark has fewer open events
+			r.s.j.log.Warn().Err(err).Int("shard", r.s.number).Msg("the log has no room for the shard's routing progress; retrying")
+			jsclient.Pause(ctx, retryEvery)
+			r.mu.Lock()
+			data = r.encode()
+			r.mu.Unlock()
 		case tries == 1:
 			r.s.j.log.Warn().Err(err).Int("shard", r.s.number).Msg("failed to save the shard's routing progress; retrying")
 		}

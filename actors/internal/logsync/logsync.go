@@ -98,10 +98,15 @@ func (l *Log) record(ctx context.Context, results []core.Result, urgent bool) er
 	clients := slices.DeleteFunc(slices.Clone(results), func(r core.Result) bool { return r.Delivery.Profile == "" })
 	return eachLane(clients, func(r core.Result) string { return r.Delivery.Lane() }, func(lane []core.Result) error {
 		for _, r := range lane {
-			if err := l.persist(ctx, "saving the outcome of a profile", func(ctx context.Context) error {
+			full, err := l.unlessFull(ctx, "saving the outcome of a profile", func(ctx context.Context) error {
 				return l.Profiles.Finish(ctx, r.Delivery, r.Record.Result, r.Profile)
-			}); err != nil {
+			})
+			if err != nil {
 				return err
+			}
+			if full { // waiting for room would stop all of the integration's deliveries
+				l.Log.Error().Str("integration", l.integration).Str("delivery_id", r.Delivery.ID).
+					Msg("the log has no room for the outcome of a client profile; its sync will keep showing it as pending")
 			}
 		}
 		return nil

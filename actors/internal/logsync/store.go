@@ -92,13 +92,13 @@ func (l *Log) admit(ctx context.Context, w *write) (refused *event.DeliveryRecor
 	return batch.Records[0], false, nil
 }
 
-// unlessFull is like persist, but gives up if the log is full. Only the Inbox can make room, by sending deliveries.
+// unlessFull is like persist, but gives up if the log is full. The Inbox must go on, because sending makes room.
 func (l *Log) unlessFull(ctx context.Context, what string, do func(context.Context) error) (full bool, err error) {
 	err = l.persist(ctx, what, func(ctx context.Context) error {
 		err := do(ctx)
 		if full = errors.Is(err, journal.ErrFull); full {
 			l.Retried.Inc()
-			l.fullLog.Warn().Err(err).Msg(what + ": the log request failed; retrying")
+			l.fullLog.Warn().Err(err).Msg(what + ": the log is full")
 			return nil
 		}
 		return err
