@@ -43,6 +43,8 @@ func (in *integration) startAttempt(t *core.Task, probe bool) {
 		t.Retry.Spent, t.Retry.Postponed = d.Failed.Times-1, d.Failed.Times-1
 	}
 	started := in.workExclusively(func(ctx context.Context) func() {
+		in.own.calls.Add(1)
+		defer in.own.calls.Add(-1)
 		if !in.own.valid() { // the process may have been stalled since the last check
 			in.sys.gate.Release(in.id)
 			return func() { in.withheld(t, probe) }

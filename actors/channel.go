@@ -47,10 +47,10 @@ func (ch *channel) Receive(c actor.Context) {
 	default:
 		return
 	}
-	for len(ch.child.events) > 0 && !ch.busy && ch.own.valid() {
+	for len(ch.child.events) > 0 && !ch.busy && !ch.own.draining.Load() && ch.own.mayAct() {
 		ch.route()
 	}
-	if asked && len(ch.child.events) == 0 || ch.own.closing.Load() && !ch.busy {
+	if asked && len(ch.child.events) == 0 || ch.own.draining.Load() && !ch.busy {
 		c.Send(ch.parent, idle{child: ch.child, seen: ch.child.seen})
 	}
 }

@@ -61,7 +61,7 @@ func (s *System) TellFailuresOnce(ctx context.Context) (told bool, err error) {
 func (s *System) TellOutagesOnce(ctx context.Context) error { return s.notices.NotifyOutages(ctx) }
 
 // Offered returns the number of deliveries that keep their events open.
-func (s *System) Offered() int64 { return s.offered.Load() }
+func (s *System) Offered() int64 { return s.countOffered() }
 
 // Mailboxes returns the number of shards whose actors are running, including those that are being handed over.
 func (s *System) Mailboxes() (n int) {

@@ -149,7 +149,7 @@ func (in *integration) proceed() {
 	}
 	in.announce()
 	in.observe()
-	if in.own.closing.Load() && in.inFlight == 0 && in.inbox.Drained() && !in.announcing {
+	if in.own.draining.Load() && in.inFlight == 0 && in.inbox.Drained() && !in.announcing {
 		in.sys.root.Send(in.parent, idle{child: in.child, seen: in.child.seen})
 	}
 }

@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"sync/atomic"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/status"
@@ -23,11 +24,11 @@ type (
 		seen  uint64
 	}
 
-	// resume reports that the lease is valid again, so that work can continue.
+	// resume reports that the lease is valid again, or that the handover has begun.
 	resume struct{}
-	// drain starts the handover of a shard. Each child replies with idle when the log has all that its successor
-	// needs. The shard then closes done.
-	drain struct{ done chan struct{} }
+	// drain ends the handover of a shard. Each child replies with idle when the log has all that its successor
+	// needs. The shard then sets done.
+	drain struct{ done *atomic.Bool }
 
 	// callback is a function that a worker or a timer asks its actor to run. The actor ignores it if it has restarted
 	// since.

@@ -50,7 +50,7 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 	queued := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "wedsync_integrations_queued", Help: "Integrations that have a delivery ready and are waiting for a free call slot."},
 		func() float64 { return float64(s.gate.Waiting()) })
 	direct := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "wedsync_deliveries_direct", Help: "Deliveries in progress that bypass the work queue."},
-		func() float64 { return float64(s.offered.Load()) })
+		func() float64 { return float64(s.countOffered()) })
 	shards := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "wedsync_shards_held", Help: "Shards that this node owns."},
 		func() float64 { held, _ := s.Ready(); return float64(held) })
 	limits := prometheus.NewCounterVec(prometheus.CounterOpts{

@@ -2,6 +2,7 @@ package actors
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/core"
@@ -25,8 +26,7 @@ func (s *shard) step(input core.OutboxInput) {
 			s.standIn(e)
 		}
 	}
-	s.sys.offered.Add(int64(s.outbox.Pending() - s.pending))
-	s.pending = s.outbox.Pending()
+	s.sys.offered[s.own.shard].Store(int64(s.outbox.Pending()))
 	if at := s.outbox.Wake(); !at.IsZero() {
 		s.setAlarm(at, now, func() { s.step(core.Tick{}) })
 	}
@@ -35,13 +35,30 @@ func (s *shard) step(input core.OutboxInput) {
 // checkOwner finds out why no node was listening for an offer. Either the integration's shard is between owners, or
 // its owner runs an earlier release.
 func (s *shard) checkOwner(link core.Link) {
+	to := s.sys.cfg.Journal.ShardOf(link.Integration)
+	waiting, checking := s.bounces[to]
+	if !slices.Contains(waiting, link) {
+		s.bounces[to] = append(waiting, link)
+	}
+	if checking {
+		return
+	}
 	s.work(func(ctx context.Context) func() {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
-		old, err := s.sys.cfg.Journal.HasOldOwner(ctx, s.sys.cfg.Journal.ShardOf(link.Integration))
-		return func() { s.step(core.Absent{Link: link, OldOwner: old && err == nil}) }
+		pause(ctx, collectBounces)
+		old, err := s.sys.cfg.Journal.HasOldOwner(ctx, to)
+		return func() {
+			for _, link := range s.bounces[to] {
+				s.step(core.Absent{Link: link, OldOwner: old && err == nil})
+			}
+			delete(s.bounces, to)
+		}
 	})
 }
+
+// collectBounces is how long checkOwner waits for other links that can share its request to the log.
+const collectBounces = 10 * time.Millisecond
 
 // standIn writes deliveries to the queue of an integration whose node runs an earlier release.
 func (s *shard) standIn(e core.StandIn) {

@@ -24,13 +24,15 @@ const (
 // starts while the lease is not valid, for example during a leader election in the log. Work resumes when the
 // lease is valid again.
 type ownership struct {
-	sys     *System
-	shard   int
-	queue   *journal.Shard
-	lease   *journal.Lease
-	closing atomic.Bool // the shard is being handed over, so no new attempt starts
-	broken  atomic.Bool // an actor lost its in-memory state, so the shard must be taken over again
-	lapsed  atomic.Bool // an actor is waiting for the lease to become valid again
+	sys      *System
+	shard    int
+	queue    *journal.Shard
+	lease    *journal.Lease
+	closing  atomic.Bool  // the shard is being handed over, so no new attempt starts
+	draining atomic.Bool  // the last attempt has ended, so the actors store their work and stop
+	calls    atomic.Int64 // attempts in progress
+	broken   atomic.Bool  // an actor lost its in-memory state, so the shard must be taken over again
+	lapsed   atomic.Bool  // an actor is waiting for the lease to become valid again
 
 	workers *workers
 	events  *credit
@@ -123,7 +125,7 @@ func (o *ownership) feed(pull func() (message any, err error)) {
 	for {
 		message, err := pull()
 		switch {
-		case o.closing.Load(), errors.Is(err, journal.ErrLost):
+		case o.draining.Load(), errors.Is(err, journal.ErrLost):
 			return
 		case errors.Is(err, journal.ErrTaken):
 			o.markBroken()
@@ -201,15 +203,22 @@ func pause(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// end stops reading, lets the shard's actors finish their calls and store their deliveries until ctx is done, and
-// then stops them. Unfinished work stays in the log for the next owner.
+// end hands the shard over, in two steps that last until ctx is done at most. While the attempts in progress finish,
+// the shard keeps routing events and storing offers, so a slow vendor holds up no other shard. Then the actors store
+// their work and stop. Unfinished work stays in the log for the next owner.
 func (o *ownership) end(ctx context.Context) {
 	o.closing.Store(true)
+	o.sys.root.Send(o.pid, resume{})
+	drained := o.await(ctx, func() bool { return o.calls.Load() == 0 })
+	o.draining.Store(true)
 	o.stop()
 	o.readers.Wait()
-	drained := o.drain(ctx)
+	var done atomic.Bool
+	o.sys.root.Send(o.pid, drain{&done})
+	drained = drained && o.await(ctx, done.Load)
 	o.sys.mailboxes[o.shard].Store(nil)
 	_ = o.sys.root.StopFuture(o.pid).Wait()
+	o.sys.offered[o.shard].Store(0)
 	if !drained {
 		o.workers.cancel()
 	}
@@ -218,29 +227,23 @@ func (o *ownership) end(ctx context.Context) {
 	o.queue.Close()
 }
 
-// leaseGrace is how long a handover waits for a lease that is not valid, for example during an election in the log.
-const leaseGrace = 2 * time.Second
+const (
+	// leaseGrace is how long a handover waits for a lease that is not valid, for example during an election in the log.
+	leaseGrace = 2 * time.Second
+	// handoverPoll is the interval at which a handover checks its progress.
+	handoverPoll = 2 * time.Millisecond
+)
 
-// drain waits until the shard's actors have stored their work, and reports whether they did. Without a lease they
-// cannot.
-func (o *ownership) drain(ctx context.Context) bool {
-	done := make(chan struct{})
-	o.sys.root.Send(o.pid, drain{done})
-	for !o.over() {
-		changed := o.lease.Changed()
-		var expired <-chan time.Time
-		if !o.lease.Valid() {
-			expired = time.After(leaseGrace)
+// await waits until done returns true, and reports whether it did. It gives up without a lease, because the actors
+// then cannot store anything.
+func (o *ownership) await(ctx context.Context, done func() bool) bool {
+	for valid := time.Now(); !done(); {
+		if o.lease.Valid() {
+			valid = time.Now()
 		}
-		select {
-		case <-done:
-			return true
-		case <-changed:
-		case <-expired:
-			return false
-		case <-ctx.Done():
+		if o.over() || time.Since(valid) > leaseGrace || !pause(ctx, handoverPoll) {
 			return false
 		}
 	}
-	return false
+	return true
 }

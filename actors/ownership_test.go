@@ -94,3 +94,25 @@ func TestHandoverLeavesUnroutedEvents(t *testing.T) {
 	n.boot(withoutShares)
 	inOrder(t, s.waitFirsts(t, events))
 }
+
+// While a handover waits for a slow call, the shard keeps storing offers, so that their events do not stay open.
+func TestSlowCallInAHandoverKeepsNoEventOpen(t *testing.T) {
+	t.Parallel()
+	n, s := start(t, func(c *actors.Config) { c.Timeout = 2 * testkit.Timeout }), newSink(t)
+	n.connect("studio", s)
+	called, answer := make(chan struct{}), make(chan struct{})
+	signal := sync.OnceFunc(func() { close(called) })
+	s.answers(func(receipt) int { signal(); <-answer; return http.StatusOK })
+	n.publish("studio", "l", 0, 1)
+	<-called
+	leaves := n.journal.ShardOf("studio")
+	n.placement.place(func(shard int) string { return map[bool]string{true: n.name}[shard != leaves] })
+	n.awaitShards()
+	n.publish("studio", "l", 1, 9)
+	n.awaitParked("studio", 10)
+	testkit.EventuallyEqual(t, "the number of offered deliveries", 0, n.Offered)
+
+	close(answer)
+	n.placement.set(n.name)
+	inOrder(t, s.waitFirsts(t, 10))
+}

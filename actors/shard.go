@@ -27,10 +27,10 @@ type shard struct {
 
 	outbox  *core.Outbox
 	open    map[uint64]*journal.RoutedEvent // the events that are not routed yet, by sequence
-	pending int                             // the Outbox's share of System.offered
+	bounces map[int][]core.Link             // by shard, the links that are waiting for checkOwner
 
-	drained  chan struct{} // not nil once the handover has begun
-	giveUpAt time.Time     // when the handover stops waiting for acknowledgements
+	drained  *atomic.Bool // not nil once the shard is draining
+	giveUpAt time.Time    // when the handover stops waiting for acknowledgements
 }
 
 // child is what a shard knows about one of its actors.
@@ -40,7 +40,7 @@ type child struct {
 	sent      uint64      // work messages sent to the actor
 	last      time.Time   // when it last got work, or was asked whether it is idle
 	restartAt time.Time   // when it restarts after its last panic
-	refused   []core.Link // links whose offers arrived during the handover
+	refused   []core.Link // links whose offers arrived while the shard was draining
 
 	// The remaining fields belong to the actor, and outlive its restarts.
 	seen      uint64                 // work messages received
@@ -54,7 +54,7 @@ var _ actor.SupervisorStrategy = (*shard)(nil)
 func newShard(own *ownership) *shard {
 	return &shard{
 		incarnation: newIncarnation(own), channels: map[string]*child{}, integrations: map[string]*child{}, byPID: map[string]*child{},
-		outbox: core.NewOutbox(own.shard, own.lease.Epoch), open: map[uint64]*journal.RoutedEvent{},
+		outbox: core.NewOutbox(own.shard, own.lease.Epoch), open: map[uint64]*journal.RoutedEvent{}, bounces: map[int][]core.Link{},
 	}
 }
 
@@ -132,7 +132,6 @@ func (s *shard) broadcast(message any) {
 func (s *shard) stop() {
 	s.ticker.Stop()
 	s.stopAlarm()
-	s.sys.offered.Add(-int64(s.pending))
 }
 
 // route sends events to the actors of their channels.
@@ -147,14 +146,14 @@ func (s *shard) route(events []*journal.RoutedEvent) {
 	}
 }
 
-// assign sends work to an integration's actor, unless the shard is being handed over.
+// assign sends work to an integration's actor, unless the shard is draining.
 func (s *shard) assign(id string, message core.InboxInput) {
 	if s.drained == nil {
 		s.send(s.integrationActor(id), message)
 	}
 }
 
-// forward passes an offer on to its integration. During a handover, the offer is refused once the integration has
+// forward passes an offer on to its integration. While the shard is draining, the offer is refused once the integration has
 // acknowledged all that it can.
 func (s *shard) forward(m core.Offer) {
 	switch ch := s.integrations[m.Link.Integration]; {
@@ -245,7 +244,7 @@ func (s *shard) stopChild(ch *child) {
 // flushTimeout is how long a handover waits for other shards to acknowledge this shard's offers.
 const flushTimeout = 2 * time.Second
 
-// beginDrain starts the handover. A child that is waiting for its restart has nothing to store.
+// beginDrain asks the children to store their work. A child that is waiting for its restart has nothing to store.
 func (s *shard) beginDrain(m drain) {
 	s.drained, s.giveUpAt = m.done, time.Now().Add(flushTimeout)
 	for _, ch := range s.byPID {
@@ -259,11 +258,9 @@ func (s *shard) beginDrain(m drain) {
 
 // finishDrain ends the handover when all children have stopped and the Outbox is empty.
 func (s *shard) finishDrain() {
-	if s.giveUpAt.IsZero() || len(s.byPID) > 0 || s.pending > 0 && time.Now().Before(s.giveUpAt) {
-		return
+	if s.drained != nil && len(s.byPID) == 0 && (s.outbox.Pending() == 0 || time.Now().After(s.giveUpAt)) {
+		s.drained.Store(true)
 	}
-	s.giveUpAt = time.Time{}
-	close(s.drained)
 }
 
 // HandleFailure implements actor.SupervisorStrategy. An integration that keeps panicking is suspended, and its

@@ -60,7 +60,7 @@ type System struct {
 	goroutines *pool.Pool
 	shards     []atomic.Pointer[actor.PID] // the actors of the shards that accept commands
 	mailboxes  []atomic.Pointer[actor.PID] // like shards, but includes those that are being handed over
-	offered    atomic.Int64                // deliveries in the shards' Outboxes
+	offered    []atomic.Int64              // number of deliveries in each shard's Outbox
 	stopped    atomic.Bool
 	inMemory   atomic.Int64 // bytes of the deliveries in memory
 	unwatch    func()
@@ -80,6 +80,7 @@ func New(cfg Config) (*System, error) {
 		live: live.NewBook(live.Config{Now: cfg.Now}), goroutines: pool.New(),
 		gate:   delivery.NewOwnerGate(cfg.MaxInFlight, cfg.Owners.CallPercent),
 		shards: make([]atomic.Pointer[actor.PID], cfg.Journal.Shards()), mailboxes: make([]atomic.Pointer[actor.PID], cfg.Journal.Shards()),
+		offered: make([]atomic.Int64, cfg.Journal.Shards()),
 	}
 	s.workers = newWorkers(s.goroutines)
 	s.cfg.Caller = LogCaller{Log: cfg.Journal, Next: cfg.Caller}
@@ -150,6 +151,14 @@ func (s *System) Ready() (held, wanted int) {
 		}
 	}
 	return held, wanted
+}
+
+// countOffered returns the number of deliveries that keep their events open.
+func (s *System) countOffered() (n int64) {
+	for i := range s.offered {
+		n += s.offered[i].Load()
+	}
+	return n
 }
 
 // InFlight returns the number of calls to vendors in progress on this node.
