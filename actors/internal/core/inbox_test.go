@@ -38,6 +38,9 @@ func (h *harness) step(input core.InboxInput) {
 			h.saved = *s.Retries
 		}
 		h.step(core.Synced{})
+		if s.Retries != nil {
+			h.step(core.Sweep{}) // allows the next save
+		}
 	}
 }
 

@@ -103,6 +103,7 @@ type sweepState struct {
 	spillTo   uint64 // tasks up to this number must be stored
 	remove    bool   // all removable entries must be removed
 	full      bool   // the log refused the last Store
+	saved     bool   // the retry state has been saved since the last sweep
 }
 
 // syncState is what the Inbox needs to know about the Sync in progress.
@@ -122,7 +123,7 @@ func (in *Inbox) mustRead() bool {
 }
 
 func (in *Inbox) scheduleSweep() {
-	if s := &in.sweeps; !s.scheduled && (len(in.volatile)+len(in.removable) > 0 || s.full) {
+	if s := &in.sweeps; !s.scheduled && (len(in.volatile)+len(in.removable) > 0 || s.full || s.saved) {
 		s.scheduled, in.effects = true, append(in.effects, ScheduleSweep{})
 	}
 }
@@ -130,7 +131,7 @@ func (in *Inbox) scheduleSweep() {
 func (Sweep) apply(in *Inbox) {
 	s := &in.sweeps
 	s.count++
-	s.scheduled, s.full, s.remove = false, false, len(in.removable) > 0
+	s.scheduled, s.full, s.saved, s.remove = false, false, false, len(in.removable) > 0
 	for _, t := range in.volatile {
 		if s.count-t.sweep >= spillAfter {
 			s.spillTo = max(s.spillTo, t.number)
@@ -158,7 +159,8 @@ func (in *Inbox) startSync() {
 	store := !in.sweeps.full && (len(in.deferred) > 0 || len(in.volatile) > 0 && in.mustSpill(in.volatile[0]))
 	remove := len(in.removable) > 0 && (in.sweeps.remove || in.when.Closing)
 	read := in.mustRead() || in.queue.backlog && in.room() > 0
-	if !store && !remove && !read && !in.releasable && !in.retriesUnsaved {
+	save := in.retriesUnsaved && in.Ready() && (!in.sweeps.saved || in.when.Closing)
+	if !store && !remove && !read && !in.releasable && !save {
 		return
 	}
 	s := &syncState{look: in.looks.wanted, noticed: in.queue.noticed}
@@ -171,8 +173,8 @@ func (in *Inbox) startSync() {
 	if in.queue.durable = in.queue.durable && len(s.removed) == 0; forGood && !in.queue.durable {
 		s.Durable, in.queue.durable = true, true
 	}
-	if in.retriesUnsaved && in.Ready() {
-		s.Retries, in.retriesUnsaved = in.retries(), false
+	if save {
+		s.Retries, in.retriesUnsaved, in.sweeps.saved = in.retries(), false, true
 	}
 	if store {
 		in.pickStored(s)
