@@ -2,6 +2,8 @@ package delivery
 
 import (
 	"iter"
+	"maps"
+	"slices"
 	"time"
 )
 
@@ -229,11 +231,13 @@ func (l *Lanes[T]) All() iter.Seq2[string, *T] {
 	}
 }
 
-// Expire removes items from the front of each lane for as long as gone returns true, and returns them. It skips
-// lanes with an item in flight. Removing a lane's head also ends its pause, because the pause was for that item.
+// Expire removes items from the front of each lane for as long as gone returns true, and returns them in the order
+// of their keys. It skips lanes with an item in flight.
+// Removing a lane's head also ends its pause, because the pause was for that item.
 func (l *Lanes[T]) Expire(gone func(*T) bool) []T {
 	var out []T
-	for _, ln := range l.lanes {
+	for _, key := range slices.Sorted(maps.Keys(l.lanes)) {
+		ln := l.lanes[key]
 		if ln.inFlight {
 			continue
 		}

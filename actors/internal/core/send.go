@@ -1,7 +1,6 @@
 package core
 
 import (
-	"cmp"
 	"slices"
 	"time"
 )
@@ -128,9 +127,7 @@ func (in *Inbox) rewind(t *Task) bool {
 // Expire removes tasks from the front of each lane for as long as gone returns true. It returns those that need a
 // Finish, in the state Ending. A Step must follow.
 func (in *Inbox) Expire(gone func(*Task) bool) (ending []*Task) {
-	all := in.lanes.Expire(func(t **Task) bool { return gone(*t) })
-	slices.SortStableFunc(all, func(a, b *Task) int { return cmp.Compare(a.lane, b.lane) })
-	for _, t := range all {
+	for _, t := range in.lanes.Expire(func(t **Task) bool { return gone(*t) }) {
 		t.expired = true
 		if in.history.covers(t) {
 			in.finished = append(in.finished, t)
