@@ -139,6 +139,7 @@ func (h *host) finishClaim(c actor.Context, m claimed) {
 	pid := c.SpawnPrefix(h.sys.props(shardKind, m.shard, "", func() actor.Actor { return newShard(o) }), "shard")
 	o.begin(c.Self(), pid)
 	h.sys.setShardActor(m.shard, pid)
+	c.Send(pid, reload{}) // an actor that has already started may have missed a change
 	h.log.Debug().Int("shard", m.shard).Uint64("epoch", o.lease.Epoch).Msg("shard owned")
 	h.reconcile(c.Self())
 }

@@ -114,7 +114,7 @@ func (s *shard) manage(message any) {
 			s.ctx.Send(ch.pid, m)
 		}
 		m.to.done()
-	case resume:
+	case resume, reload:
 		s.broadcast(m)
 	case drain:
 		s.beginDrain(m)
