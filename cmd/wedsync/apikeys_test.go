@@ -95,6 +95,11 @@ func TestDeliveriesAndAuditSearch(t *testing.T) {
 		t.Errorf("found %+v", one)
 	}
 	d.waitOutput("\nmore: --after ", "deliveries", "--integration=sim-studiocloud", "--limit=1", "--since=1h")
+	testkit.Eventually(t, "the delivery's attempt", func() (result, bool) { // the tables are written concurrently
+		var traced tracedDelivery
+		shown := d.run("deliveries", "show", one.ID, "--json")
+		return shown, json.Unmarshal([]byte(shown.out), &traced) == nil && len(traced.Ends) > 0 && len(traced.Attempts) > 0
+	})
 	if out := d.do("deliveries", "show", one.ID); !strings.HasPrefix(out, "delivered") || !strings.Contains(out, "event evt-1") || !strings.Contains(out, " 204 ") {
 		t.Errorf("show:\n%s", out)
 	}

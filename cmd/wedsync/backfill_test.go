@@ -30,6 +30,7 @@ func TestBackfillByCommand(t *testing.T) {
 		d.do("publish", "supplier:dashboard:42", "timeline.updated", `{"coupleId":"c1","notes":"`+note+`"}`)
 	}
 	d.do("publish", "supplier:dashboard:77", "timeline.updated", `{"coupleId":"c2","notes":"another's"}`)
+	d.waitRouted() // otherwise the new mapping could route these events too
 	d.do("apply", "-y", "-f", d.manifest(`
 integrations:
   - id: new

@@ -79,7 +79,7 @@ func normalizeSpace(text string) string {
 }
 
 // readOnlyCommand matches commands that change nothing, so they can be repeated until their output matches.
-var readOnlyCommand = regexp.MustCompile(`^(wedsync (tail .*|dead|integrations health .*)|curl -s( -H @auth)? http\S+( \| .*)?)$`)
+var readOnlyCommand = regexp.MustCompile(`^(wedsync (tail .*|dead|integrations health .*)|curl -s( -H @auth)? '?http(\S|\$\(cat \w+\))+( \| .*)?)$`)
 
 // shell runs commands in a temporary directory, with the test binary on the PATH as wedsync.
 type shell struct {

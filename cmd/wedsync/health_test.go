@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // stallRouting returns a configuration with little room for events and less for pending deliveries. After
@@ -60,10 +61,10 @@ func TestNodeReportsAFullLog(t *testing.T) {
 	if got := wedsync(t, "members", "--addr", n.URL(), "--key", n.APIKey().Reveal()); !strings.Contains(got.out, says) {
 		t.Errorf("members: %+v", got)
 	}
-	_, metrics := get(t, n.URL()+"/metrics")
 	for _, line := range []string{`wedsync_component_trouble{component="space"} 1`, `wedsync_log_fill_ratio{part="events"} 0.9`} {
-		if !strings.Contains(metrics, "\n"+line) {
-			t.Errorf("metrics lack %s", line)
-		}
+		testkit.Eventually(t, "the metric "+line, func() (string, bool) {
+			_, metrics := get(t, n.URL()+"/metrics")
+			return metrics, strings.Contains(metrics, "\n"+line)
+		})
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // A rejected webhook degrades the integration's health until a later webhook is accepted.
@@ -61,10 +62,11 @@ integrations:
 		d.read(&all, append([]string{"integrations", "health"}, args...)...)
 		return all[0]
 	}
-	for _, h := range []event.Health{health(), health("mill")} {
-		if h.State != event.Degraded || !strings.Contains(h.Reason, why) || !strings.Contains(h.Reason, "data.capacity") {
-			t.Errorf("it is %s: %s", h.State, h.Reason)
-		}
+	for _, args := range [][]string{nil, {"mill"}} {
+		testkit.Eventually(t, "the rejection in the health", func() (event.Health, bool) { // the list omits what it cannot read in time
+			h := health(args...)
+			return h, h.State == event.Degraded && strings.Contains(h.Reason, why) && strings.Contains(h.Reason, "data.capacity")
+		})
 	}
 	if got := send("two", `{"type":"capacity.changed","data":{"venue_id":"v1","client_id":"c1","capacity":90}}`); got != http.StatusAccepted {
 		t.Fatalf("answered %d", got)

@@ -99,6 +99,19 @@ func (d *desk) waitOutput(want string, args ...string) {
 }
 
 // BLANK
+// waitRouted waits until the log has marked all of its events as routed.
+func (d *desk) waitRouted() {
+	d.t.Helper()
+	testkit.Eventually(d.t, "all events to be routed", func() (string, bool) {
+		status, err := d.node.Journal.Status(d.t.Context())
+		var lag uint64
+		for _, shard := range status.Shards {
+			lag += shard.RouteLag
+		}
+		return fmt.Sprintf("%+v, %v", status.Shards, err), err == nil && lag == 0
+	})
+}
+
 // gauge returns the value of a metric without labels, as /metrics prints it.
 func (d *desk) gauge(name string) string {
 	d.t.Helper()
@@ -193,9 +206,10 @@ func TestIntegrationsAreManagedByCommand(t *testing.T) {
 	if d.read(&healths, "integrations", "health"); len(healths) != len(d.sims.All()) {
 		t.Errorf("health of %d", len(healths))
 	}
-	if out := d.do("integrations", "health"); !strings.Contains(out, "paused") || !strings.Contains(out, "sim-email") {
-		t.Errorf("health:\n%s", out)
-	}
+	testkit.Eventually(t, "the pause in the list of healths", func() (string, bool) { // the list does not wait for a slow actor
+		out := d.do("integrations", "health")
+		return out, strings.Contains(out, "paused") && strings.Contains(out, "sim-email")
+	})
 	for _, c := range [][]string{{"resume", "resumed"}, {"reset", "circuit breaker reset"}, {"reinstate", "reinstated"}} {
 		if out := d.do("integrations", c[0], "sim-slack"); out != "sim-slack "+c[1]+"\n" {
 			t.Errorf("%s: %s", c[0], out)

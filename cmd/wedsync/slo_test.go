@@ -180,6 +180,11 @@ func TestSLOEqualsTheRecomputation(t *testing.T) {
 		var report analytics.SLOReport
 		if d.read(&report, "slo", "--since=1h"); len(report.Rows) == 1 {
 			all = report.Rows[0].Tally
+			for _, w := range report.Rows[0].Windows {
+				if w.Tally != all { // the rollups of minutes and of hours are not written at the same instant
+					return w.Tally, false
+				}
+			}
 		}
 		return all, all.Recovered == 2 && all.Total+all.Excluded == 2*(good+refused)
 	})
@@ -231,14 +236,12 @@ func TestAnOutageCountsWhileItLasts(t *testing.T) {
 		}
 		return report.Rows, false
 	})
-	_, told := get(t, d.node.URL()+"/metrics")
-	for line, want := range map[string]bool{
-		`wedsync_deliveries_late{vendor="studiocloud"} 8`:              true,
-		`wedsync_integrations{state="healthy",vendor="studiocloud"} 1`: false,
-	} {
-		if strings.Contains(told, "\n"+line+"\n") != want {
-			t.Errorf("metrics contain %s: %t, want %t", line, !want, want)
-		}
+	told := testkit.Eventually(t, "the late deliveries in the metrics", func() (string, bool) { // a scrape does not wait for a slow actor
+		_, text := get(t, d.node.URL()+"/metrics")
+		return text, strings.Contains(text, "\n"+`wedsync_deliveries_late{vendor="studiocloud"} 8`+"\n")
+	})
+	if line := `wedsync_integrations{state="healthy",vendor="studiocloud"} 1`; strings.Contains(told, "\n"+line+"\n") {
+		t.Errorf("metrics contain %s", line)
 	}
 	testkit.Eventually(t, "a burn alert", func() (string, bool) {
 		last, err := d.node.Journal.Last(t.Context(), "slo:burn:studiocloud")

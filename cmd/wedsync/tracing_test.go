@@ -162,6 +162,7 @@ func TestOneEventIsOneTrace(t *testing.T) {
 	testkit.EventuallyEqual(t, "one finished attempt, as [calls, in flight]", "1 0", func() string {
 		return fmt.Sprint(d.sims.StudioCloud.Counts().Calls, d.node.System.InFlight())
 	})
+	d.waitRouted() // an event that is still open could be routed again, in a second span
 
 	if err := d.node.Close(); err != nil {
 		t.Fatal(err)
@@ -250,6 +251,7 @@ func TestWebhooksAndProblemsAreTraced(t *testing.T) {
 	if err := json.Unmarshal([]byte(body), &refused); err != nil || status != http.StatusUnauthorized || refused.TraceID == "" {
 		t.Errorf("%d %s: %v", status, body, err)
 	}
+	d.waitRouted()
 	if err := d.node.Close(); err != nil {
 		t.Fatal(err)
 	}
