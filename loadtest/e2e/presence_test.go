@@ -24,7 +24,9 @@ func checkPresence(ctx context.Context, t *testing.T, nodes ...*testNode) {
 		}
 	}()
 	for i, s := range nodes {
-		client := centrifuge.NewProtobufClient(s.proc.WebSocketURL(), centrifuge.Config{})
+		client := centrifuge.NewProtobufClient(s.proc.WebSocketURL(), centrifuge.Config{
+			ReadTimeout: testkit.Timeout, HandshakeTimeout: testkit.Timeout, WriteTimeout: testkit.Timeout,
+		})
 		clients = append(clients, client)
 		sub, err := client.NewSubscription(channel, centrifuge.SubscriptionConfig{JoinLeave: true})
 		if err != nil {

@@ -80,6 +80,9 @@ func TestShutdownWithHangingVendor(t *testing.T) {
 	l.begin(ctx, 5, 0)
 	l.wait()
 	awaitInFlight(ctx, t, node, hanging, 8)
+	for channel, last := range l.byChannel() { // the short timeout must not interrupt the other vendor's calls
+		node.awaitDelivery(ctx, steady, channel, last, deliveryStatus.finished)
+	}
 	node.stop(ctx)
 	hanging.Faults().Clear()
 	node.start(ctx)

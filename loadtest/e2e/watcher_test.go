@@ -10,6 +10,7 @@ import (
 
 	"github.com/centrifugal/centrifuge-go"
 
+	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/wsclient"
 )
 
@@ -53,7 +54,10 @@ func watch(ctx context.Context, t *testing.T, url, name string, channels int) *w
 func watchBySDK(ctx context.Context, t *testing.T, url, name string, channels int) *watcher {
 	t.Helper()
 	w := newWatcher(name)
-	client := centrifuge.NewProtobufClient(url, centrifuge.Config{MinReconnectDelay: 20 * time.Millisecond, MaxReconnectDelay: 200 * time.Millisecond})
+	client := centrifuge.NewProtobufClient(url, centrifuge.Config{
+		MinReconnectDelay: 20 * time.Millisecond, MaxReconnectDelay: 200 * time.Millisecond,
+		ReadTimeout: testkit.Timeout, HandshakeTimeout: testkit.Timeout, WriteTimeout: testkit.Timeout,
+	})
 	t.Cleanup(client.Close)
 	there := make(chan struct{}, 100)
 	for i := range channels {

@@ -84,6 +84,22 @@ func (s *fixture) health(ctx context.Context, integration string, wanted func(ev
 	return h
 }
 
+// routed waits until the node has marked all events as routed.
+func (s *fixture) routed(ctx context.Context) {
+	s.t.Helper()
+	testkit.Eventually(s.t, "all events to be routed", func() (string, bool) {
+		var status struct {
+			Log struct{ Shards []struct{ RouteLag int } }
+		}
+		err := s.api.Call(ctx, http.MethodGet, "/api/status", nil, &status)
+		lag := 0
+		for _, shard := range status.Log.Shards {
+			lag += shard.RouteLag
+		}
+		return fmt.Sprintf("%+v, %v", status, err), err == nil && len(status.Log.Shards) > 0 && lag == 0
+	})
+}
+
 // taken waits until a vendor has accepted count events whose ids have the prefix, and returns the ids in order of arrival.
 func (s *fixture) taken(v vendors.Vendor, prefix string, count int) (ids []string) {
 	s.t.Helper()

@@ -31,7 +31,10 @@ func TestStoredDataOpens(t *testing.T) {
 		})
 		t.Run("killed with records in the log", func(t *testing.T) {
 			t.Parallel()
-			testStoredData(t, r, "off", func(_ context.Context, s *fixture) { s.Kill() })
+			testStoredData(t, r, "off", func(ctx context.Context, s *fixture) {
+				s.routed(ctx) // otherwise the last deliveries are repeated, and the test expects each once
+				s.Kill()
+			})
 		})
 	})
 }
