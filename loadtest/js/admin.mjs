@@ -18,6 +18,7 @@
 //   api(method, path, body)     calls the API
 //   vendor(name)                controls a simulator
 //   open(path)                  opens a page
+//   follow(locator)             clicks a link or a submit button, and waits for the new page and its scripts
 //   eventually(what, check)     polls; on timeout, it reports the page's text
 //   shot(name, options)         saves a screenshot if WEDSYNC_SHOTS is set
 //   timed(what, run)            reports how long run took
@@ -96,6 +97,10 @@ function tools(page) {
   const t = {
     page, url: config.url, key: config.key, home, browser, context, signIn, watch,
     open: (path) => page.goto(config.url + path),
+    async follow(locator) {
+      await locator.click(); // returns as soon as the new page starts to arrive
+      await locator.page().waitForLoadState();
+    },
     async api(method, path, body) {
       const r = await fetch(config.url + path, {
         method, headers: { Authorization: `Bearer ${config.key}`, 'Content-Type': 'application/json' }, body: body && JSON.stringify(body),

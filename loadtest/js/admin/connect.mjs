@@ -8,8 +8,8 @@ export const pages = [
 export const journey = {
   'an admin connects a vendor with the wizard': async (t) => {
     await t.api('POST', '/api/channels/supplier:dashboard:77/publish', { type: 'timeline.updated', payload: { coupleId: 'c7', ceremonyTime: '2027-06-12T16:00:00+02:00' } });
-    await t.page.getByRole('link', { name: 'Connect', exact: true }).click();
-    await t.page.getByRole('link', { name: 'Signed webhook' }).click();
+    await t.follow(t.page.getByRole('link', { name: 'Connect', exact: true }));
+    await t.follow(t.page.getByRole('link', { name: 'Signed webhook' }));
     await t.page.getByLabel('Name', { exact: true }).fill('By the form');
     await t.page.getByLabel('Webhook address').fill('nowhere');
     await t.page.locator('[id="settings.url-wrong"]').getByText('https').waitFor();
@@ -23,8 +23,8 @@ export const journey = {
     const steps = t.page.url();
     await t.page.goBack();
     await t.eventually('going back to lead to the steps', () => t.page.url() === steps);
-    await t.page.getByRole('link', { name: 'Connect', exact: true }).click();
-    await t.page.getByRole('link', { name: 'By the form' }).click(); // listed under unfinished setups
+    await t.follow(t.page.getByRole('link', { name: 'Connect', exact: true }));
+    await t.follow(t.page.getByRole('link', { name: 'By the form' })); // listed under unfinished setups
     t.must(t.page.url() === steps, 'the setup does not resume where it stopped');
     await t.page.getByRole('button', { name: 'Test integration' }).click();
     await t.page.getByText('The vendor accepted the sample').waitFor();

@@ -28,10 +28,10 @@ export const flows = {
   'a dead letter is inspected and replayed, and the vendor gets it': async (t) => {
     await die(t, 'webhook', 'supplier:dashboard:90', 1);
     const before = (await t.vendor('webhook').received()).length;
-    await t.page.getByRole('link', { name: 'Failed deliveries' }).click();
+    await t.follow(t.page.getByRole('link', { name: 'Failed deliveries' }));
     await t.page.getByLabel('Channel').fill('supplier:dashboard:90');
     await t.eventually('one row', async () => (await t.page.locator('#letters tbody tr').count()) === 1);
-    await t.page.locator('#letters tbody a.title').click();
+    await t.follow(t.page.locator('#letters tbody a.title'));
     await t.page.getByText('The vendor responded with HTTP 422').waitFor();
     await t.page.getByRole('button', { name: 'Replay…' }).click();
     const dialog = t.page.locator('dialog#replay');

@@ -12,7 +12,7 @@ const path = '/admin/integration/sim-irisworks';
 export const flows = {
   'adding a mapping from an integration page preselects that integration': async (t) => {
     await t.open('/admin/integration/sim-webhook?tab=events');
-    await t.page.getByRole('link', { name: 'Add mapping' }).click();
+    await t.follow(t.page.getByRole('link', { name: 'Add mapping' }));
     await t.page.getByLabel('Integration or category').waitFor();
     t.must((await t.page.getByLabel('Integration or category').inputValue()).startsWith('Any system'), 'the target is not preselected');
   },

@@ -9,8 +9,8 @@ export const pages = [
 export const flows = {
   'a mapping is previewed on real events, saved, changed and deleted': async (t) => {
     await t.api('POST', '/api/channels/supplier:dashboard:95/publish', { type: 'guest.added', payload: { coupleId: 'c9', guestCount: 7 } });
-    await t.page.getByRole('link', { name: 'Mappings' }).click();
-    await t.page.getByRole('link', { name: 'Add mapping' }).click();
+    await t.follow(t.page.getByRole('link', { name: 'Mappings' }));
+    await t.follow(t.page.getByRole('link', { name: 'Add mapping' }));
     await t.page.getByText('Advanced').click();
     await t.page.getByLabel('ID', { exact: true }).fill('guests');
     await t.page.getByLabel('Name', { exact: true }).fill('Guests of the Mill');
@@ -61,7 +61,7 @@ export const flows = {
     await t.api('PUT', '/api/mappings/audited', { pattern: 'a:b', targets: [{ integration: 'sim-webhook' }] });
     await t.api('DELETE', '/api/mappings/audited');
     await t.eventually('the records', async () => (await t.api('GET', '/api/audit?target=audited')).items.length === 2);
-    await t.page.getByRole('link', { name: 'Audit' }).click();
+    await t.follow(t.page.getByRole('link', { name: 'Audit' }));
     await t.page.getByLabel('Target').fill('audited');
     await t.eventually('two rows', async () => (await t.page.locator('#records tbody tr').count()) === 2);
     await t.page.getByLabel('Action').fill('mapping.delete');

@@ -61,14 +61,14 @@ export const flows = {
     const incident = t.page.locator('#incident');
     await incident.getByText('Alice’s CRM has been down').waitFor();
     await t.shot('incident');
-    await incident.getByRole('link', { name: 'Show affected weddings' }).click();
+    await t.follow(incident.getByRole('link', { name: 'Show affected weddings' }));
     await t.page.locator('#hurt tbody tr').first().getByText('Ada & Bo 12').waitFor(); // the next wedding
     await t.eventually('the supplier to see the pending updates', () => says('Not sent yet'));
     await t.shot('incident-supplier', {}, supplier);
     await turnTo('My systems');
     await t.eventually('the system to need attention', () => says('Needs attention'));
 
-    await t.page.getByRole('link', { name: 'Overview' }).click();
+    await t.follow(t.page.getByRole('link', { name: 'Overview' }));
     await crm.recover();
     await t.eventually('the row to recover', async () => /Healthy|Failing/.test(await row.innerText()));
     await t.eventually('the incident to close', async () => !(await incident.innerText()).includes('has been down'));

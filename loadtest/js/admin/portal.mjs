@@ -59,7 +59,7 @@ export const journey = {
     await publish({ type: 'booking.confirmed', payload: { coupleId: 'p1', coupleName: 'Ada & Bo', venue: 'Old Mill', ceremonyTime: '2027-06-12T16:00:00+02:00' } });
     await openPortal(t, { supplierId: 'portal1' });
 
-    await t.page.getByRole('link', { name: 'Notifications' }).click();
+    await t.follow(t.page.getByRole('link', { name: 'Notifications' }));
     await t.page.getByLabel('Email address or phone number').fill('alice@portal.test');
     await t.page.getByLabel('Quiet hours: do not notify me').check();
     await t.page.getByLabel('From', { exact: true }).fill('07:00');
@@ -73,7 +73,7 @@ export const journey = {
     await t.page.getByRole('button', { name: 'Confirm' }).click();
     await t.page.getByText('Quiet hours 07:00–22:00').waitFor();
 
-    await t.page.getByRole('link', { name: 'Calendar' }).click();
+    await t.follow(t.page.getByRole('link', { name: 'Calendar' }));
     await t.page.getByText('Ada & Bo').waitFor();
     const address = await t.page.getByLabel('Calendar link').inputValue();
     const follow = async () => (await fetch(address)).text();
@@ -83,8 +83,8 @@ export const journey = {
 
     const settings = await (await fetch(`${t.vendor('webhook').url}/_sim/settings`)).json();
     const right = settings.integration.settings.url;
-    await t.page.getByRole('link', { name: 'My systems' }).click();
-    await t.page.getByRole('link', { name: 'Signed webhook' }).click();
+    await t.follow(t.page.getByRole('link', { name: 'My systems' }));
+    await t.follow(t.page.getByRole('link', { name: 'Signed webhook' }));
     const broken = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1').unref(); // drops every connection
     await once(broken, 'listening');
     await t.page.getByLabel('Webhook address').fill(`http://127.0.0.1:${broken.address().port}/hooks`);
@@ -111,7 +111,7 @@ export const flows = {
   'form input survives an expired session, and a double click connects one system': async (t) => {
     const owner = { supplierId: 'portal3' };
     await openPortal(t, owner);
-    await t.page.getByRole('link', { name: 'Notifications' }).click();
+    await t.follow(t.page.getByRole('link', { name: 'Notifications' }));
     await t.page.getByLabel('Email address or phone number').fill('bea@portal.test');
     await t.page.getByLabel('Booking changed').uncheck();
     await t.api('POST', '/api/portal-links/revoke', { owner });
@@ -119,12 +119,12 @@ export const flows = {
     await t.page.getByText('We have kept what you entered').waitFor();
     t.wrong.length = 0; // the browser logs the 401 response
     await openPortal(t, owner);
-    await t.page.getByRole('link', { name: 'Notifications' }).click();
+    await t.follow(t.page.getByRole('link', { name: 'Notifications' }));
     t.must(await t.page.getByLabel('Email address or phone number').inputValue() === 'bea@portal.test', 'the address is lost');
     t.must(!(await t.page.getByLabel('Booking changed').isChecked()), 'the selection is lost');
 
-    await t.page.getByRole('link', { name: 'My systems' }).click();
-    await t.page.getByRole('link', { name: 'Iris Works' }).click();
+    await t.follow(t.page.getByRole('link', { name: 'My systems' }));
+    await t.follow(t.page.getByRole('link', { name: 'Iris Works' }));
     const form = t.page.url();
     await t.page.getByLabel('Webhook address').fill('https://crm.example.com/hooks');
     await t.page.getByRole('button', { name: 'Connect', exact: true }).dblclick();
@@ -132,7 +132,7 @@ export const flows = {
     const system = new URL(t.page.url()).pathname;
     await t.page.goto(form); // as the back button does
     t.must(new URL(t.page.url()).pathname === system, `going back leads to ${t.page.url()}`);
-    await t.page.getByRole('link', { name: 'My systems' }).click();
+    await t.follow(t.page.getByRole('link', { name: 'My systems' }));
     t.must(await t.page.getByRole('link', { name: 'Open: Iris Works' }).count() === 1, 'there are two of it');
   },
 };

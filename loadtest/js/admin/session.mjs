@@ -39,11 +39,11 @@ export const flows = {
   'the theme switches between light, dark and system': async (t) => {
     const background = () => t.page.evaluate(() => getComputedStyle(document.body).backgroundColor);
     const system = await background();
-    await t.page.locator('form[action="/admin/theme"] button').click();
+    await t.follow(t.page.locator('form[action="/admin/theme"] button'));
     t.must(await background() === system, 'light is not as a light system');
-    await t.page.locator('form[action="/admin/theme"] button').click();
+    await t.follow(t.page.locator('form[action="/admin/theme"] button'));
     t.must(await background() !== system, 'dark is as light');
-    await t.page.locator('form[action="/admin/theme"] button').click();
+    await t.follow(t.page.locator('form[action="/admin/theme"] button'));
     t.must(await background() === system, 'the system is not what it was');
   },
 };

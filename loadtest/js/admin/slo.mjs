@@ -20,14 +20,14 @@ export const flows = {
     await t.open('/admin/slo?by=wedding&key=burnt-wedding');
     await t.page.getByText('Investigate now').first().waitFor();
     await t.open('/admin/slo');
-    await t.page.getByRole('link', { name: 'Show causes' }).first().click();
+    await t.follow(t.page.getByRole('link', { name: 'Show causes' }).first());
     const causes = t.page.locator('#causes');
     await causes.getByRole('link', { name: 'webhook' }).waitFor();
-    t.must((await causes.innerText()).includes('burnt-wedding'), await causes.innerText());
-    await causes.getByRole('link', { name: 'HTTP 422' }).click();
+    await t.eventually('the wedding among the causes', async () => (await causes.innerText()).includes('burnt-wedding'));
+    await t.follow(causes.getByRole('link', { name: 'HTTP 422' }));
     await t.page.waitForSelector('table.deliveries');
-    t.must(await t.page.locator('table.deliveries tbody tr').count() >= 3, 'not all are listed');
-    await t.page.locator('table.deliveries a').first().click();
+    await t.eventually('all to be listed', async () => await t.page.locator('table.deliveries tbody tr').count() >= 3);
+    await t.follow(t.page.locator('table.deliveries a').first());
     await t.page.waitForSelector('#attempts-title');
     t.must((await t.page.locator('#content').innerText()).includes('422'), 'the delivery does not say what the vendor answered');
   },
@@ -45,7 +45,7 @@ export const flows = {
     await t.page.keyboard.press('Enter');
     const rows = t.page.locator('#objectives table tbody tr');
     await t.eventually('one row', async () => (await rows.count()) === 1);
-    await t.page.getByRole('link', { name: 'Slack' }).click();
+    await t.follow(t.page.getByRole('link', { name: 'Slack' }));
     await t.page.locator('#burn-title').getByText('Slack').waitFor();
     await t.page.waitForSelector('#chart-latency-720h0m0s canvas');
   },
