@@ -26,8 +26,8 @@ type measurement struct {
 	run  func(context.Context, *bench) ([]row, error)
 }
 
-// slow lists the measurements that take more than ten minutes. They run only if -only names them.
-var slow = []string{"lasting", "backlog"}
+// slow lists the measurements that take more than ten minutes or need -before. They run only if -only names them.
+var slow = []string{"lasting", "backlog", "before"}
 
 // longest bounds one measurement.
 const longest = 20 * time.Minute
@@ -45,14 +45,15 @@ func main() {
 
 func run() error {
 	binary := flag.String("binary", "bin/wedsync", "the wedsync binary to measure")
-	only := flag.String("only", "", "comma-separated measurements to run; default: all except "+strings.Join(slow, " and "))
+	earlier := flag.String("before", "", "an earlier wedsync binary, for -only before")
+	only := flag.String("only", "", "comma-separated measurements to run; default: all except "+strings.Join(slow, ", "))
 	flag.Parse()
 	if _, err := os.Stat(*binary); err != nil {
 		return fmt.Errorf("%w; build it with \"make build\" or give its path with -binary", err)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	b := &bench{binary: *binary}
+	b := &bench{binary: *binary, before: *earlier}
 	all := []measurement{
 		{"idle", onNode(idle)},
 		{"throughput", throughput},
@@ -78,6 +79,7 @@ func run() error {
 		{"cluster", clustered},
 		{"cluster-deliveries", clusterDeliveries},
 		{"kills", kills},
+		{"before", before},
 	}
 	var rows []row
 	for _, m := range all {

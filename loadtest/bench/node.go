@@ -23,6 +23,9 @@ type bench struct {
 	binary string
 	flags  []string // extra flags for nodes
 	env    []string // extra environment for nodes: NAME=value
+
+	before   string // an earlier binary to compare with
+	noShares bool   // binary has no limits per owner
 }
 
 // node is a wedsync process under measurement.

@@ -17,7 +17,7 @@ import (
 // sharedBy returns the bench for a load that comes from the given number of owners. A single owner stands for all
 // of a node's traffic, so it may use all call slots and the whole work queue.
 func (b *bench) sharedBy(owners int) *bench {
-	if owners != 1 {
+	if owners != 1 || b.noShares {
 		return b
 	}
 	return &bench{binary: b.binary, env: b.env, flags: []string{"--set", "owners.callPercent=100", "--set", "owners.queuePercent=100"}}
