@@ -8,6 +8,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/rs/zerolog"
 
+	"github.com/wedsync/wedsync/actors/internal/pool"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -120,6 +121,10 @@ func (h *host) takeOver(wanted context.Context, shard int) (*ownership, error) {
 	}
 }
 
+// inline runs an actor on the goroutine that sends it a message. A shard's actor only passes messages on, three times
+// for each delivery, so waking a goroutine would cost more than its work.
+var inline = actor.WithDispatcher(actor.NewSynchronizedDispatcher(pool.Throughput))
+
 // takeOverPause is the delay between attempts to open a shard's queues.
 const takeOverPause = 100 * time.Millisecond
 
@@ -136,7 +141,7 @@ func (h *host) finishClaim(c actor.Context, m claimed) {
 	}
 	o := m.own
 	h.shards[m.shard] = o
-	pid := c.SpawnPrefix(h.sys.props(shardKind, m.shard, "", func() actor.Actor { return newShard(o) }), "shard")
+	pid := c.SpawnPrefix(h.sys.props(shardKind, m.shard, "", func() actor.Actor { return newShard(o) }, inline), "shard")
 	o.begin(c.Self(), pid)
 	h.sys.setShardActor(m.shard, pid)
 	c.Send(pid, reload{}) // an actor that has already started may have missed a change

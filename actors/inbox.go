@@ -84,7 +84,13 @@ func (in *integration) step(input core.InboxInput) {
 		case core.Sync:
 			in.sync(e)
 		case core.ScheduleSweep:
-			time.AfterFunc(core.SweepEvery, func() { in.call(func() { in.step(core.Sweep{}) }) })
+			if in.sweep == nil {
+				in.sweep = time.AfterFunc(core.SweepEvery, func() { in.call(func() { in.step(core.Sweep{}) }) })
+			} else {
+				in.sweep.Reset(core.SweepEvery)
+			}
+		case core.CancelSweep:
+			in.sweep.Stop()
 		}
 	}
 	if bytes := in.inbox.Bytes(); bytes != in.bytes {
@@ -95,6 +101,9 @@ func (in *integration) step(input core.InboxInput) {
 
 // sync starts a worker that uses the log for the Inbox. The first one also reads the previous actor's state.
 func (in *integration) sync(op core.Sync) {
+	if in.store.StartRecording(in.exclusive.ctx, op, func() { in.call(func() { in.step(core.Synced{}) }) }) {
+		return
+	}
 	first := !in.inbox.Ready()
 	var waiting []func()
 	if op.Look {

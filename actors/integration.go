@@ -37,7 +37,8 @@ type integration struct {
 
 	inbox      *core.Inbox
 	store      *logsync.Log
-	bytes      int // the Inbox's share of System.inMemory
+	sweep      *time.Timer // nil until the first core.ScheduleSweep
+	bytes      int         // the Inbox's share of System.inMemory
 	exclusive  exclusiveWorkers
 	whenReady  []func() // requests that wait until the previous actor's state has been restored
 	whenLooked []func() // see afterLook

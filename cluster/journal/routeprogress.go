@@ -22,7 +22,7 @@ import (
 const (
 	// A shard's routing progress is saved at most once per interval. After a crash, the events since the last save are
 	// routed again. A save costs more in a replicated log.
-	saveEveryAlone  = 25 * time.Millisecond
+	saveEveryAlone  = 50 * time.Millisecond
 	saveEveryShared = 100 * time.Millisecond
 	// saveTimeout limits one attempt to save it.
 	saveTimeout = 2 * time.Second

@@ -45,3 +45,4 @@ func (Done) effect()          {}
 func (StandIn) effect()       {}
 func (Sync) effect()          {}
 func (ScheduleSweep) effect() {}
+func (CancelSweep) effect()   {}

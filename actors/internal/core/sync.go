@@ -76,6 +76,9 @@ type (
 // ScheduleSweep is the effect that asks for a Sweep.
 type ScheduleSweep struct{}
 
+// CancelSweep is the effect that withdraws a ScheduleSweep. The Sweep does no harm if it comes anyway.
+type CancelSweep struct{}
+
 const (
 	// SweepEvery is the interval at which an Inbox spills slow deliveries, removes the queue entries that finished out
 	// of turn, and retries writing to a full log.
@@ -123,9 +126,15 @@ func (in *Inbox) mustRead() bool {
 }
 
 func (in *Inbox) scheduleSweep() {
-	if s := &in.sweeps; !s.scheduled && (len(in.volatile)+len(in.removable) > 0 || s.full || s.saved) {
-		s.scheduled, in.effects = true, append(in.effects, ScheduleSweep{})
+	s := &in.sweeps
+	needed := len(in.volatile)+len(in.removable) > 0 || s.full || s.saved
+	switch {
+	case needed && !s.scheduled:
+		in.effects = append(in.effects, ScheduleSweep{})
+	case !needed && s.scheduled:
+		in.effects = append(in.effects, CancelSweep{})
 	}
+	s.scheduled = needed
 }
 
 func (Sweep) apply(in *Inbox) {

@@ -83,19 +83,36 @@ func (l *Log) Sync(ctx context.Context, op core.Sync) (result core.Synced, err e
 	return result, err
 }
 
-// record writes the records of finished deliveries, and then the outcomes of the client profiles among them.
-func (l *Log) record(ctx context.Context, results []core.Result, urgent bool) error {
-	if len(results) == 0 {
-		return nil
+// StartRecording carries out the most common core.Sync, which only records deliveries, without blocking a goroutine.
+// It calls done when they are recorded. If it returns false, it has done nothing, and the caller must use Sync.
+func (l *Log) StartRecording(ctx context.Context, op core.Sync, done func()) bool {
+	if len(op.Results) == 0 || len(op.Remove)+len(op.Store) > 0 || op.Durable || op.Retries != nil || op.Look || op.Read || slices.ContainsFunc(op.Results, isProfile) {
+		return false
 	}
+	select {
+	case l.Recorder.requests <- request{records: recordsOf(op.Results), cancelled: ctx.Done(), done: done}:
+		return true
+	default:
+		return false
+	}
+}
+
+func isProfile(r core.Result) bool { return r.Delivery.Profile != "" }
+
+func recordsOf(results []core.Result) []*event.DeliveryRecord {
 	records := make([]*event.DeliveryRecord, len(results))
 	for i, r := range results {
 		records[i] = r.Record
 	}
-	if err := l.Recorder.Record(ctx, records, urgent); err != nil {
+	return records
+}
+
+// record writes the records of finished deliveries, and then the outcomes of the client profiles among them.
+func (l *Log) record(ctx context.Context, results []core.Result, urgent bool) error {
+	if err := l.Recorder.Record(ctx, recordsOf(results), urgent); err != nil {
 		return err
 	}
-	clients := slices.DeleteFunc(slices.Clone(results), func(r core.Result) bool { return r.Delivery.Profile == "" })
+	clients := slices.DeleteFunc(slices.Clone(results), func(r core.Result) bool { return !isProfile(r) })
 	return eachLane(clients, func(r core.Result) string { return r.Delivery.Lane() }, func(lane []core.Result) error {
 		for _, r := range lane {
 			full, err := l.unlessFull(ctx, "saving the outcome of a profile", func(ctx context.Context) error {

@@ -22,18 +22,18 @@ type Recorder struct {
 	persist  Persist
 	failed   func(integration string, err error)
 	requests chan request
+	hurry    chan struct{} // signals an urgent request
 }
 
 type request struct {
 	records   []*event.DeliveryRecord
-	urgent    bool
 	cancelled <-chan struct{}
-	done      chan struct{} // closed when the records are stored
+	done      func() // called when the records are stored; must not block
 }
 
 // NewRecorder returns a Recorder. It calls failed for the integrations whose records the log refused.
 func NewRecorder(w *submit.Writer, persist Persist, failed func(integration string, err error)) *Recorder {
-	return &Recorder{writer: w, persist: persist, failed: failed, requests: make(chan request, recordBatch)}
+	return &Recorder{writer: w, persist: persist, failed: failed, requests: make(chan request, 4*recordBatch), hurry: make(chan struct{}, 1)}
 }
 
 // Record returns when the records of finished deliveries are stored and counted, or when ctx is done. Urgent records
@@ -42,14 +42,20 @@ func (r *Recorder) Record(ctx context.Context, records []*event.DeliveryRecord, 
 	if len(records) == 0 {
 		return nil
 	}
-	req := request{records, urgent, ctx.Done(), make(chan struct{})}
+	stored := make(chan struct{})
 	select {
-	case r.requests <- req:
+	case r.requests <- request{records, ctx.Done(), func() { close(stored) }}:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+	if urgent {
+		select {
+		case r.hurry <- struct{}{}:
+		default:
+		}
+	}
 	select {
-	case <-req.done:
+	case <-stored:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
@@ -61,25 +67,29 @@ func (r *Recorder) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		if batch := r.collect(ctx); r.write(ctx, batch) {
 			for _, req := range batch {
-				close(req.done)
+				req.done()
 			}
 		}
 	}
 }
 
+// collect waits for a request, and returns it with those that arrive while it lingers.
 func (r *Recorder) collect(ctx context.Context) (batch []request) {
-	var due <-chan time.Time
-	for urgent := false; len(batch) < recordBatch && (!urgent || len(r.requests) > 0); {
-		select {
-		case req := <-r.requests:
-			if batch, urgent = append(batch, req), urgent || req.urgent; due == nil {
-				due = time.After(linger)
-			}
-		case <-due:
-			urgent = true
+	select {
+	case req := <-r.requests:
+		batch = append(batch, req)
+	case <-ctx.Done():
+		return nil
+	}
+	if len(r.requests) < recordBatch {
+		select { // not on r.requests, so that each request does not wake this goroutine
+		case <-time.After(linger):
+		case <-r.hurry:
 		case <-ctx.Done():
-			return nil
 		}
+	}
+	for range len(r.requests) {
+		batch = append(batch, <-r.requests)
 	}
 	return batch
 }

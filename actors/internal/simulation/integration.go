@@ -64,6 +64,8 @@ type actor struct {
 	refused    []core.Link // links whose offers arrived during the handover
 	wake, idle alarm
 	asked      core.Retries // the retry times that this actor has passed to its Inbox
+
+	cancelledSweeps int
 }
 
 func (a *actor) String() string { return fmt.Sprintf("n%d/%s#%d", a.owner.node, a.name, a.id) }
@@ -137,7 +139,14 @@ func (a *actor) apply(input core.InboxInput) {
 		case core.Sync:
 			(&syncer{actor: a, Sync: e}).run()
 		case core.ScheduleSweep:
-			w.after(a.process, core.SweepEvery, func() { a.step(core.Sweep{}) })
+			cancelled := a.cancelledSweeps
+			w.after(a.process, core.SweepEvery, func() {
+				if cancelled == a.cancelledSweeps {
+					a.step(core.Sweep{})
+				}
+			})
+		case core.CancelSweep:
+			a.cancelledSweeps++
 		default:
 			w.fail("the Inbox of %v returned the unexpected effect %#v", a, e)
 		}
