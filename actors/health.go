@@ -349,6 +349,7 @@ func (c *collector) wait(ctx context.Context, limit time.Duration) (found map[st
 // pendingStatus returns when the given pending deliveries will next be attempted, and why nothing is being sent now.
 func (in *integration) pendingStatus(deliveries []string) pendingStatus {
 	a := pendingStatus{Next: in.inbox.Throttled(), Waiting: in.pending(), Deliveries: map[string]time.Time{}}
+	a.Waiting += uint64(max(in.inbox.Unrecorded(), 0)) // otherwise their records would seem to have expired
 	if state, why := in.stateNow(); state != event.Healthy && state != event.Idle {
 		a.Reason = why
 	}

@@ -108,6 +108,14 @@ func (in *Inbox) Idle() bool {
 // Len returns the number of deliveries that Tasks yields.
 func (in *Inbox) Len() int { return in.lanes.Len() + len(in.received) + len(in.deferred) }
 
+// Unrecorded returns the number of deliveries that have left their lanes and whose results are not in the log yet.
+func (in *Inbox) Unrecorded() int {
+	if in.syncing == nil {
+		return len(in.finished)
+	}
+	return len(in.finished) + len(in.syncing.Results)
+}
+
 // Bytes returns the approximate size of the deliveries in the lanes.
 func (in *Inbox) Bytes() int { return in.bytes }
 
