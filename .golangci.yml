@@ -67,7 +67,7 @@ linters:
             - { pkg: github.com/pkg/errors, desc: "use errors and fmt.Errorf with %w" }
             - { pkg: github.com/asynkron/protoactor-go/cluster, desc: "not used: it keeps two copies of an actor alive after a false death" }
         one-logger:
-          files: ["!${config-path}/actors/*.go"] # protoactor asks for a slog.Logger
+          files: ["!${config-path}/actors/*.go", "!${config-path}/actors/internal/observer/*_test.go"] # protoactor asks for a slog.Logger
           list-mode: lax
           deny:
             - { pkg: log/slog, desc: "use the injected zerolog.Logger" }
@@ -290,7 +290,7 @@ linters:
       tb: *helper
       fuzz: *helper
     testpackage:
-      allow-packages: [main]
+      allow-packages: [main, cores, live, natsserver, observer, standalone] # internal packages with unit tests of unexported parts
 
   exclusions:
     generated: strict

@@ -34,8 +34,8 @@ func (in *integration) openInbox() {
 		},
 	})
 	in.store = in.sys.syncs.Open(in.id, in.own.persist)
-	in.exclusive = exclusiveWorkers{running: new(sync.WaitGroup), previous: in.child.exclusive}
-	in.exclusive.ctx, in.exclusive.cancel = context.WithCancel(in.own.workers.ctx)
+	ctx, cancel := context.WithCancel(in.own.workers.ctx)
+	in.exclusive = exclusiveWorkers{ctx: ctx, cancel: cancel, running: new(sync.WaitGroup), previous: in.child.exclusive}
 	in.child.exclusive = in.exclusive.running
 }
 

@@ -87,8 +87,7 @@ func bucketConfigs(cfg Config, s sizes) []jetstream.KeyValueConfig {
 	return buckets
 }
 
-func eventsOf(shard int) string { return "ev." + strconv.Itoa(shard) + ".>" }
-func workOf(shard int) string   { return "dl." + strconv.Itoa(shard) + ".*" }
+func workOf(shard int) string { return "dl." + strconv.Itoa(shard) + ".*" }
 
 // ensureAssets creates the missing streams and buckets, and updates the configuration of the existing ones.
 func (j *Journal) ensureAssets(ctx context.Context, s sizes) error {

@@ -15,8 +15,8 @@ func (j *Journal) checkExternal() error {
 	if n, _ := fmt.Sscanf(version, "%d.%d", &major, &minor); n == 2 && (major < oldestMajor || major == oldestMajor && minor < oldestMinor) {
 		return &StoreError{
 			j.path, fmt.Errorf("%w: the NATS server has version %s", ErrForeign, version),
-			fmt.Sprintf("use %d.%d or newer", oldestMajor, oldestMinor)}
-
+			fmt.Sprintf("use %d.%d or newer", oldestMajor, oldestMinor),
+		}
 	}
 	if largest := j.pub.MaxPayload(); largest < maxMessage {
 		j.log.Warn().Int64("max_payload", largest).

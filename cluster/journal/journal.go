@@ -105,9 +105,7 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 		err = j.startSyncer(ctx)
 	}
 	if err == nil {
-		err = j.startRetention(ctx)
-	}
-	if err == nil {
+		j.startRetention()
 		err = j.measureCoreNodes()
 	}
 	if err == nil {

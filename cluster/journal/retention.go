@@ -69,12 +69,11 @@ func (r *retention) exclusive(ctx context.Context, do func() error) error {
 }
 
 // startRetention starts the periodic removal of events. An edge node removes events only when Append needs room.
-func (j *Journal) startRetention(context.Context) error {
+func (j *Journal) startRetention() {
 	j.keeper.turn = make(chan struct{}, 1)
 	if j.mode != modeCluster || j.server != nil {
 		j.background.Go(j.enforceRetention)
 	}
-	return nil
 }
 
 // enforceRetention checks the event stream until the log is closed.

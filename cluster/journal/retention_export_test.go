@@ -3,9 +3,10 @@ package journal
 import (
 	"context"
 	"encoding/json"
-	"github.com/wedsync/wedsync/cluster/progress"
 	"strconv"
 	"time"
+
+	"github.com/wedsync/wedsync/cluster/progress"
 )
 
 // Expire removes what has expired at the given time.

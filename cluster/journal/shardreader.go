@@ -177,5 +177,5 @@ func (f *feed) take(m *nats.Msg) bool {
 		f.full = true
 		return false
 	}
-	return f.Consumer.Take(m)
+	return f.Take(m)
 }

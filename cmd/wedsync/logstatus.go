@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"strconv"
 	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -40,7 +41,7 @@ func (c logStatusCmd) Run(ctx context.Context, p printer) error {
 		p.say("")
 	}
 	return list(p, status.Log.Streams, []string{"stream", "entries", "used", "limit"}, func(s journal.StreamStatus) []string {
-		return []string{s.Name, fmt.Sprint(s.Messages), mebibytes(s.Bytes), mebibytes(s.MaxBytes)}
+		return []string{s.Name, strconv.FormatUint(s.Messages, 10), mebibytes(s.Bytes), mebibytes(s.MaxBytes)}
 	})
 }
 

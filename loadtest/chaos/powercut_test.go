@@ -14,7 +14,7 @@ func TestCrashLosesOnlyUnsyncedWrites(t *testing.T) {
 	testkit.Integration(t)
 	d, err := newDisk(t.Context(), filepath.Join(t.TempDir(), "n1"), "wedsync-power-cut-test")
 	if err != nil {
-		t.Skipf("this test needs root, mkfs.ext4 and loop devices, as make chaos does: %v", err)
+		t.Fatalf("this test needs root, mkfs.ext4 and loop devices, as make chaos does: %v", err)
 	}
 	t.Cleanup(d.remove)
 	path, want := filepath.Join(d.dir, "log"), ""

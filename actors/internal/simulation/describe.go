@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -21,11 +22,11 @@ func describe(value any) string {
 		}
 		return text
 	case *core.Offer:
-		text := fmt.Sprintf("link %v to inbox %d, first %d, flush %t:", v.Link, v.Inbox, v.First, v.Flush)
+		parts := []string{fmt.Sprintf("link %v to inbox %d, first %d, flush %t:", v.Link, v.Inbox, v.First, v.Flush)}
 		for _, d := range v.Deliveries {
-			text += " " + describe(d)
+			parts = append(parts, describe(d))
 		}
-		return text
+		return strings.Join(parts, " ")
 	case time.Time:
 		return v.Format(timeLayout)
 	}
@@ -35,10 +36,7 @@ func describe(value any) string {
 // Failure describes a failed run, with the command that replays it.
 func Failure(seed uint64, findings []string) string {
 	const shown = 10
-	text := fmt.Sprintf("seed %d failed:\n", seed)
-	for _, finding := range findings[:min(len(findings), shown)] {
-		text += "  " + finding + "\n"
-	}
+	text := fmt.Sprintf("seed %d failed:\n  %s\n", seed, strings.Join(findings[:min(len(findings), shown)], "\n  "))
 	if len(findings) > shown {
 		text += fmt.Sprintf("  and %d more findings\n", len(findings)-shown)
 	}

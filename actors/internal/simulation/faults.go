@@ -18,7 +18,7 @@ func (w *world) planFaults() {
 		kinds = append(kinds, w.kill, w.crashActor, w.lapse, w.loseLease, w.cutPower)
 	}
 	w.ambushes = map[int][]func(*shard){}
-	span := int64(w.Duration * pick[time.Duration](w, 1, 2, 4))
+	span := int64(w.Duration) * pick[int64](w, 1, 2, 4)
 	w.after(nil, time.Duration(span), func() { w.Loss, w.Reorder = 0, 0 })
 	for _, fault := range kinds {
 		for range pick(w, 0, 0, 0, 1, 3, 8) {

@@ -1,6 +1,7 @@
 package simulation_test
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"maps"
 	"reflect"
@@ -53,7 +54,7 @@ func TestSeedReplaysExactly(t *testing.T) {
 		first, second := sha256.New(), sha256.New()
 		traced := simulation.Trace(seed, first)
 		simulation.Trace(seed, second)
-		if string(first.Sum(nil)) != string(second.Sum(nil)) {
+		if !bytes.Equal(first.Sum(nil), second.Sum(nil)) {
 			t.Errorf("seed %d has two different traces", seed)
 		}
 		if plain := simulation.Run(seed); !reflect.DeepEqual(plain, traced) {
