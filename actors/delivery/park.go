@@ -14,7 +14,7 @@ const (
 //	unknown ──Look: none──> empty ──Store──> some ──HasRead: to the end──> empty
 //	   └─────Look: some────────────────────> some <──LookAgain── empty
 //
-// It is not safe for concurrent use.
+// It is not safe for concurrent use. The actors of this module do not use it.
 type Park struct {
 	known           bool // the log has reported the initial count
 	nonEmpty        bool // deliveries may be parked

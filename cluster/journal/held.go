@@ -102,18 +102,6 @@ type Held struct {
 	lanes map[string]map[string]time.Time // the latest times, by lane and kind
 }
 
-// NothingHeld reports whether there are no held deliveries at all. If so, every released delivery is at or
-// before position last in the work queue.
-func (j *Journal) NothingHeld(ctx context.Context) (last uint64, nothing bool, err error) {
-	const doing = "checking for held deliveries"
-	newest, err := j.jet.Newest(ctx, streamWork, "wait.>")
-	if err != nil || newest > 0 {
-		return 0, false, j.fail(doing, err)
-	}
-	_, last, err = j.bounds(ctx, streamWork)
-	return last, err == nil, j.fail(doing, err)
-}
-
 // HeldOn returns a snapshot of a channel's held deliveries.
 func (j *Journal) HeldOn(ctx context.Context, channel string) (Held, error) {
 	h := Held{j: j, lanes: map[string]map[string]time.Time{}}

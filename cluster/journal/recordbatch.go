@@ -45,7 +45,7 @@ func (j *Journal) RecordDeliveries(ctx context.Context, rs []*event.Record) (lef
 		return rs, err
 	}
 	if len(rs) > 1 && j.jet.Replicated() {
-		if _, err := j.publishTogether(ctx, msgs); err == nil {
+		if _, err := j.writeBatch(ctx, msgs); err == nil {
 			j.recorded.Notify()
 			return nil, nil
 		}

@@ -17,7 +17,7 @@ func (j *Journal) WaitingForSync(name string) int { return j.syncer[name].Waitin
 
 // PublishTogether stores two copies of a message in one atomic batch.
 func (j *Journal) PublishTogether(ctx context.Context, subject, data string) error {
-	_, err := j.publishTogether(ctx, []*nats.Msg{stream.NewMessage(subject, "1", []byte(data)), stream.NewMessage(subject, "2", []byte(data))})
+	_, err := j.writeBatch(ctx, []*nats.Msg{stream.NewMessage(subject, "1", []byte(data)), stream.NewMessage(subject, "2", []byte(data))})
 	return err
 }
 

@@ -202,7 +202,10 @@ func TestWorkIsSyncedAfterItsEvent(t *testing.T) {
 				{"singly", "DL", func(a, b *event.Delivery) error { return j.Enqueue(ctx, a, b) }},
 				{"in a batch", "DL", func(a, b *event.Delivery) error { return inOrder(a, b) }},
 				{"after a refused batch", "DL", func(a, b *event.Delivery) error { return inOrder(a, a, b) }},
-				{"in a raw batch", "DL", func(_, b *event.Delivery) error { return j.PublishTogether(ctx, "dl.0.crm", b.ID) }},
+				{"appended to a queue", "DL", func(a, b *event.Delivery) error {
+					_, err := j.Queue(a.Integration).Append(ctx, "id", []*event.Delivery{a, b})
+					return err
+				}},
 				{"held", "DL", func(_, b *event.Delivery) error {
 					b.NotBefore = time.Now().Add(time.Hour)
 					return j.Enqueue(ctx, b)

@@ -13,8 +13,8 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// This file has the methods for programs that take deliveries from the work queue with Shard.NextDeliveries. The
-// actors use Queue instead.
+// This file has the methods for programs that take deliveries from the work queue with Shard.NextDeliveries and park
+// them. The actors use Queue instead.
 
 // Work is a delivery to send. It is redelivered after a takeover unless it is acknowledged.
 type Work struct {
@@ -166,4 +166,78 @@ func (j *Journal) Withdraw(ctx context.Context, ds ...*event.Delivery) error {
 		}
 	}
 	return nil
+}
+
+// EnqueueInOrder is like EnqueueAt, for deliveries that are due now. It stores them in order and stops at the
+// first failure. stored is the number of leading deliveries that are durable.
+func (j *Journal) EnqueueInOrder(ctx context.Context, ds ...*event.Delivery) (stored int, last uint64, err error) {
+	return j.putInOrder(ctx, "enqueueing", "", j.workSubject, ds)
+}
+
+// Park stores deliveries in their integration's backlog, in order, and returns when all are durable. It
+// deduplicates as Enqueue does. It stops at the first failure, and parked is the number of leading deliveries
+// that are durable.
+func (j *Journal) Park(ctx context.Context, ds ...*event.Delivery) (parked int, err error) {
+	parked, _, err = j.putInOrder(ctx, "parking", parkPrefix, j.parkSubject, ds)
+	return parked, err
+}
+
+// parkPrefix distinguishes the message id of a parked delivery from its id in the work queue.
+const parkPrefix = "p:"
+
+// putInOrder stores deliveries in order and stops at the first failure. It returns the number of leading deliveries
+// that are durable, and the position of the last of them. A full log that regains space during the call never
+// stores a delivery behind one that it refused.
+func (j *Journal) putInOrder(ctx context.Context, doing, prefix string, subject func(*event.Delivery) string, ds []*event.Delivery) (stored int, last uint64, err error) {
+	if len(ds) > 1 {
+		if last, err = j.putTogether(ctx, prefix, subject, ds); err == nil {
+			return len(ds), last, nil
+		}
+	}
+	// Some deliveries may be stored already, or there may be no room for all of them.
+	last, synced, err := j.writeAfterEvents(ctx, streamWork, newestEvent(ds), func() (last uint64, _ error) {
+		for ; stored < len(ds); stored++ {
+			at, err := j.writeWork(ctx, prefix, subject, ds[stored:stored+1])
+			if err != nil {
+				return last, err
+			}
+			last = max(last, at)
+		}
+		return last, nil
+	})
+	if !synced {
+		stored, last = 0, 0
+	}
+	return stored, last, j.fail(doing, err)
+}
+
+// ParkedCount returns the number of parked deliveries of an integration.
+func (j *Journal) ParkedCount(ctx context.Context, integration string) (uint64, error) {
+	if err := event.CheckID(integration); err != nil {
+		return 0, err
+	}
+	n, _, _, err := j.jet.Count(ctx, streamWork, j.parkSubjectOf(integration))
+	return n, j.fail("counting the parked deliveries of "+integration, err)
+}
+
+// ParkedNext returns up to limit parked deliveries of an integration with a sequence above after, in the order
+// in which they were parked. It returns fewer only if there are no more. They stay in the log until Unpark.
+func (j *Journal) ParkedNext(ctx context.Context, integration string, after uint64, limit int) ([]Parked, error) {
+	if err := event.CheckID(integration); err != nil {
+		return nil, err
+	}
+	parked, err := j.deliveriesOf(ctx, j.parkSubjectOf(integration), after, limit)
+	return parked, j.fail("reading the parked deliveries of "+integration, err)
+}
+
+// NothingHeld reports whether there are no held deliveries at all. If so, every released delivery is at or
+// before position last in the work queue.
+func (j *Journal) NothingHeld(ctx context.Context) (last uint64, nothing bool, err error) {
+	const doing = "checking for held deliveries"
+	newest, err := j.jet.Newest(ctx, streamWork, "wait.>")
+	if err != nil || newest > 0 {
+		return 0, false, j.fail(doing, err)
+	}
+	_, last, err = j.bounds(ctx, streamWork)
+	return last, err == nil, j.fail(doing, err)
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
-	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -41,54 +40,11 @@ func (j *Journal) EnqueueAt(ctx context.Context, ds ...*event.Delivery) (last ui
 	return last, err
 }
 
-// EnqueueInOrder is like EnqueueAt, for deliveries that are due now. It stores them in order and stops at the
-// first failure. stored is the number of leading deliveries that are durable.
-func (j *Journal) EnqueueInOrder(ctx context.Context, ds ...*event.Delivery) (stored int, last uint64, err error) {
-	return j.putInOrder(ctx, "enqueueing", "", j.workSubject, ds)
-}
-
 // Limits on the deliveries that are parked or moved in one batch.
 const (
 	parkBytes = 4 << 20
 	parkPage  = 256
 )
-
-// Park stores deliveries in their integration's backlog, in order, and returns when all are durable. It
-// deduplicates as Enqueue does. It stops at the first failure, and parked is the number of leading deliveries
-// that are durable.
-func (j *Journal) Park(ctx context.Context, ds ...*event.Delivery) (parked int, err error) {
-	parked, _, err = j.putInOrder(ctx, "parking", parkPrefix, j.parkSubject, ds)
-	return parked, err
-}
-
-// parkPrefix distinguishes the message id of a parked delivery from its id in the work queue.
-const parkPrefix = "p:"
-
-// putInOrder stores deliveries in order and stops at the first failure. It returns the number of leading deliveries
-// that are durable, and the position of the last of them. A full log that regains space during the call never
-// stores a delivery behind one that it refused.
-func (j *Journal) putInOrder(ctx context.Context, doing, prefix string, subject func(*event.Delivery) string, ds []*event.Delivery) (stored int, last uint64, err error) {
-	if len(ds) > 1 {
-		if last, err = j.putTogether(ctx, prefix, subject, ds); err == nil {
-			return len(ds), last, nil
-		}
-	}
-	// Some deliveries may be stored already, or there may be no room for all of them.
-	last, synced, err := j.writeAfterEvents(ctx, streamWork, newestEvent(ds), func() (last uint64, _ error) {
-		for ; stored < len(ds); stored++ {
-			at, err := j.writeWork(ctx, prefix, subject, ds[stored:stored+1])
-			if err != nil {
-				return last, err
-			}
-			last = max(last, at)
-		}
-		return last, nil
-	})
-	if !synced {
-		stored, last = 0, 0
-	}
-	return stored, last, j.fail(doing, err)
-}
 
 // putTogether stores deliveries in order, in atomic batches (NATS ADR-50), and returns when they are durable.
 // JetStream refuses a batch that contains a delivery that is already stored.
@@ -117,17 +73,7 @@ func (j *Journal) putTogether(ctx context.Context, prefix string, subject func(*
 	return last, err
 }
 
-// publishTogether stores messages in one atomic batch and returns the position of the last one. A batch for the
-// work stream is durable on return.
-func (j *Journal) publishTogether(ctx context.Context, msgs []*nats.Msg) (last uint64, err error) {
-	if len(msgs) == 0 || streamOfSubject(msgs[0].Subject) != streamWork {
-		return j.writeBatch(ctx, msgs)
-	}
-	last, _, err = j.writeAfterEvents(ctx, streamWork, disksync.All, func() (uint64, error) { return j.writeBatch(ctx, msgs) })
-	return last, err
-}
-
-// writeBatch is like publishTogether, but does not sync.
+// writeBatch stores messages in one atomic batch, without syncing, and returns the position of the last one.
 func (j *Journal) writeBatch(ctx context.Context, msgs []*nats.Msg) (last uint64, err error) {
 	err = j.retrier.Try(ctx, j.cfg.ackTimeout, func(ctx context.Context) error {
 		// Flow control is off, because it would ignore ctx while it waits for the response to the first message.
@@ -212,25 +158,6 @@ func workID(d *event.Delivery) string {
 type Parked struct {
 	Seq      uint64
 	Delivery *event.Delivery
-}
-
-// ParkedCount returns the number of parked deliveries of an integration.
-func (j *Journal) ParkedCount(ctx context.Context, integration string) (uint64, error) {
-	if err := event.CheckID(integration); err != nil {
-		return 0, err
-	}
-	n, _, _, err := j.jet.Count(ctx, streamWork, j.parkSubjectOf(integration))
-	return n, j.fail("counting the parked deliveries of "+integration, err)
-}
-
-// ParkedNext returns up to limit parked deliveries of an integration with a sequence above after, in the order
-// in which they were parked. It returns fewer only if there are no more. They stay in the log until Unpark.
-func (j *Journal) ParkedNext(ctx context.Context, integration string, after uint64, limit int) ([]Parked, error) {
-	if err := event.CheckID(integration); err != nil {
-		return nil, err
-	}
-	parked, err := j.deliveriesOf(ctx, j.parkSubjectOf(integration), after, limit)
-	return parked, j.fail("reading the parked deliveries of "+integration, err)
 }
 
 // deliveriesOf returns up to limit deliveries of a subject with a sequence above after. It removes deliveries that
