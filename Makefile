@@ -40,7 +40,7 @@ ARGS      ?=
 RELEASED := 5b36841
 
 # The faults that "make verify" injects, in about two minutes.
-CHAOS := kill leader,kill owner,pause owner,cut off one,drain one,join,power cut all
+CHAOS := kill leader,kill owner,pause owner,cut off one,drain one,join,power cut
 
 # The demo and the tests need a real ClickHouse: a server binary if there is one, otherwise the engine from npm.
 HAVE_CLICKHOUSE := $(shell command -v clickhouse 2>/dev/null)

@@ -62,11 +62,12 @@ type Journal struct {
 	streams  map[string]jetstream.Stream // written by Open only
 	buckets  map[string]*Bucket          // written by Open only
 
-	listEvery     time.Duration
-	undecodable   atomic.Uint64
-	recorded      signal.Signal // this node has stored a record
-	failed        atomic.Bool   // this node's replica has failed; clusters only
-	failedChanged signal.Signal // failed has changed
+	listEvery      time.Duration
+	undecodable    atomic.Uint64
+	recorded       signal.Signal // this node has stored a record
+	failed         atomic.Bool   // this node's replica has failed; clusters only
+	silentRemovals atomic.Bool   // the last removal got no response; see requestRemoval
+	failedChanged  signal.Signal // failed has changed
 
 	mu         sync.Mutex
 	leases     *Leases // nil until the first call of Leases

@@ -13,8 +13,6 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
-	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
-	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // Queue is one integration's part of the work queue, for the owner of its shard. Append may be called concurrently,
@@ -156,7 +154,7 @@ func (q *Queue) mergeParked(ctx context.Context, page *Page, limit int) error {
 func (q *Queue) Remove(ctx context.Context, below uint64, lanes [][]uint64) error {
 	if q.hasParked || !slices.ContainsFunc(lanes, func(lane []uint64) bool { return slices.Min(lane) < below }) {
 		below = 0
-	} else if err := q.purge(ctx, below); err != nil {
+	} else if err := q.j.purgeWork(ctx, q.j.workSubjectOf(q.integration), below); err != nil {
 		return q.j.fail("removing finished deliveries of "+q.integration, err)
 	}
 	var all errgroup.Group
@@ -180,16 +178,6 @@ func (q *Queue) Remove(ctx context.Context, below uint64, lanes [][]uint64) erro
 // SyncRemovals returns when all removals from the work queue so far will survive a power cut.
 func (q *Queue) SyncRemovals(ctx context.Context) error {
 	return q.j.syncStream(ctx, streamWork, disksync.All)
-}
-
-func (q *Queue) purge(ctx context.Context, below uint64) error {
-	return q.j.retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) error {
-		answer, err := q.j.jet.AskLeader(ctx, "PURGE."+streamWork, fmt.Sprintf(`"filter":%q,"seq":%d`, q.j.workSubjectOf(q.integration), below))
-		if err != nil {
-			return err
-		}
-		return jsclient.ResponseError(answer)
-	})
 }
 
 // HoldKey identifies a delivery's lane in the result of Queue.HeldLanes.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strconv"
 	"sync"
+	"time"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 	"github.com/wedsync/wedsync/cluster/stream"
@@ -46,14 +47,58 @@ func (j *Journal) removeWork(ctx context.Context, seqs []uint64) (left []uint64,
 const overwrite = ""
 
 func (j *Journal) removeAs(ctx context.Context, name string, seq uint64, how string) error {
-	answer, err := j.messageRequest(ctx, "DELETE", name, how, seq)
-	if err == nil {
-		err = removed(answer)
-	}
+	err := j.deleteMessage(ctx, name, seq, how)
 	if errors.Is(stream.KindOf(err), ErrNotFound) {
 		return nil
 	}
 	return j.fail(fmt.Sprintf("deleting %s %d", name, seq), err)
+}
+
+func (j *Journal) deleteMessage(ctx context.Context, name string, seq uint64, how string) error {
+	which := `"seq":` + strconv.FormatUint(seq, 10)
+	return j.requestRemoval(ctx, name, "MSG.DELETE.", how+which, which, seq+1)
+}
+
+// purgeWork deletes a subject's entries below a position from the work stream, in one atomic step.
+func (j *Journal) purgeWork(ctx context.Context, subject string, below uint64) error {
+	return j.requestRemoval(ctx, streamWork, "PURGE.", fmt.Sprintf(`"filter":%q,"seq":%d`, subject, below), fmt.Sprintf(`"seq":1,"next_by_subj":%q`, subject), below)
+}
+
+// How long requestRemoval waits for a response before it checks the result: normally, and after a silent removal.
+const (
+	removalWait       = stream.TryTimeout
+	silentRemovalWait = 20 * time.Millisecond
+)
+
+// requestRemoval sends a request that removes messages. It has succeeded if the leader says so, or if the query first
+// finds no message below the given position.
+//
+// The query is needed because a leader can apply removals without ever responding. In nats-server 2.15, a replica
+// that has replayed its snapshot during startup believes that it is still recovering until it is restarted. That
+// happens after all nodes have lost power.
+func (j *Journal) requestRemoval(ctx context.Context, name, api, body, first string, below uint64) error {
+	return j.retrier.Read(ctx, 2*stream.TryTimeout, func(ctx context.Context) error {
+		wait := removalWait
+		if j.silentRemovals.Load() {
+			wait = silentRemovalWait
+		}
+		err := stream.Bounded(ctx, wait, func(ctx context.Context) error {
+			answer, err := j.jet.AskLeader(ctx, api+name, body)
+			if err != nil {
+				return err
+			}
+			j.silentRemovals.Store(false)
+			return removed(answer)
+		})
+		if !errors.Is(err, context.DeadlineExceeded) || !j.jet.Replicated() {
+			return err
+		}
+		if m, failed := j.jet.GetFromLeader(ctx, name, first); errors.Is(stream.KindOf(failed), ErrNotFound) || failed == nil && m.Seq >= below {
+			j.silentRemovals.Store(true)
+			return nil
+		}
+		return err
+	})
 }
 
 func removed(answer []byte) error {
@@ -75,21 +120,9 @@ func removed(answer []byte) error {
 // HasEvent reports whether the log still stores the event with the given sequence. It asks the stream's leader,
 // which never lags.
 func (j *Journal) HasEvent(ctx context.Context, seq uint64) (bool, error) {
-	answer, err := j.messageRequest(ctx, "GET", streamEvents, "", seq)
-	if err == nil {
-		err = jsclient.ResponseError(answer)
-	}
+	_, err := j.jet.GetFromLeader(ctx, streamEvents, `"seq":`+strconv.FormatUint(seq, 10))
 	if errors.Is(stream.KindOf(err), ErrNotFound) {
 		return false, nil
 	}
 	return err == nil, j.fail(fmt.Sprintf("looking for %s %d", streamEvents, seq), err)
-}
-
-// messageRequest calls one of JetStream's single-message APIs, such as GET or DELETE, on the stream's leader.
-func (j *Journal) messageRequest(ctx context.Context, api, name, how string, seq uint64) (answer []byte, err error) {
-	err = j.retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) (err error) {
-		answer, err = j.jet.AskLeader(ctx, "MSG."+api+"."+name, how+`"seq":`+strconv.FormatUint(seq, 10))
-		return err
-	})
-	return answer, err
 }

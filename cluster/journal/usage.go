@@ -153,10 +153,7 @@ func (j *Journal) evictDeadLetter(ctx context.Context, seq uint64, record func(c
 		} else if err := record(ctx, StoredDeadLetter{seq, letter}); err != nil {
 			return false, err
 		}
-		var response []byte
-		if response, err = j.messageRequest(ctx, "DELETE", streamDead, `"no_erase":true,`, seq); err == nil {
-			err = removed(response)
-		}
+		err = j.deleteMessage(ctx, streamDead, seq, `"no_erase":true,`)
 	}
 	if errors.Is(stream.KindOf(err), ErrNotFound) {
 		return false, nil
