@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/progress"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -30,16 +32,16 @@ const removeEvery = 50 * time.Millisecond
 type workReader struct {
 	reader
 	*debouncer
-	position uint64 // where reading continues
 
 	acking sync.Mutex
+	given  *progress.Tracker
 	acked  []uint64
 	closed bool
 }
 
 func newWorkReader(s *Shard) *workReader {
-	r := &workReader{position: 1}
-	r.reader = reader{s: s, stream: streamWork, filter: workOf(s.number), from: func() uint64 { return r.position }}
+	r := &workReader{given: progress.Resume(progress.Mark{Next: 1})}
+	r.reader = reader{s: s, stream: streamWork, filter: workOf(s.number), from: r.position}
 	r.debouncer = newDebouncer(removeEvery, r.remove)
 	return r
 }
@@ -50,7 +52,7 @@ func (w *Work) Ack() error {
 	r := w.of
 	r.acking.Lock()
 	closed := r.closed
-	if !closed {
+	if !closed && r.given.Done(w.Seq) {
 		r.acked = append(r.acked, w.Seq)
 		r.trigger()
 	}
@@ -63,16 +65,36 @@ func (w *Work) Ack() error {
 	})
 }
 
+// remove purges the entries before the first unacknowledged one, and deletes the other acknowledged ones singly.
 func (r *workReader) remove(ctx context.Context) {
 	r.acking.Lock()
-	left := r.acked
+	left, m := r.acked, r.given.Mark()
 	r.acked = nil
 	r.acking.Unlock()
+	below := append(m.Open, m.Next)[0]
+	before := func(seq uint64) bool { return seq < below }
 	for len(left) > 0 && ctx.Err() == nil {
+		if slices.ContainsFunc(left, before) && r.s.j.purgeWork(ctx, r.filter, below) == nil {
+			left = slices.DeleteFunc(left, before)
+		}
 		if left, _ = r.s.j.removeWork(ctx, left); len(left) > 0 {
 			jsclient.Pause(ctx, retryEvery)
 		}
 	}
+}
+
+// give reports whether an entry has not been handed out yet.
+func (r *workReader) give(seq uint64) bool {
+	r.acking.Lock()
+	defer r.acking.Unlock()
+	_, ok := r.given.Give(seq)
+	return ok
+}
+
+func (r *workReader) position() uint64 {
+	r.acking.Lock()
+	defer r.acking.Unlock()
+	return r.given.From()
 }
 
 // close stops reading, and removes the acknowledged deliveries for up to limit.
@@ -94,10 +116,9 @@ func (s *Shard) NextDeliveries(ctx context.Context, limit int) (works []*Work, e
 			return nil, err
 		}
 		for _, m := range msgs {
-			if m.seq < s.work.position {
+			if !s.work.give(m.seq) {
 				continue
 			}
-			s.work.position = m.seq + 1
 			w := &Work{Seq: m.seq, of: s.work}
 			if w.Delivery, err = decodeDelivery(m.data); err != nil {
 				s.j.logUndecodable(streamWork, m.seq, m.subject, err)
