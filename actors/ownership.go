@@ -159,6 +159,10 @@ const (
 	maxReleaseDelay = time.Minute
 )
 
+// releaseDelay gives the routing marks time to be saved before a digest is released. If all nodes crashed in between,
+// its last members would be routed again and join a second digest.
+const releaseDelay = 250 * time.Millisecond
+
 // releaseHeld moves held deliveries to the work queue when they are due.
 func (o *ownership) releaseHeld() {
 	timer := time.NewTimer(0)
@@ -171,8 +175,7 @@ func (o *ownership) releaseHeld() {
 			return
 		}
 		wait := releaseRetry
-		if o.lease.Wait(o.pull) == nil {
-			now := o.sys.cfg.Now()
+		if now := o.sys.cfg.Now(); pause(o.pull, releaseDelay) && o.lease.Wait(o.pull) == nil {
 			while, end := o.lease.Context(o.pull)
 			next, err := o.queue.Release(while, now, admission.Joiner{Checker: o.sys.admission, Writer: o.sys.writer})
 			end()
@@ -180,7 +183,7 @@ func (o *ownership) releaseHeld() {
 			case err == nil && next.IsZero():
 				wait = maxReleaseDelay
 			case err == nil:
-				wait = min(next.Sub(now), maxReleaseDelay)
+				wait = min(next.Sub(o.sys.cfg.Now()), maxReleaseDelay)
 			case o.pull.Err() == nil:
 				o.sys.log.Warn().Err(err).Int("shard", o.shard).Msg("cannot release all held deliveries that are due; retrying")
 				pause(o.pull, releaseRetry) // back off even if another delivery becomes due sooner

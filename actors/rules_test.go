@@ -305,3 +305,39 @@ func (n *node) stored(t *testing.T, count uint64) {
 	t.Helper()
 	n.awaitStream("DL", fmt.Sprint("to have ", count, " messages"), func(s journal.StreamStatus) bool { return s.Messages == count })
 }
+
+// An event that is routed again after a crash does not join a second digest.
+func TestRepeatedEventJoinsNoSecondDigest(t *testing.T) {
+	t.Parallel()
+	n, clock, sim := ruled(t, "2027-06-13T12:00:00+02:00", event.Target{Digest: every(time.Second)})
+	n.tell("a", 0)
+	n.stored(t, 1)
+	clock.set(t, "2027-06-13T12:00:01+02:00")
+	n.results(1)
+	n.emptied()
+	if err := n.Stop(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	marks, err := n.journal.KV(t.Context(), "routed")
+	for shard := range n.journal.Shards() {
+		if err == nil {
+			_, err = marks.Put(t.Context(), fmt.Sprint(shard), []byte(`{"v":1,"next":1}`))
+		}
+	}
+	if err == nil { // the log keeps running, as it does when another node takes over
+		n.System, err = actors.New(actors.Config{
+			Direct: true, Node: n.name, Journal: n.journal, Registry: n.registry, Caller: n.sender, Placement: newOwner(n.name), Now: n.now,
+		})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	n.Start()
+	n.tell("b", 1)
+	n.stored(t, 1)
+	testkit.EventuallyEqual(t, "the number of offered deliveries", 0, n.Offered)
+	clock.set(t, "2027-06-13T12:00:02+02:00")
+	if got, want := told(t, sim, 2)[1], couple+" B: c1\nRoom: 1"; got != want {
+		t.Errorf("the second message is %q, want %q", got, want)
+	}
+}

@@ -115,8 +115,10 @@ func (l *Log) append(ctx context.Context, writes []write) (bool, error) {
 	for i, w := range writes {
 		ds[i] = w.Delivery
 	}
-	id := "" // the log must recognize a retry, but not a repeat: it could drop the end of a lane and keep its start
-	if !l.StableIDs {
+	// The log must recognize a retry, but not a repeat: it could drop the end of a lane and keep its start. The member of
+	// a digest, which is always written alone, is the exception. A repeat would join a digest with another ID.
+	id := ""
+	if !l.StableIDs && len(ds[0].Digest) == 0 {
 		id = nuid.Next()
 	}
 	full, err := l.unlessFull(ctx, "storing deliveries", func(ctx context.Context) error {
