@@ -52,6 +52,7 @@ func streamConfigs(cfg Config, s sizes) []jetstream.StreamConfig {
 		events.Duplicates, records.Duplicates = cfg.retryWindow(), cfg.retryWindow()
 	} else { // drop the shard from the subject, so that listeners need not know it
 		events.RePublish = &jetstream.RePublish{Source: "ev.*.>", Destination: "live.>"}
+		events.AllowAtomicPublish = true
 	}
 
 	work.Name, work.Subjects = streamWork, []string{"dl.*.*", "park.*.*", "wait.*.*.*.*.*.*"}
@@ -147,18 +148,18 @@ const assetsVersion = 3
 // would never remove an event again after a rollback.
 const agelessAssets = 1
 
-// removeAgeLimit converts an event stream with the given configuration from the definition of earlier releases. It is
+// upgradeEventStream converts an event stream with the given configuration from the definition of earlier releases. It is
 // called repeatedly, because a node of such a release restores its definition whenever it starts.
-func (j *Journal) removeAgeLimit(ctx context.Context, c jetstream.StreamConfig) error {
+func (j *Journal) upgradeEventStream(ctx context.Context, c jetstream.StreamConfig) error {
 	if j.mode == modeCluster {
 		if err := j.lowerAssetsVersion(ctx); err != nil {
 			return err
 		}
 	}
-	if c.MaxAge == 0 {
+	if c.MaxAge == 0 && (c.AllowAtomicPublish || j.Alone()) {
 		return nil
 	}
-	c.MaxAge = 0
+	c.MaxAge, c.AllowAtomicPublish = 0, !j.Alone()
 	return stream.Bounded(ctx, useTimeout, func(ctx context.Context) error { // concurrent updates may go unanswered
 		_, err := j.js.UpdateStream(ctx, c)
 		return err

@@ -28,7 +28,11 @@ type Appended = stream.Ack
 // After any of the last four, the event may still have been stored. Appending it again is safe, because it is
 // deduplicated.
 func (j *Journal) Append(ctx context.Context, ev *event.Event) (Appended, error) {
-	a, err := j.writeEvent(ctx, ev)
+	e, err := j.prepareEvent(ev)
+	if err != nil {
+		return Appended{}, err
+	}
+	a, err := j.writeEvent(ctx, e, false)
 	if err != nil {
 		return Appended{}, err
 	}
@@ -39,21 +43,33 @@ func (j *Journal) Append(ctx context.Context, ev *event.Event) (Appended, error)
 	return a, nil
 }
 
-// writeEvent is like Append, but does not sync.
-func (j *Journal) writeEvent(ctx context.Context, ev *event.Event) (Appended, error) {
+// encodedEvent is a valid event with its stored form.
+type encodedEvent struct {
+	*event.Event
+	data []byte
+}
+
+// prepareEvent validates and encodes an event, and checks that the disk has room.
+func (j *Journal) prepareEvent(ev *event.Event) (encodedEvent, error) {
 	if err := event.CheckChannel(ev.Channel); err != nil {
-		return Appended{}, err
+		return encodedEvent{}, err
 	}
 	if err := checkMessageID(ev.ID); err != nil {
-		return Appended{}, fmt.Errorf("event: %w", err)
+		return encodedEvent{}, fmt.Errorf("event: %w", err)
 	}
 	data, err := encode(ev)
 	if err != nil {
-		return Appended{}, err
+		return encodedEvent{}, err
 	}
 	if err := j.disk.Check(datadir.BeginWork); err != nil {
-		return Appended{}, fmt.Errorf("appending event %s: %w", ev.ID, err)
+		return encodedEvent{}, fmt.Errorf("appending event %s: %w", ev.ID, err)
 	}
+	return encodedEvent{ev, data}, nil
+}
+
+// writeEvent is like Append, but does not sync. sent is true if the caller may have stored the event already.
+func (j *Journal) writeEvent(ctx context.Context, e encodedEvent, sent bool) (Appended, error) {
+	ev, data := e.Event, e.data
 	begun, key := time.Now(), ev.DedupKey()
 	if j.Alone() && len(data) <= maxMessage { // a larger event is rejected below
 		if seq, err := j.follower.Lookup(ctx, key); err != nil || seq > 0 {
@@ -65,7 +81,7 @@ func (j *Journal) writeEvent(ctx context.Context, ev *event.Event) (Appended, er
 	if err != nil {
 		return Appended{}, j.fail("appending event "+ev.ID, err)
 	}
-	if repeated && a.Duplicate { // possibly a duplicate of our own first attempt; check within the remaining time
+	if (sent || repeated) && a.Duplicate { // possibly a duplicate of our own first attempt; check within the remaining time
 		left, cancel := context.WithDeadline(ctx, begun.Add(j.cfg.Patience))
 		defer cancel()
 		a.Duplicate = !j.storedAs(left, a.Seq, data)

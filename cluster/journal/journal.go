@@ -62,6 +62,9 @@ type Journal struct {
 	streams  map[string]jetstream.Stream // written by Open only
 	buckets  map[string]*Bucket          // written by Open only
 
+	channelLocks []semaphore // order the calls of AppendAll on a single node
+	batchSlots   semaphore   // limits the calls of AppendAll that write to a shared log
+
 	listEvery      time.Duration
 	undecodable    atomic.Uint64
 	recorded       signal.Signal // this node has stored a record
@@ -133,6 +136,7 @@ func newJournal(cfg Config) (*Journal, error) {
 	return &Journal{
 		cfg: cfg, log: cfg.Logger, id: uuid.NewString(), path: redact(cfg.URL), listEvery: listEvery,
 		streams: make(map[string]jetstream.Stream), buckets: make(map[string]*Bucket),
+		channelLocks: newChannelLocks(), batchSlots: make(semaphore, parallelBatches),
 		shards: make([]place, cfg.Shards), closed: closed, markClosed: sync.OnceFunc(func() { close(closed) }),
 	}, nil
 }

@@ -25,20 +25,30 @@ const (
 // appendEvent is like Retrier.Append, but makes room if the event stream is full. Routing marks lag behind the
 // deliveries, so it also waits for recent events to be marked, for up to Config.Patience.
 func (j *Journal) appendEvent(ctx context.Context, subject, id string, data []byte) (at Appended, repeated bool, err error) {
-	for begun, tries := time.Now(), 0; ; tries++ {
+	err = j.withRoom(ctx, len(data), func() (err error) {
 		var again bool
 		at, again, err = j.retrier.Append(ctx, subject, id, data)
-		if repeated = repeated || again; !isStreamFull(err) {
-			return at, repeated, err
+		repeated = repeated || again
+		return err
+	})
+	return at, repeated, err
+}
+
+// withRoom calls write. While the event stream is full, it makes room for size bytes and calls write again.
+func (j *Journal) withRoom(ctx context.Context, size int, write func() error) error {
+	for begun, tries := time.Now(), 0; ; tries++ {
+		err := write()
+		if !isStreamFull(err) {
+			return err
 		}
 		full := time.Now()
-		blocked := j.makeRoom(ctx, len(data), leaderFill, full)
+		blocked := j.makeRoom(ctx, size, leaderFill, full)
 		if blocked != nil && !isBrief(j.fail("", blocked)) || tries > 0 && full.Sub(begun) > j.cfg.Patience {
-			return at, repeated, withCause(err, blocked)
+			return withCause(err, blocked)
 		}
 		if blocked != nil || tries > 0 {
 			if jsclient.Pause(ctx, roomPause); ctx.Err() != nil {
-				return at, repeated, withCause(err, blocked)
+				return withCause(err, blocked)
 			}
 		}
 	}

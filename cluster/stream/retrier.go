@@ -132,12 +132,17 @@ func (r *Retrier) Append(ctx context.Context, subject, id string, data []byte) (
 
 // Write calls do, and retries while the log is unavailable. do must be idempotent.
 func (r *Retrier) Write(ctx context.Context, do func(context.Context) error) error {
+	return r.WriteBatch(ctx, TryTimeout, 0, do)
+}
+
+// WriteBatch is like Write, but limits each attempt to within, and counts size toward MaxWaitingBytes.
+func (r *Retrier) WriteBatch(ctx context.Context, within time.Duration, size int, do func(context.Context) error) error {
 	begun := patientSince(ctx)
-	err := r.Try(ctx, TryTimeout, do)
+	err := r.Try(ctx, within, do)
 	if !r.retryable(ctx, err) {
 		return err
 	}
-	return r.retryWrite(ctx, begun, 0, err, r.withBackoff(TryTimeout, do))
+	return r.retryWrite(ctx, begun, size, err, r.withBackoff(within, do))
 }
 
 // Read is like Write, but limits each attempt to within. Reads use no memory while they wait, so they do not

@@ -1,0 +1,192 @@
+package journal
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/cespare/xxhash/v2"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/stream"
+)
+
+// JetStream's error codes for atomic batches; see errors.json of nats-server.
+const (
+	codeBatchDisabled   jetstream.ErrorCode = 10174
+	codeBatchIncomplete jetstream.ErrorCode = 10176
+	codeBatchTooLarge   jetstream.ErrorCode = 10199
+	codeBatchDuplicate  jetstream.ErrorCode = 10201
+	codeBatchesInFlight jetstream.ErrorCode = 10210
+)
+
+const (
+	// channelLockCount is the number of locks that the channels of a single node share.
+	channelLockCount = 1024
+	// parallelBatches limits a node's unacknowledged batches of events. JetStream stages 50 for a stream.
+	parallelBatches = 32
+)
+
+// AppendAll stores the events in the given order, and returns their positions when all are durable. Concurrent
+// calls, on any node, have the same order on all the channels that they share. Each event is deduplicated as in
+// Append, so repeating a call stores only the missing events.
+//
+// It fails like Append, and then returns the positions of the leading events that are durable. The others may have
+// been stored too, but never without their predecessors. An invalid event fails the call before anything is stored.
+//
+// There are two exceptions to the common order. The events that a repeated call adds follow whatever was stored in
+// between. And a shared log orders each channel separately for a moment after a node of an earlier release has
+// started, because that node disables atomic batches.
+func (j *Journal) AppendAll(ctx context.Context, events []*event.Event) ([]Appended, error) {
+	all := make([]encodedEvent, len(events))
+	for i, ev := range events {
+		var err error
+		if all[i], err = j.prepareEvent(ev); err != nil {
+			return nil, err
+		}
+	}
+	if !j.Alone() {
+		return j.writeAtomically(ctx, all, false)
+	}
+	stored, err := j.writeLocked(ctx, all)
+	var last uint64
+	for _, a := range stored {
+		last = max(last, a.Seq)
+	}
+	if err := j.syncEvents(ctx, last); err != nil {
+		return nil, j.fail("appending events", err)
+	}
+	return stored, err
+}
+
+// writeLocked writes a single node's events while it holds the locks of their channels. An atomic batch would be
+// far slower, because without replicas JetStream stages each batch in files of its own and syncs them.
+func (j *Journal) writeLocked(ctx context.Context, all []encodedEvent) ([]Appended, error) {
+	locks := make([]uint64, len(all))
+	for i, e := range all {
+		locks[i] = xxhash.Sum64String(e.Channel) % channelLockCount
+	}
+	slices.Sort(locks) // a common order prevents deadlocks
+	waiting, cancel := context.WithTimeout(ctx, j.cfg.Patience+j.cfg.ackTimeout)
+	defer cancel()
+	for _, n := range slices.Compact(locks) {
+		if err := j.channelLocks[n].acquire(waiting); err != nil {
+			return nil, j.fail("appending events", err)
+		}
+		defer j.channelLocks[n].release()
+	}
+	// A caller that gives up must not leave an event on only some of its channels.
+	return j.writeEach(context.WithoutCancel(ctx), all, false)
+}
+
+// writeEach writes the events one after the other, and stops at the first failure.
+func (j *Journal) writeEach(ctx context.Context, all []encodedEvent, repeated bool) ([]Appended, error) {
+	stored := make([]Appended, 0, len(all))
+	for _, e := range all {
+		a, err := j.writeEvent(ctx, e, repeated)
+		if err != nil {
+			return stored, err
+		}
+		stored = append(stored, a)
+	}
+	return stored, nil
+}
+
+// writeAtomically writes the events to a shared log in one atomic batch. If JetStream rejects the batch, usually
+// because of a duplicate, each publish gets its own batch. A rejected publish is written event by event. repeated
+// is true if this call of AppendAll may have stored the events already.
+func (j *Journal) writeAtomically(ctx context.Context, all []encodedEvent, repeated bool) ([]Appended, error) {
+	if len(all) < 2 {
+		return j.writeEach(ctx, all, repeated)
+	}
+	last, again, err := j.writeEventBatch(ctx, all)
+	repeated = repeated || again
+	stored := make([]Appended, 0, len(all))
+	switch {
+	case err == nil:
+		for i := range all {
+			stored = append(stored, Appended{Seq: last - uint64(len(all)-1-i)})
+		}
+		return stored, nil
+	case !hasCode(err, codeBatchDuplicate, codeBatchDisabled, codeBatchTooLarge) && !errors.Is(stream.KindOf(err), ErrTooLarge):
+		return nil, j.fail("appending events", err)
+	case copiesOfFirst(all) == len(all):
+		return j.writeEach(ctx, all, repeated)
+	}
+	for len(all) > 0 {
+		n := copiesOfFirst(all)
+		part, err := j.writeAtomically(ctx, all[:n], repeated)
+		if stored = append(stored, part...); err != nil {
+			return stored, err
+		}
+		all = all[n:]
+	}
+	return stored, nil
+}
+
+// copiesOfFirst returns the number of leading events that have the same id.
+func copiesOfFirst(all []encodedEvent) int {
+	n := 1
+	for n < len(all) && all[n].ID == all[0].ID {
+		n++
+	}
+	return n
+}
+
+// writeEventBatch stores all events or none, and returns the last one's sequence. It waits for the log and makes
+// room like Append. repeated is true if an attempt got no response.
+func (j *Journal) writeEventBatch(ctx context.Context, all []encodedEvent) (last uint64, repeated bool, err error) {
+	size := 0
+	for _, e := range all {
+		size += len(e.data)
+	}
+	attempt := func(ctx context.Context) error {
+		if err := j.batchSlots.acquire(ctx); err != nil {
+			return err
+		}
+		defer j.batchSlots.release()
+		msgs := make([]*nats.Msg, len(all)) // each attempt adds its own batch headers
+		for i, e := range all {
+			msgs[i] = stream.NewMessage(j.eventSubject(e.Channel), e.DedupKey(), e.data)
+		}
+		var err error
+		if last, err = j.writeBatch(ctx, msgs); hasCode(err, codeBatchIncomplete, codeBatchesInFlight) {
+			return fmt.Errorf("%w: %w", ErrUnavailable, err)
+		}
+		_, answered := errors.AsType[*jetstream.APIError](err)
+		repeated = repeated || err != nil && !answered
+		return err
+	}
+	err = j.withRoom(ctx, size, func() error { return j.retrier.WriteBatch(ctx, j.cfg.ackTimeout, size, attempt) })
+	return last, repeated, err
+}
+
+func hasCode(err error, codes ...jetstream.ErrorCode) bool {
+	api, ok := errors.AsType[*jetstream.APIError](err)
+	return ok && slices.Contains(codes, api.ErrorCode)
+}
+
+// semaphore is a counting semaphore. Unlike with a mutex, a caller can stop waiting for it.
+type semaphore chan struct{}
+
+func (s semaphore) acquire(ctx context.Context) error {
+	select {
+	case s <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (s semaphore) release() { <-s }
+
+func newChannelLocks() []semaphore {
+	locks := make([]semaphore, channelLockCount)
+	for i := range locks {
+		locks[i] = make(semaphore, 1)
+	}
+	return locks
+}
