@@ -70,7 +70,9 @@ func streamConfigs(cfg Config, s sizes) []jetstream.StreamConfig {
 	clients.Name, clients.Subjects, clients.MaxAge, clients.MaxBytes = streamOf(bucketClients), []string{keysOf(bucketClients)}, clientAge, s.clients
 	syncs.Name, syncs.Subjects, syncs.MaxAge, syncs.MaxBytes = streamOf(bucketSyncs), []string{keysOf(bucketSyncs)}, syncAge, s.syncs
 	clients.MaxMsgsPerSubject, syncs.MaxMsgsPerSubject = 1, 1
-	return []jetstream.StreamConfig{events, work, dead, records, clients, syncs}
+
+	weddings, index := weddingStreams(base, s)
+	return []jetstream.StreamConfig{events, work, dead, records, clients, syncs, weddings, index}
 }
 
 func bucketConfigs(cfg Config, s sizes) []jetstream.KeyValueConfig {

@@ -56,6 +56,7 @@ type Journal struct {
 	syncer   syncer
 	keeper   retention
 	fills    fills
+	weddings WeddingStore
 	hub      live.Hub
 	cores    *cores.Admin                // clusters only
 	follower *standalone.Follower        // single node only
@@ -133,12 +134,14 @@ func newJournal(cfg Config) (*Journal, error) {
 		return nil, err
 	}
 	closed := make(chan struct{})
-	return &Journal{
+	j := &Journal{
 		cfg: cfg, log: cfg.Logger, id: uuid.NewString(), path: redact(cfg.URL), listEvery: listEvery,
 		streams: make(map[string]jetstream.Stream), buckets: make(map[string]*Bucket),
 		channelLocks: newChannelLocks(), batchSlots: make(semaphore, parallelBatches),
 		shards: make([]place, cfg.Shards), closed: closed, markClosed: sync.OnceFunc(func() { close(closed) }),
-	}, nil
+	}
+	j.weddings.j = j
+	return j, nil
 }
 
 // startAndConnect starts the embedded server, if there is one, and returns once the log accepts requests.

@@ -26,7 +26,7 @@ type sizes struct {
 	events, work, records, dead   int64
 	config, secrets, shards, seen int64
 	answers, clients, syncs       int64
-	routed                        int64
+	routed, weddings, index       int64
 }
 
 // bytesOf returns the size of a stream as set by the configuration, directly or through MaxStore. It returns 0 if the
@@ -39,6 +39,7 @@ func (c Config) bytesOf(name string) int64 {
 	return map[string]int64{
 		streamEvents: s.events, streamWork: s.work, streamRecords: s.records, streamDead: s.dead,
 		streamOf(bucketSeen): s.seen, streamOf(bucketAnswers): s.answers, streamOf(bucketClients): s.clients, streamOf(bucketSyncs): s.syncs,
+		streamWeddings: s.weddings, streamIndex: s.index,
 	}[name]
 }
 
@@ -60,6 +61,10 @@ func partOf(name string) string {
 		return "records"
 	case streamDead:
 		return "dead"
+	case streamWeddings:
+		return "weddings"
+	case streamIndex:
+		return "wedding-index"
 	}
 	return strings.TrimPrefix(name, "KV_")
 }
@@ -90,6 +95,8 @@ func chooseSizes(cfg Config, path string, room int64) (sizes, error) {
 		{&s.answers, 512 * mib, least, true},
 		{&s.clients, 256 * mib, least, true},
 		{&s.syncs, 256 * mib, least, true},
+		{&s.weddings, 2 * gib, least, true},
+		{&s.index, 128 * mib, least, true},
 	}
 	var usual, sure, growing int64
 	for _, o := range open {

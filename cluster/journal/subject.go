@@ -48,6 +48,10 @@ func streamOfSubject(subject string) string {
 		return streamWork
 	case "dead":
 		return streamDead
+	case "wed":
+		return streamWeddings
+	case "wedix":
+		return streamIndex
 	case recordSubject:
 		return streamRecords
 	}

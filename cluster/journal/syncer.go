@@ -30,6 +30,7 @@ type syncer map[string]*disksync.Stream
 func (c Config) syncedStreams() []string {
 	names := []string{streamEvents, streamWork, streamDead}
 	if c.SyncAlways {
+		names = append(names, streamWeddings, streamIndex)
 		for _, bucket := range []string{bucketConfig, bucketSecrets, bucketSeen, bucketAnswers, bucketClients, bucketSyncs} {
 			names = append(names, streamOf(bucket))
 		}

@@ -66,13 +66,7 @@ type follower struct {
 func (f *follower) follow(ctx context.Context) error {
 	ctx, end := context.WithCancel(ctx)
 	defer end()
-	msgs := make(chan *nats.Msg)
-	c, err := f.begin(ctx, func(m *nats.Msg) {
-		select {
-		case msgs <- m:
-		case <-ctx.Done():
-		}
-	})
+	c, msgs, err := f.begin(ctx)
 	if err != nil {
 		return err
 	}
@@ -105,14 +99,26 @@ func (f *follower) follow(ctx context.Context) error {
 }
 
 // begin creates a consumer for the changes after f.last or, if f.last is 0, for the latest value of each key.
-func (f *follower) begin(ctx context.Context, receive nats.MsgHandler) (c *jsclient.Consumer, err error) {
+func (f *follower) begin(ctx context.Context) (*jsclient.Consumer, <-chan *nats.Msg, error) {
 	policy := jsclient.From(f.last + 1)
 	if f.last == 0 {
 		policy, f.listed = map[string]any{"deliver_policy": "last_per_subject"}, time.Now()
 	}
-	err = f.j.retrier.Read(ctx, f.j.cfg.ackTimeout, func(ctx context.Context) error {
-		c, err = f.j.jet.Consume(ctx, streamOf(f.bucket), subjectOf(f.bucket, f.filter), policy, func(inbox string) (*nats.Subscription, error) {
-			sub, err := f.j.sub.Subscribe(inbox, receive)
+	return f.j.consumeInto(ctx, streamOf(f.bucket), subjectOf(f.bucket, f.filter), policy)
+}
+
+// consumeInto creates a consumer on a stream's leader, and passes its messages to a channel until ctx is done.
+func (j *Journal) consumeInto(ctx context.Context, name, filter string, policy map[string]any) (c *jsclient.Consumer, _ <-chan *nats.Msg, err error) {
+	msgs := make(chan *nats.Msg)
+	receive := func(m *nats.Msg) {
+		select {
+		case msgs <- m:
+		case <-ctx.Done():
+		}
+	}
+	err = j.retrier.Read(ctx, j.cfg.ackTimeout, func(ctx context.Context) error {
+		c, err = j.jet.Consume(ctx, name, filter, policy, func(inbox string) (*nats.Subscription, error) {
+			sub, err := j.sub.Subscribe(inbox, receive)
 			if err == nil {
 				err = sub.SetPendingLimits(-1, -1) // flow control bounds it
 			}
@@ -120,7 +126,7 @@ func (f *follower) begin(ctx context.Context, receive nats.MsgHandler) (c *jscli
 		})
 		return err
 	})
-	return c, err
+	return c, msgs, err
 }
 
 // take reports the change in m, unless it has already been reported.

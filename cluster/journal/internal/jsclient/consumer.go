@@ -150,3 +150,15 @@ func Sequences(reply string) (stream, number uint64) {
 	}
 	return stream, number
 }
+
+// Remaining returns the number of messages that followed a consumer's message when the server sent it, or 0 if reply
+// is malformed. In the reply subject, a timestamp and this count follow the sequences.
+func Remaining(reply string) uint64 {
+	fields := strings.Split(reply, ".")
+	at := len(fields) - 1
+	if len(fields) >= 11 {
+		at = 10
+	}
+	n, _ := strconv.ParseUint(fields[at], 10, 64)
+	return n
+}

@@ -1,0 +1,218 @@
+package journal
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/wedsync/wedsync/cluster/internal/signal"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+)
+
+// removalMarkerAge is how long the index keeps the empty message that replaces a removed entry. Only followers that are
+// connected need it. The others find the removal when they list the index again.
+const removalMarkerAge = time.Hour
+
+// FollowIndex calls change for every index entry, calls ready once, and then calls change for every update. data is
+// nil if the entry was removed. All calls are made in order, on the calling goroutine.
+//
+// FollowIndex returns the context's error or ErrClosed. It outlasts an unavailable log: after a leader change or a
+// reconnect, it lists the index again and reports the differences.
+func (s *WeddingStore) FollowIndex(ctx context.Context, change func(id string, data []byte), ready func()) error {
+	f := &indexFollower{j: s.j, progress: &s.followers, change: change, ready: sync.OnceFunc(ready), entries: map[string]indexEntry{}}
+	f.progress.set(f, 0)
+	defer f.progress.remove(f)
+	for {
+		err := f.follow(ctx)
+		if end := cmp.Or(ctx.Err(), s.j.alive()); end != nil {
+			return end
+		}
+		if err != nil {
+			s.j.log.Warn().Err(err).Msg("failed to follow the index of weddings; using the last known entries and retrying")
+			jsclient.Pause(ctx, retryEvery)
+		}
+	}
+}
+
+// AwaitIndex returns when this node's FollowIndex has reported every entry and removal that was written before the
+// call. It fails with ErrUnavailable if that takes longer than Config.Patience.
+func (s *WeddingStore) AwaitIndex(ctx context.Context) error {
+	const doing = "waiting for the index of weddings"
+	_, last, err := s.j.jet.Bounds(ctx, streamIndex)
+	if err != nil {
+		return s.j.fail(doing, err)
+	}
+	timeout := time.NewTimer(s.j.cfg.Patience)
+	defer timeout.Stop()
+	for {
+		moved := s.followers.moved.Wait()
+		if s.followers.passed(last) {
+			return nil
+		}
+		select {
+		case <-moved:
+		case <-timeout.C:
+			return fmt.Errorf("%s: %w: this node has not read it within %v", doing, ErrUnavailable, s.j.cfg.Patience)
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-s.j.closed:
+			return fmt.Errorf("%s: %w", doing, ErrClosed)
+		}
+	}
+}
+
+// indexProgress tracks how far this node's followers have read.
+type indexProgress struct {
+	mu    sync.Mutex
+	next  map[*indexFollower]uint64 // the first sequence that each follower may not have reported; 0 until it is ready
+	moved signal.Signal
+}
+
+func (p *indexProgress) set(f *indexFollower, next uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.next == nil {
+		p.next = map[*indexFollower]uint64{}
+	}
+	p.next[f] = max(p.next[f], next)
+	p.moved.Notify()
+}
+
+func (p *indexProgress) remove(f *indexFollower) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(p.next, f)
+	p.moved.Notify()
+}
+
+// passed reports whether there are followers, and all have reported the messages up to seq.
+func (p *indexProgress) passed(seq uint64) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, next := range p.next {
+		if next <= seq {
+			return false
+		}
+	}
+	return len(p.next) > 0
+}
+
+// indexFollower is the state of one FollowIndex call.
+type indexFollower struct {
+	j        *Journal
+	progress *indexProgress
+	change   func(id string, data []byte)
+	ready    func()
+
+	entries map[string]indexEntry // the reported entries, by key
+	listing uint64                // number of the current consumer
+	listed  bool                  // the current consumer has caught up
+	last    uint64                // the stream's end when the current consumer began, or a later message's sequence
+}
+
+type indexEntry struct {
+	id      string
+	seq     uint64
+	listing uint64 // the last consumer that returned the entry
+}
+
+// follow reads the whole index and its updates from one consumer. It returns nil when the consumer must be replaced.
+func (f *indexFollower) follow(ctx context.Context) error {
+	ctx, end := context.WithCancel(ctx)
+	defer end()
+	_, last, err := f.j.jet.Bounds(ctx, streamIndex)
+	if err != nil {
+		return err
+	}
+	c, msgs, err := f.j.consumeInto(ctx, streamIndex, indexPrefix+"*", jsclient.From(1))
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	f.listing, f.listed, f.last = f.listing+1, false, last
+	f.advance(c.Pending == 0)
+	timer := time.NewTimer(0)
+	defer timer.Stop()
+	for {
+		resumed, elected := f.j.jet.Resumed.Wait(), f.j.jet.Elected.Wait()
+		if c.Over || c.Stale() {
+			return nil
+		}
+		timer.Reset(max(time.Until(c.Deadline), time.Second)) // the deadline can pass during a slow callback
+		select {
+		case m := <-msgs:
+			f.take(c, m)
+		case <-timer.C:
+			return nil
+		case <-resumed:
+		case <-elected:
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-f.j.closed:
+			return ErrClosed
+		}
+	}
+}
+
+// take handles one message from the consumer.
+func (f *indexFollower) take(c *jsclient.Consumer, m *nats.Msg) {
+	switch {
+	case jsclient.IsFlowControl(m):
+		_ = m.Respond(nil) // all earlier messages have been processed
+	case c.Take(m):
+		seq, _ := jsclient.Sequences(m.Reply)
+		f.report(m, seq)
+		f.last = max(f.last, seq)
+		// An entry that is replaced during a listing moves to the end, so only the end proves that one is missing.
+		f.advance(jsclient.Remaining(m.Reply) == 0 && seq == f.last)
+	case c.Over || m.Header.Get("Nats-Consumer-Stalled") != "": // a message or our flow control response was lost
+		c.Over = true
+	default: // a heartbeat: the consumer has sent everything
+		f.advance(true)
+	}
+}
+
+// report passes an entry or a removal on, unless it has already been reported.
+func (f *indexFollower) report(m *nats.Msg, seq uint64) {
+	key := strings.TrimPrefix(m.Subject, indexPrefix)
+	old, known := f.entries[key]
+	if len(m.Data) == 0 {
+		if known {
+			delete(f.entries, key)
+			f.change(old.id, nil)
+		}
+		return
+	}
+	id, data, err := decodeWedding(m.Data)
+	if err != nil {
+		f.j.logUndecodable(streamIndex, seq, m.Subject, err)
+		return
+	}
+	f.entries[key] = indexEntry{id: id, seq: seq, listing: f.listing}
+	if seq != old.seq {
+		f.change(id, data)
+	}
+}
+
+// advance publishes the follower's progress. The first time that a consumer is at the end of the stream, advance
+// reports the removal of the entries that the consumer did not return.
+func (f *indexFollower) advance(atEnd bool) {
+	if atEnd && !f.listed {
+		f.listed = true
+		for key, e := range f.entries {
+			if e.listing != f.listing {
+				delete(f.entries, key)
+				f.change(e.id, nil)
+			}
+		}
+		f.ready()
+	}
+	if f.listed {
+		f.progress.set(f, f.last+1)
+	}
+}

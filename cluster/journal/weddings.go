@@ -1,0 +1,255 @@
+package journal
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
+	"github.com/wedsync/wedsync/cluster/stream"
+)
+
+const (
+	streamWeddings = "WED"
+	streamIndex    = "WEDIX"
+
+	// Each prefix is followed by the key of a wedding; see weddingKey.
+	weddingPrefix = "wed."
+	indexPrefix   = "wedix."
+
+	maxWeddingID    = 300
+	maxWeddingBytes = 512 << 10
+)
+
+// WeddingStore stores one record and one index entry for each wedding. Both are opaque to it. They are in separate
+// streams, so that loading the index reads no records. An id is any string of up to 300 bytes.
+//
+// Its calls wait while the log is unavailable, as Append does. It is safe for concurrent use.
+type WeddingStore struct {
+	j         *Journal
+	watchers  weddingWatchers
+	followers indexProgress
+}
+
+// Weddings returns the store of wedding records and their index.
+func (j *Journal) Weddings() *WeddingStore { return &j.weddings }
+
+// weddingStreams returns the definitions of the records' stream and the index stream.
+func weddingStreams(base jetstream.StreamConfig, s sizes) (records, index jetstream.StreamConfig) {
+	base.MaxMsgsPerSubject = 1 // the messages have no ids, so the deduplication window stays empty
+	records, index = base, base
+	records.Name, records.Subjects, records.MaxBytes = streamWeddings, []string{weddingPrefix + "*"}, s.weddings
+	index.Name, index.Subjects, index.MaxBytes = streamIndex, []string{indexPrefix + "*"}, s.index
+	index.AllowMsgTTL = true // for removal markers
+	return records, index
+}
+
+// weddingKey returns the last token of a wedding's subjects. It is a hash, because JetStream keeps every subject in
+// memory, and because a removal marker must not reveal an erased id.
+func weddingKey(id string) string {
+	sum := sha256.Sum256([]byte(id))
+	return base64.RawURLEncoding.EncodeToString(sum[:16])
+}
+
+// encodeWedding returns the body of a record or an index entry: the length of the id, the id and the data.
+func encodeWedding(id string, data []byte) ([]byte, error) {
+	if len(id) > maxWeddingID {
+		return nil, fmt.Errorf("%w: its id has %d bytes, and the limit is %d", ErrTooLarge, len(id), maxWeddingID)
+	}
+	if len(data) > maxWeddingBytes {
+		return nil, fmt.Errorf("%w: it has %d bytes, and the limit is %d", ErrTooLarge, len(data), maxWeddingBytes)
+	}
+	body := binary.AppendUvarint(make([]byte, 0, binary.MaxVarintLen16+len(id)+len(data)), uint64(len(id)))
+	return append(append(body, id...), data...), nil
+}
+
+// decodeWedding reverses encodeWedding. data is a part of body.
+func decodeWedding(body []byte) (id string, data []byte, err error) {
+	size, n := binary.Uvarint(body)
+	if n <= 0 || size > uint64(len(body[n:])) {
+		return "", nil, errors.New("the message does not start with a wedding's id")
+	}
+	return string(body[n:][:size]), body[n:][size:], nil
+}
+
+func (s *WeddingStore) fail(doing, id string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return s.j.fail(fmt.Sprintf("%s wedding %.80q", doing, id), err)
+}
+
+// Get returns a wedding's current record, or ErrNotFound. It never reads from a lagging replica.
+func (s *WeddingStore) Get(ctx context.Context, id string) (Value, error) {
+	body, revision, err := s.read(ctx, streamWeddings, weddingPrefix+weddingKey(id))
+	if err == nil { // the caller may act on a record whose Save has not returned yet
+		err = s.j.syncStream(ctx, streamWeddings, revision)
+	}
+	if err == nil {
+		_, body, err = decodeWedding(body)
+	}
+	if err != nil {
+		return Value{}, s.fail("reading", id, err)
+	}
+	return Value{Key: id, Data: body, Revision: revision}, nil
+}
+
+// read returns the current message of a subject.
+func (s *WeddingStore) read(ctx context.Context, name, subject string) (body []byte, seq uint64, err error) {
+	if s.j.jet.Replicated() {
+		m, err := s.j.jet.GetFromLeader(ctx, name, `"last_by_subj":`+strconv.Quote(subject))
+		return m.Data, m.Seq, err
+	}
+	err = s.j.retrier.Read(ctx, stream.TryTimeout, func(ctx context.Context) error {
+		m, err := s.j.streams[name].GetLastMsgForSubject(ctx, subject)
+		if err == nil {
+			body, seq = m.Data, m.Sequence
+		}
+		return err
+	})
+	return body, seq, err
+}
+
+// Save replaces a wedding's record if it is at the given revision, and returns the new revision once the record is
+// durable. Revision 0 creates the record. Save notifies the wedding's watchers.
+//
+// It fails with ErrConflict, ErrTooLarge, ErrFull, ErrUnavailable, ErrClosed or the context's error. After any of the
+// last three, the record may still have been stored.
+func (s *WeddingStore) Save(ctx context.Context, id string, data []byte, revision uint64) (uint64, error) {
+	body, err := encodeWedding(id, data)
+	if err != nil {
+		return 0, s.fail("saving", id, err)
+	}
+	key := weddingKey(id)
+	header := nats.Header{jetstream.ExpectedLastSubjSeqHeader: {strconv.FormatUint(revision, 10)}}
+	seq, repeated, err := s.write(ctx, weddingPrefix+key, header, body)
+	if repeated && errors.Is(stream.KindOf(err), ErrConflict) { // an earlier attempt may have succeeded without a response
+		if stored, at, failed := s.read(ctx, streamWeddings, weddingPrefix+key); failed == nil && at > revision && bytes.Equal(stored, body) {
+			seq, err = at, nil
+		}
+	}
+	if err == nil {
+		err = s.j.syncStream(ctx, streamWeddings, seq)
+	}
+	if err != nil {
+		return 0, s.fail("saving", id, err)
+	}
+	s.notify(key)
+	return seq, nil
+}
+
+// SaveEntry replaces a wedding's index entry, and returns once it is durable. It fails like Save, but never with
+// ErrConflict.
+func (s *WeddingStore) SaveEntry(ctx context.Context, id string, data []byte) error {
+	var seq uint64
+	body, err := encodeWedding(id, data)
+	if err == nil {
+		seq, _, err = s.write(ctx, indexPrefix+weddingKey(id), nil, body)
+	}
+	if err == nil {
+		err = s.j.syncStream(ctx, streamIndex, seq)
+	}
+	return s.fail("indexing", id, err)
+}
+
+// write stores a message without syncing it. repeated reports whether it made more than one attempt.
+func (s *WeddingStore) write(ctx context.Context, subject string, header nats.Header, body []byte) (seq uint64, repeated bool, err error) {
+	if len(body) > 0 { // a removal must work on a full disk
+		if err := s.j.disk.Check(datadir.BeginWork); err != nil {
+			return 0, false, err
+		}
+	}
+	attempts := 0
+	err = s.j.retrier.Write(ctx, func(ctx context.Context) error {
+		attempts++
+		call, err := s.j.writer.Start(ctx, &nats.Msg{Subject: subject, Header: header, Data: body})
+		if err != nil {
+			return err
+		}
+		ack, err := s.j.writer.Wait(ctx, call)
+		seq = ack.Seq
+		return err
+	})
+	return seq, attempts > 1, err
+}
+
+// Delete removes a wedding's record and index entry, and notifies its watchers and the followers of the index. A
+// missing wedding is not an error. After an error, call Delete again.
+func (s *WeddingStore) Delete(ctx context.Context, id string) error {
+	return s.fail("deleting", id, s.remove(ctx, weddingKey(id), s.j.remove))
+}
+
+// Erase is like Delete, but also overwrites the record and the entry on disk.
+func (s *WeddingStore) Erase(ctx context.Context, id string) error {
+	return s.fail("erasing", id, s.remove(ctx, weddingKey(id), func(ctx context.Context, name string, seq uint64) error {
+		return s.j.removeAs(ctx, name, seq, overwrite)
+	}))
+}
+
+// remove removes the record last, so that a scan of the records finds a wedding whose removal was interrupted.
+func (s *WeddingStore) remove(ctx context.Context, key string, remove func(ctx context.Context, name string, seq uint64) error) error {
+	empty := func(name, subject string) error {
+		for { // a concurrent write can replace the message before it is removed
+			seq, err := s.j.jet.Newest(ctx, name, subject)
+			if err != nil || seq == 0 {
+				return err
+			}
+			if err := remove(ctx, name, seq); err != nil {
+				return err
+			}
+		}
+	}
+	if err := empty(streamIndex, indexPrefix+key); err != nil {
+		return err
+	}
+	if _, _, err := s.write(ctx, indexPrefix+key, nats.Header{jetstream.MsgTTLHeader: {removalMarkerAge.String()}}, nil); err != nil {
+		return err
+	}
+	if err := s.j.syncStream(ctx, streamIndex, disksync.All); err != nil {
+		return err
+	}
+	if err := empty(streamWeddings, weddingPrefix+key); err != nil {
+		return err
+	}
+	s.notify(key)
+	return s.j.syncStream(ctx, streamWeddings, disksync.All)
+}
+
+// Scrub is called after records were rewritten without a person's data. As in the other streams, a replaced revision
+// stays on disk until JetStream rewrites its file.
+func (s *WeddingStore) Scrub(ctx context.Context) error {
+	return s.j.fail("scrubbing the weddings", s.j.syncStream(ctx, streamWeddings, disksync.All))
+}
+
+// eachPage is the number of records that Each holds in memory.
+const eachPage = 64
+
+// Each calls do for every record, and stops at its first error. do may use the store. Each visits every wedding that
+// exists throughout the call at least once; it may visit a wedding again that is saved in the meantime.
+func (s *WeddingStore) Each(ctx context.Context, do func(id string, data []byte) error) error {
+	for after := uint64(0); ; {
+		var page []*jetstream.RawStreamMsg
+		err := s.j.jet.Scan(ctx, streamWeddings, weddingPrefix+"*", after, eachPage, func(m *jetstream.RawStreamMsg) { page = append(page, m) })
+		if err != nil || len(page) == 0 {
+			return s.j.fail("reading the weddings", err)
+		}
+		for _, m := range page {
+			after = m.Sequence
+			id, data, err := decodeWedding(m.Data)
+			if err != nil {
+				s.j.logUndecodable(streamWeddings, m.Sequence, m.Subject, err)
+			} else if err := do(id, data); err != nil {
+				return err
+			}
+		}
+	}
+}
