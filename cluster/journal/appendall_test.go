@@ -97,6 +97,22 @@ func TestAppendAllCompletesARepeatedCall(t *testing.T) {
 	eachMode(t, checkRepeats)
 }
 
+func TestAppendAllIsBroadcast(t *testing.T) {
+	t.Parallel()
+	eachMode(t, func(t *testing.T, j *journal.Journal) {
+		got := make(chan journal.Entry, 2)
+		stop, err := j.Live("a:1", func(e journal.Entry) { got <- e })
+		must(t, err)
+		defer stop()
+		stored, err := j.AppendAll(t.Context(), slices.Concat(copies("x", "a:1", "a:2"), copies("y", "a:2", "a:1")))
+		must(t, err)
+		first, second := receive(t, got), receive(t, got)
+		if first.Seq != stored[0].Seq || second.Seq != stored[3].Seq || second.Prev != first.Seq {
+			t.Errorf("got %d, then %d after %d; stored %v", first.Seq, second.Seq, second.Prev, stored)
+		}
+	})
+}
+
 func TestAppendAllRejectsAnInvalidEventFirst(t *testing.T) {
 	t.Parallel()
 	j := open(t)

@@ -84,7 +84,7 @@ const (
 	maxBytes  = 900 << 10
 )
 
-// Publish publishes an event atomically on all of its channels. It returns once the event is stored durably.
+// Publish publishes an event on all of its channels. It returns once the event is stored durably.
 func (c *Client) Publish(ctx context.Context, e Event) (p Published, err error) {
 	e = e.withDefaults()
 	err = c.retry(ctx, func() error { return c.doJSON(ctx, http.MethodPost, "/api/events", nil, e, &p) })

@@ -3,19 +3,12 @@ package ingest
 import (
 	"context"
 	"strings"
-	"sync"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/tracing"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/problem"
 )
-
-// parallelAppends is the most channels that one call appends to concurrently. It matches the log's batch
-// size, and bounds memory use with the largest payloads.
-const parallelAppends = 128
 
 // Broadcast is one event for several channels. The draft's own channel is not used.
 type Broadcast struct {
@@ -34,13 +27,15 @@ type Outcome struct {
 // on none of its channels, unless the log failed (status 503). In that case it may be on some, and publishing
 // it again with the same id completes it.
 //
-// Events on the same channel are stored in the given order. If the log does not confirm an event, the
-// channel's later events are not attempted, so that a retry preserves the order.
+// Events on the same channel are stored in the given order. If the log has an AppendAll method like that of
+// [journal.Journal], concurrent broadcasts have the same order on all the channels that they share. If the log does
+// not confirm an event, the later events that are linked to it by shared channels are not attempted, so that a
+// retry preserves the order.
 func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
 	ctx = journal.Patient(ctx)
 	outcomes := make([]Outcome, len(all))
 	spans := make([]tracing.Span, len(all))
-	lanes := map[string][]channelCopy{}
+	copies := make([]channelCopy, 0, len(all))
 	for i, b := range all {
 		spans[i] = in.tracer.Start(b.TraceParent, "publish", tracing.Producer)
 		b.TraceParent = spans[i].TraceParent()
@@ -51,38 +46,16 @@ func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
 		}
 		outcomes[i] = Outcome{ID: ev.ID, Receipts: make([]Receipt, len(b.Channels))}
 		for at, channel := range b.Channels {
-			lanes[channel] = append(lanes[channel], channelCopy{ev: ev, of: i, at: at})
+			own := *ev
+			own.Channel = channel
+			copies = append(copies, channelCopy{ev: &own, outcome: &outcomes[i], at: at})
 		}
 	}
-	var mu sync.Mutex // guards Outcome.Refused
-	var running errgroup.Group
-	running.SetLimit(parallelAppends)
-	for channel, copies := range lanes {
-		running.Go(func() error {
-			in.appendInOrder(ctx, channel, copies, func(c channelCopy, r Receipt, rej *Reject) {
-				if rej == nil {
-					outcomes[c.of].Receipts[c.at] = r
-					return
-				}
-				mu.Lock()
-				defer mu.Unlock()
-				outcomes[c.of].Refused = rej
-			})
-			return nil
-		})
-	}
-	_ = running.Wait() // the goroutines return no errors
+	in.appendCopies(ctx, copies)
 	for i := range outcomes {
 		in.recordOutcome(&all[i], &outcomes[i], spans[i])
 	}
 	return outcomes
-}
-
-// channelCopy is one channel's copy of a broadcast event.
-type channelCopy struct {
-	ev *event.Event // shared by all copies
-	of int          // index of the broadcast
-	at int          // index of the channel in the broadcast
 }
 
 // acceptFor validates a broadcast and builds the event that its channels share.
@@ -103,24 +76,6 @@ func (in *Ingest) acceptFor(b Broadcast) (*event.Event, *Reject) {
 	}
 	b.Channel = b.Channels[0]
 	return in.accept(b.Draft)
-}
-
-// appendInOrder appends a channel's events one after the other.
-func (in *Ingest) appendInOrder(ctx context.Context, channel string, copies []channelCopy, done func(channelCopy, Receipt, *Reject)) {
-	var failed *Reject
-	for _, c := range copies {
-		ev := *c.ev
-		ev.Channel = channel
-		if failed != nil {
-			done(c, Receipt{}, appendFailed(ctx, &ev, failed.Err))
-			continue
-		}
-		r, rej := in.append(ctx, &ev)
-		done(c, r, rej)
-		if rej != nil && rej.RetryAfter > 0 {
-			failed = rej
-		}
-	}
 }
 
 // recordOutcome records a broadcast's outcome in its span and the metrics, and ends the span.

@@ -2,5 +2,5 @@
 // the HTTP API or vendor webhooks. It validates a draft, enforces size limits, sanitizes the payload
 // (removing markup, control characters and bidirectional controls), fills in defaults, and appends the event.
 //
-// [Ingest.PublishAll] appends to several channels concurrently. No goroutine outlives a call.
+// [Ingest.PublishAll] appends events that share no channel concurrently. No goroutine outlives a call.
 package ingest

@@ -115,7 +115,7 @@ export class Problem extends Error {
 
 export class Wedsync {
   constructor(options: Options)
-  /** Publishes an event atomically on all of its channels. Resolves once the event is stored durably. */
+  /** Publishes an event on all of its channels. Resolves once the event is stored durably. */
   publish<Payload = Record<string, unknown>>(event: NewEvent<Payload>): Promise<PublishedEvent>
   /** Publishes events in as few requests as possible. Returns one result per event, in the same order. */
   publishAll(events: NewEvent<unknown>[]): Promise<PublishResult[]>

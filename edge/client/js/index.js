@@ -29,7 +29,7 @@ export class Wedsync {
     this.#fetch = (url, init) => fetch(url, init)
   }
 
-  /** Publishes an event atomically on all of its channels. Resolves once the event is stored durably. */
+  /** Publishes an event on all of its channels. Resolves once the event is stored durably. */
   publish(event) {
     const body = complete(event)
     return this.#repeat(() => this.request('POST', '/api/events', { body }))
