@@ -134,18 +134,20 @@ func TestPublishRequiresAccessToEveryChannel(t *testing.T) {
 	}
 }
 
-// faulty is a log that stores the first event of one channel but does not confirm it.
+// faulty is a log that stores only the first event of its first call, and does not confirm it.
 type faulty struct {
 	*journal.Journal
 	failed atomic.Bool
 }
 
-func (l *faulty) Append(ctx context.Context, ev *event.Event) (journal.Appended, error) {
-	at, err := l.Journal.Append(ctx, ev)
-	if ev.Channel == "b:1" && !l.failed.Swap(true) {
-		return at, journal.ErrUnavailable
+func (l *faulty) AppendAll(ctx context.Context, events []*event.Event) ([]journal.Appended, error) {
+	if l.failed.Swap(true) {
+		return l.Journal.AppendAll(ctx, events)
 	}
-	return at, err
+	if _, err := l.Append(ctx, events[0]); err != nil {
+		return nil, err
+	}
+	return nil, journal.ErrUnavailable
 }
 
 // With an idempotency key, a retry stores events without ids only once. A response that asks for a retry is
