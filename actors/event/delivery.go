@@ -41,6 +41,8 @@ type Delivery struct {
 	Failed        *Failure          `json:"failed,omitempty"`    // the late failure that caused it to be requeued
 	Unencoded     bool              `json:"unencoded,omitempty"` // the integration was misconfigured at routing time, so each attempt encodes the body
 	Sequenced     bool              `json:"sequenced,omitempty"` // it was routed in the order of the log, so EventSeq identifies duplicates in its lane
+	Contents      []Content         `json:"contents,omitempty"`  // the facts that it states; a digest can cover several weddings
+	Origin        *Origin           `json:"origin,omitempty"`    // for a delivery to another channel: the origin of the new event
 	Body          json.RawMessage   `json:"body"`                // as encoded by the adapter
 	Later         []string          `json:"-"`                   // recipients to leave out, because an earlier delivery on the channel is still pending for them
 }
@@ -110,7 +112,7 @@ const (
 	ReasonOther         = "other_owner"        // skipped: the event and the integration belong to different owners
 	ReasonErased        = "wedding_erased"     // skipped: the wedding was erased while the delivery was pending
 	ReasonDigested      = "digested"           // skipped: the event is included in a later delivery's digest
-	ReasonSuperseded    = "superseded"         // skipped: the recipient has a newer update on the same subject
+	ReasonSuperseded    = "superseded"         // skipped: the recipient has newer values of everything in it
 	ReasonOptedOut      = "opted_out"          // the recipient opted out with the vendor
 	ReasonQueueShare    = "owner_queue_full"   // the owner's pending deliveries have filled its share of the work queue
 	ReasonBudget        = "owner_budget_spent" // the owner has used up its messages for the day

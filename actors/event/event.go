@@ -35,6 +35,14 @@ type Event struct {
 	WeddingID     string          `json:"weddingId,omitempty"`     // ID of the couple that the event is about
 	Via           []string        `json:"via,omitempty"`           // integrations whose deliveries caused the event, oldest first; one per hop
 
+	// Author is the owner for whom the sender speaks, such as supplierId=42 or coupleId=c1; see also AuthorChannel. It is
+	// set only for events about a wedding, and not for those from the product itself or from an integration.
+	Author map[string]string `json:"author,omitempty"`
+	Origin *Origin           `json:"origin,omitempty"` // set if an integration forwarded an event about a wedding
+
+	// Current holds the facts of the event's wedding while the event is encoded for a person who may know them.
+	Current *WeddingSummary `json:"-"`
+
 	Seq uint64 `json:"-"` // position in the event log; 0 before it is appended
 }
 
@@ -72,33 +80,4 @@ func CheckType(t string) error {
 		}
 	}
 	return nil
-}
-
-// Wedding returns the ID of the couple that the event is about. It uses the first of these that is set: the
-// event's WeddingID, the captured variable weddingId or coupleId, and the payload's coupleId. It returns "" if
-// none is set.
-func (ev *Event) Wedding(vars map[string]string) string {
-	for _, id := range []string{ev.WeddingID, vars["weddingId"], vars["coupleId"]} {
-		if id != "" {
-			return id
-		}
-	}
-	var payload struct {
-		CoupleID json.RawMessage `json:"coupleId"`
-	}
-	if json.Unmarshal(ev.Payload, &payload) != nil {
-		return ""
-	}
-	var id string
-	if json.Unmarshal(payload.CoupleID, &id) != nil {
-		var number json.Number
-		if json.Unmarshal(payload.CoupleID, &number) != nil {
-			return ""
-		}
-		id = number.String()
-	}
-	if len(id) > MaxIDBytes {
-		return ""
-	}
-	return id
 }

@@ -1,0 +1,159 @@
+package event
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// AuthorChannel is the only key of Event.Author if the sender speaks for the owner of a channel. Its value is the
+// channel's name.
+const AuthorChannel = "channel"
+
+// Origin describes the event that a forwarded event was copied from.
+type Origin struct {
+	Source     string            `json:"source"`
+	Author     map[string]string `json:"author,omitempty"`
+	AcceptedAt time.Time         `json:"acceptedAt"`
+}
+
+// Wedding returns the first of WeddingIDs, or "" if the event is not about a wedding.
+func (ev *Event) Wedding(vars map[string]string) string {
+	if ev.WeddingID != "" {
+		return ev.WeddingID
+	}
+	if ids := ev.WeddingIDs(vars); len(ids) > 0 {
+		return ids[0]
+	}
+	return ""
+}
+
+// WeddingIDs returns the one or two IDs by which the event names its wedding: its weddingId and its coupleId. The
+// channel supplies an ID that the event leaves out. vars holds the variables that a mapping's pattern captured from
+// the channel, and may be nil.
+func (ev *Event) WeddingIDs(vars map[string]string) []string {
+	var stated struct {
+		Wedding json.RawMessage `json:"weddingId"`
+		Couple  json.RawMessage `json:"coupleId"`
+	}
+	if bytes.Contains(ev.Payload, []byte(`Id"`)) || bytes.Contains(ev.Payload, []byte(`\u`)) {
+		_ = Decode(ev.Payload, &stated) // a payload that is not an object states nothing
+	}
+	couple, onChannel := idOf(stated.Couple), cmp.Or(vars["coupleId"], CoupleOf(ev.Channel))
+	first := cmp.Or(ev.WeddingID, vars["weddingId"], vars["coupleId"], idOf(stated.Wedding), couple, onChannel)
+	second := cmp.Or(couple, onChannel) // an event may be about another couple than its channel
+	if second == first {
+		second = vars["weddingId"]
+	}
+	return slices.DeleteFunc(slices.Compact([]string{first, second}), func(id string) bool { return id == "" })
+}
+
+// idOf reads an ID that is a JSON string or number. It returns "" for any other value and for an oversized ID.
+func idOf(raw json.RawMessage) string {
+	var id string
+	if len(raw) > 0 && Decode(raw, &id) != nil && (raw[0] == '-' || raw[0] >= '0' && raw[0] <= '9') {
+		id = string(raw)
+	}
+	if len(id) > MaxIDBytes {
+		return ""
+	}
+	return id
+}
+
+// Stamp orders the statements about a wedding. Times are microseconds since the Unix epoch.
+type Stamp struct {
+	At       int64  // when the event occurred, but no later than Accepted
+	Accepted int64  // when the event was accepted; it is the same on every channel of one publish
+	Seq      uint64 // the event's position in the log
+}
+
+// Stamp returns the stamp of the event's statements. A forwarded event has the times of its original.
+func (ev *Event) Stamp() Stamp {
+	s := Stamp{Accepted: ev.AcceptedAt.UnixMicro(), Seq: ev.Seq}
+	if ev.Origin != nil {
+		s.Accepted = ev.Origin.AcceptedAt.UnixMicro()
+	}
+	if s.At = s.Accepted; !ev.OccurredAt.IsZero() {
+		s.At = min(ev.OccurredAt.UnixMicro(), s.Accepted)
+	}
+	return s
+}
+
+// Compare returns -1, 0 or +1 if s is older than, equal to or newer than other.
+func (s Stamp) Compare(other Stamp) int {
+	return cmp.Or(cmp.Compare(s.At, other.At), cmp.Compare(s.Accepted, other.Accepted), cmp.Compare(s.Seq, other.Seq))
+}
+
+// After reports whether s is newer than other.
+func (s Stamp) After(other Stamp) bool { return s.Compare(other) > 0 }
+
+// Time returns At as a time in UTC.
+func (s Stamp) Time() time.Time { return time.UnixMicro(s.At).UTC() }
+
+// MarshalText returns three numbers in base 36, because a wedding's record has hundreds of stamps.
+func (s Stamp) MarshalText() ([]byte, error) {
+	text := append(strconv.AppendInt(make([]byte, 0, 32), s.At, 36), '.')
+	text = append(strconv.AppendInt(text, s.Accepted-s.At, 36), '.')
+	return strconv.AppendUint(text, s.Seq, 36), nil
+}
+
+// UnmarshalText parses the result of MarshalText.
+func (s *Stamp) UnmarshalText(text []byte) error {
+	first, rest, _ := strings.Cut(string(text), ".")
+	second, third, _ := strings.Cut(rest, ".")
+	at, err1 := strconv.ParseInt(first, 36, 64)
+	delay, err2 := strconv.ParseInt(second, 36, 64)
+	seq, err3 := strconv.ParseUint(third, 36, 64)
+	if err := cmp.Or(err1, err2, err3); err != nil {
+		return fmt.Errorf("invalid stamp %.60q: %w", text, err)
+	}
+	*s = Stamp{At: at, Accepted: at + delay, Seq: seq}
+	return nil
+}
+
+// Fact is the value that an event states for one fact of a wedding, such as its start.
+type Fact struct {
+	Name  string `json:"n"`
+	Value string `json:"v"`
+	Stamp Stamp  `json:"s"`
+}
+
+// Content is what a delivery says about one wedding.
+type Content struct {
+	Wedding string   `json:"wedding"` // the ID of the wedding's record
+	Events  []uint64 `json:"events"`  // the positions of its events in the log
+	Facts   []Fact   `json:"facts"`
+	Keep    bool     `json:"keep,omitempty"` // the delivery is never superseded
+}
+
+// WeddingSummary holds a wedding's current facts, for messages to people. Unknown facts are empty.
+type WeddingSummary struct {
+	ID       string `json:"id"`
+	Version  uint64 `json:"version"`
+	Sequence int    `json:"sequence"` // an iCalendar sequence number that rises with Version
+
+	Couple     string `json:"couple,omitempty"`
+	Start      string `json:"start,omitempty"` // local to the wedding; see ReadMoment
+	End        string `json:"end,omitempty"`
+	TimeZone   string `json:"timeZone,omitempty"`
+	Place      string `json:"place,omitempty"` // the venue, followed by the room
+	GuestCount string `json:"guestCount,omitempty"`
+	Cancelled  bool   `json:"cancelled,omitempty"`
+
+	// The remaining fields relate to the event and the recipient of the message.
+	Withdrawn bool         `json:"withdrawn,omitempty"` // the recipient is a supplier whose bookings are all cancelled
+	Outdated  []string     `json:"outdated,omitempty"`  // the payload fields for which the wedding has other, newer values
+	Changes   []FactChange `json:"changes,omitempty"`   // the facts that the event changed
+}
+
+// FactChange is a change of one fact of a wedding.
+type FactChange struct {
+	Fact     string `json:"fact"`
+	Value    string `json:"value"`
+	Previous string `json:"previous,omitempty"`
+}
