@@ -202,7 +202,7 @@ func (a *API) broadcastOf(who *access.Caller, r *http.Request, b *newEvent, inde
 			return ingest.Broadcast{}, err
 		}
 	}
-	draft, err := b.draft(r, senderOf(who))
+	draft, err := b.draft(who, r)
 	if key, given := idempotencyKey(r); given && draft.ID == "" {
 		draft.ID = repeatedID(who, key, index, b)
 	}

@@ -100,7 +100,7 @@ func (a *API) previewed(ctx context.Context, b *previewedEvent) (*event.Event, e
 	if b.Seq == 0 {
 		return a.cfg.Publisher.Prepare(ingest.Draft{
 			Channel: b.Channel, Type: b.Type, Payload: b.Payload, ID: b.ID, OccurredAt: b.OccurredAt,
-			Source: cmp.Or(b.Source, "api"), WeddingID: b.WeddingID,
+			Source: cmp.Or(b.Source, "api"), WeddingID: b.WeddingID, Author: authorOf(callerOf(ctx).Caller),
 		})
 	}
 	if b.Type != "" || b.Payload != nil || b.ID != "" || !b.OccurredAt.IsZero() || b.WeddingID != "" || b.Source != "" {

@@ -68,8 +68,17 @@ func senderOf(who *access.Caller) string {
 	return who.Actor()
 }
 
+// authorOf returns the author of the caller's drafts. It is nil for a caller without limits, so that ingest need not
+// look for a wedding in the product's own events.
+func authorOf(who *access.Caller) ingest.Author {
+	if !who.Limited() {
+		return nil
+	}
+	return who
+}
+
 func (a *API) publishAs(who *access.Caller, w http.ResponseWriter, r *http.Request, wait time.Duration) {
-	receipt, err := a.publishOne(w, r, senderOf(who))
+	receipt, err := a.publishOne(who, w, r)
 	if err != nil {
 		problem.Write(w, r, err)
 		return
@@ -91,7 +100,7 @@ func (a *API) publishAs(who *access.Caller, w http.ResponseWriter, r *http.Reque
 	_, _ = w.Write(answer)
 }
 
-func (a *API) publishOne(w http.ResponseWriter, r *http.Request, sender string) (ingest.Receipt, error) {
+func (a *API) publishOne(who *access.Caller, w http.ResponseWriter, r *http.Request) (ingest.Receipt, error) {
 	body, err := problem.ReadBody(w, r, int64(a.limits.Bytes))
 	if err != nil {
 		return ingest.Receipt{}, err
@@ -100,7 +109,7 @@ func (a *API) publishOne(w http.ResponseWriter, r *http.Request, sender string) 
 	if err != nil {
 		return ingest.Receipt{}, err
 	}
-	draft, err := p.draft(r, sender)
+	draft, err := p.draft(who, r)
 	if err != nil {
 		return ingest.Receipt{}, err
 	}
@@ -109,7 +118,7 @@ func (a *API) publishOne(w http.ResponseWriter, r *http.Request, sender string) 
 }
 
 // draft converts the publication to a draft. The caller sets the channel.
-func (p *Publication) draft(r *http.Request, sender string) (ingest.Draft, error) {
+func (p *Publication) draft(who *access.Caller, r *http.Request) (ingest.Draft, error) {
 	var at time.Time
 	if p.OccurredAt != "" {
 		var err error
@@ -118,7 +127,7 @@ func (p *Publication) draft(r *http.Request, sender string) (ingest.Draft, error
 		}
 	}
 	return ingest.Draft{
-		Type: p.Type, Payload: p.Payload, ID: p.ID, OccurredAt: at, Source: "api", Sender: sender,
+		Type: p.Type, Payload: p.Payload, ID: p.ID, OccurredAt: at, Source: "api", Sender: senderOf(who), Author: authorOf(who),
 		CorrelationID: p.CorrelationID, TraceParent: r.Header.Get(problem.TraceHeader), WeddingID: p.WeddingID,
 	}, nil
 }

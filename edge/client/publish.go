@@ -23,6 +23,22 @@ type Event struct {
 	WeddingID     string    `json:"weddingId,omitempty"`     // default: the payload's weddingId or coupleId
 }
 
+// ReceivedEvent is an event as a subscriber receives it.
+type ReceivedEvent struct {
+	ID            string          `json:"id"`
+	Channel       string          `json:"channel"`
+	Type          string          `json:"type"`
+	Payload       json.RawMessage `json:"payload"`
+	OccurredAt    time.Time       `json:"occurredAt"`
+	AcceptedAt    time.Time       `json:"acceptedAt"`
+	Source        string          `json:"source"` // for example "api" or "client:user-7"
+	Client        string          `json:"client,omitempty"`
+	CorrelationID string          `json:"correlationId,omitempty"`
+	WeddingID     string          `json:"weddingId,omitempty"`
+	// Author says for whom the sender of an event about a wedding speaks, such as supplierId=42. The node sets it.
+	Author map[string]string `json:"author,omitempty"`
+}
+
 // Published holds an event's positions in the log. The embedded Progress is set only by [Client.Progress].
 type Published struct {
 	ID       string  `json:"id"`

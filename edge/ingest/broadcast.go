@@ -4,7 +4,6 @@ import (
 	"context"
 	"strings"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/tracing"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -39,16 +38,14 @@ func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
 	for i, b := range all {
 		spans[i] = in.tracer.Start(b.TraceParent, "publish", tracing.Producer)
 		b.TraceParent = spans[i].TraceParent()
-		ev, rej := in.acceptFor(b)
+		a, rej := in.acceptFor(b)
 		if rej != nil {
 			outcomes[i].Refused = rej
 			continue
 		}
-		outcomes[i] = Outcome{ID: ev.ID, Receipts: make([]Receipt, len(b.Channels))}
+		outcomes[i] = Outcome{ID: a.event.ID, Receipts: make([]Receipt, len(b.Channels))}
 		for at, channel := range b.Channels {
-			own := *ev
-			own.Channel = channel
-			copies = append(copies, channelCopy{ev: &own, outcome: &outcomes[i], at: at})
+			copies = append(copies, channelCopy{ev: a.on(channel), outcome: &outcomes[i], at: at})
 		}
 	}
 	in.appendCopies(ctx, copies)
@@ -59,20 +56,20 @@ func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
 }
 
 // acceptFor validates a broadcast and builds the event that its channels share.
-func (in *Ingest) acceptFor(b Broadcast) (*event.Event, *Reject) {
+func (in *Ingest) acceptFor(b Broadcast) (accepted, *Reject) {
 	if len(b.Channels) == 0 {
-		return nil, reject(problem.ChannelInvalid, "channels is empty; at least one channel is required")
+		return accepted{}, reject(problem.ChannelInvalid, "channels is empty; at least one channel is required")
 	}
 	for _, channel := range b.Channels {
 		if rej := checkChannel(channel); rej != nil {
-			return nil, rej
+			return accepted{}, rej
 		}
 		if rej := checkReserved(channel, b.Source); rej != nil {
-			return nil, rej
+			return accepted{}, rej
 		}
 	}
 	if rej := in.rateLimiter.take(b.Sender, in.now(), len(b.Channels)); rej != nil {
-		return nil, rej
+		return accepted{}, rej
 	}
 	b.Channel = b.Channels[0]
 	return in.accept(b.Draft)

@@ -30,6 +30,15 @@ type Draft struct {
 	TraceParent string
 	// WeddingID identifies the wedding. It defaults to the payload's weddingId, and then to its coupleId.
 	WeddingID string
+	// Author determines for whom the sender speaks. It is nil for the product itself and for webhooks.
+	Author Author
+}
+
+// Author is the authenticated sender of a draft.
+type Author interface {
+	// Author returns the [event.Event.Author] of the sender's event on the channel. It is called only for events
+	// that name a wedding. weddingIDs is the result of [event.Event.WeddingIDs].
+	Author(channel string, weddingIDs []string) map[string]string
 }
 
 // Receipt identifies a stored event.

@@ -104,14 +104,14 @@ func (in *Ingest) publish(ctx context.Context, d Draft) (Receipt, *Reject) {
 	if rej := in.rateLimiter.take(d.Sender, in.now(), 1); rej != nil {
 		return Receipt{}, rej
 	}
-	ev, rej := in.accept(d)
+	a, rej := in.accept(d)
 	if rej != nil {
 		return Receipt{}, rej
 	}
 	if rej := checkReserved(d.Channel, d.Source); rej != nil {
 		return Receipt{}, rej
 	}
-	return in.append(ctx, ev)
+	return in.append(ctx, a.on(d.Channel))
 }
 
 // checkReserved rejects events on system channels unless they come from the system.
@@ -134,27 +134,51 @@ func (in *Ingest) append(ctx context.Context, ev *event.Event) (Receipt, *Reject
 
 // Prepare returns the event that Publish would append, without appending it. Every error is a [*Reject].
 func (in *Ingest) Prepare(d Draft) (*event.Event, error) {
-	ev, rej := in.accept(d)
+	a, rej := in.accept(d)
 	if rej != nil {
 		return nil, rej
 	}
-	return ev, nil
+	return a.on(d.Channel), nil
 }
 
-// accept validates and sanitizes a draft, and returns its event.
-func (in *Ingest) accept(d Draft) (*event.Event, *Reject) {
+// accepted is a valid, sanitized draft.
+type accepted struct {
+	event         event.Event // without its channel and author
+	author        Author
+	statesWedding bool // the payload may name a wedding
+}
+
+// on returns the event for one channel.
+func (a *accepted) on(channel string) *event.Event {
+	ev := a.event
+	ev.Channel = channel
+	if a.author == nil {
+		return &ev
+	}
+	named := ev
+	if !a.statesWedding {
+		named.Payload = nil // saves decoding it
+	}
+	if ids := named.WeddingIDs(nil); len(ids) > 0 {
+		ev.Author = a.author.Author(channel, ids)
+	}
+	return &ev
+}
+
+// accept validates and sanitizes a draft.
+func (in *Ingest) accept(d Draft) (accepted, *Reject) {
 	now := in.now()
 	if rej := checkNames(d); rej != nil {
-		return nil, rej
+		return accepted{}, rej
 	}
 	if rej := checkTime(d.OccurredAt, now); rej != nil {
-		return nil, rej
+		return accepted{}, rej
 	}
 	if len(d.Payload) > in.limits.Bytes {
-		return nil, reject(problem.PayloadTooLarge, "the payload is %d bytes; the limit is %d", len(d.Payload), in.limits.Bytes)
+		return accepted{}, reject(problem.PayloadTooLarge, "the payload is %d bytes; the limit is %d", len(d.Payload), in.limits.Bytes)
 	}
-	ev := &event.Event{
-		V: event.Version, ID: d.ID, Channel: d.Channel, Type: d.Type, OccurredAt: d.OccurredAt,
+	ev := event.Event{
+		V: event.Version, ID: d.ID, Type: d.Type, OccurredAt: d.OccurredAt,
 		AcceptedAt: now, Source: d.Source, Client: d.Client, CorrelationID: d.CorrelationID, WeddingID: d.WeddingID,
 	}
 	if event.TraceID(d.TraceParent) != "" {
@@ -165,24 +189,25 @@ func (in *Ingest) accept(d Draft) (*event.Event, *Reject) {
 	if ev.WeddingID == "" {
 		ev.WeddingID = weddingOf(s)
 	}
+	statesWedding := s.statesWedding
 	s.in, s.out = nil, nil
 	clear(s.names[:cap(s.names)])
 	in.scanners.Put(s)
 	if rej != nil {
-		return nil, rej
+		return accepted{}, rej
 	}
 	if ev.Payload = payload; len(payload) > in.limits.Bytes {
-		return nil, reject(problem.PayloadTooLarge, "the payload is %d bytes; the limit is %d", len(payload), in.limits.Bytes)
+		return accepted{}, reject(problem.PayloadTooLarge, "the payload is %d bytes; the limit is %d", len(payload), in.limits.Bytes)
 	}
 	if in.check != nil && (d.Source == "api" || strings.HasPrefix(d.Source, "client:")) {
 		if err := in.check(d.Type, payload); err != nil {
-			return nil, reject(problem.PayloadMismatch, "%v; see /api/event-types/%s for the schema", err, d.Type)
+			return accepted{}, reject(problem.PayloadMismatch, "%v; see /api/event-types/%s for the schema", err, d.Type)
 		}
 	}
-	if err := fill(ev, now); err != nil {
-		return nil, err
+	if err := fill(&ev, now); err != nil {
+		return accepted{}, err
 	}
-	return ev, nil
+	return accepted{ev, d.Author, statesWedding}, nil
 }
 
 // fill sets defaults for the fields that the sender omitted.

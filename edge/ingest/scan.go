@@ -26,13 +26,14 @@ type scanner struct {
 	text                  []byte   // scratch buffer
 
 	wedding, couple string // the top-level weddingId and coupleId, sanitized
+	statesWedding   bool   // one of those keys is present, in any letter case and with any value
 }
 
 // run returns the payload to store. If nothing had to change, it returns the input slice itself.
 func (s *scanner) run(in []byte) ([]byte, *Reject) {
 	s.in, s.pos, s.out, s.kept = in, 0, nil, 0
 	s.depth, s.keys, s.elements = 0, 0, 0
-	s.names, s.wedding, s.couple = s.names[:0], "", ""
+	s.names, s.wedding, s.couple, s.statesWedding = s.names[:0], "", "", false
 	s.space()
 	if first := s.peek(); first != '{' {
 		if _, rej := s.value(); rej != nil {
@@ -170,7 +171,7 @@ func (s *scanner) object() *Reject {
 		if rej != nil {
 			return rej
 		}
-		if s.cleans && s.depth == 1 && v != nil {
+		if s.cleans && s.depth == 1 {
 			if rej := s.note(key, v); rej != nil {
 				return rej
 			}
@@ -215,7 +216,10 @@ func (s *scanner) key() ([]byte, *Reject) {
 // note records a payload's top-level wedding ids, and rejects those that are too long. The check ignores the
 // key's case, as encoding/json does when the payload is read later.
 func (s *scanner) note(key, v []byte) *Reject {
-	if len(v) > event.MaxIDBytes && (bytes.EqualFold(key, []byte("weddingId")) || bytes.EqualFold(key, []byte("coupleId"))) {
+	if !bytes.EqualFold(key, []byte("weddingId")) && !bytes.EqualFold(key, []byte("coupleId")) {
+		return nil
+	}
+	if s.statesWedding = true; len(v) > event.MaxIDBytes {
 		return reject(problem.ContextInvalid, "the payload's %s %.40q… has %d bytes; use an id of at most %d bytes", key, v, len(v), event.MaxIDBytes)
 	}
 	switch string(key) {

@@ -21,5 +21,6 @@ func weddingOf(in event.Integration, channel string, m *adapter.Message) string 
 	if p, err := event.ParsePattern(in.Channel); err == nil {
 		captured, _ = p.Match(channel)
 	}
-	return cmp.Or(in.Owner["weddingId"], in.Owner["coupleId"], captured["weddingId"], captured["coupleId"], event.CoupleOf(channel))
+	ev := event.Event{Channel: channel, WeddingID: cmp.Or(in.Owner["weddingId"], in.Owner["coupleId"])}
+	return ev.Wedding(captured)
 }

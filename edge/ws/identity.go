@@ -1,6 +1,7 @@
 package ws
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -12,6 +13,25 @@ func (id *identity) sender() string {
 		return ""
 	}
 	return "client:" + id.user
+}
+
+// Author implements [ingest.Author].
+func (id *identity) Author(channel string, weddingIDs []string) map[string]string {
+	return event.ClientAuthor(id.channels(), channel, weddingIDs)
+}
+
+// channels returns the patterns that the client may subscribe to or publish on.
+func (id *identity) channels() []event.Pattern {
+	names := slices.Collect(maps.Keys(id.subs))
+	if id.all {
+		names = append(names, "**")
+	}
+	all := slices.Concat(id.subscribe, id.publish)
+	for _, name := range names {
+		p, _ := event.ParsePattern(name) // validated with the token
+		all = append(all, p)
+	}
+	return all
 }
 
 // mayRun reports whether the client may use a command at all. A visitor may only read.

@@ -58,6 +58,7 @@ func (c *client) publish(ctx context.Context, req *protocol.PublishRequest) (*pr
 		CorrelationID: p.CorrelationID,
 		TraceParent:   p.TraceParent,
 		WeddingID:     p.WeddingID,
+		Author:        c.identity,
 	})
 	if err == nil {
 		return &protocol.PublishResult{}, nil

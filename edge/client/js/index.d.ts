@@ -24,6 +24,23 @@ export interface NewEvent<Payload = Record<string, unknown>> {
   weddingId?: string
 }
 
+/** An event as a subscriber receives it. */
+export interface ReceivedEvent<Payload = Record<string, unknown>> {
+  id: string
+  channel: string
+  type: string
+  payload: Payload
+  occurredAt: string
+  acceptedAt: string
+  /** For example, api or client:user-7. */
+  source: string
+  client?: string
+  correlationId?: string
+  weddingId?: string
+  /** For whom the sender of an event about a wedding speaks, such as { supplierId: '42' }. The node sets it. */
+  author?: Record<string, string>
+}
+
 /** An event's position on one channel. */
 export interface Place {
   channel: string

@@ -1,0 +1,56 @@
+package event
+
+import (
+	"slices"
+	"strings"
+)
+
+// ClientAuthor returns the Author of an event on the channel, for a sender that has access to the patterns. The sender
+// speaks for the couple if the patterns cover one of the event's wedding IDs, and otherwise for the channel's owner.
+func ClientAuthor(patterns []Pattern, channel string, weddingIDs []string) map[string]string {
+	for _, id := range weddingIDs {
+		if CoversWedding(patterns, id) {
+			return map[string]string{"coupleId": id}
+		}
+	}
+	return map[string]string{AuthorChannel: channel}
+}
+
+// CoversWedding reports whether one of the patterns covers the wedding's own channel, which begins with "couple:"
+// or "wedding:" and has the ID as a later segment. A wildcard stands for the ID only if the pattern names no other
+// ID: couple:updates:* and ** cover c1, but couple:c2:* does not.
+func CoversWedding(patterns []Pattern, id string) bool {
+	return id != "" && slices.ContainsFunc(patterns, func(p Pattern) bool { return p.coversWedding(id) })
+}
+
+func (p Pattern) coversWedding(id string) bool {
+	if len(p.segments) == 0 {
+		return false
+	}
+	switch kind := p.segments[0]; {
+	case kind.kind == anyRest:
+		return true
+	case kind.kind == literal && kind.text != "couple" && kind.text != "wedding":
+		return false
+	}
+	wildcard, otherID := false, false
+	for _, s := range p.segments[1:] {
+		switch {
+		case s.kind != literal:
+			wildcard = true
+		case s.text == id:
+			return true
+		case hasDigit(s.text), !hasDigit(id) && s.text != "updates": // if IDs are words, any word may be an ID
+			otherID = true
+		}
+	}
+	return wildcard && !otherID
+}
+
+// PinsID reports whether the pattern is limited to one owner, because it is a plain channel name or has an ID as a
+// segment. As in CoupleOf, an ID is a segment that contains a digit.
+func (p Pattern) PinsID() bool {
+	return p.IsChannel() || slices.ContainsFunc(p.segments, func(s segment) bool { return s.kind == literal && hasDigit(s.text) })
+}
+
+func hasDigit(s string) bool { return strings.ContainsAny(s, "0123456789") }
