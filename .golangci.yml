@@ -290,7 +290,7 @@ linters:
       tb: *helper
       fuzz: *helper
     testpackage:
-      allow-packages: [main, cores, live, natsserver, observer, standalone] # internal packages with unit tests of unexported parts
+      allow-packages: [main, cores, lastseq, live, natsserver, observer, standalone] # internal packages with unit tests of unexported parts
 
   exclusions:
     generated: strict

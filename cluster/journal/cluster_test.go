@@ -30,22 +30,20 @@ type trio struct {
 func startTrio(tb testing.TB, change ...func(*journal.Config)) *trio {
 	tb.Helper()
 	n := newTrio(tb, change...)
-	var all sync.WaitGroup
-	for i := range n.nodes {
-		all.Go(func() { n.start(i) })
-	}
-	all.Wait()
-	if tb.Failed() {
-		tb.FailNow()
-	}
+	n.startAll()
+	return n
+}
+
+func (n *trio) startAll() {
+	n.tb.Helper()
+	n.each(n.start)
 	// Open waits only briefly for one node to lead all streams. Writes can fail until the leaders have moved.
 	for i, j := range n.nodes {
-		testkit.EventuallyWithin(tb, within, fmt.Sprint("node ", i+1, " to see a single leader"), func() (map[string]bool, bool) {
+		testkit.EventuallyWithin(n.tb, within, fmt.Sprint("node ", i+1, " to see a single leader"), func() (map[string]bool, bool) {
 			leads := journal.Leads(j)
 			return leads, len(leads) == 1 && !leads[""]
 		})
 	}
-	return n
 }
 
 // newTrio configures a cluster without starting it.

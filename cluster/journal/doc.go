@@ -56,7 +56,7 @@
 //   - except on an edge node, one that removes old events;
 //   - on a single node, one that saves the deduplication index, one that reads events whose acknowledgement was
 //     missed, one for each stream while it is being synced, and one that closes the synced files;
-//   - on a core node, three that watch the server and manage leadership;
+//   - on a core node, three that watch the server and manage leadership, and one that watches the snapshots;
 //   - one while events are waiting for the log;
 //   - two for each joined topic, and two for each shard, which save acknowledgements;
 //   - two for leases, after the first call of Leases.

@@ -19,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/journal/internal/lastseq"
 	"github.com/wedsync/wedsync/cluster/journal/internal/live"
 	"github.com/wedsync/wedsync/cluster/journal/internal/standalone"
 	"github.com/wedsync/wedsync/cluster/stream"
@@ -207,7 +208,13 @@ func (j *Journal) start() (sizes, error) {
 	if err != nil {
 		return sizes{}, err
 	}
+	if j.mode == modeCluster {
+		lastseq.Repair(j.dir, j.log)
+	}
 	j.server, err = startServer(j.cfg, j.dir)
+	if err == nil && j.mode == modeCluster {
+		j.background.Go(func() { lastseq.Watch(j.closed, j.dir, j.server, j.log) })
+	}
 	return size, err
 }
 

@@ -102,7 +102,7 @@ func (d *Dir) Replace(name string, write func(io.Writer) error) error {
 	if err := os.Rename(f.Name(), filepath.Join(d.Path, name)); err != nil {
 		return err
 	}
-	dir, err := os.Open(d.Path)
+	dir, err := os.Open(filepath.Dir(f.Name()))
 	if err != nil {
 		return err
 	}
