@@ -87,11 +87,12 @@ func (j *Journal) evict(ctx context.Context, name, subject string, since time.Ti
 	}
 	state := info.CachedInfo().State
 	for share := uint64(evictShare); share > 0; share /= 2 { // widen the range if most entries have other subjects
-		what := fmt.Sprintf(`"seq":%d`, state.FirstSeq+(state.LastSeq-state.FirstSeq)/share+1) // purging by sequence drops whole files
-		if subject != "" {
-			what = fmt.Sprintf(`"filter":%q,"keep":%d`, subject, state.Msgs-state.Msgs/share)
+		var removed uint64
+		if subject == "" { // purging by sequence drops whole files
+			removed, err = j.purgeRange(ctx, name, state.FirstSeq, state.FirstSeq+(state.LastSeq-state.FirstSeq)/share+1)
+		} else {
+			removed, err = j.purge(ctx, name, fmt.Sprintf(`"filter":%q,"keep":%d`, subject, state.Msgs-state.Msgs/share))
 		}
-		removed, err := j.purge(ctx, name, what)
 		if err != nil {
 			return false, err
 		}

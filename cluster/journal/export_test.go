@@ -150,3 +150,8 @@ func ReadsEvents(s *Shard) bool {
 	defer s.events.mu.Unlock()
 	return s.events.feed != nil
 }
+
+// PurgeRecordRange purges records in the way that eviction and retention do.
+func (j *Journal) PurgeRecordRange(ctx context.Context, first, end uint64) (uint64, error) {
+	return j.purgeRange(ctx, streamRecords, first, end)
+}

@@ -7,12 +7,16 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go/jetstream"
+	"github.com/rs/zerolog"
 
+	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -46,6 +50,51 @@ func TestClusterRecoversEmptiedStreamsAfterPowerLoss(t *testing.T) {
 				t.Errorf("%s on node %d has %d messages from sequence %d, want 2 from 4", name, i+1, s.Msgs, s.FirstSeq)
 			}
 		}
+	}
+}
+
+// Two replicas have no receipts, so they must catch up from the third. They start first, which makes NATS replay their
+// snapshots. Such a replica later applies purges without responding.
+func TestClusterPurgesOnALeaderThatReplayedItsSnapshot(t *testing.T) {
+	t.Parallel()
+	records := map[string]string{"REC": "rec"}
+	replays := &replayCounter{}
+	n := startTrio(t, func(c *journal.Config) { c.Logger = c.Logger.Hook(replays) })
+	n.publish("REC", "rec", 1, 3)
+	n.snapshot(3, records)
+	must(t, n.stream("REC").Purge(t.Context()))
+	n.publish("REC", "rec", 4, 6)
+	n.cutPower(records)
+	for i := range 2 {
+		must(t, os.Remove(filepath.Join(n.streamDir(i, "REC"), "wedsync-receipt.json")))
+	}
+	n.each(func(i int) {
+		if i == 2 {
+			testkit.EventuallyWithin(t, within, "two replays", func() (int32, bool) { return replays.Load(), replays.Load() >= 2 })
+		}
+		n.start(i)
+	})
+	n.publish("REC", "rec", 7, 7)
+	testkit.EventuallyWithin(t, within, "node 1 to lead", func() (map[string]bool, bool) {
+		journal.GiveLead(t.Context(), n.nodes[1], "n1")
+		journal.GiveLead(t.Context(), n.nodes[2], "n1")
+		leads := journal.Leads(n.nodes[0])
+		return leads, len(leads) == 1 && leads["n1"]
+	})
+	must(t, n.nodes[0].PurgeRecords(t.Context(), 4))
+	if removed, err := n.nodes[0].PurgeRecordRange(t.Context(), 5, 7); removed != 2 || err != nil {
+		t.Errorf("the purge removed %d records, %v; want 2", removed, err)
+	}
+	if s := n.replica(0, "REC"); s.FirstSeq != 7 || s.Msgs != 1 {
+		t.Errorf("the leader has %d records from sequence %d, want 1 from 7", s.Msgs, s.FirstSeq)
+	}
+}
+
+type replayCounter struct{ atomic.Int32 }
+
+func (c *replayCounter) Run(_ *zerolog.Event, _ zerolog.Level, message string) {
+	if strings.Contains(message, "replaying snapshot") {
+		c.Add(1)
 	}
 }
 

@@ -96,6 +96,6 @@ func (j *Journal) recordsNow(ctx context.Context, after uint64, limit int) (entr
 // PurgeRecords deletes the records up to and including upTo. Keep the last ten minutes, because a cluster needs
 // them to detect duplicates after a restart.
 func (j *Journal) PurgeRecords(ctx context.Context, upTo uint64) error {
-	err := j.streams[streamRecords].Purge(ctx, jetstream.WithPurgeSequence(upTo+1))
+	err := j.requestRemoval(ctx, streamRecords, "PURGE.", fmt.Sprintf(`"seq":%d`, upTo+1), oldestMessage, upTo+1)
 	return j.fail(fmt.Sprintf("purging records up to %d", upTo), err)
 }

@@ -75,7 +75,7 @@ const (
 //
 // The query is needed because a leader can apply removals without ever responding. In nats-server 2.15, a replica
 // that has replayed its snapshot during startup believes that it is still recovering until it is restarted. That
-// happens after all nodes have lost power.
+// happens if it had to catch up while its stream had no leader.
 func (j *Journal) requestRemoval(ctx context.Context, name, api, body, first string, below uint64) error {
 	return j.retrier.Read(ctx, 2*stream.TryTimeout, func(ctx context.Context) error {
 		wait := removalWait
@@ -93,13 +93,32 @@ func (j *Journal) requestRemoval(ctx context.Context, name, api, body, first str
 		if !errors.Is(err, context.DeadlineExceeded) || !j.jet.Replicated() {
 			return err
 		}
-		if m, failed := j.jet.GetFromLeader(ctx, name, first); errors.Is(stream.KindOf(failed), ErrNotFound) || failed == nil && m.Seq >= below {
+		if j.noneBelow(ctx, name, first, below) {
 			j.silentRemovals.Store(true)
 			return nil
 		}
 		return err
 	})
 }
+
+// noneBelow reports whether the leader confirms that the query first finds no message below the given position.
+func (j *Journal) noneBelow(ctx context.Context, name, first string, below uint64) bool {
+	m, err := j.jet.GetFromLeader(ctx, name, first)
+	return errors.Is(stream.KindOf(err), ErrNotFound) || err == nil && m.Seq >= below
+}
+
+// purgeRange removes the messages from first, which is the start of the stream, to end-1, and returns their number.
+// If the leader removes them without responding (see requestRemoval), the number includes any gaps.
+func (j *Journal) purgeRange(ctx context.Context, name string, first, end uint64) (uint64, error) {
+	n, err := j.purge(ctx, name, fmt.Sprintf(`"seq":%d`, end))
+	if errors.Is(err, context.DeadlineExceeded) && j.jet.Replicated() && j.noneBelow(ctx, name, oldestMessage, end) {
+		return end - first, nil
+	}
+	return n, err
+}
+
+// oldestMessage is the query for the first message of a stream.
+const oldestMessage = `"seq":1,"next_by_subj":">"`
 
 func removed(answer []byte) error {
 	var a struct {

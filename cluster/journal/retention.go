@@ -188,7 +188,7 @@ func (j *Journal) removeEvents(ctx context.Context, first, end uint64) (removed 
 	if err := j.preserveIDs(ctx, end); err != nil {
 		return 0, err
 	}
-	return j.purge(ctx, streamEvents, fmt.Sprintf(`"seq":%d`, end))
+	return j.purgeRange(ctx, streamEvents, first, end)
 }
 
 // oldestUnrouted returns the oldest unrouted event from first to end-1, or nil if there is none. It looks for the
