@@ -100,6 +100,7 @@ func TestAppendAllCompletesARepeatedCall(t *testing.T) {
 func TestAppendAllIsBroadcast(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
+		t.Helper()
 		got := make(chan journal.Entry, 2)
 		stop, err := j.Live("a:1", func(e journal.Entry) { got <- e })
 		must(t, err)
@@ -149,4 +150,27 @@ func TestClusterAppendAll(t *testing.T) {
 		}
 		return err
 	})
+}
+
+func TestAppendAllMakesRoom(t *testing.T) {
+	t.Parallel()
+	eachMode(t, func(t *testing.T, j *journal.Journal) {
+		t.Helper()
+		must(t, j.PutMark(t.Context(), 0, 1000)) // every event counts as routed immediately
+		for range 60 {
+			mustAppendAll(t, j, []*event.Event{largeEvent(j, 0), largeEvent(j, 0), largeEvent(j, 0)})
+		}
+		if s := stream(t, j, "EV"); s.LastSeq != 180 || s.FirstSeq == 1 {
+			t.Errorf("the stream is %+v, want the newest of 180 events", s)
+		}
+	}, smallEventLog, func(c *journal.Config) { c.EventBytes = 1_000_000 })
+}
+
+func TestClusterAppendAllOutlastsTheLeader(t *testing.T) {
+	n := startTrio(t)
+	gone := n.leader()
+	var stopping sync.WaitGroup
+	defer stopping.Wait()
+	stopping.Go(func() { closeJournal(t, n.nodes[gone]) })
+	checkCommonOrder(t, 200, n.nodes[(gone+1)%3], n.nodes[(gone+2)%3])
 }
