@@ -45,7 +45,18 @@ func (in *integration) startAttempt(t *core.Task, probe bool) {
 	started := in.workExclusively(func(ctx context.Context) func() {
 		in.own.calls.Add(1)
 		defer in.own.calls.Add(-1)
-		if !in.own.valid() { // the process may have been stalled since the last check
+		superseded := false
+		if len(d.Contents) > 0 && !lateFailure {
+			_ = in.sys.persist(ctx, "asking the wedding", func(ctx context.Context) (err error) {
+				superseded, err = in.sys.weddings.Begin(ctx, d)
+				return err
+			}) // it fails only if the actor is stopping
+		}
+		if superseded {
+			in.sys.gate.Release(in.id)
+			return func() { in.superseded(t, probe) }
+		}
+		if ctx.Err() != nil || !in.own.valid() { // the process may have been stalled since the last check
 			in.sys.gate.Release(in.id)
 			return func() { in.withheld(t, probe) }
 		}
@@ -76,12 +87,22 @@ func (in *integration) startAttempt(t *core.Task, probe bool) {
 // makes no call.
 func reportsLateFailure(t *core.Task) bool { return t.Delivery.Failed != nil && t.Retry.Made == 0 }
 
-// storeAttempt records a failed attempt. After a successful one, it completes the record and enqueues the deliveries
-// to the recipients that were not reached.
+// storeAttempt reports an attempt to the delivery's wedding, and records it if it failed. After a successful one, it
+// completes the record and enqueues the deliveries to the recipients that were not reached.
 func (s *System) storeAttempt(ctx context.Context, d *event.Delivery, a *attempt) error {
 	delivered := a.verdict.Kind == adapter.KindDelivered
 	s.live.Attempted(d.Vendor, d.Integration, delivered)
 	a.record.Attempts = []event.Attempt{a.Attempt}
+	if len(d.Contents) > 0 && (delivered || a.Status != 0) { // without a response, the attempt may still arrive
+		if err := s.persist(ctx, "reporting to the wedding", func(ctx context.Context) error {
+			if delivered {
+				return s.weddings.Delivered(ctx, d, a.verdict.Left)
+			}
+			return s.weddings.Refused(ctx, d)
+		}); err != nil {
+			return err
+		}
+	}
 	if !delivered {
 		return s.persist(ctx, "recording an attempt", func(ctx context.Context) error { return s.writer.Record(ctx, a.record) })
 	}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/actors/internal/core"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -58,18 +57,17 @@ func (ch *channel) Receive(c actor.Context) {
 // route starts routing the oldest event.
 func (ch *channel) route() {
 	p := ch.sys.plan(ch.child.events[0].Event)
-	if len(p.Deliveries) == 0 || !admission.Late(p.Event) {
+	p.leaveOut(ch.child.events[0])
+	if p.statement == nil || !ch.sys.weddings.Needed(p.statement, p.routed) {
 		ch.offer(p)
 		return
 	}
-	p.leaveOut(ch.child.events[0])
-	ch.persist(func(ctx context.Context) error { return ch.sys.admission.SkipSuperseded(ctx, &p.Batch) }, func() { ch.offer(p) })
+	ch.persist(func(ctx context.Context) error { return ch.sys.weddings.Route(ctx, p.Event, p.statement, p.routed) }, func() { ch.offer(p) })
 }
 
 // offer gives the deliveries of the oldest event to the Outbox, and stores the rest of the plan.
 func (ch *channel) offer(p *plan) {
 	head := &ch.child.events[0]
-	p.leaveOut(*head)
 	route := core.Route{Seq: p.Event.Seq, Deliveries: p.Deliveries}
 	p.Deliveries, head.offered = nil, true
 	route.More = !p.empty()

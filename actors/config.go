@@ -13,6 +13,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/tracing"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -49,6 +50,9 @@ type Config struct {
 	// is set, an event can reach an integration twice when both a mapping and Deliver send it there. If it is not, the
 	// work queue discards such a duplicate for ten minutes.
 	Direct bool
+
+	// FactOwners names, by fact, the source that alone may change it; see wedding.Owns. Other sources raise conflicts.
+	FactOwners map[string]string
 
 	MaxInFlight    int                    // concurrent calls to vendors on this node; default 100
 	Hold           int                    // deliveries that an integration keeps in memory; default 256
@@ -111,6 +115,9 @@ func (c *Config) Validate() error {
 		if d <= 0 {
 			return fmt.Errorf("actors: %s is %v; it must be greater than zero", name, d)
 		}
+	}
+	if err := wedding.CheckOwners(c.FactOwners); err != nil {
+		return fmt.Errorf("actors: FactOwners: %w", err)
 	}
 	if err := c.Breaker.Validate(); err != nil {
 		return fmt.Errorf("actors: breaker: %w", err)

@@ -5,12 +5,12 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/actors/internal/erasure"
 	"github.com/wedsync/wedsync/actors/internal/logsearch"
 	"github.com/wedsync/wedsync/actors/internal/resend"
 	"github.com/wedsync/wedsync/actors/internal/subscription"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
@@ -70,22 +70,28 @@ func (s *System) FindEvent(ctx context.Context, id, pattern string) ([]*event.Ev
 // Replay returns journal.ErrNotFound if the dead letter does not exist. It keeps the dead letter and returns an
 // error if the integration is gone (ErrUnknown), if routing would no longer send the event to the integration and
 // recipient (ErrPassedOver), or if the event still cannot be encoded. Client profiles and deliveries from
-// [System.Deliver] need no mapping. If the recipient has a newer update on the same subject, Replay records the
+// [System.Deliver] need no mapping. If the recipient has newer values of everything in it, Replay records the
 // delivery as superseded and returns it with ErrSuperseded.
 func (s *System) Replay(ctx context.Context, seq uint64) (*event.Delivery, error) {
 	return s.resend.Replay(ctx, seq)
 }
 
-// Supersedes reports whether newer is a later update than older for the same recipient and subject. If it is,
+// Supersedes reports whether newer has later values of everything in older, for the same recipient. If it has,
 // replay newer first.
-func Supersedes(newer, older *event.DeadLetter) bool { return admission.Supersedes(newer, older) }
+func Supersedes(newer, older *event.DeadLetter) bool {
+	a, b := &newer.Delivery, &older.Delivery
+	if a.Integration != b.Integration || a.Recipient != b.Recipient || len(b.Digest) > 1 {
+		return false
+	}
+	return wedding.Supersedes(&newer.Event, &older.Event)
+}
 
 // Backfill sends one batch of past events to an integration, using the current mappings. It returns once the
 // deliveries are durable.
 //
 // Events are sent in order and regardless of quiet hours, even if they were sent before. Each run uses new delivery
-// IDs, so that a recipient does not discard them as duplicates. An event is skipped if the recipient gets a newer
-// update on the same subject from after the end of the range.
+// IDs, so that a recipient does not discard them as duplicates. An event is skipped if the recipient gets newer
+// values of everything in it from after the end of the range.
 //
 // Backfill returns ErrUnknown if the integration does not exist, and ErrPassedOver if it is disabled.
 func (s *System) Backfill(ctx context.Context, id string, b Backfill) (BackfillPart, error) {

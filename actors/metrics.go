@@ -11,18 +11,19 @@ import (
 
 // metrics are labeled by vendor and never by integration, because there may be 100,000 integrations.
 type metrics struct {
-	routed     prometheus.Counter
-	restarts   *prometheus.CounterVec
-	deliveries *prometheus.CounterVec
-	attempts   *prometheus.CounterVec
-	seconds    *prometheus.HistogramVec
-	ends       *prometheus.CounterVec
-	latency    *prometheus.HistogramVec
-	parked     prometheus.Counter
-	breakers   *prometheus.CounterVec
-	retries    prometheus.Counter
-	owners     *prometheus.CounterVec        // by setting, such as owners.callPercent
-	limits     map[string]prometheus.Counter // by reason code
+	routed      prometheus.Counter
+	restarts    *prometheus.CounterVec
+	deliveries  *prometheus.CounterVec
+	attempts    *prometheus.CounterVec
+	seconds     *prometheus.HistogramVec
+	ends        *prometheus.CounterVec
+	latency     *prometheus.HistogramVec
+	parked      prometheus.Counter
+	corrections prometheus.Counter
+	breakers    *prometheus.CounterVec
+	retries     prometheus.Counter
+	owners      *prometheus.CounterVec        // by setting, such as owners.callPercent
+	limits      map[string]prometheus.Counter // by reason code
 }
 
 func newMetrics(s *System, reg prometheus.Registerer) *metrics {
@@ -41,9 +42,10 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 			// One bucket boundary equals the latency objective.
 			Buckets: []float64{.01, .05, .1, .5, 1, 2.5, analytics.LatencyLimit.Seconds(), 10, 30, 60, 300, 3600, 86400},
 		}, []string{"vendor"}),
-		parked:   prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_deliveries_parked_total", Help: "Deliveries parked in the log because their vendor was slow or down."}),
-		breakers: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_breaker_opened_total", Help: "Number of times a circuit breaker opened, by vendor."}, []string{"vendor"}),
-		retries:  prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_log_write_retries_total", Help: "Log operations by actors that failed and were retried."}),
+		corrections: prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_corrections_total", Help: "Current values that were sent again because an older value arrived last."}),
+		parked:      prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_deliveries_parked_total", Help: "Deliveries parked in the log because their vendor was slow or down."}),
+		breakers:    prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_breaker_opened_total", Help: "Number of times a circuit breaker opened, by vendor."}, []string{"vendor"}),
+		retries:     prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_log_write_retries_total", Help: "Log operations by actors that failed and were retried."}),
 	}
 	inFlight := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "wedsync_calls_in_flight", Help: "Calls to vendors in flight."},
 		func() float64 { return float64(s.gate.InUse()) })
@@ -76,7 +78,7 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 			m.ends.WithLabelValues(vendor, end)
 		}
 	}
-	reg.MustRegister(heldMetrics{s}, healthMetrics{s}, m.routed, m.restarts, m.deliveries, m.attempts, m.seconds, m.ends, m.latency, m.parked, m.breakers, m.retries, inFlight, queued, direct, shards, limits, m.owners)
+	reg.MustRegister(heldMetrics{s}, healthMetrics{s}, m.routed, m.restarts, m.deliveries, m.attempts, m.seconds, m.ends, m.latency, m.parked, m.corrections, m.breakers, m.retries, inFlight, queued, direct, shards, limits, m.owners)
 	return m
 }
 

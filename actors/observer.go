@@ -37,6 +37,7 @@ const (
 	shardKind       = obs.Shard
 	channelKind     = obs.Channel
 	integrationKind = obs.Integration
+	weddingKind     = obs.Wedding
 )
 
 const (

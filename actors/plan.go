@@ -8,8 +8,10 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/submit"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/tracing"
+	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // plan is the result of routing one event.
@@ -17,15 +19,19 @@ type plan struct {
 	submit.Batch
 	sys       *System
 	span      tracing.Span
-	receipt   *event.Receipt    // set if the event reports the status of an earlier delivery
-	reference adapter.Reference // identifies that delivery
+	statement *wedding.Statement // nil if the event is not about a wedding
+	routed    []weddings.Routed  // the deliveries that its wedding must know about
+	receipt   *event.Receipt     // set if the event reports the status of an earlier delivery
+	reference adapter.Reference  // identifies that delivery
 }
 
 func (p *plan) empty() bool { return p.Empty() && p.receipt == nil }
 
 // leaveOut removes the deliveries that were settled before a takeover, or offered before the channel's actor restarted.
 func (p *plan) leaveOut(ev unrouted) {
-	p.Deliveries = slices.DeleteFunc(p.Deliveries, func(d *event.Delivery) bool { return ev.offered || ev.Ended(d.ID) })
+	done := func(d *event.Delivery) bool { return ev.offered || ev.Ended(d.ID) }
+	p.Deliveries = slices.DeleteFunc(p.Deliveries, done)
+	p.routed = slices.DeleteFunc(p.routed, func(r weddings.Routed) bool { return done(r.Delivery) })
 }
 
 // commit stores the plan's dead letters, records and receipt. It may be repeated.
@@ -48,16 +54,20 @@ func (s *System) plan(ev *event.Event) *plan {
 	p := &plan{Batch: s.writer.NewBatch(ev), sys: s, span: s.cfg.Tracer.Start(ev.TraceParent, "route", tracing.Consumer)}
 	now := s.cfg.Now().UTC()
 	p.receipt, p.reference = s.router.ReceiptOf(ev)
+	p.statement = s.weddings.Statement(ev)
 	for _, match := range s.cfg.Registry.Resolve(ev) {
 		d, skipped, err := s.router.Route(match, ev, now)
 		if err != nil && routing.Reason(err) == event.ReasonMisconfigured { // it stays pending until an admin completes the settings
 			d.Unencoded, err = true, nil
 		}
 		d.TraceParent = p.span.TraceParent()
+		r := weddings.Routed{Match: match, Delivery: d}
 		switch {
 		case err != nil:
+			r.Outcome, r.Reason = event.Dead, routing.Reason(err)
 			p.Fail(d, err, now)
 		case skipped != "":
+			r.Outcome, r.Reason = event.Skipped, skipped
 			p.End(d, event.Skipped, skipped, now)
 		default:
 			p.Deliveries = append(p.Deliveries, d)
@@ -66,6 +76,10 @@ func (s *System) plan(ev *event.Event) *plan {
 			if match.Digests(ev.Type) {
 				d.Digest, d.Window = []uint64{ev.Seq}, event.Duration(d.NotBefore.Sub(now))
 			}
+		}
+		if p.statement != nil && skipped != event.ReasonOther {
+			weddings.Forward(r, ev, p.statement)
+			p.routed = append(p.routed, r)
 		}
 	}
 	if p.span.Recording() {

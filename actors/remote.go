@@ -109,6 +109,7 @@ func (s *System) serve(p Peers) {
 		}
 		return json.Marshal(a)
 	})
+	p.Handle(kindWedding, s.serveWedding)
 	p.Handle(erasure.Kind, s.eraser.Serve)
 	p.Handle(status.KindLive, s.status.ServeLive)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/status"
 	"github.com/wedsync/wedsync/actors/internal/submit"
 	"github.com/wedsync/wedsync/actors/internal/subscription"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 )
 
 // services are the parts of a System that are not actors. None of them imports this package.
@@ -23,6 +24,7 @@ type services struct {
 	erased    *erasure.List
 	shares    *quota.Shares
 	accounts  *quota.Accounts
+	weddings  *weddings.Service
 	admission *admission.Checker
 	writer    *submit.Writer
 	syncs     *logsync.Services
@@ -47,9 +49,10 @@ func (s *System) wireServices() {
 	s.erased = new(erasure.List)
 	s.shares = quota.NewShares(s.workers.ctx, common, cfg.Owners, m.owners)
 	s.accounts = &quota.Accounts{Common: common, MessagesPerDay: cfg.Owners.MessagesPerDay, Reached: m.owners}
-	s.admission = &admission.Checker{Common: common}
+	s.weddings = &weddings.Service{Common: common, Index: weddings.NewIndex(common), FactOwners: cfg.FactOwners, Ask: s.askWedding}
+	s.admission = &admission.Checker{Common: common, Weddings: s.weddings}
 	s.writer = &submit.Writer{
-		Common: common, Shares: s.shares, Erased: s.erased, Live: s.live, Wake: s.wake,
+		Common: common, Shares: s.shares, Erased: s.erased, Weddings: s.weddings, Live: s.live, Wake: s.wake,
 		Outcomes: m.deliveries, CountLimit: m.countLimit, CountFinished: m.countFinished,
 	}
 	s.profiles = &profiles.Syncer{Common: common, Shares: s.shares, Erased: s.erased}
@@ -59,7 +62,8 @@ func (s *System) wireServices() {
 	}
 	s.notices = &notices.Service{Common: common, Writer: s.writer, Healths: s.Healths}
 	s.eraser = &erasure.Service{Common: common, Erased: s.erased, Notify: s.notices.NotifyErased}
-	s.resend = &resend.Service{Common: common, Admission: s.admission, Writer: s.writer, Profiles: s.profiles}
+	s.resend = &resend.Service{Common: common, Admission: s.admission, Writer: s.writer, Profiles: s.profiles, Weddings: s.weddings, Corrected: m.corrections}
+	s.weddings.Correct = s.resend.Correct
 	s.status = &status.Service{Common: common, Book: s.live, AskActor: s.askPending, HeldCounts: s.heldCounts}
 	s.oneoff = &oneoff.Sender{
 		Common: common, Accounts: s.accounts, Timeout: cfg.Timeout, Exchange: s.exchange, AwaitSlot: s.awaitSlot, ReleaseSlot: s.gate.Release,

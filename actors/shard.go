@@ -11,16 +11,18 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/wedsync/wedsync/actors/internal/core"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// shard is the actor that supervises a shard's channels and integrations. It creates their actors for their first
+// shard is the actor that supervises a shard's channels, integrations and weddings. It creates their actors for their first
 // message, stops idle ones, and restarts those that panic. It also runs the shard's Outbox (outbox.go).
 type shard struct {
 	*incarnation
 	ctx          actor.Context
 	channels     map[string]*child
 	integrations map[string]*child
+	weddings     map[string]*child
 	byPID        map[string]*child
 	ticker       *time.Timer
 	listing      bool // a worker is listing the integrations that have pending deliveries
@@ -53,7 +55,8 @@ var _ actor.SupervisorStrategy = (*shard)(nil)
 
 func newShard(own *ownership) *shard {
 	return &shard{
-		incarnation: newIncarnation(own), channels: map[string]*child{}, integrations: map[string]*child{}, byPID: map[string]*child{},
+		incarnation: newIncarnation(own), channels: map[string]*child{}, integrations: map[string]*child{},
+		weddings: map[string]*child{}, byPID: map[string]*child{},
 		outbox: core.NewOutbox(own.shard, own.lease.Epoch), open: map[uint64]*journal.RoutedEvent{}, bounces: map[int][]core.Link{},
 	}
 }
@@ -104,6 +107,12 @@ func (s *shard) manage(message any) {
 		if s.drained == nil || s.integrations[m.id] != nil {
 			s.ctx.RequestWithCustomSender(s.integrationActor(m.id).pid, m.message, s.ctx.Sender())
 		}
+	case weddingRequest:
+		if s.drained != nil {
+			m.reply <- weddingReply{err: weddings.ErrNoActor}
+			return
+		}
+		s.send(s.childIn(s.weddings, weddingKind, m.id, func(ch *child) actor.Actor { return newWeddingActor(s.own, ch) }), m)
 	case configChanged:
 		if ch := s.integrations[m.id]; ch != nil {
 			s.ctx.Send(ch.pid, reload{})
@@ -230,10 +239,10 @@ func (s *shard) idle(m idle) {
 
 func (s *shard) stopChild(ch *child) {
 	delete(s.byPID, ch.pid.Id)
-	if s.channels[ch.id] == ch {
-		delete(s.channels, ch.id)
-	} else {
-		delete(s.integrations, ch.id)
+	for _, children := range []map[string]*child{s.channels, s.integrations, s.weddings} {
+		if children[ch.id] == ch {
+			delete(children, ch.id)
+		}
 	}
 	s.ctx.Stop(ch.pid)
 	for _, link := range ch.refused {

@@ -104,6 +104,7 @@ func (s *System) Start() {
 		s.serveObserver(s.cfg.Peers)
 	}
 	s.workers.Go(s.syncs.Recorder.Run)
+	s.workers.Go(s.weddings.Index.Follow)
 	h := newHost(s) // it keeps its leases across restarts
 	s.host = s.root.Spawn(s.props(hostKind, 0, "", func() actor.Actor { return h }))
 	moved := s.cfg.Placement.Subscribe(func() { s.root.Send(s.host, reconcile{}) })

@@ -17,11 +17,21 @@ const attemptsKept = 20
 
 // withheld takes back a task that was not tried because the lease was no longer valid.
 func (in *integration) withheld(t *core.Task, probe bool) {
+	in.cancelAttempt(probe)
+	in.step(core.Postpone{Task: t})
+}
+
+// superseded skips a task that was not tried because its recipient has newer values.
+func (in *integration) superseded(t *core.Task, probe bool) {
+	in.cancelAttempt(probe)
+	in.giveUp(t, event.Skipped, event.ReasonSuperseded, "")
+}
+
+func (in *integration) cancelAttempt(probe bool) {
 	in.inFlight--
 	if probe {
 		in.breaker.Cancel()
 	}
-	in.step(core.Postpone{Task: t})
 }
 
 // attempted acts on the verdict of an attempt.

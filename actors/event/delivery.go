@@ -72,6 +72,11 @@ func (d *Delivery) Due() time.Time {
 	return d.RoutedAt
 }
 
+// SendNow exempts the delivery from its quiet hours and its digest.
+func (d *Delivery) SendNow() {
+	d.Critical, d.NotBefore, d.Quiet, d.Digest, d.Window = true, time.Time{}, nil, nil, 0
+}
+
 // Lane returns the key of the delivery's lane. An integration sends the deliveries that share a channel and a
 // recipient in order.
 func (d *Delivery) Lane() string {

@@ -97,7 +97,12 @@ func (m Match) Event(ev *event.Event) (*event.Event, error) {
 	if m.evaluation == nil {
 		return ev, nil
 	}
-	return m.evaluation.event, m.evaluation.err
+	mapped := m.evaluation.event
+	if mapped != nil && (mapped.Current != ev.Current || mapped.ID != ev.ID) { // ev is an amended copy
+		own := *ev
+		own.Payload, mapped = mapped.Payload, &own
+	}
+	return mapped, m.evaluation.err
 }
 
 // newEntry binds an integration to its adapter and its sealed secrets. The secrets are decrypted only when needed.

@@ -30,7 +30,7 @@ func (r *Registry) NotFor(ev *event.Event, in *event.Integration, vars map[strin
 	of := ""
 	for name, own := range in.Owner {
 		told := payloadID(ev.Payload, name)
-		if told == "" && (name == "coupleId" || name == "weddingId") && len(r.namedOwners(name, strings.Split(ev.Channel, ":"))) == 0 {
+		if told == "" && isCoupleVar(name) && len(r.namedOwners(name, strings.Split(ev.Channel, ":"))) == 0 {
 			told = ev.WeddingID
 		}
 		if other := name + " " + told; told != "" && told != own && (of == "" || other < of) {
@@ -76,6 +76,48 @@ func ownerAtTemplatePosition(own, channel, name string) []string {
 	}
 	return nil
 }
+
+// OwnerOf returns the supplier whose channel this is, or nil. A supplier is a supplierId, or any other variable that
+// owns an integration and does not name a couple. vars holds the weddingId and the coupleId that the mappings capture.
+func (r *Registry) OwnerOf(channel string) (supplier, vars map[string]string) {
+	var room [event.MaxChannelSegments]string
+	segments := split(channel, room[:0])
+	if len(segments) < 2 {
+		return nil, nil
+	}
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	name, value := "", ""
+	for _, route := range r.index.patterns.match(segments, everyType, nil) {
+		for _, c := range route.captures {
+			switch segment := segments[c.at]; {
+			case isCoupleVar(c.name):
+				if vars == nil {
+					vars = map[string]string{}
+				}
+				vars[c.name] = segment
+			case name != supplierVar && (c.name == supplierVar || (name == "" || c.name < name) && r.index.owns(c.name, segment)):
+				name, value = c.name, segment
+			}
+		}
+	}
+	if kind := strings.TrimSuffix(segments[0], "s") + "Id"; name == "" && !isCoupleVar(kind) {
+		at := slices.IndexFunc(segments[1:], func(s string) bool {
+			return kind == supplierVar && strings.ContainsAny(s, "0123456789") || r.index.owns(kind, s)
+		})
+		if at >= 0 {
+			name, value = kind, segments[1+at]
+		}
+	}
+	if name == "" {
+		return nil, vars
+	}
+	return map[string]string{name: value}, vars
+}
+
+const supplierVar = "supplierId"
+
+func isCoupleVar(name string) bool { return name == "coupleId" || name == "weddingId" }
 
 // Unreachable returns an error for each target of m that can never receive an event, because the mapping's
 // channels belong to a different owner.

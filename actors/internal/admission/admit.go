@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/origin"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -19,13 +20,13 @@ import (
 // Errors for a stored event that is not sent. Package actors exports and documents them.
 var (
 	ErrPassedOver = errors.New("actors: the integration cannot receive this event")
-	ErrSuperseded = errors.New("actors: the recipient already has a newer update on the same subject")
+	ErrSuperseded = errors.New("actors: the recipient already has newer values of everything in the delivery")
 )
 
 // Checker checks stored events against the current mappings. Its methods may be called concurrently.
 type Checker struct {
 	*deps.Common
-	deadIndex deadIndex
+	Weddings *weddings.Service
 }
 
 // Admit decides whether an integration may receive a stored event now. Every path that turns a stored event into a
@@ -57,14 +58,14 @@ func (c *Checker) Admit(entry *registry.Entry, ev *event.Event, unmapped bool) (
 	return matches, nil
 }
 
-// admitTo is like Admit, for the recipient of d.
-func (c *Checker) admitTo(entry *registry.Entry, d *event.Delivery, ev *event.Event) (registry.Match, error) {
+// AdmitTo is like Admit, for the recipient of d.
+func (c *Checker) AdmitTo(entry *registry.Entry, d *event.Delivery, ev *event.Event) (registry.Match, error) {
 	matches, err := c.Admit(entry, ev, origin.Unmapped(d))
 	if err != nil {
 		return registry.Match{}, err
 	}
 	at := slices.IndexFunc(matches, func(m registry.Match) bool { return m.Recipient == d.Recipient })
-	if at < 0 && isDefaultRecipient(entry, d.Recipient) { // d was split off a delivery to all default recipients
+	if at < 0 && (origin.Unmapped(d) || isDefaultRecipient(entry, d.Recipient)) { // d was split off a delivery to all default recipients
 		at = slices.IndexFunc(matches, func(m registry.Match) bool { return m.Recipient == "" })
 	}
 	if at < 0 {
@@ -90,7 +91,7 @@ func RefusalOf(err error) *origin.RefusalError {
 // *origin.RefusalError if the recipient must not receive ev. A digest leaves out its other events that are refused.
 // If some of them have expired and none is refused, the digest keeps the body that it has.
 func (c *Checker) Encode(ctx context.Context, entry *registry.Entry, d *event.Delivery, ev *event.Event) (json.RawMessage, error) {
-	match, err := c.admitTo(entry, d, ev)
+	match, err := c.AdmitTo(entry, d, ev)
 	if err != nil {
 		return nil, err
 	}
@@ -119,5 +120,5 @@ func (c *Checker) Encode(ctx context.Context, entry *registry.Entry, d *event.De
 	case ev.ID == "":
 		return nil, &origin.RefusalError{Reason: event.ReasonEncode, Detail: "the event is no longer in the log, so the body cannot be built again"}
 	}
-	return encodeDigest(entry, append(parts, digestPart{ev, match}))
+	return encodeDigest(entry, append(parts, digestPart{c.Weddings.Describe(ctx, match, ev), match}))
 }

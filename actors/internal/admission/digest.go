@@ -1,6 +1,7 @@
 package admission
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/submit"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -49,18 +51,21 @@ func (j Joiner) join(ctx context.Context, ds []*event.Delivery) (*event.Delivery
 	}
 	var parts []digestPart
 	var admitted, refused []uint64
+	var contents []event.Content
 	joined := *ds[len(ds)-1]
 	for _, d := range ds {
 		part, err := j.readPart(ctx, entry, d, d.EventSeq)
 		switch {
 		case RefusalOf(err) != nil:
-			refused = append(refused, d.EventSeq)
+			refused, contents = append(refused, d.EventSeq), wedding.Join(contents, d.Contents, false)
 		case err != nil:
 			return nil, err
 		default:
 			joined, parts, admitted = *d, append(parts, part), append(admitted, d.EventSeq)
+			contents = wedding.Join(contents, d.Contents, true)
 		}
 	}
+	joined.Contents = contents
 	joined.Digest = slices.Concat(refused, admitted) // a reference ends with the event that the ID is based on
 	// A digest without events gets no body. Its attempt is then refused, which makes it a dead letter.
 	joined.Body, joined.Unencoded = nil, len(parts) == 0
@@ -83,8 +88,11 @@ func (c *Checker) readPart(ctx context.Context, entry *registry.Entry, d *event.
 	if err != nil {
 		return digestPart{}, err
 	}
-	match, err := c.admitTo(entry, d, ev)
-	return digestPart{ev, match}, err
+	match, err := c.AdmitTo(entry, d, ev)
+	if err != nil {
+		return digestPart{}, err
+	}
+	return digestPart{c.Weddings.Describe(ctx, match, ev), match}, nil
 }
 
 func encodeDigest(entry *registry.Entry, parts []digestPart) (_ json.RawMessage, err error) {
@@ -100,6 +108,7 @@ func encodeDigest(entry *registry.Entry, parts []digestPart) (_ json.RawMessage,
 	if !ok {
 		return nil, errors.New("the vendor does not support digests")
 	}
+	slices.SortStableFunc(parts, func(a, b digestPart) int { return cmp.Compare(a.event.Stamp().At, b.event.Stamp().At) })
 	events := make([]*event.Event, len(parts))
 	for i, p := range parts {
 		if events[i], err = p.match.Event(p.event); err != nil {

@@ -86,7 +86,8 @@ func (l *Log) Sync(ctx context.Context, op core.Sync) (result core.Synced, err e
 // StartRecording carries out the most common core.Sync, which only records deliveries, without blocking a goroutine.
 // It calls done when they are recorded. If it returns false, it has done nothing, and the caller must use Sync.
 func (l *Log) StartRecording(ctx context.Context, op core.Sync, done func()) bool {
-	if len(op.Results) == 0 || len(op.Remove)+len(op.Store) > 0 || op.Durable || op.Retries != nil || op.Look || op.Read || slices.ContainsFunc(op.Results, isProfile) {
+	if len(op.Results) == 0 || len(op.Remove)+len(op.Store) > 0 || op.Durable || op.Retries != nil || op.Look || op.Read ||
+		slices.ContainsFunc(op.Results, isProfile) || slices.ContainsFunc(op.Results, skipsFacts) {
 		return false
 	}
 	select {
@@ -98,6 +99,11 @@ func (l *Log) StartRecording(ctx context.Context, op core.Sync, done func()) boo
 }
 
 func isProfile(r core.Result) bool { return r.Delivery.Profile != "" }
+
+// skipsFacts reports whether a delivery with facts was skipped for a reason that its wedding does not know yet.
+func skipsFacts(r core.Result) bool {
+	return len(r.Delivery.Contents) > 0 && r.Record.Result.Outcome == event.Skipped && r.Record.Result.Reason != event.ReasonSuperseded
+}
 
 func recordsOf(results []core.Result) []*event.DeliveryRecord {
 	records := make([]*event.DeliveryRecord, len(results))
@@ -111,6 +117,16 @@ func recordsOf(results []core.Result) []*event.DeliveryRecord {
 func (l *Log) record(ctx context.Context, results []core.Result, urgent bool) error {
 	if err := l.Recorder.Record(ctx, recordsOf(results), urgent); err != nil {
 		return err
+	}
+	for _, r := range results {
+		if !skipsFacts(r) {
+			continue
+		}
+		if err := l.persist(ctx, "reporting a skipped delivery", func(ctx context.Context) error {
+			return l.Weddings.Failed(ctx, r.Delivery, event.Skipped, r.Record.Result.Reason)
+		}); err != nil {
+			return err
+		}
 	}
 	clients := slices.DeleteFunc(slices.Clone(results), func(r core.Result) bool { return !isProfile(r) })
 	return eachLane(clients, func(r core.Result) string { return r.Delivery.Lane() }, func(lane []core.Result) error {
@@ -207,5 +223,5 @@ func (s *Services) DeadLetter(ctx context.Context, letter *event.DeadLetter) err
 			letter.Event = *ev
 		}
 	}
-	return s.Shares.AddDeadLetter(ctx, letter)
+	return s.AddDeadLetter(ctx, letter)
 }

@@ -15,10 +15,11 @@ const (
 	Shard       = "shard"
 	Channel     = "channel"
 	Integration = "integration"
+	Wedding     = "wedding"
 )
 
 // Kinds returns the kinds of actors, from the root of the supervision tree down.
-func Kinds() []string { return []string{Host, Shard, Integration, Channel} }
+func Kinds() []string { return []string{Host, Shard, Integration, Channel, Wedding} }
 
 // maxPanicText is the number of characters that are kept of a panic's text.
 const maxPanicText = 200

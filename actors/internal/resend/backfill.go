@@ -10,6 +10,8 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/actors/internal/logsearch"
+	"github.com/wedsync/wedsync/actors/internal/submit"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 )
@@ -58,6 +60,12 @@ func (s *Service) Backfill(ctx context.Context, id string, b Backfill) (Backfill
 	}
 	f := &backfill{Backfill: b, service: s, entry: entry, counts: map[BackfillCount]int{}, part: &part}
 	err := f.run(ctx)
+	for _, b := range f.batches { // only now, so that the weddings know that the newer events follow the older ones
+		if failed := s.Writer.Store(ctx, b); failed != nil {
+			err = failed
+			break
+		}
+	}
 	if part.Sent > 0 && !b.DryRun {
 		s.Writer.Wake(ctx, id)
 	}
@@ -83,6 +91,7 @@ type backfill struct {
 	end     uint64 // sequence number of the first event after the range
 	counts  map[BackfillCount]int
 	part    *BackfillPart
+	batches []*submit.Batch
 }
 
 func (f *backfill) run(ctx context.Context) (err error) {
@@ -109,12 +118,10 @@ func (f *backfill) run(ctx context.Context) (err error) {
 			ev := new(event.Event)
 			if err := event.Decode(entry.Data, ev); err == nil && !ev.AcceptedAt.Before(f.Since) && ev.AcceptedAt.Before(f.Until) {
 				ev.Seq = entry.Seq
-				if err := f.resend(ctx, ev); err != nil {
-					return err
-				}
+				f.resend(ctx, ev)
 			}
 			after = entry.Seq
-			if read++; read >= backfillReads || f.part.Sent >= backfillSends {
+			if read++; read >= backfillReads || f.part.Sent+f.part.Dead >= backfillSends {
 				f.part.Next = after
 				return nil
 			}
@@ -124,7 +131,7 @@ func (f *backfill) run(ctx context.Context) (err error) {
 }
 
 // resend creates an event's deliveries to the integration.
-func (f *backfill) resend(ctx context.Context, ev *event.Event) error {
+func (f *backfill) resend(ctx context.Context, ev *event.Event) {
 	now := f.service.Now().UTC()
 	b := f.service.Writer.NewBatch(ev)
 	matches, _ := f.service.Admission.Admit(f.entry, ev, false) // most events in the range are for other integrations
@@ -138,14 +145,7 @@ func (f *backfill) resend(ctx context.Context, ev *event.Event) error {
 			b.Fail(d, err, now)
 			continue
 		}
-		told, err := f.service.Admission.SupersededBetween(ctx, ev, d, f.end-1, admission.EndOfLog)
-		if err == nil && !told && admission.Late(ev) { // the event itself arrived late, so an earlier one may supersede it
-			told, err = f.service.Admission.SupersededBetween(ctx, ev, d, f.first-1, ev.Seq)
-		}
-		if err != nil {
-			return err
-		}
-		if told {
+		if f.service.Weddings.Resend(ctx, ev, weddings.Routed{Match: match, Delivery: d}, weddings.Resend{UpTo: f.end, DryRun: f.DryRun}) {
 			f.part.Superseded++
 			continue
 		}
@@ -156,8 +156,7 @@ func (f *backfill) resend(ctx context.Context, ev *event.Event) error {
 	if len(b.Deliveries) > 0 {
 		f.counts[BackfillCount{Channel: ev.Channel, Type: ev.Type}]++
 	}
-	if f.DryRun || b.Empty() {
-		return nil
+	if !f.DryRun && !b.Empty() {
+		f.batches = append(f.batches, &b)
 	}
-	return f.service.Writer.Store(ctx, &b) // Backfill wakes the actor once, at the end
 }

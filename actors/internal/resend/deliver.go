@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/actors/internal/origin"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 )
@@ -29,6 +30,7 @@ func (s *Service) Deliver(ctx context.Context, id string, ev *event.Event) (*eve
 	if d.Body, err = routing.Encode(registry.Match{Entry: entry}, ev); err != nil {
 		return nil, fmt.Errorf("actors: deliver %s to %s: %w", ev.ID, id, err)
 	}
+	s.Weddings.Resend(ctx, ev, weddings.Routed{Match: registry.Match{Entry: entry}, Delivery: d}, weddings.Resend{Force: true})
 	b := s.Writer.NewBatch(ev)
 	b.Deliveries = []*event.Delivery{d}
 	if err := s.Writer.Commit(ctx, &b); err != nil {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/actors/internal/origin"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -68,7 +68,7 @@ func (s *Service) HandleLateFailure(ctx context.Context, r *event.Receipt, ref *
 	return s.requeueFailed(ctx, match, ev, r, ref)
 }
 
-// requeueFailed requeues the delivery, unless the recipient has since received a newer update on the same subject.
+// requeueFailed requeues the delivery, unless later events have replaced it.
 func (s *Service) requeueFailed(ctx context.Context, match registry.Match, ev *event.Event, r *event.Receipt, ref *adapter.Reference) error {
 	now := s.Now().UTC()
 	d := routing.NewDelivery(ev, &match.Entry.Integration, match.Vars, now)
@@ -76,10 +76,7 @@ func (s *Service) requeueFailed(ctx context.Context, match registry.Match, ev *e
 	d.Quiet, d.Critical = match.Quiet(ev.Type), match.Critical(ev.Type)
 	d.Failed = &event.Failure{Code: r.Reason, Detail: r.Detail, Times: ref.Failed + 1}
 	b := s.Writer.NewBatch(ev)
-	newer, err := s.Admission.SupersededBetween(ctx, ev, d, ev.Seq, admission.EndOfLog)
-	if err != nil {
-		return err
-	}
+	var err error
 	if len(ref.Events) > 1 {
 		d.Digest = ref.Events
 	}
@@ -87,10 +84,10 @@ func (s *Service) requeueFailed(ctx context.Context, match registry.Match, ev *e
 		return err
 	}
 	switch {
-	case newer:
-		b.End(d, event.Skipped, event.ReasonSuperseded, now)
 	case err != nil:
 		b.Fail(d, err, now)
+	case s.Weddings.Resend(ctx, ev, weddings.Routed{Match: match, Delivery: d}, weddings.Resend{Lost: true}):
+		b.End(d, event.Skipped, event.ReasonSuperseded, now)
 	default:
 		b.Deliveries = []*event.Delivery{d}
 	}

@@ -1,5 +1,5 @@
 // Package resend sends stored events outside of routing: replays of dead letters, backfills, messages that a vendor
-// later reported as failed, and deliveries to one chosen integration.
+// later reported as failed, corrections, and deliveries to one chosen integration.
 package resend
 
 import (
@@ -8,12 +8,15 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/admission"
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/origin"
 	"github.com/wedsync/wedsync/actors/internal/profiles"
 	"github.com/wedsync/wedsync/actors/internal/submit"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -25,6 +28,8 @@ type Service struct {
 	Admission *admission.Checker
 	Writer    *submit.Writer
 	Profiles  *profiles.Syncer
+	Weddings  *weddings.Service
+	Corrected prometheus.Counter // corrections that were enqueued
 }
 
 // Replay requeues a dead letter under its original delivery ID, encoded with the current mapping.
@@ -90,16 +95,13 @@ func (s *Service) rebuild(ctx context.Context, entry *registry.Entry, d *event.D
 	}
 	ev.Seq = letter.EventSeq
 	body, err := s.Admission.Encode(ctx, entry, d, &ev)
-	if admission.RefusalOf(err) == nil && ev.ID != "" && len(d.Digest) < 2 {
-		newer, err := s.Admission.SupersededBetween(ctx, &ev, d, ev.Seq, admission.EndOfLog)
-		if err != nil {
-			return err
-		}
-		if newer {
-			return admission.ErrSuperseded
-		}
+	if d.Body = body; err != nil || ev.ID == "" {
+		return err
 	}
-	d.Body = body
+	match, err := s.Admission.AdmitTo(entry, d, &ev)
+	if err == nil && s.Weddings.Resend(ctx, &ev, weddings.Routed{Match: match, Delivery: d}, weddings.Resend{}) {
+		return admission.ErrSuperseded
+	}
 	return err
 }
 

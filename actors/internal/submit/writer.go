@@ -13,15 +13,17 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/erasure"
 	"github.com/wedsync/wedsync/actors/internal/quota"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/analytics/live"
 )
 
 // Writer stores batches and records. Its methods may be called concurrently.
 type Writer struct {
 	*deps.Common
-	Shares *quota.Shares
-	Erased *erasure.List
-	Live   *live.Book
+	Shares   *quota.Shares
+	Erased   *erasure.List
+	Weddings *weddings.Service
+	Live     *live.Book
 	// Wake notifies an integration's actor, on any node, of new deliveries in the work queue, so that no later event
 	// overtakes them.
 	Wake func(ctx context.Context, integration string)
@@ -51,7 +53,7 @@ func (w *Writer) Store(ctx context.Context, b *Batch) error {
 		return err
 	}
 	for ; len(b.Letters) > 0; b.Letters = b.Letters[1:] { // a retry must not make room for the same dead letter again
-		if err := w.Shares.AddDeadLetter(ctx, b.Letters[0]); err != nil {
+		if err := w.AddDeadLetter(ctx, b.Letters[0]); err != nil {
 			return fmt.Errorf("store the dead letter: %w", err)
 		}
 	}
@@ -61,6 +63,14 @@ func (w *Writer) Store(ctx context.Context, b *Batch) error {
 		}
 	}
 	return nil
+}
+
+// AddDeadLetter stores a dead letter. It first tells the delivery's wedding, which a replay of the letter consults.
+func (w *Writer) AddDeadLetter(ctx context.Context, letter *event.DeadLetter) error {
+	if err := w.Weddings.Failed(ctx, &letter.Delivery, event.Dead, letter.Reason); err != nil {
+		return err
+	}
+	return w.Shares.AddDeadLetter(ctx, letter)
 }
 
 // enqueue writes the deliveries that their owners have room for to the work queue.

@@ -1,0 +1,143 @@
+package weddings
+
+import (
+	"context"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// Apply adds an event to its wedding, and registers the event's deliveries.
+type Apply struct {
+	Statement *wedding.Statement `json:"statement"`
+	Dues      []Due              `json:"dues,omitempty"`
+	Resend    *Resend            `json:"resend,omitempty"` // if set, the event is being sent again and changes no fact
+	// Redirected is set once a Keeper has redirected the command, so that it is not sent back.
+	Redirected bool `json:"redirected,omitempty"`
+}
+
+// Resend describes why an event is sent again.
+type Resend struct {
+	UpTo   uint64 `json:"upTo,omitempty"`  // the later events before this position are sent again too
+	Lost   bool   `json:"lost,omitempty"`  // the vendor has reported that the earlier delivery failed
+	Force  bool   `json:"force,omitempty"` // it is sent even if later events replace it
+	DryRun bool   `json:"dryRun,omitempty"`
+}
+
+// Due is a delivery that a mapping has routed.
+type Due struct {
+	To      []wedding.Address `json:"to"`
+	Viewer  wedding.Owner     `json:"viewer,omitempty"`  // whose eyes it reaches; nil for the product's
+	Outcome event.Outcome     `json:"outcome,omitempty"` // set if it has already finished
+	Reason  string            `json:"reason,omitempty"`
+}
+
+// DueResult is what the wedding knows about a Due.
+type DueResult struct {
+	Admitted   bool `json:"admitted,omitempty"`   // the viewer may see the wedding
+	Withdrawn  bool `json:"withdrawn,omitempty"`  // see wedding.Wedding.Withdrawn
+	Superseded bool `json:"superseded,omitempty"` // only for a Resend
+	Overtaken  bool `json:"overtaken,omitempty"`  // it would be superseded, were it not for Resend.UpTo or Force
+}
+
+// maxPrivateWeddings limits the weddings about which an owner can keep private records.
+const maxPrivateWeddings = 1000
+
+func (k *Keeper) apply(ctx context.Context, a *Apply) (Result, error) {
+	s := a.Statement
+	if to, err := k.locate(ctx, a); to != "" || err != nil {
+		return Result{Redirect: to}, err
+	}
+	if !k.exists() {
+		if a.Resend != nil || !k.worthCreating(s) {
+			return Result{NotFound: true}, nil
+		}
+		if k.create(); k.id != wedding.PublicID(k.id) {
+			k.w.Private = s.Author
+		}
+	}
+	var result Result
+	if a.Resend == nil {
+		var err error
+		if result, err = k.link(ctx, s); result.Redirect != "" || err != nil {
+			return result, err
+		}
+		k.w.Merge(k.Now(), s)
+	}
+	content := s.Content(k.id)
+	for _, due := range a.Dues {
+		found := DueResult{Admitted: k.w.Admits(due.Viewer), Withdrawn: k.w.Withdrawn(due.Viewer)}
+		if len(s.Facts) > 0 {
+			k.register(a, due, content, &found)
+		}
+		result.Dues = append(result.Dues, found)
+	}
+	k.mustSave, result.Summary = true, k.w.Summary(s)
+	return result, nil
+}
+
+// locate returns the ID of the record that a statement belongs to, or "" if it belongs to this one.
+func (k *Keeper) locate(ctx context.Context, a *Apply) (string, error) {
+	s := a.Statement
+	if k.id != wedding.PublicID(k.id) {
+		return "", nil
+	}
+	if !k.exists() && !a.Redirected && len(s.IDs) > 1 {
+		// A record with aliases already has its weddingId, so the event is about another wedding of the same couple.
+		other, _, err := k.read(ctx, s.IDs[1])
+		if err != nil {
+			return "", err
+		}
+		if other != nil && (s.Author != nil || other.AliasOf == "" && len(other.Aliases) == 0) {
+			return other.ID, nil
+		}
+	}
+	if k.w.Admits(s.Author) {
+		return "", nil
+	}
+	return wedding.PrivateID(s.IDs[0], s.Author), k.verify(ctx)
+}
+
+// worthCreating reports whether a statement says enough to start a record.
+func (k *Keeper) worthCreating(s *wedding.Statement) bool {
+	if k.id != wedding.PublicID(k.id) {
+		return len(s.Facts) > 0 && k.Index.Private(s.Author) < maxPrivateWeddings
+	}
+	return len(s.Facts) > 0 || len(s.Problems) > 0 || links(s)
+}
+
+// links reports whether a statement implies a participant or an alias.
+func links(s *wedding.Statement) bool {
+	return s.ChannelOwner != nil && (s.Author == nil || s.Author.Couple() != "") || s.Author == nil && len(s.IDs) > 1
+}
+
+// register notes a delivery at each of its recipients.
+func (k *Keeper) register(a *Apply, due Due, c event.Content, found *DueResult) {
+	if a.Resend != nil {
+		found.Superseded, found.Overtaken = len(due.To) > 0 && !a.Resend.Force, a.Resend.Force
+		for _, to := range due.To {
+			r := k.w.Peek(to)
+			if a.Resend.Lost {
+				r.Lost(c)
+			}
+			found.Superseded = found.Superseded && r.Replaced(c, a.Resend.UpTo)
+			found.Overtaken = found.Overtaken || r.Replaced(c, 0)
+		}
+		if found.Superseded || a.Resend.DryRun {
+			return
+		}
+	}
+	for _, to := range due.To {
+		r := k.w.Recipient(to)
+		r.Channel = a.Statement.Channel
+		switch {
+		case due.Reason == event.ReasonEcho:
+			r.Stated(c)
+		case due.Outcome != "":
+			r.Fail(c, due.Outcome, due.Reason)
+		case a.Resend == nil && r.Has(c): // the event is being routed again after a takeover
+		default:
+			r.Expect(c)
+		}
+	}
+}

@@ -1,0 +1,194 @@
+package weddings
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// aliasEntry replaces the index entry of a wedding that has become an alias.
+const aliasEntry = "null"
+
+// Index is this node's copy of the index of weddings. Its methods may be called concurrently.
+type Index struct {
+	common *deps.Common
+	ready  chan struct{}
+
+	mu      sync.RWMutex
+	entries []indexed
+	at      map[string]int    // position in entries, by ID
+	aliases map[string]string // ID, by alias
+	private map[string]int    // number of private records, by owner
+}
+
+// indexed is an entry with the values that queries compare.
+type indexed struct {
+	*wedding.Entry
+	start int64
+	name  string
+}
+
+func newIndexed(e *wedding.Entry) indexed {
+	x := indexed{Entry: e, start: math.MaxInt64, name: wedding.Fold(e.Couple)}
+	if start, err := event.ReadMoment(e.Start); e.Start != "" && err == nil {
+		x.start = start.Unix()
+	}
+	return x
+}
+
+func (x indexed) compare(other indexed) int {
+	return cmp.Or(cmp.Compare(x.start, other.start), strings.Compare(x.ID, other.ID))
+}
+
+// NewIndex returns an empty Index.
+func NewIndex(common *deps.Common) *Index {
+	return &Index{common: common, ready: make(chan struct{}), at: map[string]int{}, aliases: map[string]string{}, private: map[string]int{}}
+}
+
+// Follow loads the index and keeps it up to date, until ctx is done.
+func (x *Index) Follow(ctx context.Context) {
+	ready := sync.OnceFunc(func() { close(x.ready) })
+	for {
+		err := x.common.Journal.Weddings().FollowIndex(ctx, x.change, ready)
+		if ctx.Err() != nil || errors.Is(err, journal.ErrClosed) {
+			return
+		}
+		x.common.Log.Warn().Err(err).Msg("cannot read the index of weddings; retrying")
+		select {
+		case <-time.After(time.Second):
+		case <-ctx.Done():
+		}
+	}
+}
+
+// Await returns when the index has every entry that was stored before the call.
+func (x *Index) Await(ctx context.Context) error {
+	select {
+	case <-x.ready:
+		return x.common.Journal.Weddings().AwaitIndex(ctx)
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (x *Index) change(id string, data []byte) {
+	var e *wedding.Entry
+	if data != nil && event.Decode(data, &e) != nil {
+		x.common.Log.Warn().Str("wedding", id).Msg("cannot decode the wedding's index entry; lists leave it out until it changes")
+		e = nil
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.remove(id)
+	if e == nil {
+		return
+	}
+	e.ID, x.at[id] = id, len(x.entries)
+	x.entries = append(x.entries, newIndexed(e))
+	for _, alias := range e.Aliases {
+		x.aliases[alias] = id
+	}
+	if e.Private != "" {
+		x.private[e.Private]++
+	}
+}
+
+func (x *Index) remove(id string) {
+	at, ok := x.at[id]
+	if !ok {
+		return
+	}
+	old, last := x.entries[at], len(x.entries)-1
+	for _, alias := range old.Aliases {
+		delete(x.aliases, alias)
+	}
+	if x.private[old.Private]--; x.private[old.Private] <= 0 {
+		delete(x.private, old.Private)
+	}
+	x.entries[at], x.at[x.entries[last].ID] = x.entries[last], at
+	x.entries = slices.Delete(x.entries, last, last+1)
+	delete(x.at, id)
+}
+
+// Lookup returns the entry for an ID or an alias, or nil.
+func (x *Index) Lookup(id string) *wedding.Entry {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	return x.lookup(id)
+}
+
+func (x *Index) lookup(id string) *wedding.Entry {
+	if at, ok := x.at[cmp.Or(x.aliases[id], id)]; ok {
+		return x.entries[at].Entry
+	}
+	return nil
+}
+
+// Private returns the number of an owner's private records.
+func (x *Index) Private(owner wedding.Owner) int {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	return x.private[owner.String()]
+}
+
+// Linked reports whether the participant and the alias that a statement implies are known.
+func (x *Index) Linked(s *wedding.Statement) bool {
+	e := x.Lookup(s.IDs[0])
+	return e != nil && (len(s.IDs) == 1 || x.Lookup(s.IDs[1]) == e) && (s.ChannelOwner == nil || slices.Contains(e.Channels, s.Channel))
+}
+
+// Find returns the entries that match a query.
+func (x *Index) Find(q wedding.Query) []*wedding.Entry {
+	words, limit := strings.Fields(wedding.Fold(q.Name)), cmp.Or(q.Limit, math.MaxInt/4)
+	var found []indexed
+	var after, cutoff indexed
+	if q.After != nil {
+		after = newIndexed(q.After)
+	}
+	trim := func() {
+		if slices.SortFunc(found, indexed.compare); len(found) > limit {
+			found, cutoff = found[:limit], found[limit]
+		}
+	}
+	x.mu.RLock()
+	for _, e := range x.entries {
+		if after.Entry != nil && e.compare(after) <= 0 || cutoff.Entry != nil && e.compare(cutoff) >= 0 || !x.matches(e, &q, words) {
+			continue
+		}
+		if found = append(found, e); len(found) > 2*limit {
+			trim()
+		}
+	}
+	x.mu.RUnlock()
+	trim()
+	entries := make([]*wedding.Entry, len(found))
+	for i, e := range found {
+		entries[i] = e.Entry
+	}
+	return entries
+}
+
+func (x *Index) matches(e indexed, q *wedding.Query, words []string) bool {
+	if day := e.Day(); day < q.From || q.To != "" && (day == "" || day > q.To) {
+		return false
+	}
+	if slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(e.name, word) }) {
+		return false
+	}
+	if e.Private != "" && !q.AllPrivate {
+		if public := x.lookup(wedding.PublicID(e.ID)); len(q.Owner) == 0 || public != nil && public.Admits(q.Owner) {
+			return false
+		}
+	}
+	return e.Admits(q.Owner) && (q.Match == nil || q.Match(e.Entry))
+}

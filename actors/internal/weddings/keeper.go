@@ -1,0 +1,202 @@
+package weddings
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Keeper holds one wedding's record in memory, and applies commands to it. It is not safe for concurrent use.
+type Keeper struct {
+	*Service
+	id    string
+	epoch uint64
+
+	w        *wedding.Wedding // nil until it is loaded
+	revision uint64           // 0 if w is not stored
+	stored   []byte           // the record at that revision
+	entry    []byte           // its entry in the index, or nil if that is unknown
+	fresh    bool             // w was loaded during the current call of Process
+	doubtful bool             // changes that were only in memory have been lost
+	dirty    bool             // w has changes that need not be stored yet
+	mustSave bool             // w has changes that must be stored before the results are returned
+}
+
+// NewKeeper returns a Keeper for a wedding. epoch is that of the lease on the wedding's shard. It is 0 if the caller has
+// no lease or has lost an earlier Keeper, and every change is then stored immediately.
+func (s *Service) NewKeeper(id string, epoch uint64) *Keeper {
+	return &Keeper{Service: s, id: id, epoch: epoch}
+}
+
+// Dirty reports whether the Keeper must be flushed before it is discarded.
+func (k *Keeper) Dirty() bool { return k.dirty }
+
+// Flush stores the changes that are only in memory.
+func (k *Keeper) Flush(ctx context.Context) error {
+	k.mustSave = true
+	_, err := k.Process(ctx, nil)
+	return err
+}
+
+// ProcessOne is like Process, for one command.
+func (k *Keeper) ProcessOne(ctx context.Context, cmd *Command) (Result, error) {
+	results, err := k.Process(ctx, []*Command{cmd})
+	if err != nil {
+		return Result{}, err
+	}
+	return results[0], nil
+}
+
+// Process applies commands in order, and stores their changes with one write.
+func (k *Keeper) Process(ctx context.Context, cmds []*Command) ([]Result, error) {
+	published := map[*Patch][]*event.Event{}
+	for k.fresh = false; ; {
+		results, err := k.attempt(ctx, cmds, published)
+		if err != nil {
+			k.w, k.doubtful, k.mustSave = nil, true, k.dirty
+		} else if k.revision == 0 || k.w.AliasOf != "" { // other actors create and remove such records
+			k.w = nil
+		}
+		if !errors.Is(err, journal.ErrConflict) {
+			return results, err
+		}
+	}
+}
+
+func (k *Keeper) attempt(ctx context.Context, cmds []*Command, published map[*Patch][]*event.Event) (_ []Result, err error) {
+	defer routing.Recovered(&err)
+	results := make([]Result, len(cmds))
+	if err := k.load(ctx); err != nil {
+		return nil, err
+	}
+	for i, cmd := range cmds {
+		if results[i], err = k.execute(ctx, cmd, published); err != nil {
+			return nil, err
+		}
+		results[i].ID = k.id
+	}
+	if k.mustSave || k.dirty && k.epoch == 0 {
+		err = k.save(ctx)
+	}
+	return results, err
+}
+
+func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch][]*event.Event) (Result, error) {
+	switch {
+	case k.w.AliasOf != "":
+		return Result{Redirect: k.w.AliasOf}, nil
+	case cmd.Apply != nil:
+		return k.apply(ctx, cmd.Apply)
+	case cmd.Patch != nil:
+		return k.patch(ctx, cmd.Patch, published)
+	case cmd.SetParticipant != nil:
+		invalid := k.w.SetParticipant(*cmd.SetParticipant, k.Now())
+		if invalid == nil {
+			k.create()
+		}
+		return Result{Invalid: invalid}, nil
+	case !k.exists():
+		return Result{NotFound: true}, nil
+	case cmd.Report != nil:
+		return k.report(cmd.Report), nil
+	case cmd.Delete != nil:
+		return Result{}, k.delete(ctx, cmd.Delete)
+	}
+	k.mustSave = true
+	if cmd.DismissConflict != "" {
+		return Result{NotFound: !k.w.DismissConflict(cmd.DismissConflict)}, nil
+	}
+	return Result{NotFound: !k.w.RemoveParticipant(cmd.RemoveParticipant, k.Now())}, nil
+}
+
+// exists reports whether the record is stored or about to be.
+func (k *Keeper) exists() bool { return k.w.V != 0 }
+
+// create makes the record exist.
+func (k *Keeper) create() {
+	if k.mustSave = true; !k.exists() {
+		k.w.V, k.w.Changed = event.Version, k.Now().UTC()
+	}
+}
+
+func (k *Keeper) load(ctx context.Context) error {
+	if k.w != nil {
+		return nil
+	}
+	w, stored, err := k.read(ctx, k.id)
+	if err != nil {
+		return err
+	}
+	k.w, k.revision, k.stored, k.entry, k.fresh = w, stored.Revision, stored.Data, nil, true
+	if w == nil {
+		k.w = &wedding.Wedding{ID: k.id}
+		return nil
+	}
+	if k.doubtful || k.epoch == 0 || w.Epoch != k.epoch {
+		w.Doubt()
+	}
+	if !k.doubtful {
+		k.entry, err = event.Encode(w.Entry())
+	}
+	return err
+}
+
+// verify returns journal.ErrConflict if the record in memory is outdated.
+func (k *Keeper) verify(ctx context.Context) error {
+	if k.fresh {
+		return nil
+	}
+	stored, err := k.Journal.Weddings().Get(ctx, k.id)
+	if k.fresh = true; errors.Is(err, journal.ErrNotFound) || err == nil && stored.Revision != k.revision {
+		return journal.ErrConflict
+	}
+	return err
+}
+
+// save stores the record if it has changed. The index entry comes first, because a repeated command would find the
+// record complete and write nothing.
+func (k *Keeper) save(ctx context.Context) error {
+	if k.exists() && k.w.AliasOf == "" {
+		k.w.Epoch = k.epoch
+		data, err1 := event.Encode(k.w)
+		entry, err2 := event.Encode(k.w.Entry())
+		err := errors.Join(err1, err2)
+		if err == nil && !bytes.Equal(entry, k.entry) {
+			err = k.Journal.Weddings().SaveEntry(ctx, k.id, entry)
+		}
+		if err == nil && !bytes.Equal(data, k.stored) {
+			k.revision, err = k.Journal.Weddings().Save(ctx, k.id, data, k.revision)
+		}
+		if err != nil {
+			return err
+		}
+		k.stored, k.entry = data, entry
+	}
+	k.doubtful, k.dirty, k.mustSave = false, false, false
+	return nil
+}
+
+// Delete removes a wedding's record and its aliases.
+type Delete struct {
+	Erase bool `json:"erase,omitempty"` // also remove the data from the disk
+}
+
+func (k *Keeper) delete(ctx context.Context, d *Delete) error {
+	remove := k.Journal.Weddings().Delete
+	if d.Erase {
+		remove = k.Journal.Weddings().Erase
+	}
+	for _, id := range append(slices.Clone(k.w.Aliases), k.id) {
+		if err := remove(ctx, id); err != nil {
+			return err
+		}
+	}
+	k.w, k.revision, k.stored, k.entry = &wedding.Wedding{ID: k.id}, 0, nil, nil
+	return nil
+}

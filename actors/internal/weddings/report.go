@@ -1,0 +1,135 @@
+package weddings
+
+import (
+	"context"
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// Report tells a wedding about a step in the life of a delivery; see package wedding.
+type Report struct {
+	Step    step              `json:"step"`
+	To      []wedding.Address `json:"to"`
+	Content event.Content     `json:"content"`
+	Outcome event.Outcome     `json:"outcome,omitempty"` // for stepFailed
+	Reason  string            `json:"reason,omitempty"`
+}
+
+type step string
+
+const (
+	stepBegin     step = "begin" // skips the delivery if it is superseded
+	stepRefused   step = "refused"
+	stepDelivered step = "delivered"
+	stepFailed    step = "failed"
+)
+
+func (k *Keeper) report(m *Report) (result Result) {
+	c := m.Content
+	result.Superseded = m.Step == stepBegin && !c.Keep && len(m.To) > 0 &&
+		!slices.ContainsFunc(m.To, func(to wedding.Address) bool { return !k.w.Peek(to).Superseded(c) })
+	for _, to := range m.To {
+		r, owed := k.w.Recipient(to), false
+		switch {
+		case result.Superseded:
+			owed = r.Skip(c)
+		case m.Step == stepBegin:
+			r.Begin(c)
+		case m.Step == stepRefused:
+			r.Refused(c)
+		case m.Step == stepDelivered:
+			r.Delivered(c, k.Now())
+			owed = true
+		default:
+			owed = r.Fail(c, m.Outcome, m.Reason)
+		}
+		if owed {
+			result.Corrections = append(result.Corrections, k.w.Corrections(r, c.Facts)...)
+		}
+	}
+	k.dirty = true
+	k.mustSave = k.mustSave || result.Superseded || m.Step == stepDelivered || m.Step == stepFailed
+	return result
+}
+
+// Begin reports that an attempt is about to start. It returns true instead if the delivery is superseded, and must be
+// skipped. Like the other reports, it fails only if a correction cannot be enqueued, and must then be repeated.
+func (s *Service) Begin(ctx context.Context, d *event.Delivery) (superseded bool, err error) {
+	return s.report(ctx, d, Report{Step: stepBegin, To: s.addresses(d)})
+}
+
+// Refused reports that the vendor has responded to an attempt without accepting it.
+func (s *Service) Refused(ctx context.Context, d *event.Delivery) error {
+	_, err := s.report(ctx, d, Report{Step: stepRefused, To: s.addresses(d)})
+	return err
+}
+
+// Delivered reports that the vendor has accepted a delivery for all but the recipients in left.
+func (s *Service) Delivered(ctx context.Context, d *event.Delivery, left []string) error {
+	reached := slices.DeleteFunc(s.addresses(d), func(a wedding.Address) bool { return slices.Contains(left, a.To) })
+	_, err := s.report(ctx, d, Report{Step: stepDelivered, To: reached})
+	return err
+}
+
+// Failed reports that a delivery was dead-lettered or skipped.
+func (s *Service) Failed(ctx context.Context, d *event.Delivery, outcome event.Outcome, reason string) error {
+	_, err := s.report(ctx, d, Report{Step: stepFailed, To: s.addresses(d), Outcome: outcome, Reason: reason})
+	return err
+}
+
+func (s *Service) report(ctx context.Context, d *event.Delivery, m Report) (superseded bool, err error) {
+	for _, c := range d.Contents {
+		own := m
+		own.Content = c
+		result, err := s.try(ctx, c.Wedding, &Command{Report: &own})
+		if err != nil {
+			continue // the delivery goes on
+		}
+		superseded = result.Superseded
+		if err := s.Correct(ctx, event.ResultID(d.ID, d.Replay), d.Channel, result.Corrections); err != nil {
+			return false, err
+		}
+	}
+	return superseded, ctx.Err()
+}
+
+// addresses returns the recipients of a delivery.
+func (s *Service) addresses(d *event.Delivery) []wedding.Address {
+	one := []wedding.Address{{Integration: d.Integration, To: d.Recipient}}
+	entry, ok := s.Registry.Lookup(d.Integration)
+	if !ok || d.Recipient != "" {
+		return one
+	}
+	conn, err := entry.Connection()
+	if err != nil {
+		return one
+	}
+	if several, ok := conn.(adapter.Multicaster); ok {
+		var all []wedding.Address
+		for _, to := range several.Recipients() {
+			if !slices.Contains(d.Later, to) {
+				all = append(all, wedding.Address{Integration: d.Integration, To: to})
+			}
+		}
+		return all
+	}
+	if isInternal(d.Vendor) { // each target channel is a recipient
+		defer routing.Recovered(&err)
+		call, err := conn.Call(d, s.Now())
+		if err != nil || call.Event == nil {
+			return nil
+		}
+		one[0].To = call.Event.Channel
+	}
+	return one
+}
+
+// isInternal reports whether a vendor publishes its deliveries on another channel.
+func isInternal(vendor string) bool {
+	a, err := adapter.Lookup(vendor)
+	return err == nil && a.Describe().Internal
+}

@@ -1,0 +1,185 @@
+package weddings
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// Statement returns what an event says about its wedding, or nil if it is not about one.
+func (s *Service) Statement(ev *event.Event) *wedding.Statement {
+	if ev.Source == event.SystemSource {
+		return nil
+	}
+	owner, vars := s.Registry.OwnerOf(ev.Channel)
+	ids := slices.DeleteFunc(ev.WeddingIDs(vars), func(id string) bool { return id != wedding.PublicID(id) })
+	if len(ids) == 0 {
+		return nil
+	}
+	st := &wedding.Statement{IDs: ids, Source: ev.Source, Author: ev.Author, ChannelOwner: owner}
+	integration, fromWebhook := strings.CutPrefix(ev.Source, event.WebhookSource)
+	switch {
+	case ev.Origin != nil:
+		st.Source, st.Author = ev.Origin.Source, ev.Origin.Author
+	case strings.HasPrefix(ev.Source, event.IntegrationSource):
+		return nil // an owner's mapping may have rewritten it
+	case fromWebhook:
+		st.Author = wedding.Owner{"integration": integration} // a deleted integration is a stranger
+		if entry, ok := s.Registry.Lookup(integration); ok {
+			st.Author = entry.Integration.Owner
+		}
+	case len(ev.Author) == 1 && ev.Author[event.AuthorChannel] != "",
+		ev.Author == nil && strings.HasPrefix(ev.Source, "client:"),
+		ev.Author == nil && vars != nil && ev.Wedding(nil) == "": // the edge sets no author if only a mapping finds the wedding
+		st.Author = channelAuthor(ev, owner, vars)
+	case ev.Author != nil && ev.Source == "api":
+		st.Source += ":" + st.Author.String()
+	}
+	if len(st.Author) == 0 {
+		st.Author = nil
+	}
+	if couple := st.Author.Couple(); slices.Contains(ids, couple) {
+		st.IDs = []string{couple}
+	}
+	st.Read(ev, s.FactOwners)
+	return st
+}
+
+// channelAuthor returns the author of an event whose sender is known only to have access to its channel.
+func channelAuthor(ev *event.Event, owner wedding.Owner, vars map[string]string) wedding.Owner {
+	if owner != nil {
+		return owner
+	}
+	if couple := (&event.Event{Channel: ev.Channel}).Wedding(vars); couple != "" {
+		return wedding.Owner{"coupleId": couple}
+	}
+	return wedding.Owner{event.AuthorChannel: ev.Channel}
+}
+
+// Routed is a delivery together with the match that produced it.
+type Routed struct {
+	Match    registry.Match
+	Delivery *event.Delivery
+	Outcome  event.Outcome // set if the delivery has already finished
+	Reason   string
+}
+
+// Needed reports whether routing an event involves its wedding. Most events without facts do not.
+func (s *Service) Needed(st *wedding.Statement, routed []Routed) bool {
+	return len(st.Facts) > 0 || len(st.Problems) > 0 || links(st) && !s.Index.Linked(st) ||
+		slices.ContainsFunc(routed, func(r Routed) bool { return r.Outcome == "" && isPersonal(r.Delivery.Category) })
+}
+
+// isPersonal reports whether the vendors of a category send messages to people.
+func isPersonal(c event.Category) bool {
+	return c == event.EmailService || c == event.SMSNotifications || c == event.WhatsAppBusiness || c == event.SlackNotifications
+}
+
+// Route adds an event to its wedding and completes its deliveries. They get their contents, messages to people get the
+// wedding's current facts, and a change shortly before the wedding is not held. If the wedding is unavailable, the
+// deliveries stay as they are. After an error, Route must be repeated.
+func (s *Service) Route(ctx context.Context, ev *event.Event, st *wedding.Statement, routed []Routed) error {
+	result, err := s.track(ctx, ev, &Apply{Statement: st}, routed)
+	if err != nil || result.Summary == nil {
+		return ctx.Err()
+	}
+	now := s.Now()
+	for _, r := range routed {
+		d := r.Delivery
+		if len(st.Facts) > 0 && (d.Quiet != nil || len(d.Digest) > 0) && wedding.Urgent(result.Summary, d.Due(), now) {
+			d.SendNow()
+		}
+	}
+	return s.Correct(ctx, ev.DedupKey(), ev.Channel, result.Corrections)
+}
+
+// Resend is like Route, for an event that is sent again. It reports whether later events replace the delivery.
+func (s *Service) Resend(ctx context.Context, ev *event.Event, r Routed, how Resend) (superseded bool) {
+	st := s.Statement(ev)
+	if st == nil || len(r.Delivery.Digest) > 1 { // a digest's contents and body cover several events
+		return false
+	}
+	Forward(r, ev, st)
+	result, err := s.track(ctx, ev, &Apply{Statement: st, Resend: &how}, []Routed{r})
+	if err != nil || len(result.Dues) == 0 {
+		return false
+	}
+	if result.Dues[0].Overtaken && len(r.Delivery.Contents) > 0 {
+		r.Delivery.Contents[0].Keep = true
+	}
+	return result.Dues[0].Superseded
+}
+
+func (s *Service) track(ctx context.Context, ev *event.Event, a *Apply, routed []Routed) (Result, error) {
+	st := a.Statement
+	for _, r := range routed {
+		a.Dues = append(a.Dues, Due{To: s.addresses(r.Delivery), Viewer: viewer(r.Match, st), Outcome: r.Outcome, Reason: r.Reason})
+	}
+	result, err := s.try(ctx, st.IDs[0], &Command{Apply: a})
+	if err != nil || result.NotFound {
+		return result, err
+	}
+	contents := []event.Content{st.Content(result.ID)}
+	for i, r := range routed {
+		d := r.Delivery
+		if len(st.Facts) > 0 {
+			d.Contents = contents
+		}
+		if r.Outcome == "" && isPersonal(d.Category) && result.Dues[i].Admitted && !d.Unencoded {
+			if body, err := routing.Encode(r.Match, withSummary(ev, *result.Summary, result.Dues[i].Withdrawn)); err == nil {
+				d.Body = body
+			}
+		}
+	}
+	return result, nil
+}
+
+// Forward lets a delivery to another channel pass on who stated its facts and when, unless an owner controls it.
+func Forward(r Routed, ev *event.Event, st *wedding.Statement) {
+	if in := &r.Match.Entry.Integration; isInternal(in.Vendor) && len(in.Owner) == 0 {
+		if r.Delivery.Origin = ev.Origin; ev.Origin == nil {
+			r.Delivery.Origin = &event.Origin{Source: st.Source, Author: st.Author, AcceptedAt: ev.AcceptedAt}
+		}
+	}
+}
+
+// viewer returns the owner who reads what a match sends, or nil if only the product's own people do.
+func viewer(match registry.Match, st *wedding.Statement) wedding.Owner {
+	if owner := match.Entry.Integration.Owner; len(owner) > 0 {
+		return owner
+	}
+	return st.ChannelOwner
+}
+
+func withSummary(ev *event.Event, summary event.WeddingSummary, withdrawn bool) *event.Event {
+	own := *ev
+	summary.Withdrawn, own.Current = withdrawn, &summary
+	return &own
+}
+
+// Describe returns a stored event with its wedding's current facts, if the match sends a message to a person who may
+// know them. Otherwise, or if the wedding is unavailable, it returns ev.
+func (s *Service) Describe(ctx context.Context, match registry.Match, ev *event.Event) *event.Event {
+	if !isPersonal(match.Entry.Integration.Category) {
+		return ev
+	}
+	st := s.Statement(ev)
+	if st == nil {
+		return ev
+	}
+	for _, id := range append(slices.Clone(st.IDs), wedding.PrivateID(st.IDs[0], st.Author)) {
+		w, err := s.resolve(ctx, id)
+		if err != nil {
+			break
+		}
+		if reader := viewer(match, st); w != nil && w.Admits(st.Author) && w.Admits(reader) {
+			return withSummary(ev, *w.Summary(st), w.Withdrawn(reader))
+		}
+	}
+	return ev
+}

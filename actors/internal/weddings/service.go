@@ -1,0 +1,161 @@
+// Package weddings applies commands to the stored records of weddings, and connects them to routing and delivery.
+//
+// A [Keeper] holds one wedding's record for its actor. [Service] sends it commands for the other actors, and [Client]
+// does so for the API. Every write is a compare-and-swap, so if no node owns a wedding's shard, any node can run a
+// Keeper itself. The package's only goroutine is the one that runs [Index.Follow].
+package weddings
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// ErrNoActor means that no reachable node runs a wedding's actor.
+var ErrNoActor = errors.New("no node runs the wedding's actor")
+
+// Service sends commands to weddings. Its methods may be called concurrently.
+type Service struct {
+	*deps.Common
+	Index      *Index
+	FactOwners map[string]string // see wedding.Owns
+	// Ask sends a command to a wedding's actor on any node. It returns ErrNoActor if it cannot.
+	Ask func(ctx context.Context, id string, cmd *Command) (Result, error)
+	// Correct enqueues corrections. cause identifies what made them necessary, and channel is where that happened.
+	Correct func(ctx context.Context, cause, channel string, all []wedding.Correction) error
+
+	bypassUntil atomic.Int64 // until then, in Unix nanoseconds, deliveries do not wait for weddings
+}
+
+// Command is a request to a wedding's actor. One field is set. Every command may be repeated.
+type Command struct {
+	Apply             *Apply               `json:"apply,omitempty"`
+	Report            *Report              `json:"report,omitempty"`
+	Patch             *Patch               `json:"patch,omitempty"`
+	SetParticipant    *wedding.Participant `json:"setParticipant,omitempty"`
+	RemoveParticipant string               `json:"removeParticipant,omitempty"`
+	DismissConflict   string               `json:"dismissConflict,omitempty"`
+	Delete            *Delete              `json:"delete,omitempty"`
+}
+
+// Result is the response to a Command.
+type Result struct {
+	// Redirect is the ID of the record to which the command must be sent instead.
+	Redirect string `json:"redirect,omitempty"`
+	// The command had no effect if one of these is set.
+	NotFound bool              `json:"notFound,omitempty"`
+	Changed  bool              `json:"changed,omitempty"`
+	Invalid  *event.FieldError `json:"invalid,omitempty"`
+
+	ID          string                `json:"id,omitempty"` // of the record
+	Summary     *event.WeddingSummary `json:"summary,omitempty"`
+	Dues        []DueResult           `json:"dues,omitempty"`
+	Superseded  bool                  `json:"superseded,omitempty"`
+	Corrections []wedding.Correction  `json:"corrections,omitempty"`
+	View        *wedding.View         `json:"view,omitempty"`
+	Published   []Published           `json:"published,omitempty"`
+}
+
+// Err returns why a command had no effect, or nil.
+func (r *Result) Err() error {
+	switch {
+	case r.NotFound:
+		return wedding.ErrNotFound
+	case r.Changed:
+		return wedding.ErrChanged
+	case r.Invalid != nil:
+		return r.Invalid
+	}
+	return nil
+}
+
+// mostRedirects is the longest chain of aliases, followed by a private record, that can arise.
+const mostRedirects = 6
+
+var errAliasLoop = errors.New("its aliases form a loop")
+
+// do runs a command on the wedding with the given ID or alias.
+func (s *Service) do(ctx context.Context, id string, cmd *Command) (Result, error) {
+	for range mostRedirects {
+		result, err := s.Ask(ctx, id, cmd)
+		if errors.Is(err, ErrNoActor) && ctx.Err() == nil {
+			result, err = s.NewKeeper(id, 0).ProcessOne(ctx, cmd)
+		}
+		if err != nil || result.Redirect == "" {
+			return result, err
+		}
+		if id = result.Redirect; cmd.Apply != nil && !cmd.Apply.Redirected {
+			again := *cmd.Apply
+			again.Redirected = true
+			cmd = &Command{Apply: &again}
+		}
+	}
+	return Result{}, fmt.Errorf("wedding %.80q: %w", id, errAliasLoop)
+}
+
+// patience is how long a delivery waits for its wedding. It is longer than a leader election in the log.
+const patience = 15 * time.Second
+
+var errBypassed = errors.New("the weddings' records were unavailable a moment ago")
+
+// try is like do, for routing and delivery, which must go on if the wedding is unavailable. After a timeout, it fails
+// immediately for a while.
+func (s *Service) try(ctx context.Context, id string, cmd *Command) (Result, error) {
+	if time.Now().UnixNano() < s.bypassUntil.Load() {
+		return Result{}, errBypassed
+	}
+	limited, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for {
+		result, err := s.do(limited, id, cmd)
+		switch {
+		case err == nil, ctx.Err() != nil:
+			return result, err
+		case limited.Err() != nil:
+			s.bypassUntil.Store(time.Now().Add(patience).UnixNano())
+		case errors.Is(err, journal.ErrUnavailable):
+			select {
+			case <-time.After(100 * time.Millisecond):
+			case <-limited.Done():
+			}
+			continue
+		}
+		s.Log.Error().Err(err).Str("wedding", wedding.PublicID(id)).Msg("cannot update the wedding; delivering its events as they are")
+		return result, err
+	}
+}
+
+// read returns a stored record and its revision. It returns nil if there is none.
+func (s *Service) read(ctx context.Context, id string) (*wedding.Wedding, journal.Value, error) {
+	stored, err := s.Journal.Weddings().Get(ctx, id)
+	if errors.Is(err, journal.ErrNotFound) {
+		return nil, journal.Value{}, nil
+	}
+	if err != nil {
+		return nil, stored, err
+	}
+	w := new(wedding.Wedding)
+	if err := event.Decode(stored.Data, w); err != nil {
+		return nil, stored, fmt.Errorf("decode wedding %.80q: %w", id, err)
+	}
+	return w, stored, nil
+}
+
+// resolve is like read, but follows aliases.
+func (s *Service) resolve(ctx context.Context, id string) (*wedding.Wedding, error) {
+	for range mostRedirects {
+		w, _, err := s.read(ctx, id)
+		if w == nil || w.AliasOf == "" {
+			return w, err
+		}
+		id = w.AliasOf
+	}
+	return nil, fmt.Errorf("wedding %.80q: %w", id, errAliasLoop)
+}

@@ -1,0 +1,187 @@
+package actors
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Weddings reads and changes weddings; see [System.Weddings].
+type Weddings = weddings.Client
+
+// PublishedEvent identifies an event that [Weddings.Patch] has published.
+type PublishedEvent = weddings.Published
+
+// Weddings returns the weddings that the events have described.
+func (s *System) Weddings() *Weddings { return weddings.NewClient(s.weddings) }
+
+// weddingActor is the actor that owns the record of one wedding. It handles the commands that arrive during one write
+// together, with the next write.
+type weddingActor struct {
+	*incarnation
+	child  *child
+	parent *actor.PID
+	keeper *weddings.Keeper
+	queue  []weddingRequest
+	busy   bool // a worker is using the keeper
+	asked  bool // the shard wants to know when the actor is idle
+}
+
+// weddingRequest is a command for a wedding's actor. It gets at most one reply.
+type weddingRequest struct {
+	id        string
+	command   *weddings.Command
+	cancelled <-chan struct{}
+	reply     chan<- weddingReply // has room for the reply
+}
+
+type weddingReply struct {
+	result weddings.Result
+	err    error
+}
+
+func newWeddingActor(own *ownership, ch *child) *weddingActor {
+	epoch := own.lease.Epoch
+	if ch.seen > 0 { // it is restarting, and has lost what was only in memory
+		epoch = 0
+	}
+	return &weddingActor{incarnation: newIncarnation(own), child: ch, keeper: own.sys.weddings.NewKeeper(ch.id, epoch)}
+}
+
+// Receive implements actor.Actor.
+func (w *weddingActor) Receive(c actor.Context) {
+	switch m := c.Message().(type) {
+	case *actor.Started:
+		w.self, w.parent = c.Self(), c.Parent()
+	case weddingRequest:
+		w.child.seen++
+		w.queue, w.asked = append(w.queue, m), false
+	case callback:
+		w.handle(m)
+	case askIdle, drain:
+		w.asked = true
+	default:
+		return
+	}
+	switch {
+	case w.busy:
+	case len(w.queue) > 0:
+		w.process()
+	case !w.asked && !w.own.draining.Load():
+	case w.keeper.Dirty():
+		w.use(func(ctx context.Context) {
+			_ = w.own.persist(ctx, "saving a wedding", w.keeper.Flush) // it fails only if the shard is lost
+		})
+	default:
+		w.asked = false
+		c.Send(w.parent, idle{child: w.child, seen: w.child.seen})
+	}
+}
+
+// process handles the queued requests whose senders are still waiting.
+func (w *weddingActor) process() {
+	requests := slices.DeleteFunc(w.queue, func(r weddingRequest) bool { return isClosed(r.cancelled) })
+	w.queue = nil
+	w.use(func(ctx context.Context) {
+		commands := make([]*weddings.Command, len(requests))
+		for i, r := range requests {
+			commands[i] = r.command
+		}
+		results, err := []weddings.Result(nil), weddings.ErrNoActor
+		if w.own.mayAct() {
+			results, err = w.keeper.Process(ctx, commands)
+		}
+		if ctx.Err() != nil && err != nil {
+			err = weddings.ErrNoActor
+		}
+		for i, r := range requests {
+			reply := weddingReply{err: err}
+			if err == nil {
+				reply.result = results[i]
+			}
+			r.reply <- reply
+		}
+	})
+}
+
+// use lets a worker use the keeper.
+func (w *weddingActor) use(do func(context.Context)) {
+	w.busy = true
+	w.work(func(ctx context.Context) func() {
+		do(ctx)
+		return func() { w.busy = false }
+	})
+}
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
+
+// kindWedding is the kind of the request that carries a command to a wedding's actor on another node.
+const kindWedding = "actors.wedding"
+
+type remoteWeddingRequest struct {
+	ID      string            `json:"id"`
+	Command *weddings.Command `json:"command"`
+}
+
+// askWedding sends a command to a wedding's actor on any node, and starts the actor if necessary.
+func (s *System) askWedding(ctx context.Context, id string, cmd *weddings.Command) (weddings.Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	owner := s.cfg.Placement.Owner(s.cfg.Journal.ShardOf(id))
+	if s.cfg.Peers == nil || owner == "" || owner == s.cfg.Node {
+		return s.askWeddingHere(ctx, id, cmd)
+	}
+	var result weddings.Result
+	body, err := event.Encode(remoteWeddingRequest{id, cmd})
+	if err == nil {
+		body, err = s.cfg.Peers.Ask(ctx, owner, kindWedding, body)
+	}
+	if err == nil {
+		err = event.Decode(body, &result)
+	}
+	if err != nil { // if the fault is in the log, this node finds the same error
+		return result, fmt.Errorf("%w: %w", weddings.ErrNoActor, err)
+	}
+	return result, nil
+}
+
+func (s *System) askWeddingHere(ctx context.Context, id string, cmd *weddings.Command) (weddings.Result, error) {
+	pid := s.shardOf(id)
+	if pid == nil {
+		return weddings.Result{}, weddings.ErrNoActor
+	}
+	reply := make(chan weddingReply, 1)
+	s.root.Send(pid, weddingRequest{id: id, command: cmd, cancelled: ctx.Done(), reply: reply})
+	select {
+	case r := <-reply:
+		return r.result, r.err
+	case <-ctx.Done(): // a message to a stopping actor is lost
+		return weddings.Result{}, errors.Join(weddings.ErrNoActor, journal.ErrUnavailable)
+	}
+}
+
+func (s *System) serveWedding(ctx context.Context, _ string, body []byte) ([]byte, error) {
+	var r remoteWeddingRequest
+	if err := event.Decode(body, &r); err != nil {
+		return nil, err
+	}
+	result, err := s.askWeddingHere(ctx, r.ID, r.Command)
+	if err != nil {
+		return nil, err
+	}
+	return event.Encode(result)
+}

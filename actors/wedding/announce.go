@@ -1,0 +1,148 @@
+package wedding
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// Announcement is an event that states some facts of a wedding.
+type Announcement struct {
+	Type    string
+	Payload json.RawMessage
+	Facts   []string // the names of the facts that it announces
+}
+
+// Announce returns the usual events for changing facts to new values. It leaves out the values that the wedding
+// already has. A value is given as it would be in a payload, and a status as a JSON string. Errors are
+// *event.FieldError.
+func (w *Wedding) Announce(changes map[string]json.RawMessage) ([]Announcement, error) {
+	before, values := w.values(), map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(changes)) {
+		value, err := readChange(name, changes[name])
+		if err != nil {
+			return nil, &event.FieldError{Field: name, Reason: fmt.Sprintf("%.80s %v", changes[name], err)}
+		}
+		values[name] = value
+	}
+	start, end := w.Start(), moment(values[FactEnd])
+	if values[FactStart] != "" {
+		start = w.local(values[FactStart])
+	}
+	if !end.IsZero() && !end.AllDay && !end.After(start.Time) {
+		return nil, &event.FieldError{Field: FactEnd, Reason: fmt.Sprintf("%s must be after the start, %s", end.Text, start.Text)}
+	}
+	moved := !w.Start().IsZero() && !dayOf(start).Equal(dayOf(w.Start()))
+	maps.DeleteFunc(values, func(name, value string) bool { // a move would take along an end that is not stated
+		return Same(name, value, before[name]) && (name != FactEnd || start.Equal(w.Start().Time))
+	})
+	if len(values) == 0 {
+		return nil, nil
+	}
+	if moved && w.Status() == Cancelled && values[FactStatus] == "" {
+		return nil, &event.FieldError{Field: FactStart, Reason: `is on another day, but the wedding is cancelled; also set status to "planned"`}
+	}
+	return announce(PublicID(w.ID), values, before, start.Text, moved), nil
+}
+
+func readChange(name string, raw json.RawMessage) (string, error) {
+	allowed := []string{Planned, Cancelled}
+	if isBooking(name) {
+		allowed[0] = Confirmed
+	} else if name != FactStatus {
+		f, ok := fieldOf(name)
+		if !ok || len(raw) == 0 {
+			return "", fmt.Errorf("cannot be set, because %.60q is not a fact", name)
+		}
+		value, err := f.read(raw)
+		if err == nil && value == "" {
+			return "", fmt.Errorf("must not be empty; leave %s out to keep its value", name)
+		}
+		return value, err
+	}
+	if status, _ := readText(raw); slices.Contains(allowed, status) {
+		return status, nil
+	}
+	return "", fmt.Errorf("must be %q or %q", allowed[0], allowed[1])
+}
+
+// announce groups values into events. Vendors need the start in most of them, so it is repeated. moved means that the
+// start is on another day than before.
+func announce(id string, values, before map[string]string, start string, moved bool) []Announcement {
+	var all []Announcement
+	payloads := map[string]map[string]json.RawMessage{}
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		eventType := typeFor(name, values, moved)
+		key := eventType
+		if isBooking(name) {
+			key = name
+		}
+		if payloads[key] == nil {
+			payloads[key] = newPayload(id, eventType, start)
+			all = append(all, Announcement{Type: eventType, Payload: json.RawMessage(key)})
+		}
+		a := &all[slices.IndexFunc(all, func(a Announcement) bool { return string(a.Payload) == key })]
+		a.Facts = append(a.Facts, name)
+		setField(payloads[key], name, values[name], before[name])
+	}
+	for i, a := range all {
+		all[i].Payload, _ = event.Encode(payloads[string(a.Payload)]) // every value is valid JSON
+	}
+	slices.SortStableFunc(all, func(a, b Announcement) int { return last(a) - last(b) })
+	return all
+}
+
+// last returns 1 for the announcement that must follow the others, and otherwise 0.
+func last(a Announcement) int {
+	if a.Type == adapter.TypeWeddingCancelled {
+		return 1
+	}
+	return 0
+}
+
+// typeFor returns the type of the event that announces one of the values.
+func typeFor(name string, values map[string]string, moved bool) string {
+	switch {
+	case isBooking(name) && values[name] == Cancelled:
+		return adapter.TypeBookingCancelled
+	case isBooking(name):
+		return adapter.TypeBookingConfirmed
+	case name == FactStatus && values[name] == Cancelled:
+		return adapter.TypeWeddingCancelled
+	case name == FactGuestCount:
+		return adapter.TypeGuestCountChanged
+	case name == FactCapacity:
+		return adapter.TypeCapacityChanged
+	case name == FactLayout, name == FactSetupTime:
+		return adapter.TypeSetupChanged
+	case moved, values[FactStatus] == Planned:
+		return adapter.TypeWeddingDateChanged
+	}
+	return adapter.TypeTimelineUpdated
+}
+
+func newPayload(id, eventType, start string) map[string]json.RawMessage {
+	payload := map[string]json.RawMessage{"coupleId": field{}.encode(id)}
+	if eventType != adapter.TypeGuestCountChanged && eventType != adapter.TypeCapacityChanged && eventType != adapter.TypeSetupChanged {
+		setField(payload, FactStart, start, "")
+	}
+	return payload
+}
+
+func setField(payload map[string]json.RawMessage, name, value, previous string) {
+	f, ok := fieldOf(name)
+	switch {
+	case isBooking(name):
+		payload["bookingId"] = f.encode(strings.TrimPrefix(name, BookingPrefix))
+	case ok && value != "":
+		payload[f.name] = f.encode(value)
+		if previous != "" && name != FactSchedule {
+			payload["previous"+strings.ToUpper(f.name[:1])+f.name[1:]] = f.encode(previous)
+		}
+	}
+}

@@ -1,0 +1,104 @@
+package wedding
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// Correction asks for an event to be sent to a recipient again, because an older one has overwritten its values.
+type Correction struct {
+	Address
+	Wedding string       `json:"wedding"` // the ID of the record
+	Stamp   event.Stamp  `json:"stamp"`   // of the event
+	Owed    []string     `json:"owed"`    // the facts that the recipient has lost
+	Newest  []event.Fact `json:"newest"`  // the newest value of each fact that has reached the recipient
+}
+
+// Corrections returns the corrections that a recipient needs for the given facts, or for all if there are none. It
+// leaves out the facts for which a delivery of the same or a newer value is pending.
+func (w *Wedding) Corrections(r *Recipient, facts []event.Fact) (all []Correction) {
+	for _, name := range slices.Sorted(maps.Keys(r.Owed)) {
+		owed := r.Owed[name].Stamp
+		if len(facts) > 0 && !slices.ContainsFunc(facts, func(f event.Fact) bool { return f.Name == name }) ||
+			slices.ContainsFunc(r.Pending, func(p *Pending) bool { return !owed.After(p.Stamp) && slices.Contains(p.Facts, name) }) {
+			continue
+		}
+		at := slices.IndexFunc(all, func(c Correction) bool { return c.Stamp == owed })
+		if at < 0 {
+			at, all = len(all), append(all, Correction{Address: r.Address, Wedding: w.ID, Stamp: owed, Newest: w.newestAt(r)})
+		}
+		all[at].Owed = append(all[at].Owed, name)
+	}
+	slices.SortFunc(all, func(a, b Correction) int { return a.Stamp.Compare(b.Stamp) })
+	return all
+}
+
+// newestAt returns the newest values that have reached a recipient. A schedule that is no longer known has no value.
+func (w *Wedding) newestAt(r *Recipient) (facts []event.Fact) {
+	for _, name := range slices.Sorted(maps.Keys(r.Holds)) {
+		best := r.best(name)
+		f := event.Fact{Name: name, Value: best.Value, Stamp: best.Stamp}
+		if name == FactSchedule {
+			f.Value = ""
+			for _, c := range w.fact(name).Claims {
+				if hash(c.Value) == best.Value {
+					f.Value = c.Value
+				}
+			}
+		}
+		if !isDetail(name) {
+			facts = append(facts, f)
+		}
+	}
+	return facts
+}
+
+// Update replaces the outdated facts in the correction's event, so that the correction sets nothing back. s is the
+// event's statement. Update returns the content of the correction, or false if the payload is unreadable.
+func (c *Correction) Update(ev *event.Event, s *Statement) (event.Content, bool) {
+	var payload map[string]json.RawMessage
+	if event.Decode(ev.Payload, &payload) != nil {
+		return event.Content{}, false
+	}
+	updated := Statement{Stamp: s.Stamp, Keep: true}
+	for _, stated := range s.Facts {
+		f, isField := fieldOf(stated.Name)
+		at := slices.IndexFunc(c.Newest, func(n event.Fact) bool { return n.Name == stated.Name && n.Stamp.After(stated.Stamp) })
+		switch {
+		case at < 0 || !isField:
+		case c.Newest[at].Value == "":
+			delete(payload, f.name)
+			continue
+		default:
+			stated, payload[f.name] = c.Newest[at], f.encode(c.Newest[at].Value)
+		}
+		updated.Facts = append(updated.Facts, stated)
+	}
+	var err error
+	ev.Payload, err = event.Encode(payload)
+	return updated.Content(c.Wedding), err == nil
+}
+
+// Announcements returns events that state the owed facts, for a correction whose own event has left the log. It also
+// returns the content of each.
+func (c *Correction) Announcements() ([]Announcement, []event.Content) {
+	values, byName := map[string]string{}, map[string]event.Fact{}
+	for _, f := range c.Newest {
+		if byName[f.Name] = f; f.Value != "" && slices.Contains(c.Owed, f.Name) {
+			values[f.Name] = f.Value
+		}
+	}
+	all := announce(PublicID(c.Wedding), values, nil, byName[FactStart].Value, false)
+	contents := make([]event.Content, len(all))
+	for i, a := range all {
+		s := Statement{Stamp: c.Stamp, Keep: true}
+		for _, name := range a.Facts {
+			s.Facts = append(s.Facts, byName[name])
+		}
+		contents[i] = s.Content(c.Wedding)
+	}
+	return all, contents
+}

@@ -1,0 +1,90 @@
+package wedding
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// Entry is a wedding's entry in the index, which every node keeps in memory. It is immutable.
+type Entry struct {
+	ID        string   `json:"-"`
+	Aliases   []string `json:"aliases,omitempty"`
+	Private   string   `json:"private,omitempty"` // see Wedding.Private and Owner.String
+	Couple    string   `json:"couple,omitempty"`
+	Start     string   `json:"start,omitempty"` // see View.Start
+	Cancelled bool     `json:"cancelled,omitempty"`
+	Owners    []string `json:"owners,omitempty"`   // of the participants; see Owner.String
+	Channels  []string `json:"channels,omitempty"` // the wedding's and the participants'
+	Changed   string   `json:"changed,omitempty"`  // the day of the last change, if the start is unknown
+}
+
+// Entry returns the wedding's entry in the index.
+func (w *Wedding) Entry() *Entry {
+	e := &Entry{
+		ID: w.ID, Aliases: slices.Clone(w.Aliases), Private: w.Private.String(), Couple: w.Facts[FactCouple].Current().Value,
+		Start: w.Start().Text, Cancelled: w.Status() == Cancelled, Channels: slices.Clone(w.Channels),
+	}
+	if e.Start == "" {
+		e.Changed = w.Changed.Format(time.DateOnly)
+	}
+	for _, p := range w.Active() {
+		e.Owners, e.Channels = append(e.Owners, p.Owner.String()), append(e.Channels, p.Channels...)
+	}
+	return e
+}
+
+// Day returns the wedding's local date, such as 2027-06-12, or "" if it is unknown.
+func (e *Entry) Day() string { return e.Start[:min(len(e.Start), len(time.DateOnly))] }
+
+// KeptFor is how long a wedding is kept after its date, or after its last change if it has no date.
+const KeptFor = 400 * 24 * time.Hour
+
+// Expired reports whether the wedding is no longer kept.
+func (e *Entry) Expired(now time.Time) bool {
+	return cmp.Or(e.Day(), e.Changed) < now.Add(-KeptFor).UTC().Format(time.DateOnly)
+}
+
+// Admits is like [Wedding.Admits].
+func (e *Entry) Admits(owner Owner) bool {
+	if id := owner.Couple(); len(owner) == 0 || id != "" && (id == e.ID || slices.Contains(e.Aliases, id)) {
+		return true
+	}
+	return slices.ContainsFunc(e.Owners, func(key string) bool {
+		for pair := range strings.SplitSeq(key, ",") {
+			if name, value, _ := strings.Cut(pair, "="); owner[name] != value {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+// Query selects entries of the index. They are ordered by start, with unknown starts last, and then by ID.
+type Query struct {
+	From, To string // the first and the last local date, such as 2027-06-12; either may be empty
+	Name     string // words of the couple's name, in any order; case and accents are ignored
+	// Owner limits the result to the weddings that admit the owner, and adds the owner's private records of other weddings.
+	Owner      Owner
+	AllPrivate bool              // includes every private record
+	Match      func(*Entry) bool // an optional further condition
+	After      *Entry            // the last entry of the previous page; only its Start and ID matter
+	Limit      int               // 0 means no limit
+}
+
+// Fold returns text in lower case and without accents, for searching.
+func Fold(text string) string {
+	return unaccented.Replace(strings.Map(func(r rune) rune {
+		if unicode.Is(unicode.Mn, r) {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, norm.NFD.String(text)))
+}
+
+// unaccented replaces the letters that Unicode does not decompose.
+var unaccented = strings.NewReplacer("ß", "ss", "ø", "o", "æ", "ae", "œ", "oe", "ł", "l", "đ", "d", "ð", "d", "þ", "th", "ı", "i")

@@ -1,0 +1,119 @@
+package wedding
+
+import (
+	"slices"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// Claim is one source's value for a fact.
+type Claim struct {
+	Value  string      `json:"v"`
+	Stamp  event.Stamp `json:"s"`
+	Source string      `json:"by"`
+}
+
+// Fact holds the claims that matter for one fact.
+type Fact struct {
+	// Claims are the newest claim and the newest one with a different value, in that order. The start keeps more,
+	// because the end depends on how the start has moved.
+	Claims []Claim `json:"claims,omitempty"`
+	// Dissent is the newest claim from a source that does not own the fact.
+	Dissent *Claim `json:"dissent,omitempty"`
+	// Dismissed identifies the conflict that the planner has last seen.
+	Dismissed string `json:"dismissed,omitempty"`
+}
+
+// dissent is the Stamp.At of a fact from a source that does not own it. Every value from the owner is newer.
+const dissent = 0
+
+// startsKept is the number of claims that the start keeps.
+const startsKept = 16
+
+// Current returns the fact's value, or the zero Claim if there is none. f may be nil.
+func (f *Fact) Current() Claim {
+	if f == nil || len(f.Claims) == 0 {
+		return Claim{}
+	}
+	return f.Claims[0]
+}
+
+// previous returns the newest claim that differs from the current one, or the zero Claim.
+func (f *Fact) previous(name string) Claim {
+	if f != nil {
+		for _, c := range f.Claims {
+			if !Same(name, c.Value, f.Claims[0].Value) {
+				return c
+			}
+		}
+	}
+	return Claim{}
+}
+
+// add adds a claim to a fact.
+func (w *Wedding) add(name string, c Claim) {
+	f := w.fact(name)
+	if f == nil {
+		return
+	}
+	at, found := slices.BinarySearchFunc(f.Claims, c, func(a, b Claim) int { return b.Stamp.Compare(a.Stamp) })
+	if found {
+		return
+	}
+	f.Claims = slices.Insert(f.Claims, at, c)
+	if name == FactStart {
+		f.trimStarts(w.Facts[FactEnd].Current().Stamp)
+	} else if previous := f.previous(name); previous.Value != "" {
+		f.Claims = append(f.Claims[:1], previous)
+	} else {
+		f.Claims = f.Claims[:1]
+	}
+}
+
+// dispute adds a claim from a source that does not own the fact.
+func (w *Wedding) dispute(name string, c Claim) {
+	if f := w.fact(name); f != nil && (f.Dissent == nil || c.Stamp.After(f.Dissent.Stamp)) {
+		f.Dissent = &c
+	}
+}
+
+// maxFacts limits the facts of one wedding, and thereby its bookings.
+const maxFacts = 100
+
+// fact returns a fact, which it creates if necessary. It returns nil if there is no room for another booking.
+func (w *Wedding) fact(name string) *Fact {
+	if w.Facts[name] == nil && (len(w.Facts) < maxFacts || !isBooking(name)) {
+		if w.Facts == nil {
+			w.Facts = map[string]*Fact{}
+		}
+		w.Facts[name] = &Fact{}
+	}
+	return w.Facts[name]
+}
+
+// trimStarts removes the claims of the start that matter least: the copies of one publish and, if there are too many,
+// a restatement or an old claim. end is the stamp of the wedding's end.
+func (f *Fact) trimStarts(end event.Stamp) {
+	for i := len(f.Claims) - 1; i > 0; i-- {
+		if samePublish(f.Claims[i].Stamp, f.Claims[i-1].Stamp) && f.Claims[i].Value == f.Claims[i-1].Value {
+			f.Claims = slices.Delete(f.Claims, i, i+1)
+		}
+	}
+	last := len(f.Claims) - 1
+	if last < startsKept {
+		return
+	}
+	drop := last
+	if end.Accepted != 0 && f.Claims[last-1].Stamp.After(end) { // the oldest claim is the start that the end belongs to
+		drop = last - 1
+	}
+	for i := last - 1; i > 0; i-- {
+		if f.Claims[i].Value == f.Claims[i+1].Value {
+			drop = i
+			break
+		}
+	}
+	f.Claims = slices.Delete(f.Claims, drop, drop+1)
+}
+
+func samePublish(a, b event.Stamp) bool { return a.At == b.At && a.Accepted == b.Accepted }

@@ -1,0 +1,209 @@
+package wedding
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// Owner identifies a supplier or a couple by the variables that own their integrations and keys, such as supplierId=42.
+type Owner map[string]string
+
+// SupplierVar is the usual variable of an Owner that is a supplier.
+const SupplierVar = "supplierId"
+
+// String returns the variables in the form "name=value", sorted and separated by commas.
+func (o Owner) String() string {
+	all := make([]string, 0, len(o))
+	for name, value := range o {
+		all = append(all, name+"="+value)
+	}
+	slices.Sort(all)
+	return strings.Join(all, ",")
+}
+
+// Couple returns the ID of the wedding if the owner is a couple, and otherwise "".
+func (o Owner) Couple() string {
+	for name := range o {
+		if name != "coupleId" && name != "weddingId" {
+			return ""
+		}
+	}
+	return cmp.Or(o["coupleId"], o["weddingId"])
+}
+
+// Includes reports whether other is o or a part of it, such as one of its teams.
+func (o Owner) Includes(other Owner) bool {
+	for name, value := range o {
+		if other[name] != value {
+			return false
+		}
+	}
+	return len(o) > 0
+}
+
+// Participant is a supplier who works on a wedding.
+type Participant struct {
+	ID       string   `json:"id"`
+	Role     string   `json:"role,omitempty"` // such as "photographer"
+	Name     string   `json:"name,omitempty"`
+	Owner    Owner    `json:"owner"`
+	Channels []string `json:"channels,omitempty"` // where the wedding's events reach the participant
+	Bookings []string `json:"bookings,omitempty"` // the names of the facts of the participant's bookings
+
+	// Removed is when the product removed the participant. The entry remains, so that a repeated older event does not
+	// add the participant again.
+	Removed time.Time `json:"removed,omitzero"`
+}
+
+const maxParticipants = 100
+
+// Active returns the participants that have not been removed.
+func (w *Wedding) Active() []*Participant {
+	return slices.DeleteFunc(slices.Clone(w.Participants), func(p *Participant) bool { return !p.Removed.IsZero() })
+}
+
+// ParticipantOf returns the participant that an owner is, or nil.
+func (w *Wedding) ParticipantOf(owner Owner) *Participant {
+	for _, p := range w.Participants {
+		if p.Removed.IsZero() && p.Owner.Includes(owner) {
+			return p
+		}
+	}
+	return nil
+}
+
+// Admits reports whether an owner may see and change the wedding. A nil owner is the product itself.
+func (w *Wedding) Admits(owner Owner) bool {
+	switch {
+	case len(owner) == 0:
+		return true
+	case w.Private != nil:
+		return w.Private.Includes(owner)
+	}
+	return owner.Couple() != "" && w.Named(owner.Couple()) || w.ParticipantOf(owner) != nil
+}
+
+// Withdrawn reports whether an owner is a participant whose bookings are all cancelled.
+func (w *Wedding) Withdrawn(owner Owner) bool {
+	p := w.ParticipantOf(owner)
+	return p != nil && len(p.Bookings) > 0 &&
+		!slices.ContainsFunc(p.Bookings, func(name string) bool { return w.Facts[name].Current().Value != Cancelled })
+}
+
+// involve notes the channel and the booking of a statement. If the product or the couple publishes on a supplier's
+// channel, that supplier becomes a participant.
+func (w *Wedding) involve(s *Statement) {
+	switch trusted := s.Author == nil || s.Author.Couple() != ""; {
+	case w.Private != nil:
+		w.imply(w.Private, s)
+	case !trusted:
+	case s.ChannelOwner != nil:
+		w.imply(s.ChannelOwner, s)
+	case len(s.Facts) > 0:
+		w.Channels = addChannels(w.Channels, s.Channel)
+	}
+	for _, f := range s.Facts {
+		if p := w.ParticipantOf(s.booker()); p != nil && isBooking(f.Name) && w.Facts[f.Name] != nil && !slices.Contains(p.Bookings, f.Name) {
+			p.Bookings = append(p.Bookings, f.Name)
+		}
+	}
+}
+
+func isBooking(fact string) bool { return strings.HasPrefix(fact, BookingPrefix) }
+
+func (w *Wedding) imply(owner Owner, s *Statement) {
+	p := w.entryOf(owner)
+	if p == nil {
+		p = &Participant{ID: w.newParticipantID(owner), Owner: owner}
+		if !w.addParticipant(p) {
+			return
+		}
+	}
+	if p.Removed.IsZero() || s.Stamp.Time().After(p.Removed) {
+		p.Removed, p.Channels = time.Time{}, addChannels(p.Channels, s.Channel)
+	}
+}
+
+// entryOf returns the participant with exactly this owner, even a removed one.
+func (w *Wedding) entryOf(owner Owner) *Participant {
+	for _, p := range w.Participants {
+		if maps.Equal(p.Owner, owner) {
+			return p
+		}
+	}
+	return nil
+}
+
+// newParticipantID returns the supplier's ID if no other participant has it.
+func (w *Wedding) newParticipantID(owner Owner) string {
+	id := owner[SupplierVar]
+	if len(owner) > 1 || id == "" || slices.ContainsFunc(w.Participants, func(p *Participant) bool { return p.ID == id }) {
+		id = strings.NewReplacer("=", "-", ",", ".", ":", ".").Replace(owner.String())
+	}
+	return id
+}
+
+// addParticipant reports whether there was room for p. A removed participant makes room.
+func (w *Wedding) addParticipant(p *Participant) bool {
+	if len(w.Participants) >= maxParticipants {
+		at := slices.IndexFunc(w.Participants, func(p *Participant) bool { return !p.Removed.IsZero() })
+		if at < 0 {
+			return false
+		}
+		w.Participants = slices.Delete(w.Participants, at, at+1)
+	}
+	w.Participants = append(w.Participants, p)
+	return true
+}
+
+// SetParticipant adds a participant, or updates the one with the same owner. It keeps the known bookings, and the
+// known channels unless p has some. If another owner had p's ID, that participant is removed.
+func (w *Wedding) SetParticipant(p Participant, now time.Time) *event.FieldError {
+	if len(p.Channels) > maxWeddingChannels {
+		return &event.FieldError{Field: "channels", Reason: fmt.Sprintf("has %d entries; the maximum is %d", len(p.Channels), maxWeddingChannels)}
+	}
+	own := w.entryOf(p.Owner)
+	if own == nil {
+		own = &Participant{Owner: p.Owner}
+		if !w.addParticipant(own) {
+			return &event.FieldError{Field: "participants", Reason: fmt.Sprintf("the wedding already has the maximum of %d; remove one first", maxParticipants)}
+		}
+	}
+	own.ID = ""
+	w.RemoveParticipant(p.ID, now)
+	own.ID, own.Role, own.Name, own.Removed = p.ID, p.Role, p.Name, time.Time{}
+	if len(p.Channels) > 0 {
+		own.Channels = p.Channels
+	}
+	return nil
+}
+
+// RemoveParticipant removes a participant, and reports whether there was one with that ID.
+func (w *Wedding) RemoveParticipant(id string, now time.Time) bool {
+	for _, p := range w.Active() {
+		if p.ID == id {
+			*p = Participant{ID: id, Owner: p.Owner, Removed: now.UTC()}
+			return true
+		}
+	}
+	return false
+}
+
+func (w *Wedding) absorbParticipant(other *Participant) {
+	p := w.entryOf(other.Owner)
+	if p == nil {
+		if slices.ContainsFunc(w.Participants, func(p *Participant) bool { return p.ID == other.ID }) {
+			other.ID = w.newParticipantID(other.Owner)
+		}
+		w.addParticipant(other)
+		return
+	}
+	p.Role, p.Name, p.Channels = cmp.Or(p.Role, other.Role), cmp.Or(p.Name, other.Name), addChannels(p.Channels, other.Channels...)
+	p.Bookings = slices.Compact(slices.Sorted(slices.Values(append(p.Bookings, other.Bookings...))))
+}

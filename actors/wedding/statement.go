@@ -1,0 +1,206 @@
+package wedding
+
+import (
+	"encoding/json"
+	"fmt"
+	"hash/fnv"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// Statement is what one event says about a wedding.
+type Statement struct {
+	IDs    []string    `json:"ids"` // see event.Event.WeddingIDs
+	Stamp  event.Stamp `json:"stamp"`
+	Source string      `json:"source"`
+	Author Owner       `json:"author,omitempty"` // nil for the product itself
+
+	Channel      string `json:"channel"`
+	ChannelOwner Owner  `json:"channelOwner,omitempty"` // the supplier whose channel it is, if any
+	Supplier     string `json:"supplier,omitempty"`     // the payload's supplierId
+
+	Facts []event.Fact `json:"facts,omitempty"`
+	// Details are the payload's other fields, as hashes. They are not part of the wedding, but a delivery is superseded
+	// only if they are too.
+	Details  []event.Fact      `json:"details,omitempty"`
+	Keep     bool              `json:"keep,omitempty"`     // the event's deliveries are never superseded
+	Problems map[string]string `json:"problems,omitempty"` // by fact, why its value is unreadable
+}
+
+// maxDetails is the number of other payload fields that a superseded event can have.
+const maxDetails = 8
+
+// Read returns the statement of an event. The caller sets its IDs, author and channel owner beforehand. owners may name
+// the source that owns a fact; see [Owns].
+func (s *Statement) Read(ev *event.Event, owners map[string]string) {
+	s.Stamp, s.Channel, s.Keep = ev.Stamp(), ev.Channel, !isUpdate(ev.Type)
+	var payload map[string]json.RawMessage
+	if event.Decode(ev.Payload, &payload) != nil {
+		return
+	}
+	s.Supplier, _ = readText(payload["supplierId"])
+	s.readStatus(ev.Type, payload)
+	for _, f := range fields {
+		s.readField(f, payload)
+	}
+	for i, f := range s.Facts {
+		if !Owns(owners, f.Name, s.Source) {
+			s.Facts[i].Stamp.At = dissent
+		}
+	}
+	if len(s.Facts) > 0 && !s.Keep {
+		s.readDetails(ev.Type, payload)
+	}
+}
+
+// isUpdate reports whether events of a type only report a state, which a newer event can replace.
+func isUpdate(eventType string) bool {
+	switch eventType {
+	case adapter.TypeTimelineUpdated, adapter.TypeWeddingDateChanged, adapter.TypeWeddingCancelled, adapter.TypeGuestCountChanged,
+		adapter.TypeBookingConfirmed, adapter.TypeBookingUpdated, adapter.TypeBookingCancelled,
+		adapter.TypeCapacityChanged, adapter.TypeSetupChanged, adapter.TypeEventDetails:
+		return true
+	}
+	return false
+}
+
+func (s *Statement) state(fact, value string) {
+	s.Facts = append(s.Facts, event.Fact{Name: fact, Value: value, Stamp: s.Stamp})
+}
+
+// readStatus adds the status of the wedding or of a booking, which the event's type implies.
+func (s *Statement) readStatus(eventType string, payload map[string]json.RawMessage) {
+	switch eventType {
+	case adapter.TypeWeddingCancelled:
+		s.state(FactStatus, Cancelled)
+	case adapter.TypeWeddingDateChanged:
+		s.state(FactStatus, Planned)
+	case adapter.TypeBookingConfirmed:
+		s.state(s.bookingFact(payload), Confirmed)
+	case adapter.TypeBookingCancelled:
+		s.state(s.bookingFact(payload), Cancelled)
+	}
+}
+
+// bookingFact returns the name of the fact for the event's booking. A booking without an ID is named after its supplier.
+func (s *Statement) bookingFact(payload map[string]json.RawMessage) string {
+	id, _ := readText(payload["bookingId"])
+	delete(payload, "bookingId")
+	if id == "" {
+		id = s.booker().String()
+	}
+	return BookingPrefix + id
+}
+
+// booker returns the supplier whose booking the event is about, or nil if that is unknown.
+func (s *Statement) booker() Owner {
+	switch {
+	case s.Supplier != "":
+		return Owner{SupplierVar: s.Supplier}
+	case s.Author != nil && s.Author.Couple() == "":
+		return s.Author
+	}
+	return s.ChannelOwner
+}
+
+// readField adds a fact or a problem for a payload field, and removes a field that became a fact from the payload.
+func (s *Statement) readField(f field, payload map[string]json.RawMessage) {
+	raw := payload[f.name]
+	if len(raw) == 0 || string(raw) == "null" || string(raw) == `""` || f.fact == FactSchedule && raw[0] == '"' {
+		return // a schedule in words describes a booking
+	}
+	value, err := f.read(raw)
+	if err != nil {
+		if s.Problems == nil {
+			s.Problems = map[string]string{}
+		}
+		s.Problems[f.fact], s.Keep = fmt.Sprintf("%s %.80s %v", f.name, raw, err), true
+		return
+	}
+	if value != "" {
+		s.state(f.fact, value)
+	}
+	delete(payload, f.name)
+}
+
+// readDetails hashes the payload's remaining fields. An ID says what the event is about, so its value is part of the
+// detail's name and only an event with the same ID replaces it.
+func (s *Statement) readDetails(eventType string, payload map[string]json.RawMessage) {
+	for _, name := range slices.Sorted(maps.Keys(payload)) {
+		d := event.Fact{Name: detailPrefix + hash(eventType+" "+name), Value: hash(string(payload[name])), Stamp: s.Stamp}
+		switch {
+		case name == "coupleId", name == "weddingId", name == "sequence", strings.HasPrefix(name, "previous"):
+			continue
+		case strings.HasSuffix(name, "Id"):
+			d.Name = detailPrefix + hash(name+" "+d.Value)
+		}
+		s.Details = append(s.Details, d)
+	}
+	if len(s.Details) > maxDetails {
+		s.Details, s.Keep = nil, true
+	}
+}
+
+// Content returns what a delivery of the event says about the wedding whose record has the given ID.
+func (s *Statement) Content(id string) event.Content {
+	c := event.Content{Wedding: id, Events: []uint64{s.Stamp.Seq}, Facts: slices.Concat(s.Facts, s.Details), Keep: s.Keep}
+	for i, f := range c.Facts {
+		c.Facts[i].Value = short(f.Name, f.Value)
+	}
+	return c
+}
+
+// Supersedes reports whether newer has later values of everything in older, about the same wedding.
+func Supersedes(newer, older *event.Event) bool {
+	if id := older.Wedding(nil); id == "" || id != newer.Wedding(nil) {
+		return false
+	}
+	var a, b Statement
+	a.Read(newer, nil)
+	b.Read(older, nil)
+	var r Recipient
+	r.receive(a.Content(""), false)
+	return r.Replaced(b.Content(""), 0)
+}
+
+// short returns the form of a value that is stored for each recipient.
+func short(fact, value string) string {
+	if fact == FactSchedule {
+		return hash(value)
+	}
+	return value
+}
+
+func hash(s string) string {
+	h := fnv.New64a()
+	_, _ = h.Write([]byte(s)) // cannot fail
+	return strconv.FormatUint(h.Sum64()>>16, 36)
+}
+
+// Join adds the contents of a delivery to those of its digest, which states the newest value of each fact. If the
+// delivery is not included in the digest's body, Join adds only its events. A digest is never superseded.
+func Join(digest, contents []event.Content, included bool) []event.Content {
+	for _, c := range contents {
+		at := slices.IndexFunc(digest, func(d event.Content) bool { return d.Wedding == c.Wedding })
+		if at < 0 {
+			at, digest = len(digest), append(digest, event.Content{Wedding: c.Wedding, Keep: true})
+		}
+		d := &digest[at]
+		d.Events = append(d.Events, c.Events...)
+		for _, f := range c.Facts {
+			switch i := slices.IndexFunc(d.Facts, func(own event.Fact) bool { return own.Name == f.Name }); {
+			case !included:
+			case i < 0:
+				d.Facts = append(d.Facts, f)
+			case f.Stamp.After(d.Facts[i].Stamp):
+				d.Facts[i] = f
+			}
+		}
+	}
+	return digest
+}

@@ -1,0 +1,96 @@
+package wedding
+
+import (
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// Start returns the wedding's start in its local time, or the zero Moment if it is unknown.
+func (w *Wedding) Start() event.Moment { return w.local(w.Facts[w.startFact()].Current().Value) }
+
+// startFact returns the name of the fact that gives the start.
+func (w *Wedding) startFact() string {
+	start, date := w.Facts[FactStart].Current(), w.Facts[FactDate].Current()
+	if date.Value != "" && (start.Value == "" || moment(start.Value).AllDay && date.Stamp.After(start.Stamp)) {
+		return FactDate
+	}
+	return FactStart
+}
+
+// local parses a stored time and converts it to the wedding's time zone, if that is known.
+func (w *Wedding) local(text string) event.Moment {
+	m := moment(text)
+	if loc := location(w.Facts[FactTimeZone].Current().Value); loc != nil && !m.AllDay && !m.IsZero() {
+		m.Time = m.In(loc)
+		m.Text = m.Format(time.RFC3339)
+	}
+	return m
+}
+
+// End returns the wedding's end in its local time, or the zero Moment if it is unknown. It follows each move of the
+// start since the end was stated.
+func (w *Wedding) End() event.Moment {
+	stated := w.Facts[FactEnd].Current()
+	end := w.local(stated.Value)
+	if end.IsZero() || w.startFact() == FactDate || w.Facts[FactStart] == nil {
+		return end
+	}
+	var start event.Moment
+	for _, c := range slices.Backward(w.Facts[FactStart].Claims) {
+		next := w.local(c.Value)
+		if !start.IsZero() && c.Stamp.After(stated.Stamp) {
+			end = follow(end, start, next)
+		}
+		start = next
+	}
+	if !end.After(start.Time) && !end.AllDay {
+		return event.Moment{}
+	}
+	return w.local(end.Text)
+}
+
+// follow returns the end after the start has moved. Moving the date keeps the duration. Moving within the day keeps
+// the end, unless the start would reach it.
+func follow(end, from, to event.Moment) event.Moment {
+	days := int(dayOf(to).Sub(dayOf(from)) / (24 * time.Hour))
+	switch {
+	case days == 0 && (end.AllDay || end.After(to.Time)):
+		return end
+	case end.AllDay:
+		end.Time = end.AddDate(0, 0, days)
+		end.Text = end.Format(time.DateOnly)
+		return end
+	case from.AllDay || to.AllDay:
+		end.Time = end.AddDate(0, 0, days)
+	default:
+		end.Time = to.Add(end.Sub(from.Time))
+	}
+	end.Text = end.Format(time.RFC3339)
+	return end
+}
+
+// dayOf returns the local date of a moment, as midnight in UTC.
+func dayOf(m event.Moment) time.Time {
+	year, month, day := m.Date()
+	return time.Date(year, month, day, 0, 0, 0, 0, time.UTC)
+}
+
+// noticeBefore is how long before a wedding its changes must have been sent.
+const noticeBefore = 12 * time.Hour
+
+// Urgent reports whether a change must not be held until the given time, because that is less than 12 hours before
+// the wedding or later. If the change moves the wedding, the old date counts too.
+func Urgent(s *event.WeddingSummary, heldUntil, now time.Time) bool {
+	starts := []string{s.Start}
+	for _, c := range s.Changes {
+		if c.Fact == FactStart {
+			starts = append(starts, c.Previous)
+		}
+	}
+	return slices.ContainsFunc(starts, func(text string) bool {
+		start := moment(text)
+		return now.Before(start.Add(24*time.Hour)) && heldUntil.After(start.Add(-noticeBefore))
+	})
+}

@@ -1,0 +1,242 @@
+package wedding
+
+import (
+	"errors"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// Errors that operations on a wedding return.
+var (
+	ErrNotFound = errors.New("wedding: not found")
+	ErrChanged  = errors.New("wedding: it has changed since that version")
+)
+
+// Wedding is the stored record of one wedding. It is not safe for concurrent use.
+type Wedding struct {
+	V       int      `json:"v"`
+	ID      string   `json:"id"`
+	Aliases []string `json:"aliases,omitempty"` // its other IDs
+	AliasOf string   `json:"aliasOf,omitempty"` // if set, the record only points to the wedding with this ID
+	// Private is set if the record holds what one owner has said about a wedding that they do not work on. It is
+	// separate from that wedding's own record; see PrivateID.
+	Private Owner `json:"private,omitempty"`
+
+	Version  uint64    `json:"version,omitempty"`  // rises with each change of a fact
+	Changed  time.Time `json:"changed,omitzero"`   // when Version last rose, or when the record was created
+	Sequence int       `json:"sequence,omitempty"` // for iCalendar; rises with Version
+
+	Facts    map[string]*Fact `json:"facts,omitempty"`
+	Problems map[string]Claim `json:"problems,omitempty"` // by fact, the last unreadable value; Claim.Value describes it
+	History  []Change         `json:"history,omitempty"`  // the latest changes, oldest first
+
+	Channels     []string       `json:"channels,omitempty"` // the channels of its facts that belong to no supplier
+	Participants []*Participant `json:"participants,omitempty"`
+	Recipients   []*Recipient   `json:"recipients,omitempty"`
+
+	// Epoch is the epoch of the lease under which the record was written, or 0 if there was none. After a takeover, the
+	// record may be missing attempts; see Doubt.
+	Epoch uint64 `json:"epoch,omitempty"`
+}
+
+// Change is an entry in a wedding's history.
+type Change struct {
+	event.FactChange
+	Version uint64      `json:"version"`
+	Source  string      `json:"source"`
+	Stamp   event.Stamp `json:"stamp"`
+}
+
+const (
+	historyKept        = 24
+	maxAliases         = 16
+	maxWeddingChannels = 16 // of a wedding, and of each participant
+)
+
+// privateMark separates the parts of a PrivateID. Events cannot have it in a wedding's ID.
+const privateMark = "<"
+
+// PrivateID returns the ID of the record that holds what an owner says about a wedding that they do not work on.
+func PrivateID(id string, owner Owner) string {
+	key := owner.String()
+	if len(key) > event.MaxIDBytes {
+		key = hash(key) + key[:event.MaxIDBytes]
+	}
+	return id + privateMark + key
+}
+
+// PublicID returns the ID by which events name the wedding of a record.
+func PublicID(id string) string {
+	public, _, _ := strings.Cut(id, privateMark)
+	return public
+}
+
+// Named reports whether id is the wedding's ID or one of its aliases.
+func (w *Wedding) Named(id string) bool { return id == w.ID || slices.Contains(w.Aliases, id) }
+
+// Merge adds statements to the wedding, as one change. The caller must have checked that their authors may change it;
+// see [Wedding.Admits].
+func (w *Wedding) Merge(now time.Time, statements ...*Statement) {
+	before := w.values()
+	for _, s := range statements {
+		for _, f := range s.Facts {
+			if c := (Claim{f.Value, s.Stamp, s.Source}); f.Stamp == s.Stamp {
+				w.add(f.Name, c)
+			} else {
+				w.dispute(f.Name, c)
+			}
+		}
+		for name, problem := range s.Problems {
+			w.addProblem(name, Claim{problem, s.Stamp, s.Source})
+		}
+		w.involve(s)
+	}
+	w.noteChanges(before, now)
+}
+
+func (w *Wedding) addProblem(name string, c Claim) {
+	if old, ok := w.Problems[name]; !ok || c.Stamp.After(old.Stamp) {
+		if w.Problems == nil {
+			w.Problems = map[string]Claim{}
+		}
+		w.Problems[name] = c
+	}
+}
+
+// values returns the current value of each known fact.
+func (w *Wedding) values() map[string]string {
+	values := make(map[string]string, len(w.Facts)+3)
+	for name, f := range w.Facts {
+		values[name] = f.Current().Value
+	}
+	delete(values, FactDate)
+	values[FactStart], values[FactEnd], values[FactRoom], values[FactStatus] = w.Start().Text, w.End().Text, w.room(), w.Status()
+	return values
+}
+
+// Status returns Planned or Cancelled.
+func (w *Wedding) Status() string {
+	if w.Facts[FactStatus].Current().Value == Cancelled {
+		return Cancelled
+	}
+	return Planned
+}
+
+// room returns the room, unless it belongs to an earlier place.
+func (w *Wedding) room() string {
+	room := w.Facts[FactRoom].Current()
+	if left := w.Facts[FactPlace].previous(FactPlace); left.Value != "" && !room.Stamp.After(left.Stamp) {
+		return ""
+	}
+	return room.Value
+}
+
+// Location returns the place, followed by the room unless the place includes it.
+func (w *Wedding) Location() string {
+	place, room := w.Facts[FactPlace].Current().Value, w.room()
+	if place == "" || strings.Contains(place, room) {
+		return place
+	}
+	return place + ", " + room
+}
+
+// claimOf returns the claim behind a current value.
+func (w *Wedding) claimOf(name string) Claim {
+	if name == FactStart {
+		name = w.startFact()
+	}
+	return w.Facts[name].Current()
+}
+
+// sequenceFrom is the epoch of iCalendar sequence numbers, which count quarter seconds. It is the same for
+// invitations that were sent without a wedding's record, so that later ones replace them.
+var sequenceFrom = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// noteChanges raises the version and extends the history if any value differs from before.
+func (w *Wedding) noteChanges(before map[string]string, now time.Time) {
+	after, version := w.values(), w.Version+1
+	for _, name := range slices.Sorted(maps.Keys(after)) {
+		if Same(name, before[name], after[name]) {
+			continue
+		}
+		cause := w.claimOf(name)
+		if start := w.claimOf(FactStart); name == FactEnd && start.Stamp.After(cause.Stamp) {
+			cause = start
+		}
+		change := event.FactChange{Fact: name, Value: after[name], Previous: before[name]}
+		if name == FactSchedule { // too large to repeat
+			change = event.FactChange{Fact: name}
+		}
+		w.Version, w.History = version, append(w.History, Change{change, version, cause.Source, cause.Stamp})
+	}
+	if w.Version == version {
+		w.History = w.History[max(len(w.History)-historyKept, 0):]
+		w.Changed, w.Sequence = now.UTC(), max(w.Sequence+1, int(now.Sub(sequenceFrom)/(time.Second/4))&math.MaxInt32)
+	}
+}
+
+// HasRoomForAlias reports whether the wedding can absorb another record.
+func (w *Wedding) HasRoomForAlias() bool { return len(w.Aliases) < maxAliases }
+
+// Absorb adds everything in another record of the same wedding, and makes its ID an alias.
+func (w *Wedding) Absorb(other *Wedding, now time.Time) {
+	w.Aliases = append(w.Aliases, other.ID)
+	before := w.values()
+	for _, name := range slices.Sorted(maps.Keys(other.Facts)) { // the end precedes the start, whose trimming depends on it
+		for _, c := range other.Facts[name].Claims {
+			w.add(name, c)
+		}
+		if c := other.Facts[name].Dissent; c != nil {
+			w.dispute(name, *c)
+		}
+	}
+	for name, c := range other.Problems {
+		w.addProblem(name, c)
+	}
+	w.Channels = addChannels(w.Channels, other.Channels...)
+	for _, p := range other.Participants {
+		w.absorbParticipant(p)
+	}
+	for _, r := range other.Recipients {
+		w.absorbRecipient(r)
+	}
+	if other.Version > 0 { // the clients of both IDs must see the version rise
+		w.Version, w.Sequence = max(w.Version, other.Version)+1, max(w.Sequence, other.Sequence)+1
+	}
+	w.noteChanges(before, now)
+}
+
+func addChannels(all []string, more ...string) []string {
+	for _, channel := range more {
+		if len(all) < maxWeddingChannels && !slices.Contains(all, channel) {
+			all = append(all, channel)
+		}
+	}
+	return all
+}
+
+// Summary returns the wedding's facts for a message about the event with the given statement.
+func (w *Wedding) Summary(s *Statement) *event.WeddingSummary {
+	sum := &event.WeddingSummary{
+		ID: PublicID(w.ID), Version: w.Version, Sequence: w.Sequence, Couple: w.Facts[FactCouple].Current().Value,
+		Start: w.Start().Text, End: w.End().Text, TimeZone: w.Facts[FactTimeZone].Current().Value, Place: w.Location(),
+		GuestCount: w.Facts[FactGuestCount].Current().Value, Cancelled: w.Status() == Cancelled,
+	}
+	for _, stated := range s.Facts {
+		current := w.Facts[stated.Name].Current()
+		if f, ok := fieldOf(stated.Name); ok && current.Stamp.After(stated.Stamp) && !Same(f.fact, current.Value, stated.Value) {
+			sum.Outdated = append(sum.Outdated, f.name)
+		}
+	}
+	for _, c := range w.History {
+		if samePublish(c.Stamp, s.Stamp) {
+			sum.Changes = append(sum.Changes, c.FactChange)
+		}
+	}
+	return sum
+}
