@@ -71,7 +71,7 @@ func streamConfigs(cfg Config, s sizes) []jetstream.StreamConfig {
 	syncs.Name, syncs.Subjects, syncs.MaxAge, syncs.MaxBytes = streamOf(bucketSyncs), []string{keysOf(bucketSyncs)}, syncAge, s.syncs
 	clients.MaxMsgsPerSubject, syncs.MaxMsgsPerSubject = 1, 1
 
-	weddings, index := weddingStreams(base, s)
+	weddings, index := weddingConfigs(base, s)
 	return []jetstream.StreamConfig{events, work, dead, records, clients, syncs, weddings, index}
 }
 

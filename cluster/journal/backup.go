@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -43,11 +44,18 @@ func (j *Journal) Backup(ctx context.Context, online bool, create func(file stri
 		Shards: j.marker.Shards, Online: online, Shared: map[string][]byte{},
 	}
 	for _, name := range backedUp() {
+		list := &m.Streams
+		if slices.Contains(weddingStreams(), name) {
+			if j.streams[name] == nil { // the stopped store of an earlier release
+				continue
+			}
+			list = &m.Weddings
+		}
 		s, err := j.backUp(ctx, name, create, report)
 		if err != nil {
 			return j.fail("backing up "+name, err)
 		}
-		m.Streams = append(m.Streams, s)
+		*list = append(*list, s)
 	}
 	if err := j.readSharedInto(ctx, m.Shared); err != nil {
 		return err

@@ -44,5 +44,8 @@ func BackupStopped(ctx context.Context, dir string, log zerolog.Logger, create f
 		return j.storeError(err)
 	}
 	j.epoch = cmp.Or(events.CachedInfo().Config.Metadata[epochKey], m.Epoch)
+	if err := j.useWeddingStreams(ctx); err != nil {
+		return err
+	}
 	return j.Backup(ctx, false, create, told)
 }

@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -94,7 +95,7 @@ const (
 func (j *Journal) openInCluster(ctx context.Context, s sizes) error {
 	began := time.Now()
 	for loggedAt := began; ; {
-		err := stream.Bounded(ctx, useTimeout, j.useAssets)
+		err := stream.Bounded(ctx, useTimeout, func(ctx context.Context) error { return j.useAssets(ctx, s) })
 		leads := j.server != nil && j.server.JetStreamIsLeader()
 		awaited := j.cfg.Cluster.Await && j.marker.Assets == 0
 		if isTransient(err) && !awaited && (leads || time.Since(began) > cmp.Or(j.cfg.createFallback, createFallback)) {
@@ -111,17 +112,20 @@ func (j *Journal) openInCluster(ctx context.Context, s sizes) error {
 	}
 }
 
-// useAssets opens the existing assets and applies any configured sizes. It fails with ErrNotFound if an asset is
-// missing or has not yet been upgraded to assetsVersion.
-func (j *Journal) useAssets(ctx context.Context) error {
+// useAssets opens the existing assets and applies any configured sizes. It adds the wedding streams to a cluster
+// that lacks them. It fails with ErrNotFound if another asset is missing or has not yet been upgraded to assetsVersion.
+func (j *Journal) useAssets(ctx context.Context, size sizes) error {
 	if err := j.readMarker(ctx); err != nil {
 		return err
 	}
 	if j.marker.Assets < assetsVersion && j.marker.Assets != agelessAssets {
 		return fmt.Errorf("streams and buckets of version %d: %w", assetsVersion, ErrNotFound)
 	}
-	for _, c := range streamConfigs(j.cfg, sizes{}) {
+	for _, c := range streamConfigs(j.cfg, size) {
 		s, err := j.js.Stream(ctx, c.Name)
+		if errors.Is(err, jetstream.ErrStreamNotFound) && slices.Contains(weddingStreams(), c.Name) {
+			s, err = j.addStream(ctx, c)
+		}
 		if err != nil {
 			return j.storeError(fmt.Errorf("stream %s: %w", c.Name, err))
 		}

@@ -51,6 +51,8 @@ type Config struct {
 	DeadBytes   int64         // default 1 GiB
 	SeenBytes   int64         // webhook ids, kept for eight days; one webhook per second needs 100 MiB; default 2 GiB
 	AnswerBytes int64         // responses to requests with an idempotency key, kept for a day; default 512 MiB
+	// WeddingBytes limits the wedding records; default 2 GiB. Their index gets another sixteenth of this size.
+	WeddingBytes int64
 
 	// Patience is how long events and calls on a Patient bucket wait while the log is unavailable, for example
 	// during a leader election; default 15 s.
@@ -140,6 +142,7 @@ func (c Config) Validate() error {
 		{"DeadBytes", c.DeadBytes},
 		{"SeenBytes", c.SeenBytes},
 		{"AnswerBytes", c.AnswerBytes},
+		{"WeddingBytes", c.WeddingBytes},
 	} {
 		if size.bytes < 0 {
 			bad("%s is %d; it cannot be negative", size.name, size.bytes)

@@ -77,7 +77,7 @@ func (j *Journal) connect() error {
 		return err
 	}
 	j.jet.Moves = map[string]*atomic.Uint64{}
-	for _, name := range append(backedUp(), streamOf(bucketShards), streamWeddings, streamIndex) {
+	for _, name := range allStreams() {
 		j.jet.Moves[name] = new(atomic.Uint64)
 	}
 	if j.cfg.Replicas == 1 {

@@ -64,7 +64,7 @@ func (j *Journal) administerCores() error {
 
 // missingReplicas describes a stream that has too few complete replicas, or returns "" if there is none.
 func (j *Journal) missingReplicas(ctx context.Context) (string, error) {
-	return j.cores.MissingReplicas(ctx, append(backedUp(), streamOf(bucketShards)))
+	return j.cores.MissingReplicas(ctx, allStreams())
 }
 
 // awaitReplicas waits until every replica of every stream is complete.

@@ -1,6 +1,6 @@
 // Package journal implements the log, wedsync's only durable store. The log contains events, the work queue, held
-// deliveries, dead letters, records for analytics, configuration and leases. It runs NATS JetStream in the process, or
-// uses an external NATS server.
+// deliveries, dead letters, records for analytics, weddings, configuration and leases. It runs NATS JetStream in the
+// process, or uses an external NATS server.
 //
 // # Assets
 //
@@ -13,6 +13,8 @@
 //	      wait.<shard>.<channel>...      held deliveries, moved to dl when they are due
 //	DEAD  dead.<integration>             dead letters, kept for 30 days
 //	REC   rec                            records, some in batches (recordbatch.go); purged once analytics has them
+//	WED   wed.<hash of the id>           the current record of each wedding (weddings.go)
+//	WEDIX wedix.<hash of the id>         its index entry, which every node follows (wedding_index.go)
 //	KV    config, secrets, seen, answers, clients, syncs, shards (leases), routed (each shard's routing progress)
 //
 // A shard's owner reads EV and DL (shardreader.go), and every node watches the buckets that it caches (watch.go).
@@ -29,7 +31,7 @@
 //
 // Append, Enqueue, AddDeadLetter and Record return once the log has the data, so killing the process loses nothing.
 // A single node also syncs deliveries and dead letters to disk before these calls return. With Config.SyncAlways it
-// does the same for events and buckets. It syncs everything else every 100 ms (syncer.go). Events with the same id
+// does the same for events, weddings and buckets. It syncs everything else every 100 ms (syncer.go). Events with the same id
 // and channel are deduplicated for ten minutes, by JetStream or, on a single node, by the journal.
 //
 // # Unavailability
@@ -53,7 +55,8 @@
 // Open starts the embedded server and four connections, with the goroutines of their libraries. The journal adds:
 //
 //   - one that receives acknowledgements, and one to four that run the callbacks of Live;
-//   - except on an edge node, one that removes old events;
+//   - except on an edge node, one that removes old events, and one that tunes the wedding streams;
+//   - in a shared log, one for each watched wedding;
 //   - on a single node, one that saves the deduplication index, one that reads events whose acknowledgement was
 //     missed, one for each stream while it is being synced, and one that closes the synced files;
 //   - on a core node, three that watch the server and manage leadership, and one that watches the snapshots;

@@ -58,6 +58,7 @@ func RunDecoders(data []byte) {
 	_, _ = parseMarker("", data)
 	_ = removed(data)
 	_, _ = ParseManifest(data)
+	_, _, _ = decodeWedding(data)
 	_ = writeWithGap(io.Discard, bytes.NewReader(data), 1)
 }
 

@@ -211,7 +211,9 @@ func (j *Journal) start() (sizes, error) {
 	if j.mode == modeCluster {
 		lastseq.Repair(j.dir, j.log)
 	}
-	j.server, err = startServer(j.cfg, j.dir)
+	if j.server, err = startServer(j.cfg, j.dir); err == nil {
+		j.background.Go(j.tuneWeddingStreams)
+	}
 	if err == nil && j.mode == modeCluster {
 		j.background.Go(func() { lastseq.Watch(j.closed, j.dir, j.server, j.log) })
 	}

@@ -25,9 +25,15 @@ type Manifest struct {
 	Shards  int              `json:"shards"`
 	Online  bool             `json:"online"` // the log stayed in use during and after the backup
 	Streams []BackedUpStream `json:"streams"`
+	// Weddings lists the streams of the WeddingStore. They are not in Streams, because earlier releases reject a
+	// manifest with an unknown stream there. The backups of those releases have none.
+	Weddings []BackedUpStream `json:"weddings,omitempty"`
 	// Shared contains the encrypted secrets that the nodes of a cluster share, by name.
 	Shared map[string][]byte `json:"shared,omitempty"`
 }
+
+// AllStreams returns every stream of the backup.
+func (m Manifest) AllStreams() []BackedUpStream { return slices.Concat(m.Weddings, m.Streams) }
 
 // BackedUpStream describes one stream in a backup. Each stream is a JetStream snapshot in its own file.
 type BackedUpStream struct {
@@ -58,15 +64,16 @@ func ParseManifest(data []byte) (Manifest, error) {
 	if m.Format > backupFormat {
 		return m, fmt.Errorf("%s: %w (format %d; this release reads up to %d); restore with the newer release", ManifestFile, ErrNewer, m.Format, backupFormat)
 	}
-	known := backedUp()
+	known, all := backedUp(), m.AllStreams()
 	var lacks []string
 	for _, name := range known {
-		if !slices.ContainsFunc(m.Streams, func(s BackedUpStream) bool { return s.Name == name }) {
+		optional := len(m.Weddings) == 0 && slices.Contains(weddingStreams(), name)
+		if !optional && !slices.ContainsFunc(all, func(s BackedUpStream) bool { return s.Name == name }) {
 			lacks = append(lacks, name)
 		}
 	}
-	for i, s := range m.Streams {
-		if !slices.Contains(known, s.Name) || s.Config.Name != s.Name || slices.ContainsFunc(m.Streams[:i], func(o BackedUpStream) bool { return o.Name == s.Name }) {
+	for i, s := range all {
+		if !slices.Contains(known, s.Name) || s.Config.Name != s.Name || slices.ContainsFunc(all[:i], func(o BackedUpStream) bool { return o.Name == s.Name }) {
 			return m, fmt.Errorf("%s: %w: the stream %.80q is unknown or listed twice", ManifestFile, ErrForeign, s.Name)
 		}
 	}
@@ -89,8 +96,12 @@ func ParseManifest(data []byte) (Manifest, error) {
 //
 // Leases are not backed up, because they are meaningless after a restore.
 func backedUp() []string {
-	return []string{
-		streamOf(bucketSeen), streamOf(bucketAnswers), streamOf(bucketRouted), streamEvents, streamWork, streamDead, streamRecords,
-		streamOf(bucketClients), streamOf(bucketSyncs), streamOf(bucketConfig), streamOf(bucketSecrets),
-	}
+	return slices.Concat(
+		[]string{streamOf(bucketSeen), streamOf(bucketAnswers), streamOf(bucketRouted), streamEvents, streamWork, streamDead, streamRecords},
+		weddingStreams(),
+		[]string{streamOf(bucketClients), streamOf(bucketSyncs), streamOf(bucketConfig), streamOf(bucketSecrets)},
+	)
 }
+
+// allStreams returns the streams of a backup and the stream of the leases.
+func allStreams() []string { return append(backedUp(), streamOf(bucketShards)) }

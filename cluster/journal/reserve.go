@@ -108,18 +108,18 @@ func (b *Bucket) force(ctx context.Context, need int64, do func(context.Context)
 	if !errors.Is(stream.KindOf(err), ErrFull) {
 		return err
 	}
-	if failed := b.enlarge(ctx, need); failed != nil {
+	if failed := b.j.enlarge(ctx, streamOf(b.kv.Bucket()), need); failed != nil {
 		return errors.Join(err, failed)
 	}
 	return b.call(ctx, do)
 }
 
-// enlarge raises the bucket's size limit. The new limit depends on the stored bytes and not on the old limit, so
+// enlarge raises a stream's size limit. The new limit depends on the stored bytes and not on the old limit, so
 // that concurrent calls do not add up.
-func (b *Bucket) enlarge(ctx context.Context, need int64) error {
-	b.j.evictor.mu.Lock()
-	defer b.j.evictor.mu.Unlock()
-	s, err := b.j.js.Stream(ctx, streamOf(b.kv.Bucket()))
+func (j *Journal) enlarge(ctx context.Context, name string, need int64) error {
+	j.evictor.mu.Lock()
+	defer j.evictor.mu.Unlock()
+	s, err := j.js.Stream(ctx, name)
 	if err != nil {
 		return err
 	}
@@ -129,10 +129,10 @@ func (b *Bucket) enlarge(ctx context.Context, need int64) error {
 		return nil
 	}
 	config.MaxBytes = size
-	if _, err := b.j.js.UpdateStream(ctx, config); err != nil {
+	if _, err := j.js.UpdateStream(ctx, config); err != nil {
 		return err
 	}
-	b.j.log.Warn().Str("log_part", b.kv.Bucket()).Int64("bytes", size).
+	j.log.Warn().Str("log_part", partOf(name)).Int64("bytes", size).
 		Msg("this part of the log is full; enlarged it to store a revocation or a deletion")
 	return nil
 }

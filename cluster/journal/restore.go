@@ -70,7 +70,7 @@ func (from Restore) check() (Manifest, error) {
 	if err != nil {
 		return m, err
 	}
-	for _, s := range m.Streams {
+	for _, s := range m.AllStreams() {
 		if err := from.checkFile(s); err != nil {
 			return m, err
 		}
@@ -117,7 +117,7 @@ func (j *Journal) clear(ctx context.Context) error {
 			return &StoreError{j.path, ErrNotEmpty, "stop its nodes, give them empty data folders, and start the other core nodes with log.awaitRestore"}
 		}
 	}
-	for _, name := range append(backedUp(), streamOf(bucketShards)) {
+	for _, name := range allStreams() {
 		s, err := j.js.Stream(ctx, name)
 		if errors.Is(err, jetstream.ErrStreamNotFound) {
 			continue
@@ -134,7 +134,7 @@ func (j *Journal) clear(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, name := range append(backedUp(), streamOf(bucketShards)) {
+	for _, name := range allStreams() {
 		if err := j.js.DeleteStream(ctx, name); err != nil && !errors.Is(err, jetstream.ErrStreamNotFound) {
 			return j.storeError(fmt.Errorf("stream %s: %w", name, err))
 		}
@@ -160,7 +160,7 @@ func (j *Journal) claimLog(ctx context.Context) error {
 // refill writes the backup into the log.
 func (j *Journal) refill(ctx context.Context, size sizes, m Manifest, from Restore) error {
 	bounds := j.boundsOf(size)
-	for _, s := range m.Streams {
+	for _, s := range m.AllStreams() {
 		c := s.Config
 		c.Replicas, c.MaxBytes, c.Placement = j.cfg.Replicas, max(bounds[s.Name], int64(s.State.Bytes)), nil
 		c.Retention = server.LimitsPolicy // an earlier release used other policies

@@ -271,10 +271,10 @@ func TestMaxStoreScalesTheParts(t *testing.T) {
 		cfg      journal.Config
 		from, to uint64 // the expected size of the event stream
 	}{
-		"up":                {journal.Config{MaxStore: 60 * gib}, 18 * gib, 19 * gib},
+		"up":                {journal.Config{MaxStore: 60 * gib}, 16 * gib, 18 * gib},
 		"down":              {journal.Config{MaxStore: 6 * gib}, gib, 2 * gib},
 		"events are set":    {journal.Config{MaxStore: 60 * gib, EventBytes: gib}, gib, gib},
-		"other part is set": {journal.Config{MaxStore: 60 * gib, RecordBytes: gib}, 28 * gib, 30 * gib},
+		"other part is set": {journal.Config{MaxStore: 60 * gib, RecordBytes: gib}, 25 * gib, 27 * gib},
 	} {
 		j := open(t, func(c *journal.Config) {
 			c.MaxStore, c.EventBytes, c.RecordBytes = tc.cfg.MaxStore, tc.cfg.EventBytes, tc.cfg.RecordBytes

@@ -12,8 +12,8 @@ const (
 	defaultMaxStore = 32 * gib
 	minStore        = 64 * mib
 
-	// least is the minimum size of a stream, and leastLeft covers the minimums of all streams. The minimums
-	// matter because a node stops working if there is no room to renew its leases.
+	// least is the minimum size of a stream, and leastLeft covers the minimums of all streams except those of the
+	// weddings. The minimums matter because a node stops working if there is no room to renew its leases.
 	least       = mib / 4
 	leastConfig = mib
 	leastRouted = mib / 2 // enough for several shards with the maximum number of open events
@@ -44,10 +44,14 @@ func (c Config) bytesOf(name string) int64 {
 }
 
 func configuredSizes(c Config) sizes {
-	return sizes{
+	s := sizes{
 		events: c.EventBytes, work: c.WorkBytes, records: c.RecordBytes, dead: c.DeadBytes,
-		seen: c.SeenBytes, answers: c.AnswerBytes, store: c.MaxStore,
+		seen: c.SeenBytes, answers: c.AnswerBytes, weddings: c.WeddingBytes, store: c.MaxStore,
 	}
+	if s.weddings > 0 {
+		s.index = max(s.weddings/indexShare, least)
+	}
+	return s
 }
 
 // partOf returns the name of a stream as shown to operators.
@@ -77,7 +81,7 @@ func chooseSizes(cfg Config, path string, room int64) (sizes, error) {
 	if room > 0 && s.store == 0 {
 		s.store = max(min(defaultMaxStore, room/5*4), minStore)
 	}
-	fixed := s.events + s.work + s.records + s.dead + s.seen + s.answers
+	fixed := s.events + s.work + s.records + s.dead + s.seen + s.answers + s.weddings + s.index
 	open := []struct {
 		size         *int64
 		usual, least int64
@@ -96,7 +100,7 @@ func chooseSizes(cfg Config, path string, room int64) (sizes, error) {
 		{&s.clients, 256 * mib, least, true},
 		{&s.syncs, 256 * mib, least, true},
 		{&s.weddings, 2 * gib, least, true},
-		{&s.index, 128 * mib, least, true},
+		{&s.index, 2 * gib / indexShare, least, true},
 	}
 	var usual, sure, growing int64
 	for _, o := range open {
@@ -120,7 +124,7 @@ func chooseSizes(cfg Config, path string, room int64) (sizes, error) {
 		case s.store == 0 || usual <= left:
 			*o.size = o.usual
 		default:
-			*o.size = o.least + int64(float64(o.usual)/float64(usual)*float64(left-sure))
+			*o.size = o.least + int64(float64(o.usual)/float64(usual)*float64(max(left-sure, 0)))
 		}
 	}
 	return s, nil

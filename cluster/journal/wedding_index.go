@@ -3,6 +3,7 @@ package journal
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/cluster/internal/signal"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
 // removalMarkerAge is how long the index keeps the empty message that replaces a removed entry. Only followers that are
@@ -112,7 +114,12 @@ type indexFollower struct {
 	entries map[string]indexEntry // the reported entries, by key
 	listing uint64                // number of the current consumer
 	listed  bool                  // the current consumer has caught up
-	last    uint64                // the stream's end when the current consumer began, or a later message's sequence
+	last    uint64                // the current consumer's position
+
+	// An entry that is replaced before the consumer reaches it leaves a gap, and moves to the end. After a gap, the
+	// follower has therefore caught up only when it reaches the stream's end of that time without another gap.
+	gap    bool
+	target uint64
 }
 
 type indexEntry struct {
@@ -125,28 +132,24 @@ type indexEntry struct {
 func (f *indexFollower) follow(ctx context.Context) error {
 	ctx, end := context.WithCancel(ctx)
 	defer end()
-	_, last, err := f.j.jet.Bounds(ctx, streamIndex)
-	if err != nil {
-		return err
-	}
 	c, msgs, err := f.j.consumeInto(ctx, streamIndex, indexPrefix+"*", jsclient.From(1))
 	if err != nil {
 		return err
 	}
 	defer c.Close()
-	f.listing, f.listed, f.last = f.listing+1, false, last
-	f.advance(c.Pending == 0)
+	f.listing, f.listed, f.last, f.gap, f.target = f.listing+1, false, 0, true, 0
+	err = f.advance(ctx, c.Pending == 0)
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
 		resumed, elected := f.j.jet.Resumed.Wait(), f.j.jet.Elected.Wait()
-		if c.Over || c.Stale() {
-			return nil
+		if err != nil || c.Over || c.Stale() {
+			return err
 		}
 		timer.Reset(max(time.Until(c.Deadline), time.Second)) // the deadline can pass during a slow callback
 		select {
 		case m := <-msgs:
-			f.take(c, m)
+			err = f.take(ctx, c, m)
 		case <-timer.C:
 			return nil
 		case <-resumed:
@@ -160,20 +163,22 @@ func (f *indexFollower) follow(ctx context.Context) error {
 }
 
 // take handles one message from the consumer.
-func (f *indexFollower) take(c *jsclient.Consumer, m *nats.Msg) {
+func (f *indexFollower) take(ctx context.Context, c *jsclient.Consumer, m *nats.Msg) error {
 	switch {
 	case jsclient.IsFlowControl(m):
 		_ = m.Respond(nil) // all earlier messages have been processed
+		return nil
 	case c.Take(m):
 		seq, _ := jsclient.Sequences(m.Reply)
 		f.report(m, seq)
-		f.last = max(f.last, seq)
-		// An entry that is replaced during a listing moves to the end, so only the end proves that one is missing.
-		f.advance(jsclient.Remaining(m.Reply) == 0 && seq == f.last)
+		f.gap, f.last = f.gap || seq != f.last+1, seq
+		return f.advance(ctx, jsclient.Remaining(m.Reply) == 0)
 	case c.Over || m.Header.Get("Nats-Consumer-Stalled") != "": // a message or our flow control response was lost
 		c.Over = true
-	default: // a heartbeat: the consumer has sent everything
-		f.advance(true)
+		return nil
+	default: // a heartbeat; the stream's last message may have been removed before it was sent
+		f.gap = true
+		return f.advance(ctx, true)
 	}
 }
 
@@ -199,20 +204,39 @@ func (f *indexFollower) report(m *nats.Msg, seq uint64) {
 	}
 }
 
-// advance publishes the follower's progress. The first time that a consumer is at the end of the stream, advance
-// reports the removal of the entries that the consumer did not return.
-func (f *indexFollower) advance(atEnd bool) {
-	if atEnd && !f.listed {
-		f.listed = true
-		for key, e := range f.entries {
-			if e.listing != f.listing {
-				delete(f.entries, key)
-				f.change(e.id, nil)
-			}
+// advance publishes the follower's progress if it has caught up. idle means that the consumer had nothing more to send.
+func (f *indexFollower) advance(ctx context.Context, idle bool) (err error) {
+	if f.gap && f.last >= f.target {
+		if _, f.target, err = f.j.jet.Bounds(ctx, streamIndex); err != nil {
+			return err
 		}
-		f.ready()
+		f.gap = false
 	}
-	if f.listed {
-		f.progress.set(f, f.last+1)
+	if idle && f.last < f.target { // the stream may end with removed messages
+		_, err = f.j.jet.GetFromLeader(ctx, streamIndex, fmt.Sprintf(`"seq":%d,"next_by_subj":%q`, f.last+1, indexPrefix+"*"))
+		if !errors.Is(stream.KindOf(err), ErrNotFound) {
+			return err
+		}
+		f.last, f.gap = f.target, false
 	}
+	if f.last < f.target {
+		return nil
+	}
+	if !f.listed {
+		f.finishListing()
+	}
+	f.progress.set(f, f.last+1)
+	return nil
+}
+
+// finishListing reports the removal of the entries that the current consumer did not return.
+func (f *indexFollower) finishListing() {
+	f.listed = true
+	for key, e := range f.entries {
+		if e.listing != f.listing {
+			delete(f.entries, key)
+			f.change(e.id, nil)
+		}
+	}
+	f.ready()
 }

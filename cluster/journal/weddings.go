@@ -19,13 +19,6 @@ import (
 )
 
 const (
-	streamWeddings = "WED"
-	streamIndex    = "WEDIX"
-
-	// Each prefix is followed by the key of a wedding; see weddingKey.
-	weddingPrefix = "wed."
-	indexPrefix   = "wedix."
-
 	maxWeddingID    = 300
 	maxWeddingBytes = 512 << 10
 )
@@ -42,16 +35,6 @@ type WeddingStore struct {
 
 // Weddings returns the store of wedding records and their index.
 func (j *Journal) Weddings() *WeddingStore { return &j.weddings }
-
-// weddingStreams returns the definitions of the records' stream and the index stream.
-func weddingStreams(base jetstream.StreamConfig, s sizes) (records, index jetstream.StreamConfig) {
-	base.MaxMsgsPerSubject = 1 // the messages have no ids, so the deduplication window stays empty
-	records, index = base, base
-	records.Name, records.Subjects, records.MaxBytes = streamWeddings, []string{weddingPrefix + "*"}, s.weddings
-	index.Name, index.Subjects, index.MaxBytes = streamIndex, []string{indexPrefix + "*"}, s.index
-	index.AllowMsgTTL = true // for removal markers
-	return records, index
-}
 
 // weddingKey returns the last token of a wedding's subjects. It is a hash, because JetStream keeps every subject in
 // memory, and because a removal marker must not reveal an erased id.
@@ -188,7 +171,7 @@ func (s *WeddingStore) Delete(ctx context.Context, id string) error {
 	return s.fail("deleting", id, s.remove(ctx, weddingKey(id), s.j.remove))
 }
 
-// Erase is like Delete, but also overwrites the record and the entry on disk.
+// Erase is like Delete, but also overwrites the current record and entry on disk. For earlier revisions, see Scrub.
 func (s *WeddingStore) Erase(ctx context.Context, id string) error {
 	return s.fail("erasing", id, s.remove(ctx, weddingKey(id), func(ctx context.Context, name string, seq uint64) error {
 		return s.j.removeAs(ctx, name, seq, overwrite)
@@ -211,10 +194,7 @@ func (s *WeddingStore) remove(ctx context.Context, key string, remove func(ctx c
 	if err := empty(streamIndex, indexPrefix+key); err != nil {
 		return err
 	}
-	if _, _, err := s.write(ctx, indexPrefix+key, nats.Header{jetstream.MsgTTLHeader: {removalMarkerAge.String()}}, nil); err != nil {
-		return err
-	}
-	if err := s.j.syncStream(ctx, streamIndex, disksync.All); err != nil {
+	if err := s.markRemoved(ctx, key); err != nil {
 		return err
 	}
 	if err := empty(streamWeddings, weddingPrefix+key); err != nil {
@@ -224,22 +204,38 @@ func (s *WeddingStore) remove(ctx context.Context, key string, remove func(ctx c
 	return s.j.syncStream(ctx, streamWeddings, disksync.All)
 }
 
-// Scrub is called after records were rewritten without a person's data. As in the other streams, a replaced revision
-// stays on disk until JetStream rewrites its file.
+// markRemoved writes the empty message from which followers learn of a removal, even if the index is full.
+func (s *WeddingStore) markRemoved(ctx context.Context, key string) error {
+	header := nats.Header{jetstream.MsgTTLHeader: {removalMarkerAge.String()}}
+	_, _, err := s.write(ctx, indexPrefix+key, header, nil)
+	if errors.Is(stream.KindOf(err), ErrFull) {
+		if err = s.j.enlarge(ctx, streamIndex, entryOverhead); err == nil {
+			_, _, err = s.write(ctx, indexPrefix+key, header, nil)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return s.j.syncStream(ctx, streamIndex, disksync.All)
+}
+
+// Scrub completes the rewriting of records without a person's data: it returns when the new revisions are on disk. It
+// cannot overwrite the replaced revisions. As in the buckets, they are unreadable and absent from backups, but stay in
+// their file until JetStream rewrites it.
 func (s *WeddingStore) Scrub(ctx context.Context) error {
 	return s.j.fail("scrubbing the weddings", s.j.syncStream(ctx, streamWeddings, disksync.All))
 }
 
 // eachPage is the number of records that Each holds in memory.
-const eachPage = 64
+const eachPage = 256
 
-// Each calls do for every record, and stops at its first error. do may use the store. Each visits every wedding that
-// exists throughout the call at least once; it may visit a wedding again that is saved in the meantime.
+// Each calls do for every record, and stops at its first error. do may use the store. Each visits no wedding twice,
+// and misses none that exists throughout the call.
 func (s *WeddingStore) Each(ctx context.Context, do func(id string, data []byte) error) error {
+	visited := map[string]bool{} // a record that is saved meanwhile moves to the end
 	for after := uint64(0); ; {
-		var page []*jetstream.RawStreamMsg
-		err := s.j.jet.Scan(ctx, streamWeddings, weddingPrefix+"*", after, eachPage, func(m *jetstream.RawStreamMsg) { page = append(page, m) })
-		if err != nil || len(page) == 0 {
+		page, err := s.page(ctx, after)
+		if err != nil {
 			return s.j.fail("reading the weddings", err)
 		}
 		for _, m := range page {
@@ -247,9 +243,26 @@ func (s *WeddingStore) Each(ctx context.Context, do func(id string, data []byte)
 			id, data, err := decodeWedding(m.Data)
 			if err != nil {
 				s.j.logUndecodable(streamWeddings, m.Sequence, m.Subject, err)
-			} else if err := do(id, data); err != nil {
-				return err
+			} else if !visited[id] {
+				visited[id] = true
+				if err := do(id, data); err != nil {
+					return err
+				}
 			}
 		}
+		if len(page) < eachPage {
+			return nil
+		}
 	}
+}
+
+// page returns the records after a sequence. It returns fewer than eachPage only at the end of the stream.
+func (s *WeddingStore) page(ctx context.Context, after uint64) (page []*jetstream.RawStreamMsg, err error) {
+	add := func(m *jetstream.RawStreamMsg) { page = append(page, m) }
+	// With any filter but ">", the server counts the remaining subjects for every request.
+	n, last, err := s.j.jet.ScanReplica(ctx, streamWeddings, ">", after, eachPage, add)
+	if err == nil && n < eachPage { // the replica may be lagging
+		err = s.j.jet.Scan(ctx, streamWeddings, weddingPrefix+"*", max(after, last), eachPage-n, add)
+	}
+	return page, err
 }

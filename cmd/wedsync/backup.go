@@ -68,7 +68,7 @@ func (c logBackupCmd) Run(ctx context.Context, p printer, w world) error {
 		return fmt.Errorf("%w; %s does not contain a usable backup", err, c.To)
 	}
 	var bytes int64
-	for _, s := range m.Streams {
+	for _, s := range m.AllStreams() {
 		bytes += s.Bytes
 	}
 	return p.result(map[string]any{"folder": c.To, "made": m.Made, "online": m.Online, "epoch": m.Epoch, "bytes": bytes},
@@ -189,7 +189,7 @@ func (f *backupFolder) finish(err error) (journal.Manifest, error) {
 	if err != nil {
 		return m, err
 	}
-	for _, s := range m.Streams {
+	for _, s := range m.AllStreams() {
 		sum := f.sums[s.File()]
 		if sum == nil || hex.EncodeToString(sum.Sum(nil)) != s.SHA256 {
 			return m, fmt.Errorf("%s is missing or has the wrong checksum; run the backup again", s.File())

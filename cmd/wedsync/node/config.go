@@ -110,17 +110,18 @@ type WSConfig struct {
 
 // LogConfig configures the log, which stores events, pending deliveries, dead letters and records.
 type LogConfig struct {
-	URL         string        `koanf:"url"`        // external NATS server with JetStream; empty uses the embedded server
-	Shards      int           `koanf:"shards"`     // fixed when the log is created
-	SyncAlways  bool          `koanf:"syncAlways"` // sync to disk before responding; default true, see [Config.WithDefaults]
-	EventAge    time.Duration `koanf:"eventAge"`
-	MaxStore    Size          `koanf:"maxStore"` // total size limit; 0 derives it from the disk size
-	EventBytes  Size          `koanf:"eventBytes"`
-	WorkBytes   Size          `koanf:"workBytes"`
-	RecordBytes Size          `koanf:"recordBytes"`
-	DeadBytes   Size          `koanf:"deadBytes"`
-	SeenBytes   Size          `koanf:"seenBytes"`   // webhook IDs, stored for eight days
-	AnswerBytes Size          `koanf:"answerBytes"` // responses to requests with an Idempotency-Key, stored for a day
+	URL          string        `koanf:"url"`        // external NATS server with JetStream; empty uses the embedded server
+	Shards       int           `koanf:"shards"`     // fixed when the log is created
+	SyncAlways   bool          `koanf:"syncAlways"` // sync to disk before responding; default true, see [Config.WithDefaults]
+	EventAge     time.Duration `koanf:"eventAge"`
+	MaxStore     Size          `koanf:"maxStore"` // total size limit; 0 derives it from the disk size
+	EventBytes   Size          `koanf:"eventBytes"`
+	WorkBytes    Size          `koanf:"workBytes"`
+	RecordBytes  Size          `koanf:"recordBytes"`
+	DeadBytes    Size          `koanf:"deadBytes"`
+	SeenBytes    Size          `koanf:"seenBytes"`    // webhook IDs, stored for eight days
+	WeddingBytes Size          `koanf:"weddingBytes"` // the weddings' current facts
+	AnswerBytes  Size          `koanf:"answerBytes"`  // responses to requests with an Idempotency-Key, stored for a day
 	// AwaitRestore makes a node of a new cluster wait for "wedsync log restore" instead of creating an empty log.
 	AwaitRestore bool `koanf:"awaitRestore"`
 

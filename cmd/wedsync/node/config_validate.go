@@ -224,6 +224,7 @@ func (c LogConfig) validate(v *validator) {
 	v.storeSize("log.deadBytes", c.DeadBytes)
 	v.storeSize("log.seenBytes", c.SeenBytes)
 	v.storeSize("log.answerBytes", c.AnswerBytes)
+	v.storeSize("log.weddingBytes", c.WeddingBytes)
 }
 
 // clusterName restricts the name of a ClickHouse cluster to characters that are safe in SQL without escaping.

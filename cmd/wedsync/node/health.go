@@ -102,5 +102,6 @@ func (n *Node) filling(ctx context.Context) (all []alerts.Filling) {
 func partNames() map[string]string {
 	return map[string]string{
 		"work": "pending deliveries", "dead": "dead letters", "config": "the configuration", "seen": "webhook IDs", "answers": "idempotent responses",
+		"wedding-index": "the index of weddings",
 	}
 }

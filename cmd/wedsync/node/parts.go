@@ -69,7 +69,7 @@ func (n *Node) logConfig() journal.Config {
 		Node: n.cfg.Node.Name, URL: n.cfg.Log.URL, Shards: n.cfg.Log.Shards, SyncAlways: n.cfg.Log.SyncAlways,
 		EventAge: n.cfg.Log.EventAge, MaxStore: int64(n.cfg.Log.MaxStore), EventBytes: int64(n.cfg.Log.EventBytes),
 		WorkBytes: int64(n.cfg.Log.WorkBytes), RecordBytes: int64(n.cfg.Log.RecordBytes), DeadBytes: int64(n.cfg.Log.DeadBytes),
-		SeenBytes: int64(n.cfg.Log.SeenBytes), AnswerBytes: int64(n.cfg.Log.AnswerBytes),
+		SeenBytes: int64(n.cfg.Log.SeenBytes), AnswerBytes: int64(n.cfg.Log.AnswerBytes), WeddingBytes: int64(n.cfg.Log.WeddingBytes),
 		Logger: n.part("journal"), Metrics: n.Metrics,
 	}
 	if n.ring != nil {

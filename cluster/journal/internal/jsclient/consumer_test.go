@@ -12,7 +12,10 @@ func FuzzSequences(f *testing.F) {
 	f.Add("$JS.ACK.dom.acc.EV.route_1.1.42.7.1700000000000000000.3.rnd")
 	f.Add("$JS.ACK.EV.route_1.1.x.7.1700000000000000000.3")
 	f.Add("")
-	f.Fuzz(func(_ *testing.T, reply string) { jsclient.Sequences(reply) })
+	f.Fuzz(func(_ *testing.T, reply string) {
+		jsclient.Sequences(reply)
+		jsclient.Remaining(reply)
+	})
 }
 
 func TestSequences(t *testing.T) {

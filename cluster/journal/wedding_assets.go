@@ -1,0 +1,81 @@
+package journal
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/natsserver"
+)
+
+const (
+	streamWeddings = "WED"
+	streamIndex    = "WEDIX"
+
+	// Each prefix is followed by the key of a wedding; see weddingKey.
+	weddingPrefix = "wed."
+	indexPrefix   = "wedix."
+
+	// indexShare is the size of the records' stream divided by the size of the index stream.
+	indexShare = 16
+)
+
+// weddingStreams returns the names of the streams of the WeddingStore. The logs and backups of earlier releases lack
+// them. A backup copies them in this order, so that every indexed wedding has a record.
+func weddingStreams() []string { return []string{streamIndex, streamWeddings} }
+
+// weddingConfigs returns the definitions of the records' stream and the index stream.
+func weddingConfigs(base jetstream.StreamConfig, s sizes) (records, index jetstream.StreamConfig) {
+	base.MaxMsgsPerSubject = 1 // the messages have no ids, so the deduplication window stays empty
+	records, index = base, base
+	records.Name, records.Subjects, records.MaxBytes = streamWeddings, []string{weddingPrefix + "*"}, s.weddings
+	index.Name, index.Subjects, index.MaxBytes = streamIndex, []string{indexPrefix + "*"}, s.index
+	index.AllowMsgTTL = true // for removal markers
+	return records, index
+}
+
+// addStream creates a stream in a cluster of an earlier release. It leaves the other streams and the marker's version
+// alone, so the nodes of that release notice nothing. The number of replicas comes from the event stream, because an
+// edge node's configuration does not say.
+func (j *Journal) addStream(ctx context.Context, c jetstream.StreamConfig) (jetstream.Stream, error) {
+	c.Replicas = j.streams[streamEvents].CachedInfo().Config.Replicas
+	return j.js.CreateStream(ctx, c)
+}
+
+// useWeddingStreams opens those streams of the WeddingStore that exist.
+func (j *Journal) useWeddingStreams(ctx context.Context) error {
+	for _, name := range weddingStreams() {
+		switch s, err := j.js.Stream(ctx, name); {
+		case err == nil:
+			j.use(s)
+		case !errors.Is(err, jetstream.ErrStreamNotFound):
+			return j.storeError(fmt.Errorf("stream %s: %w", name, err))
+		}
+	}
+	return nil
+}
+
+// tuneEvery is how often tuneWeddingStreams looks for a replica that the server has just created or restored.
+const tuneEvery = 200 * time.Millisecond
+
+// tuneWeddingStreams keeps the embedded server's wedding streams tuned for random access, until the log is closed.
+func (j *Journal) tuneWeddingStreams() {
+	tick := time.NewTicker(tuneEvery)
+	defer tick.Stop()
+	for {
+		for _, name := range weddingStreams() {
+			if err := natsserver.TuneForRandomAccess(j.server, name); err != nil {
+				j.log.Error().Err(err).Msg("reading and saving weddings will need more time and memory; please report this as a bug")
+				return
+			}
+		}
+		select {
+		case <-tick.C:
+		case <-j.closed:
+			return
+		}
+	}
+}

@@ -1,0 +1,22 @@
+package journal
+
+import "context"
+
+// DropWeddingStreams makes the log look like that of an earlier release.
+func DropWeddingStreams(ctx context.Context, j *Journal) error {
+	for _, name := range weddingStreams() {
+		if err := j.js.DeleteStream(ctx, name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// DropEntry removes a wedding's entry or removal marker without notice, as the expiry of a marker does.
+func DropEntry(ctx context.Context, j *Journal, id string) error {
+	seq, err := j.jet.Newest(ctx, streamIndex, indexPrefix+weddingKey(id))
+	if err != nil {
+		return err
+	}
+	return j.remove(ctx, streamIndex, seq)
+}
