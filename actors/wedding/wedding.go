@@ -229,6 +229,9 @@ func (w *Wedding) Summary(s *Statement) *event.WeddingSummary {
 	}
 	for _, stated := range s.Facts {
 		current := w.Facts[stated.Name].Current()
+		if start := w.claimOf(FactStart); stated.Name == FactEnd && start.Stamp.After(current.Stamp) { // the end follows the start
+			current = Claim{Value: sum.End, Stamp: start.Stamp}
+		}
 		if f, ok := fieldOf(stated.Name); ok && current.Stamp.After(stated.Stamp) && !Same(f.fact, current.Value, stated.Value) {
 			sum.Outdated = append(sum.Outdated, f.name)
 		}
