@@ -18,8 +18,8 @@ import (
 //
 // All invitations that one integration sends for one wedding have the same UID; see uid.
 //
-// Sequence is the payload's "sequence" field if present. Otherwise it is derived from the time, which increases
-// on every node. Calendars need only a higher number, not a consecutive one (RFC 5546, 2.1.4). A publisher
+// Sequence is the payload's "sequence" field if present. Otherwise it is derived from the time of the wedding's
+// last change, or of the event. Calendars need only a higher number, not a consecutive one (RFC 5546, 2.1.4). A publisher
 // that sets "sequence" must set it in every event, because its numbers are lower than the time-based ones.
 type invitation struct {
 	Method      string    `json:"method"` // REQUEST or CANCEL
@@ -39,22 +39,40 @@ const defaultDuration = time.Hour
 
 // invite returns the invitation for an event, or nil if the event does not affect calendars.
 func invite(ev *event.Event, n *notice, p payload) (*invitation, error) {
-	i := &invitation{Method: string(ics.MethodRequest)}
-	switch ev.Type {
-	case TypeWeddingCancelled:
-		i.Method = string(ics.MethodCancel)
-	case TypeBookingCancelled: // withdraws the entry that booking.confirmed created
-		if weddingOf(ev, p) == "" {
-			return nil, nil
-		}
-		i.Method = string(ics.MethodCancel)
-	case TypeWeddingDateChanged:
-	case TypeTimelineUpdated, TypeBookingConfirmed:
-		if !p.has(fieldCeremonyTime) {
-			return nil, nil
-		}
-	default:
+	w, required := ev.Current, requiresInvitation(ev, p)
+	switch {
+	case w == nil && required:
+		return newInvitation(ev, n, p, ev.Type == TypeWeddingCancelled || ev.Type == TypeBookingCancelled)
+	case w == nil || !affectsCalendar(ev, p):
 		return nil, nil
+	}
+	i, err := newInvitation(ev, n, p.forCalendar(w), w.Cancelled || w.Withdrawn)
+	switch {
+	case err != nil && !required: // the mail is useful without it
+		return nil, nil
+	case err == nil && len(w.Outdated) > 0: // the notice has old values
+		i.Description = ""
+	}
+	return i, err
+}
+
+// requiresInvitation reports whether an event needs an invitation even if nothing else is known about its wedding.
+func requiresInvitation(ev *event.Event, p payload) bool {
+	switch ev.Type {
+	case TypeWeddingCancelled, TypeWeddingDateChanged:
+		return true
+	case TypeBookingCancelled: // withdraws the entry that booking.confirmed created
+		return weddingOf(ev, p) != ""
+	case TypeTimelineUpdated, TypeBookingConfirmed:
+		return p.has(fieldCeremonyTime)
+	}
+	return false
+}
+
+func newInvitation(ev *event.Event, n *notice, p payload, cancelled bool) (*invitation, error) {
+	i := &invitation{Method: string(ics.MethodRequest)}
+	if cancelled {
+		i.Method = string(ics.MethodCancel)
 	}
 	id := weddingOf(ev, p)
 	if id == "" {
@@ -80,7 +98,11 @@ func invite(ev *event.Event, n *notice, p payload) (*invitation, error) {
 
 func (i *invitation) sequence(ev *event.Event, p payload) error {
 	n, given, err := p.int(fieldSequence)
-	if !given {
+	switch {
+	case given:
+	case ev.Current != nil && ev.Current.Sequence > 0:
+		n = ev.Current.Sequence
+	default:
 		n = int(ev.AcceptedAt.Sub(sequenceFrom)/(time.Second/4)) & math.MaxInt32
 	}
 	i.Sequence = n
@@ -188,6 +210,9 @@ func nameParameter(a *mail.Address) []ics.PropertyParameter {
 
 // weddingOf returns the ID of the wedding that an event is about, or "".
 func weddingOf(ev *event.Event, p payload) string {
+	if ev.Current != nil && ev.Current.ID != "" {
+		return ev.Current.ID
+	}
 	if ev.WeddingID != "" {
 		return ev.WeddingID
 	}

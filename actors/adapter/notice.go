@@ -65,6 +65,9 @@ func (t *noticeBuilder) build(ev *event.Event) (*notice, payload, error) {
 		n.alert, n.title, n.notes = true, oneLine(status), notesOf(p) // the other fields are meant for programs
 		return n, p, nil
 	}
+	if w := ev.Current; w != nil && w.Couple != "" {
+		p.complete(fieldCoupleName, w.Couple, w)
+	}
 	about := []string{fieldCoupleName, fieldCoupleID}
 	if ev.Type == event.OutageStarted || ev.Type == event.OutageEnded {
 		about = []string{fieldSystem}
