@@ -3,6 +3,7 @@ package actors_test
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -72,7 +73,7 @@ func TestBackfill(t *testing.T) {
 	}
 }
 
-// Backfills and replays skip an event if the recipient has since received a newer update on the same subject.
+// Backfills and replays skip an event if the recipient has since received newer values of everything in it.
 func TestResendSkipsSupersededEvents(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
@@ -83,7 +84,7 @@ func TestResendSkipsSupersededEvents(t *testing.T) {
 		at := begin.Add(time.Duration(age) * time.Minute)
 		_, err := n.journal.Append(t.Context(), &event.Event{
 			V: event.Version, ID: id, Channel: "supplier:dashboard:crm:a", Type: "timeline.updated", Source: "api", WeddingID: "c1",
-			Payload: json.RawMessage(`{"coupleId":"c1","ceremonyTime":"2027-09-04T16:00:00+02:00","notes":"` + id + `"}`), OccurredAt: at, AcceptedAt: at,
+			Payload: json.RawMessage(fmt.Sprintf(`{"coupleId":"c1","ceremonyTime":"2027-09-04T1%d:00:00+02:00","notes":%q}`, age, id)), OccurredAt: at, AcceptedAt: at,
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -98,6 +99,7 @@ func TestResendSkipsSupersededEvents(t *testing.T) {
 		t.Errorf("before anything newer: %+v, %v", part, err)
 	}
 	move("third", 4)
+	s.wait(t, 3)
 	if part, err := n.Backfill(t.Context(), "crm", actors.Backfill{Run: "r2", Since: begin, Until: until}); err != nil || part.Sent != 0 || part.Superseded != 2 {
 		t.Errorf("after something newer: %+v, %v", part, err)
 	}

@@ -91,7 +91,7 @@ func TestRestartsAreCountedByKind(t *testing.T) {
 	n.awaitActor("the integration's restart", actors.ActorQuery{Kind: "integration"}, restarted)
 	n.BreakShard(0)
 	n.awaitActor("the shard's restart", actors.ActorQuery{Kind: "shard"}, restarted)
-	if got, want := n.restartsByKind(), map[string]float64{"host": 0, "shard": 1, "integration": 1, "channel": 0}; !maps.Equal(got, want) {
+	if got, want := n.restartsByKind(), map[string]float64{"host": 0, "shard": 1, "integration": 1, "channel": 0, "wedding": 0}; !maps.Equal(got, want) {
 		t.Errorf("restarts: %v, want %v", got, want)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// A late event is skipped if the studio already has a newer update on the same subject.
+// A late event is skipped if the studio already has newer values of everything in it.
 func TestLateEventsDoNotUndo(t *testing.T) {
 	t.Parallel()
 	n, s := start(t), newSink(t)
@@ -35,7 +35,7 @@ func TestLateEventsDoNotUndo(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	superseded := map[string]bool{"late": true, "late-timeline": true}
+	superseded := map[string]bool{"late": true, "late-timeline": true, "by-another-clock": true}
 	for _, r := range n.results(8) {
 		want := event.Result{Outcome: event.Delivered}
 		if superseded[r.EventID] {
@@ -45,7 +45,7 @@ func TestLateEventsDoNotUndo(t *testing.T) {
 			t.Errorf("%s ended %+v, want %+v", r.EventID, *r.Result, want)
 		}
 	}
-	if got := len(s.receipts()); got != 6 {
-		t.Errorf("%d calls, want 6", got)
+	if got := len(s.receipts()); got != 5 {
+		t.Errorf("%d calls, want 5", got)
 	}
 }

@@ -36,7 +36,7 @@ type Event struct {
 	Via           []string        `json:"via,omitempty"`           // integrations whose deliveries caused the event, oldest first; one per hop
 
 	// Author is the owner for whom the sender speaks, such as supplierId=42 or coupleId=c1; see also AuthorChannel. It is
-	// set only for events about a wedding, and not for those from the product itself or from an integration.
+	// set only for events about a wedding, and not for those from the product itself or from an integration without an owner.
 	Author map[string]string `json:"author,omitempty"`
 	Origin *Origin           `json:"origin,omitempty"` // set if an integration forwarded an event about a wedding
 

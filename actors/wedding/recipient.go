@@ -36,10 +36,11 @@ type Held struct {
 
 // Pending is an event whose delivery to a recipient has not finished.
 type Pending struct {
-	Stamp event.Stamp `json:"s"`
-	Facts []string    `json:"facts"`
-	Open  bool        `json:"open,omitempty"`  // an attempt may be in flight
-	Raced bool        `json:"raced,omitempty"` // while it was open, another delivery arrived
+	Stamp  event.Stamp `json:"s"`
+	Facts  []string    `json:"facts"`
+	Values []string    `json:"values"`          // a hash for each fact
+	Open   bool        `json:"open,omitempty"`  // an attempt may be in flight
+	Raced  bool        `json:"raced,omitempty"` // while it was open, another delivery arrived
 }
 
 // Failure describes an event that was dead-lettered or skipped for a recipient.
@@ -107,7 +108,7 @@ func (r *Recipient) Expect(c event.Content) *Pending {
 	}
 	p := &Pending{Stamp: stamp}
 	for _, f := range c.Facts {
-		p.Facts = append(p.Facts, f.Name)
+		p.Facts, p.Values = append(p.Facts, f.Name), append(p.Values, hash(f.Value))
 	}
 	r.Pending = append(r.Pending, p)
 	return p
@@ -143,25 +144,28 @@ func (r *Recipient) Superseded(c event.Content) bool {
 
 func isDetail(name string) bool { return strings.HasPrefix(name, detailPrefix) }
 
-// Replaced is the test of Superseded for an event that is about to be sent again. It also accepts later events that
-// are still pending or that restate a value. It ignores the events that follow c in the log and precede position
-// resentUpTo, because they are sent again too.
+// Replaced is like Superseded, for an event that is about to be sent again. It also counts the later events that are
+// still pending, and a later event that says exactly the same. It ignores the events that follow c in the log and
+// precede position resentUpTo, because they are sent again too.
 func (r *Recipient) Replaced(c event.Content, resentUpTo uint64) bool {
-	replaced := false
+	outdated, repeated := false, true
 	for _, f := range c.Facts {
 		later := func(s event.Stamp) bool {
 			return s.After(f.Stamp) && !samePublish(s, f.Stamp) && (s.Seq < f.Stamp.Seq || s.Seq >= resentUpTo)
 		}
 		held, ok := r.Holds[f.Name]
-		switch {
-		case ok && later(held.Stamp),
-			slices.ContainsFunc(r.Pending, func(p *Pending) bool { return later(p.Stamp) && slices.Contains(p.Facts, f.Name) }):
-			replaced = replaced || !isDetail(f.Name) && f.Name != FactCouple
-		case !ok || !Same(f.Name, held.Value, f.Value):
+		newer, same := ok && later(held.Stamp), ok && Same(f.Name, held.Value, f.Value)
+		for _, p := range r.Pending {
+			if at := slices.Index(p.Facts, f.Name); at >= 0 && later(p.Stamp) && (!newer || p.Stamp.After(held.Stamp)) {
+				newer, same, held.Stamp = true, p.Values[at] == hash(f.Value), p.Stamp
+			}
+		}
+		if !newer && !same {
 			return false
 		}
+		outdated, repeated = outdated || !same && !isDetail(f.Name), repeated && newer && same
 	}
-	return replaced && !c.Keep
+	return (outdated || repeated) && len(c.Facts) > 0 && !c.Keep
 }
 
 // Has reports whether a delivery has already arrived.
@@ -177,15 +181,18 @@ func (r *Recipient) Stated(c event.Content) {
 }
 
 // Begin notes that an attempt is starting.
-func (r *Recipient) Begin(c event.Content) {
-	p := r.Expect(c)
-	p.Open, p.Raced = true, false
-}
+func (r *Recipient) Begin(c event.Content) { r.setOpen(c, true) }
 
 // Refused notes that the vendor has responded to an attempt without accepting it.
-func (r *Recipient) Refused(c event.Content) {
-	p := r.Expect(c)
-	p.Open, p.Raced = false, false
+func (r *Recipient) Refused(c event.Content) { r.setOpen(c, false) }
+
+func (r *Recipient) setOpen(c event.Content, open bool) {
+	own := r.Expect(c)
+	for _, p := range r.Pending {
+		if p == own || slices.Contains(c.Events, p.Stamp.Seq) { // a digest has several
+			p.Open, p.Raced = open, false
+		}
+	}
 }
 
 // Skip finishes a superseded delivery. If an earlier attempt may have arrived after the newer values, they are owed,

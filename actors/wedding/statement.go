@@ -45,8 +45,11 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 	}
 	s.Supplier, _ = readText(payload["supplierId"])
 	s.readStatus(ev.Type, payload)
+	hasPlace := payload["venue"] != nil
 	for _, f := range fields {
-		s.readField(f, payload)
+		if f.fact != FactRoom || hasPlace || isUpdate(ev.Type) { // any other room may be a hotel room or a chat room
+			s.readField(f, payload)
+		}
 	}
 	for i, f := range s.Facts {
 		if !Owns(owners, f.Name, s.Source) {

@@ -81,7 +81,7 @@ func dayOf(m event.Moment) time.Time {
 const noticeBefore = 12 * time.Hour
 
 // Urgent reports whether a change must not be held until the given time, because that is less than 12 hours before
-// the wedding or later. If the change moves the wedding, the old date counts too.
+// the wedding or later, and the wedding is not over. If the change moves the wedding, the old date counts too.
 func Urgent(s *event.WeddingSummary, heldUntil, now time.Time) bool {
 	starts := []string{s.Start}
 	for _, c := range s.Changes {
@@ -91,6 +91,10 @@ func Urgent(s *event.WeddingSummary, heldUntil, now time.Time) bool {
 	}
 	return slices.ContainsFunc(starts, func(text string) bool {
 		start := moment(text)
-		return now.Before(start.Add(24*time.Hour)) && heldUntil.After(start.Add(-noticeBefore))
+		over := start.Add(6 * time.Hour) // unless its end is later
+		if start.AllDay {
+			over = start.Add(36 * time.Hour) // in any time zone
+		}
+		return (now.Before(over) || now.Before(moment(s.End).Time) && text == s.Start) && heldUntil.After(start.Add(-noticeBefore))
 	})
 }

@@ -30,7 +30,7 @@ type Draft struct {
 	TraceParent string
 	// WeddingID identifies the wedding. It defaults to the payload's weddingId, and then to its coupleId.
 	WeddingID string
-	// Author determines for whom the sender speaks. It is nil for the product itself and for webhooks.
+	// Author determines for whom the sender speaks. It is nil for the product itself.
 	Author Author
 }
 

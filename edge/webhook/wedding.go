@@ -24,3 +24,9 @@ func weddingOf(in event.Integration, channel string, m *adapter.Message) string 
 	ev := event.Event{Channel: channel, WeddingID: cmp.Or(in.Owner["weddingId"], in.Owner["coupleId"])}
 	return ev.Wedding(captured)
 }
+
+// owner is the author of an integration's events, even after the integration has been deleted.
+type owner map[string]string
+
+// Author implements [ingest.Author].
+func (o owner) Author(string, []string) map[string]string { return o }

@@ -28,14 +28,13 @@ func (s *Service) Statement(ev *event.Event) *wedding.Statement {
 		st.Source, st.Author = ev.Origin.Source, ev.Origin.Author
 	case strings.HasPrefix(ev.Source, event.IntegrationSource):
 		return nil // an owner's mapping may have rewritten it
-	case fromWebhook:
-		st.Author = wedding.Owner{"integration": integration} // a deleted integration is a stranger
+	case fromWebhook && ev.Author == nil: // the edge sets no author if only a mapping finds the wedding
 		if entry, ok := s.Registry.Lookup(integration); ok {
 			st.Author = entry.Integration.Owner
 		}
 	case len(ev.Author) == 1 && ev.Author[event.AuthorChannel] != "",
 		ev.Author == nil && strings.HasPrefix(ev.Source, "client:"),
-		ev.Author == nil && vars != nil && ev.Wedding(nil) == "": // the edge sets no author if only a mapping finds the wedding
+		ev.Author == nil && vars != nil && ev.Wedding(nil) == "":
 		st.Author = channelAuthor(ev, owner, vars)
 	case ev.Author != nil && ev.Source == "api":
 		st.Source += ":" + st.Author.String()
