@@ -170,7 +170,7 @@ func (w *Wedding) conflict(name string) (Conflict, bool) {
 		other, kind = w.Facts[FactCapacity].Current(), OverCapacity
 	case f.Dissent != nil && f.Dissent.Stamp.After(current.Stamp) && !Same(name, f.Dissent.Value, current.Value):
 		other, kind = *f.Dissent, Disputed
-	case other.Value == "" || other.Source == current.Source:
+	case other.Value == "" || other.Source == current.Source || other.Source == ImportSource:
 		return Conflict{}, false
 	}
 	at := current.Stamp

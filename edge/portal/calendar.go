@@ -32,7 +32,12 @@ func (p *Portal) showCalendar(w http.ResponseWriter, v *visit) {
 		p.fail(w, v, err)
 		return
 	}
-	p.show(w, v, v.calendarTitle, calendarPath, calendarPage(v, c, v.Host+"/portal/calendars/"+ownerID(c.Owner)+"."+c.Secret+".ics"))
+	all, err := p.cfg.Calendars.weddingsOf(v.Context(), c, nil)
+	if err != nil {
+		p.fail(w, v, err)
+		return
+	}
+	p.show(w, v, v.calendarTitle, calendarPath, calendarPage(v, all, v.Host+"/portal/calendars/"+ownerID(c.Owner)+"."+c.Secret+".ics"))
 }
 
 // schemeOf returns the URL scheme that the browser used.
@@ -66,11 +71,14 @@ func (p *Portal) serveCalendar(w http.ResponseWriter, r *http.Request) {
 		problem.Write(w, r, problem.New(problem.NotFound, "this calendar link is not valid; get the current link from the portal's calendar page"))
 		return
 	}
+	var text string
+	if err == nil {
+		text, err = p.cfg.Calendars.feed(r.Context(), id, c)
+	}
 	if err != nil {
 		problem.Write(w, r, problem.New(problem.LogUnavailable, "the event log is unavailable; try again later").After(time.Minute).Because(err))
 		return
 	}
-	text := c.ics(id)
 	w.Header().Set("Content-Type", "text/calendar; charset=utf-8")
 	w.Header().Set("Cache-Control", "private, max-age=300")
 	w.Header().Set("ETag", `"`+hashOf(text)+`"`)

@@ -1,14 +1,19 @@
 package portal_test
 
 import (
+	"encoding/json"
+	"fmt"
 	"net/http"
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	ics "github.com/arran4/golang-ical"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // calendarAddress extracts the feed's path from the calendar page.
@@ -38,9 +43,9 @@ func (b *browser) followed(path string) map[string]*ics.VEvent {
 func TestCalendarFeedTracksWeddingChanges(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	n.publish(t, "42", "booking.confirmed", `{"coupleId":"c1","coupleName":"Amélie & Jonas; \"the ones\", née Dupont-Müller von Hohenstein","venue":"Château de Vaux, Orangerie","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
-	n.publish(t, "42", "timeline.updated", `{"coupleId":7,"coupleName":"Ada & Bo","weddingDate":"2027-07-03"}`)
-	n.publish(t, "77", "timeline.updated", `{"coupleId":"c9","coupleName":"Others","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
+	n.state(t, nil, "supplier:dashboard:42", "booking.confirmed", `{"coupleId":"c1","coupleName":"Amélie & Jonas; \"the ones\", née Dupont-Müller von Hohenstein","venue":"Château de Vaux, Orangerie","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
+	n.state(t, nil, "supplier:dashboard:42", "timeline.updated", `{"coupleId":7,"coupleName":"Ada & Bo","weddingDate":"2027-07-03"}`)
+	n.state(t, nil, "supplier:dashboard:77", "timeline.updated", `{"coupleId":"c9","coupleName":"Others","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
 	alice, program := n.visitor(t, "42", `,"name":"Planner"`), n.browser(t)
 	page := alice.get("/portal/calendar")
 	page.shows(t, "Ada &amp; Bo", "Château de Vaux, Orangerie", "webcal://")
@@ -58,8 +63,8 @@ func TestCalendarFeedTracksWeddingChanges(t *testing.T) {
 	}
 	id, sequence := all[long].Id(), all[long].GetProperty(ics.ComponentPropertySequence).Value
 
-	n.publish(t, "42", "wedding.date_changed", `{"coupleId":"c1","ceremonyTime":"2027-09-04T15:30:00+02:00","endTime":"2027-09-04T23:00:00+02:00"}`)
-	n.publish(t, "42", "wedding.cancelled", `{"coupleId":7}`)
+	n.state(t, nil, "supplier:dashboard:42", "wedding.date_changed", `{"coupleId":"c1","ceremonyTime":"2027-09-04T15:30:00+02:00","endTime":"2027-09-04T23:00:00+02:00"}`)
+	n.state(t, nil, "supplier:dashboard:42", "wedding.cancelled", `{"coupleId":7}`)
 	all = program.followed(address)
 	moved := all[long]
 	if moved.Id() != id || moved.GetProperty(ics.ComponentPropertySequence).Value <= sequence || moved.GetProperty(ics.ComponentPropertyDtEnd).Value != "20270904T210000Z" {
@@ -77,28 +82,117 @@ func TestCalendarFeedTracksWeddingChanges(t *testing.T) {
 	}
 }
 
-func TestErasureRemovesWeddingFromCalendars(t *testing.T) {
+// state publishes an event as an owner, or as the product if author is nil. It waits until the event has been routed.
+func (n *node) state(t *testing.T, author wedding.Owner, channel, kind, payload string) {
+	t.Helper()
+	n.stateAt(t, time.Now(), author, channel, kind, payload)
+}
+
+func (n *node) stateAt(t *testing.T, at time.Time, author wedding.Owner, channel, kind, payload string) {
+	t.Helper()
+	publish := func(channel, kind, payload string, author wedding.Owner) {
+		_, err := n.journal.Append(t.Context(), &event.Event{
+			V: event.Version, ID: fmt.Sprint("e", n.events.Add(1)), Type: kind, Channel: channel, Payload: json.RawMessage(payload),
+			Source: "api", Author: author, OccurredAt: at, AcceptedAt: time.Now(),
+		})
+		must(t, err)
+	}
+	publish(channel, kind, payload, author)
+	// A channel's events are routed in order. Only the marker's own author can see it.
+	marker, owner := fmt.Sprint("marker", n.events.Add(1)), wedding.Owner{"markerId": "1"}
+	publish(channel, "timeline.updated", `{"weddingId":"`+marker+`","guestCount":1}`, owner)
+	testkit.Eventually(t, "the event to be routed", func() (error, bool) {
+		_, err := n.engine.Weddings().Get(t.Context(), wedding.PrivateID(marker, owner))
+		return err, err == nil
+	})
+}
+
+// entry returns the given properties of a feed's entry, separated by spaces.
+func (b *browser) entry(feed, summary string, names ...ics.ComponentProperty) string {
+	b.t.Helper()
+	all := b.followed(feed)
+	if all[summary] == nil {
+		b.t.Fatalf("%q is not in the calendar: %s", summary, b.get(feed).body)
+	}
+	var values []string
+	for _, name := range names {
+		if p := all[summary].GetProperty(name); p != nil {
+			values = append(values, p.Value)
+		}
+	}
+	return strings.Join(values, " ")
+}
+
+func (n *node) coupleVisitor(t *testing.T, id string) *browser {
+	t.Helper()
+	b := n.browser(t)
+	b.enter(n.link(t, `{"owner":{"coupleId":"`+id+`"}}`))
+	return b
+}
+
+func TestCalendarIgnoresLateEventsAndOtherBookings(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	n.publish(t, "42", "timeline.updated", `{"coupleId":"cpl_1","coupleName":"Amélie & Jonas","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
-	alice := n.visitor(t, "42", "")
-	alice.get("/portal/calendar").shows(t, "Amélie")
-	n.publish(t, "42", "timeline.updated", `{"coupleId":"cpl_2","coupleName":"Ada & Bo","ceremonyTime":"2027-06-12T16:00:00+02:00"}`)
-	must(t, n.calendars.ReadAll(t.Context())) // as it does every hour
-	who, err := event.Couple("cpl_2")
-	must(t, err)
-	var told string
-	if count, err := n.calendars.Find(t.Context(), who, false, func(data []byte) { told += string(data) }); err != nil || count != 1 || !strings.Contains(told, "Ada") {
-		t.Errorf("found %d, %s, %v", count, told, err)
+	const band, florist, own = "supplier:dashboard:31", "supplier:dashboard:32", "couple:updates:k7"
+	for _, channel := range []string{own, band, florist} {
+		n.state(t, nil, channel, "booking.confirmed", `{"coupleId":"k7","coupleName":"Uma & Teo","ceremonyTime":"2027-05-08T14:00:00Z"}`)
 	}
-	if count, err := n.calendars.Find(t.Context(), who, true, nil); err != nil || count != 1 {
-		t.Errorf("erased %d, %v", count, err)
+	couple, musician, seller := n.coupleVisitor(t, "k7"), n.visitor(t, "31", ""), n.visitor(t, "32", "")
+	earlier := time.Now().Add(-time.Hour)
+	n.stateAt(t, earlier, nil, band, "timeline.updated", `{"coupleId":"k7","ceremonyTime":"2027-05-08T09:00:00Z"}`)
+	if got := musician.entry(musician.feed(), "Uma & Teo", ics.ComponentPropertyDtStart); got != "20270508T140000Z" {
+		t.Errorf("after a late event, it begins %s", got)
 	}
-	page := alice.get("/portal/calendar")
-	page.shows(t, "Amélie")
-	page.hides(t, "Ada")
-	must(t, n.calendars.End(t.Context(), map[string]string{"supplierId": "42"}))
-	if a := alice.get(calendarAddress.FindStringSubmatch(page.body)[1]); a.status != http.StatusNotFound {
-		t.Errorf("a deleted calendar: %d", a.status)
+
+	n.state(t, nil, own, "booking.cancelled", `{"coupleId":"k7","supplierId":"31"}`)
+	musician.lists(musician.feed(), "Cancelled: Uma & Teo")
+	couple.lists(couple.feed(), "Uma & Teo")
+	seller.lists(seller.feed(), "Uma & Teo")
+
+	n.state(t, nil, own, "wedding.cancelled", `{"coupleId":"k7"}`)
+	n.stateAt(t, earlier, nil, florist, "wedding.date_changed", `{"coupleId":"k7","ceremonyTime":"2027-05-09T09:00:00Z"}`)
+	couple.lists(couple.feed(), "Cancelled: Uma & Teo")
+	seller.lists(seller.feed(), "Cancelled: Uma & Teo")
+}
+
+func TestCalendarShowsStrangerOnlyWhatSheStated(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	const hers = "supplier:dashboard:33"
+	owner := wedding.Owner{"supplierId": "33"}
+	n.state(t, nil, "couple:updates:k8", "timeline.updated", `{"coupleId":"k8","coupleName":"Secret","venue":"Hidden","ceremonyTime":"2027-05-08T14:00:00Z"}`)
+	n.state(t, nil, "supplier:dashboard:34", "timeline.updated", `{"coupleId":"k8"}`)
+	n.state(t, owner, hers, "timeline.updated", `{"coupleId":"k8","coupleName":"Guess","weddingDate":"2027-01-09"}`)
+	stranger := n.visitor(t, "33", channels("supplier:dashboard:34"))
+	feed := stranger.feed()
+	stranger.lists(feed, "Guess")
+	stranger.get("/portal/calendar").hides(t, "Secret", "Hidden")
+	first := stranger.entry(feed, "Guess", ics.ComponentPropertyUniqueId, ics.ComponentPropertySequence)
+
+	// The wedding's own record is older than hers, and so is hers once she has been removed.
+	n.state(t, nil, hers, "note.added", `{"coupleId":"k8"}`)
+	if got := stranger.entry(feed, "Secret", ics.ComponentPropertyUniqueId, ics.ComponentPropertySequence); got < first || got[:24] != first[:24] {
+		t.Errorf("the entry went from %s to %s", first, got)
 	}
+	n.state(t, nil, hers, "timeline.updated", `{"coupleId":"k8","venue":"Elsewhere"}`)
+	second := stranger.entry(feed, "Secret", ics.ComponentPropertyUniqueId, ics.ComponentPropertySequence)
+	must(t, n.engine.Weddings().RemoveParticipant(t.Context(), "k8", "33"))
+	if got := stranger.entry(feed, "Guess", ics.ComponentPropertyUniqueId, ics.ComponentPropertySequence); got != second {
+		t.Errorf("the entry went from %s to %s", second, got)
+	}
+}
+
+func TestPagesNameOnlyOwnWeddings(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.state(t, nil, "supplier:dashboard:35", "timeline.updated", `{"weddingId":"a1","coupleId":"c-35","coupleName":"Known"}`)
+	n.state(t, nil, "couple:updates:c-36", "timeline.updated", `{"coupleName":"Secret"}`)
+	for _, supplier := range []string{"35", "36"} {
+		n.connect(t, "crm"+supplier, supplier)
+		n.addDeadLetter(t, "crm"+supplier, supplier, "e"+supplier, "timeline.updated")
+	}
+	n.visitor(t, "35", "").get("/portal").shows(t, "Known")
+	page := n.visitor(t, "36", "").get("/portal")
+	page.shows(t, "c-36")
+	page.hides(t, "Secret", "Known")
 }

@@ -69,8 +69,9 @@ func (c *Calendars) SetChannels(ctx context.Context, owner map[string]string, pa
 	if err != nil {
 		return err
 	}
-	if _, err := c.update(ctx, ownerID(owner)); err != nil { // the calendar is not served until an update succeeds
-		c.cfg.Logger.Warn().Err(err).Msg("could not update a calendar after a new portal link; retrying when it is requested")
+	_, err = c.change(ctx, ownerID(owner), func(one *calendar) (bool, error) { return c.followGrant(ctx, one) })
+	if err != nil { // every request reads the grant too
+		c.cfg.Logger.Warn().Err(err).Msg("could not update a calendar after a new portal link")
 	}
 	return nil
 }
@@ -129,7 +130,7 @@ func save(ctx context.Context, bucket Codes, key string, data []byte, revision u
 	return bucket.Update(ctx, key, data, revision)
 }
 
-// follow makes the calendar read exactly the given patterns, and drops the weddings that came only from other
+// follow makes the calendar read exactly the given patterns, and drops the old entries that came only from other
 // channels. It reports whether the patterns changed.
 func (c *calendar) follow(patterns []string) bool {
 	var withdrawn []string
@@ -151,30 +152,23 @@ func (c *calendar) follow(patterns []string) bool {
 	return len(withdrawn) > 0 || len(c.Read) != before
 }
 
-// withdraw drops the weddings that none of the remaining patterns reaches.
+// withdraw drops the old entries that none of the remaining patterns reaches.
 func (c *calendar) withdraw(withdrawn, remaining []string) {
-	for id, w := range c.Weddings {
+	granted := matcher(remaining)
+	for id, w := range c.Old {
 		var keep bool
-		if len(w.Channels) == 0 { // stored by an earlier release, and its events have expired
+		if len(w.Channels) == 0 { // stored by the first release
 			keep = len(c.Read) > 0 && !anyHasSegment(withdrawn, id) || anyHasSegment(remaining, id)
 		} else {
-			w.Channels = slices.DeleteFunc(w.Channels, func(channel string) bool { return !anyMatches(remaining, channel) })
+			w.Channels = slices.DeleteFunc(w.Channels, func(channel string) bool { return !granted(channel) })
 			keep = len(w.Channels) > 0
 		}
-		if c.Weddings[id] = w; !keep {
-			delete(c.Weddings, id)
+		if c.Old[id] = w; !keep {
+			delete(c.Old, id)
 		}
 	}
 }
 
 func anyHasSegment(patterns []string, segment string) bool {
 	return slices.ContainsFunc(patterns, func(p string) bool { return slices.Contains(strings.Split(p, ":"), segment) })
-}
-
-func anyMatches(patterns []string, channel string) bool {
-	return slices.ContainsFunc(patterns, func(text string) bool {
-		p, _ := event.ParsePattern(text) // the zero pattern matches nothing
-		_, ok := p.Match(channel)
-		return ok
-	})
 }

@@ -11,10 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 // call makes an API request with the given key, and returns the status and the body.
@@ -47,8 +45,7 @@ func (n *node) admin(t *testing.T, method, path, body string) string {
 func (n *node) wedding(t *testing.T, channel, ids, name string) {
 	t.Helper()
 	payload := fmt.Sprintf(`{%s,"coupleName":%q,"weddingDate":"2027-08-21"}`, ids, name)
-	_, err := n.ingest.Publish(t.Context(), ingest.Draft{Channel: channel, Type: "timeline.updated", Payload: json.RawMessage(payload), Source: event.SystemSource})
-	must(t, err)
+	n.state(t, nil, channel, "timeline.updated", payload)
 }
 
 // feed returns the path of the guest's calendar.
@@ -62,9 +59,10 @@ func (b *browser) feed() string {
 // lists fails unless a feed has exactly the given weddings.
 func (b *browser) lists(feed string, want ...string) {
 	b.t.Helper()
-	if got := slices.Sorted(maps.Keys(b.followed(feed))); !slices.Equal(got, want) {
-		b.t.Errorf("the calendar has %q, want %q", got, want)
-	}
+	testkit.Eventually(b.t, fmt.Sprintf("the calendar to have %q", want), func() ([]string, bool) {
+		got := slices.Sorted(maps.Keys(b.followed(feed)))
+		return got, slices.Equal(got, want)
+	})
 }
 
 // routes fails unless exactly the given patterns are mapped to an integration.
@@ -93,53 +91,6 @@ func (b *browser) connectWebhook(n *node) string {
 	}
 	id, _, _ := strings.Cut(strings.TrimPrefix(a.header.Get("Location"), "/portal/systems/"), "?")
 	return id
-}
-
-// editCalendar rewrites the only stored calendar.
-func (n *node) editCalendar(t *testing.T, edit func(calendar, weddings map[string]any)) {
-	t.Helper()
-	config, stored := n.storedCalendar(t)
-	var c map[string]any
-	must(t, json.Unmarshal(stored.Data, &c))
-	weddings, _ := c["weddings"].(map[string]any)
-	edit(c, weddings)
-	data, err := json.Marshal(c)
-	must(t, err)
-	_, err = config.Put(t.Context(), stored.Key, data)
-	must(t, err)
-}
-
-func (n *node) storedCalendar(t *testing.T) (*journal.Bucket, journal.Value) {
-	t.Helper()
-	config, err := n.journal.KV(t.Context(), "config")
-	must(t, err)
-	all, err := config.List(t.Context(), "portal-calendar.*")
-	if err != nil || len(all) != 1 {
-		t.Fatalf("%d calendars, %v", len(all), err)
-	}
-	return config, all[0]
-}
-
-// downgrade gives the only calendar the form that the first release stored, and adds entries to it.
-func (n *node) downgrade(t *testing.T, more map[string]string) {
-	t.Helper()
-	n.editCalendar(t, func(c, weddings map[string]any) {
-		delete(c, "traced")
-		for _, w := range weddings {
-			entry, _ := w.(map[string]any)
-			delete(entry, "weddingIds")
-			delete(entry, "channels")
-		}
-		for id, name := range more {
-			weddings[id] = map[string]any{"couple": name, "start": "2027-05-01T12:00:00Z", "changed": "2026-12-01T00:00:00Z"}
-		}
-	})
-	config, _ := n.storedCalendar(t)
-	grants, err := config.List(t.Context(), "portal-channels.*")
-	must(t, err)
-	for _, g := range grants {
-		must(t, config.Delete(t.Context(), g.Key))
-	}
 }
 
 func channels(more ...string) string {
@@ -180,26 +131,11 @@ func TestNewestLinkReplacesChannels(t *testing.T) {
 	// The old session cannot bring the channel back.
 	florist.get("/portal/calendar").hides(t, "Withdrawn", "Later")
 	n.routes(t, florist.connectWebhook(n), "couple:updates:k3", "supplier:dashboard:51")
-	baker.lists(baker.feed(), "Later", "Withdrawn")
+	baker.lists(baker.feed(), "Later")
 
 	// A revocation does not make the next link forget the old channels.
 	n.admin(t, "POST", "/api/portal-links/revoke", `{"owner":{"supplierId":"51"}}`)
 	n.link(t, `{"owner":{"supplierId":"51"}}`)
-	n.routes(t, system, "supplier:dashboard:51")
-}
-
-func TestNewestLinkNarrowsCalendarOfFirstRelease(t *testing.T) {
-	t.Parallel()
-	n := start(t)
-	n.wedding(t, "supplier:dashboard:51", `"coupleId":"k1"`, "Own")
-	n.wedding(t, "supplier:dashboard:51", `"coupleId":"k5","supplierId":"60"`, "Foreign")
-	n.wedding(t, "couple:updates:k2", `"weddingId":"w2"`, "Withdrawn")
-	florist := n.visitor(t, "51", channels("couple:updates:k2", "couple:updates:k4"))
-	feed, system := florist.feed(), florist.connectWebhook(n)
-	florist.lists(feed, "Own", "Withdrawn")
-	n.downgrade(t, map[string]string{"k4": "Expired and withdrawn", "k5": "Foreign", "k6": "Expired"})
-	n.link(t, `{"owner":{"supplierId":"51"}}`)
-	florist.lists(feed, "Expired", "Own")
 	n.routes(t, system, "supplier:dashboard:51")
 }
 
@@ -239,79 +175,4 @@ func TestCuttingSupplierOff(t *testing.T) {
 		t.Errorf("integrations: %+v", left)
 	}
 	baker.get("/portal").shows(t)
-}
-
-func TestErasureFindsEveryIDOfWedding(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		name, channel, ids, erase string
-		firstRelease              bool
-	}{
-		{"couple ID", "supplier:dashboard:51", `"weddingId":"w2","coupleId":"k2"`, "k2", false},
-		{"numeric couple ID", "supplier:dashboard:51", `"weddingId":"w2","coupleId":815`, "815", true},
-		{"channel", "couple:updates:k2", `"weddingId":"w2"`, "k2", true},
-		{"wedding ID", "couple:updates:k2", `"weddingId":"w2"`, "w2", false},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			t.Parallel()
-			n := start(t)
-			n.wedding(t, "supplier:dashboard:51", `"coupleId":"k22"`, "Others")
-			n.wedding(t, c.channel, c.ids, "Erased")
-			if c.erase == "w2" {
-				n.wedding(t, "supplier:dashboard:51", `"coupleId":"k2"`, "Erased too")
-			}
-			florist := n.visitor(t, "51", channels("couple:updates:k2"))
-			feed := florist.feed()
-			if c.firstRelease {
-				n.downgrade(t, nil)
-			}
-			var export struct {
-				Data struct{ Calendars json.RawMessage }
-			}
-			must(t, json.Unmarshal([]byte(n.admin(t, "GET", "/api/weddings/"+c.erase+"/data", "")), &export))
-			if got := string(export.Data.Calendars); !strings.Contains(got, "Erased") || strings.Contains(got, "Others") {
-				t.Errorf("the export has the calendar entries %s", got)
-			}
-			var result struct {
-				Removed, Left struct{ Calendars, Portal int }
-			}
-			must(t, json.Unmarshal([]byte(n.admin(t, "POST", "/api/weddings/"+c.erase+"/erase", "{}")), &result))
-			if result.Removed.Calendars == 0 || result.Left.Calendars+result.Left.Portal > 0 {
-				t.Errorf("erased %+v", result)
-			}
-			florist.lists(feed, "Others")
-		})
-	}
-}
-
-func TestCalendarSizeIsBounded(t *testing.T) {
-	t.Parallel()
-	n := start(t)
-	n.wedding(t, "supplier:dashboard:51", `"coupleId":"k1"`, "Own")
-	florist := n.visitor(t, "51", "")
-	feed := florist.feed()
-	long := strings.Repeat("y", 64<<10)
-	n.downgrade(t, map[string]string{long: "Stored"})
-	for i, payload := range []string{`{"coupleId":"z` + long + `","coupleName":"Logged"`, `{"weddingId":"` + long + `","coupleId":"k2","coupleName":"Short ID"`} {
-		_, err := n.journal.Append(t.Context(), &event.Event{
-			V: event.Version, ID: fmt.Sprint("old", i), Type: "note.added", Channel: "supplier:dashboard:51", Payload: json.RawMessage(payload + `,"weddingDate":"2027-08-21"}`),
-		})
-		must(t, err)
-	}
-	florist.lists(feed, "Own", "Short ID")
-	if got := florist.get(feed).body; strings.Count(got, "VALUE=DURATION") != 1 {
-		t.Errorf("the feed is %s", got)
-	}
-
-	names := map[string]string{}
-	for i := range 990 {
-		names[fmt.Sprint("many", i)] = strings.Repeat("&", 200) // six bytes each in JSON
-	}
-	n.downgrade(t, names)
-	if got := florist.followed(feed); got["Own"] == nil {
-		t.Error("the latest wedding was dropped")
-	}
-	if _, stored := n.storedCalendar(t); len(stored.Data) > 1<<20+1024 || len(stored.Data) < 1<<19 {
-		t.Errorf("the calendar has %d bytes", len(stored.Data))
-	}
 }

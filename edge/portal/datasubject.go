@@ -9,12 +9,14 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // search is one search for a couple's or a person's data.
 type search struct {
 	who      *event.DataSubject
+	ids      []string                // all IDs of the subject's wedding
 	concerns func(*event.Event) bool // nil without CalendarConfig.Owners
 	remove   bool
 	found    func([]byte) // may be nil
@@ -48,22 +50,22 @@ func (s *search) report(item any) {
 	}
 }
 
-func entryOf(id string, w wedding) map[string]any {
+func entryOf(id string, w oldEntry) map[string]any {
 	return map[string]any{"weddingId": id, "wedding": w}
 }
 
 // weddingsIn returns the subject's entries in a calendar. They include the entries that the same calendar
 // stores under another ID of a matching wedding. IDs are not followed into other calendars, because anyone who
 // can publish an event could then link a stranger's wedding to their own.
-func (s *search) weddingsIn(one *calendar) map[string]wedding {
-	theirs := map[string]wedding{}
-	for id, w := range one.Weddings {
-		if !s.in(entryOf(id, w)) && !slices.ContainsFunc(w.Channels, s.inChannel) {
+func (s *search) weddingsIn(one *calendar) map[string]oldEntry {
+	theirs := map[string]oldEntry{}
+	for id, w := range one.Old {
+		if !slices.Contains(s.ids, id) && !s.in(entryOf(id, w)) && !slices.ContainsFunc(w.Channels, s.inChannel) {
 			continue
 		}
 		theirs[id] = w
 		for _, alias := range w.Aliases {
-			if other, ok := one.Weddings[alias]; ok && s.who.Wedding != "" {
+			if other, ok := one.Old[alias]; ok && s.who.Wedding != "" {
 				theirs[alias] = other
 			}
 		}
@@ -71,39 +73,64 @@ func (s *search) weddingsIn(one *calendar) map[string]wedding {
 	return theirs
 }
 
-// Find counts the calendar entries that refer to a couple or person, under any ID of the wedding. If remove is
-// true, it deletes them. Otherwise it passes each entry as JSON to found, which may be nil.
+// Find counts the entries about a couple or person that earlier releases stored in the calendars, under any ID of the
+// wedding. If remove is true, it deletes them and the records that were imported from them. Otherwise it passes each
+// entry as JSON to found, which may be nil.
 //
-// Call Find before the subject's events are erased. It needs them to identify entries from earlier releases.
+// Call Find before the subject's wedding is erased. It needs the wedding's other IDs.
 func (c *Calendars) Find(ctx context.Context, who *event.DataSubject, remove bool, found func([]byte)) (count int, err error) {
 	s := c.newSearch(who, remove, found)
-	ids, err := c.ids(ctx)
-	for _, id := range ids {
-		var theirs map[string]wedding
-		drop := func(one *calendar) bool {
-			before := len(one.Weddings)
-			maps.DeleteFunc(one.Weddings, func(id string, _ wedding) bool { _, ok := theirs[id]; return ok })
-			return remove && len(one.Weddings) < before
-		}
-		_, failed := c.change(ctx, id, func(one *calendar) (bool, error) {
-			stored := s.weddingsIn(one) // refresh may drop entries that are still in the log's copy
-			if _, err := c.refresh(ctx, one); err != nil {
-				return false, err
+	if s.ids, err = c.idsOfWedding(ctx, who.Wedding); err != nil {
+		return 0, err
+	}
+	if err := c.importing.Acquire(ctx, 1); err != nil {
+		return 0, err
+	}
+	defer c.importing.Release(1)
+	err = each(ctx, c.cfg.Bucket, calendarPrefix, func(id string, _ []byte) error {
+		var theirs map[string]oldEntry
+		_, err := c.change(ctx, id, func(one *calendar) (bool, error) {
+			if theirs = s.weddingsIn(one); !remove || len(theirs) == 0 {
+				return false, nil
 			}
-			theirs = stored
-			maps.Copy(theirs, s.weddingsIn(one))
-			drop(one)
-			return remove && len(theirs) > 0, nil
+			return true, c.eraseEntries(ctx, one, theirs)
 		})
-		if errors.Is(failed, journal.ErrFull) { // a full bucket accepts only a smaller value, so leave out the new events
-			_, failed = c.change(ctx, id, func(one *calendar) (bool, error) { return drop(one), nil })
-		}
 		for _, id := range slices.Sorted(maps.Keys(theirs)) {
 			s.report(entryOf(id, theirs[id]))
 		}
-		err = errors.Join(err, failed)
-	}
+		return err
+	})
 	return s.count, err
+}
+
+// idsOfWedding returns all IDs of the wedding with the given ID, if it is known.
+func (c *Calendars) idsOfWedding(ctx context.Context, id string) ([]string, error) {
+	weddings := c.weddings.Load()
+	if weddings == nil || id == "" {
+		return nil, nil
+	}
+	w, err := weddings.Get(ctx, id)
+	switch {
+	case errors.Is(err, wedding.ErrNotFound):
+		return nil, nil
+	case err != nil:
+		return nil, err
+	}
+	return idsOf(w.ID, w.Aliases), nil
+}
+
+// eraseEntries removes old entries from a calendar, and erases the records that were imported from them.
+func (c *Calendars) eraseEntries(ctx context.Context, one *calendar, entries map[string]oldEntry) error {
+	for id := range entries {
+		if weddings := c.weddings.Load(); weddings != nil {
+			if err := weddings.EraseImported(ctx, id, one.Owner); err != nil {
+				return err
+			}
+		}
+		delete(one.Old, id)
+		delete(one.Served, hashOf(id))
+	}
+	return nil
 }
 
 // FindAccess is like [Calendars.Find] for the portal's other data: the subject's own calendar URL, lists of

@@ -11,7 +11,7 @@
 //   - Sessions and the planner's branding are stored by [access.Sessions].
 //   - Confirmation codes and unconfirmed addresses are stored in [Codes].
 //   - [Calendars] stores the channel patterns of each owner's newest link, which apply to all of the owner's
-//     sessions. It also stores each owner's weddings, which it reads from those channels directly in the event log.
+//     sessions. It also stores each owner's feed URL. The weddings in a feed come from [actors.Weddings].
 //
 // datasubject.go searches these stores for exports and erasures. A new store must be added there.
 //
@@ -24,5 +24,5 @@
 //
 // # Goroutines
 //
-// [OpenCalendars] starts one goroutine, which updates the calendars every hour until [Calendars.Close].
+// [OpenCalendars] starts one goroutine, which imports the weddings that earlier releases stored in the calendars.
 package portal

@@ -41,6 +41,9 @@ func TestMain(m *testing.M) {
 
 const adminKey = "k-0123456789-abcdefghij"
 
+// today is the calendars' clock. They drop past weddings, so it stays before the dates that the tests use.
+func today() time.Time { return time.Date(2027, time.January, 1, 0, 0, 0, 0, time.UTC) }
+
 func must(tb testing.TB, err error) {
 	tb.Helper()
 	if err != nil {
@@ -61,6 +64,7 @@ type node struct {
 	types     *eventtypes.Catalogue
 	engine    *actors.System
 	later     atomic.Int64 // nanoseconds that the engine's clock is ahead
+	events    atomic.Int64 // numbers the events that state publishes
 	sim       *vendors.AnySystem
 
 	mu     sync.Mutex
@@ -122,9 +126,8 @@ func startLimited(t *testing.T, limits event.OwnerLimits, change ...func(*portal
 		held, wanted := n.engine.Ready()
 		return [2]int{held, wanted}, wanted > 0 && held == wanted
 	})
-	// Calendars drop past weddings, so their clock stays before the dates that the tests use.
-	today := func() time.Time { return time.Date(2027, time.January, 1, 0, 0, 0, 0, time.UTC) }
-	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{Bucket: buckets["config"], Codes: buckets["answers"], History: n.journal, Owners: n.registry, Logger: zerolog.Nop(), Now: today})
+	// They get their weddings from portal.New, as in a program that was written before CalendarConfig.Weddings.
+	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{Bucket: buckets["config"], Codes: buckets["answers"], Owners: n.registry, Logger: zerolog.Nop(), Now: today})
 	must(t, err)
 	t.Cleanup(n.calendars.Close)
 	n.types, err = eventtypes.Open(t.Context(), buckets["config"], zerolog.Nop())
@@ -189,7 +192,7 @@ func (n *node) addDeadLetter(t *testing.T, integration, supplier, id, kind strin
 	channel := "supplier:dashboard:" + supplier
 	must(t, n.journal.AddDeadLetter(t.Context(), &event.DeadLetter{
 		V: event.Version, DiedAt: time.Now(), Reason: event.ReasonExhausted,
-		Event: event.Event{V: event.Version, ID: id, Type: kind, Channel: channel, WeddingID: "c-" + supplier, Payload: json.RawMessage(`{"coupleId":"c-` + supplier + `"}`)},
+		Event: event.Event{V: event.Version, ID: id, Type: kind, Channel: channel, WeddingID: "c-" + supplier, Payload: json.RawMessage(`{"coupleId":"c-` + supplier + `","guestCount":90}`)},
 		Delivery: event.Delivery{
 			V: event.Version, ID: event.DeliveryID(channel, id, integration), EventType: kind, Integration: integration, Channel: channel,
 			WeddingID: "c-" + supplier, Body: json.RawMessage(`{}`),

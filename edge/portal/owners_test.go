@@ -30,7 +30,7 @@ func TestThePortalKeepsOwnersApart(t *testing.T) {
 	letters := map[string]uint64{}
 	for _, owner := range []string{"alpha", "beta"} {
 		n.connect(t, owner+"-crm", owner)
-		n.publish(t, owner, "timeline.updated", fmt.Sprintf(`{"coupleId":"c-%s","coupleName":"Couple of %s"}`, owner, owner))
+		n.state(t, nil, "supplier:dashboard:"+owner, "timeline.updated", fmt.Sprintf(`{"coupleId":"c-%s","coupleName":"Couple of %s"}`, owner, owner))
 		letters[owner] = n.addDeadLetter(t, owner+"-crm", owner, "e-"+owner, "timeline.updated")
 	}
 	n.planner(t)

@@ -40,6 +40,7 @@ func New(cfg Config) (*Portal, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
+	cfg.Calendars.use(cfg.API.EngineWeddings())
 	p := &Portal{cfg: cfg, assets: loadAssets(), frames: "'none'", same: http.NewCrossOriginProtection()}
 	if len(cfg.Frames) > 0 {
 		p.frames = strings.Join(cfg.Frames, " ")

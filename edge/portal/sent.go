@@ -150,7 +150,7 @@ func (v *visit) sentList(all []api.Integration) (list []sentRow, next string, er
 
 // byWedding groups updates by wedding. The wedding with the newest update comes first.
 func (v *visit) byWedding(list []sentRow) (all []weddingUpdates) {
-	names, at := v.coupleNames(), map[string]int{}
+	names, at := v.coupleNames(list), map[string]int{}
 	for _, s := range list {
 		i, known := at[s.wedding]
 		if !known {
@@ -163,15 +163,21 @@ func (v *visit) byWedding(list []sentRow) (all []weddingUpdates) {
 	return all
 }
 
-// coupleNames returns the known names of couples, by wedding ID.
-func (v *visit) coupleNames() map[string]string {
+// coupleNames returns the names of the couples in a list that the guest may know, by wedding ID.
+func (v *visit) coupleNames(list []sentRow) map[string]string {
 	names := map[string]string{}
+	for _, s := range list {
+		names[s.wedding] = ""
+	}
 	c, err := v.calendar()
-	if err != nil {
+	if err != nil || len(list) == 0 {
 		return names // the list falls back to wedding IDs
 	}
-	for id, w := range c.Weddings {
-		names[id] = w.Couple
+	all, _ := v.portal.cfg.Calendars.weddingsOf(v.Context(), c, func(id string) bool { _, ok := names[id]; return ok })
+	for _, w := range all {
+		for _, id := range w.ids {
+			names[id] = w.Couple
+		}
 	}
 	return names
 }

@@ -13,7 +13,7 @@ func TestResendFailedUpdate(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.connect(t, "alices-crm", "42")
-	n.publish(t, "42", "booking.updated", `{"coupleId":"c-42","coupleName":"Amélie & Jonas"}`)
+	n.state(t, nil, "supplier:dashboard:42", "booking.updated", `{"coupleId":"c-42","coupleName":"Amélie & Jonas"}`)
 	seq := n.addDeadLetter(t, "alices-crm", "42", "e1", "timeline.updated")
 	alice := n.visitor(t, "42", "")
 	alice.get(home).hides(t, "supplier:dashboard", "mapping", "scope", "timeline.updated")
@@ -24,7 +24,8 @@ func TestResendFailedUpdate(t *testing.T) {
 		return letter, err != nil
 	})
 	// An update is not resent if a newer one supersedes it.
-	n.publish(t, "42", "timeline.updated", `{"coupleId":"c-42"}`)
+	n.state(t, nil, "supplier:dashboard:42", "timeline.updated", `{"coupleId":"c-42","guestCount":95}`)
+	must(t, n.sim.Wait(t.Context(), 3))
 	n.addDeadLetter(t, "alices-crm", "42", "e2", "timeline.updated")
 	alice.post("/portal/retry", nil).shows(t, "you already have a newer update")
 }

@@ -95,6 +95,8 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 		return k.apply(ctx, cmd.Apply)
 	case cmd.Patch != nil:
 		return k.patch(ctx, cmd.Patch, published)
+	case cmd.Import != nil:
+		return k.importEntry(ctx, cmd.Import.Entry)
 	case cmd.SetParticipant != nil:
 		invalid := k.w.SetParticipant(*cmd.SetParticipant, k.Now())
 		if invalid == nil {

@@ -42,6 +42,7 @@ type Command struct {
 	SetParticipant    *wedding.Participant `json:"setParticipant,omitempty"`
 	RemoveParticipant string               `json:"removeParticipant,omitempty"`
 	DismissConflict   string               `json:"dismissConflict,omitempty"`
+	Import            *Import              `json:"import,omitempty"`
 	Delete            *Delete              `json:"delete,omitempty"`
 }
 

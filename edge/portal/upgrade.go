@@ -1,0 +1,144 @@
+package portal
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Earlier releases stored each wedding's facts in the calendars. These entries are imported into the weddings once.
+// They remain in the calendar until they expire, because nodes of those releases serve their feeds from them.
+
+// oldEntry is a wedding as earlier releases store it in a calendar.
+type oldEntry struct {
+	details
+	Changed  time.Time `json:"changed"`
+	Sequence int       `json:"sequence,omitempty"`
+	Aliases  []string  `json:"weddingIds,omitempty"` // the wedding's other IDs, as anyone may have stated them
+	Channels []string  `json:"channels,omitempty"`   // the channels that its events came from
+}
+
+// importRetry is the delay after a failed import.
+const importRetry = 10 * time.Second
+
+// use gives the calendars their weddings, unless they have some, and starts the import.
+func (c *Calendars) use(weddings *actors.Weddings) {
+	if weddings == nil || !c.weddings.CompareAndSwap(nil, weddings) {
+		return
+	}
+	c.running.Go(func() {
+		for {
+			err := c.importAll(c.life)
+			if err == nil || c.life.Err() != nil {
+				return
+			}
+			c.cfg.Logger.Warn().Err(err).Msg("could not import the weddings of every stored calendar; retrying")
+			select {
+			case <-time.After(importRetry):
+			case <-c.life.Done():
+				return
+			}
+		}
+	})
+}
+
+// ReadAll imports the entries that nodes of earlier releases have stored since the last import.
+//
+// Deprecated: Calendars read the weddings, and import such entries at start-up and when they are requested.
+func (c *Calendars) ReadAll(ctx context.Context) error { return c.importAll(ctx) }
+
+// importAll imports every calendar, starting with those of couples.
+func (c *Calendars) importAll(ctx context.Context) error {
+	var couples, suppliers []string
+	err := each(ctx, c.cfg.Bucket, calendarPrefix, func(id string, data []byte) error {
+		var one calendar
+		switch err := json.Unmarshal(data, &one); {
+		case err != nil:
+			c.cfg.Logger.Warn().Err(err).Str("calendar", id).Msg("cannot decode a stored calendar; its weddings are not imported")
+		case !one.prune(c.cfg.Now()) && !one.needsImport():
+		case one.Owner.Couple() != "":
+			couples = append(couples, id)
+		default:
+			suppliers = append(suppliers, id)
+		}
+		return nil
+	})
+	for _, id := range slices.Concat(couples, suppliers) {
+		err = errors.Join(err, c.importCalendar(ctx, id))
+	}
+	return err
+}
+
+func (c *calendar) needsImport() bool { return !c.Imported && len(c.Old) > 0 }
+
+// importNow imports a calendar that is about to be shown. A full log does not prevent that.
+func (c *Calendars) importNow(ctx context.Context, id string) error {
+	if err := c.importCalendar(ctx, id); !errors.Is(err, errUnmarked) {
+		return err
+	}
+	return nil
+}
+
+// errUnmarked means that a calendar was imported, but that there was no room to mark it.
+var errUnmarked = errors.New("the calendar is not marked as imported")
+
+// importCalendar imports a calendar's entries and then marks the calendar. After a crash in between, the repeated
+// import changes nothing.
+func (c *Calendars) importCalendar(ctx context.Context, id string) error {
+	weddings := c.weddings.Load()
+	if weddings == nil {
+		return errNoWeddings
+	}
+	if err := c.importing.Acquire(ctx, 1); err != nil {
+		return err
+	}
+	defer c.importing.Release(1)
+	one, err := c.change(ctx, id, func(one *calendar) (bool, error) {
+		if pruned := one.prune(c.cfg.Now()); !one.needsImport() {
+			return pruned, nil
+		}
+		if _, err := c.followGrant(ctx, one); err != nil {
+			return false, err
+		}
+		group, ctx := errgroup.WithContext(ctx)
+		group.SetLimit(weddingsAtOnce)
+		for id, e := range one.Old {
+			if e.details == (details{}) { // it only records that IDs belong together
+				continue
+			}
+			group.Go(func() error {
+				return weddings.Import(ctx, id, &wedding.CalendarEntry{
+					Owner: one.Owner, Couple: e.Couple, Start: e.Start, End: e.End, AllDay: e.AllDay, Place: e.Venue,
+					Cancelled: e.Cancelled, Changed: e.Changed, Channels: e.Channels,
+				})
+			})
+		}
+		err := group.Wait()
+		one.Imported = err == nil
+		return true, err
+	})
+	if one != nil && one.Imported && errors.Is(err, journal.ErrFull) {
+		return errors.Join(errUnmarked, err)
+	}
+	return err
+}
+
+// prune drops the old entries that have expired or have an oversized ID, and reports whether there were any.
+func (c *calendar) prune(now time.Time) bool {
+	before := len(c.Old)
+	maps.DeleteFunc(c.Old, func(id string, e oldEntry) bool {
+		return now.Sub(cmp.Or(e.Start, e.Changed)) > wedding.KeptFor || len(id) > event.MaxIDBytes
+	})
+	return len(c.Old) < before
+}

@@ -1,0 +1,191 @@
+package portal
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+const (
+	maxListedWeddings = 1000 // per calendar; the latest are listed
+	weddingsAtOnce    = 16   // concurrent reads or imports
+)
+
+var errNoWeddings = errors.New("portal: calendars need CalendarConfig.Weddings, or an API whose Engine is an *actors.System")
+
+// details holds what a calendar shows about a wedding.
+type details struct {
+	Couple    string    `json:"couple,omitempty"`
+	Start     time.Time `json:"start,omitzero"` // zero if the date is unknown
+	End       time.Time `json:"end,omitzero"`
+	AllDay    bool      `json:"allDay,omitempty"` // only the date is known
+	Venue     string    `json:"venue,omitempty"`
+	Cancelled bool      `json:"cancelled,omitempty"`
+}
+
+// listing is a wedding as one calendar shows it.
+type listing struct {
+	details
+	ids      []string // the wedding's ID, followed by its aliases
+	uid      string   // the first part of its UID
+	changed  time.Time
+	sequence int
+}
+
+// weddingsOf returns the weddings that a calendar's owner may see, earliest first. If wanted is not nil, it selects
+// them by any of their IDs.
+func (c *Calendars) weddingsOf(ctx context.Context, one *calendar, wanted func(id string) bool) ([]listing, error) {
+	weddings := c.weddings.Load()
+	if weddings == nil {
+		return nil, errNoWeddings
+	}
+	granted := matcher(slices.Collect(maps.Keys(one.Read)))
+	entries, err := c.candidates(ctx, weddings, one.Owner, granted)
+	if err != nil {
+		return nil, err
+	}
+	if wanted != nil {
+		entries = slices.DeleteFunc(entries, func(e *wedding.Entry) bool { return !slices.ContainsFunc(idsOf(e.ID, e.Aliases), wanted) })
+	}
+	records, err := readRecords(ctx, weddings, entries)
+	if err != nil {
+		return nil, err
+	}
+	var all []listing
+	at := map[string]int{} // position in all, by ID and alias
+	for _, w := range records {
+		if w == nil || !one.shows(w, granted) {
+			continue
+		}
+		l := one.listingOf(w)
+		if i, ok := at[l.ids[0]]; ok {
+			all[i].complete(&l)
+			continue
+		}
+		for _, id := range l.ids {
+			at[id] = len(all)
+		}
+		all = append(all, l)
+	}
+	all = slices.DeleteFunc(all, func(l listing) bool { return l.details == details{} })
+	slices.SortFunc(all, func(a, b listing) int { return cmp.Or(a.Start.Compare(b.Start), cmp.Compare(a.ids[0], b.ids[0])) })
+	return all, nil
+}
+
+// candidates returns the index entries of the latest weddings that an owner may be able to see. The owner's private
+// records come last. Unlike Query.Owner, it includes those of weddings that admit the owner.
+func (c *Calendars) candidates(ctx context.Context, weddings *actors.Weddings, owner wedding.Owner, granted func(string) bool) ([]*wedding.Entry, error) {
+	all, err := weddings.Find(ctx, wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool {
+		return len(owner) > 0 && e.Admits(owner) || e.Private == "" && slices.ContainsFunc(e.Channels, granted)
+	}})
+	now := c.cfg.Now()
+	all = slices.DeleteFunc(all, func(e *wedding.Entry) bool { return e.Expired(now) })
+	slices.SortStableFunc(all, func(a, b *wedding.Entry) int { return cmp.Compare(b.Day(), a.Day()) })
+	var shared, private []*wedding.Entry
+	chosen := map[string]bool{}
+	for _, e := range all {
+		switch id := wedding.PublicID(e.ID); {
+		case !chosen[id] && len(chosen) == maxListedWeddings:
+		case e.Private != "":
+			chosen[id], private = true, append(private, e)
+		default:
+			chosen[id], shared = true, append(shared, e)
+		}
+	}
+	return append(shared, private...), err
+}
+
+// readRecords returns the record of each entry, or nil if it has been deleted.
+func readRecords(ctx context.Context, weddings *actors.Weddings, entries []*wedding.Entry) ([]*wedding.Wedding, error) {
+	records := make([]*wedding.Wedding, len(entries))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(weddingsAtOnce)
+	for i, e := range entries {
+		group.Go(func() (err error) {
+			if records[i], err = weddings.Get(ctx, e.ID); errors.Is(err, wedding.ErrNotFound) {
+				return nil
+			}
+			return err
+		})
+	}
+	return records, group.Wait()
+}
+
+func idsOf(id string, aliases []string) []string {
+	return append([]string{wedding.PublicID(id)}, aliases...)
+}
+
+// shows reports whether a record belongs in the calendar.
+func (c *calendar) shows(w *wedding.Wedding, granted func(channel string) bool) bool {
+	if w.Private == nil {
+		return len(c.Owner) > 0 && w.Admits(c.Owner) || slices.ContainsFunc(w.Channels, granted)
+	}
+	_, kept := c.Old[wedding.PublicID(w.ID)] // an imported entry goes when its channel is withdrawn
+	return w.Admits(c.Owner) && (kept || !w.OnlyImported())
+}
+
+// listingOf returns a record as the calendar shows it. The UID is that of the ID under which it was listed before.
+func (c *calendar) listingOf(w *wedding.Wedding) listing {
+	start, end := w.Start(), w.End()
+	l := listing{ids: idsOf(w.ID, w.Aliases), changed: w.Changed, sequence: w.Sequence, details: details{
+		Couple: w.Facts[wedding.FactCouple].Current().Value, Start: start.UTC(), AllDay: start.AllDay, Venue: w.Location(),
+		Cancelled: w.Status() == wedding.Cancelled || w.Withdrawn(c.Owner),
+	}}
+	if !end.AllDay && !start.AllDay {
+		l.End = end.UTC()
+	}
+	for _, id := range l.ids {
+		old, uid := c.Old[id], hashOf(id)
+		if sequence, served := c.Served[uid]; l.uid == "" && (served || !old.Start.IsZero()) {
+			l.uid, l.sequence = uid, max(l.sequence, sequence, old.Sequence)
+		}
+		l.Cancelled = l.Cancelled || old.Cancelled && !w.StatusStated(c.Owner)
+	}
+	l.uid = cmp.Or(l.uid, hashOf(l.ids[0]))
+	return l
+}
+
+// complete adds the details that only the owner has stated.
+func (l *listing) complete(private *listing) {
+	if l.Start.IsZero() {
+		l.Start, l.End, l.AllDay = private.Start, private.End, private.AllDay
+	}
+	l.Couple, l.Venue = cmp.Or(l.Couple, private.Couple), cmp.Or(l.Venue, private.Venue)
+	l.sequence = max(l.sequence, private.sequence)
+}
+
+// matcher returns a function that reports whether a channel matches one of the patterns. It is called for every
+// wedding in the index, so it rules out most channels without splitting them.
+func matcher(patterns []string) func(channel string) bool {
+	type wildcard struct {
+		event.Pattern
+		prefix string
+	}
+	var wildcards []wildcard
+	channels := map[string]bool{}
+	for _, text := range patterns {
+		if at := strings.IndexAny(text, "*{"); at < 0 {
+			channels[text] = true
+		} else if p, err := event.ParsePattern(text); err == nil {
+			wildcards = append(wildcards, wildcard{p, strings.TrimSuffix(text[:at], ":")})
+		}
+	}
+	return func(channel string) bool {
+		return channels[channel] || slices.ContainsFunc(wildcards, func(p wildcard) (ok bool) {
+			if strings.HasPrefix(channel, p.prefix) {
+				_, ok = p.Match(channel)
+			}
+			return ok
+		})
+	}
+}
