@@ -18,3 +18,8 @@ func (c *Caller) Author(channel string, weddingIDs []string) map[string]string {
 	}
 	return event.ClientAuthor(c.channels, channel, weddingIDs)
 }
+
+// CoversWedding reports whether the caller can access a wedding's own channel; see [event.CoversWedding].
+func (c *Caller) CoversWedding(id string) bool {
+	return !c.Limited() || event.CoversWedding(c.channels, id)
+}

@@ -31,6 +31,8 @@ const (
 	ClusterWrite      Scope = "cluster:write"
 	WeddingsExport    Scope = "weddings:export"
 	PortalsWrite      Scope = "portals:write"
+	WeddingsRead      Scope = "weddings:read"
+	WeddingsWrite     Scope = "weddings:write"
 )
 
 // ScopeKind describes a scope.
@@ -47,7 +49,7 @@ func Scopes() []ScopeKind { return slices.Clone(table) }
 var table = []ScopeKind{
 	{Admin, "do everything", true},
 	{ChannelsPublish, "publish events", false},
-	{ChannelsRead, "read channel history", false},
+	{ChannelsRead, "read channel history and weddings", false},
 	{IntegrationsRead, "view integrations and their health", false},
 	{IntegrationsWrite, "create, change, delete, pause and resume integrations", false},
 	{SecretsWrite, "set integration secrets", false},
@@ -65,6 +67,8 @@ var table = []ScopeKind{
 	{ClusterWrite, "drain and remove nodes, and rotate cluster keys", true},
 	{WeddingsExport, "export all stored data about a couple or a person", true},
 	{PortalsWrite, "create portal links for suppliers and couples, and end their sessions", false},
+	{WeddingsRead, "view the facts and participants of weddings", false},
+	{WeddingsWrite, "change the facts and participants of weddings", false},
 }
 
 // set is a set of scopes.

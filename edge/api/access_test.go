@@ -202,7 +202,8 @@ func TestEveryOperationRequiresItsScope(t *testing.T) {
 			}
 			var others []access.Scope
 			for _, k := range access.Scopes() {
-				if k.Scope != access.Admin && string(k.Scope) != scope {
+				replaces := scope == string(access.WeddingsRead) && k.Scope == access.ChannelsRead
+				if k.Scope != access.Admin && string(k.Scope) != scope && !replaces {
 					others = append(others, k.Scope)
 				}
 			}

@@ -23,7 +23,6 @@ type API struct {
 
 	wrongKeys    wrongKeys
 	pending      pendingCache
-	mentions     mentionCache
 	failureTimes failureTimes
 
 	analyticsDown atomic.Bool // the last SLO query to ClickHouse failed, and that was logged
@@ -63,6 +62,8 @@ func (a *API) Mount(mux *http.ServeMux) {
 	a.routePortal(h)
 	a.routeWeddings(h)
 	a.routeFindWeddings(h)
+	a.routePatchWedding(h)
+	a.routeParticipants(h)
 	a.routeExport(h)
 	a.routeMembers(h)
 	a.routeActors(h)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -102,6 +103,20 @@ func allow(c *access.Caller, s access.Scope) error {
 	return problem.New(problem.ScopeMissing, "the scope %s is required; the API key has %s", s, c.Scopes())
 }
 
+// allowOperation returns a problem unless the caller has all scopes of one of the operation's alternatives. The
+// problem is about the first alternative.
+func allowOperation(c *access.Caller, op *huma.Operation) (err error) {
+	for _, alternative := range slices.Backward(op.Security) {
+		scopes := alternative[securityScheme]
+		missing := slices.IndexFunc(scopes, func(s string) bool { return !c.Has(access.Scope(s)) })
+		if missing < 0 {
+			return nil
+		}
+		err = allow(c, access.Scope(scopes[missing]))
+	}
+	return err
+}
+
 // maxWork is the default timeout of an authenticated request. An operation can override it with timeoutKey in
 // its Metadata.
 const (
@@ -111,7 +126,6 @@ const (
 
 // guarded wraps h so that it requires an API key with the operation's scopes, and puts the caller in the context.
 func (a *API) guarded(op *huma.Operation, h http.HandlerFunc) http.HandlerFunc {
-	scopes := op.Security[0][securityScheme]
 	once := writes(op)
 	limit, long := op.Metadata[timeoutKey].(time.Duration)
 	if !long {
@@ -130,12 +144,10 @@ func (a *API) guarded(op *huma.Operation, h http.HandlerFunc) http.HandlerFunc {
 		ctx, cancel := context.WithTimeout(r.Context(), limit)
 		defer cancel()
 		ctx = context.WithValue(ctx, callerKey{}, caller{who, a.cfg.Source(r)})
-		for _, s := range scopes {
-			if err := allow(who, access.Scope(s)); err != nil {
-				a.audit(ctx, nil, "access.refuse", op.OperationID, "", err)
-				problem.Write(w, r, err)
-				return
-			}
+		if err := allowOperation(who, op); err != nil {
+			a.audit(ctx, nil, "access.refuse", op.OperationID, "", err)
+			problem.Write(w, r, err)
+			return
 		}
 		r = r.WithContext(ctx)
 		if key, given := idempotencyKey(r); given && once {

@@ -232,6 +232,12 @@ type Config struct {
 	Engine       Engine
 	Auditor      Auditor
 	Answers      Answers // stores responses to requests with an idempotency key
+	// Weddings reads and changes weddings. The default is [actors.System.Weddings] if Engine has that method,
+	// and otherwise there are none.
+	Weddings *actors.Weddings
+	// Throttle counts the events of a change to a wedding toward their sender's rate limit. The default is
+	// [ingest.Ingest.Throttle] if Publisher has that method, and otherwise there is no limit.
+	Throttle func(sender string, events int) error
 	// Drain hands this node's shards over to other nodes until it restarts. It returns when they can take over.
 	Drain func(ctx context.Context) error
 	// Actors lists the actors of the named nodes, as [actors.System.Actors] does. Optional: by default, the list is
@@ -273,6 +279,15 @@ func (c Config) WithDefaults() Config {
 	c.Limits.Timeout = cmp.Or(c.Limits.Timeout, event.Duration(30*time.Second))
 	c.Limits.ParkLimit = cmp.Or(c.Limits.ParkLimit, event.Duration(48*time.Hour))
 	c.Limits.WebhooksPerHour = cmp.Or(c.Limits.WebhooksPerHour, 1000)
+	if system, ok := c.Engine.(interface{ Weddings() *actors.Weddings }); ok && c.Weddings == nil {
+		c.Weddings = system.Weddings()
+	}
+	if c.Throttle == nil {
+		c.Throttle = func(string, int) error { return nil }
+		if limited, ok := c.Publisher.(interface{ Throttle(string, int) error }); ok {
+			c.Throttle = limited.Throttle
+		}
+	}
 	if c.Actors == nil {
 		c.Actors = func(context.Context, []string, actors.ActorQuery) actors.ActorList {
 			return actors.ActorList{Items: []actors.ActorStatus{}, Totals: []actors.ActorTotal{}, Missing: []actors.MissingNode{}}

@@ -1,167 +1,172 @@
 package api
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
+	"encoding/base64"
+	"errors"
 	"net/http"
 	"slices"
-	"sync"
+	"strings"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/problem"
 )
 
 type weddingsInput struct {
-	Name string `query:"name" required:"true" minLength:"1" maxLength:"120" doc:"Words from the couple's name, in any order."`
+	Name  string `query:"name" maxLength:"120" doc:"Words from the couple's name, in any order. Case and accents are ignored."`
+	From  string `query:"from" example:"2027-06-01" doc:"The first local date to include."`
+	To    string `query:"to" example:"2027-06-30" doc:"The last local date to include."`
+	After string `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
+	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
+}
+
+type weddingInput struct {
+	ID string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
 }
 
 type foundWedding struct {
-	ID     string `json:"id"`
-	Couple string `json:"couple"`
-	Day    string `json:"day,omitempty" doc:"The wedding day according to the newest event: a date, or a time with its UTC offset."`
+	ID         string `json:"id"`
+	Couple     string `json:"couple"`
+	Day        string `json:"day,omitempty" doc:"The same as start."`
+	Start      string `json:"start,omitempty" doc:"A local time with its UTC offset, or a date."`
+	End        string `json:"end,omitempty"`
+	Status     string `json:"status" enum:"planned,cancelled"`
+	Version    uint64 `json:"version"`
+	Place      string `json:"place,omitempty"`
+	GuestCount *int   `json:"guestCount,omitempty"`
 }
 
-// A search by name scans the log backward. There is deliberately no index of names, because an erasure would
-// have to clean it too.
-const (
-	weddingsFound = 20              // maximum number of results
-	weddingsPage  = 5000            // events per read
-	weddingsTake  = 2 * time.Second // time limit of a search
-)
+// weddingReaders is the number of records that one list reads at a time.
+const weddingReaders = 8
 
 func (a *API) routeFindWeddings(h huma.API) {
+	tags := []string{"weddings"}
 	handle(h, huma.Operation{
-		OperationID: "weddings-by-name", Method: http.MethodGet, Path: "/api/weddings", Tags: []string{"weddings"}, Security: needs(access.ChannelsRead),
-		Summary:     "Find weddings by the couple's name",
-		Description: "Returns up to 20 weddings, most recently active first. The search reads events from newest to oldest and stops after two seconds.",
+		OperationID: "weddings-by-name", Method: http.MethodGet, Path: "/api/weddings", Tags: tags, Security: readsWeddings(),
+		Summary:     "List weddings by date or by the couple's name",
+		Description: "Weddings are ordered by their start. Those without a date come last, and only if from and to are not set.",
 	}, a.findWeddings)
+	handle(h, huma.Operation{
+		OperationID: "get-wedding", Method: http.MethodGet, Path: "/api/weddings/{id}", Tags: tags, Security: readsWeddings(),
+		Summary:     "Get a wedding's current facts",
+		Description: "The ETag is the wedding's version. A published event is included a few milliseconds after it was accepted.",
+	}, a.getWedding)
+}
+
+func (a *API) getWedding(ctx context.Context, in *weddingInput) (*tagged[*wedding.View], error) {
+	w, viewer, err := a.visibleWedding(ctx, in.ID)
+	if err != nil {
+		return nil, err
+	}
+	return &tagged[*wedding.View]{etag(w.Version), w.View(viewer)}, nil
 }
 
 func (a *API) findWeddings(ctx context.Context, in *weddingsInput) (*body[page[foundWedding]], error) {
-	first, to, err := a.cfg.History.Bounds(ctx)
+	q, err := in.query()
 	if err != nil {
 		return nil, err
 	}
-	found := weddingSearch{name: in.Name, who: callerOf(ctx).Caller, items: []foundWedding{}}
-	for end := time.Now().Add(weddingsTake); to >= max(first, 1) && time.Now().Before(end) && len(found.items) < weddingsFound; {
-		from := to - min(to, weddingsPage)
-		entries, err := a.cfg.History.HistoryFrom(ctx, "**", from, int(to-from)) // #nosec G115 -- weddingsPage at most
+	// A search by name is used to find deliveries, so it includes the weddings that only a supplier has described.
+	entries, err := a.findEntries(ctx, q, strings.TrimSpace(in.Name) != "")
+	if err != nil {
+		return nil, err
+	}
+	var out page[foundWedding]
+	if len(entries) > in.Limit {
+		entries = entries[:in.Limit]
+		last := entries[in.Limit-1]
+		out.Next = base64.RawURLEncoding.EncodeToString([]byte(last.Start + " " + last.ID))
+	}
+	out.Items, err = a.describeWeddings(ctx, entries)
+	return &body[page[foundWedding]]{out}, err
+}
+
+// query validates the input. The query asks for one more entry than fits on the page.
+func (in *weddingsInput) query() (wedding.Query, error) {
+	q := wedding.Query{From: in.From, To: in.To, Name: in.Name, Limit: in.Limit + 1}
+	for _, f := range [][2]string{{"from", in.From}, {"to", in.To}} {
+		if _, err := time.Parse(time.DateOnly, f[1]); err != nil && f[1] != "" {
+			return q, problem.New(problem.FieldInvalid, "%s %.60q must be a date such as 2027-06-12", f[0], f[1])
+		}
+	}
+	if in.To != "" && in.To < in.From {
+		return q, problem.New(problem.FieldInvalid, "to %s is before from %s; swap them", in.To, in.From)
+	}
+	if in.After == "" {
+		return q, nil
+	}
+	text, err := base64.RawURLEncoding.DecodeString(in.After)
+	start, id, ok := strings.Cut(string(text), " ")
+	if _, invalid := event.ReadMoment(start); err != nil || !ok || start != "" && invalid != nil {
+		return q, problem.New(problem.FieldInvalid, "after %.60q is not a cursor; use the value of next from the previous page", in.After)
+	}
+	q.After = &wedding.Entry{ID: id, Start: start}
+	return q, nil
+}
+
+// findEntries returns the index entries that match a query and that the caller may see. If private is set, a private
+// record replaces a wedding that the caller cannot see.
+func (a *API) findEntries(ctx context.Context, q wedding.Query, private bool) ([]*wedding.Entry, error) {
+	if a.cfg.Weddings == nil {
+		return nil, nil
+	}
+	c := callerOf(ctx).Caller
+	q.Owner, q.AllPrivate = c.Owner(), private && !c.Bound()
+	q.Match = func(e *wedding.Entry) bool { return (private || e.Private == "") && (c.Bound() || seesWedding(c, e)) }
+	var found []*wedding.Entry
+	for listed := map[string]bool{}; ; { // Match runs under the index's lock, so it cannot look up other entries
+		some, err := a.cfg.Weddings.Find(ctx, q)
 		if err != nil {
 			return nil, err
 		}
-		found.scan(entries)
-		to = from
-	}
-	return &body[page[foundWedding]]{page[foundWedding]{Items: found.items}}, nil
-}
-
-// weddingSearch collects the weddings that match a name, from events that the caller can read.
-type weddingSearch struct {
-	name  string
-	who   *access.Caller
-	items []foundWedding
-}
-
-func (f *weddingSearch) scan(entries []journal.Entry) {
-	for _, e := range slices.Backward(entries) {
-		if len(f.items) == weddingsFound {
-			return
+		for _, e := range some {
+			if id := wedding.PublicID(e.ID); e.Private == "" || !listed[id] && !seesWedding(c, a.cfg.Weddings.Lookup(id)) {
+				found, listed[id] = append(found, e), true
+			}
 		}
-		ev := event.Event{Seq: e.Seq}
-		if !bytes.Contains(e.Data, []byte(`"coupleName"`)) || !f.who.Reaches(e.Channel) || json.Unmarshal(e.Data, &ev) != nil {
-			continue
+		if q.Limit == 0 || len(some) < q.Limit || len(found) >= q.Limit {
+			return found, nil
 		}
-		w, id := weddingOf(&ev), ev.Wedding(nil)
-		if id != "" && isNamed(w.couple, f.name) && !slices.ContainsFunc(f.items, func(known foundWedding) bool { return known.ID == id }) {
-			f.items = append(f.items, foundWedding{id, w.couple, w.day.Text})
-		}
+		q.After = some[len(some)-1]
 	}
 }
 
-// mentionCache caches the wedding details found in the newest events, oldest first.
-type mentionCache struct {
-	mu    sync.Mutex
-	stale time.Time
-	all   []weddingMention
+// describeWeddings reads the records of index entries. It leaves out those that were deleted or hidden meanwhile.
+func (a *API) describeWeddings(ctx context.Context, entries []*wedding.Entry) ([]foundWedding, error) {
+	items, c := make([]foundWedding, len(entries)), callerOf(ctx).Caller
+	g, ctx := errgroup.WithContext(ctx)
+	g.SetLimit(weddingReaders)
+	for i, e := range entries {
+		g.Go(func() error {
+			w, err := a.cfg.Weddings.Get(ctx, e.ID)
+			switch {
+			case errors.Is(err, wedding.ErrNotFound):
+			case err != nil:
+				return err
+			case seesWedding(c, w.Entry()):
+				v := w.View(nil)
+				items[i] = foundWedding{
+					ID: v.ID, Couple: v.Couple, Day: v.Start, Start: v.Start, End: v.End,
+					Status: v.Status, Version: v.Version, Place: v.Place, GuestCount: v.GuestCount,
+				}
+			}
+			return nil
+		})
+	}
+	err := g.Wait()
+	return slices.DeleteFunc(items, func(w foundWedding) bool { return w.ID == "" }), err
 }
 
-// weddingMention is the wedding details in one event. Only callers that can read the channel may see them.
-type weddingMention struct {
-	wedding
-	id, channel string
-}
-
-const (
-	mentionCacheTTL = 10 * time.Second // how long the cache is valid
-
-	// The cache is filled in small pages with pauses, because one long read would delay every owner's deliveries.
-	mentionsPage  = 100
-	mentionsPause = 2 * time.Millisecond
-)
-
-// recentMentions returns the wedding details in the newest events. The caller must not modify the result.
-func (a *API) recentMentions(ctx context.Context) ([]weddingMention, error) {
-	b := &a.mentions
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if time.Now().Before(b.stale) {
-		return b.all, nil
+// weddingIDs returns all ids of a wedding that the caller may see, and otherwise only the given one.
+func (a *API) weddingIDs(c *access.Caller, id string) []string {
+	if e := a.lookupWedding(c, id); e != nil {
+		return idsOf(e)
 	}
-	_, to, err := a.cfg.History.Bounds(ctx)
-	if err != nil {
-		return nil, err
-	}
-	var all []weddingMention
-	for after := to - min(to, weddingsPage); after < to; {
-		entries, err := a.cfg.History.HistoryFrom(ctx, "**", after, mentionsPage)
-		if err != nil {
-			return nil, err
-		}
-		all = appendMentions(all, entries)
-		if len(entries) < mentionsPage {
-			break
-		}
-		after = entries[len(entries)-1].Seq
-		select {
-		case <-time.After(mentionsPause):
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		}
-	}
-	b.all, b.stale = all, time.Now().Add(mentionCacheTTL)
-	return all, nil
-}
-
-// appendMentions appends the wedding details in the entries to all.
-func appendMentions(all []weddingMention, entries []journal.Entry) []weddingMention {
-	for _, e := range entries {
-		ev := event.Event{Seq: e.Seq}
-		if !bytes.Contains(e.Data, []byte(`"coupleName"`)) && !bytes.Contains(e.Data, []byte(`"ceremonyTime"`)) || json.Unmarshal(e.Data, &ev) != nil {
-			continue
-		}
-		if w, id := weddingOf(&ev), ev.Wedding(nil); id != "" && (w.couple != "" || !w.day.IsZero()) {
-			all = append(all, weddingMention{w, id, e.Channel})
-		}
-	}
-	return all
-}
-
-// recentCouples returns the couples' names by wedding id, from the newest events.
-func (a *API) recentCouples(ctx context.Context, _ *struct{}) (*map[string]string, error) {
-	all, err := a.recentMentions(ctx)
-	if err != nil {
-		return nil, err
-	}
-	names, who := map[string]string{}, callerOf(ctx).Caller
-	for _, t := range all {
-		if t.couple != "" && who.Reaches(t.channel) {
-			names[t.id] = t.couple
-		}
-	}
-	return &names, nil
+	return []string{id}
 }

@@ -79,11 +79,21 @@ func (a *API) incidentsFor(ctx context.Context, c *access.Caller, burning func(c
 		all, _ := a.waitingNow(ctx) // best effort, too
 		for _, d := range all {
 			if d.HeldUntil.IsZero() {
-				f.Waits = append(f.Waits, alerts.Wait{Integration: d.Integration, Wedding: d.WeddingID, Day: d.day})
+				f.Waits = append(f.Waits, a.waitOf(c, &d))
 			}
 		}
 	}
 	return alerts.Incidents(f)
+}
+
+// waitOf describes a pending delivery for incidents, which count a wedding once under all of its ids.
+func (a *API) waitOf(c *access.Caller, d *waitingDelivery) alerts.Wait {
+	wait := alerts.Wait{Integration: d.Integration, Wedding: d.WeddingID}
+	if e := a.weddingOf(c, d); e != nil {
+		wait.Wedding = idsOf(e)[0]
+		wait.Day, _ = event.ReadMoment(e.Start) // an unknown start is the zero Moment
+	}
+	return wait
 }
 
 // failureTimes tracks when each unhealthy component started failing.

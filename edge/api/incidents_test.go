@@ -20,7 +20,7 @@ import (
 // key sees only that supplier's data.
 func TestPendingDeliveriesAndIncidentImpact(t *testing.T) {
 	t.Parallel()
-	n := start(t, nil)
+	n := start(t, withWeddings(t, false))
 	for id, owner := range map[string]string{"alices": "42", "bobs": "77"} {
 		_, err := n.registry.Put(t.Context(), event.Integration{V: event.Version, ID: id, Vendor: "studiocloud", Settings: []byte(`{"url":"https://crm.example.com/x"}`), Owner: map[string]string{"supplierId": owner}})
 		must(t, err)
@@ -68,7 +68,7 @@ func TestPendingDeliveriesAndIncidentImpact(t *testing.T) {
 		if c.key != "" {
 			header = []string{"Authorization", c.key}
 		}
-		// Wedding details that are not read within half a second follow in a later response.
+		// A wedding has the facts of an event once that is routed.
 		testkit.Eventually(t, c.path+" to contain "+c.want, func() (answer, bool) {
 			got := n.do(t, "GET", c.path, "", header...)
 			if got.status == 200 && strings.Contains(got.body, c.hidden) {

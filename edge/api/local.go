@@ -60,11 +60,9 @@ func call[I, O any](ctx context.Context, l Local, operation string, f func(conte
 	if op == nil {
 		panic("api: there is no operation " + operation)
 	}
-	for _, s := range op.Security[0][securityScheme] {
-		if err := allow(l.who.Caller, access.Scope(s)); err != nil {
-			l.api.audit(ctx, nil, "access.refuse", operation, "", err)
-			return nil, err
-		}
+	if err := allowOperation(l.who.Caller, op); err != nil {
+		l.api.audit(ctx, nil, "access.refuse", operation, "", err)
+		return nil, err
 	}
 	if err := checkBody(in); err != nil {
 		return nil, err

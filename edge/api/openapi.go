@@ -37,6 +37,7 @@ func config(version string) huma.Config {
 			Security: needs(),
 			Tags: []*huma.Tag{
 				{Name: "channels", Description: "Publishing and reading events."},
+				{Name: "weddings", Description: "The current facts of each wedding, its participants, and its personal data."},
 				{Name: "integrations", Description: "Connections to vendors."},
 				{Name: "mappings", Description: "Rules that route events to integrations."},
 				{Name: "dead letters", Description: "Failed deliveries, kept so that they can be replayed."},
@@ -59,11 +60,17 @@ func config(version string) huma.Config {
 }
 
 // schemaName names a schema after its Go type, so renaming a request or response type changes the public
-// document. adapter.Field gets a prefix to distinguish it from problem.Field.
+// document. adapter.Field and the types of weddings get a prefix, to distinguish them from those of package problem.
 func schemaName(t reflect.Type, hint string) string {
 	name := huma.DefaultSchemaNamer(t, hint)
+	for t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
 	if t.Name() == "Field" && strings.HasSuffix(t.PkgPath(), "/adapter") {
 		return "Vendor" + name
+	}
+	if strings.HasSuffix(t.PkgPath(), "/wedding") || strings.HasSuffix(t.PkgPath(), "/weddings") {
+		return "Wedding" + name
 	}
 	return name
 }

@@ -47,6 +47,9 @@ func crossings(dead uint64, key string) map[string]crossing {
 	replay.path, replay.own = letter.path+"/replay", 202
 	gone := func(c crossing) crossing { c.own = 204; return c }
 	accepted := func(c crossing) crossing { c.own = 202; return c }
+	wedding := func(path, body string) crossing {
+		return crossing{path: "/api/weddings/%s" + path, body: body, alpha: "alpha-day", nothing: "gamma-day"}
+	}
 	hook := crossing{public: true}
 	return map[string]crossing{
 		"problems": {public: true}, "vendors": {public: true}, "list-scopes": {public: true},
@@ -128,10 +131,17 @@ func crossings(dead uint64, key string) map[string]crossing {
 		"put-event-type":    {path: "/api/event-types/a.b", body: `{}`, refused: problem.ScopeMissing},
 		"delete-event-type": {path: "/api/event-types/a.b", refused: problem.ScopeMissing},
 
+		"get-wedding":        wedding("", ""),
+		"patch-wedding":      wedding("", `{"guestCount":80}`),
+		"get-participants":   wedding("/participants", ""),
+		"put-participant":    {path: "/api/weddings/alpha-day/participants/beta", body: `{}`, refused: problem.OwnerBound},
+		"delete-participant": {path: "/api/weddings/alpha-day/participants/alpha", refused: problem.OwnerBound},
+		"dismiss-conflict":   {path: "/api/weddings/alpha-day/conflicts/start", refused: problem.OwnerBound},
+
 		"find-deliveries":  {path: "/api/deliveries"},
-		"find-waiting":     {path: "/api/deliveries/waiting"},  // see TestPendingDeliveriesAndIncidentImpact
-		"weddings-by-name": {path: "/api/weddings?name=alpha"}, // likewise
-		"incidents":        {path: "/api/incidents"},           // likewise
+		"find-waiting":     {path: "/api/deliveries/waiting"}, // see TestPendingDeliveriesAndIncidentImpact
+		"weddings-by-name": {path: "/api/weddings?name=ada"},
+		"incidents":        {path: "/api/incidents"}, // likewise
 		"event-progress":   {path: "/api/events/%s", alpha: "alpha", nothing: "gamma"},
 		"get-delivery":     {path: "/api/deliveries/%s", alpha: "dlv_alpha", nothing: "dlv_gamma"},
 		"summary":          {path: "/api/summary"},
@@ -161,7 +171,7 @@ func everyScope() (all []access.Scope) {
 // keys, alpha's dead letter and a second key of alpha's.
 func populated(t *testing.T) (n *node, keys map[string]string, dead uint64, key string) {
 	t.Helper()
-	n, keys = start(t, nil), map[string]string{}
+	n, keys = start(t, withWeddings(t, false)), map[string]string{}
 	for _, owner := range []string{"alpha", "beta"} {
 		vars := map[string]string{"supplierId": owner}
 		spec := access.Key{Name: owner, Scopes: everyScope(), Owner: vars, Channels: []string{"supplier:dashboard:{supplierId}"}}
@@ -175,6 +185,8 @@ func populated(t *testing.T) (n *node, keys map[string]string, dead uint64, key 
 		into[event.Mapping](t, n.do(t, "PUT", "/api/integrations/channel-config/"+owner+"-config",
 			fmt.Sprintf(`{"pattern":"supplier:dashboard:%s","targets":[{"integration":"%s-crm"}]}`, owner, owner)))
 		n.do(t, "POST", "/api/channels/supplier:dashboard:"+owner+"/publish", `{"type":"a.b","payload":{},"id":"`+owner+`"}`)
+		n.patch(t, owner+"-day", `{"couple":"Ada & `+owner+`","start":"2097-06-01"}`)
+		n.join(t, owner+"-day", owner, `{}`)
 		n.engine.healths = append(n.engine.healths, event.Health{Integration: owner + "-crm", State: event.Healthy})
 		for range 2 {
 			must(t, n.journal.AddDeadLetter(t.Context(), &event.DeadLetter{
@@ -201,7 +213,7 @@ var times = regexp.MustCompile(`,"lastUsedAt":"[^"]*"|\d{4}-\d\d-\d\dT[^"]*`)
 func (n *node) state(t *testing.T) string {
 	t.Helper()
 	var b strings.Builder
-	for _, path := range []string{"integrations/alpha-crm", "mappings/alpha-map", "keys", "dead-letters?integration=alpha-crm", "channels/supplier:dashboard:alpha/history"} {
+	for _, path := range []string{"integrations/alpha-crm", "mappings/alpha-map", "weddings/alpha-day", "weddings/alpha-day/participants", "keys", "dead-letters?integration=alpha-crm", "channels/supplier:dashboard:alpha/history"} {
 		b.WriteString(times.ReplaceAllString(n.do(t, "GET", "/api/"+path, "").body, ""))
 	}
 	fmt.Fprint(&b, n.engine.told, len(n.registry.Integrations()), len(n.registry.Mappings()))
@@ -271,12 +283,15 @@ func (n *node) tryNarrow(t *testing.T, o operation, c *crossing, k *narrow, beta
 		if a.status == 403 && a.code(t) == problem.ScopeMissing {
 			continue
 		}
-		got++
-		if said(t, a, "") != said(t, beta, "") || !slices.Equal(o.scopes, []string{string(scope)}) {
+		replaces := scope == access.ChannelsRead && slices.Equal(o.scopes, []string{string(access.WeddingsRead)})
+		if !replaces {
+			got++
+		}
+		if said(t, a, "") != said(t, beta, "") || !replaces && !slices.Equal(o.scopes, []string{string(scope)}) {
 			t.Errorf("%s: with %s alone beta is answered %d %s\nand with all scopes %s", o.id, scope, a.status, a.body, beta.body)
 		}
 	}
-	if want := len(o.scopes) == 1 && c.refused == ""; (got == 1) != want {
+	if want := len(o.scopes) == 1 && c.refused != problem.ScopeMissing; (got == 1) != want {
 		t.Errorf("%s: %d keys with one scope are let in; it needs %v", o.id, got, o.scopes)
 	}
 	a := n.tries(t, o, c, k.some)
@@ -357,7 +372,7 @@ func TestOwnersDoNotSeeEachOther(t *testing.T) {
 		if c.nothing != "" {
 			path = fmt.Sprintf(path, c.alpha)
 		}
-		if a := n.do(t, o.method, path, c.body, as(keys["alpha"])...); a.status != max(c.own, 200) || o.method == "GET" && !strings.Contains(a.body, "alpha") && !slices.Contains([]string{"find-audit", "find-deliveries", "find-waiting", "incidents", "weddings-by-name"}, o.id) {
+		if a := n.do(t, o.method, path, c.body, as(keys["alpha"])...); a.status != max(c.own, 200) || o.method == "GET" && !strings.Contains(a.body, "alpha") && !slices.Contains([]string{"find-audit", "find-deliveries", "find-waiting", "incidents"}, o.id) {
 			t.Errorf("%s: alpha is answered %d %s", o.id, a.status, a.body)
 		}
 	}

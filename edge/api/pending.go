@@ -3,22 +3,20 @@ package api
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"net/http"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 )
 
 type waitingInput struct {
-	Wedding     string `query:"wedding" doc:"Filters by wedding id, or by part of the couple's name."`
+	Wedding     string `query:"wedding" doc:"Filters by any id of the wedding, or by part of the couple's name."`
 	Integration string `query:"integration" doc:"Filters by integration."`
 	Vendor      string `query:"vendor" doc:"Filters by vendor."`
 	EventID     string `query:"eventId" doc:"Filters by event id."`
@@ -39,36 +37,27 @@ type waitingDelivery struct {
 	AcceptedAt  time.Time `json:"acceptedAt"`
 	HeldUntil   time.Time `json:"heldUntil,omitzero" doc:"The delivery is held until this time because of quiet hours or a digest."`
 	WeddingID   string    `json:"weddingId,omitempty"`
-	Couple      string    `json:"couple,omitempty" doc:"The couple's name from their events. Included only if the API key can read those events."`
-	WeddingDay  string    `json:"weddingDay,omitempty" doc:"The wedding day from the couple's events: a date, or a time with its UTC offset."`
+	Couple      string    `json:"couple,omitempty" doc:"The couple's name. Included only if the API key can read the wedding."`
+	WeddingDay  string    `json:"weddingDay,omitempty" doc:"The wedding's start: a date, or a time with its UTC offset."`
 
-	seq uint64 // position in the work queue
-	day event.Moment
+	seq    uint64 // position in the work queue
+	record string // the ID of its wedding's record, if it has facts
 }
 
 // Limits on reading pending deliveries.
 const (
-	waitingRead    = 10_000                 // maximum number of deliveries
-	waitingPage    = 1000                   // deliveries per read
-	waitingFor     = 2 * time.Second        // minimum lifetime of the cache
-	waitingShare   = 20                     // the cache also lives this many times as long as it took to fill
-	waitingDetails = 500 * time.Millisecond // time for looking up weddings; the rest follow in the next refresh
-	waitingLeast   = time.Second            // more recent deliveries are probably in flight, and are omitted
+	waitingRead  = 10_000          // maximum number of deliveries
+	waitingPage  = 1000            // deliveries per read
+	waitingFor   = 2 * time.Second // minimum lifetime of the cache
+	waitingShare = 20              // the cache also lives this many times as long as it took to fill
+	waitingLeast = time.Second     // more recent deliveries are probably in flight, and are omitted
 )
 
 // pendingCache caches the pending deliveries of all owners.
 type pendingCache struct {
-	mu       sync.Mutex
-	stale    time.Time
-	found    []waitingDelivery
-	weddings map[string]wedding
-}
-
-// wedding is the wedding details found in an event.
-type wedding struct {
-	seq    uint64 // the event's sequence number
-	couple string
-	day    event.Moment
+	mu    sync.Mutex
+	stale time.Time
+	found []waitingDelivery
 }
 
 func (a *API) routeWaiting(h huma.API) {
@@ -89,22 +78,15 @@ func (a *API) findWaiting(ctx context.Context, in *waitingInput) (*body[page[wai
 		return nil, err
 	}
 	c, out := callerOf(ctx), page[waitingDelivery]{Items: []waitingDelivery{}}
-	names := &map[string]string{} // fallback for pending events without the couple's name
-	if c.Has(access.ChannelsRead) {
-		if names, err = a.recentCouples(ctx, nil); err != nil {
-			return nil, err
-		}
-	}
+	ids := a.weddingIDs(c.Caller, in.Wedding)
 	for _, d := range all {
 		if !d.isAfter(span.After) || !a.sees(c, d.Integration, d.Channel) || d.AcceptedAt.Before(span.Since) || !span.Until.IsZero() && !d.AcceptedAt.Before(span.Until) {
 			continue
 		}
-		if !c.Has(access.ChannelsRead) || !c.Reaches(d.Channel) {
-			d.Couple, d.WeddingDay = "", ""
-		} else {
-			d.Couple = cmp.Or(d.Couple, (*names)[d.WeddingID])
+		if e := a.weddingOf(c.Caller, &d); e != nil && mayReadWeddings(c.Caller) {
+			d.Couple, d.WeddingDay = e.Couple, e.Start
 		}
-		if !in.selects(&d) {
+		if !in.selects(&d, ids) {
 			continue
 		}
 		if len(out.Items) == in.Limit {
@@ -125,7 +107,8 @@ func (d *waitingDelivery) isAfter(c analytics.Cursor) bool {
 	return own.At > c.At || own.At == c.At && own.Seq > c.Seq
 }
 
-func (in *waitingInput) selects(d *waitingDelivery) bool {
+// selects reports whether a delivery matches the filters. ids are those of the wedding that the filter names.
+func (in *waitingInput) selects(d *waitingDelivery, ids []string) bool {
 	for _, f := range [][2]string{
 		{in.Integration, d.Integration}, {in.Vendor, d.Vendor}, {in.EventID, d.EventID}, {in.EventType, d.EventType}, {in.Channel, d.Channel},
 	} {
@@ -133,13 +116,26 @@ func (in *waitingInput) selects(d *waitingDelivery) bool {
 			return false
 		}
 	}
-	return in.Wedding == "" || in.Wedding == d.WeddingID || isNamed(d.Couple, in.Wedding)
+	return in.Wedding == "" || slices.Contains(ids, d.WeddingID) || isNamed(d.Couple, in.Wedding)
 }
 
-// isNamed reports whether a couple's name contains every word of text, ignoring case.
-func isNamed(couple, text string) bool {
-	couple = strings.ToLower(couple)
-	return couple != "" && !slices.ContainsFunc(strings.Fields(strings.ToLower(text)), func(word string) bool { return !strings.Contains(couple, word) })
+// weddingOf returns the index entry of a pending delivery's wedding, or nil if the caller can see none.
+func (a *API) weddingOf(c *access.Caller, d *waitingDelivery) *wedding.Entry {
+	e := a.lookupWedding(c, d.WeddingID, a.integrationOwner(d.Integration))
+	if e == nil && d.record != "" && a.cfg.Weddings != nil {
+		if e = a.cfg.Weddings.Lookup(d.record); !seesWedding(c, e) {
+			return nil
+		}
+	}
+	return e
+}
+
+// integrationOwner returns the owner of an integration, or nil if there is none.
+func (a *API) integrationOwner(id string) wedding.Owner {
+	if e, ok := a.cfg.Integrations.Lookup(id); ok {
+		return e.Integration.Owner
+	}
+	return nil
 }
 
 // waitingNow returns the pending deliveries, cached for a few seconds. The caller must not modify the result.
@@ -156,24 +152,6 @@ func (a *API) waitingNow(ctx context.Context) ([]waitingDelivery, error) {
 	found, _, err := a.readWaiting(ctx, waitingLeast)
 	if err != nil {
 		return nil, err
-	}
-	w.weddings = a.loadWeddings(ctx, found, w.weddings)
-	var recently []weddingMention
-	if slices.ContainsFunc(found, func(d waitingDelivery) bool { return d.WeddingID != "" && w.weddings[d.WeddingID].day.IsZero() }) {
-		recently, _ = a.recentMentions(ctx) // best effort: it only supplies missing days
-	}
-	days := map[string]event.Moment{}
-	for _, t := range recently {
-		if !t.day.IsZero() {
-			days[t.id] = t.day
-		}
-	}
-	for i := range found {
-		of := w.weddings[found[i].WeddingID]
-		if of.day.IsZero() {
-			of.day = days[found[i].WeddingID]
-		}
-		found[i].Couple, found[i].WeddingDay, found[i].day = of.couple, of.day.Text, of.day
 	}
 	now := time.Now()
 	w.found, w.stale = found, now.Add(max(waitingFor, waitingShare*now.Sub(begun)))
@@ -199,6 +177,9 @@ func (a *API) readWaiting(ctx context.Context, least time.Duration) (found []wai
 				ID: d.ID, Integration: d.Integration, Vendor: d.Vendor, EventID: d.EventID, EventSeq: d.EventSeq, EventType: d.EventType, Channel: d.Channel,
 				AcceptedAt: d.AcceptedAt, HeldUntil: d.NotBefore, WeddingID: d.WeddingID, seq: p.Seq,
 			})
+			if len(d.Contents) == 1 {
+				found[len(found)-1].record = d.Contents[0].Wedding
+			}
 		}
 		if all = len(some) < waitingPage; all {
 			break
@@ -209,40 +190,4 @@ func (a *API) readWaiting(ctx context.Context, least time.Duration) (found []wai
 		return cmp.Or(a.AcceptedAt.Compare(b.AcceptedAt), cmp.Compare(a.seq, b.seq))
 	})
 	return found, all, nil
-}
-
-// loadWeddings reads each wedding's details from its newest pending event, unless they are in known. It skips
-// the weddings that it cannot read in time.
-func (a *API) loadWeddings(ctx context.Context, found []waitingDelivery, known map[string]wedding) map[string]wedding {
-	newest := map[string]uint64{}
-	for _, d := range found {
-		if d.WeddingID != "" {
-			newest[d.WeddingID] = max(newest[d.WeddingID], d.EventSeq)
-		}
-	}
-	ctx, cancel := context.WithTimeout(ctx, waitingDetails)
-	defer cancel()
-	all := make(map[string]wedding, len(newest))
-	for id, seq := range newest {
-		w, ok := known[id]
-		if (!ok || w.seq != seq) && ctx.Err() == nil {
-			if ev, err := a.cfg.History.EventAt(ctx, seq); err == nil {
-				w = weddingOf(ev)
-			}
-		}
-		if w.seq > 0 {
-			all[id] = w
-		}
-	}
-	return all
-}
-
-// weddingOf extracts the wedding details from an event's payload.
-func weddingOf(ev *event.Event) wedding {
-	var p struct{ CoupleName, CeremonyTime, WeddingDate, Date any }
-	_ = json.Unmarshal(ev.Payload, &p) // payloads are objects, and fields of other types are ignored
-	text := func(v any) string { s, _ := v.(string); return s }
-	w := wedding{seq: ev.Seq, couple: text(p.CoupleName)}
-	w.day, _ = event.ReadMoment(cmp.Or(text(p.CeremonyTime), text(p.WeddingDate), text(p.Date))) // an invalid time is ignored
-	return w
 }

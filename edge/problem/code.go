@@ -58,7 +58,11 @@ const (
 	DuplicateKey      = "duplicate_key"
 	EventUnknown      = "event_unknown"
 	EventTypeUnknown  = "event_type_unknown"
-	PayloadMismatch   = "payload_mismatch"
+
+	WeddingUnknown     = "wedding_unknown"
+	ParticipantUnknown = "participant_unknown"
+	ConflictUnknown    = "conflict_unknown"
+	PayloadMismatch    = "payload_mismatch"
 
 	// Webhooks.
 	VendorUnknown       = "vendor_unknown"
@@ -214,7 +218,11 @@ var table = map[string]Kind{
 	DuplicateKey:      {Status: 422, Title: "An object has a duplicate key"},
 	EventUnknown:      {Status: 404, Title: "Event not found"},
 	EventTypeUnknown:  {Status: 404, Title: "Event type not found"},
-	PayloadMismatch:   {Status: 422, Title: "The payload does not match the schema of its event type"},
+
+	WeddingUnknown:     {Status: 404, Title: "Wedding not found"},
+	ParticipantUnknown: {Status: 404, Title: "Participant not found"},
+	ConflictUnknown:    {Status: 404, Title: "Conflict not found"},
+	PayloadMismatch:    {Status: 422, Title: "The payload does not match the schema of its event type"},
 
 	VendorUnknown:       {Status: 404, Title: "Unknown vendor"},
 	VendorMismatch:      {Status: 404, Title: "The integration belongs to another vendor"},

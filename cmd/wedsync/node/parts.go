@@ -199,6 +199,7 @@ func (n *Node) openAPI(ctx context.Context) error {
 		Limits: event.Limits{
 			Timeout: event.Duration(n.cfg.Delivery.Timeout), ParkLimit: event.Duration(n.cfg.Delivery.ParkLimit), WebhooksPerHour: n.cfg.Delivery.WebhooksPerHour,
 		},
+		Weddings: n.System.Weddings(), Throttle: n.Ingest.Throttle,
 		Troubles: n.troubles, Filling: n.filling, Began: n.incidentsBegan,
 		Node: n.cfg.Node.Name, Version: ReadVersion().Version, Logger: n.part("api"),
 	}

@@ -1,0 +1,176 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// Participant is a supplier who works on a wedding.
+type Participant struct {
+	ID       string            `json:"id,omitempty" doc:"In a request, it must be left out or match the path."`
+	Role     string            `json:"role,omitempty" maxLength:"80" example:"photographer"`
+	Name     string            `json:"name,omitempty" maxLength:"200" doc:"The name to display."`
+	Owner    map[string]string `json:"owner,omitempty" maxProperties:"8" doc:"The owner of the supplier's keys and integrations. Default: supplierId, with the participant's id as its value."`
+	Channels []string          `json:"channels,omitempty" doc:"Where a change of the wedding is published for the participant. Default: the channels that are already known, or supplier:dashboard:{supplierId}."`
+}
+
+type participantInput struct {
+	ID          string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
+	Participant string `path:"participant" doc:"The participant's id."`
+}
+
+type putParticipantInput struct {
+	ID          string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
+	Participant string `path:"participant" doc:"The participant's id, which is usually the supplier's id."`
+	Body        Participant
+}
+
+type conflictInput struct {
+	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
+	Fact string `path:"fact" maxLength:"256" doc:"The fact that the conflict is about, such as guestCount."`
+}
+
+func (a *API) routeParticipants(h huma.API) {
+	const path, unrestricted = "/api/weddings/{id}/participants", " It requires an API key with access to all owners."
+	tags := []string{"weddings"}
+	handle(h, huma.Operation{
+		OperationID: "get-participants", Method: http.MethodGet, Path: path, Tags: tags, Security: readsWeddings(),
+		Summary: "List the suppliers who work on a wedding", Description: "A supplier's API key sees only that supplier's entry.",
+	}, a.listParticipants)
+	handle(h, huma.Operation{
+		OperationID: "put-participant", Method: http.MethodPut, Path: path + "/{participant}", Tags: tags, Security: needs(access.WeddingsWrite),
+		Summary: "Add or update a participant", Description: "Lets the supplier see and change the wedding, which is created if there is none. No event is published." + unrestricted,
+	}, a.putParticipant)
+	handle(h, huma.Operation{
+		OperationID: "delete-participant", Method: http.MethodDelete, Path: path + "/{participant}", Tags: tags, Security: needs(access.WeddingsWrite),
+		Summary: "Remove a participant", Description: "Publishing the wedding on the supplier's channel adds the participant again." + unrestricted,
+	}, a.deleteParticipant)
+	handle(h, huma.Operation{
+		OperationID: "dismiss-conflict", Method: http.MethodDelete, Path: "/api/weddings/{id}/conflicts/{fact}", Tags: tags, Security: needs(access.WeddingsWrite),
+		Summary: "Dismiss a conflict", Description: "Hides the conflict until its values change." + unrestricted,
+	}, a.dismissConflict)
+}
+
+func participantView(p *wedding.Participant) Participant {
+	return Participant{ID: p.ID, Role: p.Role, Name: p.Name, Owner: p.Owner, Channels: channelsOf(p)}
+}
+
+func (a *API) listParticipants(ctx context.Context, in *weddingInput) (*body[page[Participant]], error) {
+	w, viewer, err := a.visibleWedding(ctx, in.ID)
+	if err != nil {
+		return nil, err
+	}
+	items := []Participant{}
+	for _, p := range w.Active() {
+		if seesParticipant(callerOf(ctx).Caller, viewer, p) {
+			items = append(items, participantView(p))
+		}
+	}
+	return &body[page[Participant]]{page[Participant]{Items: items}}, nil
+}
+
+const decidesParticipants = "only the product decides who works on a wedding"
+
+func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (_ *body[Participant], err error) {
+	defer func() {
+		a.audit(ctx, nil, "wedding.participant.put", in.ID, fmt.Sprintf("%.128s", in.Participant), err)
+	}()
+	if err := requireAllOwners(ctx, decidesParticipants); err != nil {
+		return nil, err
+	}
+	p, err := a.readParticipant(in.Participant, in.Body)
+	if err != nil {
+		return nil, err
+	}
+	if _, _, err = a.readWedding(ctx, in.ID); errors.Is(err, wedding.ErrNotFound) {
+		err = a.checkNewWedding(in.ID)
+	}
+	if err == nil {
+		err = a.cfg.Weddings.SetParticipant(ctx, in.ID, p)
+	}
+	if err != nil {
+		return nil, err
+	}
+	w, _, err := a.visibleWedding(ctx, in.ID)
+	if err != nil {
+		return nil, err
+	}
+	if at := slices.IndexFunc(w.Active(), func(stored *wedding.Participant) bool { return stored.ID == p.ID }); at >= 0 {
+		p = *w.Active()[at] // it may have kept its channels
+	}
+	return &body[Participant]{participantView(&p)}, nil
+}
+
+// readParticipant validates and sanitizes a participant.
+func (a *API) readParticipant(id string, in Participant) (wedding.Participant, error) {
+	p := wedding.Participant{ID: id, Owner: in.Owner, Channels: distinct(in.Channels)}
+	if len(p.Owner) == 0 {
+		p.Owner = wedding.Owner{wedding.SupplierVar: id}
+	}
+	switch {
+	case !event.ValidSegment(id):
+		return p, problem.New(problem.FieldInvalid, "the participant's id %.140q must have 1 to %d characters from A-Z a-z 0-9 _ - and .", id, event.MaxSegmentBytes)
+	case in.ID != "" && in.ID != id:
+		return p, problem.New(problem.FieldInvalid, "the id %.80q in the body does not match %.80q in the path", in.ID, id)
+	case p.Owner.Couple() != "":
+		return p, &event.FieldError{Field: "owner", Reason: "names a couple; a participant is a supplier, such as supplierId=42"}
+	}
+	for _, name := range slices.Sorted(maps.Keys(p.Owner)) {
+		if _, err := event.ParsePattern("{" + name + "}"); err != nil || !event.ValidSegment(name) || !event.ValidSegment(p.Owner[name]) {
+			return p, &event.FieldError{Field: "owner", Reason: fmt.Sprintf("%.80q=%.80q must be a variable's name and a channel segment, as in supplierId=42", name, p.Owner[name])}
+		}
+	}
+	for i, channel := range in.Channels {
+		if err := errors.Join(event.CheckChannel(channel), event.CheckNotSystem(channel)); err != nil {
+			return p, &event.FieldError{Field: fmt.Sprintf("channels[%d]", i), Reason: err.Error()}
+		}
+	}
+	text := Participant{Role: in.Role, Name: in.Name}
+	err := sanitize(a.cfg.Publisher, &text)
+	p.Role, p.Name = text.Role, text.Name
+	return p, err
+}
+
+func (a *API) deleteParticipant(ctx context.Context, in *participantInput) (_ *struct{}, err error) {
+	defer func() {
+		a.audit(ctx, nil, "wedding.participant.delete", in.ID, fmt.Sprintf("%.128s", in.Participant), err)
+	}()
+	if err := a.checkManaged(ctx, in.ID, decidesParticipants); err != nil {
+		return nil, err
+	}
+	if err = a.cfg.Weddings.RemoveParticipant(ctx, in.ID, in.Participant); errors.Is(err, wedding.ErrNotFound) {
+		err = problem.New(problem.ParticipantUnknown, "wedding %q has no participant %.140q", in.ID, in.Participant)
+	}
+	return &struct{}{}, err
+}
+
+func (a *API) dismissConflict(ctx context.Context, in *conflictInput) (_ *struct{}, err error) {
+	defer func() { a.audit(ctx, nil, "wedding.conflict.dismiss", in.ID, in.Fact, err) }()
+	if err := a.checkManaged(ctx, in.ID, "conflicts are for the planner to decide"); err != nil {
+		return nil, err
+	}
+	if err = a.cfg.Weddings.DismissConflict(ctx, in.ID, in.Fact); errors.Is(err, wedding.ErrNotFound) {
+		err = problem.New(problem.ConflictUnknown, "wedding %q has no conflict about %q", in.ID, in.Fact)
+	}
+	return &struct{}{}, err
+}
+
+// checkManaged returns a problem unless the caller is unrestricted and the wedding exists; see requireAllOwners.
+func (a *API) checkManaged(ctx context.Context, id, why string) error {
+	if err := requireAllOwners(ctx, why); err != nil {
+		return err
+	}
+	_, _, err := a.visibleWedding(ctx, id)
+	return err
+}

@@ -1,0 +1,142 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// readsWeddings is the Security of the operations that read weddings. Either scope is enough.
+func readsWeddings() []map[string][]string {
+	return append(needs(access.WeddingsRead), needs(access.ChannelsRead)...)
+}
+
+func mayReadWeddings(c *access.Caller) bool {
+	return c.Has(access.WeddingsRead) || c.Has(access.ChannelsRead)
+}
+
+// idsOf returns a wedding's ID, followed by its aliases.
+func idsOf(e *wedding.Entry) []string { return append([]string{wedding.PublicID(e.ID)}, e.Aliases...) }
+
+// viewerOf reports whether a caller may see a wedding, and as which owner. The owner is nil for the product itself.
+func viewerOf(c *access.Caller, e *wedding.Entry) (viewer wedding.Owner, ok bool) {
+	if !c.SomeChannels() {
+		viewer = c.Owner()
+		return viewer, e.Admits(viewer)
+	}
+	ids := idsOf(e)
+	if at := slices.IndexFunc(ids, c.CoversWedding); at >= 0 && e.Private == "" {
+		return c.Author(coupleChannelPrefix+ids[at], ids), true
+	}
+	if at := slices.IndexFunc(e.Channels, c.Reaches); at >= 0 {
+		return c.Author(e.Channels[at], ids), true
+	}
+	return nil, false
+}
+
+func seesWedding(c *access.Caller, e *wedding.Entry) bool {
+	if e == nil {
+		return false
+	}
+	_, ok := viewerOf(c, e)
+	return ok
+}
+
+// seesParticipant reports whether a caller who sees a wedding as viewer may know about one of its participants.
+func seesParticipant(c *access.Caller, viewer wedding.Owner, p *wedding.Participant) bool {
+	if c.SomeChannels() && viewer.Couple() == "" && len(viewer) > 0 {
+		return slices.ContainsFunc(p.Channels, c.Reaches)
+	}
+	return len(viewer) == 0 || viewer.Couple() != "" || p.Owner.Includes(viewer)
+}
+
+func unknownWedding(id string) error {
+	return problem.New(problem.WeddingUnknown, "there is no wedding %.140q", id)
+}
+
+// readWedding returns a wedding's record and the owner as whom the caller sees it. It returns wedding.ErrNotFound if
+// there is no such wedding, and errHidden, which wraps that error, if the caller may not see it.
+func (a *API) readWedding(ctx context.Context, id string) (*wedding.Wedding, wedding.Owner, error) {
+	if a.cfg.Weddings == nil || id != wedding.PublicID(id) {
+		return nil, nil, wedding.ErrNotFound
+	}
+	w, err := a.cfg.Weddings.Get(ctx, id)
+	if err != nil {
+		return nil, nil, err
+	}
+	viewer, ok := viewerOf(callerOf(ctx).Caller, w.Entry())
+	if !ok {
+		return nil, nil, errHidden
+	}
+	return w, viewer, nil
+}
+
+var errHidden = fmt.Errorf("the caller may not see it: %w", wedding.ErrNotFound)
+
+// visibleWedding is like readWedding, but reports a missing or hidden wedding as a problem.
+func (a *API) visibleWedding(ctx context.Context, id string) (*wedding.Wedding, wedding.Owner, error) {
+	w, viewer, err := a.readWedding(ctx, id)
+	if errors.Is(err, wedding.ErrNotFound) {
+		err = unknownWedding(id)
+	}
+	return w, viewer, err
+}
+
+// checkNewWedding returns a problem if no wedding can be created with the ID.
+func (a *API) checkNewWedding(id string) error {
+	switch {
+	case a.cfg.Weddings == nil:
+		return problem.New(problem.NotFound, "this node keeps no weddings")
+	case !event.ValidSegment(id):
+		return problem.New(problem.FieldInvalid, "the id %.140q of a new wedding becomes part of its channel's name, so it must have 1 to %d characters from A-Z a-z 0-9 _ - and .",
+			id, event.MaxSegmentBytes)
+	}
+	return nil
+}
+
+// lookupWedding returns the index entry of a wedding that the caller may see, or nil. If there is none, it returns
+// what the caller or one of the authors has said about the wedding in their own events.
+func (a *API) lookupWedding(c *access.Caller, id string, authors ...wedding.Owner) *wedding.Entry {
+	if a.cfg.Weddings == nil || id == "" || id != wedding.PublicID(id) {
+		return nil
+	}
+	if e := a.cfg.Weddings.Lookup(id); seesWedding(c, e) {
+		return e
+	}
+	for _, author := range append([]wedding.Owner{c.Owner()}, authors...) {
+		if e := a.cfg.Weddings.Lookup(wedding.PrivateID(id, author)); seesWedding(c, e) {
+			return e
+		}
+	}
+	return nil
+}
+
+// isNamed reports whether a couple's name contains every word of text, ignoring case and accents.
+func isNamed(couple, text string) bool {
+	couple = wedding.Fold(couple)
+	return couple != "" && !slices.ContainsFunc(strings.Fields(wedding.Fold(text)), func(word string) bool { return !strings.Contains(couple, word) })
+}
+
+// sanitize cleans the strings in a JSON object in place, as they would be in an event's payload.
+func sanitize[T any](p Publisher, object *T) error {
+	payload, err := event.Encode(object)
+	if err != nil {
+		return err
+	}
+	ev, err := p.Prepare(ingest.Draft{Channel: "wedding", Type: adapter.TypeTimelineUpdated, Payload: payload}) // without a source, no schema applies
+	if err != nil {
+		return err
+	}
+	*object = *new(T)
+	return json.Unmarshal(ev.Payload, object)
+}

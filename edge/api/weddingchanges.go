@@ -1,0 +1,111 @@
+package api
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// WeddingChanges holds new values for a wedding's facts as JSON, by the names that they have in [wedding.View].
+type WeddingChanges map[string]json.RawMessage
+
+const (
+	dryRunField    = "dryRun"
+	maxChangeChars = 200 // the wedding would shorten longer text
+)
+
+// changeField describes a field of WeddingChanges.
+type changeField struct{ name, kind, doc string }
+
+// changeFields is read-only.
+var changeFields = []changeField{
+	{wedding.FactCouple, huma.TypeString, "The couple's name."},
+	{wedding.FactStart, huma.TypeString, "A time with its UTC offset, such as 2027-06-12T15:00:00+02:00, or a date."},
+	{wedding.FactEnd, huma.TypeString, "In the same format as start. If it is left out, it follows the start when the date moves."},
+	{wedding.FactTimeZone, huma.TypeString, "Such as Europe/Berlin."},
+	{wedding.FactPlace, huma.TypeString, "The venue."},
+	{wedding.FactRoom, huma.TypeString, "The room at the venue."},
+	{wedding.FactGuestCount, huma.TypeInteger, "The number of guests."},
+	{wedding.FactCapacity, huma.TypeInteger, "The venue's capacity."},
+	{wedding.FactSchedule, huma.TypeArray, `Such as [{"time": "16:00", "title": "Ceremony"}]. It replaces the whole schedule.`},
+	{wedding.FactStatus, huma.TypeString, "planned or cancelled."},
+	{dryRunField, huma.TypeBoolean, "The same as the query parameter."},
+}
+
+// Schema implements [huma.SchemaProvider].
+func (WeddingChanges) Schema(huma.Registry) *huma.Schema {
+	s := &huma.Schema{Type: huma.TypeObject, AdditionalProperties: false, Properties: map[string]*huma.Schema{}}
+	for _, f := range changeFields {
+		s.Properties[f.name] = &huma.Schema{Type: f.kind, Description: f.doc}
+	}
+	s.Properties[wedding.FactSchedule].Items = &huma.Schema{}
+	s.PrecomputeMessages()
+	return s
+}
+
+// read checks the names and the types of the fields, and returns the sanitized facts.
+func (c WeddingChanges) read(p Publisher) (facts WeddingChanges, dryRun bool, err error) {
+	dryRun = string(c[dryRunField]) == "true"
+	for _, name := range slices.Sorted(maps.Keys(c)) {
+		if reason := checkChange(name, c[name]); reason != "" {
+			return nil, dryRun, &event.FieldError{Field: fmt.Sprintf("%.60s", name), Reason: reason}
+		}
+	}
+	facts = maps.Clone(c)
+	if delete(facts, dryRunField); len(facts) == 0 {
+		return nil, dryRun, problem.New(problem.FieldInvalid, "the body changes nothing; give any of %s", changeNames())
+	}
+	err = sanitize(p, &facts)
+	return facts, dryRun, err
+}
+
+// checkChange returns why a field is invalid, or "". [wedding.Wedding.Announce] checks its value further.
+func checkChange(name string, raw json.RawMessage) string {
+	at := slices.IndexFunc(changeFields, func(f changeField) bool { return f.name == name })
+	if at < 0 {
+		return "is not a fact that can be changed; use any of " + changeNames()
+	}
+	var value any
+	_ = json.Unmarshal(raw, &value) // only a number that is out of range fails; it is reported below
+	kind := ""
+	switch v := value.(type) {
+	case string:
+		if kind = huma.TypeString; utf8.RuneCountInString(v) > maxChangeChars {
+			return fmt.Sprintf("has %d characters; the maximum is %d", utf8.RuneCountInString(v), maxChangeChars)
+		}
+	case float64:
+		kind = huma.TypeInteger
+	case bool:
+		kind = huma.TypeBoolean
+	case []any:
+		kind = huma.TypeArray
+	}
+	switch wanted := changeFields[at].kind; {
+	case kind == wanted:
+		return ""
+	case string(raw) == "null":
+		return "must not be null; leave the field out to keep its value"
+	default:
+		words := map[string]string{huma.TypeString: "a string", huma.TypeInteger: "a whole number", huma.TypeBoolean: "true or false", huma.TypeArray: "a list"}
+		return fmt.Sprintf("%.80s must be %s", raw, words[wanted])
+	}
+}
+
+func changeNames() string {
+	var names []string
+	for _, f := range changeFields {
+		if f.name != dryRunField {
+			names = append(names, f.name)
+		}
+	}
+	return strings.Join(names, ", ")
+}
