@@ -34,6 +34,9 @@ type CalendarConfig struct {
 	Codes  CalendarBucket // the bucket in Config.Codes; if nil, an erasure does not search it
 	// Weddings is what the calendars list. If it is nil, [New] sets it to the weddings of the API's engine.
 	Weddings *actors.Weddings
+	// AwaitReplay returns once the retained events are in the weddings, or ctx is done. Until then, the entries that
+	// earlier releases stored appear only in their own calendars. It may be nil.
+	AwaitReplay func(ctx context.Context)
 	// History is ignored.
 	//
 	// Deprecated: Calendars read Weddings.
@@ -75,6 +78,7 @@ var (
 type Calendars struct {
 	cfg       CalendarConfig
 	weddings  atomic.Pointer[actors.Weddings]
+	replayed  atomic.Bool         // AwaitReplay has returned
 	importing *semaphore.Weighted // held during an import, so that it does not undo an erasure
 	life      context.Context     // of the import, which can start after OpenCalendars has returned
 	cancel    context.CancelFunc
@@ -115,6 +119,7 @@ func OpenCalendars(cfg CalendarConfig) (*Calendars, error) {
 	}
 	c := &Calendars{cfg: cfg, importing: semaphore.NewWeighted(1)}
 	c.life, c.cancel = context.WithCancel(context.Background())
+	c.replayed.Store(cfg.AwaitReplay == nil)
 	c.use(cfg.Weddings)
 	return c, nil
 }

@@ -59,6 +59,7 @@ type node struct {
 	ingest    *ingest.Ingest
 	api       *api.API
 	caller    *access.Caller // the holder of adminKey
+	sessions  *access.Sessions
 	portal    *portal.Portal
 	calendars *portal.Calendars
 	types     *eventtypes.Catalogue
@@ -112,6 +113,7 @@ func startLimited(t *testing.T, limits event.OwnerLimits, change ...func(*portal
 	sessions, err := access.OpenSessions(t.Context(), access.SessionConfig{Bucket: buckets["answers"], Keys: keys, Logger: zerolog.Nop()})
 	must(t, err)
 	t.Cleanup(sessions.Close)
+	n.sessions = sessions
 	sender := delivery.NewSender(delivery.SenderConfig{Guard: delivery.NewGuard([]netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")})})
 	t.Cleanup(sender.Close)
 	n.engine, err = actors.New(actors.Config{

@@ -38,6 +38,10 @@ func (c *Calendars) use(weddings *actors.Weddings) {
 		return
 	}
 	c.running.Go(func() {
+		if c.cfg.AwaitReplay != nil { // otherwise a stranger's entry would be the first trace of a wedding that has events
+			c.cfg.AwaitReplay(c.life)
+			c.replayed.Store(c.life.Err() == nil)
+		}
 		for {
 			err := c.importAll(c.life)
 			if err == nil || c.life.Err() != nil {
@@ -104,6 +108,10 @@ func (c *Calendars) importCalendar(ctx context.Context, id string) error {
 		return err
 	}
 	defer c.importing.Release(1)
+	add, final := weddings.ImportPrivate, c.replayed.Load()
+	if final {
+		add = weddings.Import
+	}
 	one, err := c.change(ctx, id, func(one *calendar) (bool, error) {
 		if pruned := one.prune(c.cfg.Now()); !one.needsImport() {
 			return pruned, nil
@@ -118,15 +126,15 @@ func (c *Calendars) importCalendar(ctx context.Context, id string) error {
 				continue
 			}
 			group.Go(func() error {
-				return weddings.Import(ctx, id, &wedding.CalendarEntry{
+				return add(ctx, id, &wedding.CalendarEntry{
 					Owner: one.Owner, Couple: e.Couple, Start: e.Start, End: e.End, AllDay: e.AllDay, Place: e.Venue,
 					Cancelled: e.Cancelled, Changed: e.Changed, Channels: e.Channels,
 				})
 			})
 		}
 		err := group.Wait()
-		one.Imported = err == nil
-		return true, err
+		one.Imported = final && err == nil
+		return one.Imported, err
 	})
 	if one != nil && one.Imported && errors.Is(err, journal.ErrFull) {
 		return errors.Join(errUnmarked, err)

@@ -1,10 +1,12 @@
 package portal_test
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -57,6 +59,11 @@ func (n *node) restart(t *testing.T) {
 	c, err := portal.OpenCalendars(portal.CalendarConfig{Bucket: n.config(t), Weddings: n.engine.Weddings(), Logger: zerolog.Nop(), Now: today})
 	must(t, err)
 	defer c.Close()
+	n.awaitImport(t)
+}
+
+func (n *node) awaitImport(t *testing.T) {
+	t.Helper()
 	testkit.Eventually(t, "every calendar to be imported", func() (string, bool) {
 		all, err := n.config(t).List(t.Context(), "portal-calendar.*")
 		must(t, err)
@@ -144,6 +151,33 @@ func TestUpgradeCompletesWeddingFromParticipantsCalendar(t *testing.T) {
 	n.restart(t)
 	if v := n.record(t, "k1").View(nil); v.Couple != "Cleo" || v.Place != "Retained" {
 		t.Errorf("the wedding is %+v", v)
+	}
+}
+
+func TestUpgradeWaitsForRetainedEvents(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	_, feed := n.oldCalendar(t, "supplierId", "69", oldEntry("k1", "Planted", `,"venue":"Nowhere"`), oldEntry("k2", "Only trace", ""))
+	replay, finish := context.WithCancel(t.Context())
+	c, err := portal.OpenCalendars(portal.CalendarConfig{
+		Bucket: n.config(t), Weddings: n.engine.Weddings(), Logger: zerolog.Nop(), Now: today, AwaitReplay: func(context.Context) { <-replay.Done() },
+	})
+	must(t, err)
+	defer c.Close()
+	defer finish()
+	mux := http.NewServeMux()
+	p, err := portal.New(portal.Config{API: n.api, Sessions: n.sessions, Calendars: c, Codes: n.config(t)})
+	must(t, err)
+	p.Mount(mux)
+	early := httptest.NewRecorder()
+	mux.ServeHTTP(early, httptest.NewRequestWithContext(t.Context(), http.MethodGet, feed, nil))
+	response{status: early.Code, body: early.Body.String()}.shows(t, "Planted", "Only trace")
+
+	n.state(t, nil, "couple:updates:k1", "timeline.updated", `{"coupleName":"Replayed"}`)
+	finish()
+	n.awaitImport(t)
+	if place, couple := n.record(t, "k1").Location(), n.record(t, "k2").View(nil).Couple; place != "" || couple != "Only trace" {
+		t.Errorf("the replayed wedding is at %q, and the other one is called %q", place, couple)
 	}
 }
 

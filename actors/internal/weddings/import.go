@@ -21,11 +21,19 @@ func (c *Client) Import(ctx context.Context, id string, e *wedding.CalendarEntry
 	if !importable(id, e.Owner) {
 		return nil
 	}
-	cmd := &Command{Import: &Import{Entry: e}}
-	result, err := c.s.do(ctx, id, cmd)
-	if err == nil && result.NotFound {
-		_, err = c.s.do(ctx, wedding.PrivateID(id, e.Owner), cmd)
+	result, err := c.s.do(ctx, id, &Command{Import: &Import{Entry: e}})
+	if err != nil || !result.NotFound {
+		return err
 	}
+	return c.ImportPrivate(ctx, id, e)
+}
+
+// ImportPrivate is like Import, but changes only the owner's private record.
+func (c *Client) ImportPrivate(ctx context.Context, id string, e *wedding.CalendarEntry) error {
+	if !importable(id, e.Owner) {
+		return nil
+	}
+	_, err := c.s.do(ctx, wedding.PrivateID(id, e.Owner), &Command{Import: &Import{Entry: e}})
 	return err
 }
 
