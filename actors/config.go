@@ -53,6 +53,10 @@ type Config struct {
 
 	// FactOwners names, by fact, the source that alone may change it; see wedding.Owns. Other sources raise conflicts.
 	FactOwners map[string]string
+	// LinkPrefix, followed by a token, is the URL of the page on which people confirm changes. If it is empty, messages
+	// have no link.
+	LinkPrefix string
+	Reminders  wedding.Reminders // off by default
 
 	MaxInFlight    int                    // concurrent calls to vendors on this node; default 100
 	Hold           int                    // deliveries that an integration keeps in memory; default 256
@@ -86,6 +90,7 @@ func (c Config) WithDefaults() Config {
 	setDefault(&c.ParkLimit, 48*time.Hour)
 	setDefault(&c.PassivateAfter, time.Minute)
 	setDefault(&c.ProbeEvery, time.Minute)
+	c.Reminders = c.Reminders.WithDefaults()
 	c.Breaker = c.Breaker.WithDefaults()
 	c.Owners = c.Owners.WithDefaults()
 	c.Retry = c.Retry.WithDefaults()

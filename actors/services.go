@@ -49,7 +49,10 @@ func (s *System) wireServices() {
 	s.erased = new(erasure.List)
 	s.shares = quota.NewShares(s.workers.ctx, common, cfg.Owners, m.owners)
 	s.accounts = &quota.Accounts{Common: common, MessagesPerDay: cfg.Owners.MessagesPerDay, Reached: m.owners}
-	s.weddings = &weddings.Service{Common: common, Index: weddings.NewIndex(common), FactOwners: cfg.FactOwners, Ask: s.askWedding}
+	s.weddings = &weddings.Service{
+		Common: common, Index: weddings.NewIndex(common), Ask: s.askWedding,
+		FactOwners: cfg.FactOwners, Reminders: cfg.Reminders, LinkPrefix: cfg.LinkPrefix,
+	}
 	s.admission = &admission.Checker{Common: common, Weddings: s.weddings}
 	s.writer = &submit.Writer{
 		Common: common, Shares: s.shares, Erased: s.erased, Weddings: s.weddings, Live: s.live, Wake: s.wake,

@@ -215,6 +215,14 @@ func (r *Registry) Integrations() []event.Integration {
 	return all
 }
 
+// MappingNames reports whether a mapping's pattern contains a literal segment.
+func (r *Registry) MappingNames(id, segment string) bool {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	route := r.index.mappings[id]
+	return route != nil && slices.Contains(route.segments, segment)
+}
+
 // Mappings returns a copy of every mapping, sorted by ID.
 func (r *Registry) Mappings() []event.Mapping {
 	r.mu.RLock()

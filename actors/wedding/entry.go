@@ -21,6 +21,8 @@ type Entry struct {
 	Owners    []string `json:"owners,omitempty"`   // of the participants; see Owner.String
 	Channels  []string `json:"channels,omitempty"` // the wedding's and the participants'
 	Changed   string   `json:"changed,omitempty"`  // the day of the last change, if the start is unknown
+	Due       int64    `json:"due,omitempty"`      // when the wedding must be woken, in Unix seconds; 0 for never
+	Planned   bool     `json:"planned,omitempty"`  // see Wedding.Planned
 }
 
 // Entry returns the wedding's entry in the index.
@@ -31,6 +33,11 @@ func (w *Wedding) Entry() *Entry {
 	}
 	if e.Start == "" {
 		e.Changed = w.Changed.Format(time.DateOnly)
+	}
+	if e.Planned = w.Planned; len(w.Notices) > 0 {
+		e.Due = 1
+	} else if !w.Due.IsZero() {
+		e.Due = w.Due.Add(time.Second - 1).Unix()
 	}
 	for _, p := range w.Active() {
 		e.Owners, e.Channels = append(e.Owners, p.Owner.String()), append(e.Channels, p.Channels...)

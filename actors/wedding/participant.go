@@ -52,6 +52,8 @@ type Participant struct {
 	ID       string   `json:"id"`
 	Role     string   `json:"role,omitempty"` // such as "photographer"
 	Name     string   `json:"name,omitempty"`
+	Phone    string   `json:"phone,omitempty"`    // the number that the planner calls
+	Explicit bool     `json:"explicit,omitempty"` // the product has set it, rather than implied it
 	Owner    Owner    `json:"owner"`
 	Channels []string `json:"channels,omitempty"` // where the wedding's events reach the participant
 	Bookings []string `json:"bookings,omitempty"` // the names of the facts of the participant's bookings
@@ -62,6 +64,14 @@ type Participant struct {
 }
 
 const maxParticipants = 100
+
+// ChannelsOrDefault returns the participant's channels. A supplier who has none is reached on their dashboard.
+func (p *Participant) ChannelsOrDefault() []string {
+	if id := p.Owner[SupplierVar]; len(p.Channels) == 0 && event.ValidSegment(id) {
+		return []string{"supplier:dashboard:" + id}
+	}
+	return p.Channels
+}
 
 // Active returns the participants that have not been removed.
 func (w *Wedding) Active() []*Participant {
@@ -130,14 +140,14 @@ func (w *Wedding) imply(owner Owner, s *Statement) {
 	}
 }
 
-// entryOf returns the participant with exactly this owner, even a removed one.
-func (w *Wedding) entryOf(owner Owner) *Participant {
+// entryOf returns a participant with exactly this owner. It returns a removed one only if there is no other.
+func (w *Wedding) entryOf(owner Owner) (found *Participant) {
 	for _, p := range w.Participants {
-		if maps.Equal(p.Owner, owner) {
-			return p
+		if maps.Equal(p.Owner, owner) && (found == nil || !found.Removed.IsZero()) {
+			found = p
 		}
 	}
-	return nil
+	return found
 }
 
 // newParticipantID returns the supplier's ID if no other participant has it.
@@ -162,22 +172,30 @@ func (w *Wedding) addParticipant(p *Participant) bool {
 	return true
 }
 
-// SetParticipant adds a participant, or updates the one with the same owner. It keeps the known bookings, and the
-// known channels unless p has some. If another owner had p's ID, that participant is removed.
+// SetParticipant adds or updates a participant. It takes the place of an implied participant with the same owner, and
+// keeps that owner's bookings and, unless p has some, channels. An owner can have several roles, each with its own ID.
+// If another owner had p's ID, that participant is removed.
 func (w *Wedding) SetParticipant(p Participant, now time.Time) *event.FieldError {
 	if len(p.Channels) > maxWeddingChannels {
 		return &event.FieldError{Field: "channels", Reason: fmt.Sprintf("has %d entries; the maximum is %d", len(p.Channels), maxWeddingChannels)}
 	}
 	own := w.entryOf(p.Owner)
-	if own == nil {
-		own = &Participant{Owner: p.Owner}
+	for _, role := range w.Participants {
+		if role.ID == p.ID && maps.Equal(role.Owner, p.Owner) {
+			own = role
+		}
+	}
+	if other := own; other == nil || other.ID != p.ID && other.Explicit {
+		if own = (&Participant{Owner: p.Owner}); other != nil {
+			own.Channels, own.Bookings = slices.Clone(other.Channels), slices.Clone(other.Bookings)
+		}
 		if !w.addParticipant(own) {
 			return &event.FieldError{Field: "participants", Reason: fmt.Sprintf("the wedding already has the maximum of %d; remove one first", maxParticipants)}
 		}
 	}
 	own.ID = ""
 	w.RemoveParticipant(p.ID, now)
-	own.ID, own.Role, own.Name, own.Removed = p.ID, p.Role, p.Name, time.Time{}
+	own.ID, own.Role, own.Name, own.Phone, own.Explicit, own.Removed = p.ID, p.Role, p.Name, p.Phone, true, time.Time{}
 	if len(p.Channels) > 0 {
 		own.Channels = p.Channels
 	}

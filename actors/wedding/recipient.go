@@ -18,14 +18,15 @@ type Address struct {
 // Recipient is a person or a system to which a mapping has routed some of the wedding's facts.
 type Recipient struct {
 	Address
-	Channel string `json:"channel,omitempty"` // of the last event that was routed to it
+	Owner    Owner `json:"owner,omitempty"`    // the supplier or couple whom it reaches, if any
+	Personal bool  `json:"personal,omitempty"` // it is a person's address rather than a system
 
 	Holds map[string]Held `json:"holds,omitempty"` // by fact, the value that arrived last
 	Owed  map[string]Held `json:"owed,omitempty"`  // by fact, a newer value that an older one has overwritten
 
-	Pending     []*Pending `json:"pending,omitempty"`
-	Failure     *Failure   `json:"failure,omitempty"` // the newest delivery that did not arrive
-	DeliveredAt time.Time  `json:"deliveredAt,omitzero"`
+	Pending     []*Pending         `json:"pending,omitempty"`
+	Failures    map[string]Failure `json:"failures,omitempty"` // by fact, the newest value that did not arrive
+	DeliveredAt time.Time          `json:"deliveredAt,omitzero"`
 }
 
 // Held is a value that was delivered. A schedule is replaced by its hash.
@@ -43,9 +44,9 @@ type Pending struct {
 	Raced  bool        `json:"raced,omitempty"` // while it was open, another delivery arrived
 }
 
-// Failure describes an event that was dead-lettered or skipped for a recipient.
+// Failure describes a value whose delivery was dead-lettered or skipped.
 type Failure struct {
-	Stamp   event.Stamp   `json:"s"`
+	Held
 	Outcome event.Outcome `json:"outcome"`
 	Reason  string        `json:"reason"`
 }
@@ -209,8 +210,10 @@ func (r *Recipient) Delivered(c event.Content, now time.Time) {
 	pending, raced := r.finish(c)
 	r.receive(c, raced || !pending) // a repeated report must not cancel a correction
 	r.DeliveredAt = now.UTC()
-	if r.Failure != nil && slices.Contains(c.Events, r.Failure.Stamp.Seq) {
-		r.Failure = nil
+	for _, f := range c.Facts {
+		if !r.Failures[f.Name].Stamp.After(f.Stamp) {
+			delete(r.Failures, f.Name)
+		}
 	}
 	r.overtake(c)
 }
@@ -272,8 +275,13 @@ func (r *Recipient) trimDetails() {
 // Fail finishes a delivery that was dead-lettered, or skipped for a reason other than newer values. Like Skip, it
 // reports whether newer values are owed.
 func (r *Recipient) Fail(c event.Content, outcome event.Outcome, reason string) (owed bool) {
-	if r.Failure == nil || !r.Failure.Stamp.After(newest(c)) {
-		r.Failure = &Failure{newest(c), outcome, reason}
+	for _, f := range c.Facts {
+		if old, ok := r.Failures[f.Name]; !isDetail(f.Name) && (!ok || !old.Stamp.After(f.Stamp)) {
+			if r.Failures == nil {
+				r.Failures = map[string]Failure{}
+			}
+			r.Failures[f.Name] = Failure{Held{f.Value, f.Stamp}, outcome, reason}
+		}
 	}
 	if _, raced := r.finish(c); !raced {
 		return false

@@ -90,11 +90,22 @@ func Urgent(s *event.WeddingSummary, heldUntil, now time.Time) bool {
 		}
 	}
 	return slices.ContainsFunc(starts, func(text string) bool {
-		start := moment(text)
-		over := start.Add(6 * time.Hour) // unless its end is later
-		if start.AllDay {
-			over = start.Add(36 * time.Hour) // in any time zone
+		start, end := moment(text), moment(s.End)
+		if text != s.Start {
+			end = event.Moment{}
 		}
-		return (now.Before(over) || now.Before(moment(s.End).Time) && text == s.Start) && heldUntil.After(start.Add(-noticeBefore))
+		return now.Before(overAt(start, end)) && heldUntil.After(start.Add(-noticeBefore))
 	})
+}
+
+// overAt returns the time by which a wedding has certainly taken place. end may be zero.
+func overAt(start, end event.Moment) time.Time {
+	over := start.Add(6 * time.Hour)
+	if start.AllDay {
+		over = start.Add(36 * time.Hour) // in any time zone
+	}
+	if end.After(over) {
+		return end.Time
+	}
+	return over
 }

@@ -39,12 +39,19 @@ type Wedding struct {
 	Participants []*Participant `json:"participants,omitempty"`
 	Recipients   []*Recipient   `json:"recipients,omitempty"`
 
+	People   map[string]*Person `json:"people,omitempty"`   // by key; see PersonKey
+	Secrets  []string           `json:"secrets,omitempty"`  // the first signs tokens; the others come from absorbed records
+	Notices  []Notice           `json:"notices,omitempty"`  // not sent yet, oldest first
+	Notified uint64             `json:"notified,omitempty"` // the number of the last notice
+	Due      time.Time          `json:"due,omitzero"`       // when Remind must next be called
+	Planned  bool               `json:"planned,omitempty"`  // reminders were on when Due was set
+
 	// Epoch is the epoch of the lease under which the record was written, or 0 if there was none. After a takeover, the
 	// record may be missing attempts; see Doubt.
 	Epoch uint64 `json:"epoch,omitempty"`
 }
 
-// Change is an entry in a wedding's history.
+// Change is an entry in a wedding's history. A schedule is replaced by its hash.
 type Change struct {
 	event.FactChange
 	Version uint64      `json:"version"`
@@ -170,7 +177,10 @@ func (w *Wedding) noteChanges(before map[string]string, now time.Time) {
 		}
 		change := event.FactChange{Fact: name, Value: after[name], Previous: before[name]}
 		if name == FactSchedule { // too large to repeat
-			change = event.FactChange{Fact: name}
+			change.Value, change.Previous = hash(change.Value), hash(change.Previous)
+			if before[name] == "" {
+				change.Previous = ""
+			}
 		}
 		w.Version, w.History = version, append(w.History, Change{change, version, cause.Source, cause.Stamp})
 	}
@@ -205,6 +215,15 @@ func (w *Wedding) Absorb(other *Wedding, now time.Time) {
 	for _, r := range other.Recipients {
 		w.absorbRecipient(r)
 	}
+	w.Secrets = append(w.Secrets, other.Secrets...)
+	for key, p := range other.People {
+		if own := w.person(key); own.Answer == nil || p.Answer != nil && p.Answer.At.After(own.Answer.At) {
+			*own = *p
+		}
+	}
+	for _, n := range other.Notices {
+		w.notify(n)
+	}
 	if other.Version > 0 { // the clients of both IDs must see the version rise
 		w.Version, w.Sequence = max(w.Version, other.Version)+1, max(w.Sequence, other.Sequence)+1
 	}
@@ -227,6 +246,11 @@ func (w *Wedding) Summary(s *Statement) *event.WeddingSummary {
 		Start: w.Start().Text, End: w.End().Text, TimeZone: w.Facts[FactTimeZone].Current().Value, Place: w.Location(),
 		GuestCount: w.Facts[FactGuestCount].Current().Value, Cancelled: w.Status() == Cancelled,
 	}
+	if p := w.ParticipantOf(s.Author); p != nil {
+		sum.From = p.Name
+	} else if s.Author.Couple() != "" {
+		sum.From = sum.Couple
+	}
 	for _, stated := range s.Facts {
 		current := w.Facts[stated.Name].Current()
 		if start := w.claimOf(FactStart); stated.Name == FactEnd && start.Stamp.After(current.Stamp) { // the end follows the start
@@ -237,6 +261,9 @@ func (w *Wedding) Summary(s *Statement) *event.WeddingSummary {
 		}
 	}
 	for _, c := range w.History {
+		if c.Fact == FactSchedule {
+			c.FactChange = event.FactChange{Fact: c.Fact}
+		}
 		if samePublish(c.Stamp, s.Stamp) {
 			sum.Changes = append(sum.Changes, c.FactChange)
 		}

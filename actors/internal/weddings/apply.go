@@ -26,18 +26,21 @@ type Resend struct {
 
 // Due is a delivery that a mapping has routed.
 type Due struct {
-	To      []wedding.Address `json:"to"`
-	Viewer  wedding.Owner     `json:"viewer,omitempty"`  // whose eyes it reaches; nil for the product's
-	Outcome event.Outcome     `json:"outcome,omitempty"` // set if it has already finished
-	Reason  string            `json:"reason,omitempty"`
+	To       []wedding.Address `json:"to"`
+	Viewer   wedding.Owner     `json:"viewer,omitempty"` // whose eyes it reaches; nil for the product's
+	Owner    wedding.Owner     `json:"owner,omitempty"`  // see wedding.Recipient
+	Personal bool              `json:"personal,omitempty"`
+	Outcome  event.Outcome     `json:"outcome,omitempty"` // set if it has already finished
+	Reason   string            `json:"reason,omitempty"`
 }
 
 // DueResult is what the wedding knows about a Due.
 type DueResult struct {
-	Admitted   bool `json:"admitted,omitempty"`   // the viewer may see the wedding
-	Withdrawn  bool `json:"withdrawn,omitempty"`  // see wedding.Wedding.Withdrawn
-	Superseded bool `json:"superseded,omitempty"` // only for a Resend
-	Overtaken  bool `json:"overtaken,omitempty"`  // it would be superseded, were it not for Resend.UpTo or Force
+	Admitted   bool   `json:"admitted,omitempty"`  // the viewer may see the wedding
+	Withdrawn  bool   `json:"withdrawn,omitempty"` // see wedding.Wedding.Withdrawn
+	Token      string `json:"token,omitempty"`
+	Superseded bool   `json:"superseded,omitempty"` // only for a Resend
+	Overtaken  bool   `json:"overtaken,omitempty"`  // it would be superseded, were it not for Resend.UpTo or Force
 }
 
 // maxPrivateWeddings limits the weddings about which an owner can keep private records.
@@ -69,6 +72,7 @@ func (k *Keeper) apply(ctx context.Context, a *Apply) (Result, error) {
 		found := DueResult{Admitted: k.w.Admits(due.Viewer), Withdrawn: k.w.Withdrawn(due.Viewer)}
 		if len(s.Facts) > 0 {
 			k.register(a, due, content, &found)
+			found.Token = k.token(due)
 		}
 		result.Dues = append(result.Dues, found)
 	}
@@ -129,7 +133,7 @@ func (k *Keeper) register(a *Apply, due Due, c event.Content, found *DueResult) 
 	}
 	for _, to := range due.To {
 		r := k.w.Recipient(to)
-		r.Channel = a.Statement.Channel
+		r.Owner, r.Personal = due.Owner, due.Personal
 		switch {
 		case due.Reason == event.ReasonEcho:
 			r.Stated(c)

@@ -76,8 +76,12 @@ func (k *Keeper) attempt(ctx context.Context, cmds []*Command, published map[*Pa
 		return nil, err
 	}
 	for i, cmd := range cmds {
+		version, participants := k.w.Version, len(k.w.Participants)
 		if results[i], err = k.execute(ctx, cmd, published); err != nil {
 			return nil, err
+		}
+		if k.w.Version != version || len(k.w.Participants) != participants || cmd.SetParticipant != nil {
+			k.replan()
 		}
 		results[i].ID = k.id
 	}
@@ -109,9 +113,15 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 		return k.report(cmd.Report), nil
 	case cmd.Delete != nil:
 		return Result{}, k.delete(ctx, cmd.Delete)
+	case cmd.Wake != nil:
+		return k.wake(cmd.Wake)
 	}
-	k.mustSave = true
-	if cmd.DismissConflict != "" {
+	switch k.mustSave = true; {
+	case cmd.Reply != nil:
+		return refusal(k.w.Answer(cmd.Reply.Person, cmd.Reply.Version, cmd.Reply.Answer)), k.verify(ctx)
+	case cmd.AskAgain != "":
+		return refusal(k.w.AskAgain(k.directory(), cmd.AskAgain, k.Now())), nil
+	case cmd.DismissConflict != "":
 		return Result{NotFound: !k.w.DismissConflict(cmd.DismissConflict)}, nil
 	}
 	return Result{NotFound: !k.w.RemoveParticipant(cmd.RemoveParticipant, k.Now())}, nil

@@ -43,9 +43,14 @@ func (k *Keeper) report(m *Report) (result Result) {
 			r.Refused(c)
 		case m.Step == stepDelivered:
 			r.Delivered(c, k.Now())
+			k.w.Heard(r, c, k.Now())
 			owed = true
 		default:
 			owed = r.Fail(c, m.Outcome, m.Reason)
+			if r.Personal && k.Reminders.Enabled && m.Outcome == event.Dead {
+				k.w.Undelivered(k.w.PersonKey(r), to)
+				k.replan()
+			}
 		}
 		if owed {
 			result.Corrections = append(result.Corrections, k.w.Corrections(r, c.Facts)...)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -75,24 +76,15 @@ func (s *Service) Needed(st *wedding.Statement, routed []Routed) bool {
 }
 
 // isPersonal reports whether the vendors of a category send messages to people.
-func isPersonal(c event.Category) bool {
-	return c == event.EmailService || c == event.SMSNotifications || c == event.WhatsAppBusiness || c == event.SlackNotifications
-}
+func isPersonal(c event.Category) bool { return kindOf(c) != wedding.KindSystem }
 
 // Route adds an event to its wedding and completes its deliveries. They get their contents, messages to people get the
 // wedding's current facts, and a change shortly before the wedding is not held. If the wedding is unavailable, the
 // deliveries stay as they are. After an error, Route must be repeated.
 func (s *Service) Route(ctx context.Context, ev *event.Event, st *wedding.Statement, routed []Routed) error {
 	result, err := s.track(ctx, ev, &Apply{Statement: st}, routed)
-	if err != nil || result.Summary == nil {
+	if err != nil {
 		return ctx.Err()
-	}
-	now := s.Now()
-	for _, r := range routed {
-		d := r.Delivery
-		if len(st.Facts) > 0 && (d.Quiet != nil || len(d.Digest) > 0) && wedding.Urgent(result.Summary, d.Due(), now) {
-			d.SendNow()
-		}
 	}
 	return s.Correct(ctx, ev.DedupKey(), ev.Channel, result.Corrections)
 }
@@ -117,7 +109,7 @@ func (s *Service) Resend(ctx context.Context, ev *event.Event, r Routed, how Res
 func (s *Service) track(ctx context.Context, ev *event.Event, a *Apply, routed []Routed) (Result, error) {
 	st := a.Statement
 	for _, r := range routed {
-		a.Dues = append(a.Dues, Due{To: s.addresses(r.Delivery), Viewer: viewer(r.Match, st), Outcome: r.Outcome, Reason: r.Reason})
+		a.Dues = append(a.Dues, s.due(r, st))
 	}
 	result, err := s.try(ctx, st.IDs[0], &Command{Apply: a})
 	if err != nil || result.NotFound {
@@ -129,8 +121,11 @@ func (s *Service) track(ctx context.Context, ev *event.Event, a *Apply, routed [
 		if len(st.Facts) > 0 {
 			d.Contents = contents
 		}
+		if len(st.Facts) > 0 && a.Resend == nil && wedding.Urgent(result.Summary, d.Due(), s.Now()) {
+			d.SendNow()
+		}
 		if r.Outcome == "" && isPersonal(d.Category) && result.Dues[i].Admitted && !d.Unencoded {
-			if body, err := routing.Encode(r.Match, withSummary(ev, *result.Summary, result.Dues[i].Withdrawn)); err == nil {
+			if body, err := routing.Encode(r.Match, s.withSummary(ev, *result.Summary, result.Dues[i], d.Due())); err == nil {
 				d.Body = body
 			}
 		}
@@ -155,9 +150,17 @@ func viewer(match registry.Match, st *wedding.Statement) wedding.Owner {
 	return st.ChannelOwner
 }
 
-func withSummary(ev *event.Event, summary event.WeddingSummary, withdrawn bool) *event.Event {
+func (s *Service) due(r Routed, st *wedding.Statement) Due {
+	return Due{
+		To: s.addresses(r.Delivery), Viewer: viewer(r.Match, st), Owner: s.personOf(r.Match, st.ChannelOwner, true),
+		Personal: isPersonal(r.Delivery.Category), Outcome: r.Outcome, Reason: r.Reason,
+	}
+}
+
+func (s *Service) withSummary(ev *event.Event, summary event.WeddingSummary, due DueResult, at time.Time) *event.Event {
 	own := *ev
-	summary.Withdrawn, own.Current = withdrawn, &summary
+	summary.Withdrawn, summary.Token, summary.Link, summary.At = due.Withdrawn, due.Token, s.Link(due.Token), at
+	own.Current = &summary
 	return &own
 }
 
@@ -177,7 +180,12 @@ func (s *Service) Describe(ctx context.Context, match registry.Match, ev *event.
 			break
 		}
 		if reader := viewer(match, st); w != nil && w.Admits(st.Author) && w.Admits(reader) {
-			return withSummary(ev, *w.Summary(st), w.Withdrawn(reader))
+			found := DueResult{Withdrawn: w.Withdrawn(reader)}
+			if in := &match.Entry.Integration; len(st.Facts) > 0 {
+				d := &event.Delivery{Integration: in.ID, Category: in.Category, Recipient: match.Recipient}
+				found.Token = tokenFor(w, s.due(Routed{Match: match, Delivery: d}, st), s.Now())
+			}
+			return s.withSummary(ev, *w.Summary(st), found, s.Now())
 		}
 	}
 	return ev

@@ -26,6 +26,11 @@ type Service struct {
 	*deps.Common
 	Index      *Index
 	FactOwners map[string]string // see wedding.Owns
+	Reminders  wedding.Reminders
+	// LinkPrefix, followed by a token, is the URL of the page for confirming. If it is empty, messages have no link.
+	LinkPrefix string
+	// Unreachable returns why an address is known to fail, or "". kind is that of a wedding.Method. It may be nil.
+	Unreachable func(kind, address string) string
 	// Ask sends a command to a wedding's actor on any node. It returns ErrNoActor if it cannot.
 	Ask func(ctx context.Context, id string, cmd *Command) (Result, error)
 	// Correct enqueues corrections. cause identifies what made them necessary, and channel is where that happened.
@@ -43,6 +48,9 @@ type Command struct {
 	RemoveParticipant string               `json:"removeParticipant,omitempty"`
 	DismissConflict   string               `json:"dismissConflict,omitempty"`
 	Import            *Import              `json:"import,omitempty"`
+	Reply             *Reply               `json:"reply,omitempty"`
+	AskAgain          string               `json:"askAgain,omitempty"`
+	Wake              *Wake                `json:"wake,omitempty"`
 	Delete            *Delete              `json:"delete,omitempty"`
 }
 
@@ -51,15 +59,18 @@ type Result struct {
 	// Redirect is the ID of the record to which the command must be sent instead.
 	Redirect string `json:"redirect,omitempty"`
 	// The command had no effect if one of these is set.
-	NotFound bool              `json:"notFound,omitempty"`
-	Changed  bool              `json:"changed,omitempty"`
-	Invalid  *event.FieldError `json:"invalid,omitempty"`
+	NotFound    bool              `json:"notFound,omitempty"`
+	Over        bool              `json:"over,omitempty"`
+	Unreachable bool              `json:"unreachable,omitempty"`
+	Changed     bool              `json:"changed,omitempty"`
+	Invalid     *event.FieldError `json:"invalid,omitempty"`
 
 	ID          string                `json:"id,omitempty"` // of the record
 	Summary     *event.WeddingSummary `json:"summary,omitempty"`
 	Dues        []DueResult           `json:"dues,omitempty"`
 	Superseded  bool                  `json:"superseded,omitempty"`
 	Corrections []wedding.Correction  `json:"corrections,omitempty"`
+	Record      *wedding.Wedding      `json:"record,omitempty"`
 	View        *wedding.View         `json:"view,omitempty"`
 	Published   []Published           `json:"published,omitempty"`
 }
@@ -71,10 +82,22 @@ func (r *Result) Err() error {
 		return wedding.ErrNotFound
 	case r.Changed:
 		return wedding.ErrChanged
+	case r.Over:
+		return wedding.ErrOver
+	case r.Unreachable:
+		return wedding.ErrUnreachable
 	case r.Invalid != nil:
 		return r.Invalid
 	}
 	return nil
+}
+
+// refusal is the inverse of [Result.Err], for the errors of package wedding.
+func refusal(err error) Result {
+	return Result{
+		NotFound: errors.Is(err, wedding.ErrNotFound), Changed: errors.Is(err, wedding.ErrChanged),
+		Over: errors.Is(err, wedding.ErrOver), Unreachable: errors.Is(err, wedding.ErrUnreachable),
+	}
 }
 
 // mostRedirects is the longest chain of aliases, followed by a private record, that can arise.

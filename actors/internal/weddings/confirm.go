@@ -1,0 +1,123 @@
+package weddings
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"time"
+	"unicode/utf8"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// Reply is a person's answer to the facts of a version.
+type Reply struct {
+	Person  string         `json:"person"`
+	Version uint64         `json:"version"`
+	Answer  wedding.Answer `json:"answer"`
+}
+
+// Wake makes a wedding take the steps that are due. The result has the record, with its unsent notices.
+type Wake struct {
+	Sent uint64 `json:"sent,omitempty"` // the notices up to this number have been sent
+	// Undelivered lists the reminders among them that could not be sent.
+	Undelivered []wedding.Notice `json:"undelivered,omitempty"`
+}
+
+func (k *Keeper) wake(m *Wake) (Result, error) {
+	k.w.Sent(m.Sent)
+	for _, n := range m.Undelivered {
+		k.w.Undelivered(n.Person, n.To)
+	}
+	k.w.Due, k.w.Planned, k.mustSave = k.w.Remind(k.directory(), k.Reminders, k.Now()), k.Reminders.Enabled, true
+	if len(k.w.Notices) == 0 {
+		return Result{}, nil
+	}
+	k.ensureSecret()
+	record, err := event.Encode(k.w) // a copy, because the Keeper goes on changing it
+	result := Result{Record: new(wedding.Wedding)}
+	if err == nil {
+		err = event.Decode(record, result.Record)
+	}
+	return result, err
+}
+
+// ensureSecret lets the wedding issue tokens.
+func (k *Keeper) ensureSecret() {
+	if len(k.w.Secrets) == 0 {
+		k.w.Secrets = []string{rand.Text()}
+	}
+}
+
+// token returns the token for a message to a Due, or "" if the message asks for no answer.
+func (k *Keeper) token(due Due) string {
+	if !due.Personal || due.Outcome != "" || len(due.To) == 0 {
+		return ""
+	}
+	k.ensureSecret()
+	return tokenFor(k.w, due, k.Now())
+}
+
+func tokenFor(w *wedding.Wedding, due Due, now time.Time) string {
+	if w.Private != nil || w.Over(now) || len(due.To) != 1 && w.ParticipantOf(due.Owner) == nil || len(due.To) == 0 {
+		return "" // with several addresses, the answer could not be attributed
+	}
+	return w.Token(w.PersonKey(&wedding.Recipient{Address: due.To[0], Owner: due.Owner, Personal: true}))
+}
+
+// Link returns the URL of the page for a token, or "" if there is none.
+func (s *Service) Link(token string) string {
+	if token == "" || s.LinkPrefix == "" {
+		return ""
+	}
+	return s.LinkPrefix + token
+}
+
+// replan makes the wedding due, because the steps for its reminders may have changed.
+func (k *Keeper) replan() {
+	if k.w.Planned = k.Reminders.Enabled; k.w.Planned && len(k.w.Participants) > 0 && k.w.Private == nil {
+		k.w.Due = time.Unix(1, 0).UTC()
+	}
+}
+
+// Wake sends a Wake command. It returns the record if that has unsent notices, and otherwise nil.
+func (s *Service) Wake(ctx context.Context, id string, m Wake) (*wedding.Wedding, error) {
+	result, err := s.do(ctx, id, &Command{Wake: &m})
+	return result.Record, err
+}
+
+// Rows returns who has which of a wedding's facts, with problems first.
+func (c *Client) Rows(w *wedding.Wedding) []wedding.Row { return w.Rows(c.s.directory()) }
+
+// Directory returns the current ways to reach people. It caches what it finds, so use it for one request, from one
+// goroutine.
+func (c *Client) Directory() wedding.Directory { return c.s.directory() }
+
+// Open returns the wedding, the person and the version of a token. It returns wedding.ErrNotFound for a token that is
+// not valid.
+func (c *Client) Open(ctx context.Context, token string) (w *wedding.Wedding, person string, version uint64, err error) {
+	id := wedding.TokenWedding(token)
+	if id == "" {
+		return nil, "", 0, wedding.ErrNotFound
+	}
+	if w, err = c.Get(ctx, id); err == nil {
+		person, version, err = w.Verify(token)
+	}
+	return w, person, version, err
+}
+
+// Answer records a person's answer to the facts of a version, and sets its time. It fails like
+// [wedding.Wedding.Answer], or with an *event.FieldError if the comment is too long.
+func (c *Client) Answer(ctx context.Context, id, person string, version uint64, a wedding.Answer) error {
+	if n := utf8.RuneCountInString(a.Comment); n > wedding.MaxCommentChars {
+		return &event.FieldError{Field: "comment", Reason: fmt.Sprintf("has %d characters; the maximum is %d", n, wedding.MaxCommentChars)}
+	}
+	a.At = c.s.Now().UTC()
+	return c.command(ctx, id, &Command{Reply: &Reply{person, version, a}})
+}
+
+// AskAgain sends a participant the current facts now. It fails like [wedding.Wedding.AskAgain].
+func (c *Client) AskAgain(ctx context.Context, id, participant string) error {
+	return c.command(ctx, id, &Command{AskAgain: participant})
+}

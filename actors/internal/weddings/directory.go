@@ -1,0 +1,134 @@
+package weddings
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/delivery"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// directory implements wedding.Directory with the registry. It caches what it finds, so it is meant for one request.
+type directory struct {
+	*Service
+	matches   map[string][]registry.Match // by channel
+	described map[wedding.Address]wedding.Method
+}
+
+func (s *Service) directory() *directory {
+	return &directory{s, map[string][]registry.Match{}, map[wedding.Address]wedding.Method{}}
+}
+
+// kinds are the kinds of methods, in order of preference for reminders.
+var kinds = []string{"email", "whatsapp", "sms", "slack", wedding.KindSystem}
+
+func kindOf(c event.Category) string {
+	switch c {
+	case event.EmailService:
+		return "email"
+	case event.WhatsAppBusiness:
+		return "whatsapp"
+	case event.SMSNotifications:
+		return "sms"
+	case event.SlackNotifications:
+		return "slack"
+	}
+	return wedding.KindSystem
+}
+
+// Methods implements wedding.Directory.
+func (d *directory) Methods(w *wedding.Wedding, p *wedding.Participant) (methods []wedding.Method) {
+	add := func(a wedding.Address, quiet *event.QuietHours) {
+		m, ok := d.Describe(a)
+		if ok && !slices.ContainsFunc(methods, func(m wedding.Method) bool { return m.Address == a }) {
+			m.QuietUntil = quietUntil(quiet, d.Now())
+			methods = append(methods, m)
+		}
+	}
+	for _, channel := range slices.Concat(p.ChannelsOrDefault(), w.Channels) {
+		for _, match := range d.matchesOn(channel) {
+			if !p.Owner.Includes(d.personOf(match, p.Owner, !slices.Contains(w.Channels, channel))) {
+				continue
+			}
+			in := &match.Entry.Integration
+			for _, a := range d.addresses(&event.Delivery{Integration: in.ID, Recipient: match.Recipient}) {
+				add(a, match.Quiet(adapter.TypeTimelineUpdated))
+			}
+		}
+	}
+	slices.SortStableFunc(methods, func(a, b wedding.Method) int { return slices.Index(kinds, a.Kind) - slices.Index(kinds, b.Kind) })
+	return methods
+}
+
+func quietUntil(hours *event.QuietHours, now time.Time) time.Time {
+	if hours != nil {
+		if quiet, err := delivery.NewQuiet(*hours); err == nil {
+			return quiet.Until(now)
+		}
+	}
+	return time.Time{}
+}
+
+// matchesOn returns the matches for a wedding's changes on a channel, whatever the mappings' conditions say.
+func (d *directory) matchesOn(channel string) []registry.Match {
+	all, ok := d.matches[channel]
+	if ok {
+		return all
+	}
+	for _, eventType := range []string{adapter.TypeTimelineUpdated, adapter.TypeWeddingDateChanged, adapter.TypeWeddingCancelled, adapter.TypeGuestCountChanged} {
+		ev := &event.Event{Channel: channel, Type: eventType, Payload: json.RawMessage(`{}`)}
+		chosen, passed := d.Registry.Explain(ev)
+		for _, m := range slices.Concat(chosen, passed) {
+			listed := slices.ContainsFunc(all, func(old registry.Match) bool { return old.Entry == m.Entry && old.Recipient == m.Recipient })
+			if !listed && d.Router.PassOver(m, ev) == "" {
+				all = append(all, m)
+			}
+		}
+	}
+	d.matches[channel] = all
+	return all
+}
+
+// personOf returns the owner whom a match reaches, or nil for the product's own people and systems. An integration
+// without an owner reaches the owner of the channel if the mapping is for that owner's channels alone.
+func (s *Service) personOf(match registry.Match, channelOwner wedding.Owner, ownChannel bool) wedding.Owner {
+	if owner := match.Entry.Integration.Owner; len(owner) > 0 {
+		return owner
+	}
+	for _, id := range channelOwner {
+		if ownChannel && s.Registry.MappingNames(match.Mapping, id) {
+			return channelOwner
+		}
+	}
+	return nil
+}
+
+// Describe implements wedding.Directory.
+func (d *directory) Describe(a wedding.Address) (wedding.Method, bool) {
+	m, ok := d.described[a]
+	if ok {
+		return m, m.Kind != ""
+	}
+	if entry, ok := d.Registry.Lookup(a.Integration); ok {
+		in := &entry.Integration
+		if vendor, err := adapter.Lookup(in.Vendor); err == nil && !vendor.Describe().Internal {
+			m = wedding.Method{Address: a, Kind: kindOf(in.Category), Name: cmp.Or(in.Name, vendor.Describe().Name), Contact: a.To}
+		}
+		if m.Kind != "" && m.Kind != wedding.KindSystem {
+			var settings struct{ To, Channel string }
+			_ = json.Unmarshal(in.Settings, &settings) // a misconfigured integration has no address
+			m.Contact = strings.TrimSpace(cmp.Or(a.To, settings.To, settings.Channel))
+			if d.Unreachable != nil {
+				m.Unreachable = d.Unreachable(m.Kind, m.Contact)
+			}
+		}
+	}
+	d.described[a] = m
+	return m, m.Kind != ""
+}

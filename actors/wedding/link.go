@@ -1,0 +1,64 @@
+package wedding
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/binary"
+	"slices"
+	"strings"
+)
+
+// A token lets one person answer without signing in. It consists of the wedding's ID, the version that the person was
+// shown, and a signature. The signature also identifies the person, which keeps the token short enough for an SMS.
+// Each wedding has its own secret, so erasing the wedding invalidates its tokens.
+
+const signatureBytes = 12
+
+var tokenEncoding = base64.RawURLEncoding.Strict()
+
+// Token returns a person's token for the current version. It has only the characters A-Za-z0-9_- and one dot. It is
+// empty if the wedding has no secret.
+func (w *Wedding) Token(key string) string {
+	if len(w.Secrets) == 0 || key == "" {
+		return ""
+	}
+	proof := append(binary.AppendUvarint(nil, w.Version), sign(w.Secrets[0], key, w.Version)...)
+	return tokenEncoding.EncodeToString([]byte(w.ID)) + "." + tokenEncoding.EncodeToString(proof)
+}
+
+func sign(secret, key string, version uint64) []byte {
+	mac := hmac.New(sha256.New, []byte(secret))
+	mac.Write(append(binary.AppendUvarint(nil, version), key...))
+	return mac.Sum(nil)[:signatureBytes]
+}
+
+// TokenWedding returns the ID of the wedding that a token claims to be for, or "" if the token is malformed.
+func TokenWedding(token string) string {
+	first, _, _ := strings.Cut(token, ".")
+	id, err := tokenEncoding.DecodeString(first)
+	if err != nil || len(token) > 256 || string(id) != PublicID(string(id)) {
+		return ""
+	}
+	return string(id)
+}
+
+// Verify returns the person and the version of a token. It returns ErrNotFound if the token is not valid, or if the
+// person is no longer a participant.
+func (w *Wedding) Verify(token string) (key string, version uint64, err error) {
+	_, second, _ := strings.Cut(token, ".")
+	proof, err := tokenEncoding.DecodeString(second)
+	version, n := binary.Uvarint(proof)
+	if err != nil || n <= 0 {
+		return "", 0, ErrNotFound
+	}
+	for _, key := range w.personKeys() {
+		switch at := slices.IndexFunc(w.Secrets, func(secret string) bool { return hmac.Equal(proof[n:], sign(secret, key, version)) }); {
+		case at == 0:
+			return key, version, nil
+		case at > 0: // it is from an absorbed record, whose versions mean nothing here
+			return key, 0, nil
+		}
+	}
+	return "", 0, ErrNotFound
+}

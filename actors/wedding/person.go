@@ -1,0 +1,246 @@
+package wedding
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// ErrOver means that a wedding has taken place, so nobody is asked about it any more.
+var ErrOver = errors.New("wedding: it is over")
+
+// Person holds what somebody has been asked and has answered. A person is a participant's owner, in all of their
+// roles, or else one recipient.
+type Person struct {
+	Answer   *Answer           `json:"answer,omitempty"`
+	Values   map[string]string `json:"values,omitempty"`   // by fact, the values that the answer is about
+	Outdated bool              `json:"outdated,omitempty"` // the person has heard of other values since
+
+	Question string    `json:"question,omitempty"` // identifies the values that the person was last asked about
+	AskedAt  time.Time `json:"askedAt,omitzero"`   // when the first message about them arrived
+	Chase    *Chase    `json:"chase,omitempty"`
+}
+
+// Answer is a person's explicit response to a wedding's facts.
+type Answer struct {
+	Declined bool      `json:"declined,omitempty" doc:"The person cannot make it."`
+	Comment  string    `json:"comment,omitempty"`
+	Via      string    `json:"via" enum:"link,portal,whatsapp,slack,calendar,phone"`
+	By       string    `json:"by,omitempty" doc:"Who pressed the button or recorded the call, if that is known."`
+	At       time.Time `json:"at"`
+}
+
+// MaxCommentChars is the length limit of an answer's comment.
+const MaxCommentChars = 1000
+
+// PersonKey returns the key of a participant in Wedding.People.
+func (p *Participant) PersonKey() string { return p.Owner.String() }
+
+// PersonKey returns the key of the person whom a recipient reaches, or "" if the recipient is a system.
+func (w *Wedding) PersonKey(r *Recipient) string {
+	if !r.Personal {
+		return ""
+	}
+	if p := w.ParticipantOf(r.Owner); p != nil {
+		return p.PersonKey()
+	}
+	return r.Integration + "/" + r.To
+}
+
+// personKeys returns the keys of everybody who may answer.
+func (w *Wedding) personKeys() (keys []string) {
+	for _, p := range w.Active() {
+		keys = append(keys, p.PersonKey())
+	}
+	for _, r := range w.Recipients {
+		if r.Personal && w.Admits(r.Owner) {
+			keys = append(keys, w.PersonKey(r))
+		}
+	}
+	return keys
+}
+
+// ParticipantsOf returns the roles of a person. There are none if the person is not a participant.
+func (w *Wedding) ParticipantsOf(key string) []*Participant {
+	return slices.DeleteFunc(w.Active(), func(p *Participant) bool { return p.PersonKey() != key })
+}
+
+// recipientsOf returns the recipients that reach a person.
+func (w *Wedding) recipientsOf(key string) []*Recipient {
+	return slices.DeleteFunc(slices.Clone(w.Recipients), func(r *Recipient) bool { return w.PersonKey(r) != key })
+}
+
+func (w *Wedding) person(key string) *Person {
+	if w.People[key] == nil {
+		if w.People == nil {
+			w.People = map[string]*Person{}
+		}
+		w.People[key] = &Person{}
+	}
+	return w.People[key]
+}
+
+// answerable returns the current values that an answer can be about.
+func (w *Wedding) answerable() map[string]string {
+	values := w.values()
+	maps.DeleteFunc(values, func(name, value string) bool {
+		return value == "" || !isBooking(name) && !slices.Contains([]string{FactStart, FactEnd, FactPlace, FactStatus, FactRoom, FactGuestCount, FactSchedule}, name)
+	})
+	if schedule, ok := values[FactSchedule]; ok {
+		values[FactSchedule] = hash(schedule)
+	}
+	return values
+}
+
+// asked returns the values that a person must confirm: when, where and whether the wedding takes place, the person's
+// own bookings, and the other facts whose changes were routed to the person. current is the result of answerable.
+func (w *Wedding) asked(current map[string]string, roles []*Participant, recipients []*Recipient) map[string]string {
+	asked := make(map[string]string, len(current))
+	for name, value := range current {
+		switch {
+		case name == FactStart, name == FactEnd, name == FactPlace, name == FactStatus:
+		case isBooking(name):
+			if !slices.ContainsFunc(roles, func(p *Participant) bool { return slices.Contains(p.Bookings, name) }) {
+				continue
+			}
+		default:
+			if state, _ := w.factState(recipients, name); state == NotNotified || w.Facts[name].previous(name).Value == "" {
+				continue
+			}
+		}
+		asked[name] = value
+	}
+	return asked
+}
+
+func (w *Wedding) askedOf(key string) map[string]string {
+	return w.asked(w.answerable(), w.ParticipantsOf(key), w.recipientsOf(key))
+}
+
+// answered reports whether the person's answer is about the given values. p may be nil.
+func (p *Person) answered(asked map[string]string) bool {
+	if p == nil || p.Answer == nil || p.Outdated {
+		return false
+	}
+	for name, value := range asked {
+		if !Same(name, p.Values[name], value) {
+			return false
+		}
+	}
+	return true
+}
+
+// questionID identifies a set of values.
+func questionID(asked map[string]string) string {
+	text, _ := event.Encode(asked) // a map of strings cannot fail
+	return hash(string(text))
+}
+
+// Question is what one person is asked to confirm.
+type Question struct {
+	// Changes are the values that differ from those the person last answered about or, without an answer, from the
+	// values before them. A schedule has no values.
+	Changes []event.FactChange
+	Answer  *Answer // nil unless the person has answered about the current values
+	Over    bool    // the wedding has taken place
+}
+
+// Question returns what a person is asked to confirm.
+func (w *Wedding) Question(key string, now time.Time) Question {
+	asked, p := w.askedOf(key), w.People[key]
+	q := Question{Over: w.Over(now)}
+	if p.answered(asked) {
+		q.Answer = p.Answer
+	}
+	for _, name := range slices.Sorted(maps.Keys(asked)) {
+		change, known := event.FactChange{Fact: name, Value: asked[name]}, false
+		if p != nil && q.Answer == nil {
+			change.Previous = p.Values[name]
+			known = change.Previous != "" && (!p.Outdated || !Same(name, change.Previous, change.Value))
+		}
+		for _, c := range w.History {
+			if c.Fact == name && !known {
+				change.Previous = c.Previous
+			}
+		}
+		if change.Previous == "" || Same(name, change.Previous, change.Value) {
+			continue
+		}
+		if name == FactSchedule {
+			change = event.FactChange{Fact: name}
+		}
+		q.Changes = append(q.Changes, change)
+	}
+	return q
+}
+
+// Over reports whether the wedding has taken place.
+func (w *Wedding) Over(now time.Time) bool {
+	start := w.Start()
+	return !start.IsZero() && !now.Before(overAt(start, w.End()))
+}
+
+// valueAt returns the value that a fact had at an earlier version. It reports false if that is no longer known.
+func (w *Wedding) valueAt(version uint64, name, current string) (string, bool) {
+	if version > w.Version || version < w.Version && (len(w.History) == 0 || len(w.History) >= historyKept && w.History[0].Version > version) {
+		return "", false
+	}
+	for _, c := range w.History {
+		if c.Version > version && c.Fact == name {
+			return c.Previous, true
+		}
+	}
+	return current, true
+}
+
+// Answer records a person's answer to the facts as they were at a version. It returns ErrChanged if any value that the
+// person must confirm was different then, ErrNotFound if there is no such person, and ErrOver.
+func (w *Wedding) Answer(key string, version uint64, a Answer) error {
+	if !slices.Contains(w.personKeys(), key) {
+		return ErrNotFound
+	}
+	if w.Over(a.At) {
+		return ErrOver
+	}
+	asked, values := w.askedOf(key), w.answerable()
+	for name, value := range values {
+		if then, ok := w.valueAt(version, name, value); !ok || !Same(name, then, value) {
+			if _, needed := asked[name]; needed {
+				return ErrChanged
+			}
+			delete(values, name)
+		}
+	}
+	p := w.person(key)
+	repeated := p.answered(asked) && p.Answer.Declined == a.Declined && p.Answer.Comment == a.Comment && p.Answer.By == a.By
+	if p.Values, p.Outdated, p.Question, p.Chase = values, false, "", nil; !repeated {
+		p.Answer = &a
+		w.notify(Notice{Kind: NoticeAnswered, Person: key, Answer: &a, At: a.At})
+	}
+	return nil
+}
+
+// Heard notes that a delivery has reached a recipient. A person who hears of another value must answer again, even if
+// the wedding returns to the value that they confirmed.
+func (w *Wedding) Heard(r *Recipient, c event.Content, now time.Time) {
+	key := w.PersonKey(r)
+	if key == "" || w.Private != nil || len(w.ParticipantsOf(key)) == 0 && w.People[key] == nil {
+		return
+	}
+	p := w.person(key)
+	asked := w.askedOf(key)
+	for _, f := range c.Facts {
+		// The answer may be about a value that is newer than this message, or about an end that has followed the start.
+		if value, ok := p.Values[f.Name]; ok && asked[f.Name] != "" && f.Name != FactEnd && !Same(f.Name, value, f.Value) &&
+			(f.Stamp.Accepted > p.Answer.At.UnixMicro() || w.Facts[f.Name].Current().Stamp.Accepted > p.Answer.At.UnixMicro()) {
+			p.Outdated = true
+		}
+	}
+	if !p.answered(asked) && p.Question != questionID(asked) && !w.Over(now) {
+		p.Question, p.AskedAt = questionID(asked), now.UTC()
+		w.notify(Notice{Kind: NoticeAsked, Person: key, To: r.Address, At: now})
+	}
+}

@@ -1,0 +1,244 @@
+package wedding
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// State says how far the current facts have come with a person or a system.
+type State string
+
+// The states. Only a person's explicit answer leads to StateConfirmed or Declined.
+const (
+	Unreachable    State = "unreachable"  // no mapping reaches the participant, or all their addresses are known to fail
+	Declined       State = "declined"     // the person cannot make it
+	Failed         State = "failed"       // a delivery of a current value was dead-lettered
+	NotNotified    State = "not_notified" // a current value was not routed there, or was skipped
+	StatePending   State = "pending"
+	Delivered      State = "delivered"
+	StateConfirmed State = "confirmed"
+)
+
+// rank orders the states, worst first.
+func (s State) rank() int {
+	return slices.Index([]State{Unreachable, Declined, Failed, NotNotified, StatePending, Delivered, StateConfirmed}, s)
+}
+
+// The kinds of rows.
+const (
+	KindParticipant = "participant"
+	KindPerson      = "person" // somebody who gets messages but is not a participant, such as the couple
+	KindSystem      = "system"
+)
+
+// Row says which of a wedding's facts a participant, another person or a system has.
+type Row struct {
+	ID          string `json:"id" doc:"The participant's id, or else the integration's id followed by a hash of the address."`
+	Kind        string `json:"kind" enum:"participant,person,system"`
+	Name        string `json:"name"`
+	Role        string `json:"role,omitempty"`
+	Participant string `json:"participant,omitempty" doc:"The participant, also for one of their systems."`
+	Integration string `json:"integration,omitempty" doc:"Not set for a participant."`
+	Phone       string `json:"phone,omitempty" doc:"The number to call."`
+
+	State   State             `json:"state" enum:"unreachable,not_notified,pending,failed,delivered,confirmed,declined"`
+	Reason  string            `json:"reason,omitempty" doc:"The reason code of a failure or a skip, or why the participant is unreachable."`
+	Holds   map[string]string `json:"holds" doc:"By fact, the value that was last delivered."`
+	Missing []string          `json:"missing,omitempty" doc:"The facts whose current value has not arrived."`
+	Methods []Method          `json:"methods,omitempty"`
+
+	Answer       *Answer   `json:"answer,omitempty" doc:"The answer to the current values."`
+	AskedAt      time.Time `json:"askedAt,omitzero"`
+	Reminders    int       `json:"reminders,omitempty"`
+	NextReminder time.Time `json:"nextReminder,omitzero"`
+	CallNeeded   bool      `json:"callNeeded,omitempty" doc:"The planner has been asked to call."`
+
+	Person string `json:"-"` // the key in Wedding.People; empty for a system
+}
+
+// Method is a way to reach a person or a system.
+type Method struct {
+	Address
+	Kind        string `json:"kind" enum:"email,sms,whatsapp,slack,system"`
+	Name        string `json:"name" doc:"The name of the integration or its vendor."`
+	Contact     string `json:"contact,omitempty" doc:"The email address, phone number or Slack channel."`
+	Unreachable string `json:"unreachable,omitempty" doc:"Why the address is known to fail, such as a bounce or STOP."`
+
+	QuietUntil time.Time `json:"-"` // the end of its current quiet hours
+}
+
+// Directory knows the current integrations and mappings.
+type Directory interface {
+	// Methods returns the ways in which mappings reach a participant, in order of preference.
+	Methods(w *Wedding, p *Participant) []Method
+	// Describe reports false for a deleted integration and for one that forwards to a channel.
+	Describe(a Address) (Method, bool)
+}
+
+// ReasonNoMapping is the Reason of a participant whom no mapping reaches.
+const ReasonNoMapping = "no_mapping"
+
+// Rows returns a row for each participant, other person and system, with problems first.
+func (w *Wedding) Rows(dir Directory) []Row {
+	var rows []Row
+	current, systems := w.answerable(), map[Address]*Participant{}
+	for _, p := range w.Active() {
+		methods := dir.Methods(w, p)
+		rows = append(rows, w.participantRow(p, methods, current))
+		for _, m := range methods {
+			if _, listed := systems[m.Address]; m.Kind == KindSystem && !listed {
+				systems[m.Address] = p
+				rows = append(rows, w.recipientRow(w.Peek(m.Address), m, p, current))
+			}
+		}
+	}
+	for _, r := range w.Recipients {
+		p := w.ParticipantOf(r.Owner)
+		if systems[r.Address] != nil || p != nil && r.Personal || !w.Admits(r.Owner) {
+			continue
+		}
+		if m, ok := dir.Describe(r.Address); ok {
+			rows = append(rows, w.recipientRow(r, m, p, current))
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b Row) int { return cmp.Or(a.State.rank()-b.State.rank(), cmp.Compare(a.Kind, b.Kind)) })
+	return rows
+}
+
+func (w *Wedding) participantRow(p *Participant, methods []Method, current map[string]string) Row {
+	key := p.PersonKey()
+	row := Row{ID: p.ID, Kind: KindParticipant, Name: cmp.Or(p.Name, p.ID), Role: p.Role, Participant: p.ID, Phone: p.Phone, Methods: methods, Person: key}
+	personal := slices.DeleteFunc(slices.Clone(methods), func(m Method) bool { return m.Kind == KindSystem })
+	recipients := w.recipientsOf(key)
+	if len(personal) == 0 { // all that the participant knows is in their systems
+		personal = methods
+		for _, m := range methods {
+			recipients = append(recipients, w.Peek(m.Address))
+		}
+	}
+	w.fill(&row, recipients, p.Bookings, true)
+	if !slices.ContainsFunc(personal, func(m Method) bool { return m.Unreachable == "" }) {
+		row.State, row.Reason = Unreachable, ReasonNoMapping
+	}
+	for _, m := range personal {
+		if row.State == Unreachable {
+			row.Reason = m.Unreachable
+		}
+		if row.Phone == "" && (m.Kind == "sms" || m.Kind == "whatsapp") {
+			row.Phone = m.Contact
+		}
+	}
+	w.addAnswer(&row, w.asked(current, w.ParticipantsOf(key), recipients))
+	return row
+}
+
+func (w *Wedding) recipientRow(r *Recipient, m Method, p *Participant, current map[string]string) Row {
+	row := Row{ID: r.Integration, Kind: KindSystem, Name: m.Name, Integration: r.Integration, Methods: []Method{m}, Person: w.PersonKey(r)}
+	if r.To != "" {
+		row.ID += "." + hash(r.To)
+	}
+	if p != nil {
+		row.Participant, row.Role = p.ID, p.Role
+	}
+	w.fill(&row, []*Recipient{r}, nil, p != nil)
+	if m.Unreachable != "" {
+		row.State, row.Reason = Unreachable, m.Unreachable
+	}
+	if r.Personal {
+		row.Kind, row.Name = KindPerson, cmp.Or(m.Contact, m.Name)
+		w.addAnswer(&row, w.asked(current, nil, []*Recipient{r}))
+	}
+	return row
+}
+
+// fill sets a row's state from the deliveries to its recipients. A fact that was never routed there counts only if it
+// is essential: the start, a changed place or end, a cancellation, or one of the given bookings. Somebody who is not
+// involved in the wedding needs only the essential facts that they have had before, and a cancellation.
+func (w *Wedding) fill(row *Row, recipients []*Recipient, bookings []string, involved bool) {
+	row.State, row.Holds = Delivered, map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(w.Facts)) {
+		var newest Held
+		for _, r := range recipients {
+			if held, ok := r.Holds[name]; ok && (newest.Value == "" || held.Stamp.After(newest.Stamp)) {
+				newest = held
+			}
+		}
+		if newest.Value != "" && name != FactSchedule {
+			row.Holds[name] = newest.Value
+		}
+		state, reason := w.factState(recipients, name)
+		if state == Delivered || state == NotNotified && !w.essential(name, newest.Value, bookings, involved) {
+			continue
+		}
+		if row.Missing = append(row.Missing, name); state.rank() < row.State.rank() {
+			row.State, row.Reason = state, reason
+		}
+	}
+	if len(row.Holds) == 0 && row.State == Delivered {
+		row.State = NotNotified
+	}
+}
+
+func (w *Wedding) essential(name, held string, bookings []string, involved bool) bool {
+	switch current := w.Facts[name].Current().Value; {
+	case name == FactStatus:
+		return current == Cancelled || held == Cancelled
+	case isBooking(name):
+		return slices.Contains(bookings, name) && (current == Cancelled || held != "")
+	case !involved && held == "":
+		return false
+	case name == FactPlace, name == FactEnd:
+		return w.Facts[name].previous(name).Value != ""
+	}
+	return name == w.startFact()
+}
+
+// factState returns how far the current value of a fact has come with the best of some recipients.
+func (w *Wedding) factState(recipients []*Recipient, name string) (state State, reason string) {
+	state = NotNotified
+	claim := w.Facts[name].Current()
+	value := hash(short(name, claim.Value))
+	for _, r := range recipients {
+		_, owed := r.Owed[name]
+		failure, failed := r.Failures[name]
+		switch {
+		case w.Holding(r, name):
+			return Delivered, ""
+		case owed && !failed, slices.ContainsFunc(r.Pending, func(p *Pending) bool {
+			at := slices.Index(p.Facts, name)
+			return at >= 0 && (p.Values[at] == value || samePublish(p.Stamp, claim.Stamp))
+		}):
+			state, reason = StatePending, ""
+		case state != NotNotified || !failed || !Same(name, failure.Value, short(name, claim.Value)):
+		case failure.Outcome == event.Dead:
+			state, reason = Failed, failure.Reason
+		default:
+			reason = failure.Reason
+		}
+	}
+	return state, reason
+}
+
+// addAnswer adds what a row's person has been asked and has answered.
+func (w *Wedding) addAnswer(row *Row, asked map[string]string) {
+	p := w.People[row.Person]
+	switch {
+	case p == nil:
+	case p.answered(asked):
+		row.State, row.Reason, row.Answer, row.Missing = StateConfirmed, "", p.Answer, nil
+		if p.Answer.Declined {
+			row.State = Declined
+		}
+	default:
+		if p.Question == questionID(asked) {
+			row.AskedAt = p.AskedAt
+		}
+		if c := p.Chase; c != nil {
+			row.Reminders, row.NextReminder, row.CallNeeded = len(c.Used), c.Next, c.Next.IsZero()
+		}
+	}
+}
