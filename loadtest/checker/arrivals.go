@@ -30,11 +30,10 @@ func (c *check) checkRouted(g *Receipt) {
 
 // receipts checks vendors' receipts for duplicates, routing and the order of first arrivals.
 func (c *check) receipts() {
-	first := make(map[place]*Receipt, len(c.calls))
 	last := map[place]uint64{}
 	for _, g := range c.calls {
 		here := place{g.Integration, g.Channel, g.EventID}
-		if before, ok := first[here]; ok {
+		if before := c.first[here]; before != g {
 			switch {
 			case before.DeliveryID != g.DeliveryID:
 				c.r.find(&c.r.Wrong, "%s got event %s of %s as delivery %s and as %s", g.Integration, g.EventID, g.Channel, before.DeliveryID, g.DeliveryID)
@@ -45,7 +44,6 @@ func (c *check) receipts() {
 			}
 			continue
 		}
-		first[here] = g
 		seq, known := c.seqs[at(g.Channel, g.EventID)]
 		c.checkPublished(g.Integration, g.Channel, g.EventID, seq)
 		c.checkRouted(g)
@@ -88,6 +86,8 @@ func (c *check) missing() {
 		arrived[place{g.Integration, g.Channel, g.EventID}] = true
 	}
 	maps.Copy(arrived, c.dead)
+	maps.Copy(arrived, c.superseded)
+	c.r.Superseded = len(c.superseded)
 	for _, s := range c.h.Sightings {
 		arrived[place{s.Subscriber, s.Channel, s.EventID}] = true
 	}

@@ -1,6 +1,6 @@
 // Package checker compares the responses that publishers got with the events that vendors and subscribers
-// received, and reports lost, reordered and duplicated events. It does not depend on how the history was
-// recorded.
+// received, and reports lost, reordered and duplicated events, and stale facts. It does not depend on how the
+// history was recorded.
 package checker
 
 import (
@@ -29,7 +29,8 @@ type Op struct {
 	Outcome     Outcome
 	Seq         uint64 // set if accepted
 	Start, End  time.Time
-	To          []string // integrations that must receive the event, in addition to the channel's Routes
+	To          []string   // integrations that must receive the event, in addition to the channel's Routes
+	States      *Statement // if nil, the event is never superseded
 }
 
 // mayHaveHappened reports whether the event may be seen.
@@ -62,8 +63,9 @@ type Read struct {
 
 // Entry is one event in the log.
 type Entry struct {
-	EventID string
-	Seq     uint64
+	EventID    string
+	Seq        uint64
+	AcceptedAt time.Time // if zero, the end of the publish is used
 }
 
 // Row summarizes ClickHouse's rows for one delivery.
@@ -95,6 +97,7 @@ type Window struct {
 type History struct {
 	Ops       []Op
 	Receipts  []Receipt
+	Values    []Value // the facts in the calls for events that have a Statement, and in corrections
 	Sightings []Sighting
 	Reads     []Read
 	Logs      map[string][]Entry  // the log's final contents, by channel; nil if it was not read
@@ -132,6 +135,10 @@ type Report struct {
 	Stale      int `json:"stale"`      // reads that missed an accepted event, excused by a fault
 	Wrong      int `json:"wrong"`      // other duplicates, unpublished or misrouted events, and non-linearizable histories
 
+	Outdated   int `json:"outdated"`   // integrations that end on a stale value, once per wedding
+	Superseded int `json:"superseded"` // deliveries that were rightly skipped for newer values
+	Corrected  int `json:"corrected"`  // values that a correction sent again
+
 	AcceptGap   time.Duration `json:"acceptGap"`   // longest time without an accepted publish
 	DeliveryGap time.Duration `json:"deliveryGap"` // longest time between calls to one integration for one channel
 	LiveGap     time.Duration `json:"liveGap"`     // longest time without an event at any subscriber
@@ -139,9 +146,9 @@ type Report struct {
 	Findings []string `json:"findings,omitempty"` // descriptions; NotAllowed publishes come last
 }
 
-// Clean reports whether the history has no violations: Lost, Reordered, Wrong and NotAllowed are all zero.
+// Clean reports whether the history has no violations: Lost, Reordered, Wrong, Outdated and NotAllowed are all zero.
 func (r *Report) Clean() bool {
-	return r.Lost == 0 && r.Reordered == 0 && r.Wrong == 0 && r.NotAllowed == 0
+	return r.Lost == 0 && r.Reordered == 0 && r.Wrong == 0 && r.Outdated == 0 && r.NotAllowed == 0
 }
 
 // maxFindings limits the descriptions of each kind, so that one kind cannot crowd out the others.
@@ -170,6 +177,12 @@ type check struct {
 	calls     []*Receipt     // in order of arrival
 	dead      map[place]bool // dead-lettered deliveries
 	overtaken map[place]bool // deliveries whose first arrival was out of order
+
+	accepted   map[place]time.Time // from the log
+	first      map[place]*Receipt  // the first arrival of each delivery
+	claims     map[subject][]claim
+	values     map[subject][]*Value
+	superseded map[place]bool // deliveries that never arrived, and need not
 }
 
 func (h *History) withDefaults() *History {
@@ -192,6 +205,8 @@ func Check(h *History) *Report {
 	c.repeats()
 	c.sightings()
 	c.missing()
+	c.converged()
+	c.corrections()
 	c.linear()
 	c.rows()
 	c.responses()
@@ -200,11 +215,13 @@ func Check(h *History) *Report {
 }
 
 // Missing counts the events that have yet to arrive at integrations and subscribers. A lane that is in the
-// middle of a repeat counts as one more, because its newest event must arrive again.
+// middle of a repeat counts as one more, because its newest event must arrive again. So does an integration
+// that holds a stale value.
 func Missing(h *History) int {
 	c := begin(h)
 	c.missing()
-	return c.r.Lost + c.unfinishedRepeats()
+	c.converged()
+	return c.r.Lost + c.r.Outdated + c.unfinishedRepeats()
 }
 
 func begin(h *History) *check {
@@ -212,6 +229,8 @@ func begin(h *History) *check {
 	c := &check{
 		h: h.withDefaults(), r: &Report{}, ops: make(map[place]*Op, n), seqs: make(map[place]uint64, n), due: make(map[place]bool, n),
 		calls: make([]*Receipt, len(h.Receipts)), dead: map[place]bool{}, overtaken: map[place]bool{},
+		accepted: make(map[place]time.Time, n), first: make(map[place]*Receipt, len(h.Receipts)),
+		claims: map[subject][]claim{}, values: map[subject][]*Value{}, superseded: map[place]bool{},
 	}
 	for i := range h.Receipts {
 		c.calls[i] = &h.Receipts[i]
@@ -230,13 +249,14 @@ func begin(h *History) *check {
 	}
 	for channel, entries := range h.Logs {
 		for _, e := range entries {
-			c.due[at(channel, e.EventID)] = true
+			c.due[at(channel, e.EventID)], c.accepted[at(channel, e.EventID)] = true, e.AcceptedAt
 			c.recordSeq("the log", channel, e.EventID, e.Seq)
 		}
 	}
 	for _, s := range h.Sightings {
 		c.recordSeq(s.Subscriber, s.Channel, s.EventID, s.Seq)
 	}
+	c.collectFacts()
 	return c
 }
 

@@ -1,5 +1,7 @@
 package checker
 
+import "time"
+
 // logs checks the log's final contents.
 func (c *check) logs() {
 	if c.h.Logs == nil {
@@ -30,7 +32,8 @@ func (c *check) rows() {
 	}
 	called := map[string]bool{} // deliveries merged into a digest have no attempts of their own
 	for _, g := range c.h.Receipts {
-		called[g.DeliveryID] = true
+		// If a node dies before it records a call, the next owner may skip the delivery as superseded.
+		called[g.DeliveryID] = !c.replaced(g.Integration, c.ops[at(g.Channel, g.EventID)], time.Time{})
 	}
 	had := map[string]bool{}
 	for _, row := range c.h.Rows {

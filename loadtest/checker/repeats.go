@@ -9,7 +9,7 @@ import (
 // arrival is one event in a call to a vendor.
 type arrival struct {
 	seq      uint64
-	dead     bool // the delivery was dead-lettered, so a repeat may leave it out
+	dead     bool // the delivery was dead-lettered or newer values replace it, so a repeat may leave it out
 	delivery string
 	at       time.Time
 }
@@ -115,22 +115,27 @@ func (c *check) lanes() map[place]lane {
 		here := place{g.Integration, g.Channel, g.EventID}
 		if seq, known := c.seqs[at(g.Channel, g.EventID)]; known && !c.overtaken[here] {
 			key := place{g.Integration, g.Channel, ""}
-			lanes[key] = append(lanes[key], arrival{seq, c.dead[here], g.DeliveryID, g.At})
+			optional := c.dead[here] || c.replaced(g.Integration, c.ops[at(g.Channel, g.EventID)], time.Time{})
+			lanes[key] = append(lanes[key], arrival{seq, optional, g.DeliveryID, g.At})
 		}
-	}
-	after := c.h.Back
-	if c.h.Lenient {
-		after = c.h.Grace
 	}
 	for _, w := range c.h.Faults {
 		if !w.Frozen {
 			continue
 		}
 		for key, l := range lanes {
-			lanes[key] = l.withoutLateCall(w.To.Add(-c.h.Back), w.To.Add(after))
+			lanes[key] = l.withoutLateCall(c.resumed(w))
 		}
 	}
 	return lanes
+}
+
+// resumed returns the period in which the calls that a frozen node had begun may arrive.
+func (c *check) resumed(w Window) (from, to time.Time) {
+	if c.h.Lenient {
+		return w.To.Add(-c.h.Back), w.To.Add(c.h.Grace)
+	}
+	return w.To.Add(-c.h.Back), w.To.Add(c.h.Back)
 }
 
 // repeats reports repeated deliveries that are not an in-order suffix of their lane.

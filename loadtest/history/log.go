@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"time"
 
 	"github.com/wedsync/wedsync/loadtest/checker"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
@@ -29,7 +30,11 @@ func Behind(ctx context.Context, c *nodeproc.Client, channel string, after uint6
 		return nil, false, err
 	}
 	for _, e := range answer.Events {
-		entries = append(entries, checker.Entry{EventID: id(e.Event), Seq: e.Seq})
+		var stored struct{ AcceptedAt time.Time }
+		if err := json.Unmarshal(e.Event, &stored); err != nil {
+			return nil, false, fmt.Errorf("event %d: %w", e.Seq, err)
+		}
+		entries = append(entries, checker.Entry{EventID: id(e.Event), Seq: e.Seq, AcceptedAt: stored.AcceptedAt})
 	}
 	return entries, answer.Next != 0, nil
 }
