@@ -52,6 +52,7 @@ func Compare(a, b *Report) []Difference {
 	add("delivered within 5 s", "%", inTime(a), inTime(b))
 	count("lost", a.Publishes.Lost, b.Publishes.Lost)
 	count("reordered", a.Publishes.Reordered, b.Publishes.Reordered)
+	count("recipients on a stale value", a.Publishes.Outdated, b.Publishes.Outdated)
 	count("duplicates near a fault", a.Publishes.Duplicates, b.Publishes.Duplicates)
 	count("other violations", a.Publishes.Wrong, b.Publishes.Wrong)
 	count("dead letters", a.Deliveries.Dead, b.Deliveries.Dead)

@@ -29,6 +29,7 @@ const maxStrange = 50
 func (r *run) report(ctx context.Context) (*Report, error) {
 	r.say("reading ClickHouse")
 	h := r.ledger.history(r.logs)
+	r.ledger.noteSuperseded(h)
 	p := r.cfg.Profile
 	rep := &Report{
 		Profile: p.Name, About: p.About, Seed: r.cfg.Seed, Begun: r.ledger.begun.UTC(), Lasts: p.Lasts.Seconds(),
@@ -70,7 +71,7 @@ func (r *run) durations(rep *Report) {
 		if op.Outcome == checker.Accepted {
 			a := &t.plan.arrivals[t.of[i]]
 			record(accept, op.End.Sub(t.begun)-a.at)
-			rep.Deliveries.Due += len(a.to)
+			rep.Deliveries.Due += len(t.needed(a))
 			accepted[t.of[i]] = true
 		}
 	}
@@ -239,6 +240,7 @@ func (rep *Report) judge(t Thresholds) {
 	add("deliveries that succeeded", d.Success >= t.Success, fmt.Sprintf("at least %.2f %%", 100*t.Success), fmt.Sprintf("%s of %d", percent(d.Success), d.Due))
 	most("lost", rep.Publishes.Lost, t.Lost)
 	most("reordered", rep.Publishes.Reordered, t.Reordered)
+	most("recipients on a stale value", rep.Publishes.Outdated, t.Outdated)
 	most("other violations", rep.Publishes.Wrong, t.Wrong)
 	most("publish failures not explained by a fault", rep.Publishes.NotAllowed, t.NotAllowed)
 	within("publishing, p99", rep.Accept.P99, t.AcceptP99)

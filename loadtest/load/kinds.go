@@ -54,7 +54,7 @@ type payloadBuilder struct {
 
 // payload generates an event's payload. The same seed produces the same payload.
 func payload(name string, c *couple, seed uint64) json.RawMessage {
-	t := &payloadBuilder{rand.New(rand.NewPCG(seed, 2)), map[string]any{"coupleId": c.id, "coupleName": "Amélie & Jonas", "venue": "Château de Vaux, Orangerie"}}
+	t := &payloadBuilder{rand.New(rand.NewPCG(seed, 2)), map[string]any{"coupleId": c.id, "coupleName": "Amélie & Jonas", "venue": "Château de Vaux"}}
 	kinds()[name].payload(t)
 	text, err := json.Marshal(t.fields)
 	if err != nil {

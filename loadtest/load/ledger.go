@@ -19,9 +19,12 @@ type ledger struct {
 	arrived    chan struct{}              // signaled when a vendor or client receives an event
 
 	mu        sync.Mutex
+	sims      *vendors.Set // nil until the simulators have started
 	ops       []checker.Op // in order of completion
 	of        []int        // the arrival index of each op
 	calls     []call
+	values    []checker.Value
+	skipped   map[string]bool // superseded deliveries; set when the run is over
 	sightings []checker.Sighting
 	seen      []int // the arrival index of each sighting; -1 if unknown
 	dead      []checker.Receipt
@@ -85,6 +88,13 @@ func newLedger(pl *plan) *ledger {
 	return t
 }
 
+// follow sets the simulators whose calls the ledger reads.
+func (t *ledger) follow(sims *vendors.Set) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.sims = sims
+}
+
 func (t *ledger) wake() {
 	select {
 	case t.arrived <- struct{}{}:
@@ -120,7 +130,9 @@ func (t *ledger) received(r vendors.Receipt) {
 	switch {
 	case t.over:
 	case !ok && r.Taken:
-		t.strange = append(t.strange, r.Vendor+" accepted "+r.ID+", which is not in the plan")
+		if !t.noteCorrection(r) {
+			t.strange = append(t.strange, r.Vendor+" accepted "+r.ID+", which is not in the plan")
+		}
 	case !ok:
 		// Part of an SMTP exchange, or a call that was cut off before its ID was read.
 	default:
@@ -128,6 +140,9 @@ func (t *ledger) received(r vendors.Receipt) {
 		t.calls = append(t.calls, call{d, checker.Receipt{
 			Integration: d.integration, Channel: a.channel, EventID: a.id, DeliveryID: r.ID, At: r.At,
 		}, time.Now(), r.Taken})
+		if r.Taken {
+			t.noteValues(d, r)
+		}
 		if r.Taken && !t.got[r.ID] {
 			t.got[r.ID] = true
 			if t.accepted[d.arrival] {
@@ -227,7 +242,7 @@ func (t *ledger) history(logs map[string][]checker.Entry) *checker.History {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	h := &checker.History{
-		Ops: t.ops, Sightings: t.sightings, Dead: t.dead, Faults: t.windows, Logs: logs,
+		Ops: t.ops, Values: t.values, Sightings: t.sightings, Dead: t.dead, Faults: t.windows, Logs: logs,
 		Routes: map[string][]string{}, Watchers: t.plan.people.watchers,
 	}
 	for _, c := range t.calls {

@@ -60,7 +60,7 @@ func (t *ledger) missing() (found []Missing, reasons map[string][]string) {
 			continue
 		}
 		a := &t.plan.arrivals[t.of[i]]
-		for _, to := range a.to {
+		for _, to := range t.needed(a) {
 			id := event.DeliveryID(a.channel, a.id, to)
 			if taken[id] {
 				continue

@@ -19,9 +19,10 @@ type arrival struct {
 	kind    string
 	couple  int
 	channel string
-	id      string   // the event's ID in the log
-	webhook string   // the vendor's webhook ID, if the event arrives by webhook
-	to      []string // integrations that must get it
+	id      string        // the event's ID in the log
+	webhook string        // the vendor's webhook ID, if the event arrives by webhook
+	to      []string      // integrations that must get it
+	late    time.Duration // how long before its scheduled time it occurred
 }
 
 // plan is the population and event schedule that a profile and a seed produce.
@@ -51,6 +52,7 @@ func newPlan(p *Profile, seed uint64, run string) *plan {
 			pl.add(p.When(s.At), "timeline.updated", c, rng)
 		}
 	}
+	pl.addConflicts(rand.New(rand.NewPCG(seed, 3)))
 	slices.SortStableFunc(pl.arrivals, func(a, b arrival) int { return cmp.Compare(a.at, b.at) })
 	for i := range pl.arrivals {
 		pl.name(i)

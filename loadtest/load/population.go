@@ -82,7 +82,7 @@ func (p *population) routing() []event.Mapping {
 			Targets: to(event.PhotographyCRM, event.SlackNotifications, event.EmailService, event.WhatsAppBusiness, event.ProjectManagement),
 		},
 		{
-			ID: p.run + "-venues", Pattern: "couple:updates:{coupleId}", Types: []string{"guest_count.changed", "setup.changed"},
+			ID: p.run + "-venues", Pattern: "couple:updates:{coupleId}", Types: []string{"guest_count.changed", "setup.changed", "timeline.updated"},
 			Targets: to(event.VenueManagement),
 		},
 		{
@@ -144,10 +144,12 @@ func newPopulation(c Crowd, run string, rng *rand.Rand) *population {
 
 func (p *population) add(owner, vendor string, category event.Category, variable string) int {
 	p.integrations = append(p.integrations, integration{
-		id: owner + "-" + vendor, vendor: vendor, category: category, owner: map[string]string{variable: owner},
+		id: integrationID(owner, vendor), vendor: vendor, category: category, owner: map[string]string{variable: owner},
 	})
 	return len(p.integrations) - 1
 }
+
+func integrationID(owner, vendor string) string { return owner + "-" + vendor }
 
 // drawVendors picks n distinct vendors by weight.
 func drawVendors(n int, rng *rand.Rand) (drawn []weightedVendor) {

@@ -108,6 +108,7 @@ type Thresholds struct {
 	Success    float64       `yaml:"success" json:"success"` // the minimum fraction of successful deliveries
 	Lost       int           `yaml:"lost" json:"lost"`
 	Reordered  int           `yaml:"reordered" json:"reordered"`
+	Outdated   int           `yaml:"outdated" json:"outdated"` // recipients on a stale value
 	Wrong      int           `yaml:"wrong" json:"wrong"`
 	NotAllowed int           `yaml:"notAllowed" json:"notAllowed"` // publishes that were refused, failed or too slow
 	AcceptP99  time.Duration `yaml:"acceptP99" json:"acceptP99"`

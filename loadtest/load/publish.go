@@ -2,7 +2,6 @@ package load
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"sync"
@@ -70,7 +69,7 @@ func (p *publisher) one(i int) checker.Op {
 	ctx, cancel := context.WithTimeout(context.Background(), answerWithin)
 	defer cancel()
 	a := &p.plan.arrivals[i]
-	op := checker.Op{Channel: a.channel, ID: a.id, Client: i, Start: time.Now()}
+	op := checker.Op{Channel: a.channel, ID: a.id, Client: i, States: p.plan.statement(i, p.ledger.begun), Start: time.Now()}
 	var err error
 	for k := range p.nodes {
 		n := p.nodes[(i+k)%len(p.nodes)]
@@ -88,7 +87,7 @@ func (p *publisher) one(i int) checker.Op {
 
 func (p *publisher) send(ctx context.Context, n *node, i int, op *checker.Op) (seq uint64, err error) {
 	a := &p.plan.arrivals[i]
-	body := p.plan.payload(i)
+	e := wsclient.Event{ID: a.id, Type: a.kind, Payload: p.plan.payload(i), OccurredAt: a.occurredAt(p.ledger.begun)}
 	switch kinds()[a.kind].way {
 	case byWebhook:
 		in := p.plan.people.integrations[p.plan.people.couples[a.couple].venue]
@@ -101,12 +100,12 @@ func (p *publisher) send(ctx context.Context, n *node, i int, op *checker.Op) (s
 		if seats := p.seats[a.channel]; len(seats) > 0 {
 			at := seats[i%len(seats)]
 			op.Node = p.crowd.node(at)
-			return 0, p.crowd.clients[at].Publish(ctx, a.channel, wsclient.Event{ID: a.id, Type: a.kind, Payload: body})
+			return 0, p.crowd.clients[at].Publish(ctx, a.channel, e)
 		}
 	case overHTTP:
 	}
 	var at struct{ Seq uint64 }
-	err = n.api.Call(ctx, http.MethodPost, "/api/channels/"+a.channel+"/publish", map[string]any{"id": a.id, "type": a.kind, "payload": json.RawMessage(body)}, &at)
+	err = n.api.Call(ctx, http.MethodPost, "/api/channels/"+a.channel+"/publish", e, &at)
 	return at.Seq, err
 }
 

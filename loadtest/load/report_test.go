@@ -33,11 +33,12 @@ func TestVerdicts(t *testing.T) {
 	t.Parallel()
 	wanted := load.Thresholds{Success: 0.999, AcceptP99: 100 * time.Millisecond, LiveP99: 50 * time.Millisecond, Back: 2 * time.Second}
 	for missed, change := range map[string]func(r *load.Report){
-		"":                          func(*load.Report) {},
-		"deliveries that succeeded": func(r *load.Report) { r.Deliveries.Success = 0.9989 },
-		"lost":                      func(r *load.Report) { r.Publishes.Lost = 1 },
-		"reordered":                 func(r *load.Report) { r.Publishes.Reordered = 1 },
-		"other violations":          func(r *load.Report) { r.Publishes.Wrong = 1 },
+		"":                            func(*load.Report) {},
+		"deliveries that succeeded":   func(r *load.Report) { r.Deliveries.Success = 0.9989 },
+		"lost":                        func(r *load.Report) { r.Publishes.Lost = 1 },
+		"reordered":                   func(r *load.Report) { r.Publishes.Reordered = 1 },
+		"recipients on a stale value": func(r *load.Report) { r.Publishes.Outdated = 1 },
+		"other violations":            func(r *load.Report) { r.Publishes.Wrong = 1 },
 		"publish failures not explained by a fault": func(r *load.Report) { r.Publishes.NotAllowed = 1 },
 		"publishing, p99":                             func(r *load.Report) { r.Accept.P99 = 101 },
 		"live at clients, p99":                        func(r *load.Report) { r.Live.P99 = 51 },
@@ -60,7 +61,7 @@ func TestVerdicts(t *testing.T) {
 	r := fine()
 	r.Live.P99 = 1e6
 	r.Judge(load.Thresholds{})
-	if !r.Passed || len(r.Verdicts) != 6 {
+	if !r.Passed || len(r.Verdicts) != 7 {
 		t.Errorf("what has no threshold is looked at: %+v", r.Verdicts)
 	}
 }

@@ -38,6 +38,7 @@ func Run(ctx context.Context, cfg Config) (_ *Report, err error) {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, sims.Close()) }()
+	t.follow(sims)
 	r := &run{cfg: cfg, ledger: t, sims: sims, nodes: cfg.Target.nodes}
 	if err := r.checkAccess(ctx); err != nil {
 		return nil, err
@@ -210,8 +211,8 @@ const (
 	patience = 30 * time.Second // how long the final log read is retried, for example during an election
 )
 
-// settle waits until every accepted event has been delivered or dead-lettered and arrivals have stopped, or
-// until Profile.Settle has passed. The checker reports anything that is still missing.
+// settle waits until every accepted event has been delivered, superseded or dead-lettered and arrivals have stopped,
+// or until Profile.Settle has passed. The checker reports anything that is still missing.
 func (r *run) settle(ctx context.Context, end time.Time) error {
 	until := time.NewTimer(time.Until(end.Add(r.cfg.Profile.Settle)))
 	defer until.Stop()
@@ -224,10 +225,10 @@ func (r *run) settle(ctx context.Context, end time.Time) error {
 			if r.noteDeadLetters(ctx) != nil { // the log is unavailable; try again later
 				break
 			}
-			if s := r.ledger.counts(); s.owed > 0 || s.unseen > 0 {
+			if s := r.ledger.counts(); s.unseen > 0 {
 				break
 			}
-			// An unanswered publish may have been stored, so check the log too.
+			// An unanswered publish may have been stored, and a superseded delivery never arrives, so ask the checker.
 			var err error
 			if r.logs, err = r.readLogs(ctx); err == nil && checker.Missing(r.ledger.history(r.logs)) == 0 {
 				return nil

@@ -97,8 +97,8 @@ func (c *chart) deliveries() {
 		}
 		a := &c.t.plan.arrivals[c.t.of[i]]
 		accepted[c.t.of[i]] = true
-		owed[c.after(a.at)] += float64(len(a.to))
-		for _, id := range a.to {
+		owed[c.after(a.at)] += float64(len(c.t.needed(a)))
+		for _, id := range c.t.needed(a) {
 			v := c.vendor(c.t.byDelivery[event.DeliveryID(a.channel, a.id, id)].vendor)
 			v.Waiting[c.at(op.End)]++
 		}

@@ -42,6 +42,9 @@ func (rep *Report) How() string {
 	}
 	said := []string{fmt.Sprintf("%d of %d vendor calls failed. At the peak, %.0f circuit breakers were open and %.0f deliveries were pending. The slowest successful delivery took %.1f s.",
 		rep.Deliveries.Refused, rep.Deliveries.Calls, open, waiting, longest/1000)}
+	if p := rep.Publishes; p.Superseded+p.Corrected > 0 {
+		said = append(said, fmt.Sprintf("%d outdated deliveries were skipped, and %d values were corrected.", p.Superseded, p.Corrected))
+	}
 	for _, death := range rep.Deaths {
 		back := fmt.Sprintf("all reconnected within %.1f s", death.Back)
 		if death.Back < 0 {

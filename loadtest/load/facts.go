@@ -1,0 +1,123 @@
+package load
+
+import (
+	"encoding/json"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/checker"
+	"github.com/wedsync/wedsync/loadtest/vendors"
+)
+
+// factOf returns the payload field that the convergence rule follows in events of a type, or "" if there is none.
+func factOf(kind string) string {
+	switch kind {
+	case "timeline.updated", "wedding.date_changed":
+		return "ceremonyTime"
+	case "guest_count.changed":
+		return "guestCount"
+	case "setup.changed":
+		return "setupTime"
+	}
+	return ""
+}
+
+const (
+	lateShare = 0.1                   // of the updates
+	rivalGap  = 50 * time.Millisecond // the longest time between a date change and its rival
+)
+
+// addConflicts gives each date change a rival, which is another ceremony time on the couple's other channel. Both go
+// to the venue. It then makes some updates late, by up to the length of the run.
+func (pl *plan) addConflicts(rng *rand.Rand) {
+	for _, a := range pl.arrivals {
+		if a.kind != "wedding.date_changed" {
+			continue
+		}
+		c := &pl.people.couples[a.couple]
+		a.kind, a.channel = "timeline.updated", "couple:updates:"+c.id
+		a.at = max(0, a.at-time.Duration(rng.Int64N(int64(rivalGap))))
+		a.to = pl.people.due(pl.routing, a.channel, a.kind, c.own)
+		pl.arrivals = append(pl.arrivals, a)
+	}
+	for i := range pl.arrivals {
+		if a := &pl.arrivals[i]; factOf(a.kind) != "" && rng.Float64() < lateShare {
+			a.late = 1 + time.Duration(rng.Int64N(int64(pl.profile.Lasts)))
+		}
+	}
+}
+
+// occurredAt returns the time that the publisher states, which is zero unless the event is late.
+func (a *arrival) occurredAt(begun time.Time) time.Time {
+	if a.late == 0 {
+		return time.Time{}
+	}
+	return begun.Add(a.at - a.late)
+}
+
+// statement returns what arrival i says about its wedding, or nil if the convergence rule does not apply to it.
+func (pl *plan) statement(i int, begun time.Time) *checker.Statement {
+	a := &pl.arrivals[i]
+	fact := factOf(a.kind)
+	var fields map[string]any
+	if fact == "" || json.Unmarshal(pl.payload(i), &fields) != nil {
+		return nil
+	}
+	return &checker.Statement{
+		Wedding: pl.people.couples[a.couple].id, Type: a.kind, OccurredAt: a.occurredAt(begun),
+		Facts: map[string]string{fact: vendors.FactValue(fields[fact])},
+	}
+}
+
+// noteValues records the facts in an accepted call. A message to a person is prose, so it is taken to state the facts
+// of its event. The caller must hold t.mu.
+func (t *ledger) noteValues(d plannedDelivery, r vendors.Receipt) {
+	if factOf(t.plan.arrivals[d.arrival].kind) == "" {
+		return
+	}
+	wedding, facts := t.factsOf(r)
+	if wedding == "" {
+		s := t.plan.statement(d.arrival, t.begun)
+		wedding, facts = s.Wedding, s.Facts
+	}
+	t.addValues(checker.Value{Integration: d.integration, Wedding: wedding, At: r.At}, facts)
+}
+
+// noteCorrection records an accepted call that is not in the plan, and reports whether it can be a correction. Only a
+// venue gets one fact on two channels, so no other recipient needs corrections. The caller must hold t.mu.
+func (t *ledger) noteCorrection(r vendors.Receipt) bool {
+	wedding, facts := t.factsOf(r)
+	if len(facts) == 0 || !slices.Contains(venueVendors(), r.Vendor) {
+		return false
+	}
+	t.addValues(checker.Value{Integration: integrationID(wedding, r.Vendor), Wedding: wedding, At: r.At, Correction: true}, facts)
+	return true
+}
+
+func (t *ledger) factsOf(r vendors.Receipt) (wedding string, facts map[string]string) {
+	if t.sims == nil {
+		return "", nil
+	}
+	return t.sims.FactsOf(r)
+}
+
+func (t *ledger) addValues(v checker.Value, facts map[string]string) {
+	for v.Fact, v.Value = range facts {
+		t.values = append(t.values, v)
+	}
+}
+
+// noteSuperseded records the deliveries that the checker accepts as superseded. The run must be over.
+func (t *ledger) noteSuperseded(h *checker.History) {
+	t.skipped = map[string]bool{}
+	for _, d := range checker.Superseded(h) {
+		t.skipped[event.DeliveryID(d.Channel, d.EventID, d.Integration)] = true
+	}
+}
+
+// needed returns the integrations that must get an event, without those for which it was superseded.
+func (t *ledger) needed(a *arrival) []string {
+	return slices.DeleteFunc(slices.Clone(a.to), func(id string) bool { return t.skipped[event.DeliveryID(a.channel, a.id, id)] })
+}
