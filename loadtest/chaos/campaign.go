@@ -144,7 +144,7 @@ func (c *campaign) judge(ctx context.Context, s *stage, results []*result, finis
 		r.history, r.Strange = r.load.history(c.windows), slices.Concat(r.load.strange, s.strange)
 		if rows != nil {
 			r.history.Rows = []checker.Row{}
-			for ch := range channels {
+			for ch := range s.channels() {
 				r.history.Rows = append(r.history.Rows, rows[r.load.channel(ch)]...)
 			}
 		}

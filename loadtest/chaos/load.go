@@ -108,7 +108,7 @@ func (l *load) read(ctx context.Context) {
 		}
 		ch := n % channels
 		node := n / channels % nodes
-		r := checker.Read{Channel: l.channel(ch), Node: nodeName(node), Client: channels, After: after[ch], Start: time.Now()}
+		r := checker.Read{Channel: l.channel(ch), Node: nodeName(node), Client: channels + planners, After: after[ch], Start: time.Now()}
 		asked, cancel := context.WithTimeout(ctx, time.Second)
 		entries, more, err := history.Behind(asked, l.client(node), r.Channel, r.After, markIn)
 		cancel()
@@ -134,7 +134,7 @@ func (l *load) read(ctx context.Context) {
 // readLogs reads each channel's complete history.
 func (l *load) readLogs(ctx context.Context) (err error) {
 	logs := map[string][]checker.Entry{}
-	for ch := range channels {
+	for ch := range l.s.channels() {
 		channel := l.channel(ch)
 		if logs[channel], err = history.Log(ctx, l.client(ch%nodes), channel, markIn); err != nil {
 			return err
@@ -177,11 +177,14 @@ func (l *load) history(faults []checker.Window) *checker.History {
 		Ops: slices.Clone(l.ops), Sightings: slices.Clone(l.sightings), Reads: slices.Clone(l.reads), Logs: l.logs,
 		// The events that a digest only counts precede the events that it lists.
 		Receipts: append(l.s.rest(l.logs), l.s.receiptsOf(l.round)...),
+		Values:   l.s.valuesOf(l.round),
 		Faults:   faults, Unsteady: []string{flakyVendor, digestVendor},
 		Routes: map[string][]string{}, Watchers: map[string][]string{},
 	}
-	for ch := range channels {
+	for ch := range l.s.channels() {
 		h.Routes[l.channel(ch)] = l.s.routesOf(ch, l.channel(ch))
+	}
+	for ch := range channels {
 		for i := range nodes {
 			for k := range subscribers {
 				h.Watchers[l.channel(ch)] = append(h.Watchers[l.channel(ch)], watcher(i, k))

@@ -37,7 +37,7 @@ func (l *load) way(ch int) way {
 // publish starts one publisher per channel. Each publishes one event at a time until ctx is done.
 func (l *load) publish(ctx context.Context) *sync.WaitGroup {
 	var all sync.WaitGroup
-	for ch := range channels {
+	for ch := range l.s.channels() {
 		all.Go(func() {
 			tick := time.NewTicker(pace)
 			defer tick.Stop()
@@ -68,9 +68,14 @@ func (l *load) one(ch, n int, node *int) checker.Op {
 	ctx, cancel := context.WithTimeout(context.Background(), answerWithin)
 	defer cancel()
 	op := checker.Op{Channel: l.channel(ch), ID: markOf(l.round, ch, n), Client: ch, Start: time.Now()}
+	send := l.way(ch)
+	if ch >= channels {
+		op.States = l.change(ch, n, op.Start)
+		send = l.asPlanner(op.States)
+	}
 	var err error
 	for range nodes {
-		if op.Seq, err = l.way(ch)(ctx, *node, ch, op.ID); !history.Unsent(err) {
+		if op.Seq, err = send(ctx, *node, ch, op.ID); !history.Unsent(err) {
 			break
 		}
 		*node = (*node + 1) % nodes
@@ -84,7 +89,7 @@ func (l *load) one(ch, n int, node *int) checker.Op {
 
 func (l *load) payload(ch int, mark string) map[string]any {
 	id := fmt.Sprintf("%sc%d", l.round, ch)
-	return map[string]any{"coupleId": id, "coupleName": mark, "venue": "Old Mill, " + mark, "ceremonyTime": "2027-06-12T16:00:00+02:00", "notes": mark}
+	return map[string]any{"coupleId": id, "coupleName": "Ida & Tom", "reference": mark, "venue": "Old Mill", "ceremonyTime": "2027-06-12T16:00:00+02:00", "notes": mark}
 }
 
 func (l *load) overHTTP(ctx context.Context, node, ch int, mark string) (uint64, error) {

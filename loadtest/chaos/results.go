@@ -34,12 +34,13 @@ func writeTable(out io.Writer, results []*result) error {
 		return nil // there was no cluster
 	}
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "fault\taccepted\trefused\tfailed\tunanswered\tslowest\tnot allowed\tlost\treordered\tduplicates\tstale\twrong\taccept gap\tdelivery gap\tlive gap")
+	fmt.Fprintln(w, "fault\taccepted\trefused\tfailed\tunanswered\tslowest\tnot allowed\tlost\treordered\tduplicates\tstale\twrong\tsuperseded\tcorrected\toutdated\taccept gap\tdelivery gap\tlive gap")
 	for _, r := range results {
 		if p := r.Report; p != nil {
-			fmt.Fprintf(w, "%s\t%d\t%d\t%d\t%d\t%.1f s\t%d\t%d\t%d\t%d\t%d\t%d\t%.1f s\t%.1f s\t%.1f s\n", r.Fault,
+			fmt.Fprintf(w, "%s\t%d\t%d\t%d\t%d\t%.1f s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%.1f s\t%.1f s\t%.1f s\n", r.Fault,
 				p.Accepted, p.Refused, p.Failed, p.Unanswered, p.Slowest.Seconds(), p.NotAllowed,
-				p.Lost, p.Reordered, p.Duplicates, p.Stale, p.Wrong, p.AcceptGap.Seconds(), p.DeliveryGap.Seconds(), p.LiveGap.Seconds())
+				p.Lost, p.Reordered, p.Duplicates, p.Stale, p.Wrong, p.Superseded, p.Corrected, p.Outdated,
+				p.AcceptGap.Seconds(), p.DeliveryGap.Seconds(), p.LiveGap.Seconds())
 		}
 	}
 	err := w.Flush()
@@ -61,7 +62,7 @@ func (c *campaign) leave(results []*result, keepAll bool, err error) error {
 		clean = clean && (r.Report == nil || r.Report.Clean())
 	}
 	if !clean {
-		err = errors.Join(err, errors.New("events were lost, reordered or wrong, or publishes failed in a way that no fault allows"))
+		err = errors.Join(err, errors.New("events were lost, reordered or wrong, a vendor ended on a stale value, or publishes failed in a way that no fault allows"))
 	}
 	if err == nil && !keepAll {
 		return os.RemoveAll(c.dir)

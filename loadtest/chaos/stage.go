@@ -39,12 +39,13 @@ type stage struct {
 	nodes     [nodes]*nodeproc.Node
 	clients   [nodes]*nodeproc.Client
 	receipts  []checker.Receipt
+	values    map[string][]checker.Value // by round
 	truncated []truncatedDigest
 	strange   []string // calls that vendors rejected, or that contain no marker
 }
 
 func newStage(ctx context.Context, before, binary, dir string, rng *rand.Rand) (_ *stage, err error) {
-	s := &stage{binary: binary, bounded: before == binary, dir: dir, arrived: make(chan struct{}, 1)}
+	s := &stage{binary: binary, bounded: before == binary, dir: dir, arrived: make(chan struct{}, 1), values: map[string][]checker.Value{}}
 	for i := range s.runs {
 		s.runs[i] = before
 	}

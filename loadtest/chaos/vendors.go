@@ -37,6 +37,9 @@ var ownedBy = strings.TrimPrefix(channelName("r0", 1), kinds[1].prefix)
 
 // routesOf returns the integrations that must receive a channel's events.
 func (s *stage) routesOf(ch int, channel string) []string {
+	if ch >= channels {
+		return plannerRoutes()
+	}
 	if s.bounded && channel == kinds[1].prefix+ownedBy {
 		return append(routes(ch%2), owned)
 	}
@@ -121,17 +124,23 @@ func (s *stage) connect(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := s.mapPlanners(ctx); err != nil {
+		return err
+	}
 	return s.clients[0].Publish(ctx, "chaos:begins", []byte(`{"type":"chaos.begins","payload":{}}`)) // see history.Behind
 }
 
-// A mark identifies an event across all protocols. It appears in the couple's name, the notes and the venue, and
-// every vendor receives at least one of those fields.
+// A mark identifies an event across all protocols. It appears in the notes and in a field that digests list. Neither
+// is a fact of the wedding, so a mark never causes an event to be superseded.
 var marks = regexp.MustCompile(`\b(r\d+)c(\d+)-\d+\b`)
 
 func markOf(round string, ch, n int) string { return fmt.Sprintf("%sc%d-%d", round, ch, n) }
 
 // channelName returns the name of one of a round's channels.
 func channelName(round string, ch int) string {
+	if ch >= channels {
+		return fmt.Sprintf("%s%sc%d", plannerPrefix, round, ch)
+	}
 	return fmt.Sprintf("%s%sc%d", kinds[ch%2].prefix, round, ch)
 }
 
@@ -163,6 +172,7 @@ func (s *stage) received(r vendors.Receipt) {
 	case r.Vendor == flakyVendor && r.Status == http.StatusServiceUnavailable:
 	case !r.Taken || len(all) == 0:
 		s.strange = append(s.strange, fmt.Sprintf("%s responded %d to %s: %.300s", r.Vendor, r.Status, r.ID, r.Body))
+	case strings.HasPrefix(channel, plannerPrefix) && s.noteValues(r, channel, all[0]): // a correction has no receipt
 	default:
 		all = lastOccurrences(all)
 		for _, mark := range all {

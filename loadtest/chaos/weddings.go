@@ -1,0 +1,84 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/checker"
+	"github.com/wedsync/wedsync/loadtest/vendors"
+)
+
+// Planners publish changes of the same weddings, each on a channel of its own. Their channels are numbered after the
+// others. They soon move on to the next wedding, so that later changes cannot hide a stale value.
+const (
+	planners      = 3
+	plannerPrefix = "planner:desk:"
+	weddingLasts  = time.Second
+	lateEvery     = 4 // every fourth change occurred lateBy earlier
+	lateBy        = 700 * time.Millisecond
+)
+
+func plannerRoutes() []string { return []string{"studiocloud", flakyVendor} }
+
+// channels returns the number of channels, including the planners'. An earlier release may have no weddings.
+func (s *stage) channels() int {
+	if s.bounded {
+		return channels + planners
+	}
+	return channels
+}
+
+func (s *stage) mapPlanners(ctx context.Context) error {
+	m := event.Mapping{ID: "planners", Pattern: plannerPrefix + "*"}
+	for _, name := range plannerRoutes() {
+		m.Targets = append(m.Targets, event.Target{Integration: name})
+	}
+	return s.clients[0].Map(ctx, m)
+}
+
+// change returns a planner's nth change. No two changes of a round have the same ceremony time.
+func (l *load) change(ch, n int, now time.Time) *checker.Statement {
+	ceremony := time.Date(2027, time.June, 12, 8, n*planners+ch, 0, 0, time.UTC)
+	s := &checker.Statement{
+		Wedding: fmt.Sprintf("%sw%d", l.round, now.Truncate(weddingLasts).Unix()), Type: eventType, OccurredAt: now,
+		Facts: map[string]string{"ceremonyTime": ceremony.Format(time.RFC3339)},
+	}
+	if (n+ch)%lateEvery == 0 {
+		s.OccurredAt = now.Add(-lateBy)
+	}
+	return s
+}
+
+// asPlanner returns a way to publish a change.
+func (l *load) asPlanner(s *checker.Statement) way {
+	return func(ctx context.Context, node, ch int, mark string) (uint64, error) {
+		var at struct{ Seq uint64 }
+		err := l.client(node).Call(ctx, http.MethodPost, "/api/channels/"+l.channel(ch)+"/publish", map[string]any{
+			"id": mark, "type": s.Type, "occurredAt": s.OccurredAt,
+			"payload": map[string]any{"coupleId": s.Wedding, "ceremonyTime": s.Facts["ceremonyTime"], "notes": mark},
+		}, &at)
+		return at.Seq, err
+	}
+}
+
+// noteValues records the facts in a call for a planner's event, and reports whether the call is a correction. The
+// caller must hold s.mu.
+func (s *stage) noteValues(r vendors.Receipt, channel, mark string) (correction bool) {
+	wedding, facts := s.sims.FactsOf(r)
+	v := checker.Value{Integration: r.Vendor, Wedding: wedding, At: r.At, Correction: r.ID != event.DeliveryID(channel, mark, r.Vendor)}
+	round := marks.FindStringSubmatch(mark)[1]
+	for v.Fact, v.Value = range facts {
+		s.values[round] = append(s.values[round], v)
+	}
+	return v.Correction
+}
+
+// valuesOf returns the facts that vendors received in a round.
+func (s *stage) valuesOf(round string) []checker.Value {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.values[round]
+}
