@@ -71,11 +71,11 @@ func TestLongDemoThenSLOAndErase(t *testing.T) {
 		t.Fatalf("%+v: %v", got, err)
 	}
 	// One delivery is dead-lettered and then replayed, so it counts as delivered.
-	want := demo.Result{Scenes: 3, Passed: 3, Events: 8, Deliveries: 24, Delivered: 24, SuccessRate: 1, ClickHouse: result.ClickHouse}
+	want := demo.Result{Scenes: 3, Passed: 3, Events: 9, Deliveries: 24, Delivered: 24, Superseded: 4, SuccessRate: 1, ClickHouse: result.ClickHouse}
 	if result != want || !strings.HasPrefix(result.ClickHouse, "26.") {
 		t.Errorf("result = %+v, want %+v", result, want)
 	}
-	for _, text := range []string{"JavaScript SDK", "SEQUENCE", "signature_invalid", "breaker", "dead letter", "guests-email"} {
+	for _, text := range []string{"JavaScript SDK", "SEQUENCE", "signature_invalid", "breaker", "dead letter", "older change loses", "guests-email"} {
 		if !strings.Contains(got.out, text) {
 			t.Errorf("the demo's output does not mention %q", text)
 		}

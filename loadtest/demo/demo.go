@@ -48,6 +48,7 @@ type Result struct {
 	Deliveries  uint64  `json:"deliveries"` // according to the records
 	Delivered   uint64  `json:"delivered"`
 	Dead        uint64  `json:"dead"`       // dead letters that were not replayed
+	Superseded  int     `json:"superseded"` // skipped for newer values; not included in Deliveries
 	Lost        int     `json:"lost"`       // expected but never arrived
 	Duplicates  int     `json:"duplicates"` // arrived twice, at a vendor or a client
 	SuccessRate float64 `json:"success_rate"`
@@ -75,7 +76,7 @@ func Run(ctx context.Context, cfg Config) (Result, error) {
 	scenes := []scene{
 		{"Timeline", "the ceremony moves from 15:00 to 16:00", (*stage).timeline},
 		{"Capacity", "the venue lowers its guest capacity", (*stage).capacity},
-		{"Cascade", "the date changes while one vendor is down and another rejects a message", (*stage).cascade},
+		{"Cascade", "the date changes while vendors fail, and an older change arrives late", (*stage).cascade},
 	}
 	result := Result{Scenes: len(scenes)}
 	var failed error

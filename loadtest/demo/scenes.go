@@ -126,7 +126,8 @@ func (s *stage) capacity(ctx context.Context) error {
 	return nil
 }
 
-// cascade is scene 3. The wedding date changes for all suppliers while some vendors fail.
+// cascade is scene 3. The wedding date changes for all suppliers while some vendors fail. An older change then arrives
+// late.
 func (s *stage) cascade(ctx context.Context) error {
 	s.story.begin("Amélie and Jonas move the wedding to 4 September")
 	if err := s.publish(ctx, milestone, "wedding.date_changed", "demo-date-1", moved(1)); err != nil {
@@ -138,7 +139,10 @@ func (s *stage) cascade(ctx context.Context) error {
 	if err := s.outage(ctx); err != nil {
 		return err
 	}
-	return s.refusal(ctx)
+	if err := s.refusal(ctx); err != nil {
+		return err
+	}
+	return s.lateUpdate(ctx)
 }
 
 // moved returns the payload of the nth date change.

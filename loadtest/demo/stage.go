@@ -38,6 +38,8 @@ type stage struct {
 	healths watchList[event.Health]
 	due     watchList[expectedDelivery]
 	closers []func()
+
+	superseded int // deliveries that were rightly skipped
 }
 
 func (s *stage) close() {

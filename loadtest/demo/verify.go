@@ -20,6 +20,7 @@ const freshness = 15 * time.Second
 // verify counts the arrivals and compares them with the delivery records.
 func (s *stage) verify(ctx context.Context, begun time.Time, r *Result) error {
 	s.arrivals(r)
+	r.Superseded = s.superseded
 	wanted, _ := s.due.now()
 	read, keeper := s.readClickHouse, "ClickHouse"
 	if s.cfg.ClickHouse == nil {
@@ -41,12 +42,17 @@ func (s *stage) readClickHouse(ctx context.Context, begun time.Time, wanted uint
 	if err != nil {
 		return fmt.Errorf("demo: ClickHouse: %w", err)
 	}
+	var skipped int
 	for _, row := range rows {
-		r.Deliveries += row.Delivered + row.Dead + row.Skipped
+		skipped += int(row.Skipped) // #nosec G115 -- the counts are small
+		r.Deliveries += row.Delivered + row.Dead
 		r.Delivered += row.Delivered
 		r.Dead += row.Dead
 	}
 	s.table(rows)
+	if skipped != s.superseded {
+		return fmt.Errorf("demo: ClickHouse recorded %d skipped deliveries, want %d", skipped, s.superseded)
+	}
 	if r.SuccessRate, err = s.successRate(ctx, begun, wanted); err != nil {
 		return fmt.Errorf("demo: success rate: %w", err)
 	}
@@ -87,10 +93,12 @@ func (s *stage) summary(ctx context.Context, begun time.Time, wanted uint64) (ro
 		var err error
 		rows, err = s.cfg.ClickHouse.Summary(ctx, begun)
 		var delivered uint64
+		skipped := 0
 		for _, row := range rows {
 			delivered += row.Delivered
+			skipped += int(row.Skipped) // #nosec G115 -- the counts are small
 		}
-		return delivered >= wanted, err
+		return delivered >= wanted && skipped >= s.superseded, err
 	})
 	if len(rows) > 0 {
 		return rows, nil // the caller reports missing deliveries
