@@ -20,6 +20,7 @@ type metrics struct {
 	latency     *prometheus.HistogramVec
 	parked      prometheus.Counter
 	corrections prometheus.Counter
+	weddings    prometheus.Gauge
 	breakers    *prometheus.CounterVec
 	retries     prometheus.Counter
 	owners      *prometheus.CounterVec        // by setting, such as owners.callPercent
@@ -43,6 +44,7 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 			Buckets: []float64{.01, .05, .1, .5, 1, 2.5, analytics.LatencyLimit.Seconds(), 10, 30, 60, 300, 3600, 86400},
 		}, []string{"vendor"}),
 		corrections: prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_corrections_total", Help: "Current values that were sent again because an older value arrived last."}),
+		weddings:    prometheus.NewGauge(prometheus.GaugeOpts{Name: "wedsync_wedding_actors", Help: "Weddings that have an actor in memory."}),
 		parked:      prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_deliveries_parked_total", Help: "Deliveries parked in the log because their vendor was slow or down."}),
 		breakers:    prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_breaker_opened_total", Help: "Number of times a circuit breaker opened, by vendor."}, []string{"vendor"}),
 		retries:     prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_log_write_retries_total", Help: "Log operations by actors that failed and were retried."}),
@@ -78,7 +80,7 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 			m.ends.WithLabelValues(vendor, end)
 		}
 	}
-	reg.MustRegister(heldMetrics{s}, healthMetrics{s}, m.routed, m.restarts, m.deliveries, m.attempts, m.seconds, m.ends, m.latency, m.parked, m.corrections, m.breakers, m.retries, inFlight, queued, direct, shards, limits, m.owners)
+	reg.MustRegister(heldMetrics{s}, healthMetrics{s}, m.routed, m.restarts, m.deliveries, m.attempts, m.seconds, m.ends, m.latency, m.parked, m.corrections, m.weddings, m.breakers, m.retries, inFlight, queued, direct, shards, limits, m.owners)
 	return m
 }
 

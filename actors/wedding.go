@@ -60,6 +60,10 @@ func (w *weddingActor) Receive(c actor.Context) {
 	switch m := c.Message().(type) {
 	case *actor.Started:
 		w.self, w.parent = c.Self(), c.Parent()
+		w.sys.metrics.weddings.Inc()
+	case *actor.Stopped, *actor.Restarting:
+		w.sys.metrics.weddings.Dec()
+		return
 	case weddingRequest:
 		w.child.seen++
 		w.queue, w.asked = append(w.queue, m), false
