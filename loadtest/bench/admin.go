@@ -120,7 +120,7 @@ func (n *node) during(ctx context.Context, channel func(i int) string, do func()
 	published := make(chan error, 1)
 	go func() {
 		_, err := atRate(publishing, adminRate, int(longest.Seconds()*adminRate), func(ctx context.Context, i int, _ time.Time) error {
-			return n.api.Publish(ctx, channel(i), []byte(eventBody("")))
+			return n.api.Publish(ctx, channel(i), []byte(eventBody(channel(i), "")))
 		})
 		published <- err
 	}()
@@ -213,7 +213,7 @@ func (n *node) turn(ctx context.Context, v *vendor, cookie *http.Cookie, pages [
 	begun := time.Now()
 	target := v.taken.Load() + count
 	_, err = atRate(watching, adminRate, count, func(ctx context.Context, i int, _ time.Time) error {
-		return n.api.Publish(ctx, "supplier:dashboard:s"+strconv.Itoa(i%suppliers)+":x", []byte(eventBody("")))
+		return n.publish(ctx, "s"+strconv.Itoa(i%suppliers), "x", "")
 	})
 	if err != nil {
 		return 0, err

@@ -8,17 +8,25 @@ import (
 	"os/exec"
 )
 
+// earlier returns a bench for the earlier binary.
+func (b *bench) earlier(ctx context.Context) (*bench, error) {
+	example, err := exec.CommandContext(ctx, b.before, "config", "example").Output()
+	if err != nil {
+		return nil, fmt.Errorf("run %s: %w", b.before, err)
+	}
+	return &bench{binary: b.before, noShares: !bytes.Contains(example, []byte("callPercent"))}, nil
+}
+
 // before compares the delivery rate with that of an earlier build. Single nodes run without syncing, which every
 // release can do.
 func before(ctx context.Context, b *bench) ([]row, error) {
 	if b.before == "" {
 		return nil, errors.New("name the earlier binary with -before")
 	}
-	example, err := exec.CommandContext(ctx, b.before, "config", "example").Output()
+	old, err := b.earlier(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("run %s: %w", b.before, err)
+		return nil, err
 	}
-	old := &bench{binary: b.before, noShares: !bytes.Contains(example, []byte("callPercent"))}
 	var rows []row
 	for _, setup := range []struct {
 		name  string

@@ -45,15 +45,19 @@ func main() {
 
 func run() error {
 	binary := flag.String("binary", "bin/wedsync", "the wedsync binary to measure")
-	earlier := flag.String("before", "", "an earlier wedsync binary, for -only before")
+	earlier := flag.String("before", "", "an earlier wedsync binary, for -only before and -only weddings")
+	count := flag.Int("weddings", 200_000, "how many weddings to store, for -only weddings")
 	only := flag.String("only", "", "comma-separated measurements to run; default: all except "+strings.Join(slow, ", "))
 	flag.Parse()
+	if *count < 1 {
+		return fmt.Errorf("-weddings is %d; it must be at least 1", *count)
+	}
 	if _, err := os.Stat(*binary); err != nil {
 		return fmt.Errorf("%w; build it with \"make build\" or give its path with -binary", err)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	b := &bench{binary: *binary, before: *earlier}
+	b := &bench{binary: *binary, before: *earlier, weddings: *count}
 	all := []measurement{
 		{"idle", onNode(idle)},
 		{"throughput", throughput},
@@ -71,6 +75,7 @@ func run() error {
 		{"owners", owners},
 		{"configured", onNode(configured)},
 		{"backlog", backlog},
+		{"weddings", weddings},
 		{"webhooks", onNode(webhooks)},
 		{"transformation", transformation},
 		{"notification", onNode(notification)},

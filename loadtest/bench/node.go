@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"os"
 	"slices"
 	"strconv"
@@ -25,6 +26,7 @@ type bench struct {
 	env    []string // extra environment for nodes: NAME=value
 
 	before   string // an earlier binary to compare with
+	weddings int    // how many weddings to store
 	noShares bool   // binary has no limits per owner
 }
 
@@ -132,18 +134,20 @@ func (n *node) mapAll(ctx context.Context) error {
 	})
 }
 
-// eventBody is an event whose payload has 512 bytes.
-func eventBody(id string) string {
-	return fmt.Sprintf(`{"id":%q,"type":"timeline.updated","payload":{"coupleId":"cpl_7Qm2x","coupleName":"Amélie & Jonas",`+
-		`"venue":"Château de Vaux, Orangerie","ceremonyTime":"2027-06-19T16:00:00+02:00","previousCeremonyTime":"2027-06-19T15:00:00+02:00",`+
-		`"guests":140,"timezone":"Europe/Paris","notes":"Grandmother Odile needs step-free access. The ceremony begins an hour later, since the `+
-		`registrar is held up. Portraits move to the rose garden and are taken before it, at three. Dinner stays at seven; please tell the `+
-		`kitchen and the band. Call Jonas if anything is uncertain."}}`, id)
+const notes = "Grandmother Odile needs step-free access. The ceremony begins an hour later, since the registrar is held up. " +
+	"Portraits move to the rose garden and are taken before it, at three. Dinner stays at seven; please tell the kitchen and the band. " +
+	"Call Jonas if anything is uncertain."
+
+// eventBody is an event whose payload has about 512 bytes and states no facts. Each channel has its own couple.
+func eventBody(channel, id string) string {
+	return fmt.Sprintf(`{"id":%q,"type":"client.message","payload":{"coupleId":"cpl_%08x","from":"Amélie & Jonas",`+
+		`"subject":"Château de Vaux, Orangerie","sentAt":"2027-06-19T16:00:00+02:00","inReplyToMessageSentAt":"2027-06-19T15:00:00+02:00",`+
+		`"readers":140,"language":"en-GB","text":"`+notes+`"}}`, id, crc32.ChecksumIEEE([]byte(channel)))
 }
 
 // publish appends an event for a supplier.
 func (n *node) publish(ctx context.Context, supplier, lane, id string) error {
-	return n.api.Publish(ctx, "supplier:dashboard:"+supplier+":"+lane, []byte(eventBody(id)))
+	return n.api.Publish(ctx, "supplier:dashboard:"+supplier+":"+lane, []byte(eventBody(supplier+":"+lane, id)))
 }
 
 // address is where the node listens: host and port.

@@ -190,6 +190,7 @@ type publisher struct {
 	conn net.Conn
 	in   *bufio.Reader
 	out  bytes.Buffer
+	body func(channel, id string) string
 	head string // the constant part of a request, which follows the path
 }
 
@@ -203,13 +204,13 @@ func dialPublisher(addr, key string) (*publisher, error) {
 		return nil, err
 	}
 	return &publisher{
-		conn: conn, in: bufio.NewReader(conn),
+		conn: conn, in: bufio.NewReader(conn), body: eventBody,
 		head: " HTTP/1.1\r\nHost: " + addr + "\r\nAuthorization: Bearer " + key + "\r\nContent-Type: application/json\r\nContent-Length: ",
 	}, nil
 }
 
 func (p *publisher) publish(supplier, lane, id string) error {
-	body := eventBody(id)
+	body := p.body(supplier+":"+lane, id)
 	p.out.Reset()
 	fmt.Fprintf(&p.out, "POST /api/channels/supplier:dashboard:%s:%s/publish%s%d\r\n\r\n%s", supplier, lane, p.head, len(body), body)
 	if _, err := p.conn.Write(p.out.Bytes()); err != nil {

@@ -121,20 +121,25 @@ func (n *node) connectWebhooks(ctx context.Context, v *vendor, integrations int)
 
 // inTurns measures each side after a warm-up, with at most under events in flight.
 func inTurns(ctx context.Context, under int, starts ...startSide) ([]windowResult, error) {
+	return inTurnsOf(ctx, windowEvents, under, starts...)
+}
+
+// inTurnsOf is like inTurns, with the given number of events for each side.
+func inTurnsOf(ctx context.Context, events, under int, starts ...startSide) ([]windowResult, error) {
 	sides, stop, err := startSides(ctx, false, starts...)
 	defer stop()
 	if err != nil {
 		return nil, err
 	}
 	uses, err := takeTurns(sides, func(i, turn int) error {
-		return flow(ctx, sides[i].targets, sides[i].vendor, prefixOf(turn), windowEvents/turns, under)
+		return flow(ctx, sides[i].targets, sides[i].vendor, prefixOf(turn), int64(events/turns), under)
 	})
 	if err != nil {
 		return nil, err
 	}
 	runs := make([]windowResult, len(sides))
 	for i, u := range uses {
-		runs[i] = windowResult{rate: windowEvents / u.took.Seconds(), cpu: u.cpu.Seconds() * 1000 / windowEvents, rss: u.rss}
+		runs[i] = windowResult{rate: float64(events) / u.took.Seconds(), cpu: u.cpu.Seconds() * 1000 / float64(events), rss: u.rss}
 	}
 	return runs, nil
 }
