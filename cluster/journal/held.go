@@ -133,7 +133,8 @@ func (h Held) Behind(d *event.Delivery, now time.Time) time.Time {
 		}
 	}
 	open := lane[own]
-	if own != kindEach && open.After(now) && open.After(others) {
+	// An overdue entry also joins an overdue digest. Otherwise a backlog would turn every entry into a digest of its own.
+	if own != kindEach && open.After(others) && (open.After(now) || !d.NotBefore.After(now)) {
 		return open
 	}
 	until := d.NotBefore
