@@ -1,0 +1,229 @@
+package wedding_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// merged is the time of every merge.
+var merged = time.Date(2027, 2, 1, 9, 0, 0, 0, time.UTC)
+
+// said is an event. Its type defaults to timeline.updated, and its source to api.
+type said struct{ kind, source, payload string }
+
+func update(payload string) said { return said{payload: payload} }
+
+// statement returns what the event says if it has the given position in the log, and occurred at the given minute.
+func (s said) statement(seq, minute int, owners map[string]string) *wedding.Statement {
+	ev := &event.Event{
+		Seq: uint64(seq), Channel: "couple:updates:w", Type: "timeline.updated", Payload: json.RawMessage("{" + s.payload + "}"),
+		OccurredAt: merged.Add(time.Duration(minute) * time.Minute), AcceptedAt: merged.Add(time.Duration(100+seq/10) * time.Minute),
+	}
+	st := &wedding.Statement{IDs: []string{"w"}, Source: "api"}
+	if s.kind != "" {
+		ev.Type = s.kind
+	}
+	if s.source != "" {
+		st.Source = s.source
+	}
+	st.Read(ev, owners)
+	return st
+}
+
+func mergeAll(id string, all []*wedding.Statement) *wedding.Wedding {
+	w := &wedding.Wedding{ID: id}
+	for _, s := range all {
+		w.Merge(merged, s)
+	}
+	return w
+}
+
+// outcome returns the part of a wedding's view that must not depend on the order of arrival.
+func outcome(t *testing.T, w *wedding.Wedding) string {
+	t.Helper()
+	v := w.View(nil)
+	v.Version, v.ChangedAt, v.Aliases = 0, time.Time{}, nil
+	data, err := json.Marshal(v)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
+// randomStatements returns up to 14 publishes, each with a copy on up to three channels.
+func randomStatements(r *rand.Rand) (all []*wedding.Statement) {
+	pick := func(options ...string) string { return options[r.IntN(len(options))] }
+	owners := []map[string]string{nil, {"guestCount": "webhook", "start": "api"}}[r.IntN(2)]
+	for i := range 1 + r.IntN(14) {
+		fields := []string{`"bookingId":` + pick(`"dj"`, `"cake"`)}
+		for _, f := range []string{
+			`"ceremonyTime":` + pick(`"2027-03-27T14:00:00+01:00"`, `"2027-03-27T13:00:00Z"`, `"2027-03-27T23:30:00+01:00"`, `"2027-04-03T15:00:00+02:00"`, `"2027-04-10"`, `"soon"`),
+			`"endTime":` + pick(`"2027-03-27T23:00:00+01:00"`, `"2027-04-04T03:00:00+02:00"`, `"2027-04-11"`),
+			`"weddingDate":` + pick(`"2027-03-27"`, `"2027-05-01"`), `"timeZone":` + pick(`"Europe/Vienna"`, `"Pacific/Auckland"`),
+			`"venue":` + pick(`"Barn"`, `"Mill"`, `"Abbey"`), `"room":` + pick(`"Loft"`, `"Hall"`),
+			`"guestCount":` + pick("60", "90", "-1"), `"capacity":` + pick("70", "100"),
+		} {
+			if r.IntN(3) == 0 {
+				fields = append(fields, f)
+			}
+		}
+		s := said{
+			pick("", "", "wedding.cancelled", "wedding.date_changed", "booking.confirmed", "booking.cancelled"),
+			pick("api", "webhook:venue", "client:anna"), strings.Join(fields, ","),
+		}
+		minute := r.IntN(6) * 40 // some are equal, and some are in the future
+		for channel := range 1 + r.IntN(3) {
+			all = append(all, s.statement(10*i+channel+1, minute, owners))
+		}
+	}
+	return all
+}
+
+func TestMergeIgnoresOrderAndRepeats(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(400) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		all := randomStatements(r)
+		want := outcome(t, mergeAll("w", all))
+		for range r.IntN(6) {
+			all = append(all, all[r.IntN(len(all))])
+		}
+		r.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+		w := mergeAll("w", all)
+		if got := outcome(t, w); got != want {
+			t.Fatalf("seed %d: shuffled\n%s\nwant\n%s", seed, got, want)
+		}
+		version := w.Version
+		if w.Merge(merged, all...); w.Version != version {
+			t.Fatalf("seed %d: repeats raised the version from %d to %d", seed, version, w.Version)
+		}
+		half := r.IntN(len(all))
+		w = mergeAll("w", all[:half])
+		w.Absorb(stored(t, mergeAll("alias", all[half:])), merged)
+		if got := outcome(t, w); got != want {
+			t.Fatalf("seed %d: absorbed\n%s\nwant\n%s", seed, got, want)
+		}
+	}
+}
+
+// stored returns a record as it is after saving and loading.
+func stored(t *testing.T, w *wedding.Wedding) (loaded *wedding.Wedding) {
+	t.Helper()
+	data, err := event.Encode(w)
+	if err == nil {
+		err = event.Decode(data, &loaded)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return loaded
+}
+
+func TestFutureTimeCannotWin(t *testing.T) {
+	t.Parallel()
+	future, later := update(`"venue":"Barn"`).statement(1, 500_000, nil), update(`"venue":"Mill"`).statement(20, 101, nil)
+	for _, all := range [][]*wedding.Statement{{future, later}, {later, future}} {
+		if got := mergeAll("w", all).Location(); got != "Mill" {
+			t.Errorf("the place is %q, want Mill", got)
+		}
+	}
+}
+
+func TestMergeRules(t *testing.T) {
+	t.Parallel()
+	start := func(at string) said { return update(`"ceremonyTime":"` + at + `"`) }
+	planned := update(`"ceremonyTime":"2027-03-20T15:00:00+01:00","endTime":"2027-03-21T04:00:00+01:00","venue":"Barn","room":"Loft"`)
+	vienna, venue := update(`"timeZone":"Europe/Vienna"`), "webhook:venue"
+	for name, c := range map[string]struct {
+		events        []said
+		owners        map[string]string
+		want, without string // parts of the view; want is separated by "|"
+	}{
+		"the rest stays":                 {events: []said{planned, update(`"guestCount":80,"venue":null`)}, want: `"place":"Barn","room":"Loft"|"guestCount":80`},
+		"a new date keeps the duration":  {events: []said{planned, start("2027-05-08T11:00:00+02:00")}, want: `"end":"2027-05-09T00:00:00+02:00"|"previous":"2027-03-20T15:00:00+01:00"`},
+		"a new time keeps the end":       {events: []said{planned, start("2027-03-20T17:30:00+01:00")}, want: `"end":"2027-03-21T04:00:00+01:00"`},
+		"a new time, then a new date":    {events: []said{planned, start("2027-03-20T17:00:00+01:00"), start("2027-03-13T17:00:00+01:00")}, want: `"end":"2027-03-14T04:00:00+01:00"`},
+		"the clocks change in the night": {events: []said{planned, vienna, start("2027-03-27T14:00:00Z")}, want: `"start":"2027-03-27T15:00:00+01:00","end":"2027-03-28T05:00:00+02:00"`},
+		"the day is the local one":       {events: []said{planned, vienna, start("2027-03-21T06:00:00+13:00")}, want: `"start":"2027-03-20T18:00:00+01:00","end":"2027-03-21T04:00:00+01:00"`},
+		"another offset is no change":    {events: []said{planned, {source: venue, payload: `"ceremonyTime":"2027-03-20T14:00:00Z"`}}, without: `"previous"`},
+		"the start passes the end": {
+			events: []said{update(`"ceremonyTime":"2027-03-20T10:00:00Z","endTime":"2027-03-20T12:00:00Z"`), start("2027-03-20T16:00:00Z")}, want: `"end":"2027-03-20T18:00:00Z"`,
+		},
+		"all-day dates move together":     {events: []said{update(`"ceremonyTime":"2027-03-20","endTime":"2027-03-21"`), start("2027-04-03")}, want: `"start":"2027-04-03","end":"2027-04-04"`},
+		"a date keeps the time of day":    {events: []said{planned, update(`"weddingDate":"2027-03-20"`)}, want: `"start":"2027-03-20T15:00:00+01:00"`},
+		"a date alone is the start":       {events: []said{update(`"weddingDate":"2027-03-20"`)}, want: `"start":"2027-03-20"`},
+		"a new place has no room":         {events: []said{planned, update(`"venue":"Mill"`)}, want: `"place":"Mill"`, without: "Loft"},
+		"a booking is not the wedding":    {events: []said{planned, {kind: "booking.cancelled", payload: `"bookingId":"band"`}}, want: `"status":"planned"|"id":"band","status":"cancelled"`},
+		"an update does not revive":       {events: []said{{kind: "wedding.cancelled"}, planned}, want: `"status":"cancelled"`},
+		"a new date revives":              {events: []said{{kind: "wedding.cancelled"}, {kind: "wedding.date_changed", payload: planned.payload}}, want: `"status":"planned"`},
+		"a source changes its own value":  {events: []said{planned, update(`"venue":"Mill"`)}, without: "conflicts"},
+		"a source overwrites another":     {events: []said{planned, {source: venue, payload: `"venue":"Mill"`}}, want: `"kind":"overwritten","value":"Mill"`},
+		"guests exceed the capacity":      {events: []said{update(`"guestCount":91`), update(`"capacity":90`)}, want: `"kind":"over_capacity"`},
+		"guests fill the capacity":        {events: []said{update(`"guestCount":90`), update(`"capacity":90`)}, without: "conflicts"},
+		"an unreadable value is reported": {events: []said{planned, start("03/04/2027")}, want: `"start":"2027-03-20T15:00:00+01:00"|"problems":[{"fact":"start"`},
+		"a readable value clears it":      {events: []said{start("03/04/2027"), planned}, without: "problems"},
+		"limits":                          {events: []said{update(`"guestCount":1000001,"venue":"` + strings.Repeat("é", 201) + `"`)}, want: `"fact":"guestCount"|"place":"` + strings.Repeat("é", 199) + `…"`},
+		"only the owner changes a fact": {
+			events: []said{{source: venue, payload: `"venue":"Mill"`}, planned}, owners: map[string]string{"place": "webhook"}, want: `"place":"Mill"|"kind":"disputed"|"start":"2027`,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var all []*wedding.Statement
+			for i, s := range c.events {
+				all = append(all, s.statement(10*i+1, i, c.owners))
+			}
+			slices.Reverse(all)
+			got := outcome(t, mergeAll("w", all))
+			for part := range strings.SplitSeq(c.want, "|") {
+				if !strings.Contains(got, part) {
+					t.Errorf("%s\ndoes not contain %s", got, part)
+				}
+			}
+			if c.without != "" && strings.Contains(got, c.without) {
+				t.Errorf("%s\ncontains %s", got, c.without)
+			}
+		})
+	}
+}
+
+func TestRecordIsBounded(t *testing.T) {
+	t.Parallel()
+	w := mergeAll("w", []*wedding.Statement{update(`"ceremonyTime":"2027-03-20T15:00:00Z","endTime":"2027-03-20T22:00:00Z"`).statement(1, 0, nil)})
+	for i := 1; i <= 150; i++ {
+		at := time.Date(2027, 3, 20+i, 15, 0, 0, 0, time.UTC).Format(time.RFC3339)
+		w.Merge(merged, said{kind: "booking.confirmed", payload: fmt.Sprintf(`"bookingId":%d,"ceremonyTime":%q`, i, at)}.statement(10*i, 1000, nil))
+	}
+	w.Merge(merged, update(`"venue":"Barn"`).statement(2000, 1000, nil))
+	if len(w.Facts) > 101 || len(w.Facts[wedding.FactStart].Claims) > 16 || len(w.History) > 24 {
+		t.Errorf("%d facts, %d starts and %d changes", len(w.Facts), len(w.Facts[wedding.FactStart].Claims), len(w.History))
+	}
+	if w.Location() != "Barn" || w.End().Sub(w.Start().Time) != 7*time.Hour {
+		t.Errorf("the wedding is at %q from %s to %s", w.Location(), w.Start().Text, w.End().Text)
+	}
+}
+
+func FuzzStatementRead(f *testing.F) {
+	f.Add("booking.confirmed", `"bookingId":7,"ceremonyTime":"2027-03-20 15:00 +01:00","guestCount":"1e2","notes":"x"`)
+	f.Add("", `"schedule": [ {"time":"16:00"} ],"timeZone":"../x","venue":{},"endTime":"9999-12-31T23:59:59-23:00"`)
+	f.Add("wedding.cancelled", `"guestCount":"NaN","capacity":-0,"coupleName":"\ud800","weddingDate":"0001-01-01"`)
+	f.Fuzz(func(t *testing.T, kind, payload string) {
+		if !json.Valid([]byte("{" + payload + "}")) { // ingest refuses it
+			return
+		}
+		s := said{kind: kind, payload: strings.ToValidUTF8(payload, "")}.statement(11, 1, nil)
+		w := mergeAll("w", []*wedding.Statement{update(`"ceremonyTime":"2027-03-20T15:00:00Z","endTime":"2027-03-21"`).statement(1, 0, nil), s})
+		want, loaded := outcome(t, w), stored(t, w)
+		if loaded.Merge(merged, s); outcome(t, loaded) != want || loaded.Version != w.Version {
+			t.Errorf("saving and repeating changed\n%s\nto\n%s", want, outcome(t, loaded))
+		}
+	})
+}
