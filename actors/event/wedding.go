@@ -129,6 +129,8 @@ type Content struct {
 	Events  []uint64 `json:"events"`  // the positions of its events in the log
 	Facts   []Fact   `json:"facts"`
 	Keep    bool     `json:"keep,omitempty"` // the delivery is never superseded
+	// Correction is the delivery's ID if it is a correction, which can be in flight together with its event.
+	Correction string `json:"correction,omitempty"`
 }
 
 // WeddingSummary holds a wedding's current facts, for messages to people. Unknown facts are empty.

@@ -2,6 +2,7 @@ package wedding
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -11,10 +12,17 @@ import (
 // Correction asks for an event to be sent to a recipient again, because an older one has overwritten its values.
 type Correction struct {
 	Address
-	Wedding string       `json:"wedding"` // the ID of the record
-	Stamp   event.Stamp  `json:"stamp"`   // of the event
-	Owed    []string     `json:"owed"`    // the facts that the recipient has lost
-	Newest  []event.Fact `json:"newest"`  // the newest value of each fact that has reached the recipient
+	Wedding  string       `json:"wedding"`  // the ID of the record
+	Stamp    event.Stamp  `json:"stamp"`    // of the event
+	Owed     []string     `json:"owed"`     // the facts that the recipient has lost
+	Newest   []event.Fact `json:"newest"`   // the newest value of each fact that has reached the recipient
+	Setbacks int          `json:"setbacks"` // see Recipient.Setbacks
+}
+
+// Key distinguishes the corrections of one event. cause identifies the delivery that made the correction necessary. If
+// that delivery arrives again, it needs a new correction, which the log must not discard as a duplicate.
+func (c *Correction) Key(cause string) string {
+	return fmt.Sprint(cause, "\x00", c.To, "\x00", c.Setbacks)
 }
 
 // Corrections returns the corrections that a recipient needs for the given facts, or for all if there are none. It
@@ -23,12 +31,12 @@ func (w *Wedding) Corrections(r *Recipient, facts []event.Fact) (all []Correctio
 	for _, name := range slices.Sorted(maps.Keys(r.Owed)) {
 		owed := r.Owed[name].Stamp
 		if len(facts) > 0 && !slices.ContainsFunc(facts, func(f event.Fact) bool { return f.Name == name }) ||
-			slices.ContainsFunc(r.Pending, func(p *Pending) bool { return !owed.After(p.Stamp) && slices.Contains(p.Facts, name) }) {
+			slices.ContainsFunc(r.Pending, func(p *Pending) bool { return !p.Unexpected && !owed.After(p.Stamp) && slices.Contains(p.Facts, name) }) {
 			continue
 		}
 		at := slices.IndexFunc(all, func(c Correction) bool { return c.Stamp == owed })
 		if at < 0 {
-			at, all = len(all), append(all, Correction{Address: r.Address, Wedding: w.ID, Stamp: owed, Newest: w.newestAt(r)})
+			at, all = len(all), append(all, Correction{Address: r.Address, Wedding: w.ID, Stamp: owed, Newest: w.newestAt(r), Setbacks: r.Setbacks})
 		}
 		all[at].Owed = append(all[at].Owed, name)
 	}

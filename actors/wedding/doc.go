@@ -19,5 +19,6 @@
 //	             skipped                   failed
 //
 // Deliveries on different channels can be in flight together, and then nobody knows which the vendor applied last.
-// The recipient is assumed to hold the older value, so it gets a correction.
+// The recipient is assumed to hold the older value, so it gets a correction. An attempt without a response may have
+// arrived too. [Wedding.Report] carries out each step.
 package wedding

@@ -27,21 +27,16 @@ type Recipient struct {
 	Pending     []*Pending         `json:"pending,omitempty"`
 	Failures    map[string]Failure `json:"failures,omitempty"` // by fact, the newest value that did not arrive
 	DeliveredAt time.Time          `json:"deliveredAt,omitzero"`
+
+	Finished uint64 `json:"finished,omitempty"` // the highest position in the log of an event whose delivery has finished
+	Setbacks int    `json:"setbacks,omitempty"` // how often a value was found to be owed; see Correction.Key
 }
 
 // Held is a value that was delivered. A schedule is replaced by its hash.
 type Held struct {
-	Value string      `json:"v"`
-	Stamp event.Stamp `json:"s"`
-}
-
-// Pending is an event whose delivery to a recipient has not finished.
-type Pending struct {
+	Value  string      `json:"v"`
 	Stamp  event.Stamp `json:"s"`
-	Facts  []string    `json:"facts"`
-	Values []string    `json:"values"`          // a hash for each fact
-	Open   bool        `json:"open,omitempty"`  // an attempt may be in flight
-	Raced  bool        `json:"raced,omitempty"` // while it was open, another delivery arrived
+	Unsure bool        `json:"unsure,omitempty"` // an attempt that got no response may have replaced it with a newer value
 }
 
 // Failure describes a value whose delivery was dead-lettered or skipped.
@@ -53,7 +48,6 @@ type Failure struct {
 
 const (
 	maxWeddingRecipients = 200
-	pendingKept          = 16 // per recipient; Begin adds a forgotten one again
 	detailsKept          = 16 // per recipient
 )
 
@@ -77,63 +71,15 @@ func (w *Wedding) Peek(a Address) *Recipient {
 	return &Recipient{Address: a}
 }
 
-// Doubt assumes that an attempt is in flight for every pending delivery. Call it if the record may be missing the
-// effects of Begin, which need not be stored.
-func (w *Wedding) Doubt() {
-	for _, r := range w.Recipients {
-		for _, p := range r.Pending {
-			p.Open = true
-		}
-	}
-}
-
-// newest returns the newest stamp of a delivery's facts.
-func newest(c event.Content) (s event.Stamp) {
-	for i, f := range c.Facts {
-		if i == 0 || f.Stamp.After(s) {
-			s = f.Stamp
-		}
-	}
-	return s
-}
-
-// Expect notes that a delivery is pending.
-func (r *Recipient) Expect(c event.Content) *Pending {
-	stamp := newest(c)
-	if at := slices.IndexFunc(r.Pending, func(p *Pending) bool { return p.Stamp.Seq == stamp.Seq }); at >= 0 {
-		return r.Pending[at]
-	}
-	if len(r.Pending) >= pendingKept {
-		at := max(slices.IndexFunc(r.Pending, func(p *Pending) bool { return !p.Open }), 0)
-		r.Pending = slices.Delete(r.Pending, at, at+1)
-	}
-	p := &Pending{Stamp: stamp}
-	for _, f := range c.Facts {
-		p.Facts, p.Values = append(p.Facts, f.Name), append(p.Values, hash(f.Value))
-	}
-	r.Pending = append(r.Pending, p)
-	return p
-}
-
-// finish removes a delivery's events from the pending ones. It reports whether the delivery was pending, and whether
-// another one raced with it.
-func (r *Recipient) finish(c event.Content) (pending, raced bool) {
-	r.Pending = slices.DeleteFunc(r.Pending, func(p *Pending) bool {
-		own := slices.Contains(c.Events, p.Stamp.Seq) || p.Stamp.Seq == newest(c).Seq
-		pending, raced = pending || own, raced || own && p.Raced
-		return own
-	})
-	return pending, raced
-}
-
 // Superseded reports whether the recipient holds a newer or equal value of everything in a delivery, and the delivery
 // would set back at least one fact.
 func (r *Recipient) Superseded(c event.Content) bool {
 	outdated := false
 	for _, f := range c.Facts {
 		held, ok := r.Holds[f.Name]
+		_, owed := r.Owed[f.Name]
 		switch {
-		case ok && Same(f.Name, held.Value, f.Value):
+		case ok && Same(f.Name, held.Value, f.Value) && (!f.Stamp.After(held.Stamp) || !owed && !held.Unsure):
 		case !ok || !held.Stamp.After(f.Stamp):
 			return false
 		case !isDetail(f.Name):
@@ -174,83 +120,46 @@ func (r *Recipient) Has(c event.Content) bool {
 	return slices.ContainsFunc(c.Facts, func(f event.Fact) bool { return r.Holds[f.Name].Stamp == f.Stamp })
 }
 
-// Stated notes values that came from the recipient itself.
+// Stated notes values that the recipient has without a delivery, such as those that came from the recipient itself.
 func (r *Recipient) Stated(c event.Content) {
 	c.Facts = slices.DeleteFunc(slices.Clone(c.Facts), func(f event.Fact) bool { return !f.Stamp.After(r.best(f.Name).Stamp) })
 	r.receive(c, false)
 	r.overtake(c)
 }
 
-// Begin notes that an attempt is starting.
-func (r *Recipient) Begin(c event.Content) { r.setOpen(c, true) }
-
-// Refused notes that the vendor has responded to an attempt without accepting it.
-func (r *Recipient) Refused(c event.Content) { r.setOpen(c, false) }
-
-func (r *Recipient) setOpen(c event.Content, open bool) {
-	own := r.Expect(c)
-	for _, p := range r.Pending {
-		if p == own || slices.Contains(c.Events, p.Stamp.Seq) { // a digest has several
-			p.Open, p.Raced = open, false
-		}
-	}
-}
-
-// Skip finishes a superseded delivery. If an earlier attempt may have arrived after the newer values, they are owed,
-// and Skip reports true.
-func (r *Recipient) Skip(c event.Content) (owed bool) {
-	if _, owed = r.finish(c); owed {
-		r.receive(c, true)
-	}
-	return owed
-}
-
-// Delivered finishes a delivery that the vendor has accepted.
-func (r *Recipient) Delivered(c event.Content, now time.Time) {
-	pending, raced := r.finish(c)
-	r.receive(c, raced || !pending) // a repeated report must not cancel a correction
-	r.DeliveredAt = now.UTC()
-	for _, f := range c.Facts {
-		if !r.Failures[f.Name].Stamp.After(f.Stamp) {
-			delete(r.Failures, f.Name)
-		}
-	}
-	r.overtake(c)
-}
-
-// overtake marks the attempts in flight that have a fact in common with values that have just arrived.
-func (r *Recipient) overtake(c event.Content) {
-	for _, p := range r.Pending {
-		p.Raced = p.Raced || p.Open && slices.ContainsFunc(c.Facts, func(f event.Fact) bool { return slices.Contains(p.Facts, f.Name) })
-	}
-}
-
 // receive updates what the recipient holds. If the order of arrival is unknown, it holds the older of two values.
 func (r *Recipient) receive(c event.Content, unordered bool) {
+	for _, f := range c.Facts {
+		r.hold(f, unordered)
+	}
+	r.trimDetails()
+}
+
+// hold is like receive, for one fact.
+func (r *Recipient) hold(f event.Fact, unordered bool) {
+	got := Held{Value: f.Value, Stamp: f.Stamp}
+	held, ok := r.Holds[f.Name]
+	_, owed := r.Owed[f.Name]
+	best := got
+	if before := r.best(f.Name); ok && before.Stamp.After(got.Stamp) {
+		best = Held{Value: before.Value, Stamp: before.Stamp}
+	}
+	if ok && unordered && got.Stamp.After(held.Stamp) {
+		got = held
+	}
 	if r.Holds == nil {
 		r.Holds = map[string]Held{}
 	}
-	for _, f := range c.Facts {
-		got := Held{f.Value, f.Stamp}
-		held, ok := r.Holds[f.Name]
-		best := got
-		if before := r.best(f.Name); ok && before.Stamp.After(got.Stamp) {
-			best = before
-		}
-		if ok && unordered && got.Stamp.After(held.Stamp) {
-			got = held
-		}
+	if unsure := unordered && (owed || held.Unsure); isDetail(f.Name) || !unsure && Same(f.Name, got.Value, best.Value) {
+		r.Holds[f.Name] = best
 		delete(r.Owed, f.Name)
-		if isDetail(f.Name) || Same(f.Name, got.Value, best.Value) {
-			r.Holds[f.Name] = best
-			continue
-		}
-		if r.Owed == nil {
-			r.Owed = map[string]Held{}
-		}
-		r.Holds[f.Name], r.Owed[f.Name] = got, best
+		return
 	}
-	r.trimDetails()
+	if r.Owed == nil {
+		r.Owed = map[string]Held{}
+	}
+	r.Holds[f.Name], r.Owed[f.Name] = got, best
+	r.Setbacks++
 }
 
 // best returns the newest value of a fact that has ever reached the recipient.
@@ -270,25 +179,6 @@ func (r *Recipient) trimDetails() {
 	for _, name := range details[min(len(details), detailsKept):] {
 		delete(r.Holds, name)
 	}
-}
-
-// Fail finishes a delivery that was dead-lettered, or skipped for a reason other than newer values. Like Skip, it
-// reports whether newer values are owed.
-func (r *Recipient) Fail(c event.Content, outcome event.Outcome, reason string) (owed bool) {
-	for _, f := range c.Facts {
-		if old, ok := r.Failures[f.Name]; !isDetail(f.Name) && (!ok || !old.Stamp.After(f.Stamp)) {
-			if r.Failures == nil {
-				r.Failures = map[string]Failure{}
-			}
-			r.Failures[f.Name] = Failure{Held{f.Value, f.Stamp}, outcome, reason}
-		}
-	}
-	if _, raced := r.finish(c); !raced {
-		return false
-	}
-	c.Facts = slices.DeleteFunc(slices.Clone(c.Facts), func(f event.Fact) bool { return !r.Holds[f.Name].Stamp.After(f.Stamp) })
-	r.receive(c, true)
-	return len(r.Owed) > 0
 }
 
 // Lost forgets the values of a delivery that the vendor accepted, but later reported as failed.
@@ -311,18 +201,19 @@ func (w *Wedding) absorbRecipient(other *Recipient) {
 	if r.DeliveredAt.Before(other.DeliveredAt) || r.DeliveredAt.IsZero() && len(r.Pending) == 0 {
 		*r, *other = *other, *r
 	}
-	for name, held := range other.Holds { // r has had the later delivery
-		own, ok := r.Holds[name]
-		if r.receive(event.Content{Facts: []event.Fact{{Name: name, Value: held.Value, Stamp: held.Stamp}}}, false); ok {
-			r.receive(event.Content{Facts: []event.Fact{{Name: name, Value: own.Value, Stamp: own.Stamp}}}, false)
+	r.Finished, r.Setbacks = max(r.Finished, other.Finished), r.Setbacks+other.Setbacks
+	for name := range other.Holds { // r has had the later delivery
+		best, last := other.best(name), other.Holds[name]
+		if own, ok := r.Holds[name]; ok {
+			last = own
 		}
+		r.hold(event.Fact{Name: name, Value: best.Value, Stamp: best.Stamp}, true)
+		r.hold(event.Fact{Name: name, Value: last.Value, Stamp: last.Stamp}, false)
 	}
 	for _, p := range other.Pending {
-		if !slices.ContainsFunc(r.Pending, func(own *Pending) bool { return own.Stamp == p.Stamp }) {
+		if !slices.ContainsFunc(r.Pending, func(own *Pending) bool { return own.Stamp == p.Stamp && own.Correction == p.Correction }) {
 			r.Pending = append(r.Pending, p)
 		}
 	}
-	for _, p := range r.Pending {
-		p.Open = true // the other record's actor may have started an attempt
-	}
+	r.doubt() // the other record's actor may have started an attempt
 }

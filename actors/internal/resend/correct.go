@@ -87,7 +87,8 @@ func (s *Service) enqueueCorrection(ctx context.Context, entry *registry.Entry, 
 		d.Vars = match.Vars
 		weddings.Forward(weddings.Routed{Match: match, Delivery: d}, ev, s.Weddings.Statement(ev))
 	}
-	d.ID = event.AddressedID(d.ID, cause+"\x00"+c.To)
+	d.ID = event.AddressedID(d.ID, c.Key(cause))
+	content.Correction = d.ID
 	d.Run, d.Replay, d.Critical, d.Contents = correctionRun, 1, true, []event.Content{content}
 	renamed := *ev // a receiver that deduplicates by event ID must not discard it
 	renamed.ID = "evt_" + strings.TrimPrefix(d.ID, "dlv_")

@@ -139,7 +139,8 @@ func (k *Keeper) register(a *Apply, due Due, c event.Content, found *DueResult) 
 			r.Stated(c)
 		case due.Outcome != "":
 			r.Fail(c, due.Outcome, due.Reason)
-		case a.Resend == nil && r.Has(c): // the event is being routed again after a takeover
+		case a.Resend == nil:
+			r.Routed(c)
 		default:
 			r.Expect(c)
 		}

@@ -110,7 +110,7 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 	case !k.exists():
 		return Result{NotFound: true}, nil
 	case cmd.Report != nil:
-		return k.report(cmd.Report), nil
+		return k.report(ctx, cmd.Report)
 	case cmd.Delete != nil:
 		return Result{}, k.delete(ctx, cmd.Delete)
 	case cmd.Wake != nil:

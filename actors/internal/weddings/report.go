@@ -10,83 +10,48 @@ import (
 	"github.com/wedsync/wedsync/actors/wedding"
 )
 
-// Report tells a wedding about a step in the life of a delivery; see package wedding.
-type Report struct {
-	Step    step              `json:"step"`
-	To      []wedding.Address `json:"to"`
-	Content event.Content     `json:"content"`
-	Outcome event.Outcome     `json:"outcome,omitempty"` // for stepFailed
-	Reason  string            `json:"reason,omitempty"`
-}
-
-type step string
-
-const (
-	stepBegin     step = "begin" // skips the delivery if it is superseded
-	stepRefused   step = "refused"
-	stepDelivered step = "delivered"
-	stepFailed    step = "failed"
-)
-
-func (k *Keeper) report(m *Report) (result Result) {
-	c := m.Content
-	result.Superseded = m.Step == stepBegin && !c.Keep && len(m.To) > 0 &&
-		!slices.ContainsFunc(m.To, func(to wedding.Address) bool { return !k.w.Peek(to).Superseded(c) })
+func (k *Keeper) report(ctx context.Context, m *wedding.Report) (Result, error) {
+	effect := k.w.Report(m, k.Now())
+	k.dirty, k.mustSave = true, k.mustSave || effect.Store
 	for _, to := range m.To {
-		r, owed := k.w.Recipient(to), false
-		switch {
-		case result.Superseded:
-			owed = r.Skip(c)
-		case m.Step == stepBegin:
-			r.Begin(c)
-		case m.Step == stepRefused:
-			r.Refused(c)
-		case m.Step == stepDelivered:
-			r.Delivered(c, k.Now())
-			k.w.Heard(r, c, k.Now())
-			owed = true
-		default:
-			owed = r.Fail(c, m.Outcome, m.Reason)
-			if r.Personal && k.Reminders.Enabled && m.Outcome == event.Dead {
-				k.w.Undelivered(k.w.PersonKey(r), to)
-				k.replan()
-			}
-		}
-		if owed {
-			result.Corrections = append(result.Corrections, k.w.Corrections(r, c.Facts)...)
+		if r := k.w.Peek(to); r.Personal && k.Reminders.Enabled && m.Outcome == event.Dead {
+			k.w.Undelivered(k.w.PersonKey(r), to)
+			k.replan()
 		}
 	}
-	k.dirty = true
-	k.mustSave = k.mustSave || result.Superseded || m.Step == stepDelivered || m.Step == stepFailed
-	return result
+	result := Result{Superseded: effect.Superseded, Corrections: effect.Corrections}
+	if effect.Superseded || m.Step == wedding.StepFailed { // if they change nothing, no write reveals an outdated record
+		return result, k.verify(ctx)
+	}
+	return result, nil
 }
 
 // Begin reports that an attempt is about to start. It returns true instead if the delivery is superseded, and must be
 // skipped. Like the other reports, it fails only if a correction cannot be enqueued, and must then be repeated.
 func (s *Service) Begin(ctx context.Context, d *event.Delivery) (superseded bool, err error) {
-	return s.report(ctx, d, Report{Step: stepBegin, To: s.addresses(d)})
+	return s.report(ctx, d, wedding.Report{Step: wedding.StepBegin, To: s.addresses(d)})
 }
 
 // Refused reports that the vendor has responded to an attempt without accepting it.
 func (s *Service) Refused(ctx context.Context, d *event.Delivery) error {
-	_, err := s.report(ctx, d, Report{Step: stepRefused, To: s.addresses(d)})
+	_, err := s.report(ctx, d, wedding.Report{Step: wedding.StepRefused, To: s.addresses(d)})
 	return err
 }
 
 // Delivered reports that the vendor has accepted a delivery for all but the recipients in left.
 func (s *Service) Delivered(ctx context.Context, d *event.Delivery, left []string) error {
 	reached := slices.DeleteFunc(s.addresses(d), func(a wedding.Address) bool { return slices.Contains(left, a.To) })
-	_, err := s.report(ctx, d, Report{Step: stepDelivered, To: reached})
+	_, err := s.report(ctx, d, wedding.Report{Step: wedding.StepDelivered, To: reached})
 	return err
 }
 
 // Failed reports that a delivery was dead-lettered or skipped.
 func (s *Service) Failed(ctx context.Context, d *event.Delivery, outcome event.Outcome, reason string) error {
-	_, err := s.report(ctx, d, Report{Step: stepFailed, To: s.addresses(d), Outcome: outcome, Reason: reason})
+	_, err := s.report(ctx, d, wedding.Report{Step: wedding.StepFailed, To: s.addresses(d), Outcome: outcome, Reason: reason})
 	return err
 }
 
-func (s *Service) report(ctx context.Context, d *event.Delivery, m Report) (superseded bool, err error) {
+func (s *Service) report(ctx context.Context, d *event.Delivery, m wedding.Report) (superseded bool, err error) {
 	for _, c := range d.Contents {
 		own := m
 		own.Content = c

@@ -42,7 +42,7 @@ type Service struct {
 // Command is a request to a wedding's actor. One field is set. Every command may be repeated.
 type Command struct {
 	Apply             *Apply               `json:"apply,omitempty"`
-	Report            *Report              `json:"report,omitempty"`
+	Report            *wedding.Report      `json:"report,omitempty"`
 	Patch             *Patch               `json:"patch,omitempty"`
 	SetParticipant    *wedding.Participant `json:"setParticipant,omitempty"`
 	RemoveParticipant string               `json:"removeParticipant,omitempty"`

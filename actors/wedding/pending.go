@@ -1,0 +1,231 @@
+package wedding
+
+import (
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// Pending is an event whose delivery to a recipient has not finished.
+type Pending struct {
+	Stamp      event.Stamp `json:"s"`
+	Facts      []string    `json:"facts"`
+	Values     []string    `json:"values"`               // a hash for each fact
+	Correction string      `json:"correction,omitempty"` // see event.Content.Correction
+	// Unexpected is set if Begin added the entry. The delivery may be a repeat that never finishes, so no correction
+	// waits for it.
+	Unexpected bool `json:"unexpected,omitempty"`
+
+	Open    bool     `json:"open,omitempty"`    // an attempt may be in flight, or may have arrived without a response
+	Doubted bool     `json:"doubted,omitempty"` // any number of attempts may have begun; see Wedding.Doubt
+	Raced   []string `json:"raced,omitempty"`   // the facts that other deliveries may have set while it was open
+}
+
+// The number of pending deliveries that a recipient keeps, and the number if all are open. Begin adds a forgotten one
+// again.
+const (
+	pendingKept = 16
+	openKept    = 64
+)
+
+// Doubt assumes that an attempt is in flight for every pending delivery. Call it if the record may be missing the
+// effects of Begin, which need not be stored.
+func (w *Wedding) Doubt() {
+	for _, r := range w.Recipients {
+		r.doubt()
+	}
+}
+
+func (r *Recipient) doubt() {
+	for _, p := range r.Pending {
+		p.Open, p.Doubted = true, true
+	}
+}
+
+// newest returns the newest stamp of a delivery's facts.
+func newest(c event.Content) (s event.Stamp) {
+	for i, f := range c.Facts {
+		if i == 0 || f.Stamp.After(s) {
+			s = f.Stamp
+		}
+	}
+	return s
+}
+
+// belongsTo reports whether p is a delivery, or one of the events in a digest.
+func (p *Pending) belongsTo(c event.Content) bool {
+	return p.Correction == c.Correction && (slices.Contains(c.Events, p.Stamp.Seq) || p.Stamp.Seq == newest(c).Seq)
+}
+
+// Routed is like Expect, but ignores an event that may have finished already. After a takeover, events are routed
+// again, and the integration discards the repeats without a report.
+func (r *Recipient) Routed(c event.Content) {
+	if newest(c).Seq > r.Finished {
+		r.Expect(c)
+	}
+}
+
+// Expect notes that a delivery is pending.
+func (r *Recipient) Expect(c event.Content) {
+	if r.entry(c) == nil && r.makeRoom() {
+		r.add(c)
+	}
+}
+
+func (r *Recipient) entry(c event.Content) *Pending {
+	for _, p := range r.Pending {
+		if p.Correction == c.Correction && p.Stamp.Seq == newest(c).Seq {
+			return p
+		}
+	}
+	return nil
+}
+
+// makeRoom forgets the oldest entry that is not open, if there are too many. It reports whether there is room.
+func (r *Recipient) makeRoom() bool {
+	if len(r.Pending) < pendingKept {
+		return true
+	}
+	at := slices.IndexFunc(r.Pending, func(p *Pending) bool { return !p.Open })
+	if at >= 0 {
+		r.Pending = slices.Delete(r.Pending, at, at+1)
+	}
+	return at >= 0
+}
+
+func (r *Recipient) add(c event.Content) *Pending {
+	p := &Pending{Stamp: newest(c), Correction: c.Correction}
+	for _, f := range c.Facts {
+		p.Facts, p.Values = append(p.Facts, f.Name), append(p.Values, hash(f.Value))
+	}
+	r.Pending = append(r.Pending, p)
+	return p
+}
+
+// Begin notes that an attempt is starting. It reports whether the record must be stored, because Doubt could not
+// restore the note.
+func (r *Recipient) Begin(c event.Content) (store bool) {
+	if slices.ContainsFunc(r.Pending, func(p *Pending) bool { return p.Open && p.belongsTo(c) }) {
+		r.suspect(c)
+	}
+	for _, p := range r.Pending {
+		if p.belongsTo(c) {
+			p.Open, p.Doubted, p.Raced = true, false, nil
+		}
+	}
+	p := r.entry(c)
+	if p == nil {
+		if !r.makeRoom() && len(r.Pending) >= openKept {
+			r.Pending = slices.Delete(r.Pending, 0, 1)
+		}
+		p = r.add(c)
+		p.Open, p.Unexpected, store = true, true, true
+	}
+	for _, f := range c.Facts { // a digest has the facts of several events
+		if !slices.Contains(p.Facts, f.Name) {
+			p.Facts, p.Values, store = append(p.Facts, f.Name), append(p.Values, hash(f.Value)), true
+		}
+	}
+	return store
+}
+
+// Refused notes that the vendor has responded to an attempt without accepting it.
+func (r *Recipient) Refused(c event.Content) {
+	for _, p := range r.Pending {
+		if p.belongsTo(c) && !p.Doubted {
+			p.Open, p.Raced = false, nil
+		}
+	}
+}
+
+// finish removes a delivery's events from the pending ones, and returns their combined state.
+func (r *Recipient) finish(c event.Content) (state Pending, found bool) {
+	r.Pending = slices.DeleteFunc(r.Pending, func(p *Pending) bool {
+		own := p.belongsTo(c)
+		if own {
+			found, state.Open, state.Raced = true, state.Open || p.Open, append(state.Raced, p.Raced...)
+		}
+		return own
+	})
+	for _, seq := range c.Events {
+		r.Finished = max(r.Finished, seq)
+	}
+	return state, found
+}
+
+// Skip finishes a superseded delivery. If an earlier attempt may have arrived after the newer values, they are owed.
+func (r *Recipient) Skip(c event.Content) {
+	state, _ := r.finish(c)
+	r.Stated(c) // a value that the delivery only restates must still win against older ones
+	if len(state.Raced) > 0 {
+		r.suspect(c)
+	}
+}
+
+// Delivered finishes a delivery that the vendor has accepted.
+func (r *Recipient) Delivered(c event.Content, now time.Time) {
+	state, found := r.finish(c)
+	for _, f := range c.Facts {
+		raced := slices.Contains(state.Raced, f.Name)
+		if _, known := r.Holds[f.Name]; raced && !known { // the other attempt got no response
+			r.hold(event.Fact{Name: f.Name}, false)
+		}
+		r.hold(f, raced || !found) // a repeated report must not cancel a correction
+		if !r.Failures[f.Name].Stamp.After(f.Stamp) {
+			delete(r.Failures, f.Name)
+		}
+	}
+	r.trimDetails()
+	r.DeliveredAt = now.UTC()
+	r.overtake(c)
+}
+
+// Fail finishes a delivery that was dead-lettered, or skipped for a reason other than newer values.
+func (r *Recipient) Fail(c event.Content, outcome event.Outcome, reason string) {
+	for _, f := range c.Facts {
+		if old, ok := r.Failures[f.Name]; !isDetail(f.Name) && (!ok || !old.Stamp.After(f.Stamp)) {
+			if r.Failures == nil {
+				r.Failures = map[string]Failure{}
+			}
+			r.Failures[f.Name] = Failure{Held{Value: f.Value, Stamp: f.Stamp}, outcome, reason}
+		}
+	}
+	if state, _ := r.finish(c); state.Open {
+		r.suspect(c)
+	}
+}
+
+// suspect allows for an attempt that got no response, and may have arrived at any time until now.
+func (r *Recipient) suspect(c event.Content) {
+	for _, f := range c.Facts {
+		switch held, ok := r.Holds[f.Name]; {
+		case !ok || Same(f.Name, held.Value, f.Value):
+		case r.best(f.Name).Stamp.After(f.Stamp):
+			r.hold(f, true)
+		default:
+			held.Unsure = true
+			r.Holds[f.Name] = held
+		}
+		for _, p := range r.Pending {
+			if !samePublish(p.Stamp, f.Stamp) || p.Correction != "" {
+				p.race(f.Name)
+			}
+		}
+	}
+}
+
+// overtake marks the attempts in flight that have a fact in common with values that have just arrived.
+func (r *Recipient) overtake(c event.Content) {
+	for _, p := range r.Pending {
+		for _, f := range c.Facts {
+			p.race(f.Name)
+		}
+	}
+}
+
+func (p *Pending) race(fact string) {
+	if p.Open && slices.Contains(p.Facts, fact) && !slices.Contains(p.Raced, fact) {
+		p.Raced = append(p.Raced, fact)
+	}
+}

@@ -1,0 +1,68 @@
+package wedding
+
+import (
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// Report describes a step in the life of a delivery. It may be repeated.
+type Report struct {
+	Step    Step          `json:"step"`
+	To      []Address     `json:"to"`
+	Content event.Content `json:"content"`
+	Outcome event.Outcome `json:"outcome,omitempty"` // for StepFailed
+	Reason  string        `json:"reason,omitempty"`
+}
+
+// Step is a transition in the diagram of the package's documentation.
+type Step string
+
+// The steps of a delivery.
+const (
+	StepBegin     Step = "begin" // skips the delivery if it is superseded
+	StepRefused   Step = "refused"
+	StepDelivered Step = "delivered"
+	StepFailed    Step = "failed"
+)
+
+// Effect is what the sender of a Report must do.
+type Effect struct {
+	Store       bool // store the record first
+	Superseded  bool // skip the delivery
+	Corrections []Correction
+}
+
+// Report notes a step of a delivery at each of its recipients. When a delivery finishes, the result has the corrections
+// for its facts, including those that waited for it.
+func (w *Wedding) Report(m *Report, now time.Time) (e Effect) {
+	c := m.Content
+	e.Superseded = m.Step == StepBegin && len(m.To) > 0 &&
+		!slices.ContainsFunc(m.To, func(to Address) bool { return !w.Peek(to).Superseded(c) })
+	for _, to := range m.To {
+		r, facts := w.Recipient(to), c.Facts
+		switch {
+		case e.Superseded:
+			r.Skip(c)
+		case m.Step == StepBegin:
+			e.Store = r.Begin(c) || e.Store
+			continue
+		case m.Step == StepRefused:
+			r.Refused(c)
+			continue
+		case m.Step == StepDelivered:
+			r.Delivered(c, now)
+			w.Heard(r, c, now)
+		default:
+			r.Fail(c, m.Outcome, m.Reason)
+			if c.Correction != "" { // the same correction would fail again, without end
+				facts = slices.DeleteFunc(slices.Clone(facts), func(f event.Fact) bool { return !r.Owed[f.Name].Stamp.After(f.Stamp) })
+			}
+		}
+		if e.Store = true; len(facts) > 0 {
+			e.Corrections = append(e.Corrections, w.Corrections(r, facts)...)
+		}
+	}
+	return e
+}
