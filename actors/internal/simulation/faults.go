@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/core"
 )
 
@@ -191,6 +192,7 @@ func (w *world) replay(*shard) {
 	p.replayed = true
 	in := p.route.integration
 	w.note("fault: dead letter replayed", in, &d)
+	w.register(p.event.tale, []*event.Delivery{&d})
 	w.serial++
 	w.put(in, writeID{inbox: w.serial}, &d, time.Time{})
 	w.notify(in, core.Look{})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/core"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
@@ -196,37 +197,60 @@ func (a *actor) expired(t *core.Task) bool {
 	return a.w.Expiry > 0 && t.Delivery.Replay == 0 && a.w.clock().Sub(t.Delivery.AcceptedAt) > a.w.Expiry
 }
 
-// call makes an attempt.
+// call makes an attempt, unless the delivery is superseded.
 func (a *actor) call(t *core.Task) {
 	w, d := a.w, t.Delivery
 	w.note("state: Waiting -> Sending", a, d)
 	a.checkDue(d)
 	a.calls++
+	a.report(wedding.StepBegin, d, func(superseded bool) {
+		switch {
+		case superseded:
+			a.calls--
+			w.checkSkip(d)
+			a.finish("state: Sending -> Finished (superseded)", t)
+		case !a.owner.valid:
+			a.calls--
+			a.step(core.Postpone{Task: t})
+		default:
+			a.exchange(t)
+		}
+	})
+}
+
+// noResponse is the step of a call whose outcome is unknown. It is not reported.
+const noResponse wedding.Step = ""
+
+// exchange calls the vendor, and reports its response to the delivery's wedding.
+func (a *actor) exchange(t *core.Task) {
+	w, d := a.w, t.Delivery
 	latency := a.latency
 	if a.slow > 0 {
 		latency = 1500 * ms
 	}
-	respond := func(handle func()) {
+	respond := func(step wedding.Step, handle func()) {
 		w.after(a.process, w.upTo(latency), func() {
-			a.calls--
-			handle()
+			a.report(step, d, func(bool) {
+				a.calls--
+				handle()
+			})
 		})
 	}
 	rejected := a.expired(t) || d.Replay == 0 && w.parcels[d.ID].rejected
 	a.owner.launch(a.process, w.upTo(latency), func() {
 		switch {
 		case rejected:
-			respond(func() {
+			respond(wedding.StepRefused, func() {
 				w.note("state: Sending -> Ending", a, d)
 				a.deadLetter(t)
 				a.step(core.Reject{Task: t})
 			})
 		case w.chance(w.Failure):
 			w.note("fault: vendor failed", a, d)
-			respond(func() { a.postpone(t) })
+			respond(wedding.StepRefused, func() { a.postpone(t) })
 		case w.chance(w.RetryAfter):
 			w.note("fault: vendor sent Retry-After", a, d)
-			respond(func() {
+			respond(wedding.StepRefused, func() {
 				until := instant(w.now + w.upTo(2*time.Second))
 				a.asked.Throttled = later(a.asked.Throttled, until)
 				a.apply(core.Throttle{Until: until})
@@ -235,10 +259,13 @@ func (a *actor) call(t *core.Task) {
 		case w.chance(w.LostReceipt):
 			w.receive(a, d)
 			w.disrupt("fault: response of the vendor lost", a, d)
-			respond(func() { a.postpone(t) })
+			respond(noResponse, func() { a.postpone(t) })
+		case len(d.Contents) > 0 && w.chance(w.LostReceipt):
+			w.disrupt("fault: call timed out", a, d)
+			respond(noResponse, func() { a.postpone(t) })
 		default:
 			w.receive(a, d)
-			respond(func() { a.finish("state: Sending -> Finished", t) })
+			respond(wedding.StepDelivered, func() { a.finish("state: Sending -> Finished", t) })
 		}
 	})
 }
@@ -265,7 +292,9 @@ func (a *actor) postpone(t *core.Task) {
 }
 
 func (a *actor) deadLetter(t *core.Task) {
-	a.owner.request(a.process, func() { a.w.addDeadLetter(t.Delivery) }, func() { a.finish("state: Ending -> Finished", t) })
+	a.report(wedding.StepFailed, t.Delivery, func(bool) {
+		a.owner.request(a.process, func() { a.w.addDeadLetter(t.Delivery) }, func() { a.finish("state: Ending -> Finished", t) })
+	})
 }
 
 func (a *actor) finish(transition string, t *core.Task) {
@@ -276,7 +305,7 @@ func (a *actor) finish(transition string, t *core.Task) {
 // receive notes that the vendor has accepted a delivery. A replay is out of order by design, so it has no receipt.
 func (w *world) receive(from *actor, d *event.Delivery) {
 	w.note("vendor: accepted", from, d)
-	if d.Replay > 0 {
+	if w.overwrite(d); d.Replay > 0 {
 		return
 	}
 	p := w.parcels[d.ID]

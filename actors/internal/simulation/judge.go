@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
@@ -21,7 +23,7 @@ func (p *parcel) destination() string {
 func (w *world) checkNotAhead(p *parcel) {
 	for q := p.previous; q != nil && q.event.critical; q = q.previous {
 		expired := w.Expiry > 0 && w.clock().Sub(q.event.accepted) > w.Expiry
-		if !q.arrived && !q.dead && !q.event.lost && !expired {
+		if !q.arrived && !q.dead && !q.skipped && !q.event.lost && !expired {
 			w.fail("%s arrived before the critical %s", p.id, q.id)
 		}
 	}
@@ -38,10 +40,63 @@ func (w *world) judge() {
 	w.result.Findings = checker.Check(w.history()).Findings
 	w.checkRecords()
 	w.checkDrained()
+	w.checkConverged()
+}
+
+// checkSkip reports a skipped delivery that has a value of which its recipient has seen no equal or newer one.
+func (w *world) checkSkip(d *event.Delivery) {
+	p, c := w.parcels[d.ID], d.Contents[0]
+	p.skipped = true
+	for _, f := range c.Facts {
+		seen := w.seen[holding{p.route.name, c.Wedding, f.Name}]
+		replaces := func(got event.Fact) bool { return got.Value == f.Value || got.Stamp.After(f.Stamp) }
+		if c.Keep || !slices.ContainsFunc(seen, replaces) {
+			w.fail("%s was skipped, but nothing has replaced its %s", d.ID, f.Name)
+		}
+	}
+	for _, f := range c.Facts { // the skip stands for a value that it restates
+		at := holding{p.route.name, c.Wedding, f.Name}
+		w.seen[at] = append(w.seen[at], f)
+	}
+}
+
+// checkConverged requires each recipient to hold the newest value that it was due. A dead letter was not due, but may
+// have arrived. No correction may still be waiting for a delivery.
+func (w *world) checkConverged() {
+	newest := map[holding]event.Fact{}
+	var order []holding
+	for _, ev := range w.log.events {
+		for _, p := range ev.parcels {
+			if ev.tale == nil || p.dead && !p.replayed {
+				continue
+			}
+			for _, f := range ev.tale.statement.Facts {
+				at := holding{p.route.name, ev.tale.keeper.record.ID, f.Name}
+				if order = append(order, at); f.Stamp.After(newest[at].Stamp) {
+					newest[at] = f
+				}
+			}
+		}
+	}
+	for _, at := range order {
+		due, ok := newest[at]
+		allowed := func(f event.Fact) bool { return f.Value == w.held[at].Value && !due.Stamp.After(f.Stamp) }
+		if ok && !allowed(due) && !slices.ContainsFunc(w.seen[at], allowed) {
+			w.fail("%s ends with a stale %s of %s: %q instead of %q from seq %d", at.recipient, at.fact, at.wedding, w.held[at].Value, due.Value, due.Stamp.Seq)
+		}
+		delete(newest, at)
+	}
+	for _, k := range w.keepers {
+		for _, r := range k.record.Recipients {
+			if slices.ContainsFunc(r.Pending, func(p *wedding.Pending) bool { return !p.Unexpected }) {
+				w.fail("%s still expects a delivery to %s%s", k.record.ID, r.Integration, r.To)
+			}
+		}
+	}
 }
 
 // history returns the run in the checker's terms. It uses the events' numbers as sequences, because a power cut makes
-// the log use sequences again. The deliveries of lost events are excused in the same way as dead letters.
+// the log use sequences again. The deliveries of lost and superseded events are excused in the same way as dead letters.
 func (w *world) history() *checker.History {
 	h := &checker.History{Receipts: w.receipts}
 	for _, ev := range w.published {
@@ -49,7 +104,7 @@ func (w *world) history() *checker.History {
 		op := checker.Op{Channel: ev.channel.name, ID: ev.id, Outcome: checker.Accepted, Seq: ev.number, Start: at, End: at}
 		for _, p := range ev.parcels {
 			op.To = append(op.To, p.destination())
-			if p.dead || ev.lost {
+			if p.dead || p.skipped || ev.lost {
 				h.Dead = append(h.Dead, p.receipt(time.Time{}))
 			}
 		}

@@ -20,6 +20,7 @@ type mutation struct {
 
 const (
 	coreDir      = "../core/"
+	weddingDir   = "../../wedding/"
 	progressFile = "../../../cluster/progress/progress.go"
 )
 
@@ -93,6 +94,30 @@ var mutations = []mutation{
 	{
 		name: "one held lane sends all lanes through the queue", file: coreDir + "receive.go",
 		old: " && in.held[in.cfg.HoldKey(d)]", bug: "", symptom: "its lane is never held",
+	},
+	{
+		name: "no correction follows an older value", file: weddingDir + "report.go",
+		old: "len(facts) > 0", bug: "len(facts) < 0", symptom: "stale",
+	},
+	{
+		name: "a takeover does not doubt the pending deliveries", file: weddingDir + "pending.go",
+		old: "p.Open, p.Doubted = true, true", bug: "_ = p", symptom: "stale",
+	},
+	{
+		name: "an attempt without a response is ignored", file: weddingDir + "pending.go",
+		old: "state, _ := r.finish(c); state.Open", bug: "state, _ := r.finish(c); state.Doubted", symptom: "stale",
+	},
+	{
+		name: "a second setback gets the same correction", file: weddingDir + "recipient.go",
+		old: "r.Setbacks++", bug: "", symptom: "stale",
+	},
+	{
+		name: "a skip forgets a restated value", file: weddingDir + "pending.go",
+		old: "r.Stated(c)", bug: "", symptom: "stale",
+	},
+	{
+		name: "one newer value supersedes a delivery", file: weddingDir + "recipient.go",
+		old: "case !ok || !held.Stamp.After(f.Stamp):", bug: "case !ok:", symptom: "was skipped",
 	},
 }
 

@@ -184,6 +184,7 @@ func (o *owner) route(p *publication, settled []string) {
 				}
 				ds = append(ds, one.delivery(w.clock()))
 			}
+			w.register(p.tale, ds)
 			w.note("event: routed", o, p.id)
 			o.step(core.Route{Seq: p.seq, Deliveries: ds, More: more})
 		})

@@ -29,6 +29,8 @@ type scenario struct {
 	Loss, Reorder                               float64 // for each message
 	LostResponse, Stall, NoShare                float64 // for each request to the log
 	Failure, RetryAfter, Rejection, LostReceipt float64 // for each call or delivery
+	Facts, Late                                 float64 // for each event, if there are weddings
+	Forget                                      float64 // for each command, that the wedding's actor has restarted
 }
 
 // channel is a source of events.
@@ -57,6 +59,7 @@ type publication struct {
 	critical, quiet bool
 	lost            bool // in a power cut
 	parcels         []*parcel
+	tale            *tale // nil if it has no facts
 }
 
 // parcel is what the simulation knows about a delivery, across all its copies.
@@ -68,6 +71,7 @@ type parcel struct {
 	rejected bool    // the vendor rejects it permanently
 	arrived  bool
 	dead     bool
+	skipped  bool // as superseded
 	replayed bool
 	recorded [2]bool // by Delivery.Replay; it stays set if a power cut loses the record
 }
@@ -174,6 +178,7 @@ func (w *world) publish(c *channel) {
 	w.published = append(w.published, p)
 	w.appendEvent(p)
 	w.note("event: published", c.shard, p.id, "seq", p.seq)
+	w.tell(p)
 	for _, o := range c.shard.running() {
 		o.read()
 	}
@@ -185,6 +190,7 @@ func (p *parcel) delivery(now time.Time) *event.Delivery {
 	d := &event.Delivery{
 		ID: p.id, EventID: ev.id, EventSeq: ev.seq, Channel: ev.channel.name, Integration: r.integration.name,
 		Recipient: r.recipient, AcceptedAt: ev.accepted, RoutedAt: now, Critical: ev.critical, Sequenced: true,
+		Contents: ev.tale.contents(),
 	}
 	if r.quiet && ev.quiet && !ev.critical {
 		d.Quiet = &event.QuietHours{}

@@ -8,6 +8,7 @@ import (
 	"runtime/debug"
 	"time"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
@@ -31,6 +32,9 @@ func Trace(seed uint64, out io.Writer) (result Result) {
 		result = w.result
 	}()
 	w.setUp()
+	if seed%weddingEvery == 0 && !w.Calm {
+		w.addWeddings()
+	}
 	w.planFaults()
 	w.run()
 	w.judge()
@@ -68,6 +72,10 @@ type world struct {
 	parcels   map[string]*parcel // by delivery ID
 	receipts  []checker.Receipt
 	disrupted bool // a fault has occurred that may cause duplicates
+
+	keepers []*keeper
+	held    map[holding]event.Fact   // the value that arrived last
+	seen    map[holding][]event.Fact // all values that have arrived
 }
 
 // process is something that can be stopped, together with its timers and its children. A nil process never stops.

@@ -29,6 +29,8 @@ var occurrences = []string{
 	"state: Ending -> Finished", "state: Finished -> Released", "state: Offered -> Received", "state: Received -> Stored",
 	"state: Sending -> Ending", "state: Sending -> Finished", "state: Sending -> Waiting", "state: Stored -> Waiting",
 	"state: Waiting -> Ending", "state: Waiting -> Finished (duplicate)", "state: Waiting -> Sending", "state: spilled",
+
+	"fault: call timed out", "fault: unsaved attempts lost", "state: Sending -> Finished (superseded)", "wedding: corrected",
 }
 
 func TestFixedSeeds(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/internal/core"
+	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // syncer carries out a core.Sync. Each step is a separate request, so a fault can fall between any two.
@@ -97,10 +98,12 @@ func (s *syncer) store() {
 	}
 	if !write.Spill && w.chance(w.NoShare/10) {
 		w.note("fault: owner's share of the queue full", s.actor, d)
-		s.do(true, func() {
-			w.addDeadLetter(d)
-			w.parcels[d.ID].recorded[0], s.result.Stored[i].Done = true, true
-		}, s.store)
+		s.report(wedding.StepFailed, d, func(bool) {
+			s.do(true, func() {
+				w.addDeadLetter(d)
+				w.parcels[d.ID].recorded[0], s.result.Stored[i].Done = true, true
+			}, s.store)
+		})
 		return
 	}
 	s.linedUp[lane] = s.linedUp[lane] || write.LineUp
