@@ -12,14 +12,21 @@ const (
 	BurnChannel      = "slo:burn:"           // prefix for error budget alerts, followed by the vendor
 	IncidentsChannel = "wedsync:incidents"   // incidents that affect the nodes or the log
 	ErasedChannel    = "wedsync:erased"      // erased weddings
+	WeddingChannel   = "wedsync:wedding:"    // prefix for a wedding's current facts, followed by its ID
 )
+
+// WeddingChanged is the type of the events on a [WeddingChannel].
+const WeddingChanged = "wedding.changed"
+
+// IsStateChannel reports whether the channel presents a wedding's current state. Its events are not in the log.
+func IsStateChannel(name string) bool { return strings.HasPrefix(name, WeddingChannel) }
 
 // SystemSource is the Source of events that wedsync itself publishes.
 const SystemSource = "system"
 
 // CheckNotSystem returns a *ChannelError if name is a system channel.
 func CheckNotSystem(name string) error {
-	if strings.HasPrefix(name, HealthChannel) || strings.HasPrefix(name, BurnChannel) || name == IncidentsChannel || name == ErasedChannel {
+	if strings.HasPrefix(name, HealthChannel) || strings.HasPrefix(name, BurnChannel) || name == IncidentsChannel || name == ErasedChannel || IsStateChannel(name) {
 		return &ChannelError{Name: name, Reason: "this channel is reserved for system events"}
 	}
 	return nil

@@ -138,6 +138,9 @@ func (a *API) listenable(ctx context.Context, channel string) (Clients, error) {
 	if err := reachChannel(callerOf(ctx).Caller, channel); err != nil {
 		return nil, err
 	}
+	if event.IsStateChannel(channel) && callerOf(ctx).Limited() { // a token would outlast the caller's access to the wedding
+		return nil, problem.New(problem.ChannelOutOfReach, "only an unrestricted API key can follow %.300q; use GET /api/weddings/{id} instead", channel)
+	}
 	if c := a.cfg.Clients(); c != nil {
 		return c, nil
 	}

@@ -75,6 +75,12 @@ func TestListenTokenRequiresChannelAccess(t *testing.T) {
 	if _, err := served.As(who, request).Listen(t.Context(), "supplier:dashboard:beta"); problem.Of(err).Code != problem.ChannelOutOfReach {
 		t.Errorf("another's channel: %v", err)
 	}
+	key, _ = n.key(t, access.Key{Name: "wide", Scopes: []access.Scope{access.ChannelsRead}, Owner: map[string]string{"supplierId": "alpha"}, Channels: []string{"*:*:{supplierId}"}})
+	who, err = n.keys.Find(key)
+	must(t, err)
+	if _, err := served.As(who, request).Listen(t.Context(), "wedsync:wedding:alpha"); !who.Reaches("wedsync:wedding:alpha") || problem.Of(err).Code != problem.ChannelOutOfReach {
+		t.Errorf("a wedding's channel: %v", err)
+	}
 	key, _ = n.key(t, access.Key{Name: "numbers", Scopes: []access.Scope{access.DeliveriesRead}})
 	who, err = n.keys.Find(key)
 	must(t, err)

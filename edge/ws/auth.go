@@ -49,6 +49,7 @@ type identity struct {
 	publish   []event.Pattern
 	presence  []event.Pattern
 	subs      map[string]subClaim // by channel or pattern
+	viewer    *viewer
 }
 
 // claims are the claims of a connection token. Unknown claims are ignored.
@@ -65,6 +66,8 @@ type claims struct {
 	Subs map[string]subClaim `json:"subs"`
 	// Info is arbitrary JSON that other clients see in presence, along with the user.
 	Info json.RawMessage `json:"info"`
+	// Viewer decides how much of a wedding the client sees on its state channels.
+	Viewer *viewer `json:"weddingViewer"`
 }
 
 type subClaim struct {
@@ -248,7 +251,7 @@ func (a *authority) checkAge(c jwt.Claims) error {
 // identify verifies a connection token and returns its identity. It returns the same errors as read.
 func (a *authority) identify(ctx context.Context, token string) (*identity, error) {
 	if a.insecure {
-		return &identity{user: "anonymous", all: true}, nil
+		return &identity{user: "anonymous", all: true, viewer: &viewer{Planner: true}}, nil
 	}
 	if token == "" && len(a.visitors) > 0 {
 		return &identity{visitor: true, subscribe: a.visitors}, nil
@@ -268,7 +271,10 @@ func (a *authority) identityFrom(c claims) (*identity, error) {
 	if len(c.Subject) > maxUserBytes {
 		return nil, fmt.Errorf("the sub claim has %d bytes; it must have 1 to %d", len(c.Subject), maxUserBytes)
 	}
-	id := &identity{user: c.Subject, info: c.Info, expires: a.expiry(c.RegisteredClaims), subs: c.Subs}
+	if err := c.Viewer.check(); err != nil {
+		return nil, err
+	}
+	id := &identity{user: c.Subject, info: c.Info, expires: a.expiry(c.RegisteredClaims), subs: c.Subs, viewer: c.Viewer}
 	for _, p := range []struct {
 		claim string
 		texts []string

@@ -113,7 +113,7 @@ const (
 // Codes of unsubscribe pushes. After a code below 2500 the SDK stays unsubscribed. After any other code it
 // resubscribes and recovers.
 const (
-	UnsubscribeRevoked      uint32 = 2100 // the refreshed token no longer allows the channel
+	UnsubscribeRevoked      uint32 = 2100 // the refreshed token no longer allows the channel, or its wedding is gone
 	UnsubscribeInsufficient uint32 = 2500 // a gap could not be read from the log
 	UnsubscribeExpired      uint32 = 2501 // the subscription's token expired and was not refreshed in time
 )

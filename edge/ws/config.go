@@ -76,6 +76,8 @@ type Config struct {
 	Node      string // this node's name in the cluster; empty on a single node
 	// Revocations rejects tokens before they expire. It may be nil.
 	Revocations Revocations
+	// Weddings provides the state of channels such as wedsync:wedding:c1. If it is nil, those channels stay empty.
+	Weddings Weddings
 
 	// TokenKeys verify HS256 client tokens. A token may match any of them, which allows key rotation. Each key
 	// must have at least 32 bytes (RFC 7518 section 3.2).

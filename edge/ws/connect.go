@@ -179,6 +179,8 @@ func (c *client) refresh(ctx context.Context, req *protocol.RefreshRequest) (*pr
 	for _, s := range c.subscriptions() {
 		if !c.stillAllows(who, s) {
 			c.lose(s, UnsubscribeRevoked, "the token no longer allows it")
+		} else if s.state != nil {
+			s.state.feed.setViewer(s, who.viewer)
 		} else if p, err := event.ParsePattern(s.name); err == nil && !who.mayWatch(p) {
 			s.feed.unwatch(s)
 		}

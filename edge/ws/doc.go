@@ -33,6 +33,13 @@
 // asks for presence, and broadcasts joins and leaves. A node that crashes cannot report that its clients left,
 // so the other nodes track those clients and send the leaves (remote_presence.go).
 //
+// # State channels
+//
+// A state channel, such as wedsync:wedding:c1, presents a wedding's record instead of events from the log (state.go).
+// One stateFeed for each wedding ID reads the record when a client subscribes, when the record may have changed, and
+// every few sweeps. It sends the state to the subscribers that have another one. To add a kind of state channel, add
+// it to stateKinds, and add its prefix to event.IsStateChannel.
+//
 // # Sending
 //
 // A publication is encoded once per channel and protocol, and the clients' queues share those bytes. Entries
@@ -48,6 +55,7 @@
 //     socket, to an HTTP stream, or of a close frame) gets a temporary goroutine.
 //   - A feed has no permanent goroutine. It starts one to fan out, one to repair a gap, and one to read
 //     history for all of its recovering clients. Each client that catches up in pages has one too.
+//   - A stateFeed has one goroutine while it reads.
 //   - One sweep goroutine looks for lost entries that no later entry has revealed. It runs every 2 s and
 //     after the log reconnects, and costs one request if nothing was appended.
 //   - At most one goroutine fetches the JWKS keys.

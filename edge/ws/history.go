@@ -14,11 +14,14 @@ import (
 // returns fewer than requested, and the client continues from the last offset.
 func (c *client) history(ctx context.Context, req *protocol.HistoryRequest) (*protocol.HistoryResult, *protocol.Error) {
 	pattern, refused := c.readable(req.Channel)
+	kind, id := c.server.hub.stateOf(req.Channel)
 	switch {
 	case refused != nil:
 		return nil, refused
 	case !pattern.IsChannel():
 		return nil, replyError(ErrNotAvailable, "a pattern has no history; request the history of a channel")
+	case kind != nil:
+		return c.stateHistory(ctx, kind, id, req)
 	case req.Reverse && req.Since != nil && req.Since.Offset == 0:
 		return nil, replyError(ErrBadRequest, "there is no history before offset 0; omit since to read backward from the end")
 	case req.Since != nil && req.Since.Epoch != "" && req.Since.Epoch != c.server.hub.journal.Epoch():

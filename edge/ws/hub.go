@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"time"
 
 	"github.com/rs/zerolog"
 
@@ -25,12 +26,18 @@ type hub struct {
 	tasks    sync.WaitGroup // the sweep, repairs, calls, and clients that catch up
 	ages     ages           // used only by the sweep
 
-	mu    sync.Mutex
-	feeds map[string]*feed
+	stateReads chan struct{}  // semaphore for the reads of state feeds
+	unreadable zerolog.Logger // limited to one line a minute, because an outage affects every state feed
+
+	mu     sync.Mutex
+	feeds  map[string]*feed
+	states map[string]*stateFeed // by wedding ID or alias
 }
 
 func newHub(cfg Config, m *metrics) (*hub, error) {
 	h := &hub{journal: cfg.Log, cfg: cfg, log: cfg.Logger, metrics: m, feeds: make(map[string]*feed), reading: make(chan struct{}, readers), ages: ages{every: cfg.LogAge / 4}}
+	h.states, h.stateReads = make(map[string]*stateFeed), make(chan struct{}, readers)
+	h.unreadable = cfg.Logger.Sample(&zerolog.BurstSampler{Burst: 1, Period: time.Minute})
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	var err error
 	if h.arrivals, err = newArrivals(h); err != nil {
@@ -115,11 +122,15 @@ func (h *hub) leave(s *subscription) {
 	if s.left.Swap(true) {
 		return
 	}
+	defer h.metrics.subscriptions.Dec()
+	if s.state != nil {
+		s.state.feed.leave(s)
+		return
+	}
 	if s.feed.drop(s) {
 		h.arrivals.note(s, true)
 	}
 	h.exit(s.feed)
-	h.metrics.subscriptions.Dec()
 }
 
 // giveUp closes a feed whose gap could not be repaired. Its subscribers are asked to resubscribe, and recover

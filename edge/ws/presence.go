@@ -84,11 +84,14 @@ func (c *client) presenceStats(ctx context.Context, req *protocol.PresenceStatsR
 // watchable returns an error if the client may not read the channel's presence.
 func (c *client) watchable(name string) *protocol.Error {
 	p, err := parseName(name)
+	kind, _ := c.server.hub.stateOf(name)
 	switch {
 	case err != nil:
 		return err
 	case !p.IsChannel():
 		return replyError(ErrNotAvailable, "a pattern has no presence; request the presence of a channel")
+	case kind != nil:
+		return replyError(ErrNotAvailable, "a wedding's live channel has no presence; request the presence of the couple's channel")
 	case !c.identity.mayWatch(p):
 		return replyError(ErrPermissionDenied, "the token's presence claim does not cover "+name)
 	}

@@ -16,7 +16,8 @@ const flagRejectUnrecovered = 1 << 1
 type subscription struct {
 	client *client
 	name   string
-	feed   *feed
+	feed   *feed              // nil for a state channel
+	state  *stateSubscription // nil unless the channel is a state channel
 	left   atomic.Bool
 
 	// Grouping the flags saves 32 bytes of padding per subscription.
@@ -90,6 +91,9 @@ func (s *subscription) frame(p publication) []byte {
 // open adds the subscription to its feed and then reads what it missed. The feed buffers live publications
 // meanwhile, so that none is lost between recovery and live delivery.
 func (h *hub) open(ctx context.Context, s *subscription, req *protocol.SubscribeRequest) (pendingSubscription, *protocol.Error) {
+	if kind, id := h.stateOf(s.name); kind != nil {
+		return h.openState(s, req, kind, id)
+	}
 	pattern := event.CheckChannel(s.name) != nil
 	f, err := h.enter(ctx, s.name, pattern)
 	if err != nil {
@@ -131,6 +135,10 @@ func (h *hub) open(ctx context.Context, s *subscription, req *protocol.Subscribe
 // begin sends the reply, if any, and makes the subscription live. If it cannot, it removes the subscription and
 // returns false.
 func (h *hub) begin(o pendingSubscription, answer []byte) bool {
+	if o.sub.state != nil {
+		o.sub.state.feed.begin(o.sub, answer)
+		return true
+	}
 	if !o.sub.feed.begin(o, answer) {
 		h.leave(o.sub)
 		return false

@@ -13,7 +13,8 @@ const sweepAgain = 250 * time.Millisecond
 
 // sweep checks for entries that the feeds never received. It runs periodically and after the log reconnects. A
 // gap is normally revealed by the next entry, but a lost final entry would go unnoticed. Entries can be lost
-// when the log's leader fails between storing and republishing them. The sweep also checks for departed nodes.
+// when the log's leader fails between storing and republishing them. The sweep also checks for departed nodes
+// and for unreported changes of weddings.
 func (h *hub) sweep() {
 	timer := time.NewTimer(h.cfg.CheckInterval)
 	defer timer.Stop()
@@ -21,7 +22,9 @@ func (h *hub) sweep() {
 	for failed := false; ; {
 		select {
 		case <-timer.C:
+			h.recheckStates(false)
 		case <-resumed:
+			h.recheckStates(true)
 		case <-h.ctx.Done():
 			return
 		}

@@ -1,0 +1,250 @@
+package ws
+
+import (
+	"context"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"sync"
+
+	"github.com/centrifugal/protocol"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// recheckSweeps is the largest number of sweeps between two reads of a wedding that has subscribers. The reads
+// reveal changes whose notification was lost.
+const recheckSweeps = 15
+
+// stateFeed follows one wedding ID for the subscribers of all its state channels.
+type stateFeed struct {
+	hub  *hub
+	id   string
+	refs int // guarded by hub.mu
+
+	mu      sync.Mutex
+	subs    map[*subscription]struct{} // those that are live
+	watches map[string]func()          // by record ID, the function that stops watching the record
+	reads   uint64                     // the number of reads started
+	stale   bool                       // another read is needed
+	busy    bool                       // work is running
+	sweeps  int                        // left until the next read
+	closed  bool
+}
+
+// stateSubscription is the part of a subscription that is specific to state channels. The fields after feed are
+// guarded by feed.mu.
+type stateSubscription struct {
+	kind *stateKind
+	feed *stateFeed
+
+	viewer *viewer
+	offset uint64 // of the state that the client has; 0 if it has none
+	sent   bool   // that state was sent on this subscription
+	// after is the last read that started before the subscription. Its result could be older than a state that the
+	// client got from another node.
+	after uint64
+}
+
+// openState opens a subscription to a state channel. Recovery always succeeds, because the current state follows the
+// reply unless the client has it.
+func (h *hub) openState(s *subscription, req *protocol.SubscribeRequest, kind *stateKind, id string) (pendingSubscription, *protocol.Error) {
+	if event.CheckChannel(s.name) != nil {
+		return pendingSubscription{}, replyError(ErrNotAvailable, "a pattern cannot follow weddings; subscribe to "+kind.prefix+"<id> for each wedding")
+	}
+	h.mu.Lock()
+	f := h.states[id]
+	if f == nil {
+		f = &stateFeed{hub: h, id: id, subs: map[*subscription]struct{}{}, watches: map[string]func(){}}
+		h.states[id] = f
+	}
+	f.refs++
+	h.mu.Unlock()
+	h.metrics.subscriptions.Inc()
+	s.deltas, s.state = false, &stateSubscription{kind: kind, feed: f, viewer: s.client.identity.viewer}
+	if req.Recover && req.Epoch == stateEpoch {
+		s.state.offset = req.Offset
+	}
+	return pendingSubscription{sub: s, result: &protocol.SubscribeResult{
+		Recoverable: true, Positioned: true, Epoch: stateEpoch, Offset: s.state.offset, WasRecovering: req.Recover, Recovered: req.Recover,
+	}}, nil
+}
+
+// begin sends the reply, if any, and makes the subscription live.
+func (f *stateFeed) begin(s *subscription, reply []byte) {
+	if reply != nil {
+		s.client.out.push(reply)
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.subs[s] = struct{}{}
+	s.state.after = f.reads
+	f.refreshLocked()
+}
+
+// leave removes a subscription. The feed closes with its last subscription.
+func (f *stateFeed) leave(s *subscription) {
+	f.hub.mu.Lock()
+	f.refs--
+	last := f.refs == 0
+	if last {
+		delete(f.hub.states, f.id)
+	}
+	f.hub.mu.Unlock()
+
+	var watches map[string]func()
+	f.mu.Lock()
+	delete(f.subs, s)
+	if last {
+		f.closed, watches, f.watches = true, f.watches, nil
+	}
+	f.mu.Unlock()
+	for _, stop := range watches {
+		stop()
+	}
+}
+
+// setViewer applies the claim of a refreshed token.
+func (f *stateFeed) setViewer(s *subscription, v *viewer) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	s.state.viewer = v
+	f.refreshLocked()
+}
+
+// refresh arranges for a read that starts after the call. Concurrent calls share that read.
+func (f *stateFeed) refresh() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.refreshLocked()
+}
+
+func (f *stateFeed) refreshLocked() {
+	if f.stale = true; !f.busy && !f.closed {
+		f.busy = true
+		f.hub.tasks.Go(f.work)
+	}
+}
+
+// recheckStates refreshes the state feeds that are due, or all of them.
+func (h *hub) recheckStates(all bool) {
+	h.mu.Lock()
+	feeds := slices.Collect(maps.Values(h.states))
+	h.mu.Unlock()
+	for _, f := range feeds {
+		f.mu.Lock()
+		if f.sweeps--; all || f.sweeps <= 0 {
+			f.refreshLocked()
+		}
+		f.mu.Unlock()
+	}
+}
+
+// work reads the wedding and sends its state, until no further read is needed. The next sweep repeats a failed read.
+func (f *stateFeed) work() {
+	for f.startRead() {
+		f.watch(f.id)
+		w, err := f.read()
+		if w != nil && f.watch(w.ID) { // the ID is an alias, and the record may have changed before it was watched
+			f.refresh()
+		}
+		if err == nil && (w == nil || w.Named(f.id)) { // otherwise the record has yet to absorb the alias's facts
+			err = f.fanOut(w)
+		}
+		if err != nil && f.hub.ctx.Err() == nil {
+			f.hub.unreadable.Warn().Err(err).Str("wedding", f.id).Msg("cannot send a wedding to its subscribers; retrying")
+		}
+	}
+}
+
+// startRead reports whether a read is needed. If not, work must return.
+func (f *stateFeed) startRead() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.busy = f.stale && !f.closed; f.busy {
+		f.stale, f.sweeps = false, 0
+		f.reads++
+	}
+	return f.busy
+}
+
+func (f *stateFeed) read() (*wedding.Wedding, error) {
+	select {
+	case f.hub.stateReads <- struct{}{}:
+		defer func() { <-f.hub.stateReads }()
+	case <-f.hub.ctx.Done():
+		return nil, f.hub.ctx.Err()
+	}
+	ctx, cancel := context.WithTimeout(f.hub.ctx, f.hub.cfg.CommandTimeout)
+	defer cancel()
+	return f.hub.readWedding(ctx, f.id)
+}
+
+// watch starts watching a record, and reports whether the feed did not watch it before. Only work calls it.
+func (f *stateFeed) watch(id string) bool {
+	f.mu.Lock()
+	needless := f.closed || f.watches[id] != nil
+	f.mu.Unlock()
+	if needless {
+		return false
+	}
+	stop := f.hub.cfg.Weddings.Watch(id, f.refresh)
+	f.mu.Lock()
+	closed := f.closed
+	if !closed {
+		f.watches[id] = stop
+	}
+	f.mu.Unlock()
+	if closed {
+		stop()
+	}
+	return !closed
+}
+
+// fanOut sends the wedding's state to the subscribers that do not have it. w is nil if the wedding does not exist.
+func (f *stateFeed) fanOut(w *wedding.Wedding) error {
+	type audience struct {
+		kind  *stateKind
+		owner string
+	}
+	states := map[audience]*frames{} // nil if the audience sees no wedding
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for s := range f.subs {
+		if s.state.after == f.reads {
+			continue // begin has requested another read
+		}
+		key := audience{s.state.kind, s.state.viewer.owner().String()}
+		if _, known := states[key]; !known {
+			p, err := key.kind.publication(s.name, w, s.state.viewer)
+			if err != nil {
+				return err
+			}
+			if states[key] = nil; p != nil {
+				states[key] = &frames{push: &protocol.Push{Channel: s.name, Pub: p}, epoch: stateEpoch}
+			}
+		}
+		f.send(s, states[key])
+	}
+	f.sweeps = recheckSweeps - rand.N(recheckSweeps/2) // spreads the reads of feeds that opened together
+	return nil
+}
+
+// send brings one subscriber up to date. The caller must hold f.mu.
+func (f *stateFeed) send(s *subscription, state *frames) {
+	lose := func(code uint32, reason string) {
+		delete(f.subs, s)
+		f.hub.tasks.Go(func() { s.client.lose(s, code, reason) })
+	}
+	switch has := s.state.offset; {
+	case state == nil && has != 0:
+		lose(UnsubscribeRevoked, "the wedding is no longer available")
+	case state == nil, state.push.Pub.Offset == has:
+	case s.state.sent && state.push.Pub.Offset>>hashBits < has>>hashBits: // the wedding was erased and created again
+		lose(UnsubscribeInsufficient, "insufficient state")
+	default:
+		s.state.offset, s.state.sent = state.push.Pub.Offset, true
+		s.client.out.push(state.on(s.client.wire))
+	}
+}
