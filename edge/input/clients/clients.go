@@ -1,22 +1,19 @@
 package clients
 
 import (
-	"errors"
 	"fmt"
-	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/input"
+	"github.com/wedsync/wedsync/edge/input/internal/table"
 )
 
 // Limits on a table.
 const (
-	MaxBytes    = 32 << 20 // file size
-	MaxUnpacked = 64 << 20 // uncompressed size of an Excel file
-	MaxRows     = 100_000
-	maxErrors   = 20 // errors reported at a time
+	MaxBytes    = table.MaxBytes    // file size
+	MaxUnpacked = table.MaxUnpacked // uncompressed size of an Excel file
+	MaxRows     = table.MaxRows
 )
 
 // Options resolves ambiguities in a file.
@@ -40,57 +37,22 @@ type Column struct {
 	Field string // the profile field, or "" if the column is ignored
 }
 
-// cell is a table cell. text is the displayed value, and raw is the value that Excel stores.
-type cell struct{ text, raw string }
-
-type row struct {
-	line  int
-	cells []cell
-}
+// IsExcel reports whether a file is an Excel workbook, in the old or the new format.
+func IsExcel(raw []byte) bool { return table.IsExcel(raw) }
 
 // Read parses a CSV or Excel table of clients. Its error lists up to 20 invalid lines.
 func Read(raw []byte, o Options) (*Table, error) {
-	if len(raw) > MaxBytes {
-		return nil, fmt.Errorf("the file is %d MiB, but the limit is %d MiB; split it", len(raw)>>20, MaxBytes>>20)
-	}
-	if o.Dates != "" && o.Dates != "dmy" && o.Dates != "mdy" {
-		return nil, fmt.Errorf("dates %q: use dmy for 31/12/2027 or mdy for 12/31/2027", o.Dates)
-	}
-	for title, field := range o.Columns {
-		if _, ok := titles[field]; !ok && field != "" {
-			return nil, fmt.Errorf("column %q: unknown field %s; valid fields are %s", title, field, strings.Join(fields(), ", "))
-		}
-	}
-	var rows []row
-	var err error
-	if IsExcel(raw) {
-		rows, err = readExcel(raw, o)
-	} else {
-		rows, err = readCSV(raw, o)
-	}
+	columns, rows, err := schema.Read(raw, table.Options(o))
 	if err != nil {
 		return nil, err
 	}
-	return o.read(rows)
-}
-
-func (o Options) read(rows []row) (*Table, error) {
-	at, _ := o.header(rows)
-	if at < 0 {
-		return nil, errors.New("no header row found with titles such as Client ID, Name and E-mail; add one, or specify the field for each column")
-	}
-	t := &Table{Columns: o.columns(rows[at])}
-	for title := range o.Columns {
-		if !slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Title == title }) {
-			return nil, fmt.Errorf("there is no column %q", title)
-		}
-	}
-	if !slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Field == "clientId" }) {
-		return nil, &input.Error{Line: rows[at].line, Reason: "no column found for clientId, the couple's id in your product; specify which column contains it"}
+	t := &Table{}
+	for _, c := range columns {
+		t.Columns = append(t.Columns, Column(c))
 	}
 	var wrong []error
 	lines := map[string]int{}
-	for _, r := range rows[at+1:] {
+	for _, r := range rows {
 		p, err := o.profile(t.Columns, r)
 		if p == (event.Profile{}) && err == nil {
 			continue // an empty row
@@ -99,31 +61,25 @@ func (o Options) read(rows []row) (*Table, error) {
 			err = &event.FieldError{Field: "clientId", Reason: fmt.Sprintf("%s also appears in line %d", p.ClientID, lines[p.ClientID])}
 		}
 		if err != nil {
-			wrong = append(wrong, &input.Error{Line: r.line, Field: err.Field, Reason: err.Reason})
+			wrong = append(wrong, &input.Error{Line: r.Line, Field: err.Field, Reason: err.Reason})
 			continue
 		}
-		lines[p.ClientID] = r.line
-		t.Profiles, t.Lines = append(t.Profiles, p), append(t.Lines, r.line)
+		lines[p.ClientID] = r.Line
+		t.Profiles, t.Lines = append(t.Profiles, p), append(t.Lines, r.Line)
 	}
-	if n := len(wrong); n > maxErrors {
-		wrong = append(wrong[:maxErrors], fmt.Errorf("and %d more", n-maxErrors))
-	}
-	if len(wrong) == 0 && len(t.Profiles) == 0 {
-		wrong = append(wrong, errors.New("there are no clients below the header"))
-	}
-	return t, errors.Join(wrong...)
+	return t, schema.Verdict(wrong, len(t.Profiles))
 }
 
 // profile converts a row to a profile. If several columns map to the same field, the first non-empty one is
 // used, except that notes are joined.
-func (o Options) profile(columns []Column, r row) (event.Profile, *event.FieldError) {
+func (o Options) profile(columns []Column, r table.Row) (event.Profile, *event.FieldError) {
 	values := map[string]string{}
 	var notes []string
 	for i, c := range columns {
-		if c.Field == "" || i >= len(r.cells) {
+		if c.Field == "" || i >= len(r.Cells) {
 			continue
 		}
-		text, err := o.value(c.Field, r.cells[i])
+		text, err := o.value(c.Field, r.Cells[i])
 		switch {
 		case err != nil:
 			return event.Profile{ClientID: values["clientId"]}, &event.FieldError{Field: c.Title, Reason: err.Error()}
@@ -152,12 +108,12 @@ func (o Options) profile(columns []Column, r row) (event.Profile, *event.FieldEr
 }
 
 // value normalizes a cell's text for the field.
-func (o Options) value(field string, c cell) (string, error) {
+func (o Options) value(field string, c table.Cell) (string, error) {
 	switch field {
 	case "notes":
-		return strings.TrimSpace(strings.ReplaceAll(c.text, "\r\n", "\n")), nil
+		return strings.TrimSpace(strings.ReplaceAll(c.Text, "\r\n", "\n")), nil
 	case "weddingDate":
-		return o.date(c)
+		return table.Options(o).Date(c)
 	}
-	return strings.Join(strings.FieldsFunc(c.text, unicode.IsSpace), " "), nil
+	return c.Words(), nil
 }

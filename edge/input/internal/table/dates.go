@@ -1,8 +1,10 @@
-package clients
+package table
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,11 +15,12 @@ import (
 var (
 	yearFirst = regexp.MustCompile(`^(\d{4})[-/.](\d{1,2})[-/.](\d{1,2})$`)
 	yearLast  = regexp.MustCompile(`^(\d{1,2})\s*[-/.]\s*(\d{1,2})\s*[-/.]\s*(\d{4}|\d{2})$`)
-	named     = regexp.MustCompile(`^(?:(\d{1,2})(?:\.|er)? ?(?:de )?(\pL+)|(\pL+) (\d{1,2})),? (?:de )?(\d{4})$`)
+	named     = regexp.MustCompile(`^(?:(\d{1,2})(?:\.|er|st|nd|rd|th)?[ -]?(?:de |of )?(\pL+)\.?|(\pL+)\.? (\d{1,2})(?:st|nd|rd|th)?),?[ -](?:de )?(\d{4})$`)
+	weekday   = regexp.MustCompile(`^(\pL+)\.?,? `)
 	clock     = regexp.MustCompile(`[ T]\d{1,2}:\d{2}(:\d{2}(\.\d+)?)?( ?[AaPp][Mm])?$`)
 )
 
-// months maps month names, normalized by plain, to months.
+// months maps month names, normalized by Plain, to months.
 var months = func() map[string]time.Month {
 	all := map[string]time.Month{}
 	for i, names := range []string{
@@ -33,13 +36,22 @@ var months = func() map[string]time.Month {
 	return all
 }()
 
-// date converts a cell to a profile's date format. It drops the time of day, unless the time has a UTC offset.
-func (o Options) date(c cell) (string, error) {
-	text := strings.Join(strings.Fields(c.text), " ")
+// weekdays are the names that may precede a date, normalized by Plain.
+var weekdays = strings.Fields("monday tuesday wednesday thursday friday saturday sunday mon tue wed thu fri sat sun " +
+	"montag dienstag mittwoch donnerstag freitag samstag sonntag mo di mi do fr sa so lundi mardi mercredi jeudi vendredi samedi dimanche " +
+	"lunes martes miercoles jueves viernes sabado domingo lunedi martedi mercoledi giovedi venerdi sabato domenica " +
+	"maandag dinsdag woensdag donderdag vrijdag zaterdag zondag")
+
+// ErrNotDate means that a cell has none of the forms of a date.
+var ErrNotDate = errors.New("is not a date")
+
+// Date converts a cell to the form 2027-06-12. It drops the time of day, unless the time has a UTC offset.
+func (o Options) Date(c Cell) (string, error) {
+	text := c.Words()
 	if text == "" {
 		return "", nil
 	}
-	if serial, err := strconv.ParseFloat(c.raw, 64); err == nil && c.raw != c.text { // Excel stores dates as days since 1900
+	if serial, err := strconv.ParseFloat(c.Raw, 64); err == nil && c.Raw != c.Text { // Excel stores dates as days since 1900
 		at, err := excelize.ExcelDateToTime(serial, false)
 		return at.Format(time.DateOnly), err
 	}
@@ -47,17 +59,20 @@ func (o Options) date(c cell) (string, error) {
 		return text, nil
 	}
 	day := clock.ReplaceAllString(text, "")
+	if m := weekday.FindStringSubmatch(day); m != nil && slices.Contains(weekdays, Plain(m[1])) {
+		day = day[len(m[0]):]
+	}
 	if m := yearFirst.FindStringSubmatch(day); m != nil {
 		return calendar(text, m[1], m[2], m[3])
 	}
 	if m := named.FindStringSubmatch(day); m != nil {
-		if month := months[plain(m[2]+m[3])]; month > 0 {
+		if month := months[Plain(m[2]+m[3])]; month > 0 {
 			return calendar(text, m[5], strconv.Itoa(int(month)), m[1]+m[4])
 		}
 	}
 	m := yearLast.FindStringSubmatch(day)
 	if m == nil {
-		return "", fmt.Errorf("%.40q is not a date; use a form such as 2027-06-12", text)
+		return "", fmt.Errorf("%.40q %w; use a form such as 2027-06-12", text, ErrNotDate)
 	}
 	first, second, year := m[1], m[2], m[3]
 	switch {

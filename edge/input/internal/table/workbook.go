@@ -1,4 +1,4 @@
-package clients
+package table
 
 import (
 	"archive/zip"

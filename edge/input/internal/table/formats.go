@@ -1,4 +1,4 @@
-package clients
+package table
 
 import (
 	"bytes"
@@ -22,7 +22,7 @@ func IsExcel(raw []byte) bool { return bytes.HasPrefix(raw, []byte("PK\x03\x04")
 func isOldExcel(raw []byte) bool { return bytes.HasPrefix(raw, []byte("\xD0\xCF\x11\xE0")) }
 
 // readCSV tries each separator, and uses the one that yields the most recognized columns.
-func readCSV(raw []byte, o Options) ([]row, error) {
+func readCSV(raw []byte, o reader) ([]Row, error) {
 	text, err := o.decode(raw)
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func readCSV(raw []byte, o Options) ([]row, error) {
 	return parse(text, best, skipped, math.MaxInt)
 }
 
-func (o Options) decode(raw []byte) ([]byte, error) {
+func (o reader) decode(raw []byte) ([]byte, error) {
 	if o.Encoding != "" {
 		e, err := htmlindex.Get(o.Encoding)
 		if err != nil {
@@ -59,7 +59,7 @@ func (o Options) decode(raw []byte) ([]byte, error) {
 }
 
 // parse parses up to limit rows of CSV. On error, it also returns the rows read so far.
-func parse(text []byte, separator rune, skipped, limit int) ([]row, error) {
+func parse(text []byte, separator rune, skipped, limit int) ([]Row, error) {
 	d := csv.NewReader(bytes.NewReader(text))
 	d.Comma, d.FieldsPerRecord, d.ReuseRecord = separator, -1, true
 	var g grid
@@ -81,9 +81,9 @@ func parse(text []byte, separator rune, skipped, limit int) ([]row, error) {
 			record = record[:len(record)-1]
 		}
 		line, _ := d.FieldPos(0)
-		r := row{line + skipped, make([]cell, len(record))}
+		r := Row{line + skipped, make([]Cell, len(record))}
 		for i, text := range record {
-			r.cells[i] = cell{text, text}
+			r.Cells[i] = Cell{text, text}
 		}
 		if err := g.add(r); err != nil {
 			return g.rows, err
@@ -112,8 +112,8 @@ func tooWide(text []byte, separator rune) bool {
 	return false
 }
 
-// readExcel reads the sheet that contains clients.
-func readExcel(raw []byte, o Options) (rows []row, err error) {
+// readExcel reads the sheet that matches the schema.
+func readExcel(raw []byte, o reader) (rows []Row, err error) {
 	if isOldExcel(raw) {
 		return nil, errors.New("the workbook is in the old Excel format or has a password; save it as .xlsx without a password")
 	}
@@ -140,7 +140,7 @@ func readExcel(raw []byte, o Options) (rows []row, err error) {
 	}
 	switch {
 	case len(found) > 1:
-		return nil, fmt.Errorf("several sheets contain clients (%s); specify which one to read", strings.Join(found, ", "))
+		return nil, fmt.Errorf("several sheets contain %s (%s); specify which one to read", o.Subject, strings.Join(found, ", "))
 	case len(found) == 0 && o.Sheet != "":
 		return nil, fmt.Errorf("there is no sheet %q; the sheets are %s", o.Sheet, strings.Join(f.GetSheetList(), ", "))
 	}
@@ -148,7 +148,7 @@ func readExcel(raw []byte, o Options) (rows []row, err error) {
 }
 
 // readSheet reads the displayed and the stored value of each cell.
-func readSheet(f *excelize.File, sheet string) (rows []row, err error) {
+func readSheet(f *excelize.File, sheet string) (rows []Row, err error) {
 	shown, err := f.Rows(sheet)
 	if err != nil {
 		return nil, err
@@ -174,13 +174,13 @@ func readSheet(f *excelize.File, sheet string) (rows []row, err error) {
 		if err != nil {
 			return nil, err
 		}
-		r := row{line, make([]cell, len(texts))}
+		r := Row{line, make([]Cell, len(texts))}
 		for i, text := range texts {
-			r.cells[i] = cell{text, text}
+			r.Cells[i] = Cell{text, text}
 			if i < len(raws) {
-				r.cells[i] = cell{expandNumber(text, raws[i]), raws[i]}
+				r.Cells[i] = Cell{expandNumber(text, raws[i]), raws[i]}
 				if old && text != raws[i] {
-					r.cells[i].raw = since1900(raws[i])
+					r.Cells[i].Raw = since1900(raws[i])
 				}
 			}
 		}

@@ -1,4 +1,4 @@
-package clients
+package table
 
 import (
 	"fmt"
@@ -27,20 +27,20 @@ var (
 
 // grid collects the rows of a table, within the limits.
 type grid struct {
-	rows             []row
+	rows             []Row
 	cells, textBytes int
 }
 
 // add appends a row, or returns an error if the table would exceed a limit.
-func (g *grid) add(r row) error {
-	if len(r.cells) > maxColumns {
-		return atLine(r.line, errTooManyColumns)
+func (g *grid) add(r Row) error {
+	if len(r.Cells) > maxColumns {
+		return atLine(r.Line, errTooManyColumns)
 	}
-	g.cells += len(r.cells)
-	for _, c := range r.cells {
-		n := max(len(c.text), len(c.raw))
+	g.cells += len(r.Cells)
+	for _, c := range r.Cells {
+		n := max(len(c.Text), len(c.Raw))
 		if n > maxCellBytes {
-			return atLine(r.line, errCellTooLong)
+			return atLine(r.Line, errCellTooLong)
 		}
 		g.textBytes += n
 	}
