@@ -18,7 +18,7 @@ import (
 type Config struct {
 	URL string // base URL of a node or load balancer; required
 	Key string // API key; leave empty if the node does not require one
-	// RetryFor is how long Publish, PublishAll and Progress keep retrying while the node is unreachable or
+	// RetryFor is how long the methods that retry keep doing so while the node is unreachable or
 	// reports a temporary error. The default is 30 s. A negative value disables retries.
 	RetryFor time.Duration
 	HTTP     *http.Client // default: a client with a one-minute timeout
@@ -173,12 +173,15 @@ func retryDelay(err error, pause time.Duration) (wait time.Duration, again bool)
 	return wait, p.Status == http.StatusBadGateway || p.Status == http.StatusServiceUnavailable || p.Status == http.StatusGatewayTimeout
 }
 
-// doJSON is like Do, but decodes the JSON response into out.
-func (c *Client) doJSON(ctx context.Context, method, path string, query url.Values, in, out any) error {
-	resp, err := c.Do(ctx, method, path, query, in)
+// doJSON is like Do, but decodes the JSON response into out, unless out is nil.
+func (c *Client) doJSON(ctx context.Context, method, path string, query url.Values, in, out any, header ...string) error {
+	resp, err := c.Do(ctx, method, path, query, in, header...)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = resp.Body.Close() }()
+	if out == nil {
+		return nil
+	}
 	return json.NewDecoder(resp.Body).Decode(out)
 }

@@ -1,5 +1,5 @@
-// Package client lets a product's backend publish events to wedsync, check their delivery status, and create the
-// tokens that browsers and phones connect with.
+// Package client lets a product's backend publish events to wedsync, check their delivery status, read and change
+// weddings, and create the tokens that browsers and phones connect with.
 //
 //	c, err := client.New(client.Config{URL: "https://wedsync.example.com", Key: os.Getenv("WEDSYNC_KEY")})
 //	done, err := c.Publish(ctx, client.Event{

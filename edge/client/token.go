@@ -20,6 +20,16 @@ type Claims struct {
 	Presence []string      `json:"presence,omitempty"` // channels whose presence, joins and leaves the client may see
 	Info     any           `json:"info,omitempty"`     // shown to other clients along with User; at most 1 KiB of JSON
 	Channel  string        `json:"channel,omitempty"`  // if set, the token is a subscription token for this channel or pattern
+
+	// WeddingViewer decides how much the client sees on wedsync:wedding:{id}. By default it sees only the facts. It has
+	// no effect in a subscription token.
+	WeddingViewer *WeddingViewer `json:"weddingViewer,omitempty"`
+}
+
+// WeddingViewer says for whom a client views weddings. Exactly one field must be set.
+type WeddingViewer struct {
+	Planner bool              `json:"planner,omitempty"` // also sees all bookings, conflicts and problems
+	Owner   map[string]string `json:"owner,omitempty"`   // such as supplierId=42; sees only the owner's weddings and bookings
 }
 
 // Token returns a signed token with these claims. The key is one of the node's ws.tokenKeys, or the contents of

@@ -97,6 +97,117 @@ export interface Attempt {
   probe?: boolean
 }
 
+/** A wedding's current facts. It is also the payload on the channel wedsync:wedding:{id}. */
+export interface Wedding {
+  id: string
+  /** The wedding's other IDs. */
+  aliases?: string[]
+  /** Rises with each change of a fact. */
+  version: number
+  changedAt: string
+  couple: string
+  /** A local time with its UTC offset, or a date. */
+  start?: string
+  end?: string
+  timeZone?: string
+  place?: string
+  room?: string
+  guestCount?: number
+  capacity?: number
+  schedule?: unknown[]
+  status: 'planned' | 'cancelled'
+  bookings?: Booking[]
+  facts?: Record<string, Fact>
+  /** Only for the product's own callers. */
+  conflicts?: Conflict[]
+  /** Only for the product's own callers. */
+  problems?: FactProblem[]
+}
+
+export interface Booking {
+  id: string
+  status: 'confirmed' | 'cancelled'
+  participant?: string
+}
+
+/** The origin and the previous value of one fact. */
+export interface Fact {
+  value: unknown
+  previous?: unknown
+  source: string
+  at: string
+}
+
+/** A disagreement about a fact. */
+export interface Conflict {
+  fact: string
+  kind: 'overwritten' | 'disputed' | 'over_capacity'
+  value: string
+  source: string
+  /** The value that lost, or the capacity. */
+  otherValue: string
+  otherSource: string
+  at: string
+}
+
+/** An unreadable value in an event. The fact keeps its earlier value. */
+export interface FactProblem {
+  fact: string
+  detail: string
+  source: string
+  at: string
+}
+
+export interface WeddingFilter {
+  /** The first local date, such as 2027-06-01. */
+  from?: string
+  /** The last local date. */
+  to?: string
+  /** Words from the couple's name. Case and accents are ignored. */
+  name?: string
+  /** The size of a page. Default: 100. */
+  limit?: number
+  /** The value of next from the previous page. */
+  after?: string
+}
+
+export type ListedWedding = Pick<Wedding, 'id' | 'couple' | 'start' | 'end' | 'status' | 'version' | 'place' | 'guestCount'>
+
+/** New values for a wedding's facts. A fact that is left out keeps its value. */
+export type WeddingChanges = Partial<
+  Pick<Wedding, 'couple' | 'start' | 'end' | 'timeZone' | 'place' | 'room' | 'guestCount' | 'capacity' | 'schedule' | 'status'>
+>
+
+/** A wedding after a change. */
+export interface PatchedWedding extends Wedding {
+  /** The published events. Empty if no value changed. */
+  events: { id: string; type: string; channel: string; seq: number }[]
+}
+
+/** A wedding as it would be after a change. */
+export interface WeddingPreview extends Wedding {
+  dryRun: true
+  /** The deliveries that the change would cause. */
+  notified: { participant?: string; integration: string; recipient?: string; channel: string; type: string }[]
+  /** The participants that no delivery would reach. */
+  unreached: string[]
+  /** The participants' other weddings on the same day. */
+  clashes: { participant: string; wedding: string; couple: string; start: string }[]
+}
+
+/** A supplier who works on a wedding, and may therefore see and change it. */
+export interface Participant {
+  /** Usually the supplier's ID. */
+  id: string
+  /** For example, photographer. */
+  role?: string
+  name?: string
+  /** Default: supplierId, with id as its value. */
+  owner?: Record<string, string>
+  /** Where the wedding's changes are published for the participant. */
+  channels?: string[]
+}
+
 export interface ProblemBody {
   type: string
   title: string
@@ -130,6 +241,14 @@ export class Problem extends Error {
   readonly errors: Field[]
 }
 
+/**
+ * The wedding does not have the expected version (status 412). Read it again before you retry. If a response was lost,
+ * the newer version may be the result of the same call.
+ */
+export class StaleVersion extends Problem {
+  readonly name: 'StaleVersion'
+}
+
 export class Wedsync {
   constructor(options: Options)
   /** Publishes an event on all of its channels. Resolves once the event is stored durably. */
@@ -138,6 +257,28 @@ export class Wedsync {
   publishAll(events: NewEvent<unknown>[]): Promise<PublishResult[]>
   /** Returns the status of an event's deliveries. Waits up to `wait` milliseconds for pending deliveries to finish. */
   progress(id: string, options?: { wait?: number }): Promise<EventProgress>
+  /** Returns the wedding with an ID or alias. Throws a Problem with status 404 if there is none. */
+  wedding(id: string): Promise<Wedding>
+  /** Returns one page of weddings, ordered by start. The last page has no next. */
+  weddings(filter?: WeddingFilter): Promise<{ items: ListedWedding[]; next?: string }>
+  /** Iterates over the weddings on all pages. */
+  allWeddings(filter?: WeddingFilter): AsyncGenerator<ListedWedding, void>
+  /**
+   * Changes a wedding's facts and publishes the usual events. Creates the wedding if there is none. Throws a StaleVersion
+   * unless the wedding has the given version; a wedding that does not exist has version 0.
+   */
+  patchWedding(id: string, changes: WeddingChanges, options?: { version?: number; dryRun?: false }): Promise<PatchedWedding>
+  /** Reports what a change would do, without changing anything. */
+  patchWedding(id: string, changes: WeddingChanges, options: { version?: number; dryRun: true }): Promise<WeddingPreview>
+  patchWedding(id: string, changes: WeddingChanges, options: { version?: number; dryRun?: boolean }): Promise<PatchedWedding | WeddingPreview>
+  /** Returns a wedding's participants. */
+  participants(wedding: string): Promise<Participant[]>
+  /** Adds or updates a participant, and returns it with its defaults. */
+  setParticipant(wedding: string, participant: Participant): Promise<Participant>
+  /** Removes a participant. It is not retried. */
+  removeParticipant(wedding: string, id: string): Promise<void>
+  /** Hides the conflict about a fact until its values change. It is not retried. */
+  dismissConflict(wedding: string, fact: string): Promise<void>
   /** Sends one API request, without retries. A node describes its operations at /api/openapi.json. */
   request<Answer = unknown>(
     method: string,
@@ -164,6 +305,8 @@ export interface Claims {
   info?: unknown
   /** If set, the token is a subscription token for this channel or pattern. */
   channel?: string
+  /** How much the client sees on wedsync:wedding:{id}. Default: only the facts. It has no effect in a subscription token. */
+  weddingViewer?: { planner: true } | { owner: Record<string, string> }
 }
 
 /**

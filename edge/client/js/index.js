@@ -1,5 +1,5 @@
-// Publishes events to wedsync and reports their delivery status. Runs in Node.js and browsers. Types are in
-// index.d.ts.
+// Publishes events to wedsync, reports their delivery status, and reads and changes weddings. Runs in Node.js and
+// browsers. Types are in index.d.ts.
 
 const maxEvents = 1000 // per request; an event counts once per channel
 const maxBytes = 900 * 1024
@@ -14,6 +14,11 @@ export class Problem extends Error {
     this.status = status
     this.retryAfter = retryAfter
   }
+}
+
+/** The Problem for a wedding that does not have the expected version. */
+export class StaleVersion extends Problem {
+  name = 'StaleVersion'
 }
 
 export class Wedsync {
@@ -54,6 +59,62 @@ export class Wedsync {
       const now = await this.#repeat(() => this.request('GET', `/api/events/${encodeURIComponent(id)}`, { query }))
       if (now.settled || Date.now() >= end) return now
     }
+  }
+
+  /** Returns the wedding with an ID or alias. */
+  wedding(id) {
+    return this.#repeat(() => this.request('GET', weddingPath(id)))
+  }
+
+  /** Returns one page of weddings, ordered by start. */
+  weddings(filter = {}) {
+    const query = Object.fromEntries(Object.entries(filter).filter(([, value]) => value))
+    return this.#repeat(() => this.request('GET', '/api/weddings', { query }))
+  }
+
+  /** Iterates over the weddings on all pages. */
+  async *allWeddings(filter = {}) {
+    for (let after = filter.after; ; ) {
+      const { items, next } = await this.weddings({ ...filter, after })
+      yield* items
+      if (!next) return
+      after = next
+    }
+  }
+
+  /**
+   * Changes a wedding's facts, and creates the wedding if there is none. Throws a StaleVersion if version is outdated.
+   * @param {string} id
+   * @param {object} changes
+   * @param {{ version?: number, dryRun?: boolean }} [options]
+   */
+  async patchWedding(id, changes, { version, dryRun = false } = {}) {
+    const options = { body: changes, ...(dryRun && { query: { dryRun: 'true' } }), ...(version !== undefined && { headers: { 'If-Match': `"${version}"` } }) }
+    try {
+      return await this.#repeat(() => this.request('PATCH', weddingPath(id), options))
+    } catch (err) {
+      throw err instanceof Problem && err.status === 412 ? new StaleVersion(err.status, err) : err
+    }
+  }
+
+  /** Returns a wedding's participants. */
+  async participants(wedding) {
+    return (await this.#repeat(() => this.request('GET', weddingPath(wedding, 'participants')))).items
+  }
+
+  /** Adds or updates a participant. */
+  setParticipant(wedding, participant) {
+    return this.#repeat(() => this.request('PUT', weddingPath(wedding, 'participants', participant.id), { body: participant }))
+  }
+
+  /** Removes a participant. It is not retried. */
+  async removeParticipant(wedding, id) {
+    await this.request('DELETE', weddingPath(wedding, 'participants', id))
+  }
+
+  /** Hides the conflict about a fact until its values change. It is not retried. */
+  async dismissConflict(wedding, fact) {
+    await this.request('DELETE', weddingPath(wedding, 'conflicts', fact))
   }
 
   /**
@@ -120,6 +181,14 @@ export async function clientToken(key, claims) {
   const text = [{ alg: 'HS256', typ: 'JWT' }, { iat: now, exp: now + 3600, ...claims }].map((part) => base64url(bytes(JSON.stringify(part)))).join('.')
   const hmac = await crypto.subtle.importKey('raw', bytes(key.trim()), { name: 'HMAC', hash: 'SHA-256' }, false, ['sign'])
   return `${text}.${base64url(new Uint8Array(await crypto.subtle.sign('HMAC', hmac, bytes(text))))}`
+}
+
+/** Returns the path of a wedding or of one of its parts. fetch would resolve a segment such as .. to another path. */
+function weddingPath(...segments) {
+  for (const s of segments) {
+    if ([undefined, null, '', '.', '..'].includes(s)) throw new RangeError(`${JSON.stringify(s)} is not an ID`)
+  }
+  return `/api/weddings/${segments.map((s) => encodeURIComponent(s)).join('/')}`
 }
 
 const base64url = (bytes) => btoa(Array.from(bytes, (b) => String.fromCharCode(b)).join('')).replace(/[+/=]/g, (c) => ({ '+': '-', '/': '_' })[c] ?? '')

@@ -1,0 +1,40 @@
+package client
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+)
+
+// Participant is a supplier who works on a wedding, and may therefore see and change it.
+type Participant struct {
+	ID       string            `json:"id,omitempty"`   // usually the supplier's ID
+	Role     string            `json:"role,omitempty"` // such as "photographer"
+	Name     string            `json:"name,omitempty"`
+	Owner    map[string]string `json:"owner,omitempty"`    // default: supplierId, with ID as its value
+	Channels []string          `json:"channels,omitempty"` // where the wedding's changes are published for the participant
+}
+
+func participantPath(wedding, id string) string {
+	return weddingPath(wedding) + "/participants/" + url.PathEscape(id)
+}
+
+// Participants returns a wedding's participants.
+func (c *Client) Participants(ctx context.Context, wedding string) ([]Participant, error) {
+	var page struct{ Items []Participant }
+	err := c.retry(ctx, func() error {
+		return c.doJSON(ctx, http.MethodGet, weddingPath(wedding)+"/participants", nil, nil, &page)
+	})
+	return page.Items, err
+}
+
+// SetParticipant adds or updates the participant with the ID p.ID, and returns it with its defaults.
+func (c *Client) SetParticipant(ctx context.Context, wedding string, p Participant) (stored Participant, err error) {
+	err = c.retry(ctx, func() error { return c.doJSON(ctx, http.MethodPut, participantPath(wedding, p.ID), nil, p, &stored) })
+	return stored, err
+}
+
+// RemoveParticipant removes a participant. It is not retried.
+func (c *Client) RemoveParticipant(ctx context.Context, wedding, id string) error {
+	return c.doJSON(ctx, http.MethodDelete, participantPath(wedding, id), nil, nil, nil)
+}

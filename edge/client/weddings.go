@@ -1,0 +1,228 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"iter"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+)
+
+// Wedding holds a wedding's current facts. It is also the payload on the channel wedsync:wedding:{id}.
+type Wedding struct {
+	ID         string          `json:"id"`
+	Aliases    []string        `json:"aliases,omitempty"` // the wedding's other IDs
+	Version    uint64          `json:"version"`           // rises with each change of a fact
+	ChangedAt  time.Time       `json:"changedAt"`
+	Couple     string          `json:"couple"`
+	Start      string          `json:"start,omitempty"` // a local time with its UTC offset, or a date
+	End        string          `json:"end,omitempty"`
+	TimeZone   string          `json:"timeZone,omitempty"`
+	Place      string          `json:"place,omitempty"`
+	Room       string          `json:"room,omitempty"`
+	GuestCount *int            `json:"guestCount,omitempty"`
+	Capacity   *int            `json:"capacity,omitempty"`
+	Schedule   json.RawMessage `json:"schedule,omitempty"` // a list, as it was published
+	Status     string          `json:"status"`             // planned or cancelled
+	Bookings   []Booking       `json:"bookings,omitempty"`
+
+	Facts     map[string]Fact `json:"facts,omitempty"`
+	Conflicts []Conflict      `json:"conflicts,omitempty"` // only for the product's own callers
+	Problems  []FactProblem   `json:"problems,omitempty"`  // only for the product's own callers
+}
+
+// Booking is a supplier's engagement for a wedding.
+type Booking struct {
+	ID          string `json:"id"`
+	Status      string `json:"status"` // confirmed or cancelled
+	Participant string `json:"participant,omitempty"`
+}
+
+// Fact holds the origin and the previous value of one fact.
+type Fact struct {
+	Value    json.RawMessage `json:"value"`
+	Previous json.RawMessage `json:"previous,omitempty"`
+	Source   string          `json:"source"`
+	At       time.Time       `json:"at"`
+}
+
+// Conflict is a disagreement about a fact.
+type Conflict struct {
+	Fact        string    `json:"fact"`
+	Kind        string    `json:"kind"` // overwritten, disputed or over_capacity
+	Value       string    `json:"value"`
+	Source      string    `json:"source"`
+	OtherValue  string    `json:"otherValue"` // the value that lost, or the capacity
+	OtherSource string    `json:"otherSource"`
+	At          time.Time `json:"at"`
+}
+
+// FactProblem describes an unreadable value in an event. The fact keeps its earlier value.
+type FactProblem struct {
+	Fact   string    `json:"fact"`
+	Detail string    `json:"detail"`
+	Source string    `json:"source"`
+	At     time.Time `json:"at"`
+}
+
+func weddingPath(id string) string { return "/api/weddings/" + url.PathEscape(id) }
+
+// Wedding returns the wedding with the given ID or alias. If there is none, the error is a *Problem with status 404.
+func (c *Client) Wedding(ctx context.Context, id string) (w Wedding, err error) {
+	err = c.retry(ctx, func() error { return c.doJSON(ctx, http.MethodGet, weddingPath(id), nil, nil, &w) })
+	return w, err
+}
+
+// WeddingQuery selects weddings. All fields are optional.
+type WeddingQuery struct {
+	From, To string // the first and the last local date, such as 2027-06-12
+	Name     string // words from the couple's name; case and accents are ignored
+	Limit    int    // the size of a page; default 100
+	After    string // the Next of the previous page
+}
+
+// WeddingPage is one page of a list of weddings.
+type WeddingPage struct {
+	Items []ListedWedding `json:"items"`
+	Next  string          `json:"next,omitempty"` // empty on the last page
+}
+
+// ListedWedding is a wedding in a list.
+type ListedWedding struct {
+	ID         string `json:"id"`
+	Couple     string `json:"couple"`
+	Start      string `json:"start,omitempty"`
+	End        string `json:"end,omitempty"`
+	Status     string `json:"status"`
+	Version    uint64 `json:"version"`
+	Place      string `json:"place,omitempty"`
+	GuestCount *int   `json:"guestCount,omitempty"`
+}
+
+// Weddings returns one page of weddings, ordered by start.
+func (c *Client) Weddings(ctx context.Context, q WeddingQuery) (page WeddingPage, err error) {
+	query := url.Values{}
+	for name, value := range map[string]string{"from": q.From, "to": q.To, "name": q.Name, "after": q.After} {
+		if value != "" {
+			query.Set(name, value)
+		}
+	}
+	if q.Limit != 0 {
+		query.Set("limit", strconv.Itoa(q.Limit))
+	}
+	err = c.retry(ctx, func() error { return c.doJSON(ctx, http.MethodGet, "/api/weddings", query, nil, &page) })
+	return page, err
+}
+
+// AllWeddings iterates over the weddings on all pages. It stops after an error.
+func (c *Client) AllWeddings(ctx context.Context, q WeddingQuery) iter.Seq2[ListedWedding, error] {
+	return func(yield func(ListedWedding, error) bool) {
+		for q := q; ; {
+			page, err := c.Weddings(ctx, q)
+			if err != nil {
+				yield(ListedWedding{}, err)
+				return
+			}
+			for _, w := range page.Items {
+				if !yield(w, nil) {
+					return
+				}
+			}
+			if q.After = page.Next; q.After == "" {
+				return
+			}
+		}
+	}
+}
+
+// WeddingChanges holds new values for a wedding's facts. A field with the zero value leaves its fact unchanged.
+type WeddingChanges struct {
+	Couple     string `json:"couple,omitempty"`
+	Start      string `json:"start,omitempty"` // a time with its UTC offset, or a date
+	End        string `json:"end,omitempty"`
+	TimeZone   string `json:"timeZone,omitempty"` // such as Europe/Berlin
+	Place      string `json:"place,omitempty"`
+	Room       string `json:"room,omitempty"`
+	GuestCount *int   `json:"guestCount,omitempty"`
+	Capacity   *int   `json:"capacity,omitempty"`
+	Schedule   any    `json:"schedule,omitempty"` // must encode to a JSON list
+	Status     string `json:"status,omitempty"`   // planned or cancelled
+}
+
+// PatchOptions modifies [Client.PatchWedding].
+type PatchOptions struct {
+	// Version, if not nil, is the version that the wedding must have. A wedding that does not exist has version 0.
+	Version *uint64
+	// DryRun reports what would happen, without changing anything.
+	DryRun bool
+}
+
+// PatchedWedding is a wedding after a change, or as it would be after a dry run.
+type PatchedWedding struct {
+	Wedding
+	Events    []WeddingEvent `json:"events,omitempty"` // the published events; none if no value changed
+	DryRun    bool           `json:"dryRun,omitempty"`
+	Notified  []Notified     `json:"notified,omitempty"`  // in a dry run, the deliveries that the change would cause
+	Unreached []string       `json:"unreached,omitempty"` // in a dry run, the participants that no delivery would reach
+	Clashes   []Clash        `json:"clashes,omitempty"`   // in a dry run, the participants' other weddings on that day
+}
+
+// WeddingEvent is an event that a change published on one channel.
+type WeddingEvent struct {
+	ID      string `json:"id"`
+	Type    string `json:"type"`
+	Channel string `json:"channel"`
+	Seq     uint64 `json:"seq"`
+}
+
+// Notified is a delivery that a change would cause.
+type Notified struct {
+	Participant string `json:"participant,omitempty"`
+	Integration string `json:"integration"`
+	Recipient   string `json:"recipient,omitempty"`
+	Channel     string `json:"channel"`
+	Type        string `json:"type"`
+}
+
+// Clash is another wedding that a participant has on the same day.
+type Clash struct {
+	Participant string `json:"participant"`
+	Wedding     string `json:"wedding"`
+	Couple      string `json:"couple"`
+	Start       string `json:"start"`
+}
+
+// StaleVersionError means that the wedding does not have the version in [PatchOptions]. Read the wedding again before
+// you retry. If a response was lost, the newer version may be the result of the same call.
+type StaleVersionError struct{ Problem *Problem }
+
+func (e *StaleVersionError) Error() string { return e.Problem.Error() }
+
+// Unwrap returns the response, which has status 412.
+func (e *StaleVersionError) Unwrap() error { return e.Problem }
+
+// PatchWedding changes a wedding's facts and publishes the usual events to the couple and the participants. It creates
+// the wedding if there is none. If o.Version is outdated, it returns a *StaleVersionError.
+func (c *Client) PatchWedding(ctx context.Context, id string, changes WeddingChanges, o PatchOptions) (w PatchedWedding, err error) {
+	var header []string
+	if o.Version != nil {
+		header = []string{"If-Match", `"` + strconv.FormatUint(*o.Version, 10) + `"`}
+	}
+	query := url.Values{}
+	if o.DryRun {
+		query.Set("dryRun", "true")
+	}
+	err = c.retry(ctx, func() error { return c.doJSON(ctx, http.MethodPatch, weddingPath(id), query, changes, &w, header...) })
+	if p := (*Problem)(nil); errors.As(err, &p) && p.Status == http.StatusPreconditionFailed {
+		err = &StaleVersionError{p}
+	}
+	return w, err
+}
+
+// DismissConflict hides the conflict about a fact until its values change. It is not retried.
+func (c *Client) DismissConflict(ctx context.Context, wedding, fact string) error {
+	return c.doJSON(ctx, http.MethodDelete, weddingPath(wedding)+"/conflicts/"+url.PathEscape(fact), nil, nil, nil)
+}
