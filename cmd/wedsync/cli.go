@@ -29,6 +29,7 @@ type cli struct {
 	Load         loadCmd         `cmd:"" help:"Run a load test that simulates a wedding season with vendor failures."`
 	Publish      publishCmd      `cmd:"" help:"Publish an event on a channel."`
 	Tail         tailCmd         `cmd:"" help:"Follow channels and print their events."`
+	Weddings     weddingsCmd     `cmd:"" help:"List, show and import weddings."`
 	Incidents    incidentsCmd    `cmd:"" help:"Show active incidents and who is affected."`
 	SLO          sloCmd          `cmd:"" name:"slo" help:"Show delivery success and latency against their objectives."`
 	Analytics    analyticsCmd    `cmd:"" help:"Inspect and migrate the ClickHouse tables."`

@@ -137,6 +137,8 @@ func TestCommandsReportAnUnreachableNode(t *testing.T) {
 	for _, args := range [][]string{
 		{"publish", "a", "b.c"},
 		{"slo"},
+		{"weddings"},
+		{"weddings", "show", "a"},
 		{"dead"},
 		{"dead", "show", "1"},
 		{"dead", "replay", "1"},

@@ -95,7 +95,7 @@ func (c tailCmd) token() (string, func(context.Context) (string, error)) {
 		return "", nil
 	}
 	renew := func(context.Context) (string, error) {
-		return api.Claims{User: "wedsync-cli", Channels: []string{"**"}}.Token(key)
+		return api.Claims{User: "wedsync-cli", Channels: []string{"**"}, WeddingViewer: &api.WeddingViewer{Planner: true}}.Token(key)
 	}
 	token, err := renew(context.Background())
 	if err != nil {

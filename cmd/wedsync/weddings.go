@@ -1,0 +1,138 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/wedding"
+	api "github.com/wedsync/wedsync/edge/client"
+)
+
+type weddingsCmd struct {
+	List   weddingsListCmd   `cmd:"" default:"withargs" help:"List weddings by date."`
+	Show   weddingsShowCmd   `cmd:"" help:"Show a wedding's facts, bookings, participants and conflicts."`
+	Import weddingsImportCmd `cmd:"" help:"Create or update weddings from a CSV or Excel file."`
+}
+
+type weddingsListCmd struct {
+	nodeFlags
+	From string `help:"The first date to include, such as 2027-06-01." placeholder:"DATE"`
+	To   string `help:"The last date to include." placeholder:"DATE"`
+	Name string `help:"Words from the couple's name. Case and accents are ignored." placeholder:"WORDS"`
+}
+
+func (c weddingsListCmd) Run(ctx context.Context, p printer) error {
+	node, err := c.client()
+	if err != nil {
+		return err
+	}
+	all := []api.ListedWedding{}
+	for w, err := range node.api.AllWeddings(ctx, api.WeddingQuery{From: c.From, To: c.To, Name: c.Name, Limit: 1000}) {
+		if err != nil {
+			return node.explain(err)
+		}
+		all = append(all, w)
+	}
+	if len(all) == 0 {
+		return p.result(all, "no weddings found")
+	}
+	return list(p, all, []string{"id", "couple", "start", "place", "guests", "status"}, func(w api.ListedWedding) []string {
+		return []string{w.ID, short(w.Couple, 40), w.Start, short(w.Place, 40), optionalCount(w.GuestCount), w.Status}
+	})
+}
+
+func optionalCount(n *int) string {
+	if n == nil {
+		return ""
+	}
+	return strconv.Itoa(*n)
+}
+
+func weddingPath(id string) string { return "/api/weddings/" + url.PathEscape(id) }
+
+type weddingsShowCmd struct {
+	nodeFlags
+	ID string `arg:"" help:"The wedding's ID, or one of its aliases."`
+}
+
+func (c weddingsShowCmd) Run(ctx context.Context, p printer) error {
+	node, err := c.client()
+	if err != nil {
+		return err
+	}
+	w, _, err := fetchJSON[api.Wedding](ctx, node, http.MethodGet, weddingPath(c.ID), nil, nil)
+	if err != nil {
+		return err
+	}
+	participants, err := node.api.Participants(ctx, c.ID)
+	if err != nil {
+		return node.explain(err)
+	}
+	if p.json {
+		return p.object(struct {
+			api.Wedding
+			Participants []api.Participant `json:"participants"`
+		}{w, participants})
+	}
+	p.say("wedding %s: %s, version %d, changed %s", plain(w.ID), plain(w.Status), w.Version, clock(w.ChangedAt))
+	if len(w.Aliases) > 0 {
+		p.say("aliases: %s", plain(strings.Join(w.Aliases, ", ")))
+	}
+	for _, s := range weddingSections(w, participants) {
+		if len(s.rows) > 0 && err == nil {
+			p.say("")
+			err = p.table(s.head, s.rows)
+		}
+	}
+	return err
+}
+
+// weddingSection is one table in the output of "weddings show".
+type weddingSection struct {
+	head []string
+	rows [][]string
+}
+
+func newWeddingSection[T any](items []T, head []string, row func(T) []string) weddingSection {
+	s := weddingSection{head: head}
+	for _, item := range items {
+		s.rows = append(s.rows, row(item))
+	}
+	return s
+}
+
+func weddingSections(w api.Wedding, participants []api.Participant) []weddingSection {
+	return []weddingSection{
+		newWeddingSection(slices.Sorted(maps.Keys(w.Facts)), []string{"fact", "value", "previous", "source", "at"}, func(name string) []string {
+			f := w.Facts[name]
+			return []string{name, factText(f.Value), factText(f.Previous), f.Source, clock(f.At)}
+		}),
+		newWeddingSection(w.Bookings, []string{"booking", "status", "participant"}, func(b api.Booking) []string {
+			return []string{b.ID, b.Status, b.Participant}
+		}),
+		newWeddingSection(participants, []string{"participant", "role", "name", "owner", "channels"}, func(p api.Participant) []string {
+			return []string{p.ID, p.Role, p.Name, wedding.Owner(p.Owner).String(), strings.Join(p.Channels, ", ")}
+		}),
+		newWeddingSection(w.Conflicts, []string{"conflict", "kind", "value", "source", "other value", "other source"}, func(c api.Conflict) []string {
+			return []string{c.Fact, c.Kind, short(c.Value, 40), c.Source, short(c.OtherValue, 40), c.OtherSource}
+		}),
+		newWeddingSection(w.Problems, []string{"problem", "source", "at", "detail"}, func(p api.FactProblem) []string {
+			return []string{p.Fact, p.Source, clock(p.At), p.Detail}
+		}),
+	}
+}
+
+// factText returns a fact's value for a table. A string loses its quotes.
+func factText(value json.RawMessage) string {
+	var text string
+	if json.Unmarshal(value, &text) != nil {
+		text = string(value)
+	}
+	return short(text, 60)
+}

@@ -1,0 +1,252 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	api "github.com/wedsync/wedsync/edge/client"
+	"github.com/wedsync/wedsync/edge/input"
+	"github.com/wedsync/wedsync/edge/input/weddings"
+)
+
+type weddingsImportCmd struct {
+	nodeFlags
+	File     string            `arg:"" help:"A CSV or Excel file; - reads standard input."`
+	TimeZone string            `help:"The time zone of times that have none in the file, such as Europe/Berlin." placeholder:"ZONE"`
+	Column   map[string]string `help:"Map a column to a field; repeatable. An empty field skips the column." placeholder:"TITLE=FIELD" mapsep:"none"`
+	Dates    string            `help:"How to read a date such as 03/04/2027, dmy or mdy. Default: reject ambiguous dates." placeholder:"ORDER"`
+	Encoding string            `help:"For CSV files that are not Unicode: the code page, such as windows-1252." placeholder:"NAME"`
+	Sheet    string            `help:"For Excel files: the sheet to read. Default: the sheet that contains weddings." placeholder:"NAME"`
+	Yes      bool              `short:"y" help:"Skip the confirmation prompt."`
+	DryRun   bool              `help:"Check the file and show what would change, without changing anything."`
+}
+
+func (weddingsImportCmd) Help() string {
+	return `Each row is one wedding. The fields are id, couple (or partner1 and partner2), date, start, end, timeZone, place,
+room, guestCount, capacity and status. Common column titles are recognized. An empty cell keeps the wedding's value.
+
+All rows are checked first, and nothing is changed if one has a mistake. The command asks for confirmation if the
+import would change existing weddings or notify anyone. It is safe to repeat, because unchanged values publish nothing.
+
+    wedsync weddings import season.xlsx --time-zone Europe/Berlin --dates dmy --dry-run`
+}
+
+const (
+	importWorkers  = 8
+	importMistakes = 20 // reported at a time
+	importPreview  = 10 // rows shown as text
+	importProgress = 2 * time.Second
+)
+
+// What an import does with a row.
+const (
+	importCreate = "create"
+	importUpdate = "update"
+	importNone   = "none"
+)
+
+// importedRow is a row of the file, with the result of its dry run.
+type importedRow struct {
+	Line int    `json:"line"`
+	ID   string `json:"id"`
+	weddings.Facts
+	Action     string `json:"action"`
+	Deliveries int    `json:"deliveries"` // that the change causes
+
+	wedding string        // the ID, unless that is an alias
+	refusal *problemError // why the node rejects the row
+}
+
+// importReport is the output of an import.
+type importReport struct {
+	DryRun     bool           `json:"dryRun"`
+	Created    int            `json:"created"`
+	Updated    int            `json:"updated"`
+	Unchanged  int            `json:"unchanged"`
+	Deliveries int            `json:"deliveries"`
+	Weddings   []*importedRow `json:"weddings"`
+}
+
+func (c weddingsImportCmd) Run(ctx context.Context, w world, p printer) error {
+	raw, err := readFile(strings.TrimPrefix(c.File, "@"), w.stdin)
+	if err != nil {
+		return err
+	}
+	t, err := weddings.Read(raw, weddings.Options{Dates: c.Dates, Encoding: c.Encoding, Sheet: c.Sheet, Columns: c.Column, TimeZone: c.TimeZone})
+	if err != nil {
+		return usageError{fmt.Errorf("%w\nuse --time-zone, --column, --dates, --encoding or --sheet to describe the table; nothing was changed", err)}
+	}
+	node, err := c.client()
+	if err != nil {
+		return err
+	}
+	report, err := checkImport(ctx, node, p, t)
+	if err != nil {
+		return err
+	}
+	if !p.json {
+		if err := showImport(p, t.Columns, report); err != nil {
+			return err
+		}
+	}
+	if report.DryRun = c.DryRun; c.DryRun {
+		return p.result(report, "dry run: nothing was changed")
+	}
+	if err := c.confirm(w, p, report); err != nil {
+		return err
+	}
+	changed := slices.DeleteFunc(slices.Clone(report.Weddings), func(r *importedRow) bool { return r.Action == importNone })
+	if done, err := eachImportedRow(ctx, node, p, "imported", changed, (*importedRow).send); err != nil {
+		return fmt.Errorf("%w\nat least %d of %d weddings were imported; repeat the command to import the rest", err, done, len(changed))
+	}
+	return p.result(report, "%d created, %d updated, %d unchanged", report.Created, report.Updated, report.Unchanged)
+}
+
+func (c weddingsImportCmd) confirm(w world, p printer, report importReport) error {
+	switch {
+	case c.Yes || report.Updated == 0 && report.Deliveries == 0:
+		return nil
+	case p.json || c.File == "-":
+		return usageError{errors.New("cannot ask you to confirm the changes with --json or standard input; pass --yes or --dry-run")}
+	}
+	return p.confirm(w.stdin, "Import these changes?")
+}
+
+// checkImport makes a dry run of every row. It returns a usageError that lists the rows that the node rejects.
+func checkImport(ctx context.Context, node *client, p printer, t *weddings.Table) (report importReport, err error) {
+	for _, r := range t.Rows {
+		report.Weddings = append(report.Weddings, &importedRow{Line: r.Line, ID: r.ID, Facts: r.Facts})
+	}
+	if _, err := eachImportedRow(ctx, node, p, "checked", report.Weddings, (*importedRow).check); err != nil {
+		return report, fmt.Errorf("%w\nnothing was changed", err)
+	}
+	var wrong []error
+	lines := map[string]int{}
+	counts := map[string]*int{importCreate: &report.Created, importUpdate: &report.Updated, importNone: &report.Unchanged}
+	for _, r := range report.Weddings {
+		switch first := lines[r.wedding]; {
+		case r.refusal != nil:
+			wrong = append(wrong, r.mistake(t.Columns))
+		case first > 0:
+			wrong = append(wrong, &input.Error{Line: r.Line, Reason: fmt.Sprintf("%q is another id of the wedding in line %d; keep one row for each wedding", r.ID, first)})
+		default:
+			lines[r.wedding] = r.Line
+			*counts[r.Action]++
+			report.Deliveries += r.Deliveries
+		}
+	}
+	if n := len(wrong); n > importMistakes {
+		wrong = append(wrong[:importMistakes], fmt.Errorf("and %d more", n-importMistakes))
+	}
+	if len(wrong) > 0 {
+		return report, usageError{fmt.Errorf("%w\nnothing was changed", errors.Join(wrong...))}
+	}
+	return report, nil
+}
+
+// check finds out what importing the row would do.
+func (r *importedRow) check(ctx context.Context, node *client) error {
+	before, _, err := fetchWithRetry[api.Wedding](ctx, node, http.MethodGet, weddingPath(r.ID), nil)
+	if p, ok := errors.AsType[*problemError](err); ok && p.Status == http.StatusNotFound {
+		err = nil
+	}
+	if strings.HasPrefix(before.Start, r.Start+"T") { // a date must not replace the time on that date
+		r.Start = before.Start
+	}
+	var after api.PatchedWedding
+	if err == nil {
+		after, _, err = fetchWithRetry[api.PatchedWedding](ctx, node, http.MethodPatch, weddingPath(r.ID)+"?dryRun=true", r.Facts)
+	}
+	if p, ok := errors.AsType[*problemError](err); ok && (p.Status == http.StatusUnprocessableEntity || p.Status == http.StatusNotFound) {
+		r.refusal = p
+		return nil
+	}
+	r.wedding, r.Deliveries, r.Action = after.ID, len(after.Notified), importUpdate
+	if before.ID == "" {
+		r.Action = importCreate
+	} else if after.Version == before.Version {
+		r.Action = importNone
+	}
+	return err
+}
+
+func (r *importedRow) send(ctx context.Context, node *client) error {
+	_, _, err := fetchWithRetry[struct{}](ctx, node, http.MethodPatch, weddingPath(r.ID), r.Facts)
+	return err
+}
+
+// mistake describes the row's refusal, with the title of the column that caused it.
+func (r *importedRow) mistake(columns []weddings.Column) error {
+	for _, e := range r.refusal.Errors {
+		if at := slices.IndexFunc(columns, func(c weddings.Column) bool { return c.Field == e.Field }); at >= 0 {
+			return &input.Error{Line: r.Line, Field: plain(columns[at].Title), Reason: plain(e.Reason)}
+		}
+	}
+	return &input.Error{Line: r.Line, Reason: r.refusal.Error()}
+}
+
+// eachImportedRow calls do for several rows at a time until one fails, and prints the progress. It returns the number
+// of successful calls.
+func eachImportedRow(ctx context.Context, node *client, p printer, verb string, rows []*importedRow, do func(*importedRow, context.Context, *client) error) (done int, err error) {
+	var mu sync.Mutex
+	printed := time.Now()
+	g, running := errgroup.WithContext(ctx)
+	g.SetLimit(importWorkers)
+	for _, r := range rows {
+		if running.Err() != nil {
+			break
+		}
+		g.Go(func() error {
+			own := *node // a client counts its retries without a lock
+			if err := do(r, running, &own); err != nil {
+				return fmt.Errorf("line %d: %w", r.Line, err)
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			if done++; !p.json && time.Since(printed) >= importProgress {
+				p.say("%s %d of %d", verb, done, len(rows))
+				printed = time.Now()
+			}
+			return nil
+		})
+	}
+	if err = g.Wait(); err == nil && done < len(rows) {
+		err = ctx.Err()
+	}
+	return done, err
+}
+
+// showImport prints the field of each column, the first rows that change a wedding, and the totals.
+func showImport(p printer, columns []weddings.Column, report importReport) error {
+	var rows [][]string
+	for _, c := range columns {
+		if c.Title != "" {
+			rows = append(rows, []string{c.Title, c.Field})
+		}
+	}
+	err := p.table([]string{"column", "field"}, rows)
+	rows = nil
+	for _, r := range report.Weddings {
+		if r.Action != importNone && len(rows) < importPreview {
+			rows = append(rows, []string{strconv.Itoa(r.Line), r.Action, r.ID, short(r.Couple, 30), r.Start, r.End, short(r.Place, 30), optionalCount(r.GuestCount), r.Status})
+		}
+	}
+	if len(rows) > 0 && err == nil {
+		p.say("")
+		err = p.table([]string{"line", "action", "id", "couple", "start", "end", "place", "guests", "status"}, rows)
+	}
+	if more := report.Created + report.Updated - len(rows); more > 0 {
+		p.say("and %d more; --json lists all rows", more)
+	}
+	p.say("\n%d to create, %d to update, %d unchanged; deliveries to send: %d", report.Created, report.Updated, report.Unchanged, report.Deliveries)
+	return err
+}

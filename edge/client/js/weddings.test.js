@@ -1,0 +1,66 @@
+// A Go test in cmd/wedsync runs this file against the node at WEDSYNC_URL.
+import assert from 'node:assert/strict'
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { createRequire } from 'node:module'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { EventEmitter, on } from 'node:events'
+import { test } from 'node:test'
+import { pathToFileURL } from 'node:url'
+import { Problem, StaleVersion, Wedsync } from './index.js'
+
+const { WEDSYNC_URL: url, WEDSYNC_KEY: key, WEDSYNC_TOKEN_KEY: tokenKey } = process.env
+const wedsync = new Wedsync({ url, key })
+const year = new Date().getFullYear() + 1
+
+test('creates, lists and changes weddings', async () => {
+  for (const day of [11, 12, 13]) await wedsync.patchWedding(`j${day}`, { couple: `Couple ${day}`, start: `${year}-05-${day}` }, { version: 0 })
+  const ids = []
+  for await (const w of wedsync.allWeddings({ from: `${year}-05-01`, to: `${year}-05-31`, name: undefined, limit: 2 })) ids.push(w.id)
+  assert.deepEqual(ids, ['j11', 'j12', 'j13'])
+
+  assert.deepEqual((await wedsync.setParticipant('j11', { id: '42', role: 'florist' })).owner, { supplierId: '42' })
+  const { version } = await wedsync.wedding('j11')
+  const preview = await wedsync.patchWedding('j11', { guestCount: 90, capacity: 80 }, { version, dryRun: true })
+  assert.deepEqual([preview.guestCount, preview.unreached], [90, ['42']])
+  assert.ok((await wedsync.patchWedding('j11', { guestCount: 90, capacity: 80 }, { version })).events.length > 0)
+  await assert.rejects(wedsync.patchWedding('j11', { guestCount: 1 }, { version }), (err) => err instanceof StaleVersion && err instanceof Problem && err.status === 412)
+
+  await wedsync.dismissConflict('j11', 'guestCount')
+  await assert.rejects(wedsync.removeParticipant('j11', '..'), RangeError)
+  await wedsync.removeParticipant('j11', '42')
+  assert.deepEqual(await wedsync.participants('j11'), [])
+  await assert.rejects(wedsync.wedding('j99'), { status: 404 })
+})
+
+/** Imports the code block of the manual that begins with the given name. */
+async function example(t, name) {
+  const manual = await readFile(new URL('../../../docs/weddings.md', import.meta.url), 'utf8')
+  const code = manual.split('```js\n').find((block) => block.startsWith(`// ${name}.js`)).split('```')[0]
+  const dir = await mkdtemp(join(tmpdir(), 'example-'))
+  t.after(() => rm(dir, { recursive: true }))
+  await writeFile(join(dir, 'example.mjs'), code.replace('@wedsync/client', new URL('index.js', import.meta.url).href))
+  return import(pathToFileURL(join(dir, 'example.mjs')).href)
+}
+
+test("the manual's planner screen shows one of two simultaneous changes", async (t) => {
+  const require = createRequire(new URL('../../../loadtest/js/', import.meta.url))
+  const { Centrifuge } = require('centrifuge')
+  const server = (await example(t, 'backend')).backend(wedsync, tokenKey)
+  const { show } = await example(t, 'screen')
+  await wedsync.patchWedding('j20', { couple: 'Zoë & Tom', start: `${year}-09-04T15:00:00+02:00` })
+
+  const centrifuge = new Centrifuge(`${url.replace('http', 'ws')}/connection/websocket`, { websocket: require('ws'), getToken: () => server.token('p1') })
+  t.after(() => centrifuge.disconnect())
+  const screen = new EventEmitter()
+  const rows = on(screen, 'row')
+  const nextRow = async () => (await rows.next()).value[0]
+  await show(centrifuge, server, `${year}-09-01`, `${year}-09-30`, (w) => screen.emit('row', w))
+  const first = await nextRow()
+  assert.equal(first.couple, 'Zoë & Tom')
+
+  const places = ['Barn', 'Castle']
+  const results = await Promise.all(places.map((place) => server.save(first, { place })))
+  assert.deepEqual(results.toSorted(), ['changed by someone else', 'saved'])
+  assert.equal((await nextRow()).place, places[results.indexOf('saved')])
+})

@@ -1,0 +1,188 @@
+package weddings
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+	_ "time/tzdata" // the same time zones on every machine
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/input/internal/table"
+)
+
+// dawn separates the night, when a wedding may still end, from the day, when it may start.
+const dawn = 7 * time.Hour
+
+// when is a date, a time of day, or both.
+type when struct {
+	day      string        // such as 2027-06-12; "" if the cell has none
+	clock    time.Duration // since midnight, as the wall clock shows it
+	hasClock bool
+	mayBePM  bool           // the hour has no am or pm, no leading zero, and is below 12
+	offset   *time.Location // nil unless the cell has a UTC offset
+}
+
+var (
+	clockForm = regexp.MustCompile(`^(\d{1,2})(?: ?[:.hu] ?(\d\d)(?::(\d\d)(?:\.\d+)?)?)? ?(?:([ap])\.? ?m\.?|uhr|uur|hrs|[hu])?$`)
+	// dayAndClock requires more than a number of the time, which could otherwise be the end of the date.
+	dayAndClock = regexp.MustCompile(`(?i)^(.*?\d)(?:T|,? (?:at |um |à |a las |alle |om |- )?)(\d{1,2}(?:[:.]\d\d| ?[a-z]).*|noon|midnight)$`)
+)
+
+// readClock reads a time of day, such as 16:00, 16.30 Uhr, 16h30 or 4 pm.
+func readClock(text string) (when, bool) {
+	text = strings.ToLower(text)
+	m := clockForm.FindStringSubmatch(cmp.Or(map[string]string{"noon": "12:00", "midnight": "00:00"}[text], text))
+	if m == nil {
+		return when{}, false
+	}
+	hour, _ := strconv.Atoi(m[1])
+	minute, _ := strconv.Atoi(m[2]) // 0 if there is none
+	second, _ := strconv.Atoi(m[3])
+	if half := m[4]; half != "" {
+		if hour > 12 {
+			return when{}, false
+		}
+		hour = hour%12 + map[string]int{"p": 12}[half]
+	}
+	clock := time.Duration(hour*3600+minute*60+second) * time.Second
+	return when{clock: clock, hasClock: true, mayBePM: m[4] == "" && m[1][0] != '0' && hour < 12}, minute < 60 && second < 60 && clock <= 24*time.Hour
+}
+
+func (r *record) readWhen(c table.Cell) (w when, err error) {
+	text, dates := c.Words(), table.Options{Dates: r.Dates}
+	serial, notNumber := strconv.ParseFloat(c.Raw, 64)
+	stored := notNumber == nil && c.Raw != c.Text // Excel stores days, with the time of day as their fraction
+	if w, ok := readClock(text); ok || text == "" {
+		return w, nil
+	}
+	if m, wrong := event.ReadMoment(text); wrong == nil && !m.AllDay {
+		_, offset := m.Zone()
+		clock := time.Duration(m.Hour()*3600+m.Minute()*60+m.Second()) * time.Second
+		return when{day: m.Format(time.DateOnly), clock: clock, hasClock: true, offset: time.FixedZone("", offset)}, nil
+	}
+	if stored && strings.Contains(text, ":") {
+		days, fraction := math.Modf(serial)
+		w = when{clock: time.Duration(math.Round(fraction*24*60)) * time.Minute, hasClock: true}
+		c.Raw = strconv.FormatFloat(days, 'f', 0, 64)
+	} else if m := dayAndClock.FindStringSubmatch(text); m != nil && !stored {
+		if clock, ok := readClock(m[2]); ok {
+			w, c = clock, table.Cell{Text: m[1], Raw: m[1]}
+		} else if strings.Contains(m[2], ":") {
+			return w, fmt.Errorf("%.40q has an unreadable time of day; use a form such as 2027-06-12 16:00", text)
+		}
+	}
+	if w.day, err = dates.Date(c); errors.Is(err, table.ErrNotDate) {
+		err = fmt.Errorf("%.40q is not a date or a time; use a form such as 2027-06-12, 16:00 or 2027-06-12 16:00", text)
+	}
+	return w, err
+}
+
+// readZone returns nil if name is empty.
+func readZone(name string) (*time.Location, error) {
+	if name == "" {
+		return nil, nil
+	}
+	zone, err := time.LoadLocation(strings.ReplaceAll(name, " ", "_"))
+	if err != nil || !strings.Contains(name, "/") && name != "UTC" { // EST, for example, has no summer time
+		return nil, fmt.Errorf("%.40q is not a time zone; use a name such as Europe/Berlin or America/New_York", name)
+	}
+	return zone, nil
+}
+
+// readTimes sets the start, the end and the time zone.
+func (r *record) readTimes(f *Facts) {
+	zone, zoneErr := readZone(cmp.Or(r.text("timeZone"), r.TimeZone))
+	start, field, ok := r.readStart()
+	end, endErr := r.readWhen(r.cells["end"])
+	if r.check("timeZone", zoneErr); !r.check("end", endErr) || zoneErr != nil || !ok {
+		return
+	}
+	if zone != nil && (r.text("timeZone") != "" || start.hasClock && start.offset == nil) {
+		f.TimeZone = zone.String()
+	}
+	if zone == nil && end.offset == nil {
+		end.offset = start.offset
+	}
+	var from, to time.Time
+	var err error
+	if f.Start, from, err = start.in(zone); err != nil {
+		r.check(field, fmt.Errorf("%.40q %w", r.text(field), err))
+		return
+	}
+	if end, err = end.after(start); err == nil {
+		f.End, to, err = end.in(zone)
+	}
+	if err == nil && (start.hasClock && end.hasClock && !to.After(from) || end.day != "" && end.day < start.day) {
+		err = fmt.Errorf("is not after the start, %s; use the 24-hour clock, or add the day on which the wedding ends", f.Start)
+	}
+	if err != nil {
+		r.check("end", fmt.Errorf("%.40q %w", r.text("end"), err))
+	}
+}
+
+// readStart combines the date and start columns. field is the one that has the time of day.
+func (r *record) readStart() (start when, field string, ok bool) {
+	date, dateErr := r.readWhen(r.cells["date"])
+	start, startErr := r.readWhen(r.cells["start"])
+	if date.day == "" && date.hasClock && dateErr == nil {
+		dateErr = fmt.Errorf("%.40q is not a date; use a form such as 2027-06-12", r.text("date"))
+	}
+	if r.check("date", dateErr); !r.check("start", startErr) || dateErr != nil {
+		return start, "", false
+	}
+	if date.day != "" && start.day != "" && date.day != start.day {
+		return start, "", r.check("start", fmt.Errorf("%.40q is not on the wedding's date, %s; correct one of them", r.text("start"), date.day))
+	}
+	day, field := cmp.Or(start.day, date.day), "start"
+	if !start.hasClock && date.hasClock {
+		start, field = date, "date"
+	}
+	if start.day != "" && start.clock == 0 && (start.offset == nil || field == "date") { // how programs export a date
+		start = when{}
+	}
+	if start.day = day; start.mayBePM && start.clock < dawn {
+		return start, "", r.check(field, fmt.Errorf("%.40q could be in the morning or in the afternoon; add am or pm, or use the 24-hour clock", r.text(field)))
+	}
+	return start, field, true
+}
+
+// after supplies the day of an end that has only a time. A time in the night belongs to the following day.
+func (w when) after(start when) (when, error) {
+	if w.day != "" || !w.hasClock || start.day == "" {
+		return w, nil
+	}
+	if w.day = start.day; w.clock >= dawn || start.hasClock && w.clock > start.clock {
+		return w, nil
+	}
+	if w.mayBePM && w.clock+12*time.Hour > start.clock {
+		return w, errors.New("could be in the afternoon or in the night; add am or pm, or use the 24-hour clock")
+	}
+	w.clock += 24 * time.Hour
+	return w, nil
+}
+
+// in returns the value as the API takes it, and its time if it has a time of day. zone may be nil. The error is
+// phrased to follow the cell's text.
+func (w when) in(zone *time.Location) (string, time.Time, error) {
+	switch zone = cmp.Or(w.offset, zone); {
+	case !w.hasClock:
+		return w.day, time.Time{}, nil
+	case w.day == "":
+		return "", time.Time{}, errors.New("has no date; enter the wedding's date")
+	case zone == nil:
+		return "", time.Time{}, errors.New("has no time zone; specify a default such as Europe/Berlin, or add a Time zone column")
+	}
+	wall, _ := time.Parse(time.DateOnly, w.day) // readWhen has formatted it
+	wall = wall.Add(w.clock)
+	at := time.Date(wall.Year(), wall.Month(), wall.Day(), wall.Hour(), wall.Minute(), wall.Second(), 0, zone)
+	shows := func(t time.Time) bool { return t.Format(time.DateTime) == wall.Format(time.DateTime) }
+	if !shows(at) || shows(at.Add(time.Hour)) || shows(at.Add(-time.Hour)) {
+		return "", at, fmt.Errorf("is skipped or repeated when the clocks change in %s; give the time with its UTC offset, such as %s", zone, at.Format(time.RFC3339))
+	}
+	return at.Format(time.RFC3339), at, nil
+}

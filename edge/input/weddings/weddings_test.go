@@ -1,0 +1,130 @@
+package weddings_test
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/input/weddings"
+)
+
+var berlin = weddings.Options{TimeZone: "Europe/Berlin"}
+
+func TestReadsColumnsInSeveralLanguages(t *testing.T) {
+	t.Parallel()
+	const want = `[{"Line":3,"ID":"007","Facts":{"couple":"Zoë \u0026 Tom","start":"2027-06-19T15:30:00+02:00","end":"2027-06-20T02:00:00+02:00",` +
+		`"timeZone":"Europe/Berlin","place":"Alte Mühle","guestCount":1200,"status":"cancelled"}}]`
+	for _, text := range []string{
+		"\nWedding ID,Couple,Date,Start time,End,Venue,Guests,Status,Colour\n" + `007,Zoë & Tom,"Saturday, June 19th, 2027",3:30 pm,2am,Alte Mühle,"1,200",Canceled,red`,
+		"Saison 2027\nKundennr.;Braut;Bräutigam;Datum;Beginn;Ende;Ort;Gäste;Status;Raum\n007;Zoë;Tom;Sa. 19.06.2027;15.30 Uhr;2 Uhr;Alte  Mühle;1.200;abgesagt;tbd\n;;;\n",
+	} {
+		table, err := weddings.Read([]byte(text), berlin)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := json.Marshal(table.Rows); string(got) != want {
+			t.Errorf("%q: got %s", text, got)
+		}
+	}
+}
+
+func TestReadsTimes(t *testing.T) {
+	t.Parallel()
+	for cells, want := range map[string]string{ // date, start, end and time zone
+		"2027-01-16":                          "2027-01-16 ",
+		"2027-01-16 00:00:00":                 "2027-01-16 ",
+		"16 January 2027;;17-Jan-2027":        "2027-01-16 2027-01-17",
+		"16.01.2027 16:00":                    "2027-01-16T16:00:00+01:00 ",
+		";16 Jan 2027 at 4pm;24:00":           "2027-01-16T16:00:00+01:00 2027-01-17T00:00:00+01:00",
+		"2027-01-16;noon;midnight":            "2027-01-16T12:00:00+01:00 2027-01-17T00:00:00+01:00",
+		"2027-01-16;16h30;23h":                "2027-01-16T16:30:00+01:00 2027-01-16T23:00:00+01:00",
+		"2027-01-16;9:00;1 p.m.;Asia/Kolkata": "2027-01-16T09:00:00+05:30 2027-01-16T13:00:00+05:30",
+		";2027-01-16T16:00:00-05:00":          "2027-01-16T16:00:00-05:00 ",
+		"2027-03-27;16:00;04:00":              "2027-03-27T16:00:00+01:00 2027-03-28T04:00:00+02:00",
+	} {
+		table, err := weddings.Read([]byte("ID;Date;Start;End;Time zone\nw1;"+cells), berlin)
+		if err != nil {
+			t.Errorf("%s: %v", cells, err)
+		} else if f := table.Rows[0].Facts; f.Start+" "+f.End != want {
+			t.Errorf("%s: got %+v, want %s", cells, f, want)
+		}
+	}
+}
+
+func TestErrorsNameLineColumnAndValue(t *testing.T) {
+	t.Parallel()
+	for cells, want := range map[string]string{
+		"w1;03/04/2027":                  "line 2: Date: 03/04/2027 is ambiguous",
+		"w1;19.06":                       `line 2: Date: "19.06" is not a date`,
+		"w1;2027-06-19 25:00":            `line 2: Date: "2027-06-19 25:00" has an unreadable time`,
+		"w1;2027-06-19;4:00":             `line 2: Start: "4:00" could be in the morning`,
+		"w1;2027-06-19;after lunch":      `line 2: Start: "after lunch" is not a date or a time`,
+		"w1;;16:00":                      `line 2: Start: "16:00" has no date`,
+		"w1;2027-06-19;2027-06-20 16:00": "is not on the wedding's date",
+		"w1;2027-06-19;16:00;11:00":      `line 2: End: "11:00" is not after the start`,
+		"w1;2027-06-19;11:00;3:00":       `line 2: End: "3:00" could be in the afternoon`,
+		"w1;2027-03-27;16:00;02:30":      "when the clocks change",
+		"w1;2027-10-30;16:00;02:30":      "when the clocks change",
+		"w1;2027-06-19;;;EST":            `line 2: Zone: "EST" is not a time zone`,
+		"w1;2027-06-19;;;;80-100":        `line 2: Guests: "80-100" is not a whole number`,
+		"w1;2027-06-19;;;;;maybe":        `line 2: Status: "maybe" is not a status`,
+		"w1;2027-06-19;;;;;;stray":       `line 2: "stray" is in a column without a title`,
+		";2027-06-19":                    "line 2: ID: is empty",
+		"w1":                             `line 2: ID: "w1" has no facts`,
+		"w1;2027-06-19\nw1;2027-06-20":   `line 3: ID: "w1" also appears in line 2`,
+		"":                               "there are no weddings",
+	} {
+		if _, err := weddings.Read([]byte("ID;Date;Start;End;Zone;Guests;Status\n"+cells), berlin); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %s", cells, err, want)
+		}
+	}
+	if _, err := weddings.Read([]byte("ID;Start\nw1;2027-06-19 16:00"), weddings.Options{}); err == nil || !strings.Contains(err.Error(), "has no time zone") {
+		t.Errorf("without a time zone: %v", err)
+	}
+	if _, err := weddings.Read([]byte("ID;Venue;Location\nw1;Barn;Bath"), berlin); err == nil || !strings.Contains(err.Error(), "skip one of the columns") {
+		t.Errorf("with two places: %v", err)
+	}
+}
+
+func TestReadsExcelDatesAndTimes(t *testing.T) {
+	t.Parallel()
+	f := excelize.NewFile()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	must(f.SetSheetRow("Sheet1", "A1", &[]any{"ID", "Date", "Start", "End", "Guests"}))
+	must(f.SetSheetRow("Sheet1", "A2", &[]any{17, time.Date(2027, 4, 3, 0, 0, 0, 0, time.UTC), 16.5 / 24, time.Date(2027, 4, 4, 1, 20, 0, 0, time.UTC), 90}))
+	clock, err := f.NewStyle(&excelize.Style{NumFmt: 18}) // h:mm AM/PM
+	must(err)
+	must(f.SetCellStyle("Sheet1", "C2", "C2", clock))
+	raw, err := f.WriteToBuffer()
+	must(err)
+	table, err := weddings.Read(raw.Bytes(), berlin)
+	must(err)
+	if r := table.Rows[0]; r.ID != "17" || r.Facts.Start != "2027-04-03T16:30:00+02:00" || r.Facts.End != "2027-04-04T01:20:00+02:00" || *r.Facts.GuestCount != 90 {
+		t.Errorf("got %+v", r)
+	}
+}
+
+func FuzzRead(f *testing.F) {
+	f.Add("w1;19.06.2027;4 pm;02:00;Europe/Paris;1.200")
+	f.Add("w1;;2027-06-19T16:00:00Z;June 20, 2027 at noon")
+	f.Fuzz(func(t *testing.T, cells string) {
+		table, err := weddings.Read([]byte("ID;Date;Start;End;Zone;Guests\n"+cells), berlin)
+		if err != nil {
+			return
+		}
+		for _, r := range table.Rows {
+			if _, wrong := event.ReadMoment(r.Facts.Start); r.ID == "" || r.Facts.Start != "" && wrong != nil {
+				t.Errorf("accepted %+v", r)
+			}
+		}
+	})
+}
