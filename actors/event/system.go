@@ -15,6 +15,44 @@ const (
 	WeddingChannel   = "wedsync:wedding:"    // prefix for a wedding's current facts, followed by its ID
 )
 
+// System channels that only the planner may read; see [IsPlannerChannel].
+const (
+	PlannerChannel   = "wedsync:planner:"           // prefix for a wedding's answers and calls, followed by its ID
+	PreflightChannel = PlannerChannel + "preflight" // the problems of the upcoming weddings
+	RemindersChannel = "wedsync:reminders:"         // prefix for a wedding's reminders, followed by its ID
+)
+
+// Event types on the planner's channels.
+const (
+	WeddingConfirmed  = "wedding.confirmed"   // on a PlannerChannel; the payload is a PlannerNotice
+	WeddingDeclined   = "wedding.declined"    // on a PlannerChannel; the payload is a PlannerNotice
+	WeddingCallNeeded = "wedding.call_needed" // on a PlannerChannel; the payload is a PlannerNotice
+	WeddingPreflight  = "wedding.preflight"   // on the PreflightChannel
+	WeddingReminder   = "wedding.reminder"    // on a RemindersChannel
+)
+
+// PlannerNotice tells the planner that a person has answered or must be called.
+type PlannerNotice struct {
+	CoupleID     string `json:"coupleId"` // the wedding's ID
+	CoupleName   string `json:"coupleName,omitempty"`
+	CeremonyTime string `json:"ceremonyTime,omitempty"`
+	Participant  string `json:"participant,omitempty"` // empty if the person is not a participant
+	Name         string `json:"name"`
+	Role         string `json:"role,omitempty"`
+	Phone        string `json:"phone,omitempty"`
+	State        string `json:"state"` // of the person's row, such as declined or unreachable
+	Comment      string `json:"comment,omitempty"`
+	Via          string `json:"via,omitempty"`
+	By           string `json:"by,omitempty"`
+	Version      uint64 `json:"version"`
+}
+
+// IsPlannerChannel reports whether only the planner may read the channel. Its events never reach an integration with
+// an owner or a caller who is bound to one, whatever their patterns are.
+func IsPlannerChannel(name string) bool {
+	return strings.HasPrefix(name, PlannerChannel) || strings.HasPrefix(name, RemindersChannel)
+}
+
 // WeddingChanged is the type of the events on a [WeddingChannel].
 const WeddingChanged = "wedding.changed"
 
@@ -26,7 +64,8 @@ const SystemSource = "system"
 
 // CheckNotSystem returns a *ChannelError if name is a system channel.
 func CheckNotSystem(name string) error {
-	if strings.HasPrefix(name, HealthChannel) || strings.HasPrefix(name, BurnChannel) || name == IncidentsChannel || name == ErasedChannel || IsStateChannel(name) {
+	if strings.HasPrefix(name, HealthChannel) || strings.HasPrefix(name, BurnChannel) || name == IncidentsChannel || name == ErasedChannel ||
+		IsStateChannel(name) || IsPlannerChannel(name) {
 		return &ChannelError{Name: name, Reason: "this channel is reserved for system events"}
 	}
 	return nil
