@@ -33,6 +33,9 @@ var (
 	cancelled = strings.Fields("cancelled canceled calledoff abgesagt storniert annule annulee cancelada cancelado annullato annullata geannuleerd afgelast")
 )
 
+// totals are the labels of a row of sums, normalized by table.Plain.
+var totals = strings.Fields("total totals subtotal grandtotal sum summe gesamt gesamtergebnis totaux totale totaal")
+
 // placeholders stand for a value that is not known yet.
 var placeholders = []string{"", "-", "–", "—", "?", "n/a", "tba", "tbc", "tbd"}
 
@@ -54,6 +57,9 @@ var wholeNumber = regexp.MustCompile(`^(?:(\d{1,6})|([1-9])[.,' ](\d{3}))(?:[.,]
 func readCount(text string) (*int, error) {
 	if text == "" {
 		return nil, nil
+	}
+	if n, err := strconv.ParseFloat(text, 64); err == nil && strings.ContainsAny(text, "eE") { // 1.2E+03
+		text = strconv.FormatFloat(n, 'f', -1, 64)
 	}
 	m := wholeNumber.FindStringSubmatch(text)
 	if m == nil {

@@ -74,7 +74,7 @@ func Read(raw []byte, o Options) (*Table, error) {
 	lines := map[string]int{}
 	for _, cells := range rows {
 		r := newRecord(o, columns, cells)
-		if len(r.cells) == 0 {
+		if len(r.cells) == 0 || r.isTotal() {
 			continue
 		}
 		row := r.read()
@@ -122,6 +122,11 @@ func newRecord(o Options, columns []table.Column, row table.Row) *record {
 }
 
 func (r *record) text(field string) string { return r.cells[field].Words() }
+
+// isTotal reports whether the row sums up the others.
+func (r *record) isTotal() bool {
+	return slices.Contains(totals, table.Plain(cmp.Or(r.text("id"), r.text("couple")))) && r.text("date")+r.text("start") == ""
+}
 
 // check notes an error in a field's cell, and reports whether err is nil.
 func (r *record) check(field string, err error) bool {

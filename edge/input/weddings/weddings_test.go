@@ -20,7 +20,8 @@ func TestReadsColumnsInSeveralLanguages(t *testing.T) {
 		`"timeZone":"Europe/Berlin","place":"Alte Mühle","guestCount":1200,"status":"cancelled"}}]`
 	for _, text := range []string{
 		"\nWedding ID,Couple,Date,Start time,End,Venue,Guests,Status,Colour\n" + `007,Zoë & Tom,"Saturday, June 19th, 2027",3:30 pm,2am,Alte Mühle,"1,200",Canceled,red`,
-		"Saison 2027\nKundennr.;Braut;Bräutigam;Datum;Beginn;Ende;Ort;Gäste;Status;Raum\n007;Zoë;Tom;Sa. 19.06.2027;15.30 Uhr;2 Uhr;Alte  Mühle;1.200;abgesagt;tbd\n;;;\n",
+		"Saison 2027\nKundennr.;Braut;Bräutigam;Datum;Beginn;Ende;Ort;Gäste;Status;Raum\n007;Zoë;Tom;Sa. 19.06.2027;15.30 Uhr;2 Uhr;Alte  Mühle;1.200;abgesagt;tbd\n;;;\nSumme:;;;;;;;1200",
+		"\nID;Names;Start;End;Place;Guests;Status\n007;Zoë & Tom;2027-06-19 15:30;02:00;Alte Mühle;1.2E+03;cancelled",
 	} {
 		table, err := weddings.Read([]byte(text), berlin)
 		if err != nil {
