@@ -17,7 +17,8 @@ import (
 
 // Erase removes a couple's or a person's data from the log: the events that mention them, the pending deliveries
 // and dead letters of those events, a couple's profile sync state and, if requested, the records. Deliveries in
-// memory are skipped with the reason event.ReasonErased. Calls in flight are not cancelled.
+// memory are skipped with the reason event.ReasonErased. Calls in flight are not cancelled. A couple is erased under
+// all IDs of its wedding, together with the wedding. Other weddings lose the parts that mention the subject.
 //
 // Erase repeats until it finds nothing more, and returns the counts of removed and remaining items. Items remain
 // only if matching events are still being published. After an error or a crash, call it again.

@@ -19,6 +19,11 @@ type Erase struct {
 	Only    bool   // count the data without erasing it
 	// Found, if not nil, is called with each matching item in its stored form. See journal.Selection.
 	Found func(kind string, data []byte)
+	// Finish, if not nil, is called when only the weddings' records are left to erase. It erases the data in other stores.
+	// If it fails, the records remain, so that the next attempt still finds a couple's other IDs.
+	Finish func(context.Context) error
+	// CountWeddings, if not nil, receives the numbers of removed and remaining weddings that mention the subject.
+	CountWeddings func(removed, left int)
 }
 
 // Backfill selects past events to send to an integration again.

@@ -21,6 +21,8 @@ type metrics struct {
 	parked      prometheus.Counter
 	corrections prometheus.Counter
 	weddings    prometheus.Gauge
+	unapplied   prometheus.Counter
+	backlog     prometheus.Gauge
 	breakers    *prometheus.CounterVec
 	retries     prometheus.Counter
 	owners      *prometheus.CounterVec        // by setting, such as owners.callPercent
@@ -45,6 +47,8 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 		}, []string{"vendor"}),
 		corrections: prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_corrections_total", Help: "Current values that were sent again because an older value arrived last."}),
 		weddings:    prometheus.NewGauge(prometheus.GaugeOpts{Name: "wedsync_wedding_actors", Help: "Weddings that have an actor in memory."}),
+		unapplied:   prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_wedding_unapplied_total", Help: "Events and delivery outcomes that could not be added to their wedding, and were left for later."}),
+		backlog:     prometheus.NewGauge(prometheus.GaugeOpts{Name: "wedsync_wedding_backlog", Help: "Positions in the log that are still to be applied to weddings. Only one node reports more than 0."}),
 		parked:      prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_deliveries_parked_total", Help: "Deliveries parked in the log because their vendor was slow or down."}),
 		breakers:    prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_breaker_opened_total", Help: "Number of times a circuit breaker opened, by vendor."}, []string{"vendor"}),
 		retries:     prometheus.NewCounter(prometheus.CounterOpts{Name: "wedsync_log_write_retries_total", Help: "Log operations by actors that failed and were retried."}),
@@ -80,7 +84,7 @@ func newMetrics(s *System, reg prometheus.Registerer) *metrics {
 			m.ends.WithLabelValues(vendor, end)
 		}
 	}
-	reg.MustRegister(heldMetrics{s}, healthMetrics{s}, m.routed, m.restarts, m.deliveries, m.attempts, m.seconds, m.ends, m.latency, m.parked, m.corrections, m.weddings, m.breakers, m.retries, inFlight, queued, direct, shards, limits, m.owners)
+	reg.MustRegister(heldMetrics{s}, healthMetrics{s}, m.routed, m.restarts, m.deliveries, m.attempts, m.seconds, m.ends, m.latency, m.parked, m.corrections, m.weddings, m.unapplied, m.backlog, m.breakers, m.retries, inFlight, queued, direct, shards, limits, m.owners)
 	return m
 }
 

@@ -53,6 +53,8 @@ func (s *System) wireServices() {
 		Common: common, Index: weddings.NewIndex(common), Ask: s.askWedding,
 		FactOwners: cfg.FactOwners, Reminders: cfg.Reminders, LinkPrefix: cfg.LinkPrefix,
 	}
+	s.weddings.Erased, s.weddings.Publishers, s.weddings.Unapplied, s.weddings.Backlog = s.erased.Has, cfg.Publishers, m.unapplied, m.backlog
+	s.weddings.Leads = func() bool { return s.shards[0].Load() != nil }
 	s.admission = &admission.Checker{Common: common, Weddings: s.weddings}
 	s.writer = &submit.Writer{
 		Common: common, Shares: s.shares, Erased: s.erased, Weddings: s.weddings, Live: s.live, Wake: s.wake,
@@ -64,7 +66,7 @@ func (s *System) wireServices() {
 		Parked: m.parked, Retried: m.retries, StableIDs: !cfg.Direct,
 	}
 	s.notices = &notices.Service{Common: common, Writer: s.writer, Healths: s.Healths}
-	s.eraser = &erasure.Service{Common: common, Erased: s.erased, Notify: s.notices.NotifyErased}
+	s.eraser = &erasure.Service{Common: common, Erased: s.erased, Weddings: s.weddings, Notify: s.notices.NotifyErased}
 	s.resend = &resend.Service{Common: common, Admission: s.admission, Writer: s.writer, Profiles: s.profiles, Weddings: s.weddings, Corrected: m.corrections}
 	s.weddings.Correct = s.resend.Correct
 	s.status = &status.Service{Common: common, Book: s.live, AskActor: s.askPending, HeldCounts: s.heldCounts}

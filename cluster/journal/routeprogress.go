@@ -63,6 +63,9 @@ func (j *Journal) openProgress(ctx context.Context, s *Shard) (_ *routeProgress,
 		if err == nil && revision == 0 {
 			m.Next, err = j.routedBefore(ctx, s.number)
 		}
+		if err == nil && !m.Offers && m.Next > 1 { // the last owner was of a release without weddings
+			err = j.weddings.AddToBacklog(ctx, progress.Span{From: 1, To: m.Next - 1, Cause: progress.Earlier})
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"sync"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
@@ -31,6 +32,7 @@ type WeddingStore struct {
 	j         *Journal
 	watchers  weddingWatchers
 	followers indexProgress
+	backlog   sync.Mutex // serializes this node's changes of the backlog
 }
 
 // Weddings returns the store of wedding records and their index.

@@ -47,7 +47,8 @@ type eraseCmd struct {
 func (eraseCmd) Help() string {
 	return `Removes the events, pending deliveries, dead letters, profile sync state, calendar entries and portal access
 that mention a couple or a person, and removes their identifying data from ClickHouse. On a node without
-ClickHouse, it removes their records from the log instead. This cannot be undone.
+ClickHouse, it removes their records from the log instead. It also removes the couple's wedding, under all of
+its IDs, or the person's address from weddings. This cannot be undone.
 
 The command then checks again, and fails if any data remains or if a setting still mentions them. It also
 lists places that it cannot reach, such as backups, and how long the data stays there.`
@@ -59,6 +60,7 @@ type dataCounts struct {
 	Deliveries  int    `json:"deliveries"`
 	DeadLetters int    `json:"deadLetters"`
 	Clients     int    `json:"clients"`
+	Weddings    int    `json:"weddings"`
 	Calendars   int    `json:"calendars"`
 	Portal      int    `json:"portal"`
 	Records     int    `json:"records"`
@@ -157,10 +159,10 @@ func (e eraseResult) print(p printer) error {
 	row := func(name string, w dataCounts) []string {
 		return []string{
 			name, strconv.Itoa(w.Events), strconv.Itoa(w.Deliveries), strconv.Itoa(w.DeadLetters), strconv.Itoa(w.Clients),
-			strconv.Itoa(w.Calendars), strconv.Itoa(w.Portal), strconv.Itoa(w.Records), strconv.FormatUint(w.Rows, 10),
+			strconv.Itoa(w.Calendars), strconv.Itoa(w.Portal), strconv.Itoa(w.Records), strconv.FormatUint(w.Rows, 10), strconv.Itoa(w.Weddings),
 		}
 	}
-	err := p.table([]string{"", "events", "deliveries", "dead letters", "profiles", "calendars", "portal", "records", "rows"}, [][]string{row("removed", e.Removed), row("left", e.Left)})
+	err := p.table([]string{"", "events", "deliveries", "dead letters", "profiles", "calendars", "portal", "records", "rows", "weddings"}, [][]string{row("removed", e.Removed), row("left", e.Left)})
 	if !e.Analytics {
 		p.say("this node has no ClickHouse; if you reconnect one that it used before, run this command again")
 	}

@@ -170,6 +170,8 @@ func plantMarkers(d *desk) {
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", `{"coupleId":"`+markerID+`",`+details)
 	d.do("publish", "supplier:dashboard:43", "timeline.updated", `{"weddingId":"wed_a1","coupleId":`+markerID+`,`+details)
 	d.do("publish", "couple:updates:"+markerID, "timeline.updated", `{"weddingId":"wed_a1",`+details)
+	d.do("publish", "supplier:dashboard:43", "timeline.updated", `{"weddingId":"wed_a1",`+details) // only under the other ID
+	d.do("publish", "couple:updates:c77", "timeline.updated", `{"schedule":[{"title":"Write to `+markerAddress+`"}]}`)
 	d.do("publish", "supplier:dashboard:44", "note.added", `{"contact":"`+markerAddress+`"}`)
 	sendChannelEvent(d.t, d, "sim-webhook", `{"channelName":"couple:updates:`+markerID+`","eventType":"note.added","payload":{"text":"From Zephyrine"}}`)
 	ctx, cancel := context.WithTimeout(d.t.Context(), testkit.Timeout)
@@ -216,7 +218,7 @@ func (d *desk) awaitRecord(what string, matches func(*event.Record) bool) {
 func TestErasureLeavesNoMarker(t *testing.T) {
 	t.Parallel()
 	inLog := []string{
-		"EV", "DL", "DEAD", "KV_clients", "KV_syncs", "KV_config/portal-calendar", "KV_config/portal-channels", "KV_answers/session", "KV_answers/portal-code",
+		"EV", "DL", "DEAD", "WED", "WEDIX", "KV_clients", "KV_syncs", "KV_config/portal-calendar", "KV_config/portal-channels", "KV_answers/session", "KV_answers/portal-code",
 	}
 	for name, planted := range map[string][]string{
 		"log":        {"REC"},
@@ -252,7 +254,7 @@ func TestErasureLeavesNoMarker(t *testing.T) {
 				var seen, erased eraseResult
 				d.read(&seen, append([]string{"erase", "--dry-run"}, subject...)...)
 				d.read(&erased, append([]string{"erase", "--yes"}, subject...)...)
-				if seen.Left.Portal == 0 || seen.Left.Portal != erased.Removed.Portal || seen.Left.Calendars != erased.Removed.Calendars || !erased.Left.none() {
+				if seen.Left.Weddings == 0 || seen.Left.Weddings != erased.Removed.Weddings || seen.Left.Portal == 0 || seen.Left.Portal != erased.Removed.Portal || seen.Left.Calendars != erased.Removed.Calendars || !erased.Left.none() {
 					t.Errorf("%v: there was %+v, removed was %+v, left is %+v", subject, seen.Left, erased.Removed, erased.Left)
 				}
 			}

@@ -218,6 +218,24 @@ owners:
   # changes are always sent.
   messagesPerDay: 500
 
+weddings:
+  # The source that alone may change a fact: api (your backend), client, webhook or webhook:<integration>.
+  # Another source's value only raises a conflict. Empty: any source. Give all nodes the same values. See
+  # docs/weddings.md.
+  factOwners:
+    couple: ""
+    start: ""
+    end: ""
+    timeZone: ""
+    place: ""
+    room: ""
+    guestCount: ""
+    capacity: ""
+    schedule: ""
+    layout: ""
+    setupTime: ""
+    status: ""
+
 # Alerts about a vendor's error budget, the nodes and the log. They are published as events on slo:burn:{vendor}
 # and wedsync:incidents. See docs/alerts.md.
 alerts:

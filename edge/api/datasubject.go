@@ -4,11 +4,45 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"time"
 
+	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 )
+
+// subjects holds a person, or a couple once for each ID of its wedding.
+type subjects []*event.DataSubject
+
+// subjectsOf returns the data subjects for a wedding id or a person's address.
+func (a *API) subjectsOf(ctx context.Context, wedding, person string) (subjects, error) {
+	who, err := subjectOf(wedding, person)
+	engine, ok := a.cfg.Engine.(interface{ Weddings() *actors.Weddings })
+	if err != nil || person != "" || !ok {
+		return subjects{who}, err
+	}
+	ids, err := engine.Weddings().IDs(ctx, wedding)
+	all := make(subjects, len(ids))
+	for i := 0; i < len(ids) && err == nil; i++ {
+		all[i], err = event.Couple(ids[i])
+	}
+	return all, err
+}
+
+// search calls find for each subject. It passes an item that mentions several of them to found only for the first.
+func (all subjects) search(ctx context.Context, find func(context.Context, *event.DataSubject, func(kind string, data []byte)) error, found func(kind string, data []byte)) (err error) {
+	first := map[[2]string]*event.DataSubject{}
+	for _, who := range all {
+		err = errors.Join(err, find(ctx, who, func(kind string, data []byte) {
+			if item := [2]string{kind, string(data)}; first[item] == nil || first[item] == who {
+				first[item] = who
+				found(kind, data)
+			}
+		}))
+	}
+	return err
+}
 
 // named is a setting that mentions a couple or a person.
 type named struct {
@@ -19,10 +53,10 @@ type named struct {
 }
 
 // settingsOf returns the settings that mention the data subject.
-func (a *API) settingsOf(ctx context.Context, who *event.DataSubject) []named {
+func (a *API) settingsOf(ctx context.Context, who subjects) []named {
 	all := []named{}
 	add := func(kind, id string, setting any) {
-		if text, err := json.Marshal(setting); err == nil && who.InJSON(text) {
+		if text, err := json.Marshal(setting); err == nil && slices.ContainsFunc(who, func(one *event.DataSubject) bool { return one.InJSON(text) }) {
 			all = append(all, named{kind, id, text})
 		}
 	}
@@ -50,15 +84,21 @@ var _ guestFinder = (*access.Sessions)(nil)
 
 // searchPortal counts the subject's data in every store of the portal. It deletes the data if remove is true, and
 // otherwise passes it to found, which may be nil.
-func (a *API) searchPortal(ctx context.Context, who *event.DataSubject, remove bool, found func(kind string, data []byte)) (n inPortal, err error) {
+func (a *API) searchPortal(ctx context.Context, who subjects, remove bool, found func(kind string, data []byte)) (n inPortal, err error) {
 	search := func(kind string, total *int, find func(context.Context, *event.DataSubject, bool, func([]byte)) (int, error)) {
-		count, failed := find(ctx, who, remove, func(data []byte) {
-			if found != nil {
+		findOne := func(ctx context.Context, one *event.DataSubject, item func(string, []byte)) error {
+			count, err := find(ctx, one, remove, func(data []byte) {
+				*total-- // item counts it again, unless it was found under another ID
+				item(kind, data)
+			})
+			*total += count
+			return err
+		}
+		err = errors.Join(err, who.search(ctx, findOne, func(kind string, data []byte) {
+			if *total++; found != nil {
 				found(kind, data)
 			}
-		})
-		*total += count
-		err = errors.Join(err, failed)
+		}))
 	}
 	if guests, ok := a.cfg.Portal.Guests.(guestFinder); ok { // first, so that no session stores anything afterward
 		search("portal", &n.Portal, guests.FindGuests)
@@ -73,7 +113,7 @@ func (a *API) searchPortal(ctx context.Context, who *event.DataSubject, remove b
 }
 
 // finishPortalErasure removes what the portal stored while the events were being erased, and counts what remains.
-func (a *API) finishPortalErasure(ctx context.Context, who *event.DataSubject, before inPortal) (removed, left inPortal, err error) {
+func (a *API) finishPortalErasure(ctx context.Context, who subjects, before inPortal) (removed, left inPortal, err error) {
 	late, err := a.searchPortal(ctx, who, true, nil)
 	if err == nil && late != (inPortal{}) {
 		left, err = a.searchPortal(ctx, who, false, nil)

@@ -27,7 +27,7 @@ type exportPersonInput struct {
 type dataOf struct {
 	Of        string                       `json:"of" doc:"The wedding id, or the person's email address or phone number."`
 	At        time.Time                    `json:"at"`
-	Data      map[string][]json.RawMessage `json:"data" doc:"The data, by kind. From the log: events, deliveries (pending), deadLetters, clients, calendars, portal (sessions, links, calendar URLs, channels and unverified addresses), records. From ClickHouse: calls, outcomes, receipts, audit. Settings that mention the subject: integrations, mappings, keys."`
+	Data      map[string][]json.RawMessage `json:"data" doc:"The data, by kind. From the log: weddings, events, deliveries (pending), deadLetters, clients, calendars, portal (sessions, links, calendar URLs, channels and unverified addresses), records. From ClickHouse: calls, outcomes, receipts, audit. Settings that mention the subject: integrations, mappings, keys."`
 	Elsewhere []elsewhere                  `json:"elsewhere" doc:"Other places that may have data which this export does not include."`
 }
 
@@ -48,7 +48,7 @@ func (a *API) routeExport(h huma.API) {
 }
 
 func (a *API) export(ctx context.Context, wedding, person string) (_ *body[dataOf], err error) {
-	who, err := subjectOf(wedding, person)
+	who, err := a.subjectsOf(ctx, wedding, person)
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func (a *API) export(ctx context.Context, wedding, person string) (_ *body[dataO
 		return nil, err
 	}
 	if s != nil {
-		if err := s.DataOf(ctx, who, add); err != nil {
+		if err := who.search(ctx, s.DataOf, add); err != nil {
 			return nil, problem.New(problem.AnalyticsFailed, "the ClickHouse query failed; try again").Because(err)
 		}
 	}

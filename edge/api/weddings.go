@@ -5,8 +5,10 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -35,6 +37,7 @@ type erasePersonInput struct {
 // ofWedding counts the stored items about a wedding or a person.
 type ofWedding struct {
 	journal.Erased
+	Weddings  int    `json:"weddings,omitempty" doc:"The couple's wedding, what suppliers outside it have stated about it, and other weddings that mention the subject."`
 	Calendars int    `json:"calendars,omitempty" doc:"Matching weddings in the calendars that suppliers and couples subscribe to."`
 	Portal    int    `json:"portal,omitempty" doc:"Matching portal sessions, links, calendar URLs, lists of channels and addresses that await a code."`
 	Rows      uint64 `json:"rows" doc:"Matching rows in ClickHouse. They are anonymized, not deleted."`
@@ -61,7 +64,7 @@ func (a *API) routeWeddings(h huma.API) {
 		OperationID: "erase-wedding", Method: http.MethodPost, Path: "/api/weddings/{id}/erase", Tags: []string{"weddings"},
 		Security: needs(access.WeddingsErase), Metadata: map[string]any{timeoutKey: eraseTimeout},
 		Summary: "Erase a couple's personal data",
-		Description: "Overwrites and deletes all events that mention the couple, their pending deliveries, dead letters, stored profile state, calendar entries and portal access. Rows in ClickHouse are " +
+		Description: "Overwrites and deletes the wedding, all events that mention the couple by any of its ids, their pending deliveries, dead letters, stored profile state, calendar entries and portal access. Rows in ClickHouse are " +
 			"anonymized. Without ClickHouse, the records in the log are deleted too." + looksAgain,
 	}, func(ctx context.Context, in *eraseInput) (*body[erasedWedding], error) {
 		return a.erase(ctx, actors.Erase{Wedding: in.ID, Only: in.Body.DryRun})
@@ -70,14 +73,14 @@ func (a *API) routeWeddings(h huma.API) {
 		OperationID: "erase-person", Method: http.MethodPost, Path: "/api/people/erase", Tags: []string{"weddings"},
 		Security: needs(access.WeddingsErase), Metadata: map[string]any{timeoutKey: eraseTimeout},
 		Summary:     "Erase the data of one person, such as a supplier's contact",
-		Description: "Works like erasing a couple. It removes all events whose payload, channel or sender contains the address, with their deliveries. The address is also removed from vendor responses and audit records." + looksAgain,
+		Description: "Works like erasing a couple. It removes all events whose payload, channel or sender contains the address, with their deliveries. The address is also removed from weddings, vendor responses and audit records." + looksAgain,
 	}, func(ctx context.Context, in *erasePersonInput) (*body[erasedWedding], error) {
 		return a.erase(ctx, actors.Erase{Person: in.Body.Person, Only: in.Body.DryRun})
 	})
 }
 
 func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWedding], err error) {
-	who, err := subjectOf(what.Wedding, what.Person)
+	who, err := a.subjectsOf(ctx, what.Wedding, what.Person)
 	if err != nil {
 		return nil, err
 	}
@@ -98,34 +101,48 @@ func (a *API) erase(ctx context.Context, what actors.Erase) (_ *body[erasedWeddi
 	if err != nil {
 		return nil, err
 	}
+	finish := sync.OnceValue(func() error { return a.finishErasure(ctx, who, before, &out) })
+	what.Finish = func(context.Context) error { return finish() }
+	what.CountWeddings = func(removed, left int) { out.Removed.Weddings, out.Left.Weddings = removed, left }
 	if out.Removed.Erased, out.Left.Erased, err = a.cfg.Engine.Erase(ctx, what); err != nil {
 		return nil, err
 	}
-	if what.Only {
+	if err := finish(); err != nil { // another engine may not call Finish
+		return nil, err
+	}
+	out.Settings, out.Elsewhere = a.settingsOf(ctx, who), outOfReach(a.cfg.Now(), out.Analytics)
+	return &body[erasedWedding]{out}, nil
+}
+
+// finishErasure erases or counts the data in the portal and in ClickHouse, after the events are erased.
+func (a *API) finishErasure(ctx context.Context, who subjects, before inPortal, out *erasedWedding) (err error) {
+	if out.DryRun {
 		out.Left.setPortal(before)
 	} else {
 		removed, left, err := a.finishPortalErasure(ctx, who, before)
 		out.Removed.setPortal(removed)
 		out.Left.setPortal(left)
 		if err != nil {
-			return nil, err
+			return err
 		}
 	}
 	s := a.cfg.Analytics() // check again: ClickHouse may have started and received records since
-	out.Analytics = s != nil
-	out.Settings, out.Elsewhere = a.settingsOf(ctx, who), outOfReach(a.cfg.Now(), out.Analytics)
-	switch {
+	switch out.Analytics = s != nil; {
 	case s == nil:
-		return &body[erasedWedding]{out}, nil
-	case what.Only:
-		out.Left.Rows, err = s.Identified(ctx, who)
+	case out.DryRun && len(who) == 1:
+		out.Left.Rows, err = s.Identified(ctx, who[0])
+	case out.DryRun:
+		err = who.search(ctx, s.DataOf, func(string, []byte) { out.Left.Rows++ })
 	default:
-		out.Removed.Rows, out.Left.Rows, err = s.Erase(ctx, who)
+		for _, one := range who {
+			removed, left, failed := s.Erase(ctx, one)
+			out.Removed.Rows, out.Left.Rows, err = out.Removed.Rows+removed, out.Left.Rows+left, errors.Join(err, failed)
+		}
 	}
 	if err != nil {
-		return nil, problem.New(problem.AnalyticsFailed, "the data was erased from the log, but not from ClickHouse; run the erasure again").Because(err)
+		return problem.New(problem.AnalyticsFailed, "the data was erased from the log, but not from ClickHouse; run the erasure again").Because(err)
 	}
-	return &body[erasedWedding]{out}, nil
+	return nil
 }
 
 // subjectOf returns the data subject for a wedding id or a person's address.

@@ -152,6 +152,9 @@ type accepted struct {
 func (a *accepted) on(channel string) *event.Event {
 	ev := a.event
 	ev.Channel = channel
+	if ev.Source == "api" && (a.statesWedding || ev.WeddingID != "" || event.CoupleOf(channel) != "") {
+		ev.Author = map[string]string{} // the product itself, unless the sender speaks for an owner
+	}
 	if a.author == nil {
 		return &ev
 	}
@@ -160,7 +163,9 @@ func (a *accepted) on(channel string) *event.Event {
 		named.Payload = nil // saves decoding it
 	}
 	if ids := named.WeddingIDs(nil); len(ids) > 0 {
-		ev.Author = a.author.Author(channel, ids)
+		if author := a.author.Author(channel, ids); author != nil {
+			ev.Author = author
+		}
 	}
 	return &ev
 }

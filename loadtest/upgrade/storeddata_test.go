@@ -46,6 +46,7 @@ func testStoredData(t *testing.T, r *release, clickhouse string, end func(contex
 	s.begin(r.program, "--clickhouse", clickhouse)
 	s.ready(ctx)
 	s.store(ctx)
+	s.storeWeddings(ctx)
 	before, held := s.shown(ctx), s.health(ctx, couple, func(event.Health) bool { return true })
 	end(ctx, s)
 	s.sims.AnySystem.Faults().Clear()
@@ -59,6 +60,7 @@ func testStoredData(t *testing.T, r *release, clickhouse string, end func(contex
 		}
 	}
 	s.health(ctx, couple, func(h event.Health) bool { return h.Held == held.Held && h.HeldUntil.Equal(held.HeldUntil) })
+	s.checkWeddings(ctx)
 	s.checkAnswers(ctx)
 	s.checkSecrets(ctx)
 	s.checkWaiting(ctx)

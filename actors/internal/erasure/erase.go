@@ -9,14 +9,16 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // Service erases data on request.
 type Service struct {
 	*deps.Common
-	Erased *List
-	Notify func(ctx context.Context, wedding string) error // reports a completed erasure; wedding is empty for a person
+	Erased   *List
+	Weddings *weddings.Service
+	Notify   func(ctx context.Context, wedding string) error // reports a completed erasure; wedding is empty for a person
 }
 
 // erasure is an erased couple or person. Their events from before the erasure are not delivered, even if an actor
@@ -35,43 +37,77 @@ const erasePasses = 5
 
 // Erase has the same fields as actors.Erase, which documents them.
 type Erase struct {
-	Wedding string
-	Person  string
-	Records bool
-	Only    bool
-	Found   func(kind string, data []byte)
+	Wedding       string
+	Person        string
+	Records       bool
+	Only          bool
+	Found         func(kind string, data []byte)
+	Finish        func(context.Context) error
+	CountWeddings func(removed, left int)
 }
 
 // Erase removes the selected data, in passes until none is left, and returns the counts of removed and remaining items.
+// The weddings' records go last, because they link a couple's IDs.
 func (s *Service) Erase(ctx context.Context, what Erase) (removed, left journal.Erased, err error) {
-	request := eraseRequest{Wedding: what.Wedding, Person: what.Person, Before: s.Now()}
-	if what.Person != "" {
-		request.Wedding = "a person" // never a valid ID; nodes of the first release would match "" to all events without a wedding
-	}
-	e, err := s.erasureOf(request)
+	all, err := s.prepare(ctx, what)
 	if err != nil {
 		return removed, left, err
+	}
+	if what.Only {
+		selection := all.selection(what.Records)
+		selection.Found = what.Found
+		left, err = s.Journal.Erase(ctx, selection, true)
+	} else {
+		removed, left, err = s.eraseLog(ctx, all, what)
+	}
+	if err == nil && what.Finish != nil {
+		err = what.Finish(ctx)
+	}
+	if err == nil {
+		err = s.eraseWeddings(ctx, all, what)
+	}
+	return removed, left, err
+}
+
+// erasures holds one erasure for a person, or one for each ID of a couple.
+type erasures []erasure
+
+// prepare finds the subject's IDs and events.
+func (s *Service) prepare(ctx context.Context, what Erase) (all erasures, err error) {
+	ids := []string{"a person"} // never a valid ID; nodes of the first release would match "" to all events without a wedding
+	if what.Person == "" {
+		if ids, err = s.Weddings.IDs(ctx, what.Wedding); err != nil {
+			return nil, err
+		}
+	}
+	before := s.Now()
+	for _, id := range ids {
+		e, err := s.erasureOf(eraseRequest{Wedding: id, Person: what.Person, Before: before})
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, e)
 	}
 	err = s.Journal.EachEvent(ctx, func(ev *event.Event) {
-		if !ev.AcceptedAt.After(e.Before) && e.concerns(ev) {
-			e.Events = append(e.Events, ev.Seq)
-			e.seqs[ev.Seq], e.ids[eventKey(ev.Channel, ev.ID)] = true, true
+		for i := range all {
+			if e := &all[i]; !ev.AcceptedAt.After(e.Before) && e.concerns(ev) {
+				e.Events = append(e.Events, ev.Seq)
+				e.seqs[ev.Seq], e.ids[eventKey(ev.Channel, ev.ID)] = true, true
+			}
 		}
 	})
-	if err != nil {
-		return removed, left, err
-	}
-	selection := e.selection(what.Records)
-	if selection.Found = what.Found; what.Only {
-		left, err = s.Journal.Erase(ctx, selection, true)
-		return removed, left, err
-	}
-	s.Erased.add(e)
-	if err := s.announce(ctx, e); err != nil {
-		return removed, left, err
+	return all, err
+}
+
+func (s *Service) eraseLog(ctx context.Context, all erasures, what Erase) (removed, left journal.Erased, err error) {
+	for _, e := range all {
+		s.Erased.add(e)
+		if err := s.announce(ctx, e); err != nil {
+			return removed, left, err
+		}
 	}
 	for range erasePasses {
-		gone, err := s.Journal.Erase(ctx, e.selection(what.Records), false)
+		gone, err := s.Journal.Erase(ctx, all.selection(what.Records), false)
 		removed.Add(gone)
 		if err != nil {
 			return removed, left, err
@@ -80,8 +116,36 @@ func (s *Service) Erase(ctx context.Context, what Erase) (removed, left journal.
 			return removed, left, s.Notify(ctx, what.Wedding)
 		}
 	}
-	left, err = s.Journal.Erase(ctx, e.selection(what.Records), true)
+	left, err = s.Journal.Erase(ctx, all.selection(what.Records), true)
 	return removed, left, err
+}
+
+// eraseWeddings erases and scrubs the records. It searches again afterwards, because a write may have been under way.
+func (s *Service) eraseWeddings(ctx context.Context, all erasures, what Erase) error {
+	var subjects []*event.DataSubject
+	for _, e := range all {
+		subjects = append(subjects, e.who)
+	}
+	found, err := s.Weddings.Search(ctx, subjects)
+	removed := 0
+	for pass := 0; err == nil && !what.Only && pass < erasePasses && (pass == 0 || len(found.Items) > 0); pass++ {
+		if err = s.Weddings.Erase(ctx, found); err == nil {
+			removed += len(found.Items)
+			found, err = s.Weddings.Search(ctx, subjects)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	for _, item := range found.Items {
+		if what.Only && what.Found != nil {
+			what.Found("weddings", item)
+		}
+	}
+	if what.CountWeddings != nil {
+		what.CountWeddings(removed, len(found.Items))
+	}
+	return nil
 }
 
 func (s *Service) erasureOf(r eraseRequest) (erasure, error) {
@@ -102,24 +166,28 @@ func (s *Service) erasureOf(r eraseRequest) (erasure, error) {
 func eventKey(channel, id string) string { return channel + "\x00" + id }
 
 // selection returns the filters for one pass over the log.
-func (e erasure) selection(records bool) journal.Selection {
+func (all erasures) selection(records bool) journal.Selection {
 	s := journal.Selection{
 		Event: func(ev *event.Event) bool {
-			return !ev.AcceptedAt.After(e.Before) && (e.seqs[ev.Seq] || e.concerns(ev))
+			return slices.ContainsFunc(all, func(e erasure) bool { return !ev.AcceptedAt.After(e.Before) && (e.seqs[ev.Seq] || e.concerns(ev)) })
 		},
-		Delivery: e.matchesDelivery,
-		Client: func(id string, at time.Time) bool {
-			return e.matchesDelivery(&event.Delivery{WeddingID: id, Channel: event.ProfileChannel(id), AcceptedAt: at})
+		Delivery: func(d *event.Delivery) bool {
+			return slices.ContainsFunc(all, func(e erasure) bool { return e.matchesDelivery(d) })
 		},
+	}
+	s.Client = func(id string, at time.Time) bool {
+		return s.Delivery(&event.Delivery{WeddingID: id, Channel: event.ProfileChannel(id), AcceptedAt: at})
 	}
 	if records {
 		theirs := map[string]bool{} // IDs of the subject's deliveries, for matching the receipts that follow them
 		s.Record = func(r *event.Record) bool {
-			if d := r.Delivery; d != nil && e.matchesRecord(d) {
-				theirs[d.ID] = true
-				return true
-			}
-			return r.Receipt != nil && (theirs[r.Receipt.DeliveryID] || e.who.In(r.Receipt.Detail)) || r.Audit != nil && e.who.InAudit(r.Audit)
+			return slices.ContainsFunc(all, func(e erasure) bool {
+				if d := r.Delivery; d != nil && e.matchesRecord(d) {
+					theirs[d.ID] = true
+					return true
+				}
+				return r.Receipt != nil && (theirs[r.Receipt.DeliveryID] || e.who.In(r.Receipt.Detail)) || r.Audit != nil && e.who.InAudit(r.Audit)
+			})
 		}
 	}
 	return s

@@ -2,9 +2,11 @@ package weddings
 
 import (
 	"context"
+	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/progress"
 )
 
 // Apply adds an event to its wedding, and registers the event's deliveries.
@@ -12,6 +14,8 @@ type Apply struct {
 	Statement *wedding.Statement `json:"statement"`
 	Dues      []Due              `json:"dues,omitempty"`
 	Resend    *Resend            `json:"resend,omitempty"` // if set, the event is being sent again and changes no fact
+	// Replay is set if the event comes from the backlog. A Due without an outcome is then still pending.
+	Replay progress.Cause `json:"replay,omitempty"`
 	// Redirected is set once a Keeper has redirected the command, so that it is not sent back.
 	Redirected bool `json:"redirected,omitempty"`
 }
@@ -48,6 +52,9 @@ const maxPrivateWeddings = 1000
 
 func (k *Keeper) apply(ctx context.Context, a *Apply) (Result, error) {
 	s := a.Statement
+	if slices.ContainsFunc(s.IDs, func(id string) bool { return k.erased(s.Stamp, id, "") }) {
+		return Result{NotFound: true}, nil
+	}
 	if to, err := k.locate(ctx, a); to != "" || err != nil {
 		return Result{Redirect: to}, err
 	}
@@ -70,7 +77,12 @@ func (k *Keeper) apply(ctx context.Context, a *Apply) (Result, error) {
 	content := s.Content(k.id)
 	for _, due := range a.Dues {
 		found := DueResult{Admitted: k.w.Admits(due.Viewer), Withdrawn: k.w.Withdrawn(due.Viewer)}
-		if len(s.Facts) > 0 {
+		due.To = slices.DeleteFunc(slices.Clone(due.To), func(to wedding.Address) bool { return k.erased(s.Stamp, "", to.To) })
+		switch {
+		case len(s.Facts) == 0:
+		case a.Replay != "":
+			result.Corrections = append(result.Corrections, k.replay(a, due, content)...)
+		default:
 			k.register(a, due, content, &found)
 			found.Token = k.token(due)
 		}

@@ -64,7 +64,7 @@ func (k *Keeper) importEntry(ctx context.Context, e *wedding.CalendarEntry) (Res
 		if err := k.verify(ctx); err != nil || !k.w.OnlyImported() {
 			return Result{}, err
 		}
-		return Result{}, k.delete(ctx, &Delete{Erase: true})
+		return k.delete(ctx, &Delete{Erase: true})
 	}
 	private := k.id != wedding.PublicID(k.id)
 	own := private || k.w.Admits(e.Owner)

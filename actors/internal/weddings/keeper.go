@@ -112,7 +112,12 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 	case cmd.Report != nil:
 		return k.report(ctx, cmd.Report)
 	case cmd.Delete != nil:
-		return Result{}, k.delete(ctx, cmd.Delete)
+		return k.delete(ctx, cmd.Delete)
+	case cmd.Scrub != nil:
+		return Result{}, k.scrub(ctx, cmd.Scrub)
+	case cmd.Prune:
+		k.w.Recipients, k.mustSave = slices.DeleteFunc(k.w.Recipients, k.orphaned), true
+		return Result{}, nil
 	case cmd.Wake != nil:
 		return k.wake(cmd.Wake)
 	}
@@ -196,19 +201,23 @@ func (k *Keeper) save(ctx context.Context) error {
 
 // Delete removes a wedding's record and its aliases.
 type Delete struct {
-	Erase bool `json:"erase,omitempty"` // also remove the data from the disk
+	Erase     bool `json:"erase,omitempty"`     // also remove the data from the disk
+	IfExpired bool `json:"ifExpired,omitempty"` // keep a record that has not expired
 }
 
-func (k *Keeper) delete(ctx context.Context, d *Delete) error {
+func (k *Keeper) delete(ctx context.Context, d *Delete) (Result, error) {
+	if err := k.verify(ctx); err != nil || d.IfExpired && !k.expired(k.w) {
+		return Result{Changed: true}, err
+	}
 	remove := k.Journal.Weddings().Delete
 	if d.Erase {
 		remove = k.Journal.Weddings().Erase
 	}
 	for _, id := range append(slices.Clone(k.w.Aliases), k.id) {
 		if err := remove(ctx, id); err != nil {
-			return err
+			return Result{}, err
 		}
 	}
 	k.w, k.revision, k.stored, k.entry = &wedding.Wedding{ID: k.id}, 0, nil, nil
-	return nil
+	return Result{}, nil
 }

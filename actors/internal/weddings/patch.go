@@ -67,6 +67,9 @@ func (k *Keeper) copies(p *Patch) (events []*event.Event) {
 		for _, channel := range p.Channels {
 			own := *ev
 			own.Channel, own.OccurredAt, own.AcceptedAt = channel, at, at
+			if own.Author == nil {
+				own.Author = map[string]string{} // the product itself
+			}
 			events = append(events, &own)
 		}
 		at = at.Add(time.Microsecond)

@@ -8,9 +8,15 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/progress"
 )
 
 func (k *Keeper) report(ctx context.Context, m *wedding.Report) (Result, error) {
+	if c := m.Content; len(c.Facts) > 0 {
+		own := *m
+		own.To = slices.DeleteFunc(slices.Clone(m.To), func(to wedding.Address) bool { return k.erased(c.Facts[0].Stamp, c.Wedding, to.To) })
+		m = &own
+	}
 	effect := k.w.Report(m, k.Now())
 	k.dirty, k.mustSave = true, k.mustSave || effect.Store
 	for _, to := range m.To {
@@ -27,7 +33,8 @@ func (k *Keeper) report(ctx context.Context, m *wedding.Report) (Result, error) 
 }
 
 // Begin reports that an attempt is about to start. It returns true instead if the delivery is superseded, and must be
-// skipped. Like the other reports, it fails only if a correction cannot be enqueued, and must then be repeated.
+// skipped. Like the other reports, it fails only if it cannot store a correction or change the backlog, and must then
+// be repeated.
 func (s *Service) Begin(ctx context.Context, d *event.Delivery) (superseded bool, err error) {
 	return s.report(ctx, d, wedding.Report{Step: wedding.StepBegin, To: s.addresses(d)})
 }
@@ -57,6 +64,11 @@ func (s *Service) report(ctx context.Context, d *event.Delivery, m wedding.Repor
 		own.Content = c
 		result, err := s.try(ctx, c.Wedding, &Command{Report: &own})
 		if err != nil {
+			if ctx.Err() == nil && (m.Step == wedding.StepDelivered || m.Step == wedding.StepFailed) {
+				if err := s.missed(ctx, progress.Missed, c.Events...); err != nil {
+					return false, err
+				}
+			}
 			continue // the delivery goes on
 		}
 		superseded = result.Superseded

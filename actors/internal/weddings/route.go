@@ -37,8 +37,13 @@ func (s *Service) Statement(ev *event.Event) *wedding.Statement {
 		ev.Author == nil && strings.HasPrefix(ev.Source, "client:"),
 		ev.Author == nil && vars != nil && ev.Wedding(nil) == "":
 		st.Author = channelAuthor(ev, owner, vars)
-	case ev.Author != nil && ev.Source == "api":
-		st.Source += ":" + st.Author.String()
+	case ev.Source == "api":
+		if ev.Author == nil && ev.Seq > 0 {
+			st.Author = s.earlierAuthor(ev)
+		}
+		if len(st.Author) > 0 {
+			st.Source += ":" + st.Author.String()
+		}
 	}
 	if len(st.Author) == 0 {
 		st.Author = nil
@@ -48,6 +53,21 @@ func (s *Service) Statement(ev *event.Event) *wedding.Statement {
 	}
 	st.Read(ev, s.FactOwners)
 	return st
+}
+
+// earlierAuthor returns the author of an event that an earlier release has accepted from an unknown API key. If an
+// owner's key could have published it, it counts as that owner's. If there are several, it changes no wedding.
+func (s *Service) earlierAuthor(ev *event.Event) wedding.Owner {
+	if s.Publishers == nil {
+		return nil
+	}
+	switch owners := s.Publishers(ev.Channel, ev.AcceptedAt); len(owners) {
+	case 0:
+		return nil
+	case 1:
+		return owners[0]
+	}
+	return wedding.Owner{event.AuthorChannel: ev.Channel}
 }
 
 // channelAuthor returns the author of an event whose sender is known only to have access to its channel.
@@ -80,9 +100,12 @@ func isPersonal(c event.Category) bool { return kindOf(c) != wedding.KindSystem 
 
 // Route adds an event to its wedding and completes its deliveries. They get their contents, messages to people get the
 // wedding's current facts, and a change shortly before the wedding is not held. If the wedding is unavailable, the
-// deliveries stay as they are. After an error, Route must be repeated.
+// deliveries are sent as they are and the event joins the backlog. After an error, Route must be repeated.
 func (s *Service) Route(ctx context.Context, ev *event.Event, st *wedding.Statement, routed []Routed) error {
 	result, err := s.track(ctx, ev, &Apply{Statement: st}, routed)
+	if err != nil && ctx.Err() == nil {
+		return s.postpone(ctx, st, routed)
+	}
 	if err != nil {
 		return ctx.Err()
 	}

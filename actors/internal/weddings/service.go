@@ -2,7 +2,7 @@
 //
 // A [Keeper] holds one wedding's record for its actor. [Service] sends it commands for the other actors, and [Client]
 // does so for the API. Every write is a compare-and-swap, so if no node owns a wedding's shard, any node can run a
-// Keeper itself. The package's only goroutine is the one that runs [Index.Follow].
+// Keeper itself. The package's only goroutines are those that run [Index.Follow] and [Service.Maintain].
 package weddings
 
 import (
@@ -11,6 +11,8 @@ import (
 	"fmt"
 	"sync/atomic"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/deps"
@@ -35,6 +37,14 @@ type Service struct {
 	Ask func(ctx context.Context, id string, cmd *Command) (Result, error)
 	// Correct enqueues corrections. cause identifies what made them necessary, and channel is where that happened.
 	Correct func(ctx context.Context, cause, channel string, all []wedding.Correction) error
+	// Erased reports whether a delivery belongs to a couple or a person who was erased after its event was accepted.
+	Erased func(*event.Delivery) bool
+	// Leads reports whether this node maintains the weddings; see [Service.Maintain].
+	Leads func() bool
+	// Publishers is documented in actors.Config. It may be nil.
+	Publishers func(channel string, at time.Time) []map[string]string
+	Unapplied  prometheus.Counter // events added to the backlog
+	Backlog    prometheus.Gauge   // positions in the backlog
 
 	bypassUntil atomic.Int64 // until then, in Unix nanoseconds, deliveries do not wait for weddings
 }
@@ -52,6 +62,8 @@ type Command struct {
 	AskAgain          string               `json:"askAgain,omitempty"`
 	Wake              *Wake                `json:"wake,omitempty"`
 	Delete            *Delete              `json:"delete,omitempty"`
+	Scrub             *Scrub               `json:"scrub,omitempty"`
+	Prune             bool                 `json:"prune,omitempty"` // removes the recipients of deleted integrations
 }
 
 // Result is the response to a Command.
@@ -167,7 +179,7 @@ func (s *Service) read(ctx context.Context, id string) (*wedding.Wedding, journa
 	}
 	w := new(wedding.Wedding)
 	if err := event.Decode(stored.Data, w); err != nil {
-		return nil, stored, fmt.Errorf("decode wedding %.80q: %w", id, err)
+		return nil, stored, &undecodableError{id, err}
 	}
 	return w, stored, nil
 }

@@ -27,6 +27,7 @@ type Config struct {
 	ClickHouse ClickHouseConfig `koanf:"clickhouse"`
 	Delivery   DeliveryConfig   `koanf:"delivery"`
 	Owners     OwnersConfig     `koanf:"owners"`
+	Weddings   WeddingsConfig   `koanf:"weddings"`
 	Alerts     AlertsConfig     `koanf:"alerts"`
 	Secrets    SecretsConfig    `koanf:"secrets"`
 	Logging    LoggingConfig    `koanf:"logging"`

@@ -66,6 +66,7 @@ func (c Config) Validate() []*ValueError {
 	c.ClickHouse.validate(v)
 	c.Delivery.validate(v)
 	c.Owners.validate(v)
+	c.Weddings.validate(v)
 	c.Alerts.validate(v)
 	c.Secrets.validate(v)
 	c.Tracing.validate(v)

@@ -141,8 +141,8 @@ func (n *Node) start(ctx context.Context) error {
 		return ctx
 	})
 	for _, open := range []func(context.Context) error{
-		n.openSelf, n.openTracing, n.openCluster, n.awaitCores, n.openJournal, n.openKeys, n.openRegistry, n.openRecording, n.openActors, n.openIngress,
-		n.openAlerts, n.openAPI, n.openAdmin, n.openPortal, n.openClients, n.openServer,
+		n.openSelf, n.openTracing, n.openCluster, n.awaitCores, n.openJournal, n.openKeys, n.openRegistry, n.openRecording, n.openAPIKeys,
+		n.openActors, n.openIngress, n.openAlerts, n.openAPI, n.openAdmin, n.openPortal, n.openClients, n.openServer,
 	} {
 		if err := open(ctx); err != nil {
 			n.closeParts()

@@ -155,7 +155,7 @@ func (n *Node) openIngress(ctx context.Context) error {
 	return nil
 }
 
-func (n *Node) openAPI(ctx context.Context) error {
+func (n *Node) openAPIKeys(ctx context.Context) error {
 	admin, err := access.NewConfigured("admin", n.keys.api)
 	if err != nil {
 		return fmt.Errorf("api.key: %w", err)
@@ -171,6 +171,10 @@ func (n *Node) openAPI(ctx context.Context) error {
 		return err
 	}
 	n.onClose(func(context.Context) { n.apiKeys.Close() })
+	return nil
+}
+
+func (n *Node) openAPI(ctx context.Context) error {
 	answers, err := n.Journal.KV(ctx, "answers")
 	if err != nil {
 		return err
@@ -252,6 +256,8 @@ func (n *Node) openActors(context.Context) error {
 		Breaker: delivery.BreakerConfig{Threshold: d.BreakerFailures, OpenFor: d.BreakerWait, MaxOpenFor: d.BreakerMaxWait},
 		Retry:   delivery.RetryPolicy{Waits: d.RetryWaits},
 		Owners:  event.OwnerLimits(n.cfg.Owners),
+
+		FactOwners: n.cfg.Weddings.FactOwners.byFact(), Publishers: n.apiKeys.Publishers,
 	}
 	if n.peers != nil {
 		config.Peers = n.peers

@@ -22,7 +22,10 @@ func (n *Node) openGuests(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{Bucket: config, Codes: answers, Weddings: n.System.Weddings(), Owners: n.Registry, Logger: n.part("calendars")})
+	n.calendars, err = portal.OpenCalendars(portal.CalendarConfig{
+		Bucket: config, Codes: answers, Weddings: n.System.Weddings(), AwaitReplay: n.System.Weddings().AwaitReplay,
+		Owners: n.Registry, Logger: n.part("calendars"),
+	})
 	if err != nil {
 		return err
 	}

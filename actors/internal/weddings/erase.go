@@ -1,0 +1,198 @@
+package weddings
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// Scrub removes the mentions of a person, or of another couple, from a wedding's record.
+type Scrub struct {
+	Wedding string `json:"wedding,omitempty"`
+	Person  string `json:"person,omitempty"`
+}
+
+func (k *Keeper) scrub(ctx context.Context, s *Scrub) error {
+	who, err := event.Couple(s.Wedding)
+	if s.Person != "" {
+		who, err = event.Person(s.Person)
+	}
+	if err != nil {
+		return err
+	}
+	k.w.Scrub(who, k.Now())
+	k.mustSave = true
+	return k.verify(ctx)
+}
+
+// erased reports whether the event with a stamp, or its delivery to an address, has been erased. A command that was
+// under way during the erasure must not store it again.
+func (k *Keeper) erased(stamp event.Stamp, id, to string) bool {
+	return k.Erased(&event.Delivery{EventSeq: stamp.Seq, AcceptedAt: time.UnixMicro(stamp.Accepted), WeddingID: wedding.PublicID(id), Recipient: to})
+}
+
+// IDs returns id, followed by the other IDs of its wedding. It reads all records, so that it also finds the IDs of a
+// wedding whose linking or erasure was interrupted.
+func (c *Client) IDs(ctx context.Context, id string) ([]string, error) { return c.s.IDs(ctx, id) }
+
+// IDs implements [Client.IDs].
+func (s *Service) IDs(ctx context.Context, id string) ([]string, error) {
+	var links [][]string
+	err := s.Journal.Weddings().Each(ctx, func(own string, data []byte) error {
+		var w struct {
+			Aliases []string `json:"aliases"`
+			AliasOf string   `json:"aliasOf"`
+		}
+		switch {
+		case !bytes.Contains(data, []byte(`"alias`)) || event.Decode(data, &w) != nil || own != wedding.PublicID(own):
+		case w.AliasOf != "":
+			links = append(links, []string{own, w.AliasOf})
+		default:
+			links = append(links, append(w.Aliases, own))
+		}
+		return nil
+	})
+	ids := []string{id}
+	for i := 0; i < len(ids); i++ { //nolint:intrange // the loop appends
+		for _, link := range links {
+			if slices.Contains(link, ids[i]) {
+				ids = append(ids, slices.DeleteFunc(slices.Clone(link), func(other string) bool { return slices.Contains(ids, other) })...)
+			}
+		}
+	}
+	return ids, err
+}
+
+// exported is a wedding in the export of a couple's data.
+type exported struct {
+	*wedding.View
+	StatedBy     wedding.Owner              `json:"statedBy,omitempty"` // set for a private record
+	History      []exportedChange           `json:"history,omitempty"`
+	Channels     []string                   `json:"channels,omitempty"`
+	Participants []*wedding.Participant     `json:"participants,omitempty"`
+	Recipients   []*wedding.Recipient       `json:"recipients,omitempty"`
+	People       map[string]*wedding.Person `json:"people,omitempty"` // their answers
+}
+
+type exportedChange struct {
+	event.FactChange
+	Source string    `json:"source"`
+	At     time.Time `json:"at"`
+}
+
+func export(w *wedding.Wedding) *exported {
+	e := &exported{View: w.View(nil), StatedBy: w.Private, Channels: w.Channels, Participants: w.Participants, Recipients: w.Recipients, People: w.People}
+	for _, c := range w.History {
+		e.History = append(e.History, exportedChange{c.FactChange, c.Source, c.Stamp.Time()})
+	}
+	return e
+}
+
+// Holdings are the records that have data about a couple or a person.
+type Holdings struct {
+	// Items holds the data as JSON, with one item for each record that is more than an alias.
+	Items [][]byte
+
+	subjects []*event.DataSubject
+	theirs   []string // the records to erase; aliases come first, so that a wedding names them until it is gone
+	intact   []string // those of theirs that an actor may have in memory
+	others   []string // the records to scrub
+}
+
+// Search finds the data about a person, or about a couple with one subject for each of its IDs.
+func (s *Service) Search(ctx context.Context, subjects []*event.DataSubject) (*Holdings, error) {
+	h, seen := &Holdings{subjects: subjects}, map[string]bool{}
+	err := s.Journal.Weddings().Each(ctx, func(id string, data []byte) error {
+		candidate := func(who *event.DataSubject) bool {
+			return who.Person != "" || bytes.Contains(data, []byte(who.Name)) || bytes.ContainsRune(data, '\\') || wedding.PublicID(id) == who.Wedding
+		}
+		if seen[id] || !slices.ContainsFunc(subjects, candidate) {
+			return nil
+		}
+		item := h.add(id, data, s.Now())
+		if item == nil {
+			return nil
+		}
+		text, err := event.Encode(item)
+		seen[id], h.Items = true, append(h.Items, text)
+		return err
+	})
+	return h, err
+}
+
+// add notes what to do with a record, and returns its item for an export, or nil.
+func (h *Holdings) add(id string, data []byte, now time.Time) any {
+	w := new(wedding.Wedding)
+	damaged := event.Decode(data, w) != nil
+	about := slices.ContainsFunc(h.subjects, func(who *event.DataSubject) bool { return who.Wedding != "" && who.Wedding == wedding.PublicID(id) })
+	named := slices.ContainsFunc(h.subjects, func(who *event.DataSubject) bool {
+		return who.Person != "" && who.In(id) || w.Private.Mentions(who) || damaged && who.In(string(data))
+	})
+	switch {
+	case (about || named) && (damaged || w.AliasOf != ""):
+		h.theirs = slices.Insert(h.theirs, 0, id)
+		return nil
+	case about || named:
+		h.theirs, h.intact = append(h.theirs, id), append(h.intact, id)
+		if about || w.Private != nil {
+			return export(w)
+		}
+		return map[string]string{"wedding": id}
+	case damaged || w.AliasOf != "":
+		return nil
+	}
+	var mentions []wedding.Mention
+	for _, who := range h.subjects {
+		mentions = append(mentions, w.Scrub(who, now)...)
+	}
+	if len(mentions) == 0 {
+		return nil
+	}
+	h.others = append(h.others, id)
+	return map[string]any{"mentions": mentions}
+}
+
+// Erase erases the subject's records and scrubs the others. Every node must already know of the erasure.
+func (s *Service) Erase(ctx context.Context, h *Holdings) error {
+	for _, id := range h.others {
+		for _, who := range h.subjects {
+			if _, err := s.do(ctx, id, &Command{Scrub: &Scrub{Wedding: who.Wedding, Person: who.Person}}); err != nil {
+				return err
+			}
+		}
+	}
+	// A private record does not lead to the other IDs, so it goes before the record that does.
+	var last []string
+	for _, id := range h.theirs {
+		if id == wedding.PublicID(id) && slices.Contains(h.intact, id) {
+			last = append(last, id)
+		} else if err := s.eraseRecord(ctx, h, id); err != nil {
+			return err
+		}
+	}
+	for _, id := range last {
+		if err := s.eraseRecord(ctx, h, id); err != nil {
+			return err
+		}
+	}
+	for _, who := range h.subjects { // an index entry can exist without its record
+		if e := s.Index.Lookup(who.Wedding); e != nil && len(last) == 0 {
+			if err := s.Journal.Weddings().Erase(ctx, e.ID); err != nil {
+				return err
+			}
+		}
+	}
+	return s.Journal.Weddings().Scrub(ctx)
+}
+
+func (s *Service) eraseRecord(ctx context.Context, h *Holdings, id string) error {
+	if !slices.Contains(h.intact, id) {
+		return s.Journal.Weddings().Erase(ctx, id)
+	}
+	_, err := s.do(ctx, id, &Command{Delete: &Delete{Erase: true}})
+	return err
+}

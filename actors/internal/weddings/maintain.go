@@ -1,0 +1,95 @@
+package weddings
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/cluster/progress"
+)
+
+const (
+	pollEvery = time.Second
+	// A backlog that does not shrink is tried again after a pause that doubles up to longestPause. The pause is at least
+	// restFactor times as long as the last pass.
+	longestPause = time.Minute
+	restFactor   = 10
+
+	firstSweep = 10 * time.Minute // after the node starts
+	sweepEvery = 6 * time.Hour
+)
+
+// Maintain applies the backlog and removes expired weddings whenever this node leads, until ctx is done. It is safe
+// for two nodes to do so while the lead changes.
+func (s *Service) Maintain(ctx context.Context) {
+	sweepAt := s.Now().Add(firstSweep)
+	var retry retryState
+	for rest(ctx, pollEvery) {
+		if !s.Leads() {
+			s.Backlog.Set(0)
+			continue
+		}
+		s.applyBacklog(ctx, &retry)
+		if s.Now().Before(sweepAt) {
+			continue
+		}
+		sweepAt = s.Now().Add(sweepEvery)
+		if err := s.sweep(ctx); err != nil && ctx.Err() == nil {
+			sweepAt = s.Now().Add(firstSweep)
+			s.Log.Warn().Err(err).Msg("cannot remove expired weddings; retrying later")
+		}
+	}
+}
+
+// AwaitReplay returns once the weddings have the retained events of earlier releases, or ctx is done.
+func (c *Client) AwaitReplay(ctx context.Context) {
+	for {
+		if done, _ := c.s.Journal.Weddings().Upgraded(ctx); done || !rest(ctx, pollEvery) { // the next poll retries
+			return
+		}
+	}
+}
+
+// retryState spaces out the passes over a backlog.
+type retryState struct {
+	left     progress.Backlog // by the last pass
+	pause    time.Duration
+	earliest time.Time // of the next pass
+	latest   time.Time // of the next pass, if the backlog is unchanged
+}
+
+func (s *Service) applyBacklog(ctx context.Context, r *retryState) {
+	backlog, err := s.Journal.Weddings().Backlog(ctx)
+	if err != nil {
+		return // routing reports an unavailable log
+	}
+	s.Backlog.Set(float64(backlog.Size()))
+	began := time.Now()
+	if len(backlog) == 0 || began.Before(r.earliest) || began.Before(r.latest) && slices.Equal(backlog, r.left) {
+		return
+	}
+	applied, err := s.catchUp(ctx, backlog)
+	if ctx.Err() != nil {
+		return
+	}
+	r.left, _ = s.Journal.Weddings().Backlog(ctx) // after an error, the next poll finds a change
+	if r.pause = min(max(2*r.pause, pollEvery), longestPause); !slices.Equal(backlog, r.left) {
+		r.pause = 0
+	}
+	r.earliest, r.latest = time.Now().Add(min(restFactor*time.Since(began), longestPause)), time.Now().Add(r.pause)
+	switch {
+	case err != nil:
+		s.Log.Warn().Err(err).Int("applied", applied).Uint64("left", r.left.Size()).Msg("cannot update weddings from the log; retrying")
+	case applied > 0:
+		s.Log.Info().Int("applied", applied).Uint64("left", r.left.Size()).Msg("updated weddings from the log")
+	}
+}
+
+// rest waits for a while, and reports whether ctx is still active.
+func rest(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}

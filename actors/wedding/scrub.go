@@ -1,0 +1,152 @@
+package wedding
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// Mention is a part of a wedding's record that names a person or another couple.
+type Mention struct {
+	Wedding string `json:"wedding"`
+	As      string `json:"as"` // such as "recipient" or "schedule"
+	Value   string `json:"value"`
+}
+
+// Scrub removes everything that mentions a data subject, and returns it. A fact whose value is removed becomes unknown,
+// so that no older value takes its place.
+func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
+	s := scrubber{who: who, wedding: PublicID(w.ID)}
+	before := w.values()
+	maps.DeleteFunc(w.Facts, func(name string, _ *Fact) bool { return s.finds("booking", name) })
+	for _, name := range slices.Sorted(maps.Keys(w.Facts)) {
+		f := w.Facts[name]
+		for i := range f.Claims {
+			s.claim(name, &f.Claims[i])
+		}
+		if f.Dissent != nil && s.claim(name, f.Dissent) {
+			f.Dissent = nil
+		}
+	}
+	for name, c := range w.Problems {
+		if s.claim(name, &c) {
+			delete(w.Problems, name)
+		} else {
+			w.Problems[name] = c
+		}
+	}
+	w.noteChanges(before, now)
+	w.History = slices.DeleteFunc(w.History, func(c Change) bool {
+		return s.finds("booking", c.Fact) || s.finds(c.Fact, c.Value) || s.finds(c.Fact, c.Previous)
+	})
+	for i := range w.History {
+		s.source(&w.History[i].Source)
+	}
+	w.Channels = s.list("channel", w.Channels)
+	w.Recipients = slices.DeleteFunc(w.Recipients, s.recipient)
+	w.Participants = slices.DeleteFunc(w.Participants, s.participant)
+	maps.DeleteFunc(w.People, s.person)
+	w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool {
+		s.answer(n.Answer)
+		return s.finds("recipient", n.To.To) || s.finds("participant", n.Phone) || s.who.In(n.Person[strings.Index(n.Person, "/")+1:])
+	})
+	return s.found
+}
+
+type scrubber struct {
+	who     *event.DataSubject
+	wedding string
+	found   []Mention
+}
+
+// finds reports whether text mentions the subject, and notes the mention.
+func (s *scrubber) finds(as, text string) bool {
+	if !s.who.In(text) && (as != FactSchedule || !s.who.InJSON([]byte(text))) {
+		return false
+	}
+	if m := (Mention{s.wedding, as, text}); !slices.Contains(s.found, m) {
+		s.found = append(s.found, m)
+	}
+	return true
+}
+
+// clear reports whether it has emptied text.
+func (s *scrubber) clear(as string, text *string) bool {
+	found := s.finds(as, *text)
+	if found {
+		*text = ""
+	}
+	return found
+}
+
+func (s *scrubber) list(as string, all []string) []string {
+	return slices.DeleteFunc(all, func(text string) bool { return s.finds(as, text) })
+}
+
+// source keeps only the kind of a source that mentions the subject.
+func (s *scrubber) source(source *string) {
+	if s.finds("source", *source) {
+		*source, _, _ = strings.Cut(*source, ":")
+	}
+}
+
+// claim reports whether it has removed the claim's value.
+func (s *scrubber) claim(fact string, c *Claim) bool {
+	s.source(&c.Source)
+	return s.clear(fact, &c.Value)
+}
+
+// participant reports whether the whole participant must be removed.
+func (s *scrubber) participant(p *Participant) bool {
+	s.clear("participant", &p.Name)
+	s.clear("participant", &p.Role)
+	s.clear("participant", &p.Phone)
+	p.Channels, p.Bookings = s.list("channel", p.Channels), s.list("booking", p.Bookings)
+	return s.finds("participant", p.ID) || p.Owner.Mentions(s.who) && s.note("participant", p.Owner.String())
+}
+
+func (s *scrubber) note(as, text string) bool {
+	s.found = append(s.found, Mention{s.wedding, as, text})
+	return true
+}
+
+// Mentions reports whether one of the owner's variables names a data subject.
+func (o Owner) Mentions(who *event.DataSubject) bool {
+	return who.InAudit(&event.Audit{Owner: o})
+}
+
+// recipient reports whether the whole recipient must be removed.
+func (s *scrubber) recipient(r *Recipient) bool {
+	mentions := func(name string, h Held) bool { return s.finds("booking", name) || s.finds(name, h.Value) }
+	maps.DeleteFunc(r.Holds, mentions)
+	maps.DeleteFunc(r.Owed, func(name string, h Held) bool { _, held := r.Holds[name]; return mentions(name, h) || !held })
+	r.Pending = slices.DeleteFunc(r.Pending, func(p *Pending) bool { return slices.ContainsFunc(p.Facts, s.who.In) })
+	maps.DeleteFunc(r.Failures, func(name string, f Failure) bool { return mentions(name, f.Held) })
+	return s.finds("recipient", r.To) || r.Owner.Mentions(s.who) && s.note("recipient", r.Owner.String())
+}
+
+// person reports whether the whole person must be removed.
+func (s *scrubber) person(key string, p *Person) bool {
+	s.answer(p.Answer)
+	maps.DeleteFunc(p.Values, func(name, value string) bool { return s.finds("booking", name) || s.finds(name, value) })
+	if p.Chase != nil {
+		theirs := func(a Address) bool { return s.finds("recipient", a.To) }
+		p.Chase.Used, p.Chase.Failed = slices.DeleteFunc(p.Chase.Used, theirs), slices.DeleteFunc(p.Chase.Failed, theirs)
+	}
+	theirs := s.finds("person", key) || s.finds("person", key[strings.Index(key, "/")+1:]) // see PersonKey
+	if theirs && p.Answer != nil {
+		s.note("answer", fmt.Sprintf("declined: %t; comment: %s", p.Answer.Declined, p.Answer.Comment))
+	}
+	return theirs
+}
+
+func (s *scrubber) answer(a *Answer) {
+	if a != nil {
+		s.clear("answer", &a.Comment)
+		s.clear("answer", &a.By)
+	}
+}

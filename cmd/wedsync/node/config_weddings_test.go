@@ -1,0 +1,28 @@
+package node_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/wedsync/wedsync/cmd/wedsync/node"
+)
+
+func TestFactOwnersSetting(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "wedsync.yaml")
+	if err := os.WriteFile(path, []byte("weddings:\n  factOwners:\n    start: api\n    place: client\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	c, err := node.ReadConfig(path, []string{"WEDSYNC_WEDDINGS_FACT_OWNERS_GUEST_COUNT=client"}, []node.Flag{{Key: "weddings.factOwners.place", Value: "webhook:hall", Name: "--set"}})
+	if want := (node.FactOwnersConfig{Start: "api", Place: "webhook:hall", GuestCount: "client"}); err != nil || c.Weddings.FactOwners != want {
+		t.Errorf("got %+v, %v", c.Weddings.FactOwners, err)
+	}
+	for key, want := range map[string]string{"start": `"venue" is not a source`, "strat": "did you mean weddings.factOwners.start?"} {
+		_, err := node.ReadConfig(path, nil, []node.Flag{{Key: "weddings.factOwners." + key, Value: "venue", Name: "--set"}})
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %s", key, err, want)
+		}
+	}
+}
