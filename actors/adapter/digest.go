@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"strings"
+	"maps"
+	"slices"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -24,15 +25,110 @@ var (
 // typeDigest is the event type used for a digest, for example in template names.
 const typeDigest = "digest"
 
-// buildDigest builds one notice with a line for each event. It also returns the last event's payload.
+// buildDigest builds a notice with the net result for each wedding, cancellations first, and then a line for each
+// other event. It also returns the last event's payload.
 func (t *noticeBuilder) buildDigest(events []*event.Event) (*notice, payload, error) {
-	all := &notice{words: t.words, title: fmt.Sprintf(t.words.updates, len(events))}
 	var last payload
+	each, changed := make([]*notice, len(events)), map[string][]*event.Event{}
 	for i, ev := range events {
-		n, p, err := t.build(ev)
+		var err error
+		if each[i], last, err = t.build(ev); err != nil {
+			return nil, nil, err
+		}
+		if each[i].leads && ev.Current != nil {
+			changed[ev.Current.ID] = nil
+		}
+	}
+	var parts, others []*notice
+	for i, ev := range events {
+		_, netted := changed[each[i].wedding]
+		switch {
+		case netted && ev.Current != nil && (each[i].leads || isUpdate(ev.Type) && !each[i].rewritten):
+			changed[ev.Current.ID] = append(changed[ev.Current.ID], ev)
+		case each[i].cancels:
+			parts = append(parts, each[i])
+		default:
+			others = append(others, each[i])
+		}
+	}
+	for _, id := range sortedKeys(changed) {
+		n, _, err := t.build(netEvent(changed[id]))
 		if err != nil {
 			return nil, nil, err
 		}
+		parts = append(parts, n)
+	}
+	slices.SortStableFunc(parts, func(a, b *notice) int { return cmp.Or(a.urgency()-b.urgency(), a.start.Compare(b.start)) })
+	if len(others) == 1 && len(parts) > 0 {
+		parts = append(parts, others[0])
+	} else if len(others) > 0 {
+		parts = append(parts, t.list(others))
+	}
+	if len(parts) == 0 {
+		return t.list(nil), last, nil
+	}
+	parts[0].more = parts[1:]
+	return parts[0], last, nil
+}
+
+// urgency orders the parts of a digest: cancellations, changes, and then the weddings that are as they were.
+func (n *notice) urgency() int {
+	switch {
+	case n.cancels:
+		return 0
+	case n.unchanged:
+		return 2
+	}
+	return 1
+}
+
+// netEvent combines the updates of one wedding into one event, whose changes lead from the first previous value of
+// each fact to its last value. The events' payloads must be readable.
+func netEvent(events []*event.Event) *event.Event {
+	net, w := *events[len(events)-1], *events[len(events)-1].Current
+	net.Type, net.Current, w.Changes, w.Outdated = typeDigest, &w, nil, nil
+	all, outdated := payload{}, map[string]bool{}
+	var notes []string
+	for _, ev := range events {
+		p, _ := readPayload(ev)
+		if ev.Type == TypeWeddingCancelled && !w.Cancelled {
+			delete(p, fieldReason)
+		}
+		if note := notesOf(p); note != "" && !slices.Contains(notes, note) {
+			notes = append(notes, note)
+		}
+		for name := range p {
+			outdated[name] = slices.Contains(ev.Current.Outdated, name)
+		}
+		maps.Copy(all, p)
+		for _, c := range ev.Current.Changes {
+			if at := slices.IndexFunc(w.Changes, func(own event.FactChange) bool { return own.Fact == c.Fact }); at >= 0 {
+				w.Changes[at].Value = c.Value
+			} else {
+				w.Changes = append(w.Changes, c)
+			}
+		}
+		if ev.Current.From != w.From {
+			w.From = ""
+		}
+		if w.Token == "" {
+			w.Token, w.Link = ev.Current.Token, ev.Current.Link
+		}
+	}
+	for _, name := range sortedKeys(outdated) {
+		if outdated[name] {
+			w.Outdated = append(w.Outdated, name)
+		}
+	}
+	all.setText(fieldNotes, joinWith("\n", notes...))
+	net.Payload, _ = json.Marshal(all) // cannot fail: each value was decoded from JSON
+	return &net
+}
+
+// list builds one notice with a line for each of the given ones.
+func (t *noticeBuilder) list(notices []*notice) *notice {
+	all := &notice{words: t.words, title: fmt.Sprintf(t.words.updates, len(notices)), digest: true, list: true}
+	for i, n := range notices {
 		switch {
 		case i == 0:
 			all.couple = n.couple
@@ -43,23 +139,13 @@ func (t *noticeBuilder) buildDigest(events []*event.Event) (*notice, payload, er
 		if len(n.schedule) > 0 {
 			all.schedule = n.schedule
 		}
-		all.lines = append(all.lines, line{n.title, shorten(n.summary(), maxNoticeValue)})
-		last = p
+		all.lines = append(all.lines, line{label: n.title, value: n.summary(maxNoticeValue, false)})
 	}
 	if extra := len(all.lines) - maxNoticeLines; extra > 0 {
 		// Keep the newest lines, because they supersede the older ones.
-		all.lines = append([]line{{t.words.before, fmt.Sprintf(t.words.more, extra+1)}}, all.lines[extra+1:]...)
+		all.lines = append([]line{{label: t.words.before, value: t.words.count(extra + 1)}}, all.lines[extra+1:]...)
 	}
-	return all, last, nil
-}
-
-// summary returns the notice's facts on one line.
-func (n *notice) summary() string {
-	facts := make([]string, len(n.lines))
-	for i, l := range n.lines {
-		facts[i] = n.fact(l)
-	}
-	return cmp.Or(strings.Join(facts, "; "), oneLine(n.notes), n.title)
+	return all
 }
 
 // EncodeDigest implements Digester. It uses the template for the type "digest".
@@ -82,25 +168,32 @@ func (c *slackConn) EncodeDigest(events []*event.Event) (json.RawMessage, error)
 	return c.message(&last, n)
 }
 
-// EncodeDigest implements Digester. It attaches the calendar invitation of the last event that has one.
+// EncodeDigest implements Digester. A mail has room for one calendar invitation: the last one for the wedding that it
+// opens with, or else the last of all.
 func (c *emailConn) EncodeDigest(events []*event.Event) (json.RawMessage, error) {
 	n, p, err := c.builder.buildDigest(events)
 	if err != nil {
 		return nil, err
 	}
-	var calendar *invitation
+	var own, last *invitation
 	for _, ev := range events {
 		one, p, err := c.builder.build(ev)
 		if err != nil {
 			return nil, err
 		}
 		i, err := invite(ev, one, p)
-		if err != nil {
+		switch {
+		case err != nil:
 			return nil, err
-		}
-		if i != nil {
-			calendar = i
+		case i == nil, slices.ContainsFunc(n.parts(), func(part *notice) bool { return part.unchanged && part.wedding == one.wedding }):
+		case one.wedding == n.wedding:
+			own = i
+		default:
+			last = i
 		}
 	}
-	return c.mail(events[len(events)-1], n, p, calendar)
+	if own != nil && n.leads {
+		own.Description = n.description()
+	}
+	return c.mail(events[len(events)-1], n, p, cmp.Or(own, last))
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"html/template"
 	"net/mail"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -50,14 +51,14 @@ const lockout = 5 * time.Minute
 func newEmail() *email {
 	return &email{
 		builders: newNoticeBuilders(),
-		html:     template.Must(template.New("mail").Parse(emailHTML)),
+		html:     newEmailTemplate(),
 		desc: Description{
 			Vendor:   "email",
 			Name:     "E-mail",
 			Category: event.EmailService,
 			Documented: "SMTP in RFC 5321, reply codes in RFC 5321 4.2 and RFC 3463, invitations in RFC 5545, " +
 				"5546 and 6047; any mail server.",
-			Settings: append([]Field{
+			Settings: slices.Concat([]Field{
 				{Name: "host", Label: "SMTP server", Required: true, Example: "smtp.example.com", Help: "the host name of the outgoing mail server"},
 				{Name: "port", Label: "Port", Default: "587", Help: "usually 587 for starttls and 465 for implicit TLS"},
 				{Name: "tls", Label: "Encryption", Default: "starttls", Help: "use starttls or implicit; none is only for test servers"},
@@ -66,10 +67,10 @@ func newEmail() *email {
 				{Name: "to", Label: "To", Required: true, Example: "Amélie <amelie@example.com>, jonas@example.com", Help: "the recipients' addresses, separated by commas"},
 				languageField(),
 				timeZoneField(),
-			}, advanced(oauthSettings()...)...),
+			}, brandSettings(), advanced(oauthSettings()...)),
 			Secrets: append([]Field{{Name: "password", Label: "Password", Help: "the password for the user name"}}, advanced(oauthSecrets()...)...),
 			Limits:  event.Limits{Timeout: event.Duration(emailTimeout)},
-			Samples: samples(sampleTypes()...),
+			Samples: samples(noticeSampleTypes()...),
 		},
 	}
 }
@@ -117,13 +118,17 @@ func (e *email) Connect(in event.Integration, secrets event.Secrets) (Connection
 		username: f.text("username"),
 		password: first(f.secret("password", anyText)),
 	}
+	var sender string
 	if from := f.text("from"); from != "" {
 		a, err := readAddress(from)
 		if err != nil {
 			f.problem("settings.from", err.Error())
 		}
-		c.from = a
+		if c.from = a; a != nil {
+			sender = a.Name
+		}
 	}
+	c.brand = readBrand(f, sender)
 	if to := f.text("to"); to != "" {
 		list, err := mail.ParseAddressList(to)
 		for _, a := range list {
@@ -156,6 +161,7 @@ func (e *email) Connect(in event.Integration, secrets event.Secrets) (Connection
 type emailConn struct {
 	*email
 	builder  *noticeBuilder
+	brand    brand
 	calendar calendarSource
 	host     string
 	port     int
@@ -194,6 +200,8 @@ type emailBody struct {
 	HTML     string      `json:"html"`
 	Calendar *invitation `json:"calendar,omitempty"`
 	Thread   string      `json:"thread,omitempty"` // the same in all mails about one wedding
+
+	Unsubscribe string `json:"unsubscribe,omitempty"`
 }
 
 // Encode builds the parts of the mail, including an invitation if the event has the wedding's time.
@@ -210,20 +218,30 @@ func (c *emailConn) Encode(ev *event.Event) (json.RawMessage, error) {
 }
 
 // mail renders a notice as an emailBody.
-func (e *email) mail(ev *event.Event, n *notice, p payload, calendar *invitation) (json.RawMessage, error) {
+func (c *emailConn) mail(ev *event.Event, n *notice, p payload, calendar *invitation) (json.RawMessage, error) {
+	b := emailBody{Subject: n.subject(maxSubject), Text: n.plain() + "\n", Calendar: calendar}
+	for _, part := range n.parts() {
+		if part.link != "" && b.Unsubscribe == "" {
+			b.Unsubscribe = part.link + "/unsubscribe"
+		}
+	}
+	page := emailView(n, c.brand, b.Unsubscribe)
 	var html bytes.Buffer
-	if err := e.html.Execute(&html, emailView(n)); err != nil {
+	if err := c.html.Execute(&html, page); err != nil {
 		return nil, fmt.Errorf("render the HTML for %s: %w", ev.Type, err)
 	}
-	b := emailBody{
-		Subject: shorten(n.heading(), maxSubject),
-		Text:    n.plain() + "\n",
-		HTML:    html.String(), Calendar: calendar,
+	b.HTML = html.String()
+	var stop string
+	if b.Unsubscribe != "" {
+		stop = page.Stop + n.words.colon + b.Unsubscribe
 	}
-	if id := weddingOf(ev, p); id != "" {
+	if signature := joinWith("\n", c.brand.Name, stop); signature != "" && (n.leads || stop != "") {
+		b.Text += "\n-- \n" + signature + "\n"
+	}
+	if id := weddingOf(ev, p); id != "" && !ev.Test {
 		b.Thread = weddingKey(id)
 	}
-	raw, err := json.Marshal(b)
+	raw, err := writeJSON(b)
 	if err != nil {
 		return nil, fmt.Errorf("encode the mail for %s: %w", ev.Type, err)
 	}
@@ -250,7 +268,7 @@ func (c *emailConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) 
 	m := &event.Mail{
 		Host: c.host, Port: c.port, TLS: c.tls, Username: c.username, Password: c.password,
 		From: c.from.String(), MessageID: d.ID + "@" + domain, Date: d.AcceptedAt,
-		Subject: b.Subject, Text: b.Text, HTML: b.HTML, Later: d.Later,
+		Subject: b.Subject, Text: b.Text, HTML: b.HTML, Unsubscribe: b.Unsubscribe, Later: d.Later,
 	}
 	if m.Date.IsZero() {
 		m.Date = now
@@ -294,53 +312,3 @@ func (c *emailConn) Classify(_ *event.Delivery, a *event.Answer) Verdict {
 	}
 	return v
 }
-
-type emailFacts struct {
-	Language, ScheduleIs, NotesAre string // Language is "" for the default
-	Title, Couple, Notes           string
-	Lines                          []emailLine
-	Schedule                       []string
-}
-
-type emailLine struct{ Label, Value string }
-
-func emailView(n *notice) emailFacts {
-	v := emailFacts{
-		ScheduleIs: n.words.schedule, NotesAre: strings.TrimSpace(n.words.notes + n.words.colon),
-		Title: n.title, Couple: n.couple, Notes: n.notes, Schedule: n.schedule,
-	}
-	if n.words.code != "en" {
-		v.Language = n.words.code
-	}
-	for _, l := range n.lines {
-		v.Lines = append(v.Lines, emailLine{l.label, l.value})
-	}
-	return v
-}
-
-const emailHTML = `<!doctype html>
-<html{{if .Language}} lang="{{.Language}}"{{end}}><body style="font-family:sans-serif;color:#222">
-<h2>{{.Title}}</h2>
-{{- if .Couple}}
-<p>{{.Couple}}</p>
-{{- end}}
-{{- if .Lines}}
-<table cellpadding="4">
-{{- range .Lines}}
-<tr><th align="left">{{.Label}}</th><td>{{.Value}}</td></tr>
-{{- end}}
-</table>
-{{- end}}
-{{- if .Schedule}}
-<h3>{{.ScheduleIs}}</h3>
-<ul>
-{{- range .Schedule}}
-<li>{{.}}</li>
-{{- end}}
-</ul>
-{{- end}}
-{{- if .Notes}}
-<p><strong>{{.NotesAre}}</strong> {{.Notes}}</p>
-{{- end}}
-</body></html>
-`

@@ -41,17 +41,16 @@ const defaultDuration = time.Hour
 func invite(ev *event.Event, n *notice, p payload) (*invitation, error) {
 	w, required := ev.Current, requiresInvitation(ev, p)
 	switch {
+	case ev.Test:
+		return nil, nil
 	case w == nil && required:
 		return newInvitation(ev, n, p, ev.Type == TypeWeddingCancelled || ev.Type == TypeBookingCancelled)
 	case w == nil || !affectsCalendar(ev, p):
 		return nil, nil
 	}
 	i, err := newInvitation(ev, n, p.forCalendar(w), w.Cancelled || w.Withdrawn)
-	switch {
-	case err != nil && !required: // the mail is useful without it
+	if err != nil && !required { // the mail is useful without it
 		return nil, nil
-	case err == nil && len(w.Outdated) > 0: // the notice has old values
-		i.Description = ""
 	}
 	return i, err
 }
@@ -80,7 +79,7 @@ func newInvitation(ev *event.Event, n *notice, p payload, cancelled bool) (*invi
 	}
 	i.UID = weddingKey(id)
 	i.Stamp = ev.OccurredAt.UTC().Truncate(time.Second)
-	i.Summary, i.Description = n.words.wedding, n.plain()
+	i.Summary, i.Description = n.words.wedding, n.description()
 	if n.couple != "" {
 		i.Summary += n.words.colon + n.couple
 	}

@@ -2,6 +2,7 @@ package adapter
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 	"time"
 
@@ -11,9 +12,10 @@ import (
 // words holds the text of notices in one language: titles by event type, and labels by payload field. Types and
 // fields without an entry are shown by their humanized names.
 type words struct {
-	code   string
-	titles map[string]string
-	labels map[string]string
+	code    string
+	titles  map[string]string
+	labels  map[string]string
+	phrases map[string]string // by their English form; see say
 
 	outageAdvice     string // what the recipient should do when their system is down
 	schedule, notes  string
@@ -49,6 +51,7 @@ func english() *words {
 			TypeEventDetails:        "Event details",
 			TypeClientMessage:       "Message about a wedding",
 			TypeAddressCode:         "Your code",
+			typeReminder:            "Reminder",
 			event.BurnStarted:       "Error budget burns",
 			event.BurnEnded:         "Error budget burns no more",
 			event.OutageStarted:     "Your system takes no updates",
@@ -87,6 +90,7 @@ func french() *words {
 			TypeEventDetails:        "Détails de l’événement",
 			TypeClientMessage:       "Message au sujet d’un mariage",
 			TypeAddressCode:         "Votre code",
+			typeReminder:            "Rappel",
 			event.BurnStarted:       "Le budget d’erreurs s’épuise",
 			event.BurnEnded:         "Le budget d’erreurs ne s’épuise plus",
 			event.OutageStarted:     "Votre système n’accepte plus les mises à jour",
@@ -96,7 +100,7 @@ func french() *words {
 			fieldCeremonyTime: "Cérémonie", fieldEndTime: "Fin", fieldDate: "Date", fieldAvailable: "Disponible", fieldVenue: "Lieu",
 			fieldRoom: "Salle", fieldCapacity: "Capacité", fieldGuestCount: "Invités", fieldLayout: "Disposition", fieldSetupTime: "Installation",
 			fieldStatus: "Statut", fieldReason: "Motif", fieldEffectiveFrom: "À partir du", fieldText: "Texte", fieldWeddingDate: "Date du mariage",
-			fieldSince: "Depuis", fieldWaiting: "En attente",
+			fieldFrom: "De", fieldSince: "Depuis", fieldWaiting: "En attente",
 		},
 		outageAdvice: "Nous réessayons et enverrons tout dans l’ordre dès qu’il fonctionnera. Veuillez vérifier qu’il est en marche et entièrement configuré.",
 		schedule:     "Programme", notes: "Remarques", wedding: "Mariage", updates: "%d mises à jour", severalWeddings: "plusieurs mariages",
@@ -126,6 +130,7 @@ func german() *words {
 			TypeEventDetails:        "Einzelheiten der Veranstaltung",
 			TypeClientMessage:       "Nachricht zu einer Hochzeit",
 			TypeAddressCode:         "Ihr Code",
+			typeReminder:            "Erinnerung",
 			event.BurnStarted:       "Fehlerbudget wird aufgebraucht",
 			event.BurnEnded:         "Fehlerbudget wird nicht mehr aufgebraucht",
 			event.OutageStarted:     "Ihr System nimmt nichts mehr an",
@@ -135,7 +140,7 @@ func german() *words {
 			fieldCeremonyTime: "Trauung", fieldEndTime: "Ende", fieldDate: "Datum", fieldAvailable: "Verfügbar", fieldVenue: "Ort",
 			fieldRoom: "Raum", fieldCapacity: "Kapazität", fieldGuestCount: "Gäste", fieldLayout: "Bestuhlung", fieldSetupTime: "Aufbau",
 			fieldStatus: "Status", fieldReason: "Grund", fieldEffectiveFrom: "Gültig ab", fieldText: "Text", fieldWeddingDate: "Hochzeitstermin",
-			fieldSince: "Seit", fieldWaiting: "Es warten",
+			fieldFrom: "Von", fieldSince: "Seit", fieldWaiting: "Es warten",
 		},
 		outageAdvice: "Wir versuchen es weiter und senden alles der Reihe nach, sobald es geht. Bitte prüfen Sie, ob das System läuft und fertig eingerichtet ist.",
 		schedule:     "Ablauf", notes: "Anmerkungen", wedding: "Hochzeit", updates: "%d Änderungen", severalWeddings: "mehrere Hochzeiten",
@@ -165,6 +170,7 @@ func spanish() *words {
 			TypeEventDetails:        "Detalles del evento",
 			TypeClientMessage:       "Mensaje sobre una boda",
 			TypeAddressCode:         "Su código",
+			typeReminder:            "Recordatorio",
 			event.BurnStarted:       "El presupuesto de errores se agota",
 			event.BurnEnded:         "El presupuesto de errores ya no se agota",
 			event.OutageStarted:     "Su sistema no acepta novedades",
@@ -174,7 +180,7 @@ func spanish() *words {
 			fieldCeremonyTime: "Ceremonia", fieldEndTime: "Fin", fieldDate: "Fecha", fieldAvailable: "Disponible", fieldVenue: "Lugar",
 			fieldRoom: "Sala", fieldCapacity: "Aforo", fieldGuestCount: "Invitados", fieldLayout: "Distribución", fieldSetupTime: "Montaje",
 			fieldStatus: "Estado", fieldReason: "Motivo", fieldEffectiveFrom: "A partir del", fieldText: "Texto", fieldWeddingDate: "Fecha de la boda",
-			fieldSince: "Desde", fieldWaiting: "En espera",
+			fieldFrom: "De", fieldSince: "Desde", fieldWaiting: "En espera",
 		},
 		outageAdvice: "Seguimos intentándolo y lo enviaremos todo en orden cuando funcione. Compruebe que está en marcha y configurado por completo.",
 		schedule:     "Programa", notes: "Notas", wedding: "Boda", updates: "%d novedades", severalWeddings: "varias bodas",
@@ -204,6 +210,7 @@ func italian() *words {
 			TypeEventDetails:        "Dettagli dell’evento",
 			TypeClientMessage:       "Messaggio su un matrimonio",
 			TypeAddressCode:         "Il suo codice",
+			typeReminder:            "Promemoria",
 			event.BurnStarted:       "Il budget di errori si esaurisce",
 			event.BurnEnded:         "Il budget di errori non si esaurisce più",
 			event.OutageStarted:     "Il suo sistema non accetta aggiornamenti",
@@ -213,7 +220,7 @@ func italian() *words {
 			fieldCeremonyTime: "Cerimonia", fieldEndTime: "Fine", fieldDate: "Data", fieldAvailable: "Disponibile", fieldVenue: "Luogo",
 			fieldRoom: "Sala", fieldCapacity: "Capienza", fieldGuestCount: "Invitati", fieldLayout: "Disposizione", fieldSetupTime: "Allestimento",
 			fieldStatus: "Stato", fieldReason: "Motivo", fieldEffectiveFrom: "A partire dal", fieldText: "Testo", fieldWeddingDate: "Data del matrimonio",
-			fieldSince: "Da", fieldWaiting: "In attesa",
+			fieldFrom: "Da", fieldSince: "Da", fieldWaiting: "In attesa",
 		},
 		outageAdvice: "Continuiamo a provare e invieremo tutto in ordine appena funzionerà. Verifichi che sia attivo e impostato del tutto.",
 		schedule:     "Programma", notes: "Note", wedding: "Matrimonio", updates: "%d aggiornamenti", severalWeddings: "più matrimoni",
@@ -245,10 +252,15 @@ func (w *words) value(s string) string {
 	if w.zone != nil && strings.HasSuffix(s, "Z") { // other times already have a local offset
 		m.Time = m.In(w.zone)
 	}
-	form, day := w.dateTime, m.Format("2")
 	if m.AllDay {
-		form = w.date
+		return w.format(w.date, m)
 	}
+	return w.format(w.dateTime, m)
+}
+
+// format fills in a template for a date.
+func (w *words) format(form string, m event.Moment) string {
+	day := m.Format("2")
 	if m.Day() == 1 && w.firstDay != "" {
 		day = w.firstDay
 	}
@@ -256,6 +268,22 @@ func (w *words) value(s string) string {
 		"{weekday}", w.weekdays[m.Weekday()], "{day}", day, "{month}", w.months[m.Month()-1], "{year}", m.Format("2006"),
 		"{time}", m.Format("15:04"), "{offset}", m.Format("-07:00"),
 	).Replace(form)
+}
+
+// instead appends the previous value, if there is one.
+func (w *words) instead(value, before string) string {
+	if before == "" {
+		return value
+	}
+	return value + " " + strings.Replace(w.was, "%s", before, 1)
+}
+
+// count returns a phrase such as "3 more".
+func (w *words) count(n int) string {
+	if n == 1 {
+		return w.say("1 more")
+	}
+	return fmt.Sprintf(w.more, n)
 }
 
 // title returns the heading for an event type.
@@ -276,12 +304,22 @@ func timeZoneField() Field {
 	return Field{Name: "time_zone", Label: "Time zone", Default: "UTC", Example: "Europe/Paris", Help: "the recipients' time zone; times given in UTC are shown in this zone"}
 }
 
+// plannerField returns the setting for the name that messages are sent in.
+func plannerField(help string) Field {
+	return Field{Name: "planner", Label: "Planner's name", Example: "Lindenhof Weddings", Help: help}
+}
+
+func readPlanner(f *form) string {
+	return oneLine(f.matching("planner", `^.{1,60}$`, "a name of at most 60 characters"))
+}
+
 // noticeBuilders holds one noticeBuilder per language code.
 type noticeBuilders map[string]*noticeBuilder
 
 func newNoticeBuilders() noticeBuilders {
 	all := noticeBuilders{}
 	for _, w := range []*words{english(), french(), german(), spanish(), italian()} {
+		w.phrases = phrasesIn(w.code)
 		all[w.code] = newNoticeBuilder(w)
 	}
 	return all

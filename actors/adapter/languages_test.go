@@ -39,7 +39,7 @@ func TestNoticesInTheReadersLanguage(t *testing.T) {
 			t.Errorf("%s: subject %s", language, got)
 		}
 		html := mail["html"].(string)
-		if strings.Contains(html, fmt.Sprintf("<html lang=%q>", language)) != (language != "en") || language != "en" && strings.Contains(html, "Schedule") {
+		if !strings.Contains(html, fmt.Sprintf("<html lang=%q>", language)) || language != "en" && strings.Contains(html, "Schedule") {
 			t.Errorf("%s: %s", language, html)
 		}
 		if text := encoded(t, connectIn(t, "sms", language), ev)["text"].(string); !strings.HasPrefix(text, strings.ReplaceAll(heading, "\u00a0", " ")+"\n") {

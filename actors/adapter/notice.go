@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
-	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -20,9 +20,33 @@ type notice struct {
 	schedule []string
 	notes    string
 	alert    bool // an alert: the title is the whole message, and there is no couple
+	list     bool // each line is a message of its own
+	test     bool
+
+	leads     bool   // the title is a sentence that states the news
+	place     string // follows the couple
+	from      string // who made the change
+	todo      string // what the recipient should do, unless there is a link
+	cancels   bool   // the recipient is no longer needed at the wedding
+	cancelled bool   // that is because the wedding is cancelled
+	phone     string // the number that the planner should call
+
+	token, link string // for confirming; see event.WeddingSummary
+
+	// The remaining fields are for digests.
+	more      []*notice // the notices that follow this one
+	digest    bool      // the lines are events, oldest first
+	wedding   string
+	start     time.Time
+	unchanged bool // the wedding's changes cancel each other out
+	rewritten bool // a mapping has replaced a fact
 }
 
-type line struct{ label, value string }
+type line struct {
+	label, value string
+	before       string // the previous value, if any
+	told         bool   // the heading says as much, so a short message leaves the line out
+}
 
 // Size limits of a notice. Each vendor's limits apply in addition.
 const (
@@ -60,14 +84,53 @@ func (t *noticeBuilder) build(ev *event.Event) (*notice, payload, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	n := &notice{words: t.words, title: t.words.title(ev.Type)}
-	if status, _ := scalar(p[fieldStatus]); status != "" && event.IsAlert(ev.Type) {
+	n := &notice{words: t.words, title: t.words.title(ev.Type), wedding: weddingOf(ev, p)}
+	switch status := p.scalar(fieldStatus); {
+	case status != "" && event.IsAlert(ev.Type):
 		n.alert, n.title, n.notes = true, oneLine(status), notesOf(p) // the other fields are meant for programs
-		return n, p, nil
+	case ev.Type == typeConfirmed, ev.Type == typeDeclined, ev.Type == typeCallNeeded:
+		n.describeAnswer(ev, p)
+	case ev.Type == typePreflight:
+		err = n.describePreflight(ev, p)
+	case ev.Current != nil:
+		t.describe(n, ev, n.describeWedding(ev, p))
+	default:
+		n.cancels = ev.Type == TypeWeddingCancelled || ev.Type == TypeBookingCancelled
+		t.describe(n, ev, p)
 	}
-	if w := ev.Current; w != nil && w.Couple != "" {
+	if ev.Test {
+		n.test, n.title, n.todo = true, testMark+n.title, t.words.say("This is only a test. There is nothing to do.")
+		n.token, n.link, n.phone = "", "", ""
+	}
+	return n, p, err
+}
+
+// testMark begins a test message.
+const testMark = "[TEST] "
+
+// describeWedding adds what the wedding knows to the notice and to the payload. It returns the fields that remain to
+// be shown.
+func (n *notice) describeWedding(ev *event.Event, p payload) payload {
+	w, s := ev.Current, readNews(ev)
+	if w.Couple != "" {
 		p.complete(fieldCoupleName, w.Couple, w)
 	}
+	leads := s.leads(p)
+	n.rewritten, n.unchanged = s.rewritten(p), ev.Type == typeDigest && !s.hasNews()
+	n.cancels = ev.Type == TypeWeddingCancelled && w.Cancelled || ev.Type == TypeBookingCancelled && w.Withdrawn
+	n.cancelled = w.Cancelled
+	shown := s.update(p)
+	if leads {
+		n.lead(s, ev, shown)
+	}
+	if !n.unchanged {
+		n.token, n.link = w.Token, w.Link
+	}
+	return shown
+}
+
+// describe adds the payload's fields to the notice.
+func (t *noticeBuilder) describe(n *notice, ev *event.Event, p payload) {
 	about := []string{fieldCoupleName, fieldCoupleID}
 	if ev.Type == event.OutageStarted || ev.Type == event.OutageEnded {
 		about = []string{fieldSystem}
@@ -89,7 +152,6 @@ func (t *noticeBuilder) build(ev *event.Event) (*notice, payload, error) {
 			n.add(p, name)
 		}
 	}
-	return n, p, nil
 }
 
 func notesOf(p payload) string {
@@ -100,14 +162,13 @@ func notesOf(p payload) string {
 // add appends a line for a scalar field, including its previous value if the payload has one.
 func (n *notice) add(p payload, name string) {
 	value, ok := scalar(p[name])
-	if !ok || value == "" || len(n.lines) == maxNoticeLines {
+	if !ok || value == "" || len(n.lines) >= maxNoticeLines {
 		return
 	}
-	value = n.words.value(value)
-	if before, ok := scalar(p[previous(name)]); ok && before != "" {
-		value += " " + strings.Replace(n.words.was, "%s", n.words.value(before), 1)
-	}
-	n.lines = append(n.lines, line{n.words.label(name), shorten(value, maxNoticeValue)})
+	n.lines = append(n.lines, line{
+		label: n.words.label(name), value: shorten(n.words.value(value), maxNoticeValue),
+		before: shorten(n.words.value(p.scalar(previous(name))), maxNoticeValue),
+	})
 }
 
 // hidden reports whether a field gets no line, because it is an ID or is shown elsewhere in the notice.
@@ -155,52 +216,6 @@ func (w *words) schedules(raw json.RawMessage) []string {
 		}
 	}
 	return all
-}
-
-// plain renders the notice as multi-line plain text.
-func (n *notice) plain() string {
-	var b strings.Builder
-	b.WriteString(n.heading())
-	for _, l := range n.lines {
-		b.WriteString("\n" + n.fact(l))
-	}
-	if len(n.schedule) > 0 {
-		b.WriteString("\n\n" + n.words.schedule)
-		for _, s := range n.schedule {
-			b.WriteString("\n" + s)
-		}
-	}
-	if n.notes != "" {
-		b.WriteString("\n\n" + n.words.notes + n.words.colon + n.notes)
-	}
-	return b.String()
-}
-
-// brief renders the notice within a limit of characters. It drops facts that do not fit instead of cutting them.
-func (n *notice) brief(most int) string {
-	text := shorten(n.heading(), most)
-	for _, l := range n.lines {
-		more := text + "\n" + n.fact(l)
-		if utf8.RuneCountInString(more) > most {
-			break
-		}
-		text = more
-	}
-	if len(n.lines) == 0 && n.notes != "" {
-		text = shorten(text+"\n"+n.notes, most)
-	}
-	return strings.ReplaceAll(text, nbsp, " ") // a non-breaking space is outside GSM-7 and would double the cost of an SMS
-}
-
-// fact formats a line as "label: value".
-func (n *notice) fact(l line) string { return l.label + n.words.colon + l.value }
-
-// heading returns the title, followed by the couple if there is one.
-func (n *notice) heading() string {
-	if n.couple == "" {
-		return n.title
-	}
-	return n.title + n.words.colon + n.couple
 }
 
 // humanize converts a field or type name to words: "guestCount" and "guest_count" become "Guest count".

@@ -42,6 +42,12 @@ func (p payload) raw(name string) json.RawMessage {
 	return p[name]
 }
 
+// scalar returns a field as a string, or "" if it is not a scalar.
+func (p payload) scalar(name string) string {
+	s, _ := scalar(p[name])
+	return s
+}
+
 // text returns a scalar field as a string, or "" if it is missing.
 func (p payload) text(name string) (string, error) {
 	if !p.has(name) {

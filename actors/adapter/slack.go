@@ -51,7 +51,7 @@ func newSlack() *slack {
 		},
 		// "Generally 1 message per second per channel, short bursts allowed."
 		Limits:  event.Limits{PerSecond: 1, Burst: 3},
-		Samples: samples(sampleTypes()...),
+		Samples: samples(noticeSampleTypes()...),
 	}}
 }
 

@@ -2,6 +2,7 @@ package adapter
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -18,6 +19,8 @@ const (
 	slackMaxField   = 2000
 	slackMaxText    = 40000 // Slack truncates longer text
 	slackMaxBlockID = 255
+	slackMaxValue   = 2000
+	slackMaxURL     = 3000
 )
 
 type slackMessage struct {
@@ -30,7 +33,7 @@ type slackBlock struct {
 	BlockID  string      `json:"block_id,omitempty"`
 	Text     *slackText  `json:"text,omitempty"`
 	Fields   []slackText `json:"fields,omitempty"`
-	Elements []slackText `json:"elements,omitempty"`
+	Elements []any       `json:"elements,omitempty"`
 }
 
 type slackText struct {
@@ -54,26 +57,59 @@ func (c *slackConn) Encode(ev *event.Event) (json.RawMessage, error) {
 
 // message renders the notice for ev as a Block Kit message.
 func (c *slackConn) message(ev *event.Event, n *notice) (json.RawMessage, error) {
-	m := slackMessage{
-		Text: slackEscape(n.heading(), slackMaxText),
-		Blocks: []slackBlock{{
-			Type: "header", BlockID: clip(ev.ID, slackMaxBlockID),
-			Text: &slackText{Type: "plain_text", Text: shorten(n.heading(), slackMaxHeader)},
-		}},
-	}
-	for lines := n.lines; len(lines) > 0; {
-		count := min(len(lines), slackMaxFields)
-		fields := make([]slackText, count)
-		for i, l := range lines[:count] {
-			label := "*" + slackEscape(l.label, 100) + "*\n"
-			fields[i] = mrkdwn(label + slackEscape(l.value, slackMaxField-utf8.RuneCountInString(label)))
+	m := slackMessage{Text: slackEscape(n.subject(slackMaxText), slackMaxText)}
+	parts := n.parts()
+	for i, part := range parts {
+		blocks := c.blocks(part)
+		if len(m.Blocks)+len(blocks)+len(parts)-i > slackMaxBlocks { // leave one block for each further part
+			if len(m.Blocks) == slackMaxBlocks-2 && i < len(parts)-1 {
+				m.Blocks = append(m.Blocks, slackSection("+"+n.words.count(len(parts)-i)))
+				break
+			}
+			blocks = []slackBlock{slackSection(joinWith("\n", part.opening(), part.request()))}
 		}
-		m.Blocks = append(m.Blocks, slackBlock{Type: "section", Fields: fields})
-		lines = lines[count:]
+		m.Blocks = append(m.Blocks, blocks...)
+	}
+	m.Blocks[0].BlockID = clip(ev.ID, slackMaxBlockID)
+	m.Blocks = append(m.Blocks, slackBlock{Type: "context", BlockID: event.DeliveryID(ev.Channel, ev.ID, c.id), Elements: []any{
+		mrkdwn(slackEscape(ev.Type+" · "+ev.OccurredAt.Format(time.RFC3339), slackMaxField)),
+	}})
+	return writeJSON(m)
+}
+
+// slackSection returns a block of plain text.
+func slackSection(text string) slackBlock {
+	return slackBlock{Type: "section", Text: &slackText{Type: "plain_text", Text: shorten(text, slackMaxSection)}}
+}
+
+// blocks renders one notice.
+func (c *slackConn) blocks(n *notice) []slackBlock {
+	header, intro := n.heading(), ""
+	if n.leads {
+		header, intro = n.title, joinWith(" ", sentence(n.about()), sentence(n.from))
+	}
+	blocks := []slackBlock{{Type: "header", Text: &slackText{Type: "plain_text", Text: shorten(header, slackMaxHeader)}}}
+	todo, buttons := n.todo, c.buttons(n)
+	if len(buttons) > 0 {
+		todo = n.words.say("Please confirm that you have seen this.")
+	}
+	if intro = joinWith("\n", intro, todo); intro != "" {
+		blocks = append(blocks, slackSection(intro))
+	}
+	if len(buttons) > 0 {
+		blocks = append(blocks, slackBlock{Type: "actions", Elements: buttons})
+	}
+	for lines := range slices.Chunk(n.lines, slackMaxFields) {
+		fields := make([]slackText, len(lines))
+		for i, l := range lines {
+			label := "*" + slackEscape(l.label, 100) + "*\n"
+			fields[i] = mrkdwn(label + slackEscape(n.words.instead(l.value, l.before), slackMaxField-utf8.RuneCountInString(label)))
+		}
+		blocks = append(blocks, slackBlock{Type: "section", Fields: fields})
 	}
 	section := func(label, text string) {
 		t := mrkdwn("*" + label + "*\n" + slackEscape(text, slackMaxSection-len(label)-3))
-		m.Blocks = append(m.Blocks, slackBlock{Type: "section", Text: &t})
+		blocks = append(blocks, slackBlock{Type: "section", Text: &t})
 	}
 	if len(n.schedule) > 0 {
 		section(n.words.schedule, strings.Join(n.schedule, "\n"))
@@ -81,10 +117,38 @@ func (c *slackConn) message(ev *event.Event, n *notice) (json.RawMessage, error)
 	if n.notes != "" {
 		section(n.words.notes, n.notes)
 	}
-	m.Blocks = append(m.Blocks, slackBlock{Type: "context", BlockID: event.DeliveryID(ev.Channel, ev.ID, c.id), Elements: []slackText{
-		mrkdwn(slackEscape(ev.Type+" · "+ev.OccurredAt.Format(time.RFC3339), slackMaxField)),
-	}})
-	return writeJSON(m)
+	return blocks
+}
+
+type slackButton struct {
+	Type     string    `json:"type"`
+	ActionID string    `json:"action_id"`
+	Text     slackText `json:"text"`
+	Value    string    `json:"value,omitempty"`
+	URL      string    `json:"url,omitempty"`
+	Style    string    `json:"style,omitempty"`
+}
+
+// buttons returns the buttons for answering. Without a signing secret a click could not be received, so only the link
+// remains.
+func (c *slackConn) buttons(n *notice) (all []any) {
+	add := func(b slackButton, label string) {
+		if b.Type, b.Text = "button", (slackText{Type: "plain_text", Text: label}); len(all) == 0 {
+			b.Style = "primary"
+		}
+		all = append(all, b)
+	}
+	label := n.words.say("Review and confirm")
+	if len(c.signing) > 0 {
+		for _, r := range n.replies(slackMaxValue) {
+			add(slackButton{ActionID: r.action, Value: r.payload}, r.label)
+			label = n.words.say("Add a comment")
+		}
+	}
+	if n.link != "" && len(n.link) <= slackMaxURL {
+		add(slackButton{ActionID: "open", URL: n.link}, label)
+	}
+	return all
 }
 
 // slackEscape escapes the three mrkdwn control characters and truncates the result to n characters. It never

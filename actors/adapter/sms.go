@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -38,8 +39,11 @@ var (
 // one message per 153 characters, or per 67 if any character is outside GSM-7.
 const smsMaxText = 320
 
+// smsLimit is the length up to which a link or cancellations may extend a message.
+const smsLimit = 1600
+
 func newSMS() *sms {
-	return &sms{builders: newNoticeBuilders(), desc: Description{
+	return &sms{builders: newNoticeBuilders().inGSM(), desc: Description{
 		Vendor:     "sms",
 		Name:       "SMS (Twilio)",
 		Category:   event.SMSNotifications,
@@ -52,6 +56,7 @@ func newSMS() *sms {
 			{Name: "to", Label: "Recipient", Required: true, Example: "+33612345678", Help: "the phone number that receives the messages, starting with + and the country code"},
 			languageField(),
 			timeZoneField(),
+			plannerField("signs each message; set it unless the sender is a name"),
 			{Name: "api_key_sid", Label: "API key SID", Example: "SK0123456789abcdef0123456789abcdef", Help: "set this and api_key_secret to authenticate with an API key instead of the auth token"},
 			{Name: "webhook_url", Label: "Webhook address", Uncalled: true, Example: "https://weddings.example.com/api/webhooks/sms/ID", Help: "this integration's public webhook URL; without it, Twilio does not report delivery status"},
 			{Name: "base_url", Label: "API address", Default: "https://api.twilio.com", Help: "change this only to use a test server"},
@@ -63,7 +68,7 @@ func newSMS() *sms {
 		// Twilio queues messages that it cannot send immediately. Each message can cause three webhooks: sent,
 		// delivered and a reply.
 		Limits:  event.Limits{PerSecond: 10, Burst: 10, ParkLimit: event.Duration(48 * time.Hour), WebhooksPerHour: 3 * 10 * 3600},
-		Samples: samples(sampleTypes()...),
+		Samples: samples(noticeSampleTypes()...),
 	}}
 }
 
@@ -79,6 +84,7 @@ func (s *sms) Connect(in event.Integration, secrets event.Secrets) (Connection, 
 	c := &smsConn{
 		sms:      s,
 		builder:  s.builders.fromSettings(f),
+		planner:  readPlanner(f),
 		account:  f.matching("account_sid", `^AC[0-9a-fA-F]{32}$`, "an Account SID (AC followed by 32 hexadecimal digits)"),
 		service:  f.matching("messaging_service_sid", `^MG[0-9a-fA-F]{32}$`, "a Messaging Service SID (MG followed by 32 hexadecimal digits)"),
 		key:      f.matching("api_key_sid", `^SK[0-9a-fA-F]{32}$`, "an API key SID (SK followed by 32 hexadecimal digits)"),
@@ -136,6 +142,7 @@ type smsConn struct {
 	builder *noticeBuilder
 	*sms
 	referrer
+	planner  string
 	account  string
 	from     string // empty if the messaging service chooses the sender
 	service  string
@@ -158,7 +165,7 @@ func (c *smsConn) Encode(ev *event.Event) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	return writeJSON(smsBody{n.brief(smsMaxText)})
+	return c.text(n)
 }
 
 // EncodeDigest implements Digester.
@@ -167,7 +174,18 @@ func (c *smsConn) EncodeDigest(events []*event.Event) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	return writeJSON(smsBody{n.brief(smsMaxText)})
+	return c.text(n)
+}
+
+// text renders a notice as an smsBody, signed by the planner.
+func (c *smsConn) text(n *notice) (json.RawMessage, error) {
+	var signature string
+	if c.planner != "" {
+		signature = "\n- " + c.planner
+	}
+	size := utf8.RuneCountInString(signature) + len("..") // a text that was cut ends with three dots
+	text := n.brief(smsMaxText-size, smsLimit-size)
+	return writeJSON(smsBody{strings.NewReplacer(nbsp, " ", "…", "...").Replace(text) + signature}) // neither is in GSM-7
 }
 
 // Call addresses the message to the number that the mapping names, or else to the current "to" setting. Twilio

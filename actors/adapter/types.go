@@ -20,6 +20,15 @@ const (
 	TypeReactionReceived    = "reaction.received" // a user reacted to a message
 )
 
+// Event types for reminders and for the planner.
+const (
+	typeReminder   = "wedding.reminder"
+	typeConfirmed  = "wedding.confirmed"
+	typeDeclined   = "wedding.declined"
+	typeCallNeeded = "wedding.call_needed"
+	typePreflight  = "wedding.preflight"
+)
+
 // AnyType in Description.Receives matches every event type.
 const AnyType = "*"
 
@@ -30,6 +39,8 @@ const (
 	fieldCeremonyTime         = "ceremonyTime"
 	fieldPreviousCeremonyTime = "previousCeremonyTime"
 	fieldEndTime              = "endTime"
+	fieldTimeZone             = "timeZone"
+	fieldFrom                 = "from"
 	fieldVenue                = "venue"
 	fieldVenueID              = "venueId"
 	fieldVenueEventID         = "venueEventId" // the venue's own ID for the event

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -35,7 +36,10 @@ var (
 
 // Size limits, in characters (API reference for messages and templates).
 const (
-	whatsAppMaxText = 4096
+	whatsAppMaxText       = 4096
+	whatsAppMaxButtonText = 1024 // of a text with reply buttons
+	whatsAppMaxReplyID    = 256
+	whatsAppMaxPayload    = 128 // of a template's quick reply
 	// A template body may have 1024 characters after its parameters are filled in. The template's own text is
 	// unknown here, so a quarter is reserved for it.
 	whatsAppMaxParameters = 768
@@ -60,7 +64,7 @@ func newWhatsApp() *whatsApp {
 			{
 				Name: "templates", Label: "Templates", Example: `{"timeline.updated":{"name":"timeline_updated","parameters":["$couple","ceremonyTime"]}}`,
 				Help: `the template for each event type, or "*" for all other types. Each template has a name and may set parameters ` +
-					`(for the body, as a list or by name), header and buttons (for URL buttons). A parameter is a payload field, $title, $couple or $summary. ` +
+					`(for the body, as a list or by name), header and buttons ($confirm, $decline or a URL suffix). A parameter is a payload field, $title, $couple, $summary, $link or $token. ` +
 					`By default the name is the event type with _ instead of dots, and the parameters are $couple and $summary`,
 			},
 			{Name: "version", Label: "Graph API version", Default: "v24.0", Help: "the API version to call, such as v24.0"},
@@ -79,7 +83,7 @@ func newWhatsApp() *whatsApp {
 			// Each message can cause three webhooks: sent, delivered and read.
 			WebhooksPerHour: 3 * 80 * 3600,
 		},
-		Samples: samples(sampleTypes()...),
+		Samples: samples(noticeSampleTypes()...),
 	}}
 }
 
@@ -163,6 +167,8 @@ type whatsAppConn struct {
 type whatsAppContent struct {
 	Text     json.RawMessage `json:"text,omitempty"`
 	Template json.RawMessage `json:"template,omitempty"`
+	// Interactive is the text with reply buttons. It is sent in place of Text, which remains for older nodes.
+	Interactive json.RawMessage `json:"interactive,omitempty"`
 }
 
 type (
@@ -180,14 +186,15 @@ type (
 	}
 	whatsAppComponent struct {
 		Type       string              `json:"type"`
-		SubType    string              `json:"sub_type,omitempty"` // for a button: "url"
+		SubType    string              `json:"sub_type,omitempty"` // for a button: "url" or "quick_reply"
 		Index      string              `json:"index,omitempty"`    // for a button: its position, from 0
 		Parameters []whatsAppParameter `json:"parameters"`
 	}
 	whatsAppParameter struct {
-		Type string `json:"type"`
-		Name string `json:"parameter_name,omitempty"` // for templates with named parameters
-		Text string `json:"text"`
+		Type    string `json:"type"`
+		Name    string `json:"parameter_name,omitempty"` // for templates with named parameters
+		Text    string `json:"text,omitempty"`
+		Payload string `json:"payload,omitempty"` // for a quick reply
 	}
 )
 
@@ -210,13 +217,33 @@ func (c *whatsAppConn) content(eventType string, n *notice, p payload) (json.Raw
 	if content.Template, err = writeJSON(template); err != nil {
 		return nil, fmt.Errorf("encode the template for %s: %w", eventType, err)
 	}
-	if c.textMode {
-		content.Text, err = writeJSON(whatsAppText{Body: shorten(n.plain(), whatsAppMaxText)})
-		if err != nil {
-			return nil, fmt.Errorf("encode the text for %s: %w", eventType, err)
-		}
+	if !c.textMode {
+		return writeJSON(content)
+	}
+	text := n.plain()
+	if utf8.RuneCountInString(text) > whatsAppMaxText && (n.digest || len(n.more) > 0) {
+		text = n.brief(whatsAppMaxText, whatsAppMaxText)
+	}
+	if content.Text, err = writeJSON(whatsAppText{Body: shorten(text, whatsAppMaxText)}); err != nil {
+		return nil, fmt.Errorf("encode the text for %s: %w", eventType, err)
+	}
+	if content.Interactive, err = c.withButtons(n, text); err != nil {
+		return nil, fmt.Errorf("encode the buttons for %s: %w", eventType, err)
 	}
 	return writeJSON(content)
+}
+
+// withButtons returns a text with reply buttons. It returns nil if there is no single question, if a tap could not be
+// received, or if the text is too long to have buttons.
+func (c *whatsAppConn) withButtons(n *notice, text string) (json.RawMessage, error) {
+	var buttons []any
+	for _, r := range n.replies(whatsAppMaxReplyID) {
+		buttons = append(buttons, map[string]any{"type": "reply", "reply": map[string]string{"id": r.payload, "title": r.label}})
+	}
+	if len(buttons) == 0 || n.asksSeveral() || len(c.appSecrets) == 0 || utf8.RuneCountInString(text) > whatsAppMaxButtonText {
+		return nil, nil
+	}
+	return writeJSON(map[string]any{"type": "button", "body": map[string]string{"text": text}, "action": map[string]any{"buttons": buttons}})
 }
 
 // whatsAppMessage is the message on the wire.
@@ -228,6 +255,7 @@ type whatsAppMessage struct {
 	Type         string          `json:"type"`
 	Text         json.RawMessage `json:"text,omitempty"`
 	Template     json.RawMessage `json:"template,omitempty"`
+	Interactive  json.RawMessage `json:"interactive,omitempty"`
 	CallbackData string          `json:"biz_opaque_callback_data"` // returned in status webhooks
 }
 
@@ -252,6 +280,9 @@ func (c *whatsAppConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error)
 	}
 	if m.Text == nil && m.Template == nil {
 		return nil, errors.New("the stored body has neither text nor template; it was not written by this adapter")
+	}
+	if content.Interactive != nil {
+		m.Type, m.Text, m.Interactive = "interactive", nil, content.Interactive
 	}
 	body, err := writeJSON(m)
 	if err != nil {

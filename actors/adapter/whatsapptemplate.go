@@ -1,6 +1,7 @@
 package adapter
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -8,16 +9,26 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
 
 // Template parameters that are available in addition to payload fields.
 const (
-	paramTitle   = "$title"   // the notice's title
+	paramTitle   = "$title"   // the change, or else the event's title
 	paramCouple  = "$couple"  // the couple's name
-	paramSummary = "$summary" // the facts, on one line
+	paramSummary = "$summary" // the change, the facts and the link, on one line
+	paramLink    = "$link"    // the page for confirming
+	paramToken   = "$token"   // the end of that link, for a URL button
+
+	// Quick replies, which are allowed only as buttons.
+	paramConfirm = "$" + replyConfirm
+	paramDecline = "$" + replyDecline
 )
+
+// noValue stands for a link or a token that a message does not have, because Meta rejects empty parameters.
+const noValue = "-"
 
 // anyTemplate is the key of the template for event types that have none of their own.
 const anyTemplate = "*"
@@ -28,7 +39,7 @@ type whatsAppTemplate struct {
 	Language   string             `json:"language"`   // if empty, the language setting is used
 	Parameters whatsAppParameters `json:"parameters"` // the body's parameters
 	Header     whatsAppParameters `json:"header"`     // at most one parameter, for a text header
-	Buttons    []string           `json:"buttons"`    // the URL suffix of each button; empty if a button has none
+	Buttons    []string           `json:"buttons"`    // the quick reply or URL suffix of each button; empty if a button has neither
 }
 
 // whatsAppParameters lists the values of a template's parameters. In JSON it is an array, or an object keyed by
@@ -87,7 +98,7 @@ func (t *whatsAppTemplate) check(eventType string) string {
 		}
 	}
 	for _, b := range t.Buttons {
-		if b != "" && checkParameter(b) != "" {
+		if b != "" && b != paramConfirm && b != paramDecline && checkParameter(b) != "" {
 			return checkParameter(b)
 		}
 	}
@@ -98,27 +109,44 @@ func (t *whatsAppTemplate) check(eventType string) string {
 const whatsAppMaxButtons = 10
 
 func checkParameter(p string) string {
-	if p == "" || p[0] == '$' && !slices.Contains([]string{paramTitle, paramCouple, paramSummary}, p) {
-		return fmt.Sprintf("parameter %.80q is neither a payload field nor one of $title, $couple, $summary", p)
+	if p == "" || p[0] == '$' && !slices.Contains([]string{paramTitle, paramCouple, paramSummary, paramLink, paramToken}, p) {
+		return fmt.Sprintf("parameter %.80q is neither a payload field nor one of $title, $couple, $summary, $link, $token", p)
 	}
 	return ""
 }
 
-func (c *whatsAppConn) template(eventType string, n *notice, p payload) (*whatsAppTemplateBody, error) {
-	t, ok := c.templates[eventType]
-	if !ok {
-		t, ok = c.templates[anyTemplate]
-	}
-	if !ok {
-		t = whatsAppTemplate{
-			Name:       strings.NewReplacer(".", "_", "-", "_").Replace(eventType),
-			Parameters: whatsAppParameters{{value: paramCouple}, {value: paramSummary}},
+// templateFor returns the template for an event type. A reminder without one borrows that of the event it repeats, so
+// that Meta need not approve another.
+func (c *whatsAppConn) templateFor(eventType string, n *notice, p payload) whatsAppTemplate {
+	for _, key := range []string{eventType, anyTemplate} {
+		if t, ok := c.templates[key]; ok {
+			return t
 		}
 	}
-	body := &whatsAppTemplateBody{Name: t.Name, Language: whatsAppCode{c.language}}
-	if t.Language != "" {
-		body.Language.Code = t.Language
+	if eventType == typeReminder {
+		like := TypeTimelineUpdated
+		if n.cancelled {
+			like = TypeWeddingCancelled
+		}
+		t := c.templateFor(like, n, p)
+		if _, err := t.components(n, p); err == nil {
+			return t
+		}
 	}
+	return whatsAppTemplate{
+		Name:       strings.NewReplacer(".", "_", "-", "_").Replace(eventType),
+		Parameters: whatsAppParameters{{value: paramCouple}, {value: paramSummary}},
+	}
+}
+
+func (c *whatsAppConn) template(eventType string, n *notice, p payload) (*whatsAppTemplateBody, error) {
+	t := c.templateFor(eventType, n, p)
+	components, err := t.components(n, p)
+	return &whatsAppTemplateBody{Name: t.Name, Language: whatsAppCode{cmp.Or(t.Language, c.language)}, Components: components}, err
+}
+
+// components fills in the template's header, body and buttons.
+func (t *whatsAppTemplate) components(n *notice, p payload) (all []whatsAppComponent, err error) {
 	for _, part := range []struct {
 		kind       string
 		parameters whatsAppParameters
@@ -127,34 +155,73 @@ func (c *whatsAppConn) template(eventType string, n *notice, p payload) (*whatsA
 		if len(part.parameters) == 0 {
 			continue
 		}
-		component := whatsAppComponent{Type: part.kind}
-		for _, given := range part.parameters {
-			text, err := n.parameter(given.value, p)
-			if err != nil {
-				return nil, err
-			}
-			component.Parameters = append(component.Parameters, whatsAppParameter{
-				Type: "text", Name: given.name, Text: shorten(text, part.most/len(part.parameters)),
-			})
+		filled, err := t.fill(part.parameters, part.most, n, p)
+		if err != nil {
+			return nil, err
 		}
-		body.Components = append(body.Components, component)
+		all = append(all, whatsAppComponent{Type: part.kind, Parameters: filled})
 	}
+	replies := n.replies(whatsAppMaxPayload)
 	for i, name := range t.Buttons {
-		if name == "" {
+		kind, value := "url", whatsAppParameter{Type: "text"}
+		switch {
+		case name == "":
 			continue
-		}
-		text, err := p.need(name)
-		if name[0] == '$' {
-			text, err = n.parameter(name, p)
+		case name == paramConfirm, name == paramDecline:
+			at := slices.IndexFunc(replies, func(r reply) bool { return "$"+r.action == name })
+			if at < 0 || n.asksSeveral() {
+				continue
+			}
+			kind, value = "quick_reply", whatsAppParameter{Type: "payload", Payload: replies[at].payload}
+		case name[0] == '$':
+			value.Text, err = n.parameter(name, p)
+		default:
+			value.Text, err = p.need(name)
 		}
 		if err != nil {
 			return nil, err
 		}
-		body.Components = append(body.Components, whatsAppComponent{
-			Type: "button", SubType: "url", Index: strconv.Itoa(i), Parameters: []whatsAppParameter{{Type: "text", Text: text}},
-		})
+		all = append(all, whatsAppComponent{Type: "button", SubType: kind, Index: strconv.Itoa(i), Parameters: []whatsAppParameter{value}})
 	}
-	return body, nil
+	return all, nil
+}
+
+// fill returns the values of parameters, within most characters in all. A link is never cut, and the summary gets the
+// room that the others leave.
+func (t *whatsAppTemplate) fill(parameters whatsAppParameters, most int, n *notice, p payload) ([]whatsAppParameter, error) {
+	var mark string
+	if n.test && parameters[0].value != paramTitle && (parameters[0].value != paramCouple || !n.alert) {
+		mark = testMark
+	}
+	all, left, summaries := make([]whatsAppParameter, len(parameters)), most-len(mark), 0
+	share := left / len(parameters)
+	for i, given := range parameters {
+		text, err := n.parameter(given.value, p)
+		if err != nil {
+			return nil, err
+		}
+		if given.value != paramLink && given.value != paramToken {
+			text = shorten(text, share)
+		}
+		if all[i] = (whatsAppParameter{Type: "text", Name: given.name, Text: text}); given.value == paramSummary {
+			summaries++
+		} else {
+			left -= utf8.RuneCountInString(text)
+		}
+	}
+	for i, given := range parameters {
+		if given.value == paramSummary {
+			all[i].Text = n.summary(max(left/summaries, share), !t.hasLink())
+		}
+	}
+	all[0].Text = mark + all[0].Text
+	return all, nil
+}
+
+// hasLink reports whether the template has a place of its own for the link.
+func (t *whatsAppTemplate) hasLink() bool {
+	return slices.Contains(t.Buttons, paramToken) ||
+		slices.ContainsFunc(t.Parameters, func(p struct{ name, value string }) bool { return p.value == paramLink })
 }
 
 // parameter returns the value of a template parameter. Meta rejects values that are empty or contain a newline,
@@ -163,7 +230,14 @@ func (n *notice) parameter(name string, p payload) (string, error) {
 	switch name {
 	case paramTitle:
 		return n.title, nil
+	case paramLink:
+		return cmp.Or(n.link, noValue), nil
+	case paramToken:
+		return cmp.Or(n.token, noValue), nil
 	case paramCouple:
+		if slices.ContainsFunc(n.more, func(other *notice) bool { return other.couple != n.couple }) {
+			return n.words.severalWeddings, nil
+		}
 		if n.couple == "" && n.alert { // so that the default parameters also work for alerts
 			return n.title, nil
 		}
@@ -172,7 +246,7 @@ func (n *notice) parameter(name string, p payload) (string, error) {
 		}
 		return n.couple, nil
 	case paramSummary:
-		return n.summary(), nil
+		return n.summary(whatsAppMaxParameters, false), nil
 	}
 	s, err := p.need(name)
 	if err != nil {

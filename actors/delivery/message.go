@@ -1,7 +1,10 @@
 package delivery
 
 import (
+	"encoding/base64"
 	"fmt"
+	"mime"
+	"slices"
 	"strings"
 
 	"github.com/wneessen/go-mail"
@@ -28,7 +31,12 @@ func (s *Sender) message(m *event.Mail) (*mail.Msg, error) {
 	}
 	msg.SetDateWithValue(date)
 	msg.SetGenHeader(mail.HeaderUserAgent, s.cfg.UserAgent)
-	msg.Subject(m.Subject)
+	msg.Subject(literal(m.Subject))
+	msg.SetGenHeader("Auto-Submitted", "auto-generated") // RFC 3834: no out-of-office replies
+	if m.Unsubscribe != "" {
+		msg.SetGenHeaderPreformatted(mail.HeaderListUnsubscribe, "<"+asciiURL(m.Unsubscribe)+">")
+		msg.SetGenHeader(mail.HeaderListUnsubscribePost, "List-Unsubscribe=One-Click")
+	}
 	if m.MessageID != "" {
 		msg.SetMessageIDWithValue(m.MessageID)
 	}
@@ -57,6 +65,32 @@ func (s *Sender) message(m *event.Mail) (*mail.Msg, error) {
 		}
 	}
 	return msg, nil
+}
+
+// literal encodes a subject that looks like an encoded word (RFC 2047), so that it is shown as it was written. The
+// library encodes only subjects with other characters than printable ASCII.
+func literal(subject string) string {
+	if !strings.Contains(subject, "=?") || mime.QEncoding.Encode("utf-8", subject) != subject {
+		return subject
+	}
+	var words []string
+	for chunk := range slices.Chunk([]byte(subject), 39) {
+		words = append(words, "=?utf-8?b?"+base64.StdEncoding.EncodeToString(chunk)+"?=")
+	}
+	return strings.Join(words, " ")
+}
+
+// asciiURL percent-encodes the bytes that must not appear between angle brackets in a header.
+func asciiURL(url string) string {
+	var b strings.Builder
+	for _, c := range []byte(url) {
+		if c <= ' ' || c >= 0x7f || c == '<' || c == '>' {
+			fmt.Fprintf(&b, "%%%02X", c)
+		} else {
+			b.WriteByte(c)
+		}
+	}
+	return b.String()
 }
 
 // checkMail rejects values that would break the protocol or inject a header into the message.

@@ -55,6 +55,8 @@ type Mail struct {
 	Calendar   string // an iCalendar object, or ""
 	CalMethod  string // METHOD of Calendar: "REQUEST" or "CANCEL"
 	References string // Message-ID of the thread's first message, or ""
+
+	Unsubscribe string // URL for one-click unsubscription (RFC 8058), or ""
 }
 
 // Format prints only the message ID, server and number of recipients. The other fields are personal or secret.

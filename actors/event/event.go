@@ -43,6 +43,8 @@ type Event struct {
 
 	// Current holds the facts of the event's wedding while the event is encoded for a person who may know them.
 	Current *WeddingSummary `json:"-"`
+	// Test marks a sample that is sent to test an integration. A message to a person says so.
+	Test bool `json:"-"`
 
 	Seq uint64 `json:"-"` // position in the event log; 0 before it is appended
 }

@@ -70,6 +70,9 @@ func (m *masker) mail(c *event.Mail) *PreviewMail {
 	if c.References != "" {
 		header["References"], header["In-Reply-To"] = "<"+c.References+">", "<"+c.References+">"
 	}
+	if c.Unsubscribe != "" {
+		header["List-Unsubscribe"] = "<" + c.Unsubscribe + ">"
+	}
 	for name, v := range header {
 		header[name] = m.text(v)
 	}

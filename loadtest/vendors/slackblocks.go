@@ -1,6 +1,9 @@
 package vendors
 
-import "unicode/utf8"
+import (
+	"encoding/json"
+	"unicode/utf8"
+)
 
 // slackMessage holds the message fields that Slack validates.
 type slackMessage struct {
@@ -14,11 +17,18 @@ type slackMessage struct {
 }
 
 type slackBlock struct {
-	Type     string      `json:"type"`
-	BlockID  string      `json:"block_id"`
-	Text     *slackText  `json:"text"`
-	Fields   []slackText `json:"fields"`
-	Elements []slackText `json:"elements"`
+	Type     string            `json:"type"`
+	BlockID  string            `json:"block_id"`
+	Text     *slackText        `json:"text"`
+	Fields   []slackText       `json:"fields"`
+	Elements []json.RawMessage `json:"elements"`
+}
+
+type slackButton struct {
+	Type  string    `json:"type"`
+	Text  slackText `json:"text"`
+	Value string    `json:"value"`
+	URL   string    `json:"url"`
 }
 
 type slackText struct {
@@ -59,11 +69,25 @@ func (b *slackBlock) valid() bool {
 		}
 		return allWithin(b.Fields, 2000)
 	case "context":
-		return len(b.Elements) > 0 && len(b.Elements) <= 10 && allWithin(b.Elements, 3000)
+		return validElements(b.Elements, 10, func(t *slackText) bool { return t.within(3000) })
+	case "actions":
+		return validElements(b.Elements, 25, func(e *slackButton) bool {
+			return e.Type == "button" && e.Text.Type == "plain_text" && e.Text.within(75) && len(e.Value) <= 2000 && len(e.URL) <= 3000
+		})
 	case "divider":
 		return true
 	}
 	return false
+}
+
+func validElements[T any](elements []json.RawMessage, most int, valid func(*T) bool) bool {
+	for _, raw := range elements {
+		var e T
+		if json.Unmarshal(raw, &e) != nil || !valid(&e) {
+			return false
+		}
+	}
+	return len(elements) > 0 && len(elements) <= most
 }
 
 func (t *slackText) within(limit int) bool {

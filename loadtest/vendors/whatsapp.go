@@ -156,6 +156,16 @@ type whatsAppMessage struct {
 	Text      *struct {
 		Body string `json:"body"`
 	} `json:"text"`
+	Interactive *struct {
+		Type   string
+		Body   struct{ Text string }
+		Action struct {
+			Buttons []struct {
+				Type  string
+				Reply struct{ ID, Title string }
+			}
+		}
+	} `json:"interactive"`
 	Template *struct {
 		Name     string `json:"name"`
 		Language struct {
@@ -163,9 +173,11 @@ type whatsAppMessage struct {
 		} `json:"language"`
 		Components []struct {
 			Type       string `json:"type"`
+			SubType    string `json:"sub_type"`
 			Parameters []struct {
-				Type string `json:"type"`
-				Text string `json:"text"`
+				Payload string `json:"payload"`
+				Type    string `json:"type"`
+				Text    string `json:"text"`
 			} `json:"parameters"`
 		} `json:"components"`
 	} `json:"template"`
@@ -199,7 +211,9 @@ func (m *whatsAppMessage) check() (code int, details string) {
 		return m.checkText()
 	case m.Type == "template" && m.Template != nil:
 		return m.checkTemplate()
-	case m.Type == "text" || m.Type == "template":
+	case m.Type == "interactive" && m.Interactive != nil:
+		return m.checkInteractive()
+	case m.Type == "text" || m.Type == "template" || m.Type == "interactive":
 		return 131008, m.Type + " is missing"
 	}
 	return 131051, fmt.Sprintf("type %q is not supported", m.Type)
@@ -208,6 +222,19 @@ func (m *whatsAppMessage) check() (code int, details string) {
 func (m *whatsAppMessage) checkText() (int, string) {
 	if n := utf8.RuneCountInString(m.Text.Body); n == 0 || n > 4096 {
 		return 100, fmt.Sprintf("text.body has %d characters; 1 to 4096 are allowed", n)
+	}
+	return 0, ""
+}
+
+func (m *whatsAppMessage) checkInteractive() (int, string) {
+	i := m.Interactive
+	if n := utf8.RuneCountInString(i.Body.Text); i.Type != "button" || n == 0 || n > 1024 || len(i.Action.Buttons) == 0 || len(i.Action.Buttons) > 3 {
+		return 131009, "an interactive message needs the type button, a body of 1 to 1024 characters and 1 to 3 buttons"
+	}
+	for _, b := range i.Action.Buttons {
+		if n := utf8.RuneCountInString(b.Reply.Title); b.Type != "reply" || n == 0 || n > 20 || b.Reply.ID == "" || len(b.Reply.ID) > 256 {
+			return 131009, "a button needs the type reply, a title of 1 to 20 characters and an id of 1 to 256"
+		}
 	}
 	return 0, ""
 }
@@ -221,6 +248,10 @@ func (m *whatsAppMessage) checkTemplate() (int, string) {
 	for _, c := range t.Components {
 		for _, p := range c.Parameters {
 			switch {
+			case c.SubType == "quick_reply":
+				if p.Type != "payload" || p.Payload == "" || len(p.Payload) > 128 {
+					return 132012, "a quick reply needs a payload of 1 to 128 characters"
+				}
 			case p.Type != "text":
 				return 132012, fmt.Sprintf("parameter of type %q; the template has text", p.Type)
 			case p.Text == "":

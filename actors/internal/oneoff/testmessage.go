@@ -63,10 +63,12 @@ func (s *Sender) Test(ctx context.Context, id, eventType string) (event.Attempt,
 	return s.Tell(ctx, entry, ev)
 }
 
-// Tell sends an event within the limits of the call slots and of a shared account, and returns the attempt.
+// Tell sends an event within the limits of the call slots and of a shared account, and returns the attempt. Every
+// event except a verification code is marked as a test.
 func (s *Sender) Tell(ctx context.Context, entry *registry.Entry, ev event.Event) (event.Attempt, error) {
 	in, now := &entry.Integration, s.Now().UTC()
 	ev.V, ev.ID, ev.OccurredAt, ev.AcceptedAt = event.Version, "test-"+uuid.NewString(), now, now
+	ev.Test = ev.Type != adapter.TypeAddressCode
 	d := routing.NewDelivery(&ev, in, in.Owner, now)
 	conn, err := entry.Callable()
 	if err != nil {

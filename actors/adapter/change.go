@@ -1,0 +1,281 @@
+package adapter
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// The names of a wedding's facts in event.FactChange, and their values.
+const (
+	factStart     = "start"
+	factEnd       = "end"
+	factPlace     = "place"
+	factStatus    = "status"
+	factBooking   = "booking:" // followed by the booking's ID
+	factCancelled = "cancelled"
+)
+
+// factField pairs a fact with the payload field that states it.
+type factField struct{ fact, field string }
+
+// factFields returns the facts that a message describes, the most important first.
+func factFields() []factField {
+	return []factField{
+		{factStart, fieldCeremonyTime},
+		{factPlace, fieldVenue},
+		{fieldRoom, fieldRoom},
+		{factEnd, fieldEndTime},
+		{fieldGuestCount, fieldGuestCount},
+		{fieldCapacity, fieldCapacity},
+		{fieldSetupTime, fieldSetupTime},
+		{fieldLayout, fieldLayout},
+		{fieldSchedule, fieldSchedule},
+	}
+}
+
+// summaryValue returns the wedding's value for a payload field. It reports false if a summary does not include it.
+func summaryValue(w *event.WeddingSummary, field string) (string, bool) {
+	switch field {
+	case fieldCeremonyTime:
+		return w.Start, true
+	case fieldEndTime:
+		return w.End, true
+	case fieldVenue:
+		return w.Place, true
+	case fieldGuestCount:
+		return w.GuestCount, true
+	}
+	return "", false
+}
+
+// sameValue reports whether two values mean the same, as one instant with two UTC offsets does.
+func sameValue(a, b string) bool {
+	x, errA := event.ReadMoment(a)
+	y, errB := event.ReadMoment(b)
+	return a == b || errA == nil && errB == nil && x.Equal(y.Time) && x.AllDay == y.AllDay
+}
+
+// isUpdate reports whether the purpose of an event type is to state a wedding's facts.
+func isUpdate(eventType string) bool {
+	switch eventType {
+	case TypeTimelineUpdated, TypeWeddingDateChanged, TypeWeddingCancelled, TypeGuestCountChanged, TypeBookingConfirmed,
+		TypeBookingUpdated, TypeBookingCancelled, TypeCapacityChanged, TypeSetupChanged, TypeEventDetails, typeReminder, typeDigest:
+		return true
+	}
+	return false
+}
+
+// news is what an event means for a person, given the wedding's current facts.
+type news struct {
+	*event.WeddingSummary
+	eventType string
+	changes   map[string]event.FactChange // by payload field; only the changes that still hold
+	booking   string                      // the new status of a booking, if any
+	restored  bool                        // the wedding was cancelled, and no longer is
+	late      bool                        // the wedding has replaced something that the event says
+}
+
+func readNews(ev *event.Event) *news {
+	w := ev.Current
+	s := &news{WeddingSummary: w, eventType: ev.Type, changes: map[string]event.FactChange{}}
+	for _, c := range w.Changes {
+		switch {
+		case c.Fact == factStatus:
+			s.restored = !w.Cancelled && c.Previous == factCancelled
+		case strings.HasPrefix(c.Fact, factBooking):
+			if c.Value != c.Previous && s.booking != factCancelled {
+				s.booking = c.Value
+			}
+		default:
+			s.addChange(c)
+		}
+	}
+	s.late = slices.ContainsFunc(w.Outdated, func(name string) bool { return name != fieldCoupleName }) ||
+		ev.Type == TypeWeddingCancelled && !w.Cancelled
+	return s
+}
+
+// addChange adds a change, with the newer value if the wedding has one.
+func (s *news) addChange(c event.FactChange) {
+	fields := factFields()
+	at := slices.IndexFunc(fields, func(f factField) bool { return f.fact == c.Fact })
+	if at < 0 {
+		return
+	}
+	field := fields[at].field
+	if slices.Contains(s.Outdated, field) || field == fieldEndTime && slices.Contains(s.Outdated, fieldCeremonyTime) {
+		var known bool
+		if c.Value, known = summaryValue(s.WeddingSummary, field); !known {
+			return
+		}
+	}
+	if field == fieldSchedule || c.Value != "" && !sameValue(c.Value, c.Previous) {
+		s.changes[field] = c
+	}
+}
+
+// ends reports whether the recipient is no longer needed at the wedding.
+func (s *news) ends() bool { return s.Cancelled || s.Withdrawn }
+
+// replaces reports whether a value that people may have relied on has changed.
+func (s *news) replaces() bool {
+	for _, c := range s.changes {
+		if c.Previous != "" {
+			return true
+		}
+	}
+	return s.restored
+}
+
+// leads reports whether the message opens with the wedding's news instead of the event's title.
+func (s *news) leads(p payload) bool {
+	switch {
+	case s.rewritten(p):
+		return false
+	case !isUpdate(s.eventType):
+		return s.replaces()
+	}
+	return s.hasNews() || s.late || s.eventType == typeReminder || s.eventType == typeDigest
+}
+
+// hasNews reports whether there is anything new to say.
+func (s *news) hasNews() bool { return len(s.changes) > 0 || s.booking != "" || s.restored || s.ends() }
+
+// rewritten reports whether a mapping has replaced a fact in the payload, which then takes precedence.
+func (s *news) rewritten(p payload) bool {
+	for _, field := range []string{fieldCeremonyTime, fieldVenue, fieldGuestCount} {
+		own, _ := scalar(p[field])
+		own = shorten(strings.TrimSpace(own), 200)
+		value, _ := summaryValue(s.WeddingSummary, field)
+		if value != "" && p.states(field, s.WeddingSummary) && !sameValue(own, value) && !strings.HasPrefix(value, own+", ") {
+			return true
+		}
+	}
+	return false
+}
+
+// update replaces the payload's outdated and previous values by the wedding's, for the parameters of templates. It
+// returns the part of the payload that a person may be shown.
+func (s *news) update(p payload) (shown payload) {
+	hide := map[string]bool{
+		fieldReason: s.eventType == TypeWeddingCancelled && !s.Cancelled, fieldWeddingDate: slices.Contains(s.Outdated, fieldWeddingDate),
+	}
+	for _, f := range factFields() {
+		if slices.Contains(s.Outdated, f.field) {
+			value, _ := summaryValue(s.WeddingSummary, f.field)
+			if hide[f.field] = value == ""; value != "" {
+				p.setText(f.field, value)
+			}
+		}
+		before := s.changes[f.field].Previous
+		if hide[previous(f.field)] = before == ""; before != "" {
+			p.setText(previous(f.field), before)
+		}
+	}
+	shown = payload{}
+	for name, value := range p {
+		if !hide[name] {
+			shown[name] = value
+		}
+	}
+	return shown
+}
+
+// localTime writes the times of one wedding as its clocks show them.
+type localTime struct {
+	*words
+	wedding *time.Location // nil if the wedding's zone is unknown
+	now     time.Time      // when the message is sent
+}
+
+func (w *words) localTo(zone string, now time.Time) localTime {
+	l := localTime{words: w, now: now}
+	if zone != "" {
+		l.wedding, _ = time.LoadLocation(zone) // without it, each time keeps its offset
+	}
+	return l
+}
+
+// read parses a time. It returns the zero Moment for anything else.
+func (l localTime) read(text string) event.Moment {
+	m, err := event.ReadMoment(text)
+	switch {
+	case err != nil:
+		return event.Moment{}
+	case m.AllDay:
+	case l.wedding != nil:
+		m.Time = m.In(l.wedding)
+	case strings.HasSuffix(m.Text, "Z"):
+		m.Time = m.In(cmp.Or(l.zone, time.UTC))
+	default:
+		_, offset := m.Zone()
+		m.Time = m.In(time.FixedZone("", offset))
+	}
+	return m
+}
+
+// readChange parses both sides of a change. Times on one day get the same offset, so that they can be compared.
+func (l localTime) readChange(c event.FactChange) (value, before event.Moment) {
+	value, before = l.read(c.Value), l.read(c.Previous)
+	if !value.AllDay && !before.AllDay && value.Sub(before.Time).Abs() < 24*time.Hour {
+		before.Time = before.In(value.Location())
+	}
+	return value, before
+}
+
+func sameDay(a, b time.Time) bool { return a.Year() == b.Year() && a.YearDay() == b.YearDay() }
+
+// day returns "today", "tomorrow", or the date.
+func (l localTime) day(m event.Moment) string {
+	zone := m.Location()
+	if m.AllDay {
+		zone = cmp.Or(l.wedding, l.zone, time.UTC)
+	}
+	switch now := l.now.In(zone); {
+	case sameDay(m.Time, now):
+		return l.say("today")
+	case sameDay(m.Time, now.AddDate(0, 0, 1)):
+		return l.say("tomorrow")
+	}
+	return l.shortDate(m)
+}
+
+// shortDate returns the weekday and the date. It leaves out the current year.
+func (l localTime) shortDate(m event.Moment) string {
+	if m.Year() == l.now.Year() {
+		return l.format(l.say("{weekday} {day} {month}"), m)
+	}
+	return l.format(l.date, m)
+}
+
+// clock returns the time of day. It says so if that is UTC only for lack of a zone.
+func (l localTime) clock(m event.Moment) string {
+	text := l.say("%s:%s", m.Format("15"), m.Format("04"))
+	if l.wedding == nil && m.Location().String() == "UTC" {
+		text += " UTC"
+	}
+	return text
+}
+
+// withClock appends the time of day, if there is one.
+func (l localTime) withClock(day string, m event.Moment) string {
+	if m.AllDay {
+		return day
+	}
+	return l.say("%s, %s", day, l.clock(m))
+}
+
+// full returns the date and the time of day.
+func (l localTime) full(m event.Moment) string { return l.withClock(l.format(l.date, m), m) }
+
+// beside returns only the time of day if m is on the same day as other.
+func (l localTime) beside(m, other event.Moment) string {
+	if !m.AllDay && sameDay(m.Time, other.Time) {
+		return l.clock(m)
+	}
+	return l.withClock(l.shortDate(m), m)
+}
