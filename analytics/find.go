@@ -104,6 +104,7 @@ type DeliveryQuery struct {
 	Integration string
 	EventID     string
 	WeddingID   string
+	Aliases     []string // other IDs that match in place of WeddingID
 	EventType   string
 	Vendor      string
 	Category    string
@@ -158,6 +159,7 @@ func (s *Store) Deliveries(ctx context.Context, q DeliveryQuery) ([]DeliveryRow,
 		"delivery": param(q.ID), "channel": param(q.Channel), "integration": param(q.Integration), "event": param(q.EventID),
 		"wedding": param(q.WeddingID), "type": param(q.EventType), "vendor": param(q.Vendor), "category": param(q.Category), "reason": param(q.Reason),
 		"slower": strconv.FormatInt(q.SlowerThan.Microseconds(), 10), "outcome": param(string(q.Outcome)), "all": strconv.FormatBool(q.Among == nil), "among": list(q.Among),
+		"aliases": list(q.Aliases),
 	}
 	return find(ctx, s, "deliveries", queries.Deliveries, p, q.Page, func(rows driver.Rows, r *DeliveryRow, c *Cursor) error {
 		var replay, attempts uint16

@@ -89,6 +89,7 @@ func TestFindDeliveries(t *testing.T) {
 		"channel":     {analytics.DeliveryQuery{Channel: first.Channel}, func(d analytics.DeliveryRow) bool { return d.Channel == first.Channel }},
 		"event":       {analytics.DeliveryQuery{EventID: first.EventID}, func(d analytics.DeliveryRow) bool { return d.EventID == first.EventID }},
 		"wedding":     {analytics.DeliveryQuery{WeddingID: first.WeddingID}, func(d analytics.DeliveryRow) bool { return d.WeddingID == first.WeddingID }},
+		"alias":       {analytics.DeliveryQuery{WeddingID: "unused", Aliases: []string{first.WeddingID}}, func(d analytics.DeliveryRow) bool { return d.WeddingID == first.WeddingID }},
 		"type":        {analytics.DeliveryQuery{EventType: first.EventType}, func(d analytics.DeliveryRow) bool { return d.EventType == first.EventType }},
 		"vendor":      {analytics.DeliveryQuery{Vendor: first.Vendor}, func(d analytics.DeliveryRow) bool { return d.Vendor == first.Vendor }},
 		"category":    {analytics.DeliveryQuery{Category: first.Category}, func(d analytics.DeliveryRow) bool { return d.Category == first.Category }},

@@ -25,19 +25,17 @@ type Config struct {
 
 // Admin serves /admin. It is safe for concurrent use.
 type Admin struct {
-	cfg         Config
-	assets      assets
-	site        site
-	fleets      cache[*fleet]
-	incidents   cache[[]alerts.Incident]
-	deadCounts  cache[int]
-	finished    cache[finishedPage]
-	couples     cache[[]api.Wedding]
-	coupleNames cache[map[string]string]
-	paces       cache[pace]
-	tables      cache[*objectives]
-	live        *live
-	same        *http.CrossOriginProtection
+	cfg        Config
+	assets     assets
+	site       site
+	fleets     cache[*fleet]
+	incidents  cache[[]alerts.Incident]
+	deadCounts cache[int]
+	finished   cache[finishedPage]
+	paces      cache[pace]
+	tables     cache[*objectives]
+	live       *live
+	same       *http.CrossOriginProtection
 }
 
 // New returns the admin page. It fails if a required field of cfg is missing.

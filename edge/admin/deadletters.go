@@ -41,7 +41,7 @@ const deadShown = 50
 type deadList struct {
 	filter  api.DeadFilter
 	names   map[string]string // integration names by ID
-	couples map[string]string // couple names by wedding ID
+	couple  coupleFunc
 	letters []api.DeadLetter
 	after   uint64
 	next    uint64
@@ -49,7 +49,7 @@ type deadList struct {
 }
 
 func (a *Admin) deadLetters(v *visit) (screen, error) {
-	x := deadList{names: v.titles(), couples: v.couples()}
+	x := deadList{names: v.titles(), couple: v.couple}
 	x.after, _ = strconv.ParseUint(v.query("after"), 10, 64) // on error, start at the beginning
 	var err error
 	if x.filter, err = v.deadFilterOf(v.URL.Query()); err == nil {
@@ -118,7 +118,7 @@ func (a *Admin) deadLetter(v *visit) (screen, error) {
 		return screen{}, err
 	}
 	d := &x.Letter.Delivery
-	x.name, x.couple = nameOrID(v.titles(), d.Integration), cmp.Or(v.couples()[d.WeddingID], d.WeddingID)
+	x.name, x.couple = nameOrID(v.titles(), d.Integration), v.couple(d.WeddingID, d.Integration)
 	x.vendor = cmp.Or(vendorNames()[d.Vendor], d.Vendor)
 	x.preview = v.previewOf(d.Integration, d.Channel, x.Letter.EventSeq)
 	x.effect = v.replayEffectOf(d.Integration, 1)

@@ -107,7 +107,7 @@ type deliveriesView struct {
 	next     string
 	wrong    string
 	names    map[string]string // integration names by ID
-	couples  map[string]string // couple names by wedding ID
+	couple   coupleFunc
 	weddings []api.Wedding     // the weddings whose couple matches the search
 	inLine   uint64            // pending deliveries of all integrations
 	affected []affectedWedding // set only if the list is not filtered by wedding
@@ -135,12 +135,13 @@ func (x *deliveriesView) findAffected(v *visit, s api.WaitingSought) error {
 		if w.WeddingID == "" || !w.HeldUntil.IsZero() { // a held delivery is not due yet
 			continue
 		}
-		i, known := at[w.WeddingID]
+		id := v.WeddingID(w.WeddingID)
+		i, known := at[id]
 		if !known {
 			i = len(x.affected)
-			at[w.WeddingID] = i
+			at[id] = i
 			day, _ := event.ReadMoment(w.WeddingDay) // an unknown date stays zero
-			x.affected = append(x.affected, affectedWedding{id: w.WeddingID, couple: cmp.Or(w.Couple, w.WeddingID), day: day, since: w.AcceptedAt})
+			x.affected = append(x.affected, affectedWedding{id: id, couple: cmp.Or(w.Couple, id), day: day, since: w.AcceptedAt})
 		}
 		x.affected[i].waiting++
 	}
@@ -158,7 +159,7 @@ func (x *deliveriesView) findAffected(v *visit, s api.WaitingSought) error {
 }
 
 func (a *Admin) deliveries(v *visit) (screen, error) {
-	x := deliveriesView{names: v.titles(), couples: v.couples()}
+	x := deliveriesView{names: v.titles(), couple: v.couple}
 	for _, m := range v.members() {
 		x.inLine += m.health.InLine() + m.health.Held
 	}
@@ -197,11 +198,11 @@ func (x *deliveriesView) find(v *visit) (err error) {
 		return err
 	}
 	x.rows, x.next, err = v.finishedDeliveries(s)
-	if err != nil || len(x.rows) > 0 || s.WeddingID == "" || !v.may(access.ChannelsRead) {
+	if err != nil || len(x.rows) > 0 || s.WeddingID == "" || !v.may(access.ChannelsRead) && !v.may(access.WeddingsRead) {
 		return err
 	}
 	// No wedding has that ID, so treat it as a couple's name.
-	x.weddings, err = v.admin.couples.getKeyed(s.WeddingID, v, time.Minute, func(v *visit) ([]api.Wedding, error) { return v.WeddingsByName(v.Context(), s.WeddingID) })
+	x.weddings, err = v.WeddingsByName(v.Context(), s.WeddingID)
 	if err == nil && len(x.weddings) == 1 {
 		s.WeddingID = x.weddings[0].ID
 		x.rows, x.next, err = v.finishedDeliveries(s)

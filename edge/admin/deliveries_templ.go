@@ -524,7 +524,7 @@ func deliveriesPart(x *deliveriesView) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		} else {
-			templ_7745c5c3_Err = deliveryRows(x.rows, x.names, x.couples).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = deliveryRows(x.rows, x.names, x.couple).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -1007,7 +1007,7 @@ func nameCell(name string) templ.Component {
 }
 
 // deliveryRows lists finished deliveries.
-func deliveryRows(rows []analytics.DeliveryRow, names, couples map[string]string) templ.Component {
+func deliveryRows(rows []analytics.DeliveryRow, names map[string]string, couple coupleFunc) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -1107,7 +1107,7 @@ func deliveryRows(rows []analytics.DeliveryRow, names, couples map[string]string
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = nameCell(cmp.Or(couples[r.WeddingID], r.WeddingID)).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = nameCell(couple(r.WeddingID, r.Integration)).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

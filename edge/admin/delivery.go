@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"cmp"
 	"encoding/json"
 	"net/url"
 
@@ -43,7 +42,7 @@ func (a *Admin) delivery(v *visit) (screen, error) {
 		}
 	}
 	if len(found.Ends) > 0 {
-		d.couple = cmp.Or(v.couples()[found.Ends[0].WeddingID], found.Ends[0].WeddingID)
+		d.couple = v.couple(found.Ends[0].WeddingID, found.Ends[0].Integration)
 	}
 	d.sent, d.name = v.sent(&d.first), nameOrID(v.titles(), d.first.Integration)
 	return screen{title: d.first.EventType, body: deliveryBody(v, &d)}, nil

@@ -1,10 +1,10 @@
 package admin
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -99,11 +99,11 @@ func idIn(names map[string]string, things, text string) (string, error) {
 	return "", problem.New(problem.FieldInvalid, "%d %s match %.80q; enter more of the name", len(part), things, text)
 }
 
-// couples returns the names of recently seen couples by wedding ID. Pages show the ID of any other wedding.
-func (v *visit) couples() map[string]string {
-	if !v.may(access.ChannelsRead) {
-		return nil
-	}
-	names, _ := v.admin.coupleNames.get(v, 10*time.Second, func(v *visit) (map[string]string, error) { return v.RecentCouples(v.Context()) })
-	return names
+// couple returns the name of a wedding's couple, or the wedding's ID if the visitor can see no name. integration is that
+// of a delivery about the wedding, or "".
+func (v *visit) couple(weddingID, integration string) string {
+	return cmp.Or(v.CoupleName(weddingID, integration), weddingID)
 }
+
+// coupleFunc is [visit.couple], for the parts of a page that have no visit.
+type coupleFunc func(weddingID, integration string) string

@@ -44,7 +44,7 @@ type objectives struct {
 	charts  []objectiveChart
 	bad     []analytics.DeliveryRow // that group's latest failures
 	names   map[string]string       // integration names by ID
-	couples map[string]string       // couple names by wedding ID
+	couple  coupleFunc
 
 	live  *api.Live // replaces the report if ClickHouse is unavailable
 	wrong string    // why ClickHouse is unavailable
@@ -67,7 +67,7 @@ func (a *Admin) objectives(v *visit) (screen, error) {
 }
 
 func findObjectives(v *visit) (*objectives, error) {
-	o := &objectives{by: analytics.Dimension(v.query("by")), key: v.query("key"), span: 30 * 24 * time.Hour, words: strings.TrimSpace(v.query("q")), names: v.titles(), couples: v.couples()}
+	o := &objectives{by: analytics.Dimension(v.query("by")), key: v.query("key"), span: 30 * 24 * time.Hour, words: strings.TrimSpace(v.query("q")), names: v.titles(), couple: v.couple}
 	if !slices.Contains(o.dimensions(v), o.by) {
 		o.by, o.key = v.byReach(), ""
 	}

@@ -1761,7 +1761,7 @@ func failuresPart(o *objectives) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = deliveryRows(o.bad, o.names, o.couples).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = deliveryRows(o.bad, o.names, o.couple).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

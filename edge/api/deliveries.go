@@ -18,7 +18,7 @@ type deliveriesInput struct {
 	Channel     string        `query:"channel" doc:"Filters by channel."`
 	Integration string        `query:"integration" doc:"Filters by integration."`
 	EventID     string        `query:"eventId" doc:"Filters by event id."`
-	WeddingID   string        `query:"weddingId" doc:"Filters by wedding id."`
+	WeddingID   string        `query:"weddingId" doc:"Filters by any id of the wedding."`
 	EventType   string        `query:"eventType" doc:"Filters by event type."`
 	Vendor      string        `query:"vendor" doc:"Filters by vendor."`
 	Category    string        `query:"category" doc:"Filters by vendor category."`
@@ -62,6 +62,7 @@ func (a *API) findDeliveries(ctx context.Context, in *deliveriesInput) (*body[pa
 		EventType: in.EventType, Vendor: in.Vendor, Category: in.Category, Reason: in.Reason,
 	}
 	c := callerOf(ctx)
+	q.Aliases = slices.DeleteFunc(a.weddingIDs(c.Caller, in.WeddingID), func(id string) bool { return id == in.WeddingID })
 	if !c.SomeChannels() {
 		q.Among = a.accessibleIDs(c)
 	}

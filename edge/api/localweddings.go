@@ -35,6 +35,10 @@ func (l Local) CoupleName(weddingID, integration string) string {
 	return ""
 }
 
+// WeddingID returns the id of the wedding that has the given id or alias, from memory. It returns id itself if the
+// caller can see no such wedding.
+func (l Local) WeddingID(id string) string { return l.api.weddingIDs(l.who.Caller, id)[0] }
+
 // RecentCouples returns the couples' names by wedding id. It requires the same scopes as weddings-by-name.
 //
 // Deprecated: It lists every wedding. Use [Local.CoupleName].
