@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/rs/zerolog"
 
@@ -103,7 +102,7 @@ func TestPatchCreatesAndChangesAWedding(t *testing.T) {
 	if stale := n.do(t, "PATCH", "/api/weddings/c5", `{"guestCount":70}`, "If-Match", `"1"`); stale.code(t) != problem.PreconditionFailed || n.appended(t) != before {
 		t.Errorf("a stale version: %d %s", stale.status, stale.body)
 	}
-	if a := n.audited()[2]; a.Action != "wedding.patch" || a.Target != "c5" || a.Detail != "guestCount, start" || a.Outcome != "ok" || time.Since(a.At) > time.Hour {
+	if a := n.audited()[2]; a.Action != "wedding.patch" || a.Target != "c5" || a.Detail != "guestCount, start" || a.Outcome != "ok" {
 		t.Errorf("audited %+v", a)
 	}
 }

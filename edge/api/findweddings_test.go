@@ -1,0 +1,76 @@
+package api_test
+
+import (
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/problem"
+	"github.com/wedsync/wedsync/loadtest/testkit"
+)
+
+// weddings returns the ids on all pages of a list, which it reads one item at a time.
+func (n *node) weddings(t *testing.T, query string, header ...string) string {
+	t.Helper()
+	var ids []string
+	for after := ""; ; {
+		p := into[list[api.Wedding]](t, n.do(t, "GET", "/api/weddings?limit=1&after="+after+"&"+query, "", header...))
+		for _, w := range p.Items {
+			ids = append(ids, w.ID)
+		}
+		if after = p.Next; after == "" {
+			return strings.Join(ids, " ")
+		}
+	}
+}
+
+func TestWeddingsAreListedByDateAndName(t *testing.T) {
+	t.Parallel()
+	n := start(t, withWeddings(t, false))
+	n.patch(t, "late", `{"couple":"Jörg Müller & Li","start":"2097-05-04T23:30:00-07:00"}`)
+	n.patch(t, "early", `{"couple":"Eva & Max","start":"2097-05-04T00:30:00+09:00"}`)
+	n.patch(t, "next", `{"couple":"Ann Muller & Bo","start":"2097-05-06"}`)
+	n.patch(t, "open", `{"couple":"Kim & Lee"}`)
+	for query, want := range map[string]string{
+		"": "early late next open", "from=2097-05-04&to=2097-05-04": "early late", "from=2097-05-05": "next", "to=2097-05-03": "",
+		"name=MULLER": "late next", "name=li+jorg": "late", "name=m%C3%BCller&from=2097-05-06": "next",
+	} {
+		if got := n.weddings(t, query); got != want {
+			t.Errorf("%s: %q, want %q", query, got, want)
+		}
+	}
+	for _, query := range []string{"from=May", "to=2097-02-30", "from=2097-05-04&to=2097-05-03", "after=x", "limit=0"} {
+		if a := n.do(t, "GET", "/api/weddings?"+query, ""); a.code(t) != problem.FieldInvalid {
+			t.Errorf("%s: %d %s", query, a.status, a.body)
+		}
+	}
+}
+
+// A supplier who names a stranger's wedding finds only what she has said herself, and only by name.
+func TestPrivateRecordsAreOnlyFoundByName(t *testing.T) {
+	t.Parallel()
+	n := start(t, withWeddings(t, false))
+	n.patch(t, "c1", `{"couple":"Eva & Max","start":"2097-05-04"}`)
+	key, _ := n.key(t, access.Key{
+		Name: "s9", Owner: map[string]string{"supplierId": "9"}, Channels: []string{"supplier:dashboard:9"}, Scopes: []access.Scope{access.ChannelsPublish, access.WeddingsRead},
+	})
+	for _, id := range []string{"c1", "c2"} {
+		into[struct{}](t, n.do(t, "POST", "/api/channels/supplier:dashboard:9/publish", `{"type":"timeline.updated","payload":{"coupleId":"`+id+`","coupleName":"Guess"}}`, as(key)...))
+	}
+	testkit.Eventually(t, "the supplier to find her own words", func() (string, bool) {
+		got := n.weddings(t, "name=guess", as(key)...)
+		return got, got == "c1 c2"
+	})
+	for _, c := range []struct{ key, query, want string }{{key, "name=eva", ""}, {key, "", ""}, {apiKey, "", "c1"}, {apiKey, "name=guess", "c2"}} {
+		if got := n.weddings(t, c.query, as(c.key)...); got != c.want {
+			t.Errorf("%q: %q, want %q", c.query, got, c.want)
+		}
+	}
+	for _, who := range []string{key, apiKey} {
+		if a := n.do(t, "GET", "/api/weddings/"+url.PathEscape("c1<supplierId=9"), "", as(who)...); a.code(t) != problem.WeddingUnknown {
+			t.Errorf("a private record: %s", a.body)
+		}
+	}
+}
