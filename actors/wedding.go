@@ -143,12 +143,12 @@ type remoteWeddingRequest struct {
 
 // askWedding sends a command to a wedding's actor on any node, and starts the actor if necessary.
 func (s *System) askWedding(ctx context.Context, id string, cmd *weddings.Command) (weddings.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
 	owner := s.cfg.Placement.Owner(s.cfg.Journal.ShardOf(id))
 	if s.cfg.Peers == nil || owner == "" || owner == s.cfg.Node {
 		return s.askWeddingHere(ctx, id, cmd)
 	}
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
 	var result weddings.Result
 	body, err := event.Encode(remoteWeddingRequest{id, cmd})
 	if err == nil {
@@ -163,11 +163,17 @@ func (s *System) askWedding(ctx context.Context, id string, cmd *weddings.Comman
 	return result, nil
 }
 
+// weddingTimeout is how long a wedding's actor on this node has to reply. It is generous, because a caller that gives up
+// competes with the actor for the record.
+const weddingTimeout = 20 * time.Second
+
 func (s *System) askWeddingHere(ctx context.Context, id string, cmd *weddings.Command) (weddings.Result, error) {
 	pid := s.shardOf(id)
 	if pid == nil {
 		return weddings.Result{}, weddings.ErrNoActor
 	}
+	ctx, cancel := context.WithTimeout(ctx, weddingTimeout)
+	defer cancel()
 	reply := make(chan weddingReply, 1)
 	s.root.Send(pid, weddingRequest{id: id, command: cmd, cancelled: ctx.Done(), reply: reply})
 	select {

@@ -45,6 +45,10 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 	}
 	s.Supplier, _ = readText(payload["supplierId"])
 	s.readStatus(ev.Type, payload)
+	if date := payload["weddingDate"]; ev.Type == adapter.TypeWeddingDateChanged && payload["ceremonyTime"] == nil && date != nil {
+		payload["ceremonyTime"] = date // the new day has no time yet
+		delete(payload, "weddingDate")
+	}
 	hasPlace := payload["venue"] != nil
 	for _, f := range fields {
 		if f.fact != FactRoom || hasPlace || isUpdate(ev.Type) { // any other room may be a hotel room or a chat room

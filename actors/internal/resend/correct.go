@@ -92,6 +92,7 @@ func (s *Service) enqueueCorrection(ctx context.Context, entry *registry.Entry, 
 	d.Run, d.Replay, d.Critical, d.Contents = correctionRun, 1, true, []event.Content{content}
 	renamed := *ev // a receiver that deduplicates by event ID must not discard it
 	renamed.ID = "evt_" + strings.TrimPrefix(d.ID, "dlv_")
+	d.EventID = renamed.ID
 	if d.Body, err = routing.Encode(match, s.Weddings.Describe(ctx, match, &renamed)); err != nil {
 		return false, nil //nolint:nilerr // the vendor has no format for it
 	}

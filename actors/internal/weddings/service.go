@@ -136,8 +136,9 @@ func (s *Service) do(ctx context.Context, id string, cmd *Command) (Result, erro
 	return Result{}, fmt.Errorf("wedding %.80q: %w", id, errAliasLoop)
 }
 
-// patience is how long a delivery waits for its wedding. It is longer than a leader election in the log.
-const patience = 15 * time.Second
+// patience is how long a delivery waits for a wedding while the log is unavailable or slow. It covers several leader
+// elections, because an outage of the whole log stops deliveries anyway.
+const patience = 2 * time.Minute
 
 var errBypassed = errors.New("the weddings' records were unavailable a moment ago")
 
