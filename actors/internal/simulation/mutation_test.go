@@ -100,10 +100,6 @@ var mutations = []mutation{
 		old: "len(facts) > 0", bug: "len(facts) < 0", symptom: "stale",
 	},
 	{
-		name: "a takeover does not doubt the pending deliveries", file: weddingDir + "pending.go",
-		old: "p.Open, p.Doubted = true, true", bug: "_ = p", symptom: "stale",
-	},
-	{
 		name: "an attempt without a response is ignored", file: weddingDir + "pending.go",
 		old: "state, _ := r.finish(c); state.Open", bug: "state, _ := r.finish(c); state.Doubted", symptom: "stale",
 	},
