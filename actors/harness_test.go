@@ -92,23 +92,24 @@ func (o *owner) all() []string {
 // node is a system on a real log, with a real registry and real calls.
 type node struct {
 	*actors.System
-	t          testing.TB
-	journal    *journal.Journal
-	registry   *registry.Registry
-	placement  *owner
-	sender     *delivery.Sender
-	keyset     []byte
-	name       string
-	dir        string
-	url        string // URL of a shared NATS server; if empty, the node runs its own log in dir
-	metrics    *prometheus.Registry
-	workBytes  int64         // size of the work queue; 0 for the default
-	eventBytes int64         // 0 means the default
-	deadBytes  int64         // size of the dead letter stream; 0 for the default
-	records    int64         // size of the record stream; 0 for the default
-	leaseTTL   time.Duration // 0 for the default
-	now        func() time.Time
-	cluster    *nodes // nil for a single node
+	t            testing.TB
+	journal      *journal.Journal
+	registry     *registry.Registry
+	placement    *owner
+	sender       *delivery.Sender
+	keyset       []byte
+	name         string
+	dir          string
+	url          string // URL of a shared NATS server; if empty, the node runs its own log in dir
+	metrics      *prometheus.Registry
+	workBytes    int64         // size of the work queue; 0 for the default
+	eventBytes   int64         // 0 means the default
+	deadBytes    int64         // size of the dead letter stream; 0 for the default
+	records      int64         // size of the record stream; 0 for the default
+	weddingBytes int64         // size of the wedding store; 0 for the default
+	leaseTTL     time.Duration // 0 for the default
+	now          func() time.Time
+	cluster      *nodes // nil for a single node
 }
 
 // fast shortens retry and circuit breaker delays to milliseconds.
@@ -150,7 +151,7 @@ func (n *node) boot(options ...func(*actors.Config)) {
 		log = zerolog.Nop()
 	}
 	var err error
-	c := journal.Config{Dir: n.dir, URL: n.url, Node: n.name, Shards: 2, EventBytes: n.eventBytes, WorkBytes: n.workBytes, DeadBytes: n.deadBytes, RecordBytes: n.records, LeaseTTL: n.leaseTTL, Logger: log}
+	c := journal.Config{Dir: n.dir, URL: n.url, Node: n.name, Shards: 2, EventBytes: n.eventBytes, WorkBytes: n.workBytes, DeadBytes: n.deadBytes, RecordBytes: n.records, WeddingBytes: n.weddingBytes, LeaseTTL: n.leaseTTL, Logger: log}
 	if n.url != "" {
 		c.Dir, c.Shards = "", sharedShards
 	}

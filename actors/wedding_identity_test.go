@@ -1,0 +1,106 @@
+package actors_test
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+func TestWeddingAdmitsOnlyParticipants(t *testing.T) {
+	t.Parallel()
+	for _, participant := range []bool{false, true} {
+		t.Run(fmt.Sprint("participant=", participant), func(t *testing.T) {
+			t.Parallel()
+			n := start(t)
+			sim := n.whatsapp(texts)
+			florist := wedding.Owner{wedding.SupplierVar: "7"}
+			if _, err := n.registry.PutMapping(t.Context(), event.Mapping{
+				ID: "wa", Pattern: "supplier:dashboard:{supplierId}", Targets: []event.Target{{Integration: "wa", Recipients: []string{studio}}},
+			}); err != nil {
+				t.Fatal(err)
+			}
+			n.announce(news{payload: `"coupleName":"Lena & Ravi","venue":"Abbey"`, late: 2 * time.Hour})
+			n.converged("lena4", "Abbey")
+			record, place := wedding.PrivateID("lena4", florist), "Abbey"
+			if participant {
+				if err := n.Weddings().SetParticipant(t.Context(), "lena4", wedding.Participant{ID: "7", Owner: florist}); err != nil {
+					t.Fatal(err)
+				}
+				record, place = "lena4", "Mill"
+			}
+			own := news{channel: "supplier:dashboard:7", supplier: "7", payload: `"coupleId":"lena4",` + atMill}
+			n.announce(own)
+			own.payload, own.late = `"coupleId":"lena4",`+atBarn, time.Hour
+			n.announce(own)
+			if reasons := byReason(n.results(2)); reasons["wa "+event.ReasonSuperseded] != 1 {
+				t.Errorf("the deliveries ended as %v, want one superseded", reasons)
+			}
+			n.converged(record, "Mill")
+			if w := n.converged("lena4", place); w.Admits(florist) != participant {
+				t.Errorf("the participants are %+v", w.Participants)
+			}
+			if text := told(t, sim, 1)[0]; strings.Contains(text, "Ravi") != participant || !participant && strings.Contains(text, "Abbey") {
+				t.Errorf("told %q", text)
+			}
+		})
+	}
+}
+
+func TestWeddingAliasSharesWhatRecipientsHold(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	d := n.desk("couple:**")
+	n.announce(news{payload: `"weddingId":"w9",` + atMill})
+	n.converged("w9", "Mill")
+	n.announce(news{payload: atBarn, late: time.Hour})
+	n.announce(news{payload: `"guestCount":70`})
+	d.await("Mill 70")
+}
+
+// Two records exist, and events on two channels link them in opposite directions at the same time.
+func TestWeddingRecordsMergeConcurrently(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	for i := range 12 {
+		a, b := fmt.Sprint("a", i), fmt.Sprint("b", i)
+		n.announce(news{channel: "desk:" + a, payload: fmt.Sprintf(`"weddingId":%q,%s`, a, atMill)})
+		n.announce(news{channel: "desk:" + b, payload: fmt.Sprintf(`"weddingId":%q,"guestCount":70`, b)})
+		n.converged(a, "Mill")
+		n.converged(b, "")
+		n.announce(news{channel: "desk:" + a, payload: fmt.Sprintf(`"weddingId":%q,"coupleId":%q,"capacity":90`, a, b)})
+		n.announce(news{channel: "desk:" + b, payload: fmt.Sprintf(`"weddingId":%q,"coupleId":%q,"room":"Loft"`, b, a)})
+		for _, id := range []string{a, b} {
+			n.record(id, func(w *wedding.Wedding) bool {
+				v := w.View(nil)
+				return w.Location() == "Mill, Loft" && v.GuestCount != nil && v.Capacity != nil && len(w.Aliases) == 1 && w.Named(a) && w.Named(b)
+			})
+		}
+	}
+}
+
+func TestWeddingStoreFullDoesNotStopDeliveries(t *testing.T) {
+	t.Parallel()
+	n := startAs(t, node{now: time.Now, weddingBytes: 4 << 20})
+	d := n.desk("couple:**")
+	var err error
+	for i, size := 0, 256<<10; size >= 16; i++ {
+		if _, err = n.journal.Weddings().Save(t.Context(), fmt.Sprint("filler", i), make([]byte, size), 0); err != nil {
+			size /= 2
+		}
+	}
+	if !errors.Is(err, journal.ErrFull) {
+		t.Fatal(err)
+	}
+	n.announce(news{payload: atBarn})
+	n.announce(news{payload: atMill})
+	d.await("Barn Mill")
+	if _, err := n.Weddings().Get(t.Context(), "lena4"); !errors.Is(err, wedding.ErrNotFound) {
+		t.Errorf("reading the wedding: %v", err)
+	}
+}
