@@ -50,7 +50,7 @@ func (s *System) wireServices() {
 	s.shares = quota.NewShares(s.workers.ctx, common, cfg.Owners, m.owners)
 	s.accounts = &quota.Accounts{Common: common, MessagesPerDay: cfg.Owners.MessagesPerDay, Reached: m.owners}
 	s.weddings = &weddings.Service{
-		Common: common, Index: weddings.NewIndex(common), Ask: s.askWedding,
+		Common: common, Index: weddings.NewIndex(common), Marks: weddings.NewMarks(common), Ask: s.askWedding,
 		FactOwners: cfg.FactOwners, Reminders: cfg.Reminders, LinkPrefix: cfg.LinkPrefix,
 	}
 	s.weddings.Erased, s.weddings.Publishers, s.weddings.Unapplied, s.weddings.Backlog = s.erased.Has, cfg.Publishers, m.unapplied, m.backlog

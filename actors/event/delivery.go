@@ -119,6 +119,9 @@ const (
 	ReasonDigested      = "digested"           // skipped: the event is included in a later delivery's digest
 	ReasonSuperseded    = "superseded"         // skipped: the recipient has newer values of everything in it
 	ReasonOptedOut      = "opted_out"          // the recipient opted out with the vendor
+	ReasonUnsubscribed  = "unsubscribed"       // the recipient used the link to unsubscribe
+	ReasonComplained    = "complained"         // the recipient reported a mail as spam
+	ReasonBounced       = "bounced"            // the mail came back
 	ReasonQueueShare    = "owner_queue_full"   // the owner's pending deliveries have filled its share of the work queue
 	ReasonBudget        = "owner_budget_spent" // the owner has used up its messages for the day
 	ReasonDisabled      = "integration_disabled"

@@ -124,9 +124,7 @@ func (d *directory) Describe(a wedding.Address) (wedding.Method, bool) {
 			var settings struct{ To, Channel string }
 			_ = json.Unmarshal(in.Settings, &settings) // a misconfigured integration has no address
 			m.Contact = strings.TrimSpace(cmp.Or(a.To, settings.To, settings.Channel))
-			if d.Unreachable != nil {
-				m.Unreachable = d.Unreachable(m.Kind, m.Contact)
-			}
+			m.Unreachable = d.Marks.reason(d.contactOf(in, m.Contact))
 		}
 	}
 	d.described[a] = m

@@ -2,7 +2,7 @@
 //
 // A [Keeper] holds one wedding's record for its actor. [Service] sends it commands for the other actors, and [Client]
 // does so for the API. Every write is a compare-and-swap, so if no node owns a wedding's shard, any node can run a
-// Keeper itself. The package's only goroutines are those that run [Index.Follow] and [Service.Maintain].
+// Keeper itself. The package's only goroutines are those that run [Index.Follow], [Marks.Follow] and [Service.Maintain].
 package weddings
 
 import (
@@ -31,8 +31,8 @@ type Service struct {
 	Reminders  wedding.Reminders
 	// LinkPrefix, followed by a token, is the URL of the page for confirming. If it is empty, messages have no link.
 	LinkPrefix string
-	// Unreachable returns why an address is known to fail, or "". kind is that of a wedding.Method. It may be nil.
-	Unreachable func(kind, address string) string
+	// Marks holds the addresses that are known to fail.
+	Marks *Marks
 	// Ask sends a command to a wedding's actor on any node. It returns ErrNoActor if it cannot.
 	Ask func(ctx context.Context, id string, cmd *Command) (Result, error)
 	// Correct enqueues corrections. cause identifies what made them necessary, and channel is where that happened.

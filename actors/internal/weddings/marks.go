@@ -1,0 +1,273 @@
+package weddings
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"maps"
+	"net/mail"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/net/idna"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Marks are stored in groups, one record of the "config" bucket each. The addresses of the installation's accounts are
+// spread over 256 groups, and each owner with an account of their own has one group. A record is never deleted, so no
+// deletion marker reveals an erased address, and no sender of webhooks can add keys without limit.
+const (
+	marksPrefix   = "unreachable."
+	maxGroupMarks = 200
+)
+
+// mark says why an address is unreachable.
+type mark struct {
+	Reason string `json:"r"`
+	At     int64  `json:"t"` // Unix seconds
+}
+
+// markGroup holds marks by the hash of the address, a slash and the kind of method.
+type markGroup map[string]mark
+
+// Marks is this node's copy of the unreachable addresses. Its methods may be called concurrently.
+type Marks struct {
+	common *deps.Common
+	ready  chan struct{}
+
+	mu       sync.RWMutex
+	groups   map[string]markGroup
+	revision uint64        // of the latest change
+	changed  chan struct{} // closed by the next change
+}
+
+// NewMarks returns an empty set.
+func NewMarks(common *deps.Common) *Marks {
+	return &Marks{common: common, ready: make(chan struct{}), groups: map[string]markGroup{}, changed: make(chan struct{})}
+}
+
+// contact is an address as one owner's accounts use it. The owner is empty for the installation's accounts.
+type contact struct{ owner, kind, address string }
+
+// keys returns the key of the contact's group, and the key of its mark. Both are empty if it has no address.
+func (c contact) keys() (group, key string) {
+	address := normalize(c.address)
+	if address == "" {
+		return "", ""
+	}
+	key = digest(address)
+	if group = key[:2]; c.owner != "" {
+		group = digest(c.owner)
+	}
+	return marksPrefix + group, key + "/" + c.kind
+}
+
+func digest(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:12])
+}
+
+// normalize returns the same text for all notations of an email address or a phone number, and "" for anything else.
+func normalize(address string) string {
+	if !strings.Contains(address, "@") {
+		digits := strings.Map(func(r rune) rune {
+			if strings.ContainsRune("+ -./()\u00a0\u2010\u2011\u2013", r) {
+				return -1
+			}
+			return r
+		}, strings.Replace(address, "(0)", "", 1))
+		if strings.Trim(digits, "0123456789") != "" {
+			return ""
+		}
+		return strings.TrimPrefix(digits, "00")
+	}
+	if parsed, err := mail.ParseAddress(address); err == nil {
+		address = parsed.Address
+	}
+	at := strings.LastIndexByte(address, '@') + 1
+	if domain, err := idna.Lookup.ToASCII(address[at:]); err == nil {
+		address = address[:at] + domain
+	}
+	return strings.ToLower(address)
+}
+
+// Follow loads the marks and keeps them up to date, until ctx is done.
+func (m *Marks) Follow(ctx context.Context) {
+	ready := sync.OnceFunc(func() { close(m.ready) })
+	for {
+		bucket, err := m.common.Journal.KV(ctx, "config")
+		if err == nil {
+			err = bucket.WatchKeys(ctx, marksPrefix+"*", m.apply, ready)
+		}
+		if ctx.Err() != nil || errors.Is(err, journal.ErrClosed) {
+			return
+		}
+		m.common.Log.Warn().Err(err).Msg("cannot read the unreachable addresses; retrying")
+		select {
+		case <-time.After(time.Second):
+		case <-ctx.Done():
+		}
+	}
+}
+
+// Await returns when the marks have been loaded.
+func (m *Marks) Await(ctx context.Context) error {
+	select {
+	case <-m.ready:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (m *Marks) apply(c journal.Change) {
+	group := m.decode(c.Value)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.groups[c.Key] = group; len(group) == 0 {
+		delete(m.groups, c.Key)
+	}
+	close(m.changed)
+	m.revision, m.changed = max(m.revision, c.Revision), make(chan struct{})
+}
+
+func (m *Marks) decode(stored journal.Value) markGroup {
+	var group markGroup
+	if len(stored.Data) > 0 && event.Decode(stored.Data, &group) != nil {
+		m.common.Log.Warn().Str("key", stored.Key).Msg("cannot decode a group of unreachable addresses; treating them as reachable")
+	}
+	if group == nil {
+		group = markGroup{}
+	}
+	return group
+}
+
+// reason returns why a contact is unreachable, or "".
+func (m *Marks) reason(c contact) string {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	if len(m.groups) == 0 {
+		return ""
+	}
+	group, key := c.keys()
+	return m.groups[group][key].Reason
+}
+
+// set marks a contact. A bounce does not replace the recipient's own refusal.
+func (m *Marks) set(ctx context.Context, c contact, reason string) error {
+	name, key := c.keys()
+	if name == "" {
+		return nil
+	}
+	return m.change(ctx, name, func(group markGroup) {
+		if old := group[key].Reason; old == reason || refuses(old) && !refuses(reason) {
+			return
+		}
+		if delete(group, key); len(group) >= maxGroupMarks {
+			delete(group, group.expendable())
+		}
+		group[key] = mark{Reason: reason, At: m.common.Now().Unix()}
+	})
+}
+
+// expendable returns the key of the oldest bounce or, if there is none, of the oldest mark.
+func (g markGroup) expendable() string {
+	rank := map[bool]int{true: 1}
+	return slices.MinFunc(slices.Sorted(maps.Keys(g)), func(a, b string) int {
+		return cmp.Or(rank[refuses(g[a].Reason)]-rank[refuses(g[b].Reason)], cmp.Compare(g[a].At, g[b].At))
+	})
+}
+
+// refuses reports whether a reason means that the recipient wants no more messages.
+func refuses(reason string) bool { return reason != "" && reason != event.ReasonBounced }
+
+func (m *Marks) clear(ctx context.Context, c contact) error {
+	name, key := c.keys()
+	if name == "" {
+		return nil
+	}
+	return m.change(ctx, name, func(group markGroup) { delete(group, key) })
+}
+
+// Erase removes every mark of an email address or a phone number.
+func (m *Marks) Erase(ctx context.Context, address string) error {
+	bucket, err := m.common.Journal.KV(ctx, "config")
+	if err != nil {
+		return err
+	}
+	all, err := bucket.List(ctx, marksPrefix+"*")
+	if err != nil {
+		return err
+	}
+	prefix := digest(normalize(address)) + "/"
+	for _, stored := range all {
+		if !strings.Contains(string(stored.Data), prefix) {
+			continue
+		}
+		if err := m.change(ctx, stored.Key, func(group markGroup) {
+			maps.DeleteFunc(group, func(key string, _ mark) bool { return strings.HasPrefix(key, prefix) })
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// change edits a stored group, and returns when this node's copy has the result.
+func (m *Marks) change(ctx context.Context, name string, edit func(markGroup)) error {
+	bucket, err := m.common.Journal.KV(ctx, "config")
+	if err != nil {
+		return err
+	}
+	for {
+		revision, err := m.write(ctx, bucket.Patient(), name, edit)
+		switch {
+		case err == nil:
+			return m.awaitRevision(ctx, revision)
+		case !errors.Is(err, journal.ErrConflict):
+			return fmt.Errorf("store the unreachable addresses: %w", err)
+		}
+	}
+}
+
+// write also stores a group that edit has left unchanged, because the read may have come from a lagging replica.
+func (m *Marks) write(ctx context.Context, bucket *journal.Bucket, name string, edit func(markGroup)) (uint64, error) {
+	stored, err := bucket.Get(ctx, name)
+	if err != nil && !errors.Is(err, journal.ErrNotFound) {
+		return 0, err
+	}
+	group := m.decode(stored)
+	edit(group)
+	data, err := event.Encode(group)
+	switch {
+	case err != nil, stored.Revision == 0 && len(group) == 0:
+		return 0, err
+	case stored.Revision == 0:
+		return bucket.Create(ctx, name, data)
+	}
+	return bucket.Update(ctx, name, data, stored.Revision)
+}
+
+func (m *Marks) awaitRevision(ctx context.Context, revision uint64) error {
+	for {
+		m.mu.RLock()
+		done, changed := m.revision >= revision, m.changed
+		m.mu.RUnlock()
+		if done {
+			return nil
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
