@@ -87,10 +87,10 @@ func (l *load) one(ch, n int, node *int) checker.Op {
 	return op
 }
 
-// payload puts a space before the reference's mark, because Slack's JSON has "\n" there, which is no word boundary.
+// payload puts a space before each mark, because Slack's JSON has "\n" there, which is no word boundary.
 func (l *load) payload(ch int, mark string) map[string]any {
 	id := fmt.Sprintf("%sc%d", l.round, ch)
-	return map[string]any{"coupleId": id, "coupleName": "Ida & Tom", "reference": "no. " + mark, "venue": "Old Mill", "ceremonyTime": "2027-06-12T16:00:00+02:00", "notes": mark}
+	return map[string]any{"coupleId": id, "coupleName": "Ida & Tom", "reference": "no. " + mark, "venue": "Old Mill", "ceremonyTime": "2027-06-12T16:00:00+02:00", "notes": "no. " + mark}
 }
 
 func (l *load) overHTTP(ctx context.Context, node, ch int, mark string) (uint64, error) {
