@@ -64,6 +64,8 @@ func (a *API) Mount(mux *http.ServeMux) {
 	a.routeFindWeddings(h)
 	a.routePatchWedding(h)
 	a.routeParticipants(h)
+	a.routeRecipients(h)
+	a.routePreflight(h)
 	a.routeExport(h)
 	a.routeMembers(h)
 	a.routeActors(h)

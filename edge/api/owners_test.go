@@ -138,6 +138,13 @@ func crossings(dead uint64, key string) map[string]crossing {
 		"delete-participant": {path: "/api/weddings/alpha-day/participants/alpha", refused: problem.OwnerBound},
 		"dismiss-conflict":   {path: "/api/weddings/alpha-day/conflicts/start", refused: problem.OwnerBound},
 
+		"get-recipients":        wedding("/recipients", ""),
+		"confirm-recipient":     {path: "/api/weddings/alpha-day/recipients/alpha/confirm", body: `{}`, refused: problem.OwnerBound},
+		"ask-recipient":         {path: "/api/weddings/alpha-day/recipients/alpha/ask", refused: problem.OwnerBound},
+		"put-recipient-address": {path: "/api/weddings/alpha-day/recipients/alpha/address", body: `{"address":"beta@example.com"}`, refused: problem.OwnerBound},
+		"get-wedding-history":   {path: "/api/weddings/alpha-day/history", refused: problem.OwnerBound},
+		"get-preflight":         {path: "/api/preflight", refused: problem.OwnerBound},
+
 		"find-deliveries":  {path: "/api/deliveries"},
 		"find-waiting":     {path: "/api/deliveries/waiting"}, // see TestPendingDeliveriesAndIncidentImpact
 		"weddings-by-name": {path: "/api/weddings?name=ada"},

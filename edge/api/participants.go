@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -21,6 +22,7 @@ type Participant struct {
 	ID       string            `json:"id,omitempty" doc:"In a request, it must be left out or match the path."`
 	Role     string            `json:"role,omitempty" maxLength:"80" example:"photographer"`
 	Name     string            `json:"name,omitempty" maxLength:"200" doc:"The name to display."`
+	Phone    string            `json:"phone,omitempty" maxLength:"40" example:"+49 171 2345678" doc:"The number that the planner calls. Only API keys with access to all owners see it."`
 	Owner    map[string]string `json:"owner,omitempty" maxProperties:"8" doc:"The owner of the supplier's keys and integrations. Default: supplierId, with the participant's id as its value."`
 	Channels []string          `json:"channels,omitempty" doc:"Where a change of the wedding is published for the participant. Default: the channels that are already known, or supplier:dashboard:{supplierId}."`
 }
@@ -63,7 +65,7 @@ func (a *API) routeParticipants(h huma.API) {
 }
 
 func participantView(p *wedding.Participant) Participant {
-	return Participant{ID: p.ID, Role: p.Role, Name: p.Name, Owner: p.Owner, Channels: channelsOf(p)}
+	return Participant{ID: p.ID, Role: p.Role, Name: p.Name, Phone: p.Phone, Owner: p.Owner, Channels: channelsOf(p)}
 }
 
 func (a *API) listParticipants(ctx context.Context, in *weddingInput) (*body[page[Participant]], error) {
@@ -74,7 +76,11 @@ func (a *API) listParticipants(ctx context.Context, in *weddingInput) (*body[pag
 	items := []Participant{}
 	for _, p := range w.Active() {
 		if seesParticipant(callerOf(ctx).Caller, viewer, p) {
-			items = append(items, participantView(p))
+			item := participantView(p)
+			if requireAllOwners(ctx, plannersOnly) != nil {
+				item.Phone = ""
+			}
+			items = append(items, item)
 		}
 	}
 	return &body[page[Participant]]{page[Participant]{Items: items}}, nil
@@ -114,7 +120,7 @@ func (a *API) putParticipant(ctx context.Context, in *putParticipantInput) (_ *b
 
 // readParticipant validates and sanitizes a participant.
 func (a *API) readParticipant(id string, in Participant) (wedding.Participant, error) {
-	p := wedding.Participant{ID: id, Owner: in.Owner, Channels: distinct(in.Channels)}
+	p := wedding.Participant{ID: id, Phone: strings.TrimSpace(in.Phone), Owner: in.Owner, Channels: distinct(in.Channels)}
 	if len(p.Owner) == 0 {
 		p.Owner = wedding.Owner{wedding.SupplierVar: id}
 	}
@@ -123,6 +129,8 @@ func (a *API) readParticipant(id string, in Participant) (wedding.Participant, e
 		return p, problem.New(problem.FieldInvalid, "the participant's id %.140q must have 1 to %d characters from A-Z a-z 0-9 _ - and .", id, event.MaxSegmentBytes)
 	case in.ID != "" && in.ID != id:
 		return p, problem.New(problem.FieldInvalid, "the id %.80q in the body does not match %.80q in the path", in.ID, id)
+	case p.Phone != "" && (strings.Trim(strings.TrimPrefix(p.Phone, "+"), "0123456789 ()/.-") != "" || !strings.ContainsAny(p.Phone, "123456789")):
+		return p, &event.FieldError{Field: "phone", Reason: fmt.Sprintf("%q must be a phone number, such as +49 171 2345678", p.Phone)}
 	case p.Owner.Couple() != "":
 		return p, &event.FieldError{Field: "owner", Reason: "names a couple; a participant is a supplier, such as supplierId=42"}
 	}

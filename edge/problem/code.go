@@ -62,7 +62,10 @@ const (
 	WeddingUnknown     = "wedding_unknown"
 	ParticipantUnknown = "participant_unknown"
 	ConflictUnknown    = "conflict_unknown"
-	PayloadMismatch    = "payload_mismatch"
+
+	WeddingOver            = "wedding_over"
+	ParticipantUnreachable = "participant_unreachable"
+	PayloadMismatch        = "payload_mismatch"
 
 	// Webhooks.
 	VendorUnknown       = "vendor_unknown"
@@ -222,7 +225,10 @@ var table = map[string]Kind{
 	WeddingUnknown:     {Status: 404, Title: "Wedding not found"},
 	ParticipantUnknown: {Status: 404, Title: "Participant not found"},
 	ConflictUnknown:    {Status: 404, Title: "Conflict not found"},
-	PayloadMismatch:    {Status: 422, Title: "The payload does not match the schema of its event type"},
+
+	WeddingOver:            {Status: 409, Title: "The wedding has taken place"},
+	ParticipantUnreachable: {Status: 409, Title: "The participant cannot be reached"},
+	PayloadMismatch:        {Status: 422, Title: "The payload does not match the schema of its event type"},
 
 	VendorUnknown:       {Status: 404, Title: "Unknown vendor"},
 	VendorMismatch:      {Status: 404, Title: "The integration belongs to another vendor"},

@@ -1,0 +1,81 @@
+package weddings
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// preflightReaders is the number of records that one preflight reads at a time.
+const preflightReaders = 8
+
+// Preflight checks the weddings from today until some days later. It calls healths at most once, and only if a
+// delivery is pending.
+func (c *Client) Preflight(ctx context.Context, days int, healths func(context.Context) []event.Health) (*wedding.Preflight, error) {
+	now := c.s.Now()
+	date := func(days int) string { return now.UTC().AddDate(0, 0, days).Format(time.DateOnly) }
+	// Local dates differ from the date in UTC, and a wedding may have begun yesterday.
+	entries, err := c.Find(ctx, wedding.Query{From: date(-2), To: date(days + 1), Match: func(e *wedding.Entry) bool { return e.MayBeUpcoming(now, days) }})
+	if err != nil {
+		return nil, err
+	}
+	stalled, found := c.stalled(ctx, healths), make([]*wedding.Readiness, len(entries))
+	var taken atomic.Int64
+	g, ctx := errgroup.WithContext(ctx)
+	for range min(preflightReaders, len(entries)) {
+		g.Go(func() error {
+			dir := c.Directory()
+			for i := taken.Add(1) - 1; i < int64(len(entries)); i = taken.Add(1) - 1 {
+				w, _, err := c.s.read(ctx, entries[i].ID)
+				if err != nil {
+					return err
+				}
+				if w != nil && w.Upcoming(now, days) { // an alias has no start
+					found[i] = w.Readiness(dir, stalled)
+				}
+			}
+			return nil
+		})
+	}
+	if err := g.Wait(); err != nil {
+		return nil, err
+	}
+	return wedding.NewPreflight(days, slices.DeleteFunc(found, func(r *wedding.Readiness) bool { return r == nil })), nil
+}
+
+// stalled returns a function that says why an integration does not send, or returns "".
+func (c *Client) stalled(ctx context.Context, healths func(context.Context) []event.Health) func(integration string) string {
+	states := sync.OnceValue(func() map[string]event.State {
+		states := map[string]event.State{}
+		for _, h := range healths(ctx) {
+			states[h.Integration] = h.State
+		}
+		return states
+	})
+	return func(integration string) string {
+		if e, ok := c.s.Registry.Lookup(integration); ok && e.Integration.Paused != nil {
+			return "paused"
+		}
+		switch states()[integration] {
+		case event.Healthy, event.Idle, "":
+			return ""
+		case event.Degraded:
+			return "failing"
+		default:
+			return "down"
+		}
+	}
+}
+
+// OwnerOf returns the supplier whose channel this is, or nil.
+func (c *Client) OwnerOf(channel string) wedding.Owner {
+	owner, _ := c.s.Registry.OwnerOf(channel)
+	return owner
+}

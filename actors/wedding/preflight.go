@@ -1,0 +1,315 @@
+package wedding
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// The kinds of findings.
+const (
+	FindingDeclined     = "declined"
+	FindingUnreachable  = "unreachable"
+	FindingFailing      = "failing"     // a delivery has failed, or is pending at an integration that does not send
+	FindingStale        = "stale"       // a person or a system lacks a current value
+	FindingUnconfirmed  = "unconfirmed" // a participant has the current values, but has not answered
+	FindingDoubleBooked = "double_booked"
+	FindingConflict     = "conflict"
+	FindingUnreadable   = "unreadable"
+)
+
+// Finding is something about an upcoming wedding that needs the planner's attention.
+type Finding struct {
+	Kind    string `json:"kind" enum:"declined,unreachable,failing,stale,unconfirmed,double_booked,conflict,unreadable"`
+	Subject string `json:"subject" doc:"The name of the person, the system or the fact."`
+	Detail  string `json:"detail"`
+	Remedy  string `json:"remedy"`
+
+	Row     string `json:"row,omitempty" doc:"The id of the recipient's row, if the subject is a person or a system."`
+	RowKind string `json:"rowKind,omitempty" enum:"participant,person,system"`
+	Role    string `json:"role,omitempty"`
+	Phone   string `json:"phone,omitempty"`
+	State   State  `json:"state,omitempty" doc:"The state of that row."`
+}
+
+// Readiness says whether everybody is ready for one wedding.
+type Readiness struct {
+	ID        string    `json:"id"`
+	Couple    string    `json:"couple"`
+	Start     string    `json:"start" doc:"A local time with its UTC offset, or a date."`
+	Place     string    `json:"place,omitempty"`
+	Status    string    `json:"status" enum:"planned,cancelled"`
+	Version   uint64    `json:"version"`
+	People    int       `json:"people" doc:"The number of participants. A person with two roles counts once."`
+	Confirmed int       `json:"confirmed"`
+	Problems  []Finding `json:"problems" nullable:"false"`
+
+	working []Row // one row for each participant who is expected to be there
+}
+
+// Day returns the wedding's local date.
+func (r *Readiness) Day() string { return r.Start[:min(len(r.Start), len(time.DateOnly))] }
+
+// PreflightDay sums up the weddings of one local date.
+type PreflightDay struct {
+	Date      string `json:"date" example:"2027-06-12"`
+	Weddings  int    `json:"weddings"`
+	People    int    `json:"people" doc:"The sum over the weddings."`
+	Confirmed int    `json:"confirmed"`
+	Problems  int    `json:"problems"`
+}
+
+// MaxPreflightDays is the furthest that a preflight looks ahead.
+const MaxPreflightDays = 90
+
+// Preflight lists what needs attention before the upcoming weddings.
+type Preflight struct {
+	Days     int            `json:"days" doc:"The number of days after today that are included."`
+	Problems int            `json:"problems" doc:"The number of problems of all weddings."`
+	Dates    []PreflightDay `json:"dates" nullable:"false" doc:"The dates that have a wedding, in order."`
+	Weddings []*Readiness   `json:"weddings" nullable:"false" doc:"Ordered by date and start."`
+}
+
+// Upcoming reports whether the wedding is not over, and takes place at most some days after today in its local time.
+func (w *Wedding) Upcoming(now time.Time, days int) bool {
+	start := w.Start()
+	if start.IsZero() || w.Over(now) {
+		return false
+	}
+	zone := cmp.Or(location(w.Facts[FactTimeZone].Current().Value), start.Location())
+	return start.Format(time.DateOnly) <= now.In(zone).AddDate(0, 0, days).Format(time.DateOnly)
+}
+
+// MayBeUpcoming reports false if the entry shows that [Wedding.Upcoming] would. It saves reading the record.
+func (e *Entry) MayBeUpcoming(now time.Time, days int) bool {
+	start := moment(e.Start)
+	if start.AllDay { // the entry has no time zone
+		return true
+	}
+	return e.Day() <= now.Add(time.Hour).In(start.Location()).AddDate(0, 0, days).Format(time.DateOnly) // the clocks may change
+}
+
+// Readiness checks the wedding. stalled returns why an integration does not send, such as "paused", or "". The result
+// is nil for a cancelled wedding if everybody knows about the cancellation.
+func (w *Wedding) Readiness(dir Directory, stalled func(integration string) string) *Readiness {
+	r := &Readiness{
+		ID: w.ID, Couple: w.Facts[FactCouple].Current().Value, Start: w.Start().Text, Place: w.Location(),
+		Status: w.Status(), Version: w.Version, Problems: []Finding{},
+	}
+	cancelled, rows := r.Status == Cancelled, w.Rows(dir)
+	seen := make(map[string]bool, len(w.Participants))
+	for i := range rows { // the worst row of a person comes first
+		row := &rows[i]
+		if row.Kind == KindParticipant {
+			if seen[row.Person] {
+				continue
+			}
+			seen[row.Person] = true
+			r.count(row, cancelled || w.withdrawnParticipant(row.ID))
+		}
+		if cancelled && (row.Answer != nil || row.Kind != KindParticipant && !slices.Contains(row.Missing, FactStatus)) {
+			continue
+		}
+		if f := w.finding(row, stalled); f.Kind != "" {
+			r.Problems = append(r.Problems, f.about(row))
+		}
+	}
+	if !cancelled {
+		r.Problems = append(r.Problems, w.factFindings()...)
+	} else if len(r.Problems) == 0 {
+		return nil
+	}
+	return r
+}
+
+func (w *Wedding) withdrawnParticipant(id string) bool {
+	return slices.ContainsFunc(w.Participants, func(p *Participant) bool { return p.ID == id && len(p.Bookings) > 0 && w.Withdrawn(p.Owner) })
+}
+
+// count counts a participant. released means that the wedding or the participant's bookings are cancelled; any answer
+// then shows that the participant knows.
+func (r *Readiness) count(row *Row, released bool) {
+	if released && row.State == Declined {
+		row.State = StateConfirmed
+	}
+	if r.People++; row.State == StateConfirmed {
+		r.Confirmed++
+	}
+	if !released && row.State != Declined {
+		r.working = append(r.working, Row{ID: row.ID, Kind: row.Kind, Name: row.Name, Role: row.Role, Phone: row.Phone, State: row.State, Person: row.Person})
+	}
+}
+
+func (f Finding) about(row *Row) Finding {
+	f.Subject, f.Row, f.RowKind, f.Role, f.Phone, f.State = row.Name, row.ID, row.Kind, row.Role, row.Phone, row.State
+	return f
+}
+
+// finding returns the problem of a row, or the zero Finding. Only participants must confirm.
+func (w *Wedding) finding(row *Row, stalled func(string) string) Finding {
+	remedy := func(participant, other string) string {
+		switch {
+		case row.Kind != KindParticipant:
+			return other
+		case row.Phone == "":
+			return participant + ", or call and confirm by phone."
+		}
+		return participant + ", or call " + row.Phone + " and confirm by phone."
+	}
+	switch row.State {
+	case Declined:
+		return Finding{Kind: FindingDeclined, Detail: "Cannot make it" + aside(row.Answer.Comment), Remedy: remedy("Find a replacement and remove the participant", "Call them.")}
+	case Unreachable:
+		if row.Reason == ReasonNoMapping {
+			return Finding{Kind: FindingUnreachable, Detail: "Has no contact method.", Remedy: remedy("Add an address", "")}
+		}
+		return Finding{Kind: FindingUnreachable, Detail: "The address does not work" + aside(spaced(row.Reason)), Remedy: remedy("Correct the address", "Ask them for another address.")}
+	case Failed:
+		return Finding{
+			Kind: FindingFailing, Detail: "The delivery of " + lacking(row) + " failed" + aside(spaced(row.Reason)),
+			Remedy: remedy("Check the address and ask again", "Have an admin fix the integration and replay its dead letters."),
+		}
+	case NotNotified:
+		if row.Kind != KindParticipant && len(row.Missing) == 0 {
+			return Finding{} // it is not meant to get the essential facts
+		}
+		return Finding{
+			Kind: FindingStale, Detail: "Was not sent " + lacking(row) + aside(spaced(row.Reason)),
+			Remedy: remedy("Ask again", "Pass the change on yourself, or have an admin check the mappings."),
+		}
+	case StatePending:
+		for _, m := range row.Methods {
+			if len(w.Peek(m.Address).Pending) == 0 {
+				continue
+			}
+			if why := stalled(m.Integration); why != "" {
+				return Finding{
+					Kind: FindingFailing, Detail: "Is waiting for " + lacking(row) + ", because " + m.Name + " is " + why + ".",
+					Remedy: remedy("Have an admin check the integration", "Pass the change on yourself, and have an admin check the integration."),
+				}
+			}
+		}
+		if row.Kind == KindParticipant {
+			return Finding{Kind: FindingStale, Detail: "Is waiting for " + lacking(row) + ".", Remedy: remedy("Ask again", "")}
+		}
+	case Delivered:
+		if row.Kind == KindParticipant {
+			return Finding{Kind: FindingUnconfirmed, Detail: "Has not confirmed.", Remedy: remedy("Ask again", "")}
+		}
+	case StateConfirmed:
+	}
+	return Finding{}
+}
+
+// aside ends a sentence, with a remark in parentheses if there is one.
+func aside(remark string) string {
+	if remark == "" {
+		return "."
+	}
+	return " (" + remark + ")."
+}
+
+func spaced(code string) string { return strings.ReplaceAll(code, "_", " ") }
+
+// lacking names the facts that a row is missing, such as "the current start and place".
+func lacking(row *Row) string {
+	var names []string
+	for _, fact := range row.Missing {
+		if name := factName(fact); !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	switch last := len(names) - 1; last {
+	case -1:
+		return "the wedding's details"
+	case 0:
+		return "the current " + names[0]
+	default:
+		return "the current " + strings.Join(names[:last], ", ") + " and " + names[last]
+	}
+}
+
+func factName(fact string) string {
+	switch {
+	case isBooking(fact):
+		return "booking"
+	case fact == FactGuestCount:
+		return "guest count"
+	case fact == FactTimeZone:
+		return "time zone"
+	case fact == FactSetupTime:
+		return "setup time"
+	}
+	return fact
+}
+
+func (w *Wedding) factFindings() (all []Finding) {
+	for _, c := range w.Conflicts() {
+		f := Finding{Kind: FindingConflict, Subject: c.Fact, Remedy: "Find out which is right, then change the fact or dismiss the conflict."}
+		switch {
+		case c.Kind == OverCapacity:
+			f.Detail = fmt.Sprintf("There are %s guests, but the venue has room for %s.", c.Value, c.OtherValue)
+			f.Remedy = "Talk to the venue and the couple, then change the numbers or dismiss the conflict."
+		case c.Fact == FactSchedule:
+			f.Detail = fmt.Sprintf("The schedule from %s differs from the schedule from %s.", c.Source, c.OtherSource)
+		default:
+			f.Detail = fmt.Sprintf("The %s is %s according to %s, but %s according to %s.", factName(c.Fact), c.Value, c.Source, c.OtherValue, c.OtherSource)
+		}
+		all = append(all, f)
+	}
+	for _, p := range w.problems() {
+		all = append(all, Finding{
+			Kind: FindingUnreadable, Subject: p.Fact, Detail: "A value from " + p.Source + " could not be read" + aside(p.Detail),
+			Remedy: "Find out what was meant, and set the " + factName(p.Fact) + " again.",
+		})
+	}
+	return all
+}
+
+// NewPreflight combines the weddings of the next days, which must be ordered by start. It adds a problem to each wedding
+// for each participant who has another one on the same date.
+func NewPreflight(days int, weddings []*Readiness) *Preflight {
+	p := &Preflight{Days: days, Dates: []PreflightDay{}, Weddings: append([]*Readiness{}, weddings...)}
+	slices.SortStableFunc(p.Weddings, func(a, b *Readiness) int { return strings.Compare(a.Day(), b.Day()) })
+	for rest := p.Weddings; len(rest) > 0; {
+		day := PreflightDay{Date: rest[0].Day()}
+		for day.Weddings < len(rest) && rest[day.Weddings].Day() == day.Date {
+			day.Weddings++
+		}
+		addDoubleBookings(rest[:day.Weddings])
+		for _, r := range rest[:day.Weddings] {
+			day.People, day.Confirmed, day.Problems = day.People+r.People, day.Confirmed+r.Confirmed, day.Problems+len(r.Problems)
+		}
+		p.Dates, p.Problems, rest = append(p.Dates, day), p.Problems+day.Problems, rest[day.Weddings:]
+	}
+	return p
+}
+
+func addDoubleBookings(sameDay []*Readiness) {
+	booked := map[string][]*Readiness{}
+	for _, r := range sameDay {
+		for i := range r.working {
+			booked[r.working[i].Person] = append(booked[r.working[i].Person], r)
+		}
+	}
+	for _, r := range sameDay {
+		for i := range r.working {
+			all := booked[r.working[i].Person]
+			if len(all) < 2 {
+				continue
+			}
+			other := all[0]
+			if other == r {
+				other = all[1]
+			}
+			detail := "Also works on the wedding of " + cmp.Or(other.Couple, other.ID)
+			if len(all) > 2 {
+				detail += fmt.Sprintf(" and on %d more", len(all)-2)
+			}
+			f := Finding{Kind: FindingDoubleBooked, Detail: detail + " that day.", Remedy: "Ask whether they can do both, or find a replacement."}
+			r.Problems = append(r.Problems, f.about(&r.working[i]))
+		}
+	}
+}

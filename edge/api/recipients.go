@@ -1,0 +1,218 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// Recipients says who has which of a wedding's facts.
+type Recipients struct {
+	Version uint64        `json:"version" doc:"The wedding's version."`
+	Items   []wedding.Row `json:"items" nullable:"false" doc:"Problems come first."`
+}
+
+// PhoneAnswer is an answer that the planner records for a person.
+type PhoneAnswer struct {
+	Comment  string  `json:"comment,omitempty" maxLength:"1000"`
+	Declined bool    `json:"declined,omitempty" doc:"The person cannot make it."`
+	Version  *uint64 `json:"version,omitempty" doc:"The version of the wedding that the call was about. Default: the current version."`
+}
+
+// ChangedFact is an entry in a wedding's history.
+type ChangedFact struct {
+	Fact     string    `json:"fact"`
+	Value    string    `json:"value,omitempty" doc:"Omitted for a schedule, and if the fact no longer has a value."`
+	Previous string    `json:"previous,omitempty"`
+	Version  uint64    `json:"version" doc:"The wedding's version after the change."`
+	Source   string    `json:"source"`
+	At       time.Time `json:"at"`
+}
+
+type rowInput struct {
+	ID  string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
+	Row string `path:"row" doc:"The id of the recipient's row. For a participant, it is the participant's id."`
+}
+
+type confirmInput struct {
+	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
+	Row  string `path:"row" doc:"The id of the recipient's row. For a participant, it is the participant's id."`
+	Body *PhoneAnswer
+}
+
+const (
+	plannersOnly    = "answers and addresses are for the planner"
+	plannersOnlyDoc = " It requires an API key with access to all owners."
+)
+
+func (a *API) routeRecipients(h huma.API) {
+	const path = "/api/weddings/{id}/recipients"
+	tags := []string{"weddings"}
+	handle(h, huma.Operation{
+		OperationID: "get-recipients", Method: http.MethodGet, Path: path, Tags: tags, Security: needs(access.WeddingsRead),
+		Summary:     "List who has which of a wedding's facts",
+		Description: "There is a row for each participant, other person and system. A participant's API key sees only that participant's rows, without answers and addresses. A couple's key is refused.",
+	}, a.listRecipients)
+	handle(h, huma.Operation{
+		OperationID: "confirm-recipient", Method: http.MethodPost, Path: path + "/{row}/confirm", Tags: tags, Security: needs(access.WeddingsWrite),
+		Summary:     "Record an answer that a person gave by phone",
+		Description: "The response is 412 if a value that the person must confirm has changed since the given version." + plannersOnlyDoc,
+	}, a.confirmRecipient)
+	handle(h, huma.Operation{
+		OperationID: "ask-recipient", Method: http.MethodPost, Path: path + "/{row}/ask", Tags: tags, Security: needs(access.WeddingsWrite),
+		Summary: "Ask a participant again", Description: "Sends the current facts now, even if reminders are off." + plannersOnlyDoc,
+	}, a.askRecipient)
+	handle(h, huma.Operation{
+		OperationID: "put-recipient-address", Method: http.MethodPut, Path: path + "/{row}/address", Tags: tags, Security: needs(access.WeddingsWrite),
+		Summary: "Correct or add a participant's address, and ask again",
+		Description: "Changes the participant's own integration, or the mapping for the participant's channel, so the address applies to all of their weddings. " +
+			"If the participant has no contact method of that kind, it adds one through an account in portal.accounts." + plannersOnlyDoc,
+	}, a.putAddress)
+	handle(h, huma.Operation{
+		OperationID: "get-wedding-history", Method: http.MethodGet, Path: "/api/weddings/{id}/history", Tags: tags, Security: needs(access.WeddingsRead),
+		Summary: "List the latest changes of a wedding's facts, newest first", Description: "A wedding keeps its last 24 changes." + plannersOnlyDoc,
+	}, a.weddingHistory)
+}
+
+func (a *API) listRecipients(ctx context.Context, in *weddingInput) (*body[Recipients], error) {
+	w, viewer, err := a.visibleWedding(ctx, in.ID)
+	if err != nil {
+		return nil, err
+	}
+	c, restricted := callerOf(ctx), requireAllOwners(ctx, plannersOnly)
+	if restricted != nil && (!c.Bound() || viewer.Couple() != "") {
+		return nil, restricted
+	}
+	out := Recipients{w.Version, []wedding.Row{}}
+	for _, row := range a.cfg.Weddings.Rows(w) {
+		if restricted != nil {
+			p := participantByID(w, row.Participant)
+			if p == nil || !p.Owner.Includes(viewer) || row.Integration != "" && !a.reachable(c, row.Integration) {
+				continue
+			}
+			row = wedding.Row{
+				ID: row.ID, Kind: row.Kind, Name: row.Name, Role: row.Role, Participant: row.Participant, Integration: row.Integration,
+				State: row.State, Reason: row.Reason, Holds: row.Holds, Missing: row.Missing,
+			}
+		}
+		out.Items = append(out.Items, row)
+	}
+	return &body[Recipients]{out}, nil
+}
+
+func participantByID(w *wedding.Wedding, id string) *wedding.Participant {
+	for _, p := range w.Active() {
+		if p.ID == id {
+			return p
+		}
+	}
+	return nil
+}
+
+// personRow returns a wedding and the row of a person in it, for the planner. If participant is set, the person must be
+// a participant.
+func (a *API) personRow(ctx context.Context, id, rowID string, participant bool) (*wedding.Wedding, wedding.Row, error) {
+	if err := requireAllOwners(ctx, plannersOnly); err != nil {
+		return nil, wedding.Row{}, err
+	}
+	w, _, err := a.visibleWedding(ctx, id)
+	if err != nil {
+		return nil, wedding.Row{}, err
+	}
+	isParticipant := participantByID(w, rowID) != nil // an integration may have the same ID
+	for _, row := range a.cfg.Weddings.Rows(w) {
+		switch {
+		case row.ID != rowID || isParticipant && row.Kind != wedding.KindParticipant:
+		case row.Kind == wedding.KindSystem:
+			return nil, row, problem.New(problem.FieldInvalid, "row %q is a system, and only people can answer; use a participant's id", rowID)
+		case participant && !isParticipant:
+			return nil, row, problem.New(problem.FieldInvalid, "row %q is not a participant; use a participant's id", rowID)
+		default:
+			return w, row, nil
+		}
+	}
+	return nil, wedding.Row{}, unknownRow(id, rowID)
+}
+
+func unknownRow(id, row string) error {
+	return problem.New(problem.ParticipantUnknown, "wedding %q has no participant or other recipient %.140q", id, row)
+}
+
+// afterAction returns a row after an action on it, or the problem for the action's error.
+func (a *API) afterAction(ctx context.Context, id, rowID string, err error) (*body[wedding.Row], error) {
+	switch {
+	case errors.Is(err, wedding.ErrNotFound):
+		return nil, unknownRow(id, rowID)
+	case errors.Is(err, wedding.ErrChanged):
+		return nil, problem.New(problem.PreconditionFailed, "the wedding has changed since that version; check the current facts with the person and confirm again")
+	case errors.Is(err, wedding.ErrOver):
+		return nil, problem.New(problem.WeddingOver, "wedding %q has already taken place", id)
+	case errors.Is(err, wedding.ErrUnreachable):
+		return nil, problem.New(problem.ParticipantUnreachable, "participant %q has no working contact method; correct the address, or call and confirm by phone", rowID)
+	case err != nil:
+		return nil, err
+	}
+	_, row, err := a.personRow(ctx, id, rowID, false)
+	return &body[wedding.Row]{row}, err
+}
+
+func (a *API) confirmRecipient(ctx context.Context, in *confirmInput) (_ *body[wedding.Row], err error) {
+	var given PhoneAnswer
+	if in.Body != nil {
+		given = *in.Body
+	}
+	action := "wedding.confirm"
+	if given.Declined {
+		action = "wedding.decline"
+	}
+	defer func() { a.audit(ctx, nil, action, in.ID, fmt.Sprintf("%.128s, by phone", in.Row), err) }()
+	w, row, err := a.personRow(ctx, in.ID, in.Row, false)
+	if err != nil {
+		return nil, err
+	}
+	version := w.Version
+	if given.Version != nil {
+		version = *given.Version
+	}
+	if err := sanitize(a.cfg.Publisher, &given); err != nil {
+		return nil, err
+	}
+	answer := wedding.Answer{Declined: given.Declined, Comment: given.Comment, Via: "phone", By: callerOf(ctx).Actor()}
+	return a.afterAction(ctx, in.ID, in.Row, a.cfg.Weddings.Answer(ctx, w.ID, row.Person, version, answer))
+}
+
+func (a *API) askRecipient(ctx context.Context, in *rowInput) (_ *body[wedding.Row], err error) {
+	defer func() { a.audit(ctx, nil, "wedding.ask", in.ID, fmt.Sprintf("%.128s", in.Row), err) }()
+	w, row, err := a.personRow(ctx, in.ID, in.Row, true)
+	if err != nil {
+		return nil, err
+	}
+	return a.afterAction(ctx, in.ID, in.Row, a.cfg.Weddings.AskAgain(ctx, w.ID, row.ID))
+}
+
+func (a *API) weddingHistory(ctx context.Context, in *weddingInput) (*body[page[ChangedFact]], error) {
+	if err := requireAllOwners(ctx, "a wedding's history names every source and booking"); err != nil {
+		return nil, err
+	}
+	w, _, err := a.visibleWedding(ctx, in.ID)
+	if err != nil {
+		return nil, err
+	}
+	items := make([]ChangedFact, 0, len(w.History))
+	for _, c := range slices.Backward(w.History) {
+		if c.Fact == wedding.FactSchedule { // only its hash is kept
+			c.Value, c.Previous = "", ""
+		}
+		items = append(items, ChangedFact{c.Fact, c.Value, c.Previous, c.Version, c.Source, c.Stamp.Time()})
+	}
+	return &body[page[ChangedFact]]{page[ChangedFact]{Items: items}}, nil
+}
