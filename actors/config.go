@@ -127,6 +127,9 @@ func (c *Config) Validate() error {
 	if err := wedding.CheckOwners(c.FactOwners); err != nil {
 		return fmt.Errorf("actors: FactOwners: %w", err)
 	}
+	if err := c.Reminders.WithDefaults().Validate(); err != nil {
+		return fmt.Errorf("actors: Reminders: %w", err)
+	}
 	if err := c.Breaker.Validate(); err != nil {
 		return fmt.Errorf("actors: breaker: %w", err)
 	}

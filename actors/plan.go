@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/reminders"
 	"github.com/wedsync/wedsync/actors/internal/submit"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/routing"
@@ -75,6 +76,9 @@ func (s *System) plan(ev *event.Event) *plan {
 			d.Quiet, d.Critical = match.Quiet(ev.Type), match.Critical(ev.Type)
 			if match.Digests(ev.Type) {
 				d.Digest, d.Window = []uint64{ev.Seq}, event.Duration(d.NotBefore.Sub(now))
+			}
+			if reminders.Urgent(ev) {
+				d.SendNow()
 			}
 		}
 		if p.statement != nil && skipped != event.ReasonOther {

@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/oneoff"
 	"github.com/wedsync/wedsync/actors/internal/profiles"
 	"github.com/wedsync/wedsync/actors/internal/quota"
+	"github.com/wedsync/wedsync/actors/internal/reminders"
 	"github.com/wedsync/wedsync/actors/internal/resend"
 	"github.com/wedsync/wedsync/actors/internal/status"
 	"github.com/wedsync/wedsync/actors/internal/submit"
@@ -33,6 +34,7 @@ type services struct {
 	eraser        *erasure.Service
 	profiles      *profiles.Syncer
 	notices       *notices.Service
+	reminders     *reminders.Dispatcher
 	resend        *resend.Service
 	status        *status.Service
 	oneoff        *oneoff.Sender
@@ -51,10 +53,11 @@ func (s *System) wireServices() {
 	s.accounts = &quota.Accounts{Common: common, MessagesPerDay: cfg.Owners.MessagesPerDay, Reached: m.owners}
 	s.weddings = &weddings.Service{
 		Common: common, Index: weddings.NewIndex(common), Marks: weddings.NewMarks(common), Ask: s.askWedding,
-		FactOwners: cfg.FactOwners, Reminders: cfg.Reminders, LinkPrefix: cfg.LinkPrefix,
+		FactOwners: cfg.FactOwners, Reminders: cfg.Reminders,
 	}
 	s.weddings.Erased, s.weddings.Publishers, s.weddings.Unapplied, s.weddings.Backlog = s.erased.Has, cfg.Publishers, m.unapplied, m.backlog
 	s.weddings.Leads = func() bool { return s.shards[0].Load() != nil }
+	s.weddings.SetLinkPrefix(cfg.LinkPrefix)
 	s.admission = &admission.Checker{Common: common, Weddings: s.weddings}
 	s.writer = &submit.Writer{
 		Common: common, Shares: s.shares, Erased: s.erased, Weddings: s.weddings, Live: s.live, Wake: s.wake,
@@ -67,7 +70,11 @@ func (s *System) wireServices() {
 	}
 	s.notices = &notices.Service{Common: common, Writer: s.writer, Healths: s.Healths}
 	s.eraser = &erasure.Service{Common: common, Erased: s.erased, Weddings: s.weddings, Notify: s.notices.NotifyErased}
-	s.resend = &resend.Service{Common: common, Admission: s.admission, Writer: s.writer, Profiles: s.profiles, Weddings: s.weddings, Corrected: m.corrections}
+	s.reminders = reminders.New(reminders.Config{
+		Common: common, Weddings: s.weddings, Writer: s.writer, Accounts: s.accounts, Metrics: cfg.Metrics,
+		Owns: func(shard int) bool { return s.shards[shard].Load() != nil && !s.stopped.Load() },
+	})
+	s.resend = &resend.Service{Common: common, Reminders: s.reminders, Admission: s.admission, Writer: s.writer, Profiles: s.profiles, Weddings: s.weddings, Corrected: m.corrections}
 	s.weddings.Correct = s.resend.Correct
 	s.status = &status.Service{Common: common, Book: s.live, AskActor: s.askPending, HeldCounts: s.heldCounts}
 	s.oneoff = &oneoff.Sender{

@@ -23,6 +23,9 @@ type PublishedEvent = weddings.Published
 // Weddings returns the weddings that the events have described.
 func (s *System) Weddings() *Weddings { return weddings.NewClient(s.weddings) }
 
+// SetLinkPrefix replaces Config.LinkPrefix, for a server whose address is known only once it listens.
+func (s *System) SetLinkPrefix(prefix string) { s.weddings.SetLinkPrefix(prefix) }
+
 // weddingActor is the actor that owns the record of one wedding. It handles the commands that arrive during one write
 // together, with the next write.
 type weddingActor struct {

@@ -3,6 +3,7 @@ package wedding
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -15,69 +16,65 @@ var ErrUnreachable = errors.New("wedding: the participant has no working contact
 // Reminders says when participants who have not answered are asked again. The zero value turns reminders off.
 type Reminders struct {
 	Enabled bool
-	// The wait before each step is a 24th of the time left until the wedding, within these limits.
+	// The wait before each step is a 24th of the time left until the wedding, within these limits. It is shorter if the
+	// planner would otherwise be asked to call too late.
 	MinWait time.Duration // default 15 min
 	MaxWait time.Duration // default 7 days
 	Count   int           // reminders before the planner is asked to call; default 2, but one for each contact method
+	PerDay  int           // reminders that one person gets in a UTC day, across all weddings; default 6
 }
 
 // WithDefaults returns the settings with each zero field set to its default.
 func (r Reminders) WithDefaults() Reminders {
-	r.MinWait, r.MaxWait, r.Count = cmp.Or(r.MinWait, 15*time.Minute), cmp.Or(r.MaxWait, 7*24*time.Hour), cmp.Or(r.Count, 2)
+	r.MaxWait = cmp.Or(r.MaxWait, max(7*24*time.Hour, r.MinWait))
+	r.MinWait = cmp.Or(r.MinWait, min(15*time.Minute, r.MaxWait))
+	r.Count, r.PerDay = cmp.Or(r.Count, 2), cmp.Or(r.PerDay, 6)
 	return r
 }
 
-func (r Reminders) wait(left time.Duration) time.Duration {
-	return min(max(left/24, r.MinWait), r.MaxWait, left/2)
+// Validate returns an error if a field is out of range.
+func (r Reminders) Validate() error {
+	if r.MinWait <= 0 || r.MaxWait < r.MinWait || r.Count < 1 || r.PerDay < 1 {
+		return fmt.Errorf("MinWait %v, Count %d and PerDay %d must be greater than zero, and MaxWait %v at least MinWait", r.MinWait, r.Count, r.PerDay, r.MaxWait)
+	}
+	return nil
 }
 
-// Chase is the progress of the reminders to one participant.
-type Chase struct {
-	Question  string    `json:"question"`
-	Next      time.Time `json:"next,omitzero"`       // of the next step; zero once the planner has been asked to call
-	Used      []Address `json:"used,omitempty"`      // where the reminders went
-	Failed    []Address `json:"failed,omitempty"`    // where a message did not arrive
-	Hurry     bool      `json:"hurry,omitempty"`     // a message has just failed
-	Postponed bool      `json:"postponed,omitempty"` // a further change has delayed the first reminder
-}
-
-// The kinds of notices.
 const (
-	NoticeAsked    = "asked"       // a message with new values has reached a person
-	NoticeReminder = "reminder"    // a reminder must be sent
-	NoticeCall     = "call_needed" // the planner must call a participant
-	NoticeAnswered = "answered"
+	// CallBefore is how long before a wedding the planner is asked to call, at the latest. It is a day, plus time for the
+	// request to arrive.
+	CallBefore = 24*time.Hour + 10*time.Minute
+	// earlyEnough is how long before a wedding a change leaves time for reminders ahead of CallBefore.
+	earlyEnough = 26 * time.Hour
 )
 
-// Notice is something that must be sent or recorded. It is stored with the change that causes it, and removed once it
-// has been sent, so a crash can repeat a notice but cannot lose one.
-type Notice struct {
-	Number  uint64    `json:"number"` // unique within the wedding
-	Kind    string    `json:"kind"`
-	At      time.Time `json:"at"`
-	Version uint64    `json:"version"`
-	Person  string    `json:"person"`
-	To      Address   `json:"to,omitzero"`
-	Answer  *Answer   `json:"answer,omitempty"`
-	State   State     `json:"state,omitempty"` // for a call
-	Phone   string    `json:"phone,omitempty"` // for a call
-}
-
-const maxNotices = 300
-
-func (w *Wedding) notify(n Notice) {
-	w.Notified++
-	n.Number, n.Version, n.At = w.Notified, w.Version, n.At.UTC()
-	if len(w.Notices) >= maxNotices { // the oldest entry of the same person is out of date
-		at := max(slices.IndexFunc(w.Notices, func(old Notice) bool { return old.Person == n.Person }), 0)
-		w.Notices = slices.Delete(w.Notices, at, at+1)
+// callBy returns when the planner must be asked to call somebody whose answer has been missing since the given time.
+func (r Reminders) callBy(start, since time.Time) time.Time {
+	switch left := start.Sub(since); {
+	case left >= earlyEnough:
+		return start.Add(-CallBefore)
+	case left > 0:
+		return since.Add(left / 2)
 	}
-	w.Notices = append(w.Notices, n)
+	return since.Add(r.MinWait) // the wedding is under way
 }
 
-// Sent removes the notices up to the given number.
-func (w *Wedding) Sent(number uint64) {
-	w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool { return n.Number <= number })
+// Chase is the progress of the reminders to one participant. A further change does not restart it, because a series of
+// changes would then keep the planner from being told.
+type Chase struct {
+	Since  time.Time `json:"since,omitzero"`   // when the answer was first missing
+	Next   time.Time `json:"next,omitzero"`    // of the next step, if there is one
+	Used   []Address `json:"used,omitempty"`   // where the reminders went
+	Failed []Address `json:"failed,omitempty"` // where a message did not arrive
+	Called string    `json:"called,omitempty"` // the question about which the planner has been asked to call
+}
+
+func (w *Wedding) chase(key string) *Chase {
+	p := w.person(key)
+	if p.Chase == nil {
+		p.Chase = &Chase{}
+	}
+	return p.Chase
 }
 
 // Undelivered notes that a message did not reach a person at an address, so that the next one is tried immediately.
@@ -85,79 +82,163 @@ func (w *Wedding) Undelivered(key string, a Address) {
 	if len(w.ParticipantsOf(key)) == 0 {
 		return
 	}
-	p := w.person(key)
-	if p.Chase == nil {
-		p.Chase = &Chase{}
+	if c := w.chase(key); !slices.Contains(c.Failed, a) {
+		c.Failed = append(c.Failed, a)
 	}
-	if !slices.Contains(p.Chase.Failed, a) {
-		p.Chase.Failed, p.Chase.Hurry = append(p.Chase.Failed, a), true
-	}
+}
+
+// ReminderLost notes that the vendor has reported the failure of a reminder that it had accepted.
+func (w *Wedding) ReminderLost(to Address, reason string, now time.Time) {
+	r := w.Peek(to)
+	key := w.PersonKey(r)
+	_, c := w.Reminder(key, now)
+	c.Correction = NoticeReminder // no pending delivery has finished
+	r.Lost(c)
+	r.Fail(c, event.Dead, reason)
+	w.Undelivered(key, to)
 }
 
 // Remind takes the steps that are due for the participants who have not answered, and returns when the next one is.
 // That time is zero if nothing more will become due by itself.
 func (w *Wedding) Remind(dir Directory, policy Reminders, now time.Time) (next time.Time) {
-	start := w.Start()
-	if start.AllDay {
-		start.Time = start.Add(12 * time.Hour)
-	}
-	if !policy.Enabled || w.Private != nil || !now.Before(start.Time) {
+	if !policy.Enabled || w.Private != nil || w.Start().IsZero() || w.Over(now) {
+		for _, p := range w.People {
+			if p.Chase != nil {
+				p.Chase.Next = time.Time{}
+			}
+		}
 		return time.Time{}
 	}
-	current, wait, seen := w.answerable(), policy.wait(start.Sub(now)), map[string]bool{}
+	seen := map[string]bool{}
 	for _, p := range w.Active() {
-		row := w.participantRow(p, dir.Methods(w, p), current)
-		if seen[row.Person] || row.Answer != nil {
+		if seen[p.PersonKey()] {
 			continue
 		}
-		seen[row.Person] = true
-		c := w.chase(&row, wait, now)
-		if !c.Next.IsZero() && !now.Before(c.Next) {
-			w.step(c, &row, policy, start.Time, now)
-		}
-		if !c.Next.IsZero() && (next.IsZero() || c.Next.Before(next)) {
-			next = c.Next
+		seen[p.PersonKey()] = true
+		if at := w.remind(w.personRow(dir, p), policy, now); !at.IsZero() && (next.IsZero() || at.Before(next)) {
+			next = at
 		}
 	}
 	return next
 }
 
-// chase returns a person's Chase, brought up to date. A further change does not restart the reminders, because a series
-// of changes would then keep the planner from being told.
-func (w *Wedding) chase(row *Row, wait time.Duration, now time.Time) *Chase {
-	p, question := w.person(row.Person), questionID(w.askedOf(row.Person))
-	switch c := p.Chase; {
-	case c == nil || c.Question != "" && c.Question != question && c.Next.IsZero():
-		p.Chase = &Chase{Next: now.Add(wait)}
-	case c.Question == "" || c.Next.After(now.Add(wait)) && c.Question != question:
-		c.Next = now.Add(wait)
-	case c.Question != question && len(c.Used) == 0 && c.Next.Before(now.Add(wait/2)) && !c.Postponed:
-		c.Next, c.Postponed = now.Add(wait/2), true
+// personRow returns a participant's row, with the contact methods of all the person's roles.
+func (w *Wedding) personRow(dir Directory, p *Participant) *Row {
+	var methods []Method
+	phone := p.Phone
+	for _, role := range w.ParticipantsOf(p.PersonKey()) {
+		phone = cmp.Or(phone, role.Phone)
+		for _, m := range dir.Methods(w, role) {
+			if !hasMethod(methods, m.Address) {
+				methods = append(methods, m)
+			}
+		}
 	}
-	c := p.Chase
-	if c.Hurry && !c.Next.IsZero() && (len(c.Used) > 0 || row.State != Delivered && row.State != StatePending) {
-		c.Next = now
-	}
-	c.Question, c.Hurry = question, false
-	return c
+	row := w.participantRow(p, methods, w.answerable())
+	row.Phone = cmp.Or(phone, row.Phone)
+	return &row
 }
 
-// step sends the next reminder or asks the planner to call. Nobody is reminded of values that no mapping has routed to
-// them: that is the planner's decision.
-func (w *Wedding) step(c *Chase, row *Row, policy Reminders, start, now time.Time) {
-	usable := usableMethods(row.Methods, c.Failed)
-	if row.State == NotNotified || len(usable) == 0 || len(c.Used) >= max(policy.Count, len(usable)-1+len(c.Failed)) {
-		c.Next = time.Time{}
-		w.notify(Notice{Kind: NoticeCall, Person: row.Person, State: row.State, Phone: row.Phone, At: now})
-		return
+// remind is like Remind, for one person. Nobody is reminded of values that no mapping has routed to them: that is the
+// planner's decision.
+func (w *Wedding) remind(row *Row, policy Reminders, now time.Time) time.Time {
+	if row.Answer != nil {
+		w.person(row.Person).Chase = nil
+		return time.Time{}
 	}
-	m := w.nextMethod(usable, c)
-	if m.QuietUntil.After(now) && m.QuietUntil.Before(start.Add(-noticeBefore)) {
-		c.Next = m.QuietUntil
-		return
+	c := w.chase(row.Person)
+	if row.CallNeeded {
+		return time.Time{}
 	}
-	c.Used, c.Next = append(c.Used, m.Address), now.Add(policy.wait(start.Sub(now)))
-	w.notify(Notice{Kind: NoticeReminder, Person: row.Person, To: m.Address, At: now})
+	if c.Called != "" { // that was about other values
+		*c = Chase{Failed: slices.DeleteFunc(c.Failed, func(a Address) bool { return w.stateAt(a) != Failed })}
+	}
+	if c.Since.IsZero() {
+		c.Since = now.UTC()
+	}
+	start, usable := w.expectedStart(row.Person, c.Since), usableMethods(row.Methods, c.Failed)
+	callBy := policy.callBy(start, c.Since)
+	after := func() time.Time {
+		wait := min(max(start.Sub(now)/24, policy.MinWait), policy.MaxWait)
+		return now.Add(min(wait, callBy.Sub(now)/time.Duration(w.remindersLeft(c, usable, policy)+1))).UTC()
+	}
+	if c.Next.IsZero() || after().Before(c.Next) {
+		c.Next = after()
+	}
+	if now.Before(c.Next) && !w.wentAstray(c, row, usable) {
+		return c.Next
+	}
+	if !now.Before(callBy) || row.State == NotNotified && len(c.Used) == 0 || w.remindersLeft(c, usable, policy) == 0 {
+		w.call(row, now)
+		return time.Time{}
+	}
+	if m := w.nextMethod(usable, c); m.QuietUntil.After(now) && m.QuietUntil.Before(start.Add(-noticeBefore)) {
+		c.Next = slices.MinFunc([]time.Time{m.QuietUntil, callBy}, time.Time.Compare).UTC()
+	} else {
+		w.send(row.Person, m.Address, now)
+		c.Next = after()
+	}
+	return c.Next
+}
+
+// expectedStart returns the earliest time after since at which a person may expect the wedding. Somebody who has missed
+// a postponement turns up on the old date.
+func (w *Wedding) expectedStart(key string, since time.Time) time.Time {
+	start, answer := w.Start().Time, w.People[key].Answer
+	for _, c := range w.History {
+		if c.Fact != FactStart || answer != nil && c.Stamp.Accepted < answer.At.UnixMicro() {
+			continue
+		}
+		if old := moment(c.Previous); old.After(since) && old.Before(start) {
+			start = old.Time
+		}
+	}
+	return start
+}
+
+// remindersLeft returns the number of reminders before the planner is asked to call. Those that failed do not count.
+func (w *Wedding) remindersLeft(c *Chase, usable []Method, policy Reminders) int {
+	if len(usable) == 0 {
+		return 0
+	}
+	left, untried := policy.Count, 0
+	for _, a := range c.Used {
+		if hasMethod(usable, a) {
+			left--
+		}
+	}
+	for _, m := range usable {
+		if w.uses(m.Address, c) == 0 {
+			untried++
+		}
+	}
+	return max(left, untried)
+}
+
+// wentAstray reports whether the last message to a person is known not to have arrived.
+func (w *Wedding) wentAstray(c *Chase, row *Row, usable []Method) bool {
+	if len(c.Used) > 0 {
+		return !hasMethod(usable, c.Used[len(c.Used)-1])
+	}
+	failing := row.State == Failed || slices.ContainsFunc(row.Methods, func(m Method) bool { return m.Unreachable != "" })
+	return failing && row.State != NotNotified && !slices.ContainsFunc(usable, func(m Method) bool { return w.carries(m.Address) })
+}
+
+// stateAt returns how far the current values have come at one address.
+func (w *Wedding) stateAt(a Address) State {
+	var row Row
+	w.fill(&row, []*Recipient{w.Peek(a)}, nil, true)
+	return row.State
+}
+
+// carries reports whether the current values have arrived at an address or are on their way.
+func (w *Wedding) carries(a Address) bool {
+	state := w.stateAt(a)
+	return state == Delivered || state == StatePending
+}
+
+func hasMethod(all []Method, a Address) bool {
+	return slices.ContainsFunc(all, func(m Method) bool { return m.Address == a })
 }
 
 func usableMethods(all []Method, failed []Address) []Method {
@@ -166,24 +247,52 @@ func usableMethods(all []Method, failed []Address) []Method {
 	})
 }
 
-// nextMethod returns the method that has carried the fewest messages. The change itself counts as one.
-func (w *Wedding) nextMethod(methods []Method, c *Chase) Method {
-	uses := func(m Method) (n int) {
-		if r := w.Peek(m.Address); len(r.Holds)+len(r.Pending) > 0 {
-			n++
-		}
-		for _, used := range c.Used {
-			if used == m.Address {
-				n += 2
-			}
-		}
-		return n
+// uses weighs the messages to an address: the change itself counts as one, and a reminder as two.
+func (w *Wedding) uses(a Address, c *Chase) (n int) {
+	if w.carries(a) {
+		n++
 	}
-	return slices.MinFunc(methods, func(a, b Method) int { return uses(a) - uses(b) })
+	for _, used := range c.Used {
+		if used == a {
+			n += 2
+		}
+	}
+	return n
 }
 
-// AskAgain sends a participant a reminder now, even if reminders are off or no mapping has routed the current values to
-// them. It returns ErrNotFound, ErrOver or ErrUnreachable.
+// nextMethod returns the method that has carried the fewest messages.
+func (w *Wedding) nextMethod(methods []Method, c *Chase) Method {
+	return slices.MinFunc(methods, func(a, b Method) int { return w.uses(a.Address, c) - w.uses(b.Address, c) })
+}
+
+// send adds the notice for a reminder. The address becomes a recipient, because it may have had no delivery yet.
+func (w *Wedding) send(key string, to Address, now time.Time) {
+	if r := w.Recipient(to); w.PersonKey(r) != key {
+		r.Owner, r.Personal = w.ParticipantsOf(key)[0].Owner, true
+	}
+	c := w.chase(key)
+	c.Used = append(c.Used, to)
+	w.notify(Notice{Kind: NoticeReminder, Person: key, To: to, At: now})
+}
+
+// call ends a person's reminders, and adds the notice that asks the planner to call.
+func (w *Wedding) call(row *Row, now time.Time) {
+	c := w.chase(row.Person)
+	c.Next, c.Called = time.Time{}, questionID(row.asked)
+	w.notify(Notice{Kind: NoticeCall, Person: row.Person, State: row.State, Phone: row.Phone, At: now})
+}
+
+// GiveUp asks the planner to call a person now, unless the person has answered or the planner has been asked already.
+func (w *Wedding) GiveUp(dir Directory, key string, now time.Time) {
+	if roles := w.ParticipantsOf(key); len(roles) > 0 {
+		if row := w.personRow(dir, roles[0]); row.Answer == nil && !row.CallNeeded {
+			w.call(row, now)
+		}
+	}
+}
+
+// AskAgain sends a participant a reminder now, even if reminders are off, the person has answered, or no mapping has
+// routed the current values to them. It returns ErrNotFound, ErrOver or ErrUnreachable.
 func (w *Wedding) AskAgain(dir Directory, participant string, now time.Time) error {
 	at := slices.IndexFunc(w.Active(), func(p *Participant) bool { return p.ID == participant })
 	switch {
@@ -192,23 +301,31 @@ func (w *Wedding) AskAgain(dir Directory, participant string, now time.Time) err
 	case w.Over(now):
 		return ErrOver
 	}
-	p := w.Active()[at]
-	usable := usableMethods(dir.Methods(w, p), nil)
+	row := w.personRow(dir, w.Active()[at])
+	usable := usableMethods(row.Methods, nil)
 	if len(usable) == 0 {
 		return ErrUnreachable
 	}
-	person := w.person(p.PersonKey())
-	if person.Chase != nil {
-		if working := usableMethods(usable, person.Chase.Failed); len(working) > 0 {
-			usable = working
-		}
+	if slices.ContainsFunc(w.Notices, func(n Notice) bool { return n.Kind == NoticeReminder && n.Person == row.Person }) {
+		return nil
 	}
-	m := w.nextMethod(usable, cmp.Or(person.Chase, &Chase{}))
-	person.Chase = nil // the reminders start again
-	if !slices.ContainsFunc(w.Notices, func(n Notice) bool { return n.Kind == NoticeReminder && n.Person == p.PersonKey() }) {
-		w.notify(Notice{Kind: NoticeReminder, Person: p.PersonKey(), To: m.Address, At: now})
+	c := w.chase(row.Person)
+	if working := usableMethods(usable, c.Failed); len(working) > 0 {
+		usable = working
 	}
+	to := w.nextMethod(usable, c).Address
+	if c.Called != "" { // the reminders start again
+		c.Since = time.Time{}
+	}
+	*c = Chase{Since: c.Since, Failed: slices.DeleteFunc(c.Failed, func(a Address) bool { return a == to })}
+	w.send(row.Person, to, now)
 	return nil
+}
+
+// Awaits reports whether a reminder that was due at the given time is still worth sending.
+func (w *Wedding) Awaits(key string, due, now time.Time) bool {
+	q := w.Question(key, now)
+	return len(w.ParticipantsOf(key)) > 0 && !q.Over && (q.Answer == nil || q.Answer.At.Before(due))
 }
 
 // Reminder returns the facts for a reminder to a person, and what that message says about the wedding.
@@ -218,15 +335,17 @@ func (w *Wedding) Reminder(key string, now time.Time) (*event.WeddingSummary, ev
 	if roles := w.ParticipantsOf(key); len(roles) > 0 {
 		sum.Withdrawn = w.Withdrawn(roles[0].Owner)
 	}
-	c := event.Content{Wedding: w.ID, Keep: true}
+	c := event.Content{Wedding: w.ID}
 	for name := range w.askedOf(key) {
 		if name == FactStart {
 			name = w.startFact()
 		}
 		if claim := w.Facts[name].Current(); claim.Value != "" {
 			c.Facts = append(c.Facts, event.Fact{Name: name, Value: short(name, claim.Value), Stamp: claim.Stamp})
+			c.Events = append(c.Events, claim.Stamp.Seq)
 		}
 	}
 	slices.SortFunc(c.Facts, func(a, b event.Fact) int { return cmp.Compare(a.Name, b.Name) })
+	c.Events = slices.Compact(slices.Sorted(slices.Values(c.Events)))
 	return sum, c
 }

@@ -58,6 +58,8 @@ type Row struct {
 	CallNeeded   bool      `json:"callNeeded,omitempty" doc:"The planner has been asked to call."`
 
 	Person string `json:"-"` // the key in Wedding.People; empty for a system
+
+	asked map[string]string // the values that the person must confirm
 }
 
 // Method is a way to reach a person or a system.
@@ -226,7 +228,7 @@ func (w *Wedding) factState(recipients []*Recipient, name string) (state State, 
 // addAnswer adds what a row's person has been asked and has answered.
 func (w *Wedding) addAnswer(row *Row, asked map[string]string) {
 	p := w.People[row.Person]
-	switch {
+	switch row.asked = asked; {
 	case p == nil:
 	case p.answered(asked):
 		row.State, row.Reason, row.Answer, row.Missing = StateConfirmed, "", p.Answer, nil
@@ -234,11 +236,12 @@ func (w *Wedding) addAnswer(row *Row, asked map[string]string) {
 			row.State = Declined
 		}
 	default:
-		if p.Question == questionID(asked) {
+		question := questionID(asked)
+		if p.Question == question {
 			row.AskedAt = p.AskedAt
 		}
-		if c := p.Chase; c != nil {
-			row.Reminders, row.NextReminder, row.CallNeeded = len(c.Used), c.Next, c.Next.IsZero()
+		if c := p.Chase; c != nil && (c.Called == "" || c.Called == question) {
+			row.Reminders, row.NextReminder, row.CallNeeded = len(c.Used), c.Next, c.Called != ""
 		}
 	}
 }

@@ -63,6 +63,18 @@ portal:
   # IDs of your email, WhatsApp and SMS integrations through which suppliers can choose to be notified.
   accounts: []
 
+# Reminders to participants who have not confirmed a wedding's facts. See docs/confirmations.md.
+reminders:
+  # Set portal.url first, and map wedsync:planner:* to the planner, who is asked to call those who do not answer.
+  enabled: false
+  # The wait before each step is a 24th of the time left until the wedding, within these limits.
+  minWait: 15m
+  maxWait: 168h
+  # Reminders before the planner is asked to call. Each contact method gets at least one message.
+  count: 2
+  # Reminders that one person gets in a UTC day, across all weddings. After that, the planner is asked to call.
+  perDay: 6
+
 # WebSocket clients (the Centrifuge protocol).
 ws:
   # HMAC keys (HS256) for client JWTs, each at least 32 bytes. A token may use any of them, which lets you

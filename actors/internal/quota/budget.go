@@ -85,6 +85,20 @@ func (a *Accounts) ChargeDelivery(ctx context.Context, tenant string, d *event.D
 	return a.budgetError(tenant, "replay the delivery after midnight UTC")
 }
 
+// ChargeReminder counts a reminder toward the budget of the person who gets it, once for each id. It reports whether
+// the person has had no more than limit reminders in the current UTC day, including this one.
+func (a *Accounts) ChargeReminder(ctx context.Context, person, id string, limit int) (allowed bool, err error) {
+	err = updateCounter(ctx, a, budgetKey("reminders\x00"+person), func(b *budget) bool {
+		if allowed = slices.Contains(b.Charged, id); allowed {
+			return false
+		}
+		allowed = b.Messages.add(a.Now(), 24*time.Hour) <= limit
+		b.Charged = append(b.Charged[max(len(b.Charged)+1-min(limit, chargesKept), 0):], id)
+		return allowed
+	})
+	return allowed, err
+}
+
 // isEssential reports whether events of a type are sent even if the budget is spent.
 func isEssential(eventType string) bool {
 	return eventType == adapter.TypeWeddingCancelled || eventType == adapter.TypeBookingCancelled || eventType == adapter.TypeWeddingDateChanged

@@ -8,6 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/internal/origin"
+	"github.com/wedsync/wedsync/actors/internal/reminders"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
@@ -51,6 +52,9 @@ func (s *Service) HandleLateFailure(ctx context.Context, r *event.Receipt, ref *
 	}
 	if err != nil {
 		return err
+	}
+	if reminders.IsReminder(ev.Channel) {
+		return s.Reminders.Lost(ctx, ev, r)
 	}
 	matches, err := s.Admission.Admit(entry, ev, unmapped)
 	if err != nil {

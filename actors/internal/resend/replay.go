@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/deps"
 	"github.com/wedsync/wedsync/actors/internal/origin"
 	"github.com/wedsync/wedsync/actors/internal/profiles"
+	"github.com/wedsync/wedsync/actors/internal/reminders"
 	"github.com/wedsync/wedsync/actors/internal/submit"
 	"github.com/wedsync/wedsync/actors/internal/weddings"
 	"github.com/wedsync/wedsync/actors/registry"
@@ -29,6 +30,7 @@ type Service struct {
 	Writer    *submit.Writer
 	Profiles  *profiles.Syncer
 	Weddings  *weddings.Service
+	Reminders *reminders.Dispatcher
 	Corrected prometheus.Counter // corrections that were enqueued
 }
 
@@ -88,6 +90,9 @@ func (s *Service) rebuild(ctx context.Context, entry *registry.Entry, d *event.D
 			}
 		}
 		return nil
+	}
+	if reminders.IsReminder(d.Channel) && origin.Unmapped(d) {
+		return s.Reminders.Rebuild(ctx, entry, d)
 	}
 	ev := letter.Event
 	if ev.ID == "" { // the event had expired when the delivery failed

@@ -23,14 +23,33 @@ type Wake struct {
 	Sent uint64 `json:"sent,omitempty"` // the notices up to this number have been sent
 	// Undelivered lists the reminders among them that could not be sent.
 	Undelivered []wedding.Notice `json:"undelivered,omitempty"`
+	OverBudget  []string         `json:"overBudget,omitempty"` // the people who may get no more reminders today
+	Lost        *Lost            `json:"lost,omitempty"`
 }
 
-func (k *Keeper) wake(m *Wake) (Result, error) {
+// Lost is a vendor's report that a reminder which it had accepted did not arrive.
+type Lost struct {
+	To     wedding.Address `json:"to"`
+	Reason string          `json:"reason"`
+}
+
+func (k *Keeper) wake(ctx context.Context, m *Wake) (Result, error) {
+	if err := k.verify(ctx); err != nil {
+		return Result{}, err
+	}
+	k.entry = nil // after a crash, the index may say that the wedding is due although the record does not
 	k.w.Sent(m.Sent)
 	for _, n := range m.Undelivered {
 		k.w.Undelivered(n.Person, n.To)
 	}
-	k.w.Due, k.w.Planned, k.mustSave = k.w.Remind(k.directory(), k.Reminders, k.Now()), k.Reminders.Enabled, true
+	dir := k.directory()
+	for _, person := range m.OverBudget {
+		k.w.GiveUp(dir, person, k.Now())
+	}
+	if m.Lost != nil {
+		k.w.ReminderLost(m.Lost.To, m.Lost.Reason, k.Now())
+	}
+	k.w.Due, k.w.Planned, k.mustSave = k.w.Remind(dir, k.Reminders, k.Now()), k.Reminders.Enabled, true
 	if len(k.w.Notices) == 0 {
 		return Result{}, nil
 	}
@@ -68,11 +87,15 @@ func tokenFor(w *wedding.Wedding, due Due, now time.Time) string {
 
 // Link returns the URL of the page for a token, or "" if there is none.
 func (s *Service) Link(token string) string {
-	if token == "" || s.LinkPrefix == "" {
+	prefix := s.linkPrefix.Load()
+	if token == "" || prefix == nil || *prefix == "" {
 		return ""
 	}
-	return s.LinkPrefix + token
+	return *prefix + token
 }
+
+// SetLinkPrefix sets the URL of the page for confirming, without its token. If it is empty, messages have no link.
+func (s *Service) SetLinkPrefix(prefix string) { s.linkPrefix.Store(&prefix) }
 
 // replan makes the wedding due, because the steps for its reminders may have changed.
 func (k *Keeper) replan() {

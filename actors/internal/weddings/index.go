@@ -21,6 +21,9 @@ const aliasEntry = "null"
 
 // Index is this node's copy of the index of weddings. Its methods may be called concurrently.
 type Index struct {
+	// Changed, if it is set before Follow starts, is called after each change of an entry. It must not block.
+	Changed func(id string)
+
 	common *deps.Common
 	ready  chan struct{}
 
@@ -86,6 +89,9 @@ func (x *Index) change(id string, data []byte) {
 	if data != nil && event.Decode(data, &e) != nil {
 		x.common.Log.Warn().Str("wedding", id).Msg("cannot decode the wedding's index entry; lists leave it out until it changes")
 		e = nil
+	}
+	if x.Changed != nil {
+		defer x.Changed(id)
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()

@@ -76,11 +76,12 @@ func (k *Keeper) attempt(ctx context.Context, cmds []*Command, published map[*Pa
 		return nil, err
 	}
 	for i, cmd := range cmds {
-		version, participants := k.w.Version, len(k.w.Participants)
+		version, participants := k.w.Version, len(k.w.Active())
 		if results[i], err = k.execute(ctx, cmd, published); err != nil {
 			return nil, err
 		}
-		if k.w.Version != version || len(k.w.Participants) != participants || cmd.SetParticipant != nil {
+		routed := cmd.Apply != nil && len(cmd.Apply.Statement.Facts) > 0 && len(cmd.Apply.Dues) > 0 // it may add to a question
+		if k.w.Version != version || len(k.w.Active()) != participants || cmd.SetParticipant != nil || routed {
 			k.replan()
 		}
 		results[i].ID = k.id
@@ -119,7 +120,7 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 		k.w.Recipients, k.mustSave = slices.DeleteFunc(k.w.Recipients, k.orphaned), true
 		return Result{}, nil
 	case cmd.Wake != nil:
-		return k.wake(cmd.Wake)
+		return k.wake(ctx, cmd.Wake)
 	}
 	switch k.mustSave = true; {
 	case cmd.Reply != nil:

@@ -29,8 +29,6 @@ type Service struct {
 	Index      *Index
 	FactOwners map[string]string // see wedding.Owns
 	Reminders  wedding.Reminders
-	// LinkPrefix, followed by a token, is the URL of the page for confirming. If it is empty, messages have no link.
-	LinkPrefix string
 	// Marks holds the addresses that are known to fail.
 	Marks *Marks
 	// Ask sends a command to a wedding's actor on any node. It returns ErrNoActor if it cannot.
@@ -46,6 +44,7 @@ type Service struct {
 	Unapplied  prometheus.Counter // events added to the backlog
 	Backlog    prometheus.Gauge   // positions in the backlog
 
+	linkPrefix  atomic.Pointer[string]
 	bypassUntil atomic.Int64 // until then, in Unix nanoseconds, deliveries do not wait for weddings
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/edge/api"
 )
@@ -22,6 +23,7 @@ type Config struct {
 	HTTP       HTTPConfig       `koanf:"http"`
 	API        APIConfig        `koanf:"api"`
 	Portal     PortalConfig     `koanf:"portal"`
+	Reminders  RemindersConfig  `koanf:"reminders"`
 	WS         WSConfig         `koanf:"ws"`
 	Log        LogConfig        `koanf:"log"`
 	ClickHouse ClickHouseConfig `koanf:"clickhouse"`
@@ -81,6 +83,15 @@ type PortalConfig struct {
 	Frames   []string `koanf:"frames"`   // origins that may embed the portal in a frame
 	Channels []string `koanf:"channels"` // patterns of the channels that belong to an owner
 	Accounts []string `koanf:"accounts"` // integrations through which owners can receive notifications
+}
+
+// RemindersConfig says when participants who have not confirmed a change are asked again. See [wedding.Reminders].
+type RemindersConfig struct {
+	Enabled bool          `koanf:"enabled"`
+	MinWait time.Duration `koanf:"minWait"`
+	MaxWait time.Duration `koanf:"maxWait"`
+	Count   int           `koanf:"count"`
+	PerDay  int           `koanf:"perDay"`
 }
 
 // WSConfig configures the WebSocket server.
@@ -204,6 +215,7 @@ func (c Config) WithDefaults() Config {
 	if c.Portal.Channels == nil {
 		c.Portal.Channels = api.DefaultPortalChannels()
 	}
+	c.Reminders = RemindersConfig(wedding.Reminders(c.Reminders).WithDefaults())
 	or(&c.WS.MaxClients, 20_000)
 	or(&c.WS.DrainTime, 2*time.Second)
 	or(&c.WS.MaxSubscriptions, 256)

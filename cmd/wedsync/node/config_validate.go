@@ -61,6 +61,7 @@ func (c Config) Validate() []*ValueError {
 		v.wrong("api.key", c.API.Key, fmt.Sprintf("has %d bytes; use at least %d random bytes", n, access.MinKeyBytes))
 	}
 	c.Portal.validate(v)
+	c.Reminders.validate(v)
 	c.WS.validate(v)
 	c.Log.validate(v)
 	c.ClickHouse.validate(v)
@@ -136,6 +137,13 @@ func (c PortalConfig) validate(v *validator) {
 			v.wrong("portal.accounts", id, "is not a valid integration ID")
 		}
 	}
+}
+
+func (c RemindersConfig) validate(v *validator) {
+	between(v, "reminders.minWait", c.MinWait, time.Second, 30*24*time.Hour)
+	between(v, "reminders.maxWait", c.MaxWait, c.MinWait, 365*24*time.Hour)
+	between(v, "reminders.count", c.Count, 1, 10)
+	between(v, "reminders.perDay", c.PerDay, 1, 500)
 }
 
 func (c HTTPConfig) validate(v *validator) {

@@ -15,6 +15,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
@@ -258,7 +259,9 @@ func (n *Node) openActors(context.Context) error {
 		Owners:  event.OwnerLimits(n.cfg.Owners),
 
 		FactOwners: n.cfg.Weddings.FactOwners.byFact(), Publishers: n.apiKeys.Publishers,
+		LinkPrefix: n.linkPrefix(n.cfg.HTTP.Addr), Reminders: wedding.Reminders(n.cfg.Reminders),
 	}
+	n.checkReminders()
 	if n.peers != nil {
 		config.Peers = n.peers
 	}
@@ -344,6 +347,7 @@ func (n *Node) openServer(ctx context.Context) error {
 	if n.addr, err = n.server.Start(ctx); err != nil {
 		return fmt.Errorf("http.addr: %w", err)
 	}
+	n.System.SetLinkPrefix(n.linkPrefix(n.addr.String()))
 	n.answerTroubles()
 	n.onClose(func(ctx context.Context) { n.warn("http", n.server.Shutdown(ctx)) })
 	return nil

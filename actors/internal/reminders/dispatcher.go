@@ -1,0 +1,178 @@
+// Package reminders wakes the weddings that are due, and sends their notices: reminders to participants, and events
+// for the planner.
+//
+// The timers are the Due fields of the weddings' index entries, so they need no storage of their own. Each node wakes
+// the weddings on the shards that it owns. A notice stays in its wedding's record until it has been sent, and its IDs
+// derive from the notice, so the log discards most repeats after a crash.
+//
+// [Dispatcher.Run] starts one goroutine for each wedding that it is visiting, and waits for them.
+package reminders
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/wedsync/wedsync/actors/internal/deps"
+	"github.com/wedsync/wedsync/actors/internal/quota"
+	"github.com/wedsync/wedsync/actors/internal/submit"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/actors/routing"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+const (
+	// pollEvery is how often the earliest timers are compared with the clock. It is polled because it may be injected.
+	pollEvery = 100 * time.Millisecond
+	// plansPerPoll is the pace at which weddings get their first timer after reminders have been turned on.
+	plansPerPoll = 5
+	// concurrency is the number of weddings that a node visits at a time.
+	concurrency  = 16
+	visitTimeout = time.Minute
+)
+
+// Config holds the dependencies of a Dispatcher.
+type Config struct {
+	*deps.Common
+	Weddings *weddings.Service
+	Writer   *submit.Writer
+	Accounts *quota.Accounts
+	Metrics  prometheus.Registerer
+	Owns     func(shard int) bool // reports whether this node owns a shard
+	// Record, if it is set, is called for each notice after it has been sent, but not for a reminder that was left out.
+	// It may be called again for the same notice. After journal.ErrUnavailable it is; other errors are only logged.
+	Record func(ctx context.Context, w *wedding.Wedding, n wedding.Notice) error
+}
+
+// Dispatcher sends the notices of weddings. Its methods may be called concurrently.
+type Dispatcher struct {
+	Config
+	schedule *schedule
+	metrics  metrics
+}
+
+// New returns a Dispatcher. It must be called before the index of weddings is loaded.
+func New(cfg Config) *Dispatcher {
+	d := &Dispatcher{Config: cfg, metrics: newMetrics(cfg.Metrics)}
+	d.schedule = newSchedule(cfg.Journal.Shards(), cfg.Journal.ShardOf, cfg.Weddings.Index.Lookup, d.needsPlan)
+	cfg.Weddings.Index.Changed = d.schedule.changed
+	return d
+}
+
+// needsPlan reports whether an upcoming wedding was last changed while reminders were off.
+func (d *Dispatcher) needsPlan(e *wedding.Entry) bool {
+	return d.Weddings.Reminders.Enabled && !e.Planned && e.Private == "" && len(e.Owners) > 0 &&
+		e.Day() >= d.Now().UTC().AddDate(0, 0, -1).Format(time.DateOnly)
+}
+
+// Run visits the weddings that are due, until ctx is done.
+func (d *Dispatcher) Run(ctx context.Context) {
+	var visits sync.WaitGroup
+	defer visits.Wait()
+	poll := time.NewTicker(pollEvery)
+	defer poll.Stop()
+	finished, running, plans := make(chan struct{}, concurrency), 0, 0
+	for {
+		select {
+		case <-poll.C:
+			plans = plansPerPoll
+			d.schedule.resume(time.Now())
+		case <-finished:
+			running--
+		case <-ctx.Done():
+			return
+		}
+		for ; running < concurrency; running++ {
+			e := d.schedule.takeDue(d.Owns, d.Now())
+			if e == nil && plans > 0 {
+				plans--
+				e = d.schedule.takeUnplanned(d.Owns)
+			}
+			if e == nil {
+				break
+			}
+			visits.Go(func() {
+				d.handle(ctx, e)
+				finished <- struct{}{}
+			})
+		}
+	}
+}
+
+// handle visits a wedding that was taken from the schedule, and returns it there.
+func (d *Dispatcher) handle(ctx context.Context, e *wedding.Entry) {
+	limited, cancel := context.WithTimeout(ctx, visitTimeout)
+	defer cancel()
+	err := d.visit(limited, e.ID)
+	if err == nil {
+		err = d.Weddings.Index.Await(limited)
+	}
+	if err != nil && ctx.Err() == nil {
+		d.metrics.errors.Inc()
+		d.Log.Warn().Err(err).Str("wedding", wedding.PublicID(e.ID)).Msg("cannot send the wedding's reminders and answers; retrying")
+	}
+	// An entry that has not changed has no record, and must not be visited in a tight loop.
+	d.schedule.release(e.ID, err != nil || d.Weddings.Index.Lookup(e.ID) == e, time.Now())
+}
+
+// visit wakes a wedding and sends its notices, until there are none.
+func (d *Dispatcher) visit(ctx context.Context, id string) (err error) {
+	defer routing.Recovered(&err)
+	w, err := d.Weddings.Wake(ctx, id, weddings.Wake{})
+	for w != nil && err == nil {
+		var done weddings.Wake
+		var failure error
+		for _, n := range w.Notices {
+			if failure = d.send(ctx, w, n, &done); failure != nil {
+				break
+			}
+			done.Sent = n.Number
+		}
+		if done.Sent > 0 {
+			w, err = d.Weddings.Wake(ctx, id, done)
+		}
+		err = errors.Join(failure, err)
+	}
+	return err
+}
+
+// send sends and records one notice. It notes in done what the wedding must know about it.
+func (d *Dispatcher) send(ctx context.Context, w *wedding.Wedding, n wedding.Notice, done *weddings.Wake) error {
+	switch n.Kind {
+	case wedding.NoticeReminder:
+		result, err := d.remind(ctx, w, n)
+		if err != nil {
+			return err
+		}
+		switch d.metrics.reminders.WithLabelValues(result).Inc(); result {
+		case resultFailed:
+			done.Undelivered = append(done.Undelivered, n)
+		case resultOverBudget:
+			done.OverBudget = append(done.OverBudget, n.Person)
+		}
+		if result != resultSent {
+			return nil
+		}
+	case wedding.NoticeAnswered, wedding.NoticeCall:
+		if err := d.notifyPlanner(ctx, w, n); err != nil {
+			return err
+		}
+	}
+	return d.record(ctx, w, n)
+}
+
+func (d *Dispatcher) record(ctx context.Context, w *wedding.Wedding, n wedding.Notice) error {
+	if d.Record == nil {
+		return nil
+	}
+	err := d.Record(ctx, w, n)
+	if err == nil || ctx.Err() != nil || errors.Is(err, journal.ErrUnavailable) {
+		return err
+	}
+	d.Log.Warn().Err(err).Str("wedding", wedding.PublicID(w.ID)).Msg("cannot record a question or an answer; the statistics leave it out")
+	return nil
+}

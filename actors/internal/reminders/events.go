@@ -1,0 +1,91 @@
+package reminders
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/internal/weddings"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+func digest(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:12])
+}
+
+// noticeID returns the ID of a notice's event. It includes the time, because the numbers start again if a wedding is
+// deleted and created again.
+func noticeID(w *wedding.Wedding, n wedding.Notice) string {
+	return fmt.Sprintf("notice-%s-%d", digest(fmt.Sprint(w.ID, " ", n.At.UnixNano())), n.Number)
+}
+
+// channelOf returns a wedding's channel with the given prefix. An ID that is not a valid segment is replaced by its hash.
+func channelOf(prefix string, w *wedding.Wedding) string {
+	if !event.ValidSegment(w.ID) {
+		return prefix + digest(w.ID)
+	}
+	return prefix + w.ID
+}
+
+// newEvent returns a system event about a wedding.
+func (d *Dispatcher) newEvent(w *wedding.Wedding, id, prefix, eventType string, payload any) (*event.Event, error) {
+	body, err := event.Encode(payload)
+	now := d.Now().UTC()
+	return &event.Event{
+		V: event.Version, ID: id, Channel: channelOf(prefix, w), Type: eventType, Payload: body, OccurredAt: now, AcceptedAt: now,
+		Source: event.SystemSource, CorrelationID: id, WeddingID: wedding.PublicID(w.ID),
+	}, err
+}
+
+// notifyPlanner publishes an answer or a request to call.
+func (d *Dispatcher) notifyPlanner(ctx context.Context, w *wedding.Wedding, n wedding.Notice) error {
+	sum := w.Summary(&wedding.Statement{})
+	about := event.PlannerNotice{CoupleID: sum.ID, CoupleName: sum.Couple, CeremonyTime: sum.Start, State: string(n.State), Version: n.Version}
+	d.identify(w, n, &about)
+	eventType := event.WeddingCallNeeded
+	if a := n.Answer; a != nil {
+		eventType, about.State = event.WeddingConfirmed, string(wedding.StateConfirmed)
+		if about.Comment, about.Via, about.By = a.Comment, a.Via, a.By; a.Declined {
+			eventType, about.State = event.WeddingDeclined, string(wedding.Declined)
+		}
+	} else if !w.Awaits(n.Person, n.At, n.At) {
+		return nil
+	}
+	ev, err := d.newEvent(w, noticeID(w, n), event.PlannerChannel, eventType, about)
+	if err != nil {
+		return err
+	}
+	at, err := d.Journal.Append(ctx, ev)
+	if err == nil && !at.Duplicate {
+		d.metrics.planner.WithLabelValues(eventType).Inc()
+	}
+	return err
+}
+
+// identify adds the name, the roles and the number of a notice's person.
+func (d *Dispatcher) identify(w *wedding.Wedding, n wedding.Notice, about *event.PlannerNotice) {
+	var roles []string
+	about.Phone = n.Phone
+	for _, row := range weddings.NewClient(d.Weddings).Rows(w) {
+		if row.Person != n.Person {
+			continue
+		}
+		about.Participant, about.Name, about.Phone = cmp.Or(about.Participant, row.Participant), cmp.Or(about.Name, row.Name), cmp.Or(about.Phone, row.Phone)
+		if row.Role != "" && !slices.Contains(roles, row.Role) {
+			roles = append(roles, row.Role)
+		}
+	}
+	about.Name, about.Role = cmp.Or(about.Name, n.Person), strings.Join(roles, ", ")
+}
+
+// Urgent reports whether an event is a decline or a request to call. These bypass digests and quiet hours: the
+// deadline for a call may be an earlier date of the wedding, which the event does not show.
+func Urgent(ev *event.Event) bool {
+	return strings.HasPrefix(ev.Channel, event.PlannerChannel) && (ev.Type == event.WeddingDeclined || ev.Type == event.WeddingCallNeeded)
+}

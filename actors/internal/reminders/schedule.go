@@ -1,0 +1,156 @@
+package reminders
+
+import (
+	"container/heap"
+	"math"
+	"sync"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// The pause after a failed visit doubles from the first of these to the second.
+const (
+	firstBackoff   = 250 * time.Millisecond
+	longestBackoff = time.Minute
+)
+
+// schedule orders the weddings that have a timer, for each shard. It is safe for concurrent use.
+type schedule struct {
+	shardOf   func(id string) int
+	lookup    func(id string) *wedding.Entry
+	needsPlan func(*wedding.Entry) bool
+
+	mu        sync.Mutex
+	due       []queue           // by shard, ordered by Entry.Due
+	unplanned []queue           // by shard, ordered by the start of the wedding
+	queued    map[string]*timer // by ID
+	taken     map[string]bool   // the weddings that are being visited or are backing off
+	failures  map[string]int    // consecutive failed visits
+	resting   map[string]time.Time
+}
+
+func newSchedule(shards int, shardOf func(string) int, lookup func(string) *wedding.Entry, needsPlan func(*wedding.Entry) bool) *schedule {
+	return &schedule{
+		shardOf: shardOf, lookup: lookup, needsPlan: needsPlan, due: make([]queue, shards), unplanned: make([]queue, shards),
+		queued: map[string]*timer{}, taken: map[string]bool{}, failures: map[string]int{}, resting: map[string]time.Time{},
+	}
+}
+
+// changed brings a wedding's timer up to date with its index entry.
+func (s *schedule) changed(id string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.place(id)
+}
+
+func (s *schedule) place(id string) {
+	if s.taken[id] {
+		return
+	}
+	if t := s.queued[id]; t != nil {
+		heap.Remove(t.queue, t.position)
+		delete(s.queued, id)
+	}
+	t := &timer{entry: s.lookup(id)}
+	switch e := t.entry; {
+	case e != nil && e.ID == id && e.Due != 0:
+		t.queue, t.at = &s.due[s.shardOf(id)], e.Due
+	case e != nil && e.ID == id && s.needsPlan(e):
+		start, _ := event.ReadMoment(e.Start) // it only sets the order
+		t.queue, t.at = &s.unplanned[s.shardOf(id)], start.Unix()
+	default:
+		delete(s.failures, id)
+		return
+	}
+	s.queued[id] = t
+	heap.Push(t.queue, t)
+}
+
+// takeDue returns the wedding that has been due for longest on an owned shard, or nil. The caller must release it.
+func (s *schedule) takeDue(owns func(shard int) bool, now time.Time) *wedding.Entry {
+	return s.take(s.due, owns, now.Unix())
+}
+
+// takeUnplanned is like takeDue, for the next wedding that needs its first timer.
+func (s *schedule) takeUnplanned(owns func(shard int) bool) *wedding.Entry {
+	return s.take(s.unplanned, owns, math.MaxInt64)
+}
+
+func (s *schedule) take(queues []queue, owns func(shard int) bool, until int64) *wedding.Entry {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var first *timer
+	for shard, q := range queues {
+		if len(q) > 0 && q[0].at <= until && (first == nil || q[0].at < first.at) && owns(shard) {
+			first = q[0]
+		}
+	}
+	if first == nil {
+		return nil
+	}
+	heap.Pop(first.queue)
+	delete(s.queued, first.entry.ID)
+	s.taken[first.entry.ID] = true
+	return first.entry
+}
+
+// release returns a wedding after its visit. After a failure, it backs off until a later call of resume.
+func (s *schedule) release(id string, failed bool, now time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if failed {
+		s.resting[id] = now.Add(min(firstBackoff<<min(s.failures[id], 10), longestBackoff))
+		s.failures[id]++
+		return
+	}
+	delete(s.failures, id)
+	delete(s.taken, id)
+	s.place(id)
+}
+
+// resume returns the weddings that have finished backing off.
+func (s *schedule) resume(now time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for id, until := range s.resting {
+		if !now.Before(until) {
+			delete(s.resting, id)
+			delete(s.taken, id)
+			s.place(id)
+		}
+	}
+}
+
+type timer struct {
+	entry    *wedding.Entry
+	at       int64 // in Unix seconds
+	queue    *queue
+	position int
+}
+
+// queue implements heap.Interface.
+type queue []*timer
+
+func (q *queue) Len() int           { return len(*q) }
+func (q *queue) Less(i, j int) bool { return (*q)[i].at < (*q)[j].at }
+
+func (q *queue) Swap(i, j int) {
+	all := *q
+	all[i], all[j] = all[j], all[i]
+	all[i].position, all[j].position = i, j
+}
+
+func (q *queue) Push(x any) {
+	if t, ok := x.(*timer); ok {
+		t.position, *q = len(*q), append(*q, t)
+	}
+}
+
+func (q *queue) Pop() any {
+	last := len(*q) - 1
+	t := (*q)[last]
+	(*q)[last], *q = nil, (*q)[:last]
+	return t
+}

@@ -1,0 +1,45 @@
+package wedding
+
+import (
+	"slices"
+	"time"
+)
+
+// The kinds of notices.
+const (
+	NoticeAsked    = "asked"       // a message with new values has reached a person
+	NoticeReminder = "reminder"    // a reminder must be sent
+	NoticeCall     = "call_needed" // the planner must call a participant
+	NoticeAnswered = "answered"
+)
+
+// Notice is something that must be sent or recorded. It is stored with the change that causes it, and removed once it
+// has been sent, so a crash can repeat a notice but cannot lose one.
+type Notice struct {
+	Number  uint64    `json:"number"` // unique within the wedding
+	Kind    string    `json:"kind"`
+	At      time.Time `json:"at"`
+	Version uint64    `json:"version"`
+	Person  string    `json:"person"`
+	To      Address   `json:"to,omitzero"`
+	Answer  *Answer   `json:"answer,omitempty"`
+	State   State     `json:"state,omitempty"` // for a call
+	Phone   string    `json:"phone,omitempty"` // for a call
+}
+
+const maxNotices = 300
+
+func (w *Wedding) notify(n Notice) {
+	w.Notified++
+	n.Number, n.Version, n.At = w.Notified, w.Version, n.At.UTC()
+	if len(w.Notices) >= maxNotices { // the oldest entry of the same person is out of date
+		at := max(slices.IndexFunc(w.Notices, func(old Notice) bool { return old.Person == n.Person }), 0)
+		w.Notices = slices.Delete(w.Notices, at, at+1)
+	}
+	w.Notices = append(w.Notices, n)
+}
+
+// Sent removes the notices up to the given number.
+func (w *Wedding) Sent(number uint64) {
+	w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool { return n.Number <= number })
+}
