@@ -9,6 +9,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/edge/internal/window"
 )
 
 const (
@@ -30,7 +31,7 @@ type Peers interface {
 // budgets enforces each integration's hourly webhook limit across all nodes. Each node decides from the counts
 // it has and broadcasts what it allowed, so the limit can be exceeded by the counts that are still in transit.
 type budgets struct {
-	*windows[string]
+	*window.Counter[string]
 	now   func() time.Time
 	topic *journal.Topic // nil on a single node
 
@@ -58,7 +59,7 @@ type webhookCount struct {
 
 // newBudgets returns budgets that start with the other nodes' current counts.
 func newBudgets(peers Peers, now func() time.Time) (*budgets, error) {
-	b := &budgets{windows: newWindows[string](time.Hour), now: now, unsent: map[string]*webhookCount{}}
+	b := &budgets{Counter: window.New[string](time.Hour), now: now, unsent: map[string]*webhookCount{}}
 	if peers == nil {
 		return b, nil
 	}
@@ -88,7 +89,7 @@ func (b *budgets) close() {
 
 // spend is like allow, and also schedules a broadcast of the new count.
 func (b *budgets) spend(id string, limit int, now time.Time) (ok bool, after time.Duration) {
-	ok, after = b.allow(id, limit, now)
+	ok, after = b.Allow(id, limit, now)
 	if !ok || b.topic == nil {
 		return ok, after
 	}
@@ -151,7 +152,7 @@ func (b *budgets) merge(data []byte) {
 	now := b.now()
 	for _, c := range m.Counts {
 		if event.CheckID(c.ID) == nil && c.Limit > 0 && c.N > 0 && c.Age >= 0 {
-			b.add(c.ID, c.Limit, c.N, time.Duration(min(c.Age, int(b.per/time.Second)*2))*time.Second, now)
+			b.Add(c.ID, c.Limit, c.N, time.Duration(min(c.Age, int(2*time.Hour/time.Second)))*time.Second, now)
 		}
 	}
 }
@@ -159,7 +160,7 @@ func (b *budgets) merge(data []byte) {
 // snapshot returns all current counts, for a node that is starting.
 func (b *budgets) snapshot() [][]byte {
 	var counts []webhookCount
-	b.each(b.now(), func(id string, limit, n int, age time.Duration) {
+	b.Each(b.now(), func(id string, limit, n int, age time.Duration) {
 		counts = append(counts, webhookCount{id, limit, n, int(age / time.Second)})
 	})
 	return encodeCounts(counts)

@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/internal/window"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -21,10 +22,10 @@ type Handler struct {
 	metrics  metrics
 	budgets  *budgets
 	refusals *refusals
-	notes    *windows[string] // limits inbox writes, by integration and outcome
-	perHour  map[string]int   // the vendors' own hourly limits
-	limits   ingest.Limits    // for the body of a vendor webhook
-	channel  ingest.Limits    // for the body of a channel event
+	notes    *window.Counter[string] // limits inbox writes, by integration and outcome
+	perHour  map[string]int          // the vendors' own hourly limits
+	limits   ingest.Limits           // for the body of a vendor webhook
+	channel  ingest.Limits           // for the body of a channel event
 }
 
 // Limits on a webhook's JSON body, checked before decoding. Batches need many keys and elements, but no vendor
@@ -53,7 +54,7 @@ func New(cfg Config) (*Handler, error) {
 		cfg: cfg, metrics: m,
 		budgets:  b,
 		refusals: newRefusals(cfg.RefusalsPerMinute),
-		notes:    newWindows[string](time.Minute),
+		notes:    window.New[string](time.Minute),
 		perHour:  map[string]int{},
 		limits:   ingest.Limits{Bytes: cfg.MaxBytes, Depth: maxDepth, Keys: maxKeys, Elements: maxElements},
 		channel:  ingest.Limits{}.Around(),

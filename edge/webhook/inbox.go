@@ -35,7 +35,7 @@ func (h *Handler) note(c *call, code string, change func(*event.Inbox)) {
 	if h.cfg.Inboxes == nil || !c.known {
 		return
 	}
-	if ok, _ := h.notes.allow(c.id+" "+code, inboxNotes, c.now); !ok {
+	if ok, _ := h.notes.Allow(c.id+" "+code, inboxNotes, c.now); !ok {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(c.r.Context()), inboxTimeout)

@@ -1,7 +1,9 @@
-package webhook
+// Package window limits the rate of requests per key, such as per source address.
+package window
 
 import (
 	"maps"
+	"net/netip"
 	"sync"
 	"time"
 
@@ -11,8 +13,8 @@ import (
 // maxWindows limits how many keys are tracked at the same time. A window takes about 350 bytes.
 const maxWindows = 20_000
 
-// windows is a set of sliding-window rate limiters, one per key. It is safe for concurrent use.
-type windows[K comparable] struct {
+// Counter is a set of sliding-window rate limiters, one per key. It is safe for concurrent use.
+type Counter[K comparable] struct {
 	per time.Duration
 
 	mu  sync.Mutex
@@ -25,13 +27,14 @@ type window struct {
 	used  time.Time
 }
 
-func newWindows[K comparable](per time.Duration) *windows[K] {
-	return &windows[K]{per: per, all: map[K]*window{}}
+// New returns a Counter whose windows have the given length.
+func New[K comparable](per time.Duration) *Counter[K] {
+	return &Counter[K]{per: per, all: map[K]*window{}}
 }
 
-// allow counts one request for key and returns true. If the limit is reached, it returns false and the time
+// Allow counts one request for key and returns true. If the limit is reached, it returns false and the time
 // until the next request is allowed. Changing the limit starts a new window.
-func (w *windows[K]) allow(key K, limit int, now time.Time) (ok bool, after time.Duration) {
+func (w *Counter[K]) Allow(key K, limit int, now time.Time) (ok bool, after time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	win := w.all[key]
@@ -42,8 +45,8 @@ func (w *windows[K]) allow(key K, limit int, now time.Time) (ok bool, after time
 	return win.Allow(now)
 }
 
-// add counts n requests that another node allowed age ago.
-func (w *windows[K]) add(key K, limit, n int, age time.Duration, now time.Time) {
+// Add counts n requests that another node allowed age ago.
+func (w *Counter[K]) Add(key K, limit, n int, age time.Duration, now time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	win := w.all[key]
@@ -54,8 +57,8 @@ func (w *windows[K]) add(key K, limit, n int, age time.Duration, now time.Time) 
 	win.Add(now, age, n)
 }
 
-// each calls fn for every count that is still inside its window.
-func (w *windows[K]) each(now time.Time, fn func(key K, limit, n int, age time.Duration)) {
+// Each calls fn for every count that is still inside its window.
+func (w *Counter[K]) Each(now time.Time, fn func(key K, limit, n int, age time.Duration)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for key, win := range w.all {
@@ -63,7 +66,7 @@ func (w *windows[K]) each(now time.Time, fn func(key K, limit, n int, age time.D
 	}
 }
 
-func (w *windows[K]) open(key K, limit int, now time.Time) *window {
+func (w *Counter[K]) open(key K, limit int, now time.Time) *window {
 	if w.all[key] == nil && len(w.all) >= maxWindows {
 		w.makeRoom(now)
 	}
@@ -73,7 +76,7 @@ func (w *windows[K]) open(key K, limit int, now time.Time) *window {
 }
 
 // makeRoom deletes expired windows, and then arbitrary ones until a tenth of the capacity is free.
-func (w *windows[K]) makeRoom(now time.Time) {
+func (w *Counter[K]) makeRoom(now time.Time) {
 	maps.DeleteFunc(w.all, func(_ K, win *window) bool { return now.Sub(win.used) > w.per+w.per/30 })
 	spare := len(w.all) - maxWindows*9/10
 	for key := range w.all {
@@ -83,4 +86,13 @@ func (w *windows[K]) makeRoom(now time.Time) {
 		delete(w.all, key)
 		spare--
 	}
+}
+
+// Network returns the key for a source address. IPv6 addresses are grouped by /64, the least that a customer gets.
+func Network(a netip.Addr) netip.Addr {
+	if a.Is6() {
+		p, _ := a.Prefix(64)
+		return p.Addr()
+	}
+	return a
 }
