@@ -4,6 +4,10 @@
 // The portal reads and changes integrations, mappings and deliveries through [api.Local], acting as the guest. To
 // a guest, another owner's objects look like objects that do not exist.
 //
+// It also serves the confirmation page at /c/{token}, which the link in a message opens without a session (confirm.go,
+// unsubscribe.go). That page and the portal's start page show a wedding in the same way (question.go, facts.go), with
+// the five languages of phrases.go.
+//
 // # State
 //
 // All state is stored in the event log's buckets, so any node can serve any request:

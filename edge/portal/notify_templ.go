@@ -851,15 +851,15 @@ func preferenceFields(v *visit, w *preferences) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = window(v.atOnce, "0s", w.Window == 0).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = frequency(v.atOnce, "0s", w.Window == 0).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = window(v.quarterly, "15m", w.Window > 0 && w.Window < day).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = frequency(v.quarterly, "15m", w.Window > 0 && w.Window < day).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = window(v.daily, "24h", w.Window >= day).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = frequency(v.daily, "24h", w.Window >= day).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -1047,7 +1047,7 @@ func preferenceFields(v *visit, w *preferences) templ.Component {
 	})
 }
 
-func window(name, value string, chosen bool) templ.Component {
+func frequency(name, value string, chosen bool) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {

@@ -3,6 +3,7 @@ package portal
 import (
 	"errors"
 	"net/http"
+	"net/netip"
 	"strings"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/internal/window"
 )
 
 // Config configures [New]. API, Sessions, Calendars and Codes are required.
@@ -23,12 +25,13 @@ type Config struct {
 	Now       func() time.Time // default time.Now
 }
 
-// Portal serves /portal. It is safe for concurrent use.
+// Portal serves /portal and the confirmation pages below /c/. It is safe for concurrent use.
 type Portal struct {
 	cfg       Config
 	assets    assets
 	frames    string // value of the frame-ancestors directive
 	same      *http.CrossOriginProtection
+	badLinks  *window.Counter[netip.Addr]
 	endpoints []string // ServeMux patterns of the routes that need a session
 }
 
@@ -42,6 +45,7 @@ func New(cfg Config) (*Portal, error) {
 	}
 	cfg.Calendars.use(cfg.API.EngineWeddings())
 	p := &Portal{cfg: cfg, assets: loadAssets(), frames: "'none'", same: http.NewCrossOriginProtection()}
+	p.badLinks = window.New[netip.Addr](time.Minute)
 	if len(cfg.Frames) > 0 {
 		p.frames = strings.Join(cfg.Frames, " ")
 	}
@@ -54,6 +58,7 @@ const home = "/portal"
 
 // Mount registers the portal's routes on mux.
 func (p *Portal) Mount(mux *http.ServeMux) {
+	p.routeLinks(mux)
 	p.routeEntry(mux)
 	p.routeSent(mux)
 	p.routeNotify(mux)

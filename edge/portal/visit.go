@@ -47,12 +47,15 @@ func (p *Portal) protect(h http.HandlerFunc) http.Handler {
 
 // policy returns a content security policy that allows only this node's resources and the planner's logo.
 func (p *Portal) policy(logo string) string {
-	images := "'self'"
-	if u, err := url.Parse(logo); err == nil && u.Host != "" {
-		images += " " + u.Scheme + "://" + u.Host
-	}
-	return "default-src 'none'; script-src 'self'; style-src 'self'; img-src " + images +
+	return "default-src 'none'; script-src 'self'; style-src 'self'; img-src " + imageSources(logo) +
 		"; form-action 'self'; base-uri 'none'; frame-ancestors " + p.frames
+}
+
+func imageSources(logo string) string {
+	if u, err := url.Parse(logo); err == nil && u.Host != "" {
+		return "'self' " + u.Scheme + "://" + u.Host
+	}
+	return "'self'"
 }
 
 func (p *Portal) refuseOrigin(w http.ResponseWriter, r *http.Request) {
@@ -184,9 +187,7 @@ func (p *Portal) failBare(w http.ResponseWriter, r *http.Request, err error) {
 // explain reports an error to the server's log and metrics, and returns the contents of its page.
 func (t *texts) explain(w http.ResponseWriter, err error) (status int, title, text string) {
 	told := problem.Of(err)
-	if o, ok := w.(problem.Observer); ok {
-		o.Observe(told)
-	}
+	observe(w, told)
 	switch {
 	case told.Status == http.StatusNotFound:
 		return told.Status, t.gone, t.goneText

@@ -1,0 +1,24 @@
+package weddings
+
+import (
+	"context"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// SetSubscribed records that a person has unsubscribed from a method's messages, or undoes that. If the method uses an
+// owner's own account, only that owner's accounts are affected: the owner can send a link for any address to themselves.
+func (c *Client) SetSubscribed(ctx context.Context, m wedding.Method, subscribed bool) error {
+	entry, ok := c.s.Registry.Lookup(m.Integration)
+	if !ok {
+		return nil
+	}
+	switch to := c.s.contactOf(&entry.Integration, m.Contact); {
+	case !subscribed:
+		return c.s.Marks.set(ctx, to, event.ReasonUnsubscribed)
+	case c.s.Marks.reason(to) == event.ReasonUnsubscribed:
+		return c.s.Marks.clear(ctx, to)
+	}
+	return nil
+}

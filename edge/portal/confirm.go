@@ -1,0 +1,187 @@
+package portal
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/internal/window"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+const (
+	linkPath = "/c/"
+	// linkKeptFor is how long after a wedding its confirmation pages can still be read.
+	linkKeptFor = 30 * 24 * time.Hour
+	// badLinksPerMinute is the number of invalid links from one address that get a 404 rather than a 429.
+	badLinksPerMinute = 60
+	linkTimeout       = 20 * time.Second
+)
+
+// routeLinks adds the pages that the link in a message opens. The token in the path is the only credential, so they
+// use no cookies and accept forms from any origin.
+func (p *Portal) routeLinks(mux *http.ServeMux) {
+	mux.Handle("GET "+linkPath+"{token}", p.linked(p.showQuestion))
+	mux.Handle("POST "+linkPath+"{token}", p.linked(p.answerLink))
+	mux.Handle("GET "+linkPath+"{token}"+unsubscribePath, p.linked(p.showUnsubscribe))
+	mux.Handle("POST "+linkPath+"{token}"+unsubscribePath, p.linked(p.unsubscribe))
+	mux.Handle(linkPath, p.linked(nil)) // it has no token
+}
+
+// link is a request with a valid token.
+type link struct {
+	*http.Request
+	lang
+	token    string
+	weddings *actors.Weddings
+	wedding  *wedding.Wedding
+	person   string
+	methods  []wedding.Method // that reach the person
+	page     api.PortalPage
+}
+
+// linked wraps a handler that needs a token.
+func (p *Portal) linked(h func(http.ResponseWriter, *link)) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Security-Policy", linkPolicy(""))
+		w.Header().Set("Referrer-Policy", "no-referrer")
+		w.Header().Set("X-Robots-Tag", "noindex, nofollow")
+		ctx, cancel := context.WithTimeout(r.Context(), linkTimeout)
+		defer cancel()
+		l := &link{Request: r.WithContext(ctx), lang: langFor(r), weddings: p.cfg.API.EngineWeddings()}
+		l.Body = http.MaxBytesReader(w, r.Body, maxForm)
+		l.token = strings.TrimRight(r.PathValue("token"), ".,;!)") // some apps make the end of the sentence part of a link
+		if err := l.open(); err != nil {
+			p.refuseLink(w, r, err)
+			return
+		}
+		p.dress(l)
+		w.Header().Set("Content-Security-Policy", linkPolicy(l.page.Logo))
+		h(w, l)
+	})
+}
+
+// linkPolicy returns a content security policy that allows neither scripts nor framing.
+func linkPolicy(logo string) string {
+	return "default-src 'none'; style-src 'self'; img-src " + imageSources(logo) + "; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
+}
+
+// open reads the wedding of the token.
+func (l *link) open() (err error) {
+	if l.weddings == nil {
+		return wedding.ErrNotFound
+	}
+	l.wedding, l.person, _, err = l.weddings.Open(l.Context(), l.token)
+	return err
+}
+
+// dress gives the page the language and the appearance of the person's messages.
+func (p *Portal) dress(l *link) {
+	l.methods = methodsOf(l.weddings.Directory(), l.wedding, l.person)
+	var own lang
+	for _, m := range l.methods {
+		page := p.cfg.API.PageOf(m.Integration)
+		l.page.Name, l.page.Logo, l.page.Color = cmp.Or(l.page.Name, page.Name), cmp.Or(l.page.Logo, page.Logo), cmp.Or(l.page.Color, page.Color)
+		own = cmp.Or(own, langOf(page.Language))
+	}
+	l.lang = cmp.Or(own, l.lang)
+}
+
+// methodsOf returns the personal addresses that reach a person or have done so, the preferred one first.
+func methodsOf(dir wedding.Directory, w *wedding.Wedding, person string) (all []wedding.Method) {
+	add := func(m wedding.Method) {
+		if m.Kind != wedding.KindSystem && !slices.ContainsFunc(all, func(old wedding.Method) bool { return old.Address == m.Address }) {
+			all = append(all, m)
+		}
+	}
+	for _, p := range w.ParticipantsOf(person) {
+		for _, m := range dir.Methods(w, p) {
+			add(m)
+		}
+	}
+	for _, r := range w.Recipients {
+		if w.PersonKey(r) != person {
+			continue
+		}
+		if m, ok := dir.Describe(r.Address); ok {
+			add(m)
+		}
+	}
+	return all
+}
+
+// refuseLink responds to a link that cannot be opened. The page is the same for every invalid link, so it reveals
+// nothing about weddings. Valid links are never limited, because many people can share an address.
+func (p *Portal) refuseLink(w http.ResponseWriter, r *http.Request, err error) {
+	w.Header().Set("Content-Security-Policy", linkPolicy(""))
+	l := langFor(r)
+	if !errors.Is(err, wedding.ErrNotFound) {
+		w.Header().Set("Retry-After", "60")
+		p.sendLinkNote(w, r, unavailable(w, err), l.say("Something went wrong"), l.say("Please try again in a minute."))
+		return
+	}
+	refusal := problem.New(problem.NotFound, "the link is not valid")
+	if ok, _ := p.badLinks.Allow(window.Network(p.cfg.API.SourceOf(r)), badLinksPerMinute, p.cfg.Now()); !ok {
+		w.Header().Set("Retry-After", "60")
+		refusal = problem.New(problem.RefusalsLimited, "too many invalid links from this address")
+	}
+	p.sendLinkNote(w, r, observe(w, refusal), l.say("This link does not work"),
+		l.say("It may be incomplete or no longer valid. Please use the link in the latest message, or contact the wedding planner."))
+}
+
+func (p *Portal) sendLinkNote(w http.ResponseWriter, r *http.Request, status int, title, text string) {
+	p.send(w, r, status, linkLayout(p, langFor(r), title, api.PortalPage{}, note(title, text)))
+}
+
+// question returns what the link's person is asked, or nil if the wedding was too long ago.
+func (l *link) question(now time.Time) *question {
+	if l.wedding.Over(now.Add(-linkKeptFor)) {
+		return nil
+	}
+	q := newQuestion(l.lang, l.wedding, l.person, now)
+	q.action = linkPath + l.token
+	return q
+}
+
+func (p *Portal) showQuestion(w http.ResponseWriter, l *link) {
+	if q := l.question(p.cfg.Now()); q != nil {
+		p.send(w, l.Request, http.StatusOK, linkLayout(p, l.lang, q.couple(), l.page, questionPage(q)))
+	} else {
+		p.refuseLink(w, l.Request, wedding.ErrNotFound)
+	}
+}
+
+func (p *Portal) answerLink(w http.ResponseWriter, l *link) {
+	var given reply
+	refused := readForm(l.Request)
+	if refused == nil {
+		given, refused = readReply(l.Request, "link")
+	}
+	if refused == nil {
+		refused = l.weddings.Answer(l.Context(), l.wedding.ID, l.person, given.version, given.Answer)
+	}
+	if refused == nil {
+		w.Header().Set("Cache-Control", "no-store")
+		http.Redirect(w, l.Request, linkPath+l.token, http.StatusSeeOther)
+		return
+	}
+	if errors.Is(refused, wedding.ErrChanged) || errors.Is(refused, wedding.ErrNotFound) {
+		if err := l.open(); err != nil {
+			p.refuseLink(w, l.Request, err)
+			return
+		}
+	}
+	if q := l.question(p.cfg.Now()); q != nil {
+		status := q.refuse(w, given, refused)
+		p.send(w, l.Request, status, linkLayout(p, l.lang, q.couple(), l.page, questionPage(q)))
+	} else {
+		p.refuseLink(w, l.Request, wedding.ErrNotFound)
+	}
+}

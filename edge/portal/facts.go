@@ -1,0 +1,201 @@
+package portal
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// line is a fact or a change of a fact, in words.
+type line struct{ label, value, was string }
+
+// describer puts the facts of one wedding into words. Times are local to the wedding.
+type describer struct {
+	lang
+	w    *wedding.Wedding
+	zone *time.Location // nil if the wedding's zone is unknown
+}
+
+func (l lang) describe(w *wedding.Wedding) describer {
+	d := describer{lang: l, w: w}
+	if w.Facts[wedding.FactTimeZone].Current().Value != "" {
+		d.zone, _ = time.LoadLocation(w.Facts[wedding.FactTimeZone].Current().Value) // without it, each time keeps its offset
+	}
+	return d
+}
+
+func (d describer) couple() string {
+	return cmp.Or(d.w.Facts[wedding.FactCouple].Current().Value, d.say("Wedding"))
+}
+
+// read parses a time. It returns the zero Moment for anything else.
+func (d describer) read(text string) event.Moment {
+	m, err := event.ReadMoment(text)
+	switch {
+	case err != nil:
+		return event.Moment{}
+	case m.AllDay:
+	case d.zone != nil:
+		m.Time = m.In(d.zone)
+	case strings.HasSuffix(m.Text, "Z"):
+		m.Time = m.UTC()
+	default:
+		_, offset := m.Zone()
+		m.Time = m.In(time.FixedZone("", offset))
+	}
+	return m
+}
+
+func (d describer) date(m event.Moment) string {
+	day := strconv.Itoa(m.Day())
+	if day == "1" {
+		day = d.say("1")
+	}
+	return d.say("%s %s %s %d", strings.Fields(d.say(weekdays))[m.Weekday()], day, strings.Fields(d.say(months))[m.Month()-1], m.Year())
+}
+
+// clock returns the time of day, or "" for a date. It says so if that is UTC only for lack of a zone.
+func (d describer) clock(m event.Moment) string {
+	if m.AllDay || m.IsZero() {
+		return ""
+	}
+	text := d.say("%s:%s", m.Format("15"), m.Format("04"))
+	if d.zone == nil && m.Location() == time.UTC {
+		text += " UTC"
+	}
+	return text
+}
+
+func (d describer) dateAndClock(m event.Moment) string {
+	switch {
+	case m.IsZero():
+		return ""
+	case m.AllDay:
+		return d.date(m)
+	}
+	return d.say("%s, %s", d.date(m), d.clock(m))
+}
+
+// during returns the time of day if m is on the wedding's day or in the night after it, and otherwise the date too.
+func (d describer) during(m event.Moment) string {
+	start := d.read(d.w.Start().Text)
+	if !m.AllDay && (sameDay(m.Time, start.Time) || sameDay(m.Add(-6*time.Hour), start.Time)) {
+		return d.clock(m)
+	}
+	return d.dateAndClock(m)
+}
+
+func sameDay(a, b time.Time) bool { return a.Year() == b.Year() && a.YearDay() == b.YearDay() }
+
+// day returns the wedding's date, after "Today" or "Tomorrow" if it is. It is empty if the date is unknown.
+func (d describer) day(now time.Time) string {
+	start := d.read(d.w.Start().Text)
+	switch now = now.In(cmp.Or(d.zone, start.Location())); {
+	case start.IsZero():
+		return ""
+	case sameDay(start.Time, now):
+		return d.say("Today") + " · " + d.date(start)
+	case sameDay(start.Time, now.AddDate(0, 0, 1)):
+		return d.say("Tomorrow") + " · " + d.date(start)
+	}
+	return d.date(start)
+}
+
+// facts returns the known facts, except the couple, the date and the schedule.
+func (d describer) facts() []line {
+	return slices.DeleteFunc([]line{
+		{label: d.say("Ceremony"), value: d.clock(d.read(d.w.Start().Text))},
+		{label: d.say("Ends"), value: d.during(d.read(d.w.End().Text))},
+		{label: d.say("Venue"), value: d.w.Location()},
+		{label: d.say("Guests"), value: d.w.Facts[wedding.FactGuestCount].Current().Value},
+	}, func(l line) bool { return l.value == "" })
+}
+
+// schedule returns the entries of the schedule, with the time as the label.
+func (d describer) schedule() (all []line) {
+	var items []any
+	_ = json.Unmarshal([]byte(d.w.Facts[wedding.FactSchedule].Current().Value), &items) // there may be no schedule
+	for _, item := range items {
+		var l line
+		switch item := item.(type) {
+		case string:
+			l.value = item
+		case map[string]any:
+			l.label, _ = item["time"].(string)
+			l.value, _ = item["title"].(string)
+		}
+		if l.label = cmp.Or(d.during(d.read(l.label)), l.label); l.value != "" {
+			all = append(all, l)
+		}
+	}
+	return all
+}
+
+// changeOrder lists the facts whose changes are shown, the most important first.
+var changeOrder = []string{
+	wedding.FactStatus, wedding.BookingPrefix, wedding.FactStart, wedding.FactPlace, wedding.FactRoom, wedding.FactEnd, wedding.FactGuestCount, wedding.FactSchedule,
+}
+
+// changes describes changes. The caller must have removed those of other suppliers' bookings.
+func (d describer) changes(changes []event.FactChange) (all []line) {
+	var moved bool // to another day
+	for _, name := range changeOrder {
+		for _, c := range changes {
+			if c.Fact != name && (name != wedding.BookingPrefix || !strings.HasPrefix(c.Fact, name)) {
+				continue
+			}
+			l := d.change(name, c, moved)
+			if l.value != "" && l.value != l.was && !slices.Contains(all, l) {
+				all = append(all, l)
+			}
+			moved = moved || name == wedding.FactStart && !sameDay(d.read(c.Value).Time, d.read(c.Previous).Time)
+		}
+	}
+	return all
+}
+
+// change describes one change. The value is empty if there is nothing to say.
+func (d describer) change(name string, c event.FactChange, moved bool) line {
+	value, was := d.read(c.Value), d.read(c.Previous)
+	if !value.AllDay && !was.AllDay && value.Sub(was.Time).Abs() < 24*time.Hour {
+		was.Time = was.In(value.Location())
+	}
+	switch name {
+	case wedding.FactStatus:
+		if c.Value == wedding.Cancelled {
+			return line{label: d.say("Wedding"), value: d.say("Called off")}
+		} else if c.Previous == wedding.Cancelled {
+			return line{label: d.say("Wedding"), value: d.say("Back on")}
+		}
+	case wedding.BookingPrefix:
+		if c.Value == wedding.Cancelled {
+			return line{label: d.say("Your booking"), value: d.say("Cancelled")}
+		}
+		return line{label: d.say("Your booking"), value: d.say("Confirmed")}
+	case wedding.FactStart:
+		if sameDay(value.Time, was.Time) && !value.AllDay {
+			return line{d.say("Ceremony"), d.clock(value), d.clock(was)}
+		}
+		return line{d.say("Date"), d.dateAndClock(value), d.dateAndClock(was)}
+	case wedding.FactEnd:
+		if !value.AllDay && !was.AllDay && (moved || value.Sub(was.Time).Abs() < 24*time.Hour) {
+			return line{d.say("Ends"), d.clock(value), d.clock(was)}
+		}
+		return line{d.say("Ends"), d.during(value), d.during(was)}
+	case wedding.FactPlace:
+		return line{d.say("Venue"), c.Value, c.Previous}
+	case wedding.FactRoom:
+		return line{d.say("Room"), c.Value, c.Previous}
+	case wedding.FactGuestCount:
+		return line{d.say("Guests"), c.Value, c.Previous}
+	case wedding.FactSchedule:
+		return line{label: d.say("Schedule"), value: d.say("Updated")}
+	}
+	return line{}
+}
