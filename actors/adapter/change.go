@@ -63,7 +63,7 @@ func sameValue(a, b string) bool {
 func isUpdate(eventType string) bool {
 	switch eventType {
 	case TypeTimelineUpdated, TypeWeddingDateChanged, TypeWeddingCancelled, TypeGuestCountChanged, TypeBookingConfirmed,
-		TypeBookingUpdated, TypeBookingCancelled, TypeCapacityChanged, TypeSetupChanged, TypeEventDetails, typeReminder, typeDigest:
+		TypeBookingUpdated, TypeBookingCancelled, TypeCapacityChanged, TypeSetupChanged, TypeEventDetails, event.WeddingReminder, typeDigest:
 		return true
 	}
 	return false
@@ -139,7 +139,7 @@ func (s *news) leads(p payload) bool {
 	case !isUpdate(s.eventType):
 		return s.replaces()
 	}
-	return s.hasNews() || s.late || s.eventType == typeReminder || s.eventType == typeDigest
+	return s.hasNews() || s.late || s.eventType == event.WeddingReminder || s.eventType == typeDigest
 }
 
 // hasNews reports whether there is anything new to say.

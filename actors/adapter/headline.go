@@ -33,7 +33,7 @@ func (n *notice) lead(s *news, ev *event.Event, p payload) {
 	if !t.told[fieldVenue] {
 		n.place, t.told[fieldVenue] = shorten(oneLine(s.Place), 120), true
 	}
-	if s.eventType == typeReminder {
+	if s.eventType == event.WeddingReminder {
 		n.title = l.say("Reminder") + ". " + n.title
 	} else if s.From != "" && (s.replaces() || s.ends()) && !s.late {
 		n.from = l.say("Changed by %s", shorten(oneLine(s.From), 120))

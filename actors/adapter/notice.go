@@ -88,9 +88,9 @@ func (t *noticeBuilder) build(ev *event.Event) (*notice, payload, error) {
 	switch status := p.scalar(fieldStatus); {
 	case status != "" && event.IsAlert(ev.Type):
 		n.alert, n.title, n.notes = true, oneLine(status), notesOf(p) // the other fields are meant for programs
-	case ev.Type == typeConfirmed, ev.Type == typeDeclined, ev.Type == typeCallNeeded:
+	case ev.Type == event.WeddingConfirmed, ev.Type == event.WeddingDeclined, ev.Type == event.WeddingCallNeeded:
 		n.describeAnswer(ev, p)
-	case ev.Type == typePreflight:
+	case ev.Type == event.WeddingPreflight:
 		err = n.describePreflight(ev, p)
 	case ev.Current != nil:
 		t.describe(n, ev, n.describeWedding(ev, p))

@@ -18,9 +18,9 @@ func (n *notice) describeAnswer(ev *event.Event, p payload) {
 	}
 	var reason string
 	switch ev.Type {
-	case typeConfirmed:
+	case event.WeddingConfirmed:
 		n.title, phone = l.say("%s has confirmed", who), ""
-	case typeDeclined:
+	case event.WeddingDeclined:
 		n.title, n.todo = l.say("%s can't make it", who), l.say("Please get in touch, or find a replacement.")
 	default:
 		n.title, reason = l.say("Please call %s", who), l.callReason(text("state"))
@@ -37,7 +37,7 @@ func (n *notice) describeAnswer(ev *event.Event, p payload) {
 	}
 	for _, row := range []line{
 		{label: l.label(fieldReason), value: reason},
-		{label: l.say("Phone"), value: phone, told: ev.Type == typeCallNeeded},
+		{label: l.say("Phone"), value: phone, told: ev.Type == event.WeddingCallNeeded},
 		{label: l.say("Comment"), value: shorten(oneLine(p.scalar("comment")), maxNoticeValue)},
 		{label: l.label(fieldCeremonyTime), value: ceremony, told: true},
 		{label: l.say("Answered"), value: l.answeredVia(text("via"), text("by")), told: true},

@@ -45,21 +45,21 @@ func sampleTypes() []string {
 
 // noticeSampleTypes returns the sample event types for adapters that write to people.
 func noticeSampleTypes() []string {
-	return append(sampleTypes(), typeReminder, typeConfirmed, typeDeclined, typeCallNeeded, typePreflight)
+	return append(sampleTypes(), event.WeddingReminder, event.WeddingConfirmed, event.WeddingDeclined, event.WeddingCallNeeded, event.WeddingPreflight)
 }
 
 func samplePayloads() map[string]string {
 	const florist = `"coupleId": "cpl_7Qm2x", "coupleName": "Amélie & Jonas", "ceremonyTime": "2026-06-20T16:00:00+02:00",
 		"participant": "florist", "name": "Rosa Lind", "role": "florist", "phone": "+33639980142", "version": 4`
 	return map[string]string{
-		typeReminder: `{
+		event.WeddingReminder: `{
 			"coupleId": "cpl_7Qm2x", "coupleName": "Amélie & Jonas", "supplierId": "42",
 			"venue": "Château de Vaux, Orangerie", "ceremonyTime": "2026-06-20T16:00:00+02:00"
 		}`,
-		typeConfirmed:  `{` + florist + `, "state": "confirmed", "comment": "We will be there at 13:30.", "via": "phone", "by": "Claire"}`,
-		typeDeclined:   `{` + florist + `, "state": "declined", "comment": "We have another wedding at that time.", "via": "link"}`,
-		typeCallNeeded: `{` + florist + `, "state": "delivered"}`,
-		typePreflight: `{"days": 7, "weddings": 3, "problems": [{
+		event.WeddingConfirmed:  `{` + florist + `, "state": "confirmed", "comment": "We will be there at 13:30.", "via": "phone", "by": "Claire"}`,
+		event.WeddingDeclined:   `{` + florist + `, "state": "declined", "comment": "We have another wedding at that time.", "via": "link"}`,
+		event.WeddingCallNeeded: `{` + florist + `, "state": "delivered"}`,
+		event.WeddingPreflight: `{"days": 7, "weddings": 3, "problems": [{
 			"wedding": "cpl_7Qm2x", "couple": "Amélie & Jonas", "start": "2026-06-20T16:00:00+02:00", "kind": "unconfirmed",
 			"subject": "Rosa Lind", "detail": "Rosa Lind has not confirmed", "remedy": "Ask again, or call +33639980142"
 		}]}`,

@@ -20,15 +20,6 @@ const (
 	TypeReactionReceived    = "reaction.received" // a user reacted to a message
 )
 
-// Event types for reminders and for the planner.
-const (
-	typeReminder   = "wedding.reminder"
-	typeConfirmed  = "wedding.confirmed"
-	typeDeclined   = "wedding.declined"
-	typeCallNeeded = "wedding.call_needed"
-	typePreflight  = "wedding.preflight"
-)
-
 // AnyType in Description.Receives matches every event type.
 const AnyType = "*"
 

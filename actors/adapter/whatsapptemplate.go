@@ -123,7 +123,7 @@ func (c *whatsAppConn) templateFor(eventType string, n *notice, p payload) whats
 			return t
 		}
 	}
-	if eventType == typeReminder {
+	if eventType == event.WeddingReminder {
 		like := TypeTimelineUpdated
 		if n.cancelled {
 			like = TypeWeddingCancelled
