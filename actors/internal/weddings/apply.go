@@ -45,6 +45,8 @@ type DueResult struct {
 	Token      string `json:"token,omitempty"`
 	Superseded bool   `json:"superseded,omitempty"` // only for a Resend
 	Overtaken  bool   `json:"overtaken,omitempty"`  // it would be superseded, were it not for Resend.UpTo or Force
+
+	Restated []event.FactChange `json:"restated,omitempty"` // see wedding.Wedding.Restated
 }
 
 // maxPrivateWeddings limits the weddings about which an owner can keep private records.
@@ -78,6 +80,9 @@ func (k *Keeper) apply(ctx context.Context, a *Apply) (Result, error) {
 	for _, due := range a.Dues {
 		found := DueResult{Admitted: k.w.Admits(due.Viewer), Withdrawn: k.w.Withdrawn(due.Viewer)}
 		due.To = slices.DeleteFunc(slices.Clone(due.To), func(to wedding.Address) bool { return k.erased(s.Stamp, "", to.To) })
+		if due.Personal {
+			found.Restated = k.w.Restated(s, due.To)
+		}
 		switch {
 		case len(s.Facts) == 0:
 		case a.Replay != "":

@@ -183,6 +183,7 @@ func (s *Service) due(r Routed, st *wedding.Statement) Due {
 func (s *Service) withSummary(ev *event.Event, summary event.WeddingSummary, due DueResult, at time.Time) *event.Event {
 	own := *ev
 	summary.Withdrawn, summary.Token, summary.Link, summary.At = due.Withdrawn, due.Token, s.Link(due.Token), at
+	summary.Changes = slices.Concat(summary.Changes, due.Restated)
 	own.Current = &summary
 	return &own
 }
@@ -206,7 +207,8 @@ func (s *Service) Describe(ctx context.Context, match registry.Match, ev *event.
 			found := DueResult{Withdrawn: w.Withdrawn(reader)}
 			if in := &match.Entry.Integration; len(st.Facts) > 0 {
 				d := &event.Delivery{Integration: in.ID, Category: in.Category, Recipient: match.Recipient}
-				found.Token = tokenFor(w, s.due(Routed{Match: match, Delivery: d}, st), s.Now())
+				due := s.due(Routed{Match: match, Delivery: d}, st)
+				found.Token, found.Restated = tokenFor(w, due, s.Now()), w.Restated(st, due.To)
 			}
 			return s.withSummary(ev, *w.Summary(st), found, s.Now())
 		}

@@ -1,0 +1,44 @@
+package wedding_test
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+func TestRestatedChangesReachEachRecipient(t *testing.T) {
+	t.Parallel()
+	const three, four = "2031-05-10T15:00:00Z", "2031-05-10T16:00:00Z"
+	var w wedding.Wedding
+	publish := func(second int64, start string) *wedding.Statement {
+		var s wedding.Statement
+		s.Read(&event.Event{Seq: uint64(second), AcceptedAt: time.Unix(second, 0), Payload: json.RawMessage(`{"ceremonyTime":"` + start + `","venue":"Mill"}`)}, nil)
+		w.Merge(time.Unix(second, 0), &s)
+		return &s
+	}
+	florist, band, cook := wedding.Address{Integration: "florist"}, wedding.Address{Integration: "band"}, wedding.Address{Integration: "cook"}
+	first := publish(2, three)
+	w.Recipient(band).Delivered(first.Content(""), time.Unix(2, 0))
+	moved := publish(3, four)
+	w.Recipient(florist).Delivered(moved.Content(""), time.Unix(3, 0))
+	repeated, late := publish(4, four), publish(1, three)
+	for name, c := range map[string]struct {
+		statement *wedding.Statement
+		to        wedding.Address
+		want      []event.FactChange
+	}{
+		"holds the old time": {repeated, band, []event.FactChange{{Fact: "start", Value: four, Previous: three}}},
+		"holds nothing":      {repeated, cook, []event.FactChange{{Fact: "start", Value: four}}},
+		"holds the new time": {repeated, florist, nil},
+		"the change itself":  {moved, band, nil},
+		"an outdated event":  {late, florist, nil},
+	} {
+		if got := w.Restated(c.statement, []wedding.Address{c.to}); !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
