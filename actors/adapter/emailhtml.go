@@ -75,14 +75,14 @@ type emailPage struct {
 }
 
 type emailCard struct {
-	Title, Was, TitleEnd string // the title, split around its first previous value
-	About, From          string
-	Cancels, List        bool
-	Todo, Button, Hint   string
-	Link                 any // a string, or a template.URL that is known to be safe
-	Lines                []emailLine
-	Schedule             []emailLine
-	Notes                []string
+	Title              []emailLine // the parts of the title, each with the previous value that follows it
+	About, From        string
+	Cancels, List      bool
+	Todo, Button, Hint string
+	Link               any // a string, or a template.URL that is known to be safe
+	Lines              []emailLine
+	Schedule           []emailLine
+	Notes              []string
 }
 
 type emailLine struct{ Label, Value, Was string }
@@ -105,12 +105,7 @@ func emailView(n *notice, b brand, unsubscribe string) emailPage {
 
 func emailCardOf(n *notice) emailCard {
 	w := n.words
-	c := emailCard{Title: n.title, About: joinWith(" · ", n.couple, n.place), From: sentence(n.from), Cancels: n.cancels, List: n.list, Todo: n.todo}
-	opens, _, _ := strings.Cut(w.was, "%s")
-	if title, rest, found := strings.Cut(n.title, opens); found && n.leads {
-		was, end, _ := strings.Cut(rest, ")")
-		c.Title, c.Was, c.TitleEnd = title, opens+was+")", end
-	}
+	c := emailCard{Title: splitTitle(n), About: joinWith(" · ", n.couple, n.place), From: sentence(n.from), Cancels: n.cancels, List: n.list, Todo: n.todo}
 	switch number := phoneNumber(n.phone); {
 	case n.link != "":
 		c.Link, c.Button, c.Todo = n.link, w.say("Review and confirm"), w.say("Please confirm that you have seen this.")
@@ -134,4 +129,17 @@ func emailCardOf(n *notice) emailCard {
 		c.Notes = strings.Split(n.notes, "\n")
 	}
 	return c
+}
+
+// splitTitle sets the previous values in a title apart, so that the new ones stand out.
+func splitTitle(n *notice) (parts []emailLine) {
+	opens, _, _ := strings.Cut(n.words.was, "%s")
+	for rest := n.title; ; {
+		text, after, found := strings.Cut(rest, opens)
+		was, after, closed := strings.Cut(after, ")")
+		if !found || !closed {
+			return append(parts, emailLine{Value: rest})
+		}
+		parts, rest = append(parts, emailLine{Value: text, Was: opens + was + ")"}), after
+	}
 }

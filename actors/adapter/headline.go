@@ -77,6 +77,7 @@ func (t *story) headline() string {
 		switch {
 		case !changed, t.told[f.field], !t.worthLeading(f.field, replaces):
 		case f.field == fieldEndTime && moved != "": // it follows the start
+			t.told[f.field] = true
 		case len(parts) < headlineChanges:
 			parts, t.told[f.field] = append(parts, t.phrase(f.field, c)), true
 		case c.Previous != "" || replaces:

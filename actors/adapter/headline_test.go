@@ -294,6 +294,9 @@ func TestTestMessagesAreMarked(t *testing.T) {
 		has(t, sent(t, conn, ev), "![TEST]")
 		ev.Test = true
 		has(t, sent(t, conn, ev), "[TEST] ", "This is only a test", "!"+testToken, "!VCALENDAR")
+		sample := *sampleOf(t, "email", adapter.TypeTimelineUpdated)
+		sample.Test = true
+		has(t, sent(t, conn, &sample), "[TEST] Saturday 20 June: ceremony now 16:00 (was 15:00)", "!VCALENDAR")
 	}
 }
 
@@ -363,7 +366,9 @@ func TestDigestsNeverCutACancellation(t *testing.T) {
 	events = append(events, sampleOf(t, "email", adapter.TypeWeddingCancelled)) // it has no wedding
 	for name, conn := range channels(t) {
 		text := sent(t, conn, events...)
-		has(t, text, "Wedding cancelled: Amélie", " more")
+		if has(t, text, "Wedding cancelled: Amélie"); name != "text" { // a WhatsApp text has room for all
+			has(t, text, " more")
+		}
 		for i := range 6 {
 			has(t, text, fmt.Sprint("Couple ", 100+i))
 		}

@@ -84,6 +84,9 @@ func (t *noticeBuilder) build(ev *event.Event) (*notice, payload, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	if ev.Test && ev.Current == nil && isUpdate(ev.Type) {
+		ev = withSampleWedding(ev, p)
+	}
 	n := &notice{words: t.words, title: t.words.title(ev.Type), wedding: weddingOf(ev, p)}
 	switch status := p.scalar(fieldStatus); {
 	case status != "" && event.IsAlert(ev.Type):
@@ -118,7 +121,9 @@ func (n *notice) describeWedding(ev *event.Event, p payload) payload {
 	leads := s.leads(p)
 	n.rewritten, n.unchanged = s.rewritten(p), ev.Type == typeDigest && !s.hasNews()
 	n.cancels = ev.Type == TypeWeddingCancelled && w.Cancelled || ev.Type == TypeBookingCancelled && w.Withdrawn
-	n.cancelled = w.Cancelled
+	if n.cancelled = w.Cancelled; n.rewritten { // the wedding's previous values do not go with the payload's
+		clear(s.changes)
+	}
 	shown := s.update(p)
 	if leads {
 		n.lead(s, ev, shown)

@@ -129,6 +129,7 @@ type piece struct {
 // The ranks of pieces, in the order in which they get room.
 const (
 	rankEssential = iota // the first heading and its link, and cancellations
+	rankCancellationLink
 	rankHeading
 	rankLink
 	rankFact
@@ -142,7 +143,7 @@ func (n *notice) pieces() (all []piece) {
 		if i == 0 {
 			heading, link = rankEssential, rankEssential
 		} else if p.cancels {
-			heading = rankEssential
+			heading, link = rankEssential, rankCancellationLink
 		}
 		all = append(all, piece{p.opening(), heading})
 		if i == 0 || !p.leads {
@@ -200,7 +201,7 @@ func (n *notice) fit(all []piece, separator string, most, limit int) string {
 		case i == 0:
 			chosen[i], size = shorten(p.text, room), room
 		default:
-			if full = true; p.rank <= rankHeading || n.digest {
+			if full = true; p.rank == rankEssential || p.rank == rankHeading || n.digest {
 				left++
 			}
 		}

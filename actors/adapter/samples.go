@@ -35,6 +35,24 @@ func samples(types ...string) []event.Event {
 	return all
 }
 
+// withSampleWedding returns a sample with the wedding that its payload describes, so that a test looks like a real
+// message.
+func withSampleWedding(sample *event.Event, p payload) *event.Event {
+	ev, w := *sample, &event.WeddingSummary{
+		Start: p.scalar(fieldCeremonyTime), Place: p.scalar(fieldVenue), Cancelled: sample.Type == TypeWeddingCancelled,
+	}
+	for _, f := range factFields() {
+		if before := p.scalar(previous(f.field)); before != "" {
+			w.Changes = append(w.Changes, event.FactChange{Fact: f.fact, Value: p.scalar(f.field), Previous: before})
+		}
+	}
+	if ev.Type == TypeBookingConfirmed {
+		w.Changes = append(w.Changes, event.FactChange{Fact: factBooking, Value: "confirmed"})
+	}
+	ev.Current = w
+	return &ev
+}
+
 // sampleTypes returns the sample event types for adapters that accept every type.
 func sampleTypes() []string {
 	return []string{

@@ -73,6 +73,23 @@ func sendAndParse(t *testing.T, change func(*event.Mail)) (*mail.Message, []part
 	return msg, parts(t, "", msg.Header.Get, msg.Body)
 }
 
+func TestMailHeaders(t *testing.T) {
+	t.Parallel()
+	const subject = "Today: venue now =?utf-8?q?Cancelled?= (was the Old Mill by the river). Noor & Ivo"
+	link := "https://plan.example/c/" + strings.Repeat("a", 90) + "/unsubscribe"
+	for url, want := range map[string]string{"": "", link: "<" + link + ">", "https://plan.example/ü>\r\nX: y": "<https://plan.example/%C3%BC%3E%0D%0AX:%20y>"} {
+		msg, _ := sendAndParse(t, func(m *event.Mail) { m.Subject, m.Unsubscribe = subject, url })
+		h := msg.Header
+		if got, _ := new(mime.WordDecoder).DecodeHeader(h.Get("Subject")); got != subject {
+			t.Errorf("subject %q", got)
+		}
+		oneClick := h.Get("List-Unsubscribe-Post") == "List-Unsubscribe=One-Click"
+		if h.Get("List-Unsubscribe") != want || oneClick != (url != "") || h.Get("Auto-Submitted") != "auto-generated" {
+			t.Errorf("with %q, the header is %v", url, h)
+		}
+	}
+}
+
 func TestMailInvitation(t *testing.T) {
 	t.Parallel()
 	date := time.Date(2026, 6, 1, 9, 30, 0, 0, time.FixedZone("", 2*3600))

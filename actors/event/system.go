@@ -31,6 +31,11 @@ const (
 	WeddingReminder   = "wedding.reminder"    // on a RemindersChannel
 )
 
+// IsPlannerType reports whether events of a type are published on the planner's channels.
+func IsPlannerType(eventType string) bool {
+	return slices.Contains([]string{WeddingConfirmed, WeddingDeclined, WeddingCallNeeded, WeddingPreflight, WeddingReminder}, eventType)
+}
+
 // PlannerNotice tells the planner that a person has answered or must be called.
 type PlannerNotice struct {
 	CoupleID     string `json:"coupleId"` // the wedding's ID

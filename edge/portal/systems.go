@@ -85,7 +85,7 @@ func (v *visit) system() (s system, err error) {
 	if s.desc, err = describe(s.Vendor); err != nil || s.Account != "" {
 		return s, problem.New(problem.IntegrationUnknown, "there is no integration %.80q", s.ID)
 	}
-	s.tests = v.Samples(s.Vendor)
+	s.tests = slices.DeleteFunc(v.Samples(s.Vendor), func(t api.EventType) bool { return event.IsPlannerType(t.Name) })
 	if h, err := v.Health(v.Context(), s.ID); err == nil { // the page is still useful without health data
 		s.fails = refuses(&s.Integration, &h)
 	}
