@@ -8,11 +8,13 @@ import (
 
 // System channels. Only wedsync itself may publish on them.
 const (
-	HealthChannel    = "integration:health:" // prefix for an integration's state changes, followed by its ID
-	BurnChannel      = "slo:burn:"           // prefix for error budget alerts, followed by the vendor
-	IncidentsChannel = "wedsync:incidents"   // incidents that affect the nodes or the log
-	ErasedChannel    = "wedsync:erased"      // erased weddings
-	WeddingChannel   = "wedsync:wedding:"    // prefix for a wedding's current facts, followed by its ID
+	HealthChannel = "integration:health:" // prefix for an integration's state changes, followed by its ID
+
+	RecipientsChannel = "wedsync:recipients:" // prefix for who has which of a wedding's facts, followed by its ID
+	BurnChannel       = "slo:burn:"           // prefix for error budget alerts, followed by the vendor
+	IncidentsChannel  = "wedsync:incidents"   // incidents that affect the nodes or the log
+	ErasedChannel     = "wedsync:erased"      // erased weddings
+	WeddingChannel    = "wedsync:wedding:"    // prefix for a wedding's current facts, followed by its ID
 )
 
 // System channels that only the planner may read; see [IsPlannerChannel].
@@ -61,8 +63,13 @@ func IsPlannerChannel(name string) bool {
 // WeddingChanged is the type of the events on a [WeddingChannel].
 const WeddingChanged = "wedding.changed"
 
+// RecipientsChanged is the type of the events on a [RecipientsChannel].
+const RecipientsChanged = "wedding.recipients_changed"
+
 // IsStateChannel reports whether the channel presents a wedding's current state. Its events are not in the log.
-func IsStateChannel(name string) bool { return strings.HasPrefix(name, WeddingChannel) }
+func IsStateChannel(name string) bool {
+	return strings.HasPrefix(name, WeddingChannel) || strings.HasPrefix(name, RecipientsChannel)
+}
 
 // SystemSource is the Source of events that wedsync itself publishes.
 const SystemSource = "system"

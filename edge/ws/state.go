@@ -19,6 +19,8 @@ type Weddings interface {
 	Get(ctx context.Context, id string) (*wedding.Wedding, error)
 	// Watch calls changed when the record with exactly this ID may have changed. Calls can be lost.
 	Watch(id string, changed func()) (stop func())
+	// Rows returns who has which of a wedding's facts.
+	Rows(w *wedding.Wedding) []wedding.Row
 }
 
 // stateKind is a family of state channels. A state channel presents one wedding's record instead of events from the log.
@@ -27,16 +29,26 @@ type stateKind struct {
 	eventType string
 	// present returns the payload for a viewer whom the wedding admits, or nil if the channel is not for that viewer. The
 	// payload is sent again when the wedding's version or the JSON of unversioned changes.
-	present func(w *wedding.Wedding, v *viewer) (payload, unversioned any)
+	present func(all Weddings, w *wedding.Wedding, v *viewer) (payload, unversioned any)
 }
 
 var stateKinds = []stateKind{
 	{event.WeddingChannel, event.WeddingChanged, presentFacts},
+	{event.RecipientsChannel, event.RecipientsChanged, presentRecipients},
 }
 
-func presentFacts(w *wedding.Wedding, v *viewer) (payload, unversioned any) {
+func presentFacts(_ Weddings, w *wedding.Wedding, v *viewer) (payload, unversioned any) {
 	view := w.View(v.owner())
 	return view, []any{view.Bookings, view.Conflicts, view.Problems}
+}
+
+// presentRecipients has the answers and the addresses, so it is only for the planner.
+func presentRecipients(all Weddings, w *wedding.Wedding, v *viewer) (payload, unversioned any) {
+	if v == nil || !v.Planner {
+		return nil, nil
+	}
+	rows := append([]wedding.Row{}, all.Rows(w)...)
+	return map[string]any{"version": w.Version, "items": rows}, rows
 }
 
 // stateOf returns the kind and the wedding ID of a state channel. The kind is nil for any other name.
@@ -82,11 +94,11 @@ const (
 )
 
 // publication returns the state of a channel for a viewer, or nil if w is nil or the viewer may not see it.
-func (k *stateKind) publication(channel string, w *wedding.Wedding, v *viewer) (*protocol.Publication, error) {
+func (k *stateKind) publication(all Weddings, channel string, w *wedding.Wedding, v *viewer) (*protocol.Publication, error) {
 	if w == nil || !v.admitted(w) {
 		return nil, nil
 	}
-	payload, unversioned := k.present(w, v)
+	payload, unversioned := k.present(all, w, v)
 	if payload == nil {
 		return nil, nil
 	}
@@ -122,7 +134,7 @@ func (c *client) stateHistory(ctx context.Context, kind *stateKind, id string, r
 	var p *protocol.Publication
 	w, err := c.server.hub.readWedding(ctx, id)
 	if err == nil {
-		p, err = kind.publication(req.Channel, w, c.identity.viewer)
+		p, err = kind.publication(c.server.hub.cfg.Weddings, req.Channel, w, c.identity.viewer)
 	}
 	if err != nil {
 		c.log().Warn().Err(err).Str("channel", req.Channel).Msg("reading a wedding failed")

@@ -217,7 +217,7 @@ func (f *stateFeed) fanOut(w *wedding.Wedding) error {
 		}
 		key := audience{s.state.kind, s.state.viewer.owner().String()}
 		if _, known := states[key]; !known {
-			p, err := key.kind.publication(s.name, w, s.state.viewer)
+			p, err := key.kind.publication(f.hub.cfg.Weddings, s.name, w, s.state.viewer)
 			if err != nil {
 				return err
 			}
