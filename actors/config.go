@@ -60,6 +60,7 @@ type Config struct {
 	// have no link.
 	LinkPrefix string
 	Reminders  wedding.Reminders // off by default
+	Preflight  wedding.PreflightSchedule
 
 	MaxInFlight    int                    // concurrent calls to vendors on this node; default 100
 	Hold           int                    // deliveries that an integration keeps in memory; default 256
@@ -129,6 +130,9 @@ func (c *Config) Validate() error {
 	}
 	if err := c.Reminders.WithDefaults().Validate(); err != nil {
 		return fmt.Errorf("actors: Reminders: %w", err)
+	}
+	if err := c.Preflight.WithDefaults().Validate(); err != nil {
+		return fmt.Errorf("actors: Preflight: %w", err)
 	}
 	if err := c.Breaker.Validate(); err != nil {
 		return fmt.Errorf("actors: breaker: %w", err)

@@ -106,6 +106,7 @@ func (s *System) Start() {
 	s.workers.Go(s.syncs.Recorder.Run)
 	s.workers.Go(s.weddings.Index.Follow)
 	s.workers.Go(s.weddings.Maintain)
+	s.workers.Go(s.preflight.Run)
 	s.workers.Go(s.weddings.Marks.Follow)
 	s.workers.Go(s.reminders.Run)
 	h := newHost(s) // it keeps its leases across restarts

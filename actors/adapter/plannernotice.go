@@ -94,8 +94,10 @@ func (n *notice) describePreflight(ev *event.Event, p payload) error {
 	if days > 1 {
 		period = l.say("Next %d days", days)
 	}
-	result := l.say("%d things need your attention", len(problems))
-	switch len(problems) {
+	omitted, _, _ := p.int("omitted")
+	total := len(problems) + max(int(omitted), 0)
+	result := l.say("%d things need your attention", total)
+	switch total {
 	case 0:
 		result = l.say("everyone is ready")
 	case 1:
@@ -103,8 +105,8 @@ func (n *notice) describePreflight(ev *event.Event, p payload) error {
 	}
 	n.alert, n.list, n.title = true, true, period+l.colon+result
 	for i, problem := range problems {
-		if i == maxNoticeLines-1 && len(problems) > maxNoticeLines {
-			n.lines = append(n.lines, line{label: l.say("Also"), value: l.count(len(problems) - i)})
+		if i == maxNoticeLines-1 && total > maxNoticeLines {
+			n.lines = append(n.lines, line{label: l.say("Also"), value: l.count(total - i)})
 			break
 		}
 		label := shorten(oneLine(string(cmp.Or(problem.Couple, problem.Wedding))), 60)

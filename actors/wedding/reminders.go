@@ -313,13 +313,18 @@ func (w *Wedding) AskAgain(dir Directory, participant string, now time.Time) err
 	if working := usableMethods(usable, c.Failed); len(working) > 0 {
 		usable = working
 	}
-	to := w.nextMethod(usable, c).Address
-	if c.Called != "" { // the reminders start again
+	w.restart(row.Person, w.nextMethod(usable, c).Address, now)
+	return nil
+}
+
+// restart starts a person's reminders again, with one to the given address.
+func (w *Wedding) restart(key string, to Address, now time.Time) {
+	c := w.chase(key)
+	if c.Called != "" {
 		c.Since = time.Time{}
 	}
 	*c = Chase{Since: c.Since, Failed: slices.DeleteFunc(c.Failed, func(a Address) bool { return a == to })}
-	w.send(row.Person, to, now)
-	return nil
+	w.send(key, to, now)
 }
 
 // Awaits reports whether a reminder that was due at the given time is still worth sending.

@@ -248,6 +248,16 @@ weddings:
     setupTime: ""
     status: ""
 
+# The daily list of problems before the upcoming weddings. It is published if a mapping routes the channel
+# wedsync:planner:preflight. See docs/confirmations.md.
+preflight:
+  # The time of day.
+  at: "07:00"
+  # Its time zone, such as Europe/Berlin. Empty: the node's. Give all nodes the same one.
+  timeZone: ""
+  # The number of days after today to include.
+  days: 7
+
 # Alerts about a vendor's error budget, the nodes and the log. They are published as events on slo:burn:{vendor}
 # and wedsync:incidents. See docs/alerts.md.
 alerts:

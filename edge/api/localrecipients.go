@@ -45,3 +45,8 @@ func (l Local) WeddingHistory(ctx context.Context, id string) ([]ChangedFact, er
 func (l Local) Preflight(ctx context.Context, days int) (*wedding.Preflight, error) {
 	return bodyOf(call(ctx, l, "get-preflight", l.api.getPreflight, &preflightInput{days}))
 }
+
+// PublishPreflight is like Preflight, but also publishes the result as an event (publish-preflight).
+func (l Local) PublishPreflight(ctx context.Context, days int) (PublishedPreflight, error) {
+	return bodyOf(call(ctx, l, "publish-preflight", l.api.publishPreflight, &preflightInput{days}))
+}

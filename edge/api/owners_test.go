@@ -143,6 +143,7 @@ func crossings(dead uint64, key string) map[string]crossing {
 		"ask-recipient":         {path: "/api/weddings/alpha-day/recipients/alpha/ask", refused: problem.OwnerBound},
 		"put-recipient-address": {path: "/api/weddings/alpha-day/recipients/alpha/address", body: `{"address":"beta@example.com"}`, refused: problem.OwnerBound},
 		"get-wedding-history":   {path: "/api/weddings/alpha-day/history", refused: problem.OwnerBound},
+		"publish-preflight":     {path: "/api/preflight", refused: problem.OwnerBound},
 		"get-preflight":         {path: "/api/preflight", refused: problem.OwnerBound},
 
 		"find-deliveries":  {path: "/api/deliveries"},

@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -15,12 +16,24 @@ type preflightInput struct {
 	Days int `query:"days" default:"7" minimum:"0" maximum:"90" doc:"The number of days after today to include, in each wedding's local time. 0 checks only today."`
 }
 
+// PublishedPreflight is a preflight that was published as an event.
+type PublishedPreflight struct {
+	wedding.Preflight
+	EventID string `json:"eventId"`
+	Routed  bool   `json:"routed" doc:"Whether a mapping sends the event to the planner."`
+}
+
 func (a *API) routePreflight(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "get-preflight", Method: http.MethodGet, Path: "/api/preflight", Tags: []string{"weddings"}, Security: needs(access.WeddingsRead),
 		Summary:     "List what needs attention before the upcoming weddings",
 		Description: "A cancelled wedding is listed until everybody knows about the cancellation." + plannersOnlyDoc,
 	}, a.getPreflight)
+	handle(h, huma.Operation{
+		OperationID: "publish-preflight", Method: http.MethodPost, Path: "/api/preflight", Tags: []string{"weddings"}, Security: needs(access.WeddingsWrite),
+		Summary:     "Publish the preflight as an event",
+		Description: "Publishes wedding.preflight on wedsync:planner:preflight, which a mapping can send to the planner." + plannersOnlyDoc,
+	}, a.publishPreflight)
 }
 
 func (a *API) getPreflight(ctx context.Context, in *preflightInput) (*body[*wedding.Preflight], error) {
@@ -35,4 +48,20 @@ func (a *API) getPreflight(ctx context.Context, in *preflightInput) (*body[*wedd
 	}
 	p, err := a.cfg.Weddings.Preflight(ctx, in.Days, a.cfg.Engine.Healths)
 	return &body[*wedding.Preflight]{p}, err
+}
+
+func (a *API) publishPreflight(ctx context.Context, in *preflightInput) (_ *body[PublishedPreflight], err error) {
+	id := newID("preflight_")
+	defer func() { a.audit(ctx, nil, "preflight.publish", id, fmt.Sprint(in.Days, " days"), err) }()
+	p, err := bodyOf(a.getPreflight(ctx, in))
+	switch {
+	case err != nil:
+		return nil, err
+	case a.cfg.Weddings == nil:
+		return nil, problem.New(problem.NotFound, "this node keeps no weddings")
+	}
+	if err := a.cfg.Throttle(senderOf(callerOf(ctx).Caller), 1); err != nil {
+		return nil, err
+	}
+	return &body[PublishedPreflight]{PublishedPreflight{*p, id, a.cfg.Weddings.PreflightRouted()}}, a.cfg.Weddings.PublishPreflight(ctx, id, p)
 }

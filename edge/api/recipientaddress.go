@@ -53,7 +53,7 @@ func (a *API) putAddress(ctx context.Context, in *addressInput) (_ *body[wedding
 	if err != nil {
 		return nil, err
 	}
-	return a.afterAction(ctx, in.ID, in.Row, a.cfg.Weddings.AskAgain(ctx, w.ID, row.ID))
+	return a.afterAction(ctx, in.ID, in.Row, a.cfg.Weddings.Readdress(ctx, w, p, m, wanted.Address))
 }
 
 // chooseMethod returns the participant's method that a new address is for, or else the account for a new method.

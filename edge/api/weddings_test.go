@@ -21,21 +21,21 @@ import (
 )
 
 // withWeddings gives a node real weddings. If delivers is false, their actors know no integrations, so nothing is sent.
-func withWeddings(t *testing.T, delivers bool) func(*api.Config) {
-	t.Helper()
+func withWeddings(tb testing.TB, delivers bool) func(*api.Config) {
+	tb.Helper()
 	return func(cfg *api.Config) {
 		log, _ := cfg.History.(*journal.Journal)
 		reg, _ := cfg.Integrations.(*registry.Registry)
 		if !delivers {
-			reg = emptyRegistry(t, log)
+			reg = emptyRegistry(tb, log)
 		}
 		sender := delivery.NewSender(delivery.SenderConfig{Guard: delivery.NewGuard([]netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")})})
-		t.Cleanup(sender.Close)
+		tb.Cleanup(sender.Close)
 		system, err := actors.New(actors.Config{Node: "n1", Journal: log, Registry: reg, Caller: sender, Placement: cluster.NewSolo("n1"), Logger: zerolog.Nop(), Direct: true})
-		must(t, err)
+		must(tb, err)
 		system.Start()
-		t.Cleanup(func() { must(t, system.Stop(context.Background())) })
-		testkit.Eventually(t, "the node to own its shards", func() (int, bool) {
+		tb.Cleanup(func() { must(tb, system.Stop(context.Background())) })
+		testkit.Eventually(tb, "the node to own its shards", func() (int, bool) {
 			held, wanted := system.Ready()
 			return held, wanted > 0 && held == wanted
 		})
@@ -43,17 +43,17 @@ func withWeddings(t *testing.T, delivers bool) func(*api.Config) {
 	}
 }
 
-func emptyRegistry(t *testing.T, log *journal.Journal) *registry.Registry {
-	t.Helper()
+func emptyRegistry(tb testing.TB, log *journal.Journal) *registry.Registry {
+	tb.Helper()
 	key, err := registry.GenerateKey()
-	must(t, err)
+	must(tb, err)
 	sealer, err := registry.NewSealer(key)
-	must(t, err)
-	other, err := log.KV(t.Context(), "answers") // it has no records of a registry
-	must(t, err)
-	reg, err := registry.Open(t.Context(), registry.Config{Store: registry.Store{Config: other, Secrets: other}, Sealer: sealer, Logger: zerolog.Nop()})
-	must(t, err)
-	t.Cleanup(reg.Close)
+	must(tb, err)
+	other, err := log.KV(tb.Context(), "answers") // it has no records of a registry
+	must(tb, err)
+	reg, err := registry.Open(tb.Context(), registry.Config{Store: registry.Store{Config: other, Secrets: other}, Sealer: sealer, Logger: zerolog.Nop()})
+	must(tb, err)
+	tb.Cleanup(reg.Close)
 	return reg
 }
 

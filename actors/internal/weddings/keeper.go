@@ -127,6 +127,8 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 		return refusal(k.w.Answer(cmd.Reply.Person, cmd.Reply.Version, cmd.Reply.Answer)), k.verify(ctx)
 	case cmd.AskAgain != "":
 		return refusal(k.w.AskAgain(k.directory(), cmd.AskAgain, k.Now())), nil
+	case cmd.Readdress != nil:
+		return refusal(k.w.Readdress(cmd.Readdress.Participant, cmd.Readdress.Wrong, cmd.Readdress.Right, k.Now())), nil
 	case cmd.DismissConflict != "":
 		return Result{NotFound: !k.w.DismissConflict(cmd.DismissConflict)}, nil
 	}

@@ -63,19 +63,13 @@ func (c *Client) stalled(ctx context.Context, healths func(context.Context) []ev
 		if e, ok := c.s.Registry.Lookup(integration); ok && e.Integration.Paused != nil {
 			return "paused"
 		}
-		switch states()[integration] {
+		switch state := states()[integration]; state {
 		case event.Healthy, event.Idle, "":
 			return ""
-		case event.Degraded:
-			return "failing"
+		case event.Unknown:
+			return "not responding"
 		default:
-			return "down"
+			return state.Words()
 		}
 	}
-}
-
-// OwnerOf returns the supplier whose channel this is, or nil.
-func (c *Client) OwnerOf(channel string) wedding.Owner {
-	owner, _ := c.s.Registry.OwnerOf(channel)
-	return owner
 }

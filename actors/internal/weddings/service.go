@@ -59,6 +59,7 @@ type Command struct {
 	Import            *Import              `json:"import,omitempty"`
 	Reply             *Reply               `json:"reply,omitempty"`
 	AskAgain          string               `json:"askAgain,omitempty"`
+	Readdress         *Readdress           `json:"readdress,omitempty"`
 	Wake              *Wake                `json:"wake,omitempty"`
 	Delete            *Delete              `json:"delete,omitempty"`
 	Scrub             *Scrub               `json:"scrub,omitempty"`

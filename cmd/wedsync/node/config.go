@@ -30,6 +30,7 @@ type Config struct {
 	Delivery   DeliveryConfig   `koanf:"delivery"`
 	Owners     OwnersConfig     `koanf:"owners"`
 	Weddings   WeddingsConfig   `koanf:"weddings"`
+	Preflight  PreflightConfig  `koanf:"preflight"`
 	Alerts     AlertsConfig     `koanf:"alerts"`
 	Secrets    SecretsConfig    `koanf:"secrets"`
 	Logging    LoggingConfig    `koanf:"logging"`
@@ -212,6 +213,7 @@ func (c Config) WithDefaults() Config {
 	or(&c.Data, "./data")
 	or(&c.HTTP.Addr, "127.0.0.1:8080")
 	or(&c.HTTP.PublishRate, 1000)
+	c.Preflight = c.Preflight.withDefaults()
 	if c.Portal.Channels == nil {
 		c.Portal.Channels = api.DefaultPortalChannels()
 	}

@@ -68,6 +68,7 @@ func (c Config) Validate() []*ValueError {
 	c.Delivery.validate(v)
 	c.Owners.validate(v)
 	c.Weddings.validate(v)
+	c.Preflight.validate(v)
 	c.Alerts.validate(v)
 	c.Secrets.validate(v)
 	c.Tracing.validate(v)

@@ -258,7 +258,7 @@ func (n *Node) openActors(context.Context) error {
 		Retry:   delivery.RetryPolicy{Waits: d.RetryWaits},
 		Owners:  event.OwnerLimits(n.cfg.Owners),
 
-		FactOwners: n.cfg.Weddings.FactOwners.byFact(), Publishers: n.apiKeys.Publishers,
+		FactOwners: n.cfg.Weddings.FactOwners.byFact(), Publishers: n.apiKeys.Publishers, Preflight: n.cfg.Preflight.schedule(),
 		LinkPrefix: n.linkPrefix(n.cfg.HTTP.Addr), Reminders: wedding.Reminders(n.cfg.Reminders),
 	}
 	n.checkReminders()
