@@ -11,6 +11,7 @@ type Participant struct {
 	ID       string            `json:"id,omitempty"`   // usually the supplier's ID
 	Role     string            `json:"role,omitempty"` // such as "photographer"
 	Name     string            `json:"name,omitempty"`
+	Phone    string            `json:"phone,omitempty"`    // the number that the planner calls
 	Owner    map[string]string `json:"owner,omitempty"`    // default: supplierId, with ID as its value
 	Channels []string          `json:"channels,omitempty"` // where the wedding's changes are published for the participant
 }

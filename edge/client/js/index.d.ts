@@ -202,10 +202,101 @@ export interface Participant {
   /** For example, photographer. */
   role?: string
   name?: string
+  /** The number that the planner calls. */
+  phone?: string
   /** Default: supplierId, with id as its value. */
   owner?: Record<string, string>
   /** Where the wedding's changes are published for the participant. */
   channels?: string[]
+}
+
+/** Who has which of a wedding's facts. It is also the payload on the channel wedsync:recipients:{id}. */
+export interface Recipients {
+  /** The wedding's version. */
+  version: number
+  /** Problems come first. */
+  items: Recipient[]
+}
+
+export type RecipientState = 'unreachable' | 'not_notified' | 'pending' | 'failed' | 'delivered' | 'confirmed' | 'declined'
+export type ContactKind = 'email' | 'sms' | 'whatsapp' | 'slack'
+
+export interface Recipient {
+  /** For a participant, the participant's ID. */
+  id: string
+  kind: 'participant' | 'person' | 'system'
+  name: string
+  role?: string
+  /** Also set for a participant's system. */
+  participant?: string
+  /** Not set for a participant. */
+  integration?: string
+  phone?: string
+  state: RecipientState
+  reason?: string
+  /** By fact, the value that was last delivered. */
+  holds: Record<string, string>
+  /** The facts whose current value has not arrived. */
+  missing?: string[]
+  methods?: { integration: string; to?: string; kind: ContactKind | 'system'; name: string; contact?: string; unreachable?: string }[]
+  /** The answer to the current values. */
+  answer?: { declined?: boolean; comment?: string; via: 'link' | 'portal' | 'whatsapp' | 'slack' | 'calendar' | 'phone'; by?: string; at: string }
+  askedAt?: string
+  reminders?: number
+  nextReminder?: string
+  /** The planner has been asked to call. */
+  callNeeded?: boolean
+}
+
+/** A participant's correct address. The optional fields select the contact method that it is for. */
+export interface NewAddress {
+  address: string
+  kind?: ContactKind
+  /** The integration of one of the participant's methods, or a shared account. */
+  integration?: string
+  /** The contact to replace. */
+  previous?: string
+}
+
+/** An entry in a wedding's history. A schedule has no values. */
+export interface FactChange {
+  fact: string
+  value?: string
+  previous?: string
+  version: number
+  source: string
+  at: string
+}
+
+/** What needs attention before the upcoming weddings. */
+export interface Preflight {
+  days: number
+  /** The number of problems of all weddings. */
+  problems: number
+  dates: { date: string; weddings: number; people: number; confirmed: number; problems: number }[]
+  weddings: Readiness[]
+}
+
+export interface Readiness extends Pick<Wedding, 'id' | 'couple' | 'place' | 'status' | 'version'> {
+  start: string
+  /** The number of participants. A person with two roles counts once. */
+  people: number
+  confirmed: number
+  problems: Finding[]
+}
+
+export interface Finding {
+  kind: 'declined' | 'unreachable' | 'failing' | 'stale' | 'unconfirmed' | 'double_booked' | 'conflict' | 'unreadable'
+  /** The name of the person, the system or the fact. */
+  subject: string
+  detail: string
+  remedy: string
+  /** The ID of the recipient, if the subject is one. */
+  row?: string
+  rowKind?: Recipient['kind']
+  role?: string
+  phone?: string
+  state?: RecipientState
 }
 
 export interface ProblemBody {
@@ -279,6 +370,23 @@ export class Wedsync {
   removeParticipant(wedding: string, id: string): Promise<void>
   /** Hides the conflict about a fact until its values change. It is not retried. */
   dismissConflict(wedding: string, fact: string): Promise<void>
+  /** Returns who has which of a wedding's facts. */
+  recipients(wedding: string): Promise<Recipients>
+  /**
+   * Records an answer that a person gave by phone. Throws a StaleVersion if a value that the person must confirm has
+   * changed since the given version. It is not retried.
+   */
+  confirm(wedding: string, recipient: string, answer?: { comment?: string; declined?: boolean; version?: number }): Promise<Recipient>
+  /** Sends a participant the current facts now. It is not retried. */
+  askAgain(wedding: string, participant: string): Promise<Recipient>
+  /** Corrects or adds a participant's address for all of their weddings, and asks again. It is not retried. */
+  setAddress(wedding: string, participant: string, address: NewAddress): Promise<Recipient>
+  /** Returns the latest changes of a wedding's facts, newest first. */
+  weddingHistory(wedding: string): Promise<FactChange[]>
+  /** Checks the weddings from today until some days later. Default: 7 days. */
+  preflight(options?: { days?: number }): Promise<Preflight>
+  /** Checks the upcoming weddings and publishes the result as the event wedding.preflight. It is not retried. */
+  publishPreflight(options?: { days?: number }): Promise<Preflight & { eventId: string; routed: boolean }>
   /** Sends one API request, without retries. A node describes its operations at /api/openapi.json. */
   request<Answer = unknown>(
     method: string,
@@ -305,7 +413,7 @@ export interface Claims {
   info?: unknown
   /** If set, the token is a subscription token for this channel or pattern. */
   channel?: string
-  /** How much the client sees on wedsync:wedding:{id}. Default: only the facts. It has no effect in a subscription token. */
+  /** How much the client sees on wedsync:wedding:{id} and wedsync:recipients:{id}. Default: only the facts. It has no effect in a subscription token. */
   weddingViewer?: { planner: true } | { owner: Record<string, string> }
 }
 

@@ -117,6 +117,45 @@ export class Wedsync {
     await this.request('DELETE', weddingPath(wedding, 'conflicts', fact))
   }
 
+  /** Returns who has which of a wedding's facts. */
+  recipients(wedding) {
+    return this.#repeat(() => this.request('GET', weddingPath(wedding, 'recipients')))
+  }
+
+  /** Records an answer that a person gave by phone. Throws a StaleVersion if answer.version is outdated. It is not retried. */
+  async confirm(wedding, recipient, answer = {}) {
+    try {
+      return await this.request('POST', weddingPath(wedding, 'recipients', recipient, 'confirm'), { body: answer })
+    } catch (err) {
+      throw err instanceof Problem && err.status === 412 ? new StaleVersion(err.status, err) : err
+    }
+  }
+
+  /** Sends a participant the current facts now. It is not retried. */
+  async askAgain(wedding, participant) {
+    return this.request('POST', weddingPath(wedding, 'recipients', participant, 'ask'))
+  }
+
+  /** Corrects or adds a participant's address, and asks again. It is not retried. */
+  async setAddress(wedding, participant, address) {
+    return this.request('PUT', weddingPath(wedding, 'recipients', participant, 'address'), { body: address })
+  }
+
+  /** Returns the latest changes of a wedding's facts, newest first. */
+  async weddingHistory(wedding) {
+    return (await this.#repeat(() => this.request('GET', weddingPath(wedding, 'history')))).items
+  }
+
+  /** Checks the weddings from today until some days later. */
+  preflight({ days = 7 } = {}) {
+    return this.#repeat(() => this.request('GET', '/api/preflight', { query: { days: String(days) } }))
+  }
+
+  /** Checks the upcoming weddings and publishes the result as an event. It is not retried. */
+  publishPreflight({ days = 7 } = {}) {
+    return this.request('POST', '/api/preflight', { query: { days: String(days) } })
+  }
+
   /**
    * Sends one API request, without retries. Throws a Problem for an error response. See /api/openapi.json.
    * @param {string} method

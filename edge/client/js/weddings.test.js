@@ -33,6 +33,23 @@ test('creates, lists and changes weddings', async () => {
   await assert.rejects(wedsync.wedding('j99'), { status: 404 })
 })
 
+test('records answers and checks the coming week', async () => {
+  const start = new Date(Date.now() + 3 * 86_400_000).toISOString().slice(0, 10)
+  await wedsync.patchWedding('j30', { couple: 'Ida & Ben', start })
+  await wedsync.setParticipant('j30', { id: '7', phone: '+49 171 555' })
+  const problems = async () => (await wedsync.preflight()).weddings.find((w) => w.id === 'j30').problems.map((p) => p.kind)
+  assert.deepEqual(await problems(), ['unreachable'])
+  await assert.rejects(wedsync.askAgain('j30', '7'), { code: 'participant_unreachable' })
+  await assert.rejects(wedsync.setAddress('j30', '7', { address: 'rosa@flowers.example' }), /portal\.accounts/)
+  await assert.rejects(wedsync.confirm('j30', '7', { version: 0 }), StaleVersion)
+
+  const { version, items } = await wedsync.recipients('j30')
+  assert.equal((await wedsync.confirm('j30', items[0].id, { version })).state, 'confirmed')
+  assert.deepEqual(await problems(), [])
+  assert.equal((await wedsync.publishPreflight({ days: 0 })).days, 0)
+  assert.equal((await wedsync.weddingHistory('j30'))[0].version, version)
+})
+
 /** Imports the code block of the manual that begins with the given name. */
 async function example(t, name) {
   const manual = await readFile(new URL('../../../docs/weddings.md', import.meta.url), 'utf8')
