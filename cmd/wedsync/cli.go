@@ -16,6 +16,8 @@ const (
 	exitOK     = 0
 	exitFailed = 1 // the command ran and failed
 	exitUsage  = 2 // invalid arguments or configuration; nothing was attempted
+
+	exitUnchecked = 3 // preflight could not check the weddings
 )
 
 // cli is the command line.
@@ -29,7 +31,8 @@ type cli struct {
 	Load         loadCmd         `cmd:"" help:"Run a load test that simulates a wedding season with vendor failures."`
 	Publish      publishCmd      `cmd:"" help:"Publish an event on a channel."`
 	Tail         tailCmd         `cmd:"" help:"Follow channels and print their events."`
-	Weddings     weddingsCmd     `cmd:"" help:"List, show and import weddings."`
+	Weddings     weddingsCmd     `cmd:"" help:"List, show and import weddings, and record confirmations."`
+	Preflight    preflightCmd    `cmd:"" help:"Check whether everybody is ready for the upcoming weddings."`
 	Incidents    incidentsCmd    `cmd:"" help:"Show active incidents and who is affected."`
 	SLO          sloCmd          `cmd:"" name:"slo" help:"Show delivery success and latency against their objectives."`
 	Analytics    analyticsCmd    `cmd:"" help:"Inspect and migrate the ClickHouse tables."`
@@ -64,6 +67,11 @@ Start a node with "wedsync serve"; the other commands talk to it.`
 
 // usageError marks a mistake in the arguments. The command exits with exitUsage.
 type usageError struct{ error }
+
+// uncheckedError marks the failure of a command for which exitFailed is a result. The command exits with exitUnchecked.
+type uncheckedError struct{ error }
+
+func (e uncheckedError) Unwrap() error { return e.error }
 
 // kongExit is the panic value that carries the exit code when kong handles a flag itself, such as --help.
 type kongExit int
@@ -126,6 +134,9 @@ func reportError(w world, err error) int {
 	var config *node.ConfigError
 	if errors.As(err, &usage) || errors.As(err, &config) {
 		return exitUsage
+	}
+	if errors.As(err, new(uncheckedError)) {
+		return exitUnchecked
 	}
 	return exitFailed
 }

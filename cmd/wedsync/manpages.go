@@ -56,8 +56,9 @@ func manPages(app *kong.Application) map[string][]byte {
 	main.options(app.Node)
 	main.section("EXIT STATUS")
 	main.item(strconv.Itoa(exitOK), "Success.")
-	main.item(strconv.Itoa(exitFailed), "The command failed.")
+	main.item(strconv.Itoa(exitFailed), "The command failed, or preflight found a problem.")
 	main.item(strconv.Itoa(exitUsage), "Invalid arguments or configuration; nothing was attempted.")
+	main.item(strconv.Itoa(exitUnchecked), "preflight could not check the weddings.")
 	pages[app.Name] = main.Bytes()
 	return pages
 }

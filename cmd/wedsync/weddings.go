@@ -15,9 +15,11 @@ import (
 )
 
 type weddingsCmd struct {
-	List   weddingsListCmd   `cmd:"" default:"withargs" help:"List weddings by date."`
-	Show   weddingsShowCmd   `cmd:"" help:"Show a wedding's facts, bookings, participants and conflicts."`
-	Import weddingsImportCmd `cmd:"" help:"Create or update weddings from a CSV or Excel file."`
+	List    weddingsListCmd    `cmd:"" default:"withargs" help:"List weddings by date."`
+	Show    weddingsShowCmd    `cmd:"" help:"Show a wedding's facts, bookings, participants, conflicts, and who knows what."`
+	Confirm weddingsConfirmCmd `cmd:"" help:"Record an answer that a person gave by phone."`
+	Ask     weddingsAskCmd     `cmd:"" help:"Send a participant the current facts again, or correct their address."`
+	Import  weddingsImportCmd  `cmd:"" help:"Create or update weddings from a CSV or Excel file."`
 }
 
 type weddingsListCmd struct {
@@ -74,17 +76,22 @@ func (c weddingsShowCmd) Run(ctx context.Context, p printer) error {
 	if err != nil {
 		return node.explain(err)
 	}
+	recipients, err := visibleRecipients(ctx, node, c.ID)
+	if err != nil {
+		return err
+	}
 	if p.json {
 		return p.object(struct {
 			api.Wedding
 			Participants []api.Participant `json:"participants"`
-		}{w, participants})
+			Recipients   []api.Recipient   `json:"recipients,omitempty"`
+		}{w, participants, recipients})
 	}
 	p.say("wedding %s: %s, version %d, changed %s", plain(w.ID), plain(w.Status), w.Version, clock(w.ChangedAt))
 	if len(w.Aliases) > 0 {
 		p.say("aliases: %s", plain(strings.Join(w.Aliases, ", ")))
 	}
-	for _, s := range weddingSections(w, participants) {
+	for _, s := range append(weddingSections(w, participants), recipientSection(recipients)) {
 		if len(s.rows) > 0 && err == nil {
 			p.say("")
 			err = p.table(s.head, s.rows)

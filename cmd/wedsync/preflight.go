@@ -1,0 +1,139 @@
+package main
+
+import (
+	"context"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	api "github.com/wedsync/wedsync/edge/client"
+)
+
+type preflightCmd struct {
+	nodeFlags
+	Days    int  `default:"7" help:"The number of days after today to include. 0 checks only today." placeholder:"N"`
+	CSV     bool `name:"csv" help:"Print the problems as CSV."`
+	Publish bool `help:"Also publish the result as the event wedding.preflight."`
+}
+
+func (preflightCmd) Help() string {
+	return `Lists the people who have not confirmed, have declined or cannot be reached, failing systems,
+conflicts, and suppliers with two weddings on one day. Each problem comes with a remedy.
+
+The exit code is 0 if everybody is ready, 1 if anything needs attention, and 3 if the check failed.`
+}
+
+func (c preflightCmd) Run(ctx context.Context, p printer, w world) error {
+	switch {
+	case c.Days < 0 || c.Days > wedding.MaxPreflightDays:
+		return usageError{fmt.Errorf("--days %d must be between 0 and %d", c.Days, wedding.MaxPreflightDays)}
+	case c.CSV && p.json:
+		return usageError{errors.New("use either --csv or --json")}
+	}
+	result, err := c.fetch(ctx)
+	switch {
+	case err != nil:
+	case p.json && c.Publish:
+		err = p.object(result)
+	case p.json:
+		err = p.object(result.Preflight)
+	case c.CSV:
+		err = csv.NewWriter(p.out).WriteAll(preflightRecords(result.Weddings))
+	default:
+		printPreflight(p, result.Preflight)
+	}
+	if err != nil {
+		return uncheckedError{err}
+	}
+	if c.Publish && !result.Routed {
+		fmt.Fprintf(w.stderr, "wedsync: the event was published, but no mapping sends %s to the planner\n", event.PreflightChannel)
+	}
+	if result.Problems > 0 {
+		return fmt.Errorf("found %s", countOf(result.Problems, "problem", "problems"))
+	}
+	return nil
+}
+
+func (c preflightCmd) fetch(ctx context.Context) (result api.PublishedPreflight, err error) {
+	node, err := c.client()
+	if err != nil {
+		return result, err
+	}
+	method := http.MethodGet
+	if c.Publish {
+		method = http.MethodPost
+	}
+	result, _, err = fetchJSON[api.PublishedPreflight](ctx, node, method, "/api/preflight", url.Values{"days": {strconv.Itoa(c.Days)}}, nil)
+	return result, err
+}
+
+func countOf(n int, one, many string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return fmt.Sprint(n, " ", many)
+}
+
+func printPreflight(p printer, result api.Preflight) {
+	if len(result.Weddings) == 0 {
+		p.say("no upcoming weddings")
+	}
+	for i, day := range result.Dates {
+		if i > 0 {
+			p.say("")
+		}
+		date, _ := time.Parse(time.DateOnly, day.Date)
+		p.say("%s: %s, %d of %s confirmed", date.Format("Monday 2 January"), countOf(day.Weddings, "wedding", "weddings"), day.Confirmed, countOf(day.People, "person", "people"))
+		for _, w := range result.Weddings {
+			if strings.HasPrefix(w.Start, day.Date) {
+				printReadiness(p, w)
+			}
+		}
+	}
+}
+
+func printReadiness(p printer, w api.Readiness) {
+	title := strings.TrimSpace(w.Couple + " (" + w.ID + ")")
+	if start, err := time.Parse(time.RFC3339, w.Start); err == nil {
+		title = start.Format("15:04 ") + title
+	}
+	if w.Status == wedding.Cancelled {
+		title += ", cancelled"
+	}
+	p.say("  %s: %d of %d confirmed", plain(title), w.Confirmed, w.People)
+	for _, f := range w.Problems {
+		if f.Row != "" && f.Row != f.Subject {
+			f.Subject += " (" + f.Row + ")"
+		}
+		p.say("    %-13s  %s", plain(f.Kind), plain(f.Subject+": "+f.Detail+" "+f.Remedy))
+	}
+}
+
+func preflightRecords(weddings []api.Readiness) [][]string {
+	records := [][]string{{"wedding", "couple", "start", "status", "kind", "subject", "row", "role", "phone", "detail", "remedy"}}
+	for _, w := range weddings {
+		for _, f := range w.Problems {
+			record := []string{w.ID, w.Couple, w.Start, w.Status, f.Kind, f.Subject, f.Row, f.Role, f.Phone, f.Detail, f.Remedy}
+			for i := range record {
+				record[i] = spreadsheetText(record[i])
+			}
+			records = append(records, record)
+		}
+	}
+	return records
+}
+
+// formulaStart matches what a spreadsheet could read as the start of a formula. Some spreadsheets split a line at
+// semicolons, and then ignore the quotes around a field.
+var formulaStart = regexp.MustCompile(`(^|;)([ "]*[-=+@＝＋－＠])`)
+
+// spreadsheetText returns a cell's text with an apostrophe before anything that could run as a formula.
+func spreadsheetText(text string) string { return formulaStart.ReplaceAllString(plain(text), "$1'$2") }

@@ -1,0 +1,90 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	api "github.com/wedsync/wedsync/edge/client"
+)
+
+type weddingsConfirmCmd struct {
+	nodeFlags
+	ID        string  `arg:"" help:"The wedding's ID, or one of its aliases."`
+	Recipient string  `arg:"" help:"The participant's ID, or another person's ID from \"weddings show\"."`
+	Declined  bool    `help:"Record that the person cannot make it."`
+	Comment   string  `help:"A note about the call." placeholder:"TEXT"`
+	Version   *uint64 `name:"if-version" help:"Fail if the facts have changed since this version of the wedding." placeholder:"N"`
+}
+
+func (c weddingsConfirmCmd) Run(ctx context.Context, p printer) error {
+	node, err := c.client()
+	if err != nil {
+		return err
+	}
+	r, err := node.api.Confirm(ctx, c.ID, c.Recipient, api.PhoneAnswer{Comment: c.Comment, Declined: c.Declined, Version: c.Version})
+	if err != nil {
+		return node.explain(err)
+	}
+	return p.result(r, "%s: %s by phone", plain(r.Name), plain(r.State))
+}
+
+type weddingsAskCmd struct {
+	nodeFlags
+	ID          string `arg:"" help:"The wedding's ID, or one of its aliases."`
+	Participant string `arg:"" help:"The participant's ID."`
+	To          string `help:"First correct the participant's address, or add one. It applies to all of their weddings." placeholder:"ADDRESS"`
+	Kind        string `help:"With --to: the kind of address, which is email, sms, whatsapp or slack." placeholder:"KIND"`
+	Previous    string `help:"With --to: the address to replace, if the participant has several." placeholder:"ADDRESS"`
+}
+
+func (c weddingsAskCmd) Run(ctx context.Context, p printer) error {
+	if c.To == "" && c.Kind+c.Previous != "" {
+		return usageError{errors.New("--kind and --previous need --to")}
+	}
+	node, err := c.client()
+	if err != nil {
+		return err
+	}
+	var r api.Recipient
+	if c.To == "" {
+		r, err = node.api.AskAgain(ctx, c.ID, c.Participant)
+	} else {
+		r, err = node.api.SetAddress(ctx, c.ID, c.Participant, api.NewAddress{Address: c.To, Kind: c.Kind, Previous: c.Previous})
+	}
+	if err != nil {
+		return node.explain(err)
+	}
+	return p.result(r, "sending the current facts to %s", plain(r.Name))
+}
+
+// visibleRecipients returns a wedding's recipients, or none if the API key may see only its facts.
+func visibleRecipients(ctx context.Context, node *client, id string) ([]api.Recipient, error) {
+	all, err := node.api.Recipients(ctx, id)
+	if p, ok := errors.AsType[*api.Problem](err); err == nil || ok && p.Status == http.StatusForbidden {
+		return all.Items, nil
+	}
+	return nil, node.explain(err)
+}
+
+func recipientSection(all []api.Recipient) weddingSection {
+	return newWeddingSection(all, []string{"recipient", "kind", "name", "state", "missing", "has instead", "note"}, func(r api.Recipient) []string {
+		var outdated []string
+		for _, fact := range slices.Sorted(maps.Keys(r.Holds)) {
+			if slices.Contains(r.Missing, fact) {
+				outdated = append(outdated, short(r.Holds[fact], 40))
+			}
+		}
+		note := r.Reason
+		switch {
+		case r.Answer != nil:
+			note = strings.TrimSuffix("by "+r.Answer.Via+": "+short(r.Answer.Comment, 60), ": ")
+		case r.CallNeeded:
+			note = strings.TrimSpace("call " + r.Phone)
+		}
+		return []string{r.ID, r.Kind, short(r.Name, 40), r.State, strings.Join(r.Missing, ", "), strings.Join(outdated, ", "), note}
+	})
+}
