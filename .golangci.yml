@@ -206,6 +206,7 @@ linters:
             - github.com/wedsync/wedsync/actors/event
             - github.com/wedsync/wedsync/actors/adapter
             - github.com/wedsync/wedsync/loadtest
+            - github.com/wedsync/wedsync/actors/wedding # load/people runs its rules in virtual time
             - github.com/wedsync/wedsync/analytics # the demo reads its numbers back
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "loadtest tests the product from outside" }

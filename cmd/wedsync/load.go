@@ -21,6 +21,7 @@ import (
 
 type loadCmd struct {
 	Run      loadRunCmd      `cmd:"" default:"withargs" help:"Run a load profile and write a report. This is the default subcommand."`
+	People   loadPeopleCmd   `cmd:"" help:"Simulate how suppliers answer, and count those who are missed with and without reminders."`
 	Compare  loadCompareCmd  `cmd:"" help:"Compare the results of two runs."`
 	Profiles loadProfilesCmd `cmd:"" help:"List the built-in profiles, or print one as a starting point for your own."`
 }

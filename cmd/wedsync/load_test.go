@@ -233,3 +233,13 @@ func TestLoadProfilesAndComparisons(t *testing.T) {
 		}
 	}
 }
+
+func TestLoadPeople(t *testing.T) {
+	t.Parallel()
+	if got := wedsync(t, "load", "people", "--weddings=5"); got.code != exitOK || !strings.Contains(got.out, "missed without the planner being told") {
+		t.Errorf("%+v", got)
+	}
+	if got := wedsync(t, "load", "people", "--weddings=0"); got.code != exitUsage || !strings.Contains(got.errors, "--weddings is 0") {
+		t.Errorf("%+v", got)
+	}
+}

@@ -1,0 +1,53 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/loadtest/load/people"
+)
+
+type loadPeopleCmd struct {
+	Weddings int    `help:"Number of weddings." default:"1000" placeholder:"N"`
+	Seed     uint64 `help:"Random seed. The same seed produces the same season." default:"1" placeholder:"N"`
+}
+
+func (loadPeopleCmd) Help() string {
+	return `Simulated suppliers answer immediately, late or never. The command plays the same season without and with
+reminders, using the rules of a node in virtual time. The exit code is 1 if reminders miss somebody without the
+planner being told. docs/load.md lists the assumptions.`
+}
+
+func (c loadPeopleCmd) Run(ctx context.Context, p printer) error {
+	if c.Weddings < 1 {
+		return usageError{fmt.Errorf("--weddings is %d; use 1 or more", c.Weddings)}
+	}
+	off, err1 := people.Simulate(ctx, c.Weddings, c.Seed, wedding.Reminders{})
+	on, err2 := people.Simulate(ctx, c.Weddings, c.Seed, wedding.Reminders{Enabled: true})
+	if errors.Join(err1, err2) != nil {
+		return errors.New("interrupted")
+	}
+	if err := printPeople(p, off, on); err != nil || on.Missed == 0 {
+		return err
+	}
+	return fmt.Errorf("with reminders, %d people were missed without the planner being told", on.Missed)
+}
+
+func printPeople(p printer, off, on people.Result) error {
+	if p.json {
+		return p.line(map[string]people.Result{"withoutReminders": off, "withReminders": on})
+	}
+	row := func(what string, a, b int) []string { return []string{what, strconv.Itoa(a), strconv.Itoa(b)} }
+	return p.table([]string{"", "without reminders", "with reminders"}, [][]string{
+		row("suppliers", off.People, on.People),
+		row("stale 24 h before", off.Stale, on.Stale),
+		row("unconfirmed 24 h before", off.Unconfirmed, on.Unconfirmed),
+		row("of those, reported to the planner", off.Told, on.Told),
+		row("missed without the planner being told", off.Missed, on.Missed),
+		row("reminders sent", off.Reminders, on.Reminders),
+		row("requests to call", off.Calls, on.Calls),
+	})
+}

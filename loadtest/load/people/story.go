@@ -1,0 +1,239 @@
+package people
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// supplier is a simulated person. The times that it holds are values of the wedding's start.
+type supplier struct {
+	habit
+	rng     *rand.Rand
+	owner   wedding.Owner
+	methods []wedding.Method // mail first; changes go only there
+	bounces bool
+
+	knows    time.Time // from the newest message that the person has read
+	knowsAt  time.Time // when that message was sent
+	answered time.Time
+	told     time.Time // what the planner has been asked to call about
+	missed   bool
+}
+
+// story is the life of one wedding. It takes the place of the wedding's actor, the dispatcher and the vendors.
+type story struct {
+	w         *wedding.Wedding
+	policy    wedding.Reminders
+	suppliers []*supplier
+	result    *Result
+
+	now     time.Time
+	agenda  []step    // in order of time
+	due     time.Time // of the wedding's timer
+	start   time.Time
+	changed time.Time
+	seq     uint64
+}
+
+type step struct {
+	at time.Time
+	do func()
+}
+
+func newStory(rng *rand.Rand, policy wedding.Reminders, result *Result) *story {
+	s := &story{w: &wedding.Wedding{V: event.Version, ID: "c1"}, policy: policy, result: result}
+	for i := range suppliersPerWedding {
+		p := &supplier{
+			habit: drawHabit(rng), rng: rand.New(rand.NewPCG(rng.Uint64(), 0)),
+			owner: wedding.Owner{wedding.SupplierVar: strconv.Itoa(i)}, bounces: rng.Float64() < bouncingShare,
+		}
+		kinds := []string{"email"}
+		if rng.Float64() < unmappedShare {
+			kinds = nil
+		} else if rng.Float64() < smsShare {
+			kinds = append(kinds, "sms")
+		}
+		for _, kind := range kinds {
+			p.methods = append(p.methods, wedding.Method{Address: wedding.Address{Integration: kind + strconv.Itoa(i)}, Kind: kind})
+		}
+		s.suppliers = append(s.suppliers, p)
+	}
+	// The changes move the ceremony by half hours around its final time, and may return to an earlier one.
+	final := time.Date(2027, time.June, 12, 14, 0, 0, 0, time.UTC)
+	changes := append(drawChanges(rng), bookedBefore)
+	slices.Sort(changes)
+	offset := 0
+	for _, before := range changes {
+		start := final.Add(time.Duration(offset) * 30 * time.Minute)
+		s.at(final.Add(-before), func() { s.change(start) })
+		offset = (offset + 1 + rng.IntN(2)) % 3
+	}
+	return s
+}
+
+func (s *story) at(at time.Time, do func()) {
+	i := slices.IndexFunc(s.agenda, func(other step) bool { return other.at.After(at) })
+	if i < 0 {
+		i = len(s.agenda)
+	}
+	s.agenda = slices.Insert(s.agenda, i, step{at, do})
+}
+
+// play runs the agenda until the wedding begins.
+func (s *story) play() {
+	counted := false
+	for {
+		if next := s.next(); !s.start.IsZero() {
+			if !counted && next.After(s.start.Add(-eve)) {
+				s.countEve()
+				counted = true
+			}
+			if next.After(s.start) {
+				break
+			}
+		}
+		first := s.agenda[0]
+		s.now, s.agenda = first.at, s.agenda[1:]
+		first.do()
+	}
+	for _, p := range s.suppliers {
+		if s.result.People++; p.missed || s.overlooked(p) {
+			s.result.Missed++
+		}
+	}
+}
+
+// next returns the time of the next step. If there is none, the result is after the wedding's start.
+func (s *story) next() time.Time {
+	if len(s.agenda) == 0 {
+		return s.start.Add(time.Second)
+	}
+	return s.agenda[0].at
+}
+
+func (s *story) overlooked(p *supplier) bool {
+	return !p.answered.Equal(s.start) && !p.told.Equal(s.start)
+}
+
+func (s *story) countEve() {
+	for _, p := range s.suppliers {
+		if !p.knows.Equal(s.start) {
+			s.result.Stale++
+		}
+		if p.answered.Equal(s.start) {
+			continue
+		}
+		if s.result.Unconfirmed++; p.told.Equal(s.start) {
+			s.result.Told++
+		} else {
+			p.missed = s.start.Sub(s.changed) >= eve+grace
+		}
+	}
+}
+
+// change publishes a new start on each supplier's channel.
+func (s *story) change(start time.Time) {
+	s.start, s.changed = start, s.now
+	for _, p := range s.suppliers {
+		s.seq++
+		st := &wedding.Statement{IDs: []string{s.w.ID}, Source: "api", ChannelOwner: p.owner}
+		st.Read(&event.Event{
+			Channel: "supplier:dashboard:" + p.owner[wedding.SupplierVar], Type: adapter.TypeTimelineUpdated, Seq: s.seq, AcceptedAt: s.now,
+			Payload: fmt.Appendf(nil, `{"ceremonyTime":%q}`, start.Format(time.RFC3339)),
+		}, nil)
+		s.w.Merge(s.now, st)
+		if p.told = (time.Time{}); len(p.methods) > 0 {
+			s.send(p, p.methods[0].Address, st.Content(s.w.ID))
+		}
+	}
+	s.wake()
+}
+
+// send delivers a message a second later. A mail that bounces makes its address unreachable.
+func (s *story) send(p *supplier, to wedding.Address, c event.Content) {
+	r, start := s.w.Recipient(to), s.start
+	r.Owner, r.Personal = p.owner, true
+	r.Expect(c)
+	s.at(s.now.Add(time.Second), func() {
+		report := wedding.Report{Step: wedding.StepBegin, To: []wedding.Address{to}, Content: c}
+		if s.w.Report(&report, s.now).Superseded {
+			return
+		}
+		if mail := &p.methods[0]; p.bounces && to == mail.Address {
+			report.Step, report.Outcome, report.Reason = wedding.StepFailed, event.Dead, "bounced"
+			mail.Unreachable = report.Reason
+			s.w.Report(&report, s.now)
+			s.w.Undelivered(p.owner.String(), to)
+			s.wake()
+			return
+		}
+		report.Step = wedding.StepDelivered
+		s.w.Report(&report, s.now)
+		if sent := s.now; p.rng.Float64() < p.reads {
+			s.at(sent.Add(time.Duration(float64(p.delay)*math.Exp(p.rng.NormFloat64()))), func() { s.read(p, start, sent) })
+		}
+	})
+}
+
+// read lets a person read a message. Somebody who answers opens its link, which shows the current facts.
+func (s *story) read(p *supplier, start, sent time.Time) {
+	if !p.answers {
+		if sent.After(p.knowsAt) {
+			p.knows, p.knowsAt = start, sent
+		}
+		return
+	}
+	if p.knows = s.start; p.answered.Equal(s.start) && s.w.Question(p.owner.String(), s.now).Answer != nil {
+		return
+	}
+	answer := wedding.Answer{Declined: p.rng.Float64() < declineShare, Via: "link", At: s.now}
+	if s.w.Answer(p.owner.String(), s.w.Version, answer) == nil {
+		p.answered = s.start
+	}
+}
+
+// wake takes the steps that are due, sends the notices and sets the timer.
+func (s *story) wake() {
+	due := s.w.Remind(s, s.policy, s.now)
+	if !due.IsZero() && !due.Equal(s.due) {
+		s.at(due, func() {
+			if s.due.Equal(due) {
+				s.wake()
+			}
+		})
+	}
+	s.due = due
+	for _, n := range s.w.Notices {
+		switch p := s.supplier(n.Person); n.Kind {
+		case wedding.NoticeReminder:
+			s.result.Reminders++
+			_, content := s.w.Reminder(n.Person, s.now)
+			content.Correction = strconv.FormatUint(n.Number, 10)
+			s.send(p, n.To, content)
+		case wedding.NoticeCall:
+			s.result.Calls++
+			p.told = s.start
+		}
+	}
+	s.w.Sent(s.w.Notified)
+}
+
+func (s *story) supplier(key string) *supplier {
+	return s.suppliers[slices.IndexFunc(s.suppliers, func(p *supplier) bool { return p.owner.String() == key })]
+}
+
+// Methods implements wedding.Directory.
+func (s *story) Methods(_ *wedding.Wedding, p *wedding.Participant) []wedding.Method {
+	return s.supplier(p.PersonKey()).methods
+}
+
+// Describe implements wedding.Directory. Every recipient of a story is a participant, so none needs a description.
+func (s *story) Describe(wedding.Address) (wedding.Method, bool) { return wedding.Method{}, false }
