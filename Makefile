@@ -138,7 +138,7 @@ $(NSPAWN):
 build: deps-go ## Build bin/wedsync
 	@CGO_ENABLED=0 go build -trimpath -o $(BIN) ./cmd/wedsync
 
-demo: build deps-clickhouse ## Run the three wedding scenes through a real node and count what arrived
+demo: build deps-clickhouse ## Run the four wedding scenes through a real node and count what arrived
 	@exec $(BIN) demo $(ARGS)
 
 run: build deps-clickhouse ## Run a node on 127.0.0.1:8080 with its data in ./data

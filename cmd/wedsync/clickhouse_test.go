@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -71,11 +72,11 @@ func TestLongDemoThenSLOAndErase(t *testing.T) {
 		t.Fatalf("%+v: %v", got, err)
 	}
 	// One delivery is dead-lettered and then replayed, so it counts as delivered.
-	want := demo.Result{Scenes: 3, Passed: 3, Events: 9, Deliveries: 24, Delivered: 24, Superseded: 4, SuccessRate: 1, ClickHouse: result.ClickHouse}
+	want := demo.Result{Scenes: 4, Passed: 4, Events: 9, Deliveries: 24, Delivered: 24, Superseded: 4, SuccessRate: 1, ClickHouse: result.ClickHouse}
 	if result != want || !strings.HasPrefix(result.ClickHouse, "26.") {
 		t.Errorf("result = %+v, want %+v", result, want)
 	}
-	for _, text := range []string{"JavaScript SDK", "SEQUENCE", "signature_invalid", "breaker", "dead letter", "older change loses", "guests-email"} {
+	for _, text := range []string{"JavaScript SDK", "SEQUENCE", "signature_invalid", "breaker", "dead letter", "older change loses", "guests-email", "3 of 4 have confirmed"} {
 		if !strings.Contains(got.out, text) {
 			t.Errorf("the demo's output does not mention %q", text)
 		}
@@ -88,19 +89,26 @@ func TestLongDemoThenSLOAndErase(t *testing.T) {
 	defer stop()
 	addr, ended := serving(ctx, t, "--data", data, "--clickhouse=embedded", "--name=demo")
 	waitComponent(t, addr, "clickhouse", "")
-	var report analytics.SLOReport
-	out := wedsync(t, "slo", "--json", "--since=1h", "--by=vendor", "--addr", addr, "--data", data)
-	if err := json.Unmarshal([]byte(out.out), &report); err != nil {
-		t.Fatalf("%+v: %v", out, err)
-	}
-	var total uint64
-	for _, row := range report.Rows {
-		total += row.Total
-	}
-	if total != result.Deliveries || len(report.Rows) != 5 {
-		t.Errorf("slo counts %d deliveries of %d vendors, the demo %d: %s", total, len(report.Rows), result.Deliveries, out.out)
-	}
-	if got := wedsync(t, "slo", "--addr", addr, "--data", data); !strings.Contains(got.out, "99.5 % delivered") || !strings.Contains(got.out, "\nall ") || !strings.Contains(got.out, "met") {
+	// The last scene adds four systems and four mails, of which one bounces. Its reminders do not count.
+	total := result.Deliveries + 8
+	testkit.Eventually(t, "the SLO to count the demo's deliveries", func() (string, bool) {
+		var report analytics.SLOReport
+		out := wedsync(t, "slo", "--json", "--since=1h", "--addr", addr, "--data", data)
+		err := json.Unmarshal([]byte(out.out), &report)
+		return out.out, err == nil && len(report.Rows) == 1 && report.Rows[0].Total == total && report.Rows[0].Dead == 1
+	})
+	testkit.Eventually(t, "the answers to reach ClickHouse", func() (string, bool) {
+		out := wedsync(t, "export-data", "cpl_7Qm2x", "--json", "--addr", addr, "--data", data)
+		type row struct{ Kind, Participant, Method string }
+		var all struct{ Data struct{ Confirmations []row } }
+		err := json.Unmarshal([]byte(out.out), &all)
+		got := fmt.Sprint(all.Data.Confirmations)
+		missing := slices.ContainsFunc(
+			[]string{"{asked florist email}", "{reminder baker sms}", "{declined band link}", "{reminder dj email}", "{confirmed dj link}"},
+			func(row string) bool { return !strings.Contains(got, row) })
+		return got + out.errors, err == nil && !missing
+	})
+	if got := wedsync(t, "slo", "--addr", addr, "--data", data); !strings.Contains(got.out, "99.5 % delivered") || !strings.Contains(got.out, "\nall ") {
 		t.Errorf("slo: %+v", got)
 	}
 	if got := wedsync(t, "slo", "--since=yesterday", "--addr", addr, "--data", data); got.code != exitFailed || !strings.Contains(got.errors, "field_invalid") {

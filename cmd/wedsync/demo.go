@@ -26,9 +26,10 @@ type demoCmd struct {
 }
 
 func (demoCmd) Help() string {
-	return `Starts a node, ClickHouse and a simulator for each vendor on 127.0.0.1, and runs three wedding scenarios. It
-then prints the deliveries recorded in ClickHouse and a one-line JSON summary. The command fails if an
-expected delivery is missing. Without ClickHouse, it uses the node's in-memory counters.`
+	return `Starts a node, ClickHouse and a simulator for each vendor on 127.0.0.1, and runs four wedding scenarios. It
+prints the deliveries of the first three as recorded in ClickHouse, and ends with a one-line JSON summary. The
+command fails if an expected delivery or answer is missing. Without ClickHouse, it uses the node's in-memory
+counters.`
 }
 
 func (c demoCmd) Run(ctx context.Context, w world, p printer) (err error) {
@@ -85,9 +86,10 @@ func (c demoCmd) startNode(ctx context.Context, w world, dir, clickhouse string)
 		cfg.Logging.Level = "debug"
 	}
 	cfg.Delivery.AllowPrivate = []string{"127.0.0.0/8"}
-	// These waits are shorter than the defaults, so that the outage scenario finishes quickly.
+	// These waits are shorter than the defaults, so that the outage and the reminder take only seconds.
 	cfg.Delivery.RetryWaits = []time.Duration{200 * time.Millisecond, 400 * time.Millisecond, 800 * time.Millisecond}
 	cfg.Delivery.BreakerWait = 1500 * time.Millisecond
+	cfg.Reminders = node.RemindersConfig{Enabled: true, MinWait: 2 * time.Second, MaxWait: 2 * time.Second}
 	cfg.Logger = newLogger(w, cfg.Logging)
 	n, err := node.Start(ctx, cfg)
 	if err != nil {

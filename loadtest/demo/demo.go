@@ -1,6 +1,7 @@
 package demo
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -28,7 +29,7 @@ type ClickHouse interface {
 
 var _ ClickHouse = (*analytics.Store)(nil)
 
-// Config configures a demo run.
+// Config configures a demo run. The node must have reminders on, with a wait of a few seconds.
 type Config struct {
 	Node       Node
 	ClickHouse ClickHouse // if nil, the node's own counts are used
@@ -40,7 +41,8 @@ type Config struct {
 }
 
 // Result is the demo's summary line. Everything is counted on arrival: at the clients, at the vendors, and in
-// the delivery records. The records come from ClickHouse, or from the node if there is no ClickHouse.
+// the delivery records. The records come from ClickHouse, or from the node if there is no ClickHouse. The events
+// and deliveries are those of the first three scenes.
 type Result struct {
 	Scenes      int     `json:"scenes"`
 	Passed      int     `json:"passed"`
@@ -78,22 +80,28 @@ func Run(ctx context.Context, cfg Config) (Result, error) {
 		{"Capacity", "the venue lowers its guest capacity", (*stage).capacity},
 		{"Cascade", "the date changes while vendors fail, and an older change arrives late", (*stage).cascade},
 	}
-	result := Result{Scenes: len(scenes)}
+	var result Result
 	var failed error
-	for i, sc := range scenes {
-		s.story.scene(i+1, sc.name, sc.about)
-		sceneCtx, cancel := context.WithTimeout(ctx, sceneLimit)
-		err := sc.play(s, sceneCtx)
-		cancel()
-		if err != nil {
-			s.story.fail(err.Error())
-			failed = fmt.Errorf("demo: scene %d, %s: %w", i+1, sc.name, err)
-			continue
-		}
-		result.Passed++
+	for _, sc := range scenes {
+		failed = cmp.Or(s.play(ctx, sc, &result), failed)
 	}
-	if err := s.verify(ctx, begun, &result); err != nil && failed == nil {
-		failed = err
-	}
+	failed = cmp.Or(failed, s.verify(ctx, begun, &result))
+	// This scene follows the count, because its bounce is meant to fail and its reminders depend on timing.
+	last := scene{"Confirmations", "does everybody know the new date?", (*stage).confirmations}
+	failed = cmp.Or(failed, s.play(ctx, last, &result))
 	return result, failed
+}
+
+// play plays the next scene and counts it in result.
+func (s *stage) play(ctx context.Context, sc scene, result *Result) error {
+	result.Scenes++
+	s.story.scene(result.Scenes, sc.name, sc.about)
+	ctx, cancel := context.WithTimeout(ctx, sceneLimit)
+	defer cancel()
+	if err := sc.play(s, ctx); err != nil {
+		s.story.fail(err.Error())
+		return fmt.Errorf("demo: scene %d, %s: %w", result.Scenes, sc.name, err)
+	}
+	result.Passed++
+	return nil
 }

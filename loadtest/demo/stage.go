@@ -35,6 +35,7 @@ type stage struct {
 	couple  couple
 	viewer  *wsclient.Client // subscribes to every channel
 	events  watchList[event.Event]
+	planner watchList[event.Event] // answers and requests to call
 	healths watchList[event.Health]
 	due     watchList[expectedDelivery]
 	closers []func()
@@ -61,7 +62,7 @@ func setStage(ctx context.Context, cfg Config) (_ *stage, err error) {
 		return nil, err
 	}
 	ws := "ws" + strings.TrimPrefix(cfg.Node.URL, "http") + "/connection/websocket"
-	token, err := cfg.Node.Token("jonas", []string{"**"}, nil)
+	token, err := cfg.Node.Token("jonas", []string{"**", event.PlannerChannel + "*"}, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -75,6 +76,9 @@ func setStage(ctx context.Context, cfg Config) (_ *stage, err error) {
 		}
 	}
 	if err := s.viewer.Subscribe(ctx, wsclient.Subscribe{Channel: "integration:health:*", Publication: s.sawHealth}); err != nil {
+		return nil, err
+	}
+	if err := s.viewer.Subscribe(ctx, wsclient.Subscribe{Channel: event.PlannerChannel + coupleID, Publication: s.sawNotice}); err != nil {
 		return nil, err
 	}
 	if token, err = cfg.Node.Token("amelie", []string{dashboard, updates, milestone}, []string{dashboard, updates, milestone}); err != nil {
@@ -93,6 +97,12 @@ func setStage(ctx context.Context, cfg Config) (_ *stage, err error) {
 func (s *stage) saw(p wsclient.Publication) {
 	if e, err := p.Event(); err == nil {
 		s.events.add(*e)
+	}
+}
+
+func (s *stage) sawNotice(p wsclient.Publication) {
+	if e, err := p.Event(); err == nil {
+		s.planner.add(*e)
 	}
 }
 
