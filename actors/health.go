@@ -65,7 +65,7 @@ func (in *integration) countLate(now time.Time) (n uint64) {
 		return 0 // they will be skipped
 	}
 	for t := range in.inbox.Tasks() {
-		if d := t.Delivery; d.Replay == 0 && now.Sub(in.record(d).CountsFrom()) > analytics.LatencyLimit {
+		if r := in.record(t.Delivery); r.Replay == 0 && !r.IsReminder() && now.Sub(r.CountsFrom()) > analytics.LatencyLimit {
 			n++
 		}
 	}

@@ -73,7 +73,8 @@ func (s *System) wireServices() {
 	s.eraser = &erasure.Service{Common: common, Erased: s.erased, Weddings: s.weddings, Notify: s.notices.NotifyErased}
 	s.reminders = reminders.New(reminders.Config{
 		Common: common, Weddings: s.weddings, Writer: s.writer, Accounts: s.accounts, Metrics: cfg.Metrics,
-		Owns: func(shard int) bool { return s.shards[shard].Load() != nil && !s.stopped.Load() },
+		Owns:   func(shard int) bool { return s.shards[shard].Load() != nil && !s.stopped.Load() },
+		Record: reminders.Recorder(s.weddings),
 	})
 	s.resend = &resend.Service{Common: common, Reminders: s.reminders, Admission: s.admission, Writer: s.writer, Profiles: s.profiles, Weddings: s.weddings, Corrected: m.corrections}
 	s.weddings.Correct = s.resend.Correct

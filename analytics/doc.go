@@ -47,6 +47,8 @@
 // much later the duplicate arrives. Before it inserts a batch, it looks up the batch's results in result_index and
 // confirms each hit in deliveries. The rollups and failures get the same rows as deliveries.
 //
+// Questions and answers can repeat too. They are few, so the recorder looks up their ids in confirmations itself.
+//
 // # Goroutines
 //
 // [Recorder.Run] runs in the caller's goroutine. For each batch it starts one goroutine per table to insert rows,

@@ -35,9 +35,13 @@ type result struct {
 
 // deduplicate drops the duplicate results of a batch, adds the others to result_index and returns the number of
 // duplicates. It runs before the batch's rows are inserted, so that deliveries never has a row that the index lacks.
+// It also drops repeated confirmations.
 func (r *Recorder) deduplicate(ctx context.Context, rows *rows, of batch) (duplicates int, err error) {
-	if len(rows.results) == 0 {
-		return 0, nil
+	if c := rows.confirmations; c.len() > 0 {
+		err = r.timed(ctx, c.table, func(ctx context.Context) error { return c.dropRepeats(ctx, r.server.conn, of) })
+	}
+	if err != nil || len(rows.results) == 0 {
+		return 0, err
 	}
 	err = r.timed(ctx, rows.index.table, func(ctx context.Context) error {
 		if duplicates, err = rows.dropDuplicates(ctx, r.server.conn, of); err != nil || rows.index.len() == 0 {

@@ -20,11 +20,12 @@ import (
 // erasures lists the statements of an erasure in order. Receipts go first, while their deliveries still name the subject.
 var erasures = []string{
 	queries.EraseReceipts, queries.EraseSaid, queries.EraseAttempts, queries.EraseDetails, queries.EraseDeliveries, queries.EraseFailures,
-	queries.EraseMinutes, queries.EraseHours, queries.EraseAudit,
+	queries.EraseMinutes, queries.EraseHours, queries.EraseAudit, queries.EraseConfirmations,
 }
 
 // Erase anonymizes all rows about a couple or a person. It removes the wedding, the channel, the event id, vendor
 // messages, and mentions in audit records. The rows stay, so SLO figures do not change, except those by wedding.
+// Questions and answers are deleted.
 //
 // Erase returns when every replica has finished. rows is the number of rows that named the subject, and left is the
 // number that still do because they were recorded during the erasure. ClickHouse keeps the old files for a few
@@ -38,7 +39,8 @@ func (s *Store) Erase(ctx context.Context, who *event.DataSubject) (rows, left u
 	parameters := clickhouse.Context(ctx, clickhouse.WithParameters(subjectParameters(who)),
 		clickhouse.WithSettings(clickhouse.Settings{"mutations_sync": 2, "allow_nondeterministic_mutations": 1}))
 	for _, statement := range erasures {
-		if err := s.conn.Exec(parameters, expandNames(statement)); err != nil {
+		err := s.conn.Exec(parameters, expandNames(statement))
+		if err != nil && (statement != queries.EraseConfirmations || !isException(err, unknownTable)) { // see confirmationsOf
 			return 0, 0, fmt.Errorf("erase from ClickHouse: %w", err)
 		}
 	}
@@ -73,12 +75,16 @@ func (s *Store) Identified(ctx context.Context, who *event.DataSubject) (uint64,
 	if err := s.conn.QueryRow(with(ctx, subjectParameters(who)), expandNames(queries.Identified)).Scan(&rows); err != nil {
 		return 0, fmt.Errorf("count the data subject's rows: %w", err)
 	}
-	return rows, nil
+	err := s.confirmationsOf(ctx, who, func(string) { rows++ })
+	return rows, err
 }
 
 // DataOf calls found with each row that names a couple or a person, as a JSON object. Rows of each kind come
-// oldest first. The kinds are calls, outcomes, receipts and audit.
+// oldest first. The kinds are confirmations, calls, outcomes, receipts and audit.
 func (s *Store) DataOf(ctx context.Context, who *event.DataSubject, found func(kind string, row []byte)) error {
+	if err := s.confirmationsOf(ctx, who, func(row string) { found("confirmations", []byte(row)) }); err != nil {
+		return err
+	}
 	rows, err := s.conn.Query(with(ctx, subjectParameters(who)), expandNames(queries.DataOf))
 	if err != nil {
 		return fmt.Errorf("read the data subject's rows: %w", err)

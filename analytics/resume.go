@@ -35,6 +35,9 @@ func (r *Recorder) catchUp(ctx context.Context) error {
 	if err := r.server.catchUp(ctx, "recorder_batches", "result_index", "deliveries"); err != nil {
 		return err
 	}
+	if err := r.adoptConfirmations(ctx, log); err != nil {
+		return err
+	}
 	b, found, err := r.ledger().last(ctx, log.epoch)
 	if err != nil {
 		return err

@@ -28,6 +28,7 @@ type origin struct {
 type rows struct {
 	attempts, deliveries, receipts, audit, health, failures *block
 	rollups                                                 rollupRows
+	confirmations                                           confirmationRows
 	index                                                   *block
 	results                                                 []result // one for each row of deliveries, in the order of the log
 }
@@ -92,7 +93,8 @@ func newRows() *rows {
 			label("vendor", vendor),
 			label("reason", func(o *origin) string { return o.Delivery.Result.Reason }),
 			value("wedding_id", wedding)),
-		rollups: newRollupRows(),
+		rollups:       newRollupRows(),
+		confirmations: newConfirmationRows(),
 		index: newUnplacedBlock("result_index",
 			value("key", func(o *origin) uint64 { return resultIDOf(o.Delivery).key() }),
 			value("hour", func(o *origin) time.Time { return finishedAt(o).Truncate(time.Hour) })),
@@ -130,7 +132,7 @@ func finishedAt(o *origin) time.Time {
 
 // blocks returns the blocks of all tables except the rollups and the index.
 func (r *rows) blocks() []*block {
-	return []*block{r.attempts, r.deliveries, r.receipts, r.audit, r.health, r.failures}
+	return []*block{r.attempts, r.deliveries, r.receipts, r.audit, r.health, r.failures, r.confirmations.block}
 }
 
 func (r *rows) reset() {
@@ -169,7 +171,9 @@ func (r *rows) add(log logID, at place, record *event.Record) (next place) {
 	if record.Receipt != nil {
 		r.receipts.add(&from)
 	}
-	if record.Audit != nil {
+	if record.Confirmation != nil {
+		r.confirmations.add(&from)
+	} else if record.Audit != nil {
 		r.audit.add(&from)
 	}
 	if record.Health != nil {

@@ -28,6 +28,9 @@ func TestExcluded(t *testing.T) {
 		"waited too long, and paused":   {heldUntil(ended(event.Dead, event.ReasonExpired), paused), event.ExcludedPaused},
 		"paused, then refused":          {heldUntil(ended(event.Dead, "rejected"), paused), ""},
 		"paused, then delivered":        {heldUntil(ended(event.Delivered, ""), paused), ""},
+		"a reminder":                    {on(event.RemindersChannel+"c1", ended(event.Delivered, "")), event.ExcludedReminder},
+		"a dead reminder":               {on(event.RemindersChannel+"c1", ended(event.Dead, "rejected")), event.ExcludedReminder},
+		"an answer for the planner":     {on(event.PlannerChannel+"c1", ended(event.Delivered, "")), ""},
 		"delivered with a dead's words": {ended(event.Delivered, event.ReasonOptedOut), ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -50,5 +53,10 @@ func replayed(r event.DeliveryRecord) event.DeliveryRecord {
 
 func heldUntil(r event.DeliveryRecord, at time.Time) event.DeliveryRecord {
 	r.PausedUntil = at
+	return r
+}
+
+func on(channel string, r event.DeliveryRecord) event.DeliveryRecord {
+	r.Channel = channel
 	return r
 }

@@ -6,7 +6,7 @@ import (
 )
 
 // Record is an entry in the record log, which feeds analytics. It describes a delivery, a vendor's receipt, an
-// audited action or a change in an integration's health. It never contains payloads or secrets.
+// audited action, a change in an integration's health, or a question or an answer. It never contains payloads or secrets.
 type Record struct {
 	V          int               `json:"v"`
 	Node       string            `json:"node"`
@@ -15,6 +15,8 @@ type Record struct {
 	Receipt    *Receipt          `json:"receipt,omitempty"`
 	Audit      *Audit            `json:"audit,omitempty"`
 	Health     *HealthChange     `json:"health,omitempty"`
+	// If Confirmation is set, Audit is only a copy of it; see [Confirmation.Record].
+	Confirmation *Confirmation `json:"confirmation,omitempty"`
 }
 
 // Each splits a batch into one record per delivery. If r is not a batch, it returns just r.
@@ -93,7 +95,7 @@ func (r *DeliveryRecord) MessageID() string {
 
 // Empty reports whether the record has no content.
 func (r *Record) Empty() bool {
-	return r.Delivery == nil && len(r.Deliveries) == 0 && r.Receipt == nil && r.Audit == nil && r.Health == nil
+	return r.Delivery == nil && len(r.Deliveries) == 0 && r.Receipt == nil && r.Audit == nil && r.Health == nil && r.Confirmation == nil
 }
 
 // ReceiptStatus is the status that a vendor reports for a message after accepting it.

@@ -62,3 +62,12 @@ func (w *Wedding) Verify(token string) (key string, version uint64, err error) {
 	}
 	return "", 0, ErrNotFound
 }
+
+// Pseudonym returns a name for a person that does not reveal their key, which may contain an address. It is empty if
+// the wedding has no secret.
+func (w *Wedding) Pseudonym(key string) string {
+	if len(w.Secrets) == 0 {
+		return ""
+	}
+	return tokenEncoding.EncodeToString(sign("pseudonym "+w.Secrets[0], key, 0))
+}

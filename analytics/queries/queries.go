@@ -64,6 +64,14 @@ var (
 	EraseSaid string
 	//go:embed erase_audit.sql
 	EraseAudit string
+	//go:embed erase_confirmations.sql
+	EraseConfirmations string
+	//go:embed confirmations_of.sql
+	ConfirmationsOf string
+	//go:embed stored_confirmations.sql
+	StoredConfirmations string
+	//go:embed adopt_confirmations.sql
+	AdoptConfirmations string
 	//go:embed names.sql
 	Names string
 	//go:embed data_of.sql

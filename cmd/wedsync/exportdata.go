@@ -84,6 +84,7 @@ var dataKinds = []struct{ Kind, Title, About string }{
 	{"outcomes", "Delivered to suppliers", "Each update that was sent, its recipient and the result."},
 	{"calls", "Delivery attempts", "Each attempt to send an update to a supplier's system."},
 	{"receipts", "Receipts", "Delivery and read receipts from messaging services."},
+	{"confirmations", "Questions and answers", "When people were asked to confirm a change, and how they answered."},
 	{"records", "Records", "Recent deliveries and actions that have not reached our reporting database yet."},
 	{"audit", "Actions", "Actions in the system that involved your data."},
 	{"integrations", "Connections", "Connected systems whose settings mention you."},

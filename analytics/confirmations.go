@@ -1,0 +1,118 @@
+package analytics
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/ClickHouse/clickhouse-go/v2"
+	"github.com/ClickHouse/clickhouse-go/v2/ext"
+	"github.com/ClickHouse/clickhouse-go/v2/lib/driver"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/analytics/queries"
+)
+
+// confirmationRows holds a batch's rows of the table confirmations.
+type confirmationRows struct {
+	*block
+	ids   *values[string]
+	times *values[time.Time]
+}
+
+func newConfirmationRows() confirmationRows {
+	c := confirmationRows{
+		ids:   value("id", func(o *origin) string { return o.Confirmation.ID }),
+		times: value("at", func(o *origin) time.Time { return instant(o.Confirmation.At) }),
+	}
+	c.block = newBlock("confirmations", c.ids, c.times,
+		label("kind", func(o *origin) string { return o.Confirmation.Kind }),
+		value("wedding_id", func(o *origin) string { return o.Confirmation.WeddingID }),
+		value("version", func(o *origin) uint64 { return o.Confirmation.Version }),
+		value("starts_at", func(o *origin) time.Time { return instant(o.Confirmation.StartsAt) }),
+		value("participant", func(o *origin) string { return o.Confirmation.Participant }),
+		value("pseudonym", func(o *origin) string { return o.Confirmation.Pseudonym }),
+		label("role", func(o *origin) string { return o.Confirmation.Role }),
+		label("method", func(o *origin) string { return o.Confirmation.Method }),
+		label("state", func(o *origin) string { return o.Confirmation.State }),
+		label("node", node))
+	return c
+}
+
+// dropRepeats removes the rows that an earlier batch, or an earlier record of this batch, already has. All earlier
+// batches must be complete.
+func (c confirmationRows) dropRepeats(ctx context.Context, conn driver.Conn, of batch) error {
+	seen, err := c.stored(ctx, conn, of)
+	if err != nil {
+		return fmt.Errorf("look for repeated confirmations: %w", err)
+	}
+	repeats := map[place]struct{}{}
+	for i, id := range c.ids.rows {
+		if seen[id] {
+			repeats[place{c.seq.rows[i], c.pos.rows[i]}] = struct{}{}
+		}
+		seen[id] = true
+	}
+	c.without(repeats)
+	return nil
+}
+
+// stored returns the IDs that were stored before the batch.
+func (c confirmationRows) stored(ctx context.Context, conn driver.Conn, of batch) (map[string]bool, error) {
+	wanted, err := ext.NewTable("wanted_ids", ext.Column("id", "String"))
+	if err != nil {
+		return nil, err
+	}
+	if _, err := wanted.Block().Columns[0].Append(c.ids.rows); err != nil {
+		return nil, err
+	}
+	parameters := of.parameters()
+	parameters["first"] = strconv.FormatInt(slices.MinFunc(c.times.rows, time.Time.Compare).UnixMicro(), 10)
+	parameters["last"] = strconv.FormatInt(slices.MaxFunc(c.times.rows, time.Time.Compare).UnixMicro(), 10)
+	ids := map[string]bool{}
+	ctx = clickhouse.Context(with(ctx, parameters), clickhouse.WithExternalTable(wanted))
+	return ids, eachString(ctx, conn, queries.StoredConfirmations, func(id string) { ids[id] = true })
+}
+
+// eachString calls found with each row of a query that returns one string.
+func eachString(ctx context.Context, conn driver.Conn, query string, found func(string)) error {
+	rows, err := conn.Query(ctx, query)
+	if err != nil {
+		return err
+	}
+	defer rows.Close() //nolint:errcheck // Err reports the error.
+	for rows.Next() {
+		var text string
+		if err := rows.Scan(&text); err != nil {
+			return err
+		}
+		found(text)
+	}
+	return rows.Err()
+}
+
+// adoptConfirmations copies the confirmations that the recorder of an earlier release has stored in the table audit.
+// Its query ID makes the next session wait for it; see awaitInserts.
+func (r *Recorder) adoptConfirmations(ctx context.Context, log logID) error {
+	if err := r.server.catchUp(ctx, "audit", "confirmations"); err != nil {
+		return err
+	}
+	id := log.prefix() + "adopt"
+	ctx = with(insertContext(ctx, id, id+"-"+uniqueSuffix()), clickhouse.Parameters{"action": event.ActionConfirmation, "word": event.Erased})
+	if err := r.server.conn.Exec(ctx, queries.AdoptConfirmations); err != nil {
+		return fmt.Errorf("copy confirmations from the table audit: %w", err)
+	}
+	return nil
+}
+
+// confirmationsOf calls found with each question and answer that names a couple or a person, as a JSON object. The table
+// does not exist until a node of this release has run the recorder.
+func (s *Store) confirmationsOf(ctx context.Context, who *event.DataSubject, found func(row string)) error {
+	err := eachString(with(ctx, subjectParameters(who)), s.conn, expandNames(queries.ConfirmationsOf), found)
+	if err != nil && !isException(err, unknownTable) {
+		return fmt.Errorf("read the data subject's questions and answers: %w", err)
+	}
+	return nil
+}
