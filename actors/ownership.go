@@ -163,25 +163,28 @@ const (
 // its last members would be routed again and join a second digest.
 const releaseDelay = 250 * time.Millisecond
 
-// releaseHeld moves held deliveries to the work queue when they are due.
+// releaseHeld moves held deliveries to the work queue when they are due, or when their mapping no longer holds them.
 func (o *ownership) releaseHeld() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
+	var remapped <-chan struct{} // nil while nothing is held
 	for {
 		select {
 		case <-timer.C:
 		case <-o.queue.Earlier():
+		case <-remapped:
 		case <-o.pull.Done():
 			return
 		}
 		wait := releaseRetry
+		remapped = o.sys.cfg.Registry.Remapped()
 		if now := o.sys.cfg.Now(); pause(o.pull, releaseDelay) && o.lease.Wait(o.pull) == nil {
 			while, end := o.lease.Context(o.pull)
 			next, err := o.queue.Release(while, now, admission.Joiner{Checker: o.sys.admission, Writer: o.sys.writer})
 			end()
 			switch {
 			case err == nil && next.IsZero():
-				wait = maxReleaseDelay
+				wait, remapped = maxReleaseDelay, nil
 			case err == nil:
 				wait = min(next.Sub(o.sys.cfg.Now()), maxReleaseDelay)
 			case o.pull.Err() == nil:

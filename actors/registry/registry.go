@@ -86,11 +86,12 @@ type Registry struct {
 	readers *journal.Readers
 	quota   *quota
 
-	mu       sync.RWMutex // guards the four fields below
+	mu       sync.RWMutex // guards the five fields below
 	index    *index
 	problems map[recordKey]Problem
 	applied  map[string]uint64             // the last revision received from each bucket's watch
 	waiters  map[recordKey][]chan struct{} // closed when the key next changes; an empty key stands for the whole bucket
+	remapped chan struct{}                 // closed when a mapping next changes; nil if nobody waits
 
 	changing    sync.Mutex // serializes applying changes and notifying subscribers
 	subscribers subscribers

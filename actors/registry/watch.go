@@ -1,6 +1,20 @@
 package registry
 
-import "github.com/wedsync/wedsync/cluster/journal"
+import (
+	"strings"
+
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// Remapped returns a channel that is closed when a mapping next changes.
+func (r *Registry) Remapped() <-chan struct{} {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.remapped == nil {
+		r.remapped = make(chan struct{})
+	}
+	return r.remapped
+}
 
 // applyChange applies one change to the index, wakes the goroutines that are waiting for it and notifies subscribers.
 func (r *Registry) applyChange(bucket string, c journal.Change) {
@@ -25,6 +39,10 @@ func (r *Registry) applyChange(bucket string, c journal.Change) {
 			close(waiting)
 		}
 		delete(r.waiters, key)
+	}
+	if r.remapped != nil && strings.HasPrefix(c.Key, mappingPrefix) {
+		close(r.remapped)
+		r.remapped = nil
 	}
 	r.mu.Unlock()
 

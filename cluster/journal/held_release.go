@@ -43,6 +43,17 @@ type Joiner interface {
 	Joined(ctx context.Context, ds []*event.Delivery) error
 }
 
+// Lifter is an optional method of a Joiner. It lets Release move deliveries before they are due.
+type Lifter interface {
+	// Lifted reports whether the rule that holds a delivery has been removed. d may have no body.
+	Lifted(ctx context.Context, d *event.Delivery) bool
+}
+
+func lifted(ctx context.Context, joiner Joiner, d *event.Delivery) bool {
+	lifter, ok := joiner.(Lifter)
+	return ok && lifter.Lifted(ctx, d)
+}
+
 // Release moves the held deliveries that are due into the work queue. It keeps the order of each lane and
 // combines the entries of a digest. It returns when the next delivery is due, or the zero time if none is held.
 //
@@ -54,14 +65,20 @@ func (s *Shard) Release(ctx context.Context, now time.Time, joiner Joiner) (next
 	if err != nil {
 		return time.Time{}, err
 	}
-	windows, kept := map[string]time.Duration{}, map[string]bool{} // kept has the lanes with a delivery that stays held
+	firsts, kept := map[string]*event.Delivery{}, map[string]bool{} // kept has the lanes with a delivery that stays held
 	for _, subject := range subjects {
+		var early time.Time
 		if subject.due.After(now) {
-			over, err := s.over(ctx, subject, now, windows)
-			if err != nil {
-				return time.Time{}, err
+			lane, _ := subject.lane()
+			over, isLifted := false, false
+			if !kept[lane] {
+				first, err := s.firstOf(ctx, subject, firsts)
+				if err != nil {
+					return time.Time{}, err
+				}
+				over, isLifted = subject.over(first, now), first != nil && lifted(ctx, joiner, first)
 			}
-			if lane, _ := subject.lane(); !over || kept[lane] {
+			if !over && !isLifted {
 				kept[lane] = true
 				if next.IsZero() {
 					next = subject.due
@@ -69,41 +86,50 @@ func (s *Shard) Release(ctx context.Context, now time.Time, joiner Joiner) (next
 				}
 				continue
 			}
+			if isLifted {
+				early = now
+			}
 		}
-		if err := s.release(ctx, subject, joiner); err != nil {
+		if err := s.release(ctx, subject, joiner, early); err != nil {
 			return time.Time{}, err
 		}
 	}
-	s.windows = windows
+	s.firsts = firsts
 	return next, nil
 }
 
 // clocksDiffer is the tolerated difference between the clocks of nodes.
 const clocksDiffer = time.Minute
 
-// over reports whether a digest must be released although it is not due. That is the case if it is due later than its
-// window allows, because a node whose clock was ahead opened it. It caches the windows of open digests in windows.
-func (s *Shard) over(ctx context.Context, subject heldSubject, now time.Time, windows map[string]time.Duration) (bool, error) {
-	if _, told := subject.other(kindTold, kindTold); told {
-		return true, nil // a crash interrupted its release
-	}
-	if _, open := subject.other(kindOpen, kindOpen); !open || subject.due.Sub(now) <= clocksDiffer {
-		return false, nil
-	}
-	window, known := s.windows[subject.name]
-	if !known {
+// firstOf returns the first delivery under a subject without its contents, or nil if there is none. It adds the result
+// to firsts, the cache for the next call of Release.
+func (s *Shard) firstOf(ctx context.Context, subject heldSubject, firsts map[string]*event.Delivery) (*event.Delivery, error) {
+	first := s.firsts[subject.name]
+	if first == nil {
 		held, err := s.j.deliveriesOf(ctx, subject.name, 0, 1)
 		if err != nil || len(held) == 0 {
-			return false, err
+			return nil, err
 		}
-		window = time.Duration(held[0].Delivery.Window)
+		first = held[0].Delivery
+		first.Body, first.Contents = nil, nil
 	}
-	windows[subject.name] = window
-	return window > 0 && subject.due.Sub(now) > window+clocksDiffer, nil
+	firsts[subject.name] = first
+	return first, nil
 }
 
-// release releases the deliveries that are held under one subject.
-func (s *Shard) release(ctx context.Context, subject heldSubject, joiner Joiner) error {
+// over reports whether a digest must be released although it is not due. That is the case if it is due later than its
+// window allows, because a node whose clock was ahead opened it. first may be nil.
+func (s heldSubject) over(first *event.Delivery, now time.Time) bool {
+	if _, told := s.other(kindTold, kindTold); told {
+		return true // a crash interrupted its release
+	}
+	_, open := s.other(kindOpen, kindOpen)
+	return open && first != nil && first.Window > 0 && s.due.Sub(now) > time.Duration(first.Window)+clocksDiffer
+}
+
+// release releases the deliveries that are held under one subject. Unless early is zero, they become due at that time,
+// and those whose rule has been removed lose their quiet hours.
+func (s *Shard) release(ctx context.Context, subject heldSubject, joiner Joiner, early time.Time) error {
 	for after := uint64(0); ; {
 		held, err := s.j.deliveriesOf(ctx, subject.name, after, MaxJoined)
 		if err != nil || len(held) == 0 {
@@ -115,6 +141,14 @@ func (s *Shard) release(ctx context.Context, subject heldSubject, joiner Joiner)
 		default:
 		}
 		after = held[len(held)-1].Seq
+		for _, h := range held {
+			if early.IsZero() {
+				break
+			}
+			if h.Delivery.NotBefore = early.UTC(); lifted(ctx, joiner, h.Delivery) {
+				h.Delivery.Quiet = nil
+			}
+		}
 		if err := s.move(ctx, subject, held, joiner); err != nil {
 			return err
 		}

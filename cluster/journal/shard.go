@@ -36,9 +36,9 @@ type Shard struct {
 	why     error // set before life is done
 	once    sync.Once
 
-	nextDue atomic.Int64             // when the first held delivery is due, in Unix milliseconds
-	windows map[string]time.Duration // of the open digests, by subject; used only by Release
-	earlier chan struct{}            // signals a delivery that is due before nextDue
+	nextDue atomic.Int64               // when the first held delivery is due, in Unix milliseconds
+	firsts  map[string]*event.Delivery // the first held delivery, by subject; used only by Release
+	earlier chan struct{}              // signals a delivery that is due before nextDue
 }
 
 // place holds the Shard that this node last opened for a shard number.

@@ -25,7 +25,28 @@ type Joiner struct {
 	Writer *submit.Writer
 }
 
-var _ journal.Joiner = Joiner{}
+var (
+	_ journal.Joiner = Joiner{}
+	_ journal.Lifter = Joiner{}
+)
+
+// Lifted implements journal.Lifter. It reports whether the current mappings would send d immediately.
+func (j Joiner) Lifted(ctx context.Context, d *event.Delivery) bool {
+	// Rule out most deliveries without reading their events, which only the mappings' conditions need.
+	chosen, passed := j.Registry.Explain(&event.Event{Channel: d.Channel, Type: d.EventType, Payload: json.RawMessage(`{}`)})
+	if !slices.ContainsFunc(slices.Concat(chosen, passed), func(m registry.Match) bool {
+		return m.Entry.Integration.ID == d.Integration && m.Immediate(d.EventType)
+	}) {
+		return false
+	}
+	entry, ok := j.Registry.Lookup(d.Integration)
+	ev, err := j.Journal.EventAt(ctx, d.EventSeq)
+	if !ok || err != nil {
+		return false // it stays held until the next check
+	}
+	match, err := j.AdmitTo(entry, d, ev)
+	return err == nil && match.Immediate(d.EventType)
+}
 
 // Join implements journal.Joiner. The digest is based on the last delivery, so its ID is stable for the same events
 // and changes if an event is added. If the events cannot be combined, Join returns nil and each delivery is sent
