@@ -1,6 +1,7 @@
 package portal_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -100,7 +101,7 @@ func (n *node) stateAt(t *testing.T, at time.Time, author wedding.Owner, channel
 	publish(channel, kind, payload, author)
 	// A channel's events are routed in order. Only the marker's own author can see it.
 	marker, owner := fmt.Sprint("marker", n.events.Add(1)), wedding.Owner{"markerId": "1"}
-	publish(channel, "timeline.updated", `{"weddingId":"`+marker+`","guestCount":1}`, owner)
+	publish(channel, cmp.Or(n.marker, "timeline.updated"), `{"weddingId":"`+marker+`","guestCount":1}`, owner)
 	testkit.Eventually(t, "the event to be routed", func() (error, bool) {
 		_, err := n.engine.Weddings().Get(t.Context(), wedding.PrivateID(marker, owner))
 		return err, err == nil
@@ -191,8 +192,8 @@ func TestPagesNameOnlyOwnWeddings(t *testing.T) {
 		n.connect(t, "crm"+supplier, supplier)
 		n.addDeadLetter(t, "crm"+supplier, supplier, "e"+supplier, "timeline.updated")
 	}
-	n.visitor(t, "35", "").get("/portal").shows(t, "Known")
-	page := n.visitor(t, "36", "").get("/portal")
+	n.visitor(t, "35", "").get(updates).shows(t, "Known")
+	page := n.visitor(t, "36", "").get(updates)
 	page.shows(t, "c-36")
 	page.hides(t, "Secret", "Known")
 }

@@ -104,7 +104,7 @@ func (p *Portal) sendCode(v *visit, a account, form *contactForm) string {
 		return v.tryAgain
 	}
 	attempt, err := v.SendCode(v.Context(), one.Told, one.Code, v.codeHelp)
-	if err != nil { // nothing was sent, so the page must not ask for a code
+	if err != nil || attempt.Verdict != adapter.KindDelivered.String() { // nothing was sent, so the page must not ask for a code
 		if err := p.savePending(v, &pendingContact{Owner: one.Owner, Sent: one.Sent, revision: one.revision}); err != nil {
 			return v.tryAgain
 		}
@@ -157,15 +157,37 @@ func (p *Portal) confirm(w http.ResponseWriter, v *visit) {
 		p.showContactsWith(w, v, http.StatusUnprocessableEntity, form)
 		return
 	}
-	in, err := v.StoreTold(v.Context(), one.Told)
-	if err == nil {
-		err = v.mapNewSystem(in.ID, &one.Wish)
-	}
-	if err != nil {
+	if err := v.storeContact(&one); err != nil {
 		p.fail(w, v, err)
 		return
 	}
 	redirect(w, v, notifyPath, "confirmed")
+}
+
+// storeContact stores a verified contact, which replaces one with the same address. The code has arrived, so the
+// address is no longer unreachable.
+func (v *visit) storeContact(one *pendingContact) error {
+	all, err := v.contacts()
+	if err != nil {
+		return err
+	}
+	for _, c := range all {
+		if c.told.Account == one.Told.Account && strings.EqualFold(c.told.Address, one.Told.Address) {
+			one.Told.ID = c.told.ID
+		}
+	}
+	in, err := v.StoreTold(v.Context(), one.Told)
+	switch {
+	case err != nil:
+	case one.Told.ID == "":
+		err = v.mapNewSystem(in.ID, &one.Wish)
+	default:
+		err = v.applyPreferences(v.Context(), in.ID, &one.Wish)
+	}
+	if weddings := v.portal.cfg.Calendars.weddings.Load(); err == nil && weddings != nil {
+		err = weddings.Verified(v.Context(), in.ID, one.Told.Address)
+	}
+	return err
 }
 
 // forgetCode lets the guest enter another address.

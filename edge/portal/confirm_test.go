@@ -33,7 +33,7 @@ func newScene(t *testing.T) *scene {
 	s.node = start(t, func(c *portal.Config) {
 		c.Now = func() time.Time { return time.Now().Add(time.Duration(s.later.Load())) }
 	})
-	s.mail = s.planner(t)
+	s.mail, s.marker = s.planner(t), "booking.updated"
 	account, _ := s.registry.Lookup("planner")
 	in := account.Copy()
 	in.Settings = append([]byte(`{"planner":"Lindenhof Weddings","color":"#8a3b5c",`), in.Settings[1:]...)
@@ -52,7 +52,9 @@ func (s *scene) mailTo(supplier, settings string) {
 		Settings: json.RawMessage(`{"to":"` + supplier + `@example.com"` + settings + `}`),
 	})
 	must(s.t, err)
-	_, err = s.registry.PutMapping(s.t.Context(), event.Mapping{V: event.Version, ID: supplier, Pattern: "supplier:dashboard:" + supplier, Targets: []event.Target{{Integration: supplier}}})
+	_, err = s.registry.PutMapping(s.t.Context(), event.Mapping{
+		ID: supplier, Pattern: "supplier:dashboard:" + supplier, Types: []string{"timeline.updated"}, Targets: []event.Target{{Integration: supplier}},
+	})
 	must(s.t, err)
 }
 

@@ -18,8 +18,9 @@ type line struct{ label, value, was string }
 // describer puts the facts of one wedding into words. Times are local to the wedding.
 type describer struct {
 	lang
-	w    *wedding.Wedding
-	zone *time.Location // nil if the wedding's zone is unknown
+	w       *wedding.Wedding
+	zone    *time.Location // nil if the wedding's zone is unknown
+	limited bool           // the reader sees only what a calendar shows
 }
 
 func (l lang) describe(w *wedding.Wedding) describer {
@@ -109,16 +110,23 @@ func (d describer) day(now time.Time) string {
 
 // facts returns the known facts, except the couple, the date and the schedule.
 func (d describer) facts() []line {
+	guests := d.w.Facts[wedding.FactGuestCount].Current().Value
+	if d.limited {
+		guests = ""
+	}
 	return slices.DeleteFunc([]line{
 		{label: d.say("Ceremony"), value: d.clock(d.read(d.w.Start().Text))},
 		{label: d.say("Ends"), value: d.during(d.read(d.w.End().Text))},
 		{label: d.say("Venue"), value: d.w.Location()},
-		{label: d.say("Guests"), value: d.w.Facts[wedding.FactGuestCount].Current().Value},
+		{label: d.say("Guests"), value: guests},
 	}, func(l line) bool { return l.value == "" })
 }
 
 // schedule returns the entries of the schedule, with the time as the label.
 func (d describer) schedule() (all []line) {
+	if d.limited {
+		return nil
+	}
 	var items []any
 	_ = json.Unmarshal([]byte(d.w.Facts[wedding.FactSchedule].Current().Value), &items) // there may be no schedule
 	for _, item := range items {

@@ -22,6 +22,7 @@ import (
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge"
@@ -66,10 +67,35 @@ type node struct {
 	engine    *actors.System
 	later     atomic.Int64 // nanoseconds that the engine's clock is ahead
 	events    atomic.Int64 // numbers the events that state publishes
+	marker    string       // the type of the events that state waits for, if not the default
 	sim       *vendors.AnySystem
 
 	mu     sync.Mutex
 	audits []event.Audit
+	rows   []analytics.DeliveryRow // if nil, there are no analytics
+}
+
+// recorded stands in for ClickHouse.
+type recorded struct {
+	api.Analytics
+	rows []analytics.DeliveryRow
+}
+
+func (r recorded) Deliveries(context.Context, analytics.DeliveryQuery) ([]analytics.DeliveryRow, analytics.Cursor, error) {
+	return r.rows, analytics.Cursor{}, nil
+}
+
+func (recorded) Summary(context.Context, time.Time) ([]analytics.IntegrationSummary, error) {
+	return nil, nil
+}
+
+func (n *node) analytics() api.Analytics {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.rows == nil {
+		return nil
+	}
+	return recorded{rows: n.rows}
 }
 
 func (n *node) Audit(a event.Audit) {
@@ -136,8 +162,8 @@ func startLimited(t *testing.T, limits event.OwnerLimits, change ...func(*portal
 	must(t, err)
 	t.Cleanup(n.types.Close)
 	a, err := api.New(api.Config{
-		EventTypes: n.types,
-		Keys:       keys, Answers: buckets["answers"], Publisher: n.ingest, History: n.journal, Members: cluster.NewSolo("n1"), Drain: func(context.Context) error { return nil },
+		EventTypes: n.types, Analytics: n.analytics,
+		Keys: keys, Answers: buckets["answers"], Publisher: n.ingest, History: n.journal, Members: cluster.NewSolo("n1"), Drain: func(context.Context) error { return nil },
 		Dead: n.journal, Integrations: n.registry, Controls: n.registry, Mappings: n.registry, Engine: n.engine, Auditor: n, Node: "n1",
 		Portal: api.PortalConfig{Guests: sessions, Calendars: n.calendars},
 	})

@@ -109,7 +109,7 @@ func TestMessageBudgetIsExplained(t *testing.T) {
 	refused.hides(t, "Code eingeben")
 	n.wedding(t, "supplier:dashboard:42", `"coupleId":"k1"`, "Ada & Bo")
 	testkit.Eventually(t, "the reason on the page", func() (string, bool) {
-		page := alice.get("/portal").body
+		page := alice.get(updates).body
 		return page, strings.Contains(page, "Your daily message limit had been reached")
 	})
 }
@@ -151,6 +151,6 @@ func TestFullQueueShareIsExplained(t *testing.T) {
 	must(t, err)
 	letter.Letter.Reason, letter.Letter.Delivery.ID = event.ReasonQueueShare, event.DeliveryID("supplier:dashboard:42", "e2", "crm")
 	must(t, n.journal.AddDeadLetter(t.Context(), letter.Letter))
-	n.visitor(t, "42", "").get("/portal").shows(t, "Too many updates were already waiting")
-	n.visitor(t, "42", `,"language":"de"`).get("/portal").shows(t, "Es warteten bereits zu viele")
+	n.visitor(t, "42", "").get(updates).shows(t, "Too many updates were already waiting")
+	n.visitor(t, "42", `,"language":"de"`).get(updates).shows(t, "Es warteten bereits zu viele")
 }

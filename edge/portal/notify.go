@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -26,6 +27,8 @@ func (p *Portal) routeNotify(mux *http.ServeMux) {
 	p.endpoint(mux, "POST "+notifyPath, p.askForCode)
 	p.endpoint(mux, "POST "+notifyPath+"/confirm", p.confirm)
 	p.endpoint(mux, "POST "+notifyPath+"/forget", p.forgetCode)
+	p.endpoint(mux, "POST "+notifyPath+"/resend", p.resendCode)
+	p.endpoint(mux, "POST "+notifyPath+"/{id}/verify", p.verifyAgain)
 	p.endpoint(mux, "GET "+notifyPath+"/{id}", p.showContact)
 	p.endpoint(mux, "POST "+notifyPath+"/{id}", p.changeContact)
 	p.endpoint(mux, "POST "+notifyPath+"/{id}/test", p.testContact)
@@ -107,6 +110,7 @@ type contact struct {
 	vendor      string
 	preferences preferences
 	trouble     bool
+	unreachable string // why the address is known to fail
 }
 
 // account is one of the planner's integrations through which notifications can be sent.
@@ -146,6 +150,10 @@ func (v *visit) contacts() (all []contact, err error) {
 			if t := targetOf(&mappings[i], in.ID); t != nil {
 				one.preferences = v.preferencesOf(&mappings[i], t)
 			}
+		}
+		if weddings := v.portal.cfg.Calendars.weddings.Load(); weddings != nil {
+			m, _ := weddings.Directory().Describe(wedding.Address{Integration: in.ID})
+			one.unreachable = m.Unreachable
 		}
 		one.preferences.Zone = settings.Zone
 		all = append(all, one)
@@ -219,6 +227,30 @@ func (v *visit) validate(w *preferences) string {
 // askForCode sends a code to the submitted address, and stores the preferences until the code is confirmed.
 func (p *Portal) askForCode(w http.ResponseWriter, v *visit) {
 	form := contactForm{account: v.PostFormValue("account"), address: strings.TrimSpace(v.PostFormValue("address")), preferences: readPreferences(v.Request)}
+	p.submitContact(w, v, form)
+}
+
+// resendCode sends a new code to the address that awaits confirmation.
+func (p *Portal) resendCode(w http.ResponseWriter, v *visit) {
+	one, err := p.pendingOf(v)
+	if err != nil {
+		p.fail(w, v, err)
+		return
+	}
+	p.submitContact(w, v, contactForm{account: one.Told.Account, address: one.Told.Address, preferences: one.Wish})
+}
+
+// verifyAgain sends a code to a contact that has become unreachable.
+func (p *Portal) verifyAgain(w http.ResponseWriter, v *visit) {
+	one, err := v.contact(v.PathValue("id"))
+	if err != nil {
+		p.fail(w, v, err)
+		return
+	}
+	p.submitContact(w, v, contactForm{account: one.told.Account, address: one.told.Address, preferences: one.preferences})
+}
+
+func (p *Portal) submitContact(w http.ResponseWriter, v *visit, form contactForm) {
 	accounts := v.accounts()
 	at := slices.IndexFunc(accounts, func(a account) bool { return a.id == form.account })
 	if at < 0 {
@@ -386,6 +418,17 @@ func (v *visit) removeSystem(integration string) error {
 		}
 	}
 	return v.DeleteIntegration(v.Context(), integration)
+}
+
+// whyUnreachable explains the reason of an unreachable address.
+func (t *texts) whyUnreachable(reason string) string {
+	switch reason {
+	case event.ReasonBounced:
+		return t.bounced
+	case event.ReasonComplained:
+		return t.complained
+	}
+	return t.optedOut
 }
 
 // contactName returns the display name of a notification vendor.

@@ -67,14 +67,18 @@ func TestThePortalKeepsOwnersApart(t *testing.T) {
 		"POST /portal/notify":             {path: "/portal/notify", form: wished("beta@example.com")},
 		"POST /portal/notify/confirm":     {path: "/portal/notify/confirm", form: url.Values{"code": {"1"}}},
 		"POST /portal/notify/forget":      {path: "/portal/notify/forget"},
+		"POST /portal/notify/resend":      {path: "/portal/notify/resend"},
+		"POST /portal/notify/{id}/verify": way("/verify"),
 		"GET /portal/notify/{id}":         way(""),
 		"POST /portal/notify/{id}":        way(""),
 		"POST /portal/notify/{id}/test":   way("/test"),
 		"POST /portal/notify/{id}/delete": way("/delete"),
 
-		"GET /portal":              {path: "/portal"},
-		"POST /portal/retry":       {path: "/portal/retry"},
-		"POST /portal/retry/{seq}": {path: "/portal/retry/%s", alpha: fmt.Sprint(letters["alpha"]), nothing: "999"},
+		"GET /portal":                       {path: "/portal"},
+		"GET /portal/updates":               {path: "/portal/updates"},
+		"POST /portal/weddings/{id}/answer": {path: "/portal/weddings/%s/answer", alpha: "c-alpha", nothing: "c-gamma", form: url.Values{"answer": {"confirm"}, "version": {"1"}}},
+		"POST /portal/retry":                {path: "/portal/retry"},
+		"POST /portal/retry/{seq}":          {path: "/portal/retry/%s", alpha: fmt.Sprint(letters["alpha"]), nothing: "999"},
 	}
 	alpha, beta := n.visitor(t, "alpha", viaPlanner), n.visitor(t, "beta", viaPlanner)
 	state := func() string {
@@ -116,6 +120,6 @@ func TestThePortalKeepsOwnersApart(t *testing.T) {
 	if after := state(); after != before {
 		t.Errorf("beta changed alpha's data from %s to %s", before, after)
 	}
-	alpha.get(home).shows(t, "alpha-crm", "Couple of alpha")
+	alpha.get(updates).shows(t, "alpha-crm", "Couple of alpha")
 	alpha.get("/portal/notify").shows(t, "alpha@example.com")
 }

@@ -60,6 +60,7 @@ const home = "/portal"
 func (p *Portal) Mount(mux *http.ServeMux) {
 	p.routeLinks(mux)
 	p.routeEntry(mux)
+	p.routeNext(mux)
 	p.routeSent(mux)
 	p.routeNotify(mux)
 	p.routeCalendar(mux)

@@ -26,6 +26,7 @@ type question struct {
 	declinable bool            // the person is not the couple
 	answer     *wedding.Answer // nil unless it is about the current facts
 
+	id      string // of the element in the portal
 	action  string // where the form is sent
 	comment string // the value of the form's field
 	wrong   string // why the last answer was not saved

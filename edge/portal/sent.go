@@ -15,30 +15,27 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
+const sentPath = "/portal/updates"
+
 func (p *Portal) routeSent(mux *http.ServeMux) {
-	p.endpoint(mux, "GET "+home, p.showSent)
+	p.endpoint(mux, "GET "+sentPath, p.showSent)
 	p.endpoint(mux, "POST /portal/retry", p.retry)
 	p.endpoint(mux, "POST /portal/retry/{seq}", p.retry)
 }
 
 // update is a delivery to one of the guest's systems.
 type update struct {
-	kind    string
-	to      string // the system's name
-	at      time.Time
-	outcome event.Outcome
-	reason  string
-	letter  uint64 // sequence of the dead letter to replay; 0 if it cannot be resent
+	kind, event, wedding string
+	to                   string    // the system's name or the address
+	accepted             time.Time // when the event was
+	heldUntil            time.Time
+	outcome              event.Outcome
+	reason               string
+	letter               uint64 // sequence of the dead letter to replay; 0 if it cannot be resent
 }
 
 // outcomePending marks a delivery that has not finished, because the system is down or the delivery is held.
 const outcomePending event.Outcome = "waiting"
-
-// weddingUpdates is the list of updates about one wedding.
-type weddingUpdates struct {
-	name    string
-	updates []update
-}
 
 // trouble is a system that is not receiving updates.
 type trouble struct {
@@ -73,7 +70,7 @@ func (p *Portal) showSent(w http.ResponseWriter, v *visit) {
 			letters++
 		}
 	}
-	p.show(w, v, v.sentTitle, home, sentPage(v, v.troubles(all), v.byWedding(list), letters, partial, next))
+	p.show(w, v, v.sentTitle, sentPath, sentPage(v, v.troubles(all), v.byWedding(list), letters, partial, next))
 }
 
 // isMissing reports whether err means that ClickHouse is not configured or not responding.
@@ -99,23 +96,21 @@ func systemName(in *api.Integration) string {
 	return in.Name + " (" + name + ")"
 }
 
-// sentRow is an update with the IDs of its event and wedding.
-type sentRow struct {
-	update
-	event, wedding string
-}
-
 // sentList returns one page of updates, newest first. Without ClickHouse, it returns only pending and failed
 // updates, together with an error for which isMissing is true.
-func (v *visit) sentList(all []api.Integration) (list []sentRow, next string, err error) {
+func (v *visit) sentList(all []api.Integration) (list []update, next string, err error) {
 	after, names := v.URL.Query().Get("after"), map[string]string{}
 	for i := range all {
-		names[all[i].ID] = systemName(&all[i])
+		if names[all[i].ID] = systemName(&all[i]); all[i].Account != "" {
+			names[all[i].ID] = v.contactName(all[i].Vendor)
+		}
 	}
 	if after == "" {
 		waiting, _, _ := v.FindWaiting(v.Context(), api.WaitingSought{Paging: api.Paging{Limit: sentShown}}) // on error, still show the finished ones
 		for _, w := range waiting {
-			list = append(list, sentRow{update{kind: w.EventType, to: names[w.Integration], at: w.AcceptedAt, outcome: outcomePending}, w.EventID, w.WeddingID})
+			list = append(list, update{
+				kind: w.EventType, event: w.EventID, wedding: w.WeddingID, to: names[w.Integration], accepted: w.AcceptedAt, heldUntil: w.HeldUntil, outcome: outcomePending,
+			})
 		}
 	}
 	letters, _, err := v.DeadLetters(v.Context(), api.DeadFilter{}, 0, lettersShown)
@@ -129,11 +124,11 @@ func (v *visit) sentList(all []api.Integration) (list []sentRow, next string, er
 	rows, next, err := v.FindDeliveries(v.Context(), api.Sought{Paging: api.Paging{After: after, Limit: sentShown}})
 	seen := map[string]bool{}
 	for _, r := range rows {
-		if hidden := r.Outcome == event.Skipped && r.Reason != event.ReasonDigested; seen[r.ID] || hidden {
+		if seen[r.ID] || r.Outcome == event.Skipped && !mattersSkipped(r.EventType, r.Reason) {
 			continue // a replayed delivery has several rows, and the newest counts
 		}
 		seen[r.ID] = true
-		one := sentRow{update{r.EventType, names[r.Integration], r.FinishedAt, r.Outcome, r.Reason, 0}, r.EventID, r.WeddingID}
+		one := update{kind: r.EventType, event: r.EventID, wedding: r.WeddingID, to: names[r.Integration], accepted: r.AcceptedAt, outcome: r.Outcome, reason: r.Reason}
 		if l := byDelivery[r.ID]; l != nil && r.Outcome == event.Dead {
 			one.letter = l.Seq
 		}
@@ -141,45 +136,19 @@ func (v *visit) sentList(all []api.Integration) (list []sentRow, next string, er
 	}
 	for _, l := range letters {
 		if d := &l.Letter.Delivery; after == "" && !seen[d.ID] {
-			list = append(list, sentRow{update{d.EventType, names[d.Integration], l.Letter.DiedAt, event.Dead, l.Letter.Reason, l.Seq}, d.EventID, d.WeddingID})
+			list = append(list, update{
+				kind: d.EventType, event: d.EventID, wedding: d.WeddingID, to: names[d.Integration], accepted: d.AcceptedAt, outcome: event.Dead, reason: l.Letter.Reason, letter: l.Seq,
+			})
 		}
 	}
-	slices.SortStableFunc(list, func(a, b sentRow) int { return b.at.Compare(a.at) })
+	slices.SortStableFunc(list, func(a, b update) int { return cmp.Or(b.accepted.Compare(a.accepted), cmp.Compare(a.to, b.to)) })
 	return list, next, err
 }
 
-// byWedding groups updates by wedding. The wedding with the newest update comes first.
-func (v *visit) byWedding(list []sentRow) (all []weddingUpdates) {
-	names, at := v.coupleNames(list), map[string]int{}
-	for _, s := range list {
-		i, known := at[s.wedding]
-		if !known {
-			i = len(all)
-			at[s.wedding] = i
-			all = append(all, weddingUpdates{name: cmp.Or(names[s.wedding], s.wedding, v.otherNews)})
-		}
-		all[i].updates = append(all[i].updates, s.update)
-	}
-	return all
-}
-
-// coupleNames returns the names of the couples in a list that the guest may know, by wedding ID.
-func (v *visit) coupleNames(list []sentRow) map[string]string {
-	names := map[string]string{}
-	for _, s := range list {
-		names[s.wedding] = ""
-	}
-	c, err := v.calendar()
-	if err != nil || len(list) == 0 {
-		return names // the list falls back to wedding IDs
-	}
-	all, _ := v.portal.cfg.Calendars.weddingsOf(v.Context(), c, func(id string) bool { _, ok := names[id]; return ok })
-	for _, w := range all {
-		for _, id := range w.ids {
-			names[id] = w.Couple
-		}
-	}
-	return names
+// mattersSkipped reports whether the guest should see a delivery although it was skipped.
+func mattersSkipped(kind, reason string) bool {
+	cancels := kind == adapter.TypeWeddingCancelled || kind == adapter.TypeBookingCancelled
+	return reason == event.ReasonDigested || reason == event.ReasonUnsupported && cancels
 }
 
 // troubles returns the systems that have been failing for an hour or whose setup is incomplete.
@@ -233,9 +202,9 @@ func (p *Portal) retry(w http.ResponseWriter, v *visit) {
 	case err != nil && problem.Of(err).Code != problem.ReplayImpossible:
 		p.fail(w, v, err)
 	case err != nil || !went:
-		redirect(w, v, home, "stuck")
+		redirect(w, v, sentPath, "stuck")
 	default:
-		redirect(w, v, home, "retried")
+		redirect(w, v, sentPath, "retried")
 	}
 }
 
@@ -248,8 +217,8 @@ func (v *visit) why(reason string) string {
 		return v.lacking
 	case event.ReasonMisconfigured:
 		return v.unready
-	case event.ReasonOptedOut:
-		return v.optedOut
+	case event.ReasonOptedOut, event.ReasonUnsubscribed, event.ReasonComplained, event.ReasonBounced:
+		return v.whyUnreachable(reason)
 	case actors.ReasonNoMapping:
 		return v.withdrawn
 	case event.ReasonQueueShare:

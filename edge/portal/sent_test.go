@@ -7,7 +7,10 @@ import (
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
-const home = "/portal"
+const (
+	home    = "/portal"
+	updates = "/portal/updates"
+)
 
 func TestResendFailedUpdate(t *testing.T) {
 	t.Parallel()
@@ -16,8 +19,8 @@ func TestResendFailedUpdate(t *testing.T) {
 	n.state(t, nil, "supplier:dashboard:42", "booking.updated", `{"coupleId":"c-42","coupleName":"Amélie & Jonas"}`)
 	seq := n.addDeadLetter(t, "alices-crm", "42", "e1", "timeline.updated")
 	alice := n.visitor(t, "42", "")
-	alice.get(home).hides(t, "supplier:dashboard", "mapping", "scope", "timeline.updated")
-	alice.get(home).shows(t, "Amélie &amp; Jonas", "Schedule changed", "The &lt;b&gt;alices-crm&lt;/b&gt;", "Not delivered", "Your system did not respond.", "The full list is not available")
+	alice.get(updates).hides(t, "supplier:dashboard", "mapping", "scope", "timeline.updated")
+	alice.get(updates).shows(t, "Amélie &amp; Jonas", "Schedule changed", "The &lt;b&gt;alices-crm&lt;/b&gt;", "Not delivered", "Your system did not respond.", "The full list is not available")
 	alice.post(fmt.Sprintf("/portal/retry/%d", seq), nil).shows(t, "sending it again")
 	testkit.Eventually(t, "the dead letter to be removed", func() (any, bool) {
 		letter, err := n.journal.DeadLetter(t.Context(), seq)

@@ -42,7 +42,7 @@ func TestSupplierConnectsSystem(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	must(t, n.sim.Wait(ctx, 2))
-	alice.get(home).hides(t, "Not delivered")
+	alice.get(updates).hides(t, "Not delivered")
 
 	if a := alice.post(path, url.Values{"settings.url": {"nowhere"}}); a.status != http.StatusUnprocessableEntity {
 		t.Errorf("a wrong address: %d", a.status)
@@ -83,6 +83,6 @@ func TestSampleOfCustomEventType(t *testing.T) {
 		t.Errorf("the system was sent %+v", got)
 	}
 	n.addDeadLetter(t, "crm", "42", "e1", "ceremony.moved")
-	alice.get(home).shows(t, "The ceremony moves")
-	alice.get(home).hides(t, "Other change")
+	alice.get(updates).shows(t, "The ceremony moves")
+	alice.get(updates).hides(t, "Other change")
 }

@@ -34,7 +34,16 @@ type texts struct {
 	failing                                       string // %s: the system
 	failingText                                   string // %d pending updates
 	incomplete, incompleteText                    string // %s: the system
-	to                                            string
+	heldUntil, noFormat, reminder                 string // a time follows heldUntil
+
+	// The start page.
+	nextTitle, nextNone, allWeddings string
+	oneOpen, severalOpen             string // %d weddings
+
+	// Unreachable addresses.
+	cannotReach                    string // %s: the address
+	bounced, complained, sendStart string
+	checkContact, verify           string
 
 	// Limits.
 	tooLong, tooLongText, limitReached     string
@@ -52,6 +61,7 @@ type texts struct {
 	change, save, test, remove, back          string
 	chooseContact, chooseNews, wrongHours     string
 	wrongAddress, notSent, tooMany, wrongCode string
+	newCode, noAccounts, everything           string
 	codeHelp, contactBroken                   string
 	kinds                                     string // %d event types
 	quietFrom                                 string // %s to %s
@@ -84,6 +94,9 @@ func (v *visit) topicName(kind string) string {
 		if h.kind == kind {
 			return h.name
 		}
+	}
+	if kind == event.WeddingReminder {
+		return v.reminder
 	}
 	return cmp.Or(v.outages[kind], v.OwnTitle(kind), v.somethingElse)
 }
@@ -166,7 +179,21 @@ var english = texts{ //nolint:gosec // these are page texts, not credentials
 	failingText:    "Updates waiting: %d. We will keep trying and send them in order once your system responds. Please check that it is running.",
 	incomplete:     "%s is not fully set up",
 	incompleteText: "Please finish the setup under “My systems”, or ask your planner for help. Then resend any updates that were not delivered.",
-	to:             "to",
+	heldUntil:      "Will be sent on", reminder: "Reminder",
+	noFormat: "Cannot receive cancellations. Please enter this one there yourself.",
+
+	nextTitle: "Your next weddings", allWeddings: "Show all weddings",
+	nextNone: "You have no upcoming weddings. They will appear here automatically.",
+	oneOpen:  "One wedding is waiting for your confirmation.", severalOpen: "%d weddings are waiting for your confirmation.",
+
+	cannotReach:  "We cannot reach you at %s",
+	bounced:      "Our last message to this address could not be delivered.",
+	complained:   "One of our emails was reported as spam, so we have stopped writing to this address.",
+	sendStart:    "To receive text messages again, first reply START to our last one.",
+	checkContact: "Check your notifications", verify: "Verify again",
+
+	newCode: "Send a new code", everything: "All updates",
+	noAccounts: "Notifications cannot be set up here yet. Please tell your planner how you would like to be contacted.",
 
 	notifyTitle: "Notifications",
 	notifyIntro: "We notify you when something changes for one of your weddings.",
@@ -188,7 +215,7 @@ var english = texts{ //nolint:gosec // these are page texts, not credentials
 	chooseNews:    "Please choose at least one type of update.",
 	wrongHours:    "Please check the quiet hours and the time zone. Enter times such as 22:00 and 07:00, and a time zone such as Europe/Berlin.",
 	wrongAddress:  "Please enter one valid email address or phone number. Phone numbers must start with the country code, such as +44.",
-	notSent:       "We could not send the code. Please check the address or number, or choose another contact method.",
+	notSent:       "We could not send the code. Please check the address or number, which must start with the country code, such as +44. You can also choose another contact method.",
 	tooMany:       "You have requested too many codes in the past hour. Please try again later.",
 	wrongCode:     "The code is incorrect or has expired. Please check it, or request a new one.",
 	codeHelp:      "Enter this code on the page where you requested it. If you did not request it, you can ignore this message.",
@@ -285,7 +312,21 @@ var german = texts{ //nolint:gosec // these are page texts, not credentials
 	failingText:    "Ausstehende Mitteilungen: %d. Wir versuchen es weiter und senden sie der Reihe nach, sobald Ihr System wieder erreichbar ist. Bitte prüfen Sie, ob es läuft.",
 	incomplete:     "%s ist noch nicht vollständig eingerichtet",
 	incompleteText: "Bitte schließen Sie die Einrichtung unter „Meine Systeme“ ab oder wenden Sie sich an Ihren Hochzeitsplaner. Danach können Sie nicht zugestellte Mitteilungen erneut senden.",
-	to:             "an",
+	heldUntil:      "Wird gesendet am", reminder: "Erinnerung",
+	noFormat: "Kann keine Absagen empfangen. Bitte tragen Sie diese dort selbst ein.",
+
+	nextTitle: "Ihre nächsten Hochzeiten", allWeddings: "Alle Hochzeiten anzeigen",
+	nextNone: "Zurzeit steht keine Hochzeit an. Neue Hochzeiten erscheinen hier automatisch.",
+	oneOpen:  "Bei einer Hochzeit fehlt noch Ihre Bestätigung.", severalOpen: "Bei %d Hochzeiten fehlt noch Ihre Bestätigung.",
+
+	cannotReach:  "Wir erreichen Sie nicht unter %s",
+	bounced:      "Unsere letzte Nachricht an diese Adresse war unzustellbar.",
+	complained:   "Eine unserer E-Mails wurde als Spam gemeldet. Deshalb schreiben wir nicht mehr an diese Adresse.",
+	sendStart:    "Um wieder SMS zu erhalten, antworten Sie bitte zuerst mit START auf unsere letzte Nachricht.",
+	checkContact: "Benachrichtigungen prüfen", verify: "Erneut bestätigen",
+
+	newCode: "Neuen Code senden", everything: "Alle Themen",
+	noAccounts: "Benachrichtigungen lassen sich hier noch nicht einrichten. Bitte sagen Sie Ihrem Hochzeitsplaner, wie Sie am besten zu erreichen sind.",
 
 	notifyTitle: "Benachrichtigungen",
 	notifyIntro: "Wir benachrichtigen Sie, wenn sich bei einer Ihrer Hochzeiten etwas ändert.",
@@ -307,7 +348,7 @@ var german = texts{ //nolint:gosec // these are page texts, not credentials
 	chooseNews:    "Bitte wählen Sie mindestens ein Thema aus.",
 	wrongHours:    "Bitte prüfen Sie Ruhezeit und Zeitzone. Gültig sind Uhrzeiten wie 22:00 oder 07:00 und Zeitzonen wie Europe/Berlin.",
 	wrongAddress:  "Bitte geben Sie genau eine gültige E-Mail-Adresse oder Handynummer ein. Handynummern müssen mit der Ländervorwahl beginnen, z. B. +49.",
-	notSent:       "Der Code konnte nicht gesendet werden. Bitte prüfen Sie Ihre Eingabe oder wählen Sie einen anderen Kontaktweg.",
+	notSent:       "Der Code konnte nicht gesendet werden. Bitte prüfen Sie Ihre Eingabe (Handynummern mit Ländervorwahl, z. B. +49) oder wählen Sie einen anderen Kontaktweg.",
 	tooMany:       "Sie haben in der letzten Stunde zu viele Codes angefordert. Bitte versuchen Sie es später noch einmal.",
 	wrongCode:     "Der Code ist falsch oder abgelaufen. Bitte prüfen Sie ihn oder fordern Sie einen neuen an.",
 	codeHelp:      "Geben Sie den Code auf der Seite ein, auf der Sie ihn angefordert haben. Falls Sie keinen Code angefordert haben, können Sie diese Nachricht ignorieren.",

@@ -122,7 +122,7 @@ func (p *Portal) routeEntry(mux *http.ServeMux) {
 // up.
 func (p *Portal) showEntry(w http.ResponseWriter, r *http.Request) {
 	t := textsFor(r)
-	p.send(w, r, http.StatusOK, bare(p, t, t.opening, entry(t, r.URL.Query().Get("link"))))
+	p.send(w, r, http.StatusOK, bare(p, t, t.opening, landing(t, r.URL.Query().Get("link"))))
 }
 
 func (p *Portal) enter(w http.ResponseWriter, r *http.Request) {

@@ -36,15 +36,16 @@ type details struct {
 // listing is a wedding as one calendar shows it.
 type listing struct {
 	details
-	ids      []string // the wedding's ID, followed by its aliases
-	uid      string   // the first part of its UID
+	record   *wedding.Wedding // the shared one, if the owner may see it
+	ids      []string         // the wedding's ID, followed by its aliases
+	uid      string           // the first part of its UID
 	changed  time.Time
 	sequence int
 }
 
 // weddingsOf returns the weddings that a calendar's owner may see, earliest first. If wanted is not nil, it selects
-// them by any of their IDs.
-func (c *Calendars) weddingsOf(ctx context.Context, one *calendar, wanted func(id string) bool) ([]listing, error) {
+// them.
+func (c *Calendars) weddingsOf(ctx context.Context, one *calendar, wanted func(*wedding.Entry) bool) ([]listing, error) {
 	weddings := c.weddings.Load()
 	if weddings == nil {
 		return nil, errNoWeddings
@@ -55,7 +56,7 @@ func (c *Calendars) weddingsOf(ctx context.Context, one *calendar, wanted func(i
 		return nil, err
 	}
 	if wanted != nil {
-		entries = slices.DeleteFunc(entries, func(e *wedding.Entry) bool { return !slices.ContainsFunc(idsOf(e.ID, e.Aliases), wanted) })
+		entries = slices.DeleteFunc(entries, func(e *wedding.Entry) bool { return !wanted(e) })
 	}
 	records, err := readRecords(ctx, weddings, entries)
 	if err != nil {
@@ -137,7 +138,7 @@ func (c *calendar) shows(w *wedding.Wedding, granted func(channel string) bool) 
 // listingOf returns a record as the calendar shows it. The UID is that of the ID under which it was listed before.
 func (c *calendar) listingOf(w *wedding.Wedding) listing {
 	start, end := w.Start(), w.End()
-	l := listing{ids: idsOf(w.ID, w.Aliases), changed: w.Changed, sequence: w.Sequence, details: details{
+	l := listing{record: w, ids: idsOf(w.ID, w.Aliases), changed: w.Changed, sequence: w.Sequence, details: details{
 		Couple: w.Facts[wedding.FactCouple].Current().Value, Start: start.UTC(), AllDay: start.AllDay, Venue: w.Location(),
 		Cancelled: w.Status() == wedding.Cancelled || w.Withdrawn(c.Owner),
 	}}

@@ -40,6 +40,14 @@ for (const time of document.querySelectorAll('time[datetime]')) {
   time.textContent = (time.dateTime.includes('T') ? write : writeDay).format(new Date(time.dateTime));
 }
 
+// The address field gets the keyboard for the chosen contact method.
+const chooseKeyboard = () => {
+  const chosen = document.querySelector('[data-keyboard]:checked');
+  if (chosen) Object.assign(chosen.form.elements.address, { inputMode: chosen.dataset.keyboard, autocomplete: chosen.dataset.keyboard });
+};
+document.addEventListener('change', chooseKeyboard);
+chooseKeyboard();
+
 // A form without a saved time zone defaults to the device's.
 for (const zone of document.querySelectorAll('input[data-zone="UTC"]')) zone.value = Intl.DateTimeFormat().resolvedOptions().timeZone || 'UTC';
 

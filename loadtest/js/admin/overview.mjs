@@ -63,6 +63,7 @@ export const flows = {
     await t.shot('incident');
     await t.follow(incident.getByRole('link', { name: 'Show affected weddings' }));
     await t.page.locator('#hurt tbody tr').first().getByText('Ada & Bo 12').waitFor(); // the next wedding
+    await turnTo('Updates');
     await t.eventually('the supplier to see the pending updates', () => says('Not sent yet'));
     await t.shot('incident-supplier', {}, supplier);
     await turnTo('My systems');

@@ -42,8 +42,28 @@ const page = (name, path, ready) => ({
   },
 });
 
+// confirmationLink changes a wedding a month from now, and returns the path of the link in the mail about it.
+async function confirmationLink(t) {
+  await furnish(t);
+  const day = new Date(Date.now() + 30 * 864e5).toISOString().slice(0, 10);
+  for (const time of ['15:00', '16:00']) {
+    const payload = { coupleId: 'p4', coupleName: 'Cleo & Dan', venue: 'Old Mill', ceremonyTime: `${day}T${time}:00+02:00` };
+    await t.api('POST', '/api/channels/supplier:dashboard:portal2/publish', { type: 'timeline.updated', payload });
+  }
+  let path;
+  await t.eventually('the mail with the link', async () => {
+    const mail = (await t.vendor('email').received()).findLast((m) => m.body.includes('Cleo'));
+    path = mail?.body.replaceAll('=\r\n', '').match(/\/c\/[\w-]+\.[\w-]+/)?.[0];
+    return Boolean(path);
+  });
+  return path;
+}
+
 export const pages = [
-  page('sent', '/portal'),
+  page('next', '/portal'),
+  page('sent', '/portal/updates'),
+  { name: 'confirmation', ready: 'form', path: confirmationLink },
+  { name: 'unsubscribe', ready: 'form', path: async (t) => `${await confirmationLink(t)}/unsubscribe` },
   page('notify', '/portal/notify'),
   page('calendar', '/portal/calendar'),
   page('systems', '/portal/systems'),
@@ -113,6 +133,7 @@ export const flows = {
     await openPortal(t, owner);
     await t.follow(t.page.getByRole('link', { name: 'Notifications' }));
     await t.page.getByLabel('Email address or phone number').fill('bea@portal.test');
+    await t.page.locator('summary', { hasText: 'What do you want to hear about?' }).click();
     await t.page.getByLabel('Booking changed').uncheck();
     await t.api('POST', '/api/portal-links/revoke', { owner });
     await t.page.getByRole('button', { name: 'Send me a code' }).click();

@@ -1,0 +1,98 @@
+package portal
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// weddingUpdates is the history of one wedding.
+type weddingUpdates struct {
+	name    string
+	entries []*entry
+}
+
+// entry is one event, with its deliveries to the guest's addresses and systems.
+type entry struct {
+	kind    string
+	at      time.Time
+	changed []line // empty if the event changed no fact, or if the wedding no longer remembers it
+	updates []update
+}
+
+// byWedding groups updates by wedding and event. The newest comes first.
+func (v *visit) byWedding(list []update) (all []weddingUpdates) {
+	type eventKey struct {
+		wedding, id string
+		accepted    int64
+	}
+	listed, at, entries := v.listingsOf(list), map[string]int{}, map[eventKey]*entry{}
+	for _, u := range list {
+		l := listed[u.wedding]
+		i, known := at[u.wedding]
+		if !known {
+			i = len(all)
+			at[u.wedding] = i
+			all = append(all, weddingUpdates{name: cmp.Or(l.Couple, u.wedding, v.otherNews)})
+		}
+		key := eventKey{u.wedding, u.event, u.accepted.UnixMicro()}
+		if entries[key] == nil {
+			entries[key] = &entry{kind: u.kind, at: u.accepted}
+			if l.record != nil && l.record.Admits(v.invited.Owner) {
+				entries[key].changed = lang(v.code).describe(l.record).changes(changesAt(l.record, v.invited.Owner, key.accepted))
+			}
+			all[i].entries = append(all[i].entries, entries[key])
+		}
+		entries[key].updates = append(entries[key].updates, u)
+	}
+	return all
+}
+
+// listingsOf returns the weddings in a list that the guest may know, by ID.
+func (v *visit) listingsOf(list []update) map[string]listing {
+	byID := map[string]listing{}
+	for _, u := range list {
+		byID[u.wedding] = listing{}
+	}
+	all, _ := v.listings(func(e *wedding.Entry) bool { // on error, the list falls back to wedding IDs
+		return slices.ContainsFunc(idsOf(e.ID, e.Aliases), func(id string) bool { _, ok := byID[id]; return ok })
+	})
+	for _, l := range all {
+		for _, id := range l.ids {
+			byID[id] = l
+		}
+	}
+	return byID
+}
+
+// changesAt returns what the event that was accepted at a time changed, without other suppliers' bookings and without
+// the facts that it was the first to state.
+func changesAt(w *wedding.Wedding, owner wedding.Owner, accepted int64) (all []event.FactChange) {
+	exact := slices.ContainsFunc(w.History, func(c wedding.Change) bool { return c.Stamp.Accepted == accepted })
+	p := w.ParticipantOf(owner)
+	for _, c := range w.History {
+		switch {
+		case c.Previous == "", exact && c.Stamp.Accepted != accepted, !exact && !repeats(w, c, accepted):
+		case strings.HasPrefix(c.Fact, wedding.BookingPrefix) && (p == nil || !slices.Contains(p.Bookings, c.Fact)):
+		default:
+			all = append(all, c.FactChange)
+		}
+	}
+	return all
+}
+
+// repeats reports whether an event is one of a quick series that stated a change again. A product that publishes to each
+// supplier separately produces such a series, and the wedding remembers only its first and its last event.
+func repeats(w *wedding.Wedding, c wedding.Change, accepted int64) bool {
+	if w.Facts[c.Fact] == nil || accepted < c.Stamp.Accepted || accepted > c.Stamp.Accepted+time.Minute.Microseconds() {
+		return false
+	}
+	overtaken := slices.ContainsFunc(w.History, func(later wedding.Change) bool {
+		return later.Stamp.Accepted > c.Stamp.Accepted && later.Stamp.Accepted <= accepted
+	})
+	return !overtaken && slices.ContainsFunc(w.Facts[c.Fact].Claims, func(last wedding.Claim) bool { return last.Stamp.Accepted >= accepted })
+}

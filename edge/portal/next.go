@@ -1,0 +1,144 @@
+package portal
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// nextShown is the number of weddings on the start page. Later ones appear only if a change awaits an answer.
+const nextShown = 20
+
+func (p *Portal) routeNext(mux *http.ServeMux) {
+	p.endpoint(mux, "GET "+home, p.showNext)
+	p.endpoint(mux, "POST /portal/weddings/{id}/answer", p.answer)
+}
+
+// next is the content of the start page.
+type next struct {
+	weddings []*question
+	open     int // how many of them await an answer
+	more     bool
+	troubles []trouble
+	contacts []contact // those that are unreachable
+}
+
+func (p *Portal) showNext(w http.ResponseWriter, v *visit) {
+	if v.URL.Query().Has("after") { // earlier releases listed the updates here
+		p.showSent(w, v)
+		return
+	}
+	n, err := v.next()
+	if err != nil {
+		p.fail(w, v, err)
+		return
+	}
+	p.show(w, v, v.nextTitle, home, nextPage(v, n))
+}
+
+func (v *visit) next() (*next, error) {
+	since := v.now().AddDate(0, 0, -7).Format(time.DateOnly) // a wedding can last several days
+	listed, err := v.listings(func(e *wedding.Entry) bool { return e.Day() == "" || e.Day() >= since })
+	if err != nil {
+		return nil, err
+	}
+	if dated := slices.IndexFunc(listed, func(l listing) bool { return !l.Start.IsZero() }); dated > 0 {
+		listed = slices.Concat(listed[dated:], listed[:dated])
+	}
+	n := &next{}
+	for i := range listed {
+		switch q := v.question(&listed[i]); {
+		case q.over:
+		case len(n.weddings) >= nextShown && (!q.open() || len(q.changed) == 0 && q.ended == ""):
+			n.more = true
+		default:
+			if n.weddings = append(n.weddings, q); q.open() {
+				n.open++
+			}
+		}
+	}
+	systems, err := v.systems()
+	if err != nil {
+		return nil, err
+	}
+	n.troubles = v.troubles(systems)
+	n.contacts, err = v.contacts()
+	n.contacts = slices.DeleteFunc(n.contacts, func(c contact) bool { return c.unreachable == "" })
+	return n, err
+}
+
+// listings returns the guest's weddings that wanted selects, earliest first.
+func (v *visit) listings(wanted func(*wedding.Entry) bool) ([]listing, error) {
+	c, err := v.calendar()
+	if err != nil {
+		return nil, err
+	}
+	return v.portal.cfg.Calendars.weddingsOf(v.Context(), c, wanted)
+}
+
+// question returns a wedding as the guest sees it.
+func (v *visit) question(l *listing) *question {
+	var person string
+	if all := personsOf(l.record, v.invited.Owner); len(all) > 0 {
+		person = all[0]
+	}
+	q := newQuestion(lang(v.code), l.record, person, v.now())
+	q.id, q.action, q.limited = hashOf(l.ids[0]), "/portal/weddings/"+url.PathEscape(l.ids[0])+"/answer", !l.record.Admits(v.invited.Owner)
+	if l.Cancelled {
+		q.ended = cmp.Or(q.ended, q.say("This wedding has been cancelled."))
+	}
+	return q
+}
+
+// personsOf returns the keys of the people for whom an owner answers. A couple has one for each of its addresses.
+func personsOf(w *wedding.Wedding, owner wedding.Owner) (keys []string) {
+	if w.Private != nil || len(owner) == 0 || !w.Admits(owner) {
+		return nil
+	}
+	if p := w.ParticipantOf(owner); p != nil {
+		return []string{p.PersonKey()}
+	}
+	for _, r := range w.Recipients {
+		if r.Personal && owner.Includes(r.Owner) && w.Admits(r.Owner) {
+			keys = append(keys, w.PersonKey(r))
+		}
+	}
+	return keys
+}
+
+func (p *Portal) answer(w http.ResponseWriter, v *visit) {
+	id := v.PathValue("id")
+	listed, err := v.listings(func(e *wedding.Entry) bool { return e.ID == id || slices.Contains(e.Aliases, id) })
+	if err == nil && (len(listed) == 0 || len(personsOf(listed[0].record, v.invited.Owner)) == 0) {
+		err = problem.New(problem.NotFound, "there is no wedding %.80q", id)
+	}
+	if err != nil {
+		p.fail(w, v, err)
+		return
+	}
+	record := listed[0].record
+	given, refused := readReply(v.Request, "portal")
+	for _, person := range personsOf(record, v.invited.Owner) {
+		if refused == nil {
+			refused = p.cfg.Calendars.weddings.Load().Answer(v.Context(), record.ID, person, given.version, given.Answer)
+		}
+	}
+	if refused == nil {
+		http.Redirect(w, v.Request, home+"#"+hashOf(listed[0].ids[0]), http.StatusSeeOther)
+		return
+	}
+	if errors.Is(refused, wedding.ErrChanged) {
+		if listed[0].record, err = p.cfg.Calendars.weddings.Load().Get(v.Context(), record.ID); err != nil {
+			p.fail(w, v, err)
+			return
+		}
+	}
+	q := v.question(&listed[0])
+	p.send(w, v.Request, q.refuse(w, given, refused), layout(v, v.nextTitle, home, nextPage(v, &next{weddings: []*question{q}})))
+}

@@ -1,0 +1,96 @@
+package portal_test
+
+import (
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/loadtest/testkit"
+)
+
+// awaitHeld waits until a supplier has n held deliveries.
+func (s *scene) awaitHeld(supplier string, n uint64) {
+	s.t.Helper()
+	testkit.Eventually(s.t, "the held deliveries of "+supplier, func() (uint64, bool) {
+		held, err := s.journal.HeldFor(s.t.Context(), supplier)
+		return held[supplier].Count, err == nil && held[supplier].Count == n
+	})
+}
+
+// mailsTo waits for n mails to a supplier and returns them.
+func (s *scene) mailsTo(supplier string, n int) (bodies []string) {
+	s.t.Helper()
+	testkit.Eventually(s.t, "the mails to "+supplier, func() (int, bool) {
+		bodies = nil
+		for _, m := range s.mail.Received() {
+			if m.Header["Delivered-To"][0] == supplier+"@example.com" {
+				bodies = append(bodies, strings.ReplaceAll(string(m.Body), "=\r\n", ""))
+			}
+		}
+		return len(bodies), len(bodies) == n
+	})
+	return bodies
+}
+
+func TestChoosingImmediatelyReleasesWhatWasHeld(t *testing.T) {
+	t.Parallel()
+	now := time.Now().UTC()
+	for name, c := range map[string]struct {
+		form  url.Values
+		mails []string // what each says
+	}{
+		"digest":      {url.Values{"window": {"24h"}}, []string{"18:00"}},
+		"quiet hours": {url.Values{"quiet": {"on"}, "zone": {"UTC"}, "from": {now.Add(-2 * time.Hour).Format("15:04")}, "to": {now.Add(6 * time.Hour).Format("15:04")}}, []string{"16:00", "17:00", "18:00"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newScene(t)
+			s.mailsTo("flora", 1)
+			c.form.Set("type", "timeline.updated")
+			flora := s.visitor(t, "flora", viaPlanner)
+			flora.post("/portal/notify/flora", c.form).shows(t, "Saved")
+			s.visitor(t, "dj", viaPlanner).post("/portal/notify/dj", c.form).shows(t, "Saved")
+			for hour := 16; hour <= 18; hour++ {
+				s.moveTo(hour)
+			}
+			s.awaitHeld("flora", 3)
+			s.awaitHeld("dj", 3)
+
+			flora.post("/portal/notify/flora", url.Values{"type": {"timeline.updated"}, "window": {"0s"}}).shows(t, "Saved")
+			for i, body := range s.mailsTo("flora", 1+len(c.mails))[1:] {
+				if !strings.Contains(body, "now "+c.mails[i]) {
+					t.Errorf("mail %d does not say %s:\n%s", i, c.mails[i], body)
+				}
+			}
+			s.awaitHeld("flora", 0)
+			s.awaitHeld("dj", 3)
+
+			// The same holds for a mapping that is changed outside the portal.
+			s.mailTo("dj", "")
+			s.mailsTo("dj", 1+len(c.mails))
+		})
+	}
+}
+
+func TestAConditionalRuleKeepsHolding(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	s.mailsTo("dj", 1)
+	daily := func(id, supplier, condition string) {
+		_, err := s.registry.PutMapping(t.Context(), event.Mapping{
+			ID: id, Pattern: "supplier:dashboard:" + supplier, Types: []string{"timeline.updated"}, When: condition,
+			Targets: []event.Target{{Integration: supplier, Digest: &event.Digest{Window: event.Duration(24 * time.Hour)}}},
+		})
+		must(t, err)
+	}
+	daily("a-guests", "flora", "payload.guestCount == 99") // it precedes the mapping without a digest
+	daily("dj", "dj", "")
+	s.tell(`"guestCount":99`)
+	s.awaitHeld("flora", 1)
+	s.awaitHeld("dj", 1)
+	s.mailTo("dj", "")
+	s.mailsTo("dj", 2) // the shard's owner has checked flora's delivery before this one
+	s.awaitHeld("flora", 1)
+}
