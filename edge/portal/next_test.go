@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestThePortalOpensOnTheNextWeddings(t *testing.T) {
@@ -76,8 +77,12 @@ func TestHistorySaysWhatChanged(t *testing.T) {
 	s.mu.Lock()
 	s.rows = []analytics.DeliveryRow{skipped, mailed, unimportant}
 	s.mu.Unlock()
-	page := dj.get(updates).visible()
-	page.shows(t, "Email: Delivered", "Email: Will be sent on")
+	var page response
+	testkit.Eventually(t, "the held updates to be listed", func() (string, bool) {
+		page = dj.get(updates).visible()
+		return page.body, strings.Count(page.body, "Email: Will be sent on") == 3
+	})
+	page.shows(t, "Email: Delivered")
 	for _, once := range []string{"Ceremony 15:00 → 16:00", "Guests 120 → 90", "Schedule changed", "Wedding · Called off", "Cannot receive cancellations"} {
 		if strings.Count(page.body, once) != 1 {
 			t.Errorf("%q is not on the page exactly once: %s", once, page.body)
