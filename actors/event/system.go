@@ -60,6 +60,10 @@ func IsPlannerChannel(name string) bool {
 	return strings.HasPrefix(name, PlannerChannel) || strings.HasPrefix(name, RemindersChannel)
 }
 
+// Hides reports whether a pattern that matches or covers name must leave it out. A pattern includes the planner's
+// channels only if it spells out their prefix, so "**" does not.
+func Hides(pattern, name string) bool { return IsPlannerChannel(name) && !IsPlannerChannel(pattern) }
+
 // WeddingChanged is the type of the events on a [WeddingChannel].
 const WeddingChanged = "wedding.changed"
 

@@ -237,8 +237,13 @@ func (x *index) resolve(channel, eventType string, trial *Trial) (found []Match,
 	}
 	found = make([]Match, 0, 4)
 	for _, r := range routes {
-		found = x.appendMatches(r, segments, eventType, found)
-		open = open || r.expressions != nil
+		if !event.Hides(r.mapping.Pattern, channel) {
+			found = x.appendMatches(r, segments, eventType, found)
+			open = open || r.expressions != nil
+		}
+	}
+	if event.IsPlannerChannel(channel) { // even the record of a skipped delivery would tell an owner too much
+		found = slices.DeleteFunc(found, func(m Match) bool { return len(m.Entry.Integration.Owner) > 0 })
 	}
 	slices.SortStableFunc(found, func(a, b Match) int {
 		return cmp.Or(strings.Compare(a.Entry.Integration.ID, b.Entry.Integration.ID),

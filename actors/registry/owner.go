@@ -43,6 +43,9 @@ func (r *Registry) NotFor(ev *event.Event, in *event.Integration, vars map[strin
 // OtherChannel is like NotFor, but examines only the channel. An integration neither receives events from another
 // owner's channel nor publishes on it.
 func (r *Registry) OtherChannel(channel string, in *event.Integration, vars map[string]string) string {
+	if len(in.Owner) > 0 && event.IsPlannerChannel(channel) {
+		return "the planner"
+	}
 	segments, of := strings.Split(channel, ":"), ""
 	for name, own := range in.Owner {
 		if vars[name] == own {
@@ -125,6 +128,13 @@ func (r *Registry) Unreachable(m *event.Mapping) (all []*event.FieldError) {
 	for i, t := range m.Targets {
 		e, ok := r.Lookup(t.Integration)
 		if !ok {
+			continue
+		}
+		if len(e.Integration.Owner) > 0 && event.IsPlannerChannel(m.Pattern) {
+			all = append(all, &event.FieldError{
+				Field:  fmt.Sprintf("targets[%d]", i),
+				Reason: t.Integration + " receives no events from these channels: they are for the planner only. Choose an integration without an owner",
+			})
 			continue
 		}
 		for _, name := range slices.Sorted(maps.Keys(e.Integration.Owner)) {

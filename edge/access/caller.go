@@ -88,8 +88,13 @@ func (c *Caller) SomeChannels() bool { return !c.Bound() && c.Limited() }
 func (c *Caller) Reaches(channel string) bool {
 	return !c.Limited() || slices.ContainsFunc(c.channels, func(p event.Pattern) bool {
 		_, ok := p.Match(channel)
-		return ok
+		return ok && !c.hides(p, channel)
 	})
+}
+
+// hides reports whether name is one of the planner's channels, and the caller's pattern gives no access to it.
+func (c *Caller) hides(p event.Pattern, name string) bool {
+	return c.Bound() && event.IsPlannerChannel(name) || event.Hides(p.String(), name)
 }
 
 // Covers reports whether the caller can access every channel that matches the pattern. Variables in the
@@ -99,7 +104,7 @@ func (c *Caller) Covers(pattern string, owner map[string]string) bool {
 		return true
 	}
 	wanted, err := event.ParsePattern(fill(pattern, owner))
-	return err == nil && slices.ContainsFunc(c.channels, func(p event.Pattern) bool { return p.Covers(wanted) })
+	return err == nil && slices.ContainsFunc(c.channels, func(p event.Pattern) bool { return p.Covers(wanted) && !c.hides(p, wanted.String()) })
 }
 
 // fill replaces each {name} segment of a pattern with the value of that owner variable.

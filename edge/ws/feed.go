@@ -9,6 +9,7 @@ import (
 
 	"github.com/centrifugal/protocol"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
@@ -135,6 +136,7 @@ func (f *feed) absorb(entries []journal.Entry) {
 		switch {
 		case f.closed:
 			return
+		case f.pattern && event.Hides(f.name, e.Channel):
 		case f.pattern:
 			f.publish(e)
 		case f.buffering:

@@ -74,5 +74,5 @@ func (id *identity) mayPublish(channel string) bool {
 }
 
 func within(p event.Pattern, allowed []event.Pattern) bool {
-	return slices.ContainsFunc(allowed, func(a event.Pattern) bool { return a.Covers(p) })
+	return slices.ContainsFunc(allowed, func(a event.Pattern) bool { return a.Covers(p) && !event.Hides(a.String(), p.String()) })
 }

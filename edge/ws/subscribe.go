@@ -28,7 +28,8 @@ func (c *client) subscribe(ctx context.Context, id uint32, req *protocol.Subscri
 	s := &subscription{client: c, name: strings.Clone(req.Channel), info: c.info}
 	if req.Token != "" && !c.identity.all { // insecure mode ignores tokens
 		refused = c.lease(ctx, s, req.Token)
-	} else if _, refused = c.readable(req.Channel); refused.GetCode() == ErrPermissionDenied && c.server.cfg.AskSubscribe != "" {
+	} else if _, refused = c.readable(req.Channel); refused.GetCode() == ErrPermissionDenied && c.server.cfg.AskSubscribe != "" &&
+		!event.IsPlannerChannel(req.Channel) { // only a token can grant these
 		refused = c.authorizeSubscribe(ctx, s, req)
 	}
 	switch {
