@@ -23,14 +23,14 @@ func (w *Wedding) Token(key string) string {
 	if len(w.Secrets) == 0 || key == "" {
 		return ""
 	}
-	proof := append(binary.AppendUvarint(nil, w.Version), sign(w.Secrets[0], key, w.Version)...)
-	return tokenEncoding.EncodeToString([]byte(w.ID)) + "." + tokenEncoding.EncodeToString(proof)
+	return sign(w.ID, w.Secrets[0], key, w.Version)
 }
 
-func sign(secret, key string, version uint64) []byte {
+func sign(id, secret, key string, version uint64) string {
 	mac := hmac.New(sha256.New, []byte(secret))
 	mac.Write(append(binary.AppendUvarint(nil, version), key...))
-	return mac.Sum(nil)[:signatureBytes]
+	proof := append(binary.AppendUvarint(nil, version), mac.Sum(nil)[:signatureBytes]...)
+	return tokenEncoding.EncodeToString([]byte(id)) + "." + tokenEncoding.EncodeToString(proof)
 }
 
 // TokenWedding returns the ID of the wedding that a token claims to be for, or "" if the token is malformed.
@@ -49,11 +49,12 @@ func (w *Wedding) Verify(token string) (key string, version uint64, err error) {
 	_, second, _ := strings.Cut(token, ".")
 	proof, err := tokenEncoding.DecodeString(second)
 	version, n := binary.Uvarint(proof)
-	if err != nil || n <= 0 {
+	id := TokenWedding(token)
+	if err != nil || n <= 0 || !w.Named(id) {
 		return "", 0, ErrNotFound
 	}
 	for _, key := range w.personKeys() {
-		switch at := slices.IndexFunc(w.Secrets, func(secret string) bool { return hmac.Equal(proof[n:], sign(secret, key, version)) }); {
+		switch at := slices.IndexFunc(w.Secrets, func(secret string) bool { return hmac.Equal([]byte(token), []byte(sign(id, secret, key, version))) }); {
 		case at == 0:
 			return key, version, nil
 		case at > 0: // it is from an absorbed record, whose versions mean nothing here

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -157,7 +158,7 @@ func (w *Wedding) remind(row *Row, policy Reminders, now time.Time) time.Time {
 		c.Since = now.UTC()
 	}
 	start, usable := w.expectedStart(row.Person, c.Since), usableMethods(row.Methods, c.Failed)
-	callBy := policy.callBy(start, c.Since)
+	callBy := earlier(policy.callBy(start, c.Since), policy.callBy(w.Start().Time, c.Since))
 	after := func() time.Time {
 		wait := min(max(start.Sub(now)/24, policy.MinWait), policy.MaxWait)
 		return now.Add(min(wait, callBy.Sub(now)/time.Duration(w.remindersLeft(c, usable, policy)+1))).UTC()
@@ -173,12 +174,19 @@ func (w *Wedding) remind(row *Row, policy Reminders, now time.Time) time.Time {
 		return time.Time{}
 	}
 	if m := w.nextMethod(usable, c); m.QuietUntil.After(now) && m.QuietUntil.Before(start.Add(-noticeBefore)) {
-		c.Next = slices.MinFunc([]time.Time{m.QuietUntil, callBy}, time.Time.Compare).UTC()
+		c.Next = earlier(m.QuietUntil, callBy).UTC()
 	} else {
 		w.send(row.Person, m.Address, now)
 		c.Next = after()
 	}
 	return c.Next
+}
+
+func earlier(a, b time.Time) time.Time {
+	if b.Before(a) {
+		return b
+	}
+	return a
 }
 
 // expectedStart returns the earliest time after since at which a person may expect the wedding. Somebody who has missed
@@ -341,10 +349,8 @@ func (w *Wedding) Reminder(key string, now time.Time) (*event.WeddingSummary, ev
 		sum.Withdrawn = w.Withdrawn(roles[0].Owner)
 	}
 	c := event.Content{Wedding: w.ID}
-	for name := range w.askedOf(key) {
-		if name == FactStart {
-			name = w.startFact()
-		}
+	// Every message names the couple and the local date, so these arrive too.
+	for _, name := range slices.AppendSeq([]string{FactCouple, FactDate, FactTimeZone}, maps.Keys(w.askedOf(key))) {
 		if claim := w.Facts[name].Current(); claim.Value != "" {
 			c.Facts = append(c.Facts, event.Fact{Name: name, Value: short(name, claim.Value), Stamp: claim.Stamp})
 			c.Events = append(c.Events, claim.Stamp.Seq)
