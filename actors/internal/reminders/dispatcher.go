@@ -71,6 +71,9 @@ func (d *Dispatcher) needsPlan(e *wedding.Entry) bool {
 
 // Run visits the weddings that are due, until ctx is done.
 func (d *Dispatcher) Run(ctx context.Context) {
+	if d.Weddings.Marks.Await(ctx) != nil { // no reminder may go to an address that has opted out
+		return
+	}
 	var visits sync.WaitGroup
 	defer visits.Wait()
 	poll := time.NewTicker(pollEvery)
