@@ -26,10 +26,14 @@ func (w *Wedding) Token(key string) string {
 	return sign(w.ID, w.Secrets[0], key, w.Version)
 }
 
-func sign(id, secret, key string, version uint64) string {
+func signature(secret, key string, version uint64) []byte {
 	mac := hmac.New(sha256.New, []byte(secret))
 	mac.Write(append(binary.AppendUvarint(nil, version), key...))
-	proof := append(binary.AppendUvarint(nil, version), mac.Sum(nil)[:signatureBytes]...)
+	return mac.Sum(nil)[:signatureBytes]
+}
+
+func sign(id, secret, key string, version uint64) string {
+	proof := append(binary.AppendUvarint(nil, version), signature(secret, key, version)...)
 	return tokenEncoding.EncodeToString([]byte(id)) + "." + tokenEncoding.EncodeToString(proof)
 }
 
@@ -70,5 +74,5 @@ func (w *Wedding) Pseudonym(key string) string {
 	if len(w.Secrets) == 0 {
 		return ""
 	}
-	return tokenEncoding.EncodeToString(sign("pseudonym "+w.Secrets[0], key, 0))
+	return tokenEncoding.EncodeToString(signature("pseudonym "+w.Secrets[0], key, 0))
 }
