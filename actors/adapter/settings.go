@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 	_ "time/tzdata" // so that time zones do not depend on the machine
 
@@ -146,10 +147,23 @@ func (f *form) oneOf(name string, allowed ...string) string {
 // error messages.
 func (f *form) matching(name, form, like string) string {
 	s := f.text(name)
-	if s != "" && !regexp.MustCompile(form).MatchString(s) {
+	if s != "" && !compiled(form).MatchString(s) {
 		f.problem("settings."+name, fmt.Sprintf("%.80q is not %s", s, like))
 	}
 	return s
+}
+
+// compiledForms caches the constant patterns of form.matching. Compiling one takes most of the time of a Connect.
+var compiledForms sync.Map
+
+func compiled(pattern string) *regexp.Regexp {
+	cached, _ := compiledForms.Load(pattern)
+	re, ok := cached.(*regexp.Regexp)
+	if !ok {
+		re = regexp.MustCompile(pattern)
+		compiledForms.Store(pattern, re)
+	}
+	return re
 }
 
 // timeZone returns the time zone that a setting names.

@@ -19,6 +19,9 @@ const SupplierVar = "supplierId"
 
 // String returns the variables in the form "name=value", sorted and separated by commas.
 func (o Owner) String() string {
+	if id, ok := o[SupplierVar]; ok && len(o) == 1 { // the usual case
+		return SupplierVar + "=" + id
+	}
 	all := make([]string, 0, len(o))
 	for name, value := range o {
 		all = append(all, name+"="+value)
@@ -39,6 +42,9 @@ func (o Owner) Couple() string {
 
 // Includes reports whether other is o or a part of it, such as one of its teams.
 func (o Owner) Includes(other Owner) bool {
+	if id, ok := o[SupplierVar]; ok && len(o) == 1 { // the usual case
+		return other[SupplierVar] == id
+	}
 	for name, value := range o {
 		if other[name] != value {
 			return false

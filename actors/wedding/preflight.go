@@ -46,7 +46,7 @@ type Readiness struct {
 	Confirmed int       `json:"confirmed"`
 	Problems  []Finding `json:"problems" nullable:"false"`
 
-	working []Row // one row for each participant who is expected to be there
+	working []*Row // one row for each participant who is expected to be there
 }
 
 // Day returns the wedding's local date.
@@ -138,7 +138,7 @@ func (r *Readiness) count(row *Row, released bool) {
 		r.Confirmed++
 	}
 	if !released && row.State != Declined {
-		r.working = append(r.working, Row{ID: row.ID, Kind: row.Kind, Name: row.Name, Role: row.Role, Phone: row.Phone, State: row.State, Person: row.Person})
+		r.working = append(r.working, row)
 	}
 }
 
@@ -309,7 +309,7 @@ func addDoubleBookings(sameDay []*Readiness) {
 				detail += fmt.Sprintf(" and on %d more", len(all)-2)
 			}
 			f := Finding{Kind: FindingDoubleBooked, Detail: detail + " that day.", Remedy: "Ask whether they can do both, or find a replacement."}
-			r.Problems = append(r.Problems, f.about(&r.working[i]))
+			r.Problems = append(r.Problems, f.about(r.working[i]))
 		}
 	}
 }

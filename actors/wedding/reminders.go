@@ -135,7 +135,7 @@ func (w *Wedding) personRow(dir Directory, p *Participant) *Row {
 			}
 		}
 	}
-	row := w.participantRow(p, methods, w.answerable())
+	row := w.participantRow(p, methods, w.roster())
 	row.Phone = cmp.Or(phone, row.Phone)
 	return &row
 }
@@ -235,7 +235,7 @@ func (w *Wedding) wentAstray(c *Chase, row *Row, usable []Method) bool {
 // stateAt returns how far the current values have come at one address.
 func (w *Wedding) stateAt(a Address) State {
 	var row Row
-	w.fill(&row, []*Recipient{w.Peek(a)}, nil, true)
+	w.fill(&row, slices.Sorted(maps.Keys(w.Facts)), []*Recipient{w.Peek(a)}, nil, true)
 	return row.State
 }
 

@@ -84,17 +84,41 @@ type Directory interface {
 // ReasonNoMapping is the Reason of a participant whom no mapping reaches.
 const ReasonNoMapping = "no_mapping"
 
+// roster holds what all rows of a wedding need, so that it is computed once.
+type roster struct {
+	current    map[string]string         // see answerable
+	facts      []string                  // the sorted names
+	roles      map[string][]*Participant // by person
+	recipients map[string][]*Recipient   // by person
+}
+
+func (w *Wedding) roster() *roster {
+	all := &roster{
+		current: w.answerable(), facts: slices.Sorted(maps.Keys(w.Facts)),
+		roles: make(map[string][]*Participant, len(w.Participants)), recipients: make(map[string][]*Recipient, len(w.Recipients)),
+	}
+	for _, p := range w.Active() {
+		key := p.PersonKey()
+		all.roles[key] = append(all.roles[key], p)
+	}
+	for _, r := range w.Recipients {
+		key := w.PersonKey(r)
+		all.recipients[key] = append(all.recipients[key], r)
+	}
+	return all
+}
+
 // Rows returns a row for each participant, other person and system, with problems first.
 func (w *Wedding) Rows(dir Directory) []Row {
-	var rows []Row
-	current, systems := w.answerable(), map[Address]*Participant{}
+	rows := make([]Row, 0, len(w.Participants))
+	all, systems := w.roster(), map[Address]*Participant{}
 	for _, p := range w.Active() {
 		methods := dir.Methods(w, p)
-		rows = append(rows, w.participantRow(p, methods, current))
+		rows = append(rows, w.participantRow(p, methods, all))
 		for _, m := range methods {
 			if _, listed := systems[m.Address]; m.Kind == KindSystem && !listed {
 				systems[m.Address] = p
-				rows = append(rows, w.recipientRow(w.Peek(m.Address), m, p, current))
+				rows = append(rows, w.recipientRow(w.Peek(m.Address), m, p, all))
 			}
 		}
 	}
@@ -104,25 +128,25 @@ func (w *Wedding) Rows(dir Directory) []Row {
 			continue
 		}
 		if m, ok := dir.Describe(r.Address); ok {
-			rows = append(rows, w.recipientRow(r, m, p, current))
+			rows = append(rows, w.recipientRow(r, m, p, all))
 		}
 	}
 	slices.SortStableFunc(rows, func(a, b Row) int { return cmp.Or(a.State.rank()-b.State.rank(), cmp.Compare(a.Kind, b.Kind)) })
 	return rows
 }
 
-func (w *Wedding) participantRow(p *Participant, methods []Method, current map[string]string) Row {
+func (w *Wedding) participantRow(p *Participant, methods []Method, all *roster) Row {
 	key := p.PersonKey()
 	row := Row{ID: p.ID, Kind: KindParticipant, Name: cmp.Or(p.Name, p.ID), Role: p.Role, Participant: p.ID, Phone: p.Phone, Methods: methods, Person: key}
 	personal := slices.DeleteFunc(slices.Clone(methods), func(m Method) bool { return m.Kind == KindSystem })
-	recipients := w.recipientsOf(key)
+	recipients := slices.Clip(all.recipients[key])
 	if len(personal) == 0 { // all that the participant knows is in their systems
 		personal = methods
 		for _, m := range methods {
 			recipients = append(recipients, w.Peek(m.Address))
 		}
 	}
-	w.fill(&row, recipients, p.Bookings, true)
+	w.fill(&row, all.facts, recipients, p.Bookings, true)
 	if !slices.ContainsFunc(personal, func(m Method) bool { return m.Unreachable == "" }) {
 		row.State, row.Reason = Unreachable, ReasonNoMapping
 	}
@@ -134,11 +158,11 @@ func (w *Wedding) participantRow(p *Participant, methods []Method, current map[s
 			row.Phone = m.Contact
 		}
 	}
-	w.addAnswer(&row, w.asked(current, w.ParticipantsOf(key), recipients))
+	w.addAnswer(&row, w.asked(all.current, all.roles[key], recipients))
 	return row
 }
 
-func (w *Wedding) recipientRow(r *Recipient, m Method, p *Participant, current map[string]string) Row {
+func (w *Wedding) recipientRow(r *Recipient, m Method, p *Participant, all *roster) Row {
 	row := Row{ID: r.Integration, Kind: KindSystem, Name: m.Name, Integration: r.Integration, Methods: []Method{m}, Person: w.PersonKey(r)}
 	if r.To != "" {
 		row.ID += "." + hash(r.To)
@@ -146,13 +170,13 @@ func (w *Wedding) recipientRow(r *Recipient, m Method, p *Participant, current m
 	if p != nil {
 		row.Participant, row.Role = p.ID, p.Role
 	}
-	w.fill(&row, []*Recipient{r}, nil, p != nil)
+	w.fill(&row, all.facts, []*Recipient{r}, nil, p != nil)
 	if m.Unreachable != "" {
 		row.State, row.Reason = Unreachable, m.Unreachable
 	}
 	if r.Personal {
 		row.Kind, row.Name = KindPerson, cmp.Or(m.Contact, m.Name)
-		w.addAnswer(&row, w.asked(current, nil, []*Recipient{r}))
+		w.addAnswer(&row, w.asked(all.current, nil, []*Recipient{r}))
 	}
 	return row
 }
@@ -160,9 +184,9 @@ func (w *Wedding) recipientRow(r *Recipient, m Method, p *Participant, current m
 // fill sets a row's state from the deliveries to its recipients. A fact that was never routed there counts only if it
 // is essential: the start, a changed place or end, a cancellation, or one of the given bookings. Somebody who is not
 // involved in the wedding needs only the essential facts that they have had before, and a cancellation.
-func (w *Wedding) fill(row *Row, recipients []*Recipient, bookings []string, involved bool) {
+func (w *Wedding) fill(row *Row, facts []string, recipients []*Recipient, bookings []string, involved bool) {
 	row.State, row.Holds = Delivered, map[string]string{}
-	for _, name := range slices.Sorted(maps.Keys(w.Facts)) {
+	for _, name := range facts {
 		var newest Held
 		for _, r := range recipients {
 			if held, ok := r.Holds[name]; ok && (newest.Value == "" || held.Stamp.After(newest.Stamp)) {
@@ -203,7 +227,6 @@ func (w *Wedding) essential(name, held string, bookings []string, involved bool)
 func (w *Wedding) factState(recipients []*Recipient, name string) (state State, reason string) {
 	state = NotNotified
 	claim := w.Facts[name].Current()
-	value := hash(short(name, claim.Value))
 	for _, r := range recipients {
 		_, owed := r.Owed[name]
 		failure, failed := r.Failures[name]
@@ -212,7 +235,7 @@ func (w *Wedding) factState(recipients []*Recipient, name string) (state State, 
 			return Delivered, ""
 		case owed && !failed, slices.ContainsFunc(r.Pending, func(p *Pending) bool {
 			at := slices.Index(p.Facts, name)
-			return at >= 0 && (p.Values[at] == value || samePublish(p.Stamp, claim.Stamp))
+			return at >= 0 && (p.Values[at] == hash(short(name, claim.Value)) || samePublish(p.Stamp, claim.Stamp))
 		}):
 			state, reason = StatePending, ""
 		case state != NotNotified || !failed || !Same(name, failure.Value, short(name, claim.Value)):

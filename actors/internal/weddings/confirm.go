@@ -113,8 +113,7 @@ func (s *Service) Wake(ctx context.Context, id string, m Wake) (*wedding.Wedding
 // Rows returns who has which of a wedding's facts, with problems first.
 func (c *Client) Rows(w *wedding.Wedding) []wedding.Row { return w.Rows(c.s.directory()) }
 
-// Directory returns the current ways to reach people. It caches what it finds, so use it for one request, from one
-// goroutine.
+// Directory returns the current ways to reach people. It caches what it finds, so use it for one request.
 func (c *Client) Directory() wedding.Directory { return c.s.directory() }
 
 // Open returns the wedding, the person and the version of a token. It returns wedding.ErrNotFound for a token that is

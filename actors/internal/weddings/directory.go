@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
@@ -15,14 +16,17 @@ import (
 )
 
 // directory implements wedding.Directory with the registry. It caches what it finds, so it is meant for one request.
+// Its methods may be called concurrently.
 type directory struct {
 	*Service
+
+	mu        sync.Mutex
 	matches   map[string][]registry.Match // by channel
 	described map[wedding.Address]wedding.Method
 }
 
 func (s *Service) directory() *directory {
-	return &directory{s, map[string][]registry.Match{}, map[wedding.Address]wedding.Method{}}
+	return &directory{Service: s, matches: map[string][]registry.Match{}, described: map[wedding.Address]wedding.Method{}}
 }
 
 // kinds are the kinds of methods, in order of preference for reminders.
@@ -77,20 +81,24 @@ func quietUntil(hours *event.QuietHours, now time.Time) time.Time {
 
 // matchesOn returns the matches for a wedding's changes on a channel, whatever the mappings' conditions say.
 func (d *directory) matchesOn(channel string) []registry.Match {
+	d.mu.Lock()
 	all, ok := d.matches[channel]
+	d.mu.Unlock()
 	if ok {
 		return all
 	}
-	for _, eventType := range []string{adapter.TypeTimelineUpdated, adapter.TypeWeddingDateChanged, adapter.TypeWeddingCancelled, adapter.TypeGuestCountChanged} {
-		ev := &event.Event{Channel: channel, Type: eventType, Payload: json.RawMessage(`{}`)}
+	ev := &event.Event{Channel: channel, Payload: json.RawMessage(`{}`)}
+	for _, ev.Type = range []string{adapter.TypeTimelineUpdated, adapter.TypeWeddingDateChanged, adapter.TypeWeddingCancelled, adapter.TypeGuestCountChanged} {
 		chosen, passed := d.Registry.Explain(ev)
-		for _, m := range slices.Concat(chosen, passed) {
+		for _, m := range append(chosen, passed...) {
 			listed := slices.ContainsFunc(all, func(old registry.Match) bool { return old.Entry == m.Entry && old.Recipient == m.Recipient })
 			if !listed && d.Router.PassOver(m, ev) == "" {
 				all = append(all, m)
 			}
 		}
 	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	d.matches[channel] = all
 	return all
 }
@@ -111,7 +119,9 @@ func (s *Service) personOf(match registry.Match, channelOwner wedding.Owner, own
 
 // Describe implements wedding.Directory.
 func (d *directory) Describe(a wedding.Address) (wedding.Method, bool) {
+	d.mu.Lock()
 	m, ok := d.described[a]
+	d.mu.Unlock()
 	if ok {
 		return m, m.Kind != ""
 	}
@@ -122,11 +132,15 @@ func (d *directory) Describe(a wedding.Address) (wedding.Method, bool) {
 		}
 		if m.Kind != "" && m.Kind != wedding.KindSystem {
 			var settings struct{ To, Channel string }
-			_ = json.Unmarshal(in.Settings, &settings) // a misconfigured integration has no address
+			if a.To == "" {
+				_ = json.Unmarshal(in.Settings, &settings) // a misconfigured integration has no address
+			}
 			m.Contact = strings.TrimSpace(cmp.Or(a.To, settings.To, settings.Channel))
 			m.Unreachable = d.Marks.reason(d.contactOf(in, m.Contact))
 		}
 	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	d.described[a] = m
 	return m, m.Kind != ""
 }

@@ -26,12 +26,11 @@ func (c *Client) Preflight(ctx context.Context, days int, healths func(context.C
 	if err != nil {
 		return nil, err
 	}
-	stalled, found := c.stalled(ctx, healths), make([]*wedding.Readiness, len(entries))
+	dir, stalled, found := c.Directory(), c.stalled(ctx, healths), make([]*wedding.Readiness, len(entries))
 	var taken atomic.Int64
 	g, ctx := errgroup.WithContext(ctx)
 	for range min(preflightReaders, len(entries)) {
 		g.Go(func() error {
-			dir := c.Directory()
 			for i := taken.Add(1) - 1; i < int64(len(entries)); i = taken.Add(1) - 1 {
 				w, _, err := c.s.read(ctx, entries[i].ID)
 				if err != nil {
