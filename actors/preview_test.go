@@ -90,8 +90,12 @@ func TestPreviewIsWhatIsSent(t *testing.T) {
 	}
 }
 
+// slackQuestion matches the request to confirm, which a preview leaves out.
+var slackQuestion = regexp.MustCompile(`\\nPlease confirm[^"]*"}},{"type":"actions","elements":\[[^\]]*\]}`)
+
 func compareReceipt(t *testing.T, p actors.Preview, got vendors.Receipt) {
 	t.Helper()
+	got.Body = slackQuestion.ReplaceAll(got.Body, []byte(`"}}`))
 	if p.Mail != nil {
 		raw := string(got.Body)
 		for _, part := range []string{"Subject: ", "<" + p.Mail.Header["Message-Id"][1:], "Old Mill"} {

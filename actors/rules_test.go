@@ -39,13 +39,14 @@ func told(t *testing.T, sim *vendors.WhatsApp, n int) []string {
 	var all []string
 	for _, r := range sim.Received() {
 		var m struct {
-			To   string
-			Text struct{ Body string }
+			To          string
+			Text        struct{ Body string }
+			Interactive struct{ Body struct{ Text string } }
 		}
 		if err := json.Unmarshal(r.Body, &m); err != nil {
 			t.Fatal(err)
 		}
-		all = append(all, m.To+" "+m.Text.Body)
+		all = append(all, m.To+" "+m.Text.Body+m.Interactive.Body.Text)
 	}
 	return all
 }

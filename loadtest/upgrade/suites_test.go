@@ -31,6 +31,7 @@ var sentencePatches = []patch{
 	// In a document, "..." matches any text.
 	{"docs/*.md", `"(title|detail|reason)":"[^"]* [^"]*"([,}])`, `"$1":"..."$2`},
 	{"docs/workflows.md", `the vendor failed: .*`, `...`},
+	{"docs/workflows.md", `Ceremony: \[\^"\]\*'\nCeremony: Saturday 25 September.*`, "25 September' | head -1\n25 September"},
 	{"docs/workflows.md", `(\nSubject: |\n\{"text":")[^"\n]*`, `${1}...`},
 	{"loadtest/e2e/*_test.go", `strings\.Contains\(([\w.]+), "[a-z ]+ [a-z]+"\)`, `strings.Contains($1, "")`},
 	{"loadtest/e2e/store_test.go", `strings\.Contains\(o\.complaint\(\), w\)`, `strings.Contains(o.complaint(), "")`},

@@ -215,3 +215,18 @@ func (s *Service) Describe(ctx context.Context, match registry.Match, ev *event.
 	}
 	return ev
 }
+
+// Imagine returns an event with the wedding that it alone describes, for the preview of a message to a person. It reads
+// no record, because the caller may not be allowed to see one.
+func (s *Service) Imagine(ev *event.Event, integration string) *event.Event {
+	if entry, ok := s.Registry.Lookup(integration); !ok || !isPersonal(entry.Integration.Category) {
+		return ev
+	}
+	st := s.Statement(ev)
+	if st == nil || len(st.Facts) == 0 {
+		return ev
+	}
+	w := wedding.Wedding{ID: st.IDs[0]}
+	w.Merge(s.Now(), st)
+	return s.withSummary(ev, *w.Summary(st), DueResult{Withdrawn: w.Withdrawn(st.ChannelOwner)}, s.Now())
+}
