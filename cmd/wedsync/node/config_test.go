@@ -148,7 +148,7 @@ func TestConfigurationErrorsNameKeyValueAndWhatIsAllowed(t *testing.T) {
 		},
 		"unknown section": {
 			file: "kubernetes:\n  replicas: 3\n",
-			want: "FILE:1: unknown key kubernetes; valid keys are alerts, api, clickhouse, cluster, data, delivery, http, log, logging, node, owners, portal, secrets, shutdown, tracing, ws",
+			want: "FILE:1: unknown key kubernetes; valid keys are alerts, api, clickhouse, cluster, data, delivery, http, log, logging, node, owners, portal, preflight, reminders, secrets, shutdown, tracing, weddings, ws",
 		},
 		"unknown key without a value": {
 			file: "dada:\n",
