@@ -25,17 +25,18 @@ type Config struct {
 
 // Admin serves /admin. It is safe for concurrent use.
 type Admin struct {
-	cfg        Config
-	assets     assets
-	site       site
-	fleets     cache[*fleet]
-	incidents  cache[[]alerts.Incident]
-	deadCounts cache[int]
-	finished   cache[finishedPage]
-	paces      cache[pace]
-	tables     cache[*objectives]
-	live       *live
-	same       *http.CrossOriginProtection
+	cfg          Config
+	assets       assets
+	site         site
+	fleets       cache[*fleet]
+	incidents    cache[[]alerts.Incident]
+	deadCounts   cache[int]
+	finished     cache[finishedPage]
+	participants cache[map[string]*api.Supplier]
+	paces        cache[pace]
+	tables       cache[*objectives]
+	live         *live
+	same         *http.CrossOriginProtection
 }
 
 // New returns the admin page. It fails if a required field of cfg is missing.
@@ -55,6 +56,8 @@ func New(cfg Config) (*Admin, error) {
 func (a *Admin) Mount(mux *http.ServeMux) {
 	a.site = site{admin: a, mux: mux}
 	a.routeSessions()
+	a.routeWeddings(&a.site)
+	a.routeSuppliers(&a.site)
 	a.routeOverview(&a.site)
 	a.routeDeliveries(&a.site)
 	a.routeDead(&a.site)
@@ -79,5 +82,5 @@ func (a *Admin) Mount(mux *http.ServeMux) {
 // stopped or ctx is done.
 func (a *Admin) Shutdown(ctx context.Context) error { return a.live.shutdown(ctx) }
 
-// home is the page that /admin redirects to.
+// home is the page that /admin redirects to. It sends a planner on to Weddings.
 const home = "/admin/integrations/channels"

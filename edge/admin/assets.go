@@ -24,7 +24,7 @@ var static embed.FS
 
 // bundles lists the files that are concatenated into each served asset.
 var bundles = map[string][]string{
-	"app.css":   {"app.css"},
+	"app.css":   {"app.css", "planner.css"},
 	"app.js":    {"vendor/htmx-2.0.11.min.js", "vendor/idiomorph-ext-0.8.0.min.js", "app.js"},
 	"chart.css": {"vendor/uPlot-1.6.32.min.css"},
 	"chart.js":  {"vendor/uPlot-1.6.32.iife.min.js", "chart.js"},

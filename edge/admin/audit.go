@@ -25,13 +25,14 @@ type auditView struct {
 	filter   api.AuditFilter
 	names    map[string]string // integration names by ID
 	mappings map[string]string // mapping titles by ID
+	couple   coupleFunc
 	rows     []analytics.AuditRow
 	next     string
 	wrong    string // error shown instead of the rows
 }
 
 func (a *Admin) audit(v *visit) (screen, error) {
-	x := auditView{names: v.titles(), mappings: v.mappingTitles(), filter: api.AuditFilter{
+	x := auditView{names: v.titles(), mappings: v.mappingTitles(), couple: v.couple, filter: api.AuditFilter{
 		Actor: v.trimmed("actor"), Action: v.trimmed("action"), Target: v.trimmed("target"), Outcome: v.trimmed("outcome"),
 		Paging: api.Paging{Since: v.trimmed("since"), Until: v.trimmed("until"), After: v.query("after"), Limit: auditShown},
 	}}
@@ -104,6 +105,8 @@ func (x *auditView) targetName(r *analytics.AuditRow) string {
 		return nameOrID(x.names, r.Target)
 	case strings.HasPrefix(r.Action, "mapping."):
 		return nameOrID(x.mappings, r.Target)
+	case strings.HasPrefix(r.Action, "wedding."):
+		return x.couple(r.Target, "").name
 	}
 	return r.Target
 }
@@ -116,6 +119,8 @@ func (x *auditView) targetURL(r *analytics.AuditRow) string {
 		return integrationURL(r.Target)
 	case kind == "mapping" && x.mappings[r.Target] != "":
 		return mappingURL(r.Target, "")
+	case kind == "wedding":
+		return x.couple(r.Target, "").url
 	}
 	return ""
 }

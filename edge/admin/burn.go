@@ -50,7 +50,7 @@ func (o *objectives) keyName(by analytics.Dimension, key string) string {
 	case by == analytics.ByIntegration:
 		return nameOrID(o.names, key)
 	case by == analytics.ByWedding:
-		return o.couple(key, "")
+		return o.couple(key, "").name
 	}
 	return key
 }

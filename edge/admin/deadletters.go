@@ -103,7 +103,7 @@ type letterView struct {
 	api.DeadLetter
 	vendor  string
 	name    string // the integration's name
-	couple  string // empty if the event has no wedding
+	couple  coupleRef
 	preview previewView
 	effect  replayEffect
 }

@@ -23,7 +23,7 @@ type deliveryView struct {
 	first  analytics.AttemptRow // source of the fields that all attempts share
 	sent   previewView
 	name   string // the integration's name
-	couple string // empty if the event has no wedding
+	couple coupleRef
 }
 
 func (a *Admin) delivery(v *visit) (screen, error) {

@@ -136,7 +136,7 @@ func TestOpenSupplierPortalAndSignOut(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	b := n.signedIn(t, adminKey)
-	b.get("/admin/keys?owner=supplierId%3D42").shows(t, "View portal", `value="supplierId=42"`)
+	b.get("/admin/supplier?owner=42").shows(t, "View as supplier", `value="supplierId=42"`, "also ends their calendar")
 	for _, owner := range []string{"", "Alice's CRM"} {
 		if got := b.post("/admin/portal/open", url.Values{"owner": {owner}}, htmx()...); got.status != http.StatusUnprocessableEntity || !strings.Contains(got.body, `data-field="owner"`) {
 			t.Errorf("of %q: %d %s", owner, got.status, got.body)
@@ -144,8 +144,8 @@ func TestOpenSupplierPortalAndSignOut(t *testing.T) {
 	}
 	b.post("/admin/portal/open", url.Values{"owner": {"supplierId=42"}}, htmx()...).shows(t, "Open the portal of supplier 42", n.url+"/portal/enter?link=")
 	b.post("/admin/portal/end", url.Values{"owner": {"supplierId=42"}}, htmx()...).shows(t, "Signed out supplier 42: revoked 1 session or link")
-	viewer := n.signedIn(t, n.key(t, access.Key{Name: "viewer", Scopes: []access.Scope{access.KeysRead}}))
-	viewer.get("/admin/keys").hides(t, "View portal")
+	viewer := n.signedIn(t, n.key(t, access.Key{Name: "viewer", Scopes: []access.Scope{access.IntegrationsRead}}))
+	viewer.get("/admin/supplier?owner=42").hides(t, "View as supplier")
 	if got := viewer.post("/admin/portal/open", url.Values{"owner": {"supplierId=42"}}, htmx()...); got.status != http.StatusForbidden {
 		t.Errorf("without the scope: %d", got.status)
 	}

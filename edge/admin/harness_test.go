@@ -137,7 +137,8 @@ func start(t *testing.T, change ...func(*api.Config)) *node {
 		Portal: api.PortalConfig{Guests: sessions, Calendars: calendars{}},
 		Keys:   n.keys, Answers: buckets["answers"], Publisher: n.ingest, History: n.journal, Members: cluster.NewSolo("n1"), Drain: func(context.Context) error { return nil },
 		Dead: n.journal, Integrations: n.registry, Controls: n.registry, Mappings: n.registry, Engine: engine, Actors: engine.Actors, Auditor: n, Node: "n1",
-		Clients: func() api.Clients { return clients },
+		Weddings: engine.Weddings(),
+		Clients:  func() api.Clients { return clients },
 	}
 	for _, c := range change {
 		c(&cfg)

@@ -251,8 +251,8 @@ func sse(name string, data []byte) []byte {
 
 // showLive streams a page's live parts until the browser disconnects, the session expires or the node stops.
 func (a *Admin) showLive(w http.ResponseWriter, v *visit, p *page) {
-	if !v.may(p.scope) {
-		a.fail(w, v, problem.New(problem.ScopeMissing, "this page requires the scope %s", p.scope))
+	if err := p.refusal(v); err != nil {
+		a.fail(w, v, err)
 		return
 	}
 	as := func(ctx context.Context) *visit {

@@ -45,6 +45,8 @@ func (a *Admin) routeMappings(s *site) {
 type mappingList struct {
 	search   string
 	all      int
+	folded   int  // suppliers' own mappings that are left out
+	unfolded bool // the admin has asked to see them
 	mappings []api.Mapping
 	names    map[string]string // integration names by ID
 	page     int               // starts at 1
@@ -57,13 +59,15 @@ func (a *Admin) mappings(v *visit) (screen, error) {
 		return screen{}, err
 	}
 	x := mappingList{search: v.trimmed("q"), all: len(all), names: v.titles()}
+	if x.unfolded = v.query("suppliers") != ""; !x.unfolded && x.search == "" {
+		all = slices.DeleteFunc(all, v.isSuppliers())
+		x.folded = x.all - len(all)
+	}
 	words := wordsOf(x.search)
 	found := slices.DeleteFunc(all, func(m api.Mapping) bool {
 		return !hasAll(m.ID+" "+m.Title+" "+m.Pattern+" "+strings.Join(m.Types, " ")+" "+targetsText(m.Targets, x.names)+" "+targetsText(m.Targets, nil)+" "+categoriesOf(m.Targets), words)
 	})
-	x.pages = max(1, (len(found)+shownAtOnce-1)/shownAtOnce)
-	x.page, _ = strconv.Atoi(v.query("page"))
-	x.page = min(max(x.page, 1), x.pages)
+	x.page, x.pages = v.pageOf(len(found), shownAtOnce)
 	from := (x.page - 1) * shownAtOnce
 	x.mappings = found[from:min(from+shownAtOnce, len(found))]
 	return screen{title: "Mappings", body: mappingsBody(v, &x), live: []part{{"mappings", mappingsTable(&x)}}}, nil
@@ -71,7 +75,11 @@ func (a *Admin) mappings(v *visit) (screen, error) {
 
 // url returns the URL of a page of the list.
 func (x *mappingList) url(page int) string {
-	return address(mappingsPath, map[string]string{"q": x.search, "page": strconv.Itoa(page)})
+	parameters := map[string]string{"q": x.search, "page": strconv.Itoa(page)}
+	if x.unfolded {
+		parameters["suppliers"] = "1"
+	}
+	return address(mappingsPath, parameters)
 }
 
 // targetName returns the display name of a target's integration or category.

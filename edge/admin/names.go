@@ -99,11 +99,17 @@ func idIn(names map[string]string, things, text string) (string, error) {
 	return "", problem.New(problem.FieldInvalid, "%d %s match %.80q; enter more of the name", len(part), things, text)
 }
 
+// coupleRef names a wedding on another page.
+type coupleRef struct {
+	name string // empty if there is no wedding
+	url  string // empty if the visitor cannot open the wedding's page
+}
+
 // couple returns the name of a wedding's couple, or the wedding's ID if the visitor can see no name. integration is that
 // of a delivery about the wedding, or "".
-func (v *visit) couple(weddingID, integration string) string {
-	return cmp.Or(v.CoupleName(weddingID, integration), weddingID)
+func (v *visit) couple(weddingID, integration string) coupleRef {
+	return coupleRef{cmp.Or(v.CoupleName(weddingID, integration), weddingID), v.weddingLink(weddingID)}
 }
 
 // coupleFunc is [visit.couple], for the parts of a page that have no visit.
-type coupleFunc func(weddingID, integration string) string
+type coupleFunc func(weddingID, integration string) coupleRef

@@ -44,6 +44,9 @@ func routeCases(dead, revision uint64, address, key string) map[string]routeCase
 	letter := func(path string) routeCase {
 		return routeCase{path: "/admin/dead-letters/%s" + path, alpha: fmt.Sprint(dead), nothing: "999", form: url.Values{}}
 	}
+	planner := func(path string, form ...string) routeCase { // refused even for beta's own wedding
+		return routeCase{path: "/admin/wedding/c-beta" + path, form: formOf(form...), refused: true}
+	}
 	later := func(at int, s routeCase) routeCase { s.last = at; return s }
 	const board, own = "supplier:dashboard:alpha", "supplier:dashboard:{own}"
 	const slack = "https://hooks.slack.com/services/T1/B2/c3"
@@ -103,6 +106,18 @@ func routeCases(dead, revision uint64, address, key string) map[string]routeCase
 
 		"POST /admin/portal/open": {path: "/admin/portal/open", form: formOf("owner", "supplierId=alpha"), refused: true},
 		"POST /admin/portal/end":  {path: "/admin/portal/end", form: formOf("owner", "supplierId=alpha"), refused: true},
+
+		"GET /admin/suppliers": {path: "/admin/suppliers"},
+		"GET /admin/supplier":  {path: "/admin/supplier?owner=%s", alpha: "alpha", nothing: "gamma"},
+
+		"GET /admin/weddings":                           {path: "/admin/weddings", refused: true},
+		"GET /admin/wedding/{id}":                       planner(""),
+		"POST /admin/wedding/{id}/dismiss":              planner("/dismiss", "fact", "start"),
+		"GET /admin/wedding/{id}/people/{row}/confirm":  planner("/people/beta/confirm"),
+		"POST /admin/wedding/{id}/people/{row}/confirm": planner("/people/beta/confirm", "version", "1"),
+		"POST /admin/wedding/{id}/people/{row}/ask":     planner("/people/beta/ask"),
+		"GET /admin/wedding/{id}/people/{row}/address":  planner("/people/beta/address"),
+		"POST /admin/wedding/{id}/people/{row}/address": planner("/people/beta/address", "method", "email", "address", "b@example.com"),
 
 		"GET /admin/actors":                       {path: "/admin/actors", refused: true},
 		"GET /admin/cluster":                      {path: "/admin/cluster", refused: true},

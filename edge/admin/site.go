@@ -35,6 +35,20 @@ type page struct {
 	under string       // path of the navigation entry to highlight
 	scope access.Scope // scope required to see the page
 	show  func(*visit) (screen, error)
+
+	orScope   access.Scope // a scope that is enough instead; optional
+	allOwners bool         // the key must not be bound to an owner or restricted to some channels
+}
+
+// refusal returns the reason why the key may not see the page, or nil.
+func (p *page) refusal(v *visit) error {
+	switch {
+	case !v.may(p.scope) && (p.orScope == "" || !v.may(p.orScope)):
+		return problem.New(problem.ScopeMissing, "this page requires the scope %s; your API key has %s", p.scope, v.Caller().Scopes())
+	case p.allOwners:
+		return v.requireAllOwners()
+	}
+	return nil
 }
 
 // screen is the content of a page for one request.
@@ -64,6 +78,16 @@ type visit struct {
 // may reports whether the signed-in key has a scope.
 func (v *visit) may(s access.Scope) bool { return v.Caller().Has(s) }
 
+// allOwners reports whether the key is neither bound to an owner nor restricted to some channels.
+func (v *visit) allOwners() bool { return !v.Caller().Bound() && !v.Caller().SomeChannels() }
+
+func (v *visit) requireAllOwners() error {
+	if !v.allOwners() {
+		return problem.New(problem.OwnerBound, "this page is for planners, but your API key is limited to one owner or to some channels")
+	}
+	return nil
+}
+
 func (v *visit) now() time.Time { return v.admin.cfg.Now() }
 
 // query returns a query parameter.
@@ -76,7 +100,7 @@ func isHTMX(r *http.Request) bool { return r.Header.Get("HX-Request") == "true" 
 
 // menu returns the navigation entries that the signed-in key may see.
 func (v *visit) menu() []*page {
-	return slices.DeleteFunc(slices.Clone(v.admin.site.pages), func(p *page) bool { return p.name == "" || !v.may(p.scope) })
+	return slices.DeleteFunc(slices.Clone(v.admin.site.pages), func(p *page) bool { return p.name == "" || p.refusal(v) != nil })
 }
 
 // maxForm is the maximum size of a request body, in bytes.
@@ -151,10 +175,14 @@ func formProblem(err error) error {
 
 // open checks the page's scope and builds its screen.
 func (p *page) open(v *visit) (screen, error) {
-	if !v.may(p.scope) {
-		return screen{}, problem.New(problem.ScopeMissing, "this page requires the scope %s; your API key has %s", p.scope, v.Caller().Scopes())
+	switch err := p.refusal(v); {
+	case err == nil:
+		return p.show(v)
+	case p.path == home && v.seesWeddings():
+		return screen{body: goTo(weddingsPath)}, nil
+	default:
+		return screen{}, err
 	}
-	return p.show(v)
 }
 
 func (a *Admin) showPage(w http.ResponseWriter, v *visit, p *page) {

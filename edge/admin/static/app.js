@@ -45,7 +45,7 @@
     const el = state();
     const old = source && !document.hidden ? Math.floor((Date.now() - beat) / 1000) : 0;
     let text = trouble;
-    if (old > patience) text = `This page is ${old} seconds old. ${trouble || 'The node is not responding. Reconnecting…'}`;
+    if (old > patience) text = `This page is ${old} seconds old. ${trouble || 'The server is not responding. Reconnecting…'}`;
     if (el && el.textContent !== text) el.textContent = text;
   }
   const tell = (text) => { trouble = text; say(); };
@@ -168,6 +168,7 @@
     const good = e.target.id === 'notices' && e.target.querySelector('.notice.good');
     if (good) setTimeout(() => good.remove(), 8000);
   });
+  document.addEventListener('htmx:afterSwap', (e) => { if (e.target.id === 'prompt') e.target.querySelector('dialog')?.showModal(); });
   document.addEventListener('click', (e) => {
     const open = e.target.closest('[data-dialog]');
     if (open) document.getElementById(open.dataset.dialog)?.showModal();
@@ -245,7 +246,7 @@
   });
 
   document.addEventListener('htmx:afterSettle', (e) => { ago(e.target); listen(); });
-  document.addEventListener('htmx:sendError', () => tell('The node is not responding.'));
+  document.addEventListener('htmx:sendError', () => tell('The server is not responding.'));
   document.addEventListener('visibilitychange', listen);
   window.addEventListener('pagehide', () => source?.close());
   window.addEventListener('pageshow', (e) => { if (e.persisted) location.reload(); });

@@ -1,0 +1,173 @@
+package admin
+
+import (
+	"cmp"
+	"hash/fnv"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/a-h/templ"
+
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// routeAnswers adds the planner's actions. Their forms are dialogs outside the live parts, so an update cannot disturb
+// what is being typed.
+func (a *Admin) routeAnswers(s *site) {
+	const row = weddingPath + "{id}/people/{row}"
+	s.part(row+"/confirm", func(v *visit) (templ.Component, error) { return v.phoneForm(api.PhoneAnswer{}, false) })
+	s.act(row+"/confirm", a.confirmByPhone)
+	s.act(row+"/ask", a.askAgain)
+	s.part(row+"/address", a.addressForm)
+	s.act(row+"/address", a.correctAddress)
+	s.act(weddingPath+"{id}/dismiss", func(v *visit) (templ.Component, error) {
+		if err := v.DismissConflict(v.Context(), v.PathValue("id"), v.PostFormValue("fact")); err != nil {
+			return nil, plainProblem(err)
+		}
+		return done("Conflict dismissed. The current value stays."), nil
+	})
+}
+
+// person is the subject of a row's buttons.
+type person struct {
+	wedding, row, kind string
+	name, phone        string
+	state              wedding.State
+}
+
+func (p *person) url(action string) string {
+	return weddingURL(p.wedding) + "/people/" + url.PathEscape(p.row) + "/" + action
+}
+
+// element returns an element ID that stays the same across updates, which keeps the focus in place.
+func (p *person) element(name string) string {
+	return elementID(name, p.wedding, p.kind, cmp.Or(p.row, p.name))
+}
+
+// elementID derives an element ID from texts that may contain any character.
+func elementID(prefix string, parts ...string) string {
+	h := fnv.New64a()
+	_, _ = h.Write([]byte(strings.Join(parts, "\n"))) // a hash never fails
+	return prefix + "-" + strconv.FormatUint(h.Sum64(), 36)
+}
+
+// answers reports whether the row is that of a person, not of a system or a fact.
+func (p *person) answers() bool {
+	return p.kind == wedding.KindParticipant || p.kind == wedding.KindPerson
+}
+
+// askable reports whether sending the facts again can help.
+func (p *person) askable() bool {
+	return p.kind == wedding.KindParticipant && !slices.Contains([]wedding.State{wedding.Unreachable, wedding.Declined, wedding.StateConfirmed}, p.state)
+}
+
+// findPerson returns the wedding and the row in the path.
+func (v *visit) findPerson() (*weddingView, *wedding.Row, error) {
+	if err := v.requireAllOwners(); err != nil {
+		return nil, nil, err
+	}
+	x, err := v.findWedding()
+	if err != nil {
+		return nil, nil, err
+	}
+	at := slices.IndexFunc(x.rows, func(r wedding.Row) bool { return r.ID == v.PathValue("row") && r.Kind != wedding.KindSystem })
+	if at < 0 {
+		return nil, nil, plainProblem(problem.New(problem.ParticipantUnknown, "there is no such row"))
+	}
+	return x, &x.rows[at], nil
+}
+
+// phoneForm returns the dialog for an answer by phone. It shows the facts that the answer will be about.
+func (v *visit) phoneForm(draft api.PhoneAnswer, changed bool) (templ.Component, error) {
+	x, row, err := v.findPerson()
+	if err != nil {
+		return nil, err
+	}
+	return phoneDialog(v, x, x.person(row), draft, changed), nil
+}
+
+func (a *Admin) confirmByPhone(v *visit) (templ.Component, error) {
+	version, err := strconv.ParseUint(v.PostFormValue("version"), 10, 64)
+	if err != nil {
+		return nil, formProblem(err)
+	}
+	comment := strings.TrimSpace(strings.ReplaceAll(v.PostFormValue("comment"), "\r\n", "\n"))
+	if utf8.RuneCountInString(comment) > wedding.MaxCommentChars {
+		return nil, wrongField(problem.FieldInvalid, "comment", "shorten the note to "+count(wedding.MaxCommentChars)+" characters")
+	}
+	answer := api.PhoneAnswer{Comment: comment, Declined: v.PostFormValue("answer") == "declined", Version: &version}
+	row, err := v.ConfirmByPhone(v.Context(), v.PathValue("id"), v.PathValue("row"), answer)
+	switch name := personName(row.Name, row.ID, row.Kind); {
+	case err != nil && problem.Of(err).Code == problem.PreconditionFailed:
+		return v.phoneForm(answer, true)
+	case err != nil:
+		return nil, plainProblem(err)
+	case answer.Declined:
+		return asNotice{done("Noted: " + name + " cannot make it.")}, nil
+	default:
+		return asNotice{done("Noted: " + name + " has confirmed.")}, nil
+	}
+}
+
+func (a *Admin) askAgain(v *visit) (templ.Component, error) {
+	row, err := v.AskAgain(v.Context(), v.PathValue("id"), v.PathValue("row"))
+	if err != nil {
+		return nil, plainProblem(err)
+	}
+	return done("Asking " + personName(row.Name, row.ID, row.Kind) + " again."), nil
+}
+
+// addressChoice is an address to replace, or a kind of address to add.
+type addressChoice struct{ value, label string }
+
+func (a *Admin) addressForm(v *visit) (templ.Component, error) {
+	x, row, err := v.findPerson()
+	if err != nil {
+		return nil, err
+	}
+	var failing, others []addressChoice
+	for _, m := range row.Methods {
+		choice := addressChoice{m.Kind + " " + m.Contact, "Replace " + m.Contact + " (" + methodWords(m.Kind) + ")"}
+		switch {
+		case m.Kind == wedding.KindSystem || m.Contact == "":
+		case m.Unreachable != "":
+			failing = append(failing, choice)
+		default:
+			others = append(others, choice)
+		}
+	}
+	for _, kind := range v.AddressKinds() {
+		if !slices.ContainsFunc(row.Methods, func(m wedding.Method) bool { return m.Kind == kind }) {
+			others = append(others, addressChoice{kind, "Add: " + methodWords(kind)})
+		}
+	}
+	return addressDialog(x.person(row), append(failing, others...)), nil
+}
+
+func (a *Admin) correctAddress(v *visit) (templ.Component, error) {
+	wanted := api.NewAddress{Address: strings.TrimSpace(v.PostFormValue("address"))}
+	wanted.Kind, wanted.Previous, _ = strings.Cut(v.PostFormValue("method"), " ")
+	row, err := v.CorrectAddress(v.Context(), v.PathValue("id"), v.PathValue("row"), wanted)
+	if err == nil {
+		return asNotice{done("Address saved. Asking " + personName(row.Name, row.ID, row.Kind) + " again.")}, nil
+	}
+	p := problem.Of(plainProblem(err))
+	switch {
+	case p.Code == problem.ParticipantUnreachable:
+		return nil, wrongField(p.Code, "address", "this address is known not to work; enter another one")
+	case p.Code != problem.FieldInvalid:
+		return nil, p
+	case len(p.Errors) == 0 && !strings.HasPrefix(p.Detail, "address:"):
+		return nil, wrongField(p.Code, "address", "this address cannot be changed here; ask your administrator")
+	case wanted.Kind == "email":
+		return nil, wrongField(p.Code, "address", "enter one email address, such as name@example.com")
+	case wanted.Kind == "slack":
+		return nil, wrongField(p.Code, "address", "enter one Slack channel")
+	}
+	return nil, wrongField(p.Code, "address", "enter one phone number with its country code, such as +49 171 2345678")
+}

@@ -1,0 +1,211 @@
+package admin
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+const (
+	suppliersPath  = "/admin/suppliers"
+	supplierPath   = "/admin/supplier"
+	suppliersEvery = 5 * time.Second // how often the weddings are searched for suppliers
+)
+
+func supplierURL(owner wedding.Owner) string {
+	return address(supplierPath, map[string]string{"owner": owner.String()})
+}
+
+func (a *Admin) routeSuppliers(s *site) {
+	s.page(page{path: suppliersPath, name: "Suppliers", icon: "people", scope: access.IntegrationsRead, orScope: access.PortalsWrite, show: a.suppliers})
+	s.page(page{path: supplierPath, under: suppliersPath, scope: access.IntegrationsRead, orScope: access.PortalsWrite, show: a.supplier})
+}
+
+// supplier is an owner who works on a wedding or has an integration.
+type supplier struct {
+	api.Supplier
+	own      []*member        // the supplier's integrations
+	contacts []wedding.Method // set by findContacts
+	unused   []wedding.Method // addresses to which no mapping sends a wedding's changes
+	systems  []*member
+}
+
+// title returns the name in the supplier's weddings, or else their ID.
+func (s *supplier) title() string { return cmp.Or(s.Name, sentence(api.OwnerWords(s.Owner))) }
+
+// about returns the role and the ID. An unnamed supplier gets the names of their integrations instead.
+func (s *supplier) about() string {
+	if s.Name != "" {
+		return joinWords(" · ", sentence(s.Role), api.OwnerWords(s.Owner))
+	}
+	names := []string{sentence(s.Role)}
+	for _, m := range s.own {
+		names = append(names, m.Name)
+	}
+	return joinWords(" · ", names...)
+}
+
+// searchText returns what a search can match.
+func (s *supplier) searchText() string {
+	all := []string{s.title(), s.about(), s.Owner.String(), s.Phone}
+	for _, m := range s.own {
+		all = append(all, m.title(), api.SettingTexts(m.Settings)["to"])
+	}
+	return wedding.Fold(strings.Join(all, " "))
+}
+
+// findSuppliers returns the suppliers that the visitor may see, by [wedding.Owner.String].
+func (v *visit) findSuppliers() (map[string]*supplier, error) {
+	all := map[string]*supplier{}
+	if v.seesWeddings() {
+		working, err := v.admin.participants.get(v, suppliersEvery, func(v *visit) (map[string]*api.Supplier, error) { return v.Suppliers(v.Context()) })
+		if err != nil {
+			return nil, err
+		}
+		for key, s := range working {
+			if s.Owner != nil {
+				all[key] = &supplier{Supplier: *s}
+			}
+		}
+	}
+	members := v.members()
+	for i := range members {
+		owner := supplierOf(members[i].Owner)
+		key := owner.String()
+		if all[key] == nil {
+			all[key] = &supplier{Supplier: api.Supplier{Owner: owner}}
+		}
+		all[key].own = append(all[key].own, &members[i])
+	}
+	delete(all, "")
+	return all, nil
+}
+
+// supplierOf returns the supplier that an owner is or belongs to. It is nil for a couple.
+func supplierOf(owner wedding.Owner) wedding.Owner {
+	if id := owner[wedding.SupplierVar]; id != "" {
+		return wedding.Owner{wedding.SupplierVar: id}
+	}
+	if owner.Couple() != "" {
+		return nil
+	}
+	return owner
+}
+
+// findContacts sorts the supplier's integrations, and the shared ones that reach them, into addresses and systems.
+func (s *supplier) findContacts(v *visit) (err error) {
+	if v.seesWeddings() {
+		if s.contacts, err = v.SupplierMethods(v.Context(), &s.Supplier); err != nil {
+			return err
+		}
+	}
+	kinds := map[event.Category]string{event.EmailService: "email", event.WhatsAppBusiness: "whatsapp", event.SMSNotifications: "sms", event.SlackNotifications: "slack"}
+	for _, m := range s.own {
+		settings := api.SettingTexts(m.Settings)
+		method := wedding.Method{Kind: kinds[m.Category], Contact: cmp.Or(settings["to"], settings["channel"])}
+		switch {
+		case method.Kind == "":
+			s.systems = append(s.systems, m)
+		case !v.seesWeddings():
+			s.contacts = append(s.contacts, method)
+		case !slices.ContainsFunc(s.contacts, func(c wedding.Method) bool { return c.Integration == m.ID }):
+			s.unused = append(s.unused, method)
+		}
+	}
+	s.contacts = slices.DeleteFunc(s.contacts, func(m wedding.Method) bool { return m.Kind == wedding.KindSystem })
+	return nil
+}
+
+// owns reports whether a target is one of the supplier's integrations.
+func (s *supplier) owns(t event.Target) bool {
+	return slices.ContainsFunc(s.own, func(m *member) bool { return m.ID == t.Integration })
+}
+
+// rulesIn describes the supplier's notification rules in a mapping that sends to them.
+func (s *supplier) rulesIn(m *api.Mapping) []string {
+	return rulesOf(&m.Targets[slices.IndexFunc(m.Targets, s.owns)])
+}
+
+// supplierList is the view model of the Suppliers page.
+type supplierList struct {
+	search      string
+	found       int
+	suppliers   []*supplier
+	page, pages int
+}
+
+func (x *supplierList) url(page int) string {
+	return address(suppliersPath, map[string]string{"q": x.search, "page": strconv.Itoa(page)})
+}
+
+func (a *Admin) suppliers(v *visit) (screen, error) {
+	all, err := v.findSuppliers()
+	if err != nil {
+		return screen{}, err
+	}
+	x := &supplierList{search: v.trimmed("q")}
+	words, order := wordsOf(wedding.Fold(x.search)), map[*supplier]string{}
+	for key, s := range all {
+		if len(words) == 0 || hasAll(s.searchText(), words) {
+			x.suppliers, order[s] = append(x.suppliers, s), wedding.Fold(s.title())+"\n"+key
+		}
+	}
+	slices.SortFunc(x.suppliers, func(a, b *supplier) int { return strings.Compare(order[a], order[b]) })
+	x.found = len(x.suppliers)
+	x.page, x.pages = v.pageOf(x.found, shownAtOnce)
+	x.suppliers = x.suppliers[(x.page-1)*shownAtOnce : min(x.page*shownAtOnce, x.found)]
+	for _, s := range x.suppliers {
+		if err := s.findContacts(v); err != nil {
+			return screen{}, err
+		}
+	}
+	return screen{title: "Suppliers", body: suppliersBody(v, x), live: []part{{"suppliers", suppliersTable(v, x)}}}, nil
+}
+
+// supplier shows one owner. The owner need not be known, because anyone can have a portal.
+func (a *Admin) supplier(v *visit) (screen, error) {
+	owner, err := readOwner(v.query("owner"))
+	if err != nil || len(owner) == 0 {
+		return screen{}, problem.New(problem.NotFound, "%.80q is not a supplier's ID, such as 42 or venueId=7", v.query("owner"))
+	}
+	all, err := v.findSuppliers()
+	if err != nil {
+		return screen{}, err
+	}
+	s := all[wedding.Owner(owner).String()]
+	if s == nil && !v.allOwners() {
+		return screen{}, problem.New(problem.NotFound, "there is no such supplier")
+	}
+	s = cmp.Or(s, &supplier{Supplier: api.Supplier{Owner: owner}})
+	if err := s.findContacts(v); err != nil {
+		return screen{}, err
+	}
+	var mappings []api.Mapping
+	if v.may(access.MappingsRead) {
+		if mappings, err = v.Mappings(v.Context(), "", everything); err != nil {
+			return screen{}, err
+		}
+	}
+	mappings = slices.DeleteFunc(mappings, func(m api.Mapping) bool { return !slices.ContainsFunc(m.Targets, s.owns) })
+	return screen{title: s.title(), body: supplierBody(v, s, mappings), live: []part{{"supplier", supplierPart(v, s, mappings)}}}, nil
+}
+
+// isSuppliers returns a function that reports whether a mapping looks like one from the portal: it has a generated ID,
+// no name, and one target, which is a supplier's integration. Such a mapping is listed on that supplier's page.
+func (v *visit) isSuppliers() func(api.Mapping) bool {
+	owned, members := map[string]bool{}, v.members()
+	for i := range members {
+		owned[members[i].ID] = supplierOf(members[i].Owner).String() != ""
+	}
+	return func(m api.Mapping) bool {
+		return v.allOwners() && m.Name == "" && strings.HasPrefix(m.ID, "map_") && len(m.Targets) == 1 && owned[m.Targets[0].Integration]
+	}
+}

@@ -1,0 +1,321 @@
+package admin
+
+import (
+	"cmp"
+	"encoding/json"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/api"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+const weddingPath = "/admin/wedding/"
+
+func weddingURL(id string) string { return weddingPath + url.PathEscape(id) }
+
+// weddingLink returns the URL of a wedding's page, or "" if the visitor cannot open it.
+func (v *visit) weddingLink(id string) string {
+	if !v.seesWeddings() || !v.KnowsWedding(id) {
+		return ""
+	}
+	return weddingURL(id)
+}
+
+// weddingOfChannel returns the ID in a couple's channel, or "".
+func weddingOfChannel(channel string) string {
+	if id, ok := strings.CutPrefix(channel, "couple:updates:"); ok {
+		return id
+	}
+	return event.CoupleOf(channel)
+}
+
+// weddingView is the view model of a wedding's page.
+type weddingView struct {
+	*wedding.View
+	rows      []wedding.Row
+	history   []api.ChangedFact
+	ready     *wedding.Readiness
+	zone      *time.Location    // nil if times keep their own offset
+	systems   map[string]string // integration names by ID
+	technical bool              // IDs may be shown
+}
+
+func (a *Admin) wedding(v *visit) (screen, error) {
+	x, err := v.findWedding()
+	if err != nil {
+		return screen{}, err
+	}
+	if x.history, err = v.WeddingHistory(v.Context(), x.ID); err != nil {
+		return screen{}, plainProblem(err)
+	}
+	x.history = slices.DeleteFunc(x.history, func(c api.ChangedFact) bool {
+		return c.Fact == wedding.FactStatus && c.Previous == "" && c.Value != wedding.Cancelled
+	})
+	checked, err := v.Readiness(v.Context(), []api.Wedding{{ID: x.ID}})
+	if err != nil || len(checked) == 0 {
+		return screen{}, plainProblem(cmp.Or[error](err, problem.New(problem.WeddingUnknown, "it was just erased")))
+	}
+	x.ready, x.systems = checked[0], v.titles()
+	for i := range x.rows {
+		for _, m := range x.rows[i].Methods {
+			x.systems[m.Integration] = m.Name
+		}
+	}
+	return screen{title: v.coupleTitle(x.Couple, x.ID), body: weddingBody(v, x), live: []part{{"wedding", weddingPart(v, x)}}}, nil
+}
+
+// findWedding reads the facts and the rows of the wedding in the path.
+func (v *visit) findWedding() (*weddingView, error) {
+	w, err := v.Wedding(v.Context(), v.PathValue("id"))
+	if err != nil {
+		return nil, plainProblem(err)
+	}
+	recipients, err := v.Recipients(v.Context(), w.ID)
+	if err != nil {
+		return nil, plainProblem(err)
+	}
+	x := &weddingView{View: w, rows: recipients.Items, technical: !v.plannerOnly()}
+	if w.TimeZone != "" {
+		x.zone, _ = time.LoadLocation(w.TimeZone) // nil for an unknown zone
+	}
+	return x, nil
+}
+
+// over reports whether the wedding has taken place, so that nobody can be asked any more.
+func (x *weddingView) over() bool {
+	return x.ready != nil && x.ready.Problems == nil && x.Status != wedding.Cancelled
+}
+
+// person returns the subject of a row's buttons.
+func (x *weddingView) person(r *wedding.Row) person {
+	return person{x.ID, r.ID, r.Kind, personName(r.Name, r.ID, r.Kind), r.Phone, r.State}
+}
+
+// about returns a row's role. For a system, it also names the participant who uses it.
+func (x *weddingView) about(r *wedding.Row) string {
+	if r.Kind != wedding.KindSystem {
+		return sentence(r.Role)
+	}
+	if name := x.participantName(r.Participant); name != "" {
+		return "System of " + name
+	}
+	return "System"
+}
+
+func (x *weddingView) participantName(id string) string {
+	for i := range x.rows {
+		if r := &x.rows[i]; r.Kind == wedding.KindParticipant && r.ID == id {
+			return personName(r.Name, r.ID, r.Kind)
+		}
+	}
+	return ""
+}
+
+// label names a fact. A booking is named after its supplier.
+func (x *weddingView) label(fact string) string {
+	for _, b := range x.Bookings {
+		if name := x.participantName(b.Participant); wedding.BookingPrefix+b.ID == fact && name != "" {
+			return "Booking of " + name
+		}
+	}
+	return factLabel(fact)
+}
+
+// current returns a fact's current value as text.
+func (x *weddingView) current(fact string) string {
+	switch fact {
+	case wedding.FactStart, wedding.FactDate:
+		return x.Start
+	case wedding.FactEnd:
+		return x.End
+	case wedding.FactStatus:
+		return x.Status
+	}
+	var text string
+	if raw := x.Facts[fact].Value; json.Unmarshal(raw, &text) != nil {
+		return string(raw)
+	}
+	return text
+}
+
+// pair is a label with its value.
+type pair struct{ label, value string }
+
+// details returns the facts that have a value.
+func (x *weddingView) details() []pair {
+	all := []pair{{"Date", longDay(x.Start)}, {factLabel(wedding.FactStart), timeOfDay(x.Start)}}
+	for _, fact := range []string{
+		wedding.FactEnd, wedding.FactSetupTime, wedding.FactPlace, wedding.FactRoom, wedding.FactLayout, wedding.FactGuestCount, wedding.FactCapacity, wedding.FactTimeZone,
+	} {
+		all = append(all, pair{factLabel(fact), x.value(fact, x.current(fact), x.Start)})
+	}
+	for _, b := range x.Bookings {
+		all = append(all, pair{x.label(wedding.BookingPrefix + b.ID), sentence(b.Status)})
+	}
+	return slices.DeleteFunc(all, func(p pair) bool { return p.value == "" })
+}
+
+// schedule returns the entries of the schedule. Publishers choose their fields, so it looks for the usual ones.
+func (x *weddingView) schedule() (all []pair) {
+	var entries []any
+	_ = json.Unmarshal(x.Schedule, &entries) // most weddings have none
+	for _, entry := range entries {
+		fields, _ := entry.(map[string]any)
+		first := func(names ...string) (text string) {
+			for _, name := range names {
+				value, _ := fields[name].(string)
+				text = cmp.Or(text, value)
+			}
+			return text
+		}
+		text, _ := entry.(string)
+		if text = cmp.Or(text, first("title", "name", "what", "label", "activity", "description")); text != "" {
+			all = append(all, pair{x.value(wedding.FactStart, first("time", "start", "at", "startTime"), x.Start), text})
+		}
+	}
+	return all
+}
+
+// when returns the wedding's date, time and place in one line.
+func (x *weddingView) when() string {
+	return joinWords(" · ", joinWords(", ", cmp.Or(longDay(x.Start), "No date yet"), timeOfDay(x.Start)), joinWords(", ", x.Place, x.Room))
+}
+
+// heldValue is a value that a person or a system has.
+type heldValue struct {
+	label, value string
+	outdated     bool
+	now          string // the current value, if the held one is outdated
+}
+
+// held returns the main values that a row has, and every value that it lacks. A person who has answered knows the
+// current values, even if no message has arrived.
+func (x *weddingView) held(r *wedding.Row) (all []heldValue) {
+	facts := []string{wedding.FactStart, wedding.FactPlace}
+	for _, fact := range r.Missing {
+		if fact != wedding.FactDate && !slices.Contains(facts, fact) {
+			facts = append(facts, fact)
+		}
+	}
+	if x.Status == wedding.Cancelled && !slices.Contains(facts, wedding.FactStatus) {
+		facts = append(facts, wedding.FactStatus)
+	}
+	if len(r.Holds) == 0 && r.Answer == nil {
+		return nil
+	}
+	for _, fact := range facts {
+		value, now := r.Holds[fact], x.current(fact)
+		if fact == wedding.FactStart {
+			value = cmp.Or(value, r.Holds[wedding.FactDate])
+		}
+		if r.Answer != nil {
+			value = now
+		}
+		h := heldValue{label: x.label(fact), value: x.value(fact, value, x.Start), now: x.value(fact, now, value)}
+		if h.outdated = slices.Contains(r.Missing, fact) || value != "" && now != "" && !wedding.Same(fact, value, now); h.outdated || value != "" {
+			all = append(all, h)
+		}
+	}
+	return all
+}
+
+// source says who stated a value.
+func (x *weddingView) source(source string) string {
+	switch kind, id, _ := strings.Cut(source, ":"); {
+	case kind == "webhook":
+		return cmp.Or(x.systems[id], "a supplier’s system")
+	case kind == "client" && (id == x.ID || slices.Contains(x.Aliases, id)):
+		return "the couple"
+	case kind == "client" && x.participantName(id) != "":
+		return x.participantName(id)
+	case kind == "client" && x.technical:
+		return "app user " + id
+	case kind == "client":
+		return "a user of your app"
+	case kind == wedding.ImportSource:
+		return "an earlier calendar"
+	}
+	return "your planning software"
+}
+
+// change describes an entry of the history, such as "Ceremony 15:00 → 16:00".
+func (x *weddingView) change(c *api.ChangedFact) string {
+	label, before, after := x.label(c.Fact), x.value(c.Fact, c.Previous, c.Value), x.value(c.Fact, c.Value, c.Previous)
+	switch {
+	case c.Fact == wedding.FactSchedule:
+		return "Schedule changed"
+	case c.Fact == wedding.FactStatus && c.Value == wedding.Cancelled:
+		return "Wedding cancelled"
+	case before == "":
+		return label + " set to " + after
+	case after == "":
+		return label + " removed (was " + before + ")"
+	}
+	return label + " " + before + " → " + after
+}
+
+// conflict describes a conflict.
+func (x *weddingView) conflict(c *wedding.Conflict) string {
+	value, other := x.value(c.Fact, c.Value, c.OtherValue), x.value(c.Fact, c.OtherValue, c.Value)
+	switch {
+	case c.Kind == wedding.OverCapacity:
+		return "There are " + value + " guests, but the venue has room for " + other + "."
+	case c.Fact == wedding.FactSchedule:
+		return "The schedule from " + x.source(c.Source) + " differs from the one from " + x.source(c.OtherSource) + "."
+	}
+	return "It is " + value + " according to " + x.source(c.Source) + ", but " + other + " according to " + x.source(c.OtherSource) + "."
+}
+
+// value formats the value of a fact. A time has no date if other, the time next to it, is on the same day.
+func (x *weddingView) value(fact, value, other string) string {
+	switch fact {
+	case wedding.FactStart, wedding.FactDate, wedding.FactEnd, wedding.FactSetupTime:
+	case wedding.FactSchedule:
+		return ""
+	default:
+		return value
+	}
+	local := func(text string) time.Time {
+		m := momentOf(text)
+		if x.zone == nil || m.AllDay {
+			return m.Time
+		}
+		return m.In(x.zone)
+	}
+	t, day := local(value), "Mon 2 Jan"
+	if beside := local(other); !beside.IsZero() && beside.Year() != t.Year() {
+		day += " 2006"
+	}
+	switch {
+	case t.IsZero():
+		return value
+	case momentOf(value).AllDay:
+		return t.Format(day)
+	case local(other).Format(time.DateOnly) == t.Format(time.DateOnly):
+		return t.Format("15:04")
+	}
+	return t.Format(day + ", 15:04")
+}
+
+// revisions groups the history by the event that caused the changes. The most important fact comes first.
+func (x *weddingView) revisions() (all [][]api.ChangedFact) {
+	for _, c := range x.history {
+		if last := len(all) - 1; last >= 0 && all[last][0].Source == c.Source && all[last][0].At.Equal(c.At) {
+			all[last] = append(all[last], c)
+		} else {
+			all = append(all, []api.ChangedFact{c})
+		}
+	}
+	lastToFirst := []string{wedding.FactGuestCount, wedding.FactPlace, wedding.FactEnd, wedding.FactDate, wedding.FactStart, wedding.FactStatus, wedding.FactCouple}
+	for _, changes := range all {
+		slices.SortStableFunc(changes, func(a, b api.ChangedFact) int {
+			return slices.Index(lastToFirst, b.Fact) - slices.Index(lastToFirst, a.Fact)
+		})
+	}
+	return all
+}

@@ -1,0 +1,233 @@
+package admin
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/api"
+)
+
+const (
+	weddingsPath  = "/admin/weddings"
+	weekDays      = 7  // days after today in the default range
+	weddingsShown = 25 // weddings on one page
+	problemsShown = 5  // problems listed for each wedding
+)
+
+func (a *Admin) routeWeddings(s *site) {
+	s.page(page{path: weddingsPath, name: "Weddings", icon: "calendar", scope: access.WeddingsRead, allOwners: true, show: a.weddings})
+	s.page(page{path: weddingPath + "{id}", under: weddingsPath, scope: access.WeddingsRead, allOwners: true, show: a.wedding})
+	a.routeAnswers(s)
+}
+
+// seesWeddings reports whether the key may open the planner's pages.
+func (v *visit) seesWeddings() bool { return v.may(access.WeddingsRead) && v.allOwners() }
+
+// plannerOnly reports whether Weddings is the key's only page. Such a visitor is shown nothing technical.
+func (v *visit) plannerOnly() bool { return v.seesWeddings() && len(v.menu()) == 1 }
+
+// weddingList is the view model of the Weddings page.
+type weddingList struct {
+	search, span   string
+	from, to       string // chosen dates
+	days           []weddingDay
+	elsewhere      []weddingDay // the days that begin on another page, without their weddings
+	previous, next string       // URLs of the neighboring pages
+	firstUse       bool         // there are no weddings at all
+	following      *api.Wedding // the next wedding, if the week has none
+}
+
+// weddingDay is a date with those of its weddings that are on the page.
+type weddingDay struct {
+	wedding.PreflightDay
+	partial  bool   // the sums would lack weddings on other pages
+	url      string // the page on which the day begins
+	weddings []*wedding.Readiness
+}
+
+// weddingSpan is a range of dates to choose from.
+type weddingSpan struct {
+	id, name string
+	from, to int // days after today
+}
+
+func weddingSpans() []weddingSpan {
+	return []weddingSpan{{"", "Next 7 days", 0, weekDays}, {"month", "Next 30 days", 0, 30}, {"past", "Last 30 days", -30, -1}, {"all", "All upcoming", 0, 100 * 365}}
+}
+
+// week reports whether the page shows its default range.
+func (x *weddingList) week() bool { return x.search+x.span+x.from+x.to == "" }
+
+func (a *Admin) weddings(v *visit) (screen, error) {
+	x := &weddingList{search: v.trimmed("q"), from: v.query("from"), to: v.query("to")}
+	if x.to != "" && x.to < x.from {
+		x.from, x.to = x.to, x.from
+	}
+	sought := api.WeddingsSought{Name: x.search, From: x.from, To: x.to, After: v.query("after"), Limit: weddingsShown}
+	for _, s := range weddingSpans() {
+		if s.id == v.query("range") && x.week() {
+			x.span, sought.From, sought.To = s.id, v.date(s.from), v.date(s.to)
+		}
+	}
+	var err error
+	if x.week() {
+		err = x.findWeek(v)
+	} else {
+		err = x.find(v, sought)
+	}
+	if err == nil && len(x.days) == 0 {
+		err = x.explainEmpty(v)
+	}
+	return screen{title: "Weddings", body: weddingsBody(v, x), live: []part{{"weddings", weddingDays(v, x)}}}, err
+}
+
+// date returns the date some days after today.
+func (v *visit) date(days int) string { return v.now().UTC().AddDate(0, 0, days).Format(time.DateOnly) }
+
+// findWeek fills the list from one preflight, whose sums cover all pages.
+func (x *weddingList) findWeek(v *visit) error {
+	p, err := v.Preflight(v.Context(), weekDays)
+	if err != nil {
+		return err
+	}
+	url := func(page int) string { return address(weddingsPath, map[string]string{"page": strconv.Itoa(page)}) }
+	page, pages := v.pageOf(len(p.Weddings), weddingsShown)
+	from, to := (page-1)*weddingsShown, page*weddingsShown
+	first := 0
+	for _, date := range p.Dates {
+		day := weddingDay{PreflightDay: date, url: url(first/weddingsShown+1) + "#day-" + date.Date}
+		if lo, hi := max(first, from), min(first+date.Weddings, to); lo < hi {
+			day.weddings = p.Weddings[lo:hi]
+			x.days = append(x.days, day)
+		} else {
+			x.elsewhere = append(x.elsewhere, day)
+		}
+		first += date.Weddings
+	}
+	if page > 1 {
+		x.previous = url(page - 1)
+	}
+	if page < pages {
+		x.next = url(page + 1)
+	}
+	return nil
+}
+
+// pageOf returns the requested page of a list, starting at 1, and the number of pages.
+func (v *visit) pageOf(items, size int) (page, pages int) {
+	pages = max(1, (items+size-1)/size)
+	page, _ = strconv.Atoi(v.query("page"))
+	return min(max(page, 1), pages), pages
+}
+
+// find fills the list for a search or another range. It checks only the weddings on the page.
+func (x *weddingList) find(v *visit, sought api.WeddingsSought) error {
+	found, next, err := v.FindWeddings(v.Context(), sought)
+	if err != nil {
+		return err
+	}
+	all, err := v.Readiness(v.Context(), found)
+	if err != nil {
+		return err
+	}
+	undated := slices.DeleteFunc(slices.Clone(all), func(r *wedding.Readiness) bool { return r.Start != "" })
+	p := wedding.NewPreflight(0, slices.DeleteFunc(all, func(r *wedding.Readiness) bool { return r.Start == "" }))
+	for i, date := range p.Dates {
+		partial := x.search != "" || i == 0 && sought.After != "" || i == len(p.Dates)-1 && next != ""
+		x.days = append(x.days, weddingDay{PreflightDay: date, partial: partial, weddings: p.Weddings[:date.Weddings]})
+		p.Weddings = p.Weddings[date.Weddings:]
+	}
+	if len(undated) > 0 {
+		x.days = append(x.days, weddingDay{partial: true, weddings: undated})
+	}
+	if next != "" {
+		x.next = address(weddingsPath, map[string]string{"q": x.search, "range": x.span, "from": x.from, "to": x.to, "after": next})
+	}
+	return nil
+}
+
+// explainEmpty finds what to suggest instead of an empty list.
+func (x *weddingList) explainEmpty(v *visit) error {
+	some, _, err := v.FindWeddings(v.Context(), api.WeddingsSought{Limit: 1})
+	if x.firstUse = len(some) == 0; err != nil || !x.week() {
+		return err
+	}
+	later, _, err := v.FindWeddings(v.Context(), api.WeddingsSought{From: v.date(weekDays), Limit: 1})
+	if len(later) > 0 {
+		x.following = &later[0]
+	}
+	return err
+}
+
+// heading returns the day's name and sums, such as "Saturday: 3 weddings, 14 of 16 people confirmed".
+func (d *weddingDay) heading() string {
+	date, err := time.Parse(time.DateOnly, d.Date)
+	switch {
+	case err != nil:
+		return "No date yet"
+	case d.partial:
+		return date.Format("Monday")
+	}
+	text := date.Format("Monday") + ": " + count(d.Weddings) + plural(d.Weddings, " wedding", " weddings")
+	if d.People > 0 {
+		text += ", " + confirmedWords(d.Confirmed, d.People)
+	}
+	return text
+}
+
+func confirmedWords(confirmed, people int) string {
+	return count(confirmed) + " of " + count(people) + plural(people, " person", " people") + " confirmed"
+}
+
+// dateWords returns the day's date, and says if it is today or tomorrow where its first wedding takes place.
+func (d *weddingDay) dateWords(now time.Time) string {
+	date, err := time.Parse(time.DateOnly, d.Date)
+	if err != nil {
+		return ""
+	}
+	if len(d.weddings) > 0 {
+		now = now.In(momentOf(d.weddings[0].Start).Location())
+	}
+	near := map[string]string{now.Format(time.DateOnly): "Today, ", now.AddDate(0, 0, 1).Format(time.DateOnly): "Tomorrow, "}
+	return near[d.Date] + date.Format("2 January 2006")
+}
+
+// concern is a line under a wedding: everything that needs attention about one person, system or fact.
+type concern struct {
+	person
+	role, why, tone string
+}
+
+// concernsOf merges a wedding's findings about the same row.
+func concernsOf(r *wedding.Readiness) (all []concern) {
+	for i := range r.Problems {
+		f := &r.Problems[i]
+		if at := slices.IndexFunc(all, func(c concern) bool { return f.Row != "" && c.row == f.Row && c.kind == f.RowKind }); at >= 0 {
+			all[at].why += " " + findingWords(f)
+			continue
+		}
+		c := concern{person: person{r.ID, f.Row, f.RowKind, personName(f.Subject, f.Row, f.RowKind), f.Phone, f.State}, role: f.Role, why: findingWords(f), tone: "warn"}
+		switch {
+		case f.Row == "":
+			c.name = factLabel(f.Subject)
+		case f.Kind == wedding.FindingFailing:
+			c.tone = "bad"
+		case f.Kind != wedding.FindingDoubleBooked:
+			c.tone = stateTone(f.State)
+		}
+		all = append(all, c)
+	}
+	return all
+}
+
+// coupleTitle returns a couple's name, or a substitute.
+func (v *visit) coupleTitle(name, id string) string {
+	if v.plannerOnly() {
+		return cmp.Or(name, "Unnamed couple")
+	}
+	return cmp.Or(name, "Wedding "+id)
+}

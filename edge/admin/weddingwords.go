@@ -1,0 +1,188 @@
+package admin
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/problem"
+)
+
+// The planner's pages use these words instead of the API's, which name IDs and reason codes.
+
+func factLabel(fact string) string {
+	if strings.HasPrefix(fact, wedding.BookingPrefix) {
+		return "Booking"
+	}
+	return cmp.Or(map[string]string{
+		wedding.FactStart: "Ceremony", wedding.FactPlace: "Venue", wedding.FactGuestCount: "Guests", wedding.FactCapacity: "Venue capacity",
+		wedding.FactTimeZone: "Time zone", wedding.FactSetupTime: "Setup", wedding.FactStatus: "Wedding",
+	}[fact], sentence(fact))
+}
+
+// momentOf parses a time or a date. The result is zero if text is neither.
+func momentOf(text string) event.Moment {
+	m, _ := event.ReadMoment(text)
+	return m
+}
+
+// longDay formats a wedding's local date, or returns "".
+func longDay(start string) string {
+	if m := momentOf(start); !m.IsZero() {
+		return m.Format("Monday 2 January 2006")
+	}
+	return ""
+}
+
+// timeOfDay formats a wedding's local time, or returns "".
+func timeOfDay(start string) string {
+	if m := momentOf(start); !m.IsZero() && !m.AllDay {
+		return m.Format("15:04")
+	}
+	return ""
+}
+
+// joinWords joins the parts that are not empty.
+func joinWords(separator string, parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), separator)
+}
+
+// personName returns a row's name. The API gives an unnamed participant's ID instead.
+func personName(name, row, kind string) string {
+	if kind == wedding.KindParticipant && name == row {
+		return "Supplier " + name
+	}
+	return name
+}
+
+// stateTone returns the class and the icon for a row's state.
+func stateTone(s wedding.State) string {
+	return cmp.Or(map[wedding.State]string{
+		wedding.Unreachable: "bad", wedding.Declined: "bad", wedding.Failed: "bad", wedding.NotNotified: "warn", wedding.StateConfirmed: "good",
+	}[s], "waiting")
+}
+
+// rowTone is like stateTone, but knows that only participants must confirm or be told.
+func rowTone(r *wedding.Row) string {
+	switch {
+	case r.Kind != wedding.KindParticipant && r.State == wedding.Delivered:
+		return "good"
+	case r.Kind != wedding.KindParticipant && r.State == wedding.NotNotified && len(r.Missing) == 0:
+		return "waiting"
+	}
+	return stateTone(r.State)
+}
+
+// stateWords returns the label of a row's state.
+func stateWords(kind string, s wedding.State) string {
+	if s == wedding.Delivered && kind != wedding.KindParticipant {
+		return "Up to date"
+	}
+	return map[wedding.State]string{
+		wedding.Unreachable: "Cannot be reached", wedding.Declined: "Cannot make it", wedding.Failed: "Message did not arrive",
+		wedding.NotNotified: "Not told yet", wedding.StatePending: "Message on its way", wedding.Delivered: "No answer yet", wedding.StateConfirmed: "Confirmed",
+	}[s]
+}
+
+// rowWords explains a row's state, or returns "".
+func rowWords(r *wedding.Row) string {
+	switch {
+	case r.State == wedding.Unreachable && r.Reason == wedding.ReasonNoMapping:
+		return "There is no address to write to."
+	case r.State == wedding.Failed && r.Kind == wedding.KindSystem:
+		return "Pass the change on yourself, and tell your administrator."
+	case r.State == wedding.Failed:
+		return "Check the address, then ask again."
+	case r.CallNeeded && r.Reminders == 0:
+		return "Please call."
+	case r.CallNeeded:
+		return "Reminders did not help. Please call."
+	case r.Reminders > 0:
+		return "Reminded " + cmp.Or(map[int]string{1: "once", 2: "twice"}[r.Reminders], count(r.Reminders)+" times") + "."
+	}
+	return ""
+}
+
+// findingWords says why a person, a system or a fact needs attention.
+func findingWords(f *wedding.Finding) string {
+	switch {
+	case f.Kind == wedding.FindingConflict:
+		return "The details do not agree."
+	case f.Kind == wedding.FindingUnreadable:
+		return "A new value could not be read."
+	case f.Kind == wedding.FindingDoubleBooked, f.Kind == wedding.FindingDeclined, f.Kind == wedding.FindingUnreachable: // already in plain words
+		return f.Detail
+	case f.State == wedding.Failed:
+		return "The latest change did not arrive."
+	case f.Kind == wedding.FindingFailing:
+		return "The latest change cannot be delivered right now."
+	case f.State == wedding.NotNotified:
+		return "Has not been told the latest details."
+	case f.State == wedding.StatePending:
+		return "The message has not arrived yet."
+	}
+	return "Has the latest details, but has not answered."
+}
+
+// answerWords says how an answer was given.
+func answerWords(a *wedding.Answer, technical bool) string {
+	how := cmp.Or(map[string]string{
+		"phone": "By phone", "portal": "In the portal", "whatsapp": "On WhatsApp", "slack": "In Slack", "calendar": "By calendar reply",
+	}[a.Via], "With the link")
+	switch {
+	case a.By == "":
+	case a.Via == "phone":
+		_, key, _ := strings.Cut(a.By, ":")
+		name, _, _ := strings.Cut(key, "/")
+		return how + ", noted by " + cmp.Or(name, a.By)
+	case technical:
+		return how + " (" + a.By + ")"
+	}
+	return how
+}
+
+func methodWords(kind string) string {
+	return cmp.Or(map[string]string{"email": "Email", "sms": "SMS", "whatsapp": "WhatsApp", "slack": "Slack"}[kind], "System")
+}
+
+// unreachableWords says why an address does not work.
+func unreachableWords(reason string) string {
+	return cmp.Or(map[string]string{
+		"bounced": "Messages bounce", "complained": "Reported as spam", "opted_out": "Replied STOP", "unsubscribed": "Unsubscribed",
+	}[reason], "Does not work")
+}
+
+// telURL returns the link that dials a number, or "" if it has no digits.
+func telURL(phone string) string {
+	if strings.HasPrefix(phone, "+") {
+		phone = strings.Replace(phone, "(0)", "", 1) // the trunk prefix is not dialed from abroad
+	}
+	digits := strings.Map(func(r rune) rune {
+		if r == '+' || r >= '0' && r <= '9' {
+			return r
+		}
+		return -1
+	}, phone)
+	if strings.Trim(digits, "+") == "" {
+		return ""
+	}
+	return "tel:" + digits
+}
+
+// plainProblem rewords the problems that a planner can run into.
+func plainProblem(err error) error {
+	p := problem.Of(err)
+	detail := map[string]string{
+		problem.WeddingUnknown:         "this wedding does not exist, or its data has been erased.",
+		problem.WeddingOver:            "this wedding has already taken place.",
+		problem.ParticipantUnknown:     "this person no longer works on the wedding.",
+		problem.ParticipantUnreachable: "there is no working address. Correct the address, or call and confirm by phone.",
+		problem.ConflictUnknown:        "this conflict has already been settled.",
+	}[p.Code]
+	if detail == "" {
+		return err
+	}
+	return problem.New(p.Code, "%s", detail)
+}
