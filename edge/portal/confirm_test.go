@@ -169,6 +169,11 @@ func TestAStalePageAsksAgain(t *testing.T) {
 	must(t, s.engine.Weddings().Answer(t.Context(), "c1", "supplierId=flora", s.record(t, "c1").Version, wedding.Answer{Via: "phone", Comment: "Sounded tired", By: "Petra"}))
 	b.get(link).hides(t, "Sounded tired", "Petra")
 
+	before := s.day
+	s.day = s.day.AddDate(0, 0, 7)
+	s.moveTo(17)
+	b.get(link).shows(t, "<s>"+before.Format("Monday 2 January 2006")+"</s>", s.day.Format("Monday 2 January 2006")+"</strong>", "Please confirm")
+
 	s.state(t, nil, "supplier:dashboard:flora", "wedding.cancelled", `{"coupleId":"c1"}`)
 	cancelled := b.get(link)
 	cancelled.shows(t, "This wedding has been cancelled.", "Got it")

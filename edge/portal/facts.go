@@ -190,6 +190,9 @@ func (d describer) change(name string, c event.FactChange, moved bool) line {
 		if sameDay(value.Time, was.Time) && !value.AllDay {
 			return line{d.say("Ceremony"), d.clock(value), d.clock(was)}
 		}
+		if !was.IsZero() && d.clock(value) == d.clock(was) {
+			return line{d.say("Date"), d.date(value), d.date(was)}
+		}
 		return line{d.say("Date"), d.dateAndClock(value), d.dateAndClock(was)}
 	case wedding.FactEnd:
 		if !value.AllDay && !was.AllDay && (moved || value.Sub(was.Time).Abs() < 24*time.Hour) {

@@ -311,7 +311,7 @@ var german = texts{ //nolint:gosec // these are page texts, not credentials
 	failing:        "%s empfängt zurzeit keine Mitteilungen",
 	failingText:    "Ausstehende Mitteilungen: %d. Wir versuchen es weiter und senden sie der Reihe nach, sobald Ihr System wieder erreichbar ist. Bitte prüfen Sie, ob es läuft.",
 	incomplete:     "%s ist noch nicht vollständig eingerichtet",
-	incompleteText: "Bitte schließen Sie die Einrichtung unter „Meine Systeme“ ab oder wenden Sie sich an Ihren Hochzeitsplaner. Danach können Sie nicht zugestellte Mitteilungen erneut senden.",
+	incompleteText: "Bitte schließen Sie die Einrichtung unter „Systeme“ ab oder wenden Sie sich an Ihren Hochzeitsplaner. Danach können Sie nicht zugestellte Mitteilungen erneut senden.",
 	heldUntil:      "Wird gesendet am", reminder: "Erinnerung",
 	noFormat: "Kann keine Absagen empfangen. Bitte tragen Sie diese dort selbst ein.",
 
@@ -364,7 +364,7 @@ var german = texts{ //nolint:gosec // these are page texts, not credentials
 	renew:     "Neuen Link erzeugen",
 	renewHelp: "Wer den Link kennt, kann Ihren Kalender einsehen. Sollte er in falsche Hände geraten sein, erzeugen Sie einen neuen. Der alte Link wird dann ungültig und Sie müssen den Kalender neu abonnieren.",
 
-	systemsTitle: "Meine Systeme",
+	systemsTitle: "Systeme",
 	systemsIntro: "Verbinden Sie Ihre Software, damit sie alle Änderungen automatisch erhält.",
 	needsYou:     "Bitte prüfen", connected: "Verbunden",
 	connectOne: "System verbinden", connect: "Verbinden", disconnect: "Verbindung trennen", more: "Weitere Einstellungen", settings: "Einstellungen",
