@@ -80,9 +80,9 @@ func TestHistorySaysWhatChanged(t *testing.T) {
 	var page response
 	testkit.Eventually(t, "the held updates to be listed", func() (string, bool) {
 		page = dj.get(updates).visible()
-		return page.body, strings.Count(page.body, "Email: Will be sent on") == 3
+		return page.body, strings.Count(page.body, "Email dj@example.com: Will be sent on") == 3
 	})
-	page.shows(t, "Email: Delivered")
+	page.shows(t, "Email dj@example.com: Delivered")
 	for _, once := range []string{"Ceremony 15:00 → 16:00", "Guests 120 → 90", "Schedule changed", "Wedding · Called off", "Cannot receive cancellations"} {
 		if strings.Count(page.body, once) != 1 {
 			t.Errorf("%q is not on the page exactly once: %s", once, page.body)

@@ -102,7 +102,7 @@ func (v *visit) sentList(all []api.Integration) (list []update, next string, err
 	after, names := v.URL.Query().Get("after"), map[string]string{}
 	for i := range all {
 		if names[all[i].ID] = systemName(&all[i]); all[i].Account != "" {
-			names[all[i].ID] = v.contactName(all[i].Vendor)
+			names[all[i].ID] = v.contactName(all[i].Vendor) + " " + api.SettingTexts(all[i].Settings)["to"]
 		}
 	}
 	if after == "" {
