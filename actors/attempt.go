@@ -103,6 +103,12 @@ func (s *System) storeAttempt(ctx context.Context, d *event.Delivery, a *attempt
 			return err
 		}
 	}
+	if a.verdict.Kind == adapter.KindDead && a.Status != 0 {
+		note := func(ctx context.Context) error { return s.weddings.NoteVerdict(ctx, d, a.verdict) }
+		if err := s.persist(ctx, "marking an address as unreachable", note); err != nil {
+			return err
+		}
+	}
 	if !delivered {
 		return s.persist(ctx, "recording an attempt", func(ctx context.Context) error { return s.writer.Record(ctx, a.record) })
 	}
@@ -114,6 +120,11 @@ func (s *System) storeAttempt(ctx context.Context, d *event.Delivery, a *attempt
 // about the vendor's health: either the vendor responded, or the lack of a response is its fault.
 func (s *System) exchange(ctx context.Context, conn adapter.Connection, d *event.Delivery, timeout time.Duration) (_ event.Attempt, _ adapter.Verdict, heard bool) {
 	attempt := event.Attempt{StartedAt: s.cfg.Now().UTC()}
+	d, unsent := s.screen(ctx, d)
+	if unsent != nil {
+		attempt.Verdict, attempt.Reason, attempt.Detail = unsent.Kind.String(), unsent.Reason, unsent.Detail
+		return attempt, *unsent, false
+	}
 	span := s.cfg.Tracer.Start(d.TraceParent, "attempt", tracing.Client)
 	defer span.End()
 	begun := time.Now()

@@ -107,6 +107,7 @@ type Inbound struct {
 type Reception struct {
 	Reply    []byte // the body of a 200 response, such as a challenge; if nil, the server sends its usual 202
 	Messages []Message
+	Signals  []Signal
 }
 
 // Message becomes an event on the integration's channel.

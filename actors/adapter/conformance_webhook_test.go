@@ -45,7 +45,7 @@ func (c *conformance) webhooks(t *testing.T, a adapter.Adapter, in event.Integra
 		defer sim.Faults().Clear()
 		c.refused(t, box, sim, adapter.CodeSignatureInvalid)
 	})
-	if c.vendor != "whatsapp" && c.vendor != "sms" { // these do not sign a timestamp
+	if c.vendor != "whatsapp" && c.vendor != "sms" && c.vendor != "email" { // these sign no timestamp, or retry for days
 		step("old webhook", "refused", func(t *testing.T) {
 			t.Helper()
 			sim.Faults().SpoilWebhooks(vendors.WebhookFault{Age: event.Duration(6 * time.Minute)})
@@ -67,7 +67,11 @@ func (c *conformance) webhooks(t *testing.T, a adapter.Adapter, in event.Integra
 		t.Helper()
 		rotated := maps.Clone(secrets)
 		for name, values := range rotated {
-			rotated[name] = []event.Secret{event.SecretOf(flip(values[0].Reveal())), values[0]}
+			next := flip(values[0].Reveal())
+			if name == "sendgrid_verification_key" { // it must be a valid key
+				next = otherPublicKey()
+			}
+			rotated[name] = []event.Secret{event.SecretOf(next), values[0]}
 		}
 		conn, err := a.Connect(in, rotated)
 		if err != nil {

@@ -21,7 +21,7 @@ import (
 func init() { register(newEmail()) }
 
 // email sends mail by SMTP (RFC 5321). If an event has the wedding's time, the mail includes a calendar
-// invitation (RFC 5545, 5546 and 6047). It does not receive mail.
+// invitation (RFC 5545, 5546 and 6047). Its webhooks are bounces and calendar replies.
 type email struct {
 	desc     Description
 	builders noticeBuilders
@@ -58,6 +58,7 @@ func newEmail() *email {
 			Category: event.EmailService,
 			Documented: "SMTP in RFC 5321, reply codes in RFC 5321 4.2 and RFC 3463, invitations in RFC 5545, " +
 				"5546 and 6047; any mail server.",
+			Receives: []string{TypeDeliveryStatus},
 			Settings: slices.Concat([]Field{
 				{Name: "host", Label: "SMTP server", Required: true, Example: "smtp.example.com", Help: "the host name of the outgoing mail server"},
 				{Name: "port", Label: "Port", Default: "587", Help: "usually 587 for starttls and 465 for implicit TLS"},
@@ -67,9 +68,9 @@ func newEmail() *email {
 				{Name: "to", Label: "To", Required: true, Example: "Amélie <amelie@example.com>, jonas@example.com", Help: "the recipients' addresses, separated by commas"},
 				languageField(),
 				timeZoneField(),
-			}, brandSettings(), advanced(oauthSettings()...)),
-			Secrets: append([]Field{{Name: "password", Label: "Password", Help: "the password for the user name"}}, advanced(oauthSecrets()...)...),
-			Limits:  event.Limits{Timeout: event.Duration(emailTimeout)},
+			}, brandSettings(), advanced(oauthSettings()...), mailHookSettings()),
+			Secrets: slices.Concat([]Field{{Name: "password", Label: "Password", Help: "the password for the user name"}}, advanced(oauthSecrets()...), mailHookSecrets()),
+			Limits:  event.Limits{Timeout: event.Duration(emailTimeout), WebhooksPerHour: 100_000},
 			Samples: samples(noticeSampleTypes()...),
 		},
 	}
@@ -117,6 +118,7 @@ func (e *email) Connect(in event.Integration, secrets event.Secrets) (Connection
 		tls:      f.oneOf("tls", "starttls", "implicit", "none"),
 		username: f.text("username"),
 		password: first(f.secret("password", anyText)),
+		hooks:    readMailHooks(f),
 	}
 	var sender string
 	if from := f.text("from"); from != "" {
@@ -160,6 +162,8 @@ func (e *email) Connect(in event.Integration, secrets event.Secrets) (Connection
 // emailConn is the email adapter bound to one integration.
 type emailConn struct {
 	*email
+	referrer
+	hooks    mailHooks
 	builder  *noticeBuilder
 	brand    brand
 	calendar calendarSource
@@ -269,6 +273,7 @@ func (c *emailConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) 
 		Host: c.host, Port: c.port, TLS: c.tls, Username: c.username, Password: c.password,
 		From: c.from.String(), MessageID: d.ID + "@" + domain, Date: d.AcceptedAt,
 		Subject: b.Subject, Text: b.Text, HTML: b.HTML, Unsubscribe: b.Unsubscribe, Later: d.Later,
+		Header: c.referenceHeaders(d),
 	}
 	if m.Date.IsZero() {
 		m.Date = now

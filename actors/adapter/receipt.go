@@ -18,6 +18,9 @@ type statusPayload struct {
 	DeliveryID string        `json:"deliveryId,omitempty"`
 	Reference  string        `json:"reference,omitempty"` // the full reference, if it contains more than the delivery ID
 	Errors     []statusError `json:"errors,omitempty"`
+
+	Integration string `json:"integration,omitempty"` // for mail, the integration that sent it
+	Reason      string `json:"reason,omitempty"`      // for mail that has failed: bounced or rejected
 }
 
 type statusError struct {
@@ -51,6 +54,10 @@ func ReceiptOf(ev *event.Event) (event.Receipt, Reference, bool) {
 	}
 	if len(p.Errors) > 0 {
 		r.Reason, r.Detail = strconv.Itoa(p.Errors[0].Code), detail(p.Errors[0].Detail)
+	}
+	r.Reason = cmp.Or(detail(p.Reason), r.Reason)
+	if r.Status == event.ReceiptFailed {
+		ref.Integration, ref.Recipient = p.Integration, p.Recipient
 	}
 	return r, ref, true
 }

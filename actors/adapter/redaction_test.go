@@ -54,7 +54,9 @@ func planted(vendor string) (sets map[string]event.Secrets) {
 	case "email":
 		const settings = `{"host":"smtp.example.com","username":"w","from":"w@example.com","to":"a@example.com"`
 		return map[string]event.Secrets{
-			settings + `}`: {"password": {plain}},
+			settings + `}`: {
+				"password": {plain}, "webhook_password": {plain}, "mailgun_signing_key": {plain}, "sendgrid_verification_key": {event.SecretOf(otherPublicKey())},
+			},
 			settings + `,"sign_in":"google","client_id":"c"}`: {"client_secret": {plain}, "refresh_token": {plain}},
 		}
 	}

@@ -19,6 +19,9 @@ type Reference struct {
 	Failed     int      // how many times the vendor has reported this delivery as failed
 	Events     []uint64 // positions in the log; if empty, the delivery cannot be rebuilt
 
+	// The report of a failure claims these. Only a report about a mail names the integration.
+	Integration, Recipient string
+
 	text, signature string // the signed part and its signature; both are empty if the reference is not signed
 }
 
@@ -77,6 +80,13 @@ func (r *referrer) VerifyReference(integration string, ref *Reference) (unmapped
 		}
 	}
 	return false, false
+}
+
+// signed is like VerifyReference, but requires a valid signature.
+func (r *referrer) signed(integration string, ref *Reference) (unmapped, ok bool) {
+	_, known := r.keys.Verify(origin.Claim{}, ref.signature)
+	unmapped, ok = r.VerifyReference(integration, ref)
+	return unmapped, ok && known
 }
 
 // readReference parses the output of referenceOf.

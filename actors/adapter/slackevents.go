@@ -61,8 +61,8 @@ type slackEnvelope struct {
 	} `json:"event"`
 }
 
-// Decode responds to the url_verification challenge, and decodes users' messages and reactions. It ignores
-// edits and messages from bots, including this one.
+// Decode responds to the url_verification challenge, and decodes users' messages, reactions and clicks. It
+// ignores edits and messages from bots, including this one.
 func (c *slackConn) Decode(r *Inbound) (Reception, error) {
 	var e slackEnvelope
 	if err := json.Unmarshal(r.Body, &e); err != nil {
@@ -76,10 +76,12 @@ func (c *slackConn) Decode(r *Inbound) (Reception, error) {
 		return Reception{Reply: []byte(e.Challenge)}, nil
 	case "event_callback":
 		return e.messages()
+	case "block_actions":
+		return decodeSlackActions(r.Body)
 	case "app_rate_limited":
 		return Reception{}, nil
 	}
-	return Reception{}, &DecodeError{Field: "type", Reason: fmt.Sprintf("%.80q is not one of app_rate_limited, event_callback, url_verification", e.Type)}
+	return Reception{}, &DecodeError{Field: "type", Reason: fmt.Sprintf("%.80q is not one of app_rate_limited, block_actions, event_callback, url_verification", e.Type)}
 }
 
 func (e *slackEnvelope) messages() (Reception, error) {

@@ -116,9 +116,24 @@ func (c *smsConn) Decode(r *Inbound) (Reception, error) {
 	if media := form.text("NumMedia"); media != "" && media != "0" {
 		p.Kind = "media"
 	}
+	if kind := smsConsent(form); kind != 0 {
+		got.Signals = []Signal{{ID: id, Kind: kind, Address: p.From}}
+	}
 	payload, err := writeJSON(p)
 	got.Messages = []Message{{ID: id, Type: TypeMessageReceived, Payload: payload}}
 	return got, err
+}
+
+// smsConsent returns whether a message opts out or in, or 0. Twilio sets OptOutType for the account's own keywords.
+// The standard ones count only as the whole message (twilio.com/docs/messaging/tutorials/advanced-opt-out).
+func smsConsent(form smsForm) SignalKind {
+	switch strings.ToUpper(cmp.Or(form.text("OptOutType"), strings.TrimSpace(form.text("Body")))) {
+	case "STOP", "STOPALL", "UNSUBSCRIBE", "CANCEL", "END", "QUIT", "REVOKE", "OPTOUT":
+		return SignalOptOut
+	case "START", "UNSTOP", "YES":
+		return SignalOptIn
+	}
+	return 0
 }
 
 // smsStatus returns a delivery.status message, or nothing for an intermediate status such as "queued".

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
 )
@@ -141,7 +142,13 @@ func (v *whatsAppValue) add(got *Reception) {
 		}
 	}
 	read("statuses", v.Statuses, readWhatsAppStatus)
-	read("messages", v.Messages, v.readMessage)
+	read("messages", slices.DeleteFunc(v.Messages, func(raw json.RawMessage) bool {
+		s, ok := v.readAnswer(raw)
+		if ok {
+			got.Signals = append(got.Signals, s)
+		}
+		return ok
+	}), v.readMessage)
 }
 
 func readWhatsAppStatus(raw json.RawMessage) (Message, error) {

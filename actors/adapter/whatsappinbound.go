@@ -22,10 +22,12 @@ type whatsAppInbound struct {
 		Body string `json:"body"`
 	} `json:"text"`
 	Button struct {
-		Text string `json:"text"`
+		Text    string `json:"text"`
+		Payload string `json:"payload"`
 	} `json:"button"`
 	Interactive struct {
 		Button struct {
+			ID    string `json:"id"`
 			Title string `json:"title"`
 		} `json:"button_reply"`
 		List struct {
@@ -142,11 +144,26 @@ func (v *whatsAppValue) readMessage(raw json.RawMessage) (Message, error) {
 		Vendor: "whatsapp", MessageID: m.ID, From: from, UserID: m.FromUser, Kind: m.Type,
 		Text: m.text(), ReplyTo: cmp.Or(m.Context.ID, m.Reaction.MessageID),
 	}
-	for _, contact := range v.Contacts {
-		if contact.WaID == from || contact.UserID != "" && contact.UserID == m.FromUser {
-			p.Name = contact.Profile.Name
-		}
-	}
+	p.Name = v.nameOf(&m)
 	payload, err := writeJSON(p)
 	return Message{ID: m.ID, Type: TypeMessageReceived, Payload: payload, OccurredAt: secondsText(string(m.Timestamp))}, err
+}
+
+func (v *whatsAppValue) nameOf(m *whatsAppInbound) (name string) {
+	for _, contact := range v.Contacts {
+		if contact.WaID == cmp.Or(m.From, m.FromUser) || contact.UserID != "" && contact.UserID == m.FromUser {
+			name = contact.Profile.Name
+		}
+	}
+	return name
+}
+
+// readAnswer returns the signal for a message that is a tap on a button to confirm or decline.
+func (v *whatsAppValue) readAnswer(raw json.RawMessage) (Signal, bool) {
+	var m whatsAppInbound
+	_ = json.Unmarshal(raw, &m) // an answer must not become an event, even if another field is unreadable
+	s, ok := readButton(cmp.Or(m.Button.Payload, m.Interactive.Button.ID))
+	s.ID, s.Address, s.At = m.ID, m.From, secondsText(string(m.Timestamp))
+	s.By = cmp.Or(joinGiven(" ", v.nameOf(&m), phoneNumber("+"+m.From)), m.FromUser)
+	return s, ok
 }

@@ -37,6 +37,9 @@ func (s *Sender) message(m *event.Mail) (*mail.Msg, error) {
 		msg.SetGenHeaderPreformatted(mail.HeaderListUnsubscribe, "<"+asciiURL(m.Unsubscribe)+">")
 		msg.SetGenHeader(mail.HeaderListUnsubscribePost, "List-Unsubscribe=One-Click")
 	}
+	for name, value := range m.Header {
+		msg.SetGenHeaderPreformatted(mail.Header(name), value)
+	}
 	if m.MessageID != "" {
 		msg.SetMessageIDWithValue(m.MessageID)
 	}
@@ -110,6 +113,11 @@ func checkMail(m *event.Mail) error {
 	}
 	if len(m.To) == 0 {
 		return &CallError{Field: "to", Reason: "at least one recipient is required"}
+	}
+	for name, value := range m.Header {
+		if strings.ContainsAny(name, ": ") || strings.ContainsFunc(name+value, func(r rune) bool { return r < ' ' || r >= 0x7f }) {
+			return &CallError{Field: "header", Reason: fmt.Sprintf("%.80q contains a character that is not allowed in a header", name)}
+		}
 	}
 	for field, id := range map[string]string{"message id": m.MessageID, "references": m.References} {
 		if strings.ContainsFunc(id, func(r rune) bool { return r <= ' ' || r >= 0x7f || r == '<' || r == '>' }) {

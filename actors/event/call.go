@@ -57,6 +57,8 @@ type Mail struct {
 	References string // Message-ID of the thread's first message, or ""
 
 	Unsubscribe string // URL for one-click unsubscription (RFC 8058), or ""
+
+	Header map[string]string // further header fields, in printable ASCII
 }
 
 // Format prints only the message ID, server and number of recipients. The other fields are personal or secret.

@@ -27,7 +27,7 @@ func (r *DeliveryRecord) Excluded() Exclusion {
 		return ExcludedReminder
 	case r.Result.Outcome != Dead:
 		return ""
-	case r.Result.Reason == ReasonOptedOut:
+	case r.Result.Reason == ReasonOptedOut, r.Result.Reason == ReasonUnsubscribed, r.Result.Reason == ReasonComplained:
 		return ExcludedOptOut
 	case r.Result.Reason == ReasonExpired && !r.PausedUntil.IsZero():
 		return ExcludedPaused

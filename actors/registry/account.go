@@ -128,3 +128,10 @@ func (r *Registry) IsAccount(id string) bool {
 	defer r.mu.RUnlock()
 	return len(r.index.accountUsers[id]) > 0
 }
+
+// AccountUsers returns the IDs of the integrations that share an account.
+func (r *Registry) AccountUsers(account string) []string {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return slices.Collect(maps.Keys(r.index.accountUsers[account]))
+}

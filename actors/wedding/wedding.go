@@ -31,6 +31,8 @@ type Wedding struct {
 	Changed  time.Time `json:"changed,omitzero"`   // when Version last rose, or when the record was created
 	Sequence int       `json:"sequence,omitempty"` // for iCalendar; rises with Version
 
+	Sequences map[uint64]int `json:"sequences,omitempty"` // the Sequence of each recent version
+
 	Facts    map[string]*Fact `json:"facts,omitempty"`
 	Problems map[string]Claim `json:"problems,omitempty"` // by fact, the last unreadable value; Claim.Value describes it
 	History  []Change         `json:"history,omitempty"`  // the latest changes, oldest first
@@ -187,6 +189,7 @@ func (w *Wedding) noteChanges(before map[string]string, now time.Time) {
 	if w.Version == version {
 		w.History = w.History[max(len(w.History)-historyKept, 0):]
 		w.Changed, w.Sequence = now.UTC(), max(w.Sequence+1, int(now.Sub(sequenceFrom)/(time.Second/4))&math.MaxInt32)
+		w.noteSequence()
 	}
 }
 

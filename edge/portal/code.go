@@ -157,7 +157,11 @@ func (p *Portal) confirm(w http.ResponseWriter, v *visit) {
 		p.showContactsWith(w, v, http.StatusUnprocessableEntity, form)
 		return
 	}
-	if err := v.storeContact(&one); err != nil {
+	err = v.storeContact(&one)
+	if weddings := p.cfg.API.EngineWeddings(); err == nil && weddings != nil {
+		err = weddings.MarkVerified(v.Context(), one.Told.Account, one.Told.Address)
+	}
+	if err != nil {
 		p.fail(w, v, err)
 		return
 	}

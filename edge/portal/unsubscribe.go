@@ -67,6 +67,10 @@ func (p *Portal) unsubscribe(w http.ResponseWriter, l *link) {
 			return
 		}
 	}
+	if err := l.weddings.Reconsider(l.Context(), wedding.TokenWedding(l.token)); err != nil {
+		p.refuseLink(w, l.Request, err)
+		return
+	}
 	s := l.subscription()
 	s.stopped, s.resumed = !undo, undo
 	p.send(w, l.Request, http.StatusOK, linkLayout(p, l.lang, l.say("Unsubscribe"), l.page, unsubscribePage(s)))

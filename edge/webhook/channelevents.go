@@ -143,7 +143,7 @@ func (ev *channelEvent) verify(conn adapter.Connection, in *adapter.Inbound, now
 		}
 	}
 	receiver, ok := conn.(adapter.Receiver)
-	if !ok {
+	if _, raw := conn.(adapter.RawReceiver); !ok || raw {
 		return "", 0, problem.New(problem.SignatureMissing, "the body has no signature, and this integration does not support signatures in headers")
 	}
 	if id, err = receiver.Verify(in, now); err != nil {

@@ -86,6 +86,7 @@ type Config struct {
 	Seen      Seen
 	Auditor   Auditor
 
+	Signals Signals               // acts on answers and opt-outs; if nil, they are ignored
 	Inboxes Inboxes               // records webhook outcomes; optional
 	Peers   Peers                 // shares rate limit counts between nodes; nil on a single node
 	Now     func() time.Time      // default time.Now

@@ -10,7 +10,7 @@
 //  2. Verify the signature over the raw bytes.
 //  3. Apply the integration's hourly rate limit.
 //  4. Convert a form to a JSON object, validate the JSON, and decode it with the vendor's adapter.
-//  5. Drop duplicates.
+//  5. Drop duplicates, and act on answers and opt-outs (signals.go).
 //  6. Sanitize and append the events (package ingest), and respond with 202.
 //
 // Until the signature is verified, the response does not reveal whether the integration exists (unverified.go).

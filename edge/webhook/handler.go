@@ -76,7 +76,7 @@ func (h *Handler) Close() { h.budgets.close() }
 func (h *Handler) Mount(mux *http.ServeMux) {
 	mux.HandleFunc("POST /api/webhooks/channel-events", h.serve(h.channelEvent))
 	for _, end := range []string{"", "/{$}"} { // some senders add a trailing slash
-		mux.HandleFunc("POST /api/webhooks/{vendor}/{integrationId}"+end, h.serve(h.webhook))
+		mux.HandleFunc("POST /api/webhooks/{vendor}/{integrationId}"+end, challenge(h.serve(h.webhook)))
 		mux.HandleFunc("GET /api/webhooks/{vendor}/{integrationId}"+end, h.serve(h.handshake))
 	}
 }

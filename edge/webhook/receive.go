@@ -38,21 +38,25 @@ func (h *Handler) webhook(ctx context.Context, c *call) (*response, error) {
 	if err := h.spend(c, in); err != nil {
 		return nil, err
 	}
-	if inbound.Body, err = fromForm(c.r.Header.Get("Content-Type"), inbound.Body); err != nil {
-		return nil, err
-	}
-	body = inbound.Body
-	if err := ingest.CheckObject(body, h.limits); err != nil {
-		return nil, err
+	if _, raw := receiver.(adapter.RawReceiver); !raw {
+		if inbound.Body, err = fromForm(c.r.Header.Get("Content-Type"), inbound.Body); err != nil {
+			return nil, err
+		}
+		if err := ingest.CheckObject(inbound.Body, h.limits); err != nil {
+			return nil, err
+		}
 	}
 	got, err := receiver.Decode(inbound)
 	if err != nil {
 		return nil, decodeFailed(err)
 	}
-	if n := len(got.Messages); n > maxMessages {
+	if n := len(got.Messages) + len(got.Signals); n > maxMessages {
 		return nil, problem.New(problem.TooManyMessages, "the webhook contains %d messages, but the limit is %d; send it in parts", n, maxMessages)
 	}
-	return h.publish(ctx, c, in, receiver.ReplayWindow(), batch{id: id, body: body, Reception: got})
+	if err := h.handleSignals(ctx, in.ID, got.Signals); err != nil {
+		return nil, err
+	}
+	return h.publish(ctx, c, in, receiver.ReplayWindow(), batch{id: id, body: inbound.Body, Reception: got})
 }
 
 // vendorParty is like party, for routes that also name the vendor.

@@ -70,7 +70,7 @@ func TestRefused(t *testing.T) { //nolint:tparallel // The cases share one log, 
 		ID: "holes", Vendor: "venuemaster", Settings: json.RawMessage(`{"url":"https://x.example"}`), Channel: "a:{room}:{missing}",
 	}, event.Secrets{"signing": {event.SecretOf(venueSecret)}, "webhook": {event.SecretOf(venueSecret)}})
 	n.connect(t, event.Integration{
-		ID: "mail", Vendor: "email", Settings: json.RawMessage(`{"host":"mail.example.com","from":"a@example.com","to":"b@example.com"}`),
+		ID: "copy", Vendor: "supplier-dashboards", Settings: json.RawMessage(`{"channel":"copies"}`),
 	}, nil)
 
 	now := n.clock.now()
@@ -104,7 +104,7 @@ func TestRefused(t *testing.T) { //nolint:tparallel // The cases share one log, 
 		{"another vendor's", "/api/webhooks/studiocloud/venue", signed(capacity("")), problem.VendorMismatch, 401, "studiocloud"},
 		{"disabled", "/api/webhooks/venuemaster/off", signed(capacity("")), problem.IntegrationDisabled, 401, "disabled"},
 		{"incomplete", "/api/webhooks/venuemaster/broken", signed(capacity("")), problem.IntegrationBroken, 401, "admin"},
-		{"sends no webhooks", "/api/webhooks/email/mail", signed(capacity("")), problem.NotAReceiver, 401, "email"},
+		{"sends no webhooks", "/api/webhooks/supplier-dashboards/copy", signed(capacity("")), problem.NotAReceiver, 401, "supplier-dashboards"},
 		{"no webhook secret", "/api/webhooks/venuemaster/nosecret", signed(capacity("")), problem.SignatureInvalid, 401, "no webhook secret"},
 		{"unsigned", venuePath, altered(func(h http.Header) { h.Del("Webhook-Signature") }), problem.SignatureMissing, 401, "webhook-signature"},
 		{"wrong signature", venuePath, altered(func(h http.Header) { h.Set("Webhook-Id", "msg_y") }), problem.SignatureInvalid, 401, "no v1 signature"},

@@ -32,6 +32,7 @@ type Email struct {
 	tls      string // the value for the integration's tls setting
 	password string
 	tokens   mailTokens
+	keys     mailKeys
 }
 
 var _ Vendor = (*Email)(nil)
@@ -45,7 +46,11 @@ const (
 // StartEmail starts the simulator. If Config.Port is set, the SMTP server listens on the next port. ctx applies
 // only to startup.
 func StartEmail(ctx context.Context, cfg Config) (*Email, error) {
-	v := &Email{tls: "none", password: secret("email", "password")}
+	keys, err := newMailKeys()
+	if err != nil {
+		return nil, err
+	}
+	v := &Email{keys: keys, tls: "none", password: secret("email", "password")}
 	v.tokens.access, v.tokens.refresh = map[string]bool{}, "refresh-first"
 	web, err := startWeb(ctx, "email", cfg, func(mux *http.ServeMux, s *web) {
 		control(mux, s, v)
@@ -71,7 +76,7 @@ func StartEmail(ctx context.Context, cfg Config) (*Email, error) {
 	v.smtp = smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) {
 		return &mailSession{v: v, conn: c.Conn()}, nil
 	}))
-	v.smtp.Domain, v.smtp.AllowInsecureAuth, v.smtp.EnableSMTPUTF8 = "mail.sim.test", cfg.Certificate == nil, true
+	v.smtp.Domain, v.smtp.AllowInsecureAuth, v.smtp.EnableSMTPUTF8 = emailServer, cfg.Certificate == nil, true
 	if cfg.Certificate != nil {
 		v.tls, v.smtp.TLSConfig = "starttls", &tls.Config{Certificates: []tls.Certificate{*cfg.Certificate}}
 	}
@@ -93,8 +98,12 @@ func (quiet) Println(...any)        {}
 func (v *Email) Integration(id string) (event.Integration, event.Secrets) {
 	in := v.integrationOf(id, "E-mail", event.EmailService, map[string]any{
 		"host": v.host, "port": v.port, "tls": v.tls, "username": emailUser, "from": emailFrom, "to": emailTo,
+		"inbound_server": emailServer,
 	})
-	return in, event.Secrets{"password": {event.SecretOf(v.password)}}
+	return in, event.Secrets{
+		"password": {event.SecretOf(v.password)}, "webhook_password": {event.SecretOf(v.keys.password)},
+		"mailgun_signing_key": {event.SecretOf(v.keys.mailgun)}, "sendgrid_verification_key": {event.SecretOf(v.keys.sendGridPublic)},
+	}
 }
 
 // Close stops the simulator, releases hanging requests, and waits for its goroutines.
@@ -189,7 +198,7 @@ func (s *mailSession) Data(body io.Reader) error {
 	case end == nil:
 	case end.Hang && !end.hang(context.Background(), s.v.closing), end.Reset:
 		return s.drop(r)
-	case end.LoseAnswer, end.Hang:
+	case end.LoseAnswer, end.Hang, end.LaterTo != "":
 	default:
 		err := s.fail(end)
 		r.Status = err.Code
@@ -207,6 +216,9 @@ func (s *mailSession) Data(body io.Reader) error {
 	}
 	r.Status = 250
 	s.v.record(r, endpoint{})
+	if end != nil && end.LaterTo != "" {
+		s.v.afterwards(func(ctx context.Context) error { return s.v.failLater(ctx, end.LaterTo, *r, end.Code) })
+	}
 	return nil
 }
 

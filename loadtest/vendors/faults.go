@@ -27,6 +27,7 @@ type Fault struct {
 	RetryAfter event.Duration `json:"retryAfter,omitzero"`  // a Retry-After header, in whole seconds
 	Stage      string         `json:"stage,omitempty"`      // for mail: "rcpt", or "data" (default)
 	// LaterTo makes the vendor accept the message, and then report by webhook to this URL that it failed with Code.
+	// For mail, Code names the provider; see MailReport.
 	LaterTo string `json:"laterTo,omitempty"`
 
 	Times    int                 `json:"times,omitempty"`    // how many requests to affect, not counting probes; 0 means no limit

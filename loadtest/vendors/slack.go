@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 	"time"
@@ -189,7 +190,8 @@ func slackFailure(status int, code string) reply {
 }
 
 // Send posts an Events API request. w.Type and w.Data describe the inner event: "message", "app_mention" or
-// "reaction_added". For the type "url_verification", w.Data holds the challenge.
+// "reaction_added". For the type "url_verification", w.Data holds the challenge. For "block_actions", a click, it
+// holds the button's text and value, the username and the response_url.
 func (v *Slack) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) {
 	if w.ID == "" {
 		w.ID = "Ev" + strings.ToUpper(strings.ReplaceAll(uuid.NewString(), "-", "")[:10])
@@ -202,9 +204,16 @@ func (v *Slack) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) 
 			"type": "event_callback", "team_id": "T024BE7LD", "event_id": w.ID, "event_time": v.cfg.Now().Unix(), "event": inner,
 		}
 	}
+	if w.Type == "block_actions" {
+		envelope = slackClick(w)
+	}
 	body, err := json.Marshal(envelope)
 	if err != nil {
 		return nil, fmt.Errorf("slack: encode the event: %w", err)
+	}
+	media := "application/json"
+	if w.Type == "block_actions" {
+		media, body = "application/x-www-form-urlencoded", []byte("payload="+url.QueryEscape(string(body)))
 	}
 	try := 0
 	return v.sendSigned(ctx, to, w.ID, body, func(at time.Time, wrong string) http.Header {
@@ -212,6 +221,7 @@ func (v *Slack) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) 
 		mac := hmac.New(sha256.New, []byte(v.signing+wrong))
 		fmt.Fprintf(mac, "v0:%s:%s", stamp, body)
 		h := http.Header{
+			"Content-Type":              {media},
 			"X-Slack-Request-Timestamp": {stamp},
 			"X-Slack-Signature":         {"v0=" + hex.EncodeToString(mac.Sum(nil))},
 		}
@@ -222,6 +232,16 @@ func (v *Slack) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) 
 		try++
 		return h
 	})
+}
+
+func slackClick(w Webhook) map[string]any {
+	return map[string]any{
+		"type": w.Type, "team": map[string]any{"id": "T024BE7LD"}, "channel": map[string]any{"id": slackChannel},
+		"user": map[string]any{"id": "U2147483697", "username": w.Data["username"]}, "response_url": w.Data["response_url"],
+		"actions": []any{map[string]any{
+			"type": "button", "action_ts": w.ID, "value": w.Data["value"], "text": map[string]any{"type": "plain_text", "text": w.Data["text"]},
+		}},
+	}
 }
 
 // Handshake verifies a request URL, as Slack does when an admin enters one.

@@ -318,7 +318,8 @@ func (v *WhatsApp) Handshake(ctx context.Context, to string) error {
 }
 
 // Send posts a webhook for the "messages" field. For the type "status", w.Data holds fields such as id, status
-// and recipient_id. For the type "message", it holds from, text and name.
+// and recipient_id. For the type "message", it holds from, text and name. For "button", a template's quick
+// reply, and for "interactive", it also holds the button's payload.
 func (v *WhatsApp) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) {
 	if w.ID == "" {
 		w.ID = "wamid." + strings.ReplaceAll(uuid.NewString(), "-", "")
@@ -332,12 +333,17 @@ func (v *WhatsApp) Send(ctx context.Context, to string, w Webhook) ([]Sent, erro
 	case "status":
 		maps.Copy(item, w.Data)
 		value["statuses"] = []any{item}
-	case "message":
-		item["from"], item["type"], item["text"] = w.Data["from"], "text", map[string]any{"body": w.Data["text"]}
+	case "message", "button", "interactive":
+		kind := strings.Replace(w.Type, "message", "text", 1)
+		item["from"], item["type"], item[kind] = w.Data["from"], kind, map[string]map[string]any{
+			"text":        {"body": w.Data["text"]},
+			"button":      {"text": w.Data["text"], "payload": w.Data["payload"]},
+			"interactive": {"type": "button_reply", "button_reply": map[string]any{"title": w.Data["text"], "id": w.Data["payload"]}},
+		}[kind]
 		value["messages"] = []any{item}
 		value["contacts"] = []any{map[string]any{"wa_id": w.Data["from"], "profile": map[string]any{"name": w.Data["name"]}}}
 	default:
-		return nil, fmt.Errorf("whatsapp: webhook type %q is not one of status, message", w.Type)
+		return nil, fmt.Errorf("whatsapp: webhook type %q is not one of status, message, button, interactive", w.Type)
 	}
 	body, err := json.Marshal(map[string]any{"object": "whatsapp_business_account", "entry": []any{map[string]any{
 		"id": "102290129340398", "changes": []any{map[string]any{"field": "messages", "value": value}},

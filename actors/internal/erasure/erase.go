@@ -60,6 +60,9 @@ func (s *Service) Erase(ctx context.Context, what Erase) (removed, left journal.
 	} else {
 		removed, left, err = s.eraseLog(ctx, all, what)
 	}
+	if err == nil && !what.Only && what.Person != "" {
+		err = s.Weddings.Marks.Erase(ctx, what.Person)
+	}
 	if err == nil && what.Finish != nil {
 		err = what.Finish(ctx)
 	}

@@ -107,8 +107,8 @@ func (d *Dispatcher) Rebuild(ctx context.Context, entry *registry.Entry, dl *eve
 }
 
 // Lost handles a vendor's report that the reminder ev did not arrive. The reminder is not repeated: the person's next
-// contact method is used instead.
-func (d *Dispatcher) Lost(ctx context.Context, ev *event.Event, r *event.Receipt) error {
+// contact method is used instead. Before that, it calls found with the reminder's recipient.
+func (d *Dispatcher) Lost(ctx context.Context, ev *event.Event, r *event.Receipt, found func(recipient string) error) error {
 	w, err := weddings.NewClient(d.Weddings).Get(ctx, ev.WeddingID)
 	if errors.Is(err, wedding.ErrNotFound) {
 		return nil
@@ -119,6 +119,9 @@ func (d *Dispatcher) Lost(ctx context.Context, ev *event.Event, r *event.Receipt
 	id := event.DeliveryID(ev.Channel, ev.ID, r.Integration)
 	for _, to := range w.Recipients {
 		if to.Integration == r.Integration && event.AddressedID(id, to.To) == r.DeliveryID {
+			if err := found(to.To); err != nil {
+				return err
+			}
 			_, err = d.Weddings.Wake(ctx, w.ID, weddings.Wake{Lost: &weddings.Lost{To: to.Address, Reason: cmp.Or(r.Reason, string(r.Status))}})
 			break
 		}

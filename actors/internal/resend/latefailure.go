@@ -1,6 +1,7 @@
 package resend
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -24,74 +25,190 @@ type referenceVerifier interface {
 	VerifyReference(integration string, ref *adapter.Reference) (unmapped, ok bool)
 }
 
+// referenceProver is a connection whose references name their integration, and must be signed.
+type referenceProver interface {
+	ProveReference(ref *adapter.Reference) (unmapped, addressed, ok bool)
+}
+
+// failure is a vendor's report, with what is known about its delivery.
+type failure struct {
+	receipt   *event.Receipt
+	ref       *adapter.Reference
+	entry     *registry.Entry // the integration that sent the message
+	unmapped  bool
+	addressed bool // the reference proves that the delivery named ref.Recipient
+	listed    bool // the delivery went to the default recipients, and the report must be about one of them
+}
+
 // HandleLateFailure requeues a delivery that the vendor reported as failed. If that is not possible, only the receipt
 // records the failure.
 func (s *Service) HandleLateFailure(ctx context.Context, r *event.Receipt, ref *adapter.Reference) error {
-	entry, ok := s.Registry.Lookup(r.Integration)
+	receiver, ok := s.Registry.Lookup(r.Integration)
 	if !ok || len(ref.Events) == 0 {
 		return nil
 	}
-	conn, err := entry.Connection()
+	conn, err := receiver.Connection()
 	if _, acts := conn.(adapter.Reporter); err != nil || !acts {
 		return nil
 	}
-	lost := func(why string) error {
-		s.Log.Warn().Str("integration", r.Integration).Str("delivery_id", r.DeliveryID).Str("reason", r.Reason).
-			Msg("the vendor reported a failed message that will not be resent: " + why)
-		return nil
-	}
-	unmapped := false
-	if verifier, signs := conn.(referenceVerifier); signs {
-		if unmapped, ok = verifier.VerifyReference(r.Integration, ref); !ok {
-			return lost("its reference was changed or belongs to another integration")
-		}
-	}
 	ev, err := s.Journal.EventAt(ctx, ref.Events[len(ref.Events)-1])
 	if errors.Is(err, journal.ErrNotFound) {
-		return lost("its event is no longer in the log")
+		s.logLost(r, "its event is no longer in the log")
+		return nil
 	}
 	if err != nil {
 		return err
 	}
+	f := &failure{receipt: r, ref: ref}
+	if !s.findSender(f, receiver, conn, ev) {
+		s.logLost(r, "its reference was changed or belongs to another integration")
+		return nil
+	}
 	if reminders.IsReminder(ev.Channel) {
-		return s.Reminders.Lost(ctx, ev, r)
+		return s.loseReminder(ctx, f, ev)
 	}
-	matches, err := s.Admission.Admit(entry, ev, unmapped)
+	matches, err := s.Admission.Admit(f.entry, ev, f.unmapped)
 	if err != nil {
-		return lost(err.Error())
+		s.logLost(r, err.Error())
+		return nil
 	}
-	id := event.DeliveryID(ev.Channel, ev.ID, r.Integration)
-	at := slices.IndexFunc(matches, func(m registry.Match) bool { return event.AddressedID(id, m.Recipient) == r.DeliveryID })
-	if at < 0 {
-		return lost("no mapping routes its event to its recipient any more")
+	match, d := s.findDelivery(f, matches, ev)
+	if d == nil {
+		s.logLost(r, "no mapping routes its event to its recipient any more")
+		return nil
 	}
-	match := matches[at]
-	if unmapped {
-		match.Vars = origin.UnmappedVars()
-	}
-	return s.requeueFailed(ctx, match, ev, r, ref)
+	return s.requeueFailed(ctx, match, d, ev)
 }
 
-// requeueFailed requeues the delivery, unless later events have replaced it.
-func (s *Service) requeueFailed(ctx context.Context, match registry.Match, ev *event.Event, r *event.Receipt, ref *adapter.Reference) error {
-	now := s.Now().UTC()
-	d := routing.NewDelivery(ev, &match.Entry.Integration, match.Vars, now)
-	d.ID, d.Recipient, d.Replay = r.DeliveryID, match.Recipient, ref.Replay+1
-	d.Quiet, d.Critical = match.Quiet(ev.Type), match.Critical(ev.Type)
-	d.Failed = &event.Failure{Code: r.Reason, Detail: r.Detail, Times: ref.Failed + 1}
-	b := s.Writer.NewBatch(ev)
-	var err error
-	if len(ref.Events) > 1 {
-		d.Digest = ref.Events
+func (s *Service) logLost(r *event.Receipt, why string) {
+	s.Log.Warn().Str("integration", r.Integration).Str("delivery_id", r.DeliveryID).Str("reason", r.Reason).
+		Msg("the vendor reported a failed message that will not be resent: " + why)
+}
+
+// findSender finds the integration that sent a message. The reports about all who share an account arrive at one URL.
+func (s *Service) findSender(f *failure, receiver *registry.Entry, conn adapter.Connection, ev *event.Event) (found bool) {
+	if prover, ok := conn.(referenceProver); ok {
+		if f.entry, found = s.Registry.Lookup(f.ref.Integration); found {
+			f.unmapped, f.addressed, found = prover.ProveReference(f.ref)
+			f.listed = !f.addressed
+		}
+		return found && s.Weddings.Vouches(&receiver.Integration, &f.entry.Integration)
 	}
+	account := cmp.Or(receiver.Integration.Account, receiver.Integration.ID)
+	candidates := append(s.Registry.AccountUsers(account), account)
+	sender := receiver.Integration.ID // unless the ID says otherwise; a reference without a signature fits everybody
+	for _, m := range s.Registry.Resolve(ev) {
+		id := m.Entry.Integration.ID
+		if event.AddressedID(event.DeliveryID(ev.Channel, ev.ID, id), m.Recipient) == f.ref.DeliveryID && slices.Contains(candidates, id) {
+			sender = id
+		}
+	}
+	verifier, signs := conn.(referenceVerifier)
+	for _, id := range slices.Insert(candidates, 0, sender) {
+		if found = true; signs {
+			f.unmapped, found = verifier.VerifyReference(id, f.ref)
+		}
+		if found {
+			f.entry, found = s.Registry.Lookup(id)
+			return found
+		}
+	}
+	return false
+}
+
+// findDelivery returns the failed delivery and its match. The delivery is nil if no match fits.
+func (s *Service) findDelivery(f *failure, matches []registry.Match, ev *event.Event) (registry.Match, *event.Delivery) {
+	find := func(fits func(recipient string) bool) int {
+		return slices.IndexFunc(matches, func(m registry.Match) bool { return fits(m.Recipient) })
+	}
+	reported := func(recipient string) bool { return weddings.SameAddress(recipient, f.ref.Recipient) }
+	id := event.DeliveryID(ev.Channel, ev.ID, f.entry.Integration.ID)
+	at := find(func(recipient string) bool { return event.AddressedID(id, recipient) == f.ref.DeliveryID })
+	// The ID of a correction, or of a copy for one default recipient, does not derive from a match.
+	if at < 0 && (f.addressed || !f.listed && f.ref.Replay > 0) {
+		at = find(reported)
+	}
+	var defaults []string
+	conn, _ := f.entry.Connection() // a misconfigured integration has no recipients
+	if several, ok := conn.(adapter.Multicaster); ok {
+		defaults = several.Recipients()
+	}
+	listed := slices.IndexFunc(defaults, reported)
+	if at < 0 && (listed >= 0 || defaults == nil && f.ref.Replay > 0 && s.Weddings.SendsTo(&f.entry.Integration, f.ref.Recipient)) {
+		at = find(func(recipient string) bool { return recipient == "" })
+	}
+	if at < 0 || f.listed && listed < 0 {
+		return registry.Match{}, nil
+	}
+	match := matches[at]
+	if f.unmapped {
+		match.Vars = origin.UnmappedVars()
+	}
+	d := s.failedDelivery(f, match, ev)
+	if match.Recipient == "" && len(defaults) > 1 && listed >= 0 { // the others have the mail
+		if d.Recipient = defaults[listed]; f.listed {
+			d.ID = event.AddressedID(d.ID, d.Recipient)
+		}
+	}
+	return match, d
+}
+
+func (s *Service) failedDelivery(f *failure, match registry.Match, ev *event.Event) *event.Delivery {
+	d := routing.NewDelivery(ev, &f.entry.Integration, match.Vars, s.Now().UTC())
+	d.ID, d.Recipient, d.Replay = f.ref.DeliveryID, match.Recipient, f.ref.Replay+1
+	d.Quiet, d.Critical = match.Quiet(ev.Type), match.Critical(ev.Type)
+	d.Failed = &event.Failure{Code: f.receipt.Reason, Detail: f.receipt.Detail, Times: f.ref.Failed + 1}
+	if len(f.ref.Events) > 1 {
+		d.Digest = f.ref.Events
+	}
+	return d
+}
+
+// markBadAddress marks a delivery's recipient if the vendor's report calls for that, and returns the report's verdict.
+func (s *Service) markBadAddress(ctx context.Context, entry *registry.Entry, d *event.Delivery) (v adapter.Verdict, err error) {
+	conn, _ := entry.Connection() // a misconfigured integration classifies nothing
+	if reporter, ok := conn.(adapter.Reporter); ok {
+		v = reporter.ClassifyLater(d, d.Failed)
+	}
+	return v, s.Weddings.NoteVerdict(ctx, d, v)
+}
+
+// loseReminder reports a failed reminder to its wedding, which alone knows the recipient.
+func (s *Service) loseReminder(ctx context.Context, f *failure, ev *event.Event) error {
+	receipt := *f.receipt
+	receipt.Integration = f.entry.Integration.ID
+	return s.Reminders.Lost(ctx, ev, &receipt, func(recipient string) error {
+		_, err := s.markBadAddress(ctx, f.entry, s.failedDelivery(f, registry.Match{Recipient: recipient}, ev))
+		return err
+	})
+}
+
+// requeueFailed requeues the delivery, unless later events have replaced it. It marks a bad address in either case.
+func (s *Service) requeueFailed(ctx context.Context, match registry.Match, d *event.Delivery, ev *event.Event) error {
+	v, err := s.markBadAddress(ctx, match.Entry, d)
+	if err != nil {
+		return err
+	}
+	if v.Kind == adapter.KindDead { // nothing is sent, so quiet hours need not delay the next method
+		d.Critical, d.Quiet = true, nil
+	}
+	for _, seq := range d.Digest {
+		switch part, err := s.Journal.EventAt(ctx, seq); {
+		case err == nil:
+			s.Weddings.LoseDigest(ctx, part, d)
+		case !errors.Is(err, journal.ErrNotFound):
+			return err
+		}
+	}
+	b, now := s.Writer.NewBatch(ev), s.Now().UTC()
 	if d.Body, err = s.Admission.Encode(ctx, match.Entry, d, ev); errors.Is(err, journal.ErrUnavailable) {
 		return err
 	}
-	switch {
+	switch superseded := s.Weddings.Resend(ctx, ev, weddings.Routed{Match: match, Delivery: d}, weddings.Resend{Lost: true}); {
+	case superseded:
+		b.End(d, event.Skipped, event.ReasonSuperseded, now)
 	case err != nil:
 		b.Fail(d, err, now)
-	case s.Weddings.Resend(ctx, ev, weddings.Routed{Match: match, Delivery: d}, weddings.Resend{Lost: true}):
-		b.End(d, event.Skipped, event.ReasonSuperseded, now)
 	default:
 		b.Deliveries = []*event.Delivery{d}
 	}

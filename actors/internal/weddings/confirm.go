@@ -16,6 +16,10 @@ type Reply struct {
 	Person  string         `json:"person"`
 	Version uint64         `json:"version"`
 	Answer  wedding.Answer `json:"answer"`
+	// Delayed is set if the answer has taken time to arrive, so that a later one may be recorded already.
+	Delayed bool `json:"delayed,omitempty"`
+	// AskAt, if set, is where the person is asked again if the values have changed.
+	AskAt *wedding.Address `json:"askAt,omitempty"`
 }
 
 // Wake makes a wedding take the steps that are due. The result has the record, with its unsent notices.
@@ -136,7 +140,7 @@ func (c *Client) Answer(ctx context.Context, id, person string, version uint64, 
 		return &event.FieldError{Field: "comment", Reason: fmt.Sprintf("has %d characters; the maximum is %d", n, wedding.MaxCommentChars)}
 	}
 	a.At = c.s.Now().UTC()
-	return c.command(ctx, id, &Command{Reply: &Reply{person, version, a}})
+	return c.command(ctx, id, &Command{Reply: &Reply{Person: person, Version: version, Answer: a}})
 }
 
 // AskAgain sends a participant the current facts now. It fails like [wedding.Wedding.AskAgain].

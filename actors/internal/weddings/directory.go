@@ -131,11 +131,7 @@ func (d *directory) Describe(a wedding.Address) (wedding.Method, bool) {
 			m = wedding.Method{Address: a, Kind: kindOf(in.Category), Name: cmp.Or(in.Name, vendor.Describe().Name), Contact: a.To}
 		}
 		if m.Kind != "" && m.Kind != wedding.KindSystem {
-			var settings struct{ To, Channel string }
-			if a.To == "" {
-				_ = json.Unmarshal(in.Settings, &settings) // a misconfigured integration has no address
-			}
-			m.Contact = strings.TrimSpace(cmp.Or(a.To, settings.To, settings.Channel))
+			m.Contact = d.contactAt(in, a)
 			m.Unreachable = d.Marks.reason(d.contactOf(in, m.Contact))
 		}
 	}
@@ -143,4 +139,16 @@ func (d *directory) Describe(a wedding.Address) (wedding.Method, bool) {
 	defer d.mu.Unlock()
 	d.described[a] = m
 	return m, m.Kind != ""
+}
+
+// contactAt returns the email address, phone number or Slack channel of one of an integration's recipients.
+func (s *Service) contactAt(in *event.Integration, a wedding.Address) string {
+	var settings struct{ To, Channel string }
+	if account, ok := s.Registry.Lookup(in.Account); ok && a.To == "" {
+		_ = json.Unmarshal(account.Integration.Settings, &settings) // the integration's own settings override these
+	}
+	if a.To == "" {
+		_ = json.Unmarshal(in.Settings, &settings) // a misconfigured integration has no address
+	}
+	return strings.TrimSpace(cmp.Or(a.To, settings.To, settings.Channel))
 }

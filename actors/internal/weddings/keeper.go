@@ -124,7 +124,13 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 	}
 	switch k.mustSave = true; {
 	case cmd.Reply != nil:
-		return refusal(k.w.Answer(cmd.Reply.Person, cmd.Reply.Version, cmd.Reply.Answer)), k.verify(ctx)
+		return refusal(k.answer(cmd.Reply)), k.verify(ctx)
+	case cmd.Forget != nil:
+		k.w.Peek(cmd.Forget.To).Lost(event.Content{Events: cmd.Forget.Events})
+		return Result{}, k.verify(ctx)
+	case cmd.Reconsider:
+		k.reconsider()
+		return Result{}, nil
 	case cmd.AskAgain != "":
 		return refusal(k.w.AskAgain(k.directory(), cmd.AskAgain, k.Now())), nil
 	case cmd.Readdress != nil:

@@ -150,6 +150,12 @@ func (m *Marks) decode(stored journal.Value) markGroup {
 	return group
 }
 
+func (m *Marks) empty() bool {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	return len(m.groups) == 0
+}
+
 // reason returns why a contact is unreachable, or "".
 func (m *Marks) reason(c contact) string {
 	m.mu.RLock()

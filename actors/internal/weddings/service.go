@@ -61,6 +61,8 @@ type Command struct {
 	AskAgain          string               `json:"askAgain,omitempty"`
 	Readdress         *Readdress           `json:"readdress,omitempty"`
 	Wake              *Wake                `json:"wake,omitempty"`
+	Forget            *Forget              `json:"forget,omitempty"`
+	Reconsider        bool                 `json:"reconsider,omitempty"` // addresses have become unreachable
 	Delete            *Delete              `json:"delete,omitempty"`
 	Scrub             *Scrub               `json:"scrub,omitempty"`
 	Prune             bool                 `json:"prune,omitempty"` // removes the recipients of deleted integrations

@@ -2,11 +2,14 @@ package weddings
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
+	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // MarkUnreachable notes that the installation's own accounts cannot reach an address. kind is that of a
@@ -39,4 +42,94 @@ func (s *Service) contactOf(in *event.Integration, address string) contact {
 		c.owner = wedding.Owner(owner).String()
 	}
 	return c
+}
+
+// MarkVerified clears the mark of an address whose holder has entered a code that an integration sent there.
+func (c *Client) MarkVerified(ctx context.Context, integration, address string) error {
+	entry, ok := c.s.Registry.Lookup(integration)
+	if !ok {
+		return nil
+	}
+	return c.s.Marks.clear(ctx, c.s.contactOf(&entry.Integration, address))
+}
+
+// Reconsider makes a wedding plan its reminders again, after an address has been marked.
+func (c *Client) Reconsider(ctx context.Context, id string) error {
+	if id == "" {
+		return nil
+	}
+	_, err := c.s.do(ctx, id, &Command{Reconsider: true})
+	return err
+}
+
+// reconsider moves on from the addresses that have become unreachable.
+func (k *Keeper) reconsider() {
+	for _, row := range k.w.Rows(k.directory()) {
+		for _, m := range row.Methods {
+			if m.Unreachable != "" && row.Answer == nil && k.Reminders.Enabled {
+				k.w.Undelivered(row.Person, m.Address)
+			}
+		}
+	}
+	k.replan()
+}
+
+// contactsOf returns a delivery's recipients. There are none if it goes to a system.
+func (s *Service) contactsOf(d *event.Delivery) (all []contact) {
+	entry, ok := s.Registry.Lookup(d.Integration)
+	if !ok || !isPersonal(entry.Integration.Category) {
+		return nil
+	}
+	for _, a := range s.addresses(d) {
+		all = append(all, s.contactOf(&entry.Integration, s.contactAt(&entry.Integration, a)))
+	}
+	return all
+}
+
+// Refusals returns the recipients of a delivery who want no more messages, the number of its other recipients, and the
+// reason of a refusal. It fails only if ctx is done before the marks are loaded.
+func (s *Service) Refusals(ctx context.Context, d *event.Delivery) (refusing []string, others int, reason string, err error) {
+	if !isPersonal(d.Category) {
+		return nil, 0, "", nil
+	}
+	if err := s.Marks.Await(ctx); err != nil || s.Marks.empty() {
+		return nil, 0, "", err
+	}
+	for _, c := range s.contactsOf(d) {
+		if why := s.Marks.reason(c); refuses(why) {
+			refusing, reason = append(refusing, c.address), why
+		} else {
+			others++
+		}
+	}
+	return refusing, others, reason, nil
+}
+
+// NoteVerdict marks the one recipient of a delivery, if the vendor has reported a hard bounce or a STOP. It fails only
+// while the log is unavailable.
+func (s *Service) NoteVerdict(ctx context.Context, d *event.Delivery, v adapter.Verdict) error {
+	reason := event.ReasonBounced
+	if v.Reason == event.ReasonOptedOut && d.Category == event.SMSNotifications { // WhatsApp's opt-out has no START
+		reason = v.Reason
+	} else if !adapter.HardBounce(v) {
+		return nil
+	}
+	contacts := s.contactsOf(d)
+	if len(contacts) != 1 {
+		return nil
+	}
+	err := s.Marks.set(ctx, contacts[0], reason)
+	if err != nil && ctx.Err() == nil && !errors.Is(err, journal.ErrUnavailable) {
+		s.Log.Error().Err(err).Str("integration", d.Integration).Msg("cannot mark an address as unreachable")
+		return nil
+	}
+	return err
+}
+
+// SameAddress reports whether two texts are notations of one email address or phone number.
+func SameAddress(a, b string) bool { return normalize(a) != "" && normalize(a) == normalize(b) }
+
+// SendsTo reports whether an address is the one in an integration's settings.
+func (s *Service) SendsTo(in *event.Integration, address string) bool {
+	return SameAddress(s.contactAt(in, wedding.Address{}), address)
 }

@@ -147,7 +147,7 @@ func (n *Node) openIngress(ctx context.Context) error {
 	}
 	n.webhooks, err = webhook.New(webhook.Config{
 		Directory: webhook.Registry{From: n.Registry}, Publisher: n.Ingest, Seen: seen.Patient(), Inboxes: registry.Inboxes{Bucket: seen}, Auditor: n.audit,
-		Peers: n.Journal, Metrics: n.Metrics, PerHour: n.cfg.Delivery.WebhooksPerHour, Source: access.Source(proxies),
+		Signals: n.System, Peers: n.Journal, Metrics: n.Metrics, PerHour: n.cfg.Delivery.WebhooksPerHour, Source: access.Source(proxies),
 	})
 	if err != nil {
 		return err

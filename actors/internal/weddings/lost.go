@@ -1,0 +1,28 @@
+package weddings
+
+import (
+	"context"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+)
+
+// Forget makes a recipient forget the values of a message that the vendor accepted, but later reported as failed.
+type Forget struct {
+	To     wedding.Address `json:"to"`
+	Events []uint64        `json:"events"` // the positions of the events that stated the values
+}
+
+// LoseDigest is like Resend with Lost, for one of the events in a digest. It adds the event to the contents of d.
+func (s *Service) LoseDigest(ctx context.Context, ev *event.Event, d *event.Delivery) {
+	st := s.Statement(ev)
+	if st == nil || len(st.Facts) == 0 {
+		return
+	}
+	for i, to := range s.addresses(d) {
+		result, err := s.try(ctx, st.IDs[0], &Command{Forget: &Forget{To: to, Events: []uint64{ev.Seq}}})
+		if err == nil && !result.NotFound && i == 0 {
+			d.Contents = wedding.Join(d.Contents, []event.Content{st.Content(result.ID)}, true)
+		}
+	}
+}

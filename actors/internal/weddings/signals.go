@@ -1,0 +1,169 @@
+package weddings
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// HandleSignal acts on a signal that an integration has received, and reports whether it recorded an answer.
+func (s *Service) HandleSignal(ctx context.Context, in *event.Integration, signal *adapter.Signal) (answered bool, err error) {
+	switch signal.Kind {
+	case adapter.SignalOptOut:
+		err = s.Marks.set(ctx, s.contactOf(in, signal.Address), event.ReasonOptedOut)
+	case adapter.SignalOptIn:
+		err = s.Marks.clear(ctx, s.contactOf(in, signal.Address))
+	case adapter.SignalComplaint:
+		err = s.complain(ctx, in, &signal.Reference)
+	case adapter.SignalButton:
+		answered, err = s.pressButton(ctx, in, signal)
+	case adapter.SignalCalendar:
+		answered, err = s.replyToInvitation(ctx, in, signal)
+	case adapter.SignalCall:
+	}
+	if errors.Is(err, wedding.ErrNotFound) || errors.Is(err, wedding.ErrOver) || errors.Is(err, wedding.ErrChanged) {
+		s.Log.Info().Err(err).Str("integration", in.ID).Msg("ignoring an answer that is not valid, or not about the current values")
+		return false, nil
+	}
+	return answered, err
+}
+
+// Vouches reports whether the webhooks of an integration may speak about what another one has sent. An owner's own
+// account speaks only for that owner's accounts.
+func (s *Service) Vouches(receiver, sender *event.Integration) bool {
+	from, about := s.contactOf(receiver, ""), s.contactOf(sender, "")
+	return from.kind == about.kind && (from.owner == "" || from.owner == about.owner)
+}
+
+func (s *Service) complain(ctx context.Context, receiver *event.Integration, ref *adapter.Reference) error {
+	sender, ok := s.Registry.Lookup(ref.Integration)
+	if !ok || !s.Vouches(receiver, &sender.Integration) || len(ref.Events) == 0 {
+		return nil
+	}
+	c := s.contactOf(&sender.Integration, ref.Recipient)
+	if err := s.Marks.set(ctx, c, event.ReasonComplained); err != nil {
+		return err
+	}
+	ev, err := s.Journal.EventAt(ctx, ref.Events[len(ref.Events)-1])
+	if errors.Is(err, journal.ErrNotFound) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	id := ev.WeddingID
+	if st := s.Statement(ev); st != nil {
+		id = st.IDs[0]
+	}
+	return NewClient(s).Reconsider(ctx, id)
+}
+
+// way is a method that reaches a person.
+type way struct {
+	person string
+	wedding.Method
+}
+
+// ways returns the methods of a wedding's people that an integration may speak for.
+func (s *Service) ways(w *wedding.Wedding, receiver *event.Integration) (all []way) {
+	for _, row := range w.Rows(s.directory()) {
+		for _, m := range row.Methods {
+			if sender, ok := s.Registry.Lookup(m.Integration); ok && row.Person != "" && s.Vouches(receiver, &sender.Integration) {
+				all = append(all, way{row.Person, m})
+			}
+		}
+	}
+	return all
+}
+
+// pressButton records the answer of a button. If its values are outdated, the person is asked again.
+func (s *Service) pressButton(ctx context.Context, in *event.Integration, signal *adapter.Signal) (bool, error) {
+	w, person, version, err := NewClient(s).Open(ctx, signal.Token)
+	if err != nil {
+		return false, err
+	}
+	ways := s.ways(w, in)
+	at := slices.IndexFunc(ways, func(m way) bool { return m.person == person && sameSubscriber(m.Contact, signal.Address) })
+	if at < 0 {
+		return false, wedding.ErrNotFound
+	}
+	reply := s.reply(person, version, ways[at].Kind, signal)
+	reply.AskAt = &ways[at].Address
+	err = NewClient(s).command(ctx, w.ID, &Command{Reply: reply})
+	return err == nil, err
+}
+
+// sameSubscriber reports whether a number that WhatsApp reports can be the one that was dialed. In some countries, it
+// adds or drops a digit after the country code. The user may also have hidden the number.
+func sameSubscriber(dialed, reported string) bool {
+	reported = normalize(reported)
+	return strings.HasSuffix(normalize(dialed), reported[max(len(reported)-8, 0):])
+}
+
+// replyToInvitation records the answer of an attendee, if the invitation was sent to that address.
+func (s *Service) replyToInvitation(ctx context.Context, in *event.Integration, signal *adapter.Signal) (answered bool, err error) {
+	for _, id := range adapter.InvitedTo(signal.UID) {
+		w, err := s.resolve(ctx, id)
+		if err != nil {
+			return false, err
+		}
+		if w == nil || w.Status() == wedding.Cancelled { // deleting a cancelled entry declines it
+			continue
+		}
+		for _, m := range s.ways(w, in) {
+			if normalize(m.Contact) != normalize(signal.Address) || !s.invited(m.Integration, signal.UID, id) {
+				continue
+			}
+			version, ok := w.VersionOf(signal.Sequence)
+			if !ok {
+				return false, wedding.ErrChanged
+			}
+			err := NewClient(s).command(ctx, w.ID, &Command{Reply: s.reply(m.person, version, "calendar", signal)})
+			return err == nil, err
+		}
+	}
+	return false, wedding.ErrNotFound
+}
+
+// invited reports whether uid is that of an integration's invitations to a wedding.
+func (s *Service) invited(integration, uid, id string) bool {
+	entry, ok := s.Registry.Lookup(integration)
+	if !ok {
+		return false
+	}
+	conn, _ := entry.Connection() // a misconfigured integration has invited nobody
+	inviter, ok := conn.(interface {
+		SentInvitation(uid, wedding string) bool
+	})
+	return ok && inviter.SentInvitation(uid, id)
+}
+
+func (s *Service) reply(person string, version uint64, via string, signal *adapter.Signal) *Reply {
+	by := []rune(strings.Join(strings.FieldsFunc(signal.By, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }), " "))
+	a := wedding.Answer{Declined: signal.Declined, Via: via, By: string(by[:min(len(by), 128)]), At: s.Now().UTC()}
+	delayed := !signal.At.IsZero() && a.At.Sub(signal.At) > 2*time.Second // vendors round the time down
+	if delayed {
+		a.At = signal.At.UTC()
+	}
+	return &Reply{Person: person, Version: version, Answer: a, Delayed: delayed}
+}
+
+// answer records a Reply.
+func (k *Keeper) answer(r *Reply) error {
+	if p := k.w.People[r.Person]; r.Delayed && p != nil && p.Answer != nil && p.Answer.At.Truncate(time.Second).After(r.Answer.At) {
+		return wedding.ErrChanged
+	}
+	err := k.w.Answer(r.Person, r.Version, r.Answer)
+	if errors.Is(err, wedding.ErrChanged) && r.AskAt != nil {
+		k.w.AskAt(r.Person, *r.AskAt, k.Now())
+	}
+	return err
+}
