@@ -8,8 +8,9 @@
 //   flows = {'description': async (t) => {}} // run before the pages are checked
 //   journey = {…}                            // the few flows of "make test"; they need no ClickHouse
 //   trio = {…}                               // flows that get three nodes and kill some of them
+//   confirmations = {…}                      // flows that get a node with reminders on
 //
-// The input's "suite" selects "journey" or "trio". By default, the flows run and the pages are checked.
+// The input's "suite" selects "journey", "trio" or "confirmations". By default, the flows run and the pages are checked.
 //
 // A page must pass axe, log no console errors, violate no policy and fit the screen's width. "ready" is a selector
 // to wait for. A flow fails by throwing. It receives t, which has:
@@ -20,9 +21,11 @@
 //   open(path)                  opens a page
 //   follow(locator)             clicks a link or a submit button, and waits for the new page and its scripts
 //   eventually(what, check)     polls; on timeout, it reports the page's text
+//   check(page, {name, path, ready})  opens a page and checks it like one of "pages"
 //   shot(name, options)         saves a screenshot if WEDSYNC_SHOTS is set
 //   timed(what, run)            reports how long run took
 //   nodes                       in a trio, [{name, pid}], starting with the node that serves the page
+//   couplePage                  in confirmations, the URL of a page whose button publishes an event
 //
 // The output is one line of JSON for each page or flow: {"name", "error"?, "took"}.
 import { launch } from './browser.mjs';
@@ -109,8 +112,13 @@ function tools(page) {
       if (!r.ok) throw new Error(`${method} ${path}: ${r.status} ${answer}`);
       return answer ? JSON.parse(answer) : null;
     },
+    async check(of, one) {
+      const all = await checkPage(of, watch(of), one);
+      if (all.length) throw new Error(`${one.name}: ${all.join('\n')}`);
+    },
     shot: async (name, options, of = page) => { if (allShots) await of.screenshot({ path: `${config.shots}/${name}.png`, caret: 'initial', ...options }); },
     nodes: config.nodes,
+    couplePage: config.couplePage,
     timed: (what, run) => report(what, run, true),
     vendors: Object.keys(config.vendors),
     vendor(name) {
