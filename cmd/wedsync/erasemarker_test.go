@@ -187,6 +187,8 @@ func plantMarkers(d *desk) {
 		d.t.Fatalf("the receipt: %+v, %v", sent, err)
 	}
 	d.awaitRecord("the receipt", func(r *event.Record) bool { return r.Receipt != nil })
+	d.do("weddings", "confirm", markerID, "42", "--comment", "Spoke about "+markerName) // questions and answers
+	d.awaitRecord("the answer", func(r *event.Record) bool { return r.Confirmation != nil && r.Confirmation.Kind == "confirmed" })
 
 	code := func(address string) url.Values {
 		return url.Values{"account": {"sim-email"}, "address": {address}, "type": {"timeline.updated"}}
