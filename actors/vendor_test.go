@@ -89,8 +89,8 @@ func TestTemplateGoesInsteadOfTextOnceTheWindowIsClosed(t *testing.T) {
 		}
 		types = append(types, m.Type)
 	}
-	if len(types) != 2 || types[0] != "text" || types[1] != "template" {
-		t.Errorf("sent %v, want a text and then a template", types)
+	if len(types) != 2 || types[0] != "interactive" || types[1] != "template" {
+		t.Errorf("sent %v, want a text with buttons and then a template", types)
 	}
 	for _, r := range n.results(1) {
 		if r.Result.Outcome != event.Delivered || r.Result.Attempts != 2 {

@@ -147,7 +147,8 @@ func TestWeddingConvergesOnAForwardedChannel(t *testing.T) {
 	d.await("Mill")
 	n.announce(news{payload: atBarn + `,"guestCount":70`, late: time.Hour})
 	testkit.EventuallyEqual(t, "the forwarded events", 3, func() int { return len(n.history("supplier:dashboard:7")) })
-	testkit.Eventually(t, "the correction", func() (string, bool) { got := d.got(); return got, strings.HasSuffix(got, "Barn70 Mill") })
+	// The desk may get a correction of its own before the forwarded one arrives.
+	testkit.Eventually(t, "the correction", func() (string, bool) { got := d.got(); return got, strings.Contains(got, "Barn70 Mill") })
 	n.converged("lena4", "Mill")
 	if last := n.history("supplier:dashboard:7")[2]; !bytes.Contains(last.Payload, []byte("Mill")) {
 		t.Errorf("the channel ends on %s", last.Payload)

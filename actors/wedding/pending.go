@@ -209,7 +209,7 @@ func (r *Recipient) suspect(c event.Content) {
 		}
 		for _, p := range r.Pending {
 			if !samePublish(p.Stamp, f.Stamp) || p.Correction != "" {
-				p.race(f.Name)
+				p.race(f)
 			}
 		}
 	}
@@ -219,13 +219,15 @@ func (r *Recipient) suspect(c event.Content) {
 func (r *Recipient) overtake(c event.Content) {
 	for _, p := range r.Pending {
 		for _, f := range c.Facts {
-			p.race(f.Name)
+			p.race(f)
 		}
 	}
 }
 
-func (p *Pending) race(fact string) {
-	if p.Open && slices.Contains(p.Facts, fact) && !slices.Contains(p.Raced, fact) {
-		p.Raced = append(p.Raced, fact)
+// race notes that another delivery may have set a fact during p's attempt. Their order matters only if the values differ.
+func (p *Pending) race(f event.Fact) {
+	at := slices.Index(p.Facts, f.Name)
+	if p.Open && at >= 0 && p.Values[at] != hash(f.Value) && !slices.Contains(p.Raced, f.Name) {
+		p.Raced = append(p.Raced, f.Name)
 	}
 }

@@ -102,7 +102,7 @@ func Urgent(s *event.WeddingSummary, heldUntil, now time.Time) bool {
 func overAt(start, end event.Moment) time.Time {
 	over := start.Add(6 * time.Hour)
 	if start.AllDay {
-		over = start.Add(36 * time.Hour) // in any time zone
+		over = start.Add(24 * time.Hour)
 	}
 	if end.After(over) {
 		return end.Time
