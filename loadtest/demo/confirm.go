@@ -10,7 +10,9 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -31,7 +33,9 @@ func (s *stage) confirmations(ctx context.Context) error {
 	defer s.cfg.Vendors.Email.Faults().Add(vendors.Fault{Stage: "rcpt", Contains: baker.address(), Status: 550, Code: "no such mailbox"})()
 
 	s.story.begin("Amélie moves the wedding to 9 September. Four suppliers get a mail")
-	if err := s.publish(ctx, milestone, "wedding.date_changed", id, moved(6)); err != nil {
+	// Nobody can answer about a wedding that is over, so this date must lie ahead.
+	payload := strings.ReplaceAll(moved(6), "2027", strconv.Itoa(time.Now().Year()+1))
+	if err := s.publish(ctx, milestone, "wedding.date_changed", id, payload); err != nil {
 		return err
 	}
 	for _, reply := range []struct {
