@@ -325,3 +325,21 @@ func TestErasureOverwritesTheWeddingOnDisk(t *testing.T) {
 		t.Errorf("%d files have the erased couple and %d have the other; want 0 and 2", erased, kept)
 	}
 }
+
+func TestCouplesExportHasNoAnswersOrSecrets(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	record, _ := event.Encode(&wedding.Wedding{
+		V: event.Version, ID: "c1", Changed: n.now(), Secrets: []string{"hidden-secret"},
+		Participants: []*wedding.Participant{{ID: "band", Name: "Brass Five", Owner: wedding.Owner{"supplierId": "band"}}},
+		People:       map[string]*wedding.Person{"supplierId=band": {Answer: &wedding.Answer{Declined: true, Comment: "hidden-comment"}}},
+	})
+	if _, err := n.journal.Weddings().Save(t.Context(), "c1", record, 0); err != nil {
+		t.Fatal(err)
+	}
+	var exported string
+	_, _, err := n.Erase(t.Context(), actors.Erase{Wedding: "c1", Only: true, Found: func(_ string, item []byte) { exported += string(item) }})
+	if err != nil || !strings.Contains(exported, "Brass Five") || strings.Contains(exported, "hidden") {
+		t.Errorf("the export has %s, %v", exported, err)
+	}
+}

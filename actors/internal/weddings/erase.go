@@ -67,15 +67,14 @@ func (s *Service) IDs(ctx context.Context, id string) ([]string, error) {
 	return ids, err
 }
 
-// exported is a wedding in the export of a couple's data.
+// exported is a wedding in the export of a couple's data. It leaves out the suppliers' answers, which only planners may see.
 type exported struct {
 	*wedding.View
-	StatedBy     wedding.Owner              `json:"statedBy,omitempty"` // set for a private record
-	History      []exportedChange           `json:"history,omitempty"`
-	Channels     []string                   `json:"channels,omitempty"`
-	Participants []*wedding.Participant     `json:"participants,omitempty"`
-	Recipients   []*wedding.Recipient       `json:"recipients,omitempty"`
-	People       map[string]*wedding.Person `json:"people,omitempty"` // their answers
+	StatedBy     wedding.Owner          `json:"statedBy,omitempty"` // set for a private record
+	History      []exportedChange       `json:"history,omitempty"`
+	Channels     []string               `json:"channels,omitempty"`
+	Participants []*wedding.Participant `json:"participants,omitempty"`
+	Recipients   []*wedding.Recipient   `json:"recipients,omitempty"`
 }
 
 type exportedChange struct {
@@ -85,7 +84,7 @@ type exportedChange struct {
 }
 
 func export(w *wedding.Wedding) *exported {
-	e := &exported{View: w.View(nil), StatedBy: w.Private, Channels: w.Channels, Participants: w.Participants, Recipients: w.Recipients, People: w.People}
+	e := &exported{View: w.View(nil), StatedBy: w.Private, Channels: w.Channels, Participants: w.Participants, Recipients: w.Recipients}
 	for _, c := range w.History {
 		e.History = append(e.History, exportedChange{c.FactChange, c.Source, c.Stamp.Time()})
 	}
