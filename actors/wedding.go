@@ -36,6 +36,9 @@ type weddingActor struct {
 	queue  []weddingRequest
 	busy   bool // a worker is using the keeper
 	asked  bool // the shard wants to know when the actor is idle
+	// abandoned is set if a handover could not store the keeper's changes. The next owner has another epoch, so it
+	// assumes that they are missing.
+	abandoned bool
 }
 
 // weddingRequest is a command for a wedding's actor. It gets at most one reply.
@@ -83,14 +86,32 @@ func (w *weddingActor) Receive(c actor.Context) {
 	case len(w.queue) > 0:
 		w.process()
 	case !w.asked && !w.own.draining.Load():
-	case w.keeper.Dirty():
-		w.use(func(ctx context.Context) {
-			_ = w.own.persist(ctx, "saving a wedding", w.keeper.Flush) // it fails only if the shard is lost
-		})
+	case w.keeper.Dirty() && !w.abandoned:
+		w.flush()
 	default:
 		w.asked = false
 		c.Send(w.parent, idle{child: w.child, seen: w.child.seen})
 	}
+}
+
+// flush tries once to store the keeper's changes, so that a full store delays neither commands nor a handover. After a
+// failure the actor stays, and tries again when the shard next asks whether it is idle.
+func (w *weddingActor) flush() {
+	w.busy = true
+	w.work(func(ctx context.Context) func() {
+		err := weddings.ErrNoActor
+		if w.own.mayAct() {
+			ctx, end := w.own.lease.Context(ctx)
+			defer end()
+			err = w.keeper.Flush(ctx)
+		}
+		return func() {
+			if w.busy = false; err != nil {
+				w.sys.log.Warn().Err(err).Msg("cannot save a wedding's attempts; some values may be sent again")
+				w.asked, w.abandoned = false, w.own.draining.Load()
+			}
+		}
+	})
 }
 
 // process handles the queued requests whose senders are still waiting.

@@ -1,8 +1,10 @@
 package actors_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/cluster/journal"
+	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
 func TestWeddingAdmitsOnlyParticipants(t *testing.T) {
@@ -84,23 +87,46 @@ func TestWeddingRecordsMergeConcurrently(t *testing.T) {
 	}
 }
 
-func TestWeddingStoreFullDoesNotStopDeliveries(t *testing.T) {
-	t.Parallel()
-	n := startAs(t, node{now: time.Now, weddingBytes: 4 << 20})
-	d := n.desk("couple:**")
+func (n *node) fillWeddingStore() {
+	n.t.Helper()
 	var err error
 	for i, size := 0, 256<<10; size >= 16; i++ {
-		if _, err = n.journal.Weddings().Save(t.Context(), fmt.Sprint("filler", i), make([]byte, size), 0); err != nil {
+		if _, err = n.journal.Weddings().Save(n.t.Context(), fmt.Sprint("filler", i), make([]byte, size), 0); err != nil {
 			size /= 2
 		}
 	}
 	if !errors.Is(err, journal.ErrFull) {
-		t.Fatal(err)
+		n.t.Fatal(err)
 	}
+}
+
+func TestWeddingStoreFullDoesNotStopDeliveries(t *testing.T) {
+	t.Parallel()
+	n := startAs(t, node{now: time.Now, weddingBytes: 4 << 20})
+	d := n.desk("couple:**")
+	n.fillWeddingStore()
 	n.announce(news{payload: atBarn})
 	n.announce(news{payload: atMill})
 	d.await("Barn Mill")
 	if _, err := n.Weddings().Get(t.Context(), "lena4"); !errors.Is(err, wedding.ErrNotFound) {
 		t.Errorf("reading the wedding: %v", err)
+	}
+}
+
+func TestWeddingStoreFullDoesNotDelayAHandover(t *testing.T) {
+	t.Parallel()
+	n := startAs(t, node{now: time.Now, weddingBytes: 4 << 20})
+	d := n.desk("couple:**")
+	arrived, release := d.stall("Barn", http.StatusOK)
+	n.announce(news{payload: atBarn})
+	arrived() // the wedding's actor has the attempt only in memory
+	n.fillWeddingStore()
+	release()
+	n.announce(news{payload: atMill})
+	d.await("Barn Mill")
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
+	defer cancel()
+	if err := n.Stop(ctx); err != nil || ctx.Err() != nil {
+		t.Errorf("stopping: %v, %v", err, ctx.Err())
 	}
 }
