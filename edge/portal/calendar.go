@@ -1,6 +1,7 @@
 package portal
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -37,7 +38,8 @@ func (p *Portal) showCalendar(w http.ResponseWriter, v *visit) {
 		p.fail(w, v, err)
 		return
 	}
-	p.show(w, v, v.calendarTitle, calendarPath, calendarPage(v, all, v.Host+"/portal/calendars/"+ownerID(c.Owner)+"."+c.Secret+".ics"))
+	scheme, host, _ := strings.Cut(cmp.Or(strings.TrimRight(p.cfg.URL, "/"), schemeOf(v.Request)+"://"+v.Host), "://")
+	p.show(w, v, v.calendarTitle, calendarPath, calendarPage(v, all, scheme, host+"/portal/calendars/"+ownerID(c.Owner)+"."+c.Secret+".ics"))
 }
 
 // schemeOf returns the URL scheme that the browser used.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/portal"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 )
 
@@ -39,6 +40,18 @@ func (b *browser) followed(path string) map[string]*ics.VEvent {
 		all[e.GetProperty(ics.ComponentPropertySummary).Value] = e
 	}
 	return all
+}
+
+func TestEmptyCalendarIsValidAndHasThePublicURL(t *testing.T) {
+	t.Parallel()
+	n := start(t, func(cfg *portal.Config) { cfg.URL = "http://sync.example/" })
+	alice := n.visitor(t, "42", "")
+	page := alice.get("/portal/calendar")
+	page.shows(t, "http://sync.example/portal/calendars/")
+	address := calendarAddress.FindStringSubmatch(page.body)[1]
+	if all, feed := alice.followed(address), alice.get(address).body; len(all) > 0 || !strings.Contains(feed, "BEGIN:VTIMEZONE") {
+		t.Errorf("the empty calendar: %s", feed)
+	}
 }
 
 func TestCalendarFeedTracksWeddingChanges(t *testing.T) {

@@ -81,5 +81,11 @@ func (c *calendar) ics(id string, all []listing) string {
 			e.SetLocation(w.Venue)
 		}
 	}
+	if len(cal.Components) == 0 { // RFC 5545 section 3.6 requires one
+		utc := cal.AddTimezone("UTC").AddStandard()
+		utc.SetProperty(ics.ComponentPropertyDtStart, "19700101T000000")
+		utc.SetProperty(ics.ComponentProperty(ics.PropertyTzoffsetfrom), "+0000")
+		utc.SetProperty(ics.ComponentProperty(ics.PropertyTzoffsetto), "+0000")
+	}
 	return cal.Serialize(ics.WithNewLine("\r\n"))
 }

@@ -41,6 +41,7 @@ func (n *Node) openPortal(ctx context.Context) error {
 	}
 	n.portal, err = portal.New(portal.Config{
 		API: n.api, Sessions: n.sessions, Calendars: n.calendars, Codes: answers, Frames: n.cfg.Portal.Frames, Logger: n.part("portal"),
+		URL: n.cfg.Portal.URL,
 	})
 	return err
 }
