@@ -74,15 +74,27 @@ type Stamp struct {
 
 // Stamp returns the stamp of the event's statements. A forwarded event has the times of its original.
 func (ev *Event) Stamp() Stamp {
-	s := Stamp{Accepted: ev.AcceptedAt.UnixMicro(), Seq: ev.Seq}
+	source, accepted := ev.Source, ev.AcceptedAt
 	if ev.Origin != nil {
-		s.Accepted = ev.Origin.AcceptedAt.UnixMicro()
+		source, accepted = ev.Origin.Source, ev.Origin.AcceptedAt
 	}
-	if s.At = s.Accepted; !ev.OccurredAt.IsZero() {
-		s.At = min(ev.OccurredAt.UnixMicro(), s.Accepted)
+	at := ev.OccurredAt
+	switch delay := accepted.Sub(at); {
+	case at.IsZero(), delay <= clientSkew && strings.HasPrefix(source, "client:"):
+		at = accepted
+	case at.Nanosecond() == 0 && delay < roundedFor:
+		at = at.Add(time.Second - time.Microsecond)
 	}
-	return s
+	return Stamp{At: min(at.UnixMicro(), accepted.UnixMicro()), Accepted: accepted.UnixMicro(), Seq: ev.Seq}
 }
+
+const (
+	// clientSkew is how far a device's clock may be behind, including the time in transit, before its event counts as late.
+	clientSkew = 10 * time.Second
+	// roundedFor is how long a time without a fraction counts as the end of its second, so that it does not lose against
+	// an earlier event in that second. After that, the event is late anyway and keeps the time that it states.
+	roundedFor = 10 * time.Second
+)
 
 // Compare returns -1, 0 or +1 if s is older than, equal to or newer than other.
 func (s Stamp) Compare(other Stamp) int {
