@@ -40,6 +40,8 @@ type Event struct {
 	// if the product itself has used the API, which distinguishes such events from those of releases without authors.
 	Author map[string]string `json:"author,omitzero"`
 	Origin *Origin           `json:"origin,omitempty"` // set if an integration forwarded an event about a wedding
+	// Undated is set if the event announces a change of a wedding that has no start yet. Vendors that require one skip it.
+	Undated bool `json:"undated,omitempty"`
 
 	// Current holds the facts of the event's wedding while the event is encoded for a person who may know them.
 	Current *WeddingSummary `json:"-"`

@@ -29,10 +29,15 @@ func (r *Router) Route(match registry.Match, ev *event.Event, now time.Time) (d 
 		return d, reason, nil
 	}
 	d.Body, err = Encode(match, ev)
-	if errors.Is(err, adapter.ErrUnsupported) {
+	if errors.Is(err, adapter.ErrUnsupported) || ev.Undated && requiresStart(err) {
 		return d, event.ReasonUnsupported, nil
 	}
 	return d, "", err
+}
+
+func requiresStart(err error) bool {
+	refused, ok := errors.AsType[*adapter.EncodeError](err)
+	return ok && refused.Field == "ceremonyTime"
 }
 
 // NewDelivery returns the delivery of an event to an integration, without a body.

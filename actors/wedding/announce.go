@@ -47,7 +47,27 @@ func (w *Wedding) Announce(changes map[string]json.RawMessage) ([]Announcement, 
 	if moved && w.Status() == Cancelled && values[FactStatus] == "" {
 		return nil, &event.FieldError{Field: FactStart, Reason: `is on another day, but the wedding is cancelled; also set status to "planned"`}
 	}
+	if w.Start().IsZero() && !start.IsZero() {
+		w.repeatUndated(values, before, start)
+	}
 	return announce(PublicID(w.ID), values, before, start.Text, moved), nil
+}
+
+// repeatUndated adds earlier facts to the change that gives a wedding its first start, because the vendors that require
+// a start have skipped them.
+func (w *Wedding) repeatUndated(values, before map[string]string, start event.Moment) {
+	names := []string{FactCouple, FactPlace, FactSchedule}
+	if values[FactPlace] == "" { // a new place drops the old room
+		names = append(names, FactRoom)
+	}
+	if w.End().After(start.Time) {
+		names = append(names, FactEnd)
+	}
+	for _, name := range names {
+		if values[name] == "" && before[name] != "" {
+			values[name], before[name] = before[name], ""
+		}
+	}
 }
 
 func readChange(name string, raw json.RawMessage) (string, error) {

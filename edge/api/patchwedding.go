@@ -134,6 +134,7 @@ func (a *API) planPatch(ctx context.Context, in *patchWeddingInput, changes Wedd
 			return nil, err
 		}
 		ev.WeddingID, ev.Author = p.wedding.ID, p.viewer
+		ev.Undated = p.wedding.Start().IsZero() && changes[wedding.FactStart] == nil
 		p.events = append(p.events, ev)
 	}
 	return p, nil
@@ -160,12 +161,16 @@ func checkVersion(ifMatch string, version uint64, exists bool) error {
 	if ifMatch == "" || ifMatch == "*" && exists {
 		return nil
 	}
-	wanted, err := strconv.ParseUint(strings.Trim(strings.TrimPrefix(ifMatch, "W/"), `"`), 10, 64)
+	var wanted uint64
+	var err error
+	for tag := range strings.SplitSeq(ifMatch, ",") {
+		if wanted, err = strconv.ParseUint(strings.Trim(strings.TrimPrefix(strings.TrimSpace(tag), "W/"), `"`), 10, 64); err == nil && wanted == version {
+			return nil
+		}
+	}
 	switch {
 	case err != nil && ifMatch != "*":
 		return problem.New(problem.PreconditionFailed, `If-Match %.80q is not an ETag from this API; send the wedding's version in quotes, as in If-Match: "3"`, ifMatch)
-	case err == nil && wanted == version:
-		return nil
 	case !exists:
 		return problem.New(problem.PreconditionFailed, "the wedding does not exist; leave out If-Match to create it")
 	}

@@ -97,6 +97,11 @@ func TestConcurrentPatches(t *testing.T) {
 	if got := race(10, `"1"`); got[http.StatusOK] != 1 || got[http.StatusPreconditionFailed] != 7 || n.appended(t) != 2 {
 		t.Errorf("with If-Match: %v, and %d events", got, n.appended(t))
 	}
+	for list, want := range map[string]int{`"7", "2"`: http.StatusOK, `"1", "7"`: http.StatusPreconditionFailed} {
+		if a := n.do(t, "PATCH", "/api/weddings/c5?dryRun=true", `{"guestCount":9}`, "If-Match", list); a.status != want {
+			t.Errorf("If-Match %s: %s", list, a.body)
+		}
+	}
 	if got := race(20, ""); got[http.StatusOK] != 8 || n.appended(t) != 10 {
 		t.Errorf("without If-Match: %v, and %d events", got, n.appended(t))
 	}
@@ -184,6 +189,27 @@ func TestPatchesReachVendors(t *testing.T) {
 	}
 	if a := n.do(t, "GET", "/api/dead-letters", ""); strings.TrimSpace(a.body) != `{"items":[]}` || due["studiocloud"] == 0 || due["venuemaster"] == 0 {
 		t.Errorf("of %v, these are dead letters: %s", due, a.body)
+	}
+}
+
+func TestFactsBeforeTheStartReachVendorsWithIt(t *testing.T) {
+	t.Parallel()
+	set := simulators(t)
+	n := start(t, withWeddings(t, true))
+	usual := []vendors.Vendor{set.Lookup("studiocloud"), set.Lookup("venuemaster")}
+	for _, v := range usual {
+		n.connect(t, v, v.Name(), "couple:updates:*", nil)
+	}
+	n.patch(t, "c5", `{"couple":"Ines & Tom","place":"Barn"}`)
+	n.patch(t, "c5", `{"start":"2097-05-04T14:00:00+02:00"}`)
+	for _, v := range usual {
+		testkit.EventuallyEqual(t, v.Name()+"'s deliveries", 1, func() int { return v.Counts().Distinct })
+	}
+	if a := n.do(t, "GET", "/api/dead-letters", ""); strings.TrimSpace(a.body) != `{"items":[]}` {
+		t.Errorf("dead letters: %s", a.body)
+	}
+	if a := n.do(t, "GET", "/api/channels/couple:updates:c5/history", ""); strings.Count(a.body, `"venue":"Barn"`) != 2 || strings.Contains(a.body, "previous") {
+		t.Errorf("the start does not repeat the place: %s", a.body)
 	}
 }
 
