@@ -265,6 +265,16 @@ func TestRowStates(t *testing.T) {
 			s.deliver(c, "email1")
 			s.move(ceremony.Add(time.Hour))
 		}, want{wedding.NotNotified, ""}},
+		"new place not routed": {mail, func(s *stage, c event.Content) {
+			s.state("timeline.updated", `{"venue":"Orchard"}`)
+			s.deliver(c, "email1")
+			s.state("timeline.updated", `{"venue":"Boathouse"}`)
+		}, want{wedding.NotNotified, ""}},
+		"joined after the place changed": {mail, func(s *stage, _ event.Content) {
+			s.state("timeline.updated", `{"venue":"Orchard"}`)
+			s.state("timeline.updated", `{"venue":"Boathouse"}`)
+			s.deliver(s.move(ceremony.Add(time.Hour)), "email1")
+		}, want{wedding.Delivered, ""}},
 		"pending":   {mail, func(s *stage, c event.Content) { s.route(c, "email1") }, want{wedding.StatePending, ""}},
 		"failed":    {mail, func(s *stage, c event.Content) { s.fail(c, "email1", event.Dead, "smtp_550") }, want{wedding.Failed, "smtp_550"}},
 		"delivered": {mail, func(s *stage, c event.Content) { s.deliver(c, "email1") }, want{wedding.Delivered, ""}},

@@ -197,7 +197,7 @@ func (w *Wedding) fill(row *Row, facts []string, recipients []*Recipient, bookin
 			row.Holds[name] = newest.Value
 		}
 		state, reason := w.factState(recipients, name)
-		if state == Delivered || state == NotNotified && !w.essential(name, newest.Value, bookings, involved) {
+		if state == Delivered || state == NotNotified && !w.essential(name, newest.Value, recipients, bookings, involved) {
 			continue
 		}
 		if row.Missing = append(row.Missing, name); state.rank() < row.State.rank() {
@@ -209,7 +209,7 @@ func (w *Wedding) fill(row *Row, facts []string, recipients []*Recipient, bookin
 	}
 }
 
-func (w *Wedding) essential(name, held string, bookings []string, involved bool) bool {
+func (w *Wedding) essential(name, held string, recipients []*Recipient, bookings []string, involved bool) bool {
 	switch current := w.Facts[name].Current().Value; {
 	case name == FactStatus:
 		return current == Cancelled || held == Cancelled
@@ -218,7 +218,11 @@ func (w *Wedding) essential(name, held string, bookings []string, involved bool)
 	case !involved && held == "":
 		return false
 	case name == FactPlace, name == FactEnd:
-		return w.Facts[name].previous(name).Value != ""
+		// Somebody who joined after the change has missed nothing, and a message to a person includes the place.
+		joinedLater := held == "" && slices.ContainsFunc(recipients, func(r *Recipient) bool {
+			return r.Holds[w.startFact()].Stamp.After(w.Facts[name].Current().Stamp)
+		})
+		return !joinedLater && w.Facts[name].previous(name).Value != ""
 	}
 	return name == w.startFact()
 }

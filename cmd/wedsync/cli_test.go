@@ -96,7 +96,7 @@ func TestHelpListsCommands(t *testing.T) {
 func TestUsageErrorsAreOneLine(t *testing.T) {
 	t.Parallel()
 	for want, args := range map[string][]string{
-		"unexpected argument wedding; try wedsync --help":   {"wedding"},
+		"unexpected argument bouquet; try wedsync --help":   {"bouquet"},
 		`did you mean "--addr"?; try wedsync serve --help`:  {"serve", "--adr=1"},
 		"--set data: expected KEY=VALUE":                    {"serve", "--set", "data"},
 		"the payload is not JSON: line 1: ":                 {"publish", "a", "b.c", "{"},
