@@ -25,11 +25,13 @@ type Reminders struct {
 	PerDay  int           // reminders that one person gets in a UTC day, across all weddings; default 6
 }
 
+const defaultPerDay = 6
+
 // WithDefaults returns the settings with each zero field set to its default.
 func (r Reminders) WithDefaults() Reminders {
 	r.MaxWait = cmp.Or(r.MaxWait, max(7*24*time.Hour, r.MinWait))
 	r.MinWait = cmp.Or(r.MinWait, min(15*time.Minute, r.MaxWait))
-	r.Count, r.PerDay = cmp.Or(r.Count, 2), cmp.Or(r.PerDay, 6)
+	r.Count, r.PerDay = cmp.Or(r.Count, 2), cmp.Or(r.PerDay, defaultPerDay)
 	return r
 }
 

@@ -41,17 +41,17 @@ func TestWhatsAppFailsLater(t *testing.T) {
 
 	sim.Faults().Add(vendors.Fault{Code: "131047", LaterTo: to, Times: 1})
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline)
-	testkit.EventuallyEqual(t, "the fallback to a template", "text template", kinds)
+	testkit.EventuallyEqual(t, "the fallback to a template", "interactive template", kinds)
 
 	sim.Forget()
 	sim.Faults().Add(vendors.Fault{Code: "131000", LaterTo: to, Times: 1})
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline)
-	testkit.EventuallyEqual(t, "a retry", "text text", kinds)
+	testkit.EventuallyEqual(t, "a retry", "interactive interactive", kinds)
 
 	sim.Forget()
 	sim.Faults().Add(vendors.Fault{Code: "131026", LaterTo: to, Times: 1})
 	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline)
-	if l := d.waitDead(1).Items[0].Letter; l.Delivery.Integration != "sim-whatsapp" || l.Reason != "131026" || kinds() != "text" {
+	if l := d.waitDead(1).Items[0].Letter; l.Delivery.Integration != "sim-whatsapp" || l.Reason != "131026" || kinds() != "interactive" {
 		t.Errorf("the dead letter %s of %s; WhatsApp got %s", l.Reason, l.Delivery.Integration, kinds())
 	}
 

@@ -222,7 +222,7 @@ func TestLoadProfilesAndComparisons(t *testing.T) {
 		}
 	}
 	got := wedsync(t, "load", "compare", filepath.Join(dir, "a"), filepath.Join(dir, "b"))
-	for _, want := range []string{"different profiles: smoke for 10 s and storm for 60 s", "events accepted            200      300    +50.0 %", "publishing, p99            2.50 ms  5 ms   +100.0 %"} {
+	for _, want := range []string{"different profiles: smoke for 10 s and storm for 60 s", "events accepted              200      300    +50.0 %", "publishing, p99              2.50 ms  5 ms   +100.0 %"} {
 		if !strings.Contains(got.out, want) {
 			t.Errorf("%q is missing: %+v", want, got)
 		}
