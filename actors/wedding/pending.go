@@ -20,6 +20,7 @@ type Pending struct {
 	Open    bool     `json:"open,omitempty"`    // an attempt may be in flight, or may have arrived without a response
 	Doubted bool     `json:"doubted,omitempty"` // any number of attempts may have begun; see Wedding.Doubt
 	Raced   []string `json:"raced,omitempty"`   // the facts that other deliveries may have set while it was open
+	Lost    bool     `json:"lost,omitempty"`    // the report of its failure has overtaken the response to the open attempt
 }
 
 // The number of pending deliveries that a recipient keeps, and the number if all are open. Begin adds a forgotten one
@@ -111,7 +112,7 @@ func (r *Recipient) Begin(c event.Content) (store bool) {
 	}
 	for _, p := range r.Pending {
 		if p.belongsTo(c) {
-			p.Open, p.Doubted, p.Raced = true, false, nil
+			p.Open, p.Doubted, p.Raced, p.Lost = true, false, nil, false
 		}
 	}
 	p := r.entry(c)
@@ -145,6 +146,7 @@ func (r *Recipient) finish(c event.Content) (state Pending, found bool) {
 		own := p.belongsTo(c)
 		if own {
 			found, state.Open, state.Raced = true, state.Open || p.Open, append(state.Raced, p.Raced...)
+			state.Lost = state.Lost || p.Lost
 		}
 		return own
 	})
@@ -166,6 +168,9 @@ func (r *Recipient) Skip(c event.Content) {
 // Delivered finishes a delivery that the vendor has accepted.
 func (r *Recipient) Delivered(c event.Content, now time.Time) {
 	state, found := r.finish(c)
+	if state.Lost {
+		return
+	}
 	for _, f := range c.Facts {
 		raced := slices.Contains(state.Raced, f.Name)
 		if _, known := r.Holds[f.Name]; raced && !known { // the other attempt got no response

@@ -183,6 +183,9 @@ func (r *Recipient) trimDetails() {
 
 // Lost forgets the values of a delivery that the vendor accepted, but later reported as failed.
 func (r *Recipient) Lost(c event.Content) {
+	for _, p := range r.Pending {
+		p.Lost = p.Lost || p.Open && slices.Contains(c.Events, p.Stamp.Seq)
+	}
 	maps.DeleteFunc(r.Holds, func(name string, held Held) bool {
 		_, owed := r.Owed[name]
 		return !owed && slices.Contains(c.Events, held.Stamp.Seq)
