@@ -54,6 +54,7 @@ func TestOmittedFieldsGetDefaults(t *testing.T) {
 	want := event.Event{
 		V: event.Version, ID: ev.ID, Channel: "couple:updates:7", Type: "timeline.updated", Source: "api",
 		Payload: json.RawMessage(`{"coupleId":"c7"}`), OccurredAt: noon, AcceptedAt: noon, CorrelationID: ev.ID, WeddingID: "c7",
+		Author: map[string]string{}, // the product itself
 	}
 	if !reflect.DeepEqual(ev, want) {
 		t.Errorf("got %+v\nwant %+v", ev, want)
