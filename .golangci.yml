@@ -54,7 +54,7 @@ linters:
 
   settings:
     # Imports go down only:
-    #   event <- tracing, expression <- adapter, delivery, analytics, cluster, cluster/journal <- registry <- actors <- edge <- cmd
+    #   event <- tracing, expression <- adapter, delivery, analytics, cluster, cluster/journal <- registry <- routing, wedding <- actors <- edge <- cmd
     # Siblings do not import each other. Tests are exempt.
     depguard:
       rules:
@@ -85,6 +85,18 @@ linters:
           list-mode: lax
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "input knows no domain" }
+        table:
+          files: ["${config-path}/edge/input/internal/table/*.go", "!$test"]
+          list-mode: lax
+          allow: [github.com/wedsync/wedsync/edge/input$]
+          deny:
+            - { pkg: github.com/wedsync/wedsync, desc: "table knows no domain" }
+        imports:
+          files: ["${config-path}/edge/input/clients/*.go", "${config-path}/edge/input/weddings/*.go", "!$test"]
+          list-mode: lax
+          allow: [github.com/wedsync/wedsync/actors/event, github.com/wedsync/wedsync/edge/input]
+          deny:
+            - { pkg: github.com/wedsync/wedsync, desc: "the readers of tables import event and input only" }
         tracing:
           files: ["${config-path}/actors/tracing/*.go", "!$test"]
           list-mode: lax
@@ -159,6 +171,35 @@ linters:
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "routing decides; it knows neither log nor actors" }
             - { pkg: github.com/asynkron/protoactor-go, desc: "routing decides; it knows no actors" }
+        wedding:
+          files: ["${config-path}/actors/wedding/*.go", "!$test"]
+          list-mode: strict # plain values: no log, actors or I/O
+          allow:
+            - bytes
+            - cmp
+            - crypto/hmac
+            - crypto/sha256
+            - encoding
+            - errors
+            - fmt
+            - hash
+            - iter
+            - maps
+            - math$
+            - slices
+            - strconv
+            - strings
+            - sync$
+            - time
+            - unicode
+            - golang.org/x/text
+            - github.com/wedsync/wedsync/actors/adapter
+            - github.com/wedsync/wedsync/actors/event
+        wedding-services:
+          files: ["${config-path}/actors/internal/weddings/*.go", "${config-path}/actors/internal/reminders/*.go", "!$test"]
+          list-mode: lax
+          deny:
+            - { pkg: github.com/asynkron/protoactor-go, desc: "the wedding's actor belongs in package actors" }
         registry:
           files: ["${config-path}/actors/registry/*.go", "!$test"]
           list-mode: lax
