@@ -260,7 +260,7 @@ func (r *mailReport) readReference() (ref Reference, ok bool) {
 	return ref, ok && event.CheckID(integration) == nil
 }
 
-// add adds a report. Its ID is the same whoever makes it, so a bounce that arrives in two ways counts once.
+// add adds a report. Its ID does not depend on its source, so a bounce that arrives in two ways counts once.
 func (in *mailReception) add(r mailReport) {
 	ref, ok := r.readReference()
 	if !ok || r.outcome == "" || r.recipient == "" {

@@ -121,7 +121,7 @@ func InvitedTo(uid string) (weddings []string) {
 	return weddings
 }
 
-// SentInvitation reports whether uid is that of the connection's invitations to a wedding.
+// SentInvitation reports whether uid identifies the connection's invitations to a wedding.
 func (c *emailConn) SentInvitation(uid, wedding string) bool {
 	i := invitation{UID: weddingKey(wedding)}
 	return uid == i.uid(c.calendar, c.from.Address[strings.LastIndexByte(c.from.Address, '@')+1:])

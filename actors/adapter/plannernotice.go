@@ -8,7 +8,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// describeAnswer fills in the notice that tells the planner of a participant's answer, or of the lack of one.
+// describeAnswer fills in the planner's notice about a participant's answer, or about a missing answer.
 func (n *notice) describeAnswer(ev *event.Event, p payload) {
 	l := n.words.localTo(p.scalar(fieldTimeZone), ev.AcceptedAt)
 	text := func(name string) string { return shorten(oneLine(p.scalar(name)), 120) }

@@ -115,8 +115,8 @@ func checkParameter(p string) string {
 	return ""
 }
 
-// templateFor returns the template for an event type. A reminder without one borrows that of the event it repeats, so
-// that Meta need not approve another.
+// templateFor returns the template for an event type. A reminder without a template uses the repeated event's
+// template, so that Meta need not approve another.
 func (c *whatsAppConn) templateFor(eventType string, n *notice, p payload) whatsAppTemplate {
 	for _, key := range []string{eventType, anyTemplate} {
 		if t, ok := c.templates[key]; ok {

@@ -38,7 +38,7 @@ func IsPlannerType(eventType string) bool {
 	return slices.Contains([]string{WeddingConfirmed, WeddingDeclined, WeddingCallNeeded, WeddingPreflight, WeddingReminder}, eventType)
 }
 
-// PlannerNotice tells the planner that a person has answered or must be called.
+// PlannerNotice notifies the planner that a person has answered or must be called.
 type PlannerNotice struct {
 	CoupleID     string `json:"coupleId"` // the wedding's ID
 	CoupleName   string `json:"coupleName,omitempty"`

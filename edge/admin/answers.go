@@ -56,7 +56,7 @@ func elementID(prefix string, parts ...string) string {
 	return prefix + "-" + strconv.FormatUint(h.Sum64(), 36)
 }
 
-// answers reports whether the row is that of a person, not of a system or a fact.
+// answers reports whether the row describes a person, not a system or a fact.
 func (p *person) answers() bool {
 	return p.kind == wedding.KindParticipant || p.kind == wedding.KindPerson
 }

@@ -41,7 +41,7 @@ type weddingList struct {
 	following      *api.Wedding // the next wedding, if the week has none
 }
 
-// weddingDay is a date with those of its weddings that are on the page.
+// weddingDay is a date and the page's weddings on that date.
 type weddingDay struct {
 	wedding.PreflightDay
 	partial  bool   // the sums would lack weddings on other pages

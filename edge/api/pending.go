@@ -107,7 +107,7 @@ func (d *waitingDelivery) isAfter(c analytics.Cursor) bool {
 	return own.At > c.At || own.At == c.At && own.Seq > c.Seq
 }
 
-// selects reports whether a delivery matches the filters. ids are those of the wedding that the filter names.
+// selects reports whether a delivery matches the filters. ids identify the wedding that the filter names.
 func (in *waitingInput) selects(d *waitingDelivery, ids []string) bool {
 	for _, f := range [][2]string{
 		{in.Integration, d.Integration}, {in.Vendor, d.Vendor}, {in.EventID, d.EventID}, {in.EventType, d.EventType}, {in.Channel, d.Channel},

@@ -103,7 +103,7 @@ func (a *API) accountMethods() (all []wedding.Method) {
 	return all
 }
 
-// ownChannels returns those of a participant's channels that belong to the participant alone. The others do not count,
+// ownChannels returns the channels that belong to a participant alone. The others do not count,
 // because the planner can give a participant any channel.
 func (a *API) ownChannels(p *wedding.Participant) []string {
 	return slices.DeleteFunc(slices.Clone(p.ChannelsOrDefault()), func(channel string) bool {

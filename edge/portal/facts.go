@@ -150,7 +150,7 @@ var changeOrder = []string{
 	wedding.FactStatus, wedding.BookingPrefix, wedding.FactStart, wedding.FactPlace, wedding.FactRoom, wedding.FactEnd, wedding.FactGuestCount, wedding.FactSchedule,
 }
 
-// changes describes changes. The caller must have removed those of other suppliers' bookings.
+// changes describes changed facts. The caller must have removed the changes to other suppliers' bookings.
 func (d describer) changes(changes []event.FactChange) (all []line) {
 	var moved bool // to another day
 	for _, name := range changeOrder {

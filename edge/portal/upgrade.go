@@ -62,7 +62,7 @@ func (c *Calendars) use(weddings *actors.Weddings) {
 // Deprecated: Calendars read the weddings, and import such entries at start-up and when they are requested.
 func (c *Calendars) ReadAll(ctx context.Context) error { return c.importAll(ctx) }
 
-// importAll imports every calendar, starting with those of couples.
+// importAll imports every calendar, starting with the couples' calendars.
 func (c *Calendars) importAll(ctx context.Context) error {
 	var couples, suppliers []string
 	err := each(ctx, c.cfg.Bucket, calendarPrefix, func(id string, data []byte) error {

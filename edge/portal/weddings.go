@@ -84,7 +84,7 @@ func (c *Calendars) weddingsOf(ctx context.Context, one *calendar, wanted func(*
 }
 
 // candidates returns the index entries of the latest weddings that an owner may be able to see. The owner's private
-// records come last. Unlike Query.Owner, it includes those of weddings that admit the owner.
+// records come last. Unlike Query.Owner, it includes the weddings that admit the owner.
 func (c *Calendars) candidates(ctx context.Context, weddings *actors.Weddings, owner wedding.Owner, granted func(string) bool) ([]*wedding.Entry, error) {
 	all, err := weddings.Find(ctx, wedding.Query{AllPrivate: true, Match: func(e *wedding.Entry) bool {
 		return len(owner) > 0 && e.Admits(owner) || e.Private == "" && slices.ContainsFunc(e.Channels, granted)
@@ -135,7 +135,7 @@ func (c *calendar) shows(w *wedding.Wedding, granted func(channel string) bool) 
 	return w.Admits(c.Owner) && (kept || !w.OnlyImported())
 }
 
-// listingOf returns a record as the calendar shows it. The UID is that of the ID under which it was listed before.
+// listingOf returns a record as the calendar shows it. The UID comes from the ID under which it was listed before.
 func (c *calendar) listingOf(w *wedding.Wedding) listing {
 	start, end := w.Start(), w.End()
 	l := listing{record: w, ids: idsOf(w.ID, w.Aliases), changed: w.Changed, sequence: w.Sequence, details: details{

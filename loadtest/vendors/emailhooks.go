@@ -229,7 +229,7 @@ func CalendarReply(i Invitation, attendee, status string, at time.Time) Webhook 
 	}, "\r\n")}}
 }
 
-// failLater reports a mail as bounced at each recipient. provider is that of [MailReport], and defaults to "mail".
+// failLater reports a mail as bounced at each recipient. provider is as in [MailReport], and defaults to "mail".
 func (v *Email) failLater(ctx context.Context, to string, r Receipt, provider string) (err error) {
 	for _, recipient := range r.Header["Delivered-To"] {
 		_, failed := v.Send(ctx, to, MailReport(cmp.Or(provider, "mail"), r, recipient, MailBounced))

@@ -98,7 +98,7 @@ type Holdings struct {
 
 	subjects []*event.DataSubject
 	theirs   []string // the records to erase; aliases come first, so that a wedding names them until it is gone
-	intact   []string // those of theirs that an actor may have in memory
+	intact   []string // the records to erase that an actor may have in memory
 	others   []string // the records to scrub
 }
 

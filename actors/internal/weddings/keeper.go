@@ -28,7 +28,7 @@ type Keeper struct {
 	mustSave bool             // w has changes that must be stored before the results are returned
 }
 
-// NewKeeper returns a Keeper for a wedding. epoch is that of the lease on the wedding's shard. It is 0 if the caller has
+// NewKeeper returns a Keeper for a wedding. epoch belongs to the lease on the wedding's shard. It is 0 if the caller has
 // no lease or has lost an earlier Keeper, and every change is then stored immediately.
 func (s *Service) NewKeeper(id string, epoch uint64) *Keeper {
 	return &Keeper{Service: s, id: id, epoch: epoch}

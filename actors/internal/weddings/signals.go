@@ -133,7 +133,7 @@ func (s *Service) replyToInvitation(ctx context.Context, in *event.Integration, 
 	return false, wedding.ErrNotFound
 }
 
-// invited reports whether uid is that of an integration's invitations to a wedding.
+// invited reports whether uid identifies an integration's invitations to a wedding.
 func (s *Service) invited(integration, uid, id string) bool {
 	entry, ok := s.Registry.Lookup(integration)
 	if !ok {

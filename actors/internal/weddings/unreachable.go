@@ -12,7 +12,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
-// MarkUnreachable notes that the installation's own accounts cannot reach an address. kind is that of a
+// MarkUnreachable notes that the installation's own accounts cannot reach an address. kind is the kind of a
 // wedding.Method. reason is bounced, complained, opted_out or unsubscribed; after any but the first, nothing more is
 // sent to the address.
 func (c *Client) MarkUnreachable(ctx context.Context, kind, address, reason string) error {
