@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/delivery"
@@ -56,7 +57,7 @@ func (s *System) screen(ctx context.Context, d *event.Delivery) (*event.Delivery
 		return d, nil
 	case err == nil && others > 0: // each of them gets a separate delivery, which then ends with the reason
 		own := *d
-		own.Later = append(refusing, d.Later...)
+		own.Later = slices.Concat(refusing, d.Later)
 		return &own, nil
 	case err != nil || len(d.Later) > 0: // the postponed recipients must still get it
 		return d, &adapter.Verdict{Kind: adapter.KindRetry, Reason: event.ReasonTimeout}

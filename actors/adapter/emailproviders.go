@@ -132,7 +132,7 @@ func (in *mailReception) postmark(body []byte) error {
 }
 
 // snsEndpoint matches the URLs that confirm a subscription. No other URL from a webhook about mail is requested.
-var snsEndpoint = regexp.MustCompile(`^https://sns\.[a-z]{2}(-[a-z]+)+-[0-9]+\.amazonaws\.com(\.cn)?/\?Action=ConfirmSubscription&[!-~]+$`)
+var snsEndpoint = regexp.MustCompile(`^https://sns\.[a-z]{2}(-[a-z]+)+-[0-9]+\.amazonaws\.com(\.cn)?/\?Action=ConfirmSubscription&[[:graph:]]+$`)
 
 // sns reads a message from Amazon SNS (docs.aws.amazon.com/sns/latest/dg/sns-message-and-json-formats.html).
 func (in *mailReception) sns(body []byte) error {

@@ -147,7 +147,7 @@ func TestMessagesLeadWithTheChange(t *testing.T) {
 }
 
 // gsm matches a text in the GSM 7-bit default alphabet and its extension.
-var gsm = regexp.MustCompile(`^[\n -_a-~£¥èéùìòÇØøÅåÆæßÉ¡ÄÖÑÜ§¿äöñüà€]*$`)
+var gsm = regexp.MustCompile(`^[\n\x20-\x5f\x61-\x7e£¥èéùìòÇØøÅåÆæßÉ¡ÄÖÑÜ§¿äöñüà€]*$`)
 
 // The golden files show every message in every language, as a text and as an SMS.
 func TestWordingInEveryLanguage(t *testing.T) {

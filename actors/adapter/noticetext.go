@@ -206,10 +206,11 @@ func (n *notice) fit(all []piece, separator string, most, limit int) string {
 			}
 		}
 	}
+	text := joinWith(separator, chosen...)
 	if left > 0 {
-		chosen = append(chosen, "+"+n.words.count(left))
+		return joinWith(separator, text, "+"+n.words.count(left))
 	}
-	return joinWith(separator, chosen...)
+	return text
 }
 
 // brief renders the notice within most characters, dropping the facts that do not fit. The link and cancellations are

@@ -61,7 +61,7 @@ func changePhrases() map[string][4]string {
 		"%s and 1 more change":           {"%s et 1 autre changement", "%s und 1 weitere Änderung", "%s y 1 cambio más", "%s e 1 altra modifica"},
 		"%s and %d more changes":         {"%s et %d autres changements", "%s und %d weitere Änderungen", "%s y %d cambios más", "%s e altre %d modifiche"},
 		"1 more":                         {"1 autre", "1 weitere", "1 más", "1 altro"},
-		"Changed by %s":                  {"Modifié par %s", "Geändert von %s", "Modificado por %s", "Modificato da %s"},
+		"Changed by %s":                  {"Modifié par %s", "Geändert von %s", "Modificado por %s", "Modificato da %s"}, //nolint:misspell // Italian
 	}
 }
 

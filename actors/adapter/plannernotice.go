@@ -95,7 +95,7 @@ func (n *notice) describePreflight(ev *event.Event, p payload) error {
 		period = l.say("Next %d days", days)
 	}
 	omitted, _, _ := p.int("omitted")
-	total := len(problems) + max(int(omitted), 0)
+	total := len(problems) + max(omitted, 0)
 	result := l.say("%d things need your attention", total)
 	switch total {
 	case 0:

@@ -186,7 +186,8 @@ func TestNobodyIsMissed(t *testing.T) {
 		for i := 2; i < 5; i++ {
 			s.join(fmt.Sprint("p", i), fmt.Sprint(i), []string{wedding.KindSystem, "email", "whatsapp", "sms", "slack"}[r.IntN(2):1+r.IntN(5)]...)
 		}
-		start, changed := ceremony, s.now
+		start := ceremony
+		var changed time.Time
 		for left := r.IntN(6); ; left-- {
 			s.scatter(r, s.move(start))
 			if changed = s.now; left == 0 || start.Sub(s.now) < time.Minute {

@@ -76,7 +76,7 @@ func (j *Journal) writeLocked(ctx context.Context, all []encodedEvent) ([]Append
 		if err := j.channelLocks[n].acquire(waiting); err != nil {
 			return nil, j.fail("appending events", err)
 		}
-		defer j.channelLocks[n].release()
+		defer j.channelLocks[n].release() //nolint:gocritic // every lock is held until the function returns
 	}
 	// A caller that gives up must not leave an event on only some of its channels.
 	return j.writeEach(context.WithoutCancel(ctx), all, false)

@@ -127,6 +127,7 @@ func TestAppendAllRejectsAnInvalidEventFirst(t *testing.T) {
 }
 
 func TestClusterAppendAll(t *testing.T) {
+	t.Parallel()
 	n := startTrio(t)
 	checkCommonOrder(t, 100, n.nodes[:]...)
 	checkRepeats(t, n.nodes[1])
@@ -167,6 +168,7 @@ func TestAppendAllMakesRoom(t *testing.T) {
 }
 
 func TestClusterAppendAllOutlastsTheLeader(t *testing.T) {
+	t.Parallel()
 	n := startTrio(t)
 	gone := n.leader()
 	var stopping sync.WaitGroup

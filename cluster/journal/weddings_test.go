@@ -124,7 +124,7 @@ func checkWeddingLifecycle(t *testing.T, writer, reader *journal.Journal) {
 func TestWeddingLimits(t *testing.T) {
 	t.Parallel()
 	ctx, s, largest := t.Context(), open(t).Weddings(), make([]byte, 512<<10)
-	for id, data := range map[string][]byte{strings.Repeat("x", 301): nil, "w": append(largest, 0)} {
+	for id, data := range map[string][]byte{strings.Repeat("x", 301): nil, "w": make([]byte, len(largest)+1)} {
 		_, err := s.Save(ctx, id, data, 0)
 		if entry := s.SaveEntry(ctx, id, data); !errors.Is(err, journal.ErrTooLarge) || !errors.Is(entry, journal.ErrTooLarge) {
 			t.Errorf("an id of %d bytes with %d bytes of data: %v and %v, want ErrTooLarge", len(id), len(data), err, entry)

@@ -130,7 +130,7 @@ func (p *Portal) answer(w http.ResponseWriter, v *visit) {
 		}
 	}
 	if refused == nil {
-		http.Redirect(w, v.Request, home+"#"+hashOf(listed[0].ids[0]), http.StatusSeeOther)
+		http.Redirect(w, v.Request, home+"#"+hashOf(listed[0].ids[0]), http.StatusSeeOther) // #nosec G710 -- only the fragment varies, and it is a hash
 		return
 	}
 	if errors.Is(refused, wedding.ErrChanged) {

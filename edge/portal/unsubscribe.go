@@ -5,6 +5,7 @@ import (
 	"net/mail"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -46,7 +47,8 @@ func mask(address string) string {
 	if at <= 0 {
 		return "•••"
 	}
-	return string([]rune(address)[0]) + "•••" + address[at:]
+	first, _ := utf8.DecodeRuneInString(address)
+	return string(first) + "•••" + address[at:]
 }
 
 func (p *Portal) showUnsubscribe(w http.ResponseWriter, l *link) {

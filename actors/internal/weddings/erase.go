@@ -57,7 +57,7 @@ func (s *Service) IDs(ctx context.Context, id string) ([]string, error) {
 		return nil
 	})
 	ids := []string{id}
-	for i := 0; i < len(ids); i++ { //nolint:intrange // the loop appends
+	for i := 0; i < len(ids); i++ { // the loop appends to ids
 		for _, link := range links {
 			if slices.Contains(link, ids[i]) {
 				ids = append(ids, slices.DeleteFunc(slices.Clone(link), func(other string) bool { return slices.Contains(ids, other) })...)

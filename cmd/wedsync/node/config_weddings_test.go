@@ -19,7 +19,7 @@ func TestFactOwnersSetting(t *testing.T) {
 	if want := (node.FactOwnersConfig{Start: "api", Place: "webhook:hall", GuestCount: "client"}); err != nil || c.Weddings.FactOwners != want {
 		t.Errorf("got %+v, %v", c.Weddings.FactOwners, err)
 	}
-	for key, want := range map[string]string{"start": `"venue" is not a source`, "strat": "did you mean weddings.factOwners.start?"} {
+	for key, want := range map[string]string{"start": `"venue" is not a source`, "starts": "did you mean weddings.factOwners.start?"} {
 		_, err := node.ReadConfig(path, nil, []node.Flag{{Key: "weddings.factOwners." + key, Value: "venue", Name: "--set"}})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", key, err, want)

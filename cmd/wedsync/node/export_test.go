@@ -5,6 +5,7 @@ var (
 	ConfigKeys      = configKeys
 	GenerateShared  = generateShared
 	KeyMakers       = keyMakers
+	LinkPrefix      = linkPrefix
 	NameFrom        = nameFrom
 	NewSpanExporter = newSpanExporter
 	OpenKeyring     = openKeyring

@@ -259,7 +259,7 @@ func (n *Node) openActors(context.Context) error {
 		Owners:  event.OwnerLimits(n.cfg.Owners),
 
 		FactOwners: n.cfg.Weddings.FactOwners.byFact(), Publishers: n.apiKeys.Publishers, Preflight: n.cfg.Preflight.schedule(),
-		LinkPrefix: n.linkPrefix(n.cfg.HTTP.Addr), Reminders: wedding.Reminders(n.cfg.Reminders),
+		LinkPrefix: linkPrefix(n.cfg.Portal.URL, n.cfg.HTTP.Addr), Reminders: wedding.Reminders(n.cfg.Reminders),
 	}
 	n.checkReminders()
 	if n.peers != nil {
@@ -347,7 +347,7 @@ func (n *Node) openServer(ctx context.Context) error {
 	if n.addr, err = n.server.Start(ctx); err != nil {
 		return fmt.Errorf("http.addr: %w", err)
 	}
-	n.System.SetLinkPrefix(n.linkPrefix(n.addr.String()))
+	n.System.SetLinkPrefix(linkPrefix(n.cfg.Portal.URL, n.addr.String()))
 	n.answerTroubles()
 	n.onClose(func(ctx context.Context) { n.warn("http", n.server.Shutdown(ctx)) })
 	return nil

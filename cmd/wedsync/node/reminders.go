@@ -13,10 +13,10 @@ import (
 
 // linkPrefix returns the URL of the confirmation page without its token, for a node that listens at addr. It returns ""
 // if the port is not known yet.
-func (n *Node) linkPrefix(addr string) string {
+func linkPrefix(portalURL, addr string) string {
 	const path = "/c/"
-	if n.cfg.Portal.URL != "" {
-		return strings.TrimRight(n.cfg.Portal.URL, "/") + path
+	if portalURL != "" {
+		return strings.TrimRight(portalURL, "/") + path
 	}
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil || port == "0" {

@@ -1,6 +1,10 @@
-package node
+package node_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/wedsync/wedsync/cmd/wedsync/node"
+)
 
 func TestLinkPrefix(t *testing.T) {
 	t.Parallel()
@@ -10,8 +14,7 @@ func TestLinkPrefix(t *testing.T) {
 		{"", "[::1]:8080", "http://[::1]:8080/c/"},
 		{"", "127.0.0.1:0", ""},
 	} {
-		n := &Node{cfg: Config{Portal: PortalConfig{URL: tc.url}}}
-		if got := n.linkPrefix(tc.addr); got != tc.want {
+		if got := node.LinkPrefix(tc.url, tc.addr); got != tc.want {
 			t.Errorf("portal.url %q at %s: got %q, want %q", tc.url, tc.addr, got, tc.want)
 		}
 	}

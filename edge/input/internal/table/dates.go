@@ -59,7 +59,7 @@ func (o Options) Date(c Cell) (string, error) {
 		return text, nil
 	}
 	day := clock.ReplaceAllString(text, "")
-	if m := weekday.FindStringSubmatch(day); m != nil && slices.Contains(weekdays, Plain(m[1])) {
+	if m := weekday.FindStringSubmatch(day); len(m) > 1 && slices.Contains(weekdays, Plain(m[1])) {
 		day = day[len(m[0]):]
 	}
 	if m := yearFirst.FindStringSubmatch(day); m != nil {
