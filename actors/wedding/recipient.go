@@ -92,10 +92,10 @@ func (r *Recipient) Superseded(c event.Content) bool {
 func isDetail(name string) bool { return strings.HasPrefix(name, detailPrefix) }
 
 // Replaced is like Superseded, for an event that is about to be sent again. It also counts the later events that are
-// still pending, and a later event that says exactly the same. It ignores the events that follow c in the log and
-// precede position resentUpTo, because they are sent again too.
+// still pending. It ignores the events that follow c in the log and precede position resentUpTo, because they are sent
+// again too.
 func (r *Recipient) Replaced(c event.Content, resentUpTo uint64) bool {
-	outdated, repeated := false, true
+	outdated := false
 	for _, f := range c.Facts {
 		later := func(s event.Stamp) bool {
 			return s.After(f.Stamp) && !samePublish(s, f.Stamp) && (s.Seq < f.Stamp.Seq || s.Seq >= resentUpTo)
@@ -110,9 +110,17 @@ func (r *Recipient) Replaced(c event.Content, resentUpTo uint64) bool {
 		if !newer && !same {
 			return false
 		}
-		outdated, repeated = outdated || !same && !isDetail(f.Name), repeated && newer && same
+		outdated = outdated || !same && !isDetail(f.Name)
 	}
-	return (outdated || repeated) && len(c.Facts) > 0 && !c.Keep
+	return outdated && !c.Keep
+}
+
+// Repeated reports whether later events have delivered exactly what a delivery says.
+func (r *Recipient) Repeated(c event.Content) bool {
+	return len(c.Facts) > 0 && !c.Keep && !slices.ContainsFunc(c.Facts, func(f event.Fact) bool {
+		held := r.Holds[f.Name]
+		return !held.Stamp.After(f.Stamp) || samePublish(held.Stamp, f.Stamp) || !Same(f.Name, held.Value, f.Value)
+	})
 }
 
 // Has reports whether a delivery has already arrived.

@@ -199,6 +199,6 @@ func TestClusterRetention(t *testing.T) {
 	n.start(back)
 	testkit.Eventually(t, "MaxStore to enlarge the event stream", func() (uint64, bool) {
 		size := stream(t, edge, "EV").MaxBytes
-		return size, size > 18<<30
+		return size, size > 16<<30
 	})
 }

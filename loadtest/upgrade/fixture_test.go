@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -170,8 +172,16 @@ func (s *fixture) connect(ctx context.Context) {
 		in, secrets := v.Integration(v.Name())
 		plain := map[string]string{}
 		for name := range secrets {
-			plain[name] = secrets.Current(name).Reveal()
+			if strings.Contains(known, strconv.Quote(name)) { // the release may be older than the simulator
+				plain[name] = secrets.Current(name).Reveal()
+			}
 		}
+		var settings map[string]json.RawMessage
+		if err := json.Unmarshal(in.Settings, &settings); err != nil {
+			s.t.Fatal(err)
+		}
+		maps.DeleteFunc(settings, func(name string, _ json.RawMessage) bool { return !strings.Contains(known, strconv.Quote(name)) })
+		in.Settings, _ = json.Marshal(settings) // cannot fail: it was just decoded
 		entered, err := json.Marshal(plain)
 		if err != nil {
 			s.t.Fatal(err)

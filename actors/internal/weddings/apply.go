@@ -141,7 +141,7 @@ func (k *Keeper) register(a *Apply, due Due, c event.Content, found *DueResult) 
 			if a.Resend.Lost {
 				r.Lost(c)
 			}
-			found.Superseded = found.Superseded && r.Replaced(c, a.Resend.UpTo)
+			found.Superseded = found.Superseded && (r.Replaced(c, a.Resend.UpTo) || a.Resend.Lost && r.Repeated(c))
 			found.Overtaken = found.Overtaken || r.Replaced(c, 0)
 		}
 		if found.Superseded || a.Resend.DryRun {
