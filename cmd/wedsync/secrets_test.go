@@ -251,6 +251,9 @@ func (s *secretScenario) rotates() {
 				s.add(v.Name()+"'s new "+name, made.Secret)
 				continue
 			}
+			if name == "sendgrid_verification_key" { // it must be a valid public key
+				continue
+			}
 			set[name] = "replaced-" + v.Name() + "-" + name
 			if name == "webhook_url" {
 				set[name] = "http://" + downAddr(s.t) + "/services/" + set[name]
