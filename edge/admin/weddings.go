@@ -202,7 +202,8 @@ type concern struct {
 	role, why, tone string
 }
 
-// concernsOf merges a wedding's findings about the same row.
+// concernsOf merges a wedding's findings about the same row. Participants come first, so that failing systems cannot
+// push the people to call off the list.
 func concernsOf(r *wedding.Readiness) (all []concern) {
 	for i := range r.Problems {
 		f := &r.Problems[i]
@@ -221,7 +222,8 @@ func concernsOf(r *wedding.Readiness) (all []concern) {
 		}
 		all = append(all, c)
 	}
-	return all
+	people := slices.DeleteFunc(slices.Clone(all), func(c concern) bool { return c.kind != wedding.KindParticipant })
+	return append(people, slices.DeleteFunc(all, func(c concern) bool { return c.kind == wedding.KindParticipant })...)
 }
 
 // coupleTitle returns a couple's name, or a substitute.
