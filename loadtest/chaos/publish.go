@@ -88,9 +88,10 @@ func (l *load) one(ch, n int, node *int) checker.Op {
 }
 
 // payload puts a space before each mark, because Slack's JSON has "\n" there, which is no word boundary.
+// It states no facts, because they cost several synced writes for each event, and the planners already cover them.
 func (l *load) payload(ch int, mark string) map[string]any {
 	id := fmt.Sprintf("%sc%d", l.round, ch)
-	return map[string]any{"coupleId": id, "coupleName": "Ida & Tom", "reference": "no. " + mark, "venue": "Old Mill", "ceremonyTime": "2027-06-12T16:00:00+02:00", "notes": "no. " + mark}
+	return map[string]any{"coupleId": id, "reference": "no. " + mark, "notes": "no. " + mark}
 }
 
 func (l *load) overHTTP(ctx context.Context, node, ch int, mark string) (uint64, error) {

@@ -120,7 +120,8 @@ func (s *stage) connect(ctx context.Context) error {
 			targets = append(targets, target)
 		}
 		id := fmt.Sprintf("kind-%d", kind)
-		if err := s.clients[0].Map(ctx, event.Mapping{ID: id, Pattern: k.pattern, Targets: targets}); err != nil {
+		fields := map[string]string{"ceremonyTime": strconv.Quote(ceremonyTime)} // the vendors require one
+		if err := s.clients[0].Map(ctx, event.Mapping{ID: id, Pattern: k.pattern, Targets: targets, Fields: fields}); err != nil {
 			return err
 		}
 	}
@@ -129,6 +130,8 @@ func (s *stage) connect(ctx context.Context) error {
 	}
 	return s.clients[0].Publish(ctx, "chaos:begins", []byte(`{"type":"chaos.begins","payload":{}}`)) // see history.Behind
 }
+
+const ceremonyTime = "2027-06-12T16:00:00+02:00"
 
 // A mark identifies an event across all protocols. It appears in the notes and in a field that digests list. Neither
 // is a fact of the wedding, so a mark never causes an event to be superseded.
