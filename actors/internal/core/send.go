@@ -206,7 +206,8 @@ func (in *Inbox) changeRetries(change func(*Retry)) {
 }
 
 func (m Restore) apply(in *Inbox) {
-	in.throttled, in.restored = m.Retries.Throttled, m.Retries.Deliveries
+	r := m.Retries.rebased(later(m.Retries.Saved, in.now), in.now) // a clock that was ahead must not lengthen the waits
+	in.throttled, in.restored = r.Throttled, r.Deliveries
 }
 
 // forgetRetryAfter is how long the retry state of a delivery that never reappears is passed on.
@@ -228,5 +229,5 @@ func (in *Inbox) retries() *Retries {
 			r.Deliveries[retryKey(t.Delivery)] = t.Retry
 		}
 	}
-	return r
+	return r.rebased(in.now, in.now) // the wall clock may have been set since the waits began
 }

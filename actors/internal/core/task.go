@@ -75,8 +75,25 @@ type Retry struct {
 
 // Retries is the retry state of an integration, which outlives its actor.
 type Retries struct {
+	Saved      time.Time        `json:"saved,omitzero"`       // by the clock that the other times refer to
 	Throttled  time.Time        `json:"throttled,omitzero"`   // the vendor accepts no calls before this time
 	Deliveries map[string]Retry `json:"deliveries,omitempty"` // by event.ResultID
 }
 
 func retryKey(d *event.Delivery) string { return event.ResultID(d.ID, d.Replay) }
+
+// rebased returns a copy whose times are as far from now as they were from then.
+func (r *Retries) rebased(then, now time.Time) *Retries {
+	shift := func(at time.Time) time.Time {
+		if at.IsZero() {
+			return at
+		}
+		return now.Add(at.Sub(then))
+	}
+	moved := &Retries{Saved: now, Throttled: shift(r.Throttled), Deliveries: make(map[string]Retry, len(r.Deliveries))}
+	for key, retry := range r.Deliveries {
+		retry.At = shift(retry.At)
+		moved.Deliveries[key] = retry
+	}
+	return moved
+}
