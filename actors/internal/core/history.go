@@ -47,8 +47,12 @@ func (h *history) covers(t *Task) bool {
 	return sequenced(d) && d.EventSeq <= last.seq && !d.AcceptedAt.After(last.accepted)
 }
 
-// goesBack reports whether a task's event is not newer than all that its lane has ended.
+// goesBack reports whether a task's event is not newer than all that its lane has ended. A correction does not go back,
+// because it has only current values.
 func (h *history) goesBack(t *Task) bool {
+	if c := t.Delivery.Contents; len(c) > 0 && c[0].Correction != "" {
+		return false
+	}
 	seq, m := t.Delivery.EventSeq, h.get(t.lane)
 	return seq > 0 && seq <= max(m.ordinary.seq, m.critical.seq)
 }
