@@ -115,12 +115,20 @@ func (r *Recipient) Replaced(c event.Content, resentUpTo uint64) bool {
 	return outdated && !c.Keep
 }
 
-// Repeated reports whether later events have delivered exactly what a delivery says.
+// Repeated reports whether later events, delivered or pending, say exactly what a delivery says.
 func (r *Recipient) Repeated(c event.Content) bool {
-	return len(c.Facts) > 0 && !c.Keep && !slices.ContainsFunc(c.Facts, func(f event.Fact) bool {
+	for _, f := range c.Facts {
+		later := func(s event.Stamp) bool { return s.After(f.Stamp) && !samePublish(s, f.Stamp) }
 		held := r.Holds[f.Name]
-		return !held.Stamp.After(f.Stamp) || samePublish(held.Stamp, f.Stamp) || !Same(f.Name, held.Value, f.Value)
-	})
+		pending := slices.ContainsFunc(r.Pending, func(p *Pending) bool {
+			at := slices.Index(p.Facts, f.Name)
+			return at >= 0 && later(p.Stamp) && p.Values[at] == hash(f.Value)
+		})
+		if !pending && (!later(held.Stamp) || !Same(f.Name, held.Value, f.Value)) {
+			return false
+		}
+	}
+	return len(c.Facts) > 0 && !c.Keep
 }
 
 // Has reports whether a delivery has already arrived.
