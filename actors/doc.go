@@ -25,8 +25,8 @@
 //	 v   │
 //	paused by an admin, or after a response that only an admin can fix
 //
-// A System runs one goroutine that writes records and one that follows the index of weddings. Each shard adds two
-// that read the log, one that releases held deliveries
-// and one that watches the lease. The number of workers is bounded by the deliveries in memory. These
-// goroutines and those of the actor system all exit before [System.Stop] returns.
+// A System runs one goroutine for each background service that [System.Start] lists. Each shard adds two that read
+// the log, one that releases held deliveries and one that watches the lease. The number of workers is bounded by the
+// deliveries in memory. These goroutines and those of the actor system all exit before
+// [System.Stop] returns.
 package actors

@@ -39,7 +39,7 @@ type Backfill struct {
 type BackfillPart struct {
 	Events     []BackfillCount `json:"events" nullable:"false" doc:"Number of events sent, by channel and type."`
 	Sent       int             `json:"sent" doc:"Number of deliveries. An event has one delivery for each recipient."`
-	Superseded int             `json:"superseded" doc:"Number of deliveries skipped because the recipient already has a newer update on the same subject."`
+	Superseded int             `json:"superseded" doc:"Number of deliveries skipped because the recipient already has newer values of everything in them."`
 	Dead       int             `json:"dead" doc:"Number of events that could not be encoded for the vendor. They became dead letters."`
 	Next       uint64          `json:"next,omitempty" doc:"To continue, repeat the request with after set to this value and the same run, since and until. Absent when the run is complete."`
 }

@@ -56,7 +56,7 @@ type weddingReply struct {
 
 func newWeddingActor(own *ownership, ch *child) *weddingActor {
 	epoch := own.lease.Epoch
-	if ch.seen > 0 { // it is restarting, and has lost what was only in memory
+	if ch.seen > 0 { // the actor is restarting, so its unsaved changes are lost
 		epoch = 0
 	}
 	return &weddingActor{incarnation: newIncarnation(own), child: ch, keeper: own.sys.weddings.NewKeeper(ch.id, epoch)}

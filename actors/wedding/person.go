@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// ErrOver means that a wedding has taken place, so nobody is asked about it any more.
+// ErrOver means that a wedding has taken place, so it accepts no more answers.
 var ErrOver = errors.New("wedding: it is over")
 
 // Person holds what somebody has been asked and has answered. A person is a participant's owner, in all of their
@@ -50,7 +50,7 @@ func (w *Wedding) PersonKey(r *Recipient) string {
 	return r.Integration + "/" + r.To
 }
 
-// personKeys returns the keys of everybody who may answer.
+// personKeys returns the keys of all people who can answer.
 func (w *Wedding) personKeys() (keys []string) {
 	for _, p := range w.Active() {
 		keys = append(keys, p.PersonKey())

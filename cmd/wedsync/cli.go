@@ -26,7 +26,7 @@ type cli struct {
 
 	Serve        serveCmd        `cmd:"" help:"Run a node."`
 	Config       configCmd       `cmd:"" help:"Check a node's configuration, or print an example."`
-	Demo         demoCmd         `cmd:"" help:"Run three wedding scenarios on a real node and verify the deliveries."`
+	Demo         demoCmd         `cmd:"" help:"Run four wedding scenarios on a real node and verify the deliveries."`
 	Sim          simCmd          `cmd:"" help:"Run the vendor simulators without a node."`
 	Load         loadCmd         `cmd:"" help:"Run a load test that simulates a wedding season with vendor failures."`
 	Publish      publishCmd      `cmd:"" help:"Publish an event on a channel."`

@@ -41,7 +41,7 @@ func (a *API) routeBackfill(h huma.API) {
 		Security: needs(access.IntegrationsWrite), Summary: "Resend recent events to an integration",
 		Description: "Use this for a new or repaired integration. It sends, in order, the events that the current mappings route to the integration, including those already sent. " +
 			"The response is returned once one batch is stored. To continue, repeat the request with run, since and until from the response, and after set to next. An event is skipped if " +
-			"the recipient was sent a newer update on the same subject after until. Repeating a batch within ten minutes, or within a day with an Idempotency-Key, sends no duplicates.",
+			"the recipient was sent newer values of everything in it after until. Repeating a batch within ten minutes, or within a day with an Idempotency-Key, sends no duplicates.",
 	}, a.backfill)
 }
 

@@ -60,7 +60,7 @@ type replayed struct {
 	Seq        uint64 `json:"seq" doc:"The sequence number of the dead letter, which has now been removed."`
 	Delivery   string `json:"delivery" doc:"The delivery id, which a replay does not change."`
 	Replay     int    `json:"replay" doc:"How many times the delivery has been replayed."`
-	Superseded bool   `json:"superseded,omitempty" doc:"True if the delivery is not sent because the recipient gets a newer update on the same subject."`
+	Superseded bool   `json:"superseded,omitempty" doc:"True if the delivery is not sent because the recipient gets newer values of everything in it."`
 }
 
 func (a *API) routeDead(h huma.API) {
@@ -82,7 +82,7 @@ func (a *API) routeDead(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "replay-dead-letters", Method: http.MethodPost, Path: "/api/dead-letters/replay", Tags: tags, Security: needs(access.DeadReplay),
 		Summary:       "Replay multiple dead letters, oldest first",
-		Description:   "Replays use the same lanes, circuit breakers and rate limits as other deliveries. If several dead letters update the same recipient on the same subject, only the newest is sent and the others are superseded. A dead letter that cannot be encoded is kept and reported with its problem.",
+		Description:   "Replays use the same lanes, circuit breakers and rate limits as other deliveries. If several dead letters change the same facts for one recipient, only the newest is sent and the others are superseded. A dead letter that cannot be encoded is kept and reported with its problem.",
 		DefaultStatus: http.StatusAccepted,
 	}, a.replayMany)
 	handle(h, huma.Operation{
@@ -107,7 +107,7 @@ type replayedOne struct {
 	Delivery    string `json:"delivery"`
 	Reason      string `json:"reason" doc:"Why the delivery was dead-lettered."`
 	Problem     string `json:"problem,omitempty" doc:"Why the dead letter cannot be replayed. It is kept."`
-	Superseded  bool   `json:"superseded,omitempty" doc:"True if the delivery is not sent because the recipient gets a newer update on the same subject. The dead letter is removed."`
+	Superseded  bool   `json:"superseded,omitempty" doc:"True if the delivery is not sent because the recipient gets newer values of everything in it. The dead letter is removed."`
 }
 
 type replayedMany struct {
