@@ -252,7 +252,12 @@ func (a *API) health(ctx context.Context, in *idInput) (*body[event.Health], err
 		return nil, err
 	}
 	h, err := a.cfg.Engine.Health(ctx, in.ID)
-	return &body[event.Health]{h}, err
+	if err != nil {
+		return nil, err
+	}
+	one := []event.Health{h}
+	a.markUnmapped(one)
+	return &body[event.Health]{one[0]}, nil
 }
 
 func (a *API) healths(ctx context.Context, in *healthsInput) (*body[page[event.Health]], error) {
@@ -264,5 +269,6 @@ func (a *API) healths(ctx context.Context, in *healthsInput) (*body[page[event.H
 	if slice == nil {
 		slice = []event.Health{}
 	}
+	a.markUnmapped(slice)
 	return &body[page[event.Health]]{page[event.Health]{slice, next}}, nil
 }
