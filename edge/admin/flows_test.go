@@ -6,9 +6,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -134,9 +136,10 @@ func TestCreateAndRevokeKey(t *testing.T) {
 // An admin can open a supplier's portal and sign the supplier out. A key without the scope can do neither.
 func TestOpenSupplierPortalAndSignOut(t *testing.T) {
 	t.Parallel()
-	n := start(t)
+	revoked := &atomic.Int32{}
+	n := start(t, func(c *api.Config) { c.Portal.Calendars = calendars{ended: revoked} })
 	b := n.signedIn(t, adminKey)
-	b.get("/admin/supplier?owner=42").shows(t, "View as supplier", `value="supplierId=42"`, "also ends their calendar")
+	b.get("/admin/supplier?owner=42").shows(t, "View as supplier", `value="supplierId=42"`, "Also revoke their calendar link")
 	for _, owner := range []string{"", "Alice's CRM"} {
 		if got := b.post("/admin/portal/open", url.Values{"owner": {owner}}, htmx()...); got.status != http.StatusUnprocessableEntity || !strings.Contains(got.body, `data-field="owner"`) {
 			t.Errorf("of %q: %d %s", owner, got.status, got.body)
@@ -144,6 +147,13 @@ func TestOpenSupplierPortalAndSignOut(t *testing.T) {
 	}
 	b.post("/admin/portal/open", url.Values{"owner": {"supplierId=42"}}, htmx()...).shows(t, "Open the portal of supplier 42", n.url+"/portal/enter?link=")
 	b.post("/admin/portal/end", url.Values{"owner": {"supplierId=42"}}, htmx()...).shows(t, "Signed out supplier 42: revoked 1 session or link")
+	if revoked.Load() != 0 {
+		t.Error("ending the sessions revoked the calendar")
+	}
+	b.post("/admin/portal/end", formOf("owner", "42", "calendar", "revoke"), htmx()...).shows(t, "had no open session", "calendar link no longer works")
+	if revoked.Load() != 1 {
+		t.Error("the calendar was not revoked")
+	}
 	viewer := n.signedIn(t, n.key(t, access.Key{Name: "viewer", Scopes: []access.Scope{access.IntegrationsRead}}))
 	viewer.get("/admin/supplier?owner=42").hides(t, "View as supplier")
 	if got := viewer.post("/admin/portal/open", url.Values{"owner": {"supplierId=42"}}, htmx()...); got.status != http.StatusForbidden {

@@ -134,7 +134,7 @@ func start(t *testing.T, change ...func(*api.Config)) *node {
 	must(t, err)
 	t.Cleanup(func() { must(t, clients.Shutdown(context.Background())) })
 	cfg := api.Config{
-		Portal: api.PortalConfig{Guests: sessions, Calendars: calendars{}},
+		Portal: api.PortalConfig{Guests: sessions, Calendars: calendars{ended: &atomic.Int32{}}},
 		Keys:   n.keys, Answers: buckets["answers"], Publisher: n.ingest, History: n.journal, Members: cluster.NewSolo("n1"), Drain: func(context.Context) error { return nil },
 		Dead: n.journal, Integrations: n.registry, Controls: n.registry, Mappings: n.registry, Engine: engine, Actors: engine.Actors, Auditor: n, Node: "n1",
 		Weddings: engine.Weddings(),
@@ -301,6 +301,12 @@ func timeout(t *testing.T) context.Context {
 }
 
 // calendars is a stub for suppliers who have no calendar.
-type calendars struct{ api.Calendars }
+type calendars struct {
+	api.Calendars
+	ended *atomic.Int32 // counts the revocations
+}
 
-func (calendars) End(context.Context, map[string]string) error { return nil }
+func (c calendars) End(context.Context, map[string]string) error {
+	c.ended.Add(1)
+	return nil
+}

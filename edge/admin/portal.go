@@ -26,17 +26,28 @@ func (a *Admin) routePortal(s *site) {
 		}
 		return portalLink(api.OwnerWords(owner), link), nil
 	})
-	s.act(portalPath+"/end", func(v *visit) (templ.Component, error) {
-		owner, err := portalOwner(v)
-		if err != nil {
-			return nil, err
-		}
-		n, err := v.EndPortalVisits(v.Context(), owner)
-		if err != nil {
-			return nil, err
-		}
-		return asNotice{done("Signed out " + api.OwnerWords(owner) + ": revoked " + count(n) + plural(n, " session or link", " sessions and links") + " and disabled the calendar link.")}, nil
-	})
+	s.act(portalPath+"/end", endSessions)
+}
+
+// endSessions signs an owner out of the portal. It revokes the calendar link only if the form asks for that.
+func endSessions(v *visit) (templ.Component, error) {
+	owner, err := portalOwner(v)
+	if err != nil {
+		return nil, err
+	}
+	keepCalendar := v.PostFormValue("calendar") == ""
+	n, err := v.EndPortalSessions(v.Context(), owner, keepCalendar)
+	if err != nil {
+		return nil, err
+	}
+	text := sentence(api.OwnerWords(owner)) + " had no open session or unused link."
+	if n > 0 {
+		text = "Signed out " + api.OwnerWords(owner) + ": revoked " + count(n) + plural(n, " session or link.", " sessions and links.")
+	}
+	if keepCalendar {
+		return asNotice{done(text + " Their calendar is not affected.")}, nil
+	}
+	return asNotice{done(text + " Their calendar link no longer works.")}, nil
 }
 
 // portalOwner reads the owner from the form.

@@ -174,11 +174,16 @@ func (l Local) PortalLink(ctx context.Context, owner map[string]string, base str
 	return link.URL, err
 }
 
-// EndPortalVisits revokes an owner's portal sessions and unused links, and returns their number
-// (end-portal-visits).
+// EndPortalVisits is [Local.EndPortalSessions] with keepCalendar set to false.
 func (l Local) EndPortalVisits(ctx context.Context, owner map[string]string) (int, error) {
+	return l.EndPortalSessions(ctx, owner, false)
+}
+
+// EndPortalSessions revokes an owner's portal sessions and unused links, and returns their number. Unless keepCalendar
+// is true, it also revokes the owner's calendar URL (end-portal-visits).
+func (l Local) EndPortalSessions(ctx context.Context, owner map[string]string, keepCalendar bool) (int, error) {
 	in := &endPortalInput{}
-	in.Body.Owner = owner
+	in.Body.Owner, in.Body.KeepCalendar = owner, keepCalendar
 	out, err := bodyOf(call(ctx, l, "end-portal-visits", l.api.endPortalVisits, in))
 	return out.Ended, err
 }

@@ -91,7 +91,8 @@ type portalLink struct {
 
 type endPortalInput struct {
 	Body struct {
-		Owner map[string]string `json:"owner" doc:"The owner whose sessions to end, such as supplierId=42."`
+		Owner        map[string]string `json:"owner" doc:"The owner whose sessions to end, such as supplierId=42."`
+		KeepCalendar bool              `json:"keepCalendar,omitempty" doc:"Keeps the owner's calendar URL working. By default, it is revoked too."`
 	}
 }
 
@@ -216,7 +217,10 @@ func (a *API) endPortalVisits(ctx context.Context, in *endPortalInput) (_ *body[
 	if out.Ended, err = a.cfg.Portal.Guests.Dismiss(ctx, callerOf(ctx).Caller, owner); err != nil {
 		return nil, noGuest(err)
 	}
-	return &body[endedPortal]{out}, a.cfg.Portal.Calendars.End(ctx, owner)
+	if !in.Body.KeepCalendar {
+		err = a.cfg.Portal.Calendars.End(ctx, owner)
+	}
+	return &body[endedPortal]{out}, err
 }
 
 // noGuest converts an error from Guests to a problem.
