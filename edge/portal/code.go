@@ -98,25 +98,28 @@ func (p *Portal) sendCode(v *visit, a account, form *contactForm) string {
 	if len(one.Sent) >= codesPerHour {
 		return v.tooMany
 	}
-	one.Owner, one.Told = v.invited.Owner, api.Told{Account: a.id, Address: form.address, Language: v.language(a.vendor), TimeZone: form.preferences.Zone}
-	one.Wish, one.Code, one.Tries, one.Until, one.Sent, one.Spent = form.preferences, newCode(), 0, now.Add(codeFor), append(one.Sent, now), ""
-	if err := p.savePending(v, &one); err != nil { // store first, so that the hourly limit always applies
+	// The request is counted first, so that the hourly limit always applies. The code is stored last, so that the page
+	// never asks for a code that was not sent.
+	one = pendingContact{Owner: v.invited.Owner, Sent: append(one.Sent, now), revision: one.revision}
+	if err := p.savePending(v, &one); err != nil {
 		return v.tryAgain
 	}
-	attempt, err := v.SendCode(v.Context(), one.Told, one.Code, v.codeHelp)
-	if err != nil || attempt.Verdict != adapter.KindDelivered.String() { // nothing was sent, so the page must not ask for a code
-		if err := p.savePending(v, &pendingContact{Owner: one.Owner, Sent: one.Sent, revision: one.revision}); err != nil {
-			return v.tryAgain
-		}
-	}
+	to, code := api.Told{Account: a.id, Address: form.address, Language: v.language(a.vendor), TimeZone: form.preferences.Zone}, newCode()
+	attempt, err := v.SendCode(v.Context(), to, code, v.codeHelp)
 	switch {
 	case atLimit(err):
 		form.status = http.StatusTooManyRequests
 		return v.limitText(err)
 	case err != nil && problem.Of(err).Status == http.StatusUnprocessableEntity:
+		one.Sent = one.Sent[:len(one.Sent)-1]
+		_ = p.savePending(v, &one) // on error, the typo counts toward the limit
 		return v.wrongAddress
 	case err != nil || attempt.Verdict != adapter.KindDelivered.String():
 		return v.notSent
+	}
+	one.Told, one.Wish, one.Code, one.Until = to, form.preferences, code, now.Add(codeFor)
+	if err := p.savePending(v, &one); err != nil {
+		return v.tryAgain
 	}
 	return ""
 }
@@ -139,7 +142,7 @@ func (p *Portal) confirm(w http.ResponseWriter, v *visit) {
 	}
 	given := strings.Join(strings.Fields(v.PostFormValue("code")), "")
 	if given != "" && given == one.Spent { // the form was submitted twice
-		redirect(w, v, notifyPath, "confirmed")
+		p.repeatConfirmation(w, v, &one)
 		return
 	}
 	right := one.Code != "" && one.Tries < codeTries && subtle.ConstantTimeCompare([]byte(given), []byte(one.Code)) == 1
@@ -154,6 +157,9 @@ func (p *Portal) confirm(w http.ResponseWriter, v *visit) {
 	}
 	if !right {
 		form := contactForm{preferences: v.defaultPreferences(), wrong: v.wrongCode}
+		if one.Told.Address != "" { // after the code has expired, the form offers to request another
+			form.account, form.address, form.preferences = one.Told.Account, one.Told.Address, one.Wish
+		}
 		p.showContactsWith(w, v, http.StatusUnprocessableEntity, form)
 		return
 	}
@@ -168,6 +174,24 @@ func (p *Portal) confirm(w http.ResponseWriter, v *visit) {
 	redirect(w, v, notifyPath, "confirmed")
 }
 
+// repeatConfirmation responds to a code that was already accepted. Its contact may not have been stored, or may have
+// been removed since.
+func (p *Portal) repeatConfirmation(w http.ResponseWriter, v *visit, one *pendingContact) {
+	switch all, err := v.contacts(); {
+	case err != nil:
+		p.fail(w, v, err)
+	case slices.ContainsFunc(all, one.isFor):
+		redirect(w, v, notifyPath, "confirmed")
+	default:
+		http.Redirect(w, v.Request, notifyPath, http.StatusSeeOther)
+	}
+}
+
+// isFor reports whether a stored contact has the pending address.
+func (one *pendingContact) isFor(c contact) bool {
+	return c.told.Account == one.Told.Account && strings.EqualFold(c.told.Address, one.Told.Address)
+}
+
 // storeContact stores a verified contact, which replaces one with the same address. The code has arrived, so the
 // address is no longer unreachable.
 func (v *visit) storeContact(one *pendingContact) error {
@@ -176,7 +200,7 @@ func (v *visit) storeContact(one *pendingContact) error {
 		return err
 	}
 	for _, c := range all {
-		if c.told.Account == one.Told.Account && strings.EqualFold(c.told.Address, one.Told.Address) {
+		if one.isFor(c) {
 			one.Told.ID = c.told.ID
 		}
 	}

@@ -56,6 +56,9 @@ func (w *preferences) target(integration string) event.Target {
 	return t
 }
 
+// holds reports whether updates can be held for a digest or for quiet hours.
+func (w *preferences) holds() bool { return w.Window > 0 || w.Quiet != nil }
+
 // preferencesOf is the inverse of target.
 func (v *visit) preferencesOf(m *api.Mapping, t *event.Target) preferences {
 	w := preferences{Types: m.Types, Quiet: t.QuietHours, Urgent: len(t.Critical) > 0}
@@ -110,6 +113,7 @@ type contact struct {
 	vendor      string
 	preferences preferences
 	trouble     bool
+	unmapped    bool
 	unreachable string // why the address is known to fail
 }
 
@@ -202,6 +206,10 @@ func (p *Portal) showContactsWith(w http.ResponseWriter, v *visit, status int, f
 		p.fail(w, v, err)
 		return
 	}
+	healths, _ := v.Healths(v.Context()) // the page is still useful without health data
+	for i := range all {
+		all[i].unmapped = slices.ContainsFunc(healths, func(h event.Health) bool { return h.Integration == all[i].told.ID && h.Reason == api.UnmappedReason })
+	}
 	waiting, err := p.pendingOf(v)
 	if err != nil {
 		p.fail(w, v, err)
@@ -283,6 +291,7 @@ func (p *Portal) changeContact(w http.ResponseWriter, v *visit) {
 		p.fail(w, v, err)
 		return
 	}
+	before := one.preferences
 	one.preferences = readPreferences(v.Request)
 	if wrong := v.validate(&one.preferences); wrong != "" {
 		p.send(w, v.Request, http.StatusUnprocessableEntity, layout(v, v.notifyTitle, notifyPath, contactPage(v, &one, wrong)))
@@ -295,6 +304,10 @@ func (p *Portal) changeContact(w http.ResponseWriter, v *visit) {
 	}
 	if err != nil {
 		p.fail(w, v, err)
+		return
+	}
+	if before.holds() && one.preferences.holds() {
+		redirect(w, v, notifyPath, "held")
 		return
 	}
 	redirect(w, v, notifyPath, "saved")

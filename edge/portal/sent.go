@@ -39,10 +39,11 @@ const outcomePending event.Outcome = "waiting"
 
 // trouble is a system that is not receiving updates.
 type trouble struct {
-	id      string
-	name    string
-	waiting uint64
-	lacking bool // its setup is incomplete
+	id       string
+	name     string
+	waiting  uint64
+	lacking  bool // its setup is incomplete
+	unmapped bool
 }
 
 // Limits of the list.
@@ -105,9 +106,11 @@ func (v *visit) sentList(all []api.Integration) (list []update, next string, err
 			names[all[i].ID] = v.contactName(all[i].Vendor) + " " + api.SettingTexts(all[i].Settings)["to"]
 		}
 	}
+	seen := map[string]bool{}
 	if after == "" {
 		waiting, _, _ := v.FindWaiting(v.Context(), api.WaitingSought{Paging: api.Paging{Limit: sentShown}}) // on error, still show the finished ones
 		for _, w := range waiting {
+			seen[w.ID] = true
 			list = append(list, update{
 				kind: w.EventType, event: w.EventID, wedding: w.WeddingID, to: names[w.Integration], accepted: w.AcceptedAt, heldUntil: w.HeldUntil, outcome: outcomePending,
 			})
@@ -122,7 +125,6 @@ func (v *visit) sentList(all []api.Integration) (list []update, next string, err
 		byDelivery[letters[i].Letter.Delivery.ID] = &letters[i]
 	}
 	rows, next, err := v.FindDeliveries(v.Context(), api.Sought{Paging: api.Paging{After: after, Limit: sentShown}})
-	seen := map[string]bool{}
 	for _, r := range rows {
 		if seen[r.ID] || r.Outcome == event.Skipped && !mattersSkipped(r.EventType, r.Reason) {
 			continue // a replayed delivery has several rows, and the newest counts
@@ -151,7 +153,7 @@ func mattersSkipped(kind, reason string) bool {
 	return reason == event.ReasonDigested || reason == event.ReasonUnsupported && cancels
 }
 
-// troubles returns the systems that have been failing for an hour or whose setup is incomplete.
+// troubles returns the systems that have been failing for an hour, whose setup is incomplete, or that no mapping feeds.
 func (v *visit) troubles(all []api.Integration) (found []trouble) {
 	healths, err := v.Healths(v.Context())
 	if err != nil {
@@ -160,9 +162,11 @@ func (v *visit) troubles(all []api.Integration) (found []trouble) {
 	for i := range all {
 		at := slices.IndexFunc(healths, func(h event.Health) bool { return h.Integration == all[i].ID })
 		switch {
-		case all[i].Disabled || all[i].Paused.Wanted():
+		case switchedOff(&all[i]):
 		case len(all[i].Problems) > 0:
 			found = append(found, trouble{id: all[i].ID, name: systemName(&all[i]), lacking: true})
+		case at >= 0 && healths[at].Reason == api.UnmappedReason && all[i].Channel == "":
+			found = append(found, trouble{id: all[i].ID, name: systemName(&all[i]), unmapped: true})
 		case at >= 0 && fails(&healths[at], v.now()):
 			found = append(found, trouble{id: all[i].ID, name: systemName(&all[i]), waiting: healths[at].InLine()})
 		}

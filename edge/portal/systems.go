@@ -65,16 +65,17 @@ func describe(vendor string) (adapter.Description, error) {
 // system is the view model of one of the guest's systems.
 type system struct {
 	api.Integration
-	desc   adapter.Description
-	tests  []api.EventType // event types that have a sample
-	fails  bool
-	form   string        // for a new system, the token that prevents creating it twice
-	values url.Values    // form values
-	wrong  []api.Problem // validation errors, shown next to their fields
-	made   event.Secret  // a new secret, shown once
-	name   string        // the name of that secret
-	told   string        // result of the last action
-	bad    bool
+	desc     adapter.Description
+	tests    []api.EventType // event types that have a sample
+	fails    bool
+	unmapped bool
+	form     string        // for a new system, the token that prevents creating it twice
+	values   url.Values    // form values
+	wrong    []api.Problem // validation errors, shown next to their fields
+	made     event.Secret  // a new secret, shown once
+	name     string        // the name of that secret
+	told     string        // result of the last action
+	bad      bool
 }
 
 // system returns the guest's system that the URL names. Notification contacts do not count as systems.
@@ -87,7 +88,7 @@ func (v *visit) system() (s system, err error) {
 	}
 	s.tests = slices.DeleteFunc(v.Samples(s.Vendor), func(t api.EventType) bool { return event.IsPlannerType(t.Name) })
 	if h, err := v.Health(v.Context(), s.ID); err == nil { // the page is still useful without health data
-		s.fails = refuses(&s.Integration, &h)
+		s.fails, s.unmapped = refuses(&s.Integration, &h), h.Reason == api.UnmappedReason
 	}
 	s.values = url.Values{}
 	for name, text := range api.SettingTexts(s.Settings) {
@@ -95,6 +96,9 @@ func (v *visit) system() (s system, err error) {
 	}
 	return s, nil
 }
+
+// switchedOff reports whether an admin has paused or disabled a system.
+func switchedOff(in *api.Integration) bool { return in.Disabled || in.Paused.Wanted() }
 
 // refuses reports whether a system is currently not accepting deliveries.
 func refuses(in *api.Integration, h *event.Health) bool {
@@ -290,6 +294,8 @@ func (p *Portal) testSystem(w http.ResponseWriter, v *visit) {
 			s.told = v.tookTest
 		case attempt.Status == 0:
 			s.told, s.bad = v.noAnswer+" "+v.checkAddress, true
+		case attempt.Status == http.StatusUnauthorized && len(s.signing()) > 0:
+			s.told, s.bad = with(v.refusedTest, attempt.Status)+" "+v.keyMissing, true
 		default:
 			s.told, s.bad = with(v.refusedTest, attempt.Status)+" "+attempt.Detail, true
 		}

@@ -26,7 +26,7 @@ type texts struct {
 	somethingElse                                 string
 	otherNews                                     string // heading for updates without a wedding
 	sentIntro, sentNone, sentLess                 string
-	arrived, together, failed, again, older       string
+	arrived, together, failed, older              string
 	waits                                         string // the update is pending
 	email                                         string
 	retry, retryAll                               string // %d updates
@@ -62,7 +62,8 @@ type texts struct {
 	chooseContact, chooseNews, wrongHours     string
 	wrongAddress, notSent, tooMany, wrongCode string
 	newCode, noAccounts, everything           string
-	codeHelp, contactBroken                   string
+	codeHelp, contactBroken, contactUnmapped  string
+	removeHelp                                string // %s: the address
 	kinds                                     string // %d event types
 	quietFrom                                 string // %s to %s
 
@@ -70,18 +71,18 @@ type texts struct {
 	calendarAddress, copy, copied            string
 	inGoogle, inOutlook                      string
 	weddings, noWeddings, wedding, cancelled string
-	renew, renewHelp                         string
+	linkHelp, renew, renewHelp               string
 
 	systemsTitle, systemsIntro, needsYou, connected string
 	connectOne, connect, disconnect, more, settings string
-	disconnectHelp                                  string
+	disconnectHelp, paused, unmappedText            string
 	fields                                          map[string][2]string // label and help by field name; other fields stay in English
 	secretFor, secretHelp                           string               // %s: the vendor
 	enterSecret                                     string
 	makeSecret, tryIt                               string
 	tryHelp                                         string // %s: the vendor
 	fixIt, tryNowText, trying                       string
-	notReady, tookTest, checkAddress                string
+	notReady, tookTest, checkAddress, keyMissing    string
 	refusedTest                                     string // %d: the HTTP status
 }
 
@@ -142,6 +143,7 @@ var english = texts{ //nolint:gosec // these are page texts, not credentials
 		"stuck":        "We did not resend it. Either you already have a newer update, or your system is not ready to receive it.",
 		"code":         "Your code is on its way.",
 		"saved":        "Saved.",
+		"held":         "Saved. Any updates that are already waiting keep their time. To get them now, choose “Immediately” without quiet hours.",
 		"confirmed":    "Confirmed. We will send your notifications to this address.",
 		"removed":      "Removed. We will no longer send notifications to this address.",
 		"connected":    "Connected. To finish, create a key if one is offered below, then send a test.",
@@ -167,7 +169,7 @@ var english = texts{ //nolint:gosec // these are page texts, not credentials
 	sentIntro: "The updates we have sent you about your weddings, newest first.",
 	sentNone:  "No updates yet. When we notify you of a change to one of your weddings, it will appear here.",
 	sentLess:  "The full list is not available right now. Below are only the updates that have not reached you.",
-	arrived:   "Delivered", together: "Included in a summary", failed: "Not delivered", again: "Resent", older: "Older updates",
+	arrived:   "Delivered", together: "Included in a summary", failed: "Not delivered", older: "Older updates",
 	waits: "Not sent yet", email: "Email",
 	retry: "Resend", retryAll: "Resend all %d",
 	refused:        "Your system rejected this update.",
@@ -211,16 +213,18 @@ var english = texts{ //nolint:gosec // these are page texts, not credentials
 	urgent:     "Always notify me immediately if a wedding is cancelled or its date changes",
 	outageHelp: "We also notify you if one of your systems has been unreachable for an hour, but not during quiet hours.",
 	change:     "Edit", save: "Save", test: "Send a test", remove: "Remove", back: "Back",
-	chooseContact: "Please choose how we should contact you.",
-	chooseNews:    "Please choose at least one type of update.",
-	wrongHours:    "Please check the quiet hours and the time zone. Enter times such as 22:00 and 07:00, and a time zone such as Europe/Berlin.",
-	wrongAddress:  "Please enter one valid email address or phone number. Phone numbers must start with the country code, such as +44.",
-	notSent:       "We could not send the code. Please check the address or number, which must start with the country code, such as +44. You can also choose another contact method.",
-	tooMany:       "You have requested too many codes in the past hour. Please try again later.",
-	wrongCode:     "The code is incorrect or has expired. Please check it, or request a new one.",
-	codeHelp:      "Enter this code on the page where you requested it. If you did not request it, you can ignore this message.",
-	contactBroken: "These notifications are not working right now. Please contact your planner.",
-	kinds:         "Update types: %d", quietFrom: "Quiet hours %s–%s",
+	chooseContact:   "Please choose how we should contact you.",
+	chooseNews:      "Please choose at least one type of update.",
+	wrongHours:      "Please check the quiet hours and the time zone. Enter times such as 22:00 and 07:00, and a time zone such as Europe/Berlin.",
+	wrongAddress:    "Please enter one valid email address or phone number. Phone numbers must start with the country code, such as +44.",
+	notSent:         "We could not send the code. Please check the address or number, which must start with the country code, such as +44. You can also choose another contact method.",
+	tooMany:         "You have requested too many codes in the past hour. Please try again later.",
+	wrongCode:       "The code is incorrect or has expired. Please check it, or request a new one.",
+	codeHelp:        "Enter this code on the page where you requested it. If you did not request it, you can ignore this message.",
+	contactBroken:   "These notifications are not working right now. Please contact your planner.",
+	contactUnmapped: "We are not sending any updates to this address. Choose “Edit” to select them.",
+	removeHelp:      "We will stop notifying you at %s, even of cancellations. Updates that are still waiting will not be sent.",
+	kinds:           "Update types: %d", quietFrom: "Quiet hours %s–%s",
 
 	calendarTitle: "Calendar",
 	calendarIntro: "See all your weddings in the calendar app you already use. Changes appear automatically.",
@@ -229,7 +233,8 @@ var english = texts{ //nolint:gosec // these are page texts, not credentials
 	inOutlook: "Outlook: click “Add calendar”, choose “Subscribe from web” and paste the link.",
 	weddings:  "Weddings", noWeddings: "No weddings yet. They will appear here automatically.", wedding: "Wedding", cancelled: "Cancelled",
 	renew:     "Create a new link",
-	renewHelp: "Anyone with the link can see your calendar. If it has fallen into the wrong hands, create a new one. The old link will stop working, so you will need to add the calendar again.",
+	linkHelp:  "Anyone with the link can see your calendar. If it has fallen into the wrong hands, create a new one.",
+	renewHelp: "The old link will stop working, so you will need to add the calendar again.",
 
 	systemsTitle: "My systems",
 	systemsIntro: "Connect the software you work with, and it receives every change automatically.",
@@ -246,6 +251,9 @@ var english = texts{ //nolint:gosec // these are page texts, not credentials
 	notReady:     "The setup is not complete yet. Please follow the steps on this page.",
 	tookTest:     "It works: your system received the test.",
 	checkAddress: "Please check that the address is correct and that the system is running.",
+	keyMissing:   "It probably does not have the key yet. Create a key on this page and enter it there.",
+	paused:       "Paused by your planner",
+	unmappedText: "No updates are set up to be sent there. Please contact your planner.",
 	refusedTest:  "Your system rejected the test (error %d).",
 }
 
@@ -275,6 +283,7 @@ var german = texts{ //nolint:gosec // these are page texts, not credentials
 		"stuck":        "Nicht erneut gesendet: Entweder haben Sie bereits eine neuere Mitteilung erhalten oder Ihr System ist noch nicht empfangsbereit.",
 		"code":         "Ihr Code ist unterwegs.",
 		"saved":        "Gespeichert.",
+		"held":         "Gespeichert. Mitteilungen, die bereits warten, kommen zur bisher geplanten Zeit. Um sie jetzt zu erhalten, wählen Sie „Sofort“ ohne Ruhezeit.",
 		"confirmed":    "Bestätigt. Ab sofort benachrichtigen wir Sie unter dieser Adresse.",
 		"removed":      "Entfernt. An diese Adresse senden wir keine Benachrichtigungen mehr.",
 		"connected":    "Verbunden. Erzeugen Sie jetzt noch einen Schlüssel, falls unten angeboten, und senden Sie einen Test.",
@@ -300,7 +309,7 @@ var german = texts{ //nolint:gosec // these are page texts, not credentials
 	sentIntro: "Alle Mitteilungen zu Ihren Hochzeiten, die neuesten zuerst.",
 	sentNone:  "Noch keine Mitteilungen. Sobald wir Sie über eine Änderung bei einer Ihrer Hochzeiten informieren, sehen Sie das hier.",
 	sentLess:  "Die vollständige Liste ist gerade nicht verfügbar. Sie sehen nur die Mitteilungen, die Sie noch nicht erreicht haben.",
-	arrived:   "Zugestellt", together: "In Zusammenfassung enthalten", failed: "Nicht zugestellt", again: "Erneut gesendet", older: "Ältere Mitteilungen",
+	arrived:   "Zugestellt", together: "In Zusammenfassung enthalten", failed: "Nicht zugestellt", older: "Ältere Mitteilungen",
 	waits: "Noch nicht gesendet", email: "E-Mail",
 	retry: "Erneut senden", retryAll: "Alle %d erneut senden",
 	refused:        "Ihr System hat die Mitteilung abgelehnt.",
@@ -344,16 +353,18 @@ var german = texts{ //nolint:gosec // these are page texts, not credentials
 	urgent:     "Bei abgesagten oder verschobenen Hochzeiten immer sofort benachrichtigen",
 	outageHelp: "Wir benachrichtigen Sie auch, wenn eines Ihrer Systeme eine Stunde lang nicht erreichbar ist, allerdings nicht während der Ruhezeit.",
 	change:     "Bearbeiten", save: "Speichern", test: "Test senden", remove: "Entfernen", back: "Zurück",
-	chooseContact: "Bitte wählen Sie aus, wie Sie benachrichtigt werden möchten.",
-	chooseNews:    "Bitte wählen Sie mindestens ein Thema aus.",
-	wrongHours:    "Bitte prüfen Sie Ruhezeit und Zeitzone. Gültig sind Uhrzeiten wie 22:00 oder 07:00 und Zeitzonen wie Europe/Berlin.",
-	wrongAddress:  "Bitte geben Sie genau eine gültige E-Mail-Adresse oder Handynummer ein. Handynummern müssen mit der Ländervorwahl beginnen, z. B. +49.",
-	notSent:       "Der Code konnte nicht gesendet werden. Bitte prüfen Sie Ihre Eingabe (Handynummern mit Ländervorwahl, z. B. +49) oder wählen Sie einen anderen Kontaktweg.",
-	tooMany:       "Sie haben in der letzten Stunde zu viele Codes angefordert. Bitte versuchen Sie es später noch einmal.",
-	wrongCode:     "Der Code ist falsch oder abgelaufen. Bitte prüfen Sie ihn oder fordern Sie einen neuen an.",
-	codeHelp:      "Geben Sie den Code auf der Seite ein, auf der Sie ihn angefordert haben. Falls Sie keinen Code angefordert haben, können Sie diese Nachricht ignorieren.",
-	contactBroken: "Diese Benachrichtigung funktioniert zurzeit nicht. Bitte wenden Sie sich an Ihren Hochzeitsplaner.",
-	kinds:         "Themen: %d", quietFrom: "Ruhezeit %s–%s Uhr",
+	chooseContact:   "Bitte wählen Sie aus, wie Sie benachrichtigt werden möchten.",
+	chooseNews:      "Bitte wählen Sie mindestens ein Thema aus.",
+	wrongHours:      "Bitte prüfen Sie Ruhezeit und Zeitzone. Gültig sind Uhrzeiten wie 22:00 oder 07:00 und Zeitzonen wie Europe/Berlin.",
+	wrongAddress:    "Bitte geben Sie genau eine gültige E-Mail-Adresse oder Handynummer ein. Handynummern müssen mit der Ländervorwahl beginnen, z. B. +49.",
+	notSent:         "Der Code konnte nicht gesendet werden. Bitte prüfen Sie Ihre Eingabe (Handynummern mit Ländervorwahl, z. B. +49) oder wählen Sie einen anderen Kontaktweg.",
+	tooMany:         "Sie haben in der letzten Stunde zu viele Codes angefordert. Bitte versuchen Sie es später noch einmal.",
+	wrongCode:       "Der Code ist falsch oder abgelaufen. Bitte prüfen Sie ihn oder fordern Sie einen neuen an.",
+	codeHelp:        "Geben Sie den Code auf der Seite ein, auf der Sie ihn angefordert haben. Falls Sie keinen Code angefordert haben, können Sie diese Nachricht ignorieren.",
+	contactBroken:   "Diese Benachrichtigung funktioniert zurzeit nicht. Bitte wenden Sie sich an Ihren Hochzeitsplaner.",
+	contactUnmapped: "An diese Adresse senden wir zurzeit keine Mitteilungen. Unter „Bearbeiten“ können Sie Themen auswählen.",
+	removeHelp:      "Wir benachrichtigen Sie dann nicht mehr unter %s, auch nicht bei Absagen. Noch ausstehende Mitteilungen werden nicht gesendet.",
+	kinds:           "Themen: %d", quietFrom: "Ruhezeit %s–%s Uhr",
 
 	calendarTitle: "Kalender",
 	calendarIntro: "Alle Ihre Hochzeiten in Ihrem gewohnten Kalender. Änderungen werden automatisch übernommen.",
@@ -362,7 +373,8 @@ var german = texts{ //nolint:gosec // these are page texts, not credentials
 	inOutlook: "Outlook: Klicken Sie auf „Kalender hinzufügen“, dann auf „Aus dem Internet abonnieren“, und fügen Sie den Link ein.",
 	weddings:  "Hochzeiten", noWeddings: "Noch keine Hochzeiten. Neue Hochzeiten erscheinen hier automatisch.", wedding: "Hochzeit", cancelled: "Abgesagt",
 	renew:     "Neuen Link erzeugen",
-	renewHelp: "Wer den Link kennt, kann Ihren Kalender einsehen. Sollte er in falsche Hände geraten sein, erzeugen Sie einen neuen. Der alte Link wird dann ungültig und Sie müssen den Kalender neu abonnieren.",
+	linkHelp:  "Wer den Link kennt, kann Ihren Kalender einsehen. Sollte er in falsche Hände geraten sein, erzeugen Sie einen neuen.",
+	renewHelp: "Der alte Link wird dann ungültig und Sie müssen den Kalender neu abonnieren.",
 
 	systemsTitle: "Systeme",
 	systemsIntro: "Verbinden Sie Ihre Software, damit sie alle Änderungen automatisch erhält.",
@@ -379,5 +391,8 @@ var german = texts{ //nolint:gosec // these are page texts, not credentials
 	notReady:     "Die Einrichtung ist noch nicht abgeschlossen. Bitte folgen Sie den Schritten auf dieser Seite.",
 	tookTest:     "Die Verbindung funktioniert: Der Test ist angekommen.",
 	checkAddress: "Bitte prüfen Sie, ob die Adresse stimmt und das System läuft.",
+	keyMissing:   "Vermutlich kennt es den Schlüssel noch nicht. Erzeugen Sie auf dieser Seite einen Schlüssel und tragen Sie ihn dort ein.",
+	paused:       "Von Ihrem Hochzeitsplaner pausiert",
+	unmappedText: "Dafür ist kein Versand von Mitteilungen eingerichtet. Bitte wenden Sie sich an Ihren Hochzeitsplaner.",
 	refusedTest:  "Ihr System hat den Test abgelehnt (Fehler %d).",
 }
