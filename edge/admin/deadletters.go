@@ -198,19 +198,26 @@ func (a *Admin) discardOne(v *visit) (templ.Component, error) {
 	return letterDiscarded(), nil
 }
 
-// discardChosen deletes the selected dead letters. It ignores those that are already gone and stops at any other
+// discardChosen deletes the selected dead letters. It skips those that are already gone and stops at any other
 // error.
 func (a *Admin) discardChosen(v *visit) (templ.Component, error) {
 	seqs, err := chosenSeqs(v)
 	if err != nil {
 		return nil, err
 	}
+	discarded := 0
 	for _, seq := range seqs {
-		if err := v.Discard(v.Context(), seq); err != nil && problem.Of(err).Code != problem.DeadLetterUnknown {
+		if err := v.Discard(v.Context(), seq); err == nil {
+			discarded++
+		} else if problem.Of(err).Code != problem.DeadLetterUnknown {
 			return nil, err
 		}
 	}
-	return done(count(len(seqs)) + plural(len(seqs), " failed delivery discarded.", " failed deliveries discarded.")), nil
+	text := count(discarded) + plural(discarded, " failed delivery discarded.", " failed deliveries discarded.")
+	if gone := len(seqs) - discarded; gone > 0 {
+		return warning(text + " " + count(gone) + " had already been replayed or discarded."), nil
+	}
+	return done(text), nil
 }
 
 // chosenSeqs reads the sequence numbers of the selected dead letters.

@@ -171,7 +171,7 @@ func TestDiscardSelectedDeadLetters(t *testing.T) {
 	n, letters := refusing(t, 3)
 	b := n.signedIn(t, adminKey)
 	chosen := url.Values{"seq": {strconv.FormatUint(letters[0].Seq, 10), strconv.FormatUint(letters[2].Seq, 10), "999999"}}
-	if got := b.post("/admin/dead-letters/discard", chosen, htmx()...); got.status != http.StatusOK || !strings.Contains(got.body, "3 failed deliveries discarded") {
+	if got := b.post("/admin/dead-letters/discard", chosen, htmx()...); got.status != http.StatusOK || !strings.Contains(got.body, "2 failed deliveries discarded. 1 had already been") {
 		t.Errorf("%d %s", got.status, got.body)
 	}
 	if left := n.dead(t, 1); left[0].Seq != letters[1].Seq {

@@ -40,15 +40,15 @@ func (s *selection) common() []filter {
 	return []filter{
 		{"wedding", "Couple", &s.WeddingID},
 		{"integration", "Integration", &s.Integration},
-		{"vendor", "Vendor", &s.Vendor},
-		{"type", "Event type", &s.EventType},
-		{"since", "Since", &s.Since},
 	}
 }
 
 // seldom returns the filters under "More filters". Reason and latency do not apply to pending deliveries.
 func (s *selection) seldom() []filter {
 	return []filter{
+		{"vendor", "Vendor", &s.Vendor},
+		{"type", "Event type", &s.EventType},
+		{"since", "Since", &s.Since},
 		{"category", "Category", &s.Category},
 		{"channel", "Channel", &s.Channel},
 		{"event", "Event ID", &s.EventID},
@@ -57,14 +57,13 @@ func (s *selection) seldom() []filter {
 	}
 }
 
-// narrowed reports whether any filter under "More filters" is set.
-func (s *selection) narrowed() bool {
+// moreFilters returns the label of the folded filters, with the values of those that are set.
+func (s *selection) moreFilters() string {
+	var set []string
 	for _, f := range s.seldom() {
-		if *f.value != "" {
-			return true
-		}
+		set = append(set, *f.value)
 	}
-	return false
+	return joinWords(": ", "More filters", joinWords(", ", set...))
 }
 
 // url returns the URL that lists the selected deliveries.

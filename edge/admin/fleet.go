@@ -52,6 +52,29 @@ func (m *member) incomplete() bool { return len(m.Problems) > 0 && !m.Disabled }
 // incompleteState is a display-only state for incomplete integrations. The actor's health has no such state.
 const incompleteState event.State = "incomplete"
 
+// unmapped reports whether the integration would work, but no mapping sends events to it.
+func (m *member) unmapped() bool { return m.health.Reason == api.UnmappedReason && !m.incomplete() }
+
+// unused reports whether the integration is unmapped and has no channel for incoming webhooks either.
+func (m *member) unused() bool { return m.unmapped() && m.Channel == "" }
+
+// The overview sorts integrations into three groups, which are values of its state filter.
+const (
+	attentionGroup = "attention"
+	workingGroup   = "working"
+	offGroup       = "off"
+)
+
+func (m *member) group() string {
+	switch {
+	case m.fails(), m.unused(), m.health.State == event.Degraded:
+		return attentionGroup
+	case m.health.State == event.Paused, m.health.State == event.DisabledState:
+		return offGroup
+	}
+	return workingGroup
+}
+
 // state returns the state that the overview shows.
 func (m *member) state() event.State {
 	if m.incomplete() {
@@ -60,15 +83,17 @@ func (m *member) state() event.State {
 	return m.health.State
 }
 
-// urgency returns the sort rank: failing integrations first, then incomplete ones, then the rest by state.
+// urgency returns the sort rank: failing integrations first, then incomplete and unused ones, then the rest by state.
 func (m *member) urgency() int {
 	switch {
 	case m.fails() && !m.incomplete():
 		return 0
 	case m.fails():
 		return 1
+	case m.unused():
+		return 2
 	}
-	return 2 + slices.Index([]event.State{event.Degraded, event.Paused, event.Healthy, event.Idle, event.DisabledState}, m.health.State)
+	return 3 + slices.Index([]event.State{event.Degraded, event.Paused, event.Healthy, event.Idle, event.DisabledState}, m.health.State)
 }
 
 // stuck returns the number of pending deliveries of a failing integration, and 0 for any other.
@@ -84,7 +109,10 @@ type fleet struct {
 	members  []member
 	vendors  []vendor // vendors in use, sorted by name
 	failing  int
-	degraded int    // working, but with recent errors
+	degraded int // working, but with recent errors
+	unused   int
+	off      int    // paused by an admin, or disabled
+	stuck    uint64 // pending deliveries of failing integrations
 	late     uint64 // late deliveries of working integrations
 	allLate  uint64 // late deliveries of working and failing integrations
 }
@@ -112,24 +140,35 @@ func findFleet(v *visit) (*fleet, error) {
 			has[in.Vendor] = true
 			f.vendors = append(f.vendors, vendor{in.Vendor, m.vendorName})
 		}
-		f.members = append(f.members, m)
-		if m.health.State == event.Degraded && !m.fails() {
-			f.degraded++
-		}
-		if m.health.State != event.Paused || m.fails() {
-			f.allLate += m.health.Late
-		}
-		if m.fails() {
-			f.failing++
-		} else if m.health.State != event.Paused {
-			f.late += m.health.Late
-		}
+		f.add(&m)
 	}
 	slices.SortFunc(f.vendors, func(a, b vendor) int { return strings.Compare(a.name, b.name) })
 	slices.SortStableFunc(f.members, func(a, b member) int {
 		return cmp.Or(cmp.Compare(a.urgency(), b.urgency()), cmp.Compare(b.stuck(), a.stuck()), strings.Compare(strings.ToLower(a.title()), strings.ToLower(b.title())))
 	})
 	return f, nil
+}
+
+// add appends a member and counts it.
+func (f *fleet) add(m *member) {
+	f.members = append(f.members, *m)
+	f.stuck += m.stuck()
+	switch {
+	case m.fails():
+		f.failing++
+	case m.health.State == event.Degraded:
+		f.degraded++
+	case m.unused():
+		f.unused++
+	case m.group() == offGroup:
+		f.off++
+	}
+	if m.fails() || m.health.State != event.Paused {
+		f.allLate += m.health.Late
+	}
+	if !m.fails() && m.health.State != event.Paused {
+		f.late += m.health.Late
+	}
 }
 
 // everything is a page size large enough to list all objects.

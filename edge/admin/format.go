@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
 )
 
 // count formats a number with thousands separators.
@@ -23,12 +24,12 @@ func count[N int | uint64](n N) string {
 	return s
 }
 
-// wordsOf splits a search into lowercase words.
-func wordsOf(search string) []string { return strings.Fields(strings.ToLower(search)) }
+// wordsOf splits a search into words, without case and accents.
+func wordsOf(search string) []string { return strings.Fields(wedding.Fold(search)) }
 
 // hasAll reports whether text contains every word.
 func hasAll(text string, words []string) bool {
-	text = strings.ToLower(text)
+	text = wedding.Fold(text)
 	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 }
 

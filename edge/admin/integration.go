@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"net/url"
 	"slices"
 	"strings"
@@ -55,8 +56,17 @@ func (a *Admin) deleteIntegration(v *visit) (templ.Component, error) {
 }
 
 // deletion returns the text of the dialog that confirms deleting the integration.
-func (x *integrationView) deletion() string {
+func (x *integrationView) deletion(all []member) string {
 	words := "The integration receives no more events, and its secrets are deleted. This cannot be undone."
+	users := 0
+	for i := range all {
+		if all[i].Account == x.ID {
+			users++
+		}
+	}
+	if users > 0 {
+		words = count(users) + plural(users, " other integration sends", " other integrations send") + " through this account and will stop working. " + words
+	}
 	if n := x.health.InLine() + x.health.Held; n > 0 {
 		words = count(n) + " " + plural(int(min(n, 2)), "pending event", "pending events") + " will not be delivered. " + words // #nosec G115 -- two at most
 	}
@@ -84,7 +94,8 @@ type integrationView struct {
 	tab      string
 	mappings []api.Mapping           // mappings that target the integration; loaded only for the events tab
 	last     []analytics.DeliveryRow // latest finished deliveries
-	unknown  string                  // why the latest deliveries are unavailable
+	couple   coupleFunc
+	unknown  string // why the latest deliveries are unavailable
 	now      time.Time
 }
 
@@ -94,7 +105,7 @@ func (a *Admin) integration(v *visit) (screen, error) {
 		return screen{}, err
 	}
 	id := in.ID
-	x := integrationView{member: member{Integration: in, vendorName: d.Name}, vendor: d, now: v.now(), tab: v.query("tab")}
+	x := integrationView{member: member{Integration: in, vendorName: d.Name}, vendor: d, now: v.now(), tab: v.query("tab"), couple: v.couple}
 	if x.health, err = v.Health(v.Context(), id); err != nil {
 		x.health = event.Health{State: event.Unknown, Reason: problem.Of(err).Detail}
 	}
@@ -147,13 +158,13 @@ func (x *integrationView) activity(v *visit, live []part) ([]part, error) {
 	return append(live, part{"latency", latencyPart(x)}, part{"deliveries", lastPart(x)}), nil
 }
 
-// findMappings loads the mappings that target the integration directly or through its category.
+// findMappings loads the mappings that send events to the integration, directly or through its category.
 func (x *integrationView) findMappings(v *visit) error {
 	if !v.may(access.MappingsRead) {
 		return nil
 	}
 	all, err := v.Mappings(v.Context(), "", everything)
-	x.mappings = slices.DeleteFunc(all, func(m api.Mapping) bool { return x.target(&m) == nil })
+	x.mappings = slices.DeleteFunc(all, func(m api.Mapping) bool { return !v.Feeds(&m, &x.Integration) })
 	return err
 }
 
@@ -220,7 +231,7 @@ func (x *integrationView) advice() string {
 }
 
 // limits describes the effective limits, one per line.
-func (x *integrationView) limits() []string {
+func (x *integrationView) limits(defaults event.Limits) []string {
 	l := x.Limits.Or(x.vendor.Limits)
 	var all []string
 	if l.PerSecond > 0 {
@@ -232,10 +243,7 @@ func (x *integrationView) limits() []string {
 	if l.MaxInFlight > 0 {
 		all = append(all, count(l.MaxInFlight)+" concurrent requests")
 	}
-	if l.Timeout == 0 {
-		return append(all, "Timeout: default (delivery.timeout)")
-	}
-	return append(all, "Timeout: "+formatDuration(time.Duration(l.Timeout)))
+	return append(all, "Timeout: "+formatDuration(time.Duration(cmp.Or(l.Timeout, defaults.Timeout))))
 }
 
 // test sends the vendor the chosen sample, or its first one, and shows the response.

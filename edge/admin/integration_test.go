@@ -151,7 +151,7 @@ func TestIntegrationPageShowsHealth(t *testing.T) {
 	}
 	publish("c:1")
 	b := n.signedIn(t, adminKey)
-	b.get("/admin/integration/a?tab=settings").shows(t, "Timeout: default (delivery.timeout)")
+	b.get("/admin/integration/a?tab=settings").shows(t, "Timeout: 30 s")
 	b.await("/admin/integration/a", `data-chart="{&#34;unit&#34;`)
 	n.sim.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable})
 	publish("c:2")

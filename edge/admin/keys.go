@@ -33,6 +33,32 @@ func (a *Admin) keys(v *visit) (screen, error) {
 	return screen{title: "Keys", body: keysBody(v, all), live: []part{{"keys", keysTable(v, all)}}}, nil
 }
 
+// scopeGroup is a heading in the list of permissions.
+type scopeGroup struct {
+	name   string
+	scopes []access.ScopeKind
+}
+
+// scopeGroups returns the scopes that the visitor can grant, by topic.
+func (v *visit) scopeGroups() []scopeGroup {
+	groups := []scopeGroup{{name: "Weddings and events"}, {name: "Integrations and mappings"}, {name: "Deliveries"}, {name: "Administration"}}
+	for _, k := range access.Scopes() {
+		g := &groups[3]
+		switch topic, _, _ := strings.Cut(string(k.Scope), ":"); topic {
+		case "weddings", "channels", "portals":
+			g = &groups[0]
+		case "integrations", "secrets", "mappings", "profiles":
+			g = &groups[1]
+		case "deliveries", "dead-letters":
+			g = &groups[2]
+		}
+		if v.may(k.Scope) {
+			g.scopes = append(g.scopes, k)
+		}
+	}
+	return slices.DeleteFunc(groups, func(g scopeGroup) bool { return len(g.scopes) == 0 })
+}
+
 // createKey creates a key from the form and shows its secret once.
 func (a *Admin) createKey(v *visit) (templ.Component, error) {
 	k := access.Key{Name: strings.TrimSpace(v.PostFormValue("name")), Channels: listOf(v.PostFormValue("channels"))}

@@ -118,7 +118,7 @@ func TestLiveStreamIsCompressed(t *testing.T) {
 	must(t, n.registry.Pause(t.Context(), "a", event.Pause{Reason: "moving house", By: "x", At: time.Now()}))
 	s.next("fleet", "Moving house")
 	must(t, n.registry.Resume(t.Context(), "a"))
-	s.next("states", "is-idle")
+	s.next("states", "Paused or disabled <span>0</span>")
 }
 
 // Two keys with the same permissions share a live view, so the view must not name the signed-in user.

@@ -760,7 +760,7 @@ func mappingEditor(v *visit, x *mappingView) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if x.ID != "" {
-			templ_7745c5c3_Err = confirm("delete-mapping", "Delete “"+x.Title+"”?", "This mapping will stop sending events on "+x.Pattern+" to "+targetsText(x.Targets, x.names)+". Pending deliveries are still sent.",
+			templ_7745c5c3_Err = confirm("delete-mapping", "Delete “"+x.Title+"”?", "This mapping will stop sending events on "+x.Pattern+" to "+targetsText(x.Targets, x.names)+". Pending deliveries are still sent, except those that are waiting for a digest.",
 				mappingURL(x.ID, "/delete"), "#mapping", "Delete", true).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -113,3 +114,11 @@ func (v *visit) couple(weddingID, integration string) coupleRef {
 
 // coupleFunc is [visit.couple], for the parts of a page that have no visit.
 type coupleFunc func(weddingID, integration string) coupleRef
+
+// typeWords returns an event type in words, such as "Timeline updated".
+func typeWords(eventType string) string { return eventtypes.TitleOf(cmp.Or(eventType, "event")) }
+
+// subject returns the heading of a delivery, such as "Anna & Jonas: Timeline updated".
+func (c coupleRef) subject(eventType string) string {
+	return joinWords(": ", c.name, typeWords(eventType))
+}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/a-h/templ"
 
-	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 )
 
@@ -22,7 +21,7 @@ const shownAtOnce = 50
 type overview struct {
 	fleet   *fleet
 	search  string
-	state   string // one of event.State, "failing", or ""
+	state   string // a group, an event.State, "failing", or ""
 	vendor  string
 	counts  map[string]int // search matches by state; the key "" has the total
 	found   int            // matches in the selected state
@@ -44,7 +43,7 @@ func (a *Admin) overview(v *visit) (screen, error) {
 	s := screen{title: "Overview", live: []part{{"fleet", fleetTable(v, o)}, {"states", stateFilter(o)}, {"summary", overviewSummary(f)}}}
 	var numbers templ.Component = templ.NopComponent
 	if v.may(access.DeliveriesRead) {
-		numbers = overviewNumbers(v.pace())
+		numbers = overviewNumbers(v.pace(), f.stuck)
 		s.live = append(s.live, part{"numbers", numbers})
 	}
 	s.body = overviewBody(v, o, numbers)
@@ -61,7 +60,7 @@ func (o *overview) find(page string) {
 		if !o.selects(m, words) {
 			continue
 		}
-		in := []string{"", string(m.state())}
+		in := []string{"", m.group(), string(m.state())}
 		if m.fails() {
 			in = append(in, failingState)
 		}
@@ -94,7 +93,7 @@ func (o *overview) url(state string, page int) string {
 	return address(home, q)
 }
 
-// states returns the state filters, most urgent first.
-func (o *overview) states() []event.State {
-	return []event.State{event.Open, event.Suspended, event.Unknown, incompleteState, event.Degraded, event.Paused, event.Healthy, event.Idle, event.DisabledState}
+// narrowed reports whether a link has selected something more specific than a group.
+func (o *overview) narrowed() bool {
+	return !slices.Contains([]string{"", attentionGroup, workingGroup, offGroup}, o.state)
 }

@@ -18,15 +18,17 @@ func TestOverviewCountsMatchSearch(t *testing.T) {
 	bare.V = event.Version
 	_, err := n.registry.Put(t.Context(), bare)
 	must(t, err)
-	b.await(home, "3 integrations")
+	_, err = n.registry.PutMapping(t.Context(), event.Mapping{ID: "m", Pattern: "a:*", Targets: []event.Target{{Integration: "mill"}, {Integration: "barn"}}})
+	must(t, err)
+	b.await(home, "3 integrations", "Working <span>2</span>")
 
-	idleChip := event.Idle.Words()[1:] + " <span>" // the page capitalizes the first letter
-	b.get(home).shows(t, "All <span>3</span>", "Not working <span>1</span>", "Incomplete <span>1</span>", idleChip+"2</span>", "Signing secret")
-	b.get(home+"?q=ba").shows(t, "All <span>2</span>", "Not working <span>1</span>", "Incomplete <span>1</span>", idleChip+"1</span>", "2 integrations")
-	idle := b.get(home + "?state=idle&q=ba")
+	b.get(home).shows(t, "All <span>3</span>", "Needs attention <span>1</span>", "Paused or disabled <span>0</span>", "Signing secret")
+	b.get(home+"?q=ba").shows(t, "All <span>2</span>", "Needs attention <span>1</span>", "Working <span>1</span>", "2 integrations")
+	idle := b.get(home + "?state=working&q=ba")
 	idle.shows(t, "row-barn", "1 integration<")
 	idle.hides(t, "row-bare", "row-mill")
-	b.get(home+"?state=incomplete").shows(t, "row-bare", "1 integration<")
+	b.get(home+"?state=incomplete").shows(t, "row-bare", "Incomplete <span>1</span>", "1 integration<")
+	b.get(home+"?q=BÄRN").shows(t, "row-barn", "1 integration<")
 	const kept = "leave empty to keep the current value"
 	page := b.get("/admin/integration/bare")
 	page.shows(t, "Incomplete", "Signing secret", "Nothing is sent until you complete the settings.")

@@ -59,7 +59,7 @@ func (s *supplier) searchText() string {
 	for _, m := range s.own {
 		all = append(all, m.title(), api.SettingTexts(m.Settings)["to"])
 	}
-	return wedding.Fold(strings.Join(all, " "))
+	return strings.Join(all, " ")
 }
 
 // findSuppliers returns the suppliers that the visitor may see, by [wedding.Owner.String].
@@ -152,7 +152,7 @@ func (a *Admin) suppliers(v *visit) (screen, error) {
 		return screen{}, err
 	}
 	x := &supplierList{search: v.trimmed("q")}
-	words, order := wordsOf(wedding.Fold(x.search)), map[*supplier]string{}
+	words, order := wordsOf(x.search), map[*supplier]string{}
 	for key, s := range all {
 		if len(words) == 0 || hasAll(s.searchText(), words) {
 			x.suppliers, order[s] = append(x.suppliers, s), wedding.Fold(s.title())+"\n"+key

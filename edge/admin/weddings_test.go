@@ -206,3 +206,25 @@ func TestWeddingsAreSearchedAndPaged(t *testing.T) {
 	month.shows(t, "Couple 24", "Later weddings")
 	month.hides(t, "25 weddings") // the day continues on the next page
 }
+
+func TestDeletingAnAccountNamesItsUsers(t *testing.T) {
+	t.Parallel()
+	s := startSeason(t)
+	s.book()
+	admin := s.signedIn(t, adminKey)
+	admin.get("/admin/integration/post?tab=settings").hides(t, "through this account")
+	s.planner.post(rosa+"/address", formOf("method", "email", "address", "rosa@example.com"), htmx()...).shows(t, "Address saved")
+	admin.await("/admin/integration/post?tab=settings", "1 other integration sends through this account and will stop working")
+}
+
+func TestPendingRowLeadsWithTheCouple(t *testing.T) {
+	t.Parallel()
+	s := startSeason(t)
+	s.book()
+	s.connect(t, "office", nil)
+	must(t, s.registry.Pause(t.Context(), "office", event.Pause{Reason: "moving", By: "key:tester"}))
+	_, err := s.registry.PutMapping(t.Context(), event.Mapping{ID: "office", Pattern: "couple:updates:*", Targets: []event.Target{{Integration: "office"}}})
+	must(t, err)
+	s.state("w-anna", "api", s.ceremony(0, "16:00"))
+	s.signedIn(t, adminKey).await("/admin/deliveries?outcome=waiting", `Anna &amp; Jonas <span class="change">Timeline updated</span>`, `href="`+annas+`"`)
+}

@@ -91,6 +91,10 @@ func rowWords(r *wedding.Row) string {
 	switch {
 	case r.State == wedding.Unreachable && r.Reason == wedding.ReasonNoMapping:
 		return "There is no address to write to."
+	case r.State == wedding.NotNotified && r.Reason == event.ReasonUnsupported && r.Kind == wedding.KindSystem:
+		return "This system cannot receive this kind of change. Pass it on yourself."
+	case r.State == wedding.NotNotified && r.Reason == event.ReasonUnsupported:
+		return "Their system cannot receive this kind of change. Please call."
 	case r.State == wedding.Failed && r.Kind == wedding.KindSystem:
 		return "Pass the change on yourself, and tell your administrator."
 	case r.State == wedding.Failed:

@@ -153,6 +153,9 @@ func (l Local) Health(ctx context.Context, id string) (event.Health, error) {
 	return bodyOf(call(ctx, l, "integration-health", l.api.health, &idInput{id}))
 }
 
+// DefaultLimits returns the node's limits, which apply if neither an integration nor its vendor sets one.
+func (l Local) DefaultLimits() event.Limits { return l.api.cfg.Limits }
+
 // SLO returns the SLO report (slo).
 func (l Local) SLO(ctx context.Context, by analytics.Dimension, since string, limit int) (analytics.SLOReport, error) {
 	return bodyOf(call(ctx, l, "slo", l.api.slo, &sloInput{By: string(by), Since: since, Limit: limit}))

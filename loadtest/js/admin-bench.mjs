@@ -81,10 +81,10 @@ async function measure({ name, path, find, watch: seconds }) {
     await page.goto(config.url + path);
     await page.waitForSelector('#fleet');
     begun = Date.now();
-    await page.click('#state-idle');
+    await page.click('#state-working');
     await page.waitForFunction((rows) => {
       const all = [...document.querySelectorAll(rows)];
-      return document.querySelector('#state-idle[aria-current="true"]') && all.length > 0 && all.every((row) => row.querySelector('.is-idle'));
+      return document.querySelector('#state-working[aria-current="true"]') && all.length > 0 && all.every((row) => row.querySelector('.is-idle, .is-healthy'));
     }, rows);
     told.filter = Date.now() - begun;
   }
