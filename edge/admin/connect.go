@@ -218,25 +218,37 @@ func (a *Admin) previewMapping(v *visit) (templ.Component, error) {
 	return previewList(c.Events, differences[max(0, len(differences)-previewedShown):]), nil
 }
 
-func (a *Admin) mapChannels(v *visit) (templ.Component, error) {
+// storeMapping saves the wizard's mapping form. Submitting the same choice twice creates only one mapping.
+func storeMapping(v *visit) (api.Mapping, error) {
 	m := mappingOf(v)
-	err := needsPattern(m)
-	if err == nil {
-		// Submitting the same choice twice creates only one mapping.
-		m, err = v.CreateMappingOnce(v.Context(), v.PathValue("id")+" "+m.Pattern+" "+strings.Join(m.Types, " "), m)
+	if err := needsPattern(m); err != nil {
+		return m, err
 	}
+	return v.CreateMappingOnce(v.Context(), v.PathValue("id")+" "+m.Pattern+" "+strings.Join(m.Types, " "), m)
+}
+
+func (a *Admin) mapChannels(v *visit) (templ.Component, error) {
+	m, err := storeMapping(v)
 	if err != nil {
 		return nil, err
 	}
 	if len(m.Problems) > 0 {
-		return previewText("The mapping was saved but has no effect: " + m.Problems[0].Reason), nil
+		return warning("The mapping was saved, but " + m.Problems[0].Reason + "."), nil
 	}
 	return done("Mapped: " + m.Title + ". Events on " + m.Pattern + " stay pending until the integration is switched on."), nil
 }
 
-// switchOn resumes the integration and redirects to its page.
+// switchOn saves the mapping form if it names channels, resumes the integration and redirects to its page.
 func (a *Admin) switchOn(v *visit) (templ.Component, error) {
 	id := v.PathValue("id")
+	if _, err := v.Integration(v.Context(), id); err != nil { // a mapping to a missing integration would be stored
+		return nil, err
+	}
+	if m := mappingOf(v); m.Pattern != "" || len(m.Types) > 0 {
+		if _, err := storeMapping(v); err != nil {
+			return nil, err
+		}
+	}
 	if err := v.Resume(v.Context(), id); err != nil {
 		return nil, err
 	}

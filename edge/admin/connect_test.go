@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/ingest"
 )
 
@@ -103,4 +104,43 @@ func TestExpressionIsStoredAsString(t *testing.T) {
 	if got.status != http.StatusOK || len(all) != 1 || !strings.Contains(string(all[0].Settings), `"body":"{\"text\":\n\"new\"}"`) {
 		t.Errorf("%d %s; stored are %+v", got.status, got.body, all)
 	}
+}
+
+func TestSwitchingOnSavesTheMapping(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	b := n.signedIn(t, adminKey)
+	for _, id := range []string{"cakes", "bare"} {
+		n.connect(t, id, map[string]string{"supplierId": id})
+		must(t, n.registry.Pause(t.Context(), id, event.Pause{Reason: "it is being connected", By: "key:tester"}))
+	}
+	// This mapping names their category, but it cannot select an integration that has an owner.
+	cakes, _ := n.registry.Lookup("cakes")
+	_, err := n.registry.PutMapping(t.Context(), event.Mapping{ID: "shared", Pattern: "office:*", Targets: []event.Target{{Category: cakes.Integration.Category}}})
+	must(t, err)
+	steps := b.get("/admin/connect/cakes")
+	steps.shows(t, `value="supplier:dashboard:cakes"`, `hx-include="#map-form"`)
+	steps.hides(t, "already receives")
+
+	for _, form := range []url.Values{formOf("pattern", "a::b"), formOf("types", "timeline.updated")} {
+		got := b.post("/admin/connect/cakes/switch-on", form, htmx()...)
+		if e, _ := n.registry.Lookup("cakes"); got.status != http.StatusUnprocessableEntity || e.Integration.Paused == nil {
+			t.Errorf("%v: %d, paused: %v", form, got.status, e.Integration.Paused)
+		}
+	}
+	for range 2 {
+		b.post("/admin/connect/cakes/switch-on", formOf("pattern", "supplier:dashboard:cakes"), htmx()...).shows(t)
+	}
+	b.post("/admin/connect/nobody/switch-on", formOf("pattern", "supplier:dashboard:cakes"), htmx()...)
+	if all := n.registry.Mappings(); len(all) != 2 {
+		t.Errorf("mappings: %+v", all)
+	}
+	n.publish(t, "supplier:dashboard:cakes", `{"coupleId":"c1"}`)
+	must(t, n.sim.Wait(timeout(t), 1))
+	b.get("/admin/integration/cakes").hides(t, "Gets no events")
+
+	b.post("/admin/connect/bare/switch-on", url.Values{}, htmx()...).shows(t)
+	b.await("/admin/integration/bare", "Gets no events")
+	b.await(home+"?state=attention", "row-bare", "Gets no events", "1 of 2 gets no events", "1 integration<")
+	b.await("/admin/supplier?owner=bare", "Gets no events")
 }
