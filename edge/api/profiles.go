@@ -14,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -67,9 +68,10 @@ func (a *API) syncProfiles(ctx context.Context, in *syncProfilesInput) (_ *body[
 	return &body[event.ProfileSync]{out}, nil
 }
 
-// cleanProfile sanitizes a profile in the same way as an event payload. It returns an invalid profile
-// unchanged, because the engine reports the error and does not store the profile.
+// cleanProfile sanitizes a profile in the same way as an event payload. It does not sanitize an invalid
+// profile, because the engine reports the error and does not store the profile.
 func (a *API) cleanProfile(p *event.Profile) (clean event.Profile, err error) {
+	p.Phone = input.Phone(p.Phone)
 	if p.Check() != nil { // the client id must be valid, because it becomes part of a channel name
 		return *p, nil
 	}

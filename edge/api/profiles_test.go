@@ -22,7 +22,7 @@ func TestSyncClientProfiles(t *testing.T) {
 	into[integration](t, n.do(t, "PUT", "/api/integrations/crm", crm))
 	n.audited()
 	a := n.do(t, "POST", syncPath, `{"syncId":"s1","profiles":[
-		{"clientId":"c1","name":"Amélie & <b>Jonas</b>","email":"a+b@example.com","phone":"+33 6","weddingDate":"2027-06-12","venue":"Old\u0000 Mill","notes":"a\u202eb"},
+		{"clientId":"c1","name":"Amélie & <b>Jonas</b>","email":"a+b@example.com","phone":"\u202a+33\u00a06\u202c","weddingDate":"2027-06-12","venue":"Old\u0000 Mill","notes":"a\u202eb"},
 		{"clientId":"c2","name":"Bo"}]}`)
 	if s := into[event.ProfileSync](t, a); a.status != 202 || s.SyncID != "s1" || s.Total != 2 || s.Pending != 2 || s.Results[1].ClientID != "c2" {
 		t.Errorf("%d %s", a.status, a.body)
