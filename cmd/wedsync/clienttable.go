@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -14,8 +15,9 @@ import (
 // tableFlags resolve ambiguities in a CSV or Excel table of clients.
 type tableFlags struct {
 	Column   map[string]string `help:"For tables: map a column to a profile field; repeatable. An empty field skips the column." placeholder:"TITLE=FIELD" mapsep:"none"`
-	Dates    string            `help:"For tables: how to read a date such as 03/04/2027, dmy or mdy. Default: reject ambiguous dates." placeholder:"ORDER"`
-	Encoding string            `help:"For CSV files that are not Unicode: the code page, such as windows-1252." placeholder:"NAME"`
+	IDFrom   string            `name:"id-from" help:"For tables without ids: derive each id from the row's email or name." placeholder:"FIELD"`
+	Dates    string            `help:"For tables: how to read a date such as 03/04/2027, dmy or mdy. Default: the order that the other dates in its column prove." placeholder:"ORDER"`
+	Encoding string            `help:"For CSV files that are not Unicode: the code page, such as windows-1252. Required with --yes." placeholder:"NAME"`
 	Sheet    string            `help:"For Excel files: the sheet to read. Default: the sheet that contains clients." placeholder:"NAME"`
 	Yes      bool              `short:"y" help:"For tables: skip the confirmation prompt."`
 	DryRun   bool              `help:"Validate the profiles without sending them."`
@@ -40,11 +42,12 @@ func (f tableFlags) readTable(raw []byte, fromStdin bool, w world, p printer) ([
 	if asks && (fromStdin || p.json) {
 		return nil, usageError{errors.New("cannot ask you to confirm the table with --json or standard input; pass --yes or --dry-run")}
 	}
-	t, err := clients.Read(raw, clients.Options{Dates: f.Dates, Encoding: f.Encoding, Sheet: f.Sheet, Columns: f.Column})
+	t, err := clients.Read(raw, clients.Options{Dates: f.Dates, Encoding: f.Encoding, Sheet: f.Sheet, Columns: f.Column, IDFrom: f.IDFrom, Preview: asks || f.DryRun})
 	if err != nil {
-		return nil, usageError{fmt.Errorf("%w\nuse --column, --dates, --encoding or --sheet to describe the table; nothing was sent", err)}
+		return nil, usageError{fmt.Errorf("%w\nuse --column, --id-from, --dates, --encoding or --sheet to describe the table; nothing was sent", err)}
 	}
 	if p.json {
+		showNotes(w.stderr, t.Notes)
 		if f.DryRun {
 			return t.Profiles, p.object(t.Profiles)
 		}
@@ -72,5 +75,14 @@ func showTable(p printer, t *clients.Table) error {
 		rows = append(rows, []string{c.ClientID, c.Name, c.Email, c.Phone, c.WeddingDate, short(c.Venue, 30), short(c.Notes, 30)})
 	}
 	p.say("\n%d clients, starting with:", len(t.Profiles))
-	return p.table([]string{"clientId", "name", "email", "phone", "weddingDate", "venue", "notes"}, rows)
+	err := p.table([]string{"clientId", "name", "email", "phone", "weddingDate", "venue", "notes"}, rows)
+	showNotes(p.out, t.Notes)
+	return err
+}
+
+// showNotes prints how a table was interpreted.
+func showNotes(out io.Writer, notes []string) {
+	for _, note := range notes {
+		fmt.Fprintln(out, "note:", note)
+	}
 }

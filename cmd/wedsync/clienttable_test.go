@@ -40,6 +40,32 @@ func TestSyncProfilesFromCSV(t *testing.T) {
 	}
 }
 
+func TestSyncProfilesPreviewsAssumptions(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "contacts.csv")
+	if err := os.WriteFile(file, []byte("Name,E-mail\nRen\xe9e,r@example.org\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	const note = "note: the file is not UTF-8 and is read as Windows-1252"
+	for _, c := range []struct {
+		flags       string
+		code        int
+		out, errors string
+	}{
+		{"--dry-run", exitUsage, "", "--id-from email"},
+		{"--id-from email --dry-run", exitOK, note, ""},
+		{"--id-from email --dry-run --json", exitOK, "Renée", note},
+		{"--id-from email", exitFailed, note, "nothing was changed"},
+		{"--id-from email --yes", exitUsage, "", "is not UTF-8"},
+	} {
+		args := append([]string{"integrations", "sync-profiles", "crm", "@" + file}, strings.Fields(c.flags)...)
+		got := wedsyncWith(t.Context(), nil, strings.NewReader("no\n"), args...)
+		if got.code != c.code || !strings.Contains(got.out, c.out) || !strings.Contains(got.errors, c.errors) {
+			t.Errorf("%s: %+v", c.flags, got)
+		}
+	}
+}
+
 // Malformed JSON is reported as JSON, not parsed as a table.
 func TestIsTable(t *testing.T) {
 	t.Parallel()

@@ -36,7 +36,8 @@ profile fails, and "wedsync dead" shows the reason.
 
 For a table, the command shows the field that each column maps to, and asks for confirmation before sending:
 
-    wedsync integrations sync-profiles alices-crm @clients.xlsx --column 'Code=clientId' --dates dmy`
+    wedsync integrations sync-profiles alices-crm @clients.xlsx --column 'Code=clientId' --dates dmy
+    wedsync integrations sync-profiles alices-crm @contacts.csv --id-from email`
 }
 
 func (c integrationsSyncCmd) Run(ctx context.Context, w world, p printer) error {

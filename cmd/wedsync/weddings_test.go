@@ -85,6 +85,20 @@ func TestWeddingsImportListAndShow(t *testing.T) {
 	o.expect("", "tail wedsync:wedding:w1 --count 1", exitOK, "wedding.changed", "over_capacity")
 }
 
+func TestWeddingsImportAsksBeforeAssumingAnEncoding(t *testing.T) {
+	t.Parallel()
+	o := newWeddingOffice(t)
+	file := filepath.Join(t.TempDir(), "season.csv")
+	if err := os.WriteFile(file, []byte(nextYearIn("Couple,Date\nRen\xe9e & Jo,YEAR-06-19\n")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	imports := "weddings import --id-from name " + file
+	o.expect("", imports+" --yes", exitUsage, "is not UTF-8")
+	o.expect("no\n", imports, exitFailed, "read as Windows-1252", "nothing was changed")
+	o.expect("yes\n", imports, exitOK, "Renée & Jo", "1 created")
+	o.expect("", imports+" --encoding windows-1252", exitOK, "0 created, 0 updated, 1 unchanged")
+}
+
 func TestWeddingsGoClient(t *testing.T) {
 	t.Parallel()
 	o, ctx := newWeddingOffice(t), t.Context()

@@ -23,8 +23,9 @@ type weddingsImportCmd struct {
 	File     string            `arg:"" help:"A CSV or Excel file; - reads standard input."`
 	TimeZone string            `help:"The time zone of times that have none in the file, such as Europe/Berlin." placeholder:"ZONE"`
 	Column   map[string]string `help:"Map a column to a field; repeatable. An empty field skips the column." placeholder:"TITLE=FIELD" mapsep:"none"`
-	Dates    string            `help:"How to read a date such as 03/04/2027, dmy or mdy. Default: reject ambiguous dates." placeholder:"ORDER"`
-	Encoding string            `help:"For CSV files that are not Unicode: the code page, such as windows-1252." placeholder:"NAME"`
+	IDFrom   string            `name:"id-from" help:"For files without ids: derive each id from the row's email or name." placeholder:"FIELD"`
+	Dates    string            `help:"How to read a date such as 03/04/2027, dmy or mdy. Default: the order that the other dates in its column prove." placeholder:"ORDER"`
+	Encoding string            `help:"For CSV files that are not Unicode: the code page, such as windows-1252. Required with --yes." placeholder:"NAME"`
 	Sheet    string            `help:"For Excel files: the sheet to read. Default: the sheet that contains weddings." placeholder:"NAME"`
 	Yes      bool              `short:"y" help:"Skip the confirmation prompt."`
 	DryRun   bool              `help:"Check the file and show what would change, without changing anything."`
@@ -35,7 +36,8 @@ func (weddingsImportCmd) Help() string {
 room, guestCount, capacity and status. Common column titles are recognized. An empty cell keeps the wedding's value.
 
 All rows are checked first, and nothing is changed if one has a mistake. The command asks for confirmation if the
-import would change existing weddings or notify anyone. It is safe to repeat, because unchanged values publish nothing.
+import would change existing weddings or notify anyone, or if it has to assume the encoding. It is safe to repeat,
+because unchanged values publish nothing.
 
     wedsync weddings import season.xlsx --time-zone Europe/Berlin --dates dmy --dry-run`
 }
@@ -81,9 +83,12 @@ func (c weddingsImportCmd) Run(ctx context.Context, w world, p printer) error {
 	if err != nil {
 		return err
 	}
-	t, err := weddings.Read(raw, weddings.Options{Dates: c.Dates, Encoding: c.Encoding, Sheet: c.Sheet, Columns: c.Column, TimeZone: c.TimeZone})
+	t, err := weddings.Read(raw, weddings.Options{
+		Dates: c.Dates, Encoding: c.Encoding, Sheet: c.Sheet, Columns: c.Column, TimeZone: c.TimeZone, IDFrom: c.IDFrom,
+		Preview: c.DryRun || !c.Yes && !p.json && c.File != "-",
+	})
 	if err != nil {
-		return usageError{fmt.Errorf("%w\nuse --time-zone, --column, --dates, --encoding or --sheet to describe the table; nothing was changed", err)}
+		return usageError{fmt.Errorf("%w\nuse --time-zone, --column, --id-from, --dates, --encoding or --sheet to describe the table; nothing was changed", err)}
 	}
 	node, err := c.client()
 	if err != nil {
@@ -93,15 +98,18 @@ func (c weddingsImportCmd) Run(ctx context.Context, w world, p printer) error {
 	if err != nil {
 		return err
 	}
+	notes := w.stderr
 	if !p.json {
 		if err := showImport(p, t.Columns, report); err != nil {
 			return err
 		}
+		notes = p.out
 	}
+	showNotes(notes, t.Notes)
 	if report.DryRun = c.DryRun; c.DryRun {
 		return p.result(report, "dry run: nothing was changed")
 	}
-	if err := c.confirm(w, p, report); err != nil {
+	if err := c.confirm(w, p, report, t.AssumedEncoding); err != nil {
 		return err
 	}
 	changed := slices.DeleteFunc(slices.Clone(report.Weddings), func(r *importedRow) bool { return r.Action == importNone })
@@ -111,9 +119,9 @@ func (c weddingsImportCmd) Run(ctx context.Context, w world, p printer) error {
 	return p.result(report, "%d created, %d updated, %d unchanged", report.Created, report.Updated, report.Unchanged)
 }
 
-func (c weddingsImportCmd) confirm(w world, p printer, report importReport) error {
+func (c weddingsImportCmd) confirm(w world, p printer, report importReport, assumedEncoding bool) error {
 	switch {
-	case c.Yes || report.Updated == 0 && report.Deliveries == 0:
+	case c.Yes || report.Updated == 0 && report.Deliveries == 0 && !assumedEncoding:
 		return nil
 	case p.json || c.File == "-":
 		return usageError{errors.New("cannot ask you to confirm the changes with --json or standard input; pass --yes or --dry-run")}

@@ -100,7 +100,7 @@ func TestWrongTablesAreRefusedWithLineAndRemedy(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"id,name,email\n1,A,a@example.com\n\n2,,b@example.com\n3,C,c\n": "line 4: name: is missing\nline 5: email: ",
-		"id,name\n1,A\n2,B\n1,C\n":                                      "line 4: clientId: 1 also appears in line 2",
+		"id,name\n1,A\n2,B\n1,C\n":                                      `line 4: id: "1" also appears in line 2`,
 		"name,email\nA,a@example.com\n":                                 "line 1: no column found for clientId",
 		"1,A,a@example.com\n":                                           "no header row",
 		"id,name\n":                                                     "there are no clients below the header",
@@ -175,18 +175,22 @@ func TestExcelUsesDisplayedValues(t *testing.T) {
 }
 
 func FuzzRead(f *testing.F) {
-	f.Add([]byte(german), "")
-	f.Add([]byte("id\tname\n1\t\"a"), "dmy")
-	f.Add([]byte("sep=;\nid;name;date\n1;b;1/2/27"), "mdy")
-	f.Fuzz(func(t *testing.T, text []byte, dates string) {
-		got, err := clients.Read(text, clients.Options{Dates: dates})
+	f.Add([]byte(german), "", "")
+	f.Add([]byte("id\tname\n1\t\"a"), "dmy", "")
+	f.Add([]byte("sep=;\nid;name;date\n1;b;1/2/27"), "mdy", "")
+	f.Add([]byte("Nom;Prénom;Date;Wedding date;Tel\na;b;x;1/2/27;'1 x2\nc;d;;13-Feb-27 4pm\ne;f;;2/13/27;;"), "", "name")
+	f.Add([]byte("Bride,Groom,Email\nZo\xeb,TBD,a@b.c ::: d@e.f"), "", "email")
+	f.Fuzz(func(t *testing.T, text []byte, dates, idFrom string) {
+		got, err := clients.Read(text, clients.Options{Dates: dates, IDFrom: idFrom, Preview: true})
 		if err != nil {
 			return
 		}
+		seen := map[string]bool{}
 		for i, p := range got.Profiles {
-			if wrong := p.Check(); wrong != nil || got.Lines[i] < 1 {
+			if wrong := p.Check(); wrong != nil || got.Lines[i] < 1 || seen[p.ClientID] {
 				t.Fatalf("%q: %+v: %v", text, p, wrong)
 			}
+			seen[p.ClientID] = true
 		}
 	})
 }

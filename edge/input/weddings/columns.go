@@ -10,21 +10,18 @@ import (
 	"github.com/wedsync/wedsync/edge/input/internal/table"
 )
 
-var schema = table.Schema{Subject: "weddings", Example: "ID, Couple and Date", ID: "id", Titles: map[string]string{
-	"id":       table.IDTitles + " weddingid weddingno weddingnumber hochzeitsid hochzeitsnummer hochzeitsnr",
-	"couple":   table.CoupleTitles + " couplenames",
-	"partner1": table.Partner1Titles,
-	"partner2": table.Partner2Titles,
-	"date":     table.DateTitles + " day tag startdate",
-	"start": "start starttime starts startsat time begin ceremony ceremonytime ceremonystart from datetime dateandtime beginn uhrzeit zeit startzeit von " +
-		"heure debut heurededebut ceremonie hora inicio horadeinicio ceremonia ora orario inizio cerimonia tijd aanvang begintijd",
-	"end":        "end endtime ends endsat until to finish ende endzeit bis fin heuredefin horadefin fine einde eindtijd",
-	"timeZone":   "timezone tz zone zeitzone fuseauhoraire zonahoraria fusoorario tijdzone",
-	"place":      table.VenueTitles + " venuename",
+var schema = table.Schema{Subject: "weddings", Example: "ID, Couple and Date", ID: "id", Name: "couple", Titles: map[string]string{
+	"id":   "weddingid weddingno weddingnumber hochzeitsid hochzeitsnummer hochzeitsnr | " + table.IDTitles,
+	"date": table.DateTitles + " startdate | day tag",
+	"start": "start starttime starts startsat begin ceremony ceremonytime ceremonystart datetime dateandtime beginn startzeit debut heurededebut ceremonie " +
+		"inicio horadeinicio ceremonia inizio cerimonia aanvang begintijd | time from uhrzeit zeit von heure hora ora orario tijd",
+	"end":        "end endtime ends endsat finish ende endzeit fin heuredefin horadefin fine einde eindtijd | until to bis",
+	"timeZone":   "timezone tz zeitzone fuseauhoraire zonahoraria fusoorario tijdzone | zone",
+	"place":      table.VenueTitles,
 	"room":       "room hall raum saal sala salon zaal",
 	"guestCount": "guestcount guests guest numberofguests noofguests headcount pax gaste gaeste gastezahl anzahlgaste personen invites nombredinvites invitados invitati ospiti gasten aantalgasten",
 	"capacity":   "capacity venuecapacity maxguests kapazitat kapazitaet capacite capacidad aforo capienza capaciteit",
-	"status":     "status weddingstatus statut estado stato",
+	"status":     "weddingstatus | status statut estado stato",
 }}
 
 // The words for each status, normalized by table.Plain.
@@ -35,9 +32,6 @@ var (
 
 // totals are the labels of a row of sums, normalized by table.Plain.
 var totals = strings.Fields("total totals subtotal grandtotal sum summe gesamt gesamtergebnis totaux totale totaal")
-
-// placeholders stand for a value that is not known yet.
-var placeholders = []string{"", "-", "–", "—", "?", "n/a", "tba", "tbc", "tbd"}
 
 func readStatus(text string) (string, error) {
 	switch word := table.Plain(text); {

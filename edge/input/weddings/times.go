@@ -53,17 +53,22 @@ func readClock(text string) (when, bool) {
 	return when{clock: clock, hasClock: true, mayBePM: m[4] == "" && m[1][0] != '0' && hour < 12}, minute < 60 && second < 60 && clock <= 24*time.Hour
 }
 
-func (r *record) readWhen(c table.Cell) (w when, err error) {
-	text, dates := c.Words(), table.Options{Dates: r.Dates}
+func (r *record) readWhen(field string) (w when, err error) {
+	c := r.Cell(field)
+	text := c.Words()
 	serial, notNumber := strconv.ParseFloat(c.Raw, 64)
 	stored := notNumber == nil && c.Raw != c.Text // Excel stores days, with the time of day as their fraction
 	if w, ok := readClock(text); ok || text == "" {
 		return w, nil
 	}
+	if at, ok := table.Timestamp(text); ok {
+		text = at.Format(time.RFC3339)
+	}
 	if m, wrong := event.ReadMoment(text); wrong == nil && !m.AllDay {
 		_, offset := m.Zone()
 		clock := time.Duration(m.Hour()*3600+m.Minute()*60+m.Second()) * time.Second
-		return when{day: m.Format(time.DateOnly), clock: clock, hasClock: true, offset: time.FixedZone("", offset)}, nil
+		day, err := r.Date(field, table.Cell{Text: m.Format(time.DateOnly)})
+		return when{day: day, clock: clock, hasClock: true, offset: time.FixedZone("", offset)}, err
 	}
 	if stored && strings.Contains(text, ":") {
 		days, fraction := math.Modf(serial)
@@ -76,7 +81,7 @@ func (r *record) readWhen(c table.Cell) (w when, err error) {
 			return w, fmt.Errorf("%.40q has an unreadable time of day; use a form such as 2027-06-12 16:00", text)
 		}
 	}
-	if w.day, err = dates.Date(c); errors.Is(err, table.ErrNotDate) {
+	if w.day, err = r.Date(field, c); errors.Is(err, table.ErrNotDate) {
 		err = fmt.Errorf("%.40q is not a date or a time; use a form such as 2027-06-12, 16:00 or 2027-06-12 16:00", text)
 	}
 	return w, err
@@ -96,13 +101,13 @@ func readZone(name string) (*time.Location, error) {
 
 // readTimes sets the start, the end and the time zone.
 func (r *record) readTimes(f *Facts) {
-	zone, zoneErr := readZone(cmp.Or(r.text("timeZone"), r.TimeZone))
+	zone, zoneErr := readZone(cmp.Or(r.Text("timeZone"), r.defaultZone))
 	start, field, ok := r.readStart()
-	end, endErr := r.readWhen(r.cells["end"])
-	if r.check("timeZone", zoneErr); !r.check("end", endErr) || zoneErr != nil || !ok {
+	end, endErr := r.readWhen("end")
+	if r.Check("timeZone", zoneErr); !r.Check("end", endErr) || zoneErr != nil || !ok {
 		return
 	}
-	if zone != nil && (r.text("timeZone") != "" || start.hasClock && start.offset == nil) {
+	if zone != nil && (r.Text("timeZone") != "" || start.hasClock && start.offset == nil) {
 		f.TimeZone = zone.String()
 	}
 	if zone == nil && end.offset == nil {
@@ -111,7 +116,7 @@ func (r *record) readTimes(f *Facts) {
 	var from, to time.Time
 	var err error
 	if f.Start, from, err = start.in(zone); err != nil {
-		r.check(field, fmt.Errorf("%.40q %w", r.text(field), err))
+		r.Check(field, fmt.Errorf("%.40q %w", r.Text(field), err))
 		return
 	}
 	if end, err = end.after(start); err == nil {
@@ -121,22 +126,22 @@ func (r *record) readTimes(f *Facts) {
 		err = fmt.Errorf("is not after the start, %s; use the 24-hour clock, or add the day on which the wedding ends", f.Start)
 	}
 	if err != nil {
-		r.check("end", fmt.Errorf("%.40q %w", r.text("end"), err))
+		r.Check("end", fmt.Errorf("%.40q %w", r.Text("end"), err))
 	}
 }
 
 // readStart combines the date and start columns. field is the one that has the time of day.
 func (r *record) readStart() (start when, field string, ok bool) {
-	date, dateErr := r.readWhen(r.cells["date"])
-	start, startErr := r.readWhen(r.cells["start"])
+	date, dateErr := r.readWhen("date")
+	start, startErr := r.readWhen("start")
 	if date.day == "" && date.hasClock && dateErr == nil {
-		dateErr = fmt.Errorf("%.40q is not a date; use a form such as 2027-06-12", r.text("date"))
+		dateErr = fmt.Errorf("%.40q is not a date; use a form such as 2027-06-12", r.Text("date"))
 	}
-	if r.check("date", dateErr); !r.check("start", startErr) || dateErr != nil {
+	if r.Check("date", dateErr); !r.Check("start", startErr) || dateErr != nil {
 		return start, "", false
 	}
 	if date.day != "" && start.day != "" && date.day != start.day {
-		return start, "", r.check("start", fmt.Errorf("%.40q is not on the wedding's date, %s; correct one of them", r.text("start"), date.day))
+		return start, "", r.Check("start", fmt.Errorf("%.40q is not on the wedding's date, %s; correct one of them", r.Text("start"), date.day))
 	}
 	day, field := cmp.Or(start.day, date.day), "start"
 	if !start.hasClock && date.hasClock {
@@ -146,7 +151,7 @@ func (r *record) readStart() (start when, field string, ok bool) {
 		start = when{}
 	}
 	if start.day = day; start.mayBePM && start.clock < dawn {
-		return start, "", r.check(field, fmt.Errorf("%.40q could be in the morning or in the afternoon; add am or pm, or use the 24-hour clock", r.text(field)))
+		return start, "", r.Check(field, fmt.Errorf("%.40q could be in the morning or in the afternoon; add am or pm, or use the 24-hour clock", r.Text(field)))
 	}
 	return start, field, true
 }

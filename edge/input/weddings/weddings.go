@@ -1,34 +1,36 @@
 // Package weddings reads the facts of weddings from the CSV and Excel files that planners keep. It recognizes column
 // titles in several languages, and dates and times as people type them. It never guesses: an ambiguous value is an
-// error unless [Options] resolves it.
+// error unless the rest of its column or [Options] resolves it.
 //
 // The package starts no goroutine and holds no state.
 package weddings
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
-	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/input/internal/table"
 )
 
 // Options resolves ambiguities in a file.
 type Options struct {
-	Dates    string            // "dmy" or "mdy", for dates such as 03/04/2027; "" rejects ambiguous dates
+	Dates    string            // "dmy" or "mdy", for dates such as 03/04/2027; "" requires the column to settle the order
 	Encoding string            // the encoding of a non-Unicode CSV file, such as windows-1252
 	Sheet    string            // the Excel sheet to read; "" finds the sheet that contains weddings
 	Columns  map[string]string // maps column titles to fields; an empty field ignores the column
 	TimeZone string            // such as Europe/Berlin, for times that have no UTC offset and no time zone in their row
+	IDFrom   string            // "email" or "name" derives each id from that value; "" requires a column of ids
+	Preview  bool              // a person checks [Table.Notes] first, so a file that is not Unicode may be read as Windows-1252
 }
 
 // Table is the result of [Read].
 type Table struct {
 	Columns []Column
 	Rows    []Row
+	Notes   []string // how the file was interpreted, for a person to check
+
+	AssumedEncoding bool // the file was read as Windows-1252 because of [Options.Preview]
 }
 
 // Column is a column of a table.
@@ -62,96 +64,56 @@ func Read(raw []byte, o Options) (*Table, error) {
 	if _, err := readZone(o.TimeZone); err != nil {
 		return nil, err
 	}
-	columns, rows, err := schema.Read(raw, table.Options{Dates: o.Dates, Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns})
+	file, err := schema.Read(raw, table.Options{Dates: o.Dates, Encoding: o.Encoding, Sheet: o.Sheet, Columns: o.Columns, IDFrom: o.IDFrom, Preview: o.Preview})
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{}
-	for _, c := range columns {
-		t.Columns = append(t.Columns, Column(c))
+	t := &Table{AssumedEncoding: file.AssumedEncoding}
+	for _, c := range file.Columns {
+		t.Columns = append(t.Columns, Column{c.Title, c.Field})
 	}
 	var wrong []error
-	lines := map[string]int{}
-	for _, cells := range rows {
-		r := newRecord(o, columns, cells)
-		if len(r.cells) == 0 || r.isTotal() {
+	for cells := range file.Records() {
+		r := record{cells, o.TimeZone}
+		if r.isTotal() {
 			continue
 		}
-		row := r.read()
-		if first := lines[row.ID]; first > 0 && row.ID != "" {
-			r.check("id", fmt.Errorf("%.40q also appears in line %d; keep one row for each wedding", row.ID, first))
-		} else {
-			lines[row.ID] = row.Line
+		if len(r.Errors) == 0 {
+			t.Rows = append(t.Rows, r.read())
 		}
-		wrong, t.Rows = append(wrong, r.wrong...), append(t.Rows, row)
+		wrong = append(wrong, r.Errors...)
 	}
 	if err := schema.Verdict(wrong, len(t.Rows)); err != nil {
 		return nil, err
 	}
+	t.Notes = file.Notes
 	return t, nil
 }
 
-// record converts one row and collects its mistakes.
+// record converts one row.
 type record struct {
-	Options
-	line   int
-	cells  map[string]table.Cell // by field; only those that have a value
-	titles map[string]string     // by field
-	wrong  []error
+	*table.Record
+	defaultZone string
 }
-
-func newRecord(o Options, columns []table.Column, row table.Row) *record {
-	r := &record{Options: o, line: row.Line, cells: map[string]table.Cell{}, titles: map[string]string{}}
-	for i, c := range columns {
-		r.titles[c.Field] = cmp.Or(r.titles[c.Field], c.Title)
-		if c.Field == "" || i >= len(row.Cells) || slices.Contains(placeholders, strings.ToLower(row.Cells[i].Words())) {
-			continue
-		}
-		if _, taken := r.cells[c.Field]; !taken {
-			r.cells[c.Field], r.titles[c.Field] = row.Cells[i], c.Title
-		} else if text := row.Cells[i].Words(); text != r.text(c.Field) {
-			r.check(c.Field, fmt.Errorf("%.40q differs from %.40q in the column %q, and both are read as %s; skip one of the columns", r.text(c.Field), text, c.Title, c.Field))
-		}
-	}
-	if len(row.Cells) > len(columns) && len(r.cells) > 0 { // its values have probably shifted
-		if extra := row.Cells[len(row.Cells)-1].Words(); extra != "" {
-			r.wrong = append(r.wrong, &input.Error{Line: r.line, Reason: fmt.Sprintf("%.40q is in a column without a title; add a title, or put quotes around a value that contains the separator", extra)})
-		}
-	}
-	return r
-}
-
-func (r *record) text(field string) string { return r.cells[field].Words() }
 
 // isTotal reports whether the row sums up the others.
 func (r *record) isTotal() bool {
-	return slices.Contains(totals, table.Plain(cmp.Or(r.text("id"), r.text("couple")))) && r.text("date")+r.text("start") == ""
-}
-
-// check notes an error in a field's cell, and reports whether err is nil.
-func (r *record) check(field string, err error) bool {
-	if err != nil {
-		r.wrong = append(r.wrong, &input.Error{Line: r.line, Field: r.titles[field], Reason: err.Error()})
-	}
-	return err == nil
+	return slices.Contains(totals, table.Plain(cmp.Or(r.Text("id"), r.Name()))) && r.Text("date")+r.Text("start") == ""
 }
 
 func (r *record) read() Row {
-	f := Facts{Couple: r.text("couple"), Place: r.text("place"), Room: r.text("room")}
-	f.Couple = cmp.Or(f.Couple, strings.Trim(r.text("partner1")+" & "+r.text("partner2"), " &"))
-	if r.text("id") == "" {
-		r.check("id", errors.New("is empty; enter the wedding's id in your product, or delete the row"))
-	}
+	id := r.ID()
+	f := Facts{Couple: r.Name(), Place: r.Text("place"), Room: r.Text("room")}
 	r.readTimes(&f)
 	var err error
-	f.GuestCount, err = readCount(r.text("guestCount"))
-	r.check("guestCount", err)
-	f.Capacity, err = readCount(r.text("capacity"))
-	r.check("capacity", err)
-	f.Status, err = readStatus(r.text("status"))
-	r.check("status", err)
-	if f == (Facts{}) && len(r.wrong) == 0 {
-		r.check("id", fmt.Errorf("%.40q has no facts; enter at least the couple or the date, or delete the row", r.text("id")))
+	f.GuestCount, err = readCount(r.Text("guestCount"))
+	r.Check("guestCount", err)
+	f.Capacity, err = readCount(r.Text("capacity"))
+	r.Check("capacity", err)
+	f.Status, err = readStatus(r.Text("status"))
+	r.Check("status", err)
+	if f == (Facts{}) && len(r.Errors) == 0 {
+		r.Check("id", fmt.Errorf("%.40q has no facts; enter at least the couple or the date, or delete the row", id))
 	}
-	return Row{Line: r.line, ID: r.text("id"), Facts: f}
+	return Row{Line: r.Line, ID: id, Facts: f}
 }

@@ -33,12 +33,28 @@ func TestReadsColumnsInSeveralLanguages(t *testing.T) {
 	}
 }
 
+func TestReadsAnExportWithoutIDs(t *testing.T) {
+	t.Parallel()
+	const text = "Datum;Name;Vorname;E-Mail;Hochzeitsdatum\n2026-01-05;Kr\xfcger;Ida;ida@example.org;23.09.28"
+	table, err := weddings.Read([]byte(text), weddings.Options{IDFrom: "email", Preview: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := weddings.Row{Line: 2, ID: "id-ebb04c0ee85f2fc399cb", Facts: weddings.Facts{Couple: "Ida Krüger", Start: "2028-09-23"}} // the id of her client profile
+	if table.Rows[0] != want || !table.AssumedEncoding || len(table.Notes) != 2 {
+		t.Errorf("got %+v", table)
+	}
+}
+
 func TestReadsTimes(t *testing.T) {
 	t.Parallel()
 	for cells, want := range map[string]string{ // date, start, end and time zone
 		"2027-01-16":                          "2027-01-16 ",
 		"2027-01-16 00:00:00":                 "2027-01-16 ",
 		"16 January 2027;;17-Jan-2027":        "2027-01-16 2027-01-17",
+		";2027-01-16 16:00:00 -0500":          "2027-01-16T16:00:00-05:00 ",
+		"16-Jan-27;4pm;TBC":                   "2027-01-16T16:00:00+01:00 ",
+		"1/2/27 16:00\nw2;1/16/27":            "2027-01-02T16:00:00+01:00 ",
 		"16.01.2027 16:00":                    "2027-01-16T16:00:00+01:00 ",
 		";16 Jan 2027 at 4pm;24:00":           "2027-01-16T16:00:00+01:00 2027-01-17T00:00:00+01:00",
 		"2027-01-16;noon;midnight":            "2027-01-16T12:00:00+01:00 2027-01-17T00:00:00+01:00",
@@ -60,6 +76,8 @@ func TestErrorsNameLineColumnAndValue(t *testing.T) {
 	t.Parallel()
 	for cells, want := range map[string]string{
 		"w1;03/04/2027":                  "line 2: Date: 03/04/2027 is ambiguous",
+		"w1;1899-12-30":                  "is in the year 1899",
+		"w1;2027-06-19 13pm":             "is not a date",
 		"w1;19.06":                       `line 2: Date: "19.06" is not a date`,
 		"w1;2027-06-19 25:00":            `line 2: Date: "2027-06-19 25:00" has an unreadable time`,
 		"w1;2027-06-19;4:00":             `line 2: Start: "4:00" could be in the morning`,
@@ -73,7 +91,7 @@ func TestErrorsNameLineColumnAndValue(t *testing.T) {
 		"w1;2027-06-19;;;EST":            `line 2: Zone: "EST" is not a time zone`,
 		"w1;2027-06-19;;;;80-100":        `line 2: Guests: "80-100" is not a whole number`,
 		"w1;2027-06-19;;;;;maybe":        `line 2: Status: "maybe" is not a status`,
-		"w1;2027-06-19;;;;;;stray":       `line 2: "stray" is in a column without a title`,
+		"w1;2027-06-19;;;;;;stray":       `line 2: the row has more cells than the header, and "stray"`,
 		";2027-06-19":                    "line 2: ID: is empty",
 		"w1":                             `line 2: ID: "w1" has no facts`,
 		"w1;2027-06-19\nw1;2027-06-20":   `line 3: ID: "w1" also appears in line 2`,
@@ -86,7 +104,7 @@ func TestErrorsNameLineColumnAndValue(t *testing.T) {
 	if _, err := weddings.Read([]byte("ID;Start\nw1;2027-06-19 16:00"), weddings.Options{}); err == nil || !strings.Contains(err.Error(), "has no time zone") {
 		t.Errorf("without a time zone: %v", err)
 	}
-	if _, err := weddings.Read([]byte("ID;Venue;Location\nw1;Barn;Bath"), berlin); err == nil || !strings.Contains(err.Error(), "skip one of the columns") {
+	if _, err := weddings.Read([]byte("ID;Place;Ort\nw1;Barn;Bath"), berlin); err == nil || !strings.Contains(err.Error(), "skip one of the columns") {
 		t.Errorf("with two places: %v", err)
 	}
 }
@@ -117,6 +135,7 @@ func TestReadsExcelDatesAndTimes(t *testing.T) {
 func FuzzRead(f *testing.F) {
 	f.Add("w1;19.06.2027;4 pm;02:00;Europe/Paris;1.200")
 	f.Add("w1;;2027-06-19T16:00:00Z;June 20, 2027 at noon")
+	f.Add("w1;1/2/27 4pm;TBD\nw2;13/2/27\nw3;;2027-06-19 16:00:00 -0400;;;,")
 	f.Fuzz(func(t *testing.T, cells string) {
 		table, err := weddings.Read([]byte("ID;Date;Start;End;Zone;Guests\n"+cells), berlin)
 		if err != nil {

@@ -1,6 +1,8 @@
 package table
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -9,15 +11,15 @@ import (
 
 // The titles of common columns in English, German, French, Spanish, Italian and Dutch; see [Schema.Titles].
 const (
-	IDTitles = "clientid id coupleid customerid clientno customerno clientnumber customernumber kundennummer kundennr kundenid paarid " +
-		"nclient noclient numeroclient idclient numerocliente idcliente ncliente codicecliente klantnummer klantnr reference ref"
-	CoupleTitles = "name names couple couplename clientname client customer customername fullname kunde kundenname paar brautpaar namen " +
-		"nom noms nomcomplet couples clients nombre nombres pareja cliente nome coppia sposi naam bruidspaar klant"
-	Partner1Titles = "partner1 bride braut mariee novia sposa bruid"
-	Partner2Titles = "partner2 groom brautigam marie novio sposo bruidegom"
-	DateTitles     = "weddingdate date dateofwedding eventdate weddingday hochzeitsdatum hochzeit hochzeitstag datum trauung termin datedumariage " +
-		"datemariage mariage fecha fechadelaboda fechaboda boda data datamatrimonio datadelmatrimonio matrimonio trouwdatum"
-	VenueTitles = "venue location place weddingvenue ort hochzeitsort veranstaltungsort lieu lieudumariage salle lugar lugardelaboda luogo locatie"
+	IDTitles = "clientid coupleid customerid clientno customerno clientnumber customernumber kundennummer kundennr kundenid paarid " +
+		"nclient noclient numeroclient idclient numerocliente idcliente ncliente codicecliente klantnummer klantnr | id | reference ref"
+	DateTitles = "weddingdate dateofwedding weddingday hochzeitsdatum hochzeitstag datumderhochzeit datedumariage datedemariage datemariage " +
+		"fechadelaboda fechadeboda fechaboda datamatrimonio datadelmatrimonio trouwdatum | hochzeit mariage boda matrimonio | " +
+		"eventdate trauung | projectdate | termin | date datum fecha data"
+	VenueTitles = "weddingvenue weddinglocation hochzeitsort lieudumariage lugardelaboda trouwlocatie | venue venuename veranstaltungsort | " +
+		"location projectlocation salle locatie | place ort lieu lugar luogo"
+	EmailTitles = "email emails emailaddress clientemail mail mailadresse emailadresse courriel adressemail adresseemail correo " +
+		"correoelectronico mailaddress emailadres indirizzoemail email1 email1value | email2 email2value email2address"
 )
 
 // Plain lowercases a title and removes accents, spaces and punctuation: Téléphone becomes telephone.
@@ -30,15 +32,40 @@ func Plain(title string) string {
 	}, norm.NFD.String(title))
 }
 
-func (o reader) columns(header Row) []Column {
+// Column is a column of a table.
+type Column struct {
+	Title string
+	Field string // "" if the column is ignored
+
+	rank int // of its title; the lowest is the most specific
+}
+
+// explicit is the rank of a column that [Options.Columns] maps.
+const explicit = 0
+
+// index returns the field and the rank of each known title.
+func index(titles map[string]string) map[string]Column {
+	all := map[string]Column{}
+	for field, groups := range titles {
+		for i, group := range strings.Split(groups, "|") {
+			for title := range strings.FieldsSeq(group) {
+				all[title] = Column{Field: field, rank: explicit + 1 + i}
+			}
+		}
+	}
+	return all
+}
+
+func (t *Table) columns(header Row) []Column {
 	all := make([]Column, len(header.Cells))
 	for i, c := range header.Cells {
 		title := strings.TrimSpace(c.Text)
-		field, explicit := o.Columns[title]
-		if !explicit {
-			field = o.byTitle[Plain(title)]
+		if field, ok := t.options.Columns[title]; ok {
+			all[i] = Column{Field: field, rank: explicit}
+		} else {
+			all[i] = t.byTitle[Plain(title)]
 		}
-		all[i] = Column{title, field}
+		all[i].Title = title
 	}
 	return all
 }
@@ -46,14 +73,14 @@ func (o reader) columns(header Row) []Column {
 // headerWithin is how many rows are searched for the header, which may follow a caption.
 const headerWithin = 20
 
-// header returns the index of the row with the most recognized titles, and their number. The index is -1 if
+// findHeader returns the index of the row with the most recognized titles, and their number. The index is -1 if
 // no row has at least two.
-func (o reader) header(rows []Row) (at, most int) {
+func (t *Table) findHeader(rows []Row) (at, most int) {
 	at, most = -1, 1
 	for i, r := range rows[:min(len(rows), headerWithin)] {
 		known := map[string]bool{}
-		for _, c := range o.columns(r) {
-			known[c.Field] = c.Field != ""
+		for _, c := range t.columns(r) {
+			known[c.Field] = true
 		}
 		delete(known, "")
 		if len(known) > most {
@@ -61,4 +88,31 @@ func (o reader) header(rows []Row) (at, most int) {
 		}
 	}
 	return at, most
+}
+
+func (t *Table) has(field string) bool {
+	return slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Field == field })
+}
+
+// chooseColumns sets the order in which the columns are read, and ignores those that lose to a more specific title.
+// An empty Wedding Date must not fall back on Date, which is then the date of something else.
+func (t *Table) chooseColumns() {
+	for i, c := range t.Columns {
+		if c.Field != "" {
+			t.used = append(t.used, i)
+		}
+	}
+	slices.SortStableFunc(t.used, func(a, b int) int { return cmp.Compare(t.Columns[a].rank, t.Columns[b].rank) })
+	t.best = map[string]Column{}
+	t.used = slices.DeleteFunc(t.used, func(i int) bool {
+		c := &t.Columns[i]
+		best := cmp.Or(t.best[c.Field], *c)
+		t.best[c.Field] = best
+		if c.rank == best.rank || c.Field == t.schema.Name || slices.Contains(t.schema.Several, c.Field) {
+			return false
+		}
+		t.Note("the column %.40q is ignored, because %s is read from %.40q", c.Title, c.Field, best.Title)
+		c.Field = ""
+		return true
+	})
 }

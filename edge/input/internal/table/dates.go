@@ -1,8 +1,10 @@
 package table
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -14,10 +16,10 @@ import (
 
 var (
 	yearFirst = regexp.MustCompile(`^(\d{4})[-/.](\d{1,2})[-/.](\d{1,2})$`)
-	yearLast  = regexp.MustCompile(`^(\d{1,2})\s*[-/.]\s*(\d{1,2})\s*[-/.]\s*(\d{4}|\d{2})$`)
-	named     = regexp.MustCompile(`^(?:(\d{1,2})(?:\.|er|st|nd|rd|th)?[ -]?(?:de |of )?(\pL+)\.?|(\pL+)\.? (\d{1,2})(?:st|nd|rd|th)?),?[ -](?:de )?(\d{4})$`)
+	named     = regexp.MustCompile(`(?i)^(?:(?:the |le )?(\d{1,2})(?:\.|er|st|nd|rd|th)?[ /-]?(?:de |of )?(\pL+)\.?|(\pL+)\.?[ /-](\d{1,2})(?:st|nd|rd|th)?)(?:,? |[,/-])(?:del? )?(\d{4}|\d{2})$`)
 	weekday   = regexp.MustCompile(`^(\pL+)\.?,? `)
-	clock     = regexp.MustCompile(`[ T]\d{1,2}:\d{2}(:\d{2}(\.\d+)?)?( ?[AaPp][Mm])?$`)
+	clock     = regexp.MustCompile(`(?i)(?:T|,? (?:at |um |à |a las |alle |om |- )?)\d{1,2}(?::\d\d(?::\d\d(?:\.\d+)?)?|h(?:\d\d)?|(?:[:.]\d\d){0,2} ?(?:[ap]\.?m\.?|uhr|uur))$`)
+	digits    = regexp.MustCompile(`\d+`)
 )
 
 // months maps month names, normalized by Plain, to months.
@@ -37,7 +39,7 @@ var months = func() map[string]time.Month {
 }()
 
 // weekdays are the names that may precede a date, normalized by Plain.
-var weekdays = strings.Fields("monday tuesday wednesday thursday friday saturday sunday mon tue wed thu fri sat sun " +
+var weekdays = strings.Fields("monday tuesday wednesday thursday friday saturday sunday mon tue tues wed thu thur thurs fri sat sun " +
 	"montag dienstag mittwoch donnerstag freitag samstag sonntag mo di mi do fr sa so lundi mardi mercredi jeudi vendredi samedi dimanche " +
 	"lunes martes miercoles jueves viernes sabado domingo lunedi martedi mercoledi giovedi venerdi sabato domenica " +
 	"maandag dinsdag woensdag donderdag vrijdag zaterdag zondag")
@@ -45,20 +47,49 @@ var weekdays = strings.Fields("monday tuesday wednesday thursday friday saturday
 // ErrNotDate means that a cell has none of the forms of a date.
 var ErrNotDate = errors.New("is not a date")
 
-// Date converts a cell to the form 2027-06-12. It drops the time of day, unless the time has a UTC offset.
-func (o Options) Date(c Cell) (string, error) {
+// The years in which a wedding can be. Excel turns a time into a date in 1899, and a year into a date in 1905.
+const firstYear, lastYear = 1950, 2199
+
+// Timestamp parses a date and a time with a UTC offset, as databases export them.
+func Timestamp(text string) (time.Time, bool) {
+	for _, zone := range []string{" UTC", " GMT", " -0700", " -07:00", "Z07:00", "-0700", "-07"} {
+		if at, err := time.Parse(time.DateTime+zone, text); err == nil {
+			return at, at.Year() >= firstYear && at.Year() <= lastYear
+		}
+	}
+	return time.Time{}, false
+}
+
+// Day is like Date for the field's own cell, and drops a time of day. It keeps only an RFC 3339 timestamp whole.
+func (r *Record) Day(field string) (string, error) {
+	c := r.Cell(field)
+	text := c.Words()
+	if c.Raw != c.Text {
+		return r.Date(field, c)
+	}
+	if at, err := time.Parse(time.RFC3339, text); err == nil {
+		return text, checkYear(text, at.Year())
+	}
+	if at, ok := Timestamp(text); ok {
+		return at.Format(time.DateOnly), nil
+	}
+	text = cmp.Or(clock.ReplaceAllString(text, ""), text)
+	return r.Date(field, Cell{text, text})
+}
+
+// Date converts c, which is the field's cell or a part of it, to the form 2027-06-12.
+func (r *Record) Date(field string, c Cell) (string, error) {
 	text := c.Words()
 	if text == "" {
 		return "", nil
 	}
-	if serial, err := strconv.ParseFloat(c.Raw, 64); err == nil && c.Raw != c.Text { // Excel stores dates as days since 1900
-		at, err := excelize.ExcelDateToTime(serial, false)
-		return at.Format(time.DateOnly), err
+	if serial, err := strconv.ParseFloat(c.Raw, 64); err == nil && c.Raw != c.Text {
+		return storedDate(text, serial)
 	}
-	if _, err := time.Parse(time.RFC3339, text); err == nil {
-		return text, nil
+	day := text
+	if stored, _, _ := strings.Cut(c.Raw, "T"); c.Raw != c.Text && yearFirst.MatchString(stored) { // strict workbooks store ISO 8601
+		day = stored
 	}
-	day := clock.ReplaceAllString(text, "")
 	if m := weekday.FindStringSubmatch(day); len(m) > 1 && slices.Contains(weekdays, Plain(m[1])) {
 		day = day[len(m[0]):]
 	}
@@ -70,37 +101,55 @@ func (o Options) Date(c Cell) (string, error) {
 			return calendar(text, m[5], strconv.Itoa(int(month)), m[1]+m[4])
 		}
 	}
-	m := yearLast.FindStringSubmatch(day)
-	if m == nil {
-		return "", fmt.Errorf("%.40q %w; use a form such as 2027-06-12", text, ErrNotDate)
+	if m := onlyNumeric.FindStringSubmatch(day); m != nil {
+		return r.table.numericDate(r.column[field], text, m)
 	}
-	first, second, year := m[1], m[2], m[3]
-	switch {
-	case o.Dates == "dmy":
-		return calendar(text, year, second, first)
-	case o.Dates == "mdy":
-		return calendar(text, year, first, second)
-	case len(year) == 4 && (number(first) > 12 || first == second):
-		return calendar(text, year, second, first)
-	case len(year) == 4 && number(second) > 12:
-		return calendar(text, year, first, second)
-	}
-	return "", fmt.Errorf("%s is ambiguous; specify whether the day (dmy) or the month (mdy) comes first, or use a form such as 2027-06-12", text)
+	return "", notDate(text)
 }
 
-func number(digits string) int {
-	n, _ := strconv.Atoi(digits)
+func notDate(text string) error {
+	return fmt.Errorf("%.40q %w; use a form such as 2027-06-12", text, ErrNotDate)
+}
+
+// storedDate converts a number that Excel displays as text. Excel stores dates as days since 1900, and nothing but
+// the display distinguishes them from other numbers.
+func storedDate(text string, serial float64) (string, error) {
+	groups := digits.FindAllString(text, -1)
+	shows := func(n float64) bool {
+		return strings.HasPrefix(strings.Join(groups, ""), strconv.FormatFloat(n, 'f', 0, 64))
+	}
+	at, err := excelize.ExcelDateToTime(serial, false)
+	if err != nil || checkYear(text, at.Year()) != nil || shows(serial) || shows(math.Floor(serial)) {
+		return "", notDate(text)
+	}
+	if at.Day() == 1 && !slices.ContainsFunc(groups, func(g string) bool { return number(g) == 1 || len(g) > 4 }) {
+		return "", fmt.Errorf("%.40q has no day; enter the whole date, or leave the cell empty", text) // Excel stores June 2027 as June 1
+	}
+	return at.Format(time.DateOnly), nil
+}
+
+func checkYear(text string, year int) error {
+	if year < firstYear || year > lastYear {
+		return fmt.Errorf("%.40q is in the year %d; enter the wedding's date, or leave the cell empty", text, year)
+	}
+	return nil
+}
+
+func number(text string) int {
+	n, _ := strconv.Atoi(text)
 	return n
 }
 
 func calendar(text, year, month, day string) (string, error) {
 	y := number(year)
 	if len(year) == 2 {
-		y += 2000
+		if y += 2000; y >= 2069 { // as in package time
+			y -= 100
+		}
 	}
 	at := time.Date(y, time.Month(number(month)), number(day), 0, 0, 0, 0, time.UTC)
 	if int(at.Month()) != number(month) || at.Day() != number(day) {
 		return "", fmt.Errorf("%.40q is not a valid calendar date", text)
 	}
-	return at.Format(time.DateOnly), nil
+	return at.Format(time.DateOnly), checkYear(text, y)
 }

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/xuri/excelize/v2"
-	"golang.org/x/text/encoding/htmlindex"
 
 	"github.com/wedsync/wedsync/edge/input"
 )
@@ -22,8 +21,8 @@ func IsExcel(raw []byte) bool { return bytes.HasPrefix(raw, []byte("PK\x03\x04")
 func isOldExcel(raw []byte) bool { return bytes.HasPrefix(raw, []byte("\xD0\xCF\x11\xE0")) }
 
 // readCSV tries each separator, and uses the one that yields the most recognized columns.
-func readCSV(raw []byte, o reader) ([]Row, error) {
-	text, err := o.decode(raw)
+func (t *Table) readCSV(raw []byte) ([]Row, error) {
+	text, err := t.decode(raw)
 	if err != nil {
 		return nil, err
 	}
@@ -36,26 +35,11 @@ func readCSV(raw []byte, o reader) ([]Row, error) {
 	best, most := ';', -1
 	for _, separator := range separators {
 		rows, _ := parse(text, separator, skipped, headerWithin) // the full parse reports errors
-		if _, known := o.header(rows); known > most {
+		if _, known := t.findHeader(rows); known > most {
 			best, most = separator, known
 		}
 	}
 	return parse(text, best, skipped, math.MaxInt)
-}
-
-func (o reader) decode(raw []byte) ([]byte, error) {
-	if o.Encoding != "" {
-		e, err := htmlindex.Get(o.Encoding)
-		if err != nil {
-			return nil, fmt.Errorf("unknown encoding %q; use a name such as windows-1252", o.Encoding)
-		}
-		return e.NewDecoder().Bytes(raw)
-	}
-	text, err := input.Text(raw)
-	if legacy, ok := errors.AsType[*input.Error](err); ok && legacy.Encoding {
-		return nil, fmt.Errorf(`%w ("CSV UTF-8" in Excel), or specify its encoding`, err)
-	}
-	return text, err
 }
 
 // parse parses up to limit rows of CSV. On error, it also returns the rows read so far.
@@ -77,11 +61,12 @@ func parse(text []byte, separator rune, skipped, limit int) ([]Row, error) {
 		case err != nil:
 			return g.rows, err
 		}
+		width := len(record)
 		for len(record) > 0 && record[len(record)-1] == "" {
 			record = record[:len(record)-1]
 		}
 		line, _ := d.FieldPos(0)
-		r := Row{line + skipped, make([]Cell, len(record))}
+		r := Row{Line: line + skipped, Cells: make([]Cell, len(record)), width: width}
 		for i, text := range record {
 			r.Cells[i] = Cell{text, text}
 		}
@@ -113,7 +98,7 @@ func tooWide(text []byte, separator rune) bool {
 }
 
 // readExcel reads the sheet that matches the schema.
-func readExcel(raw []byte, o reader) (rows []Row, err error) {
+func (t *Table) readExcel(raw []byte) (rows []Row, err error) {
 	if isOldExcel(raw) {
 		return nil, errors.New("the workbook is in the old Excel format or has a password; save it as .xlsx without a password")
 	}
@@ -126,6 +111,7 @@ func readExcel(raw []byte, o reader) (rows []Row, err error) {
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
 	var found []string
+	o := t.options
 	for _, sheet := range f.GetSheetList() {
 		if o.Sheet != "" && o.Sheet != sheet {
 			continue
@@ -134,13 +120,13 @@ func readExcel(raw []byte, o reader) (rows []Row, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("sheet %s: %w", sheet, err)
 		}
-		if at, _ := o.header(all); at >= 0 || o.Sheet != "" {
+		if at, _ := t.findHeader(all); at >= 0 || o.Sheet != "" {
 			rows, found = all, append(found, sheet)
 		}
 	}
 	switch {
 	case len(found) > 1:
-		return nil, fmt.Errorf("several sheets contain %s (%s); specify which one to read", o.Subject, strings.Join(found, ", "))
+		return nil, fmt.Errorf("several sheets contain %s (%s); specify which one to read", t.schema.Subject, strings.Join(found, ", "))
 	case len(found) == 0 && o.Sheet != "":
 		return nil, fmt.Errorf("there is no sheet %q; the sheets are %s", o.Sheet, strings.Join(f.GetSheetList(), ", "))
 	}
@@ -174,7 +160,7 @@ func readSheet(f *excelize.File, sheet string) (rows []Row, err error) {
 		if err != nil {
 			return nil, err
 		}
-		r := Row{line, make([]Cell, len(texts))}
+		r := Row{Line: line, Cells: make([]Cell, len(texts))}
 		for i, text := range texts {
 			r.Cells[i] = Cell{text, text}
 			if i < len(raws) {

@@ -1,5 +1,6 @@
 // Package table reads the CSV and Excel files that people keep. It finds the separator, the sheet and the header row,
-// and recognizes column titles. A [Schema] describes the columns; the caller interprets the cells.
+// recognizes column titles, and reads ids, names and dates. A [Schema] describes the columns; the caller interprets
+// the other cells.
 //
 // The package starts no goroutine and holds no state.
 package table
@@ -10,8 +11,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/wedsync/wedsync/edge/input"
 )
 
 // Limits on a table.
@@ -22,80 +21,115 @@ const (
 	maxErrors   = 20 // errors reported at a time
 )
 
-// Schema describes a kind of table.
+// Schema describes a kind of table. Every table can also have the parts of a name; see [Record.Name].
 type Schema struct {
-	Subject string            // what the rows are, such as "clients"
-	Example string            // some titles, such as "Client ID, Name and E-mail"
-	Titles  map[string]string // by field, its titles, normalized by Plain and separated by spaces
-	ID      string            // the field that every table must have
+	Subject string // what the rows are, such as "clients"
+	Example string // some titles, such as "Client ID, Name and E-mail"
+
+	// Titles lists each field's titles, normalized by Plain and separated by spaces. A "|" precedes less specific titles.
+	Titles map[string]string
+
+	ID      string   // the field of the id
+	Name    string   // the field of the whole name, which needs no Titles
+	Notes   string   // the field of free text, in which TBD is not a placeholder; "" if there is none
+	Several []string // fields whose columns may differ, such as phone numbers; the first value by rank is used
 }
 
 // Options resolves ambiguities in a file.
 type Options struct {
-	Dates    string            // "dmy" or "mdy", for dates such as 03/04/2027; "" rejects ambiguous dates
+	Dates    string            // "dmy" or "mdy", for dates such as 03/04/2027; "" requires the column to settle the order
 	Encoding string            // the encoding of a non-Unicode CSV file, such as windows-1252
 	Sheet    string            // the Excel sheet to read; "" finds the sheet that matches the schema
 	Columns  map[string]string // maps column titles to fields; an empty field ignores the column
-}
-
-// Column is a column of a table.
-type Column struct {
-	Title string
-	Field string // "" if the column is ignored
+	IDFrom   string            // FromEmail or FromName, to derive ids; "" requires a column of ids
+	Preview  bool              // a person checks the notes, so Windows-1252 may be assumed
 }
 
 // Cell is a table cell. Text is the displayed value, and Raw is the value that Excel stores.
 type Cell struct{ Text, Raw string }
 
-// Words returns the text with single spaces between its words.
-func (c Cell) Words() string { return strings.Join(strings.Fields(c.Text), " ") }
+// invisible are the direction marks and zero-width spaces that come with copied text. Joiners are part of some names.
+const invisible = "\u200b\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2060\u2066\u2067\u2068\u2069\ufeff"
+
+// Words returns the text without invisible marks, and with single spaces between its words.
+func (c Cell) Words() string {
+	return strings.Join(strings.Fields(strings.Map(func(r rune) rune {
+		if r >= '\u200b' && strings.ContainsRune(invisible, r) {
+			return -1
+		}
+		return r
+	}, c.Text)), " ")
+}
 
 // Row is a row of a table. It may have fewer or more cells than the table has columns.
 type Row struct {
 	Line  int // the line, or the row in Excel
 	Cells []Cell
+
+	width int // the fields of a CSV record, including the empty ones at its end; 0 in Excel
 }
 
-// reader reads one file.
-type reader struct {
-	Options
-	Schema
-	byTitle map[string]string
+// Table is a file that has been read. It is not safe for concurrent use.
+type Table struct {
+	Columns         []Column
+	Notes           []string // the choices that a person should check; reading the records can add more
+	AssumedEncoding bool     // the file was read as Windows-1252 because of Options.Preview
+
+	schema    Schema
+	options   Options
+	nameParts map[string]string // the titles of the parts of a name, by field
+	byTitle   map[string]Column
+	header    Row
+	rows      []Row                // below the header
+	used      []int                // the columns that are read, by rank
+	best      map[string]Column    // the most specific column of each field
+	paired    bool                 // a column such as Name is read as half of a name
+	orders    map[dateStyle]string // the results of orderOf
+	idLines   map[string]int       // the line of each id so far
 }
 
-// Read returns a file's columns and the rows below its header.
-func (s Schema) Read(raw []byte, o Options) ([]Column, []Row, error) {
+// Read finds a file's header and assigns its columns to fields.
+func (s Schema) Read(raw []byte, o Options) (*Table, error) {
+	t := &Table{options: o, nameParts: nameTitles(), orders: map[dateStyle]string{}, idLines: map[string]int{}}
+	s.Titles = maps.Clone(s.Titles)
+	maps.Copy(s.Titles, t.nameParts)
+	s.Titles[s.Name] = wholeNames
+	if o.IDFrom == FromEmail {
+		s.Titles[FromEmail], s.Several = EmailTitles, append(slices.Clip(s.Several), FromEmail)
+	}
 	if err := s.check(raw, o); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	r := reader{o, s, map[string]string{}}
-	for field, titles := range s.Titles {
-		for title := range strings.FieldsSeq(titles) {
-			r.byTitle[title] = field
-		}
-	}
-	read := readCSV
+	t.schema, t.byTitle = s, index(s.Titles)
+	read := t.readCSV
 	if IsExcel(raw) {
-		read = readExcel
+		read = t.readExcel
 	}
-	rows, err := read(raw, r)
+	rows, err := read(raw)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	at, _ := r.header(rows)
+	at, _ := t.findHeader(rows)
 	if at < 0 {
-		return nil, nil, fmt.Errorf("no header row found with titles such as %s; add one, or specify the field for each column", s.Example)
+		return nil, fmt.Errorf("no header row found with titles such as %s; add one, or specify the field for each column", s.Example)
 	}
-	columns := r.columns(rows[at])
+	t.header, t.rows, t.Columns = rows[at], rows[at+1:], t.columns(rows[at])
 	for title := range o.Columns {
-		if !slices.ContainsFunc(columns, func(c Column) bool { return c.Title == title }) {
-			return nil, nil, fmt.Errorf("there is no column %q", title)
+		if !slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Title == title }) {
+			return nil, fmt.Errorf("there is no column %q", title)
 		}
 	}
-	if !slices.ContainsFunc(columns, func(c Column) bool { return c.Field == s.ID }) {
-		return nil, nil, &input.Error{Line: rows[at].Line, Reason: "no column found for " + s.ID + ", the couple's id in your product; specify which column contains it"}
+	t.pairHalves()
+	t.chooseColumns()
+	if err := t.checkIDs(); err != nil {
+		return nil, atLine(t.header.Line, err)
 	}
-	return columns, rows[at+1:], nil
+	return t, nil
+}
+
+// Note adds a sentence to the notes.
+func (t *Table) Note(format string, args ...any) {
+	t.Notes = append(t.Notes, fmt.Sprintf(format, args...))
 }
 
 func (s Schema) check(raw []byte, o Options) error {
@@ -104,6 +138,9 @@ func (s Schema) check(raw []byte, o Options) error {
 	}
 	if o.Dates != "" && o.Dates != "dmy" && o.Dates != "mdy" {
 		return fmt.Errorf("dates %q: use dmy for 31/12/2027 or mdy for 12/31/2027", o.Dates)
+	}
+	if o.IDFrom != "" && o.IDFrom != FromEmail && o.IDFrom != FromName {
+		return fmt.Errorf("ids cannot be derived from %q; use email or name", o.IDFrom)
 	}
 	for title, field := range o.Columns {
 		if _, ok := s.Titles[field]; !ok && field != "" {

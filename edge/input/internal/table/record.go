@@ -1,0 +1,138 @@
+package table
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/wedsync/wedsync/edge/input"
+)
+
+// Record is a row whose cells are assigned to fields. It collects the row's mistakes.
+type Record struct {
+	Line   int // the line, or the row in Excel
+	Errors []error
+
+	table  *Table
+	cells  []Cell
+	column map[string]int // by field; only those that have a value
+}
+
+// Records returns the rows below the header, except those in which no field has a value.
+func (t *Table) Records() iter.Seq[*Record] {
+	return func(yield func(*Record) bool) {
+		padded := !slices.ContainsFunc(t.rows, func(r Row) bool { return len(r.Cells) > 0 && r.width == t.header.width })
+		for _, row := range t.rows {
+			r := t.record(row)
+			if len(r.column) == 0 {
+				continue
+			}
+			if err := t.checkWidth(row, padded); err != nil {
+				r.Errors = []error{atLine(row.Line, err)}
+			}
+			if !yield(r) {
+				return
+			}
+		}
+	}
+}
+
+func (t *Table) record(row Row) *Record {
+	r := &Record{Line: row.Line, table: t, cells: row.Cells, column: map[string]int{}}
+	for _, i := range t.used {
+		c := t.Columns[i]
+		if i >= len(row.Cells) || t.isEmpty(c.Field, row.Cells[i]) {
+			continue
+		}
+		first, taken := r.column[c.Field]
+		if !taken {
+			r.column[c.Field] = i
+			continue
+		}
+		text := row.Cells[i].Words()
+		if c.rank == t.Columns[first].rank && !slices.Contains(t.schema.Several, c.Field) && text != r.Text(c.Field) {
+			r.Check(c.Field, fmt.Errorf("%.40q differs from %.40q in the column %.40q, and both are read as %s; skip one of the columns", r.Text(c.Field), text, c.Title, c.Field))
+		}
+	}
+	return r
+}
+
+// checkWidth returns an error if the row's values may have shifted to the right. padded means that no row ends where
+// the header does, as when a program writes a separator after every value.
+func (t *Table) checkWidth(row Row, padded bool) error {
+	const quote = "put quotes around a value that contains the separator"
+	wider := row.width > t.header.width
+	for i := len(t.Columns); i < len(row.Cells) && (wider || i == len(t.Columns)); i++ { // text after a gap is a side note
+		if extra := row.Cells[i].Words(); extra != "" {
+			return fmt.Errorf("the row has more cells than the header, and %.40q is in a column without a title; add a title, or %s", extra, quote)
+		}
+	}
+	// If the last value is empty, only the extra separator shows the shift, or the space in "Old Mill, Kent".
+	spaced := func(c Cell) bool { return strings.HasPrefix(c.Text, " ") && c.Words() != "" }
+	if wider && (!padded || slices.ContainsFunc(row.Cells, spaced) && !slices.ContainsFunc(t.header.Cells, spaced)) {
+		return fmt.Errorf("the row has more cells than the header (%d instead of %d); remove the extra separator, or %s", row.width, t.header.width, quote)
+	}
+	return nil
+}
+
+var (
+	// placeholders stand for a value that is not known yet. Outlook and databases export zeros for a missing date.
+	placeholders = []string{"", "-", "--", "–", "—", "?", "??", "???", "n/a", "#n/a", "tba", "tbc", "tbd", "t.b.a.", "t.b.c.", "t.b.d.", "0/0/00", "0000-00-00"}
+	// undecided are further placeholders, normalized by Plain. Some of them can also be a name or an id.
+	undecided = strings.Fields("na tba tbc tbd none null unknown undecided notset nodate tobeannounced tobeconfirmed tobedecided tobedetermined " +
+		"offen nochoffen unbekannt ka adefinir aconfirmer inconnu pordefinir porconfirmar dadefinire daconfermare onbekend nnb nvt")
+)
+
+func (t *Table) isEmpty(field string, c Cell) bool {
+	text := c.Words()
+	switch {
+	case field == t.schema.Notes:
+		return text == ""
+	case slices.Contains(placeholders, strings.ToLower(text)):
+		return true
+	}
+	_, partOfName := t.nameParts[field]
+	return !partOfName && field != t.schema.Name && field != t.schema.ID && !strings.Contains(text, "@") && slices.Contains(undecided, Plain(text))
+}
+
+// Cell returns the field's cell, or the zero Cell if it has no value.
+func (r *Record) Cell(field string) Cell {
+	if i, ok := r.column[field]; ok {
+		return r.cells[i]
+	}
+	return Cell{}
+}
+
+// Text returns the words of the field's cell.
+func (r *Record) Text(field string) string { return r.Cell(field).Words() }
+
+// First is like Text, but returns only the first value of a list such as Google Contacts exports.
+func (r *Record) First(field string) string {
+	first, _, _ := strings.Cut(r.Text(field), ":::")
+	return strings.TrimSpace(first)
+}
+
+// Notes returns the text of each column of notes that has any.
+func (r *Record) Notes() (all []string) {
+	for i, c := range r.table.Columns[:min(len(r.table.Columns), len(r.cells))] {
+		if c.Field != "" && c.Field == r.table.schema.Notes && r.cells[i].Words() != "" {
+			all = append(all, strings.TrimSpace(strings.ReplaceAll(r.cells[i].Text, "\r\n", "\n")))
+		}
+	}
+	return all
+}
+
+// Check notes an error in a field's cell, and reports whether err is nil.
+func (r *Record) Check(field string, err error) bool {
+	if err == nil {
+		return true
+	}
+	title := r.table.best[field].Title
+	if i, ok := r.column[field]; ok {
+		title = r.table.Columns[i].Title
+	}
+	r.Errors = append(r.Errors, &input.Error{Line: r.Line, Field: cmp.Or(title, field), Reason: err.Error()})
+	return false
+}
