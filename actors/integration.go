@@ -53,9 +53,10 @@ type integration struct {
 	paused     *event.Pause // nil unless an admin or the vendor's response paused it; may be ahead of the registry
 	quiets     map[event.QuietHours]*quietHours
 
-	probing   bool // a health probe is in progress
-	nextProbe time.Time
-	lastProbe *event.Probe // nil if there has been no probe since the configuration changed
+	probing       bool // a health probe is in progress
+	probeOutdated bool // its result must be ignored
+	nextProbe     time.Time
+	lastProbe     *event.Probe // nil if there has been no probe since the configuration changed
 
 	rate        delivery.SuccessRate
 	state       event.State

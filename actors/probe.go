@@ -9,7 +9,6 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/delivery"
 	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 )
 
@@ -48,7 +47,8 @@ func (in *integration) sendProbe(prober adapter.Prober) bool {
 		in.sys.gate.Leave(in.id)
 		return false
 	}
-	entry, conn, timeout := in.entry, in.conn, time.Duration(in.limits.Timeout)
+	conn, timeout := in.conn, time.Duration(in.limits.Timeout)
+	in.probeOutdated = false
 	in.probing = in.work(func(ctx context.Context) func() {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
@@ -58,7 +58,7 @@ func (in *integration) sendProbe(prober adapter.Prober) bool {
 		if in.own.pull.Err() != nil {
 			return nil // cancelled
 		}
-		return func() { in.recordProbe(entry, outcome) }
+		return func() { in.recordProbe(outcome) }
 	})
 	if !in.probing {
 		in.sys.gate.Release(in.id)
@@ -96,13 +96,14 @@ func (in *integration) askProbe(ctx context.Context, prober adapter.Prober, conn
 	return outcome
 }
 
-// forgetProbe discards an outdated probe result, so that the vendor is probed again.
-func (in *integration) forgetProbe() { in.lastProbe, in.nextProbe = nil, time.Time{} }
+// forgetProbe discards the results of the last probe and of the one in progress, so that the vendor is probed again.
+func (in *integration) forgetProbe() {
+	in.lastProbe, in.nextProbe, in.probeOutdated = nil, time.Time{}, true
+}
 
-// recordProbe records a probe result, unless the integration has changed since the probe started.
-func (in *integration) recordProbe(probed *registry.Entry, outcome event.Probe) {
+func (in *integration) recordProbe(outcome event.Probe) {
 	in.probing = false
-	if probed != in.entry {
+	if in.probeOutdated {
 		return
 	}
 	if in.lastProbe == nil || in.lastProbe.OK != outcome.OK {

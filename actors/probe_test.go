@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -71,6 +72,25 @@ func TestFailedProbeIsNotAnOutage(t *testing.T) {
 	n.restart(once)
 	if h := n.health("wa", func(event.Health) bool { return true }); h.State != event.Degraded {
 		t.Errorf("after a restart: %+v; want degraded", h)
+	}
+}
+
+func TestProbeThatBeganBeforeARecoveryIsIgnored(t *testing.T) {
+	t.Parallel()
+	n := start(t, func(c *actors.Config) { c.ProbeEvery = time.Hour })
+	var asked atomic.Bool
+	sim := n.whatsapp(asItIs)
+	mend := sim.Faults().Add(vendors.Fault{Status: http.StatusServiceUnavailable, Delay: func(*vendors.Receipt) time.Duration {
+		asked.Store(true)
+		return time.Second
+	}})
+	n.health("wa", func(event.Health) bool { return asked.Load() })
+	mend()
+	if err := n.ResetBreaker(t.Context(), "wa"); err != nil {
+		t.Fatal(err)
+	}
+	if h := n.health("wa", func(h event.Health) bool { return h.LastProbe != nil }); !h.LastProbe.OK {
+		t.Errorf("after the reset: %+v; want the result of a new probe", h.LastProbe)
 	}
 }
 
