@@ -107,9 +107,12 @@ func (s Stamp) After(other Stamp) bool { return s.Compare(other) > 0 }
 // Time returns At as a time in UTC.
 func (s Stamp) Time() time.Time { return time.UnixMicro(s.At).UTC() }
 
-// MarshalText returns three numbers in base 36, because a wedding's record has hundreds of stamps.
-func (s Stamp) MarshalText() ([]byte, error) {
-	text := append(strconv.AppendInt(make([]byte, 0, 32), s.At, 36), '.')
+// MarshalText returns the text that AppendText appends.
+func (s Stamp) MarshalText() ([]byte, error) { return s.AppendText(nil) }
+
+// AppendText appends three numbers in base 36, because a wedding's record has hundreds of stamps.
+func (s Stamp) AppendText(text []byte) ([]byte, error) {
+	text = append(strconv.AppendInt(text, s.At, 36), '.')
 	text = append(strconv.AppendInt(text, s.Accepted-s.At, 36), '.')
 	return strconv.AppendUint(text, s.Seq, 36), nil
 }
