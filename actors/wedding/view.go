@@ -74,16 +74,24 @@ type Problem struct {
 	At     time.Time `json:"at"`
 }
 
+// Outline returns a View with only the current values, for lists.
+func (w *Wedding) Outline() *View { return w.outline(w.values()) }
+
+func (w *Wedding) outline(values map[string]string) *View {
+	return &View{
+		ID: PublicID(w.ID), Aliases: w.Aliases, Version: w.Version, ChangedAt: w.Changed, Couple: values[FactCouple],
+		Start: values[FactStart], End: values[FactEnd], TimeZone: values[FactTimeZone], Place: values[FactPlace], Room: values[FactRoom],
+		GuestCount: count(values[FactGuestCount]), Capacity: count(values[FactCapacity]), Schedule: json.RawMessage(values[FactSchedule]),
+		Status: values[FactStatus],
+	}
+}
+
 // View returns what an owner may see of the wedding. A nil owner sees everything, and a supplier sees only their own
 // bookings. The caller must have checked [Wedding.Admits].
 func (w *Wedding) View(owner Owner) *View {
 	values := w.values()
-	v := &View{
-		ID: PublicID(w.ID), Aliases: w.Aliases, Version: w.Version, ChangedAt: w.Changed, Couple: values[FactCouple],
-		Start: values[FactStart], End: values[FactEnd], TimeZone: values[FactTimeZone], Place: values[FactPlace], Room: values[FactRoom],
-		GuestCount: count(values[FactGuestCount]), Capacity: count(values[FactCapacity]), Schedule: json.RawMessage(values[FactSchedule]),
-		Status: values[FactStatus], Facts: map[string]FactView{},
-	}
+	v := w.outline(values)
+	v.Facts = map[string]FactView{}
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		switch c := w.claimOf(name); {
 		case c.Value == "" || values[name] == "":

@@ -150,7 +150,7 @@ func (a *API) describeWeddings(ctx context.Context, entries []*wedding.Entry) ([
 			case err != nil:
 				return err
 			case seesWedding(c, w.Entry()):
-				v := w.View(nil)
+				v := w.Outline()
 				items[i] = foundWedding{
 					ID: v.ID, Couple: v.Couple, Day: v.Start, Start: v.Start, End: v.End,
 					Status: v.Status, Version: v.Version, Place: v.Place, GuestCount: v.GuestCount,

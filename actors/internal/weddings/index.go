@@ -6,6 +6,7 @@ import (
 	"errors"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -38,15 +39,23 @@ type Index struct {
 type indexed struct {
 	*wedding.Entry
 	start int64
+	day   int // see dayNumber
 	name  string
 }
 
 func newIndexed(e *wedding.Entry) indexed {
-	x := indexed{Entry: e, start: math.MaxInt64, name: wedding.Fold(e.Couple)}
+	x := indexed{Entry: e, start: math.MaxInt64, day: dayNumber(e.Day()), name: wedding.Fold(e.Couple)}
 	if start, err := event.ReadMoment(e.Start); e.Start != "" && err == nil {
 		x.start = start.Unix()
 	}
 	return x
+}
+
+// dayNumber returns 20270612 for 2027-06-12, and 0 for "". Comparing numbers lets a search by date skip the other
+// entries without following a pointer.
+func dayNumber(day string) int {
+	n, _ := strconv.Atoi(strings.ReplaceAll(day, "-", ""))
+	return n
 }
 
 func (x indexed) compare(other indexed) int {
@@ -156,6 +165,10 @@ func (x *Index) Linked(s *wedding.Statement) bool {
 // Find returns the entries that match a query.
 func (x *Index) Find(q wedding.Query) []*wedding.Entry {
 	words, limit := strings.Fields(wedding.Fold(q.Name)), cmp.Or(q.Limit, math.MaxInt/4)
+	first, last := dayNumber(q.From), math.MaxInt
+	if q.To != "" {
+		first, last = max(first, 1), dayNumber(q.To)
+	}
 	var found []indexed
 	var after, cutoff indexed
 	if q.After != nil {
@@ -168,6 +181,9 @@ func (x *Index) Find(q wedding.Query) []*wedding.Entry {
 	}
 	x.mu.RLock()
 	for _, e := range x.entries {
+		if e.day < first || e.day > last {
+			continue
+		}
 		if after.Entry != nil && e.compare(after) <= 0 || cutoff.Entry != nil && e.compare(cutoff) >= 0 || !x.matches(e, &q, words) {
 			continue
 		}
@@ -185,9 +201,6 @@ func (x *Index) Find(q wedding.Query) []*wedding.Entry {
 }
 
 func (x *Index) matches(e indexed, q *wedding.Query, words []string) bool {
-	if day := e.Day(); day < q.From || q.To != "" && (day == "" || day > q.To) {
-		return false
-	}
 	if slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(e.name, word) }) {
 		return false
 	}
