@@ -13,9 +13,10 @@ import (
 )
 
 // Category groups vendors by their role in a wedding. A mapping can target a whole category.
+// Besides the built-in categories, a team can use any name that passes Check.
 type Category string
 
-// Vendor categories.
+// Built-in categories.
 const (
 	PhotographyCRM       Category = "photography-crm"
 	VenueManagement      Category = "venue-management"
@@ -29,12 +30,28 @@ const (
 	ClientCommunications Category = "client-communications"
 )
 
-// Categories returns all categories.
+// Categories returns the built-in categories.
 func Categories() []Category {
 	return []Category{
 		PhotographyCRM, VenueManagement, WhatsAppBusiness, SlackNotifications, EmailService, SMSNotifications,
 		SupplierDashboards, ProjectManagement, TimelineCoordination, ClientCommunications,
 	}
+}
+
+// MaxCategoryBytes limits the length of a category's name.
+const MaxCategoryBytes = 64
+
+// Custom reports whether c is set and is not a built-in category.
+func (c Category) Custom() bool { return c != "" && !slices.Contains(Categories(), c) }
+
+// Check returns an error unless c is a valid name. Names have one spelling, so that Florist and florist cannot become
+// two categories.
+func (c Category) Check() error {
+	if c == "" || len(c) > MaxCategoryBytes || c[0] < 'a' || c[0] > 'z' || strings.Trim(string(c), "abcdefghijklmnopqrstuvwxyz0123456789-") != "" {
+		return fmt.Errorf("%.80q is not a valid category; use up to %d characters from a-z 0-9 and -, beginning with a letter, such as florist or %s",
+			c, MaxCategoryBytes, PhotographyCRM)
+	}
+	return nil
 }
 
 // Integration is one connection to one vendor for one owner. Its secrets are stored separately.

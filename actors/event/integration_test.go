@@ -122,7 +122,8 @@ func TestMappingValidate(t *testing.T) {
 		{func(m *event.Mapping) { m.Types = make([]string, 101) }, "types: has 101"},
 		{func(m *event.Mapping) { m.Targets[1] = event.Target{} }, "targets[1]: set exactly one"},
 		{func(m *event.Mapping) { m.Targets[0].Integration = "x" }, "targets[0]: set exactly one"},
-		{func(m *event.Mapping) { m.Targets[0].Category = "crm" }, `targets[0]: "crm" is not a valid category; use one of [photography-crm`},
+		{func(m *event.Mapping) { m.Targets[0].Category = "CRM" }, `targets[0]: "CRM" is not a valid category; use up to 64 characters`},
+		{func(m *event.Mapping) { m.Targets[0].Category = "florist" }, ""},
 		{func(m *event.Mapping) { m.Targets[1].Integration = "a b" }, "targets[1]: id "},
 		{func(m *event.Mapping) { m.When, m.Fields = "true", map[string]string{"Größe": "1"} }, ""},
 		{func(m *event.Mapping) { m.When = strings.Repeat("x", event.MaxExpressionBytes+1) }, "when: has 4097 bytes"},
@@ -156,5 +157,20 @@ func TestCategories(t *testing.T) {
 	all[0] = "changed"
 	if event.Categories()[0] == "changed" {
 		t.Error("callers share one list")
+	}
+}
+
+func TestCategoryNames(t *testing.T) {
+	t.Parallel()
+	longest := event.Category(strings.Repeat("a", event.MaxCategoryBytes))
+	for _, c := range append(event.Categories(), "florist", "hair-and-make-up", "dj2", longest) {
+		if err := c.Check(); err != nil || c.Custom() == slices.Contains(event.Categories(), c) {
+			t.Errorf("%s: error %v, custom %t", c, err, c.Custom())
+		}
+	}
+	for _, c := range []event.Category{"", "Florist", "cake maker", "photography_crm", "a;b=c", "a.b", "2nd", "-a", "bäcker", "a\n", longest + "a"} {
+		if err := c.Check(); err == nil || !strings.Contains(err.Error(), "such as florist") {
+			t.Errorf("%q: error %v", c, err)
+		}
 	}
 }

@@ -72,9 +72,11 @@ func (t *Target) check(types []string) *FieldError {
 	switch {
 	case (t.Category == "") == (t.Integration == ""):
 		return fieldErrorf("", "set exactly one of category and integration")
-	case t.Category != "" && !slices.Contains(Categories(), t.Category):
-		return fieldErrorf("", "%q is not a valid category; use one of %v", t.Category, Categories())
-	case t.Integration != "":
+	case t.Category != "":
+		if err := t.Category.Check(); err != nil {
+			return fieldErrorf("", "%v", err)
+		}
+	default:
 		if err := CheckID(t.Integration); err != nil {
 			return fieldErrorf("", "%v", err)
 		}

@@ -23,6 +23,8 @@ type index struct {
 	integrations   map[string]*slot
 	deleted        map[string]struct{} // IDs that were deleted and not stored again
 	groups         map[string][]*slot  // by groupKey
+	categories     map[string]int      // the number of groups in each category
+	owners         map[string]int      // the number of groups of each owner, by the part of groupKey after the category
 	mappings       map[string]*route
 	patterns       node
 	secretExpiries map[string]time.Time           // when each integration's old secrets expire, if a time is set
@@ -60,6 +62,8 @@ func newIndex(sealer *Sealer) *index {
 		integrations:   map[string]*slot{},
 		deleted:        map[string]struct{}{},
 		groups:         map[string][]*slot{},
+		categories:     map[string]int{},
+		owners:         map[string]int{},
 		mappings:       map[string]*route{},
 		secretExpiries: map[string]time.Time{},
 		accountUsers:   map[string]map[string]struct{}{},
@@ -185,6 +189,21 @@ func (x *index) forget(s *slot) {
 func (x *index) join(s *slot, group string) {
 	s.group, s.at = group, len(x.groups[group])
 	x.groups[group] = append(x.groups[group], s)
+	if s.at == 0 {
+		x.countGroup(group, 1)
+	}
+}
+
+// countGroup adds n to the number of groups of a group's category and of its owner.
+func (x *index) countGroup(group string, n int) {
+	category, _, _ := strings.Cut(group, ";")
+	add := func(counts map[string]int, key string) {
+		if counts[key] += n; counts[key] == 0 {
+			delete(counts, key)
+		}
+	}
+	add(x.categories, category)
+	add(x.owners, group[len(category):])
 }
 
 // leave removes a slot from its group in constant time, by moving the group's last member into its place.
@@ -196,6 +215,7 @@ func (x *index) leave(s *slot) {
 	members[last] = nil
 	if last == 0 {
 		delete(x.groups, s.group)
+		x.countGroup(s.group, -1)
 	} else {
 		x.groups[s.group] = members[:last]
 	}

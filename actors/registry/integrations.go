@@ -1,12 +1,10 @@
 package registry
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
@@ -28,6 +26,9 @@ func (r *Registry) Put(ctx context.Context, in event.Integration) (event.Integra
 	}
 	if err := r.check(&in); err != nil {
 		return event.Integration{}, &InvalidError{What: "integration", ID: in.ID, Err: err}
+	}
+	if err := r.checkNodesSupport(ctx, in.Category, "integration", in.ID); err != nil {
+		return event.Integration{}, err
 	}
 	in.SecretsFor = r.enteredFor(&in)
 	if was, ok := r.Lookup(in.ID); ok && in.OldSecretsEnd.IsZero() {
@@ -66,17 +67,6 @@ func (r *Registry) check(in *event.Integration) error {
 	// Secrets that cannot be decrypted do not make the settings invalid.
 	secrets, _ := r.config.Sealer.Open(in.ID, held.sealed)
 	return settingsProblems(a, *in, secrets)
-}
-
-// categoryOf returns the vendor's category, or the given one if the vendor has none.
-func categoryOf(vendor adapter.Description, given event.Category) (event.Category, error) {
-	switch {
-	case vendor.Category == "" && !slices.Contains(event.Categories(), given):
-		return "", fmt.Errorf("category: got %.80q; %s has no default category, so set one of %v", given, vendor.Vendor, event.Categories())
-	case vendor.Category == "" || given == "" || given == vendor.Category:
-		return cmp.Or(vendor.Category, given), nil
-	}
-	return "", fmt.Errorf("category: %s belongs to %q, not %q; omit the category", vendor.Vendor, vendor.Category, given)
 }
 
 // settingsProblems returns the adapter's validation errors for the settings, and omits those for the secrets.

@@ -39,10 +39,7 @@ func checkRecipients(m *event.Mapping, vendorOf func(id string) string) error {
 	for i, t := range m.Targets {
 		vendors := []string{vendorOf(t.Integration)}
 		if t.Category != "" {
-			vendors = slices.DeleteFunc(adapter.Vendors(), func(v string) bool {
-				a, err := adapter.Lookup(v)
-				return err != nil || a.Describe().Category != t.Category
-			})
+			vendors = vendorsIn(t.Category)
 		}
 		for _, vendor := range vendors {
 			for n, r := range t.Recipients {
@@ -82,6 +79,11 @@ func (r *Registry) PutMapping(ctx context.Context, m event.Mapping) (event.Mappi
 	m.V = event.Version
 	if _, err := checkMapping(m, r.vendorOf); err != nil {
 		return event.Mapping{}, err
+	}
+	for _, t := range m.Targets {
+		if err := r.checkNodesSupport(ctx, t.Category, "mapping", m.ID); err != nil {
+			return event.Mapping{}, err
+		}
 	}
 	data, err := json.Marshal(m)
 	if err != nil {

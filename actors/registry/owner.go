@@ -123,9 +123,15 @@ const supplierVar = "supplierId"
 func isCoupleVar(name string) bool { return name == "coupleId" || name == "weddingId" }
 
 // Unreachable returns an error for each target of m that can never receive an event, because the mapping's
-// channels belong to a different owner.
+// channels belong to a different owner, or because no integration has the target's custom category.
 func (r *Registry) Unreachable(m *event.Mapping) (all []*event.FieldError) {
 	for i, t := range m.Targets {
+		if r.isUnused(t.Category) {
+			all = append(all, &event.FieldError{
+				Field:  fmt.Sprintf("targets[%d].category", i),
+				Reason: fmt.Sprintf("no integration has the category %s, so nothing is sent to this target; check the spelling, or give a webhook integration that category", t.Category),
+			})
+		}
 		e, ok := r.Lookup(t.Integration)
 		if !ok {
 			continue
@@ -185,12 +191,7 @@ func (r *Registry) namedOwners(name string, segments []string) (values []string)
 // owns reports whether any integration belongs to the given owner.
 func (x *index) owns(name, value string) bool {
 	var buf [128]byte
-	for _, c := range event.Categories() {
-		if len(x.groups[string(appendVar(append(buf[:0], c...), name, value))]) > 0 {
-			return true
-		}
-	}
-	return false
+	return x.owners[string(appendVar(buf[:0], name, value))] > 0
 }
 
 // payloadID returns the string or number in a payload field, or "" if there is none.

@@ -2,6 +2,7 @@ package registry
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/tink-crypto/tink-go/v2/insecurecleartextkeyset"
@@ -34,18 +35,27 @@ func (r *Registry) checkOlderNodes(ctx context.Context) error {
 		return nil
 	}
 	s.references.Withhold(true)
-	all, err := journal.Listed(ctx, r.config.Store.Secrets.Watch)
-	if err != nil {
+	if nodes, err := r.olderNodes(ctx); err != nil || len(nodes) > 0 {
 		return err
-	}
-	for _, v := range all {
-		var report keyRecord
-		if strings.HasPrefix(v.Key, nodePrefix) && decodeRecord(v.Data, &report, &report.V) == nil &&
-			!report.SignedReferences && r.config.Now().Sub(report.SaidAt) < SaidFor {
-			return nil
-		}
 	}
 	s.allUpgraded.Store(true)
 	s.references.Withhold(false)
 	return nil
+}
+
+// olderNodes returns the sorted names of the nodes that have recently reported as an earlier release.
+func (r *Registry) olderNodes(ctx context.Context) (nodes []string, err error) {
+	all, err := journal.Listed(ctx, r.config.Store.Secrets.Watch)
+	if err != nil {
+		return nil, err
+	}
+	for _, v := range all {
+		var report keyRecord
+		if name, ok := strings.CutPrefix(v.Key, nodePrefix); ok && decodeRecord(v.Data, &report, &report.V) == nil &&
+			!report.SignedReferences && r.config.Now().Sub(report.SaidAt) < SaidFor {
+			nodes = append(nodes, name)
+		}
+	}
+	slices.Sort(nodes)
+	return nodes, nil
 }

@@ -33,7 +33,7 @@ type Sealer struct {
 	keys    []uint32 // IDs of all keys, any of which can decrypt
 
 	references  *origin.Keys // signs the references that are sent to vendors
-	allUpgraded atomic.Bool  // every node can read signed references
+	allUpgraded atomic.Bool  // every node can read signed references and custom categories
 }
 
 // GenerateKey returns a new master key for NewSealer: a Tink keyset in JSON with one AES-256-GCM key. Anyone who

@@ -45,7 +45,7 @@ mappings:
 		"integrations: [{id: a b}]": `line 1: id "a b"`,
 		"integrations: [{id: a, sekrets: {a: b}}]":                                                                           "integrations[0].sekrets: unknown key; did you mean secrets?",
 		"integrations: [{id: a, owner: {x: [1]}}]":                                                                           "owner",
-		"mappings: [{id: a, pattern: 'b', targets: [{category: nope}]}]":                                                     `targets[0]: "nope"`,
+		"mappings: [{id: a, pattern: 'b', targets: [{category: Nope}]}]":                                                     `targets[0]: "Nope"`,
 		"mappings: [{id: a, pattern: 'b', targets: [{integration: c}], when: '1 +'}]":                                        "when: line 1, column 3",
 		"mappings: [{id: a, pattern: 'b', targets: [{integration: c}]}, {id: a, pattern: 'b', targets: [{integration: c}]}]": "mapping a is defined twice",
 		"integrations: [{id: a, vendor: slack}, {id: a, vendor: slack}]":                                                     "integration a is defined twice",

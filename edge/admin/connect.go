@@ -119,7 +119,7 @@ func (a *Admin) create(v *visit) (templ.Component, error) {
 		return nil, wrongField(problem.FieldInvalid, "owner", "enter the supplier's ID, such as 42, or choose to send the events of all suppliers")
 	}
 	made, err := v.CreateOnce(v.Context(), v.PostFormValue("form"), api.Integration{
-		Name: strings.TrimSpace(v.PostFormValue("name")), Vendor: d.Vendor, Category: cmp.Or(d.Category, event.Category(v.PostFormValue("category"))),
+		Name: strings.TrimSpace(v.PostFormValue("name")), Vendor: d.Vendor, Category: cmp.Or(d.Category, event.Category(strings.TrimSpace(v.PostFormValue("category")))),
 		Owner: owner, Everybody: everybody, Settings: settings, Channel: strings.TrimSpace(v.PostFormValue("channel")),
 		Paused: &event.Pause{Reason: beingConnected, By: v.Caller().Actor(), At: v.now().UTC()},
 	})

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 	"github.com/wedsync/wedsync/edge/problem"
@@ -68,6 +69,20 @@ const suggested = 500
 func suggestions(names map[string]string) []string {
 	all := slices.Compact(slices.Sorted(maps.Values(names)))
 	return all[:min(len(all), suggested)]
+}
+
+// categories returns the categories to suggest in a field: the built-in ones, then the custom ones that are in use.
+func (v *visit) categories() (all []string) {
+	for _, c := range event.Categories() {
+		all = append(all, string(c))
+	}
+	custom, members := map[string]string{}, v.members()
+	for i := range members {
+		if c := members[i].Category; c.Custom() {
+			custom[string(c)] = string(c)
+		}
+	}
+	return append(all, suggestions(custom)...)
 }
 
 // minPartialName is the minimum length of input that is matched against parts of names.

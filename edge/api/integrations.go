@@ -27,7 +27,7 @@ type integration struct {
 	ID            string            `json:"id,omitempty" doc:"1 to 64 characters from A-Za-z0-9_-. In a request, it must match the id in the path."`
 	Name          string            `json:"name,omitempty" maxLength:"128"`
 	Vendor        string            `json:"vendor" doc:"See /api/vendors. Cannot be changed."`
-	Category      event.Category    `json:"category,omitempty" doc:"Defaults to the vendor's category. Required if the vendor has none."`
+	Category      event.Category    `json:"category,omitempty" doc:"Defaults to the vendor's category. Required if the vendor has none: a built-in category or a name of your own, such as florist, of up to 64 characters from a-z 0-9 and -."`
 	Owner         map[string]string `json:"owner,omitempty" doc:"Such as supplierId=42. The integration gets no events whose channel or payload names a different owner."`
 	Everybody     bool              `json:"everybody,omitempty" doc:"True if the integration has no owner and gets all owners' events. With api.requireOwner, an integration without an owner must set this."`
 	Account       string            `json:"account,omitempty" doc:"The id of another integration with the same vendor, whose settings and secrets this one shares. This integration then sets only to and language."`

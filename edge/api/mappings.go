@@ -27,7 +27,7 @@ type mapping struct {
 	When     string            `json:"when,omitempty" doc:"A filter expression. The mapping skips events for which it is false. See docs/mappings.md."`
 	Fields   map[string]string `json:"fields,omitempty" doc:"Expressions that add or replace fields in the delivered payload, by field name."`
 	Revision uint64            `json:"revision,omitempty" doc:"If set in a request, the request fails unless this is still the stored revision."`
-	Problems []problem.Field   `json:"problems,omitempty" doc:"Parts of the mapping that have no effect: targets that do not exist or belong to a different owner than the channels, and event types that no target supports. Ignored in requests."`
+	Problems []problem.Field   `json:"problems,omitempty" doc:"Parts of the mapping that have no effect: custom categories that no integration has, targets that do not exist or belong to a different owner than the channels, and event types that no target supports. Ignored in requests."`
 }
 
 func (a *API) viewMapping(m event.Mapping) mapping {

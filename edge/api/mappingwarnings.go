@@ -60,8 +60,12 @@ func (a *API) supports(t *event.Target, name string) (takes bool, types []string
 		e, there := a.cfg.Integrations.Lookup(t.Integration)
 		return !there || of(e.Integration.Vendor), types
 	}
+	category := t.Category
+	if category.Custom() {
+		category = "" // only vendors without a category of their own can be in it
+	}
 	for _, vendor := range adapter.Vendors() {
-		if v, err := adapter.Lookup(vendor); err == nil && v.Describe().Category == t.Category && of(vendor) {
+		if v, err := adapter.Lookup(vendor); err == nil && v.Describe().Category == category && of(vendor) {
 			return true, nil
 		}
 	}

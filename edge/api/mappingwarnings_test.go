@@ -11,13 +11,15 @@ import (
 func TestMappingWarnings(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
-	for id, vendor := range map[string]string{"studio": `"studiocloud"`, "anything": `"webhook","category":"venue-management"`, "venue": `"venuemaster"`} {
+	for id, vendor := range map[string]string{"studio": `"studiocloud"`, "anything": `"webhook","category":"venue-management"`, "venue": `"venuemaster"`, "petals": `"webhook","category":"florist"`} {
 		into[integration](t, n.do(t, "PUT", "/api/integrations/"+id, `{"vendor":`+vendor+`,"settings":{"url":"https://crm.example.com/x"},"everybody":true}`))
 	}
 	type shown struct{ Problems []problem.Field }
 	for _, c := range []struct{ body, field, says string }{
 		{`"types":["timeline.updated"],"targets":[{"integration":"studio"}]`, "", ""},
 		{`"targets":[{"integration":"venue"}]`, "", ""},
+		{`"types":["ceremony.moved"],"targets":[{"category":"florist"}]`, "", ""},
+		{`"types":["ceremony.moved"],"targets":[{"category":"flourist"}]`, "targets[0].category", "no integration has the category flourist"},
 		{`"types":["ceremony.moved"],"targets":[{"integration":"venue"}]`, "types[0]", "timeline.updated"},
 		{`"types":["timeline.updated","ceremony.moved"],"targets":[{"category":"photography-crm"}]`, "types[1]", "no target supports ceremony.moved"},
 		{`"types":["ceremony.moved"],"targets":[{"integration":"venue"},{"integration":"anything"}]`, "", ""},

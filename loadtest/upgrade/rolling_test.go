@@ -66,6 +66,10 @@ func TestRollingUpgrade(t *testing.T) {
 		node.ready(ctx)
 		c.agreed(ctx)
 		c.connect(ctx, node) // nodes of both releases must read what the new node writes
+		err := node.api.Map(ctx, event.Mapping{ID: "flowers", Pattern: "upgrade:flowers", Targets: []event.Target{{Category: "florist"}}})
+		if refused := err != nil && strings.Contains(err.Error(), "upgrade them first"); i < nodes-1 && !refused || i == nodes-1 && err != nil {
+			t.Errorf("a custom category with %d of %d nodes upgraded: %v", i+1, nodes, err)
+		}
 		c.mu.Lock()
 		c.history.Faults = append(c.history.Faults, checker.Window{Fault: "upgrade", From: begun, To: time.Now(), Nodes: []string{nodeName(i)}, InOrder: true})
 		c.upgraded = i == nodes-1

@@ -17,11 +17,11 @@ test('an event is delivered to a webhook', async (t) => {
   const wedsync = new Wedsync(node)
   await wedsync.request('PUT', '/api/integrations/florist', {
     body: {
-      vendor: 'webhook', category: 'project-management', everybody: true,
+      vendor: 'webhook', category: 'florist', everybody: true,
       settings: { url: `http://127.0.0.1:${florist.address().port}/hooks`, signature: 'none' },
     },
   })
-  await wedsync.request('PUT', '/api/mappings/colours', { body: { pattern: 'couple:**', targets: [{ integration: 'florist' }] } })
+  await wedsync.request('PUT', '/api/mappings/colours', { body: { pattern: 'couple:**', targets: [{ category: 'florist' }] } })
   const told = once(florist, 'told')
   const { id } = await wedsync.publish({ channels: ['couple:flowers:c1'], type: 'colour.changed', payload: { to: 'yellow' } })
   assert.deepEqual(await told, ['/hooks'])

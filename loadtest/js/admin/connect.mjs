@@ -16,7 +16,7 @@ export const journey = {
     const settings = await (await fetch(`${t.vendor('webhook').url}/_sim/settings`)).json();
     await t.page.getByLabel('Webhook address').fill(settings.integration.settings.url);
     await t.page.getByLabel('Signing secret').fill(settings.secrets.signing);
-    await t.page.getByLabel('Category').selectOption('client-communications'); // no mapping targets this category yet
+    await t.page.getByLabel('Category').fill('florist'); // no mapping targets this category yet
     await t.page.getByLabel('Send the events of all suppliers').check();
     await t.page.getByRole('button', { name: 'Continue to the test' }).click();
     await t.page.getByRole('heading', { name: 'By the form' }).waitFor();
