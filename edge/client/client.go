@@ -12,16 +12,19 @@ import (
 	"net/url"
 	"strings"
 	"time"
+	"unicode"
 )
 
 // Config configures a Client.
 type Config struct {
 	URL string // base URL of a node or load balancer; required
-	Key string // API key; leave empty if the node does not require one
+	Key string // API key, which is trimmed; leave empty if the node does not require one
 	// RetryFor is how long the methods that retry keep doing so while the node is unreachable or
 	// reports a temporary error. The default is 30 s. A negative value disables retries.
 	RetryFor time.Duration
-	HTTP     *http.Client // default: a client with a one-minute timeout
+	// HTTP sends the requests. The default has a one-minute timeout. If HTTP has no Timeout, every method
+	// except Do still ends an attempt after one minute.
+	HTTP *http.Client
 }
 
 const (
@@ -40,13 +43,17 @@ type Client struct {
 	http     *http.Client
 }
 
-// New returns a Client. It returns an error if cfg.URL is not an http or https URL.
+// New returns a Client. It returns an error if cfg.URL is not an http or https URL, or if cfg.Key is malformed.
 func New(cfg Config) (*Client, error) {
 	u, err := url.Parse(cfg.URL)
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 		return nil, fmt.Errorf("client: invalid Config.URL %q: use an http or https URL, such as https://wedsync.example.com", cfg.URL)
 	}
-	c := &Client{base: strings.TrimSuffix(u.String(), "/"), key: cfg.Key, retryFor: cfg.RetryFor, http: cfg.HTTP}
+	key := strings.TrimSpace(cfg.Key)
+	if strings.ContainsFunc(key, unicode.IsControl) {
+		return nil, errors.New("client: invalid Config.Key: it contains a line break or another control character")
+	}
+	c := &Client{base: strings.TrimSuffix(u.String(), "/"), key: key, retryFor: cfg.RetryFor, http: cfg.HTTP}
 	if c.retryFor == 0 {
 		c.retryFor = defaultRetryFor
 	}
@@ -85,6 +92,11 @@ func (p *Problem) Error() string {
 	return fmt.Sprintf("wedsync: %s (%d %s)", strings.Join(all, "; "), p.Status, p.Code)
 }
 
+// permanentError marks an error that a retry would only repeat, such as a payload that cannot be encoded.
+type permanentError struct{ error }
+
+func (e permanentError) Unwrap() error { return e.error }
+
 // Do sends one request, without retries. If in is not nil, it is sent as the JSON body. The path must begin with
 // /api and be escaped already. The header arguments are alternating names and values.
 //
@@ -94,7 +106,7 @@ func (c *Client) Do(ctx context.Context, method, path string, query url.Values, 
 	if in != nil {
 		text, err := json.Marshal(in)
 		if err != nil {
-			return nil, err
+			return nil, permanentError{err}
 		}
 		body = bytes.NewReader(text)
 	}
@@ -104,7 +116,7 @@ func (c *Client) Do(ctx context.Context, method, path string, query url.Values, 
 	}
 	req, err := http.NewRequestWithContext(ctx, method, target, body)
 	if err != nil {
-		return nil, err
+		return nil, permanentError{err}
 	}
 	if in != nil {
 		req.Header.Set("Content-Type", "application/json")
@@ -163,7 +175,7 @@ func retryDelay(err error, pause time.Duration) (wait time.Duration, again bool)
 	wait = pause/2 + rand.N(pause/2) // jitter keeps clients from retrying in lockstep
 	var p *Problem
 	switch {
-	case err == nil:
+	case err == nil, errors.As(err, new(permanentError)):
 		return 0, false
 	case !errors.As(err, &p): // no response
 		return wait, true
@@ -175,6 +187,11 @@ func retryDelay(err error, pause time.Duration) (wait time.Duration, again bool)
 
 // doJSON is like Do, but decodes the JSON response into out, unless out is nil.
 func (c *Client) doJSON(ctx context.Context, method, path string, query url.Values, in, out any, header ...string) error {
+	if c.http.Timeout == 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, requestTimeout)
+		defer cancel()
+	}
 	resp, err := c.Do(ctx, method, path, query, in, header...)
 	if err != nil {
 		return err

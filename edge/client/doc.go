@@ -11,6 +11,7 @@
 // ID, so a retry does not store the event twice. Use Do for all other API operations; a node describes them at
 // /api/openapi.json.
 //
-// The package imports only the standard library and starts no goroutines. The js directory contains the
-// equivalent JavaScript client.
+// The package imports only the standard library and starts no goroutines. It belongs to the server's module, so
+// importing it adds that module's requirements and Go version to an application; docs/backend.md shows how to avoid
+// this. The js directory contains the equivalent JavaScript client.
 package client

@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"strings"
 	"time"
 )
@@ -41,6 +42,9 @@ func (c Claims) Token(key string) (string, error) {
 	}
 	if c.Lifetime == 0 {
 		c.Lifetime = time.Hour
+	}
+	if c.Lifetime > 0 && c.Lifetime < time.Second {
+		return "", fmt.Errorf("client: Claims.Lifetime %v is less than a second; use a duration such as time.Hour", c.Lifetime)
 	}
 	now := time.Now()
 	claims, err := json.Marshal(struct {

@@ -3,9 +3,23 @@ export interface Options {
   url: string
   /** An API key. Surrounding whitespace is ignored. */
   key?: string
-  /** How long to retry while the node is unavailable, in milliseconds. Default: 30,000. */
+  /** How long to start new attempts while the node is unavailable, in milliseconds. Default: 30,000. */
   retryFor?: number
+  /**
+   * How long one attempt may take, in milliseconds. It then fails with an error named TimeoutError. The wait of
+   * progress is added to it. Default: 25,000, or 300,000 for request.
+   */
+  timeout?: number
+  /** Replaces the global fetch. It must honor the signal option. */
   fetch?: typeof globalThis.fetch
+}
+
+export interface RequestOptions {
+  query?: Record<string, string>
+  body?: unknown
+  headers?: Record<string, string>
+  /** Replaces the client's timeout for this request. */
+  timeout?: number
 }
 
 /** An event for one or several channels. */
@@ -388,18 +402,14 @@ export class Wedsync {
   /** Checks the upcoming weddings and publishes the result as the event wedding.preflight. It is not retried. */
   publishPreflight(options?: { days?: number }): Promise<Preflight & { eventId: string; routed: boolean }>
   /** Sends one API request, without retries. A node describes its operations at /api/openapi.json. */
-  request<Answer = unknown>(
-    method: string,
-    path: string,
-    options?: { query?: Record<string, string>; body?: unknown; headers?: Record<string, string> },
-  ): Promise<Answer>
+  request<Answer = unknown>(method: string, path: string, options?: RequestOptions): Promise<Answer>
 }
 
 /** The permissions that a token grants to a browser or phone. Each channel is a name or a pattern, such as supplier:dashboard:*. */
 export interface Claims {
-  /** The user. */
-  sub: string
-  /** The expiry time, in seconds since the Unix epoch. Default: in an hour. */
+  /** The user's ID. An integer is converted to a string. */
+  sub: string | number | bigint
+  /** The expiry time, in seconds since the Unix epoch. Default: in an hour, also if it is undefined. */
   exp?: number
   /** Channels the client may subscribe to and read the history of. */
   channels?: string[]
@@ -414,11 +424,12 @@ export interface Claims {
   /** If set, the token is a subscription token for this channel or pattern. */
   channel?: string
   /** How much the client sees on wedsync:wedding:{id} and wedsync:recipients:{id}. Default: only the facts. It has no effect in a subscription token. */
-  weddingViewer?: { planner: true } | { owner: Record<string, string> }
+  weddingViewer?: { planner: true } | { owner: Record<string, string | number | bigint> }
 }
 
 /**
  * Creates the token that a browser or phone connects with. The key is one of the node's ws.tokenKeys, or the contents
- * of the ws.key file in its data directory. Never send the key to a browser or phone.
+ * of the ws.key file in its data directory. Never send the key to a browser or phone. Throws a TypeError for an invalid
+ * claim, such as a time in milliseconds.
  */
 export function clientToken(key: string, claims: Claims): Promise<string>

@@ -4,6 +4,12 @@
 const maxEvents = 1000 // per request; an event counts once per channel
 const maxBytes = 900 * 1024
 const maxWait = 30_000 // how long one request waits for deliveries, in milliseconds
+const defaultTimeout = 25_000 // a node ends most requests after 20 s
+const defaultRequestTimeout = 300_000 // request can also call the slow operations, such as an erasure
+const maxTimer = 2 ** 31 - 1 // setTimeout fires immediately for a longer delay
+
+/** The errors of requests that got no complete response. Unlike a caller's mistakes, these are worth retrying. */
+const networkErrors = new WeakSet()
 
 /** An error response from the API (RFC 9457). */
 export class Problem extends Error {
@@ -25,19 +31,24 @@ export class Wedsync {
   #url
   #key
   #retryFor
+  #timeout
   #fetch
 
-  constructor({ url, key = '', retryFor = 30_000, fetch = globalThis.fetch }) {
+  /** @param {import('./index.js').Options} options */
+  constructor({ url, key = '', retryFor = 30_000, timeout, fetch = globalThis.fetch }) {
+    if (!/^\s*https?:/i.test(url)) throw new TypeError(`invalid url ${show(url)}: use an http or https URL, such as https://wedsync.example.com`)
     this.#url = new URL(url).href.replace(/\/$/, '')
     this.#key = key.trim()
-    this.#retryFor = retryFor
+    if (/[^ -~]/.test(this.#key)) throw new TypeError('invalid key: it contains a line break or another character that no API key has')
+    this.#retryFor = milliseconds('retryFor', retryFor)
+    this.#timeout = timeout === undefined ? undefined : milliseconds('timeout', timeout, 1)
     this.#fetch = (url, init) => fetch(url, init)
   }
 
   /** Publishes an event on all of its channels. Resolves once the event is stored durably. */
   publish(event) {
     const body = complete(event)
-    return this.#repeat(() => this.request('POST', '/api/events', { body }))
+    return this.#repeat(() => this.#send('POST', '/api/events', { body }))
   }
 
   /** Publishes events in as few requests as possible. Returns one result per event, in the same order. */
@@ -52,24 +63,25 @@ export class Wedsync {
 
   /** Returns the status of an event's deliveries. Waits up to `wait` milliseconds for pending deliveries to finish. */
   async progress(id, { wait = 0 } = {}) {
-    const end = Date.now() + wait
+    const end = Date.now() + milliseconds('wait', wait)
     for (;;) {
       const left = Math.min(Math.max(end - Date.now(), 0), maxWait)
       const query = { wait: `${left}ms` }
-      const now = await this.#repeat(() => this.request('GET', `/api/events/${encodeURIComponent(id)}`, { query }))
+      const timeout = left + (this.#timeout ?? defaultTimeout)
+      const now = await this.#repeat(() => this.#send('GET', `/api/events/${encodeURIComponent(id)}`, { query, timeout }))
       if (now.settled || Date.now() >= end) return now
     }
   }
 
   /** Returns the wedding with an ID or alias. */
   wedding(id) {
-    return this.#repeat(() => this.request('GET', weddingPath(id)))
+    return this.#repeat(() => this.#send('GET', weddingPath(id)))
   }
 
   /** Returns one page of weddings, ordered by start. */
   weddings(filter = {}) {
     const query = Object.fromEntries(Object.entries(filter).filter(([, value]) => value))
-    return this.#repeat(() => this.request('GET', '/api/weddings', { query }))
+    return this.#repeat(() => this.#send('GET', '/api/weddings', { query }))
   }
 
   /** Iterates over the weddings on all pages. */
@@ -91,7 +103,7 @@ export class Wedsync {
   async patchWedding(id, changes, { version, dryRun = false } = {}) {
     const options = { body: changes, ...(dryRun && { query: { dryRun: 'true' } }), ...(version !== undefined && { headers: { 'If-Match': `"${version}"` } }) }
     try {
-      return await this.#repeat(() => this.request('PATCH', weddingPath(id), options))
+      return await this.#repeat(() => this.#send('PATCH', weddingPath(id), options))
     } catch (err) {
       throw err instanceof Problem && err.status === 412 ? new StaleVersion(err.status, err) : err
     }
@@ -99,33 +111,33 @@ export class Wedsync {
 
   /** Returns a wedding's participants. */
   async participants(wedding) {
-    return (await this.#repeat(() => this.request('GET', weddingPath(wedding, 'participants')))).items
+    return (await this.#repeat(() => this.#send('GET', weddingPath(wedding, 'participants')))).items
   }
 
   /** Adds or updates a participant. */
   setParticipant(wedding, participant) {
-    return this.#repeat(() => this.request('PUT', weddingPath(wedding, 'participants', participant.id), { body: participant }))
+    return this.#repeat(() => this.#send('PUT', weddingPath(wedding, 'participants', participant.id), { body: participant }))
   }
 
   /** Removes a participant. It is not retried. */
   async removeParticipant(wedding, id) {
-    await this.request('DELETE', weddingPath(wedding, 'participants', id))
+    await this.#send('DELETE', weddingPath(wedding, 'participants', id))
   }
 
   /** Hides the conflict about a fact until its values change. It is not retried. */
   async dismissConflict(wedding, fact) {
-    await this.request('DELETE', weddingPath(wedding, 'conflicts', fact))
+    await this.#send('DELETE', weddingPath(wedding, 'conflicts', fact))
   }
 
   /** Returns who has which of a wedding's facts. */
   recipients(wedding) {
-    return this.#repeat(() => this.request('GET', weddingPath(wedding, 'recipients')))
+    return this.#repeat(() => this.#send('GET', weddingPath(wedding, 'recipients')))
   }
 
   /** Records an answer that a person gave by phone. Throws a StaleVersion if answer.version is outdated. It is not retried. */
   async confirm(wedding, recipient, answer = {}) {
     try {
-      return await this.request('POST', weddingPath(wedding, 'recipients', recipient, 'confirm'), { body: answer })
+      return await this.#send('POST', weddingPath(wedding, 'recipients', recipient, 'confirm'), { body: answer })
     } catch (err) {
       throw err instanceof Problem && err.status === 412 ? new StaleVersion(err.status, err) : err
     }
@@ -133,38 +145,47 @@ export class Wedsync {
 
   /** Sends a participant the current facts now. It is not retried. */
   async askAgain(wedding, participant) {
-    return this.request('POST', weddingPath(wedding, 'recipients', participant, 'ask'))
+    return this.#send('POST', weddingPath(wedding, 'recipients', participant, 'ask'))
   }
 
   /** Corrects or adds a participant's address, and asks again. It is not retried. */
   async setAddress(wedding, participant, address) {
-    return this.request('PUT', weddingPath(wedding, 'recipients', participant, 'address'), { body: address })
+    return this.#send('PUT', weddingPath(wedding, 'recipients', participant, 'address'), { body: address })
   }
 
   /** Returns the latest changes of a wedding's facts, newest first. */
   async weddingHistory(wedding) {
-    return (await this.#repeat(() => this.request('GET', weddingPath(wedding, 'history')))).items
+    return (await this.#repeat(() => this.#send('GET', weddingPath(wedding, 'history')))).items
   }
 
   /** Checks the weddings from today until some days later. */
   preflight({ days = 7 } = {}) {
-    return this.#repeat(() => this.request('GET', '/api/preflight', { query: { days: String(days) } }))
+    return this.#repeat(() => this.#send('GET', '/api/preflight', { query: { days: String(days) } }))
   }
 
   /** Checks the upcoming weddings and publishes the result as an event. It is not retried. */
   publishPreflight({ days = 7 } = {}) {
-    return this.request('POST', '/api/preflight', { query: { days: String(days) } })
+    return this.#send('POST', '/api/preflight', { query: { days: String(days) } })
   }
 
   /**
    * Sends one API request, without retries. Throws a Problem for an error response. See /api/openapi.json.
    * @param {string} method
    * @param {string} path
-   * @param {{ query?: Record<string, string>, body?: unknown, headers?: Record<string, string> }} [options]
+   * @param {import('./index.js').RequestOptions} [options]
    */
-  async request(method, path, { query = {}, body, headers = {} } = {}) {
+  async request(method, path, { timeout = this.#timeout ?? defaultRequestTimeout, ...options } = {}) {
+    return this.#send(method, path, { ...options, timeout: milliseconds('timeout', timeout, 1) })
+  }
+
+  /**
+   * @param {string} method
+   * @param {string} path
+   * @param {import('./index.js').RequestOptions} [options]
+   */
+  async #send(method, path, { query = {}, body, headers = {}, timeout = this.#timeout ?? defaultTimeout } = {}) {
     const search = new URLSearchParams(query).toString()
-    const answer = await this.#fetch(this.#url + path + (search && `?${search}`), {
+    const init = {
       method,
       headers: {
         ...(this.#key && { Authorization: `Bearer ${this.#key}` }),
@@ -172,10 +193,28 @@ export class Wedsync {
         ...headers,
       },
       body: body === undefined ? undefined : JSON.stringify(body),
-    })
-    const text = await answer.text()
-    if (answer.ok) return text === '' ? undefined : JSON.parse(text)
-    throw new Problem(answer.status, parsed(text))
+    }
+    const { ok, status, text } = await this.#exchange(this.#url + path + (search && `?${search}`), init, timeout)
+    if (ok) return text === '' ? undefined : JSON.parse(text)
+    throw new Problem(status, parsed(text))
+  }
+
+  /** Sends a request and reads the whole response within the timeout. */
+  async #exchange(url, init, timeout) {
+    const controller = new AbortController()
+    const { signal } = controller
+    const expire = () => controller.abort(new DOMException(`${init.method} ${url}: no response within ${timeout} ms`, 'TimeoutError'))
+    const timer = setTimeout(expire, Math.min(timeout, maxTimer))
+    try {
+      const response = await this.#fetch(url, { ...init, signal })
+      return { ok: response.ok, status: response.status, text: await response.text() }
+    } catch (caught) {
+      const err = signal.aborted ? signal.reason : caught
+      if (signal.aborted || err instanceof TypeError) networkErrors.add(err)
+      throw err
+    } finally {
+      clearTimeout(timer)
+    }
   }
 
   async #publishBatch(batch) {
@@ -183,7 +222,7 @@ export class Wedsync {
     let left = batch.map((_, i) => i)
     try {
       await this.#repeat(async () => {
-        const { items } = await this.request('POST', '/api/events', { body: { events: left.map((i) => batch[i]) } })
+        const { items } = await this.#send('POST', '/api/events', { body: { events: left.map((i) => batch[i]) } })
         items.forEach((item, i) => (results[left[i]] = item))
         left = left.filter((i) => results[i].error?.retryAfter > 0)
         if (left.length > 0) throw new Problem(results[left[0]].error.status, results[left[0]].error)
@@ -201,7 +240,7 @@ export class Wedsync {
         return await what()
       } catch (err) {
         const wait = Math.max(pause / 2 + (Math.random() * pause) / 2, 1000 * (err instanceof Problem ? err.retryAfter : 0))
-        const again = err instanceof Problem ? err.retryAfter > 0 || [502, 503, 504].includes(err.status) : err instanceof TypeError
+        const again = err instanceof Problem ? err.retryAfter > 0 || [502, 503, 504].includes(err.status) : networkErrors.has(Object(err))
         if (!again || Date.now() + wait > end) throw err
         await new Promise((resolve) => setTimeout(resolve, wait))
       }
@@ -214,13 +253,54 @@ export class Wedsync {
  * the node's ws.tokenKeys, or the contents of the ws.key file in its data directory. Never send the key to a client.
  */
 export async function clientToken(key, claims) {
-  if (!key?.trim() || !claims.sub) throw new TypeError('a token needs a signing key and a sub claim')
-  const now = Math.floor(Date.now() / 1000)
+  if (!key?.trim()) throw new TypeError('a token needs a signing key')
   const bytes = (text) => new TextEncoder().encode(text)
-  const text = [{ alg: 'HS256', typ: 'JWT' }, { iat: now, exp: now + 3600, ...claims }].map((part) => base64url(bytes(JSON.stringify(part)))).join('.')
+  const text = [{ alg: 'HS256', typ: 'JWT' }, completeClaims(claims)].map((part) => base64url(bytes(JSON.stringify(part)))).join('.')
   const hmac = await crypto.subtle.importKey('raw', bytes(key.trim()), { name: 'HMAC', hash: 'SHA-256' }, false, ['sign'])
   return `${text}.${base64url(new Uint8Array(await crypto.subtle.sign('HMAC', hmac, bytes(text))))}`
 }
+
+/** Fills in the default times, and throws a TypeError for a claim that the node would reject or misread. */
+function completeClaims(given) {
+  const now = Math.floor(Date.now() / 1000)
+  const claims = { ...given, sub: idText('sub', given.sub), iat: given.iat ?? now, exp: given.exp ?? now + 3600 }
+  for (const name of ['iat', 'exp', 'nbf']) {
+    const time = claims[name] ?? now
+    // JSON turns NaN into null, which means no expiry, and a time in milliseconds is thousands of years away.
+    if (typeof time !== 'number' || !(time > 0 && time < 1e11)) {
+      throw new TypeError(`invalid ${name} ${show(time)}: use seconds since the Unix epoch, such as ${now}`)
+    }
+  }
+  for (const name of ['channels', 'publish', 'presence']) {
+    const list = claims[name] ?? []
+    if (!Array.isArray(list) || list.some((channel) => typeof channel !== 'string')) {
+      throw new TypeError(`invalid ${name} ${show(list)}: use an array of channel names or patterns`)
+    }
+  }
+  if (typeof (claims.subs ?? {}) !== 'object' || Array.isArray(claims.subs)) {
+    throw new TypeError(`invalid subs ${show(claims.subs)}: use an object such as { 'couple:updates:c1': {} }`)
+  }
+  if (claims.weddingViewer?.owner) {
+    const owner = Object.entries(claims.weddingViewer.owner).map(([name, id]) => [name, idText(`weddingViewer.owner.${name}`, id)])
+    claims.weddingViewer = { ...claims.weddingViewer, owner: Object.fromEntries(owner) }
+  }
+  return claims
+}
+
+/** Returns an ID as the string that the node requires. Databases often return IDs as integers. */
+function idText(name, id) {
+  if ((typeof id === 'string' && id !== '') || typeof id === 'bigint' || Number.isSafeInteger(id)) return String(id)
+  throw new TypeError(`invalid ${name} ${show(id)}: use a non-empty string or an integer`)
+}
+
+/** Returns a duration option, or throws a TypeError. A string or NaN would otherwise make the wait endless. */
+function milliseconds(name, value, least = -Infinity) {
+  if (typeof value === 'number' && value >= least) return value
+  throw new TypeError(`invalid ${name} ${show(value)}: use a positive number of milliseconds, such as 10000`)
+}
+
+/** Formats a value for an error message. */
+const show = (value) => (typeof value === 'string' || Array.isArray(value) ? JSON.stringify(value) : String(value))
 
 /** Returns the path of a wedding or of one of its parts. fetch would resolve a segment such as .. to another path. */
 function weddingPath(...segments) {

@@ -1,0 +1,21 @@
+// "make lint" compiles this file, which uses the types as an application does. It is never run.
+import { clientToken, Problem, Wedsync } from '@wedsync/client'
+import { startNode } from '@wedsync/client/testing'
+
+const node = await startNode()
+const wedsync = new Wedsync({ ...node, retryFor: 5000, timeout: 2000 })
+try {
+  const { id } = await wedsync.publish<{ to: string }>({ channels: ['couple:updates:c1'], type: 'ceremony.moved', payload: { to: '16:00' } })
+  ;(await wedsync.progress(id, { wait: 1000 })).settled satisfies boolean
+} catch (err) {
+  if (err instanceof Problem) err.code satisfies string
+}
+await wedsync.request('GET', '/api/integrations', { query: { category: 'florist' }, timeout: 1000 })
+await clientToken(node.tokenKey, { sub: 7, channels: ['couple:updates:c1'] })
+
+// @ts-expect-error The payload must match its type.
+await wedsync.publish<{ to: string }>({ channels: ['couple:updates:c1'], type: 'ceremony.moved', payload: { to: 16 } })
+// @ts-expect-error A timeout is a number.
+new Wedsync({ ...node, timeout: '2s' })
+// @ts-expect-error An expiry is in seconds.
+await clientToken(node.tokenKey, { sub: 'ana', exp: new Date() })
