@@ -4,9 +4,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/loadtest/testkit"
 	"github.com/wedsync/wedsync/loadtest/vendors"
@@ -127,4 +129,33 @@ func TestRefreshTokenIsKept(t *testing.T) {
 		entry, _ := n.registry.Lookup("mail")
 		return entry.SecretsRevision, entry.SecretsRevision > before.SecretsRevision
 	})
+}
+
+func TestMailQuotaPausesTheAccountsUserUntilItEnds(t *testing.T) {
+	t.Parallel()
+	now, advance := atNoon()
+	n := start(t, func(c *actors.Config) { c.Now = now })
+	sim, err := vendors.StartEmail(t.Context(), vendors.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	n.simulated("mail", sim, func(*event.Integration, map[string]any) {})
+	shared := &smsAccount{n: n}
+	shared.put(event.Integration{ID: "florist", Vendor: "email", Account: "mail", Settings: []byte(`{"to":"rosa@florist.test"}`)})
+	shared.route("florist", nil)
+
+	sim.Faults().Add(vendors.Fault{Status: 550, Code: "Daily sending quota exceeded"})
+	shared.publish("florist", ordinaryNews, ordinaryNews)
+	n.health("florist", func(h event.Health) bool {
+		return h.State == event.Paused && strings.Contains(h.Reason, "Daily sending quota exceeded")
+	})
+	sim.Faults().Clear()
+	advance(time.Hour)
+	shared.publish("florist", ordinaryNews) // wakes the actor, whose timer does not follow the test's clock
+	for _, r := range n.results(3) {
+		if r.Result.Outcome != event.Delivered {
+			t.Errorf("%+v", r.Result)
+		}
+	}
+	n.health("florist", func(h event.Health) bool { return h.State != event.Paused })
 }

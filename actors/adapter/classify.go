@@ -26,7 +26,7 @@ func byStatus(a *event.Answer) Verdict {
 		v.Kind, v.Detail = KindPause, "moved to "+detail(a.Header.Get("Location"))+"; redirects are not followed, so change the integration to that URL"
 	case s == http.StatusMovedPermanently, s == http.StatusPermanentRedirect:
 		v.Kind, v.Detail = KindPause, "the URL has moved; redirects are not followed, so enter the new URL"
-	case s == http.StatusUnauthorized, s == http.StatusForbidden, s == http.StatusProxyAuthRequired, s == http.StatusGone:
+	case s == http.StatusUnauthorized, s == http.StatusPaymentRequired, s == http.StatusForbidden, s == http.StatusProxyAuthRequired, s == http.StatusGone:
 		v.Kind, v.RetryAfter = KindPause, retryAfter(a)
 	case s == http.StatusTooManyRequests:
 		v.Kind, v.RetryAfter, v.Throttled = KindRetry, retryAfter(a), true

@@ -153,7 +153,7 @@ func smsFaults() []faultCase {
 	return slices.Concat(
 		coded(adapter.KindRetry, false, 0, "20429", "14107", "30001"),
 		coded(adapter.KindRetry, true, 0, "20500", "20503"),
-		coded(adapter.KindPause, false, 0, "20003", "20005", "21606", "21659", "21703"),
+		coded(adapter.KindPause, false, 0, "20003", "20005", "21659", "21704"),
 		coded(adapter.KindDead, false, 0, "21211", "21408", "21612", "21614", "21617", "21999"),
 		[]faultCase{
 			{name: "21610", fault: vendors.Fault{Code: "21610"}, kind: adapter.KindDead, reason: event.ReasonOptedOut},

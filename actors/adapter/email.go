@@ -8,7 +8,6 @@ import (
 	"html/template"
 	"net/mail"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -44,9 +43,6 @@ const maxSubject = 200 // characters
 // emailTimeout allows for the minutes that a server may take to accept a message after receiving it. Until
 // the message has been transmitted, the shorter delivery.SenderConfig.CallTimeout applies.
 const emailTimeout = 12 * time.Minute
-
-// lockout is the delay after a failed sign-in. Many servers lock an account after repeated failures.
-const lockout = 5 * time.Minute
 
 func newEmail() *email {
 	return &email{
@@ -290,30 +286,3 @@ func (c *emailConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) 
 	return &event.Call{Mail: m}, nil
 }
 
-// Classify uses the SMTP reply code: 4yz is temporary and 5yz is permanent. A rejection that comes before the
-// server knows the recipient applies to every mail.
-func (c *emailConn) Classify(_ *event.Delivery, a *event.Answer) Verdict {
-	if none := (*tokenError)(nil); errors.As(a.Err, &none) {
-		return c.tokens.verdict(a)
-	}
-	if a.Err != nil || a.Status == 0 {
-		return noAnswer()
-	}
-	v := Verdict{Reason: "smtp_" + strconv.Itoa(a.Status), Detail: detail(string(a.Body), c.password.Reveal())}
-	switch s := a.Status; {
-	case s >= 200 && s < 300:
-		if len(a.Left) == 0 {
-			v.Detail = ""
-		}
-		return Verdict{Kind: KindDelivered, Left: a.Left, Detail: v.Detail}
-	case s < 500 && (a.General || s == 421):
-		v.Kind, v.Fault = KindRetry, true
-	case s < 500: // the mailbox is full or busy, or the server is greylisting: back off exponentially
-		v.Kind, v.RetryAfter, v.Growth = KindRetry, time.Second, 2
-	case a.General, s == 530, s == 534, s == 535, s == 538: // the server rejects the credentials, the encryption or the sender
-		v.Kind, v.RetryAfter = KindPause, lockout
-	default:
-		v.Kind = KindDead
-	}
-	return v
-}

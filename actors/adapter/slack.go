@@ -262,7 +262,7 @@ func slackVerdict(code string) Verdict {
 	case "not_authed", "invalid_auth", "account_inactive", "token_expired", "token_revoked",
 		"no_permission", "missing_scope", "not_allowed_token_type", "org_login_required",
 		"ekm_access_denied", "access_denied", "accesslimited", "two_factor_setup_required",
-		"team_access_not_granted", "enterprise_is_restricted", "channel_not_found",
+		"app_access_restricted", "team_access_not_granted", "enterprise_is_restricted", "channel_not_found",
 		"not_in_channel", "is_archived", "restricted_action", "restricted_action_read_only_channel",
 		"restricted_action_thread_locked", "restricted_action_thread_only_channel",
 		"restricted_action_non_threadable_channel", "method_deprecated", "deprecated_endpoint":

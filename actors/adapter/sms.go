@@ -284,18 +284,19 @@ func (c *smsConn) redact(text string) string {
 func smsVerdict(code int, byStatus Verdict) Verdict {
 	v := Verdict{Reason: strconv.Itoa(code)}
 	switch code {
-	case 20429, 14107, 30001, 30022: // rate limited, or the sender's queue is full
+	case 20429, 14107, 21611, 30001, 30022: // rate limited, or the sender's queue is full
 		v.Kind, v.Throttled = KindRetry, true
 	case 20500, 20503, 30017: // an outage at Twilio or a carrier
 		v.Kind, v.Fault = KindRetry, true
 	case 30003, 30008: // the phone is off or unreachable, or the carrier gave no reason
 		v.Kind, v.RetryAfter = KindRetry, 15*time.Minute
-	case 10001, 20003, 20005, 20008, 30002, // a problem with the account or its credentials
-		21212, 21603, 21606, 21659, 21660, 21701, 21703, 21705, 30032, 30034: // a problem with the sender
+	case 10001, 20003, 20005, 20008, 20404, 30002, 30037, 63038, // a problem with the account, its credentials or its daily limit
+		21212, 21603, 21609, 21659, 21660, 21661, 21701, 21704, 21705: // a problem with the sender or the status callback URL
 		v.Kind = KindPause
 	case 21610:
 		v.Kind, v.Reason = KindDead, event.ReasonOptedOut
-	case 21211, 21408, 21602, 21604, 21608, 21612, 21614, 21617, 30004, 30005, 30006, 30007:
+	case 21408, 21606, 21612, 21703, 30032, 30034, // the sender cannot reach this country, but may reach others
+		21211, 21602, 21604, 21608, 21614, 21617, 30004, 30005, 30006, 30007: // a problem with this number or this text
 		v.Kind = KindDead
 	default:
 		byStatus.Reason = v.Reason

@@ -314,6 +314,7 @@ type whatsAppAnswer struct {
 	Error *struct {
 		Message string `json:"message"`
 		Code    *int   `json:"code"`
+		Subcode int    `json:"error_subcode"`
 		Data    struct {
 			Details string `json:"details"`
 		} `json:"error_data"`
@@ -331,6 +332,9 @@ func (c *whatsAppConn) Classify(d *event.Delivery, a *event.Answer) Verdict {
 	switch {
 	case err == nil && answer.Error != nil && answer.Error.Code != nil:
 		v = c.classifyCode(d, *answer.Error.Code, cmp.Or(answer.Error.Data.Details, answer.Error.Message), v)
+		if *answer.Error.Code == 100 && answer.Error.Subcode == 33 { // the invalid parameter is the phone number ID
+			v.Kind = KindPause
+		}
 		if v.RetryAfter == 0 && v.Kind == KindRetry {
 			v.RetryAfter = retryAfter(a)
 		}
@@ -393,12 +397,14 @@ func whatsAppVerdict(code int, byStatus Verdict) Verdict {
 		return Verdict{Kind: KindRetry, RetryAfter: 4 * time.Second, Growth: 4}
 	case 131049: // Meta is limiting messages to this recipient: wait 24 h
 		return Verdict{Kind: KindRetry, RetryAfter: 24 * time.Hour}
-	case 0, 10, 33, 190, 368, 131031, 131037, 131042, 131048, 133010: // a problem with the account, its number or its display name
+	case 0, 3, 10, 33, 190, 368, 131005, 131031, 131037, 131042, 131045, 131048, 133010: // a problem with the account, its number or its display name
 		return Verdict{Kind: KindPause}
 	case 131047: // the recipient last wrote more than 24 hours ago
 		return Verdict{Kind: KindInstead}
 	case 131050:
 		return Verdict{Kind: KindDead, Reason: event.ReasonOptedOut}
+	case 130497: // the account may not send to this country, which Meta reports with status 403
+		return Verdict{Kind: KindDead}
 	case 100, 131008, 131009, 131026, 131051, 131062, 132000, 132001, 132005, 132007, 132012, 132015:
 		return Verdict{Kind: KindDead}
 	}
