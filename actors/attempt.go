@@ -38,21 +38,14 @@ func (in *integration) startAttempt(t *core.Task, probe bool) {
 		d = &own
 	}
 	a := attempt{record: in.record(d)}
-	number, lateFailure := t.Retry.Made+1, reportsLateFailure(t)
+	number, lateFailure, outdated := t.Retry.Made+1, reportsLateFailure(t), in.inbox.Outdated(t)
 	if lateFailure {
 		t.Retry.Spent, t.Retry.Postponed = d.Failed.Times-1, d.Failed.Times-1
 	}
 	started := in.workExclusively(func(ctx context.Context) func() {
 		in.own.calls.Add(1)
 		defer in.own.calls.Add(-1)
-		superseded := false
-		if len(d.Contents) > 0 && !lateFailure {
-			_ = in.sys.persist(ctx, "asking the wedding", func(ctx context.Context) (err error) {
-				superseded, err = in.sys.weddings.Begin(ctx, d)
-				return err
-			}) // it fails only if the actor is stopping
-		}
-		if superseded {
+		if len(d.Contents) > 0 && !lateFailure && in.sys.beginAttempt(ctx, d, outdated) {
 			in.sys.gate.Release(in.id)
 			return func() { in.superseded(t, probe) }
 		}
@@ -81,6 +74,19 @@ func (in *integration) startAttempt(t *core.Task, probe bool) {
 	if !started {
 		in.sys.gate.Release(in.id)
 	}
+}
+
+// beginAttempt notifies a delivery's wedding that an attempt is about to start, unless the delivery is superseded. An
+// outdated delivery always is.
+func (s *System) beginAttempt(ctx context.Context, d *event.Delivery, outdated bool) (superseded bool) {
+	err := s.persist(ctx, "asking the wedding", func(ctx context.Context) (err error) {
+		if superseded = outdated; outdated {
+			return s.weddings.Failed(ctx, d, event.Skipped, event.ReasonSuperseded)
+		}
+		superseded, err = s.weddings.Begin(ctx, d)
+		return err
+	})
+	return superseded && err == nil // it fails only if the actor is stopping
 }
 
 // reportsLateFailure reports whether a task's next attempt only handles the vendor's late report of a failure, and

@@ -3,6 +3,7 @@ package actors_test
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -42,5 +43,44 @@ func TestLateFailureIsSuperseded(t *testing.T) {
 	}
 	if r := results[event.ResultID(ids["e2"], 1)].Result; r == nil || r.Outcome != event.Delivered || r.Attempts != 2 {
 		t.Errorf("the newer one: %+v", r)
+	}
+}
+
+// Meta defers a message for a day. The next message ends that wait, and replaces it only if it states the same facts.
+func TestNewMessageDoesNotWaitBehindALateFailure(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		newer, place string
+		want  event.Outcome
+		sent  int
+	}{
+		"the same fact": {`"venue":"Orchard"`, "Orchard", event.Skipped, 2},
+		"another fact":  {`"layout":"Orchard"`, "Barn", event.Delivered, 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			n := start(t)
+			sim := n.whatsapp(func(*event.Integration, map[string]any) {})
+			seq := n.announce(news{payload: `"coupleId":"lena4","venue":"Barn"`})
+			n.results(1)
+			id, now := sim.Received()[0].ID, n.now().UTC()
+			_, err := n.journal.Append(t.Context(), &event.Event{
+				V: event.Version, ID: "report", Channel: "status", Type: "delivery.status", Source: "webhook:wa", OccurredAt: now, AcceptedAt: now,
+				Payload: fmt.Appendf(nil, `{"status":"failed","reference":"%s.0.0.%d","errors":[{"code":131049}]}`, id, seq),
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			n.health("wa", func(h event.Health) bool { return h.LastError == "131049" })
+
+			n.announce(news{payload: `"coupleId":"lena4",` + test.newer})
+			if r := n.results(3)[event.ResultID(id, 1)].Result; r == nil || r.Outcome != test.want {
+				t.Errorf("the failed message: %+v, want %s", r, test.want)
+			}
+			if got := sim.Received(); len(got) != test.sent || !strings.Contains(string(got[len(got)-1].Body), "Orchard") {
+				t.Errorf("%d messages, want %d that end with the newer one", len(got), test.sent)
+			}
+			n.converged("lena4", test.place)
+		})
 	}
 }

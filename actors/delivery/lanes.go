@@ -11,7 +11,7 @@ import (
 // proceed concurrently. A lane with nothing in flight is either ready or paused until a given time. Ready lanes
 // are served round-robin.
 //
-// All operations except All, Expire, Overtake and Release take at most O(log n) time for n paused lanes. An empty
+// All operations except All, Expire, Lane, Overtake and Release take at most O(log n) time for n paused lanes. An empty
 // lane uses no memory.
 //
 // The zero Lanes is empty and ready for use. It is not safe for concurrent use.
@@ -227,6 +227,19 @@ func (l *Lanes[T]) All() iter.Seq2[string, *T] {
 					return
 				}
 			}
+		}
+	}
+}
+
+// Lane yields the items of the lane of key in order, beginning with its head.
+func (l *Lanes[T]) Lane(key string) iter.Seq[T] {
+	return func(yield func(T) bool) {
+		ln := l.lanes[key]
+		if ln == nil {
+			return
+		}
+		for one := ln.head; one != nil && yield(one.item); {
+			one = one.next
 		}
 	}
 }

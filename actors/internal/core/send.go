@@ -3,6 +3,8 @@ package core
 import (
 	"slices"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
 )
 
 // The inputs that report what became of a task in the state Sending.
@@ -48,6 +50,49 @@ func (in *Inbox) enter(t *Task) {
 	if t.Delivery.Critical {
 		in.overtake(t.lane)
 	}
+	in.hurry(t.lane)
+}
+
+// hurry ends the wait after a late failure if a new delivery is behind it. Such a wait can last a day, and the vendor may
+// well accept the new delivery.
+func (in *Inbox) hurry(lane string) {
+	var head *Task
+	for t := range in.lanes.Lane(lane) {
+		switch {
+		case head == nil && (t.state != Waiting || !t.AwaitsResend() || !t.Retry.At.After(in.now)):
+			return
+		case head == nil:
+			head = t
+		case t.Delivery.Failed == nil:
+			head.Retry.At, in.retriesUnsaved = in.now, true
+			in.lanes.Pause(lane, time.Time{})
+			return
+		}
+	}
+}
+
+// Outdated reports whether a task awaits its resend, and a later task in its lane has newer statements of all its facts.
+func (in *Inbox) Outdated(t *Task) bool {
+	old := t.Delivery.Contents
+	if !t.AwaitsResend() || len(old) != 1 || old[0].Keep || len(old[0].Facts) == 0 {
+		return false
+	}
+	for other := range in.lanes.Lane(t.lane) {
+		if slices.ContainsFunc(other.Delivery.Contents, func(c event.Content) bool { return restates(c, old[0]) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// restates reports whether c has a later statement of every fact in old.
+func restates(c, old event.Content) bool {
+	for _, f := range old.Facts {
+		if !slices.ContainsFunc(c.Facts, func(own event.Fact) bool { return own.Name == f.Name && own.Stamp.After(f.Stamp) }) {
+			return false
+		}
+	}
+	return c.Wedding == old.Wedding
 }
 
 // overtake moves the first critical delivery of a lane to the front if the lane's head is in quiet hours.
@@ -147,6 +192,7 @@ func (m Postpone) apply(in *Inbox) {
 		t.Retry.At, in.retriesUnsaved = later(m.Until, in.now), true
 	}
 	in.lanes.Pause(t.lane, m.Until)
+	in.hurry(t.lane)
 }
 
 func (m Reject) apply(in *Inbox) { in.end(m.Task) }

@@ -55,6 +55,9 @@ func (t *Task) State() State { return t.state }
 // Parked reports whether the task was read from the queue.
 func (t *Task) Parked() bool { return t.session == nil }
 
+// AwaitsResend reports whether the task's only attempt so far was the vendor's late report of a failure.
+func (t *Task) AwaitsResend() bool { return t.Delivery.Failed != nil && t.Retry.Made == 1 }
+
 // Size returns the approximate size of a delivery in memory, in bytes.
 func Size(d *event.Delivery) int { return 1<<10 + len(d.Body) }
 
