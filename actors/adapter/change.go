@@ -3,6 +3,7 @@ package adapter
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -149,6 +150,9 @@ func (s *news) hasNews() bool { return len(s.changes) > 0 || s.booking != "" || 
 func (s *news) rewritten(p payload) bool {
 	for _, field := range []string{fieldCeremonyTime, fieldVenue, fieldGuestCount} {
 		own, _ := scalar(p[field])
+		if n, ok := wholeNumber(p[field]); ok && field == fieldGuestCount {
+			own = strconv.Itoa(n)
+		}
 		own = shorten(strings.TrimSpace(own), 200)
 		value, _ := summaryValue(s.WeddingSummary, field)
 		if value != "" && p.states(field, s.WeddingSummary) && !sameValue(own, value) && !strings.HasPrefix(value, own+", ") {
@@ -209,7 +213,7 @@ func (l localTime) read(text string) event.Moment {
 	case m.AllDay:
 	case l.wedding != nil:
 		m.Time = m.In(l.wedding)
-	case strings.HasSuffix(m.Text, "Z"):
+	case isUTC(m):
 		m.Time = m.In(cmp.Or(l.zone, time.UTC))
 	default:
 		_, offset := m.Zone()

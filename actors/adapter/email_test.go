@@ -175,7 +175,7 @@ func TestEmailEncodeErrors(t *testing.T) {
 	encodeError(t, conn, withPayload(t, moved, map[string]any{"ceremonyTime": nil}), "ceremonyTime")
 	encodeError(t, conn, withPayload(t, timeline, map[string]any{"ceremonyTime": "at four"}), "ceremonyTime")
 	encodeError(t, conn, withPayload(t, timeline, map[string]any{"endTime": "late"}), "endTime")
-	encodeError(t, conn, withPayload(t, timeline, map[string]any{"endTime": "2026-06-20T16:00:00+02:00"}), "endTime")
+	encodeError(t, conn, withPayload(t, timeline, map[string]any{"endTime": "2026-06-20T15:00:00+02:00"}), "endTime")
 	encodeError(t, conn, withPayload(t, timeline, map[string]any{"sequence": "x"}), "sequence")
 	nobody := *withPayload(t, timeline, map[string]any{"coupleId": nil})
 	nobody.WeddingID = ""
@@ -252,6 +252,8 @@ func TestEmailSignIn(t *testing.T) {
 	}{
 		{`"sign_in":"microsoft365","client_id":"c","tenant":"studio.example"`, []string{"client_secret"}, ""},
 		{`"sign_in":"microsoft365","client_id":"c"`, []string{"refresh_token"}, ""},
+		{`"sign_in":"microsoft365","client_id":"c"`, []string{"client_secret", "refresh_token"}, ""},
+		{`"sign_in":"microsoft365","client_id":"c"`, []string{"client_secret"}, "settings.tenant"},
 		{`"sign_in":"microsoft365"`, nil, "settings.client_id secrets.client_secret"},
 		{`"sign_in":"google","client_id":"c"`, []string{"client_secret"}, "secrets.refresh_token"},
 		{`"sign_in":"google","client_id":"c"`, []string{"client_secret", "refresh_token"}, ""},

@@ -3,6 +3,8 @@ package adapter
 import (
 	"cmp"
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -50,6 +52,10 @@ func mailTokens(f *form, provider string) *tokens {
 	}
 	if !f.given("client_secret") && (provider == signInGoogle || !f.given("refresh_token")) {
 		f.problem("secrets.client_secret", "is required to sign in to "+provider)
+	}
+	anyDirectory := slices.Contains([]string{"organizations", "common", "consumers"}, strings.ToLower(tenant))
+	if provider == signInMicrosoft && anyDirectory && f.given("client_secret") && !f.given("refresh_token") {
+		f.problem("settings.tenant", "is required without a refresh_token; enter the ID or domain of the mailbox's directory")
 	}
 	if !f.given("refresh_token") && provider == signInGoogle {
 		f.problem("secrets.refresh_token", "is required to sign in to "+provider)

@@ -167,3 +167,42 @@ func TestSlackChannelErrors(t *testing.T) {
 		}
 	}
 }
+
+func TestValuesAsLibrariesWriteThem(t *testing.T) {
+	t.Parallel()
+	mail := connectWith(t, "email", map[string]any{"time_zone": "Europe/Rome", "from": "D'Angelo Events <w@example.com>", "to": "Sé O'Shea <a@example.com>"})
+	with := func(vendor, eventType string, fields map[string]any) *event.Event {
+		return withPayload(t, sampleOf(t, vendor, eventType), fields)
+	}
+	const start = "2031-05-10T16:00:00+02:00[Europe/Rome]"
+	m := mailOf(t, mail, with("email", adapter.TypeTimelineUpdated, map[string]any{"ceremonyTime": start, "endTime": start}))
+	has(t, m.Calendar, "DTSTART:20310510T140000Z", "DTEND:20310510T150000Z", "ORGANIZER;CN=D'Angelo Events:mailto:w@", "ATTENDEE;CN=Sé O'Shea;")
+
+	for given, shown := range map[string]string{"2031-05-10T09:00:00+00:00": "11:00", "2031-05-10T09:00:00Z": "11:00", "2031-05-10T09:00:00+01:00": "09:00"} {
+		has(t, mailOf(t, mail, with("email", adapter.TypeTimelineUpdated, map[string]any{"ceremonyTime": given})).Text, "10 May 2031, "+shown)
+		noZone := func(w *event.WeddingSummary) { w.TimeZone, w.Start = "", given }
+		has(t, mailOf(t, mail, changed("timeline.updated", `{}`, noZone, change("start", "", given))).Subject, "ceremony at "+shown)
+	}
+
+	guests := changed("guest_count.changed", `{"guestCount":96.0}`, func(w *event.WeddingSummary) { w.GuestCount = "96" }, change("guestCount", "120", "96"))
+	has(t, mailOf(t, mail, guests).Subject, "now 96 guests (was 120)")
+	for count, valid := range map[string]bool{`96.0`: true, `"96.00"`: true, `96.5`: false, `"1.000"`: false, `-1.0`: false} {
+		ev := with("tripleseat", adapter.TypeGuestCountChanged, map[string]any{"guestCount": json.RawMessage(count)})
+		if _, err := connected(t, "tripleseat").Encode(ev); (err == nil) != valid {
+			t.Errorf("%s guests: %v", count, err)
+		}
+	}
+}
+
+func TestPastedPhoneNumbers(t *testing.T) {
+	t.Parallel()
+	for _, vendor := range []string{"sms", "whatsapp"} {
+		for _, pasted := range []string{"\u202d+49 171 3920042\u202c", "\u200e+49\u2009171\u2212392\u202f0042", "\ufeff+49 (0)171 3920042\t"} {
+			conn := connectWith(t, vendor, map[string]any{"to": pasted})
+			body, _ := conn.Encode(anHourLater(nil))
+			if call, err := conn.Call(&event.Delivery{Body: body}, time.Time{}); err != nil || call.Recipient != "+491713920042" {
+				t.Errorf("%s, %+q: %+v, %v", vendor, pasted, call, err)
+			}
+		}
+	}
+}

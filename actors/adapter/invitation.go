@@ -153,7 +153,7 @@ func (i *invitation) times(p payload) error {
 	case start.AllDay:
 		year, month, day := end.Date()
 		end.Time = time.Date(year, month, day+1, 0, 0, 0, 0, time.UTC)
-	case end.AllDay: // a date alone gives no end time
+	case end.AllDay, end.Equal(start.Time): // neither gives a duration
 		return nil
 	}
 	if !end.After(start.Time) {
@@ -191,20 +191,21 @@ func (i *invitation) text(in calendarSource, from *mail.Address, to []*mail.Addr
 	if i.Method == string(ics.MethodCancel) {
 		e.SetStatus(ics.ObjectStatusCancelled)
 	}
-	e.SetOrganizer(from.Address, nameParameter(from)...)
+	e.AddProperty(withName(ics.ComponentPropertyOrganizer, from), "mailto:"+from.Address)
 	for _, a := range to {
-		e.AddAttendee(a.Address, append(nameParameter(a), ics.ParticipationStatusNeedsAction, ics.WithRSVP(true))...)
+		e.AddProperty(withName(ics.ComponentPropertyAttendee, a), "mailto:"+a.Address, ics.ParticipationStatusNeedsAction, ics.WithRSVP(true))
 	}
 	return cal.Serialize(ics.WithNewLine("\r\n"))
 }
 
-// nameParameter returns the CN parameter for an address, without the characters that would need quoting.
-func nameParameter(a *mail.Address) []ics.PropertyParameter {
+// withName appends the CN parameter of an address to the name of a property. The library would escape an apostrophe in a
+// parameter with a backslash, which RFC 5545 section 3.2 does not provide for.
+func withName(property ics.ComponentProperty, a *mail.Address) ics.ComponentProperty {
 	name := oneLine(strings.NewReplacer(`"`, " ", `\`, " ", ";", " ", ":", " ", ",", " ").Replace(a.Name))
 	if name == "" {
-		return nil
+		return property
 	}
-	return []ics.PropertyParameter{ics.WithCN(name)}
+	return property + ics.ComponentProperty(";CN="+name)
 }
 
 // weddingOf returns the ID of the wedding that an event is about, or "".

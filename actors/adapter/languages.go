@@ -249,13 +249,19 @@ func (w *words) value(s string) string {
 	if err != nil {
 		return oneLine(s)
 	}
-	if w.zone != nil && strings.HasSuffix(s, "Z") { // other times already have a local offset
+	if w.zone != nil && isUTC(m) { // other times already have a local offset
 		m.Time = m.In(w.zone)
 	}
 	if m.AllDay {
 		return w.format(w.date, m)
 	}
 	return w.format(w.dateTime, m)
+}
+
+// isUTC reports whether a time was given in UTC, which some libraries write as Z and others as +00:00.
+func isUTC(m event.Moment) bool {
+	_, offset := m.Zone()
+	return offset == 0 && !m.AllDay
 }
 
 // format fills in a template for a date.

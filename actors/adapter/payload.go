@@ -103,12 +103,20 @@ func (p payload) int(name string) (n int, given bool, err error) {
 	if !p.has(name) {
 		return 0, false, nil
 	}
-	text, _ := scalar(p[name])
-	v, err := strconv.ParseInt(strings.TrimSpace(text), 10, 32)
-	if err != nil || v < 0 {
+	n, ok := wholeNumber(p[name])
+	if !ok {
 		return 0, true, &EncodeError{Field: name, Reason: "must be a whole number of at least 0"}
 	}
-	return int(v), true, nil
+	return n, true, nil
+}
+
+// wholeNumber reads a non-negative integer from a JSON number or string. It accepts 110.0 and 110.00, but not 1.000,
+// which may mean a thousand.
+func wholeNumber(raw json.RawMessage) (int, bool) {
+	text, _ := scalar(raw)
+	whole, fraction, found := strings.Cut(strings.TrimSpace(text), ".")
+	n, err := strconv.ParseInt(whole, 10, 32)
+	return int(n), err == nil && n >= 0 && (!found || fraction == "0" || fraction == "00")
 }
 
 // scalar converts a JSON string, number or boolean to a Go string.

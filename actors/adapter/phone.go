@@ -4,15 +4,17 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"unicode"
 )
 
 var e164 = regexp.MustCompile(`^\+[1-9][0-9]{6,14}$`)
 
 // phoneNumber normalizes a number with a country code to E.164. It accepts common notations such as
-// "+1 (212) 555-0100", "+44 (0)20 7946 0958" and "0033 6 12 34 56 78", and returns "" for anything else.
+// "+1 (212) 555-0100", "+44 (0)20 7946 0958" and "0033 6 12 34 56 78", also with the invisible marks and special spaces
+// that a number gets when it is copied from an address book. It returns "" for anything else.
 func phoneNumber(s string) string {
 	s = strings.Map(func(r rune) rune {
-		if strings.ContainsRune(" -./()\u00a0\u2010\u2011\u2013", r) {
+		if strings.ContainsRune("./()", r) || unicode.In(r, unicode.White_Space, unicode.Dash, unicode.Cf) {
 			return -1
 		}
 		return r

@@ -201,9 +201,8 @@ func readID(raw json.RawMessage) (any, string) {
 }
 
 func readPeople(raw json.RawMessage) (any, string) {
-	s, _ := scalar(raw)
-	n, err := strconv.ParseUint(strings.TrimSpace(s), 10, 32)
-	if err != nil || n > maxPeople {
+	n, ok := wholeNumber(raw)
+	if !ok || n > maxPeople {
 		return nil, "must be a whole number from 0 to 1000000"
 	}
 	return n, ""

@@ -25,12 +25,17 @@ var dateForms = []string{"2006-1-2", "2006/1/2", "2006.1.2", "20060102"}
 // ambiguousDate matches dates in which day and month could be in either order.
 var ambiguousDate = regexp.MustCompile(`^\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}`)
 
+// annotations matches the suffix of RFC 9557, such as [Europe/Paris], which Java and JavaScript's Temporal append. The
+// offset before it decides the instant.
+var annotations = regexp.MustCompile(`(?:\[[^\[\]]+\])+$`)
+
 // ReadMoment parses a time with a UTC offset, or a date. The error describes the problem and the expected format.
 func ReadMoment(s string) (Moment, *FieldError) {
 	s = strings.TrimSpace(s)
 	if t, err := time.Parse(time.RFC3339, s); err == nil {
 		return Moment{Time: t, Text: strings.ReplaceAll(s, ",", ".")}, nil // ISO 8601 allows a comma as the decimal separator
 	}
+	s = annotations.ReplaceAllString(s, "")
 	for _, form := range dateForms {
 		if t, err := time.Parse(form, s); err == nil {
 			return Moment{Time: t, Text: t.Format(time.DateOnly), AllDay: true}, nil
