@@ -139,7 +139,8 @@ func (t *noticeBuilder) list(notices []*notice) *notice {
 		if len(n.schedule) > 0 {
 			all.schedule = n.schedule
 		}
-		all.lines = append(all.lines, line{label: n.title, value: n.summary(maxNoticeValue, false)})
+		prose := len(n.lines) == 0 || slices.ContainsFunc(n.lines, func(l line) bool { return l.prose })
+		all.lines = append(all.lines, line{label: n.title, value: n.summary(maxNoticeValue, false), prose: prose})
 	}
 	if extra := len(all.lines) - maxNoticeLines; extra > 0 {
 		// Keep the newest lines, because they supersede the older ones.

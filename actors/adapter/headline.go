@@ -30,6 +30,9 @@ func (n *notice) lead(s *news, ev *event.Event, p payload) {
 	t := &story{news: s, localTime: l, start: l.read(s.Start), told: map[string]bool{}}
 	n.leads, n.cancels, n.start = true, s.ends(), t.start.Time
 	n.title = capitalize(t.headline())
+	if c, stated := s.changes[fieldCeremonyTime]; stated {
+		n.first = c.Previous == ""
+	}
 	if !t.told[fieldVenue] {
 		n.place, t.told[fieldVenue] = shorten(oneLine(s.Place), 120), true
 	}

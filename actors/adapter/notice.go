@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -29,6 +30,7 @@ type notice struct {
 	todo      string // what the recipient should do, unless there is a link
 	cancels   bool   // the recipient is no longer needed at the wedding
 	cancelled bool   // that is because the wedding is cancelled
+	first     bool   // it is the first notice of the wedding's start
 	phone     string // the number that the planner should call
 
 	token, link string // for confirming; see event.WeddingSummary
@@ -46,6 +48,7 @@ type line struct {
 	label, value string
 	before       string // the previous value, if any
 	told         bool   // the heading says as much, so a short message leaves the line out
+	prose        bool   // the value is free text, so a short message may cut it
 }
 
 // Size limits of a notice. Each vendor's limits apply in addition.
@@ -172,7 +175,7 @@ func (n *notice) add(p payload, name string) {
 	}
 	n.lines = append(n.lines, line{
 		label: n.words.label(name), value: shorten(n.words.value(value), maxNoticeValue),
-		before: shorten(n.words.value(p.scalar(previous(name))), maxNoticeValue),
+		before: shorten(n.words.value(p.scalar(previous(name))), maxNoticeValue), prose: utf8.RuneCountInString(value) > proseLength,
 	})
 }
 

@@ -122,9 +122,13 @@ func (n *notice) description() string {
 
 // piece is a part of a short message.
 type piece struct {
-	text string
-	rank int
+	text  string
+	rank  int
+	prose bool // it may be cut
 }
+
+// proseLength is the length above which a value counts as free text, and below which free text is not cut.
+const proseLength = 70
 
 // The ranks of pieces, in the order in which they get room.
 const (
@@ -145,14 +149,14 @@ func (n *notice) pieces() (all []piece) {
 		} else if p.cancels {
 			heading, link = rankEssential, rankCancellationLink
 		}
-		all = append(all, piece{p.opening(), heading})
+		all = append(all, piece{text: p.opening(), rank: heading})
 		if i == 0 || !p.leads {
 			all = append(all, p.factPieces()...)
 		}
 		if p.link != "" {
-			all = append(all, piece{p.request(), link})
+			all = append(all, piece{text: p.request(), rank: link})
 		} else if i == 0 && p.todo != "" {
-			all = append(all, piece{p.todo, rankExtra})
+			all = append(all, piece{text: p.todo, rank: rankExtra})
 		}
 	}
 	return all
@@ -161,20 +165,21 @@ func (n *notice) pieces() (all []piece) {
 func (n *notice) factPieces() (all []piece) {
 	for _, l := range n.lines {
 		if !l.told {
-			all = append(all, piece{n.fact(l), rankFact})
+			all = append(all, piece{text: n.fact(l), rank: rankFact, prose: l.prose})
 		}
 	}
-	if n.leads && n.notes != "" {
-		all = append(all, piece{oneLine(n.notes), rankExtra})
+	if n.notes != "" {
+		all = append(all, piece{text: oneLine(n.notes), rank: rankExtra, prose: true})
 	}
 	if n.from != "" {
-		all = append(all, piece{sentence(n.from), rankExtra})
+		all = append(all, piece{text: sentence(n.from), rank: rankExtra})
 	}
 	return all
 }
 
-// fit joins as many whole pieces as fit in most characters. Essential pieces may take up to limit characters. If there
-// are more updates than fit, the text ends with their number.
+// fit joins as many pieces as fit in most characters. Essential pieces may take up to limit characters. Free text
+// competes with its beginning only, and then gets the room that is left. If there are more updates than fit, the text
+// ends with their number.
 func (n *notice) fit(all []piece, separator string, most, limit int) string {
 	const reserved = 16 // for the number of updates that are left out
 	if len(n.more) > 0 || n.digest {
@@ -194,6 +199,9 @@ func (n *notice) fit(all []piece, separator string, most, limit int) string {
 		if p.rank == rankEssential {
 			room = limit
 		}
+		if p.prose {
+			p.text = abridge(p.text, proseLength)
+		}
 		grown := size + len(separator) + utf8.RuneCountInString(p.text)
 		switch {
 		case grown <= room && (!full || p.rank == rankEssential || p.rank == rankExtra):
@@ -206,11 +214,25 @@ func (n *notice) fit(all []piece, separator string, most, limit int) string {
 			}
 		}
 	}
+	for _, i := range order {
+		if has := utf8.RuneCountInString(chosen[i]); all[i].prose && has > 0 && size < most {
+			chosen[i] = abridge(all[i].text, has+most-size)
+			size += utf8.RuneCountInString(chosen[i]) - has
+		}
+	}
 	text := joinWith(separator, chosen...)
 	if left > 0 {
 		return joinWith(separator, text, "+"+n.words.count(left))
 	}
 	return text
+}
+
+// abridge is like shorten, but ends with three dots, which are in GSM-7.
+func abridge(s string, most int) string {
+	if utf8.RuneCountInString(s) <= most {
+		return s
+	}
+	return strings.TrimSuffix(shorten(s, most-2), "…") + "..."
 }
 
 // brief renders the notice within most characters, dropping the facts that do not fit. The link and cancellations are
@@ -219,11 +241,7 @@ func (n *notice) brief(most, limit int) string {
 	if !n.leads && len(n.more) == 0 && n.link == "" {
 		limit = most
 	}
-	all := n.pieces()
-	if len(all) == 1 && n.notes != "" {
-		return shorten(all[0].text+"\n"+n.notes, most)
-	}
-	return n.fit(all, "\n", most, limit)
+	return n.fit(n.pieces(), "\n", most, limit)
 }
 
 // summary renders the notice on one line of at most the given length, for a reader who is told the couple separately.

@@ -76,6 +76,7 @@ func requestPhrases() map[string][4]string {
 		"Unsubscribe":        {"Se désabonner", "Abbestellen", "Darse de baja", "Annulla l’iscrizione"},
 		"Sent by %s":         {"Envoyé par %s", "Gesendet von %s", "Enviado por %s", "Inviato da %s"},
 
+		"Reply STOP to opt out.": {"Répondez STOP pour vous désabonner.", "Zum Abmelden mit STOP antworten.", "Responda STOP para darse de baja.", "Risponda STOP per disiscriversi."},
 		"Please confirm that you have seen this.": {
 			"Merci de confirmer que vous en avez pris connaissance.", "Bitte bestätigen Sie kurz, dass Sie Bescheid wissen.",
 			"Por favor, confirme que lo ha visto.", "La preghiamo di confermare la presa visione.",

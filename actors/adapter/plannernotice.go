@@ -38,7 +38,7 @@ func (n *notice) describeAnswer(ev *event.Event, p payload) {
 	for _, row := range []line{
 		{label: l.label(fieldReason), value: reason},
 		{label: l.say("Phone"), value: phone, told: ev.Type == event.WeddingCallNeeded},
-		{label: l.say("Comment"), value: shorten(oneLine(p.scalar("comment")), maxNoticeValue)},
+		{label: l.say("Comment"), value: shorten(oneLine(p.scalar("comment")), maxNoticeValue), prose: true},
 		{label: l.label(fieldCeremonyTime), value: ceremony, told: true},
 		{label: l.say("Answered"), value: l.answeredVia(text("via"), text("by")), told: true},
 	} {

@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/wedsync/wedsync/actors/event"
 )
@@ -57,6 +56,7 @@ func newSMS() *sms {
 			languageField(),
 			timeZoneField(),
 			plannerField("signs each message; set it unless the sender is a name"),
+			{Name: "stop_hint", Label: "STOP hint", Default: stopFirst, Seldom: true, Help: "which messages say how to opt out: first (codes and the first notice of a wedding), always or never"},
 			{Name: "api_key_sid", Label: "API key SID", Example: "SK0123456789abcdef0123456789abcdef", Help: "set this and api_key_secret to authenticate with an API key instead of the auth token"},
 			{Name: "webhook_url", Label: "Webhook address", Uncalled: true, Example: "https://weddings.example.com/api/webhooks/sms/ID", Help: "this integration's public webhook URL; without it, Twilio does not report delivery status"},
 			{Name: "base_url", Label: "API address", Default: "https://api.twilio.com", Help: "change this only to use a test server"},
@@ -85,6 +85,7 @@ func (s *sms) Connect(in event.Integration, secrets event.Secrets) (Connection, 
 		sms:      s,
 		builder:  s.builders.fromSettings(f),
 		planner:  readPlanner(f),
+		stopHint: f.oneOf("stop_hint", stopFirst, stopAlways, "never"),
 		account:  f.matching("account_sid", `^AC[0-9a-fA-F]{32}$`, "an Account SID (AC followed by 32 hexadecimal digits)"),
 		service:  f.matching("messaging_service_sid", `^MG[0-9a-fA-F]{32}$`, "a Messaging Service SID (MG followed by 32 hexadecimal digits)"),
 		key:      f.matching("api_key_sid", `^SK[0-9a-fA-F]{32}$`, "an API key SID (SK followed by 32 hexadecimal digits)"),
@@ -143,6 +144,7 @@ type smsConn struct {
 	*sms
 	referrer
 	planner  string
+	stopHint string
 	account  string
 	from     string // empty if the messaging service chooses the sender
 	service  string
@@ -152,40 +154,6 @@ type smsConn struct {
 	base     string
 	tokens   []event.Secret // auth tokens, the current one first
 	secret   event.Secret   // the API key's secret
-}
-
-// smsBody is the stored form of a message. Call adds the recipient.
-type smsBody struct {
-	Text string `json:"text"`
-}
-
-// Encode renders the event as a short text message.
-func (c *smsConn) Encode(ev *event.Event) (json.RawMessage, error) {
-	n, _, err := c.builder.build(ev)
-	if err != nil {
-		return nil, err
-	}
-	return c.text(n)
-}
-
-// EncodeDigest implements Digester.
-func (c *smsConn) EncodeDigest(events []*event.Event) (json.RawMessage, error) {
-	n, _, err := c.builder.buildDigest(events)
-	if err != nil {
-		return nil, err
-	}
-	return c.text(n)
-}
-
-// text renders a notice as an smsBody, signed by the planner.
-func (c *smsConn) text(n *notice) (json.RawMessage, error) {
-	var signature string
-	if c.planner != "" {
-		signature = "\n- " + c.planner
-	}
-	size := utf8.RuneCountInString(signature) + len("..") // a text that was cut ends with three dots
-	text := n.brief(smsMaxText-size, smsLimit-size)
-	return writeJSON(smsBody{strings.NewReplacer(nbsp, " ", "…", "...").Replace(text) + signature}) // neither is in GSM-7
 }
 
 // Call addresses the message to the number that the mapping names, or else to the current "to" setting. Twilio

@@ -59,13 +59,13 @@ func TestSMSSenders(t *testing.T) {
 	}
 }
 
-// A message is short and never ends in the middle of a fact.
+// A message is short, and a long value does not crowd out the others.
 func TestSMSIsShort(t *testing.T) {
 	t.Parallel()
 	conn := connected(t, "sms")
 	ev := withPayload(t, sampleOf(t, "sms", adapter.TypeTimelineUpdated), map[string]any{"room": strings.Repeat("é", 250), "reason": "rain"})
 	text := encoded(t, conn, ev)["text"].(string)
-	if n := utf8.RuneCountInString(text); n > 320 || strings.Contains(text, "é é") || strings.Contains(text, "Room") || !strings.Contains(text, "\nVenue: ") {
+	if n := utf8.RuneCountInString(text); n > 320 || !strings.Contains(text, "é...\n") || !strings.Contains(text, "\nVenue: ") {
 		t.Errorf("%d characters: %s", n, text)
 	}
 	ev = withPayload(t, ev, map[string]any{"coupleName": strings.Repeat("long ", 200)})
@@ -140,4 +140,53 @@ func TestSMSLaterFailures(t *testing.T) {
 			t.Errorf("%s: %+v, want %s", code, v, want)
 		}
 	}
+}
+
+func TestSMSCutsLongText(t *testing.T) {
+	t.Parallel()
+	conn, long := connected(t, "sms"), strings.Repeat("We’d like more peonies – white ones. ", 20)
+	message := changed("client.message", `{"text":"`+long+`","urgency":"high"}`, nil)
+	for name, events := range map[string][]*event.Event{
+		"a message":   {message},
+		"in a digest": {message, message},
+		"notes":       {changed("timeline.updated", `{"notes":"`+long+`"}`, nil, change("start", threePM, fourPM))},
+		"a comment":   {withPayload(t, plannerEvent(t, event.WeddingDeclined), map[string]any{"comment": long})},
+	} {
+		text := sent(t, conn, events...)
+		if has(t, text, "We'd like more peonies - white ones.", "..."); len(text) < 290 || utf8.RuneCountInString(text) > 320 || !gsm.MatchString(text) {
+			t.Errorf("%s: %d bytes: %s", name, len(text), text)
+		}
+	}
+	has(t, sent(t, conn, message), "Urgency: high", testLink)
+	has(t, sent(t, conn, changed("client.message", `{"text":"Zoë’s `+long[:100]+`!"}`, nil)), "Zoë's", "!...")
+}
+
+func TestSMSDatesStayInGSM(t *testing.T) {
+	t.Parallel()
+	for _, language := range []string{"en", "fr", "de", "es", "it"} {
+		conn := connectWith(t, "sms", map[string]any{"language": language, "stop_hint": "always"})
+		for month := range 12 {
+			day := time.Date(2031, time.Month(month+1), 1, 15, 0, 0, 0, time.UTC).Format(time.RFC3339)
+			ev := changed("wedding.date_changed", `{"date":"`+day+`"}`, func(w *event.WeddingSummary) { w.Start = day }, change("start", threePM, day))
+			if text := sent(t, conn, ev); !gsm.MatchString(text) {
+				t.Errorf("%s: %s", language, text)
+			}
+		}
+	}
+}
+
+func TestFirstSMSNamesTheSenderAndSTOP(t *testing.T) {
+	t.Parallel()
+	const stop = "\nReply STOP to opt out."
+	code := &event.Event{Type: adapter.TypeAddressCode, Payload: []byte(`{"code":"204060","from":"Fern & Fable","notes":"Enter it."}`)}
+	if text := sent(t, connected(t, "sms"), code); text != "Your code: 204060\n- Fern & Fable"+stop {
+		t.Errorf("the code: %s", text)
+	}
+	with := func(name, value string) adapter.Connection { return connectWith(t, "sms", map[string]any{name: value}) }
+	has(t, sent(t, with("planner", "Lindenhof"), code), "- Lindenhof", "!Fern")
+	has(t, sent(t, with("from", "Lindenhof"), code), "!STOP")
+	has(t, sent(t, with("stop_hint", "never"), code), "!STOP")
+	has(t, sent(t, connected(t, "sms"), changed("event.details", `{}`, nil, change("start", "", fourPM))), stop)
+	has(t, sent(t, connected(t, "sms"), anHourLater(nil)), "!STOP")
+	has(t, sent(t, with("stop_hint", "always"), anHourLater(nil)), stop)
 }

@@ -29,6 +29,7 @@ type Told struct {
 	Address  string
 	Language string // "" uses the account's language
 	TimeZone string // "" uses the account's time zone
+	Sender   string `json:",omitempty"` // the name that a verification code is sent in; may be ""
 }
 
 // integration returns the validated integration to store for t.
@@ -94,7 +95,7 @@ func (l Local) SendCode(ctx context.Context, t Told, code, help string) (event.A
 		if err != nil {
 			return nil, err
 		}
-		payload, err := json.Marshal(map[string]string{"code": code, "notes": help})
+		payload, err := json.Marshal(map[string]string{"code": code, "from": t.Sender, "notes": help})
 		if err != nil {
 			return nil, err
 		}
