@@ -51,8 +51,8 @@ func TestNewMessageDoesNotWaitBehindALateFailure(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		newer, place string
-		want  event.Outcome
-		sent  int
+		want         event.Outcome
+		sent         int
 	}{
 		"the same fact": {`"venue":"Orchard"`, "Orchard", event.Skipped, 2},
 		"another fact":  {`"layout":"Orchard"`, "Barn", event.Delivered, 3},

@@ -285,4 +285,3 @@ func (c *emailConn) Call(d *event.Delivery, now time.Time) (*event.Call, error) 
 	}
 	return &event.Call{Mail: m}, nil
 }
-

@@ -51,9 +51,9 @@ var accountRefusal = regexp.MustCompile(`(?i)` + strings.Join([]string{
 	`Submission\.Exception:\w*(?:Quota|SendAsDenied|OutboundSpam)`,                      // Microsoft 365
 	`(?:daily|hourly) (?:\w+ ){0,2}(?:sending|message|relay) (?:limit|quota)`,           // Gmail and Amazon SES
 	`address is not verified|sending (?:paused|suspended)`,                              // Amazon SES
-	`verified Sender Identity`,                                                          // SendGrid
-	`Domain \S+ is not allowed to send`,                                                         // Mailgun
-	`Sender address rejected|Client host rejected|Relay access denied`,                  // Postfix
+	`verified Sender Identity`,                                         // SendGrid
+	`Domain \S+ is not allowed to send`,                                // Mailgun
+	`Sender address rejected|Client host rejected|Relay access denied`, // Postfix
 }, "|"))
 
 // blamesAccount reports whether a reply, without its recipients, would be the same for every mail.

@@ -206,3 +206,19 @@ func TestPastedPhoneNumbers(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatsAppSendsCodesByTemplate(t *testing.T) {
+	t.Parallel()
+	const button = `{"type":"button","sub_type":"url","index":"0","parameters":[{"type":"text","text":"204060"}]}`
+	code := &event.Event{Type: adapter.TypeAddressCode, Payload: []byte(`{"code":"204060"}`)}
+	for templates, want := range map[string][]string{
+		`{}`: {`"name":"address_code"`, button},
+		`{"*":{"name":"news","parameters":["$couple","$summary"]}}`:          {`"name":"address_code"`, button},
+		`{"*":{"name":"news","parameters":["$summary"]}}`:                    {`"name":"news"`, "204060", "!button"},
+		`{"address.code":{"name":"otp","parameters":["code"]}}`:              {`"name":"otp"`, button},
+		`{"address.code":{"name":"otp","parameters":["code"],"buttons":[]}}`: {`"name":"otp"`, "!button"},
+	} {
+		conn := connectWith(t, "whatsapp", map[string]any{"mode": "text", "templates": json.RawMessage(templates)})
+		has(t, sent(t, conn, code), append(want, `"type":"template"`)...)
+	}
+}

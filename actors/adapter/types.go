@@ -29,7 +29,7 @@ const (
 	fieldCoupleName           = "coupleName"
 	fieldCeremonyTime         = "ceremonyTime"
 	fieldPreviousCeremonyTime = "previousCeremonyTime"
-	fieldCode = "code"
+	fieldCode                 = "code"
 	fieldEndTime              = "endTime"
 	fieldTimeZone             = "timeZone"
 	fieldFrom                 = "from"

@@ -60,6 +60,7 @@ func newWhatsApp() *whatsApp {
 			{Name: "to", Label: "Recipient", Required: true, Example: "+33612345678", Help: "the phone number that receives the messages, starting with + and the country code, or the user ID of a user who hides their number"},
 			{Name: "mode", Label: "Mode", Default: "template", Help: "use template or text; a text reaches only recipients who wrote to you in the last 24 hours, and the others get the template"},
 			{Name: "language", Label: "Template language", Default: "en_US", Example: "en_US", Help: "the language of the approved templates; texts and summaries also use it if it is English, French, German, Spanish or Italian"},
+			{Name: "other_languages", Label: "Other template languages", Example: "de, fr", Seldom: true, Help: "the other languages in which all templates are approved, separated by commas; the portal chooses the supplier's"},
 			timeZoneField(),
 			{
 				Name: "templates", Label: "Templates", Example: `{"timeline.updated":{"name":"timeline_updated","parameters":["$couple","ceremonyTime"]}}`,
@@ -105,6 +106,7 @@ func (w *whatsApp) Connect(in event.Integration, secrets event.Secrets) (Connect
 		appSecrets:  f.secret("app_secret", checkToken),
 		verifyToken: f.secret("verify_token", anyText),
 	}
+	f.matching("other_languages", `^`+whatsAppLocale+`(, *`+whatsAppLocale+`)*$`, "a list of language codes such as de, fr")
 	c.builder = w.builders.in(c.language).at(f.timeZone("time_zone"))
 	if to != "" && c.to == "" {
 		f.problem("settings.to", w.CheckRecipient(to).Error())
@@ -123,7 +125,10 @@ func (w *whatsApp) Connect(in event.Integration, secrets event.Secrets) (Connect
 	return c, nil
 }
 
-const whatsAppLanguage = `^[a-z]{2,3}(_[A-Z]{2,4})?$`
+const (
+	whatsAppLocale   = `[a-z]{2,3}(_[A-Z]{2,4})?`
+	whatsAppLanguage = `^` + whatsAppLocale + `$`
+)
 
 // CheckRecipient accepts a phone number with a country code, or a user ID.
 func (w *whatsApp) CheckRecipient(address string) error {
@@ -217,7 +222,7 @@ func (c *whatsAppConn) content(eventType string, n *notice, p payload) (json.Raw
 	if content.Template, err = writeJSON(template); err != nil {
 		return nil, fmt.Errorf("encode the template for %s: %w", eventType, err)
 	}
-	if !c.textMode {
+	if !c.textMode || eventType == TypeAddressCode { // a new recipient has not written, and a code is not resent
 		return writeJSON(content)
 	}
 	text := n.plain()

@@ -118,6 +118,9 @@ func checkParameter(p string) string {
 // templateFor returns the template for an event type. A reminder without a template uses the repeated event's
 // template, so that Meta need not approve another.
 func (c *whatsAppConn) templateFor(eventType string, n *notice, p payload) whatsAppTemplate {
+	if eventType == TypeAddressCode {
+		return c.codeTemplate(n, p)
+	}
 	for _, key := range []string{eventType, anyTemplate} {
 		if t, ok := c.templates[key]; ok {
 			return t
@@ -137,6 +140,24 @@ func (c *whatsAppConn) templateFor(eventType string, n *notice, p payload) whats
 		Name:       strings.NewReplacer(".", "_", "-", "_").Replace(eventType),
 		Parameters: whatsAppParameters{{value: paramCouple}, {value: paramSummary}},
 	}
+}
+
+// codeTemplate returns the template for a verification code. Meta's authentication templates have a button that copies
+// the code, and reject a message without its parameter.
+func (c *whatsAppConn) codeTemplate(n *notice, p payload) whatsAppTemplate {
+	onlyCode := whatsAppParameters{{value: fieldCode}}
+	t, own := c.templates[TypeAddressCode]
+	if !own {
+		general, ok := c.templates[anyTemplate]
+		if _, err := general.components(n, p); ok && err == nil {
+			return general
+		}
+		t = whatsAppTemplate{Name: "address_code", Parameters: onlyCode}
+	}
+	if t.Buttons == nil && slices.Equal(t.Parameters, onlyCode) {
+		t.Buttons = []string{fieldCode}
+	}
+	return t
 }
 
 func (c *whatsAppConn) template(eventType string, n *notice, p payload) (*whatsAppTemplateBody, error) {

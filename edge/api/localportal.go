@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
@@ -20,6 +21,21 @@ func (l Local) AccountVendor(id string) string {
 		return ""
 	}
 	return e.Integration.Vendor
+}
+
+// TemplateLanguage returns the entry of an account's other_languages setting that matches a language such as "de", or
+// "" if there is none. Like [Local.AccountVendor], it does not check access.
+func (l Local) TemplateLanguage(id, language string) string {
+	e, ok := l.api.cfg.Integrations.Lookup(id)
+	if !ok {
+		return ""
+	}
+	for approved := range strings.SplitSeq(SettingTexts(e.Integration.Settings)["other_languages"], ",") {
+		if approved = strings.TrimSpace(approved); approved == language || strings.HasPrefix(approved, language+"_") {
+			return approved
+		}
+	}
+	return ""
 }
 
 // Told describes how an owner is notified through one of the planner's accounts.

@@ -104,7 +104,7 @@ func (p *Portal) sendCode(v *visit, a account, form *contactForm) string {
 	if err := p.savePending(v, &one); err != nil {
 		return v.tryAgain
 	}
-	to, code := api.Told{Account: a.id, Address: form.address, Language: v.language(a.vendor), TimeZone: form.preferences.Zone, Sender: v.page.Name}, newCode()
+	to, code := api.Told{Account: a.id, Address: form.address, Language: v.language(a), TimeZone: form.preferences.Zone, Sender: v.page.Name}, newCode()
 	attempt, err := v.SendCode(v.Context(), to, code, v.codeHelp)
 	switch {
 	case atLimit(err):

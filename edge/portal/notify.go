@@ -276,10 +276,10 @@ func (p *Portal) submitContact(w http.ResponseWriter, v *visit, form contactForm
 	redirect(w, v, notifyPath, "code")
 }
 
-// language returns the page's language, or "" for WhatsApp, where the planner's templates set the language.
-func (v *visit) language(vendor string) string {
-	if vendor == "whatsapp" {
-		return ""
+// language returns the page's language, or "" if the account's WhatsApp templates are not approved in it.
+func (v *visit) language(a account) string {
+	if a.vendor == "whatsapp" {
+		return v.TemplateLanguage(a.id, v.code)
 	}
 	return v.code
 }

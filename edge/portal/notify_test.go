@@ -173,3 +173,23 @@ func TestSupplierIsNotifiedOfOutage(t *testing.T) {
 		t.Errorf("the supplier received %s", got)
 	}
 }
+
+func TestWhatsAppUsesThePagesLanguageIfItIsApproved(t *testing.T) {
+	t.Parallel()
+	for approved, want := range map[string]string{"fr, de_AT": "de_AT", "fr": "en_US"} {
+		n := start(t)
+		sim, err := vendors.StartWhatsApp(t.Context(), vendors.Config{})
+		must(t, err)
+		t.Cleanup(func() { must(t, sim.Close()) })
+		in, secrets := sim.Integration("planner")
+		in.V, in.Everybody, in.Settings = event.Version, true, append([]byte(`{"other_languages":"`+approved+`",`), in.Settings[1:]...)
+		_, err = n.registry.Put(t.Context(), in)
+		must(t, err)
+		must(t, n.registry.SetSecrets(t.Context(), in.ID, map[string]event.Secret{"access_token": secrets.Current("access_token")}))
+
+		n.visitor(t, "42", viaPlanner+`,"language":"de"`).post("/portal/notify", wished("\u202a+49 171 3920042\u202c")).shows(t, "Code eingeben")
+		if body := string(sim.Received()[0].Body); !strings.Contains(body, `"language":{"code":"`+want+`"}`) {
+			t.Errorf("with %s approved: %s", approved, body)
+		}
+	}
+}
