@@ -51,7 +51,10 @@ type integration struct {
 	inFlight   int
 	queued     bool         // waiting for a call slot
 	paused     *event.Pause // nil unless an admin or the vendor's response paused it; may be ahead of the registry
-	quiets     map[event.QuietHours]*quietHours
+
+	pauseStored chan struct{} // closed when the last change of an automatic pause is in the registry
+
+	quiets map[event.QuietHours]*quietHours
 
 	probing       bool // a health probe is in progress
 	probeOutdated bool // its result must be ignored

@@ -170,12 +170,7 @@ func (in *integration) pauseItself(v adapter.Verdict) {
 	in.paused = &p
 	in.log.Error().Str("reason", p.Reason).Time("next_probe", in.breaker.NextProbe()).
 		Msg("integration paused: the vendor rejects every call; deliveries stay pending and one is retried periodically")
-	in.work(func(ctx context.Context) func() {
-		_ = in.sys.persist(ctx, "pausing the integration", func(ctx context.Context) error {
-			return in.sys.cfg.Registry.Pause(ctx, in.id, p)
-		})
-		return nil
-	})
+	in.storePause("pausing the integration", func(ctx context.Context) error { return in.sys.cfg.Registry.Pause(ctx, in.id, p) })
 }
 
 // resumeItself ends an automatic pause, because the vendor has accepted a delivery.
@@ -184,12 +179,24 @@ func (in *integration) resumeItself() {
 		return
 	}
 	in.paused = nil
-	in.work(func(ctx context.Context) func() {
-		_ = in.sys.persist(ctx, "resuming the integration", func(ctx context.Context) error {
-			return in.sys.cfg.Registry.ResumeBySystem(ctx, in.id)
-		})
+	in.storePause("resuming the integration", func(ctx context.Context) error { return in.sys.cfg.Registry.ResumeBySystem(ctx, in.id) })
+}
+
+// storePause stores the start or the end of an automatic pause after the previous one. An end that overtook its start
+// would leave the integration paused.
+func (in *integration) storePause(what string, write func(context.Context) error) {
+	previous, done := in.pauseStored, make(chan struct{})
+	started := in.work(func(ctx context.Context) func() {
+		defer close(done)
+		if previous != nil {
+			<-previous // that worker ends when ctx does
+		}
+		_ = in.sys.persist(ctx, what, write)
 		return nil
 	})
+	if started {
+		in.pauseStored = done
+	}
 }
 
 // asks reports whether the integration paused itself. Its circuit breaker then sends probes, and the first one that
