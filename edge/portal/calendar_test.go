@@ -49,7 +49,8 @@ func TestEmptyCalendarIsValidAndHasThePublicURL(t *testing.T) {
 	page := alice.get("/portal/calendar")
 	page.shows(t, "http://sync.example/portal/calendars/")
 	address := calendarAddress.FindStringSubmatch(page.body)[1]
-	if all, feed := alice.followed(address), alice.get(address).body; len(all) > 0 || !strings.Contains(feed, "BEGIN:VTIMEZONE") {
+	if all, feed := alice.followed(address), alice.get(address).body; len(all) > 0 || !strings.Contains(feed, "BEGIN:VTIMEZONE") ||
+		!strings.Contains(feed, "\nREFRESH-INTERVAL;VALUE=DURATION:PT1H\r") {
 		t.Errorf("the empty calendar: %s", feed)
 	}
 }

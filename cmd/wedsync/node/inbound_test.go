@@ -180,6 +180,18 @@ func TestLateFailureThroughASharedAccount(t *testing.T) {
 	}
 }
 
+func TestLateFailureThroughASharedAccountIsRetried(t *testing.T) {
+	t.Parallel()
+	o := openOffice(t)
+	o.share("rosa", "sms", rosaPhone)
+	texts := o.sims.Lookup("sms")
+	texts.Faults().Add(vendors.Fault{LaterTo: o.hook("sms", "sms"), Code: "20503", Times: 1})
+	o.move("rosa", 15)
+	if again := o.received(texts, 2); !again.Taken || !strings.Contains(string(again.Body), rosaPhone[1:]) {
+		t.Errorf("the second message: %s", again.Body)
+	}
+}
+
 func TestWhatsAppButtons(t *testing.T) {
 	t.Parallel()
 	o := openOffice(t)
