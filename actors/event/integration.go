@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -153,24 +153,32 @@ func (d Duration) MarshalText() ([]byte, error) {
 	return []byte(time.Duration(max(d, 0)).String()), nil
 }
 
-// UnmarshalText parses a duration like time.ParseDuration, but rejects negative values.
+// UnmarshalText parses a duration like [ParseSpan], but rejects negative values.
 func (d *Duration) UnmarshalText(text []byte) error {
-	v, err := time.ParseDuration(string(text))
+	v, err := ParseSpan(string(text))
 	if err != nil || v < 0 {
-		return fmt.Errorf("invalid duration %.40q: use a value such as 500ms, 30s or 24h", text)
+		return fmt.Errorf("invalid duration %.40q: use a value such as 500ms, 30s, 24h or 3d", text)
 	}
 	*d = Duration(v)
 	return nil
 }
 
-// ParseSpan is like time.ParseDuration, but also accepts whole days, such as 7d.
+// ParseSpan is like time.ParseDuration, but also accepts a leading number of days, as in 7d, 1.5d or 1d12h. A day
+// has 24 hours.
 func ParseSpan(text string) (time.Duration, error) {
-	if days, ok := strings.CutSuffix(text, "d"); ok {
-		if n, err := strconv.ParseUint(days, 10, 16); err == nil {
-			return time.Duration(n) * 24 * time.Hour, nil
-		}
+	days, rest, ok := strings.Cut(text, "d")
+	if !ok {
+		return time.ParseDuration(text)
 	}
-	return time.ParseDuration(text)
+	hours, err := time.ParseDuration(days + "h")
+	var more time.Duration
+	if err == nil && rest != "" {
+		more, err = time.ParseDuration(rest)
+	}
+	if err != nil || strings.Trim(days, "0123456789.") != "" || strings.ContainsAny(rest, "+-") || hours > (math.MaxInt64-more)/24 {
+		return 0, fmt.Errorf("invalid duration %.40q", text)
+	}
+	return 24*hours + more, nil
 }
 
 // CheckID returns an error if id is not a valid integration or mapping ID: 1 to 64 characters from A-Za-z0-9_-.

@@ -48,16 +48,17 @@ func TestDuration(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]time.Duration{
 		"1s": time.Second, "500ms": 500 * time.Millisecond, "24h": 24 * time.Hour, "1m30s": 90 * time.Second, "0": 0, "0s": 0, "1.5h": 90 * time.Minute,
+		"3d": 72 * time.Hour, "1.5d": 36 * time.Hour, "1d2h30m": 1590 * time.Minute,
 	} {
 		var d event.Duration
 		if err := d.UnmarshalText([]byte(text)); err != nil || time.Duration(d) != want {
 			t.Errorf("%s: got %s, %v", text, time.Duration(d), err)
 		}
 	}
-	for _, text := range []string{"", "1", "1 s", "-1s", "1d", "soon", "9999999h", strings.Repeat("9", 5000)} {
+	for _, text := range []string{"", "1", "1 s", "-1s", "d", "-1d", "1d5", "1d-1h", "1h2d", "1d1d", "106752d", "106751d24h", "soon", "9999999h", strings.Repeat("9", 5000)} {
 		d := event.Duration(7)
 		err := d.UnmarshalText([]byte(text))
-		if err == nil || !strings.Contains(err.Error(), "500ms, 30s or 24h") || len(err.Error()) > 200 {
+		if err == nil || !strings.Contains(err.Error(), "500ms, 30s, 24h or 3d") || len(err.Error()) > 200 {
 			t.Errorf("%.20q: error %.300v", text, err)
 		}
 		if d != 7 {
@@ -79,7 +80,7 @@ func TestDurationJSON(t *testing.T) {
 }
 
 func FuzzDuration(f *testing.F) {
-	for _, s := range []string{"1s", "-1s", "1h2m3.004s", "9223372036s", "1ns", ""} {
+	for _, s := range []string{"1s", "-1s", "1h2m3.004s", "9223372036s", "1ns", "", "1.5d3h"} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

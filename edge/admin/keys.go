@@ -7,6 +7,7 @@ import (
 
 	"github.com/a-h/templ"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -75,7 +76,7 @@ func (a *Admin) createKey(v *visit) (templ.Component, error) {
 	if k.Owner, err = readOwner(v.PostFormValue("owner")); err != nil {
 		return nil, err
 	}
-	if days, err := time.ParseDuration(v.PostFormValue("lasts")); err == nil {
+	if days, err := event.ParseSpan(v.PostFormValue("lasts")); err == nil {
 		k.ExpiresAt = v.now().Add(days).UTC().Truncate(time.Second)
 	}
 	made, text, err := v.CreateKey(v.Context(), k)

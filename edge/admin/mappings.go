@@ -202,7 +202,7 @@ func targetOf(get func(string) string) (t event.Target, err error) {
 		t.QuietHours = &q
 	}
 	if text := get("digest"); text != "" {
-		window, err := time.ParseDuration(text)
+		window, err := event.ParseSpan(text)
 		if err != nil {
 			return t, problem.New(problem.FieldInvalid, "digest window %.40q is not a duration such as 15m", text)
 		}

@@ -71,7 +71,7 @@ func findObjectives(v *visit) (*objectives, error) {
 	if !slices.Contains(o.dimensions(v), o.by) {
 		o.by, o.key = v.byReach(), ""
 	}
-	if d, err := time.ParseDuration(v.query("since")); err == nil && slices.Contains(spans(), d) {
+	if d, err := event.ParseSpan(v.query("since")); err == nil && slices.Contains(spans(), d) {
 		o.span = d
 	}
 	limit := -1

@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 	"slices"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -70,7 +69,7 @@ func (a *API) findDeliveries(ctx context.Context, in *deliveriesInput) (*body[pa
 		return nil, err
 	}
 	if in.SlowerThan != "" {
-		if q.SlowerThan, err = time.ParseDuration(in.SlowerThan); err != nil || q.SlowerThan <= 0 {
+		if q.SlowerThan, err = event.ParseSpan(in.SlowerThan); err != nil || q.SlowerThan <= 0 {
 			return nil, problem.New(problem.FieldInvalid, "slowerThan %.60q must be a duration such as 5s", in.SlowerThan)
 		}
 	}

@@ -167,7 +167,7 @@ func parseWait(text string) (time.Duration, error) {
 	if text == "" {
 		return 0, nil
 	}
-	wait, err := time.ParseDuration(text)
+	wait, err := event.ParseSpan(text)
 	if err != nil || wait < 0 || wait > maxWait {
 		return 0, problem.New(problem.FieldInvalid, "wait %.60q must be a duration such as 10s, at most %v", text, maxWait)
 	}

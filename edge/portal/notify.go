@@ -101,7 +101,7 @@ func readPreferences(r *http.Request) preferences {
 	if r.PostFormValue("quiet") != "" {
 		w.Quiet = &event.QuietHours{From: r.PostFormValue("from"), To: r.PostFormValue("to"), TimeZone: w.Zone}
 	}
-	if window, err := time.ParseDuration(r.PostFormValue("window")); err == nil {
+	if window, err := event.ParseSpan(r.PostFormValue("window")); err == nil {
 		w.Window = event.Duration(window)
 	}
 	return w
