@@ -83,8 +83,9 @@ linters:
         input:
           files: ["${config-path}/edge/input/*.go", "!$test"]
           list-mode: lax
+          allow: [github.com/wedsync/wedsync/actors/event]
           deny:
-            - { pkg: github.com/wedsync/wedsync, desc: "input knows no domain" }
+            - { pkg: github.com/wedsync/wedsync, desc: "input imports event only, for its durations" }
         table:
           files: ["${config-path}/edge/input/internal/table/*.go", "!$test"]
           list-mode: lax
@@ -249,6 +250,7 @@ linters:
             - github.com/wedsync/wedsync/loadtest
             - github.com/wedsync/wedsync/actors/wedding # load/people runs its rules in virtual time
             - github.com/wedsync/wedsync/analytics # the demo reads its numbers back
+            - github.com/wedsync/wedsync/edge/input$ # load profiles are read like settings
           deny:
             - { pkg: github.com/wedsync/wedsync, desc: "loadtest tests the product from outside" }
         configuration:

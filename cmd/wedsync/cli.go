@@ -4,11 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
+	"time"
 
 	"github.com/alecthomas/kong"
 
 	"github.com/wedsync/wedsync/cmd/wedsync/node"
+	"github.com/wedsync/wedsync/edge/input"
 )
 
 // The exit codes of the command.
@@ -96,6 +99,9 @@ func command(ctx context.Context, args []string, w world) (code int) {
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true, WrapUpperBound: 100}),
 		kong.BindTo(ctx, (*context.Context)(nil)),
 		kong.Bind(w),
+		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(readFlag)),
+		kong.KindMapper(reflect.Int, kong.MapperFunc(readFlag)),
+		kong.KindMapper(reflect.Uint64, kong.MapperFunc(readFlag)),
 	)
 	if err != nil {
 		return reportError(w, err)
@@ -108,6 +114,21 @@ func command(ctx context.Context, args []string, w world) (code int) {
 		return reportError(w, usageError{fmt.Errorf("%w; try %s", err, helpFor(err))})
 	}
 	return reportError(w, parsed.Run(printer{w.stdout, c.JSON}))
+}
+
+// readFlag parses a duration or a number on the command line by the same rules as in a file.
+func readFlag(ctx *kong.DecodeContext, target reflect.Value) error {
+	token, err := ctx.Scan.PopValue("a numeric")
+	if err != nil {
+		return err
+	}
+	text := fmt.Sprint(token.Value)
+	value, err := input.Scalar(text, target.Type())
+	if err != nil {
+		return fmt.Errorf("%.60q %w", text, err)
+	}
+	target.Set(reflect.ValueOf(value))
+	return nil
 }
 
 // helpFor returns the help command that is relevant to a parse error.

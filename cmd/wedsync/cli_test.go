@@ -306,3 +306,17 @@ func TestVersion(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestFlagsAreReadLikeSettings(t *testing.T) {
+	t.Parallel()
+	for flag, want := range map[string]string{
+		"--lasts=45d":     "lasts is 1080h0m0s", // it was read, and is too long
+		"--lasts=soon":    `--lasts: "soon" is not a valid duration`,
+		"--clients=3.000": `--clients: "3.000" must be a whole number without separators; write 3000`,
+		"--seed=x":        `--seed: "x" must be a whole number`,
+	} {
+		if got := wedsync(t, "load", flag); got.code != exitUsage || !strings.Contains(got.errors, want) {
+			t.Errorf("%s: %+v", flag, got)
+		}
+	}
+}

@@ -4,6 +4,8 @@
 # You can also set a key in the environment (WEDSYNC_HTTP_ALLOW_PUBLIC for http.allowPublic; separate list items
 # with commas) or on the command line (--set http.allowPublic=true). The command line overrides the environment,
 # which overrides the file.
+#
+# Write durations like 500ms, 30s, 24h or 3d, and sizes like 512KiB, 10GB or 1.5GiB.
 
 node:
   # Node name: 1 to 64 letters, digits, _ and -. Keep it the same across restarts. Empty: the host name.

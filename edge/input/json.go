@@ -2,6 +2,8 @@ package input
 
 import (
 	"bytes"
+	"cmp"
+	"encoding"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +12,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/go-json-experiment/json/jsontext"
 	"go.yaml.in/yaml/v3"
@@ -56,16 +59,44 @@ func Unmarshal(raw []byte, v any) error {
 	case errors.As(err, &syntax):
 		return CheckJSON(text)
 	case errors.As(err, &kind):
-		return newError(lineAt(text, int(kind.Offset)), kind.Field, "must be %s, not %s", wanted(kind.Type), kind.Value)
+		return newError(lineAt(text, int(kind.Offset)), fieldName(kind), "must be %s, not %s", wanted(kind.Type), kind.Value)
+	case err != nil:
+		return newError(0, "", "%s", Reason(err))
 	}
-	return err
+	return nil
+}
+
+// Reason describes an error of package encoding/json in terms of the JSON, without Go's types and time layouts.
+func Reason(err error) string {
+	const aTime = "an RFC 3339 time, such as 2027-06-12T16:00:00+02:00"
+	if kind, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return fmt.Sprintf("%s must be %s, not %.60s", cmp.Or(fieldName(kind), "the value"), wanted(kind.Type), kind.Value)
+	}
+	if wrong, ok := errors.AsType[*time.ParseError](err); ok {
+		return fmt.Sprintf("%.60q is not %s", wrong.Value, aTime)
+	}
+	if strings.HasPrefix(err.Error(), "Time.Unmarshal") { // this error has no type of its own
+		return "a time must be a string with " + aTime
+	}
+	return strings.TrimPrefix(err.Error(), "json: ")
+}
+
+// embeddedName matches the name of an embedded struct in a field path. JSON names begin with a small letter.
+var embeddedName = regexp.MustCompile(`\b[A-Z]\w*\.`)
+
+// fieldName returns the path of the field that err refers to, without the names of embedded structs.
+func fieldName(err *json.UnmarshalTypeError) string {
+	return embeddedName.ReplaceAllString(err.Field, "")
 }
 
 // wanted describes the JSON value that a Go type expects.
 func wanted(t reflect.Type) string {
-	switch t.Kind() {
-	case reflect.String:
+	if t.Kind() == reflect.String || reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]()) {
 		return "a string"
+	}
+	switch t.Kind() {
+	case reflect.Pointer:
+		return wanted(t.Elem())
 	case reflect.Bool:
 		return "true or false"
 	case reflect.Slice, reflect.Array:

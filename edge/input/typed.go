@@ -6,10 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"math"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -67,9 +65,12 @@ func (r *reader) read(n *yaml.Node, t reflect.Type, field string) error {
 		return r.object(n, field, func(key *yaml.Node) (string, reflect.Type, error) { return member(t, key, field) })
 	case reflect.Map:
 		return r.object(n, field, func(key *yaml.Node) (string, reflect.Type, error) { return key.Value, t.Elem(), nil })
-	case reflect.Slice:
+	case reflect.Slice, reflect.Array:
 		if n.Kind != yaml.SequenceNode {
 			return newError(n.Line, field, "must be a list; write [%s]", describeNode(n))
+		}
+		if t.Kind() == reflect.Array && len(n.Content) != t.Len() {
+			return newError(n.Line, field, "must have %d items, not %d", t.Len(), len(n.Content))
 		}
 		return r.list(n, t.Elem(), field)
 	default:
@@ -215,59 +216,25 @@ func (r *reader) scalar(n *yaml.Node, t reflect.Type, field string) error {
 	if n.Kind != yaml.ScalarNode {
 		return newError(n.Line, field, "must be a single value, not %s", describeNode(n))
 	}
-	into := reflect.New(t)
-	if u, ok := into.Interface().(encoding.TextUnmarshaler); ok {
+	if u, ok := reflect.New(t).Interface().(encoding.TextUnmarshaler); ok {
 		if err := u.UnmarshalText([]byte(n.Value)); err != nil {
-			return newError(n.Line, field, "%v", err)
+			return newError(n.Line, field, "%s", Reason(err))
 		}
 		r.text(n.Value)
 		return nil
 	}
-	switch t.Kind() {
-	case reflect.String:
-		r.text(n.Value)
-	case reflect.Bool:
-		v := strings.ToLower(n.Value)
-		if v != "true" && v != "false" {
-			return newError(n.Line, field, "%s is neither true nor false", describeNode(n))
-		}
-		r.out.WriteString(v)
-	default:
-		v, err := Number(n.Value)
-		if err == nil && json.Unmarshal([]byte(v), into.Interface()) != nil {
-			err = fmt.Errorf("must be a whole number within the allowed range")
-		}
-		if err != nil {
-			return newError(n.Line, field, "%s: %v", describeNode(n), err)
-		}
-		r.out.WriteString(v)
+	v, err := Scalar(n.Value, t)
+	if err != nil {
+		return newError(n.Line, field, "%s %v", describeNode(n), err)
 	}
-	return nil
+	text, err := json.Marshal(v)
+	r.out.Write(text)
+	return err
 }
 
 func (r *reader) text(s string) {
 	quoted, _ := json.Marshal(s) // never fails for a string
 	r.out.Write(quoted)
-}
-
-// Number converts a number as people write it to a decimal JSON number. For example, 012 is 12 and 20_000 is
-// 20000. As in YAML, the prefixes 0x, 0o and 0b select other bases.
-func Number(text string) (string, error) {
-	plain := strings.ReplaceAll(text, "_", "")
-	if len(plain) > 2 && plain[0] == '0' && strings.ContainsAny(plain[1:2], "xob") {
-		if n, err := strconv.ParseInt(plain, 0, 64); err == nil {
-			return strconv.FormatInt(n, 10), nil
-		}
-	}
-	if n, err := strconv.ParseInt(plain, 10, 64); err == nil {
-		return strconv.FormatInt(n, 10), nil
-	}
-	f, err := strconv.ParseFloat(plain, 64)
-	if err != nil || math.IsInf(f, 0) || strings.Trim(plain, "0123456789+-.eE") != "" {
-		return "", fmt.Errorf("is not a number; use a form such as 42 or 2.5")
-	}
-	out, err := json.Marshal(f)
-	return string(out), err
 }
 
 // member returns the struct field for a key, matching names as encoding/json does.

@@ -85,9 +85,35 @@ func Nodes(raw []byte) ([]*yaml.Node, error) {
 			return nil, malformed(text, err)
 		}
 		if root := doc.Content[0]; !IsNull(root) {
+			rejoinNumbers(root)
 			roots = append(roots, root)
 		}
 	}
+}
+
+// rejoinNumbers undoes the split of a number at its comma. YAML reads {share: 0,5} as the value 0 and a key 5,
+// which would hide the mistake behind an error about an unknown key.
+func rejoinNumbers(n *yaml.Node) {
+	numeric := func(n *yaml.Node) bool {
+		return n.Kind == yaml.ScalarNode && n.Style == 0 && n.Value != "" && '0' <= n.Value[0] && n.Value[0] <= '9'
+	}
+	for _, inner := range n.Content {
+		rejoinNumbers(inner)
+	}
+	if n.Kind != yaml.MappingNode {
+		return
+	}
+	kept := n.Content[:0]
+	for p := range slices.Chunk(n.Content, 2) {
+		if key := p[0]; len(kept) > 0 && numeric(key) && IsNull(p[1]) {
+			if before := kept[len(kept)-1]; numeric(before) && key.Line == before.Line && key.Column == before.Column+len(before.Value)+1 {
+				before.Value += "," + key.Value
+				continue
+			}
+		}
+		kept = append(kept, p...)
+	}
+	n.Content = kept
 }
 
 // IsNull reports whether a node is empty or null.

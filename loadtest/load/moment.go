@@ -32,11 +32,11 @@ func (m Moment) String() string {
 	return fmt.Sprintf("%s %02d:%02d", days()[int(d/(24*time.Hour))%7], int(d.Hours())%24, int(d.Minutes())%60)
 }
 
-// UnmarshalYAML reads a moment.
-func (m *Moment) UnmarshalYAML(node *yaml.Node) (err error) {
-	*m, err = ParseMoment(node.Value)
-	if err != nil {
-		err = fmt.Errorf("line %d: %w", node.Line, err)
-	}
+// UnmarshalText reads a moment.
+func (m *Moment) UnmarshalText(text []byte) (err error) {
+	*m, err = ParseMoment(string(text))
 	return err
 }
+
+// UnmarshalYAML reads a moment, for programs that decode YAML themselves.
+func (m *Moment) UnmarshalYAML(node *yaml.Node) error { return m.UnmarshalText([]byte(node.Value)) }

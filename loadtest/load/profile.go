@@ -1,21 +1,17 @@
 package load
 
 import (
-	"bytes"
 	"embed"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"maps"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"go.yaml.in/yaml/v3"
-
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
 
@@ -25,95 +21,95 @@ var builtIn embed.FS
 // Profile describes a load test. Moments are in simulated time, which is compressed to fit the run's duration.
 // Rates and vendor latencies are in real time.
 type Profile struct {
-	Name   string        `yaml:"-"`
-	About  string        `yaml:"about"`
-	Begins Moment        `yaml:"begins"` // in simulated time
-	Ends   Moment        `yaml:"ends"`
-	Lasts  time.Duration `yaml:"lasts"`  // the run's real duration
-	Settle time.Duration `yaml:"settle"` // how long to wait for pending deliveries afterward; default 1m
+	Name   string        `json:"-"`
+	About  string        `json:"about"`
+	Begins Moment        `json:"begins"` // in simulated time
+	Ends   Moment        `json:"ends"`
+	Lasts  time.Duration `json:"lasts"`  // the run's real duration
+	Settle time.Duration `json:"settle"` // how long to wait for pending deliveries afterward; default 1m
 
-	Rate  float64 `yaml:"rate"`  // the base rate, in events a second
-	Curve []Point `yaml:"curve"` // multipliers of Rate, interpolated linearly
+	Rate  float64 `json:"rate"`  // the base rate, in events a second
+	Curve []Point `json:"curve"` // multipliers of Rate, interpolated linearly
 
-	Population Crowd             `yaml:"population"`
-	Mix        map[string]int    `yaml:"mix"` // weights of event types
-	Storms     []Storm           `yaml:"storms"`
-	Edges      []EdgeDeath       `yaml:"edges"`
-	Vendors    map[string]Vendor `yaml:"vendors"`
+	Population Crowd             `json:"population"`
+	Mix        map[string]int    `json:"mix"` // weights of event types
+	Storms     []Storm           `json:"storms"`
+	Edges      []EdgeDeath       `json:"edges"`
+	Vendors    map[string]Vendor `json:"vendors"`
 
-	Nodes      map[string]string `yaml:"nodes"` // settings of nodes that are started for the run
-	Thresholds Thresholds        `yaml:"thresholds"`
+	Nodes      map[string]string `json:"nodes"` // settings of nodes that are started for the run
+	Thresholds Thresholds        `json:"thresholds"`
 }
 
 // Point is the multiplier of the base rate at a moment.
 type Point struct {
-	At    Moment  `yaml:"at"`
-	Times float64 `yaml:"times"`
+	At    Moment  `json:"at"`
+	Times float64 `json:"times"`
 }
 
 // Crowd sets the size of the population.
 type Crowd struct {
-	Couples      int    `yaml:"couples"`
-	Suppliers    int    `yaml:"suppliers"`
-	Integrations [2]int `yaml:"integrations"` // the minimum and maximum per supplier
-	Clients      int    `yaml:"clients"`      // WebSocket connections
+	Couples      int    `json:"couples"`
+	Suppliers    int    `json:"suppliers"`
+	Integrations [2]int `json:"integrations"` // the minimum and maximum per supplier
+	Clients      int    `json:"clients"`      // WebSocket connections
 }
 
 // Storm reschedules many weddings at the same instant.
 type Storm struct {
-	About    string `yaml:"about"`
-	At       Moment `yaml:"at"`
-	Weddings int    `yaml:"weddings"`
+	About    string `json:"about"`
+	At       Moment `json:"at"`
+	Weddings int    `json:"weddings"`
 }
 
 // EdgeDeath kills an edge node and later restarts it. If the run did not start an edge node, one node's client
 // connections are reset instead.
 type EdgeDeath struct {
-	About string `yaml:"about"`
-	At    Moment `yaml:"at"`
-	Back  Moment `yaml:"back"`
+	About string `json:"about"`
+	At    Moment `json:"at"`
+	Back  Moment `json:"back"`
 }
 
 // Vendor describes a simulated vendor's behavior.
 type Vendor struct {
-	Latency Latency       `yaml:"latency"`
-	Faults  []VendorFault `yaml:"faults"`
+	Latency Latency       `json:"latency"`
+	Faults  []VendorFault `json:"faults"`
 	// PerSecond and PerRecipient are each integration's rate limits. Zero means the vendor's default.
-	PerSecond    float64       `yaml:"perSecond"`
-	PerRecipient time.Duration `yaml:"perRecipient"`
+	PerSecond    float64       `json:"perSecond"`
+	PerRecipient time.Duration `json:"perRecipient"`
 }
 
 // Latency is a log-normal distribution.
 type Latency struct {
-	P50 time.Duration `yaml:"p50"`
-	P99 time.Duration `yaml:"p99"`
+	P50 time.Duration `json:"p50"`
+	P99 time.Duration `json:"p99"`
 }
 
 // VendorFault describes how a vendor fails during a period.
 type VendorFault struct {
-	About      string        `yaml:"about"`
-	From       Moment        `yaml:"from"`
-	To         Moment        `yaml:"to"`
-	Share      float64       `yaml:"share"` // the fraction of calls that fail; default 1
-	Status     int           `yaml:"status"`
-	RetryAfter time.Duration `yaml:"retryAfter"`
-	Hang       bool          `yaml:"hang"`
-	Reset      bool          `yaml:"reset"`
-	LoseAnswer bool          `yaml:"loseAnswer"`
-	Slower     time.Duration `yaml:"slower"`
+	About      string        `json:"about"`
+	From       Moment        `json:"from"`
+	To         Moment        `json:"to"`
+	Share      float64       `json:"share"` // the fraction of calls that fail; default 1
+	Status     int           `json:"status"`
+	RetryAfter time.Duration `json:"retryAfter"`
+	Hang       bool          `json:"hang"`
+	Reset      bool          `json:"reset"`
+	LoseAnswer bool          `json:"loseAnswer"`
+	Slower     time.Duration `json:"slower"`
 }
 
 // Thresholds are the limits that a run must meet to pass. A zero duration is not checked.
 type Thresholds struct {
-	Success    float64       `yaml:"success" json:"success"` // the minimum fraction of successful deliveries
-	Lost       int           `yaml:"lost" json:"lost"`
-	Reordered  int           `yaml:"reordered" json:"reordered"`
-	Outdated   int           `yaml:"outdated" json:"outdated"` // recipients on a stale value
-	Wrong      int           `yaml:"wrong" json:"wrong"`
-	NotAllowed int           `yaml:"notAllowed" json:"notAllowed"` // publishes that were refused, failed or too slow
-	AcceptP99  time.Duration `yaml:"acceptP99" json:"acceptP99"`
-	LiveP99    time.Duration `yaml:"liveP99" json:"liveP99"`
-	Back       time.Duration `yaml:"back" json:"back"` // time for all clients to reconnect after an edge crash
+	Success    float64       `json:"success"` // the minimum fraction of successful deliveries
+	Lost       int           `json:"lost"`
+	Reordered  int           `json:"reordered"`
+	Outdated   int           `json:"outdated"` // recipients on a stale value
+	Wrong      int           `json:"wrong"`
+	NotAllowed int           `json:"notAllowed"` // publishes that were refused, failed or too slow
+	AcceptP99  time.Duration `json:"acceptP99"`
+	LiveP99    time.Duration `json:"liveP99"`
+	Back       time.Duration `json:"back"` // time for all clients to reconnect after an edge crash
 }
 
 // Profiles returns the names of the built-in profiles.
@@ -154,28 +150,21 @@ func ReadProfile(name string) (*Profile, error) {
 
 // Parse parses and validates a profile. Unknown keys are errors.
 func Parse(text []byte) (*Profile, error) {
-	p := &Profile{Settle: time.Minute}
-	d := yaml.NewDecoder(bytes.NewReader(text))
-	d.KnownFields(true)
-	if err := d.Decode(p); errors.Is(err, io.EOF) {
+	docs, err := input.YAML[Profile](text)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(docs) == 0:
 		return nil, errors.New("the profile is empty")
-	} else if err != nil {
-		return nil, plain(err)
+	case len(docs) > 1:
+		return nil, errors.New("the profile has more than one YAML document; remove the --- line between them")
 	}
-	err := p.validate()
+	p := &docs[0].Value
+	if docs[0].Lines.Of("settle") == 0 {
+		p.Settle = time.Minute
+	}
+	err = p.validate()
 	return p, err
-}
-
-// unknownKey matches the YAML decoder's error for an unknown key, which names a Go type.
-var unknownKey = regexp.MustCompile(`field (.*) not found in type .*`)
-
-// plain rewrites a YAML error so that it does not mention Go types.
-func plain(err error) error {
-	var wrong *yaml.TypeError
-	if !errors.As(err, &wrong) {
-		return err
-	}
-	return errors.New(unknownKey.ReplaceAllString(strings.Join(wrong.Errors, "\n"), "unknown key $1"))
 }
 
 // Limits on a profile, far above what one process can run.
@@ -200,7 +189,7 @@ func (p *Profile) validate() error {
 	case c.Integrations[0] < 0 || c.Integrations[1] < c.Integrations[0] || c.Integrations[1] > len(supplierVendors()):
 		return fmt.Errorf("population: integrations is %v; use [minimum, maximum], with a maximum of at most %d", c.Integrations, len(supplierVendors()))
 	case p.Thresholds.Success < 0 || p.Thresholds.Success > 1:
-		return fmt.Errorf("thresholds: success is %v; it must be between 0 and 1", p.Thresholds.Success)
+		return fmt.Errorf("thresholds: success is %v; it must be between 0 and 1, such as 0.999 for 99.9%%", p.Thresholds.Success)
 	}
 	for i, at := range p.Curve {
 		if at.Times < 0 || i > 0 && at.At < p.Curve[i-1].At {

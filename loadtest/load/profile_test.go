@@ -79,15 +79,28 @@ func TestProfileFromFile(t *testing.T) {
 	}
 }
 
+func TestProfileAcceptsDays(t *testing.T) {
+	t.Parallel()
+	if p := profile(t, strings.Replace(small, "lasts: 24s", "lasts: 2d", 1)); p.Lasts != 48*time.Hour {
+		t.Errorf("lasts %v", p.Lasts)
+	}
+}
+
 func TestInvalidProfiles(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ change, to, says string }{
 		{small, "", "is empty"},
-		{"rate: 4", "rat: 4", "line 5: unknown key rat"},
+		{"rate: 4", "rat: 4", "line 5: rat: unknown key; did you mean rate?"},
+		{"rate: 4", "rate: 4\n---", "more than one YAML document"},
+		{"success: 0.999", "success: 99.5%", "line 12: thresholds.success: 99.5% must be a number without a percent sign; write 0.995"},
+		{"success: 0.999", "success: 0,995", "line 12: thresholds.success: 0,995 must be a number with a decimal point; write 0.995"},
+		{"clients: 20", "clients: 3.000", "population.clients: 3.000 must be a whole number without separators; write 3000"},
+		{"integrations: [1, 3]", "integrations: [1, 2, 3]", "population.integrations: must have 2 items, not 3"},
+		{"lasts: 24s", "lasts: 24", "lasts: 24 is not a valid duration"},
 		{"begins: Fri 18:00", "begins: Friday", `invalid time "Friday"`},
 		{"ends: Sat 18:00", "ends: Fri 17:00", "ends is Fri 17:00; it must be after begins, Fri 18:00"},
 		{"lasts: 24s", "lasts: 0s", "lasts is 0s"},
-		{"lasts: 24s", "lasts: 24s\nsettle: -1s", "settle is -1s"},
+		{"lasts: 24s", "lasts: 24s\nsettle: 0s", "settle is 0s"},
 		{"rate: 4", "rate: -1", "rate is -1"},
 		{"couples: 4", "couples: 0", "population: 0 couples"},
 		{"integrations: [1, 3]", "integrations: [3, 1]", "integrations is [3 1]"},

@@ -5,54 +5,12 @@ import (
 	"maps"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 	"unicode"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/input"
 )
-
-// Size is a number of bytes, written like 512KiB, 10MiB or 2GiB. Zero is written "auto".
-type Size int64
-
-const sizeAuto = "auto"
-
-var sizeUnits = []struct {
-	name  string
-	bytes int64
-}{{"TiB", 1 << 40}, {"GiB", 1 << 30}, {"MiB", 1 << 20}, {"KiB", 1 << 10}, {"B", 1}}
-
-func (s Size) String() string {
-	if s == 0 {
-		return sizeAuto
-	}
-	for _, u := range sizeUnits {
-		if int64(s) >= u.bytes && int64(s)%u.bytes == 0 {
-			return strconv.FormatInt(int64(s)/u.bytes, 10) + u.name
-		}
-	}
-	return strconv.FormatInt(int64(s), 10) + "B"
-}
-
-func parseSize(text string) (Size, error) {
-	if text == sizeAuto {
-		return 0, nil
-	}
-	for _, u := range sizeUnits {
-		number, ok := strings.CutSuffix(text, u.name)
-		if !ok {
-			continue
-		}
-		n, err := strconv.ParseInt(strings.TrimSpace(number), 10, 64)
-		if err != nil || n < 0 || n > (1<<62)/u.bytes {
-			break
-		}
-		return Size(n * u.bytes), nil
-	}
-	return 0, fmt.Errorf("use a value such as 512KiB, 10MiB, 2GiB or auto")
-}
 
 // configKeys returns the Go type of each configuration key.
 func configKeys() map[string]reflect.Type {
@@ -103,35 +61,12 @@ func convert(t reflect.Type, value any) (any, error) {
 		return nil, fmt.Errorf("must be a single value, not a list or a section")
 	}
 	switch t {
-	case reflect.TypeFor[time.Duration]():
-		d, err := time.ParseDuration(text)
-		if err != nil || d < 0 {
-			return nil, fmt.Errorf("is not a valid duration; use a value such as 500ms, 30s or 24h")
-		}
-		return d, nil
 	case reflect.TypeFor[Size]():
-		size, err := parseSize(text)
-		if err != nil {
-			return nil, fmt.Errorf("is not a valid size; %w", err)
-		}
-		return size, nil
-	}
-	switch t.Kind() {
-	case reflect.Bool:
-		if text = strings.ToLower(text); text != "true" && text != "false" {
-			return nil, fmt.Errorf("must be true or false")
-		}
-		return text == "true", nil
-	case reflect.Int:
-		number, _ := input.Number(text)
-		n, err := strconv.Atoi(number)
-		if err != nil {
-			return nil, fmt.Errorf("must be a whole number")
-		}
-		return n, nil
-	default:
+		return parseSize(text)
+	case reflect.TypeFor[event.Secret]():
 		return text, nil
 	}
+	return input.Scalar(text, t)
 }
 
 // convertList parses a YAML list or a comma-separated string.

@@ -61,6 +61,7 @@ func ReadConfig(path string, environ []string, flags []Flag) (Config, error) {
 	c := Config{Log: LogConfig{defaulted: true}}
 	l.must(l.k.UnmarshalWithConf("", &c, koanf.UnmarshalConf{Tag: "koanf"}))
 	l.must(c.expandHome())
+	c.foldKeywords()
 	c.Cluster = c.Cluster.withDefaultBind() // the defaults were applied before the cluster settings were read
 	for _, p := range c.Validate() {
 		l.problems = append(l.problems, &ConfigError{l.where[p.Key], p})
@@ -81,6 +82,22 @@ func (c *Config) expandHome() error {
 		*path = filepath.Join(home, (*path)[1:])
 	}
 	return nil
+}
+
+// foldKeywords converts keywords, such as INFO, to lower case. Other values stay as they were typed.
+func (c *Config) foldKeywords() {
+	fold := func(value *string, keywords ...string) {
+		if lower := strings.ToLower(*value); slices.Contains(keywords, lower) {
+			*value = lower
+		}
+	}
+	fold(&c.Logging.Level, logLevels...)
+	fold(&c.Logging.Format, logFormats...)
+	fold(&c.ClickHouse.DSN, ClickHouseAuto, ClickHouseEmbedded, ClickHouseOff)
+	fold(&c.Tracing.Endpoint, tracingAuto, tracingOff)
+	for i := range c.Cluster.Roles {
+		fold(&c.Cluster.Roles[i], roleNames...)
+	}
 }
 
 type loader struct {

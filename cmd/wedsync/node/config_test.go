@@ -111,6 +111,29 @@ ws: {maxClients: 30_000, insecure: True, audience: 007}
 	}
 }
 
+func TestEverySourceAcceptsDaysSizesAndCapitals(t *testing.T) {
+	t.Parallel()
+	var file string
+	var environ []string
+	var flags []node.Flag
+	values := map[string]string{"log.eventAge": "5d", "log.maxStore": "25GB", "logging.level": "WARN", "clickhouse.dsn": "OFF", "node.name": "INFO"}
+	for variable, key := range node.Variables() {
+		if value := values[key]; value != "" {
+			file += key + ": " + value + "\n"
+			environ, flags = append(environ, variable+"="+value), append(flags, node.Flag{Key: key, Value: value, Name: "--set"})
+		}
+	}
+	check := func(c node.Config, err error) {
+		t.Helper()
+		if err != nil || c.Log.EventAge != 120*time.Hour || c.Log.MaxStore != 25e9 || c.Logging.Level != "warn" || c.ClickHouse.DSN != "off" || c.Node.Name != "INFO" {
+			t.Errorf("%+v, %v", c, err)
+		}
+	}
+	check(node.ReadConfig(writeConfig(t, file), nil, nil))
+	check(node.ReadConfig("", environ, nil))
+	check(node.ReadConfig("", nil, flags))
+}
+
 func newMasterKey(t *testing.T) string {
 	t.Helper()
 	key, err := registry.GenerateKey()
@@ -170,17 +193,22 @@ func TestConfigurationErrorsNameKeyValueAndWhatIsAllowed(t *testing.T) {
 			environ: []string{"WEDSYNC_LOG_SHARDS=eight"},
 			want:    `WEDSYNC_LOG_SHARDS: log.shards: "eight" must be a whole number`,
 		},
+		"a thousands separator": {
+			file: "ws:\n  maxClients: 35.000\n  maxPerUser: 1000\nhttp: {publishRate: 5,000}\n",
+			want: `FILE:2: ws.maxClients: "35.000" must be a whole number without separators; write 35000` + "\n" +
+				`FILE:4: http.publishRate: "5,000" must be a whole number without separators; write 5000`,
+		},
 		"a duration without unit": {
 			file: "shutdown: 20\n",
-			want: `FILE:1: shutdown: "20" is not a valid duration; use a value such as 500ms, 30s or 24h`,
+			want: `FILE:1: shutdown: "20" is not a valid duration; use a value such as 500ms, 30s, 24h or 3d`,
 		},
 		"no size": {
 			flags: []node.Flag{{Key: "log.eventBytes", Value: "10 apples", Name: "--set"}},
-			want:  `--set: log.eventBytes: "10 apples" is not a valid size; use a value such as 512KiB, 10MiB, 2GiB or auto`,
+			want:  `--set: log.eventBytes: "10 apples" is not a valid size; use a value such as 512KiB, 10MB, 1.5GiB or auto`,
 		},
 		"a bad item": {
 			file: "delivery: { retryWaits: [1s, soon] }\n",
-			want: `FILE:1: delivery.retryWaits: the value has an item, "soon", that is not a valid duration; use a value such as 500ms, 30s or 24h`,
+			want: `FILE:1: delivery.retryWaits: the value has an item, "soon", that is not a valid duration; use a value such as 500ms, 30s, 24h or 3d`,
 		},
 		"a list for a value": {
 			file: "data: [a, b]\n",
@@ -377,7 +405,7 @@ func TestConfigurationErrorsNameKeyValueAndWhatIsAllowed(t *testing.T) {
 		},
 		"all at once": {
 			file: "dta: x\nshutdown: never\n",
-			want: "FILE:1: unknown key dta; did you mean data?\nFILE:2: shutdown: \"never\" is not a valid duration; use a value such as 500ms, 30s or 24h",
+			want: "FILE:1: unknown key dta; did you mean data?\nFILE:2: shutdown: \"never\" is not a valid duration; use a value such as 500ms, 30s, 24h or 3d",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -405,7 +433,10 @@ func TestConfigurationFileThatCannotBeRead(t *testing.T) {
 
 func TestSizes(t *testing.T) {
 	t.Parallel()
-	for text, want := range map[string]node.Size{"0B": 0, "1000B": 1000, "512KiB": 512 << 10, "3 MiB": 3 << 20, "10GiB": 10 << 30, "2TiB": 2 << 40} {
+	for text, want := range map[string]node.Size{
+		"0B": 0, "1000B": 1000, "512KiB": 512 << 10, "3 MiB": 3 << 20, "10GiB": 10 << 30, "2TiB": 2 << 40,
+		"25GB": 25e9, "64kb": 64_000, "1.5GiB": 3 << 29, "0.25 TB": 25e10, "Auto": 0,
+	} {
 		got, err := node.ParseSize(text)
 		if err != nil || got != want {
 			t.Errorf("%s: %d, %v; want %d", text, got, err, want)
@@ -414,7 +445,7 @@ func TestSizes(t *testing.T) {
 			t.Errorf("%s prints as %s, which reads as %d, %v", text, got, again, err)
 		}
 	}
-	for _, text := range []string{"", "10", "KiB", "-1KiB", "9999999999TiB", "1.5GiB", "1GB "} {
+	for _, text := range []string{"", "10", "KiB", "-1KiB", "9999999999TiB", "1.500MB", "1,5GB", "0.5B", "1GB "} {
 		if got, err := node.ParseSize(text); err == nil {
 			t.Errorf("%q was read as %d", text, got)
 		}

@@ -27,6 +27,13 @@ const (
 	ClickHouseOff      = recording.Off      // records stay in the log
 )
 
+// The allowed values of logging.level, logging.format and cluster.roles.
+var (
+	logLevels  = []string{"trace", "debug", "info", "warn", "error"}
+	logFormats = []string{"auto", "console", "json"}
+	roleNames  = []string{"core", "edge"}
+)
+
 // minTokenKey is the minimum size of an HS256 key in bytes (RFC 7518, section 3.2).
 const minTokenKey = 32
 
@@ -72,8 +79,8 @@ func (c Config) Validate() []*ValueError {
 	c.Alerts.validate(v)
 	c.Secrets.validate(v)
 	c.Tracing.validate(v)
-	v.oneOf("logging.level", c.Logging.Level, "trace", "debug", "info", "warn", "error")
-	v.oneOf("logging.format", c.Logging.Format, "auto", "console", "json")
+	v.oneOf("logging.level", c.Logging.Level, logLevels...)
+	v.oneOf("logging.format", c.Logging.Format, logFormats...)
 	between(v, "shutdown", c.Shutdown, time.Second, 10*time.Minute)
 	v.placeholders("", reflect.ValueOf(c))
 	return v.problems
@@ -81,7 +88,7 @@ func (c Config) Validate() []*ValueError {
 
 func (c ClusterConfig) validate(v *validator) {
 	for _, role := range c.Roles {
-		v.oneOf("cluster.roles", role, "core", "edge")
+		v.oneOf("cluster.roles", role, roleNames...)
 	}
 	between(v, "cluster.probeInterval", c.ProbeInterval, 50*time.Millisecond, 10*time.Second)
 	if !c.Enabled() {
