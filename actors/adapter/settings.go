@@ -107,7 +107,7 @@ func (f *form) decode(name, kind string, into any) (given bool) {
 	dec := json.NewDecoder(bytes.NewReader(raw))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(into); err != nil {
-		f.problem("settings."+name, fmt.Sprintf("%.80s is not %s: %s", raw, kind, clip(err.Error(), 200)))
+		f.problem("settings."+name, fmt.Sprintf("%.80s is not %s: %s", raw, kind, jsonReason(err)))
 		return false
 	}
 	return true

@@ -139,7 +139,7 @@ func TestInvalidSettings(t *testing.T) {
 		{"whatsapp", "language", "english", "en_US"},
 		{"whatsapp", "version", "24", "v24.0"},
 		{"whatsapp", "base_url", "graph", "https://"},
-		{"whatsapp", "templates", "x", "is not an object of templates"},
+		{"whatsapp", "templates", "x", "is not an object of templates by event type: a value must not be a string"},
 		{"whatsapp", "templates", map[string]any{"*": map[string]any{"name": "x", "lang": "en"}}, "lang"},
 		{"email", "host", "smtp example", "host name"},
 		{"email", "port", 0, "1 to 65535"},

@@ -1,6 +1,7 @@
 package adapter
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -108,8 +109,8 @@ func remainingFields(body []byte) (json.RawMessage, error) {
 
 // jsonReason describes a JSON error without mentioning Go types.
 func jsonReason(err error) string {
-	if kind, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && kind.Field != "" {
-		return clip(kind.Field, 100) + " must not be a " + kind.Value
+	if kind, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return cmp.Or(clip(kind.Field, 100), "a value") + " must not be a " + kind.Value
 	}
 	return clip(err.Error(), 200)
 }

@@ -102,6 +102,7 @@ func TestPublishEventsRefused(t *testing.T) {
 		{"nothing", `{}`, problem.FieldInvalid, 422, "payload"},
 		{"a list itself", `[` + one + `]`, problem.PayloadNotObject, 422, "array"},
 		{"one channel as text", `{"channels":"a:1","type":"a.b","payload":{}}`, problem.FieldInvalid, 422, "channels cannot be a string; it must be a list"},
+		{"a type that is a number", `{"channels":["a:1"],"type":7,"payload":{}}`, problem.FieldInvalid, 422, `"type cannot be a number`},
 		{"no channels", `{"channels":[],"type":"a.b","payload":{}}`, problem.ChannelInvalid, 422, "at least one"},
 		{"one of two wrong", `{"channels":["a:1","b b"],"type":"a.b","payload":{}}`, problem.ChannelInvalid, 422, "b b"},
 		{"an event beside the list", `{"type":"a.b","events":[` + one + `]}`, problem.FieldInvalid, 422, "events list"},

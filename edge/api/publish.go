@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"reflect"
 	"strconv"
+	"strings"
 	"time"
 
 	jsonv2 "github.com/go-json-experiment/json"
@@ -158,14 +159,19 @@ func decodeStrictly(body []byte, into any, others string) error {
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.DisallowUnknownFields()
 	err := d.Decode(into)
-	var kind *json.UnmarshalTypeError
-	switch {
-	case err == nil:
+	if err == nil {
 		return nil
-	case errors.As(err, &kind) && kind.Type.Kind() == reflect.Slice:
-		return problem.New(problem.FieldInvalid, "%s cannot be a %s; it must be a list", kind.Field, kind.Value)
-	case errors.As(err, &kind):
-		return problem.New(problem.FieldInvalid, "%s cannot be a %s; it must be a string", kind.Field, kind.Value)
+	}
+	if kind, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		field := kind.Field[strings.LastIndexByte(kind.Field, '.')+1:] // without the names of embedded structs
+		want := "a string"
+		switch kind.Type.Kind() {
+		case reflect.Slice:
+			want = "a list"
+		case reflect.Struct:
+			field, want = "an event", "an object"
+		}
+		return problem.New(problem.FieldInvalid, "%s cannot be a %s; it must be %s", field, kind.Value, want)
 	}
 	return problem.New(problem.FieldInvalid, "%v; valid fields are %stype, payload, id, occurredAt, correlationId and weddingId", err, others)
 }

@@ -5,13 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
-	"strings"
 
 	"github.com/centrifugal/protocol"
 	"github.com/google/uuid"
 
 	"github.com/wedsync/wedsync/cluster/peers"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -142,7 +142,7 @@ func (s *Server) message(w http.ResponseWriter, r *http.Request) (*protocol.Emul
 	}
 	switch {
 	case err != nil:
-		return nil, problem.New(problem.FieldInvalid, "the body must have the fields node, session and data: %s", strings.TrimPrefix(err.Error(), "json: "))
+		return nil, problem.New(problem.FieldInvalid, "the body must have the fields node, session and data: %s", input.Reason(err))
 	case len(m.Data) > most:
 		return nil, problem.New(problem.BodyTooLarge, "the message has %d bytes, at most %d are allowed", len(m.Data), most)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/ingest"
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -89,6 +90,6 @@ func readPublication(data []byte) (Publication, *protocol.Error) {
 		return p, refusal(problem.JSONMalformed, "data: "+err.Error())
 	default:
 		return p, refusal(problem.FieldInvalid, `data must be an object with "type", "payload" and optionally `+
-			`"id", "occurredAt", "correlationId", "traceparent", "weddingId": `+strings.TrimPrefix(err.Error(), "json: "))
+			`"id", "occurredAt", "correlationId", "traceparent", "weddingId": `+input.Reason(err))
 	}
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/input"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -283,7 +284,7 @@ func connectRequest(w http.ResponseWriter, r *http.Request, most int) (*protocol
 		return nil, problem.New(problem.JSONMalformed, "the connect command is not valid JSON; a GET request sends it in the %s parameter", connectParam)
 	}
 	if err := json.Unmarshal(data, req); err != nil {
-		return nil, problem.New(problem.FieldInvalid, "invalid connect command: %s", strings.TrimPrefix(err.Error(), "json: "))
+		return nil, problem.New(problem.FieldInvalid, "invalid connect command: %s", input.Reason(err))
 	}
 	for name, sub := range req.Subs {
 		if sub == nil {
