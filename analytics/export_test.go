@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/ClickHouse/clickhouse-go/v2/lib/driver"
+
 	"github.com/wedsync/wedsync/actors/event"
 )
 
@@ -73,3 +75,18 @@ var Decode = decode
 
 // StaleAfter sets the age at which the store treats a schema lock as abandoned.
 func (s *Store) StaleAfter(age time.Duration) { s.stale = age }
+
+// ReportVersion makes the server appear to have another version.
+func (s *Store) ReportVersion(version string) { s.conn = otherVersion{s.conn, version} }
+
+type otherVersion struct {
+	driver.Conn
+	version string
+}
+
+func (c otherVersion) QueryRow(ctx context.Context, query string, args ...any) driver.Row {
+	if query == "SELECT version()" {
+		query, args = "SELECT ?", []any{c.version}
+	}
+	return c.Conn.QueryRow(ctx, query, args...)
+}

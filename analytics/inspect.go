@@ -41,6 +41,8 @@ func (s *Store) SchemaStatus(ctx context.Context) (SchemaStatus, error) {
 	case isException(err, unknownDatabase):
 	case err != nil:
 		return status, err
+	case tooOld(status.Server): // it cannot run the queries below
+		return status, tooOldError(status.Server)
 	default:
 		if err := s.tables(ctx, &status); err != nil {
 			return status, err

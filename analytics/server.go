@@ -28,6 +28,10 @@ func (s *Store) checkVersion(ctx context.Context) error {
 	if err != nil || !tooOld(version) {
 		return err
 	}
+	return tooOldError(version)
+}
+
+func tooOldError(version string) error {
 	return fmt.Errorf("ClickHouse version %s is too old; use %d.%d or newer", version, oldestServer[0], oldestServer[1])
 }
 

@@ -56,3 +56,12 @@ func TestOldServersAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestSchemaStatusRefusesAnOldServer(t *testing.T) {
+	t.Parallel()
+	s := openStore(t, migratedDSN(t))
+	s.ReportVersion("22.3.1")
+	if _, err := s.SchemaStatus(t.Context()); err == nil || err.Error() != "ClickHouse version 22.3.1 is too old; use 24.8 or newer" {
+		t.Errorf("got %v", err)
+	}
+}
