@@ -174,7 +174,7 @@ func (c loadRunCmd) printReport(p printer, r *load.Report) error {
 		p.say("%s", f)
 	}
 	for _, m := range r.Missing[:min(3, len(r.Missing))] {
-		p.say("%s: %d deliveries pending, %d dead-lettered: %s", m.Integration, m.Waiting, m.Dead, m.Why)
+		p.say("%s: %d deliveries pending, %d lost, %d dead-lettered: %s", m.Integration, m.Waiting, m.Lost, m.Dead, m.Why)
 	}
 	p.say("report written to %s.html and %s.json", c.Out, c.Out)
 	return nil
@@ -230,7 +230,11 @@ func (c loadCompareCmd) Run(p printer) error {
 	}
 	return list(p, load.Compare(a, b), []string{"", "a", "b", "change"}, func(d load.Difference) []string {
 		change := ""
-		if d.A != d.B && d.A != 0 {
+		switch {
+		case d.A == d.B:
+		case d.A == 0: // there is no percentage of zero
+			change = strings.TrimSpace(fmt.Sprintf("%+.6g %s", d.B, d.Unit))
+		default:
 			change = fmt.Sprintf("%+.1f %%", d.Change)
 		}
 		return []string{d.What, strings.TrimSpace(number(d.A) + " " + d.Unit), strings.TrimSpace(number(d.B) + " " + d.Unit), change}

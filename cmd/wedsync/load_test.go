@@ -110,6 +110,23 @@ func TestLongLoadReportMatchesTheRun(t *testing.T) {
 	}
 }
 
+//nolint:paralleltest // the load runs in real time
+func TestLongLoadReportsPendingDeliveries(t *testing.T) {
+	testkit.Integration(t)
+	dir := t.TempDir()
+	profile, out := filepath.Join(dir, "slow.yaml"), filepath.Join(dir, "report")
+	text := strings.NewReplacer("settle: 1m", "settle: 10s", "slack: {perSecond: 100}", "slack: {perSecond: 0.02}").Replace(afternoon)
+	if err := os.WriteFile(profile, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	got := wedsyncWith(t.Context(), []string{asCommand + "=1", "GOCOVERDIR=" + t.TempDir()}, strings.NewReader(""),
+		"load", "--profile", profile, "--local=1", "-o", out)
+	r := readReport(t, out, got)
+	if r.Publishes.Pending == 0 || r.Publishes.Lost > 0 || !r.ClickHouse.Agrees || got.code != exitFailed || !strings.Contains(got.out, "still pending; increase `settle`") {
+		t.Errorf("%+v, ClickHouse %+v, %+v", r.Publishes, r.ClickHouse, got)
+	}
+}
+
 // A run against an existing node works without ClickHouse, and deletes its integrations afterward.
 //
 //nolint:paralleltest // the load runs in real time

@@ -87,7 +87,8 @@ func (c *check) missing() {
 	}
 	maps.Copy(arrived, c.dead)
 	maps.Copy(arrived, c.superseded)
-	c.r.Superseded = len(c.superseded)
+	maps.Copy(arrived, c.pending)
+	c.r.Superseded, c.r.Pending = len(c.superseded), len(c.pending)
 	for _, s := range c.h.Sightings {
 		arrived[place{s.Subscriber, s.Channel, s.EventID}] = true
 	}

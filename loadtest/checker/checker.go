@@ -105,8 +105,10 @@ type History struct {
 	Routes    map[string][]string // integrations by channel; no other integration may receive a listed channel's events
 	Watchers  map[string][]string // subscribers by channel
 	Dead      []Receipt           // dead-lettered deliveries, which need not arrive or be repeated
-	Faults    []Window
-	Unsteady  []string // integrations that are called irregularly, and are left out of DeliveryGap
+	// Backlog is how many deliveries the nodes still had pending at the end, by integration. See [Pending].
+	Backlog  map[string]int
+	Faults   []Window
+	Unsteady []string // integrations that are called irregularly, and are left out of DeliveryGap
 	// Grace is how long after a fault a duplicate delivery is allowed; default 15 s. Under is how long before a
 	// fault the original may have arrived; default 5 s.
 	Grace, Under time.Duration
@@ -130,6 +132,7 @@ type Report struct {
 	NotAllowed int           `json:"notAllowed"` // refused; or failed, unanswered or too slow without a fault that excuses it
 
 	Lost       int `json:"lost"`
+	Pending    int `json:"pending"`    // deliveries that have not arrived, but are in the backlog; they are not lost
 	Reordered  int `json:"reordered"`  // first arrivals out of order, and repeats that are not an in-order suffix
 	Duplicates int `json:"duplicates"` // same delivery ID, near a fault
 	Stale      int `json:"stale"`      // reads that missed an accepted event, excused by a fault
@@ -147,6 +150,7 @@ type Report struct {
 }
 
 // Clean reports whether the history has no violations: Lost, Reordered, Wrong, Outdated and NotAllowed are all zero.
+// A pending delivery is not a violation.
 func (r *Report) Clean() bool {
 	return r.Lost == 0 && r.Reordered == 0 && r.Wrong == 0 && r.Outdated == 0 && r.NotAllowed == 0
 }
@@ -183,6 +187,7 @@ type check struct {
 	claims     map[subject][]claim
 	values     map[subject][]*Value
 	superseded map[place]bool // deliveries that never arrived, and need not
+	pending    map[place]bool // deliveries that have not arrived yet
 }
 
 func (h *History) withDefaults() *History {
@@ -221,7 +226,7 @@ func Missing(h *History) int {
 	c := begin(h)
 	c.missing()
 	c.converged()
-	return c.r.Lost + c.r.Outdated + c.unfinishedRepeats()
+	return c.r.Lost + c.r.Pending + c.r.Outdated + c.unfinishedRepeats()
 }
 
 func begin(h *History) *check {
@@ -257,6 +262,7 @@ func begin(h *History) *check {
 		c.recordSeq(s.Subscriber, s.Channel, s.EventID, s.Seq)
 	}
 	c.collectFacts()
+	c.collectPending()
 	return c
 }
 

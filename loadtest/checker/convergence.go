@@ -183,7 +183,7 @@ func (c *check) unmet(s subject, values []*Value) *claim {
 		if len(values) > 0 && values[len(values)-1].Value == newest.value {
 			return nil
 		}
-		if !c.dead[place{s.integration, newest.op.Channel, newest.op.ID}] {
+		if here := (place{s.integration, newest.op.Channel, newest.op.ID}); !c.dead[here] && !c.pending[here] {
 			return &newest
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"maps"
 	"os"
 	"slices"
+
+	"github.com/wedsync/wedsync/edge/input"
 )
 
 // Difference compares one figure of two runs.
@@ -26,7 +28,7 @@ func ReadReport(path string) (*Report, error) {
 	}
 	rep := &Report{}
 	if err := json.Unmarshal(text, rep); err != nil {
-		return nil, fmt.Errorf("%s is not a wedsync load report: %w", path, err)
+		return nil, fmt.Errorf("%s is not a wedsync load report: %s", path, input.Reason(err))
 	}
 	if rep.Publishes == nil || len(rep.Verdicts) == 0 {
 		return nil, fmt.Errorf("%s is not a wedsync load report: it has no verdicts", path)
@@ -51,6 +53,7 @@ func Compare(a, b *Report) []Difference {
 	add("deliveries that succeeded", "%", 100*a.Deliveries.Success, 100*b.Deliveries.Success)
 	add("delivered within 5 s", "%", inTime(a), inTime(b))
 	count("lost", a.Publishes.Lost, b.Publishes.Lost)
+	count("pending at the end", a.Publishes.Pending, b.Publishes.Pending)
 	count("reordered", a.Publishes.Reordered, b.Publishes.Reordered)
 	count("recipients on a stale value", a.Publishes.Outdated, b.Publishes.Outdated)
 	count("duplicates near a fault", a.Publishes.Duplicates, b.Publishes.Duplicates)

@@ -29,7 +29,9 @@ const maxStrange = 50
 func (r *run) report(ctx context.Context) (*Report, error) {
 	r.say("reading ClickHouse")
 	h := r.ledger.history(r.logs)
+	h.Backlog = r.backlog
 	r.ledger.noteSuperseded(h)
+	r.ledger.notePending(h)
 	p := r.cfg.Profile
 	rep := &Report{
 		Profile: p.Name, About: p.About, Seed: r.cfg.Seed, Begun: r.ledger.begun.UTC(), Lasts: p.Lasts.Seconds(),
@@ -164,10 +166,7 @@ func (r *run) compareClickHouse(ctx context.Context, d *Deliveries) (*Compared, 
 			break // compare the incomplete counts
 		}
 	}
-	c.Agrees = c.Delivered == d.Delivered && c.Dead == d.Dead
-	if !c.Agrees {
-		c.Detail = fmt.Sprintf("vendors accepted %d deliveries and %d were dead-lettered", d.Delivered, d.Dead)
-	}
+	c.compare(d, len(r.ledger.pending))
 	if r.cfg.Target.clickhouse == "" {
 		return c, nil, nil
 	}
@@ -180,13 +179,22 @@ func (r *run) compareClickHouse(ctx context.Context, d *Deliveries) (*Compared, 
 	var rows []checker.Row
 	for _, of := range all {
 		for _, row := range of {
-			// A pending delivery has no outcome row, and is already reported as lost.
+			// A delivery that never arrived has no outcome row, and is already reported as pending or lost.
 			if _, ours := r.ledger.byDelivery[row.DeliveryID]; ours && (row.Deliveries > 0 || r.ledger.got[row.DeliveryID]) {
 				rows = append(rows, row)
 			}
 		}
 	}
 	return c, rows, err
+}
+
+// compare sets Agrees. The nodes keep working after the run, so ClickHouse may also have the outcomes of the deliveries
+// that were still pending.
+func (c *Compared) compare(d *Deliveries, pending int) {
+	delivered, dead := c.Delivered-d.Delivered, c.Dead-d.Dead
+	if c.Agrees = delivered >= 0 && dead >= 0 && delivered+dead <= pending; !c.Agrees {
+		c.Detail = fmt.Sprintf("vendors accepted %d deliveries, %d were dead-lettered and %d were pending", d.Delivered, d.Dead, pending)
+	}
 }
 
 // slo sums the API's SLO counts for the run's integrations.
@@ -239,6 +247,10 @@ func (rep *Report) judge(t Thresholds) {
 	d := rep.Deliveries
 	add("deliveries that succeeded", d.Success >= t.Success, fmt.Sprintf("at least %.2f %%", 100*t.Success), fmt.Sprintf("%s of %d", percent(d.Success), d.Due))
 	most("lost", rep.Publishes.Lost, t.Lost)
+	if p := rep.Publishes; p.Pending > 0 { // any of them could still be lost
+		allowed := max(0, t.Lost-p.Lost)
+		add("pending at the end", p.Pending <= allowed, fmt.Sprintf("at most %d", allowed), rep.stillPending())
+	}
 	most("reordered", rep.Publishes.Reordered, t.Reordered)
 	most("recipients on a stale value", rep.Publishes.Outdated, t.Outdated)
 	most("other violations", rep.Publishes.Wrong, t.Wrong)
@@ -249,7 +261,11 @@ func (rep *Report) judge(t Thresholds) {
 		within("all clients reconnected after: "+one.About, 1000*one.Back, t.Back)
 	}
 	if c := rep.ClickHouse; c != nil {
-		add("the SLO in ClickHouse agrees", c.Agrees, fmt.Sprintf("%d delivered, %d dead", d.Delivered, d.Dead), fmt.Sprintf("%d delivered, %d dead", c.Delivered, c.Dead))
+		want := fmt.Sprintf("%d delivered, %d dead", d.Delivered, d.Dead)
+		if rep.Publishes.Pending > 0 {
+			want += fmt.Sprintf(", up to %d more", rep.Publishes.Pending)
+		}
+		add("the SLO in ClickHouse agrees", c.Agrees, want, fmt.Sprintf("%d delivered, %d dead", c.Delivered, c.Dead))
 	}
 	rep.Passed = !slices.ContainsFunc(rep.Verdicts, func(v Verdict) bool { return !v.Met })
 }

@@ -56,10 +56,11 @@ func (l Latency) Delays(p *Profile, seed uint64, run string, deliveries, tries i
 }
 
 // Missing accepts every event of a plan and returns the missing deliveries. became gives each delivery's
-// outcome: "" for pending, "taken" for delivered, or else its dead letter reason.
+// outcome: "" for pending, "lost", "taken" for delivered, or else its dead letter reason.
 func (p *Profile) Missing(seed uint64, became func(n int) string) ([]Missing, map[string][]string) {
 	t := newLedger(newPlan(p, seed, "r"))
 	var dead []checker.Receipt
+	t.pending = map[string]bool{}
 	ends, n := map[string]deadLetter{}, 0
 	for i, a := range t.plan.arrivals {
 		t.published(i, checker.Op{Channel: a.channel, ID: a.id, Outcome: checker.Accepted})
@@ -68,6 +69,8 @@ func (p *Profile) Missing(seed uint64, became func(n int) string) ([]Missing, ma
 			switch how := became(n); how {
 			case "":
 				t.received(vendors.Receipt{ID: id}) // a failed attempt
+				t.pending[id] = true
+			case "lost":
 			case "taken":
 				t.received(vendors.Receipt{ID: id, Taken: true})
 			default:
@@ -133,3 +136,6 @@ var ParseMetrics = parseMetrics
 
 // Judge compares a report with thresholds.
 func (rep *Report) Judge(t Thresholds) { rep.judge(t) }
+
+// Compare compares ClickHouse's counts with the observed ones.
+func (c *Compared) Compare(d *Deliveries, pending int) { c.compare(d, pending) }

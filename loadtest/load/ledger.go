@@ -25,6 +25,7 @@ type ledger struct {
 	calls     []call
 	values    []checker.Value
 	skipped   map[string]bool // superseded deliveries; set when the run is over
+	pending   map[string]bool // deliveries that the nodes still have; set when the run is over
 	sightings []checker.Sighting
 	seen      []int // the arrival index of each sighting; -1 if unknown
 	dead      []checker.Receipt

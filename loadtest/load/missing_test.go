@@ -15,13 +15,16 @@ func TestMissing(t *testing.T) {
 	if found, _ := p.Missing(1, func(int) string { return "taken" }); len(found) > 0 {
 		t.Errorf("all was taken, and missing are %+v", found)
 	}
-	// Of every eight deliveries, one is pending, one is dead-lettered and the rest are delivered.
-	waiting, dead := 0, 0
+	// Of every eight deliveries, one is pending, one is lost, one is dead-lettered and the rest are delivered.
+	waiting, lost, dead := 0, 0, 0
 	found, reasons := p.Missing(1, func(n int) string {
 		switch n % 8 {
 		case 0:
 			waiting++
 			return ""
+		case 2:
+			lost++
+			return "lost"
 		case 4:
 			dead++
 			return "rejected"
@@ -30,17 +33,17 @@ func TestMissing(t *testing.T) {
 	})
 	last := math.MaxInt
 	for _, m := range found {
-		waiting, dead = waiting-m.Waiting, dead-m.Dead
-		if !strings.HasSuffix(m.Integration, "-"+m.Vendor) || m.Waiting+m.Dead > last || m.Waiting+m.Dead == 0 {
+		waiting, lost, dead = waiting-m.Waiting, lost-m.Lost, dead-m.Dead
+		if !strings.HasSuffix(m.Integration, "-"+m.Vendor) || m.Waiting+m.Lost+m.Dead > last || m.Waiting+m.Lost+m.Dead == 0 {
 			t.Errorf("%+v, after one that misses %d", m, last)
 		}
-		last = m.Waiting + m.Dead
+		last = m.Waiting + m.Lost + m.Dead
 		if got := strings.Join(reasons[m.Integration], " "); (m.Dead > 0) != (got == "rejected") {
 			t.Errorf("%+v died of %q", m, got)
 		}
 	}
-	if len(found) == 0 || waiting != 0 || dead != 0 {
-		t.Errorf("%+v; %d that wait and %d that are dead are not told of", found, waiting, dead)
+	if len(found) == 0 || waiting != 0 || lost != 0 || dead != 0 {
+		t.Errorf("%+v omits %d pending, %d lost and %d dead deliveries", found, waiting, lost, dead)
 	}
 }
 

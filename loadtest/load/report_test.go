@@ -2,6 +2,7 @@ package load_test
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -36,6 +37,7 @@ func TestVerdicts(t *testing.T) {
 		"":                            func(*load.Report) {},
 		"deliveries that succeeded":   func(r *load.Report) { r.Deliveries.Success = 0.9989 },
 		"lost":                        func(r *load.Report) { r.Publishes.Lost = 1 },
+		"pending at the end":          func(r *load.Report) { r.Publishes.Pending = 1 },
 		"reordered":                   func(r *load.Report) { r.Publishes.Reordered = 1 },
 		"recipients on a stale value": func(r *load.Report) { r.Publishes.Outdated = 1 },
 		"other violations":            func(r *load.Report) { r.Publishes.Wrong = 1 },
@@ -112,6 +114,46 @@ func TestPage(t *testing.T) {
 	for _, elsewhere := range []string{"<link", " src=", "@import", "fetch("} {
 		if strings.Contains(text, elsewhere) {
 			t.Errorf("it needs something else: %s", elsewhere)
+		}
+	}
+}
+
+func TestReportAsksForALongerSettle(t *testing.T) {
+	t.Parallel()
+	const advice = "40 still pending; increase `settle`"
+	r := fine()
+	r.Publishes.Pending, r.Deliveries = 40, load.Deliveries{Due: 1000, Delivered: 960, Success: 0.96}
+	r.Judge(load.Thresholds{})
+	var page, text bytes.Buffer
+	if err := errors.Join(r.WriteHTML(&page, load.UPlot{}), r.WriteJSON(&text)); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(r.Summary(), "is undecided") || !strings.Contains(r.Summary(), advice) || !strings.Contains(page.String(), "<td>"+advice) || !strings.Contains(text.String(), advice) {
+		t.Errorf("%s\n%s", r.Summary(), &text)
+	}
+	r.Deliveries = load.Deliveries{Due: 1000, Delivered: 900, Dead: 60, Success: 0.9}
+	if !strings.Contains(r.Summary(), "was missed") {
+		t.Errorf("with too many dead letters: %s", r.Summary())
+	}
+}
+
+func TestClickHouseMayHaveThePendingOutcomes(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		delivered, dead, pending int
+		agrees                   bool
+	}{
+		{50, 2, 0, true},
+		{50, 2, 3, true},
+		{52, 3, 3, true},
+		{51, 2, 0, false},
+		{53, 3, 3, false},
+		{49, 3, 3, false},
+		{51, 1, 3, false},
+	} {
+		got := load.Compared{Delivered: c.delivered, Dead: c.dead}
+		if got.Compare(&load.Deliveries{Delivered: 50, Dead: 2}, c.pending); got.Agrees != c.agrees {
+			t.Errorf("%+v: %+v", c, got)
 		}
 	}
 }

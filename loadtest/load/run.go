@@ -63,16 +63,17 @@ func Run(ctx context.Context, cfg Config) (_ *Report, err error) {
 
 // run holds the state of a load test in progress.
 type run struct {
-	cfg    Config
-	ledger *ledger
-	sims   *vendors.Set
-	nodes  []*node
-	crowd  *crowd
-	joined time.Duration // how long the clients took to connect and subscribe
-	cut    string        // the simulated time of the interruption, if any
-	sample *sampler
-	logs   map[string][]checker.Entry // the log's final contents, by channel
-	saying sync.Mutex
+	cfg     Config
+	ledger  *ledger
+	sims    *vendors.Set
+	nodes   []*node
+	crowd   *crowd
+	joined  time.Duration // how long the clients took to connect and subscribe
+	cut     string        // the simulated time of the interruption, if any
+	sample  *sampler
+	logs    map[string][]checker.Entry // the log's final contents, by channel
+	backlog map[string]int             // the nodes' pending deliveries by integration; nil if the run settled
+	saying  sync.Mutex
 }
 
 // say prints a line. On a terminal it replaces the current status line.
@@ -242,11 +243,12 @@ func (r *run) settle(ctx context.Context, end time.Time) error {
 	}
 }
 
-// readFinalState reads the log and the dead letters. It retries, so that a leader election does not waste the
-// run.
+// readFinalState reads the log, the backlog and the dead letters. That is the order in which a delivery passes through
+// them, so none is overlooked. It retries, so that a leader election does not waste the run.
 func (r *run) readFinalState(ctx context.Context) (err error) {
 	for until := time.Now().Add(patience); ; {
 		if r.logs, err = r.readLogs(ctx); err == nil {
+			r.backlog = r.readBacklog(ctx)
 			err = r.noteDeadLetters(ctx)
 		}
 		if err == nil || time.Now().After(until) {

@@ -18,13 +18,27 @@ func percent(share float64) string {
 
 // Summary returns a sentence that says whether the success objective was met.
 func (rep *Report) Summary() string {
-	held := "was met"
-	if !rep.Held() {
-		held = "was missed"
+	d, pending := rep.Deliveries, 0
+	if rep.Publishes != nil {
+		pending = rep.Publishes.Pending
 	}
-	d := rep.Deliveries
-	return fmt.Sprintf("The %g %% objective %s: %s of %d deliveries arrived, %.1f %% within %.0f s of the scheduled time.",
+	held := "was missed"
+	switch {
+	case rep.Held():
+		held = "was met"
+	case pending > 0 && float64(d.Delivered+pending) >= analytics.SuccessObjective*float64(d.Due):
+		held = "is undecided"
+	}
+	text := fmt.Sprintf("The %g %% objective %s: %s of %d deliveries arrived, %.1f %% within %.0f s of the scheduled time.",
 		100*analytics.SuccessObjective, held, percent(d.Success), d.Due, inTime(rep), analytics.LatencyLimit.Seconds())
+	if pending > 0 {
+		text += " " + rep.stillPending() + "."
+	}
+	return text
+}
+
+func (rep *Report) stillPending() string {
+	return fmt.Sprintf("%d still pending; increase `settle`", rep.Publishes.Pending)
 }
 
 // How describes the failures that the nodes had to handle.

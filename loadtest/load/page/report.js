@@ -35,6 +35,7 @@
   tile(percent(d.success), 'of ' + d.due.toLocaleString('en') + ' deliveries', d.success >= .995 ? 'good' : 'bad');
   tile(d.due ? percent(d.inTime / d.due) : '–', 'within 5 s of the scheduled time');
   tile(c.lost, 'lost', c.lost ? 'bad' : 'good');
+  if (c.pending) tile(c.pending, 'still pending; increase settle');
   tile(c.reordered, 'reordered', c.reordered ? 'bad' : 'good');
   tile(c.wrong, 'other violations', c.wrong ? 'bad' : 'good');
   tile(c.duplicates, 'duplicates near a fault');
