@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -92,6 +93,11 @@ func (c configFlags) withStore(ctx context.Context, w world, do func(*analytics.
 	case node.ClickHouseOff:
 		return usageError{fmt.Errorf("clickhouse.dsn is %s; set it to a ClickHouse address or to embedded", node.ClickHouseOff)}
 	case node.ClickHouseAuto, node.ClickHouseEmbedded:
+		folder := dataFolder(cfg.Data)
+		if err := folder.CheckLinks(); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, folder.HandOver()) }()
 		engine, failed := embedded.Start(ctx, embedded.Config{Dir: cfg.Data, Library: cfg.ClickHouse.Library, Logger: zerolog.Nop()})
 		if failed != nil {
 			return fmt.Errorf("%w; if a node is running on this data folder, it uses the engine and migrates it automatically", failed)

@@ -59,7 +59,9 @@ func (c logBackupCmd) Run(ctx context.Context, p printer, w world) error {
 	onProgress := progress(w.stderr, p.json, "copied")
 	if c.Offline {
 		log := zerolog.New(zerolog.ConsoleWriter{Out: w.stderr, NoColor: true}).Level(zerolog.WarnLevel)
-		err = journal.BackupStopped(ctx, filepath.Join(c.Data, node.LogFolder), log, folder.create, onProgress)
+		err = dataFolder(c.Data).Write(func() error { // opening the log writes to it
+			return journal.BackupStopped(ctx, filepath.Join(c.Data, node.LogFolder), log, folder.create, onProgress)
+		})
 	} else {
 		err = c.fetch(ctx, folder, onProgress)
 	}

@@ -78,7 +78,8 @@ func fetchMasterKeys(ctx context.Context, f nodeFlags) (registry.MasterKeys, err
 // write replaces the key file with text and prints a confirmation. If err is not nil, it only wraps that error.
 func (k keyset) write(p printer, text []byte, err error, did map[string]any, format string, args ...any) error {
 	if err == nil {
-		err = file.Replace(k.path, append(text, '\n'))
+		folder := file.Folder{Path: filepath.Dir(k.path), Names: []string{filepath.Base(k.path)}}
+		err = folder.Write(func() error { return file.Replace(k.path, append(text, '\n')) })
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", k.path, err)

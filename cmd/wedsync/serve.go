@@ -103,6 +103,11 @@ func (c serveCmd) Run(ctx context.Context, w world) error {
 	go tuneGC(ctx)
 	hangup := hangups(w)
 	cfg.Logger = newLogger(w, cfg.Logging)
+	defer func() {
+		if err := dataFolder(cfg.Data).HandOver(); err != nil {
+			cfg.Logger.Warn().Err(err).Msg("files in the data folder still belong to root")
+		}
+	}()
 	n, err := node.Start(ctx, cfg)
 	if err != nil {
 		return err

@@ -1,4 +1,5 @@
-// Package file writes files atomically, with permissions for their owner only.
+// Package file writes files atomically, with permissions for their owner only. It also keeps the files that root
+// writes usable for the user who owns their folder.
 package file
 
 import (
@@ -16,7 +17,7 @@ func Create(path string, text []byte) error {
 	return write(path, text, os.Link)
 }
 
-// Replace writes a file, replacing any existing one.
+// Replace writes a file, replacing any existing one. If root replaces a file, its owner and group stay the same.
 func Replace(path string, text []byte) error { return write(path, text, os.Rename) }
 
 // write writes a temporary file in the same directory, and then calls put to move it to path.
@@ -27,7 +28,7 @@ func write(path string, text []byte, put func(from, to string) error) error {
 	}
 	defer func() { _ = os.Remove(f.Name()) }()
 	_, err = f.Write(text)
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
+	if err = errors.Join(err, keepOwner(f, path), f.Sync(), f.Close()); err != nil {
 		return err
 	}
 	return put(f.Name(), path)

@@ -1,0 +1,4 @@
+package file
+
+// ActsFor exports actsFor.
+var ActsFor = actsFor
