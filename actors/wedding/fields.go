@@ -126,8 +126,9 @@ func readZone(raw json.RawMessage) (string, error) {
 func readCount(raw json.RawMessage) (string, error) {
 	text, _ := readText(raw)
 	n, err := strconv.ParseFloat(text, 64)
-	if err != nil || n != math.Trunc(n) || n < 0 || n > maxHeadCount {
-		return "", fmt.Errorf("must be a whole number from 0 to %d", maxHeadCount)
+	thousands := strings.HasSuffix(string(raw), `.000"`) // a person who types 1.000 does not mean 1
+	if err != nil || thousands || n != math.Trunc(n) || n < 0 || n > maxHeadCount {
+		return "", fmt.Errorf("must be a whole number from 0 to %d, without separators", maxHeadCount)
 	}
 	return strconv.Itoa(int(n)), nil
 }

@@ -167,6 +167,7 @@ func TestMergeRules(t *testing.T) {
 		"a source changes its own value":  {events: []said{planned, update(`"venue":"Mill"`)}, without: "conflicts"},
 		"a source overwrites another":     {events: []said{planned, {source: venue, payload: `"venue":"Mill"`}}, want: `"kind":"overwritten","value":"Mill"`},
 		"guests exceed the capacity":      {events: []said{update(`"guestCount":91`), update(`"capacity":90`)}, want: `"kind":"over_capacity"`},
+		"a count with a separator":        {events: []said{update(`"guestCount":"1.000","capacity":110.000`)}, want: `"fact":"guestCount"|"capacity":110`},
 		"guests fill the capacity":        {events: []said{update(`"guestCount":90`), update(`"capacity":90`)}, without: "conflicts"},
 		"an unreadable value is reported": {events: []said{planned, start("03/04/2027")}, want: `"start":"2027-03-20T15:00:00+01:00"|"problems":[{"fact":"start"`},
 		"a readable value clears it":      {events: []said{start("03/04/2027"), planned}, without: "problems"},
