@@ -5,9 +5,9 @@
 //
 //	joining ──> up ──> draining
 //
-// Only core nodes that are up can own shards. Every node computes the same owner from the same View, using
-// rendezvous hashing. When a node leaves or drains, only its shards move. When a node joins, shards move only to
-// that node.
+// Only workers and core nodes that are up can own shards, and every node computes the same owner from the same
+// View. Workers get equal shares of all shards. Without workers, the core nodes own the shards by rendezvous
+// hashing: when a core node leaves or drains, only its shards move, and when one joins, shards move only to it.
 //
 // Solo is the membership of a single node. Gossip is the membership of a cluster, built on hashicorp/memberlist.
 // It finds other nodes through a list of seed addresses. It keeps trying seeds that are not members, so that a

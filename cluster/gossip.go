@@ -186,6 +186,12 @@ func (g *Gossip) SetFailed(failed bool) error {
 	return g.change(func(m *meta) { m.Failed = failed })
 }
 
+// SetShards announces the number of shards in the log. Call it before the node is up, because workers get no shards
+// while a node that is up has not announced the number.
+func (g *Gossip) SetShards(shards int) error {
+	return g.change(func(m *meta) { m.Shards = uint16(shards) })
+}
+
 // SetEndpoints announces this node's endpoints, as SetState announces its state. It fails if the
 // endpoints do not fit in the gossip metadata.
 func (g *Gossip) SetEndpoints(e Endpoints) error {

@@ -67,8 +67,8 @@ func (c GossipConfig) Validate() error {
 			bad("Join contains %q: %w", seed, err)
 		}
 	}
-	if c.Roles == 0 || !(Core | Edge).Has(c.Roles) {
-		bad("Roles is %d; use Core, Edge or both", c.Roles)
+	if c.Roles == 0 || !(Core | Worker | Edge).Has(c.Roles) {
+		bad("Roles is %d; use one or more of Core, Worker and Edge", c.Roles)
 	}
 	if c.Keyring == nil {
 		bad("Keyring is required, because the nodes of a cluster share a key")

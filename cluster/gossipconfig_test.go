@@ -30,7 +30,7 @@ func TestGossipConfig(t *testing.T) {
 		`Advertise is "h"`:        func(c *cluster.GossipConfig) { c.Advertise = "h" },
 		`Join contains "b:70000"`: func(c *cluster.GossipConfig) { c.Join = []string{"a:1", "b:70000"} },
 		"Roles is 0":              func(c *cluster.GossipConfig) { c.Roles = 0 },
-		"Roles is 4":              func(c *cluster.GossipConfig) { c.Roles = 4 },
+		"Roles is 8":              func(c *cluster.GossipConfig) { c.Roles = 8 },
 		"Keyring is required":     func(c *cluster.GossipConfig) { c.Keyring = nil },
 		"NameWait is -1s":         func(c *cluster.GossipConfig) { c.NameWait = -time.Second },
 		"SyncInterval is -1s":     func(c *cluster.GossipConfig) { c.SyncInterval = -time.Second },

@@ -33,18 +33,25 @@ type Roles uint8
 
 // The roles.
 const (
-	Core Roles = 1 << iota // stores the log and owns shards
-	Edge                   // serves clients
+	Core   Roles = 1 << iota // stores the log, and owns shards while no worker is up
+	Edge                     // serves clients
+	Worker                   // owns shards
 )
 
 // Has reports whether r includes every role in other.
 func (r Roles) Has(other Roles) bool { return r&other == other }
+
+// MayOwnShards reports whether a node with these roles can be assigned shards.
+func (r Roles) MayOwnShards() bool { return r&(Core|Worker) != 0 }
 
 // String returns the roles' names separated by commas.
 func (r Roles) String() string {
 	var names []string
 	if r.Has(Core) {
 		names = append(names, "core")
+	}
+	if r.Has(Worker) {
+		names = append(names, "worker")
 	}
 	if r.Has(Edge) {
 		names = append(names, "edge")
@@ -56,7 +63,7 @@ func (r Roles) String() string {
 // service.
 type Endpoints struct {
 	Log        string // for log replication between core nodes
-	LogClients string // for edge nodes that connect to the log
+	LogClients string // for workers and edge nodes that connect to the log
 	Peers      string // opaque value of peers.Peers.Addr; set once the node accepts requests from other nodes
 	HTTP       string // for clients
 }
@@ -72,4 +79,5 @@ type Member struct {
 	Version     string // release of the node
 	Empty       bool   // has no log data on disk
 	Failed      bool   // its replica of the log has failed, so it gets no shards
+	Shards      int    // number of shards in the log; 0 while the node joins, and in releases that predate workers
 }

@@ -16,6 +16,7 @@ type meta struct {
 	In         bool   `json:"in,omitempty"` // the name is confirmed: other nodes know this node by it
 	Empty      bool   `json:"e,omitempty"`
 	Failed     bool   `json:"f,omitempty"`
+	Shards     uint16 `json:"n,omitempty"`
 	Log        string `json:"l,omitempty"`
 	LogClients string `json:"c,omitempty"`
 	Peers      string `json:"p,omitempty"`
@@ -47,7 +48,7 @@ func (m *meta) setEndpoints(e Endpoints) {
 func (m meta) member(name, addr string) Member {
 	return Member{
 		Name: name, Addr: addr, Roles: m.Roles, State: m.State, Incarnation: m.Started,
-		Endpoints: m.endpoints(), Version: m.Version, Empty: m.Empty, Failed: m.Failed,
+		Endpoints: m.endpoints(), Version: m.Version, Empty: m.Empty, Failed: m.Failed, Shards: int(m.Shards),
 	}
 }
 

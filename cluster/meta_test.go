@@ -22,7 +22,7 @@ func TestMetadataOfNewerReleaseIsReadable(t *testing.T) {
 	if err != nil || got != want {
 		t.Errorf("%s is read as %+v, %v", said, got, err)
 	}
-	later, err := cluster.ReadMeta([]byte(`{"r":5,"s":3,"t":7}`), "n", "h:1")
+	later, err := cluster.ReadMeta([]byte(`{"r":9,"s":3,"t":7}`), "n", "h:1")
 	if err != nil || later.State.String() != "State(3)" || cluster.NewView(later).Owner(1) != "" {
 		t.Errorf("a state and a role of a later release are read as %+v, %v, and own %q", later, err, cluster.NewView(later).Owner(1))
 	}
@@ -109,7 +109,7 @@ func FuzzMeta(f *testing.F) {
 		if m.Name != "n" || m.Addr != "h:1" {
 			t.Errorf("%q names the node %+v", data, m)
 		}
-		if owner := cluster.NewView(m).Owner(1); owner != "" && (m.State != cluster.Up || !m.Roles.Has(cluster.Core)) {
+		if owner := cluster.NewView(m).Owner(1); owner != "" && (m.State != cluster.Up || !m.Roles.MayOwnShards()) {
 			t.Errorf("%q owns a shard as %+v", data, m)
 		}
 	})

@@ -2,21 +2,15 @@ package cluster
 
 import (
 	"cmp"
-	"encoding/binary"
 	"slices"
-
-	"github.com/cespare/xxhash/v2"
+	"sync"
 )
 
 // View is an immutable snapshot of the cluster's members. It is safe for concurrent use. The zero View is empty.
 type View struct {
-	members []Member    // sorted by name
-	owners  []candidate // members that are eligible to own shards
-}
-
-type candidate struct {
-	name string
-	hash uint64
+	members []Member        // sorted by name
+	cores   []candidate     // own the shards if owners is nil
+	owners  func() []string // returns the worker that owns each shard; nil if no worker is eligible
 }
 
 // NewView returns a view of the members. If several have the same name, it keeps the latest incarnation.
@@ -26,10 +20,10 @@ func NewView(members ...Member) *View {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(b.Incarnation, a.Incarnation))
 	})
 	v := &View{members: slices.CompactFunc(sorted, func(a, b Member) bool { return a.Name == b.Name })}
-	for _, m := range v.members {
-		if m.State == Up && m.Roles.Has(Core) && !m.Failed {
-			v.owners = append(v.owners, candidate{m.Name, xxhash.Sum64String(m.Name)})
-		}
+	v.cores = candidates(v.members, Core)
+	if workers := candidates(v.members, Worker); len(workers) > 0 && len(v.PredatesWorkers()) == 0 {
+		shards := slices.MaxFunc(v.members, func(a, b Member) int { return cmp.Compare(a.Shards, b.Shards) }).Shards
+		v.owners = sync.OnceValue(func() []string { return spread(workers, shards) })
 	}
 	return v
 }
@@ -46,28 +40,26 @@ func (v *View) Member(name string) (Member, bool) {
 	return v.members[i], true
 }
 
-// Owner returns the name of the member that should own a shard, or "" if no member is eligible. It picks the
-// highest rendezvous weight among the core members that are up and have not failed.
+// Owner returns the name of the member that should own a shard, or "" if no member is eligible. Only members that
+// are up and have not failed are eligible. Workers own all shards, unless no worker is eligible or a member
+// [View.PredatesWorkers]. In that case, the core nodes own them.
 func (v *View) Owner(shard int) string {
-	var best candidate
-	var most uint64
-	for _, c := range v.owners {
-		// The names are sorted, so every node breaks a tie in the same way.
-		if w := weight(c.hash, shard); best.name == "" || w > most {
-			best, most = c, w
-		}
+	if v.owners == nil {
+		return heaviest(v.cores, shard)
 	}
-	return best.name
+	if owners := v.owners(); shard >= 0 && shard < len(owners) {
+		return owners[shard]
+	}
+	return ""
 }
 
-// salt was picked from 200,000 candidates so that eight shards spread evenly over three or five nodes with
-// common names (n1, node-0, wedsync-2). With a random salt, one in eight such clusters would have an idle node.
-// All nodes must use the same salt.
-const salt = 173_586
-
-func weight(node uint64, shard int) uint64 {
-	var b [16]byte
-	binary.LittleEndian.PutUint64(b[:8], node^salt)
-	binary.LittleEndian.PutUint64(b[8:], uint64(shard))
-	return xxhash.Sum64(b[:])
+// PredatesWorkers returns the names of the members whose release does not know the worker role. Such a member
+// assigns all shards to core nodes, so the other members do the same until it is gone.
+func (v *View) PredatesWorkers() (names []string) {
+	for _, m := range v.members {
+		if m.State != Joining && m.Shards == 0 {
+			names = append(names, m.Name)
+		}
+	}
+	return names
 }

@@ -21,7 +21,7 @@ type actorsCmd struct {
 }
 
 func (actorsCmd) Help() string {
-	return `Each core node has a host actor, which supervises the node's shards. Each shard supervises an actor for every
+	return `Each node has a host actor, which supervises the node's shards. Each shard supervises an actor for every
 active channel and integration. Idle channels and integrations have no actor.
 
 Actors are sorted by state, then by restarts and mailbox depth. The states, from worst to best, are:

@@ -107,7 +107,7 @@ func (c membersRemoveCmd) Run(ctx context.Context, p printer) error {
 type drainCmd struct{ nodeFlags }
 
 func (drainCmd) Help() string {
-	return `The node at --addr hands over its shards to the other core nodes, and finishes or requeues its in-flight
+	return `The node at --addr hands over its shards to the other nodes, and finishes or requeues its in-flight
 vendor calls. It keeps serving clients until you stop it. After a restart it takes its share of the shards
 again. A node also drains automatically on SIGTERM.
 

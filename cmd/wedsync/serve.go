@@ -27,7 +27,7 @@ type configFlags struct {
 	Bind        *string  `help:"Address for cluster traffic. The node also uses the next two ports (cluster.bind)." placeholder:"HOST:PORT"`
 	Join        *string  `help:"The --bind addresses of the cluster's 3 or 5 core nodes (cluster.join)." placeholder:"HOST:PORT,..."`
 	ClusterKey  *string  `help:"Key shared by all nodes of the cluster (cluster.key). Prefer setting WEDSYNC_CLUSTER_KEY." placeholder:"KEY"`
-	Roles       *string  `help:"Roles in the cluster: core, edge or both (cluster.roles, default core,edge)." placeholder:"ROLES"`
+	Roles       *string  `help:"Roles in the cluster: one or more of core, worker and edge (cluster.roles, default core,edge)." placeholder:"ROLES"`
 	ClickHouse  *string  `name:"clickhouse" help:"ClickHouse for analytics: auto, embedded, off or an address (clickhouse.dsn, default auto)." placeholder:"DSN"`
 	Insecure    *bool    `help:"Accept WebSocket clients without a token, for development (ws.insecure)."`
 	LogLevel    *string  `help:"trace, debug, info, warn or error (logging.level, default info)." placeholder:"LEVEL"`

@@ -24,7 +24,8 @@ cluster:
   # authenticates the nodes to each other. After a rotation with "wedsync cluster-keys", <data>/cluster.keys
   # overrides this setting.
   key: ""
-  # A core node stores the log and processes shards. An edge node serves clients.
+  # A core node stores the log, a worker processes shards and calls vendors, and an edge node serves clients.
+  # While no worker is up, the core nodes process the shards.
   roles: [core, edge]
   # How often a node checks that another node is alive. A failure is detected after four to six intervals.
   # Increase it if a slow network or slow machines cause healthy nodes to be marked as dead.

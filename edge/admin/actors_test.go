@@ -18,7 +18,7 @@ func TestActorsPageFiltersAndUpdates(t *testing.T) {
 	b.get("/admin/actors?kind=shard&shard=0").shows(t, "1 matching actor")
 	b.get("/admin/actors?id=dashboard").shows(t, "No actors found")
 	b.get("/admin/actors?shard=x").shows(t, "There is no shard")
-	b.get("/admin/actors?node=n9").shows(t, "the core nodes are n1")
+	b.get("/admin/actors?node=n9").shows(t, "the nodes with actors are n1")
 	b.get("/admin/actors?kind=wedding").shows(t, "no such kind")
 
 	n.publish(t, "supplier:dashboard:42", `{}`)

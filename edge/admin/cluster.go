@@ -47,6 +47,7 @@ const (
 	nodeFailed   = "failed"
 	nodeDraining = "draining"
 	coreRole     = "core"
+	workerRole   = "worker"
 	logLeads     = "leader"
 )
 
@@ -59,7 +60,7 @@ type clusterView struct {
 	stores bool   // the event log has a quorum
 	lost   string // why the event log cannot store anything, from the incident; empty if it can
 	lag    uint64 // lag of the slowest replica
-	others bool   // another core node is up to take over this node's shards
+	others bool   // another worker or core node is up to take over this node's shards
 	self   api.Member
 }
 
@@ -87,7 +88,7 @@ func (a *Admin) cluster(v *visit) (screen, error) {
 		}
 		if n.Name == a.cfg.Node {
 			c.self = n
-		} else if n.State == nodeUp && slices.Contains(n.Roles, coreRole) {
+		} else if n.State == nodeUp && (slices.Contains(n.Roles, coreRole) || slices.Contains(n.Roles, workerRole)) {
 			c.others = true
 		}
 	}
@@ -206,7 +207,7 @@ func ranges(all []int) string {
 // drainWords returns the text of the dialog that confirms draining this node.
 func (c *clusterView) drainWords() string {
 	n := len(c.self.Shards)
-	return "Its " + count(n) + plural(n, " shard moves", " shards move") + " to the other core nodes, one at a time. Deliveries pause briefly, and none are lost. " +
+	return "Its " + count(n) + plural(n, " shard moves", " shards move") + " to the other nodes, one at a time. Deliveries pause briefly, and none are lost. " +
 		"The node keeps serving clients and can then be stopped. It takes no new shards until it is restarted."
 }
 

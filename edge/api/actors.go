@@ -10,7 +10,6 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/wedsync/wedsync/actors"
-	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/problem"
 )
@@ -50,22 +49,22 @@ func (a *API) listActors(ctx context.Context, in *ActorFilter) (*body[actors.Act
 		}
 		q.Shard = &shard
 	}
-	nodes := a.coreNodeNames(ctx)
+	nodes := a.actorNodes(ctx)
 	if in.Node != "" {
 		if _, member := a.cfg.Members.View().Member(in.Node); !member && !slices.Contains(nodes, in.Node) {
-			return nil, problem.New(problem.MemberUnknown, "there is no node %.100q; the core nodes are %s", in.Node, strings.Join(nodes, ", "))
+			return nil, problem.New(problem.MemberUnknown, "there is no node %.100q; the nodes with actors are %s", in.Node, strings.Join(nodes, ", "))
 		}
 		nodes = slices.DeleteFunc(nodes, func(name string) bool { return name != in.Node })
 	}
 	return &body[actors.ActorList]{a.cfg.Actors(ctx, nodes, q)}, nil
 }
 
-// coreNodeNames returns the sorted names of the nodes that can own shards. It includes nodes that have dropped out
+// actorNodes returns the sorted names of the nodes that can own shards. It includes nodes that have dropped out
 // of gossip but still belong to the log's cluster, so that they are reported as missing.
-func (a *API) coreNodeNames(ctx context.Context) []string {
+func (a *API) actorNodes(ctx context.Context) []string {
 	var names []string
 	for _, m := range a.cfg.Members.View().Members() {
-		if m.Roles.Has(cluster.Core) {
+		if m.Roles.MayOwnShards() {
 			names = append(names, m.Name)
 		}
 	}

@@ -45,7 +45,7 @@ const (
 
 type member struct {
 	Name      string           `json:"name"`
-	Roles     []string         `json:"roles" nullable:"false" doc:"core: stores the log and owns shards. edge: serves clients."`
+	Roles     []string         `json:"roles" nullable:"false" doc:"core: stores the log, and owns shards while no worker is up. worker: owns shards. edge: serves clients."`
 	State     string           `json:"state" doc:"joining, up, draining, failed or missing. failed: the node's log replica is not working, for example because its disk is full. missing: the node belongs to the log's cluster but does not respond."`
 	Shards    []int            `json:"shards" nullable:"false" doc:"The shards assigned to the node."`
 	Log       string           `json:"log" doc:"The node's role in the log: leader, replica, behind, offline, alone, none, or unknown if the log did not respond."`
@@ -188,10 +188,9 @@ func (a *API) removeMember(ctx context.Context, in *memberInput) (_ *struct{}, e
 
 func (a *API) drain(ctx context.Context, _ *struct{}) (_ *struct{}, err error) {
 	defer func() { a.audit(ctx, nil, "member.drain", a.cfg.Node, "", err) }()
-	if !slices.ContainsFunc(a.cfg.Members.View().Members(), func(m cluster.Member) bool {
-		return m.Name != a.cfg.Node && m.State == cluster.Up && m.Roles.Has(cluster.Core)
-	}) {
-		return nil, problem.New(problem.NoSuccessor, "no other core node is up to take over the shards of %s; start one first", a.cfg.Node)
+	others := slices.DeleteFunc(a.cfg.Members.View().Members(), func(m cluster.Member) bool { return m.Name == a.cfg.Node })
+	if cluster.NewView(others...).Owner(0) == "" {
+		return nil, problem.New(problem.NoSuccessor, "no other worker or core node is up to take over the shards of %s; start one first", a.cfg.Node)
 	}
 	wait, cancel := context.WithTimeout(ctx, drainWait)
 	defer cancel()

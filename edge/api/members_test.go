@@ -150,19 +150,22 @@ func TestDrain(t *testing.T) {
 	t.Parallel()
 	self := cluster.Member{Name: "n1", Roles: cluster.Core, State: cluster.Up}
 	other := cluster.Member{Name: "n2", Roles: cluster.Core, State: cluster.Up}
-	edge, joining := other, other
-	edge.Roles, joining.State = cluster.Edge, cluster.Joining
+	worker := cluster.Member{Name: "w1", Roles: cluster.Worker, State: cluster.Up, Shards: 8}
+	edge, joining, failed := other, other, other
+	edge.Roles, joining.State, failed.Failed = cluster.Edge, cluster.Joining, true
 	for name, c := range map[string]struct {
 		members nodes
 		drain   error
 		status  int
 		code    string
 	}{
-		"alone":             {nodes{self}, nil, 409, problem.NoSuccessor},
-		"beside an edge":    {nodes{self, edge}, nil, 409, problem.NoSuccessor},
-		"beside a new node": {nodes{self, joining}, nil, 409, problem.NoSuccessor},
-		"beside another":    {nodes{self, other}, nil, 204, ""},
-		"that fails":        {nodes{self, other}, journal.ErrUnavailable, 503, problem.LogUnavailable},
+		"alone":                {nodes{self}, nil, 409, problem.NoSuccessor},
+		"beside an edge":       {nodes{self, edge}, nil, 409, problem.NoSuccessor},
+		"beside a new node":    {nodes{self, joining}, nil, 409, problem.NoSuccessor},
+		"beside a failed node": {nodes{self, failed}, nil, 409, problem.NoSuccessor},
+		"beside a worker":      {nodes{self, worker}, nil, 204, ""},
+		"beside another":       {nodes{self, other}, nil, 204, ""},
+		"that fails":           {nodes{self, other}, journal.ErrUnavailable, 503, problem.LogUnavailable},
 	} {
 		asked := 0
 		n := start(t, func(cfg *api.Config) {

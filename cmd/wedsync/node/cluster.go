@@ -29,7 +29,7 @@ type membership interface {
 // roles returns the configured roles as a bit set.
 func (c ClusterConfig) roles() (all cluster.Roles) {
 	for _, role := range c.Roles {
-		all |= map[string]cluster.Roles{"core": cluster.Core, "edge": cluster.Edge}[role]
+		all |= map[string]cluster.Roles{"core": cluster.Core, "worker": cluster.Worker, "edge": cluster.Edge}[role]
 	}
 	return all
 }
@@ -188,7 +188,7 @@ func (n *Node) join() error {
 		e.Log, _ = portAfter(n.gossip.Addr(), 1)
 		e.LogClients, _ = portAfter(n.gossip.Addr(), 2)
 	}
-	if err := n.gossip.SetEndpoints(e); err != nil {
+	if err := errors.Join(n.gossip.SetEndpoints(e), n.gossip.SetShards(n.Journal.Shards())); err != nil {
 		return err
 	}
 	n.gossip.SetState(cluster.Up)

@@ -46,7 +46,7 @@ type ClusterConfig struct {
 	Advertise string       `koanf:"advertise"` // host:port at which other nodes reach Bind; default: Bind
 	Join      []string     `koanf:"join"`      // Bind addresses of the core nodes; may include this node
 	Key       event.Secret `koanf:"key"`       // shared by all nodes: 32 random bytes in base64
-	Roles     []string     `koanf:"roles"`     // core, edge
+	Roles     []string     `koanf:"roles"`     // core, worker, edge
 	// ProbeInterval is how often a node checks that another node is alive.
 	ProbeInterval time.Duration `koanf:"probeInterval"`
 }

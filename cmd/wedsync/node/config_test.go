@@ -385,7 +385,11 @@ func TestConfigurationErrorsNameKeyValueAndWhatIsAllowed(t *testing.T) {
 		},
 		"an unknown role": {
 			file: "cluster: { roles: [core, master] }\n",
-			want: `FILE:1: cluster.roles: "master" is not allowed; use one of core, edge`,
+			want: `FILE:1: cluster.roles: "master" is not allowed; use one of core, worker, edge`,
+		},
+		"a worker without a cluster": {
+			file: "cluster: { roles: [worker] }\n",
+			want: `FILE:1: cluster.roles: [worker] needs a cluster, because a worker stores nothing; set cluster.join`,
 		},
 		"probes all the time": {
 			file: "cluster: { probeInterval: 1ms }\n",

@@ -31,7 +31,7 @@ const (
 var (
 	logLevels  = []string{"trace", "debug", "info", "warn", "error"}
 	logFormats = []string{"auto", "console", "json"}
-	roleNames  = []string{"core", "edge"}
+	roleNames  = []string{"core", "worker", "edge"}
 )
 
 // minTokenKey is the minimum size of an HS256 key in bytes (RFC 7518, section 3.2).
@@ -92,6 +92,9 @@ func (c ClusterConfig) validate(v *validator) {
 	}
 	between(v, "cluster.probeInterval", c.ProbeInterval, 50*time.Millisecond, 10*time.Second)
 	if !c.Enabled() {
+		if roles := c.roles(); roles.Has(cluster.Worker) && !roles.Has(cluster.Core) {
+			v.wrong("cluster.roles", c.Roles, "needs a cluster, because a worker stores nothing; set cluster.join")
+		}
 		return
 	}
 	for key, addrs := range map[string][]string{"cluster.bind": {c.Bind}, "cluster.advertise": {c.Advertise}, "cluster.join": c.Join} {

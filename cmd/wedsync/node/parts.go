@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/cluster"
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/edge"
 	"github.com/wedsync/wedsync/edge/access"
@@ -384,6 +385,9 @@ func (n *Node) checks() []edge.Check {
 	}
 	if n.gossip != nil {
 		checks = append(checks, edge.Check{Name: "copies", State: n.replicaTrouble})
+	}
+	if n.cfg.Cluster.roles().Has(cluster.Worker) {
+		checks = append(checks, edge.Check{Name: "worker", State: n.workerTrouble})
 	}
 	return checks
 }
