@@ -17,6 +17,7 @@ import (
 // campaign holds the settings and state of one chaos run.
 type campaign struct {
 	before, binary, dir string
+	topology            topology
 	faults              []fault
 	rounds              int
 	soak                time.Duration
@@ -39,7 +40,7 @@ func (c *campaign) run(ctx context.Context) ([]*result, error) {
 			return nil, err
 		}
 	}
-	s, err := newStage(ctx, c.before, c.binary, c.dir, c.rng)
+	s, err := newStage(ctx, c.topology, c.before, c.binary, c.dir, c.rng)
 	if err != nil {
 		return nil, err
 	}

@@ -19,6 +19,9 @@ func TestWrongArguments(t *testing.T) {
 		says string
 	}{
 		{[]string{"-faults", "flood"}, `unknown fault "flood"`},
+		{[]string{"-faults", "kill worker"}, `unknown fault "kill worker" for the topology cores`},
+		{[]string{"-topology", "ring"}, `unknown topology "ring"; use one of cores, `},
+		{[]string{"-topology", "workers", "-before", "old"}, "-before needs a topology without workers"},
 		{[]string{"-binary", "/nonexistent/wedsync"}, `build it with "make build"`},
 		{[]string{"-rounds", "many"}, `invalid value "many" for flag -rounds`},
 	} {
@@ -33,22 +36,31 @@ func TestRoles(t *testing.T) {
 	up := func(name, log string, shards ...int) member { return member{name, "up", log, shards} }
 	for name, c := range map[string]struct {
 		members []member
-		want    roles
+		want    [3]int // leader, owner and bystander
 		says    string
 	}{
-		"all there":         {[]member{up("n1", "replica", 1), up("n2", "leader", 2, 3, 4), up("n3", "replica", 5, 6)}, roles{1, 2, 0}, ""},
-		"nobody leads":      {[]member{up("n1", "replica", 1), up("n2", "unknown"), up("n3", "replica", 5, 6)}, roles{}, "no node leads the log"},
-		"one is away":       {[]member{up("n1", "leader"), {"n2", "missing", "offline", nil}, up("n3", "replica", 1)}, roles{}, "2 of 3 nodes are up"},
-		"one is draining":   {[]member{up("n1", "leader"), {"n2", "draining", "replica", nil}, up("n3", "replica", 1)}, roles{}, "2 of 3 nodes are up"},
-		"one was there":     {[]member{up("n1", "replica", 1), up("n2", "replica"), up("n3", "leader"), {"n4", "missing", "offline", nil}}, roles{2, 0, 1}, ""},
-		"another one leads": {[]member{up("n1", "replica"), up("n2", "replica"), up("n3", "replica"), up("n4", "leader")}, roles{}, "no node leads the log"},
+		"all there":         {[]member{up("n1", "replica", 1), up("n2", "leader", 2, 3, 4), up("n3", "replica", 5, 6)}, [3]int{1, 2, 0}, ""},
+		"nobody leads":      {[]member{up("n1", "replica", 1), up("n2", "unknown"), up("n3", "replica", 5, 6)}, [3]int{}, "no node leads the log"},
+		"one is away":       {[]member{up("n1", "leader"), {"n2", "missing", "offline", nil}, up("n3", "replica", 1)}, [3]int{}, "2 of 3 nodes are up"},
+		"one is draining":   {[]member{up("n1", "leader"), {"n2", "draining", "replica", nil}, up("n3", "replica", 1)}, [3]int{}, "2 of 3 nodes are up"},
+		"one was there":     {[]member{up("n1", "replica", 1), up("n2", "replica"), up("n3", "leader"), {"n4", "missing", "offline", nil}}, [3]int{2, 0, 1}, ""},
+		"another one leads": {[]member{up("n1", "replica"), up("n2", "replica"), up("n3", "replica"), up("n4", "leader")}, [3]int{}, "no node leads the log"},
 	} {
-		got, err := rolesOf(c.members)
-		if c.says == "" && (err != nil || got != c.want) {
+		got, err := topology{cores: 3}.rolesOf(c.members)
+		if c.says == "" && (err != nil || [3]int{got.leader, got.owner, got.bystander} != c.want) {
 			t.Errorf("%s: %+v, %v; want %+v", name, got, err, c.want)
 		}
 		if c.says != "" && (err == nil || !strings.Contains(err.Error(), c.says)) {
 			t.Errorf("%s: %v; want %q", name, err, c.says)
+		}
+	}
+}
+
+func TestTopologiesFitTheNetwork(t *testing.T) {
+	t.Parallel()
+	for _, shape := range topologies {
+		if shape.size() >= mostPlaces {
+			t.Errorf("%s has %d nodes, which leaves none of the %d places for a node that joins", shape.name, shape.size(), mostPlaces)
 		}
 	}
 }

@@ -55,7 +55,7 @@ func init() {
 // jumpNodeClock moves one node's wall clock forward, then backward, and then back to the correct time. Linux has no
 // namespace for the wall clock, so the node is temporarily replaced by a build with a patched time package.
 func jumpNodeClock(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-	i := rng.IntN(nodes)
+	i := rng.IntN(s.size())
 	right := s.runs[i]
 	s.runs[i] = s.skewedBinary
 	if err := s.replace(ctx, i); err != nil {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -27,16 +26,15 @@ type fault struct {
 
 type faultFunc func(ctx context.Context, s *stage, rng *rand.Rand) (hit []int, err error)
 
-var all = []int{0, 1, 2}
-
+// faults apply to three core nodes. The other topologies start from this list.
 var faults = []fault{
 	{name: "none", run: nothing},
 	{name: "kill leader", run: killNodes(func(r roles) []int { return []int{r.leader} })},
 	{name: "kill owner", run: killNodes(func(r roles) []int { return []int{r.owner} })},
 	{name: "kill bystander", run: killNodes(func(r roles) []int { return []int{r.bystander} })},
-	{name: "kill all", run: killNodes(func(roles) []int { return all })},
+	{name: "kill all", run: killNodes(roles.all)},
 	{name: "power cut", run: cutPower(func(r roles) []int { return []int{r.leader} })},
-	{name: "power cut all", run: cutPower(func(roles) []int { return all })},
+	{name: "power cut all", run: cutPower(roles.all)},
 	{name: "pause leader", run: pauseNode(func(r roles) int { return r.leader }), frozen: true},
 	{name: "pause owner", run: pauseNode(func(r roles) int { return r.owner }), frozen: true},
 	{name: "cut off one", run: partitionNode(true, true)},
@@ -63,13 +61,13 @@ func nothing(ctx context.Context, _ *stage, _ *rand.Rand) ([]int, error) {
 
 // drainOne replaces one node.
 func drainOne(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-	i := rng.IntN(nodes)
+	i := rng.IntN(s.size())
 	return []int{i}, s.replace(ctx, i)
 }
 
 // rollAll replaces all nodes, one after the other.
 func rollAll(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
-	for i := range nodes {
+	for i := range s.size() {
 		if err := s.replace(ctx, i); err != nil {
 			return nil, err
 		}
@@ -77,7 +75,7 @@ func rollAll(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 			return nil, err
 		}
 	}
-	return all, nil
+	return s.all(), nil
 }
 
 // killNodes kills nodes, and restarts them a few seconds later.
@@ -144,36 +142,41 @@ func pauseNode(whom func(roles) int) faultFunc {
 // partitionNode partitions a node from the other nodes. Clients and vendors can still reach it.
 func partitionNode(in, out bool) faultFunc {
 	return func(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-		i := rng.IntN(nodes)
+		i := rng.IntN(s.size())
 		var input, output []string
-		for k := range nodes {
-			if k == i {
-				continue
-			}
-			if in {
-				input = append(input, "ip saddr "+s.net.addr(k)+" drop")
-			}
-			if out {
-				output = append(output, "ip daddr "+s.net.addr(k)+" drop")
-			}
+		if in {
+			input = s.drop("saddr", s.all(), i)
+		}
+		if out {
+			output = s.drop("daddr", s.all(), i)
 		}
 		return []int{i}, s.filtered(ctx, []int{i}, input, output, time.Duration(5+rng.IntN(12))*time.Second)
 	}
 }
 
+// drop returns rules that drop the packets from ("saddr") or to ("daddr") the given nodes, other than self.
+func (s *stage) drop(side string, nodes []int, self int) (rules []string) {
+	for _, k := range nodes {
+		if k != self {
+			rules = append(rules, "ip "+side+" "+s.net.addr(k)+" drop")
+		}
+	}
+	return rules
+}
+
 // dropPackets drops 30 % of the packets between nodes.
 func dropPackets(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 	var rules []string
-	for k := range nodes {
+	for k := range s.size() {
 		rules = append(rules, "ip saddr "+s.net.addr(k)+" numgen random mod 100 < 30 drop")
 	}
-	return all, s.filtered(ctx, all, rules, nil, 10*time.Second)
+	return s.all(), s.filtered(ctx, s.all(), rules, nil, 10*time.Second)
 }
 
 // cutRoute cuts the log's connections between two nodes, and nothing else.
 func cutRoute(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-	i := rng.IntN(nodes)
-	k := (i + 1) % nodes
+	i := rng.IntN(s.cores)
+	k := (i + 1) % s.cores
 	rules := []string{
 		"ip saddr " + s.net.addr(k) + " tcp dport 7947 drop", "ip saddr " + s.net.addr(k) + " tcp sport 7947 drop",
 	}
@@ -183,8 +186,8 @@ func cutRoute(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 // freezeConnections drops all packets on the existing connections between two nodes, but allows new connections. The
 // nodes recover only if they detect the dead connections.
 func freezeConnections(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-	i := rng.IntN(nodes)
-	k := (i + 1) % nodes
+	i := rng.IntN(s.size())
+	k := (i + 1) % s.size()
 	rules := func(side string) []string {
 		other := "ip " + side + " " + s.net.addr(k)
 		return []string{other + " tcp flags & (syn | ack) == syn ct mark set 1", other + " meta l4proto tcp ct mark != 1 drop"}
@@ -209,7 +212,7 @@ func (s *stage) filtered(ctx context.Context, whom []int, input, output []string
 
 // upgrade performs a rolling upgrade to the binary under test.
 func upgrade(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
-	for i := range nodes {
+	for i := range s.size() {
 		s.runs[i] = s.binary
 		if err := s.replace(ctx, i); err != nil {
 			return nil, err
@@ -218,7 +221,7 @@ func upgrade(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 			return nil, err
 		}
 	}
-	return all, nil
+	return s.all(), nil
 }
 
 // replace stops a node gracefully and starts it again.
@@ -232,19 +235,4 @@ func (s *stage) replace(ctx context.Context, i int) error {
 		return err
 	}
 	return s.ready(ctx, i)
-}
-
-func pick(names []string) ([]fault, error) {
-	if len(names) == 0 {
-		return faults, nil
-	}
-	var chosen []fault
-	for _, name := range names {
-		i := slices.IndexFunc(faults, func(f fault) bool { return f.name == name })
-		if i < 0 {
-			return nil, fmt.Errorf("unknown fault %q; see docs/chaos.md for the list", name)
-		}
-		chosen = append(chosen, faults[i])
-	}
-	return chosen, nil
 }

@@ -12,32 +12,11 @@ import (
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
-// joinAndLeave adds a fourth core node, lets it own shards for a while, and removes it permanently. Each such node
-// gets a new name, as a new machine would.
+// joinAndLeave adds another core node, lets it own shards for a while, and removes it permanently.
 func joinAndLeave(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-	s.guests++
-	name := nodeName(nodes - 1 + s.guests)
-	guest, err := s.launch(nodes, name, s.binary)
+	name, err := s.hostGuest(ctx, rng)
 	if err != nil {
 		return nil, err
-	}
-	defer guest.Kill()
-	starting, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	if err := guest.Ready(starting); err != nil {
-		return nil, fmt.Errorf("node %s: %w", name, err)
-	}
-	working := func(m member) bool { return m.Name == name && len(m.Shards) > 0 }
-	if err := s.until(ctx, name+" has shards", func(list []member) bool { return slices.ContainsFunc(list, working) }); err != nil {
-		return nil, err
-	}
-	if err := nodeproc.Sleep(ctx, time.Duration(4+rng.IntN(5))*time.Second); err != nil {
-		return nil, err
-	}
-	stopping, cancel := context.WithTimeout(ctx, 40*time.Second)
-	defer cancel()
-	if err := guest.Stop(stopping); err != nil {
-		return nil, fmt.Errorf("stopping %s: %w", name, err)
 	}
 	// The node counts toward the log's quorum until it is removed, and can be removed only once it is missing.
 	gone := func(m member) bool { return m.Name == name && m.State == "missing" }
@@ -48,6 +27,36 @@ func joinAndLeave(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) 
 		return nil, fmt.Errorf("removing %s: %w", name, err)
 	}
 	return nil, nil
+}
+
+// hostGuest starts an extra node, lets it own shards for a while, stops it, and returns its name. Each such node
+// gets a new name, as a new machine would.
+func (s *stage) hostGuest(ctx context.Context, rng *rand.Rand) (string, error) {
+	s.guests++
+	name := nodeName(s.size() - 1 + s.guests)
+	guest, err := s.launch(s.size(), name, s.binary)
+	if err != nil {
+		return "", err
+	}
+	defer guest.Kill()
+	starting, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	if err := guest.Ready(starting); err != nil {
+		return "", fmt.Errorf("node %s: %w", name, err)
+	}
+	working := func(m member) bool { return m.Name == name && len(m.Shards) > 0 }
+	if err := s.until(ctx, name+" has shards", func(list []member) bool { return slices.ContainsFunc(list, working) }); err != nil {
+		return "", err
+	}
+	if err := nodeproc.Sleep(ctx, time.Duration(4+rng.IntN(5))*time.Second); err != nil {
+		return "", err
+	}
+	stopping, cancel := context.WithTimeout(ctx, 40*time.Second)
+	defer cancel()
+	if err := guest.Stop(stopping); err != nil {
+		return "", fmt.Errorf("stopping %s: %w", name, err)
+	}
+	return name, nil
 }
 
 // until polls the first node until its member list satisfies wanted.

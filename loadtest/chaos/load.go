@@ -43,7 +43,7 @@ func watcher(node, k int) string { return fmt.Sprintf("subscriber %d of %s", k+1
 
 // listen subscribes on every node to every channel.
 func (l *load) listen(ctx context.Context) error {
-	for i := range nodes {
+	for i := range l.s.size() {
 		for k := range subscribers {
 			who := watcher(i, k)
 			c, err := wsclient.Config{URL: l.s.nodes[i].WebSocketURL(), MaxDelay: time.Second}.Dial(ctx)
@@ -107,7 +107,7 @@ func (l *load) read(ctx context.Context) {
 			return
 		}
 		ch := n % channels
-		node := n / channels % nodes
+		node := n / channels % l.s.size()
 		r := checker.Read{Channel: l.channel(ch), Node: nodeName(node), Client: channels + planners, After: after[ch], Start: time.Now()}
 		asked, cancel := context.WithTimeout(ctx, time.Second)
 		entries, more, err := history.Behind(asked, l.client(node), r.Channel, r.After, markIn)
@@ -136,7 +136,7 @@ func (l *load) readLogs(ctx context.Context) (err error) {
 	logs := map[string][]checker.Entry{}
 	for ch := range l.s.channels() {
 		channel := l.channel(ch)
-		if logs[channel], err = history.Log(ctx, l.client(ch%nodes), channel, markIn); err != nil {
+		if logs[channel], err = history.Log(ctx, l.client(ch%l.s.size()), channel, markIn); err != nil {
 			return err
 		}
 	}
@@ -185,7 +185,7 @@ func (l *load) history(faults []checker.Window) *checker.History {
 		h.Routes[l.channel(ch)] = l.s.routesOf(ch, l.channel(ch))
 	}
 	for ch := range channels {
-		for i := range nodes {
+		for i := range l.s.size() {
 			for k := range subscribers {
 				h.Watchers[l.channel(ch)] = append(h.Watchers[l.channel(ch)], watcher(i, k))
 			}

@@ -35,6 +35,7 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 	flags.StringVar(&c.binary, "binary", "bin/wedsync", "the wedsync binary to test")
 	flags.StringVar(&c.before, "before", "", "the binary that nodes run until the fault \"upgrade\"; default: -binary")
 	flags.Uint64Var(&c.seed, "seed", uint64(time.Now().UnixNano()), "random seed; the same seed injects the same faults") // #nosec G115 -- any number will do
+	shape := flags.String("topology", "cores", "the shape of the cluster: "+topologyNames())
 	only := flags.String("faults", "", "comma-separated faults to inject; default: all. See docs/chaos.md")
 	flags.IntVar(&c.rounds, "rounds", 1, "how many times to inject each fault")
 	flags.DurationVar(&c.soak, "soak", 0, "inject a random fault every 20 s for this long, instead of running rounds")
@@ -49,7 +50,13 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 		names = strings.Split(*only, ",")
 	}
 	var err error
-	if c.faults, err = pick(names); err != nil {
+	if c.topology, err = topologyNamed(*shape); err != nil {
+		return err
+	}
+	if c.before != "" && c.topology.workers > 0 {
+		return errors.New("-before needs a topology without workers, because earlier releases do not know that role")
+	}
+	if c.faults, err = c.topology.pick(names); err != nil {
 		return err
 	}
 	if c.binary, err = filepath.Abs(c.binary); err != nil {

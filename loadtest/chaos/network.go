@@ -13,10 +13,8 @@ import (
 	"syscall"
 )
 
-const (
-	nodes  = 3
-	places = nodes + 1 // one extra for a node that joins and leaves
-)
+// mostPlaces bounds the namespaces of a run, so that each has a one-digit number.
+const mostPlaces = 9
 
 // network is this run's private bridge, with one namespace for each node.
 type network struct {
@@ -37,7 +35,7 @@ func checkNetworkSupport() error {
 	return nil
 }
 
-func newNetwork(ctx context.Context) (*network, error) {
+func newNetwork(ctx context.Context, places int) (*network, error) {
 	if err := sweep(ctx); err != nil {
 		return nil, err
 	}
@@ -77,7 +75,7 @@ func (n *network) addr(i int) string      { return fmt.Sprintf("10.77.%d.%d", n.
 // remove deletes the network, ignoring parts that do not exist.
 func (n *network) remove() {
 	ctx := context.Background()
-	for i := range places {
+	for i := range mostPlaces {
 		_ = command(ctx, "ip", "netns", "del", n.namespace(i))
 		_ = command(ctx, "ip", "link", "del", fmt.Sprintf("ws%sv%d", n.id, i))
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -24,12 +25,13 @@ func cutPower(whom func(roles) []int) faultFunc {
 			return nil, err
 		}
 		// Stop all disks before the slower restarts, so that the kernel has no time to write anything back.
-		for _, i := range hit {
+		cores := slices.DeleteFunc(slices.Clone(hit), func(i int) bool { return i >= s.cores }) // workers have no disk
+		for _, i := range cores {
 			if err := s.disks[i].powerOff(); err != nil {
 				return nil, err
 			}
 		}
-		for _, i := range hit {
+		for _, i := range cores {
 			if err := s.disks[i].powerOn(ctx); err != nil {
 				return nil, err
 			}

@@ -41,7 +41,7 @@ func (l *load) publish(ctx context.Context) *sync.WaitGroup {
 		all.Go(func() {
 			tick := time.NewTicker(pace)
 			defer tick.Stop()
-			node := ch % nodes
+			node := ch % l.s.size()
 			for n := 0; ; n++ {
 				select {
 				case <-tick.C:
@@ -50,7 +50,7 @@ func (l *load) publish(ctx context.Context) *sync.WaitGroup {
 				}
 				op := l.one(ch, n, &node)
 				if op.Outcome != checker.Accepted {
-					node = (node + 1) % nodes
+					node = (node + 1) % l.s.size()
 				}
 				l.mu.Lock()
 				l.ops = append(l.ops, op)
@@ -74,11 +74,11 @@ func (l *load) one(ch, n int, node *int) checker.Op {
 		send = l.asPlanner(op.States)
 	}
 	var err error
-	for range nodes {
+	for range l.s.size() {
 		if op.Seq, err = send(ctx, *node, ch, op.ID); !history.Unsent(err) {
 			break
 		}
-		*node = (*node + 1) % nodes
+		*node = (*node + 1) % l.s.size()
 	}
 	op.End, op.Node, op.Outcome = time.Now(), nodeName(*node), history.Outcome(err)
 	if op.Outcome != checker.Accepted {

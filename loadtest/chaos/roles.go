@@ -5,13 +5,19 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 )
 
 // roles holds the index of the node in each role.
-type roles struct{ leader, owner, bystander int }
+type roles struct {
+	topology
+	leader    int
+	owner     int // has the most shards, apart from the leader
+	bystander int // a core node that is neither
+}
 
 // member is a node as the cluster API describes it.
 type member struct {
@@ -31,10 +37,10 @@ func (s *stage) roles(ctx context.Context) (roles, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	for n := 0; ; n++ {
-		list, err := s.members(ctx, n%nodes)
+		list, err := s.members(ctx, n%s.size())
 		var r roles
 		if err == nil {
-			r, err = rolesOf(list)
+			r, err = s.rolesOf(list)
 		}
 		if err == nil {
 			return r, nil
@@ -45,12 +51,12 @@ func (s *stage) roles(ctx context.Context) (roles, error) {
 	}
 }
 
-// rolesOf assigns roles to the three nodes, which must all be up.
-func rolesOf(members []member) (roles, error) {
+// rolesOf assigns roles to the nodes, which must all be up.
+func (t topology) rolesOf(members []member) (roles, error) {
 	shards := map[int]int{}
-	r := roles{leader: -1, owner: -1}
+	r := roles{topology: t, leader: -1, owner: -1}
 	for _, m := range members {
-		i := nodeIndex(m.Name)
+		i := slices.IndexFunc(t.all(), func(i int) bool { return nodeName(i) == m.Name })
 		if i < 0 || m.State != "up" {
 			continue
 		}
@@ -59,17 +65,17 @@ func rolesOf(members []member) (roles, error) {
 			r.leader = i
 		}
 	}
-	if len(shards) < nodes {
-		return r, fmt.Errorf("%d of %d nodes are up", len(shards), nodes)
+	if len(shards) < t.size() {
+		return r, fmt.Errorf("%d of %d nodes are up", len(shards), t.size())
 	}
 	if r.leader < 0 {
 		return r, errors.New("no node leads the log")
 	}
-	for i := range nodes {
+	for i := range t.size() {
 		if i != r.leader && (r.owner < 0 || shards[i] > shards[r.owner]) {
 			r.owner = i
 		}
 	}
-	r.bystander = 0 + 1 + 2 - r.leader - r.owner
+	r.bystander = slices.IndexFunc(t.allCores(), func(i int) bool { return i != r.leader && i != r.owner })
 	return r, nil
 }

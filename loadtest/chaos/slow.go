@@ -38,7 +38,7 @@ func delayLog(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 			p.Stop()
 		}
 	}()
-	for i := range nodes {
+	for i := range s.cores {
 		target := s.net.addr(i) + ":7947"
 		p, err := startProxy(server, target, s.net.host())
 		if err != nil {
@@ -55,21 +55,21 @@ func delayLog(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 	}
 	// Redirects apply only to new connections, so reset the existing ones.
 	reset := []string{"tcp dport 7947 reject with tcp reset", "tcp sport 7947 reject with tcp reset"}
-	for i := range nodes {
+	for i := range s.cores {
 		if err := s.net.redirect(ctx, i, elsewhere); err != nil {
 			return nil, err
 		}
 	}
-	err := s.filtered(ctx, all, reset, nil, 500*time.Millisecond)
+	err := s.filtered(ctx, s.allCores(), reset, nil, 500*time.Millisecond)
 	if err == nil {
 		err = nodeproc.Sleep(ctx, 12*time.Second)
 	}
-	for i := range nodes {
+	for i := range s.cores {
 		if again := s.net.redirect(context.WithoutCancel(ctx), i, nil); again != nil {
 			return nil, again
 		}
 	}
-	return all, err
+	return s.all(), err
 }
 
 // slowDisk limits the log's leader to 30 disk writes a second.
@@ -91,7 +91,7 @@ func slowDisk(ctx context.Context, s *stage, _ *rand.Rand) ([]int, error) {
 
 // fillDisk fills a node's disk, then frees the space and restarts the node, as an operator would.
 func fillDisk(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-	i := rng.IntN(nodes)
+	i := rng.IntN(s.cores)
 	if err := s.disks[i].fill(); err != nil {
 		return nil, err
 	}
@@ -99,7 +99,7 @@ func fillDisk(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	if err == nil && s.nodes[i].CheckReady(ctx) == nil {
 		err = fmt.Errorf("%s reports ready although its disk is full", nodeName(i))
 	}
-	for other := range nodes {
+	for other := range s.size() {
 		if err == nil && other != i {
 			err = s.ready(ctx, other) // it is ready once it has taken over its share of the shards
 		}
@@ -115,7 +115,7 @@ func fillDisk(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 
 // emptyDisk replaces a node with one that has the same name and an empty disk.
 func emptyDisk(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-	i := rng.IntN(nodes)
+	i := rng.IntN(s.cores)
 	s.nodes[i].Kill()
 	if err := nodeproc.Sleep(ctx, time.Duration(1+rng.IntN(5))*time.Second); err != nil {
 		return nil, err

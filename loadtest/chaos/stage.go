@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -20,11 +21,12 @@ import (
 
 // stage is the cluster, and the vendors that it calls.
 type stage struct {
+	topology
 	net          *network
-	binary       string        // the binary under test
-	bounded      bool          // all nodes check events against integration owners, which the first release does not
-	skewedBinary string        // the binary with an adjustable clock
-	runs         [nodes]string // each node's current binary
+	binary       string   // the binary under test
+	bounded      bool     // all nodes check events against integration owners, which the first release does not
+	skewedBinary string   // the binary with an adjustable clock
+	runs         []string // each node's current binary
 	dir          string
 	key          string // the cluster key
 	sims         *vendors.Set
@@ -34,22 +36,23 @@ type stage struct {
 	arrived chan struct{}
 
 	mu        sync.Mutex
-	guests    int // the number of extra nodes that have joined
-	disks     [nodes]*disk
-	nodes     [nodes]*nodeproc.Node
-	clients   [nodes]*nodeproc.Client
+	guests    int     // the number of extra nodes that have joined
+	disks     []*disk // of the core nodes
+	nodes     []*nodeproc.Node
+	clients   []*nodeproc.Client
 	receipts  []checker.Receipt
 	values    map[string][]checker.Value // by round
 	truncated []truncatedDigest
 	strange   []string // calls that vendors rejected, or that contain no marker
 }
 
-func newStage(ctx context.Context, before, binary, dir string, rng *rand.Rand) (_ *stage, err error) {
-	s := &stage{binary: binary, bounded: before == binary, dir: dir, arrived: make(chan struct{}, 1), values: map[string][]checker.Value{}}
-	for i := range s.runs {
-		s.runs[i] = before
+func newStage(ctx context.Context, t topology, before, binary, dir string, rng *rand.Rand) (_ *stage, err error) {
+	s := &stage{
+		topology: t, binary: binary, bounded: before == binary, dir: dir, arrived: make(chan struct{}, 1), values: map[string][]checker.Value{},
+		runs: slices.Repeat([]string{before}, t.size()), disks: make([]*disk, t.cores),
+		nodes: make([]*nodeproc.Node, t.size()), clients: make([]*nodeproc.Client, t.size()),
 	}
-	if s.net, err = newNetwork(ctx); err != nil {
+	if s.net, err = newNetwork(ctx, t.size()+1); err != nil { // one place is for a node that joins and leaves
 		return nil, err
 	}
 	raw := make([]byte, 32)
@@ -68,15 +71,17 @@ func newStage(ctx context.Context, before, binary, dir string, rng *rand.Rand) (
 	if s.database, err = openDatabase(ctx, dir, s.net.host()); err != nil {
 		return nil, err
 	}
-	for i := range nodes {
+	for i := range s.cores {
 		if s.disks[i], err = newDisk(ctx, s.data(i), s.net.namespace(i)); err != nil {
 			return nil, err
 		}
+	}
+	for i := range s.size() {
 		if err := s.start(i); err != nil {
 			return nil, err
 		}
 	}
-	for i := range nodes {
+	for i := range s.size() {
 		if err := s.ready(ctx, i); err != nil {
 			return nil, err
 		}
@@ -109,16 +114,6 @@ func (s *stage) close() {
 
 func nodeName(i int) string { return fmt.Sprintf("n%d", i+1) }
 
-// nodeIndex returns the index of the named node, or -1.
-func nodeIndex(name string) int {
-	for i := range nodes {
-		if nodeName(i) == name {
-			return i
-		}
-	}
-	return -1
-}
-
 // data is a node's data folder.
 func (s *stage) data(i int) string { return filepath.Join(s.dir, nodeName(i)) }
 
@@ -132,7 +127,7 @@ func (s *stage) start(i int) error {
 // launch starts a node in the given network namespace.
 func (s *stage) launch(place int, name, binary string) (*nodeproc.Node, error) {
 	var seeds []string
-	for k := range nodes {
+	for k := range s.cores {
 		seeds = append(seeds, s.net.addr(k)+":7946")
 	}
 	log, err := os.OpenFile(filepath.Join(s.dir, name+".log"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
@@ -144,13 +139,12 @@ func (s *stage) launch(place int, name, binary string) (*nodeproc.Node, error) {
 		Prefix: []string{"ip", "netns", "exec", s.net.namespace(place)}, Binary: binary,
 		Dir: filepath.Join(s.dir, name), Addr: s.net.addr(place) + ":8080", Stderr: log,
 		Env: []string{clockEnv + "=" + s.clock(name)},
-		Flags: []string{
+		Flags: append([]string{
 			"--name", name, "--bind", s.net.addr(place) + ":7946", "--join", strings.Join(seeds, ","), "--cluster-key", s.key,
 			"--allow-public", "--insecure", "--clickhouse", s.database.dsn, "--log-format", "json",
 			"--set", fmt.Sprintf("delivery.allowPrivate=10.77.%d.0/24", s.net.subnet), "--set", "delivery.breakerMaxWait=5s",
 			"--set", "log.workBytes=16MiB", // the minimum, so that the queue can be filled
-
-		},
+		}, s.roleFlags(place)...),
 	})
 }
 

@@ -71,7 +71,7 @@ func (s *stage) outages(ctx context.Context, rng *rand.Rand) {
 func fillQueue(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	in, secrets := s.sims.Lookup(inbound).Integration("hoarder")
 	in.Everybody, in.Paused = true, &event.Pause{Reason: "chaos", By: "admin:chaos"}
-	c := s.clients[rng.IntN(nodes)]
+	c := s.clients[rng.IntN(s.size())]
 	err := c.Connect(ctx, in, secrets)
 	if err == nil {
 		err = c.Map(ctx, event.Mapping{ID: "hoard", Pattern: "hoard:{n}", Targets: []event.Target{{Integration: in.ID}}})

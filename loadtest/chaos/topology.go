@@ -1,0 +1,81 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// topology is the shape of a cluster, with the faults that apply to it. The core nodes come first in a stage's
+// nodes, and the workers follow them. Clients use all nodes.
+type topology struct {
+	name    string
+	cores   int // nodes that store the log, each on its own disk
+	workers int // nodes that own the shards and store nothing
+	faults  []fault
+}
+
+var topologies = []topology{
+	{name: "cores", cores: 3, faults: faults},
+	{name: "workers", cores: 3, workers: 3, faults: slices.Concat(faultsExcept("kill owner", "pause owner", "upgrade", "join"), workerFaults)},
+}
+
+func topologyNames() string {
+	var names []string
+	for _, t := range topologies {
+		names = append(names, t.name)
+	}
+	return strings.Join(names, ", ")
+}
+
+func topologyNamed(name string) (topology, error) {
+	i := slices.IndexFunc(topologies, func(t topology) bool { return t.name == name })
+	if i < 0 {
+		return topology{}, fmt.Errorf("unknown topology %q; use one of %s", name, topologyNames())
+	}
+	return topologies[i], nil
+}
+
+// faultsExcept returns the faults of three core nodes, without the named ones.
+func faultsExcept(names ...string) []fault {
+	return slices.DeleteFunc(slices.Clone(faults), func(f fault) bool { return slices.Contains(names, f.name) })
+}
+
+// pick returns the named faults, or all faults if there are no names.
+func (t topology) pick(names []string) ([]fault, error) {
+	if len(names) == 0 {
+		return t.faults, nil
+	}
+	var chosen []fault
+	for _, name := range names {
+		i := slices.IndexFunc(t.faults, func(f fault) bool { return f.name == name })
+		if i < 0 {
+			return nil, fmt.Errorf("unknown fault %q for the topology %s; see docs/chaos.md for the list", name, t.name)
+		}
+		chosen = append(chosen, t.faults[i])
+	}
+	return chosen, nil
+}
+
+// size returns the number of nodes.
+func (t topology) size() int { return t.cores + t.workers }
+
+// all, allCores and allWorkers return the indexes of nodes.
+func (t topology) all() []int        { return indexes(0, t.size()) }
+func (t topology) allCores() []int   { return indexes(0, t.cores) }
+func (t topology) allWorkers() []int { return indexes(t.cores, t.size()) }
+
+func indexes(from, to int) (all []int) {
+	for i := from; i < to; i++ {
+		all = append(all, i)
+	}
+	return all
+}
+
+// roleFlags returns the flags that give a node its roles. A node that joins later is a worker if the topology has workers.
+func (t topology) roleFlags(i int) []string {
+	if i < t.cores || t.workers == 0 {
+		return nil
+	}
+	return []string{"--roles", "worker,edge"}
+}
