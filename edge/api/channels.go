@@ -21,6 +21,7 @@ type historyInput struct {
 
 type history struct {
 	Epoch  string   `json:"epoch" doc:"Identifies the log. Sequence numbers are comparable only within one epoch."`
+	Offset uint64   `json:"offset" doc:"The log's current position, even if the channel has no events. A client that subscribes from this offset and epoch receives every later event."`
 	Events []logged `json:"events" nullable:"false" doc:"Oldest first."`
 	Next   uint64   `json:"next,omitempty" doc:"Pass this as after to get the next page. Omitted on the last page."`
 }
@@ -50,6 +51,10 @@ func (a *API) history(ctx context.Context, in *historyInput) (*body[history], er
 	if err := reachChannel(callerOf(ctx).Caller, in.Name); err != nil {
 		return nil, err
 	}
+	_, end, err := a.cfg.History.Bounds(ctx) // read first, so that no event falls between the newest one and the position
+	if err != nil {
+		return nil, err
+	}
 	read := a.lastOf
 	if in.After > 0 {
 		read = a.eventsAfter
@@ -58,9 +63,10 @@ func (a *API) history(ctx context.Context, in *historyInput) (*body[history], er
 	if err != nil {
 		return nil, err
 	}
-	out := history{Epoch: a.cfg.History.Epoch(), Events: make([]logged, len(entries))}
+	out := history{Epoch: a.cfg.History.Epoch(), Offset: end, Events: make([]logged, len(entries))}
 	for i, e := range entries {
 		out.Events[i] = logged{e.Seq, e.Data}
+		out.Offset = max(out.Offset, e.Seq)
 	}
 	if more {
 		out.Next = entries[len(entries)-1].Seq

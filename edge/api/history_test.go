@@ -55,3 +55,28 @@ func TestHistoryOfLargeEvents(t *testing.T) {
 		t.Errorf("%d came, two were asked for", len(h.Events))
 	}
 }
+
+// Every channel's history has the log's current position, whether its own events are old or missing.
+func TestHistoryHasTheCurrentPosition(t *testing.T) {
+	t.Parallel()
+	n := start(t, nil)
+	type history struct {
+		Offset *uint64
+		Epoch  string
+	}
+	want := func(path string, offset uint64) {
+		t.Helper()
+		a := n.do(t, "GET", "/api/channels/"+path, "")
+		if h := into[history](t, a); h.Offset == nil || *h.Offset != offset || h.Epoch == "" {
+			t.Errorf("%s: %s, want offset %d", path, a.body, offset)
+		}
+	}
+	want("empty/history", 0)
+	var last ingest.Receipt
+	for _, channel := range []string{"quiet", "busy", "busy", "busy"} {
+		last = into[ingest.Receipt](t, n.do(t, "POST", "/api/channels/"+channel+"/publish", `{"type":"a.b","payload":{}}`))
+	}
+	for _, path := range []string{"empty/history", "quiet/history", "busy/history", "busy/history?after=1&limit=1"} {
+		want(path, last.Seq)
+	}
+}

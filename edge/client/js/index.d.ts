@@ -395,6 +395,8 @@ export class Wedsync {
   askAgain(wedding: string, participant: string): Promise<Recipient>
   /** Corrects or adds a participant's address for all of their weddings, and asks again. It is not retried. */
   setAddress(wedding: string, participant: string, address: NewAddress): Promise<Recipient>
+  /** Returns a channel's current position. A client that subscribes from it receives every later event. */
+  position(channel: string): Promise<{ offset: number; epoch: string }>
   /** Returns the latest changes of a wedding's facts, newest first. */
   weddingHistory(wedding: string): Promise<FactChange[]>
   /** Checks the weddings from today until some days later. Default: 7 days. */
@@ -417,8 +419,8 @@ export interface Claims {
   publish?: string[]
   /** Channels whose presence, joins and leaves the client may see. */
   presence?: string[]
-  /** Channels and patterns that the node subscribes the client to when it connects. */
-  subs?: Record<string, { info?: unknown }>
+  /** Channels and patterns that the node subscribes the client to. */
+  subs?: Record<string, { info?: unknown; data?: { latest?: boolean } }>
   /** Shown to other clients along with sub. At most 1 KiB of JSON. */
   info?: unknown
   /** If set, the token is a subscription token for this channel or pattern. */

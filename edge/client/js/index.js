@@ -153,6 +153,12 @@ export class Wedsync {
     return this.#send('PUT', weddingPath(wedding, 'recipients', participant, 'address'), { body: address })
   }
 
+  /** Returns a channel's current position. A client that subscribes from it receives every later event. */
+  async position(channel) {
+    const { offset, epoch } = await this.#repeat(() => this.#send('GET', `/api/channels/${encodeURIComponent(channel)}/history`, { query: { limit: 1 } }))
+    return { offset, epoch }
+  }
+
   /** Returns the latest changes of a wedding's facts, newest first. */
   async weddingHistory(wedding) {
     return (await this.#repeat(() => this.#send('GET', weddingPath(wedding, 'history')))).items

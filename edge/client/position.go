@@ -1,0 +1,23 @@
+package client
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+)
+
+// Position is a place in the event log, in the form that the Centrifuge SDKs recover from.
+type Position struct {
+	Offset uint64 `json:"offset"`
+	Epoch  string `json:"epoch"`
+}
+
+// Position returns a channel's current position. A client that subscribes from it receives every later event. Call it
+// before you read the state that those events change.
+func (c *Client) Position(ctx context.Context, channel string) (Position, error) {
+	var p Position
+	err := c.retry(ctx, func() error {
+		return c.doJSON(ctx, http.MethodGet, "/api/channels/"+url.PathEscape(channel)+"/history", url.Values{"limit": {"1"}}, nil, &p)
+	})
+	return p, err
+}
