@@ -91,9 +91,16 @@ func (g *guard) trace(r *http.Request) tracing.Span {
 	return span
 }
 
-// headerBytes estimates the size of a request's headers and URL on the wire.
+// streamPrefix is the path prefix of the event streams. An EventSource can send its token only in the query.
+const streamPrefix = "/connection/"
+
+// headerBytes estimates the size of a request's headers and URL on the wire. The query of an event stream does not
+// count, so only headerSlack limits it.
 func headerBytes(r *http.Request) int {
 	n := len(r.RequestURI) + len(r.Host)
+	if strings.HasPrefix(r.URL.Path, streamPrefix) {
+		n -= len(r.URL.RawQuery)
+	}
 	for name, values := range r.Header {
 		for _, v := range values {
 			n += len(name) + len(v) + len(": \r\n")

@@ -389,13 +389,20 @@ func TestHeadersAreBounded(t *testing.T) {
 	t.Parallel()
 	reg := prometheus.NewRegistry()
 	_, url := start(t, edge.Config{MaxHeaderBytes: 1024, Metrics: reg, Gatherer: reg})
-	for _, c := range []struct{ path, header string }{{"/healthz", strings.Repeat("x", 2<<10)}, {"/healthz?" + strings.Repeat("x", 2<<10), ""}} {
+	for _, c := range []struct{ path, header string }{
+		{"/healthz", strings.Repeat("x", 2<<10)},
+		{"/healthz?" + strings.Repeat("x", 2<<10), ""},
+		{"/connection/sse", strings.Repeat("x", 2<<10)},
+	} {
 		a := ask(t, client(t), "GET", url+c.path, http.Header{"X-Long": {c.header}})
 		if p := a.problem(t); p.Code != problem.HeadersTooLarge || a.status != http.StatusRequestHeaderFieldsTooLarge || !strings.Contains(p.Detail, "1024") {
 			t.Errorf("got %+v", a)
 		}
 	}
-	if m := ask(t, client(t), "GET", url+"/metrics", nil).body; !strings.Contains(m, `{code="headers_too_large"} 2`) {
+	if a := ask(t, client(t), "GET", url+"/connection/sse?"+strings.Repeat("x", 2<<10), nil); a.status != http.StatusNotFound {
+		t.Errorf("an event stream with a long query did not reach the router: %+v", a)
+	}
+	if m := ask(t, client(t), "GET", url+"/metrics", nil).body; !strings.Contains(m, `{code="headers_too_large"} 3`) {
 		t.Error("they are not counted")
 	}
 	req, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, url+"/healthz", http.NoBody)
