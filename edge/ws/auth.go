@@ -62,7 +62,7 @@ type claims struct {
 	Publish []string `json:"publish"`
 	// Presence are patterns for the channels whose presence, joins and leaves the client may see.
 	Presence []string `json:"presence"`
-	// Subs are channels and patterns that the server subscribes the client to as it connects.
+	// Subs are channels and patterns that the server subscribes the client to.
 	Subs map[string]subClaim `json:"subs"`
 	// Info is arbitrary JSON that other clients see in presence, along with the user.
 	Info json.RawMessage `json:"info"`
@@ -72,6 +72,7 @@ type claims struct {
 
 type subClaim struct {
 	Info json.RawMessage `json:"info"` // in addition to claims.Info
+	Data json.RawMessage `json:"data"` // like the data of a subscribe command
 }
 
 // subscriptionClaims are the claims of a subscription token.

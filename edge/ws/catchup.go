@@ -43,6 +43,17 @@ func (h *hub) catchUp(s *subscription, at uint64) {
 	}
 }
 
+// withFirstMissed adds the first missed entry to the reply for a client that has to catch up. SDKs derive
+// hasRecoveredPublications from the reply alone.
+func (h *hub) withFirstMissed(r recovery, channel string, newest uint64) recovery {
+	page, err := h.page(channel, r.position, newest, 1)
+	if err != nil || len(page) == 0 {
+		return r // catchUp repeats the read and handles its failure
+	}
+	r.missed, r.size, r.position = publicationsOf(channel, page), bytesOf(page), page[0].Seq
+	return r
+}
+
 // page reads a channel's next entries. It returns fewer than limit only if it has reached newest.
 func (h *hub) page(channel string, at, newest uint64, limit int) ([]journal.Entry, error) {
 	ctx, cancel := context.WithTimeout(h.ctx, h.cfg.CommandTimeout)

@@ -67,25 +67,29 @@ func (c *client) log() *zerolog.Logger {
 // reply queues a reply or push.
 func (c *client) reply(r *protocol.Reply) { c.out.push(c.wire.encode(r)) }
 
-// scheduleExpiry arranges to close the connection when its token's expiry and the grace period have passed.
-func (c *client) scheduleExpiry(expires time.Time) {
+// scheduleExpiry arranges to close the connection when its identity has expired.
+func (c *client) scheduleExpiry(who *identity) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.expiry != nil {
 		c.expiry.Stop()
 		c.expiry = nil
 	}
-	if expires.IsZero() || c.gone {
+	if who.expires.IsZero() || c.gone {
 		return
 	}
-	c.expiry = time.AfterFunc(c.server.graceOf(expires), func() { c.out.close(CloseExpired) })
+	c.expiry = time.AfterFunc(c.server.untilExpiry(who.expires, c.wire.twoWay() && !who.asked), func() { c.out.close(CloseExpired) })
 }
 
-// graceOf returns the time until the grace period after expires is over. The result is capped, because some
-// tokens expire in the year 9999 or later, which would overflow a Duration.
-func (s *Server) graceOf(expires time.Time) time.Duration {
+// untilExpiry returns the time until expires, plus the grace period if the client can refresh its token. The result
+// is capped, because some tokens expire in the year 9999 or later, which would overflow a Duration.
+func (s *Server) untilExpiry(expires time.Time, refreshes bool) time.Duration {
 	const longest = 365 * 24 * time.Hour
-	return min(expires.Sub(s.cfg.Now()), longest) + s.cfg.ExpiryGrace
+	left := min(expires.Sub(s.cfg.Now()), longest)
+	if refreshes {
+		left += s.cfg.ExpiryGrace
+	}
+	return left
 }
 
 // lose cancels a subscription and sends the client the reason. Any goroutine may call it.

@@ -90,7 +90,9 @@ func (c *client) run(cmd *protocol.Command) {
 	case "unsubscribe":
 		reply.Unsubscribe = c.unsubscribe(cmd.Unsubscribe)
 	case "publish":
-		reply.Publish, reply.Error = c.publish(ctx, cmd.Publish)
+		if reply.Error = c.checkOrder(cmd.Id); reply.Error == nil {
+			reply.Publish, reply.Error = c.publish(ctx, cmd.Publish)
+		}
 	case "history":
 		reply.History, reply.Error = c.history(ctx, cmd.History)
 	case "rpc":

@@ -17,8 +17,8 @@ import (
 func (c *client) connect(ctx context.Context, id uint32, req *protocol.ConnectRequest) *protocol.Error {
 	header := c.handshake
 	c.handshake = nil
-	if req.Token == "" && header != nil && !c.server.cfg.Insecure {
-		who, refused := c.authorizeConnect(ctx, header, req)
+	if req.Token == "" && header != nil {
+		who, refused := c.server.authorizeConnect(ctx, c.authRequest(), header, req)
 		if refused == nil {
 			refused = c.accept(ctx, who, id, req.Subs)
 		}
@@ -53,7 +53,7 @@ func (c *client) accept(ctx context.Context, who *identity, id uint32, asked map
 	}
 	c.server.trackUser(c)
 	c.heart.connected()
-	c.scheduleExpiry(who.expires)
+	c.scheduleExpiry(who)
 	res := &protocol.ConnectResult{
 		Client:  c.id,
 		Version: c.server.cfg.Version,
@@ -74,47 +74,11 @@ func (c *client) accept(ctx context.Context, who *identity, id uint32, asked map
 	}
 	c.reply(&protocol.Reply{Id: id, Connect: res})
 	for _, o := range opened {
-		if !c.server.hub.begin(o, nil) {
-			c.out.close(CloseInsufficient)
+		if !c.beginServerSide(o) {
 			break
 		}
 	}
 	return nil
-}
-
-// serverSide opens the subscriptions that start with the connection. These are the ones in the token's subs
-// claim, and the ones in the connect command that the token allows. They go live after the connect reply.
-func (c *client) serverSide(ctx context.Context, asked map[string]*protocol.SubscribeRequest) ([]pendingSubscription, *protocol.Error) {
-	var opened []pendingSubscription
-	open := func(name string, info []byte) *protocol.Error {
-		req := asked[name]
-		if req == nil {
-			req = &protocol.SubscribeRequest{}
-		}
-		s := &subscription{client: c, name: name, info: c.infoWith(info), serverSide: true}
-		o, refused := c.admit(ctx, s, req)
-		if refused == nil {
-			opened = append(opened, o)
-		}
-		return refused
-	}
-	for name, claim := range c.identity.subs {
-		if refused := open(name, claim.Info); refused != nil {
-			return nil, refused
-		}
-	}
-	for name := range asked {
-		if _, named := c.identity.subs[name]; named {
-			continue
-		}
-		if !c.identity.granted(name) {
-			continue // not an error: the client sees that the channel is missing from the reply
-		}
-		if refused := open(name, nil); refused != nil {
-			return nil, refused
-		}
-	}
-	return opened, nil
 }
 
 // infoWith returns the client's presence info with channel-specific info added.
@@ -159,7 +123,7 @@ func (c *client) ttl(expires time.Time) (does bool, seconds uint32) {
 }
 
 // refresh accepts a new token for the same user. It cancels the subscriptions that the new token does not allow,
-// and stops joins and leaves on channels that its presence claim does not cover.
+// stops joins and leaves on channels that its presence claim does not cover, and applies changes to its subs claim.
 func (c *client) refresh(ctx context.Context, req *protocol.RefreshRequest) (*protocol.RefreshResult, *protocol.Error) {
 	who, err := c.server.authority.identify(ctx, req.Token)
 	switch {
@@ -174,10 +138,11 @@ func (c *client) refresh(ctx context.Context, req *protocol.RefreshRequest) (*pr
 	case err != nil:
 		return nil, c.invalidToken(err)
 	}
+	old := c.identity
 	c.identity = who
-	c.scheduleExpiry(who.expires)
+	c.scheduleExpiry(who)
 	for _, s := range c.subscriptions() {
-		if !c.stillAllows(who, s) {
+		if !stillAllows(old, who, s) {
 			c.lose(s, UnsubscribeRevoked, "the token no longer allows it")
 		} else if s.state != nil {
 			s.state.feed.setViewer(s, who.viewer)
@@ -185,13 +150,17 @@ func (c *client) refresh(ctx context.Context, req *protocol.RefreshRequest) (*pr
 			s.feed.unwatch(s)
 		}
 	}
+	c.addServerSide(ctx, old)
 	res := &protocol.RefreshResult{Client: c.id, Version: c.server.cfg.Version}
 	res.Expires, res.Ttl = c.ttl(who.expires)
 	return res, nil
 }
 
-// stillAllows reports whether a subscription may continue under a new connection token. A subscription with its
-// own token always may.
-func (c *client) stillAllows(who *identity, s *subscription) bool {
+// stillAllows reports whether a subscription may continue when the connection token changes from old to who. A
+// subscription with its own token always may. One that the subs claim opened ends when it leaves that claim.
+func stillAllows(old, who *identity, s *subscription) bool {
+	if s.serverSide && old.names(s.name) {
+		return who.names(s.name)
+	}
 	return s.lease != nil || who.granted(s.name)
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -18,12 +19,20 @@ const (
 	kindReconnect  = "ws.reconnect"
 )
 
-// Revoke makes all nodes reject the tokens issued to a user so far. Open connections are not closed.
+// Revoke makes all nodes reject the tokens issued to a user so far. Open connections are not closed. Because iat
+// counts whole seconds, Revoke waits for the next second, so that a token issued after it returns is valid.
 func (s *Server) Revoke(ctx context.Context, user string) error {
 	if s.cfg.Revocations == nil {
 		return errors.New("ws: cannot revoke tokens: Config.Revocations is not set")
 	}
-	return s.cfg.Revocations.Revoke(ctx, user)
+	if err := s.cfg.Revocations.Revoke(ctx, user); err != nil {
+		return err
+	}
+	select {
+	case <-time.After(time.Second - time.Duration(s.cfg.Now().Nanosecond())):
+	case <-ctx.Done():
+	}
+	return nil
 }
 
 // Disconnect closes all of a user's connections on all nodes and returns how many it closed. If mayReturn is

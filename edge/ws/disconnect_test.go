@@ -43,11 +43,12 @@ func TestRevokedTokens(t *testing.T) {
 	token := func(user string, issued time.Time) string {
 		return sign(t, jwt.MapClaims{"sub": user, "iat": issued.Unix(), "channel": channel, "channels": []string{"**"}}, key)
 	}
-	before, after := time.Now().Add(-time.Minute), time.Now().Add(time.Minute)
+	before := time.Now()
 	old := dialConnected(t, nodes[1], token("eve", before))
 	if err := nodes[0].server.Revoke(t.Context(), "eve"); err != nil {
 		t.Fatal(err)
 	}
+	after := time.Now()
 	if ended, err := nodes[0].server.Disconnect(t.Context(), "eve", true); ended != 1 || err != nil {
 		t.Errorf("ended %d connections, %v", ended, err)
 	}

@@ -1,7 +1,7 @@
 // Package ws serves browsers and phones over WebSocket. It implements Centrifuge's client protocol, in JSON and
 // protobuf, so the unmodified Centrifuge SDKs can connect, subscribe, publish, read history and recover missed
 // events. Clients without WebSockets can use HTTP instead (emulation.go), and receive-only clients can use
-// server-sent events or a JSON stream (stream.go). docs/edge.md is the guide for client developers.
+// server-sent events or a JSON stream (listener.go). docs/edge.md is the guide for client developers.
 //
 // # State
 //
@@ -50,7 +50,8 @@
 //
 // # Goroutines
 //
-//   - Each connection has one goroutine that reads it and runs its commands in order.
+//   - Each connection has one goroutine that reads it and runs its commands in order. Over HTTP, it first
+//     restores the order in which they were sent (order.go).
 //   - Up to GOMAXPROCS shared writers run while there is data to send. A write that may block (to a full
 //     socket, to an HTTP stream, or of a close frame) gets a temporary goroutine.
 //   - A feed has no permanent goroutine. It starts one to fan out, one to repair a gap, and one to read

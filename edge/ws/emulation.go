@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"time"
 
 	"github.com/centrifugal/protocol"
 	"github.com/google/uuid"
@@ -26,6 +27,13 @@ const (
 
 // kindEmulation is the kind of request that forwards a client's message to the node that has its stream.
 const kindEmulation = "ws.emulation"
+
+// errSessionEnded means that a message's client has no stream on the node that it names.
+var errSessionEnded = errors.New("the session has ended")
+
+// sessionEnded is the response to a forwarded message that failed with errSessionEnded. It is not sent as an error,
+// because errors lose their identity between nodes.
+const sessionEnded = "ended"
 
 // queuedMessages is how many of a client's messages can be queued while an earlier one runs.
 const queuedMessages = 8
@@ -49,6 +57,7 @@ func (s *Server) serveTwoWay(w http.ResponseWriter, r *http.Request, sse bool) {
 	}
 	t := newStream(w, speaks, sse)
 	t.session, t.messages = uuid.NewString(), make(chan []byte, queuedMessages)
+	t.order = &commandOrder{limit: queuedMessages * s.cfg.MaxMessageBytes}
 	c := s.register(t, speaks, from)
 	c.handshake, c.local = s.handshake(r), isLocal(from, r)
 	s.sessions.Store(t.session, t)
@@ -57,11 +66,25 @@ func (s *Server) serveTwoWay(w http.ResponseWriter, r *http.Request, sse bool) {
 		t.cut()
 		c.closed(r.Context().Err())
 	}()
+	t.order.add(speaks, data)
+	var timeout <-chan time.Time // nil unless a message is missing
 	for {
-		c.handle(data)
-		access.StrangerOf(r).Known()
+		expected := t.order.expected
+		for data, ok := t.order.next(); ok; data, ok = t.order.next() {
+			c.handle(data)
+			access.StrangerOf(r).Known()
+		}
+		if !t.order.waiting() {
+			timeout = nil
+		} else if timeout == nil || t.order.expected != expected {
+			timeout = time.After(reorderTimeout)
+		}
 		select {
-		case data = <-t.messages:
+		case data := <-t.messages:
+			t.order.add(speaks, data)
+		case <-timeout:
+			timeout = nil
+			t.order.overdue = len(t.messages) == 0
 		case <-r.Context().Done():
 			return
 		case <-t.done:
@@ -162,13 +185,18 @@ func (s *Server) pass(ctx context.Context, m *protocol.EmulationRequest) *proble
 	default:
 		var body []byte
 		if body, err = m.MarshalCF(); err == nil {
-			_, err = s.cfg.Nodes.Ask(ctx, m.Node, kindEmulation, body)
+			body, err = s.cfg.Nodes.Ask(ctx, m.Node, kindEmulation, body)
+		}
+		if err == nil && string(body) == sessionEnded {
+			err = errSessionEnded
 		}
 	}
 	switch {
 	case err == nil:
 		return nil
-	case errors.Is(err, peers.ErrUnreachable): // this status makes the SDK reconnect
+	case errors.Is(err, errSessionEnded): // this status makes the SDK reconnect
+		return problem.New(problem.NotFound, "the session has ended; reconnect")
+	case errors.Is(err, peers.ErrUnreachable):
 		return problem.New(problem.NotFound, "node %.80q is unreachable; reconnect", m.Node)
 	case errors.Is(err, peers.ErrTooLarge):
 		return problem.New(problem.BodyTooLarge, "the message is too large to forward to node %.80q", m.Node)
@@ -176,21 +204,22 @@ func (s *Server) pass(ctx context.Context, m *protocol.EmulationRequest) *proble
 	return problem.New(problem.LogUnavailable, "the client's earlier commands have not finished; reconnect").After(tryAgain)
 }
 
-// take queues a message for its client. It drops the message if the client is gone, because the client already
-// knows that from its closed stream.
+// take queues a message for its client. It returns errSessionEnded if the stream is closed, which a proxy may hide
+// from the client.
 func (s *Server) take(ctx context.Context, m *protocol.EmulationRequest) error {
 	found, _ := s.sessions.Load(m.Session)
 	t, ok := found.(*stream)
 	if !ok {
-		return nil
+		return errSessionEnded
 	}
 	select {
 	case t.messages <- m.Data:
+		return nil
 	case <-t.done:
+		return errSessionEnded
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	return nil
 }
 
 // serveForwarded accepts a message that another node forwarded.
@@ -199,5 +228,9 @@ func (s *Server) serveForwarded(ctx context.Context, _ string, body []byte) ([]b
 	if err := m.UnmarshalCF(body); err != nil {
 		return nil, err
 	}
-	return nil, s.take(ctx, m)
+	err := s.take(ctx, m)
+	if errors.Is(err, errSessionEnded) {
+		return []byte(sessionEnded), nil
+	}
+	return nil, err
 }

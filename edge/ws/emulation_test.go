@@ -110,8 +110,8 @@ func TestEmulationRefusals(t *testing.T) {
 		status               int
 		code                 string
 	}{
-		"a client that is gone":          {"POST", "", `{"node":"n1","session":"s","data":"{}"}`, 204, ""},
-		"of another node":                {"POST", "", `{"node":"n2","session":"s","data":"{}"}`, 204, ""},
+		"a client that is gone":          {"POST", "", `{"node":"n1","session":"s","data":"{}"}`, 404, problem.NotFound},
+		"of another node":                {"POST", "", `{"node":"n2","session":"s","data":"{}"}`, 404, problem.NotFound},
 		"a node that is gone":            {"POST", "", `{"node":"n3","session":"s","data":"{}"}`, 404, problem.NotFound},
 		"no message":                     {"POST", "", `[]`, 422, problem.FieldInvalid},
 		"too large":                      {"POST", "", fmt.Sprintf(`{"node":"n1","session":"s","data":%q}`, strings.Repeat("x", 1100)), 413, problem.BodyTooLarge},

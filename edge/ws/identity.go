@@ -46,9 +46,15 @@ func (id *identity) mayRun(kind string) bool {
 // maySubscribe reports whether the token covers p, which is a channel or a pattern.
 func (id *identity) maySubscribe(p event.Pattern) bool { return id.all || within(p, id.subscribe) }
 
+// names reports whether the token's subs claim has the channel or pattern.
+func (id *identity) names(name string) bool {
+	_, named := id.subs[name]
+	return named
+}
+
 // granted is like maySubscribe, but also accepts the token's server-side subscriptions.
 func (id *identity) granted(name string) bool {
-	if _, named := id.subs[name]; named {
+	if id.names(name) {
 		return true
 	}
 	p, err := event.ParsePattern(name)

@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// originAllowed reports whether the request's origin may connect. Tokens travel inside the protocol and not in
-// cookies, so the check matters mostly in insecure mode. In that mode every non-loopback origin must be listed.
-// Otherwise any page could reach a developer's node through DNS rebinding.
+// originAllowed reports whether the request's origin may connect. The check protects clients that sign in by
+// cookie, and nodes in insecure mode. In that mode every non-loopback origin must be listed. Otherwise any page
+// could reach a developer's node through DNS rebinding.
 func (s *Server) originAllowed(r *http.Request) bool {
 	origin := r.Header.Get("Origin")
 	if origin == "" {
@@ -43,4 +43,26 @@ func loopback(host string) bool {
 	}
 	ip := net.ParseIP(host)
 	return ip != nil && ip.IsLoopback()
+}
+
+// preflight sets the CORS headers (fetch.spec.whatwg.org, section 3.3). If the request is a preflight request,
+// it responds and returns true.
+func (s *Server) preflight(w http.ResponseWriter, r *http.Request) bool {
+	origin := r.Header.Get("Origin")
+	if origin != "" {
+		w.Header().Add("Vary", "Origin")
+		if s.originAllowed(r) {
+			w.Header().Set("Access-Control-Allow-Origin", origin)
+			if s.cfg.AskConnect != "" { // the client may sign in by cookie
+				w.Header().Set("Access-Control-Allow-Credentials", "true")
+			}
+		}
+	}
+	if r.Method != http.MethodOptions {
+		return false
+	}
+	w.Header().Set("Access-Control-Allow-Methods", "GET, POST")
+	w.Header().Set("Access-Control-Allow-Headers", "Authorization, Content-Type, Last-Event-ID")
+	w.WriteHeader(http.StatusNoContent)
+	return true
 }

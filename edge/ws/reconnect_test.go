@@ -138,3 +138,31 @@ func TestSmallCompressionWindow(t *testing.T) {
 		}
 	}
 }
+
+// A receive-only client gets its new position on the open stream, so it loses no event of its other channels.
+func TestOldPositionsOfListenersAreRenewed(t *testing.T) {
+	t.Parallel()
+	n := startNode(t, openJournal(t), func(c *ws.Config) { c.CheckInterval, c.LogAge = 10*time.Millisecond, 100*time.Millisecond })
+	one := listen(t, n, ws.PathSSE, connectTo(all(t), `"quiet:3":{}`))
+	two := listen(t, n, ws.PathSSE, connectTo(all(t), `"quiet:3":{}`, `"busy:3":{}`))
+	one.mustNext()
+	two.mustNext()
+	end := n.publish("elsewhere", `{}`)
+	for _, l := range []*listener{one, two, two} {
+		if p := l.mustNext(); p.GetSubscribe().GetOffset() != end || p.Subscribe.Epoch != n.journal.Epoch() {
+			t.Fatalf("got %v, want the position %d", p, end)
+		}
+	}
+	if want := fmt.Sprintf("%d:%s", end, n.journal.Epoch()); one.id != want {
+		t.Errorf("the event ID is %q, want %q", one.id, want)
+	}
+	publishN(n, "quiet:3", 1, 1)
+	one.wantNumbers(1, 1)
+	p := two.mustNext()
+	if p.Subscribe != nil { // busy:3 may be renewed again first
+		p = two.mustNext()
+	}
+	if number(t, p.GetPub().GetData()) != 1 {
+		t.Errorf("got %v, want the event", p)
+	}
+}

@@ -65,7 +65,7 @@ func TestRecoveriesShareOneRead(t *testing.T) {
 			t.Errorf("client %d: %v, want the last %d", i, r, missed)
 		}
 	}
-	if r := result(late); !r.Recovered || len(r.Publications) != 0 || r.Offset != seqs[0] {
+	if r := result(late); !r.Recovered || len(r.Publications) != 1 || r.Offset != seqs[0] {
 		t.Errorf("in parts: %v", r)
 	}
 	// Expect the first read, one shared read that is too large, and a few retries.
@@ -89,7 +89,7 @@ func TestEventsExpireDuringCatchUp(t *testing.T) {
 	reads := 0
 	log.set(func(l *badLog) {
 		l.history = func(context.Context, uint64) ([]journal.Entry, bool, error) {
-			if reads++; reads == 3 { // after the read for the reply and one page
+			if reads++; reads == 4 { // after the two reads for the reply and one page
 				log.set(func(l *badLog) { l.first = seqs[15] })
 			}
 			return nil, false, nil

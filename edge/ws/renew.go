@@ -1,10 +1,17 @@
 package ws
 
-import "time"
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/centrifugal/protocol"
+)
 
 // A client's position is the sequence of the last event it received, or of the log when it subscribed. On an
 // idle channel that position eventually expires from the log, and a reconnecting client could no longer learn
 // whether it missed anything. So clients with old positions are asked to resubscribe in time, which renews them.
+// Receive-only clients cannot resubscribe, so they are sent a new position instead.
 
 // renewalsAtOnce limits the renewals per sweep, because after a restart all of a node's clients have the same
 // position.
@@ -26,14 +33,60 @@ func (a *ages) old(now time.Time, end uint64) uint64 {
 	return a.ends[1]
 }
 
-// renew asks the feeds' clients with old positions to resubscribe.
-func (h *hub) renew(feeds []*feed, end uint64) {
+// renew renews the old positions of the feeds' clients.
+func (h *hub) renew(ctx context.Context, feeds []*feed, end uint64) error {
 	old, left := h.ages.old(h.cfg.Now(), end), renewalsAtOnce
+	var listeners []*subscription
 	for _, f := range feeds {
 		for _, s := range f.outdated(old, left) {
-			s.client.lose(s, UnsubscribeInsufficient, "insufficient state")
-			left--
+			if left--; s.client.wire.twoWay() {
+				s.client.lose(s, UnsubscribeInsufficient, "insufficient state")
+			} else {
+				listeners = append(listeners, s)
+			}
 		}
+	}
+	return h.renewListeners(ctx, listeners, old)
+}
+
+// renewListeners sends receive-only clients a new position, after the log has confirmed that they missed nothing.
+func (h *hub) renewListeners(ctx context.Context, subs []*subscription, old uint64) error {
+	if len(subs) == 0 {
+		return nil
+	}
+	after, names := old, make([]string, len(subs))
+	for i, s := range subs {
+		after, names[i] = min(after, s.position()), s.name
+	}
+	slices.Sort(names)
+	newest, upTo, err := h.journal.News(ctx, slices.Compact(names), after)
+	if err != nil {
+		return err
+	}
+	for _, s := range subs {
+		switch last := newest[s.name]; {
+		case last <= s.position():
+			s.advance(upTo)
+		case last <= old: // any newer entry is still on its way
+			s.client.lose(s, UnsubscribeInsufficient, "insufficient state")
+		}
+	}
+	return nil
+}
+
+func (s *subscription) position() uint64 {
+	s.feed.mu.Lock()
+	defer s.feed.mu.Unlock()
+	return s.at
+}
+
+// advance moves a subscriber past other channels' entries, and sends it the new position.
+func (s *subscription) advance(to uint64) {
+	s.feed.mu.Lock()
+	defer s.feed.mu.Unlock()
+	if to = min(to, s.feed.last); to > s.at && !s.broken {
+		s.at = to
+		s.client.reply(subscribePush(s.name, &protocol.SubscribeResult{Recoverable: true, Positioned: true, Epoch: s.feed.hub.journal.Epoch(), Offset: to}))
 	}
 }
 

@@ -181,6 +181,21 @@ func (s *sdk) connect(n *node, token string) {
 	s.want("connected", "connecting")
 }
 
+// transports are the SDK's transports. Only a browser has all of them.
+var transports = []string{"websocket", "http_stream", "sse"}
+
+// connectBy connects by one transport. pairs are further fields of the operation.
+func (s *sdk) connectBy(n *node, transport string, pairs ...any) {
+	s.t.Helper()
+	endpoint := "http://" + n.addr + "/connection/" + transport
+	if transport == "websocket" {
+		endpoint = n.url
+	}
+	pairs = append(pairs, "timeout", testkit.Timeout.Milliseconds())
+	s.do("connect", append(pairs, "emulation", "http://"+n.addr+"/emulation", "url", []map[string]string{{"transport": transport, "endpoint": endpoint}})...)
+	s.want("connected", "connecting")
+}
+
 func (s *sdk) subscribe(channel string, pairs ...any) sdkEvent {
 	s.t.Helper()
 	s.do("subscribe", append(pairs, "channel", channel)...)

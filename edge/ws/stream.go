@@ -1,23 +1,11 @@
 package ws
 
 import (
-	"cmp"
-	"context"
-	"encoding/json"
-	"errors"
 	"net/http"
-	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/centrifugal/protocol"
-
-	"github.com/wedsync/wedsync/actors/event"
-	"github.com/wedsync/wedsync/edge/access"
-	"github.com/wedsync/wedsync/edge/input"
-	"github.com/wedsync/wedsync/edge/problem"
 )
 
 // The paths for receive-only clients without WebSockets. Both the paths and their protocol match Centrifugo's
@@ -51,6 +39,7 @@ type stream struct {
 	// For two-way clients: the secret session ID, and the messages that arrive in separate requests.
 	session  string
 	messages chan []byte
+	order    *commandOrder // used only by the reading goroutine
 
 	mu   sync.Mutex
 	over bool          // no more writes are allowed
@@ -161,154 +150,4 @@ func (t *stream) cut() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.stop()
-}
-
-// serveStream streams publications until the client disconnects.
-func (s *Server) serveStream(w http.ResponseWriter, r *http.Request, sse bool) {
-	if s.preflight(w, r) {
-		return
-	}
-	from := s.addressOf(r)
-	who, asked, p := s.listener(w, r)
-	if p == nil {
-		p = s.reserve(from)
-	}
-	if p != nil {
-		s.reject(w, r, p)
-		return
-	}
-	speaks := wirePush
-	if _, only := single(who, asked); only && sse {
-		speaks = wireSSE
-	}
-	t := newStream(w, speaks, sse)
-	c := s.register(t, t.wire, from)
-	defer func() {
-		t.cut()
-		c.closed(r.Context().Err())
-	}()
-	ctx, cancel := context.WithTimeout(s.hub.ctx, s.cfg.CommandTimeout)
-	refused := c.accept(ctx, who, 0, asked)
-	cancel()
-	s.metrics.command("connect", refused.GetCode())
-	if refused != nil {
-		if t.silence() {
-			problem.Write(w, r, problem.New(problem.LogUnavailable, "%s", refused.Message).After(tryAgain))
-		}
-		return
-	}
-	select {
-	case <-r.Context().Done():
-	case <-t.done:
-	}
-}
-
-// listener authenticates a receive-only client and returns the subscriptions that it requests.
-func (s *Server) listener(w http.ResponseWriter, r *http.Request) (*identity, map[string]*protocol.SubscribeRequest, *problem.Problem) {
-	if !s.originAllowed(r) {
-		return nil, nil, s.originProblem(r)
-	}
-	req, p := connectRequest(w, r, s.cfg.MaxMessageBytes)
-	if p != nil {
-		return nil, nil, p
-	}
-	who, err := s.authority.identify(r.Context(), req.Token)
-	access.StrangerOf(r).Known()
-	switch {
-	case errors.Is(err, errTokenExpired):
-		return nil, nil, problem.New(problem.TokenExpired, "get a new token and reconnect")
-	case errors.Is(err, errKeysUnavailable):
-		return nil, nil, problem.New(problem.TokenUnverified, "the verification keys are temporarily unavailable; retry with the same token").After(tryAgain)
-	case err != nil:
-		return nil, nil, problem.New(problem.TokenInvalid, "%s", err.Error())
-	}
-	for name := range req.Subs {
-		if _, err := event.ParsePattern(name); err != nil {
-			return nil, nil, problem.New(problem.ChannelInvalid, "%s", err.Error())
-		}
-		if !who.granted(name) {
-			return nil, nil, problem.New(problem.ChannelNotGranted, "the token's channels claim does not cover %s", name)
-		}
-	}
-	if n := len(req.Subs) + len(who.subs); n > s.cfg.MaxSubscriptions {
-		return nil, nil, problem.New(problem.FieldInvalid, "subs has %d channels; a connection may have %d", n, s.cfg.MaxSubscriptions)
-	}
-	name, only := single(who, req.Subs)
-	if at := r.Header.Get("Last-Event-ID"); only && at != "" {
-		if offset, epoch, ok := strings.Cut(at, ":"); ok {
-			n, err := strconv.ParseUint(offset, 10, 64)
-			if err != nil {
-				return nil, nil, problem.New(problem.FieldInvalid, "Last-Event-ID %.80q is not an event ID from this server", at)
-			}
-			req.Subs = map[string]*protocol.SubscribeRequest{name: {Recover: true, Offset: n, Epoch: epoch}}
-		}
-	}
-	return who, req.Subs, nil
-}
-
-// single returns the channel if the client subscribes to exactly one. Only then can an SSE event ID describe the
-// client's whole position.
-func single(who *identity, asked map[string]*protocol.SubscribeRequest) (string, bool) {
-	names := make([]string, 0, 2)
-	for name := range who.subs {
-		names = append(names, name)
-	}
-	for name := range asked {
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	if len(names) != 1 || event.CheckChannel(names[0]) != nil {
-		return "", false
-	}
-	return names[0], true
-}
-
-// connectRequest reads the connect command of a request.
-func connectRequest(w http.ResponseWriter, r *http.Request, most int) (*protocol.ConnectRequest, *problem.Problem) {
-	data := []byte(cmp.Or(r.URL.Query().Get(connectParam), "{}"))
-	switch r.Method {
-	case http.MethodGet:
-	case http.MethodPost:
-		var err error
-		if data, err = problem.ReadBody(w, r, int64(most)); err != nil {
-			return nil, problem.Of(err)
-		}
-	default:
-		p := problem.New(problem.MethodNotAllowed, "a stream is opened with GET or POST")
-		p.Allow = "GET, POST, OPTIONS"
-		return nil, p
-	}
-	req := new(protocol.ConnectRequest)
-	if !json.Valid(data) {
-		return nil, problem.New(problem.JSONMalformed, "the connect command is not valid JSON; a GET request sends it in the %s parameter", connectParam)
-	}
-	if err := json.Unmarshal(data, req); err != nil {
-		return nil, problem.New(problem.FieldInvalid, "invalid connect command: %s", input.Reason(err))
-	}
-	for name, sub := range req.Subs {
-		if sub == nil {
-			req.Subs[name] = &protocol.SubscribeRequest{}
-		}
-	}
-	return req, nil
-}
-
-// preflight sets the CORS headers (fetch.spec.whatwg.org, section 3.3). If the request is a preflight request,
-// it responds and returns true.
-func (s *Server) preflight(w http.ResponseWriter, r *http.Request) bool {
-	origin := r.Header.Get("Origin")
-	if origin != "" {
-		w.Header().Add("Vary", "Origin")
-		if s.originAllowed(r) {
-			w.Header().Set("Access-Control-Allow-Origin", origin)
-		}
-	}
-	if r.Method != http.MethodOptions {
-		return false
-	}
-	w.Header().Set("Access-Control-Allow-Methods", "GET, POST")
-	w.Header().Set("Access-Control-Allow-Headers", "Content-Type, Last-Event-ID")
-	w.WriteHeader(http.StatusNoContent)
-	return true
 }

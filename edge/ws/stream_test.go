@@ -253,7 +253,8 @@ func TestStreamsAcrossOrigins(t *testing.T) {
 func TestStreamPingsAndExpiry(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		n := startInMemory(t, fastPings, func(c *ws.Config) { c.ExpiryGrace = time.Millisecond })
+		n := startInMemory(t, fastPings, func(c *ws.Config) { c.ExpiryGrace = time.Minute })
+		expires := time.Now().Add(4 * time.Second)
 		l := listen(t, n, ws.PathStream, connectTo(grant(t, "u", 4*time.Second, nil, nil)))
 		l.mustNext()
 		for range 2 {
@@ -266,8 +267,8 @@ func TestStreamPingsAndExpiry(t *testing.T) {
 			if p.Disconnect == nil {
 				continue
 			}
-			if p.Disconnect.Code != uint32(ws.CloseExpired) {
-				t.Errorf("got %v", p)
+			if p.Disconnect.Code != uint32(ws.CloseExpired) || !time.Now().Equal(expires) {
+				t.Errorf("got %v, %v after the token expired", p, time.Since(expires))
 			}
 			break
 		}

@@ -17,6 +17,7 @@ type pendingSubscription struct {
 	at     uint64 // the starting position
 	behind bool   // the entries after at must first be read in pages
 	result *protocol.SubscribeResult
+	latest []*protocol.Publication // pushed after the result of a server-side subscription
 }
 
 // subscribe starts a subscription and replies to command id.
@@ -95,7 +96,7 @@ type lease struct {
 	timer   *time.Timer // guarded by client.mu; nil: none
 }
 
-// extend arranges to cancel the subscription when its lease's expiry and the grace period have passed.
+// extend arranges to cancel the subscription when its lease has expired.
 func (c *client) extend(s *subscription) {
 	if s.lease == nil {
 		return
@@ -106,7 +107,7 @@ func (c *client) extend(s *subscription) {
 	if s.lease.expires.IsZero() || c.subs[s.name] != s {
 		return
 	}
-	s.lease.timer = time.AfterFunc(c.server.graceOf(s.lease.expires), func() { c.lose(s, UnsubscribeExpired, "subscription expired") })
+	s.lease.timer = time.AfterFunc(c.server.untilExpiry(s.lease.expires, !s.lease.asked), func() { c.lose(s, UnsubscribeExpired, "subscription expired") })
 }
 
 // stop stops the expiry timer. The caller must hold client.mu.

@@ -177,6 +177,9 @@ func TestRecovery(t *testing.T) {
 				t.Errorf("was recovering %v, recovered %v; want recovered %v", res.WasRecovering, res.Recovered, tt.recovered)
 			}
 			got := numbers(t, res.Publications)
+			if (len(got) > 0) != (len(tt.missed) > 0) { // SDKs report this as hasRecoveredPublications
+				t.Errorf("the reply has %v of the missed events %v", got, tt.missed)
+			}
 			for len(got) < len(tt.missed) {
 				got = append(got, number(t, c.mustNext().Push.GetPub().GetData()))
 			}
@@ -215,10 +218,10 @@ func TestRecoveryBytes(t *testing.T) {
 	n.publish(channel, big)
 	n.publish(channel, big)
 	c := dialConnected(t, n, all(t))
-	if res := c.recover(channel, first, ""); !res.Recovered || len(res.Publications) != 0 {
-		t.Errorf("recovered %v, %d publications; want none in the answer", res.Recovered, len(res.Publications))
+	if res := c.recover(channel, first, ""); !res.Recovered || len(res.Publications) != 1 {
+		t.Errorf("recovered %v, %d publications; want only the first in the reply", res.Recovered, len(res.Publications))
 	}
-	for range 3 {
+	for range 2 {
 		if p := c.mustNext().Push.GetPub(); number(t, p.GetData()) != 1 {
 			t.Errorf("after the answer came %v", p)
 		}

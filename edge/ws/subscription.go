@@ -22,7 +22,7 @@ type subscription struct {
 
 	// Grouping the flags saves 32 bytes of padding per subscription.
 	watches    bool // receives joins and leaves
-	serverSide bool // opened on connect, not by a subscribe command
+	serverSide bool // not opened by a subscribe command
 	present    bool // visible in the channel's presence
 	deltas     bool // receives deltas
 	joining    bool // live publications are buffered until the history has been sent
@@ -111,6 +111,9 @@ func (h *hub) open(ctx context.Context, s *subscription, req *protocol.Subscribe
 		if r, err = h.recoverFrom(ctx, f, req, at, newest); err != nil {
 			h.leave(s)
 			return pendingSubscription{}, h.failed(s, err)
+		}
+		if r.behind {
+			r = h.withFirstMissed(r, f.name, newest)
 		}
 		if !s.client.out.takes(r.size) {
 			r = recovery{complete: true, behind: true, position: req.Offset}

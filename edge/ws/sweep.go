@@ -77,8 +77,7 @@ func (h *hub) sweepOnce() error {
 			f.skip(upTo) // gives new subscribers a recent position, which expires later
 		}
 	}
-	h.renew(feeds, upTo)
-	return nil
+	return h.renew(ctx, feeds, upTo)
 }
 
 // sweepable returns the channel feeds that are neither opening nor repairing a gap. A later sweep checks the

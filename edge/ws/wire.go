@@ -1,6 +1,7 @@
 package ws
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -55,7 +56,7 @@ func (w wire) encode(r *protocol.Reply) []byte {
 		_, _ = r.MarshalToSizedBufferCF(b[len(b) : len(b)+size]) // cannot fail: the buffer is large enough
 		return b[:len(b)+size]
 	}
-	return r.AppendJSON([]byte{'\n'})
+	return withoutCR(r.AppendJSON([]byte{'\n'}))
 }
 
 // encodePush encodes a frame for a receive-only client. Such clients get only pushes, so the connect reply is
@@ -71,7 +72,7 @@ func (w wire) encodePush(r *protocol.Reply) []byte {
 		}
 	}
 	if w == wirePush {
-		return p.AppendJSON([]byte{'\n'})
+		return withoutCR(p.AppendJSON([]byte{'\n'}))
 	}
 	b := []byte("data: ")
 	for _, sub := range p.GetConnect().GetSubs() { // there is exactly one
@@ -81,7 +82,19 @@ func (w wire) encodePush(r *protocol.Reply) []byte {
 		}
 		b = append(positionLine(at, sub.Epoch), b...)
 	}
-	return append(p.AppendJSON(b), "\n\n"...)
+	if sub := p.Subscribe; sub != nil {
+		b = append(positionLine(sub.Offset, sub.Epoch), b...)
+	}
+	return append(withoutCR(p.AppendJSON(b)), "\n\n"...)
+}
+
+// withoutCR removes the carriage returns from a JSON frame, because they end a line of a server-sent event. They can
+// only be whitespace in embedded JSON, from which package protocol has already removed the newlines.
+func withoutCR(frame []byte) []byte {
+	if bytes.IndexByte(frame, '\r') < 0 {
+		return frame
+	}
+	return bytes.ReplaceAll(frame, []byte("\r"), nil)
 }
 
 // positionLine returns the SSE id line, which a browser sends back as Last-Event-ID when it reconnects.

@@ -2,7 +2,8 @@
 // browser (page.mjs):
 //
 //   {"op":"connect","url":…,"token":…?,"renew":true?}   with renew, emits token_wanted to get a token; url may be a list
-//                                                        of transports, and then "emulation" is the URL for their commands
+//                                                        of transports, and then "emulation" is the URL for their commands;
+//                                                        "headers" and "timeout" are the SDK's options; a browser can send a "cookie"
 //   {"op":"token","token":…}                             replies to token_wanted
 //   {"op":"subscribe","channel":…,"since":{offset,epoch}?,"delta":…?}
 //   {"op":"unsubscribe","channel":…}
@@ -18,10 +19,19 @@ export function operations(Centrifuge, options, say) {
   const subs = new Map();
   const wanted = [];
 
-  function connect({ url, emulation, token, renew }) {
+  function connect({ url, emulation, token, renew, headers, cookie, timeout }) {
+    if (cookie) {
+      document.cookie = cookie;
+      options = {
+        fetch: (url, options) => fetch(url, { ...options, credentials: 'include' }),
+        eventsource: class extends EventSource { constructor(url) { super(url, { withCredentials: true }) } },
+      };
+    }
     client = new Centrifuge(url, {
       ...options,
       ...(emulation ? { emulationEndpoint: emulation } : {}),
+      ...(headers ? { headers } : {}),
+      ...(timeout ? { timeout } : {}),
       token,
       getToken: renew
         ? () => new Promise((resolve) => { wanted.push(resolve); say('token_wanted', {}); })
@@ -33,6 +43,9 @@ export function operations(Centrifuge, options, say) {
     client.on('connected', (c) => say('connected', { client: c.client, transport: c.transport }));
     client.on('disconnected', (c) => say('disconnected', { code: c.code, reason: c.reason }));
     client.on('error', (e) => say('error', { type: e.type, code: e.error.code, reason: e.error.message }));
+    client.on('subscribed', (c) => say('server_subscribed', { channel: c.channel }));
+    client.on('unsubscribed', (c) => say('server_unsubscribed', { channel: c.channel }));
+    client.on('publication', (c) => say('server_publication', { channel: c.channel, data: c.data }));
     client.connect();
   }
 

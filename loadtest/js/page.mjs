@@ -1,4 +1,5 @@
-// Like client.mjs, but runs in a real browser. The environment variable PAGE sets the page's origin.
+// Like client.mjs, but runs in a real browser. The environment variable PAGE sets the page's origin. If SERVED is
+// set, the page comes from that server, because Chromium does not let a made-up page reach other loopback origins.
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { launch } from './browser.mjs';
@@ -9,7 +10,7 @@ const say = (event, fields) => process.stdout.write(JSON.stringify({ event, ...f
 const browser = await launch();
 const page = await browser.newPage();
 page.on('pageerror', (e) => say('error', { reason: `script: ${e.message}` }));
-await page.route(process.env.PAGE, (route) => route.fulfill({ contentType: 'text/html', body: '<!doctype html><title>client</title>' }));
+if (!process.env.SERVED) await page.route(process.env.PAGE, (route) => route.fulfill({ contentType: 'text/html', body: '<!doctype html><title>client</title>' }));
 await page.goto(process.env.PAGE);
 await page.addScriptTag({ path: fileURLToPath(new URL('./node_modules/centrifuge/dist/centrifuge.js', import.meta.url)) });
 await page.exposeFunction('say', say);
