@@ -10,11 +10,33 @@ import (
 // Deeper nesting is never accidental, so such text loses every '<', '>' and '&'.
 const maxRounds = 4
 
-// clean removes HTML, control characters other than line feed and tab, bidirectional controls and invisible
-// format characters. It also decodes character references. If key is true, it removes line feeds, tabs and
-// joiners too. The result is stable: cleaning it again changes nothing, and HTML-unescaping it reveals no
-// markup.
+// clean removes control characters other than line feed and tab, bidirectional controls and invisible format
+// characters. If key is true, it removes line feeds, tabs and joiners too. Text without markup is otherwise kept as it
+// was typed. The result is stable: cleaning it again changes nothing, and HTML-unescaping it reveals no markup.
 func clean(s string, key bool) string {
+	if s = dropUnseen(s, key); isText(s, key) {
+		return s
+	}
+	return fromHTML(s, key)
+}
+
+// isText reports whether s has neither markup nor invisible runes, even if its character references are decoded.
+func isText(s string, key bool) bool {
+	for range maxRounds {
+		if hasMarkup(s) || dropUnseen(s, key) != s {
+			return false
+		}
+		decoded := html.UnescapeString(s)
+		if decoded == s {
+			return true
+		}
+		s = decoded
+	}
+	return false
+}
+
+// fromHTML converts HTML to text. It decodes character references and removes the markup.
+func fromHTML(s string, key bool) string {
 	for range maxRounds {
 		was := s
 		s = dropUnseen(decodeReferences(s), key)

@@ -49,9 +49,22 @@ func TestTextIsCleaned(t *testing.T) {
 		{"comment", "a<!-- <b> -->b", "ab"},
 		{"cdata", "a<![CDATA[ x ]]>b", "ab"},
 		{"processing instruction", "a<?xml version=1?>b", "ab"},
-		{"unclosed tag", "budget <ten thousand", "budget < ten thousand"},
+		{"unclosed script", "a<script ", "a< script "},
+		{"comment after a reference", "<a &gt<!-- x>", "< a &gt"},
+		{"name ended by a reference", "a<script&gt>", "a< script&gt>"},
+		{"unclosed end of a script", "a</script ", "a< /script "},
+		{"unclosed quote", "a<b title='x", "a< b title='x"},
+		{"unclosed comment", "a<!-- b", "a< !-- b"},
+		{"unclosed image", "<img src=x ", "< img src=x "},
+		{"closed by a reference", "<b onclick=go&gt;x", "x"},
+		{"attribute without an end tag", "<p align=center>Soup<input disabled type=text>", "Soup"},
+		{"handler among words", "a<br 2 seats, wine onclick = go, beer > 5", "a\n 5"},
+		{"style among words", "a<b for two style=position:fixed more>", "a< b for two style=position:fixed more>"},
+		{"markup after a comparison", "x<y <b>bold</b>", "x< y bold"},
+		{"script after a comparison", "x<y <script>alert(1)</script>", "x< y"},
+		{"references in markup", "<p>Caf&eacute; &amp; bar</p>", "Café & bar"},
+		{"a sentence in markup", "<b>Menu</b> <a bottle = 30 EUR, beer > 5", "Menu <a bottle = 30 EUR, beer > 5"},
 		{"unclosed handler", "<img src=x onerror=alert(1) ", "< img src=x onerror=alert(1) "},
-		{"broken heart", "we </3 you", "we < /3 you"},
 		{"nested", "<<b>script>alert(1)<</b>/script>", ""},
 		{"split by a control character", "<scr\x00ipt>alert(1)</scr\x00ipt>", ""},
 		{"split by an invisible one", "<\u200bscript>alert(1)<\u200b/script>", ""},
@@ -61,7 +74,6 @@ func TestTextIsCleaned(t *testing.T) {
 		{"numeric", "&#60;b&#x3e;x&#x3C/b>", "x"},
 		{"without semicolons", "&ltb>x&LT/b>y&LTscript>z&lt/script>", "xy"},
 		{"reference behind a reference", "&amp#60;p>x", "x"},
-		{"named and closed", "Caf&eacute; &amp; bar&nbsp;&copy;", "Café & bar\u00a0©"},
 		{"half a reference", "AT&T &notit; a&b", "AT&T &notit; a&b"},
 		{"an address with parameters", "https://x.example/?a=1&copy=2&lt=3&amplitude=4", "https://x.example/?a=1&copy=2&lt=3&amplitude=4"},
 		{"hidden bidi", "a&#8238;b&#x202e c&#x200f;", "ab c"},
@@ -102,6 +114,23 @@ func TestTextIsCleaned(t *testing.T) {
 				t.Errorf("%q became %q, want %q", c.in, out["notes"], c.want)
 			}
 		})
+	}
+}
+
+func TestTextStaysAsTyped(t *testing.T) {
+	t.Parallel()
+	for _, text := range []string{
+		"a<b", "budget <ten thousand", "if n<m, then k=5", "3<x<y and z = 4 > 2", "we </3 you", "we </3 you\n-> call us",
+		"Caf&eacute; &amp; bar&nbsp;&copy;", "write &amp;amp; for &amp;", "&lt;3 &lt;vegan&gt; &#233;",
+		"dogs <hr 1 bowl, cava <a glass", "dogs <hr 1 bowl, cava <a glass = 7.50 €, juice > 3",
+		"kids <p 6 years, start = 16:00, table = 5 -> see plan", "tip <a tenth, note = it's fine > ask",
+		"flowers <a 100, see https://peonies.example/?n=40&size=2", " spaces <i said ",
+	} {
+		raw, _ := json.Marshal(map[string]string{"notes": text})
+		if got := through(t, string(raw)); got != string(raw) {
+			t.Errorf("%q became %s", text, got)
+		}
+		checkPlain(t, text)
 	}
 }
 
@@ -158,32 +187,28 @@ func checkPlain(t *testing.T, text string) {
 	}
 }
 
-// firstTag returns the first tag in s that would have an effect in a page, other than being invisible.
+// firstTag returns the first tag in s that would have an effect in a page, other than being invisible. The page
+// terminates a tag that s leaves open.
 func firstTag(s string) string {
+	s += ">"
 	z := xhtml.NewTokenizer(strings.NewReader(s))
 	seen := 0
 	for {
 		kind := z.Next()
 		raw := string(z.Raw())
-		seen += len(raw)
 		switch kind {
 		case xhtml.ErrorToken:
-			if seen < len(s) {
-				return s[seen:] // a browser swallows an unclosed tag
-			}
-			return ""
-		case xhtml.TextToken:
-			continue
+			return s[seen:] // an open quote swallows the rest of the page
 		case xhtml.CommentToken:
-			if !strings.HasPrefix(raw, "<!--") && !strings.Contains(raw[1:], "<") && strings.HasSuffix(raw, ">") {
-				continue
+			if strings.HasPrefix(raw, "<!--") {
+				return raw
 			}
 		case xhtml.StartTagToken, xhtml.SelfClosingTagToken, xhtml.EndTagToken:
-			if idle(z.Token()) {
-				continue
+			if !idle(z.Token()) {
+				return raw
 			}
 		}
-		return raw
+		seen += len(raw)
 	}
 }
 
@@ -191,10 +216,13 @@ func firstTag(s string) string {
 func idle(t xhtml.Token) bool {
 	switch t.DataAtom {
 	case atom.Script, atom.Style, atom.Iframe, atom.Textarea, atom.Title, atom.Template, atom.Svg, atom.Math, atom.Select, atom.Plaintext,
-		atom.Noscript, atom.Xmp, atom.Embed, atom.Img:
+		atom.Noscript, atom.Xmp, atom.Embed:
 		return false
 	}
-	return !slices.ContainsFunc(t.Attr, func(a xhtml.Attribute) bool { return a.Val != "" && !strings.Contains(a.Key, "?") })
+	return !slices.ContainsFunc(t.Attr, func(a xhtml.Attribute) bool {
+		loads := slices.Contains([]string{"src", "href", "onclick", "onerror", "onload", "onfocus"}, a.Key)
+		return a.Val != "" && !strings.Contains(a.Key, "?") && (loads || strings.ContainsAny(a.Val, "(`=<\\") || strings.HasPrefix(a.Val, "/"))
+	})
 }
 
 func walkStrings(v any, f func(string)) {

@@ -43,15 +43,32 @@ const (
 	asOpened                  // kept with a space after its '<', so that no browser parses it as a tag
 )
 
+// hasMarkup reports whether s contains anything in angle brackets that cannot be kept as it is.
+func hasMarkup(s string) bool {
+	if markupAt(s, 0) < 0 {
+		return false
+	}
+	for m := newMarkup(s); ; m.NextIsNotRawText() {
+		kind, token := m.next()
+		if kind == html.ErrorToken {
+			tail := s[m.at-len(token):]
+			return tail != "" && !harmlessTail(tail)
+		}
+		if kind != html.TextToken {
+			if _, how := m.read(kind, token); how != asText {
+				return true
+			}
+		}
+	}
+}
+
 // stripMarkup removes HTML from s, and keeps other text in angle brackets. It parses s as a browser would if
 // a page included it unescaped.
 func stripMarkup(s string) string {
 	var out strings.Builder
-	m := markup{Tokenizer: html.NewTokenizer(strings.NewReader(s)), lower: lowerASCII(s), ends: map[string]int{}}
+	m := newMarkup(s)
 	for dropped, runs := false, false; ; {
-		kind := m.Next()
-		token := s[m.at : m.at+len(m.Raw())]
-		m.at += len(token)
+		kind, token := m.next()
 		if kind == html.TextToken {
 			if !runs {
 				out.WriteString(token)
@@ -87,14 +104,28 @@ func stripMarkup(s string) string {
 // markup tokenizes text to find tags.
 type markup struct {
 	*html.Tokenizer
+	text  string
 	lower string         // the text in lowercase, with the same byte offsets
 	at    int            // the end of the current token
 	ends  map[string]int // the position of each element's last end tag
-	more  bool           // an opened comment hid some tags, so the next round needs their end tags
+	more  bool           // an opened token hid some tags, so the next round needs their end tags
+}
+
+func newMarkup(s string) *markup {
+	return &markup{Tokenizer: html.NewTokenizer(strings.NewReader(s)), text: s, lower: lowerASCII(s), ends: map[string]int{}}
+}
+
+// next returns the next token as it is written.
+func (m *markup) next() (html.TokenType, string) {
+	kind := m.Next()
+	from := m.at
+	m.at += len(m.Raw())
+	return kind, m.text[from:m.at]
 }
 
 // read returns a tag's name, and how to treat the tag or comment. An element counts as markup if it has an
-// attribute or an end tag, or if it is commonly written without either.
+// attribute or an end tag, or if it is commonly written without either. Any other tag is kept, and is opened if it
+// could have an effect in a page.
 func (m *markup) read(kind html.TokenType, token string) (string, treatment) {
 	if kind == html.CommentToken || kind == html.DoctypeToken {
 		how := readComment(token)
@@ -102,33 +133,28 @@ func (m *markup) read(kind html.TokenType, token string) (string, treatment) {
 		return "", how
 	}
 	text, _ := m.TagName()
-	name := string(text)
+	name, attrs := string(text), readAttributes(m.Tokenizer)
 	written := strings.Trim(token[1+len(name):], "/> \t\n") != "" // such as "<b and c>"
+	if isElement(name) {
+		switch {
+		case kind == html.EndTagToken && m.more:
+			return name, asText
+		case kind == html.EndTagToken, strings.Contains(token, "=") && !attrs.sentence(), m.closed(name), unclosedElements[name] && !written:
+			return name, asMarkup
+		}
+	}
 	switch {
-	case !scriptElements[name] && !hidingElements[name] && !unclosedElements[name] && !ambiguousElements[name]:
-		return name, m.readUnknown(kind)
-	case kind == html.EndTagToken && m.more:
-		return name, asText
-	case kind == html.EndTagToken, strings.Contains(token, "="), m.closed(name), unclosedElements[name] && !written:
-		return name, asMarkup
-	case scriptElements[name], hidingElements[name]: // it would hide the text that follows
+	case namesElement(token, 1, func(inner string) bool { return swallows(inner) || isElement(inner) && m.closed(inner) }):
+		m.more = true // as in "x<y <b>bold</b>"
+		return name, asOpened
+	case swallows(name), !attrs.harmless(), endsEarly(name, token):
 		return name, asOpened
 	}
 	return name, asText
 }
 
-// readUnknown handles a name that is not an HTML element. The text is kept, but is neutralized if it has an
-// attribute with a value, which could run in a page. The query string of a URL does not count as an
-// attribute.
-func (m *markup) readUnknown(kind html.TokenType) treatment {
-	for more := kind != html.EndTagToken; more; {
-		var key, value []byte
-		key, value, more = m.TagAttr()
-		if len(value) > 0 && !strings.Contains(string(key), "?") {
-			return asOpened
-		}
-	}
-	return asText
+func isElement(name string) bool {
+	return swallows(name) || unclosedElements[name] || ambiguousElements[name]
 }
 
 // closed reports whether an end tag of the element follows.
@@ -155,13 +181,12 @@ func lowerASCII(s string) string {
 // you" and "<!here>", which a browser also parses as comments.
 func readComment(token string) treatment {
 	lower := strings.ToLower(token)
+	meant := strings.HasPrefix(lower, "<!--") || strings.HasPrefix(lower, "<!doctype") || strings.HasPrefix(lower, "<![") ||
+		strings.HasPrefix(lower, "<?") && len(lower) > 3 && lower[2] >= 'a' && lower[2] <= 'z'
 	switch {
-	case !strings.HasSuffix(token, ">"):
-		return asOpened
-	case strings.HasPrefix(lower, "<!--"), strings.HasPrefix(lower, "<!doctype"), strings.HasPrefix(lower, "<!["),
-		strings.HasPrefix(lower, "<?") && len(lower) > 3 && lower[2] >= 'a' && lower[2] <= 'z':
+	case meant && strings.HasSuffix(token, ">"):
 		return asMarkup
-	case strings.ContainsAny(token[1:], "<\n"): // it would hide other text too
+	case meant, markupAt(token, 1) >= 0: // it would hide other text or tags
 		return asOpened
 	}
 	return asText

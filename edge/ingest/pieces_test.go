@@ -14,6 +14,7 @@ var pieces = []string{
 	"b", "lt", "gt", "amp", "quot", "copy", "not", "script", "style", "textarea", "plaintext", "title", "svg", "br", "p", "iframe",
 	"[CDATA[", "]]", "\u200b", "\u202e", "\x00", "\u200d", "\ufeff", "&lt;", "&amp;", "&#60;", "<b>", "</b>", "<!--", "-->",
 	"@x.yz", "semi", "nbsp", "vegan", "https:", "onclick=", "menu", "</menu>", "</", "#8238", "Tab", "NewLine", "bsol", "É",
+	"<a ", "<br ", " = ", "seats, ", "f(1)", "src=",
 }
 
 // FuzzPieces looks for text that contains markup after cleaning, or after cleaning and unescaping.
