@@ -108,6 +108,8 @@ type Reception struct {
 	Reply    []byte // the body of a 200 response, such as a challenge; if nil, the server sends its usual 202
 	Messages []Message
 	Signals  []Signal
+	// Ignored says why a valid webhook has no messages, if its type is unknown. Values from the webhook are quoted.
+	Ignored string
 }
 
 // Message becomes an event on the integration's channel.

@@ -7,6 +7,8 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -182,18 +184,26 @@ func (c *signedConn) Verify(r *Inbound, now time.Time) (string, error) {
 	return verifySigned(c.webhook, r, now)
 }
 
-// Decode decodes the body. If the body has no timestamp, it uses the timestamp header.
+// Decode decodes the body. It ignores a type that the vendor's rules do not have, because many systems send all their
+// events to one URL.
 func (c *signedConn) Decode(r *Inbound) (Reception, error) {
-	m, err := c.decode(r.Body)
-	if err != nil {
+	m, err := c.message(r)
+	switch {
+	case errors.Is(err, errUnknownType):
+		return Reception{Ignored: fmt.Sprintf("the type %q is not one of %s", m.Type, strings.Join(c.desc.Receives, ", "))}, nil
+	case err != nil:
 		return Reception{}, err
 	}
-	if m.OccurredAt.IsZero() {
-		if seconds, err := strconv.ParseInt(signedHeader(r, headerTimestamp), 10, 64); err == nil {
-			m.OccurredAt = unixTime(seconds)
-		}
-	}
 	return Reception{Messages: []Message{m}}, nil
+}
+
+// message decodes the body. If the body has no timestamp, it uses the timestamp header.
+func (c *signedConn) message(r *Inbound) (Message, error) {
+	m, err := c.decode(r.Body)
+	if m.OccurredAt.IsZero() {
+		m.OccurredAt = secondsText(signedHeader(r, headerTimestamp))
+	}
+	return m, err
 }
 
 // ReplayWindow covers the retry schedule that Standard Webhooks suggests.
@@ -239,6 +249,11 @@ func checkStamp(stamp, header string, now time.Time) error {
 	if err != nil {
 		return &VerifyError{CodeTimestampInvalid, header + " is not a whole number of seconds"}
 	}
+	return checkRecent(seconds, header, now)
+}
+
+// checkRecent is like checkStamp, for a timestamp that has been parsed.
+func checkRecent(seconds int64, header string, now time.Time) error {
 	if off := now.Unix() - seconds; off > int64(signatureTolerance/time.Second) || off < -int64(signatureTolerance/time.Second) {
 		return &VerifyError{CodeTimestampOld, header + " is more than five minutes from now"}
 	}

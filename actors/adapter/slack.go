@@ -37,7 +37,7 @@ func newSlack() *slack {
 		Category: event.SlackNotifications,
 		Documented: "Everything, at docs.slack.dev: incoming webhooks, chat.postMessage, Block Kit, " +
 			"the Events API and request signing.",
-		Receives: []string{TypeMessageReceived, TypeReactionReceived},
+		Receives: []string{TypeMessageReceived, TypeMessageEdited, TypeMessageDeleted, TypeReactionReceived},
 		Settings: []Field{
 			{Name: "channel", Seldom: true, Label: "Channel ID", Example: "C024BE91L", Help: "the channel to post to when using a bot token; an incoming webhook has a fixed channel"},
 			languageField(),

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -39,36 +40,67 @@ func (c *slackConn) ReplayWindow() time.Duration { return slackReplayWindow }
 
 // slackEnvelope is what the Events API posts.
 type slackEnvelope struct {
-	Type      string `json:"type"`
-	Challenge string `json:"challenge"`
-	TeamID    string `json:"team_id"`
-	EventID   string `json:"event_id"`
-	EventTime int64  `json:"event_time"`
-	Event     struct {
-		Type     string `json:"type"`
-		Subtype  string `json:"subtype"`
-		User     string `json:"user"`
-		BotID    string `json:"bot_id"`
-		Text     string `json:"text"`
-		Channel  string `json:"channel"`
-		TS       string `json:"ts"`
-		ThreadTS string `json:"thread_ts"`
-		Reaction string `json:"reaction"`
-		Item     struct {
-			Channel string `json:"channel"`
-			TS      string `json:"ts"`
-		} `json:"item"`
-	} `json:"event"`
+	Type      string          `json:"type"`
+	Challenge string          `json:"challenge"`
+	TeamID    string          `json:"team_id"`
+	EventID   string          `json:"event_id"`
+	EventTime int64           `json:"event_time"`
+	Event     json.RawMessage `json:"event"` // its fields depend on its type
 }
 
-// Decode responds to the url_verification challenge, and decodes users' messages, reactions and clicks. It
-// ignores edits and messages from bots, including this one.
+// slackEvent is a message, a change to a message, or a reaction.
+type slackEvent struct {
+	slackPost
+	Type     string    `json:"type"`
+	Channel  string    `json:"channel"`
+	Message  slackPost `json:"message"`          // after a change
+	Previous slackPost `json:"previous_message"` // before a change or a deletion
+	Reaction string    `json:"reaction"`
+	Item     struct {
+		Channel string `json:"channel"`
+		TS      string `json:"ts"`
+	} `json:"item"`
+}
+
+// slackPost is a message in a channel.
+type slackPost struct {
+	Subtype  string `json:"subtype"`
+	User     string `json:"user"`
+	BotID    string `json:"bot_id"`
+	Text     string `json:"text"`
+	TS       string `json:"ts"`
+	ThreadTS string `json:"thread_ts"`
+	Files    []struct {
+		ID        string `json:"id"`
+		Name      string `json:"name"`
+		MediaType string `json:"mimetype"`
+		URL       string `json:"url_private"`
+		Subtype   string `json:"subtype"`
+	} `json:"files"`
+}
+
+// byUser reports whether a person wrote the message, rather than a bot or Slack itself.
+func (p *slackPost) byUser() bool {
+	return p.User != "" && p.BotID == "" && slices.Contains([]string{"", "thread_broadcast", "file_share", "me_message"}, p.Subtype)
+}
+
+func (p *slackPost) attachments() (all []attachment) {
+	for _, f := range p.Files {
+		all = append(all, attachment{ID: f.ID, URL: f.URL, Name: f.Name, MediaType: f.MediaType, Voice: f.Subtype == "slack_audio"})
+	}
+	return all
+}
+
+// Decode responds to the url_verification challenge, and decodes users' messages, edits, reactions and clicks. It
+// ignores all other types, and messages from bots, including this one.
 func (c *slackConn) Decode(r *Inbound) (Reception, error) {
 	var e slackEnvelope
 	if err := json.Unmarshal(r.Body, &e); err != nil {
 		return Reception{}, &DecodeError{Reason: "the body is not an Events API request: " + jsonReason(err)}
 	}
 	switch e.Type {
+	case "":
+		return Reception{}, &DecodeError{Field: "type", Reason: "is missing"}
 	case "url_verification":
 		if reason := checkChallenge(e.Challenge); reason != "" {
 			return Reception{}, &DecodeError{Field: "challenge", Reason: reason}
@@ -78,45 +110,87 @@ func (c *slackConn) Decode(r *Inbound) (Reception, error) {
 		return e.messages()
 	case "block_actions":
 		return decodeSlackActions(r.Body)
-	case "app_rate_limited":
-		return Reception{}, nil
 	}
-	return Reception{}, &DecodeError{Field: "type", Reason: fmt.Sprintf("%.80q is not one of app_rate_limited, block_actions, event_callback, url_verification", e.Type)}
+	return slackIgnored(e.Type), nil
+}
+
+// slackIgnored has an empty reply, because Slack shows or acts on any other reply to an interaction.
+func slackIgnored(kind string) Reception {
+	return Reception{Reply: []byte{}, Ignored: fmt.Sprintf("the type %.80q is not a message, a reaction or a click", kind)}
 }
 
 func (e *slackEnvelope) messages() (Reception, error) {
-	ev := &e.Event
-	m := Message{OccurredAt: unixTime(e.EventTime)}
-	result := map[string]string{"vendor": "slack", "from": ev.User, "team": e.TeamID, "channel": ev.Channel}
+	var ev slackEvent
+	err := json.Unmarshal(e.Event, &ev) // it reads the type even if other fields have another shape
+	m, fields := Message{OccurredAt: unixTime(e.EventTime)}, map[string]any{"vendor": "slack", "team": e.TeamID}
 	switch {
-	case ev.User == "" || ev.BotID != "" || ev.Subtype != "" && ev.Subtype != "thread_broadcast" && ev.Subtype != "file_share":
-		return Reception{}, nil
-	case ev.Type == "message" || ev.Type == "app_mention":
-		if ev.Channel == "" || ev.TS == "" {
-			return Reception{}, &DecodeError{Field: "event.ts", Reason: "channel and ts are both required"}
-		}
-		// Slack sends a mention as both event types. The shared ID deduplicates them.
-		m.Type, m.ID = TypeMessageReceived, ev.Channel+":"+ev.TS
-		m.OccurredAt = slackTime(ev.TS, m.OccurredAt)
-		result["messageId"], result["text"] = ev.TS, slackPlain(ev.Text)
-		if ev.ThreadTS != "" {
-			result["threadId"] = ev.ThreadTS
-		}
-	case ev.Type == "reaction_added":
-		if e.EventID == "" {
-			return Reception{}, &DecodeError{Field: "event_id", Reason: "is missing"}
-		}
-		m.Type, m.ID = TypeReactionReceived, e.EventID
-		result["channel"], result["messageId"], result["reaction"] = ev.Item.Channel, ev.Item.TS, ev.Reaction
+	case ev.Type != "" && ev.Type != "message" && ev.Type != "app_mention" && ev.Type != "reaction_added":
+		return slackIgnored(ev.Type), nil
+	case err != nil || ev.Type == "":
+		return Reception{}, &DecodeError{Field: "event", Reason: "is not an event as Slack documents it"}
+	case ev.Type != "reaction_added":
+		err = ev.readMessage(&m, fields)
+	case !ev.byUser():
+	case e.EventID == "":
+		err = &DecodeError{Field: "event_id", Reason: "is missing"}
 	default:
-		return Reception{}, nil
+		m.Type, m.ID = TypeReactionReceived, e.EventID
+		fields["from"], fields["channel"], fields["messageId"], fields["reaction"] = ev.User, ev.Item.Channel, ev.Item.TS, ev.Reaction
 	}
-	raw, err := writeJSON(result)
 	if err != nil {
+		return Reception{}, err
+	}
+	if m.Type == "" {
+		return Reception{Reply: []byte{}}, nil
+	}
+	if m.Payload, err = writeJSON(fields); err != nil {
 		return Reception{}, fmt.Errorf("encode the payload of %s: %w", m.Type, err)
 	}
-	m.Payload = raw
 	return Reception{Messages: []Message{m}}, nil
+}
+
+// subject returns the event type, and the message that the event is about. The type is "" if no user's message is
+// affected. Slack also reports a change when it adds a link's preview or counts a reply.
+func (ev *slackEvent) subject() (string, *slackPost) {
+	kind, post := TypeMessageReceived, &ev.slackPost
+	switch {
+	case ev.Subtype == "message_deleted", ev.Message.Subtype == "tombstone": // a tombstone keeps the place of a thread
+		kind, post = TypeMessageDeleted, &ev.Previous
+	case ev.Subtype == "message_changed" && (ev.Message.Text != ev.Previous.Text || !slices.Equal(ev.Message.Files, ev.Previous.Files)):
+		kind, post = TypeMessageEdited, &ev.Message
+	}
+	if !post.byUser() {
+		return "", nil
+	}
+	return kind, post
+}
+
+// readMessage fills in m and the fields of its payload. It leaves m.Type empty if there is nothing to publish.
+func (ev *slackEvent) readMessage(m *Message, fields map[string]any) error {
+	kind, post := ev.subject()
+	if kind == "" {
+		return nil
+	}
+	if ev.Channel == "" || ev.TS == "" {
+		return &DecodeError{Field: "event.ts", Reason: "channel and ts are both required"}
+	}
+	// Slack sends a mention as both event types. The shared ID deduplicates them.
+	m.Type, m.ID, m.OccurredAt = kind, ev.Channel+":"+ev.TS, slackTime(ev.TS, m.OccurredAt)
+	if kind != TypeMessageReceived {
+		m.ID += ":" + kind
+	}
+	fields["from"], fields["channel"], fields["messageId"] = post.User, ev.Channel, post.TS
+	if post.ThreadTS != "" {
+		fields["threadId"] = post.ThreadTS
+	}
+	if kind == TypeMessageDeleted {
+		return nil
+	}
+	fields["text"] = slackPlain(post.Text)
+	if files := post.attachments(); files != nil {
+		fields["attachments"] = files
+	}
+	return nil
 }
 
 // slackTime reads a ts such as "1712345678.000200".

@@ -90,7 +90,6 @@ func (s *sms) Connect(in event.Integration, secrets event.Secrets) (Connection, 
 		service:  f.matching("messaging_service_sid", `^MG[0-9a-fA-F]{32}$`, "a Messaging Service SID (MG followed by 32 hexadecimal digits)"),
 		key:      f.matching("api_key_sid", `^SK[0-9a-fA-F]{32}$`, "an API key SID (SK followed by 32 hexadecimal digits)"),
 		to:       phoneNumber(to),
-		callback: f.address("webhook_url"),
 		base:     strings.TrimSuffix(f.address("base_url"), "/"),
 		tokens:   f.secret("auth_token", checkToken),
 		secret:   first(f.secret("api_key_secret", checkToken)),
@@ -117,9 +116,7 @@ func (s *sms) Connect(in event.Integration, secrets event.Secrets) (Connection, 
 	case !key && !f.given("auth_token"):
 		f.problem("secrets.auth_token", "is required, unless an api_key_sid is given")
 	}
-	if strings.Contains(c.callback, "?") {
-		f.problem("settings.webhook_url", "must not contain a query string, because wedsync adds its own")
-	}
+	c.callback, c.overrides = readCallback(f)
 	if err := f.err(); err != nil {
 		return nil, err
 	}
@@ -143,17 +140,18 @@ type smsConn struct {
 	builder *noticeBuilder
 	*sms
 	referrer
-	planner  string
-	stopHint string
-	account  string
-	from     string // empty if the messaging service chooses the sender
-	service  string
-	to       string
-	key      string // the API key SID; if empty, the auth token is used
-	callback string
-	base     string
-	tokens   []event.Secret // auth tokens, the current one first
-	secret   event.Secret   // the API key's secret
+	planner   string
+	stopHint  string
+	account   string
+	from      string // empty if the messaging service chooses the sender
+	service   string
+	to        string
+	key       string // the API key SID; if empty, the auth token is used
+	callback  string
+	overrides string // the fragment of webhook_url, with its "#"
+	base      string
+	tokens    []event.Secret // auth tokens, the current one first
+	secret    event.Secret   // the API key's secret
 }
 
 // Call addresses the message to the number that the mapping names, or else to the current "to" setting. Twilio
@@ -171,7 +169,7 @@ func (c *smsConn) Call(d *event.Delivery, _ time.Time) (*event.Call, error) {
 		form.Set("From", c.from)
 	}
 	if c.callback != "" {
-		form.Set("StatusCallback", c.callback+"?"+smsReference+"="+c.referenceOf(d))
+		form.Set("StatusCallback", c.callback+"?"+smsReference+"="+c.referenceOf(d)+c.overrides)
 	}
 	header := c.header()
 	header.Set("Content-Type", "application/x-www-form-urlencoded")

@@ -82,9 +82,11 @@ func TestSMSSignature(t *testing.T) {
 	}.Encode()
 	const settings = smsSettings + `,"from":"+15557122661"`
 	for called, more := range map[string]string{
-		"mycompany.com/myapp.php?foo=1&bar=2":     "}",
-		"mycompany.com:443/myapp.php?foo=1&bar=2": "}",
-		"10.0.0.7:8080/inner?foo=1&bar=2":         `,"webhook_url":"https://mycompany.com/myapp.php"}`,
+		"mycompany.com/myapp.php?foo=1&bar=2":      "}",
+		"mycompany.com:443/myapp.php?foo=1&bar=2":  "}",
+		"mycompany.com:9443/myapp.php?foo=1&bar=2": "}",
+		"inner/hook?foo=1&bar=2":                   `,"webhook_url":"https://mycompany.com:9443/myapp.php#rc=2"}`,
+		"10.0.0.7:8080/inner?foo=1&bar=2":          `,"webhook_url":"https://mycompany.com/myapp.php"}`,
 	} {
 		conn := connect(t, "sms", settings+more, event.Secrets{"auth_token": {event.SecretOf("12345")}}).(adapter.Receiver)
 		in := &adapter.Inbound{Header: http.Header{"X-Twilio-Signature": {"0/KCTR6DLpKmkAf8muzZqo1nDgQ="}}, Body: []byte(body), URL: called}
@@ -94,6 +96,28 @@ func TestSMSSignature(t *testing.T) {
 		in.URL += "0"
 		if _, err := conn.Verify(in, time.Now()); err == nil {
 			t.Errorf("%s: another address is taken", called)
+		}
+	}
+}
+
+// The fragment of webhook_url follows the query string that wedsync adds.
+func TestSMSConnectionOverrides(t *testing.T) {
+	t.Parallel()
+	token := event.Secrets{"auth_token": {event.SecretOf("token")}}
+	settings := func(end string) string {
+		return smsSettings + `,"from":"+15557122661","webhook_url":"https://sync.example/sms` + end + `"}`
+	}
+	call, err := connect(t, "sms", settings("#rc=2&rp=ct,5xx"), token).Call(&event.Delivery{ID: "dlv_1", Body: []byte(`{"text":"Hi"}`)}, time.Unix(1, 0))
+	if err != nil {
+		t.Fatal(err)
+	}
+	form, _ := url.ParseQuery(string(call.HTTP.Body))
+	if u, err := url.Parse(form.Get("StatusCallback")); err != nil || u.Path != "/sms" || !u.Query().Has("delivery") || u.Fragment != "rc=2&rp=ct,5xx" {
+		t.Errorf("the callback is %v, %v", u, err)
+	}
+	for _, end := range []string{"?a=1#rc=2", "#rc=2?a=1", "#section"} {
+		if got, _ := problems(t, "sms", settings(end), token); len(got) != 1 || got[0] != "settings.webhook_url" {
+			t.Errorf("%s: %v", end, got)
 		}
 	}
 }
@@ -108,6 +132,12 @@ func TestSMSWebhooks(t *testing.T) {
 		"MessageSid=SM1&MessageStatus=sending":                           "",
 		"MessageSid=SM1&From=%2B336&Body=Oui+%3C3&NumMedia=0":            `{"vendor":"sms","messageId":"SM1","from":"+336","kind":"text","text":"Oui <3"}`,
 		"MessageSid=SM1&From=%2B336&Body=&NumMedia=2&SmsStatus=received": `{"vendor":"sms","messageId":"SM1","from":"+336","kind":"media"}`,
+
+		"MessageSid=MM1&From=%2B336&NumMedia=2&MediaUrl0=https://m.example/a&MediaContentType0=image/png&MediaUrl1=https://m.example/b": `{"vendor":"sms",` +
+			`"messageId":"MM1","from":"+336","kind":"media","attachments":[{"url":"https://m.example/a","mediaType":"image/png"},{"url":"https://m.example/b"}]}`,
+		"MessageSid=SM1&From=%2B336&Body=Aide&OptOutType=HELP&MessageStatus=received": `{"vendor":"sms","messageId":"SM1","from":"+336","kind":"text","text":"Aide","optOutType":"HELP"}`,
+		"MessageSid=SM1&From=%2B336&Body=Fish&ButtonPayload=menu-2":                   `{"vendor":"sms","messageId":"SM1","from":"+336","kind":"text","text":"Fish","buttonId":"menu-2"}`,
+		"AccountSid=AC1&CallSid=CA1&From=%2B336":                                      "",
 	} {
 		got, err := conn.Decode(&adapter.Inbound{Body: formAsJSON(body), URL: "example.com/x?delivery=" + id + ".0.0.7"})
 		if err != nil || got.Reply == nil || len(got.Reply) > 0 {

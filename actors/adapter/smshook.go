@@ -5,7 +5,9 @@ import (
 	"crypto/sha1" //nolint:gosec // Twilio signs with HMAC-SHA1, which does not rely on collision resistance.
 	"encoding/base64"
 	"encoding/json"
+	"fmt"
 	"net/url"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -15,6 +17,29 @@ import (
 
 // smsReplayWindow is how long duplicates are detected by message ID and status. Twilio does not sign a timestamp.
 const smsReplayWindow = 8 * 24 * time.Hour
+
+// readCallback reads webhook_url. Its fragment, such as "#rc=3&rp=all", sets Twilio's timeouts and retries
+// (twilio.com/docs/usage/webhooks/webhooks-connection-overrides), and is neither requested nor signed.
+func readCallback(f *form) (address, overrides string) {
+	given := f.text("webhook_url")
+	if given == "" {
+		return "", ""
+	}
+	address, _, _ = strings.Cut(given, "#")
+	reason := checkURL(address)
+	if reason == "" && strings.Contains(address, "?") {
+		reason = "must not contain a query string, because wedsync adds its own"
+	}
+	if overrides = given[len(address):]; reason == "" && !smsOverrides.MatchString(overrides) {
+		reason = "has a fragment that is not a list of Twilio's connection overrides, such as #rc=3&rp=all"
+	}
+	if reason != "" {
+		f.problem("settings.webhook_url", fmt.Sprintf("%.200q %s", given, reason))
+	}
+	return address, overrides
+}
+
+var smsOverrides = regexp.MustCompile(`^(#([a-z]+=[A-Za-z0-9,-]+(&|$))*)?$`)
 
 // Verify checks X-Twilio-Signature: the base64 HMAC-SHA1, keyed with the auth token, of the requested URL
 // followed by the form fields sorted by name (twilio.com/docs/usage/webhooks/webhooks-security).
@@ -45,7 +70,7 @@ func (c *smsConn) Verify(r *Inbound, _ time.Time) (string, error) {
 }
 
 // addresses returns the URLs that Twilio may have signed for a request. A proxy may have changed the scheme and
-// the host, and Twilio sometimes includes the default port.
+// the host, and Twilio may add the default port or leave out any port.
 func (c *smsConn) addresses(called string) []string {
 	all := []string{"https://" + called, "http://" + called}
 	if _, query, _ := strings.Cut(called, "?"); c.callback != "" {
@@ -62,11 +87,11 @@ func (c *smsConn) addresses(called string) []string {
 		}
 		port := map[string]string{"https": "443", "http": "80"}[u.Scheme]
 		before := u.Scheme + "://" + u.Host
-		switch u.Port() {
-		case "":
-			all = append(all, before+":"+port+strings.TrimPrefix(address, before))
-		case port:
-			all = append(all, strings.TrimSuffix(before, ":"+port)+strings.TrimPrefix(address, before))
+		rest := strings.TrimPrefix(address, before)
+		if u.Port() == "" {
+			all = append(all, before+":"+port+rest)
+		} else {
+			all = append(all, strings.TrimSuffix(before, ":"+u.Port())+rest)
 		}
 	}
 	return all
@@ -88,8 +113,20 @@ type smsMessagePayload struct {
 	Vendor    string `json:"vendor"`
 	MessageID string `json:"messageId"`
 	From      string `json:"from"`
-	Kind      string `json:"kind"` // text, or media (the files stay at Twilio)
+	Kind      string `json:"kind"` // text or media
 	Text      string `json:"text,omitempty"`
+
+	Attachments []attachment `json:"attachments,omitempty"`
+	ButtonID    string       `json:"buttonId,omitempty"`
+	OptOutType  string       `json:"optOutType,omitempty"` // STOP, START or HELP
+}
+
+// attachments returns the files of a multimedia message.
+func (f smsForm) attachments() (all []attachment) {
+	for i := 0; f.text("MediaUrl"+strconv.Itoa(i)) != ""; i++ {
+		all = append(all, attachment{URL: f.text("MediaUrl" + strconv.Itoa(i)), MediaType: f.text("MediaContentType" + strconv.Itoa(i))})
+	}
+	return all
 }
 
 // Decode decodes an incoming message or the status of a sent message. The reply is empty, because Twilio would
@@ -100,11 +137,15 @@ func (c *smsConn) Decode(r *Inbound) (Reception, error) {
 		return Reception{}, &DecodeError{Reason: "the body is not the form that Twilio sends: " + jsonReason(err)}
 	}
 	id := cmp.Or(form.text("MessageSid"), form.text("SmsSid"))
-	if id == "" {
+	got := Reception{Reply: []byte{}}
+	switch {
+	case id == "" && form.text("AccountSid") != "": // such as a call or a usage alert
+		got.Ignored = "the webhook is not about a message"
+		return got, nil
+	case id == "":
 		return Reception{}, &DecodeError{Field: "MessageSid", Reason: "is missing"}
 	}
-	got := Reception{Reply: []byte{}}
-	if status := form.text("MessageStatus"); status != "" {
+	if status := form.text("MessageStatus"); status != "" && status != "received" {
 		var err error
 		got.Messages, err = smsStatus(id, status, form, r.URL)
 		return got, err
@@ -112,7 +153,10 @@ func (c *smsConn) Decode(r *Inbound) (Reception, error) {
 	if form.text("From") == "" {
 		return Reception{}, &DecodeError{Field: "From", Reason: "is missing"}
 	}
-	p := smsMessagePayload{Vendor: "sms", MessageID: id, From: form.text("From"), Kind: "text", Text: form.text("Body")}
+	p := smsMessagePayload{
+		Vendor: "sms", MessageID: id, From: form.text("From"), Kind: "text", Text: form.text("Body"),
+		Attachments: form.attachments(), ButtonID: form.text("ButtonPayload"), OptOutType: form.text("OptOutType"),
+	}
 	if media := form.text("NumMedia"); media != "" && media != "0" {
 		p.Kind = "media"
 	}

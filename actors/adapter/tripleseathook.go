@@ -65,16 +65,16 @@ func (c *tripleseatConn) Decode(r *Inbound) (Reception, error) {
 		Trigger string                     `json:"webhook_trigger_type"`
 		Event   map[string]json.RawMessage `json:"event"`
 	}
-	if err := json.Unmarshal(r.Body, &hook); err != nil {
-		return Reception{}, &DecodeError{Reason: "the body is not a Tripleseat webhook: " + jsonReason(err)}
-	}
+	err := json.Unmarshal(r.Body, &hook) // it reads the trigger even if the event has another shape
 	got := Reception{Reply: []byte("received")}
 	kind, rules := tripleseatRules(hook.Trigger)
 	switch {
+	case hook.Trigger != "" && kind == "":
+		return got, nil
+	case err != nil:
+		return Reception{}, &DecodeError{Reason: "the body is not a Tripleseat webhook: " + jsonReason(err)}
 	case hook.Trigger == "":
 		return Reception{}, &DecodeError{Field: "webhook_trigger_type", Reason: "is missing"}
-	case kind == "":
-		return got, nil
 	case hook.Event == nil:
 		return Reception{}, &DecodeError{Field: "event", Reason: "is missing"}
 	}

@@ -16,6 +16,8 @@ const (
 	TypeClientMessage       = "client.message"    // a message to a couple, or about them
 	TypeDeliveryStatus      = "delivery.status"   // a vendor's report on a message that it accepted earlier
 	TypeMessageReceived     = "message.received"  // a user sent a message through the vendor
+	TypeMessageEdited       = "message.edited"    // a user changed an earlier message
+	TypeMessageDeleted      = "message.deleted"   // a user deleted an earlier message
 	TypeAddressCode         = "address.code"      // a verification code for an email address or phone number
 	TypeReactionReceived    = "reaction.received" // a user reacted to a message
 )

@@ -153,27 +153,6 @@ func (c *genericConn) ReplayWindow() time.Duration {
 	return 24 * time.Hour
 }
 
-// Decode also sets the message ID if the sender's own scheme defines one.
-func (c *genericConn) Decode(r *Inbound) (Reception, error) {
-	got, err := c.read(r)
-	if err == nil && c.scheme != nil {
-		got.Messages[0].ID = c.scheme.messageID(r)
-	}
-	return got, err
-}
-
-// read uses the whole body as the payload if the event_type setting is set.
-func (c *genericConn) read(r *Inbound) (Reception, error) {
-	if c.eventType == "" {
-		return c.signedConn.Decode(r)
-	}
-	var body map[string]json.RawMessage
-	if err := json.Unmarshal(r.Body, &body); err != nil || body == nil {
-		return Reception{}, &DecodeError{Reason: "the body must be a JSON object"}
-	}
-	return Reception{Messages: []Message{{Type: c.eventType, Payload: slices.Clone(r.Body)}}}, nil
-}
-
 // Handshake responds as the adapter does.
 func (c *genericConn) Handshake(query url.Values) (string, error) {
 	return new(genericWebhook).Handshake(query)

@@ -124,15 +124,20 @@ func (b *webhookBody) fields() (map[string]json.RawMessage, error) {
 	return data, nil
 }
 
+// errUnknownType comes with a message whose type is a valid name that has no rules.
+var errUnknownType = errors.New("unknown type")
+
 // decodeByRules translates a webhookBody with the rules for its type. Fields without a rule are dropped, so
 // unknown data never gets through.
 func decodeByRules(body []byte, rules map[string][]rule) (Message, error) {
 	b, m, err := readWebhookBody(body)
-	if err != nil {
+	fields, ok := rules[m.Type]
+	switch {
+	case !ok && event.CheckType(m.Type) == nil: // its other fields do not matter
+		return m, errUnknownType
+	case err != nil:
 		return Message{}, err
-	}
-	fields, ok := rules[b.Type]
-	if !ok {
+	case !ok:
 		return Message{}, &DecodeError{Field: "type", Reason: fmt.Sprintf("%.80q is not one of %s", b.Type, strings.Join(sortedKeys(rules), ", "))}
 	}
 	data, err := b.fields()

@@ -36,7 +36,7 @@ func schemeSettings() []Field {
 		{Name: "verify_algorithm", Label: "Signature algorithm", Default: "sha256", Help: "the HMAC hash function: sha256, sha1 or sha512"},
 		{Name: "verify_encoding", Label: "Signature encoding", Default: "hex", Help: "how the signature is encoded: hex or base64"},
 		{Name: "verify_prefix", Label: "Signature prefix", Example: "sha256=", Help: "the text that precedes the signature in the header"},
-		{Name: "verify_timestamp", Label: "Timestamp header", Help: "the header with the send time in Unix seconds; if this is the signature header, its t= value is used"},
+		{Name: "verify_timestamp", Label: "Timestamp header", Help: "the header with the send time, such as Unix seconds or milliseconds; if this is the signature header, its t= or ts= value is used"},
 		{Name: "verify_signed", Label: "Signed text", Example: "v0:{timestamp}:{body}", Help: "the template of the signed text; the default is {body}, or {timestamp}.{body} if a timestamp header is set"},
 	}
 }
@@ -105,19 +105,23 @@ func (s *scheme) verify(keys []event.Secret, r *Inbound, now time.Time) error {
 	if given == "" {
 		return &VerifyError{CodeSignatureMissing, s.header + " is missing"}
 	}
-	parts := strings.FieldsFunc(given, func(c rune) bool { return c == ',' || c == ' ' })
+	parts := strings.FieldsFunc(given, func(c rune) bool { return c == ',' || c == ';' || c == ' ' })
 	parts = parts[:min(len(parts), maxSignatures)]
 	stamp := ""
 	if s.stamp != "" {
 		if stamp = r.Header.Get(s.stamp); strings.EqualFold(s.stamp, s.header) {
 			stamp = ""
 			for _, part := range parts {
-				if t, ok := strings.CutPrefix(part, "t="); ok {
-					stamp = t
+				if name, value, _ := strings.Cut(part, "="); name == "t" || name == "ts" {
+					stamp = value
 				}
 			}
 		}
-		if err := checkStamp(stamp, s.stamp, now); err != nil {
+		at, err := readStamp(stamp)
+		if err != nil {
+			return &VerifyError{CodeTimestampInvalid, s.stamp + " has no Unix time, and no date and time with an offset"}
+		}
+		if err := checkRecent(at.Unix(), s.stamp, now); err != nil {
 			return err
 		}
 	}

@@ -49,6 +49,18 @@ func TestCustomSignatureSchemes(t *testing.T) {
 			`"verify_header":"X-Sign","verify_prefix":"v0=","verify_timestamp":"X-Time","verify_signed":"v0:{timestamp}:{body}"`,
 			http.Header{"X-Sign": {"v0=" + hex.EncodeToString(sign(sha256.New, "v0:"+stamp+":"+body))}, "X-Time": {stamp}},
 		},
+		"time in milliseconds": {
+			`"verify_header":"X-Sign","verify_timestamp":"X-Time"`,
+			http.Header{"X-Sign": {hex.EncodeToString(sign(sha256.New, stamp+"250."+body))}, "X-Time": {stamp + "250"}},
+		},
+		"time as text": {
+			`"verify_header":"X-Sign","verify_timestamp":"X-Time"`,
+			http.Header{"X-Sign": {hex.EncodeToString(sign(sha256.New, "2026-03-14T09:26:53Z."+body))}, "X-Time": {"2026-03-14T09:26:53Z"}},
+		},
+		"time before a semicolon": {
+			`"verify_header":"X-Sign","verify_prefix":"h1=","verify_timestamp":"X-Sign","verify_signed":"{timestamp}:{body}"`,
+			http.Header{"X-Sign": {"ts=" + stamp + ";h1=00;h1=" + hex.EncodeToString(sign(sha256.New, stamp+":"+body))}},
+		},
 		"time in the same header": {
 			`"verify_header":"X-Sign","verify_prefix":"v1=","verify_timestamp":"X-Sign"`,
 			http.Header{"X-Sign": {"t=" + stamp + ",v1=00,v1=" + hex.EncodeToString(sign(sha256.New, stamp+"."+body))}},

@@ -102,13 +102,17 @@ type whatsAppStatus struct {
 // account's other phone numbers. It sets a reply because Meta treats any status other than 200 as a failure.
 func (c *whatsAppConn) Decode(r *Inbound) (Reception, error) {
 	var hook whatsAppHook
-	if err := json.Unmarshal(r.Body, &hook); err != nil {
-		return Reception{}, &DecodeError{Reason: "the body is not a Cloud API webhook: " + jsonReason(err)}
-	}
-	if hook.Object != "whatsapp_business_account" {
-		return Reception{}, &DecodeError{Field: "object", Reason: fmt.Sprintf("%.80q is not whatsapp_business_account", hook.Object)}
-	}
+	err := json.Unmarshal(r.Body, &hook) // it reads the object even if the entries have another shape
 	got := Reception{Reply: []byte("EVENT_RECEIVED")}
+	switch {
+	case hook.Object != "" && hook.Object != "whatsapp_business_account": // another product of the same Meta app
+		got.Ignored = fmt.Sprintf("the object %.80q is not whatsapp_business_account", hook.Object)
+		return got, nil
+	case err != nil:
+		return Reception{}, &DecodeError{Reason: "the body is not a Cloud API webhook: " + jsonReason(err)}
+	case hook.Object == "":
+		return Reception{}, &DecodeError{Field: "object", Reason: "is missing"}
+	}
 	for _, entry := range hook.Entry {
 		for i := range entry.Changes {
 			change := &entry.Changes[i]

@@ -1,9 +1,11 @@
 package adapter
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
+	"slices"
 	"strings"
 )
 
@@ -31,11 +33,15 @@ type whatsAppInbound struct {
 			Title string `json:"title"`
 		} `json:"button_reply"`
 		List struct {
+			ID    string `json:"id"`
 			Title string `json:"title"`
 		} `json:"list_reply"`
+		Form whatsAppForm `json:"nfm_reply"`
 	} `json:"interactive"`
 	Image    whatsAppMedia `json:"image"`
 	Video    whatsAppMedia `json:"video"`
+	Audio    whatsAppMedia `json:"audio"`
+	Sticker  whatsAppMedia `json:"sticker"`
 	Document whatsAppMedia `json:"document"`
 	Reaction struct {
 		MessageID string `json:"message_id"`
@@ -52,8 +58,49 @@ type whatsAppInbound struct {
 }
 
 type whatsAppMedia struct {
-	Caption  string `json:"caption"`
-	Filename string `json:"filename"`
+	Caption   string    `json:"caption"`
+	Filename  string    `json:"filename"`
+	ID        looseText `json:"id"`
+	URL       string    `json:"url"`
+	MediaType string    `json:"mime_type"`
+	Voice     bool      `json:"voice"`
+}
+
+// attachments returns the message's file, if it has one.
+func (m *whatsAppInbound) attachments() (all []attachment) {
+	for _, f := range []*whatsAppMedia{&m.Image, &m.Video, &m.Audio, &m.Sticker, &m.Document} {
+		if f.ID != "" || f.URL != "" {
+			all = append(all, attachment{ID: string(f.ID), URL: f.URL, Name: f.Filename, MediaType: f.MediaType, Voice: f.Voice})
+		}
+	}
+	return all
+}
+
+// whatsAppForm is a completed form, which Meta calls a Flow.
+type whatsAppForm struct {
+	Response json.RawMessage `json:"response_json"` // an object, usually encoded as a string
+}
+
+// answers returns the form's fields, or nil if they are unreadable.
+func (f *whatsAppForm) answers() (fields payload) {
+	raw := f.Response
+	if text, ok := scalar(raw); ok {
+		raw = []byte(text)
+	}
+	_ = json.Unmarshal(raw, &fields) // the message then keeps its original content
+	return fields
+}
+
+// String returns one line for each answer.
+func (f *whatsAppForm) String() string {
+	var lines []string
+	fields := f.answers()
+	for _, name := range sortedKeys(fields) {
+		if name != "flow_token" && fields.has(name) {
+			lines = append(lines, name+": "+cmp.Or(fields.scalar(name), string(fields[name])))
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 type whatsAppPlace struct {
@@ -113,7 +160,7 @@ func (m *whatsAppInbound) text() string {
 	for i := range m.Contacts {
 		contacts[i] = m.Contacts[i].String()
 	}
-	return cmp.Or(m.Text.Body, m.Button.Text, m.Interactive.Button.Title, m.Interactive.List.Title,
+	return cmp.Or(m.Text.Body, m.Button.Text, m.Interactive.Button.Title, m.Interactive.List.Title, m.Interactive.Form.String(),
 		m.Image.Caption, m.Video.Caption, m.Document.Caption, m.Document.Filename,
 		m.Reaction.Emoji, m.Location.String(), joinGiven("\n", contacts...), m.Order.Text, m.System.Body)
 }
@@ -128,6 +175,23 @@ type whatsAppMessagePayload struct {
 	Kind      string `json:"kind"` // text, button, interactive, image, reaction, location, contacts, ...
 	Text      string `json:"text,omitempty"`
 	ReplyTo   string `json:"replyTo,omitempty"` // the ID of the message that this one replies or reacts to
+
+	Attachments []attachment    `json:"attachments,omitempty"`
+	ButtonID    string          `json:"buttonId,omitempty"` // of the button or the list's row that was chosen
+	Answers     payload         `json:"answers,omitempty"`  // of a form
+	Content     json.RawMessage `json:"content,omitempty"`  // Meta's own object, if the other fields do not cover it
+}
+
+// unread returns the object that a message has under the name of its kind, unless p already has its content.
+func (p *whatsAppMessagePayload) unread(message json.RawMessage) json.RawMessage {
+	if slices.Contains([]string{"text", "reaction", "location", "contacts"}, p.Kind) || p.Attachments != nil || p.ButtonID != "" || p.Answers != nil {
+		return nil
+	}
+	var fields payload
+	if json.Unmarshal(message, &fields) != nil || !bytes.HasPrefix(fields[p.Kind], []byte("{")) {
+		return nil
+	}
+	return fields[p.Kind]
 }
 
 // readMessage decodes one message and takes the author's name from v.Contacts.
@@ -142,9 +206,11 @@ func (v *whatsAppValue) readMessage(raw json.RawMessage) (Message, error) {
 	}
 	p := whatsAppMessagePayload{
 		Vendor: "whatsapp", MessageID: m.ID, From: from, UserID: m.FromUser, Kind: m.Type,
-		Text: m.text(), ReplyTo: cmp.Or(m.Context.ID, m.Reaction.MessageID),
+		Text: m.text(), ReplyTo: cmp.Or(m.Context.ID, m.Reaction.MessageID), Name: v.nameOf(&m),
+		Attachments: m.attachments(), Answers: m.Interactive.Form.answers(),
+		ButtonID: cmp.Or(m.Button.Payload, m.Interactive.Button.ID, m.Interactive.List.ID),
 	}
-	p.Name = v.nameOf(&m)
+	p.Content = p.unread(raw)
 	payload, err := writeJSON(p)
 	return Message{ID: m.ID, Type: TypeMessageReceived, Payload: payload, OccurredAt: secondsText(string(m.Timestamp))}, err
 }

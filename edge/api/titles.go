@@ -68,6 +68,7 @@ var eventTypeNouns = map[string]string{
 	adapter.TypeBookingCancelled: "cancelled bookings", adapter.TypeCapacityChanged: "venue capacities", adapter.TypeAvailabilityChanged: "venue availability",
 	adapter.TypeSetupChanged: "room set-ups", adapter.TypeEventDetails: "event details", adapter.TypeClientMessage: "clients' messages",
 	adapter.TypeDeliveryStatus: "delivery reports", adapter.TypeMessageReceived: "replies", adapter.TypeReactionReceived: "reactions",
+	adapter.TypeMessageEdited: "edited replies", adapter.TypeMessageDeleted: "deleted replies",
 	event.BurnStarted: alertNews, event.BurnEnded: alertNews, event.HealthChanged: alertNews, event.DeliveriesFailed: alertNews,
 	event.IncidentStarted: alertNews, event.IncidentEnded: alertNews, event.OutageStarted: alertNews, event.OutageEnded: alertNews, event.WeddingErased: "erased weddings",
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// builtIn returns the types of the vendors' samples and of system events. Each schema is inferred from an example.
+// builtIn returns the types of the vendors' samples, of incoming messages and of system events. Each schema is inferred from an example.
 func builtIn() map[string]Type {
 	all := map[string]Type{}
 	add := func(name string, payload []byte) {
@@ -24,6 +24,9 @@ func builtIn() map[string]Type {
 	for name, example := range notices() {
 		payload, _ := json.Marshal(example) // cannot fail either
 		add(name, payload)
+	}
+	for name, example := range incoming() {
+		add(name, []byte(example))
 	}
 	for _, vendor := range adapter.Vendors() {
 		a, err := adapter.Lookup(vendor)
@@ -50,6 +53,25 @@ func notices() map[string]any {
 		event.OutageStarted: event.Outage{Integration: "studio-42", System: "Studio Cloud", Since: at, Waiting: 12},
 		event.OutageEnded:   event.Outage{Integration: "studio-42", System: "Studio Cloud", Since: at.Add(3 * time.Hour)},
 		event.WeddingErased: map[string]string{"id": "cpl_7Qm2x"},
+	}
+}
+
+// incoming returns an example payload for each type of event that a person's message causes. An example has the fields
+// of all vendors.
+func incoming() map[string]string {
+	const (
+		slack = `"vendor": "slack", "team": "T024BE7LD", "channel": "C024BE91L", "from": "U2147483697", "messageId": "1773480413.000200"`
+		post  = slack + `, "threadId": "1773480400.000100"`
+		body  = `"text": "Here is the seating plan.", "attachments": [{
+			"id": "F0S43PZDF", "url": "https://files.example.com/seating.pdf", "name": "seating.pdf", "mediaType": "application/pdf", "voice": false
+		}]`
+	)
+	return map[string]string{
+		adapter.TypeMessageReceived: `{` + post + `, ` + body + `, "kind": "document", "name": "Amélie", "userId": "FR.1349120865",
+			"replyTo": "1773480400.000100", "buttonId": "menu-fish", "optOutType": "HELP", "answers": {}, "content": {}}`,
+		adapter.TypeMessageEdited:    `{` + post + `, ` + body + `}`,
+		adapter.TypeMessageDeleted:   `{` + post + `}`,
+		adapter.TypeReactionReceived: `{` + slack + `, "reaction": "white_check_mark"}`,
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 type scanner struct {
 	limits Limits
 	cleans bool // if false, the scanner only validates
+	lists  bool // the input may be an array
 
 	in   []byte
 	pos  int
@@ -35,14 +36,12 @@ func (s *scanner) run(in []byte) ([]byte, *Reject) {
 	s.depth, s.keys, s.elements = 0, 0, 0
 	s.names, s.wedding, s.couple, s.statesWedding = s.names[:0], "", "", false
 	s.space()
-	if first := s.peek(); first != '{' {
-		if _, rej := s.value(); rej != nil {
-			return nil, rej
-		}
-		return nil, reject(problem.PayloadNotObject, "the value is %s; it must be a JSON object", kindOf(first))
-	}
-	if rej := s.object(); rej != nil {
+	first := s.peek()
+	if _, rej := s.value(); rej != nil {
 		return nil, rej
+	}
+	if first != '{' && (first != '[' || !s.lists) {
+		return nil, reject(problem.PayloadNotObject, "the value is %s; it must be a JSON object", kindOf(first))
 	}
 	s.space()
 	if s.pos != len(in) {

@@ -1,7 +1,7 @@
 // Package webhook receives vendors' webhooks at these routes:
 //
 //	POST /api/webhooks/{vendor}/{integrationId}   a webhook in the vendor's own protocol
-//	GET  /api/webhooks/{vendor}/{integrationId}   the vendor's verification of the URL
+//	GET  /api/webhooks/{vendor}/{integrationId}   the vendor's verification of the URL, which may also be an empty POST
 //	POST /api/webhooks/channel-events             a vendor-neutral event from any sender
 //
 // The handler processes a webhook in this order:
@@ -11,7 +11,7 @@
 //  3. Apply the integration's hourly rate limit.
 //  4. Convert a form to a JSON object, validate the JSON, and decode it with the vendor's adapter.
 //  5. Drop duplicates, and act on answers and opt-outs (signals.go).
-//  6. Sanitize and append the events (package ingest), and respond with 202.
+//  6. Sanitize and append the events (package ingest), and respond with 202. A type that the adapter ignores gets 200.
 //
 // Until the signature is verified, the response does not reveal whether the integration exists (unverified.go).
 // After that, each step has its own error codes (package problem).

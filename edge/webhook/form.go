@@ -17,7 +17,8 @@ const formType = "application/x-www-form-urlencoded"
 // strings if it is repeated. If the form has a single field that contains a JSON object, as Slack and others
 // send, fromForm returns that object. Bodies that are not forms are returned unchanged.
 func fromForm(contentType string, body []byte) ([]byte, error) {
-	if media, _, _ := mime.ParseMediaType(contentType); media != formType || strings.HasPrefix(strings.TrimSpace(string(body[:min(len(body), 16)])), "{") {
+	start := strings.TrimSpace(string(body[:min(len(body), 16)]))
+	if media, _, _ := mime.ParseMediaType(contentType); media != formType || strings.HasPrefix(start, "{") || strings.HasPrefix(start, "[") && json.Valid(body) {
 		return body, nil // some clients send JSON with the form content type
 	}
 	form, err := url.ParseQuery(string(body))

@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -101,6 +102,7 @@ type response struct {
 	Duplicate bool              `json:"duplicate,omitempty"` // every message was a duplicate, so nothing was appended
 	Events    []ingest.Receipt  `json:"events"`
 	Refused   []rejectedMessage `json:"refused,omitempty"` // the rejected messages of a partly accepted webhook
+	Ignored   string            `json:"ignored,omitempty"` // why a valid webhook has no events
 
 	reply []byte // if not nil, sent instead of the JSON fields
 	first string // the type of the first event, if any
@@ -193,6 +195,9 @@ func auditDetail(c *call, p *problem.Problem) string {
 }
 
 func (a *response) summary() string {
+	if a.Ignored != "" {
+		return "ignored: " + quoted.ReplaceAllString(a.Ignored, "…")
+	}
 	if len(a.Events) == 1 {
 		return a.Events[0].ID
 	}
@@ -203,14 +208,14 @@ func (a *response) write(w http.ResponseWriter) {
 	h := w.Header()
 	if a.reply != nil {
 		h.Set("Content-Type", "text/plain; charset=utf-8")
-		if json.Valid(a.reply) {
+		if bytes.HasPrefix(a.reply, []byte("{")) && json.Valid(a.reply) { // a challenge may be a number
 			h.Set("Content-Type", "application/json")
 		}
 		_, _ = w.Write(a.reply)
 		return
 	}
 	h.Set("Content-Type", "application/json")
-	if a.Duplicate {
+	if a.Duplicate || a.Ignored != "" {
 		w.WriteHeader(http.StatusOK)
 	} else {
 		w.WriteHeader(http.StatusAccepted)

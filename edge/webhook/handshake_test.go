@@ -2,6 +2,7 @@ package webhook_test
 
 import (
 	"encoding/json"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -33,5 +34,31 @@ func TestHandshakeDoesNotRevealIntegrations(t *testing.T) {
 		if a := n.do(t, "GET", path+"?challenge="+strings.Repeat("x", 600), nil, nil); a.status != 401 {
 			t.Errorf("%s with a long challenge: %d %s", id, a.status, a.body)
 		}
+	}
+}
+
+// An empty POST with a validationToken is a handshake. Only plain text comes back.
+func TestHandshakeByPost(t *testing.T) {
+	t.Parallel()
+	n := start(t, nil)
+	n.shop(t, "")
+	for _, path := range []string{shopPath, "/api/webhooks/webhook/nobody"} {
+		for _, token := range []string{"Validation: Testing reachability, Request-Id: 7-a", "4711"} {
+			a := n.do(t, "POST", path+"?validationToken="+url.QueryEscape(token), nil, nil)
+			if a.status != 200 || a.body != token || a.header.Get("Content-Type") != "text/plain; charset=utf-8" || a.header.Get("X-Content-Type-Options") != "nosniff" {
+				t.Errorf("%s: %d %v %s", path, a.status, a.header, a.body)
+			}
+		}
+	}
+	for path, body := range map[string]string{
+		shopPath + "?validationToken=%3Cb%3Eecho": "", shopPath + "?validationToken=echo": `{"order":1}`, shopPath: "",
+		"/api/webhooks/slack/shop?validationToken=echo": "",
+	} {
+		if a := n.do(t, "POST", path, nil, []byte(body)); a.status != 401 || strings.Contains(a.body, "echo") {
+			t.Errorf("%s %s: %d %s", path, body, a.status, a.body)
+		}
+	}
+	if n.appended(t) != 0 {
+		t.Errorf("%d events", n.appended(t))
 	}
 }

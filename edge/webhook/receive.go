@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"strconv"
 	"time"
 
@@ -20,6 +21,9 @@ const maxMessages = 1000
 
 // webhook handles POST /api/webhooks/{vendor}/{integrationId}.
 func (h *Handler) webhook(ctx context.Context, c *call) (*response, error) {
+	if validatesURL(c.r) {
+		return h.handshake(ctx, c)
+	}
 	c.action = "webhook.receive"
 	in, conn, err := h.vendorParty(c)
 	receiver, ok := conn.(adapter.Receiver)
@@ -38,13 +42,8 @@ func (h *Handler) webhook(ctx context.Context, c *call) (*response, error) {
 	if err := h.spend(c, in); err != nil {
 		return nil, err
 	}
-	if _, raw := receiver.(adapter.RawReceiver); !raw {
-		if inbound.Body, err = fromForm(c.r.Header.Get("Content-Type"), inbound.Body); err != nil {
-			return nil, err
-		}
-		if err := ingest.CheckObject(inbound.Body, h.limits); err != nil {
-			return nil, err
-		}
+	if inbound.Body, err = h.checkedBody(receiver, inbound); err != nil {
+		return nil, err
 	}
 	got, err := receiver.Decode(inbound)
 	if err != nil {
@@ -59,6 +58,32 @@ func (h *Handler) webhook(ctx context.Context, c *call) (*response, error) {
 	return h.publish(ctx, c, in, receiver.ReplayWindow(), batch{id: id, body: inbound.Body, Reception: got})
 }
 
+// checkedBody returns the body that the receiver decodes, after converting a form and validating the JSON.
+func (h *Handler) checkedBody(receiver adapter.Receiver, in *adapter.Inbound) ([]byte, error) {
+	if _, raw := receiver.(adapter.RawReceiver); raw {
+		return in.Body, nil
+	}
+	body, err := fromForm(in.Header.Get("Content-Type"), in.Body)
+	if err != nil {
+		return nil, err
+	}
+	if _, lists := receiver.(adapter.ListReceiver); lists {
+		return body, ingest.CheckObjectOrArray(body, h.limits)
+	}
+	return body, ingest.CheckObject(body, h.limits)
+}
+
+// validatesURL reports whether a POST is a handshake without credentials, as Microsoft's services send. A request with a
+// body is always a webhook, so that no event is acknowledged without being stored.
+func validatesURL(r *http.Request) bool {
+	if r.ContentLength != 0 || r.URL.Query().Get("validationToken") == "" {
+		return false
+	}
+	vendor, _ := adapter.Lookup(r.PathValue("vendor")) // nil after an error
+	_, open := vendor.(adapter.Handshaker)
+	return open
+}
+
 // vendorParty is like party, for routes that also name the vendor.
 func (h *Handler) vendorParty(c *call) (event.Integration, adapter.Connection, error) {
 	vendor := c.r.PathValue("vendor")
@@ -69,7 +94,7 @@ func (h *Handler) vendorParty(c *call) (event.Integration, adapter.Connection, e
 	return h.party(c, c.r.PathValue("integrationId"))
 }
 
-// handshake handles GET /api/webhooks/{vendor}/{integrationId}.
+// handshake handles GET /api/webhooks/{vendor}/{integrationId}, and a POST that validates the URL.
 func (h *Handler) handshake(_ context.Context, c *call) (*response, error) {
 	c.action = "webhook.handshake"
 	_, conn, err := h.vendorParty(c)
@@ -139,7 +164,7 @@ type batch struct {
 // together wait for an unavailable log no longer than a single publish does.
 func (h *Handler) publish(ctx context.Context, c *call, in event.Integration, window time.Duration, b batch) (*response, error) {
 	ctx = journal.Patient(ctx)
-	a := &response{Events: make([]ingest.Receipt, 0, len(b.Messages)), reply: b.Reply}
+	a := &response{Events: make([]ingest.Receipt, 0, len(b.Messages)), Ignored: b.Ignored, reply: b.Reply}
 	var first error
 	known := 0
 	for i := range b.Messages {

@@ -266,6 +266,19 @@ func (v *Slack) Webhooks() []Webhook {
 		{Type: "app_mention", Data: map[string]any{
 			"channel": slackChannel, "user": "U2147483697", "text": "<@U0LAN0Z89> can we move the cake?", "ts": "1773480420.000300",
 		}},
+		{Type: "message", Data: map[string]any{
+			"subtype": "file_share", "channel": slackChannel, "user": "U2147483697", "text": "", "ts": "1773480425.000400",
+			"files": []any{map[string]any{"id": "F0S43PZDF", "name": "seating.pdf", "mimetype": "application/pdf"}},
+		}},
+		{Type: "message", Data: map[string]any{
+			"subtype": "message_changed", "channel": slackChannel, "ts": "1773480430.000500",
+			"message":          map[string]any{"user": "U2147483697", "text": "112 guests is fine", "ts": "1773480413.000200"},
+			"previous_message": map[string]any{"user": "U2147483697", "text": "110 guests is fine", "ts": "1773480413.000200"},
+		}},
+		{Type: "message", Data: map[string]any{
+			"subtype": "message_deleted", "channel": slackChannel, "ts": "1773480440.000600", "deleted_ts": "1773480425.000400",
+			"previous_message": map[string]any{"user": "U2147483697", "text": "", "ts": "1773480425.000400"},
+		}},
 		{Type: "reaction_added", Data: map[string]any{
 			"user": "U2147483697", "reaction": "white_check_mark",
 			"item": map[string]any{"type": "message", "channel": slackChannel, "ts": "1773480413.000200"},

@@ -184,6 +184,7 @@ func (v *SMS) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) {
 		}
 		form.Set(name, text)
 	}
+	to, _, _ = strings.Cut(to, "#") // Twilio keeps the connection overrides to itself
 	if u, err := url.Parse(to); err == nil && u.Path == "" {
 		to += "/" // the signature must cover the URL as requested
 	}
@@ -204,5 +205,8 @@ func (v *SMS) Webhooks() []Webhook {
 	return []Webhook{
 		{Type: "status", Data: map[string]any{"MessageStatus": "delivered", "To": smsTo, "From": smsFrom}},
 		{Type: "message", Data: map[string]any{"From": smsTo, "Body": "Parfait, à 16 h alors 🎉 <3"}},
+		{Type: "message", Data: map[string]any{
+			"From": smsTo, "NumMedia": "1", "MediaUrl0": "https://media.example.com/ME01", "MediaContentType0": "image/jpeg",
+		}},
 	}
 }

@@ -319,7 +319,7 @@ func (v *WhatsApp) Handshake(ctx context.Context, to string) error {
 
 // Send posts a webhook for the "messages" field. For the type "status", w.Data holds fields such as id, status
 // and recipient_id. For the type "message", it holds from, text and name. For "button", a template's quick
-// reply, and for "interactive", it also holds the button's payload.
+// reply, and for "interactive", it also holds the button's payload. For "audio", a voice note, it holds the media's id.
 func (v *WhatsApp) Send(ctx context.Context, to string, w Webhook) ([]Sent, error) {
 	if w.ID == "" {
 		w.ID = "wamid." + strings.ReplaceAll(uuid.NewString(), "-", "")
@@ -333,17 +333,18 @@ func (v *WhatsApp) Send(ctx context.Context, to string, w Webhook) ([]Sent, erro
 	case "status":
 		maps.Copy(item, w.Data)
 		value["statuses"] = []any{item}
-	case "message", "button", "interactive":
+	case "message", "button", "interactive", "audio":
 		kind := strings.Replace(w.Type, "message", "text", 1)
 		item["from"], item["type"], item[kind] = w.Data["from"], kind, map[string]map[string]any{
 			"text":        {"body": w.Data["text"]},
+			"audio":       {"id": w.Data["id"], "mime_type": "audio/ogg; codecs=opus", "voice": true},
 			"button":      {"text": w.Data["text"], "payload": w.Data["payload"]},
 			"interactive": {"type": "button_reply", "button_reply": map[string]any{"title": w.Data["text"], "id": w.Data["payload"]}},
 		}[kind]
 		value["messages"] = []any{item}
 		value["contacts"] = []any{map[string]any{"wa_id": w.Data["from"], "profile": map[string]any{"name": w.Data["name"]}}}
 	default:
-		return nil, fmt.Errorf("whatsapp: webhook type %q is not one of status, message, button, interactive", w.Type)
+		return nil, fmt.Errorf("whatsapp: webhook type %q is not one of status, message, button, interactive, audio", w.Type)
 	}
 	body, err := json.Marshal(map[string]any{"object": "whatsapp_business_account", "entry": []any{map[string]any{
 		"id": "102290129340398", "changes": []any{map[string]any{"field": "messages", "value": value}},
@@ -387,5 +388,6 @@ func (v *WhatsApp) Webhooks() []Webhook {
 		{Type: "message", Data: map[string]any{
 			"from": "33612345678", "name": "Amélie", "text": "Parfait, à 16 h alors 🎉 <3",
 		}},
+		{Type: "audio", Data: map[string]any{"from": "33612345678", "name": "Amélie", "id": "1003383421387256"}},
 	}
 }

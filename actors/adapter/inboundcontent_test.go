@@ -1,0 +1,81 @@
+package adapter_test
+
+import (
+	"encoding/json"
+	"html"
+	"net/http"
+	"os"
+	"testing"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// A vendor gets 200 for what its adapter does not read, whatever shape the rest of the body has.
+func TestUnknownTypesAreAcknowledged(t *testing.T) {
+	t.Parallel()
+	const invoice = `{"type":"invoice.paid","timestamp":"last week","data":[1]}`
+	for _, test := range []struct{ vendor, body string }{
+		{"slack", `{"type":"event_callback","event":{"type":"user_change","user":{"id":"U2"}}}`},
+		{"slack", `{"type":"event_callback","event":{"channel":{"id":"C1"},"type":"channel_created"}}`},
+		{"slack", `{"type":"event_callback","event":{"type":"message","subtype":"channel_join","user":"U2","channel":"C1","ts":"1.2"}}`},
+		{"slack", `{"type":"view_submission","user":{"id":"U2"}}`},
+		{"slack", `{"type":"block_actions","user":{"id":"U2"},"actions":[{"value":"snooze"}]}`},
+		{"whatsapp", `{"entry":[{"changes":7}],"object":"instagram"}`},
+		{"whatsapp", `{"object":"whatsapp_business_account","entry":[{"changes":[{"field":"account_update","value":[]}]}]}`},
+		{"sms", `{"AccountSid":"AC1","UsageTriggerSid":"UT1"}`},
+		{"tripleseat", `{"event":[],"webhook_trigger_type":"CREATE_LEAD"}`},
+		{"email", `{"event-data":{"event":"opened"}}`},
+		{"studiocloud", invoice},
+		{"irisworks", invoice},
+		{"shootq", invoice},
+		{"venuemaster", invoice},
+		{"partyrental", invoice},
+		{"eventplanning", invoice},
+	} {
+		got, err := connected(t, test.vendor).(adapter.Receiver).Decode(&adapter.Inbound{Header: http.Header{}, Body: []byte(test.body)})
+		if err != nil || len(got.Messages)+len(got.Signals) != 0 || got.Reply == nil && got.Ignored == "" {
+			t.Errorf("%s %s: %+v, %v", test.vendor, test.body, got, err)
+		}
+	}
+}
+
+// An erasure finds each message by its author, and a form by an address in its answers.
+func TestErasureFindsIncomingContent(t *testing.T) {
+	t.Parallel()
+	body, err := os.ReadFile("testdata/whatsapp/inbound/content.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := connected(t, "whatsapp").(adapter.Receiver).Decode(&adapter.Inbound{Body: body})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for person, want := range map[string]int{"+33 6 39 98 01 17": 7, "kim@example.org": 1, "jo@example.org": 0} {
+		subject, err := event.Person(person)
+		if err != nil {
+			t.Fatal(err)
+		}
+		found := 0
+		for _, m := range got.Messages {
+			if subject.InJSON(m.Payload) {
+				found++
+			}
+		}
+		if found != want {
+			t.Errorf("%s is in %d messages, want %d", person, found, want)
+		}
+	}
+}
+
+func TestTypedTextIsSentAsTyped(t *testing.T) {
+	t.Parallel()
+	const typed = "dogs <hr 1 bowl, R &amp; J, n<m"
+	ev := sampleOf(t, "email", adapter.TypeTimelineUpdated)
+	ev.Type, ev.Payload = adapter.TypeClientMessage, json.RawMessage(`{"coupleId":"c1","text":"`+typed+`"}`)
+	for _, vendor := range []string{"sms", "whatsapp", "email", "webhook"} {
+		has(t, sent(t, connected(t, vendor), ev), typed)
+	}
+	has(t, mailOf(t, connected(t, "email"), ev).HTML, html.EscapeString(typed), "!"+typed)
+	has(t, sent(t, connected(t, "slack"), ev), html.EscapeString(typed), "!"+typed)
+}
