@@ -65,6 +65,7 @@ func (v *visit) preferencesOf(m *api.Mapping, t *event.Target) preferences {
 	if t.Digest != nil {
 		w.Window = t.Digest.Window
 	}
+	w.Urgent = w.Urgent || !w.holds() // nothing is held now, so choosing a digest must not start to hold cancellations
 	if len(w.Types) == 0 { // a mapping without types matches all of them
 		w.Types = v.allKinds()
 	}

@@ -97,14 +97,20 @@ func systemName(in *api.Integration) string {
 	return in.Name + " (" + name + ")"
 }
 
+// nameOf is like systemName, but names a contact by its address.
+func (v *visit) nameOf(in *api.Integration) string {
+	if in.Account != "" {
+		return v.contactName(in.Vendor) + " " + api.SettingTexts(in.Settings)["to"]
+	}
+	return systemName(in)
+}
+
 // sentList returns one page of updates, newest first. Without ClickHouse, it returns only pending and failed
 // updates, together with an error for which isMissing is true.
 func (v *visit) sentList(all []api.Integration) (list []update, next string, err error) {
 	after, names := v.URL.Query().Get("after"), map[string]string{}
 	for i := range all {
-		if names[all[i].ID] = systemName(&all[i]); all[i].Account != "" {
-			names[all[i].ID] = v.contactName(all[i].Vendor) + " " + api.SettingTexts(all[i].Settings)["to"]
-		}
+		names[all[i].ID] = v.nameOf(&all[i])
 	}
 	seen := map[string]bool{}
 	if after == "" {
@@ -164,11 +170,11 @@ func (v *visit) troubles(all []api.Integration) (found []trouble) {
 		switch {
 		case switchedOff(&all[i]):
 		case len(all[i].Problems) > 0:
-			found = append(found, trouble{id: all[i].ID, name: systemName(&all[i]), lacking: true})
+			found = append(found, trouble{id: all[i].ID, name: v.nameOf(&all[i]), lacking: true})
 		case at >= 0 && healths[at].Reason == api.UnmappedReason && all[i].Channel == "":
-			found = append(found, trouble{id: all[i].ID, name: systemName(&all[i]), unmapped: true})
+			found = append(found, trouble{id: all[i].ID, name: v.nameOf(&all[i]), unmapped: true})
 		case at >= 0 && fails(&healths[at], v.now()):
-			found = append(found, trouble{id: all[i].ID, name: systemName(&all[i]), waiting: healths[at].InLine()})
+			found = append(found, trouble{id: all[i].ID, name: v.nameOf(&all[i]), waiting: healths[at].InLine()})
 		}
 	}
 	return found
