@@ -62,7 +62,7 @@ func TestConnectVendorWizard(t *testing.T) {
 	if got := b.get(to); got.status != http.StatusOK || !strings.Contains(got.body, "Switch on") || !strings.Contains(got.body, `value="supplier:dashboard:42"`) {
 		t.Errorf("the steps: %d", got.status)
 	}
-	for pattern, want := range map[string]string{"": "Enter a pattern", "a::b": "pattern", "supplier:dashboard:{supplierId}": "timeline.updated", "venue:*": "adds no deliveries"} {
+	for pattern, want := range map[string]string{"": "Enter a pattern", "a::b": "pattern", "supplier:dashboard:{supplierId}": "timeline.updated", "venue:*": "no recent events"} {
 		if got := b.post(to+"/preview", url.Values{"pattern": {pattern}, "types": {"timeline.updated, x.y"}}, htmx()...); got.status != http.StatusOK || !strings.Contains(got.body, want) {
 			t.Errorf("preview of %q: %d %s", pattern, got.status, got.body)
 		}

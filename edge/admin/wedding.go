@@ -91,6 +91,14 @@ func (x *weddingView) over() bool {
 	return x.ready != nil && x.ready.Problems == nil && x.Status != wedding.Cancelled
 }
 
+// stateWords returns the label of a row's state. After the wedding, nothing is expected any more.
+func (x *weddingView) stateWords(r *wedding.Row) string {
+	if x.over() {
+		return strings.TrimSuffix(stateWords(r.Kind, r.State), " yet")
+	}
+	return stateWords(r.Kind, r.State)
+}
+
 // person returns the subject of a row's buttons.
 func (x *weddingView) person(r *wedding.Row) person {
 	return person{x.ID, r.ID, r.Kind, personName(r.Name, r.ID, r.Kind), r.Phone, r.State}
