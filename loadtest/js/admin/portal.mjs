@@ -52,7 +52,7 @@ async function confirmationLink(t) {
   }
   let path;
   await t.eventually('the mail with the link', async () => {
-    const mail = (await t.vendor('email').received()).findLast((m) => m.body.includes('Cleo'));
+    const mail = (await t.vendor('email').received()).findLast((m) => m.body.includes('Cleo') && m.body.includes('alice@portal.test'));
     path = mail?.body.replaceAll('=\r\n', '').match(/\/c\/[\w-]+\.[\w-]+/)?.[0];
     return Boolean(path);
   });
@@ -97,9 +97,9 @@ export const journey = {
     await t.page.getByText('Ada & Bo').waitFor();
     const address = await t.page.getByLabel('Calendar link').inputValue();
     const follow = async () => (await fetch(address)).text();
-    t.must((await follow()).includes('DTSTART:20270612T140000Z'), 'the calendar lacks the wedding');
+    await t.eventually('the calendar to have the wedding', async () => (await follow()).includes('DTSTART:20270612T140000Z'));
     await publish({ type: 'timeline.updated', payload: { coupleId: 'p1', ceremonyTime: '2027-06-12T17:00:00+02:00' } });
-    t.must((await follow()).includes('DTSTART:20270612T150000Z'), 'the calendar does not follow');
+    await t.eventually('the calendar to follow', async () => (await follow()).includes('DTSTART:20270612T150000Z'));
 
     const settings = await (await fetch(`${t.vendor('webhook').url}/_sim/settings`)).json();
     const right = settings.integration.settings.url;
