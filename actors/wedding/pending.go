@@ -19,7 +19,7 @@ type Pending struct {
 
 	Open    bool     `json:"open,omitempty"`    // an attempt may be in flight, or may have arrived without a response
 	Doubted bool     `json:"doubted,omitempty"` // any number of attempts may have begun; see Wedding.Doubt
-	Raced   []string `json:"raced,omitempty"`   // the facts that other deliveries may have set while it was open
+	Raced   []string `json:"raced,omitempty"`   // the facts that it may overwrite, or that others have set while it was open
 	Lost    bool     `json:"lost,omitempty"`    // the report of its failure has overtaken the response to the open attempt
 }
 
@@ -126,6 +126,9 @@ func (r *Recipient) Begin(c event.Content) (store bool) {
 	for _, f := range c.Facts { // a digest has the facts of several events
 		if !slices.Contains(p.Facts, f.Name) {
 			p.Facts, p.Values, store = append(p.Facts, f.Name), append(p.Values, hash(f.Value)), true
+		}
+		if held := r.Holds[f.Name]; held.Stamp.After(f.Stamp) && !Same(f.Name, held.Value, f.Value) && !isDetail(f.Name) && !c.Keep {
+			p.Raced, store = append(p.Raced, f.Name), true // the retry may be skipped after this attempt has set it back
 		}
 	}
 	return store

@@ -78,6 +78,20 @@ func TestReport(t *testing.T) {
 			l.send(mill)
 			l.report(barn, begin)
 		}},
+		"partly late, unanswered, then superseded": {skipped: true, corrected: []uint64{2}, steps: func(l *ledger) {
+			both := content(1, "place=Barn", "room=Loft")
+			l.send(mill)
+			l.report(both, begin)
+			l.send(content(3, "room=Loft"))
+			l.report(both, begin)
+		}},
+		"partly late, refused, then superseded": {skipped: true, steps: func(l *ledger) {
+			both := content(1, "place=Barn", "room=Loft")
+			l.send(mill)
+			l.report(both, begin, refused)
+			l.send(content(3, "room=Loft"))
+			l.report(both, begin)
+		}},
 		"overtaken by the older one": {corrected: []uint64{2}, steps: func(l *ledger) {
 			l.report(mill, begin)
 			l.send(barn)
