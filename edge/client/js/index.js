@@ -155,7 +155,7 @@ export class Wedsync {
 
   /** Returns a channel's current position. A client that subscribes from it receives every later event. */
   async position(channel) {
-    const { offset, epoch } = await this.#repeat(() => this.#send('GET', `/api/channels/${encodeURIComponent(channel)}/history`, { query: { limit: 1 } }))
+    const { offset, epoch } = await this.#repeat(() => this.#send('GET', `/api/channels/${encodeURIComponent(channel)}/history`, { query: { limit: '1' } }))
     return { offset, epoch }
   }
 
