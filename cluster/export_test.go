@@ -10,6 +10,12 @@ import (
 // IPPort resolves a bind address.
 var IPPort = ipPort
 
+// WithTransport returns the configuration of a node that uses the transport instead of sockets.
+func WithTransport(c GossipConfig, t memberlist.Transport) GossipConfig {
+	c.transport = t
+	return c
+}
+
 // ReadMeta decodes a node's metadata.
 func ReadMeta(data []byte, name, addr string) (Member, error) {
 	m, err := decodeMeta(data)

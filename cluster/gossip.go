@@ -118,7 +118,7 @@ func (g *Gossip) listen(ctx context.Context) (*memberlist.Memberlist, error) {
 			return nil, fmt.Errorf("looking up Advertise %q: %w", g.cfg.Advertise, err)
 		}
 	}
-	c.Name, c.Keyring = g.cfg.Name, g.cfg.Keyring.gossip
+	c.Name, c.Keyring, c.Transport = g.cfg.Name, g.cfg.Keyring.gossip, g.cfg.transport
 	c.ProbeInterval, c.ProbeTimeout = g.cfg.ProbeInterval, g.cfg.ProbeInterval/2
 	c.SuspicionMult, c.SuspicionMaxTimeoutMult = suspicionMult, suspicionMaxMult
 	c.PushPullInterval, c.DeadNodeReclaimTime = g.cfg.SyncInterval, reclaimTime

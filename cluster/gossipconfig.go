@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/hashicorp/memberlist"
 	"github.com/rs/zerolog"
 )
 
@@ -35,6 +36,8 @@ type GossipConfig struct {
 	NameWait time.Duration
 
 	Logger zerolog.Logger
+
+	transport memberlist.Transport // replaces the network in simulations
 }
 
 // WithDefaults returns the configuration with zero fields filled in.

@@ -19,6 +19,10 @@ const (
 	joinAgain = 50 * time.Millisecond // at startup, until the joined nodes know this node
 )
 
+// joinMembers bounds the members with which a joining node exchanges its full state. The rest learn of the node by
+// gossip. Each exchange lists all nodes, so without a bound, starting n nodes would send n³ entries.
+const joinMembers = 8
+
 // joiner joins other nodes and detects whether another node uses this node's name.
 type joiner struct {
 	*Gossip
@@ -123,14 +127,15 @@ func (s *joiner) warnIfAlone(r joinResult) {
 	}
 }
 
-// join does a full state exchange with the seeds that are not members. If all is true, it includes all members.
+// join does a full state exchange with the seeds that are not members. If all is true, it includes the other
+// seeds and up to joinMembers members.
 func (s *joiner) join(ctx context.Context, all bool) joinResult {
 	members := map[string]bool{s.addr: true}
 	targets := map[string]bool{}
-	for _, m := range s.roster.members() {
+	for _, m := range s.roster.members() { // in no particular order
 		if m.Addr != s.addr {
 			members[m.Addr] = true
-			targets[m.Addr] = all
+			targets[m.Addr] = all && len(targets) < joinMembers
 		}
 	}
 	var r joinResult

@@ -16,7 +16,7 @@ type View struct {
 // NewView returns a view of the members. If several have the same name, it keeps the latest incarnation.
 func NewView(members ...Member) *View {
 	sorted := slices.Clone(members)
-	slices.SortStableFunc(sorted, func(a, b Member) int {
+	slices.SortFunc(sorted, func(a, b Member) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(b.Incarnation, a.Incarnation))
 	})
 	v := &View{members: slices.CompactFunc(sorted, func(a, b Member) bool { return a.Name == b.Name })}
