@@ -83,6 +83,7 @@ func run() error {
 		{"admin", onNode(adminPages)},
 		{"cluster", clustered},
 		{"cluster-deliveries", clusterDeliveries},
+		{"workers", workers},
 		{"kills", kills},
 		{"before", before},
 	}
