@@ -180,7 +180,7 @@ func (g *Gossip) SetHolding() {
 	_ = g.change(func(m *meta) { m.Empty = false }) // cannot fail: the metadata does not grow
 }
 
-// SetFailed announces whether this node's replica of the log has failed. The change spreads as
+// SetFailed announces whether this node is unable to use the log. The change spreads as
 // described for SetState.
 func (g *Gossip) SetFailed(failed bool) error {
 	return g.change(func(m *meta) { m.Failed = failed })

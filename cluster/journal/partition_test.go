@@ -50,3 +50,16 @@ func TestClusterPartitionMovesLeadership(t *testing.T) {
 		mustAppend(t, j, newEvent("a:b"))
 	}
 }
+
+// A core node without a quorum disconnects its clients, so that they try another core node.
+func TestClusterIsolatedCoreDisconnectsClients(t *testing.T) {
+	t.Parallel()
+	n := startTrio(t)
+	client := n.client(0)
+	closeJournal(t, n.nodes[1])
+	closeJournal(t, n.nodes[2])
+	testkit.Eventually(t, "the client to reconnect", func() (uint64, bool) {
+		reconnects := client.Stats().Reconnects
+		return reconnects, reconnects > 0
+	})
+}

@@ -94,6 +94,9 @@ func (l *Leases) now() time.Duration { return l.clock() }
 // left returns the time until the leases expire. It is zero or negative if they have expired.
 func (l *Leases) left() time.Duration { return time.Duration(l.until.Load()) - l.now() }
 
+// Valid reports whether this node has renewed its leases in time. A node renews only while it owns or claims a lease.
+func (l *Leases) Valid() bool { return l.left() > 0 }
+
 // Claim waits until the named lease is available and takes it. Given a valid name, it fails only with the
 // context's error or stream.ErrClosed. If this node already owns the lease, the earlier Lease is lost.
 func (l *Leases) Claim(ctx context.Context, name string) (*Lease, error) {

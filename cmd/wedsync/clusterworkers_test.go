@@ -68,6 +68,17 @@ func TestClusterWorkersJoinAndLeave(t *testing.T) {
 	}
 	w2 := startWorker("w2")
 	ownedBy(w1, w2)
+
+	// Workers that cannot reach the log give up their shards, and take them again when it returns.
+	stopAll(t, nodes[1:])
+	testkit.Eventually(t, "the workers to give up their shards", func() (int, bool) {
+		_, first := w1.System.Ready()
+		_, second := w2.System.Ready()
+		return first + second, first+second == 0
+	})
+	copy(nodes[1:], startAll(t, all[1:]...))
+	ownedBy(w1, w2)
+
 	(&desk{t, w1, sims}).do("drain")
 	ownedBy(w2)
 	if err := w2.Close(); err != nil {

@@ -153,6 +153,9 @@ func nodeWords(n *api.Member) string {
 	case nodeMissing:
 		return "This node does not respond. Restart it, or remove it if it will not come back."
 	case nodeFailed:
+		if !slices.Contains(n.Roles, coreRole) {
+			return "This worker cannot reach the event log. Other nodes have taken over its shards."
+		}
 		return "This node's storage has failed, for example because its disk is full. Other nodes have taken over its shards. See the node's log for the cause."
 	case nodeDraining:
 		return "This node is handing over its shards. You can stop it when it has none left."

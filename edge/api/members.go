@@ -25,7 +25,7 @@ const logWait = 2 * time.Second
 // drainWait is how long a request waits for a handover. It leaves time to respond before the request times out.
 const drainWait = maxWork - 5*time.Second
 
-// stateFailed is the state of a member whose log replica is not working. Such a member owns no shards.
+// stateFailed is the state of a member that cannot use the log. Such a member owns no shards.
 const stateFailed = "failed"
 
 // stateMissing is the state of a node that belongs to the log's cluster but is not a gossip member or not
@@ -46,7 +46,7 @@ const (
 type member struct {
 	Name      string           `json:"name"`
 	Roles     []string         `json:"roles" nullable:"false" doc:"core: stores the log, and owns shards while no worker is up. worker: owns shards. edge: serves clients."`
-	State     string           `json:"state" doc:"joining, up, draining, failed or missing. failed: the node's log replica is not working, for example because its disk is full. missing: the node belongs to the log's cluster but does not respond."`
+	State     string           `json:"state" doc:"joining, up, draining, failed or missing. failed: the node's log replica is not working, for example because its disk is full, or the node is a worker that cannot reach the log. missing: the node belongs to the log's cluster but does not respond."`
 	Shards    []int            `json:"shards" nullable:"false" doc:"The shards assigned to the node."`
 	Log       string           `json:"log" doc:"The node's role in the log: leader, replica, behind, offline, alone, none, or unknown if the log did not respond."`
 	Lag       uint64           `json:"lag" doc:"The number of event log entries that the node has not replicated yet."`

@@ -239,7 +239,11 @@ func (n *Node) addParts() {
 	n.records.AddTo(&n.group)
 	if n.gossip != nil {
 		ended := make(chan struct{})
-		n.group.Add(func() error { n.followLog(ended); return nil }, func(error) { close(ended) })
+		follow := n.followLog
+		if n.cfg.Cluster.roles().Has(cluster.Worker) && n.logConfig().Dir == "" {
+			follow = n.followLeases
+		}
+		n.group.Add(func() error { follow(ended); return nil }, func(error) { close(ended) })
 		n.group.Add(n.gossip.Wait, func(error) { n.gossip.Leave(n.deadline()) })
 	}
 }

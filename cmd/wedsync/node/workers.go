@@ -3,6 +3,14 @@ package node
 import (
 	"context"
 	"strings"
+	"time"
+)
+
+// A worker that has had no valid leases for unreachablePolls polls in a row gives up its shards. That takes longer
+// than an election, which affects all workers alike.
+const (
+	leasePollInterval = 500 * time.Millisecond
+	unreachablePolls  = 20
 )
 
 // workerTrouble explains why this worker gets no shards although it is up. It returns "" if nothing prevents it.
@@ -12,4 +20,28 @@ func (n *Node) workerTrouble(context.Context) string {
 		return ""
 	}
 	return "workers own no shards until these nodes are upgraded to a release that knows the worker role: " + strings.Join(old, ", ")
+}
+
+// followLeases announces by gossip when this worker loses or regains access to the log. Otherwise a worker that still
+// gossips would stay assigned to shards that it cannot own. It returns when end is closed.
+func (n *Node) followLeases(end <-chan struct{}) {
+	look := time.NewTicker(leasePollInterval)
+	defer look.Stop()
+	for polls := 0; ; {
+		select {
+		case <-look.C:
+		case <-end:
+			return
+		}
+		if n.Journal.Leases().Valid() { // every node competes for the leaders' leases, so it always renews
+			if polls >= unreachablePolls {
+				n.log.Info().Msg("this worker reaches the log again")
+				n.warn("gossip", n.gossip.SetFailed(false))
+			}
+			polls = 0
+		} else if polls++; polls == unreachablePolls {
+			n.log.Error().Msg("this worker cannot reach the log; handing over its shards to other nodes")
+			n.warn("gossip", n.gossip.SetFailed(true))
+		}
+	}
 }

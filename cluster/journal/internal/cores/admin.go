@@ -57,6 +57,7 @@ func (a *Admin) Start(ctx context.Context) error {
 	a.running.Go(func() { a.keepOneLeader(ctx) })
 	a.running.Go(func() { a.watchServer(ctx) })
 	a.running.Go(func() { a.watchPartitions(ctx) })
+	a.running.Go(func() { a.watchIsolation(ctx) })
 	return nil
 }
 
