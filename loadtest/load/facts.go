@@ -25,8 +25,9 @@ func factOf(kind string) string {
 }
 
 const (
-	lateShare = 0.1                   // of the updates
-	rivalGap  = 50 * time.Millisecond // the longest time between a date change and its rival
+	lateShare  = 0.1                   // of the updates
+	rivalGap   = 50 * time.Millisecond // the longest time between a date change and its rival
+	clientSkew = 10 * time.Second      // a node does not count a client's event as late unless it is older than this
 )
 
 // addConflicts gives each date change a rival, which is another ceremony time on the couple's other channel. Both go
@@ -45,6 +46,9 @@ func (pl *plan) addConflicts(rng *rand.Rand) {
 	for i := range pl.arrivals {
 		if a := &pl.arrivals[i]; factOf(a.kind) != "" && rng.Float64() < lateShare {
 			a.late = 1 + time.Duration(rng.Int64N(int64(pl.profile.Lasts)))
+			if kinds()[a.kind].way == overWebSocket {
+				a.late += clientSkew
+			}
 		}
 	}
 }
