@@ -45,6 +45,7 @@ type loadRunCmd struct {
 	Lasts   time.Duration `help:"Override the profile's duration. The scenario is scaled to fit." placeholder:"DURATION"`
 	Clients int           `help:"Override the profile's number of WebSocket clients." default:"-1" placeholder:"N"`
 	Out     string        `short:"o" help:"Base name of the report files, NAME.html and NAME.json." default:"wedsync-load" placeholder:"NAME"`
+	JUnit   bool          `name:"junit" help:"Also write the verdicts as JUnit XML, to NAME.xml."`
 }
 
 func (loadRunCmd) Help() string {
@@ -88,6 +89,11 @@ func (c loadRunCmd) Run(ctx context.Context, w world, p printer) error {
 		return report.WriteHTML(out, load.UPlot{Script: script, Style: style})
 	})); err != nil {
 		return err
+	}
+	if c.JUnit {
+		if err := writeReport(c.Out+".xml", report.WriteJUnit); err != nil {
+			return err
+		}
 	}
 	if err := c.printReport(p, report); err != nil {
 		return err
@@ -170,6 +176,11 @@ func (c loadRunCmd) printReport(p printer, r *load.Report) error {
 	if err := p.table([]string{"threshold", "target", "actual", ""}, rows); err != nil {
 		return err
 	}
+	for _, v := range r.Verdicts {
+		if v.Why != "" {
+			p.say("missed %q: %s", v.What, v.Why)
+		}
+	}
 	for _, f := range r.Publishes.Findings[:min(3, len(r.Publishes.Findings))] {
 		p.say("%s", f)
 	}
@@ -211,6 +222,8 @@ func (c loadProfilesCmd) Run(p printer) error {
 type loadCompareCmd struct {
 	A string `arg:"" help:"JSON report of the first run."`
 	B string `arg:"" help:"JSON report of the second run."`
+
+	FailIfWorse bool `help:"Exit with code 1 if any figure of the second run is marked as worse."`
 }
 
 func (c loadCompareCmd) Run(p printer) error {
@@ -225,18 +238,35 @@ func (c loadCompareCmd) Run(p printer) error {
 	if !p.json && (a.Profile != b.Profile || a.Lasts != b.Lasts) {
 		p.say("the runs used different profiles: %s for %.0f s and %s for %.0f s", a.Profile, a.Lasts, b.Profile, b.Lasts)
 	}
-	number := func(v float64) string {
-		return strconv.FormatFloat(v, 'f', map[bool]int{true: 0, false: 2}[v == math.Trunc(v)], 64)
+	all := load.Compare(a, b)
+	if err := list(p, all, []string{"", "a", "b", "change", ""}, differenceRow); err != nil {
+		return err
 	}
-	return list(p, load.Compare(a, b), []string{"", "a", "b", "change"}, func(d load.Difference) []string {
-		change := ""
-		switch {
-		case d.A == d.B:
-		case d.A == 0: // there is no percentage of zero
-			change = strings.TrimSpace(fmt.Sprintf("%+.6g %s", d.B, d.Unit))
-		default:
-			change = fmt.Sprintf("%+.1f %%", d.Change)
+	var worse []string
+	for _, d := range all {
+		if d.Worse {
+			worse = append(worse, d.What)
 		}
-		return []string{d.What, strings.TrimSpace(number(d.A) + " " + d.Unit), strings.TrimSpace(number(d.B) + " " + d.Unit), change}
-	})
+	}
+	if c.FailIfWorse && len(worse) > 0 {
+		return fmt.Errorf("%s is worse than %s in: %s", c.B, c.A, strings.Join(worse, "; "))
+	}
+	return nil
+}
+
+func differenceRow(d load.Difference) []string {
+	number := func(v float64) string {
+		return strings.TrimSpace(strconv.FormatFloat(v, 'f', map[bool]int{true: 0, false: 2}[v == math.Trunc(v)], 64) + " " + d.Unit)
+	}
+	change := ""
+	switch {
+	case d.A == d.B:
+	case d.Unit == "%":
+		change = fmt.Sprintf("%+.2f points", d.Points)
+	case d.A == 0: // there is no percentage of zero
+		change = strings.TrimSpace(fmt.Sprintf("%+.6g %s", d.B, d.Unit))
+	default:
+		change = fmt.Sprintf("%+.1f %%", d.Change)
+	}
+	return []string{d.What, number(d.A), number(d.B), change, map[bool]string{true: "WORSE"}[d.Worse]}
 }

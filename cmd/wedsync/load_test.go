@@ -231,17 +231,25 @@ func TestLoadProfilesAndComparisons(t *testing.T) {
 	}
 	dir := t.TempDir()
 	for name, text := range map[string]string{
-		"a": `{"profile":"smoke","lasts":10,"verdicts":[{}],"publishes":{"accepted":200},"accept":{"p99":2.5}}`,
-		"b": `{"profile":"storm","lasts":60,"verdicts":[{}],"publishes":{"accepted":300},"accept":{"p99":5}}`,
+		"a": `{"profile":"smoke","lasts":10,"verdicts":[{}],"publishes":{"accepted":200},"deliveries":{"success":1},"accept":{"p99":2.5}}`,
+		"b": `{"profile":"storm","lasts":60,"verdicts":[{}],"publishes":{"accepted":300,"lost":23},"deliveries":{"success":0.975},"accept":{"p99":5}}`,
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
 	got := wedsync(t, "load", "compare", filepath.Join(dir, "a"), filepath.Join(dir, "b"))
-	for _, want := range []string{"different profiles: smoke for 10 s and storm for 60 s", "events accepted              200      300    +50.0 %", "publishing, p99              2.50 ms  5 ms   +100.0 %"} {
-		if !strings.Contains(got.out, want) {
+	for _, want := range []string{
+		"different profiles: smoke for 10 s and storm for 60 s", "events accepted 200 300 +50.0 %", "publishing, p99 2.50 ms 5 ms +100.0 % -",
+		"succeeded 100 % 97.50 % -2.50 points WORSE", "lost 0 23 +23 WORSE",
+	} {
+		if !strings.Contains(strings.Join(strings.Fields(got.out), " "), want) || got.code != exitOK {
 			t.Errorf("%q is missing: %+v", want, got)
+		}
+	}
+	for second, want := range map[string]int{"a": exitOK, "b": exitFailed} {
+		if got := wedsync(t, "load", "compare", "--fail-if-worse", filepath.Join(dir, "a"), filepath.Join(dir, second)); got.code != want {
+			t.Errorf("a against %s: %+v; want exit code %d", second, got, want)
 		}
 	}
 	for _, args := range [][]string{{"none", filepath.Join(dir, "b")}, {filepath.Join(dir, "a"), "none"}} {

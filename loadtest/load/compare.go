@@ -17,7 +17,9 @@ type Difference struct {
 	Unit   string  `json:"unit,omitempty"` // "ms", "%" or "s"; "": a count
 	A      float64 `json:"a"`
 	B      float64 `json:"b"`
-	Change float64 `json:"change"` // from A to B, in percent; 0 if A is 0
+	Change float64 `json:"change"`           // from A to B, in percent; 0 if A is 0
+	Points float64 `json:"points,omitempty"` // for a share, B minus A in percentage points
+	Worse  bool    `json:"worse"`            // B is worse than A, by more than two equal runs usually differ
 }
 
 // ReadReport reads a report that WriteJSON wrote.
@@ -36,47 +38,75 @@ func ReadReport(path string) (*Report, error) {
 	return rep, nil
 }
 
-// Compare puts the numbers of two runs side by side.
+// tolerance is the factor by which a latency or the use of a resource may rise before it counts as worse.
+const tolerance = 1.25
+
+// comparison collects the differences of two runs.
+type comparison []Difference
+
+func (c *comparison) add(what, unit string, a, b float64, worse bool) {
+	d := Difference{What: what, Unit: unit, A: a, B: b, Worse: worse}
+	if a != 0 {
+		d.Change = 100 * (b - a) / a
+	}
+	if unit == "%" {
+		d.Points = b - a
+	}
+	*c = append(*c, d)
+}
+
+// count adds a figure that is neither good nor bad.
+func (c *comparison) count(what string, a, b int) { c.add(what, "", float64(a), float64(b), false) }
+
+// faults adds a count that must not rise.
+func (c *comparison) faults(what string, a, b int) { c.add(what, "", float64(a), float64(b), b > a) }
+
+// share adds a fraction that is worse if it falls by more than the given percentage points.
+func (c *comparison) share(what string, a, b, points float64) {
+	c.add(what, "%", 100*a, 100*b, 100*(a-b) > points)
+}
+
+// cost adds a figure that is worse if it rises by more than both tolerance and noise. a is 0 if the first run lacks it.
+func (c *comparison) cost(what, unit string, a, b, noise float64) {
+	c.add(what, unit, a, b, a > 0 && (b < 0 || b > a*tolerance && b-a > noise)) // a negative time means never
+}
+
+func (c *comparison) latency(what string, a, b Quantiles) {
+	c.cost(what+", p50", "ms", a.P50, b.P50, 10)
+	c.cost(what+", p99", "ms", a.P99, b.P99, 100)
+}
+
+// Compare puts the numbers of two runs side by side, and marks those that are worse in b.
 func Compare(a, b *Report) []Difference {
-	var all []Difference
-	add := func(what, unit string, x, y float64) {
-		d := Difference{What: what, Unit: unit, A: x, B: y}
-		if x != 0 {
-			d.Change = 100 * (y - x) / x
-		}
-		all = append(all, d)
-	}
-	count := func(what string, x, y int) { add(what, "", float64(x), float64(y)) }
-	count("events planned", a.Planned, b.Planned)
-	count("events accepted", a.Publishes.Accepted, b.Publishes.Accepted)
-	count("deliveries expected", a.Deliveries.Due, b.Deliveries.Due)
-	add("deliveries that succeeded", "%", 100*a.Deliveries.Success, 100*b.Deliveries.Success)
-	add("delivered within 5 s", "%", inTime(a), inTime(b))
-	count("lost", a.Publishes.Lost, b.Publishes.Lost)
-	count("pending at the end", a.Publishes.Pending, b.Publishes.Pending)
-	count("reordered", a.Publishes.Reordered, b.Publishes.Reordered)
-	count("recipients on a stale value", a.Publishes.Outdated, b.Publishes.Outdated)
-	count("duplicates near a fault", a.Publishes.Duplicates, b.Publishes.Duplicates)
-	count("other violations", a.Publishes.Wrong, b.Publishes.Wrong)
-	count("dead letters", a.Deliveries.Dead, b.Deliveries.Dead)
-	took := func(what string, x, y Quantiles) {
-		add(what+", p50", "ms", x.P50, y.P50)
-		add(what+", p99", "ms", x.P99, y.P99)
-	}
-	took("publishing", a.Accept, b.Accept)
-	took("live at clients", a.Live, b.Live)
+	var c comparison
+	x, y := a.Publishes, b.Publishes
+	c.count("events planned", a.Planned, b.Planned)
+	c.count("events accepted", x.Accepted, y.Accepted)
+	c.count("deliveries expected", a.Deliveries.Due, b.Deliveries.Due)
+	c.share("deliveries that succeeded", a.Deliveries.Success, b.Deliveries.Success, 0.1)
+	c.share("delivered within 5 s", a.Deliveries.inTime(), b.Deliveries.inTime(), 1)
+	c.faults("lost", x.Lost, y.Lost)
+	c.faults("pending at the end", x.Pending, y.Pending)
+	c.faults("reordered", x.Reordered, y.Reordered)
+	c.faults("recipients on a stale value", x.Outdated, y.Outdated)
+	c.count("duplicates near a fault", x.Duplicates, y.Duplicates)
+	c.faults("other violations", x.Wrong, y.Wrong)
+	c.faults("publish failures not explained by a fault", x.NotAllowed, y.NotAllowed)
+	c.count("dead letters", a.Deliveries.Dead, b.Deliveries.Dead)
+	c.latency("publishing", a.Accept, b.Accept)
+	c.latency("live at clients", a.Live, b.Live)
 	for _, v := range union(a.Vendors, b.Vendors) {
-		took(v, a.Vendors[v], b.Vendors[v])
+		c.latency(v, a.Vendors[v], b.Vendors[v])
 	}
 	for i := range min(len(a.Deaths), len(b.Deaths)) {
-		add("clients reconnected after: "+a.Deaths[i].About, "s", a.Deaths[i].Back, b.Deaths[i].Back)
+		c.cost("clients reconnected after: "+a.Deaths[i].About, "s", a.Deaths[i].Back, b.Deaths[i].Back, 1)
 	}
 	for _, n := range union(a.Series.Nodes, b.Series.Nodes) {
 		x, y := orNone(a.Series.Nodes[n]), orNone(b.Series.Nodes[n])
-		add(n+", peak memory", "MB", most(x.Memory), most(y.Memory))
-		add(n+", average cores", "", mean(x.CPU), mean(y.CPU))
+		c.cost(n+", peak memory", "MB", most(x.Memory), most(y.Memory), 20)
+		c.cost(n+", average cores", "", mean(x.CPU), mean(y.CPU), 0.05)
 	}
-	return all
+	return c
 }
 
 func union[V any](a, b map[string]V) []string {
@@ -92,13 +122,6 @@ func union[V any](a, b map[string]V) []string {
 }
 
 func orNone(s *NodeSeries) *NodeSeries { return cmp.Or(s, &NodeSeries{}) }
-
-func inTime(r *Report) float64 {
-	if r.Deliveries.Due == 0 {
-		return 100
-	}
-	return 100 * float64(r.Deliveries.InTime) / float64(r.Deliveries.Due)
-}
 
 func most(values []float64) float64 { return slices.Max(append([]float64{0}, values...)) }
 

@@ -151,7 +151,7 @@ func (c *crowd) join(ctx context.Context, i int, channels []string) error {
 			},
 			Lost: func(err error) {
 				if !errors.Is(err, wsclient.ErrClosed) {
-					c.ledger.note(fmt.Sprintf("%s: subscription to %s was lost: %v", clientName(i), channel, err))
+					c.ledger.failed("client: subscription lost", fmt.Sprintf("%s: subscription to %s was lost: %v", clientName(i), channel, err))
 				}
 			},
 		}); err != nil {

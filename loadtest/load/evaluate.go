@@ -51,6 +51,7 @@ func (r *run) report(ctx context.Context) (*Report, error) {
 	slices.SortStableFunc(rep.Faults, func(a, b Span) int { return int(1000 * (a.From - b.From)) })
 	rep.Strange = r.ledger.strange[:min(maxStrange, len(r.ledger.strange))]
 	r.durations(rep)
+	rep.Types, rep.Errors, rep.Causes = r.ledger.byType(), r.ledger.errorCounts(), r.ledger.causes(p, rep)
 	var err error
 	if rep.ClickHouse, h.Rows, err = r.compareClickHouse(ctx, &rep.Deliveries); err != nil {
 		rep.ClickHouse = &Compared{Detail: err.Error()}
@@ -232,24 +233,33 @@ func (r *run) slo(ctx context.Context) (*Compared, error) {
 
 // judge compares the report with the thresholds.
 func (rep *Report) judge(t Thresholds) {
-	add := func(what string, met bool, want, got string) {
-		rep.Verdicts = append(rep.Verdicts, Verdict{what, want, got, met})
+	add := func(what string, met bool, want, got, why string) {
+		if met {
+			why = ""
+		}
+		rep.Verdicts = append(rep.Verdicts, Verdict{What: what, Want: want, Got: got, Met: met, Why: why})
+	}
+	least := func(what string, got, want float64) {
+		add(what, got >= want, fmt.Sprintf("at least %.2f %%", 100*want), fmt.Sprintf("%s of %d", percent(got), rep.Deliveries.Due), rep.whyLate())
 	}
 	most := func(what string, got, want int) {
-		add(what, got <= want, fmt.Sprintf("at most %d", want), strconv.Itoa(got))
+		add(what, got <= want, fmt.Sprintf("at most %d", want), strconv.Itoa(got), "")
 	}
 	within := func(what string, ms float64, want time.Duration) {
 		if want > 0 {
 			got := time.Duration(ms * float64(time.Millisecond))
-			add(what, ms >= 0 && got <= want, fmt.Sprint("at most ", want), got.Round(100*time.Microsecond).String())
+			add(what, ms >= 0 && got <= want, fmt.Sprint("at most ", want), got.Round(100*time.Microsecond).String(), rep.whySlow())
 		}
 	}
 	d := rep.Deliveries
-	add("deliveries that succeeded", d.Success >= t.Success, fmt.Sprintf("at least %.2f %%", 100*t.Success), fmt.Sprintf("%s of %d", percent(d.Success), d.Due))
+	least("deliveries that succeeded", d.Success, t.Success)
+	if t.InTime > 0 {
+		least("delivered within 5 s", d.inTime(), t.InTime)
+	}
 	most("lost", rep.Publishes.Lost, t.Lost)
 	if p := rep.Publishes; p.Pending > 0 { // any of them could still be lost
 		allowed := max(0, t.Lost-p.Lost)
-		add("pending at the end", p.Pending <= allowed, fmt.Sprintf("at most %d", allowed), rep.stillPending())
+		add("pending at the end", p.Pending <= allowed, fmt.Sprintf("at most %d", allowed), rep.stillPending(), rep.whyLate())
 	}
 	most("reordered", rep.Publishes.Reordered, t.Reordered)
 	most("recipients on a stale value", rep.Publishes.Outdated, t.Outdated)
@@ -265,7 +275,7 @@ func (rep *Report) judge(t Thresholds) {
 		if rep.Publishes.Pending > 0 {
 			want += fmt.Sprintf(", up to %d more", rep.Publishes.Pending)
 		}
-		add("the SLO in ClickHouse agrees", c.Agrees, want, fmt.Sprintf("%d delivered, %d dead", c.Delivered, c.Dead))
+		add("the SLO in ClickHouse agrees", c.Agrees, want, fmt.Sprintf("%d delivered, %d dead", c.Delivered, c.Dead), c.Detail)
 	}
 	rep.Passed = !slices.ContainsFunc(rep.Verdicts, func(v Verdict) bool { return !v.Met })
 }

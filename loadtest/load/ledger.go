@@ -13,6 +13,7 @@ import (
 type ledger struct {
 	plan  *plan
 	begun time.Time
+	ended time.Time // when recording stopped
 
 	byDelivery map[string]plannedDelivery // by the delivery's id
 	byEvent    map[string]int             // arrival index by channel and event ID
@@ -31,6 +32,7 @@ type ledger struct {
 	dead      []checker.Receipt
 	ends      map[string]deadLetter // dead letters by delivery ID
 	strange   []string
+	errors    map[string]int          // of publishers and clients, by kind
 	accepted  map[int]bool            // arrivals
 	got       map[string]bool         // deliveries that were accepted by a vendor or dead-lettered
 	viewers   map[int]map[string]bool // by arrival index: the clients that received the event
@@ -55,6 +57,7 @@ type call struct {
 	receipt checker.Receipt
 	ended   time.Time
 	taken   bool
+	status  int // 0 if the vendor did not respond
 }
 
 // change records a change in an integration's state.
@@ -74,7 +77,7 @@ type deadLetter struct {
 func newLedger(pl *plan) *ledger {
 	t := &ledger{
 		plan: pl, byDelivery: map[string]plannedDelivery{}, byEvent: map[string]int{}, arrived: make(chan struct{}, 1),
-		accepted: map[int]bool{}, got: map[string]bool{}, viewers: map[int]map[string]bool{},
+		accepted: map[int]bool{}, got: map[string]bool{}, viewers: map[int]map[string]bool{}, errors: map[string]int{},
 	}
 	vendorOf := map[string]string{}
 	for _, in := range pl.people.integrations {
@@ -140,7 +143,7 @@ func (t *ledger) received(r vendors.Receipt) {
 		a := &t.plan.arrivals[d.arrival]
 		t.calls = append(t.calls, call{d, checker.Receipt{
 			Integration: d.integration, Channel: a.channel, EventID: a.id, DeliveryID: r.ID, At: r.At,
-		}, time.Now(), r.Taken})
+		}, time.Now(), r.Taken, r.Status})
 		if r.Taken {
 			t.noteValues(d, r)
 		}
@@ -204,6 +207,16 @@ func (t *ledger) note(text string) {
 	}
 }
 
+// failed counts an error under its kind, and notes its details.
+func (t *ledger) failed(kind, details string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if !t.over {
+		t.errors[kind]++
+		t.strange = append(t.strange, details)
+	}
+}
+
 // died records dead-lettered deliveries.
 func (t *ledger) died(dead []checker.Receipt, ends map[string]deadLetter) {
 	t.mu.Lock()
@@ -224,7 +237,7 @@ func (t *ledger) died(dead []checker.Receipt, ends map[string]deadLetter) {
 func (t *ledger) close() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.over = true
+	t.over, t.ended = true, time.Now()
 }
 
 // counts is a snapshot of a run's progress.

@@ -21,95 +21,96 @@ var builtIn embed.FS
 // Profile describes a load test. Moments are in simulated time, which is compressed to fit the run's duration.
 // Rates and vendor latencies are in real time.
 type Profile struct {
-	Name   string        `json:"-"`
-	About  string        `json:"about"`
-	Begins Moment        `json:"begins"` // in simulated time
-	Ends   Moment        `json:"ends"`
-	Lasts  time.Duration `json:"lasts"`  // the run's real duration
-	Settle time.Duration `json:"settle"` // how long to wait for pending deliveries afterward; default 1m
+	Name   string        `json:"-" yaml:"-"`
+	About  string        `json:"about" yaml:"about"`
+	Begins Moment        `json:"begins" yaml:"begins"` // in simulated time
+	Ends   Moment        `json:"ends" yaml:"ends"`
+	Lasts  time.Duration `json:"lasts" yaml:"lasts"`   // the run's real duration
+	Settle time.Duration `json:"settle" yaml:"settle"` // how long to wait for pending deliveries afterward; default 1m
 
-	Rate  float64 `json:"rate"`  // the base rate, in events a second
-	Curve []Point `json:"curve"` // multipliers of Rate, interpolated linearly
+	Rate  float64 `json:"rate" yaml:"rate"`   // the base rate, in events a second
+	Curve []Point `json:"curve" yaml:"curve"` // multipliers of Rate, interpolated linearly
 
-	Population Crowd             `json:"population"`
-	Mix        map[string]int    `json:"mix"` // weights of event types
-	Storms     []Storm           `json:"storms"`
-	Edges      []EdgeDeath       `json:"edges"`
-	Vendors    map[string]Vendor `json:"vendors"`
+	Population Crowd             `json:"population" yaml:"population"`
+	Mix        map[string]int    `json:"mix" yaml:"mix"` // weights of event types
+	Storms     []Storm           `json:"storms" yaml:"storms"`
+	Edges      []EdgeDeath       `json:"edges" yaml:"edges"`
+	Vendors    map[string]Vendor `json:"vendors" yaml:"vendors"`
 
-	Nodes      map[string]string `json:"nodes"` // settings of nodes that are started for the run
-	Thresholds Thresholds        `json:"thresholds"`
+	Nodes      map[string]string `json:"nodes" yaml:"nodes"` // settings of nodes that are started for the run
+	Thresholds Thresholds        `json:"thresholds" yaml:"thresholds"`
 }
 
 // Point is the multiplier of the base rate at a moment.
 type Point struct {
-	At    Moment  `json:"at"`
-	Times float64 `json:"times"`
+	At    Moment  `json:"at" yaml:"at"`
+	Times float64 `json:"times" yaml:"times"`
 }
 
 // Crowd sets the size of the population.
 type Crowd struct {
-	Couples      int    `json:"couples"`
-	Suppliers    int    `json:"suppliers"`
-	Integrations [2]int `json:"integrations"` // the minimum and maximum per supplier
-	Clients      int    `json:"clients"`      // WebSocket connections
+	Couples      int    `json:"couples" yaml:"couples"`
+	Suppliers    int    `json:"suppliers" yaml:"suppliers"`
+	Integrations [2]int `json:"integrations" yaml:"integrations"` // the minimum and maximum per supplier
+	Clients      int    `json:"clients" yaml:"clients"`           // WebSocket connections
 }
 
 // Storm reschedules many weddings at the same instant.
 type Storm struct {
-	About    string `json:"about"`
-	At       Moment `json:"at"`
-	Weddings int    `json:"weddings"`
+	About    string `json:"about" yaml:"about"`
+	At       Moment `json:"at" yaml:"at"`
+	Weddings int    `json:"weddings" yaml:"weddings"`
 }
 
 // EdgeDeath kills an edge node and later restarts it. If the run did not start an edge node, one node's client
 // connections are reset instead.
 type EdgeDeath struct {
-	About string `json:"about"`
-	At    Moment `json:"at"`
-	Back  Moment `json:"back"`
+	About string `json:"about" yaml:"about"`
+	At    Moment `json:"at" yaml:"at"`
+	Back  Moment `json:"back" yaml:"back"`
 }
 
 // Vendor describes a simulated vendor's behavior.
 type Vendor struct {
-	Latency Latency       `json:"latency"`
-	Faults  []VendorFault `json:"faults"`
+	Latency Latency       `json:"latency" yaml:"latency"`
+	Faults  []VendorFault `json:"faults" yaml:"faults"`
 	// PerSecond and PerRecipient are each integration's rate limits. Zero means the vendor's default.
-	PerSecond    float64       `json:"perSecond"`
-	PerRecipient time.Duration `json:"perRecipient"`
+	PerSecond    float64       `json:"perSecond" yaml:"perSecond"`
+	PerRecipient time.Duration `json:"perRecipient" yaml:"perRecipient"`
 }
 
 // Latency is a log-normal distribution.
 type Latency struct {
-	P50 time.Duration `json:"p50"`
-	P99 time.Duration `json:"p99"`
+	P50 time.Duration `json:"p50" yaml:"p50"`
+	P99 time.Duration `json:"p99" yaml:"p99"`
 }
 
 // VendorFault describes how a vendor fails during a period.
 type VendorFault struct {
-	About      string        `json:"about"`
-	From       Moment        `json:"from"`
-	To         Moment        `json:"to"`
-	Share      float64       `json:"share"` // the fraction of calls that fail; default 1
-	Status     int           `json:"status"`
-	RetryAfter time.Duration `json:"retryAfter"`
-	Hang       bool          `json:"hang"`
-	Reset      bool          `json:"reset"`
-	LoseAnswer bool          `json:"loseAnswer"`
-	Slower     time.Duration `json:"slower"`
+	About      string        `json:"about" yaml:"about"`
+	From       Moment        `json:"from" yaml:"from"`
+	To         Moment        `json:"to" yaml:"to"`
+	Share      float64       `json:"share" yaml:"share"` // the fraction of calls that fail; default 1
+	Status     int           `json:"status" yaml:"status"`
+	RetryAfter time.Duration `json:"retryAfter" yaml:"retryAfter"`
+	Hang       bool          `json:"hang" yaml:"hang"`
+	Reset      bool          `json:"reset" yaml:"reset"`
+	LoseAnswer bool          `json:"loseAnswer" yaml:"loseAnswer"`
+	Slower     time.Duration `json:"slower" yaml:"slower"`
 }
 
-// Thresholds are the limits that a run must meet to pass. A zero duration is not checked.
+// Thresholds are the limits that a run must meet to pass. A zero duration or InTime is not checked.
 type Thresholds struct {
-	Success    float64       `json:"success"` // the minimum fraction of successful deliveries
-	Lost       int           `json:"lost"`
-	Reordered  int           `json:"reordered"`
-	Outdated   int           `json:"outdated"` // recipients on a stale value
-	Wrong      int           `json:"wrong"`
-	NotAllowed int           `json:"notAllowed"` // publishes that were refused, failed or too slow
-	AcceptP99  time.Duration `json:"acceptP99"`
-	LiveP99    time.Duration `json:"liveP99"`
-	Back       time.Duration `json:"back"` // time for all clients to reconnect after an edge crash
+	Success    float64       `json:"success" yaml:"success"` // the minimum fraction of successful deliveries
+	InTime     float64       `json:"inTime" yaml:"inTime"`   // the minimum fraction that is delivered within 5 s
+	Lost       int           `json:"lost" yaml:"lost"`
+	Reordered  int           `json:"reordered" yaml:"reordered"`
+	Outdated   int           `json:"outdated" yaml:"outdated"` // recipients on a stale value
+	Wrong      int           `json:"wrong" yaml:"wrong"`
+	NotAllowed int           `json:"notAllowed" yaml:"notAllowed"` // publishes that were refused, failed or too slow
+	AcceptP99  time.Duration `json:"acceptP99" yaml:"acceptP99"`
+	LiveP99    time.Duration `json:"liveP99" yaml:"liveP99"`
+	Back       time.Duration `json:"back" yaml:"back"` // time for all clients to reconnect after an edge crash
 }
 
 // Profiles returns the names of the built-in profiles.
@@ -190,6 +191,8 @@ func (p *Profile) validate() error {
 		return fmt.Errorf("population: integrations is %v; use [minimum, maximum], with a maximum of at most %d", c.Integrations, len(supplierVendors()))
 	case p.Thresholds.Success < 0 || p.Thresholds.Success > 1:
 		return fmt.Errorf("thresholds: success is %v; it must be between 0 and 1, such as 0.999 for 99.9%%", p.Thresholds.Success)
+	case p.Thresholds.InTime < 0 || p.Thresholds.InTime > 1:
+		return fmt.Errorf("thresholds: inTime is %v; it must be between 0 and 1, such as 0.99 for 99%%", p.Thresholds.InTime)
 	}
 	for i, at := range p.Curve {
 		if at.Times < 0 || i > 0 && at.At < p.Curve[i-1].At {

@@ -80,7 +80,7 @@ func (p *publisher) one(i int) checker.Op {
 	}
 	op.End, op.Outcome = time.Now(), history.Outcome(err)
 	if op.Outcome != checker.Accepted {
-		p.ledger.note(fmt.Sprintf("%s: publishing %s failed after %v: %v", op.Node, op.ID, op.End.Sub(op.Start).Round(time.Millisecond), err))
+		p.ledger.failed(publishError(err), fmt.Sprintf("%s: publishing %s failed after %v: %v", op.Node, op.ID, op.End.Sub(op.Start).Round(time.Millisecond), err))
 	}
 	return op
 }

@@ -31,11 +31,14 @@ type Report struct {
 	Deaths     []*Death        `json:"deaths"`
 	Faults     []Span          `json:"faults"`
 	Missing    []Missing       `json:"missing,omitempty"`
+	Causes     []Tally         `json:"causes,omitempty"` // of the deliveries that were late or did not arrive
+	Errors     []Tally         `json:"errors,omitempty"`
 	Strange    []string        `json:"strange,omitempty"` // the first few unexpected errors
 
-	Accept  Quantiles            `json:"accept"` // from the scheduled time to the publish response
-	Live    Quantiles            `json:"live"`   // from the scheduled time to a client
-	Vendors map[string]Quantiles `json:"vendors"`
+	Accept  Quantiles               `json:"accept"` // from the scheduled time to the publish response
+	Live    Quantiles               `json:"live"`   // from the scheduled time to a client
+	Vendors map[string]Quantiles    `json:"vendors"`
+	Types   map[string]*TypeFigures `json:"types"`
 
 	Series Series `json:"series"`
 }
@@ -46,6 +49,7 @@ type Verdict struct {
 	Want string `json:"want"`
 	Got  string `json:"got"`
 	Met  bool   `json:"met"`
+	Why  string `json:"why,omitempty"` // the likely cause of a miss
 }
 
 // Deliveries counts the deliveries that result from accepted events.
@@ -103,6 +107,9 @@ type Series struct {
 	NotTaken []float64 `json:"notTaken"` // publishes that were refused, failed or not answered
 	Calls    []float64 `json:"calls"`    // vendor calls a second
 	Refused  []float64 `json:"refused"`  // calls that vendors did not accept
+
+	AcceptP50 []float64 `json:"acceptP50"` // publish latency, by scheduled time
+	AcceptP99 []float64 `json:"acceptP99"`
 
 	Success  []float64 `json:"success"`  // fraction delivered, by scheduled time
 	InTime   []float64 `json:"inTime"`   // fraction delivered within the latency objective

@@ -2,9 +2,11 @@ package load_test
 
 import (
 	"bytes"
+	"encoding/xml"
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -32,10 +34,11 @@ func fine() *load.Report {
 
 func TestVerdicts(t *testing.T) {
 	t.Parallel()
-	wanted := load.Thresholds{Success: 0.999, AcceptP99: 100 * time.Millisecond, LiveP99: 50 * time.Millisecond, Back: 2 * time.Second}
+	wanted := load.Thresholds{Success: 0.999, InTime: 0.99, AcceptP99: 100 * time.Millisecond, LiveP99: 50 * time.Millisecond, Back: 2 * time.Second}
 	for missed, change := range map[string]func(r *load.Report){
 		"":                            func(*load.Report) {},
 		"deliveries that succeeded":   func(r *load.Report) { r.Deliveries.Success = 0.9989 },
+		"delivered within 5 s":        func(r *load.Report) { r.Deliveries.InTime-- },
 		"lost":                        func(r *load.Report) { r.Publishes.Lost = 1 },
 		"pending at the end":          func(r *load.Report) { r.Publishes.Pending = 1 },
 		"reordered":                   func(r *load.Report) { r.Publishes.Reordered = 1 },
@@ -77,7 +80,7 @@ func TestSummary(t *testing.T) {
 	r.Vendors["slack"] = load.Quantiles{Max: 4200}
 	r.Deliveries.Refused = 11
 	r.Judge(load.Thresholds{Success: 0.9999})
-	if want := "The 99.5 % objective was met: 99.900 % of 1000 deliveries arrived, 99.0 % within 5 s of the scheduled time."; r.Summary() != want || !r.Held() {
+	if want := "The 99.5 % objective was met: 99.900 % of 1000 deliveries arrived. The objective of 99 % within 5 s was met: 99.000 % arrived in time."; r.Summary() != want || !r.Held() {
 		t.Errorf("%s", r.Summary())
 	}
 	if want := "11 of 1010 vendor calls failed. At the peak, 2 circuit breakers were open and 5 deliveries were pending. The slowest successful delivery took 4.2 s. " +
@@ -90,6 +93,66 @@ func TestSummary(t *testing.T) {
 	r.Deliveries.Success, r.Deaths[0].Back = 0.99499999, -1
 	if !strings.HasPrefix(r.Summary(), "The 99.5 % objective was missed: 99.499 % of") || !strings.HasSuffix(r.How(), "and some never reconnected.") {
 		t.Errorf("%s %s", r.Summary(), r.How())
+	}
+}
+
+func TestHeadlineJudgesLatencyAndPublishes(t *testing.T) {
+	t.Parallel()
+	r := fine()
+	r.Deliveries.InTime, r.Publishes = 700, &checker.Report{Accepted: 90, Unanswered: 7, Failed: 2, Refused: 1}
+	want := "within 5 s was missed: 70.000 % arrived in time. 7 of 100 publishes got no response. 3 of 100 publishes got an error."
+	if !strings.HasSuffix(r.Summary(), want) || r.Punctual() {
+		t.Errorf("%s\nwant the ending %s", r.Summary(), want)
+	}
+}
+
+func TestJUnit(t *testing.T) {
+	t.Parallel()
+	r := fine()
+	r.Causes = []load.Tally{{What: "calls to <crm> failed", Count: 10}}
+	r.Judge(load.Thresholds{InTime: 1})
+	var text bytes.Buffer
+	var got struct {
+		Suite struct {
+			Tests    int      `xml:"tests,attr"`
+			Failures int      `xml:"failures,attr"`
+			Why      []string `xml:"testcase>failure"`
+		} `xml:"testsuite"`
+	}
+	if err := errors.Join(r.WriteJUnit(&text), xml.Unmarshal(text.Bytes(), &got)); err != nil {
+		t.Fatal(err)
+	}
+	if s := got.Suite; s.Tests != len(r.Verdicts) || s.Failures != 1 || !slices.Equal(s.Why, []string{"10 because calls to <crm> failed"}) {
+		t.Errorf("%+v in\n%s", s, &text)
+	}
+}
+
+func TestCompareMarksRegressions(t *testing.T) {
+	t.Parallel()
+	for want, change := range map[string]func(r *load.Report){
+		"": func(r *load.Report) { // noise and improvements
+			r.Accept.P50, r.Accept.P99, r.Deliveries.InTime, r.Deliveries.Success, r.Vendors["sms"] = 8, 10, 985, 1, load.Quantiles{P99: 900}
+		},
+		"deliveries that succeeded": func(r *load.Report) { r.Deliveries.Success = 0.997 },
+		"delivered within 5 s":      func(r *load.Report) { r.Deliveries.InTime = 970 },
+		"lost":                      func(r *load.Report) { r.Publishes.Lost = 23 },
+		"slack, p99":                func(r *load.Report) { r.Vendors["slack"] = load.Quantiles{P50: 10, P99: 300} },
+		"clients reconnected after: an edge dies": func(r *load.Report) { r.Deaths[0].Back = -1 },
+	} {
+		b := fine()
+		change(b)
+		var worse []string
+		for _, d := range load.Compare(fine(), b) {
+			if d.Worse {
+				worse = append(worse, d.What)
+			}
+			if d.Unit == "%" && d.Points != d.B-d.A {
+				t.Errorf("%+v: want the difference in points", d)
+			}
+		}
+		if got := strings.Join(worse, "; "); got != want {
+			t.Errorf("worse in %q, want %q", got, want)
+		}
 	}
 }
 

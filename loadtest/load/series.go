@@ -65,13 +65,17 @@ func (c *chart) publishes() {
 			c.Planned[at]++
 		}
 	}
-	for _, op := range c.t.ops {
+	took := make([]*hdrhistogram.Histogram, c.n)
+	for i, op := range c.t.ops {
 		if op.Outcome == checker.Accepted {
 			c.Accepted[c.at(op.End)]++
+			scheduled := c.t.plan.arrivals[c.t.of[i]].at
+			note(took, c.after(scheduled), op.End.Sub(c.t.begun)-scheduled)
 		} else {
 			c.NotTaken[c.at(op.End)]++
 		}
 	}
+	c.AcceptP50, c.AcceptP99 = percentiles(took)
 	c.perSecond(c.Planned, c.Accepted, c.NotTaken)
 }
 

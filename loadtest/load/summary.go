@@ -1,11 +1,13 @@
 package load
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strings"
 
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/loadtest/checker"
 )
 
 // Held reports whether the success objective was met.
@@ -16,23 +18,42 @@ func percent(share float64) string {
 	return fmt.Sprintf("%.3f %%", math.Floor(1e5*share+1e-6)/1e3)
 }
 
-// Summary returns a sentence that says whether the success objective was met.
-func (rep *Report) Summary() string {
-	d, pending := rep.Deliveries, 0
-	if rep.Publishes != nil {
-		pending = rep.Publishes.Pending
+// Punctual reports whether the latency objective was met.
+func (rep *Report) Punctual() bool { return rep.Deliveries.inTime() >= analytics.LatencyObjective }
+
+// inTime returns the share of the deliveries that arrived within the latency objective's limit.
+func (d Deliveries) inTime() float64 {
+	if d.Due == 0 {
+		return 1
 	}
-	held := "was missed"
+	return float64(d.InTime) / float64(d.Due)
+}
+
+// Summary returns the headline: whether the two objectives were met, and what they leave out.
+func (rep *Report) Summary() string {
+	d, p := rep.Deliveries, cmp.Or(rep.Publishes, &checker.Report{})
+	success, latency := "was missed", "was missed"
 	switch {
 	case rep.Held():
-		held = "was met"
-	case pending > 0 && float64(d.Delivered+pending) >= analytics.SuccessObjective*float64(d.Due):
-		held = "is undecided"
+		success = "was met"
+	case p.Pending > 0 && float64(d.Delivered+p.Pending) >= analytics.SuccessObjective*float64(d.Due):
+		success = "is undecided"
 	}
-	text := fmt.Sprintf("The %g %% objective %s: %s of %d deliveries arrived, %.1f %% within %.0f s of the scheduled time.",
-		100*analytics.SuccessObjective, held, percent(d.Success), d.Due, inTime(rep), analytics.LatencyLimit.Seconds())
-	if pending > 0 {
+	if rep.Punctual() {
+		latency = "was met"
+	}
+	text := fmt.Sprintf("The %g %% objective %s: %s of %d deliveries arrived. The objective of %g %% within %.0f s %s: %s arrived in time.",
+		100*analytics.SuccessObjective, success, percent(d.Success), d.Due,
+		100*analytics.LatencyObjective, analytics.LatencyLimit.Seconds(), latency, percent(d.inTime()))
+	if p.Pending > 0 {
 		text += " " + rep.stillPending() + "."
+	}
+	all := p.Accepted + p.Refused + p.Failed + p.Unanswered
+	if p.Unanswered > 0 {
+		text += fmt.Sprintf(" %d of %d publishes got no response.", p.Unanswered, all)
+	}
+	if p.Refused+p.Failed > 0 {
+		text += fmt.Sprintf(" %d of %d publishes got an error.", p.Refused+p.Failed, all)
 	}
 	return text
 }
@@ -56,6 +77,9 @@ func (rep *Report) How() string {
 	}
 	said := []string{fmt.Sprintf("%d of %d vendor calls failed. At the peak, %.0f circuit breakers were open and %.0f deliveries were pending. The slowest successful delivery took %.1f s.",
 		rep.Deliveries.Refused, rep.Deliveries.Calls, open, waiting, longest/1000)}
+	if len(rep.Causes) > 0 {
+		said = append(said, "Deliveries were late or missing: "+rep.whyLate()+".")
+	}
 	if p := rep.Publishes; p.Superseded+p.Corrected > 0 {
 		said = append(said, fmt.Sprintf("%d outdated deliveries were skipped, and %d values were corrected.", p.Superseded, p.Corrected))
 	}

@@ -33,7 +33,7 @@
   };
   const d = report.deliveries, c = report.publishes;
   tile(percent(d.success), 'of ' + d.due.toLocaleString('en') + ' deliveries', d.success >= .995 ? 'good' : 'bad');
-  tile(d.due ? percent(d.inTime / d.due) : '–', 'within 5 s of the scheduled time');
+  tile(d.due ? percent(d.inTime / d.due) : '–', 'within 5 s of the scheduled time', d.inTime >= .99 * d.due ? 'good' : 'bad');
   tile(c.lost, 'lost', c.lost ? 'bad' : 'good');
   if (c.pending) tile(c.pending, 'still pending; increase settle');
   tile(c.reordered, 'reordered', c.reordered ? 'bad' : 'good');
@@ -68,6 +68,11 @@
   const vendors = Object.keys(report.vendors).sort();
   rows('quantiles', [['the publish response', report.accept], ['a client', report.live], ...vendors.map(v => [v, report.vendors[v]])]
     .map(([name, q]) => [name, q.count.toLocaleString('en'), ms(q.p50), ms(q.p90), ms(q.p99), ms(q.p999), ms(q.max)]));
+  const count = n => n.toLocaleString('en');
+  rows('types', Object.entries(report.types || {}).map(([type, t]) => [
+    type, count(t.published), count(t.accepted), ms(t.accepted ? t.accept.p99 : null), count(t.due),
+    ...[t.delivered, t.inTime].map(n => percent(t.due ? n / t.due : null)), ...[t.delivery.p50, t.delivery.p99].map(v => ms(t.delivered ? v : null)),
+  ]));
   rows('faults', (report.faults || []).map(f => [f.what, story(f.from), story(f.to), number(f.from) + ' to ' + number(f.to)]));
 
   const shades = {
@@ -100,16 +105,20 @@
     },
   });
 
-  const charts = document.getElementById('charts');
+  const charts = document.getElementById('charts'), small = document.getElementById('vendors');
   let drawn = [];
+  const decades = (low, high) => [10 ** Math.floor(Math.log10(low || 1)), 10 ** Math.ceil(Math.log10(Math.max(10, high || 10)))];
   // lines: [label, values, {stepped, dash, scale, width}]
-  const chart = (title, lines, { format = number, log = false, range, plugins = [], right } = {}) => {
-    const card = element(charts, 'div', null, 'chart');
+  const chart = (title, lines, options) => plot(newCard(charts, title), lines, options);
+  const newCard = (parent, title) => {
+    const card = element(parent, 'div', null, 'chart');
     element(card, 'h3', title);
+    return card;
+  };
+  const plot = (card, lines, { format = number, log = false, range, plugins = [], right, height = 240 } = {}) => {
     const box = element(card, 'div');
     const axis = { stroke: style('--quiet'), grid: { stroke: style('--line'), width: 1 }, ticks: { show: false }, font: '11px system-ui' };
-    const scales = { x: { time: false }, y: { distr: log ? 3 : 1, range: range || ((u, low, high) => log ? [Math.max(.1, low || 1), Math.max(10, high || 10)] : [0, Math.max(1, (high || 0) * 1.08)]) } };
-    if (log) scales.y.range = (u, low, high) => [10 ** Math.floor(Math.log10(low || 1)), 10 ** Math.ceil(Math.log10(Math.max(10, high || 10)))];
+    const scales = { x: { time: false }, y: { distr: log ? 3 : 1, range: range || ((u, low, high) => log ? decades(low, high) : [0, Math.max(1, (high || 0) * 1.08)]) } };
     const axes = [
       { ...axis, size: 28, space: 74, values: (u, at) => at.map(story) },
       { ...axis, size: 58, space: 26, values: (u, at) => at.map(v => v == null ? '' : format(v)) },
@@ -119,33 +128,39 @@
       axes.push({ ...axis, scale: 'right', side: 1, size: 58, grid: { show: false }, values: (u, at) => at.map(v => right(v)) });
     }
     const u = new uPlot({
-      width: 300, height: 240, scales, axes, plugins: [shades, ...plugins], cursor: { sync: { key: 'season' }, points: { size: 6 } },
+      width: 300, height, scales, axes, plugins: [shades, ...plugins], cursor: { sync: { key: 'season' }, points: { size: 6 } },
       series: [{ label: 'at', value: (u, v) => v == null ? '–' : story(v) }, ...lines.map(([label, , how = {}], i) => ({
         label, stroke: how.colour || palette[i % palette.length], width: how.width || 1.5, dash: how.dash, scale: how.scale || 'y', points: { show: false }, spanGaps: true,
         paths: how.stepped ? uPlot.paths.stepped({ align: 1 }) : undefined,
         value: (u, v) => v == null ? '–' : (how.scale === 'right' ? right : format)(v),
       }))],
     }, [series.seconds, ...lines.map(([, values]) => known(values))], box);
-    drawn.push([u, box]);
+    drawn.push([u, box, height]);
   };
-  const perVendor = (key, how) => Object.keys(series.vendors).sort().filter(v => series.vendors[v][key])
-    .map((v, i) => [v, series.vendors[v][key], { colour: palette[i % palette.length], ...how }]);
+  const drawVendors = () => {
+    const all = key => Object.values(series.vendors).flatMap(v => v[key] || []).filter(v => v > 0);
+    const lowest = all('p50').reduce((a, b) => Math.min(a, b), 1000), highest = key => all(key).reduce((a, b) => Math.max(a, b), 1);
+    const latencies = decades(lowest, Math.max(5000, highest('p99'))), counts = [0, 1.08 * Math.max(highest('waiting'), highest('open'))];
+    const none = series.seconds.map(() => -1);
+    for (const [name, v] of Object.entries(series.vendors)) {
+      const card = newCard(small, name);
+      plot(card, [['p50', v.p50 || none], ['p99', v.p99 || none]], { format: ms, log: true, range: () => latencies, plugins: [marks(5000)], height: 150 });
+      plot(card, [['pending', v.waiting, { colour: palette[6] }], ['open breakers', v.open, { stepped: true, colour: palette[5] }]], { range: () => counts, height: 110 });
+    }
+  };
   const perNode = key => Object.keys(series.nodes).sort().map(n => [n, series.nodes[n][key]]);
 
   const draw = () => {
     drawn.forEach(([u]) => u.destroy());
     drawn = [];
-    charts.textContent = '';
+    charts.textContent = small.textContent = '';
     chart('Events published per second', [['planned', series.planned, { width: 1, dash: [4, 3] }], ['accepted', series.accepted], ['not accepted', series.notTaken, { colour: palette[5] }]]);
+    chart('Publish latency, from the scheduled time', [['p50', series.acceptP50], ['p99', series.acceptP99]], { format: ms, log: true });
     const worst = Math.min(...known(series.success).filter(v => v != null), .99);
     chart('Eventually delivered (objective: 99.5 %)', [['by scheduled time', series.success, { width: 2, colour: palette[2] }]],
       { format: percent, range: () => [worst - (1 - worst) / 10, 1 + (1 - worst) / 10], plugins: [marks(.995)] });
     chart('Delivered within 5 s, and calls that vendors accepted', [['delivered within 5 s', series.inTime], ['calls accepted', series.attempts, { width: 1, colour: palette[9] }]],
       { format: percent, range: () => [0, 1.05] });
-    chart('Deliveries, p50 by vendor', perVendor('p50'), { format: ms, log: true });
-    chart('Deliveries, p99 by vendor', perVendor('p99'), { format: ms, log: true });
-    chart('Open circuit breakers, by vendor', perVendor('open', { stepped: true }));
-    chart('Pending deliveries, by vendor', perVendor('waiting'));
     chart('Fan-out: events received by clients per second, and active subscriptions', [['events', series.seen], ['subscriptions', series.clients, { scale: 'right', stepped: true }]], { right: number });
     chart('Latency to clients, from the scheduled time', [['p50', series.liveP50], ['p99', series.liveP99]], { format: ms, log: true });
     chart('Vendor calls per second', [['calls', series.calls], ['failed', series.refused, { colour: palette[5] }]]);
@@ -153,10 +168,11 @@
     chart('CPU use, in cores', [...perNode('cpu'), ['load and vendors', series.cpu, { dash: [4, 3], colour: palette[8] }],
       ['the whole machine, of ' + report.processors, series.machine, { dash: [2, 3], colour: palette[9] }]]);
     chart('Resident memory', perNode('memory'), { format: v => number(v) + ' MB' });
+    drawVendors();
     fit();
   };
   // Column widths are known only after all charts have been added.
-  const fit = () => drawn.forEach(([u, box]) => u.setSize({ width: box.clientWidth, height: 240 }));
+  const fit = () => drawn.forEach(([u, box, height]) => u.setSize({ width: box.clientWidth, height }));
   draw();
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', draw);
   let late;

@@ -1,0 +1,165 @@
+package load
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/analytics"
+)
+
+// Tally is the number of times that something happened.
+type Tally struct {
+	What  string `json:"what"`
+	Count int    `json:"count"`
+}
+
+// tallies returns the counts, highest first.
+func tallies(counts map[string]int) (all []Tally) {
+	for _, what := range slices.Sorted(maps.Keys(counts)) {
+		all = append(all, Tally{what, counts[what]})
+	}
+	slices.SortStableFunc(all, func(a, b Tally) int { return cmp.Compare(b.Count, a.Count) })
+	return all
+}
+
+// wait is the time that one delivery took, and what happened meanwhile.
+type wait struct {
+	vendor   string
+	limits   event.Limits
+	from, to time.Duration // since the start of the run
+	calls    []call        // all calls to its integration
+}
+
+// causes counts the deliveries that were late or did not arrive, by their most likely cause.
+func (t *ledger) causes(p *Profile, rep *Report) []Tally {
+	calls, arrived := map[string][]call{}, map[string]time.Time{}
+	for _, one := range t.calls {
+		calls[one.integration] = append(calls[one.integration], one)
+	}
+	for _, one := range t.firsts() {
+		arrived[one.receipt.DeliveryID] = one.ended
+	}
+	counts := map[string]int{}
+	for i := range t.accepted {
+		a := &t.plan.arrivals[i]
+		for _, integration := range t.needed(a) {
+			id := event.DeliveryID(a.channel, a.id, integration)
+			vendor := t.byDelivery[id].vendor
+			w := wait{vendor: vendor, limits: p.limitsOf(vendor), from: a.at, to: t.ended.Sub(t.begun), calls: calls[integration]}
+			at, delivered := arrived[id]
+			if delivered {
+				w.to = at.Sub(t.begun)
+			}
+			switch died, dead := t.ends[id]; {
+			case delivered && w.to-w.from <= analytics.LatencyLimit:
+			case delivered, t.pending[id]:
+				counts[w.cause(t.begun, rep)]++
+			case dead:
+				counts["they were dead-lettered at "+vendor+" with "+died.why]++
+			default:
+				counts["they were lost"]++
+			}
+		}
+	}
+	return tallies(counts)
+}
+
+// limitsOf returns the rate limits of a vendor's integrations.
+func (p *Profile) limitsOf(vendor string) (limits event.Limits) {
+	if a, err := adapter.Lookup(vendor); err == nil {
+		limits = a.Describe().Limits
+	}
+	limits.PerSecond = cmp.Or(p.Vendors[vendor].PerSecond, limits.PerSecond)
+	limits.PerRecipient = cmp.Or(event.Duration(p.Vendors[vendor].PerRecipient), limits.PerRecipient)
+	return limits
+}
+
+// nearLimit is the share of a rate limit or of the processors from which they count as fully used.
+const nearLimit = 0.85
+
+// cause explains a wait. The integration's own calls are better evidence than the state of the nodes, so they come
+// first.
+func (w wait) cause(begun time.Time, rep *Report) string {
+	var made, throttled, failed int
+	var inCalls time.Duration
+	for _, c := range w.calls {
+		from, to := max(w.from, c.receipt.At.Sub(begun)), min(w.to, c.ended.Sub(begun))
+		switch {
+		case to < from:
+			continue
+		case c.status == http.StatusTooManyRequests:
+			throttled++
+		case !c.taken:
+			failed++
+		}
+		made, inCalls = made+1, inCalls+to-from
+	}
+	took, perRecipient := w.to-w.from, time.Duration(w.limits.PerRecipient)
+	switch {
+	case throttled > failed:
+		return w.vendor + " answered with its rate limit (429)"
+	case w.limits.PerSecond > 0 && float64(made) >= nearLimit*w.limits.PerSecond*took.Seconds():
+		return fmt.Sprintf("the rate limit for %s was reached (%g per second)", w.vendor, w.limits.PerSecond)
+	case failed > 0:
+		return "calls to " + w.vendor + " failed"
+	case inCalls >= took/2:
+		return w.vendor + " responded slowly"
+	case perRecipient > 0 && len(w.calls) > w.limits.RecipientBurst && float64(made) >= nearLimit*float64(took/perRecipient):
+		return fmt.Sprintf("the rate limit for %s was reached (one message per recipient every %v)", w.vendor, perRecipient)
+	case rep.shareOfTime(w.from, w.to, rep.slotsFull) >= 0.5:
+		return "the call slots (delivery.maxConcurrentWebhooks) were full"
+	case rep.shareOfTime(w.from, w.to, rep.cpuFull) >= 0.5:
+		return "the CPU was full"
+	}
+	return "of something unknown"
+}
+
+// shareOfTime returns the share of the samples between two times for which full is true.
+func (rep *Report) shareOfTime(from, to time.Duration, full func(sample int) bool) float64 {
+	first, _ := slices.BinarySearch(rep.Series.Seconds, from.Seconds())
+	var samples, hits float64
+	for i := first; i < len(rep.Series.Seconds) && rep.Series.Seconds[i] <= to.Seconds(); i++ {
+		if samples++; full(i) {
+			hits++
+		}
+	}
+	return hits / max(samples, 1)
+}
+
+func (rep *Report) slotsFull(sample int) bool {
+	for _, n := range rep.Series.Nodes {
+		if sample < len(n.Queued) && n.Queued[sample] > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// cpuFull reports whether the machine that generates the load was full. It also runs the nodes of a local test.
+func (rep *Report) cpuFull(sample int) bool {
+	return sample < len(rep.Series.Machine) && rep.Series.Machine[sample] >= nearLimit*float64(rep.Processors)
+}
+
+// whyLate names the main causes of late and missing deliveries.
+func (rep *Report) whyLate() string {
+	var main []string
+	for _, c := range rep.Causes[:min(3, len(rep.Causes))] {
+		main = append(main, fmt.Sprintf("%d because %s", c.Count, c.What))
+	}
+	return strings.Join(main, ", ")
+}
+
+// whySlow says whether a full CPU can explain slow publishes or clients.
+func (rep *Report) whySlow() string {
+	if share := rep.shareOfTime(0, time.Duration(rep.Lasts*float64(time.Second)), rep.cpuFull); share > 0 {
+		return fmt.Sprintf("the CPU was full for %.0f %% of the run", max(1, 100*share))
+	}
+	return "the CPU of the machine that generated the load was not full; check the nodes' CPU and disks"
+}
