@@ -258,7 +258,7 @@ bench: build deps-js deps-browser ## Measure a node against its targets and prin
 	@exec go run ./loadtest/bench -binary $(BIN) $(ARGS)
 
 bench-edge: build ## Measure fan-out to between 1,000 and 10,000 WebSocket clients
-	@exec go run ./loadtest/bench -binary $(BIN) -only edge-few,edge-many,edge-crowd,edge-room,edge-steady,edge-storm $(ARGS)
+	@exec go run ./loadtest/bench -binary $(BIN) -only edge-few,edge-many,edge-rooms,edge-crowd,edge-room,edge-steady,edge-storm $(ARGS)
 
 chaos: build deps-net deps-clickhouse ## Inject faults into a three-node cluster and check the deliveries (ARGS='-faults "kill leader"'; see docs/chaos.md)
 	@exec go run ./loadtest/chaos -binary $(BIN) $(ARGS)

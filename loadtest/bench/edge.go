@@ -181,12 +181,8 @@ func steady(ctx context.Context, n *node) ([]row, error) {
 	const size, events, gap = 1000, 500, 20 * time.Millisecond
 	start := time.Now()
 	var took [size][]time.Duration
-	marker := []byte(`"payload":{"at":`)
 	a := newAudience(n.address(), size, 1, oneChannel, func(i int, push []byte) {
-		_, text, _ := bytes.Cut(push, marker)
-		text, _, _ = bytes.Cut(text, []byte(","))
-		at, _ := strconv.ParseInt(string(text), 10, 64)
-		took[i] = append(took[i], time.Since(start)-time.Duration(at))
+		took[i] = append(took[i], time.Since(start)-sentAt(push))
 	})
 	e := &poller{}
 	defer e.close()

@@ -45,19 +45,23 @@ func main() {
 
 func run() error {
 	binary := flag.String("binary", "bin/wedsync", "the wedsync binary to measure")
-	earlier := flag.String("before", "", "an earlier wedsync binary, for -only before and -only weddings")
+	earlier := flag.String("before", "", "an earlier wedsync binary, for -only before, edge-rooms and weddings")
+	channels := flag.Int("rooms", 1000, "how many channels to open, for -only edge-rooms")
 	count := flag.Int("weddings", 200_000, "how many weddings to store, for -only weddings")
 	only := flag.String("only", "", "comma-separated measurements to run; default: all except "+strings.Join(slow, ", "))
 	flag.Parse()
 	if *count < 1 {
 		return fmt.Errorf("-weddings is %d; it must be at least 1", *count)
 	}
+	if *channels < 1 {
+		return fmt.Errorf("-rooms is %d; it must be at least 1", *channels)
+	}
 	if _, err := os.Stat(*binary); err != nil {
 		return fmt.Errorf("%w; build it with \"make build\" or give its path with -binary", err)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	b := &bench{binary: *binary, before: *earlier, weddings: *count}
+	b := &bench{binary: *binary, before: *earlier, weddings: *count, rooms: *channels}
 	all := []measurement{
 		{"idle", onNode(idle)},
 		{"throughput", throughput},
@@ -67,6 +71,7 @@ func run() error {
 		{"latency", latency},
 		{"edge-few", onNode(fewLarge)},
 		{"edge-many", onNode(manySmall)},
+		{"edge-rooms", rooms},
 		{"edge-crowd", onNode(crowd)},
 		{"edge-room", room},
 		{"edge-steady", onNode(steady)},

@@ -27,6 +27,7 @@ type bench struct {
 
 	before   string // an earlier binary to compare with
 	weddings int    // how many weddings to store
+	rooms    int    // how many channels edge-rooms opens
 	noShares bool   // binary has no limits per owner
 }
 
