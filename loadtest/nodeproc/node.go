@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -29,11 +28,8 @@ type Config struct {
 
 // Node is a wedsync process.
 type Node struct {
-	cfg     Config
-	cmd     *exec.Cmd
-	started time.Time
-	done    chan struct{} // closed when the process has exited and err is set
-	err     error
+	Process
+	cfg Config
 }
 
 // Start starts a node without waiting for it. Call Ready to wait until it serves requests.
@@ -46,31 +42,13 @@ func Start(cfg Config) (*Node, error) {
 	}
 	args := append([]string{"serve", "--addr", cfg.Addr, "--data", cfg.Dir}, cfg.Flags...)
 	command := append(append(slices.Clone(cfg.Prefix), cfg.Binary), args...)
-	n := &Node{cfg: cfg, cmd: exec.Command(command[0], command[1:]...), done: make(chan struct{})} //nolint:noctx // the caller stops it
-	n.cmd.Env = append(os.Environ(), cfg.Env...)
-	n.cmd.Stderr = cfg.Stderr
-	tie(n.cmd)
-	begun := make(chan error)
-	go n.run(begun)
-	if err := <-begun; err != nil {
+	cmd := exec.Command(command[0], command[1:]...) //nolint:noctx // the caller stops it
+	cmd.Env, cmd.Stderr = append(os.Environ(), cfg.Env...), cfg.Stderr
+	n := &Node{cfg: cfg}
+	if err := n.start(cmd); err != nil {
 		return nil, fmt.Errorf("starting a node: %w", err)
 	}
 	return n, nil
-}
-
-// run starts the process and waits for it on a locked thread, because Pdeathsig fires when the starting thread
-// exits.
-func (n *Node) run(begun chan<- error) {
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
-	n.started = time.Now()
-	err := n.cmd.Start()
-	begun <- err
-	if err != nil {
-		return
-	}
-	n.err = n.cmd.Wait()
-	close(n.done)
 }
 
 // URL returns the node's base URL, such as http://127.0.0.1:20123.
@@ -78,15 +56,6 @@ func (n *Node) URL() string { return "http://" + n.cfg.Addr }
 
 // WebSocketURL returns the URL of the node's WebSocket endpoint.
 func (n *Node) WebSocketURL() string { return "ws://" + n.cfg.Addr + "/connection/websocket" }
-
-// PID returns the process ID.
-func (n *Node) PID() int { return n.cmd.Process.Pid }
-
-// Done returns a channel that is closed when the process has exited.
-func (n *Node) Done() <-chan struct{} { return n.done }
-
-// Started returns the process's start time.
-func (n *Node) Started() time.Time { return n.started }
 
 // Ready waits until the node reports that it is ready, even if it is degraded. It returns an error if the
 // process exits or ctx is done first.
@@ -128,12 +97,6 @@ func (n *Node) CheckReady(ctx context.Context) error {
 		return fmt.Errorf("/readyz returned %d", resp.StatusCode)
 	}
 	return nil
-}
-
-// Kill sends SIGKILL and waits for the process to exit. It does nothing if the process has already exited.
-func (n *Node) Kill() {
-	_ = n.cmd.Process.Kill()
-	<-n.done
 }
 
 // Stop is StopBy with SIGTERM.

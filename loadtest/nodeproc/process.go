@@ -1,0 +1,62 @@
+package nodeproc
+
+import (
+	"os/exec"
+	"runtime"
+	"time"
+)
+
+// Process is a child process that does not outlive this one.
+type Process struct {
+	cmd     *exec.Cmd
+	started time.Time
+	done    chan struct{} // closed when the process has exited and err is set
+	err     error
+}
+
+// StartProcess starts a command without waiting for it.
+func StartProcess(cmd *exec.Cmd) (*Process, error) {
+	p := &Process{}
+	if err := p.start(cmd); err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+func (p *Process) start(cmd *exec.Cmd) error {
+	p.cmd, p.done = cmd, make(chan struct{})
+	tie(cmd)
+	begun := make(chan error)
+	go p.run(begun)
+	return <-begun
+}
+
+// run starts the process and waits for it on a locked thread, because Pdeathsig fires when the starting thread
+// exits.
+func (p *Process) run(begun chan<- error) {
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	p.started = time.Now()
+	err := p.cmd.Start()
+	begun <- err
+	if err != nil {
+		return
+	}
+	p.err = p.cmd.Wait()
+	close(p.done)
+}
+
+// PID returns the process ID.
+func (p *Process) PID() int { return p.cmd.Process.Pid }
+
+// Done returns a channel that is closed when the process has exited.
+func (p *Process) Done() <-chan struct{} { return p.done }
+
+// Started returns the process's start time.
+func (p *Process) Started() time.Time { return p.started }
+
+// Kill sends SIGKILL and waits for the process to exit. It does nothing if the process has already exited.
+func (p *Process) Kill() {
+	_ = p.cmd.Process.Kill()
+	<-p.done
+}
