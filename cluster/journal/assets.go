@@ -112,7 +112,7 @@ func (j *Journal) ensureAssets(ctx context.Context, s sizes) error {
 	if err := j.useErasableBuckets(ctx); err != nil {
 		return err
 	}
-	if j.mode == modeCluster {
+	if j.mode == modeCluster || j.sharesExternal() {
 		return j.noteAssets(ctx)
 	}
 	return nil
@@ -190,19 +190,32 @@ func (j *Journal) lowerAssetsVersion(ctx context.Context) error {
 	return err
 }
 
+// dropStaleMarks deletes the routing progress of an event log that no longer exists. The progress is created after the
+// events, so looking for it first means that a log which another node is creating never appears stale.
+func (j *Journal) dropStaleMarks(ctx context.Context) error {
+	_, err := j.js.Stream(ctx, streamOf(bucketRouted))
+	if err == nil {
+		if _, err = j.js.Stream(ctx, streamEvents); errors.Is(err, jetstream.ErrStreamNotFound) {
+			err = j.js.DeleteStream(ctx, streamOf(bucketRouted))
+		}
+	}
+	if errors.Is(err, jetstream.ErrStreamNotFound) {
+		return nil
+	}
+	return err
+}
+
 func (j *Journal) ensureStream(ctx context.Context, c jetstream.StreamConfig) error {
-	s, err := j.js.Stream(ctx, c.Name)
 	if c.Name == streamEvents {
+		if err := j.dropStaleMarks(ctx); err != nil {
+			return err
+		}
 		c.Metadata = map[string]string{epochKey: uuid.NewString()}
 	}
+	s, err := j.js.Stream(ctx, c.Name)
 	switch {
 	case errors.Is(err, jetstream.ErrStreamNotFound):
 		s, err = j.js.CreateStream(ctx, c)
-		if err == nil && c.Name == streamEvents { // routing progress from a previous event log does not apply to this one
-			if err = j.js.DeleteStream(ctx, streamOf(bucketRouted)); errors.Is(err, jetstream.ErrStreamNotFound) {
-				err = nil
-			}
-		}
 	case err == nil && s.CachedInfo().Config.Retention != c.Retention:
 		s, err = j.recreateStream(ctx, c, s.CachedInfo())
 	case err == nil:
@@ -240,10 +253,10 @@ func (j *Journal) use(s jetstream.Stream) {
 }
 
 // keepBytes returns the size limit to apply to an existing stream. The limit never drops below the stored size,
-// because JetStream would delete the oldest messages. In a cluster, disks differ between nodes, so the existing
-// limit stays unless the operator has configured one.
+// because JetStream would delete the oldest messages. Nodes that share a log may differ in their disks and settings,
+// so the existing limit stays unless the operator has configured one.
 func (j *Journal) keepBytes(name string, wanted int64, info *jetstream.StreamInfo) int64 {
-	if j.mode == modeCluster && j.cfg.bytesOf(name) == 0 {
+	if (j.mode == modeCluster || j.sharesExternal()) && j.cfg.bytesOf(name) == 0 {
 		wanted = info.Config.MaxBytes
 	}
 	return max(wanted, int64(info.State.Bytes))

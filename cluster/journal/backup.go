@@ -196,7 +196,7 @@ func (j *Journal) readSharedInto(ctx context.Context, shared map[string][]byte) 
 		return b.fail("listing", "", err)
 	}
 	for key := range keys.Keys() {
-		if key == markerKey {
+		if key == markerKey || key == setupKey {
 			continue
 		}
 		v, err := b.Get(ctx, key)

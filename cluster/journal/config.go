@@ -27,10 +27,13 @@ const minLeaseTTL = 100 * time.Millisecond
 type Config struct {
 	Dir  string // directory of the embedded store; must be empty on first use
 	Node string // unique name of this node, used for its leases; default "wedsync"
-	URL  string // external NATS server with JetStream; if empty, the server is embedded
+	URL  string // external NATS servers with JetStream, separated by commas; if empty, the server is embedded
+
+	External External // applies only with URL
 
 	Cluster *Cluster // nil for a single node or an external server
-	// Replicas is the number of replicas of each stream. The default is 3 in a cluster and 1 otherwise.
+	// Replicas is the number of replicas of each stream. The default is 3 if several nodes use the log, and 1
+	// otherwise. An external log that already has more replicas keeps them.
 	Replicas int
 
 	// Shards is fixed when the log is created; default 8.
@@ -81,7 +84,7 @@ func (c Config) WithDefaults() Config {
 	}
 	if c.Replicas == 0 {
 		c.Replicas = 1
-		if c.Cluster != nil {
+		if c.Cluster != nil || c.URL != "" && c.External.Shared {
 			c.Replicas = 3
 		}
 	}

@@ -31,14 +31,10 @@ func (j *Journal) connect() error {
 	var err error
 	for use, nc := range map[string]**nats.Conn{"write": &j.pub, "receive": &j.sub, "query": &j.query, "read": &j.read} {
 		if *nc, err = j.dial(use); err != nil {
-			return &StoreError{j.path, fmt.Errorf("%w: %w", ErrUnavailable, err), "check that the NATS server is running and that the URL is correct"}
+			return j.dialError(err)
 		}
 	}
-	if j.mode == modeExternal {
-		if err := j.checkExternal(); err != nil {
-			return err
-		}
-	}
+	j.jet.MayReplicate = j.cfg.External.Shared && j.servers.clustered
 	back := j.sub.ReconnectHandler()
 	j.sub.SetReconnectHandler(func(nc *nats.Conn) {
 		back(nc)
@@ -80,7 +76,7 @@ func (j *Journal) connect() error {
 	for _, name := range allStreams() {
 		j.jet.Moves[name] = new(atomic.Uint64)
 	}
-	if j.cfg.Replicas == 1 {
+	if j.cfg.Replicas == 1 && !j.jet.MayReplicate {
 		return nil // there are no elections to watch
 	}
 	return j.watchElections()
@@ -132,6 +128,9 @@ func (j *Journal) dial(use string, more ...nats.Option) (*nats.Conn, error) {
 	} else {
 		opts = append(opts, nats.Timeout(dialTimeout), nats.PingInterval(pingEvery), nats.MaxPingsOutstanding(2))
 	}
+	if j.mode == modeExternal {
+		urls, opts = j.servers.urls, append(opts, j.cfg.External.options()...)
+	}
 	if c := j.cfg.Cluster; c != nil && j.server == nil {
 		urls = strings.Join(c.Servers, ",")
 		opts = append(opts, nats.RetryOnFailedConnect(true))
@@ -144,8 +143,12 @@ func (j *Journal) dial(use string, more ...nats.Option) (*nats.Conn, error) {
 
 // makeMarkerBucket creates the marker of a shared log if it does not exist, and reads it.
 func (j *Journal) makeMarkerBucket(ctx context.Context) error {
-	kv, err := j.js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{
-		Bucket: bucketMarker, Storage: jetstream.FileStorage, History: 1, MaxBytes: mib, Replicas: j.cfg.Replicas,
+	create := j.js.CreateOrUpdateKeyValue
+	if j.sharesExternal() { // many nodes may be here at once, so none updates the bucket
+		create = j.openOrCreateBucket
+	}
+	kv, err := create(ctx, jetstream.KeyValueConfig{
+		Bucket: bucketMarker, Storage: jetstream.FileStorage, History: 1, MaxBytes: markerBytes, Replicas: j.cfg.Replicas,
 	})
 	if err != nil {
 		return j.storeError(fmt.Errorf("bucket %s: %w", bucketMarker, err))
@@ -158,6 +161,14 @@ func (j *Journal) makeMarkerBucket(ctx context.Context) error {
 		return j.storeError(err)
 	}
 	return j.readMarker(ctx)
+}
+
+func (j *Journal) openOrCreateBucket(ctx context.Context, c jetstream.KeyValueConfig) (jetstream.KeyValue, error) {
+	kv, err := j.js.KeyValue(ctx, c.Bucket)
+	if errors.Is(err, jetstream.ErrBucketNotFound) {
+		return j.js.CreateKeyValue(ctx, c)
+	}
+	return kv, err
 }
 
 func (j *Journal) readMarker(ctx context.Context) error {
@@ -195,4 +206,7 @@ func (j *Journal) writeMarker(ctx context.Context) error {
 	return err
 }
 
-const markerKey = "marker"
+const (
+	markerKey   = "marker"
+	markerBytes = mib
+)

@@ -42,6 +42,9 @@ func (j *Journal) CoreNodes(ctx context.Context) ([]CoreNode, error) {
 // RemovePeer permanently removes a core node from the log's cluster. Its replicas are recreated on a core node
 // that has none. It fails with ErrNotFound if there is no such node.
 func (j *Journal) RemovePeer(ctx context.Context, name string) error {
+	if j.mode == modeExternal {
+		return fmt.Errorf("removing %s from the log: %w: %w", name, ErrNotFound, ErrExternal)
+	}
 	if j.cfg.Cluster == nil {
 		return fmt.Errorf("removing %s from the log: %w: the log is not clustered", name, ErrNotFound)
 	}
@@ -64,12 +67,15 @@ func (j *Journal) administerCores() error {
 
 // missingReplicas describes a stream that has too few complete replicas, or returns "" if there is none.
 func (j *Journal) missingReplicas(ctx context.Context) (string, error) {
+	if j.mode == modeExternal {
+		return j.laggingReplica(ctx)
+	}
 	return j.cores.MissingReplicas(ctx, allStreams())
 }
 
 // awaitReplicas waits until every replica of every stream is complete.
 func (j *Journal) awaitReplicas(ctx context.Context) error {
-	if j.mode != modeCluster {
+	if j.mode != modeCluster && !j.sharesExternal() {
 		return nil
 	}
 	for {

@@ -1,6 +1,6 @@
 // Package journal implements the log, wedsync's only durable store. The log contains events, the work queue, held
 // deliveries, dead letters, records for analytics, weddings, configuration and leases. It runs NATS JetStream in the
-// process, or uses an external NATS server.
+// process, or uses external NATS servers (external.go).
 //
 // # Assets
 //
@@ -60,6 +60,7 @@
 //   - on a single node, one that saves the deduplication index, one that reads events whose acknowledgement was
 //     missed, one for each stream while it is being synced, and one that closes the synced files;
 //   - on a core node, three that watch the server and manage leadership, and one that watches the snapshots;
+//   - with a replicated external log, one that detects a partitioned server;
 //   - one while events are waiting for the log;
 //   - two for each joined topic, and two for each shard, which save acknowledgements;
 //   - two for leases, after the first call of Leases.

@@ -25,6 +25,7 @@ var (
 	ErrTaken       = errors.New("another node has worked on the shard: take it over again")
 	ErrTooLarge    = stream.ErrTooLarge
 	ErrRestoring   = errors.New("a restore into the log is in progress or was interrupted")
+	ErrExternal    = errors.New("the log is stored on external NATS servers")
 	ErrNotEmpty    = errors.New("a log already exists")
 )
 

@@ -1,26 +1,195 @@
 package journal
 
-import "fmt"
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
 
-// The oldest supported NATS version, which is the first with atomic batch publishing.
-const (
-	oldestMajor = 2
-	oldestMinor = 12
+	"github.com/nats-io/nats.go"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
+	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// checkExternal checks that an external NATS server meets the log's requirements.
-func (j *Journal) checkExternal() error {
-	version := j.pub.ConnectedServerVersion()
-	var major, minor int
-	if n, _ := fmt.Sscanf(version, "%d.%d", &major, &minor); n == 2 && (major < oldestMajor || major == oldestMajor && minor < oldestMinor) {
-		return &StoreError{
-			j.path, fmt.Errorf("%w: the NATS server has version %s", ErrForeign, version),
-			fmt.Sprintf("use %d.%d or newer", oldestMajor, oldestMinor),
+// External configures the use of the NATS servers at Config.URL. Set at most one of Credentials, User and Token. The
+// files are read again for each connection, so they can be replaced while the log is open.
+type External struct {
+	// Shared means that several nodes use the log. Open then waits for the servers, and requires everything that the
+	// nodes need from them.
+	Shared bool
+
+	Credentials     string // path of a .creds file
+	User            string
+	Password, Token event.Secret
+
+	CA        string // path of the PEM certificates that sign the servers' certificates; default: the system's
+	Cert, Key string // paths of the client's PEM certificate and key
+}
+
+// options returns the connection options for the settings.
+func (e External) options() []nats.Option {
+	// Credentials that were refused may be renewed, so keep reconnecting.
+	opts := []nats.Option{nats.IgnoreAuthErrorAbort(), nats.DontRandomize()} // see shuffleURLs
+	if e.Credentials != "" {
+		opts = append(opts, nats.UserCredentials(e.Credentials))
+	}
+	if e.User != "" {
+		opts = append(opts, nats.UserInfo(e.User, e.Password.Reveal()))
+	}
+	if token := e.Token.Reveal(); token != "" {
+		opts = append(opts, nats.Token(token))
+	}
+	if e.CA != "" {
+		opts = append(opts, nats.RootCAs(e.CA))
+	}
+	if e.Cert != "" {
+		opts = append(opts, nats.ClientCert(e.Cert, e.Key))
+	}
+	return opts
+}
+
+// externalServers is what a journal knows about its external servers. Only Open writes it.
+type externalServers struct {
+	urls      string // Config.URL in the order in which this node tries them
+	clustered bool   // they form a cluster
+	countable bool   // they respond to natscheck.Census
+}
+
+// sharesExternal reports whether the log is external, and has several nodes or several replicas. Its requests can
+// then fail for a while, because of other nodes or an election.
+func (j *Journal) sharesExternal() bool {
+	return j.mode == modeExternal && (j.cfg.External.Shared || j.cfg.Replicas > 1)
+}
+
+// persist repeats a step of opening an external log while it fails for a temporary reason. A single node with a single
+// server does not wait.
+func (j *Journal) persist(ctx context.Context, step func() error) error {
+	for loggedAt := time.Now(); ; {
+		err := step()
+		_, final := errors.AsType[finalError](err)
+		if waits := j.sharesExternal() || j.servers.clustered; final || !waits || !isTransient(err) || ctx.Err() != nil {
+			return err
+		}
+		if time.Since(loggedAt) > 5*time.Second {
+			loggedAt = time.Now()
+			j.log.Warn().AnErr("because", err).Msg("waiting for the NATS servers before opening the log")
+		}
+		jsclient.Pause(ctx, 300*time.Millisecond)
+	}
+}
+
+// finalError marks an error that only the operator can fix.
+type finalError struct{ error }
+
+func (e finalError) Unwrap() error { return e.error }
+
+// dialError adds a remedy to a failure to connect.
+func (j *Journal) dialError(err error) error {
+	if bad, ok := errors.AsType[*url.Error](err); ok {
+		err = fmt.Errorf("%s: invalid URL", bad.Op) // the original quotes the URL with its password
+	}
+	_, certificate := errors.AsType[*tls.CertificateVerificationError](err)
+	_, file := errors.AsType[*fs.PathError](err)
+	_, network := errors.AsType[net.Error](err)
+	text := strings.ToLower(err.Error())
+	err = fmt.Errorf("%w: %w", ErrUnavailable, err)
+	var remedy string
+	switch {
+	case file:
+		remedy = "check the path, and that this user can read the file"
+	case certificate:
+		remedy = "set log.tls.ca to the authority that signed the servers' certificates, and use their host names in log.url"
+	case strings.Contains(text, "maximum"):
+		remedy = "raise max_connections on the servers and the account; each node needs five"
+	case strings.Contains(text, "authorization"), strings.Contains(text, "authentication"):
+		remedy = "check log.credentials, log.user and log.password, or log.token"
+	case strings.Contains(text, "remote error: tls"):
+		remedy = "check that the servers accept the certificate in log.tls.cert"
+	case network, errors.Is(err, io.EOF), errors.Is(err, nats.ErrNoServers), errors.Is(err, nats.ErrTimeout):
+		return &StoreError{j.path, err, "check that the NATS server is running and that the URL is correct"}
+	default:
+		remedy = "check log.url, log.credentials and log.tls"
+	}
+	return &StoreError{j.path, finalError{err}, remedy}
+}
+
+// ownsShard reports whether this node has taken over a shard and not closed it.
+func (j *Journal) ownsShard(n int) bool {
+	p := &j.shards[n]
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.shard != nil && p.shard.life.Err() == nil
+}
+
+// ownsAnyShard reports whether ownsShard is true for any shard.
+func (j *Journal) ownsAnyShard() bool {
+	for n := range j.shards {
+		if j.ownsShard(n) {
+			return true
 		}
 	}
-	if largest := j.pub.MaxPayload(); largest < maxMessage {
-		j.log.Warn().Int64("max_payload", largest).
-			Msgf("the NATS server's max_payload is smaller than the largest message that wedsync may send; set max_payload to %d", maxMessage)
+	return false
+}
+
+// replicaSilence is how long a replica must be silent to count as offline. It reports to its leader every second.
+const replicaSilence = 10 * time.Second
+
+// Replicas returns the state of the servers that store the events, sorted by name. In a cluster of core nodes it is the
+// same as CoreNodes. It returns nil if the log is embedded in a single node or runs on a single NATS server.
+func (j *Journal) Replicas(ctx context.Context) ([]CoreNode, error) {
+	if j.mode != modeExternal {
+		return j.CoreNodes(ctx)
 	}
-	return nil
+	return j.replicasOf(ctx, streamEvents)
+}
+
+// replicasOf returns the replicas of a stream in an external log, as its leader sees them.
+func (j *Journal) replicasOf(ctx context.Context, name string) (all []CoreNode, err error) {
+	const doing = "listing the log's replicas"
+	s, err := j.js.Stream(ctx, name)
+	if err != nil {
+		return nil, j.fail(doing, err)
+	}
+	c := s.CachedInfo().Cluster
+	if c == nil || c.Name == "" {
+		return nil, nil
+	}
+	if c.Leader == "" {
+		return nil, fmt.Errorf("%s: %w: stream %s has no leader", doing, ErrUnavailable, name)
+	}
+	all = append(all, CoreNode{Name: c.Leader, Copy: true, Leader: true, Online: true, Current: true})
+	for _, r := range c.Replicas {
+		online := !r.Offline && r.Active > 0 && r.Active < replicaSilence // 0 means never heard from
+		all = append(all, CoreNode{Name: r.Name, Copy: true, Online: online, Current: r.Current, Lag: r.Lag, Active: r.Active})
+	}
+	slices.SortFunc(all, func(a, b CoreNode) int { return cmp.Compare(a.Name, b.Name) })
+	return all, nil
+}
+
+// laggingReplica describes a replica of an external log that is not current, or returns "" if there is none. Only the
+// system account can see what a replica has stored, so one that is current may still be copying a snapshot.
+func (j *Journal) laggingReplica(ctx context.Context) (lagging string, err error) {
+	for _, name := range allStreams() {
+		var replicas []CoreNode
+		if err := stream.Bounded(ctx, useTimeout, func(ctx context.Context) (err error) {
+			replicas, err = j.replicasOf(ctx, name)
+			return err
+		}); err != nil {
+			return "", err
+		}
+		if i := slices.IndexFunc(replicas, func(r CoreNode) bool { return !r.Current }); i >= 0 {
+			return fmt.Sprintf("the replica of %s on %s is not current", name, replicas[i].Name), nil
+		}
+	}
+	return "", nil
 }

@@ -33,11 +33,12 @@ type Journal struct {
 	path string // directory or URL, for error messages
 	mode string
 
-	dir    *datadir.Dir   // embedded only
-	disk   *datadir.Disk  // embedded only
-	server *server.Server // embedded only
-	marker marker
-	epoch  string // written by Open only
+	dir     *datadir.Dir    // embedded only
+	disk    *datadir.Disk   // embedded only
+	server  *server.Server  // embedded only
+	servers externalServers // external only
+	marker  marker
+	epoch   string // written by Open only
 
 	restoring bool // a backup is being restored into the log
 
@@ -99,9 +100,12 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if j.cfg.Cluster != nil {
+	switch {
+	case j.cfg.Cluster != nil:
 		err = j.openInCluster(ctx, size)
-	} else {
+	case j.sharesExternal():
+		err = j.openExternal(ctx, size)
+	default:
 		err = j.ensureAssets(ctx, size)
 	}
 	if err == nil {
@@ -126,6 +130,9 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 	if err != nil {
 		return nil, err
 	}
+	if j.servers.countable && j.cfg.Replicas > 1 {
+		j.background.Go(j.leaveIsolatedServers)
+	}
 	return j, nil
 }
 
@@ -148,6 +155,9 @@ func newJournal(cfg Config) (*Journal, error) {
 // startAndConnect starts the embedded server, if there is one, and returns once the log accepts requests.
 func (j *Journal) startAndConnect(ctx context.Context) (sizes, error) {
 	size, err := j.start()
+	if err == nil && j.mode == modeExternal {
+		err = j.checkExternal(ctx, size)
+	}
 	if err != nil {
 		return size, err
 	}

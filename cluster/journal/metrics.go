@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// coreMetrics reports the replication state of the core nodes. It queries the log on each scrape.
+// coreMetrics reports the replication state of the core nodes or the external servers. It queries the log on each scrape.
 type coreMetrics struct {
 	j                    *Journal
 	online, leader, lags *prometheus.Desc
@@ -18,7 +18,7 @@ type coreMetrics struct {
 const coresTimeout = time.Second
 
 func (j *Journal) measureCoreNodes() error {
-	if j.cfg.Cluster == nil || j.cfg.Metrics == nil {
+	if j.cfg.Cluster == nil && !j.sharesExternal() || j.cfg.Metrics == nil {
 		return nil
 	}
 	desc := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, []string{"peer"}, nil) }
@@ -45,7 +45,7 @@ func (m *coreMetrics) Describe(to chan<- *prometheus.Desc) {
 func (m *coreMetrics) Collect(to chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), coresTimeout)
 	defer cancel()
-	nodes, err := m.j.CoreNodes(ctx)
+	nodes, err := m.j.Replicas(ctx)
 	if err != nil {
 		return
 	}

@@ -113,6 +113,9 @@ func (j *Journal) clear(ctx context.Context) error {
 		if err := j.claimLog(ctx); err != nil {
 			return err
 		}
+		if !j.marker.Restoring && j.mode == modeExternal {
+			return &StoreError{j.path, ErrNotEmpty, "restore into an empty NATS account, before any node starts"}
+		}
 		if !j.marker.Restoring {
 			return &StoreError{j.path, ErrNotEmpty, "stop its nodes, give them empty data folders, and start the other core nodes with log.awaitRestore"}
 		}
@@ -144,6 +147,9 @@ func (j *Journal) clear(ctx context.Context) error {
 
 // claimLog creates the marker, and retries until enough nodes are running to replicate it.
 func (j *Journal) claimLog(ctx context.Context) error {
+	if j.mode == modeExternal {
+		return j.persist(ctx, func() error { return j.makeMarkerBucket(ctx) })
+	}
 	for loggedAt := (time.Time{}); ; {
 		err := j.makeMarkerBucket(ctx)
 		if err == nil || ctx.Err() != nil || j.mode != modeCluster || !isTransient(err) {

@@ -82,12 +82,15 @@ func (j *Journal) enforceRetention() {
 	defer tick.Stop()
 	var expiredAt time.Time
 	for failed := false; ; {
-		ctx, cancel := j.untilClosed(retentionTimeout)
-		err := j.checkEvents(ctx)
-		if now := time.Now(); now.Sub(expiredAt) >= expiryEvery {
-			expiredAt, err = now, cmp.Or(j.expire(ctx, now), err)
+		var err error
+		if !j.cfg.External.Shared || j.ownsAnyShard() { // leaves out the edge nodes
+			ctx, cancel := j.untilClosed(retentionTimeout)
+			err = j.checkEvents(ctx)
+			if now := time.Now(); now.Sub(expiredAt) >= expiryEvery {
+				expiredAt, err = now, cmp.Or(j.expire(ctx, now), err)
+			}
+			cancel()
 		}
-		cancel()
 		// An unavailable log is reported elsewhere.
 		reportable := err != nil && j.alive() == nil && !errors.Is(j.fail("", err), ErrUnavailable)
 		if reportable && !failed {
@@ -102,8 +105,12 @@ func (j *Journal) enforceRetention() {
 	}
 }
 
-// leadsRetention reports whether this node is the first to remove events.
+// leadsRetention reports whether this node is the first to remove events. No node leads the streams of an external log,
+// so the owner of its first shard goes first.
 func (j *Journal) leadsRetention() bool {
+	if j.cfg.External.Shared {
+		return j.ownsShard(0)
+	}
 	return j.mode != modeCluster || j.server != nil && j.server.JetStreamIsStreamLeader(cores.Account, streamEvents)
 }
 

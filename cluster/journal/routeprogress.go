@@ -86,7 +86,7 @@ func (j *Journal) openProgress(ctx context.Context, s *Shard) (_ *routeProgress,
 // clampMarks moves back the marks that are ahead of the events, because a power cut took the end of the event stream.
 // It must run before any event is appended. A replicated log syncs every write, so it needs no check.
 func (j *Journal) clampMarks(ctx context.Context) error {
-	if j.jet.Replicated() || j.restoring {
+	if j.jet.Replicated() && j.cfg.Replicas > 1 || j.restoring {
 		return nil
 	}
 	for shard := range j.cfg.Shards {

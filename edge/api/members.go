@@ -180,6 +180,9 @@ func (a *API) removeMember(ctx context.Context, in *memberInput) (_ *struct{}, e
 		return nil, problem.New(problem.MemberAlive, "node %s is %s at %s; stop it first", m.Name, m.State, cmp.Or(m.Addr, "this address"))
 	}
 	err = a.cfg.History.RemovePeer(ctx, in.Name)
+	if errors.Is(err, journal.ErrExternal) {
+		return nil, problem.New(problem.MemberUnknown, "the log is on external NATS servers, so a node that has stopped needs no removal; remove a NATS server with the NATS tools").Because(err)
+	}
 	if errors.Is(err, journal.ErrNotFound) {
 		return nil, problem.New(problem.MemberUnknown, "the log has no node %.100q; see the list of cluster members", in.Name).Because(err)
 	}

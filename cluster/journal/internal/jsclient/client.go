@@ -32,6 +32,8 @@ type Client struct {
 	Main     string                      // name of the event stream; its number of replicas applies to all streams
 	Patience time.Duration               // how long a scan waits for a lagging replica
 	Alone    bool                        // the server runs in this process and has no other client
+	// MayReplicate means that another node can add replicas at any time, so reads must expect them.
+	MayReplicate bool
 	// Sync returns when the Main stream is on disk up to seq, if that is required. Page calls it, because its callers
 	// pass events on to clients and vendors.
 	Sync func(ctx context.Context, seq uint64) error
@@ -47,7 +49,7 @@ type Client struct {
 // checks the stream, because an edge node's configuration does not say.
 func (c *Client) Replicated() bool {
 	s := c.Streams[c.Main] // nil while the log is being opened
-	return s != nil && s.CachedInfo().Config.Replicas > 1
+	return s != nil && (c.MayReplicate || s.CachedInfo().Config.Replicas > 1)
 }
 
 // Info returns the state of a stream, with the requested subjects. A dead leader never responds, but a live one

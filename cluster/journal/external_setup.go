@@ -1,0 +1,121 @@
+package journal
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/wedsync/wedsync/cluster/stream"
+)
+
+// JetStream leaves requests unanswered when several nodes create and update a stream concurrently. The nodes of an
+// external log therefore take turns, through a key in the marker bucket. The turn only avoids wasted attempts: each step
+// of the setup is also safe if another node takes it at the same time.
+
+const (
+	// setupKey names the node that is creating or upgrading the assets.
+	setupKey = "setup"
+	// setupTimeout limits one turn. A turn that lasts longer belongs to a dead node, and another node takes it.
+	setupTimeout = 20 * time.Second
+)
+
+// setupTurn is the turn of another node, as this node last saw it.
+type setupTurn struct {
+	revision uint64
+	since    time.Time
+}
+
+// openExternal opens the assets of an external log that several nodes may be opening at once. It creates or upgrades them
+// if necessary.
+func (j *Journal) openExternal(ctx context.Context, size sizes) error {
+	var other setupTurn
+	return j.persist(ctx, func() error {
+		err := stream.Bounded(ctx, setupTimeout, func(ctx context.Context) error {
+			if err := stream.Bounded(ctx, useTimeout, j.makeMarkerBucket); err != nil {
+				return err
+			}
+			err := stream.Bounded(ctx, useTimeout, func(ctx context.Context) error { return j.useAssets(ctx, size) })
+			if err == nil {
+				err = j.checkReplicaCount(ctx)
+			}
+			if errors.Is(err, ErrNotFound) || errors.Is(err, jetstream.ErrStreamNotFound) || errors.Is(err, jetstream.ErrBucketNotFound) {
+				return j.setUp(ctx, size, &other)
+			}
+			return err
+		})
+		return j.placementError(err)
+	})
+}
+
+// checkReplicaCount fails with ErrNotFound if a stream has fewer replicas than the configuration.
+func (j *Journal) checkReplicaCount(ctx context.Context) error {
+	return stream.Bounded(ctx, useTimeout, func(ctx context.Context) error {
+		for _, name := range append(allStreams(), streamOf(bucketMarker)) {
+			s, err := j.js.Stream(ctx, name)
+			if err != nil {
+				return j.storeError(fmt.Errorf("stream %s: %w", name, err))
+			}
+			if s.CachedInfo().Config.Replicas < j.cfg.Replicas {
+				return fmt.Errorf("%d replicas of %s: %w", j.cfg.Replicas, name, ErrNotFound)
+			}
+		}
+		return nil
+	})
+}
+
+// setUp creates or upgrades the assets. It fails with ErrConflict if it is another node's turn.
+func (j *Journal) setUp(ctx context.Context, size sizes, other *setupTurn) error {
+	bucket := j.buckets[bucketMarker]
+	turn, err := bucket.Get(ctx, setupKey)
+	switch {
+	case errors.Is(err, ErrNotFound):
+		_, err = bucket.Create(ctx, setupKey, []byte(j.id))
+	case err != nil:
+	case string(turn.Data) == j.id, turn.Revision == other.revision && time.Since(other.since) > cmp.Or(j.cfg.createFallback, setupTimeout):
+		_, err = bucket.Update(ctx, setupKey, []byte(j.id), turn.Revision)
+	default:
+		if turn.Revision != other.revision {
+			*other = setupTurn{turn.Revision, time.Now()}
+		}
+		err = fmt.Errorf("another node is setting up the log: %w", ErrConflict)
+	}
+	if err != nil {
+		return err
+	}
+	defer func() { // if this fails, the turn times out
+		_ = stream.Bounded(context.WithoutCancel(ctx), useTimeout, func(ctx context.Context) error { return bucket.Delete(ctx, setupKey) })
+	}()
+	if err := j.ensureAssets(ctx, size); err != nil {
+		return err
+	}
+	return j.raiseMarkerReplicas(ctx)
+}
+
+// raiseMarkerReplicas gives the marker bucket the configured number of replicas.
+func (j *Journal) raiseMarkerReplicas(ctx context.Context) error {
+	s, err := j.js.Stream(ctx, streamOf(bucketMarker))
+	if err == nil && s.CachedInfo().Config.Replicas < j.cfg.Replicas {
+		c := s.CachedInfo().Config
+		c.Replicas = j.cfg.Replicas
+		_, err = j.js.UpdateStream(ctx, c)
+	}
+	if err != nil {
+		return j.storeError(fmt.Errorf("bucket %s: %w", bucketMarker, err))
+	}
+	return nil
+}
+
+// placementError marks err as final if the servers have too little storage for a stream. An account cannot see that
+// limit beforehand.
+func (j *Journal) placementError(err error) error {
+	api, ok := errors.AsType[*jetstream.APIError](err)
+	if !ok || j.mode != modeExternal || api.ErrorCode != codeNoPeers || !strings.Contains(api.Description, "insufficient storage") {
+		return err
+	}
+	return &StoreError{j.path, finalError{fmt.Errorf("%w: %w", ErrFull, api)}, "raise max_file_store on the NATS servers, or lower log.maxStore"}
+}
