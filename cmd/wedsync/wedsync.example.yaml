@@ -133,9 +133,24 @@ ws:
 
 # The log stores events, pending deliveries, dead letters and records that are not yet in ClickHouse.
 log:
-  # URL of an external NATS server, such as nats://host:4222. It needs version 2.12 or newer, JetStream and
-  # max_payload: 4MB. Empty: use the embedded server, which stores its files in <data>.
+  # URLs of external NATS servers, separated by commas, such as tls://nats1:4222,tls://nats2:4222. They need version
+  # 2.12 or newer, JetStream, max_payload: 4MB and sync_interval: always. In a cluster, no node then stores the log,
+  # and the role core means worker. Empty: use the embedded server, which stores its files in <data>.
   url: ""
+  # Copies of each stream on the external servers, up to 5. 0: 3 in a cluster, and 1 on a single node. A higher
+  # number adds copies to an existing log, but a lower one removes none.
+  replicas: 0
+  # How to log in to the external servers: with the path of a .creds file, a user and a password, or a token.
+  credentials: ""
+  user: ""
+  password: ""
+  token: ""
+  # Paths of PEM files: the authority that signed the servers' certificates, if the system does not trust it, and
+  # this node's certificate and key, if the servers verify clients.
+  tls:
+    ca: ""
+    cert: ""
+    key: ""
   # Number of shards for channels and integrations. It cannot change after the log is created.
   shards: 8
   # Sync events and configuration changes to disk before responding. Concurrent requests share one sync. If

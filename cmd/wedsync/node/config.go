@@ -123,7 +123,7 @@ type WSConfig struct {
 
 // LogConfig configures the log, which stores events, pending deliveries, dead letters and records.
 type LogConfig struct {
-	URL          string        `koanf:"url"`        // external NATS server with JetStream; empty uses the embedded server
+	URL          string        `koanf:"url"`        // external NATS servers, separated by commas; empty uses the embedded server
 	Shards       int           `koanf:"shards"`     // fixed when the log is created
 	SyncAlways   bool          `koanf:"syncAlways"` // sync to disk before responding; default true, see [Config.WithDefaults]
 	EventAge     time.Duration `koanf:"eventAge"`
@@ -137,6 +137,14 @@ type LogConfig struct {
 	AnswerBytes  Size          `koanf:"answerBytes"`  // responses to requests with an Idempotency-Key, stored for a day
 	// AwaitRestore makes a node of a new cluster wait for "wedsync log restore" instead of creating an empty log.
 	AwaitRestore bool `koanf:"awaitRestore"`
+
+	// These settings apply only with URL. Set at most one of Credentials, User and Token.
+	Replicas    int          `koanf:"replicas"`    // copies of each stream; 0 means 3 in a cluster and 1 on a single node
+	Credentials string       `koanf:"credentials"` // path of a .creds file
+	User        string       `koanf:"user"`
+	Password    Credential   `koanf:"password"`
+	Token       Credential   `koanf:"token"`
+	TLS         LogTLSConfig `koanf:"tls"`
 
 	defaulted bool `koanf:"-"` // the defaults have been applied, so a false SyncAlways is deliberate
 }

@@ -71,7 +71,7 @@ func ReadConfig(path string, environ []string, flags []Flag) (Config, error) {
 
 // expandHome replaces a leading "~" in path settings with the user's home directory, as a shell does.
 func (c *Config) expandHome() error {
-	for _, path := range []*string{&c.Data, &c.ClickHouse.Library, &c.Secrets.MasterKeyFile} {
+	for _, path := range []*string{&c.Data, &c.ClickHouse.Library, &c.Secrets.MasterKeyFile, &c.Log.Credentials, &c.Log.TLS.CA, &c.Log.TLS.Cert, &c.Log.TLS.Key} {
 		if *path != "~" && !strings.HasPrefix(*path, "~/") {
 			continue
 		}
@@ -131,7 +131,7 @@ func (l *loader) set(layer map[string]any, key string, value any, where string) 
 
 // show formats a value for an error message. It hides secrets.
 func show(t reflect.Type, value any) string {
-	if t == reflect.TypeFor[event.Secret]() || t == reflect.TypeFor[[]event.Secret]() {
+	if t == reflect.TypeFor[event.Secret]() || t == reflect.TypeFor[[]event.Secret]() || t == reflect.TypeFor[Credential]() {
 		return fmt.Sprint(event.SecretOf(""))
 	}
 	if text, ok := scalarText(value); ok {

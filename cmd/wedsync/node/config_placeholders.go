@@ -20,6 +20,8 @@ func (v *validator) placeholders(prefix string, section reflect.Value) {
 		switch setting := value.Interface().(type) {
 		case event.Secret:
 			found = placeholder.In(setting.Reveal())
+		case Credential:
+			found = placeholder.In(string(setting))
 		case []event.Secret:
 			found = slices.ContainsFunc(setting, func(s event.Secret) bool { return placeholder.In(s.Reveal()) })
 		case string: // a URL can contain a password or a token

@@ -353,7 +353,7 @@ func TestConfigurationErrorsNameKeyValueAndWhatIsAllowed(t *testing.T) {
 		},
 		"no NATS address": {
 			file: "log: { url: localhost }\n",
-			want: `FILE:1: log.url: "localhost" must be a NATS URL such as nats://host:4222`,
+			want: `FILE:1: log.url: "localhost" must be a NATS URL such as nats://host:4222, or several separated by commas`,
 		},
 		"a cluster of one core node": {
 			file: "cluster: { bind: 'a:7946', join: ['a:7946'], key: " + key + " }\n",
@@ -394,10 +394,6 @@ func TestConfigurationErrorsNameKeyValueAndWhatIsAllowed(t *testing.T) {
 		"probes all the time": {
 			file: "cluster: { probeInterval: 1ms }\n",
 			want: "FILE:1: cluster.probeInterval: 1ms must be between 50ms and 10s",
-		},
-		"a cluster on somebody else's log": {
-			file: "cluster: { join: [a:1, b:1, c:1], key: CLUSTERKEY }\nlog: { url: nats://a:4222 }\n",
-			want: `FILE:2: log.url: "nats://a:4222" cannot be combined with cluster.join, because the nodes of a cluster store the log themselves`,
 		},
 		"a lone node that waits for others": {
 			file: "log: { awaitRestore: true }\n",

@@ -52,12 +52,12 @@ func (c Config) Validate() []*ValueError {
 	if c.Node.Name != "" && event.CheckID(c.Node.Name) != nil {
 		v.wrong("node.name", c.Node.Name, "is not a valid name; use 1 to 64 letters, digits, _ and -")
 	}
-	c.Cluster.validate(v)
-	if c.Cluster.Enabled() && c.Log.URL != "" {
-		v.wrong("log.url", c.Log.URL, "cannot be combined with cluster.join, because the nodes of a cluster store the log themselves")
-	}
+	c.Cluster.validate(v, c.Log.URL != "")
 	if c.Log.AwaitRestore && !c.Cluster.Enabled() {
 		v.wrong("log.awaitRestore", true, "applies only to clusters; to restore a single node, stop it and run \"wedsync log restore\"")
+	}
+	if c.Log.AwaitRestore && c.Cluster.Enabled() && c.Log.URL != "" {
+		v.wrong("log.awaitRestore", true, "does not apply to an external log; run \"wedsync log restore\" before you start the nodes")
 	}
 	if c.Cluster.Enabled() && c.ClickHouse.DSN == ClickHouseEmbedded {
 		v.wrong("clickhouse.dsn", c.ClickHouse.DSN, "works only on a single node; a cluster needs a ClickHouse server that all nodes can reach")
@@ -86,7 +86,7 @@ func (c Config) Validate() []*ValueError {
 	return v.problems
 }
 
-func (c ClusterConfig) validate(v *validator) {
+func (c ClusterConfig) validate(v *validator, externalLog bool) {
 	for _, role := range c.Roles {
 		v.oneOf("cluster.roles", role, roleNames...)
 	}
@@ -105,6 +105,10 @@ func (c ClusterConfig) validate(v *validator) {
 		}
 	}
 	switch n := len(c.Join); {
+	case externalLog:
+		if n == 0 {
+			v.wrong("cluster.join", c.Join, "is empty; list the gossip addresses of a few nodes, which may include this one")
+		}
 	case n == 3, n == 5, n == 1 && !slices.Contains(c.Roles, "core"):
 	case n == 1:
 		v.wrong("cluster.join", c.Join, "lists only one core node; list all 3 or 5 of them, or remove cluster.bind and cluster.join to run a single node")
@@ -232,9 +236,7 @@ func (c WSConfig) validate(v *validator) {
 }
 
 func (c LogConfig) validate(v *validator) {
-	if u, err := url.Parse(c.URL); c.URL != "" && (err != nil || u.Host == "" || !slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme)) {
-		v.wrong("log.url", c.URL, "must be a NATS URL such as nats://host:4222")
-	}
+	c.validateExternal(v)
 	between(v, "log.shards", c.Shards, 1, 256)
 	between(v, "log.eventAge", c.EventAge, 10*time.Minute, 365*24*time.Hour)
 	v.storeSize("log.maxStore", c.MaxStore)

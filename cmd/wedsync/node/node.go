@@ -127,7 +127,7 @@ func newNode(cfg Config) *Node {
 	least := &level{}
 	least.set(cfg.Logging.Level)
 	return &Node{
-		cfg: cfg, log: cfg.Logger.Hook(least).Sample(least), level: least,
+		cfg: cfg.withExternalRoles(), log: cfg.Logger.Hook(least).Sample(least), level: least,
 		Metrics: prometheus.NewRegistry(), stop: make(chan struct{}), done: make(chan struct{}),
 	}
 }

@@ -72,9 +72,9 @@ func (n *Node) logConfig() journal.Config {
 		EventAge: n.cfg.Log.EventAge, MaxStore: int64(n.cfg.Log.MaxStore), EventBytes: int64(n.cfg.Log.EventBytes),
 		WorkBytes: int64(n.cfg.Log.WorkBytes), RecordBytes: int64(n.cfg.Log.RecordBytes), DeadBytes: int64(n.cfg.Log.DeadBytes),
 		SeenBytes: int64(n.cfg.Log.SeenBytes), AnswerBytes: int64(n.cfg.Log.AnswerBytes), WeddingBytes: int64(n.cfg.Log.WeddingBytes),
-		Logger: n.part("journal"), Metrics: n.Metrics,
+		Replicas: n.cfg.Log.Replicas, External: n.cfg.external(), Logger: n.part("journal"), Metrics: n.Metrics,
 	}
-	if n.ring != nil {
+	if n.ring != nil && c.URL == "" {
 		c.Cluster = n.logCluster()
 	}
 	if c.URL == "" && (c.Cluster == nil || c.Cluster.Routes != "") {
@@ -383,7 +383,7 @@ func (n *Node) checks() []edge.Check {
 		{Name: "disk", State: func(context.Context) string { return diskTrouble(n.Journal.DiskLow()) }},
 		{Name: "clickhouse", State: func(context.Context) string { return n.records.Trouble() }},
 	}
-	if n.gossip != nil {
+	if n.gossip != nil || n.cfg.Log.Replicas > 1 {
 		checks = append(checks, edge.Check{Name: "copies", State: n.replicaTrouble})
 	}
 	if n.cfg.Cluster.roles().Has(cluster.Worker) {

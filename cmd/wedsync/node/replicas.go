@@ -43,7 +43,7 @@ func (n *Node) awaitCores(ctx context.Context) error {
 // replicaTrouble describes the log's replicas that are offline or lagging. It returns "" if enough replicas are
 // current.
 func (n *Node) replicaTrouble(ctx context.Context) string {
-	peers, err := n.Journal.CoreNodes(ctx)
+	peers, err := n.Journal.Replicas(ctx)
 	if err != nil {
 		return err.Error()
 	}
@@ -60,7 +60,11 @@ func (n *Node) replicaTrouble(ctx context.Context) string {
 			whole++
 		}
 	}
-	if want := min(len(n.cfg.Cluster.Join), 3); whole < want {
+	want := min(len(n.cfg.Cluster.Join), 3)
+	if n.cfg.Log.URL != "" {
+		want = len(peers)
+	}
+	if whole < want {
 		return strings.Join(append([]string{fmt.Sprintf("%d of %d log replicas are up to date", whole, want)}, trouble...), "; ")
 	}
 	return ""
