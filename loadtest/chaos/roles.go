@@ -68,7 +68,7 @@ func (t topology) rolesOf(members []member) (roles, error) {
 	if len(shards) < t.size() {
 		return r, fmt.Errorf("%d of %d nodes are up", len(shards), t.size())
 	}
-	if r.leader < 0 {
+	if r.leader < 0 && !t.external {
 		return r, errors.New("no node leads the log")
 	}
 	for i := range t.size() {

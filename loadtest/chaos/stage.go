@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/loadtest/checker"
+	"github.com/wedsync/wedsync/loadtest/natstest"
 	"github.com/wedsync/wedsync/loadtest/nodeproc"
 	"github.com/wedsync/wedsync/loadtest/vendors"
 )
@@ -30,6 +32,7 @@ type stage struct {
 	dir          string
 	key          string // the cluster key
 	sims         *vendors.Set
+	servers      *natstest.Cluster // nil unless the log is external
 
 	database *database
 	// arrived is signaled when a vendor or subscriber receives an event.
@@ -52,7 +55,7 @@ func newStage(ctx context.Context, t topology, before, binary, dir string, rng *
 		runs: slices.Repeat([]string{before}, t.size()), disks: make([]*disk, t.cores),
 		nodes: make([]*nodeproc.Node, t.size()), clients: make([]*nodeproc.Client, t.size()),
 	}
-	if s.net, err = newNetwork(ctx, t.size()+1); err != nil { // one place is for a node that joins and leaves
+	if s.net, err = newNetwork(ctx, t.size()+1+len(t.serverPlaces())); err != nil { // one place is for a node that joins and leaves
 		return nil, err
 	}
 	raw := make([]byte, 32)
@@ -69,6 +72,9 @@ func newStage(ctx context.Context, t topology, before, binary, dir string, rng *
 		return nil, err
 	}
 	if s.database, err = openDatabase(ctx, dir, s.net.host()); err != nil {
+		return nil, err
+	}
+	if err := s.startServers(ctx); err != nil {
 		return nil, err
 	}
 	for i := range s.cores {
@@ -97,6 +103,9 @@ func (s *stage) close() {
 		if n != nil {
 			n.Kill()
 		}
+	}
+	if s.servers != nil {
+		s.servers.Close()
 	}
 	if s.sims != nil {
 		_ = s.sims.Close()
@@ -127,7 +136,7 @@ func (s *stage) start(i int) error {
 // launch starts a node in the given network namespace.
 func (s *stage) launch(place int, name, binary string) (*nodeproc.Node, error) {
 	var seeds []string
-	for k := range s.cores {
+	for k := range cmp.Or(s.cores, s.workers) {
 		seeds = append(seeds, s.net.addr(k)+":7946")
 	}
 	log, err := os.OpenFile(filepath.Join(s.dir, name+".log"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
@@ -139,12 +148,12 @@ func (s *stage) launch(place int, name, binary string) (*nodeproc.Node, error) {
 		Prefix: []string{"ip", "netns", "exec", s.net.namespace(place)}, Binary: binary,
 		Dir: filepath.Join(s.dir, name), Addr: s.net.addr(place) + ":8080", Stderr: log,
 		Env: []string{clockEnv + "=" + s.clock(name)},
-		Flags: append([]string{
+		Flags: slices.Concat([]string{
 			"--name", name, "--bind", s.net.addr(place) + ":7946", "--join", strings.Join(seeds, ","), "--cluster-key", s.key,
 			"--allow-public", "--insecure", "--clickhouse", s.database.dsn, "--log-format", "json",
 			"--set", fmt.Sprintf("delivery.allowPrivate=10.77.%d.0/24", s.net.subnet), "--set", "delivery.breakerMaxWait=5s",
 			"--set", "log.workBytes=16MiB", // the minimum, so that the queue can be filled
-		}, s.roleFlags(place)...),
+		}, s.roleFlags(place), s.logFlags()),
 	})
 }
 

@@ -12,12 +12,15 @@ type topology struct {
 	name    string
 	cores   int // nodes that store the log, each on its own disk
 	workers int // nodes that own the shards and store nothing
-	faults  []fault
+	// external means that the log is on external NATS servers, and that there are no core nodes.
+	external bool
+	faults   []fault
 }
 
 var topologies = []topology{
 	{name: "cores", cores: 3, faults: faults},
 	{name: "workers", cores: 3, workers: 3, faults: slices.Concat(faultsExcept("kill owner", "pause owner", "upgrade", "join"), workerFaults)},
+	{name: "external", workers: 3, external: true, faults: externalTopologyFaults()},
 }
 
 func topologyNames() string {

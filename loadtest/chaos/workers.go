@@ -24,10 +24,10 @@ var workerFaults = []fault{
 
 func (s *stage) anyWorker(rng *rand.Rand) int { return s.cores + rng.IntN(s.workers) }
 
-// cutOffWorker partitions a worker from the other nodes.
+// cutOffWorker partitions a worker from the other nodes and the log.
 func cutOffWorker(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
-	i := s.anyWorker(rng)
-	return []int{i}, s.filtered(ctx, []int{i}, s.drop("saddr", s.all(), i), s.drop("daddr", s.all(), i), time.Duration(5+rng.IntN(12))*time.Second)
+	i, others := s.anyWorker(rng), append(s.all(), s.serverPlaces()...)
+	return []int{i}, s.filtered(ctx, []int{i}, s.drop("saddr", others, i), s.drop("daddr", others, i), time.Duration(5+rng.IntN(12))*time.Second)
 }
 
 // drainWorker replaces one worker.
@@ -50,7 +50,7 @@ func joinWorker(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 // cutLogOffWorker cuts a worker's connections to the log while it keeps gossiping, until its shards are assigned to others.
 func cutLogOffWorker(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
 	i := s.anyWorker(rng)
-	if err := s.net.filter(ctx, i, nil, []string{"tcp dport 7948 drop"}); err != nil {
+	if err := s.net.filter(ctx, i, nil, []string{"tcp dport { 4222, 7948 } drop"}); err != nil {
 		return nil, err
 	}
 	err := s.until(ctx, nodeName(i)+" has failed", func(list []member) bool {

@@ -1,0 +1,151 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/wedsync/wedsync/loadtest/natstest"
+	"github.com/wedsync/wedsync/loadtest/nodeproc"
+)
+
+// natsServers is the size of an external NATS cluster.
+const natsServers = 3
+
+// externalFaults apply to a topology whose log is on external NATS servers. The nodes must keep accepting events
+// unless they lose all servers.
+var externalFaults = []fault{
+	{name: "kill NATS leader", run: killServers(0)},
+	{name: "kill NATS follower", run: killServers(1)},
+	{name: "kill all NATS", run: killServers(0, 1, 2)},
+	{name: "pause NATS leader", run: pauseServer(0), serving: true},
+	{name: "pause NATS follower", run: pauseServer(1), serving: true},
+	{name: "cut off NATS leader", run: cutOffServer(0, true), serving: true},
+	{name: "cut off NATS follower", run: cutOffServer(1, true), serving: true},
+	{name: "cut NATS routes", run: cutOffServer(0, false), serving: true},
+}
+
+// externalTopologyFaults adds the faults of nodes that need no core node.
+func externalTopologyFaults() []fault {
+	general := []string{"none", "full queue", "ClickHouse away", jumpClock, "roll all"}
+	return slices.Concat(
+		slices.DeleteFunc(slices.Clone(faults), func(f fault) bool { return !slices.Contains(general, f.name) }),
+		slices.DeleteFunc(slices.Clone(workerFaults), func(f fault) bool { return f.name == "cut off core" }),
+		externalFaults,
+	)
+}
+
+// serverPlaces returns the places of the external servers. They follow the nodes and the node that joins.
+func (t topology) serverPlaces() []int {
+	if !t.external {
+		return nil
+	}
+	return indexes(t.size()+1, t.size()+1+natsServers)
+}
+
+// startServers builds and starts the external servers, if the topology has them.
+func (s *stage) startServers(ctx context.Context) error {
+	if !s.external {
+		return nil
+	}
+	binary, err := natstest.Build(ctx, s.dir)
+	if err != nil {
+		return err
+	}
+	var places [natsServers]natstest.Place
+	for i, p := range s.serverPlaces() {
+		places[i] = natstest.Place{
+			Clients: s.net.addr(p) + ":4222", Routes: s.net.addr(p) + ":6222", Prefix: []string{"ip", "netns", "exec", s.net.namespace(p)},
+		}
+	}
+	s.servers, err = natstest.StartCluster(binary, s.dir, places)
+	return err
+}
+
+// logFlags returns the flags that connect a node to the external servers, if there are any.
+func (s *stage) logFlags() []string {
+	if s.servers == nil {
+		return nil
+	}
+	return s.servers.Flags()
+}
+
+// serverAfterLeader waits until all replicas are current, and returns the server that is offset places after the leader
+// of the events.
+func (s *stage) serverAfterLeader(ctx context.Context, offset int) (int, error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	for {
+		leader, err := s.servers.Leader(ctx, "EV")
+		if err == nil {
+			return (leader + offset) % natsServers, nil
+		}
+		if late := nodeproc.Sleep(ctx, 200*time.Millisecond); late != nil {
+			return 0, fmt.Errorf("waiting for the NATS servers: %w (%w)", err, late)
+		}
+	}
+}
+
+// killServers kills the servers at the given offsets from the leader, and restarts them a few seconds later. Only the
+// loss of all servers excuses the nodes.
+func killServers(offsets ...int) faultFunc {
+	return func(ctx context.Context, s *stage, rng *rand.Rand) (hit []int, err error) {
+		leader, err := s.serverAfterLeader(ctx, 0)
+		if err != nil {
+			return nil, err
+		}
+		for _, offset := range offsets {
+			s.servers.Process((leader + offset) % natsServers).Kill()
+		}
+		if len(offsets) == natsServers {
+			hit = s.all()
+		}
+		if err := nodeproc.Sleep(ctx, time.Duration(1+rng.IntN(10))*time.Second); err != nil {
+			return hit, err
+		}
+		for _, offset := range offsets {
+			if err := s.servers.Start((leader + offset) % natsServers); err != nil {
+				return hit, err
+			}
+		}
+		_, err = s.serverAfterLeader(ctx, 0)
+		return hit, err
+	}
+}
+
+// pauseServer suspends a server with SIGSTOP, for longer than an election timeout.
+func pauseServer(offset int) faultFunc {
+	return func(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+		i, err := s.serverAfterLeader(ctx, offset)
+		if err != nil {
+			return nil, err
+		}
+		pid := s.servers.Process(i).PID()
+		if err := syscall.Kill(pid, syscall.SIGSTOP); err != nil {
+			return nil, err
+		}
+		err = nodeproc.Sleep(ctx, time.Duration(8+rng.IntN(14))*time.Second)
+		return s.all(), errors.Join(err, syscall.Kill(pid, syscall.SIGCONT))
+	}
+}
+
+// cutOffServer partitions a server from the other servers, and also from the nodes if fromNodes is true. The partition
+// can outlast the time that a publish may take, so the nodes must move to another server.
+func cutOffServer(offset int, fromNodes bool) faultFunc {
+	return func(ctx context.Context, s *stage, rng *rand.Rand) ([]int, error) {
+		i, err := s.serverAfterLeader(ctx, offset)
+		if err != nil {
+			return nil, err
+		}
+		others := s.serverPlaces()
+		place := others[i]
+		if fromNodes {
+			others = append(others, s.all()...)
+		}
+		return s.all(), s.filtered(ctx, []int{place}, s.drop("saddr", others, place), s.drop("daddr", others, place), time.Duration(16+rng.IntN(8))*time.Second)
+	}
+}
