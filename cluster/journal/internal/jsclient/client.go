@@ -43,6 +43,8 @@ type Client struct {
 	Resumed signal.Signal
 	Moves   map[string]*atomic.Uint64 // number of leader changes, by stream
 	Elected signal.Signal
+
+	freshness Freshness
 }
 
 // Replicated reports whether streams have several replicas, so that a read may be served by a lagging one. It
@@ -54,12 +56,19 @@ func (c *Client) Replicated() bool {
 
 // Info returns the state of a stream, with the requested subjects. A dead leader never responds, but a live one
 // can be slow if there are many subjects, so the timeout doubles after each attempt that times out.
+//
+// A list of subjects must come from the current leader, because the order of held deliveries depends on it. The Main
+// stream is the exception, so that histories stay readable without a quorum.
 func (c *Client) Info(ctx context.Context, name string, subjects ...jetstream.StreamInfoOpt) (info *jetstream.StreamInfo, err error) {
 	within := stream.TryTimeout
 	err = c.Retrier.Read(ctx, Timeout, func(ctx context.Context) error {
 		return stream.Bounded(ctx, within, func(ctx context.Context) (err error) {
+			check := c.freshness.Begin(name, c.Resumes.Load())
 			if info, err = c.Streams[name].Info(ctx, subjects...); errors.Is(ctx.Err(), context.DeadlineExceeded) {
 				within *= 2
+			}
+			if err == nil && len(subjects) > 0 && name != c.Main {
+				return check(info)
 			}
 			return err
 		})
