@@ -26,6 +26,7 @@ type shard struct {
 	byPID        map[string]*child
 	ticker       *time.Timer
 	listing      bool // a worker is listing the integrations that have pending deliveries
+	relist       recheck
 
 	outbox  *core.Outbox
 	open    map[uint64]*journal.RoutedEvent // the events that are not routed yet, by sequence
@@ -212,7 +213,7 @@ func (s *shard) tick() {
 // findPending starts the actors of the integrations that have deliveries in their queues. It is repeated because a
 // former leader of the log may have given an outdated answer.
 func (s *shard) findPending() {
-	if s.listing {
+	if s.listing || !s.relist.due(s.own.queue.WorkVersion()) {
 		return
 	}
 	s.listing = s.work(func(context.Context) func() {
@@ -222,7 +223,9 @@ func (s *shard) findPending() {
 			return err
 		})
 		return func() {
-			s.listing = false
+			if s.listing = false; len(ids) > 0 {
+				s.relist = recheck{}
+			}
 			for _, id := range ids {
 				s.assign(id, core.Look{})
 			}

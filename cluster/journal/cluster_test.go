@@ -120,6 +120,9 @@ func TestClusterIsOneLog(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
 	for i, j := range n.nodes {
+		if j.Shards() != 64 {
+			t.Errorf("node %d sees %d shards, want 64", i+1, j.Shards())
+		}
 		if j.Epoch() != n.nodes[0].Epoch() || j.Epoch() == "" {
 			t.Errorf("the epoch of node %d is %q, of node 1 %q", i+1, j.Epoch(), n.nodes[0].Epoch())
 		}
@@ -328,7 +331,7 @@ func TestClusterLeaderChangeFailsUnansweredWrites(t *testing.T) {
 	}
 }
 
-// Shards read from the leader's replica, whichever node owns them.
+// Shards read from the leader's replica, with one consumer for each node.
 func TestClusterShardsReadFromTheLeader(t *testing.T) {
 	t.Parallel()
 	n := startTrio(t)
@@ -339,17 +342,13 @@ func TestClusterShardsReadFromTheLeader(t *testing.T) {
 	read := func() {
 		t.Helper()
 		for _, stream := range []string{"EV", "DL"} {
-			testkit.EventuallyEqual(t, "the leader's consumers of "+stream, len(shards), func() int { // the leader may still change
-				for _, s := range shards {
-					expectNothing(t, s.NextEvents)
-					expectNothing(t, s.NextDeliveries)
-				}
-				read := map[string]bool{}
-				for _, subject := range natstest.Feeds(t, n.nodes[n.leader()].Server(), stream) {
-					read[subject] = true
-				}
-				return len(read)
+			testkit.EventuallyEqual(t, "the leader's consumers of "+stream, len(n.nodes), func() int { // the leader may still change
+				return len(natstest.Feeds(t, n.nodes[n.leader()].Server(), stream))
 			})
+		}
+		for shard, s := range shards {
+			mustAppend(t, n.nodes[0], newEvent(channelIn(n.nodes[0], shard)))
+			events(t, s, 1)
 		}
 	}
 	read()

@@ -14,7 +14,7 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-// MaxShards is the maximum number of shards in a log. Each shard needs two in-memory consumers.
+// MaxShards is the maximum number of shards in a log.
 const MaxShards = 256
 
 // defaultPatience is longer than a leader election, which was measured at 4.6 to 8.2 s.
@@ -36,7 +36,8 @@ type Config struct {
 	// otherwise. An external log that already has more replicas keeps them.
 	Replicas int
 
-	// Shards is fixed when the log is created; default 8.
+	// Shards is fixed when the log is created. The default is the number that the log has. A new log gets 64 in a
+	// cluster and 8 otherwise.
 	Shards int
 	// SyncAlways syncs events and bucket entries to disk before they are acknowledged, instead of every 100 ms.
 	// Concurrent writes share a sync. It applies only to a single node with the embedded server, which syncs
@@ -73,14 +74,11 @@ type Config struct {
 	Metrics prometheus.Registerer // nil disables metrics
 }
 
-// WithDefaults returns the configuration with zero fields set to their defaults. It leaves the sizes unset,
-// because their defaults depend on the disk and the stored data.
+// WithDefaults returns the configuration with zero fields set to their defaults. It leaves the sizes and Shards
+// unset, because their defaults depend on the disk and the stored data.
 func (c Config) WithDefaults() Config {
 	if c.Node == "" {
 		c.Node = "wedsync"
-	}
-	if c.Shards == 0 {
-		c.Shards = 8
 	}
 	if c.Replicas == 0 {
 		c.Replicas = 1
@@ -119,7 +117,7 @@ func (c Config) Validate() error {
 	if c.Replicas < 1 || c.Replicas > 5 {
 		bad("Replicas is %d; it must be between 1 and 5", c.Replicas)
 	}
-	if c.Shards < 1 || c.Shards > MaxShards {
+	if c.Shards < 0 || c.Shards > MaxShards {
 		bad("Shards is %d; it must be between 1 and %d", c.Shards, MaxShards)
 	}
 	if c.EventAge < dedupWindow {

@@ -153,7 +153,9 @@ func (j *Journal) makeMarkerBucket(ctx context.Context) error {
 	if err != nil {
 		return j.storeError(fmt.Errorf("bucket %s: %w", bucketMarker, err))
 	}
-	data, err := json.Marshal(j.wanted())
+	m := j.wanted()
+	m.Shards = j.newShardCount()
+	data, err := json.Marshal(m)
 	if err != nil {
 		return err
 	}

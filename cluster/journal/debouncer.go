@@ -2,14 +2,33 @@ package journal
 
 import (
 	"context"
+	"sync"
 	"time"
 )
 
-// debouncer calls a function when it is triggered, but waits between calls. It calls the function a final time on
-// close.
+// rounds lets several debouncers make their calls at the same moments, so that the log can store their writes together.
+type rounds struct {
+	mu   sync.Mutex
+	last time.Time // the latest round, which may be in the future
+}
+
+// join returns the time until the next round. Rounds are at least every apart.
+func (r *rounds) join(now time.Time, every time.Duration) time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.last.After(now) {
+		if r.last = r.last.Add(every); r.last.Before(now) {
+			r.last = now
+		}
+	}
+	return r.last.Sub(now)
+}
+
+// debouncer calls a function in the next round after it is triggered. It calls the function a final time on close.
 type debouncer struct {
-	every time.Duration
-	do    func(ctx context.Context) // never called concurrently
+	rounds *rounds
+	every  time.Duration
+	do     func(ctx context.Context) // never called concurrently
 
 	wake   chan struct{}
 	stop   chan struct{}
@@ -17,9 +36,9 @@ type debouncer struct {
 	cancel context.CancelFunc
 }
 
-func newDebouncer(every time.Duration, do func(ctx context.Context)) *debouncer {
+func newDebouncer(r *rounds, every time.Duration, do func(ctx context.Context)) *debouncer {
 	b := &debouncer{
-		every: every, do: do,
+		rounds: r, every: every, do: do,
 		wake: make(chan struct{}, 1), stop: make(chan struct{}), over: make(chan struct{}),
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -43,10 +62,10 @@ func (b *debouncer) run(ctx context.Context) {
 	for {
 		select {
 		case <-b.wake:
-			b.do(ctx)
-			delay.Reset(b.every)
+			delay.Reset(b.rounds.join(time.Now(), b.every))
 			select {
 			case <-delay.C:
+				b.do(ctx)
 			case <-b.stop:
 			}
 		case <-b.stop:

@@ -56,7 +56,7 @@
 //
 //   - one that receives acknowledgements, and one to four that run the callbacks of Live;
 //   - except on an edge node, one that removes old events, and one that tunes the wedding streams;
-//   - in a shared log, one for each watched wedding;
+//   - in a shared log, one for each watched wedding, and two that read new events and work for all of the node's shards;
 //   - on a single node, one that saves the deduplication index, one that reads events whose acknowledgement was
 //     missed, one for each stream while it is being synced, and one that closes the synced files;
 //   - on a core node, three that watch the server and manage leadership, and one that watches the snapshots;

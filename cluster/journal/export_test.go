@@ -156,3 +156,13 @@ func ReadsEvents(s *Shard) bool {
 func (j *Journal) PurgeRecordRange(ctx context.Context, first, end uint64) (uint64, error) {
 	return j.purgeRange(ctx, streamRecords, first, end)
 }
+
+// PassedEvents returns the sequence up to which a shard of a shared log has read the events.
+func PassedEvents(s *Shard) uint64 {
+	s.events.mu.Lock()
+	defer s.events.mu.Unlock()
+	return s.events.passed
+}
+
+// NewRounds returns the join method of a new rounds.
+func NewRounds() func(time.Time, time.Duration) time.Duration { return new(rounds).join }

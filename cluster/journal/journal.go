@@ -40,6 +40,11 @@ type Journal struct {
 	marker  marker
 	epoch   string // written by Open only
 
+	dirMarker marker // the marker in dir; a core node's has no shard count until the node has opened the log
+
+	newEvents, newWork *sharedFeed // unused on a single node
+	markRounds         rounds      // when the shards save their routing progress
+
 	restoring bool // a backup is being restored into the log
 
 	// The server handles a read request on the goroutine that serves the connection, so a long read would delay
@@ -109,6 +114,9 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 		err = j.ensureAssets(ctx, size)
 	}
 	if err == nil {
+		err = j.adoptShardCount()
+	}
+	if err == nil {
 		err = j.clampMarks(ctx) // before startSyncer, which syncs the result
 	}
 	if err == nil {
@@ -146,9 +154,11 @@ func newJournal(cfg Config) (*Journal, error) {
 		cfg: cfg, log: cfg.Logger, id: uuid.NewString(), path: redact(cfg.URL), listEvery: listEvery,
 		streams: make(map[string]jetstream.Stream), buckets: make(map[string]*Bucket),
 		channelLocks: newChannelLocks(), batchSlots: make(semaphore, parallelBatches),
-		shards: make([]place, cfg.Shards), closed: closed, markClosed: sync.OnceFunc(func() { close(closed) }),
+		closed: closed, markClosed: sync.OnceFunc(func() { close(closed) }),
 	}
 	j.weddings.j = j
+	j.newEvents = &sharedFeed{j: j, stream: streamEvents}
+	j.newWork = &sharedFeed{j: j, stream: streamWork, headersOnly: true}
 	return j, nil
 }
 
@@ -179,7 +189,7 @@ func (j *Journal) startAndConnect(ctx context.Context) (sizes, error) {
 	return size, j.awaitQuorum(ctx)
 }
 
-// wanted returns the marker that this journal would write for a new log.
+// wanted returns the marker that this journal expects. Its shard count is 0 if any count will do.
 func (j *Journal) wanted() marker {
 	m := newMarker(j.mode, j.cfg)
 	m.Restoring = j.restoring
@@ -240,7 +250,7 @@ func (j *Journal) Alone() bool { return j.mode == modeStandalone }
 func (j *Journal) Shards() int { return j.marker.Shards }
 
 // ShardOf returns the shard of a channel name or an integration id.
-func (j *Journal) ShardOf(id string) int { return shardOf(id, j.cfg.Shards) }
+func (j *Journal) ShardOf(id string) int { return shardOf(id, j.Shards()) }
 
 // Close returns unacknowledged work to the log, stops the embedded server and unlocks the directory. Calls in
 // progress fail with ErrClosed. If ctx is done first, Close returns the context's error and the shutdown
@@ -268,6 +278,8 @@ func (j *Journal) shut() error {
 		closing.Go(j.shards[i].close) // saves the pending acknowledgements
 	}
 	closing.Wait()
+	j.newEvents.running.Wait()
+	j.newWork.running.Wait()
 	j.mu.Lock()
 	leases := j.leases
 	j.mu.Unlock()

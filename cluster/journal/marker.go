@@ -42,10 +42,14 @@ func newMarker(mode string, cfg Config) marker {
 
 func parseMarker(path string, data []byte) (marker, error) {
 	var m marker
-	if err := json.Unmarshal(data, &m); err != nil || m.Format < 1 {
+	if err := json.Unmarshal(data, &m); err != nil || m.Format < 1 || m.Format == format && !m.hasValidShards() {
 		return m, &StoreError{path, fmt.Errorf("%w: its marker %q is not readable", ErrForeign, datadir.MarkerFile), "restore it from a backup, or use an empty directory"}
 	}
 	return m, nil
+}
+
+func (m marker) hasValidShards() bool {
+	return m.Shards >= 1 && m.Shards <= MaxShards || m.Shards == 0 && m.Mode == modeCluster
 }
 
 // check returns an error if the store cannot be opened with the wanted settings.
@@ -55,7 +59,7 @@ func (m marker) check(path string, wanted marker) error {
 		return &StoreError{path, fmt.Errorf("%w (format %d; this release reads up to %d)", ErrNewer, m.Format, format), "start the newer release, or use an empty store"}
 	case m.Mode != wanted.Mode:
 		return &StoreError{path, fmt.Errorf("%w: it is a %q store but was opened as %q", ErrForeign, m.Mode, wanted.Mode), "start in the mode that the store was created in, or use an empty store"}
-	case m.Shards != wanted.Shards:
+	case m.Shards != wanted.Shards && m.Shards != 0 && wanted.Shards != 0:
 		return &ShardCountError{Path: path, Stored: m.Shards, Wanted: wanted.Shards}
 	case m.Restoring && !wanted.Restoring:
 		return &StoreError{path, ErrRestoring, "wait for the restore to finish, or run it again if it was interrupted"}
@@ -77,6 +81,9 @@ func (j *Journal) openDirectory() error {
 	wanted.Restoring = wanted.Restoring && j.Alone()                    // a shared log keeps this flag in its marker bucket
 	data, err := os.ReadFile(filepath.Join(j.path, datadir.MarkerFile)) // #nosec G304 -- the operator chooses the directory
 	if errors.Is(err, os.ErrNotExist) {
+		if j.Alone() {
+			wanted.Shards = j.newShardCount()
+		}
 		j.marker, err = wanted, j.writeMarkerFile(wanted)
 	} else if err == nil {
 		if j.marker, err = parseMarker(j.path, data); err != nil {
@@ -86,6 +93,7 @@ func (j *Journal) openDirectory() error {
 	if err != nil {
 		return &StoreError{j.path, err, "check that the path is correct and that this user can write there"}
 	}
+	j.dirMarker = j.marker
 	return j.marker.check(j.path, wanted)
 }
 

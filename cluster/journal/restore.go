@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -41,6 +42,7 @@ func RestoreLog(ctx context.Context, cfg Config, from Restore) (m Manifest, err 
 	if m, err = from.check(); err != nil {
 		return m, err
 	}
+	cfg.Shards = cmp.Or(cfg.Shards, m.Shards)
 	j, err := newJournal(cfg)
 	if err != nil {
 		return m, err

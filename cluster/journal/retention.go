@@ -202,7 +202,7 @@ func (j *Journal) removeEvents(ctx context.Context, first, end uint64) (removed 
 // event itself instead of trusting a position, because the mark of a quiet shard does not advance, and a mark can
 // list events that were erased.
 func (j *Journal) oldestUnrouted(ctx context.Context, first, end uint64) (oldest *unroutedError, err error) {
-	for shard := range j.cfg.Shards {
+	for shard := range j.Shards() {
 		m, revision, err := j.readMark(ctx, shard)
 		if err != nil {
 			return nil, fmt.Errorf("reading the routing progress of shard %d: %w", shard, err)

@@ -21,7 +21,7 @@ import (
 
 const (
 	// A shard's routing progress is saved at most once per interval. After a crash, the events since the last save are
-	// routed again. A save costs more in a replicated log.
+	// routed again. A save costs more in a replicated log. All shards of a node save at the same moments.
 	saveEveryAlone  = 50 * time.Millisecond
 	saveEveryShared = 100 * time.Millisecond
 	// saveTimeout limits one attempt to save it.
@@ -79,7 +79,7 @@ func (j *Journal) openProgress(ctx context.Context, s *Shard) (_ *routeProgress,
 	if j.Alone() {
 		every = saveEveryAlone
 	}
-	r.debouncer = newDebouncer(every, r.save)
+	r.debouncer = newDebouncer(&j.markRounds, every, r.save)
 	return r, nil
 }
 
@@ -89,7 +89,7 @@ func (j *Journal) clampMarks(ctx context.Context) error {
 	if j.jet.Replicated() && j.cfg.Replicas > 1 || j.restoring {
 		return nil
 	}
-	for shard := range j.cfg.Shards {
+	for shard := range j.Shards() {
 		m, revision, err := j.readMark(ctx, shard)
 		if err != nil && !errors.Is(stream.KindOf(err), ErrUnavailable) {
 			continue // the takeover reports a mark that cannot be decoded

@@ -63,8 +63,8 @@ const takeOverTry = 2 * time.Second
 // first, in order. Any earlier Shard for n from this journal is closed. It fails with ErrLost if the lease is
 // not valid, and with ErrUnavailable if the log does not respond in time.
 func (j *Journal) Shard(ctx context.Context, n int, lease *Lease) (*Shard, error) {
-	if n < 0 || n >= j.cfg.Shards || lease.Name != ShardLease(n) {
-		return nil, fmt.Errorf("shard %d with lease %s: the shard number must be below %d and match the lease", n, lease.Name, j.cfg.Shards)
+	if n < 0 || n >= j.Shards() || lease.Name != ShardLease(n) {
+		return nil, fmt.Errorf("shard %d with lease %s: the shard number must be below %d and match the lease", n, lease.Name, j.Shards())
 	}
 	place := &j.shards[n]
 	place.mu.Lock()
@@ -111,6 +111,10 @@ func (j *Journal) takeOver(ctx context.Context, n int, lease *Lease) (_ *Shard, 
 		s.cached = j.readCache(n)
 	}
 	s.queued = &reader{s: s, stream: streamWork, filter: workOf(n), from: func() uint64 { return s.nextQueued }, headersOnly: true}
+	if !j.Alone() {
+		s.events.tap = j.newEvents.open(n, s.events.filter, s.routed.tip+1)
+		s.queued.tap = j.newWork.open(n, s.queued.filter, s.nextQueued)
+	}
 	s.work = newWorkReader(s)
 	return s, nil
 }
@@ -122,6 +126,8 @@ func (s *Shard) Close() {
 	s.once.Do(func() {
 		s.events.close()
 		s.queued.close()
+		s.events.tap.close()
+		s.queued.tap.close()
 		limit := saveTimeout
 		if !s.lease.Valid() { // the next owner does not wait for the final save
 			limit = 0
@@ -259,6 +265,10 @@ func (s *Shard) NextQueued(ctx context.Context) (entries []Queued, err error) {
 	}
 	return entries, err
 }
+
+// WorkVersion returns a number that changes within seconds of a write to the work queue of any shard. It makes no
+// request. It returns 0 on a single node.
+func (s *Shard) WorkVersion() uint64 { return s.j.newWork.position() }
 
 // Integrations returns the sorted IDs of the shard's integrations that have entries in their queues.
 func (s *Shard) Integrations(ctx context.Context) ([]string, error) {

@@ -23,15 +23,46 @@ const (
 )
 
 // reader reads a shard's messages from a stream, in order. It uses a feed, which is a consumer in the memory of the
-// stream's leader. If a feed or one of its messages is lost, the reader starts another.
+// stream's leader. If a feed or one of its messages is lost, the reader starts another. A reader that has a tap uses a
+// feed only until it has caught up with the tap.
 type reader struct {
 	s              *Shard
 	stream, filter string
 	from           func() uint64 // returns the sequence at which a new feed starts
 	headersOnly    bool
+	tap            *tap // may be nil
 
-	mu   sync.Mutex // held by next
-	feed *feed      // nil if there is none
+	mu     sync.Mutex // held by next
+	feed   *feed      // nil if there is none
+	passed uint64     // with a tap, all messages up to this sequence have been returned
+}
+
+// start returns the sequence at which reading continues.
+func (r *reader) start() uint64 { return max(r.from(), r.passed+1) }
+
+// fromTap waits for messages in the tap. It returns none if the reader is behind the tap, or ctx or the shard has ended.
+func (r *reader) fromTap(ctx context.Context, limit int) []message {
+	for r.tap != nil && ctx.Err() == nil && r.s.alive() == nil {
+		changed := r.s.lease.Changed()
+		if r.s.lease.Valid() {
+			msgs, complete := r.tap.read(r.start(), limit)
+			if !complete {
+				return nil
+			}
+			if r.endFeed(); len(msgs) > 0 {
+				r.passed = msgs[len(msgs)-1].seq
+				return msgs
+			}
+		}
+		select {
+		case <-r.tap.added:
+		case <-changed:
+		case <-ctx.Done():
+		case <-r.s.life.Done():
+		case <-r.s.j.closed:
+		}
+	}
+	return nil
 }
 
 // next returns between 1 and limit messages. It may repeat earlier ones.
@@ -39,6 +70,9 @@ func (r *reader) next(ctx context.Context, limit int) ([]message, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for tries := 0; ; {
+		if msgs := r.fromTap(ctx, max(limit, 1)); len(msgs) > 0 {
+			return msgs, nil
+		}
 		if err := cmp.Or(ctx.Err(), r.s.alive()); err != nil {
 			return nil, err
 		}
@@ -52,10 +86,12 @@ func (r *reader) next(ctx context.Context, limit int) ([]message, error) {
 			}
 		}
 		msgs, err := r.feed.next(ctx, max(limit, 1))
-		fruitless := len(msgs) == 0 && r.feed.Delivered == 0
+		fruitless := r.feed.Over && r.feed.Delivered == 0
+		if r.tap != nil {
+			r.passed = max(r.passed, r.feed.Passed)
+		}
 		if r.feed.Over {
-			r.feed.Close()
-			r.feed = nil
+			r.endFeed()
 		}
 		if err != nil || len(msgs) > 0 {
 			return placed(msgs), err
@@ -82,7 +118,7 @@ func (r *reader) begin(ctx context.Context) error {
 	defer cancel()
 	defer context.AfterFunc(r.s.life, cancel)()
 	f := &feed{s: r.s, msgs: make(chan *nats.Msg, feedRoom)}
-	policy := jsclient.From(r.from())
+	policy := jsclient.From(r.start())
 	policy["headers_only"] = r.headersOnly
 	var err error
 	f.Consumer, err = r.s.j.jet.Consume(ctx, r.stream, r.filter, policy, func(inbox string) (*nats.Subscription, error) {
@@ -98,6 +134,10 @@ func (r *reader) begin(ctx context.Context) error {
 func (r *reader) close() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.endFeed()
+}
+
+func (r *reader) endFeed() {
 	if r.feed != nil {
 		r.feed.Close()
 		r.feed = nil
@@ -112,11 +152,11 @@ type feed struct {
 	full bool // the consumer is waiting for flow control; the feed ends instead, which bounds its memory
 }
 
-// next returns 1 to limit messages, or none when the feed is over.
+// next returns 1 to limit messages, or none when the feed is over or has passed messages of other shards.
 func (f *feed) next(ctx context.Context, limit int) ([]*nats.Msg, error) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
-	for !f.Over {
+	for passed := f.Passed; !f.Over && f.Passed == passed; {
 		if err := cmp.Or(ctx.Err(), f.s.alive()); err != nil {
 			return nil, err
 		}

@@ -48,7 +48,7 @@ func (j *Journal) Status(ctx context.Context) (Status, error) {
 	s := Status{
 		Epoch: j.Epoch(), Store: j.path, Mode: j.mode,
 		Undecodable: j.undecodable.Load(), LiveMissed: j.hub.Dropped(),
-		Shards: make([]ShardStatus, j.cfg.Shards),
+		Shards: make([]ShardStatus, j.Shards()),
 	}
 	if j.disk != nil {
 		s.DiskFree = j.disk.Available()

@@ -242,7 +242,7 @@ func TestShardCountIsKept(t *testing.T) {
 		t.Errorf("there are %d shards", j.Shards())
 	}
 	closeJournal(t, j)
-	_, err := journal.Open(t.Context(), journal.Config{Dir: dir, Logger: logger(t)})
+	_, err := journal.Open(t.Context(), journal.Config{Dir: dir, Shards: 8, Logger: logger(t)})
 	var count *journal.ShardCountError
 	if !errors.As(err, &count) || count.Stored != 3 || count.Wanted != 8 || count.Path != dir || !strings.Contains(err.Error(), "set the shard count to 3") {
 		t.Errorf("opening it with 8: %v, want a *ShardCountError", err)

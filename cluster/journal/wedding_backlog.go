@@ -70,7 +70,7 @@ func (s *WeddingStore) AddToBacklog(ctx context.Context, spans ...progress.Span)
 
 // Upgraded reports whether the events that earlier releases have routed are all applied, and no such release routes more.
 func (s *WeddingStore) Upgraded(ctx context.Context) (bool, error) {
-	for shard := range s.j.cfg.Shards {
+	for shard := range s.j.Shards() {
 		if m, _, err := s.j.readMark(ctx, shard); err != nil || !m.Offers {
 			return false, s.j.fail("reading the routing progress", err)
 		}

@@ -42,7 +42,7 @@ type workReader struct {
 func newWorkReader(s *Shard) *workReader {
 	r := &workReader{given: progress.Resume(progress.Mark{Next: 1})}
 	r.reader = reader{s: s, stream: streamWork, filter: workOf(s.number), from: r.position}
-	r.debouncer = newDebouncer(removeEvery, r.remove)
+	r.debouncer = newDebouncer(new(rounds), removeEvery, r.remove)
 	return r
 }
 

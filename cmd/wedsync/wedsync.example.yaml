@@ -151,8 +151,9 @@ log:
     ca: ""
     cert: ""
     key: ""
-  # Number of shards for channels and integrations. It cannot change after the log is created.
-  shards: 8
+  # Number of shards for channels and integrations. 0: keep the number that the log has, and give a new log 64
+  # in a cluster or 8 on a single node. Only a restore can raise it; see docs/backup.md.
+  shards: 0
   # Sync events and configuration changes to disk before responding. Concurrent requests share one sync. If
   # false, a single node syncs them every 100 ms, so a power failure (but not a process crash) can lose what it
   # accepted since the last sync. A cluster always syncs, and an external server has its own setting.

@@ -124,7 +124,7 @@ type WSConfig struct {
 // LogConfig configures the log, which stores events, pending deliveries, dead letters and records.
 type LogConfig struct {
 	URL          string        `koanf:"url"`        // external NATS servers, separated by commas; empty uses the embedded server
-	Shards       int           `koanf:"shards"`     // fixed when the log is created
+	Shards       int           `koanf:"shards"`     // 0 means the log's own number
 	SyncAlways   bool          `koanf:"syncAlways"` // sync to disk before responding; default true, see [Config.WithDefaults]
 	EventAge     time.Duration `koanf:"eventAge"`
 	MaxStore     Size          `koanf:"maxStore"` // total size limit; 0 derives it from the disk size
@@ -235,7 +235,6 @@ func (c Config) WithDefaults() Config {
 	if !c.Log.defaulted {
 		c.Log.SyncAlways, c.Log.defaulted = true, true
 	}
-	or(&c.Log.Shards, 8)
 	or(&c.Log.EventAge, 72*time.Hour)
 	or(&c.ClickHouse.DSN, ClickHouseAuto)
 	or(&c.Delivery.MaxConcurrentWebhooks, 100)

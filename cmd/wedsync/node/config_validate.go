@@ -237,7 +237,9 @@ func (c WSConfig) validate(v *validator) {
 
 func (c LogConfig) validate(v *validator) {
 	c.validateExternal(v)
-	between(v, "log.shards", c.Shards, 1, 256)
+	if c.Shards != 0 {
+		between(v, "log.shards", c.Shards, 1, 256)
+	}
 	between(v, "log.eventAge", c.EventAge, 10*time.Minute, 365*24*time.Hour)
 	v.storeSize("log.maxStore", c.MaxStore)
 	v.storeSize("log.eventBytes", c.EventBytes)

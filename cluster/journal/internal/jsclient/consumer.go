@@ -27,6 +27,7 @@ type Consumer struct {
 	Over      bool      // the consumer must be replaced
 	Pending   uint64    // messages available when the consumer was created
 	Delivered uint64    // number of the last message received
+	Passed    uint64    // all matching messages up to this sequence of the stream have been received
 	Deadline  time.Time // the consumer is lost if nothing arrives before this time
 
 	client *Client
@@ -38,6 +39,7 @@ type Consumer struct {
 }
 
 // Consume creates a consumer with the given policy on the stream's leader. receive must subscribe to its inbox.
+// filter is empty if the policy has several filters.
 //
 // It uses the leader because a lagging replica could return deleted messages or miss new ones. The consumer is
 // "direct", like those that JetStream uses for mirrors. A direct consumer is local to its server, so it works
@@ -66,7 +68,7 @@ func (c *Client) Consume(ctx context.Context, stream, filter string, policy map[
 	var m *nats.Msg
 	body, err := json.Marshal(map[string]any{"stream_name": stream, "action": "create", "config": config})
 	if err == nil {
-		m, err = nc.RequestWithContext(ctx, "$JS.API.CONSUMER.CREATE."+stream+"."+name+"."+filter, body)
+		m, err = nc.RequestWithContext(ctx, strings.TrimSuffix("$JS.API.CONSUMER.CREATE."+stream+"."+name+"."+filter, "."), body)
 	}
 	if err == nil {
 		err = ResponseError(m.Data)
@@ -113,16 +115,19 @@ func IsFlowControl(m *nats.Msg) bool { return m.Reply != "" && m.Header.Get("Sta
 func (c *Consumer) Take(m *nats.Msg) bool {
 	switch m.Header.Get("Status") {
 	case "":
-		_, number := Sequences(m.Reply)
+		seq, number := Sequences(m.Reply)
 		if c.Over = number != c.Delivered+1; c.Over {
 			return false
 		}
-		c.Delivered = number
+		c.Delivered, c.Passed = number, seq
 		c.extendDeadline()
 		return true
 	case statusControl:
 		c.extendDeadline()
 		c.Over = m.Header.Get("Nats-Last-Consumer") != strconv.FormatUint(c.Delivered, 10)
+		if seq, err := HeaderNumber(m.Header, "Nats-Last-Stream"); err == nil && !c.Over {
+			c.Passed = max(c.Passed, seq)
+		}
 	default:
 		c.Over = true // the consumer is gone
 	}

@@ -1,0 +1,42 @@
+package journal_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+func TestLogKeepsItsShardCount(t *testing.T) {
+	t.Parallel()
+	for _, cfg := range []journal.Config{{Dir: t.TempDir()}, {URL: startNATS(t).url()}} {
+		cfg.Shards = 3
+		closeJournal(t, openWith(t, cfg))
+		cfg.Shards = 0
+		j := openWith(t, cfg)
+		if got := len(status(t, j).Shards); j.Shards() != 3 || got != 3 {
+			t.Errorf("the log has %d shards and reports %d, want 3", j.Shards(), got)
+		}
+		mustShard(t, j, 2)
+	}
+}
+
+// However many shards are busy, a node saves their marks at most once per interval.
+func TestShardsSaveInTheSameRounds(t *testing.T) {
+	t.Parallel()
+	const every = 100 * time.Millisecond
+	join, start, rounds := journal.NewRounds(), time.Unix(1e9, 0), map[time.Time]bool{}
+	for ms := range 1000 {
+		now := start.Add(time.Duration(ms) * time.Millisecond)
+		wait := join(now, every)
+		if rounds[now.Add(wait)] = true; wait < 0 || wait > every {
+			t.Fatalf("after %d ms, a save waits %v", ms, wait)
+		}
+	}
+	if len(rounds) != 11 {
+		t.Errorf("1,000 saves in a second took %d rounds, want 11", len(rounds))
+	}
+	if wait := join(start.Add(time.Hour), every); wait != 0 {
+		t.Errorf("a save on an idle node waits %v", wait)
+	}
+}
