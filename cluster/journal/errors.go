@@ -42,8 +42,8 @@ func (e *StoreError) Error() string { return fmt.Sprintf("store %s: %v; %s", e.P
 // Unwrap returns Err.
 func (e *StoreError) Unwrap() error { return e.Err }
 
-// ShardCountError is returned by Open if the log was created with a different number of shards. The number
-// cannot be changed after the log is created.
+// ShardCountError is returned by Open if the log was created with a different number of shards. Only
+// RestoreLog can change the number.
 type ShardCountError struct {
 	Path   string
 	Stored int // shard count of the log

@@ -60,6 +60,8 @@ func RunDecoders(data []byte) {
 	_, _ = ParseManifest(data)
 	_, _, _ = decodeWedding(data)
 	_ = writeWithGap(io.Discard, bytes.NewReader(data), 1)
+	_ = writeResharded(io.Discard, bytes.NewReader(data), 16)
+	_ = reshardSubject(string(data), 16)
 }
 
 // ChooseSizes returns the bounds of EV, DL, REC, DEAD and of the buckets together.

@@ -35,6 +35,7 @@ type Restore struct {
 
 // RestoreLog creates the log described by cfg from a backup, and then closes it. It verifies the backup before
 // it changes anything. An interrupted restore leaves a log that cannot be opened, and can be run again.
+// cfg.Shards may be 0, which keeps the backup's number of shards, or a multiple of that number.
 //
 // RestoreLog fails with ErrForeign or ErrNewer if this release cannot read the backup, with a *StoreError that
 // wraps ErrNotEmpty if a log already exists, with a *ShardCountError, or with any error of Open.
@@ -47,8 +48,8 @@ func RestoreLog(ctx context.Context, cfg Config, from Restore) (m Manifest, err 
 	if err != nil {
 		return m, err
 	}
-	if m.Shards != j.cfg.Shards {
-		return m, &ShardCountError{Path: "of the backup", Stored: m.Shards, Wanted: j.cfg.Shards}
+	if err := checkNewShardCount(m.Shards, cfg.Shards); err != nil {
+		return m, err
 	}
 	j.restoring = true
 	defer func() { err = errors.Join(err, j.shut()) }()
@@ -179,7 +180,11 @@ func (j *Journal) refill(ctx context.Context, size sizes, m Manifest, from Resto
 		if s.Name == streamEvents && (from.UsedSince || m.Online) {
 			c.Metadata, leap = map[string]string{epochKey: uuid.NewString()}, epochGap
 		}
-		if err := j.restoreStream(ctx, s, c, from, leap); err != nil {
+		reshard := m.Shards != j.Shards() && (s.Name == streamEvents || s.Name == streamWork)
+		if reshard {
+			c.MaxBytes = max(c.MaxBytes, int64(s.State.Bytes+shardDigits*s.State.Msgs))
+		}
+		if err := j.restoreStream(ctx, s, c, from, leap, reshard); err != nil {
 			return j.storeError(fmt.Errorf("restoring %s: %w", s.Name, err))
 		}
 	}
@@ -195,6 +200,11 @@ func (j *Journal) refill(ctx context.Context, size sizes, m Manifest, from Resto
 	}
 	if err := j.awaitReplicas(ctx); err != nil {
 		return err
+	}
+	if m.Shards != j.Shards() {
+		if err := j.divideMarks(ctx, m.Shards); err != nil {
+			return err
+		}
 	}
 	if from.Finish != nil {
 		if err := from.Finish(ctx, j); err != nil {
@@ -219,7 +229,7 @@ func (j *Journal) boundsOf(s sizes) map[string]int64 {
 
 // restoreStream creates a stream from a snapshot (NATS documentation, "JetStream wire API reference",
 // STREAM.RESTORE). The server acknowledges each chunk. Its response to the final, empty chunk gives the outcome.
-func (j *Journal) restoreStream(ctx context.Context, s BackedUpStream, c server.StreamConfig, from Restore, leap uint64) error {
+func (j *Journal) restoreStream(ctx context.Context, s BackedUpStream, c server.StreamConfig, from Restore, leap uint64, reshard bool) error {
 	file, err := from.Open(s.File())
 	if err != nil {
 		return err
@@ -229,6 +239,11 @@ func (j *Journal) restoreStream(ctx context.Context, s BackedUpStream, c server.
 	in := io.TeeReader(file, t)
 	if leap > 0 {
 		r := withGap(in, leap)
+		defer func() { _ = r.Close() }()
+		in = r
+	}
+	if reshard {
+		r := resharded(in, j.Shards())
 		defer func() { _ = r.Close() }()
 		in = r
 	}

@@ -1,0 +1,137 @@
+package journal
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	"github.com/klauspost/compress/s2"
+	"github.com/nats-io/nats-server/v2/server/archive"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
+	"github.com/wedsync/wedsync/cluster/progress"
+	"github.com/wedsync/wedsync/cluster/stream"
+)
+
+// A restore can multiply the number of shards. A shard is a hash modulo that number, so each new shard then gets a part
+// of one old shard. The restore changes the shard in each subject and divides each routing mark. Every message keeps its
+// sequence, so order and all stored positions stay valid.
+
+// shardDigits is the most that a subject grows when its shard changes.
+const shardDigits = 2
+
+// checkNewShardCount returns an error unless a backup with the stored number of shards can be restored with the wanted one.
+func checkNewShardCount(stored, wanted int) error {
+	if wanted%stored == 0 {
+		return nil
+	}
+	return fmt.Errorf("%w; a restore can also raise the count to a multiple of %d", &ShardCountError{Path: "of the backup", Stored: stored, Wanted: wanted}, stored)
+}
+
+// reshardSubject returns the subject that a message has in a log with the given number of shards.
+func reshardSubject(subject string, shards int) string {
+	if shardIn(subject) < 0 {
+		return subject
+	}
+	var id string
+	tokens := strings.Split(subject, ".")
+	switch kind := tokens[0]; {
+	case kind == "ev":
+		id = evsubject.Channel(subject)
+	case kind == "dl", kind == "park":
+		id = integrationOf(subject)
+	case kind == "wait" && len(tokens) == heldTokens:
+		id = tokens[3]
+	default:
+		return subject
+	}
+	tokens[1] = strconv.Itoa(shardOf(id, shards))
+	return strings.Join(tokens, ".")
+}
+
+// resharded returns a snapshot with the subjects for another number of shards. The caller must close the reader.
+func resharded(snapshot io.Reader, shards int) io.ReadCloser {
+	r, w := io.Pipe()
+	go func() { w.CloseWithError(writeResharded(w, snapshot, shards)) }()
+	return r
+}
+
+// writeResharded copies a snapshot. Each message is an entry whose name is its subject, and an entry without a name ends
+// the snapshot (stream_backup.go of nats-server 2.15).
+func writeResharded(to io.Writer, snapshot io.Reader, shards int) (err error) {
+	compressed := s2.NewWriter(to)
+	defer func() { err = errors.Join(err, compressed.Close()) }()
+	in, out := archive.NewReader(s2.NewReader(snapshot)), archive.NewWriter(compressed)
+	buf := make([]byte, snapshotChunk)
+	for {
+		head, err := in.Next()
+		if err != nil {
+			return fmt.Errorf("%w: cannot read the snapshot; was it made by an older NATS server? %s", ErrForeign, err.Error()) // io.EOF would look like its end
+		}
+		if head.Sequence > 0 {
+			head.Name = reshardSubject(head.Name, shards)
+		}
+		if err := out.WriteHeader(head); err != nil {
+			return err
+		}
+		if _, err := io.CopyBuffer(out, in, buf); err != nil {
+			return err
+		}
+		if head.Name == "" {
+			return out.Close()
+		}
+	}
+}
+
+// divideMarks replaces the routing marks of a restored log, which had the given number of shards before.
+func (j *Journal) divideMarks(ctx context.Context, before int) error {
+	for old := range before {
+		m, revision, err := j.readMark(ctx, old)
+		if err == nil && revision == 0 {
+			if m.Next, err = j.routedBefore(ctx, old); err == nil && m.Next == 1 {
+				continue // the shard has never had an owner
+			}
+		}
+		if err == nil {
+			err = j.divideMark(ctx, m, old, before)
+		}
+		if err != nil {
+			return j.storeError(fmt.Errorf("dividing the routing progress of shard %d: %w", old, err))
+		}
+	}
+	return nil
+}
+
+// divideMark writes the marks of the shards that replace an old one. Each gets those open events that it now has.
+func (j *Journal) divideMark(ctx context.Context, m progress.Mark, old, before int) error {
+	open := map[int][]uint64{}
+	for _, seq := range m.Open {
+		ev, err := j.jet.GetFromLeader(ctx, streamEvents, `"seq":`+strconv.FormatUint(seq, 10))
+		if errors.Is(stream.KindOf(err), ErrNotFound) {
+			continue // it was erased
+		}
+		if err != nil {
+			return err
+		}
+		shard := shardIn(ev.Subject)
+		open[shard] = append(open[shard], seq)
+	}
+	for shard := old; shard < j.Shards(); shard += before {
+		part := m
+		part.Open, part.Settled = open[shard], map[uint64][]string{}
+		for _, seq := range part.Open {
+			if ids := m.Settled[seq]; ids != nil {
+				part.Settled[seq] = ids
+			}
+		}
+		data, _ := json.Marshal(part) // numbers and strings always encode
+		if _, err := j.buckets[bucketRouted].Put(ctx, strconv.Itoa(shard), data); err != nil {
+			return err
+		}
+	}
+	return nil
+}
