@@ -2,12 +2,12 @@ package actors
 
 import (
 	"context"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // healthMetrics collects the health of this node's integration actors on each scrape.
@@ -40,7 +40,19 @@ func (h healthMetrics) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-// heldMetrics counts, on each scrape, the held deliveries of the integrations in this node's shards.
+// heldHere counts the held deliveries in this node's shards, without asking the log. If ids is not nil, it counts only
+// those of the given integrations.
+func (s *System) heldHere(ids []string) map[string]journal.HeldCount {
+	counts := map[string]journal.HeldCount{}
+	for i := range s.queues {
+		if queue := s.queues[i].Load(); queue != nil {
+			queue.HeldCounts(counts, ids)
+		}
+	}
+	return counts
+}
+
+// heldMetrics reports the held deliveries of the integrations in this node's shards.
 type heldMetrics struct{ sys *System }
 
 var (
@@ -56,12 +68,10 @@ func (h heldMetrics) Describe(out chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (h heldMetrics) Collect(out chan<- prometheus.Metric) {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-	defer cancel()
 	byVendor := map[string]*event.Health{}
-	for id, held := range h.sys.heldCounts(ctx, "") {
+	for id, held := range h.sys.heldHere(nil) {
 		entry, ok := h.sys.cfg.Registry.Lookup(id)
-		if !ok || h.sys.shardOf(id) == nil {
+		if !ok {
 			continue
 		}
 		vendor := entry.Integration.Vendor

@@ -95,6 +95,7 @@ func (o *ownership) persist(ctx context.Context, what string, write func(context
 func (o *ownership) begin(host, pid *actor.PID) {
 	o.host, o.pid = host, pid
 	o.sys.mailboxes[o.shard].Store(pid)
+	o.sys.queues[o.shard].Store(o.queue)
 	o.watcher.Go(o.watch)
 	o.readers.Go(o.releaseHeld)
 	o.readers.Go(func() { o.feed(o.pullEvents) })
@@ -165,35 +166,46 @@ const releaseDelay = 250 * time.Millisecond
 
 // releaseHeld moves held deliveries to the work queue when they are due, or when their mapping no longer holds them.
 func (o *ownership) releaseHeld() {
-	timer := time.NewTimer(0)
-	defer timer.Stop()
+	due, periodic := time.NewTimer(0), time.NewTicker(maxReleaseDelay)
+	defer due.Stop()
+	defer periodic.Stop()
 	var remapped <-chan struct{} // nil while nothing is held
+	var idle recheck
 	for {
+		release := o.queue.ReleaseDue
 		select {
-		case <-timer.C:
+		case <-due.C:
 		case <-o.queue.Earlier():
 		case <-remapped:
+			release, remapped = o.queue.Release, nil
+		case <-periodic.C:
+			if remapped == nil && !idle.due(o.queue.WorkVersion()) {
+				continue
+			}
+			release = o.queue.Release
 		case <-o.pull.Done():
 			return
 		}
-		wait := releaseRetry
-		remapped = o.sys.cfg.Registry.Remapped()
-		if now := o.sys.cfg.Now(); pause(o.pull, releaseDelay) && o.lease.Wait(o.pull) == nil {
-			while, end := o.lease.Context(o.pull)
-			next, err := o.queue.Release(while, now, admission.Joiner{Checker: o.sys.admission, Writer: o.sys.writer})
-			end()
-			switch {
-			case err == nil && next.IsZero():
-				wait, remapped = maxReleaseDelay, nil
-			case err == nil:
-				wait = min(next.Sub(o.sys.cfg.Now()), maxReleaseDelay)
-			case o.pull.Err() == nil:
-				o.sys.log.Warn().Err(err).Int("shard", o.shard).Msg("cannot release all held deliveries that are due; retrying")
-				pause(o.pull, releaseRetry) // back off even if another delivery becomes due sooner
-				wait = 0
-			}
+		if remapped == nil {
+			remapped = o.sys.cfg.Registry.Remapped()
 		}
-		timer.Reset(wait)
+		now := o.sys.cfg.Now()
+		if !pause(o.pull, releaseDelay) || o.lease.Wait(o.pull) != nil {
+			return
+		}
+		while, end := o.lease.Context(o.pull)
+		next, err := release(while, now, admission.Joiner{Checker: o.sys.admission, Writer: o.sys.writer})
+		end()
+		switch {
+		case err == nil && next.IsZero():
+			remapped = nil
+		case err == nil:
+			due.Reset(next.Sub(o.sys.cfg.Now()))
+		case o.pull.Err() == nil:
+			o.sys.log.Warn().Err(err).Int("shard", o.shard).Msg("cannot release all held deliveries that are due; retrying")
+			pause(o.pull, releaseRetry) // back off even if another delivery becomes due sooner
+			due.Reset(0)
+		}
 	}
 }
 
@@ -223,6 +235,7 @@ func (o *ownership) end(ctx context.Context) {
 	o.sys.root.Send(o.pid, drain{&done})
 	drained = drained && o.await(ctx, done.Load)
 	o.sys.mailboxes[o.shard].Store(nil)
+	o.sys.queues[o.shard].Store(nil)
 	_ = o.sys.root.StopFuture(o.pid).Wait()
 	o.sys.offered[o.shard].Store(0)
 	if !drained {

@@ -21,6 +21,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/profiles"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/analytics/live"
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // Errors that a System returns.
@@ -58,9 +59,10 @@ type System struct {
 	host       *actor.PID
 	workers    *workers
 	goroutines *pool.Pool
-	shards     []atomic.Pointer[actor.PID] // the actors of the shards that accept commands
-	mailboxes  []atomic.Pointer[actor.PID] // like shards, but includes those that are being handed over
-	offered    []atomic.Int64              // number of deliveries in each shard's Outbox
+	shards     []atomic.Pointer[actor.PID]     // the actors of the shards that accept commands
+	mailboxes  []atomic.Pointer[actor.PID]     // like shards, but includes those that are being handed over
+	queues     []atomic.Pointer[journal.Shard] // the work of the shards in mailboxes
+	offered    []atomic.Int64                  // number of deliveries in each shard's Outbox
 	stopped    atomic.Bool
 	inMemory   atomic.Int64 // bytes of the deliveries in memory
 	unwatch    func()
@@ -80,7 +82,7 @@ func New(cfg Config) (*System, error) {
 		live: live.NewBook(live.Config{Now: cfg.Now}), goroutines: pool.New(),
 		gate:   delivery.NewOwnerGate(cfg.MaxInFlight, cfg.Owners.CallPercent),
 		shards: make([]atomic.Pointer[actor.PID], cfg.Journal.Shards()), mailboxes: make([]atomic.Pointer[actor.PID], cfg.Journal.Shards()),
-		offered: make([]atomic.Int64, cfg.Journal.Shards()),
+		offered: make([]atomic.Int64, cfg.Journal.Shards()), queues: make([]atomic.Pointer[journal.Shard], cfg.Journal.Shards()),
 	}
 	s.workers = newWorkers(s.goroutines)
 	s.cfg.Caller = LogCaller{Log: cfg.Journal, Next: cfg.Caller}

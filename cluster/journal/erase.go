@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -131,14 +132,19 @@ func (s Selection) client(_ uint64, data []byte) bool {
 
 func (j *Journal) erase(ctx context.Context, name, subject string, selects func(*jetstream.RawStreamMsg) bool, only bool) (int, error) {
 	var found []uint64
+	holding := map[int]bool{} // the shards of the selected held deliveries
 	err := j.jet.Scan(ctx, name, subject, 0, 1<<62, func(m *jetstream.RawStreamMsg) {
-		if selects(m) {
-			found = append(found, m.Sequence)
+		if !selects(m) {
+			return
+		}
+		if found = append(found, m.Sequence); strings.HasPrefix(m.Subject, "wait.") {
+			holding[shardIn(m.Subject)] = true
 		}
 	})
 	if err != nil || only {
 		return len(found), err
 	}
+	defer j.noticeErasedHeld(holding)
 	if name == streamEvents && j.Alone() {
 		j.follower.Live.Forget(found)
 	}

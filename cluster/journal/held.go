@@ -35,6 +35,9 @@ const toldPrefix = "t:"
 // noticePrefix begins the subject that notifies a shard's owner of a held delivery. No stream stores it.
 const noticePrefix = "held."
 
+// noticeErased ends the subject of a notice that held deliveries were erased.
+const noticeErased = ".erased"
+
 // The kinds of held deliveries. The kind of a digest and of its members is followed by a hash of their wedding.
 const (
 	kindEach = "each" // sent separately
@@ -179,11 +182,13 @@ func (j *Journal) heldSubjects(ctx context.Context, filter string) (all []heldSu
 			all = append(all, heldSubject{name, due, count})
 		}
 	}
-	// A closed digest comes before the members of the next one.
-	slices.SortFunc(all, func(a, b heldSubject) int {
-		return cmp.Or(a.due.Compare(b.due), cmp.Compare(b.name, a.name))
-	})
+	slices.SortFunc(all, compareHeld)
 	return all, info.State.LastSeq, nil
+}
+
+// compareHeld orders subjects by their due times. A closed digest comes before the members of the next one.
+func compareHeld(a, b heldSubject) int {
+	return cmp.Or(a.due.Compare(b.due), cmp.Compare(b.name, a.name))
 }
 
 // noticeHeld notifies the shards' owners of held deliveries that have been stored.
@@ -193,6 +198,13 @@ func (j *Journal) noticeHeld(ds []*event.Delivery) {
 			subject := fmt.Sprintf("%s%d.%d", noticePrefix, j.ShardOf(d.Integration), d.NotBefore.UnixMilli())
 			_ = j.pub.Publish(subject, nil) // the owner also checks periodically
 		}
+	}
+}
+
+// noticeErasedHeld notifies the owners of the given shards that some of their held deliveries were erased.
+func (j *Journal) noticeErasedHeld(shards map[int]bool) {
+	for shard := range shards {
+		_ = j.pub.Publish(noticePrefix+strconv.Itoa(shard)+noticeErased, nil) // the owner also rereads them periodically
 	}
 }
 

@@ -3,9 +3,9 @@ package journal
 import (
 	"context"
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -16,22 +16,22 @@ import (
 // MaxJoined is the maximum number of deliveries in one digest. More deliveries are split across several digests.
 const MaxJoined = 256
 
-// watchHeld listens for held deliveries that are due before the time that Release returned.
+// watchHeld listens for notices of held deliveries that were stored or erased.
 func (s *Shard) watchHeld() error {
 	s.earlier = make(chan struct{}, 1)
-	s.nextDue.Store(math.MaxInt64)
 	return s.subscribe(s.j.sub, fmt.Sprintf("%s%d.*", noticePrefix, s.number), func(m *nats.Msg) {
-		if due, ok := dueOf(m.Subject); ok && due.UnixMilli() < s.nextDue.Load() {
-			select {
-			case s.earlier <- struct{}{}:
-			default:
-			}
+		if strings.HasSuffix(m.Subject, noticeErased) {
+			s.held.outdated.Store(true)
+		}
+		select {
+		case s.earlier <- struct{}{}:
+		default:
 		}
 	})
 }
 
-// Earlier returns a channel that signals when a delivery may be due before the time that Release returned. A
-// signal can be missed while the connection is down.
+// Earlier returns a channel that signals when the held deliveries have changed, so that one may be due before the time
+// that Release returned. A signal can be missed while the connection is down.
 func (s *Shard) Earlier() <-chan struct{} { return s.earlier }
 
 // Joiner combines several deliveries into a digest.
@@ -57,65 +57,66 @@ func lifted(ctx context.Context, joiner Joiner, d *event.Delivery) bool {
 // Release moves the held deliveries that are due into the work queue. It keeps the order of each lane and
 // combines the entries of a digest. It returns when the next delivery is due, or the zero time if none is held.
 //
+// Release also moves the deliveries that need not be held any longer, which it checks for each lane.
+//
 // If Release is interrupted, the next call moves the rest. Deliveries that were already moved are deduplicated
 // for ten minutes, and a digest keeps the same contents.
 func (s *Shard) Release(ctx context.Context, now time.Time, joiner Joiner) (next time.Time, err error) {
-	s.nextDue.Store(math.MaxInt64) // signal every delivery that is held from now on
-	subjects, _, err := s.j.heldSubjects(ctx, fmt.Sprintf("wait.%d.>", s.number))
-	if err != nil {
+	s.unchecked = true
+	return s.ReleaseDue(ctx, now, joiner)
+}
+
+// ReleaseDue is like Release, but normally checks only the deliveries that were held since the last call. Its cost does
+// not depend on the other deliveries.
+func (s *Shard) ReleaseDue(ctx context.Context, now time.Time, joiner Joiner) (next time.Time, err error) {
+	all := s.unchecked
+	s.unchecked = true // until this call has succeeded
+	added, err := s.updateHeld(ctx)
+	for err == nil && len(s.held.byDue) > 0 && !s.held.byDue[0].due.After(now) {
+		err = s.release(ctx, s.held.byDue[0], joiner, time.Time{})
+	}
+	isFree := func(e *heldEntry) bool {
+		free, _ := e.free(ctx, now, joiner)
+		return free
+	}
+	added = slices.DeleteFunc(added, func(e *heldEntry) bool { return !e.due.After(now) })
+	if err == nil && (all || slices.ContainsFunc(added, isFree)) {
+		err = s.releaseEarly(ctx, now, joiner)
+	}
+	if s.unchecked = err != nil; err != nil || len(s.held.byDue) == 0 {
 		return time.Time{}, err
 	}
-	firsts, kept := map[string]*event.Delivery{}, map[string]bool{} // kept has the lanes with a delivery that stays held
-	for _, subject := range subjects {
-		var early time.Time
-		if subject.due.After(now) {
-			lane, _ := subject.lane()
-			over, isLifted := false, false
-			if !kept[lane] {
-				first, err := s.firstOf(ctx, subject, firsts)
-				if err != nil {
-					return time.Time{}, err
-				}
-				over, isLifted = subject.over(first, now), first != nil && lifted(ctx, joiner, first)
-			}
-			if !over && !isLifted {
-				kept[lane] = true
-				if next.IsZero() {
-					next = subject.due
-					s.nextDue.Store(next.UnixMilli())
-				}
-				continue
-			}
-			if isLifted {
-				early = now
-			}
+	return s.held.byDue[0].due, nil
+}
+
+// releaseEarly releases the deliveries at the head of each lane that need not wait until they are due.
+func (s *Shard) releaseEarly(ctx context.Context, now time.Time, joiner Joiner) error {
+	kept := map[string]bool{} // the lanes with a delivery that stays held
+	for _, e := range slices.Clone(s.held.byDue) {
+		lane, _ := e.lane()
+		if kept[lane] {
+			continue
 		}
-		if err := s.release(ctx, subject, joiner, early); err != nil {
-			return time.Time{}, err
+		if free, early := e.free(ctx, now, joiner); !free {
+			kept[lane] = true
+		} else if err := s.release(ctx, e, joiner, early); err != nil {
+			return err
 		}
 	}
-	s.firsts = firsts
-	return next, nil
+	return nil
+}
+
+// free reports whether an entry may be released before it is due. If that is because its rule has been removed, early
+// is now.
+func (e *heldEntry) free(ctx context.Context, now time.Time, joiner Joiner) (free bool, early time.Time) {
+	if e.first != nil && lifted(ctx, joiner, e.first) {
+		return true, now
+	}
+	return e.over(e.first, now), time.Time{}
 }
 
 // clocksDiffer is the tolerated difference between the clocks of nodes.
 const clocksDiffer = time.Minute
-
-// firstOf returns the first delivery under a subject without its contents, or nil if there is none. It adds the result
-// to firsts, the cache for the next call of Release.
-func (s *Shard) firstOf(ctx context.Context, subject heldSubject, firsts map[string]*event.Delivery) (*event.Delivery, error) {
-	first := s.firsts[subject.name]
-	if first == nil {
-		held, err := s.j.deliveriesOf(ctx, subject.name, 0, 1)
-		if err != nil || len(held) == 0 {
-			return nil, err
-		}
-		first = held[0].Delivery
-		first.Body, first.Contents = nil, nil
-	}
-	firsts[subject.name] = first
-	return first, nil
-}
 
 // over reports whether a digest must be released although it is not due. That is the case if it is due later than its
 // window allows, because a node whose clock was ahead opened it. first may be nil.
@@ -129,11 +130,14 @@ func (s heldSubject) over(first *event.Delivery, now time.Time) bool {
 
 // release releases the deliveries that are held under one subject. Unless early is zero, they become due at that time,
 // and those whose rule has been removed lose their quiet hours.
-func (s *Shard) release(ctx context.Context, subject heldSubject, joiner Joiner, early time.Time) error {
+func (s *Shard) release(ctx context.Context, e *heldEntry, joiner Joiner, early time.Time) error {
 	for after := uint64(0); ; {
-		held, err := s.j.deliveriesOf(ctx, subject.name, after, MaxJoined)
-		if err != nil || len(held) == 0 {
+		held, err := s.j.deliveriesOf(ctx, e.name, after, MaxJoined)
+		if err != nil {
 			return err
+		}
+		if len(held) == 0 {
+			return s.forgetHeld(ctx, e, after)
 		}
 		select {
 		case <-s.life.Done():
@@ -149,7 +153,7 @@ func (s *Shard) release(ctx context.Context, subject heldSubject, joiner Joiner,
 				h.Delivery.Quiet = nil
 			}
 		}
-		if err := s.move(ctx, subject, held, joiner); err != nil {
+		if err := s.move(ctx, e.heldSubject, held, joiner); err != nil {
 			return err
 		}
 	}

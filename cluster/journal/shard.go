@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -17,7 +16,7 @@ import (
 )
 
 // Shard hands out the work of one shard. NextEvents, NextQueued and Release may run concurrently with each other, but
-// each must be called from only one goroutine.
+// each must be called from only one goroutine. ReleaseDue counts as Release.
 type Shard struct {
 	number int
 	j      *Journal
@@ -36,9 +35,9 @@ type Shard struct {
 	why     error // set before life is done
 	once    sync.Once
 
-	nextDue atomic.Int64               // when the first held delivery is due, in Unix milliseconds
-	firsts  map[string]*event.Delivery // the first held delivery, by subject; used only by Release
-	earlier chan struct{}              // signals a delivery that is due before nextDue
+	held      heldIndex
+	unchecked bool          // the next release must check every lane
+	earlier   chan struct{} // signals a change of the held deliveries
 }
 
 // place holds the Shard that this node last opened for a shard number.
