@@ -28,7 +28,7 @@ func (h healthMetrics) Describe(out chan<- *prometheus.Desc) {
 func (h healthMetrics) Collect(out chan<- prometheus.Metric) {
 	late := map[string]uint64{}
 	states := map[[2]string]int{}
-	for _, health := range h.sys.surveyHere(context.Background()) {
+	for _, health := range h.sys.surveyHere(context.Background(), nil) {
 		late[health.Vendor] += health.Late
 		states[[2]string{health.Vendor, string(health.State)}]++
 	}
@@ -41,7 +41,7 @@ func (h healthMetrics) Collect(out chan<- prometheus.Metric) {
 }
 
 // heldHere counts the held deliveries in this node's shards, without asking the log. If ids is not nil, it counts only
-// those of the given integrations.
+// the deliveries to these integrations.
 func (s *System) heldHere(ids []string) map[string]journal.HeldCount {
 	counts := map[string]journal.HeldCount{}
 	for i := range s.queues {

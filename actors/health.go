@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -73,32 +71,6 @@ func (in *integration) countLate(now time.Time) (n uint64) {
 		n += in.inbox.Unread()
 	}
 	return n
-}
-
-// Late counts the pending deliveries on all nodes that have already missed the latency objective. It groups them
-// overall or by vendor, category or integration. For any other dimension the result is empty.
-func (s *System) Late(ctx context.Context, by analytics.Dimension) map[string]uint64 {
-	live := s.surveyHere(ctx)
-	s.surveyRemote(ctx, live)
-	late := map[string]uint64{}
-	for id, h := range live {
-		if h.Late == 0 {
-			continue
-		}
-		switch by {
-		case analytics.ByOverall:
-			late[""] += h.Late
-		case analytics.ByVendor:
-			late[h.Vendor] += h.Late
-		case analytics.ByIntegration:
-			late[id] += h.Late
-		case analytics.ByCategory:
-			if entry, ok := s.cfg.Registry.Lookup(id); ok {
-				late[string(entry.Integration.Category)] += h.Late
-			}
-		}
-	}
-	return late
 }
 
 func (in *integration) stateNow() (event.State, string) {
@@ -184,57 +156,6 @@ func (s *System) publishHealth(ctx context.Context, h event.Health) error {
 	return err
 }
 
-// surveyHere returns the health of this node's integration actors. An actor that does not reply within a second is
-// reported as Unknown.
-func (s *System) surveyHere(ctx context.Context) map[string]event.Health {
-	collector := newCollector()
-	for i := range s.shards {
-		if pid := s.shards[i].Load(); pid != nil {
-			collector.expect("")
-			s.root.Send(pid, survey{collector})
-		}
-	}
-	collector.done()
-	found, silent := collector.wait(ctx, time.Second)
-	for _, id := range silent {
-		h := event.Health{Integration: id, State: event.Unknown, Reason: "not known yet: the integration's actor is not responding", SuccessRate: 1}
-		if entry, ok := s.cfg.Registry.Lookup(id); ok {
-			h.Vendor = entry.Integration.Vendor
-		}
-		found[id] = h
-	}
-	return found
-}
-
-// Healths returns the health of every integration on all nodes, sorted by ID. An integration is Unknown if its node
-// or actor does not respond in time, and Idle if it has no actor.
-func (s *System) Healths(ctx context.Context) []event.Health {
-	live := s.surveyHere(ctx)
-	silent := s.surveyRemote(ctx, live)
-	asking, cancel := context.WithTimeout(ctx, 2*time.Second) // a log without a leader does not respond; report the rest anyway
-	defer cancel()
-	held, heard, kept, now := s.heldCounts(asking, ""), s.inboxes(asking, ""), s.storedHealths(asking), s.cfg.Now()
-	all := s.cfg.Registry.Integrations()
-	out := make([]event.Health, 0, len(all))
-	for i := range all {
-		h, ok := live[all[i].ID]
-		if !ok {
-			h = s.idleHealth(&all[i])
-			if owner := s.cfg.Placement.Owner(s.cfg.Journal.ShardOf(h.Integration)); h.State == event.Idle && silent[owner] {
-				h.State, h.Reason = event.Unknown, "node "+owner+" is not responding"
-			}
-			if k := kept[h.Integration]; h.State == event.Idle && k != nil && k.State == event.Open { // its new actor has not started yet
-				h.State, h.Reason, h.LastError, h.LastErrorAt, h.Since = k.State, k.Reason, k.LastError, k.LastErrorAt, k.Since
-			}
-		}
-		h.AddHeld(held[h.Integration].Count, held[h.Integration].Next)
-		h.Hear(heard[h.Integration], now)
-		s.checkSettings(&h)
-		out = append(out, h)
-	}
-	return out
-}
-
 // checkSettings marks a healthy or idle integration as degraded if it is misconfigured.
 func (s *System) checkSettings(h *event.Health) {
 	entry, ok := s.cfg.Registry.Lookup(h.Integration)
@@ -255,22 +176,16 @@ func (s *System) heldCounts(ctx context.Context, integration string) map[string]
 	return counts
 }
 
-// inboxes returns the webhook inbox of one integration, or of all if integration is empty.
-func (s *System) inboxes(ctx context.Context, integration string) map[string]*event.Inbox {
+// inbox returns the status of an integration's recent webhooks, or nil if there is none.
+func (s *System) inbox(ctx context.Context, integration string) (box *event.Inbox) {
 	bucket, err := s.cfg.Journal.KV(ctx, "seen")
-	var all map[string]*event.Inbox
-	switch inboxes := (registry.Inboxes{Bucket: bucket}); {
-	case err != nil:
-	case integration == "":
-		all, err = inboxes.All(ctx)
-	default:
-		all = map[string]*event.Inbox{}
-		all[integration], err = inboxes.Get(ctx, integration)
+	if err == nil {
+		box, err = registry.Inboxes{Bucket: bucket}.Get(ctx, integration)
 	}
 	if err != nil && ctx.Err() == nil {
 		s.log.Warn().Err(err).Msg("cannot read the status of recent webhooks; health reports omit it")
 	}
-	return all
+	return box
 }
 
 // idleHealth returns the health of an integration that has no actor.
@@ -287,63 +202,6 @@ func (s *System) idleHealth(in *event.Integration) event.Health {
 		}
 	}
 	return h
-}
-
-// collector gathers health reports from actors. The number of reports is not known in advance, because each shard
-// adds its own children.
-type collector struct {
-	mu      sync.Mutex
-	missing int
-	asked   map[string]bool // IDs of the integrations that were asked
-	found   map[string]event.Health
-	full    chan struct{}
-}
-
-func newCollector() *collector {
-	return &collector{missing: 1, asked: map[string]bool{}, found: map[string]event.Health{}, full: make(chan struct{})}
-}
-
-// expect registers one more expected reply, from an integration's actor or, if integration is empty, from a shard.
-func (c *collector) expect(integration string) {
-	c.mu.Lock()
-	if c.missing++; integration != "" {
-		c.asked[integration] = true
-	}
-	c.mu.Unlock()
-}
-
-func (c *collector) add(h event.Health) {
-	c.mu.Lock()
-	c.found[h.Integration] = h
-	c.mu.Unlock()
-	c.done()
-}
-
-func (c *collector) done() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.missing--; c.missing == 0 {
-		close(c.full)
-	}
-}
-
-// wait blocks until all actors have replied, limit has passed or ctx is done. It returns the reports received and
-// the IDs of the integrations that did not reply.
-func (c *collector) wait(ctx context.Context, limit time.Duration) (found map[string]event.Health, silent []string) {
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	select {
-	case <-c.full:
-	case <-ctx.Done():
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for id := range c.asked {
-		if _, ok := c.found[id]; !ok {
-			silent = append(silent, id)
-		}
-	}
-	return maps.Clone(c.found), silent
 }
 
 // pendingStatus returns when the given pending deliveries will next be attempted, and why nothing is being sent now.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -43,26 +42,10 @@ func (s *System) storedHealth(ctx context.Context, id string) (*event.Health, er
 	return readHealth(v.Data), err
 }
 
-// storedHealths returns the stored health of all integrations, by ID.
-func (s *System) storedHealths(ctx context.Context) map[string]*event.Health {
-	var stored []journal.Value
-	bucket, err := s.cfg.Journal.KV(ctx, "seen")
-	if err == nil {
-		stored, err = bucket.List(ctx, healthPrefix+"*")
-	}
-	if err != nil && ctx.Err() == nil {
-		s.log.Warn().Err(err).Msg("cannot read the last stored state of integrations; health reports omit it")
-	}
-	all := map[string]*event.Health{}
-	for _, v := range stored {
-		if h := readHealth(v.Data); h != nil {
-			all[strings.TrimPrefix(v.Key, healthPrefix)] = h
-		}
-	}
-	return all
-}
-
 func readHealth(data []byte) *event.Health {
+	if data == nil {
+		return nil
+	}
 	h := new(event.Health)
 	if json.Unmarshal(data, h) != nil {
 		return nil

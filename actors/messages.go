@@ -47,8 +47,11 @@ type (
 	}
 	// configChanged notifies an integration's actor, if it is running, that its configuration changed.
 	configChanged struct{ id string }
-	// survey asks every integration actor of the shard for its health.
-	survey struct{ to *collector }
+	// survey asks the shard's integration actors for their health: those with the given IDs, or all if ids is nil.
+	survey struct {
+		to  *collector
+		ids []string
+	}
 )
 
 // Messages to an integration's actor.

@@ -5,9 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
@@ -40,8 +38,6 @@ const (
 	askTimeout = 5 * time.Second
 	// movePause is the delay between retries of a command while its shard is moving to another node.
 	movePause = 100 * time.Millisecond
-	// healthsPage is the number of health reports in one response. Each is about 400 bytes.
-	healthsPage = 1000
 )
 
 // remoteCommands lists, by name, the commands that other nodes can send to an integration's actor.
@@ -65,15 +61,6 @@ func (r *integrationRequest) message() (message any, ok bool) {
 	return message, ok
 }
 
-type healthsRequest struct {
-	After string `json:"after"` // return the integrations whose IDs sort after this one
-}
-
-type healthsResponse struct {
-	Healths []event.Health `json:"healths"`
-	More    bool           `json:"more"`
-}
-
 // serve registers the handlers for requests from other nodes.
 func (s *System) serve(p Peers) {
 	p.Handle(kindIntegration, func(ctx context.Context, _ string, body []byte) ([]byte, error) {
@@ -95,20 +82,7 @@ func (s *System) serve(p Peers) {
 		}
 		return nil, nil
 	})
-	p.Handle(kindHealths, func(ctx context.Context, _ string, body []byte) ([]byte, error) {
-		var r healthsRequest
-		if err := json.Unmarshal(body, &r); err != nil {
-			return nil, err
-		}
-		live := s.surveyHere(ctx)
-		maps.DeleteFunc(live, func(id string, _ event.Health) bool { return id <= r.After })
-		ids := slices.Sorted(maps.Keys(live))
-		a := healthsResponse{More: len(ids) > healthsPage}
-		for _, id := range ids[:min(len(ids), healthsPage)] {
-			a.Healths = append(a.Healths, live[id])
-		}
-		return json.Marshal(a)
-	})
+	p.Handle(kindHealths, s.serveHealths)
 	p.Handle(kindWedding, s.serveWedding)
 	p.Handle(erasure.Kind, s.eraser.Serve)
 	p.Handle(status.KindLive, s.status.ServeLive)
@@ -167,51 +141,4 @@ func (s *System) otherNodes() []string {
 		}
 	}
 	return nodes
-}
-
-// surveyRemote adds the health reports of other nodes to live. It returns the nodes that did not respond completely.
-func (s *System) surveyRemote(ctx context.Context, live map[string]event.Health) map[string]bool {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	silent := map[string]bool{}
-	var mu sync.Mutex
-	var all sync.WaitGroup
-	for _, node := range s.otherNodes() {
-		all.Go(func() {
-			healths, err := s.healthsOf(ctx, node)
-			mu.Lock()
-			defer mu.Unlock()
-			for _, h := range healths {
-				live[h.Integration] = h
-			}
-			if err != nil {
-				silent[node] = true
-				s.log.Warn().Err(err).Str("peer", node).Msg("a node did not report the health of its integrations; their state is unknown")
-			}
-		})
-	}
-	all.Wait()
-	return silent
-}
-
-// healthsOf fetches the health reports of a node. On an error, it also returns the reports received so far.
-func (s *System) healthsOf(ctx context.Context, node string) (all []event.Health, err error) {
-	for r, more := (healthsRequest{}), true; more; {
-		body, err := json.Marshal(r)
-		if err != nil {
-			return all, err
-		}
-		if body, err = s.cfg.Peers.Ask(ctx, node, kindHealths, body); err != nil {
-			return all, err
-		}
-		var a healthsResponse
-		if err := json.Unmarshal(body, &a); err != nil {
-			return all, err
-		}
-		all = append(all, a.Healths...)
-		if more = a.More && len(a.Healths) > 0; more {
-			r.After = all[len(all)-1].Integration
-		}
-	}
-	return all, nil
 }

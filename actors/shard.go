@@ -3,6 +3,7 @@ package actors
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -119,11 +120,7 @@ func (s *shard) manage(message any) {
 			s.ctx.Send(ch.pid, reload{})
 		}
 	case survey:
-		for _, ch := range s.integrations {
-			m.to.expect(ch.id)
-			s.ctx.Send(ch.pid, m)
-		}
-		m.to.done()
+		s.survey(m)
 	case resume, reload:
 		s.broadcast(m)
 	case drain:
@@ -131,6 +128,19 @@ func (s *shard) manage(message any) {
 	case idle:
 		s.idle(m)
 	}
+}
+
+func (s *shard) survey(m survey) {
+	if m.ids == nil {
+		m.ids = slices.Collect(maps.Keys(s.integrations))
+	}
+	for _, id := range m.ids {
+		if ch := s.integrations[id]; ch != nil {
+			m.to.expect(id)
+			s.ctx.Send(ch.pid, m)
+		}
+	}
+	m.to.done()
 }
 
 func (s *shard) broadcast(message any) {

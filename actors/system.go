@@ -19,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/oneoff"
 	"github.com/wedsync/wedsync/actors/internal/pool"
 	"github.com/wedsync/wedsync/actors/internal/profiles"
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/analytics/live"
 	"github.com/wedsync/wedsync/cluster/journal"
@@ -69,6 +70,8 @@ type System struct {
 	plain      sync.Map // by integration ID, the revision for which the missing-TLS warning was logged
 	full       sync.Map // fullLog by integration
 	observer   observer
+
+	inboxCache, healthCache *journal.SeenCache // for lists of healths
 }
 
 // New returns a System that has not been started. It returns an error if the configuration is invalid.
@@ -85,6 +88,7 @@ func New(cfg Config) (*System, error) {
 		offered: make([]atomic.Int64, cfg.Journal.Shards()), queues: make([]atomic.Pointer[journal.Shard], cfg.Journal.Shards()),
 	}
 	s.workers = newWorkers(s.goroutines)
+	s.inboxCache, s.healthCache = cfg.Journal.SeenCache(registry.InboxPrefix), cfg.Journal.SeenCache(healthPrefix)
 	s.cfg.Caller = LogCaller{Log: cfg.Journal, Next: cfg.Caller}
 	s.metrics = newMetrics(s, cfg.Metrics)
 	s.wireServices()
@@ -193,7 +197,7 @@ func (s *System) Health(ctx context.Context, id string) (event.Health, error) {
 	}
 	held := s.heldCounts(ctx, id)[id]
 	h.AddHeld(held.Count, held.Next)
-	h.Hear(s.inboxes(ctx, id)[id], s.cfg.Now())
+	h.Hear(s.inbox(ctx, id), s.cfg.Now())
 	s.checkSettings(&h)
 	return h, nil
 }

@@ -14,24 +14,24 @@ import (
 // Entries expire with the bucket's retention period. It is safe for concurrent use.
 type Inboxes struct{ Bucket *journal.Bucket }
 
-// inboxPrefix is the prefix of inbox keys. The integration's ID follows it.
-const inboxPrefix = "inbox."
+// InboxPrefix is the prefix of inbox keys. The integration's ID follows it.
+const InboxPrefix = "inbox."
 
 // Change applies change to an integration's inbox, and retries if there is a concurrent update.
 func (b Inboxes) Change(ctx context.Context, id string, change func(*event.Inbox)) error {
 	for {
-		old, err := b.Bucket.Get(ctx, inboxPrefix+id)
+		old, err := b.Bucket.Get(ctx, InboxPrefix+id)
 		if err != nil && !errors.Is(err, journal.ErrNotFound) {
 			return err
 		}
-		box := readInbox(old.Data)
+		box := DecodeInbox(old.Data)
 		change(box)
 		data, err := json.Marshal(box)
 		if err != nil {
 			return err
 		}
 		if old.Revision == 0 {
-			_, err = b.Bucket.Create(ctx, inboxPrefix+id, data)
+			_, err = b.Bucket.Create(ctx, InboxPrefix+id, data)
 		} else {
 			_, err = b.Bucket.Update(ctx, old.Key, data, old.Revision)
 		}
@@ -43,32 +43,32 @@ func (b Inboxes) Change(ctx context.Context, id string, change func(*event.Inbox
 
 // Get returns an integration's inbox, or nil if it has no recent webhooks.
 func (b Inboxes) Get(ctx context.Context, id string) (*event.Inbox, error) {
-	v, err := b.Bucket.Get(ctx, inboxPrefix+id)
+	v, err := b.Bucket.Get(ctx, InboxPrefix+id)
 	if errors.Is(err, journal.ErrNotFound) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	return readInbox(v.Data), nil
+	return DecodeInbox(v.Data), nil
 }
 
 // All returns all inboxes, keyed by integration ID.
 func (b Inboxes) All(ctx context.Context) (map[string]*event.Inbox, error) {
-	stored, err := b.Bucket.List(ctx, inboxPrefix+"*")
+	stored, err := b.Bucket.List(ctx, InboxPrefix+"*")
 	if err != nil {
 		return nil, err
 	}
 	all := map[string]*event.Inbox{}
 	for _, v := range stored {
-		all[strings.TrimPrefix(v.Key, inboxPrefix)] = readInbox(v.Data)
+		all[strings.TrimPrefix(v.Key, InboxPrefix)] = DecodeInbox(v.Data)
 	}
 	return all, nil
 }
 
-// readInbox decodes an inbox. It treats invalid data as empty, because an inbox is only informational and the next
-// webhook overwrites it.
-func readInbox(data []byte) *event.Inbox {
+// DecodeInbox decodes a stored inbox. It treats invalid data as empty, because an inbox is only informational and the
+// next webhook overwrites it.
+func DecodeInbox(data []byte) *event.Inbox {
 	box := new(event.Inbox)
 	if json.Unmarshal(data, box) != nil {
 		return new(event.Inbox)

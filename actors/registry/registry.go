@@ -216,6 +216,33 @@ func (r *Registry) Integrations() []event.Integration {
 	return all
 }
 
+// IDs returns the sorted IDs of all integrations. It is much faster than Integrations.
+func (r *Registry) IDs() []string {
+	ids := r.idsOf(func(*slot) bool { return true })
+	slices.Sort(ids)
+	return ids
+}
+
+// SampleByVendor returns the IDs of up to n arbitrary integrations of each vendor.
+func (r *Registry) SampleByVendor(n int) []string {
+	seen := map[string]int{}
+	return r.idsOf(func(s *slot) bool {
+		seen[s.vendor]++
+		return seen[s.vendor] <= n
+	})
+}
+
+func (r *Registry) idsOf(wanted func(*slot) bool) (ids []string) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	for id, s := range r.index.integrations {
+		if s.data != nil && wanted(s) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
 // MappingNames reports whether a mapping's pattern contains a literal segment.
 func (r *Registry) MappingNames(id, segment string) bool {
 	r.mu.RLock()

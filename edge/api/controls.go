@@ -259,16 +259,3 @@ func (a *API) health(ctx context.Context, in *idInput) (*body[event.Health], err
 	a.markUnmapped(one)
 	return &body[event.Health]{one[0]}, nil
 }
-
-func (a *API) healths(ctx context.Context, in *healthsInput) (*body[page[event.Health]], error) {
-	c := callerOf(ctx)
-	all := slices.DeleteFunc(a.cfg.Engine.Healths(ctx), func(h event.Health) bool {
-		return in.State != "" && h.State != in.State || !a.reachable(c, h.Integration)
-	})
-	slice, next := paginate(all, in.After, in.Limit, func(h event.Health) string { return h.Integration })
-	if slice == nil {
-		slice = []event.Health{}
-	}
-	a.markUnmapped(slice)
-	return &body[page[event.Health]]{page[event.Health]{slice, next}}, nil
-}

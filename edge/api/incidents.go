@@ -55,16 +55,13 @@ func (a *API) incidentsFor(ctx context.Context, c *access.Caller, burning func(c
 	if f.Lost != nil && !answers { // nothing else can be checked without the log
 		return alerts.Incidents(f)
 	}
-	healths := map[string]event.Health{}
-	for _, h := range a.cfg.Engine.Healths(ctx) {
-		healths[h.Integration] = h
-	}
 	waits := false
-	for _, in := range a.cfg.Integrations.Integrations() {
-		h, ok := healths[in.ID]
-		if !ok || c.Limited() && !c.Manages(in.Owner, in.ChargedTo) {
+	for _, h := range a.incidentHealths(ctx, caller{Caller: c}) {
+		entry, ok := a.cfg.Integrations.Lookup(h.Integration)
+		if !ok || c.Limited() && !c.Manages(entry.Integration.Owner, entry.Integration.ChargedTo) {
 			continue
 		}
+		in := &entry.Integration
 		s := alerts.Subject{Name: integrationTitle(in.ID, in.Name, in.Vendor, in.Owner), VendorName: in.Vendor, Refused: in.Paused != nil && in.Paused.By == event.PausedBySystem, Health: h}
 		if vendor, err := adapter.Lookup(in.Vendor); err == nil {
 			s.VendorName = vendor.Describe().Name
