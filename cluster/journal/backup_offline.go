@@ -8,10 +8,12 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
+	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
 )
 
 // BackupStopped is like Backup, for the store of a single node that is not running. It copies the store without
@@ -29,7 +31,7 @@ func BackupStopped(ctx context.Context, dir string, log zerolog.Logger, create f
 		return err
 	}
 	if m.Mode != modeStandalone {
-		return &StoreError{dir, fmt.Errorf("%w: it is one replica of a clustered log", ErrForeign), "start the nodes and take the backup through one of them"}
+		return &StoreError{dir, fmt.Errorf("%w: it is one replica of a clustered log", ErrForeign), `start the nodes and take the backup through one of them, or use "wedsync log serve"`}
 	}
 	j, err := newJournal(Config{Dir: dir, Shards: m.Shards, Logger: log})
 	if err != nil {
@@ -48,4 +50,36 @@ func BackupStopped(ctx context.Context, dir string, log zerolog.Logger, create f
 		return err
 	}
 	return j.Backup(ctx, false, create, told)
+}
+
+// BackupUnused is like Backup, for a shared log that no node is using, so that the backup is exact. It fails if a node
+// stores an event or renews a lease in the meantime.
+func (j *Journal) BackupUnused(ctx context.Context, create func(file string) (io.Writer, error), told func(Progress)) error {
+	began := time.Now()
+	before, err := j.lastWrites(ctx)
+	if err != nil {
+		return err
+	}
+	return j.Backup(ctx, false, func(file string) (io.Writer, error) {
+		if file != ManifestFile {
+			return create(file)
+		}
+		jsclient.Pause(ctx, j.cfg.LeaseTTL-time.Since(began)) // long enough for a renewal
+		after, err := j.lastWrites(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if after != before {
+			return nil, &StoreError{j.path, errors.New("a node is still using the log"), "stop all nodes, including workers and edge nodes, and run the backup again"}
+		}
+		return create(file)
+	}, told)
+}
+
+// lastWrites returns the last sequences of the events and of the leases.
+func (j *Journal) lastWrites(ctx context.Context) (last [2]uint64, err error) {
+	if last[0], err = j.jet.Newest(ctx, streamEvents, ">"); err == nil {
+		last[1], err = j.jet.Newest(ctx, streamOf(bucketShards), ">")
+	}
+	return last, j.fail("checking that the log is not in use", err)
 }

@@ -28,6 +28,7 @@ type logCmd struct {
 	Status  logStatusCmd  `cmd:"" help:"Show how long the log keeps events, and how full it is."`
 	Backup  logBackupCmd  `cmd:"" help:"Back up the log to a folder."`
 	Restore logRestoreCmd `cmd:"" help:"Restore the log from a backup."`
+	Serve   logServeCmd   `cmd:"" help:"Run only the log of a stopped cluster, for an offline backup."`
 }
 
 type logBackupCmd struct {
@@ -42,7 +43,7 @@ ClickHouse, integrations, mappings, encrypted secrets, API keys and processing p
 the key files in the data folder (api.key, ws.key, master.key). Store a copy of those separately.
 
 The node at --addr keeps running during the backup. With --offline the node must be stopped, and the backup
-holds the final state of its log.
+holds the final state of its log. For an offline backup of a cluster, see "wedsync log serve --help".
 
 Examples:
 
@@ -52,7 +53,7 @@ Examples:
 }
 
 func (c logBackupCmd) Run(ctx context.Context, p printer, w world) error {
-	folder, err := newBackupFolder(c.To)
+	folder, err := newBackupFolder("--to", c.To)
 	if err != nil {
 		return err
 	}
@@ -65,16 +66,7 @@ func (c logBackupCmd) Run(ctx context.Context, p printer, w world) error {
 	} else {
 		err = c.fetch(ctx, folder, onProgress)
 	}
-	m, err := folder.finish(err)
-	if err != nil {
-		return fmt.Errorf("%w; %s does not contain a usable backup", err, c.To)
-	}
-	var bytes int64
-	for _, s := range m.AllStreams() {
-		bytes += s.Bytes
-	}
-	return p.result(map[string]any{"folder": c.To, "made": m.Made, "online": m.Online, "epoch": m.Epoch, "bytes": bytes},
-		"log backed up to %s (%s)", c.To, megabytes(bytes))
+	return folder.report(p, err)
 }
 
 // fetch downloads the log from a running node.
@@ -116,7 +108,7 @@ type backupFolder struct {
 	manifest strings.Builder // written to disk last, after all other files are verified
 }
 
-func newBackupFolder(path string) (*backupFolder, error) {
+func newBackupFolder(flag, path string) (*backupFolder, error) {
 	if err := os.MkdirAll(path, 0o700); err != nil {
 		return nil, err
 	}
@@ -125,7 +117,7 @@ func newBackupFolder(path string) (*backupFolder, error) {
 		return nil, err
 	}
 	if len(entries) > 0 {
-		return nil, fmt.Errorf("--to %s is not empty: it contains %s; choose an empty or new folder", path, entries[0].Name())
+		return nil, fmt.Errorf("%s %s is not empty: it contains %s; choose an empty or new folder", flag, path, entries[0].Name())
 	}
 	return &backupFolder{path: path, sums: map[string]hash.Hash{}}, nil
 }
@@ -176,6 +168,20 @@ func (f *backupFolder) receive(name string, from io.Reader, onProgress func(jour
 	}
 	t.Done()
 	return nil
+}
+
+// report completes the backup and prints the result. err is the outcome of copying the files.
+func (f *backupFolder) report(p printer, err error) error {
+	m, err := f.finish(err)
+	if err != nil {
+		return fmt.Errorf("%w; %s does not contain a usable backup", err, f.path)
+	}
+	var bytes int64
+	for _, s := range m.AllStreams() {
+		bytes += s.Bytes
+	}
+	return p.result(map[string]any{"folder": f.path, "made": m.Made, "online": m.Online, "epoch": m.Epoch, "bytes": bytes},
+		"log backed up to %s (%s)", f.path, megabytes(bytes))
 }
 
 // finish verifies the checksums and completes the backup by writing the manifest.

@@ -83,7 +83,8 @@ func taken(v received) []string {
 	return ids
 }
 
-// A single node's backup restores completely into a cluster, and nothing is sent twice.
+// A single node's backup restores completely into a cluster with more shards, and nothing is sent twice. The cluster's
+// offline backup is as complete.
 func TestClusterRestoresFromSingleNodeBackup(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
@@ -106,7 +107,7 @@ func TestClusterRestoresFromSingleNodeBackup(t *testing.T) {
 	}
 
 	all := cores(t, func(c *node.Config) { c.Delivery = old.Config().Delivery })
-	restore := append([]string{"log", "restore", "--from", backup}, clusterFlags(all[0])...)
+	restore := append([]string{"log", "restore", "--from", backup, "--set", "log.shards=16"}, clusterFlags(all[0])...)
 	if got := wedsync(t, restore...); got.code != exitFailed || !strings.Contains(got.errors, "master.key is missing") {
 		t.Fatalf("without the keys: %+v", got)
 	}
@@ -127,6 +128,9 @@ func TestClusterRestoresFromSingleNodeBackup(t *testing.T) {
 	nodes = append(nodes, startAll(t, all[0])...)
 
 	for _, n := range nodes {
+		if n.Journal.Shards() != 16 {
+			t.Errorf("%s has %d shards, want 16", n.Config().Node.Name, n.Journal.Shards())
+		}
 		if !n.APIKey().Equal(old.APIKey()) || n.Journal.Epoch() != epoch {
 			t.Errorf("%s has other keys, or another epoch: %s, was %s", n.Config().Node.Name, n.Journal.Epoch(), epoch)
 		}
@@ -153,6 +157,44 @@ func TestClusterRestoresFromSingleNodeBackup(t *testing.T) {
 	if got := wedsync(t, restore...); got.code != exitFailed || !strings.Contains(got.errors, journal.ErrLocked.Error()) {
 		t.Errorf("restored once more: %+v", got)
 	}
+
+	d.do("integrations", "pause", "sim-studiocloud", "--reason=moving")
+	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline, "--id=last")
+	stopAll(t, nodes[1:2]) // so that one replica lacks the newest event
+	d.do("publish", "supplier:dashboard:42", "timeline.updated", timeline, "--id=newest")
+	stopAll(t, nodes)
+	single := testConfig(t)
+	copyKeys(t, all[0].Data, single.Data)
+	if got := wedsync(t, "log", "restore", "--from", backUpStopped(t, all), "--data", single.Data, "--set", "log.shards=64"); got.code != exitOK {
+		t.Fatalf("%+v", got)
+	}
+	single.Delivery = old.Config().Delivery
+	d.node = startAll(t, single)[0]
+	d.do("integrations", "resume", "sim-studiocloud")
+	d.waitTaken(crm, "newest")
+	if got, j := taken(crm), d.node.Journal; !slices.Equal(got, []string{"sent", "waits", "new", "last", "newest"}) || j.Shards() != 64 || j.Epoch() != epoch {
+		t.Errorf("the vendor has taken %v; %d shards, epoch %s, was %s", got, j.Shards(), j.Epoch(), epoch)
+	}
+}
+
+// backUpStopped takes an offline backup of a cluster on its last node, and returns the folder.
+func backUpStopped(t *testing.T, all [3]node.Config) string {
+	t.Helper()
+	ctx, stop := context.WithTimeout(t.Context(), 2*testkit.Timeout)
+	var others sync.WaitGroup
+	defer others.Wait()
+	defer stop()
+	serve := func(c node.Config, more ...string) result {
+		return wedsyncWith(ctx, nil, strings.NewReader(""), slices.Concat([]string{"log", "serve"}, clusterFlags(c), more)...)
+	}
+	for _, c := range all[:2] {
+		others.Go(func() { serve(c) })
+	}
+	folder := filepath.Join(t.TempDir(), "backup")
+	if got := serve(all[2], "--backup", folder); got.code != exitOK {
+		t.Fatalf("%+v", got)
+	}
+	return folder
 }
 
 // waitTaken waits until a vendor has accepted an event.

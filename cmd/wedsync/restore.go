@@ -27,6 +27,8 @@ If root runs it, the log and the key files are given to the owner of the data fo
 For a cluster, run this command in place of one core node. Start the other core nodes with "wedsync serve
 --set log.awaitRestore=true". They wait for the restore to finish, and get the keys from the log.
 
+The log keeps its number of shards, unless you set log.shards to a multiple of that number.
+
 Example:
 
     wedsync log restore --from /backup/monday --data /var/lib/wedsync`
