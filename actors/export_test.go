@@ -72,3 +72,6 @@ func (s *System) Mailboxes() (n int) {
 	}
 	return n
 }
+
+// NewRecheck returns the due method of a new recheck.
+func NewRecheck() func(version uint64) bool { return new(recheck).due }
