@@ -222,7 +222,7 @@ func (j *Journal) ensureStream(ctx context.Context, c jetstream.StreamConfig) er
 		if c.Name == streamEvents {
 			c.Metadata[epochKey] = cmp.Or(s.CachedInfo().Config.Metadata[epochKey], j.marker.Epoch, c.Metadata[epochKey])
 		}
-		c.MaxBytes = j.keepBytes(c.Name, c.MaxBytes, s.CachedInfo())
+		c.MaxBytes, c.Replicas = j.keepBytes(c.Name, c.MaxBytes, s.CachedInfo()), j.keepReplicas(s.CachedInfo())
 		s, err = j.js.UpdateStream(ctx, c)
 	}
 	if err != nil {
@@ -240,6 +240,7 @@ func (j *Journal) recreateStream(ctx context.Context, c jetstream.StreamConfig, 
 	if err := j.js.DeleteStream(ctx, c.Name); err != nil {
 		return nil, err
 	}
+	c.Replicas = j.keepReplicas(old)
 	return j.js.CreateStream(ctx, c)
 }
 
@@ -264,7 +265,7 @@ func (j *Journal) keepBytes(name string, wanted int64, info *jetstream.StreamInf
 
 func (j *Journal) ensureBucket(ctx context.Context, c jetstream.KeyValueConfig) error {
 	if s, err := j.js.Stream(ctx, streamOf(c.Bucket)); err == nil {
-		c.MaxBytes = j.keepBytes(streamOf(c.Bucket), c.MaxBytes, s.CachedInfo())
+		c.MaxBytes, c.Replicas = j.keepBytes(streamOf(c.Bucket), c.MaxBytes, s.CachedInfo()), j.keepReplicas(s.CachedInfo())
 	} else if !errors.Is(err, jetstream.ErrStreamNotFound) {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
@@ -32,8 +33,9 @@ type Config struct {
 	External External // applies only with URL
 
 	Cluster *Cluster // nil for a single node or an external server
-	// Replicas is the number of replicas of each stream. The default is 3 if several nodes use the log, and 1
-	// otherwise. An external log that already has more replicas keeps them.
+	// Replicas is the number of replicas of each stream. In a cluster, the default is the number of core nodes, 3 or 5,
+	// and the core nodes change the existing streams to match. For an external log that several nodes use, the default
+	// is 3, and a log that already has more replicas keeps them. Otherwise the default is 1.
 	Replicas int
 
 	// Shards is fixed when the log is created. The default is the number that the log has. A new log gets 64 in a
@@ -82,7 +84,9 @@ func (c Config) WithDefaults() Config {
 	}
 	if c.Replicas == 0 {
 		c.Replicas = 1
-		if c.Cluster != nil || c.URL != "" && c.External.Shared {
+		if c.Cluster != nil {
+			c.Replicas = cores.ReplicasFor(len(c.Cluster.Peers))
+		} else if c.URL != "" && c.External.Shared {
 			c.Replicas = 3
 		}
 	}

@@ -144,7 +144,7 @@ func (j *Journal) dial(use string, more ...nats.Option) (*nats.Conn, error) {
 // makeMarkerBucket creates the marker of a shared log if it does not exist, and reads it.
 func (j *Journal) makeMarkerBucket(ctx context.Context) error {
 	create := j.js.CreateOrUpdateKeyValue
-	if j.sharesExternal() { // many nodes may be here at once, so none updates the bucket
+	if j.mode == modeCluster || j.sharesExternal() { // an update could collide with other nodes, or remove replicas
 		create = j.openOrCreateBucket
 	}
 	kv, err := create(ctx, jetstream.KeyValueConfig{

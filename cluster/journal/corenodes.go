@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/wedsync/wedsync/cluster/journal/internal/cores"
 	"github.com/wedsync/wedsync/cluster/journal/internal/jsclient"
@@ -22,6 +23,8 @@ type CoreNode struct {
 	Current bool          `json:"current"` // its replica has all committed entries
 	Lag     uint64        `json:"lag"`     // entries that it has yet to replicate
 	Active  time.Duration `json:"active"`  // time since it was last heard from
+	// Partial means that it stores some streams, but not the event log.
+	Partial bool `json:"partial,omitempty"`
 }
 
 // CoreNodes returns the state of the log's core nodes, sorted by name, or nil if the log is not clustered. A
@@ -39,8 +42,18 @@ func (j *Journal) CoreNodes(ctx context.Context) ([]CoreNode, error) {
 	return nodes, err
 }
 
+// ReplicaTrouble says how the streams' replicas differ from the wanted number (see Config.Replicas), and what delays
+// the change. It returns "" if they do not differ, and on every node but a core node. The result is a few seconds old.
+func (j *Journal) ReplicaTrouble() string {
+	if j.cores == nil {
+		return ""
+	}
+	return j.cores.ReplicaTrouble()
+}
+
 // RemovePeer permanently removes a core node from the log's cluster. Its replicas are recreated on a core node
-// that has none. It fails with ErrNotFound if there is no such node.
+// that has none; if three core nodes remain, every stream gets three replicas. It fails with ErrNotFound if there is
+// no such node.
 func (j *Journal) RemovePeer(ctx context.Context, name string) error {
 	if j.mode == modeExternal {
 		return fmt.Errorf("removing %s from the log: %w: %w", name, ErrNotFound, ErrExternal)
@@ -54,7 +67,8 @@ func (j *Journal) RemovePeer(ctx context.Context, name string) error {
 // administerCores sets up the administration of a clustered log.
 func (j *Journal) administerCores() error {
 	j.cores = &cores.Admin{
-		Node: j.cfg.Node, Server: j.server, Client: &j.jet, JS: j.js, Replicas: j.cfg.Replicas, Logger: j.log,
+		Node: j.cfg.Node, Server: j.server, Client: &j.jet, JS: j.js, Logger: j.log,
+		Streams: append(allStreams(), streamOf(bucketMarker)), FixedReplicas: j.fixedReplicas, Spare: j.spareDisk,
 		LeaseStream: streamOf(bucketShards), SessionPrefix: subjectOf(bucketShards, lease.SessionPrefix),
 		DialSystem: func() (*nats.Conn, error) { return j.dial("manage", nats.UserInfo(natsserver.SystemUser, "")) },
 		Fail:       j.fail, Moved: j.moved, Poll: j.updateFailed,
@@ -65,12 +79,27 @@ func (j *Journal) administerCores() error {
 	return j.cores.ServeProbes()
 }
 
+// spareDisk returns the bytes that new replicas may use before the disk counts as low, and whether this node's replicas
+// have failed.
+func (j *Journal) spareDisk() (bytes int64, failed bool) {
+	return j.disk.Available() - lowDisk*j.disk.Reserve, j.Failed() != nil
+}
+
+// keepReplicas returns the number of replicas to apply to an existing stream. In a cluster, that number changes only
+// when it is safe (see package cores), and not because a node starts.
+func (j *Journal) keepReplicas(info *jetstream.StreamInfo) int {
+	if j.mode == modeCluster {
+		return info.Config.Replicas
+	}
+	return j.cfg.Replicas
+}
+
 // missingReplicas describes a stream that has too few complete replicas, or returns "" if there is none.
 func (j *Journal) missingReplicas(ctx context.Context) (string, error) {
 	if j.mode == modeExternal {
 		return j.laggingReplica(ctx)
 	}
-	return j.cores.MissingReplicas(ctx, allStreams())
+	return j.cores.MissingReplicas(ctx)
 }
 
 // awaitReplicas waits until every replica of every stream is complete.

@@ -59,7 +59,7 @@
 //   - in a shared log, one for each watched wedding, and two that read new events and work for all of the node's shards;
 //   - on a single node, one that saves the deduplication index, one that reads events whose acknowledgement was
 //     missed, one for each stream while it is being synced, and one that closes the synced files;
-//   - on a core node, three that watch the server and manage leadership, and one that watches the snapshots;
+//   - on a core node, five that watch the server and manage leadership and replicas, and one that watches the snapshots;
 //   - with a replicated external log, one that detects a partitioned server;
 //   - one while events are waiting for the log;
 //   - two for each joined topic, and two for each shard, which save acknowledgements;

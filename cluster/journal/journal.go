@@ -45,7 +45,8 @@ type Journal struct {
 	newEvents, newWork *sharedFeed // unused on a single node
 	markRounds         rounds      // when the shards save their routing progress
 
-	restoring bool // a backup is being restored into the log
+	restoring     bool // a backup is being restored into the log
+	fixedReplicas int  // Config.Replicas before the defaults were applied
 
 	// The server handles a read request on the goroutine that serves the connection, so a long read would delay
 	// all other traffic on it. Each kind of traffic therefore has its own connection.
@@ -145,6 +146,7 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 }
 
 func newJournal(cfg Config) (*Journal, error) {
+	fixedReplicas := cfg.Replicas
 	cfg = cfg.WithDefaults()
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -156,7 +158,7 @@ func newJournal(cfg Config) (*Journal, error) {
 		channelLocks: newChannelLocks(), batchSlots: make(semaphore, parallelBatches),
 		closed: closed, markClosed: sync.OnceFunc(func() { close(closed) }),
 	}
-	j.weddings.j = j
+	j.weddings.j, j.fixedReplicas = j, fixedReplicas
 	j.newEvents = &sharedFeed{j: j, stream: streamEvents}
 	j.newWork = &sharedFeed{j: j, stream: streamWork, headersOnly: true}
 	return j, nil

@@ -43,8 +43,9 @@ other node can see it. A failed node cannot use its replica of the log, for exam
 It owns no shards, and its /readyz reports the reason.
 
 The shards column counts the shards assigned to the node. The log column shows whether the node is the leader,
-a replica or offline, and lag is the number of entries that it is behind. The troubles column lists the
-unhealthy components from the node's /readyz; use --json for the full text.
+a replica or offline; partial means that it stores only some streams. Lag is the number of entries that it is
+behind. The troubles column lists the unhealthy components from the node's /readyz; use --json for the
+full text.
 
 Examples:
 
@@ -86,7 +87,7 @@ type membersRemoveCmd struct {
 func (membersRemoveCmd) Help() string {
 	return `A lost core node counts toward the quorum until you remove it, so in a cluster of three, both remaining nodes
 must stay up. After the removal, the log is replicated to a core node that has no replica yet, such as a
-replacement node.
+replacement node. A cluster of five that is reduced to three keeps three replicas.
 
 Example:
 

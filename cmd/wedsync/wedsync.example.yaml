@@ -137,8 +137,9 @@ log:
   # 2.12 or newer, JetStream, max_payload: 4MB and sync_interval: always. In a cluster, no node then stores the log,
   # and the role core means worker. Empty: use the embedded server, which stores its files in <data>.
   url: ""
-  # Copies of each stream on the external servers, up to 5. 0: 3 in a cluster, and 1 on a single node. A higher
-  # number adds copies to an existing log, but a lower one removes none.
+  # Copies of each stream. With core nodes: 3 or 5, the same on all of them; 0 means one on each core node.
+  # On external servers: up to 5; 0 means 3 in a cluster and 1 on a single node. There, a higher number adds copies
+  # to an existing log, but a lower one removes none.
   replicas: 0
   # How to log in to the external servers: with the path of a .creds file, a user and a password, or a token.
   credentials: ""

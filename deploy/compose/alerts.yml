@@ -11,7 +11,7 @@ groups:
         expr: min by (peer) (wedsync_log_peer_online) == 0
         for: 1m
         annotations:
-          summary: "The log replica on {{ $labels.peer }} is offline. If another core node fails, the cluster may stop accepting events."
+          summary: "The log replica on {{ $labels.peer }} is offline. The cluster stops accepting events if it loses a majority of its core nodes."
       - alert: LogCopyBehind
         expr: max by (peer) (wedsync_log_peer_lag) > 1000
         for: 2m

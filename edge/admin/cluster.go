@@ -36,7 +36,7 @@ func (a *Admin) routeCluster(s *site) {
 		if err := v.RemoveMember(v.Context(), name); err != nil {
 			return nil, err
 		}
-		return done(name + " was removed from the cluster. Its data is being replicated to another node."), nil
+		return done(name + " was removed from the cluster. Its data is replicated to any core node that lacks it."), nil
 	})
 }
 
@@ -49,6 +49,7 @@ const (
 	coreRole     = "core"
 	workerRole   = "worker"
 	logLeads     = "leader"
+	logPartial   = "partial"
 )
 
 // clusterView is the view model of the cluster page.
@@ -72,7 +73,7 @@ func (a *Admin) cluster(v *visit) (screen, error) {
 	c := clusterView{nodes: nodes}
 	copies, whole := 0, 0 // replicas of the event log, and how many are up
 	for _, n := range nodes {
-		if n.Log != "none" {
+		if n.Log != "none" && n.Log != logPartial {
 			copies++
 			if n.State != nodeMissing {
 				whole++
@@ -174,6 +175,8 @@ func logWords(n *api.Member) string {
 		return "Replica"
 	case "behind":
 		return "Replica, behind"
+	case logPartial:
+		return "Replica of some streams"
 	case "offline":
 		return "Offline"
 	case "alone":
@@ -216,6 +219,6 @@ func (c *clusterView) drainWords() string {
 
 // removeWords returns the text of the dialog that confirms removing a node.
 func removeWords(name string) string {
-	return "The data on " + name + " is replicated to another core node, and " + name + " cannot rejoin with its current data. " +
+	return "The data on " + name + " is replicated to any core node that lacks it, and " + name + " cannot rejoin with its current data. " +
 		"Remove a node only if it will not come back. Otherwise, restart it."
 }

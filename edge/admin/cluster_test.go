@@ -57,7 +57,7 @@ func TestNodesPageDrainsAndRemovesNodes(t *testing.T) {
 	})
 	b := n.signedIn(t, adminKey)
 	b.get("/admin/cluster").shows(t, "2 of 5 nodes are up", "behind by 1,234 entries", "Leader", "Replica, behind", "1,234", "Missing", "Failed", "Joining", "serving this page", "a:80", "Drain…", "Remove n4 permanently?",
-		"move to the other nodes", "is replicated to another core node")
+		"move to the other nodes", "is replicated to any core node that lacks it")
 	viewer := n.signedIn(t, n.key(t, access.Key{Name: "viewer", Scopes: []access.Scope{access.StatusRead}}))
 	seen := viewer.get("/admin/cluster")
 	seen.shows(t, "Leader")

@@ -38,7 +38,8 @@ const (
 	logAlone   = "alone"
 	logLeader  = "leader"
 	logReplica = "replica"
-	logBehind  = "behind" // a replica that has not caught up
+	logBehind  = "behind"  // a replica that has not caught up
+	logPartial = "partial" // stores some streams, but not the event log
 	logOffline = "offline"
 	logUnknown = "unknown" // the log did not respond
 )
@@ -48,7 +49,7 @@ type member struct {
 	Roles     []string         `json:"roles" nullable:"false" doc:"core: stores the log, and owns shards while no worker is up. worker: owns shards. edge: serves clients."`
 	State     string           `json:"state" doc:"joining, up, draining, failed or missing. failed: the node's log replica is not working, for example because its disk is full, or the node is a worker that cannot reach the log. missing: the node belongs to the log's cluster but does not respond."`
 	Shards    []int            `json:"shards" nullable:"false" doc:"The shards assigned to the node."`
-	Log       string           `json:"log" doc:"The node's role in the log: leader, replica, behind, offline, alone, none, or unknown if the log did not respond."`
+	Log       string           `json:"log" doc:"The node's role in the log: leader, replica, behind, partial, offline, alone, none, or unknown if the log did not respond. partial: the node stores some of the log's streams, but not the events."`
 	Lag       uint64           `json:"lag" doc:"The number of event log entries that the node has not replicated yet."`
 	Version   string           `json:"version,omitempty"`
 	StartedAt time.Time        `json:"startedAt,omitzero"`
@@ -73,7 +74,7 @@ func (a *API) routeMembers(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "remove-member", Method: http.MethodDelete, Path: "/api/cluster/members/{name}", Tags: []string{"cluster"}, Security: needs(access.ClusterWrite),
 		Summary: "Remove a core node that will not return", DefaultStatus: http.StatusNoContent,
-		Description: "The node's data is replicated to another core node that has no replica yet. Stop the node before you remove it.",
+		Description: "The node's data is replicated to another core node that has no replica yet, if there is one. Stop the node before you remove it.",
 	}, a.removeMember)
 	handle(h, huma.Operation{
 		OperationID: "drain", Method: http.MethodPost, Path: "/api/cluster/drain", Tags: []string{"cluster"}, Security: needs(access.ClusterWrite),
@@ -162,6 +163,8 @@ func logOf(p journal.CoreNode) string {
 		return logLeader
 	case !p.Online:
 		return logOffline
+	case p.Partial:
+		return logPartial
 	case !p.Copy:
 		return logNone
 	case !p.Current:

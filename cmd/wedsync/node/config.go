@@ -138,8 +138,11 @@ type LogConfig struct {
 	// AwaitRestore makes a node of a new cluster wait for "wedsync log restore" instead of creating an empty log.
 	AwaitRestore bool `koanf:"awaitRestore"`
 
+	// Replicas is the number of copies of each stream. 0 means one on each core node, 3 in a cluster with an external
+	// log, and 1 on a single node.
+	Replicas int `koanf:"replicas"`
+
 	// These settings apply only with URL. Set at most one of Credentials, User and Token.
-	Replicas    int          `koanf:"replicas"`    // copies of each stream; 0 means 3 in a cluster and 1 on a single node
 	Credentials string       `koanf:"credentials"` // path of a .creds file
 	User        string       `koanf:"user"`
 	Password    Credential   `koanf:"password"`

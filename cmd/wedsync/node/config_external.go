@@ -57,7 +57,6 @@ func (c LogConfig) validateExternal(v *validator) {
 			value any
 			set   bool
 		}{
-			{"log.replicas", c.Replicas, c.Replicas != 0},
 			{"log.credentials", c.Credentials, c.Credentials != ""},
 			{"log.user", c.User, c.User != ""},
 			{"log.password", c.Password, c.Password != ""},

@@ -53,6 +53,7 @@ func (c Config) Validate() []*ValueError {
 		v.wrong("node.name", c.Node.Name, "is not a valid name; use 1 to 64 letters, digits, _ and -")
 	}
 	c.Cluster.validate(v, c.Log.URL != "")
+	c.validateReplicas(v)
 	if c.Log.AwaitRestore && !c.Cluster.Enabled() {
 		v.wrong("log.awaitRestore", true, "applies only to clusters; to restore a single node, stop it and run \"wedsync log restore\"")
 	}

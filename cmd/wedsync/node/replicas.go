@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // awaitCores blocks a core node that has no log data until enough other core nodes are visible. Otherwise a
@@ -40,16 +41,43 @@ func (n *Node) awaitCores(ctx context.Context) error {
 	}
 }
 
-// replicaTrouble describes the log's replicas that are offline or lagging. It returns "" if enough replicas are
-// current.
+// validateReplicas checks log.replicas for the embedded log.
+func (c Config) validateReplicas(v *validator) {
+	switch n := c.Log.Replicas; {
+	case n == 0, c.Log.URL != "":
+	case !c.Cluster.Enabled():
+		v.wrong("log.replicas", n, "applies only to a cluster or an external log; remove the setting")
+	case n != 3 && n != 5:
+		v.wrong("log.replicas", n, "must be 3 or 5, or 0 for one replica on each core node")
+	case c.Cluster.roles().Has(cluster.Core) && n > len(c.Cluster.Join):
+		v.wrong("log.replicas", n, fmt.Sprintf("is more than the %d core nodes in cluster.join; list them all, or remove the setting", len(c.Cluster.Join)))
+	}
+}
+
+// replicaTrouble describes the log's replicas that are missing, offline or lagging. It returns "" if all are current.
 func (n *Node) replicaTrouble(ctx context.Context) string {
 	peers, err := n.Journal.Replicas(ctx)
 	if err != nil {
 		return err.Error()
 	}
-	var trouble []string
-	whole := 0
+	least := 3
+	if n.cfg.Log.URL != "" {
+		least = 0
+	}
+	trouble := laggingReplicas(peers, least)
+	if count := n.Journal.ReplicaTrouble(); count != "" {
+		trouble = append(trouble, count)
+	}
+	return strings.Join(trouble, "; ")
+}
+
+// laggingReplicas describes the replicas of the event log if any is not current, or if fewer than least are.
+func laggingReplicas(peers []journal.CoreNode, least int) (trouble []string) {
+	copies, whole := 0, 0
 	for _, p := range peers {
+		if p.Copy {
+			copies++
+		}
 		switch {
 		case !p.Online:
 			trouble = append(trouble, fmt.Sprintf("%s has been offline for %v", p.Name, p.Active.Round(time.Second)))
@@ -60,12 +88,8 @@ func (n *Node) replicaTrouble(ctx context.Context) string {
 			whole++
 		}
 	}
-	want := min(len(n.cfg.Cluster.Join), 3)
-	if n.cfg.Log.URL != "" {
-		want = len(peers)
+	if want := max(copies, least); whole < want {
+		return append([]string{fmt.Sprintf("%d of %d log replicas are up to date", whole, want)}, trouble...)
 	}
-	if whole < want {
-		return strings.Join(append([]string{fmt.Sprintf("%d of %d log replicas are up to date", whole, want)}, trouble...), "; ")
-	}
-	return ""
+	return nil
 }

@@ -1,14 +1,16 @@
-// Package cores administers the core nodes of a clustered log. It lists and removes them, checks their replicas, and
-// decides which one leads: one node leads all streams, and hands over when it stops or is partitioned from a peer.
+// Package cores administers the core nodes of a clustered log. It lists and removes them, gives each of them a replica of
+// every stream, and decides which one leads: one node leads all streams, and hands over when it stops or is partitioned
+// from a peer.
 //
-// On a core node, Start starts three goroutines, which watch the server, the elections and the peers until Close.
-// The subscriptions that serve other nodes end with the connection.
+// On a core node, Start starts five goroutines, which watch the server, the elections, the peers, the quorum and the
+// replicas until Close. The subscriptions that serve other nodes end with the connection.
 package cores
 
 import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -22,15 +24,18 @@ import (
 // Account is the NATS account that contains all streams.
 const Account = "$G"
 
-// Admin administers the core nodes from one node of the cluster. Set its fields before the first call. List, Remove
-// and MissingReplicas are safe for concurrent use.
+// Admin administers the core nodes from one node of the cluster. Set its fields before the first call. List, Remove,
+// MissingReplicas and ReplicaTrouble are safe for concurrent use.
 type Admin struct {
-	Node     string
-	Server   *server.Server   // nil on an edge node
-	Client   *jsclient.Client // its Main stream is the event log
-	JS       jetstream.JetStream
-	Replicas int
-	Logger   zerolog.Logger
+	Node    string
+	Server  *server.Server   // nil on an edge node
+	Client  *jsclient.Client // its Main stream is the event log
+	JS      jetstream.JetStream
+	Streams []string // the names of all streams
+	Logger  zerolog.Logger
+
+	// FixedReplicas is the configured number of replicas. If it is 0, that number follows the number of core nodes.
+	FixedReplicas int
 
 	// LeaseStream has a subject for every node that ever had a lease: SessionPrefix followed by the node's name.
 	LeaseStream, SessionPrefix string
@@ -39,16 +44,18 @@ type Admin struct {
 	Fail       func(doing string, err error) error // wraps the errors that are returned
 	Moved      func(stream string)                 // called when this node has lost a stream's leadership
 	Poll       func()                              // called regularly, to check the health of the local server
+	Spare      func() (bytes int64, failed bool)   // the disk space for new replicas, and whether this node's have failed
 
-	asked   map[string]time.Time // when takeLead last asked each stream's leader to step down
-	stop    context.CancelFunc
-	running sync.WaitGroup
+	surveyed atomic.Pointer[survey] // nil until the layout has been read
+	asked    map[string]time.Time   // when takeLead last asked each stream's leader to step down
+	stop     context.CancelFunc
+	running  sync.WaitGroup
 }
 
-// Start makes this core node serve edge nodes and manage leadership. It waits briefly for one node to lead all
-// streams.
+// Start makes this core node serve other nodes, and manage leadership and replicas. It waits briefly for one node to
+// lead all streams.
 func (a *Admin) Start(ctx context.Context) error {
-	if err := errors.Join(a.serveRemovals(), a.serveList()); err != nil {
+	if err := errors.Join(a.serveRemovals(), a.serveList(), a.serveCapacity()); err != nil {
 		return err
 	}
 	a.asked = map[string]time.Time{}
@@ -58,6 +65,7 @@ func (a *Admin) Start(ctx context.Context) error {
 	a.running.Go(func() { a.watchServer(ctx) })
 	a.running.Go(func() { a.watchPartitions(ctx) })
 	a.running.Go(func() { a.watchIsolation(ctx) })
+	a.running.Go(func() { a.keepReplicas(ctx) })
 	return nil
 }
 

@@ -24,13 +24,21 @@ func (a *Admin) watchIsolation(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		if polls++; a.Server.NumRemotes() >= a.Replicas/2 {
+		if polls++; a.Server.NumRemotes() >= a.eventReplicas()/2 {
 			polls = 0
 		}
 		if polls == isolatedPolls {
 			a.disconnectClients()
 		}
 	}
+}
+
+// eventReplicas returns the number of replicas of the event log, as last seen.
+func (a *Admin) eventReplicas() int {
+	if s := a.surveyed.Load(); s != nil {
+		return s.streams[len(s.streams)-1].replicas
+	}
+	return smallCluster
 }
 
 func (a *Admin) disconnectClients() {

@@ -22,6 +22,7 @@ type Node struct {
 	Current bool          `json:"current"`
 	Lag     uint64        `json:"lag"`
 	Active  time.Duration `json:"active"`
+	Partial bool          `json:"partial,omitempty"`
 }
 
 // List returns the state of the core nodes, sorted by name. If the log is unavailable, it returns this node's own
@@ -67,7 +68,7 @@ const coresSubject = "cores.ask"
 // serveList makes this core node handle the requests of edge nodes to list the core nodes.
 func (a *Admin) serveList() error {
 	_, err := a.Client.Sub.QueueSubscribe(coresSubject, "cores", func(m *nats.Msg) {
-		answer, err := json.Marshal(a.ownCores())
+		answer, err := json.Marshal(a.allCores())
 		if err == nil {
 			err = m.Respond(answer)
 		}
@@ -82,7 +83,7 @@ func (a *Admin) serveList() error {
 // an edge node it returns nil if no core node handles coresSubject.
 func (a *Admin) members(ctx context.Context) ([]Node, error) {
 	if a.Server != nil {
-		return a.ownCores(), nil
+		return a.allCores(), nil
 	}
 	m, err := a.Client.Query.RequestWithContext(ctx, coresSubject, nil)
 	if errors.Is(err, nats.ErrNoResponders) {
@@ -102,8 +103,22 @@ func decodeCores(data []byte) ([]Node, error) {
 	return nodes, nil
 }
 
-// ownCores returns the core nodes known to the local server, or nil if its JetStream has stopped. A node counts
-// as online only while there is a route to it, because the server can report a dead node as online for minutes
+// allCores is like ownCores, but includes this node, and marks the nodes that store any stream as Partial.
+func (a *Admin) allCores() []Node {
+	nodes := a.ownCores()
+	if nodes != nil && !slices.ContainsFunc(nodes, func(n Node) bool { return n.Name == a.Node }) {
+		nodes = append(nodes, Node{Name: a.Node, Online: true})
+	}
+	if s := a.surveyed.Load(); s != nil {
+		for i := range nodes {
+			nodes[i].Partial = s.stores(nodes[i].Name)
+		}
+	}
+	return nodes
+}
+
+// ownCores returns the other core nodes known to the local server, or nil if its JetStream has stopped. A node
+// counts as online only while there is a route to it, because the server can report a dead node as online for minutes
 // (nats-server 2.15.2).
 func (a *Admin) ownCores() []Node {
 	info, err := a.Server.Jsz(&server.JSzOptions{})

@@ -3,6 +3,7 @@ package cores
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -64,8 +65,7 @@ func (a *Admin) probe(ctx context.Context, node, other string, within time.Durat
 }
 
 // watchPartitions hands leadership to a better connected node when necessary, until ctx is done. After a
-// handover it pauses for leadEvery. With five nodes, each may reach a node that the others cannot, and
-// leadership would otherwise move constantly.
+// handover it pauses for leadEvery, so that an unstable network does not move leadership constantly.
 func (a *Admin) watchPartitions(ctx context.Context) {
 	look := time.NewTimer(serverPollInterval)
 	defer look.Stop()
@@ -87,22 +87,48 @@ func (a *Admin) watchPartitions(ctx context.Context) {
 	}
 }
 
-// handOverIfPartitioned looks for a silent node that this node cannot reach but a heard node can. If there is
-// one, it hands leadership to that heard node and returns true.
+// handOverIfPartitioned looks for a heard node that can reach more core nodes than this node can. If there is one, it
+// hands leadership to that node and returns true.
 func (a *Admin) handOverIfPartitioned(ctx context.Context, silent, heard []string) bool {
-	for _, away := range silent {
-		if a.probe(ctx, away, "", probeTimeout) {
-			continue // slow, but reachable
-		}
-		for _, next := range heard {
-			if a.probe(ctx, next, away, probeTimeout) {
-				a.Logger.Warn().Str("unreached", away).Str("leader", next).Msg("cannot reach a core node; handing leadership of the log to a node that can")
-				a.GiveLead(ctx, next)
-				return true
-			}
+	var unreached []string
+	reached := slices.DeleteFunc(slices.Clone(heard), func(node string) bool { return slices.Contains(silent, node) })
+	for _, node := range silent {
+		if a.probe(ctx, node, "", probeTimeout) {
+			reached = append(reached, node) // slow, but reachable
+		} else {
+			unreached = append(unreached, node)
 		}
 	}
-	return false
+	next := betterLeader(heard, reached, unreached, func(from, to string) bool { return a.probe(ctx, from, to, probeTimeout) })
+	if next == "" {
+		return false
+	}
+	a.Logger.Warn().Str("unreached", strings.Join(unreached, ",")).Str("leader", next).Msg("cannot reach a core node; handing leadership of the log to a node that can")
+	a.GiveLead(ctx, next)
+	return true
+}
+
+// betterLeader returns the candidate that reaches the most core nodes, or "" if none reaches more than the leader. Among
+// five nodes, a candidate may reach a node that the leader cannot, and yet be partitioned from another.
+func betterLeader(candidates, reached, unreached []string, reaches func(from, to string) bool) (best string) {
+	most := 0
+	for _, next := range candidates {
+		gain := 0
+		for _, node := range unreached {
+			if reaches(next, node) {
+				gain++
+			}
+		}
+		for _, node := range reached {
+			if gain > most && node != next && !reaches(next, node) {
+				gain--
+			}
+		}
+		if gain > most {
+			best, most = next, gain
+		}
+	}
+	return best
 }
 
 // splitByActivity splits this leader's followers into those that have been silent for silentFor and the rest.
@@ -130,5 +156,6 @@ func (a *Admin) splitByActivity() (silent, heard []string) {
 		}
 	}
 	slices.Sort(silent)
-	return slices.Compact(silent), heard
+	slices.Sort(heard)
+	return slices.Compact(silent), slices.Compact(heard)
 }

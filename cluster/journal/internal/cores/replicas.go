@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -13,42 +15,61 @@ import (
 // replicaStateTimeout limits one poll of the servers, because a server that is down never responds.
 const replicaStateTimeout = 2 * time.Second
 
-// MissingReplicas describes a named stream that has too few complete replicas, or returns "" if there is none. It asks
-// each server what it has stored. Raft's "current" flag is not enough: it means only that a replica knows what
+// MissingReplicas describes a stream that has fewer complete replicas than the event log is configured for, or returns ""
+// if there is none.
+func (a *Admin) MissingReplicas(ctx context.Context) (string, error) {
+	events, err := a.JS.Stream(ctx, a.Client.Main)
+	if err != nil {
+		return "", err
+	}
+	marks, err := a.lastSequences(ctx, a.Streams) // read first, so that an up-to-date replica has at least these
+	if err != nil {
+		return "", err
+	}
+	return a.behind(ctx, marks, events.CachedInfo().Config.Replicas)
+}
+
+// lastSequences returns the last sequence of each named stream.
+func (a *Admin) lastSequences(ctx context.Context, names []string) (map[string]uint64, error) {
+	last := map[string]uint64{}
+	for _, name := range names {
+		s, err := a.JS.Stream(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		last[name] = s.CachedInfo().State.LastSeq
+	}
+	return last, nil
+}
+
+// behind describes a stream of which fewer than the wanted replicas have reached its mark, or returns "" if there is none.
+// It asks each server what it has stored. Raft's "current" flag is not enough: it means only that a replica knows what
 // it still has to fetch.
-func (a *Admin) MissingReplicas(ctx context.Context, names []string) (string, error) {
+func (a *Admin) behind(ctx context.Context, marks map[string]uint64, wanted int) (string, error) {
 	nc, err := a.DialSystem()
 	if err != nil {
 		return "", err
 	}
 	defer nc.Close()
-	last := map[string]uint64{} // read first, so that an up-to-date replica has at least these sequences
-	for _, name := range names {
-		s, err := a.JS.Stream(ctx, name)
-		if err != nil {
-			return "", err
-		}
-		last[name] = s.CachedInfo().State.LastSeq
-	}
 	states, err := a.statesOf(ctx, nc)
 	if err != nil {
 		return "", err
 	}
-	for _, name := range names {
+	for _, name := range slices.Sorted(maps.Keys(marks)) {
 		replicas := 0
 		for _, server := range states {
-			if has, ok := server[name]; ok && has.LastSeq >= last[name] { // replicas are filled in order
+			if has, ok := server[name]; ok && has.LastSeq >= marks[name] { // replicas are filled in order
 				replicas++
 			}
 		}
-		if replicas < a.Replicas {
-			return fmt.Sprintf("only %d of %d replicas of %s are complete", replicas, a.Replicas, name), nil
+		if replicas < wanted {
+			return fmt.Sprintf("only %d of %d replicas of %s are complete", replicas, wanted, name), nil
 		}
 	}
 	return "", nil
 }
 
-// statesOf polls the servers for the state of their streams. It returns after Replicas responses or a
+// statesOf polls the servers for the state of their streams. It returns when all core nodes have responded, or after a
 // timeout.
 func (a *Admin) statesOf(ctx context.Context, nc *nats.Conn) ([]map[string]server.StreamState, error) {
 	answers, err := nc.SubscribeSync(nc.NewInbox())
@@ -65,7 +86,7 @@ func (a *Admin) statesOf(ctx context.Context, nc *nats.Conn) ([]map[string]serve
 	ctx, cancel := context.WithTimeout(ctx, replicaStateTimeout)
 	defer cancel()
 	var all []map[string]server.StreamState
-	for len(all) < a.Replicas {
+	for range a.allCores() {
 		m, err := answers.NextMsgWithContext(ctx)
 		if ctx.Err() != nil {
 			break
