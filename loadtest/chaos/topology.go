@@ -19,6 +19,7 @@ type topology struct {
 
 var topologies = []topology{
 	{name: "cores", cores: 3, faults: faults},
+	{name: "five", cores: 5, faults: slices.Concat(faults, fiveFaults)},
 	{name: "workers", cores: 3, workers: 3, faults: slices.Concat(faultsExcept("kill owner", "pause owner", "upgrade", "join"), workerFaults)},
 	{name: "external", workers: 3, external: true, faults: externalTopologyFaults()},
 }
