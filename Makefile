@@ -322,6 +322,8 @@ lint-deploy: generate-manifests
 	@$(call unchanged,deploy/kubernetes)
 	$(TOOLS)/helm-$(HELM) lint --strict --quiet deploy/chart
 	$(TOOLS)/helm-$(HELM) lint --strict --quiet deploy/chart --set core.replicas=1
+	$(TOOLS)/helm-$(HELM) lint --strict --quiet deploy/chart --set core.replicas=5,worker.replicas=2
+	$(TOOLS)/helm-$(HELM) lint --strict --quiet deploy/chart --set worker.replicas=2,nats.url=tls://nats:4222,nats.tlsSecret=tls,nats.credentialsSecret=creds
 
 api-check: $(TOOLS)/apidiff-$(APIDIFF) $(TOOLS)/api-$(RELEASED)-$(APIDIFF)
 	@broken=$$($(TOOLS)/apidiff-$(APIDIFF) -m -incompatible $(lastword $^) $$(go list -m) 2> >(grep -v '^Ignoring internal package' >&2))

@@ -5,6 +5,14 @@
 # (ClickHouse), 9090 (Prometheus) and 3000 (Grafana). The cluster key is generated on the first start. To use your own,
 # set CLUSTER_KEY to the output of "wedsync cluster-keys new".
 #
+# To add two workers (ports 8101 and 8102), which take over the vendor calls:
+#   docker compose --profile workers up --build
+# To run five core nodes (ports 8091 to 8095), or to grow the three into five:
+#   docker compose --env-file deploy/compose/five.env up --build
+# To store the log on three NATS servers, which turns node-1 to node-3 into workers (with separate data):
+#   docker compose --env-file deploy/compose/nats.env up --build
+# --profile replaces the profile in those files, so name both to combine them: --profile five --profile workers.
+#
 # To run a standalone node with ClickHouse instead (also on port 8080, with separate data):
 #   docker compose up --build alone
 #
@@ -36,14 +44,25 @@ x-member: &member
   <<: *environment
   WEDSYNC_CONFIG: /keys/wedsync.yaml
   WEDSYNC_CLUSTER_KEY: ${CLUSTER_KEY:-}
-  WEDSYNC_CLUSTER_JOIN: node-1:7946,node-2:7946,node-3:7946
+  WEDSYNC_CLUSTER_JOIN: ${CLUSTER_JOIN:-node-1:7946,node-2:7946,node-3:7946}
+  WEDSYNC_LOG_URL: ${LOG_URL:-}
 
-# A node responds once the log is available. On the first start, that requires all three core nodes.
+# A node responds once the log is available. On the first start, that requires all core nodes.
 x-health: &health
   test: [CMD, curl, -fsS, "http://127.0.0.1:8080/readyz"]
   interval: 5s
   timeout: 3s
   start_period: 2m
+
+x-nats: &nats
+  image: nats:2.15-alpine
+  profiles: [nats]
+  healthcheck:
+    test: [CMD, wget, -q, -O, /dev/null, "http://127.0.0.1:8222/healthz?js-enabled-only=true"]
+    interval: 5s
+    timeout: 3s
+    start_period: 30s
+  restart: unless-stopped
 
 services:
   node-1:
@@ -81,6 +100,53 @@ services:
     volumes: ["edge-2:/data", "keys:/keys:ro"]
     depends_on: *depends
     healthcheck: *health
+
+  node-4:
+    <<: *node
+    profiles: [five]
+    environment: {<<: *member, WEDSYNC_NODE_NAME: node-4, WEDSYNC_CLUSTER_BIND: "node-4:7946"}
+    ports: ["127.0.0.1:8094:8080"]
+    volumes: ["node-4:/data", "keys:/keys:ro"]
+    depends_on: *depends
+    healthcheck: *health
+  node-5:
+    <<: *node
+    profiles: [five]
+    environment: {<<: *member, WEDSYNC_NODE_NAME: node-5, WEDSYNC_CLUSTER_BIND: "node-5:7946"}
+    ports: ["127.0.0.1:8095:8080"]
+    volumes: ["node-5:/data", "keys:/keys:ro"]
+    depends_on: *depends
+    healthcheck: *health
+
+  worker-1:
+    <<: *node
+    profiles: [workers]
+    environment: {<<: *member, WEDSYNC_NODE_NAME: worker-1, WEDSYNC_CLUSTER_BIND: "worker-1:7946", WEDSYNC_CLUSTER_ROLES: worker}
+    ports: ["127.0.0.1:8101:8080"]
+    volumes: ["worker-1:/data", "keys:/keys:ro"]
+    depends_on: *depends
+    healthcheck: *health
+  worker-2:
+    <<: *node
+    profiles: [workers]
+    environment: {<<: *member, WEDSYNC_NODE_NAME: worker-2, WEDSYNC_CLUSTER_BIND: "worker-2:7946", WEDSYNC_CLUSTER_ROLES: worker}
+    ports: ["127.0.0.1:8102:8080"]
+    volumes: ["worker-2:/data", "keys:/keys:ro"]
+    depends_on: *depends
+    healthcheck: *health
+
+  nats-1:
+    <<: *nats
+    command: [--config, /etc/nats/nats.conf, --name, nats-1]
+    volumes: ["nats-1:/data", "./deploy/compose/nats.conf:/etc/nats/nats.conf:ro"]
+  nats-2:
+    <<: *nats
+    command: [--config, /etc/nats/nats.conf, --name, nats-2]
+    volumes: ["nats-2:/data", "./deploy/compose/nats.conf:/etc/nats/nats.conf:ro"]
+  nats-3:
+    <<: *nats
+    command: [--config, /etc/nats/nats.conf, --name, nats-3]
+    volumes: ["nats-3:/data", "./deploy/compose/nats.conf:/etc/nats/nats.conf:ro"]
 
   alone:
     <<: *node
@@ -186,8 +252,15 @@ volumes:
   node-1:
   node-2:
   node-3:
+  node-4:
+  node-5:
   edge-1:
   edge-2:
+  worker-1:
+  worker-2:
+  nats-1:
+  nats-2:
+  nats-3:
   keys:
   alone:
   clickhouse:

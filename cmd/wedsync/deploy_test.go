@@ -2,8 +2,11 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
+	"fmt"
 	"io"
+	"maps"
 	"net"
 	"os"
 	"os/exec"
@@ -15,6 +18,7 @@ import (
 	"time"
 
 	"github.com/alecthomas/kong"
+	"github.com/nats-io/nats-server/v2/server"
 	"go.yaml.in/yaml/v3"
 
 	"github.com/wedsync/wedsync/cluster"
@@ -124,6 +128,7 @@ func stops(t *testing.T, name string, cfg node.Config, has time.Duration) {
 type composeFile struct {
 	Services map[string]struct {
 		Image       string            `yaml:"image"`
+		Profiles    []string          `yaml:"profiles"`
 		Environment map[string]string `yaml:"environment"`
 		Command     []string          `yaml:"command"`
 		Ports       []string          `yaml:"ports"`
@@ -152,7 +157,6 @@ func TestComposedNodes(t *testing.T) {
 			t.Fatalf("%v: %s", err, out)
 		}
 	}
-	var cores, join, members []string
 	for name, s := range compose.Services {
 		for _, port := range s.Ports {
 			if !strings.HasPrefix(port, "127.0.0.1:") {
@@ -166,19 +170,89 @@ func TestComposedNodes(t *testing.T) {
 				t.Errorf("%s mounts %s, which is not there", name, v)
 			}
 		}
-		if s.Image != "wedsync" || name == "keys" || name == "load" {
+	}
+	monitored := map[string]bool{}
+	for name, c := range map[string]struct {
+		variables      map[string]string
+		cores, members int
+	}{
+		"default": {nil, 3, 5},
+		"alone":   {map[string]string{"COMPOSE_PROFILES": "alone"}, 3, 5},
+		"workers": {map[string]string{"COMPOSE_PROFILES": "workers"}, 3, 7},
+		"five":    {envFile(t, "deploy/compose/five.env"), 5, 7},
+		"nats":    {envFile(t, "deploy/compose/nats.env"), 3, 5},
+	} {
+		var cores []string
+		members := composedMembers(t, compose, c.variables, dir)
+		for _, cfg := range members {
+			monitored[cfg.Node.Name+":8080"] = true
+			if slices.Contains(cfg.Cluster.Roles, "core") {
+				cores = append(cores, cfg.Cluster.Bind)
+			}
+		}
+		slices.Sort(cores)
+		if len(cores) != c.cores || len(members) != c.members {
+			t.Errorf("%s: there are %d members, and the cores are %v", name, len(members), cores)
+		}
+		for _, cfg := range members {
+			if !slices.Equal(cfg.Cluster.Join, cores) || cfg.Log.URL != c.variables["LOG_URL"] {
+				t.Errorf("%s: %s joins %v and uses the log %q; the cores are %v", name, cfg.Node.Name, cfg.Cluster.Join, cfg.Log.URL, cores)
+			}
+		}
+	}
+	scrape := documents[struct {
+		Scrape []struct {
+			Static []struct {
+				Targets []string `yaml:"targets"`
+			} `yaml:"static_configs"`
+			DNS []struct {
+				Names []string `yaml:"names"`
+				Port  string   `yaml:"port"`
+			} `yaml:"dns_sd_configs"`
+		} `yaml:"scrape_configs"`
+	}](t, "deploy/compose/prometheus.yml")[0].Scrape[0]
+	targets := slices.Clone(scrape.Static[0].Targets)
+	for _, name := range scrape.DNS[0].Names {
+		targets = append(targets, name+":"+scrape.DNS[0].Port)
+	}
+	slices.Sort(targets)
+	if want := slices.Sorted(maps.Keys(monitored)); !slices.Equal(targets, want) {
+		t.Errorf("Prometheus asks %v, the members are %v", targets, want)
+	}
+}
+
+// envFile returns the variables in one of Compose's environment files.
+func envFile(t *testing.T, path string) map[string]string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("..", "..", path))
+	if err != nil {
+		t.Fatal(err)
+	}
+	variables := map[string]string{}
+	for line := range strings.Lines(string(text)) {
+		if name, value, ok := strings.Cut(strings.TrimSpace(line), "="); ok && !strings.HasPrefix(name, "#") {
+			variables[name] = value
+		}
+	}
+	return variables
+}
+
+// composedMembers checks the nodes that Compose starts with the given variables, and returns the configurations of the
+// cluster's members. keys replaces the volume of that name.
+func composedMembers(t *testing.T, compose composeFile, variables map[string]string, keys string) (members []node.Config) {
+	t.Helper()
+	for name, s := range compose.Services {
+		if s.Image != "wedsync" || name == "keys" || s.Profiles != nil && !slices.Contains(s.Profiles, variables["COMPOSE_PROFILES"]) {
 			continue
 		}
 		environ := map[string]string{}
 		for variable, value := range s.Environment {
-			environ[variable] = substituted.ReplaceAllString(value, "$1")
+			environ[variable] = os.Expand(value, func(reference string) string {
+				name, fallback, _ := strings.Cut(reference, ":-")
+				return cmp.Or(variables[name], fallback)
+			})
 		}
-		file := ""
-		if environ["WEDSYNC_CONFIG"] != "" {
-			file = strings.Replace(environ["WEDSYNC_CONFIG"], "/keys", dir, 1)
-			members = append(members, name)
-		}
-		cfg := configured(t, name, file, []string{"serve"}, environ)
+		cfg := configured(t, name, strings.Replace(environ["WEDSYNC_CONFIG"], "/keys", keys, 1), []string{"serve"}, environ)
 		if cfg.Node.Name != name {
 			t.Errorf("%s calls itself %s", name, cfg.Node.Name)
 		}
@@ -188,10 +262,7 @@ func TestComposedNodes(t *testing.T) {
 		if !cfg.Cluster.Enabled() {
 			continue
 		}
-		if slices.Contains(cfg.Cluster.Roles, "core") {
-			cores = append(cores, cfg.Cluster.Bind)
-		}
-		join = cfg.Cluster.Join
+		members = append(members, cfg)
 		grace, err := time.ParseDuration(s.Grace)
 		if err != nil {
 			t.Fatal(err)
@@ -201,25 +272,30 @@ func TestComposedNodes(t *testing.T) {
 			t.Errorf("%s is asked for its health by %v, want %s", name, s.Health.Test, want)
 		}
 	}
-	slices.Sort(cores)
-	slices.Sort(members)
-	if !slices.Equal(cores, join) || len(cores) != 3 || len(members) != 5 {
-		t.Errorf("the members are %v, the cores %v, and they join %v", members, cores, join)
+	return members
+}
+
+// The NATS servers in docker-compose.yml meet the log's requirements, and are the servers that the nodes use.
+func TestComposedNATS(t *testing.T) {
+	t.Parallel()
+	compose := documents[composeFile](t, "docker-compose.yml")[0]
+	opts, err := server.ProcessConfigFile(filepath.Join("..", "..", "deploy", "compose", "nats.conf"))
+	if err != nil {
+		t.Fatal(err)
 	}
-	prometheus := documents[struct {
-		Scrape []struct {
-			Static []struct {
-				Targets []string `yaml:"targets"`
-			} `yaml:"static_configs"`
-		} `yaml:"scrape_configs"`
-	}](t, "deploy/compose/prometheus.yml")[0]
-	targets := slices.Clone(prometheus.Scrape[0].Static[0].Targets)
-	slices.Sort(targets)
-	for i, name := range members {
-		if i >= len(targets) || targets[i] != name+":8080" {
-			t.Errorf("Prometheus asks %v, the members are %v", targets, members)
-			break
+	if !opts.JetStream || !opts.SyncAlways || opts.MaxPayload < 4<<20 || len(opts.Routes) != 3 {
+		t.Errorf("JetStream is %t, syncing is %t, max_payload is %d, and the routes are %v", opts.JetStream, opts.SyncAlways, opts.MaxPayload, opts.Routes)
+	}
+	var urls []string
+	for _, route := range opts.Routes {
+		name := route.Hostname()
+		urls = append(urls, fmt.Sprintf("nats://%s:%d", name, opts.Port))
+		if s := compose.Services[name]; !slices.Contains(s.Command, name) || !slices.Contains(s.Volumes, name+":"+opts.StoreDir) || s.Ports != nil {
+			t.Errorf("%s runs %v with the volumes %v, and publishes %v", name, s.Command, s.Volumes, s.Ports)
 		}
+	}
+	if got := envFile(t, "deploy/compose/nats.env")["LOG_URL"]; got != strings.Join(urls, ",") {
+		t.Errorf("the nodes use %s, want %v", got, urls)
 	}
 }
 
@@ -259,7 +335,7 @@ var exportedSetting = regexp.MustCompile(`(?m)^export ([A-Z_]+)=([^$\s]+)`)
 // The commands in docs/cluster.md that start nodes produce valid configurations.
 func TestDocumentedClusters(t *testing.T) {
 	t.Parallel()
-	const doc, want = "docs/cluster.md", 5
+	const doc, want = "docs/cluster.md", 6
 	text, err := os.ReadFile(filepath.Join("..", "..", doc))
 	if err != nil {
 		t.Fatal(err)

@@ -12,9 +12,9 @@ config:
   logging:
     format: json
 
-# Core nodes store the log and call vendors.
+# Core nodes store the log, and call vendors unless there are workers. Three survive the loss of one, and five of two.
 core:
-  replicas: 3 # 1, 3 or 5; a single node runs standalone, without a cluster-key or edge nodes
+  replicas: 3 # 1, 3 or 5; a single node runs standalone, without a cluster-key, workers or edge nodes
   separateMachines: true # keeps the log's replicas on different machines; set to false only for testing
   storage: 40Gi # per node; must be larger than log.maxStore
   storageClass: "" # defaults to the cluster's default storage class
@@ -22,7 +22,24 @@ core:
     requests: {cpu: 250m, memory: 512Mi}
     limits: {memory: 2Gi}
 
-# Edge nodes only serve clients, so scale them with the number of clients. With 0 replicas, core nodes serve clients.
+# Workers call vendors and store nothing, so scale them with the number of vendor calls.
+worker:
+  replicas: 0
+  resources:
+    requests: {cpu: 250m, memory: 512Mi}
+    limits: {memory: 2Gi}
+
+# An external NATS cluster can store the log; docs/cluster.md lists its requirements. The chart then creates no core
+# nodes, and needs at least one worker. Add nats-password or nats-token to the Secret if the servers ask for one.
+nats:
+  url: "" # for example tls://nats-0.nats:4222,tls://nats-1.nats:4222,tls://nats-2.nats:4222
+  user: ""
+  credentialsSecret: "" # a Secret with nats.creds, instead of a user or a token
+  tlsSecret: "" # a Secret with ca.crt, the authority that signed the servers' certificates
+  clientCertificate: false # also present tls.crt and tls.key from tlsSecret
+
+# Edge nodes only serve clients, so scale them with the number of clients. With 0 replicas, the core nodes serve
+# clients, or the workers if nats.url is set.
 edge:
   replicas: 2
   resources:

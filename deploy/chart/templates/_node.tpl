@@ -1,12 +1,13 @@
-{{/* Labels for all nodes, core nodes and edge nodes. Pod selectors use them too, so they must not change. */}}
+{{/* Labels for all nodes and for each role. Pod selectors use them too, so they must not change. */}}
 {{- define "labels" }}{app.kubernetes.io/name: {{ .Release.Name }}}{{ end }}
 {{- define "labels.core" }}{app.kubernetes.io/name: {{ .Release.Name }}, app.kubernetes.io/component: core}{{ end }}
 {{- define "labels.edge" }}{app.kubernetes.io/name: {{ .Release.Name }}, app.kubernetes.io/component: edge}{{ end }}
+{{- define "labels.worker" }}{app.kubernetes.io/name: {{ .Release.Name }}, app.kubernetes.io/component: worker}{{ end }}
 
 {{/* True for a standalone node, which is not part of a cluster and serves clients itself. */}}
-{{- define "alone" }}{{ if eq (int .Values.core.replicas) 1 }}true{{ end }}{{ end }}
+{{- define "alone" }}{{ if and (eq (int .Values.core.replicas) 1) (not .Values.nats.url) }}true{{ end }}{{ end }}
 
-{{/* Pod settings shared by core and edge nodes. */}}
+{{/* Pod settings shared by all nodes. */}}
 {{- define "pod" -}}
 enableServiceLinks: false
 automountServiceAccountToken: false
@@ -24,7 +25,7 @@ securityContext:
   seccompProfile: {type: RuntimeDefault}
 {{- end }}
 
-{{/* Container settings shared by core and edge nodes. */}}
+{{/* Container settings shared by all nodes. */}}
 {{- define "container" -}}
 name: wedsync
 image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
@@ -43,6 +44,12 @@ env:
   {{- end }}
   - name: WEDSYNC_CLICKHOUSE_DSN
     valueFrom: {secretKeyRef: {name: {{ .Values.secret | default .Release.Name }}, key: clickhouse-dsn, optional: true}}
+  {{- if .Values.nats.url }}
+  - name: WEDSYNC_LOG_PASSWORD
+    valueFrom: {secretKeyRef: {name: {{ .Values.secret | default .Release.Name }}, key: nats-password, optional: true}}
+  - name: WEDSYNC_LOG_TOKEN
+    valueFrom: {secretKeyRef: {name: {{ .Values.secret | default .Release.Name }}, key: nats-token, optional: true}}
+  {{- end }}
 # A node does not respond until the log is open, which requires the other core nodes to be running.
 startupProbe:
   httpGet: {path: /healthz, port: http}
@@ -67,4 +74,10 @@ securityContext:
 volumeMounts:
   - {name: data, mountPath: /data}
   - {name: config, mountPath: /etc/wedsync, readOnly: true}
+  {{- if and .Values.nats.url .Values.nats.tlsSecret }}
+  - {name: nats-tls, mountPath: /etc/nats/tls, readOnly: true}
+  {{- end }}
+  {{- if and .Values.nats.url .Values.nats.credentialsSecret }}
+  - {name: nats-credentials, mountPath: /etc/nats/credentials, readOnly: true}
+  {{- end }}
 {{- end }}

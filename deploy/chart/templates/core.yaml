@@ -1,3 +1,4 @@
+{{- if not .Values.nats.url -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -81,3 +82,4 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {{ include "labels.core" . }}
+{{- end }}
