@@ -41,7 +41,7 @@ const exitOrphan = 3
 const keeper = "SELECT sleepEachRow(0.2) FROM system.numbers SETTINGS max_block_size = 1 FORMAT Null"
 
 // arguments returns the command-line arguments for clickhouse-local.
-func arguments(f files, port int) []string {
+func arguments(f files, port, httpPort int) []string {
 	return []string{
 		"--config-file=" + f.path(configFile),
 		"--path=" + f.path(dataDir),
@@ -49,6 +49,7 @@ func arguments(f files, port int) []string {
 		"--logger.console=1",
 		"--listen_host=127.0.0.1",
 		"--tcp_port=" + strconv.Itoa(port),
-		"--query", "SYSTEM START LISTEN TCP; " + keeper,
+		"--http_port=" + strconv.Itoa(httpPort),
+		"--query", "SYSTEM START LISTEN HTTP; SYSTEM START LISTEN TCP; " + keeper,
 	}
 }

@@ -10,8 +10,8 @@
 //	     │  stderr: lines go to the logger
 //	     └─ native protocol, through the gate, with the directory's own password
 //
-// clickhouse-local does not open a port by default. It is given two statements: one starts the listener, and the
-// other runs forever. Stop cancels the second, and the engine shuts down cleanly.
+// clickhouse-local does not open a port by default. It is given statements that start the listeners, and one that
+// runs forever. Stop cancels that one, and the engine shuts down cleanly.
 //
 // # The gate
 //
@@ -19,6 +19,8 @@
 // a connection throws outside a query. A wrong password, an unknown database, invalid bytes or a connection reset
 // would therefore crash it. The gate reads the client's Hello packet and handles the first three cases itself.
 // It also closes the engine's side of every connection cleanly, however the client disconnects.
+//
+// The gate also recognizes HTTP, which it passes on only for the read-only user.
 //
 // The gate keeps the DSN stable when the engine is restarted after a crash. A restart loses no data, because rows
 // are on disk before an insert is acknowledged.

@@ -4,7 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"net"
+	"strconv"
 )
 
 // Search is the search for an engine with its places made settable.
@@ -37,7 +37,9 @@ func ReadHello(data []byte) (database, user, password string, n int, err error) 
 }
 
 // EnginePort is the port behind the gate.
-func (s *Server) EnginePort() string {
-	_, port, _ := net.SplitHostPort(s.current.address())
-	return port
+func (s *Server) EnginePort() string { return strconv.Itoa(s.current.port) }
+
+// EngineHTTP returns the address of the HTTP interface behind the gate, and the header that it requires.
+func (s *Server) EngineHTTP() (address, header, secret string) {
+	return "127.0.0.1:" + strconv.Itoa(s.current.httpPort), gateHeader, s.gate.passwords.gate()
 }

@@ -2,8 +2,6 @@ package embedded
 
 import (
 	"crypto/rand"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"encoding/xml"
 	"errors"
@@ -28,8 +26,9 @@ const (
 	passwordFile = "password"
 )
 
-// The user and the database for clients.
+// The users and the database for clients.
 const (
+	analyst  = "analyst" // can only read
 	user     = "wedsync"
 	database = "wedsync"
 )
@@ -62,19 +61,36 @@ const configXML = `<clickhouse>
   <index_uncompressed_cache_size>0</index_uncompressed_cache_size>
   <mmap_cache_size>0</mmap_cache_size>
   <max_concurrent_queries>100</max_concurrent_queries>
+  <http_handlers><rule>
+    <headers><%s>%s</%[3]s></headers>
+    <handler><type>dynamic_query_handler</type></handler>
+  </rule></http_handlers>
 </clickhouse>
 `
 
-// usersXML defines two users. The engine's own session always runs as "default" without a password. Any client that
+// usersXML defines three users. The engine's own session always runs as "default" without a password. Any client that
 // reaches the port could log in as that user, so it has only the grants that the session needs.
 // By default a query gets one thread per free GiB, which would be one here. The profile lets it use all processors.
+// The analyst's limits leave memory and queries for the recorder.
 const usersXML = `<clickhouse>
   <profiles><default>
     <max_memory_usage>%d</max_memory_usage>
     <max_bytes_before_external_group_by>%d</max_bytes_before_external_group_by>
     <max_bytes_before_external_sort>%[2]d</max_bytes_before_external_sort>
     <max_threads_min_free_memory_per_thread>0</max_threads_min_free_memory_per_thread>
-  </default></profiles>
+  </default><analyst>
+    <readonly>2</readonly>
+    <max_execution_time>300</max_execution_time>
+    <max_result_rows>10000000</max_result_rows>
+    <max_memory_usage_for_user>%[5]d</max_memory_usage_for_user>
+    <max_concurrent_queries_for_user>20</max_concurrent_queries_for_user>
+    <cancel_http_readonly_queries_on_client_close>1</cancel_http_readonly_queries_on_client_close>
+    <constraints>
+      <max_execution_time><min>0.001</min><max>3600</max></max_execution_time>
+      <max_memory_usage_for_user><readonly/></max_memory_usage_for_user>
+      <max_concurrent_queries_for_user><readonly/></max_concurrent_queries_for_user>
+    </constraints>
+  </analyst></profiles>
   <quotas><default></default></quotas>
   <users>
     <default>
@@ -88,6 +104,12 @@ const usersXML = `<clickhouse>
       <networks><ip>127.0.0.1</ip></networks>
       <profile>default</profile><quota>default</quota>
     </%[3]s>
+    <analyst>
+      <password_sha256_hex>%[6]s</password_sha256_hex>
+      <networks><ip>127.0.0.1</ip></networks>
+      <profile>analyst</profile><quota>default</quota>
+      <grants><query>GRANT SELECT ON wedsync.*</query></grants>
+    </analyst>
   </users>
 </clickhouse>
 `
@@ -98,9 +120,8 @@ func (f files) configure(memory int64, password string) error {
 	if err := xml.EscapeText(&path, []byte(f.path(usersFile))); err != nil {
 		return err
 	}
-	config := fmt.Sprintf(configXML, path.String(), memory)
-	sum := sha256.Sum256([]byte(password))
-	users := fmt.Sprintf(usersXML, memory/4*3, memory/4, user, hex.EncodeToString(sum[:]))
+	config := fmt.Sprintf(configXML, path.String(), memory, gateHeader, passwords(password).gate())
+	users := fmt.Sprintf(usersXML, memory/4*3, memory/4, user, hashed(password), memory/2, hashed(passwords(password).analyst()))
 	if err := replaceFile(f.path(configFile), []byte(config)); err != nil {
 		return err
 	}
@@ -130,7 +151,7 @@ func replaceFile(path string, data []byte) error {
 }
 
 // dsn returns the DSN of a local engine. Compression is off, because on loopback it costs more than it saves.
-func dsn(port int, password string) string {
+func dsn(port int, user, password string) string {
 	u := url.URL{
 		Scheme: "clickhouse", User: url.UserPassword(user, password),
 		Host: net.JoinHostPort("127.0.0.1", strconv.Itoa(port)), Path: "/" + database, RawQuery: "compress=none",
@@ -167,6 +188,7 @@ var errLocked = errors.New("locked")
 // endpoint is the content of endpoint.json, which lets the user's other processes find a running engine.
 type endpoint struct {
 	DSN     string `json:"dsn"`
+	Analyst string `json:"analyst"` // the DSN of the read-only user
 	Port    int    `json:"port"`
 	Version string `json:"version"`
 	PID     int    `json:"pid"`
@@ -194,18 +216,32 @@ var ErrNotRunning = errors.New("no embedded ClickHouse is running in this direct
 
 // Find returns the DSN of the engine that another process is running in dir. Commands use it to read a node's data.
 func Find(dir string) (string, error) {
+	e, err := findEndpoint(dir)
+	return e.DSN, err
+}
+
+// FindAnalyst is like Find, but returns the DSN of the read-only user.
+func FindAnalyst(dir string) (string, error) {
+	e, err := findEndpoint(dir)
+	if err == nil && e.Analyst == "" {
+		err = fmt.Errorf("the engine in %s has no read-only user; restart its node with this release", dir)
+	}
+	return e.Analyst, err
+}
+
+func findEndpoint(dir string) (endpoint, error) {
 	f := files{dir: filepath.Join(dir, subDir)}
 	e, err := f.readEndpoint()
 	if err != nil {
-		return "", fmt.Errorf("%w: %s: %w", ErrNotRunning, dir, err)
+		return endpoint{}, fmt.Errorf("%w: %s: %w", ErrNotRunning, dir, err)
 	}
 	lock, err := f.lock()
 	if err == nil {
 		unlock(lock)
-		return "", fmt.Errorf("%w: %s: its process %d has exited", ErrNotRunning, dir, e.PID)
+		return endpoint{}, fmt.Errorf("%w: %s: its process %d has exited", ErrNotRunning, dir, e.PID)
 	}
 	if !errors.Is(err, errLocked) {
-		return "", err
+		return endpoint{}, err
 	}
-	return e.DSN, nil
+	return e, nil
 }

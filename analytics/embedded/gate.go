@@ -3,11 +3,11 @@ package embedded
 import (
 	"bufio"
 	"context"
-	"crypto/subtle"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"net/netip"
 	"strconv"
 	"sync"
 	"time"
@@ -15,8 +15,8 @@ import (
 
 // gate is the TCP proxy that clients connect to. It shields the engine from input that would crash it; see doc.go.
 type gate struct {
-	listener net.Listener
-	password string
+	listener  net.Listener
+	passwords passwords
 
 	mu      sync.Mutex
 	engine  *instance             // nil while there is none
@@ -43,7 +43,7 @@ func openGate(ctx context.Context, port, preferred int, password string) (*gate,
 			return nil, err
 		}
 	}
-	g := &gate{listener: l, password: password, clients: map[net.Conn]struct{}{}}
+	g := &gate{listener: l, passwords: passwords(password), clients: map[net.Conn]struct{}{}}
 	g.work.Go(g.serve)
 	return g, nil
 }
@@ -105,37 +105,48 @@ func (g *gate) pass(client net.Conn) {
 	}()
 	_ = client.SetDeadline(time.Now().Add(helloWait))
 	in := bufio.NewReader(client)
-	h, err := readHello(in)
-	if err != nil {
-		return
-	}
+	first, err := in.Peek(1)
 	g.mu.Lock()
 	to := g.engine
 	g.mu.Unlock()
-	if to == nil {
+	if err != nil || to == nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), helloWait)
 	defer cancel()
+	if first[0] == clientHello {
+		g.passNative(ctx, client, in, to)
+	} else {
+		g.passHTTP(ctx, client, in, to)
+	}
+}
+
+func (g *gate) passNative(ctx context.Context, client net.Conn, in *bufio.Reader, to *instance) {
+	h, err := readHello(in)
+	if err != nil {
+		return
+	}
 	if no := g.refuse(ctx, to, h); no != nil {
 		_, _ = client.Write(no.packet())
 		return
 	}
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", to.address())
+	engine, err := dial(ctx, to.port)
 	if err != nil {
 		return
 	}
-	defer conn.Close() //nolint:errcheck // Both directions have finished.
-	engine, ok := conn.(*net.TCPConn)
-	if !ok {
-		return
-	}
+	defer engine.Close() //nolint:errcheck // Both directions have finished.
 	ahead, _ := in.Peek(in.Buffered())
 	if _, err := engine.Write(append(h.raw, ahead...)); err != nil {
 		return
 	}
 	_ = client.SetDeadline(time.Time{})
 	join(client, engine)
+}
+
+// dial connects to a port of the engine.
+func dial(ctx context.Context, port int) (*net.TCPConn, error) {
+	address := netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), uint16(port)) // #nosec G115 -- it is a port
+	return new(net.Dialer).DialTCP(ctx, "tcp4", netip.AddrPort{}, address)
 }
 
 // join copies data in both directions. However the client disconnects, the engine sees a clean EOF, and its
@@ -156,9 +167,7 @@ func join(client net.Conn, engine *net.TCPConn) {
 
 // refuse returns an error response if the Hello packet would crash the engine, and nil otherwise.
 func (g *gate) refuse(ctx context.Context, to *instance, h hello) *refusal {
-	known := subtle.ConstantTimeCompare([]byte(h.user), []byte(user)) &
-		subtle.ConstantTimeCompare([]byte(h.password), []byte(g.password))
-	if known != 1 {
+	if !g.passwords.admit(h.user, h.password) {
 		return &refusal{code: 516, text: fmt.Sprintf("%.100s: Authentication failed: password is incorrect, or there is no user with such name. (AUTHENTICATION_FAILED)", h.user)}
 	}
 	if there, err := to.hasDatabase(ctx, h.database); err == nil && !there {

@@ -2,6 +2,7 @@ package embedded
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -25,23 +26,25 @@ type launcher struct {
 
 // instance is an engine process that has started successfully.
 type instance struct {
-	process *process
-	conn    driver.Conn
-	port    int
-	version string
+	process  *process
+	conn     driver.Conn
+	port     int
+	httpPort int
+	version  string
 }
 
 // portTries limits the attempts to start if another process takes the chosen port before the engine binds it.
 const portTries = 5
 
-// launch starts the engine on a free port and waits until it responds or exits.
+// launch starts the engine on free ports and waits until it responds or exits.
 func (l launcher) launch(ctx context.Context) (*instance, error) {
 	for try := 1; ; try++ {
-		port, err := freePort(ctx)
-		if err != nil {
+		port, err1 := freePort(ctx)
+		httpPort, err2 := freePort(ctx)
+		if err := errors.Join(err1, err2); err != nil {
 			return nil, err
 		}
-		in, err := l.launchOn(ctx, port)
+		in, err := l.launchOn(ctx, port, httpPort)
 		if err == nil || try == portTries || !strings.Contains(err.Error(), "Address already in use") {
 			return in, err
 		}
@@ -61,19 +64,19 @@ func freePort(ctx context.Context) (int, error) {
 	return strconv.Atoi(port)
 }
 
-func (l launcher) launchOn(ctx context.Context, port int) (*instance, error) {
-	options, err := clickhouse.ParseDSN(dsn(port, l.password))
+func (l launcher) launchOn(ctx context.Context, port, httpPort int) (*instance, error) {
+	options, err := clickhouse.ParseDSN(dsn(port, user, l.password))
 	if err != nil {
 		return nil, err
 	}
 	options.Auth.Database = "default" // the wedsync database may not exist yet
 	options.DialTimeout = time.Second
 	options.MaxOpenConns = 4
-	in := &instance{port: port}
+	in := &instance{port: port, httpPort: httpPort}
 	if in.conn, err = clickhouse.Open(options); err != nil {
 		return nil, err
 	}
-	if in.process, err = startProcess(l.engine, arguments(l.files, port), l.lock, l.log); err != nil {
+	if in.process, err = startProcess(l.engine, arguments(l.files, port, httpPort), l.lock, l.log); err != nil {
 		_ = in.conn.Close()
 		return nil, err
 	}
@@ -108,8 +111,6 @@ func (in *instance) awaitReady(ctx context.Context) error {
 	}
 }
 
-func (in *instance) address() string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(in.port)) }
-
 func (in *instance) hasDatabase(ctx context.Context, name string) (bool, error) {
 	if name == "" || name == "default" || name == database {
 		return true, nil
@@ -131,7 +132,7 @@ func (in *instance) shutdown(ctx context.Context) {
 // started listening may not be running that statement yet.
 func (in *instance) endKeeper(ctx context.Context) error {
 	for {
-		killed, err := in.conn.Query(ctx, "KILL QUERY WHERE user != $1 AND query = $2 ASYNC", user, keeper)
+		killed, err := in.conn.Query(ctx, "KILL QUERY WHERE user NOT IN ($1, $2) AND query = $3 ASYNC", user, analyst, keeper)
 		if err != nil {
 			return err
 		}

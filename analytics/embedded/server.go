@@ -91,10 +91,10 @@ func launch(ctx context.Context, e engine, f files, lock *os.File, cfg Config) (
 		return nil, err
 	}
 	s := &Server{
-		launcher: l, gate: g, dsn: dsn(g.port(), password), version: in.version, log: cfg.Logger,
+		launcher: l, gate: g, dsn: dsn(g.port(), user, password), version: in.version, log: cfg.Logger,
 		done: make(chan struct{}), current: in,
 	}
-	if err := f.writeEndpoint(endpoint{DSN: s.dsn, Port: g.port(), Version: in.version, PID: in.process.pid}); err != nil {
+	if err := f.writeEndpoint(endpoint{DSN: s.dsn, Analyst: s.AnalystDSN(), Port: g.port(), Version: in.version, PID: in.process.pid}); err != nil {
 		g.close()
 		in.process.kill()
 		in.wait()
@@ -213,6 +213,10 @@ func (s *Server) adopt(in *instance) bool {
 // DSN returns the DSN for analytics.Open. It does not change while the server runs. A later server on the same
 // directory has the same DSN, unless another process has taken the port.
 func (s *Server) DSN() string { return s.dsn }
+
+// AnalystDSN is like DSN, for a user that can only read. That user can also use ClickHouse's HTTP interface, on the
+// same port.
+func (s *Server) AnalystDSN() string { return dsn(s.gate.port(), analyst, s.gate.passwords.analyst()) }
 
 // Version returns the engine's version, such as "26.7.2.1".
 func (s *Server) Version() string { return s.version }
