@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/ClickHouse/clickhouse-go/v2"
 )
 
 // oldestServer is the first ClickHouse release that supports all settings of the tables.
@@ -58,7 +56,7 @@ func (s *Store) oneServer(ctx context.Context) (one *Store, release func(), err 
 	for _, addr := range s.options.Addr {
 		options := *s.options
 		options.Addr = []string{addr}
-		conn, err := clickhouse.Open(&options)
+		conn, err := openConn(&options)
 		if err != nil {
 			return nil, nil, err
 		}

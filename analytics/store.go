@@ -3,7 +3,9 @@ package analytics
 import (
 	"context"
 	"fmt"
+	"net/url"
 	"regexp"
+	"strings"
 	"time"
 
 	"github.com/ClickHouse/clickhouse-go/v2"
@@ -45,9 +47,14 @@ func (e *DSNError) Error() string {
 var databaseName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]{0,63}$`)
 
 // Open returns a store for a DSN of the form clickhouse://user:password@host:port/database, which may have any
-// clickhouse-go parameters. The database defaults to DefaultDatabase. Open does not connect, so connection errors
+// clickhouse-go parameters. The schemes http and https select the HTTP interface.
+// The database defaults to DefaultDatabase. Open does not connect, so connection errors
 // appear on first use. Any error is a *DSNError.
 func Open(_ context.Context, dsn string, choices ...Option) (*Store, error) {
+	if u, err := url.Parse(dsn); err == nil && u.Scheme == "https" && !u.Query().Has("secure") {
+		u.RawQuery = strings.TrimPrefix(u.RawQuery+"&secure=true", "&") // the driver requires both
+		dsn = u.String()
+	}
 	options, err := clickhouse.ParseDSN(dsn)
 	if err != nil {
 		return nil, &DSNError{Reason: "it cannot be parsed"} // err may quote the password
@@ -68,7 +75,7 @@ func Open(_ context.Context, dsn string, choices ...Option) (*Store, error) {
 		options.ReadTimeout = time.Minute
 	}
 	options.ClientInfo.Products = append(options.ClientInfo.Products, struct{ Name, Version string }{Name: "wedsync"})
-	conn, err := clickhouse.Open(options)
+	conn, err := openConn(options)
 	if err != nil {
 		return nil, &DSNError{Reason: err.Error()}
 	}
