@@ -38,6 +38,7 @@ x-depends: &depends
 
 x-environment: &environment
   WEDSYNC_CLICKHOUSE_DSN: clickhouse://wedsync:${CLICKHOUSE_PASSWORD:-wedsync}@clickhouse:9000/wedsync
+  WEDSYNC_CLICKHOUSE_ANALYST_DSN: clickhouse://analyst:${CLICKHOUSE_ANALYST_PASSWORD:-analyst}@clickhouse:9000/wedsync
   WEDSYNC_DELIVERY_ALLOW_PRIVATE: ${ALLOW_PRIVATE:-}
 
 x-member: &member
@@ -201,8 +202,11 @@ services:
       CLICKHOUSE_DB: wedsync
       CLICKHOUSE_USER: wedsync
       CLICKHOUSE_PASSWORD: ${CLICKHOUSE_PASSWORD:-wedsync}
+      CLICKHOUSE_ANALYST_PASSWORD: ${CLICKHOUSE_ANALYST_PASSWORD:-analyst}
     ports: ["127.0.0.1:8123:8123"]
-    volumes: ["clickhouse:/var/lib/clickhouse"]
+    volumes:
+      - clickhouse:/var/lib/clickhouse
+      - ./deploy/compose/clickhouse-users.xml:/etc/clickhouse-server/users.d/analyst.xml:ro
     ulimits:
       nofile: 262144
     healthcheck:
@@ -234,7 +238,7 @@ services:
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:-wedsync}
       GF_PLUGINS_PREINSTALL: grafana-clickhouse-datasource
-      CLICKHOUSE_PASSWORD: ${CLICKHOUSE_PASSWORD:-wedsync}
+      CLICKHOUSE_ANALYST_PASSWORD: ${CLICKHOUSE_ANALYST_PASSWORD:-analyst}
     ports: ["127.0.0.1:3000:3000"]
     volumes:
       - ./deploy/compose/grafana/provisioning:/etc/grafana/provisioning:ro

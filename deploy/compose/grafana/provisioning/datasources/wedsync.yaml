@@ -12,7 +12,7 @@ datasources:
       host: clickhouse
       port: 9000
       protocol: native
-      username: wedsync
+      username: analyst
       defaultDatabase: wedsync
     secureJsonData:
-      password: $CLICKHOUSE_PASSWORD
+      password: $CLICKHOUSE_ANALYST_PASSWORD
