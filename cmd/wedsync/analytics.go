@@ -2,19 +2,16 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 
-	"github.com/rs/zerolog"
-
 	"github.com/wedsync/wedsync/analytics"
-	"github.com/wedsync/wedsync/analytics/embedded"
-	"github.com/wedsync/wedsync/cmd/wedsync/node"
 )
 
 type analyticsCmd struct {
+	Query   analyticsQueryCmd   `cmd:"" help:"Run a read-only SQL query, and print a table, CSV or JSON."`
+	Connect analyticsConnectCmd `cmd:"" help:"Show how to connect to ClickHouse as a read-only user."`
 	Migrate analyticsMigrateCmd `cmd:"" help:"Migrate the ClickHouse tables to the latest schema."`
 	Status  analyticsStatusCmd  `cmd:"" help:"Show the schema version and the size of the ClickHouse tables."`
 }
@@ -83,38 +80,13 @@ func (c analyticsStatusCmd) Run(ctx context.Context, p printer, w world) error {
 }
 
 // withStore opens the configured ClickHouse, calls do with it, and closes it.
-func (c configFlags) withStore(ctx context.Context, w world, do func(*analytics.Store) error) (err error) {
-	cfg, err := c.load(w)
-	if err != nil {
-		return err
-	}
-	dsn := cfg.ClickHouse.DSN
-	switch dsn {
-	case node.ClickHouseOff:
-		return usageError{fmt.Errorf("clickhouse.dsn is %s; set it to a ClickHouse address or to embedded", node.ClickHouseOff)}
-	case node.ClickHouseAuto, node.ClickHouseEmbedded:
-		folder := dataFolder(cfg.Data)
-		if err := folder.CheckLinks(); err != nil {
-			return err
+func (c configFlags) withStore(ctx context.Context, w world, do func(*analytics.Store) error) error {
+	return c.withClickHouse(ctx, w, false, func(at clickHouse) error {
+		store, err := analytics.Open(ctx, at.writer, analytics.OnCluster(at.cluster))
+		if err != nil {
+			return fmt.Errorf("clickhouse: %w", err)
 		}
-		defer func() { err = errors.Join(err, folder.HandOver()) }()
-		engine, failed := embedded.Start(ctx, embedded.Config{Dir: cfg.Data, Library: cfg.ClickHouse.Library, Logger: zerolog.Nop()})
-		if failed != nil {
-			return fmt.Errorf("%w; if a node is running on this data folder, it uses the engine and migrates it automatically", failed)
-		}
-		dsn = engine.DSN()
-		defer func() {
-			stop, cancel := context.WithTimeout(context.WithoutCancel(ctx), node.CloseTimeout)
-			defer cancel()
-			if failed := engine.Stop(stop); err == nil {
-				err = failed
-			}
-		}()
-	}
-	store, err := analytics.Open(ctx, dsn, analytics.OnCluster(cfg.ClickHouse.Cluster))
-	if err != nil {
-		return fmt.Errorf("clickhouse: %w", err)
-	}
-	defer func() { _ = store.Close() }()
-	return do(store)
+		defer func() { _ = store.Close() }()
+		return do(store)
+	})
 }

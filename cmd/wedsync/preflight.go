@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
 	api "github.com/wedsync/wedsync/edge/client"
+	"github.com/wedsync/wedsync/edge/sheet"
 )
 
 type preflightCmd struct {
@@ -123,17 +123,10 @@ func preflightRecords(weddings []api.Readiness) [][]string {
 		for _, f := range w.Problems {
 			record := []string{w.ID, w.Couple, w.Start, w.Status, f.Kind, f.Subject, f.Row, f.Role, f.Phone, f.Detail, f.Remedy}
 			for i := range record {
-				record[i] = spreadsheetText(record[i])
+				record[i] = sheet.Text(plain(record[i]))
 			}
 			records = append(records, record)
 		}
 	}
 	return records
 }
-
-// formulaStart matches what a spreadsheet could read as the start of a formula. Some spreadsheets split a line at
-// semicolons, and then ignore the quotes around a field.
-var formulaStart = regexp.MustCompile(`(^|;)([ "]*[-=+@＝＋－＠])`)
-
-// spreadsheetText returns a cell's text with an apostrophe before anything that could run as a formula.
-func spreadsheetText(text string) string { return formulaStart.ReplaceAllString(plain(text), "$1'$2") }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	api "github.com/wedsync/wedsync/edge/client"
+	"github.com/wedsync/wedsync/edge/sheet"
 )
 
 func TestPreflightAndConfirmations(t *testing.T) {
@@ -50,7 +51,7 @@ func TestSpreadsheetText(t *testing.T) {
 	for text, want := range map[string]string{
 		"=1+1": "'=1+1", "\t@SUM(A1)": "' @SUM(A1)", "-2": "'-2", "a;=1": "a;'=1", "a\n=1": "a =1", "Anne-Marie; 2+2": "Anne-Marie; 2+2", "": "",
 	} {
-		if got := spreadsheetText(text); got != want {
+		if got := sheet.Text(plain(text)); got != want {
 			t.Errorf("%q: got %q, want %q", text, got, want)
 		}
 	}

@@ -191,8 +191,11 @@ clickhouse:
   #   newest records (up to log.recordBytes) and /readyz reports it.
   # embedded: like auto, but the node does not start without an engine.
   # off: use no ClickHouse. The log stores the newest records.
-  # clickhouse://user:password@host:9000/database: use this server.
+  # clickhouse://user:password@host:9000/database: use this server. http:// and https:// use its HTTP interface.
   dsn: auto
+  # The same server with a read-only user, for "wedsync analytics query" and "wedsync analytics connect". The
+  # embedded engine has such a user already.
+  analystDsn: ""
   # Name of the ClickHouse cluster at dsn, as defined in remote_servers. Tables are created on all its servers
   # and replicated at their default_replica_path; see docs/cluster.md. Empty: a single server.
   cluster: ""

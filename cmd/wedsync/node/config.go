@@ -156,7 +156,9 @@ type LogConfig struct {
 type ClickHouseConfig struct {
 	DSN     string `koanf:"dsn"`     // "auto", "embedded", "off" or clickhouse://user:password@host:9000/database
 	Cluster string `koanf:"cluster"` // name of the ClickHouse cluster at DSN; empty for a single server
-	Library string `koanf:"library"` // path of the embedded engine; empty searches for it
+	// AnalystDSN is the address with a read-only user, for "wedsync analytics query" and "connect". Nodes do not use it.
+	AnalystDSN string `koanf:"analystDsn"`
+	Library    string `koanf:"library"` // path of the embedded engine; empty searches for it
 }
 
 // DeliveryConfig configures calls to vendors.

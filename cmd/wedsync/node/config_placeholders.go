@@ -25,7 +25,7 @@ func (v *validator) placeholders(prefix string, section reflect.Value) {
 		case []event.Secret:
 			found = slices.ContainsFunc(setting, func(s event.Secret) bool { return placeholder.In(s.Reveal()) })
 		case string: // a URL can contain a password or a token
-			found = (strings.Contains(setting, "://") || f.Name == "URL" || f.Name == "DSN") && placeholder.In(setting)
+			found = (strings.Contains(setting, "://") || f.Name == "URL" || strings.HasSuffix(f.Name, "DSN")) && placeholder.In(setting)
 		default:
 			if value.Kind() == reflect.Struct {
 				v.placeholders(key+".", value)

@@ -259,21 +259,29 @@ func (c ClickHouseConfig) validate(v *validator) {
 	if !clusterName.MatchString(c.Cluster) {
 		v.wrong("clickhouse.cluster", c.Cluster, "is not a valid name; use at most 64 letters, digits, _ and -")
 	}
+	if c.AnalystDSN != "" {
+		v.clickHouseAddress("clickhouse.analystDsn", c.AnalystDSN, "")
+	}
 	if slices.Contains([]string{ClickHouseAuto, ClickHouseEmbedded, ClickHouseOff}, c.DSN) {
 		if c.Cluster != "" {
 			v.wrong("clickhouse.cluster", c.Cluster, "requires the address of a ClickHouse server in clickhouse.dsn")
 		}
 		return
 	}
-	u, err := url.Parse(c.DSN)
-	if err != nil || u.Host == "" || !slices.Contains([]string{"clickhouse", "tcp"}, u.Scheme) {
-		shown := c.DSN
+	v.clickHouseAddress("clickhouse.dsn", c.DSN, "auto, embedded, off or ")
+}
+
+// clickHouseAddress checks a DSN. others names the key's other values, for the error.
+func (v *validator) clickHouseAddress(key, dsn, others string) {
+	u, err := url.Parse(dsn)
+	if err != nil || u.Host == "" || !slices.Contains([]string{"clickhouse", "tcp", "http", "https"}, u.Scheme) {
+		shown := dsn
 		if err == nil {
 			shown = u.Redacted()
 		} else if at := strings.LastIndexByte(shown, '@'); at >= 0 {
 			shown = "..." + shown[at:] // an unparsable DSN can still contain a password
 		}
-		v.wrong("clickhouse.dsn", shown, "must be auto, embedded, off or an address such as clickhouse://user:password@host:9000/database")
+		v.wrong(key, shown, "must be "+others+"an address such as clickhouse://user:password@host:9000/database or https://user:password@host:8443/database")
 	}
 }
 
