@@ -46,7 +46,7 @@ func (a *API) routeListeners(h huma.API) {
 	}, a.findChannels)
 	handle(h, huma.Operation{
 		OperationID: "presence", Method: http.MethodGet, Path: "/api/channels/{name}/presence", Tags: tags, Security: needs(access.ChannelsRead),
-		Summary: "List a channel's subscribers", Description: "Covers all nodes. Clients that subscribe to a pattern are not listed.",
+		Summary: "List a channel's subscribers", Description: "Covers all nodes. Clients that subscribe to a pattern are not listed. If a node does not respond within 3 seconds, its clients are left out and partial is true.",
 	}, a.presence)
 	handle(h, huma.Operation{
 		OperationID: "disconnect-user", Method: http.MethodPost, Path: "/api/users/{user}/disconnect", Tags: tags, Security: needs(access.Admin),
@@ -125,7 +125,7 @@ func (a *API) presence(ctx context.Context, in *presenceInput) (*body[event.Pres
 	}
 	p, err := clients.Present(ctx, in.Name)
 	if err != nil {
-		return nil, problem.New(problem.EngineUnavailable, "a node did not respond to the presence query; try again").After(time.Second).Because(err)
+		return nil, problem.New(problem.EngineUnavailable, "a node sent an invalid response to the presence query; try again").After(time.Second).Because(err)
 	}
 	return &body[event.Presence]{p}, nil
 }

@@ -15,13 +15,14 @@ import (
 	"github.com/wedsync/wedsync/cluster/peers"
 )
 
-// Present returns a channel's clients on all nodes, ordered by user. It fails if a node does not respond.
+// Present returns a channel's clients on all nodes, ordered by user. If a node does not respond in time, the
+// result lacks its clients and is marked as partial.
 func (s *Server) Present(ctx context.Context, channel string) (event.Presence, error) {
 	p := event.Presence{Items: []event.Present{}}
-	all, err := s.hub.list(ctx, channel)
+	all, partial, err := s.hub.list(ctx, channel)
 	switch {
 	case errors.Is(err, errTooManyPresent) || errors.Is(err, peers.ErrTooLarge):
-		p.Clients, p.Users, err = s.hub.stats(ctx, channel)
+		p.Clients, p.Users, p.Partial, err = s.hub.stats(ctx, channel)
 		return p, err
 	case err != nil:
 		return p, err
@@ -34,7 +35,7 @@ func (s *Server) Present(ctx context.Context, channel string) (event.Presence, e
 	slices.SortFunc(p.Items, func(a, b event.Present) int {
 		return cmp.Or(strings.Compare(a.User, b.User), strings.Compare(a.Client, b.Client))
 	})
-	p.Clients, p.Users = len(all), len(users)
+	p.Clients, p.Users, p.Partial = len(all), len(users), partial
 	return p, nil
 }
 

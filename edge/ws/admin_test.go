@@ -59,11 +59,11 @@ func TestPresent(t *testing.T) {
 	if p, err := n.server.Present(t.Context(), "supplier:nobody:1"); err != nil || p.Clients != 0 || p.Items == nil {
 		t.Errorf("of nobody: %+v, %v", p, err)
 	}
-	s, nodes := startCluster(t, []string{"n1", "n2"})
+	s, nodes := startCluster(t, []string{"n1", "n2"}, func(c *ws.Config) { c.Upgraded = nil }) // so every node is asked
 	s.mu.Lock()
 	s.away = "n2"
 	s.mu.Unlock()
-	if _, err := nodes[0].server.Present(t.Context(), channel); err == nil {
-		t.Error("it is told who is on a channel where a node does not answer")
+	if p, err := nodes[0].server.Present(t.Context(), channel); err != nil || !p.Partial {
+		t.Errorf("with a node that does not respond: %+v, %v; want a partial result", p, err)
 	}
 }

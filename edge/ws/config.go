@@ -74,6 +74,9 @@ type Config struct {
 	Publisher Publisher
 	Nodes     Nodes  // nil on a single node
 	Node      string // this node's name in the cluster; empty on a single node
+	// Upgraded reports whether no node runs release 5b36841 any more. Until it does, and if it is nil, joins, leaves
+	// and presence requests go to all nodes, as that release requires.
+	Upgraded func() bool
 	// Revocations rejects tokens before they expire. It may be nil.
 	Revocations Revocations
 	// Weddings provides the state of channels such as wedsync:wedding:c1. If it is nil, those channels stay empty.
@@ -125,6 +128,9 @@ type Config struct {
 	// CommandTimeout limits how long a command waits for the log. The default, 20 s, is longer than the log's
 	// own publish timeout.
 	CommandTimeout time.Duration
+	// NodeTimeout limits requests to other nodes, such as those for presence. The default, 3 s, is shorter than
+	// the SDKs' reply timeout.
+	NodeTimeout time.Duration
 	// ExpiryGrace is how long after its token's expiry a connection may still refresh it; default 25 s.
 	ExpiryGrace time.Duration
 	// CheckInterval is how often the server checks the log for live entries that it missed; default 2 s.
@@ -177,6 +183,7 @@ func (c Config) WithDefaults() Config {
 	c.PongTimeout = cmp.Or(c.PongTimeout, 8*time.Second)
 	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, 10*time.Second)
 	c.CommandTimeout = cmp.Or(c.CommandTimeout, 20*time.Second)
+	c.NodeTimeout = cmp.Or(c.NodeTimeout, 3*time.Second)
 	c.ExpiryGrace = cmp.Or(c.ExpiryGrace, 25*time.Second)
 	c.CheckInterval = cmp.Or(c.CheckInterval, 2*time.Second)
 	c.CloseTimeout = cmp.Or(c.CloseTimeout, time.Second)
@@ -264,6 +271,7 @@ func (c Config) validateLimits() error {
 		{"PongTimeout", c.PongTimeout},
 		{"ConnectTimeout", c.ConnectTimeout},
 		{"CommandTimeout", c.CommandTimeout},
+		{"NodeTimeout", c.NodeTimeout},
 		{"ExpiryGrace", c.ExpiryGrace},
 		{"CheckInterval", c.CheckInterval},
 		{"CloseTimeout", c.CloseTimeout},

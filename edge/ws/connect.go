@@ -147,7 +147,7 @@ func (c *client) refresh(ctx context.Context, req *protocol.RefreshRequest) (*pr
 		} else if s.state != nil {
 			s.state.feed.setViewer(s, who.viewer)
 		} else if p, err := event.ParsePattern(s.name); err == nil && !who.mayWatch(p) {
-			s.feed.unwatch(s)
+			c.server.hub.arrivals.unwatch(s)
 		}
 	}
 	c.addServerSide(ctx, old)

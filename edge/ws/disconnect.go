@@ -48,7 +48,7 @@ func (s *Server) Disconnect(ctx context.Context, user string, mayReturn bool) (i
 	if s.cfg.Nodes == nil {
 		return int(ended.Load()), nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, presenceTimeout)
+	ctx, cancel := context.WithTimeout(ctx, s.cfg.NodeTimeout)
 	defer cancel()
 	var all errgroup.Group
 	for _, node := range s.cfg.Nodes.Others() {

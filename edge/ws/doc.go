@@ -29,9 +29,10 @@
 // more than fits in one reply receives the history in pages, as fast as it reads (catchup.go). A pattern
 // subscription spans many channels and has no position, so it gets neither gap repair nor recovery.
 //
-// A channel's presence is the union of its subscribers on all nodes. A node queries the others when a client
-// asks for presence, and broadcasts joins and leaves. A node that crashes cannot report that its clients left,
-// so the other nodes track those clients and send the leaves (remote_presence.go).
+// A channel's presence is the union of its subscribers on all nodes. When a client asks for presence, the node
+// queries only the nodes that have subscribers on the channel. Joins and leaves go only to the nodes that have
+// watchers on it (joinleave.go). A node that crashes cannot report that its clients left, so the other nodes track
+// those clients and send the leaves (remote_presence.go).
 //
 // # State channels
 //
@@ -59,6 +60,7 @@
 //   - A stateFeed has one goroutine while it reads.
 //   - One sweep goroutine looks for lost entries that no later entry has revealed. It runs every 2 s and
 //     after the log reconnects, and costs one request if nothing was appended.
+//   - In a cluster, one goroutine receives joins and leaves, and one responds to the nodes that look for a channel.
 //   - At most one goroutine fetches the JWKS keys.
 //
 // Timers send pings and close silent or expired connections. Shutdown stops all of these and waits for them.

@@ -174,7 +174,7 @@ func (s *Server) message(w http.ResponseWriter, r *http.Request) (*protocol.Emul
 
 // pass delivers a message to the node that has the client's stream.
 func (s *Server) pass(ctx context.Context, m *protocol.EmulationRequest) *problem.Problem {
-	ctx, cancel := context.WithTimeout(ctx, presenceTimeout)
+	ctx, cancel := context.WithTimeout(ctx, s.cfg.NodeTimeout)
 	defer cancel()
 	var err error
 	switch {

@@ -317,9 +317,6 @@ func (f *feed) drop(s *subscription) (present bool) {
 		return false
 	}
 	s.present = false
-	if s.watches {
-		f.removeWatcher()
-	}
 	f.announce(s.info, true)
 	return true
 }

@@ -136,7 +136,8 @@ func startBehind(tb testing.TB, d *door, j *journal.Journal, change ...func(*ws.
 		Log: j, Publisher: in, TokenKeys: []event.Secret{event.SecretOf(key)},
 		PingInterval: time.Hour, PongTimeout: time.Minute, // tests that need pings override these
 		ConnectTimeout: testkit.Timeout, CommandTimeout: testkit.Timeout, CloseTimeout: testkit.Timeout, ExpiryGrace: testkit.Timeout,
-		Registerer: reg, Logger: zerolog.New(zerolog.NewTestWriter(tb)).Level(zerolog.WarnLevel),
+		NodeTimeout: testkit.Timeout,
+		Registerer:  reg, Logger: zerolog.New(zerolog.NewTestWriter(tb)).Level(zerolog.WarnLevel),
 	}
 	for _, c := range change {
 		c(&cfg)

@@ -46,6 +46,7 @@ func newHub(cfg Config, m *metrics) (*hub, error) {
 	}
 	if cfg.Nodes != nil {
 		cfg.Nodes.Handle(kindPresence, h.serve)
+		cfg.Nodes.Handle(kindRooms, h.serveRooms)
 	}
 	h.tasks.Go(h.sweep)
 	return h, nil
@@ -72,6 +73,7 @@ func (h *hub) enter(ctx context.Context, name string, pattern bool) (*feed, erro
 	h.mu.Unlock()
 
 	if !known {
+		h.arrivals.occupy(f) // first, so that the log has processed it when the feed is open
 		f.err = h.start(f)
 		close(f.opened)
 	}
@@ -106,6 +108,7 @@ func (h *hub) exit(f *feed) {
 	h.mu.Unlock()
 	if last {
 		f.close()
+		h.arrivals.vacate(f)
 	}
 }
 
@@ -127,6 +130,7 @@ func (h *hub) leave(s *subscription) {
 		s.state.feed.leave(s)
 		return
 	}
+	h.arrivals.unwatch(s)
 	if s.feed.drop(s) {
 		h.arrivals.note(s, true)
 	}

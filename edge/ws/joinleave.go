@@ -8,13 +8,14 @@ import (
 	"time"
 
 	"github.com/centrifugal/protocol"
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 const (
-	// arrivalsTopic is the topic on which nodes broadcast joins and leaves.
+	// arrivalsTopic is the topic on which nodes send joins and leaves. It has a room for each channel.
 	arrivalsTopic = "arrivals"
 	// broadcastDelay is how long joins and leaves are batched before they are broadcast.
 	broadcastDelay = 20 * time.Millisecond
@@ -34,7 +35,7 @@ type arrival struct {
 	Left    bool            `json:"left,omitempty"`
 }
 
-// arrivalBatch is one message on arrivalsTopic.
+// arrivalBatch is one message on arrivalsTopic or in one of its rooms.
 type arrivalBatch struct {
 	V        int       `json:"v"`
 	Node     string    `json:"node,omitempty"`  // the sender
@@ -42,11 +43,15 @@ type arrivalBatch struct {
 	Arrivals []arrival `json:"arrivals"`
 }
 
-// arrivals broadcasts local joins and leaves to the other nodes, and passes theirs on to local watchers.
+// arrivals sends local joins and leaves to the other nodes, and passes theirs on to local watchers. The node
+// occupies a channel's room while it has subscribers, and listens to the room while it has watchers.
 // Delivery is best effort: a client that needs an exact list must request the channel's presence.
 type arrivals struct {
 	hub   *hub
 	topic *journal.Topic // nil on a single node
+	rooms *journal.Rooms // nil on a single node
+
+	sending sync.Mutex // held by flush, so that a leave cannot overtake its join
 
 	mu      sync.Mutex
 	pending []arrival
@@ -69,9 +74,60 @@ func newArrivals(h *hub) (*arrivals, error) {
 	if err != nil {
 		return nil, fmt.Errorf("ws: %w", err)
 	}
-	a.topic = topic
-	a.send(arrivalBatch{Begun: true})
+	a.topic, a.rooms = topic, topic.Rooms(h.cfg.Node, a.receive)
+	a.send(arrivalBatch{Begun: true}, topic.Tell)
 	return a, nil
+}
+
+// roomOf returns a channel's room. Two channels can share a room without harm, because messages name their channel.
+func roomOf(channel string) uint64 { return xxhash.Sum64String(channel) }
+
+// upgraded reports whether all nodes use rooms.
+func (a *arrivals) upgraded() bool { return a.hub.cfg.Upgraded != nil && a.hub.cfg.Upgraded() }
+
+// occupy lets other nodes locate a feed's subscribers, until vacate is called.
+func (a *arrivals) occupy(f *feed) {
+	if a.rooms != nil && !f.pattern {
+		a.rooms.Occupy(roomOf(f.name))
+	}
+}
+
+func (a *arrivals) vacate(f *feed) {
+	if a.rooms != nil && !f.pattern {
+		a.rooms.Vacate(roomOf(f.name))
+	}
+}
+
+// locate calls found with each other node that may have clients on a channel. It returns an error if it may have
+// missed a node.
+func (a *arrivals) locate(ctx context.Context, channel string, found func(node string)) error {
+	if !a.upgraded() {
+		for _, node := range a.hub.others() {
+			found(node)
+		}
+		return nil
+	}
+	return a.rooms.Occupants(ctx, roomOf(channel), func(node string) {
+		if node != a.hub.cfg.Node {
+			found(node)
+		}
+	})
+}
+
+// watch receives the other nodes' joins and leaves for a watcher, until unwatch is called.
+func (a *arrivals) watch(ctx context.Context, s *subscription) {
+	if a.rooms != nil && s.watches {
+		ctx, cancel := context.WithTimeout(ctx, a.hub.cfg.NodeTimeout)
+		defer cancel()
+		a.rooms.Listen(ctx, roomOf(s.name))
+	}
+}
+
+// unwatch stops sending joins and leaves to a subscriber. Later calls do nothing.
+func (a *arrivals) unwatch(s *subscription) {
+	if s.feed.unwatch(s) && a.rooms != nil {
+		a.rooms.Unlisten(roomOf(s.name))
+	}
 }
 
 // close broadcasts the pending arrivals and leaves the topic.
@@ -85,6 +141,7 @@ func (a *arrivals) close() {
 	a.flushes.Wait()
 	if a.topic != nil {
 		a.flush()
+		a.rooms.Close()
 		a.topic.Leave()
 	}
 }
@@ -111,26 +168,44 @@ func (a *arrivals) note(s *subscription, left bool) {
 	}
 }
 
-// flush broadcasts the pending arrivals.
+// flush sends the pending arrivals to their channels' rooms, or to all nodes during an upgrade.
 func (a *arrivals) flush() {
+	a.sending.Lock()
+	defer a.sending.Unlock()
 	a.mu.Lock()
 	all := a.pending
 	a.pending, a.timer = nil, nil
 	a.mu.Unlock()
+	if !a.upgraded() {
+		a.sendAll(all, a.topic.Tell)
+		return
+	}
+	byRoom := map[uint64][]arrival{}
+	for _, one := range all {
+		room := roomOf(one.Channel)
+		byRoom[room] = append(byRoom[room], one)
+	}
+	for room, some := range byRoom {
+		a.sendAll(some, func(data []byte) error { return a.rooms.Tell(room, data) })
+	}
+}
+
+// sendAll sends arrivals in messages of about broadcastBytes.
+func (a *arrivals) sendAll(all []arrival, tell func([]byte) error) {
 	for size, from, i := 0, 0, 0; i < len(all); i++ {
 		size += len(all[i].Channel) + len(all[i].User) + 2*(len(all[i].Conn)+len(all[i].Chan)) + 128
 		if size < broadcastBytes && i < len(all)-1 {
 			continue
 		}
-		a.send(arrivalBatch{Arrivals: all[from : i+1]})
+		a.send(arrivalBatch{Arrivals: all[from : i+1]}, tell)
 		size, from = 0, i+1
 	}
 }
 
-func (a *arrivals) send(m arrivalBatch) {
+func (a *arrivals) send(m arrivalBatch, tell func([]byte) error) {
 	m.V, m.Node = event.Version, a.hub.cfg.Node
 	if data, err := json.Marshal(m); err == nil {
-		_ = a.topic.Tell(data) // fails only if the log connection is lost, which clients notice anyway
+		_ = tell(data) // fails only if the log connection is lost, which clients notice anyway
 	}
 }
 
@@ -176,19 +251,15 @@ func (f *feed) announce(info *protocol.ClientInfo, left bool) {
 	}
 }
 
-// removeWatcher decrements the watcher count. The caller must hold f.mu.
-func (f *feed) removeWatcher() {
-	if f.watchers--; f.watchers == 0 {
-		f.remote = nil
-	}
-}
-
-// unwatch stops sending joins and leaves to a subscriber.
-func (f *feed) unwatch(s *subscription) {
+// unwatch removes a subscriber from the watchers, and reports whether it had asked for joins and leaves.
+func (f *feed) unwatch(s *subscription) (watched bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if s.watches && s.present {
-		f.removeWatcher()
+		if f.watchers--; f.watchers == 0 {
+			f.remote = nil
+		}
 	}
-	s.watches = false
+	watched, s.watches = s.watches, false
+	return watched
 }

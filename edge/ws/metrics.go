@@ -18,6 +18,7 @@ type metrics struct {
 	recoveries    *prometheus.CounterVec // by outcome
 	published     prometheus.Counter     // entries of the log that were fanned out
 	gaps          *prometheus.CounterVec // by outcome
+	partial       prometheus.Counter     // presence results that lack a node
 	frames        prometheus.Counter
 	messages      prometheus.Counter
 	bytes         prometheus.Counter
@@ -44,13 +45,14 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		recoveries:    counters("recoveries_total", "Subscriptions that tried to recover missed events, by whether they succeeded.", "recovered"),
 		published:     counter("publications_total", "Log entries fanned out, counted once per channel or pattern."),
 		gaps:          counters("gaps_total", "Gaps in the live feed, by outcome.", "outcome"),
+		partial:       counter("presence_partial_total", "Presence results that may lack clients because a node did not respond."),
 		frames:        counter("frames_total", "Replies and pushes written."),
 		messages:      counter("messages_total", "WebSocket messages written. Each contains one or more frames."),
 		bytes:         counter("bytes_total", "Payload bytes written."),
 	}
 	for _, c := range []prometheus.Collector{
 		m.connections, m.subscriptions, m.feeds, m.refused, m.closed, m.commands, m.recoveries,
-		m.published, m.gaps, m.frames, m.messages, m.bytes,
+		m.published, m.gaps, m.partial, m.frames, m.messages, m.bytes,
 	} {
 		if err := r.Register(c); err != nil {
 			return nil, fmt.Errorf("ws: register metrics: %w", err)

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"sync"
-	"time"
+	"sync/atomic"
 
 	"github.com/centrifugal/protocol"
 	"github.com/cespare/xxhash/v2"
@@ -17,9 +17,6 @@ import (
 	"github.com/wedsync/wedsync/cluster/journal"
 	"github.com/wedsync/wedsync/cluster/peers"
 )
-
-// presenceTimeout limits requests to other nodes. It is shorter than the SDKs' reply timeout.
-const presenceTimeout = 3 * time.Second
 
 // kindPresence is the kind of request that asks another node for a channel's clients.
 const kindPresence = "ws.presence"
@@ -62,7 +59,7 @@ func (c *client) presence(ctx context.Context, req *protocol.PresenceRequest) (*
 	if refused := c.watchable(req.Channel); refused != nil {
 		return nil, refused
 	}
-	all, err := c.server.hub.list(ctx, req.Channel)
+	all, _, err := c.server.hub.list(ctx, req.Channel)
 	if err != nil {
 		return nil, c.unknownPresence(req.Channel, err)
 	}
@@ -74,7 +71,7 @@ func (c *client) presenceStats(ctx context.Context, req *protocol.PresenceStatsR
 	if refused := c.watchable(req.Channel); refused != nil {
 		return nil, refused
 	}
-	clients, users, err := c.server.hub.stats(ctx, req.Channel)
+	clients, users, _, err := c.server.hub.stats(ctx, req.Channel)
 	if err != nil {
 		return nil, c.unknownPresence(req.Channel, err)
 	}
@@ -103,13 +100,14 @@ func (c *client) unknownPresence(channel string, err error) *protocol.Error {
 		return replyError(ErrLimitExceeded, errTooManyPresent.Error()+"; request presence stats instead")
 	}
 	c.log().Warn().Err(err).Str("channel", channel).Msg("presence request failed")
-	return replyError(ErrInternal, "another node did not respond; try again")
+	return replyError(ErrInternal, "another node sent an invalid response; try again")
 }
 
-// list returns the clients of a channel on all nodes, or errTooManyPresent.
-func (h *hub) list(ctx context.Context, channel string) (map[string]*protocol.ClientInfo, error) {
-	all := make(map[string]*protocol.ClientInfo)
-	err := h.survey(ctx, presenceRequest{channel, true}, func(a presenceResponse) error {
+// list returns the clients of a channel on all nodes, or errTooManyPresent. If partial is true, the clients of a node
+// that did not respond may be missing.
+func (h *hub) list(ctx context.Context, channel string) (all map[string]*protocol.ClientInfo, partial bool, err error) {
+	all = make(map[string]*protocol.ClientInfo)
+	partial, err = h.survey(ctx, presenceRequest{channel, true}, func(a presenceResponse) error {
 		clients, err := a.clients()
 		if err != nil {
 			return err
@@ -120,54 +118,74 @@ func (h *hub) list(ctx context.Context, channel string) (map[string]*protocol.Cl
 		}
 		return nil
 	})
-	return all, err
+	return all, partial, err
 }
 
 // stats returns the number of clients and of distinct users on a channel, across all nodes.
-func (h *hub) stats(ctx context.Context, channel string) (number, ofUsers int, err error) {
+func (h *hub) stats(ctx context.Context, channel string) (number, ofUsers int, partial bool, err error) {
 	clients, users := 0, make(map[uint64]struct{})
-	err = h.survey(ctx, presenceRequest{Channel: channel}, func(a presenceResponse) error {
+	partial, err = h.survey(ctx, presenceRequest{Channel: channel}, func(a presenceResponse) error {
 		clients += a.Clients
 		for rest := a.Users; len(rest) >= 8; rest = rest[8:] {
 			users[binary.LittleEndian.Uint64(rest)] = struct{}{}
 		}
 		return nil
 	})
-	return clients, len(users), err
+	return clients, len(users), partial, err
 }
 
 // survey calls take with each node's response, one at a time. The local node comes last, so clients that leave
 // it while the others respond are not included.
-func (h *hub) survey(ctx context.Context, req presenceRequest, take func(presenceResponse) error) error {
-	if h.cfg.Nodes != nil {
-		if err := h.surveyOthers(ctx, req, take); err != nil {
-			return err
-		}
+func (h *hub) survey(ctx context.Context, req presenceRequest, take func(presenceResponse) error) (partial bool, err error) {
+	partial, err = h.surveyOthers(ctx, req, func(_ string, a presenceResponse) error { return take(a) })
+	if err != nil {
+		return false, err
+	}
+	if partial {
+		h.metrics.partial.Inc()
 	}
 	own, err := h.present(req)
 	if err != nil {
-		return err
+		return false, err
 	}
-	return take(own)
+	return partial, take(own)
 }
 
-func (h *hub) surveyOthers(ctx context.Context, req presenceRequest, take func(presenceResponse) error) error {
-	ctx, cancel := context.WithTimeout(ctx, presenceTimeout)
+// surveyOthers calls take with the response of each other node that has clients on the channel, one at a time. It
+// waits at most Config.NodeTimeout, and reports whether a response is missing.
+func (h *hub) surveyOthers(ctx context.Context, req presenceRequest, take func(node string, a presenceResponse) error) (partial bool, err error) {
+	if h.cfg.Nodes == nil {
+		return false, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, h.cfg.NodeTimeout)
 	defer cancel()
 	var mu sync.Mutex
-	g, ctx := errgroup.WithContext(ctx)
-	for _, node := range h.cfg.Nodes.Others() {
+	var missing atomic.Bool
+	miss := func(err error) {
+		missing.Store(true)
+		h.log.Debug().Err(err).Str("channel", req.Channel).Msg("cannot get the channel's presence from another node")
+	}
+	var g errgroup.Group
+	err = h.arrivals.locate(ctx, req.Channel, func(node string) {
 		g.Go(func() error {
 			a, err := h.ask(ctx, node, req)
-			if err != nil {
+			switch {
+			case errors.Is(err, peers.ErrTooLarge):
 				return err
+			case err != nil:
+				miss(err)
+				return nil
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			return take(a)
+			return take(node, a)
 		})
+	})
+	if err != nil {
+		miss(err)
 	}
-	return g.Wait()
+	err = g.Wait()
+	return missing.Load(), err
 }
 
 // ask sends a presence request to another node.

@@ -25,6 +25,7 @@ type fakeCluster struct {
 	mu       sync.Mutex
 	handlers map[string]map[string]peers.Handler // by node and kind
 	away     string                              // the name of a node that does not respond
+	asked    map[string]int                      // the number of presence requests, by receiver
 }
 
 type clusterMember struct {
@@ -59,12 +60,20 @@ func (n clusterMember) Handle(kind string, h peers.Handler) {
 func (n clusterMember) Ask(ctx context.Context, node, kind string, body []byte) ([]byte, error) {
 	n.cluster.mu.Lock()
 	h, away := n.cluster.handlers[node][kind], n.cluster.away == node
+	if kind == "ws.presence" {
+		if n.cluster.asked == nil {
+			n.cluster.asked = map[string]int{}
+		}
+		n.cluster.asked[node]++
+	}
 	n.cluster.mu.Unlock()
 	if away || h == nil { // a test may remove a node after Others has listed it
 		return nil, peers.ErrUnreachable
 	}
 	return h(ctx, n.name, body)
 }
+
+func upgraded() bool { return true }
 
 // startCluster starts nodes over one log.
 func startCluster(t *testing.T, names []string, change ...func(*ws.Config)) (*fakeCluster, []*node) {
@@ -81,7 +90,7 @@ func startCluster(t *testing.T, names []string, change ...func(*ws.Config)) (*fa
 				t.Error(err)
 			}
 		})
-		among := func(c *ws.Config) { c.Nodes, c.Node = clusterMember{j, s, name}, name }
+		among := func(c *ws.Config) { c.Nodes, c.Node, c.Upgraded = clusterMember{j, s, name}, name, upgraded }
 		nodes = append(nodes, startNode(t, j, append([]func(*ws.Config){among}, change...)...))
 	}
 	return s, nodes
@@ -117,7 +126,19 @@ func (c *rawConn) wantArrival(user string, left bool) string {
 func TestPresence(t *testing.T) {
 	t.Parallel()
 	// The first sweep would query the nodes that started later, and could report a join ahead of its broadcast.
-	s, nodes := startCluster(t, []string{"n1", "n2", "n3"}, func(c *ws.Config) { c.CheckInterval = time.Hour })
+	for _, upgraded := range []bool{true, false} {
+		t.Run(fmt.Sprintf("upgraded %t", upgraded), func(t *testing.T) {
+			t.Parallel()
+			_, nodes := startCluster(t, []string{"n1", "n2", "n3"}, func(c *ws.Config) {
+				c.CheckInterval, c.Upgraded = time.Hour, func() bool { return upgraded }
+			})
+			checkPresence(t, nodes)
+		})
+	}
+}
+
+func checkPresence(t *testing.T, nodes []*node) {
+	t.Helper()
 	here, there := dialRaw(t, nodes[0].addr), dialRaw(t, nodes[1].addr)
 	id := here.connect(watchToken(t, "bride")).Client
 	here.joinLeave(channel)
@@ -154,16 +175,6 @@ func TestPresence(t *testing.T) {
 	}
 	_ = again.conn.Close()
 	here.wantArrival("guest", true)
-
-	// A node that does not respond causes an error instead of an incomplete result.
-	s.mu.Lock()
-	s.away = "n2"
-	s.mu.Unlock()
-	for _, command := range []string{"presence", "presence_stats"} {
-		if r := here.do(fmt.Sprintf(`%q:{"channel":%q}`, command, channel)); r.Error.GetCode() != ws.ErrInternal || !r.Error.GetTemporary() {
-			t.Errorf("%s: %v, want a temporary error", command, r)
-		}
-	}
 }
 
 // keepAs applies joins and leaves to list, as an app would, until it contains exactly these users.

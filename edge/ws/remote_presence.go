@@ -2,17 +2,26 @@ package ws
 
 import (
 	"context"
+	"encoding/binary"
+	"maps"
 	"slices"
 
 	"github.com/centrifugal/protocol"
 )
+
+// kindRooms is the kind of request that asks another node on which channels it has clients.
+const kindRooms = "ws.rooms"
 
 // A node that crashes cannot report that its clients left. So while a feed has watchers (subscribers that asked
 // for joins and leaves), it tracks the channel's clients on the other nodes and sends those leaves itself.
 
 // learn records the channel's clients on another node. If notify is true, watchers get a join for each new
 // client.
-func (f *feed) learn(node string, there map[string]*protocol.ClientInfo, notify bool) {
+func (f *feed) learn(node string, a presenceResponse, notify bool) error {
+	there, err := a.clients()
+	if err != nil {
+		return err
+	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for id, info := range there {
@@ -23,6 +32,7 @@ func (f *feed) learn(node string, there map[string]*protocol.ClientInfo, notify 
 			}
 		}
 	}
+	return nil
 }
 
 // note records a join or leave on another node. The caller must hold f.mu.
@@ -88,11 +98,7 @@ func (h *hub) checkNodes(before []string) (now []string) {
 	}
 	for _, node := range now {
 		if !slices.Contains(before, node) {
-			h.tasks.Go(func() {
-				for _, f := range h.watched() {
-					f.fetchPresence(node, true)
-				}
-			})
+			h.tasks.Go(func() { h.greet(node) })
 		}
 	}
 	return now
@@ -105,26 +111,59 @@ func (h *hub) lose(gone func(node string) bool) {
 	}
 }
 
-// fetchAllPresence loads the channel's clients from all other nodes.
-func (f *feed) fetchAllPresence() {
-	for _, node := range f.hub.others() {
-		f.fetchPresence(node, false)
+// greet sends watchers a join for each client of a node that has appeared. If the node does not respond, they
+// learn only of later joins.
+func (h *hub) greet(node string) {
+	feeds := h.watched()
+	if len(feeds) == 0 {
+		return
+	}
+	if rooms, err := h.roomsOf(node); err == nil { // release 5b36841 does not know the request
+		feeds = slices.DeleteFunc(feeds, func(f *feed) bool { return !rooms[roomOf(f.name)] })
+	}
+	for _, f := range feeds {
+		ctx, cancel := context.WithTimeout(h.ctx, h.cfg.NodeTimeout)
+		a, err := h.ask(ctx, node, presenceRequest{f.name, true})
+		cancel()
+		if err == nil {
+			err = f.learn(node, a, true)
+		}
+		if err != nil {
+			h.log.Debug().Err(err).Str("channel", f.name).Str("at", node).Msg("cannot get the channel's presence from another node")
+		}
 	}
 }
 
-// fetchPresence loads the channel's clients from one node. If the node does not respond, the feed learns only of
-// later joins.
-func (f *feed) fetchPresence(node string, notify bool) {
-	ctx, cancel := context.WithTimeout(f.hub.ctx, presenceTimeout)
+// roomsOf returns the rooms of the channels on which another node has clients.
+func (h *hub) roomsOf(node string) (map[uint64]bool, error) {
+	ctx, cancel := context.WithTimeout(h.ctx, h.cfg.NodeTimeout)
 	defer cancel()
-	var there map[string]*protocol.ClientInfo
-	a, err := f.hub.ask(ctx, node, presenceRequest{f.name, true})
-	if err == nil {
-		there, err = a.clients()
+	list, err := h.cfg.Nodes.Ask(ctx, node, kindRooms, nil)
+	rooms := make(map[uint64]bool, len(list)/8)
+	for ; len(list) >= 8; list = list[8:] {
+		rooms[binary.LittleEndian.Uint64(list)] = true
 	}
+	return rooms, err
+}
+
+// serveRooms handles roomsOf for other nodes.
+func (h *hub) serveRooms(context.Context, string, []byte) (list []byte, _ error) {
+	h.mu.Lock()
+	names := slices.Collect(maps.Keys(h.feeds))
+	h.mu.Unlock()
+	for _, name := range names {
+		list = binary.LittleEndian.AppendUint64(list, roomOf(name))
+	}
+	return list, nil
+}
+
+// fetchAllPresence loads the channel's clients from the other nodes. If a node does not respond or has too many
+// clients, the feed learns only of later joins there.
+func (f *feed) fetchAllPresence() {
+	_, err := f.hub.surveyOthers(f.hub.ctx, presenceRequest{f.name, true}, func(node string, a presenceResponse) error {
+		return f.learn(node, a, false)
+	})
 	if err != nil {
-		f.hub.log.Debug().Err(err).Str("channel", f.name).Str("at", node).Msg("cannot get the channel's presence from another node")
-		return
+		f.hub.log.Debug().Err(err).Str("channel", f.name).Msg("cannot get the channel's presence from the other nodes")
 	}
-	f.learn(node, there, notify)
 }

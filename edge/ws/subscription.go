@@ -100,8 +100,10 @@ func (h *hub) open(ctx context.Context, s *subscription, req *protocol.Subscribe
 		return pendingSubscription{}, h.failed(s, err)
 	}
 	s.feed = f
+	h.arrivals.watch(ctx, s)
 	at, newest, open := f.add(s)
 	if !open {
+		h.arrivals.unwatch(s)
 		h.exit(f)
 		return pendingSubscription{}, replyError(ErrInternal, "the channel's feed is restarting; subscribe again")
 	}

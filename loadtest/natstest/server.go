@@ -113,3 +113,16 @@ func Listen(tb testing.TB, nc *nats.Conn, subject string) <-chan *nats.Msg {
 	}
 	return asked
 }
+
+// Subscriptions returns the clients' subscriptions, each with the number of messages that it has received.
+func (s *Server) Subscriptions() (all []server.SubDetail) {
+	s.tb.Helper()
+	clients, err := s.srv.Connz(&server.ConnzOptions{SubscriptionsDetail: true})
+	if err != nil {
+		s.tb.Fatal(err)
+	}
+	for _, c := range clients.Conns {
+		all = append(all, c.SubsDetail...)
+	}
+	return all
+}

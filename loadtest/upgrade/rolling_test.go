@@ -65,6 +65,7 @@ func TestRollingUpgrade(t *testing.T) {
 		node.begin(current)
 		node.ready(ctx)
 		c.agreed(ctx)
+		c.checkPresence(ctx, fmt.Sprint("upgrade:room:", i))
 		c.connect(ctx, node) // nodes of both releases must read what the new node writes
 		err := node.api.Map(ctx, event.Mapping{ID: "flowers", Pattern: "upgrade:flowers", Targets: []event.Target{{Category: "florist"}}})
 		if refused := err != nil && strings.Contains(err.Error(), "upgrade them first"); i < nodes-1 && !refused || i == nodes-1 && err != nil {

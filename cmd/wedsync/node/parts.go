@@ -300,7 +300,8 @@ func (n *Node) openClients(ctx context.Context) error {
 		Version: ReadVersion().Version, PingInterval: c.PingInterval, MaxConnections: c.MaxClients,
 		MaxSubscriptions: c.MaxSubscriptions, MaxMessageBytes: int(c.MaxMessage), QueueBytes: int(c.ClientBuffer), Deflate: c.Deflate,
 		MaxPerAddress: c.MaxPerAddress, MaxPerUser: c.MaxPerUser, TrustedProxies: proxies, MaxTokenAge: c.MaxTokenAge, DrainTime: min(c.DrainTime, n.cfg.Shutdown/4),
-		LogAge: n.cfg.Log.EventAge, Weddings: n.System.Weddings(), Registerer: n.Metrics, Logger: n.part("ws"),
+		Upgraded: func() bool { return len(n.members.View().PredatesWorkers()) == 0 },
+		LogAge:   n.cfg.Log.EventAge, Weddings: n.System.Weddings(), Registerer: n.Metrics, Logger: n.part("ws"),
 	})
 	if err != nil {
 		return err
