@@ -144,6 +144,6 @@ func (c *client) answer(kind string, reply *protocol.Reply) {
 	}
 	c.server.metrics.command(kind, code)
 	if reply != nil && c.out.closedBy() == 0 {
-		c.reply(reply)
+		c.out.pushNow(c.wire.encode(reply))
 	}
 }

@@ -54,7 +54,8 @@
 //   - Each connection has one goroutine that reads it and runs its commands in order. Over HTTP, it first
 //     restores the order in which they were sent (order.go).
 //   - Up to GOMAXPROCS shared writers run while there is data to send. A write that may block (to a full
-//     socket, to an HTTP stream, or of a close frame) gets a temporary goroutine.
+//     socket, to an HTTP stream, or of a close frame) gets a temporary goroutine. Most replies, and the publications
+//     of a channel with few subscribers, are written by the goroutine that produced them.
 //   - A feed has no permanent goroutine. It starts one to fan out, one to repair a gap, and one to read
 //     history for all of its recovering clients. Each client that catches up in pages has one too.
 //   - A stateFeed has one goroutine while it reads.

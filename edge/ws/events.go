@@ -33,6 +33,7 @@ func (events) OnMessage(conn *gws.Conn, m *gws.Message) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
+		growStack()
 		c.handle(m.Bytes())
 	}()
 	<-done

@@ -124,6 +124,7 @@ func (f *feed) take(e journal.Entry) {
 
 // work fans out entries until the inbox is empty.
 func (f *feed) work() {
+	growStack()
 	for entries := f.inbox.next(); entries != nil; entries = f.inbox.next() {
 		f.absorb(entries)
 	}

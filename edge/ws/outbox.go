@@ -14,8 +14,8 @@ const maxJoin = 64 << 10
 const keepFrames = 32
 
 // outbox is one client's send queue. Frames are written in the order in which they were pushed. The shared
-// writers normally do that; if the client's socket is full, a temporary goroutine takes over. It is safe for
-// concurrent use.
+// writers or the caller of pushNow do that; if the client's socket is full, a temporary goroutine takes over. It is
+// safe for concurrent use.
 type outbox struct {
 	to           transport
 	limit        int
@@ -40,27 +40,40 @@ func newOutbox(to transport, cfg Config, m *metrics, w *writers) *outbox {
 
 // push queues frames. When the client's queue is full, the connection is closed as slow.
 func (o *outbox) push(frames ...[]byte) {
+	if o.queue(frames) {
+		o.writers.add(o)
+	}
+}
+
+// pushNow is like push, but if no write is running, the caller writes the frames itself. It never blocks on the
+// client. For a few clients, that is cheaper than waking a writer.
+func (o *outbox) pushNow(frames ...[]byte) {
+	if o.queue(frames) {
+		o.write()
+	}
+}
+
+// queue appends frames to the queue, and reports whether the caller must start a write.
+func (o *outbox) queue(frames [][]byte) (start bool) {
 	o.mu.Lock()
 	if o.closing != 0 || o.dead {
 		o.mu.Unlock()
-		return
+		return false
 	}
 	for _, frame := range frames {
 		// One frame of any size may be queued behind the current write.
 		if o.bytes+len(frame) > o.limit && (len(o.frames) > 0 || o.bytes > o.limit) {
 			o.mu.Unlock()
 			o.close(CloseSlow)
-			return
+			return false
 		}
 		o.frames = append(o.frames, frame)
 		o.bytes += len(frame)
 	}
-	start := !o.busy
+	start = !o.busy
 	o.busy = true
 	o.mu.Unlock()
-	if start {
-		o.writers.add(o)
-	}
+	return start
 }
 
 // catchUpBytes limits how much of a client's queue is filled with missed events. The rest is reserved for live

@@ -30,7 +30,7 @@ func newPipe(conn net.Conn) *pipe {
 	p := &pipe{Conn: conn}
 	if c, ok := conn.(syscall.Conn); ok {
 		p.socket, _ = c.SyscallConn() // nil on error
-		p.write = func(fd uintptr) { p.n, p.err = syscall.Write(int(fd), p.frame) }
+		p.write = func(fd uintptr) { p.n, p.err = writeSocket(fd, p.frame) }
 	}
 	return p
 }

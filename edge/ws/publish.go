@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/centrifugal/protocol"
+	jsonv2 "github.com/go-json-experiment/json"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/edge/ingest"
@@ -73,6 +74,16 @@ func (c *client) publish(ctx context.Context, req *protocol.PublishRequest) (*pr
 
 // readPublication decodes strictly, so that a misspelled field is reported instead of ignored.
 func readPublication(data []byte) (Publication, *protocol.Error) {
+	var p Publication
+	if jsonv2.Unmarshal(data, &p, jsonv2.RejectUnknownMembers(true)) == nil && p.Payload != nil {
+		return p, nil
+	}
+	return decodePublication(data)
+}
+
+// decodePublication uses encoding/json, which is slower but accepts more, such as field names in another case. It
+// also explains errors.
+func decodePublication(data []byte) (Publication, *protocol.Error) {
 	var p Publication
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.DisallowUnknownFields()

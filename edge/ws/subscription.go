@@ -45,7 +45,11 @@ func (s *subscription) deliver(all []publication) {
 			frames = append(frames, frame)
 		}
 	}
-	if len(frames) > 0 {
+	switch {
+	case len(frames) == 0:
+	case len(s.feed.subs) <= turn: // no more than a writer would serve without yielding
+		s.client.out.pushNow(frames...)
+	default:
 		s.client.out.push(frames...)
 	}
 	s.feed.frames = frames
