@@ -207,7 +207,7 @@ func (a *actor) call(t *core.Task) {
 		switch {
 		case superseded:
 			a.calls--
-			w.checkSkip(d)
+			w.parcels[d.ID].skipped = true
 			a.finish("state: Sending -> Finished (superseded)", t)
 		case !a.owner.valid:
 			a.calls--

@@ -46,7 +46,6 @@ func (w *world) judge() {
 // checkSkip reports a skipped delivery that has a value of which its recipient has seen no equal or newer one.
 func (w *world) checkSkip(d *event.Delivery) {
 	p, c := w.parcels[d.ID], d.Contents[0]
-	p.skipped = true
 	for _, f := range c.Facts {
 		seen := w.seen[holding{p.route.name, c.Wedding, f.Name}]
 		replaces := func(got event.Fact) bool { return got.Value == f.Value || got.Stamp.After(f.Stamp) }

@@ -149,6 +149,9 @@ func (a *actor) report(step wedding.Step, d *event.Delivery, then func(supersede
 		w.command(p.event.tale.keeper, func(record *wedding.Wedding) bool {
 			effect = record.Report(&wedding.Report{Step: step, To: []wedding.Address{p.route.address()}, Content: d.Contents[0]}, w.clock())
 			w.note("wedding: "+string(step), a, d, "superseded", effect.Superseded, "corrections", len(effect.Corrections))
+			if effect.Superseded { // the wedding relies on the skip even if this response is lost
+				w.checkSkip(d)
+			}
 			return effect.Store
 		})
 	}, func() {
