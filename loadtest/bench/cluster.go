@@ -47,6 +47,16 @@ func (b *bench) startTrio(ctx context.Context) (_ trio, err error) {
 	return t, nil
 }
 
+// join starts a node with the given roles in core's cluster, and waits until it is ready.
+func (b *bench) join(ctx context.Context, core *node, name, roles string) (*node, error) {
+	flag := func(name string) string { return core.flags[slices.Index(core.flags, name)+1] }
+	bind, err := nodeproc.FreeBind()
+	if err != nil {
+		return nil, err
+	}
+	return b.start(ctx, "--name", name, "--roles", roles, "--bind", bind, "--join", flag("--join"), "--cluster-key", flag("--cluster-key"))
+}
+
 func (t trio) stop(ctx context.Context) error {
 	var errs []error
 	for _, n := range t {

@@ -180,24 +180,35 @@ func atRate(ctx context.Context, rate, count int, call func(ctx context.Context,
 	return took, g.Wait()
 }
 
+// dialPublishers returns a pool of connections to t. hangUp closes those that are in the pool.
+func dialPublishers(t target) (free chan *publisher, hangUp func(), err error) {
+	free = make(chan *publisher, windowConnections)
+	hangUp = func() {
+		for len(free) > 0 {
+			_ = (<-free).conn.Close()
+		}
+	}
+	for range windowConnections {
+		p, err := t.publisher()
+		if err != nil {
+			hangUp()
+			return nil, nil, err
+		}
+		free <- p
+	}
+	return free, hangUp, nil
+}
+
 // pace publishes at a fixed rate for the given duration, and waits for the deliveries.
 func pace(ctx context.Context, t target, v *vendor, prefix string, rate int, length time.Duration) (*latencies, error) {
 	count := int(length.Seconds() * float64(rate))
 	intended := make([]time.Time, count)
 	target := v.taken.Load() + int64(count)
-	free := make(chan *publisher, windowConnections)
-	defer func() {
-		for len(free) > 0 {
-			_ = (<-free).conn.Close()
-		}
-	}()
-	for range windowConnections {
-		p, err := t.publisher()
-		if err != nil {
-			return nil, err
-		}
-		free <- p
+	free, hangUp, err := dialPublishers(t)
+	if err != nil {
+		return nil, err
 	}
+	defer hangUp()
 	accept, err := atRate(ctx, rate, count, func(ctx context.Context, i int, due time.Time) error {
 		intended[i] = due
 		select {

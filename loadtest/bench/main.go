@@ -48,6 +48,7 @@ func run() error {
 	earlier := flag.String("before", "", "an earlier wedsync binary, for -only before, edge-rooms and weddings")
 	channels := flag.Int("rooms", 1000, "how many channels to open, for -only edge-rooms")
 	count := flag.Int("weddings", 200_000, "how many weddings to store, for -only weddings")
+	size := flag.Float64("size", 1, "a factor for the size and the load of -only season and -only roles")
 	only := flag.String("only", "", "comma-separated measurements to run; default: all except "+strings.Join(slow, ", "))
 	flag.Parse()
 	if *count < 1 {
@@ -56,12 +57,15 @@ func run() error {
 	if *channels < 1 {
 		return fmt.Errorf("-rooms is %d; it must be at least 1", *channels)
 	}
+	if !(*size > 0 && *size <= 100) {
+		return fmt.Errorf("-size is %v; it must be greater than 0 and at most 100", *size)
+	}
 	if _, err := os.Stat(*binary); err != nil {
 		return fmt.Errorf("%w; build it with \"make build\" or give its path with -binary", err)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	b := &bench{binary: *binary, before: *earlier, weddings: *count, rooms: *channels}
+	b := &bench{binary: *binary, before: *earlier, weddings: *count, rooms: *channels, size: *size}
 	all := []measurement{
 		{"idle", onNode(idle)},
 		{"throughput", throughput},
@@ -89,6 +93,8 @@ func run() error {
 		{"cluster", clustered},
 		{"cluster-deliveries", clusterDeliveries},
 		{"workers", workers},
+		{"season", season},
+		{"roles", roles},
 		{"kills", kills},
 		{"before", before},
 	}

@@ -25,10 +25,11 @@ type bench struct {
 	flags  []string // extra flags for nodes
 	env    []string // extra environment for nodes: NAME=value
 
-	before   string // an earlier binary to compare with
-	weddings int    // how many weddings to store
-	rooms    int    // how many channels edge-rooms opens
-	noShares bool   // binary has no limits per owner
+	before   string  // an earlier binary to compare with
+	weddings int     // how many weddings to store
+	rooms    int     // how many channels edge-rooms opens
+	size     float64 // the factor for the size and the load of season and roles
+	noShares bool    // binary has no limits per owner
 }
 
 // node is a wedsync process under measurement.
@@ -141,9 +142,14 @@ const notes = "Grandmother Odile needs step-free access. The ceremony begins an 
 
 // eventBody is an event whose payload has about 512 bytes and states no facts. Each channel has its own couple.
 func eventBody(channel, id string) string {
-	return fmt.Sprintf(`{"id":%q,"type":"client.message","payload":{"coupleId":"cpl_%08x","from":"Amélie & Jonas",`+
+	return messageBody(id, fmt.Sprintf("cpl_%08x", crc32.ChecksumIEEE([]byte(channel))))
+}
+
+// messageBody is like eventBody, for the given couple.
+func messageBody(id, couple string) string {
+	return fmt.Sprintf(`{"id":%q,"type":"client.message","payload":{"coupleId":%q,"from":"Amélie & Jonas",`+
 		`"subject":"Château de Vaux, Orangerie","sentAt":"2027-06-19T16:00:00+02:00","inReplyToMessageSentAt":"2027-06-19T15:00:00+02:00",`+
-		`"readers":140,"language":"en-GB","text":"`+notes+`"}}`, id, crc32.ChecksumIEEE([]byte(channel)))
+		`"readers":140,"language":"en-GB","text":"`+notes+`"}}`, id, couple)
 }
 
 // publish appends an event for a supplier.

@@ -21,6 +21,7 @@ type vendor struct {
 	listener net.Listener
 	taken    atomic.Int64
 	repeated atomic.Int64 // duplicates, if arrivals are recorded; not included in taken
+	delay    atomic.Int64 // nanoseconds between a request and its response
 	broken   atomic.Bool  // if set, paths under /stuck get status 503
 	mu       sync.Mutex
 	arrived  map[string]time.Time // first arrival by event ID; nil if arrivals are not recorded
@@ -90,7 +91,11 @@ func (v *vendor) serve(c net.Conn) {
 		if err != nil {
 			return
 		}
-		if _, err := c.Write(v.answer(m)); err != nil {
+		response := v.answer(m)
+		if delay := time.Duration(v.delay.Load()); delay > 0 {
+			<-time.After(delay)
+		}
+		if _, err := c.Write(response); err != nil {
 			return
 		}
 	}

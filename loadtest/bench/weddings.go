@@ -39,12 +39,16 @@ func ceremonyOf(n int) time.Time {
 func factsBody(count int) func(channel, id string) string {
 	return func(_, id string) string {
 		n, _ := strconv.Atoi(id[strings.LastIndexByte(id, '-')+1:])
-		n %= count
-		start := ceremonyOf(n).Add(time.Duration(crc32.ChecksumIEEE([]byte(id))%3600) * time.Second)
-		return fmt.Sprintf(`{"id":%q,"type":"timeline.updated","payload":{"coupleId":"w%d","coupleName":"Amélie & Jonas %d",`+
-			`"venue":"Château de Vaux, Orangerie","ceremonyTime":%q,"guestCount":140,"timeZone":"Europe/Paris","notes":%q}}`,
-			id, n, n, start.Format(time.RFC3339), notes)
+		return timelineBody(id, n%count)
 	}
+}
+
+// timelineBody is an event that moves the start of the nth wedding.
+func timelineBody(id string, n int) string {
+	start := ceremonyOf(n).Add(time.Duration(crc32.ChecksumIEEE([]byte(id))%3600) * time.Second)
+	return fmt.Sprintf(`{"id":%q,"type":"timeline.updated","payload":{"coupleId":"w%d","coupleName":"Amélie & Jonas %d",`+
+		`"venue":"Château de Vaux, Orangerie","ceremonyTime":%q,"guestCount":140,"timeZone":"Europe/Paris","notes":%q}}`,
+		id, n, n, start.Format(time.RFC3339), notes)
 }
 
 // stating is a target whose publishers send events with facts.

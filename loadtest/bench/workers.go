@@ -79,14 +79,8 @@ func workers(ctx context.Context, b *bench) (rows []row, err error) {
 // addWorkers starts workers in core's cluster until there are count, and waits until each owns its shards. It returns
 // the running workers even if it fails.
 func (b *bench) addWorkers(ctx context.Context, core *node, running []*node, count int) ([]*node, error) {
-	flag := func(name string) string { return core.flags[slices.Index(core.flags, name)+1] }
 	for len(running) < count {
-		bind, err := nodeproc.FreeBind()
-		if err != nil {
-			return running, err
-		}
-		n, err := b.start(ctx, "--name", "w"+strconv.Itoa(len(running)+1), "--roles", "worker",
-			"--bind", bind, "--join", flag("--join"), "--cluster-key", flag("--cluster-key"))
+		n, err := b.join(ctx, core, "w"+strconv.Itoa(len(running)+1), "worker")
 		if err != nil {
 			return running, err
 		}
