@@ -23,6 +23,7 @@ type index struct {
 	integrations   map[string]*slot
 	deleted        map[string]struct{} // IDs that were deleted and not stored again
 	groups         map[string][]*slot  // by groupKey
+	groupsByVar    map[string][]string // the keys of the groups whose owner has a variable, by name=value
 	categories     map[string]int      // the number of groups in each category
 	owners         map[string]int      // the number of groups of each owner, by the part of groupKey after the category
 	mappings       map[string]*route
@@ -63,6 +64,7 @@ func newIndex(sealer *Sealer) *index {
 		integrations:   map[string]*slot{},
 		deleted:        map[string]struct{}{},
 		groups:         map[string][]*slot{},
+		groupsByVar:    map[string][]string{},
 		categories:     map[string]int{},
 		owners:         map[string]int{},
 		mappings:       map[string]*route{},
@@ -192,6 +194,7 @@ func (x *index) join(s *slot, group string) {
 	x.groups[group] = append(x.groups[group], s)
 	if s.at == 0 {
 		x.countGroup(group, 1)
+		x.listGroup(group)
 	}
 }
 
@@ -217,6 +220,7 @@ func (x *index) leave(s *slot) {
 	if last == 0 {
 		delete(x.groups, s.group)
 		x.countGroup(s.group, -1)
+		x.unlistGroup(s.group)
 	} else {
 		x.groups[s.group] = members[:last]
 	}

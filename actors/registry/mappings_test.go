@@ -66,3 +66,23 @@ func replaceMapping(t *testing.T, r *registry.Registry, m event.Mapping) event.M
 	}
 	return m
 }
+
+func TestMappingReturnsACopy(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	stored := putMapping(t, n.Registry, "boards", "boards:*", nil, event.Target{Integration: "florist"})
+	m, ok := n.Mapping("boards")
+	if !ok || m.Pattern != "boards:*" || m.Revision != stored.Revision {
+		t.Fatalf("got %+v, %v; want %+v", m, ok, stored)
+	}
+	m.Targets[0].Integration = "band"
+	if m, _ = n.Mapping("boards"); m.Targets[0].Integration != "florist" {
+		t.Errorf("changing the result changed the stored target to %q", m.Targets[0].Integration)
+	}
+	if err := n.DeleteMapping(t.Context(), "boards"); err != nil {
+		t.Fatal(err)
+	}
+	if m, ok = n.Mapping("boards"); ok {
+		t.Errorf("got the deleted mapping %+v", m)
+	}
+}

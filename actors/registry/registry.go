@@ -191,22 +191,28 @@ func (r *Registry) Deleted(id string) bool {
 
 // Integrations returns a copy of every integration, sorted by ID.
 func (r *Registry) Integrations() []event.Integration {
-	type stored struct {
-		id       string
-		data     []byte
-		revision uint64
-	}
 	r.mu.RLock()
-	records := make([]stored, 0, len(r.index.integrations))
+	records := make([]storedIntegration, 0, len(r.index.integrations))
 	for _, s := range r.index.integrations {
 		if s.data != nil {
-			records = append(records, stored{s.id, s.data, s.revision})
+			records = append(records, storedIntegration{s.id, s.data, s.revision})
 		}
 	}
 	r.mu.RUnlock()
-	// Decode outside the lock and bypass the cache. Listing 100,000 integrations is slow, and should neither delay
-	// events nor leave them all in memory.
-	slices.SortFunc(records, func(a, b stored) int { return strings.Compare(a.id, b.id) })
+	return decodeSorted(records)
+}
+
+// storedIntegration is a slot's configuration, copied so that it can be decoded without the lock.
+type storedIntegration struct {
+	id       string
+	data     []byte
+	revision uint64
+}
+
+// decodeSorted decodes integrations and sorts them by ID. It needs no lock and bypasses the cache. Listing 100,000
+// integrations is slow, and should neither delay events nor leave them all in memory.
+func decodeSorted(records []storedIntegration) []event.Integration {
+	slices.SortFunc(records, func(a, b storedIntegration) int { return strings.Compare(a.id, b.id) })
 	all := make([]event.Integration, 0, len(records))
 	for _, s := range records {
 		if in, err := decodeIntegration(s.id, s.data, s.revision); err == nil {
@@ -257,10 +263,24 @@ func (r *Registry) Mappings() []event.Mapping {
 	defer r.mu.RUnlock()
 	all := make([]event.Mapping, 0, len(r.index.mappings))
 	for _, route := range r.index.mappings {
-		m := route.mapping
-		m.Types, m.Targets, m.Fields = slices.Clone(m.Types), cloneTargets(m.Targets), maps.Clone(m.Fields)
-		all = append(all, m)
+		all = append(all, cloneMapping(route.mapping))
 	}
 	slices.SortFunc(all, func(a, b event.Mapping) int { return strings.Compare(a.ID, b.ID) })
 	return all
+}
+
+// Mapping returns the mapping with the given ID, and whether it exists.
+func (r *Registry) Mapping(id string) (event.Mapping, bool) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	route := r.index.mappings[id]
+	if route == nil {
+		return event.Mapping{}, false
+	}
+	return cloneMapping(route.mapping), true
+}
+
+func cloneMapping(m event.Mapping) event.Mapping {
+	m.Types, m.Targets, m.Fields = slices.Clone(m.Types), cloneTargets(m.Targets), maps.Clone(m.Fields)
+	return m
 }

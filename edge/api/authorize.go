@@ -34,12 +34,28 @@ func (a *API) accessibleIDs(c caller) []string {
 		return nil
 	}
 	ids := []string{}
-	for _, in := range a.cfg.Integrations.Integrations() {
-		if c.manages(&in) {
-			ids = append(ids, in.ID)
-		}
+	for _, in := range a.accessibleIntegrations(c) {
+		ids = append(ids, in.ID)
 	}
 	return ids
+}
+
+// ownerIndex is implemented by Integrations that can list one owner's without reading the others.
+type ownerIndex interface {
+	OwnedBy(vars map[string]string) []event.Integration
+}
+
+var _ ownerIndex = (*registry.Registry)(nil)
+
+// accessibleIntegrations returns the integrations that the caller can access, sorted by id.
+func (a *API) accessibleIntegrations(c caller) []event.Integration {
+	var candidates []event.Integration
+	if index, ok := a.cfg.Integrations.(ownerIndex); ok {
+		candidates = index.OwnedBy(c.Owner())
+	} else {
+		candidates = a.cfg.Integrations.Integrations()
+	}
+	return slices.DeleteFunc(candidates, func(in event.Integration) bool { return !c.manages(&in) })
 }
 
 // ownerOf returns the owner of an integration, or nil if the caller cannot access it. This keeps other

@@ -170,9 +170,8 @@ func noIntegration(id string) error {
 }
 
 func (a *API) listIntegrations(ctx context.Context, in *listInput) (*body[page[integration]], error) {
-	c := callerOf(ctx)
-	all := slices.DeleteFunc(a.cfg.Integrations.Integrations(), func(x event.Integration) bool {
-		return !c.manages(&x) || in.Vendor != "" && x.Vendor != in.Vendor || in.Category != "" && x.Category != in.Category
+	all := slices.DeleteFunc(a.accessibleIntegrations(callerOf(ctx)), func(x event.Integration) bool {
+		return in.Vendor != "" && x.Vendor != in.Vendor || in.Category != "" && x.Category != in.Category
 	})
 	slice, next := paginate(all, in.After, in.Limit, func(x event.Integration) string { return x.ID })
 	out := page[integration]{Items: make([]integration, 0, len(slice)), Next: next}

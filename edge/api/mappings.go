@@ -102,7 +102,17 @@ func (a *API) mapping(ctx context.Context, id string) (event.Mapping, error) {
 	return event.Mapping{}, noMapping(id)
 }
 
+// mappingIndex is implemented by Mappings that can find one mapping without copying the others.
+type mappingIndex interface {
+	Mapping(id string) (event.Mapping, bool)
+}
+
+var _ mappingIndex = (*registry.Registry)(nil)
+
 func (a *API) findMapping(id string) (event.Mapping, bool) {
+	if index, ok := a.cfg.Mappings.(mappingIndex); ok {
+		return index.Mapping(id)
+	}
 	for _, m := range a.cfg.Mappings.Mappings() {
 		if m.ID == id {
 			return m, true
