@@ -122,6 +122,9 @@ func (j *Journal) dial(use string, more ...nats.Option) (*nats.Conn, error) {
 			}
 		}),
 	}
+	if use == "read" {
+		opts = append(opts, nats.SyncQueueLen(jsclient.ReaderQueue))
+	}
 	urls := j.cfg.URL
 	if j.server != nil {
 		opts = append(opts, nats.InProcessServer(j.server))

@@ -208,6 +208,23 @@ func TestHistoryPages(t *testing.T) {
 	}
 }
 
+// One call can return more events than fit in a response, or in the queue that receives it.
+func TestHistoryLongerThanOneResponse(t *testing.T) {
+	t.Parallel()
+	j := open(t)
+	const total = 9000
+	fill(t, j, total, 1)
+	all, err := j.History(t.Context(), "supplier:dashboard:0", 0, total+1)
+	if err != nil || len(all) != total {
+		t.Fatalf("got %d events, want %d: %v", len(all), total, err)
+	}
+	for i, e := range all {
+		if e.Seq != uint64(i+1) {
+			t.Fatalf("event %d has the sequence %d", i+1, e.Seq)
+		}
+	}
+}
+
 // The channels are distributed differently, so that the search starts from both good and bad estimates.
 func TestHistoryLast(t *testing.T) {
 	t.Parallel()

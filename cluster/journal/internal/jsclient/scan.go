@@ -15,7 +15,15 @@ import (
 	"github.com/wedsync/wedsync/cluster/stream"
 )
 
-const scanBytes = 8 << 20 // approximate maximum bytes per response
+// A response has at most scanMessages messages, and about scanBytes.
+const (
+	scanMessages = 4000
+	scanBytes    = 8 << 20
+)
+
+// ReaderQueue is the length of a synchronous subscription's queue on the connection of Client.Reader. It has room for
+// a whole response. Each request allocates such a queue, and NATS's default length would take 512 KiB.
+const ReaderQueue = scanMessages + 64
 
 // Scan calls fn for up to limit messages of a subject with a sequence above after, in ascending order. Up to
 // that limit, it includes every message that was stored before the call.
@@ -136,7 +144,7 @@ func (c *Client) Page(ctx context.Context, name, subject string, after uint64, l
 }
 
 func (c *Client) pageOnce(ctx context.Context, name, subject string, after uint64, limit int, fn func(*jetstream.RawStreamMsg)) (n int, last Position, err error) {
-	msgs, err := jetstreamext.GetBatch(ctx, c.Reader, name, limit,
+	msgs, err := jetstreamext.GetBatch(ctx, c.Reader, name, min(limit, scanMessages),
 		jetstreamext.GetBatchSeq(after+1), jetstreamext.GetBatchSubject(subject), jetstreamext.GetBatchMaxBytes(scanBytes))
 	if err != nil {
 		return 0, last, err
