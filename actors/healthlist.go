@@ -37,6 +37,7 @@ func (s *System) HealthsOf(ctx context.Context, ids []string) []event.Health {
 func (s *System) NotableHealths(ctx context.Context) []event.Health {
 	found := s.survey(ctx, healthsRequest{Notable: true})
 	ids := slices.AppendSeq(s.cfg.Registry.SampleByVendor(vendorSample), maps.Keys(found.live))
+	ids = append(ids, s.cfg.Registry.PausedBySystem()...) // they may have no actor
 	return s.listHealths(ctx, found, s.lookUp(ids))
 }
 

@@ -140,3 +140,44 @@ func TestOwnersAreNotifiedOfOutages(t *testing.T) {
 		t.Errorf("told are %q, want %q", told, want)
 	}
 }
+
+// A system that wedsync has paused is down even if it has no deliveries, and so no actor. One that an admin has paused is not.
+func TestOutagesOfPausedSystems(t *testing.T) {
+	t.Parallel()
+	clock := &wall{}
+	clock.set(t, "2027-06-12T12:00:00+02:00")
+	n := startAs(t, node{now: clock.now})
+	mail, err := vendors.StartEmail(t.Context(), vendors.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	n.simulated("planner", mail, func(in *event.Integration, _ map[string]any) { in.Everybody = true })
+	n.way("alice", "42", "alice@example.com")
+	// NotableHealths includes two arbitrary integrations of each vendor, so it takes three to show that all are found.
+	for id, by := range map[string]string{"a": event.PausedBySystem, "b": event.PausedBySystem, "c": event.PausedBySystem, "d": "admin:ann"} {
+		_, err := n.registry.Put(t.Context(), event.Integration{
+			ID: id, Vendor: "studiocloud", Owner: map[string]string{"supplierId": "42"}, Settings: json.RawMessage(`{"url":"https://studio.example.com/hooks"}`),
+		})
+		if err == nil {
+			err = n.registry.Pause(t.Context(), id, event.Pause{By: by, At: clock.now(), Reason: "refused"})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	clock.set(t, "2027-06-12T13:00:00+02:00")
+	if err := n.TellOutagesOnce(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	var down []string
+	entries, err := n.journal.HistoryFrom(t.Context(), "integration:health:*", 0, 100)
+	for _, e := range entries {
+		var ev event.Event
+		if event.Decode(e.Data, &ev) == nil && ev.Type == event.OutageStarted {
+			down = append(down, strings.TrimPrefix(ev.Channel, event.HealthChannel))
+		}
+	}
+	if want := []string{"a", "b", "c"}; err != nil || !slices.Equal(down, want) {
+		t.Errorf("outages began for %q, want %q: %v", down, want, err)
+	}
+}

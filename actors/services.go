@@ -69,7 +69,7 @@ func (s *System) wireServices() {
 		Writer: s.writer, Recorder: logsync.NewRecorder(s.writer, s.persist, s.noteFull), Profiles: s.profiles,
 		Parked: m.parked, Retried: m.retries, StableIDs: !cfg.Direct,
 	}
-	s.notices = &notices.Service{Common: common, Writer: s.writer, Healths: s.Healths}
+	s.notices = &notices.Service{Common: common, Writer: s.writer, NotableHealths: s.NotableHealths, HealthsOf: s.HealthsOf}
 	s.eraser = &erasure.Service{Common: common, Erased: s.erased, Weddings: s.weddings, Notify: s.notices.NotifyErased}
 	s.reminders = reminders.New(reminders.Config{
 		Common: common, Weddings: s.weddings, Writer: s.writer, Accounts: s.accounts, Metrics: cfg.Metrics,

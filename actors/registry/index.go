@@ -45,6 +45,7 @@ type slot struct {
 	at              int    // its position in that group
 	account         string // ID of the account that it shares, if any
 	vendor          string
+	pausedBySystem  bool
 	tenant          tenantID
 	// entry caches the decoded integration for as long as something else, such as its actor, references it. The
 	// pointer is weak so that idle integrations use no memory for it.
@@ -143,6 +144,7 @@ func (x *index) putIntegration(in event.Integration, data []byte) bool {
 		x.join(s, group)
 	}
 	x.setAccount(s, in.Account)
+	s.pausedBySystem = in.Paused != nil && !in.Paused.Wanted()
 	s.tenant, s.vendor = idOfTenant(in.Tenant()), cmp.Or(x.names[in.Vendor], in.Vendor)
 	if s.data, s.revision = data, in.Revision; in.OldSecretsEnd.IsZero() {
 		delete(x.secretExpiries, in.ID)

@@ -238,6 +238,11 @@ func (r *Registry) SampleByVendor(n int) []string {
 	})
 }
 
+// PausedBySystem returns the IDs of the integrations that the system has paused, in no particular order.
+func (r *Registry) PausedBySystem() []string {
+	return r.idsOf(func(s *slot) bool { return s.pausedBySystem })
+}
+
 func (r *Registry) idsOf(wanted func(*slot) bool) (ids []string) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

@@ -33,8 +33,10 @@ const (
 // Service publishes notifications.
 type Service struct {
 	*deps.Common
-	Writer  *submit.Writer
-	Healths func(context.Context) []event.Health // returns the health of every integration
+	Writer *submit.Writer
+	// NotableHealths returns at least the health of every integration that is failing or that the system has paused.
+	NotableHealths func(context.Context) []event.Health
+	HealthsOf      func(ctx context.Context, ids []string) []event.Health
 }
 
 // WatchFailures calls NotifyFailures periodically until ctx is done.

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -118,23 +119,29 @@ func (s *Service) NotifyOutages(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	systems := s.watchedSystems()
 	var failed []error
-	if len(systems) > 0 {
-		for _, h := range s.Healths(ctx) {
-			system := systems[h.Integration]
-			if system == nil {
-				continue
-			}
-			before := known[h.Integration]
+	for _, h := range s.HealthsOf(ctx, s.suspects(ctx, known)) {
+		if system := s.watched(h.Integration); system != nil {
+			failed = append(failed, s.followOutage(ctx, config, system, known[h.Integration], &h))
 			delete(known, h.Integration)
-			failed = append(failed, s.followOutage(ctx, config, system, before, &h))
 		}
 	}
 	for id := range known { // deleted or paused, or the owner can no longer be notified
 		failed = append(failed, config.Delete(ctx, outagePrefix+id))
 	}
 	return errors.Join(failed...)
+}
+
+// suspects returns the IDs of the integrations whose outage state can change: those that are not working, and those
+// with a known outage.
+func (s *Service) suspects(ctx context.Context, known map[string]outage) []string {
+	ids := slices.Collect(maps.Keys(known))
+	for _, h := range s.NotableHealths(ctx) {
+		if h.State != event.Healthy && h.State != event.Idle {
+			ids = append(ids, h.Integration)
+		}
+	}
+	return ids
 }
 
 // outagesIn returns the stored outages by integration ID.
@@ -156,30 +163,27 @@ type watchedSystem struct {
 	notifiers []string // IDs of the integrations that notify the owner
 }
 
-// watchedSystems returns, by ID, the integrations to watch: those that are enabled, are not paused by an admin
-// and have an owner who can be notified.
-func (s *Service) watchedSystems() map[string]*watchedSystem {
-	all := s.Registry.Integrations()
-	ways := map[string][]string{}
-	for i := range all {
-		if in := &all[i]; in.Account != "" && len(in.Owner) > 0 && !in.Disabled {
-			ways[ownerKey(in)] = append(ways[ownerKey(in)], in.ID)
+// watched returns an integration if it is enabled, is not paused by an admin and has an owner who can be notified.
+// Otherwise it returns nil.
+func (s *Service) watched(id string) *watchedSystem {
+	entry, ok := s.Registry.Lookup(id)
+	if !ok {
+		return nil
+	}
+	in := &entry.Integration
+	if len(in.Owner) == 0 || in.Account != "" || in.Disabled || in.Paused.Wanted() {
+		return nil
+	}
+	var notifiers []string
+	for _, other := range s.Registry.OwnedBy(in.Owner) {
+		if other.Account != "" && !other.Disabled && maps.Equal(other.Owner, in.Owner) {
+			notifiers = append(notifiers, other.ID)
 		}
 	}
-	systems := map[string]*watchedSystem{}
-	for i := range all {
-		in := &all[i]
-		if to := ways[ownerKey(in)]; len(to) > 0 && in.Account == "" && !in.Disabled && !in.Paused.Wanted() {
-			systems[in.ID] = &watchedSystem{*in, to}
-		}
+	if len(notifiers) == 0 {
+		return nil
 	}
-	return systems
-}
-
-// ownerKey returns a key that identifies the integration's owner.
-func ownerKey(in *event.Integration) string {
-	text, _ := json.Marshal(in.Owner) // cannot fail, and the keys are sorted
-	return string(text)
+	return &watchedSystem{*in, notifiers}
 }
 
 // followOutage advances the outage state of a system, notifies the owner if necessary and stores the new state.
