@@ -202,7 +202,9 @@ func (c roleCluster) clients(ctx context.Context, b *bench) ([]row, error) {
 		if err != nil {
 			return err
 		}
-		return a.await(ctx, int64(count))
+		limited, cancel := context.WithTimeout(ctx, 30*time.Second) // a client that was disconnected never catches up
+		defer cancel()
+		return a.await(limited, int64(count))
 	})
 	if err != nil {
 		return nil, err
