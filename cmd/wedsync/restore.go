@@ -25,7 +25,8 @@ you start afterward. It verifies the backup before it writes anything, and never
 If root runs it, the log and the key files are given to the owner of the data folder.
 
 For a cluster, run this command in place of one core node. Start the other core nodes with "wedsync serve
---set log.awaitRestore=true". They wait for the restore to finish, and get the keys from the log.
+--set log.awaitRestore=true". They wait for the restore to finish, and get the keys from the log. With an
+external log (log.url), run the command once against an empty NATS account, and then start the nodes.
 
 The log keeps its number of shards, unless you set log.shards to a multiple of that number.
 
