@@ -109,7 +109,7 @@ func (n *node) erasesRecords(each int) {
 		}
 		for _, e := range entries {
 			switch d := e.Record.Delivery; {
-			case d != nil && d.WeddingID == "c1" && d.EventID != "c1-new":
+			case d != nil && d.WeddingID == "c1":
 				theirs, id = theirs+1, d.ID
 			case d != nil && d.WeddingID == "c2" && d.Result != nil:
 				others++
@@ -129,7 +129,7 @@ func (n *node) erasesRecords(each int) {
 			n.t.Fatal(err)
 		}
 	}
-	want := journal.Erased{Events: 1, Records: theirs + 2} // the new event, its delivery's record and the receipt
+	want := journal.Erased{Events: 1, Records: theirs + 1} // the new event; the deliveries' records and the receipt
 	what := actors.Erase{Wedding: "c1", Records: true, Only: true}
 	if _, left, err := n.Erase(n.t.Context(), what); left != want || err != nil {
 		n.t.Fatalf("looked for: %+v, %v; want %+v", left, err, want)

@@ -122,12 +122,12 @@ func (in *integration) announce() {
 	}
 	before := in.state
 	in.state, in.since = state, in.sys.cfg.Now()
-	h := in.health()
+	h, byAdmin := in.health(), state == event.Paused && in.paused.Wanted()
 	in.announcing = in.work(func(ctx context.Context) func() {
 		if err := in.sys.storeHealth(ctx, &h); err != nil {
 			in.log.Warn().Err(err).Str("state", string(h.State)).Msg("cannot store the integration's new state; it will be detected again after a restart")
 		}
-		change := event.HealthChange{Integration: h.Integration, Vendor: h.Vendor, Before: before, State: h.State, Reason: h.Reason, At: h.Since}
+		change := event.HealthChange{Integration: h.Integration, Vendor: h.Vendor, Before: before, State: h.State, Reason: h.Reason, ByAdmin: byAdmin, At: h.Since}
 		if err := in.sys.cfg.Journal.Record(ctx, "", &event.Record{V: event.Version, Node: in.sys.cfg.Node, Health: &change}); err != nil {
 			in.log.Warn().Err(err).Str("state", string(h.State)).Msg("cannot record the integration's state change")
 		}

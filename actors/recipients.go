@@ -43,7 +43,7 @@ func (s *System) enqueueUnreached(ctx context.Context, d *event.Delivery, left [
 		own[i] = &one
 	}
 	return s.persist(ctx, "queuing a delivery to each recipient that was not reached", func(ctx context.Context) error {
-		return s.cfg.Journal.Enqueue(ctx, own...)
+		return s.writer.Enqueue(ctx, own...)
 	})
 }
 

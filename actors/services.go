@@ -64,7 +64,7 @@ func (s *System) wireServices() {
 		Common: common, Shares: s.shares, Erased: s.erased, Weddings: s.weddings, Live: s.live, Wake: s.wake,
 		Outcomes: m.deliveries, CountLimit: m.countLimit, CountFinished: m.countFinished,
 	}
-	s.profiles = &profiles.Syncer{Common: common, Shares: s.shares, Erased: s.erased}
+	s.profiles = &profiles.Syncer{Common: common, Shares: s.shares, Erased: s.erased, Enqueue: s.writer.Enqueue}
 	s.syncs = &logsync.Services{
 		Writer: s.writer, Recorder: logsync.NewRecorder(s.writer, s.persist, s.noteFull), Profiles: s.profiles,
 		Parked: m.parked, Retried: m.retries, StableIDs: !cfg.Direct,

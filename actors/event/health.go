@@ -62,7 +62,8 @@ type HealthChange struct {
 	Vendor      string    `json:"vendor"`
 	Before      State     `json:"before"` // Healthy if the actor has just started
 	State       State     `json:"state"`
-	Reason      string    `json:"reason,omitempty"` // why it is not healthy
+	Reason      string    `json:"reason,omitempty"`  // why it is not healthy
+	ByAdmin     bool      `json:"byAdmin,omitempty"` // State is Paused at an admin's request
 	At          time.Time `json:"at"`
 }
 

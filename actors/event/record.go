@@ -40,7 +40,8 @@ type RecordEntry struct {
 	Data   []byte
 }
 
-// DeliveryRecord describes attempts of a delivery and, once the delivery has finished, its result.
+// DeliveryRecord describes attempts of a delivery and, once the delivery has finished, its result. A record with
+// neither reports that the delivery is pending. Earlier releases store no row for such a record.
 type DeliveryRecord struct {
 	ID          string    `json:"id"`
 	Replay      int       `json:"replay,omitempty"`
@@ -57,8 +58,9 @@ type DeliveryRecord struct {
 	NotBefore   time.Time `json:"notBefore,omitzero"`   // set if quiet hours or a digest held the delivery
 	PausedUntil time.Time `json:"pausedUntil,omitzero"` // if an admin's pause delayed the delivery: when the pause or the delivery ended
 	Died        time.Time `json:"died,omitzero"`        // see Delivery.Died
-	Attempts    []Attempt `json:"attempts,omitempty"`   // attempts that no earlier record contains; at least one if Result is nil
+	Attempts    []Attempt `json:"attempts,omitempty"`   // attempts that no earlier record contains
 	Result      *Result   `json:"result,omitempty"`     // nil while the delivery is pending
+	Withdrawn   bool      `json:"withdrawn,omitempty"`  // an erasure removed the pending delivery, so it may never have a result
 }
 
 // CountsFrom returns the time from which the delivery's latency is measured. That is when the event was accepted
@@ -84,13 +86,18 @@ func RecordOf(d *Delivery) *DeliveryRecord {
 }
 
 // MessageID returns the ID by which the log deduplicates the record. It identifies the result or, if there is no
-// result yet, the first attempt in the record.
+// result yet, the first attempt in the record, or the report that the delivery is pending or withdrawn.
 func (r *DeliveryRecord) MessageID() string {
 	id := ResultID(r.ID, r.Replay)
-	if r.Result == nil {
-		id += ":" + strconv.FormatInt(r.Attempts[0].StartedAt.UnixNano(), 10)
+	switch {
+	case r.Result != nil:
+		return id
+	case len(r.Attempts) > 0:
+		return id + ":" + strconv.FormatInt(r.Attempts[0].StartedAt.UnixNano(), 10)
+	case r.Withdrawn:
+		return id + ":withdrawn"
 	}
-	return id
+	return id + ":pending"
 }
 
 // Empty reports whether the record has no content.

@@ -110,7 +110,7 @@ func (s *Service) eraseLog(ctx context.Context, all erasures, what Erase) (remov
 		}
 	}
 	for range erasePasses {
-		gone, err := s.Journal.Erase(ctx, all.selection(what.Records), false)
+		gone, err := s.erasePass(ctx, all.selection(what.Records))
 		removed.Add(gone)
 		if err != nil {
 			return removed, left, err
@@ -121,6 +121,30 @@ func (s *Service) eraseLog(ctx context.Context, all erasures, what Erase) (remov
 	}
 	left, err = s.Journal.Erase(ctx, all.selection(what.Records), true)
 	return removed, left, err
+}
+
+// erasePass erases the selected data from the log. It records each pending delivery as withdrawn before it is removed,
+// because analytics would otherwise wait for its result.
+func (s *Service) erasePass(ctx context.Context, selection journal.Selection) (journal.Erased, error) {
+	ctx, abort := context.WithCancelCause(ctx)
+	defer abort(nil)
+	if selection.Record == nil { // otherwise the pending records are erased too
+		selection.Found = func(kind string, data []byte) {
+			var d event.Delivery
+			if kind != "deliveries" || event.Decode(data, &d) != nil {
+				return
+			}
+			r := &event.DeliveryRecord{ID: d.ID, Replay: d.Replay, Withdrawn: true}
+			if err := s.Journal.Record(ctx, r.MessageID(), &event.Record{V: event.Version, Node: s.Node, Delivery: r}); err != nil {
+				abort(err)
+			}
+		}
+	}
+	gone, err := s.Journal.Erase(ctx, selection, false)
+	if err != nil && ctx.Err() != nil {
+		err = context.Cause(ctx)
+	}
+	return gone, err
 }
 
 // eraseWeddings erases and scrubs the records. It searches again afterwards, because a write may have been under way.

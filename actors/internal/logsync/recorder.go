@@ -9,12 +9,8 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/submit"
 )
 
-const (
-	// linger is how long the Recorder collects records before it writes them.
-	linger = 10 * time.Millisecond
-	// recordBatch is the number of records in one write.
-	recordBatch = 256
-)
+// linger is how long the Recorder collects records before it writes them.
+const linger = 10 * time.Millisecond
 
 // Recorder writes the records of all of a node's integrations in batches.
 type Recorder struct {
@@ -33,10 +29,10 @@ type request struct {
 
 // NewRecorder returns a Recorder. It calls failed for the integrations whose records the log refused.
 func NewRecorder(w *submit.Writer, persist Persist, failed func(integration string, err error)) *Recorder {
-	return &Recorder{writer: w, persist: persist, failed: failed, requests: make(chan request, 4*recordBatch), hurry: make(chan struct{}, 1)}
+	return &Recorder{writer: w, persist: persist, failed: failed, requests: make(chan request, 4*submit.RecordBatch), hurry: make(chan struct{}, 1)}
 }
 
-// Record returns when the records of finished deliveries are stored and counted, or when ctx is done. Urgent records
+// Record returns when the records are stored and their results are counted, or when ctx is done. Urgent records
 // do not wait for others.
 func (r *Recorder) Record(ctx context.Context, records []*event.DeliveryRecord, urgent bool) error {
 	if len(records) == 0 {
@@ -81,7 +77,7 @@ func (r *Recorder) collect(ctx context.Context) (batch []request) {
 	case <-ctx.Done():
 		return nil
 	}
-	if len(r.requests) < recordBatch {
+	if len(r.requests) < submit.RecordBatch {
 		select { // not on r.requests, so that each request does not wake this goroutine
 		case <-time.After(linger):
 		case <-r.hurry:
@@ -104,7 +100,7 @@ func (r *Recorder) write(ctx context.Context, batch []request) bool {
 			all = append(all, &event.Record{V: event.Version, Node: r.writer.Node, Delivery: d})
 		}
 	}
-	for chunk := range slices.Chunk(all, recordBatch) {
+	for chunk := range slices.Chunk(all, submit.RecordBatch) {
 		left := chunk
 		err := r.persist(ctx, "recording deliveries", func(ctx context.Context) (err error) {
 			if !slices.ContainsFunc(batch, request.waiting) {
@@ -121,7 +117,9 @@ func (r *Recorder) write(ctx context.Context, batch []request) bool {
 			return false
 		}
 		for _, record := range chunk {
-			r.writer.Finished(record.Delivery)
+			if record.Delivery.Result != nil {
+				r.writer.Finished(record.Delivery)
+			}
 		}
 	}
 	return true

@@ -3,6 +3,7 @@ package logsync
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/nats-io/nuid"
 
@@ -16,11 +17,12 @@ import (
 type write struct {
 	core.Write
 	result *core.Placement
+	record *event.DeliveryRecord // reports that the delivery is pending
 	room   quota.Reservation
 }
 
-// Store writes deliveries to the queue, or holds them. It stops early if the log is full. A delivery that was erased,
-// or whose owner's share of the queue is full, is finished instead.
+// Store writes deliveries to the queue, or holds them, and records them as pending. It stops early if the log is full.
+// A delivery that was erased, or whose owner's share of the queue is full, is finished instead.
 func (l *Log) Store(ctx context.Context, writes []core.Write) ([]core.Placement, error) {
 	results := make([]core.Placement, len(writes))
 	var due, lineUp []write
@@ -32,7 +34,7 @@ func (l *Log) Store(ctx context.Context, writes []core.Write) ([]core.Placement,
 	var refused []*event.DeliveryRecord
 	holding := map[string]bool{}
 	for i, cw := range writes {
-		w, lane := write{Write: cw, result: &results[i]}, cw.Delivery.Lane()
+		w, lane := write{Write: cw, result: &results[i], record: event.RecordOf(cw.Delivery)}, cw.Delivery.Lane()
 		record, full, err := l.admit(ctx, &w)
 		if err != nil {
 			return nil, err
@@ -53,12 +55,25 @@ func (l *Log) Store(ctx context.Context, writes []core.Write) ([]core.Placement,
 	if err := l.Recorder.Record(ctx, refused, true); err != nil {
 		return nil, err
 	}
-	if stored, err := l.append(ctx, due); err != nil || !stored {
+	stored, err := l.append(ctx, due)
+	if err == nil && stored {
+		err = eachLane(lineUp, func(w write) string { return w.Delivery.Lane() }, func(lane []write) error { return l.lineUp(ctx, lane) })
+	}
+	if err != nil {
 		return results, err
 	}
-	return results, eachLane(lineUp, func(w write) string { return w.Delivery.Lane() }, func(lane []write) error {
-		return l.lineUp(ctx, lane)
-	})
+	return results, l.Recorder.Record(ctx, pendingRecords(slices.Concat(due, lineUp)), true)
+}
+
+// pendingRecords returns a record for each delivery that was written. The records must be stored before the offers
+// are acknowledged, so that a takeover cannot lose them.
+func pendingRecords(writes []write) (records []*event.DeliveryRecord) {
+	for _, w := range writes {
+		if w.result.Done {
+			records = append(records, w.record)
+		}
+	}
+	return records
 }
 
 // admit reserves room for a write. If the delivery must not be stored, admit marks the write as done, and returns the
@@ -153,7 +168,7 @@ func (l *Log) lineUp(ctx context.Context, lane []write) error {
 			if err != nil {
 				return err
 			}
-			w.Delivery = &d
+			w.Delivery, w.record.NotBefore = &d, d.NotBefore
 		}
 		if stored, err := l.append(ctx, []write{w}); err != nil || !stored {
 			return err

@@ -37,8 +37,9 @@ var (
 // Syncer syncs client profiles. Its methods may be called concurrently.
 type Syncer struct {
 	*deps.Common
-	Shares *quota.Shares
-	Erased *erasure.List
+	Shares  *quota.Shares
+	Erased  *erasure.List
+	Enqueue func(context.Context, ...*event.Delivery) error // writes to the work queue
 }
 
 // Sync enqueues the profiles that the vendor does not have yet, and returns the status of the sync. It is idempotent.
@@ -205,7 +206,7 @@ func (q *request) enqueue(ctx context.Context, profiles []event.Profile) error {
 		return err
 	}
 	defer room.Release(true)
-	if err := q.Journal.Enqueue(ctx, due...); err != nil {
+	if err := q.Enqueue(ctx, due...); err != nil {
 		return err
 	}
 	return forEachClient(ctx, len(parts), func(ctx context.Context, i int) error { return q.storeStatus(ctx, parts[i]) })

@@ -70,7 +70,7 @@ func (s *Service) Replay(ctx context.Context, seq uint64) (*event.Delivery, erro
 			return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
 		}
 	}
-	if err := s.Journal.Enqueue(ctx, &d); err != nil {
+	if err := s.Writer.Enqueue(ctx, &d); err != nil {
 		return nil, fmt.Errorf("actors: replay of dead letter %d: %w", seq, err)
 	}
 	s.Writer.Wake(ctx, d.Integration)

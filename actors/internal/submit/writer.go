@@ -17,6 +17,9 @@ import (
 	"github.com/wedsync/wedsync/analytics/live"
 )
 
+// RecordBatch is the number of records in one write.
+const RecordBatch = 256
+
 // Writer stores batches and records. Its methods may be called concurrently.
 type Writer struct {
 	*deps.Common
@@ -87,8 +90,28 @@ func (w *Writer) enqueue(ctx context.Context, b *Batch) error {
 	if err := w.lineUp(ctx, b); err != nil {
 		return err
 	}
-	if err := w.Journal.Enqueue(ctx, b.Deliveries...); err != nil {
+	if err := w.Enqueue(ctx, b.Deliveries...); err != nil {
 		return fmt.Errorf("enqueue: %w", err)
+	}
+	return nil
+}
+
+// Enqueue writes deliveries to the work queue and records them as pending. A failure to record them is only logged,
+// because they are sent regardless.
+func (w *Writer) Enqueue(ctx context.Context, ds ...*event.Delivery) error {
+	if err := w.Journal.Enqueue(ctx, ds...); err != nil {
+		return err
+	}
+	for chunk := range slices.Chunk(ds, RecordBatch) {
+		records := make([]*event.Record, len(chunk))
+		for i, d := range chunk {
+			records[i] = &event.Record{V: event.Version, Node: w.Node, Delivery: event.RecordOf(d)}
+			w.Erased.Anonymize(records[i].Delivery)
+		}
+		if _, err := w.Journal.RecordDeliveries(ctx, records); err != nil {
+			w.Log.Warn().Err(err).Msg("cannot record pending deliveries; analytics will show them when they finish")
+			break
+		}
 	}
 	return nil
 }
