@@ -106,13 +106,3 @@ func (r *Recorder) adoptConfirmations(ctx context.Context, log logID) error {
 	}
 	return nil
 }
-
-// confirmationsOf calls found with each question and answer that names a couple or a person, as a JSON object. The table
-// does not exist until a node of this release has run the recorder.
-func (s *Store) confirmationsOf(ctx context.Context, who *event.DataSubject, found func(row string)) error {
-	err := eachString(with(ctx, subjectParameters(who)), s.conn, expandNames(queries.ConfirmationsOf), found)
-	if err != nil && !isException(err, unknownTable) {
-		return fmt.Errorf("read the data subject's questions and answers: %w", err)
-	}
-	return nil
-}

@@ -49,6 +49,13 @@
 //
 // Questions and answers can repeat too. They are few, so the recorder looks up their ids in confirmations itself.
 //
+// # Pending deliveries
+//
+// A delivery that does not finish immediately has a record without a result. The table pending_changes has a row for
+// it until the recorder cancels that row. Merges remove both rows, so they cannot be identified by their position.
+// Instead the recorder compares each batch with the table and with the stored results, and inserts only what changes
+// the state of a delivery. Repeating a batch or a record therefore changes nothing, in any order.
+//
 // # Goroutines
 //
 // [Recorder.Run] runs in the caller's goroutine. For each batch it starts one goroutine per table to insert rows,

@@ -124,14 +124,7 @@ func lookUpIndex(ctx context.Context, conn driver.Conn, results []result) (map[u
 	for i, res := range results {
 		keys[i] = res.id.key()
 	}
-	wanted, err := ext.NewTable("wanted_keys", ext.Column("key", "UInt64"))
-	if err != nil {
-		return nil, err
-	}
-	if _, err := wanted.Block().Columns[0].Append(keys); err != nil {
-		return nil, err
-	}
-	rows, err := conn.Query(clickhouse.Context(ctx, clickhouse.WithExternalTable(wanted)), queries.IndexLookup)
+	rows, err := queryKeys(ctx, conn, queries.IndexLookup, keys)
 	if err != nil {
 		return nil, err
 	}
@@ -146,4 +139,16 @@ func lookUpIndex(ctx context.Context, conn driver.Conn, results []result) (map[u
 		hours[key] = append(hours[key], hour)
 	}
 	return hours, rows.Err()
+}
+
+// queryKeys runs a query with the keys in the external table wanted_keys.
+func queryKeys(ctx context.Context, conn driver.Conn, query string, keys []uint64) (driver.Rows, error) {
+	wanted, err := ext.NewTable("wanted_keys", ext.Column("key", "UInt64"))
+	if err != nil {
+		return nil, err
+	}
+	if _, err := wanted.Block().Columns[0].Append(keys); err != nil {
+		return nil, err
+	}
+	return conn.Query(clickhouse.Context(ctx, clickhouse.WithExternalTable(wanted)), query)
 }

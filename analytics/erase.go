@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -20,12 +21,12 @@ import (
 // erasures lists the statements of an erasure in order. Receipts go first, while their deliveries still name the subject.
 var erasures = []string{
 	queries.EraseReceipts, queries.EraseSaid, queries.EraseAttempts, queries.EraseDetails, queries.EraseDeliveries, queries.EraseFailures,
-	queries.EraseMinutes, queries.EraseHours, queries.EraseAudit, queries.EraseConfirmations,
+	queries.EraseMinutes, queries.EraseHours, queries.EraseAudit, queries.EraseConfirmations, queries.ErasePending,
 }
 
 // Erase anonymizes all rows about a couple or a person. It removes the wedding, the channel, the event id, vendor
 // messages, and mentions in audit records. The rows stay, so SLO figures do not change, except those by wedding.
-// Questions and answers are deleted.
+// Questions, answers and pending deliveries are deleted.
 //
 // Erase returns when every replica has finished. rows is the number of rows that named the subject, and left is the
 // number that still do because they were recorded during the erasure. ClickHouse keeps the old files for a few
@@ -40,7 +41,8 @@ func (s *Store) Erase(ctx context.Context, who *event.DataSubject) (rows, left u
 		clickhouse.WithSettings(clickhouse.Settings{"mutations_sync": 2, "allow_nondeterministic_mutations": 1}))
 	for _, statement := range erasures {
 		err := s.conn.Exec(parameters, expandNames(statement))
-		if err != nil && (statement != queries.EraseConfirmations || !isException(err, unknownTable)) { // see confirmationsOf
+		newTable := statement == queries.EraseConfirmations || statement == queries.ErasePending // see rowsOf
+		if err != nil && (!newTable || !isException(err, unknownTable)) {
 			return 0, 0, fmt.Errorf("erase from ClickHouse: %w", err)
 		}
 	}
@@ -75,14 +77,28 @@ func (s *Store) Identified(ctx context.Context, who *event.DataSubject) (uint64,
 	if err := s.conn.QueryRow(with(ctx, subjectParameters(who)), expandNames(queries.Identified)).Scan(&rows); err != nil {
 		return 0, fmt.Errorf("count the data subject's rows: %w", err)
 	}
-	err := s.confirmationsOf(ctx, who, func(string) { rows++ })
+	count := func(string) { rows++ }
+	err := errors.Join(s.rowsOf(ctx, who, queries.ConfirmationsOf, count), s.rowsOf(ctx, who, queries.PendingIdentified, count))
 	return rows, err
 }
 
+// rowsOf calls found with each row of a query about a couple or a person. The query's table need not exist, because
+// it is created only when a node of this release runs the recorder.
+func (s *Store) rowsOf(ctx context.Context, who *event.DataSubject, query string, found func(row string)) error {
+	err := eachString(with(ctx, subjectParameters(who)), s.conn, expandNames(query), found)
+	if err != nil && !isException(err, unknownTable) {
+		return fmt.Errorf("read the data subject's rows: %w", err)
+	}
+	return nil
+}
+
 // DataOf calls found with each row that names a couple or a person, as a JSON object. Rows of each kind come
-// oldest first. The kinds are confirmations, calls, outcomes, receipts and audit.
+// oldest first. The kinds are confirmations, pending, calls, outcomes, receipts and audit.
 func (s *Store) DataOf(ctx context.Context, who *event.DataSubject, found func(kind string, row []byte)) error {
-	if err := s.confirmationsOf(ctx, who, func(row string) { found("confirmations", []byte(row)) }); err != nil {
+	if err := s.rowsOf(ctx, who, queries.ConfirmationsOf, func(row string) { found("confirmations", []byte(row)) }); err != nil {
+		return err
+	}
+	if err := s.rowsOf(ctx, who, queries.PendingOf, func(row string) { found("pending", []byte(row)) }); err != nil {
 		return err
 	}
 	rows, err := s.conn.Query(with(ctx, subjectParameters(who)), expandNames(queries.DataOf))

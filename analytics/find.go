@@ -109,7 +109,7 @@ type DeliveryQuery struct {
 	Vendor      string
 	Category    string
 	Reason      string
-	Outcome     event.Outcome
+	Outcome     event.Outcome // event.Dead leaves out the failures that a later replay has fixed
 	SlowerThan  time.Duration // matches deliveries with a higher latency
 	Among       []string      // matches deliveries to these integrations; nil means all
 }

@@ -308,6 +308,9 @@ func (r *Recorder) insert(ctx context.Context, f *preparedBatch, b batch) error 
 		return err
 	}
 	r.metrics.duplicates.Add(float64(duplicates))
+	if err := r.updatePending(ctx, f.rows, b); err != nil {
+		return err
+	}
 	all, inserting := errgroup.WithContext(ctx)
 	for _, block := range append(f.rows.blocks(), f.rows.rollups.block) {
 		if block.len() == 0 {

@@ -32,7 +32,7 @@ func (r *Recorder) catchUp(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read the record log's bounds: %w", err)
 	}
-	if err := r.server.catchUp(ctx, "recorder_batches", "result_index", "deliveries"); err != nil {
+	if err := r.server.catchUp(ctx, "recorder_batches", "result_index", "deliveries", "pending_changes"); err != nil {
 		return err
 	}
 	if err := r.adoptConfirmations(ctx, log); err != nil {
@@ -76,6 +76,9 @@ func (r *Recorder) finish(ctx context.Context, b batch, first, last uint64) (boo
 	}
 	f := r.fill(entries)
 	if _, err := r.deduplicate(ctx, f.rows, b); err != nil {
+		return false, err
+	}
+	if err := r.updatePending(ctx, f.rows, b); err != nil {
 		return false, err
 	}
 	repaired := 0

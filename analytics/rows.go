@@ -22,6 +22,7 @@ type origin struct {
 	at      place
 	attempt *event.Attempt // set for rows of attempts
 	end     end            // set for rows of the rollups
+	change  pendingChange  // set for rows of pending_changes
 }
 
 // rows is a batch of records as rows of the tables.
@@ -29,6 +30,7 @@ type rows struct {
 	attempts, deliveries, receipts, audit, health, failures *block
 	rollups                                                 rollupRows
 	confirmations                                           confirmationRows
+	pending                                                 pendingRows
 	index                                                   *block
 	results                                                 []result // one for each row of deliveries, in the order of the log
 }
@@ -82,6 +84,7 @@ func newRows() *rows {
 			label("vendor", func(o *origin) string { return o.Health.Vendor }),
 			label("before", func(o *origin) string { return string(o.Health.Before) }),
 			label("state", func(o *origin) string { return string(o.Health.State) }),
+			value("by_admin", func(o *origin) bool { return o.Health.ByAdmin }),
 			label("reason", func(o *origin) string { return o.Health.Reason }),
 			label("node", node)),
 		// Deliveries that count against the success objective, and the replays that recover them.
@@ -95,6 +98,7 @@ func newRows() *rows {
 			value("wedding_id", wedding)),
 		rollups:       newRollupRows(),
 		confirmations: newConfirmationRows(),
+		pending:       newPendingRows(),
 		index: newUnplacedBlock("result_index",
 			value("key", func(o *origin) uint64 { return resultIDOf(o.Delivery).key() }),
 			value("hour", func(o *origin) time.Time { return finishedAt(o).Truncate(time.Hour) })),
@@ -130,7 +134,7 @@ func finishedAt(o *origin) time.Time {
 	return instant(o.Delivery.Result.FinishedAt, o.Delivery.RoutedAt, o.Delivery.AcceptedAt)
 }
 
-// blocks returns the blocks of all tables except the rollups and the index.
+// blocks returns the blocks of all tables except the rollups, the index and pending_changes.
 func (r *rows) blocks() []*block {
 	return []*block{r.attempts, r.deliveries, r.receipts, r.audit, r.health, r.failures, r.confirmations.block}
 }
@@ -139,6 +143,7 @@ func (r *rows) reset() {
 	for _, b := range append(r.blocks(), r.rollups.block, r.index) {
 		b.reset()
 	}
+	r.pending.reset()
 	clear(r.results)
 	r.results = r.results[:0]
 }
@@ -166,6 +171,8 @@ func (r *rows) add(log logID, at place, record *event.Record) (next place) {
 				r.failures.add(&from)
 			}
 			r.rollups.add(&from)
+		} else if len(d.Attempts) == 0 {
+			r.pending.reports = append(r.pending.reports, d)
 		}
 	}
 	if record.Receipt != nil {

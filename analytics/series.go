@@ -3,6 +3,7 @@ package analytics
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -22,7 +23,8 @@ type SLOSeries struct {
 	Points []SLOPoint     `json:"points" nullable:"false"`
 }
 
-// SLOPoint is the tally of the step that starts at At. A series omits steps without finished deliveries.
+// SLOPoint is the tally of the step that starts at At. Waiting counts the pending deliveries that became late in
+// the step; the first step includes earlier ones. A series omits steps without deliveries.
 type SLOPoint struct {
 	At time.Time `json:"at"`
 	Tally
@@ -73,5 +75,21 @@ func (s *Store) Series(ctx context.Context, q SLOQuery, key string) (SLOSeries, 
 	if err := rows.Err(); err != nil {
 		return SLOSeries{}, fmt.Errorf("SLO over time: %w", err)
 	}
+	q.Among = []string{key}
+	if err := s.eachPending(ctx, q, time.Duration(out.Step), func(_ string, at time.Time, n PendingCount) { out.addLate(at, n.Late) }); err != nil {
+		return SLOSeries{}, fmt.Errorf("SLO over time: %w", err)
+	}
 	return out, nil
+}
+
+// addLate adds late pending deliveries to the step that starts at the given time.
+func (s *SLOSeries) addLate(at time.Time, late uint64) {
+	if late == 0 {
+		return
+	}
+	i, found := slices.BinarySearchFunc(s.Points, at, func(p SLOPoint, at time.Time) int { return p.At.Compare(at) })
+	if !found {
+		s.Points = slices.Insert(s.Points, i, SLOPoint{At: at})
+	}
+	s.Points[i].Waiting += late
 }

@@ -49,6 +49,7 @@ type SLOQuery struct {
 	Among []string  // limits a query ByIntegration to these integrations; nil means all
 	Worst int       // limits the result to this many groups with the least error budget left; 0 means all
 	// Late counts, by key, the pending deliveries that are already late. They count as if they had just finished.
+	// A Store uses the recorded pending deliveries if Late is nil, or if it is empty and the nodes cannot count By.
 	Late map[string]uint64
 }
 
@@ -151,9 +152,13 @@ func (s *Store) SLO(ctx context.Context, q SLOQuery) (SLOReport, error) {
 	period := q.period()
 	report := SLOReport{Source: Recorded, By: q.By, Since: WindowStart(q.Now, period), Now: q.Now, Rows: []SLORow{}}
 	var g *groups
+	counted := q // a copy, because the other goroutine reads q
 	all, asking := errgroup.WithContext(ctx)
 	all.Go(func() (err error) {
-		g, err = s.count(asking, q, append(burnWindows(), append(SLOWindows(), period)...))
+		if counted.Late, err = s.late(asking, q); err != nil {
+			return err
+		}
+		g, err = s.count(asking, counted, append(burnWindows(), append(SLOWindows(), period)...))
 		return err
 	})
 	all.Go(func() (err error) {
@@ -165,7 +170,7 @@ func (s *Store) SLO(ctx context.Context, q SLOQuery) (SLOReport, error) {
 	}
 	report.Others = g.others
 	for _, key := range slices.Sorted(maps.Keys(g.tallies)) {
-		in := q.WithLate(key, g.of(key))
+		in := counted.WithLate(key, g.of(key))
 		if in(period) == (Tally{}) {
 			continue
 		}
@@ -185,11 +190,15 @@ type BurnRow struct {
 }
 
 // Burn returns the burn rates of each group with deliveries in the last three days, ordered by key.
-// It reads only the rollups. q.Since is used only to rank groups for q.Worst.
+// q.Since is used only to rank groups for q.Worst.
 func (s *Store) Burn(ctx context.Context, q SLOQuery) ([]BurnRow, error) {
 	q = q.WithDefaults()
 	if err := q.Validate(); err != nil {
 		return nil, err
+	}
+	var err error
+	if q.Late, err = s.late(ctx, q); err != nil {
+		return nil, fmt.Errorf("burn: %w", err)
 	}
 	g, err := s.count(ctx, q, burnWindows())
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ClickHouse/clickhouse-go/v2"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/analytics/queries"
@@ -84,7 +85,7 @@ func (s *Store) count(ctx context.Context, q SLOQuery, windows []time.Duration) 
 	}
 	err := all.Wait()
 	for key := range q.Late {
-		if g.tallies[key] == nil {
+		if g.tallies[key] == nil && (q.Worst == 0 || slices.Contains(q.Among, key)) {
 			g.tallies[key] = make([]Tally, len(g.windows)) // the group has only pending deliveries
 		}
 	}
@@ -134,7 +135,11 @@ func (s *Store) worst(ctx context.Context, q SLOQuery, g *groups) ([]string, err
 	for _, o := range []Objective{ForSuccess, ForLatency} {
 		parameters[string(o)] = strconv.FormatFloat(o.Budget(), 'g', -1, 64)
 	}
-	rows, err := s.conn.Query(with(ctx, parameters), b.within(queries.Worst))
+	late, err := lateTable(q.Late)
+	if err != nil {
+		return nil, err
+	}
+	rows, err := s.conn.Query(clickhouse.Context(with(ctx, parameters), clickhouse.WithExternalTable(late)), b.within(queries.Worst))
 	if err != nil {
 		return nil, err
 	}

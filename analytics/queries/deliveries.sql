@@ -1,6 +1,7 @@
 -- Deliveries that finished in [{since}, {until}), in microseconds, newest first. Each replay has its own row. An
 -- empty filter matches everything. The page starts after the record ({before}, {generation}, {seq}, {epoch},
 -- {pos}), or at the newest if {before} is 0. Unless {all} is true, only the integrations in {among} match.
+-- The outcome "dead" leaves out the failures that a later replay has fixed.
 SELECT
     finished_at, accepted_at, routed_at, delivery_id, replay, outcome, reason, attempts, event_id, event_type,
     channel, integration, vendor, category, wedding_id, node, latency_us, log_generation, log_seq, log_epoch, log_pos
@@ -20,6 +21,11 @@ WHERE finished_at >= fromUnixTimestamp64Micro({since:Int64}, 'UTC')
   AND ({reason:String} = '' OR reason = {reason:String})
   AND ({slower:Int64} = 0 OR latency_us > {slower:Int64})
   AND ({outcome:String} = '' OR outcome = {outcome:String})
+  AND ({outcome:String} != 'dead' OR (delivery_id, replay) NOT IN (
+      SELECT delivery_id, arrayJoin(range(replay))
+      FROM deliveries
+      WHERE {outcome:String} = 'dead' AND replay > 0 AND outcome = 'delivered'
+        AND toStartOfHour(finished_at) >= toStartOfHour(fromUnixTimestamp64Micro({since:Int64}, 'UTC'))))
   AND ({before:Int64} = 0 OR (toUnixTimestamp64Micro(finished_at), log_generation, log_seq, log_epoch, log_pos)
        < ({before:Int64}, {generation:UInt16}, {seq:UInt64}, {epoch:String}, {pos:UInt16}))
   AND ({all:Bool} OR has({among:Array(String)}, integration))

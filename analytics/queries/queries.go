@@ -72,6 +72,16 @@ var (
 	StoredConfirmations string
 	//go:embed adopt_confirmations.sql
 	AdoptConfirmations string
+	//go:embed pending_lookup.sql
+	PendingLookup string
+	//go:embed pending_counts.sql
+	PendingCounts string
+	//go:embed pending_of.sql
+	PendingOf string
+	//go:embed pending_identified.sql
+	PendingIdentified string
+	//go:embed erase_pending.sql
+	ErasePending string
 	//go:embed names.sql
 	Names string
 	//go:embed data_of.sql

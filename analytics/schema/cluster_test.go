@@ -25,7 +25,7 @@ func TestOnCluster(t *testing.T) {
 			}
 			if found := engine.FindStringSubmatch(got); len(found) == 2 && found[1] != "Null" {
 				replicated++
-				if found[1] != "ReplicatedMergeTree" && found[1] != "ReplicatedAggregatingMergeTree" {
+				if !strings.HasPrefix(found[1], "Replicated") {
 					t.Errorf("%s: the engine is %s:\n%s", step.Name, found[1], got)
 				}
 			}

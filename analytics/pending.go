@@ -1,0 +1,88 @@
+package analytics
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/ClickHouse/clickhouse-go/v2"
+	"github.com/ClickHouse/clickhouse-go/v2/ext"
+
+	"github.com/wedsync/wedsync/analytics/queries"
+)
+
+// PendingCount counts the deliveries and replays that are due and have not finished.
+type PendingCount struct {
+	Pending uint64 `json:"pending"`
+	Late    uint64 `json:"late"` // part of Pending: those that already count against the latency objective
+}
+
+// Pending counts, for each key of the query's dimension, the deliveries that were due at q.Now and are still pending.
+// A delivery appears a few seconds after it is due.
+func (s *Store) Pending(ctx context.Context, q SLOQuery) (map[string]PendingCount, error) {
+	q = q.WithDefaults()
+	if err := q.Validate(); err != nil {
+		return nil, err
+	}
+	counts := map[string]PendingCount{}
+	const oneStep = (1<<32 - 1) * time.Second // the whole range of DateTime
+	err := s.eachPending(ctx, q, oneStep, func(key string, _ time.Time, n PendingCount) { counts[key] = n })
+	return counts, err
+}
+
+// eachPending calls found with the pending deliveries of each key, grouped by the step in which they become late. It
+// finds none until a node of this release has run the recorder, which creates the view.
+func (s *Store) eachPending(ctx context.Context, q SLOQuery, step time.Duration, found func(key string, at time.Time, n PendingCount)) error {
+	rows, err := s.conn.Query(with(ctx, clickhouse.Parameters{
+		"by": string(q.By), "all": strconv.FormatBool(q.Among == nil), "among": list(q.Among),
+		"now": micros(q.Now), "late": micros(q.Now.Add(-LatencyLimit)), "limit": number(uint64(LatencyLimit / time.Second)),
+		"start": seconds(WindowStart(q.Now, q.period())), "step": number(uint64(step / time.Second)),
+	}), queries.PendingCounts)
+	if isException(err, unknownTable) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("count pending deliveries: %w", err)
+	}
+	defer rows.Close() //nolint:errcheck // Err reports the error.
+	for rows.Next() {
+		var key string
+		var at uint32
+		var n PendingCount
+		if err := rows.Scan(&key, &at, &n.Pending, &n.Late); err != nil {
+			return fmt.Errorf("count pending deliveries: %w", err)
+		}
+		found(key, time.Unix(int64(at), 0).UTC(), n)
+	}
+	return rows.Err()
+}
+
+// late returns the late pending deliveries for a query; see SLOQuery.Late.
+func (s *Store) late(ctx context.Context, q SLOQuery) (map[string]uint64, error) {
+	if len(q.Late) > 0 || q.Late != nil && q.By != ByWedding && q.By != ByEventType {
+		return q.Late, nil
+	}
+	pending, err := s.Pending(ctx, q)
+	late := map[string]uint64{}
+	for key, n := range pending {
+		if n.Late > 0 {
+			late[key] = n.Late
+		}
+	}
+	return late, err
+}
+
+// lateTable returns the external table late_pending of worst.sql.
+func lateTable(late map[string]uint64) (*ext.Table, error) {
+	table, err := ext.NewTable("late_pending", ext.Column("key", "String"), ext.Column("waiting", "UInt64"))
+	if err != nil {
+		return nil, err
+	}
+	for key, n := range late {
+		if err := table.Append(key, n); err != nil {
+			return nil, err
+		}
+	}
+	return table, nil
+}

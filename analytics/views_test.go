@@ -1,0 +1,165 @@
+package analytics_test
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/analytics"
+)
+
+// planned is a delivery for which a test writes records.
+type planned event.DeliveryRecord
+
+// plan returns a delivery to the vendor's only integration, which has the vendor's name.
+func plan(id, wedding, vendor string, due time.Time) planned {
+	return planned{
+		ID: id, EventID: "event-" + id, EventType: "timeline.updated", Channel: "couple:updates:" + wedding, WeddingID: wedding,
+		Integration: vendor, Vendor: vendor, Category: categories[vendor], AcceptedAt: due, RoutedAt: due,
+	}
+}
+
+func (p planned) pending() *event.Record {
+	return &event.Record{V: event.Version, Delivery: new(event.DeliveryRecord(p))}
+}
+
+func (p planned) ends(outcome event.Outcome, reason string, after time.Duration) *event.Record {
+	p.Result = &event.Result{Outcome: outcome, Reason: reason, FinishedAt: p.AcceptedAt.Add(after), Attempts: 1}
+	return p.pending()
+}
+
+func (p planned) delivered(after time.Duration) *event.Record {
+	return p.ends(event.Delivered, "", after)
+}
+
+func (p planned) dies() *event.Record { return p.ends(event.Dead, "rejected", time.Second) }
+
+// replayed returns the next replay of a delivery that died.
+func (p planned) replayed() planned {
+	p.Replay, p.Died = p.Replay+1, p.AcceptedAt.Add(time.Second)
+	return p
+}
+
+func TestEveryColumnHasAComment(t *testing.T) {
+	t.Parallel()
+	_, conn := newStore(t)
+	checkRows(t, conn, "SELECT table, name FROM system.columns WHERE database = currentDatabase() AND comment = ''", "")
+	checkRows(t, conn, "SELECT name FROM system.tables WHERE database = currentDatabase() AND engine = 'View' AND comment != ''",
+		"('delivery_states') ('hourly_figures') ('pending_deliveries') ('questions')")
+}
+
+func TestReplaysChangeTheState(t *testing.T) {
+	t.Parallel()
+	store, conn := newStore(t)
+	due := seasonEnd.Add(-2 * time.Hour)
+	of := func(id string) planned { return plan(id, "c1", "slack", due) }
+	fixed, twice, failed, running, superseded, bounced := of("fixed"), of("twice"), of("failed"), of("running"), of("superseded"), of("bounced")
+	resent := bounced
+	resent.Replay = 1
+	log := newLog()
+	log.append(
+		fixed.dies(), fixed.replayed().pending(), fixed.replayed().delivered(time.Minute),
+		twice.dies(), twice.replayed().dies(), twice.replayed().replayed().delivered(time.Hour),
+		failed.dies(), failed.replayed().ends(event.Dead, "gone", time.Minute),
+		running.dies(), running.replayed().pending(),
+		superseded.dies(), superseded.replayed().ends(event.Skipped, event.ReasonSuperseded, time.Minute),
+		bounced.delivered(time.Second), resent.ends(event.Dead, "bounced", time.Minute),
+	)
+	recordLog(t, store, log)
+	checkRows(t, conn, "SELECT delivery_id, state, reason, seconds, replays, attempts, late FROM delivery_states",
+		"('bounced','dead','bounced',NULL,1,2,false) ('failed','dead','gone',NULL,1,2,true) ('fixed','fixed','rejected',60,1,2,true) "+
+			"('running','pending','rejected',NULL,1,1,true) ('superseded','dead','rejected',NULL,1,2,true) ('twice','fixed','rejected',3600,2,3,true)")
+	checkRows(t, conn, "SELECT finished, delivered, dead, fixed, in_time, late_pending, p50_ms FROM hourly_figures WHERE dimension = 'overall'",
+		"(6,3,3,2,1,0,1000)")
+
+	found := func(q analytics.DeliveryQuery) (ids []string) {
+		rows, _, err := store.Deliveries(t.Context(), q)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, r := range rows {
+			ids = append(ids, event.ResultID(r.ID, r.Replay))
+		}
+		return ids
+	}
+	for want, q := range map[string]analytics.DeliveryQuery{
+		"[bounced:1 failed:1 superseded:0 running:0 failed:0]": {Outcome: event.Dead},
+		"[superseded:0 running:0 failed:0]":                    {Outcome: event.Dead, Page: analytics.Page{Until: due.Add(time.Minute)}},
+		"[twice:2 twice:1 twice:0]":                            {ID: "twice"},
+	} {
+		if got := fmt.Sprint(found(q)); got != want {
+			t.Errorf("%+v found %s, want %s", q, got, want)
+		}
+	}
+}
+
+// fortnight returns the records behind TestTenQuestions. now is noon on a Wednesday.
+func fortnight(now time.Time) []*event.Record {
+	const day = 24 * time.Hour
+	saturday, monday := now.Add(-4*day), now.Add(-2*day)
+	dead, fixed := plan("dead", "couple-42", "slack", saturday), plan("fixed", "couple-42", "email", saturday)
+	slow := plan("slow", "c2", "email", saturday)
+	records := []*event.Record{
+		dead.dies(), fixed.dies(), fixed.replayed().delivered(time.Hour), slow.pending(), slow.delivered(time.Minute),
+		plan("stuck", "c3", "slack", saturday).pending(), plan("friday", "c4", "slack", saturday.Add(-day)).dies(),
+	}
+	for i := range 96 {
+		records = append(records, plan(fmt.Sprint("fast", i), "c5", "whatsapp", saturday).delivered(time.Second))
+	}
+	change := func(wedding, vendor string) planned {
+		p := plan(wedding+vendor, wedding, vendor, monday)
+		p.EventID, p.EventType = "date", "wedding.date_changed"
+		return p
+	}
+	note := func(wedding, person, kind string, version uint64, after time.Duration) *event.Record {
+		return event.Confirmation{
+			ID: fmt.Sprint(wedding, person, kind, after), At: monday.Add(after), Kind: kind, WeddingID: wedding, Version: version,
+			StartsAt: now.Add(3 * day), Participant: person, Role: "florist", Method: "email",
+		}.Record("n1")
+	}
+	return append(records,
+		change("c6", "whatsapp").delivered(2*time.Second), change("c6", "email").delivered(4*time.Second),
+		note("c6", "s1", "asked", 1, -day), note("c6", "s1", "confirmed", 1, -time.Hour),
+		note("c6", "s1", "asked", 2, 2*time.Second), note("c6", "s1", "confirmed", 2, 90*time.Minute),
+		note("c6", "s2", "asked", 2, 4*time.Second), note("c6", "s2", "confirmed", 2, 10*time.Minute),
+		change("c7", "whatsapp").delivered(time.Second), change("c7", "slack").pending(),
+		note("c7", "s1", "asked", 1, -day), note("c7", "s1", "confirmed", 1, -time.Hour),
+		note("c7", "s1", "asked", 2, time.Second), note("c7", "s1", "reminder", 2, day))
+}
+
+func TestTenQuestions(t *testing.T) {
+	t.Parallel()
+	store, conn := newStore(t)
+	now := seasonEnd.Truncate(7 * 24 * time.Hour).Add(-(4*24 + 12) * time.Hour) // the zero time is a Monday
+	log := newLog()
+	log.append(fortnight(now)...)
+	recordLog(t, store, log)
+
+	noon := func(days int) string { return now.AddDate(0, 0, days).Format(time.DateTime) }
+	dates := strings.NewReplacer("Fri", noon(-5), "Sat", noon(-4), "Mon", noon(-2), "Next", noon(3))
+	want := []string{
+		"('c2',0,0,1,0) ('c3',0,0,0,1) ('couple-42',1,1,0,0)",
+		"('c6','Mon.000000',0,4,0,90) ('c7','Mon.000000',1,NULL,1,NULL)",
+		"('email',0,2,0,190) ('slack',2,4,388,381) ('whatsapp',0,0,0,0)",
+		"('last week',100,2,98,95.05) ('this week',3,0,100,75)",
+		"('slack','slack','pending',2,2,'Sat.000000')",
+		"('slack','rejected',2,2)",
+		"('email',2,60,60) ('whatsapp',98,1,2)",
+		"('Fri','slack',1,1,0,0) ('Sat','email',2,0,0,0) ('Sat','slack',1,1,1,0) ('Mon','slack',0,0,1,0)",
+		"('Sat.000000','timeline.updated','email','fixed','rejected',3600,1) ('Sat.000000','timeline.updated','slack','dead','rejected',NULL,0)",
+		"('Next','c7','s1','florist','unanswered',1)",
+	}
+	page, err := os.ReadFile("../docs/analytics.md")
+	_, questions, _ := strings.Cut(string(page), "## Ten questions")
+	found := regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllStringSubmatch(questions, -1)
+	if err != nil || len(found) != len(want) {
+		t.Fatalf("the page has %d queries, %v; want %d", len(found), err, len(want))
+	}
+	for i, query := range found {
+		checkRows(t, conn, strings.ReplaceAll(query[1], "now()", "toDateTime('"+noon(0)+"', 'UTC')"), dates.Replace(want[i]))
+	}
+}
