@@ -75,6 +75,11 @@ func TestFindDeliveries(t *testing.T) {
 	}
 	ended := func(d analytics.DeliveryRow) time.Time { return d.FinishedAt }
 	since, until := time.Now().Add(-48*time.Hour), time.Now().Add(-24*time.Hour)
+	fixed := func(d analytics.DeliveryRow) bool {
+		return slices.ContainsFunc(all, func(r analytics.DeliveryRow) bool {
+			return r.ID == d.ID && r.Replay > d.Replay && r.Outcome == event.Delivered
+		})
+	}
 	first := all[0]
 	var reason string
 	for _, d := range all {
@@ -96,7 +101,7 @@ func TestFindDeliveries(t *testing.T) {
 		"reason":      {analytics.DeliveryQuery{Reason: reason}, func(d analytics.DeliveryRow) bool { return d.Reason == reason }},
 		"slow":        {analytics.DeliveryQuery{SlowerThan: 5 * time.Second}, func(d analytics.DeliveryRow) bool { return time.Duration(d.Latency) > 5*time.Second }},
 		"id":          {analytics.DeliveryQuery{ID: first.ID}, func(d analytics.DeliveryRow) bool { return d.ID == first.ID }},
-		"outcome":     {analytics.DeliveryQuery{Outcome: event.Dead}, func(d analytics.DeliveryRow) bool { return d.Outcome == event.Dead }},
+		"outcome":     {analytics.DeliveryQuery{Outcome: event.Dead}, func(d analytics.DeliveryRow) bool { return d.Outcome == event.Dead && !fixed(d) }},
 		"time": {analytics.DeliveryQuery{Page: analytics.Page{Since: since, Until: until}}, func(d analytics.DeliveryRow) bool {
 			return !d.FinishedAt.Before(since.Truncate(time.Microsecond)) && d.FinishedAt.Before(until.Truncate(time.Microsecond))
 		}},

@@ -296,7 +296,7 @@ func (s season) record(n int) *event.Record {
 			last.Status, last.Verdict, last.Reason = 422, "dead", "rejected"
 		}
 	}
-	if n%19 == 6 { // still pending
+	if n%19 == 6 && len(d.Attempts) > 0 { // still being retried
 		return record
 	}
 	d.Result = &event.Result{Outcome: outcome, FinishedAt: t, Attempts: len(d.Attempts)}
