@@ -21,9 +21,7 @@ type API struct {
 
 	operations map[string]*huma.Operation // by id; written by Mount
 
-	wrongKeys    wrongKeys
-	pending      pendingCache
-	failureTimes failureTimes
+	wrongKeys wrongKeys
 
 	analyticsDown atomic.Bool // the last SLO query to ClickHouse failed, and that was logged
 }
@@ -33,6 +31,9 @@ func New(cfg Config) (*API, error) {
 	cfg = cfg.WithDefaults()
 	if err := cfg.Validate(); err != nil {
 		return nil, err
+	}
+	if cfg.Incidents == nil {
+		cfg.Incidents = cfg.newFinder()
 	}
 	return &API{cfg: cfg, limits: ingest.Limits{}.Around(), insecure: access.Everybody("insecure"), operations: map[string]*huma.Operation{}}, nil
 }

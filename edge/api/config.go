@@ -13,6 +13,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/incidents"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/alerts"
@@ -250,6 +251,9 @@ type Config struct {
 	Filling func(ctx context.Context) []alerts.Filling
 	// Began returns the start time of each incident, by id, as given in its alert. Optional.
 	Began func(ctx context.Context) (map[string]time.Time, error)
+	// Incidents finds incidents and pending deliveries. The default is built from the other dependencies, and only
+	// that default uses Filling and Began.
+	Incidents *incidents.Finder
 	// Clients returns the connected clients, or nil if the node serves none. It is called only after Mount.
 	// Optional.
 	Clients func() Clients

@@ -12,7 +12,6 @@ import (
 // healthSelector is implemented by an Engine that can report on some integrations without asking about all of them.
 type healthSelector interface {
 	HealthsOf(ctx context.Context, ids []string) []event.Health
-	NotableHealths(ctx context.Context) []event.Health
 }
 
 // idLister is implemented by Integrations that can be listed without decoding them.
@@ -51,16 +50,4 @@ func (a *API) healthsForPage(ctx context.Context, in *healthsInput) []event.Heal
 		ids, _ = paginate(ids, in.After, in.Limit+1, func(id string) string { return id })
 	}
 	return engine.HealthsOf(ctx, ids)
-}
-
-// incidentHealths returns at least those reports that decide the incidents which the caller may see.
-func (a *API) incidentHealths(ctx context.Context, c caller) []event.Health {
-	engine, selects := a.cfg.Engine.(healthSelector)
-	switch {
-	case !selects:
-		return a.cfg.Engine.Healths(ctx)
-	case c.Limited():
-		return engine.HealthsOf(ctx, a.accessibleIDs(c))
-	}
-	return engine.NotableHealths(ctx)
 }

@@ -1,15 +1,14 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/wedsync/wedsync/actors/incidents"
 	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
@@ -40,24 +39,7 @@ type waitingDelivery struct {
 	Couple      string    `json:"couple,omitempty" doc:"The couple's name. Included only if the API key can read the wedding."`
 	WeddingDay  string    `json:"weddingDay,omitempty" doc:"The wedding's start: a date, or a time with its UTC offset."`
 
-	seq    uint64 // position in the work queue
-	record string // the ID of its wedding's record, if it has facts
-}
-
-// Limits on reading pending deliveries.
-const (
-	waitingRead  = 10_000          // maximum number of deliveries
-	waitingPage  = 1000            // deliveries per read
-	waitingFor   = 2 * time.Second // minimum lifetime of the cache
-	waitingShare = 20              // the cache also lives this many times as long as it took to fill
-	waitingLeast = time.Second     // more recent deliveries are probably in flight, and are omitted
-)
-
-// pendingCache caches the pending deliveries of all owners.
-type pendingCache struct {
-	mu    sync.Mutex
-	stale time.Time
-	found []waitingDelivery
+	seq uint64 // position in the work queue
 }
 
 func (a *API) routeWaiting(h huma.API) {
@@ -73,17 +55,19 @@ func (a *API) findWaiting(ctx context.Context, in *waitingInput) (*body[page[wai
 	if err != nil {
 		return nil, err
 	}
-	all, err := a.waitingNow(ctx)
+	all, err := a.cfg.Incidents.Pending(ctx)
 	if err != nil {
 		return nil, err
 	}
 	c, out := callerOf(ctx), page[waitingDelivery]{Items: []waitingDelivery{}}
 	ids := a.weddingIDs(c.Caller, in.Wedding)
-	for _, d := range all {
+	viewer := weddingViewer(c.Caller)
+	for i := range all {
+		d := waitingOf(&all[i])
 		if !d.isAfter(span.After) || !a.sees(c, d.Integration, d.Channel) || d.AcceptedAt.Before(span.Since) || !span.Until.IsZero() && !d.AcceptedAt.Before(span.Until) {
 			continue
 		}
-		if e := a.weddingOf(c.Caller, &d); e != nil && mayReadWeddings(c.Caller) {
+		if e := a.cfg.Incidents.WeddingOf(viewer, &all[i]); e != nil && mayReadWeddings(c.Caller) {
 			d.Couple, d.WeddingDay = e.Couple, e.Start
 		}
 		if !in.selects(&d, ids) {
@@ -119,15 +103,11 @@ func (in *waitingInput) selects(d *waitingDelivery, ids []string) bool {
 	return in.Wedding == "" || slices.Contains(ids, d.WeddingID) || isNamed(d.Couple, in.Wedding)
 }
 
-// weddingOf returns the index entry of a pending delivery's wedding, or nil if the caller can see none.
-func (a *API) weddingOf(c *access.Caller, d *waitingDelivery) *wedding.Entry {
-	e := a.lookupWedding(c, d.WeddingID, a.integrationOwner(d.Integration))
-	if e == nil && d.record != "" && a.cfg.Weddings != nil {
-		if e = a.cfg.Weddings.Lookup(d.record); !seesWedding(c, e) {
-			return nil
-		}
+func waitingOf(p *incidents.Pending) waitingDelivery {
+	return waitingDelivery{
+		ID: p.ID, Integration: p.Integration, Vendor: p.Vendor, EventID: p.EventID, EventSeq: p.EventSeq, EventType: p.EventType, Channel: p.Channel,
+		AcceptedAt: p.AcceptedAt, HeldUntil: p.HeldUntil, WeddingID: p.WeddingID, seq: p.Seq,
 	}
-	return e
 }
 
 // integrationOwner returns the owner of an integration, or nil if there is none.
@@ -136,58 +116,4 @@ func (a *API) integrationOwner(id string) wedding.Owner {
 		return e.Integration.Owner
 	}
 	return nil
-}
-
-// waitingNow returns the pending deliveries, cached for a few seconds. The caller must not modify the result.
-func (a *API) waitingNow(ctx context.Context) ([]waitingDelivery, error) {
-	w := &a.pending
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	begun := time.Now()
-	if begun.Before(w.stale) {
-		return w.found, nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, logWait)
-	defer cancel()
-	found, _, err := a.readWaiting(ctx, waitingLeast)
-	if err != nil {
-		return nil, err
-	}
-	now := time.Now()
-	w.found, w.stale = found, now.Add(max(waitingFor, waitingShare*now.Sub(begun)))
-	return found, nil
-}
-
-// readWaiting returns the deliveries that have been pending for at least the given time, and reports whether
-// it read the whole queue.
-func (a *API) readWaiting(ctx context.Context, least time.Duration) (found []waitingDelivery, all bool, err error) {
-	seen, before := map[string]bool{}, a.cfg.Now().Add(-least)
-	for after, read := uint64(0), 0; read < waitingRead; {
-		some, err := a.cfg.History.Waiting(ctx, after, waitingPage)
-		if err != nil {
-			return nil, false, err
-		}
-		for _, p := range some {
-			d := p.Delivery
-			if seen[d.ID] || least > 0 && d.RoutedAt.After(before) {
-				continue
-			}
-			seen[d.ID] = true
-			found = append(found, waitingDelivery{
-				ID: d.ID, Integration: d.Integration, Vendor: d.Vendor, EventID: d.EventID, EventSeq: d.EventSeq, EventType: d.EventType, Channel: d.Channel,
-				AcceptedAt: d.AcceptedAt, HeldUntil: d.NotBefore, WeddingID: d.WeddingID, seq: p.Seq,
-			})
-			if len(d.Contents) == 1 {
-				found[len(found)-1].record = d.Contents[0].Wedding
-			}
-		}
-		if all = len(some) < waitingPage; all {
-			break
-		}
-		after, read = some[len(some)-1].Seq, read+len(some)
-	}
-	slices.SortFunc(found, func(a, b waitingDelivery) int {
-		return cmp.Or(a.AcceptedAt.Compare(b.AcceptedAt), cmp.Compare(a.seq, b.seq))
-	})
-	return found, all, nil
 }

@@ -33,7 +33,7 @@ func (a *API) replayEnd(ctx context.Context, what *ReplayedSought) (*ReplayEnd, 
 		open[ShortID(id)] = true
 	}
 	// Read the queue first. A failed delivery becomes a dead letter before it leaves the queue, so none is missed.
-	waiting, all, err := a.readWaiting(ctx, 0)
+	waiting, all, err := a.cfg.Incidents.ReadPending(ctx, 0)
 	if err != nil {
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package api
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/adapter"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/edge/eventtypes"
 )
 
@@ -18,40 +18,18 @@ import (
 
 // Prefixes of generated ids.
 const (
-	integrationIDs = "int_"
+	integrationIDs = registry.GeneratedPrefix
 	mappingIDs     = "map_"
 )
 
 // Title returns an integration's display name. It falls back to the vendor and owner, or to an id that a user
 // chose.
 func (in *integration) Title() string {
-	return integrationTitle(in.ID, in.Name, in.Vendor, in.Owner)
-}
-
-func integrationTitle(id, name, vendor string, owner map[string]string) string {
-	if name != "" {
-		return name
-	}
-	if v, err := adapter.Lookup(vendor); err == nil {
-		vendor = v.Describe().Name
-	}
-	switch {
-	case len(owner) > 0:
-		return vendor + " of " + OwnerWords(owner)
-	case strings.HasPrefix(id, integrationIDs):
-		return vendor
-	}
-	return id // chosen by a user
+	return registry.Title(in.ID, in.Name, in.Vendor, in.Owner)
 }
 
 // OwnerWords formats owner variables for display. For example, supplierId=42 becomes "supplier 42".
-func OwnerWords(owner map[string]string) string {
-	all := make([]string, 0, len(owner))
-	for _, name := range slices.Sorted(maps.Keys(owner)) {
-		all = append(all, cmp.Or(strings.TrimSuffix(name, "Id"), name)+" "+owner[name])
-	}
-	return strings.Join(all, ", ")
-}
+func OwnerWords(owner map[string]string) string { return registry.OwnerWords(owner) }
 
 // CategoryWords returns the display name of a category.
 func CategoryWords(c event.Category) string {
@@ -114,7 +92,7 @@ func (a *API) targetTitle(t event.Target) string {
 	}
 	if e, there := a.cfg.Integrations.Lookup(t.Integration); there {
 		in := &e.Integration
-		return integrationTitle(in.ID, in.Name, in.Vendor, in.Owner)
+		return registry.Title(in.ID, in.Name, in.Vendor, in.Owner)
 	}
 	if strings.HasPrefix(t.Integration, integrationIDs) {
 		return "a deleted integration"

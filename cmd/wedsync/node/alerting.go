@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/incidents"
 	"github.com/wedsync/wedsync/analytics/alerts"
 	"github.com/wedsync/wedsync/analytics/recording"
 	"github.com/wedsync/wedsync/cluster"
@@ -42,20 +43,22 @@ func (n *Node) openAlerts(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	n.incidents = incidents.New(incidents.Config{
+		Log: n.Journal, Members: n.members, Integrations: n.Registry, Engine: n.System, Wedding: n.System.Weddings().Lookup,
+		Troubles: n.troubles, Filling: n.filling, Began: n.incidentsBegan, Now: time.Now,
+	})
 	c := n.cfg.Alerts
 	n.alerts, err = alerts.New(alerts.Config{
 		Source: recording.NewBurning(n.records, n.System), Ledger: alertLedger{config, alertsKey}, Publisher: alertPublisher{n.Ingest},
-		Incidents: func(ctx context.Context, burning []alerts.Burning) []alerts.Incident {
-			return n.api.Incidents(ctx, burning)
-		},
-		Every: c.Every, ResolveAfter: c.ResolveAfter, MinFailures: uint64(c.MinFailures), // #nosec G115 -- at least 1, by Validate
+		Incidents: n.incidents.All,
+		Every:     c.Every, ResolveAfter: c.ResolveAfter, MinFailures: uint64(c.MinFailures), // #nosec G115 -- at least 1, by Validate
 		Metrics: n.Metrics, Logger: n.part("alerts"),
 	})
 	if err != nil {
 		return err
 	}
 	n.watch, err = alerts.NewWatch(alerts.WatchConfig{
-		Find:   func(ctx context.Context) ([]alerts.Incident, error) { return n.api.SystemIncidents(ctx) },
+		Find:   n.incidents.System,
 		Ledger: alertLedger{config, incidentsKey}, Publisher: alertPublisher{n.Ingest}, Direct: n.notifyDirectly, First: n.isFirst,
 		Memory: fileMemory(filepath.Join(n.cfg.Data, notifiedFile)), Every: c.Every, TellAfter: c.TellAfter, ResolveAfter: c.ResolveAfter,
 		Logger: n.part("alerts"),

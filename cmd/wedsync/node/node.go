@@ -19,6 +19,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/incidents"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/tracing"
 	"github.com/wedsync/wedsync/analytics"
@@ -92,6 +93,7 @@ type Node struct {
 	records   *recording.Recording
 	alerts    *alerts.Evaluator
 	watch     *alerts.Watch
+	incidents *incidents.Finder
 	server    *edge.Server
 	addr      net.Addr // the address that the server listens on
 

@@ -206,7 +206,7 @@ func (n *Node) openAPI(ctx context.Context) error {
 			Timeout: event.Duration(n.cfg.Delivery.Timeout), ParkLimit: event.Duration(n.cfg.Delivery.ParkLimit), WebhooksPerHour: n.cfg.Delivery.WebhooksPerHour,
 		},
 		Weddings: n.System.Weddings(), Throttle: n.Ingest.Throttle,
-		Troubles: n.troubles, Filling: n.filling, Began: n.incidentsBegan,
+		Troubles: n.troubles, Incidents: n.incidents,
 		Node: n.cfg.Node.Name, Version: ReadVersion().Version, Logger: n.part("api"),
 	}
 	if n.rotation != nil {

@@ -1,0 +1,167 @@
+// Package incidents gathers the facts from which [alerts.Incidents] derives incidents: the state of the nodes and the
+// log, the health of integrations, and the pending deliveries with their weddings. The API and the alerts share one
+// [Finder], so they report the same incidents.
+//
+// No goroutine of this package outlives the call that started it.
+package incidents
+
+import (
+	"context"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/registry"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/analytics/alerts"
+	"github.com/wedsync/wedsync/cluster"
+	"github.com/wedsync/wedsync/cluster/journal"
+)
+
+// The dependencies of a Finder. Implementations must be safe for concurrent use.
+type (
+	// Log lists the core nodes and the work queue. [*journal.Journal] implements it.
+	Log interface {
+		CoreNodes(ctx context.Context) ([]journal.CoreNode, error)
+		Waiting(ctx context.Context, after uint64, limit int) ([]journal.Parked, error)
+	}
+	// Members lists the cluster's nodes.
+	Members interface{ View() *cluster.View }
+	// Integrations looks up integrations. [*registry.Registry] implements it.
+	Integrations interface {
+		Lookup(id string) (*registry.Entry, bool)
+	}
+	// Engine reports the health of all integrations.
+	Engine interface {
+		Healths(ctx context.Context) []event.Health
+	}
+)
+
+// healthSelector is implemented by an Engine that can report on some integrations without asking about all of them.
+type healthSelector interface {
+	HealthsOf(ctx context.Context, ids []string) []event.Health
+	NotableHealths(ctx context.Context) []event.Health
+}
+
+// Config configures [New]. Every field is required unless its comment says otherwise.
+type Config struct {
+	Log          Log
+	Members      Members
+	Integrations Integrations
+	Engine       Engine
+	// Wedding returns a wedding's index entry, or nil. Optional.
+	Wedding func(id string) *wedding.Entry
+	// Troubles returns why components are unhealthy, by node and component.
+	Troubles func(ctx context.Context) map[string]map[string]string
+	// Filling returns the parts of the log that are nearly full.
+	Filling func(ctx context.Context) []alerts.Filling
+	// Began returns the start time of each incident, by ID, as given in its alert.
+	Began func(ctx context.Context) (map[string]time.Time, error)
+	Now   func() time.Time
+}
+
+// logWait limits a request to the log, which does not respond while it has no leader.
+const logWait = 2 * time.Second
+
+// Finder finds the active incidents. It is safe for concurrent use.
+type Finder struct {
+	cfg          Config
+	pending      pendingCache
+	failureTimes failureTimes
+}
+
+// New returns a Finder.
+func New(cfg Config) *Finder {
+	if cfg.Wedding == nil {
+		cfg.Wedding = func(string) *wedding.Entry { return nil }
+	}
+	return &Finder{cfg: cfg}
+}
+
+// Viewer limits what a caller learns from incidents.
+type Viewer struct {
+	System bool // the viewer may see incidents of the nodes and the log
+	// Manages reports whether the viewer may see an integration. If it is nil, the viewer sees all integrations and
+	// the vendors' error budgets.
+	Manages      func(*event.Integration) bool
+	Integrations []string                  // if Manages is set, at least the IDs that it accepts
+	Owner        wedding.Owner             // whose private weddings to look up
+	Sees         func(*wedding.Entry) bool // nil if the viewer sees all weddings
+}
+
+// All returns the active incidents of all owners, given the vendors whose error budgets are burning.
+func (x *Finder) All(ctx context.Context, burning []alerts.Burning) []alerts.Incident {
+	return x.Visible(ctx, Viewer{System: true}, func(context.Context) ([]alerts.Burning, error) { return burning, nil })
+}
+
+// System returns the active incidents of the nodes and the log. It fails while their state is unknown, for example
+// during a leader election.
+func (x *Finder) System(ctx context.Context) ([]alerts.Incident, error) {
+	f := alerts.Facts{Now: x.cfg.Now()}
+	if answers := x.system(ctx, &f); !answers && f.Lost == nil {
+		return nil, journal.ErrUnavailable
+	}
+	return alerts.Incidents(f), nil
+}
+
+// Visible returns the active incidents that a viewer may see. It calls burning only if the log is working.
+func (x *Finder) Visible(ctx context.Context, v Viewer, burning func(context.Context) ([]alerts.Burning, error)) []alerts.Incident {
+	f := alerts.Facts{Now: x.cfg.Now()}
+	answers := x.system(ctx, &f)
+	if !v.System {
+		f = alerts.Facts{Now: f.Now}
+	}
+	if f.Lost != nil && !answers { // nothing else can be checked without the log
+		return alerts.Incidents(f)
+	}
+	waits := false
+	for _, h := range x.healths(ctx, v.Manages == nil, v.Integrations) {
+		entry, ok := x.cfg.Integrations.Lookup(h.Integration)
+		if !ok || v.Manages != nil && !v.Manages(&entry.Integration) {
+			continue
+		}
+		in := &entry.Integration
+		s := alerts.Subject{
+			Name: registry.Title(in.ID, in.Name, in.Vendor, in.Owner), VendorName: registry.VendorName(in.Vendor),
+			Refused: in.Paused != nil && in.Paused.By == event.PausedBySystem, Health: h,
+		}
+		f.Integrations = append(f.Integrations, s)
+		waits = waits || s.Refused || h.State == event.Open || h.Late > 0
+	}
+	if v.Manages == nil && answers {
+		f.Burning, _ = burning(ctx) // best effort: the other facts are still valid
+	}
+	if waits && answers {
+		f.Waits = x.waits(ctx, v)
+	}
+	return alerts.Incidents(f)
+}
+
+// healths returns at least the notable reports, or at least those of the given integrations.
+func (x *Finder) healths(ctx context.Context, notable bool, ids []string) []event.Health {
+	engine, selects := x.cfg.Engine.(healthSelector)
+	switch {
+	case !selects:
+		return x.cfg.Engine.Healths(ctx)
+	case notable:
+		return engine.NotableHealths(ctx)
+	}
+	return engine.HealthsOf(ctx, ids)
+}
+
+// waits describes the pending deliveries that are due. A wedding appears under one ID, whichever alias an event used.
+func (x *Finder) waits(ctx context.Context, v Viewer) (waits []alerts.Wait) {
+	all, _ := x.Pending(ctx) // best effort: an incident is valid without its weddings
+	for i := range all {
+		p := &all[i]
+		if !p.HeldUntil.IsZero() {
+			continue
+		}
+		wait := alerts.Wait{Integration: p.Integration, Wedding: p.WeddingID}
+		if e := x.WeddingOf(v, p); e != nil {
+			wait.Wedding = wedding.PublicID(e.ID)
+			wait.Day, _ = event.ReadMoment(e.Start) // an unknown start is the zero Moment
+		}
+		waits = append(waits, wait)
+	}
+	return waits
+}

@@ -1,0 +1,135 @@
+package incidents
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/wedsync/wedsync/analytics/alerts"
+	"github.com/wedsync/wedsync/cluster"
+)
+
+// failureTimes tracks when each unhealthy component started failing.
+type failureTimes struct {
+	mu    sync.Mutex
+	since map[string]time.Time
+}
+
+const (
+	// electionTakes is how long the log may have no leader before that is an incident. Events wait for the
+	// new leader.
+	electionTakes = 10 * time.Second
+	// takeOverTakes is how long a shard may have no owner before that is an incident.
+	takeOverTakes = 30 * time.Second
+)
+
+// system adds the state of the nodes and the log to f, and reports whether the log is working.
+func (x *Finder) system(ctx context.Context, f *alerts.Facts) (answers bool) {
+	ctx, cancel := context.WithTimeout(ctx, logWait)
+	defer cancel()
+	asked := make(chan map[string]map[string]string, 1)
+	go func() { asked <- x.cfg.Troubles(ctx) }()
+	nodes, err := x.cfg.Log.CoreNodes(ctx)
+	troubles := <-asked
+	view := x.cfg.Members.View()
+	copies, whole, away := 0, 0, 0
+	for _, n := range nodes {
+		m, here := view.Member(n.Name) // gossip notices a dead node before the log does
+		gone := !here || !n.Online
+		switch {
+		case here && m.Failed:
+			f.Gone = append(f.Gone, alerts.Gone{Name: n.Name, Why: cmp.Or(troubles[n.Name][logComponent], "its log replica is not working")})
+		case gone:
+			f.Gone = append(f.Gone, alerts.Gone{Name: n.Name, Since: f.Now.UTC().Add(-n.Active)})
+		}
+		if gone {
+			away++
+		}
+		if n.Copy {
+			copies++
+			if !gone {
+				whole++
+			}
+		}
+	}
+	answers = err == nil && (copies == 0 || whole > copies/2)
+	if answers {
+		f.Filling = x.cfg.Filling(ctx)
+		f.Began, _ = x.cfg.Began(ctx) // on error, incidents start now
+	}
+	for _, name := range slices.Sorted(maps.Keys(troubles)) {
+		if how := troubles[name][diskComponent]; how != "" {
+			f.Filling = append(f.Filling, alerts.Filling{ID: "disk:" + name, What: "the disk of " + name, How: how})
+		}
+	}
+	for _, p := range f.Filling {
+		if p.Refuses {
+			f.Why = p.What + " is full"
+		}
+	}
+	if answers && f.Why == "" {
+		f.Why = allRefuse(view, troubles)
+		answers = f.Why == ""
+	}
+	now := f.Now.UTC()
+	grace := electionTakes
+	if away > len(nodes)/2 {
+		grace = 0
+	}
+	f.Lost = x.failureTimes.observe(logComponent, answers && f.Why == "", grace, now)
+	for _, m := range view.Members() {
+		held := troubles[m.Name][shardsComponent]
+		if since := x.failureTimes.observe(shardsComponent+":"+m.Name, held == "", takeOverTakes, now); since != nil {
+			f.Idle = append(f.Idle, alerts.Gone{Name: m.Name, Since: *since, Why: held})
+		}
+	}
+	return answers
+}
+
+// The readiness components that incidents are based on.
+const (
+	logComponent    = "log"
+	diskComponent   = "disk"
+	shardsComponent = "shards"
+)
+
+// allRefuse returns the reason if every core node rejects events, and "" otherwise.
+func allRefuse(view *cluster.View, troubles map[string]map[string]string) (why string) {
+	for _, m := range view.Members() {
+		if !m.Roles.Has(cluster.Core) {
+			continue
+		}
+		says := troubles[m.Name][logComponent]
+		if says == "" {
+			return ""
+		}
+		why = cmp.Or(why, says)
+	}
+	return why
+}
+
+// observe records whether a component is healthy. Once the component has been unhealthy for the grace period,
+// observe returns when the failure began. Otherwise it returns nil.
+func (s *failureTimes) observe(what string, healthy bool, grace time.Duration, now time.Time) *time.Time {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if healthy {
+		delete(s.since, what)
+		return nil
+	}
+	began, known := s.since[what]
+	if !known {
+		began = now
+		if s.since == nil {
+			s.since = map[string]time.Time{}
+		}
+		s.since[what] = began
+	}
+	if now.Sub(began) < grace {
+		return nil
+	}
+	return &began
+}
