@@ -93,7 +93,8 @@ func (t *noticeBuilder) build(ev *event.Event) (*notice, payload, error) {
 	n := &notice{words: t.words, title: t.words.title(ev.Type), wedding: weddingOf(ev, p)}
 	switch status := p.scalar(fieldStatus); {
 	case status != "" && event.IsAlert(ev.Type):
-		n.alert, n.title, n.notes = true, oneLine(status), notesOf(p) // the other fields are meant for programs
+		n.alert = true // the fields other than status and notes are meant for programs
+		n.title, n.notes = localizeAlert(oneLine(status), ev.OccurredAt, t.words.zone), localizeAlert(notesOf(p), ev.OccurredAt, t.words.zone)
 	case ev.Type == event.WeddingConfirmed, ev.Type == event.WeddingDeclined, ev.Type == event.WeddingCallNeeded:
 		n.describeAnswer(ev, p)
 	case ev.Type == event.WeddingPreflight:

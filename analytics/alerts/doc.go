@@ -12,6 +12,9 @@
 //	  ^                                                 │    ^───┘ alert again
 //	  └──────────── no pair for ResolveAfter ───────────┘
 //
+// A vendor that is down alerts whatever its burn rate, and gets an all-clear when its backlog has drained (see
+// outage.go).
+//
 // An alert is an ordinary event on the channel slo:burn:{vendor}. Mappings route it to Slack, email or
 // WhatsApp, and the usual actors deliver it.
 //

@@ -39,8 +39,12 @@ type Config struct {
 	Ledger    Ledger
 	Publisher Publisher
 	// Incidents returns the active incidents, given the burning budgets. A vendor's alert includes the text
-	// of its incident. Optional.
+	// of its incident, and a vendor that is down or rejects requests alerts whatever its burn rate. Optional.
 	Incidents func(ctx context.Context, burning []Burning) []Incident
+	// Outcomes checks whether everything arrived after an outage. By default, it is assumed to have.
+	Outcomes Outcomes
+	// AdminURL returns the address of the admin page, for links. Optional.
+	AdminURL func() string
 
 	Every        time.Duration // interval between evaluations; default 15 s
 	ResolveAfter time.Duration // time without burning before an alert is resolved; default 2 min
@@ -79,6 +83,9 @@ func New(cfg Config) (*Evaluator, error) {
 	if cfg.Incidents == nil {
 		cfg.Incidents = func(context.Context, []Burning) []Incident { return nil }
 	}
+	if cfg.Outcomes == nil {
+		cfg.Outcomes = noOutcomes{}
+	}
 	if cfg.Every < 0 || cfg.ResolveAfter < 0 {
 		return nil, fmt.Errorf("alerts: Every (%v) and ResolveAfter (%v) must be positive", cfg.Every, cfg.ResolveAfter)
 	}
@@ -111,7 +118,7 @@ func (e *Evaluator) config() Config {
 
 // Run evaluates immediately and then periodically, until ctx is done.
 func (e *Evaluator) Run(ctx context.Context) error {
-	defer e.metrics.open(nil) // another node reports the active alerts from now on
+	defer e.metrics.open(&state{}) // another node reports the active alerts from now on
 	every := e.config().Every
 	ticker := time.NewTicker(every)
 	defer ticker.Stop()
@@ -154,10 +161,13 @@ func (e *Evaluator) Evaluate(ctx context.Context) error {
 		return fmt.Errorf("read burn rates: %w", err)
 	}
 	cfg := e.config()
-	s, changed := before.next(rows, func(burning []Burning) []Incident { return cfg.Incidents(ctx, burning) }, since, cfg.Now().UTC(), &cfg)
-	e.metrics.open(s.Alerts)
+	s, err := before.next(ctx, rows, since, cfg.Now().UTC(), &cfg)
+	if err != nil {
+		return err
+	}
+	e.metrics.open(&s)
 	b := outbox{cfg.Ledger, cfg.Publisher, &cfg.Logger}
-	return b.flush(ctx, &s, &s.Untold, changed, revision)
+	return b.flush(ctx, &s, &s.Untold, !s.equal(&before), revision)
 }
 
 // save stores a state in a ledger and returns the new revision.

@@ -2,9 +2,7 @@ package alerts
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -35,13 +33,16 @@ type Incident struct {
 	What         string    `json:"what" doc:"The part of text before the start time."`
 	Since        time.Time `json:"since"`
 	Effect       string    `json:"effect,omitempty" doc:"The part of text after the start time, which describes the impact."`
+	Cause        string    `json:"cause,omitempty" doc:"The most common error of the affected integrations, such as HTTP 503."`
 	Integrations int       `json:"integrations" doc:"The number of affected integrations."`
 	Waiting      uint64    `json:"waiting" doc:"The number of events pending for the affected integrations."`
 	Weddings     int       `json:"weddings" doc:"The number of weddings with pending events. It may be too low if the backlog is large."`
 	Next         string    `json:"next,omitempty" doc:"The day of the next affected wedding, according to its events: a date, or a time with its UTC offset."`
 
 	vendorName string
-	was        string // past-tense description for the recovery notice; empty for vendor incidents
+	affected   []string  // integration IDs
+	oldest     time.Time // when the oldest pending delivery was routed; zero if unknown
+	was        string    // past-tense description for the recovery notice; empty for vendor incidents
 }
 
 // Facts is the input of [Incidents].
@@ -79,6 +80,8 @@ type Burning struct {
 	Lately string    // such as "31 of 300 deliveries failed in 5 min"
 	At     time.Time // when Lately was measured
 	Late   bool      // deliveries are late rather than failing
+
+	describe bool // an alert needs the incident even if nothing is pending
 }
 
 // numbersKeep is how long Burning.Lately counts as current. Each evaluation refreshes it.
@@ -231,14 +234,16 @@ func (f *Facts) vendor(vendor string, all []Subject) (Incident, bool) {
 		if several {
 			i.What = whom + " have been down"
 		}
+		i.Cause = cause(down)
 		f.addImpact(&i, down)
 	case len(refused) > 0:
 		i.Kind, i.What = Refused, name+" has been rejecting requests from "+refused[0].Name
 		if n := len(refused); n > 1 {
 			i.What = name + " has been rejecting requests from " + number(uint64(n)) + " integrations"
 		}
+		i.Cause = cause(refused)
 		f.addImpact(&i, refused)
-	case burns >= 0:
+	case burns >= 0 && (!f.Burning[burns].Late || len(late) > 0 || f.Burning[burns].describe): // a delay is over when nothing is pending
 		i.Kind, i.What, i.Since = Failing, "Deliveries to "+name+" have been failing", f.Burning[burns].Since
 		if f.Burning[burns].Late {
 			i.Kind, i.What = Late, "Deliveries to "+name+" have been late"
@@ -273,7 +278,11 @@ func (f *Facts) addImpact(i *Incident, subjects []Subject) {
 	for _, s := range subjects {
 		h := &s.Health
 		fails[h.Integration] = true
+		i.affected = append(i.affected, h.Integration)
 		i.Waiting += s.waiting()
+		if at := h.WaitingSince; !at.IsZero() && (i.oldest.IsZero() || at.Before(i.oldest)) {
+			i.oldest = at
+		}
 		for _, at := range []time.Time{h.Since, h.WaitingSince} {
 			// If deliveries are only late, use WaitingSince. Since would be when the integration became healthy.
 			if !at.IsZero() && (s.stuck() || at.Equal(h.WaitingSince)) && (i.Since.IsZero() || at.Before(i.Since)) {
@@ -282,74 +291,59 @@ func (f *Facts) addImpact(i *Incident, subjects []Subject) {
 		}
 	}
 	i.Integrations = len(fails)
-	weddings := map[string]bool{}
+	parts := []string{i.Cause}
+	if i.Integrations > 1 && !strings.Contains(i.What, " integrations") {
+		parts = append(parts, number(uint64(i.Integrations))+" integrations")
+	}
+	if i.Waiting > 0 {
+		parts = append(parts, counted(i.Waiting, "event waiting", "events waiting"))
+	}
+	i.Effect = strings.Trim(strings.Join(append(parts, f.addWeddings(i, fails)), ", "), ", ")
+}
+
+// addWeddings counts the weddings with pending events for the given integrations, and describes them.
+func (f *Facts) addWeddings(i *Incident, integrations map[string]bool) string {
+	weddings, today := map[string]bool{}, map[string]bool{}
 	var next event.Moment
 	for _, w := range f.Waits {
-		if !fails[w.Integration] || w.Wedding == "" {
+		if !integrations[w.Integration] || w.Wedding == "" {
 			continue
 		}
 		weddings[w.Wedding] = true
-		if !w.Day.IsZero() && daysUntil(w.Day, f.Now) >= 0 && (next.IsZero() || w.Day.Before(next.Time)) {
+		if w.Day.IsZero() || daysUntil(w.Day, f.Now) < 0 {
+			continue
+		}
+		if daysUntil(w.Day, f.Now) == 0 {
+			today[w.Wedding] = true
+		}
+		if next.IsZero() || w.Day.Before(next.Time) {
 			next = w.Day
 		}
 	}
 	i.Weddings, i.Next = len(weddings), next.Text
-	var parts []string
-	add := func(n uint64, one, many string) {
-		switch {
-		case n == 1:
-			parts = append(parts, "1 "+one)
-		case n > 1:
-			parts = append(parts, number(n)+" "+many)
+	text := counted(uint64(i.Weddings), "wedding affected", "weddings affected")
+	switch {
+	case i.Weddings == 0:
+		return ""
+	case next.IsZero():
+		return text
+	case i.Weddings == 1:
+		return text + ", " + dayText(next, f.Now)
+	case len(today) > 0:
+		return text + ", " + number(uint64(len(today))) + " today"
+	}
+	return text + ", the next one " + dayText(next, f.Now)
+}
+
+// cause returns the most common last error of the integrations, or "" if none has one.
+func cause(subjects []Subject) (most string) {
+	times := map[string]int{}
+	for _, s := range subjects {
+		if e := s.Health.LastError; e != "" {
+			if times[e]++; times[e] > times[most] {
+				most = e
+			}
 		}
 	}
-	if i.Integrations > 1 && !strings.Contains(i.What, " integrations") {
-		add(uint64(i.Integrations), "", "integrations")
-	}
-	add(i.Waiting, "event waiting", "events waiting")
-	add(uint64(i.Weddings), "wedding affected", "weddings affected")
-	if !next.IsZero() {
-		text := dayText(next, f.Now)
-		if i.Weddings > 1 {
-			text = "the next one " + text
-		}
-		parts = append(parts, text)
-	}
-	i.Effect = strings.Join(parts, ", ")
-}
-
-// daysUntil returns the number of calendar days until m, in m's time zone.
-func daysUntil(m event.Moment, now time.Time) int {
-	date := func(t time.Time) time.Time { return time.Date(t.Year(), t.Month(), t.Day(), 0, 0, 0, 0, time.UTC) }
-	return int(date(m.Time).Sub(date(now.In(m.Location()))) / (24 * time.Hour))
-}
-
-func dayText(m event.Moment, now time.Time) string {
-	switch days := daysUntil(m, now); {
-	case days == 0:
-		return "today"
-	case days == 1:
-		return "tomorrow"
-	case days < 7:
-		return "on " + m.Weekday().String()
-	case m.Year() == now.Year():
-		return m.Format("on 2 January")
-	}
-	return m.Format("on 2 January 2006")
-}
-
-// clock formats a time, and includes the date unless it is today.
-func clock(t, now time.Time) string {
-	if t.Format(time.DateOnly) == now.UTC().Format(time.DateOnly) {
-		return t.Format("15:04 UTC")
-	}
-	return t.Format("2 January, 15:04 UTC")
-}
-
-// number formats n with thousands separators.
-func number(n uint64) string {
-	if n < 1000 {
-		return strconv.FormatUint(n, 10)
-	}
-	return fmt.Sprintf("%s,%03d", number(n/1000), n%1000)
+	return strings.NewReplacer("http_", "HTTP ", "smtp_", "SMTP ", "_", " ").Replace(most)
 }

@@ -65,6 +65,12 @@ func TestIncidents(t *testing.T) {
 			alerts.Facts{Integrations: []alerts.Subject{subject("a", event.Healthy, 7, 7)}, Burning: []alerts.Burning{{Vendor: "studiocloud", Since: began, At: now, Lately: "9 of 9 deliveries were late or failed in 5 min", Late: true}}},
 			[]string{"Deliveries to Studio Cloud have been late since 04:10 UTC: 9 of 9 deliveries were late or failed in 5 min, 7 events waiting"},
 		},
+		"late deliveries that have all arrived": {
+			alerts.Facts{Integrations: []alerts.Subject{subject("a", event.Healthy, 0, 0)}, Burning: []alerts.Burning{{Vendor: "studiocloud", Since: began, At: now, Late: true}}}, nil,
+		},
+		"weddings today": {alerts.Facts{Integrations: many[:1], Waits: []alerts.Wait{
+			{Integration: "a", Wedding: "1", Day: day("2027-06-09")}, {Integration: "a", Wedding: "2", Day: day("2027-06-09T16:00:00+02:00")}, {Integration: "a", Wedding: "3"},
+		}}, []string{"Studio Cloud has been down since 04:10 UTC: 100 events waiting, 3 weddings affected, 2 today"}},
 		"one of which nobody has looked for a while": {
 			alerts.Facts{Integrations: []alerts.Subject{subject("a", event.Healthy, 0, 0)}, Burning: []alerts.Burning{{Vendor: "studiocloud", Since: began, At: began.Add(2 * time.Minute), Lately: "8 of 81 deliveries failed in 5 min"}}},
 			[]string{"Deliveries to Studio Cloud have been failing since 04:10 UTC: 8 of 81 deliveries failed in 5 min until 04:12 UTC"},
@@ -107,7 +113,7 @@ func TestIncidents(t *testing.T) {
 func TestLateThenFailingIsOneAlert(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	left := []alerts.Subject{} // integrations that are down, regardless of the burn rate
+	left := []alerts.Subject{} // integrations that are late, regardless of the burn rate
 	e, err := alerts.New(alerts.Config{
 		Source: w, Ledger: w, Publisher: w, Now: func() time.Time { return w.now },
 		Incidents: func(_ context.Context, burning []alerts.Burning) []alerts.Incident {
@@ -132,7 +138,7 @@ func TestLateThenFailingIsOneAlert(t *testing.T) {
 	}
 	w.deliver("slack", 0, 0, 10)
 	w.evaluate(e)
-	if got := now(); got != "10 of 10 deliveries were late or failed in 5 min" {
+	if got := now(); got != "10 updates were late in 5 min" {
 		t.Errorf("at first its numbers are %s", got)
 	}
 	w.now = w.now.Add(time.Minute)
@@ -141,18 +147,18 @@ func TestLateThenFailingIsOneAlert(t *testing.T) {
 	if got := now(); got != "10 of 20 deliveries failed in 5 min" {
 		t.Errorf("then its numbers are %s", got)
 	}
-	const began = `{"status":"Deliveries to Slack have been late since 14:00 UTC: 10 of 10 deliveries were late or failed in 5 min","vendor":"slack","severity":"page","objective":"latency"`
+	const began = `{"status":"Deliveries to Slack have been late since 14:00 UTC: 10 updates were late in 5 min","vendor":"slack","severity":"page","objective":"latency"`
 	if len(w.told) != 1 || !strings.Contains(w.last(), began) {
 		t.Fatalf("told %d times: %s", len(w.told), w.last())
 	}
-	left = append(left, alerts.Subject{Name: "Alice's", VendorName: "Slack", Health: event.Health{Integration: "b", Vendor: "slack", State: event.Open, Queued: 2, Since: w.now}})
+	left = append(left, alerts.Subject{Name: "Alice's", VendorName: "Slack", Health: event.Health{Integration: "b", Vendor: "slack", State: event.Healthy, Queued: 5, Late: 5, WaitingSince: w.now}})
 	for range 2 {
 		w.now = w.now.Add(10 * time.Minute)
 		w.deliver("slack", 1, 0, 0)
 		w.evaluate(e)
 	}
 	if len(w.told) != 2 || !strings.Contains(w.last(), `{"status":"Most deliveries to Slack have been on time again since 14:11 UTC; the problem began at 14:00 UTC"`) ||
-		!strings.Contains(w.last(), `"notes":"Alice's has been down since 14:01 UTC: 2 events waiting. `) {
+		!strings.Contains(w.last(), `"notes":"Deliveries to Alice's have been late since 14:01 UTC: 5 events waiting. `) {
 		t.Errorf("its end is told as %s", w.last())
 	}
 }

@@ -21,7 +21,7 @@ func newMetrics(reg prometheus.Registerer) (metrics, error) {
 		alerts:      prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "wedsync_burn_alerts", Help: "Active burn rate alerts, by severity. Reported by the node that evaluates them."}, []string{"severity"}),
 		evaluations: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "wedsync_burn_evaluations_total", Help: "Burn rate evaluations, by outcome."}, []string{"outcome"}),
 	}
-	m.open(nil)
+	m.open(&state{})
 	for _, outcome := range []string{evaluated, failed} {
 		m.evaluations.WithLabelValues(outcome)
 	}
@@ -44,9 +44,9 @@ func (m *metrics) evaluated(err error) {
 	m.evaluations.WithLabelValues(outcome).Inc()
 }
 
-func (m *metrics) open(alerts map[string]*alert) {
-	count := map[analytics.Severity]int{analytics.SeverityPage: 0, analytics.SeverityTicket: 0}
-	for _, a := range alerts {
+func (m *metrics) open(s *state) {
+	count := map[analytics.Severity]int{analytics.SeverityPage: len(s.Outages), analytics.SeverityTicket: 0}
+	for _, a := range s.Alerts {
 		count[a.Severity]++
 	}
 	for severity, n := range count {

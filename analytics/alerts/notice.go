@@ -23,6 +23,8 @@ type (
 		BurnRate  float64             `json:"burnRate"` // over the long window
 		Threshold float64             `json:"threshold"`
 		Since     time.Time           `json:"since"`
+		Kind      Kind                `json:"kind,omitempty"`  // set for an outage
+		Cause     string              `json:"cause,omitempty"` // set for an outage
 		Notes     string              `json:"notes"`
 	}
 	burnEnded struct {
@@ -37,8 +39,11 @@ type (
 	}
 )
 
-func started(a *alert, b analytics.Burn, i *Incident) burnStarted {
-	status := ""
+func started(a *alert, b analytics.Burn, i *Incident, adminURL func() string) burnStarted {
+	status, page := "", deliveriesPage(a.Vendor)
+	if b.Objective == analytics.ForSuccess {
+		page = failedPage(a.Vendor)
+	}
 	if i != nil {
 		status = i.Text
 	}
@@ -46,15 +51,18 @@ func started(a *alert, b analytics.Burn, i *Incident) burnStarted {
 		Status: status, Vendor: a.Vendor, Severity: b.Severity, Objective: b.Objective, Goal: goal(b.Objective),
 		Lately: share(b.Objective, b.Short), Before: share(b.Objective, b.Long),
 		BurnRate: math.Round(10*b.Long.Rate) / 10, Threshold: b.Threshold, Since: a.Since,
-		Notes: `Run "wedsync incidents" for the current status, and "wedsync integrations health" to see which integrations are failing and why.`,
+		Notes: details(adminURL, page),
 	}
 }
 
 // ended returns the payload for a resolved alert. left is the vendor's remaining incident, if any.
-func ended(a *alert, left *Incident, now time.Time) burnEnded {
+func ended(a *alert, left *Incident, now time.Time, adminURL func() string) burnEnded {
 	e := burnEnded{
 		Vendor: a.Vendor, Severity: a.Severity, Objective: a.Objective, Goal: goal(a.Objective), Since: a.Since, Until: a.CalmSince,
 		Notes: fmt.Sprintf(`Run "wedsync dead --vendor=%s" to list failed deliveries that you can replay.`, a.Vendor),
+	}
+	if adminURL != nil {
+		e.Notes = details(adminURL, deliveriesPage(a.Vendor))
 	}
 	began := a.Since
 	if !a.Began.IsZero() && a.Began.Before(began) {
@@ -72,6 +80,14 @@ func goal(o analytics.Objective) string {
 		return fmt.Sprintf("%g %% are delivered", 100*o.Goal())
 	}
 	return fmt.Sprintf("%g %% are delivered within %s", 100*o.Goal(), analytics.LatencyLimit)
+}
+
+// lately describes a burn in the text of an incident.
+func lately(b analytics.Burn) string {
+	if b.Objective == analytics.ForLatency {
+		return counted(b.Short.Bad, "update was", "updates were") + " late in " + short(time.Duration(b.Short.Window))
+	}
+	return share(b.Objective, b.Short)
 }
 
 func share(o analytics.Objective, w analytics.BurnWindow) string {

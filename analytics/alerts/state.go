@@ -1,6 +1,8 @@
 package alerts
 
 import (
+	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -19,6 +21,10 @@ type state struct {
 	V      int               `json:"v"`
 	Alerts map[string]*alert `json:"alerts,omitempty"` // by vendor and objective
 	Untold []Notice          `json:"untold,omitempty"` // notices to publish, in order
+
+	Outages map[string]outage `json:"outages,omitempty"` // by vendor
+	// Drained is when each vendor's last backlog was gone. Delays before then have been reported and resolved.
+	Drained map[string]time.Time `json:"drained,omitempty"`
 }
 
 // alert is an active burn rate alert.
@@ -33,6 +39,7 @@ type alert struct {
 	Late      bool                `json:"late,omitempty"`     // deliveries were late rather than failing
 	Name      string              `json:"name,omitempty"`     // the vendor's display name
 	Began     time.Time           `json:"began,omitzero"`     // when the incident began, which may be before Since
+	Backlog   bool                `json:"backlog,omitempty"`  // late deliveries were pending during the alert
 }
 
 // Notice is an event to be published.
@@ -98,12 +105,41 @@ func (s *state) burning() (all []Burning) {
 	return all
 }
 
-// next returns the state after an evaluation, and whether it changed. It does not modify s. It calls
-// incidents only if there is an alert, to get the alert's text.
-func (s *state) next(rows []analytics.BurnRow, incidents func([]Burning) []Incident, since, now time.Time, cfg *Config) (state, bool) {
-	n := state{V: s.V, Alerts: maps.Clone(s.Alerts), Untold: slices.Clone(s.Untold)}
-	if n.Alerts == nil {
-		n.Alerts = map[string]*alert{}
+// equal reports whether two states would be stored as the same value.
+func (s *state) equal(o *state) bool {
+	a, errA := json.Marshal(s)
+	b, errB := json.Marshal(o)
+	return errA == nil && errB == nil && bytes.Equal(a, b)
+}
+
+// incidents returns each vendor's incident. A vendor with an alert has one as long as any late delivery is pending.
+// The second result is false if the log is down, because nothing is known about the vendors then.
+func (s *state) incidents(ctx context.Context, cfg *Config) (byVendor map[string]*Incident, known bool) {
+	burning := s.burning()
+	for i := range burning {
+		burning[i].describe = true
+	}
+	for vendor, o := range s.Outages {
+		burning = append(burning, Burning{Vendor: vendor, Since: o.Since, Late: true})
+	}
+	byVendor, known = map[string]*Incident{}, true
+	for _, i := range cfg.Incidents(ctx, burning) {
+		byVendor[i.Vendor], known = &i, known && i.Kind != LogDown
+	}
+	return byVendor, known
+}
+
+// next returns the state after an evaluation. It does not modify s.
+func (s *state) next(ctx context.Context, rows []analytics.BurnRow, since, now time.Time, cfg *Config) (state, error) {
+	n := state{V: s.V, Alerts: map[string]*alert{}, Untold: slices.Clone(s.Untold), Outages: map[string]outage{}, Drained: map[string]time.Time{}}
+	maps.Copy(n.Alerts, s.Alerts)
+	maps.Copy(n.Outages, s.Outages)
+	maps.Copy(n.Drained, s.Drained)
+	found, known := n.incidents(ctx, cfg)
+	if known {
+		if err := n.trackOutages(ctx, found, now, cfg); err != nil {
+			return n, err
+		}
 	}
 	burns := map[string][]analytics.Burn{} // a vendor may appear in several rows
 	for _, row := range rows {
@@ -112,8 +148,9 @@ func (s *state) next(rows []analytics.BurnRow, incidents func([]Burning) []Incid
 	burning := map[string]bool{}
 	begun := map[string]analytics.Burn{} // alerts that are new or have escalated
 	for _, vendor := range slices.Sorted(maps.Keys(burns)) {
+		current := slices.DeleteFunc(slices.Clone(burns[vendor]), func(b analytics.Burn) bool { return n.explains(vendor, b, found[vendor], now) })
 		for _, o := range objectives() {
-			b, ok := worst(burns[vendor], o, cfg.MinFailures)
+			b, ok := worst(current, o, cfg.MinFailures)
 			if !ok {
 				continue
 			}
@@ -124,34 +161,37 @@ func (s *state) next(rows []analytics.BurnRow, incidents func([]Burning) []Incid
 			burning[key] = true
 		}
 	}
-	if len(n.Alerts) == 0 {
-		return n, len(n.Untold) != len(s.Untold) || len(s.Alerts) > 0
-	}
-	byVendor := map[string]*Incident{}
-	for _, i := range incidents(n.burning()) {
-		byVendor[i.Vendor] = &i
+	if len(begun) > 0 || !maps.EqualFunc(n.Alerts, s.Alerts, func(a, b *alert) bool { return a.CalmSince.Equal(b.CalmSince) }) {
+		found, _ = n.incidents(ctx, cfg)
 	}
 	for _, key := range slices.Sorted(maps.Keys(n.Alerts)) {
 		a := n.Alerts[key]
+		i := found[a.Vendor]
 		if b, ok := begun[key]; ok {
-			a.name(byVendor[a.Vendor])
-			n.queueNotice(a, string(a.Severity), event.BurnStarted, started(a, b, byVendor[a.Vendor]), now)
+			a.name(i)
+			n.queueNotice(a, string(a.Severity), event.BurnStarted, started(a, b, i, cfg.AdminURL), now)
 		}
 		if burning[key] {
-			continue
+			a.Backlog = a.Backlog || i != nil && i.Waiting > 0
+		} else {
+			n.calm(key, burns[a.Vendor], since, now, i, cfg)
 		}
-		after := cfg.ResolveAfter
-		if !hasData(burns[a.Vendor]) {
-			after = max(after, silence)
-		}
-		known := time.Time{}
-		if since.After(a.Since) { // a node restarted after the alert began, so the data is incomplete
-			known = since.Add(decisive(burns[a.Vendor]))
-		}
-		n.calm(key, now, known, after, byVendor[a.Vendor])
 	}
-	changed := len(n.Untold) != len(s.Untold) || !maps.EqualFunc(n.Alerts, s.Alerts, func(a, b *alert) bool { return a == b })
-	return n, changed
+	return n, nil
+}
+
+// explains reports whether a latency burn needs no alert, because it comes from an outage or from a backlog that has
+// drained. Long windows keep burning for hours after everything has arrived. i is the vendor's incident, if any.
+func (s *state) explains(vendor string, b analytics.Burn, i *Incident, now time.Time) bool {
+	if b.Objective != analytics.ForLatency {
+		return false
+	}
+	window := time.Duration(b.Short.Window)
+	if _, open := s.Outages[vendor]; open || now.Sub(s.Drained[vendor]) <= window+time.Minute { // windows consist of whole minutes
+		return true
+	}
+	a := s.Alerts[s.keyOf(vendor, b.Objective)]
+	return a != nil && a.Backlog && (i == nil || i.Waiting == 0) && window > time.Minute
 }
 
 // silence is how long a vendor must have had no deliveries before its alerts are resolved. It is long because
@@ -197,7 +237,7 @@ func (s *state) markBurning(key, vendor string, b analytics.Burn, now time.Time,
 	}
 	a.CalmSince = time.Time{}
 	if first {
-		a.Lately, a.At, a.Late = share(b.Objective, b.Short), now, b.Objective == analytics.ForLatency
+		a.Lately, a.At, a.Late = lately(b), now, b.Objective == analytics.ForLatency
 	}
 	if notify = a.Severity == "" || a.Severity != b.Severity && b.Severity == analytics.SeverityPage; notify {
 		a.Severity = b.Severity
@@ -213,13 +253,22 @@ func (a *alert) name(i *Incident) {
 	}
 }
 
-// calm records that a budget is not burning, and resolves the alert once that has lasted for after. It does
-// nothing before known, when the data becomes conclusive. The recovery notice mentions left, the vendor's
-// remaining incident.
-func (s *state) calm(key string, now, known time.Time, after time.Duration, left *Incident) {
-	a := *s.Alerts[key]
+// calm records that a budget is not burning, and resolves the alert once that has lasted for ResolveAfter. It does
+// nothing until the data, which is complete from since, is conclusive. The recovery notice mentions left, the
+// vendor's remaining incident.
+func (s *state) calm(key string, burns []analytics.Burn, since, now time.Time, left *Incident, cfg *Config) {
+	a, after, known := *s.Alerts[key], cfg.ResolveAfter, time.Time{}
+	if !hasData(burns) {
+		after = max(after, silence)
+	}
+	if since.After(a.Since) { // a node restarted after the alert began, so the data is incomplete
+		known = since.Add(decisive(burns))
+	}
 	if now.Before(known) {
 		return
+	}
+	if left != nil && (left.Kind == Failing || left.Kind == Late) && left.Waiting == 0 {
+		left = nil // it only describes this alert
 	}
 	if a.CalmSince.IsZero() || a.CalmSince.Before(known) {
 		a.CalmSince = now
@@ -227,7 +276,10 @@ func (s *state) calm(key string, now, known time.Time, after time.Duration, left
 	}
 	if now.Sub(a.CalmSince) >= after {
 		delete(s.Alerts, key)
-		s.queueNotice(&a, "ended", event.BurnEnded, ended(&a, left, now), now)
+		if a.Backlog {
+			s.Drained[a.Vendor] = a.CalmSince
+		}
+		s.queueNotice(&a, "ended", event.BurnEnded, ended(&a, left, now, cfg.AdminURL), now)
 	}
 }
 

@@ -23,6 +23,8 @@ type WatchConfig struct {
 	// First reports whether this node is the one, among the connected nodes, that sends direct alerts.
 	First  func() bool
 	Memory Memory
+	// AdminURL returns the address of the admin page, for links. Optional.
+	AdminURL func() string
 
 	Every        time.Duration // interval between checks; default 15 s
 	TellAfter    time.Duration // how long an incident lasts before an alert is sent; default 1 min

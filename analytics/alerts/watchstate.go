@@ -75,7 +75,7 @@ func (s *watchState) next(found []Incident, now time.Time, cfg *WatchConfig) (wa
 		o.CalmSince = time.Time{}
 		if !o.Told && now.Sub(o.Seen) >= cfg.TellAfter {
 			o.Told = true
-			n.Untold = append(n.Untold, startedNotice(f, o.Since, now, `Run "wedsync incidents" for the current status, and "wedsync members" for the status of each node.`))
+			n.Untold = append(n.Untold, startedNotice(f, o.Since, now, details(cfg.AdminURL, nodesPage)))
 		}
 		n.Open[f.ID], seen[f.ID] = o, true
 	}

@@ -38,6 +38,7 @@ func newAlarm(t *testing.T, dsn string, resolveAfter time.Duration) *alarm {
 	d := newDesk(t, func(c *node.Config) {
 		c.ClickHouse.DSN = dsn
 		c.Alerts = node.AlertsConfig{Every: 100 * time.Millisecond, ResolveAfter: resolveAfter, MinFailures: 2}
+		c.Delivery.BreakerWait, c.Delivery.BreakerMaxWait = soon, soon
 	})
 	d.do("apply", "--yes", "-f", d.manifest(burnRules))
 	d.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 422, Contains: "bad-"})
@@ -114,7 +115,7 @@ func (a *alarm) burns() {
 	if text := told["slack"]; !strings.Contains(text, " UTC: 2 of ") { // some deliveries may still be pending
 		a.t.Errorf("Slack received %s", told["slack"])
 	}
-	if text := told["whatsapp"]; !strings.Contains(text, `"name":"slo_burn_started"`) || !strings.Contains(text, "wedsync incidents") {
+	if text := told["whatsapp"]; !strings.Contains(text, `"name":"slo_burn_started"`) || !strings.Contains(text, "Details: "+a.node.URL()+"/admin/") {
 		a.t.Errorf("WhatsApp received %s", text)
 	}
 }
@@ -177,4 +178,21 @@ func TestBurnAlertSurvivesRestart(t *testing.T) {
 	a.look()
 	a.alerts(1)
 	a.ends()
+}
+
+// One pending delivery is enough for an alert. When it has arrived, the incident ends with an all-clear.
+func TestOutageAlertAndAllClear(t *testing.T) {
+	t.Parallel()
+	a := newAlarm(t, node.ClickHouseOff, soon)
+	a.sims.StudioCloud.Faults().Add(vendors.Fault{Status: 503})
+	a.publish("good", 0, 1)
+	a.waitAlert("HTTP 503, 1 event waiting")
+	if text := a.alerts(1)["sms"]; !strings.Contains(text, "Studio Cloud has been down since ") || !strings.Contains(text, "Details: "+a.node.URL()+"/admin/deliveries?") {
+		t.Errorf("the alert is %s", text)
+	}
+	a.sims.StudioCloud.Faults().Clear()
+	a.waitAlert("the pending event arrived")
+	a.waitOutput("No active incidents.\n", "incidents")
+	a.look()
+	a.alerts(2)
 }

@@ -292,7 +292,7 @@ alerts:
   tellAfter: 1m
   # How long a condition must be clear before its alert resolves.
   resolveAfter: 2m
-  # Minimum number of failures in the long window for an alert, whatever the burn rate.
+  # Minimum number of failures in the long window for a burn rate alert. A vendor that is down always alerts.
   minFailures: 5
 
 # Integration secrets are encrypted in the log with a master key, a Tink keyset in JSON. To rotate the key

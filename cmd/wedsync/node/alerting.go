@@ -50,8 +50,8 @@ func (n *Node) openAlerts(ctx context.Context) error {
 	c := n.cfg.Alerts
 	n.alerts, err = alerts.New(alerts.Config{
 		Source: recording.NewBurning(n.records, n.System), Ledger: alertLedger{config, alertsKey}, Publisher: alertPublisher{n.Ingest},
-		Incidents: n.incidents.All,
-		Every:     c.Every, ResolveAfter: c.ResolveAfter, MinFailures: uint64(c.MinFailures), // #nosec G115 -- at least 1, by Validate
+		Incidents: n.incidents.All, Outcomes: incidents.Outcomes{Dead: n.Journal, Healths: n.System.HealthsOf}, AdminURL: n.adminURL,
+		Every: c.Every, ResolveAfter: c.ResolveAfter, MinFailures: uint64(c.MinFailures), // #nosec G115 -- at least 1, by Validate
 		Metrics: n.Metrics, Logger: n.part("alerts"),
 	})
 	if err != nil {
@@ -61,10 +61,13 @@ func (n *Node) openAlerts(ctx context.Context) error {
 		Find:   n.incidents.System,
 		Ledger: alertLedger{config, incidentsKey}, Publisher: alertPublisher{n.Ingest}, Direct: n.notifyDirectly, First: n.isFirst,
 		Memory: fileMemory(filepath.Join(n.cfg.Data, notifiedFile)), Every: c.Every, TellAfter: c.TellAfter, ResolveAfter: c.ResolveAfter,
-		Logger: n.part("alerts"),
+		AdminURL: n.adminURL, Logger: n.part("alerts"),
 	})
 	return err
 }
+
+// adminURL returns the address of the admin page, for links in alerts.
+func (n *Node) adminURL() string { return publicURL(n.cfg.Portal.URL, n.addr.String(), "/admin") }
 
 // addAlerts runs the alerting. One leader evaluates alerts for the cluster, and every node checks whether it
 // can store events.

@@ -13,8 +13,10 @@ import (
 
 // linkPrefix returns the URL of the confirmation page without its token, for a node that listens at addr. It returns ""
 // if the port is not known yet.
-func linkPrefix(portalURL, addr string) string {
-	const path = "/c/"
+func linkPrefix(portalURL, addr string) string { return publicURL(portalURL, addr, "/c/") }
+
+// publicURL returns the URL of a path on a node that listens at addr, or "" if the port is not known yet.
+func publicURL(portalURL, addr, path string) string {
 	if portalURL != "" {
 		return strings.TrimRight(portalURL, "/") + path
 	}
