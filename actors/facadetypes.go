@@ -61,6 +61,7 @@ type Progress struct {
 	Recipient   string         `json:"recipient,omitempty"` // the recipient that the mapping names
 	Outcome     event.Outcome  `json:"outcome" enum:"waiting,delivered,dead,skipped,unknown" doc:"The delivery's status. It is unknown if the delivery finished so long ago that its record has expired."`
 	Reason      string         `json:"reason,omitempty" doc:"Why the delivery is pending, dead-lettered or skipped."`
+	Detail      string         `json:"detail,omitempty" doc:"Why the delivery was dead-lettered without an attempt, such as a missing field. It requires the scope for reading dead letters."`
 	Attempts    int            `json:"attempts" doc:"Number of calls made to the vendor."`
 	LastError   *event.Attempt `json:"lastError,omitempty" doc:"The last attempt that failed."`
 	NextAttempt time.Time      `json:"nextAttempt,omitzero" doc:"Time of the next attempt, if known. No automatic retry happens before then."`

@@ -26,11 +26,11 @@ const (
 
 func (in *integration) health() event.Health {
 	now := in.sys.cfg.Now()
-	rate, _ := in.rate.Rate(now)
+	rate, attempts := in.rate.Rate(now)
 	state, why := in.stateNow()
 	h := event.Health{
 		Integration: in.id, Vendor: in.entryVendor(), State: state, Reason: why,
-		LastError: in.lastError, LastErrorAt: in.lastErrorAt, SuccessRate: rate,
+		LastError: in.lastError, LastErrorAt: in.lastErrorAt, SuccessRate: rate, Attempts: attempts,
 		Waiting: in.inbox.Len() - in.inFlight, Parked: in.inbox.Unread(), InFlight: in.inFlight,
 		LastProbe: in.lastProbe, Since: in.since.UTC(),
 	}

@@ -17,7 +17,7 @@ const vendorSample = 2
 // Healths returns the health of every integration on all nodes, sorted by ID. An integration is Unknown if its node
 // or actor does not respond in time, and Idle if it has no actor. The counts of held deliveries may lag by a moment.
 func (s *System) Healths(ctx context.Context) []event.Health {
-	return s.listHealths(ctx, s.survey(ctx, healthsRequest{Held: true}), s.cfg.Registry.Integrations())
+	return s.withUnsent(ctx, s.listHealths(ctx, s.survey(ctx, healthsRequest{Held: true}), s.cfg.Registry.Integrations()))
 }
 
 // HealthsOf is like Healths, for the given integrations. It asks only their actors, and ignores unknown IDs.
@@ -29,11 +29,12 @@ func (s *System) HealthsOf(ctx context.Context, ids []string) []event.Health {
 	if len(ids) <= 2*healthsPage { // more might not fit in a request
 		r.IDs = ids
 	}
-	return s.listHealths(ctx, s.survey(ctx, r), s.lookUp(ids))
+	return s.withUnsent(ctx, s.listHealths(ctx, s.survey(ctx, r), s.lookUp(ids)))
 }
 
 // NotableHealths is like Healths, but leaves out most integrations that are idle, or healthy without late deliveries.
-// For each vendor it keeps at least two, and a healthy one if there is any. It does not count held deliveries.
+// For each vendor it keeps at least two, and a healthy one if there is any. It does not count held or unsent
+// deliveries.
 func (s *System) NotableHealths(ctx context.Context) []event.Health {
 	found := s.survey(ctx, healthsRequest{Notable: true})
 	ids := slices.AppendSeq(s.cfg.Registry.SampleByVendor(vendorSample), maps.Keys(found.live))
@@ -80,6 +81,19 @@ func (s *System) listHealths(ctx context.Context, found *surveyResult, all []eve
 		out = append(out, h)
 	}
 	return out
+}
+
+// withUnsent adds the deliveries that failed before any attempt to the reports.
+func (s *System) withUnsent(ctx context.Context, all []event.Health) []event.Health {
+	ctx, cancel := context.WithTimeout(ctx, time.Second) // a log without a leader does not respond
+	defer cancel()
+	if err := s.unsent.Update(ctx, s.cfg.Journal, s.cfg.Now()); err != nil && ctx.Err() == nil {
+		s.log.Warn().Err(err).Msg("cannot read recent dead letters; health reports may be outdated")
+	}
+	for i := range all {
+		s.unsent.AddTo(&all[i])
+	}
+	return all
 }
 
 // unreportedHealth returns the health of an integration for which no actor has reported.

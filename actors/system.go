@@ -19,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/oneoff"
 	"github.com/wedsync/wedsync/actors/internal/pool"
 	"github.com/wedsync/wedsync/actors/internal/profiles"
+	"github.com/wedsync/wedsync/actors/internal/unsent"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
 	"github.com/wedsync/wedsync/analytics/live"
@@ -72,6 +73,7 @@ type System struct {
 	observer   observer
 
 	inboxCache, healthCache *journal.SeenCache // for lists of healths
+	unsent                  unsent.Tracker
 }
 
 // New returns a System that has not been started. It returns an error if the configuration is invalid.
@@ -199,7 +201,7 @@ func (s *System) Health(ctx context.Context, id string) (event.Health, error) {
 	h.AddHeld(held.Count, held.Next)
 	h.Hear(s.inbox(ctx, id), s.cfg.Now())
 	s.checkSettings(&h)
-	return h, nil
+	return s.withUnsent(ctx, []event.Health{h})[0], nil
 }
 
 func (s *System) command(ctx context.Context, id string, message any) error {

@@ -40,7 +40,7 @@ type Health struct {
 	Reason      string    `json:"reason,omitempty"` // why it is not healthy
 	LastError   string    `json:"lastError,omitempty"`
 	LastErrorAt time.Time `json:"lastErrorAt,omitzero"`
-	SuccessRate float64   `json:"successRate"` // over the attempts of the last five minutes; 1 if there were none
+	SuccessRate float64   `json:"successRate"` // over Attempts and Unsent; 1 if there were none
 	Waiting     int       `json:"waiting"`     // pending deliveries in memory
 	Parked      uint64    `json:"parked"`      // pending deliveries parked in the log; the oldest may also be in memory
 	Queued      uint64    `json:"queued"`      // all pending deliveries, each counted once, except held ones
@@ -54,6 +54,10 @@ type Health struct {
 	Late        uint64    `json:"late,omitempty"`      // pending deliveries that have already missed the latency objective
 	// WaitingSince is when the oldest delivery in memory was routed.
 	WaitingSince time.Time `json:"waitingSince,omitzero"`
+	// Attempts is the number of calls to the vendor in the last five minutes.
+	Attempts int `json:"attempts,omitempty"`
+	// Unsent is the number of deliveries that failed in the last five minutes because no request could be built.
+	Unsent int `json:"unsent,omitempty"`
 }
 
 // HealthChange records that an integration changed state.

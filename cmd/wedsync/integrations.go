@@ -319,7 +319,7 @@ func (c integrationsHealthCmd) Run(ctx context.Context, p printer) error {
 		return []string{
 			h.Integration, h.Vendor, h.State.Words(), percent(h.SuccessRate), strconv.Itoa(h.InFlight),
 			strconv.FormatUint(h.InLine(), 10), clock(h.WaitingSince), strconv.FormatUint(h.Held, 10), clock(h.HeldUntil), clock(h.Since),
-			short(delivery.Why(&h), 60),
+			short(delivery.Why(&h), 120),
 		}
 	})
 }

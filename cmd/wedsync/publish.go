@@ -127,7 +127,7 @@ func printProgress(p printer, done api.Published) error {
 	}
 	rows := make([][]string, len(done.Deliveries))
 	for i, d := range done.Deliveries {
-		failed, next := "", ""
+		failed, next := short(d.Detail, 120), ""
 		if d.LastError != nil {
 			failed = strings.TrimSpace(d.LastError.Reason + " " + short(d.LastError.Detail, 60))
 		}

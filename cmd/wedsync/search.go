@@ -181,6 +181,7 @@ Example:
 // tracedDelivery is the response of GET /api/deliveries/{id}.
 type tracedDelivery struct {
 	Ends     []analytics.DeliveryRow `json:"ends"`
+	Detail   string                  `json:"detail"`
 	Attempts []analytics.AttemptRow  `json:"attempts"`
 	Receipts []analytics.ReceiptRow  `json:"receipts"`
 }
@@ -200,8 +201,11 @@ func (c deliveriesShowCmd) Run(ctx context.Context, p printer) error {
 	if len(d.Ends) == 0 {
 		p.say("pending")
 	}
-	for _, e := range d.Ends {
+	for i, e := range d.Ends {
 		p.say("%s", strings.TrimSpace(plain(string(e.Outcome)+" "+e.Reason)))
+		if i == 0 && d.Detail != "" {
+			p.say("  %s", plain(d.Detail))
+		}
 		p.say("  %s on %s to %s, event %s", plain(e.EventType), plain(e.Channel), plain(e.Integration), plain(e.EventID))
 		p.say("  accepted %s, finished %s, replay %d", clock(e.AcceptedAt), clock(e.FinishedAt), e.Replay)
 	}

@@ -35,6 +35,7 @@ type deliveryInput struct {
 type traced struct {
 	ID       string                  `json:"id"`
 	Ends     []analytics.DeliveryRow `json:"ends" nullable:"false" doc:"The delivery's outcomes, latest replay first. Empty while the delivery is pending."`
+	Detail   string                  `json:"detail,omitempty" doc:"Why the delivery was dead-lettered without an attempt, such as a missing field. It requires the scope for reading dead letters."`
 	Attempts []analytics.AttemptRow  `json:"attempts" nullable:"false" doc:"The requests sent to the vendor, oldest first."`
 	Receipts []analytics.ReceiptRow  `json:"receipts" nullable:"false" doc:"The statuses that the vendor reported for the message, in order and once each: sent, delivered, read or failed. Empty if the vendor reports none."`
 }
@@ -107,6 +108,9 @@ func (a *API) getDelivery(ctx context.Context, in *deliveryInput) (*body[traced]
 	}
 	if out.Receipts, err = s.Receipts(ctx, in.ID); err != nil {
 		return nil, analyticsFailed(err)
+	}
+	if len(out.Ends) > 0 && out.Ends[0].Outcome == event.Dead && out.Ends[0].Attempts == 0 {
+		out.Detail = a.failureDetail(ctx, callerOf(ctx), integration, in.ID, out.Ends[0].FinishedAt)
 	}
 	out.Attempts = append([]analytics.AttemptRow{}, out.Attempts...)
 	out.Receipts = append([]analytics.ReceiptRow{}, out.Receipts...)

@@ -129,6 +129,9 @@ func (a *API) follow(ctx context.Context, c caller, events []*event.Event, wait 
 		}
 		p.Settled = p.Settled && d.Ended()
 		a.maskTexts(d.Integration, &d.Reason)
+		if d.Outcome == event.Dead && d.Attempts == 0 {
+			d.Detail = a.failureDetail(ctx, c, d.Integration, d.ID, d.FinishedAt)
+		}
 		if d.LastError != nil {
 			last := *d.LastError
 			a.maskTexts(d.Integration, &last.Detail)

@@ -76,6 +76,7 @@ type Delivery struct {
 	Recipient   string    `json:"recipient,omitempty"`
 	Outcome     string    `json:"outcome"` // waiting, delivered, dead, skipped or unknown
 	Reason      string    `json:"reason,omitempty"`
+	Detail      string    `json:"detail,omitempty"` // why it was dead-lettered without an attempt
 	Attempts    int       `json:"attempts"`
 	LastError   *Attempt  `json:"lastError,omitempty"`
 	NextAttempt time.Time `json:"nextAttempt,omitzero"`

@@ -42,6 +42,7 @@ type Progress struct {
 	Recipient   string
 	Outcome     event.Outcome
 	Reason      string
+	Detail      string
 	Attempts    int
 	LastError   *event.Attempt
 	NextAttempt time.Time

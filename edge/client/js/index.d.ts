@@ -94,6 +94,8 @@ export interface Progress {
   recipient?: string
   outcome: 'waiting' | 'delivered' | 'dead' | 'skipped' | 'unknown'
   reason?: string
+  /** Why the delivery was dead-lettered without an attempt. */
+  detail?: string
   attempts: number
   lastError?: Attempt
   nextAttempt?: string
