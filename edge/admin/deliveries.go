@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
 	"github.com/wedsync/wedsync/edge/api"
@@ -108,8 +109,12 @@ type deliveriesView struct {
 	names    map[string]string // integration names by ID
 	couple   coupleFunc
 	weddings []api.Wedding     // the weddings whose couple matches the search
-	inLine   uint64            // pending deliveries of all integrations
+	inLine   uint64            // pending deliveries that match the filter
 	affected []affectedWedding // set only if the list is not filtered by wedding
+
+	inLineMore              bool          // inLine is a lower bound
+	unreachable             []wedding.Row // people of the searched wedding who have no working address
+	coupleName, weddingPage string        // of that wedding
 }
 
 // affectedWedding is a wedding that has pending deliveries.
@@ -126,9 +131,7 @@ const (
 )
 
 // findAffected finds the weddings with pending deliveries. Upcoming weddings come first, ordered by date.
-func (x *deliveriesView) findAffected(v *visit, s api.WaitingSought) error {
-	s.Limit = affectedRead
-	all, _, err := v.FindWaiting(v.Context(), s)
+func (x *deliveriesView) findAffected(v *visit, all []api.Waits) {
 	at := map[string]int{}
 	for _, w := range all {
 		if w.WeddingID == "" || !w.HeldUntil.IsZero() { // a held delivery is not due yet
@@ -154,7 +157,6 @@ func (x *deliveriesView) findAffected(v *visit, s api.WaitingSought) error {
 		}
 		return a.day.Compare(b.day.Time)
 	})
-	return err
 }
 
 func (a *Admin) deliveries(v *visit) (screen, error) {
@@ -184,25 +186,53 @@ func (x *deliveriesView) find(v *visit) (err error) {
 	if s.Integration, err = v.idOf(s.Integration); err != nil {
 		return err
 	}
+	waiting := api.WaitingSought{
+		Wedding: s.WeddingID, Integration: s.Integration, Vendor: s.Vendor, EventID: s.EventID, EventType: s.EventType, Channel: s.Channel,
+		Paging: api.Paging{Since: s.Since},
+	}
+	pending, err := x.findPending(v, waiting)
+	if err != nil {
+		return err
+	}
 	if x.Outcome == waitingOutcome {
-		waiting := api.WaitingSought{
-			Wedding: s.WeddingID, Integration: s.Integration, Vendor: s.Vendor, EventID: s.EventID, EventType: s.EventType, Channel: s.Channel, Paging: s.Paging,
-		}
 		if s.WeddingID == "" && s.After == "" {
-			if err := x.findAffected(v, waiting); err != nil {
-				return err
-			}
+			x.findAffected(v, pending)
 		}
+		waiting.Paging = s.Paging
 		x.waiting, x.next, err = v.FindWaiting(v.Context(), waiting)
 		return err
 	}
+	err = x.findFinished(v, s)
+	if x.merged() && x.Outcome == "" && s.After == "" { // also without ClickHouse
+		err = cmp.Or(x.findOutstanding(v, pending), err)
+	}
+	return err
+}
+
+// findPending returns the first pending deliveries that match, and counts them if there is a filter.
+func (x *deliveriesView) findPending(v *visit, s api.WaitingSought) ([]api.Waits, error) {
+	filtered := s != api.WaitingSought{}
+	if !filtered && x.Outcome != waitingOutcome {
+		return nil, nil
+	}
+	s.Limit = affectedRead
+	pending, next, err := v.FindWaiting(v.Context(), s)
+	if filtered {
+		x.inLine, x.inLineMore = uint64(len(pending)), next != ""
+	}
+	return pending, err
+}
+
+// findFinished loads the selected finished deliveries.
+func (x *deliveriesView) findFinished(v *visit, s api.Sought) (err error) {
 	x.rows, x.next, err = v.finishedDeliveries(s)
-	if err != nil || len(x.rows) > 0 || s.WeddingID == "" || !v.may(access.ChannelsRead) && !v.may(access.WeddingsRead) {
+	if len(x.rows) > 0 || s.WeddingID == "" || !v.may(access.ChannelsRead) && !v.may(access.WeddingsRead) {
 		return err
 	}
 	// No wedding has that ID, so treat it as a couple's name.
-	x.weddings, err = v.WeddingsByName(v.Context(), s.WeddingID)
-	if err == nil && len(x.weddings) == 1 {
+	var failed error
+	x.weddings, failed = v.WeddingsByName(v.Context(), s.WeddingID)
+	if err = cmp.Or(err, failed); err == nil && len(x.weddings) == 1 {
 		s.WeddingID = x.weddings[0].ID
 		x.rows, x.next, err = v.finishedDeliveries(s)
 	}

@@ -228,3 +228,23 @@ func TestPendingRowLeadsWithTheCouple(t *testing.T) {
 	s.state("w-anna", "api", s.ceremony(0, "16:00"))
 	s.signedIn(t, adminKey).await("/admin/deliveries?outcome=waiting", `Anna &amp; Jonas <span class="change">Timeline updated</span>`, `href="`+annas+`"`)
 }
+
+// A search for a couple leads with the unreachable people and the pending deliveries, and counts only that couple's.
+func TestCoupleSearchLeadsWithWhatHasNotArrived(t *testing.T) {
+	t.Parallel()
+	s := startSeason(t)
+	s.book()
+	s.connect(t, "office", nil)
+	must(t, s.registry.Pause(t.Context(), "office", event.Pause{Reason: "moving", By: "key:tester"}))
+	_, err := s.registry.PutMapping(t.Context(), event.Mapping{ID: "office", Pattern: "couple:updates:*", Targets: []event.Target{{Integration: "office"}}})
+	must(t, err)
+	s.state("w-olga", "api", `"coupleName":"Olga & Ivan",`+s.ceremony(1, "12:00"))
+	s.state("w-olga", "api", s.ceremony(1, "13:00"))
+	s.state("w-anna", "api", s.ceremony(0, "16:00"))
+	admin := s.signedIn(t, adminKey)
+	admin.await("/admin/deliveries?wedding=olga", "Pending <span>2</span>", `<tr id="waits-`)
+	admin.await("/admin/deliveries?wedding=anna", "Rosa Müller", "Cannot be reached", `<tr id="waits-`)
+	admin.get("/admin/deliveries?wedding=anna").hides(t, "Olga")
+	admin.get("/admin/deliveries?wedding=anna&outcome=delivered").hides(t, "Cannot be reached", `<tr id="waits-`)
+	admin.get("/admin/deliveries?wedding=nobody").shows(t, "Pending <span>0</span>")
+}
