@@ -136,7 +136,7 @@ func (x *Finder) Visible(ctx context.Context, v Viewer, burning func(context.Con
 	return alerts.Incidents(f)
 }
 
-// healths returns at least the notable reports, or at least those of the given integrations.
+// healths returns the notable reports if notable is set, and otherwise those of ids. It may return more.
 func (x *Finder) healths(ctx context.Context, notable bool, ids []string) []event.Health {
 	engine, selects := x.cfg.Engine.(healthSelector)
 	switch {

@@ -19,7 +19,7 @@ import (
 type Outcomes interface {
 	// Mark returns the current position in the list of dead letters.
 	Mark(ctx context.Context) (uint64, error)
-	// Shortfall counts the vendor's dead letters after mark, and those of the integrations that no longer send.
+	// Shortfall counts the vendor's dead letters after mark, and how many of the given integrations have stopped.
 	Shortfall(ctx context.Context, vendor string, integrations []string, mark uint64) (Shortfall, error)
 }
 
@@ -136,24 +136,24 @@ func (o *outage) alert(vendor string) *alert {
 	return &alert{Vendor: vendor, Objective: analytics.ForLatency, Severity: analytics.SeverityPage, Since: o.Opened}
 }
 
-// allClear describes how the outage ended. It says that everything arrived only if nothing is missing.
+// allClear describes how the outage ended. If deliveries are missing, the vendor may still be down.
 func (o *outage) allClear(short Shortfall, now time.Time) string {
-	head := o.Name + " has been back since " + clock(o.Back, now)
+	began := "; the problem began at " + clock(o.Since, now)
+	if short == (Shortfall{}) {
+		arrived := "all " + number(o.Waiting) + " pending events arrived"
+		if o.Waiting == 1 {
+			arrived = "the pending event arrived"
+		}
+		return o.Name + " has been back since " + clock(o.Back, now) + ": " + arrived + began
+	}
 	var parts []string
 	if short.Stopped > 0 {
-		head = "The " + o.Name + " incident ended at " + clock(o.Back, now)
 		parts = append(parts, counted(uint64(short.Stopped), "integration was", "integrations were")+" paused, disabled or deleted")
 	}
-	switch {
-	case short.Failed > 0:
+	if short.Failed > 0 {
 		parts = append(parts, counted(short.Failed, "delivery", "deliveries")+" failed and can be replayed")
-	case short.Stopped > 0:
-	case o.Waiting == 1:
-		parts = append(parts, "the pending event arrived")
-	default:
-		parts = append(parts, "all "+number(o.Waiting)+" pending events arrived")
 	}
-	return head + ": " + strings.Join(parts, ", ") + "; the problem began at " + clock(o.Since, now)
+	return "The " + o.Name + " incident ended at " + clock(o.Back, now) + ": " + strings.Join(parts, ", ") + began
 }
 
 // noOutcomes is the default Outcomes, which knows of no failures.

@@ -62,7 +62,7 @@ func TestOutageAlertsForOnePendingDelivery(t *testing.T) {
 	t.Parallel()
 	for want, shortfall := range map[string]alerts.Shortfall{
 		"Studio Cloud has been back since 14:04 UTC: the pending event arrived;":                       {},
-		"Studio Cloud has been back since 14:04 UTC: 1 delivery failed and can be replayed;":           {Failed: 1},
+		"The Studio Cloud incident ended at 14:04 UTC: 1 delivery failed and can be replayed;":         {Failed: 1},
 		"The Studio Cloud incident ended at 14:04 UTC: 1 integration was paused, disabled or deleted;": {Stopped: 1},
 	} {
 		f := &fleet{world: newWorld(t), shortfall: shortfall}
