@@ -100,10 +100,11 @@ func (t *Tracker) AddTo(h *event.Health) {
 	last := all[len(all)-1]
 	h.Unsent = len(all)
 	h.SuccessRate *= float64(h.Attempts) / float64(h.Attempts+h.Unsent)
+	why := fmt.Sprintf("%d not sent: %s", h.Unsent, last.detail)
 	if h.State != event.Healthy && h.State != event.Idle {
+		h.Reason += "; " + why
 		return
 	}
-	h.State, h.Since = event.Degraded, all[0].at
-	h.Reason = fmt.Sprintf("%d not sent: %s", h.Unsent, last.detail)
+	h.State, h.Since, h.Reason = event.Degraded, all[0].at, why
 	h.LastError, h.LastErrorAt = last.reason, last.at
 }

@@ -2,6 +2,7 @@ package unsent_test
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -41,7 +42,7 @@ func TestUnsentDeliveriesCountForFiveMinutes(t *testing.T) {
 	if h := health("crm", event.Healthy, 0); h.State != event.Degraded || h.SuccessRate != 0.25 || h.Reason != `3 not sent: payload field "ceremonyTime": "…" is not a time` {
 		t.Errorf("a healthy integration: %+v", h)
 	}
-	if h := health("crm", event.Open, time.Minute); h.State != event.Open || h.Unsent != 3 {
+	if h := health("crm", event.Open, time.Minute); h.State != event.Open || h.Unsent != 3 || !strings.Contains(h.Reason, "ceremonyTime") {
 		t.Errorf("an integration that is down: %+v", h)
 	}
 	if h := health("other", event.Idle, time.Minute); h.State != event.Idle || h.SuccessRate != 1 {
