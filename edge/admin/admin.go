@@ -69,6 +69,7 @@ func (a *Admin) Mount(mux *http.ServeMux) {
 	a.routeChannels(&a.site)
 	a.routeObjectives(&a.site)
 	a.routeAudit(&a.site)
+	a.routeDownloads(&a.site)
 	a.routeKeys(&a.site)
 	a.routePortal(&a.site)
 	a.routeCluster(&a.site)

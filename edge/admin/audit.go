@@ -31,13 +31,19 @@ type auditView struct {
 	wrong    string // error shown instead of the rows
 }
 
-func (a *Admin) audit(v *visit) (screen, error) {
-	x := auditView{names: v.titles(), mappings: v.mappingTitles(), couple: v.couple, filter: api.AuditFilter{
+// newAuditView reads the filter from the URL. It returns the view even if the filter is invalid.
+func newAuditView(v *visit) (x *auditView, err error) {
+	x = &auditView{names: v.titles(), mappings: v.mappingTitles(), couple: v.couple, filter: api.AuditFilter{
 		Actor: v.trimmed("actor"), Action: v.trimmed("action"), Target: v.trimmed("target"), Outcome: v.trimmed("outcome"),
 		Paging: api.Paging{Since: v.trimmed("since"), Until: v.trimmed("until"), After: v.query("after"), Limit: auditShown},
 	}}
-	var err error
-	if x.filter.Target, err = x.idOf(x.filter.Target); err == nil {
+	x.filter.Target, err = x.idOf(x.filter.Target)
+	return x, err
+}
+
+func (a *Admin) audit(v *visit) (screen, error) {
+	x, err := newAuditView(v)
+	if err == nil {
 		x.rows, x.next, err = v.FindAudit(v.Context(), x.filter)
 	}
 	if err != nil {
@@ -46,7 +52,7 @@ func (a *Admin) audit(v *visit) (screen, error) {
 			return screen{}, err
 		}
 	}
-	return screen{title: "Audit", body: auditBody(&x)}, nil
+	return screen{title: "Audit", body: auditBody(v, x)}, nil
 }
 
 // inlineError returns the message for an error that a page shows in place of its results: an invalid filter, or

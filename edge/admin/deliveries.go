@@ -32,6 +32,18 @@ type filter struct {
 	value *string
 }
 
+// deliveryFilter reads the filter from the URL.
+func (v *visit) deliveryFilter() (s selection) {
+	for _, f := range s.filters() {
+		*f.value = strings.TrimSpace(v.query(f.name))
+	}
+	switch outcome := event.Outcome(v.query("outcome")); outcome {
+	case event.Delivered, event.Dead, event.Skipped, waitingOutcome:
+		s.Outcome = outcome
+	}
+	return s
+}
+
 func (s *selection) filters() []filter {
 	return append(s.common(), s.seldom()...)
 }
@@ -164,13 +176,7 @@ func (a *Admin) deliveries(v *visit) (screen, error) {
 	for _, m := range v.members() {
 		x.inLine += m.health.InLine() + m.health.Held
 	}
-	for _, f := range x.filters() {
-		*f.value = strings.TrimSpace(v.query(f.name))
-	}
-	switch outcome := event.Outcome(v.query("outcome")); outcome {
-	case event.Delivered, event.Dead, event.Skipped, waitingOutcome:
-		x.Outcome = outcome
-	}
+	x.selection = v.deliveryFilter()
 	x.After, x.Limit = v.query("after"), deliveriesShown
 	if err := x.find(v); err != nil {
 		if x.wrong = inlineError(err); x.wrong == "" {

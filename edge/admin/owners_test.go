@@ -100,6 +100,10 @@ func routeCases(dead, revision uint64, address, key string) map[string]routeCase
 		"GET /admin/slo":           {path: "/admin/slo?by=integration"},
 		"GET /admin/audit":         {path: "/admin/audit", public: true},
 
+		"GET /admin/dead-letters.csv": {path: "/admin/dead-letters.csv"},
+		"GET /admin/deliveries.csv":   {path: "/admin/deliveries.csv", public: true},
+		"GET /admin/audit.csv":        {path: "/admin/audit.csv", public: true},
+
 		"GET /admin/keys":              {path: "/admin/keys"},
 		"POST /admin/keys/create":      {path: "/admin/keys/create", form: formOf("name", "{own}2", "scope", "keys:read", "owner", "supplierId={own}"), last: 1},
 		"POST /admin/keys/{id}/revoke": later(4, routeCase{path: "/admin/keys/%s/revoke", alpha: key, nothing: "gamma", form: formOf()}),
