@@ -54,7 +54,7 @@ func (c analyticsQueryCmd) Run(ctx context.Context, p printer, w world) error {
 	case len(c.SQL) > maxQueryBytes:
 		return usageError{fmt.Errorf("the query has more than %d bytes; shorten it", maxQueryBytes)}
 	case c.CSV && p.json:
-		return usageError{errors.New("use either --csv or --json")}
+		return errCSVAndJSON
 	case c.Timeout < 0 || c.MaxRows < 0:
 		return usageError{fmt.Errorf("--timeout is %v and --max-rows is %d; neither may be negative", c.Timeout, c.MaxRows)}
 	}

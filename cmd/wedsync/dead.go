@@ -10,7 +10,7 @@ import (
 	"net/url"
 	"strconv"
 
-	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/edge/export"
 )
 
 type deadCmd struct {
@@ -21,10 +21,7 @@ type deadCmd struct {
 }
 
 // deadLetter is one item of GET /api/dead-letters.
-type deadLetter struct {
-	Seq    uint64           `json:"seq"`
-	Letter event.DeadLetter `json:"letter"`
-}
+type deadLetter = export.DeadLetter
 
 type deadPage struct {
 	Items []deadLetter `json:"items"`
@@ -59,11 +56,11 @@ type deadListCmd struct {
 	nodeFlags
 	deadFilter
 	After uint64 `help:"Start after this sequence number." placeholder:"SEQ"`
-	Limit int    `help:"Maximum number of results." default:"50"`
+	listFlags
 }
 
 func (c deadListCmd) query() url.Values {
-	q := url.Values{"limit": {strconv.Itoa(c.Limit)}}
+	q := url.Values{"limit": {c.pageSize()}}
 	for name, v := range c.fields() {
 		q.Set(name, v)
 	}
@@ -74,6 +71,9 @@ func (c deadListCmd) query() url.Values {
 }
 
 func (c deadListCmd) Run(ctx context.Context, p printer) error {
+	if c.CSV {
+		return printCSV[deadPage](ctx, p, c.nodeFlags, "/api/dead-letters", c.query(), c.Limit, export.DeadLetters())
+	}
 	node, err := c.client()
 	if err != nil {
 		return err

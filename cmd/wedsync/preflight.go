@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"encoding/csv"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -36,7 +35,7 @@ func (c preflightCmd) Run(ctx context.Context, p printer, w world) error {
 	case c.Days < 0 || c.Days > wedding.MaxPreflightDays:
 		return usageError{fmt.Errorf("--days %d must be between 0 and %d", c.Days, wedding.MaxPreflightDays)}
 	case c.CSV && p.json:
-		return usageError{errors.New("use either --csv or --json")}
+		return errCSVAndJSON
 	}
 	result, err := c.fetch(ctx)
 	switch {

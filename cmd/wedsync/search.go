@@ -10,6 +10,7 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/edge/export"
 )
 
 // findFlags select a time range and a page of a ClickHouse search.
@@ -17,12 +18,12 @@ type findFlags struct {
 	Since string `help:"Start of the period: an RFC 3339 time, or an age such as 24h or 7d. Default: no limit." placeholder:"TIME"`
 	Until string `help:"End of the period, in the same format. Default: now." placeholder:"TIME"`
 	After string `help:"Continue from the cursor that the previous page printed." placeholder:"CURSOR"`
-	Limit int    `help:"Maximum number of results." default:"50"`
+	listFlags
 }
 
 // query builds a URL query from the flags and filters, omitting empty values.
 func (f findFlags) query(filters map[string]string) url.Values {
-	q := url.Values{"limit": {strconv.Itoa(f.Limit)}}
+	q := url.Values{"limit": {f.pageSize()}}
 	for name, v := range map[string]string{"since": f.Since, "until": f.Until, "after": f.After} {
 		if v != "" {
 			q.Set(name, v)
@@ -89,6 +90,9 @@ Examples:
 
 func (c auditCmd) Run(ctx context.Context, p printer) error {
 	query := c.query(map[string]string{"actor": c.Actor, "action": c.Action, "target": c.Target, "outcome": c.Outcome})
+	if c.CSV {
+		return printCSV[page[analytics.AuditRow]](ctx, p, c.nodeFlags, "/api/audit", query, c.Limit, export.Audit())
+	}
 	head := []string{"time", "actor", "action", "target", "outcome", "from", "detail"}
 	return printPage(ctx, p, c.nodeFlags, "/api/audit", query, head, func(r analytics.AuditRow) []string {
 		return []string{clock(r.At), r.Actor, r.Action, r.Target, r.Outcome, r.From, short(r.Detail, 60)}
@@ -148,6 +152,8 @@ Examples:
 
     wedsync deliveries --event evt-1
 
+    wedsync deliveries --since 7d --csv > deliveries.csv
+
     wedsync deliveries --outcome dead --integration alices-crm`
 }
 
@@ -155,6 +161,9 @@ func (c deliveriesListCmd) Run(ctx context.Context, p printer) error {
 	query := c.query(map[string]string{
 		"channel": c.Channel, "integration": c.Integration, "eventId": c.Event, "weddingId": c.Wedding, "outcome": c.Outcome,
 	})
+	if c.CSV {
+		return printCSV[page[analytics.DeliveryRow]](ctx, p, c.nodeFlags, "/api/deliveries", query, c.Limit, export.Deliveries())
+	}
 	head := []string{"id", "finished", "outcome", "integration", "type", "channel", "event", "attempts", "took", "reason"}
 	return printPage(ctx, p, c.nodeFlags, "/api/deliveries", query, head, func(d analytics.DeliveryRow) []string {
 		return []string{

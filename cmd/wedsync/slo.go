@@ -12,9 +12,12 @@ import (
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
+	"github.com/wedsync/wedsync/edge/export"
 )
 
 type sloCmd struct {
+	CSV bool `name:"csv" help:"Print every group as CSV."`
+
 	nodeFlags
 	By    string        `help:"Break down by ${enum}." enum:"overall,vendor,category,integration,event_type,wedding" default:"overall"`
 	Since string        `help:"Start of the period: an RFC 3339 time, or an age such as 24h or 7d. Default: 30d." placeholder:"TIME"`
@@ -40,6 +43,12 @@ Examples:
 }
 
 func (c sloCmd) Run(ctx context.Context, p printer) error {
+	if c.CSV {
+		if p.json || c.Watch != 0 {
+			return errCSVAlone
+		}
+		c.Limit = cmp.Or(c.Limit, -1)
+	}
 	node, err := c.client()
 	if err != nil {
 		return err
@@ -62,6 +71,8 @@ func (c sloCmd) Run(ctx context.Context, p printer) error {
 		switch {
 		case err != nil:
 			return err
+		case c.CSV:
+			err = export.WriteSLO(ctx, p.out, &report)
 		case p.json && c.Watch > 0:
 			err = p.line(text)
 		case p.json:
