@@ -98,7 +98,7 @@ func downloadDeliveries(v *visit, out *csvResponse) error {
 	if x.Outcome == waitingOutcome {
 		return problem.New(problem.FieldInvalid, "pending deliveries cannot be downloaded; choose another status")
 	}
-	x.Limit = 1
+	x.Limit = deliveriesShown         // the lookup shares its cached result with the page
 	if err := x.find(v); err != nil { // resolves a couple's name
 		return err
 	}
@@ -113,7 +113,7 @@ func downloadDeliveries(v *visit, out *csvResponse) error {
 	if s.Integration, err = v.idOf(s.Integration); err != nil {
 		return err
 	}
-	s.Since, s.Limit = export.Pin(s.Since, v.now()), export.PageSize
+	s.Since, s.Until, s.Limit = export.Pin(s.Since, v.now()), export.Pin(s.Until, v.now()), export.PageSize
 	return writeList(v, out, export.Deliveries(), func(ctx context.Context, after string) ([]analytics.DeliveryRow, string, error) {
 		s.After = after
 		return v.FindDeliveries(ctx, s)
