@@ -3,6 +3,7 @@ package analytics_test
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math"
 	"os"
 	"reflect"
@@ -21,7 +22,8 @@ var timeFilter = regexp.MustCompile(`\$__timeFilter\((\w+)\)`)
 
 // shown expands a panel's query for a time range, as Grafana does.
 func shown(query string, from, to time.Time) string {
-	return timeFilter.ReplaceAllString(query, fmt.Sprintf("$1 >= toDateTime(%d) AND $1 <= toDateTime(%d)", from.Unix(), to.Unix()))
+	query = timeFilter.ReplaceAllString(query, "$1 >= $$__fromTime AND $1 <= $$__toTime")
+	return strings.NewReplacer("$__fromTime", fmt.Sprintf("toDateTime(%d)", from.Unix()), "$__toTime", fmt.Sprintf("toDateTime(%d)", to.Unix())).Replace(query)
 }
 
 // table runs a query and returns one line of "column=value" pairs for each row.
@@ -47,6 +49,10 @@ func table(t *testing.T, conn driver.Conn, query string) (columns []string, line
 			switch x := v.(type) {
 			case float64:
 				v = math.Round(1000*x) / 1000
+			case *float64:
+				if x != nil {
+					v = math.Round(1000**x) / 1000
+				}
 			case float32:
 				v = math.Round(float64(x))
 			case time.Time:
@@ -115,20 +121,21 @@ func TestDashboard(t *testing.T) {
 	r.reaches(t, count, time.Minute)
 	ten, five := now.Add(-10*time.Minute).Format(time.TimeOnly), now.Add(-5*time.Minute).Format(time.TimeOnly)
 	want := map[string][]string{
-		"Delivered":                           {"delivered=0.75"},
-		"Within 5 s":                          {"in_time=0.583"},
+		"Delivered":                           {"success=0.75"},
+		"Within 5 s":                          {"within_5s=0.583"},
+		"Late pending deliveries":             {"late_pending=0"},
 		"Success budget left, 30 days":        {"budget_left=-49"},
 		"Affected weddings":                   {"weddings=2"},
 		"Deliveries per minute, by vendor":    {"time=" + ten + " vendor=slack deliveries=7", "time=" + five + " vendor=email deliveries=3", "time=" + five + " vendor=slack deliveries=2"},
 		"Failure rate, by vendor":             {"time=" + ten + " vendor=slack failed=0", "time=" + five + " vendor=email failed=0.667", "time=" + five + " vendor=slack failed=0.5"},
 		"Delivery latency, p99":               {"time=" + ten + " vendor=slack p99=10000", "time=" + five + " vendor=email p99=1000"},
-		"Budget by vendor, 30 days":           {"vendor=email deliveries=3 failed=2 success_budget_left=-132.333 latency_budget_left=-65.667", "vendor=slack deliveries=9 failed=1 success_budget_left=-21.222 latency_budget_left=-32.333"},
-		"Why deliveries failed":               {"vendor=email reason=smtp_550 deliveries=2 weddings=1 last=" + five, "vendor=slack reason=http_422 deliveries=1 weddings=1 last=" + five, "vendor=slack reason=http_500 deliveries=1 weddings=1 last=" + five},
-		"Integrations with the most failures": {"integration=email-1 failed=2 deliveries=3 share=0.667", "integration=slack-1 failed=1 deliveries=9 share=0.111"},
-		"Weddings with the most failures":     {"wedding=w3 failed=2 deliveries=2", "wedding=w2 failed=1 deliveries=2"},
+		"Budget by vendor, 30 days":           {"vendor=email deliveries=3 failed=2 pending_late=0 success_budget_left=-132.333 latency_budget_left=-65.667", "vendor=slack deliveries=9 failed=1 pending_late=0 success_budget_left=-21.222 latency_budget_left=-32.333"},
+		"Why deliveries failed":               {"vendor=email reason=smtp_550 deliveries=2 weddings=1 last=" + five, "vendor=slack reason=http_422 deliveries=1 weddings=1 last=" + five},
+		"Integrations with the most failures": {"integration=email-1 failed=2 late_pending=0 deliveries=3 share=0.667", "integration=slack-1 failed=1 late_pending=0 deliveries=9 share=0.111"},
+		"Weddings with the most failures":     {"wedding=w3 failed=2 late_pending=0 deliveries=2", "wedding=w2 failed=1 late_pending=0 deliveries=2"},
 		"Failed calls, by reason":             {"time=" + five + " why=digested calls=1", "time=" + five + " why=http_422 calls=1", "time=" + five + " why=http_500 calls=1", "time=" + five + " why=smtp_550 calls=2"},
 	}
-	conn := connect(t, dsn)
+	conn, short := connect(t, dsn), maps.Clone(want)
 	for _, p := range dashboard.Panels {
 		if p.Datasource.Type != "grafana-clickhouse-datasource" || p.Datasource.UID != "clickhouse" || len(p.Targets) != 1 {
 			t.Errorf("%s asks %+v", p.Title, p.Datasource)
@@ -142,6 +149,16 @@ func TestDashboard(t *testing.T) {
 			t.Errorf("%s is a %s of %v", p.Title, p.Type, columns)
 		}
 		delete(want, p.Title)
+	}
+	// A long range reaches back beyond the rollup of minutes.
+	if err := conn.Exec(t.Context(), "TRUNCATE TABLE slo_minutes"); err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range dashboard.Panels {
+		_, lines := table(t, conn, shown(p.Targets[0].RawSQL, now.Add(-30*24*time.Hour), now))
+		if len(lines) == 0 || p.Type != "timeseries" && !reflect.DeepEqual(lines, short[p.Title]) {
+			t.Errorf("over 30 days, %s shows %q", p.Title, lines)
+		}
 	}
 	for title := range want {
 		t.Errorf("there is no panel %s", title)
