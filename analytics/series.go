@@ -53,8 +53,8 @@ func (s *Store) Series(ctx context.Context, q SLOQuery, key string) (SLOSeries, 
 	window := q.period()
 	out := SLOSeries{By: q.By, Key: key, Since: WindowStart(q.Now, window), Now: q.Now, Step: event.Duration(seriesStep(window)), Points: []SLOPoint{}}
 	query := queries.SeriesMinutes
-	if windowStep(window) == time.Hour {
-		query = queries.SeriesHours
+	if q.hourly || windowStep(window) == time.Hour {
+		query, out.Step = queries.SeriesHours, max(out.Step, event.Duration(time.Hour))
 	}
 	rows, err := s.conn.Query(with(ctx, clickhouse.Parameters{
 		"by": string(q.By), "key": param(key), "step": strconv.Itoa(int(time.Duration(out.Step) / time.Second)),

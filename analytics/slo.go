@@ -1,6 +1,7 @@
 package analytics
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,6 +52,10 @@ type SLOQuery struct {
 	// Late counts, by key, the pending deliveries that are already late. They count as if they had just finished.
 	// A Store uses the recorded pending deliveries if Late is nil, or if it is empty and the nodes cannot count By.
 	Late map[string]uint64
+	// Compare adds the previous period to a report.
+	Compare bool
+
+	hourly bool // the rollup of minutes no longer covers the period; see Between
 }
 
 // WithLate wraps ended so that each tally includes the group's late pending deliveries.
@@ -112,9 +117,11 @@ type SLOReport struct {
 	By     Dimension `json:"by"`
 	Since  time.Time `json:"since"` // rounded to a minute or an hour; at most an hour ago for Live
 	Now    time.Time `json:"now"`
-	Rows   []SLORow  `json:"rows" nullable:"false"` // ordered by Key; ByOverall has at most one row, with Key ""
+	Rows   []SLORow  `json:"rows" nullable:"false"` // by Key from a Store, worst first from the API; ByOverall has at most one row, with Key ""
 	Others uint64    `json:"others,omitempty"`      // number of groups omitted because they have more error budget left
 	Burnt  Burnt     `json:"burnt"`                 // what used up the success error budget since Since; empty for Live
+	// PreviousSince is the start of the previous period, which ends at Since. It is set only in a comparison.
+	PreviousSince time.Time `json:"previousSince,omitzero"`
 }
 
 // Standing compares a tally with the objectives.
@@ -129,12 +136,21 @@ func NewStanding(t Tally) Standing {
 	return Standing{t, NewSLI(ForSuccess, t), NewSLI(ForLatency, t)}
 }
 
+// CompareStandings orders standings worst first: by the smaller of their error budgets left, and then by their
+// number of deliveries.
+func CompareStandings(a, b *Standing) int {
+	left := func(s *Standing) float64 { return min(s.Success.BudgetLeft, s.Latency.BudgetLeft) }
+	return cmp.Or(cmp.Compare(left(a), left(b)), cmp.Compare(b.Of(ForLatency), a.Of(ForLatency)))
+}
+
 // SLORow is the standing of one group over the report's period.
 type SLORow struct {
 	Key string `json:"key"`
 	Standing
 	Windows []SLOWindow `json:"windows" nullable:"false"` // one for each of SLOWindows; Live has only those of up to an hour
 	Burn    []Burn      `json:"burn" nullable:"false"`    // both objectives for each of BurnPairs; Live has only pairs of up to an hour
+	// Previous is the standing in the previous period. It is set only in a comparison.
+	Previous *Standing `json:"previous,omitempty"`
 }
 
 // SLOWindow is the standing of a group in a window that ends at the report's Now.
@@ -179,6 +195,11 @@ func (s *Store) SLO(ctx context.Context, q SLOQuery) (SLOReport, error) {
 			row.Windows = append(row.Windows, SLOWindow{event.Duration(w), NewStanding(in(w))})
 		}
 		report.Rows = append(report.Rows, row)
+	}
+	if q.Compare {
+		if err := s.addPrevious(ctx, q, &report); err != nil {
+			return SLOReport{}, fmt.Errorf("SLO of the previous period: %w", err)
+		}
 	}
 	return report, nil
 }

@@ -15,8 +15,8 @@ import (
 type integrationsBackfillCmd struct {
 	nodeFlags
 	ID     string `arg:"" help:"Integration ID."`
-	Since  string `required:"" help:"Start of the period: an RFC 3339 time, or an age such as 24h or 7d." placeholder:"TIME"`
-	Until  string `help:"End of the period, in the same format. Default: now." placeholder:"TIME"`
+	Since  string `required:"" help:"Start of the period: an RFC 3339 time, a date in UTC, or an age such as 24h or 7d." placeholder:"TIME"`
+	Until  string `help:"End of the period, in the same format. A date includes that day. Default: now." placeholder:"TIME"`
 	DryRun bool   `help:"Count the deliveries without sending them."`
 	RunID  string `name:"run" help:"Resume the run with this ID, using the same --since and --until. Within a day, nothing is sent twice." placeholder:"ID"`
 }

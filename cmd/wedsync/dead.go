@@ -35,8 +35,8 @@ type deadFilter struct {
 	Reason      string `help:"Filter by failure reason, such as attempts_exhausted." placeholder:"CODE"`
 	Type        string `help:"Filter by event type." placeholder:"TYPE"`
 	Channel     string `help:"Filter by channel or channel pattern." placeholder:"PATTERN"`
-	Since       string `help:"Only deliveries that failed at or after this time: an RFC 3339 time, or an age such as 24h or 7d." placeholder:"TIME"`
-	Until       string `help:"Only deliveries that failed before this time, in the same format." placeholder:"TIME"`
+	Since       string `help:"Only deliveries that failed at or after this time: an RFC 3339 time, a date in UTC, or an age such as 24h or 7d." placeholder:"TIME"`
+	Until       string `help:"Only deliveries that failed before this time, in the same format. A date includes that day." placeholder:"TIME"`
 }
 
 // fields returns the filters that are set, keyed by their API names.

@@ -103,7 +103,13 @@ func clock(t time.Time) string {
 	return t.Local().Format("2006-01-02 15:04:05Z07:00")
 }
 
-func percent(share float64) string { return fmt.Sprintf("%.2f %%", 100*share) }
+// percent formats a share. It never rounds up to 100 %.
+func percent(share float64) string {
+	if share < 1 {
+		share = min(share, 0.9999)
+	}
+	return fmt.Sprintf("%.2f %%", 100*share)
+}
 
 // confirm asks a question, and returns an error unless the answer is yes.
 func (p printer) confirm(stdin io.Reader, question string) error {

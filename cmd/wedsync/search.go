@@ -15,8 +15,8 @@ import (
 
 // findFlags select a time range and a page of a ClickHouse search.
 type findFlags struct {
-	Since string `help:"Start of the period: an RFC 3339 time, or an age such as 24h or 7d. Default: no limit." placeholder:"TIME"`
-	Until string `help:"End of the period, in the same format. Default: now." placeholder:"TIME"`
+	Since string `help:"Start of the period: an RFC 3339 time, a date in UTC, or an age such as 24h or 7d. Default: no limit." placeholder:"TIME"`
+	Until string `help:"End of the period, in the same format. A date includes that day. Default: now." placeholder:"TIME"`
 	After string `help:"Continue from the cursor that the previous page printed." placeholder:"CURSOR"`
 	listFlags
 }

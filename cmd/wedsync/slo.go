@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -19,10 +20,12 @@ type sloCmd struct {
 	CSV bool `name:"csv" help:"Print every group as CSV."`
 
 	nodeFlags
-	By    string        `help:"Break down by ${enum}." enum:"overall,vendor,category,integration,event_type,wedding" default:"overall"`
-	Since string        `help:"Start of the period: an RFC 3339 time, or an age such as 24h or 7d. Default: 30d." placeholder:"TIME"`
-	Limit int           `help:"Show only this many rows, those with the least error budget left; -1 shows all. Default: 100 for weddings, otherwise all." placeholder:"N"`
-	Watch time.Duration `help:"Refresh at this interval (1s or more) until interrupted. With --json, print one report per line." placeholder:"5s"`
+	By      string        `help:"Break down by ${enum}." enum:"overall,vendor,category,integration,event_type,wedding" default:"overall"`
+	Since   string        `help:"Start of the period: an RFC 3339 time, a date in UTC, or an age such as 24h or 7d. Default: 30 days before the end." placeholder:"TIME"`
+	Until   string        `help:"End of the period, in the same format. A date includes that day. Default: now." placeholder:"TIME"`
+	Compare bool          `help:"Also show the previous period of the same length."`
+	Limit   int           `help:"Show only this many rows, those with the least error budget left; -1 shows all. Default: 100 for weddings, otherwise all." placeholder:"N"`
+	Watch   time.Duration `help:"Refresh at this interval (1s or more) until interrupted. With --json, print one report per line." placeholder:"5s"`
 }
 
 func (sloCmd) Help() string {
@@ -31,13 +34,16 @@ only": it covers the last hour from the nodes' memory, and supports only overall
 
 Each delivery counts once, at the time when it first finished; docs/slo.md lists what is excluded. "Budget
 left" is the share of the error budget that remains, and is negative when the budget is overspent. A budget is
-burning when its burn rate is too high over both a long and a short window.
+burning when its burn rate is too high over both a long and a short window. "Late pending" deliveries have
+been due for more than 5 s and already count against the latency objective. The worst row comes first.
 
 Examples:
 
     wedsync slo --by vendor --since 24h
 
-    wedsync slo --by wedding --json
+    wedsync slo --by wedding --since 2027-06-12 --until 2027-06-12
+
+    wedsync slo --since 7d --compare --json
 
     wedsync slo --watch 5s`
 }
@@ -56,13 +62,7 @@ func (c sloCmd) Run(ctx context.Context, p printer) error {
 	if c.Watch != 0 && c.Watch < time.Second {
 		return usageError{fmt.Errorf("--watch %s: use 1s or more", c.Watch)}
 	}
-	query := url.Values{"by": {c.By}}
-	if c.Since != "" {
-		query.Set("since", c.Since)
-	}
-	if c.Limit != 0 {
-		query.Set("limit", strconv.Itoa(c.Limit))
-	}
+	query := c.query()
 	for {
 		report, text, err := fetchJSON[analytics.SLOReport](ctx, node, http.MethodGet, "/api/slo", query, nil)
 		if ctx.Err() != nil && c.Watch > 0 {
@@ -91,6 +91,23 @@ func (c sloCmd) Run(ctx context.Context, p printer) error {
 	}
 }
 
+func (c sloCmd) query() url.Values {
+	query := url.Values{"by": {c.By}}
+	if c.Since != "" {
+		query.Set("since", c.Since)
+	}
+	if c.Until != "" {
+		query.Set("until", c.Until)
+	}
+	if c.Compare {
+		query.Set("compare", "true")
+	}
+	if c.Limit != 0 {
+		query.Set("limit", strconv.Itoa(c.Limit))
+	}
+	return query
+}
+
 // sayReport prints a report as text.
 func sayReport(p printer, report *analytics.SLOReport) error {
 	p.say("%s to %s: %g %% delivered, %g %% within %s", clock(report.Since), clock(report.Now),
@@ -101,22 +118,10 @@ func sayReport(p printer, report *analytics.SLOReport) error {
 			p.say("Not included, because they did not respond: %s.", strings.Join(report.Silent, ", "))
 		}
 	}
-	rows := make([][]string, 0, len(report.Rows))
-	for _, r := range report.Rows {
-		rows = append(rows, append([]string{keyOf(report.By, r.Key), "", count(r.Total), count(r.Dead), count(r.Excluded)}, standingOf(r.Standing)...))
-		if report.By == analytics.ByOverall {
-			for _, w := range r.Windows {
-				rows = append(rows, append([]string{"", window(w.Window), count(w.Total), count(w.Dead), count(w.Excluded)}, standingOf(w.Standing)...))
-			}
-		}
+	if !report.PreviousSince.IsZero() {
+		p.say("previous period: %s to %s", clock(report.PreviousSince), clock(report.Since))
 	}
-	head := []string{string(report.By), "window", "total", "dead", "excluded", "success", "", "budget left", "in time", "", "budget left"}
-	if report.By != analytics.ByOverall { // only the overall report has a window column
-		head = append(head[:1], head[2:]...)
-		for i := range rows {
-			rows[i] = append(rows[i][:1], rows[i][2:]...)
-		}
-	}
+	head, rows := sloTable(report)
 	if err := p.table(head, rows); err != nil {
 		return err
 	}
@@ -130,10 +135,39 @@ func sayReport(p printer, report *analytics.SLOReport) error {
 	return nil
 }
 
-func standingOf(s analytics.Standing) []string {
-	return []string{
-		percent(s.Success.Rate), met(s.Success.Met), percent(s.Success.BudgetLeft), percent(s.Latency.Rate), met(s.Latency.Met), percent(s.Latency.BudgetLeft),
+// sloTable returns a line for each group, followed by its previous period and, in the overall report, its windows.
+func sloTable(report *analytics.SLOReport) (head []string, rows [][]string) {
+	add := func(key, period string, s *analytics.Standing) {
+		rows = append(rows, slices.Concat([]string{key, period, count(s.Total), count(s.Dead), count(s.Waiting), count(s.Excluded)},
+			indicatorCells(s.Success, s.Of(analytics.ForSuccess)), indicatorCells(s.Latency, s.Of(analytics.ForLatency))))
 	}
+	for _, r := range report.Rows {
+		add(keyOf(report.By, r.Key), "", &r.Standing)
+		if r.Previous != nil {
+			add("", "previous", r.Previous)
+		}
+		if report.By == analytics.ByOverall {
+			for _, w := range r.Windows {
+				add("", window(w.Window), &w.Standing)
+			}
+		}
+	}
+	head = []string{string(report.By), "window", "total", "dead", "late pending", "excluded", "success", "", "budget left", "in time", "", "budget left"}
+	if report.By != analytics.ByOverall && report.PreviousSince.IsZero() { // the window column would be empty
+		head = slices.Delete(head, 1, 2)
+		for i := range rows {
+			rows[i] = slices.Delete(rows[i], 1, 2)
+		}
+	}
+	return head, rows
+}
+
+// indicatorCells returns the rate, verdict and budget of an objective. They are empty if it applies to no deliveries.
+func indicatorCells(s analytics.SLI, deliveries uint64) []string {
+	if deliveries == 0 {
+		return []string{"", "", ""}
+	}
+	return []string{percent(s.Rate), met(s.Met), percent(s.BudgetLeft)}
 }
 
 // sayBurns prints the error budgets that are burning.

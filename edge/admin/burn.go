@@ -71,12 +71,12 @@ func (o *objectives) met() string {
 		case o.missing == 0:
 			return "both objectives are met."
 		}
-		return count(o.missing) + " of " + count(o.found) + plural(o.missing, " misses", " miss") + " an objective over 30 days."
+		return count(o.missing) + " of " + count(o.found) + plural(o.missing, " misses", " miss") + " an objective in " + o.judgedName() + "."
 	}
-	s, of := longest(o.row), " of deliveries in the last 30 days arrived"
+	s, of := o.judged(o.row), " of deliveries in "+o.judgedName()+" arrived"
 	switch {
-	case s.Total == 0:
-		return "no deliveries in the last 30 days."
+	case s.Of(analytics.ForLatency) == 0:
+		return "no deliveries in " + o.judgedName() + "."
 	case !s.Success.Met && !s.Latency.Met:
 		return "too many failed or late deliveries: " + percent(s.Success.Rate) + of + ", " + percent(s.Latency.Rate) + " within " + inTime() + "."
 	case !s.Success.Met:

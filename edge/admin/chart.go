@@ -8,6 +8,7 @@ type chart struct {
 	Times []int64 `json:"times"` // seconds since 1970
 	Lines []line  `json:"lines"`
 	Span  int64   `json:"span"`           // maximum width in seconds, ending now; a chart starts where its data starts
+	End   int64   `json:"end,omitempty"`  // replaces now as the end, if set
 	Goal  float64 `json:"goal,omitempty"` // drawn as a separate line, if set
 }
 

@@ -62,6 +62,7 @@ func (s *selection) seldom() []filter {
 		{"vendor", "Vendor", &s.Vendor},
 		{"type", "Event type", &s.EventType},
 		{"since", "Since", &s.Since},
+		{"until", "Until", &s.Until},
 		{"category", "Category", &s.Category},
 		{"channel", "Channel", &s.Channel},
 		{"event", "Event ID", &s.EventID},

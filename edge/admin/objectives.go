@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -36,6 +35,10 @@ type objectives struct {
 	span  time.Duration
 	words string // search text for group keys
 
+	since, until string // the dates or times that replace span, if either is set
+	compare      bool   // show the previous period
+	invalid      string // why since or until was refused
+
 	report  analytics.SLOReport // its Rows are moved to rows
 	rows    []analytics.SLORow  // the groups shown, worst first
 	found   int
@@ -57,7 +60,10 @@ type objectiveChart struct {
 }
 
 func (a *Admin) objectives(v *visit) (screen, error) {
-	what := address("", map[string]string{"by": v.query("by"), "key": v.query("key"), "since": v.query("since"), "q": v.query("q")})
+	what := address("", map[string]string{
+		"by": v.query("by"), "key": v.query("key"), "since": v.query("since"),
+		"until": v.query("until"), "span": v.query("span"), "compare": v.query("compare"), "q": v.query("q"),
+	})
 	o, err := a.tables.getKeyed(what, v, budgetEvery, findObjectives)
 	if err != nil {
 		return screen{}, err
@@ -71,15 +77,13 @@ func findObjectives(v *visit) (*objectives, error) {
 	if !slices.Contains(o.dimensions(v), o.by) {
 		o.by, o.key = v.byReach(), ""
 	}
-	if d, err := event.ParseSpan(v.query("since")); err == nil && slices.Contains(spans(), d) {
-		o.span = d
-	}
+	o.readPeriod(v)
 	limit := -1
 	if o.by == analytics.ByWedding && o.words == "" && o.key == "" { // there can be very many weddings
 		limit = rowsAtOnce
 	}
 	var err error
-	o.report, err = v.SLO(v.Context(), o.by, o.span.String(), limit)
+	o.report, err = v.FindSLO(v.Context(), o.sought(), limit, o.compare)
 	p := problem.Of(err)
 	switch {
 	case err == nil && o.report.Source == analytics.Live:
@@ -90,6 +94,9 @@ func findObjectives(v *visit) (*objectives, error) {
 		o.wrong = p.Detail
 		err = o.findLive(v)
 		return o, err
+	case err != nil && p.Code == problem.FieldInvalid:
+		o.invalid = p.Detail
+		return o, nil
 	case err != nil:
 		return nil, err
 	}
@@ -136,14 +143,14 @@ func (o *objectives) findLive(v *visit) error {
 	if err != nil {
 		return err
 	}
-	o.live, o.span = &live, time.Hour
+	o.live, o.span, o.since, o.until, o.compare = &live, time.Hour, "", "", false
 	if len(live.Rows) == 1 {
 		o.drawLive(&live.Rows[0])
 	}
 	words := wordsOf(o.words)
-	live.Rows = slices.DeleteFunc(live.Rows, func(r api.LiveRow) bool { return r.Total == 0 || !hasAll(r.Key, words) })
+	live.Rows = slices.DeleteFunc(live.Rows, func(r api.LiveRow) bool { return r.Of(analytics.ForLatency) == 0 || !hasAll(r.Key, words) })
 	slices.SortStableFunc(live.Rows, func(a, b api.LiveRow) int {
-		return cmp.Or(cmp.Compare(b.Total-b.InTime, a.Total-a.InTime), cmp.Compare(b.Total, a.Total))
+		return analytics.CompareStandings(new(analytics.NewStanding(a.Tally)), new(analytics.NewStanding(b.Tally)))
 	})
 	o.found = len(live.Rows)
 	live.Rows = slices.Clone(live.Rows[:min(len(live.Rows), rowsAtOnce)])
@@ -160,13 +167,13 @@ func (o *objectives) sort() {
 		}
 		if hasAll(r.Key, words) {
 			o.rows = append(o.rows, *r)
-			if long := longest(r); long.Total > 0 && (!long.Success.Met || !long.Latency.Met) {
+			if s := o.judged(r); !s.Success.Met || !s.Latency.Met {
 				o.missing++
 			}
 		}
 	}
 	slices.SortStableFunc(o.rows, func(a, b analytics.SLORow) int {
-		return cmp.Or(cmp.Compare(burning(&b), burning(&a)), cmp.Compare(leftOf(&a), leftOf(&b)), cmp.Compare(b.Total, a.Total))
+		return analytics.CompareStandings(o.judged(&a), o.judged(&b))
 	})
 	o.found = len(o.rows) + int(o.report.Others)
 	o.rows = slices.Clone(o.rows[:min(len(o.rows), rowsAtOnce)])
@@ -187,20 +194,12 @@ func burning(r *analytics.SLORow) (n int) {
 	return n
 }
 
-// leftOf returns the smaller of a group's two remaining budgets.
-func leftOf(r *analytics.SLORow) float64 {
-	long := longest(r)
-	return min(long.Success.BudgetLeft, long.Latency.BudgetLeft)
-}
-
-// longest returns a group's results over 30 days, the period of the error budget.
-func longest(r *analytics.SLORow) *analytics.Standing {
-	return &r.Windows[len(r.Windows)-1].Standing
-}
-
 // series loads one group's results over the span. If the data covers only part of the span, it queries a shorter
 // span with finer steps, so that the chart is useful on the first day.
 func (o *objectives) series(v *visit) (s analytics.SLOSeries, err error) {
+	if o.dated() {
+		return v.FindSLOSeries(v.Context(), o.sought(), o.key)
+	}
 	for span := o.span; ; {
 		if s, err = v.SLOSeries(v.Context(), o.by, o.key, span.String()); err != nil || len(s.Points) == 0 {
 			return s, err
@@ -216,21 +215,29 @@ func (o *objectives) series(v *visit) (s analytics.SLOSeries, err error) {
 
 func (o *objectives) draw(series *analytics.SLOSeries) {
 	o.charts = newCharts(o.span)
-	for _, p := range series.Points {
-		if p.Total > 0 {
-			o.add(p.At, p.Delivered, p.InTime, p.Total)
+	if o.dated() {
+		for i := range o.charts {
+			c := &o.charts[i].chart
+			c.Span, c.End = series.Now.Unix()+1-series.Since.Unix(), series.Now.Unix()+1
 		}
+	}
+	for _, p := range series.Points {
+		o.add(p.At, p.Tally)
 	}
 	o.widen(time.Duration(series.Step), series.Now)
 }
 
 func (o *objectives) drawLive(r *api.LiveRow) {
 	o.charts = newCharts(o.span)
+	minute, current := o.live.Now.Truncate(time.Minute), analytics.Tally{Waiting: r.Waiting}
 	for _, m := range r.Minutes {
-		if m.Total > 0 {
-			o.add(m.At, m.Delivered, m.InTime, m.Total)
+		if m.At.Before(minute) {
+			o.add(m.At, m.Tally)
+		} else {
+			current.Add(m.Tally)
 		}
 	}
+	o.add(minute, current)
 	o.widen(time.Minute, o.live.Now)
 }
 
@@ -256,24 +263,20 @@ func newCharts(span time.Duration) []objectiveChart {
 	return all
 }
 
-// add appends one point to the charts of both objectives.
-func (o *objectives) add(at time.Time, delivered, inTime, total uint64) {
-	for i, good := range []uint64{delivered, inTime} {
-		c := &o.charts[i].chart
-		share := 100 * float64(good) / float64(total)
-		c.Times = append(c.Times, at.Unix())
-		c.Lines[0].Values = append(c.Lines[0].Values, &share)
+// add appends a point to the chart of each objective that applies to the deliveries.
+func (o *objectives) add(at time.Time, t analytics.Tally) {
+	for i := range o.charts {
+		objective, c := o.charts[i].objective, &o.charts[i].chart
+		if t.Of(objective) > 0 {
+			c.Times = append(c.Times, at.Unix())
+			c.Lines[0].Values = append(c.Lines[0].Values, new(100*analytics.NewSLI(objective, t).Rate))
+		}
 	}
-}
-
-// url returns the page's URL for a dimension, key and span.
-func (o *objectives) url(by analytics.Dimension, key string, span time.Duration) string {
-	return address(objectivesPath, map[string]string{"by": string(by), "key": key, "since": span.String()})
 }
 
 // selection returns the filter for the failed deliveries of the current group.
 func (o *objectives) selection() selection {
-	s := selection{api.Sought{Outcome: event.Dead, Paging: api.Paging{Since: o.span.String()}}}
+	s := selection{api.Sought{Outcome: event.Dead, Paging: api.Paging{Since: o.sought().Since, Until: o.until}}}
 	switch o.by {
 	case analytics.ByVendor:
 		s.Vendor = o.key
@@ -301,8 +304,11 @@ func (o *objectives) late() selection {
 func (o *objectives) causes(b *analytics.Burn) string {
 	other := *o
 	other.span = time.Duration(b.Long.Window)
+	if other.since = ""; o.until != "" {
+		other.since = analytics.WindowStart(o.report.Now, other.span).Format(time.RFC3339)
+	}
 	if b.Objective == analytics.ForLatency {
 		return other.late().url()
 	}
-	return o.url(o.by, o.key, other.span) + "#causes"
+	return other.url(o.by, o.key) + "#causes"
 }

@@ -15,23 +15,29 @@ import (
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
-type sloInput struct {
+// SLOSought selects the dimension and the period of an SLO report or series.
+type SLOSought struct {
 	By    string `query:"by" default:"overall" enum:"overall,vendor,category,integration,event_type,wedding" doc:"The dimension to group by."`
-	Since string `query:"since" doc:"An RFC 3339 time, or a duration before now, such as 24h or 7d. Default: 30 days."`
-	Limit int    `query:"limit" minimum:"-1" maximum:"1000" doc:"The maximum number of groups. Those with the least error budget left are returned. -1 returns all. Default: 100 when grouped by wedding, otherwise all."`
+	Since string `query:"since" doc:"An RFC 3339 time, a date in UTC such as 2027-06-12, or a duration before now, such as 24h or 7d. Default: 30 days before the end."`
+	Until string `query:"until" doc:"The end of the period, in the same format as since. A date includes that day. Default: now."`
+}
+
+type sloInput struct {
+	SLOSought
+	Compare bool `query:"compare" doc:"Adds each group's results in the period of the same length that ends at since."`
+	Limit   int  `query:"limit" minimum:"-1" maximum:"1000" doc:"The maximum number of groups. Those with the least error budget left are returned. -1 returns all. Default: 100 when grouped by wedding, otherwise all."`
 }
 
 // worstWeddings is the default limit for reports by wedding. A season has tens of thousands of weddings.
 const worstWeddings = 100
 
 type seriesInput struct {
-	By    string `query:"by" default:"overall" enum:"overall,vendor,category,integration,event_type,wedding" doc:"The dimension to group by."`
-	Since string `query:"since" doc:"An RFC 3339 time, or a duration before now, such as 24h or 7d. Default: 30 days."`
-	Key   string `query:"key" doc:"The group to return, such as a vendor id. Leave it empty with by=overall."`
+	SLOSought
+	Key string `query:"key" doc:"The group to return, such as a vendor id. Leave it empty with by=overall."`
 }
 
 type summaryInput struct {
-	Since string `query:"since" doc:"An RFC 3339 time, or a duration before now, such as 24h or 7d. Default: all stored data."`
+	Since string `query:"since" doc:"An RFC 3339 time, a date in UTC, or a duration before now, such as 24h or 7d. Default: all stored data."`
 }
 
 func (a *API) routeAnalytics(h huma.API) {
@@ -39,7 +45,7 @@ func (a *API) routeAnalytics(h huma.API) {
 	handle(h, huma.Operation{
 		OperationID: "slo", Method: http.MethodGet, Path: "/api/slo", Tags: tags, Summary: "Get the SLO report",
 		Security:    needs(access.DeliveriesRead),
-		Description: "An API key without access to all owners must use by=integration. If ClickHouse is unavailable, reports by overall, vendor and integration fall back to the nodes' counts for the last hour. The source field shows which data was used.",
+		Description: "Groups are sorted worst first. An API key without access to all owners must use by=integration. If ClickHouse is unavailable, reports by overall, vendor and integration fall back to the nodes' counts for the last hour. The source field shows which data was used.",
 	}, a.slo)
 	handle(h, huma.Operation{
 		OperationID: "slo-series", Method: http.MethodGet, Path: "/api/slo/series", Tags: tags, Summary: "Get SLO results over time",
@@ -67,25 +73,46 @@ func analyticsFailed(err error) error {
 }
 
 func (a *API) slo(ctx context.Context, in *sloInput) (*body[analytics.SLOReport], error) {
-	q, err := a.sloQuery(ctx, in.By, in.Since)
+	report, err := a.sloReport(ctx, in)
 	if err != nil {
 		return nil, err
 	}
+	slices.SortStableFunc(report.Body.Rows, func(a, b analytics.SLORow) int { return analytics.CompareStandings(&a.Standing, &b.Standing) })
+	return report, nil
+}
+
+// sloReport returns the report from ClickHouse, or else from the nodes' counts.
+func (a *API) sloReport(ctx context.Context, in *sloInput) (*body[analytics.SLOReport], error) {
+	now := a.cfg.Now().UTC()
+	q, err := a.sloQuery(ctx, in.SLOSought, now)
+	if err != nil {
+		return nil, err
+	}
+	q.Compare = in.Compare
 	if q.Worst = max(in.Limit, 0); in.Limit == 0 && q.By == analytics.ByWedding {
 		q.Worst = worstWeddings
 	}
-	q.Late = a.cfg.Engine.Late(ctx, q.By)
-	maps.DeleteFunc(q.Late, func(key string, _ uint64) bool { return q.Among != nil && !slices.Contains(q.Among, key) })
+	current := q.Now.Equal(now)
+	if current { // the nodes know only what is late now
+		q.Late = a.cfg.Engine.Late(ctx, q.By)
+		maps.DeleteFunc(q.Late, func(key string, _ uint64) bool { return q.Among != nil && !slices.Contains(q.Among, key) })
+	}
+	fallBack := func(code, why string) (*body[analytics.SLOReport], error) {
+		if !current || q.Compare {
+			return nil, problem.New(code, "%s. Earlier periods need ClickHouse; omit until and compare to see the last hour", why)
+		}
+		return a.sloLive(ctx, q, code, why)
+	}
 	s := a.cfg.Analytics()
 	if s == nil {
-		return a.sloLive(ctx, q, problem.AnalyticsMissing, "this node has no ClickHouse")
+		return fallBack(problem.AnalyticsMissing, "this node has no ClickHouse")
 	}
 	report, err := s.SLO(ctx, q)
 	if err != nil {
 		if ctx.Err() == nil && !a.analyticsDown.Swap(true) {
 			a.cfg.Logger.Warn().Err(err).Msg("SLO query to ClickHouse failed; using the last hour's live counts until it recovers")
 		}
-		return a.sloLive(ctx, q, problem.AnalyticsFailed, "ClickHouse did not respond")
+		return fallBack(problem.AnalyticsFailed, "ClickHouse did not respond")
 	}
 	if a.analyticsDown.Swap(false) {
 		a.cfg.Logger.Info().Msg("SLO queries to ClickHouse have recovered")
@@ -94,17 +121,23 @@ func (a *API) slo(ctx context.Context, in *sloInput) (*body[analytics.SLOReport]
 }
 
 // sloQuery builds an SLO query that is limited to the integrations that the caller can access.
-func (a *API) sloQuery(ctx context.Context, by, since string) (q analytics.SLOQuery, err error) {
-	q = analytics.SLOQuery{By: analytics.Dimension(by), Now: a.cfg.Now().UTC()}
+func (a *API) sloQuery(ctx context.Context, in SLOSought, now time.Time) (q analytics.SLOQuery, err error) {
+	q = analytics.SLOQuery{By: analytics.Dimension(in.By), Now: now}
 	if q.By != analytics.ByIntegration {
-		if err := requireAllOwners(ctx, "by="+by+" covers all owners (use by=integration)"); err != nil {
+		if err := requireAllOwners(ctx, "by="+in.By+" covers all owners (use by=integration)"); err != nil {
 			return q, err
 		}
 	}
 	q.Among = a.accessibleIDs(callerOf(ctx))
-	if q.Since, err = a.since("since", since); err != nil {
+	since, err := parseTime("since", in.Since, now, 0)
+	if err != nil {
 		return q, err
 	}
+	until, err := parseTime("until", in.Until, now, 1)
+	if err != nil {
+		return q, err
+	}
+	q = q.Between(since, until)
 	if err := q.WithDefaults().Validate(); err != nil {
 		return q, problem.New(problem.FieldInvalid, "%v", err)
 	}
@@ -116,7 +149,7 @@ func (a *API) series(ctx context.Context, in *seriesInput) (*body[analytics.SLOS
 	if err != nil {
 		return nil, err
 	}
-	q, err := a.sloQuery(ctx, in.By, in.Since)
+	q, err := a.sloQuery(ctx, in.SLOSought, a.cfg.Now().UTC())
 	if err != nil {
 		return nil, err
 	}
@@ -140,7 +173,7 @@ func (a *API) summary(ctx context.Context, in *summaryInput) (*body[summary], er
 	if err != nil {
 		return nil, err
 	}
-	since, err := a.since("since", in.Since)
+	since, err := a.since(in.Since)
 	if err != nil {
 		return nil, err
 	}
@@ -155,18 +188,27 @@ func (a *API) summary(ctx context.Context, in *summaryInput) (*body[summary], er
 	return &body[summary]{summary{since, items}}, nil
 }
 
-// since parses an RFC 3339 time or a duration before now. It returns the zero time for "". The field name is
-// used in errors.
-func (a *API) since(field, text string) (time.Time, error) {
+// since parses the start of a period.
+func (a *API) since(text string) (time.Time, error) { return parseTime("since", text, a.cfg.Now(), 0) }
+
+// until parses the end of a period. A date includes that day.
+func (a *API) until(text string) (time.Time, error) { return parseTime("until", text, a.cfg.Now(), 1) }
+
+// parseTime parses an RFC 3339 time, a duration before now, or a date in UTC, to which it adds days. It returns the
+// zero time for "". The field name is used in errors.
+func parseTime(field, text string, now time.Time, days int) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil
 	}
 	if d, err := event.ParseSpan(text); err == nil && d > 0 {
-		return a.cfg.Now().Add(-d).UTC(), nil
+		return now.Add(-d).UTC(), nil
+	}
+	if date, err := time.Parse(time.DateOnly, text); err == nil {
+		return date.AddDate(0, 0, days), nil
 	}
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
-		return time.Time{}, problem.New(problem.FieldInvalid, "%s %.60q must be an RFC 3339 time or a duration such as 24h or 7d", field, text)
+		return time.Time{}, problem.New(problem.FieldInvalid, "%s %.60q must be an RFC 3339 time, a date such as 2027-06-12, or a duration such as 24h or 7d", field, text)
 	}
 	return at, nil
 }

@@ -13,8 +13,8 @@ import (
 
 // Paging selects a time range and a page of results. It is exported because huma ignores unexported embedded types.
 type Paging struct {
-	Since string `query:"since" doc:"An RFC 3339 time, or a duration before now, such as 24h or 7d. Default: all stored data."`
-	Until string `query:"until" doc:"The end of the period, in the same format as since. Default: now."`
+	Since string `query:"since" doc:"An RFC 3339 time, a date in UTC, or a duration before now, such as 24h or 7d. Default: all stored data."`
+	Until string `query:"until" doc:"The end of the period, in the same format as since. A date includes that day. Default: now."`
 	After string `query:"after" doc:"Pagination cursor: the value of next from the previous page."`
 	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"The maximum number of items to return."`
 }
@@ -39,10 +39,10 @@ const lagNote = "The data comes from ClickHouse and may lag by a second or two."
 // pageOf parses the time range, cursor and limit.
 func (a *API) pageOf(in Paging) (p analytics.Page, err error) {
 	p.Limit = in.Limit
-	if p.Since, err = a.since("since", in.Since); err != nil {
+	if p.Since, err = a.since(in.Since); err != nil {
 		return p, err
 	}
-	if p.Until, err = a.since("until", in.Until); err != nil {
+	if p.Until, err = a.until(in.Until); err != nil {
 		return p, err
 	}
 	if p.After, err = analytics.ParseCursor(in.After); err != nil {

@@ -20,8 +20,8 @@ import (
 type backfillInput struct {
 	ID   string `path:"id" doc:"The integration."`
 	Body struct {
-		Since  string `json:"since" doc:"Includes events accepted at or after this time: an RFC 3339 time, or a duration before now, such as 24h or 7d."`
-		Until  string `json:"until,omitempty" doc:"Includes events accepted before this time, in the same format as since. Default: now."`
+		Since  string `json:"since" doc:"Includes events accepted at or after this time: an RFC 3339 time, a date in UTC, or a duration before now, such as 24h or 7d."`
+		Until  string `json:"until,omitempty" doc:"Includes events accepted before this time, in the same format as since. A date includes that day. Default: now."`
 		Run    string `json:"run,omitempty" maxLength:"64" doc:"Identifies the backfill: 1 to 64 characters from A-Za-z0-9_-. Reusing a value produces the same deliveries. Default: a new id."`
 		After  uint64 `json:"after,omitempty" doc:"Continues a backfill: the value of next from the previous response."`
 		DryRun bool   `json:"dryRun,omitempty" doc:"Counts the deliveries without sending them."`
@@ -60,10 +60,10 @@ func (a *API) backfill(ctx context.Context, in *backfillInput) (_ *body[backfill
 	if event.CheckID(out.Run) != nil {
 		return nil, problem.New(problem.FieldInvalid, "run: %v", event.CheckID(out.Run))
 	}
-	if out.Since, err = a.since("since", in.Body.Since); err != nil {
+	if out.Since, err = a.since(in.Body.Since); err != nil {
 		return nil, err
 	}
-	if out.Until, err = a.since("until", in.Body.Until); err != nil {
+	if out.Until, err = a.until(in.Body.Until); err != nil {
 		return nil, err
 	}
 	if now := a.cfg.Now().UTC(); out.Until.IsZero() {

@@ -42,7 +42,7 @@ type DeadFilter struct {
 	Reason      string `query:"reason" json:"reason,omitempty" doc:"Filters by failure reason, such as attempts_exhausted."`
 	Type        string `query:"type" json:"type,omitempty" doc:"Filters by event type."`
 	Channel     string `query:"channel" json:"channel,omitempty" doc:"Filters by channel, or by a pattern such as supplier:dashboard:*."`
-	Since       string `query:"since" json:"since,omitempty" doc:"Includes deliveries dead-lettered at or after this time: an RFC 3339 time, or a duration before now, such as 24h or 7d."`
+	Since       string `query:"since" json:"since,omitempty" doc:"Includes deliveries dead-lettered at or after this time: an RFC 3339 time, a date in UTC, or a duration before now, such as 24h or 7d."`
 	Until       string `query:"until" json:"until,omitempty" doc:"Includes deliveries dead-lettered before this time, in the same format as since."`
 }
 
@@ -160,8 +160,8 @@ func (a *API) deadFilter(given DeadFilter) (f deadFilter, err error) {
 			return f, problem.New(problem.FieldInvalid, "channel: %v", err)
 		}
 	}
-	if f.since, err = a.since("since", f.Since); err == nil {
-		f.until, err = a.since("until", f.Until)
+	if f.since, err = a.since(f.Since); err == nil {
+		f.until, err = a.until(f.Until)
 	}
 	return f, err
 }

@@ -158,12 +158,22 @@ func (l Local) DefaultLimits() event.Limits { return l.api.cfg.Limits }
 
 // SLO returns the SLO report (slo).
 func (l Local) SLO(ctx context.Context, by analytics.Dimension, since string, limit int) (analytics.SLOReport, error) {
-	return bodyOf(call(ctx, l, "slo", l.api.slo, &sloInput{By: string(by), Since: since, Limit: limit}))
+	return l.FindSLO(ctx, SLOSought{By: string(by), Since: since}, limit, false)
+}
+
+// FindSLO is like SLO, but also takes an end time, and can compare with the previous period.
+func (l Local) FindSLO(ctx context.Context, what SLOSought, limit int, compare bool) (analytics.SLOReport, error) {
+	return bodyOf(call(ctx, l, "slo", l.api.slo, &sloInput{SLOSought: what, Limit: limit, Compare: compare}))
 }
 
 // SLOSeries returns one group's SLO results over time (slo-series).
 func (l Local) SLOSeries(ctx context.Context, by analytics.Dimension, key, since string) (analytics.SLOSeries, error) {
-	return bodyOf(call(ctx, l, "slo-series", l.api.series, &seriesInput{string(by), since, key}))
+	return l.FindSLOSeries(ctx, SLOSought{By: string(by), Since: since}, key)
+}
+
+// FindSLOSeries is like SLOSeries, but also takes an end time.
+func (l Local) FindSLOSeries(ctx context.Context, what SLOSought, key string) (analytics.SLOSeries, error) {
+	return bodyOf(call(ctx, l, "slo-series", l.api.series, &seriesInput{what, key}))
 }
 
 // Live returns the counts for the last minutes (live). If minutes is true, it includes the counts for each minute.

@@ -13,7 +13,6 @@
   };
   const clockOf = (span) => (v) => new Date(v * 1000).toLocaleString([], { ...(span > 86400 && { day: 'numeric', month: 'short' }), ...(span <= 604800 && { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' }) });
   const shortest = 300; // minimum width of a chart, in seconds
-  const end = () => Math.ceil(Date.now() / 60000) * 60;
   const dashes = [[], [6, 4], [2, 3], [8, 3, 2, 3]]; // lines must be distinguishable without color
 
   function draw(el) {
@@ -22,10 +21,11 @@
     if (c.goal) data.push(c.times.map(() => c.goal));
     const width = el.clientWidth;
     const first = c.times.find((_, i) => c.lines.some((l) => l.values[i] != null));
+    const end = () => c.end || Math.ceil(Date.now() / 60000) * 60;
     const begin = () => Math.max(end() - c.span, Math.min(first, end() - shortest));
     const clock = (v) => clockOf(end() - begin())(v);
     const was = drawn.get(el.id);
-    if (was && was.root.parentNode === el && was.lines === c.lines.length) {
+    if (was && was.root.parentNode === el && was.lines === c.lines.length && was.end === c.end && was.span === c.span) {
       if (was.text !== el.dataset.chart) was.plot.setData(data);
       was.text = el.dataset.chart;
       return;
@@ -44,7 +44,7 @@
       axes: [{ ...axis, incrs: [1, 5, 10, 15, 30, 60, 180, 360, 720, 1440, 2880, 5760].map((minutes) => 60 * minutes), values: (_, all) => all.map(clock) }, { ...axis, size: 72, values: (_, all) => all.map((v) => `${v} ${c.unit}`) }],
     }, data, el);
     plot.root.dataset.keep = '';
-    drawn.set(el.id, { plot, root: plot.root, text: el.dataset.chart, lines: c.lines.length });
+    drawn.set(el.id, { plot, root: plot.root, text: el.dataset.chart, lines: c.lines.length, end: c.end, span: c.span });
   }
 
   const all = () => { for (const el of document.querySelectorAll('[data-chart]')) draw(el); };
