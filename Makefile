@@ -50,7 +50,9 @@ NSPAWN          := /usr/bin/systemd-nspawn
 
 # nginx and Caddy are unpacked here if they are not installed. Tests try the configurations in docs/deploy.md with them.
 PROXIES := $(TOOLS)/proxies
-export PATH := $(PATH):$(PROXIES)/usr/sbin:$(PROXIES)/usr/bin
+# So is Prometheus, which evaluates the alert rules and the dashboard's queries in a test.
+PROMETHEUS := $(TOOLS)/prometheus
+export PATH := $(PATH):$(PROXIES)/usr/sbin:$(PROXIES)/usr/bin:$(PROMETHEUS)/usr/bin
 
 .PHONY: help
 help: ## Show this list
@@ -63,7 +65,7 @@ help: ## Show this list
 
 # ---- dependencies -----------------------------------------------------------------------------
 
-.PHONY: needs deps deps-go deps-js deps-browser deps-net deps-clickhouse deps-proxies
+.PHONY: needs deps deps-go deps-js deps-browser deps-net deps-clickhouse deps-proxies deps-prometheus
 deps: needs deps-go deps-js deps-browser ## Install the dependencies of the build and the tests: Go modules, npm packages, Chromium
 
 # Lists every missing tool that make cannot install.
@@ -106,17 +108,25 @@ $(CHROMIUM):
 	apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends chromium-headless-shell >/dev/null ||
 		command -v chromium >/dev/null || { echo 'make: apt-get could not install chromium-headless-shell' >&2; exit 1; }
 
-# The proxies are unpacked rather than installed, because Debian would start them on a public address.
+# The proxies and Prometheus are unpacked rather than installed, because Debian would start them on a public address.
 # This depends on deps-browser because only one apt-get can run at a time.
 deps-proxies: deps-browser
-	@for proxy in nginx caddy; do
-		command -v $$proxy >/dev/null && continue
-		mkdir -p $(PROXIES)
-		cd $(PROXIES)
-		{ apt-get download -qq -o APT::Sandbox::User=root $$proxy || { apt-get update -qq && apt-get download -qq -o APT::Sandbox::User=root $$proxy; }; } &&
-			dpkg-deb -x $${proxy}_*.deb . && rm $${proxy}_*.deb ||
-			{ echo "make: $$proxy is missing and could not be downloaded; run: apt-get install $$proxy" >&2; exit 1; }
-	done
+	@$(call unpack,nginx caddy,$(PROXIES))
+
+deps-prometheus: deps-proxies
+	@$(call unpack,prometheus,$(PROMETHEUS))
+
+# unpack downloads the Debian packages $(1) and unpacks them in $(2), unless programs with their names are on the PATH.
+define unpack
+for program in $(1); do
+	command -v $$program >/dev/null && continue
+	mkdir -p $(2)
+	cd $(2)
+	{ apt-get download -qq -o APT::Sandbox::User=root $$program || { apt-get update -qq && apt-get download -qq -o APT::Sandbox::User=root $$program; }; } &&
+		dpkg-deb -x $${program}_*.deb . && rm $${program}_*.deb ||
+		{ echo "make: $$program is missing and could not be downloaded; run: apt-get install $$program" >&2; exit 1; }
+done
+endef
 
 $(NFT):
 	@echo 'The network partition tests need $@: installing the packages nftables, iproute2 and e2fsprogs'
@@ -200,11 +210,11 @@ race: build deps
 	@$(has-cc)
 	$(call gotest,-race -shuffle=on -p 3 -timeout=30m $(call selected,-skip '$(SLOW_TESTS)') $(call packages,$(CONCURRENT)))
 
-race-all: build deps deps-net deps-proxies
+race-all: build deps deps-net deps-proxies deps-prometheus
 	@$(has-cc)
 	$(call gotest,-race -shuffle=on -p 2 -timeout=60m $(call selected) $(call packages,$(all)))
 
-slow-test: build deps deps-net deps-proxies
+slow-test: build deps deps-net deps-proxies deps-prometheus
 	@packages=$$(git grep -lE '^func $(patsubst ^%,%,$(SLOW_TESTS))' -- '*_test.go' | xargs dirname | sort -u | sed 's,^,./,')
 	$(call gotest,-shuffle=on -p 2 -timeout=30m $(call selected,-run '$(SLOW_TESTS)') $(call packages,$$packages))
 
@@ -240,7 +250,7 @@ define shares
 	}
 endef
 
-cover: deps deps-net deps-proxies ## Run all tests and print the statement coverage; fails below COVERMIN
+cover: deps deps-net deps-proxies deps-prometheus ## Run all tests and print the statement coverage; fails below COVERMIN
 	@rm -rf $(COVER)
 	mkdir -p $(COVER)/test $(COVER)/child
 	go build -cover -covermode=atomic -coverpkg=./... -o $(COVER)/wedsync ./cmd/wedsync
