@@ -91,6 +91,10 @@ func TestCommandAndPageExportTheSameRows(t *testing.T) {
 	if got := d.do("deliveries", "--csv", "--integration=bulk", fmt.Sprint("--limit=", many-1)); !strings.HasPrefix(file, got) || strings.Count(got, "\n") != many {
 		t.Errorf("with --limit, %d lines", strings.Count(got, "\n"))
 	}
+	testkit.Eventually(t, "the SLO page to export both periods", func() (string, bool) {
+		got := d.download("/admin/slo.csv?by=integration&q=bulk&compare=true")
+		return got, strings.Count(got, "\nbulk,") == 2 && strings.Count(got, "\n") == 3
+	})
 	d.waitOutput("sim-milestones", "audit", "--csv", "--target=sim-milestones")
 	if got, want := d.download("/admin/audit.csv?target=sim-milestones"), d.do("audit", "--csv", "--target=sim-milestones"); got != want {
 		t.Errorf("the page exported\n%s\nand the command\n%s", got, want)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -20,6 +21,7 @@ func (a *Admin) routeDownloads(s *site) {
 	s.download(deliveriesPath, downloadDeliveries)
 	s.download(deadPath, downloadDead)
 	s.download(auditPath, downloadAudit)
+	s.download(objectivesPath, downloadObjectives)
 }
 
 // downloadURL returns the URL of the CSV file for the page that the visitor is viewing.
@@ -151,4 +153,18 @@ func downloadAudit(v *visit, out *csvResponse) error {
 		f.After = after
 		return v.FindAudit(ctx, f)
 	})
+}
+
+func downloadObjectives(v *visit, out *csvResponse) error {
+	o := newObjectives(v)
+	report, err := v.FindSLO(v.Context(), o.sought(), -1, o.compare)
+	if err != nil {
+		return err
+	}
+	if report.Source == analytics.Live {
+		return problem.New(problem.AnalyticsMissing, "the download needs ClickHouse, but %s", report.Why)
+	}
+	words := wordsOf(o.words)
+	report.Rows = slices.DeleteFunc(report.Rows, func(r analytics.SLORow) bool { return !hasAll(r.Key, words) })
+	return export.WriteSLO(v.Context(), out, &report)
 }

@@ -72,12 +72,18 @@ func (a *Admin) objectives(v *visit) (screen, error) {
 	return s, nil
 }
 
-func findObjectives(v *visit) (*objectives, error) {
+// newObjectives reads the dimension, period and search from the URL.
+func newObjectives(v *visit) *objectives {
 	o := &objectives{by: analytics.Dimension(v.query("by")), key: v.query("key"), span: 30 * 24 * time.Hour, words: strings.TrimSpace(v.query("q")), names: v.titles(), couple: v.couple}
 	if !slices.Contains(o.dimensions(v), o.by) {
 		o.by, o.key = v.byReach(), ""
 	}
 	o.readPeriod(v)
+	return o
+}
+
+func findObjectives(v *visit) (*objectives, error) {
+	o := newObjectives(v)
 	limit := -1
 	if o.by == analytics.ByWedding && o.words == "" && o.key == "" { // there can be very many weddings
 		limit = rowsAtOnce

@@ -102,6 +102,7 @@ func routeCases(dead, revision uint64, address, key string) map[string]routeCase
 
 		"GET /admin/dead-letters.csv": {path: "/admin/dead-letters.csv"},
 		"GET /admin/deliveries.csv":   {path: "/admin/deliveries.csv", public: true},
+		"GET /admin/slo.csv":          {path: "/admin/slo.csv", public: true},
 		"GET /admin/audit.csv":        {path: "/admin/audit.csv", public: true},
 
 		"GET /admin/keys":              {path: "/admin/keys"},

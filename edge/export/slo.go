@@ -4,21 +4,34 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/wedsync/wedsync/analytics"
 )
 
 // WriteSLO writes a row for each group of a report. It refuses a live report, which covers at most an hour of the
-// requested period.
+// requested period. In a comparison, each group has a second row for the previous period.
 func WriteSLO(ctx context.Context, out io.Writer, report *analytics.SLOReport) error {
 	if report.Source == analytics.Live {
 		return fmt.Errorf("the report cannot be exported without ClickHouse: %s", report.Why)
 	}
-	type row = analytics.SLORow
+	type row struct {
+		*analytics.Standing
+		key          string
+		since, until time.Time
+	}
+	var rows []row
+	for i := range report.Rows {
+		r := &report.Rows[i]
+		rows = append(rows, row{&r.Standing, r.Key, report.Since, report.Now})
+		if r.Previous != nil {
+			rows = append(rows, row{r.Previous, r.Key, report.PreviousSince, report.Since})
+		}
+	}
 	return Table[row]{
-		{string(report.By), func(r *row) any { return r.Key }},
-		{"since", func(*row) any { return timestamp(report.Since) }},
-		{"until", func(*row) any { return timestamp(report.Now) }},
+		{string(report.By), func(r *row) any { return r.key }},
+		{"since", func(r *row) any { return timestamp(r.since) }},
+		{"until", func(r *row) any { return timestamp(r.until) }},
 		{"total", func(r *row) any { return r.Total }},
 		{"delivered", func(r *row) any { return r.Delivered }},
 		{"dead", func(r *row) any { return r.Dead }},
@@ -30,7 +43,7 @@ func WriteSLO(ctx context.Context, out io.Writer, report *analytics.SLOReport) e
 		{"success_budget_left", func(r *row) any { return share(r.Success.BudgetLeft, r.Of(analytics.ForSuccess)) }},
 		{"latency_rate", func(r *row) any { return share(r.Latency.Rate, r.Of(analytics.ForLatency)) }},
 		{"latency_budget_left", func(r *row) any { return share(r.Latency.BudgetLeft, r.Of(analytics.ForLatency)) }},
-	}.Write(ctx, out, func(context.Context, string) ([]row, string, error) { return report.Rows, "", nil })
+	}.Write(ctx, out, func(context.Context, string) ([]row, string, error) { return rows, "", nil })
 }
 
 // share returns an empty cell if the share applies to no deliveries.
