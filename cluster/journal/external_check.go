@@ -68,7 +68,7 @@ func (c *externalCheck) run(ctx context.Context, size sizes) error {
 		if err != nil {
 			return err
 		}
-		c.problems, servers = append(denied, natscheck.Payload(c.nc, maxMessage)...), natscheck.Census(c.nc)
+		c.problems, servers = slices.Concat(denied, natscheck.Payload(c.nc, maxMessage)), natscheck.Census(c.nc)
 	}
 	if j.servers.countable = len(servers) > 0; j.servers.countable {
 		c.problems = append(c.problems, natscheck.Versions(servers)...)

@@ -23,7 +23,7 @@ func TestClusterRooms(t *testing.T) {
 		topic, err := j.Join(ctx, "rooms", func([]byte) {}, func() [][]byte { return nil })
 		must(t, err)
 		rooms := topic.Rooms(fmt.Sprint(i), func([]byte) {})
-		defer rooms.Close()
+		t.Cleanup(rooms.Close)
 		all = append(all, rooms)
 	}
 	const room = 7

@@ -81,7 +81,7 @@ func notANumber(text string) error {
 
 // notWhole returns the error for an invalid whole number, with the right spelling if there is one.
 func notWhole(text string) error {
-	if m := decimal.FindStringSubmatch(text); m != nil && m[2] != "" && !strings.ContainsAny(m[1], ".,") {
+	if m := decimal.FindStringSubmatch(text); len(m) > 0 && m[2] != "" && !strings.ContainsAny(m[1], ".,") {
 		return fmt.Errorf("must be a whole number without a percent sign; write %s", m[1])
 	}
 	if _, err := Number(text); err == nil {

@@ -65,7 +65,8 @@ func (v *visit) preferencesOf(m *api.Mapping, t *event.Target) preferences {
 	if t.Digest != nil {
 		w.Window = t.Digest.Window
 	}
-	w.Urgent = w.Urgent || !w.holds() // nothing is held now, so choosing a digest must not start to hold cancellations
+	// If nothing is held now, choosing a digest must not start to hold cancellations.
+	w.Urgent = w.Urgent || !w.holds()
 	if len(w.Types) == 0 { // a mapping without types matches all of them
 		w.Types = v.allKinds()
 	}

@@ -1,5 +1,11 @@
 package ws
 
+// The two decoders of a publish command.
+var (
+	ReadPublication   = readPublication
+	DecodePublication = decodePublication
+)
+
 // Difference exposes difference to the tests.
 func Difference(before, after []byte) []byte { return difference(before, after) }
 

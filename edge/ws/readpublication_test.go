@@ -1,8 +1,10 @@
-package ws
+package ws_test
 
 import (
 	"reflect"
 	"testing"
+
+	"github.com/wedsync/wedsync/edge/ws"
 )
 
 // The fast decoder never changes what a publish command means.
@@ -15,8 +17,8 @@ func FuzzReadPublication(f *testing.F) {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		got, refused := readPublication(data)
-		want, wantRefused := decodePublication(data)
+		got, refused := ws.ReadPublication(data)
+		want, wantRefused := ws.DecodePublication(data)
 		if refused.GetMessage() != wantRefused.GetMessage() || !reflect.DeepEqual(got, want) {
 			t.Errorf("got %+v, %v; want %+v, %v", got, refused, want, wantRefused)
 		}

@@ -47,7 +47,7 @@ func roles(ctx context.Context, b *bench) (rows []row, err error) {
 		return nil, err
 	}
 	var others []*node
-	defer func() { _ = trio(slices.Concat(others, cores)).stop(context.WithoutCancel(ctx)) }()
+	defer func() { _ = slices.Concat(others, cores).stop(context.WithoutCancel(ctx)) }()
 	for _, role := range []string{"worker", "edge"} {
 		n, err := b.join(ctx, cores[0], role, role)
 		if err != nil {

@@ -51,7 +51,7 @@ func rooms(ctx context.Context, b *bench) ([]row, error) {
 		if s.kb, err = roomMemory(ctx, *build, b.rooms); err != nil {
 			return nil, err
 		}
-		defer s.close(context.WithoutCancel(ctx))
+		defer s.close(context.WithoutCancel(ctx)) //nolint:gocritic // all sides must stay open for the turns below
 		if err := s.open(ctx, build); err != nil {
 			return nil, err
 		}

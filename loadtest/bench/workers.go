@@ -42,7 +42,7 @@ func workers(ctx context.Context, b *bench) (rows []row, err error) {
 		return nil, err
 	}
 	var running []*node
-	defer func() { err = errors.Join(err, trio(slices.Concat(running, cores)).stop(context.WithoutCancel(ctx))) }()
+	defer func() { err = errors.Join(err, slices.Concat(running, cores).stop(context.WithoutCancel(ctx))) }()
 	if err := errors.Join(cores[0].connectMany(ctx, workerSuppliers, slow.URL), cores[0].mapAll(ctx)); err != nil {
 		return nil, err
 	}

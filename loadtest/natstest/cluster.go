@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -116,7 +117,7 @@ func (c *Cluster) Start(i int) error {
 	if err := os.WriteFile(base+".conf", []byte(text), 0o600); err != nil {
 		return err
 	}
-	args := append(p.Prefix[:len(p.Prefix):len(p.Prefix)], c.binary, "--config", base+".conf", "--log", base+".log")
+	args := slices.Concat(p.Prefix, []string{c.binary, "--config", base + ".conf", "--log", base + ".log"})
 	cmd := exec.Command(args[0], args[1:]...) //nolint:noctx // Close ends the process
 	cmd.Env = append(os.Environ(), "NATS_PASSWORD="+c.Password)
 	var err error

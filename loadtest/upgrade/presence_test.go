@@ -24,7 +24,7 @@ func (c *cluster) checkPresence(ctx context.Context, channel string) {
 			s.OnJoin(func(centrifuge.JoinEvent) { joins[i].Add(1) })
 			s.OnLeave(func(centrifuge.LeaveEvent) { leaves[i].Add(1) })
 		})
-		defer client.Close()
+		defer client.Close() //nolint:gocritic // all watchers must stay connected until the check ends
 	}
 	for i, watcher := range watchers {
 		testkit.Eventually(c.t, nodeName(i)+" to count all watchers", func() (string, bool) {

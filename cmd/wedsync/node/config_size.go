@@ -42,7 +42,7 @@ func parseSize(text string) (Size, error) {
 	}
 	m := sizeForm.FindStringSubmatch(text)
 	for _, u := range sizeUnits {
-		if m == nil || !strings.EqualFold(m[3], u.name) {
+		if len(m) == 0 || !strings.EqualFold(m[3], u.name) {
 			continue
 		}
 		whole, err := strconv.ParseInt(m[1], 10, 64)

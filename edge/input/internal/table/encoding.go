@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"strings"
 	"unicode"
 	"unicode/utf8"
 
@@ -42,7 +43,7 @@ func (t *Table) decode(raw []byte) ([]byte, error) {
 // mayBeWindows1252 returns false for text that is partly UTF-8 or UTF-16, or has a byte that Windows-1252 does not define.
 func mayBeWindows1252(raw []byte) bool {
 	for len(raw) > 0 {
-		if _, size := utf8.DecodeRune(raw); size > 1 || bytes.IndexByte([]byte("\x00\x81\x8d\x8f\x90\x9d"), raw[0]) >= 0 {
+		if _, size := utf8.DecodeRune(raw); size > 1 || strings.IndexByte("\x00\x81\x8d\x8f\x90\x9d", raw[0]) >= 0 {
 			return false
 		}
 		raw = raw[1:]

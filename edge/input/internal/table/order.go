@@ -50,7 +50,7 @@ func (t *Table) orderOf(style dateStyle) string {
 			continue // how Excel displays its own dates says nothing about typed ones
 		}
 		m := hasNumeric.FindStringSubmatch(row.Cells[style.column].Words())
-		if m == nil || m[2] != style.separator {
+		if len(m) == 0 || m[2] != style.separator {
 			continue
 		}
 		days, before := readings(m), len(orders)
