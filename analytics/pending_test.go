@@ -46,8 +46,8 @@ func TestIntendedDelaysAreNotLate(t *testing.T) {
 	due := seasonEnd.Add(-3 * time.Hour)
 	held, reminder := plan("held", "c1", "slack", due), plan("reminder", "c1", "slack", due)
 	held.NotBefore, reminder.Channel = seasonEnd.Add(48*time.Hour), event.RemindersChannel+"c1"
-	change := func(integration string, hours time.Duration, state event.State, byAdmin bool) *event.Record {
-		return &event.Record{Health: &event.HealthChange{Integration: integration, State: state, ByAdmin: byAdmin, At: due.Add(hours * time.Hour)}}
+	change := func(integration string, hours int, state event.State, byAdmin bool) *event.Record {
+		return &event.Record{Health: &event.HealthChange{Integration: integration, State: state, ByAdmin: byAdmin, At: due.Add(time.Duration(hours) * time.Hour)}}
 	}
 	log := newLog()
 	log.append(held.pending(), reminder.pending(),

@@ -1,8 +1,10 @@
-package adapter
+package adapter_test
 
 import (
 	"testing"
 	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter"
 )
 
 func TestLocalizeAlert(t *testing.T) {
@@ -23,7 +25,7 @@ func TestLocalizeAlert(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := localizeAlert(c.text, sent, zone); got != c.want {
+		if got := adapter.LocalizeAlert(c.text, sent, zone); got != c.want {
 			t.Errorf("%q in %s: got %q, want %q", c.text, c.zone, got, c.want)
 		}
 	}

@@ -1,0 +1,4 @@
+package adapter
+
+// LocalizeAlert exposes localizeAlert to the tests.
+var LocalizeAlert = localizeAlert
