@@ -40,7 +40,7 @@ type Incident struct {
 	Next         string    `json:"next,omitempty" doc:"The day of the next affected wedding, according to its events: a date, or a time with its UTC offset."`
 
 	vendorName string
-	affected   []string  // integration IDs
+	affected   string    // integration IDs, separated by spaces so that Incident stays comparable
 	oldest     time.Time // when the oldest pending delivery was routed; zero if unknown
 	was        string    // past-tense description for the recovery notice; empty for vendor incidents
 }
@@ -275,10 +275,11 @@ func affectedName(vendor string, subjects []Subject, all int, some bool) (name s
 // addImpact sets the incident's start time and impact from the affected integrations.
 func (f *Facts) addImpact(i *Incident, subjects []Subject) {
 	fails := map[string]bool{}
+	var ids []string
 	for _, s := range subjects {
 		h := &s.Health
 		fails[h.Integration] = true
-		i.affected = append(i.affected, h.Integration)
+		ids = append(ids, h.Integration)
 		i.Waiting += s.waiting()
 		if at := h.WaitingSince; !at.IsZero() && (i.oldest.IsZero() || at.Before(i.oldest)) {
 			i.oldest = at
@@ -290,7 +291,7 @@ func (f *Facts) addImpact(i *Incident, subjects []Subject) {
 			}
 		}
 	}
-	i.Integrations = len(fails)
+	i.Integrations, i.affected = len(fails), strings.Join(ids, " ")
 	parts := []string{i.Cause}
 	if i.Integrations > 1 && !strings.Contains(i.What, " integrations") {
 		parts = append(parts, number(uint64(i.Integrations))+" integrations")

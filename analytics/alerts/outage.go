@@ -80,7 +80,7 @@ func (s *state) markDown(ctx context.Context, i *Incident, now time.Time, cfg *C
 	}
 	maps.DeleteFunc(s.Alerts, func(_ string, a *alert) bool { return a.Vendor == i.Vendor && a.Late })
 	o.Back, o.Drained, o.Waiting = time.Time{}, time.Time{}, max(o.Waiting, i.Waiting)
-	for _, id := range i.affected {
+	for id := range strings.FieldsSeq(i.affected) {
 		if len(o.Integrations) < outageSample && !slices.Contains(o.Integrations, id) {
 			o.Integrations = append(slices.Clip(o.Integrations), id)
 		}
