@@ -94,14 +94,14 @@ func sampleAttempt() event.Attempt {
 func sampleRecord() event.Record {
 	d := sampleDelivery()
 	delivery := event.RecordOf(&d)
-	delivery.PausedUntil = routed
+	delivery.PausedUntil, delivery.Withdrawn = routed, true
 	delivery.Attempts = []event.Attempt{sampleAttempt()}
 	delivery.Result = &event.Result{Outcome: event.Dead, Reason: event.ReasonExhausted, FinishedAt: routed, Attempts: 4}
 	return event.Record{
 		V: event.Version, Node: "n1", Delivery: delivery, Deliveries: []*event.DeliveryRecord{delivery},
 		Receipt: &event.Receipt{DeliveryID: "dlv_1", Integration: "whatsapp-1", Vendor: "whatsapp", EventID: "whk_1", Status: event.ReceiptFailed, At: accepted, Reason: "131026", Detail: "d"},
 		Audit:   &event.Audit{At: accepted, Actor: "admin:ops", Action: "integration.put", Target: "studiocloud-42", Outcome: "ok", Detail: "d", From: "127.0.0.1", Owner: map[string]string{"supplierId": "42"}},
-		Health:  &event.HealthChange{Integration: "slack-1", Vendor: "slack", Before: event.Healthy, State: event.Open, Reason: "r", At: accepted},
+		Health:  &event.HealthChange{Integration: "slack-1", Vendor: "slack", Before: event.Healthy, State: event.Open, Reason: "r", ByAdmin: true, At: accepted},
 		Confirmation: &event.Confirmation{
 			ID: "n1", At: accepted, Kind: "asked", WeddingID: "7", Version: 2, StartsAt: accepted, Participant: "42", Pseudonym: "p", Role: "dj", Method: "sms", State: "failed",
 		},
@@ -126,11 +126,11 @@ const (
 		`"channel":"supplier:dashboard:42","integration":"studiocloud-42","vendor":"studiocloud","category":"photography-crm",` +
 		`"weddingId":"7","traceparent":"00-a-b-01","acceptedAt":"2026-06-20T13:00:00.123456789Z","routedAt":"2026-06-20T13:00:00.125456789Z","notBefore":"2026-06-20T14:00:00.123456789Z",` +
 		`"pausedUntil":"2026-06-20T13:00:00.125456789Z","died":"2026-06-20T13:00:00.123456789Z","attempts":[` + attemptJSON + `],"result":{"outcome":"dead","reason":"attempts_exhausted",` +
-		`"finishedAt":"2026-06-20T13:00:00.125456789Z","attempts":4}}`
+		`"finishedAt":"2026-06-20T13:00:00.125456789Z","attempts":4},"withdrawn":true}`
 	recordJSON = `{"v":1,"node":"n1","delivery":` + deliveryRecordJSON + `,"deliveries":[` + deliveryRecordJSON + `],"receipt":{"deliveryId":"dlv_1","integration":"whatsapp-1","vendor":"whatsapp","eventId":"whk_1",` +
 		`"status":"failed","at":"2026-06-20T13:00:00.123456789Z","reason":"131026","detail":"d"},"audit":{"at":"2026-06-20T13:00:00.123456789Z",` +
 		`"actor":"admin:ops","action":"integration.put","target":"studiocloud-42","outcome":"ok","detail":"d","from":"127.0.0.1","owner":{"supplierId":"42"}},` +
-		`"health":{"integration":"slack-1","vendor":"slack","before":"healthy","state":"open","reason":"r","at":"2026-06-20T13:00:00.123456789Z"},` +
+		`"health":{"integration":"slack-1","vendor":"slack","before":"healthy","state":"open","reason":"r","byAdmin":true,"at":"2026-06-20T13:00:00.123456789Z"},` +
 		`"confirmation":{"id":"n1","at":"2026-06-20T13:00:00.123456789Z","kind":"asked","weddingId":"7","version":2,` +
 		`"startsAt":"2026-06-20T13:00:00.123456789Z","participant":"42","pseudonym":"p","role":"dj","method":"sms","state":"failed"}}`
 	deadLetterJSON = `{"v":1,"delivery":` + deliveryJSON + `,"event":` + eventJSON + `,"eventSeq":99,"attempts":[` + attemptJSON + `],` +

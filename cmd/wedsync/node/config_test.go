@@ -259,8 +259,8 @@ func TestConfigurationErrorsNameKeyValueAndWhatIsAllowed(t *testing.T) {
 			want:    `WEDSYNC_LOGGING_LEVEL: logging.level: "loud" is not allowed; use one of trace, debug, info, warn, error`,
 		},
 		"an address with its password": {
-			flags: []node.Flag{{Key: "clickhouse.dsn", Value: "http://me:hush@host:8123", Name: "--clickhouse"}},
-			want:  `--clickhouse: clickhouse.dsn: "http://me:xxxxx@host:8123" must be auto, embedded, off or an address such as clickhouse://user:password@host:9000/database`,
+			flags: []node.Flag{{Key: "clickhouse.dsn", Value: "mysql://me:hush@host:9004", Name: "--clickhouse"}},
+			want:  `--clickhouse: clickhouse.dsn: "mysql://me:xxxxx@host:9004" must be auto, embedded, off or an address such as clickhouse://user:password@host:9000/database or https://user:password@host:8443/database`,
 		},
 		"a collector with a password": {
 			flags: []node.Flag{{Key: "tracing.endpoint", Value: "http://me:hush@collector:4318", Name: "--set"}},
