@@ -60,7 +60,7 @@ func (r *Rooms) Tell(room uint64, data []byte) error {
 	return r.topic.send(r.listened.subject(room), data, 0)
 }
 
-// Close ends all subscriptions and waits for running handlers.
+// Close ends all subscriptions and waits for running handlers. It may be called more than once.
 func (r *Rooms) Close() {
 	r.occupied.close()
 	r.listened.close()
@@ -139,6 +139,7 @@ type interest struct {
 	prefix  string
 	queue   chan *nats.Msg
 	quit    chan struct{}
+	stop    func() // closes quit
 	running sync.WaitGroup
 
 	mu    sync.Mutex
@@ -152,6 +153,7 @@ type roomSubscription struct {
 
 func newInterest(nc *nats.Conn, prefix string, handle func(*nats.Msg)) *interest {
 	in := &interest{nc: nc, prefix: prefix, queue: make(chan *nats.Msg, roomQueue), quit: make(chan struct{}), rooms: map[uint64]roomSubscription{}}
+	in.stop = sync.OnceFunc(func() { close(in.quit) })
 	in.running.Go(func() {
 		for {
 			select {
@@ -196,6 +198,6 @@ func (in *interest) close() {
 	}
 	clear(in.rooms)
 	in.mu.Unlock()
-	close(in.quit)
+	in.stop()
 	in.running.Wait()
 }
