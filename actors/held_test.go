@@ -48,7 +48,9 @@ func TestChangedRulesKeepTheOrder(t *testing.T) {
 			c.to.Recipients = []string{couple}
 			n.rules("wa", c.to)
 			n.tell("a", 2)
-			n.stored(t, 3)
+			if c.to.QuietHours != nil || c.to.Digest != nil { // without a rule, the held deliveries may be released at any time
+				n.stored(t, 3)
+			}
 			clock.set(t, c.then)
 			if got := told(t, sim, len(c.want)); !slices.Equal(got, c.want) {
 				t.Errorf("told %q, want %q", got, c.want)
