@@ -42,8 +42,8 @@ func (o *objectives) periodName() string {
 	return o.report.Since.UTC().Format(layout) + " to " + o.report.Now.UTC().Format(layout) + " UTC"
 }
 
-// judged returns the results by which a group is judged: those of the chosen dates or the compared period, or else
-// those of the error budget's 30 days.
+// judged returns the results that decide whether a group meets its objectives. They cover the selected period if the
+// user chose dates or a comparison, and the last 30 days otherwise.
 func (o *objectives) judged(r *analytics.SLORow) *analytics.Standing {
 	if o.dated() || o.compare {
 		return &r.Standing
@@ -91,4 +91,11 @@ func (o *objectives) url(by analytics.Dimension, key string) string {
 // spanURL returns the page's URL for a span that ends now.
 func (o *objectives) spanURL(span time.Duration) string {
 	return (&objectives{span: span, compare: o.compare}).url(o.by, o.key)
+}
+
+func countDeliveries(n uint64) string {
+	if n == 1 {
+		return "1 delivery"
+	}
+	return count(n) + " deliveries"
 }
