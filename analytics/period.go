@@ -34,7 +34,7 @@ func (q SLOQuery) previous() SLOQuery {
 	return SLOQuery{By: q.By, Among: q.Among, Since: end.Add(-length), Now: end.Add(-time.Microsecond)}
 }
 
-// addPrevious adds each row's standing in the period before that of q.
+// addPrevious adds to each row its results in the previous period.
 func (s *Store) addPrevious(ctx context.Context, q SLOQuery, report *SLOReport) (err error) {
 	before := q.previous()
 	report.PreviousSince = before.Since

@@ -136,7 +136,8 @@ func (x *Finder) Visible(ctx context.Context, v Viewer, burning func(context.Con
 	return alerts.Incidents(f)
 }
 
-// healths returns the notable reports if notable is set, and otherwise those of ids. It may return more.
+// healths returns the health of the integrations in ids or, if notable is set, of all that need attention. The
+// result may include others.
 func (x *Finder) healths(ctx context.Context, notable bool, ids []string) []event.Health {
 	engine, selects := x.cfg.Engine.(healthSelector)
 	switch {

@@ -30,8 +30,8 @@ type setupTurn struct {
 	since    time.Time
 }
 
-// openExternal opens the assets of an external log that several nodes may be opening at once. It creates or upgrades them
-// if necessary.
+// openExternal opens the streams and buckets of an external log, and creates or upgrades them if necessary. Several
+// nodes may call it at once.
 func (j *Journal) openExternal(ctx context.Context, size sizes) error {
 	var other setupTurn
 	return j.persist(ctx, func() error {
