@@ -125,12 +125,16 @@ const RecentBytes = standalone.QueueBytes
 // MissAcknowledgement simulates an acknowledgement that arrived too late.
 func (j *Journal) MissAcknowledgement() { j.follower.Acknowledged(nil, stream.Ack{}) }
 
-// ForgetIDs has JetStream forget the ids of events after a tenth of a second.
+// ForgetIDs has JetStream forget the ids of events after a tenth of a second. It takes two updates: an update restarts
+// the server's timer before it stores the new window, so the timer may be set from the window that it replaces.
 func (j *Journal) ForgetIDs(ctx context.Context) error {
 	c := j.streams[streamEvents].CachedInfo().Config
-	c.Duplicates = 100 * time.Millisecond
-	_, err := j.js.UpdateStream(ctx, c)
-	return err
+	for _, c.Duplicates = range []time.Duration{200 * time.Millisecond, 100 * time.Millisecond} {
+		if _, err := j.js.UpdateStream(ctx, c); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // AppendPast appends directly to JetStream, bypassing the journal, and reports whether it was a duplicate.
