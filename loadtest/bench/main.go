@@ -45,10 +45,12 @@ func main() {
 
 func run() error {
 	binary := flag.String("binary", "bin/wedsync", "the wedsync binary to measure")
-	earlier := flag.String("before", "", "an earlier wedsync binary, for -only before, edge-rooms and weddings")
+	earlier := flag.String("before", "", "an earlier wedsync binary, for -only before, edge-rooms, quiet and weddings")
 	channels := flag.Int("rooms", 1000, "how many channels to open, for -only edge-rooms")
 	count := flag.Int("weddings", 200_000, "how many weddings to store, for -only weddings")
 	size := flag.Float64("size", 1, "a factor for the size and the load of -only season and -only roles")
+	quietMB := flag.Int("quiet-mb", 256, "how many MB of events to store first, for -only quiet")
+	quietChannels := flag.Int("quiet-channels", 40_000, "how many quiet channels to use, for -only quiet")
 	only := flag.String("only", "", "comma-separated measurements to run; default: all except "+strings.Join(slow, ", "))
 	flag.Parse()
 	if *count < 1 {
@@ -65,7 +67,7 @@ func run() error {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	b := &bench{binary: *binary, before: *earlier, weddings: *count, rooms: *channels, size: *size}
+	b := &bench{binary: *binary, before: *earlier, weddings: *count, rooms: *channels, size: *size, quiet: quietSize{*quietMB, *quietChannels}}
 	all := []measurement{
 		{"idle", onNode(idle)},
 		{"throughput", throughput},
@@ -95,6 +97,7 @@ func run() error {
 		{"workers", workers},
 		{"season", season},
 		{"roles", roles},
+		{"quiet", quiet},
 		{"kills", kills},
 		{"before", before},
 	}

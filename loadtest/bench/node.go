@@ -29,7 +29,8 @@ type bench struct {
 	weddings int     // how many weddings to store
 	rooms    int     // how many channels edge-rooms opens
 	size     float64 // the factor for the size and the load of season and roles
-	noShares bool    // binary has no limits per owner
+	quiet    quietSize
+	noShares bool // binary has no limits per owner
 }
 
 // node is a wedsync process under measurement.
