@@ -50,8 +50,7 @@ func streamConfigs(cfg Config, s sizes) []jetstream.StreamConfig {
 	events.MaxBytes = s.events // the journal removes old events itself; see retention.go
 	if cfg.alone() {           // the journal deduplicates older ids itself; see package standalone
 		events.Duplicates, records.Duplicates = cfg.retryWindow(), cfg.retryWindow()
-	} else { // drop the shard from the subject, so that listeners need not know it
-		events.RePublish = &jetstream.RePublish{Source: "ev.*.>", Destination: "live.>"}
+	} else {
 		events.AllowAtomicPublish = true
 	}
 
@@ -146,22 +145,23 @@ const epochKey = "wedsync.epoch"
 const assetsVersion = 3
 
 // agelessAssets replaces assetsVersion in the marker when the event stream loses its age limit. It is lower than
-// the version of every earlier release, so that their nodes restore the limit when they start. Otherwise a cluster
-// would never remove an event again after a rollback.
+// the version of every earlier release, so that their nodes restore the limit and RePublish when they start. Otherwise
+// a cluster would never remove an event again after a rollback, nor send one live.
 const agelessAssets = 1
 
 // upgradeEventStream converts an event stream with the given configuration from the definition of earlier releases. It is
 // called repeatedly, because a node of such a release restores its definition whenever it starts.
-func (j *Journal) upgradeEventStream(ctx context.Context, c jetstream.StreamConfig) error {
+func (j *Journal) upgradeEventStream(ctx context.Context, c jetstream.StreamConfig, now time.Time) error {
 	if j.mode == modeCluster {
 		if err := j.lowerAssetsVersion(ctx); err != nil {
 			return err
 		}
 	}
-	if c.MaxAge == 0 && (c.AllowAtomicPublish || j.Alone()) {
+	republish := j.wantedRePublish(c.RePublish, now)
+	if c.MaxAge == 0 && (c.AllowAtomicPublish || j.Alone()) && republish == c.RePublish {
 		return nil
 	}
-	c.MaxAge, c.AllowAtomicPublish = 0, !j.Alone()
+	c.MaxAge, c.AllowAtomicPublish, c.RePublish = 0, !j.Alone(), republish
 	return stream.Bounded(ctx, useTimeout, func(ctx context.Context) error { // concurrent updates may go unanswered
 		_, err := j.js.UpdateStream(ctx, c)
 		return err
@@ -221,6 +221,9 @@ func (j *Journal) ensureStream(ctx context.Context, c jetstream.StreamConfig) er
 	case err == nil:
 		if c.Name == streamEvents {
 			c.Metadata[epochKey] = cmp.Or(s.CachedInfo().Config.Metadata[epochKey], j.marker.Epoch, c.Metadata[epochKey])
+		}
+		if j.cfg.HasOlderNodes != nil { // upgradeEventStream decides
+			c.RePublish = s.CachedInfo().Config.RePublish
 		}
 		c.MaxBytes, c.Replicas = j.keepBytes(c.Name, c.MaxBytes, s.CachedInfo()), j.keepReplicas(s.CachedInfo())
 		s, err = j.js.UpdateStream(ctx, c)

@@ -408,7 +408,7 @@ func TestClusterRestoreFromSingleNode(t *testing.T) {
 		}
 	}
 	u.check(t, n.nodes[2])
-	next := expectLive(t, n.nodes[1], "new:one") // the backup of a single node has no republish setting
+	next := expectLive(t, n.nodes[1], "new:one")
 	next(mustAppend(t, n.nodes[0], newEvent("new:one")).Seq, 0)
 	if err := backup.restore(t, n.cfgs[0]); !errors.Is(err, journal.ErrLocked) {
 		t.Errorf("restoring beside a node that runs: %v", err)

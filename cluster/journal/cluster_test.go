@@ -341,8 +341,8 @@ func TestClusterShardsReadFromTheLeader(t *testing.T) {
 	}
 	read := func() {
 		t.Helper()
-		for _, stream := range []string{"EV", "DL"} {
-			testkit.EventuallyEqual(t, "the leader's consumers of "+stream, len(n.nodes), func() int { // the leader may still change
+		for stream, broadcasters := range map[string]int{"EV": 1, "DL": 0} {
+			testkit.EventuallyEqual(t, "the leader's consumers of "+stream, len(n.nodes)+broadcasters, func() int { // the leader may still change
 				return len(natstest.Feeds(t, n.nodes[n.leader()].Server(), stream))
 			})
 		}

@@ -67,6 +67,10 @@ type Config struct {
 	// before claiming them; default 2 s. It may differ between nodes.
 	LeaseTTL time.Duration
 
+	// HasOlderNodes reports whether nodes of a release up to 5b36841 use the log too. The log then also sends live
+	// events in the way that they need. It must be safe for concurrent use; nil means that there are none.
+	HasOlderNodes func() bool
+
 	ackTimeout     time.Duration // acknowledgement timeout; stream.AckTimeout except in tests
 	createFallback time.Duration // overrides the constant of that name in tests
 

@@ -6,7 +6,7 @@
 //
 // The assets of the log are its streams and key-value buckets:
 //
-//	EV    ev.<shard>.<channel>           events; republished to live.<channel> in a shared log
+//	EV    ev.<shard>.<channel>           events; broadcast to cast.<channel> in a shared log
 //	DL    dl.<shard>.<integration>       the work queue; an entry is deleted when its delivery finishes (queue.go)
 //	      dl.copy.<event sequence>       copies of removed events that pending deliveries need
 //	      park.<shard>.<integration>     deliveries that an earlier release parked
@@ -55,6 +55,7 @@
 // Open starts the embedded server and four connections, with the goroutines of their libraries. The journal adds:
 //
 //   - one that receives acknowledgements, and one to four that run the callbacks of Live;
+//   - in a shared log, one that broadcasts new events or stands by to do so (package live);
 //   - except on an edge node, one that removes old events, and one that tunes the wedding streams;
 //   - in a shared log, one for each watched wedding, and two that read new events and work for all of the node's shards;
 //   - on a single node, one that saves the deduplication index, one that reads events whose acknowledgement was

@@ -145,8 +145,8 @@ func (j *Journal) erase(ctx context.Context, name, subject string, selects func(
 		return len(found), err
 	}
 	defer j.noticeErasedHeld(holding)
-	if name == streamEvents && j.Alone() {
-		j.follower.Live.Forget(found)
+	if name == streamEvents && len(found) > 0 {
+		j.hub.Forget(found)
 	}
 	for i := range found {
 		if err := j.removeAs(ctx, name, found[len(found)-1-i], overwrite); err != nil {

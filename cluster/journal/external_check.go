@@ -12,6 +12,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/wedsync/wedsync/cluster/journal/internal/evsubject"
+	"github.com/wedsync/wedsync/cluster/journal/internal/live"
 	"github.com/wedsync/wedsync/cluster/journal/internal/natscheck"
 	"github.com/wedsync/wedsync/cluster/stream"
 )
@@ -202,6 +204,7 @@ func (e unsuitableError) Unwrap() []error {
 func (j *Journal) subjects() (publish, subscribe []string) {
 	between := []string{
 		"_INBOX.>", "shard.*", postPrefix + "*", requestPrefix + "*", topicPrefix + ">", changedPrefix + "*", noticePrefix + ">",
+		evsubject.LivePrefix + ">", live.ControlPrefix + ">",
 	}
 	publish = append([]string{"$JS.FC.>", "$JS.SNAPSHOT.>", "$JS.API.DIRECT.GET.>", "$JS.API.CONSUMER.CREATE.>", keysOf(bucketMarker)}, between...)
 	for _, api := range []string{"CREATE", "UPDATE", "INFO", "PURGE", "MSG.GET", "MSG.DELETE"} {
@@ -213,5 +216,5 @@ func (j *Journal) subjects() (publish, subscribe []string) {
 	for _, c := range bucketConfigs(j.cfg, sizes{}) {
 		publish = append(publish, keysOf(c.Bucket))
 	}
-	return publish, append(between, "live.>", "bounced.>", returnPrefix+">", streamElected+"*")
+	return publish, append(between, "bounced.>", returnPrefix+">", streamElected+"*")
 }

@@ -63,13 +63,13 @@ func TestExternalNamesEveryMissingRequirement(t *testing.T) {
 		accounts {
 			SMALL {
 				jetstream {max_file: 1GB, max_streams: 4}
-				users: [{user: small, password: hunter2, permissions {publish {deny: ["$JS.API.STREAM.PURGE.*", "dead.>"]}, subscribe {deny: "live.>"}}}]
+				users: [{user: small, password: hunter2, permissions {publish {deny: ["$JS.API.STREAM.PURGE.*", "dead.>"]}, subscribe {deny: "cast.>"}}}]
 			}
 			PLAIN { users: [{user: plain, password: hunter2}] }
 		}`)
 	cfg := sharedWithOneCopy(t, n, journal.External{User: "small", Password: event.SecretOf("hunter2")})
 	cfg.Replicas = 0
-	err := expectRefusal(t, cfg, "may not publish to $JS.API.STREAM.PURGE.*, dead.*;", "may not subscribe to live.>;",
+	err := expectRefusal(t, cfg, "may not publish to $JS.API.STREAM.PURGE.*, dead.*;", "may not subscribe to cast.>;",
 		"set max_payload: 4MB", "raise max_streams to 15", "raise max_file to", `3 replicas need 3 servers with JetStream, but only ["only"]`)
 	t.Log(err)
 	cfg.External.User = "plain"

@@ -180,7 +180,7 @@ func TestExternalServerRestarts(t *testing.T) {
 	}
 }
 
-// Live skips messages that are not republished events.
+// Live skips messages that are not broadcast events.
 func TestExternalNoiseOnLive(t *testing.T) {
 	t.Parallel()
 	n := startNATS(t)
@@ -192,9 +192,9 @@ func TestExternalNoiseOnLive(t *testing.T) {
 	}
 	defer stop()
 	nc := n.Connect(t)
-	for _, h := range []nats.Header{nil, {"Nats-Sequence": {"x"}}, {"Nats-Sequence": {"1"}}} {
-		if err := nc.PublishMsg(&nats.Msg{Subject: "live.a.b", Data: []byte("{}"), Header: h}); err != nil {
-			t.Fatal(err)
+	for _, subject := range []string{"cast.a.b", "caster.beat.x", "caster.erased"} {
+		for _, data := range []string{"", "text", strings.Repeat("more text", 10)} {
+			must(t, nc.Publish(subject, []byte(data)))
 		}
 	}
 	if err := nc.Flush(); err != nil {

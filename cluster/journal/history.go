@@ -16,7 +16,11 @@ func (j *Journal) History(ctx context.Context, channel string, after uint64, lim
 	if err := event.CheckChannel(channel); err != nil {
 		return nil, err
 	}
-	entries, err := j.history(ctx, j.eventSubject(channel), after, limit)
+	var entries []Entry
+	idle, err := j.idleSince(ctx, channel, after)
+	if err == nil && !idle {
+		entries, err = j.history(ctx, j.eventSubject(channel), after, limit)
+	}
 	return entries, j.fail("reading the history of "+channel, err)
 }
 

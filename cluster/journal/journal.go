@@ -74,6 +74,7 @@ type Journal struct {
 	channelLocks []semaphore // order the calls of AppendAll on a single node
 	batchSlots   semaphore   // limits the calls of AppendAll that write to a shared log
 
+	republishing   republishing
 	listEvery      time.Duration
 	undecodable    atomic.Uint64
 	recorded       signal.Signal // this node has stored a record
@@ -122,6 +123,9 @@ func Open(ctx context.Context, cfg Config) (_ *Journal, err error) {
 	}
 	if err == nil {
 		err = j.startSyncer(ctx)
+	}
+	if err == nil && !j.Alone() {
+		err = j.followSharedEvents(ctx)
 	}
 	if err == nil {
 		j.startRetention()
@@ -179,9 +183,6 @@ func (j *Journal) startAndConnect(ctx context.Context) (sizes, error) {
 	c := &j.jet
 	c.Query, c.Sub, c.Reader, c.Retrier, c.Sync = j.query, j.sub, j.reader, j.retrier, j.syncEvents
 	c.Streams, c.Main, c.Patience, c.Alone = j.streams, streamEvents, j.cfg.Patience, j.Alone()
-	if !j.Alone() {
-		j.hub = live.NewShared(j.sub, j.retrier, j.log)
-	}
 	if j.cfg.Cluster == nil {
 		return size, nil
 	}
@@ -292,6 +293,9 @@ func (j *Journal) shut() error {
 	if j.follower != nil {
 		j.follower.Close()
 	}
+	if j.hub != nil {
+		j.hub.Close()
+	}
 	if j.cores != nil {
 		j.cores.Close()
 	}
@@ -307,9 +311,6 @@ func (j *Journal) shut() error {
 			_ = nc.FlushTimeout(time.Second)
 		}
 		nc.Close()
-	}
-	if j.hub != nil {
-		j.hub.Close()
 	}
 	if j.server != nil {
 		stopServer(j.server)

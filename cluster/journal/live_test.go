@@ -15,7 +15,8 @@ func TestLiveFollowsAChannel(t *testing.T) {
 	t.Parallel()
 	eachMode(t, func(t *testing.T, j *journal.Journal) {
 		t.Helper()
-		mustAppend(t, j, newEvent("a:b.c")) // before the subscription, so not received
+		earlier := expectLive(t, j, "a:b.c")
+		earlier(mustAppend(t, j, newEvent("a:b.c")).Seq, 0) // before the subscription, so not received
 		got := make(chan journal.Entry, 16)
 		stop, err := j.Live("a:b.c", func(e journal.Entry) { got <- e })
 		if err != nil {

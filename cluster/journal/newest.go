@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/nats-io/nats.go"
@@ -37,6 +38,15 @@ func (j *Journal) News(ctx context.Context, channels []string, after uint64) (ne
 		return newest, after, nil
 	}
 	upTo = tip.Seq
+	if len(channels) == 1 {
+		idle, err := j.idleSince(ctx, channels[0], after)
+		if err != nil {
+			return nil, after, j.fail(doing, err)
+		}
+		if idle {
+			return newest, upTo, nil
+		}
+	}
 	for page := range slices.Chunk(channels, newsPage) {
 		subjects := make([]string, 0, len(page)+1)
 		for _, c := range page {
@@ -52,6 +62,20 @@ func (j *Journal) News(ctx context.Context, channels []string, after uint64) (ne
 		delete(newest, c)
 	}
 	return newest, max(upTo, after), nil
+}
+
+// idleSince reports whether a channel is known to have no events above after. It reads only the end of the log. Any
+// other read would load the block with the channel's last event, which is an old one if the channel is quiet.
+func (j *Journal) idleSince(ctx context.Context, channel string, after uint64) (bool, error) {
+	newest, upTo, ok := j.Recent([]string{channel}, after)
+	if !ok || len(newest) > 0 || upTo == math.MaxUint64 {
+		return false, nil
+	}
+	_, err := j.jet.GetFromLeader(ctx, streamEvents, fmt.Sprintf(`"seq":%d,"next_by_subj":%q`, upTo+1, j.eventSubject(channel)))
+	if errors.Is(stream.KindOf(err), ErrNotFound) {
+		return true, nil
+	}
+	return false, err
 }
 
 // newsOf asks one replica for the newest event of each subject (ADR-31, multi_last), and returns the sequence up

@@ -127,7 +127,7 @@ func (j *Journal) checkEvents(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	err = j.upgradeEventStream(ctx, info.Config)
+	err = j.upgradeEventStream(ctx, info.Config, time.Now())
 	if fill := j.thresholds().fill; j.exceeds(info, 0, fill) {
 		err = errors.Join(err, j.makeRoom(ctx, 0, fill, time.Now()))
 	}

@@ -59,3 +59,15 @@ func (j *Journal) StoredAssets(ctx context.Context) (int, error) {
 	m, err := parseMarker(j.path, v.Data)
 	return m.Assets, err
 }
+
+// RePublishesAt corrects the event stream's definition as of the given time, and reports whether it has RePublish.
+func (j *Journal) RePublishesAt(ctx context.Context, now time.Time) (bool, error) {
+	info, err := j.jet.Info(ctx, streamEvents)
+	if err == nil {
+		err = j.upgradeEventStream(ctx, info.Config, now)
+	}
+	if err == nil {
+		info, err = j.jet.Info(ctx, streamEvents)
+	}
+	return err == nil && info.Config.RePublish != nil, err
+}

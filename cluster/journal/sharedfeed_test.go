@@ -36,8 +36,8 @@ func TestShardsShareConsumers(t *testing.T) {
 					t.Errorf("shard %d got event %d, want %d; own consumer: %t", shard, got, at.Seq, journal.ReadsEvents(s))
 				}
 			}
-			for _, name := range []string{"EV", "DL"} {
-				testkit.EventuallyEqual(t, "the consumers of "+name, 1, func() int { return len(n.Feeds(name)) })
+			for name, broadcasters := range map[string]int{"EV": 1, "DL": 0} {
+				testkit.EventuallyEqual(t, "the consumers of "+name, 1+broadcasters, func() int { return len(n.Feeds(name)) })
 			}
 		})
 	}

@@ -60,7 +60,7 @@
 //     history for all of its recovering clients. Each client that catches up in pages has one too.
 //   - A stateFeed has one goroutine while it reads.
 //   - One sweep goroutine looks for lost entries that no later entry has revealed. It runs every 2 s and
-//     after the log reconnects, and costs one request if nothing was appended.
+//     after the log reconnects. It asks the log only if the node has missed a beat of the broadcaster.
 //   - In a cluster, one goroutine receives joins and leaves, and one responds to the nodes that look for a channel.
 //   - At most one goroutine fetches the JWKS keys.
 //

@@ -161,7 +161,7 @@ func (f *feed) addToBuffer(e journal.Entry) {
 func (f *feed) follow(e journal.Entry) {
 	switch {
 	case e.Seq <= f.last:
-	case e.Prev > f.last:
+	case predecessor(e) > f.last:
 		f.buffering = true
 		f.addToBuffer(e)
 		f.hub.tasks.Go(f.repair)
@@ -170,6 +170,9 @@ func (f *feed) follow(e journal.Entry) {
 		f.publish(e)
 	}
 }
+
+// predecessor returns the highest sequence that the channel's previous entry can have.
+func predecessor(e journal.Entry) uint64 { return max(e.Prev, e.Since) }
 
 // release fans out the buffered entries, up to the next gap.
 func (f *feed) release() {
@@ -248,7 +251,7 @@ func (f *feed) gap() (at, upTo uint64, err error) {
 	case f.size > maxHeld:
 		return 0, 0, errBufferFull
 	}
-	return f.last, f.buffer[0].Prev, nil
+	return f.last, predecessor(f.buffer[0]), nil
 }
 
 // fill fans out entries that were read from the log, and returns the feed's new position.

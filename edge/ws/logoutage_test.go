@@ -74,9 +74,9 @@ func hear(t *testing.T, heard <-chan int, from, to int) {
 	}
 }
 
-// An entry can be stored but never republished, if the leader dies in between. Clients must still get it once
+// An entry can be stored but never reach a node. Clients must still get it once
 // and in order, even if no later entry arrives.
-func TestEntryStoredButNotRepublished(t *testing.T) {
+func TestEntryStoredButNotReceived(t *testing.T) {
 	t.Parallel()
 	f := startRemoteLogNode(t, 50*time.Millisecond, 0)
 	quiet, busy := f.listen(t, "quiet"), f.listen(t, "busy")
@@ -84,7 +84,7 @@ func TestEntryStoredButNotRepublished(t *testing.T) {
 	f.publish(t, "busy", 1, 2)
 	hear(t, quiet, 1, 2)
 	hear(t, busy, 1, 2)
-	f.relay.Suppress(" live.")
+	f.relay.Suppress(" cast.")
 	f.publish(t, "quiet", 3, 3)
 	hear(t, quiet, 3, 3)
 	f.publish(t, "busy", 3, 600) // more than one page

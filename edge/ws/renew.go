@@ -59,7 +59,7 @@ func (h *hub) renewListeners(ctx context.Context, subs []*subscription, old uint
 		after, names[i] = min(after, s.position()), s.name
 	}
 	slices.Sort(names)
-	newest, upTo, err := h.journal.News(ctx, slices.Compact(names), after)
+	newest, upTo, err := h.news(ctx, slices.Compact(names), after)
 	if err != nil {
 		return err
 	}

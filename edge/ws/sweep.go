@@ -3,6 +3,8 @@ package ws
 import (
 	"context"
 	"time"
+
+	"github.com/wedsync/wedsync/cluster/journal"
 )
 
 // grace is how long the sweep waits for an entry to arrive live before it reads the entry from the log.
@@ -13,36 +15,55 @@ const sweepAgain = 250 * time.Millisecond
 
 // sweep checks for entries that the feeds never received. It runs periodically and after the log reconnects. A
 // gap is normally revealed by the next entry, but a lost final entry would go unnoticed. Entries can be lost
-// when the log's leader fails between storing and republishing them. The sweep also checks for departed nodes
-// and for unreported changes of weddings.
+// when a connection between nodes fails or a queue overflows. The sweep also checks for departed nodes and for
+// unreported changes of weddings.
 func (h *hub) sweep() {
 	timer := time.NewTimer(h.cfg.CheckInterval)
 	defer timer.Stop()
 	resumed, others := h.journal.Resumed(), h.others()
-	for failed := false; ; {
+	for failed, reconnected := false, false; ; {
 		select {
 		case <-timer.C:
 			h.recheckStates(false)
 		case <-resumed:
+			reconnected = true
 			h.recheckStates(true)
 		case <-h.ctx.Done():
 			return
 		}
 		resumed, others = h.journal.Resumed(), h.checkNodes(others)
-		err := h.sweepOnce()
+		err := h.sweepOnce(reconnected)
 		if err != nil && !failed && h.ctx.Err() == nil {
 			h.log.Warn().Err(err).Msg("cannot check the log for missed events; retrying")
 		}
 		if failed = err != nil; failed {
 			timer.Reset(sweepAgain)
 		} else {
+			reconnected = false
 			timer.Reset(h.cfg.CheckInterval)
 		}
 	}
 }
 
-// sweepOnce gets the newest sequence of all channels in one request, and reads the missing entries.
-func (h *hub) sweepOnce() error {
+// recentLog is a Log that remembers which channels had entries recently. See [journal.Journal.Recent].
+type recentLog interface {
+	Recent(channels []string, after uint64) (newest map[string]uint64, upTo uint64, ok bool)
+}
+
+var _ recentLog = (*journal.Journal)(nil)
+
+// news is like Feed.News, but asks the log only if this node's memory does not reach back to after.
+func (h *hub) news(ctx context.Context, channels []string, after uint64) (newest map[string]uint64, upTo uint64, err error) {
+	if log, ok := h.journal.(recentLog); ok {
+		if newest, upTo, ok := log.Recent(channels, after); ok {
+			return newest, upTo, nil
+		}
+	}
+	return h.journal.News(ctx, channels, after)
+}
+
+// sweepOnce gets the newest sequence of all channels, and reads the missing entries.
+func (h *hub) sweepOnce(reconnected bool) error {
 	ctx, cancel := context.WithTimeout(h.ctx, h.cfg.CommandTimeout)
 	defer cancel()
 	feeds := h.sweepable()
@@ -54,7 +75,11 @@ func (h *hub) sweepOnce() error {
 	for i, f := range feeds {
 		names[i], after = f.name, min(after, f.swept)
 	}
-	newest, upTo, err := h.journal.News(ctx, names, after)
+	news := h.news
+	if reconnected { // the memory lacks what happened meanwhile
+		news = h.journal.News
+	}
+	newest, upTo, err := news(ctx, names, after)
 	if err != nil {
 		return err
 	}

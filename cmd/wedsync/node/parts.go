@@ -77,6 +77,9 @@ func (n *Node) logConfig() journal.Config {
 	if n.ring != nil && c.URL == "" {
 		c.Cluster = n.logCluster()
 	}
+	if n.gossip != nil && c.URL == "" { // a restore has no gossip
+		c.HasOlderNodes = func() bool { return len(n.gossip.View().PredatesWorkers()) > 0 }
+	}
 	if c.URL == "" && (c.Cluster == nil || c.Cluster.Routes != "") {
 		c.Dir = filepath.Join(n.cfg.Data, LogFolder)
 	}

@@ -1,5 +1,5 @@
 // Package evsubject maps channels and channel patterns to the NATS subjects of their events. An event is stored
-// under ev.<shard>.<channel>, and a shared log republishes it under live.<channel>. The package has no state and
+// under ev.<shard>.<channel>, and a shared log broadcasts it under cast.<channel>. The package has no state and
 // starts no goroutines.
 package evsubject
 
@@ -49,13 +49,24 @@ func Channel(subject string) string {
 	return toChannel.Replace(rest)
 }
 
-// LiveChannel returns the channel of a republished event.
+// LivePrefix begins the subject of a broadcast event.
+const LivePrefix = livePrefix + "."
+
+const livePrefix = "cast"
+
+// Live returns the subject under which an event with the given stored subject is broadcast.
+func Live(subject string) string {
+	_, channel, _ := strings.Cut(strings.TrimPrefix(subject, "ev."), ".")
+	return LivePrefix + channel
+}
+
+// LiveChannel returns the channel of a broadcast event.
 func LiveChannel(subject string) string {
-	return toChannel.Replace(strings.TrimPrefix(subject, "live."))
+	return toChannel.Replace(strings.TrimPrefix(subject, LivePrefix))
 }
 
 // LiveFilter returns the subject to subscribe to for a channel name or pattern.
-func LiveFilter(pattern string) (string, error) { return patternSubject("live", pattern) }
+func LiveFilter(pattern string) (string, error) { return patternSubject(livePrefix, pattern) }
 
 // Filter returns the subject filter for the events of all channels that match the pattern.
 func Filter(pattern string) (string, error) { return patternSubject("ev.*", pattern) }

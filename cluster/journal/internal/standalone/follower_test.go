@@ -63,7 +63,7 @@ func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	f := &fixture{t: t, log: &memoryLog{last: 2}, heard: make(chan uint64, 16)}
 	f.Follower = restart(t, f.log, &datadir.Dir{Path: t.TempDir()})
-	if _, err := f.Live.Listen("live.>", func(e live.Entry) { f.heard <- e.Seq }); err != nil {
+	if _, err := f.Live.Listen("cast.>", func(e live.Entry) { f.heard <- e.Seq }); err != nil {
 		t.Fatal(err)
 	}
 	f.expectID(2)
