@@ -228,3 +228,17 @@ func FuzzStatementRead(f *testing.F) {
 		}
 	})
 }
+
+func TestFactsAreFoundInAnyTypeOfEvent(t *testing.T) {
+	t.Parallel()
+	for payload, want := range map[string]int{
+		`"guestCount":80`:          1,
+		`"guest\u0043ount":80`:     1,
+		`"text":"the guestCount?"`: 0,
+		`"text":"See you soon"`:    0,
+	} {
+		if s := (said{kind: "client.message", payload: payload}).statement(1, 0, nil); len(s.Facts) != want {
+			t.Errorf("%s states %v, want %d facts", payload, s.Facts, want)
+		}
+	}
+}

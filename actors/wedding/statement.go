@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"hash/fnv"
@@ -40,7 +41,7 @@ const maxDetails = 8
 func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 	s.Stamp, s.Channel, s.Keep = ev.Stamp(), ev.Channel, !isUpdate(ev.Type)
 	var payload map[string]json.RawMessage
-	if event.Decode(ev.Payload, &payload) != nil {
+	if s.Keep && !mayHaveFacts(ev.Payload) || event.Decode(ev.Payload, &payload) != nil {
 		return
 	}
 	s.Supplier, _ = readText(payload["supplierId"])
@@ -63,6 +64,12 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 	if len(s.Facts) > 0 && !s.Keep {
 		s.readDetails(ev.Type, payload)
 	}
+}
+
+// mayHaveFacts reports whether a payload may have a field that states a fact. It is much faster than decoding.
+func mayHaveFacts(payload []byte) bool {
+	has := func(text string) bool { return bytes.Contains(payload, []byte(text)) }
+	return has(`\u`) || has("supplierId") || slices.ContainsFunc(fields, func(f field) bool { return has(f.name) })
 }
 
 // isUpdate reports whether events of a type only report a state, which a newer event can replace.
