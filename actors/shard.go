@@ -263,8 +263,9 @@ func (s *shard) stopChild(ch *child) {
 	}
 }
 
-// flushTimeout is how long a handover waits for other shards to acknowledge this shard's offers.
-const flushTimeout = 2 * time.Second
+// flushTimeout is how long a handover waits for other shards to acknowledge this shard's offers. The next owner repeats
+// those that are left. A shard without an owner is detected sooner, so only a slow node or a full log takes this long.
+const flushTimeout = 5 * time.Second
 
 // beginDrain asks the children to store their work. A child that is waiting for its restart has nothing to store.
 func (s *shard) beginDrain(m drain) {
