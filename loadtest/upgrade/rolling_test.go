@@ -58,6 +58,7 @@ func TestRollingUpgrade(t *testing.T) {
 	for i := range channels {
 		publishers.Go(func() { c.publish(publishing, i) })
 	}
+	worker := c.startWorker(ctx)
 	c.more(ctx)
 	for i, node := range c.nodes {
 		begun := time.Now()
@@ -66,6 +67,7 @@ func TestRollingUpgrade(t *testing.T) {
 		node.ready(ctx)
 		c.agreed(ctx)
 		c.checkPresence(ctx, fmt.Sprint("upgrade:room:", i))
+		c.checkWorker(ctx, worker, i == nodes-1)
 		c.connect(ctx, node) // nodes of both releases must read what the new node writes
 		err := node.api.Map(ctx, event.Mapping{ID: "flowers", Pattern: "upgrade:flowers", Targets: []event.Target{{Category: "florist"}}})
 		if refused := err != nil && strings.Contains(err.Error(), "upgrade them first"); i < nodes-1 && !refused || i == nodes-1 && err != nil {
