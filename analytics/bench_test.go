@@ -38,19 +38,17 @@ func benchmarkRecorder(b *testing.B, s season) {
 		if err := conn.Exec(b.Context(), fill, n); err != nil {
 			b.Fatal(err)
 		}
+		awaitMerges(b, conn)
 	}
 	const size = 400_000
-	records := s.records(0, size)
-	log := newLog()
-	log.append(records...)
-	want := wanted(records)
+	var want analytics.Counts
 	var ours, theirs time.Duration
 	b.ResetTimer()
 	for n := range b.N {
 		b.StopTimer()
-		log.mu.Lock()
-		log.epoch = "epoch-" + name()
-		log.mu.Unlock()
+		records, log := s.records(n*size, size), newLog() // new deliveries, which result_index does not have
+		log.epoch, want = "epoch-"+name(), wanted(records)
+		log.append(records...)
 		if n > 0 {
 			for _, table := range []string{"attempts", "deliveries", "receipts", "audit", "failures", "slo_minutes", "slo_hours"} {
 				if err := conn.Exec(b.Context(), "TRUNCATE TABLE "+table); err != nil {
@@ -87,6 +85,17 @@ func benchmarkRecorder(b *testing.B, s season) {
 		}
 	}
 	b.ReportMetric(float64(want.Attempts+want.Deliveries+want.Receipts+want.Audit)*float64(b.N)/seconds, "rows/s")
+}
+
+// awaitMerges waits until ClickHouse has merged the rows that a benchmark has loaded, which takes CPU time.
+func awaitMerges(b *testing.B, conn driver.Conn) {
+	b.Helper()
+	for merges := uint64(1); merges > 0; {
+		<-time.After(time.Second)
+		if err := conn.QueryRow(b.Context(), "SELECT count() FROM system.merges").Scan(&merges); err != nil {
+			b.Fatal(err)
+		}
+	}
 }
 
 // cpuOf returns the CPU time that a process has used.
@@ -174,11 +183,7 @@ func moreDeliveries(b *testing.B, conn driver.Conn, m, n int) {
 	for _, table := range []string{"deliveries", "slo_hours", "slo_minutes"} { // what is merged in a month, while it comes
 		do("merges", "OPTIMIZE TABLE %s", table)
 	}
-	for merges := uint64(1); merges > 0; <-time.After(time.Second) { // these take processors from the questions
-		if err := conn.QueryRow(ctx, "SELECT count() FROM system.merges").Scan(&merges); err != nil {
-			b.Fatal(err)
-		}
-	}
+	awaitMerges(b, conn)
 	b.Logf("%d deliveries made: %v", n-m, took)
 	rows, err := conn.Query(b.Context(), "SELECT name, coalesce(total_rows, 0), coalesce(total_bytes, 0) FROM system.tables "+
 		"WHERE database = currentDatabase() AND name IN ('deliveries', 'failures', 'slo_minutes', 'slo_hours') ORDER BY name")
