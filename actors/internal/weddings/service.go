@@ -46,6 +46,7 @@ type Service struct {
 
 	linkPrefix  atomic.Pointer[string]
 	bypassUntil atomic.Int64 // until then, in Unix nanoseconds, deliveries do not wait for weddings
+	loggedAt    atomic.Int64 // when a failed update was last logged, in Unix seconds
 }
 
 // Command is a request to a wedding's actor. One field is set. Every command may be repeated.
@@ -166,7 +167,9 @@ func (s *Service) try(ctx context.Context, id string, cmd *Command) (Result, err
 			}
 			continue
 		}
-		s.Log.Error().Err(err).Str("wedding", wedding.PublicID(id)).Msg("cannot update the wedding; delivering its events as they are")
+		if now := time.Now().Unix(); s.loggedAt.Swap(now) != now { // one cause can affect every event
+			s.Log.Error().Err(err).Str("wedding", wedding.PublicID(id)).Msg("cannot update the wedding; delivering its events as they are")
+		}
 		return result, err
 	}
 }
