@@ -18,9 +18,9 @@ const (
 	channels    = 12
 	subscribers = 2 // on each node
 	pace        = 150 * time.Millisecond
-	fewEnough   = 500              // once a history read returns more events than this, later reads start after them
-	settleFor   = 90 * time.Second // how long accepted events may take to arrive
-	quiet       = 3 * time.Second  // this long without an arrival means that no more will come
+	fewEnough   = 500             // once a history read returns more events than this, later reads start after them
+	settleFor   = 3 * time.Minute // how long accepted events may take to arrive; a fifth retry waits for two
+	quiet       = 3 * time.Second // this long without an arrival means that no more will come
 )
 
 // load runs the clients of one round and records what they observe.
