@@ -138,6 +138,7 @@ func startAs(tb testing.TB, n node, options ...func(*actors.Config)) *node {
 	n.t, n.name, n.dir, n.keyset, n.placement = tb, "n1", tb.TempDir(), keyset, newOwner("n1")
 	n.boot(options...)
 	tb.Cleanup(n.shut)
+	n.awaitShards() // until a wedding has an actor, every pending delivery counts as possibly sent
 	return &n
 }
 
