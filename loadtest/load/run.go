@@ -310,7 +310,7 @@ func (r *run) progress(ctx context.Context) {
 		}
 		s := r.ledger.counts()
 		rate := func(now, then int) float64 { return float64(now-then) / every.Seconds() }
-		r.status("%s  %.0f events/s, %.0f calls/s, %.0f seen/s; %d of %d published, %d deliveries pending, %d dead; %d of %d subscriptions",
+		r.status("%s  %.0f events/s, %.0f calls/s, %.0f seen/s; %d of %d published, %d deliveries pending or superseded, %d dead; %d of %d subscriptions",
 			r.moment(), rate(s.answered, before.answered), rate(s.calls, before.calls), rate(s.seen, before.seen),
 			s.answered, len(r.ledger.plan.arrivals), s.owed, s.dead, r.crowd.subscribed.Load(), r.crowd.subscriptions)
 		before = s
