@@ -281,8 +281,12 @@ func (s *shard) beginDrain(m drain) {
 
 // finishDrain ends the handover when all children have stopped and the Outbox is empty.
 func (s *shard) finishDrain() {
-	if s.drained != nil && len(s.byPID) == 0 && (s.outbox.Pending() == 0 || time.Now().After(s.giveUpAt)) {
-		s.drained.Store(true)
+	if s.drained == nil || len(s.byPID) > 0 || s.outbox.Pending() > 0 && time.Now().Before(s.giveUpAt) {
+		return
+	}
+	if !s.drained.Swap(true) && s.outbox.Pending() > 0 {
+		s.sys.log.Warn().Int("shard", s.own.shard).Int("deliveries", s.outbox.Pending()).
+			Msg("handing the shard over with unacknowledged deliveries; the next owner may repeat them")
 	}
 }
 
