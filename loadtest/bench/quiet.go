@@ -21,8 +21,8 @@ type quietSize struct {
 	channels int
 }
 
-// quietPadding limits the text of an event that fills the log.
-const quietPadding = 200_000
+// quietPadding keeps the text of an event that fills the log below the limit for one string.
+const quietPadding = 50_000
 
 // quiet compares events that are scattered over many quiet channels with events on a few busy ones. Both go to the same
 // three nodes, in turns. Each quiet channel gets at most one event, so its previous event is always an old one.
