@@ -31,7 +31,7 @@ type setupTurn struct {
 }
 
 // openExternal opens the streams and buckets of an external log, and creates or upgrades them if necessary. Several
-// nodes may call it at once.
+// nodes may call it concurrently.
 func (j *Journal) openExternal(ctx context.Context, size sizes) error {
 	var other setupTurn
 	return j.persist(ctx, func() error {
