@@ -32,9 +32,8 @@ func benchmarkRecorder(b *testing.B, s season) {
 	b.Helper()
 	store, conn := newStore(b)
 	if n := os.Getenv(indexedEnv); n != "" {
-		// The keys are spread evenly and generated in order, as they are in a merged part.
-		const fill = `INSERT INTO result_index SELECT number * intDiv(0xFFFFFFFFFFFFFFFF, toUInt64($1)), toStartOfHour(now())
-			FROM numbers(toUInt64($1)) SETTINGS min_insert_block_size_rows = 20000000`
+		// Random keys in many inserts leave parts that overlap, as the recorder's inserts do.
+		const fill = `INSERT INTO result_index SELECT rand64(), toStartOfHour(now()) FROM numbers(toUInt64($1))`
 		if err := conn.Exec(b.Context(), fill, n); err != nil {
 			b.Fatal(err)
 		}
@@ -42,13 +41,12 @@ func benchmarkRecorder(b *testing.B, s season) {
 	}
 	const size = 400_000
 	var want analytics.Counts
-	var ours, theirs time.Duration
+	var ours, theirs, starting time.Duration
 	b.ResetTimer()
 	for n := range b.N {
 		b.StopTimer()
 		records, log := s.records(n*size, size), newLog() // new deliveries, which result_index does not have
 		log.epoch, want = "epoch-"+name(), wanted(records)
-		log.append(records...)
 		if n > 0 {
 			for _, table := range []string{"attempts", "deliveries", "receipts", "audit", "failures", "slo_minutes", "slo_hours"} {
 				if err := conn.Exec(b.Context(), "TRUNCATE TABLE "+table); err != nil {
@@ -56,10 +54,15 @@ func benchmarkRecorder(b *testing.B, s season) {
 				}
 			}
 		}
+		begun := time.Now()
+		r := run(b, store, log, analytics.RecorderConfig{})
+		r.awaitFilter(b)
+		starting += time.Since(begun)
+		entries := encoded(records)
 		runtime.GC()
 		node, server := cpuOf(b, os.Getpid()), cpuOf(b, engine.server.PID())
 		b.StartTimer()
-		r := run(b, store, log, analytics.RecorderConfig{})
+		log.add(entries...)
 		r.reaches(b, size, 5*time.Minute)
 		b.StopTimer()
 		ours += cpuOf(b, os.Getpid()) - node
@@ -69,6 +72,7 @@ func benchmarkRecorder(b *testing.B, s season) {
 	}
 	b.ReportMetric(float64(ours.Microseconds())/float64(size*b.N), "node-cpu-us/record")
 	b.ReportMetric(float64(theirs.Microseconds())/float64(size*b.N), "engine-cpu-us/record")
+	b.ReportMetric(starting.Seconds()/float64(b.N), "start-s")
 	seconds := b.Elapsed().Seconds()
 	b.ReportMetric(float64(size)*float64(b.N)/seconds, "records/s")
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", engine.server.PID()))

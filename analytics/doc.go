@@ -47,6 +47,9 @@
 // much later the duplicate arrives. Before it inserts a batch, it looks up the batch's results in result_index and
 // confirms each hit in deliveries. The rollups and failures get the same rows as deliveries.
 //
+// A Bloom filter of the index spares most lookups. Each session loads its own, and adds the results that it stores.
+// The filter cannot miss a batch of the same log, because a session ends if another recorder moves past it.
+//
 // Questions and answers can repeat too. They are few, so the recorder looks up their ids in confirmations itself.
 //
 // # Pending deliveries
@@ -59,5 +62,6 @@
 // # Goroutines
 //
 // [Recorder.Run] runs in the caller's goroutine. For each batch it starts one goroutine per table to insert rows,
-// and one that reads the next batch. It waits for all of them before it continues.
+// and one that reads the next batch. It waits for all of them before it continues. Another goroutine loads the
+// Bloom filter; Run stops it and waits for it at the end of a session.
 package analytics

@@ -44,9 +44,14 @@ func (r *Recorder) deduplicate(ctx context.Context, rows *rows, of batch) (dupli
 		return 0, err
 	}
 	err = r.timed(ctx, rows.index.table, func(ctx context.Context) error {
-		if duplicates, err = rows.dropDuplicates(ctx, r.server.conn, of); err != nil || rows.index.len() == 0 {
-			return err
+		finished, err := r.storedResults(ctx, rows.results, of)
+		if err != nil {
+			return fmt.Errorf("look for duplicate results: %w", err)
 		}
+		if duplicates = rows.dropDuplicates(finished); rows.index.len() == 0 {
+			return nil
+		}
+		r.filter.Load().add(rows.results)
 		// Repeated rows do no harm in the index, so every insert has a token of its own.
 		return insert(ctx, r.server.conn, rows.index, of.name(), of.name()+"-"+uniqueSuffix())
 	})
@@ -54,15 +59,11 @@ func (r *Recorder) deduplicate(ctx context.Context, rows *rows, of batch) (dupli
 }
 
 // dropDuplicates removes the results that an earlier batch, or an earlier record of this batch, already has, and
-// returns their number. All earlier batches must be complete.
+// returns their number. finished holds the stored results, and dropDuplicates adds the new ones to it.
 //
 // A duplicate that finished at another time was sent to the vendor again, so its attempts stay. A duplicate that
 // finished at the same time is a copy of the same record, and its attempts are removed too.
-func (r *rows) dropDuplicates(ctx context.Context, conn driver.Conn, of batch) (int, error) {
-	finished, err := storedResults(ctx, conn, r.results, of)
-	if err != nil {
-		return 0, fmt.Errorf("look for duplicate results: %w", err)
-	}
+func (r *rows) dropDuplicates(finished map[resultID]int64) int {
 	duplicates, copiedAttempts := map[place]struct{}{}, map[place]struct{}{}
 	for _, res := range r.results {
 		first, seen := finished[res.id]
@@ -81,13 +82,14 @@ func (r *rows) dropDuplicates(ctx context.Context, conn driver.Conn, of batch) (
 		}
 		r.attempts.without(copiedAttempts)
 	}
-	return len(duplicates), nil
+	return len(duplicates)
 }
 
-// storedResults returns the finishing times of the results that were stored before the batch.
-func storedResults(ctx context.Context, conn driver.Conn, results []result, of batch) (map[resultID]int64, error) {
+// storedResults returns the finishing times of the results that were stored before the batch. All earlier
+// batches must be complete.
+func (r *Recorder) storedResults(ctx context.Context, results []result, of batch) (map[resultID]int64, error) {
 	finished := make(map[resultID]int64, len(results))
-	hours, err := lookUpIndex(ctx, conn, results)
+	hours, err := r.lookUpIndex(ctx, results)
 	if err != nil || len(hours) == 0 {
 		return finished, err
 	}
@@ -102,7 +104,7 @@ func storedResults(ctx context.Context, conn driver.Conn, results []result, of b
 			}
 		}
 	}
-	rows, err := conn.Query(clickhouse.Context(with(ctx, of.parameters()), clickhouse.WithExternalTable(hits)), queries.StoredResults)
+	rows, err := r.server.conn.Query(clickhouse.Context(with(ctx, of.parameters()), clickhouse.WithExternalTable(hits)), queries.StoredResults)
 	if err != nil {
 		return nil, err
 	}
@@ -119,17 +121,23 @@ func storedResults(ctx context.Context, conn driver.Conn, results []result, of b
 }
 
 // lookUpIndex returns, by key, the hours in which deliveries may have one of the results.
-func lookUpIndex(ctx context.Context, conn driver.Conn, results []result) (map[uint64][]time.Time, error) {
-	keys := make([]uint64, len(results))
-	for i, res := range results {
-		keys[i] = res.id.key()
+func (r *Recorder) lookUpIndex(ctx context.Context, results []result) (map[uint64][]time.Time, error) {
+	var keys []uint64
+	filter := r.filter.Load()
+	for _, res := range results {
+		if key := res.id.key(); filter.mayHave(key) {
+			keys = append(keys, key)
+		}
 	}
-	rows, err := queryKeys(ctx, conn, queries.IndexLookup, keys)
+	hours := map[uint64][]time.Time{}
+	if len(keys) == 0 {
+		return hours, nil
+	}
+	rows, err := queryKeys(ctx, r.server.conn, queries.IndexLookup, keys)
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close() //nolint:errcheck // Err reports the error.
-	hours := map[uint64][]time.Time{}
 	for rows.Next() {
 		var key uint64
 		var hour time.Time

@@ -43,6 +43,7 @@ func TestDeliveryCountsOnceByItsID(t *testing.T) {
 	store, conn := newStore(t)
 	log := newLog()
 	r := run(t, store, log, quick())
+	r.awaitFilter(t)
 	then, now := seasonEnd.Add(-72*time.Hour), seasonEnd
 	record := func(records ...*event.Record) {
 		t.Helper()
@@ -81,6 +82,7 @@ func TestDeliveryCountsOnceByItsID(t *testing.T) {
 	r.stop()
 	log = newLog()
 	r = run(t, store, log, quick())
+	r.awaitFilter(t)
 	record(replay, finishedRecord("a", event.Delivered, then))
 	checkTableCounts(t, conn, want)
 }
@@ -124,4 +126,26 @@ func TestInterruptedBatchKeepsItsResults(t *testing.T) {
 	recordAll()
 	want.attempts, want.deliveries = 3, 3
 	checkTableCounts(t, conn, want)
+}
+
+// A recorder that was idle or suspended has a Bloom filter without the results that another recorder stored.
+func TestRecorderKnowsTheResultsOfAnother(t *testing.T) {
+	t.Parallel()
+	store, conn := newStore(t)
+	log, ahead := newLog(), newLog()
+	ahead.epoch = log.epoch
+	idle := run(t, store, log, quick())
+	idle.awaitFilter(t)
+
+	a, b := finishedRecord("a", event.Delivered, seasonEnd), finishedRecord("b", event.Delivered, seasonEnd)
+	other := run(t, store, ahead, quick())
+	ahead.append(a)
+	other.reaches(t, 1, time.Minute)
+	ahead.append(b) // a second batch, because the next session repeats the last one
+	other.reaches(t, 2, time.Minute)
+	other.stop()
+
+	log.append(a, b, finishedRecord("a", event.Dead, seasonEnd.Add(time.Second)))
+	idle.reaches(t, 3, time.Minute)
+	checkTableCounts(t, conn, tableCounts{attempts: 3, deliveries: 2, deliveredByMinute: 2, deliveredByHour: 2})
 }

@@ -70,6 +70,23 @@ func (b TestBatch) Repair(ctx context.Context) (int, error) {
 	return sum + n, err
 }
 
+// NewKeyFilter exports newKeyFilter.
+var NewKeyFilter = newKeyFilter
+
+// MayHave exports mayHave.
+func (f *keyFilter) MayHave(key uint64) bool { return f.mayHave(key) }
+
+// Load exports load.
+func (f *keyFilter) Load(ctx context.Context, conn driver.Conn, stored uint64) error {
+	return f.load(ctx, conn, stored)
+}
+
+// FilterLoaded reports whether the recorder uses its Bloom filter.
+func (r *Recorder) FilterLoaded() bool {
+	f := r.filter.Load()
+	return f != nil && f.loaded.Load()
+}
+
 // Decode decodes a record.
 var Decode = decode
 

@@ -52,12 +52,15 @@ var _ analytics.Source = (*memoryLog)(nil)
 func newLog() *memoryLog { return &memoryLog{epoch: "epoch-" + name(), grown: make(chan struct{})} }
 
 // append adds records, each with its own sequence. A reader finds all of them or none, so tests know where batches begin.
-func (l *memoryLog) append(records ...*event.Record) {
+func (l *memoryLog) append(records ...*event.Record) { l.add(encoded(records)...) }
+
+// encoded returns the log entries of each record.
+func encoded(records []*event.Record) [][]event.RecordEntry {
 	all := make([][]event.RecordEntry, len(records))
 	for i, r := range records {
 		all[i] = entriesOf(r)
 	}
-	l.add(all...)
+	return all
 }
 
 // together appends records that share one sequence number.
@@ -383,6 +386,14 @@ func (r running) awaitStatus(t testing.TB, description string, ok func(analytics
 }
 
 func connected(s analytics.RecorderStatus) bool { return s.Connected }
+
+// awaitFilter waits until the recorder has loaded the keys of the stored results.
+func (r running) awaitFilter(t testing.TB) {
+	t.Helper()
+	testkit.EventuallyWithin(t, 5*time.Minute, "the Bloom filter", func() (analytics.RecorderStatus, bool) {
+		return r.Status(), r.FilterLoaded()
+	})
+}
 
 // reaches waits until the recorder has committed the log up to position.
 func (r running) reaches(t testing.TB, position uint64, limit time.Duration) {

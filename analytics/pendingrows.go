@@ -59,7 +59,7 @@ func (r *Recorder) updatePending(ctx context.Context, rows *rows, of batch) erro
 		return nil
 	}
 	return r.timed(ctx, rows.pending.table, func(ctx context.Context) error {
-		starts, ends, err := rows.pendingStates(ctx, r.server.conn, of)
+		starts, ends, err := r.pendingStates(ctx, rows, of)
 		if err != nil {
 			return fmt.Errorf("look for the results of pending deliveries: %w", err)
 		}
@@ -79,10 +79,10 @@ func (r *Recorder) updatePending(ctx context.Context, rows *rows, of batch) erro
 }
 
 // pendingStates returns the deliveries that are pending after the batch, and the keys of those that the batch ends.
-func (r *rows) pendingStates(ctx context.Context, conn driver.Conn, of batch) (starts map[uint64]*event.DeliveryRecord, ends []uint64, err error) {
+func (r *Recorder) pendingStates(ctx context.Context, rows *rows, of batch) (starts map[uint64]*event.DeliveryRecord, ends []uint64, err error) {
 	starts = map[uint64]*event.DeliveryRecord{}
 	var reported []result
-	for _, d := range r.pending.reports {
+	for _, d := range rows.pending.reports {
 		switch id := resultIDOf(d); {
 		case d.Withdrawn:
 			ends = append(ends, id.key())
@@ -90,7 +90,7 @@ func (r *rows) pendingStates(ctx context.Context, conn driver.Conn, of batch) (s
 			starts[id.key()], reported = d, append(reported, result{id: id})
 		}
 	}
-	for _, res := range r.results {
+	for _, res := range rows.results {
 		ends = append(ends, res.id.key())
 	}
 	if len(starts) == 0 {
@@ -99,7 +99,7 @@ func (r *rows) pendingStates(ctx context.Context, conn driver.Conn, of batch) (s
 	for _, key := range ends {
 		delete(starts, key)
 	}
-	finished, err := storedResults(ctx, conn, reported, of)
+	finished, err := r.storedResults(ctx, reported, of)
 	for id := range finished {
 		delete(starts, id.key())
 	}

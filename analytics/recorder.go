@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -113,6 +115,8 @@ type Recorder struct {
 	seen          uint64    // the log's last sequence number at the previous check
 	accountedFor  uint64    // records up to here are in ClickHouse or were counted as lost
 	recordsPerSeq float64   // average records per sequence number in the last batch; 0 before the first batch
+
+	filter atomic.Pointer[keyFilter] // nil until the session has resumed
 }
 
 // NewRecorder returns a recorder that is idle until Run is called. It fails if the configuration is invalid or
@@ -184,6 +188,13 @@ func (r *Recorder) session(ctx context.Context) error {
 	}
 	defer release()
 	r.server = server
+	var loaders sync.WaitGroup
+	ctx, cancel := context.WithCancel(ctx)
+	defer func() {
+		cancel()
+		loaders.Wait()
+		r.filter.Store(nil) // another recorder may store results before the next session
+	}()
 	if err := r.resume(ctx); err != nil {
 		return err
 	}
@@ -195,6 +206,9 @@ func (r *Recorder) session(ctx context.Context) error {
 	}
 	var next *preparedBatch // read ahead
 	for {
+		if err := r.renewFilter(ctx, &loaders); err != nil {
+			return err
+		}
 		batch := next
 		if next = nil; batch == nil {
 			entries, err := r.collect(ctx)

@@ -98,6 +98,10 @@ var (
 	Settled string
 	//go:embed present.sql
 	Present string
+	//go:embed index_size.sql
+	IndexSize string
+	//go:embed index_keys.sql
+	IndexKeys string
 	//go:embed index_lookup.sql
 	IndexLookup string
 	//go:embed stored_results.sql
