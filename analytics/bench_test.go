@@ -206,7 +206,7 @@ func moreDeliveries(b *testing.B, conn driver.Conn, m, n int) {
 }
 
 // BenchmarkQuestions measures queries over a month of deliveries. The targets are 100 ms for rollup queries and
-// 1 s for one day of a channel or an integration.
+// 1 s for one day of a channel or an integration. The last round has 10,000 late pending deliveries.
 func BenchmarkQuestions(b *testing.B) {
 	store, conn := newStore(b)
 	made := 0
@@ -215,6 +215,14 @@ func BenchmarkQuestions(b *testing.B) {
 		made = n
 		b.Run(strconv.Itoa(n), func(b *testing.B) { benchmarkQuestions(b, store) })
 	}
+	const outage = `INSERT INTO pending_changes (key, sign, due_at, event_type, integration, vendor, category, wedding_id)
+		SELECT rand64(), 1, now() - 60, concat('type.', toString(number % 6)), concat('i', toString(number % 77 * 13)), 'vendor0',
+			concat('category', toString(number % 77 * 13 % 9)), concat('couple-', toString(number % 1000))
+		FROM numbers(10000)`
+	if err := conn.Exec(b.Context(), outage); err != nil {
+		b.Fatal(err)
+	}
+	b.Run("outage", func(b *testing.B) { benchmarkQuestions(b, store) })
 }
 
 func benchmarkQuestions(b *testing.B, store *analytics.Store) {

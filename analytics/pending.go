@@ -12,6 +12,9 @@ import (
 	"github.com/wedsync/wedsync/analytics/queries"
 )
 
+// oneStep is the whole range of DateTime.
+const oneStep = (1<<32 - 1) * time.Second
+
 // PendingCount counts the deliveries and replays that are due and have not finished.
 type PendingCount struct {
 	Pending uint64 `json:"pending"`
@@ -26,7 +29,6 @@ func (s *Store) Pending(ctx context.Context, q SLOQuery) (map[string]PendingCoun
 		return nil, err
 	}
 	counts := map[string]PendingCount{}
-	const oneStep = (1<<32 - 1) * time.Second // the whole range of DateTime
 	err := s.eachPending(ctx, q, oneStep, func(key string, _ time.Time, n PendingCount) { counts[key] = n })
 	return counts, err
 }
@@ -63,14 +65,27 @@ func (s *Store) late(ctx context.Context, q SLOQuery) (map[string]uint64, error)
 	if len(q.Late) > 0 || q.Late != nil && q.By != ByWedding && q.By != ByEventType {
 		return q.Late, nil
 	}
-	pending, err := s.Pending(ctx, q)
 	late := map[string]uint64{}
-	for key, n := range pending {
-		if n.Late > 0 {
-			late[key] = n.Late
-		}
-	}
+	err := s.eachLate(ctx, q, oneStep, func(key string, _ time.Time, n uint64) { late[key] = n })
 	return late, err
+}
+
+// eachLate is like eachPending, but reports only late deliveries. There are usually none, which a query of the table
+// shows several times faster than a query of the view.
+func (s *Store) eachLate(ctx context.Context, q SLOQuery, step time.Duration, found func(key string, at time.Time, late uint64)) error {
+	var overdue bool
+	err := s.conn.QueryRow(with(ctx, clickhouse.Parameters{"late": micros(q.Now.Add(-LatencyLimit))}), queries.PendingOverdue).Scan(&overdue)
+	if err != nil && !isException(err, unknownTable) {
+		return fmt.Errorf("look for late deliveries: %w", err)
+	}
+	if !overdue {
+		return nil
+	}
+	return s.eachPending(ctx, q, step, func(key string, at time.Time, n PendingCount) {
+		if n.Late > 0 {
+			found(key, at, n.Late)
+		}
+	})
 }
 
 // lateTable returns the external table late_pending of worst.sql.

@@ -35,12 +35,9 @@ func (q SLOQuery) previous() SLOQuery {
 }
 
 // addPrevious adds to each row its results in the previous period.
-func (s *Store) addPrevious(ctx context.Context, q SLOQuery, report *SLOReport) (err error) {
+func (s *Store) addPrevious(ctx context.Context, q SLOQuery, report *SLOReport) error {
 	before := q.previous()
 	report.PreviousSince = before.Since
-	if before.Late, err = s.late(ctx, before); err != nil {
-		return err
-	}
 	if q.Worst > 0 {
 		before.Among = make([]string, len(report.Rows))
 		for i := range report.Rows {
@@ -55,7 +52,7 @@ func (s *Store) addPrevious(ctx context.Context, q SLOQuery, report *SLOReport) 
 		row := &report.Rows[i]
 		var t Tally
 		if g.tallies[row.Key] != nil {
-			t = before.WithLate(row.Key, g.of(row.Key))(before.period())
+			t = g.of(row.Key)(before.period())
 		}
 		row.Previous = new(NewStanding(t))
 	}

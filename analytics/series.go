@@ -76,7 +76,7 @@ func (s *Store) Series(ctx context.Context, q SLOQuery, key string) (SLOSeries, 
 		return SLOSeries{}, fmt.Errorf("SLO over time: %w", err)
 	}
 	q.Among = []string{key}
-	if err := s.eachPending(ctx, q, time.Duration(out.Step), func(_ string, at time.Time, n PendingCount) { out.addLate(at, n.Late) }); err != nil {
+	if err := s.eachLate(ctx, q, time.Duration(out.Step), func(_ string, at time.Time, late uint64) { out.addLate(at, late) }); err != nil {
 		return SLOSeries{}, fmt.Errorf("SLO over time: %w", err)
 	}
 	return out, nil
@@ -84,9 +84,6 @@ func (s *Store) Series(ctx context.Context, q SLOQuery, key string) (SLOSeries, 
 
 // addLate adds late pending deliveries to the step that starts at the given time.
 func (s *SLOSeries) addLate(at time.Time, late uint64) {
-	if late == 0 {
-		return
-	}
 	i, found := slices.BinarySearchFunc(s.Points, at, func(p SLOPoint, at time.Time) int { return p.At.Compare(at) })
 	if !found {
 		s.Points = slices.Insert(s.Points, i, SLOPoint{At: at})

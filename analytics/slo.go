@@ -168,13 +168,9 @@ func (s *Store) SLO(ctx context.Context, q SLOQuery) (SLOReport, error) {
 	period := q.period()
 	report := SLOReport{Source: Recorded, By: q.By, Since: WindowStart(q.Now, period), Now: q.Now, Rows: []SLORow{}}
 	var g *groups
-	counted := q // a copy, because the other goroutine reads q
 	all, asking := errgroup.WithContext(ctx)
 	all.Go(func() (err error) {
-		if counted.Late, err = s.late(asking, q); err != nil {
-			return err
-		}
-		g, err = s.count(asking, counted, append(burnWindows(), append(SLOWindows(), period)...))
+		g, err = s.count(asking, q, append(burnWindows(), append(SLOWindows(), period)...))
 		return err
 	})
 	all.Go(func() (err error) {
@@ -186,7 +182,7 @@ func (s *Store) SLO(ctx context.Context, q SLOQuery) (SLOReport, error) {
 	}
 	report.Others = g.others
 	for _, key := range slices.Sorted(maps.Keys(g.tallies)) {
-		in := counted.WithLate(key, g.of(key))
+		in := g.of(key)
 		if in(period) == (Tally{}) {
 			continue
 		}
@@ -217,17 +213,13 @@ func (s *Store) Burn(ctx context.Context, q SLOQuery) ([]BurnRow, error) {
 	if err := q.Validate(); err != nil {
 		return nil, err
 	}
-	var err error
-	if q.Late, err = s.late(ctx, q); err != nil {
-		return nil, fmt.Errorf("burn: %w", err)
-	}
 	g, err := s.count(ctx, q, burnWindows())
 	if err != nil {
 		return nil, fmt.Errorf("burn: %w", err)
 	}
 	var rows []BurnRow
 	for _, key := range slices.Sorted(maps.Keys(g.tallies)) {
-		if in := q.WithLate(key, g.of(key)); in(slices.Max(g.windows)) != (Tally{}) {
+		if in := g.of(key); in(slices.Max(g.windows)) != (Tally{}) {
 			rows = append(rows, BurnRow{key, NewBurns(in)})
 		}
 	}

@@ -40,13 +40,16 @@ type groups struct {
 	windows []time.Duration // ascending
 	mu      sync.Mutex
 	tallies map[string][]Tally // one tally per window
+	late    map[string]uint64  // see SLOQuery.Late
 	others  uint64             // number of groups omitted because they have more error budget left
 }
 
-// of returns a function that gives a group's tally in a window.
+// of returns a function that gives a group's tally in a window, including its late pending deliveries.
 func (g *groups) of(key string) func(window time.Duration) Tally {
 	in := g.tallies[key]
-	return func(window time.Duration) Tally { return in[slices.Index(g.windows, window)].withRecoveries() }
+	return SLOQuery{Late: g.late}.WithLate(key, func(window time.Duration) Tally {
+		return in[slices.Index(g.windows, window)].withRecoveries()
+	})
 }
 
 // add adds t to a group's tallies, using the weight of each window.
@@ -69,8 +72,11 @@ func (g *groups) add(key string, windows []time.Duration, in weights, t Tally) {
 func (s *Store) count(ctx context.Context, q SLOQuery, windows []time.Duration) (*groups, error) {
 	windows = slices.Compact(slices.Sorted(slices.Values(windows)))
 	g := &groups{windows: windows, tallies: map[string][]Tally{}}
-	if q.Worst > 0 {
-		var err error
+	var err error
+	if q.Worst > 0 { // the ranking depends on the late deliveries
+		if g.late, err = s.late(ctx, q); err != nil {
+			return nil, err
+		}
 		if q.Among, err = s.worst(ctx, q, g); err != nil {
 			return nil, err
 		}
@@ -78,13 +84,19 @@ func (s *Store) count(ctx context.Context, q SLOQuery, windows []time.Duration) 
 	}
 	byHours, _ := slices.BinarySearch(windows, minuteWindow+1)
 	all, asking := errgroup.WithContext(ctx)
+	if q.Worst <= 0 {
+		all.Go(func() (err error) {
+			g.late, err = s.late(asking, q)
+			return err
+		})
+	}
 	for _, part := range [][]time.Duration{windows[:byHours], windows[byHours:]} {
 		if len(part) > 0 {
 			all.Go(func() error { return s.countPart(asking, q, g, part) })
 		}
 	}
-	err := all.Wait()
-	for key := range q.Late {
+	err = all.Wait()
+	for key := range g.late {
 		if g.tallies[key] == nil && (q.Worst == 0 || slices.Contains(q.Among, key)) {
 			g.tallies[key] = make([]Tally, len(g.windows)) // the group has only pending deliveries
 		}
@@ -135,7 +147,7 @@ func (s *Store) worst(ctx context.Context, q SLOQuery, g *groups) ([]string, err
 	for _, o := range []Objective{ForSuccess, ForLatency} {
 		parameters[string(o)] = strconv.FormatFloat(o.Budget(), 'g', -1, 64)
 	}
-	late, err := lateTable(q.Late)
+	late, err := lateTable(g.late)
 	if err != nil {
 		return nil, err
 	}

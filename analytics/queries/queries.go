@@ -74,6 +74,8 @@ var (
 	AdoptConfirmations string
 	//go:embed pending_lookup.sql
 	PendingLookup string
+	//go:embed pending_overdue.sql
+	PendingOverdue string
 	//go:embed pending_counts.sql
 	PendingCounts string
 	//go:embed pending_of.sql
