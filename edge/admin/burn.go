@@ -97,9 +97,9 @@ func burnMeans(b analytics.Burn) string {
 	case b.Long.Total == 0:
 		return "No deliveries finished in this period."
 	case b.Burning && b.Severity == analytics.SeverityPage:
-		return "At this rate, the 30-day budget is used up in " + exhausted(b.Long.Rate) + ". Investigate now."
+		return "At this rate, a full 30-day budget lasts " + exhausted(b.Long.Rate) + ". Investigate now."
 	case b.Burning:
-		return "At this rate, the 30-day budget is used up in " + exhausted(b.Long.Rate) + ". Investigate during working hours."
+		return "At this rate, a full 30-day budget lasts " + exhausted(b.Long.Rate) + ". Investigate during working hours."
 	case long && !short:
 		return "The burn rate was high but has recovered. No alert is active."
 	case short:

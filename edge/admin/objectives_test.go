@@ -113,7 +113,7 @@ func TestObjectives(t *testing.T) {
 	}}}
 	b := start(t, withAnalytics(s)).signedIn(t, adminKey)
 	page := b.get("/admin/slo?since=1h0m0s")
-	page.shows(t, "All deliveries", "Burning", "Investigate now", "30-day budget is used up in 7 hours", "100 ×", "14.4 ×", "#causes", "(none)", "(erased)", "HTTP 422</a>",
+	page.shows(t, "All deliveries", "Burning", "Investigate now", "30-day budget lasts 7 hours", "100 ×", "14.4 ×", "#causes", "(none)", "(erased)", "HTTP 422</a>",
 		"/admin/deliveries?outcome=dead&amp;since=1h0m0s&amp;vendor=whatsapp", "reason=http_422", "Delivered, latest 100 %, lowest 75 %, objective 99.5 %", `data-chart=`, "dlv_1")
 	if asked.Outcome != event.Dead || time.Since(asked.Since) < 55*time.Minute || asked.Limit != 10 {
 		t.Errorf("asked for %+v", asked)

@@ -118,7 +118,7 @@ func (w wait) cause(begun time.Time, rep *Report) string {
 	case rep.shareOfTime(w.from, w.to, rep.cpuFull) >= 0.5:
 		return "the CPU was full"
 	}
-	return "of something unknown"
+	return "of an unknown cause"
 }
 
 // shareOfTime returns the share of the samples between two times for which full is true.
