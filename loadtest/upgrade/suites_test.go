@@ -50,6 +50,9 @@ var correctionPatches = []patch{
 // The first release's CRM simulators require those nulls. The simulators of this commit accept both forms.
 const lenientSimulators = "a167d72e050da699169bb94f5468f62c368abf9e"
 
+// The released Slack simulators reject buttons, which Slack accepts. The simulator of this commit knows them.
+const slackButtons = "cfab268b1ba6749c1e839d8eb42ac5474cdc7e84"
+
 // serveWithCurrent is added to the released command-line tests, whose test binary acts as the wedsync command.
 // It makes "wedsync serve" run the current program, so the released client talks to the current node.
 const serveWithCurrent = `package main
@@ -102,15 +105,22 @@ func prepareSuites(t *testing.T, r *release) {
 	writeFile(t, filepath.Join(r.source, "cmd", "wedsync", "current_test.go"), []byte(serveWithCurrent))
 	if r == firstRelease {
 		applyPatches(t, r, correctionPatches)
-		for _, name := range []string{"loadtest/vendors/photocrm.go", "loadtest/vendors/clients.go"} {
-			text, err := command(root, nil, "git", "show", lenientSimulators+":"+name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			writeFile(t, filepath.Join(r.source, name), text)
-		}
+		replaceFiles(t, r, lenientSimulators, "loadtest/vendors/photocrm.go", "loadtest/vendors/clients.go")
 	}
+	replaceFiles(t, r, slackButtons, "loadtest/vendors/slackblocks.go")
 	applyPatches(t, r, sentencePatches)
+}
+
+// replaceFiles replaces files of a release with their versions in a later commit.
+func replaceFiles(t *testing.T, r *release, commit string, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		text, err := command(root, nil, "git", "show", commit+":"+name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		writeFile(t, filepath.Join(r.source, name), text)
+	}
 }
 
 func applyPatches(t *testing.T, r *release, patches []patch) {
