@@ -6,8 +6,8 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// postPrefix begins the subject of posts to a node, whose name follows, and returnPrefix that under which the server tells that nobody
-// takes them.
+// postPrefix, followed by a node's name, is the subject of posts to that node. returnPrefix begins the subjects on which
+// the server reports that a post had no receiver.
 const (
 	postPrefix   = "post."
 	returnPrefix = "returned."

@@ -17,7 +17,7 @@ var ErrInvalid = errors.New("invalid routing progress")
 // Mark is the stored routing progress of a shard.
 type Mark struct {
 	V int `json:"v"`
-	// Epoch is that of the lease under which the mark was written. A new owner writes the mark first, which fences
+	// Epoch identifies the lease under which the mark was written. A new owner writes the mark first, which fences
 	// off the previous owner.
 	Epoch uint64 `json:"epoch"`
 	// Next is above all events that were handed out. Open lists those that are not routed, in ascending order.

@@ -26,7 +26,7 @@ func (a *API) chargeIntegration(c caller, in *event.Integration) {
 	}
 }
 
-// chargeMapping sets the tenant whose limits a mapping counts toward: that of the first bound caller to store it.
+// chargeMapping sets the tenant whose limits a mapping counts toward. The first bound caller to store it decides.
 func (a *API) chargeMapping(c caller, m *event.Mapping) {
 	stored, _ := a.findMapping(m.ID)
 	m.ChargedTo = cmp.Or(stored.ChargedTo, c.Tenant())

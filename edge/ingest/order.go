@@ -40,7 +40,7 @@ type channelCopy struct {
 }
 
 // linkedGroups partitions the copies so that each channel and each broadcast is in one group. The groups keep the
-// order of the copies, in which those of one broadcast are adjacent.
+// order of the copies, so a broadcast's copies stay adjacent.
 func linkedGroups(copies []channelCopy) map[int][]channelCopy {
 	parent := make([]int, len(copies)) // a union-find forest
 	root := func(i int) int {

@@ -21,7 +21,7 @@ type Config struct {
 	Calendars *Calendars
 	Codes     Codes    // the event log's short-lived "answers" bucket
 	Frames    []string // origins that may embed the portal in a frame, such as https://planner.example
-	URL       string   // the public URL, for the addresses of calendars; by default, that of each request
+	URL       string   // the public URL, for the addresses of calendars; by default, taken from each request
 	Logger    zerolog.Logger
 	Now       func() time.Time // default time.Now
 }

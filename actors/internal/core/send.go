@@ -7,7 +7,7 @@ import (
 	"github.com/wedsync/wedsync/actors/event"
 )
 
-// The inputs that report what became of a task in the state Sending.
+// The inputs that report the outcome of a task in the state Sending.
 type (
 	// Postpone returns a task to the head of its lane, which pauses until the given time. Set Failed after an attempt,
 	// so that the time and Task.Retry are saved.

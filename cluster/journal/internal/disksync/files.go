@@ -66,7 +66,7 @@ func (f *files) flush(want uint64) (uint64, error) {
 	return f.flushAll()
 }
 
-// flushAll syncs everything that was written before the call. Its result is that of flush.
+// flushAll syncs everything that was written before the call. It returns the same values as flush.
 func (f *files) flushAll() (seq uint64, err error) {
 	newest, err := newestIndex(f.dir)
 	if err != nil {
