@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ClickHouse/clickhouse-go/v2"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics/queries"
@@ -56,30 +57,41 @@ func (s *Store) Series(ctx context.Context, q SLOQuery, key string) (SLOSeries, 
 	if q.hourly || windowStep(window) == time.Hour {
 		query, out.Step = queries.SeriesHours, max(out.Step, event.Duration(time.Hour))
 	}
+	step, late := time.Duration(out.Step), map[time.Time]uint64{}
+	q.Among = []string{key}
+	all, asking := errgroup.WithContext(ctx)
+	all.Go(func() error { return s.addPoints(asking, query, &out) })
+	all.Go(func() error {
+		return s.eachLate(asking, q, step, func(_ string, at time.Time, n uint64) { late[at] = n })
+	})
+	if err := all.Wait(); err != nil {
+		return SLOSeries{}, fmt.Errorf("SLO over time: %w", err)
+	}
+	for at, n := range late {
+		out.addLate(at, n)
+	}
+	return out, nil
+}
+
+// addPoints adds the finished deliveries to a series that has no points yet.
+func (s *Store) addPoints(ctx context.Context, query string, out *SLOSeries) error {
 	rows, err := s.conn.Query(with(ctx, clickhouse.Parameters{
-		"by": string(q.By), "key": param(key), "step": strconv.Itoa(int(time.Duration(out.Step) / time.Second)),
-		"start": seconds(out.Since), "now": seconds(q.Now),
+		"by": string(out.By), "key": param(out.Key), "step": strconv.Itoa(int(time.Duration(out.Step) / time.Second)),
+		"start": seconds(out.Since), "now": seconds(out.Now),
 	}), query)
 	if err != nil {
-		return SLOSeries{}, fmt.Errorf("SLO over time: %w", err)
+		return err
 	}
 	defer rows.Close() //nolint:errcheck // Err reports the error.
 	for rows.Next() {
 		var at uint32
 		var t Tally
 		if err := rows.Scan(&at, &t.Delivered, &t.Dead, &t.InTime, &t.Recovered, &t.Excluded); err != nil {
-			return SLOSeries{}, fmt.Errorf("SLO over time: %w", err)
+			return err
 		}
 		out.Points = append(out.Points, SLOPoint{time.Unix(int64(at), 0).UTC(), t.withRecoveries()})
 	}
-	if err := rows.Err(); err != nil {
-		return SLOSeries{}, fmt.Errorf("SLO over time: %w", err)
-	}
-	q.Among = []string{key}
-	if err := s.eachLate(ctx, q, time.Duration(out.Step), func(_ string, at time.Time, late uint64) { out.addLate(at, late) }); err != nil {
-		return SLOSeries{}, fmt.Errorf("SLO over time: %w", err)
-	}
-	return out, nil
+	return rows.Err()
 }
 
 // addLate adds late pending deliveries to the step that starts at the given time.
