@@ -12,6 +12,7 @@ import (
 	"github.com/ClickHouse/clickhouse-go/v2"
 	"github.com/ClickHouse/clickhouse-go/v2/lib/driver"
 
+	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/analytics/queries"
 )
@@ -252,6 +253,15 @@ func benchmarkQuestions(b *testing.B, store *analytics.Store) {
 			return len(rows), err
 		})
 	}
+	ask("a month's chart", func() (int, error) {
+		series, err := store.Series(b.Context(), analytics.SLOQuery{By: analytics.ByVendor, Now: now}, "vendor0")
+		return len(series.Points), err
+	})
+	ask("a month's failures", func() (int, error) {
+		month := analytics.Page{Since: now.Add(-analytics.DefaultSLOPeriod), Limit: 100}
+		rows, _, err := store.Deliveries(b.Context(), analytics.DeliveryQuery{Outcome: event.Dead, Page: month})
+		return len(rows), err
+	})
 	ask("a day of a channel", func() (int, error) {
 		rows, _, err := store.Deliveries(b.Context(), analytics.DeliveryQuery{Channel: "supplier:dashboard:7", Page: day})
 		return len(rows), err

@@ -161,6 +161,10 @@ func (s *Store) Deliveries(ctx context.Context, q DeliveryQuery) ([]DeliveryRow,
 		"slower": strconv.FormatInt(q.SlowerThan.Microseconds(), 10), "outcome": param(string(q.Outcome)), "all": strconv.FormatBool(q.Among == nil), "among": list(q.Among),
 		"aliases": list(q.Aliases),
 	}
+	// Reading the newest rows first can stop when the page is full, but is slower than a plain scan if few rows match.
+	if cmp.Or(q.ID, q.EventID, q.WeddingID, q.Channel, q.Integration) != "" || q.Among != nil {
+		ctx = clickhouse.Context(ctx, clickhouse.WithSettings(clickhouse.Settings{"optimize_read_in_order": 0}))
+	}
 	return find(ctx, s, "deliveries", queries.Deliveries, p, q.Page, func(rows driver.Rows, r *DeliveryRow, c *Cursor) error {
 		var replay, attempts uint16
 		var outcome string
