@@ -194,6 +194,10 @@ func (o *ownership) releaseHeld() {
 		if !pause(o.pull, releaseDelay) || o.lease.Wait(o.pull) != nil {
 			return
 		}
+		// With an outdated time, a digest that was opened during the wait would seem to come from a wrong clock, and be closed.
+		if later := o.sys.cfg.Now().Add(-releaseDelay); later.After(now) {
+			now = later
+		}
 		while, end := o.lease.Context(o.pull)
 		joiner := reminders.Joiner{Joiner: admission.Joiner{Checker: o.sys.admission, Writer: o.sys.writer}, Dispatcher: o.sys.reminders}
 		next, err := release(while, now, joiner)
