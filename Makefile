@@ -188,9 +188,27 @@ if [ -z "$${TMPDIR:-}" ] && [ "$$(df -Pk /dev/shm 2>/dev/null | awk 'END { print
 fi
 endef
 
-check: deps-go ## Run the short tests of the packages that changed; use it while you edit
+# edited lists the packages with uncommitted changes, and the packages that import them directly. A file such as a catalog or a
+# golden file counts for the nearest package above it. If no package has changed, or go.mod has, it lists all of them.
+define edited
+edited=$$({ git diff --name-only HEAD; git ls-files --others --exclude-standard; } | while read -r path; do
+	[ "$$path" != go.mod ] || echo all
+	while path=$$(dirname "$$path"); [ "$$path" != . ]; do
+		! compgen -G "$$path/*.go" >/dev/null || { echo "$$(go list -m)/$$path"; break; }
+	done
+done | sort -u)
+if [ -z "$$edited" ] || grep -qx all <<<"$$edited"; then
+	edited=$$(echo $(all))
+else
+	edited=$$(go list -f '{{.ImportPath}} {{join .Imports " "}} {{join .TestImports " "}} {{join .XTestImports " "}}' ./... |
+		awk -v edited="$$(echo $$edited)" 'BEGIN { split(edited, all); for (i in all) is[all[i]] } { for (i = 1; i <= NF; i++) if ($$i in is) { print $$1; next } }')
+fi
+endef
+
+check: deps-go ## Run the short tests of the edited packages and those that import them; use it while you edit
 	@$(in-memory)
-	$(call gotest,-short -p 4 -timeout=10m $(call selected,-skip '$(SLOW_TESTS)') $(call packages,$(all)))
+	$(edited)
+	$(call gotest,-short -p 4 -timeout=10m $(call selected,-skip '$(SLOW_TESTS)') $(call packages,$$edited))
 
 test: needs ## Test every package with real JetStream, ClickHouse, SDKs and a browser
 	@! git grep -nE '^(<<<<<<<|>>>>>>>) ' || { echo 'make: remove the merge conflict markers above' >&2; exit 1; }
