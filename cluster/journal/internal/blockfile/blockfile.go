@@ -1,11 +1,10 @@
-// Package blockfile reads and writes the files in which the embedded NATS server stores a stream's messages. It starts no
-// goroutines.
 package blockfile
 
 import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -27,6 +26,7 @@ const (
 	headerBytes   = 22
 	ChecksumBytes = 8
 	emptyRecord   = headerBytes + ChecksumBytes
+	PrefixBytes   = 4 + 8 // the length and the sequence
 
 	hasHeaders  = 1 << 31 // in the length
 	isErased    = 1 << 63 // in the sequence
@@ -38,16 +38,27 @@ func Name(index int) string { return strconv.Itoa(index) + blockSuffix }
 
 // List returns the indexes of the blocks in dir, in ascending order.
 func List(dir string) (indexes []int, err error) {
-	entries, err := os.ReadDir(dir)
-	for _, e := range entries {
-		if digits, ok := strings.CutSuffix(e.Name(), blockSuffix); ok {
+	d, err := os.Open(dir) // #nosec G304 -- in the log's own directory
+	if err != nil {
+		return nil, err
+	}
+	names, err := d.Readdirnames(0)
+	for _, name := range names {
+		if digits, ok := strings.CutSuffix(name, blockSuffix); ok {
 			if index, err := strconv.Atoi(digits); err == nil {
 				indexes = append(indexes, index)
 			}
 		}
 	}
 	slices.Sort(indexes)
-	return indexes, err
+	return indexes, errors.Join(err, d.Close())
+}
+
+// Prefix reads the first PrefixBytes of a record. The sequence may also be that of a tombstone or an erased message. ok is
+// false if no record can be that short.
+func Prefix(data []byte) (length int64, seq uint64, ok bool) {
+	length = int64(binary.LittleEndian.Uint32(data) &^ hasHeaders)
+	return length, binary.LittleEndian.Uint64(data[4:]) &^ (isErased | isTombstone), length >= emptyRecord
 }
 
 // Key is the key of a block's checksums.

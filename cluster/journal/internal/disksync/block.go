@@ -2,21 +2,12 @@ package disksync
 
 import (
 	"bufio"
-	"encoding/binary"
 	"errors"
 	"io"
 	"os"
-	"strconv"
-	"strings"
-)
+	"slices"
 
-// The record format, from filestore.go in nats-server.
-const (
-	blockSuffix   = ".blk"
-	prefixBytes   = 4 + 8         // the length and the sequence
-	emptyRecord   = 30            // emptyRecordLen
-	lengthFlags   = 1 << 31       // hbit
-	sequenceFlags = 1<<63 | 1<<62 // ebit and tbit
+	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
 )
 
 // block is an open block file. It stays open between syncs, because Linux may not report a write error to a
@@ -64,17 +55,15 @@ func (b *block) scan(r *bufio.Reader) error {
 	}
 	b.size = info.Size()
 	r.Reset(io.NewSectionReader(b.file, b.offset, b.size-b.offset))
-	for b.size-b.offset >= emptyRecord {
-		prefix, err := r.Peek(prefixBytes)
+	for b.size-b.offset >= blockfile.PrefixBytes {
+		prefix, err := r.Peek(blockfile.PrefixBytes)
 		if err != nil {
 			return err
 		}
-		length := int64(binary.LittleEndian.Uint32(prefix) &^ lengthFlags)
-		if length < emptyRecord || length > b.size-b.offset {
+		length, seq, ok := blockfile.Prefix(prefix) // a tombstone or an erased record also proves that its sequence was written
+		if !ok || length > b.size-b.offset {
 			return nil
 		}
-		// A tombstone or an erased record also proves that its sequence was written.
-		seq := binary.LittleEndian.Uint64(prefix[4:]) &^ sequenceFlags
 		if _, err := r.Discard(int(length)); err != nil {
 			return err
 		}
@@ -84,18 +73,7 @@ func (b *block) scan(r *bufio.Reader) error {
 }
 
 // newestIndex returns the highest index of the blocks in dir, or 0 if there is none.
-func newestIndex(dir string) (newest int, err error) {
-	d, err := os.Open(dir) // #nosec G304 -- in the log's own directory
-	if err != nil {
-		return 0, err
-	}
-	names, err := d.Readdirnames(0)
-	for _, name := range names {
-		if digits, ok := strings.CutSuffix(name, blockSuffix); ok {
-			if index, err := strconv.Atoi(digits); err == nil {
-				newest = max(newest, index)
-			}
-		}
-	}
-	return newest, errors.Join(err, d.Close())
+func newestIndex(dir string) (int, error) {
+	indexes, err := blockfile.List(dir)
+	return slices.Max(append(indexes, 0)), err
 }

@@ -7,9 +7,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
 )
 
 const (
@@ -31,7 +32,7 @@ type files struct {
 }
 
 func openFiles(streamDir string, fsync func(*os.File) error) (_ *files, err error) {
-	f := &files{dir: filepath.Join(streamDir, "msgs"), fsync: fsync, reader: bufio.NewReaderSize(nil, scanBuffer)}
+	f := &files{dir: filepath.Join(streamDir, blockfile.Dir), fsync: fsync, reader: bufio.NewReaderSize(nil, scanBuffer)}
 	if f.dirInfo, err = os.Stat(f.dir); err != nil {
 		return nil, err
 	}
@@ -47,7 +48,7 @@ func openFiles(streamDir string, fsync func(*os.File) error) (_ *files, err erro
 	return f, nil
 }
 
-func (f *files) path(index int) string { return filepath.Join(f.dir, strconv.Itoa(index)+blockSuffix) }
+func (f *files) path(index int) string { return filepath.Join(f.dir, blockfile.Name(index)) }
 
 // flush syncs at least the messages up to want that were written before the call. It returns a sequence up to
 // which all messages are on disk.

@@ -181,7 +181,7 @@ func FuzzFiles(f *testing.F) {
 	f.Add(make([]byte, 64))
 	f.Add(snapshotAt(3))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		_, _ = snapshotSeq(data)
+		_, _ = blockfile.SnapshotSeq(data)
 		if c := key.Scan(append(bytes.Clone(valid), data...)); c.Removed < 5 {
 			t.Errorf("the scan lost the first record: %+v", c)
 		}

@@ -50,7 +50,7 @@ type replica struct {
 }
 
 func (w *watcher) poll() error {
-	snapshots, err := fs.Glob(os.DirFS(filepath.Join(w.dir.Path, groupsDir)), "S-*/snapshots/snap.*[0-9]")
+	snapshots, err := fs.Glob(os.DirFS(filepath.Join(w.dir.Path, groupsDir)), blockfile.Snapshots)
 	var streams map[string]server.StreamDetail
 	for _, snapshot := range snapshots {
 		group, _, _ := strings.Cut(snapshot, "/")
@@ -91,7 +91,7 @@ func (w *watcher) confirm(r *replica, s server.StreamDetail, snapshot string) er
 	if err != nil {
 		return err
 	}
-	seq, err := snapshotSeq(data)
+	seq, err := blockfile.SnapshotSeq(data)
 	if err != nil || s.State.LastSeq < seq {
 		return err
 	}
