@@ -10,8 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
-
+	"github.com/wedsync/wedsync/cluster/journal/internal/blockfile"
 	"github.com/wedsync/wedsync/cluster/journal/internal/datadir"
 	"github.com/wedsync/wedsync/cluster/journal/internal/disksync"
 )
@@ -50,6 +49,10 @@ func (j *Journal) startSyncer(context.Context) error {
 	metrics, err := newSyncMetrics(j.cfg.Metrics)
 	if err != nil {
 		return err
+	}
+	if kind := disksync.Unsafe(j.dir.Path); kind != "" && j.cfg.SyncAlways {
+		j.log.Warn().Str("file_system", kind).Str("dir", j.dir.Path).
+			Msg("a power cut can lose acknowledged data on this file system; use ext4 with the default options, or run a cluster")
 	}
 	fsync := j.cfg.fsync
 	if fsync == nil {
@@ -91,7 +94,7 @@ func (j *Journal) startSyncer(context.Context) error {
 
 // streamDir returns the directory of a stream of the embedded server.
 func (j *Journal) streamDir(name string) string {
-	return filepath.Join(j.dir.Path, datadir.LogDir, server.JetStreamStoreDir, server.DEFAULT_GLOBAL_ACCOUNT, "streams", name)
+	return filepath.Join(j.dir.Path, datadir.LogDir, blockfile.StreamsDir, name)
 }
 
 // syncFailed stops the log after a failed sync, so that the node reports that it is not ready and stores nothing
