@@ -20,6 +20,10 @@ const ownerReserve = 4
 // most half of the slots. With n busy owners, each gets capacity/(n+1), and as many stay free. A call cannot be
 // preempted, so NewOwnerGate also sets a fixed share for each owner. One integration gets about four fifths of it.
 //
+// The integrations of many owners may call the same host. Together they follow the rule for one owner, except that an
+// integration's first call may go on until a fifth of the slots is left. A host gets more only by responding; see Heard.
+// One that hangs therefore leaves room for the others.
+//
 // An integration that is refused joins its owner's queue. When slots become free, the owners take turns, and
 // eligible integrations are woken in order, each with a slot reserved for it. A woken integration must call
 // TryAcquireFor, or Leave if it has nothing to send. Otherwise its reservation expires after a second.
@@ -40,8 +44,9 @@ type Gate struct {
 	queued   int // integrations in the owners' queues
 	entries  map[string]*gateEntry
 	owners   map[string]*gateOwner
-	turns    list.List // of *gateOwner: the owners with a queue, in the order in which they are served
-	reserved gateList  // integrations with a reserved slot, oldest reservation first
+	hosts    map[string]gateHost // those with calls in flight
+	turns    list.List           // of *gateOwner: the owners with a queue, in the order in which they are served
+	reserved gateList            // integrations with a reserved slot, oldest reservation first
 }
 
 // gateOwner is the gate's state for one owner.
@@ -53,10 +58,20 @@ type gateOwner struct {
 	turn    *list.Element // its place in Gate.turns; nil if the queue is empty
 }
 
+// gateHost is the gate's state for one host.
+type gateHost struct {
+	inFlight int
+	earned   int // the calls that it may have in flight, however few slots are free
+}
+
+// firstCallFactor is how many times the free slots a host may hold, if an integration has no call in flight.
+const firstCallFactor = 4
+
 // gateEntry is the gate's state for one integration.
 type gateEntry struct {
 	id         string
 	owner      *gateOwner
+	host       string // "" if it is unknown
 	inFlight   int
 	limit      int // from the last TryAcquireFor; 0 means no limit
 	wake       func()
@@ -79,7 +94,7 @@ func NewOwnerGate(capacity, percent int) *Gate {
 	}
 	return &Gate{
 		capacity: capacity, share: max(capacity*percent/100, 1),
-		entries: make(map[string]*gateEntry), owners: make(map[string]*gateOwner),
+		entries: make(map[string]*gateEntry), owners: make(map[string]*gateOwner), hosts: make(map[string]gateHost),
 	}
 }
 
@@ -88,16 +103,23 @@ func NewOwnerGate(capacity, percent int) *Gate {
 // Deprecated: Use [Gate.TryAcquireFor] with an empty owner.
 func (g *Gate) TryAcquire(id string, limit int) bool { return g.TryAcquireFor("", id, limit) }
 
-// TryAcquireFor tries to take a slot for an owner's integration and reports whether it succeeded. The integration
-// must have fewer calls in flight than limit (0 means no limit). If it is refused, it joins the queue; see Wait.
+// TryAcquireFor is like TryAcquireAt for an integration whose host is unknown.
 func (g *Gate) TryAcquireFor(owner, id string, limit int) bool {
+	return g.TryAcquireAt(owner, "", id, limit)
+}
+
+// TryAcquireAt tries to take a slot for an owner's integration and reports whether it succeeded. The integration
+// must have fewer calls in flight than limit (0 means no limit). If it is refused, it joins the queue; see Wait.
+func (g *Gate) TryAcquireAt(owner, host, id string, limit int) bool {
 	var wakes wakeList
 	defer wakes.run() // runs after the mutex is unlocked
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.expireReservations(&wakes)
 	v := g.entry(owner, id)
-	v.limit = limit
+	if v.limit = limit; v.inFlight == 0 {
+		v.host = host
+	}
 	if v.owner.name != owner { // the integration has a new owner, who takes over its calls
 		g.unlist(v)
 		g.disown(v)
@@ -119,7 +141,31 @@ func (g *Gate) TryAcquireFor(owner, id string, limit int) bool {
 	v.inFlight++
 	v.owner.held++
 	g.taken++
+	g.countAt(v.host, 1)
 	return true
+}
+
+// Heard notes whether the host has responded to a call. Call it before Release. A response lets the host have one more call
+// in flight than it has now.
+func (g *Gate) Heard(id string, responded bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if v := g.entries[id]; v != nil && v.inFlight > 0 && v.host != "" {
+		h := g.hosts[v.host]
+		if h.earned = 0; responded {
+			h.earned = h.inFlight + 1
+		}
+		g.hosts[v.host] = h
+	}
+}
+
+func (g *Gate) countAt(host string, calls int) {
+	h := g.hosts[host]
+	if h.inFlight += calls; h.inFlight == 0 || host == "" {
+		delete(g.hosts, host)
+	} else {
+		g.hosts[host] = h
+	}
 }
 
 // OwnerLimited reports whether the share of the integration's owner keeps it from taking another slot.
@@ -144,6 +190,7 @@ func (g *Gate) Release(id string) {
 	v.inFlight--
 	v.owner.held--
 	g.taken--
+	g.countAt(v.host, -1)
 	g.reserve(&wakes)
 	g.forget(v)
 }
@@ -276,8 +323,17 @@ func (g *Gate) withinShare(o *gateOwner, inFlight int) bool {
 	return o.name == "" || inFlight < ownerReserve*(g.share-o.held)
 }
 
+// hostHasRoom reports whether an integration's host may have another call in flight.
+func (g *Gate) hostHasRoom(v *gateEntry) bool {
+	h, room := g.hosts[v.host], g.free()
+	if v.inFlight == 0 {
+		room *= firstCallFactor
+	}
+	return h.inFlight < max(room, h.earned)
+}
+
 func (g *Gate) mayTake(v *gateEntry) bool {
-	return v.owner.held < g.free() && g.withinShare(v.owner, v.inFlight) && (v.limit <= 0 || v.inFlight < v.limit)
+	return v.owner.held < g.free() && g.hostHasRoom(v) && g.withinShare(v.owner, v.inFlight) && (v.limit <= 0 || v.inFlight < v.limit)
 }
 
 // firstEligible returns the first integration in an owner's queue that may take a slot, or nil.
@@ -293,7 +349,7 @@ func (g *Gate) firstEligible(o *gateOwner) *gateEntry {
 }
 
 // reserve reserves slots for eligible integrations and wakes them, one for each owner in turn. While a slot is
-// free, it skips only owners and integrations that hold a slot, so its work is bounded by the capacity.
+// free, it skips only owners and integrations that hold a slot, and those whose host has no room.
 func (g *Gate) reserve(wakes *wakeList) {
 	for turn := g.turns.Front(); turn != nil && g.free() > 0; {
 		o, _ := turn.Value.(*gateOwner)
@@ -330,51 +386,4 @@ func (g *Gate) expireReservations(wakes *wakeList) {
 	if lapsed {
 		g.reserve(wakes)
 	}
-}
-
-// wakeList collects callbacks to run after the mutex is unlocked.
-type wakeList []func()
-
-func (w *wakeList) add(wake func()) {
-	if wake != nil {
-		*w = append(*w, wake)
-	}
-}
-
-func (w *wakeList) run() {
-	for _, wake := range *w {
-		wake()
-	}
-}
-
-// gateList is a doubly linked list.
-type gateList struct {
-	first, last *gateEntry
-	n           int
-}
-
-func (l *gateList) push(v *gateEntry) {
-	v.list, v.prev, v.next = l, l.last, nil
-	if l.last == nil {
-		l.first = v
-	} else {
-		l.last.next = v
-	}
-	l.last = v
-	l.n++
-}
-
-func (l *gateList) remove(v *gateEntry) {
-	if v.prev == nil {
-		l.first = v.next
-	} else {
-		v.prev.next = v.next
-	}
-	if v.next == nil {
-		l.last = v.prev
-	} else {
-		v.next.prev = v.prev
-	}
-	v.list, v.prev, v.next = nil, nil, nil
-	l.n--
 }

@@ -69,6 +69,12 @@ func (e *Entry) Plain() (all []string) {
 	return all
 }
 
+// Host identifies the servers that the integration calls. Integrations with the same result usually fail together.
+func (e *Entry) Host() string {
+	called := e.complete(e.Integration)
+	return strings.Join(append(addresses(&called), called.Vendor), " ")
+}
+
 // addresses returns the scheme and host of each address that the integration's settings point to. A mail server
 // appears as smtps://host:port, or as smtp://host:port if TLS is off.
 func addresses(in *event.Integration) (all []string) {

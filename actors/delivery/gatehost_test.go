@@ -1,0 +1,63 @@
+package delivery_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/wedsync/wedsync/actors/delivery"
+)
+
+// takeAt lets integrations of separate owners take as many slots at a host as they can, up to calls each.
+func takeAt(g *delivery.Gate, host string, integrations, calls int) (taken int) {
+	for i := range integrations * calls {
+		id := fmt.Sprint(host, i%integrations)
+		if g.TryAcquireAt("owner-"+id, host, id, 0) {
+			taken++
+		}
+		g.Leave(id)
+	}
+	return taken
+}
+
+func TestHangingHostLeavesSlotsToOthers(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct{ integrations, calls, want int }{{500, 1, 80}, {20, 50, 50}} {
+		g := delivery.NewOwnerGate(100, 25)
+		if got := takeAt(g, "hangs", tt.integrations, tt.calls); got != tt.want {
+			t.Errorf("%d integrations with %d calls each took %d slots, want %d", tt.integrations, tt.calls, got, tt.want)
+		}
+		if got := takeAt(g, "healthy", 16, 1); got != 16 {
+			t.Errorf("16 healthy integrations took %d slots", got)
+		}
+	}
+}
+
+func TestHostEarnsSlotsByResponding(t *testing.T) {
+	t.Parallel()
+	g := delivery.NewOwnerGate(100, 25)
+	takeAt(g, "h", 500, 1)
+	finish := func(i int, responded bool) {
+		g.Heard(fmt.Sprint("h", i), responded)
+		g.Release(fmt.Sprint("h", i))
+	}
+	next := 1000
+	refill := func() {
+		for ; g.TryAcquireAt("", "h", fmt.Sprint("h", next), 1); next++ {
+		}
+		g.Leave(fmt.Sprint("h", next))
+	}
+	for i := range 30 {
+		finish(i, true)
+		refill()
+	}
+	if g.InUse() != 100 {
+		t.Errorf("a host that responds has %d of 100 slots", g.InUse())
+	}
+	for i := range 30 {
+		finish(30+i, false)
+		refill()
+	}
+	if g.InUse() != 80 {
+		t.Errorf("a host that has stopped responding has %d slots, want 80", g.InUse())
+	}
+}
