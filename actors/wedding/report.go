@@ -14,6 +14,9 @@ type Report struct {
 	Content event.Content `json:"content"`
 	Outcome event.Outcome `json:"outcome,omitempty"` // for StepFailed
 	Reason  string        `json:"reason,omitempty"`
+	// Defer, for StepDelivered, lets the record be stored later. The sender then keeps the delivery's durable source
+	// until it has repeated the report for the [Wedding.Unreported] recipients, and the record is stored.
+	Defer bool `json:"defer,omitempty"`
 }
 
 // Step is a transition in the diagram of the package's documentation.
@@ -60,9 +63,25 @@ func (w *Wedding) Report(m *Report, now time.Time) (e Effect) {
 				facts = slices.DeleteFunc(slices.Clone(facts), func(f event.Fact) bool { return !r.Owed[f.Name].Stamp.After(f.Stamp) })
 			}
 		}
-		if e.Store = true; len(facts) > 0 {
+		if len(facts) > 0 {
 			e.Corrections = append(e.Corrections, w.Corrections(r, facts)...)
 		}
+		e.Store = !m.Defer || len(e.Corrections) > 0
 	}
 	return e
+}
+
+// Unreported returns the recipients at which a deferred report was lost before it was stored. The stored record always has
+// the delivery as pending, and whoever loads it after a loss calls [Wedding.Doubt].
+func (w *Wedding) Unreported(m *Report) []Address {
+	return slices.DeleteFunc(slices.Clone(m.To), func(to Address) bool {
+		return !slices.ContainsFunc(w.Peek(to).Pending, func(p *Pending) bool { return p.Doubted && p.belongsTo(m.Content) })
+	})
+}
+
+// Calling reports whether an attempt has begun whose result may still be reported.
+func (w *Wedding) Calling() bool {
+	return slices.ContainsFunc(w.Recipients, func(r *Recipient) bool {
+		return slices.ContainsFunc(r.Pending, func(p *Pending) bool { return p.Open && !p.Doubted })
+	})
 }

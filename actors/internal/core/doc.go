@@ -21,7 +21,7 @@
 // A pending delivery always has a durable source: its event, which stays open in the log until the Inbox
 // acknowledges the offer, or an entry in the integration's queue. The Inbox acknowledges an offer when the delivery
 // is Stored or Released. If a delivery is slow, the Inbox stores a copy and acknowledges the offer, and the delivery
-// keeps its state. This is called spilling.
+// keeps its state. This is called spilling. A Finished delivery is not recorded until its wedding has saved the result.
 //
 // # Why order holds
 //

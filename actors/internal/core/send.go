@@ -17,10 +17,14 @@ type (
 		Failed bool
 	}
 	// Finish gives a task its result. It also applies to a task in the state Ending, once its dead letter is stored.
+	// If Unsaved is set, the task's lane continues, but the task keeps its durable source until a Saved follows.
 	Finish struct {
-		Task   *Task
-		Result Result
+		Task    *Task
+		Result  Result
+		Unsaved bool
 	}
+	// Saved reports that a finished task's wedding has stored the result.
+	Saved struct{ Task *Task }
 	// Reject reports that a task failed permanently. Its lane waits for the Finish that follows.
 	Reject struct{ Task *Task }
 )
@@ -201,8 +205,11 @@ func (m Finish) apply(in *Inbox) {
 	if m.Task.state != Ending {
 		in.end(m.Task)
 	}
+	m.Task.unsaved = m.Unsaved
 	in.finish(m.Task, m.Result)
 }
+
+func (m Saved) apply(in *Inbox) { m.Task.unsaved, in.releasable = false, true }
 
 // end fixes a task's place in the order of release.
 func (in *Inbox) end(t *Task) {
@@ -215,7 +222,7 @@ func (in *Inbox) end(t *Task) {
 func (in *Inbox) finish(t *Task, r Result) {
 	t.state, t.result = Finished, r
 	in.bytes -= t.size
-	in.releasable = true
+	in.releasable = in.releasable || !t.unsaved
 	in.retriesUnsaved = in.retriesUnsaved || !t.Retry.At.IsZero()
 	if !t.expired {
 		in.lanes.Done(t.lane)

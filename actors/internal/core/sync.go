@@ -197,12 +197,13 @@ func (in *Inbox) startSync() {
 	in.syncing, in.effects = s, append(in.effects, s.Sync)
 }
 
-// pickFinished takes the finished tasks, except those behind a task of their lane whose dead letter is not stored.
+// pickFinished takes the finished tasks, except those at or behind a task of their lane whose dead letter or wedding is
+// not stored.
 func (in *Inbox) pickFinished(s *syncState) {
 	in.releasable = false
 	waits := map[string]bool{}
 	in.finished = slices.DeleteFunc(in.finished, func(t *Task) bool {
-		if t.state == Ending || waits[t.lane] {
+		if t.state == Ending || t.unsaved || waits[t.lane] {
 			waits[t.lane] = true
 			return false
 		}

@@ -36,6 +36,7 @@ type Task struct {
 	number   uint64 // counts the Inbox's tasks in order of arrival
 	size     int
 	expired  bool // it left its lane before it finished
+	unsaved  bool // its wedding has its result only in memory
 	result   Result
 	position uint64 // of its entry in the queue; 0 if it has none
 	barrier  uint64 // the look at the log after which its lane may go back to it

@@ -9,7 +9,7 @@
 //	owner.go        a shard's actor: lease, routing, Outbox and mark
 //	network.go      offers, replies and notices
 //	integration.go  an integration's actor: Inbox and calls to the vendor
-//	wedding.go      a wedding's actor: reports, lost memory and corrections
+//	wedding.go      a wedding's actor: reports, saves, lost memory and corrections
 //	sync.go         the steps of a core.Sync, and the release of held deliveries
 //	log.go          the streams and their unsynced tails
 //	judge.go        the checks at the end of a run
@@ -31,7 +31,7 @@
 //	log       stalls, lost responses, a full queue or share, a write that lands after its sender has stopped
 //	power     events, marks, removals and retry state each lose an unsynced tail
 //	vendors   slow calls, failures, Retry-After, rejections, lost responses
-//	weddings  lost memory, repeated reports, attempts on several channels in either order
+//	weddings  unsaved reports that are lost, repeated reports, attempts on several channels in either order
 //	admins    pauses and replays
 //
 // # Assumptions
@@ -52,6 +52,7 @@
 //   - Repeats are an in-order suffix, and each lane ends on its newest event that was not dead-lettered.
 //   - Handovers alone cause no duplicates.
 //   - Each recipient ends on the newest value of each fact that it was due, unless that was dead-lettered.
+//   - No wedding still expects a delivery that was released.
 //   - A delivery is skipped only after equal or newer values of all its facts have arrived.
 //   - Every delivery is recorded, although a power cut may lose the record.
 //   - Nothing is sent during its hold, or before a retry time that was saved and survived.

@@ -203,15 +203,17 @@ func (a *actor) call(t *core.Task) {
 	w.note("state: Waiting -> Sending", a, d)
 	a.checkDue(d)
 	a.calls++
-	a.report(wedding.StepBegin, d, func(superseded bool) {
+	a.report(wedding.StepBegin, d, func(effect wedding.Effect) {
 		switch {
-		case superseded:
+		case effect.Superseded:
 			a.calls--
 			w.parcels[d.ID].skipped = true
-			a.finish("state: Sending -> Finished (superseded)", t)
+			a.finish("state: Sending -> Finished (superseded)", t, false)
 		case !a.owner.valid:
-			a.calls--
-			a.step(core.Postpone{Task: t})
+			a.report(wedding.StepRefused, d, func(wedding.Effect) {
+				a.calls--
+				a.step(core.Postpone{Task: t})
+			})
 		default:
 			a.exchange(t)
 		}
@@ -228,10 +230,12 @@ func (a *actor) exchange(t *core.Task) {
 	if a.slow > 0 {
 		latency = 1500 * ms
 	}
+	unsaved := false
 	respond := func(step wedding.Step, handle func()) {
 		w.after(a.process, w.upTo(latency), func() {
-			a.report(step, d, func(bool) {
+			a.report(step, d, func(effect wedding.Effect) {
 				a.calls--
+				unsaved = !effect.Store
 				handle()
 			})
 		})
@@ -265,7 +269,7 @@ func (a *actor) exchange(t *core.Task) {
 			respond(noResponse, func() { a.postpone(t) })
 		default:
 			w.receive(a, d)
-			respond(wedding.StepDelivered, func() { a.finish("state: Sending -> Finished", t) })
+			respond(wedding.StepDelivered, func() { a.finish("state: Sending -> Finished", t, unsaved) })
 		}
 	})
 }
@@ -292,14 +296,17 @@ func (a *actor) postpone(t *core.Task) {
 }
 
 func (a *actor) deadLetter(t *core.Task) {
-	a.report(wedding.StepFailed, t.Delivery, func(bool) {
-		a.owner.request(a.process, func() { a.w.addDeadLetter(t.Delivery) }, func() { a.finish("state: Ending -> Finished", t) })
+	a.report(wedding.StepFailed, t.Delivery, func(wedding.Effect) {
+		a.owner.request(a.process, func() { a.w.addDeadLetter(t.Delivery) }, func() { a.finish("state: Ending -> Finished", t, false) })
 	})
 }
 
-func (a *actor) finish(transition string, t *core.Task) {
+func (a *actor) finish(transition string, t *core.Task, unsaved bool) {
 	a.w.note(transition, a, t.Delivery)
-	a.step(core.Finish{Task: t, Result: core.Result{Delivery: t.Delivery, Record: &event.DeliveryRecord{}}})
+	a.step(core.Finish{Task: t, Result: core.Result{Delivery: t.Delivery, Record: &event.DeliveryRecord{}}, Unsaved: unsaved})
+	if unsaved {
+		a.checkpoint(t)
+	}
 }
 
 // receive notes that the vendor has accepted a delivery. A replay is out of order by design, so it has no receipt.

@@ -96,6 +96,14 @@ var mutations = []mutation{
 		old: " && in.held[in.cfg.HoldKey(d)]", bug: "", symptom: "its lane is never held",
 	},
 	{
+		name: "a delivery is released before its wedding is saved", file: coreDir + "sync.go",
+		old: " || t.unsaved", bug: "", symptom: "still expects",
+	},
+	{
+		name: "a checkpoint does not repeat a lost report", file: weddingDir + "report.go",
+		old: "p.Doubted && p.belongsTo(m.Content)", bug: "false",
+	},
+	{
 		name: "no correction follows an older value", file: weddingDir + "report.go",
 		old: "len(facts) > 0", bug: "len(facts) < 0", symptom: "stale",
 	},

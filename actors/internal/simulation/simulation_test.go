@@ -30,7 +30,7 @@ var occurrences = []string{
 	"state: Sending -> Ending", "state: Sending -> Finished", "state: Sending -> Waiting", "state: Stored -> Waiting",
 	"state: Waiting -> Ending", "state: Waiting -> Finished (duplicate)", "state: Waiting -> Sending", "state: spilled",
 
-	"fault: call timed out", "fault: unsaved attempts lost", "state: Sending -> Finished (superseded)", "wedding: corrected",
+	"fault: call timed out", "fault: unsaved reports lost", "wedding: lost report repeated", "state: Sending -> Finished (superseded)", "wedding: corrected",
 }
 
 func TestFixedSeeds(t *testing.T) {

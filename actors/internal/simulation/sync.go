@@ -98,7 +98,7 @@ func (s *syncer) store() {
 	}
 	if !write.Spill && w.chance(w.NoShare/10) {
 		w.note("fault: owner's share of the queue full", s.actor, d)
-		s.report(wedding.StepFailed, d, func(bool) {
+		s.report(wedding.StepFailed, d, func(wedding.Effect) {
 			s.do(true, func() {
 				w.addDeadLetter(d)
 				w.parcels[d.ID].recorded[0], s.result.Stored[i].Done = true, true

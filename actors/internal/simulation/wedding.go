@@ -89,7 +89,7 @@ func (w *world) command(k *keeper, change func(*wedding.Wedding) (store bool)) {
 	}
 	if o == nil || o != k.owner || w.chance(w.Forget) {
 		if k.stored != nil {
-			w.note("fault: unsaved attempts lost", nil, k.record.ID)
+			w.note("fault: unsaved reports lost", nil, k.record.ID)
 			k.record.Recipients, k.stored = k.stored, nil
 		}
 		k.record.Doubt()
@@ -137,18 +137,41 @@ func (w *world) register(t *tale, ds []*event.Delivery) {
 }
 
 // report sends a step of a delivery to its wedding, enqueues the corrections, and continues. The report is repeated
-// if its response is lost.
-func (a *actor) report(step wedding.Step, d *event.Delivery, then func(superseded bool)) {
-	w, p := a.w, a.w.parcels[d.ID]
-	if p.event.tale == nil || step == noResponse {
-		then(false)
+// if its response is lost. A success may stay in the wedding's memory.
+func (a *actor) report(step wedding.Step, d *event.Delivery, then func(wedding.Effect)) {
+	if a.w.parcels[d.ID].event.tale == nil || step == noResponse {
+		then(wedding.Effect{Store: true})
 		return
 	}
+	a.send(d, string(step), then, func(record *wedding.Wedding, m *wedding.Report) wedding.Effect {
+		m.Step, m.Defer = step, step == wedding.StepDelivered
+		return record.Report(m, a.w.clock())
+	})
+}
+
+// checkpoint has a delivery's wedding store its success, after waiting for others as the wedding's actor does.
+func (a *actor) checkpoint(t *core.Task) {
+	w := a.w
+	saved := func(wedding.Effect) { a.step(core.Saved{Task: t}) }
+	w.after(a.process, w.upTo(pick(w, 15*ms, 500*ms)), func() {
+		a.send(t.Delivery, "checkpoint", saved, func(record *wedding.Wedding, m *wedding.Report) wedding.Effect {
+			if m.Step, m.To = wedding.StepDelivered, record.Unreported(m); len(m.To) > 0 {
+				w.note("wedding: lost report repeated", a, t.Delivery)
+			}
+			effect := record.Report(m, w.clock())
+			effect.Store = true
+			return effect
+		})
+	})
+}
+
+func (a *actor) send(d *event.Delivery, what string, then func(wedding.Effect), apply func(*wedding.Wedding, *wedding.Report) wedding.Effect) {
+	w, p := a.w, a.w.parcels[d.ID]
 	var effect wedding.Effect
 	a.owner.request(a.process, func() {
 		w.command(p.event.tale.keeper, func(record *wedding.Wedding) bool {
-			effect = record.Report(&wedding.Report{Step: step, To: []wedding.Address{p.route.address()}, Content: d.Contents[0]}, w.clock())
-			w.note("wedding: "+string(step), a, d, "superseded", effect.Superseded, "corrections", len(effect.Corrections))
+			effect = apply(record, &wedding.Report{To: []wedding.Address{p.route.address()}, Content: d.Contents[0]})
+			w.note("wedding: "+what, a, d, "superseded", effect.Superseded, "corrections", len(effect.Corrections))
 			if effect.Superseded { // the wedding relies on the skip even if this response is lost
 				w.checkSkip(d)
 			}
@@ -156,14 +179,14 @@ func (a *actor) report(step wedding.Step, d *event.Delivery, then func(supersede
 		})
 	}, func() {
 		if len(effect.Corrections) == 0 {
-			then(effect.Superseded)
+			then(effect)
 			return
 		}
 		a.owner.request(a.process, func() {
 			for _, c := range effect.Corrections {
 				w.correct(&c, event.ResultID(d.ID, d.Replay), p.route)
 			}
-		}, func() { then(effect.Superseded) })
+		}, func() { then(effect) })
 	})
 }
 
