@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -30,9 +31,13 @@ type Entry struct {
 	Channels  []string `json:"channels,omitempty"` // the wedding's and the participants'
 	Changed   string   `json:"changed,omitempty"`  // the day of the last change, if that is after the start or the start is unknown
 	Due       int64    `json:"due,omitempty"`      // when the wedding must be woken, in Unix seconds; 0 for never
+	Early     bool     `json:"early,omitempty"`    // it has questions to record, which a node may do before Due
 	Planned   bool     `json:"planned,omitempty"`  // see Wedding.Planned
 	Settled   int      `json:"settled,omitempty"`  // the wedding may await review if the log has more gaps than this
 }
+
+// recordWithin is how long a busy node may put off recording that people were asked. A series of changes then shares the writes.
+const recordWithin = 15 * time.Second
 
 // Entry returns the wedding's entry in the index.
 func (w *Wedding) Entry() *Entry {
@@ -50,9 +55,14 @@ func (w *Wedding) Entry() *Entry {
 	for _, start := range w.formerStarts() {
 		e.Former = append(e.Former, start.Format(time.DateOnly))
 	}
-	if e.Planned = w.Planned; len(w.Notices) > 0 {
-		e.Due = 1
-	} else if due := w.wakeAt(); !due.IsZero() {
+	due := w.wakeAt()
+	if e.Planned, e.Early = w.Planned, len(w.Notices) > 0; e.Early {
+		by := w.Notices[0].At.Add(recordWithin)
+		due = earlier(cmp.Or(due, by), by)
+	}
+	if slices.ContainsFunc(w.Notices, func(n Notice) bool { return n.Kind != NoticeAsked }) {
+		e.Due, e.Early = 1, false
+	} else if !due.IsZero() {
 		e.Due = due.Add(time.Second - 1).Unix()
 	}
 	for _, p := range w.Active() {

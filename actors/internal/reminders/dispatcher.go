@@ -32,6 +32,8 @@ const (
 	// plansPerPoll is the pace at which weddings get their first timer after reminders have been turned on, or compare
 	// their participants again after the ways to reach them have changed.
 	plansPerPoll = 5
+	// earlyPerPoll is the pace at which weddings are visited before they are due; see wedding.Entry.Early.
+	earlyPerPoll = 1
 	// concurrency is the number of weddings that a node visits at a time.
 	concurrency  = 16
 	visitTimeout = time.Minute
@@ -81,11 +83,11 @@ func (d *Dispatcher) Run(ctx context.Context) {
 	visits.Go(func() { d.followWays(ctx) })
 	poll := time.NewTicker(pollEvery)
 	defer poll.Stop()
-	finished, running, plans := make(chan struct{}, concurrency), 0, 0
+	finished, running, plans, early := make(chan struct{}, concurrency), 0, 0, 0
 	for {
 		select {
 		case <-poll.C:
-			plans = plansPerPoll
+			plans, early = plansPerPoll, earlyPerPoll
 			d.schedule.resume(time.Now())
 		case <-finished:
 			running--
@@ -97,6 +99,10 @@ func (d *Dispatcher) Run(ctx context.Context) {
 			if e == nil && plans > 0 {
 				plans--
 				e = d.schedule.takeUnplanned(d.Owns)
+			}
+			if e == nil && early > 0 {
+				early--
+				e = d.schedule.takeEarly(d.Owns)
 			}
 			if e == nil {
 				break

@@ -26,3 +26,5 @@ func (s *schedule) TakeUnplanned(owns func(int) bool) *wedding.Entry { return s.
 func (s *schedule) TakeDue(owns func(int) bool, now time.Time) *wedding.Entry {
 	return s.takeDue(owns, now)
 }
+
+func (s *schedule) TakeEarly(owns func(int) bool) *wedding.Entry { return s.takeEarly(owns) }

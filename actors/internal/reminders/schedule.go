@@ -24,6 +24,7 @@ type schedule struct {
 
 	mu        sync.Mutex
 	due       []queue           // by shard, ordered by Entry.Due
+	early     []queue           // like due, for the weddings that may be visited sooner
 	unplanned []queue           // by shard, ordered by the start of the wedding
 	queued    map[string]*timer // by key
 	taken     map[string]bool   // the weddings that are being visited or are backing off
@@ -33,7 +34,8 @@ type schedule struct {
 
 func newSchedule(shards int, shardOf func(string) int, lookup func(string) *wedding.Entry, needsPlan func(*wedding.Entry) bool) *schedule {
 	return &schedule{
-		shardOf: shardOf, lookup: lookup, needsPlan: needsPlan, due: make([]queue, shards), unplanned: make([]queue, shards),
+		shardOf: shardOf, lookup: lookup, needsPlan: needsPlan,
+		due: make([]queue, shards), early: make([]queue, shards), unplanned: make([]queue, shards),
 		queued: map[string]*timer{}, taken: map[string]bool{}, failures: map[string]int{}, resting: map[string]time.Time{},
 	}
 }
@@ -58,6 +60,8 @@ func (s *schedule) place(id string) {
 	case e != nil && e.Due != 1 && s.needsPlan(e): // 1 means that it is due at once
 		start, _ := event.ReadMoment(e.Start) // it only sets the order
 		t.queue, t.at = &s.unplanned[s.shardOf(id)], start.Unix()
+	case e != nil && e.Early && e.Due != 1:
+		t.queue, t.at = &s.early[s.shardOf(id)], e.Due
 	case e != nil && e.Due != 0:
 		t.queue, t.at = &s.due[s.shardOf(id)], e.Due
 	default:
@@ -70,7 +74,15 @@ func (s *schedule) place(id string) {
 
 // takeDue returns the wedding that has been due for longest on an owned shard, or nil. The caller must release it.
 func (s *schedule) takeDue(owns func(shard int) bool, now time.Time) *wedding.Entry {
-	return s.take(s.due, owns, now.Unix())
+	if e := s.take(s.due, owns, now.Unix()); e != nil {
+		return e
+	}
+	return s.take(s.early, owns, now.Unix())
+}
+
+// takeEarly is like takeDue, for the next wedding that may be visited before it is due.
+func (s *schedule) takeEarly(owns func(shard int) bool) *wedding.Entry {
+	return s.take(s.early, owns, math.MaxInt64)
 }
 
 // takeUnplanned is like takeDue, for the next wedding that needs its first timer.

@@ -71,3 +71,13 @@ func TestNearestWeddingIsPlannedFirst(t *testing.T) {
 		t.Errorf("got %s, then %s", first.ID, second.ID)
 	}
 }
+
+func TestEarlyWeddingsCanBeVisitedBeforeTheyAreDue(t *testing.T) {
+	t.Parallel()
+	s := index{"timer": {Due: 20}, "first": {Due: 30, Early: true}, "second": {Due: 40, Early: true}}.schedule()
+	wantDue(t, s, everyShard, 10)
+	if e := s.TakeEarly(everyShard); e == nil || e.ID != "first" {
+		t.Errorf("got %+v, want the first that may be visited early", e)
+	}
+	wantDue(t, s, everyShard, 40, "timer", "second")
+}
