@@ -25,33 +25,25 @@ type attempt struct {
 	verdict adapter.Verdict
 	heard   bool                  // the result says something about the vendor's health
 	record  *event.DeliveryRecord // if the delivery succeeded, its record, which is not stored yet
+	// checkpoint, unless it is nil, returns when the delivery's wedding has stored the success.
+	checkpoint func(context.Context) error
 }
 
 // startAttempt starts a worker that makes one attempt, and then passes the result to attempted. The caller must have
 // taken a call slot.
-func (in *integration) startAttempt(t *core.Task, probe bool) {
-	in.inFlight++
-	conn, timeout, d := in.conn, time.Duration(in.limits.Timeout), t.Delivery
-	if later, _ := in.blockedRecipients(d); len(later) > 0 {
-		own := *d
-		own.Later = later
-		d = &own
-	}
+func (in *integration) startAttempt(c call) {
+	conn, timeout, t, d, probe := in.conn, time.Duration(in.limits.Timeout), c.task, c.delivery, c.probe
 	a := attempt{record: in.record(d)}
-	number, lateFailure, outdated := t.Retry.Made+1, reportsLateFailure(t), in.inbox.Outdated(t)
+	number, lateFailure := t.Retry.Made+1, reportsLateFailure(t)
 	if lateFailure {
 		t.Retry.Spent, t.Retry.Postponed = d.Failed.Times-1, d.Failed.Times-1
 	}
 	started := in.workExclusively(func(ctx context.Context) func() {
 		in.own.calls.Add(1)
 		defer in.own.calls.Add(-1)
-		if len(d.Contents) > 0 && !lateFailure && in.sys.beginAttempt(ctx, d, outdated) {
-			in.sys.gate.Release(in.id)
-			return func() { in.superseded(t, probe) }
-		}
 		if ctx.Err() != nil || !in.own.valid() { // the process may have been stalled since the last check
 			in.sys.gate.Release(in.id)
-			return func() { in.withheld(t, probe) }
+			return func() { in.withhold(c) }
 		}
 		span := in.sys.cfg.Tracer.Start(d.TraceParent, "deliver", tracing.Consumer)
 		defer span.End()
@@ -60,6 +52,7 @@ func (in *integration) startAttempt(t *core.Task, probe bool) {
 			a.Attempt, a.verdict = in.lateFailureVerdict(conn, d)
 		} else {
 			a.Attempt, a.verdict, a.heard = in.sys.exchange(ctx, conn, withTraceParent(span, d), timeout)
+			in.sys.gate.Heard(in.id, a.Status != 0)
 		}
 		in.sys.gate.Release(in.id)
 		if span.Recording() {
@@ -76,19 +69,6 @@ func (in *integration) startAttempt(t *core.Task, probe bool) {
 	}
 }
 
-// beginAttempt notifies a delivery's wedding that an attempt is about to start, unless the delivery is superseded. An
-// outdated delivery always is.
-func (s *System) beginAttempt(ctx context.Context, d *event.Delivery, outdated bool) (superseded bool) {
-	err := s.persist(ctx, "asking the wedding", func(ctx context.Context) (err error) {
-		if superseded = outdated; outdated {
-			return s.weddings.Failed(ctx, d, event.Skipped, event.ReasonSuperseded)
-		}
-		superseded, err = s.weddings.Begin(ctx, d)
-		return err
-	})
-	return superseded && err == nil // it fails only if the actor is stopping
-}
-
 // reportsLateFailure reports whether a task's next attempt only handles the vendor's late report of a failure, and
 // makes no call.
 func reportsLateFailure(t *core.Task) bool { return t.Delivery.Failed != nil && t.Retry.Made == 0 }
@@ -102,9 +82,10 @@ func (s *System) storeAttempt(ctx context.Context, d *event.Delivery, a *attempt
 	// Without a response from the vendor itself, the attempt may have arrived.
 	answered := a.Status != 0 && a.Status != http.StatusBadGateway && a.Status != http.StatusGatewayTimeout
 	if len(d.Contents) > 0 && (delivered || answered) {
-		if err := s.persist(ctx, "reporting to the wedding", func(ctx context.Context) error {
+		if err := s.persist(ctx, "reporting to the wedding", func(ctx context.Context) (err error) {
 			if delivered {
-				return s.weddings.Delivered(ctx, d, a.verdict.Left)
+				a.checkpoint, err = s.weddings.Delivered(ctx, d, a.verdict.Left)
+				return err
 			}
 			return s.weddings.Refused(ctx, d)
 		}); err != nil {

@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"slices"
 	"time"
 
 	"github.com/wedsync/wedsync/actors/adapter"
@@ -13,6 +14,7 @@ import (
 // dispatch starts an attempt for the head of each lane, as far as the circuit breaker, the rate limits, the node's
 // call slots and the lease allow.
 func (in *integration) dispatch() {
+	in.reviewCleared(in.sys.cfg.Now())
 	if !in.own.valid() {
 		in.leaveLine()
 		return
@@ -44,13 +46,18 @@ func (in *integration) leaveLine() {
 // startNext tries to start one attempt, and reports whether it is worth trying another. If it is not, the actor is
 // woken when that changes.
 func (in *integration) startNext(now time.Time) bool {
-	if !in.startable(now) {
+	if len(in.cleared) == 0 && (!in.mayConsult() || !in.startable(now)) {
 		in.leaveLine()
 		return false
 	}
 	if in.queued = !in.acquireSlot(); in.queued {
 		in.sys.gate.Wait(in.id, func() { in.call(func() {}) })
 		return false
+	}
+	if len(in.cleared) > 0 {
+		in.startAttempt(in.cleared[0])
+		in.cleared = slices.Delete(in.cleared, 0, 1)
+		return true
 	}
 	t, more := in.nextTask(now)
 	if t == nil {
@@ -59,7 +66,12 @@ func (in *integration) startNext(now time.Time) bool {
 	}
 	in.permit.turn = turn{}
 	in.breaker.Allow(now)
-	in.startAttempt(t, in.breaker.State() == delivery.HalfOpen)
+	if c := in.newCall(t); c.consults() {
+		in.sys.gate.Release(in.id)
+		in.consult(c)
+	} else {
+		in.startAttempt(c)
+	}
 	return true
 }
 

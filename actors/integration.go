@@ -16,8 +16,8 @@ import (
 )
 
 // integration is the actor of one integration. Its Inbox decides the order of its deliveries and when they are stored
-// (inbox.go). The actor adds the circuit breaker, the limits and the health. dispatch.go starts an attempt, attempt.go
-// makes it, verdict.go acts on the response, and probe.go checks whether the vendor is up.
+// (inbox.go). The actor adds the circuit breaker, the limits and the health. dispatch.go starts an attempt, consult.go
+// asks its wedding, attempt.go makes it, verdict.go acts on the response, and probe.go checks whether the vendor is up.
 //
 // After a panic, the actor starts again with an empty Inbox, as it does after a takeover.
 type integration struct {
@@ -32,6 +32,7 @@ type integration struct {
 	conn    adapter.Connection
 	connErr error              // why the vendor cannot be called: invalid settings, or a stopped account
 	tenant  string             // see event.Integration.Tenant
+	host    string             // see registry.Entry.Host
 	account *event.Integration // the account that it shares, or nil
 	limits  event.Limits
 
@@ -48,7 +49,9 @@ type integration struct {
 	limiter    delivery.Limiter
 	recipients *delivery.KeyedLimiter // nil if there is no limit
 	permit     permit
-	inFlight   int
+	inFlight   int // includes the calls that are consulting or cleared
+	consulting int
+	cleared    []call       // waiting for a call slot, after their weddings have agreed
 	queued     bool         // waiting for a call slot
 	paused     *event.Pause // nil unless an admin or the vendor's response paused it; may be ahead of the registry
 
@@ -177,6 +180,7 @@ func (in *integration) configure() {
 	}
 	in.entry = entry // the registry also replaces the entry when its account changes
 	in.tenant, in.account = entry.Integration.Tenant(), quota.AccountOf(in.sys.cfg.Registry, &entry.Integration)
+	in.host = entry.Host()
 	in.forgetProbe()
 	in.conn, in.connErr = entry.Callable()
 	if in.connErr != nil {

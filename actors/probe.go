@@ -43,7 +43,7 @@ func (in *integration) sendProbe(prober adapter.Prober) bool {
 	if in.queued { // deliveries have priority for the next slot
 		return false
 	}
-	if !in.sys.gate.TryAcquireFor(in.tenant, in.id, in.limits.MaxInFlight) {
+	if !in.sys.gate.TryAcquireAt(in.tenant, in.host, in.id, in.limits.MaxInFlight) {
 		in.sys.gate.Leave(in.id)
 		return false
 	}

@@ -10,7 +10,11 @@ const callSetting = "owners.callPercent"
 
 // acquireSlot tries to take a call slot for the integration. If it fails, the integration is in the gate's queue.
 func (in *integration) acquireSlot() bool {
-	if in.sys.gate.TryAcquireFor(in.tenant, in.id, in.limits.MaxInFlight) {
+	limit := in.limits.MaxInFlight
+	if limit > 0 && len(in.cleared) == 0 { // the calls that are consulting their weddings come first
+		limit -= in.consulting
+	}
+	if in.sys.gate.TryAcquireAt(in.tenant, in.host, in.id, limit) {
 		return true
 	}
 	if !in.queued && in.sys.gate.OwnerLimited(in.id) {

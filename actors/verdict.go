@@ -15,25 +15,6 @@ import (
 // attemptsKept is the number of attempts that a dead letter lists at most.
 const attemptsKept = 20
 
-// withheld takes back a task that was not tried because the lease was no longer valid.
-func (in *integration) withheld(t *core.Task, probe bool) {
-	in.cancelAttempt(probe)
-	in.step(core.Postpone{Task: t})
-}
-
-// superseded skips a task that was not tried because its recipient has newer values.
-func (in *integration) superseded(t *core.Task, probe bool) {
-	in.cancelAttempt(probe)
-	in.giveUp(t, event.Skipped, event.ReasonSuperseded, "")
-}
-
-func (in *integration) cancelAttempt(probe bool) {
-	in.inFlight--
-	if probe {
-		in.breaker.Cancel()
-	}
-}
-
 // attempted acts on the verdict of an attempt.
 func (in *integration) attempted(t *core.Task, a *attempt) {
 	in.inFlight--
@@ -66,11 +47,14 @@ func (in *integration) attempted(t *core.Task, a *attempt) {
 	switch v.Kind {
 	case adapter.KindDelivered:
 		in.sys.metrics.deliveries.WithLabelValues(d.Vendor, string(event.Delivered)).Inc()
-		finish := core.Finish{Task: t, Result: core.Result{Delivery: d, Record: a.record, Profile: v.Kept}}
+		finish := core.Finish{Task: t, Result: core.Result{Delivery: d, Record: a.record, Profile: v.Kept}, Unsaved: a.checkpoint != nil}
 		if len(v.Left) > 0 { // the lane's next delivery must find the copies for the recipients that were not reached
 			in.afterLook(func() { in.step(finish) })
 		} else {
 			in.step(finish)
+		}
+		if finish.Unsaved {
+			in.askWedding("saving the wedding", a.checkpoint, func() { in.step(core.Saved{Task: t}) })
 		}
 	case adapter.KindDead:
 		outcome := event.Dead

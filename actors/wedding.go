@@ -36,13 +36,13 @@ func (s *System) Weddings() *Weddings { return weddings.NewClient(s.weddings) }
 func (s *System) SetLinkPrefix(prefix string) { s.weddings.SetLinkPrefix(prefix) }
 
 // weddingActor is the actor that owns the record of one wedding. It handles the commands that arrive during one write
-// together, with the next write.
+// together, with the next write. Some commands also wait for others; see weddingbatch.go.
 type weddingActor struct {
 	*incarnation
 	child  *child
 	parent *actor.PID
 	keeper *weddings.Keeper
-	queue  []weddingRequest
+	queue  weddingQueue
 	busy   bool // a worker is using the keeper
 	asked  bool // the shard wants to know when the actor is idle
 	// abandoned is set if a handover could not store the keeper's changes. The next owner has another epoch, so it
@@ -79,10 +79,12 @@ func (w *weddingActor) Receive(c actor.Context) {
 		w.sys.metrics.weddings.Inc()
 	case *actor.Stopped, *actor.Restarting:
 		w.sys.metrics.weddings.Dec()
+		w.stopAlarm()
 		return
 	case weddingRequest:
 		w.child.seen++
-		w.queue, w.asked = append(w.queue, m), false
+		w.queue.add(m, time.Now())
+		w.asked = false
 	case callback:
 		w.handle(m)
 	case askIdle, drain:
@@ -90,11 +92,16 @@ func (w *weddingActor) Receive(c actor.Context) {
 	default:
 		return
 	}
-	switch {
-	case w.busy:
-	case len(w.queue) > 0:
-		w.process()
-	case !w.asked && !w.own.draining.Load():
+	if w.busy {
+		return
+	}
+	now, leaving := time.Now(), w.asked || w.own.draining.Load()
+	switch requests, next := w.queue.take(now, w.keeper, leaving); {
+	case len(requests) > 0:
+		w.process(requests)
+	case !next.IsZero():
+		w.setAlarm(next, now, func() {})
+	case !leaving:
 	case w.keeper.Dirty() && !w.abandoned:
 		w.flush()
 	default:
@@ -123,10 +130,9 @@ func (w *weddingActor) flush() {
 	})
 }
 
-// process handles the queued requests whose senders are still waiting.
-func (w *weddingActor) process() {
-	requests := slices.DeleteFunc(w.queue, func(r weddingRequest) bool { return isClosed(r.cancelled) })
-	w.queue = nil
+// process handles the requests whose senders are still waiting.
+func (w *weddingActor) process(requests []weddingRequest) {
+	requests = slices.DeleteFunc(requests, func(r weddingRequest) bool { return isClosed(r.cancelled) })
 	w.use(func(ctx context.Context) {
 		commands := make([]*weddings.Command, len(requests))
 		for i, r := range requests {

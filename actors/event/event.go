@@ -42,6 +42,8 @@ type Event struct {
 	Origin *Origin           `json:"origin,omitempty"` // set if an integration forwarded an event about a wedding
 	// Sender identifies the supplier, couple or user who caused an event without an Author; see [SenderOf].
 	Sender string `json:"sender,omitempty"`
+	// Copies is the number of channels on which an event about a wedding was published together, if there are several.
+	Copies int `json:"copies,omitempty"`
 	// Undated is set if the event announces a change of a wedding that has no start yet. Vendors that require one skip it.
 	Undated bool    `json:"undated,omitempty"`
 	Intent  *Intent `json:"intent,omitempty"`

@@ -63,7 +63,7 @@ func sampleEvent() event.Event {
 		V: event.Version, ID: "ev1", Channel: "supplier:dashboard:42", Type: "timeline.updated",
 		Payload: json.RawMessage(`{"coupleId":"7"}`), OccurredAt: accepted.Add(-time.Second), AcceptedAt: accepted,
 		Source: "client:anna", Client: "5e1d", CorrelationID: "c1", TraceParent: "00-a-b-01", WeddingID: "7",
-		Via: []string{"dashboards"}, Seq: 99, Author: map[string]string{"supplierId": "42"}, Origin: sampleOrigin(), Sender: "s1", Undated: true, Intent: sampleOrigin().Intent,
+		Via: []string{"dashboards"}, Seq: 99, Author: map[string]string{"supplierId": "42"}, Origin: sampleOrigin(), Sender: "s1", Copies: 2, Undated: true, Intent: sampleOrigin().Intent,
 	}
 }
 
@@ -112,7 +112,7 @@ const (
 	eventJSON = `{"v":1,"id":"ev1","channel":"supplier:dashboard:42","type":"timeline.updated",` +
 		`"payload":{"coupleId":"7"},"occurredAt":"2026-06-20T12:59:59.123456789Z","acceptedAt":"2026-06-20T13:00:00.123456789Z",` +
 		`"source":"client:anna","client":"5e1d","correlationId":"c1","traceparent":"00-a-b-01","weddingId":"7",` +
-		`"via":["dashboards"],"author":{"supplierId":"42"},"origin":{"source":"api","author":{"coupleId":"c7"},"acceptedAt":"2026-06-20T12:00:00Z","intent":{"wedding":"wedding:7","repeats":{"start":"10.2.9"},"proposes":{"place":"Barn"},"approved":true,"combine":true}},"sender":"s1","undated":true,"intent":{"wedding":"wedding:7","repeats":{"start":"10.2.9"},"proposes":{"place":"Barn"},"approved":true,"combine":true}}`
+		`"via":["dashboards"],"author":{"supplierId":"42"},"origin":{"source":"api","author":{"coupleId":"c7"},"acceptedAt":"2026-06-20T12:00:00Z","intent":{"wedding":"wedding:7","repeats":{"start":"10.2.9"},"proposes":{"place":"Barn"},"approved":true,"combine":true}},"sender":"s1","copies":2,"undated":true,"intent":{"wedding":"wedding:7","repeats":{"start":"10.2.9"},"proposes":{"place":"Barn"},"approved":true,"combine":true}}`
 	deliveryJSON = `{"v":1,"id":"dlv_1","eventId":"ev1","eventSeq":99,"eventType":"timeline.updated",` +
 		`"channel":"supplier:dashboard:42","integration":"studiocloud-42","vendor":"studiocloud","category":"photography-crm",` +
 		`"weddingId":"7","correlationId":"c1","traceparent":"00-a-b-01","recipient":"+33612345678","vars":{"supplierId":"42"},"acceptedAt":"2026-06-20T13:00:00.123456789Z",` +

@@ -44,6 +44,9 @@ func (in *Ingest) PublishAll(ctx context.Context, all []Broadcast) []Outcome {
 			continue
 		}
 		outcomes[i] = Outcome{ID: a.event.ID, Receipts: make([]Receipt, len(b.Channels))}
+		if len(b.Channels) > 1 && (a.statesWedding || a.event.WeddingID != "") {
+			a.event.Copies = len(b.Channels)
+		}
 		for at, channel := range b.Channels {
 			copies = append(copies, channelCopy{ev: a.on(channel), outcome: &outcomes[i], at: at})
 		}

@@ -15,6 +15,7 @@ type Apply struct {
 	Statement *wedding.Statement `json:"statement"`
 	Dues      []Due              `json:"dues,omitempty"`
 	Resend    *Resend            `json:"resend,omitempty"` // if set, the event is being sent again and changes no fact
+	Copies    int                `json:"copies,omitempty"` // if set, the event's other copies are about to follow; see event.Event
 	// Replay is set if the event comes from the backlog. A Due without an outcome is then still pending.
 	Replay progress.Cause `json:"replay,omitempty"`
 }

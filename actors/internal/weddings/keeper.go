@@ -37,6 +37,9 @@ func (s *Service) NewKeeper(id string, epoch uint64) *Keeper {
 // Dirty reports whether the Keeper must be flushed before it is discarded.
 func (k *Keeper) Dirty() bool { return k.dirty }
 
+// Calling is like [wedding.Wedding.Calling].
+func (k *Keeper) Calling() bool { return k.w != nil && k.w.Calling() }
+
 // Flush stores the changes that are only in memory.
 func (k *Keeper) Flush(ctx context.Context) error {
 	k.mustSave = true
@@ -115,6 +118,8 @@ func (k *Keeper) execute(ctx context.Context, cmd *Command, published map[*Patch
 		return Result{}, k.create(ctx, cmd.Name)
 	case !k.exists():
 		return Result{NotFound: true}, nil
+	case cmd.Report != nil && cmd.Checkpoint:
+		return k.checkpoint(ctx, *cmd.Report)
 	case cmd.Report != nil:
 		return k.report(ctx, cmd.Report)
 	case cmd.Delete != nil:

@@ -134,6 +134,9 @@ func (k *Keeper) copies(p *Patch) (events []*event.Event) {
 		for _, channel := range channels {
 			own := *ev
 			own.Channel, own.OccurredAt, own.AcceptedAt = channel, at, at
+			if len(channels) > 1 {
+				own.Copies = len(channels)
+			}
 			if own.Author == nil {
 				own.Author = map[string]string{} // the product itself
 			}

@@ -19,7 +19,8 @@ func (k *Keeper) report(ctx context.Context, m *wedding.Report) (Result, error) 
 		own.To = slices.DeleteFunc(slices.Clone(m.To), func(to wedding.Address) bool { return k.erased(newest.Stamp, c.Wedding, to.To) })
 		m = &own
 	}
-	if ended := m.Step == wedding.StepDelivered || m.Step == wedding.StepFailed; ended && len(m.To) == 1 && m.To[0].To == "" && k.w.Peek(m.To[0]).Personal {
+	ended := m.Step == wedding.StepDelivered || m.Step == wedding.StepFailed
+	if ended && len(m.To) == 1 && m.To[0].To == "" && k.w.Peek(m.To[0]).Personal {
 		if method, ok := k.directory().Describe(m.To[0]); ok {
 			k.w.Reached(method)
 		}
@@ -34,15 +35,24 @@ func (k *Keeper) report(ctx context.Context, m *wedding.Report) (Result, error) 
 		case r.Personal && k.Reminders.Enabled && m.Outcome == event.Dead:
 			k.w.Undelivered(k.w.PersonKey(r), to)
 			k.replan()
-		case (effect.Superseded || effect.Store && m.Step != wedding.StepBegin) && len(r.Pending) == 0 && k.w.Lags(r):
+		case (effect.Superseded || ended) && len(r.Pending) == 0 && k.w.Lags(r):
 			k.wakeBy(time.Unix(1, 0).UTC())
 		}
 	}
-	result := Result{Superseded: effect.Superseded, Corrections: effect.Corrections}
+	result := Result{Superseded: effect.Superseded, Corrections: effect.Corrections, Deferred: m.Defer && !effect.Store && k.epoch != 0}
 	if effect.Superseded || m.Step == wedding.StepFailed { // if they change nothing, no write reveals an outdated record
 		return result, k.verify(ctx)
 	}
 	return result, nil
+}
+
+// checkpoint has a deferred report stored, and repeats it where it was lost.
+func (k *Keeper) checkpoint(ctx context.Context, m wedding.Report) (Result, error) {
+	if m.To = k.w.Unreported(&m); len(m.To) > 0 {
+		return k.report(ctx, &m)
+	}
+	k.mustSave = k.mustSave || k.dirty
+	return Result{}, nil
 }
 
 // Begin reports that an attempt is about to start. It returns true instead if the delivery is superseded, and must be
@@ -54,47 +64,57 @@ func (s *Service) Begin(ctx context.Context, d *event.Delivery) (superseded bool
 	} else if restored {
 		return true, s.Failed(ctx, d, event.Skipped, event.ReasonSuperseded)
 	}
-	return s.report(ctx, d, wedding.Report{Step: wedding.StepBegin, To: s.addresses(d)})
+	result, err := s.report(ctx, d, wedding.Report{Step: wedding.StepBegin, To: s.addresses(d)}, false)
+	return result.Superseded, err
 }
 
-// Refused reports that the vendor has responded to an attempt without accepting it.
+// Refused reports that the vendor has not accepted an attempt: it has responded with an error, or was not called after all.
 func (s *Service) Refused(ctx context.Context, d *event.Delivery) error {
-	_, err := s.report(ctx, d, wedding.Report{Step: wedding.StepRefused, To: s.addresses(d)})
+	_, err := s.report(ctx, d, wedding.Report{Step: wedding.StepRefused, To: s.addresses(d)}, false)
 	return err
 }
 
-// Delivered reports that the vendor has accepted a delivery for all but the recipients in left.
-func (s *Service) Delivered(ctx context.Context, d *event.Delivery, left []string) error {
+// Delivered reports that the vendor has accepted a delivery for all but the recipients in left. If the wedding has not stored
+// that yet, it returns a function that waits until it has. The delivery must keep its durable source until then.
+func (s *Service) Delivered(ctx context.Context, d *event.Delivery, left []string) (checkpoint func(context.Context) error, err error) {
 	reached := slices.DeleteFunc(s.addresses(d), func(a wedding.Address) bool { return slices.Contains(left, a.To) })
-	_, err := s.report(ctx, d, wedding.Report{Step: wedding.StepDelivered, To: reached})
-	return err
+	m := wedding.Report{Step: wedding.StepDelivered, To: reached, Defer: len(d.Contents) == 1 && len(left) == 0}
+	if result, err := s.report(ctx, d, m, false); err != nil || !result.Deferred {
+		return nil, err
+	}
+	m.Defer = false
+	return func(ctx context.Context) error {
+		_, err := s.report(ctx, d, m, true)
+		return err
+	}, nil
 }
 
 // Failed reports that a delivery was dead-lettered or skipped.
 func (s *Service) Failed(ctx context.Context, d *event.Delivery, outcome event.Outcome, reason string) error {
-	_, err := s.report(ctx, d, wedding.Report{Step: wedding.StepFailed, To: s.addresses(d), Outcome: outcome, Reason: reason})
+	_, err := s.report(ctx, d, wedding.Report{Step: wedding.StepFailed, To: s.addresses(d), Outcome: outcome, Reason: reason}, false)
 	return err
 }
 
-func (s *Service) report(ctx context.Context, d *event.Delivery, m wedding.Report) (superseded bool, err error) {
+// report sends a report to each of a delivery's weddings, and returns the result of the last that is available.
+func (s *Service) report(ctx context.Context, d *event.Delivery, m wedding.Report, checkpoint bool) (last Result, err error) {
 	for _, c := range d.Contents {
 		own := m
 		own.Content = c
-		result, err := s.try(ctx, c.Wedding, &Command{Report: &own})
+		result, err := s.try(ctx, c.Wedding, &Command{Report: &own, Checkpoint: checkpoint})
 		if err != nil {
 			if ctx.Err() == nil && (m.Step == wedding.StepDelivered || m.Step == wedding.StepFailed) {
 				if err := s.missed(ctx, progress.Missed, c.Events...); err != nil {
-					return false, err
+					return Result{}, err
 				}
 			}
 			continue // the delivery goes on
 		}
-		superseded = result.Superseded
+		last = result
 		if err := s.Correct(ctx, event.ResultID(d.ID, d.Replay), d.Channel, result.Corrections); err != nil {
-			return false, err
+			return Result{}, err
 		}
 	}
-	return superseded, ctx.Err()
+	return last, ctx.Err()
 }
 
 // addresses returns the recipients of a delivery.

@@ -122,7 +122,11 @@ func isPersonal(c event.Category) bool { return kindOf(c) != wedding.KindSystem 
 // wedding's current facts, and a change shortly before the wedding is not held. If the wedding is unavailable, the
 // deliveries are sent as they are and the event joins the backlog. After an error, Route must be repeated.
 func (s *Service) Route(ctx context.Context, ev *event.Event, st *wedding.Statement, routed []Routed) error {
-	result, err := s.track(ctx, ev, &Apply{Statement: st}, routed)
+	a := &Apply{Statement: st}
+	if len(st.Facts) > 0 && s.Now().Sub(ev.AcceptedAt) < time.Second { // a channel with a backlog must not wait for others
+		a.Copies = ev.Copies
+	}
+	result, err := s.track(ctx, ev, a, routed)
 	if err == nil && !result.NotFound {
 		err = s.cancelSiblings(ctx, st, result.ID)
 	}

@@ -51,10 +51,12 @@ type Service struct {
 	loggedAt    atomic.Int64 // when a failed update was last logged, in Unix seconds
 }
 
-// Command is a request to a wedding's actor. One field besides Name and Notify is set. Every command may be repeated.
+// Command is a request to a wedding's actor. One field below the first group is set. Every command may be repeated.
 type Command struct {
 	Name   event.WeddingName `json:"name,omitzero"`    // for the wedding, if the command creates it
 	Notify *bool             `json:"notify,omitempty"` // whether a participant who is removed is told
+	// Checkpoint marks a Report that was first sent with Defer. It may wait for other commands, to share their write.
+	Checkpoint bool `json:"checkpoint,omitempty"`
 
 	Apply             *Apply               `json:"apply,omitempty"`
 	Report            *wedding.Report      `json:"report,omitempty"`
@@ -97,6 +99,7 @@ type Result struct {
 	Summary     *event.WeddingSummary `json:"summary,omitempty"`
 	Dues        []DueResult           `json:"dues,omitempty"`
 	Superseded  bool                  `json:"superseded,omitempty"`
+	Deferred    bool                  `json:"deferred,omitempty"` // a report is only in memory
 	Reviewed    bool                  `json:"reviewed,omitempty"`
 	Corrections []wedding.Correction  `json:"corrections,omitempty"`
 	Record      *wedding.Wedding      `json:"record,omitempty"`
