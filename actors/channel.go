@@ -62,7 +62,13 @@ func (ch *channel) route() {
 		ch.pace(p)
 		return
 	}
-	ch.persist(func(ctx context.Context) error { return ch.sys.weddings.Route(ctx, p.Event, p.statement, p.routed) }, func() { ch.pace(p) })
+	merge := func(ctx context.Context) error { return ch.sys.weddings.Route(ctx, p.Event, p.statement, p.routed) }
+	ch.persist(func(ctx context.Context) error {
+		if p.Event.Copies > 1 { // they wait for each other, to share a write
+			return merge(ctx)
+		}
+		return ch.sys.throttle.Do(ctx, p.Event.Seq, merge)
+	}, func() { ch.pace(p) })
 }
 
 // pace holds the messages of the oldest event if their author has sent too many, and then offers the deliveries.

@@ -19,6 +19,7 @@ import (
 	"github.com/wedsync/wedsync/actors/internal/oneoff"
 	"github.com/wedsync/wedsync/actors/internal/pool"
 	"github.com/wedsync/wedsync/actors/internal/profiles"
+	"github.com/wedsync/wedsync/actors/internal/throttle"
 	"github.com/wedsync/wedsync/actors/internal/unsent"
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/actors/routing"
@@ -56,6 +57,7 @@ type System struct {
 	router     *routing.Router
 	live       *live.Book
 	gate       *delivery.Gate
+	throttle   *throttle.Throttle // of the events that are being added to their weddings
 	actors     *actor.ActorSystem
 	root       *actor.RootContext
 	host       *actor.PID
@@ -85,7 +87,7 @@ func New(cfg Config) (*System, error) {
 	s := &System{
 		cfg: cfg, log: cfg.Logger, router: &routing.Router{Registry: cfg.Registry, Now: cfg.Now, MaxHops: cfg.MaxHops},
 		live: live.NewBook(live.Config{Now: cfg.Now}), goroutines: pool.New(),
-		gate:   delivery.NewOwnerGate(cfg.MaxInFlight, cfg.Owners.CallPercent),
+		gate: delivery.NewOwnerGate(cfg.MaxInFlight, cfg.Owners.CallPercent), throttle: throttle.New(),
 		shards: make([]atomic.Pointer[actor.PID], cfg.Journal.Shards()), mailboxes: make([]atomic.Pointer[actor.PID], cfg.Journal.Shards()),
 		offered: make([]atomic.Int64, cfg.Journal.Shards()), queues: make([]atomic.Pointer[journal.Shard], cfg.Journal.Shards()),
 	}
