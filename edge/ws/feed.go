@@ -87,7 +87,7 @@ func (f *feed) open(ctx context.Context) error {
 	}
 	var last uint64
 	if !f.pattern {
-		if _, last, err = f.hub.journal.Bounds(ctx); err != nil {
+		if _, last, err = f.hub.bounds(ctx); err != nil {
 			stop()
 			return fmt.Errorf("following %s: %w", f.name, err)
 		}

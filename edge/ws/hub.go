@@ -24,7 +24,8 @@ type hub struct {
 	arrivals *arrivals
 	reading  chan struct{}  // semaphore for the log reads of catching-up clients
 	tasks    sync.WaitGroup // the sweep, repairs, calls, and clients that catch up
-	ages     ages           // used only by the sweep
+	shared   sharedBounds
+	ages     ages // used only by the sweep
 
 	stateReads chan struct{}  // semaphore for the reads of state feeds
 	unreadable zerolog.Logger // limited to one line a minute, because an outage affects every state feed

@@ -72,7 +72,7 @@ func (f *feed) read(ctx context.Context, offset, newest uint64, boundsOnly bool)
 	if boundsOnly {
 		r := &sharedRead{}
 		var err error
-		r.first, r.end, err = f.hub.journal.Bounds(ctx)
+		r.first, r.end, err = f.hub.bounds(ctx)
 		return r, err
 	}
 	for {
@@ -139,7 +139,7 @@ func (r *sharedRead) run(ctx context.Context, f *feed) {
 		}
 	}
 	r.pubs = publicationsOf(f.name, r.entries)
-	r.first, r.end, r.err = h.journal.Bounds(ctx)
+	r.first, r.end, r.err = h.bounds(ctx)
 }
 
 // since returns the recovery for a client at the given offset.

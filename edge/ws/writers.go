@@ -3,13 +3,14 @@ package ws
 import (
 	"runtime"
 	"sync"
+	"time"
 )
 
 const (
 	// maxReady limits how many clients can be queued for a writer. Beyond that the fan-out blocks, so
 	// publications that arrive meanwhile are batched into the same write.
 	maxReady = 64
-	// turn is how many clients a writer serves before it yields the processor.
+	// turn is how many clients a writer serves at least before it yields the processor.
 	turn = 32
 )
 
@@ -67,14 +68,20 @@ func (w *writers) append(o *outbox) {
 }
 
 func (w *writers) work() {
+	var turnEnds time.Time
 	for written := 1; ; written++ {
 		o := w.take()
 		if o == nil {
 			return
 		}
 		o.write()
-		if written%turn == 0 {
+		if written%turn != 0 {
+			continue
+		}
+		// On a busy node, a writer that yields waits behind much other work, so its next turn lasts as long as that wait.
+		if yielded := time.Now(); yielded.After(turnEnds) {
 			runtime.Gosched()
+			turnEnds = time.Now().Add(time.Since(yielded))
 			yield() // otherwise the kernel would keep other processes waiting for milliseconds
 		}
 	}
