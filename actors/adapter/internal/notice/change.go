@@ -11,6 +11,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/wording"
 )
 
@@ -202,11 +203,7 @@ type localTime struct {
 }
 
 func (w *Words) localTo(zone string, now time.Time) localTime {
-	l := localTime{Words: w, now: now}
-	if zone != "" {
-		l.wedding, _ = time.LoadLocation(zone) // without it, each time keeps its offset
-	}
-	return l
+	return localTime{Words: w, wedding: fact.Location(zone), now: now} // without a zone, each time keeps its offset
 }
 
 // read parses a time. It returns the zero Moment for anything else.

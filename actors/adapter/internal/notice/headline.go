@@ -12,6 +12,7 @@ import (
 	"github.com/wedsync/wedsync/actors/adapter/internal/payload"
 	"github.com/wedsync/wedsync/actors/adapter/internal/plain"
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
 	"github.com/wedsync/wedsync/actors/wording"
 )
 
@@ -77,7 +78,7 @@ func (t *story) changeZone() {
 	if zone == "" {
 		return
 	}
-	t.former, _ = time.LoadLocation(zone) // without it, previous times are shown in the new zone
+	t.former = fact.Location(zone) // without it, previous times are shown in the new zone
 	if _, moved := t.changes[payload.CeremonyTime]; !moved && !t.start.IsZero() {
 		c := event.FactChange{Value: t.Start, Previous: t.Start}
 		if now, before := t.readChange(c); !sameClock(now, before) {
