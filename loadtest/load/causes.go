@@ -37,7 +37,8 @@ type wait struct {
 	calls    []call        // all calls to its integration
 }
 
-// causes counts the deliveries that were late or did not arrive, by their most likely cause.
+// causes counts the deliveries that were late or did not arrive, by their most likely cause. It also counts the
+// deliveries to healthy vendors in the report.
 func (t *ledger) causes(p *Profile, rep *Report) []Tally {
 	calls, arrived := map[string][]call{}, map[string]time.Time{}
 	for _, one := range t.calls {
@@ -57,18 +58,37 @@ func (t *ledger) causes(p *Profile, rep *Report) []Tally {
 			if delivered {
 				w.to = at.Sub(t.begun)
 			}
+			var cause string
 			switch died, dead := t.ends[id]; {
 			case delivered && w.to-w.from <= analytics.LatencyLimit:
 			case delivered, t.pending[id]:
-				counts[w.cause(t.begun, rep)]++
+				cause = w.cause(t.begun, rep)
 			case dead:
-				counts["they were dead-lettered at "+vendor+" with "+died.why]++
+				cause = "they were dead-lettered at " + vendor + " with " + died.why
 			default:
-				counts["they were lost"]++
+				cause = "they were lost"
+			}
+			if cause != "" {
+				counts[cause]++
+			}
+			if !w.meetsFault(rep.Faults) && !strings.Contains(cause, rateLimit) {
+				if rep.Deliveries.Healthy++; cause == "" {
+					rep.Deliveries.HealthyInTime++
+				}
 			}
 		}
 	}
 	return tallies(counts)
+}
+
+// rateLimit is in every cause that blames a rate limit.
+const rateLimit = "rate limit"
+
+// meetsFault reports whether the delivery's vendor had a fault while the delivery could still arrive in time.
+func (w wait) meetsFault(faults []Span) bool {
+	return slices.ContainsFunc(faults, func(f Span) bool {
+		return strings.HasPrefix(f.What, w.vendor+" ") && f.To >= w.from.Seconds() && f.From <= min(w.to, w.from+analytics.LatencyLimit).Seconds()
+	})
 }
 
 // limitsOf returns the rate limits of a vendor's integrations.
@@ -104,15 +124,15 @@ func (w wait) cause(begun time.Time, rep *Report) string {
 	took, perRecipient := w.to-w.from, time.Duration(w.limits.PerRecipient)
 	switch {
 	case throttled > failed:
-		return w.vendor + " answered with its rate limit (429)"
+		return w.vendor + " answered with its " + rateLimit + " (429)"
 	case w.limits.PerSecond > 0 && float64(made) >= nearLimit*w.limits.PerSecond*took.Seconds():
-		return fmt.Sprintf("the rate limit for %s was reached (%g per second)", w.vendor, w.limits.PerSecond)
+		return fmt.Sprintf("the %s for %s was reached (%g per second)", rateLimit, w.vendor, w.limits.PerSecond)
 	case failed > 0:
 		return "calls to " + w.vendor + " failed"
 	case inCalls >= took/2:
 		return w.vendor + " responded slowly"
 	case perRecipient > 0 && len(w.calls) > w.limits.RecipientBurst && float64(made) >= nearLimit*float64(took/perRecipient):
-		return fmt.Sprintf("the rate limit for %s was reached (one message per recipient every %v)", w.vendor, perRecipient)
+		return fmt.Sprintf("the %s for %s was reached (one message per recipient every %v)", rateLimit, w.vendor, perRecipient)
 	case rep.shareOfTime(w.from, w.to, rep.slotsFull) >= 0.5:
 		return "the call slots (delivery.maxConcurrentWebhooks) were full"
 	case rep.shareOfTime(w.from, w.to, rep.cpuFull) >= 0.5:

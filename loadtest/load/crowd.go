@@ -212,7 +212,7 @@ func (c *crowd) with(at int) (n int) {
 // awaitReconnect waits until no client is connected to the dead node and all subscriptions are active. Pass -1
 // if no node died.
 func (c *crowd) awaitReconnect(ctx context.Context, dead int) error {
-	tick := time.NewTicker(5 * time.Millisecond)
+	tick := time.NewTicker(50 * time.Millisecond) // each check reads every connection
 	defer tick.Stop()
 	for c.with(dead) > 0 || int(c.subscribed.Load()) < c.subscriptions {
 		select {

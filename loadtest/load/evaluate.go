@@ -239,8 +239,8 @@ func (rep *Report) judge(t Thresholds) {
 		}
 		rep.Verdicts = append(rep.Verdicts, Verdict{What: what, Want: want, Got: got, Met: met, Why: why})
 	}
-	least := func(what string, got, want float64) {
-		add(what, got >= want, fmt.Sprintf("at least %.2f %%", 100*want), fmt.Sprintf("%s of %d", percent(got), rep.Deliveries.Due), rep.whyLate())
+	least := func(what string, got, want float64, of int) {
+		add(what, got >= want, fmt.Sprintf("at least %.2f %%", 100*want), fmt.Sprintf("%s of %d", percent(got), of), rep.whyLate())
 	}
 	most := func(what string, got, want int) {
 		add(what, got <= want, fmt.Sprintf("at most %d", want), strconv.Itoa(got), "")
@@ -252,9 +252,12 @@ func (rep *Report) judge(t Thresholds) {
 		}
 	}
 	d := rep.Deliveries
-	least("deliveries that succeeded", d.Success, t.Success)
+	least("deliveries that succeeded", d.Success, t.Success, d.Due)
 	if t.InTime > 0 {
-		least("delivered within 5 s", d.inTime(), t.InTime)
+		least("delivered within 5 s", d.inTime(), t.InTime, d.Due)
+	}
+	if t.HealthyInTime > 0 {
+		least("delivered within 5 s to healthy vendors", shareOf(d.HealthyInTime, d.Healthy), t.HealthyInTime, d.Healthy)
 	}
 	most("lost", rep.Publishes.Lost, t.Lost)
 	if p := rep.Publishes; p.Pending > 0 { // any of them could still be lost

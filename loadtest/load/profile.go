@@ -99,7 +99,7 @@ type VendorFault struct {
 	Slower     time.Duration `json:"slower" yaml:"slower"`
 }
 
-// Thresholds are the limits that a run must meet to pass. A zero duration or InTime is not checked.
+// Thresholds are the limits that a run must meet to pass. A zero duration, InTime or HealthyInTime is not checked.
 type Thresholds struct {
 	Success    float64       `json:"success" yaml:"success"` // the minimum fraction of successful deliveries
 	InTime     float64       `json:"inTime" yaml:"inTime"`   // the minimum fraction that is delivered within 5 s
@@ -111,6 +111,8 @@ type Thresholds struct {
 	AcceptP99  time.Duration `json:"acceptP99" yaml:"acceptP99"`
 	LiveP99    time.Duration `json:"liveP99" yaml:"liveP99"`
 	Back       time.Duration `json:"back" yaml:"back"` // time for all clients to reconnect after an edge crash
+
+	HealthyInTime float64 `json:"healthyInTime" yaml:"healthyInTime"` // like InTime, for Deliveries.Healthy
 }
 
 // Profiles returns the names of the built-in profiles.
@@ -193,6 +195,8 @@ func (p *Profile) validate() error {
 		return fmt.Errorf("thresholds: success is %v; it must be between 0 and 1, such as 0.999 for 99.9%%", p.Thresholds.Success)
 	case p.Thresholds.InTime < 0 || p.Thresholds.InTime > 1:
 		return fmt.Errorf("thresholds: inTime is %v; it must be between 0 and 1, such as 0.99 for 99%%", p.Thresholds.InTime)
+	case p.Thresholds.HealthyInTime < 0 || p.Thresholds.HealthyInTime > 1:
+		return fmt.Errorf("thresholds: healthyInTime is %v; it must be between 0 and 1, such as 0.99 for 99%%", p.Thresholds.HealthyInTime)
 	}
 	for i, at := range p.Curve {
 		if at.Times < 0 || i > 0 && at.At < p.Curve[i-1].At {

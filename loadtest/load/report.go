@@ -61,6 +61,9 @@ type Deliveries struct {
 	Success   float64 `json:"success"`
 	Calls     int     `json:"calls"`   // calls to vendors
 	Refused   int     `json:"refused"` // calls that vendors did not accept
+
+	Healthy       int `json:"healthy"` // those whose vendor had no fault, and that no rate limit made late
+	HealthyInTime int `json:"healthyInTime"`
 }
 
 // Compared holds ClickHouse's counts, and whether they match the observed ones.

@@ -22,11 +22,13 @@ func percent(share float64) string {
 func (rep *Report) Punctual() bool { return rep.Deliveries.inTime() >= analytics.LatencyObjective }
 
 // inTime returns the share of the deliveries that arrived within the latency objective's limit.
-func (d Deliveries) inTime() float64 {
-	if d.Due == 0 {
+func (d Deliveries) inTime() float64 { return shareOf(d.InTime, d.Due) }
+
+func shareOf(part, all int) float64 {
+	if all == 0 {
 		return 1
 	}
-	return float64(d.InTime) / float64(d.Due)
+	return float64(part) / float64(all)
 }
 
 // Summary returns the headline: whether the two objectives were met, and what they leave out.
@@ -45,6 +47,9 @@ func (rep *Report) Summary() string {
 	text := fmt.Sprintf("The %g %% objective %s: %s of %d deliveries arrived. The objective of %g %% within %.0f s %s: %s arrived in time.",
 		100*analytics.SuccessObjective, success, percent(d.Success), d.Due,
 		100*analytics.LatencyObjective, analytics.LatencyLimit.Seconds(), latency, percent(d.inTime()))
+	if d.Healthy > 0 && d.Healthy < d.Due {
+		text += fmt.Sprintf(" Of the %d whose vendor was healthy and not rate limited, %s arrived in time.", d.Healthy, percent(shareOf(d.HealthyInTime, d.Healthy)))
+	}
 	if p.Pending > 0 {
 		text += " " + rep.stillPending() + "."
 	}

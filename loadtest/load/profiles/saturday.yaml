@@ -80,6 +80,6 @@ nodes:
   delivery.breakerWait: 1s
   delivery.breakerMaxWait: 5s
 
-# The p99 values include clients that were disconnected and had to catch up. One node that shares two idle cores
-# with the load and vendors reaches 0.2 s, 0.5 s and 1.2 s. A busy machine takes two to ten times as long.
-thresholds: {success: 0.999, acceptP99: 2s, liveP99: 2s, back: 5s}
+# The p99 values include clients that were disconnected and had to catch up. The CPU limits all of these; see
+# docs/performance.md.
+thresholds: {success: 0.999, healthyInTime: 0.99, acceptP99: 2s, liveP99: 2s, back: 5s}
