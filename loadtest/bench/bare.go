@@ -4,6 +4,9 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -21,7 +24,7 @@ import (
 const bareFlag = "-bare-server"
 
 // bare is the baseline server's process. It accepts events over HTTP, responds once they are in a log file,
-// and posts each to a vendor. It provides neither ordering nor retries.
+// and posts each to a vendor with a signature. It provides neither ordering nor retries.
 type bare struct {
 	cmd  *exec.Cmd
 	addr string
@@ -89,29 +92,34 @@ func serveBare(vendor, dir string, synced bool) error {
 	fmt.Println(listener.Addr()) //nolint:forbidigo // the parent reads it
 	return http.Serve(listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var p bareEvent
-		var err error
-		if p.body, err = io.ReadAll(r.Body); err != nil || json.Unmarshal(p.body, &p) != nil {
+		body, err := io.ReadAll(r.Body)
+		if err != nil || json.Unmarshal(body, &p) != nil {
 			w.WriteHeader(http.StatusBadRequest)
 			return
 		}
-		log.append(p.body)
+		log.append(body)
 		w.WriteHeader(http.StatusAccepted)
-		calls <- p
+		for range max(len(p.Channels), 1) {
+			calls <- p
+		}
 	}))
 }
 
 // bareEvent is an event that the bare server has received.
 type bareEvent struct {
-	ID   string `json:"id"`
-	body []byte
+	ID       string          `json:"id"`
+	Channels []string        `json:"channels"` // it makes a call for each, or one if there are none
+	Payload  json.RawMessage `json:"payload"`
 }
 
 func callVendor(client *http.Client, url string, p bareEvent) error {
-	req, err := http.NewRequest(http.MethodPost, url, bytes.NewReader(p.body)) //nolint:noctx // it lives as long as the process
+	req, err := http.NewRequest(http.MethodPost, url, bytes.NewReader(p.Payload)) //nolint:noctx // it lives as long as the process
 	if err != nil {
 		return err
 	}
-	req.Header = http.Header{"Webhook-Signature": {"v1,none"}, "Wedsync-Event-Id": {p.ID}}
+	mac := hmac.New(sha256.New, []byte(signing))
+	fmt.Fprintf(mac, "%s.%d.%s", p.ID, time.Now().Unix(), p.Payload)
+	req.Header = http.Header{"Webhook-Signature": {"v1," + base64.StdEncoding.EncodeToString(mac.Sum(nil))}, "Wedsync-Event-Id": {p.ID}}
 	resp, err := client.Do(req)
 	if err != nil {
 		return err

@@ -69,6 +69,7 @@ func run() error {
 	defer stop()
 	b := &bench{binary: *binary, before: *earlier, weddings: *count, rooms: *channels, size: *size, quiet: quietSize{*quietMB, *quietChannels}}
 	all := []measurement{
+		{"change", change},
 		{"idle", onNode(idle)},
 		{"throughput", throughput},
 		{"deliveries", deliveries},

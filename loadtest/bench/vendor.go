@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -196,6 +197,7 @@ type publisher struct {
 	in   *bufio.Reader
 	out  bytes.Buffer
 	body func(channel, id string) string
+	path string // if it is empty, events are published on their supplier's channel
 	head string // the constant part of a request, which follows the path
 }
 
@@ -217,7 +219,8 @@ func dialPublisher(addr, key string) (*publisher, error) {
 func (p *publisher) publish(supplier, lane, id string) error {
 	body := p.body(supplier+":"+lane, id)
 	p.out.Reset()
-	fmt.Fprintf(&p.out, "POST /api/channels/supplier:dashboard:%s:%s/publish%s%d\r\n\r\n%s", supplier, lane, p.head, len(body), body)
+	path := cmp.Or(p.path, "/api/channels/supplier:dashboard:"+supplier+":"+lane+"/publish")
+	fmt.Fprintf(&p.out, "POST %s%s%d\r\n\r\n%s", path, p.head, len(body), body)
 	if _, err := p.conn.Write(p.out.Bytes()); err != nil {
 		return err
 	}

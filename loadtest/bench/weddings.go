@@ -37,10 +37,13 @@ func ceremonyOf(n int) time.Time {
 // factsBody is like eventBody, for an event that states facts. The number at the end of its ID chooses one of count
 // weddings.
 func factsBody(count int) func(channel, id string) string {
-	return func(_, id string) string {
-		n, _ := strconv.Atoi(id[strings.LastIndexByte(id, '-')+1:])
-		return timelineBody(id, n%count)
-	}
+	return func(_, id string) string { return timelineBody(id, numberIn(id)%count) }
+}
+
+// numberIn returns the number at the end of an event's ID.
+func numberIn(id string) int {
+	n, _ := strconv.Atoi(id[strings.LastIndexByte(id, '-')+1:])
+	return n
 }
 
 // timelineBody is an event that moves the start of the nth wedding.
@@ -100,7 +103,7 @@ func storedWeddings(ctx context.Context, b *bench) ([]row, error) {
 	return append([]row{
 		{fmt.Sprintf("creating %d weddings from events, unsynced", b.weddings), fmt.Sprintf("%.0f/s", float64(b.weddings)/took.Seconds()), ""},
 		{"wedding actors in memory once idle", fmt.Sprintf("%.0f", actors), "0"},
-		{"resident memory", fmt.Sprintf("%.0f MB; %.0f MB right after creating them", idle, busy), ""},
+		{"resident memory", fmt.Sprintf("%.0f MB; %.0f MB right after creating them", idle, busy), "< 400 MB"},
 	}, reads...), err
 }
 

@@ -26,6 +26,10 @@ type windowResult struct {
 	rss       float64 // MB, the maximum after any turn
 }
 
+func (u use) per(events int) windowResult {
+	return windowResult{rate: float64(events) / u.took.Seconds(), cpu: u.cpu.Seconds() * 1000 / float64(events), rss: u.rss}
+}
+
 func (t windowResult) String() string {
 	return fmt.Sprintf("%.0f/s, %.2f s, %.0f MB", t.rate, t.cpu, t.rss)
 }
@@ -139,7 +143,7 @@ func inTurnsOf(ctx context.Context, events, under int, starts ...startSide) ([]w
 	}
 	runs := make([]windowResult, len(sides))
 	for i, u := range uses {
-		runs[i] = windowResult{rate: float64(events) / u.took.Seconds(), cpu: u.cpu.Seconds() * 1000 / float64(events), rss: u.rss}
+		runs[i] = u.per(events)
 	}
 	return runs, nil
 }
