@@ -182,8 +182,8 @@ log:
   eventBytes: auto
   workBytes: auto
   deadBytes: auto
-  # Size limit for the weddings. When it is reached, their facts stop changing. auto: 2GiB, which fits 400,000
-  # weddings of 5KiB. Their index gets another sixteenth of this size.
+  # Size limit for the weddings. When it is reached, their facts stop changing. auto: 2GiB, which fits 170,000
+  # weddings of 12KiB. Their index gets another sixteenth of this size.
   weddingBytes: auto
   # These parts drop their oldest entries when they are full:
   # recordBytes: records that are not yet in ClickHouse. auto: 10GiB.
