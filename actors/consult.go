@@ -35,6 +35,9 @@ func (in *integration) newCall(t *core.Task) call {
 
 func (c call) consults() bool { return len(c.delivery.Contents) > 0 && !reportsLateFailure(c.task) }
 
+// calling returns the number of calls that have started.
+func (in *integration) calling() int { return in.inFlight - in.consulting - len(in.cleared) }
+
 // mayConsult reports whether the integration may take another task from its lanes.
 func (in *integration) mayConsult() bool {
 	return in.consulting < mostConsulting && (in.limits.MaxInFlight == 0 || in.consulting < in.limits.MaxInFlight)

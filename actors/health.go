@@ -31,7 +31,7 @@ func (in *integration) health() event.Health {
 	h := event.Health{
 		Integration: in.id, Vendor: in.entryVendor(), State: state, Reason: why,
 		LastError: in.lastError, LastErrorAt: in.lastErrorAt, SuccessRate: rate, Attempts: attempts,
-		Waiting: in.inbox.Len() - in.inFlight, Parked: in.inbox.Unread(), InFlight: in.inFlight,
+		Waiting: in.inbox.Len() - in.calling(), Parked: in.inbox.Unread(), InFlight: in.calling(),
 		LastProbe: in.lastProbe, Since: in.since.UTC(),
 	}
 	for t := range in.inbox.Tasks() {
