@@ -68,7 +68,10 @@ func (ch *channel) route() {
 			return merge(ctx)
 		}
 		return ch.sys.throttle.Do(ctx, p.Event.Seq, merge)
-	}, func() { ch.pace(p) })
+	}, func() {
+		p.skipUnaffected()
+		ch.pace(p)
+	})
 }
 
 // pace holds the messages of the oldest event if their author has sent too many, and then offers the deliveries.

@@ -37,6 +37,17 @@ func (p *plan) leaveOut(ev unrouted) {
 	p.paceable = slices.DeleteFunc(p.paceable, func(m paceable) bool { return done(m.delivery) })
 }
 
+// skipUnaffected ends the deliveries that the wedding has found needless.
+func (p *plan) skipUnaffected() {
+	for _, r := range p.routed {
+		if r.Reason == event.ReasonUnaffected {
+			p.Deliveries = slices.DeleteFunc(p.Deliveries, func(d *event.Delivery) bool { return d == r.Delivery })
+			p.paceable = slices.DeleteFunc(p.paceable, func(m paceable) bool { return m.delivery == r.Delivery })
+			p.End(r.Delivery, event.Skipped, r.Reason, p.sys.cfg.Now().UTC())
+		}
+	}
+}
+
 // commit stores the plan's dead letters, records and receipt. It may be repeated.
 func (p *plan) commit(ctx context.Context) error {
 	if err := p.sys.writer.Store(ctx, &p.Batch); err != nil || p.receipt == nil {

@@ -120,6 +120,7 @@ const (
 	ReasonErased        = "wedding_erased"     // skipped: the wedding was erased while the delivery was pending
 	ReasonDigested      = "digested"           // skipped: the event is included in a later delivery's digest
 	ReasonSuperseded    = "superseded"         // skipped: the recipient has newer values of everything in it
+	ReasonUnaffected    = "unaffected"         // skipped: the change concerns only other people's times, or a delay that is told separately
 	ReasonOptedOut      = "opted_out"          // the recipient opted out with the vendor
 	ReasonUnsubscribed  = "unsubscribed"       // the recipient used the link to unsubscribe
 	ReasonComplained    = "complained"         // the recipient reported a mail as spam

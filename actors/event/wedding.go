@@ -167,6 +167,7 @@ type WeddingSummary struct {
 	At        time.Time    `json:"at,omitzero"`         // when the message is expected to be sent
 	Occasion  Occasion     `json:"occasion,omitempty"`  // for a WeddingUpdate
 	Decline   Decline      `json:"decline,omitempty"`
+	Sheet     *CallSheet   `json:"sheet,omitempty"` // nil if the wedding has no schedule
 	// Token lets the recipient confirm the facts, and Link is the page for that. Both are empty if the recipient is not
 	// asked to.
 	Token string `json:"token,omitempty"`
@@ -180,6 +181,7 @@ type Occasion string
 const (
 	Introduction Occasion = "introduction" // the address has had nothing about the wedding; the changes have no previous values
 	Difference   Occasion = "difference"   // the address has other values than the wedding
+	Delayed      Occasion = "delayed"      // the day runs late, and the planner has finished adjusting it
 	Removal      Occasion = "removal"      // the recipient no longer works on the wedding
 )
 

@@ -113,6 +113,10 @@ type Intent struct {
 	Approved bool `json:"approved,omitempty"`
 	// Combine is set if the event is one of many, as in an import. People then get one message for all of them.
 	Combine bool `json:"combine,omitempty"`
+	// Items has the new values of the facts that make up the run sheet. An empty value removes one.
+	Items map[string]string `json:"items,omitempty"`
+	// Derived is set if the payload's schedule follows from the run sheet, and does not replace it.
+	Derived bool `json:"derived,omitempty"`
 }
 
 // OwnIntent returns the event's intent or, for a forwarded event, that of its original. It is zero if there is none.

@@ -84,6 +84,6 @@
 
 - name: schedule
   type: list
-  help: 'Such as [{"time": "16:00", "title": "Ceremony"}]. It replaces the whole schedule.'
+  help: 'Such as [{"time": "16:00", "title": "Ceremony"}]. It replaces the whole schedule, except that a supplier''s list adds to it. Entries are matched to items by id, or else by title.'
   confirm: ifTold
   label: {en: Schedule, fr: Programme, de: Ablauf, es: Programa, it: Programma}

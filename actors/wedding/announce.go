@@ -20,6 +20,8 @@ type Announcement struct {
 
 	Repeats map[string]event.Stamp // see event.Intent
 	Undated bool                   // the wedding has no start
+	Items   map[string]string      // see event.Intent
+	Derived bool                   // see event.Intent
 }
 
 // Changes holds new values for facts, each as it would be in a payload. A status is a JSON string.
@@ -29,7 +31,7 @@ type Changes = map[string]json.RawMessage
 // already has. A value is given as it would be in a payload, a status as a JSON string, and null clears a fact. Errors are
 // *event.FieldError.
 func (w *Wedding) Announce(changes map[string]json.RawMessage) ([]Announcement, error) {
-	before := w.values()
+	before := w.listed()
 	values, err := readChanges(changes)
 	if err != nil {
 		return nil, err
@@ -45,7 +47,7 @@ func (w *Wedding) Announce(changes map[string]json.RawMessage) ([]Announcement, 
 	place, hasPlace := values[FactPlace]
 	relocated := hasPlace && place != before[FactPlace]
 	maps.DeleteFunc(values, func(name, value string) bool { // a move would take along an end, or drop a room, that is not stated
-		return Same(name, value, before[name]) && (name != FactEnd || start.Equal(w.Start().Time)) && (name != FactRoom || !relocated || value == "")
+		return !isPart(name) && Same(name, value, before[name]) && (name != FactEnd || start.Equal(w.Start().Time)) && (name != FactRoom || !relocated || value == "")
 	})
 	if _, given := changes[FactRoom]; relocated && !given && before[FactRoom] != "" && w.claimOf(FactRoom).Stamp.After(w.claimOf(FactPlace).Stamp) {
 		values[FactRoom] = "" // it is newer than the old place, so it would count as the new one's
@@ -56,12 +58,20 @@ func (w *Wedding) Announce(changes map[string]json.RawMessage) ([]Announcement, 
 	if moved && w.Status() == Cancelled && values[FactStatus] == "" {
 		return nil, &event.FieldError{Field: FactStart, Reason: `is on another day, but the wedding is cancelled; also set status to "planned"`}
 	}
+	derived, err := w.deriveList(values, before[FactSchedule])
+	if err != nil {
+		return nil, err
+	}
 	stated := maps.Clone(values)
 	if w.Start().IsZero() && !start.IsZero() {
 		w.repeatUndated(values, before, start)
 	}
 	all := announce(PublicID(w.ID), values, before, start.Text, moved)
 	for i, a := range all {
+		if slices.Contains(a.Facts, FactSchedule) {
+			all[i].Derived, all[i].Items = derived || w.itemized() && changes[FactSchedule] == nil, maps.Clone(values)
+			maps.DeleteFunc(all[i].Items, func(name, _ string) bool { return !isPart(name) })
+		}
 		for _, name := range append([]string{FactStart, FactStatus}, a.Facts...) {
 			if _, isNew := stated[name]; !isNew && (name != FactStatus || a.Type == adapter.TypeWeddingDateChanged) {
 				w.repeat(&all[i].Repeats, name)
@@ -69,6 +79,23 @@ func (w *Wedding) Announce(changes map[string]json.RawMessage) ([]Announcement, 
 		}
 	}
 	return all, nil
+}
+
+// deriveList adds the schedule to new values if they change items or move them, and reports whether it has. before is the current
+// schedule.
+func (w *Wedding) deriveList(values map[string]string, before string) (derived bool, err error) {
+	edited := slices.ContainsFunc(slices.Collect(maps.Keys(values)), isPart)
+	if _, given := values[FactSchedule]; given && edited {
+		return false, &event.FieldError{Field: FactSchedule, Reason: "cannot be replaced together with single items; change one after the other"}
+	} else if given || !edited && !w.itemized() {
+		return false, nil
+	}
+	trial := w.with(values)
+	p := trial.plan()
+	if list := trial.render(p); edited || list != before {
+		values[FactSchedule], derived = list, true
+	}
+	return derived, p.checkItems(values)
 }
 
 // repeatUndated adds earlier facts to the change that gives a wedding its first start, because the vendors that require
@@ -116,7 +143,9 @@ func readChanges(changes Changes) (map[string]string, error) {
 
 func readChange(name string, raw json.RawMessage) (string, error) {
 	allowed := []string{Planned, Cancelled, Postponed}
-	if isBooking(name) {
+	if isPart(name) {
+		return readPart(name, raw)
+	} else if isBooking(name) {
 		allowed = []string{Confirmed, Cancelled}
 	} else if name != FactStatus {
 		f, ok := fact.Named(name)

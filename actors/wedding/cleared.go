@@ -82,7 +82,8 @@ func (w *Wedding) postponedFrom() string {
 // cleared returns the facts that have had a value, and now have none.
 func (w *Wedding) cleared() (names []string) {
 	for _, d := range fact.All() {
-		if f := w.Facts[d.Name]; d.Label != nil && f.Current().Value == "" && f.previous(d.Name).Value != "" && (d.Name != FactStart || w.Postponed()) {
+		if f := w.Facts[d.Name]; d.Label != nil && f.Current().Value == "" && f.previous(d.Name).Value != "" && (d.Name != FactStart || w.Postponed()) &&
+			(d.Name != FactSchedule || w.currentList().Value == "") {
 			names = append(names, d.Name)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -12,13 +13,14 @@ import (
 const (
 	Overwritten  = "overwritten"   // a source replaced the value from another source, or a supplier moved or cancelled the wedding
 	Disputed     = "disputed"      // a source that does not own the fact proposed another value
+	Contradicts  = "contradicts"   // a published schedule has another time for the ceremony, or for another source's item
 	OverCapacity = "over_capacity" // there are more guests than the venue has room for
 )
 
 // Conflict is a disagreement about a fact, for the planner to look into.
 type Conflict struct {
 	Fact        string    `json:"fact"`
-	Kind        string    `json:"kind" enum:"overwritten,disputed,over_capacity"`
+	Kind        string    `json:"kind" enum:"overwritten,disputed,over_capacity,contradicts"`
 	Value       string    `json:"value" doc:"The current value."`
 	Source      string    `json:"source"`
 	OtherValue  string    `json:"otherValue" doc:"The value that was replaced or proposed, or the capacity."`
@@ -27,6 +29,7 @@ type Conflict struct {
 	Participant string    `json:"participant,omitempty" doc:"The participant who has moved or cancelled the wedding, or proposed the other value."`
 
 	author string // see Claim.Author
+	other  string // for an item, the value that OtherValue describes
 }
 
 func (c Conflict) key() string { return hash(fmt.Sprint(c.Kind, " ", c.Value, " ", c.OtherValue)) }
@@ -54,7 +57,7 @@ func (w *Wedding) DismissConflict(fact string) bool {
 
 func (w *Wedding) conflict(name string) (Conflict, bool) {
 	f := w.Facts[name]
-	if f == nil {
+	if f == nil || strings.HasPrefix(name, listPrefix) {
 		return Conflict{}, false
 	}
 	current := f.Current()
@@ -70,13 +73,21 @@ func (w *Wedding) conflict(name string) (Conflict, bool) {
 	case f.Dissent != nil && f.Dissent.Stamp.After(current.Stamp) && !Same(name, f.Dissent.Value, current.Value):
 		c.Kind, c.author, other = Disputed, f.Dissent.Author, *f.Dissent
 	default:
+		if name == FactSchedule {
+			if clash := w.plan().clash; clash != nil {
+				return *clash, true
+			}
+		}
 		var ok bool
-		if current, other, ok = w.overwritten(name); !ok {
+		if current, other, ok = w.overwritten(name); !ok || name == FactDelay || isPart(name) && w.Facts[FactSchedule].Current().Stamp.After(current.Stamp) {
 			return Conflict{}, false
 		}
 		c.author = current.Author
 	}
 	c.Value, c.Source, c.OtherValue, c.OtherSource = current.Value, current.Source, other.Value, other.Source
+	if isPart(name) {
+		c.Value, c.OtherValue, c.other = partWords(name, c.Value), partWords(name, c.OtherValue), c.OtherValue
+	}
 	if c.At = current.Stamp.Time(); other.Stamp.After(current.Stamp) {
 		c.At = other.Stamp.Time()
 	}
@@ -209,10 +220,13 @@ func (w *Wedding) OtherValues(c Conflict) Changes {
 			changes[fact] = []byte("null")
 		}
 	}
-	set(c.Fact, c.OtherValue)
+	if c.Kind == Contradicts { // the planner decides which times to change
+		return changes
+	}
+	set(c.Fact, cmp.Or(c.other, c.OtherValue))
 	for _, other := range w.Conflicts() {
 		if c.Kind == Disputed && other.Kind == Disputed && other.At.Equal(c.At) {
-			set(other.Fact, other.OtherValue)
+			set(other.Fact, cmp.Or(other.other, other.OtherValue))
 		}
 	}
 	return changes

@@ -29,7 +29,7 @@ func (w *Wedding) keeps(roles ...*Participant) bool {
 // KeepsUpToDate reports whether [Wedding.BringUpToDate] must be called after each change.
 func (w *Wedding) KeepsUpToDate() bool {
 	status := w.Facts[FactStatus]
-	return w.keeps(w.Active()...) || status != nil && status.Unrouted
+	return w.keeps(w.Active()...) || w.itemized() || status != nil && status.Unrouted
 }
 
 // cause returns the fact whose change can change another without a statement about it, or "".
@@ -43,6 +43,9 @@ func (w *Wedding) cause(name string) string {
 // current returns what a recipient that is up to date holds of a fact. Its stamp is that of the last statement that
 // has a bearing on the value.
 func (w *Wedding) current(name string) Held {
+	if name == FactSchedule {
+		return w.currentList()
+	}
 	c := w.Facts[name].Current()
 	cause := w.cause(name)
 	if cause == "" {
@@ -92,6 +95,11 @@ func (w *Wedding) concerns(roles []*Participant, name, known string) bool {
 	return declared(name).Label != nil && !released && value+known != ""
 }
 
+// concernsPerson is like concerns, for a person rather than her systems.
+func (w *Wedding) concernsPerson(roles []*Participant, name, known string) bool {
+	return w.concerns(roles, name, known) && (name != FactSchedule || w.scheduleFor(keyOf(roles))+known != "")
+}
+
 // misses reports whether a participant should have been told the current value of a fact that was not routed to them.
 // That is so if they know another value or are kept up to date, unless the mappings withhold it.
 func (w *Wedding) misses(roles []*Participant, recipients []*Recipient, name string) bool {
@@ -105,7 +113,11 @@ func (w *Wedding) misses(roles []*Participant, recipients []*Recipient, name str
 		known = p.Values[name]
 	}
 	differs := w.cause(name) != "" && known != "" || !Same(name, known, w.current(name).Value) // see setBack
-	return (known != "" || w.keeps(roles...)) && differs && w.concerns(roles, name, known) && w.passes(roles, to, name, known)
+	owed := known != "" || w.keeps(roles...)
+	if name == FactSchedule && to == (Address{}) {
+		differs, owed = known != w.scheduleFor(keyOf(roles)), owed || w.itemized()
+	}
+	return owed && differs && w.concerns(roles, name, known) && w.passes(roles, to, name, known)
 }
 
 // passes reports whether the mappings let a fact through to an address that has the given value of it.
@@ -121,6 +133,8 @@ func (w *Wedding) announceCurrent(names []string, known map[string]string) []Ann
 		old := known[name]
 		if name == FactDate {
 			name = FactStart
+		} else if name == FactSchedule {
+			current[name] = w.List()
 		}
 		if values[name] = current[name]; !Same(name, old, current[name]) {
 			before[name] = old

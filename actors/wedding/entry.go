@@ -21,6 +21,7 @@ type Entry struct {
 	Couple    string   `json:"couple,omitempty"`
 	Start     string   `json:"start,omitempty"`  // see View.Start
 	Former    []string `json:"former,omitempty"` // the days on which people may still expect a wedding that has moved
+	Days      []string `json:"days,omitempty"`   // the other dates on which participants have items
 	Postponed bool     `json:"postponed,omitempty"`
 	Unread    int      `json:"unread,omitempty"`    // the number of unread remarks
 	Notifying bool     `json:"notifying,omitempty"` // see Wedding.Notifying
@@ -52,6 +53,9 @@ func (w *Wedding) Entry() *Entry {
 	if changed := w.Changed.Format(time.DateOnly); changed > e.Day() {
 		e.Changed = changed
 	}
+	if w.Sheets != nil {
+		e.Days = slices.Clone(w.Sheets.Days)
+	}
 	for _, start := range w.formerStarts() {
 		e.Former = append(e.Former, start.Format(time.DateOnly))
 	}
@@ -77,7 +81,7 @@ func (w *Wedding) Entry() *Entry {
 }
 
 // Day returns the wedding's local date, such as 2027-06-12, or "" if it is unknown.
-func (e *Entry) Day() string { return e.Start[:min(len(e.Start), len(time.DateOnly))] }
+func (e *Entry) Day() string { return dateOf(e.Start) }
 
 // KeptFor is how long a wedding is kept after the later of its date and its last change.
 const KeptFor = 400 * 24 * time.Hour

@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -97,9 +98,15 @@ func (w *Wedding) fact(name string) *Fact {
 		if w.Facts == nil {
 			w.Facts = map[string]*Fact{}
 		}
+		w.makeRoomForPart()
 		w.Facts[name] = &Fact{}
 	}
 	return w.Facts[name]
+}
+
+// heldFacts returns the sorted names of the facts that a recipient can hold.
+func (w *Wedding) heldFacts() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(w.Facts)), isPart)
 }
 
 func (w *Wedding) bookings() (n int) {

@@ -38,8 +38,13 @@ const (
 	Cancelled = "cancelled"
 )
 
+var part = fact.Declaration{Type: fact.List}
+
 // declared returns the declaration of a fact, which is zero for a status or a detail.
 func declared(name string) *fact.Declaration {
+	if isPart(name) {
+		return &part
+	}
 	d, _ := fact.Named(name)
 	return d
 }
@@ -67,6 +72,8 @@ func moment(text string) event.Moment {
 func Owns(owners map[string]string, name, source string) bool {
 	if name == FactDate {
 		name = FactStart
+	} else if isPart(name) {
+		name = FactSchedule
 	}
 	owner := owners[name]
 	return owner == "" || source == owner || owner != "api" && strings.HasPrefix(source, owner+":")

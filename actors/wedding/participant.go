@@ -231,6 +231,7 @@ func (w *Wedding) SetParticipant(p Participant, now time.Time) *event.FieldError
 	if len(p.Channels) > maxWeddingChannels {
 		return &event.FieldError{Field: "channels", Reason: fmt.Sprintf("has %d entries; the maximum is %d", len(p.Channels), maxWeddingChannels)}
 	}
+	defer w.noteChanges(w.beginChange(), now) // a role can bring items
 	own, joined := w.entryOf(p.Owner), now.UTC()
 	if own != nil && own.Removed.IsZero() {
 		joined = own.Joined
@@ -252,7 +253,7 @@ func (w *Wedding) SetParticipant(p Participant, now time.Time) *event.FieldError
 		w.raiseSequence(now) // their invitation may have been withdrawn
 	}
 	own.Notify, own.Joined = cmp.Or(p.Notify, own.Notify), joined
-	w.RemoveParticipant(p.ID, now)
+	w.remove(p.ID, now)
 	own.ID, own.Role, own.Name, own.Phone, own.Explicit, own.Removed = p.ID, p.Role, p.Name, p.Phone, true, time.Time{}
 	if len(p.Channels) > 0 {
 		own.Channels = p.Channels
@@ -262,6 +263,11 @@ func (w *Wedding) SetParticipant(p Participant, now time.Time) *event.FieldError
 
 // RemoveParticipant removes a participant, and reports whether there was one with that ID.
 func (w *Wedding) RemoveParticipant(id string, now time.Time) bool {
+	defer w.noteChanges(w.beginChange(), now)
+	return w.remove(id, now)
+}
+
+func (w *Wedding) remove(id string, now time.Time) bool {
 	for _, p := range w.Active() {
 		if p.ID == id {
 			*p = Participant{ID: id, Owner: p.Owner, Notify: p.Notify, Removed: now.UTC()}

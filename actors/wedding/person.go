@@ -107,17 +107,17 @@ func (w *Wedding) answerable() map[string]string {
 	maps.DeleteFunc(values, func(name, value string) bool {
 		return value == "" && !w.stated(name) || !isBooking(name) && name != FactStatus && declared(name).Confirm == ""
 	})
-	if schedule, ok := values[FactSchedule]; ok {
-		values[FactSchedule] = short(FactSchedule, schedule)
-	}
 	return values
 }
 
 // stated reports whether anyone has stated a fact, although it may have no value now.
-func (w *Wedding) stated(name string) bool { return w.Facts[name].Current() != Claim{} }
+func (w *Wedding) stated(name string) bool {
+	return w.Facts[name].Current() != Claim{} || name == FactSchedule && w.newestPart() != Claim{}
+}
 
 // asked returns the values that a person must confirm: when, where and whether the wedding takes place, the person's
 // own bookings, and the other facts that the person was told or should have been. current is the result of answerable.
+// Somebody whom the ceremony does not concern is asked about FactDate in place of the start.
 func (w *Wedding) asked(current map[string]string, roles []*Participant, recipients []*Recipient) map[string]string {
 	asked := make(map[string]string, len(current))
 	for name, value := range current {
@@ -134,6 +134,13 @@ func (w *Wedding) asked(current map[string]string, roles []*Participant, recipie
 		}
 		asked[name] = value
 	}
+	if _, ok := asked[FactSchedule]; ok {
+		asked[FactSchedule] = w.scheduleFor(keyOf(roles))
+	}
+	if sheet := w.sheetOf(keyOf(roles)); sheet != nil && sheet.Apart && asked[FactStart] != "" {
+		asked[FactDate] = dateOf(asked[FactStart])
+		delete(asked, FactStart)
+	}
 	return asked
 }
 
@@ -148,6 +155,9 @@ func (p *Person) answered(asked map[string]string) bool {
 	}
 	for name, value := range asked {
 		then, ok := p.Values[name]
+		if name == FactDate {
+			then = dateOf(p.Values[FactStart])
+		}
 		if !ok && p.Version == 0 && (name == FactSetupTime || name == FactTimeZone) { // earlier releases did not ask about these
 			continue
 		}
@@ -174,6 +184,8 @@ type Question struct {
 
 	Decline *Answer // the person's standing decline, whichever values it was about
 	NewDate bool    // the wedding has another date than the one that they declined
+
+	Sheet *event.CallSheet // their items, with the changes; nil if the wedding has no schedule
 }
 
 // Question returns what a person is asked to confirm.
@@ -182,6 +194,14 @@ func (w *Wedding) Question(key string, now time.Time) Question {
 	q := Question{Over: w.Over(now), Decline: p.decline(), NewDate: w.Decline(key) == event.DeclinedOtherDate}
 	if p.answered(asked) {
 		q.Answer = p.Answer
+	}
+	_, apart := asked[FactDate]
+	if delete(asked, FactDate); apart {
+		asked[FactStart] = w.Start().Text
+	}
+	before := w.scheduleBefore(key, q.Answer != nil)
+	if q.Sheet = w.callSheet(key, before); q.Sheet != nil {
+		_, q.Sheet.Listed = asked[FactSchedule]
 	}
 	for _, name := range slices.Sorted(maps.Keys(asked)) {
 		change, known := event.FactChange{Fact: name, Value: asked[name]}, false
@@ -194,7 +214,10 @@ func (w *Wedding) Question(key string, now time.Time) Question {
 				change.Previous = c.Previous
 			}
 		}
-		if change.Previous == "" || Same(name, change.Previous, change.Value) {
+		if name == FactSchedule && w.Sheets != nil {
+			change.Previous = before
+		}
+		if change.Previous == "" || Same(name, change.Previous, change.Value) || apart && name == FactStart && dateOf(change.Previous) == dateOf(change.Value) {
 			continue
 		}
 		if name == FactSchedule {
@@ -203,6 +226,24 @@ func (w *Wedding) Question(key string, now time.Time) Question {
 		q.Changes = append(q.Changes, change)
 	}
 	return q
+}
+
+// scheduleBefore returns the value of a person's schedule that her question compares with: the one that she last answered about, or
+// else the one before its last change.
+func (w *Wedding) scheduleBefore(key string, answered bool) string {
+	sheet, p := w.sheetOf(key), w.People[key]
+	if sheet == nil {
+		return ""
+	}
+	if p != nil && !answered {
+		if value := p.Values[FactSchedule]; value != "" && (!p.Outdated || value != sheet.Values[0].Value) {
+			return value
+		}
+	}
+	if len(sheet.Values) < 2 {
+		return ""
+	}
+	return sheet.Values[1].Value
 }
 
 // isNews reports whether a change was made after a person joined and after the version that they last answered about.
@@ -217,15 +258,16 @@ func (w *Wedding) isNews(key string, c Change) bool {
 // Over reports whether the wedding has taken place.
 func (w *Wedding) Over(now time.Time) bool {
 	start := w.Start()
-	return !start.IsZero() && !now.Before(overAt(start, w.End()))
+	return !start.IsZero() && !now.Before(overAt(start, w.lastEnd()))
 }
 
 // valueAt returns the value that a fact had at an earlier version. It reports false if that is no longer known.
 func (w *Wedding) valueAt(version uint64, name, current string) (string, bool) {
-	if version > w.Version || w.Recovery.skipped(version) || version < w.Version && (len(w.History) == 0 || len(w.History) >= historyKept && w.History[0].Version > version) {
+	history := slices.DeleteFunc(slices.Clone(w.History), func(c Change) bool { return isPart(c.Fact) })
+	if version > w.Version || w.Recovery.skipped(version) || version < w.Version && (len(history) == 0 || len(history) >= historyKept && history[0].Version > version) {
 		return "", false
 	}
-	for _, c := range w.History {
+	for _, c := range history {
 		if c.Version > version && c.Fact == name {
 			return c.Previous, true
 		}
@@ -244,7 +286,7 @@ func (w *Wedding) Answer(key string, version uint64, a Answer) error {
 		return ErrOver
 	}
 	asked := w.askedOf(key)
-	values, changed := w.valuesAt(version, asked)
+	values, changed := w.valuesAt(key, version, asked)
 	if changed && !a.Declined {
 		return ErrChanged
 	}
@@ -278,11 +320,20 @@ func (w *Wedding) Answer(key string, version uint64, a Answer) error {
 
 // valuesAt returns the answerable values of a version, as far as they are known. It reports whether any of the asked
 // ones has changed since.
-func (w *Wedding) valuesAt(version uint64, asked map[string]string) (values map[string]string, changed bool) {
+func (w *Wedding) valuesAt(key string, version uint64, asked map[string]string) (values map[string]string, changed bool) {
 	values = w.answerable()
 	for name, value := range values {
+		if name == FactSchedule {
+			value = w.scheduleFor(key)
+		}
 		then, ok := w.valueAt(version, name, value)
+		if sheet := w.sheetOf(key); name == FactSchedule && sheet != nil && ok {
+			then, ok = sheet.scheduleAt(version)
+		}
 		if _, needed := asked[name]; needed && (!ok || !Same(name, then, value)) {
+			changed = true
+		}
+		if date, needed := asked[FactDate]; needed && name == FactStart && dateOf(then) != date {
 			changed = true
 		}
 		if values[name] = then; !ok {
@@ -302,8 +353,12 @@ func (w *Wedding) Heard(r *Recipient, c event.Content, now time.Time) {
 	p := w.person(key)
 	asked := w.askedOf(key)
 	for _, f := range c.Facts {
+		_, needed := asked[f.Name]
+		if f.Name == FactStart && asked[FactDate] != "" {
+			needed = dateOf(w.local(f.Value).Text) != dateOf(p.Values[FactStart])
+		}
 		// The answer may be about a value that is newer than this message, or about an end that has followed the start.
-		if value, ok := p.Values[f.Name]; ok && slices.Contains(slices.Collect(maps.Keys(asked)), f.Name) && f.Name != FactEnd && !Same(f.Name, value, f.Value) &&
+		if value, ok := p.Values[f.Name]; ok && needed && f.Name != FactEnd && !Same(f.Name, value, f.Value) &&
 			(f.Stamp.Accepted > p.Answer.At.UnixMicro() || w.Facts[f.Name].Current().Stamp.Accepted > p.Answer.At.UnixMicro()) {
 			p.Outdated = true
 		}

@@ -59,7 +59,8 @@ type Readiness struct {
 	Confirmed int       `json:"confirmed" doc:"Without those who have an unread reply."`
 	Problems  []Finding `json:"problems" nullable:"false"`
 
-	working []*Row // one row for each participant who is expected to be there
+	working []*Row              // one row for each participant who is expected to be there
+	dates   map[string][]string // by person, the days on which they are
 }
 
 // Day returns the local date under which the wedding is listed.
@@ -89,7 +90,7 @@ type Preflight struct {
 
 // Upcoming reports whether the wedding is not over, and takes place at most some days after today in its local time.
 func (w *Wedding) Upcoming(now time.Time, days int) bool {
-	return w.within(w.Start(), w.End(), now, days)
+	return w.within(w.Start(), w.lastEnd(), now, days)
 }
 
 // within is like Upcoming, for any start and end.
@@ -115,7 +116,7 @@ func (e *Entry) MayBeUpcoming(now time.Time, days int) bool {
 func (w *Wedding) Readiness(dir Directory, stalled func(integration string) string) *Readiness {
 	r := &Readiness{
 		ID: w.ID, Couple: w.Facts[FactCouple].Current().Value, Start: w.Start().Text, Place: w.Location(),
-		Status: w.Status(), Postponed: w.Postponed(), Version: w.Version, Problems: w.Recovery.findings(),
+		Status: w.Status(), Postponed: w.Postponed(), Version: w.Version, Problems: w.Recovery.findings(), dates: map[string][]string{},
 	}
 	cancelled, rows := r.Status == Cancelled, w.Rows(dir)
 	if r.Problems = append(r.Problems, w.remarkFindings(rows)...); len(w.Active()) == 0 && !cancelled {
@@ -130,6 +131,7 @@ func (w *Wedding) Readiness(dir Directory, stalled func(integration string) stri
 			}
 			seen[row.Person] = true
 			r.count(row, cancelled || w.withdrawnParticipant(row.ID))
+			r.dates[row.Person] = w.WorkDates(w.ParticipantByID(row.ID))
 		}
 		if cancelled && (row.Answer != nil || row.Decline != nil || row.Kind != KindParticipant && !slices.Contains(row.Missing, FactStatus)) {
 			continue
@@ -262,6 +264,9 @@ func factName(name string) string {
 	if isBooking(name) {
 		return "booking"
 	}
+	if strings.HasPrefix(name, ItemPrefix) {
+		return "schedule item"
+	}
 	return cmp.Or(declared(name).Words(), name)
 }
 
@@ -273,6 +278,9 @@ func (w *Wedding) factFindings() (all []Finding) {
 		case c.Kind == OverCapacity:
 			f.Detail = fmt.Sprintf("There are %s guests, but the venue has room for %s.", c.Value, c.OtherValue)
 			f.Remedy = "Talk to the venue and the couple, then change the numbers or dismiss the conflict."
+		case c.Kind == Contradicts:
+			f.Detail = fmt.Sprintf("The schedule has two times: %s according to %s, but %s according to %s. The first one counts.", c.Value, c.Source, c.OtherValue, c.OtherSource)
+			f.Remedy = "Check the other times of the schedule, then change it or dismiss the conflict."
 		case c.Kind == Disputed && c.Fact != FactSchedule:
 			f.Detail = fmt.Sprintf("%s proposes to change the %s to %s.", w.authorOf(c, c.OtherSource), factName(c.Fact), c.OtherValue)
 			f.Remedy = "Accept the proposal, or dismiss it."
@@ -305,12 +313,12 @@ func (w *Wedding) authorOf(c Conflict, source string) string {
 func NewPreflight(days int, weddings []*Readiness) *Preflight {
 	p := &Preflight{Days: days, Dates: []PreflightDay{}, Weddings: append([]*Readiness{}, weddings...)}
 	slices.SortStableFunc(p.Weddings, func(a, b *Readiness) int { return strings.Compare(a.Day(), b.Day()) })
+	addDoubleBookings(p.Weddings)
 	for rest := p.Weddings; len(rest) > 0; {
 		day := PreflightDay{Date: rest[0].Day()}
 		for day.Weddings < len(rest) && rest[day.Weddings].Day() == day.Date {
 			day.Weddings++
 		}
-		addDoubleBookings(rest[:day.Weddings])
 		for _, r := range rest[:day.Weddings] {
 			day.People, day.Confirmed, day.Problems = day.People+r.People, day.Confirmed+r.Confirmed, day.Problems+len(r.Problems)
 		}
@@ -319,29 +327,38 @@ func NewPreflight(days int, weddings []*Readiness) *Preflight {
 	return p
 }
 
-func addDoubleBookings(sameDay []*Readiness) {
-	booked := map[string][]*Readiness{}
-	for _, r := range sameDay {
-		for i := range r.working {
-			booked[r.working[i].Person] = append(booked[r.working[i].Person], r)
+func addDoubleBookings(weddings []*Readiness) {
+	booked := map[[2]string][]*Readiness{} // by person and date
+	for _, r := range weddings {
+		for _, row := range r.working {
+			for _, date := range r.dates[row.Person] {
+				booked[[2]string{row.Person, date}] = append(booked[[2]string{row.Person, date}], r)
+			}
 		}
 	}
-	for _, r := range sameDay {
-		for i := range r.working {
-			all := booked[r.working[i].Person]
-			if len(all) < 2 {
-				continue
+	for _, r := range weddings {
+		for _, row := range r.working {
+			for _, date := range r.dates[row.Person] {
+				if all := booked[[2]string{row.Person, date}]; len(all) > 1 {
+					r.Problems = append(r.Problems, r.doubleBooking(all, date).about(row))
+				}
 			}
-			other := all[0]
-			if other == r {
-				other = all[1]
-			}
-			detail := "Also works on the wedding of " + cmp.Or(other.Couple, other.ID)
-			if len(all) > 2 {
-				detail += fmt.Sprintf(" and on %d more", len(all)-2)
-			}
-			f := Finding{Kind: FindingDoubleBooked, Detail: detail + " that day.", Remedy: "Ask whether they can do both, or find a replacement."}
-			r.Problems = append(r.Problems, f.about(r.working[i]))
 		}
 	}
+}
+
+// doubleBooking describes the other weddings at which somebody works on a date.
+func (r *Readiness) doubleBooking(all []*Readiness, date string) Finding {
+	other, when := all[0], " that day."
+	if other == r {
+		other = all[1]
+	}
+	detail := "Also works on the wedding of " + cmp.Or(other.Couple, other.ID)
+	if len(all) > 2 {
+		detail += fmt.Sprintf(" and on %d more", len(all)-2)
+	}
+	if date != r.Day() {
+		when = " on " + date + "."
+	}
+	return Finding{Kind: FindingDoubleBooked, Detail: detail + when, Remedy: "Ask whether they can do both, or find a replacement."}
 }

@@ -27,14 +27,14 @@ func (w *Wedding) Screen(ev *event.Event, s *Statement) *event.Event {
 		return nil
 	}
 	isRefused := func(name string) bool { _, ok := refused[name]; return ok }
-	if isUpdate(ev.Type) && len(allowed) == 0 && !s.hasRemarks() || slices.ContainsFunc(impliedBy(ev.Type), isRefused) {
+	if isUpdate(ev.Type) && len(allowed) == 0 && !s.hasRemarks() || s.Derived || slices.ContainsFunc(impliedBy(ev.Type), isRefused) {
 		maps.Copy(refused, allowed)
 		*ev = w.proposal(*ev, s, refused)
 		return nil
 	}
 	proposal := w.proposal(*ev, s, refused)
 	proposal.ID = "proposal_" + ev.DedupKey() // a webhook's ID can be used on only one channel
-	intent, current := ev.OwnIntent(), w.values()
+	intent, current := ev.OwnIntent(), w.listed()
 	intent.Repeats, ev.Intent = maps.Clone(intent.Repeats), &intent
 	for name := range refused {
 		f := declared(name)
@@ -57,17 +57,19 @@ func (w *Wedding) proposal(ev event.Event, s *Statement, values map[string]strin
 	if intent.Wedding, intent.Proposes = s.Named()[0].String(), values; w.V != 0 { // the new channel does not name it
 		intent.Wedding = w.Name().String()
 	}
+	intent.Items = nil
 	ev.Channel, ev.Author, ev.Intent = event.ProposalsChannel+hash(ev.Channel), maps.Collect(maps.All(s.Author)), &intent
 	return ev
 }
 
 // sortChanges returns the values in a statement that differ from the wedding's, split by whether its source may set them.
 func (w *Wedding) sortChanges(s *Statement) (refused, allowed map[string]string) {
-	current := w.values()
+	current := w.listed()
 	refused, allowed = map[string]string{}, map[string]string{}
 	for _, f := range s.Facts {
 		switch sameDay := f.Name == FactDate && dayOf(moment(f.Value)).Equal(dayOf(w.Start())); {
-		case s.repeats(f.Name), sameDay, f.Name == FactDate && f.Value == "" && s.disputes(f), Same(f.Name, f.Value, current[f.Name]):
+		case s.repeats(f.Name), sameDay, f.Name == FactDate && f.Value == "" && s.disputes(f), f.Name == FactSchedule && s.Derived:
+		case Same(f.Name, f.Value, current[f.Name]) && !isPart(f.Name):
 		case s.disputes(f):
 			refused[f.Name] = f.Value
 		default:

@@ -228,6 +228,12 @@ func (r *Recipient) Lost(c event.Content) {
 
 // Holding reports whether the recipient holds the wedding's current value of a fact.
 func (w *Wedding) Holding(r *Recipient, fact string) bool {
+	if fact == FactSchedule {
+		return w.holdsSchedule(r)
+	}
+	if fact == FactStart && w.holdsDate(r) {
+		return true
+	}
 	held, ok := r.Holds[fact]
 	if start, repeated := r.Holds[FactStart]; fact == FactDate && repeated && !held.Stamp.After(start.Stamp) && start.Stamp == w.Facts[fact].Current().Stamp {
 		return true // an event has repeated the date as its start

@@ -132,6 +132,11 @@ func (w *Wedding) deadline() time.Time {
 	return w.local(cmp.Or(w.Start().Text, w.postponedFrom())).Time
 }
 
+// deadlineOf is like deadline, but is the person's call time if she has one.
+func (w *Wedding) deadlineOf(key string, since time.Time) time.Time {
+	return cmp.Or(w.callTime(key, since), w.deadline())
+}
+
 // personRow returns a participant's row, with the contact methods of all the person's roles.
 func (w *Wedding) personRow(dir Directory, p *Participant) *Row {
 	roles, phone := w.ParticipantsOf(p.PersonKey()), p.Phone
@@ -163,7 +168,7 @@ func (w *Wedding) remind(row *Row, policy Reminders, now time.Time) time.Time {
 		c.Since = now.UTC()
 	}
 	start, usable := w.expectedStart(row.Person, c.Since), usableMethods(row.Methods, c.Failed)
-	callBy := earlier(policy.callBy(start, c.Since), policy.callBy(w.deadline(), c.Since))
+	callBy := earlier(policy.callBy(start, c.Since), policy.callBy(w.deadlineOf(row.Person, c.Since), c.Since))
 	after := func() time.Time {
 		wait := min(max(start.Sub(now)/24, policy.MinWait), policy.MaxWait)
 		return now.Add(min(wait, callBy.Sub(now)/time.Duration(w.remindersLeft(c, usable, policy)+1))).UTC()
@@ -201,10 +206,13 @@ func earlier(a, b time.Time) time.Time {
 // expectedStart returns the earliest time after since at which a person may expect the wedding. Somebody who has missed
 // a postponement turns up on the old date.
 func (w *Wedding) expectedStart(key string, since time.Time) time.Time {
-	start, answer := w.deadline(), w.People[key].Answer
+	start, answer := w.deadlineOf(key, since), w.People[key].Answer
 	for _, c := range w.History {
 		if c.Fact != FactStart || answer != nil && c.Stamp.Accepted < answer.At.UnixMicro() {
 			continue
+		}
+		if sheet := w.sheetOf(key); sheet != nil && len(sheet.Days) > 0 && dateOf(c.Previous) == dateOf(c.Value) {
+			continue // she goes by her own times
 		}
 		if old := moment(c.Previous); old.After(since) && old.Before(start) {
 			start = old.Time
@@ -244,7 +252,7 @@ func (w *Wedding) wentAstray(c *Chase, row *Row, usable []Method) bool {
 // stateAt returns how far the current values have come at one address.
 func (w *Wedding) stateAt(a Address) State {
 	var row Row
-	w.fill(&row, slices.Sorted(maps.Keys(w.Facts)), []*Recipient{w.Peek(a)}, &Participant{Notify: new(false)})
+	w.fill(&row, w.heldFacts(), []*Recipient{w.Peek(a)}, &Participant{Notify: new(false)})
 	return row.State
 }
 
@@ -374,13 +382,18 @@ func (w *Wedding) Awaits(key string, due, now time.Time) bool {
 // Reminder returns the facts for a reminder to a person, and what that message says about the wedding.
 func (w *Wedding) Reminder(key string, now time.Time) (*event.WeddingSummary, event.Content) {
 	sum := w.summaryFor(key, now)
-	sum.Changes, sum.Token = w.Question(key, now).Changes, w.Token(key)
+	q := w.Question(key, now)
+	sum.Changes, sum.Sheet, sum.Token = q.Changes, q.Sheet, w.Token(key)
 	c := event.Content{Wedding: w.Key()}
 	// Every message names the couple, the local date and the room, so these arrive too.
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq([]string{FactCouple, FactDate, FactTimeZone, FactRoom}, maps.Keys(w.askedOf(key)))))) {
-		if claim := w.Facts[name].Current(); w.stated(name) {
-			c.Facts = append(c.Facts, event.Fact{Name: name, Value: short(name, claim.Value), Stamp: claim.Stamp})
-			c.Events = append(c.Events, claim.Stamp.Seq)
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq([]string{FactCouple, FactStart, FactDate, FactTimeZone, FactRoom}, maps.Keys(w.askedOf(key)))))) {
+		claim := w.Facts[name].Current()
+		h := Held{Value: claim.Value, Stamp: claim.Stamp}
+		if name == FactSchedule {
+			h = w.currentSheet(key)
+		}
+		if w.stated(name) {
+			c.Facts, c.Events = append(c.Facts, event.Fact{Name: name, Value: h.Value, Stamp: h.Stamp}), append(c.Events, h.Stamp.Seq)
 		}
 	}
 	c.Events = slices.Compact(slices.Sorted(slices.Values(c.Events)))

@@ -1,6 +1,7 @@
 package wedding
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -78,6 +79,10 @@ func (w *Wedding) farewell(u *Update, r *Recipient, now time.Time) Message {
 	if r.Personal {
 		m.Summary, m.Payload = w.Summary(&Statement{}), w.details(nil, nil)
 		m.Summary.At, m.Summary.Occasion, m.Summary.Withdrawn, m.Summary.GuestCount = now, event.Removal, true, ""
+		for _, day := range w.plan().workDays([]*Participant{u.Removed}) { // her calendar has an entry for each
+			m.Summary.Sheet = cmp.Or(m.Summary.Sheet, &event.CallSheet{Call: day.Start})
+			m.Summary.Sheet.Days = append(m.Summary.Sheet.Days, day)
+		}
 	}
 	return m
 }

@@ -252,7 +252,7 @@ func (w *Wedding) Repair(r *Repair, now time.Time) {
 	if !r.Mixed {
 		return
 	}
-	before := w.values()
+	before := w.beginChange()
 	w.removeEvents(r)
 	w.noteChanges(before, now)
 	if len(r.Events) > 0 { // messages take their previous values from the history

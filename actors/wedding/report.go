@@ -40,11 +40,12 @@ type Effect struct {
 // Report notes a step of a delivery at each of its recipients. When a delivery finishes, the result has the corrections
 // for its facts, including those that waited for it.
 func (w *Wedding) Report(m *Report, now time.Time) (e Effect) {
-	c := m.Content
 	e.Superseded = m.Step == StepBegin && len(m.To) > 0 &&
-		!slices.ContainsFunc(m.To, func(to Address) bool { return !w.Peek(to).Superseded(c) })
+		!slices.ContainsFunc(m.To, func(to Address) bool { return !w.Peek(to).Superseded(w.Personal(w.Peek(to), m.Content)) })
 	for _, to := range m.To {
-		r, facts := w.Recipient(to), c.Facts
+		r := w.Recipient(to)
+		c := w.Personal(r, m.Content)
+		facts := c.Facts
 		switch {
 		case e.Superseded:
 			r.Skip(c)

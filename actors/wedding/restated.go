@@ -17,6 +17,7 @@ func (w *Wedding) Restated(s *Statement, to []Address) (changes []event.FactChan
 	for _, f := range s.Facts {
 		held := r.Holds[f.Name].Value
 		switch {
+		case f.Name == FactSchedule && w.Sheets != nil: // see Wedding.Address
 		case !Same(f.Name, f.Value, w.Facts[f.Name].Current().Value), Same(f.Name, held, short(f.Name, f.Value)):
 		case held == "" && f.Name != FactStart && f.Name != FactGuestCount && !isBooking(f.Name):
 		case slices.ContainsFunc(w.History, func(c Change) bool { return c.Fact == f.Name && samePublish(c.Stamp, s.Stamp) }):

@@ -2,7 +2,6 @@ package wedding
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
@@ -100,7 +99,7 @@ type roster struct {
 
 func (w *Wedding) roster() *roster {
 	all := &roster{
-		current: w.answerable(), facts: slices.Sorted(maps.Keys(w.Facts)),
+		current: w.answerable(), facts: w.heldFacts(),
 		roles: make(map[string][]*Participant, len(w.Participants)), recipients: make(map[string][]*Recipient, len(w.Recipients)),
 	}
 	for _, p := range w.Active() {
@@ -267,8 +266,12 @@ func (w *Wedding) essential(name, held string, recipients []*Recipient, bookings
 // factState returns how far the current value of a fact has come with the best of some recipients.
 func (w *Wedding) factState(recipients []*Recipient, name string) (state State, reason string) {
 	state = NotNotified
-	claim, current := w.Facts[name].Current(), w.current(name)
+	claim := w.Facts[name].Current()
+	if name == FactSchedule {
+		claim = w.newestPart()
+	}
 	for _, r := range recipients {
+		current := w.currentFor(r, name)
 		_, owed := r.Owed[name]
 		failure, failed := r.Failures[name]
 		isCurrent := func(value string) bool {
@@ -279,7 +282,7 @@ func (w *Wedding) factState(recipients []*Recipient, name string) (state State, 
 			return Delivered, ""
 		case owed && !failed, slices.ContainsFunc(r.Pending, func(p *Pending) bool {
 			at := slices.Index(p.Facts, name)
-			return at >= 0 && (p.Values[at] == hash(current.Value) || p.Values[at] == hash(short(name, claim.Value)) || samePublish(p.Stamp, claim.Stamp)) ||
+			return at >= 0 && (p.Values[at] == hash(current.Value) || claim.Value != "" && p.Values[at] == hash(short(name, claim.Value)) || samePublish(p.Stamp, claim.Stamp)) ||
 				r.Holds[name].Value != "" && !w.derives(r, name) && slices.Contains(p.Facts, w.cause(name)) // an update will follow
 		}):
 			state, reason = StatePending, ""

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
 )
 
 // Mention is a part of a wedding's record that names a person or another couple.
@@ -21,7 +22,7 @@ type Mention struct {
 // so that no older value takes its place.
 func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 	s := scrubber{who: who, wedding: PublicID(w.ID)}
-	before := w.values()
+	before := w.beginChange()
 	maps.DeleteFunc(w.Facts, func(name string, _ *Fact) bool { return s.finds("booking", name) })
 	for _, name := range slices.Sorted(maps.Keys(w.Facts)) {
 		f := w.Facts[name]
@@ -53,6 +54,7 @@ func (w *Wedding) Scrub(who *event.DataSubject, now time.Time) []Mention {
 	w.Recipients = slices.DeleteFunc(w.Recipients, s.recipient)
 	w.Participants = slices.DeleteFunc(w.Participants, s.participant)
 	maps.DeleteFunc(w.People, s.person)
+	w.noteChanges(w.values(), now) // for the sheets of those who are gone
 	w.Remarks = slices.DeleteFunc(w.Remarks, s.remark)
 	w.Notices = slices.DeleteFunc(w.Notices, func(n Notice) bool {
 		s.answer(n.Answer)
@@ -69,7 +71,7 @@ type scrubber struct {
 
 // finds reports whether text mentions the subject, and notes the mention.
 func (s *scrubber) finds(as, text string) bool {
-	if !s.who.In(text) && (as != FactSchedule || !s.who.InJSON([]byte(text))) {
+	if !s.who.In(text) && (declared(as).Type != fact.List || !s.who.InJSON([]byte(text))) {
 		return false
 	}
 	if m := (Mention{s.wedding, as, text}); !slices.Contains(s.found, m) {

@@ -39,6 +39,9 @@ type Statement struct {
 	Engages  bool              `json:"engages,omitempty"`  // the event treats its channel's owner as working on the wedding
 	Quiet    bool              `json:"quiet,omitempty"`    // the event is old, so it alerts no planner
 	Approved bool              `json:"approved,omitempty"` // see event.Intent
+	Derived  bool              `json:"derived,omitempty"`  // see event.Intent
+	// Scope is the supplier whose items the schedule lists, or empty if it is the whole schedule; see Participant.PersonKey.
+	Scope string `json:"scope,omitempty"`
 
 	others []string // the names of the fields in Details
 }
@@ -83,6 +86,7 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 	s.Supplier, _ = fact.Text.Read(payload["supplierId"])
 	s.readStatus(ev.Type, payload)
 	s.readCleared(ev, payload)
+	s.readItems(ev, intent, payload)
 	if date := payload["weddingDate"]; ev.Type == adapter.TypeWeddingDateChanged && isBlank(payload["ceremonyTime"]) && date != nil {
 		payload["ceremonyTime"] = date // the new day has no time yet
 		delete(payload, "weddingDate")
@@ -103,6 +107,28 @@ func (s *Statement) Read(ev *event.Event, owners map[string]string) {
 	s.Engages = len(s.Facts) > 0 && isUpdate(ev.Type) && ev.Type != adapter.TypeWeddingCancelled && ev.Type != adapter.TypeBookingCancelled
 	if len(s.Facts) > 0 && !s.Keep {
 		s.readDetails(ev.Type, payload)
+	}
+}
+
+// readItems adds the parts of the run sheet that an event changes, and the list that follows from them. A list that is
+// published by a supplier, or on her channel alone, gets her as its scope.
+func (s *Statement) readItems(ev *event.Event, intent event.Intent, payload map[string]json.RawMessage) {
+	for _, name := range slices.Sorted(maps.Keys(intent.Items)) {
+		s.state(name, intent.Items[name])
+	}
+	field := declared(FactSchedule).Field
+	if s.Derived = intent.Derived; s.Derived && payload[field] != nil { // it may exceed the limit of a published list
+		s.state(FactSchedule, string(payload[field]))
+		delete(payload, field)
+	}
+	scope := s.ChannelOwner
+	if s.bySupplier() {
+		scope = s.Author
+	} else if ev.Copies > 1 || intent.Wedding != "" {
+		scope = nil
+	}
+	if id := scope[SupplierVar]; id != "" {
+		s.Scope = Owner{SupplierVar: id}.String()
 	}
 }
 
@@ -233,6 +259,7 @@ func (s *Statement) ForSibling(name event.WeddingName) *Statement {
 // Content returns what a delivery of the event says about the wedding whose record has the given ID.
 func (s *Statement) Content(id string) event.Content {
 	c := event.Content{Wedding: id, Events: []uint64{s.Stamp.Seq}, Facts: slices.Concat(s.Facts, s.Details), Keep: s.Keep}
+	c.Facts = slices.DeleteFunc(c.Facts, func(f event.Fact) bool { return isPart(f.Name) })
 	for i, f := range c.Facts {
 		c.Facts[i].Value = short(f.Name, f.Value)
 	}

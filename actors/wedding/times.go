@@ -58,6 +58,15 @@ func (w *Wedding) End() event.Moment {
 	return w.local(end.Text)
 }
 
+// lastEnd returns the later of the wedding's end and that of its last item.
+func (w *Wedding) lastEnd() event.Moment {
+	end := w.End()
+	if w.Sheets != nil && w.Sheets.Until.After(end.Time) {
+		return event.Moment{Time: w.Sheets.Until}
+	}
+	return end
+}
+
 // follow returns the end after the start has moved. Moving the date keeps the duration. Moving within the day keeps
 // the end, unless the start would reach it.
 func follow(end, from, to event.Moment) event.Moment {
@@ -88,12 +97,18 @@ func dayOf(m event.Moment) time.Time {
 const noticeBefore = 12 * time.Hour
 
 // Urgent reports whether a change must not be held until the given time, because that is less than 12 hours before
-// the wedding or later, and the wedding is not over. If the change moves the wedding, the old date counts too.
+// the wedding or later, and the wedding is not over. If the change moves the wedding, the old date counts too. So do the
+// recipient's items.
 func Urgent(s *event.WeddingSummary, heldUntil, now time.Time) bool {
 	starts := []string{s.Start}
 	for _, c := range s.Changes {
 		if c.Fact == FactStart {
 			starts = append(starts, c.Previous)
+		}
+	}
+	if s.Sheet != nil {
+		for _, l := range s.Sheet.Lines {
+			starts = append(starts, l.Start, l.Was)
 		}
 	}
 	return slices.ContainsFunc(starts, func(text string) bool {

@@ -37,7 +37,10 @@ func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
 	if w.policy == nil || w.Private != nil || w.Recovery.Gap != nil || w.Over(now) {
 		return time.Time{}
 	}
-	settled, seen := w.Changed.Add(settleFor), map[string]bool{}
+	settled, delayed, seen := w.Changed.Add(settleFor), w.delayedAt(), map[string]bool{}
+	if !delayed.IsZero() {
+		settled = delayed.Add(delayWait)
+	}
 	for _, p := range w.Active() {
 		key := p.PersonKey()
 		if seen[key] {
@@ -45,9 +48,12 @@ func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
 		}
 		seen[key] = true
 		roles, how := w.ParticipantsOf(key), onlyImplied
-		switch {
+		switch waits := now.Before(settled) && p.Joined.Before(w.Changed); {
+		case waits && w.itemized(): // her items are implied, but may be about to be routed
+			next = settled
+			continue
 		case !w.keeps(roles...):
-		case now.Before(settled) && p.Joined.Before(w.Changed):
+		case waits:
 			next = settled
 		default:
 			how = anyNew
@@ -55,6 +61,9 @@ func (w *Wedding) BringUpToDate(dir Directory, now time.Time) (next time.Time) {
 		methods := w.methodsOf(dir, roles)
 		if w.keeps(roles...) {
 			w.distrustReplaced(dir, key, methods)
+		}
+		if !delayed.IsZero() && p.Joined.Before(delayed) {
+			w.tellDelay(roles, methods, now)
 		}
 		for _, m := range methods {
 			if len(w.Notices) >= maxNotices/2 { // the wedding is woken again once they are sent
@@ -86,16 +95,23 @@ func (w *Wedding) Lags(r *Recipient) bool {
 	if p == nil || w.policy == nil || w.Private != nil {
 		return false
 	}
+	if len(r.Failures) > 0 && r.Personal && !w.delayedAt().IsZero() { // another method may work
+		return true
+	}
 	if w.keeps(p) {
 		how = anyNew
-	} else if !w.drifted(r, FactEnd) && !w.drifted(r, FactRoom) { // the usual case
+	} else if !w.drifted(r, FactEnd) && !w.drifted(r, FactRoom) && !w.drifted(r, FactSchedule) { // the usual case
 		return false
 	}
 	return len(w.differences([]*Participant{p}, r, how)) > 0
 }
 
 // drifted reports whether a system holds a value that has since followed another fact, as an end follows the date.
+// Anyone's schedule may have, once it has items.
 func (w *Wedding) drifted(r *Recipient, name string) bool {
+	if _, owed := r.Owed[name]; name == FactSchedule {
+		return r.Personal && owed || w.itemized() && (r.Personal && r.told() || r.Holds[name].Value != "")
+	}
 	held, cause, stated := r.Holds[name], w.cause(name), w.Facts[name].Current()
 	return held.Value != "" && cause != "" && !w.derives(r, name) && (!stated.Stamp.After(held.Stamp) || Same(name, stated.Value, held.Value)) &&
 		!w.Holding(r, name) && w.Holding(r, cause)
@@ -119,7 +135,8 @@ func (w *Wedding) differences(roles []*Participant, r *Recipient, how scope) (na
 		_, owed := r.Owed[name]
 		lacking := state == NotNotified && reason == "" || owed && len(r.Pending) == 0 && state == StatePending
 		switch {
-		case !w.concerns(roles, name, known):
+		case !w.concerns(roles, name, known), r.Personal && !w.concernsPerson(roles, name, known):
+		case r.Personal && told && how != everything && w.carried(roles, name):
 		case !told && (name == FactStatus || isBooking(name)): // there is nothing to call off
 		case how == everything, lacking && (how == anyNew || w.drifted(r, name) || w.Facts[name].Unrouted):
 			if w.passes(roles, r.Address, name, known) {
@@ -147,7 +164,7 @@ func (w *Wedding) update(roles []*Participant, m Method, how scope, now time.Tim
 	if len(names) == 0 {
 		return false
 	}
-	text, _ := event.Encode(w.contentOf(names).Facts)                          // facts cannot fail
+	text, _ := event.Encode(w.contentOf(found, names).Facts)                   // facts cannot fail
 	if how != everything && !returned && found.Updated == hash(string(text)) { // sending the same again would change nothing
 		return false
 	}
@@ -174,12 +191,17 @@ func (w *Wedding) update(roles []*Participant, m Method, how scope, now time.Tim
 		}
 	}
 	for _, facts := range groups {
-		c := w.contentOf(facts)
-		c.Correction = updateKey(w.Notified + 1)
-		r.Expect(c)
-		w.notify(Notice{Kind: NoticeUpdate, Person: roles[0].PersonKey(), To: m.Address, At: now, Update: &Update{Occasion: occasion, Facts: facts, Seq: newest(c).Seq}})
+		w.expectUpdate(r, roles[0].PersonKey(), occasion, facts, now)
 	}
 	return true
+}
+
+// expectUpdate adds the notice for one update to a stored recipient.
+func (w *Wedding) expectUpdate(r *Recipient, key string, occasion event.Occasion, facts []string, now time.Time) {
+	c := w.contentOf(r, facts)
+	c.Correction = updateKey(w.Notified + 1)
+	r.Expect(c)
+	w.notify(Notice{Kind: NoticeUpdate, Person: key, To: r.Address, At: now, Update: &Update{Occasion: occasion, Facts: facts, Seq: newest(c).Seq}})
 }
 
 func updateKey(notice uint64) string { return NoticeUpdate + "-" + strconv.FormatUint(notice, 10) }
@@ -206,10 +228,10 @@ func (r *Recipient) values() map[string]string {
 }
 
 // contentOf returns what a message with the current values of some facts says about the wedding.
-func (w *Wedding) contentOf(names []string) event.Content {
+func (w *Wedding) contentOf(r *Recipient, names []string) event.Content {
 	c := event.Content{Wedding: w.Key(), Keep: true}
 	for _, name := range slices.Sorted(slices.Values(names)) {
-		h := w.current(name)
+		h := w.currentFor(r, name)
 		c.Facts, c.Events = append(c.Facts, event.Fact{Name: name, Value: h.Value, Stamp: h.Stamp}), append(c.Events, h.Stamp.Seq)
 	}
 	c.Events = slices.Compact(slices.Sorted(slices.Values(c.Events)))
@@ -230,7 +252,10 @@ func (w *Wedding) Message(n Notice, now time.Time) Message {
 	if u.Removed != nil {
 		return w.farewell(u, r, now)
 	}
-	known, m := r.values(), Message{Roles: w.ParticipantsOf(n.Person), Content: w.contentOf(u.Facts)}
+	known, m := r.values(), Message{Roles: w.ParticipantsOf(n.Person), Content: w.contentOf(r, u.Facts)}
+	if u.Occasion == event.Delayed {
+		known[FactStart] = newestHeld(w.recipientsOf(n.Person), FactStart).Value
+	}
 	if n.Person == "" {
 		m.Roles = []*Participant{{}} // one of the product's own systems
 	}
@@ -238,8 +263,9 @@ func (w *Wedding) Message(n Notice, now time.Time) Message {
 	if m.Announcement = all[len(all)-1]; r.Personal {
 		m.Summary = w.summaryFor(n.Person, now)
 		m.Summary.Occasion, m.Summary.Changes, m.Payload = u.Occasion, w.changesFrom(known, u), w.details(u.Facts, known)
+		w.Address(m.Summary, r, slices.Contains(u.Facts, FactSchedule))
 	} else {
-		m.Content = w.contentOf(w.withContext(m.Announcement)) // a change since the notice may have split it
+		m.Content = w.contentOf(r, w.withContext(m.Announcement)) // a change since the notice may have split it
 	}
 	m.Content.Correction, m.Content.Events = updateKey(n.Number), append(m.Content.Events, u.Seq)
 	return m
@@ -277,7 +303,7 @@ func (w *Wedding) changesFrom(known map[string]string, u *Update) (changes []eve
 // details returns a payload with the current values of some facts, and of those that a person knows already.
 func (w *Wedding) details(names []string, known map[string]string) json.RawMessage {
 	payload := newPayload(w.CoupleID(), "", "")
-	for name, value := range w.values() {
+	for name, value := range w.listed() {
 		if sent := slices.Contains(names, name); !isBooking(name) && (value != "" || sent) &&
 			(sent || name == FactStart || name == FactCouple || known[name] != "" && Same(name, known[name], short(name, value))) {
 			setField(payload, name, value, "")

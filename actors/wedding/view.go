@@ -25,11 +25,12 @@ type View struct {
 	Room       string          `json:"room,omitempty"`
 	GuestCount *int            `json:"guestCount,omitempty"`
 	Capacity   *int            `json:"capacity,omitempty" doc:"The venue's capacity."`
-	Schedule   json.RawMessage `json:"schedule,omitempty" doc:"A list, as it was published."`
+	Schedule   json.RawMessage `json:"schedule,omitempty" doc:"A list, as it was published and as vendors get it. Changes of single items are applied to it."`
 	Status     string          `json:"status" enum:"planned,cancelled"`
 	Postponed  bool            `json:"postponed,omitempty" doc:"The wedding has had a date, and has no new one yet."`
 	Cleared    []string        `json:"cleared,omitempty" doc:"The facts that have had a value, and now have none."`
 	Bookings   []Booking       `json:"bookings,omitempty"`
+	RunSheet   RunSheet        `json:"runSheet,omitzero" doc:"The schedule's items. Lists of weddings leave it out."`
 
 	Facts     map[string]FactView `json:"facts,omitempty" doc:"The origin and the previous value of each fact."`
 	Unread    int                 `json:"unread,omitempty" doc:"The number of remarks that the planner has not read. Only for callers that are not bound to an owner."`
@@ -55,7 +56,7 @@ type FactView struct {
 }
 
 // Outline returns a View with only the current values, for lists.
-func (w *Wedding) Outline() *View { return w.outline(w.values()) }
+func (w *Wedding) Outline() *View { return w.outline(w.listed()) }
 
 func (w *Wedding) outline(values map[string]string) *View {
 	return &View{
@@ -69,18 +70,18 @@ func (w *Wedding) outline(values map[string]string) *View {
 // View returns what an owner may see of the wedding. A nil owner sees everything, and a supplier sees only their own
 // bookings. The caller must have checked [Wedding.Admits].
 func (w *Wedding) View(owner Owner) *View {
-	values := w.values()
+	values := w.listed()
 	v := w.outline(values)
-	v.Facts, v.Cleared = map[string]FactView{}, w.cleared()
+	v.Facts, v.Cleared, v.RunSheet = map[string]FactView{}, w.cleared(), w.RunSheet(owner)
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		switch c := w.claimOf(name); {
-		case c.Value == "" || values[name] == "":
+		case c.Value == "" && name != FactSchedule || values[name] == "":
 		case isBooking(name):
 			v.addBooking(w, name, owner)
 		default:
 			f := declared(name)
 			view := FactView{Value: f.Type.Encode(values[name]), Source: c.Source, At: c.Stamp.Time()}
-			if previous := w.Facts[name].previous(name); previous.Value != "" {
+			if previous := w.Facts[name].previous(name); previous.Value != "" && (name != FactSchedule || c == w.Facts[name].Current()) {
 				view.Previous = f.Type.Encode(previous.Value)
 			}
 			if len(owner) > 0 { // the rest names another supplier's integration or a user

@@ -40,6 +40,8 @@ type Wedding struct {
 	Plausible string           `json:"plausible,omitempty"` // an unlikely date that the planner has accepted
 	History   []Change         `json:"history,omitempty"`   // the latest changes, oldest first
 
+	Sheets *Sheets `json:"sheets,omitempty"` // nil if it has never had a schedule
+
 	Channels     []string       `json:"channels,omitempty"` // the channels of its facts that belong to no supplier
 	Participants []*Participant `json:"participants,omitempty"`
 	Recipients   []*Recipient   `json:"recipients,omitempty"`
@@ -64,7 +66,7 @@ type Wedding struct {
 	policy Policy
 }
 
-// Change is an entry in a wedding's history. A schedule is replaced by its hash.
+// Change is an entry in a wedding's history. A schedule is replaced by its hash, and an item by a description.
 type Change struct {
 	event.FactChange
 	Version uint64      `json:"version"`
@@ -99,7 +101,7 @@ func PublicID(id string) string {
 // Merge adds statements to the wedding, as one change. The caller must have checked that their authors may change it;
 // see [Wedding.Admits].
 func (w *Wedding) Merge(now time.Time, statements ...*Statement) {
-	before, conflicts := w.values(), w.conflictKeys(statements)
+	before, conflicts := w.beginChange(), w.conflictKeys(statements)
 	for _, s := range statements {
 		for _, f := range slices.Concat(s.Facts, s.Proposed) {
 			c := Claim{Value: f.Value, Stamp: s.Stamp, Source: s.Source}
@@ -107,6 +109,9 @@ func (w *Wedding) Merge(now time.Time, statements ...*Statement) {
 				c.Author = s.Author.String()
 			}
 			switch {
+			case f.Name == FactSchedule && s.Derived:
+			case f.Name == FactSchedule && f.Stamp == s.Stamp && s.Scope != "" && w.Private == nil:
+				w.add(listPrefix+s.Scope, c)
 			case f.Stamp == s.Stamp:
 				w.add(f.Name, c)
 				if f.Name == FactStatus && w.Facts[f.Name].Current().Stamp == s.Stamp {
@@ -127,6 +132,22 @@ func (w *Wedding) Merge(now time.Time, statements ...*Statement) {
 	w.noteChanges(before, now)
 	w.noteConflicts(conflicts)
 	w.noteSettled(statements)
+}
+
+// beginChange returns the values for [Wedding.noteChanges].
+func (w *Wedding) beginChange() map[string]string {
+	w.adoptSheets()
+	return w.values()
+}
+
+// listed is like values, but has the whole schedule in place of its parts.
+func (w *Wedding) listed() map[string]string {
+	values := w.values()
+	if w.Facts[FactSchedule] != nil {
+		maps.DeleteFunc(values, func(name, _ string) bool { return isPart(name) })
+		values[FactSchedule] = w.List()
+	}
+	return values
 }
 
 // values returns the current value of each known fact.
@@ -173,6 +194,9 @@ func (w *Wedding) claimOf(name string) Claim {
 	if name == FactStart {
 		name = w.startFact()
 	}
+	if name == FactSchedule {
+		return w.newestPart()
+	}
 	return w.Facts[name].Current()
 }
 
@@ -192,22 +216,36 @@ func (w *Wedding) noteChanges(before map[string]string, now time.Time) {
 			cause = start
 		}
 		change := event.FactChange{Fact: name, Value: after[name], Previous: before[name]}
-		if name == FactSchedule { // too large to repeat
-			change.Value, change.Previous = short(name, change.Value), short(name, change.Previous)
+		if name == FactSchedule || strings.HasPrefix(name, listPrefix) { // too large to repeat
+			change = event.FactChange{Fact: FactSchedule, Value: short(FactSchedule, change.Value), Previous: short(FactSchedule, change.Previous)}
+		} else if isPart(name) {
+			change.Value, change.Previous = partWords(name, change.Value), partWords(name, change.Previous)
 		}
 		w.Version, w.History = version, append(w.History, Change{change, version, cause.Source, cause.Stamp})
 	}
-	if w.Version == version {
-		w.History = w.History[max(len(w.History)-historyKept, 0):]
+	if w.noteSheets(version, now) || w.Version == version {
+		w.Version = version
+		w.trimHistory()
 		w.Changed, w.Sequence = now.UTC(), max(w.Sequence+1, sequenceAt(now))
 		w.noteSequence()
+	}
+}
+
+// trimHistory keeps the latest changes of items and those of other facts separately, because answers depend on the others.
+func (w *Wedding) trimHistory() {
+	kept := map[bool]int{}
+	for i, c := range slices.Backward(w.History) {
+		if kept[isPart(c.Fact)]++; kept[isPart(c.Fact)] > historyKept {
+			w.History = slices.Delete(w.History, i, i+1)
+		}
 	}
 }
 
 // Absorb adds everything in another record of the same wedding, and makes its ID an alias.
 func (w *Wedding) Absorb(other *Wedding, now time.Time) {
 	w.absorbIDs(other)
-	before := w.values()
+	other.adoptSheets()
+	before := w.beginChange()
 	for _, name := range slices.Sorted(maps.Keys(other.Facts)) { // the end precedes the start, whose trimming depends on it
 		for _, c := range other.Facts[name].Claims {
 			w.add(name, c)
@@ -292,7 +330,7 @@ func (w *Wedding) Summary(s *Statement) *event.WeddingSummary {
 		if c.Fact == FactSchedule {
 			c.FactChange = event.FactChange{Fact: c.Fact}
 		}
-		if samePublish(c.Stamp, s.Stamp) {
+		if samePublish(c.Stamp, s.Stamp) && !isPart(c.Fact) {
 			sum.Changes = append(sum.Changes, c.FactChange)
 		}
 	}

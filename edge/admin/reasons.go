@@ -115,6 +115,7 @@ func reasonWords(reason string) string {
 		event.ReasonOther:         "The event belongs to another supplier.",
 		event.ReasonErased:        "The wedding's data was erased while the delivery was pending.",
 		event.ReasonDigested:      "The update is included in a digest.",
+		event.ReasonUnaffected:    "The change did not concern this person, or was part of a delay that they heard of separately.",
 		event.ReasonSuperseded:    "A newer update superseded this one.",
 		event.ReasonDisabled:      "The integration is disabled.",
 		event.ReasonDeleted:       "The integration was deleted while the delivery was pending.",

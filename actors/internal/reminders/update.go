@@ -93,7 +93,7 @@ func (d *Dispatcher) hold(dl *event.Delivery, u *update) {
 	if dl.Quiet = u.match.Quiet(u.Type); dl.Quiet != nil {
 		dl.NotBefore = u.match.Held(u.Type, d.Now())
 	}
-	if u.Summary == nil || wedding.Urgent(u.Summary, dl.Due(), d.Now()) {
+	if u.Summary == nil || u.Summary.Occasion == event.Delayed || wedding.Urgent(u.Summary, dl.Due(), d.Now()) {
 		dl.SendNow()
 	}
 }
@@ -101,7 +101,7 @@ func (d *Dispatcher) hold(dl *event.Delivery, u *update) {
 // batch holds an update to a person for her updates about other weddings. A removal needs a message of its own, to withdraw
 // the invitation. It joins the batch only to cancel an introduction that may still be there.
 func (d *Dispatcher) batch(ctx context.Context, dl *event.Delivery, u *update, about *wedding.Update) {
-	if u.Summary == nil || about.Removed != nil && !about.Unheard {
+	if u.Summary == nil || about.Occasion == event.Delayed || about.Removed != nil && !about.Unheard {
 		return
 	}
 	first := quota.ShortBatchWait

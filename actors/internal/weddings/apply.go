@@ -47,6 +47,11 @@ type DueResult struct {
 	Superseded bool   `json:"superseded,omitempty"` // only for a Resend
 	Overtaken  bool   `json:"overtaken,omitempty"`  // it would be superseded, were it not for Resend.UpTo or Force
 
+	// For a wedding with a schedule, a person has her own summary, and the content of her message may differ.
+	Summary    *event.WeddingSummary `json:"summary,omitempty"`
+	Content    *event.Content        `json:"content,omitempty"`
+	Unaffected bool                  `json:"unaffected,omitempty"` // see wedding.Wedding.Unaffected
+
 	Decline  event.Decline      `json:"decline,omitempty"`
 	Restated []event.FactChange `json:"restated,omitempty"` // see wedding.Wedding.Restated
 }
@@ -83,6 +88,7 @@ func (k *Keeper) apply(ctx context.Context, a *Apply) (Result, error) {
 		k.w.Predates(k.knownGaps(), time.UnixMicro(s.Stamp.Accepted))
 	}
 	whole := s.Content(k.id)
+	result.Summary = k.w.Summary(s)
 	for _, due := range a.Dues {
 		content := whole
 		if due.FactsOnly {
@@ -93,8 +99,12 @@ func (k *Keeper) apply(ctx context.Context, a *Apply) (Result, error) {
 		if due.Personal {
 			found.Restated, found.Decline = k.w.Restated(s, due.To), declineOf(k.w, due)
 		}
+		if due.Personal && a.Replay == "" {
+			content = personalize(k.w, s, due, content, &found)
+			found.Unaffected = found.Unaffected && a.Resend == nil && due.Outcome == ""
+		}
 		switch {
-		case len(s.Facts) == 0:
+		case len(s.Facts) == 0, found.Unaffected:
 		case a.Replay != "":
 			result.Corrections = append(result.Corrections, k.replay(a, due, content)...)
 		default:
@@ -103,10 +113,27 @@ func (k *Keeper) apply(ctx context.Context, a *Apply) (Result, error) {
 		}
 		result.Dues = append(result.Dues, found)
 	}
-	if k.mustSave, result.Summary = true, k.w.Summary(s); k.w.Private == nil && !k.w.Named(s.Named()[0].ID) {
+	if k.mustSave = true; k.w.Private == nil && !k.w.Named(s.Named()[0].ID) {
 		result.Renamed = k.w.ID
 	}
 	return result, nil
+}
+
+// personalize adds to found what the wedding's schedule means for the person whom a delivery reaches, and returns its content.
+func personalize(w *wedding.Wedding, s *wedding.Statement, due Due, c event.Content, found *DueResult) event.Content {
+	if len(due.To) == 0 || w.Facts[wedding.FactSchedule] == nil || !w.Admits(due.Viewer) {
+		return c
+	}
+	r := *w.Peek(due.To[0])
+	r.Owner, r.Personal = due.Owner, true
+	own, listed := w.Tells(&r, s, c)
+	if listed {
+		found.Content = &own
+	}
+	found.Summary, found.Unaffected = w.Summary(s), w.Unaffected(&r, s)
+	found.Summary.Changes, found.Restated = append(found.Summary.Changes, found.Restated...), nil
+	w.Address(found.Summary, &r, listed)
+	return own
 }
 
 // declineOf says whether the participant whom a delivery reaches has declined.

@@ -63,7 +63,7 @@ func (k *Keeper) replay(a *Apply, due Due, c event.Content) (all []wedding.Corre
 		}
 		r := k.w.Track(to, a.Statement)
 		r.Owner, r.Personal = due.Owner, due.Personal
-		switch {
+		switch c := k.w.Personal(r, c); {
 		case due.Outcome == "":
 			r.Expect(c)
 		case due.Outcome != event.Delivered && due.Reason != event.ReasonEcho:

@@ -1,12 +1,15 @@
 package weddings
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/wedsync/wedsync/actors/event"
 	"github.com/wedsync/wedsync/actors/wedding"
@@ -43,6 +46,9 @@ func (c *Client) Draft(w *wedding.Wedding, e Edit) (d Draft, err error) {
 	for _, p := range w.Active() {
 		d.Channels = append(d.Channels, slices.DeleteFunc(slices.Clone(p.ChannelsOrDefault()), func(own string) bool { return slices.Contains(d.Channels, own) })...)
 	}
+	if e.Changes, err = e.sanitizeItems(d.Channels); err != nil {
+		return d, err
+	}
 	announcements, err := named.Announce(e.Changes)
 	if err == nil && len(announcements) > 0 && len(d.Channels) == 0 {
 		err = ErrNoChannel
@@ -51,12 +57,12 @@ func (c *Client) Draft(w *wedding.Wedding, e Edit) (d Draft, err error) {
 		return d, err
 	}
 	for _, a := range announcements {
-		ev, err := e.Prepare(d.Channels[0], a.Type, a.Payload)
+		ev, err := e.prepare(d.Channels[0], a)
 		if err != nil {
 			return d, err
 		}
 		ev.WeddingID, ev.Author, ev.Undated = w.ID, e.Author, a.Undated
-		ev.Intent = &event.Intent{Wedding: w.Name().String(), Repeats: a.Repeats, Approved: e.Approved, Combine: e.Combine}
+		ev.Intent = &event.Intent{Wedding: w.Name().String(), Repeats: a.Repeats, Approved: e.Approved, Combine: e.Combine, Items: a.Items, Derived: a.Derived}
 		if w.V == 0 {
 			ev.Intent.Wedding = e.ID
 		}
@@ -72,6 +78,42 @@ func (c *Client) Draft(w *wedding.Wedding, e Edit) (d Draft, err error) {
 	}
 	slices.Sort(d.Proposed)
 	return d, nil
+}
+
+// sanitizeItems returns the changes with the items' text as a payload would have it.
+func (e Edit) sanitizeItems(channels []string) (wedding.Changes, error) {
+	changes := maps.Clone(e.Changes)
+	for name, raw := range changes {
+		if strings.HasPrefix(name, wedding.ItemPrefix) && string(raw) != "null" && len(channels) > 0 {
+			ev, err := e.Prepare(channels[0], "schedule.item", raw)
+			if err != nil {
+				return nil, err
+			}
+			changes[name] = ev.Payload
+		}
+	}
+	return changes, nil
+}
+
+// prepare returns the event for an announcement. A derived schedule has been sanitized item by item, and may have more keys than a
+// published payload.
+func (e Edit) prepare(channel string, a wedding.Announcement) (*event.Event, error) {
+	var payload map[string]json.RawMessage
+	if !a.Derived || event.Decode(a.Payload, &payload) != nil || payload[wedding.FactSchedule] == nil {
+		return e.Prepare(channel, a.Type, a.Payload)
+	}
+	list := payload[wedding.FactSchedule]
+	delete(payload, wedding.FactSchedule)
+	rest, _ := event.Encode(payload) // every value is valid JSON
+	ev, err := e.Prepare(channel, a.Type, rest)
+	if err != nil {
+		return nil, err
+	}
+	ev.Payload = slices.Concat(ev.Payload[:bytes.LastIndexByte(ev.Payload, '}')], []byte(`,"schedule":`), list, []byte("}"))
+	if len(ev.Payload) > event.MaxPayloadBytes {
+		return nil, &event.FieldError{Field: "items", Reason: fmt.Sprintf("would make a schedule of %d bytes; the maximum is %d, so shorten the notes", len(ev.Payload), event.MaxPayloadBytes)}
+	}
+	return ev, nil
 }
 
 // mayAssumeCouple reports whether a wedding's own ID can stand for its unknown couple, because no other couple has it.

@@ -21,13 +21,17 @@ type Notification struct {
 func (c *Client) PreviewPatch(w *wedding.Wedding, events []*event.Event, channels []string) (all []Notification) {
 	now := c.s.Now()
 	var statements []*wedding.Statement
-	for _, ev := range (&Keeper{Service: c.s, w: w}).copies(&Patch{Events: events, Channels: channels}) {
+	copies := (&Keeper{Service: c.s, w: w}).copies(&Patch{Events: events, Channels: channels})
+	for _, ev := range copies {
 		if st := c.s.Statement(ev); st != nil && w.Admits(st.Author) {
 			statements = append(statements, st)
 		}
+	}
+	w.Merge(now, statements...)
+	for _, ev := range copies {
 		for _, match := range c.s.Registry.Resolve(ev) {
 			d, skipped, err := c.s.Router.Route(match, ev, now)
-			if err != nil || skipped != "" {
+			if err != nil || skipped != "" || c.s.unaffected(w, ev, Routed{Match: match, Delivery: d}) {
 				continue
 			}
 			for _, to := range c.s.addresses(d) {
@@ -35,11 +39,26 @@ func (c *Client) PreviewPatch(w *wedding.Wedding, events []*event.Event, channel
 			}
 		}
 	}
-	w.Merge(now, statements...)
+	for _, to := range w.DelayRecipients(c.Directory()) {
+		n := Notification{Address: to, Owner: w.Peek(to).Owner, Type: event.WeddingUpdate}
+		if p := w.ParticipantOf(n.Owner); p != nil && len(p.ChannelsOrDefault()) > 0 {
+			n.Channel = p.ChannelsOrDefault()[0]
+		}
+		all = append(all, n)
+	}
 	return all
 }
 
-// EachClash calls found for each of the participants who works on another wedding on the day of w. there is their entry
+// unaffected reports whether a wedding that has merged an event would skip one of its deliveries.
+func (s *Service) unaffected(w *wedding.Wedding, ev *event.Event, r Routed) bool {
+	var found DueResult
+	if st := s.Statement(ev); st != nil && isPersonal(r.Delivery.Category) {
+		personalize(w, st, s.due(r, st), event.Content{}, &found)
+	}
+	return found.Unaffected
+}
+
+// EachClash calls found for each of the participants who works on another wedding on one of their days at w. there is their entry
 // in that wedding. Cancelled weddings and bookings do not count.
 func (c *Client) EachClash(ctx context.Context, w *wedding.Wedding, participants []*wedding.Participant,
 	found func(p *wedding.Participant, other *wedding.Entry, there *wedding.Participant),
@@ -48,8 +67,9 @@ func (c *Client) EachClash(ctx context.Context, w *wedding.Wedding, participants
 	if own.Day() == "" || own.Cancelled {
 		return nil
 	}
-	entries, err := c.Find(ctx, wedding.Query{From: own.Day(), To: own.Day(), Match: func(e *wedding.Entry) bool {
-		return e.Key != own.Key && e.Private == "" && !e.Cancelled && slices.ContainsFunc(participants, func(p *wedding.Participant) bool { return e.Admits(p.Owner) })
+	shared := func(date string) bool { return date == own.Day() || slices.Contains(own.Days, date) }
+	entries, err := c.Find(ctx, wedding.Query{Match: func(e *wedding.Entry) bool {
+		return (shared(e.Day()) || slices.ContainsFunc(e.Days, shared)) && e.Key != own.Key && e.Private == "" && !e.Cancelled && slices.ContainsFunc(participants, func(p *wedding.Participant) bool { return e.Admits(p.Owner) })
 	}})
 	for _, e := range entries {
 		other, err := c.s.resolve(ctx, e.Key)
@@ -57,8 +77,12 @@ func (c *Client) EachClash(ctx context.Context, w *wedding.Wedding, participants
 			return err
 		}
 		for _, p := range participants {
-			if other != nil && other.ParticipantOf(p.Owner) != nil && !other.Withdrawn(p.Owner) && !w.Withdrawn(p.Owner) {
-				found(p, other.Entry(), other.ParticipantOf(p.Owner))
+			if other == nil || other.ParticipantOf(p.Owner) == nil || other.Withdrawn(p.Owner) || w.Withdrawn(p.Owner) {
+				continue
+			}
+			there := other.ParticipantOf(p.Owner)
+			if dates := other.WorkDates(there); slices.ContainsFunc(w.WorkDates(p), func(date string) bool { return slices.Contains(dates, date) }) {
+				found(p, other.Entry(), there)
 			}
 		}
 	}

@@ -120,7 +120,8 @@ func isPersonal(c event.Category) bool { return kindOf(c) != wedding.KindSystem 
 
 // Route adds an event to its wedding and completes its deliveries. They get their contents, messages to people get the
 // wedding's current facts, and a change shortly before the wedding is not held. If the wedding is unavailable, the
-// deliveries are sent as they are and the event joins the backlog. After an error, Route must be repeated.
+// deliveries are sent as they are and the event joins the backlog. Messages to people whom the event does not concern
+// are marked as skipped. After an error, Route must be repeated.
 func (s *Service) Route(ctx context.Context, ev *event.Event, st *wedding.Statement, routed []Routed) error {
 	a := &Apply{Statement: st}
 	if len(st.Facts) > 0 && s.Now().Sub(ev.AcceptedAt) < time.Second { // a channel with a backlog must not wait for others
@@ -176,11 +177,19 @@ func (s *Service) track(ctx context.Context, ev *event.Event, a *Apply, routed [
 		if len(result.Summary.Outdated) > 0 && factsOnly(r.Match, ev, st) { // only then is the answer worth two encodings
 			d.Contents = []event.Content{wedding.FactsOnly(contents[0])}
 		}
-		if len(st.Facts) > 0 && a.Resend == nil && wedding.Urgent(result.Summary, d.Due(), s.Now()) {
+		due := result.Dues[i]
+		if due.Unaffected {
+			routed[i].Outcome, routed[i].Reason, d.Contents = event.Skipped, event.ReasonUnaffected, nil
+			continue
+		}
+		if due.Content != nil {
+			d.Contents = []event.Content{*due.Content}
+		}
+		if len(st.Facts) > 0 && a.Resend == nil && wedding.Urgent(cmp.Or(due.Summary, result.Summary), d.Due(), s.Now()) {
 			d.SendNow()
 		}
-		if r.Outcome == "" && isPersonal(d.Category) && result.Dues[i].Admitted && !d.Unencoded {
-			if body, err := routing.Encode(r.Match, s.withSummary(ev, *result.Summary, result.Dues[i], d.Due())); err == nil {
+		if r.Outcome == "" && isPersonal(d.Category) && due.Admitted && !d.Unencoded {
+			if body, err := routing.Encode(r.Match, s.withSummary(ev, *result.Summary, due, d.Due())); err == nil {
 				d.Body = body
 			}
 		}
@@ -228,6 +237,9 @@ func (s *Service) due(r Routed, st *wedding.Statement) Due {
 
 func (s *Service) withSummary(ev *event.Event, summary event.WeddingSummary, due DueResult, at time.Time) *event.Event {
 	own := *ev
+	if due.Summary != nil {
+		summary = *due.Summary
+	}
 	summary.Withdrawn, summary.Token, summary.Link, summary.At = due.Withdrawn, due.Token, s.Link(due.Token), at
 	summary.Changes, summary.Decline = slices.Concat(summary.Changes, due.Restated), due.Decline
 	own.Current = &summary
@@ -254,11 +266,12 @@ func (s *Service) Describe(ctx context.Context, match registry.Match, ev *event.
 		return ev
 	}
 	found := DueResult{Withdrawn: w.Withdrawn(reader)}
-	if in := &match.Entry.Integration; len(st.Facts) > 0 {
-		d := &event.Delivery{Integration: in.ID, Category: in.Category, Recipient: match.Recipient}
-		due := s.due(Routed{Match: match, Delivery: d}, st)
+	in := &match.Entry.Integration
+	due := s.due(Routed{Match: match, Delivery: &event.Delivery{Integration: in.ID, Category: in.Category, Recipient: match.Recipient}}, st)
+	if len(st.Facts) > 0 {
 		found.Token, found.Restated, found.Decline = tokenFor(w, due, s.Now()), w.Restated(st, due.To), declineOf(w, due)
 	}
+	personalize(w, st, due, event.Content{}, &found)
 	return s.withSummary(ev, *w.Summary(st), found, s.Now())
 }
 
@@ -274,5 +287,7 @@ func (s *Service) Imagine(ev *event.Event, integration string) *event.Event {
 	}
 	w := wedding.Wedding{ID: firstKey(st)}
 	w.Merge(s.Now(), st)
-	return s.withSummary(ev, *w.Summary(st), DueResult{Withdrawn: w.Withdrawn(st.ChannelOwner)}, s.Now())
+	found := DueResult{Withdrawn: w.Withdrawn(st.ChannelOwner)}
+	personalize(&w, st, Due{To: []wedding.Address{{Integration: integration}}}, event.Content{}, &found)
+	return s.withSummary(ev, *w.Summary(st), found, s.Now())
 }

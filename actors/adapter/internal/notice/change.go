@@ -127,7 +127,7 @@ func (s *news) replaces() bool {
 			return true
 		}
 	}
-	return s.restored || s.postpones
+	return s.restored || s.postpones || slices.ContainsFunc(s.sheetNews(), func(l event.SheetLine) bool { return l.Change != "" })
 }
 
 // leads reports whether the message opens with the wedding's news instead of the event's title.

@@ -94,6 +94,9 @@ func netEvent(events []*event.Event) *event.Event {
 			outdated[name] = slices.Contains(ev.Current.Outdated, name)
 		}
 		maps.Copy(all, p)
+		if sheet := ev.Current.Sheet; sheet != nil && sheet.Listed && w.Sheet != nil && !w.Sheet.Listed {
+			w.Sheet = sheet
+		}
 		for _, c := range ev.Current.Changes {
 			if at := slices.IndexFunc(w.Changes, func(own event.FactChange) bool { return own.Fact == c.Fact }); at >= 0 {
 				w.Changes[at].Value = c.Value

@@ -27,6 +27,7 @@ type story struct {
 	*news
 	localTime
 	start event.Moment    // zero if unknown
+	about event.Moment    // the day that the headline names
 	told  map[string]bool // the payload fields whose values are in the heading
 }
 
@@ -34,6 +35,7 @@ type story struct {
 func (n *Notice) lead(s *news, ev *event.Event, p payload.Object) {
 	l := n.Words.localTo(s.TimeZone, cmp.Or(s.At, ev.AcceptedAt))
 	t := &story{news: s, localTime: l, start: l.read(s.Start), told: map[string]bool{}}
+	t.about = t.start
 	t.changeZone()
 	n.Leads, n.Cancels, n.start = true, s.ends() || s.postpones, t.start.Time
 	n.Title = capitalize(t.headline())
@@ -106,7 +108,8 @@ func (t *story) headline() string {
 		return t.onTheDay(t.Say("your booking is cancelled"))
 	case t.Occasion == event.Introduction:
 		t.told[payload.CeremonyTime] = true
-		return t.onTheDay(t.standing())
+		text := t.standing()
+		return t.onTheDay(text)
 	case t.postpones, t.isOpen(payload.CeremonyTime) && !t.hasNews() && t.eventType != TypeDigest:
 		return t.postponement()
 	}
@@ -114,10 +117,25 @@ func (t *story) headline() string {
 	if moved != "" {
 		parts = slices.Insert(parts, 0, moved)
 	}
-	more, replaces := 0, t.replaces()
+	more, replaces, lines := 0, t.replaces(), t.sheetNews()
+	if _, changed := t.changes[payload.Schedule]; !changed {
+		lines = nil
+	}
+	if len(lines) > 0 && lines[0].Own && len(parts) == 0 { // her own time comes before the ceremony's
+		t.focus(lines[0])
+		parts, lines, t.told[payload.Schedule] = append(parts, t.linePhrase(lines[0])), lines[1:], true
+	}
 	for _, f := range wording.Facts() {
 		c, changed := t.changes[f.Field]
 		switch {
+		case f.Field == payload.Schedule && len(lines) > 0:
+			for _, line := range lines {
+				if len(parts) < headlineChanges {
+					parts = append(parts, t.linePhrase(line))
+				} else if line.Change != "" {
+					more++
+				}
+			}
 		case !changed, t.told[f.Field], !t.worthLeading(f.Field, replaces):
 		case f.Field == payload.EndTime && moved != "": // it follows the start
 			t.told[f.Field] = true
@@ -128,7 +146,8 @@ func (t *story) headline() string {
 		}
 	}
 	if len(parts) == 0 {
-		parts, t.told[payload.CeremonyTime] = []string{t.standing()}, true
+		t.told[payload.CeremonyTime] = true
+		parts = []string{t.standing()}
 	}
 	text := strings.Join(parts, ", ")
 	switch {
@@ -139,6 +158,9 @@ func (t *story) headline() string {
 	}
 	if moved != "" {
 		return text
+	}
+	if t.Occasion == event.Delayed && t.Sheet != nil && t.Sheet.Late > 0 {
+		return t.Say("running %d minutes late", t.Sheet.Late) + t.Colon + text
 	}
 	return t.onTheDay(text)
 }
@@ -157,10 +179,17 @@ func (t *story) worthLeading(field string, replaces bool) bool {
 }
 
 func (t *story) onTheDay(text string) string {
-	if t.start.IsZero() {
+	if t.about.IsZero() {
 		return text
 	}
-	return t.day(t.start) + t.Colon + text
+	return t.day(t.about) + t.Colon + text
+}
+
+// focus makes the headline name the day of a line.
+func (t *story) focus(line event.SheetLine) {
+	if m := t.read(line.Start); !m.IsZero() {
+		t.about = m
+	}
 }
 
 // newDate returns the phrase for a move to another day, or "" if there is none.
@@ -195,9 +224,13 @@ func (t *story) statusPhrases() (parts []string) {
 
 // standing returns the phrase for a wedding of which nothing is new.
 func (t *story) standing() string {
-	switch {
+	switch lines := t.sheetNews(); {
 	case t.eventType == TypeDigest:
 		return t.Say("nothing has changed in the end")
+	case len(lines) > 0 && lines[0].Own && !t.start.IsZero():
+		t.focus(lines[0])
+		t.told[payload.CeremonyTime] = false
+		return t.linePhrase(lines[0])
 	case t.start.IsZero() && (t.Occasion == event.Introduction || t.PostponedFrom != ""):
 		return t.openPhrase(payload.Date)
 	case t.start.IsZero() || t.start.AllDay:

@@ -176,7 +176,11 @@ func (t *Builder) describe(n *Notice, ev *event.Event, p payload.Object) {
 	if n.Notes = notesOf(p); n.Notes == "" && ev.Type == event.OutageStarted {
 		n.Notes = t.words.Say("We keep trying, and send everything in order once it works. Please check that the system runs and is set up completely.")
 	}
-	n.Schedule = t.words.schedules(p[payload.Schedule])
+	if w := ev.Current; w != nil && w.Sheet != nil && w.Sheet.Listed && len(w.Sheet.Lines) > 0 && !n.Cancelled && !n.Withdrawn {
+		n.Schedule = t.words.sheet(ev)
+	} else if _, words := payload.Scalar(p[payload.Schedule]); words || w == nil || w.Sheet == nil || !w.Sheet.Listed {
+		n.Schedule = t.words.schedules(p[payload.Schedule])
+	}
 	leading := leadingFields()
 	for _, k := range leading {
 		n.add(p, k)

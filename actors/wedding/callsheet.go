@@ -1,0 +1,264 @@
+package wedding
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// callSheet returns a person's items, and how they differ from the given value of her schedule. It returns nil if the
+// wedding has no schedule.
+func (w *Wedding) callSheet(key, known string) *event.CallSheet {
+	if !w.stated(FactSchedule) {
+		return nil
+	}
+	p, roles, before := w.plan(), w.ParticipantsOf(key), w.marksOf(known)
+	sheet := &event.CallSheet{Days: p.workDays(roles)}
+	for _, s := range p.slots {
+		if !s.concerns(roles) {
+			continue
+		}
+		l := p.line(s)
+		if l.Own = s.names(roles); before != nil && !p.implied(s) {
+			p.compare(&l, p.mark(s), before[hash(s.id)])
+		}
+		delete(before, hash(s.id))
+		sheet.Lines = append(sheet.Lines, l)
+	}
+	if len(sheet.Days) > 0 {
+		sheet.Call = sheet.Days[0].Start
+	} else if at := slices.IndexFunc(p.slots, func(s *slot) bool { return s.timed && s.concerns(roles) }); at >= 0 && p.known {
+		sheet.Call = p.text(earlier(p.slots[at].at, cmp.Or(p.ceremonyTime(), p.slots[at].at)))
+	}
+	sheet.Lines = append(sheet.Lines, w.removedLines(p, before)...)
+	if own := w.sheetOf(key); own != nil && p.known {
+		for _, day := range own.Days {
+			if !slices.ContainsFunc(sheet.Days, func(d event.WorkDay) bool { return d.Day == day }) {
+				sheet.Days = append(sheet.Days, event.WorkDay{Day: day, Start: p.date(day), Off: true})
+			}
+		}
+	}
+	if p.delayed() {
+		sheet.Late = p.delay.Minutes
+	}
+	return sheet
+}
+
+// ceremonyTime returns the wedding's start, or zero if it has no time of day.
+func (p *plan) ceremonyTime() time.Time {
+	if !p.hasTime() {
+		return time.Time{}
+	}
+	return p.start.Time
+}
+
+// marksOf returns the items behind a person's value by the hash of their ID, or nil if they are unknown; see plan.digest.
+func (w *Wedding) marksOf(value string) map[string]string {
+	if !isSheet(value) || w.Sheets == nil {
+		return nil
+	}
+	marks := map[string]string{}
+	for part := range strings.SplitSeq(value, ".") {
+		digest, ok := w.Sheets.Digests[part]
+		if !ok && part != "" {
+			return nil
+		}
+		for item := range strings.FieldsSeq(digest) {
+			id, mark, _ := strings.Cut(item, ":")
+			marks[id] = mark
+		}
+	}
+	return marks
+}
+
+// compare sets how a line has changed.
+func (p *plan) compare(l *event.SheetLine, mark, before string) {
+	start, _, _ := strings.Cut(mark, ":")
+	switch was, _, _ := strings.Cut(before, ":"); {
+	case before == "" && (l.ID != Ceremony || l.Own):
+		l.Change = event.LineAdded
+	case was != start && was != "" && start != "":
+		l.Change, l.Was = event.LineMoved, p.was(was)
+	case before != mark:
+		l.Change = event.LineEdited
+	}
+}
+
+func (p *plan) was(start string) string {
+	minutes, err := strconv.Atoi(start)
+	if err != nil {
+		return ""
+	}
+	return p.text(p.at(minutes))
+}
+
+// removedLines returns a line for each of some marks. An item whose title is no longer known gets none.
+func (w *Wedding) removedLines(p *plan, marks map[string]string) (lines []event.SheetLine) {
+	add := func(id, title string) {
+		if mark, ok := marks[hash(id)]; ok && (id != Ceremony || !p.find(id).isForEverybody()) {
+			start, _, _ := strings.Cut(mark, ":")
+			lines = append(lines, event.SheetLine{ID: id, Title: title, Start: p.was(start), Change: event.LineRemoved})
+			delete(marks, hash(id))
+		}
+	}
+	for _, s := range p.slots { // they now concern others
+		add(s.id, s.Title)
+	}
+	for _, name := range w.parts() {
+		for _, c := range w.Facts[name].Claims {
+			if item, ok := readItem(c.Value); ok && strings.HasPrefix(name, ItemPrefix) {
+				add(name[len(ItemPrefix):], item.Title)
+			} else if len(marks) > 0 {
+				for _, e := range p.readList(c).entries {
+					add(cmp.Or(e.id, slug(e.title)), e.title)
+				}
+			}
+		}
+	}
+	return lines
+}
+
+func (s *slot) isForEverybody() bool { return s == nil || s.forEverybody() }
+
+// workDays returns the hours of the items that name a person.
+func (p *plan) workDays(roles []*Participant) (days []event.WorkDay) {
+	var first, last time.Time
+	for _, s := range p.slots {
+		if !s.timed || !p.known || !s.names(roles) {
+			continue
+		}
+		day, previous := dayNumber(s.minutes), len(days)-1
+		if previous < 0 || days[previous].Day != day && (days[previous].Day != dayNumber(s.minutes-nightEnds) || s.at.Sub(last) > 6*time.Hour) {
+			days, first = append(days, event.WorkDay{Day: day, Start: p.text(s.at), Place: s.Place}), s.at
+		}
+		if s.end().After(last) {
+			last = s.end()
+		}
+		if last.After(first) {
+			days[len(days)-1].End = p.text(last)
+		}
+	}
+	return days
+}
+
+// WorkDates returns the local dates on which a participant works at the wedding.
+func (w *Wedding) WorkDates(p *Participant) (dates []string) {
+	start, key := w.Start(), p.PersonKey()
+	if start.IsZero() {
+		return nil
+	}
+	if sheet := w.sheetOf(key); sheet == nil || !sheet.Apart {
+		dates = append(dates, start.Format(time.DateOnly))
+	}
+	if w.itemized() {
+		plan := w.plan()
+		for _, day := range plan.workDays(w.ParticipantsOf(key)) {
+			dates = append(dates, plan.date(day.Day))
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(dates)))
+}
+
+// callTime returns a person's first call time after the given time, or else her last. It is zero if she has none.
+func (w *Wedding) callTime(key string, after time.Time) (call time.Time) {
+	sheet := w.callSheet(key, "")
+	if sheet == nil {
+		return call
+	}
+	call = moment(sheet.Call).Time
+	for _, day := range sheet.Days {
+		if !day.Off && !call.After(after) {
+			call = moment(day.Start).Time
+		}
+	}
+	if len(sheet.Days) == 0 && !call.After(after) {
+		return time.Time{} // the ceremony may still be ahead
+	}
+	return call
+}
+
+// CallSheet returns a person's items, without changes, or nil if the wedding has no schedule.
+func (w *Wedding) CallSheet(key string) *event.CallSheet { return w.callSheet(key, "") }
+
+// Address makes a summary one for a recipient, with her own items. listed says whether the message tells them.
+func (w *Wedding) Address(sum *event.WeddingSummary, r *Recipient, listed bool) {
+	key, known := w.PersonKey(r), r.Holds[FactSchedule].Value
+	if w.Facts[FactDelay] != nil { // another of her addresses may have had newer times
+		known = newestHeld(w.recipientsOf(key), FactSchedule).Value
+	}
+	if sum.Sheet = w.callSheet(key, known); sum.Sheet == nil {
+		return
+	}
+	own := w.sheetOf(key)
+	sum.Changes = slices.DeleteFunc(slices.Clone(sum.Changes), func(c event.FactChange) bool {
+		return c.Fact == FactSchedule && own != nil || c.Fact == FactStart && own != nil && own.Apart && dateOf(c.Value) == dateOf(c.Previous)
+	})
+	sum.Outdated = slices.DeleteFunc(slices.Clone(sum.Outdated), func(field string) bool { return field == FactSchedule && listed })
+	if sum.Sheet.Listed = listed; listed && own != nil && known != own.Values[0].Value {
+		sum.Changes = append(sum.Changes, event.FactChange{Fact: FactSchedule})
+	}
+}
+
+// dateOf returns the date of a local time.
+func dateOf(text string) string { return text[:min(len(text), len(time.DateOnly))] }
+
+// Tells returns what a message about a statement says to a person, given the content for others. listed reports whether that
+// includes her items: if the statement has the schedule, or has moved the ceremony and her items with it.
+func (w *Wedding) Tells(r *Recipient, s *Statement, c event.Content) (_ event.Content, listed bool) {
+	if !r.Personal || w.Sheets == nil {
+		return c, false
+	}
+	states := func(name string) bool {
+		return slices.ContainsFunc(s.Facts, func(f event.Fact) bool { return f.Name == name && !s.disputes(f) })
+	}
+	lacks := !w.holdsSchedule(r) && r.Holds[FactSchedule].Value+w.scheduleFor(w.PersonKey(r)) != ""
+	if states(FactSchedule) || w.itemized() && states(FactStart) && !s.Keep && lacks {
+		return w.withSheet(r, c), true
+	}
+	return c, false
+}
+
+// Unaffected reports whether a statement has only times that do not concern a participant, so that she needs no message. That
+// is also so for a delay, which she hears of once the planner has finished adjusting it.
+func (w *Wedding) Unaffected(r *Recipient, s *Statement) bool {
+	p := w.ParticipantOf(r.Owner)
+	if p == nil || !r.Personal || !w.itemized() || s.Keep || s.hasRemarks() || len(s.Facts) == 0 {
+		return false
+	}
+	if slices.ContainsFunc(s.Facts, func(f event.Fact) bool { return f.Name == FactDelay && !s.disputes(f) }) {
+		return w.policy != nil
+	}
+	own := func(seq uint64) bool { return seq == s.Stamp.Seq && seq != 0 } // the event is being routed again
+	if own(r.Holds[FactSchedule].Stamp.Seq) || slices.ContainsFunc(r.Pending, func(p *Pending) bool { return own(p.Stamp.Seq) }) {
+		return false
+	}
+	return w.expects(r) && !slices.ContainsFunc(s.Facts, func(f event.Fact) bool {
+		return !isPart(f.Name) && f.Name != FactSchedule && !s.repeats(f.Name) && (f.Name != FactStart || !w.holdsDate(r) || awaits(r, FactDate, FactStatus))
+	})
+}
+
+// awaits reports whether a delivery with any of some facts is pending.
+func awaits(r *Recipient, names ...string) bool {
+	return slices.ContainsFunc(r.Pending, func(p *Pending) bool {
+		return slices.ContainsFunc(names, func(name string) bool { return slices.Contains(p.Facts, name) })
+	})
+}
+
+// expects reports whether a person will have her current items once her pending deliveries have arrived.
+func (w *Wedding) expects(r *Recipient) bool {
+	key := w.PersonKey(r)
+	current, held := w.scheduleFor(key), r.Holds[FactSchedule]
+	for _, p := range slices.Backward(r.Pending) {
+		if at := slices.Index(p.Facts, FactSchedule); at >= 0 {
+			return p.Values[at] == hash(current)
+		}
+	}
+	if held.Value != current && w.Facts[FactDelay] != nil {
+		held = newestHeld(w.recipientsOf(key), FactSchedule)
+	}
+	return held.Value == current && !held.Unsure
+}

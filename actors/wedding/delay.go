@@ -1,0 +1,189 @@
+package wedding
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/adapter"
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
+)
+
+// delay is the value of FactDelay. It leaves the items as they were planned, so that it can be undone.
+type delay struct {
+	Minutes int    `json:"minutes"`
+	Date    string `json:"date"` // of the wedding; a delay does not follow it to another date
+	// Shifts has the minutes by which an item is later than the item that it follows makes it. The ceremony's are those
+	// by which the wedding's start has been moved.
+	Shifts map[string]int `json:"shifts,omitempty"`
+}
+
+func readDelay(value string) (d delay) {
+	_ = event.Decode([]byte(value), &d) // there may be none
+	return d
+}
+
+// Delay says how late the day runs.
+type Delay struct {
+	Minutes      int    `json:"minutes" example:"20" doc:"In total, compared with the plan. 0 undoes the delay."`
+	From         string `json:"from,omitempty" doc:"The id of the first item that is late. The default is the first that has not started."`
+	KeepCeremony bool   `json:"keepCeremony,omitempty" doc:"Treat the ceremony as fixed. Otherwise it is late too, unless it has started."`
+}
+
+const (
+	maxDelayMinutes = 6 * 60
+	// delayWait is how long the messages about a delay wait for another adjustment.
+	delayWait = 10 * time.Second
+)
+
+// RunLate returns the changes that delay the rest of the day. An item moves unless it has started, is fixed, or follows a fixed
+// item that has not started. Errors are *event.FieldError.
+func (w *Wedding) RunLate(d Delay, now time.Time) (Changes, error) {
+	p := w.plan()
+	if p.find(Ceremony) == nil {
+		p.put(p.ceremony())
+		p.place()
+		p.sort()
+	}
+	from, err := p.firstLate(d, now)
+	if err != nil {
+		return nil, err
+	}
+	late := p.lateness(d, from)
+	next, changes := delay{Minutes: d.Minutes, Date: p.date(0), Shifts: map[string]int{}}, Changes{}
+	for _, s := range p.slots {
+		if shift := late[s] - late[p.find(s.After)]; shift != 0 {
+			next.Shifts[s.id] = shift
+		}
+	}
+	if d.Minutes > 0 && len(next.Shifts) == 0 {
+		return nil, &event.FieldError{Field: "minutes", Reason: "would move nothing, because every item has started or has a fixed time; change those times, or name the first late item with from"}
+	}
+	if s := p.find(Ceremony); late[s] != s.late {
+		changes[FactStart] = fact.Time.Encode(p.start.Add(time.Duration(late[s]-s.late) * time.Minute).Format(time.RFC3339))
+	}
+	if text, _ := event.Encode(next); string(text) != w.value(FactDelay) && (d.Minutes != 0 || p.delayed()) {
+		changes[FactDelay] = text
+	}
+	return changes, nil
+}
+
+// firstLate returns the time from which a delay applies.
+func (p *plan) firstLate(d Delay, now time.Time) (time.Time, error) {
+	switch s := p.find(d.From); {
+	case d.Minutes < 0 || d.Minutes > maxDelayMinutes:
+		return now, &event.FieldError{Field: "minutes", Reason: fmt.Sprintf("%d must be from 0 to %d; for more, change the items", d.Minutes, maxDelayMinutes)}
+	case !p.hasTime():
+		return now, &event.FieldError{Field: "minutes", Reason: "needs a wedding whose start has a time of day; set the start first"}
+	case d.From != "" && (s == nil || !s.timed):
+		return now, &event.FieldError{Field: "from", Reason: fmt.Sprintf("%.80q is not an item with a start; use an id from the schedule", d.From)}
+	case d.From != "":
+		return s.at, nil
+	}
+	from := now
+	if at := slices.IndexFunc(p.slots, func(s *slot) bool { return s.timed && !s.at.Before(now) }); at >= 0 && p.slots[at].at.Sub(now) > noticeBefore && now.Before(p.at(0)) {
+		from = p.at(0) // no day is under way, so the wedding day is meant
+	}
+	if at := slices.IndexFunc(p.slots, func(s *slot) bool { return s.late != 0 && !s.at.Before(from) }); at >= 0 && p.delay.Minutes != 0 {
+		from = p.slots[at].at // an adjustment concerns the same items
+	}
+	return from, nil
+}
+
+// lateness returns the minutes by which each item is late after a delay. An item that has started keeps its time, unless the
+// delay is undone and the ceremony is still ahead.
+func (p *plan) lateness(d Delay, from time.Time) map[*slot]int {
+	first := p.minutesOf(from)
+	until := p.at((dayNumber(first-nightEnds)+1)*minutesPerDay + nightEnds)
+	if first >= 0 && first < nightEnds { // the night before the wedding is not an evening's end
+		until = p.at(minutesPerDay + nightEnds)
+	}
+	late := make(map[*slot]int, len(p.slots))
+	for _, s := range p.slots {
+		chain, _ := p.chain(s)
+		root := p.find(chain[len(chain)-1])
+		switch {
+		case !s.timed:
+		case s.at.Before(from) || !s.at.Before(until):
+			late[s] = s.late
+		case root.id == Ceremony && !d.KeepCeremony, root != s && root.at.Before(from):
+			late[s] = d.Minutes
+		}
+	}
+	return late
+}
+
+// misfits reports whether the delay has moved an item past the start of a fixed one that has someone in common with it.
+func (p *plan) misfits(s, fixed *slot) bool {
+	planned := s.end().Add(-time.Duration(s.late) * time.Minute)
+	if s.late <= 0 || fixed.late != 0 || fixed.After != "" || planned.After(fixed.at) || !s.end().After(fixed.at) {
+		return false
+	}
+	return s.forEverybody() || fixed.forEverybody() || slices.ContainsFunc(s.Participants, func(id string) bool { return slices.Contains(fixed.Participants, id) })
+}
+
+// delayedAt returns when the delay was last adjusted, or zero if the times have changed in another way since.
+func (w *Wedding) delayedAt() time.Time {
+	own := w.Facts[FactDelay].Current().Stamp
+	if own.Accepted == 0 || slices.ContainsFunc(append(w.parts(), w.startFact()), func(name string) bool {
+		other := w.Facts[name].Current().Stamp
+		return other.After(own) && !samePublish(other, own)
+	}) {
+		return time.Time{}
+	}
+	return time.UnixMicro(own.Accepted)
+}
+
+// carried reports whether one of a person's addresses is enough for a fact, and one has it or will. That is so for the times once
+// the day has run late.
+func (w *Wedding) carried(roles []*Participant, name string) bool {
+	if w.Facts[FactDelay] == nil || name != FactSchedule && name != FactStart || len(roles) == 0 {
+		return false
+	}
+	state, _ := w.factState(w.recipientsOf(roles[0].PersonKey()), name)
+	return state == Delivered || state == StatePending
+}
+
+// tellDelay sends a person's new times by her fastest method that has not failed to.
+func (w *Wedding) tellDelay(roles []*Participant, methods []Method, now time.Time) {
+	key := roles[0].PersonKey()
+	names := slices.DeleteFunc([]string{FactSchedule, FactStart}, func(name string) bool {
+		return w.carried(roles, name) || !w.concernsPerson(roles, name, newestHeld(w.recipientsOf(key), name).Value)
+	})
+	if len(names) == 0 {
+		return
+	}
+	speed := func(m Method) int {
+		return slices.Index([]adapter.AddressKind{adapter.AddressEmail, adapter.AddressChannel, adapter.AddressPhone}, adapter.ReachByKind(m.Kind).Address)
+	}
+	for _, m := range slices.SortedStableFunc(slices.Values(usableMethods(methods, nil)), func(a, b Method) int { return cmp.Compare(speed(b), speed(a)) }) {
+		r := w.at(m)
+		if r.Owner == nil {
+			r.Owner, r.Personal = roles[0].Owner, true
+		}
+		if state, reason := w.factState([]*Recipient{r}, names[0]); state == NotNotified && reason == "" && w.passes(roles, m.Address, FactSchedule, "") {
+			stored := w.Recipient(m.Address)
+			if *stored = *r; slices.Contains(w.Recipients, stored) {
+				stored.Contact = m.fingerprint()
+				w.expectUpdate(stored, key, event.Delayed, names, now)
+			}
+			return
+		}
+	}
+}
+
+// DelayRecipients returns the addresses that will be told about the current delay. It changes the wedding, so use it on a copy.
+func (w *Wedding) DelayRecipients(dir Directory) (all []Address) {
+	if at := w.delayedAt(); !at.IsZero() {
+		w.Notices = nil
+		w.BringUpToDate(dir, at.Add(delayWait))
+	}
+	for _, n := range w.Notices {
+		if n.Update != nil && n.Update.Occasion == event.Delayed {
+			all = append(all, n.To)
+		}
+	}
+	return all
+}

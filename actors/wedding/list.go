@@ -1,0 +1,247 @@
+package wedding
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/fact"
+)
+
+// Events and vendors know the schedule as a list of entries, such as {"time": "16:00", "title": "Ceremony"}.
+
+// list is a claim with such a list.
+type list struct {
+	Claim
+	entries []*entry
+}
+
+type entry struct {
+	raw    json.RawMessage
+	fields map[string]json.RawMessage // nil unless it is an object
+	slot   *slot                      // the item that it has been matched to
+
+	id, title, time string
+	timed, dated    bool // dated means that it has a date as well as a time of day
+	minutes         int  // see calendar
+}
+
+func (e *entry) text(field string) string {
+	text, _ := fact.Text.Read(e.fields[field]) // publishers may use the field for something else
+	return text
+}
+
+// readList reads a list with the plan's calendar.
+func (p *plan) readList(c Claim) *list {
+	var all []json.RawMessage
+	_ = event.Decode([]byte(c.Value), &all) // a list that was cleared has no entries
+	l, evening := &list{Claim: c}, false
+	for _, raw := range all {
+		e := &entry{raw: raw}
+		if l.entries = append(l.entries, e); event.Decode(raw, &e.fields) != nil {
+			e.title, _ = fact.Text.Read(raw)
+			if first, rest, _ := strings.Cut(e.title, " "); strings.Contains(first, ":") && isClock(first) { // "16:00 Ceremony"
+				e.time, e.title = first, strings.TrimLeft(rest, " -–")
+			}
+		} else {
+			e.id, e.title, e.time = e.text("id"), cmp.Or(e.text("title"), e.text("name")), e.text("time")
+		}
+		if m, invalid := event.ReadMoment(e.time); invalid == nil && !m.AllDay && !p.start.IsZero() {
+			cal := p.calendar
+			if !cal.known { // its own offset is the best guess
+				cal.zone = m.Location()
+			}
+			e.timed, e.dated, e.minutes = true, true, cal.minutesOf(m.Time)
+		} else if e.minutes, e.timed = readClock(e.time); e.timed {
+			if day, invalid := event.ReadMoment(e.text("date")); invalid == nil && !p.start.IsZero() {
+				e.minutes += int(dayOf(day).Sub(p.day).Minutes())
+			} else if evening && e.minutes < nightEnds {
+				e.minutes += minutesPerDay
+			}
+		}
+		evening = evening || e.timed && e.minutes >= 12*60
+	}
+	return l
+}
+
+func isClock(text string) bool { _, ok := readClock(text); return ok }
+
+// slug returns the ID for a title, which is Ceremony for any name of the ceremony.
+func slug(title string) string {
+	words := strings.FieldsFunc(Fold(title), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	id := []rune(strings.Join(words, "-"))
+	for _, label := range declared(FactStart).Label {
+		if name := Fold(label); string(id) == name || string(id) == "wedding-"+name || string(id) == "the-"+name {
+			return Ceremony
+		}
+	}
+	return cmp.Or(string(id[:min(len(id), 48)]), "item")
+}
+
+// merge applies a list. The product's replaces the run sheet, and one whose scope is a supplier only adds to it.
+func (p *plan) merge(l *list, scope string) {
+	p.list, p.clash = l, nil
+	matched := p.match(l)
+	if scope == "" {
+		p.remove(func(s *slot) bool { return !matched[s] })
+	}
+	for _, e := range l.entries {
+		s := e.slot
+		if scope == "" {
+			s.scopes = nil
+		} else if s.source.Source == "" || len(s.scopes) > 0 { // it is new, or only in other suppliers' lists
+			s.scopes = append(s.scopes, scope)
+		}
+		s.entry, s.Title = e, cmp.Or(e.title, s.Title)
+		s.Place, s.Note = cmp.Or(e.text("place"), e.text("location"), s.Place), cmp.Or(e.text("note"), e.text("notes"), s.Note)
+		if minutes, err := strconv.Atoi(e.text("duration")); err == nil && minutes >= 0 && minutes <= minutesPerDay {
+			s.Duration = minutes
+		}
+	}
+	for again := true; again; { // fixing one item moves those that follow it
+		p.place()
+		again = false
+		for _, e := range l.entries {
+			again = p.retime(e, l, scope) || again
+		}
+	}
+}
+
+// match gives each entry an item: the one with its ID, or else one with its title, or else a new one.
+func (p *plan) match(l *list) map[*slot]bool {
+	matched, byTitle := map[*slot]bool{}, map[string][]*slot{}
+	for _, s := range p.slots {
+		byTitle[slug(s.Title)] = append(byTitle[slug(s.Title)], s)
+	}
+	for _, e := range l.entries {
+		if s := p.find(e.id); s != nil && !matched[s] {
+			e.slot, matched[s] = s, true
+		}
+	}
+	for _, e := range l.entries {
+		if e.slot != nil {
+			continue
+		}
+		id := slug(e.title)
+		candidates := byTitle[id]
+		if s := p.find(Ceremony); id == Ceremony && s != nil {
+			candidates = []*slot{s}
+		}
+		if at := slices.IndexFunc(candidates, func(s *slot) bool { return !matched[s] }); at >= 0 {
+			e.slot = candidates[at]
+		} else {
+			if itemID.MatchString(e.id) && (id != Ceremony || p.find(id) != nil) {
+				id = e.id
+			}
+			e.slot = &slot{id: id}
+			for n := 2; p.find(e.slot.id) != nil; n++ {
+				e.slot.id = id + "-" + strconv.Itoa(n)
+			}
+			p.put(e.slot)
+		}
+		matched[e.slot] = true
+	}
+	return matched
+}
+
+// retime fixes an item at the time of its entry, unless it is there already. It reports whether others may have moved.
+func (p *plan) retime(e *entry, l *list, scope string) (moved bool) {
+	s, source := e.slot, Claim{Stamp: l.Stamp, Source: l.Source}
+	if s.source.Source == "" {
+		s.source = source
+	}
+	if !e.timed || s.After == "" && s.Time == clockText(e.minutes) && s.Day == dayNumber(e.minutes) || s.After != "" && s.timed && s.minutes == e.minutes {
+		return false
+	}
+	if scope != "" && s.timed && s.id != Ceremony && len(s.scopes) == 0 && s.source.Source != l.Source {
+		p.clash = contradiction(s.Title, clockText(e.minutes), source, clockText(s.minutes), s.source)
+	}
+	s.Time, s.Day, s.After, s.Offset, s.source = clockText(e.minutes), dayNumber(e.minutes), "", 0, source
+	return true
+}
+
+// noteContradiction finds a list whose ceremony is not at the wedding's start. The start wins.
+func (w *Wedding) noteContradiction(p *plan) {
+	s := p.find(Ceremony)
+	if s == nil || s.entry == nil || !s.entry.timed || !p.hasTime() || clockText(s.entry.minutes) == clockText(s.minutes) {
+		return
+	}
+	if start := w.claimOf(FactStart); !p.itemized || !start.Stamp.After(p.list.Stamp) { // otherwise the planner has said what follows it
+		p.clash = contradiction(s.Title, clockText(s.minutes), start, clockText(s.entry.minutes), p.list.Claim)
+	}
+}
+
+func contradiction(title, clock string, by Claim, otherClock string, other Claim) *Conflict {
+	c := &Conflict{
+		Fact: FactSchedule, Kind: Contradicts, At: by.Stamp.Time(),
+		Value: title + ", " + clock, Source: by.Source, OtherValue: title + ", " + otherClock, OtherSource: other.Source,
+	}
+	if other.Stamp.After(by.Stamp) {
+		c.At = other.Stamp.Time()
+	}
+	return c
+}
+
+// List returns the schedule as a JSON list, or "" if there is none. A list that is still true is returned as it was published.
+func (w *Wedding) List() string {
+	if w.Facts[FactSchedule] == nil {
+		return ""
+	}
+	return w.render(w.plan())
+}
+
+func (w *Wedding) render(p *plan) string {
+	slots := p.slots
+	if l := p.list; l != nil && len(l.entries) == len(slots) && !slices.ContainsFunc(l.entries, func(e *entry) bool { return e.slot.entry != e || p.find(e.slot.id) != e.slot }) {
+		if slots = nil; len(l.entries) == 0 {
+			return l.Value
+		}
+		for _, e := range l.entries {
+			slots = append(slots, e.slot)
+		}
+	}
+	if len(slots) == 0 {
+		return ""
+	}
+	all := make([]string, len(slots))
+	for i, s := range slots {
+		all[i] = string(p.renderEntry(s, p.list != nil && p.start.Equal(w.startAt(p.list.Stamp).Time)))
+	}
+	return "[" + strings.Join(all, ",") + "]"
+}
+
+// renderEntry returns an item's entry. unmoved means that the wedding has the same start as when the newest list was published.
+func (p *plan) renderEntry(s *slot, unmoved bool) json.RawMessage {
+	e, fields := s.entry, map[string]json.RawMessage{}
+	set := func(name, value string) {
+		if delete(fields, name); value != "" {
+			fields[name] = fact.Text.Encode(value)
+		}
+	}
+	switch {
+	case e == nil:
+		set("id", s.id)
+		set("place", s.Place)
+		if set("note", s.Note); s.Duration > 0 {
+			fields["duration"] = fact.Count.Encode(strconv.Itoa(s.Duration))
+		}
+	case !e.timed, !s.timed, unmoved && (s.id == Ceremony || s.minutes == e.minutes), s.minutes == e.minutes && !e.dated && e.fields["date"] == nil:
+		return e.raw
+	default:
+		maps.Copy(fields, e.fields)
+	}
+	if set("title", s.Title); s.timed && e != nil && e.dated {
+		set("time", p.text(s.at))
+	} else if s.timed {
+		if set("time", clockText(s.minutes)); !p.start.IsZero() && (dayNumber(s.minutes) != 0 || fields["date"] != nil) {
+			set("date", p.date(dayNumber(s.minutes)))
+		}
+	}
+	text, _ := event.Encode(fields) // every value is valid JSON
+	return text
+}

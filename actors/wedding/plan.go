@@ -1,0 +1,239 @@
+package wedding
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// plan is the run sheet that follows from a wedding's facts. The newest claim of each list and item is applied in the order of
+// their stamps, so the plan is the same in any order of arrival.
+type plan struct {
+	calendar
+	start    event.Moment
+	slots    []*slot // in order of time
+	byID     map[string]*slot
+	itemized bool
+	delay    delay     // zero unless it is for the wedding's current date
+	list     *list     // the newest, or nil
+	clash    *Conflict // a list that contradicts the start or another source's item
+}
+
+// slot is an item with its start.
+type slot struct {
+	Item
+	id     string
+	source Claim    // that last set its time; without a value
+	entry  *entry   // the newest that mentions it, unless the item has been edited since
+	scopes []string // if it is only in suppliers' lists, those people; see PersonKey
+
+	timed   bool
+	at      time.Time
+	minutes int // see calendar
+	late    int // the minutes by which the delay has moved it
+}
+
+func (p *plan) find(id string) *slot { return p.byID[id] }
+
+func (p *plan) put(s *slot) {
+	if old := p.byID[s.id]; old != nil {
+		*old = *s
+		return
+	}
+	p.slots, p.byID[s.id] = append(p.slots, s), s
+}
+
+func (p *plan) remove(unwanted func(*slot) bool) {
+	p.slots = slices.DeleteFunc(p.slots, func(s *slot) bool {
+		if unwanted(s) {
+			delete(p.byID, s.id)
+			return true
+		}
+		return false
+	})
+}
+
+// ceremony returns the item that a run sheet has unless it defines its own.
+func (*plan) ceremony() *slot {
+	return &slot{id: Ceremony, Item: Item{Title: declared(FactStart).Label["en"]}}
+}
+
+// definition returns a slot's item as the API shows it.
+func (p *plan) definition(s *slot) Item {
+	item := s.Item
+	if s.id == Ceremony && p.hasTime() {
+		item.Time, item.Day = clockText(p.minutesOf(p.start.Time)), 0
+	}
+	return item
+}
+
+// hasTime reports whether the wedding's start gives the time of the ceremony.
+func (p *plan) hasTime() bool { return !p.start.IsZero() && !p.start.AllDay }
+
+// isDefinedAs reports whether storing an item would change nothing.
+func (s *slot) isDefinedAs(encoded []byte) bool {
+	item := s.Item
+	if s.id == Ceremony {
+		item.Time, item.Day = "", 0
+	}
+	own, _ := event.Encode(item)
+	return bytes.Equal(own, encoded)
+}
+
+// plan derives the run sheet.
+func (w *Wedding) plan() *plan {
+	p := &plan{byID: map[string]*slot{}}
+	for _, name := range w.parts() {
+		c := w.Facts[name].Current()
+		id, isItem := strings.CutPrefix(name, ItemPrefix)
+		item, defined := readItem(c.Value)
+		switch p.itemized = p.itemized || isItem || name == FactDelay; {
+		case name == FactDelay:
+			p.delay = readDelay(c.Value)
+		case isItem && defined:
+			p.put(&slot{id: id, Item: item, source: Claim{Stamp: c.Stamp, Source: c.Source}})
+		case isItem:
+			p.remove(func(s *slot) bool { return s.id == id })
+		default:
+			p.setStart(w, w.startAt(c.Stamp))
+			p.merge(p.readList(c), strings.TrimPrefix(strings.TrimPrefix(name, FactSchedule), listPrefix))
+		}
+	}
+	p.setStart(w, w.Start())
+	if p.itemized && p.find(Ceremony) == nil && (len(p.slots) > 0 || p.delay.Minutes != 0) {
+		p.put(p.ceremony())
+	}
+	p.place()
+	p.sort()
+	w.noteContradiction(p)
+	return p
+}
+
+// parts returns the names of the facts that make up the run sheet, oldest first. It leaves out the lists that a newer one from the
+// product has replaced.
+func (w *Wedding) parts() (names []string) {
+	whole := w.Facts[FactSchedule].Current().Stamp
+	for name, f := range w.Facts {
+		replaced := strings.HasPrefix(name, listPrefix) && whole.After(f.Current().Stamp)
+		if (name == FactSchedule || isPart(name)) && len(f.Claims) > 0 && !replaced {
+			names = append(names, name)
+		}
+	}
+	slices.SortFunc(names, func(a, b string) int {
+		return cmp.Or(w.Facts[a].Current().Stamp.Compare(w.Facts[b].Current().Stamp), strings.Compare(a, b))
+	})
+	return names
+}
+
+// startAt returns the start that the wedding had when a statement was made, or else the first that it has had since.
+func (w *Wedding) startAt(stamp event.Stamp) (start event.Moment) {
+	if f := w.Facts[w.startFact()]; f != nil {
+		for _, c := range f.Claims {
+			if c.Value == "" {
+				continue
+			}
+			if start = w.local(c.Value); !c.Stamp.After(stamp) || samePublish(c.Stamp, stamp) {
+				break
+			}
+		}
+	}
+	return start
+}
+
+func (p *plan) setStart(w *Wedding, start event.Moment) {
+	p.start, p.calendar = start, w.calendar(start)
+}
+
+// delayed reports whether the day runs late.
+func (p *plan) delayed() bool { return p.delay.Date == p.date(0) }
+
+// chain returns the IDs of an item and of those that it follows in turn. closed means that they lead back to it.
+func (p *plan) chain(s *slot) (ids []string, closed bool) {
+	for next := s; next != nil && len(ids) <= len(p.slots); next = p.find(next.After) {
+		if ids = append(ids, next.id); next == s && len(ids) > 1 {
+			return ids, true
+		}
+	}
+	return ids, false
+}
+
+// place gives each item its start. One that is part of a cycle or follows a missing item, which two concurrent edits can
+// cause, gets none.
+func (p *plan) place() {
+	done := make(map[*slot]bool, len(p.slots))
+	var visit func(s *slot)
+	visit = func(s *slot) {
+		if done[s] {
+			return
+		}
+		done[s], s.timed, s.late = true, false, 0
+		clock, fixed := readClock(s.Time)
+		switch anchor := p.find(s.After); {
+		case s.id == Ceremony && p.hasTime(), s.After == Ceremony && anchor == nil && p.hasTime():
+			s.timed, s.at = true, p.start.Time
+		case fixed:
+			s.timed, s.at = true, p.at(s.Day*minutesPerDay+clock)
+		case anchor != nil:
+			visit(anchor)
+			s.timed, s.at, s.late = anchor.timed, anchor.at, anchor.late
+		}
+		shift := s.Offset
+		if p.delayed() && (s.After != "" || s.id == Ceremony) {
+			if s.late += p.delay.Shifts[s.id]; s.id != Ceremony { // the wedding's start includes its shift
+				shift += p.delay.Shifts[s.id]
+			}
+		}
+		s.at = s.at.Add(time.Duration(shift) * time.Minute).Truncate(time.Minute)
+		if s.timed {
+			s.minutes = p.minutesOf(s.at)
+		}
+	}
+	for _, s := range p.slots {
+		visit(s)
+	}
+}
+
+// sort orders the items by time. One without a start stays behind the item that it was listed after.
+func (p *plan) sort() {
+	keys, last := make(map[*slot]time.Time, len(p.slots)), time.Time{}
+	for _, s := range p.slots {
+		if s.timed {
+			last = s.at
+		}
+		keys[s] = last
+	}
+	slices.SortStableFunc(p.slots, func(a, b *slot) int { return keys[a].Compare(keys[b]) })
+}
+
+func (s *slot) end() time.Time { return s.at.Add(time.Duration(s.Duration) * time.Minute) }
+
+// names reports whether an item names one of a person's roles.
+func (s *slot) names(roles []*Participant) bool {
+	return slices.ContainsFunc(roles, func(p *Participant) bool { return slices.Contains(s.Participants, p.ID) })
+}
+
+func (s *slot) forEverybody() bool { return len(s.Participants)+len(s.scopes) == 0 }
+
+// concerns reports whether a person must know an item. Somebody without roles, such as the couple, must know all of them.
+func (s *slot) concerns(roles []*Participant) bool {
+	return len(roles) == 0 || s.forEverybody() || s.names(roles) ||
+		slices.ContainsFunc(roles, func(p *Participant) bool { return slices.Contains(s.scopes, p.PersonKey()) })
+}
+
+// line returns an item as people see it.
+func (p *plan) line(s *slot) event.SheetLine {
+	l := event.SheetLine{ID: s.id, Title: s.Title, Place: s.Place, Note: s.Note}
+	if s.timed {
+		l.Start = p.text(s.at)
+	} else if s.entry != nil {
+		l.Start = s.entry.time
+	}
+	if s.timed && s.Duration > 0 {
+		l.End = p.text(s.end())
+	}
+	return l
+}

@@ -1,0 +1,332 @@
+package wedding
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/wedsync/wedsync/actors/event"
+)
+
+// A system holds the whole schedule, but a person holds and confirms only the items that concern her. Her value of FactSchedule
+// is a hash of the items for everybody, a dot, and a hash of the rest. It is empty if no item concerns her.
+
+// Sheets is what follows from the run sheet for each person. It is stored, so that a delivery need not derive the plan.
+type Sheets struct {
+	At       int64             `json:"at"`             // of the last change, in Unix microseconds; it always rises
+	Basis    string            `json:"basis"`          // identifies what it was derived from
+	List     string            `json:"list,omitempty"` // the value that a system holds if it is up to date
+	Itemized bool              `json:"itemized,omitempty"`
+	People   map[string]*Sheet `json:"people,omitempty"`  // by key; "" is for those who are not participants
+	Digests  map[string]string `json:"digests,omitempty"` // by hash, the items behind the values that are in use; see digest
+	Days     []string          `json:"days,omitempty"`    // the dates of participants' items, other than the wedding's
+	Until    time.Time         `json:"until,omitzero"`    // the end of the last item
+}
+
+// Sheet is one person's part of Sheets.
+type Sheet struct {
+	Values []SheetValue `json:"values"`          // the latest, newest first
+	Apart  bool         `json:"apart,omitempty"` // she has items, but not the ceremony, so only its date concerns her
+	Days   []int        `json:"days,omitempty"`  // the days on which she has ever had an item; see event.WorkDay
+}
+
+// SheetValue is a person's value of the schedule, from a version of the wedding on.
+type SheetValue struct {
+	Value string `json:"v,omitempty"`
+	Since uint64 `json:"since,omitempty"`
+}
+
+const sheetValuesKept = 4
+
+func isSheet(value string) bool { return strings.Contains(value, ".") }
+
+// sheetOf returns a person's sheet, or nil if the wedding has no schedule or an earlier release has stored it.
+func (w *Wedding) sheetOf(key string) *Sheet {
+	if w.Sheets == nil {
+		return nil
+	}
+	if sheet := w.Sheets.People[key]; sheet != nil {
+		return sheet
+	}
+	return w.Sheets.People[""]
+}
+
+func keyOf(roles []*Participant) string {
+	if len(roles) == 0 {
+		return ""
+	}
+	return roles[0].PersonKey()
+}
+
+// scheduleFor returns a person's current value of the schedule.
+func (w *Wedding) scheduleFor(key string) string {
+	if sheet := w.sheetOf(key); sheet != nil {
+		return sheet.Values[0].Value
+	}
+	return short(FactSchedule, w.value(FactSchedule))
+}
+
+// scheduleAt is like [Wedding.valueAt], for a person's schedule.
+func (s *Sheet) scheduleAt(version uint64) (string, bool) {
+	for _, v := range s.Values {
+		if v.Since <= version {
+			return v.Value, true
+		}
+	}
+	return "", false
+}
+
+// digest describes some items as a person can compare them, without their text: the hash of the ID, the start, and a hash of the
+// rest.
+func (p *plan) digest(wanted func(*slot) bool) string {
+	var all []string
+	for _, s := range p.slots {
+		if wanted(s) && !p.implied(s) {
+			all = append(all, hash(s.id)+":"+p.mark(s))
+		}
+	}
+	slices.Sort(all)
+	return strings.Join(all, " ")
+}
+
+// implied reports whether the wedding's start says everything about an item.
+func (p *plan) implied(s *slot) bool {
+	return s.id == Ceremony && p.hasTime() && s.forEverybody() && s.Duration == 0 && s.Place+s.Note == ""
+}
+
+func (p *plan) mark(s *slot) string {
+	start, rest := "", []string{s.Title, strconv.Itoa(s.Duration), s.Place, s.Note}
+	if !s.timed {
+		rest = append(rest, p.line(s).Start)
+	} else if s.id != Ceremony || !p.hasTime() {
+		start = strconv.Itoa(s.minutes)
+	}
+	return start + ":" + hash(strings.Join(rest, "\x00"))
+}
+
+// valueFor returns a person's value of the schedule, and stores the digests behind it. shared is that of the items for everybody.
+func (s *Sheets) valueFor(p *plan, shared string, roles []*Participant) string {
+	own := p.digest(func(item *slot) bool { return !item.forEverybody() && item.concerns(roles) })
+	var hashes [2]string
+	for i, digest := range []string{shared, own} {
+		if digest != "" {
+			hashes[i] = hash(digest)
+			s.Digests[hashes[i]] = digest
+		}
+	}
+	if hashes == [2]string{} {
+		return ""
+	}
+	return hashes[0] + "." + hashes[1]
+}
+
+// noteSheets derives Sheets again, and reports whether anything has changed for a system, or for a person who had a sheet. New values
+// count from the given version.
+func (w *Wedding) noteSheets(version uint64, now time.Time) (changed bool) {
+	parts := w.parts()
+	if w.Sheets == nil && len(parts) == 0 {
+		return false
+	}
+	basis := w.basis(parts)
+	if w.Sheets != nil && w.Sheets.Basis == basis {
+		return false
+	}
+	w.fact(FactSchedule) // recipients hold the items under this name
+	p, old := w.plan(), w.Sheets
+	if old == nil {
+		old = &Sheets{}
+	}
+	s := &Sheets{At: old.At, Basis: basis, List: short(FactSchedule, w.render(p)), Itemized: p.itemized, People: map[string]*Sheet{}, Digests: map[string]string{}}
+	maps.Copy(s.Digests, old.Digests)
+	changed = s.List != old.List
+	keys, shared := []string{""}, p.digest((*slot).forEverybody)
+	for _, participant := range w.Active() {
+		keys = append(keys, participant.PersonKey())
+	}
+	for _, key := range slices.Compact(slices.Sorted(slices.Values(keys))) {
+		roles, sheet := w.ParticipantsOf(key), &Sheet{}
+		value := SheetValue{s.valueFor(p, shared, roles), version}
+		switch before := old.People[key]; {
+		case before != nil:
+			*sheet = *before
+		case w.Sheets == nil:
+			sheet.Values = []SheetValue{{}}
+		default: // she has just joined
+			sheet.Values = []SheetValue{{value.Value, w.Version}}
+		}
+		if sheet.Values[0].Value != value.Value {
+			changed, sheet.Values = true, append([]SheetValue{value}, sheet.Values[:min(len(sheet.Values), sheetValuesKept-1)]...)
+		}
+		s.People[key] = sheet
+		s.noteDays(p, sheet, roles)
+	}
+	if changed {
+		s.At = max(s.At+1, now.UnixMicro())
+	}
+	w.Sheets = s
+	w.dropDigests()
+	return changed
+}
+
+// basis returns a hash of everything that the sheets depend on. It is the same for each copy of an event.
+func (w *Wedding) basis(parts []string) string {
+	var text []byte
+	for _, name := range append(parts, FactStart, FactDate, FactTimeZone) {
+		c := w.Facts[name].Current()
+		text = fmt.Append(text, name, c.Stamp.At, c.Stamp.Accepted, len(c.Value))
+	}
+	if f := w.Facts[FactStart]; f != nil { // a late one may be the start that a list was published for
+		text = fmt.Append(text, len(f.Claims))
+	}
+	for _, p := range w.Active() {
+		text = fmt.Append(text, p.ID, " ", p.PersonKey(), " ")
+	}
+	return hash(string(text))
+}
+
+func (s *Sheets) noteDays(p *plan, sheet *Sheet, roles []*Participant) {
+	days, ceremony := p.workDays(roles), p.find(Ceremony)
+	sheet.Apart = len(days) > 0 && ceremony != nil && !ceremony.concerns(roles)
+	for _, day := range days {
+		if !slices.Contains(sheet.Days, day.Day) {
+			sheet.Days = append(sheet.Days, day.Day)
+		}
+		if date := p.date(day.Day); day.Day != 0 && !slices.Contains(s.Days, date) {
+			s.Days = append(s.Days, date)
+		}
+	}
+	for _, item := range p.slots {
+		if len(roles) == 0 && p.itemized && p.known && item.timed && item.end().After(s.Until) {
+			s.Until = item.end().UTC()
+		}
+	}
+}
+
+// dropDigests removes the digests of the values that nobody has any more.
+func (w *Wedding) dropDigests() {
+	used := map[string]bool{}
+	use := func(value string) {
+		shared, own, _ := strings.Cut(value, ".")
+		used[shared], used[own] = true, true
+	}
+	for _, sheet := range w.Sheets.People {
+		for _, v := range sheet.Values {
+			use(v.Value)
+		}
+	}
+	for _, r := range w.Recipients {
+		use(r.Holds[FactSchedule].Value)
+	}
+	for _, p := range w.People {
+		use(p.Values[FactSchedule])
+	}
+	maps.DeleteFunc(w.Sheets.Digests, func(hash, _ string) bool { return !used[hash] })
+}
+
+// adoptSheets gives people their own values in a record from an earlier release, where they hold the hash of the whole list.
+func (w *Wedding) adoptSheets() {
+	if w.Sheets != nil || !w.stated(FactSchedule) {
+		return
+	}
+	whole, since := short(FactSchedule, w.value(FactSchedule)), uint64(0)
+	for _, c := range w.History {
+		if c.Fact == FactSchedule {
+			since = c.Version
+		}
+	}
+	w.noteSheets(since, w.Facts[FactSchedule].Current().Stamp.Time())
+	for _, r := range w.Recipients {
+		if held, ok := r.Holds[FactSchedule]; ok && r.Personal && held.Value == whole {
+			held.Value = w.scheduleFor(w.PersonKey(r))
+			r.Holds[FactSchedule] = held
+		}
+	}
+	for key, p := range w.People {
+		if value, ok := p.Values[FactSchedule]; ok && value == whole {
+			p.Values[FactSchedule] = w.scheduleFor(key)
+		}
+	}
+}
+
+// currentFor is like current, for one recipient.
+func (w *Wedding) currentFor(r *Recipient, name string) Held {
+	if name == FactSchedule && r.Personal {
+		return w.currentSheet(w.PersonKey(r))
+	}
+	return w.current(name)
+}
+
+// currentSheet is like current, for a person's schedule. Its stamp orders her values, whichever events have caused them.
+func (w *Wedding) currentSheet(key string) Held {
+	h := w.current(FactSchedule)
+	if w.Sheets != nil {
+		h.Value, h.Stamp.At, h.Stamp.Accepted = w.scheduleFor(key), w.Sheets.At, w.Sheets.At
+	}
+	return h
+}
+
+// currentList is current for the schedule.
+func (w *Wedding) currentList() Held {
+	newest := w.newestPart()
+	if w.Sheets == nil {
+		return Held{Value: short(FactSchedule, newest.Value), Stamp: newest.Stamp}
+	}
+	if start := w.claimOf(FactStart); w.itemized() && start.Stamp.After(newest.Stamp) {
+		newest = start
+	}
+	return Held{Value: w.Sheets.List, Stamp: newest.Stamp}
+}
+
+// newestPart returns the newest claim behind the schedule.
+func (w *Wedding) newestPart() (newest Claim) {
+	for name, f := range w.Facts {
+		if c := f.Current(); (name == FactSchedule || isPart(name)) && c.Stamp.After(newest.Stamp) {
+			newest = c
+		}
+	}
+	return newest
+}
+
+// isWholeList reports whether a value stands for the current schedule as a whole.
+func (w *Wedding) isWholeList(value string) bool {
+	newest := w.newestPart()
+	return value == w.current(FactSchedule).Value || strings.HasPrefix(newest.Value, "[") && value == hash(newest.Value) &&
+		(!w.itemized() || !w.claimOf(FactStart).Stamp.After(newest.Stamp))
+}
+
+// holdsSchedule is Holding for the schedule.
+func (w *Wedding) holdsSchedule(r *Recipient) bool {
+	held, ok := r.Holds[FactSchedule]
+	if r.Personal && w.Sheets != nil {
+		return ok && held.Value == w.scheduleFor(w.PersonKey(r))
+	}
+	return ok && w.isWholeList(held.Value)
+}
+
+// holdsDate reports whether a recipient has the wedding's date, and its time does not concern her.
+func (w *Wedding) holdsDate(r *Recipient) bool {
+	held, sheet := r.Holds[FactStart], w.sheetOf(w.PersonKey(r))
+	return r.Personal && sheet != nil && sheet.Apart && held.Value != "" && dayOf(w.local(held.Value)).Equal(dayOf(w.Start()))
+}
+
+// Personal returns what a delivery says to a recipient if it was composed without the wedding. A person who has had the whole list
+// has had her part of it.
+func (w *Wedding) Personal(r *Recipient, c event.Content) event.Content {
+	at := slices.IndexFunc(c.Facts, func(f event.Fact) bool { return f.Name == FactSchedule })
+	if at < 0 || !r.Personal || w.Sheets == nil || c.Facts[at].Value == "" || isSheet(c.Facts[at].Value) || !w.isWholeList(c.Facts[at].Value) {
+		return c
+	}
+	return w.withSheet(r, c)
+}
+
+// withSheet returns the content of a message that also has a person's current items. The message's position identifies it.
+func (w *Wedding) withSheet(r *Recipient, c event.Content) event.Content {
+	own := w.currentFor(r, FactSchedule)
+	own.Stamp.Seq = newest(c).Seq
+	c.Facts = append(slices.DeleteFunc(slices.Clone(c.Facts), func(f event.Fact) bool { return f.Name == FactSchedule }),
+		event.Fact{Name: FactSchedule, Value: own.Value, Stamp: own.Stamp})
+	return c
+}
