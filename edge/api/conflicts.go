@@ -13,7 +13,7 @@ import (
 
 type settleInput struct {
 	ID    string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
-	Fact  string `path:"fact" maxLength:"256" doc:"The fact that the conflict is about, such as status."`
+	Fact  string `path:"fact" maxLength:"256" doc:"The fact that the conflict is about, such as status or item:set-up."`
 	Value string `query:"value" maxLength:"1000" doc:"If set, the response is 412 unless the conflict's otherValue is still this one."`
 }
 
@@ -39,6 +39,8 @@ func (a *API) settleConflict(kind string) func(context.Context, *settleInput) (*
 			all := w.Conflicts()
 			at := slices.IndexFunc(all, func(c wedding.Conflict) bool { return c.Fact == in.Fact && c.Kind == kind })
 			switch {
+			case at < 0 && slices.ContainsFunc(all, func(c wedding.Conflict) bool { return c.Fact == in.Fact && c.Kind == wedding.Contradicts }):
+				return problem.New(problem.ConflictUnknown, "there is nothing to %s about %q, because the schedule has two times for one item; change the item or the wedding's start, or dismiss the conflict", verb, in.Fact)
 			case at < 0:
 				return problem.New(problem.ConflictUnknown, "there is nothing to %s about %.60q; the wedding lists its conflicts, and this call needs one of the kind %s", verb, in.Fact, kind)
 			case in.Value != "" && !wedding.Same(in.Fact, in.Value, all[at].OtherValue):

@@ -16,6 +16,7 @@ import (
 	"github.com/wedsync/wedsync/actors/registry"
 	"github.com/wedsync/wedsync/analytics"
 	"github.com/wedsync/wedsync/edge/access"
+	"github.com/wedsync/wedsync/edge/api"
 	"github.com/wedsync/wedsync/edge/problem"
 )
 
@@ -151,6 +152,15 @@ func crossings(dead uint64, key string) map[string]crossing {
 		"change-contact": contact(`{"role":"baker"}`),
 		"delete-contact": gone(contact("")),
 
+		"get-schedule":         wedding("/schedule", ""),
+		"patch-schedule":       wedding("/schedule", `{"items":{"tasting":{"title":"Tasting","time":"12:00","participants":["alpha"]}}}`),
+		"get-schedule-item":    wedding("/schedule/set-up", ""),
+		"put-schedule-item":    wedding("/schedule/rehearsal", `{"title":"Rehearsal","time":"10:00","participants":["alpha"]}`),
+		"patch-schedule-item":  wedding("/schedule/set-up", `{"time":"08:30"}`),
+		"delete-schedule-item": wedding("/schedule/pack-up", ""),
+		"put-delay":            {path: "/api/weddings/alpha-day/delay", body: `{"minutes":20}`, refused: problem.OwnerBound},
+		"delete-delay":         {path: "/api/weddings/alpha-day/delay", refused: problem.OwnerBound},
+
 		"get-recipients":        wedding("/recipients", ""),
 		"confirm-recipient":     {path: "/api/weddings/alpha-day/recipients/alpha/confirm", body: `{}`, refused: problem.OwnerBound},
 		"get-remarks":           {path: "/api/weddings/alpha-day/remarks", refused: problem.OwnerBound},
@@ -215,6 +225,9 @@ func populated(t *testing.T) (n *node, keys map[string]string, dead uint64, key 
 		n.do(t, "POST", "/api/channels/supplier:dashboard:"+owner+"/publish", `{"type":"a.b","payload":{},"id":"`+owner+`"}`)
 		n.patch(t, owner+"-day", `{"couple":"Ada & `+owner+`","start":"2097-06-01"}`)
 		n.join(t, owner+"-day", owner, `{}`)
+		for _, item := range []string{"set-up", "pack-up"} {
+			into[api.ChangedSchedule](t, n.do(t, "PUT", "/api/weddings/"+owner+"-day/schedule/"+item, `{"title":"Flowers","time":"09:00","participants":["`+owner+`"]}`))
+		}
 		into[actors.Contact](t, n.do(t, "POST", "/api/contacts", `{"owner":{"supplierId":"`+owner+`"},"name":"`+owner+`"}`))
 		n.engine.healths = append(n.engine.healths, event.Health{Integration: owner + "-crm", State: event.Healthy})
 		for range 2 {

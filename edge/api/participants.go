@@ -42,7 +42,7 @@ type putParticipantInput struct {
 
 type conflictInput struct {
 	ID   string `path:"id" maxLength:"128" doc:"The wedding's id, or one of its aliases."`
-	Fact string `path:"fact" maxLength:"256" doc:"The fact that the conflict is about, such as guestCount."`
+	Fact string `path:"fact" maxLength:"256" doc:"The fact that the conflict is about, such as guestCount or item:set-up."`
 }
 
 func (a *API) routeParticipants(r router) {

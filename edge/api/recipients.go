@@ -29,8 +29,8 @@ type PhoneAnswer struct {
 
 // ChangedFact is an entry in a wedding's history.
 type ChangedFact struct {
-	Fact     string    `json:"fact"`
-	Value    string    `json:"value,omitempty" doc:"Omitted for a schedule, and if the fact no longer has a value."`
+	Fact     string    `json:"fact" doc:"A name such as start or delay. An item of the schedule is item: followed by its id."`
+	Value    string    `json:"value,omitempty" doc:"In words for an item and a delay. Omitted for a whole schedule, and if the fact no longer has a value."`
 	Previous string    `json:"previous,omitempty"`
 	Version  uint64    `json:"version" doc:"The wedding's version after the change."`
 	Source   string    `json:"source"`
@@ -69,7 +69,7 @@ func (a *API) routeRecipients(r router) {
 			"If the participant has no contact method of that kind, it adds one through an account in portal.accounts."+plannersOnlyDoc))
 	handle(r, "get-wedding-history", "GET /api/weddings/{id}/history", a.weddingHistory, needs(access.WeddingsRead),
 		"List the latest changes of a wedding's facts, newest first",
-		details("A wedding keeps its last 24 changes."+plannersOnlyDoc))
+		details("A wedding keeps its last 24 changes of items and delays, and its last 24 of other facts."+plannersOnlyDoc))
 	a.routeRemarks(r)
 }
 

@@ -1,0 +1,148 @@
+package api
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/wedsync/wedsync/actors/event"
+	"github.com/wedsync/wedsync/actors/wedding"
+	"github.com/wedsync/wedsync/edge/input"
+)
+
+// itemFields holds the fields of a [wedding.ScheduledItem] that a request gives.
+type itemFields map[string]json.RawMessage
+
+// Schema implements [huma.SchemaProvider].
+func (itemFields) Schema(r huma.Registry) *huma.Schema {
+	s := huma.SchemaFromType(r, reflect.TypeFor[wedding.ScheduledItem]())
+	s.Required = nil
+	s.Properties["id"].Description = "It must be left out or match the item's id."
+	s.Properties["start"].Description = "Instead of time and day, a time with its UTC offset. It is ignored together with after, or with a new time."
+	s.Properties["end"].Description, s.Properties["late"].Description = "Ignored; use duration.", "Ignored."
+	s.PrecomputeMessages()
+	return s
+}
+
+// scheduleChanges is the body that changes several items.
+type scheduleChanges map[string]json.RawMessage
+
+// Schema implements [huma.SchemaProvider].
+func (scheduleChanges) Schema(r huma.Registry) *huma.Schema {
+	s := &huma.Schema{Type: huma.TypeObject, AdditionalProperties: false, Required: []string{"items"}, Properties: map[string]*huma.Schema{
+		"items": {Type: huma.TypeObject, AdditionalProperties: itemFields{}.Schema(r), Description: "Whole items, by id. null removes an item."},
+	}}
+	s.PrecomputeMessages()
+	return s
+}
+
+// read returns the items by ID. Those to remove are nil.
+func (c scheduleChanges) read() (items map[string]itemFields, err error) {
+	for _, name := range slices.Sorted(maps.Keys(c)) {
+		if name != "items" {
+			return nil, &event.FieldError{Field: fmt.Sprintf("%.60s", name), Reason: "is not a field of this request; the body has only items, and dryRun is a query parameter"}
+		}
+	}
+	if json.Unmarshal(c["items"], &items) != nil || len(items) == 0 {
+		return nil, &event.FieldError{Field: "items", Reason: `must be an object with an item or null for each id, such as {"set-up": {"title": "Set-up", "time": "09:00"}}`}
+	}
+	return items, nil
+}
+
+// itemsOf returns a wedding's items by ID, as an owner sees them. The ceremony is always among them.
+func itemsOf(w *wedding.Wedding, viewer wedding.Owner) map[string]wedding.ScheduledItem {
+	ceremony, _ := w.Item(wedding.Ceremony)
+	all := map[string]wedding.ScheduledItem{wedding.Ceremony: {ID: wedding.Ceremony, Item: ceremony}}
+	for _, item := range w.RunSheet(viewer).Items {
+		all[item.ID] = item
+	}
+	return all
+}
+
+// itemChanges returns the changes that write some items, and remove those that are nil. If partial is set, an item keeps
+// the fields that are not given.
+func itemChanges(w *wedding.Wedding, author wedding.Owner, given map[string]itemFields, partial bool) (wedding.Changes, error) {
+	edits, whole, seen := map[string]*wedding.Item{}, itemsOf(w, nil), itemsOf(w, author)
+	for _, id := range slices.Sorted(maps.Keys(given)) {
+		if edits[id] = nil; given[id] == nil {
+			continue
+		}
+		old, exists := seen[id]
+		old.ID = id
+		item, err := given[id].read(w, old, partial)
+		if err == nil && exists && id != wedding.Ceremony && reflect.DeepEqual(item, old.Item) { // a published entry may lack a time
+			delete(edits, id)
+			continue
+		}
+		if err == nil && len(author) > 0 && author.Couple() == "" {
+			item.Participants, err = withHidden(w, author, item.Participants, whole[id].Participants)
+		}
+		if invalid, ok := errors.AsType[*event.FieldError](err); ok {
+			return nil, &event.FieldError{Field: fmt.Sprintf("items.%.64s.%.60s", id, invalid.Field), Reason: invalid.Reason}
+		}
+		edits[id] = &item
+	}
+	return w.EditItems(edits, author)
+}
+
+// read returns the item that the fields define in place of old. Its error is an *event.FieldError.
+func (f itemFields) read(w *wedding.Wedding, old wedding.ScheduledItem, partial bool) (item wedding.Item, err error) {
+	if partial {
+		item = old.Item
+	}
+	var id, start string
+	targets := map[string]any{
+		"title": &item.Title, "time": &item.Time, "day": &item.Day, "after": &item.After, "offset": &item.Offset, "duration": &item.Duration,
+		"place": &item.Place, "note": &item.Note, "participants": &item.Participants, "id": &id, "start": &start, "end": new(string), "late": new(int),
+	}
+	for _, name := range slices.Sorted(maps.Keys(f)) {
+		if targets[name] == nil {
+			return item, &event.FieldError{Field: name, Reason: "is not a field of an item; use any of title, time, day, start, after, offset, duration, place, note, participants"}
+		}
+		reflect.ValueOf(targets[name]).Elem().SetZero() // decoding null would keep the old value
+		if err := json.Unmarshal(f[name], targets[name]); err != nil {
+			return item, &event.FieldError{Field: name, Reason: fmt.Sprintf("%.80s is invalid: %s", f[name], input.Reason(err))}
+		}
+	}
+	fixed, follows := f["time"] != nil && item.Time != "", f["after"] != nil && item.After != ""
+	switch atStart := item; {
+	case id != "" && id != old.ID:
+		return item, &event.FieldError{Field: "id", Reason: fmt.Sprintf("%.80q does not match the item's id; leave it out", id)}
+	case f["end"] != nil && f["duration"] == nil && start == "":
+		return item, &event.FieldError{Field: "end", Reason: "cannot be set; give the duration in minutes"}
+	case fixed && item.Time == old.Time && w.FixAt(&atStart, start) == nil && atStart.Time != old.Time: // only start was edited
+		return atStart, nil
+	case fixed && !follows && (f["offset"] == nil || item.Offset == 0):
+		item.After, item.Offset = "", 0
+	case follows && !fixed && (f["day"] == nil || item.Day == 0):
+		item.Time, item.Day = "", 0
+	case !fixed && !follows && start != "" && (start != old.Start || old.Time != "" || old.After != ""):
+		err = w.FixAt(&item, start)
+	}
+	return item, err
+}
+
+// withHidden returns the participants that a supplier has given an item, with [wedding.Others] replaced by those of the
+// current ones whom the supplier cannot see. Any other ID is refused alike, so that the supplier cannot probe for it.
+func withHidden(w *wedding.Wedding, supplier wedding.Owner, given, current []string) (all []string, err error) {
+	own := func(id string) bool {
+		p := w.ParticipantByID(id)
+		return p != nil && p.Owner.Includes(supplier)
+	}
+	for _, id := range given {
+		switch {
+		case own(id):
+			all = append(all, id)
+		case id == wedding.Others:
+			all = append(all, slices.DeleteFunc(slices.Clone(current), own)...)
+		default:
+			return nil, &event.FieldError{Field: "participants", Reason: fmt.Sprintf("%.80q is not your id; only the planner can add others to an item", id)}
+		}
+	}
+	return all, nil
+}
