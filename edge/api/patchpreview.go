@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/wedsync/wedsync/actors/wedding"
 )
@@ -16,19 +17,20 @@ type NotifiedRecipient struct {
 	Type        string `json:"type" doc:"The event type."`
 }
 
-// WeddingClash is another wedding that a participant has on the same day.
+// WeddingClash is another wedding that a participant works at on one of the same days.
 type WeddingClash struct {
 	Participant string `json:"participant"`
 	Wedding     string `json:"wedding"`
 	Couple      string `json:"couple"`
 	Start       string `json:"start"`
+	Date        string `json:"date" example:"2027-06-11" doc:"The first day on which the participant works at both. It need not be the day of either ceremony."`
 }
 
 // previewPatch returns the result of a dry run. It changes the plan's copy of the wedding.
 func (a *API) previewPatch(ctx context.Context, p *patchPlan) (out PatchedWedding, err error) {
 	out = PatchedWedding{DryRun: true, Proposed: p.Proposed, Notified: []NotifiedRecipient{}, Unreached: []string{}}
 	participants := slices.DeleteFunc(p.wedding.Active(), func(one *wedding.Participant) bool { return !seesParticipant(p.who, p.viewer, one) })
-	reached := map[string]bool{}
+	reached, version, day := map[string]bool{}, p.wedding.Version, p.wedding.Entry().Day()
 	for _, n := range a.cfg.Weddings.PreviewPatch(p.wedding, p.Events, p.Channels) {
 		item := NotifiedRecipient{Integration: n.Integration, Recipient: n.To, Channel: n.Channel, Type: n.Type}
 		participant := p.wedding.ParticipantOf(n.Owner)
@@ -43,7 +45,7 @@ func (a *API) previewPatch(ctx context.Context, p *patchPlan) (out PatchedWeddin
 		}
 	}
 	for _, participant := range participants {
-		if len(p.Events) > 0 && !reached[participant.ID] {
+		if len(p.Events) > 0 && !reached[participant.ID] && !spared(p.wedding, participant, version, day) {
 			out.Unreached = append(out.Unreached, participant.ID)
 		}
 	}
@@ -52,13 +54,37 @@ func (a *API) previewPatch(ctx context.Context, p *patchPlan) (out PatchedWeddin
 	return out, err
 }
 
-// clashes returns the other weddings that participants have on the day of w, among those that the caller may see.
+// spared reports whether the changes since a version, when the wedding was on the given day, are all times that do not concern
+// a participant.
+func spared(w *wedding.Wedding, p *wedding.Participant, version uint64, day string) bool {
+	if w.Sheets == nil || !w.Sheets.Itemized {
+		return false
+	}
+	sheet := w.Sheets.People[p.PersonKey()]
+	return sheet != nil && sheet.Values[0].Since <= version && !slices.ContainsFunc(w.History, func(c wedding.Change) bool {
+		return c.Version > version && c.Fact != wedding.FactDelay && !strings.HasPrefix(c.Fact, wedding.ItemPrefix) &&
+			(c.Fact != wedding.FactStart || !sheet.Apart || w.Entry().Day() != day)
+	})
+}
+
+// clashes returns the other weddings that participants have on their days at w, among those that the caller may see.
 func (a *API) clashes(ctx context.Context, w *wedding.Wedding, participants []*wedding.Participant) ([]WeddingClash, error) {
 	c, all := callerOf(ctx).Caller, []WeddingClash{}
 	err := a.cfg.Weddings.EachClash(ctx, w, participants, func(p *wedding.Participant, other *wedding.Entry, there *wedding.Participant) {
 		if viewer, ok := viewerOf(c, other); ok && seesParticipant(c, viewer, there) {
-			all = append(all, WeddingClash{p.ID, other.ID, other.Couple, other.Start})
+			all = append(all, WeddingClash{p.ID, other.ID, other.Couple, other.Start, a.sharedDate(ctx, w.WorkDates(p), other, there)})
 		}
 	})
 	return all, err
+}
+
+// sharedDate returns the first of some dates on which a participant also works at another wedding.
+func (a *API) sharedDate(ctx context.Context, dates []string, other *wedding.Entry, there *wedding.Participant) string {
+	if w, err := a.cfg.Weddings.Get(ctx, other.ID); err == nil { // if it has just been erased, its day will do
+		busy := w.WorkDates(there)
+		if at := slices.IndexFunc(dates, func(date string) bool { return slices.Contains(busy, date) }); at >= 0 {
+			return dates[at]
+		}
+	}
+	return other.Day()
 }

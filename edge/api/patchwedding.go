@@ -38,12 +38,12 @@ type patchWeddingOutput struct {
 type PatchedWedding struct {
 	wedding.View
 	Events    []actors.PublishedEvent `json:"events,omitzero" nullable:"false" doc:"The published events, on the channels that the caller may know about. Empty if no value changed. Omitted in a dry run."`
-	Proposed  []string                `json:"proposed,omitempty" doc:"The facts that were not changed, because weddings.factOwners gives them to another source. The planner is asked to accept their new values."`
+	Proposed  []string                `json:"proposed,omitempty" doc:"The facts that were not changed, such as start or item:set-up, because weddings.factOwners gives them to another source. The planner is asked to accept their new values."`
 	Pending   bool                    `json:"pending,omitempty" doc:"The change is published, but could not be saved yet, so reading the wedding shows the old values for now."`
 	DryRun    bool                    `json:"dryRun,omitempty"`
 	Notified  []NotifiedRecipient     `json:"notified,omitzero" nullable:"false" doc:"In a dry run, the deliveries that the change would cause."`
-	Unreached []string                `json:"unreached,omitzero" nullable:"false" doc:"In a dry run, the participants that no delivery would reach."`
-	Clashes   []WeddingClash          `json:"clashes,omitzero" nullable:"false" doc:"In a dry run, the participants' other weddings on the same day."`
+	Unreached []string                `json:"unreached,omitzero" nullable:"false" doc:"In a dry run, the affected participants that no delivery would reach."`
+	Clashes   []WeddingClash          `json:"clashes,omitzero" nullable:"false" doc:"In a dry run, the participants' other weddings on the days that they work at this one."`
 }
 
 func (a *API) routePatchWedding(r router) {

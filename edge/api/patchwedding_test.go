@@ -233,7 +233,7 @@ func TestDryRunsAndParticipantsRevealNoOtherSupplier(t *testing.T) {
 	all := n.patch(t, "c1", move)
 	if got := fmt.Sprint(all.Notified, all.Unreached, all.Clashes); !all.DryRun || all.Start != "2097-05-04T16:00:00+02:00" || n.appended(t) != before ||
 		got != "[{s1 crm-s1  supplier:dashboard:s1 wedding.date_changed} {s2 crm-s2  supplier:dashboard:s2 wedding.date_changed}] [s3] "+
-			"[{s1 c2 Couple c2 2097-05-04T14:00:00+02:00} {s2 c3 Couple c3 2097-05-04T14:00:00+02:00}]" {
+			"[{s1 c2 Couple c2 2097-05-04T14:00:00+02:00 2097-05-04} {s2 c3 Couple c3 2097-05-04T14:00:00+02:00 2097-05-04}]" {
 		t.Errorf("the product's dry run: %s", got)
 	}
 	scopes := []access.Scope{access.WeddingsRead, access.WeddingsWrite, access.ChannelsRead}
